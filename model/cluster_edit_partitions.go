@@ -6,13 +6,13 @@ import (
 )
 
 // This file holds the methods that change a partition in a Cluster. Each one fetches a modifiable
-// partition with edit, because a Cluster is copy-on-write. It also keeps the cluster's counts up to
+// partition with editPartition, because a Cluster is copy-on-write. It also keeps the cluster's counts up to
 // date, usually by counting the old value with a delta of -1 and the new value with +1.
 
 // PutPartitionState sets the state of tp and updates the partition counts.
 // Kafka: ControllerContext.putPartitionState.
 func (c *Cluster) PutPartitionState(tp TopicPartition, state PartitionState) {
-	t, p := c.edit(tp)
+	t, p := c.editPartition(tp)
 
 	// As in Kafka, the offline count ignores the transitions of a topic whose deletion has started.
 	if !c.TopicsWithDeletionStarted.Has(tp.Topic) {
@@ -49,7 +49,7 @@ func (c *Cluster) PutReplicaState(r Replica, state ReplicaState) {
 		}
 	}
 
-	t, p := c.edit(r.TopicPartition)
+	t, p := c.editPartition(r.TopicPartition)
 	status := p.findOrAddReplica(r.Broker)
 	c.countReplica(t, status.State, -1)
 	c.countReplica(t, state, +1)
@@ -64,14 +64,14 @@ func (c *Cluster) RemoveReplicaState(r Replica) {
 	c.PutReplicaState(r, NoReplicaState)
 
 	// An entry without a state is still needed if it records a failed log directory.
-	_, p := c.edit(r.TopicPartition)
+	_, p := c.editPartition(r.TopicPartition)
 	p.Replicas = slices.DeleteFunc(p.Replicas, func(status ReplicaStatus) bool {
 		return status.State == NoReplicaState && !status.OfflineDir
 	})
 }
 
 // findOrAddReplica returns the entry for broker in p.Replicas, and inserts one if there is none. The
-// partition must come from Cluster.edit.
+// partition must come from Cluster.editPartition.
 func (p *Partition) findOrAddReplica(broker int32) *ReplicaStatus {
 	compareBroker := func(status ReplicaStatus, id int32) int { return int(status.Broker) - int(id) }
 	i, found := slices.BinarySearchFunc(p.Replicas, broker, compareBroker)
@@ -84,8 +84,8 @@ func (p *Partition) findOrAddReplica(broker int32) *ReplicaStatus {
 // UpdateAssignment sets the replica assignment of tp.
 // Kafka: ControllerContext.updatePartitionFullReplicaAssignment.
 func (c *Cluster) UpdateAssignment(tp TopicPartition, a ReplicaAssignment) {
-	t, p := c.edit(tp)
-	wasImbalanced := imbalanced(p)
+	t, p := c.editPartition(tp)
+	wasImbalanced := isImbalanced(p)
 
 	// A partition enters the per-state counts when it is first assigned.
 	if p.Assignment == nil {
@@ -97,20 +97,20 @@ func (c *Cluster) UpdateAssignment(tp TopicPartition, a ReplicaAssignment) {
 	c.countAssignment(p.Assignment, +1)
 
 	p.observers = 0 // its bits stood for positions in the old replica list
-	c.updateImbalanceCount(tp.Topic, wasImbalanced, imbalanced(p))
+	c.updateImbalanceCount(tp.Topic, wasImbalanced, isImbalanced(p))
 }
 
 // PutLeadership sets the leader and ISR of tp. It retains l without copying it.
 // Kafka: ControllerContext.putPartitionLeadershipInfo.
 func (c *Cluster) PutLeadership(tp TopicPartition, l *LeaderIsrAndControllerEpoch) {
-	_, p := c.edit(tp)
-	wasImbalanced := imbalanced(p)
+	_, p := c.editPartition(tp)
+	wasImbalanced := isImbalanced(p)
 
 	c.countLeader(p.Leadership, -1)
 	p.Leadership = l
 	c.countLeader(p.Leadership, +1)
 
-	c.updateImbalanceCount(tp.Topic, wasImbalanced, imbalanced(p))
+	c.updateImbalanceCount(tp.Topic, wasImbalanced, isImbalanced(p))
 }
 
 // ClearLeadership clears the leader and ISR of every partition.
@@ -131,7 +131,7 @@ func (c *Cluster) SetReassigning(tp TopicPartition, reassigning bool) {
 		return
 	}
 
-	t, p := c.edit(tp)
+	t, p := c.editPartition(tp)
 	p.Reassigning = reassigning
 	if reassigning {
 		t.Reassigning++
@@ -189,7 +189,7 @@ func (c *Cluster) unshareBrokerCounts() {
 		return
 	}
 	c.brokerCountsGen = c.gen
-	c.copied += brokerMapsCopyBytes + brokerEntryCopyBytes*int64(len(c.replicasByBroker))
+	c.copiedBytes += brokerMapsCopyBytes + brokerEntryCopyBytes*int64(len(c.replicasByBroker))
 
 	c.leadersByBroker = cloneBrokerCounts(c.leadersByBroker)
 	c.replicasByBroker = cloneBrokerCounts(c.replicasByBroker)
@@ -203,9 +203,9 @@ func cloneBrokerCounts(counts map[int32]int) map[int32]int {
 	return maps.Clone(counts)
 }
 
-// imbalanced reports whether p's replicas and leadership are known, and it isn't led by its
+// isImbalanced reports whether p's replicas and leadership are known, and it isn't led by its
 // preferred replica (see HasPreferredLeader).
-func imbalanced(p *Partition) bool {
+func isImbalanced(p *Partition) bool {
 	if p.Assignment == nil || p.Leadership == nil || len(p.Assignment.Replicas) == 0 {
 		return false
 	}

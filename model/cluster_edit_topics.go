@@ -7,7 +7,7 @@ import (
 )
 
 // This file holds the methods that add topics to a Cluster, track their deletion and remove them.
-// A Cluster is copy-on-write, so a topic or partition must be fetched with editTopic or edit before
+// A Cluster is copy-on-write, so a topic or partition must be fetched with editTopic or editPartition before
 // it is modified.
 
 // AddTopic marks the named topic as known, which corresponds to adding it to Kafka's allTopics set.
@@ -19,12 +19,12 @@ func (c *Cluster) AddTopic(name string) {
 	t := c.editTopic(name)
 	t.Known = true
 	c.TopicCount++
-	c.addCounts(t, +1)
+	c.addTopicCounts(t, +1)
 }
 
-// addCounts adds t's counts to the cluster's totals if sign is +1, and subtracts them if it is -1.
+// addTopicCounts adds t's counts to the cluster's totals if sign is +1, and subtracts them if it is -1.
 // The totals cover only known topics.
-func (c *Cluster) addCounts(t *Topic, sign int) {
+func (c *Cluster) addTopicCounts(t *Topic, sign int) {
 	for state, n := range t.PartitionCounts {
 		c.PartitionCounts[state] += sign * n
 	}
@@ -66,8 +66,8 @@ func (c *Cluster) TopicName(id Uuid) string { return c.topicNames.get(id) }
 // Kafka: ControllerContext.removeTopic.
 func (c *Cluster) RemoveTopic(name string) {
 	wasQueued := c.IsQueued(name)
-	cow.Remove(&c.TopicsToBeDeleted.s, c.gen, name)
-	cow.Remove(&c.TopicsWithDeletionStarted.s, c.gen, name)
+	cow.Remove(&c.TopicsToBeDeleted.names, c.gen, name)
+	cow.Remove(&c.TopicsWithDeletionStarted.names, c.gen, name)
 	if c.Topic(name) == nil {
 		return
 	}
@@ -78,11 +78,11 @@ func (c *Cluster) RemoveTopic(name string) {
 
 	for n, p := range t.Partitions() {
 		// If the topic was queued, QueueTopicDeletion has already taken it out of this count.
-		if !wasQueued && imbalanced(p) {
+		if !wasQueued && isImbalanced(p) {
 			c.PreferredReplicaImbalanceCount--
 		}
 
-		_, p = c.edit(TP(name, n))
+		_, p = c.editPartition(TP(name, n))
 		c.countPartition(t, p.State, -1)
 		c.countAssignment(p.Assignment, -1)
 		c.countLeader(p.Leadership, -1)
@@ -93,7 +93,7 @@ func (c *Cluster) RemoveTopic(name string) {
 	if t.Known {
 		t.Known = false
 		c.TopicCount--
-		c.addCounts(t, -1)
+		c.addTopicCounts(t, -1)
 	}
 }
 
@@ -105,26 +105,26 @@ func (c *Cluster) QueueTopicDeletion(topic string) {
 	}
 
 	for _, p := range c.Topic(topic).Partitions() {
-		if imbalanced(p) {
+		if isImbalanced(p) {
 			c.PreferredReplicaImbalanceCount--
 		}
 	}
-	cow.Put(&c.TopicsToBeDeleted.s, c.gen, topic, struct{}{})
+	cow.Put(&c.TopicsToBeDeleted.names, c.gen, topic, struct{}{})
 }
 
 // BeginTopicDeletion adds topic to TopicsWithDeletionStarted.
 func (c *Cluster) BeginTopicDeletion(topic string) {
-	cow.Put(&c.TopicsWithDeletionStarted.s, c.gen, topic, struct{}{})
+	cow.Put(&c.TopicsWithDeletionStarted.names, c.gen, topic, struct{}{})
 }
 
 // MarkIneligible adds topic to TopicsIneligibleForDeletion and records the reason.
 func (c *Cluster) MarkIneligible(topic string, why IneligibleReason) {
-	cow.Put(&c.TopicsIneligibleForDeletion.s, c.gen, topic, struct{}{})
+	cow.Put(&c.TopicsIneligibleForDeletion.names, c.gen, topic, struct{}{})
 	cow.Put(&c.ineligibleReasons, c.gen, topic, why)
 }
 
 // ClearIneligible removes topic from TopicsIneligibleForDeletion.
 func (c *Cluster) ClearIneligible(topic string) {
-	cow.Remove(&c.TopicsIneligibleForDeletion.s, c.gen, topic)
+	cow.Remove(&c.TopicsIneligibleForDeletion.names, c.gen, topic)
 	cow.Remove(&c.ineligibleReasons, c.gen, topic)
 }

@@ -10,7 +10,7 @@ import (
 // controller's in-memory state. Such a cluster must follow whatever happens in ZooKeeper, so these
 // methods make changes that a controller doesn't.
 //
-// A Cluster is copy-on-write, so a topic or partition must be fetched with editTopic or edit before
+// A Cluster is copy-on-write, so a topic or partition must be fetched with editTopic or editPartition before
 // it is modified.
 
 // PutTopicID records the ID found in a topic's znode. Pass zero if the znode has no ID. Unlike
@@ -29,11 +29,11 @@ func (c *Cluster) DequeueTopicDeletion(topic string) {
 	if !c.IsQueued(topic) {
 		return
 	}
-	cow.Remove(&c.TopicsToBeDeleted.s, c.gen, topic)
+	cow.Remove(&c.TopicsToBeDeleted.names, c.gen, topic)
 
 	// The imbalance count excluded the topic while it was queued.
 	for _, p := range c.Topic(topic).Partitions() {
-		if imbalanced(p) {
+		if isImbalanced(p) {
 			c.PreferredReplicaImbalanceCount++
 		}
 	}
@@ -42,8 +42,8 @@ func (c *Cluster) DequeueTopicDeletion(topic string) {
 // SetUnreadable records the reason why the state znode of tp can't be read. An empty reason marks
 // the znode as readable. SetUnreadable is only for clusters built from znodes.
 func (c *Cluster) SetUnreadable(tp TopicPartition, why string) {
-	_, p := c.edit(tp)
-	c.unreadable += unreadableCountDelta(p.Unreadable, why)
+	_, p := c.editPartition(tp)
+	c.unreadablePartitions += unreadableCountDelta(p.Unreadable, why)
 	p.Unreadable = why
 	p.unseen = false
 }
@@ -52,7 +52,7 @@ func (c *Cluster) SetUnreadable(tp TopicPartition, why string) {
 // was denied. It is like SetUnreadable, except that the partition may still be healthy.
 func (c *Cluster) SetUnseen(tp TopicPartition, why string) {
 	c.SetUnreadable(tp, why)
-	_, p := c.edit(tp)
+	_, p := c.editPartition(tp)
 	p.unseen = true
 }
 
@@ -107,7 +107,7 @@ func (c *Cluster) DropTopic(name string) {
 
 	// Discard the entry in which RemoveTopic leaves the partition and replica states.
 	cow.Remove(&c.topics, c.gen, name)
-	c.last = nil
+	c.lastTopic = nil
 }
 
 // DropPartition removes a partition along with all of its replica state. Clusters built from znodes
@@ -124,7 +124,7 @@ func (c *Cluster) DropPartition(tp TopicPartition) {
 	c.PutPartitionState(tp, NonExistentPartition)
 
 	// The loop needs a copy, because RemoveReplicaState deletes from p.Replicas.
-	t, p := c.edit(tp)
+	t, p := c.editPartition(tp)
 	for _, status := range slices.Clone(p.Replicas) {
 		replica := Replica{tp, status.Broker}
 		c.SetOfflineDir(replica, false)
@@ -137,6 +137,6 @@ func (c *Cluster) DropPartition(tp TopicPartition) {
 
 	// Remove the partition from the page that stores it.
 	key, slot := pageOf(tp.Partition)
-	i, _ := t.page(key)
+	i, _ := t.findPage(key)
 	t.pages[i].slots[slot] = nil
 }

@@ -42,7 +42,7 @@ func (c *Cluster) SetObservers(tp TopicPartition, brokers []int32) {
 
 	// Edit the partition only if something changes, because an edit may have to copy it.
 	if p := c.Partition(tp); p != nil && p.observers != observers {
-		_, p = c.edit(tp)
+		_, p = c.editPartition(tp)
 		p.observers = observers
 	}
 }

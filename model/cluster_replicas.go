@@ -2,7 +2,7 @@ package model
 
 // This file holds the methods that record what brokers report about their replicas: failed
 // deletions and failed log directories. A Cluster is copy-on-write, so a partition must be fetched
-// with edit before it is modified.
+// with editPartition before it is modified.
 
 // SetDeletionError records the error code that a broker returned when asked to delete replica r.
 // The code is used only in explanations and doesn't affect the replica's state. SetDeletionError
@@ -12,7 +12,7 @@ func (c *Cluster) SetDeletionError(r Replica, code KafkaError) {
 		return
 	}
 
-	_, p := c.edit(r.TopicPartition)
+	_, p := c.editPartition(r.TopicPartition)
 	p.findOrAddReplica(r.Broker).DeletionError = code
 }
 
@@ -22,7 +22,7 @@ func (c *Cluster) SetOfflineDir(r Replica, offline bool) {
 		return
 	}
 
-	_, p := c.edit(r.TopicPartition)
+	_, p := c.editPartition(r.TopicPartition)
 	p.findOrAddReplica(r.Broker).OfflineDir = offline
 
 	// Frozen views may share the per-broker counts, so change a copy.

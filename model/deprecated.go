@@ -278,7 +278,7 @@ func EncodeACLChange(pattern, resourceType, name string) []byte {
 	w.str("name", name)
 	w.str("patternType", pattern)
 	w.close('}')
-	return w.b
+	return w.buf
 }
 
 // EncodeMigration encodes m as the data of the /migration znode. Kafka: MigrationZNode.encode.
@@ -293,12 +293,12 @@ func EncodeMigration(m MigrationState) []byte {
 	w.int("kraft_metadata_epoch", int64(m.KRaftMetadataEpoch))
 	w.int("kraft_controller_epoch", int64(m.KRaftControllerEpoch))
 	w.close('}')
-	return w.b
+	return w.buf
 }
 
-// formerLine returns the log line that kstate's first release printed for a step or an input, or ""
+// formerLogLine returns the log line that kstate's first release printed for a step or an input, or ""
 // if the wording is still the same. Scenario files may still look for the old wording.
-func formerLine(stepOrInput fmt.Stringer) string {
+func formerLogLine(stepOrInput fmt.Stringer) string {
 	switch x := stepOrInput.(type) {
 	case *AlarmRang:
 		return "alarm " + x.Name

@@ -118,7 +118,7 @@ func ParseSubject(kind SubjectKind, name string) (Subject, error) {
 	case ReplicaSubject:
 		return parseReplicaSubject(name)
 	case BrokerSubject:
-		broker, err := parseBroker(name)
+		broker, err := parseBrokerID(name)
 		return Subject{Kind: kind, Broker: broker}, err
 	}
 	return Subject{Kind: kind}, nil
@@ -136,12 +136,12 @@ func parseReplicaSubject(name string) (Subject, error) {
 		return s, err
 	}
 	s.Kind = ReplicaSubject
-	s.Broker, err = parseBroker(name[separator+1:])
+	s.Broker, err = parseBrokerID(name[separator+1:])
 	return s, err
 }
 
-// parseBroker parses a broker ID, which must not be negative.
-func parseBroker(text string) (int32, error) {
+// parseBrokerID parses a broker ID, which must not be negative.
+func parseBrokerID(text string) (int32, error) {
 	id, err := strconv.ParseInt(text, 10, 32)
 	if err != nil || id < 0 {
 		return 0, fmt.Errorf("%q is not a broker id", text)

@@ -81,8 +81,8 @@ func (h *History) trackDeletions(r *Record) int64 {
 	}
 
 	h.deletions.apply(r)
-	bytes := h.deletions.copied
-	h.deletions.copied = 0
+	bytes := h.deletions.copiedBytes
+	h.deletions.copiedBytes = 0
 	return bytes
 }
 
@@ -280,11 +280,11 @@ func (d *deletionTracker) startTracking(topic string, before *Moment) {
 
 // stopTracking forgets a topic. Like Kafka, it leaves the topic in topicsIneligibleForDeletion.
 func (d *deletionTracker) stopTracking(topic string) {
-	cow.Remove(&d.TopicsToBeDeleted.s, d.gen, topic)
-	cow.Remove(&d.TopicsWithDeletionStarted.s, d.gen, topic)
-	cow.Remove(&d.DoubtedDeletions.s, d.gen, topic)
+	cow.Remove(&d.TopicsToBeDeleted.names, d.gen, topic)
+	cow.Remove(&d.TopicsWithDeletionStarted.names, d.gen, topic)
+	cow.Remove(&d.DoubtedDeletions.names, d.gen, topic)
 	cow.Remove(&d.topics, d.gen, topic)
-	d.last = nil // the Cluster may have cached the topic
+	d.lastTopic = nil // the Cluster may have cached the topic
 }
 
 // markStarted records that the controller has started to delete a topic.
@@ -308,7 +308,7 @@ func (d *deletionTracker) markStarted(topic string) {
 
 // markDoubted records that kstate can't tell which brokers have deleted their replicas of a topic.
 func (d *deletionTracker) markDoubted(topic string) {
-	cow.Put(&d.DoubtedDeletions.s, d.gen, topic, struct{}{})
+	cow.Put(&d.DoubtedDeletions.names, d.gen, topic, struct{}{})
 }
 
 // movePartition sets a partition's state if its topic is tracked.
@@ -348,7 +348,7 @@ func (d *deletionTracker) copyPartition(tp TopicPartition, from *Partition) {
 	d.UpdateAssignment(tp, *from.Assignment)
 	d.SetReassigning(tp, from.Reassigning)
 
-	_, p := d.edit(tp)
+	_, p := d.editPartition(tp)
 	p.Leadership = from.Leadership
 	p.Unreadable = from.Unreadable
 	p.unseen = from.unseen
@@ -414,12 +414,12 @@ func (d *deletionTracker) overlay(znodes *View, policy finishedDeletionPolicy) *
 	// A tracked topic that has no deletion request in ZooKeeper is either finished or still queued
 	// in the controller's memory.
 	omitted := map[string]bool{}
-	for name := range cow.Changed(&znodes.TopicsToBeDeleted.s, &tracked.TopicsToBeDeleted.s) {
+	for name := range cow.Changed(&znodes.TopicsToBeDeleted.names, &tracked.TopicsToBeDeleted.names) {
 		if policy == omitFinishedDeletions && !znodes.KnowsTopic(name) {
 			omitted[name] = true
-			cow.Remove(&c.InferredDeletions.s, c.gen, name)
-			cow.Remove(&c.TopicsWithDeletionStarted.s, c.gen, name)
-			cow.Remove(&c.DoubtedDeletions.s, c.gen, name)
+			cow.Remove(&c.InferredDeletions.names, c.gen, name)
+			cow.Remove(&c.TopicsWithDeletionStarted.names, c.gen, name)
+			cow.Remove(&c.DoubtedDeletions.names, c.gen, name)
 		} else {
 			c.QueueTopicDeletion(name)
 		}
@@ -442,11 +442,11 @@ func (c *Cluster) replaceTopic(t *Topic) {
 	}
 
 	if existed && old.Known {
-		c.addCounts(old, -1)
+		c.addTopicCounts(old, -1)
 	} else {
 		c.TopicCount++
 	}
-	c.addCounts(t, +1)
+	c.addTopicCounts(t, +1)
 }
 
 // copyIneligible updates which topics are ineligible for deletion, preferring the tracked state

@@ -180,7 +180,7 @@ func (v HistoryView) Edges(n int) Edges {
 
 // Thaw returns a mutable copy of the frozen view v. The copy does not index the view's topics by
 // ID, so Cluster.TopicName won't find them.
-func (v *View) Thaw() *Cluster { return &Cluster{View: *v, gen: v.frozen + 1} }
+func (v *View) Thaw() *Cluster { return &Cluster{View: *v, gen: v.frozenGen + 1} }
 
 // Apply performs the state change that a MovePartition or MoveReplica step describes. It ignores
 // all other steps.
@@ -218,7 +218,7 @@ func (v *View) Digest() uint32 {
 		v.TopicsIneligibleForDeletion.Len(),
 	}
 
-	sum := v.edits
+	sum := v.editCount
 	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], totals} {
 		for _, n := range counts {
 			sum = sum*fnvPrime + uint32(n)

@@ -41,7 +41,7 @@ func (p Pattern) InLine(x fmt.Stringer) bool {
 	if p.In(x.String()) {
 		return true
 	}
-	former := formerLine(x)
+	former := formerLogLine(x)
 	return former != "" && p.In(former)
 }
 

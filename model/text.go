@@ -69,7 +69,7 @@ func ParseIDs(text, separator string) ([]int32, error) {
 
 	var ids []int32
 	for part := range strings.SplitSeq(text, separator) {
-		id, err := parseBroker(strings.TrimSpace(part))
+		id, err := parseBrokerID(strings.TrimSpace(part))
 		if err != nil {
 			return nil, err
 		}

@@ -28,7 +28,7 @@ func EncodeReassignPartitions(list []PartitionReassignment) []byte {
 		w.ints("replicas", entry.Replicas)
 		w.close('}')
 	}
-	return w.close(']').close('}').b
+	return w.close(']').close('}').buf
 }
 
 // DecodeReassignPartitions decodes /admin/reassign_partitions. If a partition has several entries,
@@ -272,7 +272,7 @@ func encodePartitionList(list []TopicPartition) []byte {
 		w.beginItem()
 		w.open('{').str("topic", tp.Topic).int("partition", int64(tp.Partition)).close('}')
 	}
-	return w.close(']').close('}').b
+	return w.close(']').close('}').buf
 }
 
 // decodePartitionList reads the format that encodePartitionList writes, and drops duplicates.

@@ -39,7 +39,7 @@ func EncodeBroker(b *Broker, version, jmxPort int32, timestampMs int64) []byte {
 	w.array("endpoints")
 	for _, e := range b.Endpoints {
 		w.beginItem()
-		w.b = appendJSONString(w.b, e.String())
+		w.buf = appendJSONString(w.buf, e.String())
 	}
 	w.close(']')
 
@@ -61,7 +61,7 @@ func EncodeBroker(b *Broker, version, jmxPort int32, timestampMs int64) []byte {
 
 	w.int("version", int64(version))
 	w.str("timestamp", strconv.FormatInt(timestampMs, 10))
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 func writeSupportedFeatures(w *jsonWriter, features map[string]VersionRange) {

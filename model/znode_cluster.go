@@ -11,7 +11,7 @@ import (
 // Kafka: ClusterIdZNode.toJson.
 func EncodeClusterID(id string) []byte {
 	var w jsonWriter
-	return w.open('{').str("version", "1").str("id", id).close('}').b
+	return w.open('{').str("version", "1").str("id", id).close('}').buf
 }
 
 // DecodeClusterID returns the cluster ID stored in /cluster/id.
@@ -53,7 +53,7 @@ func EncodeProducerIDBlock(b ProducerIDBlock) []byte {
 	w.int("broker", int64(b.Broker))
 	w.str("block_start", strconv.FormatInt(b.First, 10))
 	w.str("block_end", strconv.FormatInt(b.Last(), 10))
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // DecodeProducerIDBlock decodes /latest_producer_id_block. It returns an error for null data,
@@ -132,7 +132,7 @@ func EncodeFeatures(f FinalizedFeatures) []byte {
 
 	w.int("version", int64(f.Version))
 	w.int("status", int64(f.Status))
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // DecodeFeatures decodes version 1 or 2 of /feature. On success, the Features map is never nil.

@@ -16,7 +16,7 @@ func EncodeConfig(config map[string]string) []byte {
 	for _, name := range slices.Sorted(maps.Keys(config)) {
 		w.str(name, config[name])
 	}
-	return w.close('}').close('}').b
+	return w.close('}').close('}').buf
 }
 
 // DecodeConfig decodes an entity's config znode. Null data, invalid JSON and JSON without a
@@ -28,7 +28,7 @@ func DecodeConfig(path string, data []byte) (map[string]string, error) {
 	if data == nil || scanConfig(data, config) {
 		return config, nil
 	}
-	return decodeConfig(path, data)
+	return decodeConfigSlow(path, data)
 }
 
 // scanConfig decodes the compact JSON that Kafka itself writes into config, which may be nil if the
@@ -37,7 +37,7 @@ func DecodeConfig(path string, data []byte) (map[string]string, error) {
 //
 //	{"version":1,"config":{"cleanup.policy":"compact","retention.ms":"1000"}}
 //
-// For any other data it returns false, and the caller must discard config and use decodeConfig.
+// For any other data it returns false, and the caller must discard config and use decodeConfigSlow.
 func scanConfig(data []byte, config map[string]string) bool {
 	rest, ok := bytes.CutPrefix(data, []byte(`{"version":1,"config":{`))
 	if !ok {
@@ -63,8 +63,8 @@ func scanConfig(data []byte, config map[string]string) bool {
 	return !s.failed && s.pos == len(rest)
 }
 
-// decodeConfig is the slow path of DecodeConfig, which uses the full parser.
-func decodeConfig(path string, data []byte) (map[string]string, error) {
+// decodeConfigSlow is the slow path of DecodeConfig, which uses the full parser.
+func decodeConfigSlow(path string, data []byte) (map[string]string, error) {
 	root, isJSON, jsonErr := readLenientJSON(path, data)
 	if jsonErr != nil {
 		return nil, jsonErr
@@ -96,7 +96,7 @@ type ConfigChange struct {
 // Kafka: ConfigEntityChangeNotificationSequenceZNode.encode.
 func EncodeConfigChange(entityPath string) []byte {
 	var w jsonWriter
-	return w.open('{').int("version", 2).str("entity_path", entityPath).close('}').b
+	return w.open('{').int("version", 2).str("entity_path", entityPath).close('}').buf
 }
 
 // DecodeConfigChange decodes a version 1 or 2 config change notification and reports whether one is

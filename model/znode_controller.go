@@ -32,7 +32,7 @@ func EncodeController(version, broker int32, timestampMs int64, kraftEpoch int32
 	if version >= 2 {
 		w.int("kraftControllerEpoch", int64(kraftEpoch))
 	}
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // EncodeOutsider is like EncodeController, but for a controller that is not a broker. It adds the
@@ -46,7 +46,7 @@ func EncodeOutsider(id int32, timestampMs int64) []byte {
 	w.str("timestamp", strconv.FormatInt(timestampMs, 10))
 	w.int("kraftControllerEpoch", noKRaftEpoch)
 	w.str("by", "kstate")
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // DecodeController returns the active controller's ID from the data in /controller and reports
@@ -134,7 +134,7 @@ func DecodeControllerEpoch(path string, data []byte) (int32, error) {
 	if problem != "" {
 		return 0, &DecodeError{
 			Path:     path,
-			Value:    shorten(string(data)),
+			Value:    shortenForError(string(data)),
 			Category: problem,
 			Reason:   "the epoch is not a decimal number of 32 bits",
 		}

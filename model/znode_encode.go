@@ -16,20 +16,20 @@ import (
 //	var w jsonWriter
 //	w.open('{').int("version", 1).ints("isr", []int32{1, 2}).close('}')
 type jsonWriter struct {
-	b          []byte // the output so far
+	buf        []byte // the output so far
 	needsComma bool   // the next field or element is not the first in its object or array
 }
 
 // open starts an object or array with the given bracket.
 func (w *jsonWriter) open(bracket byte) *jsonWriter {
-	w.b = append(w.b, bracket)
+	w.buf = append(w.buf, bracket)
 	w.needsComma = false
 	return w
 }
 
 // close ends an object or array with the given bracket.
 func (w *jsonWriter) close(bracket byte) *jsonWriter {
-	w.b = append(w.b, bracket)
+	w.buf = append(w.buf, bracket)
 	w.needsComma = true
 	return w
 }
@@ -37,7 +37,7 @@ func (w *jsonWriter) close(bracket byte) *jsonWriter {
 // beginItem writes the comma, if one is needed, before a field or an array element.
 func (w *jsonWriter) beginItem() {
 	if w.needsComma {
-		w.b = append(w.b, ',')
+		w.buf = append(w.buf, ',')
 	}
 	w.needsComma = true
 }
@@ -45,17 +45,17 @@ func (w *jsonWriter) beginItem() {
 // key starts a field. The caller must write its value next.
 func (w *jsonWriter) key(name string) *jsonWriter {
 	w.beginItem()
-	w.b = appendJSONString(w.b, name)
-	w.b = append(w.b, ':')
+	w.buf = appendJSONString(w.buf, name)
+	w.buf = append(w.buf, ':')
 	return w
 }
 
 // numericKey is like key for a name that is a number, such as "7". It avoids allocating a string.
 func (w *jsonWriter) numericKey(number int32) *jsonWriter {
 	w.beginItem()
-	w.b = append(w.b, '"')
-	w.b = strconv.AppendInt(w.b, int64(number), 10)
-	w.b = append(w.b, '"', ':')
+	w.buf = append(w.buf, '"')
+	w.buf = strconv.AppendInt(w.buf, int64(number), 10)
+	w.buf = append(w.buf, '"', ':')
 	return w
 }
 
@@ -63,19 +63,19 @@ func (w *jsonWriter) numericKey(number int32) *jsonWriter {
 
 func (w *jsonWriter) int(name string, value int64) *jsonWriter {
 	w.key(name)
-	w.b = strconv.AppendInt(w.b, value, 10)
+	w.buf = strconv.AppendInt(w.buf, value, 10)
 	return w
 }
 
 func (w *jsonWriter) str(name, value string) *jsonWriter {
 	w.key(name)
-	w.b = appendJSONString(w.b, value)
+	w.buf = appendJSONString(w.buf, value)
 	return w
 }
 
 func (w *jsonWriter) null(name string) *jsonWriter {
 	w.key(name)
-	w.b = append(w.b, "null"...)
+	w.buf = append(w.buf, "null"...)
 	return w
 }
 
@@ -95,7 +95,7 @@ func (w *jsonWriter) intArray(values []int32) *jsonWriter {
 	w.open('[')
 	for _, value := range values {
 		w.beginItem()
-		w.b = strconv.AppendInt(w.b, int64(value), 10)
+		w.buf = strconv.AppendInt(w.buf, int64(value), 10)
 	}
 	return w.close(']')
 }

@@ -91,8 +91,8 @@ const (
 	maxShownFieldBytes = 160
 )
 
-// shorten truncates a value for use in an error message.
-func shorten(s string) string { return truncateWithEllipsis(s, maxShownValueBytes) }
+// shortenForError truncates a value for use in an error message.
+func shortenForError(s string) string { return truncateWithEllipsis(s, maxShownValueBytes) }
 
 // truncateWithEllipsis returns s if it fits in maxBytes. Otherwise it cuts s at a character boundary
 // and appends an ellipsis, so that the result fits.

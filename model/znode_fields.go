@@ -23,7 +23,7 @@ func readJSON(path string, data []byte) (jsonNode, *DecodeError) {
 }
 
 func notJSONError(path string, data []byte, cause *jsonSyntaxError) *DecodeError {
-	return &DecodeError{Path: path, Value: shorten(string(data)), Category: NotJSON, Reason: cause.Error()}
+	return &DecodeError{Path: path, Value: shortenForError(string(data)), Category: NotJSON, Reason: cause.Error()}
 }
 
 // readLenientJSON is like readJSON, but for znodes that Kafka treats as empty if they hold invalid
@@ -85,7 +85,7 @@ func newFieldReader(path string, root *jsonNode) *fieldReader {
 		r.obj = &jsonNode{}
 		r.err = &DecodeError{
 			Path:     path,
-			Value:    shorten(root.raw),
+			Value:    shortenForError(root.raw),
 			Category: NotObject,
 			Reason:   "the payload is " + root.kind.String() + ", not an object",
 		}
@@ -116,7 +116,7 @@ func (r *fieldReader) newError(field, value string, category DecodeCategory, rea
 	return &DecodeError{
 		Path:     r.path,
 		Field:    truncateWithEllipsis(r.prefix+field, maxShownFieldBytes),
-		Value:    shorten(value),
+		Value:    shortenForError(value),
 		Category: category,
 		Reason:   reason,
 	}

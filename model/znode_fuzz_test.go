@@ -61,7 +61,7 @@ func FuzzDecodeBroker(f *testing.F) {
 func FuzzDecodeTopic(f *testing.F) {
 	fuzzDecoder(f, func(path string, data []byte) error {
 		scanned, present, err := DecodeTopic(path, data)
-		tree, treePresent, treeErr := decodeTopic(path, data)
+		tree, treePresent, treeErr := decodeTopicSlow(path, data)
 		if present != treePresent || (err == nil) != (treeErr == nil) || string(EncodeTopic(scanned)) != string(EncodeTopic(tree)) {
 			return errors.New("scan and tree differ")
 		}
@@ -72,7 +72,7 @@ func FuzzDecodeTopic(f *testing.F) {
 func FuzzDecodePartitionState(f *testing.F) {
 	fuzzDecoder(f, func(path string, data []byte) error {
 		l, present, err := DecodePartitionState(path, data)
-		tree, treePresent, treeErr := decodePartitionState(path, data)
+		tree, treePresent, treeErr := decodePartitionStateSlow(path, data)
 		if present != treePresent || (err == nil) != (treeErr == nil) || !l.Equal(tree.LeaderAndIsr) || l.ControllerEpoch != tree.ControllerEpoch {
 			return errors.New("scan and tree differ")
 		}

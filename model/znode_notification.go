@@ -22,7 +22,7 @@ func EncodeLogDirEvent(broker int32) []byte {
 	w.int("version", 1)
 	w.int("broker", int64(broker))
 	w.int("event", logDirFailureEvent)
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // DecodeLogDirEvent returns the broker ID in a log directory failure notification and reports

@@ -134,7 +134,7 @@ func TestScanAgreesWithTree(t *testing.T) {
 		data := mutated(t, string(EncodePartitionState(drawStateZnode(t))))
 		var scanned LeaderIsrAndControllerEpoch
 		if scanPartitionState(data, &scanned) {
-			l, present, err := decodePartitionState("/s", data)
+			l, present, err := decodePartitionStateSlow("/s", data)
 			if !present {
 				t.Fatalf("%q: scanned %+v, the tree has none", data, scanned)
 			}
@@ -143,7 +143,7 @@ func TestScanAgreesWithTree(t *testing.T) {
 		data = mutated(t, string(EncodeTopic(drawTopicZnode(t))))
 		var topic TopicAssignment
 		if scanTopic(data, &topic) {
-			tree, present, err := decodeTopic("/t", data)
+			tree, present, err := decodeTopicSlow("/t", data)
 			if !present {
 				t.Fatalf("%q: scanned %+v, the tree has none", data, topic)
 			}
@@ -155,7 +155,7 @@ func TestScanAgreesWithTree(t *testing.T) {
 			if _, err := readJSON("/c", data); err != nil {
 				t.Fatalf("%q: scanned %v, but %v", data, settings, err)
 			}
-			tree, err := decodeConfig("/c", data)
+			tree, err := decodeConfigSlow("/c", data)
 			sameAgain(t, string(data), tree, settings, err)
 		}
 	})

@@ -12,7 +12,7 @@ func EncodePartitionState(l LeaderIsrAndControllerEpoch) []byte {
 		baseBytes       = 96
 		bytesPerReplica = 4
 	)
-	w := jsonWriter{b: make([]byte, 0, baseBytes+bytesPerReplica*len(l.ISR))}
+	w := jsonWriter{buf: make([]byte, 0, baseBytes+bytesPerReplica*len(l.ISR))}
 
 	w.open('{')
 	w.int("controller_epoch", int64(l.ControllerEpoch))
@@ -23,7 +23,7 @@ func EncodePartitionState(l LeaderIsrAndControllerEpoch) []byte {
 	}
 	w.int("leader_epoch", int64(l.LeaderEpoch))
 	w.ints("isr", l.ISR)
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // DecodePartitionState decodes a partition's state znode and reports whether it holds a leader and
@@ -34,12 +34,12 @@ func DecodePartitionState(path string, data []byte) (l LeaderIsrAndControllerEpo
 	if scanPartitionState(data, &l) {
 		return l, true, nil
 	}
-	return decodePartitionState(path, data)
+	return decodePartitionStateSlow(path, data)
 }
 
-// decodePartitionState is the slow path of DecodePartitionState. It uses the full parser, so it
+// decodePartitionStateSlow is the slow path of DecodePartitionState. It uses the full parser, so it
 // handles any data.
-func decodePartitionState(path string, data []byte) (LeaderIsrAndControllerEpoch, bool, error) {
+func decodePartitionStateSlow(path string, data []byte) (LeaderIsrAndControllerEpoch, bool, error) {
 	root, isJSON, jsonErr := readLenientJSON(path, data)
 	if jsonErr != nil {
 		return LeaderIsrAndControllerEpoch{}, false, jsonErr
@@ -79,7 +79,7 @@ func (r *fieldReader) recoveryState() RecoveryState {
 
 // scanPartitionState decodes the compact JSON that Kafka itself writes, with its keys in any order,
 // into l. It is much faster than the full parser. For any other data it returns false, and the
-// caller must discard l and use decodePartitionState.
+// caller must discard l and use decodePartitionStateSlow.
 func scanPartitionState(data []byte, l *LeaderIsrAndControllerEpoch) bool {
 	// One bit for each field, to detect repeated and missing fields.
 	const (

@@ -54,7 +54,7 @@ func EncodeTopic(t TopicAssignment) []byte {
 	writeReplicaLists(w, "adding_replicas", inScalaMapOrder(adding), addingOf)
 	writeReplicaLists(w, "removing_replicas", inScalaMapOrder(removing), removingOf)
 	w.int("version", 3)
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // EncodeTopicV1 returns the data for a version 1 topic znode, as written by Kafka 2.3 and earlier.
@@ -63,7 +63,7 @@ func EncodeTopicV1(t TopicAssignment) []byte {
 	w := newTopicWriter(t)
 	w.open('{').int("version", 1)
 	writeReplicaLists(w, "partitions", t.Partitions, replicasOf)
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // EncodeTopicV2 returns the data for a version 2 topic znode, as written by Kafka 2.4 to 2.7. It
@@ -74,7 +74,7 @@ func EncodeTopicV2(t TopicAssignment) []byte {
 	writeReplicaLists(w, "partitions", t.Partitions, replicasOf)
 	writeReplicaLists(w, "adding_replicas", withNonEmptyList(t.Partitions, addingOf), addingOf)
 	writeReplicaLists(w, "removing_replicas", withNonEmptyList(t.Partitions, removingOf), removingOf)
-	return w.close('}').b
+	return w.close('}').buf
 }
 
 // newTopicWriter returns a writer whose buffer is usually big enough for t's znode.
@@ -83,7 +83,7 @@ func newTopicWriter(t TopicAssignment) *jsonWriter {
 		baseBytes         = 128
 		bytesPerPartition = 24
 	)
-	return &jsonWriter{b: make([]byte, 0, baseBytes+bytesPerPartition*len(t.Partitions))}
+	return &jsonWriter{buf: make([]byte, 0, baseBytes+bytesPerPartition*len(t.Partitions))}
 }
 
 // A replicaListSelector picks one of a partition's three lists of brokers.
@@ -171,11 +171,11 @@ func DecodeTopic(path string, data []byte) (t TopicAssignment, present bool, err
 	if scanTopic(data, &t) {
 		return t, true, nil
 	}
-	return decodeTopic(path, data)
+	return decodeTopicSlow(path, data)
 }
 
-// decodeTopic is the slow path of DecodeTopic. It uses the full parser, so it handles any data.
-func decodeTopic(path string, data []byte) (TopicAssignment, bool, error) {
+// decodeTopicSlow is the slow path of DecodeTopic. It uses the full parser, so it handles any data.
+func decodeTopicSlow(path string, data []byte) (TopicAssignment, bool, error) {
 	root, isJSON, jsonErr := readLenientJSON(path, data)
 	if jsonErr != nil {
 		return TopicAssignment{}, false, jsonErr

@@ -28,7 +28,7 @@ type topicSpans struct {
 
 // scanTopic decodes the compact JSON that Kafka itself writes, with its keys in any order, into t.
 // It is much faster than the full parser. For any other data it returns false, and the caller must
-// discard t and use decodeTopic.
+// discard t and use decodeTopicSlow.
 func scanTopic(data []byte, t *TopicAssignment) bool {
 	// One bit for each field, to detect repeated and missing fields.
 	const (
