@@ -16,7 +16,7 @@ import (
 // Kafka: KafkaController.partitionOnFeatureCompatibility.
 func (kc *controller) partitionOnFeatureCompatibility(brokers []model.Broker) []model.Broker {
 	return slices.DeleteFunc(slices.Clone(brokers), func(b model.Broker) bool {
-		feature := firstIncompatibleFeature(b.Features, kc.finalized)
+		feature := firstIncompatibleFeature(b.Features, kc.finalizedFeatures)
 		if feature == "" {
 			return false
 		}
@@ -34,7 +34,7 @@ func (kc *controller) processBrokerChange() error {
 	if err != nil {
 		return err
 	}
-	if !kc.settleProtocol(registered) {
+	if !kc.probeProtocolIfUnknown(registered) {
 		return nil // this runs again once the controller knows which protocol the brokers speak
 	}
 
@@ -185,7 +185,7 @@ func (kc *controller) onBrokerStartup(started []int32) error {
 	if err := kc.maybeResumeReassignments(targetsStartedBroker); err != nil {
 		return err
 	}
-	if toDelete := kc.deletion.ofQueuedTopics(replicas); len(toDelete) > 0 {
+	if toDelete := kc.deletion.replicasOfQueuedTopics(replicas); len(toDelete) > 0 {
 		kc.logf(controllerLogger, model.Info,
 			"some replicas %v for topics scheduled for deletion are on the newly restarted brokers: "+
 				"signaling restart of topic deletion", toDelete)
@@ -381,9 +381,9 @@ func (cc *controllerContext) checkShutdownRequest(id int32, epoch int64) error {
 		// Kafka looks up the epoch before it checks that the broker exists.
 		return &missingValue{fmt.Sprintf("the epoch of broker %d", id)}
 	case known == nil:
-		return failKafka(model.ErrBrokerNotAvailable, "broker %d doesn't exist", id)
+		return kafkaFailuref(model.ErrBrokerNotAvailable, "broker %d doesn't exist", id)
 	case hasEpoch && epoch < known.Epoch:
-		return failKafka(model.ErrStaleBrokerEpoch,
+		return kafkaFailuref(model.ErrStaleBrokerEpoch,
 			"received stale broker epoch %d, the registered one is %d", epoch, known.Epoch)
 	}
 	return nil
@@ -393,7 +393,7 @@ func (cc *controllerContext) checkShutdownRequest(id int32, epoch int64) error {
 // /log_dir_event_notification. The notifications are deleted even if handling them fails.
 // Kafka: KafkaController.processLogDirEventNotification.
 func (kc *controller) processLogDirEventNotification() error {
-	notifications, err := kc.zk.notifications(model.LogDirEventNotificationPath)
+	notifications, err := kc.zk.listNotifications(model.LogDirEventNotificationPath)
 	if err != nil {
 		return err
 	}

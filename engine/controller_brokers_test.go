@@ -28,7 +28,7 @@ func TestBrokerChangeLogsOnlyWhatHasChanged(t *testing.T) {
 	b.succeed(b.e.controller.processBrokerChange)
 	b.wantLogged("updated broker epochs", 0)
 
-	b.e.controller.finalized = map[string]int16{"f": 1}
+	b.e.controller.finalizedFeatures = map[string]int16{"f": 1}
 	b.register(model.Broker{ID: 4, Endpoints: broker.Endpoints})
 	b.register(model.Broker{ID: 5, Endpoints: broker.Endpoints, Features: map[string]model.VersionRange{"f": {Min: 1, Max: 1}}})
 	b.succeed(b.e.controller.processBrokerChange)

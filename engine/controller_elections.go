@@ -20,7 +20,7 @@ func (kc *controller) processReplicaLeaderElection(ev *model.ReplicaLeaderElecti
 	fromClient := ev.Request != nil
 	if !kc.isActive() {
 		if fromClient {
-			kc.clients.reply(ev.RequestID, notController(ev.Request))
+			kc.clients.reply(ev.RequestID, notControllerElectionResponse(ev.Request))
 		}
 		return nil
 	}
@@ -80,13 +80,13 @@ func (kc *controller) readElectionScope(
 	if err != nil {
 		return electionScope{}, false, err
 	}
-	return electionScope{kind: model.PreferredElection, partitions: sortTPs(listed)}, true, nil
+	return electionScope{kind: model.PreferredElection, partitions: sortUniquePartitions(listed)}, true, nil
 }
 
 // scopeOfElectLeaders returns the scope of an ElectLeaders request.
 func (cc *controllerContext) scopeOfElectLeaders(request *model.ElectLeaders) electionScope {
 	if request.Partitions != nil {
-		return electionScope{kind: request.Type, partitions: sortTPs(slices.Clone(request.Partitions))}
+		return electionScope{kind: request.Type, partitions: sortUniquePartitions(slices.Clone(request.Partitions))}
 	}
 
 	// Kafka takes "all partitions" from the metadata cache, which lacks those that never had a leader.
@@ -98,7 +98,7 @@ func (cc *controllerContext) scopeOfElectLeaders(request *model.ElectLeaders) el
 			}
 		}
 	}
-	return electionScope{kind: request.Type, partitions: sortTPs(all), wholeCluster: true}
+	return electionScope{kind: request.Type, partitions: sortUniquePartitions(all), wholeCluster: true}
 }
 
 // electionResultsByPartition holds the results to report to the client that asked for elections.
@@ -148,12 +148,12 @@ func (cc *controllerContext) isElectionNeeded(
 		return false, neverLedf(tp, "the leadership of %s", tp)
 	}
 	if kind == model.UncleanElection {
-		return uncleanNeeded(&cc.View, p), nil
+		return needsUncleanElection(&cc.View, p), nil
 	}
 	if len(p.Assignment.Replicas) == 0 {
 		return false, &missingValue{"the preferred replica of " + tp.String()}
 	}
-	return preferredNeeded(p), nil
+	return needsPreferredElection(p), nil
 }
 
 // processOperatorTransition hands an illegal transition to a state machine, so that the operator can
@@ -184,7 +184,7 @@ func (kc *controller) processOperatorTransition(ev *model.OperatorTransition) er
 func (kc *controller) processOperatorElection(ev *model.OperatorElection) error {
 	toElect := make([]model.TopicPartition, 0, len(ev.Partitions))
 	for _, tp := range ev.Partitions {
-		if code, why := electable(&kc.ctx.View, ev.Strategy, tp); code != model.ErrNone {
+		if code, why := checkElectable(&kc.ctx.View, ev.Strategy, tp); code != model.ErrNone {
 			kc.logf(controllerLogger, model.Info, "no %s election for partition %s: %s: %s", ev.Strategy, tp, code, why)
 			continue
 		}
@@ -198,7 +198,7 @@ func (kc *controller) processOperatorElection(ev *model.OperatorElection) error 
 // electionResult converts the outcome of one partition's election to its result in the response.
 func electionResult(tp model.TopicPartition, elected outcome, kind model.ElectionType) model.ElectionResult {
 	if elected.err == nil {
-		return model.ElectionResult{TopicPartition: tp, Leader: elected.record.Leader}
+		return model.ElectionResult{TopicPartition: tp, Leader: elected.leaderAndIsr.Leader}
 	}
 
 	// A stateChangeFailed means that the partition's own situation, such as the lack of a suitable
@@ -313,7 +313,7 @@ func (kc *controller) fetchPendingPreferredReplicaElections() ([]model.TopicPart
 	}
 
 	var pending []model.TopicPartition
-	for _, tp := range sortTPs(listed) {
+	for _, tp := range sortUniquePartitions(listed) {
 		replicas := kc.ctx.Assignment(tp).Replicas
 		if len(replicas) == 0 {
 			continue
@@ -342,7 +342,7 @@ func (kc *controller) processAutoPreferredReplicaLeaderElection() error {
 	err := kc.checkAndTriggerAutoLeaderRebalance()
 
 	// The scheduler has stopped if the controller has resigned during the check.
-	if kc.scheduling {
+	if kc.schedulerStarted {
 		kc.scheduleAutoLeaderRebalanceTask(kc.cfg.ImbalanceCheckInterval)
 	}
 	return err
@@ -408,6 +408,6 @@ func (kc *controller) partitionsByPreferredLeader() (map[int32][]model.TopicPart
 // canElectPreferredLeader reports whether a preferred election for p would succeed, judging by the
 // in-memory state. The partition's leader and ISR must be known.
 func (cc *controllerContext) canElectPreferredLeader(tp model.TopicPartition, p *model.Partition) bool {
-	c := candidacy{tp: tp, record: &p.Leadership.LeaderAndIsr, assignment: *p.Assignment}
+	c := candidacy{tp: tp, leaderAndIsr: &p.Leadership.LeaderAndIsr, assignment: *p.Assignment}
 	return elect(cc, model.PreferredStrategy, c).New != nil
 }

@@ -22,7 +22,7 @@ type electionCodes map[model.TopicPartition]model.KafkaError
 // electByClient asks for preferred leaders, of all partitions if none is given.
 func (b *bench) electByClient(tps ...model.TopicPartition) (electionCodes, error) {
 	request := &model.ElectLeaders{Type: model.PreferredElection, Partitions: tps}
-	b.e.clients.asks[1] = request
+	b.e.clients.unanswered[1] = request
 	err := b.run(func() error {
 		return b.e.controller.processReplicaLeaderElection(&model.ReplicaLeaderElection{Trigger: model.AdminClientTriggered, RequestID: 1, Request: request})
 	})
@@ -122,7 +122,7 @@ func TestOperatorTransitionIsRefusedAndNeverMade(t *testing.T) {
 	} {
 		b := imbalancedCluster(t)
 		if c.standby {
-			b.e.controller.active = 1
+			b.e.controller.activeControllerID = 1
 		}
 		c.transition.TopicPartition = t0
 		b.succeed(func() error {

@@ -28,7 +28,7 @@ func (kc *controller) process(ev model.Event) error {
 	// A controller that is not a broker must resign for good once a broker registers with its ID.
 	_, brokerHasOurID := errors.AsType[*idTaken](err)
 	if brokerHasOurID && kc.disqualified == nil {
-		if resignErr := kc.bar(err); resignErr != nil {
+		if resignErr := kc.disqualify(err); resignErr != nil {
 			return resignErr
 		}
 	}
@@ -51,12 +51,12 @@ func (kc *controller) dispatch(ev model.Event) error {
 	case *model.Expire:
 		// This event has cleared the queue, so it responds to the requests that were in it. The
 		// corrections for a step that the operator has discarded can't be written any more.
-		kc.clients.answerPreempted()
+		kc.clients.sendStoredResponses()
 		kc.restoration = restoration{}
 		return kc.processExpire()
 	case *model.ShutdownEventThread:
 		// This event has cleared the queue too, but it still has a session for the last writes.
-		kc.clients.answerPreempted()
+		kc.clients.sendStoredResponses()
 		restoreErr := kc.restoreBeforeResigning()
 		repairErr := kc.repairAssignments()
 		kc.onControllerResignation()
@@ -152,5 +152,5 @@ func (kc *controller) dispatchWhileActive(ev model.Event) error {
 	case *model.OperatorElection:
 		return kc.processOperatorElection(ev)
 	}
-	return illegalf("no handler for event %s", ev)
+	return illegalStatef("no handler for event %s", ev)
 }

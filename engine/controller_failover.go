@@ -70,7 +70,7 @@ func (kc *controller) onControllerFailover() error {
 	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), nil); err != nil {
 		return err
 	}
-	if err := kc.replicas.startup(kc.failoverCache.resumes()); err != nil {
+	if err := kc.replicas.startup(kc.failoverCache.isResuming()); err != nil {
 		return err
 	}
 	if err := kc.partitions.startup(); err != nil {
@@ -95,13 +95,13 @@ func (kc *controller) resumePendingWork() error {
 	}
 
 	kc.logf(controllerLogger, model.Info, "starting the controller scheduler")
-	if kc.scheduling {
+	if kc.schedulerStarted {
 		// This process has lost the role before without resigning (see triggerControllerMove).
-		return illegalf("this scheduler has already been started")
+		return illegalStatef("this scheduler has already been started")
 	}
-	kc.scheduling = true
+	kc.schedulerStarted = true
 	if kc.cfg.AutoRebalance {
-		kc.scheduleAutoLeaderRebalanceTask(firstRebalanceMillis)
+		kc.scheduleAutoLeaderRebalanceTask(firstRebalanceDelayMillis)
 	}
 	return nil
 }
@@ -122,20 +122,20 @@ func (kc *controller) resumePreferredElection() error {
 	return err
 }
 
-// firstRebalanceMillis is the delay between a failover and the first check of the preferred leaders.
-const firstRebalanceMillis = 5000
+// firstRebalanceDelayMillis is the delay between a failover and the first check of the preferred leaders.
+const firstRebalanceDelayMillis = 5000
 
 // cancelRebalance cancels the timer for the next check of the preferred leaders.
 func (kc *controller) cancelRebalance() {
 	kc.step(&model.Alarm{Name: rebalanceAlarm, Cancel: true})
-	kc.rebalancing = false
+	kc.rebalanceTimerSet = false
 }
 
 // scheduleAutoLeaderRebalanceTask sets the timer for the next check of the preferred leaders.
 // Kafka: KafkaController.scheduleAutoLeaderRebalanceTask.
 func (kc *controller) scheduleAutoLeaderRebalanceTask(afterMillis int64) {
 	kc.step(&model.Alarm{Name: rebalanceAlarm, AfterMillis: afterMillis})
-	kc.rebalancing = true
+	kc.rebalanceTimerSet = true
 }
 
 // initializeControllerContext reads the brokers, topics and partition states from ZooKeeper into
@@ -147,7 +147,7 @@ func (kc *controller) initializeControllerContext() error {
 	if err != nil {
 		return err
 	}
-	if !kc.settleProtocol(brokers) {
+	if !kc.probeProtocolIfUnknown(brokers) {
 		brokers = nil
 	}
 	compatible := kc.partitionOnFeatureCompatibility(brokers)
@@ -171,7 +171,7 @@ func (kc *controller) initializeControllerContext() error {
 	partitions := kc.ctx.loadAssignments(topics)
 
 	// Forget what may be left from the last time that this process was the controller.
-	kc.answers.metadata.forgetDeleted(kc.gen, &kc.ctx.View)
+	kc.answers.metadata.forgetDeleted(kc.forkGeneration, &kc.ctx.View)
 	kc.ctx.ClearLeadership()
 	kc.ctx.ClearShuttingDown()
 
@@ -180,7 +180,7 @@ func (kc *controller) initializeControllerContext() error {
 	}
 
 	// Load the leaders and ISRs: from the failover cache where it has them, or else from ZooKeeper.
-	uncached, err := kc.cacheKnownStates(partitions)
+	uncached, err := kc.loadCachedStates(partitions)
 	if err != nil {
 		return err
 	}
@@ -212,7 +212,7 @@ func (cc *controllerContext) replaceBrokers(brokers []model.Broker) {
 }
 
 // loadAssignments stores the topics' assignments in memory, and returns all their partitions.
-func (cc *controllerContext) loadAssignments(topics []newTopic) []model.TopicPartition {
+func (cc *controllerContext) loadAssignments(topics []topicZnode) []model.TopicPartition {
 	partitionCount := 0
 	for _, t := range topics {
 		partitionCount += len(t.Partitions)
@@ -221,7 +221,7 @@ func (cc *controllerContext) loadAssignments(topics []newTopic) []model.TopicPar
 	partitions := make([]model.TopicPartition, 0, partitionCount)
 	for _, t := range topics {
 		for _, p := range t.Partitions {
-			tp := model.TP(t.topic, p.Partition)
+			tp := model.TP(t.name, p.Partition)
 			partitions = append(partitions, tp)
 			cc.UpdateAssignment(tp, p.ReplicaAssignment)
 			if p.IsBeingReassigned() {
@@ -279,7 +279,7 @@ func (kc *controller) updateLeaderAndIsrCache(partitions []model.TopicPartition)
 		}
 		if exists {
 			// To save memory, reuse an equal value from the failover cache if it has one.
-			states[i] = kc.failoverCache.shared(tp, state)
+			states[i] = kc.failoverCache.shareLeadership(tp, state)
 		}
 	}
 

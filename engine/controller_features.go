@@ -55,7 +55,7 @@ func (kc *controller) maybeSetupFeatureVersioning() error {
 	}
 
 	write.Data = model.EncodeFeatures(want)
-	if err := kc.zk.writePlain("write_feature", write); err != nil {
+	if err := kc.zk.writeOneUnfenced("write_feature", write); err != nil {
 		return err
 	}
 	kc.updateFeaturesOrThrow(want.Features)
@@ -72,7 +72,7 @@ func (kc *controller) updateFeaturesOrThrow(levels map[string]int16) {
 			feature, levels[feature])
 		return
 	}
-	kc.finalized = levels
+	kc.finalizedFeatures = levels
 }
 
 // firstIncompatibleFeature returns the first feature, in alphabetical order, whose finalized level is
@@ -107,7 +107,7 @@ func (kc *controller) processFeatureUpdates(ev *model.UpdateFeaturesEvent) error
 
 	// Apply the valid updates to a copy of the finalized levels.
 	levels := map[string]int16{}
-	maps.Copy(levels, kc.finalized)
+	maps.Copy(levels, kc.finalizedFeatures)
 	accepted := map[string]bool{}
 	response := &model.UpdateFeaturesResponse{}
 	for _, update := range ev.Request.Updates {
@@ -127,14 +127,14 @@ func (kc *controller) processFeatureUpdates(ev *model.UpdateFeaturesEvent) error
 		response.Features = append(response.Features, result)
 	}
 
-	if !maps.Equal(levels, kc.finalized) {
+	if !maps.Equal(levels, kc.finalizedFeatures) {
 		data := model.EncodeFeatures(model.FinalizedFeatures{
 			Version:  kc.cfg.IBP.FeatureZnodeVersion(),
 			Status:   model.FeaturesEnabled,
 			Features: levels,
 		})
 		write := model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion, Data: data}
-		if err := kc.zk.writePlain("write_feature", write); err != nil {
+		if err := kc.zk.writeOneUnfenced("write_feature", write); err != nil {
 			kc.logf(controllerLogger, model.Error, "processing of feature updates failed: %v", err)
 			failAcceptedFeatureUpdates(response, accepted, err)
 		} else {
@@ -169,7 +169,7 @@ func (kc *controller) validateFeatureUpdate(update model.FeatureUpdate) string {
 	}
 
 	newLevel := update.MaxLevel
-	oldLevel, isFinalized := kc.finalized[feature]
+	oldLevel, isFinalized := kc.finalizedFeatures[feature]
 
 	// A deletion needs no support from the controller or the brokers.
 	if newLevel < minFeatureLevel {

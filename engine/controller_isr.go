@@ -20,7 +20,7 @@ const firstAlterPartitionWithTopicIDs = 2
 // are deleted even if handling them fails.
 // Kafka: KafkaController.processIsrChangeNotification.
 func (kc *controller) processIsrChangeNotification() error {
-	notifications, err := kc.zk.notifications(model.IsrChangeNotificationPath)
+	notifications, err := kc.zk.listNotifications(model.IsrChangeNotificationPath)
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (kc *controller) processAlterPartition(ev *model.AlterPartitionReceived) er
 			accepted = append(accepted, p.tp)
 		}
 	}
-	return kc.completeReadyReassignments(sortTPs(accepted))
+	return kc.completeReadyReassignments(sortUniquePartitions(accepted))
 }
 
 // checkAlterPartitionRequest returns the error code that rejects the whole request, or ErrNone.
@@ -160,7 +160,7 @@ func (kc *controller) tryProcessAlterPartition(ev *model.AlterPartitionReceived)
 		return nil, err
 	}
 	written := recordIsrWriteResults(proposals, finished, kc.ctx.Epoch)
-	if err := kc.updateLeaderAndIsrCache(sortTPs(written)); err != nil {
+	if err := kc.updateLeaderAndIsrCache(sortUniquePartitions(written)); err != nil {
 		return nil, err
 	}
 
@@ -171,7 +171,7 @@ func (kc *controller) tryProcessAlterPartition(ev *model.AlterPartitionReceived)
 			requested = append(requested, p.tp)
 		}
 	}
-	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), sortTPs(requested)); err != nil {
+	if err := kc.sendUpdateMetadataRequest(kc.ctx.LiveOrShuttingDown(), sortUniquePartitions(requested)); err != nil {
 		return nil, err
 	}
 
@@ -196,7 +196,7 @@ func (cc *controllerContext) isrWrites(proposals []*isrProposal) ([]partitionRec
 			intent.First = p.tp
 		}
 		intent.AddISRChange(cc.Partition(p.tp).ISR(), p.proposed.ISR, cc.Assignment(p.tp).Adding)
-		writes = append(writes, partitionRecord{tp: p.tp, record: p.proposed})
+		writes = append(writes, partitionRecord{tp: p.tp, leaderAndIsr: p.proposed})
 	}
 	return writes, intent
 }
@@ -218,7 +218,7 @@ func recordIsrWriteResults(proposals []*isrProposal, finished outcomes, controll
 			p.result.Error = kafkaErrorOf(write.err)
 		default:
 			p.result.Leadership = &model.LeaderIsrAndControllerEpoch{
-				LeaderAndIsr:    write.record,
+				LeaderAndIsr:    write.leaderAndIsr,
 				ControllerEpoch: controllerEpoch,
 			}
 			written = append(written, p.tp)

@@ -60,7 +60,7 @@ func (kc *controller) maybeResumeReassignments(
 			}
 			// With Fixes.HalfDeletedTopics, a partition without a state znode doesn't stop the others.
 			err := kc.onPartitionReassignment(tp, assignment)
-			if err != nil && !kc.passOver(err) {
+			if err != nil && !kc.tolerateMissingState(err) {
 				return err
 			}
 		}
@@ -136,7 +136,7 @@ func (kc *controller) finishReassignment(tp model.TopicPartition, reassignment m
 
 	// Change only the in-memory assignment for now, so that an election picks one of the target replicas.
 	final := model.ReplicaAssignment{Replicas: reassignment.Target()}
-	kc.held.pinAssignment(tp, reassignment)
+	kc.deferredWrites.pinAssignment(tp, reassignment)
 	if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, final); err != nil {
 		return err
 	}
@@ -217,8 +217,8 @@ func (kc *controller) updateReplicaAssignmentForPartition(
 	tp model.TopicPartition, before, after model.ReplicaAssignment,
 ) error {
 	changed := assignmentsByPartition{tp.Partition: after}
-	if kc.held.canDefer(model.TopicPath(tp.Topic)) {
-		kc.held.topics[tp.Topic] = changed
+	if kc.deferredWrites.canDefer(model.TopicPath(tp.Topic)) {
+		kc.deferredWrites.topics[tp.Topic] = changed
 		return nil
 	}
 	return kc.writeTopicAssignment(tp.Topic, changed, &model.Intent{First: tp, Was: &before, Is: &after})
@@ -243,10 +243,10 @@ func (kc *controller) writeTopicAssignment(topic string, changed assignmentsByPa
 	}
 	switch result.Code {
 	case model.CodeOK:
-		kc.held.markWritable(model.TopicPath(topic))
+		kc.deferredWrites.markWritable(model.TopicPath(topic))
 		return nil
 	case model.CodeNoNode:
-		return illegalf("topic %s doesn't exist", topic)
+		return illegalStatef("topic %s doesn't exist", topic)
 	}
 	return &keeperError{result.Code, "set " + model.TopicPath(topic)}
 }
@@ -338,13 +338,13 @@ func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderI
 			return nil, &stateMissing{tp}
 		}
 		if current.ControllerEpoch > kc.ctx.Epoch {
-			return nil, failedf("leader and isr path written by another controller: "+
+			return nil, stateChangeFailedf("leader and isr path written by another controller: "+
 				"the current controller with epoch %d went through a soft failure "+
 				"and another controller was elected with epoch %d",
 				kc.ctx.Epoch, current.ControllerEpoch)
 		}
 
-		writes := []partitionRecord{{tp: tp, record: current.NewEpoch()}}
+		writes := []partitionRecord{{tp: tp, leaderAndIsr: current.NewEpoch()}}
 		finished, conflicts, err := kc.zk.updateLeaderAndIsr(writes, &model.Intent{First: tp, RaisesEpoch: true})
 		if err != nil {
 			return nil, err
@@ -357,7 +357,7 @@ func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderI
 			return nil, written.err
 		}
 
-		updated := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: written.record, ControllerEpoch: kc.ctx.Epoch}
+		updated := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: written.leaderAndIsr, ControllerEpoch: kc.ctx.Epoch}
 		return updated, kc.ctx.putPartitionLeadershipInfo(tp, updated)
 	}
 }
@@ -369,7 +369,7 @@ func (kc *controller) removePartitionFromReassigningPartitions(
 	tp model.TopicPartition, final model.ReplicaAssignment,
 ) error {
 	if !kc.ctx.IsBeingReassigned(tp) {
-		return illegalf("cannot remove a reassigning partition that is not being reassigned: %s", tp)
+		return illegalStatef("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
 
 	kc.zk.unregisterZNodeChangeHandler(model.TopicPartitionStatePath(tp))
@@ -383,8 +383,8 @@ func (kc *controller) removePartitionFromReassigningPartitions(
 // removeReassignmentRequest removes tp from /admin/reassign_partitions, provided that its entry there
 // has the given target. If writes are being coalesced, it may defer the removal (see coalesce.go).
 func (kc *controller) removeReassignmentRequest(tp model.TopicPartition, targetReplicas []int32) error {
-	if kc.held.canDefer(model.ReassignPartitionsPath) {
-		kc.held.completed[tp] = targetReplicas
+	if kc.deferredWrites.canDefer(model.ReassignPartitionsPath) {
+		kc.deferredWrites.completed[tp] = targetReplicas
 		return nil
 	}
 
@@ -394,7 +394,7 @@ func (kc *controller) removeReassignmentRequest(tp model.TopicPartition, targetR
 	if err != nil {
 		return err
 	}
-	kc.held.markWritable(model.ReassignPartitionsPath)
+	kc.deferredWrites.markWritable(model.ReassignPartitionsPath)
 	return nil
 }
 

@@ -11,10 +11,10 @@ import (
 // through the znode /admin/reassign_partitions or through the admin API. The reassignments are
 // carried out in controller_reassignment.go.
 
-// A target pairs a partition with the assignment that starts its reassignment.
-type target struct {
-	tp model.TopicPartition
-	to model.ReplicaAssignment
+// A targetAssignment pairs a partition with the assignment that starts its reassignment.
+type targetAssignment struct {
+	tp         model.TopicPartition
+	assignment model.ReplicaAssignment
 }
 
 // reassignmentResults holds an error code for each partition of a request. ErrNone means that the
@@ -25,23 +25,23 @@ type reassignmentResults = map[model.TopicPartition]model.KafkaError
 // for a cancellation, back to its original ones. A reassignment in progress is replaced: the new one
 // also starts from the original replicas. The result is false if there is nothing to cancel.
 // Kafka: KafkaController.maybeBuildReassignment.
-func (kc *controller) maybeBuildReassignment(request model.ReassignmentTarget) (target, bool) {
+func (kc *controller) maybeBuildReassignment(request model.ReassignmentTarget) (targetAssignment, bool) {
 	current := kc.ctx.Assignment(request.TopicPartition)
 
 	replicas := request.Target
 	if request.Cancel {
 		if !current.IsBeingReassigned() {
-			return target{}, false
+			return targetAssignment{}, false
 		}
 		replicas = current.Origin()
 	}
-	return target{tp: request.TopicPartition, to: current.ReassignTo(replicas)}, true
+	return targetAssignment{tp: request.TopicPartition, assignment: current.ReassignTo(replicas)}, true
 }
 
 // maybeTriggerPartitionReassignment starts the reassignments, and returns a result for each partition.
 // It returns an error only if the controller has moved or a deferred write has failed (see coalesce.go).
 // Kafka: KafkaController.maybeTriggerPartitionReassignment.
-func (kc *controller) maybeTriggerPartitionReassignment(targets []target) (reassignmentResults, error) {
+func (kc *controller) maybeTriggerPartitionReassignment(targets []targetAssignment) (reassignmentResults, error) {
 	results := reassignmentResults{}
 	err := kc.withCoalescedWrites(func() error { return kc.startReassignments(targets, results) })
 	return results, err
@@ -49,7 +49,7 @@ func (kc *controller) maybeTriggerPartitionReassignment(targets []target) (reass
 
 // startReassignments starts each reassignment and adds its outcome to results. One partition's
 // failure doesn't stop the others, unless the controller has moved.
-func (kc *controller) startReassignments(targets []target, results reassignmentResults) error {
+func (kc *controller) startReassignments(targets []targetAssignment, results reassignmentResults) error {
 	for _, t := range targets {
 		if kc.deletion.isTopicQueuedUpForDeletion(t.tp.Topic) {
 			kc.logf(controllerLogger, model.Info,
@@ -64,8 +64,8 @@ func (kc *controller) startReassignments(targets []target, results reassignmentR
 		}
 
 		kc.logf(controllerLogger, model.Info, "handling reassignment of partition %s from %s to %s",
-			t.tp, assignmentText(current), assignmentText(t.to))
-		err := kc.onPartitionReassignment(t.tp, t.to)
+			t.tp, assignmentText(current), assignmentText(t.assignment))
+		err := kc.onPartitionReassignment(t.tp, t.assignment)
 		if isControllerMoved(err) {
 			return err
 		}
@@ -91,7 +91,7 @@ func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, 
 	}
 	slices.SortFunc(entries, func(a, b model.PartitionReassignment) int { return a.Compare(b.TopicPartition) })
 
-	var targets []target
+	var targets []targetAssignment
 	for _, entry := range entries {
 		tp := entry.TopicPartition
 		if entry.Unusable != nil {
@@ -146,7 +146,7 @@ func (kc *controller) processApiPartitionReassignment(ev *model.ApiPartitionReas
 	slices.SortFunc(requested, func(a, b model.ReassignmentTarget) int { return a.Compare(b.TopicPartition) })
 
 	results := reassignmentResults{}
-	var targets []target
+	var targets []targetAssignment
 	hasTarget := map[model.TopicPartition]bool{}
 	for _, r := range requested {
 		if !r.Cancel && !kc.validateReplicas(r) {

@@ -9,20 +9,20 @@ import (
 // This file handles changes under /brokers/topics: topics that appear or disappear, and partitions
 // that are added to a topic.
 
-// A newTopic holds the contents of a topic znode whose partitions are about to be loaded into the
+// A topicZnode holds the contents of a topic znode whose partitions are about to be loaded into the
 // controller's in-memory state.
-type newTopic struct {
-	topic string
+type topicZnode struct {
+	name string
 	model.TopicAssignment
-	version int32 // the znode's data version
-	unread  bool  // the znode's data can't be decoded, so the controller must not rewrite it
+	zkVersion  int32 // the znode's data version
+	unreadable bool  // the znode's data can't be decoded, so the controller must not rewrite it
 }
 
 // registerPartitionModificationsHandlers reads the znodes of the named topics and watches them. A
 // missing znode, or one with invalid JSON, counts as a topic without partitions.
 // Kafka: KafkaController.registerPartitionModificationsHandlers,
 // KafkaZkClient.getReplicaAssignmentAndTopicIdForTopics.
-func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]newTopic, error) {
+func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]topicZnode, error) {
 	reads := make([]model.Op, len(names))
 	for i, name := range names {
 		path := model.TopicPath(name)
@@ -34,10 +34,10 @@ func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]
 		return nil, err
 	}
 
-	topics := make([]newTopic, len(names))
+	topics := make([]topicZnode, len(names))
 	for i, name := range names {
 		t := &topics[i]
-		t.topic = name
+		t.name = name
 
 		result := &results[i]
 		if result.Code == model.CodeNoNode {
@@ -50,18 +50,18 @@ func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]
 		assignment, err := kc.failoverCache.decodeTopic(name, result.Data)
 		if err != nil {
 			// With Fixes.HalfDeletedTopics, such a topic also counts as one without partitions.
-			if !kc.passOverTopic(err) {
+			if !kc.tolerateUnreadableTopic(err) {
 				return nil, err
 			}
-			t.unread = true
+			t.unreadable = true
 			continue
 		}
 		t.TopicAssignment = assignment
-		t.version = result.Stat.Version
+		t.zkVersion = result.Stat.Version
 	}
 
 	// If this controller is not a broker, move any new replicas that were assigned to it elsewhere.
-	err = kc.leaveOutSelf(topics, kc.ctx.Brokers())
+	err = kc.moveReplicasOffSelf(topics, kc.ctx.Brokers())
 	return topics, err
 }
 
@@ -69,24 +69,24 @@ func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]
 // first gives one to each topic that has none, and rewrites its znode from the data in topics. A
 // write that fails is ignored, unless it has failed the check of the controller epoch.
 // Kafka: KafkaController.processTopicIds, KafkaZkClient.setTopicIds.
-func (kc *controller) processTopicIds(topics []newTopic) error {
+func (kc *controller) processTopicIds(topics []topicZnode) error {
 	if kc.cfg.IBP.TopicIDs() {
 		var writes []model.Op
 		for i := range topics {
 			t := &topics[i]
-			if !t.ID.IsZero() || t.unread {
+			if !t.ID.IsZero() || t.unreadable {
 				continue
 			}
 			// The engine has no source of randomness, so it asks its caller for the UUID.
-			t.ID = kc.step(&model.Draw{For: t.topic}).ID
+			t.ID = kc.step(&model.Draw{For: t.name}).ID
 			writes = append(writes, model.Op{
 				Kind:    model.OpSet,
-				Path:    model.TopicPath(t.topic),
+				Path:    model.TopicPath(t.name),
 				Version: model.AnyVersion,
 				Data:    encodeTopicZnode(t.ID, t.Partitions),
 			})
 		}
-		if _, err := kc.zk.fenced("set_topic_ids", writes); err != nil {
+		if _, err := kc.zk.writeFenced("set_topic_ids", writes); err != nil {
 			return err
 		}
 	}
@@ -95,8 +95,8 @@ func (kc *controller) processTopicIds(topics []newTopic) error {
 		if t.ID.IsZero() {
 			continue
 		}
-		if err := kc.ctx.SetTopicID(t.topic, t.ID); err != nil {
-			return illegalf("%v", err)
+		if err := kc.ctx.SetTopicID(t.name, t.ID); err != nil {
+			return illegalStatef("%v", err)
 		}
 	}
 	return nil
@@ -114,7 +114,7 @@ func (kc *controller) processTopicChange() error {
 
 	for _, name := range added {
 		// With Fixes.GhostStates, first discard the remains of an earlier topic with this name.
-		kc.dropGhost(name)
+		kc.dropLeftoverState(name)
 		kc.ctx.AddTopic(name)
 	}
 	addedTopics, err := kc.registerPartitionModificationsHandlers(added)
@@ -131,7 +131,7 @@ func (kc *controller) processTopicChange() error {
 	var partitions []model.TopicPartition
 	for _, t := range addedTopics {
 		for _, p := range t.Partitions {
-			tp := model.TP(t.topic, p.Partition)
+			tp := model.TP(t.name, p.Partition)
 			if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, p.ReplicaAssignment); err != nil {
 				return err
 			}
@@ -166,7 +166,7 @@ func (kc *controller) forgetDeletedOutside(topic string) {
 		kc.step(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: false, Reason: reason})
 	}
 
-	if leftoverStates := livingStates(kc.ctx.Topic(topic)); leftoverStates > 0 {
+	if leftoverStates := countPartitionStates(kc.ctx.Topic(topic)); leftoverStates > 0 {
 		consequence := "if a topic with this name is created again, " +
 			"it has no leader until the controller moves to another broker (--fix ghost-states avoids that)"
 		if kc.cfg.Fix.GhostStates {
@@ -184,7 +184,7 @@ func (kc *controller) forgetDeletedOutside(topic string) {
 // Kafka: KafkaController.onNewPartitionCreation.
 func (kc *controller) onNewPartitionCreation(partitions []model.TopicPartition) error {
 	const reason = "new partition"
-	sortTPs(partitions)
+	sortUniquePartitions(partitions)
 	kc.logf(controllerLogger, model.Info, "new partition creation callback for %d partitions", len(partitions))
 
 	if _, err := kc.partitions.handleStateChanges(partitions, model.NewPartition, noElection, reason); err != nil {
@@ -248,8 +248,8 @@ func (kc *controller) processPartitionModifications(topic string) error {
 
 	// If this controller is not a broker, move any new replicas that were assigned to it elsewhere.
 	// That can involve rereading the znode, which may have lost partitions in the meantime.
-	adjusted := []newTopic{{topic: topic, TopicAssignment: assignment, version: znode.Stat.Version}}
-	if err := kc.leaveOutSelf(adjusted, kc.ctx.Brokers()); err != nil {
+	adjusted := []topicZnode{{name: topic, TopicAssignment: assignment, zkVersion: znode.Stat.Version}}
+	if err := kc.moveReplicasOffSelf(adjusted, kc.ctx.Brokers()); err != nil {
 		return err
 	}
 	assignment = adjusted[0].TopicAssignment
@@ -259,7 +259,7 @@ func (kc *controller) processPartitionModifications(topic string) error {
 	})
 
 	kc.logf(controllerLogger, model.Info, "new partitions to be added %v", added)
-	kc.dropGhost(topic)
+	kc.dropLeftoverState(topic)
 	for _, tp := range added {
 		replicas, _ := assignment.Assignment(tp.Partition)
 		if err := kc.ctx.updatePartitionFullReplicaAssignment(tp, replicas); err != nil {

@@ -12,7 +12,7 @@ func stepping(t testing.TB) *Engine {
 	e := New(DefaultConfig(1))
 	t.Cleanup(e.Close)
 	line := &model.Log{Logger: controllerLogger, Text: "a step"}
-	e.at = e.start(model.QueuedEvent{Event: &model.Startup{}}, func() error {
+	e.pendingStep = e.start(model.QueuedEvent{Event: &model.Startup{}}, func() error {
 		for {
 			e.step(line)
 		}

@@ -24,13 +24,13 @@ import (
 
 // A candidacy holds the partition data that a leader election needs.
 type candidacy struct {
-	tp         model.TopicPartition
-	record     *model.LeaderAndIsr // from the state znode; if nil, no replica is in sync and none is elected
-	assignment model.ReplicaAssignment
+	tp           model.TopicPartition
+	leaderAndIsr *model.LeaderAndIsr // from the state znode; if nil, no replica is in sync and none is elected
+	assignment   model.ReplicaAssignment
 
-	unclean  bool   // an unclean election is allowed
-	setting  string // why an unclean election is allowed or forbidden, for display
-	recovery bool   // the brokers can be told that a leader was elected uncleanly (KIP-704)
+	uncleanAllowed   bool   // an unclean election is allowed
+	uncleanReason    string // why an unclean election is allowed or forbidden, for display
+	supportsRecovery bool   // the brokers can be told that a leader was elected uncleanly (KIP-704)
 }
 
 // brokerLiveness provides the broker state that a leader election needs. *model.View implements it.
@@ -72,12 +72,12 @@ func leaderForOffline(brokers brokerLiveness, strategy model.Strategy, c candida
 	verdict := newVerdict(brokers, strategy, c, c.assignment.Replicas, excludeShuttingDown)
 	onlineReplicas := onlineCandidates(verdict.Candidates)
 	verdict.Recipients = onlineReplicas
-	if c.record == nil {
+	if c.leaderAndIsr == nil {
 		verdict.Why = "the leadership record is not available"
 		return verdict
 	}
 
-	verdict.Leader, verdict.Unclean = offlinePartitionLeaderElection(verdict.Candidates, c.unclean)
+	verdict.Leader, verdict.Unclean = offlinePartitionLeaderElection(verdict.Candidates, c.uncleanAllowed)
 	switch {
 	case len(onlineReplicas) == 0:
 		verdict.Why = "no assigned replica is online"
@@ -86,8 +86,8 @@ func leaderForOffline(brokers brokerLiveness, strategy model.Strategy, c candida
 	case verdict.Unclean:
 		verdict.New = new(stateAfterUncleanElection(c, verdict.Leader))
 	default:
-		isr := onlineAmong(brokers, c.tp, c.record.ISR)
-		verdict.New = new(c.record.NewLeaderAndIsr(verdict.Leader, isr))
+		isr := onlineAmong(brokers, c.tp, c.leaderAndIsr.ISR)
+		verdict.New = new(c.leaderAndIsr.NewLeaderAndIsr(verdict.Leader, isr))
 	}
 	return verdict
 }
@@ -109,10 +109,10 @@ func offlinePartitionLeaderElection(assigned []model.Candidate, uncleanAllowed b
 // match the new leader's log before they can rejoin.
 func stateAfterUncleanElection(c candidacy, leader int32) model.LeaderAndIsr {
 	isr := []int32{leader}
-	if c.recovery {
-		return c.record.NewRecoveringLeaderAndIsr(leader, isr)
+	if c.supportsRecovery {
+		return c.leaderAndIsr.NewRecoveringLeaderAndIsr(leader, isr)
 	}
-	return c.record.NewLeaderAndIsr(leader, isr)
+	return c.leaderAndIsr.NewLeaderAndIsr(leader, isr)
 }
 
 // leaderForReassign hands the leadership to one of the replicas that a reassignment keeps or adds. The others leave the
@@ -128,7 +128,7 @@ func leaderForReassign(brokers brokerLiveness, c candidacy) model.Verdict {
 		verdict.Why = "no target replica is online and in the ISR"
 		return verdict
 	}
-	verdict.New = new(c.record.NewLeader(verdict.Leader))
+	verdict.New = new(c.leaderAndIsr.NewLeader(verdict.Leader))
 	return verdict
 }
 
@@ -153,7 +153,7 @@ func leaderForPreferredReplica(brokers brokerLiveness, c candidacy) model.Verdic
 	case verdict.Leader == model.NoLeader:
 		verdict.Why = verdict.Candidates[0].Obstacle()
 	default:
-		verdict.New = new(c.record.NewLeader(verdict.Leader))
+		verdict.New = new(c.leaderAndIsr.NewLeader(verdict.Leader))
 	}
 	return verdict
 }
@@ -180,8 +180,8 @@ func leaderForControlledShutdown(brokers brokerLiveness, c candidacy) model.Verd
 		return verdict
 	}
 
-	isr := model.Without(c.record.ISR, brokers.ShuttingDown())
-	verdict.New = new(c.record.NewLeaderAndIsr(verdict.Leader, isr))
+	isr := model.Without(c.leaderAndIsr.ISR, brokers.ShuttingDown())
+	verdict.New = new(c.leaderAndIsr.NewLeaderAndIsr(verdict.Leader, isr))
 	return verdict
 }
 
@@ -207,7 +207,7 @@ func newVerdict(
 			ShuttingDown: slices.Contains(brokers.ShuttingDown(), broker),
 			OfflineDir:   brokers.OnOfflineDir(broker, c.tp),
 			Online:       brokers.IsReplicaOnline(broker, c.tp, shuttingDownIsOnline),
-			InISR:        c.record != nil && slices.Contains(c.record.ISR, broker),
+			InISR:        c.leaderAndIsr != nil && slices.Contains(c.leaderAndIsr.ISR, broker),
 		}
 	}
 	return model.Verdict{Strategy: strategy, Leader: model.NoLeader, Candidates: candidates}

@@ -5,11 +5,11 @@ import "kstate/model"
 // This file decides whether a requested leader election runs at all, and which error the client
 // gets if it fails. The elections themselves are in election.go.
 
-// electable checks whether an election that the operator has requested should run for tp. It
+// checkElectable checks whether an election that the operator has requested should run for tp. It
 // returns ErrNone if so, and otherwise an error code and the reason for skipping the partition.
 //
 // As in Kafka, the election algorithms leave it to their callers to check that an election is needed.
-func electable(v *model.View, strategy model.Strategy, tp model.TopicPartition) (code model.KafkaError, why string) {
+func checkElectable(v *model.View, strategy model.Strategy, tp model.TopicPartition) (code model.KafkaError, why string) {
 	p := v.Partition(tp)
 	if p == nil || p.Assignment == nil {
 		return model.ErrUnknownTopicOrPartition, "there is no such partition"
@@ -27,31 +27,31 @@ func electable(v *model.View, strategy model.Strategy, tp model.TopicPartition) 
 		return model.ErrUnknownServerError, "its state znode is missing or cannot be read"
 	}
 
-	if strategy == model.PreferredStrategy && !preferredNeeded(p) {
+	if strategy == model.PreferredStrategy && !needsPreferredElection(p) {
 		return model.ErrElectionNotNeeded, "the preferred replica leads already"
 	}
-	if strategy == model.OfflineUncleanStrategy && !uncleanNeeded(v, p) {
+	if strategy == model.OfflineUncleanStrategy && !needsUncleanElection(v, p) {
 		return model.ErrElectionNotNeeded, "its leader is up"
 	}
 	return model.ErrNone, ""
 }
 
-// preferredNeeded reports whether p needs a preferred election, because its leader is not its first
+// needsPreferredElection reports whether p needs a preferred election, because its leader is not its first
 // assigned replica. p.Leadership must not be nil.
-func preferredNeeded(p *model.Partition) bool {
+func needsPreferredElection(p *model.Partition) bool {
 	replicas := p.Assignment.Replicas
 	return len(replicas) == 0 || p.Leadership.Leader != replicas[0]
 }
 
-// uncleanNeeded reports whether p needs an unclean election, because it has no leader or the
+// needsUncleanElection reports whether p needs an unclean election, because it has no leader or the
 // leader's broker is not live. A failed log directory doesn't count. p.Leadership must not be nil.
-func uncleanNeeded(v *model.View, p *model.Partition) bool {
+func needsUncleanElection(v *model.View, p *model.Partition) bool {
 	leader := p.Leadership.Leader
 	return leader == model.NoLeader || !v.IsLive(leader)
 }
 
-// notElected returns the error that a client gets when an election finds no leader.
-func notElected(strategy model.Strategy) model.KafkaError {
+// noLeaderErrorCode returns the error that a client gets when an election finds no leader.
+func noLeaderErrorCode(strategy model.Strategy) model.KafkaError {
 	if strategy == model.PreferredStrategy {
 		return model.ErrPreferredLeaderNotAvailable
 	}

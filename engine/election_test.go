@@ -199,7 +199,7 @@ func compareBallots(t *testing.T, s model.Strategy, b ballot, v bitElectorate) i
 
 func compareBallot(t *testing.T, s model.Strategy, b ballot, v bitElectorate) {
 	record := model.LeaderAndIsr{Leader: 9, LeaderEpoch: 4, ISR: b.isr, PartitionEpoch: 7}
-	got := elect(v, s, candidacy{record: &record, assignment: model.ReplicaAssignment{Replicas: b.replicas, Removing: b.removing}, unclean: b.unclean, recovery: b.recovery})
+	got := elect(v, s, candidacy{leaderAndIsr: &record, assignment: model.ReplicaAssignment{Replicas: b.replicas, Removing: b.removing}, uncleanAllowed: b.unclean, supportsRecovery: b.recovery})
 	want := byTable(s, b)
 	bad := ""
 	switch {

@@ -20,9 +20,9 @@ func TestUncleanIsConsideredWithoutOnlineISROnly(t *testing.T) {
 			}
 			online := func(b int32) bool { return registered.has(b) && !leaving.has(b) }
 			for _, isr := range arrangements(4) {
-				got, err := e.partitions.collectUncleanLeaderElectionState([]candidacy{{tp: tp, record: &model.LeaderAndIsr{ISR: isr}}}, true)
+				got, err := e.partitions.collectUncleanLeaderElectionState([]candidacy{{tp: tp, leaderAndIsr: &model.LeaderAndIsr{ISR: isr}}}, true)
 				want := !slices.ContainsFunc(isr, online)
-				if err != nil || len(got) != 1 || got[0].unclean != want {
+				if err != nil || len(got) != 1 || got[0].uncleanAllowed != want {
 					t.Fatalf("ISR %v, registered %v, shutting down %v: unclean %v, want %t (%v)", isr, bits(registered), bits(leaving), got, want, err)
 				}
 			}

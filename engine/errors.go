@@ -19,12 +19,12 @@ func isControllerMoved(err error) bool { return errors.Is(err, ErrControllerMove
 
 // A keeperError reports an unexpected ZooKeeper result code.
 type keeperError struct {
-	code  model.Code
-	doing string // the operation that failed, such as "delete /controller"
+	code      model.Code
+	operation string // the operation that failed, such as "delete /controller"
 }
 
 func (e *keeperError) Error() string {
-	return fmt.Sprintf("%s: ZooKeeper answered %s", e.doing, e.code)
+	return fmt.Sprintf("%s: ZooKeeper answered %s", e.operation, e.code)
 }
 
 // keeperCode returns the ZooKeeper result code in err, or CodeOK if err doesn't wrap a keeperError.
@@ -44,7 +44,7 @@ type stateChangeFailed struct {
 
 func (e *stateChangeFailed) Error() string { return e.why }
 
-func failedf(format string, args ...any) error {
+func stateChangeFailedf(format string, args ...any) error {
 	return &stateChangeFailed{why: fmt.Sprintf(format, args...)}
 }
 
@@ -54,7 +54,7 @@ type illegalState struct{ why string }
 
 func (e *illegalState) Error() string { return "illegal state: " + e.why }
 
-func illegalf(format string, args ...any) error {
+func illegalStatef(format string, args ...any) error {
 	return &illegalState{why: fmt.Sprintf(format, args...)}
 }
 
@@ -65,7 +65,7 @@ type stateMissing struct{ tp model.TopicPartition }
 func (e *stateMissing) Error() string { return e.Unwrap().Error() }
 
 func (e *stateMissing) Unwrap() error {
-	return illegalf("cannot update leader epoch for partition %s as leaderAndIsr path is empty", e.tp)
+	return illegalStatef("cannot update leader epoch for partition %s as leaderAndIsr path is empty", e.tp)
 }
 
 // An illegalArgument error reports an invalid argument in an internal controller call. It

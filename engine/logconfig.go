@@ -226,7 +226,7 @@ func WithUnclean(broker map[string]string, value string) map[string]string {
 // Kafka: LogConfig.fromProps.
 func effectiveSetting(key string, broker, overrides map[string]string) (string, error) {
 	for _, name := range slices.Sorted(maps.Keys(overrides)) {
-		if err := parseSetting(name, overrides[name]); err != nil {
+		if err := validateSetting(name, overrides[name]); err != nil {
 			return "", err
 		}
 	}
@@ -245,12 +245,12 @@ func CheckTopicConfig(key, value string) error {
 	if _, known := logSettings[key]; !known {
 		return fmt.Errorf("unknown topic config name: %s", key)
 	}
-	return parseSetting(key, value)
+	return validateSetting(key, value)
 }
 
-// parseSetting returns an error if value is invalid for the topic config key. It accepts any value
+// validateSetting returns an error if value is invalid for the topic config key. It accepts any value
 // for an unknown key.
-func parseSetting(key, value string) error {
+func validateSetting(key, value string) error {
 	setting, known := logSettings[key]
 	if !known {
 		return nil

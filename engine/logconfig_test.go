@@ -13,7 +13,7 @@ func TestTopicSettings(t *testing.T) {
 		"message.timestamp.type": "LogAppendTime", "leader.replication.throttled.replicas": "*", "follower.replication.throttled.replicas": "0:1,1:2",
 		"remote.log.copy.disable": "TRUE", "local.retention.ms": "-2", "max.message.bytes": "+0", "no.such.setting": "x"}
 	for key, value := range good {
-		if err := parseSetting(key, value); err != nil {
+		if err := validateSetting(key, value); err != nil {
 			t.Errorf("refused: %v", err)
 		}
 	}
@@ -22,7 +22,7 @@ func TestTopicSettings(t *testing.T) {
 		"leader.replication.throttled.replicas": "*,0:1", "follower.replication.throttled.replicas": "0-1", "unclean.leader.election.enable": "yes",
 		"min.insync.replicas": "0", "segment.index.bytes": "99999999999", "flush.messages": "1.0", "local.retention.bytes": "-3"}
 	for key, value := range bad {
-		if parseSetting(key, value) == nil {
+		if validateSetting(key, value) == nil {
 			t.Errorf("%s takes %q", key, value)
 		}
 		if _, err := UncleanAllowed(nil, model.Znode{Data: model.EncodeConfig(map[string]string{key: value})}); err == nil {

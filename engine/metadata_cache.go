@@ -71,7 +71,7 @@ func (m *metadataCache) merge(gen uint64, updates []model.UpdateMetadataEntry) {
 // of that, but this cache sees only the requests of its own controller.
 func (m *metadataCache) forgetDeleted(gen uint64, current *model.View) {
 	for _, name := range cow.Keys(&m.topics) {
-		if !current.KnowsTopic(name) || current.Topic(name).PartitionCount() < m.partitions(name) {
+		if !current.KnowsTopic(name) || current.Topic(name).PartitionCount() < m.partitionCount(name) {
 			cow.Remove(&m.topics, gen, name)
 		}
 	}
@@ -103,8 +103,8 @@ func (m *metadataCache) topic(name string) *cachedTopic {
 
 func (m *metadataCache) has(topic string) bool { return cow.Has(&m.topics, topic) }
 
-// partitions returns how many of a topic's partitions are cached.
-func (m *metadataCache) partitions(topic string) int {
+// partitionCount returns how many of a topic's partitions are cached.
+func (m *metadataCache) partitionCount(topic string) int {
 	if t := m.topic(topic); t != nil {
 		return t.partitionCount
 	}

@@ -34,7 +34,7 @@ func TestPartitionBatchAnnouncesHowItSplits(t *testing.T) {
 		}
 		name := fmt.Sprintf("to %s by %s", c.to, c.strategy)
 		wantEqual(t, name, totals, c.totals)
-		wantEqual(t, name+": unclean elections", b.e.partitions.unclean, c.unclean)
+		wantEqual(t, name+": unclean elections", b.e.partitions.uncleanElections, c.unclean)
 	}
 }
 

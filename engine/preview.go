@@ -205,7 +205,7 @@ func previewPartition(
 	}
 
 	// Collect the input for the election algorithm, as far as the view has it.
-	input := candidacy{tp: tp, recovery: ibp.LeaderRecovery()}
+	input := candidacy{tp: tp, supportsRecovery: ibp.LeaderRecovery()}
 	partition := v.Partition(tp)
 	if partition != nil {
 		result.OldLeader = partition.Leader()
@@ -213,7 +213,7 @@ func previewPartition(
 			input.assignment = *partition.Assignment
 		}
 		if partition.Leadership != nil {
-			input.record = &partition.Leadership.LeaderAndIsr
+			input.leaderAndIsr = &partition.Leadership.LeaderAndIsr
 		}
 	}
 
@@ -233,7 +233,7 @@ func previewPartition(
 	needsUnclean := isOfflineElection(strategy) && !anyOnline(v, tp, partition.Leadership.ISR)
 	switch {
 	case needsUnclean && strategy == model.OfflineUncleanStrategy:
-		input.unclean = true
+		input.uncleanAllowed = true
 	case needsUnclean:
 		allowed, err := uncleanAllowed(tp.Topic)
 		if err != nil {
@@ -241,12 +241,12 @@ func previewPartition(
 			result.Why = fmt.Sprintf("the topic's config cannot be read: %v", err)
 			return result
 		}
-		input.unclean = allowed
+		input.uncleanAllowed = allowed
 	}
 
 	result.Verdict = elect(v, strategy, input)
 	if result.Verdict.New == nil {
-		result.Error = notElected(strategy)
+		result.Error = noLeaderErrorCode(strategy)
 		result.Why = result.Verdict.Why
 	}
 	return result
@@ -257,7 +257,7 @@ func previewPartition(
 func predictElectionError(
 	v *model.View, strategy model.Strategy, tp model.TopicPartition, partition *model.Partition,
 ) (code model.KafkaError, why string) {
-	if code, why := electable(v, strategy, tp); code != model.ErrNone {
+	if code, why := checkElectable(v, strategy, tp); code != model.ErrNone {
 		return code, why
 	}
 
@@ -268,7 +268,7 @@ func predictElectionError(
 	if partition.Leadership != nil && partition.Leadership.ControllerEpoch > v.Epoch {
 		why := fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d may not change it",
 			partition.Leadership.ControllerEpoch, v.Epoch)
-		return notElected(strategy), why
+		return noLeaderErrorCode(strategy), why
 	}
 	return model.ErrNone, ""
 }
@@ -277,7 +277,7 @@ func predictElectionError(
 // online replicas form the ISR, and the first one leads.
 func previewFirstLeader(v *model.View, result model.PreviewResult, replicas []int32) model.PreviewResult {
 	online := onlineAmong(v, result.TopicPartition, replicas)
-	input := candidacy{tp: result.TopicPartition, record: &model.LeaderAndIsr{ISR: online}}
+	input := candidacy{tp: result.TopicPartition, leaderAndIsr: &model.LeaderAndIsr{ISR: online}}
 	result.Verdict = newVerdict(v, result.Verdict.Strategy, input, replicas, excludeShuttingDown)
 
 	if len(online) == 0 {

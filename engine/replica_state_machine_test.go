@@ -84,6 +84,6 @@ func TestReplicaStaysOnlineIfANewerControllerWritesFirst(t *testing.T) {
 func TestReplicasStayOnlineWithoutAStepWhenResuming(t *testing.T) {
 	b := imbalancedCluster(t)
 	b.e.Resume(func(string) bool { return false })
-	b.succeed(func() error { return b.e.replicas.startup(b.e.controller.failoverCache.resumes()) })
+	b.succeed(func() error { return b.e.replicas.startup(b.e.controller.failoverCache.isResuming()) })
 	wantEqual(t, "moved", b.movedReplicas(), nil)
 }

@@ -31,7 +31,7 @@ func TestBatchCollectsNothingForNoLeader(t *testing.T) {
 	b.addLeadership(t0, model.NoLeader)
 	b.e.controller.batch.addStopReplicaRequestForBrokers(model.NoLeader, t0, false)
 	b.e.controller.batch.addUpdateMetadataRequestForBrokers([]int32{model.NoLeader}, nil)
-	wantEqual(t, "collected", b.e.controller.batch.subjects(), "LeaderAndIsr to [], StopReplica to [], UpdateMetadata to [1 2 3]")
+	wantEqual(t, "collected", b.e.controller.batch.describeRecipients(), "LeaderAndIsr to [], StopReplica to [], UpdateMetadata to [1 2 3]")
 }
 
 func TestBatchSendsTheLatestAssignment(t *testing.T) {
@@ -92,7 +92,7 @@ func TestBatchShowsItsFirstEntriesAndCountsAll(t *testing.T) {
 	}
 	const total = 6 // each partition is in three kinds of requests
 	for limit := range total + 2 {
-		shown := b.e.controller.batch.show(limit)
+		shown := b.e.controller.batch.summarize(limit)
 		wantEqual(t, "entries", len(shown.Entries), min(limit, total))
 		wantEqual(t, "total", shown.Total, total)
 	}

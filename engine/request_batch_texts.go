@@ -11,21 +11,21 @@ import (
 // errUnsentRequests returns the error for starting a new batch while requests from the previous
 // one are still unsent.
 func (b *requestBatch) errUnsentRequests(kind model.RequestKind, brokers []int32) error {
-	return illegalf(
+	return illegalStatef(
 		"%s: the request batch is not empty while creating a new one: %s changes for brokers %v might be lost (KAFKA-12315)",
-		b.machine, kind, brokers)
+		b.owner, kind, brokers)
 }
 
-// subjects returns a text that lists the recipients of each kind of request.
-func (b *requestBatch) subjects() string {
+// describeRecipients returns a text that lists the recipients of each kind of request.
+func (b *requestBatch) describeRecipients() string {
 	return fmt.Sprintf("LeaderAndIsr to %v, StopReplica to %v, UpdateMetadata to %v",
-		brokerIDs(b.leaderAndIsr), brokerIDs(b.stopReplica), brokerIDs(b.metadataTo))
+		brokerIDs(b.leaderAndIsr), brokerIDs(b.stopReplica), brokerIDs(b.metadataRecipients))
 }
 
-// show counts the batch's entries and lists up to limit of them. The requests appear in the order
+// summarize counts the batch's entries and lists up to limit of them. The requests appear in the order
 // in which they will be sent.
-func (b *requestBatch) show(limit int) *model.OpenRequests {
-	summary := &model.OpenRequests{Machine: b.machine}
+func (b *requestBatch) summarize(limit int) *model.OpenRequests {
+	summary := &model.OpenRequests{Machine: b.owner}
 	for _, broker := range brokerIDs(b.leaderAndIsr) {
 		addToOpenRequests(summary, limit, broker, model.LeaderAndIsrKind, b.leaderAndIsr[broker].list)
 	}

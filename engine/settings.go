@@ -6,7 +6,7 @@ type settings struct {
 	Config
 
 	omitsStateRequests bool // don't send LeaderAndIsr or UpdateMetadata; see Engine.OmitStateRequests
-	coalesces          bool // skip intermediate znode writes in reassignments; see Engine.CoalesceWrites
+	coalescesWrites    bool // skip intermediate znode writes in reassignments; see Engine.CoalesceWrites
 }
 
 // OmitStateRequests stops the engine from proposing LeaderAndIsr and UpdateMetadata requests, which

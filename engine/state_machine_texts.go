@@ -101,20 +101,20 @@ func replicaDisplayGroup(replicas []model.Replica) model.Group {
 // The partition state machine reports these errors when it can't bring a partition online.
 
 func errNoLiveReplica(assigned, liveBrokers []int32) error {
-	return failedf("none of the assigned replicas [%s] is among the live brokers [%s]",
+	return stateChangeFailedf("none of the assigned replicas [%s] is among the live brokers [%s]",
 		model.JoinIDs(assigned), model.JoinIDs(liveBrokers))
 }
 
 func errStateNotCreated(tp model.TopicPartition, code model.Code) error {
-	return failedf("create of %s: ZooKeeper answered %s", model.TopicPartitionStatePath(tp), code)
+	return stateChangeFailedf("create of %s: ZooKeeper answered %s", model.TopicPartitionStatePath(tp), code)
 }
 
 func errElectionWithoutState(tp model.TopicPartition, state model.PartitionState) error {
-	return failedf("LeaderAndIsr information doesn't exist for partition %s in %s state", tp, state)
+	return stateChangeFailedf("LeaderAndIsr information doesn't exist for partition %s in %s state", tp, state)
 }
 
 func errLeaderOfNewerController(tp model.TopicPartition, controllerID, newerEpoch int32) error {
-	return failedf(
+	return stateChangeFailedf(
 		"aborted leader election for partition %s since the LeaderAndIsr path was already written by another controller: "+
 			"the current controller %d may have gone through a soft failure and another controller was elected with epoch %d",
 		tp, controllerID, newerEpoch)
@@ -128,19 +128,19 @@ func errNobodyElected(tp model.TopicPartition, strategy model.Strategy, why stri
 // The replica state machine reports these errors when it can't add a replica or take one offline.
 
 func errNewReplicaLeads(replica model.Replica) error {
-	return failedf(
+	return stateChangeFailedf(
 		"replica %d for partition %s cannot be moved to NewReplica state as it is being requested to become leader",
 		replica.Broker, replica.TopicPartition)
 }
 
 func errReplicaWithoutState(broker int32, tp model.TopicPartition) error {
-	return failedf(
+	return stateChangeFailedf(
 		"failed to change state of replica %d for partition %s since the leader and isr path in ZooKeeper is empty",
 		broker, tp)
 }
 
 func errIsrOfNewerController(ownEpoch, newerEpoch int32) error {
-	return failedf(
+	return stateChangeFailedf(
 		"leader and isr path written by another controller: this probably means the current controller with epoch %d "+
 			"went through a soft failure and another controller was elected with epoch %d",
 		ownEpoch, newerEpoch)

@@ -11,14 +11,14 @@ import (
 // message, that the engine's caller completes. The engine's other components embed the stepper to
 // take steps and write log messages.
 type stepper struct {
-	// gen is incremented by each Engine.Fork. Copy-on-write data from an earlier generation may be
+	// forkGeneration is incremented by each Engine.Fork. Copy-on-write data from an earlier generation may be
 	// shared with another engine, so it is copied before it is changed (see package cow).
-	gen uint64
-	// now is the time of the latest input or result, in milliseconds.
-	now int64
+	forkGeneration uint64
+	// nowMillis is the time of the latest input or result, in milliseconds.
+	nowMillis int64
 
 	// The event that is being processed. Both fields are nil between events.
-	at             model.Step // the step at which it is paused
+	pendingStep    model.Step // the step at which it is paused
 	eventCoroutine *coroutine
 
 	running *coroutine // the coroutine that is executing, or nil while all are paused
