@@ -87,3 +87,31 @@ func TestWalksOfNothing(t *testing.T) {
 		t.Error("an empty topic has a partition")
 	}
 }
+
+// A hand-written topic znode can have any partition numbers. A walk over them must end.
+func TestPartitionWalkWithExtremeNumbers(t *testing.T) {
+	numbers := []int32{math.MinInt32, -3, -2, 0, math.MaxInt32}
+	c := NewCluster()
+	c.AddTopic("orders")
+	for _, n := range numbers {
+		c.UpdateAssignment(TP("orders", n), ReplicaAssignment{Replicas: []int32{1}})
+	}
+	topic := c.Freeze().Topic("orders")
+
+	for i := range len(numbers) - 1 {
+		lower, higher := numbers[i], numbers[i+1]
+		if got, _ := topic.PartitionAfter(lower); got != higher {
+			t.Errorf("after %d: got %d, want %d", lower, got, higher)
+		}
+		if got, _ := topic.PartitionBefore(higher); got != lower {
+			t.Errorf("before %d: got %d, want %d", higher, got, lower)
+		}
+	}
+
+	if got, p := topic.PartitionAfter(math.MaxInt32); p != nil {
+		t.Errorf("after the last partition: got %d, want none", got)
+	}
+	if got, p := topic.PartitionBefore(math.MinInt32); p != nil {
+		t.Errorf("before the first partition: got %d, want none", got)
+	}
+}
