@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// symbolsByASCII lists kstate's own symbols under what replaces them on a terminal that has only ASCII.
+// symbolsByASCII lists the non-ASCII symbols that kstate draws. They are grouped by the character
+// that replaces them on an ASCII-only terminal.
 var symbolsByASCII = map[string]string{
 	"-": "▱─╌◌",
 	"|": "│├┤",
@@ -28,7 +29,8 @@ var symbolsByASCII = map[string]string{
 	"~": "…",
 }
 
-var asciiOf = func() map[string]string {
+// asciiBySymbol is the inverse of symbolsByASCII: it maps each symbol to its replacement.
+var asciiBySymbol = func() map[string]string {
 	m := map[string]string{}
 	for ascii, symbols := range symbolsByASCII {
 		for _, symbol := range symbols {
@@ -38,10 +40,19 @@ var asciiOf = func() map[string]string {
 	return m
 }()
 
-// withASCIIArrows keeps "leader 1 → 2" from becoming the comparison "leader 1 > 2". The width stays the same.
+// withASCIIArrows turns "leader 1 → 2" into "leader 1-->2", which has the same width. Replacing
+// just the arrow would give "leader 1 > 2", which reads as a comparison.
 func withASCIIArrows(text string) string { return strings.ReplaceAll(text, " → ", "-->") }
 
-var spelledArrows = strings.NewReplacer("↑↓", "up/down", "↑ ↓", "up/down", "↑", "up", "↓", "down", "←", "<-", "→", "->")
+// spelledArrows replaces arrow symbols with words or with arrows of two characters.
+var spelledArrows = strings.NewReplacer(
+	"↑↓", "up/down",
+	"↑ ↓", "up/down",
+	"↑", "up",
+	"↓", "down",
+	"←", "<-",
+	"→", "->",
+)
 
 // KeyNames formats key names for display. On an ASCII-only terminal, it replaces arrow symbols with
 // words. The usual ASCII substitutes, such as ">" and "v", would be mistaken for other keys.
@@ -57,7 +68,7 @@ func (c *Canvas) KeyNames(keys string) string {
 func ToASCII(text string) string {
 	var b strings.Builder
 	for _, r := range spelledArrows.Replace(Clean(text)) {
-		b.WriteString(cmp.Or(asciiOf[string(r)], string(r)))
+		b.WriteString(cmp.Or(asciiBySymbol[string(r)], string(r)))
 	}
 	return b.String()
 }

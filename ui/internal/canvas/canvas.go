@@ -12,26 +12,30 @@ type Cell struct {
 	Style Style
 }
 
+// secondHalf is the Text of the second cell of a wide character.
+const secondHalf = ""
+
 var blank = Cell{Text: " "}
 
 // A Canvas is an off-screen buffer of cells. It always has the size passed to Reset, so no line can
 // be wider than the terminal.
 type Canvas struct {
-	w, h  int
-	cells []Cell
-	out   strings.Builder
+	width, height int
+	cells         []Cell          // row by row
+	encoded       strings.Builder // the output of Encode
 
 	Theme *Theme
-	ASCII bool // the terminal has no other characters
+	ASCII bool // the terminal can only display ASCII
 
-	targets []placedTarget // in the order in which they were drawn
+	targets []placedTarget // mouse targets, in drawing order
 }
 
 // Reset clears the canvas and sets its size.
 func (c *Canvas) Reset(w, h int) {
-	c.w = w
-	c.h = h
+	c.width = w
+	c.height = h
 	c.ForgetTargets()
+
 	if cap(c.cells) < w*h {
 		c.cells = make([]Cell, w*h)
 	}
@@ -42,72 +46,87 @@ func (c *Canvas) Reset(w, h int) {
 }
 
 // All returns an Area that covers the whole canvas.
-func (c *Canvas) All() Area { return Area{c: c, W: c.w, H: c.h} }
+func (c *Canvas) All() Area { return Area{canvas: c, W: c.width, H: c.height} }
 
-// set writes one cell. If it covers half of a wide character, the other half becomes
-// blank.
-func (c *Canvas) set(x, y int, k Cell) {
-	i := y*c.w + x
-	if c.cells[i].Text == "" && x > 0 && k.Text != "" {
-		c.cells[i-1].Text = " "
+// row returns the cells of row y.
+func (c *Canvas) row(y int) []Cell { return c.cells[y*c.width : (y+1)*c.width] }
+
+// set writes one cell. If that overwrites half of a wide character, the other half becomes a space.
+func (c *Canvas) set(x, y int, cell Cell) {
+	i := y*c.width + x
+	if cell.Text != secondHalf {
+		if x > 0 && c.cells[i].Text == secondHalf {
+			c.cells[i-1].Text = " "
+		}
+		if x+1 < c.width && c.cells[i+1].Text == secondHalf {
+			c.cells[i+1].Text = " "
+		}
 	}
-	if x+1 < c.w && c.cells[i+1].Text == "" && k.Text != "" {
-		c.cells[i+1].Text = " "
-	}
-	c.cells[i] = k
+	c.cells[i] = cell
 }
 
 // Encode returns the canvas as text with terminal escape sequences, omitting trailing blanks from each row.
 func (c *Canvas) Encode() string {
-	c.out.Reset()
-	c.out.Grow(4 * len(c.cells))
-	for y := range c.h {
+	const estimatedBytesPerCell = 4
+	c.encoded.Reset()
+	c.encoded.Grow(estimatedBytesPerCell * len(c.cells))
+
+	for y := range c.height {
 		if y > 0 {
-			c.out.WriteByte('\n')
+			c.encoded.WriteByte('\n')
 		}
-		c.encodeRow(c.cells[y*c.w : (y+1)*c.w])
+		c.encodeRow(c.row(y))
 	}
-	return c.out.String()
+	return c.encoded.String()
 }
 
+// encodeRow appends a row to c.encoded. It writes escape sequences only where the style changes,
+// and leaves no style active at the end.
 func (c *Canvas) encodeRow(row []Cell) {
 	end := len(row)
 	for end > 0 && row[end-1] == blank {
 		end--
 	}
-	at := Plain
-	for _, k := range row[:end] {
-		if k.Style != at {
-			if at != Plain {
-				c.out.WriteString(ResetSequence)
+
+	activeStyle := Plain
+	for _, cell := range row[:end] {
+		if cell.Style != activeStyle {
+			if activeStyle != Plain {
+				c.encoded.WriteString(ResetSequence)
 			}
-			c.out.WriteString(c.Theme[k.Style])
-			at = k.Style
+			c.encoded.WriteString(c.Theme[cell.Style])
+			activeStyle = cell.Style
 		}
-		if c.ASCII && len(k.Text) != 1 {
-			k.Text = cmp.Or(asciiOf[k.Text], "?")
+
+		text := cell.Text
+		if c.ASCII && len(text) != 1 {
+			text = cmp.Or(asciiBySymbol[text], "?")
 		}
-		if len(k.Text) == 1 { // most cells, since frames keep the blanks within them from being left out
-			c.out.WriteByte(k.Text[0])
+
+		// WriteByte is faster, and most cells hold one byte: the blanks inside a pane's border
+		// aren't trailing blanks, so they have to be written too.
+		if len(text) == 1 {
+			c.encoded.WriteByte(text[0])
 		} else {
-			c.out.WriteString(k.Text)
+			c.encoded.WriteString(text)
 		}
 	}
-	if at != Plain {
-		c.out.WriteString(ResetSequence)
+
+	if activeStyle != Plain {
+		c.encoded.WriteString(ResetSequence)
 	}
 }
 
 // Text returns the canvas as plain text, without styles.
 func (c *Canvas) Text() string {
-	var b strings.Builder
-	for y := range c.h {
+	var text strings.Builder
+	for y := range c.height {
 		var row strings.Builder
-		for _, k := range c.cells[y*c.w : (y+1)*c.w] {
-			row.WriteString(k.Text)
+		for _, cell := range c.row(y) {
+			row.WriteString(cell.Text)
 		}
-		b.WriteString(strings.TrimRight(row.String(), " "))
-		b.WriteByte('\n')
+		text.WriteString(strings.TrimRight(row.String(), " "))
+		text.WriteByte('\n')
 	}
-	return b.String()
+	return text.String()
 }

@@ -29,12 +29,13 @@ func (l Line) Text() string {
 // PutLine draws l in row y, truncating it with an ellipsis if it doesn't fit.
 func (a Area) PutLine(y int, l Line) {
 	x := 0
-	for _, s := range l {
-		if x >= a.W && strings.TrimSpace(s.Text) != "" { // the row is full
-			a.Put(a.W-1, y, s.Style, Ellipsis)
+	for _, span := range l {
+		// If the previous span exactly filled the row, nothing shows yet that more text follows.
+		if x >= a.W && strings.TrimSpace(span.Text) != "" {
+			a.Put(a.W-1, y, span.Style, Ellipsis)
 			return
 		}
-		x = a.Put(x, y, s.Style, s.Text)
+		x = a.Put(x, y, span.Style, span.Text)
 	}
 }
 
@@ -50,33 +51,37 @@ func CutLines(lines []Line, n int) []Line {
 	if len(lines) <= n {
 		return lines
 	}
+
 	kept := slices.Clone(lines[:n])
 	hasText := func(l Line) bool { return strings.TrimSpace(l.Text()) != "" }
 	if slices.ContainsFunc(lines[n:], hasText) {
+		// Clip forces append to copy the line, so the caller's spans aren't overwritten.
 		kept[n-1] = append(slices.Clip(kept[n-1]), Span{Faint, Ellipsis})
 	}
 	return kept
 }
 
 // PutText draws text wrapped to the area's width, truncating it if the area has too few rows.
-func (a Area) PutText(st Style, text string) { a.PutLines(WrapText(st, text, a.W, 0)) }
+func (a Area) PutText(style Style, text string) { a.PutLines(WrapText(style, text, a.W, 0)) }
 
-// from is the line without its first columns.
-func (l Line) from(column int) Line {
-	if column == 0 {
+// cutLeft returns the line without its first n columns.
+func (l Line) cutLeft(n int) Line {
+	if n == 0 {
 		return l
 	}
+
 	rest := make(Line, len(l))
-	for i, s := range l {
-		rest[i] = Span{s.Style, CutLeft(s.Text, column)}
-		column -= Width(s.Text) - Width(rest[i].Text)
+	for i, span := range l {
+		rest[i] = Span{span.Style, CutLeft(span.Text, n)}
+		n -= Width(span.Text) - Width(rest[i].Text)
 	}
 	return rest
 }
 
-func drawLines(a Area, lines []Line, s Scroll) {
-	for y := 0; y < a.H && s.Y+y < len(lines); y++ {
-		a.PutLine(y, lines[s.Y+y].from(s.X))
+// drawLines draws the part of lines that is visible at the given scroll position.
+func drawLines(a Area, lines []Line, scroll Scroll) {
+	for y := 0; y < a.H && scroll.Y+y < len(lines); y++ {
+		a.PutLine(y, lines[scroll.Y+y].cutLeft(scroll.X))
 	}
 }
 

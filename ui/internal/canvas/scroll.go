@@ -18,13 +18,13 @@ const (
 
 // A Scroll holds the scroll position of a window onto a list of lines.
 type Scroll struct {
-	Y, X int // first line, first column
-	page int // lines of one movement by a page
+	Y, X       int // the first visible line and column
+	pageHeight int // number of lines that MovePageUp and MovePageDown scroll; set by Draw
 }
 
 const (
-	SideStep   = 8       // columns of one movement to the left or right
-	pastTheEnd = 1 << 30 // a line that the next Draw replaces with the last one
+	SideStep   = 8       // number of columns that MoveLeft and MoveRight scroll
+	pastTheEnd = 1 << 30 // a line number so large that Draw clamps it to the last page
 )
 
 // Move scrolls the window by m. The position may be out of range until the next Draw clamps it.
@@ -35,9 +35,9 @@ func (s *Scroll) Move(m Movement) {
 	case MoveDown:
 		s.Y++
 	case MovePageUp:
-		s.Y -= max(1, s.page)
+		s.Y -= max(1, s.pageHeight)
 	case MovePageDown:
-		s.Y += max(1, s.page)
+		s.Y += max(1, s.pageHeight)
 	case MoveHome:
 		s.Y = 0
 		s.X = 0
@@ -53,29 +53,31 @@ func (s *Scroll) Move(m Movement) {
 // Draw draws lines at the current scroll position. If more lines remain below the window, the last
 // row shows how many.
 func (s *Scroll) Draw(a Area, lines []Line) {
-	s.fit(len(lines), a.H)
+	// Don't scroll past the last line, or past the end of the widest one.
+	s.Y = max(0, min(s.Y, len(lines)-a.H))
 	if s.X > 0 {
-		s.X = max(0, min(s.X, longest(lines)-a.W))
+		s.X = max(0, min(s.X, maxWidth(lines)-a.W))
 	}
+
+	// The "more lines" row covers one line, which paging must not skip.
+	s.pageHeight = a.H
 	if len(lines) > a.H {
-		s.page--
+		s.pageHeight--
 	}
-	if rest := len(lines) - s.Y - a.H; rest > 0 {
-		a.TakeLast(1).Put(0, 0, Faint, fmt.Sprintf("↓ %d more lines", rest+1))
+
+	if below := len(lines) - s.Y - a.H; below > 0 {
+		lastRow := a.TakeLast(1)
+		hidden := below + 1 // including the line that lastRow covers
+		lastRow.Put(0, 0, Faint, fmt.Sprintf("↓ %d more lines", hidden))
 	}
 	drawLines(a, lines, *s)
 }
 
-func longest(lines []Line) int {
-	n := 0
+// maxWidth returns the width of the widest line.
+func maxWidth(lines []Line) int {
+	widest := 0
 	for _, l := range lines {
-		n = max(n, Width(l.Text()))
+		widest = max(widest, Width(l.Text()))
 	}
-	return n
-}
-
-// fit keeps a window of h lines within n lines.
-func (s *Scroll) fit(n, h int) {
-	s.page = h
-	s.Y = max(0, min(s.Y, n-h))
+	return widest
 }

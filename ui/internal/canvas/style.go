@@ -8,27 +8,37 @@ const (
 	Plain Style = iota
 	Faint
 	Strong
-	Heading // titles of views
-	Border  // of dialogs and between views
+	Heading // the title of a view
+	Border  // the lines around dialogs and between views
+
+	// Levels of health.
 	Good
 	Warn
 	Bad
-	Badge    // the mode in the first row
-	Alarm    // the modes that can write, STALE
-	Current  // the current tab
-	KeyName  // a key in the footer and the help
+
+	// The dashboard's header and key hints.
+	Badge   // the name of the mode, in the first row
+	Alarm   // a warning badge: a mode that can write to the cluster, or "STALE"
+	Current // the current tab
+	KeyName // a key in the footer or the help
+
+	// The state machine diagrams.
 	LastEdge // the last transition
 	NextEdge // the next transition
-	Moving   // the mark that travels along an edge
+	Moving   // the marker that travels along an edge
+
+	// Syntax highlighting and diffs.
 	JSONName
 	JSONText
 	JSONNumber
-	JSONWord
+	JSONWord // true, false or null
 	Added
 	Removed
+
 	Field // an input field
+
 	styleCount
 
-	// Selected is added to the style of a selected row.
+	// Selected is a flag that is ORed into the style of each cell in a selected row.
 	Selected Style = 0x80
 )

@@ -14,7 +14,7 @@ type placedTarget struct {
 
 // Place registers a mouse target that covers the area. The new target lies on top of any existing ones.
 func (a Area) Place(target any) {
-	a.c.targets = append(a.c.targets, placedTarget{a, target})
+	a.canvas.targets = append(a.canvas.targets, placedTarget{area: a, target: target})
 }
 
 // TargetsAt yields the mouse targets that cover the cell (x, y), topmost first.

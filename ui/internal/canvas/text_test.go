@@ -62,7 +62,7 @@ func TestPutLineCutsBetweenSpans(t *testing.T) {
 		for _, s := range c.spans {
 			l = append(l, Span{Plain, s})
 		}
-		k.All().PutLine(0, l.from(c.skip))
+		k.All().PutLine(0, l.cutLeft(c.skip))
 		if got := k.Text(); got != c.want {
 			t.Errorf("%q from column %d: %q, want %q", c.spans, c.skip, got, c.want)
 		}

@@ -9,13 +9,14 @@ import (
 	"kstate/internal/util/term"
 )
 
-// ResetSequence ends a style.
+// ResetSequence is the escape sequence that turns all styling off.
 const ResetSequence = "\x1b[m"
 
 // These colours do not depend on the terminal's colour scheme.
 const (
 	darkRed lipgloss.ANSIColor = 124
 	white   lipgloss.ANSIColor = 231
+	grey    lipgloss.ANSIColor = 242
 )
 
 // A Theme maps each Style to the escape sequence that turns it on.
@@ -25,17 +26,23 @@ type Theme [256]string
 // colours suit a light background.
 func NewTheme(palette string, light bool) *Theme {
 	ink := term.InksOf(palette, light)
+
 	normal := lipgloss.NewStyle()
 	bold := normal.Bold(true)
 	inverse := normal.Reverse(true) // never bold, which PuTTY would draw as grey text
+
+	// An alarm uses reverse video so that it also stands out without colours. A terminal's own red
+	// is often too dark a background for black text, so it is replaced with white on a fixed red.
 	alarm := inverse.Foreground(ink.Bad)
-	if ink.Bad == ansi.Red { // that is often too dark for black text. The reversal also marks an alarm without colours
+	if ink.Bad == ansi.Red {
 		alarm = inverse.Foreground(darkRed).Background(white)
 	}
+
 	dim := normal.Faint(true)
 	if light {
-		dim = normal.Foreground(lipgloss.ANSIColor(242))
+		dim = normal.Foreground(grey)
 	}
+
 	looks := [styleCount]lipgloss.Style{
 		Plain:      normal,
 		Faint:      dim,
@@ -60,16 +67,19 @@ func NewTheme(palette string, light bool) *Theme {
 		Removed:    normal.Foreground(ink.Bad),
 		Field:      normal.Underline(true),
 	}
-	var t Theme
-	for st := range styleCount {
-		t[st] = opening(looks[st])
-		t[st|Selected] = opening(normal.Reverse(true)) // one bar, whatever the cells' colours
+
+	var theme Theme
+	for style := range styleCount {
+		theme[style] = startSequence(looks[style])
+		// A selected row is one uniform bar, whatever the styles of its cells.
+		theme[style|Selected] = startSequence(inverse)
 	}
-	return &t
+	return &theme
 }
 
-// opening is the escape sequence that starts a look.
-func opening(look lipgloss.Style) string {
+// startSequence returns the escape sequence that turns on a lipgloss style. It renders a placeholder
+// and keeps what comes before it.
+func startSequence(look lipgloss.Style) string {
 	before, _, _ := strings.Cut(look.Render("x"), "x")
 	return before
 }

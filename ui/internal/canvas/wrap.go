@@ -2,7 +2,8 @@ package canvas
 
 import "strings"
 
-// OwnIndent makes Wrap indent by two more columns than the line itself.
+// OwnIndent can be passed to Wrap as the indent. The continuation rows are then indented by two
+// columns more than the line itself, up to half of the width.
 const OwnIndent = -1
 
 // Wrap breaks l at spaces into rows of at most w columns. Every row but the first is indented by
@@ -10,68 +11,80 @@ const OwnIndent = -1
 func Wrap(l Line, w, indent int) []Line {
 	if indent == OwnIndent {
 		text := l.Text()
-		margin := len(text) - len(strings.TrimLeft(text, " "))
-		indent = min(margin+2, w/2)
+		leadingSpaces := len(text) - len(strings.TrimLeft(text, " "))
+		indent = min(leadingSpaces+2, w/2)
 	}
-	out := wrapper{width: w, indent: indent}
-	for _, s := range l {
-		for word := range strings.SplitAfterSeq(s.Text, " ") {
-			out.addWord(s.Style, word)
+
+	wrapped := wrapper{width: w, indent: indent}
+	for _, span := range l {
+		for word := range strings.SplitAfterSeq(span.Text, " ") {
+			wrapped.addWord(span.Style, word)
 		}
 	}
-	return append(out.rows, out.row)
+	return append(wrapped.finished, wrapped.current)
 }
 
 // WrapText is like Wrap, but for text in a single style.
-func WrapText(st Style, text string, w, indent int) []Line {
-	return Wrap(Line{{st, text}}, w, indent)
+func WrapText(style Style, text string, w, indent int) []Line {
+	return Wrap(Line{{style, text}}, w, indent)
 }
 
 // A wrapper accumulates words into rows for Wrap.
 type wrapper struct {
 	width, indent int
 
-	rows []Line // that are complete
-	row  Line
-	used int // columns of that row
+	finished     []Line // the completed rows
+	current      Line   // the row being filled
+	currentWidth int
 }
 
-// addWord takes a word with the space that follows it. At the end of a row, that space is dropped.
-func (w *wrapper) addWord(st Style, word string) {
+// addWord appends a word and its trailing space, starting new rows as needed. At the end of a row,
+// the space is dropped.
+func (w *wrapper) addWord(style Style, word string) {
 	for {
-		bare := strings.TrimRight(word, " ")
-		head := CutRight(word, w.width-w.used) // a word may have a megabyte, so the rest is never measured
+		trimmed := strings.TrimRight(word, " ")
+		// A word can be a megabyte long, so measure only the part that fits.
+		fitting := CutRight(word, w.width-w.currentWidth)
+
 		switch {
-		case len(head) == len(word):
-			w.add(st, word)
+		case len(fitting) == len(word):
+			w.addSpan(style, word)
 			return
-		case len(head) >= len(bare):
-			w.add(st, bare)
+		case len(fitting) >= len(trimmed):
+			w.addSpan(style, trimmed)
 			return
-		case w.used > w.indent:
-			w.beginRow()
-		case head == "": // not even one character fits
-			w.add(st, word)
+		case w.currentWidth > w.indent:
+			// The row already has text. Try again on a new one.
+			w.startRow()
+		case fitting == "":
+			// Not even one character fits on an empty row, so let the word overflow.
+			w.addSpan(style, word)
 			return
 		default:
-			w.add(st, head)
-			w.beginRow()
-			word = word[len(head):]
+			// The word is longer than a row. Split it.
+			w.addSpan(style, fitting)
+			w.startRow()
+			word = word[len(fitting):]
 		}
 	}
 }
 
-func (w *wrapper) add(st Style, text string) {
-	if last := len(w.row) - 1; text == "→ " && last >= 0 && w.row[last].Style == st {
-		w.row[last].Text += text // withASCIIArrows needs the spaces on both sides
+// addSpan appends text to the current row without checking that it fits.
+func (w *wrapper) addSpan(style Style, text string) {
+	// An arrow joins the previous span, because withASCIIArrows recognizes it only if the spaces
+	// on both sides are in the same string.
+	last := len(w.current) - 1
+	if text == "→ " && last >= 0 && w.current[last].Style == style {
+		w.current[last].Text += text
 	} else {
-		w.row = append(w.row, Span{st, text})
+		w.current = append(w.current, Span{style, text})
 	}
-	w.used += Width(text)
+	w.currentWidth += Width(text)
 }
 
-func (w *wrapper) beginRow() {
-	w.rows = append(w.rows, w.row)
-	w.row = Line{{Plain, strings.Repeat(" ", w.indent)}}
-	w.used = w.indent
+// startRow finishes the current row and starts an indented one.
+func (w *wrapper) startRow() {
+	w.finished = append(w.finished, w.current)
+	w.current = Line{{Plain, strings.Repeat(" ", w.indent)}}
+	w.currentWidth = w.indent
 }
