@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"iter"
+	"math"
 	"slices"
 
 	"kstate/internal/query"
@@ -11,101 +12,139 @@ import (
 
 // A PartitionSource lists all partitions, least healthy first. Partitions with equally severe
 // problems are ordered by topic, as in TopicSource, and then by number.
+//
+// A cluster can have too many partitions to sort for each frame, so the list is never built.
+// Instead, First, Last, After and Before step through it, returning false at its ends. The list has
+// two sections. The unhealthy partitions come from the ranking, and are skipped if they no longer
+// exist. The healthy ones follow, and are found by walking the view's topics.
 type PartitionSource struct {
-	V  *model.View
-	By *PartitionRanking // may be nil, or of an earlier frame
+	V  *model.View       // determines which partitions exist
+	By *PartitionRanking // determines their order; may be nil or come from an earlier frame
 }
 
-const maxPartition = 1<<31 - 1
+// These partition numbers are starting points for searching a whole topic forward or backward.
+const (
+	beforeFirstPartition = -1
+	afterLastPartition   = math.MaxInt32
+)
 
-func (s PartitionSource) topics() TopicSource { return TopicSource{s.V, s.By.services()} }
+func (s PartitionSource) topics() TopicSource { return TopicSource{V: s.V, By: s.By.services()} }
 
+// Compare orders two partitions by their positions in the list.
 func (s PartitionSource) Compare(a, b model.TopicPartition) int {
-	return cmp.Or(cmp.Compare(s.By.harmOf(a), s.By.harmOf(b)), s.topics().Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	return cmp.Or(
+		cmp.Compare(s.By.healthOf(a), s.By.healthOf(b)),
+		s.topics().Compare(a.Topic, b.Topic),
+		cmp.Compare(a.Partition, b.Partition),
+	)
 }
 
-func (s PartitionSource) Has(k model.TopicPartition) bool {
-	p := s.V.Partition(k)
-	return p != nil && p.Assignment != nil && s.V.KnowsTopic(k.Topic)
+// Has reports whether tp is in the list.
+func (s PartitionSource) Has(tp model.TopicPartition) bool {
+	p := s.V.Partition(tp)
+	return p != nil && p.Assignment != nil && s.V.KnowsTopic(tp.Topic)
 }
 
+// First returns the first partition in the list.
 func (s PartitionSource) First() (model.TopicPartition, bool) { return s.firstFrom(0) }
 
+// Last returns the last partition in the list.
 func (s PartitionSource) Last() (model.TopicPartition, bool) {
-	topic, _ := s.topics().Last()
-	return s.Before(model.TP(topic, maxPartition))
+	lastTopic, _ := s.topics().Last()
+	return s.Before(model.TP(lastTopic, afterLastPartition))
 }
 
-func (s PartitionSource) After(k model.TopicPartition) (model.TopicPartition, bool) {
-	if s.By.harmOf(k) == unharmed {
-		return s.nextUnharmed(k, +1)
+// After returns the partition that follows tp, which need not exist.
+func (s PartitionSource) After(tp model.TopicPartition) (model.TopicPartition, bool) {
+	if s.By.healthOf(tp) == healthy {
+		return s.nextHealthy(tp, forward)
 	}
-	return s.firstFrom(s.harmedBefore(k) + 1)
+	return s.firstFrom(s.countUnhealthyBefore(tp) + 1)
 }
 
-func (s PartitionSource) Before(k model.TopicPartition) (model.TopicPartition, bool) {
-	if s.By.harmOf(k) == unharmed {
-		if previous, found := s.nextUnharmed(k, -1); found {
+// Before returns the partition that precedes tp, which need not exist.
+func (s PartitionSource) Before(tp model.TopicPartition) (model.TopicPartition, bool) {
+	if s.By.healthOf(tp) == healthy {
+		if previous, found := s.nextHealthy(tp, backward); found {
 			return previous, true
 		}
 	}
-	for i := s.harmedBefore(k) - 1; i >= 0; i-- {
-		if s.Has(s.By.harmed[i]) {
-			return s.By.harmed[i], true
+
+	// No healthy partition precedes tp, so continue in the unhealthy section.
+	for i := s.countUnhealthyBefore(tp) - 1; i >= 0; i-- {
+		if previous := s.By.unhealthy[i]; s.Has(previous) {
+			return previous, true
 		}
 	}
 	return model.TopicPartition{}, false
 }
 
-// harmedBefore counts the harmed partitions that precede k.
-func (s PartitionSource) harmedBefore(k model.TopicPartition) (n int) {
-	for s.By.extendTo(n) && s.Compare(s.By.harmed[n], k) < 0 {
-		s.By.extendTo(2 * n) // doubling keeps the searches few
-		n, _ = slices.BinarySearchFunc(s.By.harmed, k, s.Compare)
+// countUnhealthyBefore returns the number of unhealthy partitions that precede tp, and makes sure
+// that the ranking has loaded them.
+func (s PartitionSource) countUnhealthyBefore(tp model.TopicPartition) int {
+	// Load more of the ranking until it reaches tp or ends. Doubling the loaded part each time
+	// keeps the number of searches small.
+	count := 0
+	for s.By.loadThrough(count) && s.Compare(s.By.unhealthy[count], tp) < 0 {
+		s.By.loadThrough(2 * count)
+		count, _ = slices.BinarySearchFunc(s.By.unhealthy, tp, s.Compare)
 	}
-	return n
+	return count
 }
 
-// firstFrom returns the first partition that still exists, from a place among the harmed ones on.
-func (s PartitionSource) firstFrom(i int) (model.TopicPartition, bool) {
-	for ; s.By.extendTo(i); i++ {
-		if s.Has(s.By.harmed[i]) {
-			return s.By.harmed[i], true
+// firstFrom returns the first existing partition at or after index start in the unhealthy section.
+// If there is none, it returns the first healthy partition.
+func (s PartitionSource) firstFrom(start int) (model.TopicPartition, bool) {
+	for i := start; s.By.loadThrough(i); i++ {
+		if tp := s.By.unhealthy[i]; s.Has(tp) {
+			return tp, true
 		}
 	}
-	topic, _ := s.topics().First()
-	return s.nextUnharmed(model.TP(topic, -1), +1)
+
+	firstTopic, _ := s.topics().First()
+	return s.nextHealthy(model.TP(firstTopic, beforeFirstPartition), forward)
 }
 
-// nextUnharmed searches past a partition in its topic, and then on in that direction.
-func (s PartitionSource) nextUnharmed(k model.TopicPartition, direction int) (model.TopicPartition, bool) {
-	edge := int32(-1)
-	if direction < 0 {
-		edge = maxPartition
-	}
-	for more := true; more; k.Partition = edge {
-		if n, found := s.nextUnharmedInTopic(k, direction); found {
-			return model.TP(k.Topic, n), true
+// nextHealthy returns the nearest healthy partition beyond from in the given direction. It searches
+// the rest of from's topic, and then one topic after another.
+func (s PartitionSource) nextHealthy(from model.TopicPartition, dir direction) (model.TopicPartition, bool) {
+	topics := s.topics()
+	for {
+		if n, found := s.nextHealthyInTopic(from, dir); found {
+			return model.TP(from.Topic, n), true
 		}
-		k.Topic, more = s.topics().next(k.Topic, s.topics().place(k.Topic), direction)
+
+		nextTopic, found := topics.next(from.Topic, topics.slot(from.Topic), dir)
+		if !found {
+			return model.TopicPartition{}, false
+		}
+		if dir == forward {
+			from = model.TP(nextTopic, beforeFirstPartition)
+		} else {
+			from = model.TP(nextTopic, afterLastPartition)
+		}
 	}
-	return model.TopicPartition{}, false
 }
 
-func (s PartitionSource) nextUnharmedInTopic(k model.TopicPartition, direction int) (int32, bool) {
-	if !s.V.KnowsTopic(k.Topic) || (direction > 0 && k.Partition == maxPartition) {
+// nextHealthyInTopic is like nextHealthy, but stays within from's topic and returns a partition number.
+func (s PartitionSource) nextHealthyInTopic(from model.TopicPartition, dir direction) (int32, bool) {
+	if !s.V.KnowsTopic(from.Topic) || (dir == forward && from.Partition == afterLastPartition) {
 		return 0, false
 	}
-	t := s.V.Topic(k.Topic)
-	if counts := s.By.counts(k.Topic); slices.Max(counts[:]) == t.PartitionCount() {
+
+	// Don't scan a topic whose partitions all have the same problem.
+	topic := s.V.Topic(from.Topic)
+	counts := s.By.countProblems(from.Topic)
+	if slices.Max(counts[:]) == topic.PartitionCount() {
 		return 0, false
 	}
-	step := t.PartitionAfter
-	if direction < 0 {
-		step = t.PartitionBefore
+
+	step := topic.PartitionAfter
+	if dir == backward {
+		step = topic.PartitionBefore
 	}
-	n, p := step(k.Partition)
-	for p != nil && s.By.harmOf(model.TP(k.Topic, n)) != unharmed {
+	n, p := step(from.Partition)
+	for p != nil && s.By.healthOf(model.TP(from.Topic, n)) != healthy {
 		n, p = step(n)
 	}
 	return n, p != nil
@@ -113,22 +152,26 @@ func (s PartitionSource) nextUnharmedInTopic(k model.TopicPartition, direction i
 
 // AllPartitions yields every partition in the same order as a PartitionSource, but faster. Unlike a
 // PartitionSource, it is safe to use from any goroutine.
-func AllPartitions(f *model.Frame, by *PartitionRanking) iter.Seq2[model.TopicPartition, query.Partition] {
-	s := PartitionSource{f.Cluster(), by}
+func AllPartitions(f *model.Frame, ranking *PartitionRanking) iter.Seq2[model.TopicPartition, query.Partition] {
+	source := PartitionSource{V: f.Cluster(), By: ranking}
 	return func(yield func(model.TopicPartition, query.Partition) bool) {
-		for h := range unharmed {
-			for _, topic := range s.topics().Troubled() {
-				for _, tp := range by.withHarm(topic, h) {
-					if s.Has(tp) && !yield(tp, PartitionRowOf(f, tp)) {
+		// The unhealthy section. This bypasses the ranking's cache, which isn't safe for concurrent use.
+		for level := offline; level < healthy; level++ {
+			for _, topic := range source.topics().Troubled() {
+				for _, tp := range ranking.partitionsWith(topic, level) {
+					if source.Has(tp) && !yield(tp, PartitionRowOf(f, tp)) {
 						return
 					}
 				}
 			}
 		}
-		for t := range s.topics().All {
-			deleting := f.View.IsQueued(t.Name)
-			for n, p := range t.Partitions() {
-				if tp := model.TP(t.Name, n); by.harmOf(tp) == unharmed && !yield(tp, PartitionRow(f, tp, p, deleting)) {
+
+		// The healthy section.
+		for topic := range source.topics().All {
+			deleting := f.View.IsQueued(topic.Name)
+			for n, p := range topic.Partitions() {
+				tp := model.TP(topic.Name, n)
+				if ranking.healthOf(tp) == healthy && !yield(tp, PartitionRow(f, tp, p, deleting)) {
 					return
 				}
 			}

@@ -2,26 +2,33 @@ package facts
 
 import "kstate/model"
 
-type harm int
+// A healthLevel classifies a partition by its worst problem. Lower levels are worse and sort first.
+type healthLevel int
 
-// The harms of a partition, worst first.
 const (
-	offline harm = iota
-	refusing
-	notKnown
+	offline         healthLevel = iota
+	rejectingWrites             // it has a leader, but at least acks=all writes fail
+	healthUnknown
 	beingDeleted
 	underReplicated
-	unharmed
+	healthy
 )
+
+// problemCounts holds a number of partitions for each level other than healthy.
+type problemCounts [healthy]int
 
 // A PartitionRanking orders partitions by the severity of their problems. It uses a fixed health
 // assessment, so that rows stay in place while the cluster changes. The list of unhealthy
 // partitions is built lazily as the operator scrolls, and is cached. A nil ranking treats all
 // partitions as healthy.
 type PartitionRanking struct {
-	verdict  *model.Attention
-	harmed   []model.TopicPartition // worst first
-	searched int                    // how many pairs of a harm and a troubled topic are in harmed
+	assessment *model.Attention // only View and Services are set
+
+	// unhealthy holds the unhealthy partitions that have been loaded so far, worst first. Loading
+	// makes one pass over the troubled topics for each level, and resumes at nextLevel and nextTopic.
+	unhealthy []model.TopicPartition
+	nextLevel healthLevel
+	nextTopic int // index into Services.Troubled
 }
 
 // RankPartitions returns a ranking based on f's health assessment, or nil if no topic is known to
@@ -30,69 +37,96 @@ func RankPartitions(f *model.Frame) *PartitionRanking {
 	if len(WorstFirst(f).Troubled()) == 0 {
 		return nil
 	}
-	// The findings are left out, because a list may keep its ranking for long.
-	return &PartitionRanking{verdict: &model.Attention{View: f.Attention.View, Services: f.Attention.Services}}
+
+	// A list may keep its ranking for a long time, so don't hold on to the rest of f.Attention.
+	assessment := &model.Attention{View: f.Attention.View, Services: f.Attention.Services}
+	return &PartitionRanking{assessment: assessment}
 }
 
+// services returns the assessment's summaries by topic, or nil if r is nil.
 func (r *PartitionRanking) services() *model.Services {
 	if r == nil {
 		return nil
 	}
-	return r.verdict.Services
+	return r.assessment.Services
 }
 
-// counts has the partitions of a topic by their harms. One that is under-replicated may also count for a worse harm.
-func (r *PartitionRanking) counts(topic string) [unharmed]int {
-	t := r.services().Topic(topic)
-	if t.Rank > 0 && r.verdict.View.IsQueued(topic) { // the verdict counts nothing of it
-		return [unharmed]int{beingDeleted: r.verdict.View.Topic(topic).PartitionCount()}
+// countProblems counts a topic's unhealthy partitions without visiting them. An under-replicated
+// partition that also has a worse problem is counted under both levels.
+func (r *PartitionRanking) countProblems(topic string) problemCounts {
+	summary := r.services().Topic(topic)
+
+	// The summary's counts are all zero for a topic that is being deleted.
+	isTroubled := summary.Rank > 0
+	if isTroubled && r.assessment.View.IsQueued(topic) {
+		return problemCounts{beingDeleted: r.assessment.View.Topic(topic).PartitionCount()}
 	}
-	return [unharmed]int{offline: t.Counts[model.ServiceOffline], refusing: t.Counts.Refusing(),
-		notKnown: t.Counts[model.ServiceUnknown], underReplicated: t.UnderReplicated}
+
+	return problemCounts{
+		offline:         summary.Counts[model.ServiceOffline],
+		rejectingWrites: summary.Counts.Refusing(),
+		healthUnknown:   summary.Counts[model.ServiceUnknown],
+		underReplicated: summary.UnderReplicated,
+	}
 }
 
-func (r *PartitionRanking) harmOf(tp model.TopicPartition) harm {
-	if r.counts(tp.Topic) == [unharmed]int{} {
-		return unharmed
+// healthOf returns the level that tp had at the time of the assessment.
+func (r *PartitionRanking) healthOf(tp model.TopicPartition) healthLevel {
+	if r.countProblems(tp.Topic) == (problemCounts{}) {
+		return healthy
 	}
-	p := r.verdict.View.Partition(tp)
-	switch service := r.verdict.Service(tp); {
-	case p == nil || p.Assignment == nil: // it is newer than the verdict
-	case r.verdict.View.IsQueued(tp.Topic):
+
+	p := r.assessment.View.Partition(tp)
+	service := r.assessment.Service(tp)
+	switch {
+	case p == nil || p.Assignment == nil:
+		// The partition was created after the assessment.
+		return healthy
+	case r.assessment.View.IsQueued(tp.Topic):
 		return beingDeleted
 	case service == model.ServiceOffline:
 		return offline
 	case service >= model.ServiceNoAcksAll:
-		return refusing
+		return rejectingWrites
 	case service == model.ServiceUnknown:
-		return notKnown
+		return healthUnknown
 	case p.IsUnderReplicated():
 		return underReplicated
 	}
-	return unharmed
+	return healthy
 }
 
-func (r *PartitionRanking) withHarm(topic string, h harm) (list []model.TopicPartition) {
-	if r.counts(topic)[h] == 0 {
+// partitionsWith returns the topic's partitions at the given level, which must not be healthy.
+func (r *PartitionRanking) partitionsWith(topic string, level healthLevel) []model.TopicPartition {
+	if r.countProblems(topic)[level] == 0 {
 		return nil
 	}
-	for n := range r.verdict.View.Topic(topic).Partitions() {
-		if tp := model.TP(topic, n); r.harmOf(tp) == h {
-			list = append(list, tp)
+
+	var partitions []model.TopicPartition
+	for n := range r.assessment.View.Topic(topic).Partitions() {
+		if tp := model.TP(topic, n); r.healthOf(tp) == level {
+			partitions = append(partitions, tp)
 		}
 	}
-	return list
+	return partitions
 }
 
-// extendTo lists harmed partitions up to the index i, and reports whether there are that many.
-func (r *PartitionRanking) extendTo(i int) bool {
+// loadThrough extends r.unhealthy until it has index i. It returns false if there aren't that many
+// unhealthy partitions.
+func (r *PartitionRanking) loadThrough(i int) bool {
 	if r == nil {
 		return false
 	}
+
 	topics := r.services().Troubled
-	for ; i >= len(r.harmed) && r.searched < int(unharmed)*len(topics); r.searched++ {
-		topic := topics[r.searched%len(topics)]
-		r.harmed = append(r.harmed, r.withHarm(topic, harm(r.searched/len(topics)))...)
+	for i >= len(r.unhealthy) && r.nextLevel < healthy {
+		r.unhealthy = append(r.unhealthy, r.partitionsWith(topics[r.nextTopic], r.nextLevel)...)
+
+		r.nextTopic++
+		if r.nextTopic == len(topics) {
+			r.nextTopic = 0
+			r.nextLevel++
+		}
 	}
-	return i < len(r.harmed)
+	return i < len(r.unhealthy)
 }

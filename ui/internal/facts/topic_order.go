@@ -10,13 +10,34 @@ import (
 
 // A TopicSource lists all topics in display order. Unhealthy topics come first, most severe at the
 // top, followed by the other topics by name and finally Kafka's internal topics.
+//
+// The list is never built. Instead, First, Last, After and Before step through it, returning false
+// at its ends. To find its position, each topic is given a numbered slot. For example:
+//
+//	-2  the most troubled topic
+//	-1  the only other troubled topic
+//	 0  all ordinary topics, sorted by name
+//	 1  __consumer_offsets
+//	 2  __transaction_state
 type TopicSource struct {
-	V  *model.View
-	By *model.Services // may be nil, or of an earlier frame
+	V  *model.View     // determines which topics exist
+	By *model.Services // determines their order; may be nil or come from an earlier frame
 }
 
 var internalTopics = []string{model.GroupMetadataTopic, model.TransactionStateTopic}
 
+// ordinarySlot is shared by all topics that are neither troubled nor internal.
+const ordinarySlot = 0
+
+// A direction is the way in which a search moves through a list.
+type direction int
+
+const (
+	forward  direction = +1
+	backward direction = -1
+)
+
+// Troubled returns the unhealthy topics, worst first. They may no longer exist.
 func (s TopicSource) Troubled() []string {
 	if s.By == nil {
 		return nil
@@ -24,66 +45,92 @@ func (s TopicSource) Troubled() []string {
 	return s.By.Troubled
 }
 
-// place is negative for a topic in trouble, positive for one of Kafka's own, and 0 for all others.
-func (s TopicSource) place(name string) int {
-	if rank := s.By.Topic(name).Rank; rank > 0 {
-		return rank - 1 - len(s.Troubled())
+func (s TopicSource) firstSlot() int { return -len(s.Troubled()) }
+func (s TopicSource) lastSlot() int  { return len(internalTopics) }
+
+// slot returns the slot that a topic belongs in.
+func (s TopicSource) slot(topic string) int {
+	if rank := s.By.Topic(topic).Rank; rank > 0 {
+		return s.firstSlot() + rank - 1 // ranks start at 1
 	}
-	return slices.Index(internalTopics, name) + 1
+	if i := slices.Index(internalTopics, topic); i >= 0 {
+		return i + 1
+	}
+	return ordinarySlot
 }
 
+// Compare orders two topics by their positions in the list.
 func (s TopicSource) Compare(a, b string) int {
-	return cmp.Or(s.place(a)-s.place(b), strings.Compare(a, b))
+	return cmp.Or(s.slot(a)-s.slot(b), strings.Compare(a, b))
 }
-func (s TopicSource) Has(k string) bool              { return s.V.KnowsTopic(k) }
-func (s TopicSource) First() (string, bool)          { return s.next("", -len(s.Troubled()), +1) }
-func (s TopicSource) Last() (string, bool)           { return s.next("", len(internalTopics), -1) }
-func (s TopicSource) After(k string) (string, bool)  { return s.next(k, s.place(k), +1) }
-func (s TopicSource) Before(k string) (string, bool) { return s.next(k, s.place(k), -1) }
 
-// next searches from a place on, in a direction. from is the topic to go past, or empty.
-func (s TopicSource) next(from string, place, direction int) (string, bool) {
-	for ; place >= -len(s.Troubled()) && place <= len(internalTopics); place += direction {
-		var name string
+// Has reports whether the topic is in the list.
+func (s TopicSource) Has(topic string) bool { return s.V.KnowsTopic(topic) }
+
+// First returns the first topic in the list.
+func (s TopicSource) First() (string, bool) { return s.next("", s.firstSlot(), forward) }
+
+// Last returns the last topic in the list.
+func (s TopicSource) Last() (string, bool) { return s.next("", s.lastSlot(), backward) }
+
+// After returns the topic that follows the given one, which need not exist.
+func (s TopicSource) After(topic string) (string, bool) { return s.next(topic, s.slot(topic), forward) }
+
+// Before returns the topic that precedes the given one, which need not exist.
+func (s TopicSource) Before(topic string) (string, bool) {
+	return s.next(topic, s.slot(topic), backward)
+}
+
+// next returns the nearest existing topic in the given direction, starting in the given slot.
+// Within that slot, the search starts just beyond the topic from, or covers the whole slot if from is "".
+func (s TopicSource) next(from string, slot int, dir direction) (string, bool) {
+	for ; slot >= s.firstSlot() && slot <= s.lastSlot(); slot += int(dir) {
+		var candidate string
 		switch {
-		case place < 0:
-			name = s.Troubled()[len(s.Troubled())+place]
-		case place > 0:
-			name = internalTopics[place-1]
+		case slot < ordinarySlot:
+			candidate = s.Troubled()[slot-s.firstSlot()]
+		case slot > ordinarySlot:
+			candidate = internalTopics[slot-1]
 		default:
-			name = s.nextByName(from, direction)
+			candidate = s.nextOrdinary(from, dir)
 		}
-		if name != from && s.Has(name) && s.place(name) == place {
-			return name, true
+
+		// An internal topic that is troubled belongs among the troubled ones, not in its usual slot.
+		if candidate != from && s.Has(candidate) && s.slot(candidate) == slot {
+			return candidate, true
 		}
 		from = ""
 	}
 	return "", false
 }
 
-// nextByName is next within place 0. It is empty at the end.
-func (s TopicSource) nextByName(from string, direction int) string {
+// nextOrdinary is like next, but searches only ordinarySlot. It returns "" if it finds no topic.
+func (s TopicSource) nextOrdinary(from string, dir direction) string {
 	step := s.V.TopicAfter
-	if direction < 0 {
+	if dir == backward {
 		step = s.V.TopicBefore
 	}
-	t := step(from)
-	if from == "" && direction < 0 {
-		t = s.V.LastTopic()
+
+	topic := step(from)
+	if from == "" && dir == backward {
+		topic = s.V.LastTopic()
 	}
-	for ; t != nil; t = step(t.Name) {
-		if s.place(t.Name) == 0 {
-			return t.Name
+	for ; topic != nil; topic = step(topic.Name) {
+		if s.slot(topic.Name) == ordinarySlot {
+			return topic.Name
 		}
 	}
 	return ""
 }
 
+// All yields every topic in the list, in order.
 func (s TopicSource) All(yield func(*model.Topic) bool) {
-	for name, ok := s.First(); ok && yield(s.V.Topic(name)); {
-		name, ok = s.After(name)
+	for name, ok := s.First(); ok; name, ok = s.After(name) {
+		if !yield(s.V.Topic(name)) {
+			return
+		}
 	}
 }
 
 // WorstFirst returns f's topics ordered by its current health assessment, least healthy first.
-func WorstFirst(f *model.Frame) TopicSource { return TopicSource{f.Cluster(), ServicesOf(f)} }
+func WorstFirst(f *model.Frame) TopicSource { return TopicSource{V: f.Cluster(), By: ServicesOf(f)} }
