@@ -11,16 +11,18 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// A BrokerRow gathers everything that a frame knows about one broker, for a row in a list.
 type BrokerRow struct {
 	*model.BrokerStatus
-	Said  model.BrokerReport // zero if it was not asked
-	Rack  string
-	gone  model.Departure // zero unless kstate saw it go down
-	drain model.Drain     // zero unless it is drained
+	Said model.BrokerReport // the broker's response to kstate's queries; zero if it wasn't queried
+	Rack string             // for a broker that is down, its last known rack
 
-	controller bool
+	departure    model.Departure // zero unless kstate saw the broker go down
+	drain        model.Drain     // zero unless the broker is drained
+	isController bool
 }
 
+// BrokerRowOf returns the row for the broker with the given ID, or nil if f has no such broker.
 func BrokerRowOf(f *model.Frame, id int32) *BrokerRow {
 	if b := BrokerOf(f, id); b != nil {
 		return NewBrokerRow(f, b)
@@ -28,11 +30,16 @@ func BrokerRowOf(f *model.Frame, id int32) *BrokerRow {
 	return nil
 }
 
+// NewBrokerRow returns the row for b, which is one of f's brokers.
 func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
-	row := &BrokerRow{BrokerStatus: b, Said: ReportOf(f, b.ID)}
-	row.controller = f.Controller.ID == b.ID && f.Controller.Status == model.ControllerActive
-	row.gone, _ = DepartureOf(f, b.ID)
-	row.Rack = cmp.Or(rackOf(f, b.ID), row.gone.Broker.Rack)
+	departure, _ := DepartureOf(f, b.ID)
+	row := &BrokerRow{
+		BrokerStatus: b,
+		Said:         ReportOf(f, b.ID),
+		Rack:         cmp.Or(registeredRack(f, b.ID), departure.Broker.Rack),
+		departure:    departure,
+		isController: f.Controller.ID == b.ID && f.Controller.Status == model.ControllerActive,
+	}
 	if f.Attention != nil {
 		row.drain = f.Attention.Drained[b.ID]
 	}
@@ -41,15 +48,15 @@ func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
 
 // DepartureOf returns what kstate recorded when the broker went down. The boolean result is false
 // if the broker is up or kstate didn't see it go down.
-func DepartureOf(f *model.Frame, id int32) (gone model.Departure, seen bool) {
+func DepartureOf(f *model.Frame, id int32) (departure model.Departure, seen bool) {
 	if f.Attention != nil && f.Cluster().Broker(id) == nil {
-		gone, seen = f.Attention.Departed[id]
+		departure, seen = f.Attention.Departed[id]
 	}
-	return gone, seen
+	return departure, seen
 }
 
-// rackOf is the rack with which a broker is registered; empty if it has none, or is down.
-func rackOf(f *model.Frame, id int32) string {
+// registeredRack returns the rack in a broker's registration, or "" if it has none or is down.
+func registeredRack(f *model.Frame, id int32) string {
 	if b := f.Cluster().Broker(id); b != nil {
 		return b.Rack
 	}
@@ -64,18 +71,22 @@ func ReportOf(f *model.Frame, id int32) model.BrokerReport {
 	return f.Attention.Brokers[id]
 }
 
+// ReportsTrouble reports whether querying the broker showed that it is unfit to lead or has a failed disk.
 func (b *BrokerRow) ReportsTrouble() bool {
 	return b.Said.Unfit != "" || slices.ContainsFunc(b.Said.Disks, func(d model.Disk) bool { return d.Failed })
 }
 
+// Disks formats how full each of the broker's disks is, as in "75% failed up". A working disk of
+// unknown size is shown as "up".
 func Disks(b *BrokerRow) string {
 	var parts []string
-	for _, d := range b.Said.Disks {
+	for _, disk := range b.Said.Disks {
 		switch {
-		case d.Failed:
+		case disk.Failed:
 			parts = append(parts, "failed")
-		case d.Total > 0:
-			parts = append(parts, fmt.Sprintf("%.0f%%", 100*float64(d.Total-d.Usable)/float64(d.Total)))
+		case disk.Total > 0:
+			percentUsed := 100 * float64(disk.Total-disk.Usable) / float64(disk.Total)
+			parts = append(parts, fmt.Sprintf("%.0f%%", percentUsed))
 		default:
 			parts = append(parts, "up")
 		}
@@ -83,47 +94,59 @@ func Disks(b *BrokerRow) string {
 	return cmp.Or(strings.Join(parts, " "), words.NotKnown)
 }
 
+// Drained reports whether kstate has moved leadership away from the broker.
 func (b *BrokerRow) Drained() bool { return !b.drain.Since.IsZero() }
+
+// seenGoingDown reports whether the broker is down and kstate saw that happen.
+func (b *BrokerRow) seenGoingDown() bool { return !b.departure.At.IsZero() }
 
 // StateText describes the broker's state. If kstate saw the broker go down, the text includes the time.
 func (b *BrokerRow) StateText() string {
-	switch text := words.BrokerState(b.BrokerStatus); {
-	case !b.gone.At.IsZero():
-		return text + " since " + b.gone.At.Format(time.TimeOnly)
-	case b.Said.Stopped && b.State == model.BrokerLive && b.Behavior == "":
+	text := words.BrokerState(b.BrokerStatus)
+	isLive := b.State == model.BrokerLive
+
+	switch {
+	case b.seenGoingDown():
+		return text + " since " + b.departure.At.Format(time.TimeOnly)
+	case isLive && b.Said.Stopped && b.Behavior == "":
+		// The broker is still registered but no longer accepts connections, and no simulated
+		// fault explains that.
 		return "probably dead"
-	case b.Drained() && b.State == model.BrokerLive:
+	case isLive && b.Drained():
 		return text + ", drained"
 	default:
 		return text
 	}
 }
 
+// StateAndRole is like StateText, but also says if the broker is the controller.
 func (b *BrokerRow) StateAndRole() string {
-	if b.controller {
+	if b.isController {
 		return b.StateText() + ", controller"
 	}
 	return b.StateText()
 }
 
+// Endpoints formats the broker's endpoints, or its last known ones if it went down.
 func Endpoints(b *BrokerRow) string {
-	if b.Endpoints == nil && !b.gone.At.IsZero() {
-		return words.EndpointText(b.gone.Broker.Endpoints)
+	if b.Endpoints == nil && b.seenGoingDown() {
+		return words.EndpointText(b.departure.Broker.Endpoints)
 	}
 	return strings.Join(b.Endpoints, " ")
 }
 
 // WorstBrokers returns n of the given brokers, with the unhealthy ones first. n must not exceed len(brokers).
 func WorstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.BrokerStatus {
-	var troubled, others []model.BrokerStatus
+	var unhealthy, healthy []model.BrokerStatus
 	for i := range brokers {
-		if b := &brokers[i]; NewBrokerRow(f, b).IsBad() {
-			troubled = append(troubled, *b)
+		b := &brokers[i]
+		if NewBrokerRow(f, b).IsBad() {
+			unhealthy = append(unhealthy, *b)
 		} else {
-			others = append(others, *b)
+			healthy = append(healthy, *b)
 		}
 	}
-	return append(troubled, others...)[:n]
+	return append(unhealthy, healthy...)[:n]
 }
 
 // BrokerOf returns the status of the broker with the given ID, or nil if f has no such broker.
@@ -136,8 +159,10 @@ func BrokerOf(f *model.Frame, id int32) *model.BrokerStatus {
 	return nil
 }
 
+// IsBad reports whether the broker needs the operator's attention.
 func (b *BrokerRow) IsBad() bool {
-	return b.State != model.BrokerLive || b.Behavior != "" || b.ReportsTrouble() || b.Drained()
+	hasSimulatedFault := b.Behavior != ""
+	return b.State != model.BrokerLive || hasSimulatedFault || b.ReportsTrouble() || b.Drained()
 }
 
 // IsUp reports whether the broker's process is running.

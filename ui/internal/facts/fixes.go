@@ -8,71 +8,88 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// FixesFor returns the most severe fixable problem that affects subject s, or nil if there is none.
-// The result lists only the remedies that OwnFixes selects.
-func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
-	for c := range a.All {
-		if !IsAbout(c, s) {
+// FixesFor returns the most severe fixable problem that affects the subject, or nil if there is
+// none. The result lists only the remedies that OwnFixes selects.
+func FixesFor(attention *model.Attention, subject model.Subject) *model.Concern {
+	for problem := range attention.All {
+		if !IsAbout(problem, subject) {
 			continue
 		}
-		if own := OwnFixes(a, c, s); own != nil {
-			return own
+		if fixable := OwnFixes(attention, problem, subject); fixable != nil {
+			return fixable
 		}
 	}
 	return nil
 }
 
-// OwnFixes returns a copy of problem c with only the remedies that help subject s. If there are
-// none, it tries the problem that caused c, looking for remedies that help that problem's own
-// subject. It returns nil if it still finds none.
-func OwnFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
-	if s.Kind == model.ReplicaSubject {
-		s.Kind, s.Broker = model.PartitionSubject, 0
+// OwnFixes returns a copy of the problem with only the remedies that help the subject. If there are
+// none, it tries the problem's cause, looking for remedies that help the cause's own subject. It
+// returns nil if it still finds none.
+func OwnFixes(attention *model.Attention, problem *model.Concern, subject model.Subject) *model.Concern {
+	// A replica gets the remedies of its partition.
+	if subject.Kind == model.ReplicaSubject {
+		subject.Kind = model.PartitionSubject
+		subject.Broker = 0
 	}
-	own := *c
-	own.Fix = nil
-	for _, x := range c.Fix {
-		if slices.ContainsFunc(x.Helps, func(h model.Subject) bool { return h == s || s.Kind == model.TopicSubject && h.Topic == s.Topic }) {
-			own.Fix = append(own.Fix, x)
+
+	filtered := *problem
+	filtered.Fix = nil
+	for _, fix := range problem.Fix {
+		if helps(&fix, subject) {
+			filtered.Fix = append(filtered.Fix, fix)
 		}
 	}
-	if own.Fix != nil {
-		return &own
+	if filtered.Fix != nil {
+		return &filtered
 	}
-	if cause := CauseOf(a, c); cause != c {
-		return OwnFixes(a, cause, cause.About)
+
+	if cause := CauseOf(attention, problem); cause != problem {
+		return OwnFixes(attention, cause, cause.About)
 	}
 	return nil
 }
 
-func IsAbout(c *model.Concern, s model.Subject) bool {
-	switch s.Kind {
+// helps reports whether fix helps the subject. Helping any part of a topic counts as helping the topic.
+func helps(fix *model.Fix, subject model.Subject) bool {
+	return slices.ContainsFunc(fix.Helps, func(helped model.Subject) bool {
+		isPartOfTopic := subject.Kind == model.TopicSubject && helped.Topic == subject.Topic
+		return helped == subject || isPartOfTopic
+	})
+}
+
+// IsAbout reports whether the problem affects the subject. A topic is affected if any of its
+// partitions is, and a replica is affected if its partition is.
+func IsAbout(problem *model.Concern, subject model.Subject) bool {
+	switch subject.Kind {
 	case model.PartitionSubject, model.ReplicaSubject:
-		return c.Has(model.TP(s.Topic, s.Partition))
+		return problem.Has(model.TP(subject.Topic, subject.Partition))
 	case model.TopicSubject:
-		_, itself := slices.BinarySearch(c.Topics, s.Topic)
-		_, part := slices.BinarySearchFunc(c.Partitions, s.Topic, func(tp model.TopicPartition, t string) int { return strings.Compare(tp.Topic, t) })
-		return itself || part
+		compareTopic := func(tp model.TopicPartition, topic string) int { return strings.Compare(tp.Topic, topic) }
+		_, hasTopic := slices.BinarySearch(problem.Topics, subject.Topic)
+		_, hasPartition := slices.BinarySearchFunc(problem.Partitions, subject.Topic, compareTopic)
+		return hasTopic || hasPartition
 	}
-	return c.About == s
+	return problem.About == subject
 }
 
 // BestFix returns the first remedy for a topic's most severe fixable problem, or nil.
 func BestFix(f *model.Frame, topic string) *model.Fix {
-	if c := FixesFor(f.Attention, words.TopicSubject(topic)); c != nil {
-		return &c.Fix[0]
+	if problem := FixesFor(f.Attention, words.TopicSubject(topic)); problem != nil {
+		return &problem.Fix[0]
 	}
 	return nil
 }
 
-// CauseOf returns the problem that caused problem c, or c itself if no cause is known.
-func CauseOf(a *model.Attention, c *model.Concern) *model.Concern {
-	for i := range a.Concerns {
-		for j := range a.Concerns[i].Effects {
-			if a.Concerns[i].Effects[j].Key == c.Key {
-				return &a.Concerns[i]
+// CauseOf returns the problem that caused the given one. If no cause is known, it returns the given
+// problem itself.
+func CauseOf(attention *model.Attention, problem *model.Concern) *model.Concern {
+	for i := range attention.Concerns {
+		candidate := &attention.Concerns[i]
+		for j := range candidate.Effects {
+			if candidate.Effects[j].Key == problem.Key {
+				return candidate
 			}
 		}
 	}
-	return c
+	return problem
 }

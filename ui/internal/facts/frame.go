@@ -11,7 +11,9 @@ func IsStale(f *model.Frame) bool { return f.Mode != model.LabMode && !f.Connect
 
 // DeletionOff reports whether topic deletion is disabled (delete.topic.enable=false).
 func DeletionOff(f *model.Frame) bool {
-	return slices.ContainsFunc(f.Settings, func(s model.SettingValue) bool { return s.Name == "delete.topic.enable" && s.Value == "false" })
+	return slices.ContainsFunc(f.Settings, func(s model.SettingValue) bool {
+		return s.Name == "delete.topic.enable" && s.Value == "false"
+	})
 }
 
 // SizesOf returns the known topic sizes, or nil.

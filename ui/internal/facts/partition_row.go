@@ -8,10 +8,13 @@ import (
 	"kstate/model"
 )
 
+// PartitionRowOf returns the row for partition tp, which a list can filter and display.
 func PartitionRowOf(f *model.Frame, tp model.TopicPartition) query.Partition {
 	return PartitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
 }
 
+// PartitionRow is like PartitionRowOf, for a caller that has already looked up the partition and
+// knows whether its topic is being deleted.
 func PartitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {
 	row := query.Partition{Partition: p, Name: tp, Deleting: deleting, Found: f.Attention}
 	if f.Attention != nil {
@@ -20,14 +23,19 @@ func PartitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, d
 	return row
 }
 
+// Serves says in a word or two whether the partition serves its clients, as in "yes" or "no acks=all".
 func Serves(p query.Partition) string {
 	service := p.Found.Service(p.Name)
-	if service == model.ServiceUnknown && p.IsOffline() { // it is being deleted, or only the controller's log shows it
+
+	// There is no assessment for a partition that is being deleted, or that is known only from the
+	// controller's log. Its state can still show that it is offline.
+	if service == model.ServiceUnknown && p.IsOffline() {
 		service = model.ServiceOffline
 	}
-	return servesWords[service]
+	return serviceLabels[service]
 }
 
+// LeaderEpoch formats the partition's leader epoch, or returns "-" if it has no leader and ISR state.
 func LeaderEpoch(p query.Partition) string {
 	if p.Leadership == nil {
 		return "-"
@@ -35,6 +43,7 @@ func LeaderEpoch(p query.Partition) string {
 	return fmt.Sprint(p.Leadership.LeaderEpoch)
 }
 
+// PartitionNotes returns a comma-separated list of the partition's problems and operations in progress.
 func PartitionNotes(p query.Partition) string {
 	var notes []string
 	if p.Reassigning {
@@ -48,6 +57,8 @@ func PartitionNotes(p query.Partition) string {
 	if p.Unreadable != "" {
 		notes = append(notes, p.Unreadable)
 	}
+
+	// Only the most important of these three is worth showing.
 	switch {
 	case p.Deleting:
 		notes = append(notes, "being deleted")

@@ -16,23 +16,36 @@ func ServicesOf(f *model.Frame) *model.Services {
 	return f.Attention.Services
 }
 
-// servesWords answer whether a partition serves its clients.
-var servesWords = [...]string{model.ServiceOK: "yes", model.ServiceAssumed: "acks=all?", model.ServiceUnknown: "?",
-	model.ServiceNoAcksAll: "no acks=all", model.ServiceRefused: "refuses", model.ServiceOffline: "no"}
+// serviceLabels answer the question of whether a partition serves its clients.
+var serviceLabels = [...]string{
+	model.ServiceOK:        "yes",
+	model.ServiceAssumed:   "acks=all?",
+	model.ServiceUnknown:   "?",
+	model.ServiceNoAcksAll: "no acks=all",
+	model.ServiceRefused:   "refuses",
+	model.ServiceOffline:   "no",
+}
 
-// serviceNotes say what the clients of a topic meet, the worst first.
-func serviceNotes(s model.TopicService) (notes []string) {
-	add := func(n int, what string) {
-		if n > 0 {
-			notes = append(notes, strconv.Itoa(n)+" "+what)
+// serviceNotes describes the problems that a topic's clients face, worst first. Most notes count
+// partitions, as in "2 offline".
+func serviceNotes(topic model.TopicService) []string {
+	var notes []string
+	addCount := func(partitions int, problem string) {
+		if partitions > 0 {
+			notes = append(notes, strconv.Itoa(partitions)+" "+problem)
 		}
 	}
-	add(s.Counts[model.ServiceOffline], "offline")
-	add(s.Counts.Refusing(), words.RefusingText(s.Counts))
-	add(s.Counts[model.ServiceUnknown], "unknown")
-	if s.FewestInSync == 1 && s.Counts[model.ServiceAssumed] > 0 { // any other value than the default is too much
+
+	addCount(topic.Counts[model.ServiceOffline], "offline")
+	addCount(topic.Counts.Refusing(), words.RefusingText(topic.Counts))
+	addCount(topic.Counts[model.ServiceUnknown], "unknown")
+
+	// ServiceAssumed means that min.insync.replicas is unknown. With only one replica in sync, any
+	// value above the default of 1 makes acks=all writes fail.
+	if topic.FewestInSync == 1 && topic.Counts[model.ServiceAssumed] > 0 {
 		notes = append(notes, "may reject acks=all")
 	}
-	add(s.UnderReplicated, "under-replicated")
+
+	addCount(topic.UnderReplicated, "under-replicated")
 	return notes
 }

@@ -10,95 +10,131 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// These limits keep a frame cheap to draw when a topic has very many partitions.
+const (
+	// PartitionsSearched is the most partitions of a topic that drawing code inspects by itself.
+	// Problems in later partitions show up only through the findings.
+	PartitionsSearched = 1000
+
+	// partitionsSampled is how many partitions are taken to represent a topic that looks uniform.
+	partitionsSampled = 16
+)
+
+// A TopicRow gathers everything that a frame knows about one topic, for a row in a list.
 type TopicRow struct {
 	*model.Topic
-	View    *model.View
-	found   *model.Attention // may be nil
-	service model.TopicService
-	sizes   map[string]model.TopicSize
+	View *model.View
+
+	attention *model.Attention           // the cluster's problems; nil until they have been assessed
+	service   model.TopicService         // how well the topic's partitions serve clients
+	sizes     map[string]model.TopicSize // the known sizes of all topics
 }
 
+// TopicRowOf returns the row for the named topic. If the topic doesn't exist, the row has no partitions.
 func TopicRowOf(f *model.Frame, name string) TopicRow {
 	topic := f.View.Topic(name)
 	if topic == nil { // a sorted list can briefly outlive a deleted topic
 		topic = &model.Topic{Name: name}
 	}
-	return TopicRow{topic, f.View, f.Attention, ServicesOf(f).Topic(name), SizesOf(f)}
+	return TopicRow{
+		Topic:     topic,
+		View:      f.View,
+		attention: f.Attention,
+		service:   ServicesOf(f).Topic(name),
+		sizes:     SizesOf(f),
+	}
 }
 
 // UnreadableStates returns the number of the topic's partitions whose state znodes can't be read.
-func (t TopicRow) UnreadableStates() (n int) {
-	if _, anywhere := t.View.UnreadableCounts(); anywhere == 0 {
+func (t TopicRow) UnreadableStates() int {
+	// Skip the scan in the usual case, in which every state znode in the cluster is readable.
+	if _, inCluster := t.View.UnreadableCounts(); inCluster == 0 {
 		return 0
 	}
+
+	count := 0
 	for _, p := range t.Partitions() {
 		if p.Unreadable != "" {
-			n++
+			count++
 		}
 	}
-	return n
+	return count
 }
 
+// Deleting reports whether the topic is queued for deletion.
 func (t TopicRow) Deleting() bool { return t.View.IsQueued(t.Name) }
 
 // Blockers returns whatever is blocking the topic's deletion, or nil.
-func (t TopicRow) Blockers() *model.Blockers { return story.FoundAbout(t.found, t.Name).Waits }
+func (t TopicRow) Blockers() *model.Blockers { return story.FoundAbout(t.attention, t.Name).Waits }
 
+// Offline reports whether any partition is offline.
 func (t TopicRow) Offline() bool { return t.service.Counts[model.ServiceOffline] > 0 }
 
+// Refusing reports whether any partition has a leader but doesn't accept acks=all writes.
 func (t TopicRow) Refusing() bool { return t.service.Counts.Refusing() > 0 }
 
+// UnderReplicated reports whether any partition is under-replicated.
 func (t TopicRow) UnderReplicated() bool { return t.service.UnderReplicated > 0 }
 
-// replicationFactor is the least and the greatest of its partitions, without the replicas that are being removed.
-func (t TopicRow) replicationFactor() (least, greatest int) {
-	searched := 0
+// replicationFactors returns the lowest and highest replication factor among the partitions that it
+// inspects. Replicas that a reassignment is removing don't count.
+func (t TopicRow) replicationFactors() (lowest, highest int) {
+	inspected := 0
 	for _, p := range t.Partitions() {
-		n := len(p.Assignment.Target())
-		if searched == 0 {
-			least = n
+		factor := len(p.Assignment.Target())
+		if inspected == 0 {
+			lowest = factor
 		}
-		least = min(least, n)
-		greatest = max(greatest, n)
-		searched++
-		if searched == PartitionsSearched || searched >= partitionsSampled && n*t.PartitionCount() == ReplicaCount(t.Topic) {
+		lowest = min(lowest, factor)
+		highest = max(highest, factor)
+		inspected++
+
+		// If this factor accounts for the topic's total number of replicas, the remaining
+		// partitions very likely have it too.
+		looksUniform := inspected >= partitionsSampled && factor*t.PartitionCount() == ReplicaCount(t.Topic)
+		if looksUniform || inspected == PartitionsSearched {
 			break
 		}
 	}
-	return least, greatest
+	return lowest, highest
 }
 
-// partitionsSampled is how many partitions stand for a topic that looks uniform, so that a frame stays cheap.
-const partitionsSampled = 16
-
+// LeastFactor returns the topic's replication factor, or the lowest one if its partitions differ.
 func (t TopicRow) LeastFactor() int {
-	least, _ := t.replicationFactor()
-	return least
+	lowest, _ := t.replicationFactors()
+	return lowest
 }
 
+// FactorText formats the replication factor as "3", or as "2-3" if the partitions differ.
 func (t TopicRow) FactorText() string {
-	least, greatest := t.replicationFactor()
-	if least < greatest {
-		return strconv.Itoa(least) + "-" + strconv.Itoa(greatest)
+	lowest, highest := t.replicationFactors()
+	if lowest < highest {
+		return strconv.Itoa(lowest) + "-" + strconv.Itoa(highest)
 	}
-	return words.NumberIf(least > 0, int32(least))
+	return words.NumberIf(lowest > 0, int32(lowest))
 }
 
 // MinISR returns the topic's min.insync.replicas, or 0 if it is unknown. Unless the topic overrides
 // the setting, its value comes from each partition's leader and can vary between partitions. MinISR
 // therefore samples the partitions and returns the highest value.
-func (t TopicRow) MinISR() (n int) {
-	searched := 0
+func (t TopicRow) MinISR() int {
+	if t.attention == nil {
+		return 0
+	}
+
+	highest := 0
+	inspected := 0
 	for _, p := range t.Partitions() {
-		if t.found == nil || searched == partitionsSampled {
+		if inspected == partitionsSampled {
 			break
 		}
-		n = max(n, t.found.MinISR.Of(t.Name, p))
-		searched++
+		highest = max(highest, t.attention.MinISR.Of(t.Name, p))
+		inspected++
 	}
-	return n
+	return highest
 }
 
+// MinISRText formats the result of MinISR.
 func (t TopicRow) MinISRText() string {
 	if n := t.MinISR(); n > 0 {
 		return strconv.Itoa(n)
@@ -144,29 +180,32 @@ func (t TopicRow) WorstNote() string { return cmp.Or(t.notes()...) }
 
 func (t TopicRow) notes() []string {
 	var notes []string
-	add := func(on bool, note string) {
-		if on {
-			notes = append(notes, note)
+	if t.Unreadable != "" {
+		notes = append(notes, "unreadable: "+t.Unreadable)
+	}
+	if n := t.UnreadableStates(); n > 0 {
+		notes = append(notes, model.Plural(n, "partition")+" unreadable")
+	}
+	notes = append(notes, serviceNotes(t.service)...)
+
+	if t.Deleting() {
+		if blockers := words.BlockersText(t.Blockers()); blockers != "" {
+			notes = append(notes, "deletion waiting for "+blockers)
+		} else {
+			notes = append(notes, "being deleted")
 		}
 	}
-	add(t.Unreadable != "", "unreadable: "+t.Unreadable)
-	unreadable := t.UnreadableStates()
-	add(unreadable > 0, model.Plural(unreadable, "partition")+" unreadable")
-	notes = append(notes, serviceNotes(t.service)...)
-	waits := words.BlockersText(t.Blockers())
-	add(t.Deleting() && waits != "", "deletion waiting for "+waits)
-	add(t.Deleting() && waits == "", "being deleted")
-	add(t.Reassigning > 0, "reassigning "+strconv.Itoa(t.Reassigning))
+	if t.Reassigning > 0 {
+		notes = append(notes, "reassigning "+strconv.Itoa(t.Reassigning))
+	}
 	return notes
 }
 
+// ReplicaCount returns the total number of a topic's replicas, in all states.
 func ReplicaCount(t *model.Topic) int {
-	n := 0
-	for _, c := range t.ReplicaCounts {
-		n += c
+	total := 0
+	for _, count := range t.ReplicaCounts {
+		total += count
 	}
-	return n
+	return total
 }
-
-// PartitionsSearched is how far a frame looks for trouble by itself. Beyond, only the findings lead there.
-const PartitionsSearched = 1000
