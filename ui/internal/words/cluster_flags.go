@@ -16,6 +16,7 @@ type ClusterFlags string
 func (c ClusterFlags) Of(f *model.Frame) string {
 	switch {
 	case f.Mode.Replays():
+		// A recording has no cluster to connect to, so leave the address for the operator to fill in.
 		return " --zookeeper ..."
 	case f.Mode == model.LabMode || c == "":
 		return " --zookeeper " + cmp.Or(f.Address, f.Source)

@@ -8,26 +8,34 @@ import (
 )
 
 // FixTitle returns a remedy's description for use as a title. A long, multi-step description is cut
-// off after its first step, since the fix dialog lists every step.
-func FixTitle(r *model.Remedy) string {
-	const long = 120
-	if len(r.Do) <= long {
-		return r.Do
+// off after its first step, as in "start broker 1, … (3 steps)", since the fix dialog lists every step.
+func FixTitle(remedy *model.Remedy) string {
+	const maxUncutLen = 120
+	if len(remedy.Do) <= maxUncutLen {
+		return remedy.Do
 	}
-	rest := r.Do
-	for _, step := range r.Order {
-		_, after, isNamed := strings.Cut(rest, step.Do) // a step that only prepares another is not
-		if !isNamed {
+
+	// The description quotes its steps in order. Look for the end of the first one.
+	rest := remedy.Do
+	for _, step := range remedy.Order {
+		_, after, isQuoted := strings.Cut(rest, step.Do)
+		if !isQuoted {
+			// The description leaves out steps that only prepare for another.
 			continue
 		}
 		rest = after
-		if rest != "" && !step.Abandons { // if one remedy begins with that, all do
-			return fmt.Sprintf("%s, … (%d steps)", strings.TrimSuffix(r.Do, rest), len(r.Order))
+
+		// If one remedy starts by abandoning a request, so do its alternatives. Keep the next
+		// step as well, to tell them apart.
+		if rest != "" && !step.Abandons {
+			return fmt.Sprintf("%s, … (%d steps)", strings.TrimSuffix(remedy.Do, rest), len(remedy.Order))
 		}
 	}
-	return r.Do
+	return remedy.Do
 }
 
-func BeginsByAbandoning(r *model.Remedy) bool {
-	return len(r.Order) > 0 && r.Order[0].Abandons
+// BeginsByAbandoning reports whether the remedy's first step cancels a request that kstate's own
+// controller is working on.
+func BeginsByAbandoning(remedy *model.Remedy) bool {
+	return len(remedy.Order) > 0 && remedy.Order[0].Abandons
 }

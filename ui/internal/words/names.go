@@ -11,102 +11,162 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
+// LeastName is the width up to which a name counts as short.
+const LeastName = 28
+
+// These patterns find names in text that has already been formatted.
+var (
+	// longName matches a word of more than LeastName characters. Besides the name of a topic,
+	// partition or replica, that can be a znode path, an event or a config.
+	longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, LeastName))
+
+	// longMention matches a long name together with the word "topic", if that precedes it as in SubjectName.
+	longMention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
+
+	// nameList matches a list of topics or partitions as model.FirstOf writes it, such as
+	// "a-0, a-1 and 3 more". Its groups are the names and the number of omitted names.
+	nameList = regexp.MustCompile(`(\w+(?:[.-]+\w+)+(?:, \w+(?:[.-]+\w+)+)+)(?: and (\d+) more\b)?`)
+
+	// PartitionSuffix matches the end of a partition's name ("-3") or a replica's name ("-3@1").
+	PartitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
+)
+
+// wordSeparators are the characters that separate the words of a topic name.
+const wordSeparators = ".-_"
+
 // ShortName shortens a topic name to w columns by replacing part of it with an ellipsis. It tries
 // to keep the name distinct from similar topics in v. Where possible, the ellipsis goes a third of
 // the way in, because the end of a name is usually the most informative part.
 func ShortName(v *model.View, name string, w int) string {
-	const leastTail = len(".v1")
-	kept := w - 1
-	if canvas.Width(name) <= w || canvas.Width(name) != len(name) || kept <= leastTail {
+	const minTailLen = len(".v1")
+	keptLen := w - 1 // the ellipsis takes one column
+
+	// The search below counts in bytes, so it only works if each byte is one column.
+	width := canvas.Width(name)
+	if width <= w || width != len(name) || keptLen <= minTailLen {
 		return canvas.ShortMiddle(name, w)
 	}
+
+	// split returns the parts of the name to keep before and after the ellipsis.
+	split := func(headLen int) (head, tail string) {
+		tailLen := keptLen - headLen
+		return name[:headLen], name[len(name)-tailLen:]
+	}
+
+	// The cost of a position is its distance from the preferred one, plus a penalty for each topic
+	// that would be shortened to the same text. The penalty outweighs any distance.
+	preferredHeadLen := keptLen / 3
 	similar := similarNames(v, name)
-	cost := func(head int) int {
-		n := max(head-kept/3, kept/3-head)
+	cost := func(headLen int) int {
+		total := max(headLen-preferredHeadLen, preferredHeadLen-headLen)
+		head, tail := split(headLen)
 		for _, other := range similar {
-			if strings.HasPrefix(other, name[:head]) && strings.HasSuffix(other, name[len(name)-kept+head:]) {
-				n += kept
+			if strings.HasPrefix(other, head) && strings.HasSuffix(other, tail) {
+				total += keptLen
 			}
 		}
-		return n
+		return total
 	}
+
 	best := 1
-	for head := 2; head <= kept-leastTail; head++ {
-		if cost(head) < cost(best) {
-			best = head
+	for headLen := 2; headLen <= keptLen-minTailLen; headLen++ {
+		if cost(headLen) < cost(best) {
+			best = headLen
 		}
 	}
-	return name[:best] + canvas.Ellipsis + name[len(name)-kept+best:]
+	head, tail := split(best)
+	return head + canvas.Ellipsis + tail
 }
 
 // ShortPartition is like ShortName, but appends the partition number, which counts toward the width w.
 func ShortPartition(v *model.View, tp model.TopicPartition, w int) string {
-	number := "-" + itoa(tp.Partition)
-	return ShortName(v, tp.Topic, max(1, w-len(number))) + number
+	suffix := "-" + itoa(tp.Partition)
+	return ShortName(v, tp.Topic, max(1, w-len(suffix))) + suffix
 }
 
-// similarNames are a few topics that a cut name could be taken for: for each place at which other topics begin to
-// differ, the nearest ones, and those that differ only in some words there. Topics are sorted, so none is searched.
-func similarNames(v *model.View, name string) (similar []string) {
-	for prefix := name; prefix != ""; {
-		shared := 0
-		for _, t := range []*model.Topic{v.TopicBefore(prefix), v.TopicAfter(prefix + "\xff")} {
-			if t == nil {
+// similarNames returns a few topics that a shortened name could be mistaken for.
+//
+// It avoids scanning all topics by relying on their sort order. Starting with the whole name as the
+// prefix, it takes the two neighbours on either side of the topics that have that prefix. It then
+// cuts the prefix back to the point where the closer neighbour diverges, and repeats.
+func similarNames(v *model.View, name string) []string {
+	var similar []string
+	prefix := name
+	for prefix != "" {
+		nextPrefixLen := 0
+		for _, neighbour := range []*model.Topic{v.TopicBefore(prefix), v.TopicAfter(prefix + "\xff")} {
+			if neighbour == nil {
 				continue
 			}
-			n := 0
-			for n < min(len(t.Name), len(prefix)-1) && t.Name[n] == prefix[n] {
-				n++
-			}
-			shared = max(shared, n)
-			similar = append(similar, t.Name)
-			for _, theirs := range wordEnds(t.Name, n) {
-				for _, ours := range wordEnds(name, n) {
-					if twin := t.Name[:theirs] + name[ours:]; twin != name && v.KnowsTopic(twin) {
-						similar = append(similar, twin)
-					}
-				}
-			}
+
+			// Leaving out the last byte guarantees that the prefix shrinks.
+			shared := commonPrefixLen(neighbour.Name, prefix[:len(prefix)-1])
+			nextPrefixLen = max(nextPrefixLen, shared)
+			similar = append(similar, neighbour.Name)
+			similar = appendVariants(similar, v, name, neighbour.Name, shared)
 		}
-		prefix = prefix[:shared]
+		prefix = prefix[:nextPrefixLen]
 	}
+
 	slices.Sort(similar)
 	return slices.Compact(similar)
 }
 
-// wordEnds are the places of the next separators in a name.
-func wordEnds(name string, from int) (ends []int) {
-	const maxWords = 3 // as in eu-west-1
+func commonPrefixLen(a, b string) int {
+	n := 0
+	for n < min(len(a), len(b)) && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+// appendVariants appends the existing topics that begin like neighbour but end like name. The two
+// names diverge at index shared, and only the next few words may be swapped. For example, the name
+// "prod.eu.orders" and the neighbour "prod.us.audit" lead to "prod.us.orders".
+func appendVariants(similar []string, v *model.View, name, neighbour string, shared int) []string {
+	for _, headEnd := range wordEnds(neighbour, shared) {
+		for _, tailStart := range wordEnds(name, shared) {
+			variant := neighbour[:headEnd] + name[tailStart:]
+			if variant != name && v.KnowsTopic(variant) {
+				similar = append(similar, variant)
+			}
+		}
+	}
+	return similar
+}
+
+// wordEnds returns the indexes of the first few separators in name at or after index from.
+func wordEnds(name string, from int) []int {
+	const maxWords = 3 // enough for a region such as eu-west-1
+
+	var ends []int
 	for i := from; i < len(name) && len(ends) < maxWords; i++ {
-		if strings.IndexByte(".-_", name[i]) >= 0 {
+		if strings.IndexByte(wordSeparators, name[i]) >= 0 {
 			ends = append(ends, i)
 		}
 	}
 	return ends
 }
 
-// LeastName is the width up to which a name counts as short.
-const LeastName = 28
-
-var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, LeastName))
-
-// nameList matches a list of topics or partitions as model.FirstOf writes it.
-var nameList = regexp.MustCompile(`(\w+(?:[.-]+\w+)+(?:, \w+(?:[.-]+\w+)+)+)(?: and (\d+) more\b)?`)
-
-// shortList leaves out the last names of a list, and counts them, until it is shorter by the given width or has one name.
-func shortList(v *model.View, list string, by int) string {
+// shortenList replaces the last names of a list with "and N more" until it has saved excess columns
+// or only one name is left. The list must match nameList. It is returned unchanged unless it has a
+// long name and consists of known topics or their partitions.
+func shortenList(v *model.View, list string, excess int) string {
 	match := nameList.FindStringSubmatch(list)
 	names := strings.Split(match[1], ", ")
-	omitted, _ := strconv.Atoi(match[2])
+	alreadyOmitted, _ := strconv.Atoi(match[2]) // 0 if the list is complete
+
 	isUnknown := func(name string) bool {
 		return !v.KnowsTopic(name) && !v.KnowsTopic(PartitionSuffix.ReplaceAllString(name, ""))
 	}
 	if !longName.MatchString(list) || slices.ContainsFunc(names, isUnknown) {
 		return list
 	}
+
 	short := list
-	for kept := len(names) - 1; kept > 0 && len(list)-len(short) < by; kept-- {
-		short = fmt.Sprintf("%s and %d more", strings.Join(names[:kept], ", "), omitted+len(names)-kept)
+	for kept := len(names) - 1; kept > 0 && len(list)-len(short) < excess; kept-- {
+		omitted := alreadyOmitted + len(names) - kept
+		short = fmt.Sprintf("%s and %d more", strings.Join(names[:kept], ", "), omitted)
 	}
 	return short
 }
@@ -114,50 +174,59 @@ func shortList(v *model.View, list string, by int) string {
 // FitLists tries to fit l in w columns by shortening its lists of long topic or partition names. It
 // replaces the end of a list with "and N more", removing no more names than necessary.
 func FitLists(v *model.View, l canvas.Line, w int) canvas.Line {
-	over := canvas.Width(l.Text()) - w
-	if over <= 0 {
+	excess := canvas.Width(l.Text()) - w
+	if excess <= 0 {
 		return l
 	}
-	l = slices.Clone(l)
-	for i := range l {
-		l[i].Text = nameList.ReplaceAllStringFunc(l[i].Text, func(list string) string {
-			short := shortList(v, list, over)
-			over -= len(list) - len(short)
-			return short
-		})
-	}
-	return l
+
+	return replaceMatches(l, nameList, func(list string) string {
+		short := shortenList(v, list, excess)
+		excess -= len(list) - len(short)
+		return short
+	})
 }
 
 // FitNames abbreviates long topic and partition names in l, but only as much as is needed to fit w
 // columns. It applies FitLists first, because one full name and a count are more informative than
 // several truncated names.
 func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
+	const minNameWidth = LeastName * 2 / 3
+
 	l = FitLists(v, l, w)
-	over := canvas.Width(l.Text()) - w
-	if over <= 0 {
+	excess := canvas.Width(l.Text()) - w
+	if excess <= 0 {
 		return l
 	}
-	l = slices.Clone(l)
-	for i := range l {
-		l[i].Text = longName.ReplaceAllStringFunc(l[i].Text, func(name string) string {
-			if !strings.ContainsAny(name, ".-_") || strings.Contains(name, "/") { // one of Kafka's events, or a path
-				return name
-			}
-			if !model.IsSecretBrokerSetting(name) { // it is the name of one of Kafka's settings
-				return name
-			}
-			suffix := PartitionSuffix.FindString(name)
-			short := ShortName(v, strings.TrimSuffix(name, suffix), max(1, max(LeastName*2/3, len(name)-over)-len(suffix))) + suffix
-			over -= len(name) - canvas.Width(short)
-			return short
-		})
-	}
-	return l
+
+	return replaceMatches(l, longName, func(name string) string {
+		if !looksLikeTopic(name) {
+			return name
+		}
+
+		// Shorten only the topic, so that a partition's number stays intact.
+		suffix := PartitionSuffix.FindString(name)
+		topic := strings.TrimSuffix(name, suffix)
+		width := max(minNameWidth, len(name)-excess)
+		short := ShortName(v, topic, max(1, width-len(suffix))) + suffix
+
+		excess -= len(name) - canvas.Width(short)
+		return short
+	})
 }
 
-// mention is a long name, alone or after its kind, as in SubjectName.
-var mention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
+// looksLikeTopic reports whether a match of longName seems to name a topic, or one of its
+// partitions or replicas.
+func looksLikeTopic(name string) bool {
+	isEvent := !strings.ContainsAny(name, wordSeparators) // such as AutoPreferredReplicaLeaderElection
+	isPath := strings.Contains(name, "/")
+	if isEvent || isPath {
+		return false
+	}
+
+	// Every unknown name counts as secret, so a name that isn't secret is one of Kafka's configs.
+	isKafkaConfig := !model.IsSecretBrokerSetting(name)
+	return !isKafkaConfig
+}
 
 // WithoutTopic shortens l by replacing the topic's name with "the topic" and its partitions' names
 // with "partition N". It does so only if the name is long and l is wider than w. Use it where a
@@ -166,20 +235,24 @@ func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= LeastName {
 		return l
 	}
+
+	return replaceMatches(l, longMention, func(mention string) string {
+		name := longName.FindString(mention)
+		if name == topic {
+			return "the topic"
+		}
+		if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
+			return strings.TrimSuffix(mention, name) + "partition " + itoa(tp.Partition)
+		}
+		return mention
+	})
+}
+
+// replaceMatches returns a copy of l in which each span's matches of pattern are replaced, from left to right.
+func replaceMatches(l canvas.Line, pattern *regexp.Regexp, replace func(match string) string) canvas.Line {
 	l = slices.Clone(l)
 	for i := range l {
-		l[i].Text = mention.ReplaceAllStringFunc(l[i].Text, func(text string) string {
-			name := longName.FindString(text)
-			if name == topic {
-				return "the topic"
-			}
-			if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
-				return strings.TrimSuffix(text, name) + "partition " + itoa(tp.Partition)
-			}
-			return text
-		})
+		l[i].Text = pattern.ReplaceAllStringFunc(l[i].Text, replace)
 	}
 	return l
 }
-
-var PartitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)

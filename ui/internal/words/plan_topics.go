@@ -9,8 +9,10 @@ import (
 	"kstate/model"
 )
 
-// A plan lists up to maxPlanPartitions changes of leaders one by one, and otherwise up to maxPlanTopics topics.
-const maxPlanPartitions, maxPlanTopics = 10, 1000
+const (
+	maxPlanPartitions = 10   // a plan with more leader changes than this is summarized by topic
+	maxPlanTopics     = 1000 // the most topics that such a summary lists
+)
 
 // ExpectedByTopic returns p.Expect with the per-partition leader changes summarized as one line per topic. It
 // returns nil if there are few enough changes to list individually or if the plan could lose records.
@@ -18,32 +20,43 @@ func ExpectedByTopic(p *model.Plan) []string {
 	if p.Leaders == nil || len(p.Leaders.Changes) <= maxPlanPartitions || p.Risk == model.MayLoseData {
 		return nil
 	}
-	all, moved := map[string]int{}, map[string]int{}
+
+	// Count each topic's partitions in the plan, and how many of them get a new leader.
+	partitions := map[string]int{}
+	newLeaders := map[string]int{}
 	for i := range p.Leaders.Changes {
-		c := &p.Leaders.Changes[i]
-		if c.Unclean {
+		change := &p.Leaders.Changes[i]
+		if change.Unclean {
 			return nil
 		}
-		all[c.Topic]++
-		if c.Moves() {
-			moved[c.Topic]++
+		partitions[change.Topic]++
+		if change.Moves() {
+			newLeaders[change.Topic]++
 		}
 	}
-	lines := slices.DeleteFunc(slices.Clone(p.Expect), func(text string) bool {
-		subject, _, _ := strings.Cut(text, ": ")
+
+	// Drop the lines that the summary replaces: those about one partition, such as
+	// "orders-1: leader 1 -> 2", and the one that counts the unlisted partitions.
+	lines := slices.DeleteFunc(slices.Clone(p.Expect), func(line string) bool {
+		subject, _, _ := strings.Cut(line, ": ")
 		tp, err := model.ParseTopicPartition(subject)
-		return err == nil && all[tp.Topic] > 0 || strings.HasPrefix(text, model.ExpectRest) // that counts the other partitions
+		isAboutPartition := err == nil && partitions[tp.Topic] > 0
+		return isAboutPartition || strings.HasPrefix(line, model.ExpectRest)
 	})
-	topics := slices.SortedFunc(maps.Keys(all), func(a, b string) int { return cmp.Or(model.InternalLast(a, b), strings.Compare(a, b)) })
+
+	topics := slices.SortedFunc(maps.Keys(partitions), func(a, b string) int {
+		return cmp.Or(model.InternalLast(a, b), strings.Compare(a, b))
+	})
 	for i, topic := range topics {
 		if i == maxPlanTopics {
 			return append(lines, "and "+model.Plural(len(topics)-i, "more topic"))
 		}
-		text := topic + ": " + model.Plural(moved[topic], "new leader")
-		if kept := all[topic] - moved[topic]; kept > 0 {
-			text += ", " + itoa(kept) + " unchanged"
+
+		line := topic + ": " + model.Plural(newLeaders[topic], "new leader")
+		if unchanged := partitions[topic] - newLeaders[topic]; unchanged > 0 {
+			line += ", " + itoa(unchanged) + " unchanged"
 		}
-		lines = append(lines, text)
+		lines = append(lines, line)
 	}
 	return lines
 }

@@ -6,10 +6,12 @@ import (
 	"kstate/model"
 )
 
+// TopicSubject returns the Subject that identifies a topic.
 func TopicSubject(name string) model.Subject {
 	return model.Subject{Kind: model.TopicSubject, Topic: name}
 }
 
+// BrokerSubject returns the Subject that identifies a broker.
 func BrokerSubject(id int32) model.Subject {
 	return model.Subject{Kind: model.BrokerSubject, Broker: id}
 }
@@ -27,7 +29,8 @@ func BrokerIn(s model.Subject) int32 {
 	return model.NoBroker
 }
 
-// SubjectName returns a subject's display name, such as "topic orders".
+// SubjectName returns a subject's display name, such as "topic orders". A subject that has no
+// name of its own is described by its kind alone.
 func SubjectName(s model.Subject) string {
 	return strings.TrimSuffix(s.Kind.String()+" "+s.Name(), " ")
 }

@@ -9,6 +9,16 @@ import (
 	"kstate/model"
 )
 
+// Lengths of time, in milliseconds.
+const (
+	second = 1000
+	minute = 60 * second
+	hour   = 60 * minute
+	day    = 24 * hour
+)
+
+// AssignmentText formats a partition's replicas, followed by any that a reassignment is adding or
+// removing, as in "4,2,1 +4 -1".
 func AssignmentText(a model.ReplicaAssignment) string {
 	s := model.IDsOrNone(a.Replicas)
 	if len(a.Adding) > 0 {
@@ -20,6 +30,7 @@ func AssignmentText(a model.ReplicaAssignment) string {
 	return s
 }
 
+// EndpointText formats a broker's endpoints, separated by spaces. It returns "none" for an empty list.
 func EndpointText(list []model.Endpoint) string {
 	var parts []string
 	for _, e := range list {
@@ -28,6 +39,7 @@ func EndpointText(list []model.Endpoint) string {
 	return OrNone(strings.Join(parts, " "))
 }
 
+// OrNone returns s, or "none" if s is empty.
 func OrNone(s string) string {
 	if s == "" {
 		return "none"
@@ -35,6 +47,7 @@ func OrNone(s string) string {
 	return s
 }
 
+// IDText formats a UUID such as a topic ID. It returns "none" for the zero UUID.
 func IDText(id model.Uuid) string {
 	if id.IsZero() {
 		return "none"
@@ -58,14 +71,14 @@ func Duration(ms int64) string {
 	switch {
 	case ms < 0:
 		return "0ms"
-	case ms < 1000:
+	case ms < second:
 		return fmt.Sprintf("%dms", ms)
-	case ms < 60_000:
-		return fmt.Sprintf("%.1fs", float64(ms)/1000)
-	case ms < 3_600_000:
-		return fmt.Sprintf("%dm", ms/60_000)
+	case ms < minute:
+		return fmt.Sprintf("%.1fs", float64(ms)/second)
+	case ms < hour:
+		return fmt.Sprintf("%dm", ms/minute)
 	}
-	return fmt.Sprintf("%dh", ms/3_600_000)
+	return fmt.Sprintf("%dh", ms/hour)
 }
 
 // NumberIf formats n if its value is known, and returns "-" otherwise.
@@ -88,10 +101,11 @@ func Rounded(n int) string {
 	return itoa(n/1_000_000) + "M"
 }
 
-// Bar returns a horizontal bar for the value n, made by repeating the given cell. The maximum value
-// (most) produces a bar of w cells. The length is rounded up, so any positive n is visible.
-func Bar(cell string, n, most, w int) string {
-	return strings.Repeat(cell, max(0, (n*w+most-1)/max(most, 1)))
+// Bar returns a horizontal bar for the value n, made by repeating the given cell. A value of maxN
+// produces a bar of w cells. The length is rounded up, so any positive n is visible.
+func Bar(cell string, n, maxN, w int) string {
+	length := (n*w + maxN - 1) / max(maxN, 1)
+	return strings.Repeat(cell, max(0, length))
 }
 
 // Marked returns the text, prefixed with "~ " if it describes something that kstate has only inferred.
@@ -105,36 +119,38 @@ func Marked(text string, inferred bool) string {
 // BrokersText formats broker IDs as "broker 1" or "brokers 1, 2 and 3". For more than six brokers,
 // it gives only the count.
 func BrokersText(ids []int32) string {
-	const named = 6
-	switch last := len(ids) - 1; {
-	case last == 0:
-		return "broker " + itoa(ids[0])
-	case last < 0 || last >= named:
+	const maxListed = 6
+	if len(ids) == 0 || len(ids) > maxListed {
 		return model.Plural(len(ids), "broker")
-	default:
-		return "brokers " + model.FirstOf(ids[:last], named, ", ") + " and " + itoa(ids[last])
 	}
+	if len(ids) == 1 {
+		return "broker " + itoa(ids[0])
+	}
+
+	last := len(ids) - 1
+	return "brokers " + model.FirstOf(ids[:last], maxListed, ", ") + " and " + itoa(ids[last])
 }
 
 // AgeText formats an age in milliseconds as "12s", "2m", "5h03m" or "12d". It omits seconds after
 // the first minute so that the screen doesn't keep changing.
 func AgeText(ms int64) string {
-	switch s := max(ms, 0) / 1000; {
-	case s < 60:
-		return itoa(s) + "s"
-	case s < 3600:
-		return itoa(s/60) + "m"
-	case s < 48*3600:
-		return fmt.Sprintf("%dh%02dm", s/3600, s/60%60)
+	ms = max(ms, 0)
+	switch {
+	case ms < minute:
+		return itoa(ms/second) + "s"
+	case ms < hour:
+		return itoa(ms/minute) + "m"
+	case ms < 2*day:
+		return fmt.Sprintf("%dh%02dm", ms/hour, (ms%hour)/minute)
 	default:
-		return itoa(s/(24*3600)) + "d"
+		return itoa(ms/day) + "d"
 	}
 }
 
 // Capitalized returns s with its first letter in upper case.
 func Capitalized(s string) string {
-	_, first := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(s[:first]) + s[first:]
+	_, size := utf8.DecodeRuneInString(s)
+	return strings.ToUpper(s[:size]) + s[size:]
 }
 
 // Sentence capitalizes phrase and ends it with a period. It returns "" for an empty phrase.
@@ -145,7 +161,7 @@ func Sentence(phrase string) string {
 	return Capitalized(strings.TrimSuffix(phrase, ".")) + "."
 }
 
-// NotKnown replaces a count before anything was read. Zero would be a guess.
+// NotKnown is shown in place of a value that hasn't been read yet, where zero would be misleading.
 const NotKnown = "-"
 
 // RefusingText returns a phrase such as "reject acks=all" or "reject all writes". The phrase describes
@@ -161,18 +177,26 @@ func RefusingText(c model.ServiceCounts) string {
 	return verb + " acks=all"
 }
 
+// BlockersText lists what a topic deletion is waiting for, as in "broker 3 and a reassignment". It
+// returns "" if b is nil.
 func BlockersText(b *model.Blockers) string {
-	switch {
-	case b == nil:
+	if b == nil {
 		return ""
-	case b.Doubted:
-		return BlockersText(&model.Blockers{Brokers: b.Brokers, Other: b.Other}) + " (probably)"
-	case b.Brokers == nil:
-		return b.Other
-	case b.Other == "":
-		return BrokersText(b.Brokers)
 	}
-	return BrokersText(b.Brokers) + " and " + b.Other
+
+	var text string
+	switch {
+	case b.Brokers == nil:
+		text = b.Other
+	case b.Other == "":
+		text = BrokersText(b.Brokers)
+	default:
+		text = BrokersText(b.Brokers) + " and " + b.Other
+	}
+	if b.Doubted {
+		text += " (probably)"
+	}
+	return text
 }
 
 func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
