@@ -12,31 +12,34 @@ import (
 	"kstate/model"
 )
 
-// HighlightLimit is the most bytes of a payload that get colours.
+// HighlightLimit is the size in bytes of the largest text that gets syntax highlighting.
 const HighlightLimit = 64 << 10
 
 // Payloads formats znode data for display and caches the results. The zero value is ready to use.
 type Payloads struct {
-	known map[string][]line
+	cache map[string][]line // formatted lines by raw data
 }
 
-const payloadsKept = 64
+// maxCachedPayloads is the size at which the cache is emptied.
+const maxCachedPayloads = 64
 
 // Lines formats data for display. JSON is indented, other text is shown as is, and binary data
 // becomes a hex dump.
 func (p *Payloads) Lines(data []byte) []line {
+	// Null data is shown differently from empty data, but would have the same cache key.
 	if data == nil {
-		return LayOut(nil) // its key would be that of an empty payload
+		return LayOut(nil)
 	}
-	if out, ok := p.known[string(data)]; ok {
-		return out
+	if lines, ok := p.cache[string(data)]; ok {
+		return lines
 	}
-	if p.known == nil || len(p.known) >= payloadsKept {
-		p.known = map[string][]line{}
+
+	if p.cache == nil || len(p.cache) >= maxCachedPayloads {
+		p.cache = map[string][]line{}
 	}
-	out := LayOut(data)
-	p.known[string(data)] = out
-	return out
+	lines := LayOut(data)
+	p.cache[string(data)] = lines
+	return lines
 }
 
 // OfZnode formats the data of the znode at path, with any secrets masked.
@@ -46,40 +49,55 @@ func (p *Payloads) OfZnode(path string, data []byte) []line {
 
 // Changed formats a line diff between a znode's old and new data, marking removed lines with "-"
 // and added lines with "+".
-func (p *Payloads) Changed(path string, old, new []byte) []line {
-	return Diff(p.OfZnode(path, old), p.OfZnode(path, new))
+func (p *Payloads) Changed(path string, before, after []byte) []line {
+	return Diff(p.OfZnode(path, before), p.OfZnode(path, after))
 }
 
 // Diff is like Payloads.Changed, but takes data that is already formatted. Either argument may be nil.
-func Diff(before, after []line) (out []line) {
-	key := func(l line) string { return strings.TrimSuffix(l.Text(), ",") } // the last field has no comma
-	ahead := map[string]int{}                                               // the lines of after that are still to come
+//
+// It makes a single greedy pass over both lists, so the diff isn't necessarily the shortest.
+func Diff(before, after []line) []line {
+	// remaining counts how often each line occurs in the unprocessed part of after.
+	remaining := map[string]int{}
 	for _, l := range after {
-		ahead[key(l)]++
+		remaining[diffKey(l)]++
 	}
-	for len(before)+len(after) > 0 {
-		if len(before) > 0 && ahead[key(before[0])] == 0 {
-			out, before = append(out, line{{removed, "-"}, {removed, before[0].Text()}}), before[1:]
+
+	var diff []line
+	for len(before) > 0 || len(after) > 0 {
+		// An old line that can no longer be matched was removed.
+		if len(before) > 0 && remaining[diffKey(before[0])] == 0 {
+			diff = append(diff, line{{removed, "-"}, {removed, before[0].Text()}})
+			before = before[1:]
 			continue
 		}
-		if len(before) > 0 && key(before[0]) == key(after[0]) {
-			out, before = append(out, append(line{{plain, " "}}, after[0]...)), before[1:]
+
+		// Otherwise the next new line either matches the next old line or was added.
+		key := diffKey(after[0])
+		if len(before) > 0 && diffKey(before[0]) == key {
+			diff = append(diff, append(line{{plain, " "}}, after[0]...))
+			before = before[1:]
 		} else {
-			out = append(out, line{{added, "+"}, {added, after[0].Text()}})
+			diff = append(diff, line{{added, "+"}, {added, after[0].Text()}})
 		}
-		ahead[key(after[0])]--
+		remaining[key]--
 		after = after[1:]
 	}
-	return out
+	return diff
 }
+
+// diffKey returns the text by which Diff compares a line. It ignores a trailing comma, which a JSON
+// field gains or loses just by becoming or ceasing to be the last one.
+func diffKey(l line) string { return strings.TrimSuffix(l.Text(), ",") }
 
 // Signed formats a znode's data as a diff that consists entirely of additions or entirely of
 // removals. Each line starts with the given sign, such as "+".
-func (p *Payloads) Signed(path string, data []byte, sign span) (out []line) {
+func (p *Payloads) Signed(path string, data []byte, sign span) []line {
+	var diff []line
 	for _, l := range p.OfZnode(path, data) {
-		out = append(out, line{sign, {sign.Style, l.Text()}})
+		diff = append(diff, line{sign, {sign.Style, l.Text()}})
 	}
-	return out
+	return diff
 }
 
 // LayOut is like Payloads.Lines, but doesn't cache the result.
@@ -92,6 +110,7 @@ func LayOut(data []byte) []line {
 	case json.Valid(data) && !isDeeplyNested(data):
 		return Colour(JSONLexer, indentJSON(data))
 	case isText(data):
+		// The text may be malformed JSON, in which case the lexer highlights the errors.
 		return Colour(JSONLexer, string(data))
 	}
 	return Colour(hexLexer, hex.Dump(data))
@@ -99,7 +118,8 @@ func LayOut(data []byte) []line {
 
 // isDeeplyNested reports whether indentation could make JSON many times as large.
 func isDeeplyNested(data []byte) bool {
-	const maxLevels = 32
+	const maxDepth = 32
+
 	depth := 0
 	for _, b := range data {
 		switch b {
@@ -108,40 +128,55 @@ func isDeeplyNested(data []byte) bool {
 		case ']', '}':
 			depth = max(0, depth-1)
 		}
-		if depth > maxLevels {
+		if depth > maxDepth {
 			return true
 		}
 	}
 	return false
 }
 
+// isText reports whether data is UTF-8 with no characters below the space other than line breaks and tabs.
 func isText(data []byte) bool {
-	return utf8.Valid(data) && !bytes.ContainsFunc(data, func(r rune) bool { return r < ' ' && r != '\n' && r != '\t' && r != '\r' })
+	isControl := func(r rune) bool { return r < ' ' && r != '\n' && r != '\t' && r != '\r' }
+	return utf8.Valid(data) && !bytes.ContainsFunc(data, isControl)
 }
 
-// indentJSON indents valid JSON, but keeps short lists such as [1, 2, 3] on one line.
+// indentJSON indents valid JSON. A nested list or object that holds only simple values, such as
+// [1, 2, 3], stays on one line.
 func indentJSON(data []byte) string {
 	var indented bytes.Buffer
 	json.Indent(&indented, bytes.TrimSpace(data), "", "  ")
-	var out []string
-	open := 0 // line of the innermost open list or object if it has only plain values so far, or 0
+
+	// json.Indent puts every value in its own row. Join the rows of a container when it closes,
+	// unless it is the outermost one or another container has opened since.
+	var rows []string
+	start := 0 // the row in which the latest container opened
+	canJoin := false
 	for row := range strings.SplitSeq(indented.String(), "\n") {
 		text := strings.TrimLeft(row, " ")
+		opens := strings.HasSuffix(text, "[") || strings.HasSuffix(text, "{")
+		closes := strings.HasPrefix(text, "]") || strings.HasPrefix(text, "}")
+
 		switch {
-		case strings.HasSuffix(text, "[") || strings.HasSuffix(text, "{"):
-			open = len(out)
-		case open > 0 && (text[0] == ']' || text[0] == '}'):
-			for i, value := range out[open+1:] {
-				out[open+1+i] = strings.TrimLeft(value, " ")
-			}
-			row = out[open] + strings.Join(out[open+1:], " ") + text
-			out, open = out[:open], 0
-		case text[0] == ']' || text[0] == '}':
-			open = 0
+		case opens:
+			start = len(rows)
+			canJoin = start > 0
+		case closes && canJoin:
+			row = rows[start] + joinUnindented(rows[start+1:]) + text
+			rows = rows[:start]
+			canJoin = false
 		}
-		out = append(out, row)
+		rows = append(rows, row)
 	}
-	return strings.Join(out, "\n")
+	return strings.Join(rows, "\n")
+}
+
+// joinUnindented removes the rows' indentation in place and joins them with spaces.
+func joinUnindented(rows []string) string {
+	for i, row := range rows {
+		rows[i] = strings.TrimLeft(row, " ")
+	}
+	return strings.Join(rows, " ")
 }
 
 // Colour splits text into lines and highlights its syntax using the given lexer. Text longer than
@@ -150,42 +185,45 @@ func Colour(lexer chroma.Lexer, text string) []line {
 	if len(text) > HighlightLimit {
 		return plainLines(text)
 	}
-	tokens, err := lexer.Tokenise(nil, text)
+	nextToken, err := lexer.Tokenise(nil, text)
 	if err != nil {
 		return plainLines(text)
 	}
-	var out []line
-	var row line
-	for t := tokens(); t != chroma.EOF; t = tokens() {
-		st := tokenStyle(t.Type)
-		for i, part := range strings.Split(t.Value, "\n") {
+
+	var lines []line
+	var current line
+	for token := nextToken(); token != chroma.EOF; token = nextToken() {
+		// A token can span several lines.
+		for i, part := range strings.Split(token.Value, "\n") {
 			if i > 0 {
-				out, row = append(out, row), nil
+				lines = append(lines, current)
+				current = nil
 			}
 			if part != "" {
-				row = append(row, span{st, part})
+				current = append(current, span{tokenStyle(token.Type), part})
 			}
 		}
 	}
-	if row != nil {
-		out = append(out, row)
+	if current != nil {
+		lines = append(lines, current)
 	}
-	return out
+	return lines
 }
 
+// plainLines splits text into unstyled lines.
 func plainLines(text string) []line {
-	var out []line
+	var lines []line
 	for s := range strings.SplitSeq(strings.TrimSuffix(text, "\n"), "\n") {
-		out = append(out, line{{plain, s}})
+		lines = append(lines, line{{plain, s}})
 	}
-	return out
+	return lines
 }
 
 func tokenStyle(t chroma.TokenType) style {
 	switch {
-	case t == chroma.NameTag:
+	case t == chroma.NameTag: // the key of a JSON field
 		return jsonName
-	case t == chroma.NameLabel:
+	case t == chroma.NameLabel: // the offset in a hex dump
 		return faint
 	case t.InSubCategory(chroma.LiteralString):
 		return jsonText

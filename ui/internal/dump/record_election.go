@@ -2,63 +2,88 @@ package dump
 
 import (
 	"cmp"
+	"fmt"
 
 	"kstate/model"
 	"kstate/ui/internal/words"
 )
 
-// electLines shows an election: its outcome, the candidates, and what will be written.
-func electLines(s *model.Elect) []line {
-	v := &s.Verdict
-	st, outcome := good, "broker "+itoa(v.Leader)+" is elected"
-	switch {
-	case v.Leader == model.NoLeader:
-		st, outcome = bad, "no leader: "+words.OrNone(v.Why)
-	case v.Unclean:
-		st, outcome = bad, outcome+", UNCLEAN: records may be lost"
+// electionLines formats an election step: its outcome, the candidates and what will be written.
+func electionLines(step *model.Elect) []line {
+	verdict := &step.Verdict
+	title := line{
+		{strong, "elect " + step.TopicPartition.String()},
+		{faint, " using strategy "},
+		{plain, verdict.Strategy.String()},
 	}
-	out := []line{
-		{{strong, "elect " + s.TopicPartition.String()}, {faint, " using strategy "}, {plain, v.Strategy.String()}},
-		{{st, outcome}},
+	lines := []line{title, {electionOutcome(verdict)}}
+
+	// Show the unclean election config if the controller read it, or else why it didn't have to.
+	if configNote := cmp.Or(step.Setting, NoUncleanNeeded(verdict)); configNote != "" {
+		lines = append(lines, line{{faint, configNote}})
 	}
-	if text := cmp.Or(s.Setting, NoUncleanNeeded(v)); text != "" {
-		out = append(out, line{{faint, text}})
+	lines = append(lines, CandidateLines(verdict)...)
+
+	state := verdict.New
+	if state == nil {
+		return lines
 	}
-	out = append(out, CandidateLines(v)...)
-	if v.New != nil {
-		out = append(out, line{{faint, "writes "}, {plain, "leader " + model.LeaderName(v.New.Leader) + "  ISR " + model.IDsOrNone(v.New.ISR) + "  leader epoch " + itoa(v.New.LeaderEpoch)}})
+	written := fmt.Sprintf("leader %s  ISR %s  leader epoch %d",
+		model.LeaderName(state.Leader), model.IDsOrNone(state.ISR), state.LeaderEpoch)
+	lines = append(lines, line{{faint, "writes "}, {plain, written}})
+
+	// A step that was read from a journal has no recipients.
+	if verdict.Recipients != nil {
+		lines = append(lines, line{{faint, "LeaderAndIsr goes to "}, {plain, model.IDsOrNone(verdict.Recipients)}})
 	}
-	if v.New != nil && v.Recipients != nil { // a journal does not have them
-		out = append(out, line{{faint, "LeaderAndIsr goes to "}, {plain, model.IDsOrNone(v.Recipients)}})
+	return lines
+}
+
+// electionOutcome says which broker was elected, or why none was.
+func electionOutcome(verdict *model.Verdict) span {
+	if verdict.Leader == model.NoLeader {
+		return span{bad, "no leader: " + words.OrNone(verdict.Why)}
 	}
-	return out
+
+	elected := "broker " + itoa(verdict.Leader) + " is elected"
+	if verdict.Unclean {
+		return span{bad, elected + ", UNCLEAN: records may be lost"}
+	}
+	return span{good, elected}
 }
 
 // CandidateLines lists an election's candidates in order. For each candidate that couldn't be
 // elected, it gives the reason.
-func CandidateLines(v *model.Verdict) []line {
-	var out []line
-	for i := range v.Candidates {
-		c := &v.Candidates[i]
-		st, mark := plain, "  "
-		switch {
-		case c.Broker == v.Leader && v.Unclean:
-			st, mark = warn, "► "
-		case c.Broker == v.Leader:
-			st, mark = good, "► "
-		case !c.Electable():
-			st = bad
+func CandidateLines(verdict *model.Verdict) []line {
+	var lines []line
+	for i := range verdict.Candidates {
+		candidate := &verdict.Candidates[i]
+		isElected := candidate.Broker == verdict.Leader
+
+		marker := "  "
+		if isElected {
+			marker = "► "
 		}
-		out = append(out, line{{st, mark + c.String()}})
+
+		rowStyle := plain
+		switch {
+		case isElected && verdict.Unclean:
+			rowStyle = warn
+		case isElected:
+			rowStyle = good
+		case !candidate.Electable():
+			rowStyle = bad
+		}
+		lines = append(lines, line{{rowStyle, marker + candidate.String()}})
 	}
-	return out
+	return lines
 }
 
 // NoUncleanNeeded returns a note explaining that the controller didn't need to read the unclean
-// election config. The note applies only if v chose an in-sync leader for an offline partition.
-// Otherwise the result is "".
-func NoUncleanNeeded(v *model.Verdict) string {
-	if v.Strategy == model.OfflineStrategy && v.New != nil && !v.Unclean {
+// election config. The note applies only if the verdict chose an in-sync leader for an offline
+// partition. Otherwise the result is "".
+func NoUncleanNeeded(verdict *model.Verdict) string {
+	if verdict.Strategy == model.OfflineStrategy && verdict.New != nil && !verdict.Unclean {
 		return "its ISR has an online replica, so the unclean election config is not read"
 	}
 	return ""

@@ -13,142 +13,175 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// fieldsShown is the most lines of one list. A request may have 100,000 partitions.
-const fieldsShown = 500
+// FactWidth is the width of the label column in lines that consist of a label and a value.
+const FactWidth = 17
 
-// FieldLines formats a request, event or response with one line per field and one line per list entry.
+// maxListEntries is the most entries that are shown of one list. A request may have 100,000 partitions.
+const maxListEntries = 500
+
+// FieldLines formats a request, event or response with one line per field and one line per list
+// entry. It finds the fields by reflection. The result looks like this:
+//
+//	controller epoch 3
+//	entries (2)
+//	  orders-0  leader epoch 5  delete yes
+//	  orders-1  leader epoch 2  delete yes
 func FieldLines(v any) []line { return appendFields(nil, reflect.ValueOf(v), "") }
 
-func appendFields(out []line, v reflect.Value, margin string) []line {
+// appendFields appends the lines for the fields of struct v, each prefixed with indent. It appends
+// nothing if v is nil or isn't a struct.
+func appendFields(lines []line, v reflect.Value, indent string) []line {
+	v, ok := dereference(v)
+	if !ok || v.Kind() != reflect.Struct {
+		return lines
+	}
+
+	for i := range v.NumField() {
+		field := v.Type().Field(i)
+		value := v.Field(i)
+		if value.Kind() == reflect.Pointer && value.IsNil() {
+			continue
+		}
+
+		label := fieldLabel(field.Name)
+		text, isSimple := simpleText(value)
+		switch {
+		case isSimple:
+			lines = append(lines, line{{plain, indent}, {faint, canvas.Pad(label, FactWidth)}, {plain, text}})
+		case field.Anonymous:
+			lines = appendFields(lines, value, indent)
+		case value.Kind() == reflect.Slice:
+			lines = append(lines, line{{plain, indent}, {faint, label + " (" + itoa(value.Len()) + ")"}})
+			lines = appendEntries(lines, value, indent+"  ")
+		default:
+			lines = append(lines, line{{plain, indent}, {faint, label}})
+			lines = appendFields(lines, value, indent+"  ")
+		}
+	}
+	return lines
+}
+
+// dereference follows pointers and interfaces to the value behind them. It returns false if one is nil.
+func dereference(v reflect.Value) (reflect.Value, bool) {
 	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
 		if v.IsNil() {
-			return out
+			return v, false
 		}
 		v = v.Elem()
 	}
-	if v.Kind() != reflect.Struct {
-		return out
-	}
-	t := v.Type()
-	for i := range v.NumField() {
-		f := v.Field(i)
-		name := fieldName(t.Field(i).Name)
-		text, plainValue := valueText(f)
-		switch {
-		case f.Kind() == reflect.Pointer && f.IsNil(): // not set
-		case plainValue:
-			out = append(out, line{{plain, margin}, {faint, canvas.Pad(name, FactWidth)}, {plain, text}})
-		case t.Field(i).Anonymous:
-			out = appendFields(out, f, margin)
-		case f.Kind() == reflect.Slice:
-			out = append(out, line{{plain, margin}, {faint, name + " (" + itoa(f.Len()) + ")"}})
-			out = appendEntries(out, f, margin+"  ")
-		default:
-			out = append(out, line{{plain, margin}, {faint, name}})
-			out = appendFields(out, f, margin+"  ")
-		}
-	}
-	return out
+	return v, true
 }
 
-func appendEntries(out []line, list reflect.Value, margin string) []line {
+// appendEntries appends one line for each entry of a list, up to maxListEntries.
+func appendEntries(lines []line, list reflect.Value, indent string) []line {
 	for i := range list.Len() {
-		if i == fieldsShown {
-			return append(out, line{{plain, margin}, {faint, fmt.Sprintf("and %d more", list.Len()-i)}})
+		if i == maxListEntries {
+			return append(lines, line{{plain, indent}, {faint, fmt.Sprintf("and %d more", list.Len()-i)}})
 		}
-		out = append(out, append(line{{plain, margin}}, entrySpans(nil, list.Index(i))...))
+		entry := appendInline(nil, list.Index(i))
+		lines = append(lines, append(line{{plain, indent}}, entry...))
 	}
-	return out
+	return lines
 }
 
-// entrySpans shows an entry of a list in one line: its subject first, then its fields.
-func entrySpans(out line, v reflect.Value) line {
-	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
-		if v.IsNil() {
-			return append(out, span{faint, "none"})
-		}
-		v = v.Elem()
+// appendInline appends a list entry to the single line l. The fields of nested structs are flattened.
+func appendInline(l line, v reflect.Value) line {
+	v, ok := dereference(v)
+	if !ok {
+		return append(l, span{faint, "none"})
 	}
-	if text, ok := valueText(v); ok {
-		return append(out, span{strong, text})
+	if text, isSimple := simpleText(v); isSimple {
+		return append(l, span{strong, text})
 	}
 	if v.Kind() != reflect.Struct {
-		return append(out, span{plain, fmt.Sprint(v.Interface())})
+		return append(l, span{plain, fmt.Sprint(v.Interface())})
 	}
+
 	for i := range v.NumField() {
-		f := v.Type().Field(i)
-		text, ok := valueText(v.Field(i))
+		field := v.Type().Field(i)
+		value := v.Field(i)
+		text, isSimple := simpleText(value)
 		switch {
-		case ok && f.Anonymous:
-			out = append(out, span{strong, text})
-		case ok && f.Name == "Leadership" && !v.Field(i).IsNil(): // its text already begins with a name
-			out = append(out, span{plain, "  " + text})
-		case ok, v.Field(i).Kind() == reflect.Slice:
-			gap := "  "
-			if len(out) == 0 {
-				gap = ""
-			}
-			if !ok {
-				text = listText(v.Field(i))
-			}
-			out = append(out, span{faint, gap + fieldName(f.Name) + " "}, span{plain, text})
+		case isSimple && field.Anonymous:
+			// An embedded value, such as a TopicPartition, names what the entry is about.
+			l = append(l, span{strong, text})
+		case isSimple && field.Name == "Leadership" && !value.IsNil():
+			// This text labels its own parts, as in "leader 1, ISR 1,2".
+			l = append(l, span{plain, "  " + text})
+		case isSimple:
+			l = appendLabelled(l, field.Name, text)
+		case value.Kind() == reflect.Slice:
+			l = appendLabelled(l, field.Name, listText(value))
 		default:
-			out = entrySpans(out, v.Field(i))
+			l = appendInline(l, value)
 		}
 	}
-	return out
+	return l
 }
 
-// listText is a list within an entry.
+// appendLabelled appends a field's label and text to l, with a gap after any earlier text.
+func appendLabelled(l line, fieldName, text string) line {
+	gap := "  "
+	if len(l) == 0 {
+		gap = ""
+	}
+	return append(l, span{faint, gap + fieldLabel(fieldName) + " "}, span{plain, text})
+}
+
+// listText formats a list that is nested in a list entry, separating its items with commas.
 func listText(list reflect.Value) string {
-	parts := make([]string, list.Len())
-	for i := range parts {
-		text, ok := valueText(list.Index(i))
-		if !ok {
+	items := make([]string, list.Len())
+	for i := range items {
+		text, isSimple := simpleText(list.Index(i))
+		if !isSimple {
 			text = fmt.Sprint(list.Index(i).Interface())
 		}
-		parts[i] = text
+		items[i] = text
 	}
-	return strings.Join(parts, ", ")
+	return strings.Join(items, ", ")
 }
 
-// valueText is a value in a few words. It is false if the value has fields of its own.
-func valueText(v reflect.Value) (string, bool) {
-	switch x := v.Interface().(type) {
+// simpleText formats a value that can be shown in a few words. It returns false for any other
+// value, which the caller must break down into fields or entries.
+func simpleText(v reflect.Value) (text string, isSimple bool) {
+	switch value := v.Interface().(type) {
 	case model.TopicPartition:
-		if x.Topic == "" { // the topic is given by its id
-			return "partition " + itoa(x.Partition), true
+		if value.Topic == "" { // the topic is identified by its ID instead
+			return "partition " + itoa(value.Partition), true
 		}
-		return x.String(), true
+		return value.String(), true
 	case model.Replica:
-		return x.String(), true
+		return value.String(), true
 	case model.Uuid:
-		return words.IDText(x), true
+		return words.IDText(value), true
 	case model.Endpoint:
-		return x.String(), true
+		return value.String(), true
 	case model.ReplicaAssignment:
-		return words.AssignmentText(x), true
+		return words.AssignmentText(value), true
 	case *model.ReplicaAssignment:
-		if x == nil {
+		if value == nil {
 			return "none", true
 		}
-		return words.AssignmentText(*x), true
+		return words.AssignmentText(*value), true
 	case *model.LeaderIsrAndControllerEpoch:
-		if x == nil {
+		if value == nil {
 			return "none", true
 		}
-		return words.RecordText(x), true
+		return words.RecordText(value), true
 	case []int32:
-		return model.IDsOrNone(x), true
+		return model.IDsOrNone(value), true
 	case bool:
-		return model.YesNo(x), true
+		return model.YesNo(value), true
 	case string:
-		return words.OrNone(x), true
+		return words.OrNone(value), true
 	case error:
-		return x.Error(), true
+		return value.Error(), true
 	}
+
+	// The type has no format of its own, so go by its kind. Slices and pointers are simple only if
+	// they are empty.
 	switch v.Kind() {
-	case reflect.String: // a named type
+	case reflect.String:
 		return words.OrNone(v.String()), true
 	case reflect.Slice:
 		return "none", v.Len() == 0
@@ -158,44 +191,59 @@ func valueText(v reflect.Value) (string, bool) {
 		return "none", v.IsNil()
 	case reflect.Struct:
 		return "", false
+	default:
+		// This covers numbers, and enums such as states and error codes, which print their names.
+		return fmt.Sprint(v.Interface()), true
 	}
-	return fmt.Sprint(v.Interface()), true // numbers, and names of states, errors and kinds
 }
 
+// mapText formats a map as "a=1 b=2", sorted by the text of its keys.
 func mapText(v reflect.Value) string {
-	parts := map[string]string{}
-	for _, k := range v.MapKeys() {
-		parts[fmt.Sprint(k.Interface())] = fmt.Sprint(v.MapIndex(k).Interface())
+	values := map[string]string{}
+	for _, key := range v.MapKeys() {
+		values[fmt.Sprint(key.Interface())] = fmt.Sprint(v.MapIndex(key).Interface())
 	}
-	var out []string
-	for _, k := range slices.Sorted(maps.Keys(parts)) {
-		out = append(out, k+"="+parts[k])
+
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		pairs = append(pairs, key+"="+values[key])
 	}
-	return words.OrNone(strings.Join(out, " "))
+	return words.OrNone(strings.Join(pairs, " "))
 }
 
-// fieldName is the name of a field in words: LeaderEpoch becomes "leader epoch". Names of
-// requests stay as they are.
-func fieldName(s string) string {
-	switch s {
+// fieldLabel turns a Go field name into words: LeaderEpoch becomes "leader epoch", and TopicID
+// becomes "topic ID". The names of Kafka's requests stay as they are.
+func fieldLabel(name string) string {
+	switch name {
 	case "TopicPartition":
 		return "partition"
 	case "LeaderAndIsr", "UpdateMetadata", "StopReplica":
-		return s
+		return name
 	}
-	var words []string
-	from := 0
-	r := []rune(s)
-	for i := 1; i <= len(r); i++ {
-		if i == len(r) || unicode.IsUpper(r[i]) && (unicode.IsLower(r[i-1]) || i+1 < len(r) && unicode.IsLower(r[i+1])) {
-			word := string(r[from:i])
-			if word != strings.ToUpper(word) || len(word) == 1 {
-				word = strings.ToLower(word)
-			}
-			words, from = append(words, word), i
+
+	var parts []string
+	runes := []rune(name)
+	start := 0
+	for end := 1; end <= len(runes); end++ {
+		if end < len(runes) && !startsWord(runes, end) {
+			continue
 		}
+
+		word := string(runes[start:end])
+		isAcronym := len(word) > 1 && word == strings.ToUpper(word)
+		if !isAcronym {
+			word = strings.ToLower(word)
+		}
+		parts = append(parts, word)
+		start = end
 	}
-	return strings.Join(words, " ")
+	return strings.Join(parts, " ")
 }
 
-const FactWidth = 17
+// startsWord reports whether a new word starts at index i > 0 of a CamelCase name. That is the case
+// for a capital next to a lower-case letter, such as the I and the V of "AddISRVersion".
+func startsWord(name []rune, i int) bool {
+	followsLower := unicode.IsLower(name[i-1])
+	precedesLower := i+1 < len(name) && unicode.IsLower(name[i+1])
+	return unicode.IsUpper(name[i]) && (followsLower || precedesLower)
+}

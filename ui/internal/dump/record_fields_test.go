@@ -10,11 +10,11 @@ import (
 // A long list is cut, and the rest is counted.
 func TestRecordDetailIsBounded(t *testing.T) {
 	r := &model.StopReplicaRequest{}
-	for i := range 2 * fieldsShown {
+	for i := range 2 * maxListEntries {
 		r.Entries = append(r.Entries, model.StopReplicaEntry{TopicPartition: model.TP("orders", int32(i))})
 	}
 	lines := FieldLines(r)
-	if n := len(lines); n > fieldsShown+20 {
+	if n := len(lines); n > maxListEntries+20 {
 		t.Errorf("%d lines", n)
 	}
 	found := false
@@ -42,7 +42,7 @@ func TestListsWithinAnEntry(t *testing.T) {
 
 func TestFieldName(t *testing.T) {
 	for in, want := range map[string]string{"LeaderEpoch": "leader epoch", "ISR": "ISR", "TopicID": "topic ID", "IsNew": "is new", "RequestID": "request ID", "On": "on", "LeaderAndIsr": "LeaderAndIsr"} {
-		if got := fieldName(in); got != want {
+		if got := fieldLabel(in); got != want {
 			t.Errorf("%s: %q, want %q", in, got, want)
 		}
 	}

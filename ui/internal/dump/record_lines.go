@@ -11,142 +11,176 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// StepLines formats step s in full detail. For a ZooKeeper call, it includes the result r, which may be nil.
-func StepLines(s model.Step, r *model.Result, p *Payloads) []line {
-	out := []line{{{StepStyle(s), s.String()}}, nil}
-	switch s := s.(type) {
-	case *model.Elect:
-		return append(out[:0], electLines(s)...)
-	case *model.Call:
-		out[0] = line{{strong, callTitle(s)}}
-		return append(out, CallLines(s, r, p)...)
-	case *model.OpenBatch:
-		return append(out, batchLines(s)...)
-	case *model.Send:
-		return append(out, FieldLines(s.Request)...)
-	case *model.Begin:
-		return append(out, eventLines(&s.Event)...)
-	case *model.End:
-		if s.Err != nil {
-			out = append(out, line{{bad, "error "}, {bad, s.Err.Error()}})
-		}
-		return append(out, eventLines(&s.Event)...)
-	case *model.Reply:
-		return append(out, FieldLines(s.Response)...)
+// dataIndent sets znode data apart from the ZooKeeper operation that reads or writes it.
+const dataIndent = "    "
+
+var blankLine line
+
+// StepLines formats one of the controller's steps in full detail. The first line is a title. For a
+// ZooKeeper call, the lines include its result, which may be nil.
+func StepLines(step model.Step, result *model.Result, payloads *Payloads) []line {
+	title := line{{StepStyle(step), step.String()}}
+
+	var body []line
+	switch step := step.(type) {
 	case *model.Log, *model.Watch:
-		return out[:1]
+		// The title says everything.
+		return []line{title}
+	case *model.Elect:
+		// An election has its own title.
+		return electionLines(step)
+	case *model.Call:
+		title = line{{strong, callTitle(step)}}
+		body = CallLines(step, result, payloads)
+	case *model.OpenBatch:
+		body = batchLines(step)
+	case *model.Send:
+		body = FieldLines(step.Request)
+	case *model.Begin:
+		body = eventLines(&step.Event)
+	case *model.End:
+		if step.Err != nil {
+			body = []line{{{bad, "error "}, {bad, step.Err.Error()}}}
+		}
+		body = append(body, eventLines(&step.Event)...)
+	case *model.Reply:
+		body = FieldLines(step.Response)
+	default:
+		body = FieldLines(step)
 	}
-	return append(out, FieldLines(s)...)
+	return append([]line{title, blankLine}, body...)
 }
 
-func batchLines(s *model.OpenBatch) (out []line) {
-	if s.Reason != "" {
-		out = append(out, line{{faint, "because: "}, {plain, s.Reason}})
+// batchLines formats the start of a batch of state transitions: its reason, and the first few
+// partitions or replicas in each of its groups.
+func batchLines(batch *model.OpenBatch) []line {
+	var lines []line
+	if batch.Reason != "" {
+		lines = append(lines, line{{faint, "because: "}, {plain, batch.Reason}})
 	}
-	for _, g := range s.Groups {
+
+	for _, group := range batch.Groups {
 		var names []string
-		for _, r := range g.First {
-			names = append(names, graph.MemberName(r))
+		for _, member := range group.First {
+			names = append(names, graph.MemberName(member))
 		}
-		if more := g.Total - len(names); more > 0 {
-			names = append(names, "and "+itoa(more)+" more")
+		if omitted := group.Total - len(names); omitted > 0 {
+			names = append(names, "and "+itoa(omitted)+" more")
 		}
-		out = append(out, line{{strong, g.Name + " (" + itoa(g.Total) + ")"}}, line{{plain, "  "}, {plain, words.OrNone(strings.Join(names, ", "))}})
-	}
-	return out
-}
-
-// WithOrigin adds the Kafka call stack o to a step's formatted lines. The innermost method goes
-// below the heading, and its callers go at the end.
-func WithOrigin(lines []line, o *model.Origin) []line {
-	if o == nil || len(*o) == 0 {
-		return lines
-	}
-	lines = slices.Insert(lines, 1, line{{faint, "in Kafka: "}, {plain, (*o)[0]}})
-	lines = append(lines, nil)
-	for _, name := range (*o)[1:] {
-		lines = append(lines, line{{faint, "called by "}, {plain, name}})
+		lines = append(lines,
+			line{{strong, group.Name + " (" + itoa(group.Total) + ")"}},
+			line{{plain, "  "}, {plain, words.OrNone(strings.Join(names, ", "))}},
+		)
 	}
 	return lines
 }
 
-func eventLines(e *model.QueuedEvent) []line {
-	out := []line{
-		{{faint, canvas.Pad("event", FactWidth)}, {plain, "#" + itoa(e.Seq)}},
-		{{faint, canvas.Pad("caused by", FactWidth)}, {plain, words.OrNone(e.Cause)}},
+// WithOrigin adds a step's Kafka call stack to its formatted lines. The innermost method goes below
+// the title, and its callers go at the end.
+func WithOrigin(lines []line, origin *model.Origin) []line {
+	if origin == nil || len(*origin) == 0 {
+		return lines
 	}
-	return append(out, FieldLines(e.Event)...)
+	stack := *origin
+
+	lines = slices.Insert(lines, 1, line{{faint, "in Kafka: "}, {plain, stack[0]}})
+	lines = append(lines, blankLine)
+	for _, caller := range stack[1:] {
+		lines = append(lines, line{{faint, "called by "}, {plain, caller}})
+	}
+	return lines
 }
 
-func callTitle(s *model.Call) string {
-	title := "call"
-	if s.Purpose != "" {
-		title += " " + s.Purpose
+// eventLines formats a controller event's sequence number, cause and fields.
+func eventLines(queued *model.QueuedEvent) []line {
+	lines := []line{
+		{{faint, canvas.Pad("event", FactWidth)}, {plain, "#" + itoa(queued.Seq)}},
+		{{faint, canvas.Pad("caused by", FactWidth)}, {plain, words.OrNone(queued.Cause)}},
 	}
-	title += ": " + model.Plural(len(s.Ops), "operation")
+	return append(lines, FieldLines(queued.Event)...)
+}
+
+// callTitle summarizes a ZooKeeper call, as in "call: 2 operations, one transaction".
+func callTitle(call *model.Call) string {
+	title := "call"
+	if call.Purpose != "" {
+		title += " " + call.Purpose
+	}
+	title += ": " + model.Plural(len(call.Ops), "operation")
+
 	switch {
-	case s.Atomic:
+	case call.Atomic:
 		title += ", one transaction"
-	case s.Fenced && s.Writes():
-		title += fmt.Sprintf(", only if /controller_epoch has version %d", s.Epoch)
+	case call.Fenced && call.Writes():
+		title += fmt.Sprintf(", only if /controller_epoch has version %d", call.Epoch)
 	}
 	return title
 }
 
-// CallLines formats each operation in a ZooKeeper call with its data, followed by its result if r is not nil.
-func CallLines(s *model.Call, r *model.Result, p *Payloads) []line {
-	var out []line
-	if r != nil && r.Code != model.CodeOK {
-		out = append(out, line{{bad, "no response: " + r.Code.String()}})
+// CallLines formats each operation in a ZooKeeper call with its data. Unless result is nil, each
+// operation is followed by its own result.
+func CallLines(call *model.Call, result *model.Result, payloads *Payloads) []line {
+	var lines []line
+	if result != nil && result.Code != model.CodeOK {
+		lines = append(lines, line{{bad, "no response: " + result.Code.String()}})
 	}
-	for i := range s.Ops {
-		if i == fieldsShown {
-			return append(out, line{{faint, fmt.Sprintf("and %d more operations", len(s.Ops)-i)}})
+
+	for i := range call.Ops {
+		if i == maxListEntries {
+			return append(lines, line{{faint, fmt.Sprintf("and %d more operations", len(call.Ops)-i)}})
 		}
-		op := &s.Ops[i]
-		out = append(out, line{{faint, itoa(i+1) + " "}, {strong, op.Kind.String() + " " + op.Path}, {faint, versionText(op)}})
+
+		op := &call.Ops[i]
+		lines = append(lines, line{
+			{faint, itoa(i+1) + " "},
+			{strong, op.Kind.String() + " " + op.Path},
+			{faint, opQualifier(op)},
+		})
 		if op.Kind.Writes() && op.Kind != model.OpDelete {
-			out = append(out, canvas.Indented("    ", p.OfZnode(op.Path, op.Data))...)
+			lines = append(lines, canvas.Indented(dataIndent, payloads.OfZnode(op.Path, op.Data))...)
 		}
-		if r != nil && i < len(r.Ops) {
-			out = append(out, resultLines(op, &r.Ops[i], p)...)
+		if result != nil && i < len(result.Ops) {
+			lines = append(lines, opResultLines(op, &result.Ops[i], payloads)...)
 		}
 	}
-	return out
+	return lines
 }
 
-// resultLines shows the result of one operation.
-func resultLines(op *model.Op, r *model.OpResult, p *Payloads) []line {
+// opResultLines formats the result of one operation, including anything that it read.
+func opResultLines(op *model.Op, result *model.OpResult, payloads *Payloads) []line {
 	switch {
-	case r.Check != model.CodeOK:
-		return []line{{{bad, "  → not applied because /controller_epoch has changed: " + r.Check.String()}}}
-	case r.Code != model.CodeOK:
-		return []line{{{warn, "  → " + r.Code.String()}}}
+	case result.Check != model.CodeOK:
+		return []line{{{bad, "  → not applied because /controller_epoch has changed: " + result.Check.String()}}}
+	case result.Code != model.CodeOK:
+		return []line{{{warn, "  → " + result.Code.String()}}}
 	}
-	out := []line{{{good, "  → OK"}, {faint, resultStat(op, r)}}}
+
+	lines := []line{{{good, "  → OK"}, {faint, statText(op, result)}}}
 	switch op.Kind {
 	case model.OpGet:
-		out = append(out, canvas.Indented("    ", p.OfZnode(op.Path, r.Data))...)
+		lines = append(lines, canvas.Indented(dataIndent, payloads.OfZnode(op.Path, result.Data))...)
 	case model.OpChildren:
-		out = append(out, line{{plain, "    " + words.OrNone(strings.Join(r.Children, ", "))}})
+		lines = append(lines, line{{plain, dataIndent + words.OrNone(strings.Join(result.Children, ", "))}})
 	}
-	return out
+	return lines
 }
 
-func resultStat(op *model.Op, r *model.OpResult) string {
-	if r.Stat == (model.Stat{}) {
+// statText formats the fields of the result's stat that matter for op. It returns "" if there is no stat.
+func statText(op *model.Op, result *model.OpResult) string {
+	stat := result.Stat
+	if stat == (model.Stat{}) {
 		return ""
 	}
 	if op.Kind == model.OpChildren {
-		return fmt.Sprintf("  %d children, cversion %d", len(r.Children), r.Stat.CVersion)
+		return fmt.Sprintf("  %d children, cversion %d", len(result.Children), stat.CVersion)
 	}
-	return fmt.Sprintf("  version %d  czxid %d  mzxid %d", r.Stat.Version, r.Stat.Czxid, r.Stat.Mzxid)
+	return fmt.Sprintf("  version %d  czxid %d  mzxid %d", stat.Version, stat.Czxid, stat.Mzxid)
 }
 
-// StepStyle returns the style for displaying s, so that transitions and errors stand out and reads
-// are dimmed.
-func StepStyle(s model.Step) style {
-	switch s := s.(type) {
+// StepStyle returns the style for displaying a step, so that transitions and errors stand out and
+// reads are dimmed.
+func StepStyle(step model.Step) style {
+	switch step := step.(type) {
 	case *model.Begin, *model.End:
 		return heading
 	case *model.MovePartition, *model.MoveReplica, *model.Elect:
@@ -156,15 +190,15 @@ func StepStyle(s model.Step) style {
 	case *model.Mark:
 		return warn
 	case *model.Log:
-		if s.Level >= model.Error {
+		if step.Level >= model.Error {
 			return bad
 		}
-		if s.Level == model.Warn {
+		if step.Level == model.Warn {
 			return warn
 		}
 		return faint
 	case *model.Call:
-		if s.Writes() {
+		if step.Writes() {
 			return plain
 		}
 		return faint
@@ -174,27 +208,33 @@ func StepStyle(s model.Step) style {
 	return faint
 }
 
-// versionText says which version of the znode a write expects.
-func versionText(o *model.Op) string {
-	switch {
-	case o.Kind < model.OpCreate:
+// opQualifier returns the text that follows an operation's path: the znode version that it
+// expects, or whether it creates an ephemeral znode.
+func opQualifier(op *model.Op) string {
+	switch op.Kind {
+	case model.OpGet, model.OpExists, model.OpChildren:
 		return ""
-	case o.Kind == model.OpCreate && o.Ephemeral:
-		return " ephemeral"
-	case o.Kind == model.OpCreate:
+	case model.OpCreate:
+		if op.Ephemeral {
+			return " ephemeral"
+		}
 		return ""
-	case o.Version == model.AnyVersion:
+	}
+
+	if op.Version == model.AnyVersion {
 		return " any version"
 	}
-	return fmt.Sprintf(" if version %d", o.Version)
+	return fmt.Sprintf(" if version %d", op.Version)
 }
 
-func RecordLine(r *model.Record) span {
+// RecordLine returns a one-line summary of a history record's step or input. The result is empty if
+// the record has neither.
+func RecordLine(record *model.Record) span {
 	switch {
-	case r.Step != nil:
-		return span{StepStyle(r.Step), r.Step.String()}
-	case r.Input != nil:
-		return span{good, r.Input.String()}
+	case record.Step != nil:
+		return span{StepStyle(record.Step), record.Step.String()}
+	case record.Input != nil:
+		return span{good, record.Input.String()}
 	}
 	return span{}
 }
