@@ -8,169 +8,216 @@ import (
 	"kstate/model"
 )
 
-// The ranks of differences. In a large cluster, the few that matter would drown among the others.
+// Differences are grouped into ranks, most important first. Otherwise the few that matter in a
+// large cluster would be lost among the rest.
 const (
-	OfCluster = iota
-	ofTrouble // a partition is offline, or has lost records
-	ofTopics
-	ofLeaders
-	ofStates
+	rankCluster = iota // the controller, the brokers and cluster-wide counts
+	rankOutage         // a partition that is offline, or has lost records, on one side only
+	rankTopic
+	rankPartition  // any other difference in a partition's leader, ISR or replicas
+	rankStateCount // the number of partitions or replicas in a state
+
+	// Ranks is the number of ranks.
 	Ranks
 )
 
-// differencesKept is the most of each rank.
-const differencesKept = 1000
+// maxRowsPerRank limits the rows that are kept. Further differences are only counted.
+const maxRowsPerRank = 1000
+
+// A side is one of the two clusters that are being compared.
+type side int
+
+const (
+	originalSide side = iota
+	copySide
+)
 
 // A Row describes one difference. It holds the item's name, its value in the original and its value
 // in the copy.
 type Row [3]string
 
-// Differences holds the result of comparing an original cluster with its simulated copy. In the
-// two-element arrays, index 0 is the original and index 1 is the copy.
+// Differences holds the result of comparing an original cluster with its simulated copy.
 type Differences struct {
+	// These arrays are indexed by side. The views are built from the znodes, because the in-memory
+	// state of a controller that is paused or has resigned doesn't reflect them.
 	frames [2]*model.Frame
-	views  [2]*model.View // of the znodes: a controller that is paused or has resigned doesn't know them
-	lost   [2]*model.Losses
+	views  [2]*model.View
+	losses [2]*model.Losses
 
-	adopted bool // the original's controller is not kstate's, so the copy has a new one
-	Known   bool // there are both views
-	Rows    [Ranks][]Row
-	Counts  [Ranks]int
-	Caveats []string // what the rows can't say
+	// copyHasNewController is set if the original's controller isn't kstate's own, so that the copy
+	// had to start another one.
+	copyHasNewController bool
+
+	Known   bool         // both sides have a view, so brokers, topics and partitions were compared
+	Rows    [Ranks][]Row // the first maxRowsPerRank differences of each rank
+	Counts  [Ranks]int   // the total number of differences of each rank
+	Caveats []string     // sentences about the limits of the comparison
 }
 
 // Frames compares the latest frame of the original cluster with the latest frame of its copy.
 func Frames(original, copied *model.Frame) *Differences {
-	x := &Differences{frames: [2]*model.Frame{original, copied}, Known: true, adopted: original.Mode.Beside() || original.OnStandby() && original.Controller.ID >= 0}
-	x.lost[0], x.lost[1] = copied.Losses()
-	x.read(0, "The original")
-	x.read(1, "This copy")
-	x.controllers()
-	x.losses()
-	if x.Known {
-		x.health()
-		diff := model.DiffViews(x.views[0], x.views[1])
-		x.brokers(diff.Brokers)
-		x.topics(diff.Topics)
-		x.partitions(diff.Partitions)
+	onlyObserves := original.Mode.Beside()
+	standsByForAnother := original.OnStandby() && original.Controller.ID >= 0
+	d := &Differences{
+		frames:               [2]*model.Frame{original, copied},
+		copyHasNewController: onlyObserves || standsByForAnother,
 	}
-	if remembersAll(original) && remembersAll(copied) {
-		x.states()
+	d.losses[originalSide], d.losses[copySide] = copied.Losses()
+
+	d.loadSide(originalSide, "The original")
+	d.loadSide(copySide, "This copy")
+	d.Known = d.views[originalSide] != nil && d.views[copySide] != nil
+
+	d.add(rankCluster, "controller", d.controllerText)
+	d.compareLosses()
+	if d.Known {
+		d.compareHealth()
+		diff := model.DiffViews(d.views[originalSide], d.views[copySide])
+		d.compareBrokers(diff.Brokers)
+		d.compareTopics(diff.Topics)
+		d.comparePartitions(diff.Partitions)
 	}
-	return x
+	if hasLoadedController(original) && hasLoadedController(copied) {
+		d.compareStateCounts()
+	}
+	return d
 }
 
-// read takes the view of one side, and says what is uncertain about it.
-func (x *Differences) read(side int, who string) {
-	f, say := x.frames[side], func(text string) { x.Caveats = append(x.Caveats, who+text+".") }
-	switch a := f.Attention; {
-	case a != nil && a.Unknown != "":
-		x.Known = false
-		say(" can't be compared: " + a.Unknown)
-	case a == nil || a.View == nil:
-		x.Known = false
-		say(" has not been read yet")
+// loadSide stores the view of one side, if it has a reliable one, and adds the caveats about that
+// side. Each caveat starts with the given name.
+func (d *Differences) loadSide(s side, name string) {
+	f := d.frames[s]
+	addCaveat := func(text string) { d.Caveats = append(d.Caveats, name+text+".") }
+
+	switch attention := f.Attention; {
+	case attention != nil && attention.Unknown != "":
+		addCaveat(" can't be compared: " + attention.Unknown)
+	case attention == nil || attention.View == nil:
+		addCaveat(" has not been read yet")
 	default:
-		x.views[side] = a.View
+		d.views[s] = attention.View
 	}
+
 	switch {
 	case f.Mode.Replays():
-		say(" is shown at the end of its recording")
-	case midEvent(f):
-		say(" is in the middle of " + f.Event.Event.String())
+		addCaveat(" is shown at the end of its recording")
+	case isMidEvent(f):
+		addCaveat(" is in the middle of " + f.Event.Event.String())
 	case f.Run == model.Paused && f.QueueLen > 0:
-		say(" is paused with " + model.Plural(f.QueueLen, "event") + " in its queue")
+		addCaveat(" is paused with " + model.Plural(f.QueueLen, "event") + " in its queue")
 	}
-	if x.lost[side].Partial {
-		say("'s oldest steps are no longer in memory, so any records or replicas lost in them are not listed")
+
+	if d.losses[s].Partial {
+		addCaveat("'s oldest steps are no longer in memory, so any records or replicas lost in them are not listed")
 	}
 }
 
-// midEvent tells that kstate's own controller has begun an event, and has more to do in it.
-func midEvent(f *model.Frame) bool {
-	_, ends := f.At.(*model.End)
-	return f.Event != nil && !ends && !f.Mode.Beside()
+// isMidEvent reports whether kstate's own controller has started an event and has more to do for it.
+func isMidEvent(f *model.Frame) bool {
+	_, isAboutToEnd := f.At.(*model.End)
+	return f.Event != nil && !isAboutToEnd && !f.Mode.Beside()
 }
 
-// remembersAll tells that the view of a frame is the memory of a controller that has read the cluster.
-func remembersAll(f *model.Frame) bool {
-	takesOver := midEvent(f) && f.Event.Event.State() == model.StateControllerChange
-	return !f.Mode.Beside() && f.Controller.Self && !takesOver
+// hasLoadedController reports whether kstate is the active controller in f and has finished taking
+// over. Only then is f.View a controller's complete in-memory state.
+func hasLoadedController(f *model.Frame) bool {
+	isTakingOver := isMidEvent(f) && f.Event.Event.State() == model.StateControllerChange
+	return !f.Mode.Beside() && f.Controller.Self && !isTakingOver
 }
 
-// add makes a row if the two sides differ.
-func (x *Differences) add(rank int, name string, of func(side int) string) {
-	row := Row{name, of(0), of(1)}
-	if row[1] == row[2] {
+// add describes the named item on both sides, and records a difference if the two texts differ.
+func (d *Differences) add(rank int, name string, describe func(side) string) {
+	inOriginal := describe(originalSide)
+	inCopy := describe(copySide)
+	if inOriginal == inCopy {
 		return
 	}
-	x.Counts[rank]++
-	if x.Counts[rank] <= differencesKept {
-		x.Rows[rank] = append(x.Rows[rank], row)
+
+	d.Counts[rank]++
+	if d.Counts[rank] <= maxRowsPerRank {
+		d.Rows[rank] = append(d.Rows[rank], Row{name, inOriginal, inCopy})
 	}
 }
 
-func (x *Differences) controllers() {
-	x.add(OfCluster, "controller", func(side int) string {
-		switch f, c := x.frames[side], x.frames[side].Controller; {
-		case c.Status == model.ControllerKRaft:
-			return "KRaft"
-		case c.ID < 0 || c.Status != model.ControllerActive && c.Status != model.ControllerNotRegistered:
-			return "none"
-		case x.adopted && (side == 0 || remembersAll(f)):
-			return "works"
-		case !c.Self:
-			return "broker " + fmt.Sprint(c.ID)
-		case !remembersAll(f):
-			return "is changing"
-		default:
-			return "active, epoch " + fmt.Sprint(c.Epoch)
-		}
-	})
+// controllerText describes the controller of one side.
+func (d *Differences) controllerText(s side) string {
+	f := d.frames[s]
+	controller := f.Controller
+	holdsZnode := controller.Status == model.ControllerActive || controller.Status == model.ControllerNotRegistered
+
+	switch {
+	case controller.Status == model.ControllerKRaft:
+		return "KRaft"
+	case controller.ID < 0 || !holdsZnode:
+		return "none"
+	case d.copyHasNewController && (s == originalSide || hasLoadedController(f)):
+		// The two controllers are different by design, so leave out their IDs and epochs.
+		return "works"
+	case !controller.Self:
+		return "broker " + fmt.Sprint(controller.ID)
+	case !hasLoadedController(f):
+		return "is changing"
+	default:
+		return "active, epoch " + fmt.Sprint(controller.Epoch)
+	}
 }
 
-func (x *Differences) losses() {
-	x.add(OfCluster, "lost records", func(side int) string {
-		if n := len(x.lost[side].Records); n > 0 {
+// compareLosses compares how much data each side has lost since the copy was made.
+func (d *Differences) compareLosses() {
+	d.add(rankCluster, "lost records", func(s side) string {
+		if n := len(d.losses[s].Records); n > 0 {
 			return "in " + model.Plural(n, "partition")
 		}
 		return "none seen"
 	})
-	if !x.adopted { // a new controller deletes again what is gone already
-		x.add(OfCluster, "deleted since", func(side int) string { return model.Plural(len(x.lost[side].Replicas), "replica") })
+
+	// A new controller deletes replicas again that are already gone, which would distort the count.
+	if !d.copyHasNewController {
+		d.add(rankCluster, "deleted since", func(s side) string {
+			return model.Plural(len(d.losses[s].Replicas), "replica")
+		})
 	}
 }
 
-// health compares what the strips above the two screens say.
-func (x *Differences) health() {
-	a := [2]*model.Attention{x.frames[0].Attention, x.frames[1].Attention}
-	x.add(OfCluster, "a new controller", func(side int) string {
-		for c := range a[side].All {
-			if c.Is(model.FindingControllerCannotStart) {
+// compareHealth compares the cluster-wide health that the dashboard shows at the top of the screen.
+func (d *Differences) compareHealth() {
+	d.add(rankCluster, "a new controller", func(s side) string {
+		for concern := range d.frames[s].Attention.All {
+			if concern.Is(model.FindingControllerCannotStart) {
 				return "cannot start"
 			}
 		}
 		return "can start"
 	})
-	x.add(OfCluster, "offline", func(side int) string { return model.Plural(a[side].Offline, "partition") })
-	x.add(OfCluster, "rejecting acks=all", func(side int) string { return model.Plural(a[side].UnderMinISR, "partition") })
-	x.add(OfCluster, "under-replicated", func(side int) string { return model.Plural(a[side].UnderReplicated, "partition") })
+	d.add(rankCluster, "offline", func(s side) string {
+		return model.Plural(d.frames[s].Attention.Offline, "partition")
+	})
+	d.add(rankCluster, "rejecting acks=all", func(s side) string {
+		return model.Plural(d.frames[s].Attention.UnderMinISR, "partition")
+	})
+	d.add(rankCluster, "under-replicated", func(s side) string {
+		return model.Plural(d.frames[s].Attention.UnderReplicated, "partition")
+	})
 }
 
-// states compares the counts in the graphs.
-func (x *Differences) states() {
-	for _, s := range model.PartitionStates {
-		x.add(ofStates, s.String(), func(side int) string { return fmt.Sprint(x.frames[side].View.PartitionCounts[s]) })
+// compareStateCounts compares how many partitions and replicas each controller has in each state.
+func (d *Differences) compareStateCounts() {
+	for _, state := range model.PartitionStates {
+		d.add(rankStateCount, state.String(), func(s side) string {
+			return fmt.Sprint(d.frames[s].View.PartitionCounts[state])
+		})
 	}
-	for _, s := range model.ReplicaStates {
-		x.add(ofStates, strings.TrimPrefix(s.String(), "Replica"), func(side int) string { return fmt.Sprint(x.frames[side].View.ReplicaCounts[s]) })
+	for _, state := range model.ReplicaStates {
+		d.add(rankStateCount, strings.TrimPrefix(state.String(), "Replica"), func(s side) string {
+			return fmt.Sprint(d.frames[s].View.ReplicaCounts[state])
+		})
 	}
 }
 
-func (x *Differences) brokers(ids []int32) {
+func (d *Differences) compareBrokers(ids []int32) {
 	for _, id := range ids {
-		x.add(OfCluster, "broker "+fmt.Sprint(id), func(side int) string {
-			if x.views[side].IsLiveOrShuttingDown(id) {
+		d.add(rankCluster, "broker "+fmt.Sprint(id), func(s side) string {
+			if d.views[s].IsLiveOrShuttingDown(id) {
 				return "up"
 			}
 			return "down"
@@ -178,47 +225,23 @@ func (x *Differences) brokers(ids []int32) {
 	}
 }
 
-// topics lists first those that only the copy has.
-func (x *Differences) topics(list []model.TopicDiff) {
-	for _, t := range list {
-		if t.Before == nil {
-			x.topic(t.Name)
+// compareTopics compares the changed topics, starting with those that exist only in the copy.
+func (d *Differences) compareTopics(changed []model.TopicDiff) {
+	for _, topic := range changed {
+		if topic.Before == nil {
+			d.compareTopic(topic.Name)
 		}
 	}
-	for _, t := range list {
-		if t.Before != nil {
-			x.topic(t.Name)
-		}
-	}
-}
-
-// partitions adds those that have lost records on one side only: the views may not show that.
-func (x *Differences) partitions(list []model.PartitionDiff) {
-	var names []model.TopicPartition
-	for _, p := range list {
-		names = append(names, p.TopicPartition)
-	}
-	for side, lost := range x.lost {
-		for tp := range lost.Records {
-			if !x.lost[1-side].Records[tp] {
-				names = append(names, tp)
-			}
-		}
-	}
-	slices.SortFunc(names, model.TopicPartition.Compare)
-	a, b := x.views[0], x.views[1]
-	for _, tp := range slices.Compact(names) {
-		p, q := a.Partition(tp), b.Partition(tp)
-		assigned := p != nil && p.Assignment != nil && q != nil && q.Assignment != nil
-		if assigned && !a.IsQueued(tp.Topic) && !b.IsQueued(tp.Topic) {
-			x.partition(tp, [2]*model.Partition{p, q})
+	for _, topic := range changed {
+		if topic.Before != nil {
+			d.compareTopic(topic.Name)
 		}
 	}
 }
 
-func (x *Differences) topic(name string) {
-	x.add(ofTopics, name, func(side int) string {
-		switch v := x.views[side]; {
+func (d *Differences) compareTopic(name string) {
+	d.add(rankTopic, name, func(s side) string {
+		switch v := d.views[s]; {
 		case !v.KnowsTopic(name):
 			return "does not exist"
 		case v.TopicsIneligibleForDeletion.Has(name):
@@ -231,24 +254,66 @@ func (x *Differences) topic(name string) {
 	})
 }
 
-func (x *Differences) partition(tp model.TopicPartition, p [2]*model.Partition) {
-	rank := ofLeaders
-	if p[0].IsOffline() != p[1].IsOffline() || x.lost[0].Records[tp] != x.lost[1].Records[tp] {
-		rank = ofTrouble
+// comparePartitions compares the changed partitions, and any that lost records on one side only.
+// Such a loss need not be visible in the views.
+func (d *Differences) comparePartitions(changed []model.PartitionDiff) {
+	var candidates []model.TopicPartition
+	for _, p := range changed {
+		candidates = append(candidates, p.TopicPartition)
 	}
+	for _, losses := range d.losses {
+		for tp := range losses.Records {
+			if d.lostRecordsOnOneSide(tp) {
+				candidates = append(candidates, tp)
+			}
+		}
+	}
+	slices.SortFunc(candidates, model.TopicPartition.Compare)
+
+	for _, tp := range slices.Compact(candidates) {
+		// Partitions that are missing or being deleted on either side are left to compareTopic.
+		if isInUse(d.views[originalSide], tp) && isInUse(d.views[copySide], tp) {
+			d.comparePartition(tp)
+		}
+	}
+}
+
+func (d *Differences) lostRecordsOnOneSide(tp model.TopicPartition) bool {
+	return d.losses[originalSide].Records[tp] != d.losses[copySide].Records[tp]
+}
+
+// isInUse reports whether tp has a replica assignment in v and isn't being deleted.
+func isInUse(v *model.View, tp model.TopicPartition) bool {
+	p := v.Partition(tp)
+	return p != nil && p.Assignment != nil && !v.IsQueued(tp.Topic)
+}
+
+// comparePartition compares a partition's leader and ISR, its lost records and its replicas.
+func (d *Differences) comparePartition(tp model.TopicPartition) {
+	partitions := [2]*model.Partition{d.views[originalSide].Partition(tp), d.views[copySide].Partition(tp)}
 	name := tp.String()
-	x.add(rank, name, func(side int) string {
-		isr := model.IDsOrNone(slices.Sorted(slices.Values(p[side].ISR())))
-		if p[side].IsOffline() {
+
+	rank := rankPartition
+	offlineOnOneSide := partitions[originalSide].IsOffline() != partitions[copySide].IsOffline()
+	if offlineOnOneSide || d.lostRecordsOnOneSide(tp) {
+		rank = rankOutage
+	}
+
+	d.add(rank, name, func(s side) string {
+		p := partitions[s]
+		isr := model.IDsOrNone(slices.Sorted(slices.Values(p.ISR())))
+		if p.IsOffline() {
 			return "offline, ISR " + isr
 		}
-		return fmt.Sprintf("leader %s, ISR %s", model.LeaderName(p[side].Leader()), isr)
+		return fmt.Sprintf("leader %s, ISR %s", model.LeaderName(p.Leader()), isr)
 	})
-	x.add(rank, name, func(side int) string {
-		if x.lost[side].Records[tp] {
+	d.add(rank, name, func(s side) string {
+		if d.losses[s].Records[tp] {
 			return "has LOST records"
 		}
 		return "no loss seen"
 	})
-	x.add(rank, name, func(side int) string { return "replicas " + model.JoinIDs(p[side].Assignment.Replicas) })
+	d.add(rank, name, func(s side) string {
+		return "replicas " + model.JoinIDs(partitions[s].Assignment.Replicas)
+	})
 }

@@ -14,7 +14,7 @@ func TestCopyOfAStandbyHasNoOtherControllerThanItsOriginal(t *testing.T) {
 	original.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: -1}
 	copied.Original = original
 	copied.Event = nil
-	if rows := Frames(original, copied).Rows[OfCluster]; rows != nil {
+	if rows := Frames(original, copied).Rows[rankCluster]; rows != nil {
 		t.Error(rows)
 	}
 }
