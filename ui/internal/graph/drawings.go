@@ -6,14 +6,19 @@ import (
 	"kstate/model"
 )
 
-// To change a graph on the screen, change its drawing here: the nodes and edges are read from it. A node is a
-// box or a pair of brackets, with the name of a state and room for its members. An edge runs from one node to
-// another, and has one arrowhead. It leaves a box at a port in the border (├ ┤ ┬ ┴). Edges must not touch, cross or
-// run along a border, so that each can be lit alone. The title goes into the upper left corner.
+// The state diagrams on the screen are the drawings in this file. parsePicture extracts the nodes
+// and edges from them, so to change a diagram, edit its drawing and follow these rules:
+//
+//   - A node is a box or a pair of brackets. It holds a state's name, and leaves room to show the
+//     partitions or replicas that are in the state.
+//   - An edge runs from one node to another and has one arrowhead. It leaves a box through a port
+//     in the border (├ ┤ ┬ ┴).
+//   - Edges must not touch, cross or run along a border, so that each can be highlighted alone.
+//   - The top left corner stays free for the title.
 
 // The boxed drawings have every state and every legal edge.
 var (
-	boxedPartitions = drawing(model.PartitionStateMachine, `
+	boxedPartitions = lazyPicture(model.PartitionStateMachine, `
                            ╭───────────────────────────────────────────╮
 ┌─────────────┐     ┌──────┴┐     ┌───────────────────┐     ┌──────────▼──────┐
 │ NonExistent ├─────► New   ├─────► Online            ├─────► Offline         ├╮
@@ -23,7 +28,7 @@ var (
        ╰───────────────────────────────────────────────────────────────╯
 `)
 
-	boxedReplicas = drawing(model.ReplicaStateMachine, `
+	boxedReplicas = lazyPicture(model.ReplicaStateMachine, `
                            ╭───────────────────────────────────────────╮
 ┌─────────────┐     ┌──────┴┐     ┌───────────────────┐     ┌──────────▼──────┐
 │ NonExistent ├─────► New   ├─────► Online            ├─────► Offline         ├╮
@@ -38,16 +43,16 @@ var (
 `)
 )
 
-// The flat drawings have the same in half the rows, for a screen of 80x24.
+// The flat drawings show the same states and edges in about half as many rows, for an 80x24 screen.
 var (
-	flatPartitions = drawing(model.PartitionStateMachine, `
+	flatPartitions = lazyPicture(model.PartitionStateMachine, `
                            ╭────────────────────────────────────►╮    ╭────►╮
 [NonExistent     ]────►[New     ]────►[Online           ]────►[Offline        ]
        ▲                                ╰────►╯      ╰◄────────╯         │
        ╰─────────────────────────────────────────────────────────────────╯
 `)
 
-	flatReplicas = drawing(model.ReplicaStateMachine, `
+	flatReplicas = lazyPicture(model.ReplicaStateMachine, `
                            ╭────────────────────────────────────►╮    ╭────►╮
 [NonExistent     ]────►[New     ]────►[Online           ]────►[Offline        ]╮
        ▲                                ╰────►╯   ▲  ╰◄────────╯   │     ▲     │
@@ -57,8 +62,8 @@ var (
 `)
 )
 
-// onlineAndOffline is all that an election or a broker's failure needs of either machine, in half the width of a
-// screen.
+// onlineAndOffline has just the states that an election or a broker failure involves. It serves for
+// both machines and takes up half the width of a screen.
 const onlineAndOffline = `
 
 ┌─Online─────┐         ┌─Offline────┐
@@ -68,62 +73,87 @@ const onlineAndOffline = `
 `
 
 var (
-	halfPartitions = drawing(model.PartitionStateMachine, onlineAndOffline)
-	halfReplicas   = drawing(model.ReplicaStateMachine, onlineAndOffline)
-	nothing        = func() *Picture { return &Picture{} }
+	halfPartitions = lazyPicture(model.PartitionStateMachine, onlineAndOffline)
+	halfReplicas   = lazyPicture(model.ReplicaStateMachine, onlineAndOffline)
+	emptyPicture   = func() *Picture { return &Picture{} }
 )
 
 // A Pair holds the partition and replica diagrams for one layout size. Replicas is an empty Picture
 // if that diagram is omitted.
 type Pair struct {
 	Partitions, Replicas *Picture
-	ReplicasAt           Point
+	ReplicasAt           Point // position of Replicas; Partitions is at the top left
 }
 
+// Boxed and Flat return the complete diagrams of both machines, in the two sizes.
 var (
-	Boxed  = pairOf(boxedPartitions, boxedReplicas)
-	Flat   = pairOf(flatPartitions, flatReplicas)
-	halves = sync.OnceValue(func() *Pair { return &Pair{halfPartitions(), halfReplicas(), Point{X: halfPartitions().W + 4}} })
+	Boxed = stacked(boxedPartitions, boxedReplicas)
+	Flat  = stacked(flatPartitions, flatReplicas)
 )
+
+// halvesSideBySide returns the two half-width diagrams next to each other.
+var halvesSideBySide = sync.OnceValue(func() *Pair {
+	const gap = 4
+	return &Pair{
+		Partitions: halfPartitions(),
+		Replicas:   halfReplicas(),
+		ReplicasAt: Point{X: halfPartitions().W + gap},
+	}
+})
 
 // A Need specifies which parts of the state diagrams must be visible to show the current activity.
 type Need uint8
 
 const (
-	AllStates Need = iota
-	NoDeletion
-	PartitionsOnly
+	AllStates      Need = iota // every state of both machines
+	NoDeletion                 // at least the Online and Offline states of both machines
+	PartitionsOnly             // at least the Online and Offline states of partitions
 )
 
-// pairsByNeed have the largest first.
+// pairsByNeed lists the layouts that satisfy each Need, largest first.
 var pairsByNeed = [...][]func() *Pair{
 	AllStates:      {Boxed, Flat},
-	NoDeletion:     {Boxed, pairOf(boxedPartitions, halfReplicas), halves},
-	PartitionsOnly: {pairOf(boxedPartitions, nothing), pairOf(halfPartitions, nothing)},
+	NoDeletion:     {Boxed, stacked(boxedPartitions, halfReplicas), halvesSideBySide},
+	PartitionsOnly: {stacked(boxedPartitions, emptyPicture), stacked(halfPartitions, emptyPicture)},
 }
 
-// drawing and pairOf put off the reading: most commands show no screen.
-func drawing(m model.Machine, text string) func() *Picture {
-	return sync.OnceValue(func() *Picture { return readPicture(m, text) })
+// lazyPicture returns a function that parses a drawing on first use. Parsing is put off because
+// most commands never show the dashboard.
+func lazyPicture(m model.Machine, drawing string) func() *Picture {
+	return sync.OnceValue(func() *Picture { return parsePicture(m, drawing) })
 }
 
-func pairOf(partitions, replicas func() *Picture) func() *Pair {
-	return sync.OnceValue(func() *Pair { return &Pair{partitions(), replicas(), Point{Y: partitions().H}} })
+// stacked returns a function that builds a Pair on first use, with the replicas below the partitions.
+func stacked(partitions, replicas func() *Picture) func() *Pair {
+	return sync.OnceValue(func() *Pair {
+		return &Pair{
+			Partitions: partitions(),
+			Replicas:   replicas(),
+			ReplicasAt: Point{Y: partitions().H},
+		}
+	})
 }
 
-func (p *Pair) Width() int  { return max(p.Partitions.W, p.ReplicasAt.X+p.Replicas.W) }
+// Width returns the number of columns that the two diagrams take up together.
+func (p *Pair) Width() int { return max(p.Partitions.W, p.ReplicasAt.X+p.Replicas.W) }
+
+// Height returns the number of rows that the two diagrams take up together.
 func (p *Pair) Height() int { return max(p.Partitions.H, p.ReplicasAt.Y+p.Replicas.H) }
 
 // Fitting returns the largest pair of diagrams that satisfies n and fits in w by h cells, or nil if
 // none fits.
 func (n Need) Fitting(w, h int) *Pair {
-	for _, pair := range pairsByNeed[n] {
-		if p := pair(); w >= p.Width() && h >= p.Height() {
-			return p
+	for _, load := range pairsByNeed[n] {
+		pair := load()
+		if pair.Width() <= w && pair.Height() <= h {
+			return pair
 		}
 	}
 	return nil
 }
 
 // Smallest returns the pair of diagrams that satisfies n in the fewest rows.
-func (n Need) Smallest() *Pair { return pairsByNeed[n][len(pairsByNeed[n])-1]() }
+func (n Need) Smallest() *Pair {
+	pairs := pairsByNeed[n]
+	return pairs[len(pairs)-1]()
+}

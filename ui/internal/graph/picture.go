@@ -10,6 +10,7 @@ import (
 // A Point is a column and row in a Picture, measured from the top left corner.
 type Point struct{ X, Y int }
 
+// The four directions, as offsets of one cell.
 var (
 	right = Point{1, 0}
 	left  = Point{-1, 0}
@@ -24,9 +25,23 @@ func (p Point) plus(d Point) Point { return Point{p.X + d.X, p.Y + d.Y} }
 type Node struct {
 	State      State
 	X, Y, W, H int
-	Name       Point // where it begins
+	Name       Point // the first cell of the state's name
 	NameWidth  int
 }
+
+// A node has one of three shapes, each with its own height:
+//
+//	[Online   ]    ┌─Online───┐    ┌──────────┐
+//	               │          │    │ Online   │
+//	               └──────────┘    │          │
+//	                               └──────────┘
+const (
+	bracketsHeight  = 1
+	titledBoxHeight = 3
+	fullBoxHeight   = 4
+)
+
+func (n *Node) isBrackets() bool { return n.H == bracketsHeight }
 
 func (n *Node) contains(p Point) bool {
 	return p.X >= n.X && p.X < n.X+n.W && p.Y >= n.Y && p.Y < n.Y+n.H
@@ -36,19 +51,20 @@ func (n *Node) contains(p Point) bool {
 // cells of each edge in order from source to destination.
 type Picture struct {
 	W, H  int
-	Rows  [][]string // one glyph a cell
+	Rows  [][]string // one glyph per cell; a row may be shorter than W
 	Nodes []Node
 	Edges map[Edge][]Point
 }
 
-// ports are the places in a border where a stroke begins, with its direction.
+// ports maps each glyph at which an edge leaves a box to the direction in which it leaves.
 var ports = map[string]Point{"├": right, "┤": left, "┬": down, "┴": up}
 
-// heads are the arrowheads with the direction in which they point.
-var heads = map[string]Point{"►": right, "◄": left, "▼": down, "▲": up}
+// arrowheads maps each arrowhead to the direction in which it points.
+var arrowheads = map[string]Point{"►": right, "◄": left, "▼": down, "▲": up}
 
-// turns gives the new direction of a stroke that enters a glyph.
-var turns = map[string]map[Point]Point{
+// exits[glyph][direction] is the direction in which a line continues after it enters the glyph
+// while moving in the given direction. There is no entry if the glyph doesn't continue the line.
+var exits = map[string]map[Point]Point{
 	"─": {right: right, left: left},
 	"│": {up: up, down: down},
 	"╮": {right: down, up: left},
@@ -61,93 +77,126 @@ var turns = map[string]map[Point]Point{
 	"▲": {up: up},
 }
 
-// readPicture finds the boxes and follows the strokes between them.
-func readPicture(m model.Machine, drawing string) *Picture {
+// parsePicture parses a text drawing of machine m. It finds the nodes by their top left corners,
+// and then finds the edges by tracing the lines that leave each node.
+func parsePicture(m model.Machine, drawing string) *Picture {
 	p := &Picture{Edges: map[Edge][]Point{}}
-	for line := range strings.SplitSeq(strings.TrimSuffix(strings.TrimPrefix(drawing, "\n"), "\n"), "\n") {
-		p.Rows = append(p.Rows, strings.Split(line, ""))
-		p.W = max(p.W, len(p.Rows[len(p.Rows)-1]))
+
+	drawing = strings.TrimSuffix(strings.TrimPrefix(drawing, "\n"), "\n")
+	for line := range strings.SplitSeq(drawing, "\n") {
+		row := strings.Split(line, "")
+		p.Rows = append(p.Rows, row)
+		p.W = max(p.W, len(row))
 	}
 	p.H = len(p.Rows)
+
 	for y, row := range p.Rows {
-		for x, g := range row {
-			if g == "┌" || g == "[" {
-				p.Nodes = append(p.Nodes, p.readNode(Of(m).States, Point{x, y}))
+		for x, glyph := range row {
+			if glyph == "┌" || glyph == "[" {
+				p.Nodes = append(p.Nodes, p.parseNode(Of(m).States, Point{x, y}))
 			}
 		}
 	}
+
 	for i := range p.Nodes {
 		p.findEdges(&p.Nodes[i])
 	}
 	return p
 }
 
-func (p *Picture) At(q Point) string {
-	if q.Y < 0 || q.Y >= p.H || q.X < 0 || q.X >= len(p.Rows[q.Y]) {
+// At returns the glyph in a cell, or a space if the cell is outside the drawing.
+func (p *Picture) At(cell Point) string {
+	if cell.Y < 0 || cell.Y >= p.H || cell.X < 0 || cell.X >= len(p.Rows[cell.Y]) {
 		return " "
 	}
-	return p.Rows[q.Y][q.X]
+	return p.Rows[cell.Y][cell.X]
 }
 
-// readNode reads the node with that upper left corner.
-func (p *Picture) readNode(states []State, corner Point) Node {
-	n, row := Node{X: corner.X, Y: corner.Y, H: 1}, p.Rows[corner.Y]
-	n.W = 1 + slices.IndexFunc(row[n.X:], func(g string) bool { return g == "┐" || g == "]" })
-	if row[n.X] == "[" {
-		n.Name = corner.plus(right)
-	} else if n.H, n.Name = 3, (Point{n.X + 2, n.Y}); !isLetter(p.At(n.Name)) {
-		n.H, n.Name = 4, n.Name.plus(down)
+// parseNode parses the node with the given top left corner. It must be labelled with the full or
+// short name of one of the states.
+func (p *Picture) parseNode(states []State, corner Point) Node {
+	top := p.Rows[corner.Y][corner.X:]
+	rightCorner := slices.IndexFunc(top, func(glyph string) bool { return glyph == "┐" || glyph == "]" })
+	node := Node{X: corner.X, Y: corner.Y, W: rightCorner + 1}
+
+	title := Point{corner.X + 2, corner.Y}
+	switch {
+	case top[0] == "[":
+		node.H = bracketsHeight
+		node.Name = corner.plus(right)
+	case isNameGlyph(p.At(title)):
+		node.H = titledBoxHeight
+		node.Name = title
+	default:
+		node.H = fullBoxHeight
+		node.Name = title.plus(down)
 	}
+
 	name := ""
-	for at := n.Name; isLetter(p.At(at)); at = at.plus(right) {
-		name += p.At(at)
+	for cell := node.Name; isNameGlyph(p.At(cell)); cell = cell.plus(right) {
+		name += p.At(cell)
 	}
-	n.State = states[slices.IndexFunc(states, func(s State) bool { return s.String() == name || s.Short() == name })]
-	n.NameWidth = len(name)
-	return n
+	i := slices.IndexFunc(states, func(s State) bool { return s.String() == name || s.Short() == name })
+	node.State = states[i]
+	node.NameWidth = len(name)
+	return node
 }
 
-func isLetter(g string) bool { return len(g) == 1 && g != " " }
+// isNameGlyph reports whether a glyph can be part of a state's name. Names are ASCII, unlike lines.
+func isNameGlyph(glyph string) bool { return len(glyph) == 1 && glyph != " " }
 
-// findEdges follows every stroke that begins at the node.
-func (p *Picture) findEdges(from *Node) {
-	for y := from.Y; y < from.Y+from.H; y++ {
-		for x := from.X; x < from.X+from.W; x++ {
-			at := Point{x, y}
-			if direction, isPort := ports[p.At(at)]; isPort {
-				p.addEdge(from, []Point{at}, at, direction)
-			} else if from.H == 1 { // brackets have no ports
-				for _, direction := range ports {
-					p.addEdge(from, nil, at, direction)
+// findEdges adds the edges that start at a node.
+func (p *Picture) findEdges(source *Node) {
+	for y := source.Y; y < source.Y+source.H; y++ {
+		for x := source.X; x < source.X+source.W; x++ {
+			cell := Point{x, y}
+			if direction, isPort := ports[p.At(cell)]; isPort {
+				p.traceEdge(source, []Point{cell}, cell, direction)
+			} else if source.isBrackets() {
+				// Brackets have no ports, so an edge can start next to any of their cells.
+				for _, direction := range []Point{right, left, down, up} {
+					p.traceEdge(source, nil, cell, direction)
 				}
 			}
 		}
 	}
 }
 
-// addEdge follows a stroke from the cell at, and adds it if it leads to a node in the direction of its arrowhead. path
-// has the cells that belong to it so far.
-func (p *Picture) addEdge(from *Node, path []Point, at, direction Point) {
+// traceEdge follows a line from a cell of the source node, and adds it to p.Edges if it reaches a
+// node after passing an arrowhead. A line that points the other way can't be followed through its
+// arrowhead. path holds the cells that already belong to the edge.
+func (p *Picture) traceEdge(source *Node, path []Point, cell, direction Point) {
 	for {
-		at = at.plus(direction)
-		next, goesOn := turns[p.At(at)][direction]
-		if goesOn {
-			path = append(path, at)
+		cell = cell.plus(direction)
+		nextDirection, continues := exits[p.At(cell)][direction]
+		if continues {
+			path = append(path, cell)
 		}
-		to := slices.IndexFunc(p.Nodes, func(n Node) bool { return n.contains(at) })
-		if to >= 0 && slices.ContainsFunc(path, p.isHead) {
-			p.Edges[Edge{From: from.State, To: p.Nodes[to].State}] = path
-		}
-		if to >= 0 || !goesOn {
+
+		if target := p.nodeAt(cell); target != nil {
+			if slices.ContainsFunc(path, p.isArrowhead) {
+				p.Edges[Edge{From: source.State, To: target.State}] = path
+			}
 			return
 		}
-		direction = next
+		if !continues {
+			return
+		}
+		direction = nextDirection
 	}
 }
 
-func (p *Picture) isHead(at Point) bool {
-	_, found := heads[p.At(at)]
+func (p *Picture) isArrowhead(cell Point) bool {
+	_, found := arrowheads[p.At(cell)]
 	return found
+}
+
+// nodeAt returns the node that contains a cell, or nil.
+func (p *Picture) nodeAt(cell Point) *Node {
+	if i := slices.IndexFunc(p.Nodes, func(n Node) bool { return n.contains(cell) }); i >= 0 {
+		return &p.Nodes[i]
+	}
+	return nil
 }
 
 // Node returns the node for state s, or nil if the picture doesn't contain s.
@@ -161,67 +210,84 @@ func (p *Picture) Node(s State) *Node {
 // LabelPlace returns the position on edge e for a label that is w columns wide. It centers the label on the
 // edge's horizontal part if there is room for both the label and the given margin. Otherwise it puts the
 // label next to a vertical part. ok is false if the label fits in neither place.
-func (p *Picture) LabelPlace(e Edge, w, margin int) (at Point, ok bool) {
+func (p *Picture) LabelPlace(e Edge, w, margin int) (start Point, ok bool) {
 	path := p.Edges[e]
-	level := slices.DeleteFunc(slices.Clone(path), func(q Point) bool { return p.At(q) != "─" })
-	if len(level) >= w+margin {
-		return Point{min(level[0].X, level[len(level)-1].X) + (len(level)-w+1)/2, level[0].Y}, true
+
+	horizontal := slices.DeleteFunc(slices.Clone(path), func(cell Point) bool { return p.At(cell) != "─" })
+	if len(horizontal) >= w+margin {
+		first, last := horizontal[0], horizontal[len(horizontal)-1]
+		leftEnd := min(first.X, last.X)
+		spare := len(horizontal) - w
+		return Point{leftEnd + (spare+1)/2, first.Y}, true
 	}
-	for _, q := range path {
-		for _, x := range []int{q.X + 1, q.X - w} {
-			if p.At(q) == "│" && x+w <= p.W && p.isBlank(Point{x, q.Y}, w) {
-				return Point{x, q.Y}, true
+
+	for _, cell := range path {
+		if p.At(cell) != "│" {
+			continue
+		}
+		// Try the right side of the line, then the left.
+		for _, x := range []int{cell.X + 1, cell.X - w} {
+			start = Point{x, cell.Y}
+			if x+w <= p.W && p.isBlank(start, w) {
+				return start, true
 			}
 		}
 	}
-	return at, false
+	return Point{}, false
 }
 
-func (p *Picture) isBlank(from Point, w int) bool {
-	for x := range w {
-		if p.At(Point{from.X + x, from.Y}) != " " {
+// isBlank reports whether the w cells from start to the right are all empty.
+func (p *Picture) isBlank(start Point, w int) bool {
+	for dx := range w {
+		if p.At(Point{start.X + dx, start.Y}) != " " {
 			return false
 		}
 	}
 	return true
 }
 
-// Gap returns the half-open range of free columns around the given point on an edge. Drawing in
+// Gap returns the half-open range of free columns around the given cell of an edge. Drawing in
 // these columns won't hide any node's name or contents.
-func (p *Picture) Gap(at Point) (from, to int) {
-	to = p.W
-	for _, n := range p.Nodes {
-		inside := Node{X: n.X + 1, Y: n.Y + 1, W: n.W - 2, H: n.H - 2}
-		if n.H == 1 {
-			inside = n
+func (p *Picture) Gap(cell Point) (from, to int) {
+	from, to = 0, p.W
+	for _, node := range p.Nodes {
+		// The border of a box may be drawn over, but brackets may not.
+		occupied := node
+		if !node.isBrackets() {
+			occupied = Node{X: node.X + 1, Y: node.Y + 1, W: node.W - 2, H: node.H - 2}
 		}
-		switch {
-		case at.Y < inside.Y || at.Y >= inside.Y+inside.H:
-		case inside.X > at.X:
-			to = min(to, inside.X)
-		default:
-			from = max(from, inside.X+inside.W)
+		if cell.Y < occupied.Y || cell.Y >= occupied.Y+occupied.H {
+			continue
+		}
+
+		if occupied.X > cell.X {
+			to = min(to, occupied.X)
+		} else {
+			from = max(from, occupied.X+occupied.W)
 		}
 	}
 	return from, to
 }
 
 // Along returns a cell partway along edge e, and an arrowhead that points in the direction of travel at that
-// cell. The position (share) is a fraction from 0 at the start to 1 at the end. If the back flag is set, the
-// edge is traversed in reverse. ok is false if the picture doesn't contain e.
-func (p *Picture) Along(e Edge, share float64, back bool) (at Point, head string, ok bool) {
+// cell. The progress is a fraction from 0 at the start to 1 at the end. If reverse is set, the edge is
+// traversed backward. ok is false if the picture doesn't contain e.
+func (p *Picture) Along(e Edge, progress float64, reverse bool) (cell Point, arrowhead string, ok bool) {
 	path := slices.Clone(p.Edges[e])
 	if len(path) < 2 {
-		return at, "", false
+		return Point{}, "", false
 	}
-	if back {
+	if reverse {
 		slices.Reverse(path)
 	}
-	i := min(max(1, int(share*float64(len(path)))), len(path)-1)
-	for glyph, direction := range heads {
+
+	// The direction of travel depends on the previous cell, so the first cell is never chosen.
+	i := int(progress * float64(len(path)))
+	i = min(max(i, 1), len(path)-1)
+	for glyph, direction := range arrowheads {
 		if path[i-1].plus(direction) == path[i] {
-			head = glyph
+			arrowhead = glyph
 		}
 	}
-	return path[i], head, true
+	return path[i], arrowhead, true
 }

@@ -12,14 +12,19 @@ type State struct {
 	Replica   model.ReplicaState
 }
 
+// OfPartitions converts a partition state to a State.
 func OfPartitions(s model.PartitionState) State { return State{Partition: s} }
-func OfReplicas(s model.ReplicaState) State     { return State{Replica: s} }
 
-// String returns Kafka's name for the state.
+// OfReplicas converts a replica state to a State.
+func OfReplicas(s model.ReplicaState) State { return State{Replica: s} }
+
+// String returns Kafka's name for the state. The field that isn't set has an empty name.
 func (s State) String() string { return s.Partition.String() + s.Replica.String() }
 
 // Short returns the state's name without "Partition" or "Replica".
-func (s State) Short() string { return stateWords.Replace(s.String()) }
+func (s State) Short() string { return nounRemover.Replace(s.String()) }
+
+var nounRemover = strings.NewReplacer("Partition", "", "Replica", "")
 
 // Noun returns "replica" for a replica state and "partition" otherwise.
 func (s State) Noun() string {
@@ -32,7 +37,13 @@ func (s State) Noun() string {
 // An Edge is a transition from one State to another.
 type Edge = model.Edge[State]
 
-var stateWords = strings.NewReplacer("Partition", "", "Replica", "")
+func partitionEdge(from, to model.PartitionState) Edge {
+	return Edge{From: OfPartitions(from), To: OfPartitions(to)}
+}
+
+func replicaEdge(from, to model.ReplicaState) Edge {
+	return Edge{From: OfReplicas(from), To: OfReplicas(to)}
+}
 
 // EdgeText formats an edge, as in "Online → Offline".
 func EdgeText(e Edge) string { return e.From.Short() + " → " + e.To.Short() }
@@ -40,27 +51,34 @@ func EdgeText(e Edge) string { return e.From.Short() + " → " + e.To.Short() }
 // Of returns machine m's states, in lifecycle order, and its legal transitions.
 func Of(m model.Machine) model.Graph[State] {
 	if m == model.PartitionStateMachine {
-		return converted(model.PartitionGraph, OfPartitions)
+		return convertGraph(model.PartitionGraph, OfPartitions)
 	}
-	return converted(model.ReplicaGraph, OfReplicas)
+	return convertGraph(model.ReplicaGraph, OfReplicas)
 }
 
-var statesOf = map[model.Machine][]State{
+var statesByMachine = map[model.Machine][]State{
 	model.PartitionStateMachine: Of(model.PartitionStateMachine).States,
 	model.ReplicaStateMachine:   Of(model.ReplicaStateMachine).States,
 }
 
 // States returns Of(m).States without rebuilding the graph. The caller must not modify the result.
-func States(m model.Machine) []State { return statesOf[m] }
+func States(m model.Machine) []State { return statesByMachine[m] }
 
-func converted[S comparable](g *model.Graph[S], of func(S) State) (out model.Graph[State]) {
-	for i := range g.States {
-		out.States = append(out.States, of(g.States[(i+len(g.States)-1)%len(g.States)])) // Kafka numbers NonExistent last
+// convertGraph converts a graph of partition or replica states to a graph of States.
+func convertGraph[S comparable](g *model.Graph[S], toState func(S) State) model.Graph[State] {
+	var converted model.Graph[State]
+
+	// Kafka numbers the NonExistent state last, but the lifecycle starts with it.
+	last := len(g.States) - 1
+	converted.States = append(converted.States, toState(g.States[last]))
+	for _, s := range g.States[:last] {
+		converted.States = append(converted.States, toState(s))
 	}
+
 	for _, e := range g.Edges {
-		out.Edges = append(out.Edges, Edge{From: of(e.From), To: of(e.To)})
+		converted.Edges = append(converted.Edges, Edge{From: toState(e.From), To: toState(e.To)})
 	}
-	return out
+	return converted
 }
 
 // A Transition is an attempted state change of one partition or replica. For a partition,
@@ -68,10 +86,10 @@ func converted[S comparable](g *model.Graph[S], of func(S) State) (out model.Gra
 type Transition struct {
 	Edge
 	Subject  model.Replica
-	Refused  bool
+	Refused  bool // the state did not change
 	Illegal  bool // it was refused because the state machine has no such edge
 	Reason   string
-	NoLeader string // see model.RefusePartition
+	NoLeader string // why an election found no leader, if that is why the change was refused
 }
 
 // MemberName returns the name of replica r, or just its partition's name if r.Broker is
@@ -83,24 +101,44 @@ func MemberName(r model.Replica) string {
 	return r.String()
 }
 
-func TransitionOf(s model.Step) (t Transition, ok bool) {
-	whole := func(tp model.TopicPartition) model.Replica {
-		return model.Replica{TopicPartition: tp, Broker: model.NoBroker}
-	}
-
-	switch s := s.(type) {
+// TransitionOf returns the state change that a step makes or rejects. It returns false for any
+// other kind of step.
+func TransitionOf(step model.Step) (Transition, bool) {
+	switch step := step.(type) {
 	case *model.MovePartition:
-		edge := Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}
-		return Transition{Edge: edge, Subject: whole(s.TopicPartition), Reason: s.Reason}, true
+		return Transition{
+			Edge:    partitionEdge(step.From, step.To),
+			Subject: partitionSubject(step.TopicPartition),
+			Reason:  step.Reason,
+		}, true
 	case *model.RefusePartition:
-		edge := Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}
-		return Transition{Edge: edge, Subject: whole(s.TopicPartition), Refused: true, Illegal: s.Invalid, Reason: s.Reason, NoLeader: s.NoLeader}, true
+		return Transition{
+			Edge:     partitionEdge(step.From, step.To),
+			Subject:  partitionSubject(step.TopicPartition),
+			Refused:  true,
+			Illegal:  step.Invalid,
+			Reason:   step.Reason,
+			NoLeader: step.NoLeader,
+		}, true
 	case *model.MoveReplica:
-		edge := Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}
-		return Transition{Edge: edge, Subject: s.Replica, Reason: s.Reason}, true
+		return Transition{
+			Edge:    replicaEdge(step.From, step.To),
+			Subject: step.Replica,
+			Reason:  step.Reason,
+		}, true
 	case *model.RefuseReplica:
-		edge := Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}
-		return Transition{Edge: edge, Subject: s.Replica, Refused: true, Illegal: s.Invalid, Reason: s.Reason}, true
+		return Transition{
+			Edge:    replicaEdge(step.From, step.To),
+			Subject: step.Replica,
+			Refused: true,
+			Illegal: step.Invalid,
+			Reason:  step.Reason,
+		}, true
 	}
-	return t, false
+	return Transition{}, false
+}
+
+// partitionSubject returns the Transition.Subject that stands for a whole partition.
+func partitionSubject(tp model.TopicPartition) model.Replica {
+	return model.Replica{TopicPartition: tp, Broker: model.NoBroker}
 }
