@@ -8,33 +8,45 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// changedSince says what the marks mean. While nobody steps the controller, they are about a whole event.
-func (in *Inspector) changedSince() string {
-	if statetree.FollowsZnodes(in.frame) || (in.frame.Run == model.Running && in.frame.Pace == 0) {
+// changePeriod names the period that the reported changes cover, as a phrase to follow "changed".
+// Unless the operator is stepping through the controller, that is a whole event.
+func (in *Inspector) changePeriod() string {
+	runsAtFullSpeed := in.frame.Run == model.Running && in.frame.Pace == 0
+	if statetree.FollowsZnodes(in.frame) || runsAtFullSpeed {
 		return "by the last event"
 	}
 	return "since the last stop"
 }
 
+// isUpdating reports whether the inspector is waiting for its first inspection, or for the one that
+// describes the step at which the controller is now paused.
 func (in *Inspector) isUpdating() bool {
-	x := in.inspection
-	return x == nil || (in.frame.Run == model.Paused && x.Record != in.frame.Moment())
+	if !in.hasInspection() {
+		return true
+	}
+	return in.frame.Run == model.Paused && in.inspection.Record != in.frame.Moment()
 }
 
 // DrawChanges draws the pane that summarizes recent changes, with one entry per kind of change. If
 // some entries don't fit, the title shows how many were omitted and ends with the given hint.
 func (in *Inspector) DrawChanges(a area, hint string) {
-	lines, omitted := in.tallyLines(a.W-canvas.Margin, a.H-1)
+	// The title depends on the lines, so lay them out first, allowing for the margin and title bar.
+	lines, omitted := in.changeLines(a.W-canvas.Margin, a.H-1)
 	info := ""
 	if in.isUpdating() {
 		info = "updating …"
 	} else if omitted > 0 {
 		info = fmt.Sprintf("%d more%s", omitted, hint)
 	}
-	a = a.Pane("Changed "+in.changedSince(), false, info)
-	switch {
-	case lines != nil, in.inspection == nil:
+	a = a.Pane("Changed "+in.changePeriod(), false, info)
+
+	if lines != nil || !in.hasInspection() {
 		a.PutLines(lines)
+		return
+	}
+
+	// Explain why the pane is empty.
+	switch {
 	case in.inspection.Before == nil:
 		a.PutText(faint, "Nothing to compare: the controller has just started, or the previous state was not kept.")
 	case !in.tree.IsCompared(statetree.ZooKeeper):
@@ -44,29 +56,46 @@ func (in *Inspector) DrawChanges(a area, hint string) {
 	}
 }
 
-func (in *Inspector) tallyLines(w, h int) (lines []line, omitted int) {
+// changeLines formats as many tallies as fit in w by h cells, and returns how many it omitted. A
+// tally is one kind of change with the rows that it affected, as in "3 partitions  Online → Offline".
+// The first tally is included even if it doesn't fit.
+func (in *Inspector) changeLines(w, h int) (lines []line, omitted int) {
 	tallies := in.tree.Tallies()
-	column := 0
-	for _, x := range tallies[:max(0, min(h, len(tallies)))] {
-		column = max(column, canvas.Width(x.Rows())+canvas.Gap)
+
+	// Align the descriptions of all tallies that could be visible.
+	maxVisible := max(0, min(h, len(tallies)))
+	textColumn := 0
+	for _, tally := range tallies[:maxVisible] {
+		textColumn = max(textColumn, canvas.Width(tally.Rows())+canvas.Gap)
 	}
-	for i, x := range tallies {
-		l := line{{strong, canvas.Pad(x.Rows(), column)}}
-		if inferred(in.frame, x.First) != "" {
-			l = append(l, span{faint, "~"})
-		}
-		if x.First.IsZnode() { // the path is a name
-			x.Text = canvas.ShortMiddle(x.Text, max(w/2, w-column-len(x.Label)-1))
-		}
-		if x.OfState && column+canvas.Width(phraseLine(x.Phrase, plain).Text()) >= w {
-			x.Former = statetree.ShortState(x.Former)
-			x.Text = statetree.ShortState(x.Text)
-		}
-		wrapped := canvas.Wrap(append(l, phraseLine(x.Phrase, plain)...), w, canvas.Gap)
+
+	for i, tally := range tallies {
+		wrapped := canvas.Wrap(in.tallyLine(tally, textColumn, w), w, canvas.Gap)
 		if i > 0 && len(lines)+len(wrapped) > h {
 			return lines, len(tallies) - i
 		}
 		lines = append(lines, wrapped...)
 	}
 	return lines, 0
+}
+
+// tallyLine formats a tally, with the description of the change starting at textColumn. It
+// abbreviates the description if the line would otherwise be too long for w columns.
+func (in *Inspector) tallyLine(tally statetree.Tally, textColumn, w int) line {
+	l := line{{strong, canvas.Pad(tally.Rows(), textColumn)}}
+	if isInferred(in.frame, tally.First) {
+		l = append(l, span{faint, "~"})
+	}
+
+	phrase := tally.Phrase
+	if tally.First.IsZnode() {
+		// The text is a path, which is shortened like a name rather than wrapped.
+		room := w - textColumn - len(phrase.Label) - 1
+		phrase.Text = canvas.ShortMiddle(phrase.Text, max(w/2, room))
+	}
+	if tally.OfState && textColumn+canvas.Width(phraseLine(phrase, plain).Text()) >= w {
+		phrase.Former = statetree.ShortState(phrase.Former)
+		phrase.Text = statetree.ShortState(phrase.Text)
+	}
+	return append(l, phraseLine(phrase, plain)...)
 }

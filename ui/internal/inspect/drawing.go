@@ -2,6 +2,8 @@ package inspect
 
 import "kstate/ui/internal/canvas"
 
+// Nearly every line that draws names one of these types or styles, so they have short names here.
+
 type (
 	area = canvas.Area
 	line = canvas.Line
@@ -14,5 +16,5 @@ const (
 	strong  = canvas.Strong
 	warn    = canvas.Warn
 	bad     = canvas.Bad
-	changed = canvas.LastEdge // as the last step is in the graphs
+	changed = canvas.LastEdge // changed values look like the last transition in the state diagrams
 )

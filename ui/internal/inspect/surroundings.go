@@ -13,66 +13,83 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file has the details that are neither in the controller's memory nor in ZooKeeper.
+// This file formats the details of a broker that the tree has no rows for.
 
-// brokerValues is empty for any other subject.
-func brokerValues(f *model.Frame, s model.Subject) (values []statetree.Value) {
-	if s.Kind != model.BrokerSubject {
+// brokerValues describes a broker's process and the controller's request queue for it. It returns
+// nil if the subject isn't a broker.
+func brokerValues(f *model.Frame, subject model.Subject) []statetree.Value {
+	if subject.Kind != model.BrokerSubject {
 		return nil
 	}
-	add := func(name, text string) { values = append(values, statetree.Named(name, text)) }
-	if f.IsRegistered(s.Broker) && !f.Cluster().IsLiveOrShuttingDown(s.Broker) {
+	id := subject.Broker
+
+	var values []statetree.Value
+	add := func(label, text string) { values = append(values, statetree.Named(label, text)) }
+
+	if f.IsRegistered(id) && !f.Cluster().IsLiveOrShuttingDown(id) {
 		add("not live yet", "registered during the pause")
 	}
-	if b := facts.BrokerOf(f, s.Broker); b != nil {
-		add("process", b.State.Text())
-		if b.Behavior != "" {
-			add("behavior", b.Behavior)
+	if status := facts.BrokerOf(f, id); status != nil {
+		add("process", status.State.Text())
+		if status.Behavior != "" {
+			add("behavior", status.Behavior)
 		}
 	}
-	if gone, seen := facts.DepartureOf(f, s.Broker); seen {
-		add("went down", gone.At.Format(time.DateTime))
-		add("last endpoints", words.EndpointText(gone.Broker.Endpoints))
+	if departure, seen := facts.DepartureOf(f, id); seen {
+		add("went down", departure.At.Format(time.DateTime))
+		add("last endpoints", words.EndpointText(departure.Broker.Endpoints))
 	}
-	for _, c := range f.Channels {
-		if c.Broker != s.Broker {
+
+	for _, channel := range f.Channels {
+		if channel.Broker != id {
 			continue
 		}
-		add("requests queued", strconv.Itoa(c.Depth))
-		add("in flight", words.OrNone(c.Head))
-		if c.Depth > 0 {
-			add("time in queue", words.Duration(c.Waited))
+		add("requests queued", strconv.Itoa(channel.Depth))
+		add("in flight", words.OrNone(channel.Head))
+		if channel.Depth > 0 {
+			add("time in queue", words.Duration(channel.Waited))
 		}
 	}
 	return values
 }
 
-// diskLines shows the log directories of a broker of the lab: its partitions, and those that are being deleted.
-func diskLines(dirs []model.LogDir, w int) []line {
+// logDirLines formats the log directories of a simulated broker. Under each directory, it lists the
+// partitions stored there, followed by the logs that are being deleted.
+func logDirLines(dirs []model.LogDir, w int) []line {
 	if dirs == nil {
 		return nil
 	}
-	lines := []line{section("Log directories", w)}
-	for _, d := range dirs {
-		head := line{{plain, d.Path}}
-		if d.Failed {
-			head = append(head, span{bad, " failed"})
+
+	lines := []line{sectionHeading("Log directories", w)}
+	for _, dir := range dirs {
+		title := line{{plain, dir.Path}}
+		if dir.Failed {
+			title = append(title, span{bad, " failed"})
 		}
-		if len(d.Logs)+len(d.Deleting) == 0 {
-			head = append(head, span{faint, " empty"})
+		if len(dir.Logs) == 0 && len(dir.Deleting) == 0 {
+			title = append(title, span{faint, " empty"})
 		}
-		lines = slices.Concat(lines, []line{head}, logLines(d.Logs, plain, w), logLines(d.Deleting, canvas.Removed, w))
+
+		stored := logLines(dir.Logs, plain, w)
+		deleting := logLines(dir.Deleting, canvas.Removed, w)
+		lines = slices.Concat(lines, []line{title}, stored, deleting)
 	}
 	return lines
 }
 
-func logLines[Name string | model.TopicPartition](logs []Name, st canvas.Style, w int) (lines []line) {
-	const maxLogs = 100
+// logLines lists the names of logs, one below the other. If there are too many, it counts the rest.
+func logLines[Name string | model.TopicPartition](logs []Name, style canvas.Style, w int) []line {
+	const (
+		maxListed  = 100
+		wrapIndent = 4
+	)
+
+	var lines []line
 	for i, name := range logs {
-		if i == maxLogs {
+		if i == maxListed {
 			return append(lines, line{{faint, fmt.Sprintf("  and %d more", len(logs)-i)}})
 		}
-		lines = append(lines, canvas.WrapText(st, fmt.Sprint("  ", name), w, 4)...)
+		lines = append(lines, canvas.WrapText(style, fmt.Sprint("  ", name), w, wrapIndent)...)
 	}
 	return lines
 }

@@ -9,86 +9,120 @@ import (
 )
 
 // A table holds the column positions for showing the controller's in-memory values next to those
-// stored in ZooKeeper.
+// stored in ZooKeeper. In the table, "*" marks a value that the last step changed, and "≠" marks one
+// that differs from ZooKeeper's:
+//
+//	                  memory       ZooKeeper
+//	leader           *1 → 2        2
+//	ISR               2          ≠ 2,3
+//	                  ^memoryX     ^storedX
 type table struct {
-	memory int
-	stored int // is the width if there is no such column
-	width  int
+	memoryX int
+	storedX int // equal to width if there is no ZooKeeper column
+	width   int
 }
 
-func valueLines(values []statetree.Value, w int) (lines []line) {
+func (t table) hasStoredColumn() bool { return t.storedX < t.width }
+
+// valueLines formats a row's values as a table that is w columns wide.
+func valueLines(values []statetree.Value, w int) []line {
 	const (
-		leastForBoth   = 50 // a narrower table shows only those of ZooKeeper's values that differ
-		widestColumn   = 40
-		leastForValues = 10
+		minValueWidth        = 10 // long labels must leave this much room
+		minWidthForStored    = 50 // a narrower table shows only those of ZooKeeper's values that differ
+		maxMemoryColumnWidth = 40
 	)
-	t := table{memory: len("controller epoch *"), stored: w, width: w}
+
+	// The label column grows to fit the longest label and a change marker.
+	t := table{memoryX: len("controller epoch *"), storedX: w, width: w}
 	for _, v := range values {
-		t.memory = max(t.memory, min(len(v.Label()+" *"), w-leastForValues))
+		t.memoryX = max(t.memoryX, min(len(v.Label()+" *"), w-minValueWidth))
 	}
-	switch {
-	case !slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.Applies() }):
-	case w < leastForBoth:
-		lines = canvas.WrapText(faint, "memory (= means ZooKeeper agrees)", w, 0)
-	default:
-		t.stored = t.memory + min(widestColumn, (w-t.memory)/5*3+canvas.Gap, w-t.memory-len("ZooKeeper"))
-		lines = []line{{{faint, canvas.Pad(blanks(t.memory)+"memory", t.stored) + "ZooKeeper"}}}
+
+	// The table needs a header only if ZooKeeper stores some of the values.
+	var lines []line
+	if slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.Applies() }) {
+		if w < minWidthForStored {
+			lines = canvas.WrapText(faint, "memory (= means ZooKeeper agrees)", w, 0)
+		} else {
+			// The in-memory values get about three fifths of the room, since they also show changes.
+			room := w - t.memoryX
+			t.storedX = t.memoryX + min(room/5*3+canvas.Gap, maxMemoryColumnWidth, room-len("ZooKeeper"))
+			lines = []line{{{faint, canvas.Pad(spaces(t.memoryX)+"memory", t.storedX) + "ZooKeeper"}}}
+		}
 	}
+
 	for _, v := range values {
-		lines = append(lines, t.withStored(t.memoryLines(v), v)...)
+		lines = append(lines, t.addStoredValue(t.memoryValueLines(v), v)...)
 	}
 	return lines
 }
 
-func blanks(n int) string { return strings.Repeat(" ", max(0, n)) }
+// spaces returns n spaces, or "" if n is negative.
+func spaces(n int) string { return strings.Repeat(" ", max(0, n)) }
 
-// memoryLines wraps a value within its column. Only a word that is wider than that leaves it.
-func (t table) memoryLines(v statetree.Value) []line {
-	label := canvas.ShortMiddle(v.Label(), t.memory-len(" *"))
-	l := line{{faint, canvas.Pad(label, t.memory-len("*"))}}
-	p := v.Phrase()
-	p.Label = ""
-	if v.Former.Applies() {
-		l = append(l, marks[statetree.Modified])
+// memoryValueLines formats a value's label, change marker and in-memory value. The value wraps
+// within its column. Only a word that is wider than the column extends beyond it.
+func (t table) memoryValueLines(v statetree.Value) []line {
+	label := canvas.ShortMiddle(v.Label(), t.memoryX-len(" *"))
+	l := line{{faint, canvas.Pad(label, t.memoryX-len("*"))}}
+
+	phrase := v.Phrase()
+	phrase.Label = "" // it has its own column
+	hasChanged := v.Former.Applies()
+	if hasChanged {
+		l = append(l, changeMarkers[statetree.Modified])
 	} else {
-		l = append(l, marks[statetree.Unchanged])
-		if t.memory+len(v.Now.String()) <= t.width { // there is room for the whole name of a state
-			p.Text = v.Now.String()
+		l = append(l, changeMarkers[statetree.Unchanged])
+		// The phrase abbreviates the names of states. Use the full text if there is room.
+		if full := v.Now.String(); t.memoryX+len(full) <= t.width {
+			phrase.Text = full
 		}
 	}
-	value := phraseLine(p, plain)
+	value := phraseLine(phrase, plain)
+
+	// Widen the column, or indent less, to avoid splitting the longest word.
 	longestWord := 0
 	for word := range strings.FieldsSeq(value.Text()) {
 		longestWord = max(longestWord, canvas.Width(word))
 	}
-	end := t.width
-	if t.stored < t.width {
-		end = min(t.width, max(t.stored-canvas.Width(" ≠ "), t.memory+longestWord))
+	wrapWidth := t.width
+	if t.hasStoredColumn() {
+		columnEnd := t.storedX - canvas.Width(" ≠ ")
+		wrapWidth = min(t.width, max(columnEnd, t.memoryX+longestWord))
 	}
-	return canvas.Wrap(append(l, value...), end, max(canvas.Gap, min(t.memory, end-longestWord)))
+	indent := max(canvas.Gap, min(t.memoryX, wrapWidth-longestWord))
+	return canvas.Wrap(append(l, value...), wrapWidth, indent)
 }
 
-// withStored puts ZooKeeper's value beside that of the memory, or below it if it differs and does not fit.
-func (t table) withStored(lines []line, v statetree.Value) []line {
+// addStoredValue adds ZooKeeper's value, if it should have one, to the result of memoryValueLines.
+func (t table) addStoredValue(lines []line, v statetree.Value) []line {
+	if !v.Stored.Applies() {
+		return lines
+	}
+
+	marker := span{plain, "  "}
 	stored := span{faint, v.Stored.String()}
-	mark := span{plain, "  "}
 	if v.Differs() {
-		mark = span{warn, "≠ "}
+		marker = span{warn, "≠ "}
 		stored.Style = warn
 	}
-	gap := t.stored - canvas.Width(lines[0].Text()+mark.Text)
+
+	padding := t.storedX - canvas.Width(lines[0].Text()+marker.Text)
+	fitsInColumn := padding >= 0 && t.storedX+canvas.Width(stored.Text) <= t.width
 	switch {
-	case !v.Stored.Applies():
-	case gap >= 0 && t.stored+canvas.Width(stored.Text) <= t.width:
-		lines[0] = append(lines[0], span{plain, blanks(gap)}, mark, stored)
+	case fitsInColumn:
+		lines[0] = append(lines[0], span{plain, spaces(padding)}, marker, stored)
 	case v.Stored == v.Now && v.Now.IsKnown():
-		if gap := min(t.stored, t.width-1) - canvas.Width(lines[0].Text()); gap > 0 {
-			lines[0] = append(lines[0], span{faint, blanks(gap) + "="})
+		// The values agree, so "=" can stand in for ZooKeeper's, if there is room even for that.
+		signX := min(t.storedX, t.width-1)
+		if gap := signX - canvas.Width(lines[0].Text()); gap > 0 {
+			lines[0] = append(lines[0], span{faint, spaces(gap) + "="})
 		}
 	case v.Differs():
+		// A difference must be visible, so it gets a line of its own.
 		text := "≠ ZooKeeper: " + stored.Text
-		indent := max(canvas.Gap, min(t.memory, t.width-canvas.Width(text)))
-		lines = append(lines, canvas.WrapText(warn, blanks(indent)+text, t.width, indent)...)
+		indent := max(canvas.Gap, min(t.memoryX, t.width-canvas.Width(text)))
+		lines = append(lines, canvas.WrapText(warn, spaces(indent)+text, t.width, indent)...)
 	}
 	return lines
 }
