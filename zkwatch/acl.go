@@ -48,15 +48,15 @@ func (c *Conn) readACL(ctx context.Context, path string) ([]zk.ACL, error) {
 			return grants, err
 		}
 		if try == maxReadTries {
-			return nil, c.keepsFailing(err)
+			return nil, c.retriesExhaustedError(err)
 		}
 		sleep(ctx, c.retryPause(try))
 	}
 }
 
 func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
-	sleep(ctx, c.pace.take(1))
-	l := c.session().ready(ctx)
+	sleep(ctx, c.readLimiter.reserve(1))
+	l := c.session().awaitLink(ctx)
 	if l == nil {
 		return nil, fmt.Errorf("ZooKeeper %s: cannot read who may change %s: there is no connection", c.address, path)
 	}
@@ -65,7 +65,7 @@ func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
 		err    error
 	}
 	found := make(chan list, 1)
-	l.send(opGetACL, func(e *encoder) { e.str(model.JoinChroot(c.address.Chroot, path)) }, func(a answer) {
+	l.send(opGetACL, func(e *encoder) { e.str(model.JoinChroot(c.address.Chroot, path)) }, func(a response) {
 		switch {
 		case a.lost:
 			found <- list{err: fmt.Errorf("ZooKeeper %s: the connection broke while reading who may change %s", c.address, path)}
@@ -109,12 +109,12 @@ func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error
 // strings. It returns nil if the server doesn't report them, which is always the case before
 // ZooKeeper 3.7.
 func (c *Conn) WhoAmI(ctx context.Context) []string {
-	l := c.session().ready(ctx)
+	l := c.session().awaitLink(ctx)
 	if l == nil || !l.multiRead { // an old server would close the connection
 		return nil
 	}
 	found := make(chan []string, 1)
-	l.send(opWhoAmI, func(*encoder) {}, func(a answer) {
+	l.send(opWhoAmI, func(*encoder) {}, func(a response) {
 		var list []string
 		d := decoder{b: a.body}
 		for range d.count(8) {

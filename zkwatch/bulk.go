@@ -124,7 +124,7 @@ func (b *bulk) pump(l *link) time.Duration {
 			if b.paid = b.size(); b.paid == 0 {
 				return 0
 			}
-			b.payAt = time.Now().Add(b.c.pace.take(b.paid))
+			b.payAt = time.Now().Add(b.c.readLimiter.reserve(b.paid))
 		}
 		if wait := time.Until(b.payAt); wait > 0 {
 			return wait
@@ -149,7 +149,7 @@ func (b *bulk) pumpWait(l *link, p *watchdog) {
 		if wait == 0 || b.flying > 0 {
 			return
 		}
-		p.pace(wait)
+		p.extendOnce(wait)
 		t := time.NewTimer(wait)
 		select {
 		case <-t.C:
@@ -203,13 +203,13 @@ func (b *bulk) multiRead(l *link, reads []read, values []value, done func(size i
 			e.bool(false)
 		}
 		e.multiHeader(opError, true)
-	}, func(a answer) {
+	}, func(a response) {
 		err := decodeMultiRead(a, reads, values)
 		if err != nil {
-			l.broken(err)
+			l.closeMalformed(err)
 		}
 		if a.lost && len(reads) > 1 {
-			b.c.readLost.Store(time.Now().UnixMilli())
+			b.c.multiReadLostMillis.Store(time.Now().UnixMilli())
 		}
 		ok := err == nil && !a.lost && a.code == model.CodeOK
 		if !ok {
@@ -217,7 +217,7 @@ func (b *bulk) multiRead(l *link, reads []read, values []value, done func(size i
 				values[i] = value{lost: a.lost || err != nil, code: a.code, zxid: a.zxid, seq: a.seq}
 			}
 			if a.code == model.CodeUnimplemented {
-				b.c.abilities.learn(l.server, a)
+				b.c.support.learn(l.server, a)
 				for i := range values {
 					values[i].lost = true // read them again, one by one
 				}
@@ -228,7 +228,7 @@ func (b *bulk) multiRead(l *link, reads []read, values []value, done func(size i
 }
 
 // decodeMultiRead copies the data, because the frame's buffer will be reused.
-func decodeMultiRead(a answer, reads []read, values []value) error {
+func decodeMultiRead(a response, reads []read, values []value) error {
 	if a.lost || a.code != model.CodeOK {
 		return nil
 	}
@@ -282,30 +282,30 @@ func decodeMultiRead(a answer, reads []read, values []value) error {
 
 // onePerRequest reads a batch through go-zookeeper, with many requests in flight.
 func (b *bulk) onePerRequest(reads []read, done func([]value)) {
-	flights := make([]*flight, len(reads))
+	flights := make([]*clientRequest, len(reads))
 	for i, r := range reads {
 		switch r.kind {
 		case readChildren:
-			flights[i] = childrenFlight(r.path, r.watch)
+			flights[i] = newChildrenRequest(r.path, r.watch)
 		case readExists:
-			flights[i] = existsFlight(r.path, r.watch)
+			flights[i] = newExistsRequest(r.path, r.watch)
 		default:
-			flights[i] = getFlight(r.path, r.watch)
+			flights[i] = newGetRequest(r.path, r.watch)
 		}
 	}
 	values := make([]value, len(reads))
 	for _, f := range flights {
-		if b.s.ready(context.Background()) == nil {
+		if b.s.awaitLink(context.Background()) == nil {
 			f.lost = true
 			close(f.done)
 			continue
 		}
-		b.s.launchInWindow(f)
+		b.s.submitInWindow(f)
 	}
 	for i, f := range flights {
 		<-f.done
 		v := value{lost: f.lost, code: f.code, data: f.data, stat: f.stat, dataLength: f.dataLength, children: f.children}
-		if o := f.outcome.Load(); o != nil {
+		if o := f.reply.Load(); o != nil {
 			v.zxid, v.seq = o.zxid, o.seq
 		}
 		values[i] = v

@@ -62,7 +62,9 @@ func (r *read) classify(chroot string) sizeClass {
 
 // cautious tells that a multiRead was lost a short time ago. Its size may have been the cause, and the
 // same request would then bring down the next server.
-func (b *bulk) cautious() bool { return time.Since(time.UnixMilli(b.c.readLost.Load())) < cautiousFor }
+func (b *bulk) cautious() bool {
+	return time.Since(time.UnixMilli(b.c.multiReadLostMillis.Load())) < cautiousFor
+}
 
 // size is the number of reads in the next batch; 0 if one in flight must land first.
 func (b *bulk) size() int {
@@ -77,7 +79,7 @@ func (b *bulk) size() int {
 	if b.flying >= nearBatches { // the answers of a wide window would wait in the server's heap
 		unknownLeft = 0
 	}
-	n = min(n, b.c.pace.burst())
+	n = min(n, b.c.readLimiter.burst())
 	asked := 0
 	for i := range b.queue {
 		r := &b.queue[i]

@@ -26,11 +26,11 @@ func (e *WrongClusterError) Error() string {
 
 // clusterIDStep keeps a link from becoming ready unless the server has the expected cluster. Each link
 // asks, because a name may lead to another ensemble after a reconnection.
-func (s *session) clusterIDStep(l *link) step {
-	return step{op: opGetData, body: func(e *encoder) {
+func (s *session) clusterIDStep(l *link) preambleStep {
+	return preambleStep{op: opGetData, body: func(e *encoder) {
 		e.str(model.JoinChroot(s.c.address.Chroot, model.ClusterIDPath))
 		e.bool(false)
-	}, done: func(a answer) {
+	}, done: func(a response) {
 		if a.lost {
 			return
 		}
@@ -40,7 +40,7 @@ func (s *session) clusterIDStep(l *link) step {
 		}
 		if !failed(a.code) { // asking again would not help, so Dial ends at once
 			select {
-			case s.c.failed <- err:
+			case s.c.fatalErr <- err:
 			default:
 			}
 		}
@@ -48,7 +48,7 @@ func (s *session) clusterIDStep(l *link) step {
 	}}
 }
 
-func checkClusterID(a answer, server, want string) error {
+func checkClusterID(a response, server, want string) error {
 	if a.code == model.CodeNoNode {
 		return &WrongClusterError{Server: server, Want: want}
 	}
@@ -81,17 +81,17 @@ func (s *session) checkForeignCluster(server string) {
 	wrong, _ := errors.AsType[*WrongClusterError](err)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.rejected > 0 {
-		s.stranger = wrong
+	if s.rejections > 0 {
+		s.foreignCluster = wrong
 	}
 }
 
-// strangerAt is what checkForeignCluster has found at this server, or nil.
-func (s *session) strangerAt(server string) *WrongClusterError {
+// foreignClusterAt is what checkForeignCluster has found at this server, or nil.
+func (s *session) foreignClusterAt(server string) *WrongClusterError {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.stranger == nil || s.stranger.Server != server+s.c.address.Chroot {
+	if s.foreignCluster == nil || s.foreignCluster.Server != server+s.c.address.Chroot {
 		return nil
 	}
-	return s.stranger
+	return s.foreignCluster
 }

@@ -53,32 +53,32 @@ type State struct {
 // session when the current one ends. Its methods are safe for concurrent use but must not be called
 // from the callbacks in [Options].
 type Conn struct {
-	opt       Options
-	address   Address
-	route     route
-	abilities abilities
-	refusals  refusals
-	pace      pace
-	seq       atomic.Uint64 // counts the frames of all sessions, to tell what came first
-	heard     atomic.Int64  // when the last frame was read, ms since 1970
-	readLost  atomic.Int64  // when a multiRead was last lost with its connection, ms since 1970
-	ensemble  atomic.Pointer[model.Ensemble]
-	window    chan struct{} // has a token for each request in flight
+	opt                 Options
+	address             Address
+	route               route
+	support             serverSupport
+	loginFailures       loginFailures
+	readLimiter         rateLimiter
+	frameSeq            atomic.Uint64 // counts the frames of all sessions, to tell what came first
+	lastFrameMillis     atomic.Int64  // when the last frame was read, ms since 1970
+	multiReadLostMillis atomic.Int64  // when a multiRead was last lost with its connection, ms since 1970
+	ensemble            atomic.Pointer[model.Ensemble]
+	windowSlots         chan struct{} // has a token for each request in flight
 
-	mu      sync.Mutex
-	sess    *session
-	renewed bool // sess is not the first session
-	held    bool // sess has ended, and the next one waits for Proceed
-	closed  bool
-	state   State
-	outage  time.Time // when the last useful link broke
-	mirrors []*Mirror
-	gaveUp  error     // see GaveUp
-	askedAt time.Time // see Ensemble
+	mu                sync.Mutex
+	sess              *session
+	renewed           bool // sess is not the first session
+	awaitingProceed   bool // sess has ended, and the next one waits for Proceed
+	closed            bool
+	state             State
+	outageStart       time.Time // when the last useful link broke
+	mirrors           []*Mirror
+	gaveUp            error     // see GaveUp
+	ensembleQueriedAt time.Time // see Ensemble
 
-	states *inbox[State]
-	failed chan error // gets the error if the credentials or the cluster are refused
-	done   chan struct{}
+	stateQueue *inbox[State]
+	fatalErr   chan error // gets the error if the credentials or the cluster are refused
+	done       chan struct{}
 }
 
 // Dial connects to ZooKeeper and opens a session. It fails if the options are invalid or the server
@@ -88,17 +88,17 @@ type Conn struct {
 // If ctx has no deadline, Dial gives up after the session timeout. It gives up early if the servers
 // report that they have no quorum.
 func Dial(ctx context.Context, opt Options) (*Conn, error) {
-	address, err := opt.check()
+	address, err := opt.normalize()
 	if err != nil {
 		return nil, err
 	}
-	c := &Conn{opt: opt, address: address, window: make(chan struct{}, opt.Window), states: newInbox[State](),
-		failed: make(chan error, 1), done: make(chan struct{})}
-	c.abilities = abilities{able: map[string]bool{}, silent: map[string]int{}}
-	c.route.names = map[string]*rotation{}
-	c.pace.perSecond = opt.ReadRate
+	c := &Conn{opt: opt, address: address, windowSlots: make(chan struct{}, opt.Window), stateQueue: newInbox[State](),
+		fatalErr: make(chan error, 1), done: make(chan struct{})}
+	c.support = serverSupport{multiRead: map[string]bool{}, lostProbes: map[string]int{}}
+	c.route.rotations = map[string]*rotation{}
+	c.readLimiter.perSecond = opt.ReadRate
 	c.state = State{Phase: Connecting, Since: time.Now()}
-	go c.tellStates()
+	go c.deliverStates()
 	c.mu.Lock()
 	c.sess, err = newSession(c)
 	c.mu.Unlock()
@@ -125,8 +125,8 @@ func (c *Conn) awaitSession(ctx context.Context) error {
 	defer cancel()
 	s := c.session()
 	go func() {
-		l := s.ready(wait)
-		if l != nil && !c.answers(wait, l) {
+		l := s.awaitLink(wait)
+		if l != nil && !c.answersRequests(wait, l) {
 			l = nil
 		}
 		up <- l
@@ -137,7 +137,7 @@ func (c *Conn) awaitSession(ctx context.Context) error {
 		}
 	}()
 	select {
-	case err := <-c.failed:
+	case err := <-c.fatalErr:
 		return err
 	case l := <-up:
 		if l != nil {
@@ -145,21 +145,21 @@ func (c *Conn) awaitSession(ctx context.Context) error {
 		}
 	}
 	if c.ensemble.Load().LacksQuorum() {
-		return c.noQuorum()
+		return c.noQuorumError()
 	}
 	st, took := c.State(), time.Since(began).Round(10*time.Millisecond)
 	if st.Err == nil {
 		return fmt.Errorf("ZooKeeper %s has not answered within %v (%w)", c.address, took, ctx.Err())
 	}
 	if len(c.address.Servers) > 1 {
-		return fmt.Errorf("no connection to %s within %v; the last error: %w", c.address, took, cmp.Or(c.route.lastClose(), st.Err))
+		return fmt.Errorf("no connection to %s within %v; the last error: %w", c.address, took, cmp.Or(c.route.lastRejection(), st.Err))
 	}
 	return fmt.Errorf("%w; gave up after %v", st.Err, took)
 }
 
-// answers reports whether the server answers requests, and doesn't only open sessions. If it
+// answersRequests reports whether the server answers requests, and doesn't only open sessions. If it
 // has multiRead, it has already answered one.
-func (c *Conn) answers(ctx context.Context, l *link) bool {
+func (c *Conn) answersRequests(ctx context.Context, l *link) bool {
 	if l.multiRead {
 		return true
 	}
@@ -179,7 +179,7 @@ func (c *Conn) session() *session {
 func (c *Conn) Proceed() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.held || c.closed {
+	if !c.awaitingProceed || c.closed {
 		return
 	}
 	s, err := newSession(c)
@@ -187,7 +187,7 @@ func (c *Conn) Proceed() {
 		c.opt.logf("%v", err)
 		return
 	}
-	c.held, c.renewed, c.sess = false, true, s
+	c.awaitingProceed, c.renewed, c.sess = false, true, s
 }
 
 // EndSession closes the current session, which makes the server delete its ephemeral znodes. To the
@@ -196,10 +196,10 @@ func (c *Conn) Proceed() {
 func (c *Conn) EndSession() error {
 	s := c.session()
 	st := c.State()
-	if s.isOver() || st.Phase != Connected {
+	if s.hasEnded() || st.Phase != Connected {
 		return fmt.Errorf("ZooKeeper %s: there is no session to end: %s", c.address, st.Phase)
 	}
-	<-s.made
+	<-s.clientSet
 	s.client.Close() // waits up to a second for the server
 	s.end(fmt.Errorf("ZooKeeper session 0x%x was ended on request", st.SessionID))
 	return nil
@@ -223,7 +223,7 @@ func (c *Conn) GaveUp() error {
 // Heard returns the time at which the last frame arrived from the server, in Unix milliseconds, or
 // 0 if none has. Because of pings, a healthy connection receives a frame at least once every third
 // of the session timeout.
-func (c *Conn) Heard() int64 { return c.heard.Load() }
+func (c *Conn) Heard() int64 { return c.lastFrameMillis.Load() }
 
 // Zxid returns the highest transaction ID seen in a response during the current session.
 func (c *Conn) Zxid() int64 { return c.session().zxid() }
@@ -250,7 +250,7 @@ func (c *Conn) Close() {
 	}
 	s.close()
 	c.setState(func(st *State) { st.Phase, st.SessionID = Closed, 0 })
-	c.states.close()
+	c.stateQueue.close()
 	close(c.done)
 }
 
@@ -263,12 +263,12 @@ func (c *Conn) setState(change func(*State)) {
 	if c.state.Phase != old.Phase && c.state.Since.Equal(old.Since) {
 		c.state.Since = time.Now()
 	}
-	c.states.post(c.state)
+	c.stateQueue.post(c.state)
 }
 
-func (c *Conn) tellStates() {
+func (c *Conn) deliverStates() {
 	for {
-		list, open := c.states.wait(context.Background())
+		list, open := c.stateQueue.wait(context.Background())
 		for _, st := range list {
 			if c.opt.OnState != nil {
 				c.opt.OnState(st)
@@ -280,21 +280,21 @@ func (c *Conn) tellStates() {
 	}
 }
 
-func (c *Conn) noteServer(server string) {
+func (c *Conn) recordServer(server string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.state.Server = server
 }
 
-// noteError remembers the last error, for State and for Dial.
-func (c *Conn) noteError(err error) {
+// recordError remembers the last error, for State and for Dial.
+func (c *Conn) recordError(err error) {
 	c.setState(func(st *State) { st.Err = err })
 }
 
-func (c *Conn) authRefused(err error) {
+func (c *Conn) failAuth(err error) {
 	c.setState(func(st *State) { st.Phase, st.Err = AuthFailed, err })
 	select {
-	case c.failed <- err:
+	case c.fatalErr <- err:
 	default:
 	}
 }
@@ -302,17 +302,17 @@ func (c *Conn) authRefused(err error) {
 // linkUp handles a link that has become ready. Nobody can use the link before it returns.
 func (c *Conn) linkUp(s *session, l *link, first bool) {
 	s.mu.Lock()
-	id, granted := s.id, s.granted
+	id, granted := s.id, s.grantedTimeout
 	s.mu.Unlock()
 	c.setState(func(st *State) {
-		*st = State{Phase: Connected, Since: st.Since, Server: l.server, SessionID: id, Timeout: granted, MultiRead: l.multiRead, Err: st.Err, Anonymous: l.anonymous}
+		*st = State{Phase: Connected, Since: st.Since, Server: l.server, SessionID: id, Timeout: granted, MultiRead: l.multiRead, Err: st.Err, Anonymous: l.loginErr}
 	})
-	if l.anonymous == nil {
-		c.refusals.clear()
+	if l.loginErr == nil {
+		c.loginFailures.clear()
 	} else if c.opt.OnAnonymous != nil {
-		c.opt.OnAnonymous(l.anonymous)
+		c.opt.OnAnonymous(l.loginErr)
 	}
-	if l.anonymous != nil && l.exchange == nil && c.refusals.recent() == nil { // another refusal would close the link
+	if l.loginErr != nil && l.exchange == nil && c.loginFailures.skipReason() == nil { // another refusal would close the link
 		go l.logInLater()
 	}
 	c.mu.Lock()
@@ -323,7 +323,7 @@ func (c *Conn) linkUp(s *session, l *link, first bool) {
 	}
 }
 
-func (c *Conn) tellMirrors(n mirrorMessage) {
+func (c *Conn) notifyMirrors(n mirrorMessage) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range c.mirrors {
@@ -337,20 +337,20 @@ func (c *Conn) linkDown(was, useless bool, err error) {
 	c.mu.Lock()
 	closed := c.closed
 	lasted := time.Since(c.state.Since) > 2*c.state.Timeout
-	if was && (!useless || lasted || c.outage.IsZero()) {
-		c.outage = time.Now()
+	if was && (!useless || lasted || c.outageStart.IsZero()) {
+		c.outageStart = time.Now()
 	}
-	since := c.outage
+	since := c.outageStart
 	c.mu.Unlock()
 	if closed {
 		return
 	}
 	if !was {
-		c.noteError(err)
+		c.recordError(err)
 		return
 	}
 	c.setState(func(st *State) { st.Phase, st.Since, st.Err = Disconnected, since, err })
-	c.tellMirrors(mirrorMessage{down: err})
+	c.notifyMirrors(mirrorMessage{down: err})
 }
 
 // sessionEnded reports the end of a session. With OnInput set, the next one waits for
@@ -361,10 +361,10 @@ func (c *Conn) sessionEnded(s *session, err error) {
 		c.mu.Unlock()
 		return
 	}
-	c.held = true
+	c.awaitingProceed = true
 	c.mu.Unlock()
 	c.setState(func(st *State) { st.Phase, st.SessionID, st.Err = Expired, 0, err })
-	c.tellMirrors(mirrorMessage{down: err})
+	c.notifyMirrors(mirrorMessage{down: err})
 	if c.opt.OnInput == nil {
 		c.Proceed()
 		return
@@ -379,5 +379,5 @@ func (c *Conn) watchFired(path string, kind model.WatchKind, seq uint64, zxid in
 		c.opt.OnInput(&model.WatchFired{Path: path, Kind: kind})
 		return
 	}
-	c.tellMirrors(mirrorMessage{path: path, kind: kind, seq: seq, zxid: zxid})
+	c.notifyMirrors(mirrorMessage{path: path, kind: kind, seq: seq, zxid: zxid})
 }

@@ -39,7 +39,7 @@ func (c *Conn) crawl(ctx context.Context, job crawlSpec) error {
 	defer p.stop()
 	for todo := job.first; len(todo) > 0; {
 		s := c.session()
-		l := s.ready(ctx)
+		l := s.awaitLink(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return fmt.Errorf("ZooKeeper %s: cannot read %s: %w", c.address, todo[0].path, context.Cause(ctx))
@@ -50,14 +50,14 @@ func (c *Conn) crawl(ctx context.Context, job crawlSpec) error {
 		}
 		var err error
 		if todo, err = c.crawlOnce(ctx, p, s, l, todo, job); err != nil {
-			return c.keepsFailing(err)
+			return c.retriesExhaustedError(err)
 		}
 	}
 	return nil
 }
 
-// keepsFailing is the error of a read that has failed at every try.
-func (c *Conn) keepsFailing(err error) error {
+// retriesExhaustedError is the error of a read that has failed at every try.
+func (c *Conn) retriesExhaustedError(err error) error {
 	return fmt.Errorf("cannot read from %s, after %d tries: %w", c.address, maxReadTries, err)
 }
 

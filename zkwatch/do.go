@@ -19,7 +19,7 @@ const maxRequest = 1048575
 // fenced write or a transaction.
 type unit struct {
 	lo, hi   int // its ops in the call: lo to hi-1
-	flight   *flight
+	flight   *clientRequest
 	tries    int
 	failures int // how many answers to this read were failures
 }
@@ -171,7 +171,7 @@ func (d *callState) refuse(lo, hi int) {
 // Kafka: KafkaZkClient.retryRequestsUntilConnected.
 func (d *callState) pipeline(units []*unit) {
 	for len(units) > 0 {
-		if d.sess.ready(context.Background()) == nil {
+		if d.sess.awaitLink(context.Background()) == nil {
 			for _, u := range units {
 				d.fail(u.lo, u.hi, model.CodeSessionExpired)
 			}
@@ -194,7 +194,7 @@ func (d *callState) sendAll(units []*unit) []*unit {
 			d.c.opt.OnResend(Resend{Purpose: d.call.Purpose, Ops: d.call.Ops[u.lo:u.hi], Attempt: u.tries})
 		}
 		u.flight = d.flight(u)
-		d.sess.launchInWindow(u.flight)
+		d.sess.submitInWindow(u.flight)
 		launched = append(launched, u)
 	}
 	var lost []*unit
@@ -229,41 +229,41 @@ func (s *session) isDown() bool {
 	return s.link == nil
 }
 
-func (d *callState) flight(u *unit) *flight {
+func (d *callState) flight(u *unit) *clientRequest {
 	op := &d.call.Ops[u.lo]
 	path := model.JoinChroot(d.c.address.Chroot, op.Path)
 	switch {
 	case d.call.Atomic:
-		return multiFlight(d.requests(u, nil))
+		return newMultiRequest(d.requests(u, nil))
 	case d.fenced(u.lo):
 		fence := &zk.CheckVersionRequest{Path: model.JoinChroot(d.c.address.Chroot, model.ControllerEpochPath), Version: d.call.Epoch}
-		return multiFlight(d.requests(u, []any{fence}))
+		return newMultiRequest(d.requests(u, []any{fence}))
 	}
 	switch op.Kind {
 	case model.OpGet:
-		return getFlight(path, d.watches(op))
+		return newGetRequest(path, d.watches(op))
 	case model.OpExists:
-		return existsFlight(path, d.watches(op))
+		return newExistsRequest(path, d.watches(op))
 	case model.OpChildren:
-		return childrenFlight(path, d.watches(op))
+		return newChildrenRequest(path, d.watches(op))
 	case model.OpCreate:
-		return newFlight(opCreate, path, false, func(conn *zk.Conn, _ *flight) error {
+		return newClientRequest(opCreate, path, false, func(conn *zk.Conn, _ *clientRequest) error {
 			_, err := conn.Create(path, op.Data, createFlags(op), d.acl(op.Path))
 			return err
 		})
 	case model.OpSet:
-		return newFlight(opSetData, path, false, func(conn *zk.Conn, f *flight) error {
+		return newClientRequest(opSetData, path, false, func(conn *zk.Conn, f *clientRequest) error {
 			st, err := conn.Set(path, op.Data, op.Version)
 			f.setStat(st)
 			return err
 		})
 	default:
-		return newFlight(opDelete, path, false, func(conn *zk.Conn, _ *flight) error { return conn.Delete(path, op.Version) })
+		return newClientRequest(opDelete, path, false, func(conn *zk.Conn, _ *clientRequest) error { return conn.Delete(path, op.Version) })
 	}
 }
 
-func multiFlight(requests []any) *flight {
-	return newFlight(opMulti, "", false, func(conn *zk.Conn, f *flight) error {
+func newMultiRequest(requests []any) *clientRequest {
+	return newClientRequest(opMulti, "", false, func(conn *zk.Conn, f *clientRequest) error {
 		entries, err := conn.Multi(requests...)
 		for _, e := range entries {
 			if e.Stat != nil {
@@ -327,7 +327,7 @@ func (c *Conn) acl(path string) []zk.ACL {
 // settle turns the answer to a request into the results of its ops.
 func (d *callState) settle(u *unit) {
 	f := u.flight
-	o := f.outcome.Load()
+	o := f.reply.Load()
 	if o != nil && o.code == model.CodeReadOnlyMode {
 		d.refuse(u.lo, u.hi)
 		return
@@ -390,7 +390,7 @@ func (d *callState) readMany(lo, hi int) {
 		missing = append(missing, read{path: model.JoinChroot(d.c.address.Chroot, d.call.Ops[i].Path), index: i})
 	}
 	for attempt := 1; len(missing) > 0; attempt++ {
-		l := d.sess.ready(context.Background())
+		l := d.sess.awaitLink(context.Background())
 		if l == nil {
 			for _, r := range missing {
 				d.fail(r.index, r.index+1, model.CodeSessionExpired)

@@ -14,35 +14,35 @@ import (
 )
 
 const (
-	askTimeout  = time.Second
-	askInterval = 10 * time.Second
+	statusTimeout = time.Second
+	statusMaxAge  = 10 * time.Second
 	// slowDial is how long Dial tries before it asks the servers what is wrong.
-	slowDial = 300 * time.Millisecond
+	quorumCheckDelay = 300 * time.Millisecond
 	// usualElection is how long an ensemble may be without a leader although it has a majority.
-	usualElection = time.Second
+	usualElectionTime = time.Second
 )
 
 // AskServers queries all servers concurrently for their status, waiting at most one second. It uses
 // srvr, the only four-letter command that ZooKeeper enables by default.
 func (c *Conn) AskServers(ctx context.Context) *model.Ensemble {
-	return c.withOwnServer(c.askServers(ctx))
+	return c.reconcileWithSession(c.queryServers(ctx))
 }
 
-func (c *Conn) askServers(ctx context.Context) *model.Ensemble {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+func (c *Conn) queryServers(ctx context.Context) *model.Ensemble {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	byName := make([][]model.EnsembleServer, len(c.address.Servers))
 	var all sync.WaitGroup
 	for i, name := range c.address.Servers {
-		all.Go(func() { byName[i] = c.askName(ctx, name) })
+		all.Go(func() { byName[i] = c.queryName(ctx, name) })
 	}
 	all.Wait()
 	return &model.Ensemble{Servers: slices.Concat(byName...)}
 }
 
-// withOwnServer corrects answers that are old or were too slow: the server that holds the session is serving. Its
+// reconcileWithSession corrects answers that are old or were too slow: the server that holds the session is serving. Its
 // quorum also outdates answers that show none. e may be nil.
-func (c *Conn) withOwnServer(e *model.Ensemble) *model.Ensemble {
+func (c *Conn) reconcileWithSession(e *model.Ensemble) *model.Ensemble {
 	s := c.session()
 	if e == nil || s == nil {
 		return e
@@ -71,9 +71,9 @@ func (c *Conn) withOwnServer(e *model.Ensemble) *model.Ensemble {
 
 // isServing tells whether every address of a server's name says that it is part of a quorum.
 func (c *Conn) isServing(ctx context.Context, name string) bool {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	e := model.Ensemble{Servers: c.askName(ctx, name)}
+	e := model.Ensemble{Servers: c.queryName(ctx, name)}
 	return e.Count(model.ServerServing) == len(e.Servers)
 }
 
@@ -82,11 +82,11 @@ func (c *Conn) isServing(ctx context.Context, name string) bool {
 func (c *Conn) HasOtherServers() bool {
 	c.route.mu.Lock()
 	defer c.route.mu.Unlock()
-	return c.route.servers(c.address) > 1
+	return c.route.serverCount(c.address) > 1
 }
 
-// askName asks each address of a name. These may be several servers, or one that listens on only some of them.
-func (c *Conn) askName(ctx context.Context, name string) []model.EnsembleServer {
+// queryName asks each address of a name. These may be several servers, or one that listens on only some of them.
+func (c *Conn) queryName(ctx context.Context, name string) []model.EnsembleServer {
 	addresses, err := c.resolve(ctx, name)
 	if err != nil {
 		return []model.EnsembleServer{{Address: name, State: model.ServerUnreachable}}
@@ -95,7 +95,7 @@ func (c *Conn) askName(ctx context.Context, name string) []model.EnsembleServer 
 	var all sync.WaitGroup
 	for i, address := range addresses {
 		all.Go(func() {
-			found[i] = c.askAddress(ctx, name, address)
+			found[i] = c.queryAddress(ctx, name, address)
 			found[i].Address = address
 		})
 	}
@@ -112,7 +112,7 @@ func (c *Conn) askName(ctx context.Context, name string) []model.EnsembleServer 
 	return found
 }
 
-func (c *Conn) askAddress(ctx context.Context, name, address string) model.EnsembleServer {
+func (c *Conn) queryAddress(ctx context.Context, name, address string) model.EnsembleServer {
 	socket, err := c.dialFirst(ctx, "tcp", []string{address})
 	switch {
 	case oserr.IsRefused(err):
@@ -123,7 +123,7 @@ func (c *Conn) askAddress(ctx context.Context, name, address string) model.Ensem
 	context.AfterFunc(ctx, func() { socket.Close() })
 	conn := socket
 	if c.opt.TLS != nil {
-		conn, err = secure(ctx, socket, c.opt.TLS, name)
+		conn, err = startTLS(ctx, socket, c.opt.TLS, name)
 	}
 	if err == nil {
 		_, err = io.WriteString(conn, "srvr")
@@ -158,18 +158,18 @@ func parseSrvr(answer string) (s model.EnsembleServer) {
 // Ensemble returns the cached status of the servers, or nil if none is available yet. It never blocks. If the
 // status is stale, Ensemble refreshes it in the background, using the same query as [Conn.AskServers]. The
 // status is stale after 10 seconds, or sooner if there is no connection or no quorum.
-func (c *Conn) Ensemble() *model.Ensemble { return c.withOwnServer(c.lastAnswers()) }
+func (c *Conn) Ensemble() *model.Ensemble { return c.reconcileWithSession(c.cachedEnsemble()) }
 
-func (c *Conn) lastAnswers() *model.Ensemble {
+func (c *Conn) cachedEnsemble() *model.Ensemble {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	interval := askInterval
+	interval := statusMaxAge
 	if c.state.Phase != Connected || c.ensemble.Load().LacksQuorum() {
-		interval = 2 * askTimeout
+		interval = 2 * statusTimeout
 	}
-	if !c.closed && time.Since(c.askedAt) >= interval {
-		c.askedAt = time.Now()
-		go func() { c.ensemble.Store(c.askServers(context.Background())) }()
+	if !c.closed && time.Since(c.ensembleQueriedAt) >= interval {
+		c.ensembleQueriedAt = time.Now()
+		go func() { c.ensemble.Store(c.queryServers(context.Background())) }()
 	}
 	return c.ensemble.Load()
 }
@@ -177,9 +177,9 @@ func (c *Conn) lastAnswers() *model.Ensemble {
 // awaitLostQuorum is true as soon as waiting for a session has no point, and false if the cause is another
 // or ctx ends. It leaves the last answers in c.ensemble.
 func (c *Conn) awaitLostQuorum(ctx context.Context) bool {
-	sleep(ctx, slowDial)
+	sleep(ctx, quorumCheckDelay)
 	for again := false; ctx.Err() == nil; again = true {
-		e := c.askServers(ctx)
+		e := c.queryServers(ctx)
 		if ctx.Err() != nil {
 			break
 		}
@@ -190,12 +190,12 @@ func (c *Conn) awaitLostQuorum(ctx context.Context) bool {
 		if again && e.Count(model.ServerUnknown, model.ServerReadOnly) == 0 { // those may yet grant a session
 			return true
 		}
-		sleep(ctx, usualElection)
+		sleep(ctx, usualElectionTime)
 	}
 	return false
 }
 
-func (c *Conn) noQuorum() error {
+func (c *Conn) noQuorumError() error {
 	var states []string
 	for _, s := range c.ensemble.Load().Servers {
 		states = append(states, s.Address+" "+s.State.String())

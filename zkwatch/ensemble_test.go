@@ -112,7 +112,7 @@ func TestTheServerOfTheSessionIsServing(t *testing.T) {
 		{serving, lonely, down}:    {serving, lonely, down},
 	} {
 		c.mu.Lock()
-		c.askedAt = time.Now().Add(time.Hour) // so that it does not ask again
+		c.ensembleQueriedAt = time.Now().Add(time.Hour) // so that it does not ask again
 		c.mu.Unlock()
 		c.ensemble.Store(&model.Ensemble{Servers: []model.EnsembleServer{
 			{Address: c.State().Server, State: answers[0]}, {Address: "b:1", State: answers[1]}, {Address: "c:1", State: answers[2]}}})

@@ -13,16 +13,16 @@ import (
 )
 
 // A flight tracks a single request that is sent through go-zookeeper.
-type flight struct {
+type clientRequest struct {
 	op    int32
 	path  string // with the chroot; empty for a multi
 	watch bool
-	call  func(*zk.Conn, *flight) error
+	call  func(*zk.Conn, *clientRequest) error
 
 	sent     chan struct{}
 	sentOnce sync.Once
 	done     chan struct{}
-	outcome  atomic.Pointer[outcome] // nil until there is an answer
+	reply    atomic.Pointer[replyInfo] // nil until there is an answer
 
 	// Valid after done, unless the answer was an error.
 	lost       bool // no answer came; the server may still have carried it out
@@ -35,25 +35,25 @@ type flight struct {
 }
 
 // An outcome holds the fields that the link extracts from a response before go-zookeeper decodes it.
-type outcome struct {
+type replyInfo struct {
 	code    model.Code
 	zxid    int64
 	seq     uint64
 	entries []model.Code // of a multi: one for each entry
 }
 
-func newFlight(op int32, path string, watch bool, call func(*zk.Conn, *flight) error) *flight {
-	return &flight{op: op, path: path, watch: watch, call: call, sent: make(chan struct{}), done: make(chan struct{})}
+func newClientRequest(op int32, path string, watch bool, call func(*zk.Conn, *clientRequest) error) *clientRequest {
+	return &clientRequest{op: op, path: path, watch: watch, call: call, sent: make(chan struct{}), done: make(chan struct{})}
 }
 
-func (f *flight) wasSent() { f.sentOnce.Do(func() { close(f.sent) }) }
+func (f *clientRequest) markSent() { f.sentOnce.Do(func() { close(f.sent) }) }
 
-// fly sends the request and stores its result. The code is the one that the link read,
+// run sends the request and stores its result. The code is the one that the link read,
 // because go-zookeeper's errors lose the codes that it doesn't know.
-func (f *flight) fly(conn *zk.Conn) {
+func (f *clientRequest) run(conn *zk.Conn) {
 	defer close(f.done)
 	err := f.call(conn, f)
-	o := f.outcome.Load()
+	o := f.reply.Load()
 	switch {
 	case errors.Is(err, zk.ErrInvalidPath):
 		f.code = model.CodeBadArguments
@@ -68,7 +68,7 @@ func (f *flight) fly(conn *zk.Conn) {
 }
 
 // matches reports whether an outgoing frame belongs to this flight.
-func (f *flight) matches(op int32, body []byte) bool {
+func (f *clientRequest) matches(op int32, body []byte) bool {
 	if op != f.op {
 		return false
 	}
@@ -79,7 +79,7 @@ func (f *flight) matches(op int32, body []byte) bool {
 	return bytes.Equal(d.raw(), []byte(f.path))
 }
 
-func (f *flight) setStat(st *zk.Stat) {
+func (f *clientRequest) setStat(st *zk.Stat) {
 	if st == nil {
 		return
 	}
@@ -90,8 +90,8 @@ func (f *flight) setStat(st *zk.Stat) {
 
 // These reads can arm a watch. The link sets the flag for it; see armed.
 
-func getFlight(path string, watch bool) *flight {
-	return newFlight(opGetData, path, watch, func(conn *zk.Conn, f *flight) error {
+func newGetRequest(path string, watch bool) *clientRequest {
+	return newClientRequest(opGetData, path, watch, func(conn *zk.Conn, f *clientRequest) error {
 		data, st, err := conn.Get(path)
 		f.data = data
 		f.setStat(st)
@@ -99,16 +99,16 @@ func getFlight(path string, watch bool) *flight {
 	})
 }
 
-func existsFlight(path string, watch bool) *flight {
-	return newFlight(opExists, path, watch, func(conn *zk.Conn, f *flight) error {
+func newExistsRequest(path string, watch bool) *clientRequest {
+	return newClientRequest(opExists, path, watch, func(conn *zk.Conn, f *clientRequest) error {
 		_, st, err := conn.Exists(path)
 		f.setStat(st)
 		return err
 	})
 }
 
-func childrenFlight(path string, watch bool) *flight {
-	return newFlight(opGetChildren2, path, watch, func(conn *zk.Conn, f *flight) error {
+func newChildrenRequest(path string, watch bool) *clientRequest {
+	return newClientRequest(opGetChildren2, path, watch, func(conn *zk.Conn, f *clientRequest) error {
 		names, st, err := conn.Children(path)
 		slices.Sort(names)
 		f.children = names

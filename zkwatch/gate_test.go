@@ -231,9 +231,9 @@ func TestClosedGateHoldsBelowTheClient(t *testing.T) {
 		}
 	}
 	// The same, but now only the gate can stop it, because the request is announced.
-	f := newFlight(opDelete, "/brokers/topics/t", false, func(conn *zk.Conn, _ *flight) error { return conn.Delete("/brokers/topics/t", -1) })
+	f := newClientRequest(opDelete, "/brokers/topics/t", false, func(conn *zk.Conn, _ *clientRequest) error { return conn.Delete("/brokers/topics/t", -1) })
 	within(t, "the announced write", func() {
-		c.session().launch(f)
+		c.session().submit(f)
 		<-f.done
 	})
 	if f.code != model.CodeReadOnlyMode {

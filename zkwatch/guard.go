@@ -132,8 +132,8 @@ func frameLength(head []byte, first bool) (int, error) {
 		return 0, fmt.Errorf("it begins with %[2]q, which would be a handshake of %[1]d bytes; is it a ZooKeeper?", n, head[:4])
 	case n < replyHeaderSize:
 		return 0, fmt.Errorf("it is %d bytes long, shorter than a header", n)
-	case n > maxFrame:
-		return 0, fmt.Errorf("it is %d bytes long, more than the limit of %d", n, maxFrame)
+	case n > maxFrameBytes:
+		return 0, fmt.Errorf("it is %d bytes long, more than the limit of %d", n, maxFrameBytes)
 	}
 	return int(n), nil
 }

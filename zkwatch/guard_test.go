@@ -228,7 +228,7 @@ func TestHostileMultiRead(t *testing.T) {
 			values := make([]value, 2)
 			e := &encoder{}
 			body(e)
-			err := decodeMultiRead(answer{body: e.b}, make([]read, 2), values)
+			err := decodeMultiRead(response{body: e.b}, make([]read, 2), values)
 			if err == nil || !strings.Contains(err.Error(), "multiRead") {
 				t.Errorf("error %v", err)
 			}
@@ -333,7 +333,7 @@ func FuzzReplies(f *testing.F) {
 		_, _ = checkReply(op, body)
 		_, _ = parseEvent(body)
 		_, _ = parseHandshake(body)
-		_ = decodeMultiRead(answer{body: body}, make([]read, 3), make([]value, 3))
+		_ = decodeMultiRead(response{body: body}, make([]read, 3), make([]value, 3))
 		for _, g := range []*Gate{ReadOnly(), Controller(), Admin()} {
 			_ = g.admit(op, body, "/k")
 		}

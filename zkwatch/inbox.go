@@ -12,10 +12,10 @@ type inbox[T any] struct {
 	mu     sync.Mutex
 	items  []T
 	closed bool
-	bell   chan struct{}
+	wake   chan struct{}
 }
 
-func newInbox[T any]() *inbox[T] { return &inbox[T]{bell: make(chan struct{}, 1)} }
+func newInbox[T any]() *inbox[T] { return &inbox[T]{wake: make(chan struct{}, 1)} }
 
 func (b *inbox[T]) post(item T) {
 	b.mu.Lock()
@@ -23,19 +23,19 @@ func (b *inbox[T]) post(item T) {
 		b.items = append(b.items, item)
 	}
 	b.mu.Unlock()
-	b.ring()
+	b.signal()
 }
 
 func (b *inbox[T]) close() {
 	b.mu.Lock()
 	b.closed = true
 	b.mu.Unlock()
-	b.ring()
+	b.signal()
 }
 
-func (b *inbox[T]) ring() {
+func (b *inbox[T]) signal() {
 	select {
-	case b.bell <- struct{}{}:
+	case b.wake <- struct{}{}:
 	default:
 	}
 }
@@ -57,40 +57,40 @@ func (b *inbox[T]) wait(ctx context.Context) (items []T, open bool) {
 			return items, open
 		}
 		select {
-		case <-b.bell:
+		case <-b.wake:
 		case <-ctx.Done():
 		}
 	}
 }
 
 // A pace is a rate limiter for bulk reads.
-type pace struct {
+type rateLimiter struct {
 	perSecond int
 
-	mu   sync.Mutex
-	free time.Time // when the next read may be sent
+	mu       sync.Mutex
+	nextFree time.Time // when the next read may be sent
 }
 
 // burst is the most reads that may be sent at once: those of a tenth of a second.
-func (p *pace) burst() int {
+func (p *rateLimiter) burst() int {
 	if p.perSecond <= 0 {
 		return math.MaxInt
 	}
 	return max(p.perSecond/10, 1)
 }
 
-// take reserves n reads and returns how long to wait before sending them.
-func (p *pace) take(n int) time.Duration {
+// reserve reserves n reads and returns how long to wait before sending them.
+func (p *rateLimiter) reserve(n int) time.Duration {
 	if p.perSecond <= 0 {
 		return 0
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	if p.free.Before(now) {
-		p.free = now
+	if p.nextFree.Before(now) {
+		p.nextFree = now
 	}
-	wait := p.free.Sub(now)
-	p.free = p.free.Add(time.Duration(n) * time.Second / time.Duration(p.perSecond))
+	wait := p.nextFree.Sub(now)
+	p.nextFree = p.nextFree.Add(time.Duration(n) * time.Second / time.Duration(p.perSecond))
 	return wait
 }

@@ -57,15 +57,15 @@ var (
 )
 
 // refusals tracks the login failures since the last successful login.
-type refusals struct {
-	mu    sync.Mutex
-	count int
-	final error // the last refusal of an optional login, once every server has had its turn
-	at    time.Time
+type loginFailures struct {
+	mu        sync.Mutex
+	count     int
+	giveUpErr error // the last refusal of an optional login, once every server has had its turn
+	gaveUpAt  time.Time
 }
 
 // add counts a failure, and returns how many there have been.
-func (r *refusals) add() int {
+func (r *loginFailures) add() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.count++
@@ -73,26 +73,26 @@ func (r *refusals) add() int {
 }
 
 // giveUp leaves the login out for anonymousPeriod.
-func (r *refusals) giveUp(err error) {
+func (r *loginFailures) giveUp(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.final, r.at = err, time.Now()
+	r.giveUpErr, r.gaveUpAt = err, time.Now()
 }
 
-func (r *refusals) clear() {
+func (r *loginFailures) clear() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.count, r.final = 0, nil
+	r.count, r.giveUpErr = 0, nil
 }
 
-// recent is why the login is left out at present, or nil.
-func (r *refusals) recent() error {
+// skipReason is why the login is left out at present, or nil.
+func (r *loginFailures) skipReason() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if time.Since(r.at) > anonymousPeriod {
+	if time.Since(r.gaveUpAt) > anonymousPeriod {
 		return nil
 	}
-	return r.final
+	return r.giveUpErr
 }
 
 // Identity describes the credentials that the connection uses for SASL, digest and TLS client
@@ -105,13 +105,13 @@ func (c *Conn) Identity() string {
 	if user, _, ok := strings.Cut(c.opt.Digest, ":"); ok {
 		all = append(all, "digest:"+user)
 	}
-	if certificate := c.opt.certificate(); certificate != "" {
+	if certificate := c.opt.certificateName(); certificate != "" {
 		all = append(all, certificate)
 	}
 	return strings.Join(all, " and ")
 }
 
-func (o *Options) certificate() string {
+func (o *Options) certificateName() string {
 	if o.TLS == nil || len(o.TLS.Certificates) == 0 {
 		return ""
 	}
@@ -120,17 +120,17 @@ func (o *Options) certificate() string {
 
 // A LoginError reports a failed SASL login.
 type LoginError struct {
-	server, who string
-	why         error
+	server, identity string
+	cause            error
 }
 
 // Error returns a message with the server, the identity and the cause of the failure.
 func (e *LoginError) Error() string {
-	return fmt.Sprintf("cannot authenticate to ZooKeeper %s as %s: %v", e.server, e.who, e.why)
+	return fmt.Sprintf("cannot authenticate to ZooKeeper %s as %s: %v", e.server, e.identity, e.cause)
 }
 
 // Unwrap returns the underlying error.
-func (e *LoginError) Unwrap() error { return e.why }
+func (e *LoginError) Unwrap() error { return e.cause }
 
 func (c *Conn) loginError(server string, why error) error {
 	return &LoginError{server, c.opt.SASL.String(), why}
@@ -141,7 +141,7 @@ func (c *Conn) beginLogin(ctx context.Context, server string) (SASLExchange, err
 	if c.opt.SASL == nil {
 		return nil, nil
 	}
-	if err := c.refusals.recent(); err != nil {
+	if err := c.loginFailures.skipReason(); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, dialLimit(c.opt.SessionTimeout))
@@ -161,23 +161,23 @@ func (c *Conn) beginLogin(ctx context.Context, server string) (SASLExchange, err
 func (s *session) loginFailed(err error, optional bool) {
 	c := s.c
 	c.route.mu.Lock()
-	enough := c.route.servers(c.address)
+	enough := c.route.serverCount(c.address)
 	c.route.mu.Unlock()
 	if errors.Is(err, errSilentRefusal) {
 		enough = max(enough, minSilentRefusals)
 	}
 	switch {
-	case errors.Is(err, errSlowLogin) || c.refusals.add() < enough:
-		c.noteError(err)
+	case errors.Is(err, errSlowLogin) || c.loginFailures.add() < enough:
+		c.recordError(err)
 	case optional:
-		c.refusals.giveUp(err)
-		c.noteError(err)
+		c.loginFailures.giveUp(err)
+		c.recordError(err)
 	default:
-		c.authRefused(err)
+		c.failAuth(err)
 	}
 	// Each handshake keeps the session alive, and with it the znode of a controller that can't work.
 	s.mu.Lock()
-	stuck := s.firstLink && s.link == nil && time.Since(s.upAt) > s.granted
+	stuck := s.wasConnected && s.link == nil && time.Since(s.lastUpAt) > s.grantedTimeout
 	s.mu.Unlock()
 	if stuck {
 		s.end(err)
@@ -190,15 +190,15 @@ func (l *link) logIn() bool {
 	if l.exchange == nil {
 		return true
 	}
-	err := l.converse(l.exchange, func(body func(*encoder), done func(answer)) {
+	err := l.runSASLExchange(l.exchange, func(body func(*encoder), done func(response)) {
 		if !l.sendLocked(opSASL, body, done) {
-			done(answer{lost: true})
+			done(response{lost: true})
 		}
 	})
 	switch c := l.s.c; {
 	case err == nil:
 	case errors.Is(err, errNoSASL):
-		l.anonymous = c.loginError(l.server, err)
+		l.loginErr = c.loginError(l.server, err)
 	case errors.Is(err, errInterrupted):
 		return false
 	default:
@@ -214,16 +214,16 @@ func (l *link) logIn() bool {
 func (l *link) logInLater() {
 	c := l.s.c
 	for {
-		if sleep(l.s.ctx, cmp.Or(c.opt.maxRetryPause, loginRetryPause)); l.isDead() || l.s.isOver() {
+		if sleep(l.s.ctx, cmp.Or(c.opt.maxRetryPause, loginRetryPause)); l.isClosed() || l.s.hasEnded() {
 			return
 		}
 		x, err := c.beginLogin(l.s.ctx, l.server)
 		if err != nil {
 			continue
 		}
-		if l.converse(x, func(body func(*encoder), done func(answer)) { l.send(opSASL, body, done) }) == nil {
+		if l.runSASLExchange(x, func(body func(*encoder), done func(response)) { l.send(opSASL, body, done) }) == nil {
 			c.setState(func(st *State) {
-				if !l.isDead() {
+				if !l.isClosed() {
 					st.Anonymous = nil
 				}
 			})
@@ -232,16 +232,16 @@ func (l *link) logInLater() {
 	}
 }
 
-// converse carries out an exchange. ZooKeeper: ZooKeeperServer.processSasl.
-func (l *link) converse(x SASLExchange, send func(body func(*encoder), done func(answer))) error {
+// runSASLExchange carries out an exchange. ZooKeeper: ZooKeeperServer.processSasl.
+func (l *link) runSASLExchange(x SASLExchange, send func(body func(*encoder), done func(response))) error {
 	var challenge []byte
 	for round := 0; ; round++ {
-		response, done, err := x.Next(challenge)
+		token, done, err := x.Next(challenge)
 		if done || err != nil {
 			return err
 		}
-		answers := make(chan answer, 1)
-		send(func(e *encoder) { e.bytes(response) }, func(a answer) {
+		answers := make(chan response, 1)
+		send(func(e *encoder) { e.bytes(token) }, func(a response) {
 			a.body = bytes.Clone(a.body)
 			answers <- a
 		})
@@ -262,10 +262,10 @@ func (l *link) converse(x SASLExchange, send func(body func(*encoder), done func
 	}
 }
 
-func (l *link) isDead() bool {
+func (l *link) isClosed() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.dead
+	return l.closed
 }
 
 // awaitsLogin tells whether an xid is that of a login's request.
@@ -285,7 +285,7 @@ func (l *link) closedByServer() bool {
 
 // loginStep is a request of the preamble that any server answers. With it, only the reading goroutine
 // makes a link ready, and a server that wants a login has said so by then.
-var loginStep = step{op: opExists, done: func(answer) {}, body: func(e *encoder) {
+var loginProbeStep = preambleStep{op: opExists, done: func(response) {}, body: func(e *encoder) {
 	e.str("/")
 	e.bool(false)
 }}
@@ -294,11 +294,11 @@ var loginStep = step{op: opExists, done: func(answer) {}, body: func(e *encoder)
 // SASL authentication.
 var ErrLoginRequired = errors.New("requires SASL authentication")
 
-// loginRequired closes the link to a server that requires authentication.
-func (l *link) loginRequired() error {
+// closeLoginRequired closes the link to a server that requires authentication.
+func (l *link) closeLoginRequired() error {
 	err := fmt.Errorf("ZooKeeper %s %w. Give the brokers' JAAS file, or another with a section Client, with --jaas", l.server, ErrLoginRequired)
-	if l.anonymous != nil {
-		err = fmt.Errorf("%w. The server requires authentication", l.anonymous)
+	if l.loginErr != nil {
+		err = fmt.Errorf("%w. The server requires authentication", l.loginErr)
 	}
 	l.close(err)
 	l.s.loginFailed(err, false)
@@ -311,7 +311,7 @@ func (s *session) certificateRefused(server string, err error) error {
 	if e, ok := errors.AsType[*net.OpError](err); !ok || e.Op != "remote error" {
 		return nil
 	}
-	if own := s.c.opt.certificate(); own != "" {
+	if own := s.c.opt.certificateName(); own != "" {
 		err = fmt.Errorf("ZooKeeper %s refuses TLS with %s (%w). It wants a certificate from an issuer in its trust store", server, own, err)
 	} else {
 		err = fmt.Errorf("ZooKeeper %s refuses TLS without a client certificate (%w). Give the brokers' with --properties, or another with --zk-tls-config-file or --zookeeper-tls-cert", server, err)

@@ -204,7 +204,7 @@ func (m *Mirror) run() {
 	defer retry.Stop()
 	for {
 		select {
-		case <-m.box.bell:
+		case <-m.box.wake:
 		case <-timer.C:
 		case <-retry.C:
 			m.retryRefused()
@@ -229,7 +229,7 @@ func (m *Mirror) run() {
 		}
 		if m.link != nil {
 			if wait := m.pump(); wait > 0 {
-				m.watchdog.pace(wait)
+				m.watchdog.extendOnce(wait)
 				timer.Reset(wait)
 			}
 		}
@@ -283,7 +283,7 @@ func (m *Mirror) linkUp(l *link) {
 	if m.link == l {
 		return
 	}
-	recursive := l.multiRead && l.s.oneShots() == 0
+	recursive := l.multiRead && l.s.oneShotWatchCount() == 0
 	m.link = l
 	if m.sess == l.s && !m.recursive && !recursive {
 		return
@@ -302,7 +302,7 @@ func (m *Mirror) beginPass() {
 	m.progress, m.listed, m.unvisited, m.expected = Progress{}, nil, 0, 0
 	m.bulk = newBulk(m.c, m.sess)
 	m.bulk.single = !m.recursive
-	m.bulk.done.bell = m.box.bell
+	m.bulk.done.wake = m.box.wake
 	for _, path := range m.known.paths(func(e seen) bool { return e.reads > 0 }) { // those reads belonged to the old bulk
 		e := m.known.get(path)
 		e.reads = 0
@@ -313,10 +313,10 @@ func (m *Mirror) beginPass() {
 	}
 }
 
-func (s *session) oneShots() int {
+func (s *session) oneShotWatchCount() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.watches.oneShots()
+	return s.watches.oneShotCount()
 }
 
 func (m *Mirror) arm(l *link) {
@@ -325,18 +325,18 @@ func (m *Mirror) arm(l *link) {
 		full[i] = model.JoinChroot(m.c.address.Chroot, root)
 	}
 	l.s.mu.Lock()
-	l.s.watches.roots = full
+	l.s.watches.recursiveRoots = full
 	l.s.mu.Unlock()
 	for _, path := range full {
 		l.send(opAddWatch, func(e *encoder) {
 			e.str(path)
 			e.int32(recursiveMode)
-		}, func(a answer) {
+		}, func(a response) {
 			if a.lost || a.code == model.CodeOK {
 				return
 			}
 			if a.code != model.CodeThrottledOp { // a busy server gets the same request on the next link
-				m.c.abilities.learn(l.server, answer{code: model.CodeUnimplemented})
+				m.c.support.learn(l.server, response{code: model.CodeUnimplemented})
 			}
 			l.close(&PathError{Op: "addWatch", Path: path, Code: a.code})
 		})
@@ -467,9 +467,9 @@ func (m *Mirror) land() {
 			switch err := r.failure(v); {
 			case err != nil:
 				if m.first {
-					m.end(m.c.keepsFailing(err))
+					m.end(m.c.retriesExhaustedError(err))
 				}
-				m.fallBehind(m.c.keepsFailing(err))
+				m.fallBehind(m.c.retriesExhaustedError(err))
 				m.bulk.add(r) // so the copy does not count as complete
 			case v.lost:
 				m.bulk.add(r) // only with one-shot watches; a new pass has a new bulk

@@ -32,7 +32,7 @@ func (m *Mirror) expect(path string, children int) {
 		children *= 2
 	}
 	m.expected += children
-	m.c.opt.found(m.expected)
+	m.c.opt.reportFound(m.expected)
 }
 
 // list notes the children in an answer for visitListed.
@@ -82,7 +82,7 @@ func (m *Mirror) visitAll(path string, v *value) {
 		}
 		m.visit(child, v.seq)
 	}
-	m.c.opt.found(m.progress.Found)
+	m.c.opt.reportFound(m.progress.Found)
 }
 
 // plausible tells whether the tree can still be real, with that znode. If not, the mirror gives up.

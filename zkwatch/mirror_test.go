@@ -356,7 +356,7 @@ func TestMirrorNeedsItsOwnConnection(t *testing.T) {
 	// It must not use up the watches of calls, because then nobody would get the events.
 	l.asked()
 	o.Do(call(watched(get("/controller")), watched(exists("/controller"))))
-	if n := o.session().oneShots(); n != 0 {
+	if n := o.session().oneShotWatchCount(); n != 0 {
 		t.Errorf("%d one-shot watches", n)
 	}
 }
@@ -400,14 +400,14 @@ func TestMirrorReadsFewTimes(t *testing.T) {
 
 func TestReadRateBounds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // its clock stands still
-		p := pace{perSecond: 1000}
-		if d := p.take(500); d != 0 {
+		p := rateLimiter{perSecond: 1000}
+		if d := p.reserve(500); d != 0 {
 			t.Errorf("the first batch waits %v", d)
 		}
-		if d := p.take(1000); d != 500*time.Millisecond {
+		if d := p.reserve(1000); d != 500*time.Millisecond {
 			t.Errorf("the second batch waits %v, want 0.5 s", d)
 		}
-		if d := p.take(1); d != 1500*time.Millisecond {
+		if d := p.reserve(1); d != 1500*time.Millisecond {
 			t.Errorf("the third batch waits %v, want 1.5 s", d)
 		}
 	})
@@ -416,7 +416,7 @@ func TestReadRateBounds(t *testing.T) {
 	c := l.connect(Options{ReadRate: 200})
 	began := time.Now()
 	startMirror(t, c, MirrorOptions{}).untilSynced()
-	if n := c.pace.free.Sub(began); n < 150*time.Millisecond {
+	if n := c.readLimiter.nextFree.Sub(began); n < 150*time.Millisecond {
 		t.Errorf("the picture was paid with %v", n)
 	}
 }

@@ -22,7 +22,7 @@ const (
 	defaultWindow = 64
 	// maxFrame limits a frame from the server. For comparison: a list of 43,000 children
 	// has 1 MiB.
-	maxFrame = 64 << 20
+	maxFrameBytes = 64 << 20
 	// defaultPort is ZooKeeper's client port.
 	defaultPort = 2181
 )
@@ -200,8 +200,8 @@ func parseServer(s string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-// check sets the defaults and finds invalid options.
-func (o *Options) check() (Address, error) {
+// normalize sets the defaults and finds invalid options.
+func (o *Options) normalize() (Address, error) {
 	a, err := ParseServers(o.Servers)
 	if err != nil {
 		return a, err
@@ -227,8 +227,8 @@ func (o *Options) check() (Address, error) {
 	return a, nil
 }
 
-// transport is how we talk to the server, for error messages.
-func (o *Options) transport() string {
+// transportName is how we talk to the server, for error messages.
+func (o *Options) transportName() string {
 	if o.TLS != nil {
 		return "TLS"
 	}
@@ -241,7 +241,7 @@ func (o *Options) logf(format string, args ...any) {
 	}
 }
 
-func (o *Options) found(znodes int) {
+func (o *Options) reportFound(znodes int) {
 	if o.OnFound != nil {
 		o.OnFound(znodes)
 	}

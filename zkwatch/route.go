@@ -20,11 +20,11 @@ const minAttemptTimeout = 200 * time.Millisecond
 // A route holds the state used to plan connection attempts. Each address that a host name resolves
 // to counts as a separate server.
 type route struct {
-	mu       sync.Mutex
-	names    map[string]*rotation // by host:port; only those that were looked up
-	failures int                  // attempts since the last session was granted
-	closedBy string               // the last server that closed the connection instead of granting one
-	closeErr error                // the error of that attempt
+	mu           sync.Mutex
+	rotations    map[string]*rotation // by host:port; only those that were looked up
+	attempts     int                  // attempts since the last session was granted
+	rejectedBy   string               // the last server that closed the connection instead of granting one
+	rejectionErr error                // the error of that attempt
 }
 
 // A rotation cycles through the addresses that one host name resolves to.
@@ -36,15 +36,15 @@ type attempt struct {
 	deadline time.Time // for the socket, TLS and the handshake together
 	readOnly bool      // a read-only session would do
 
-	exchange  SASLExchange // nil if there is no login
-	anonymous error        // why the link goes without its login
+	exchange SASLExchange // nil if there is no login
+	loginErr error        // why the link goes without its login
 }
 
-// servers counts the members of the ensemble, as far as they are known. The lock is held.
-func (r *route) servers(a Address) int {
+// serverCount counts the members of the ensemble, as far as they are known. The lock is held.
+func (r *route) serverCount(a Address) int {
 	n := 0
 	for _, server := range a.Servers {
-		if known := r.names[server]; known != nil {
+		if known := r.rotations[server]; known != nil {
 			n += known.count
 		} else {
 			n++
@@ -69,41 +69,41 @@ func (c *Conn) nextAttempt(server string) attempt {
 	r := &c.route
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	servers := r.servers(c.address)
-	readOnly := c.opt.OnReadOnly != nil && c.opt.Gate.mode == gateClosed && r.failures >= servers
-	if readOnly && r.failures == servers {
-		server = cmp.Or(r.closedBy, server)
+	servers := r.serverCount(c.address)
+	readOnly := c.opt.OnReadOnly != nil && c.opt.Gate.mode == gateClosed && r.attempts >= servers
+	if readOnly && r.attempts == servers {
+		server = cmp.Or(r.rejectedBy, server)
 	}
-	r.failures++
+	r.attempts++
 	return attempt{server: server, readOnly: readOnly}
 }
 
-// granted notes that a server has granted a session.
-func (r *route) granted() {
+// recordGranted notes that a server has granted a session.
+func (r *route) recordGranted() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.failures, r.closedBy, r.closeErr = 0, "", nil
+	r.attempts, r.rejectedBy, r.rejectionErr = 0, "", nil
 }
 
-// closed notes that a server has closed the connection instead.
-func (r *route) closed(server string, err error) {
+// recordRejection notes that a server has closed the connection instead.
+func (r *route) recordRejection(server string, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.closedBy, r.closeErr = server, err
+	r.rejectedBy, r.rejectionErr = server, err
 }
 
-// lastClose is the error of the last server that did so, or nil. It says more than that of a
+// lastRejection is the error of the last server that did so, or nil. It says more than that of a
 // server that is down.
-func (r *route) lastClose() error {
+func (r *route) lastRejection() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.closeErr
+	return r.rejectionErr
 }
 
-// addresses looks up a server, and returns its addresses in the order in which to try them. Each
+// dialOrder looks up a server, and returns its addresses in the order in which to try them. Each
 // attempt begins with another one. Go would take the first that accepts a connection every time,
 // and a member without a quorum accepts it, too. ZooKeeper: StaticHostProvider.resolve.
-func (c *Conn) addresses(ctx context.Context, server string) ([]string, error) {
+func (c *Conn) dialOrder(ctx context.Context, server string) ([]string, error) {
 	list, err := c.resolve(ctx, server)
 	if err != nil || c.dialerResolves() {
 		return list, err
@@ -143,21 +143,21 @@ func (c *Conn) resolve(ctx context.Context, server string) ([]string, error) {
 func (r *route) rotate(server string, count int) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	known := r.names[server]
+	known := r.rotations[server]
 	if known == nil {
 		known = &rotation{next: rand.IntN(count)}
-		r.names[server] = known
+		r.rotations[server] = known
 	}
 	known.count = count
 	known.next++
 	return known.next % count
 }
 
-// share is the time for one attempt.
-func (c *Conn) share() time.Duration {
+// attemptBudget is the time for one attempt.
+func (c *Conn) attemptBudget() time.Duration {
 	c.route.mu.Lock()
 	defer c.route.mu.Unlock()
-	return attemptTimeout(c.opt.SessionTimeout, c.route.servers(c.address))
+	return attemptTimeout(c.opt.SessionTimeout, c.route.serverCount(c.address))
 }
 
 // dialLimit is the most time for a socket with its TLS handshake, however few servers there are.
@@ -169,20 +169,20 @@ func dialLimit(sessionTimeout time.Duration) time.Duration {
 // many addresses the server has.
 func (c *Conn) dialSocket(ctx context.Context, network string, try *attempt) (net.Conn, error) {
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, min(dialLimit(c.opt.SessionTimeout), c.share()))
+	ctx, cancel := context.WithTimeout(ctx, min(dialLimit(c.opt.SessionTimeout), c.attemptBudget()))
 	defer cancel()
-	addresses, err := c.addresses(ctx, try.server)
+	addresses, err := c.dialOrder(ctx, try.server)
 	if err != nil {
 		return nil, err
 	}
-	try.deadline = began.Add(c.share())
+	try.deadline = began.Add(c.attemptBudget())
 	ctx, cancel = context.WithDeadline(ctx, try.deadline)
 	defer cancel()
 	conn, err := c.dialFirst(ctx, network, addresses)
 	if err != nil || c.opt.TLS == nil {
 		return conn, err
 	}
-	return secure(ctx, conn, c.opt.TLS, try.server)
+	return startTLS(ctx, conn, c.opt.TLS, try.server)
 }
 
 // dialFirst connects to the first address that accepts. The error is that of the first address.
@@ -203,8 +203,8 @@ func (c *Conn) dialFirst(ctx context.Context, network string, addresses []string
 	return nil, first
 }
 
-// secure makes the TLS handshake, or closes the connection.
-func secure(ctx context.Context, conn net.Conn, cfg *tls.Config, server string) (net.Conn, error) {
+// startTLS makes the TLS handshake, or closes the connection.
+func startTLS(ctx context.Context, conn net.Conn, cfg *tls.Config, server string) (net.Conn, error) {
 	if cfg.ServerName == "" {
 		cfg = cfg.Clone()
 		cfg.ServerName, _, _ = net.SplitHostPort(server)

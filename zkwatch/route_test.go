@@ -101,7 +101,7 @@ func TestAReadOnlySessionIsTheLastResort(t *testing.T) {
 		"for writing": {Options{Gate: Admin(), OnReadOnly: func(string) {}}, []attempt{{server: "a"}, {server: "b"}, {server: "a"}, {server: "b"}}},
 	} {
 		conn := &Conn{opt: c.opt, address: Address{Servers: []string{"a", "b"}}}
-		conn.route.closed("b", io.EOF)
+		conn.route.recordRejection("b", io.EOF)
 		var got []attempt
 		for _, server := range []string{"a", "b", "a", "b"} {
 			got = append(got, conn.nextAttempt(server))
@@ -109,7 +109,7 @@ func TestAReadOnlySessionIsTheLastResort(t *testing.T) {
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
-		if conn.route.granted(); conn.nextAttempt("a").readOnly {
+		if conn.route.recordGranted(); conn.nextAttempt("a").readOnly {
 			t.Errorf("%s: after a session, the first attempt accepts a read-only one", name)
 		}
 	}

@@ -19,54 +19,54 @@ import (
 // A session is a single ZooKeeper session. Each session has its own go-zookeeper client, because a
 // reused client would send the old session's queued requests in the new one.
 type session struct {
-	c      *Conn
-	client *zk.Conn
-	made   chan struct{} // client is set
-	ended  chan struct{} // go-zookeeper's goroutines have ended
-	ctx    context.Context
-	cancel context.CancelFunc // stops dialling and waiting
+	c          *Conn
+	client     *zk.Conn
+	clientSet  chan struct{} // client is set
+	clientDone chan struct{} // go-zookeeper's goroutines have ended
+	ctx        context.Context
+	cancel     context.CancelFunc // stops dialling and waiting
 
-	turn      sync.Mutex // held while a request is passed to go-zookeeper, to keep the order
-	announced atomic.Pointer[flight]
+	submitMu   sync.Mutex // held while a request is passed to go-zookeeper, to keep the order
+	submitting atomic.Pointer[clientRequest]
 
-	mu        sync.Mutex
-	changed   chan struct{} // closed and replaced when link or over changes
-	link      *link         // the one that is ready, or nil
-	socket    *link         // the last one that was dialled, ready or not
-	over      bool          // the session has ended
-	id        int64
-	granted   time.Duration
-	upAt      time.Time          // when a link was last ready
-	rejected  int                // handshakes in a row that the server didn't answer
-	unwanted  int                // those of them that count towards giving the session up
-	stranger  *WrongClusterError // see checkForeignCluster
-	lastZxid  int64
-	watches   watchTable
-	firstLink bool // a link has been ready before
+	mu                sync.Mutex
+	changed           chan struct{} // closed and replaced when link or over changes
+	link              *link         // the one that is ready, or nil
+	lastDialed        *link         // the last one that was dialled, ready or not
+	ended             bool          // the session has ended
+	id                int64
+	grantedTimeout    time.Duration
+	lastUpAt          time.Time          // when a link was last ready
+	rejections        int                // handshakes in a row that the server didn't answer
+	countedRejections int                // those of them that count towards giving the session up
+	foreignCluster    *WrongClusterError // see checkForeignCluster
+	lastZxid          int64
+	watches           watchTable
+	wasConnected      bool // a link has been ready before
 }
 
 // errOver is the error for a client that tries to connect after its session has ended.
-var errOver = errors.New("the ZooKeeper session is over")
+var errSessionEnded = errors.New("the ZooKeeper session is over")
 
 // newSession starts a client, which looks for a server in the background.
 func newSession(c *Conn) (*session, error) {
-	s := &session{c: c, made: make(chan struct{}), ended: make(chan struct{}), changed: make(chan struct{}), upAt: time.Now(), watches: newWatchTable()}
+	s := &session{c: c, clientSet: make(chan struct{}), clientDone: make(chan struct{}), changed: make(chan struct{}), lastUpAt: time.Now(), watches: newWatchTable()}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	client, events, err := zk.Connect(slices.Clone(c.address.Servers), c.opt.SessionTimeout,
-		zk.WithDialer(s.dial), zk.WithHostProvider(&hosts{s: s}), zk.WithEventCallback(s.clientEvent),
+		zk.WithDialer(s.dial), zk.WithHostProvider(&hostProvider{s: s}), zk.WithEventCallback(s.onClientEvent),
 		zk.WithLogger(clientLog{c}), zk.WithLogInfo(false), zk.WithMaxConnBufferSize(maxRequest+64<<10))
 	if err != nil {
 		s.cancel()
 		return nil, fmt.Errorf("ZooKeeper %s: %w", c.address, err)
 	}
 	s.client = client
-	close(s.made)
+	close(s.clientSet)
 	go func() {
 		// We use the callback for events, because this channel drops them when it is full.
 		// It only tells us when the client has ended.
 		for range events {
 		}
-		close(s.ended)
+		close(s.clientDone)
 	}()
 	return s, nil
 }
@@ -81,14 +81,14 @@ func (l clientLog) Printf(format string, args ...any) {
 // dial opens a connection for go-zookeeper. It ignores go-zookeeper's time limit of one
 // second, which is too short for TLS over a long distance.
 func (s *session) dial(network, address string, _ time.Duration) (net.Conn, error) {
-	if s.isOver() {
-		return nil, errOver
+	if s.hasEnded() {
+		return nil, errSessionEnded
 	}
 	try := s.c.nextAttempt(address)
-	s.c.noteServer(try.server)
-	if try.exchange, try.anonymous = s.c.beginLogin(s.ctx, try.server); try.anonymous != nil && !s.c.opt.SASLOptional {
-		s.loginFailed(try.anonymous, false)
-		return nil, try.anonymous
+	s.c.recordServer(try.server)
+	if try.exchange, try.loginErr = s.c.beginLogin(s.ctx, try.server); try.loginErr != nil && !s.c.opt.SASLOptional {
+		s.loginFailed(try.loginErr, false)
+		return nil, try.loginErr
 	}
 	conn, err := s.c.dialSocket(s.ctx, network, &try)
 	if err != nil {
@@ -97,25 +97,25 @@ func (s *session) dial(network, address string, _ time.Duration) (net.Conn, erro
 		}
 		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", try.server, err)
 		if s.c.State().Phase != AuthFailed { // a server that is down must not hide why the others refuse
-			s.c.noteError(err)
+			s.c.recordError(err)
 		}
 		return nil, err
 	}
 	l := newLink(s, conn, try)
 	s.mu.Lock()
-	s.socket = l
-	over := s.over
+	s.lastDialed = l
+	over := s.ended
 	s.mu.Unlock()
 	if over {
 		l.Close()
-		return nil, errOver
+		return nil, errSessionEnded
 	}
 	return l, nil
 }
 
-// mayGreet checks a connect request of go-zookeeper. Only the first one may ask for a new
+// checkConnectRequest checks a connect request of go-zookeeper. Only the first one may ask for a new
 // session.
-func (s *session) mayGreet(body []byte) error {
+func (s *session) checkConnectRequest(body []byte) error {
 	d := decoder{b: body}
 	d.int32() // protocol version
 	d.int64() // last zxid seen
@@ -123,20 +123,20 @@ func (s *session) mayGreet(body []byte) error {
 	asked := d.int64()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if d.err != nil || s.over || asked != s.id {
-		return errOver
+	if d.err != nil || s.ended || asked != s.id {
+		return errSessionEnded
 	}
 	return nil
 }
 
-// shook handles the server's answer to the handshake.
-func (s *session) shook(h handshake) error {
+// recordHandshake handles the server's answer to the handshake.
+func (s *session) recordHandshake(h handshake) error {
 	s.mu.Lock()
 	known := s.id
-	s.rejected, s.unwanted, s.stranger = 0, 0, nil
+	s.rejections, s.countedRejections, s.foreignCluster = 0, 0, nil
 	if h.session != 0 && (known == 0 || h.session == known) {
 		s.id = h.session
-		s.granted = time.Duration(h.timeoutMillis) * time.Millisecond
+		s.grantedTimeout = time.Duration(h.timeoutMillis) * time.Millisecond
 		s.mu.Unlock()
 		return nil
 	}
@@ -151,29 +151,29 @@ func (s *session) shook(h handshake) error {
 	return nil
 }
 
-// turnedAway counts handshakes without an answer. If a server is behind what the client has
+// handshakeRejected counts handshakes without an answer. If a server is behind what the client has
 // already seen, it closes the connection every time. go-zookeeper would try again forever,
 // and so would the Java client. We give up the session after twice its timeout.
 //
 // A server without a quorum does the same, but the session is still there when the quorum returns.
 // One that was given up would then hold /controller until it expires. So a controller counts only
 // the refusals of a server that says it is serving.
-func (s *session) turnedAway(server string, err error) {
+func (s *session) handshakeRejected(server string, err error) {
 	s.mu.Lock()
-	s.rejected++
-	overdue := s.id != 0 && time.Since(s.upAt) > 2*s.granted
-	n, resumes := s.rejected, s.id != 0
+	s.rejections++
+	overdue := s.id != 0 && time.Since(s.lastUpAt) > 2*s.grantedTimeout
+	n, resumes := s.rejections, s.id != 0
 	s.mu.Unlock()
-	s.c.noteError(err)
+	s.c.recordError(err)
 	if resumes && s.c.opt.ClusterID != "" && bits.OnesCount(uint(n)) == 1 { // ever more rarely
 		go s.checkForeignCluster(server)
 	}
 	counts := s.c.opt.Gate.mode != gateController || overdue && s.c.isServing(s.ctx, server)
 	s.mu.Lock()
 	if counts {
-		s.unwanted++
+		s.countedRejections++
 	}
-	stuck := overdue && s.unwanted >= minRejections
+	stuck := overdue && s.countedRejections >= minRejections
 	s.mu.Unlock()
 	if stuck {
 		s.end(fmt.Errorf("%w, %d times in a row: kstate opens a new session, because this server may have missed what the old one has seen", err, n))
@@ -186,12 +186,12 @@ const minRejections = 3
 
 // end marks the session as ended and wakes everybody who waits for it.
 func (s *session) end(err error) {
-	if !s.finish() {
+	if !s.markEnded() {
 		return
 	}
 	s.c.opt.logf("%v", err)
 	go func() {
-		<-s.made
+		<-s.clientSet
 		s.client.Close()
 	}()
 	s.c.sessionEnded(s, err)
@@ -199,7 +199,7 @@ func (s *session) end(err error) {
 
 // close closes the session and waits for go-zookeeper's goroutines.
 func (s *session) close() {
-	<-s.made
+	<-s.clientSet
 	s.mu.Lock()
 	up := s.link != nil
 	s.mu.Unlock()
@@ -207,20 +207,20 @@ func (s *session) close() {
 		s.cancel() // there is no server to tell
 	}
 	s.client.Close() // waits up to a second for the answer
-	s.finish()
-	<-s.ended
+	s.markEnded()
+	<-s.clientDone
 }
 
-// finish marks the session as ended and cuts its connection. It returns false if the session
+// markEnded marks the session as ended and cuts its connection. It returns false if the session
 // had ended before.
-func (s *session) finish() bool {
+func (s *session) markEnded() bool {
 	s.mu.Lock()
-	if s.over {
+	if s.ended {
 		s.mu.Unlock()
 		return false
 	}
-	s.over, s.link = true, nil
-	l := s.socket
+	s.ended, s.link = true, nil
+	l := s.lastDialed
 	s.notifyLocked()
 	s.mu.Unlock()
 	s.cancel()
@@ -235,10 +235,10 @@ func (s *session) notifyLocked() {
 	s.changed = make(chan struct{})
 }
 
-func (s *session) isOver() bool {
+func (s *session) hasEnded() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.over
+	return s.ended
 }
 
 func (s *session) zxid() int64 {
@@ -247,11 +247,11 @@ func (s *session) zxid() int64 {
 	return s.lastZxid
 }
 
-// ready waits for a usable link. It returns nil if the session ends, or ctx does.
-func (s *session) ready(ctx context.Context) *link {
+// awaitLink waits for a usable link. It returns nil if the session ends, or ctx does.
+func (s *session) awaitLink(ctx context.Context) *link {
 	for {
 		s.mu.Lock()
-		l, over, changed := s.link, s.over, s.changed
+		l, over, changed := s.link, s.ended, s.changed
 		s.mu.Unlock()
 		if over || l != nil {
 			return l
@@ -267,23 +267,23 @@ func (s *session) ready(ctx context.Context) *link {
 // linkUp makes a link usable. It runs on the link's reading goroutine.
 func (s *session) linkUp(l *link) {
 	s.mu.Lock()
-	if s.over {
+	if s.ended {
 		s.mu.Unlock()
 		return
 	}
-	first := !s.firstLink
-	s.firstLink, s.upAt = true, time.Now()
+	first := !s.wasConnected
+	s.wasConnected, s.lastUpAt = true, time.Now()
 	s.mu.Unlock()
 	s.c.linkUp(s, l, first) // before anybody can get a result from the link
 	s.mu.Lock()
-	if !s.over {
+	if !s.ended {
 		s.link = l
 	}
 	up := s.link == l
 	s.notifyLocked()
 	s.mu.Unlock()
 	if up {
-		s.c.tellMirrors(mirrorMessage{up: l})
+		s.c.notifyMirrors(mirrorMessage{up: l})
 	}
 }
 
@@ -294,10 +294,10 @@ func (s *session) linkDown(l *link, useless bool, err error) {
 	was := s.link == l
 	if was {
 		s.link = nil
-		s.upAt = time.Now()
+		s.lastUpAt = time.Now()
 		s.notifyLocked()
 	}
-	over := s.over
+	over := s.ended
 	s.mu.Unlock()
 	if err == nil {
 		err = fmt.Errorf("ZooKeeper %s: connection closed", l.server)
@@ -308,33 +308,33 @@ func (s *session) linkDown(l *link, useless bool, err error) {
 }
 
 // A step is one of the setup requests (the preamble) that are sent on each new connection to a server.
-type step struct {
+type preambleStep struct {
 	op   int32
 	body func(*encoder)
-	done func(answer)
+	done func(response)
 }
 
 // watchChunk is the size of the paths in one setWatches, as in the Java client. A server
 // refuses frames of more than 1 MiB.
-const watchChunk = 128 << 10
+const watchChunkBytes = 128 << 10
 
 // preamble is the first thing to send on a new link: the credentials, the watches to
 // re-arm, and a test for multiRead if we don't know the server yet. If something has
 // changed in the meantime, the server answers the watches with events.
-func (s *session) preamble(l *link) []step {
-	var steps []step
+func (s *session) preamble(l *link) []preambleStep {
+	var steps []preambleStep
 	if s.c.opt.SASL != nil {
-		steps = append(steps, loginStep)
+		steps = append(steps, loginProbeStep)
 	}
 	if digest := s.c.opt.Digest; digest != "" {
-		steps = append(steps, step{op: opAuth, body: func(e *encoder) {
+		steps = append(steps, preambleStep{op: opAuth, body: func(e *encoder) {
 			e.int32(0)
 			e.str("digest")
 			e.bytes([]byte(digest))
-		}, done: func(a answer) {
+		}, done: func(a response) {
 			if !a.lost && a.code != model.CodeOK {
 				err := fmt.Errorf("ZooKeeper %s refuses the digest login: %s", l.server, a.code)
-				s.c.authRefused(err)
+				s.c.failAuth(err)
 				l.close(err)
 			}
 		}})
@@ -343,53 +343,53 @@ func (s *session) preamble(l *link) []step {
 		steps = append(steps, s.clusterIDStep(l))
 	}
 	s.mu.Lock()
-	zxid, chunks := s.lastZxid, s.watches.chunks(watchChunk)
+	zxid, chunks := s.lastZxid, s.watches.chunks(watchChunkBytes)
 	s.mu.Unlock()
 	for _, w := range chunks {
-		steps = append(steps, step{op: opSetWatches, body: func(e *encoder) {
+		steps = append(steps, preambleStep{op: opSetWatches, body: func(e *encoder) {
 			e.int64(zxid)
 			e.strs(w.data)
 			e.strs(w.exist)
 			e.strs(w.child)
-		}, done: func(a answer) {
+		}, done: func(a response) {
 			if !a.lost && a.code != model.CodeOK {
 				l.close(fmt.Errorf("ZooKeeper %s refuses to restore the watches: %s", l.server, a.code))
 			}
 		}})
 	}
-	able, known := s.c.abilities.of(l.server)
+	able, known := s.c.support.lookup(l.server)
 	l.multiRead = able
 	if !known {
-		steps = append(steps, step{op: opMultiRead, body: func(e *encoder) {
+		steps = append(steps, preambleStep{op: opMultiRead, body: func(e *encoder) {
 			e.multiHeader(opGetData, false)
 			e.str("/")
 			e.bool(false)
 			e.multiHeader(opError, true)
-		}, done: func(a answer) {
+		}, done: func(a response) {
 			if err := decodeMultiRead(a, make([]read, 1), make([]value, 1)); err != nil {
-				l.broken(err)
+				l.closeMalformed(err)
 				return
 			}
-			l.multiRead = s.c.abilities.learn(l.server, a)
+			l.multiRead = s.c.support.learn(l.server, a)
 		}})
 	}
 	return steps
 }
 
-// frameCame counts a frame and updates the newest zxid. Events and pings don't count for
+// recordFrame counts a frame and updates the newest zxid. Events and pings don't count for
 // the zxid, because the answers that show their changes may still be on the way.
-func (s *session) frameCame(h replyHeader) uint64 {
+func (s *session) recordFrame(h replyHeader) uint64 {
 	if h.xid != xidEvent && h.xid != xidPing {
 		s.mu.Lock()
 		s.lastZxid = max(s.lastZxid, h.zxid)
 		s.mu.Unlock()
 	}
-	s.c.heard.Store(time.Now().UnixMilli())
-	return s.c.seq.Add(1)
+	s.c.lastFrameMillis.Store(time.Now().UnixMilli())
+	return s.c.frameSeq.Add(1)
 }
 
-// answered notes the watch that a read has armed, before the next frame is read.
-func (s *session) answered(f *flight, code model.Code) {
+// recordWatch notes the watch that a read has armed, before the next frame is read.
+func (s *session) recordWatch(f *clientRequest, code model.Code) {
 	if !f.watch {
 		return
 	}
@@ -406,17 +406,17 @@ func (s *session) answered(f *flight, code model.Code) {
 	}
 }
 
-// eventCame removes the watch that has fired. It returns false if there is none, for
+// consumeWatch removes the watch that has fired. It returns false if there is none, for
 // example because an earlier connection has already delivered the event.
-func (s *session) eventCame(ev event) bool {
+func (s *session) consumeWatch(ev event) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return ev.kind != 0 && s.watches.fire(ev)
 }
 
-// clientEvent is called by go-zookeeper for each event, on the reading goroutine, before
+// onClientEvent is called by go-zookeeper for each event, on the reading goroutine, before
 // the next frame is read.
-func (s *session) clientEvent(ev zk.Event) {
+func (s *session) onClientEvent(ev zk.Event) {
 	if ev.Type < zk.EventNodeCreated || ev.Type > zk.EventNodeChildrenChanged {
 		return
 	}
@@ -424,41 +424,41 @@ func (s *session) clientEvent(ev zk.Event) {
 	if !ok {
 		return
 	}
-	s.c.watchFired(path, model.WatchKind(ev.Type), s.c.seq.Load(), s.zxid())
+	s.c.watchFired(path, model.WatchKind(ev.Type), s.c.frameSeq.Load(), s.zxid())
 }
 
-// announcedFor finds the flight that belongs to a frame of go-zookeeper, or nil.
-func (s *session) announcedFor(op int32, body []byte) *flight {
-	f := s.announced.Load()
+// claimRequest finds the flight that belongs to a frame of go-zookeeper, or nil.
+func (s *session) claimRequest(op int32, body []byte) *clientRequest {
+	f := s.submitting.Load()
 	if f == nil || !f.matches(op, body) {
 		return nil
 	}
-	s.announced.Store(nil)
+	s.submitting.Store(nil)
 	return f
 }
 
-// launch gives a flight to go-zookeeper and waits until it is sent, or has failed. So
+// submit gives a flight to go-zookeeper and waits until it is sent, or has failed. So
 // requests are sent in the order of the launches, and while there is no connection, at most
 // one waits inside go-zookeeper.
-func (s *session) launch(f *flight) {
-	s.turn.Lock()
-	defer s.turn.Unlock()
-	s.announced.Store(f)
-	go f.fly(s.client)
+func (s *session) submit(f *clientRequest) {
+	s.submitMu.Lock()
+	defer s.submitMu.Unlock()
+	s.submitting.Store(f)
+	go f.run(s.client)
 	select {
 	case <-f.sent:
 	case <-f.done:
 	}
-	s.announced.Store(nil)
+	s.submitting.Store(nil)
 }
 
-// launchInWindow is launch, but it first waits until fewer requests than the window allows
+// submitInWindow is launch, but it first waits until fewer requests than the window allows
 // are in flight.
-func (s *session) launchInWindow(f *flight) {
-	s.c.window <- struct{}{}
-	s.launch(f)
+func (s *session) submitInWindow(f *clientRequest) {
+	s.c.windowSlots <- struct{}{}
+	s.submit(f)
 	go func() {
 		<-f.done
-		<-s.c.window
+		<-s.c.windowSlots
 	}()
 }

@@ -109,8 +109,8 @@ func TestMissedEventsComeBeforeResults(t *testing.T) {
 	dials.next(t, "the dial after the loss") // from now on the client doesn't write to the old link
 	l.set("/brokers/topics/t", "b")
 	l.seed("/brokers/ids/2", "/controller")
-	f := getFlight("/brokers/topics/t", false)
-	go c.session().launch(f) // it waits in the client's queue
+	f := newGetRequest("/brokers/topics/t", false)
+	go c.session().submit(f) // it waits in the client's queue
 	l.server.HealSession(session)
 	within(t, "the queued read", func() { <-f.done })
 	if string(f.data) != "b" {
@@ -150,7 +150,7 @@ func TestSetWatchesGoOutInChunks(t *testing.T) {
 	}
 	w.exist["/controller"] = true
 	n := 0
-	for _, s := range w.chunks(watchChunk) {
+	for _, s := range w.chunks(watchChunkBytes) {
 		size := 28
 		for _, list := range [][]string{s.data, s.exist, s.child} {
 			for _, p := range list {
@@ -158,7 +158,7 @@ func TestSetWatchesGoOutInChunks(t *testing.T) {
 				n++
 			}
 		}
-		if size > watchChunk {
+		if size > watchChunkBytes {
 			t.Errorf("a chunk of %d bytes", size)
 		}
 	}
@@ -170,7 +170,7 @@ func TestSetWatchesGoOutInChunks(t *testing.T) {
 	}
 }
 
-func newWatchTableChunks() []watchSet { w := newWatchTable(); return w.chunks(watchChunk) }
+func newWatchTableChunks() []watchSet { w := newWatchTable(); return w.chunks(watchChunkBytes) }
 
 // When a session ends, calls in flight fail, the next session waits for Proceed, and
 // nothing from the old session is sent in the new one.
@@ -190,12 +190,12 @@ func TestExpiryHandsOver(t *testing.T) {
 	fenced := call(set("/brokers/topics/t", "stale", 0), get("/brokers/topics/t"))
 	fenced.Fenced = true
 	go func() { results <- c.Do(fenced) }()
-	stale := newFlight(opSetData, "/brokers/topics/t", false, func(conn *zk.Conn, _ *flight) error {
+	stale := newClientRequest(opSetData, "/brokers/topics/t", false, func(conn *zk.Conn, _ *clientRequest) error {
 		_, err := conn.Set("/brokers/topics/t", []byte("stale"), -1)
 		return err
 	})
 	s := c.session()
-	go s.launch(stale) // it waits in the client's queue
+	go s.submit(stale) // it waits in the client's queue
 
 	l.store.Expire(old)
 	l.server.HealSession(old)
@@ -288,7 +288,7 @@ func TestStuckSessionIsGivenUp(t *testing.T) {
 // Ours must not.
 func TestReconnectIsImmediate(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
-	h := &hosts{s: &session{ctx: ctx}}
+	h := &hostProvider{s: &session{ctx: ctx}}
 	if err := h.Init([]string{"a:1"}); err != nil {
 		t.Fatal(err)
 	}
@@ -306,7 +306,7 @@ func TestReconnectIsImmediate(t *testing.T) {
 	h.Connected()
 	try() // it broke at once, so it still counts as a failure
 	h.Connected()
-	h.connected = h.connected.Add(-settled)
+	h.connectedAt = h.connectedAt.Add(-stableConnectionAge)
 	try()
 	ms := time.Millisecond
 	want := []time.Duration{0, 50 * ms, 100 * ms, 200 * ms, 400 * ms, 800 * ms, 1000 * ms, 1000 * ms, 0}
@@ -323,7 +323,7 @@ func TestReconnectIsImmediate(t *testing.T) {
 }
 
 func TestEveryServerGetsItsTurn(t *testing.T) {
-	h := &hosts{s: &session{ctx: context.Background()}}
+	h := &hostProvider{s: &session{ctx: context.Background()}}
 	if err := h.Init([]string{"a", "b", "c"}); err != nil {
 		t.Fatal(err)
 	}

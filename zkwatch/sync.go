@@ -25,21 +25,21 @@ func (c *Conn) Sync(ctx context.Context) error {
 		case c.State().Phase == Closed:
 			return fmt.Errorf("ZooKeeper %s: the connection is closed", c.address)
 		case limited.Err() != nil:
-			return fmt.Errorf("ZooKeeper %s: %w", c.address, c.silence(c.opt.SessionTimeout))
+			return fmt.Errorf("ZooKeeper %s: %w", c.address, c.timeoutError(c.opt.SessionTimeout))
 		case try == maxReadTries:
-			return c.keepsFailing(&PathError{Op: "sync", Path: path, Code: code})
+			return c.retriesExhaustedError(&PathError{Op: "sync", Path: path, Code: code})
 		}
 		sleep(limited, c.retryPause(try))
 	}
 }
 
 func (c *Conn) trySync(ctx context.Context, path string) model.Code {
-	l := c.session().ready(ctx)
+	l := c.session().awaitLink(ctx)
 	if l == nil {
 		return model.CodeConnectionLoss
 	}
-	answered := make(chan answer, 1)
-	l.send(opSync, func(e *encoder) { e.str(path) }, func(a answer) { answered <- a })
+	answered := make(chan response, 1)
+	l.send(opSync, func(e *encoder) { e.str(path) }, func(a response) { answered <- a })
 	select {
 	case a := <-answered:
 		if !a.lost {

@@ -10,40 +10,40 @@ import (
 // doesn't count as a response, because a server may grant sessions yet fail every request. The watchdog is
 // disabled for a controller's connection, whose calls wait indefinitely, as in Kafka.
 type watchdog struct {
-	limit time.Duration
-	until time.Time
-	paced bool        // time was added since the last answer
-	timer *time.Timer // nil: wait forever
+	limit    time.Duration
+	deadline time.Time
+	extended bool        // time was added since the last answer
+	timer    *time.Timer // nil: wait forever
 }
 
 // newWatchdog starts the clock. If nothing is answered in time, it calls giveUp with the reason.
 func (c *Conn) newWatchdog(giveUp func(error)) *watchdog {
 	p := &watchdog{limit: c.opt.SessionTimeout}
 	if c.opt.OnInput == nil {
-		p.until = time.Now().Add(p.limit)
-		p.timer = time.AfterFunc(p.limit, func() { giveUp(c.silence(p.limit)) })
+		p.deadline = time.Now().Add(p.limit)
+		p.timer = time.AfterFunc(p.limit, func() { giveUp(c.timeoutError(p.limit)) })
 	}
 	return p
 }
 
 // answered starts the clock again.
 func (p *watchdog) answered() {
-	p.paced = false
+	p.extended = false
 	p.reset(time.Now().Add(p.limit))
 }
 
-// pace adds the time that the rate limit takes, but only once for each answer. Otherwise a
+// extendOnce adds the time that the rate limit takes, but only once for each answer. Otherwise a
 // server that fails at once would never use up the rest.
-func (p *watchdog) pace(wait time.Duration) {
-	if !p.paced {
-		p.paced = true
-		p.reset(p.until.Add(wait))
+func (p *watchdog) extendOnce(wait time.Duration) {
+	if !p.extended {
+		p.extended = true
+		p.reset(p.deadline.Add(wait))
 	}
 }
 
 func (p *watchdog) reset(until time.Time) {
 	if p.timer != nil && p.timer.Stop() { // otherwise it has given up
-		p.until = until
+		p.deadline = until
 		p.timer.Reset(time.Until(until))
 	}
 }
@@ -54,8 +54,8 @@ func (p *watchdog) stop() {
 	}
 }
 
-// silence is the error after a time without an answer.
-func (c *Conn) silence(limit time.Duration) error {
+// timeoutError is the error after a time without an answer.
+func (c *Conn) timeoutError(limit time.Duration) error {
 	st := c.State()
 	err := st.Err
 	if err == nil {

@@ -267,7 +267,7 @@ func (w *walk) listed(r read, v *value) {
 
 // found tells that there are more znodes, the last at path, and ends the walk if they can't be real.
 func (w *walk) found(last string) {
-	w.c.opt.found(w.progress.Found)
+	w.c.opt.reportFound(w.progress.Found)
 	if err := w.c.checkEnd(last, w.progress.Found); err != nil {
 		w.stop(err)
 	}

@@ -15,19 +15,19 @@ import (
 // that have a persistent recursive watch.
 type watchTable struct {
 	data, exist, child map[string]bool
-	roots              []string
+	recursiveRoots     []string
 }
 
 func newWatchTable() watchTable {
 	return watchTable{data: map[string]bool{}, exist: map[string]bool{}, child: map[string]bool{}}
 }
 
-// oneShots is the number of one-shot watches.
-func (t *watchTable) oneShots() int { return len(t.data) + len(t.exist) + len(t.child) }
+// oneShotCount is the number of one-shot watches.
+func (t *watchTable) oneShotCount() int { return len(t.data) + len(t.exist) + len(t.child) }
 
 // fire removes the watches that an event uses up. It returns false if there were none.
 func (t *watchTable) fire(ev event) bool {
-	armed := t.below(ev.path)
+	armed := t.underRecursiveWatch(ev.path)
 	drop := func(m map[string]bool) {
 		armed = armed || m[ev.path]
 		delete(m, ev.path)
@@ -45,8 +45,8 @@ func (t *watchTable) fire(ev event) bool {
 	return armed
 }
 
-func (t *watchTable) below(path string) bool {
-	for _, root := range t.roots {
+func (t *watchTable) underRecursiveWatch(path string) bool {
+	for _, root := range t.recursiveRoots {
 		if rest, ok := strings.CutPrefix(path, root); ok && (rest == "" || rest[0] == '/' || root == "/") {
 			return true
 		}
