@@ -69,7 +69,7 @@ func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
 		switch {
 		case a.lost:
 			found <- list{err: fmt.Errorf("ZooKeeper %s: the connection broke while reading who may change %s", c.address, path)}
-		case failed(a.code):
+		case isReadFailure(a.code):
 			found <- list{err: &PathError{Op: "getACL", Path: model.JoinChroot(c.address.Chroot, path), Code: a.code}}
 		case a.code != model.CodeOK:
 			found <- list{}
@@ -117,7 +117,7 @@ func (c *Conn) WhoAmI(ctx context.Context) []string {
 	l.send(opWhoAmI, func(*encoder) {}, func(a response) {
 		var list []string
 		d := decoder{b: a.body}
-		for range d.count(8) {
+		for range d.vectorLen(8) {
 			list = append(list, d.str()+":"+string(d.buffer())) // the super user has no id
 		}
 		if d.err != nil {
@@ -136,11 +136,11 @@ func (c *Conn) WhoAmI(ctx context.Context) []string {
 // decodeACL reads the entries in an answer.
 func decodeACL(body []byte) (out []zk.ACL, err error) {
 	d := decoder{b: body}
-	for range d.count(12) {
+	for range d.vectorLen(12) {
 		out = append(out, zk.ACL{Perms: d.int32(), Scheme: d.str(), ID: d.str()})
 	}
 	if d.err != nil {
-		return nil, errAnswer(opGetACL, d.err)
+		return nil, malformedResponseError(opGetACL, d.err)
 	}
 	return out, nil
 }

@@ -265,7 +265,7 @@ func decodeMultiRead(a response, reads []read, values []value) error {
 			}
 			v.stat, v.dataLength = d.stat()
 		case kind == opGetChildren && reads[n].kind == readChildren:
-			v.children = d.strs()
+			v.children = d.sortedStrs()
 		default:
 			d.fail("an entry of type %d", kind)
 		}
@@ -275,7 +275,7 @@ func decodeMultiRead(a response, reads []read, values []value) error {
 		d.fail("%d entries instead of %d", n, len(values))
 	}
 	if d.err != nil {
-		return errAnswer(opMultiRead, d.err)
+		return malformedResponseError(opMultiRead, d.err)
 	}
 	return nil
 }

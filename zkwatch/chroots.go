@@ -11,8 +11,8 @@ import (
 
 // Limits on how deep FindChroots searches and how many znodes it lists.
 const (
-	searchDepth = 5
-	searchLists = 5000
+	maxSearchDepth    = 5
+	maxSearchListings = 5000
 )
 
 // FindChroots searches the whole ZooKeeper tree for Kafka clusters and returns their chroots in
@@ -29,7 +29,7 @@ func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
 			}
 			return nil
 		}
-		if strings.Count(r.path, "/") >= searchDepth {
+		if strings.Count(r.path, "/") >= maxSearchDepth {
 			return nil
 		}
 		kafka := slices.Contains(v.children, "brokers")
@@ -38,7 +38,7 @@ func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
 			path := model.ChildPath(r.path, name)
 			own := model.ParsePath("/"+name).Kind != model.UnknownZnode
 			isNoCluster := path == "/zookeeper" || strings.HasPrefix(path, model.LabChrootPrefix)
-			if isNoCluster || lists >= searchLists || (kafka && own && name != "brokers") {
+			if isNoCluster || lists >= maxSearchListings || (kafka && own && name != "brokers") {
 				continue
 			}
 			lists++

@@ -38,7 +38,7 @@ func (s *session) clusterIDStep(l *link) preambleStep {
 		if err == nil {
 			return
 		}
-		if !failed(a.code) { // asking again would not help, so Dial ends at once
+		if !isReadFailure(a.code) { // asking again would not help, so Dial ends at once
 			select {
 			case s.c.fatalErr <- err:
 			default:

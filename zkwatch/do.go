@@ -13,15 +13,15 @@ import (
 // maxRequest is the largest request that a server accepts with the default jute.maxbuffer.
 // If a request is larger, the server closes the connection, and we would send it again and
 // again.
-const maxRequest = 1048575
+const maxRequestBytes = 1048575
 
 // A unit is the part of a call that is sent as one ZooKeeper request. It is a single operation, a
 // fenced write or a transaction.
-type unit struct {
-	lo, hi   int // its ops in the call: lo to hi-1
-	flight   *clientRequest
-	tries    int
-	failures int // how many answers to this read were failures
+type callPart struct {
+	start, end int // its ops in the call: lo to hi-1
+	request    *clientRequest
+	tries      int
+	failures   int // how many answers to this read were failures
 }
 
 // Do executes the operations of a [model.Call] and waits for them to finish. The operations are
@@ -51,12 +51,12 @@ func (c *Conn) DoCounting(call *model.Call, count func(n int)) model.Result {
 
 // do is Do. acls has the lists of those new znodes that don't get the usual one. count may be nil.
 func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, count func(int)) model.Result {
-	d := &callState{c: c, call: call, acls: acls, count: count, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
+	d := &callState{c: c, call: call, acls: acls, onCount: count, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
 	d.watchdog = c.newWatchdog(d.giveUp)
 	defer d.watchdog.stop()
 	for lo := 0; lo < len(call.Ops); {
 		hi := lo
-		for hi < len(call.Ops) && d.bulky(hi) {
+		for hi < len(call.Ops) && d.batchable(hi) {
 			hi++
 		}
 		if hi-lo > 1 {
@@ -64,9 +64,9 @@ func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, count func(int)) m
 			lo = hi
 			continue
 		}
-		for hi = lo; hi < len(call.Ops) && !(d.bulky(hi) && hi+1 < len(call.Ops) && d.bulky(hi+1)); hi++ {
+		for hi = lo; hi < len(call.Ops) && !(d.batchable(hi) && hi+1 < len(call.Ops) && d.batchable(hi+1)); hi++ {
 		}
-		d.pipeline(d.units(lo, hi))
+		d.pipeline(d.split(lo, hi))
 		lo = hi
 	}
 	return model.Result{At: time.Now().UnixMilli(), Ops: d.results}
@@ -77,7 +77,7 @@ type callState struct {
 	c       *Conn
 	call    *model.Call
 	acls    map[string][]zk.ACL
-	count   func(int)
+	onCount func(int)
 	sess    *session // all ops run in this session
 	results []model.OpResult
 	*watchdog
@@ -91,16 +91,16 @@ func (d *callState) giveUp(err error) {
 	d.sess.end(err)
 }
 
-// watches reports whether an op arms a watch.
-func (d *callState) watches(op *model.Op) bool { return op.Watch && d.c.opt.OnInput != nil }
+// setsWatch reports whether an op arms a watch.
+func (d *callState) setsWatch(op *model.Op) bool { return op.Watch && d.c.opt.OnInput != nil }
 
-// bulky reports whether an op may be read together with others, in one request.
-func (d *callState) bulky(i int) bool {
+// batchable reports whether an op may be read together with others, in one request.
+func (d *callState) batchable(i int) bool {
 	op := &d.call.Ops[i]
-	return op.Kind == model.OpGet && !d.watches(op) && !d.call.Atomic
+	return op.Kind == model.OpGet && !d.setsWatch(op) && !d.call.Atomic
 }
 
-func (d *callState) fail(lo, hi int, code model.Code) {
+func (d *callState) setFailed(lo, hi int, code model.Code) {
 	for i := lo; i < hi; i++ {
 		d.results[i] = model.OpResult{Code: code}
 		if d.fenced(i) {
@@ -113,24 +113,24 @@ func (d *callState) fenced(i int) bool {
 	return d.call.Fenced && !d.call.Atomic && d.call.Ops[i].Kind.Writes()
 }
 
-// units makes requests of some ops. An op that can't be sent gets its result here.
-func (d *callState) units(lo, hi int) []*unit {
+// split makes requests of some ops. An op that can't be sent gets its result here.
+func (d *callState) split(lo, hi int) []*callPart {
 	if d.call.Atomic {
-		if lo == hi || !d.sendable(lo, hi) {
+		if lo == hi || !d.checkSendable(lo, hi) {
 			return nil
 		}
-		return []*unit{{lo: lo, hi: hi}}
+		return []*callPart{{start: lo, end: hi}}
 	}
-	units := make([]*unit, 0, hi-lo)
+	units := make([]*callPart, 0, hi-lo)
 	for i := lo; i < hi; i++ {
-		if d.sendable(i, i+1) {
-			units = append(units, &unit{lo: i, hi: i + 1})
+		if d.checkSendable(i, i+1) {
+			units = append(units, &callPart{start: i, end: i + 1})
 		}
 	}
 	return units
 }
 
-func (d *callState) sendable(lo, hi int) bool {
+func (d *callState) checkSendable(lo, hi int) bool {
 	var writes []model.Op
 	size := 64
 	for _, op := range d.call.Ops[lo:hi] {
@@ -138,14 +138,14 @@ func (d *callState) sendable(lo, hi int) bool {
 			writes = append(writes, op)
 		} else if d.call.Atomic && op.Kind != model.OpCheck {
 			d.c.opt.logf("%s: %s cannot be part of a transaction", d.call.Purpose, op.String())
-			d.fail(lo, hi, model.CodeBadArguments)
+			d.setFailed(lo, hi, model.CodeBadArguments)
 			return false
 		}
 		size += len(d.c.address.Chroot) + len(op.Path) + len(op.Data) + 128
 	}
-	if size > maxRequest {
-		d.c.opt.logf("%s: did not send %s, because it has %d bytes and ZooKeeper accepts only %d", d.call.Purpose, describe(d.call.Ops[lo:hi]), size, maxRequest)
-		d.fail(lo, hi, model.CodeMarshallingError)
+	if size > maxRequestBytes {
+		d.c.opt.logf("%s: did not send %s, because it has %d bytes and ZooKeeper accepts only %d", d.call.Purpose, describeOps(d.call.Ops[lo:hi]), size, maxRequestBytes)
+		d.setFailed(lo, hi, model.CodeMarshallingError)
 		return false
 	}
 	if len(writes) == 0 {
@@ -153,15 +153,15 @@ func (d *callState) sendable(lo, hi int) bool {
 	}
 	if err := d.c.opt.Gate.Allow(writes...); err != nil {
 		d.c.opt.logf("%v", err)
-		d.refuse(lo, hi)
+		d.setRejected(lo, hi)
 		return false
 	}
 	return true
 }
 
-// refuse sets the results of ops that the gate refused. Check stays OK: nobody looked at
+// setRejected sets the results of ops that the gate refused. Check stays OK: nobody looked at
 // the fence.
-func (d *callState) refuse(lo, hi int) {
+func (d *callState) setRejected(lo, hi int) {
 	for i := lo; i < hi; i++ {
 		d.results[i] = model.OpResult{Code: model.CodeReadOnlyMode}
 	}
@@ -169,11 +169,11 @@ func (d *callState) refuse(lo, hi int) {
 
 // pipeline sends the requests in order, with many in flight, until all are answered.
 // Kafka: KafkaZkClient.retryRequestsUntilConnected.
-func (d *callState) pipeline(units []*unit) {
+func (d *callState) pipeline(units []*callPart) {
 	for len(units) > 0 {
 		if d.sess.awaitLink(context.Background()) == nil {
 			for _, u := range units {
-				d.fail(u.lo, u.hi, model.CodeSessionExpired)
+				d.setFailed(u.start, u.end, model.CodeSessionExpired)
 			}
 			return
 		}
@@ -182,36 +182,36 @@ func (d *callState) pipeline(units []*unit) {
 }
 
 // sendAll sends requests until the link breaks, and returns those that have no answer.
-func (d *callState) sendAll(units []*unit) []*unit {
-	var launched, again []*unit
+func (d *callState) sendAll(units []*callPart) []*callPart {
+	var launched, again []*callPart
 	for i, u := range units {
 		if d.sess.isDown() {
 			again = units[i:]
 			break
 		}
 		u.tries++
-		if u.flight != nil && u.flight.lost && d.c.opt.OnResend != nil {
-			d.c.opt.OnResend(Resend{Purpose: d.call.Purpose, Ops: d.call.Ops[u.lo:u.hi], Attempt: u.tries})
+		if u.request != nil && u.request.lost && d.c.opt.OnResend != nil {
+			d.c.opt.OnResend(Resend{Purpose: d.call.Purpose, Ops: d.call.Ops[u.start:u.end], Attempt: u.tries})
 		}
-		u.flight = d.flight(u)
-		d.sess.submitInWindow(u.flight)
+		u.request = d.newRequest(u)
+		d.sess.submitInWindow(u.request)
 		launched = append(launched, u)
 	}
-	var lost []*unit
+	var lost []*callPart
 	var pause time.Duration
 	readsOnly := !d.call.Writes() && !d.call.Atomic
 	for _, u := range launched {
-		<-u.flight.done
+		<-u.request.done
 		switch {
-		case readsOnly && !u.flight.lost && failed(u.flight.code) && u.failures+1 < maxReadTries:
+		case readsOnly && !u.request.lost && isReadFailure(u.request.code) && u.failures+1 < maxReadTries:
 			u.failures++
 			pause = max(pause, d.c.retryPause(u.failures))
 			lost = append(lost, u)
-		case !u.flight.lost:
+		case !u.request.lost:
 			d.answered()
-			d.settle(u)
+			d.storeResults(u)
 		case d.c.opt.Gate.mode == gateAdmin && d.call.Writes():
-			d.fail(u.lo, u.hi, model.CodeConnectionLoss) // the permit is used up, so it can't be sent again
+			d.setFailed(u.start, u.end, model.CodeConnectionLoss) // the permit is used up, so it can't be sent again
 		default:
 			lost = append(lost, u)
 		}
@@ -229,23 +229,23 @@ func (s *session) isDown() bool {
 	return s.link == nil
 }
 
-func (d *callState) flight(u *unit) *clientRequest {
-	op := &d.call.Ops[u.lo]
+func (d *callState) newRequest(u *callPart) *clientRequest {
+	op := &d.call.Ops[u.start]
 	path := model.JoinChroot(d.c.address.Chroot, op.Path)
 	switch {
 	case d.call.Atomic:
-		return newMultiRequest(d.requests(u, nil))
-	case d.fenced(u.lo):
+		return newMultiRequest(d.appendMultiOps(u, nil))
+	case d.fenced(u.start):
 		fence := &zk.CheckVersionRequest{Path: model.JoinChroot(d.c.address.Chroot, model.ControllerEpochPath), Version: d.call.Epoch}
-		return newMultiRequest(d.requests(u, []any{fence}))
+		return newMultiRequest(d.appendMultiOps(u, []any{fence}))
 	}
 	switch op.Kind {
 	case model.OpGet:
-		return newGetRequest(path, d.watches(op))
+		return newGetRequest(path, d.setsWatch(op))
 	case model.OpExists:
-		return newExistsRequest(path, d.watches(op))
+		return newExistsRequest(path, d.setsWatch(op))
 	case model.OpChildren:
-		return newChildrenRequest(path, d.watches(op))
+		return newChildrenRequest(path, d.setsWatch(op))
 	case model.OpCreate:
 		return newClientRequest(opCreate, path, false, func(conn *zk.Conn, _ *clientRequest) error {
 			_, err := conn.Create(path, op.Data, createFlags(op), d.acl(op.Path))
@@ -275,9 +275,9 @@ func newMultiRequest(requests []any) *clientRequest {
 	})
 }
 
-// requests converts the ops of a unit for go-zookeeper's Multi.
-func (d *callState) requests(u *unit, list []any) []any {
-	for i := u.lo; i < u.hi; i++ {
+// appendMultiOps converts the ops of a unit for go-zookeeper's Multi.
+func (d *callState) appendMultiOps(u *callPart, list []any) []any {
+	for i := u.start; i < u.end; i++ {
 		op := &d.call.Ops[i]
 		path := model.JoinChroot(d.c.address.Chroot, op.Path)
 		switch op.Kind {
@@ -308,12 +308,12 @@ func (d *callState) acl(path string) []zk.ACL {
 	if list, ok := d.acls[path]; ok {
 		return list
 	}
-	return d.c.acl(path)
+	return d.c.defaultACL(path)
 }
 
-// acl is the usual access control list for a new znode. The path is without the chroot.
+// defaultACL is the usual access control list for a new znode. The path is without the chroot.
 // Kafka: ZkData.defaultAcls.
-func (c *Conn) acl(path string) []zk.ACL {
+func (c *Conn) defaultACL(path string) []zk.ACL {
 	if !c.opt.SetACL || path == model.ConsumersPath {
 		return zk.WorldACL(zk.PermAll)
 	}
@@ -324,38 +324,38 @@ func (c *Conn) acl(path string) []zk.ACL {
 	return acl
 }
 
-// settle turns the answer to a request into the results of its ops.
-func (d *callState) settle(u *unit) {
-	f := u.flight
+// storeResults turns the answer to a request into the results of its ops.
+func (d *callState) storeResults(u *callPart) {
+	f := u.request
 	o := f.reply.Load()
 	if o != nil && o.code == model.CodeReadOnlyMode {
-		d.refuse(u.lo, u.hi)
+		d.setRejected(u.start, u.end)
 		return
 	}
 	if f.op != opMulti {
-		d.results[u.lo] = model.OpResult{Code: f.code, Data: f.data, Stat: f.stat, Children: f.children}
+		d.results[u.start] = model.OpResult{Code: f.code, Data: f.data, Stat: f.stat, Children: f.children}
 		if f.code != model.CodeOK {
-			d.results[u.lo] = model.OpResult{Code: f.code}
+			d.results[u.start] = model.OpResult{Code: f.code}
 		} else if f.op == opCreate {
-			d.results[u.lo].Stat = d.createdStat(u.lo, o.zxid)
+			d.results[u.start].Stat = d.createdStat(u.start, o.zxid)
 		}
 		return
 	}
 	fences := 0
-	if d.fenced(u.lo) {
+	if d.fenced(u.start) {
 		fences = 1
 	}
-	if len(o.entries) != fences+u.hi-u.lo {
+	if len(o.entries) != fences+u.end-u.start {
 		code := o.code
 		if code == model.CodeOK {
 			code = model.CodeRuntimeInconsistency
-			d.c.opt.logf("ZooKeeper %s: a transaction of %d operations got %d results", d.c.address, fences+u.hi-u.lo, len(o.entries))
+			d.c.opt.logf("ZooKeeper %s: a transaction of %d operations got %d results", d.c.address, fences+u.end-u.start, len(o.entries))
 		}
-		d.fail(u.lo, u.hi, code)
+		d.setFailed(u.start, u.end, code)
 		return
 	}
-	for i := u.lo; i < u.hi; i++ {
-		at := fences + i - u.lo
+	for i := u.start; i < u.end; i++ {
+		at := fences + i - u.start
 		r := model.OpResult{Code: o.entries[at]}
 		if fences == 1 {
 			r.Check = o.entries[0]
@@ -393,7 +393,7 @@ func (d *callState) readMany(lo, hi int) {
 		l := d.sess.awaitLink(context.Background())
 		if l == nil {
 			for _, r := range missing {
-				d.fail(r.index, r.index+1, model.CodeSessionExpired)
+				d.setFailed(r.index, r.index+1, model.CodeSessionExpired)
 			}
 			return
 		}
@@ -427,8 +427,8 @@ func (d *callState) readOnce(l *link, reads []read) (lost []read) {
 				d.results[r.index] = model.OpResult{Code: v.code, Data: v.data, Stat: v.stat}
 				answered++
 			}
-			if d.count != nil {
-				d.count(answered)
+			if d.onCount != nil {
+				d.onCount(answered)
 			}
 			b.landed(batch)
 		}

@@ -76,7 +76,7 @@ func (f *clientRequest) matches(op int32, body []byte) bool {
 		return true
 	}
 	d := decoder{b: body}
-	return bytes.Equal(d.raw(), []byte(f.path))
+	return bytes.Equal(d.strBytes(), []byte(f.path))
 }
 
 func (f *clientRequest) setStat(st *zk.Stat) {

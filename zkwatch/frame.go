@@ -39,13 +39,13 @@ const (
 
 // Reserved xids (request IDs). The link numbers its own requests downward from privateXids.
 const (
-	xidEvent    int32 = -1
-	xidPing     int32 = -2
-	privateXids int32 = -1000
+	xidEvent        int32 = -1
+	xidPing         int32 = -2
+	firstPrivateXid int32 = -1000
 )
 
 // recursiveMode tells addWatch that the watch stays and covers the whole subtree.
-const recursiveMode int32 = 1
+const persistentRecursiveMode int32 = 1
 
 const statSize = 68
 
@@ -153,8 +153,8 @@ func (d *decoder) buffer() []byte {
 	return d.take(int(n), "a buffer")
 }
 
-// raw is a string, as a slice of the frame. A null string is an error.
-func (d *decoder) raw() []byte {
+// strBytes is a string, as a slice of the frame. A null string is an error.
+func (d *decoder) strBytes() []byte {
 	n := d.int32()
 	if d.err != nil {
 		return nil
@@ -166,11 +166,11 @@ func (d *decoder) raw() []byte {
 	return d.take(int(n), "a string")
 }
 
-func (d *decoder) str() string { return string(d.raw()) }
+func (d *decoder) str() string { return string(d.strBytes()) }
 
-// count is the length of a vector. size is the least number of bytes that an element takes:
+// vectorLen is the length of a vector. size is the least number of bytes that an element takes:
 // it catches a length that can't be true.
-func (d *decoder) count(size int) int {
+func (d *decoder) vectorLen(size int) int {
 	n := d.int32()
 	switch {
 	case d.err != nil:
@@ -185,9 +185,9 @@ func (d *decoder) count(size int) int {
 	return int(n)
 }
 
-// strs is a sorted vector of strings.
-func (d *decoder) strs() []string {
-	out := make([]string, 0, d.count(4))
+// sortedStrs is a sorted vector of strings.
+func (d *decoder) sortedStrs() []string {
+	out := make([]string, 0, d.vectorLen(4))
 	for range cap(out) {
 		out = append(out, d.str())
 	}
@@ -199,8 +199,8 @@ func (d *decoder) strs() []string {
 }
 
 func (d *decoder) skipStrs() {
-	for range d.count(4) {
-		d.raw()
+	for range d.vectorLen(4) {
+		d.strBytes()
 	}
 }
 

@@ -14,16 +14,16 @@ import (
 // the connection checks every outgoing frame again so that a bug elsewhere can't cause a forbidden
 // write. The zero Gate allows no writes.
 type Gate struct {
-	mode    gateMode
-	own     string // the broker znode that an Outsider may write
-	mu      sync.Mutex
-	tickets [][]model.Op // Admin: transactions that may be sent, each once
+	mode       gateMode
+	brokerPath string // the broker znode that an Outsider may write
+	mu         sync.Mutex
+	permits    [][]model.Op // Admin: transactions that may be sent, each once
 }
 
 type gateMode uint8
 
 const (
-	gateClosed gateMode = iota
+	gateReadOnly gateMode = iota
 	gateController
 	gateAdmin
 	gateLab
@@ -42,7 +42,7 @@ func Controller() *Gate { return &Gate{mode: gateController} }
 // Outsider returns a gate for a controller that is not a broker. In addition to the writes that
 // [Controller] allows, it permits registering under /brokers/ids with the given ID, because brokers
 // look up the controller's address there.
-func Outsider(id int32) *Gate { return &Gate{mode: gateController, own: model.BrokerIDPath(id)} }
+func Outsider(id int32) *Gate { return &Gate{mode: gateController, brokerPath: model.BrokerIDPath(id)} }
 
 // Admin returns a gate that allows only the writes passed to [Gate.Permit], each at most once.
 func Admin() *Gate { return &Gate{mode: gateAdmin} }
@@ -66,7 +66,7 @@ func (e *GateError) Error() string {
 	return fmt.Sprintf("%s was not sent: %s (write gate: %s)", e.What, e.Reason, e.Gate)
 }
 
-func (g *Gate) refuse(what, format string, args ...any) error {
+func (g *Gate) reject(what, format string, args ...any) error {
 	return &GateError{Gate: g.String(), What: what, Reason: fmt.Sprintf(format, args...)}
 }
 
@@ -78,19 +78,19 @@ func (g *Gate) refuse(what, format string, args ...any) error {
 // result is CONNECTIONLOSS and the write may or may not have been applied.
 func (g *Gate) Permit(ops ...model.Op) error {
 	if g.mode != gateAdmin {
-		return g.refuse(describe(ops), "writes can be confirmed only in admin mode")
+		return g.reject(describeOps(ops), "writes can be confirmed only in admin mode")
 	}
 	if len(ops) == 0 {
-		return g.refuse("nothing", "there is nothing to confirm")
+		return g.reject("nothing", "there is nothing to confirm")
 	}
 	for i := range ops {
 		if !ops[i].Kind.Writes() {
-			return g.refuse(describe(ops), "only writes need to be confirmed")
+			return g.reject(describeOps(ops), "only writes need to be confirmed")
 		}
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.tickets = append(g.tickets, slices.Clone(ops))
+	g.permits = append(g.permits, slices.Clone(ops))
 	return nil
 }
 
@@ -99,54 +99,54 @@ func (g *Gate) Permit(ops ...model.Op) error {
 func (g *Gate) Allow(ops ...model.Op) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	_, err := g.find(ops)
+	_, err := g.checkLocked(ops)
 	return err
 }
 
-// pass is Allow for a write that is being sent: it uses up the permit.
-func (g *Gate) pass(ops []model.Op) error {
+// allowAndConsume is Allow for a write that is being sent: it uses up the permit.
+func (g *Gate) allowAndConsume(ops []model.Op) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	at, err := g.find(ops)
+	at, err := g.checkLocked(ops)
 	if err == nil && at >= 0 {
-		g.tickets = slices.Delete(g.tickets, at, at+1)
+		g.permits = slices.Delete(g.permits, at, at+1)
 	}
 	return err
 }
 
-// find is the index of the permit for the ops. It is -1 if they need none, or with an error.
+// checkLocked is the index of the permit for the ops. It is -1 if they need none, or with an error.
 // The lock is held.
-func (g *Gate) find(ops []model.Op) (int, error) {
+func (g *Gate) checkLocked(ops []model.Op) (int, error) {
 	switch g.mode {
 	case gateController:
 		for i := range ops {
-			if g.own != "" && ops[i].Path == g.own && (ops[i].Kind != model.OpCreate || ops[i].Ephemeral) {
+			if g.brokerPath != "" && ops[i].Path == g.brokerPath && (ops[i].Kind != model.OpCreate || ops[i].Ephemeral) {
 				continue
 			}
-			if reason := controllerMay(&ops[i]); reason != "" {
-				return -1, g.refuse(ops[i].String(), "%s", reason)
+			if reason := controllerRejection(&ops[i]); reason != "" {
+				return -1, g.reject(ops[i].String(), "%s", reason)
 			}
 		}
 		if len(ops) == 0 {
-			return -1, g.refuse("an empty transaction", "a controller never does that")
+			return -1, g.reject("an empty transaction", "a controller never does that")
 		}
 		return -1, nil
 	case gateLab:
 		for i := range ops {
 			if err := model.CheckPath(ops[i].Path); err != nil {
-				return -1, g.refuse(ops[i].String(), "ZooKeeper has no such path: %v", err)
+				return -1, g.reject(ops[i].String(), "ZooKeeper has no such path: %v", err)
 			}
 		}
 		return -1, nil
 	case gateAdmin:
-		for i, t := range g.tickets {
+		for i, t := range g.permits {
 			if slices.EqualFunc(t, ops, sameWrite) {
 				return i, nil
 			}
 		}
-		return -1, g.refuse(describe(ops), "nobody has confirmed this write")
+		return -1, g.reject(describeOps(ops), "nobody has confirmed this write")
 	}
-	return -1, g.refuse(describe(ops), "kstate only reads here")
+	return -1, g.reject(describeOps(ops), "kstate only reads here")
 }
 
 func sameWrite(a, b model.Op) bool {
@@ -165,7 +165,7 @@ func sameWrite(a, b model.Op) bool {
 // sameData treats null data and empty data as different.
 func sameData(a, b []byte) bool { return (a == nil) == (b == nil) && bytes.Equal(a, b) }
 
-func describe(ops []model.Op) string {
+func describeOps(ops []model.Op) string {
 	var parts []string
 	for i := range ops {
 		parts = append(parts, ops[i].String())
@@ -177,10 +177,10 @@ func describe(ops []model.Op) string {
 }
 
 // verbs is a bit set of write operations (create, set and delete).
-type verbs uint8
+type writeSet uint8
 
 const (
-	mayCreate verbs = 1 << iota
+	mayCreate writeSet = 1 << iota
 	maySet
 	mayDelete
 )
@@ -188,7 +188,7 @@ const (
 // controllerWrites says which kinds of znodes a controller may write, and how.
 // Kafka: the callers of KafkaZkClient in KafkaController, its state machines,
 // TopicDeletionManager, and ZkAdminManager for the topic requests it serves.
-var controllerWrites = map[model.ZnodeKind]verbs{
+var controllerWrites = map[model.ZnodeKind]writeSet{
 	model.ControllerZnode:               mayCreate | mayDelete,
 	model.ControllerEpochZnode:          mayCreate | maySet,
 	model.TopicZnode:                    mayCreate | maySet | mayDelete,
@@ -204,11 +204,11 @@ var controllerWrites = map[model.ZnodeKind]verbs{
 	model.ProducerIDBlockZnode:          mayCreate | maySet,
 }
 
-var kindVerb = map[model.OpKind]verbs{model.OpCreate: mayCreate, model.OpSet: maySet, model.OpDelete: mayDelete}
+var writeSetOf = map[model.OpKind]writeSet{model.OpCreate: mayCreate, model.OpSet: maySet, model.OpDelete: mayDelete}
 
-// controllerMay returns why a controller may not do a write, or "".
-func controllerMay(op *model.Op) string {
-	verb := kindVerb[op.Kind]
+// controllerRejection returns why a controller may not do a write, or "".
+func controllerRejection(op *model.Op) string {
+	verb := writeSetOf[op.Kind]
 	if verb == 0 {
 		return "it is not a write"
 	}

@@ -11,29 +11,29 @@ import (
 
 // harmless are the operations that write nothing. All others count as writes, also unknown
 // ones.
-var harmless = map[int32]bool{
+var nonWritingOps = map[int32]bool{
 	opExists: true, opGetData: true, opGetACL: true, opGetChildren: true, opSync: true, opPing: true, opGetChildren2: true,
 	opCheckWatches: true, opRemoveWatch: true, opMultiRead: true, opAuth: true, opSetWatches: true, opEphemerals: true,
 	opCountAll: true, opSetWatches2: true, opAddWatch: true, opWhoAmI: true, opSASL: true, opClose: true,
 }
 
-// admit decides on one outgoing frame. body is what follows the header, and its paths have
+// admitFrame decides on one outgoing frame. body is what follows the header, and its paths have
 // the chroot. If the frame needs a permit, that is used up.
-func (g *Gate) admit(op int32, body []byte, chroot string) error {
-	if harmless[op] {
+func (g *Gate) admitFrame(op int32, body []byte, chroot string) error {
+	if nonWritingOps[op] {
 		return nil
 	}
-	if g.mode == gateClosed {
-		return g.refuse(opName(op), "kstate only reads here")
+	if g.mode == gateReadOnly {
+		return g.reject(opName(op), "kstate only reads here")
 	}
 	if g.mode == gateLab && !strings.HasPrefix(chroot, model.LabChrootPrefix) {
-		return g.refuse(opName(op), "the connection is not in the chroot of a lab")
+		return g.reject(opName(op), "the connection is not in the chroot of a lab")
 	}
-	ops, err := writesOf(op, body, chroot)
+	ops, err := decodeWrites(op, body, chroot)
 	if err != nil {
-		return g.refuse(opName(op), "%v", err)
+		return g.reject(opName(op), "%v", err)
 	}
-	return g.pass(ops)
+	return g.allowAndConsume(ops)
 }
 
 // Guard wraps another ZooKeeper client's newly opened connection so that the gate checks its
@@ -45,9 +45,9 @@ func (g *Gate) Guard(conn net.Conn, chroot string) net.Conn {
 
 type guardedConn struct {
 	net.Conn
-	gate    *Gate
-	chroot  string
-	greeted bool // the request for a session, which has no header, has been sent
+	gate          *Gate
+	chroot        string
+	handshakeSent bool // the request for a session, which has no header, has been sent
 }
 
 func (c *guardedConn) Write(p []byte) (int, error) {
@@ -55,23 +55,23 @@ func (c *guardedConn) Write(p []byte) (int, error) {
 	var err error
 	switch {
 	case len(p) < head || int(binary.BigEndian.Uint32(p)) != len(p)-4:
-		err = c.gate.refuse("a request", "it is not one whole frame")
-	case c.greeted:
-		err = c.gate.admit(int32(binary.BigEndian.Uint32(p[8:])), p[head:], c.chroot)
+		err = c.gate.reject("a request", "it is not one whole frame")
+	case c.handshakeSent:
+		err = c.gate.admitFrame(int32(binary.BigEndian.Uint32(p[8:])), p[head:], c.chroot)
 	}
 	if err != nil {
 		c.Conn.Close()
 		return 0, err
 	}
-	c.greeted = true
+	c.handshakeSent = true
 	return c.Conn.Write(p)
 }
 
-// writesOf decodes the writes in a frame. It knows only the kinds that we send.
-func writesOf(op int32, body []byte, chroot string) ([]model.Op, error) {
+// decodeWrites decodes the writes in a frame. It knows only the kinds that we send.
+func decodeWrites(op int32, body []byte, chroot string) ([]model.Op, error) {
 	d := decoder{b: body}
 	if op != opMulti {
-		w, err := writeOf(op, &d, chroot)
+		w, err := decodeWrite(op, &d, chroot)
 		if err != nil {
 			return nil, err
 		}
@@ -88,11 +88,11 @@ func writesOf(op int32, body []byte, chroot string) ([]model.Op, error) {
 			return ops, nil
 		}
 		if kind == opCheck {
-			d.raw()
+			d.strBytes()
 			d.int32()
 			continue
 		}
-		w, err := writeOf(kind, &d, chroot)
+		w, err := decodeWrite(kind, &d, chroot)
 		if err != nil {
 			return nil, err
 		}
@@ -100,16 +100,16 @@ func writesOf(op int32, body []byte, chroot string) ([]model.Op, error) {
 	}
 }
 
-func writeOf(op int32, d *decoder, chroot string) (model.Op, error) {
+func decodeWrite(op int32, d *decoder, chroot string) (model.Op, error) {
 	var w model.Op
 	path := d.str()
 	switch op {
 	case opCreate:
 		w = model.Op{Kind: model.OpCreate, Data: d.buffer()}
-		for range d.count(12) { // the access control list
+		for range d.vectorLen(12) { // the access control list
 			d.int32()
-			d.raw()
-			d.raw()
+			d.strBytes()
+			d.strBytes()
 		}
 		flags := d.int32()
 		if flags != 0 && flags != flagEphemeral && flags != flagSequential {

@@ -51,20 +51,20 @@ func TestGateKnowsEveryOperation(t *testing.T) {
 	admin := Admin()
 	for _, op := range ops {
 		body := frameBody(op, allowed)
-		if err := ReadOnly().admit(op, body, ""); (err == nil) != reads[op] {
+		if err := ReadOnly().admitFrame(op, body, ""); (err == nil) != reads[op] {
 			t.Errorf("read-only, op %d: %v", op, err)
 		}
-		if err := new(Gate).admit(op, body, ""); (err == nil) != reads[op] {
+		if err := new(Gate).admitFrame(op, body, ""); (err == nil) != reads[op] {
 			t.Errorf("zero gate, op %d: %v", op, err)
 		}
-		if err := Controller().admit(op, body, ""); (err == nil) != (reads[op] || writes[op]) {
+		if err := Controller().admitFrame(op, body, ""); (err == nil) != (reads[op] || writes[op]) {
 			t.Errorf("controller, op %d: %v", op, err)
 		}
-		if err := admin.admit(op, body, ""); (err == nil) != reads[op] {
+		if err := admin.admitFrame(op, body, ""); (err == nil) != reads[op] {
 			t.Errorf("admin without a permit, op %d: %v", op, err)
 		}
 		for cut := range len(body) {
-			if err := Controller().admit(op, body[:cut], ""); writes[op] && err == nil {
+			if err := Controller().admitFrame(op, body[:cut], ""); writes[op] && err == nil {
 				t.Errorf("controller, op %d cut to %d bytes passed", op, cut)
 			}
 		}
@@ -141,7 +141,7 @@ func TestGateRefusesOtherKindsOfZnodes(t *testing.T) {
 	for flags := range byte(7) {
 		body := frameBody(opCreate, "/brokers/topics/t")
 		body[len(body)-1] = flags
-		if err := Controller().admit(opCreate, body, ""); (err == nil) != (flags == 0) {
+		if err := Controller().admitFrame(opCreate, body, ""); (err == nil) != (flags == 0) {
 			t.Errorf("flags %d: %v", flags, err)
 		}
 	}
@@ -150,16 +150,16 @@ func TestGateRefusesOtherKindsOfZnodes(t *testing.T) {
 func TestGateSeesThroughTheChroot(t *testing.T) {
 	g := Controller()
 	const inside = "/controller_epoch"
-	if err := g.admit(opSetData, frameBody(opSetData, "/k"+inside), "/k"); err != nil {
+	if err := g.admitFrame(opSetData, frameBody(opSetData, "/k"+inside), "/k"); err != nil {
 		t.Error(err)
 	}
 	for _, path := range []string{inside, "/kk" + inside, "/k", "/other" + inside} {
-		if err := g.admit(opSetData, frameBody(opSetData, path), "/k"); err == nil {
+		if err := g.admitFrame(opSetData, frameBody(opSetData, path), "/k"); err == nil {
 			t.Errorf("%s passed", path)
 		}
 	}
 	for _, op := range []int32{opSetData, opMulti} {
-		if err := g.admit(op, frameBody(op, inside), "/k"); err == nil || !strings.Contains(err.Error(), "outside the chroot") {
+		if err := g.admitFrame(op, frameBody(op, inside), "/k"); err == nil || !strings.Contains(err.Error(), "outside the chroot") {
 			t.Errorf("%s: %v", opName(op), err)
 		}
 	}
@@ -174,20 +174,20 @@ func TestPermitsAreExactAndUsedOnce(t *testing.T) {
 	near := []model.Op{create(marker.Path, ""), create(marker.Path, "x"), remove(marker.Path, 0), {Kind: model.OpCreate, Path: marker.Path + "x"}, {Kind: model.OpCreate, Path: marker.Path, Ephemeral: true}}
 	near = append(near, model.Op{Kind: model.OpCreate, Path: marker.Path, Sequential: true})
 	for _, op := range near {
-		if g.pass([]model.Op{op}) == nil {
+		if g.allowAndConsume([]model.Op{op}) == nil {
 			t.Errorf("%s passed", op.String())
 		}
 	}
-	if g.pass([]model.Op{marker, marker}) == nil {
+	if g.allowAndConsume([]model.Op{marker, marker}) == nil {
 		t.Error("two for one passed")
 	}
 	if err := g.Allow(marker); err != nil {
 		t.Errorf("asking used it up: %v", err)
 	}
-	if err := g.pass([]model.Op{marker}); err != nil {
+	if err := g.allowAndConsume([]model.Op{marker}); err != nil {
 		t.Error(err)
 	}
-	if g.pass([]model.Op{marker}) == nil {
+	if g.allowAndConsume([]model.Op{marker}) == nil {
 		t.Error("it passed twice")
 	}
 	for _, bad := range []error{Controller().Permit(marker), ReadOnly().Permit(marker), g.Permit(), g.Permit(get("/x"))} {
@@ -199,7 +199,7 @@ func TestPermitsAreExactAndUsedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, op := range []model.Op{set("/x", "a", -1), set("/x", "b", 3), {Kind: model.OpSet, Path: "/x", Version: 3}, remove("/x", -1)} {
-		if g.pass([]model.Op{op}) == nil {
+		if g.allowAndConsume([]model.Op{op}) == nil {
 			t.Errorf("%s passed", op.String())
 		}
 	}
@@ -311,7 +311,7 @@ func TestOutsiderGate(t *testing.T) {
 // Only a create has flags in its frame.
 func TestOutsiderGateLetsItChangeAndEndItsRegistration(t *testing.T) {
 	for _, op := range []int32{opSetData, opDelete} {
-		if err := Outsider(1000).admit(op, frameBody(op, model.BrokerIDPath(1000)), ""); err != nil {
+		if err := Outsider(1000).admitFrame(op, frameBody(op, model.BrokerIDPath(1000)), ""); err != nil {
 			t.Error(err)
 		}
 	}

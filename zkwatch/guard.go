@@ -22,9 +22,9 @@ func (e *ProtocolError) Error() string {
 // Size limits for the server's handshake response, in bytes. The session password must be short,
 // because go-zookeeper sends it in a 256-byte buffer when it reconnects.
 const (
-	minHandshake = 36
-	maxHandshake = 1024
-	maxPassword  = 200
+	minHandshakeBytes = 36
+	maxHandshakeBytes = 1024
+	maxPasswordBytes  = 200
 )
 
 // A handshake is the server's response to a connect request.
@@ -43,7 +43,7 @@ func parseHandshake(body []byte) (handshake, error) {
 	switch {
 	case d.err != nil:
 		return h, fmt.Errorf("the handshake has %w", d.err)
-	case len(password) > maxPassword:
+	case len(password) > maxPasswordBytes:
 		return h, fmt.Errorf("the handshake has a password of %d bytes", len(password))
 	case h.session != 0 && h.timeoutMillis <= 0:
 		return h, fmt.Errorf("the handshake has a session timeout of %d ms", h.timeoutMillis)
@@ -66,7 +66,7 @@ func checkReply(op int32, body []byte) ([]model.Code, error) {
 		d.skipStrs()
 		d.stat()
 	case opCreate:
-		d.raw()
+		d.strBytes()
 	case opMulti:
 		codes = checkMulti(&d)
 	case opDelete, opClose:
@@ -74,7 +74,7 @@ func checkReply(op int32, body []byte) ([]model.Code, error) {
 		d.fail("an answer to operation %d, which kstate never sends", op)
 	}
 	if d.err != nil {
-		return nil, errAnswer(op, d.err)
+		return nil, malformedResponseError(op, d.err)
 	}
 	return codes, nil
 }
@@ -91,7 +91,7 @@ func checkMulti(d *decoder) []model.Code {
 		case opError:
 			code = model.Code(d.int32())
 		case opCreate:
-			d.raw()
+			d.strBytes()
 		case opSetData:
 			d.stat()
 		case opCheck, opDelete:
@@ -104,16 +104,16 @@ func checkMulti(d *decoder) []model.Code {
 }
 
 // An event is a watch notification from the server.
-type event struct {
+type watchEvent struct {
 	kind model.WatchKind // 0 if it doesn't concern us, such as the end of a watch
 	path string          // with the chroot
 }
 
-func parseEvent(body []byte) (event, error) {
+func parseEvent(body []byte) (watchEvent, error) {
 	d := decoder{b: body}
 	kind := d.int32()
 	d.int32() // state
-	ev := event{path: d.str()}
+	ev := watchEvent{path: d.str()}
 	if d.err != nil {
 		return ev, fmt.Errorf("a watch event has %w", d.err)
 	}
@@ -127,7 +127,7 @@ func parseEvent(body []byte) (event, error) {
 func frameLength(head []byte, first bool) (int, error) {
 	n := int64(binary.BigEndian.Uint32(head))
 	switch {
-	case first && (n < minHandshake || n > maxHandshake):
+	case first && (n < minHandshakeBytes || n > maxHandshakeBytes):
 		// The bytes may be text from another kind of server, so show them.
 		return 0, fmt.Errorf("it begins with %[2]q, which would be a handshake of %[1]d bytes; is it a ZooKeeper?", n, head[:4])
 	case n < replyHeaderSize:
@@ -151,6 +151,6 @@ func opName(op int32) string {
 	return fmt.Sprintf("operation %d", op)
 }
 
-func errAnswer(op int32, err error) error {
+func malformedResponseError(op int32, err error) error {
 	return fmt.Errorf("the answer to %s has %w", opName(op), err)
 }

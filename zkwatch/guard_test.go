@@ -335,7 +335,7 @@ func FuzzReplies(f *testing.F) {
 		_, _ = parseHandshake(body)
 		_ = decodeMultiRead(response{body: body}, make([]read, 3), make([]value, 3))
 		for _, g := range []*Gate{ReadOnly(), Controller(), Admin()} {
-			_ = g.admit(op, body, "/k")
+			_ = g.admitFrame(op, body, "/k")
 		}
 	})
 }

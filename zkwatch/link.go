@@ -83,7 +83,7 @@ func (t deadlineReader) Read(p []byte) (int, error) {
 }
 
 func newLink(s *session, conn net.Conn, try attempt) *link {
-	l := &link{Conn: conn, s: s, attempt: try, nextXid: privateXids, pending: map[int32]*pendingRequest{}}
+	l := &link{Conn: conn, s: s, attempt: try, nextXid: firstPrivateXid, pending: map[int32]*pendingRequest{}}
 	l.ioTimeout = max(s.c.opt.SessionTimeout*2/3, time.Second)
 	l.in = bufio.NewReaderSize(deadlineReader{l}, 64<<10)
 	return l
@@ -190,7 +190,7 @@ func (l *link) forward(p []byte) error {
 		}
 		defer r.fromClient.markSent()
 	}
-	if err := l.s.c.opt.Gate.admit(op, d.b, l.s.c.address.Chroot); err != nil {
+	if err := l.s.c.opt.Gate.admitFrame(op, d.b, l.s.c.address.Chroot); err != nil {
 		l.s.c.opt.logf("%v", err)
 		if r.fromClient != nil {
 			r.fromClient.reply.Store(&replyInfo{code: model.CodeReadOnlyMode})
@@ -259,7 +259,7 @@ func (l *link) sendLocked(op int32, body func(*encoder), done func(response)) bo
 	xid := l.nextXid
 	l.nextXid--
 	if l.nextXid >= 0 { // it wrapped around
-		l.nextXid = privateXids
+		l.nextXid = firstPrivateXid
 	}
 	e := newFrame(xid, op)
 	e.b = append(l.outBuf[:0], e.b...)
@@ -269,7 +269,7 @@ func (l *link) sendLocked(op int32, body func(*encoder), done func(response)) bo
 		return false
 	}
 	p := e.frame()
-	if err := l.s.c.opt.Gate.admit(op, p[12:], l.s.c.address.Chroot); err != nil {
+	if err := l.s.c.opt.Gate.admitFrame(op, p[12:], l.s.c.address.Chroot); err != nil {
 		l.close(err)
 		return true // close has already called done
 	}

@@ -255,7 +255,7 @@ func (l *link) runSASLExchange(x SASLExchange, send func(body func(*encoder), do
 		case a.code != model.CodeOK:
 			return errors.New("the server refuses it: " + x.Refused())
 		case d.err != nil:
-			return errAnswer(opSASL, d.err)
+			return malformedResponseError(opSASL, d.err)
 		case challenge == nil && round == 0:
 			return errNoSASL
 		}

@@ -330,7 +330,7 @@ func (m *Mirror) arm(l *link) {
 	for _, path := range full {
 		l.send(opAddWatch, func(e *encoder) {
 			e.str(path)
-			e.int32(recursiveMode)
+			e.int32(persistentRecursiveMode)
 		}, func(a response) {
 			if a.lost || a.code == model.CodeOK {
 				return

@@ -33,7 +33,7 @@ func (w *oneShotWorld) children(name string) (names []string) {
 }
 
 func (w *oneShotWorld) fire(name string, kind model.WatchKind) {
-	if w.seq++; w.watches.fire(event{path: name, kind: kind}) {
+	if w.seq++; w.watches.fire(watchEvent{path: name, kind: kind}) {
 		w.events = append(w.events, mirrorMessage{path: name, kind: kind, seq: w.seq})
 	}
 }

@@ -15,8 +15,8 @@ const (
 	firstRetryPause = 25 * time.Millisecond
 )
 
-// failed reports whether the code of a read says nothing about the znode.
-func failed(code model.Code) bool {
+// isReadFailure reports whether the code of a read says nothing about the znode.
+func isReadFailure(code model.Code) bool {
 	return code != model.CodeOK && code != model.CodeNoNode && code != model.CodeNoAuth
 }
 
@@ -38,7 +38,7 @@ func sleep(ctx context.Context, d time.Duration) {
 
 // failure is the error of a read whose answer says nothing about the znode, or nil.
 func (r read) failure(v *value) error {
-	if v.lost || !failed(v.code) {
+	if v.lost || !isReadFailure(v.code) {
 		return nil
 	}
 	op := [...]string{readData: "get", readChildren: "children", readExists: "exists"}[r.kind]

@@ -70,7 +70,7 @@ func (c *Conn) nextAttempt(server string) attempt {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	servers := r.serverCount(c.address)
-	readOnly := c.opt.OnReadOnly != nil && c.opt.Gate.mode == gateClosed && r.attempts >= servers
+	readOnly := c.opt.OnReadOnly != nil && c.opt.Gate.mode == gateReadOnly && r.attempts >= servers
 	if readOnly && r.attempts == servers {
 		server = cmp.Or(r.rejectedBy, server)
 	}

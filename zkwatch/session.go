@@ -54,7 +54,7 @@ func newSession(c *Conn) (*session, error) {
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	client, events, err := zk.Connect(slices.Clone(c.address.Servers), c.opt.SessionTimeout,
 		zk.WithDialer(s.dial), zk.WithHostProvider(&hostProvider{s: s}), zk.WithEventCallback(s.onClientEvent),
-		zk.WithLogger(clientLog{c}), zk.WithLogInfo(false), zk.WithMaxConnBufferSize(maxRequest+64<<10))
+		zk.WithLogger(clientLog{c}), zk.WithLogInfo(false), zk.WithMaxConnBufferSize(maxRequestBytes+64<<10))
 	if err != nil {
 		s.cancel()
 		return nil, fmt.Errorf("ZooKeeper %s: %w", c.address, err)
@@ -408,7 +408,7 @@ func (s *session) recordWatch(f *clientRequest, code model.Code) {
 
 // consumeWatch removes the watch that has fired. It returns false if there is none, for
 // example because an earlier connection has already delivered the event.
-func (s *session) consumeWatch(ev event) bool {
+func (s *session) consumeWatch(ev watchEvent) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return ev.kind != 0 && s.watches.fire(ev)

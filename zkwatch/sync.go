@@ -18,7 +18,7 @@ func (c *Conn) Sync(ctx context.Context) error {
 	for try := 1; ; try++ {
 		code := c.trySync(limited, path)
 		switch {
-		case !failed(code):
+		case !isReadFailure(code):
 			return nil
 		case ctx.Err() != nil:
 			return ctx.Err()

@@ -26,7 +26,7 @@ func newWatchTable() watchTable {
 func (t *watchTable) oneShotCount() int { return len(t.data) + len(t.exist) + len(t.child) }
 
 // fire removes the watches that an event uses up. It returns false if there were none.
-func (t *watchTable) fire(ev event) bool {
+func (t *watchTable) fire(ev watchEvent) bool {
 	armed := t.underRecursiveWatch(ev.path)
 	drop := func(m map[string]bool) {
 		armed = armed || m[ev.path]
