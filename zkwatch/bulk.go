@@ -25,19 +25,19 @@ type read struct {
 	kind  readKind
 	watch bool // arm a one-shot watch; not possible with multiRead
 	// withNext keeps it in one batch with the next read, so that their answers come one after the other.
-	withNext bool
-	size     sizeClass // set when it joins a batch
+	keepWithNext bool
+	size         sizeClass // set when it joins a batch
 
 	// For the caller's own use.
-	shallow  bool // its children are not to be read
-	hasGuess bool // its guessedChild has been read
-	leaf     bool // it is a partition or its state, below which nothing more is expected
-	guess    guess
-	index    int
+	skipChildren      bool // its children are not to be read
+	guessedChildFound bool // its guessedChild has been read
+	leaf              bool // it is a partition or its state, below which nothing more is expected
+	guess             guess
+	opIndex           int
 }
 
 // A value is the result of a single read.
-type value struct {
+type readResult struct {
 	lost       bool
 	code       model.Code
 	data       []byte
@@ -50,103 +50,105 @@ type value struct {
 
 // A batch holds a group of reads and their results.
 type batch struct {
-	reads  []read
-	values []value
+	reads   []read
+	results []readResult
 }
 
 // A bulk reads many znodes at once. It uses multiRead if the server supports it, and otherwise
 // sends one request per read. It must be used from a single goroutine.
-type bulk struct {
-	c      *Conn
-	s      *session
-	queue  []read
-	flying int
-	window window
-	single bool // never use multiRead
-	done   *inbox[batch]
+type bulkReader struct {
+	c           *Conn
+	s           *session
+	queue       []read
+	inFlight    int
+	window      window
+	noMultiRead bool // never use multiRead
+	completed   *inbox[batch]
 	// bytesPerRead is 16 times the average size of recent answers; 0 if unknown.
-	bytesPerRead atomic.Int64
-	paid         int // how many reads at the front of the queue the rate limit has let through
-	payAt        time.Time
+	scaledBytesPerRead atomic.Int64
+	reserved           int // how many reads at the front of the queue the rate limit has let through
+	sendAt             time.Time
 }
 
-func newBulk(c *Conn, s *session) *bulk {
-	return &bulk{c: c, s: s, done: newInbox[batch]()}
+func newBulkReader(c *Conn, s *session) *bulkReader {
+	return &bulkReader{c: c, s: s, completed: newInbox[batch]()}
 }
 
-func (b *bulk) add(r read) {
+func (b *bulkReader) add(r read) {
 	if len(b.queue) == cap(b.queue) { // its front is sent away, so append would copy the rest again and again
-		b.queue = slices.Grow(b.queue, 3*min(len(b.queue), farBatches*batchReads))
+		b.queue = slices.Grow(b.queue, 3*min(len(b.queue), maxWindowBatches*maxBatchReads))
 	}
 	b.queue = append(b.queue, r)
 }
 
 // queued is the number of reads that have not been sent.
-func (b *bulk) queued() int { return len(b.queue) }
+func (b *bulkReader) queued() int { return len(b.queue) }
 
-// hungry tells that all queued reads could be sent at once.
-func (b *bulk) hungry() bool { return b.queued() <= (b.window.size()-b.flying)*batchReads }
+// wantsMore tells that all queued reads could be sent at once.
+func (b *bulkReader) wantsMore() bool {
+	return b.queued() <= (b.window.size()-b.inFlight)*maxBatchReads
+}
 
 // busy reports whether a read is queued or in flight.
-func (b *bulk) busy() bool { return b.queued() > 0 || b.flying > 0 }
+func (b *bulkReader) busy() bool { return b.queued() > 0 || b.inFlight > 0 }
 
-// abandon empties the queue and returns what was in it.
-func (b *bulk) abandon() []read {
+// takeQueued empties the queue and returns what was in it.
+func (b *bulkReader) takeQueued() []read {
 	rest := b.queue
-	b.queue, b.paid = nil, 0
+	b.queue, b.reserved = nil, 0
 	return rest
 }
 
-// landed must be called for each batch that is taken from done, after the last use of its values.
-func (b *bulk) landed(done batch) {
-	b.flying--
-	if cap(done.values) == maxBatch {
-		clear(done.values)
-		spareValues.Put((*[maxBatch]value)(done.values[:maxBatch]))
+// release must be called for each batch that is taken from done, after the last use of its values.
+func (b *bulkReader) release(done batch) {
+	b.inFlight--
+	if cap(done.results) == batchCapacity {
+		clear(done.results)
+		resultPool.Put((*[batchCapacity]readResult)(done.results[:batchCapacity]))
 	}
 }
 
 // spareValues would otherwise be a third of the garbage of reading a cluster.
-var spareValues = sync.Pool{New: func() any { return new([maxBatch]value) }}
+var resultPool = sync.Pool{New: func() any { return new([batchCapacity]readResult) }}
 
-func newValues(n int) []value {
-	if n < batchReads/2 {
-		return make([]value, n)
+func newResults(n int) []readResult {
+	if n < maxBatchReads/2 {
+		return make([]readResult, n)
 	}
-	return spareValues.Get().(*[maxBatch]value)[:n]
+	return resultPool.Get().(*[batchCapacity]readResult)[:n]
 }
 
-// pump sends as many batches as it may. If the result is positive, call it again after that
+// sendBatches sends as many batches as it may. If the result is positive, call it again after that
 // time.
-func (b *bulk) pump(l *link) time.Duration {
-	for b.queued() > 0 && b.window.admits(b.flying) {
-		if b.paid == 0 {
-			if b.paid = b.size(); b.paid == 0 {
+func (b *bulkReader) sendBatches(l *link) time.Duration {
+	for b.queued() > 0 && b.window.tryAdmit(b.inFlight) {
+		if b.reserved == 0 {
+			if b.reserved = b.nextBatchSize(); b.reserved == 0 {
 				return 0
 			}
-			b.payAt = time.Now().Add(b.c.readLimiter.reserve(b.paid))
+			b.sendAt = time.Now().Add(b.c.readLimiter.reserve(b.reserved))
 		}
-		if wait := time.Until(b.payAt); wait > 0 {
+		if wait := time.Until(b.sendAt); wait > 0 {
 			return wait
 		}
-		n := min(b.paid, b.queued())
-		b.paid = 0
+		n := min(b.reserved, b.queued())
+		b.reserved = 0
 		reads := b.queue[:n:n]
 		if b.queue = b.queue[n:]; len(b.queue) == 0 {
 			b.queue = nil
 		}
-		b.flying++
-		b.fetch(l, reads, 1, func(values []value) { b.done.post(batch{reads, values}) })
+		b.inFlight++
+		b.fetch(l, reads, 1, func(values []readResult) { b.completed.post(batch{reads, values}) })
 	}
 	return 0
 }
 
-// pumpWait is like pump, but if nothing is in flight, it waits until the rate limit allows it to
+// sendBatchesOrWait is like pump, but if nothing is in flight, it waits until the rate limit allows it to
 // send. The wait is passed to p.pace so that it doesn't count toward the timeout.
-func (b *bulk) pumpWait(l *link, p *watchdog) {
+func (b *bulkReader) sendBatchesOrWait(l *link, p *watchdog) {
 	for {
-		wait := b.pump(l)
-		if wait == 0 || b.flying > 0 {
+		wait := b.sendBatches(l)
+		if wait == 0 || b.inFlight > 0 {
 			return
 		}
 		p.extendOnce(wait)
@@ -160,14 +162,14 @@ func (b *bulk) pumpWait(l *link, p *watchdog) {
 	}
 }
 
-// byMultiRead sends a batch in as many requests as keep each answer small.
-func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
-	sent, values := time.Now(), newValues(len(reads))
+// fetchByMultiRead sends a batch in as many requests as keep each answer small.
+func (b *bulkReader) fetchByMultiRead(l *link, reads []read, done func([]readResult)) {
+	sent, values := time.Now(), newResults(len(reads))
 	var answered, bytes atomic.Int64
 	var incomplete atomic.Bool
 	for from := 0; from < len(reads); {
-		n := b.requestSize(reads[from:])
-		b.multiRead(l, reads[from:from+n], values[from:from+n], func(size int, ok bool) {
+		n := b.nextRequestSize(reads[from:])
+		b.sendMultiRead(l, reads[from:from+n], values[from:from+n], func(size int, ok bool) {
 			bytes.Add(int64(size))
 			if !ok {
 				incomplete.Store(true)
@@ -176,8 +178,8 @@ func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
 				return
 			}
 			if !incomplete.Load() {
-				b.measure(bytes.Load(), len(reads))
-				b.window.answered(time.Since(sent))
+				b.recordResponseSize(bytes.Load(), len(reads))
+				b.window.recordRoundTrip(time.Since(sent))
 			}
 			done(values)
 		})
@@ -185,8 +187,8 @@ func (b *bulk) byMultiRead(l *link, reads []read, done func([]value)) {
 	}
 }
 
-// multiRead sends one request, and fills in values. done gets the size of the answer.
-func (b *bulk) multiRead(l *link, reads []read, values []value, done func(size int, ok bool)) {
+// sendMultiRead sends one request, and fills in values. done gets the size of the answer.
+func (b *bulkReader) sendMultiRead(l *link, reads []read, values []readResult, done func(size int, ok bool)) {
 	l.send(opMultiRead, func(e *encoder) {
 		size := 32
 		for i := range reads {
@@ -214,7 +216,7 @@ func (b *bulk) multiRead(l *link, reads []read, values []value, done func(size i
 		ok := err == nil && !a.lost && a.code == model.CodeOK
 		if !ok {
 			for i := range values {
-				values[i] = value{lost: a.lost || err != nil, code: a.code, zxid: a.zxid, seq: a.seq}
+				values[i] = readResult{lost: a.lost || err != nil, code: a.code, zxid: a.zxid, seq: a.seq}
 			}
 			if a.code == model.CodeUnimplemented {
 				b.c.support.learn(l.server, a)
@@ -228,7 +230,7 @@ func (b *bulk) multiRead(l *link, reads []read, values []value, done func(size i
 }
 
 // decodeMultiRead copies the data, because the frame's buffer will be reused.
-func decodeMultiRead(a response, reads []read, values []value) error {
+func decodeMultiRead(a response, reads []read, values []readResult) error {
 	if a.lost || a.code != model.CodeOK {
 		return nil
 	}
@@ -280,8 +282,8 @@ func decodeMultiRead(a response, reads []read, values []value) error {
 	return nil
 }
 
-// onePerRequest reads a batch through go-zookeeper, with many requests in flight.
-func (b *bulk) onePerRequest(reads []read, done func([]value)) {
+// fetchSingly reads a batch through go-zookeeper, with many requests in flight.
+func (b *bulkReader) fetchSingly(reads []read, done func([]readResult)) {
 	flights := make([]*clientRequest, len(reads))
 	for i, r := range reads {
 		switch r.kind {
@@ -293,7 +295,7 @@ func (b *bulk) onePerRequest(reads []read, done func([]value)) {
 			flights[i] = newGetRequest(r.path, r.watch)
 		}
 	}
-	values := make([]value, len(reads))
+	values := make([]readResult, len(reads))
 	for _, f := range flights {
 		if b.s.awaitLink(context.Background()) == nil {
 			f.lost = true
@@ -304,7 +306,7 @@ func (b *bulk) onePerRequest(reads []read, done func([]value)) {
 	}
 	for i, f := range flights {
 		<-f.done
-		v := value{lost: f.lost, code: f.code, data: f.data, stat: f.stat, dataLength: f.dataLength, children: f.children}
+		v := readResult{lost: f.lost, code: f.code, data: f.data, stat: f.stat, dataLength: f.dataLength, children: f.children}
 		if o := f.reply.Load(); o != nil {
 			v.zxid, v.seq = o.zxid, o.seq
 		}

@@ -12,18 +12,18 @@ import (
 const (
 	// batchReads and batchBytes limit one batch: the number of reads, and the size of
 	// the answers, which is estimated from earlier ones.
-	batchReads = 1000
-	batchBytes = 1 << 20
+	maxBatchReads = 1000
+	maxBatchBytes = 1 << 20
 	// smallBatch is the size of a batch while there is no estimate, or while the bulk is cautious.
-	smallBatch = 32
+	smallBatchReads = 32
 	// maxBatch has room for a read that belongs to the last one.
-	maxBatch = batchReads + 1
+	batchCapacity = maxBatchReads + 1
 
 	// Large znodes may follow small ones, so these two hold whatever the estimate is.
-	batchUnknownReads = 8  // of sizeUnknown in one batch
-	requestLargeReads = 32 // of any class but sizeSmall in one request
+	maxUnknownPerBatch = 8  // of sizeUnknown in one batch
+	maxLargePerRequest = 32 // of any class but sizeSmall in one request
 
-	cautiousFor = time.Minute
+	cautionPeriod = time.Minute
 )
 
 // A sizeClass is a rough estimate of how large the response to a read will be. It is based on the
@@ -62,21 +62,21 @@ func (r *read) classify(chroot string) sizeClass {
 
 // cautious tells that a multiRead was lost a short time ago. Its size may have been the cause, and the
 // same request would then bring down the next server.
-func (b *bulk) cautious() bool {
-	return time.Since(time.UnixMilli(b.c.multiReadLostMillis.Load())) < cautiousFor
+func (b *bulkReader) cautious() bool {
+	return time.Since(time.UnixMilli(b.c.multiReadLostMillis.Load())) < cautionPeriod
 }
 
-// size is the number of reads in the next batch; 0 if one in flight must land first.
-func (b *bulk) size() int {
-	n := smallBatch
-	if avg := b.bytesPerRead.Load() / 16; avg > 0 {
-		n = int(max(1, min(batchReads, batchBytes/avg)))
+// nextBatchSize is the number of reads in the next batch; 0 if one in flight must land first.
+func (b *bulkReader) nextBatchSize() int {
+	n := smallBatchReads
+	if avg := b.scaledBytesPerRead.Load() / 16; avg > 0 {
+		n = int(max(1, min(maxBatchReads, maxBatchBytes/avg)))
 	}
-	unknownLeft := batchUnknownReads
+	unknownLeft := maxUnknownPerBatch
 	if b.cautious() {
-		n, unknownLeft = min(n, smallBatch), 1
+		n, unknownLeft = min(n, smallBatchReads), 1
 	}
-	if b.flying >= nearBatches { // the answers of a wide window would wait in the server's heap
+	if b.inFlight >= minWindowBatches { // the answers of a wide window would wait in the server's heap
 		unknownLeft = 0
 	}
 	n = min(n, b.c.readLimiter.burst())
@@ -87,8 +87,8 @@ func (b *bulk) size() int {
 		if r.size == sizeUnknown {
 			unknownLeft--
 		}
-		full := i >= n || asked > batchBytes/4 || unknownLeft < 0
-		if i == maxBatch || full && (i == 0 || !b.queue[i-1].withNext) {
+		full := i >= n || asked > maxBatchBytes/4 || unknownLeft < 0
+		if i == batchCapacity || full && (i == 0 || !b.queue[i-1].keepWithNext) {
 			return i
 		}
 		asked += len(r.path) + 14
@@ -96,9 +96,9 @@ func (b *bulk) size() int {
 	return b.queued()
 }
 
-// requestSize is how many of a batch's reads go into its next multiRead.
-func (b *bulk) requestSize(reads []read) int {
-	largeLeft := requestLargeReads
+// nextRequestSize is how many of a batch's reads go into its next multiRead.
+func (b *bulkReader) nextRequestSize(reads []read) int {
+	largeLeft := maxLargePerRequest
 	if b.cautious() {
 		largeLeft = 1
 	}
@@ -113,11 +113,11 @@ func (b *bulk) requestSize(reads []read) int {
 	return len(reads)
 }
 
-// measure updates the average size of an answer. Recent answers count more.
-func (b *bulk) measure(bytes int64, reads int) {
+// recordResponseSize updates the average size of an answer. Recent answers count more.
+func (b *bulkReader) recordResponseSize(bytes int64, reads int) {
 	now := bytes * 16 / int64(reads)
-	if old := b.bytesPerRead.Load(); old > 0 {
+	if old := b.scaledBytesPerRead.Load(); old > 0 {
 		now = (old + 3*now) / 4
 	}
-	b.bytesPerRead.Store(max(now, 16))
+	b.scaledBytesPerRead.Store(max(now, 16))
 }

@@ -53,8 +53,8 @@ func TestALostRequestIsNotRepeatedAtItsSize(t *testing.T) {
 }
 
 func TestAWideWindowIsNotForZnodesOfUnknownSize(t *testing.T) {
-	b := &bulk{c: &Conn{}, flying: nearBatches, queue: []read{{path: "/brokers/topics/a"}, {path: "/search"}}}
-	if n := b.size(); n != 1 {
+	b := &bulkReader{c: &Conn{}, inFlight: minWindowBatches, queue: []read{{path: "/brokers/topics/a"}, {path: "/search"}}}
+	if n := b.nextBatchSize(); n != 1 {
 		t.Errorf("%d reads in the batch", n)
 	}
 }

@@ -7,8 +7,8 @@ import (
 
 // The minimum and maximum window sizes for a bulk read, in batches.
 const (
-	nearBatches = 4
-	farBatches  = 32
+	minWindowBatches = 4
+	maxWindowBatches = 32
 )
 
 // A window limits the number of batches in flight. As in TCP Vegas, it grows only while response
@@ -24,19 +24,19 @@ type window struct {
 func (w *window) size() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return nearBatches + w.extra
+	return minWindowBatches + w.extra
 }
 
-// admits tells whether another batch may be sent.
-func (w *window) admits(flying int) bool {
+// tryAdmit tells whether another batch may be sent.
+func (w *window) tryAdmit(flying int) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.full = flying >= nearBatches+w.extra
+	w.full = flying >= minWindowBatches+w.extra
 	return !w.full
 }
 
-// answered notes how long a batch has taken.
-func (w *window) answered(took time.Duration) {
+// recordRoundTrip notes how long a batch has taken.
+func (w *window) recordRoundTrip(took time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.fastest == 0 || took < w.fastest {
@@ -46,6 +46,6 @@ func (w *window) answered(took time.Duration) {
 	case took > 2*w.fastest:
 		w.extra = max(w.extra-1, 0)
 	case took < w.fastest*3/2 && w.full:
-		w.extra = min(w.extra+1, farBatches-nearBatches)
+		w.extra = min(w.extra+1, maxWindowBatches-minWindowBatches)
 	}
 }

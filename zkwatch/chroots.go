@@ -22,7 +22,7 @@ const (
 func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
 	var found []string
 	lists := 1
-	err := c.crawl(ctx, crawlSpec{first: []read{{path: "/", kind: readChildren}}, land: func(r read, v *value) []read {
+	err := c.crawl(ctx, crawlSpec{initial: []read{{path: "/", kind: readChildren}}, onResult: func(r read, v *readResult) []read {
 		if parent, ok := strings.CutSuffix(r.path, model.BrokersPath); ok {
 			if slices.Contains(v.children, "ids") {
 				found = append(found, max(parent, "/"))
@@ -76,7 +76,7 @@ func (e *NoKafkaError) Error() string {
 func (c *Conn) RequireKafka(ctx context.Context) error {
 	var code model.Code
 	path := model.JoinChroot(c.address.Chroot, model.BrokerIDsPath)
-	err := c.crawl(ctx, crawlSpec{first: []read{{path: path}}, land: func(_ read, v *value) []read {
+	err := c.crawl(ctx, crawlSpec{initial: []read{{path: path}}, onResult: func(_ read, v *readResult) []read {
 		code = v.code
 		return nil
 	}})
@@ -93,7 +93,7 @@ func (c *Conn) RequireKafka(ctx context.Context) error {
 		return err
 	}
 	none := &NoKafkaError{Address: c.address, Candidates: candidates}
-	err = c.crawl(ctx, crawlSpec{first: []read{{path: "/", kind: readChildren}}, land: func(_ read, v *value) []read {
+	err = c.crawl(ctx, crawlSpec{initial: []read{{path: "/", kind: readChildren}}, onResult: func(_ read, v *readResult) []read {
 		for _, name := range slices.Sorted(slices.Values(v.children)) {
 			if strings.HasPrefix("/"+name, model.LabChrootPrefix) {
 				none.Labs = append(none.Labs, "/"+name)

@@ -163,7 +163,7 @@ func (c *Conn) answersRequests(ctx context.Context, l *link) bool {
 	if l.multiRead {
 		return true
 	}
-	err := c.crawl(ctx, crawlSpec{first: []read{{path: "/"}}, land: func(read, *value) []read { return nil }})
+	err := c.crawl(ctx, crawlSpec{initial: []read{{path: "/"}}, onResult: func(read, *readResult) []read { return nil }})
 	_, answered := errors.AsType[*PathError](err)
 	return err == nil || answered
 }
@@ -327,7 +327,7 @@ func (c *Conn) notifyMirrors(n mirrorMessage) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range c.mirrors {
-		m.box.post(n)
+		m.inbox.post(n)
 	}
 }
 
@@ -350,7 +350,7 @@ func (c *Conn) linkDown(was, useless bool, err error) {
 		return
 	}
 	c.setState(func(st *State) { st.Phase, st.Since, st.Err = Disconnected, since, err })
-	c.notifyMirrors(mirrorMessage{down: err})
+	c.notifyMirrors(mirrorMessage{err: err})
 }
 
 // sessionEnded reports the end of a session. With OnInput set, the next one waits for
@@ -364,7 +364,7 @@ func (c *Conn) sessionEnded(s *session, err error) {
 	c.awaitingProceed = true
 	c.mu.Unlock()
 	c.setState(func(st *State) { st.Phase, st.SessionID, st.Err = Expired, 0, err })
-	c.notifyMirrors(mirrorMessage{down: err})
+	c.notifyMirrors(mirrorMessage{err: err})
 	if c.opt.OnInput == nil {
 		c.Proceed()
 		return
@@ -379,5 +379,5 @@ func (c *Conn) watchFired(path string, kind model.WatchKind, seq uint64, zxid in
 		c.opt.OnInput(&model.WatchFired{Path: path, Kind: kind})
 		return
 	}
-	c.notifyMirrors(mirrorMessage{path: path, kind: kind, seq: seq, zxid: zxid})
+	c.notifyMirrors(mirrorMessage{path: path, watchKind: kind, seq: seq, zxid: zxid})
 }

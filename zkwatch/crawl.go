@@ -22,9 +22,9 @@ func (e *PathError) Error() string {
 // A crawlSpec configures a crawl, which is a bulk read whose results can trigger further reads. It
 // holds the initial reads and the callbacks that supply the rest.
 type crawlSpec struct {
-	first []read
-	land  func(read, *value) []read // gets each answer, which it must not keep, and returns what else to read
-	later func() []read             // if set, is asked for more when few reads wait; empty if it has none at the moment
+	initial  []read
+	onResult func(read, *readResult) []read // gets each answer, which it must not keep, and returns what else to read
+	more     func() []read                  // if set, is asked for more when few reads wait; empty if it has none at the moment
 }
 
 // crawl reads until nothing is left. If
@@ -37,7 +37,7 @@ func (c *Conn) crawl(ctx context.Context, job crawlSpec) error {
 	defer cancel(nil)
 	p := c.newWatchdog(cancel)
 	defer p.stop()
-	for todo := job.first; len(todo) > 0; {
+	for todo := job.initial; len(todo) > 0; {
 		s := c.session()
 		l := s.awaitLink(ctx)
 		switch {
@@ -63,50 +63,50 @@ func (c *Conn) retriesExhaustedError(err error) error {
 
 // crawlOnce crawls through one link and returns the reads that were lost with it.
 func (c *Conn) crawlOnce(ctx context.Context, p *watchdog, s *session, l *link, todo []read, job crawlSpec) (lost []read, err error) {
-	b := newBulk(c, s)
+	b := newBulkReader(c, s)
 	for _, r := range todo {
 		b.add(r)
 	}
 	for job.refill(b); b.busy(); job.refill(b) {
 		if ctx.Err() != nil || len(lost) > 0 {
-			lost = append(lost, b.abandon()...)
+			lost = append(lost, b.takeQueued()...)
 		} else {
-			b.pumpWait(l, p)
+			b.sendBatchesOrWait(l, p)
 		}
-		if b.flying == 0 {
+		if b.inFlight == 0 {
 			break
 		}
-		batches, _ := b.done.wait(ctx)
+		batches, _ := b.completed.wait(ctx)
 		if ctx.Err() != nil {
 			return todo, nil
 		}
 		for _, batch := range batches {
-			if !batch.values[0].lost {
+			if !batch.results[0].lost {
 				p.answered()
 			}
 			for i, r := range batch.reads {
-				v := &batch.values[i]
+				v := &batch.results[i]
 				if err := r.failure(v); err != nil {
 					return nil, err
 				}
 				if v.lost {
 					lost = append(lost, r)
 				} else {
-					for _, more := range job.land(r, v) {
+					for _, more := range job.onResult(r, v) {
 						b.add(more)
 					}
 				}
 			}
-			b.landed(batch)
+			b.release(batch)
 		}
 	}
-	return append(lost, b.abandon()...), nil
+	return append(lost, b.takeQueued()...), nil
 }
 
 // refill queues as many reads as could be sent at once.
-func (job crawlSpec) refill(b *bulk) {
-	for job.later != nil && b.hungry() {
-		more := job.later()
+func (job crawlSpec) refill(b *bulkReader) {
+	for job.more != nil && b.wantsMore() {
+		more := job.more()
 		if len(more) == 0 {
 			return
 		}

@@ -12,17 +12,17 @@ type delivery struct {
 	stop    <-chan struct{}
 	recycle bool // see MirrorOptions
 
-	mu      sync.Mutex
-	list    []Change
-	spare   []Change       // empty, for the next list
-	at      map[string]int // index in list of a path's change
-	indexed int            // how many changes in list are in at
-	gone    int            // how many changes in list were replaced
-	bell    chan struct{}
+	mu          sync.Mutex
+	pending     []Change
+	spare       []Change       // empty, for the next list
+	indexByPath map[string]int // index in list of a path's change
+	indexed     int            // how many changes in list are in at
+	superseded  int            // how many changes in list were replaced
+	wake        chan struct{}
 }
 
 func newDelivery(stop <-chan struct{}) *delivery {
-	return &delivery{out: make(chan []Change), stop: stop, at: map[string]int{}, bell: make(chan struct{}, 1)}
+	return &delivery{out: make(chan []Change), stop: stop, indexByPath: map[string]int{}, wake: make(chan struct{}, 1)}
 }
 
 func (d *delivery) post(ch Change) { d.add(ch, false) }
@@ -31,25 +31,25 @@ func (d *delivery) post(ch Change) { d.add(ch, false) }
 // wait, none can replace another, and the first copy is spared the index.
 func (d *delivery) add(ch Change, isNew bool) {
 	d.mu.Lock()
-	if len(d.list) == cap(d.list) { // append would copy a long list many times
-		d.list = slices.Grow(d.list, 3*min(len(d.list), maxWaiting))
+	if len(d.pending) == cap(d.pending) { // append would copy a long list many times
+		d.pending = slices.Grow(d.pending, 3*min(len(d.pending), maxWaitingChanges))
 	}
-	d.list = append(d.list, ch)
-	for ; d.indexed < len(d.list) && (!isNew || d.indexed > 0); d.indexed++ {
-		if x := &d.list[d.indexed]; x.Mark == NoMark {
-			if i, waits := d.at[x.Path]; waits {
-				d.list[i] = Change{}
-				d.gone++
+	d.pending = append(d.pending, ch)
+	for ; d.indexed < len(d.pending) && (!isNew || d.indexed > 0); d.indexed++ {
+		if x := &d.pending[d.indexed]; x.Mark == NoMark {
+			if i, waits := d.indexByPath[x.Path]; waits {
+				d.pending[i] = Change{}
+				d.superseded++
 			}
-			d.at[x.Path] = d.indexed
+			d.indexByPath[x.Path] = d.indexed
 		}
 	}
-	if d.gone > 1024 && d.gone > len(d.list)/2 {
+	if d.superseded > 1024 && d.superseded > len(d.pending)/2 {
 		d.compact()
 	}
 	d.mu.Unlock()
 	select {
-	case d.bell <- struct{}{}:
+	case d.wake <- struct{}{}:
 	default:
 	}
 }
@@ -58,37 +58,37 @@ func (d *delivery) add(ch Change, isNew bool) {
 func (d *delivery) waiting() int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return len(d.list)
+	return len(d.pending)
 }
 
 // compact removes the replaced changes.
 func (d *delivery) compact() {
-	kept := d.list[:0]
-	for _, ch := range d.list {
+	kept := d.pending[:0]
+	for _, ch := range d.pending {
 		if ch.Mark == NoMark && ch.Path == "" {
 			continue
 		}
 		if ch.Mark == NoMark {
-			d.at[ch.Path] = len(kept)
+			d.indexByPath[ch.Path] = len(kept)
 		}
 		kept = append(kept, ch)
 	}
-	clear(d.list[len(kept):])
-	d.list, d.indexed, d.gone = kept, len(kept), 0
+	clear(d.pending[len(kept):])
+	d.pending, d.indexed, d.superseded = kept, len(kept), 0
 }
 
 func (d *delivery) take() []Change {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.gone > 0 {
+	if d.superseded > 0 {
 		d.compact()
 	}
-	list := d.list
+	list := d.pending
 	if len(list) == 0 {
 		return nil
 	}
-	d.list, d.spare, d.indexed = d.spare, nil, 0
-	clear(d.at)
+	d.pending, d.spare, d.indexed = d.spare, nil, 0
+	clear(d.indexByPath)
 	return list
 }
 
@@ -97,7 +97,7 @@ func (d *delivery) run() {
 	var last []Change // the receiver has it
 	for {
 		select {
-		case <-d.bell:
+		case <-d.wake:
 		case <-d.stop:
 			return
 		}
@@ -111,14 +111,14 @@ func (d *delivery) run() {
 			return
 		}
 		d.reuse(last)
-		if last = nil; d.recycle && cap(list) <= longestSpare {
+		if last = nil; d.recycle && cap(list) <= maxRecycledChanges {
 			last = list
 		}
 	}
 }
 
 // longestSpare is enough for the first copy. The list of a larger burst is not worth its memory.
-const longestSpare = 4 * maxWaiting
+const maxRecycledChanges = 4 * maxWaitingChanges
 
 // reuse keeps a list that the receiver is done with.
 func (d *delivery) reuse(list []Change) {

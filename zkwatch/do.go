@@ -387,18 +387,18 @@ func (d *callState) createdStat(i int, zxid int64) model.Stat {
 func (d *callState) readMany(lo, hi int) {
 	missing := make([]read, 0, hi-lo)
 	for i := lo; i < hi; i++ {
-		missing = append(missing, read{path: model.JoinChroot(d.c.address.Chroot, d.call.Ops[i].Path), index: i})
+		missing = append(missing, read{path: model.JoinChroot(d.c.address.Chroot, d.call.Ops[i].Path), opIndex: i})
 	}
 	for attempt := 1; len(missing) > 0; attempt++ {
 		l := d.sess.awaitLink(context.Background())
 		if l == nil {
 			for _, r := range missing {
-				d.setFailed(r.index, r.index+1, model.CodeSessionExpired)
+				d.setFailed(r.opIndex, r.opIndex+1, model.CodeSessionExpired)
 			}
 			return
 		}
 		if attempt > 1 && d.c.opt.OnResend != nil {
-			d.c.opt.OnResend(Resend{Purpose: fmt.Sprintf("%s (%d reads)", d.call.Purpose, len(missing)), Ops: []model.Op{d.call.Ops[missing[0].index]}, Attempt: attempt})
+			d.c.opt.OnResend(Resend{Purpose: fmt.Sprintf("%s (%d reads)", d.call.Purpose, len(missing)), Ops: []model.Op{d.call.Ops[missing[0].opIndex]}, Attempt: attempt})
 		}
 		missing = d.readOnce(l, missing)
 	}
@@ -406,34 +406,34 @@ func (d *callState) readMany(lo, hi int) {
 
 // readOnce reads through one link and returns the reads that were not answered.
 func (d *callState) readOnce(l *link, reads []read) (lost []read) {
-	b := newBulk(d.c, d.sess)
+	b := newBulkReader(d.c, d.sess)
 	b.queue = reads
 	for b.busy() {
-		if b.pumpWait(l, d.watchdog); b.flying == 0 { // the session has ended during the wait
-			return append(lost, b.abandon()...)
+		if b.sendBatchesOrWait(l, d.watchdog); b.inFlight == 0 { // the session has ended during the wait
+			return append(lost, b.takeQueued()...)
 		}
-		batches, _ := b.done.wait(context.Background())
+		batches, _ := b.completed.wait(context.Background())
 		for _, batch := range batches {
-			if !batch.values[0].lost {
+			if !batch.results[0].lost {
 				d.answered()
 			}
 			answered := 0
 			for i, r := range batch.reads {
-				v := &batch.values[i]
+				v := &batch.results[i]
 				if v.lost {
 					lost = append(lost, r)
 					continue
 				}
-				d.results[r.index] = model.OpResult{Code: v.code, Data: v.data, Stat: v.stat}
+				d.results[r.opIndex] = model.OpResult{Code: v.code, Data: v.data, Stat: v.stat}
 				answered++
 			}
 			if d.onCount != nil {
 				d.onCount(answered)
 			}
-			b.landed(batch)
+			b.release(batch)
 		}
 		if len(lost) > 0 && d.sess.isDown() {
-			lost = append(lost, b.abandon()...)
+			lost = append(lost, b.takeQueued()...)
 		}
 	}
 	return lost

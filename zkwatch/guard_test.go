@@ -225,7 +225,7 @@ func TestHostileMultiRead(t *testing.T) {
 		"cut":        func(e *encoder) { e.int32(opGetData); e.bool(false); e.int32(0); e.int32(1 << 30) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			values := make([]value, 2)
+			values := make([]readResult, 2)
 			e := &encoder{}
 			body(e)
 			err := decodeMultiRead(response{body: e.b}, make([]read, 2), values)
@@ -333,7 +333,7 @@ func FuzzReplies(f *testing.F) {
 		_, _ = checkReply(op, body)
 		_, _ = parseEvent(body)
 		_, _ = parseHandshake(body)
-		_ = decodeMultiRead(response{body: body}, make([]read, 3), make([]value, 3))
+		_ = decodeMultiRead(response{body: body}, make([]read, 3), make([]readResult, 3))
 		for _, g := range []*Gate{ReadOnly(), Controller(), Admin()} {
 			_ = g.admitFrame(op, body, "/k")
 		}

@@ -21,14 +21,14 @@ func guessedChild(path string) string {
 }
 
 // fewPartitions are the ends of the paths of a small topic's states. For a larger one, a list costs little beside them.
-var fewPartitions = [...]string{"/0/state", "/1/state", "/2/state", "/3/state", "/4/state", "/5/state", "/6/state", "/7/state"}
+var stateSuffixes = [...]string{"/0/state", "/1/state", "/2/state", "/3/state", "/4/state", "/5/state", "/6/state", "/7/state"}
 
 // guessedStates are the states below a path (without the chroot), if that is the parent of a few partitions.
 // Kafka numbers them from 0, so their number saves the request for their names.
 func guessedStates(path string, stat *model.Stat) []string {
-	if n := int(stat.NumChildren); n > 0 && n <= len(fewPartitions) && strings.HasSuffix(path, partitionsChild) &&
+	if n := int(stat.NumChildren); n > 0 && n <= len(stateSuffixes) && strings.HasSuffix(path, partitionsChild) &&
 		model.ParsePath(path).Kind == model.TopicPartitionsZnode {
-		return fewPartitions[:n]
+		return stateSuffixes[:n]
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ type guess int64
 
 func guessBelow(parent *model.Stat) guess { return guess(parent.Pzxid + 1) }
 
-// wrong tells that the znode may not be one of those that its parent has counted. Then they must be listed.
-func (g guess) wrong(v *value) bool {
+// mayBeWrong tells that the znode may not be one of those that its parent has counted. Then they must be listed.
+func (g guess) mayBeWrong(v *readResult) bool {
 	return g != 0 && (v.code != model.CodeOK || v.stat.Czxid >= int64(g))
 }

@@ -83,43 +83,43 @@ func DefaultPaths() []string {
 //
 // A Mirror doesn't store znode data and needs only about 60 bytes per znode.
 type Mirror struct {
-	c     *Conn
-	opt   MirrorOptions
-	roots []string
-	box   *inbox[mirrorMessage]
-	out   *delivery
-	err   error // why it has stopped; set before stop is closed
-	stop  chan struct{}
-	once  sync.Once
-	wg    sync.WaitGroup
+	c        *Conn
+	opt      MirrorOptions
+	roots    []string
+	inbox    *inbox[mirrorMessage]
+	delivery *delivery
+	err      error // why it has stopped; set before stop is closed
+	stop     chan struct{}
+	stopOnce sync.Once
+	wg       sync.WaitGroup
 
 	// Only for the goroutine of run.
-	known     knownZnodes
-	gen       uint32
-	sess      *session
-	link      *link // nil if disconnected
-	recursive bool
-	bulk      *bulk
-	listed    []listing // only with recursive watches
-	unvisited int       // names in listed
-	previous  string    // the path of the last answer with data
-	expected  int       // znodes, by the numbers of children that this pass has seen
-	synced    bool
-	first     bool // the first copy is not complete
-	watchdog  *watchdog
-	progress  Progress
-	endless   error // ErrEndless: it follows nothing any more
-	denied    denials
+	known        knownZnodes
+	pass         uint32
+	sess         *session
+	link         *link // nil if disconnected
+	recursive    bool
+	bulk         *bulkReader
+	listings     []mirrorListing // only with recursive watches
+	listedNames  int             // names in listed
+	lastDataPath string          // the path of the last answer with data
+	expected     int             // znodes, by the numbers of children that this pass has seen
+	synced       bool
+	first        bool // the first copy is not complete
+	watchdog     *watchdog
+	progress     Progress
+	endlessErr   error // ErrEndless: it follows nothing any more
+	denied       deniedReads
 }
 
 // A mirrorMessage notifies a Mirror of a new link, a lost link or a watch event.
 type mirrorMessage struct {
-	up   *link
-	down error
-	path string // of an event
-	kind model.WatchKind
-	seq  uint64
-	zxid int64
+	link      *link
+	err       error
+	path      string // of an event
+	watchKind model.WatchKind
+	seq       uint64
+	zxid      int64
 }
 
 // Mirror starts a [Mirror] of the subtrees in opt.Paths. It returns an error if the Conn already
@@ -128,7 +128,7 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	if c.opt.OnInput != nil {
 		return nil, errors.New("zkwatch: a connection with OnInput cannot have a mirror, because both would use the same watches")
 	}
-	m := &Mirror{c: c, opt: opt, roots: slices.Clone(opt.Paths), box: newInbox[mirrorMessage](), stop: make(chan struct{}), first: true}
+	m := &Mirror{c: c, opt: opt, roots: slices.Clone(opt.Paths), inbox: newInbox[mirrorMessage](), stop: make(chan struct{}), first: true}
 	if opt.Paths == nil {
 		m.roots = DefaultPaths()
 	}
@@ -137,8 +137,8 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 			return nil, fmt.Errorf("zkwatch: cannot mirror %q: %w", path, err)
 		}
 	}
-	m.out = newDelivery(m.stop)
-	m.out.recycle = opt.Recycle
+	m.delivery = newDelivery(m.stop)
+	m.delivery.recycle = opt.Recycle
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed || len(c.mirrors) > 0 {
@@ -146,10 +146,10 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	}
 	c.mirrors = append(c.mirrors, m)
 	if l := c.sess.currentLink(); l != nil {
-		m.box.post(mirrorMessage{up: l})
+		m.inbox.post(mirrorMessage{link: l})
 	}
 	m.wg.Add(2)
-	go func() { defer m.wg.Done(); m.out.run() }()
+	go func() { defer m.wg.Done(); m.delivery.run() }()
 	go func() { defer m.wg.Done(); m.run() }()
 	return m, nil
 }
@@ -169,7 +169,7 @@ func (s *session) currentLink() *link {
 // The channel is closed when the Mirror or its Conn is closed. During the initial read, it is also
 // closed if a read keeps failing or ZooKeeper doesn't respond for the length of the session
 // timeout. After the initial read, the Mirror retries indefinitely.
-func (m *Mirror) Changes() <-chan []Change { return m.out.out }
+func (m *Mirror) Changes() <-chan []Change { return m.delivery.out }
 
 // Err returns the reason that the Changes channel was closed. Call it only after the channel is closed.
 func (m *Mirror) Err() error {
@@ -189,7 +189,7 @@ func (m *Mirror) Close() {
 }
 
 func (m *Mirror) end(err error) {
-	m.once.Do(func() {
+	m.stopOnce.Do(func() {
 		m.err = err
 		close(m.stop)
 	})
@@ -200,78 +200,78 @@ func (m *Mirror) run() {
 	defer timer.Stop()
 	m.watchdog = m.c.newWatchdog(func(err error) { m.end(fmt.Errorf("ZooKeeper %s: %w", m.c.address, err)) })
 	defer m.watchdog.stop()
-	retry := time.NewTicker(cmp.Or(m.opt.retryPeriod, retryRefusedPeriod))
+	retry := time.NewTicker(cmp.Or(m.opt.retryPeriod, deniedRetryPeriod))
 	defer retry.Stop()
 	for {
 		select {
-		case <-m.box.wake:
+		case <-m.inbox.wake:
 		case <-timer.C:
 		case <-retry.C:
-			m.retryRefused()
+			m.retryDenied()
 		case <-m.stop:
 			return
 		}
-		news, _ := m.box.take()
-		if m.endless != nil {
+		news, _ := m.inbox.take()
+		if m.endlessErr != nil {
 			continue
 		}
 		for _, n := range news {
-			m.hear(n)
+			m.handleMessage(n)
 		}
-		m.land()
-		m.readAgainIfAllowed()
+		m.handleBatches()
+		m.rereadIfAccessGranted()
 		m.visitListed()
-		if m.endless != nil {
-			m.out.post(Change{Mark: Lost, Err: m.endless, Zxid: m.sess.zxid()})
-			m.bulk.abandon()
-			m.known, m.listed, m.link = knownZnodes{}, nil, nil
+		if m.endlessErr != nil {
+			m.delivery.post(Change{Mark: Lost, Err: m.endlessErr, Zxid: m.sess.zxid()})
+			m.bulk.takeQueued()
+			m.known, m.listings, m.link = knownZnodes{}, nil, nil
 			continue
 		}
 		if m.link != nil {
-			if wait := m.pump(); wait > 0 {
+			if wait := m.sendReads(); wait > 0 {
 				m.watchdog.extendOnce(wait)
 				timer.Reset(wait)
 			}
 		}
-		m.checkSynced()
+		m.finishPassIfDone()
 	}
 }
 
 // These constants make a mirror's initial read pause while too many changes are waiting for the
 // receiver. Otherwise the whole tree could pile up in memory.
 const (
-	maxWaiting   = 4 * batchReads // changes
-	receiverRest = 10 * time.Millisecond
+	maxWaitingChanges = 4 * maxBatchReads // changes
+	slowReceiverPause = 10 * time.Millisecond
 )
 
-// pump is bulk.pump.
-func (m *Mirror) pump() time.Duration {
-	if m.first && m.bulk.queued() > 0 && m.out.waiting() > maxWaiting {
+// sendReads is bulk.pump.
+func (m *Mirror) sendReads() time.Duration {
+	if m.first && m.bulk.queued() > 0 && m.delivery.waiting() > maxWaitingChanges {
 		m.watchdog.answered() // it is not ZooKeeper that takes long
-		return receiverRest
+		return slowReceiverPause
 	}
-	return m.bulk.pump(m.link)
+	return m.bulk.sendBatches(m.link)
 }
 
-func (m *Mirror) hear(n mirrorMessage) {
+func (m *Mirror) handleMessage(n mirrorMessage) {
 	switch {
-	case n.up != nil:
-		m.linkUp(n.up)
-	case n.down != nil:
+	case n.link != nil:
+		m.linkUp(n.link)
+	case n.err != nil:
 		m.link = nil
-		m.fallBehind(n.down)
+		m.markStale(n.err)
 	case m.recursive:
-		m.event(n)
+		m.handleRecursiveEvent(n)
 	case m.sess != nil:
-		m.oneShotEvent(n)
+		m.handleOneShotEvent(n)
 	}
 }
 
-// fallBehind tells that the copy misses changes from now on.
-func (m *Mirror) fallBehind(why error) {
+// markStale tells that the copy misses changes from now on.
+func (m *Mirror) markStale(why error) {
 	if m.synced {
 		m.synced = false
-		m.out.post(Change{Mark: Lost, Err: why, Zxid: m.sess.zxid()})
+		m.delivery.post(Change{Mark: Lost, Err: why, Zxid: m.sess.zxid()})
 	}
 }
 
@@ -290,22 +290,22 @@ func (m *Mirror) linkUp(l *link) {
 	}
 	m.sess, m.recursive = l.s, recursive
 	if recursive {
-		m.arm(l)
+		m.addRecursiveWatches(l)
 	}
 	m.beginPass()
 }
 
 // beginPass reads the whole tree again.
 func (m *Mirror) beginPass() {
-	m.gen++
+	m.pass++
 	m.denied.lifted = false
-	m.progress, m.listed, m.unvisited, m.expected = Progress{}, nil, 0, 0
-	m.bulk = newBulk(m.c, m.sess)
-	m.bulk.single = !m.recursive
-	m.bulk.done.wake = m.box.wake
-	for _, path := range m.known.paths(func(e seen) bool { return e.reads > 0 }) { // those reads belonged to the old bulk
+	m.progress, m.listings, m.listedNames, m.expected = Progress{}, nil, 0, 0
+	m.bulk = newBulkReader(m.c, m.sess)
+	m.bulk.noMultiRead = !m.recursive
+	m.bulk.completed.wake = m.inbox.wake
+	for _, path := range m.known.paths(func(e znodeState) bool { return e.pendingReads > 0 }) { // those reads belonged to the old bulk
 		e := m.known.get(path)
-		e.reads = 0
+		e.pendingReads = 0
 		m.known.put(path, e)
 	}
 	for _, root := range m.roots {
@@ -319,7 +319,7 @@ func (s *session) oneShotWatchCount() int {
 	return s.watches.oneShotCount()
 }
 
-func (m *Mirror) arm(l *link) {
+func (m *Mirror) addRecursiveWatches(l *link) {
 	full := make([]string, len(m.roots))
 	for i, root := range m.roots {
 		full[i] = model.JoinChroot(m.c.address.Chroot, root)
@@ -343,9 +343,9 @@ func (m *Mirror) arm(l *link) {
 	}
 }
 
-func (m *Mirror) full(path string) string { return model.JoinChroot(m.c.address.Chroot, path) }
+func (m *Mirror) joinChroot(path string) string { return model.JoinChroot(m.c.address.Chroot, path) }
 
-func (m *Mirror) path(r read) string {
+func (m *Mirror) pathOf(r read) string {
 	path, _ := model.StripChroot(m.c.address.Chroot, r.path)
 	return path
 }
@@ -355,7 +355,7 @@ func (m *Mirror) visit(path string, seq uint64) {
 	switch {
 	case m.recursive:
 		child := guessedChild(path)
-		m.visitWithGuess(m.full(path+child), len(child), seq, 0)
+		m.visitWithGuess(m.joinChroot(path+child), len(child), seq, 0)
 	case m.due(path, seq):
 		m.visitOneShot(path)
 	}
@@ -365,13 +365,13 @@ func (m *Mirror) visit(path string, seq uint64) {
 // childLen bytes are the guessedChild of the znode. It returns false if this pass has visited the znode before.
 func (m *Mirror) visitWithGuess(both string, childLen int, seq uint64, g guess) bool {
 	znode, child := read{path: both[:len(both)-childLen], guess: g}, read{path: both}
-	if !m.due(m.path(znode), seq) {
+	if !m.due(m.pathOf(znode), seq) {
 		return false
 	}
-	if childLen > 0 && m.known.get(m.path(child)).gen != m.gen {
-		m.ask(child)
+	if childLen > 0 && m.known.get(m.pathOf(child)).pass != m.pass {
+		m.queueDataRead(child)
 	}
-	m.ask(znode)
+	m.queueDataRead(znode)
 	return true
 }
 
@@ -380,123 +380,123 @@ func (m *Mirror) visitWithGuess(both string, childLen int, seq uint64, g guess) 
 // come through separate queues, and no second event would follow.
 func (m *Mirror) due(path string, seq uint64) bool {
 	e := m.known.get(path)
-	if e.gen != m.gen || !m.recursive && !e.armed {
+	if e.pass != m.pass || !m.recursive && !e.watchesArmed {
 		return true
 	}
-	if !e.present || !m.recursive {
-		e.want = max(e.want, seq)
+	if !e.exists || !m.recursive {
+		e.rereadAfter = max(e.rereadAfter, seq)
 		m.known.put(path, e)
 	}
 	return false
 }
 
-// ask reads a znode's data.
-func (m *Mirror) ask(r read) {
+// queueDataRead reads a znode's data.
+func (m *Mirror) queueDataRead(r read) {
 	m.progress.Found++
-	m.visited(m.path(r))
+	m.markVisited(m.pathOf(r))
 	m.queue(r)
 }
 
-func (m *Mirror) visited(path string) {
+func (m *Mirror) markVisited(path string) {
 	e := m.known.get(path)
-	e.gen, e.armed = m.gen, true
+	e.pass, e.watchesArmed = m.pass, true
 	m.known.put(path, e)
 }
 
-// add is queue for a path without the chroot.
-func (m *Mirror) add(path string, r read) {
-	r.path = m.full(path)
+// queueAt is queue for a path without the chroot.
+func (m *Mirror) queueAt(path string, r read) {
+	r.path = m.joinChroot(path)
 	m.queue(r)
 }
 
 // queue queues a read and counts it. A deleted znode is remembered until all its reads are
 // answered. Otherwise an old answer could bring it back.
 func (m *Mirror) queue(r read) {
-	path := m.path(r)
+	path := m.pathOf(r)
 	e := m.known.get(path)
-	e.reads++
+	e.pendingReads++
 	m.known.put(path, e)
 	m.bulk.add(r)
 }
 
-// event handles an event of a recursive watch.
-func (m *Mirror) event(n mirrorMessage) {
+// handleRecursiveEvent handles an event of a recursive watch.
+func (m *Mirror) handleRecursiveEvent(n mirrorMessage) {
 	e := m.known.get(n.path)
 	if n.seq <= e.seq {
 		return // it has been read since
 	}
-	if n.kind == model.NodeDeleted {
-		m.deleted(n.path, e, n.seq, n.zxid)
+	if n.watchKind == model.NodeDeleted {
+		m.reportDeleted(n.path, e, n.seq, n.zxid)
 		return
 	}
-	e.want = n.seq
+	e.rereadAfter = n.seq
 	m.known.put(n.path, e)
-	if e.reads == 0 {
-		m.ask(read{path: m.full(n.path)})
+	if e.pendingReads == 0 {
+		m.queueDataRead(read{path: m.joinChroot(n.path)})
 	}
 }
 
-// deleted reports that a znode is gone. Reads of it may still be in flight; their seq will
+// reportDeleted reports that a znode is gone. Reads of it may still be in flight; their seq will
 // tell whether they are older, or whether the znode has come back.
-func (m *Mirror) deleted(path string, e seen, seq uint64, zxid int64) {
-	m.keep(path, seen{seq: seq, reads: e.reads})
-	m.out.post(Change{Path: path, Deleted: true, Zxid: zxid})
+func (m *Mirror) reportDeleted(path string, e znodeState, seq uint64, zxid int64) {
+	m.storeOrForget(path, znodeState{seq: seq, pendingReads: e.pendingReads})
+	m.delivery.post(Change{Path: path, Deleted: true, Zxid: zxid})
 }
 
-// keep remembers a znode, or forgets it if it is gone.
-func (m *Mirror) keep(path string, e seen) {
-	if e.present || e.reads > 0 {
+// storeOrForget remembers a znode, or forgets it if it is gone.
+func (m *Mirror) storeOrForget(path string, e znodeState) {
+	if e.exists || e.pendingReads > 0 {
 		m.known.put(path, e)
 	} else {
-		m.known.put(path, seen{})
+		m.known.put(path, znodeState{})
 	}
 }
 
-// land handles the answers that have come.
-func (m *Mirror) land() {
+// handleBatches handles the answers that have come.
+func (m *Mirror) handleBatches() {
 	if m.bulk == nil {
 		return
 	}
-	batches, _ := m.bulk.done.take()
+	batches, _ := m.bulk.completed.take()
 	for _, b := range batches {
-		if m.first && !b.values[0].lost {
+		if m.first && !b.results[0].lost {
 			m.watchdog.answered()
 		}
 		for i, r := range b.reads {
-			v := &b.values[i]
+			v := &b.results[i]
 			switch err := r.failure(v); {
 			case err != nil:
 				if m.first {
 					m.end(m.c.retriesExhaustedError(err))
 				}
-				m.fallBehind(m.c.retriesExhaustedError(err))
+				m.markStale(m.c.retriesExhaustedError(err))
 				m.bulk.add(r) // so the copy does not count as complete
 			case v.lost:
 				m.bulk.add(r) // only with one-shot watches; a new pass has a new bulk
 			case m.recursive:
-				m.landed(r, v)
+				m.handleRecursiveResult(r, v)
 			default:
-				m.landedOneShot(r, v)
+				m.handleOneShotResult(r, v)
 			}
 		}
-		m.bulk.landed(b)
+		m.bulk.release(b)
 	}
 	if m.first && len(batches) > 0 && m.opt.OnProgress != nil {
 		m.opt.OnProgress(Progress{Found: max(m.progress.Found, m.expected), Read: m.progress.Read, Bytes: m.progress.Bytes})
 	}
 }
 
-func (m *Mirror) landed(r read, v *value) {
-	path := m.path(r)
+func (m *Mirror) handleRecursiveResult(r read, v *readResult) {
+	path := m.pathOf(r)
 	e := m.known.get(path)
-	e.reads--
-	e.gen = m.gen
+	e.pendingReads--
+	e.pass = m.pass
 	if r.kind == readChildren {
 		if v.code == model.CodeNoAuth && v.seq > e.seq {
 			e = m.apply(path, e, v)
 		}
-		m.keep(path, e)
-		m.list(r, v)
+		m.storeOrForget(path, e)
+		m.addListing(r, v)
 		return
 	}
 	m.progress.Read++
@@ -504,28 +504,28 @@ func (m *Mirror) landed(r read, v *value) {
 	if v.seq > e.seq {
 		e = m.apply(path, e, v)
 	}
-	m.keep(path, e)
-	previous := m.previous
-	m.previous = path
-	if r.guess.wrong(v) {
+	m.storeOrForget(path, e)
+	previous := m.lastDataPath
+	m.lastDataPath = path
+	if r.guess.mayBeWrong(v) {
 		m.queue(read{path: model.ParentPath(r.path), kind: readChildren})
 	}
 	switch {
-	case e.want > v.seq && e.reads == 0:
-		m.ask(read{path: r.path})
+	case e.rereadAfter > v.seq && e.pendingReads == 0:
+		m.queueDataRead(read{path: r.path})
 	case m.synced || v.stat.NumChildren == 0 || v.code != model.CodeOK:
-	case v.stat.NumChildren == 1 && m.hasGuess(path, previous):
+	case v.stat.NumChildren == 1 && m.foundGuessedChild(path, previous):
 	default:
-		if !m.visitGuessed(r.path, v) {
+		if !m.visitGuessedPartitions(r.path, v) {
 			m.queue(read{path: r.path, kind: readChildren})
 		}
-		m.expect(path, int(v.stat.NumChildren))
+		m.addExpected(path, int(v.stat.NumChildren))
 	}
 }
 
-// hasGuess tells whether this pass has found the guessedChild of a znode. That was mostly read just
+// foundGuessedChild tells whether this pass has found the guessedChild of a znode. That was mostly read just
 // before it, so its path need not be put together.
-func (m *Mirror) hasGuess(path, previous string) bool {
+func (m *Mirror) foundGuessedChild(path, previous string) bool {
 	child, guess := guessedChild(path), previous
 	if child == "" {
 		return false
@@ -534,46 +534,46 @@ func (m *Mirror) hasGuess(path, previous string) bool {
 		guess = path + child
 	}
 	e := m.known.get(guess)
-	return e.present && e.gen == m.gen
+	return e.exists && e.pass == m.pass
 }
 
 // apply handles the data of a znode, and delivers it if it has changed.
-func (m *Mirror) apply(path string, e seen, v *value) seen {
+func (m *Mirror) apply(path string, e znodeState, v *readResult) znodeState {
 	was := e
 	e.seq, e.code, e.czxid, e.mzxid = v.seq, v.code, v.stat.Czxid, v.stat.Mzxid
-	e.present = v.code != model.CodeNoNode
-	m.noteRefusal(path, was.code, e.code)
+	e.exists = v.code != model.CodeNoNode
+	m.recordDenial(path, was.code, e.code)
 	switch {
-	case !e.present:
-		if was.present {
-			m.out.post(Change{Path: path, Deleted: true, Zxid: v.zxid})
+	case !e.exists:
+		if was.exists {
+			m.delivery.post(Change{Path: path, Deleted: true, Zxid: v.zxid})
 		}
-	case was.present && was.code == e.code && was.czxid == e.czxid && was.mzxid == e.mzxid:
+	case was.exists && was.code == e.code && was.czxid == e.czxid && was.mzxid == e.mzxid:
 	case v.code != model.CodeOK:
-		m.out.post(Change{Path: path, Err: &PathError{Op: "get", Path: m.full(path), Code: v.code}, Zxid: v.zxid})
+		m.delivery.post(Change{Path: path, Err: &PathError{Op: "get", Path: m.joinChroot(path), Code: v.code}, Zxid: v.zxid})
 	default:
-		m.out.add(Change{Path: path, Data: v.data, Stat: v.stat, Zxid: v.zxid}, !was.present)
+		m.delivery.add(Change{Path: path, Data: v.data, Stat: v.stat, Zxid: v.zxid}, !was.exists)
 	}
 	return e
 }
 
-// checkSynced ends a pass when all reads are answered. Znodes that the pass didn't visit
+// finishPassIfDone ends a pass when all reads are answered. Znodes that the pass didn't visit
 // are gone.
-func (m *Mirror) checkSynced() {
-	if m.synced || m.link == nil || m.bulk.busy() || len(m.listed) > 0 {
+func (m *Mirror) finishPassIfDone() {
+	if m.synced || m.link == nil || m.bulk.busy() || len(m.listings) > 0 {
 		return
 	}
 	zxid := m.sess.zxid()
-	gone := m.known.paths(func(e seen) bool { return e.gen != m.gen })
+	gone := m.known.paths(func(e znodeState) bool { return e.pass != m.pass })
 	slices.Sort(gone)
 	for _, path := range slices.Backward(gone) { // children before parents
-		present := m.known.get(path).present
-		m.known.put(path, seen{})
+		present := m.known.get(path).exists
+		m.known.put(path, znodeState{})
 		if present {
-			m.out.post(Change{Path: path, Deleted: true, Zxid: zxid})
+			m.delivery.post(Change{Path: path, Deleted: true, Zxid: zxid})
 		}
 	}
 	m.synced, m.first = true, false
 	m.watchdog.stop()
-	m.out.post(Change{Mark: Synced, Zxid: zxid})
+	m.delivery.post(Change{Mark: Synced, Zxid: zxid})
 }

@@ -8,11 +8,11 @@ import (
 
 // A listing holds the names of a znode's children that the mirror hasn't read yet. The read for each child is
 // built only when it is needed, because it takes five times as much memory as the name.
-type listing struct {
-	parent string // with the chroot, and without a slash at its end
-	names  []string
-	guess  string // see guessedGrandchild
-	seq    uint64 // of the answer
+type mirrorListing struct {
+	parent       string // with the chroot, and without a slash at its end
+	names        []string
+	guessedChild string // see guessedGrandchild
+	seq          uint64 // of the answer
 }
 
 // guessedGrandchild is the guessedChild that the children of a znode have, if Kafka has named them.
@@ -26,8 +26,8 @@ func guessedGrandchild(path string) string {
 	return ""
 }
 
-// expect counts the children of a znode before they are listed, with the child that each probably has.
-func (m *Mirror) expect(path string, children int) {
+// addExpected counts the children of a znode before they are listed, with the child that each probably has.
+func (m *Mirror) addExpected(path string, children int) {
 	if guessedGrandchild(path) != "" {
 		children *= 2
 	}
@@ -35,49 +35,49 @@ func (m *Mirror) expect(path string, children int) {
 	m.c.opt.reportFound(m.expected)
 }
 
-// list notes the children in an answer for visitListed.
-func (m *Mirror) list(r read, v *value) {
+// addListing notes the children in an answer for visitListed.
+func (m *Mirror) addListing(r read, v *readResult) {
 	if len(v.children) == 0 {
 		return
 	}
-	path := m.path(r)
-	if m.unvisited += len(v.children); m.plausible(model.ChildPath(path, v.children[0])) {
-		m.listed = append(m.listed, listing{strings.TrimSuffix(r.path, "/"), v.children, guessedGrandchild(path), v.seq})
+	path := m.pathOf(r)
+	if m.listedNames += len(v.children); m.checkPlausible(model.ChildPath(path, v.children[0])) {
+		m.listings = append(m.listings, mirrorListing{strings.TrimSuffix(r.path, "/"), v.children, guessedGrandchild(path), v.seq})
 	}
 }
 
 // visitListed queues as many reads as could be sent at once.
 func (m *Mirror) visitListed() {
-	for len(m.listed) > 0 && m.bulk.hungry() {
-		l := &m.listed[0]
-		m.visitWithGuess(l.parent+"/"+l.names[0]+l.guess, len(l.guess), l.seq, 0)
-		m.unvisited--
+	for len(m.listings) > 0 && m.bulk.wantsMore() {
+		l := &m.listings[0]
+		m.visitWithGuess(l.parent+"/"+l.names[0]+l.guessedChild, len(l.guessedChild), l.seq, 0)
+		m.listedNames--
 		if l.names = l.names[1:]; len(l.names) == 0 {
-			m.listed[0], m.listed = listing{}, m.listed[1:]
+			m.listings[0], m.listings = mirrorListing{}, m.listings[1:]
 		}
 	}
-	if len(m.listed) == 0 {
-		m.listed = nil
+	if len(m.listings) == 0 {
+		m.listings = nil
 	}
 }
 
-// visitGuessed visits the partitions of a small topic. It returns false if the znode's children must be listed.
-func (m *Mirror) visitGuessed(parent string, v *value) bool {
-	path := m.path(read{path: parent})
+// visitGuessedPartitions visits the partitions of a small topic. It returns false if the znode's children must be listed.
+func (m *Mirror) visitGuessedPartitions(parent string, v *readResult) bool {
+	path := m.pathOf(read{path: parent})
 	states := guessedStates(path, &v.stat)
 	for _, end := range states {
 		if !m.visitWithGuess(parent+end, len(stateChild), v.seq, guessBelow(&v.stat)) {
 			return false
 		}
 	}
-	return states != nil && m.plausible(path)
+	return states != nil && m.checkPlausible(path)
 }
 
-// visitAll visits the children in an answer at once, as one-shot watches need it.
-func (m *Mirror) visitAll(path string, v *value) {
+// visitChildren visits the children in an answer at once, as one-shot watches need it.
+func (m *Mirror) visitChildren(path string, v *readResult) {
 	for _, name := range v.children {
 		child := model.ChildPath(path, name)
-		if !m.plausible(child) {
+		if !m.checkPlausible(child) {
 			return
 		}
 		m.visit(child, v.seq)
@@ -85,10 +85,10 @@ func (m *Mirror) visitAll(path string, v *value) {
 	m.c.opt.reportFound(m.progress.Found)
 }
 
-// plausible tells whether the tree can still be real, with that znode. If not, the mirror gives up.
-func (m *Mirror) plausible(path string) bool {
-	if m.endless == nil {
-		m.endless = m.c.checkEnd(path, max(m.known.count, m.unvisited)) // after the first pass, most are in both
+// checkPlausible tells whether the tree can still be real, with that znode. If not, the mirror gives up.
+func (m *Mirror) checkPlausible(path string) bool {
+	if m.endlessErr == nil {
+		m.endlessErr = m.c.checkTreeSize(path, max(m.known.count, m.listedNames)) // after the first pass, most are in both
 	}
-	return m.endless == nil
+	return m.endlessErr == nil
 }

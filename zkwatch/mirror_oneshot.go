@@ -8,8 +8,8 @@ import (
 
 // This file follows a server that has no recursive watches.
 
-// holds tells what Kafka keeps in a znode, and so what to watch: data, children, or both.
-func holds(path string) (data, children bool) {
+// expectedContent tells what Kafka keeps in a znode, and so what to watch: data, children, or both.
+func expectedContent(path string) (data, children bool) {
 	switch model.ParsePath(path).Kind {
 	case model.UnknownZnode, model.TopicZnode:
 		return true, true
@@ -27,55 +27,55 @@ func holds(path string) (data, children bool) {
 // and only exists can wait for that.
 func (m *Mirror) visitOneShot(path string) {
 	if slices.Contains(m.roots, path) {
-		m.visited(path)
-		m.add(path, read{kind: readExists, watch: true})
+		m.markVisited(path)
+		m.queueAt(path, read{kind: readExists, watch: true})
 		return
 	}
-	m.readBoth(path)
+	m.readAndWatch(path)
 }
 
-func (m *Mirror) readBoth(path string) {
-	data, children := holds(path)
+func (m *Mirror) readAndWatch(path string) {
+	data, children := expectedContent(path)
 	m.progress.Found++
-	m.visited(path)
+	m.markVisited(path)
 	if data {
-		m.add(path, read{kind: readData, watch: true})
+		m.queueAt(path, read{kind: readData, watch: true})
 	}
 	if children {
-		m.add(path, read{kind: readChildren, watch: true})
+		m.queueAt(path, read{kind: readChildren, watch: true})
 	}
 }
 
-// oneShotEvent reads again what has changed, which also arms the watch again.
-func (m *Mirror) oneShotEvent(n mirrorMessage) {
-	data, _ := holds(n.path)
+// handleOneShotEvent reads again what has changed, which also arms the watch again.
+func (m *Mirror) handleOneShotEvent(n mirrorMessage) {
+	data, _ := expectedContent(n.path)
 	switch {
-	case n.kind == model.NodeDeleted:
+	case n.watchKind == model.NodeDeleted:
 		e := m.known.get(n.path)
 		if n.seq > e.seq {
-			m.deleted(n.path, e, n.seq, n.zxid)
+			m.reportDeleted(n.path, e, n.seq, n.zxid)
 		}
 		// The watches are gone with it, even if a later answer has shown that it is back.
-		if back := max(e.want, e.seq) > n.seq; back || slices.Contains(m.roots, n.path) {
+		if back := max(e.rereadAfter, e.seq) > n.seq; back || slices.Contains(m.roots, n.path) {
 			m.visitOneShot(n.path)
 		}
-	case n.kind == model.NodeChildrenChanged:
-		m.add(n.path, read{kind: readChildren, watch: true})
-	case n.kind == model.NodeCreated:
-		m.readBoth(n.path)
+	case n.watchKind == model.NodeChildrenChanged:
+		m.queueAt(n.path, read{kind: readChildren, watch: true})
+	case n.watchKind == model.NodeCreated:
+		m.readAndWatch(n.path)
 	case data:
-		m.add(n.path, read{kind: readData, watch: true})
+		m.queueAt(n.path, read{kind: readData, watch: true})
 	default:
-		m.add(n.path, read{kind: readExists, watch: true})
+		m.queueAt(n.path, read{kind: readExists, watch: true})
 	}
 }
 
-func (m *Mirror) landedOneShot(r read, v *value) {
-	path := m.path(r)
+func (m *Mirror) handleOneShotResult(r read, v *readResult) {
+	path := m.pathOf(r)
 	e := m.known.get(path)
-	e.reads--
-	e.gen, e.armed = m.gen, e.armed && v.code != model.CodeNoNode
-	data, _ := holds(path)
+	e.pendingReads--
+	e.pass, e.watchesArmed = m.pass, e.watchesArmed && v.code != model.CodeNoNode
+	data, _ := expectedContent(path)
 	switch {
 	case r.kind == readExists && v.code == model.CodeOK:
 		// This read only waited for the root to exist.
@@ -83,7 +83,7 @@ func (m *Mirror) landedOneShot(r read, v *value) {
 		// Another read gets the znode itself.
 	case r.kind == readChildren && v.dataLength > 0 && v.code == model.CodeOK:
 		// Unexpected data. The read needs its own watch: it may find a new znode of that name.
-		e.reads++
+		e.pendingReads++
 		m.bulk.add(read{path: r.path, watch: true})
 	case v.seq > e.seq:
 		e = m.apply(path, e, v)
@@ -92,15 +92,15 @@ func (m *Mirror) landedOneShot(r read, v *value) {
 		m.progress.Read++
 		m.progress.Bytes += int64(len(v.data))
 	}
-	m.keep(path, e)
+	m.storeOrForget(path, e)
 	switch {
 	case r.kind == readExists && v.code == model.CodeOK:
-		m.readBoth(path)
+		m.readAndWatch(path)
 	case r.kind != readExists && v.code == model.CodeNoNode && slices.Contains(m.roots, path):
-		m.add(path, read{kind: readExists, watch: true})
-	case !e.present && e.reads == 0 && e.want > e.seq:
-		m.readBoth(path)
+		m.queueAt(path, read{kind: readExists, watch: true})
+	case !e.exists && e.pendingReads == 0 && e.rereadAfter > e.seq:
+		m.readAndWatch(path)
 	case r.kind == readChildren && v.code == model.CodeOK:
-		m.visitAll(path, v)
+		m.visitChildren(path, v)
 	}
 }

@@ -34,7 +34,7 @@ func (w *oneShotWorld) children(name string) (names []string) {
 
 func (w *oneShotWorld) fire(name string, kind model.WatchKind) {
 	if w.seq++; w.watches.fire(watchEvent{path: name, kind: kind}) {
-		w.events = append(w.events, mirrorMessage{path: name, kind: kind, seq: w.seq})
+		w.events = append(w.events, mirrorMessage{path: name, watchKind: kind, seq: w.seq})
 	}
 }
 
@@ -42,7 +42,7 @@ func (w *oneShotWorld) fire(name string, kind model.WatchKind) {
 func (w *oneShotWorld) change(name string, set bool) {
 	st, exists := w.znodes[name]
 	_, hasParent := w.znodes[path.Dir(name)]
-	switch data, _ := holds(name); {
+	switch data, _ := expectedContent(name); {
 	case !exists && hasParent:
 		w.fire(name, model.NodeCreated)
 		w.fire(path.Dir(name), model.NodeChildrenChanged)
@@ -60,10 +60,10 @@ func (w *oneShotWorld) change(name string, set bool) {
 func (w *oneShotWorld) serve() {
 	r := w.m.bulk.queue[0]
 	w.m.bulk.queue = w.m.bulk.queue[1:]
-	w.m.bulk.flying++
+	w.m.bulk.inFlight++
 	w.seq++
 	st, exists := w.znodes[r.path]
-	v := &value{seq: w.seq, stat: st}
+	v := &readResult{seq: w.seq, stat: st}
 	switch {
 	case !exists:
 		if v.code = model.CodeNoNode; r.kind == readExists {
@@ -78,9 +78,9 @@ func (w *oneShotWorld) serve() {
 		w.watches.data[r.path] = true
 	}
 	w.answers = append(w.answers, func() {
-		w.m.bulk.flying--
-		w.m.landedOneShot(r, v)
-		w.m.checkSynced()
+		w.m.bulk.inFlight--
+		w.m.handleOneShotResult(r, v)
+		w.m.finishPassIfDone()
 	})
 }
 
@@ -90,7 +90,7 @@ func TestOneShotWatchesInAnyOrder(t *testing.T) {
 	for seed := range uint64(rounds.Of(5_000, 100_000)) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		paths := paths[:1+seed/5%5] // with fewer, the root comes and goes more often
-		m := &Mirror{c: &Conn{}, roots: paths[:1], gen: 1, bulk: &bulk{}, link: &link{}, sess: &session{}, watchdog: &watchdog{}, out: newDelivery(nil)}
+		m := &Mirror{c: &Conn{}, roots: paths[:1], pass: 1, bulk: &bulkReader{}, link: &link{}, sess: &session{}, watchdog: &watchdog{}, delivery: newDelivery(nil)}
 		w := &oneShotWorld{m: m, znodes: map[string]model.Stat{model.BrokersPath: {}}, watches: newWatchTable(), strayData: seed%2 == 1}
 		for _, name := range paths[:min(int(seed%5), len(paths))] {
 			w.change(name, true)
@@ -104,7 +104,7 @@ func TestOneShotWatchesInAnyOrder(t *testing.T) {
 			case n == 1 && m.bulk.queued() > 0:
 				w.serve()
 			case n == 2 && len(w.events) > 0:
-				m.oneShotEvent(w.events[0])
+				m.handleOneShotEvent(w.events[0])
 				w.events = w.events[1:]
 			case n == 3 && len(w.answers) > 0:
 				w.answers[0]()
@@ -112,12 +112,12 @@ func TestOneShotWatchesInAnyOrder(t *testing.T) {
 			}
 		}
 		told := map[string]model.Stat{}
-		for _, c := range m.out.take() {
+		for _, c := range m.delivery.take() {
 			told[c.Path] = c.Stat
 		}
 		for _, name := range paths {
 			st, exists := w.znodes[name]
-			data, _ := holds(name)
+			data, _ := expectedContent(name)
 			if told[name] != st || exists && (!w.watches.child[name] || data && !w.watches.data[name]) {
 				t.Fatalf("seed %d: %s is of zxid %d, the mirror says %d; watches: %v", seed, name, st.Mzxid, told[name].Mzxid, w.watches)
 			}

@@ -9,58 +9,58 @@ import (
 
 // A mirror periodically retries the znodes that it isn't authorized to read, a limited number at a time.
 const (
-	retryRefusedPeriod = 10 * time.Second
-	retryRefusedReads  = 100
+	deniedRetryPeriod = 10 * time.Second
+	deniedRetryReads  = 100
 )
 
-var errAllowed = errors.New("it may now read more than before, and reads the cluster again")
+var errAccessGranted = errors.New("it may now read more than before, and reads the cluster again")
 
 // denials tracks a mirror's retries of the znodes that it isn't authorized to read.
-type denials struct {
-	some   bool // there may be any
-	tried  int  // how many of them have had their turn
-	lifted bool // one can be read now
+type deniedReads struct {
+	anyDenied bool // there may be any
+	nextIndex int  // how many of them have had their turn
+	lifted    bool // one can be read now
 }
 
-// noteRefusal takes the codes of the last two reads of a znode. Kafka itself hides the brokers' settings,
+// recordDenial takes the codes of the last two reads of a znode. Kafka itself hides the brokers' settings,
 // which is no reason to poll a cluster.
-func (m *Mirror) noteRefusal(path string, was, is model.Code) {
+func (m *Mirror) recordDenial(path string, was, is model.Code) {
 	switch {
 	case is == model.CodeNoAuth && path != model.ConfigBrokersPath:
-		m.denied.some = true
+		m.denied.anyDenied = true
 	case was == model.CodeNoAuth && is == model.CodeOK && m.synced:
 		m.denied.lifted = true
 	}
 }
 
-func (m *Mirror) retryRefused() {
-	if !m.denied.some || !m.synced || m.link == nil || m.bulk.busy() {
+func (m *Mirror) retryDenied() {
+	if !m.denied.anyDenied || !m.synced || m.link == nil || m.bulk.busy() {
 		return
 	}
-	from, n := m.denied.tried, 0
-	turn := m.known.paths(func(e seen) bool {
+	from, n := m.denied.nextIndex, 0
+	turn := m.known.paths(func(e znodeState) bool {
 		if e.code != model.CodeNoAuth {
 			return false
 		}
 		n++
-		return n > from && n <= from+retryRefusedReads
+		return n > from && n <= from+deniedRetryReads
 	})
-	if m.denied.tried += len(turn); m.denied.tried >= n {
-		m.denied.tried = 0
+	if m.denied.nextIndex += len(turn); m.denied.nextIndex >= n {
+		m.denied.nextIndex = 0
 	}
 	if from == 0 && len(turn) == n {
-		m.denied.some = false // until an answer is a refusal again
+		m.denied.anyDenied = false // until an answer is a refusal again
 	}
 	for _, path := range turn {
-		m.add(path, read{})
+		m.queueAt(path, read{})
 	}
 }
 
-// readAgainIfAllowed begins a new pass once a refusal is lifted: what lies below that znode has not been
+// rereadIfAccessGranted begins a new pass once a refusal is lifted: what lies below that znode has not been
 // read or watched, and others were probably opened with it.
-func (m *Mirror) readAgainIfAllowed() {
+func (m *Mirror) rereadIfAccessGranted() {
 	if m.denied.lifted && m.link != nil && !m.bulk.busy() {
-		m.fallBehind(errAllowed)
+		m.markStale(errAccessGranted)
 		m.beginPass()
 	}
 }

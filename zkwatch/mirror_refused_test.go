@@ -40,7 +40,7 @@ func TestEachRefusedZnodeHasItsTurn(t *testing.T) {
 	ways(t, func(t *testing.T, l *lab) {
 		seedCluster(l, "")
 		var last string
-		for i := range 2*retryRefusedReads + 1 {
+		for i := range 2*deniedRetryReads + 1 {
 			last = fmt.Sprintf("/brokers/topics/z%03dz", i)
 			if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: last, Data: []byte("x"), ACL: ownerOnly}); r.Code != server.OK {
 				t.Fatal(r.Code)

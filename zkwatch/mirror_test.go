@@ -89,7 +89,7 @@ func (p *picture) untilSame(store *server.Store, chroot string, roots []string) 
 		want := treeOf(store, chroot, roots)
 		for path, v := range want {
 			if p.znodes[path] != v {
-				p.t.Logf("%s is %q, want %q; known %+v, generation %d", path, p.znodes[path], v, p.m.known.get(path), p.m.gen)
+				p.t.Logf("%s is %q, want %q; known %+v, generation %d", path, p.znodes[path], v, p.m.known.get(path), p.m.pass)
 			}
 		}
 		for path, v := range p.znodes {
@@ -213,7 +213,7 @@ func TestMirrorEndsWithTheSameTree(t *testing.T) {
 			case 1:
 				// Leave out znodes that Kafka uses only as parents: nobody changes their
 				// data.
-				if data, _ := holds(path); data {
+				if data, _ := expectedContent(path); data {
 					l.store.Apply(0, server.Set(path, fmt.Appendf(nil, "%d", rng.IntN(99)), -1))
 				}
 			default:

@@ -37,7 +37,7 @@ func sleep(ctx context.Context, d time.Duration) {
 }
 
 // failure is the error of a read whose answer says nothing about the znode, or nil.
-func (r read) failure(v *value) error {
+func (r read) failure(v *readResult) error {
 	if v.lost || !isReadFailure(v.code) {
 		return nil
 	}
@@ -47,8 +47,8 @@ func (r read) failure(v *value) error {
 
 // fetch sends a batch, and then again those of its reads that fail. done gets the last answer
 // to each. try is 1 at first.
-func (b *bulk) fetch(l *link, reads []read, try int, done func([]value)) {
-	answered := func(values []value) {
+func (b *bulkReader) fetch(l *link, reads []read, try int, done func([]readResult)) {
+	answered := func(values []readResult) {
 		var again []read
 		var at []int
 		for i, r := range reads {
@@ -62,7 +62,7 @@ func (b *bulk) fetch(l *link, reads []read, try int, done func([]value)) {
 		}
 		go func() {
 			sleep(b.s.ctx, b.c.retryPause(try))
-			b.fetch(l, again, try+1, func(repeated []value) {
+			b.fetch(l, again, try+1, func(repeated []readResult) {
 				for k, i := range at {
 					values[i] = repeated[k]
 				}
@@ -70,9 +70,9 @@ func (b *bulk) fetch(l *link, reads []read, try int, done func([]value)) {
 			})
 		}()
 	}
-	if l.multiRead && !b.single {
-		b.byMultiRead(l, reads, answered)
+	if l.multiRead && !b.noMultiRead {
+		b.fetchByMultiRead(l, reads, answered)
 	} else {
-		go b.onePerRequest(reads, answered)
+		go b.fetchSingly(reads, answered)
 	}
 }

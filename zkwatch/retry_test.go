@@ -182,7 +182,7 @@ func TestRepeatedReadAnswersItsOwnZnode(t *testing.T) {
 // Its caller reads again on the next connection.
 func TestLostReadIsNoFailure(t *testing.T) {
 	r := read{kind: readData, path: model.ControllerPath}
-	if err := r.failure(&value{lost: true, code: model.CodeConnectionLoss}); err != nil {
+	if err := r.failure(&readResult{lost: true, code: model.CodeConnectionLoss}); err != nil {
 		t.Error(err)
 	}
 }
@@ -204,9 +204,9 @@ func TestReadsAreSingleIfEachMustSetAWatch(t *testing.T) {
 	l := newLab(t)
 	l.seed("/brokers/topics/a=a")
 	c := hurried(l)
-	b := newBulk(c, c.session())
-	b.single = true
-	answers := newStream[[]value]()
+	b := newBulkReader(c, c.session())
+	b.noMultiRead = true
+	answers := newStream[[]readResult]()
 	b.fetch(&link{multiRead: true}, []read{{kind: readData, path: model.TopicPath("a")}}, 1, answers.put)
 	answers.next(t, "the answer")
 	if asked := l.asked(); !slices.Contains(asked, "getData "+model.TopicPath("a")) {

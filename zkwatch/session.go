@@ -283,7 +283,7 @@ func (s *session) linkUp(l *link) {
 	s.notifyLocked()
 	s.mu.Unlock()
 	if up {
-		s.c.notifyMirrors(mirrorMessage{up: l})
+		s.c.notifyMirrors(mirrorMessage{link: l})
 	}
 }
 
@@ -366,7 +366,7 @@ func (s *session) preamble(l *link) []preambleStep {
 			e.bool(false)
 			e.multiHeader(opError, true)
 		}, done: func(a response) {
-			if err := decodeMultiRead(a, make([]read, 1), make([]value, 1)); err != nil {
+			if err := decodeMultiRead(a, make([]read, 1), make([]readResult, 1)); err != nil {
 				l.closeMalformed(err)
 				return
 			}

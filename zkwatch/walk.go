@@ -69,9 +69,9 @@ func (c *Conn) Walk(ctx context.Context, opt WalkOptions, visit func(Znode)) err
 	defer w.task.End()
 	var todo []read
 	for _, path := range outermost(opt.Paths) {
-		todo = w.ask(todo, model.JoinChroot(c.address.Chroot, path), ReachSubtree)
+		todo = w.appendReads(todo, model.JoinChroot(c.address.Chroot, path), ReachSubtree)
 	}
-	err := c.crawl(ctx, crawlSpec{first: todo, land: w.land, later: w.expand})
+	err := c.crawl(ctx, crawlSpec{initial: todo, onResult: w.handleResult, more: w.expandListings})
 	if endless := context.Cause(ctx); errors.Is(endless, ErrEndless) {
 		return endless
 	}
@@ -117,165 +117,165 @@ type walk struct {
 	stop  func(error)
 	task  *progress.Task
 
-	lists    []list // a name becomes a read only when its turn comes, because a read is five times as large
-	expanded []read
-	next     []read // what land has returned
-	guessed  string // the guessedChild that has just been found; its parent is next
-	relisted string // the parent of the last partition that was guessed wrong
-	progress Progress
-	open     int // reads and lists that can still add to progress.Found
+	listings         []walkListing // a name becomes a read only when its turn comes, because a read is five times as large
+	expandBuf        []read
+	guessBuf         []read // what land has returned
+	lastGuessedChild string // the guessedChild that has just been found; its parent is next
+	lastRelisted     string // the parent of the last partition that was guessed wrong
+	progress         Progress
+	unexplored       int // reads and lists that can still add to progress.Found
 }
 
 // A list holds the names of a znode's children that a walk hasn't read yet.
-type list struct {
-	parent string // with the chroot
-	names  []string
-	weight int  // how many znodes each name has added to Progress.Found
-	leaves bool // the names are partitions
+type walkListing struct {
+	parent        string // with the chroot
+	names         []string
+	znodesPerName int  // how many znodes each name has added to Progress.Found
+	leaves        bool // the names are partitions
 }
 
-func (w *walk) inside(path string) string {
+func (w *walk) stripChroot(path string) string {
 	inside, _ := model.StripChroot(w.c.address.Chroot, path)
 	return inside
 }
 
-// ask adds the reads of a znode, and of the child that it probably has. The path has the chroot.
-func (w *walk) ask(reads []read, path string, reach Reach) []read {
+// appendReads adds the reads of a znode, and of the child that it probably has. The path has the chroot.
+func (w *walk) appendReads(reads []read, path string, reach Reach) []read {
 	if reach == ReachNothing {
 		return reads
 	}
-	child := guessedChild(w.inside(path))
+	child := guessedChild(w.stripChroot(path))
 	leaf := child == stateChild
 	if child != "" && reach == ReachSubtree {
 		both := path + child
-		reads, path = append(reads, w.counted(read{path: both, withNext: true, leaf: leaf})), both[:len(path)]
+		reads, path = append(reads, w.countRead(read{path: both, keepWithNext: true, leaf: leaf})), both[:len(path)]
 	}
-	return append(reads, w.counted(read{path: path, shallow: reach == ReachZnode, leaf: leaf}))
+	return append(reads, w.countRead(read{path: path, skipChildren: reach == ReachZnode, leaf: leaf}))
 }
 
-func (w *walk) counted(r read) read {
+func (w *walk) countRead(r read) read {
 	if w.progress.Found++; !r.leaf {
-		w.open++
+		w.unexplored++
 	}
 	return r
 }
 
-// expand returns the reads of some listed children. The result is valid until the next call.
-func (w *walk) expand() []read {
-	w.expanded = w.expanded[:0]
-	for len(w.lists) > 0 && len(w.expanded) < batchReads {
-		l := &w.lists[0]
+// expandListings returns the reads of some listed children. The result is valid until the next call.
+func (w *walk) expandListings() []read {
+	w.expandBuf = w.expandBuf[:0]
+	for len(w.listings) > 0 && len(w.expandBuf) < maxBatchReads {
+		l := &w.listings[0]
 		path, reach := model.ChildPath(l.parent, l.names[0]), ReachSubtree
 		if w.opt.Reach != nil {
-			reach = w.opt.Reach(w.inside(path))
+			reach = w.opt.Reach(w.stripChroot(path))
 		}
-		w.progress.Found -= l.weight
-		w.expanded = w.ask(w.expanded, path, reach)
+		w.progress.Found -= l.znodesPerName
+		w.expandBuf = w.appendReads(w.expandBuf, path, reach)
 		if l.names = l.names[1:]; len(l.names) == 0 {
 			if !l.leaves {
-				w.open--
+				w.unexplored--
 			}
-			w.lists[0], w.lists = list{}, w.lists[1:]
+			w.listings[0], w.listings = walkListing{}, w.listings[1:]
 		}
 	}
-	return w.expanded
+	return w.expandBuf
 }
 
-// land returns what else to read. The result is valid until the next call.
-func (w *walk) land(r read, v *value) []read {
-	defer w.report()
+// handleResult returns what else to read. The result is valid until the next call.
+func (w *walk) handleResult(r read, v *readResult) []read {
+	defer w.reportProgress()
 	if !r.leaf {
-		w.open--
+		w.unexplored--
 	}
 	if r.kind == readChildren {
-		w.listed(r, v)
+		w.handleChildren(r, v)
 		return nil
 	}
-	hasGuess := w.guessed != "" && model.ParentPath(w.guessed) == r.path
-	if w.guessed = ""; r.withNext && v.code != model.CodeNoNode {
-		w.guessed = r.path
+	hasGuess := w.lastGuessedChild != "" && model.ParentPath(w.lastGuessedChild) == r.path
+	if w.lastGuessedChild = ""; r.keepWithNext && v.code != model.CodeNoNode {
+		w.lastGuessedChild = r.path
 	}
 	w.progress.Read++
 	w.progress.Bytes += int64(len(v.data))
-	if r.guess.wrong(v) {
+	if r.guess.mayBeWrong(v) {
 		return w.relist(model.ParentPath(r.path))
 	}
 	switch v.code {
 	case model.CodeNoNode:
 		return nil
 	case model.CodeOK:
-		w.visit(Znode{Path: w.inside(r.path), Data: v.data, Stat: v.stat})
+		w.visit(Znode{Path: w.stripChroot(r.path), Data: v.data, Stat: v.stat})
 	default:
-		w.visit(Znode{Path: w.inside(r.path), Err: &PathError{Op: "get", Path: r.path, Code: v.code}})
+		w.visit(Znode{Path: w.stripChroot(r.path), Err: &PathError{Op: "get", Path: r.path, Code: v.code}})
 		return nil
 	}
-	if r.shallow || v.stat.NumChildren == 0 || v.stat.NumChildren == 1 && hasGuess {
+	if r.skipChildren || v.stat.NumChildren == 0 || v.stat.NumChildren == 1 && hasGuess {
 		return nil
 	}
-	if states := guessedStates(w.inside(r.path), &v.stat); states != nil {
-		return w.askGuessed(r.path, states, guessBelow(&v.stat))
+	if states := guessedStates(w.stripChroot(r.path), &v.stat); states != nil {
+		return w.guessedPartitionReads(r.path, states, guessBelow(&v.stat))
 	}
-	w.open++
-	return []read{{path: r.path, kind: readChildren, hasGuess: hasGuess}}
+	w.unexplored++
+	return []read{{path: r.path, kind: readChildren, guessedChildFound: hasGuess}}
 }
 
-// askGuessed returns the reads of some partitions and of their states.
-func (w *walk) askGuessed(parent string, states []string, g guess) []read {
-	w.next = w.next[:0]
+// guessedPartitionReads returns the reads of some partitions and of their states.
+func (w *walk) guessedPartitionReads(parent string, states []string, g guess) []read {
+	w.guessBuf = w.guessBuf[:0]
 	for _, end := range states {
 		state := parent + end
-		w.next = append(w.next, w.counted(read{path: state, withNext: true, leaf: true}),
-			w.counted(read{path: state[:len(state)-len(stateChild)], leaf: true, guess: g}))
+		w.guessBuf = append(w.guessBuf, w.countRead(read{path: state, keepWithNext: true, leaf: true}),
+			w.countRead(read{path: state[:len(state)-len(stateChild)], leaf: true, guess: g}))
 	}
-	w.found(w.inside(parent))
-	return w.next
+	w.reportFound(w.stripChroot(parent))
+	return w.guessBuf
 }
 
 // relist asks for the children of a znode, once for all wrong guesses about them.
 func (w *walk) relist(parent string) []read {
-	if parent == w.relisted {
+	if parent == w.lastRelisted {
 		return nil
 	}
-	w.relisted = parent
-	w.open++
+	w.lastRelisted = parent
+	w.unexplored++
 	return []read{{path: parent, kind: readChildren}}
 }
 
-func (w *walk) listed(r read, v *value) {
-	path, names := w.inside(r.path), v.children
+func (w *walk) handleChildren(r read, v *readResult) {
+	path, names := w.stripChroot(r.path), v.children
 	if v.code == model.CodeNoAuth {
 		w.visit(Znode{Path: path, Err: &PathError{Op: "children", Path: r.path, Code: v.code}})
 	}
-	if r.hasGuess {
+	if r.guessedChildFound {
 		names = slices.DeleteFunc(names, func(name string) bool { return "/"+name == guessedChild(path) })
 	}
 	if len(names) == 0 {
 		return
 	}
-	l, last := list{parent: r.path, names: names, weight: 1}, model.ChildPath(path, names[len(names)-1])
+	l, last := walkListing{parent: r.path, names: names, znodesPerName: 1}, model.ChildPath(path, names[len(names)-1])
 	child := guessedChild(last)
 	if child != "" {
-		l.weight++
+		l.znodesPerName++
 	}
 	if l.leaves = child == stateChild; !l.leaves {
-		w.open++
+		w.unexplored++
 	}
-	w.lists = append(w.lists, l)
-	w.progress.Found += l.weight * len(names)
-	w.found(last)
+	w.listings = append(w.listings, l)
+	w.progress.Found += l.znodesPerName * len(names)
+	w.reportFound(last)
 }
 
-// found tells that there are more znodes, the last at path, and ends the walk if they can't be real.
-func (w *walk) found(last string) {
+// reportFound tells that there are more znodes, the last at path, and ends the walk if they can't be real.
+func (w *walk) reportFound(last string) {
 	w.c.opt.reportFound(w.progress.Found)
-	if err := w.c.checkEnd(last, w.progress.Found); err != nil {
+	if err := w.c.checkTreeSize(last, w.progress.Found); err != nil {
 		w.stop(err)
 	}
 }
 
-func (w *walk) report() {
+func (w *walk) reportProgress() {
 	total := w.progress.Found
-	if w.open > 0 { // it may yet grow a thousandfold
+	if w.unexplored > 0 { // it may yet grow a thousandfold
 		total = 0
 	}
 	w.task.Set(w.progress.Read, total)
