@@ -15,9 +15,10 @@ import (
 // write. The zero Gate allows no writes.
 type Gate struct {
 	mode       gateMode
-	brokerPath string // the broker znode that an Outsider may write
-	mu         sync.Mutex
-	permits    [][]model.Op // Admin: transactions that may be sent, each once
+	brokerPath string // for Outsider, the broker registration that it may write
+
+	mu      sync.Mutex
+	permits [][]model.Op // for Admin, the transactions that may be sent, each once
 }
 
 type gateMode uint8
@@ -42,7 +43,9 @@ func Controller() *Gate { return &Gate{mode: gateController} }
 // Outsider returns a gate for a controller that is not a broker. In addition to the writes that
 // [Controller] allows, it permits registering under /brokers/ids with the given ID, because brokers
 // look up the controller's address there.
-func Outsider(id int32) *Gate { return &Gate{mode: gateController, brokerPath: model.BrokerIDPath(id)} }
+func Outsider(id int32) *Gate {
+	return &Gate{mode: gateController, brokerPath: model.BrokerIDPath(id)}
+}
 
 // Admin returns a gate that allows only the writes passed to [Gate.Permit], each at most once.
 func Admin() *Gate { return &Gate{mode: gateAdmin} }
@@ -66,6 +69,7 @@ func (e *GateError) Error() string {
 	return fmt.Sprintf("%s was not sent: %s (write gate: %s)", e.What, e.Reason, e.Gate)
 }
 
+// reject returns a *GateError for the operation what. The format and its arguments give the reason.
 func (g *Gate) reject(what, format string, args ...any) error {
 	return &GateError{Gate: g.String(), What: what, Reason: fmt.Sprintf(format, args...)}
 }
@@ -88,6 +92,7 @@ func (g *Gate) Permit(ops ...model.Op) error {
 			return g.reject(describeOps(ops), "only writes need to be confirmed")
 		}
 	}
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.permits = append(g.permits, slices.Clone(ops))
@@ -103,52 +108,72 @@ func (g *Gate) Allow(ops ...model.Op) error {
 	return err
 }
 
-// allowAndConsume is Allow for a write that is being sent: it uses up the permit.
+// allowAndConsume is like Allow, but for a write that is being sent. It uses up the write's permit.
 func (g *Gate) allowAndConsume(ops []model.Op) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	at, err := g.checkLocked(ops)
-	if err == nil && at >= 0 {
-		g.permits = slices.Delete(g.permits, at, at+1)
+
+	permit, err := g.checkLocked(ops)
+	if err == nil && permit != noPermit {
+		g.permits = slices.Delete(g.permits, permit, permit+1)
 	}
 	return err
 }
 
-// checkLocked is the index of the permit for the ops. It is -1 if they need none, or with an error.
-// The lock is held.
-func (g *Gate) checkLocked(ops []model.Op) (int, error) {
+// noPermit takes the place of an index into Gate.permits if no permit is involved.
+const noPermit = -1
+
+// checkLocked returns an error unless the gate allows ops as one transaction. If a permit allows
+// them, it also returns that permit's index. The caller must hold g.mu.
+func (g *Gate) checkLocked(ops []model.Op) (permit int, err error) {
 	switch g.mode {
 	case gateController:
-		for i := range ops {
-			if g.brokerPath != "" && ops[i].Path == g.brokerPath && (ops[i].Kind != model.OpCreate || ops[i].Ephemeral) {
-				continue
-			}
-			if reason := controllerRejection(&ops[i]); reason != "" {
-				return -1, g.reject(ops[i].String(), "%s", reason)
-			}
-		}
-		if len(ops) == 0 {
-			return -1, g.reject("an empty transaction", "a controller never does that")
-		}
-		return -1, nil
+		return noPermit, g.checkControllerWrites(ops)
 	case gateLab:
-		for i := range ops {
-			if err := model.CheckPath(ops[i].Path); err != nil {
-				return -1, g.reject(ops[i].String(), "ZooKeeper has no such path: %v", err)
-			}
-		}
-		return -1, nil
+		return noPermit, g.checkLabWrites(ops)
 	case gateAdmin:
-		for i, t := range g.permits {
-			if slices.EqualFunc(t, ops, sameWrite) {
+		for i, permitted := range g.permits {
+			if slices.EqualFunc(permitted, ops, sameWrite) {
 				return i, nil
 			}
 		}
-		return -1, g.reject(describeOps(ops), "nobody has confirmed this write")
+		return noPermit, g.reject(describeOps(ops), "nobody has confirmed this write")
+	default:
+		return noPermit, g.reject(describeOps(ops), "kstate only reads here")
 	}
-	return -1, g.reject(describeOps(ops), "kstate only reads here")
 }
 
+func (g *Gate) checkControllerWrites(ops []model.Op) error {
+	if len(ops) == 0 {
+		return g.reject("an empty transaction", "a controller never does that")
+	}
+
+	for i := range ops {
+		op := &ops[i]
+
+		// An outsider may write its own registration, but not create it as a persistent znode.
+		isOwnRegistration := g.brokerPath != "" && op.Path == g.brokerPath
+		if isOwnRegistration && (op.Kind != model.OpCreate || op.Ephemeral) {
+			continue
+		}
+		if reason := controllerRejection(op); reason != "" {
+			return g.reject(op.String(), "%s", reason)
+		}
+	}
+	return nil
+}
+
+// checkLabWrites only validates the paths. It is admitFrame that checks the chroot.
+func (g *Gate) checkLabWrites(ops []model.Op) error {
+	for i := range ops {
+		if err := model.CheckPath(ops[i].Path); err != nil {
+			return g.reject(ops[i].String(), "ZooKeeper has no such path: %v", err)
+		}
+	}
+	return nil
+}
+
+// sameWrite reports whether a and b agree in every field that matters for their kind of write.
 func sameWrite(a, b model.Op) bool {
 	if a.Kind != b.Kind || a.Path != b.Path {
 		return false
@@ -158,25 +183,27 @@ func sameWrite(a, b model.Op) bool {
 		return a.Ephemeral == b.Ephemeral && a.Sequential == b.Sequential && sameData(a.Data, b.Data)
 	case model.OpSet:
 		return a.Version == b.Version && sameData(a.Data, b.Data)
+	default:
+		return a.Version == b.Version
 	}
-	return a.Version == b.Version
 }
 
-// sameData treats null data and empty data as different.
+// sameData is like bytes.Equal, but treats null data and empty data as different.
 func sameData(a, b []byte) bool { return (a == nil) == (b == nil) && bytes.Equal(a, b) }
 
 func describeOps(ops []model.Op) string {
+	if len(ops) == 0 {
+		return "an empty transaction"
+	}
+
 	var parts []string
 	for i := range ops {
 		parts = append(parts, ops[i].String())
 	}
-	if len(parts) == 0 {
-		return "an empty transaction"
-	}
 	return strings.Join(parts, "; ")
 }
 
-// verbs is a bit set of write operations (create, set and delete).
+// A writeSet is a bit set of write operations (create, set and delete).
 type writeSet uint8
 
 const (
@@ -204,56 +231,74 @@ var controllerWrites = map[model.ZnodeKind]writeSet{
 	model.ProducerIDBlockZnode:          mayCreate | maySet,
 }
 
-var writeSetOf = map[model.OpKind]writeSet{model.OpCreate: mayCreate, model.OpSet: maySet, model.OpDelete: mayDelete}
+var writeSetOf = map[model.OpKind]writeSet{
+	model.OpCreate: mayCreate,
+	model.OpSet:    maySet,
+	model.OpDelete: mayDelete,
+}
 
-// controllerRejection returns why a controller may not do a write, or "".
+// controllerRejection returns the reason why a controller may not perform op, or "" if it may.
 func controllerRejection(op *model.Op) string {
-	verb := writeSetOf[op.Kind]
-	if verb == 0 {
+	write, isWrite := writeSetOf[op.Kind]
+	if !isWrite {
 		return "it is not a write"
 	}
 	if err := model.CheckPath(op.Path); err != nil {
 		return "ZooKeeper has no such path: " + err.Error()
 	}
+
 	ref := model.ParsePath(op.Path)
-	if verb == mayCreate && (ref.Kind == model.TopicZnode || ref.Kind == model.ConfigEntityZnode && ref.Entity == model.ConfigTypeTopics) {
-		if err := model.ValidateTopicName(ref.Topic); err != nil { // others can only have been created by hand
+	isConfig := ref.Kind == model.ConfigEntityZnode
+	isTopicConfig := isConfig && ref.Entity == model.ConfigTypeTopics
+	isUserConfig := isConfig && ref.Entity == model.ConfigTypeUsers && !strings.Contains(ref.Name, "/")
+	isCreate := op.Kind == model.OpCreate
+
+	// Only new topics need a valid name. One that somebody created by hand may have any name.
+	if isCreate && (ref.Kind == model.TopicZnode || isTopicConfig) {
+		if err := model.ValidateTopicName(ref.Topic); err != nil {
 			return err.Error()
 		}
 	}
-	if op.Kind == model.OpCreate && op.Ephemeral != (ref.Kind.Mode() == model.Ephemeral) {
-		return "a controller creates " + model.ControllerPath + " as an ephemeral znode, and all others as persistent ones"
+
+	mustBeEphemeral := ref.Kind.Mode() == model.Ephemeral
+	if isCreate && op.Ephemeral != mustBeEphemeral {
+		return "a controller creates " + model.ControllerPath +
+			" as an ephemeral znode, and all others as persistent ones"
 	}
-	if op.Sequential { // config_change_, to which the server adds a number
-		if op.Kind == model.OpCreate && op.Path == model.ConfigChangePath("") {
+
+	if op.Sequential {
+		// The path of a config change notification ends in config_change_. The server adds a number.
+		if isCreate && op.Path == model.ConfigChangePath("") {
 			return ""
 		}
 		return "a controller creates sequential znodes only to announce changed settings"
 	}
+
 	switch {
-	case ref.Kind == model.ConfigEntityZnode && ref.Entity == model.ConfigTypeUsers && !strings.Contains(ref.Name, "/") && verb != mayDelete:
+	case controllerWrites[ref.Kind]&write != 0:
+		return ""
+	case isTopicConfig:
+		return ""
+	case isUserConfig && op.Kind != model.OpDelete:
 		return "" // SCRAM credentials
-	case controllerWrites[ref.Kind]&verb != 0:
-		return ""
-	case ref.Kind == model.ConfigEntityZnode && ref.Entity == model.ConfigTypeTopics:
-		return ""
 	case op.Kind == model.OpDelete && belowTopic(op.Path):
 		return "" // deleting a topic deletes everything below it
-	case op.Kind == model.OpCreate && op.Data == nil && isPersistentPath(op.Path):
+	case isCreate && op.Data == nil && isPersistentPath(op.Path):
 		return ""
+	default:
+		return "a controller never does that to this znode"
 	}
-	return "a controller never does that to this znode"
 }
 
-// belowTopic reports whether a path lies below a topic's znode.
+// belowTopic reports whether path lies below a topic's znode.
 func belowTopic(path string) bool {
-	rest, ok := strings.CutPrefix(path, model.TopicsPath+"/")
-	topic, below, found := strings.Cut(rest, "/")
-	return ok && found && topic != "" && model.CheckPath("/"+below) == nil
+	rest, underTopics := strings.CutPrefix(path, model.TopicsPath+"/")
+	topic, subpath, hasSubpath := strings.Cut(rest, "/")
+	return underTopics && hasSubpath && topic != "" && model.CheckPath("/"+subpath) == nil
 }
 
-// isPersistentPath reports whether a path is one that every broker creates at its start, or
-// a parent of one.
+// isPersistentPath reports whether path is one that every broker creates at startup, or an ancestor
+// of one.
 func isPersistentPath(path string) bool {
 	return slices.ContainsFunc(model.PersistentPaths(), func(p string) bool {
 		return p == path || strings.HasPrefix(p, path+"/")

@@ -9,16 +9,22 @@ import (
 	"kstate/model"
 )
 
-// harmless are the operations that write nothing. All others count as writes, also unknown
-// ones.
+// nonWritingOps holds the opcodes that don't modify any znode. Every other opcode counts as a write,
+// even an unknown one.
 var nonWritingOps = map[int32]bool{
-	opExists: true, opGetData: true, opGetACL: true, opGetChildren: true, opSync: true, opPing: true, opGetChildren2: true,
-	opCheckWatches: true, opRemoveWatch: true, opMultiRead: true, opAuth: true, opSetWatches: true, opEphemerals: true,
-	opCountAll: true, opSetWatches2: true, opAddWatch: true, opWhoAmI: true, opSASL: true, opClose: true,
+	// Reads.
+	opExists: true, opGetData: true, opGetACL: true, opGetChildren: true, opGetChildren2: true,
+	opMultiRead: true, opEphemerals: true, opCountAll: true, opSync: true,
+
+	// Watches.
+	opAddWatch: true, opSetWatches: true, opSetWatches2: true, opCheckWatches: true, opRemoveWatch: true,
+
+	// The session.
+	opPing: true, opAuth: true, opSASL: true, opWhoAmI: true, opClose: true,
 }
 
-// admitFrame decides on one outgoing frame. body is what follows the header, and its paths have
-// the chroot. If the frame needs a permit, that is used up.
+// admitFrame returns an error unless the gate allows an outgoing frame. body is the part after the
+// request header, and its paths include the chroot. If the frame needs a permit, it uses that up.
 func (g *Gate) admitFrame(op int32, body []byte, chroot string) error {
 	if nonWritingOps[op] {
 		return nil
@@ -29,11 +35,12 @@ func (g *Gate) admitFrame(op int32, body []byte, chroot string) error {
 	if g.mode == gateLab && !strings.HasPrefix(chroot, model.LabChrootPrefix) {
 		return g.reject(opName(op), "the connection is not in the chroot of a lab")
 	}
-	ops, err := decodeWrites(op, body, chroot)
+
+	writes, err := decodeWrites(op, body, chroot)
 	if err != nil {
 		return g.reject(opName(op), "%v", err)
 	}
-	return g.allowAndConsume(ops)
+	return g.allowAndConsume(writes)
 }
 
 // Guard wraps another ZooKeeper client's newly opened connection so that the gate checks its
@@ -47,19 +54,11 @@ type guardedConn struct {
 	net.Conn
 	gate          *Gate
 	chroot        string
-	handshakeSent bool // the request for a session, which has no header, has been sent
+	handshakeSent bool
 }
 
 func (c *guardedConn) Write(p []byte) (int, error) {
-	const head = 12 // the length, the xid and the operation
-	var err error
-	switch {
-	case len(p) < head || int(binary.BigEndian.Uint32(p)) != len(p)-4:
-		err = c.gate.reject("a request", "it is not one whole frame")
-	case c.handshakeSent:
-		err = c.gate.admitFrame(int32(binary.BigEndian.Uint32(p[8:])), p[head:], c.chroot)
-	}
-	if err != nil {
+	if err := c.checkFrame(p); err != nil {
 		c.Conn.Close()
 		return 0, err
 	}
@@ -67,69 +66,93 @@ func (c *guardedConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// decodeWrites decodes the writes in a frame. It knows only the kinds that we send.
+// checkFrame returns an error unless p is one whole frame that may be sent.
+func (c *guardedConn) checkFrame(p []byte) error {
+	if len(p) < requestBodyOffset || int(binary.BigEndian.Uint32(p)) != len(p)-lengthSize {
+		return c.gate.reject("a request", "it is not one whole frame")
+	}
+	if !c.handshakeSent {
+		return nil // the first frame is the connect request, which has no opcode
+	}
+
+	op := int32(binary.BigEndian.Uint32(p[requestOpOffset:]))
+	return c.gate.admitFrame(op, p[requestBodyOffset:], c.chroot)
+}
+
+// decodeWrites returns the writes in a request's body, with the chroot stripped from their paths.
+// It returns an error for any kind of write that kstate doesn't send.
 func decodeWrites(op int32, body []byte, chroot string) ([]model.Op, error) {
 	d := decoder{b: body}
 	if op != opMulti {
-		w, err := decodeWrite(op, &d, chroot)
+		write, err := decodeWrite(op, &d, chroot)
 		if err != nil {
 			return nil, err
 		}
-		return []model.Op{w}, nil
+		return []model.Op{write}, nil
 	}
-	var ops []model.Op
+
+	var writes []model.Op
 	for {
-		kind, done := d.int32(), d.bool()
-		d.int32()
+		entryOp, done, _ := d.multiHeader()
 		if d.err != nil {
 			return nil, fmt.Errorf("it has %w", d.err)
 		}
 		if done {
-			return ops, nil
+			return writes, nil
 		}
-		if kind == opCheck {
-			d.strBytes()
-			d.int32()
+
+		// A version check writes nothing, so skip it.
+		if entryOp == opCheck {
+			d.strBytes() // path
+			d.int32()    // version
 			continue
 		}
-		w, err := decodeWrite(kind, &d, chroot)
+		write, err := decodeWrite(entryOp, &d, chroot)
 		if err != nil {
 			return nil, err
 		}
-		ops = append(ops, w)
+		writes = append(writes, write)
 	}
 }
 
+// decodeWrite reads one create, setData or delete from d.
 func decodeWrite(op int32, d *decoder, chroot string) (model.Op, error) {
-	var w model.Op
-	path := d.str()
+	var write model.Op
+	fullPath := d.str()
+
 	switch op {
 	case opCreate:
-		w = model.Op{Kind: model.OpCreate, Data: d.buffer()}
-		for range d.vectorLen(12) { // the access control list
-			d.int32()
-			d.strBytes()
-			d.strBytes()
-		}
+		write = model.Op{Kind: model.OpCreate, Data: d.buffer()}
+		skipACL(d)
 		flags := d.int32()
 		if flags != 0 && flags != flagEphemeral && flags != flagSequential {
-			return w, fmt.Errorf("a controller never creates a znode with flags %d", flags)
+			return write, fmt.Errorf("a controller never creates a znode with flags %d", flags)
 		}
-		w.Ephemeral, w.Sequential = flags == flagEphemeral, flags == flagSequential
+		write.Ephemeral = flags == flagEphemeral
+		write.Sequential = flags == flagSequential
 	case opSetData:
-		w = model.Op{Kind: model.OpSet, Data: d.buffer(), Version: d.int32()}
+		write = model.Op{Kind: model.OpSet, Data: d.buffer(), Version: d.int32()}
 	case opDelete:
-		w = model.Op{Kind: model.OpDelete, Version: d.int32()}
+		write = model.Op{Kind: model.OpDelete, Version: d.int32()}
 	default:
-		return w, fmt.Errorf("kstate never writes with %s", opName(op))
+		return write, fmt.Errorf("kstate never writes with %s", opName(op))
 	}
 	if d.err != nil {
-		return w, fmt.Errorf("it has %w", d.err)
+		return write, fmt.Errorf("it has %w", d.err)
 	}
-	inside, ok := model.StripChroot(chroot, path)
-	if !ok {
-		return w, fmt.Errorf("%s is outside the chroot %s", path, chroot)
+
+	path, inChroot := model.StripChroot(chroot, fullPath)
+	if !inChroot {
+		return write, fmt.Errorf("%s is outside the chroot %s", fullPath, chroot)
 	}
-	w.Path = inside
-	return w, nil
+	write.Path = path
+	return write, nil
+}
+
+func skipACL(d *decoder) {
+	for range d.vectorLen(minACLEntrySize) {
+		d.int32()    // permissions
+		d.strBytes() // scheme
+		d.strBytes() // ID
+	}
 }

@@ -7,6 +7,8 @@ import (
 	"kstate/model"
 )
 
+// This file validates the frames that a server sends, before go-zookeeper decodes them.
+
 // A ProtocolError reports a frame that a healthy server would never send. Some malformed frames would make
 // go-zookeeper panic or run out of memory, so the Conn closes the connection and reconnects.
 type ProtocolError struct {
@@ -31,15 +33,20 @@ const (
 type handshake struct {
 	timeoutMillis int32
 	session       int64 // 0 if the session that we asked for has expired
-	readOnly      bool  // the server has no quorum
+	readOnly      bool  // the session is read-only, because the server has no quorum
 }
 
 func parseHandshake(body []byte) (handshake, error) {
+	var h handshake
 	d := decoder{b: body}
 	d.int32() // protocol version
-	h := handshake{timeoutMillis: d.int32(), session: d.int64()}
+	h.timeoutMillis = d.int32()
+	h.session = d.int64()
 	password := d.buffer()
-	h.readOnly = len(d.b) > 0 && d.bool() // old servers don't send it
+	if len(d.b) > 0 { // old servers omit the last field
+		h.readOnly = d.bool()
+	}
+
 	switch {
 	case d.err != nil:
 		return h, fmt.Errorf("the handshake has %w", d.err)
@@ -51,8 +58,8 @@ func parseHandshake(body []byte) (handshake, error) {
 	return h, nil
 }
 
-// checkReply finds errors in a reply that go-zookeeper can't handle. The reply must have no
-// error code. For a multi, it also returns the code of each entry.
+// checkReply validates the body of a successful response to op, by decoding it and discarding the
+// values. For a multi, it returns the code of each entry.
 func checkReply(op int32, body []byte) ([]model.Code, error) {
 	d := decoder{b: body}
 	var codes []model.Code
@@ -66,71 +73,79 @@ func checkReply(op int32, body []byte) ([]model.Code, error) {
 		d.skipStrs()
 		d.stat()
 	case opCreate:
-		d.strBytes()
+		d.strBytes() // the new znode's path
 	case opMulti:
 		codes = checkMulti(&d)
 	case opDelete, opClose:
+		// These responses have no body.
 	default:
 		d.fail("an answer to operation %d, which kstate never sends", op)
 	}
+
 	if d.err != nil {
 		return nil, malformedResponseError(op, d.err)
 	}
 	return codes, nil
 }
 
+// checkMulti reads the entries of a response to a multi, and returns their codes. It leaves any
+// defect in d.err.
 func checkMulti(d *decoder) []model.Code {
 	var codes []model.Code
 	for d.err == nil {
-		kind, done := d.int32(), d.bool()
-		code := model.Code(d.int32())
+		op, done, code := d.multiHeader()
 		if done || d.err != nil {
 			break
 		}
-		switch kind {
+
+		switch op {
 		case opError:
 			code = model.Code(d.int32())
 		case opCreate:
-			d.strBytes()
+			d.strBytes() // the new znode's path
 		case opSetData:
 			d.stat()
 		case opCheck, opDelete:
+			// These entries have no body.
 		default:
-			d.fail("an entry of type %d in a multi", kind)
+			d.fail("an entry of type %d in a multi", op)
 		}
 		codes = append(codes, code)
 	}
 	return codes
 }
 
-// An event is a watch notification from the server.
+// A watchEvent is a watch notification from the server.
 type watchEvent struct {
-	kind model.WatchKind // 0 if it doesn't concern us, such as the end of a watch
+	kind model.WatchKind // 0 if the event isn't about a change to a znode, such as a removed watch
 	path string          // with the chroot
 }
 
 func parseEvent(body []byte) (watchEvent, error) {
 	d := decoder{b: body}
 	kind := d.int32()
-	d.int32() // state
+	d.int32() // the session's state
 	ev := watchEvent{path: d.str()}
 	if d.err != nil {
 		return ev, fmt.Errorf("a watch event has %w", d.err)
 	}
+
 	if kind >= int32(model.NodeCreated) && kind <= int32(model.NodeChildrenChanged) {
 		ev.kind = model.WatchKind(kind)
 	}
 	return ev, nil
 }
 
-// frameLength reads and checks the four bytes before a frame.
-func frameLength(head []byte, first bool) (int, error) {
-	n := int64(binary.BigEndian.Uint32(head))
+// frameLength decodes the length that precedes a frame, and returns an error if it is implausible.
+func frameLength(prefix []byte, isHandshake bool) (int, error) {
+	n := int64(binary.BigEndian.Uint32(prefix))
 	switch {
-	case first && (n < minHandshakeBytes || n > maxHandshakeBytes):
+	case isHandshake && (n < minHandshakeBytes || n > maxHandshakeBytes):
 		// The bytes may be text from another kind of server, so show them.
-		return 0, fmt.Errorf("it begins with %[2]q, which would be a handshake of %[1]d bytes; is it a ZooKeeper?", n, head[:4])
+		return 0, fmt.Errorf("it begins with %q, which would be a handshake of %d bytes; is it a ZooKeeper?",
+			prefix[:lengthSize], n)
 	case n < replyHeaderSize:
+		// go-zookeeper would panic on such a frame.
 		return 0, fmt.Errorf("it is %d bytes long, shorter than a header", n)
 	case n > maxFrameBytes:
 		return 0, fmt.Errorf("it is %d bytes long, more than the limit of %d", n, maxFrameBytes)
@@ -139,18 +154,35 @@ func frameLength(head []byte, first bool) (int, error) {
 }
 
 var opNames = map[int32]string{
-	opCreate: "create", opDelete: "delete", opExists: "exists", opGetData: "getData", opSetData: "setData", opGetACL: "getACL",
-	opGetChildren: "getChildren", opSync: "sync", opPing: "ping", opGetChildren2: "getChildren2", opCheck: "check",
-	opMulti: "multi", opMultiRead: "multiRead", opAuth: "auth", opSASL: "sasl", opSetWatches: "setWatches", opAddWatch: "addWatch", opClose: "closeSession",
+	opCreate:       "create",
+	opDelete:       "delete",
+	opExists:       "exists",
+	opGetData:      "getData",
+	opSetData:      "setData",
+	opGetACL:       "getACL",
+	opGetChildren:  "getChildren",
+	opSync:         "sync",
+	opPing:         "ping",
+	opGetChildren2: "getChildren2",
+	opCheck:        "check",
+	opMulti:        "multi",
+	opMultiRead:    "multiRead",
+	opAuth:         "auth",
+	opSASL:         "sasl",
+	opSetWatches:   "setWatches",
+	opAddWatch:     "addWatch",
+	opClose:        "closeSession",
 }
 
+// opName returns the name of an opcode, for error messages.
 func opName(op int32) string {
-	if n, ok := opNames[op]; ok {
-		return n
+	if name, ok := opNames[op]; ok {
+		return name
 	}
 	return fmt.Sprintf("operation %d", op)
 }
 
-func malformedResponseError(op int32, err error) error {
-	return fmt.Errorf("the answer to %s has %w", opName(op), err)
+// malformedResponseError wraps a decoder's error, which is a noun phrase such as "a null string".
+func malformedResponseError(op int32, defect error) error {
+	return fmt.Errorf("the answer to %s has %w", opName(op), defect)
 }
