@@ -14,11 +14,16 @@ import (
 )
 
 const (
+	// statusTimeout limits one query of the servers' status.
 	statusTimeout = time.Second
-	statusMaxAge  = 10 * time.Second
-	// slowDial is how long Dial tries before it asks the servers what is wrong.
+	// statusMaxAge is how long Ensemble caches the status while the connection is healthy.
+	statusMaxAge = 10 * time.Second
+	// maxStatusBytes limits how much of a response to srvr is read.
+	maxStatusBytes = 4 << 10
+
+	// quorumCheckDelay is how long Dial waits for a session before it queries the servers' status.
 	quorumCheckDelay = 300 * time.Millisecond
-	// usualElection is how long an ensemble may be without a leader although it has a majority.
+	// usualElectionTime is how long an ensemble may lack a leader even though it has a majority.
 	usualElectionTime = time.Second
 )
 
@@ -31,45 +36,50 @@ func (c *Conn) AskServers(ctx context.Context) *model.Ensemble {
 func (c *Conn) queryServers(ctx context.Context) *model.Ensemble {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
+
 	byName := make([][]model.EnsembleServer, len(c.address.Servers))
-	var all sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, name := range c.address.Servers {
-		all.Go(func() { byName[i] = c.queryName(ctx, name) })
+		wg.Go(func() { byName[i] = c.queryName(ctx, name) })
 	}
-	all.Wait()
+	wg.Wait()
 	return &model.Ensemble{Servers: slices.Concat(byName...)}
 }
 
-// reconcileWithSession corrects answers that are old or were too slow: the server that holds the session is serving. Its
-// quorum also outdates answers that show none. e may be nil.
+// reconcileWithSession corrects a status that is outdated or incomplete. If the Conn is connected
+// with a normal session, its server must be serving, whatever the query found. The argument may be
+// nil, and is not modified.
 func (c *Conn) reconcileWithSession(e *model.Ensemble) *model.Ensemble {
 	s := c.session()
 	if e == nil || s == nil {
 		return e
 	}
-	s.mu.Lock()
-	l := s.link
-	s.mu.Unlock()
+	l := s.currentLink()
 	if l == nil || l.readOnly {
 		return e
 	}
-	own := slices.IndexFunc(e.Servers, func(x model.EnsembleServer) bool {
-		return x.Address == l.server || x.Address == l.RemoteAddr().String()
+
+	own := slices.IndexFunc(e.Servers, func(server model.EnsembleServer) bool {
+		return server.Address == l.server || server.Address == l.RemoteAddr().String()
 	})
 	if own < 0 || e.Servers[own].State == model.ServerServing {
 		return e
 	}
+
 	servers := slices.Clone(e.Servers)
-	for i := range servers {
-		if e.LacksQuorum() && servers[i].State != model.ServerRefusing && servers[i].State.Out() {
-			servers[i].State = model.ServerUnknown
+	if e.LacksQuorum() {
+		// The session proves that there is a quorum, so reports to the contrary are outdated.
+		for i, server := range servers {
+			if server.State == model.ServerNotServing || server.State == model.ServerReadOnly {
+				servers[i].State = model.ServerUnknown
+			}
 		}
 	}
 	servers[own].State = model.ServerServing
 	return &model.Ensemble{Servers: servers}
 }
 
-// isServing tells whether every address of a server's name says that it is part of a quorum.
+// isServing reports whether every server behind a name says that it is part of a quorum.
 func (c *Conn) isServing(ctx context.Context, name string) bool {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
@@ -85,33 +95,52 @@ func (c *Conn) HasOtherServers() bool {
 	return c.route.serverCount(c.address) > 1
 }
 
-// queryName asks each address of a name. These may be several servers, or one that listens on only some of them.
+// queryName queries every address that a name resolves to, and returns the status of each server
+// behind the name. A single server is reported under the name instead of its address.
 func (c *Conn) queryName(ctx context.Context, name string) []model.EnsembleServer {
 	addresses, err := c.resolve(ctx, name)
 	if err != nil {
 		return []model.EnsembleServer{{Address: name, State: model.ServerUnreachable}}
 	}
-	found := make([]model.EnsembleServer, len(addresses))
-	var all sync.WaitGroup
+
+	statuses := make([]model.EnsembleServer, len(addresses))
+	var wg sync.WaitGroup
 	for i, address := range addresses {
-		all.Go(func() {
-			found[i] = c.queryAddress(ctx, name, address)
-			found[i].Address = address
+		wg.Go(func() {
+			statuses[i] = c.queryAddress(ctx, name, address)
+			statuses[i].Address = address
 		})
 	}
-	all.Wait()
+	wg.Wait()
+
+	servers := distinctServers(statuses)
+	if len(servers) == 1 {
+		servers[0].Address = name
+	}
+	return servers
+}
+
+// distinctServers filters the statuses of one name's addresses. The addresses may belong to several
+// servers, or to one server that listens on only some of them, or on both IPv4 and IPv6. So it
+// keeps the listening addresses of one IP version, or just the first address if none is listening.
+func distinctServers(statuses []model.EnsembleServer) []model.EnsembleServer {
 	listens := func(s model.EnsembleServer) bool {
 		return s.State != model.ServerRefusing && s.State != model.ServerUnreachable
 	}
 	isIPv6 := func(s model.EnsembleServer) bool { return strings.HasPrefix(s.Address, "[") }
-	first := found[max(0, slices.IndexFunc(found, listens))]
-	found = slices.DeleteFunc(found, func(s model.EnsembleServer) bool { return s != first && (!listens(s) || isIPv6(s) != isIPv6(first)) })
-	if len(found) == 1 {
-		found[0].Address = name
+
+	first := statuses[0]
+	if i := slices.IndexFunc(statuses, listens); i >= 0 {
+		first = statuses[i]
 	}
-	return found
+	return slices.DeleteFunc(statuses, func(s model.EnsembleServer) bool {
+		keep := s == first || (listens(s) && isIPv6(s) == isIPv6(first))
+		return !keep
+	})
 }
 
+// queryAddress sends srvr to one address. The name is used to verify the server's TLS certificate.
+// The connection stays open until ctx is done.
 func (c *Conn) queryAddress(ctx context.Context, name, address string) model.EnsembleServer {
 	socket, err := c.dialFirst(ctx, "tcp", []string{address})
 	switch {
@@ -121,73 +150,85 @@ func (c *Conn) queryAddress(ctx context.Context, name, address string) model.Ens
 		return model.EnsembleServer{State: model.ServerUnreachable}
 	}
 	context.AfterFunc(ctx, func() { socket.Close() })
+
 	conn := socket
 	if c.opt.TLS != nil {
 		conn, err = startTLS(ctx, socket, c.opt.TLS, name)
+		if err != nil {
+			return model.EnsembleServer{State: model.ServerUnknown}
+		}
 	}
-	if err == nil {
-		_, err = io.WriteString(conn, "srvr")
+	if _, err := io.WriteString(conn, "srvr"); err != nil {
+		return model.EnsembleServer{State: model.ServerUnknown}
 	}
-	if err != nil {
-		return model.EnsembleServer{}
-	}
-	answer, _ := io.ReadAll(io.LimitReader(conn, 4<<10)) // a server may reset the connection after its answer
-	return parseSrvr(string(answer))
+
+	// Ignore read errors, because a server may reset the connection after it has responded.
+	output, _ := io.ReadAll(io.LimitReader(conn, maxStatusBytes))
+	return parseSrvr(string(output))
 }
 
-// parseSrvr reads the answer. ZooKeeper: StatCommand, ServerStats.toString.
-func parseSrvr(answer string) (s model.EnsembleServer) {
-	for line := range strings.Lines(answer) {
-		switch name, value, _ := strings.Cut(strings.TrimSpace(line), ": "); {
+// parseSrvr parses the output of the srvr command. ZooKeeper: StatCommand, ServerStats.toString.
+func parseSrvr(output string) model.EnsembleServer {
+	var server model.EnsembleServer
+	for line := range strings.Lines(output) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
+		switch {
 		case strings.Contains(line, "not currently serving requests"):
-			s.State = model.ServerNotServing
+			server.State = model.ServerNotServing
 		case name == "Mode" && value == "read-only":
-			s.State = model.ServerReadOnly
+			server.State = model.ServerReadOnly
 		case name == "Mode":
-			s.State, s.Role = model.ServerServing, model.Printable(value)
+			server.State = model.ServerServing
+			server.Role = model.Printable(value)
 		case name == "Latency min/avg/max":
 			if millis := strings.Split(value, "/"); len(millis) == 3 {
-				s.Latency, _ = time.ParseDuration(millis[1] + "ms")
-				s.MaxLatency, _ = time.ParseDuration(millis[2] + "ms")
+				server.Latency, _ = time.ParseDuration(millis[1] + "ms")
+				server.MaxLatency, _ = time.ParseDuration(millis[2] + "ms")
 			}
 		}
 	}
-	return s
+	return server
 }
 
 // Ensemble returns the cached status of the servers, or nil if none is available yet. It never blocks. If the
 // status is stale, Ensemble refreshes it in the background, using the same query as [Conn.AskServers]. The
 // status is stale after 10 seconds, or sooner if there is no connection or no quorum.
-func (c *Conn) Ensemble() *model.Ensemble { return c.reconcileWithSession(c.cachedEnsemble()) }
+func (c *Conn) Ensemble() *model.Ensemble { return c.reconcileWithSession(c.loadAndRefreshEnsemble()) }
 
-func (c *Conn) cachedEnsemble() *model.Ensemble {
+// loadAndRefreshEnsemble returns the last known status. If that is stale, it also starts a refresh.
+func (c *Conn) loadAndRefreshEnsemble() *model.Ensemble {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	interval := statusMaxAge
+
+	maxAge := statusMaxAge
 	if c.state.Phase != Connected || c.ensemble.Load().LacksQuorum() {
-		interval = 2 * statusTimeout
+		maxAge = 2 * statusTimeout
 	}
-	if !c.closed && time.Since(c.ensembleQueriedAt) >= interval {
+	if !c.closed && time.Since(c.ensembleQueriedAt) >= maxAge {
 		c.ensembleQueriedAt = time.Now()
 		go func() { c.ensemble.Store(c.queryServers(context.Background())) }()
 	}
 	return c.ensemble.Load()
 }
 
-// awaitLostQuorum is true as soon as waiting for a session has no point, and false if the cause is another
-// or ctx ends. It leaves the last answers in c.ensemble.
+// awaitLostQuorum polls the servers while Dial waits for a session. It returns true as soon as the
+// lack of a quorum makes further waiting pointless. It returns false if the servers don't report a
+// lack of quorum, or when ctx is done. It leaves the last status in c.ensemble.
 func (c *Conn) awaitLostQuorum(ctx context.Context) bool {
 	sleep(ctx, quorumCheckDelay)
-	for again := false; ctx.Err() == nil; again = true {
+	for round := 1; ctx.Err() == nil; round++ {
 		e := c.queryServers(ctx)
 		if ctx.Err() != nil {
-			break
+			return false
 		}
 		c.ensemble.Store(e)
 		if !e.LacksQuorum() {
-			break
+			return false
 		}
-		if again && e.Count(model.ServerUnknown, model.ServerReadOnly) == 0 { // those may yet grant a session
+
+		// The first round may have coincided with an ordinary election.
+		mayGrantSession := e.Count(model.ServerUnknown, model.ServerReadOnly) > 0
+		if round > 1 && !mayGrantSession {
 			return true
 		}
 		sleep(ctx, usualElectionTime)
@@ -195,11 +236,14 @@ func (c *Conn) awaitLostQuorum(ctx context.Context) bool {
 	return false
 }
 
+// noQuorumError returns an error that lists each server's last known state.
 func (c *Conn) noQuorumError() error {
 	var states []string
 	for _, s := range c.ensemble.Load().Servers {
 		states = append(states, s.Address+" "+s.State.String())
 	}
-	return fmt.Errorf("ZooKeeper has no quorum, as far as these servers show: %s. Start a majority of the ensemble, and check that its servers reach each other. Until then, --zookeeper-data reads a server's files",
+	return fmt.Errorf("ZooKeeper has no quorum, as far as these servers show: %s. "+
+		"Start a majority of the ensemble, and check that its servers reach each other. "+
+		"Until then, --zookeeper-data reads a server's files",
 		strings.Join(states, "; "))
 }

@@ -7,25 +7,24 @@ import (
 	"kstate/model"
 )
 
-// hosts implements zk.HostProvider, which chooses the next server for go-zookeeper to try. The
-// default provider resolves host names only once and, if there is a single address, sleeps for a
-// second before every reconnect.
+// hostProvider implements zk.HostProvider, which chooses the next server for go-zookeeper to try.
+// The default provider resolves host names only once and, if there is a single address, sleeps for
+// a second before every reconnect.
 type hostProvider struct {
 	s       *session
 	servers []string
 
-	mu          sync.Mutex // only for tests; go-zookeeper calls from one goroutine
-	next        int
-	attempts    int
-	connectedAt time.Time
+	mu          sync.Mutex // needed only in tests; go-zookeeper calls from one goroutine
+	next        int        // index of the next server, modulo len(servers)
+	attempts    int        // connection attempts since the last stable connection
+	connectedAt time.Time  // when the latest attempt succeeded; zero if it hasn't
 }
 
 // Backoff timing for reconnecting after all servers have failed.
 const (
 	minReconnectPause = 50 * time.Millisecond
 	maxReconnectPause = time.Second
-	// settled is how long a connection must last so that losing it doesn't count as another
-	// failure in a row.
+	// stableConnectionAge is how long a connection must last to reset the backoff.
 	stableConnectionAge = time.Second
 )
 
@@ -49,19 +48,26 @@ func (h *hostProvider) Next() (string, bool) {
 	return server, h.s.ctx.Err() != nil
 }
 
-func (h *hostProvider) advance() (time.Duration, string) {
+// advance counts an attempt. It returns the server to try and how long to pause first.
+func (h *hostProvider) advance() (pause time.Duration, server string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !h.connectedAt.IsZero() && time.Since(h.connectedAt) >= stableConnectionAge {
+
+	wasStable := !h.connectedAt.IsZero() && time.Since(h.connectedAt) >= stableConnectionAge
+	if wasStable {
 		h.attempts = 0
 	}
 	h.connectedAt = time.Time{}
-	pause := time.Duration(0)
-	if rounds := h.attempts / len(h.servers); rounds > 0 && h.attempts%len(h.servers) == 0 {
-		pause = min(minReconnectPause<<min(rounds-1, 10), maxReconnectPause)
+
+	// Pause after each full round of the servers, twice as long as after the previous round.
+	rounds := h.attempts / len(h.servers)
+	if rounds > 0 && h.attempts%len(h.servers) == 0 {
+		doublings := min(rounds-1, 10) // the limit prevents an overflow
+		pause = min(minReconnectPause<<doublings, maxReconnectPause)
 	}
 	h.attempts++
-	server := h.servers[h.next%len(h.servers)]
+
+	server = h.servers[h.next%len(h.servers)]
 	h.next++
 	return pause, server
 }
@@ -73,36 +79,40 @@ func (h *hostProvider) Connected() {
 	h.connectedAt = time.Now()
 }
 
-// abilities caches which servers support multiRead and addWatch.
+// serverSupport caches which servers support multiRead and addWatch, both added in ZooKeeper 3.6.
+// Each connection to a server that isn't in the cache sends a multiRead as a probe.
 type serverSupport struct {
 	mu         sync.Mutex
-	multiRead  map[string]bool
-	lostProbes map[string]int
+	multiRead  map[string]bool // by server; no entry means unknown
+	lostProbes map[string]int  // by server, the number of probes that got no response
 }
 
-// lookup is what we know about a server.
-func (a *serverSupport) lookup(server string) (able, known bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	able, known = a.multiRead[server]
-	return able, known
+// maxLostProbes is the number of lost probes after which a server counts as lacking multiRead.
+const maxLostProbes = 2
+
+// lookup reports whether a server supports multiRead, and whether that is known yet.
+func (s *serverSupport) lookup(server string) (supported, known bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	supported, known = s.multiRead[server]
+	return supported, known
 }
 
-// learn evaluates the answer to the first multiRead. A server before 3.6 answers that it
-// doesn't know the operation, and closes the connection. Sometimes only the closing
-// arrives. If that happens twice, it counts as the same answer.
-func (a *serverSupport) learn(server string, ans response) bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	switch {
-	case ans.lost:
-		if a.lostProbes[server]++; a.lostProbes[server] >= 2 {
-			a.multiRead[server] = false
+// learn records a server's response to a multiRead, and reports whether the server supports it.
+//
+// A server older than 3.6 responds with UNIMPLEMENTED and closes the connection. Sometimes the
+// client sees only the close, so repeatedly lost probes count as that response.
+func (s *serverSupport) learn(server string, resp response) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if resp.lost {
+		s.lostProbes[server]++
+		if s.lostProbes[server] >= maxLostProbes {
+			s.multiRead[server] = false
 		}
-	case ans.code == model.CodeUnimplemented:
-		a.multiRead[server] = false
-	default:
-		a.multiRead[server] = true
+	} else {
+		s.multiRead[server] = resp.code != model.CodeUnimplemented
 	}
-	return a.multiRead[server]
+	return s.multiRead[server]
 }

@@ -16,12 +16,12 @@ import (
 const (
 	// DefaultSessionTimeout is Kafka's default for zookeeper.session.timeout.ms.
 	DefaultSessionTimeout = 18 * time.Second
-	// minSessionTimeout keeps the pings, at a third of it, from coming too often.
+	// minSessionTimeout limits the rate of pings, which are sent every third of the timeout.
 	minSessionTimeout = 100 * time.Millisecond
-	// defaultWindow is how many requests may be in flight at once.
+	// defaultWindow is the default for Options.Window.
 	defaultWindow = 64
-	// maxFrame limits a frame from the server. For comparison: a list of 43,000 children
-	// has 1 MiB.
+	// maxFrameBytes limits the size of a frame from the server. For comparison, a list of 43,000
+	// children takes 1 MiB.
 	maxFrameBytes = 64 << 20
 	// defaultPort is ZooKeeper's client port.
 	defaultPort = 2181
@@ -35,6 +35,7 @@ type Options struct {
 	// SessionTimeout is the session timeout to request. The server may grant a different one. Zero
 	// means DefaultSessionTimeout.
 	SessionTimeout time.Duration
+
 	// TLS, if set, enables encryption and may include a client certificate. If its ServerName is
 	// empty, the server's host name is used.
 	TLS *tls.Config
@@ -48,6 +49,7 @@ type Options struct {
 	SASLOptional bool
 	// Digest, if set, holds the user:password credentials for ZooKeeper's digest scheme.
 	Digest string
+
 	// SetACL restricts access to new znodes, like Kafka's zookeeper.set.acl. Only their creator may
 	// modify them, but anyone may read the non-sensitive ones.
 	SetACL bool
@@ -59,6 +61,7 @@ type Options struct {
 	// ClusterID, if set, is the ID that /cluster/id must contain. If a server has a different ID,
 	// Dial fails with a *WrongClusterError, and an existing Conn won't reconnect to that server.
 	ClusterID string
+
 	// Dialer, if set, opens connections in place of the default TCP dialer, for example to reach an
 	// in-process server. It can be combined with TLS.
 	Dialer func(ctx context.Context, network, address string) (net.Conn, error)
@@ -94,9 +97,12 @@ type Options struct {
 	// go-zookeeper's.
 	Log func(string)
 
-	znodeLimit    int                                                      // after how many a tree has no end; 0 for maxZnodes
-	maxRetryPause time.Duration                                            // 0 for a part of the session timeout
-	lookupHost    func(ctx context.Context, host string) ([]string, error) // nil for the system's resolver
+	// Tests set the remaining fields. Their zero values select the defaults.
+	znodeLimit    int           // replaces maxZnodes
+	maxRetryPause time.Duration // the longest pause before a read or a login is retried
+
+	// lookupHost replaces the system's resolver.
+	lookupHost func(ctx context.Context, host string) ([]string, error)
 }
 
 // A Resend describes a request that is being retried after a lost connection.
@@ -120,47 +126,66 @@ func (a Address) String() string { return strings.Join(a.Servers, ",") + a.Chroo
 // defaults to 2181, and IPv6 addresses must be enclosed in brackets. If s is invalid, the error
 // identifies the offending part.
 func ParseServers(s string) (Address, error) {
-	fail := func(format string, args ...any) (Address, error) {
-		if at := strings.LastIndex(s, "@"); at >= 0 { // what is before it may be a password
-			return Address{}, fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. Write HOST:PORT[,HOST:PORT...][/CHROOT], and give credentials with --jaas or --zookeeper-digest", model.Printable(s[at:]))
-		}
-		if before, _, found := strings.Cut(s, "="); found { // zookeeper.connect may have swallowed the next setting
-			if isConnectSetting(before) {
-				return Address{}, fmt.Errorf("ZooKeeper address %q: leave out %q. Write HOST:PORT[,HOST:PORT...][/CHROOT]", before+"=...", before+"=")
-			}
-			return Address{}, fmt.Errorf("ZooKeeper address %q is not valid. Write HOST:PORT[,HOST:PORT...][/CHROOT]", before+"=...")
-		}
-		return Address{}, fmt.Errorf("ZooKeeper address %q: %s. Write HOST:PORT[,HOST:PORT...][/CHROOT]", s, fmt.Sprintf(format, args...))
+	if scheme, _, found := strings.Cut(s, "://"); found {
+		return Address{}, addressError(s, "leave out %s://", scheme)
 	}
 	hosts, chroot, _ := strings.Cut(s, "/")
-	if scheme, _, found := strings.Cut(s, "://"); found {
-		return fail("leave out %s://", scheme)
-	}
 	if strings.TrimSpace(hosts) == "" {
-		return fail("the server is missing")
+		return Address{}, addressError(s, "the server is missing")
 	}
-	var a Address
+
+	var address Address
 	for part := range strings.SplitSeq(hosts, ",") {
 		server, err := parseServer(strings.TrimSpace(part))
 		if err != nil {
-			return fail("%v", err)
+			return Address{}, addressError(s, "%v", err)
 		}
-		a.Servers = append(a.Servers, server)
+		address.Servers = append(address.Servers, server)
 	}
-	if chroot = strings.TrimRight(chroot, "/"); chroot == "" {
-		return a, nil
+
+	chroot = strings.TrimRight(chroot, "/")
+	if chroot == "" {
+		return address, nil
 	}
-	a.Chroot = "/" + chroot
-	if err := model.CheckPath(a.Chroot); err != nil {
-		if strings.Contains(chroot, ",") {
+	address.Chroot = "/" + chroot
+
+	// A common mistake is to repeat the chroot after each server, as in a:2181/kafka,b:2181/kafka.
+	// Depending on the names, the result may or may not be a valid path.
+	_, afterComma, hasComma := strings.Cut(chroot, ",")
+	if err := model.CheckPath(address.Chroot); err != nil {
+		if hasComma {
 			err = errors.New("write the chroot once, after the last server")
 		}
-		return fail("the chroot %q is not valid: %v", a.Chroot, err)
+		return Address{}, addressError(s, "the chroot %q is not valid: %v", address.Chroot, err)
 	}
-	if _, after, found := strings.Cut(chroot, ","); found && strings.Contains(after, ":") {
-		return fail("write the chroot once, after the last server")
+	if hasComma && strings.Contains(afterComma, ":") {
+		return Address{}, addressError(s, "write the chroot once, after the last server")
 	}
-	return a, nil
+	return address, nil
+}
+
+// addressError returns the error for the invalid connection string s. The format and its arguments
+// describe the problem. If s may contain a secret, the error omits both that part of s and the
+// description, which could quote it.
+func addressError(s, format string, args ...any) error {
+	const usage = "Write HOST:PORT[,HOST:PORT...][/CHROOT]"
+
+	// The text before an @ may be a password.
+	if at := strings.LastIndex(s, "@"); at >= 0 {
+		return fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. "+
+			"%s, and give credentials with --jaas or --zookeeper-digest",
+			model.Printable(s[at:]), usage)
+	}
+
+	// The text after an = may be the value of another setting that ran into zookeeper.connect.
+	if before, _, found := strings.Cut(s, "="); found {
+		if isConnectSetting(before) {
+			return fmt.Errorf("ZooKeeper address %q: leave out %q. %s", before+"=...", before+"=", usage)
+		}
+		return fmt.Errorf("ZooKeeper address %q is not valid. %s", before+"=...", usage)
+	}
+
+	return fmt.Errorf("ZooKeeper address %q: %s. %s", s, fmt.Sprintf(format, args...), usage)
 }
 
 // isConnectSetting reports whether name is zookeeper.connect, or a variable that sets it, such as
@@ -171,23 +196,30 @@ func isConnectSetting(name string) bool {
 	return strings.HasSuffix(name, "zookeeper.connect")
 }
 
+// parseServer validates one server of a connection string and returns it in host:port form.
 func parseServer(s string) (string, error) {
 	if s == "" {
 		return "", errors.New("there is a comma without a server")
 	}
+
 	host, port, err := net.SplitHostPort(s)
 	if err != nil {
-		if strings.Count(s, ":") > 1 && !strings.HasPrefix(s, "[") {
+		// Either s is malformed, or it merely omits the port.
+		colons := strings.Count(s, ":")
+		bracketed := strings.HasPrefix(s, "[")
+		hasPort := colons == 1 || strings.Contains(s, "]:")
+		switch {
+		case colons > 1 && !bracketed:
 			return "", fmt.Errorf("server %q: put the IPv6 address in brackets", s)
-		}
-		if strings.Contains(strings.TrimSuffix(s, "]"), "]:") || strings.Count(s, ":") == 1 {
+		case hasPort:
 			return "", fmt.Errorf("server %q: %v", s, err)
-		}
-		host, port = strings.TrimSuffix(strings.TrimPrefix(s, "["), "]"), strconv.Itoa(defaultPort)
-		if strings.HasPrefix(s, "[") != strings.HasSuffix(s, "]") {
+		case bracketed != strings.HasSuffix(s, "]"):
 			return "", fmt.Errorf("server %q: a bracket is missing", s)
 		}
+		host = strings.TrimSuffix(strings.TrimPrefix(s, "["), "]")
+		port = strconv.Itoa(defaultPort)
 	}
+
 	if host == "" {
 		return "", fmt.Errorf("server %q has no host", s)
 	}
@@ -200,34 +232,39 @@ func parseServer(s string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-// normalize sets the defaults and finds invalid options.
+// normalize validates the options, fills in their defaults and returns the parsed o.Servers.
 func (o *Options) normalize() (Address, error) {
-	a, err := ParseServers(o.Servers)
+	address, err := ParseServers(o.Servers)
 	if err != nil {
-		return a, err
+		return address, err
 	}
 	if o.Digest != "" && (strings.HasPrefix(o.Digest, ":") || !strings.Contains(o.Digest, ":")) {
-		return a, errors.New("the ZooKeeper login must be USER:PASSWORD")
+		return address, errors.New("the ZooKeeper login must be USER:PASSWORD")
 	}
+
 	if o.SessionTimeout == 0 {
 		o.SessionTimeout = DefaultSessionTimeout
 	}
 	if o.SessionTimeout < minSessionTimeout || o.SessionTimeout > time.Hour {
-		return a, fmt.Errorf("the ZooKeeper session timeout must be between %[2]v and 1h, not %[1]v", o.SessionTimeout, minSessionTimeout)
+		return address, fmt.Errorf("the ZooKeeper session timeout must be between %v and 1h, not %v",
+			minSessionTimeout, o.SessionTimeout)
 	}
+
 	if o.Window == 0 {
 		o.Window = defaultWindow
 	}
 	if o.Window < 1 || o.ReadRate < 0 {
-		return a, fmt.Errorf("the ZooKeeper window (%d) and read rate (%d) must be positive", o.Window, o.ReadRate)
+		return address, fmt.Errorf("the ZooKeeper window (%d) and read rate (%d) must be positive",
+			o.Window, o.ReadRate)
 	}
+
 	if o.Gate == nil || o.ReadOnly {
 		o.Gate = ReadOnly()
 	}
-	return a, nil
+	return address, nil
 }
 
-// transportName is how we talk to the server, for error messages.
+// transportName returns "TLS" or "plain text", for error messages.
 func (o *Options) transportName() string {
 	if o.TLS != nil {
 		return "TLS"

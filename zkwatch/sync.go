@@ -12,11 +12,12 @@ import (
 // the session timeout. Followers and observers serve reads from their own copy of the data, which
 // may otherwise be seconds out of date.
 func (c *Conn) Sync(ctx context.Context) error {
-	limited, cancel := context.WithTimeout(ctx, c.opt.SessionTimeout)
+	timeoutCtx, cancel := context.WithTimeout(ctx, c.opt.SessionTimeout)
 	defer cancel()
+
 	path := cmp.Or(c.address.Chroot, "/")
 	for try := 1; ; try++ {
-		code := c.trySync(limited, path)
+		code := c.trySync(timeoutCtx, path)
 		switch {
 		case !isReadFailure(code):
 			return nil
@@ -24,28 +25,33 @@ func (c *Conn) Sync(ctx context.Context) error {
 			return ctx.Err()
 		case c.State().Phase == Closed:
 			return fmt.Errorf("ZooKeeper %s: the connection is closed", c.address)
-		case limited.Err() != nil:
+		case timeoutCtx.Err() != nil:
 			return fmt.Errorf("ZooKeeper %s: %w", c.address, c.timeoutError(c.opt.SessionTimeout))
 		case try == maxReadTries:
 			return c.retriesExhaustedError(&PathError{Op: "sync", Path: path, Code: code})
 		}
-		sleep(limited, c.retryPause(try))
+		sleep(timeoutCtx, c.retryPause(try))
 	}
 }
 
+// trySync sends one sync request and returns the code of its response. It returns CONNECTIONLOSS
+// if there is no response, whether the connection broke, the session ended or ctx is done.
 func (c *Conn) trySync(ctx context.Context, path string) model.Code {
 	l := c.session().awaitLink(ctx)
 	if l == nil {
 		return model.CodeConnectionLoss
 	}
-	answered := make(chan response, 1)
-	l.send(opSync, func(e *encoder) { e.str(path) }, func(a response) { answered <- a })
+
+	responses := make(chan response, 1)
+	l.send(opSync, func(e *encoder) { e.str(path) }, func(resp response) { responses <- resp })
+
 	select {
-	case a := <-answered:
-		if !a.lost {
-			return a.code
+	case resp := <-responses:
+		if resp.lost {
+			return model.CodeConnectionLoss
 		}
+		return resp.code
 	case <-ctx.Done():
+		return model.CodeConnectionLoss
 	}
-	return model.CodeConnectionLoss
 }

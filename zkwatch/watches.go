@@ -9,45 +9,51 @@ import (
 )
 
 // A watchTable records a session's active watches by path. The paths include the chroot.
-//
-// As in ZooKeeper's own clients, one-shot watches are grouped into data watches (on existing
-// znodes), exist watches (on missing znodes) and child watches. The roots field lists the paths
-// that have a persistent recursive watch.
 type watchTable struct {
-	data, exist, child map[string]bool
-	recursiveRoots     []string
+	// The one-shot watches, grouped as in ZooKeeper's own clients.
+	data  map[string]bool // on existing znodes
+	exist map[string]bool // on missing znodes
+	child map[string]bool // on lists of children
+
+	recursiveRoots []string // the paths that have a persistent recursive watch
 }
 
 func newWatchTable() watchTable {
 	return watchTable{data: map[string]bool{}, exist: map[string]bool{}, child: map[string]bool{}}
 }
 
-// oneShotCount is the number of one-shot watches.
 func (t *watchTable) oneShotCount() int { return len(t.data) + len(t.exist) + len(t.child) }
 
-// fire removes the watches that an event uses up. It returns false if there were none.
+// fire removes the one-shot watches that ev triggers. It reports whether any watch was waiting for
+// the event, including a recursive one.
 func (t *watchTable) fire(ev watchEvent) bool {
-	armed := t.underRecursiveWatch(ev.path)
-	drop := func(m map[string]bool) {
-		armed = armed || m[ev.path]
-		delete(m, ev.path)
+	watched := t.underRecursiveWatch(ev.path)
+	trigger := func(watches map[string]bool) {
+		if watches[ev.path] {
+			watched = true
+		}
+		delete(watches, ev.path)
 	}
+
 	switch ev.kind {
 	case model.NodeChildrenChanged:
-		drop(t.child)
+		trigger(t.child)
 	case model.NodeDeleted:
-		drop(t.child)
-		fallthrough
+		trigger(t.child)
+		trigger(t.data)
+		trigger(t.exist)
 	default:
-		drop(t.data)
-		drop(t.exist)
+		trigger(t.data)
+		trigger(t.exist)
 	}
-	return armed
+	return watched
 }
 
+// underRecursiveWatch reports whether path is the root of a recursive watch or lies below one.
 func (t *watchTable) underRecursiveWatch(path string) bool {
 	for _, root := range t.recursiveRoots {
-		if rest, ok := strings.CutPrefix(path, root); ok && (rest == "" || rest[0] == '/' || root == "/") {
+		rest, hasPrefix := strings.CutPrefix(path, root)
+		if hasPrefix && (rest == "" || rest[0] == '/' || root == "/") {
 			return true
 		}
 	}
@@ -57,23 +63,32 @@ func (t *watchTable) underRecursiveWatch(path string) bool {
 // A watchSet holds the paths sent in one setWatches request.
 type watchSet struct{ data, exist, child []string }
 
-// chunks splits the one-shot watches into sets of at most about limit bytes.
+// emptySetWatchesBytes is the size of a setWatches request without paths: the request header, a
+// zxid and the lengths of three lists.
+const emptySetWatchesBytes = 28
+
+// chunks splits the one-shot watches into sets whose requests take at most about limit bytes.
 func (t *watchTable) chunks(limit int) []watchSet {
-	var out []watchSet
-	size := limit
-	add := func(m map[string]bool, list func(*watchSet) *[]string) {
-		for _, path := range slices.Sorted(maps.Keys(m)) {
-			if size+len(path)+4 > limit {
-				out = append(out, watchSet{})
-				size = 28
+	var sets []watchSet
+	lastSetBytes := 0
+
+	// add appends the paths of one kind of watch to the list that listOf selects.
+	add := func(watches map[string]bool, listOf func(*watchSet) *[]string) {
+		for _, path := range slices.Sorted(maps.Keys(watches)) {
+			pathBytes := lengthSize + len(path)
+			if len(sets) == 0 || lastSetBytes+pathBytes > limit {
+				sets = append(sets, watchSet{})
+				lastSetBytes = emptySetWatchesBytes
 			}
-			size += len(path) + 4
-			l := list(&out[len(out)-1])
-			*l = append(*l, path)
+			lastSetBytes += pathBytes
+
+			list := listOf(&sets[len(sets)-1])
+			*list = append(*list, path)
 		}
 	}
-	add(t.data, func(w *watchSet) *[]string { return &w.data })
-	add(t.exist, func(w *watchSet) *[]string { return &w.exist })
-	add(t.child, func(w *watchSet) *[]string { return &w.child })
-	return out
+
+	add(t.data, func(set *watchSet) *[]string { return &set.data })
+	add(t.exist, func(set *watchSet) *[]string { return &set.exist })
+	add(t.child, func(set *watchSet) *[]string { return &set.child })
+	return sets
 }
