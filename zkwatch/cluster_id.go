@@ -24,69 +24,91 @@ func (e *WrongClusterError) Error() string {
 	return fmt.Sprintf("ZooKeeper %s has cluster %s, not %s", e.Server, e.Found, e.Want)
 }
 
-// clusterIDStep keeps a link from becoming ready unless the server has the expected cluster. Each link
-// asks, because a name may lead to another ensemble after a reconnection.
+// clusterIDStep returns the setup request that keeps the connection l from becoming ready unless its
+// server has the expected cluster ID. Every connection checks, because after a reconnect the same
+// host name may lead to another ensemble.
 func (s *session) clusterIDStep(l *link) preambleStep {
-	return preambleStep{op: opGetData, body: func(e *encoder) {
-		e.str(model.JoinChroot(s.c.address.Chroot, model.ClusterIDPath))
-		e.bool(false)
-	}, done: func(a response) {
-		if a.lost {
-			return
-		}
-		err := checkClusterID(a, l.server+s.c.address.Chroot, s.c.opt.ClusterID)
-		if err == nil {
-			return
-		}
-		if !isReadFailure(a.code) { // asking again would not help, so Dial ends at once
-			select {
-			case s.c.fatalErr <- err:
-			default:
+	chroot := s.c.address.Chroot
+	return preambleStep{
+		op: opGetData,
+		body: func(e *encoder) {
+			e.str(model.JoinChroot(chroot, model.ClusterIDPath))
+			e.bool(false) // no watch
+		},
+		done: func(resp response) {
+			if resp.lost {
+				return
 			}
-		}
-		l.close(err)
-	}}
+			err := checkClusterID(resp, l.server+chroot, s.c.opt.ClusterID)
+			if err == nil {
+				return
+			}
+
+			// Unless the read itself failed, another attempt would get the same response.
+			if !isReadFailure(resp.code) {
+				s.c.abortDial(err)
+			}
+			l.close(err)
+		},
+	}
 }
 
-func checkClusterID(a response, server, want string) error {
-	if a.code == model.CodeNoNode {
+// checkClusterID returns an error unless resp, the response to reading /cluster/id, has the wanted ID.
+func checkClusterID(resp response, server, want string) error {
+	if resp.code == model.CodeNoNode {
 		return &WrongClusterError{Server: server, Want: want}
 	}
-	if a.code != model.CodeOK {
-		return fmt.Errorf("cannot verify that ZooKeeper %s has cluster %s: get %s: %s", server, want, model.ClusterIDPath, a.code)
+	if resp.code != model.CodeOK {
+		return fmt.Errorf("cannot verify that ZooKeeper %s has cluster %s: get %s: %s",
+			server, want, model.ClusterIDPath, resp.code)
 	}
-	d := decoder{b: a.body}
+
+	d := decoder{b: resp.body}
 	found, err := model.DecodeClusterID(model.ClusterIDPath, d.buffer())
-	switch {
-	case err != nil:
+	if err != nil {
 		return fmt.Errorf("cannot verify that ZooKeeper %s has cluster %s: %w", server, want, err)
-	case found != want:
+	}
+	if found != want {
 		return &WrongClusterError{Server: server, Want: want, Found: found}
 	}
 	return nil
 }
 
-// checkForeignCluster asks a server that turns the session away which cluster it has. One of another ensemble
-// does that if its zxids are lower, and answers only in a new session. This one is kept, because the
-// other servers may be the right ones.
+// checkForeignCluster finds out whether a server that refuses to resume s belongs to another
+// ensemble, and records the result for foreignClusterAt.
+//
+// Such a server rejects the handshake if its zxids are lower than those that s has seen, so reading
+// its cluster ID takes a separate session. s is kept, because the other servers may be the right ones.
 func (s *session) checkForeignCluster(server string) {
 	ctx, cancel := context.WithTimeout(s.ctx, dialLimit(s.c.opt.SessionTimeout))
 	defer cancel()
-	o := &s.c.opt
-	conn, err := Dial(ctx, Options{Servers: server + s.c.address.Chroot, SessionTimeout: o.SessionTimeout, ClusterID: o.ClusterID,
-		TLS: o.TLS, SASL: o.SASL, SASLOptional: o.SASLOptional, Digest: o.Digest, Dialer: o.Dialer, lookupHost: o.lookupHost})
+
+	opt := &s.c.opt
+	conn, err := Dial(ctx, Options{
+		Servers:        server + s.c.address.Chroot,
+		SessionTimeout: opt.SessionTimeout,
+		ClusterID:      opt.ClusterID,
+		TLS:            opt.TLS,
+		SASL:           opt.SASL,
+		SASLOptional:   opt.SASLOptional,
+		Digest:         opt.Digest,
+		Dialer:         opt.Dialer,
+		lookupHost:     opt.lookupHost,
+	})
 	if err == nil {
 		conn.Close()
 	}
-	wrong, _ := errors.AsType[*WrongClusterError](err)
+	wrongCluster, _ := errors.AsType[*WrongClusterError](err)
+
+	// Discard the result if a server has responded to a handshake in the meantime.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.rejections > 0 {
-		s.foreignCluster = wrong
+		s.foreignCluster = wrongCluster
 	}
 }
 
-// foreignClusterAt is what checkForeignCluster has found at this server, or nil.
+// foreignClusterAt returns the mismatch that checkForeignCluster has found at server, or nil.
 func (s *session) foreignClusterAt(server string) *WrongClusterError {
 	s.mu.Lock()
 	defer s.mu.Unlock()

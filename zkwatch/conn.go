@@ -53,32 +53,37 @@ type State struct {
 // session when the current one ends. Its methods are safe for concurrent use but must not be called
 // from the callbacks in [Options].
 type Conn struct {
-	opt                 Options
-	address             Address
-	route               route
-	support             serverSupport
-	loginFailures       loginFailures
-	readLimiter         rateLimiter
-	frameSeq            atomic.Uint64 // counts the frames of all sessions, to tell what came first
-	lastFrameMillis     atomic.Int64  // when the last frame was read, ms since 1970
-	multiReadLostMillis atomic.Int64  // when a multiRead was last lost with its connection, ms since 1970
-	ensemble            atomic.Pointer[model.Ensemble]
-	windowSlots         chan struct{} // has a token for each request in flight
+	opt     Options
+	address Address
 
-	mu                sync.Mutex
+	// What the Conn has learned about the servers. It outlives each session.
+	route         route
+	support       serverSupport
+	loginFailures loginFailures
+	ensemble      atomic.Pointer[model.Ensemble] // the servers' last known status
+
+	// Limits on the load that the Conn puts on a server.
+	readLimiter rateLimiter
+	windowSlots chan struct{} // holds a token for each request in flight; see Options.Window
+
+	frameSeq            atomic.Uint64 // numbers the incoming frames of all sessions, in order of arrival
+	lastFrameMillis     atomic.Int64  // Unix time at which the last frame arrived
+	multiReadLostMillis atomic.Int64  // Unix time at which a multiRead was last lost with its connection
+
+	stateQueue *inbox[State] // states that have yet to be passed to OnState
+	fatalErr   chan error    // makes Dial fail early if the credentials or the cluster ID are wrong
+	done       chan struct{} // closed when Close has finished
+
+	mu                sync.Mutex // guards the fields below
 	sess              *session
 	renewed           bool // sess is not the first session
-	awaitingProceed   bool // sess has ended, and the next one waits for Proceed
+	awaitingProceed   bool // sess has ended, and Proceed hasn't replaced it yet
 	closed            bool
 	state             State
-	outageStart       time.Time // when the last useful link broke
+	outageStart       time.Time // when the latest outage began; see linkDown
 	mirrors           []*Mirror
-	gaveUp            error     // see GaveUp
-	ensembleQueriedAt time.Time // see Ensemble
-
-	stateQueue *inbox[State]
-	fatalErr   chan error // gets the error if the credentials or the cluster are refused
-	done       chan struct{}
+	gaveUp            error     // the result of GaveUp
+	ensembleQueriedAt time.Time // when Ensemble last started a refresh
 }
 
 // Dial connects to ZooKeeper and opens a session. It fails if the options are invalid or the server
@@ -92,13 +97,21 @@ func Dial(ctx context.Context, opt Options) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Conn{opt: opt, address: address, windowSlots: make(chan struct{}, opt.Window), stateQueue: newInbox[State](),
-		fatalErr: make(chan error, 1), done: make(chan struct{})}
-	c.support = serverSupport{multiRead: map[string]bool{}, lostProbes: map[string]int{}}
-	c.route.rotations = map[string]*rotation{}
-	c.readLimiter.perSecond = opt.ReadRate
-	c.state = State{Phase: Connecting, Since: time.Now()}
+
+	c := &Conn{
+		opt:         opt,
+		address:     address,
+		route:       route{rotations: map[string]*rotation{}},
+		support:     serverSupport{multiRead: map[string]bool{}, lostProbes: map[string]int{}},
+		readLimiter: rateLimiter{perSecond: opt.ReadRate},
+		windowSlots: make(chan struct{}, opt.Window),
+		stateQueue:  newInbox[State](),
+		fatalErr:    make(chan error, 1),
+		done:        make(chan struct{}),
+		state:       State{Phase: Connecting, Since: time.Now()},
+	}
 	go c.deliverStates()
+
 	c.mu.Lock()
 	c.sess, err = newSession(c)
 	c.mu.Unlock()
@@ -106,6 +119,7 @@ func Dial(ctx context.Context, opt Options) (*Conn, error) {
 		close(c.done)
 		return nil, err
 	}
+
 	if err := c.awaitSession(ctx); err != nil {
 		c.Close()
 		return nil, err
@@ -113,59 +127,73 @@ func Dial(ctx context.Context, opt Options) (*Conn, error) {
 	return c, nil
 }
 
+// awaitSession waits until the first session is usable, or returns the reason why it isn't.
 func (c *Conn) awaitSession(ctx context.Context) error {
-	if _, bounded := ctx.Deadline(); !bounded {
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.opt.SessionTimeout)
 		defer cancel()
 	}
-	began := time.Now()
-	up := make(chan *link, 1)
-	wait, cancel := context.WithCancel(ctx)
-	defer cancel()
+	start := time.Now()
+
+	// One goroutine waits for a server that responds. The other cuts the wait short if the
+	// ensemble has no quorum.
+	usable := make(chan bool, 1)
+	waitCtx, stopWaiting := context.WithCancel(ctx)
+	defer stopWaiting()
 	s := c.session()
 	go func() {
-		l := s.awaitLink(wait)
-		if l != nil && !c.answersRequests(wait, l) {
-			l = nil
-		}
-		up <- l
+		l := s.awaitLink(waitCtx)
+		usable <- l != nil && c.answersRequests(waitCtx, l)
 	}()
 	go func() {
-		if c.awaitLostQuorum(wait) {
-			cancel()
+		if c.awaitLostQuorum(waitCtx) {
+			stopWaiting()
 		}
 	}()
+
 	select {
 	case err := <-c.fatalErr:
 		return err
-	case l := <-up:
-		if l != nil {
+	case ok := <-usable:
+		if ok {
 			return nil
 		}
+		return c.dialError(ctx, start)
 	}
+}
+
+// dialError explains why a Dial that began at start has found no usable server.
+func (c *Conn) dialError(ctx context.Context, start time.Time) error {
 	if c.ensemble.Load().LacksQuorum() {
 		return c.noQuorumError()
 	}
-	st, took := c.State(), time.Since(began).Round(10*time.Millisecond)
-	if st.Err == nil {
-		return fmt.Errorf("ZooKeeper %s has not answered within %v (%w)", c.address, took, ctx.Err())
+
+	lastErr := c.State().Err
+	elapsed := time.Since(start).Round(10 * time.Millisecond)
+	if lastErr == nil {
+		return fmt.Errorf("ZooKeeper %s has not answered within %v (%w)", c.address, elapsed, ctx.Err())
 	}
 	if len(c.address.Servers) > 1 {
-		return fmt.Errorf("no connection to %s within %v; the last error: %w", c.address, took, cmp.Or(c.route.lastRejection(), st.Err))
+		lastErr = cmp.Or(c.route.lastRejection(), lastErr)
+		return fmt.Errorf("no connection to %s within %v; the last error: %w", c.address, elapsed, lastErr)
 	}
-	return fmt.Errorf("%w; gave up after %v", st.Err, took)
+	return fmt.Errorf("%w; gave up after %v", lastErr, elapsed)
 }
 
-// answersRequests reports whether the server answers requests, and doesn't only open sessions. If it
-// has multiRead, it has already answered one.
+// answersRequests reports whether the server responds to requests. A broken server may grant
+// sessions and do nothing else.
 func (c *Conn) answersRequests(ctx context.Context, l *link) bool {
 	if l.multiRead {
-		return true
+		return true // it has already responded to the request that tests for multiRead
 	}
-	err := c.crawl(ctx, crawlSpec{initial: []read{{path: "/"}}, onResult: func(read, *readResult) []read { return nil }})
-	_, answered := errors.AsType[*PathError](err)
-	return err == nil || answered
+
+	err := c.crawl(ctx, crawlSpec{
+		initial:  []read{{path: "/"}},
+		onResult: func(read, *readResult) []read { return nil },
+	})
+	_, gotErrorCode := errors.AsType[*PathError](err)
+	return err == nil || gotErrorCode
 }
 
 func (c *Conn) session() *session {
@@ -182,12 +210,15 @@ func (c *Conn) Proceed() {
 	if !c.awaitingProceed || c.closed {
 		return
 	}
+
 	s, err := newSession(c)
 	if err != nil {
 		c.opt.logf("%v", err)
 		return
 	}
-	c.awaitingProceed, c.renewed, c.sess = false, true, s
+	c.sess = s
+	c.renewed = true
+	c.awaitingProceed = false
 }
 
 // EndSession closes the current session, which makes the server delete its ephemeral znodes. To the
@@ -199,6 +230,7 @@ func (c *Conn) EndSession() error {
 	if s.hasEnded() || st.Phase != Connected {
 		return fmt.Errorf("ZooKeeper %s: there is no session to end: %s", c.address, st.Phase)
 	}
+
 	<-s.clientSet
 	s.client.Close() // waits up to a second for the server
 	s.end(fmt.Errorf("ZooKeeper session 0x%x was ended on request", st.SessionID))
@@ -231,6 +263,15 @@ func (c *Conn) Zxid() int64 { return c.session().zxid() }
 // Address returns the ensemble's parsed address.
 func (c *Conn) Address() Address { return c.address }
 
+// joinChroot converts a path as Kafka sees it to the path on the server.
+func (c *Conn) joinChroot(path string) string { return model.JoinChroot(c.address.Chroot, path) }
+
+// stripChroot is the inverse of joinChroot. It returns "" for a path outside the chroot.
+func (c *Conn) stripChroot(fullPath string) string {
+	path, _ := model.StripChroot(c.address.Chroot, fullPath)
+	return path
+}
+
 // Gate returns the gate that checks the connection's writes.
 func (c *Conn) Gate() *Gate { return c.opt.Gate }
 
@@ -243,21 +284,29 @@ func (c *Conn) Close() {
 		return
 	}
 	c.closed = true
-	s, mirrors := c.sess, slices.Clone(c.mirrors)
+	s := c.sess
+	mirrors := slices.Clone(c.mirrors)
 	c.mu.Unlock()
+
 	for _, m := range mirrors {
 		m.Close()
 	}
 	s.close()
-	c.setState(func(st *State) { st.Phase, st.SessionID = Closed, 0 })
+
+	c.setState(func(st *State) {
+		st.Phase = Closed
+		st.SessionID = 0
+	})
 	c.stateQueue.close()
 	close(c.done)
 }
 
-// setState changes the state and queues it for OnState.
+// setState applies change to the state and queues the result for OnState. If change alters the
+// phase but not Since, setState sets Since to the current time.
 func (c *Conn) setState(change func(*State)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	old := c.state
 	change(&c.state)
 	if c.state.Phase != old.Phase && c.state.Since.Equal(old.Since) {
@@ -266,10 +315,11 @@ func (c *Conn) setState(change func(*State)) {
 	c.stateQueue.post(c.state)
 }
 
+// deliverStates passes the queued states to OnState until the Conn is closed.
 func (c *Conn) deliverStates() {
 	for {
-		list, open := c.stateQueue.wait(context.Background())
-		for _, st := range list {
+		states, open := c.stateQueue.wait(context.Background())
+		for _, st := range states {
 			if c.opt.OnState != nil {
 				c.opt.OnState(st)
 			}
@@ -280,81 +330,114 @@ func (c *Conn) deliverStates() {
 	}
 }
 
+// recordServer sets State.Server without calling OnState.
 func (c *Conn) recordServer(server string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.state.Server = server
 }
 
-// recordError remembers the last error, for State and for Dial.
+// recordError sets State.Err, which Dial also reports if it gives up.
 func (c *Conn) recordError(err error) {
 	c.setState(func(st *State) { st.Err = err })
 }
 
+// failAuth enters the AuthFailed phase.
 func (c *Conn) failAuth(err error) {
-	c.setState(func(st *State) { st.Phase, st.Err = AuthFailed, err })
+	c.setState(func(st *State) {
+		st.Phase = AuthFailed
+		st.Err = err
+	})
+	c.abortDial(err)
+}
+
+// abortDial makes Dial fail with err, if it is still waiting for a session.
+func (c *Conn) abortDial(err error) {
 	select {
 	case c.fatalErr <- err:
 	default:
 	}
 }
 
-// linkUp handles a link that has become ready. Nobody can use the link before it returns.
-func (c *Conn) linkUp(s *session, l *link, first bool) {
+// linkUp enters the Connected phase when a link (a connection to one server) has become ready.
+// Nobody can use the link before linkUp returns.
+func (c *Conn) linkUp(s *session, l *link, firstOfSession bool) {
 	s.mu.Lock()
-	id, granted := s.id, s.grantedTimeout
+	sessionID := s.id
+	timeout := s.grantedTimeout
 	s.mu.Unlock()
+
 	c.setState(func(st *State) {
-		*st = State{Phase: Connected, Since: st.Since, Server: l.server, SessionID: id, Timeout: granted, MultiRead: l.multiRead, Err: st.Err, Anonymous: l.loginErr}
+		st.Phase = Connected
+		st.Server = l.server
+		st.SessionID = sessionID
+		st.Timeout = timeout
+		st.MultiRead = l.multiRead
+		st.Anonymous = l.loginErr
 	})
+
 	if l.loginErr == nil {
 		c.loginFailures.clear()
-	} else if c.opt.OnAnonymous != nil {
-		c.opt.OnAnonymous(l.loginErr)
+	} else {
+		if c.opt.OnAnonymous != nil {
+			c.opt.OnAnonymous(l.loginErr)
+		}
+		// If the login couldn't even begin, keep trying in the background. Don't retry a login
+		// that the servers have rejected, because another rejection would close the link.
+		if l.exchange == nil && c.loginFailures.skipReason() == nil {
+			go l.logInLater()
+		}
 	}
-	if l.loginErr != nil && l.exchange == nil && c.loginFailures.skipReason() == nil { // another refusal would close the link
-		go l.logInLater()
-	}
+
 	c.mu.Lock()
-	renewed := first && c.renewed
+	renewed := firstOfSession && c.renewed
 	c.mu.Unlock()
 	if renewed && c.opt.OnInput != nil {
-		c.opt.OnInput(&model.SessionRenewed{Session: id})
+		c.opt.OnInput(&model.SessionRenewed{Session: sessionID})
 	}
 }
 
-func (c *Conn) notifyMirrors(n mirrorMessage) {
+func (c *Conn) notifyMirrors(msg mirrorMessage) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range c.mirrors {
-		m.inbox.post(n)
+		m.inbox.post(msg)
 	}
 }
 
-// linkDown handles a link that broke. was tells whether it had been ready. A useless link
-// doesn't end the outage before it, unless it has lasted: then there was nothing to ask.
-func (c *Conn) linkDown(was, useless bool, err error) {
+// linkDown handles a link that has closed. If the link had been ready, the Conn enters the
+// Disconnected phase. unresponsive means that the link was sent requests but served none of them.
+func (c *Conn) linkDown(wasReady, unresponsive bool, err error) {
 	c.mu.Lock()
 	closed := c.closed
-	lasted := time.Since(c.state.Since) > 2*c.state.Timeout
-	if was && (!useless || lasted || c.outageStart.IsZero()) {
+	// An unresponsive link continues the previous outage instead of starting a new one. The
+	// exception is a link that lasted long, which must have been idle rather than broken.
+	lastedLong := time.Since(c.state.Since) > 2*c.state.Timeout
+	continuesOutage := unresponsive && !lastedLong && !c.outageStart.IsZero()
+	if wasReady && !continuesOutage {
 		c.outageStart = time.Now()
 	}
-	since := c.outageStart
+	outageStart := c.outageStart
 	c.mu.Unlock()
+
 	if closed {
 		return
 	}
-	if !was {
+	if !wasReady {
 		c.recordError(err)
 		return
 	}
-	c.setState(func(st *State) { st.Phase, st.Since, st.Err = Disconnected, since, err })
-	c.notifyMirrors(mirrorMessage{err: err})
+
+	c.setState(func(st *State) {
+		st.Phase = Disconnected
+		st.Since = outageStart
+		st.Err = err
+	})
+	c.notifyMirrors(mirrorMessage{kind: linkDownMessage, err: err})
 }
 
-// sessionEnded reports the end of a session. With OnInput set, the next one waits for
-// Proceed.
+// sessionEnded enters the Expired phase. If OnInput is set, the next session waits for Proceed.
+// Otherwise it is opened at once.
 func (c *Conn) sessionEnded(s *session, err error) {
 	c.mu.Lock()
 	if c.closed || c.sess != s {
@@ -363,8 +446,14 @@ func (c *Conn) sessionEnded(s *session, err error) {
 	}
 	c.awaitingProceed = true
 	c.mu.Unlock()
-	c.setState(func(st *State) { st.Phase, st.SessionID, st.Err = Expired, 0, err })
-	c.notifyMirrors(mirrorMessage{err: err})
+
+	c.setState(func(st *State) {
+		st.Phase = Expired
+		st.SessionID = 0
+		st.Err = err
+	})
+	c.notifyMirrors(mirrorMessage{kind: linkDownMessage, err: err})
+
 	if c.opt.OnInput == nil {
 		c.Proceed()
 		return
@@ -372,12 +461,12 @@ func (c *Conn) sessionEnded(s *session, err error) {
 	c.opt.OnInput(&model.SessionExpired{})
 }
 
-// watchFired runs on the reading goroutine, so that the event comes before any later
-// answer.
+// watchFired passes a watch event to OnInput, or else to the mirror. It runs on the goroutine that
+// reads the socket, so the event is delivered before any later response.
 func (c *Conn) watchFired(path string, kind model.WatchKind, seq uint64, zxid int64) {
 	if c.opt.OnInput != nil {
 		c.opt.OnInput(&model.WatchFired{Path: path, Kind: kind})
 		return
 	}
-	c.notifyMirrors(mirrorMessage{path: path, watchKind: kind, seq: seq, zxid: zxid})
+	c.notifyMirrors(mirrorMessage{kind: watchMessage, path: path, watchKind: kind, seq: seq, zxid: zxid})
 }

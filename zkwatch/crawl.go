@@ -82,7 +82,7 @@ func (c *Conn) crawlOnce(ctx context.Context, p *watchdog, s *session, l *link, 
 		}
 		for _, batch := range batches {
 			if !batch.results[0].lost {
-				p.answered()
+				p.restart()
 			}
 			for i, r := range batch.reads {
 				v := &batch.results[i]

@@ -208,7 +208,7 @@ func (d *callState) sendAll(units []*callPart) []*callPart {
 			pause = max(pause, d.c.retryPause(u.failures))
 			lost = append(lost, u)
 		case !u.request.lost:
-			d.answered()
+			d.restart()
 			d.storeResults(u)
 		case d.c.opt.Gate.mode == gateAdmin && d.call.Writes():
 			d.setFailed(u.start, u.end, model.CodeConnectionLoss) // the permit is used up, so it can't be sent again
@@ -220,13 +220,6 @@ func (d *callState) sendAll(units []*callPart) []*callPart {
 		sleep(d.sess.ctx, pause)
 	}
 	return append(lost, again...)
-}
-
-// isDown reports whether there is no usable link now.
-func (s *session) isDown() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.link == nil
 }
 
 func (d *callState) newRequest(u *callPart) *clientRequest {
@@ -415,7 +408,7 @@ func (d *callState) readOnce(l *link, reads []read) (lost []read) {
 		batches, _ := b.completed.wait(context.Background())
 		for _, batch := range batches {
 			if !batch.results[0].lost {
-				d.answered()
+				d.restart()
 			}
 			answered := 0
 			for i, r := range batch.reads {

@@ -37,62 +37,67 @@ type SASLExchange interface {
 }
 
 const (
-	// codeSASLRequired is the answer to a client without a login, if the server has
+	// codeSASLRequired is the response to a client that hasn't logged in, if the server has
 	// sessionRequireClientSASLAuth. ZooKeeper: SESSIONCLOSEDREQUIRESASLAUTH.
 	codeSASLRequired model.Code = -124
-	// minSilentRefusals is how often a server must close the connection during a login to count as
-	// refusing it. ZooKeeper 3.5 does only that, which looks like a network failure.
+	// minSilentRefusals is how many times the connection must be closed during a login before that
+	// counts as a rejection. ZooKeeper 3.5 rejects a login this way, which looks like a network failure.
 	minSilentRefusals = 3
-	// anonymousPeriod is for how long connections leave out an optional login that was refused.
+	// anonymousPeriod is how long new connections skip an optional login after it was rejected.
 	anonymousPeriod = time.Minute
 	// loginRetryPause is how often an anonymous connection checks whether it can log in.
 	loginRetryPause = 5 * time.Second
 )
 
+// The causes of a failed login that get special treatment.
 var (
 	errNoSASL        = errors.New("the server ignores the login: it has no SASL, or it lets clients in whose login has failed")
 	errSilentRefusal = errors.New("the server closed the connection")
-	errSlowLogin     = errors.New("it takes too long") // the next attempt may find the ticket there
+	errSlowLogin     = errors.New("it takes too long")
 	errInterrupted   = errors.New("the connection broke")
 )
 
-// refusals tracks the login failures since the last successful login.
+// loginFailures tracks the login failures since the last successful login.
 type loginFailures struct {
-	mu        sync.Mutex
-	count     int
-	giveUpErr error // the last refusal of an optional login, once every server has had its turn
+	mu    sync.Mutex
+	count int
+
+	// These are set when an optional login has failed often enough to be skipped for a while.
+	giveUpErr error
 	gaveUpAt  time.Time
 }
 
-// add counts a failure, and returns how many there have been.
-func (r *loginFailures) add() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.count++
-	return r.count
+// add counts a failure and returns the new total.
+func (f *loginFailures) add() int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.count++
+	return f.count
 }
 
-// giveUp leaves the login out for anonymousPeriod.
-func (r *loginFailures) giveUp(err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.giveUpErr, r.gaveUpAt = err, time.Now()
+// giveUp makes new connections skip the login for anonymousPeriod.
+func (f *loginFailures) giveUp(err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.giveUpErr = err
+	f.gaveUpAt = time.Now()
 }
 
-func (r *loginFailures) clear() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.count, r.giveUpErr = 0, nil
+func (f *loginFailures) clear() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.count = 0
+	f.giveUpErr = nil
 }
 
-// skipReason is why the login is left out at present, or nil.
-func (r *loginFailures) skipReason() error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if time.Since(r.gaveUpAt) > anonymousPeriod {
+// skipReason returns the reason why the login is currently skipped, or nil if it isn't.
+func (f *loginFailures) skipReason() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if time.Since(f.gaveUpAt) > anonymousPeriod {
 		return nil
 	}
-	return r.giveUpErr
+	return f.giveUpErr
 }
 
 // Identity describes the credentials that the connection uses for SASL, digest and TLS client
@@ -111,6 +116,7 @@ func (c *Conn) Identity() string {
 	return strings.Join(all, " and ")
 }
 
+// certificateName describes the TLS client certificate, or returns "" if there is none.
 func (o *Options) certificateName() string {
 	if o.TLS == nil || len(o.TLS.Certificates) == 0 {
 		return ""
@@ -120,8 +126,9 @@ func (o *Options) certificateName() string {
 
 // A LoginError reports a failed SASL login.
 type LoginError struct {
-	server, identity string
-	cause            error
+	server   string
+	identity string
+	cause    error
 }
 
 // Error returns a message with the server, the identity and the cause of the failure.
@@ -132,11 +139,11 @@ func (e *LoginError) Error() string {
 // Unwrap returns the underlying error.
 func (e *LoginError) Unwrap() error { return e.cause }
 
-func (c *Conn) loginError(server string, why error) error {
-	return &LoginError{server, c.opt.SASL.String(), why}
+func (c *Conn) loginError(server string, cause error) error {
+	return &LoginError{server: server, identity: c.opt.SASL.String(), cause: cause}
 }
 
-// beginLogin returns neither an exchange nor an error if there is no SASL.
+// beginLogin prepares a SASL login to server. It returns nil, nil if SASL isn't configured.
 func (c *Conn) beginLogin(ctx context.Context, server string) (SASLExchange, error) {
 	if c.opt.SASL == nil {
 		return nil, nil
@@ -144,30 +151,40 @@ func (c *Conn) beginLogin(ctx context.Context, server string) (SASLExchange, err
 	if err := c.loginFailures.skipReason(); err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, dialLimit(c.opt.SessionTimeout))
 	defer cancel()
-	host, _, _ := net.SplitHostPort(server) // ParseServers has checked it
-	x, err := c.opt.SASL.Begin(ctx, host)
-	if err != nil && ctx.Err() != nil {
-		err = fmt.Errorf("%w: %w", errSlowLogin, err)
-	}
+	host, _, _ := net.SplitHostPort(server) // ParseServers has validated it
+	exchange, err := c.opt.SASL.Begin(ctx, host)
 	if err != nil {
+		if ctx.Err() != nil {
+			err = fmt.Errorf("%w: %w", errSlowLogin, err)
+		}
 		return nil, c.loginError(server, err)
 	}
-	return x, nil
+	return exchange, nil
 }
 
-// loginFailed counts a failure. One server with a wrong key must not keep kstate from the others.
+// loginFailed records a failed login. After enough failures, an optional login is skipped for a
+// while, and a required one puts the Conn in the AuthFailed phase.
 func (s *session) loginFailed(err error, optional bool) {
 	c := s.c
+
+	// Allow one failure per server, so that one server with a wrong key doesn't rule out the others.
 	c.route.mu.Lock()
-	enough := c.route.serverCount(c.address)
+	maxFailures := c.route.serverCount(c.address)
 	c.route.mu.Unlock()
 	if errors.Is(err, errSilentRefusal) {
-		enough = max(enough, minSilentRefusals)
+		maxFailures = max(maxFailures, minSilentRefusals)
+	}
+
+	// A slow login doesn't count, because the Kerberos ticket may be ready for the next attempt.
+	exhausted := false
+	if !errors.Is(err, errSlowLogin) {
+		exhausted = c.loginFailures.add() >= maxFailures
 	}
 	switch {
-	case errors.Is(err, errSlowLogin) || c.loginFailures.add() < enough:
+	case !exhausted:
 		c.recordError(err)
 	case optional:
 		c.loginFailures.giveUp(err)
@@ -175,7 +192,9 @@ func (s *session) loginFailed(err error, optional bool) {
 	default:
 		c.failAuth(err)
 	}
-	// Each handshake keeps the session alive, and with it the znode of a controller that can't work.
+
+	// Each handshake keeps the session alive even if the login then fails. End a session that has
+	// been unusable for its whole timeout, or a controller that can't work would keep /controller.
 	s.mu.Lock()
 	stuck := s.wasConnected && s.link == nil && time.Since(s.lastUpAt) > s.grantedTimeout
 	s.mu.Unlock()
@@ -184,21 +203,30 @@ func (s *session) loginFailed(err error, optional bool) {
 	}
 }
 
-// logIn runs before the preamble, with wmu held: a server that requires SASL closes the connection
-// on any other request, even a ping. It returns false if the link is closed.
+// logIn performs the SASL login on a new connection, if there is one to perform. It returns false
+// if the connection was closed as a result.
+//
+// The caller must hold l.writeMu throughout, because a server that requires SASL closes the
+// connection if any other request comes first, even a ping.
 func (l *link) logIn() bool {
 	if l.exchange == nil {
 		return true
 	}
-	err := l.runSASLExchange(l.exchange, func(body func(*encoder), done func(response)) {
+
+	send := func(body func(*encoder), done func(response)) {
 		if !l.sendLocked(opSASL, body, done) {
 			done(response{lost: true})
 		}
-	})
-	switch c := l.s.c; {
+	}
+	err := l.runSASLExchange(l.exchange, send)
+
+	c := l.s.c
+	switch {
 	case err == nil:
+		return true
 	case errors.Is(err, errNoSASL):
-		l.loginErr = c.loginError(l.server, err)
+		l.loginErr = c.loginError(l.server, err) // continue anonymously
+		return true
 	case errors.Is(err, errInterrupted):
 		return false
 	default:
@@ -207,21 +235,25 @@ func (l *link) logIn() bool {
 		l.close(err)
 		return false
 	}
-	return true
 }
 
-// logInLater gives an anonymous link its identity as soon as the login can begin, as after a kinit.
+// logInLater waits until a login can begin, for example because the user has run kinit. It then
+// makes one attempt to authenticate the anonymous connection.
 func (l *link) logInLater() {
 	c := l.s.c
+	send := func(body func(*encoder), done func(response)) { l.send(opSASL, body, done) }
+
 	for {
-		if sleep(l.s.ctx, cmp.Or(c.opt.maxRetryPause, loginRetryPause)); l.isClosed() || l.s.hasEnded() {
+		sleep(l.s.ctx, cmp.Or(c.opt.maxRetryPause, loginRetryPause))
+		if l.isClosed() || l.s.hasEnded() {
 			return
 		}
-		x, err := c.beginLogin(l.s.ctx, l.server)
+		exchange, err := c.beginLogin(l.s.ctx, l.server)
 		if err != nil {
 			continue
 		}
-		if l.runSASLExchange(x, func(body func(*encoder), done func(response)) { l.send(opSASL, body, done) }) == nil {
+
+		if err := l.runSASLExchange(exchange, send); err == nil {
 			c.setState(func(st *State) {
 				if !l.isClosed() {
 					st.Anonymous = nil
@@ -232,28 +264,32 @@ func (l *link) logInLater() {
 	}
 }
 
-// runSASLExchange carries out an exchange. ZooKeeper: ZooKeeperServer.processSasl.
-func (l *link) runSASLExchange(x SASLExchange, send func(body func(*encoder), done func(response))) error {
+// runSASLExchange responds to the server's challenges until the login succeeds or fails. It calls
+// send for each SASL request. ZooKeeper: ZooKeeperServer.processSasl.
+func (l *link) runSASLExchange(exchange SASLExchange, send func(body func(*encoder), done func(response))) error {
 	var challenge []byte
 	for round := 0; ; round++ {
-		token, done, err := x.Next(challenge)
+		token, done, err := exchange.Next(challenge)
 		if done || err != nil {
 			return err
 		}
-		answers := make(chan response, 1)
-		send(func(e *encoder) { e.bytes(token) }, func(a response) {
-			a.body = bytes.Clone(a.body)
-			answers <- a
+
+		responses := make(chan response, 1)
+		send(func(e *encoder) { e.bytes(token) }, func(resp response) {
+			resp.body = bytes.Clone(resp.body) // the original is valid only during this callback
+			responses <- resp
 		})
-		a := <-answers
-		d := decoder{b: a.body}
-		switch challenge = d.buffer(); {
-		case a.lost && l.closedByServer():
-			return fmt.Errorf("%w: %s", errSilentRefusal, x.Refused())
-		case a.lost:
+		resp := <-responses
+
+		d := decoder{b: resp.body}
+		challenge = d.buffer()
+		switch {
+		case resp.lost && l.closedByServer():
+			return fmt.Errorf("%w: %s", errSilentRefusal, exchange.Refused())
+		case resp.lost:
 			return errInterrupted
-		case a.code != model.CodeOK:
-			return errors.New("the server refuses it: " + x.Refused())
+		case resp.code != model.CodeOK:
+			return errors.New("the server refuses it: " + exchange.Refused())
 		case d.err != nil:
 			return malformedResponseError(opSASL, d.err)
 		case challenge == nil && round == 0:
@@ -262,20 +298,15 @@ func (l *link) runSASLExchange(x SASLExchange, send func(body func(*encoder), do
 	}
 }
 
-func (l *link) isClosed() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.closed
-}
-
-// awaitsLogin tells whether an xid is that of a login's request.
+// awaitsLogin reports whether xid identifies a SASL request that is awaiting its response.
 func (l *link) awaitsLogin(xid int32) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r := l.pending[xid]
-	return r != nil && r.op == opSASL
+	req := l.pending[xid]
+	return req != nil && req.op == opSASL
 }
 
+// closedByServer reports whether the connection ended because the server closed or reset it.
 func (l *link) closedByServer() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -283,38 +314,51 @@ func (l *link) closedByServer() bool {
 	return reset || errors.Is(l.err, io.EOF)
 }
 
-// loginStep is a request of the preamble that any server answers. With it, only the reading goroutine
-// makes a link ready, and a server that wants a login has said so by then.
-var loginProbeStep = preambleStep{op: opExists, done: func(response) {}, body: func(e *encoder) {
-	e.str("/")
-	e.bool(false)
-}}
+// loginProbeStep is a trivial read that follows the login on a new connection. A server that still
+// wants a login says so in its response. The read also ensures that there is a response to wait
+// for, so that it is always the reading goroutine that makes the connection ready.
+var loginProbeStep = preambleStep{
+	op: opExists,
+	body: func(e *encoder) {
+		e.str("/")
+		e.bool(false) // no watch
+	},
+	done: func(response) {},
+}
 
 // ErrLoginRequired is wrapped by the error returned when a server rejects a client for not using
 // SASL authentication.
 var ErrLoginRequired = errors.New("requires SASL authentication")
 
-// closeLoginRequired closes the link to a server that requires authentication.
+// closeLoginRequired closes the connection to a server that requires authentication, and returns
+// the error to show.
 func (l *link) closeLoginRequired() error {
-	err := fmt.Errorf("ZooKeeper %s %w. Give the brokers' JAAS file, or another with a section Client, with --jaas", l.server, ErrLoginRequired)
+	err := fmt.Errorf("ZooKeeper %s %w. Give the brokers' JAAS file, or another with a section Client, with --jaas",
+		l.server, ErrLoginRequired)
 	if l.loginErr != nil {
 		err = fmt.Errorf("%w. The server requires authentication", l.loginErr)
 	}
+
 	l.close(err)
 	l.s.loginFailed(err, false)
 	return err
 }
 
-// certificateRefused explains an alert of TLS, by which a server says that it does not accept the
-// client. It is nil for other errors.
-func (s *session) certificateRefused(server string, err error) error {
-	if e, ok := errors.AsType[*net.OpError](err); !ok || e.Op != "remote error" {
+// handleTLSAlert checks whether err is a TLS alert, by which a server rejects the client. If so, it
+// records a failed login and returns an error that explains the alert. Otherwise it returns nil.
+func (s *session) handleTLSAlert(server string, err error) error {
+	opErr, ok := errors.AsType[*net.OpError](err)
+	if !ok || opErr.Op != "remote error" { // crypto/tls reports the peer's alerts with this Op
 		return nil
 	}
-	if own := s.c.opt.certificateName(); own != "" {
-		err = fmt.Errorf("ZooKeeper %s refuses TLS with %s (%w). It wants a certificate from an issuer in its trust store", server, own, err)
+
+	if certificate := s.c.opt.certificateName(); certificate != "" {
+		err = fmt.Errorf("ZooKeeper %s refuses TLS with %s (%w). "+
+			"It wants a certificate from an issuer in its trust store", server, certificate, err)
 	} else {
-		err = fmt.Errorf("ZooKeeper %s refuses TLS without a client certificate (%w). Give the brokers' with --properties, or another with --zk-tls-config-file or --zookeeper-tls-cert", server, err)
+		err = fmt.Errorf("ZooKeeper %s refuses TLS without a client certificate (%w). "+
+			"Give the brokers' with --properties, or another with --zk-tls-config-file or --zookeeper-tls-cert",
+			server, err)
 	}
 	s.loginFailed(err, false)
 	return err

@@ -114,6 +114,7 @@ type Mirror struct {
 
 // A mirrorMessage notifies a Mirror of a new link, a lost link or a watch event.
 type mirrorMessage struct {
+	kind      messageKind
 	link      *link
 	err       error
 	path      string // of an event
@@ -121,6 +122,14 @@ type mirrorMessage struct {
 	seq       uint64
 	zxid      int64
 }
+
+type messageKind uint8
+
+const (
+	watchMessage messageKind = iota
+	linkUpMessage
+	linkDownMessage
+)
 
 // Mirror starts a [Mirror] of the subtrees in opt.Paths. It returns an error if the Conn already
 // has a Mirror or if Options.OnInput is set.
@@ -146,18 +155,12 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	}
 	c.mirrors = append(c.mirrors, m)
 	if l := c.sess.currentLink(); l != nil {
-		m.inbox.post(mirrorMessage{link: l})
+		m.inbox.post(mirrorMessage{kind: linkUpMessage, link: l})
 	}
 	m.wg.Add(2)
 	go func() { defer m.wg.Done(); m.delivery.run() }()
 	go func() { defer m.wg.Done(); m.run() }()
 	return m, nil
-}
-
-func (s *session) currentLink() *link {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.link
 }
 
 // Changes returns the channel that delivers the changes, oldest first. A receiver that falls behind
@@ -247,7 +250,7 @@ const (
 // sendReads is bulk.pump.
 func (m *Mirror) sendReads() time.Duration {
 	if m.first && m.bulk.queued() > 0 && m.delivery.waiting() > maxWaitingChanges {
-		m.watchdog.answered() // it is not ZooKeeper that takes long
+		m.watchdog.restart() // it is not ZooKeeper that takes long
 		return slowReceiverPause
 	}
 	return m.bulk.sendBatches(m.link)
@@ -311,12 +314,6 @@ func (m *Mirror) beginPass() {
 	for _, root := range m.roots {
 		m.visit(root, 0)
 	}
-}
-
-func (s *session) oneShotWatchCount() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.watches.oneShotCount()
 }
 
 func (m *Mirror) addRecursiveWatches(l *link) {
@@ -460,7 +457,7 @@ func (m *Mirror) handleBatches() {
 	batches, _ := m.bulk.completed.take()
 	for _, b := range batches {
 		if m.first && !b.results[0].lost {
-			m.watchdog.answered()
+			m.watchdog.restart()
 		}
 		for i, r := range b.reads {
 			v := &b.results[i]

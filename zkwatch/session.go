@@ -18,52 +18,80 @@ import (
 
 // A session is a single ZooKeeper session. Each session has its own go-zookeeper client, because a
 // reused client would send the old session's queued requests in the new one.
+//
+// The client connects and reconnects by itself. Each time, it calls dial, which wraps the socket in
+// a link. The link reports back to the session: recordHandshake when the server has responded,
+// linkUp when the connection is ready for requests, and linkDown when it has closed. This repeats
+// until end or close is called. A session that has ended is never used again.
 type session struct {
 	c          *Conn
 	client     *zk.Conn
-	clientSet  chan struct{} // client is set
-	clientDone chan struct{} // go-zookeeper's goroutines have ended
+	clientSet  chan struct{} // closed once client is set; the client's callbacks may run earlier
+	clientDone chan struct{} // closed when the client's goroutines have ended
 	ctx        context.Context
-	cancel     context.CancelFunc // stops dialling and waiting
+	cancel     context.CancelFunc // stops dialing and waiting
 
-	submitMu   sync.Mutex // held while a request is passed to go-zookeeper, to keep the order
-	submitting atomic.Pointer[clientRequest]
+	submitMu   sync.Mutex                    // held while a request is passed to the client, to keep the order
+	submitting atomic.Pointer[clientRequest] // that request, until the link claims it
 
-	mu                sync.Mutex
-	changed           chan struct{} // closed and replaced when link or over changes
-	link              *link         // the one that is ready, or nil
-	lastDialed        *link         // the last one that was dialled, ready or not
-	ended             bool          // the session has ended
-	id                int64
-	grantedTimeout    time.Duration
-	lastUpAt          time.Time          // when a link was last ready
-	rejections        int                // handshakes in a row that the server didn't answer
-	countedRejections int                // those of them that count towards giving the session up
-	foreignCluster    *WrongClusterError // see checkForeignCluster
-	lastZxid          int64
-	watches           watchTable
-	wasConnected      bool // a link has been ready before
+	mu sync.Mutex // guards the fields below
+
+	// The connection.
+	link         *link         // the link that is ready for requests; nil while disconnected
+	lastDialed   *link         // the latest link, whether it is ready or not
+	wasConnected bool          // some link has been ready
+	lastUpAt     time.Time     // when a link last became ready or stopped being ready
+	ended        bool          // the session has expired, or was closed or given up
+	changed      chan struct{} // closed and replaced when link or ended changes
+
+	// The session's state on the server.
+	id             int64 // 0 until a server has granted the session
+	grantedTimeout time.Duration
+	lastZxid       int64
+	watches        watchTable
+
+	// The handshakes that servers have rejected since one last responded. See handshakeRejected.
+	rejections        int
+	countedRejections int                // the ones that count toward giving up the session
+	foreignCluster    *WrongClusterError // set by checkForeignCluster
 }
 
-// errOver is the error for a client that tries to connect after its session has ended.
+// errSessionEnded is the error for a client that tries to connect after its session has ended.
 var errSessionEnded = errors.New("the ZooKeeper session is over")
+
+// clientBufferBytes is the size of go-zookeeper's send buffer, which must fit the largest request.
+const clientBufferBytes = maxRequestBytes + 64<<10
 
 // newSession starts a client, which looks for a server in the background.
 func newSession(c *Conn) (*session, error) {
-	s := &session{c: c, clientSet: make(chan struct{}), clientDone: make(chan struct{}), changed: make(chan struct{}), lastUpAt: time.Now(), watches: newWatchTable()}
+	s := &session{
+		c:          c,
+		clientSet:  make(chan struct{}),
+		clientDone: make(chan struct{}),
+		changed:    make(chan struct{}),
+		lastUpAt:   time.Now(),
+		watches:    newWatchTable(),
+	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+
 	client, events, err := zk.Connect(slices.Clone(c.address.Servers), c.opt.SessionTimeout,
-		zk.WithDialer(s.dial), zk.WithHostProvider(&hostProvider{s: s}), zk.WithEventCallback(s.onClientEvent),
-		zk.WithLogger(clientLog{c}), zk.WithLogInfo(false), zk.WithMaxConnBufferSize(maxRequestBytes+64<<10))
+		zk.WithDialer(s.dial),
+		zk.WithHostProvider(&hostProvider{s: s}),
+		zk.WithEventCallback(s.onClientEvent),
+		zk.WithLogger(clientLog{c}),
+		zk.WithLogInfo(false),
+		zk.WithMaxConnBufferSize(clientBufferBytes),
+	)
 	if err != nil {
 		s.cancel()
 		return nil, fmt.Errorf("ZooKeeper %s: %w", c.address, err)
 	}
 	s.client = client
 	close(s.clientSet)
+
+	// Events are handled by the callback, because the channel drops them when it is full. The
+	// channel only tells us when the client has ended.
 	go func() {
-		// We use the callback for events, because this channel drops them when it is full.
-		// It only tells us when the client has ended.
 		for range events {
 		}
 		close(s.clientDone)
@@ -86,109 +114,135 @@ func (s *session) dial(network, address string, _ time.Duration) (net.Conn, erro
 	}
 	try := s.c.nextAttempt(address)
 	s.c.recordServer(try.server)
-	if try.exchange, try.loginErr = s.c.beginLogin(s.ctx, try.server); try.loginErr != nil && !s.c.opt.SASLOptional {
+
+	try.exchange, try.loginErr = s.c.beginLogin(s.ctx, try.server)
+	if try.loginErr != nil && !s.c.opt.SASLOptional {
 		s.loginFailed(try.loginErr, false)
 		return nil, try.loginErr
 	}
+
 	conn, err := s.c.dialSocket(s.ctx, network, &try)
 	if err != nil {
-		if refused := s.certificateRefused(try.server, err); refused != nil {
-			return nil, refused
+		if alertErr := s.handleTLSAlert(try.server, err); alertErr != nil {
+			return nil, alertErr
 		}
 		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", try.server, err)
-		if s.c.State().Phase != AuthFailed { // a server that is down must not hide why the others refuse
+		// A server that is down must not hide the reason why the others reject the login.
+		if s.c.State().Phase != AuthFailed {
 			s.c.recordError(err)
 		}
 		return nil, err
 	}
+
+	// The session may have ended while we were dialing.
 	l := newLink(s, conn, try)
 	s.mu.Lock()
 	s.lastDialed = l
-	over := s.ended
+	ended := s.ended
 	s.mu.Unlock()
-	if over {
+	if ended {
 		l.Close()
 		return nil, errSessionEnded
 	}
 	return l, nil
 }
 
-// checkConnectRequest checks a connect request of go-zookeeper. Only the first one may ask for a new
-// session.
+// checkConnectRequest returns an error unless go-zookeeper's connect request is for this session.
+// That keeps the client from opening a new session by itself after an expiry.
 func (s *session) checkConnectRequest(body []byte) error {
 	d := decoder{b: body}
 	d.int32() // protocol version
 	d.int64() // last zxid seen
 	d.int32() // timeout
-	asked := d.int64()
+	requestedID := d.int64()
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if d.err != nil || s.ended || asked != s.id {
+	if d.err != nil || s.ended || requestedID != s.id {
 		return errSessionEnded
 	}
 	return nil
 }
 
-// recordHandshake handles the server's answer to the handshake.
+// recordHandshake handles the server's response to a connect request. If the session has expired,
+// it ends the session and returns nil. It returns an error for a response that makes no sense.
 func (s *session) recordHandshake(h handshake) error {
 	s.mu.Lock()
-	known := s.id
-	s.rejections, s.countedRejections, s.foreignCluster = 0, 0, nil
-	if h.session != 0 && (known == 0 || h.session == known) {
+	s.rejections = 0
+	s.countedRejections = 0
+	s.foreignCluster = nil
+
+	requestedID := s.id
+	granted := h.session != 0 && (requestedID == 0 || h.session == requestedID)
+	if granted {
 		s.id = h.session
 		s.grantedTimeout = time.Duration(h.timeoutMillis) * time.Millisecond
-		s.mu.Unlock()
-		return nil
 	}
 	s.mu.Unlock()
+
 	switch {
-	case known == 0:
+	case granted:
+		return nil
+	case requestedID == 0:
 		return errors.New("the server refuses to open a session")
 	case h.session != 0:
-		return fmt.Errorf("kstate asked for session 0x%[2]x, but the server opened 0x%[1]x", h.session, known)
+		return fmt.Errorf("kstate asked for session 0x%x, but the server opened 0x%x", requestedID, h.session)
+	default:
+		s.end(fmt.Errorf("ZooKeeper session 0x%x has expired", requestedID))
+		return nil
 	}
-	s.end(fmt.Errorf("ZooKeeper session 0x%x has expired", known))
-	return nil
 }
 
-// handshakeRejected counts handshakes without an answer. If a server is behind what the client has
-// already seen, it closes the connection every time. go-zookeeper would try again forever,
-// and so would the Java client. We give up the session after twice its timeout.
+// minRejections keeps a single failed handshake after a long outage from ending the session.
+const minRejections = 3
+
+// handshakeRejected handles a server that has closed the connection instead of granting the session.
 //
-// A server without a quorum does the same, but the session is still there when the quorum returns.
-// One that was given up would then hold /controller until it expires. So a controller counts only
-// the refusals of a server that says it is serving.
+// A server does that every time if its data is older than what the client has already seen.
+// go-zookeeper would retry forever, as would the Java client. We give up the session once it has
+// been disconnected for twice its timeout.
 func (s *session) handshakeRejected(server string, err error) {
 	s.mu.Lock()
 	s.rejections++
-	overdue := s.id != 0 && time.Since(s.lastUpAt) > 2*s.grantedTimeout
-	n, resumes := s.rejections, s.id != 0
+	rejections := s.rejections
+	resuming := s.id != 0
+	overdue := resuming && time.Since(s.lastUpAt) > 2*s.grantedTimeout
 	s.mu.Unlock()
 	s.c.recordError(err)
-	if resumes && s.c.opt.ClusterID != "" && bits.OnesCount(uint(n)) == 1 { // ever more rarely
+
+	// The server may belong to another ensemble. Check after 1, 2, 4, 8, ... rejections.
+	isPowerOfTwo := bits.OnesCount(uint(rejections)) == 1
+	if resuming && s.c.opt.ClusterID != "" && isPowerOfTwo {
 		go s.checkForeignCluster(server)
 	}
-	counts := s.c.opt.Gate.mode != gateController || overdue && s.c.isServing(s.ctx, server)
+
+	// A server without a quorum also rejects handshakes, but the session is still there when the
+	// quorum returns. If a controller had given it up, it would hold /controller until it expired.
+	// So a controller counts only the rejections from a server that says it is serving.
+	counts := true
+	if s.c.opt.Gate.mode == gateController {
+		counts = overdue && s.c.isServing(s.ctx, server)
+	}
+
 	s.mu.Lock()
 	if counts {
 		s.countedRejections++
 	}
-	stuck := overdue && s.countedRejections >= minRejections
+	giveUp := overdue && s.countedRejections >= minRejections
 	s.mu.Unlock()
-	if stuck {
-		s.end(fmt.Errorf("%w, %d times in a row: kstate opens a new session, because this server may have missed what the old one has seen", err, n))
+	if giveUp {
+		s.end(fmt.Errorf("%w, %d times in a row: kstate opens a new session, "+
+			"because this server may have missed what the old one has seen", err, rejections))
 	}
 }
 
-// minRejections makes sure that one failed handshake after a long outage doesn't end the
-// session.
-const minRejections = 3
-
-// end marks the session as ended and wakes everybody who waits for it.
+// end ends the session because of err, and notifies the Conn. It doesn't wait for the client to
+// stop. It does nothing if the session has already ended.
 func (s *session) end(err error) {
 	if !s.markEnded() {
 		return
 	}
+
 	s.c.opt.logf("%v", err)
 	go func() {
 		<-s.clientSet
@@ -197,32 +251,31 @@ func (s *session) end(err error) {
 	s.c.sessionEnded(s, err)
 }
 
-// close closes the session and waits for go-zookeeper's goroutines.
+// close closes the session on the server, if connected, and waits for the client to stop.
 func (s *session) close() {
 	<-s.clientSet
-	s.mu.Lock()
-	up := s.link != nil
-	s.mu.Unlock()
-	if !up {
-		s.cancel() // there is no server to tell
+	if s.isDown() {
+		s.cancel() // there is no server to notify, so stop looking for one
 	}
-	s.client.Close() // waits up to a second for the answer
+	s.client.Close() // waits up to a second for the server's response
 	s.markEnded()
 	<-s.clientDone
 }
 
-// markEnded marks the session as ended and cuts its connection. It returns false if the session
-// had ended before.
+// markEnded marks the session as ended, wakes its waiters and closes its connection. It returns
+// false if the session had already ended.
 func (s *session) markEnded() bool {
 	s.mu.Lock()
 	if s.ended {
 		s.mu.Unlock()
 		return false
 	}
-	s.ended, s.link = true, nil
+	s.ended = true
+	s.link = nil
 	l := s.lastDialed
 	s.notifyLocked()
 	s.mu.Unlock()
+
 	s.cancel()
 	if l != nil {
 		l.Close()
@@ -230,6 +283,7 @@ func (s *session) markEnded() bool {
 	return true
 }
 
+// notifyLocked wakes the callers of awaitLink. The caller must hold s.mu.
 func (s *session) notifyLocked() {
 	close(s.changed)
 	s.changed = make(chan struct{})
@@ -247,15 +301,35 @@ func (s *session) zxid() int64 {
 	return s.lastZxid
 }
 
-// awaitLink waits for a usable link. It returns nil if the session ends, or ctx does.
+func (s *session) oneShotWatchCount() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.watches.oneShotCount()
+}
+
+// currentLink returns the link that is ready for requests, or nil.
+func (s *session) currentLink() *link {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.link
+}
+
+// isDown reports whether no link is ready for requests.
+func (s *session) isDown() bool { return s.currentLink() == nil }
+
+// awaitLink waits for a link that is ready for requests. It returns nil if the session ends or ctx
+// is done first.
 func (s *session) awaitLink(ctx context.Context) *link {
 	for {
 		s.mu.Lock()
-		l, over, changed := s.link, s.ended, s.changed
+		l := s.link
+		ended := s.ended
+		changed := s.changed
 		s.mu.Unlock()
-		if over || l != nil {
+		if ended || l != nil {
 			return l
 		}
+
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -264,7 +338,7 @@ func (s *session) awaitLink(ctx context.Context) *link {
 	}
 }
 
-// linkUp makes a link usable. It runs on the link's reading goroutine.
+// linkUp makes l available for requests. It runs on the goroutine that reads from l.
 func (s *session) linkUp(l *link) {
 	s.mu.Lock()
 	if s.ended {
@@ -272,193 +346,138 @@ func (s *session) linkUp(l *link) {
 		return
 	}
 	first := !s.wasConnected
-	s.wasConnected, s.lastUpAt = true, time.Now()
+	s.wasConnected = true
+	s.lastUpAt = time.Now()
 	s.mu.Unlock()
-	s.c.linkUp(s, l, first) // before anybody can get a result from the link
+
+	// Update the Conn first, so that nobody gets a result from the link before its state is known.
+	s.c.linkUp(s, l, first)
+
 	s.mu.Lock()
 	if !s.ended {
 		s.link = l
 	}
-	up := s.link == l
+	published := s.link == l
 	s.notifyLocked()
 	s.mu.Unlock()
-	if up {
-		s.c.notifyMirrors(mirrorMessage{link: l})
+
+	if published {
+		s.c.notifyMirrors(mirrorMessage{kind: linkUpMessage, link: l})
 	}
 }
 
-// linkDown handles a broken link. useless means that it has answered no request, although
-// there were some.
-func (s *session) linkDown(l *link, useless bool, err error) {
+// linkDown handles a link that has closed. unresponsive means that the link was sent requests but
+// served none of them. err may be nil.
+func (s *session) linkDown(l *link, unresponsive bool, err error) {
 	s.mu.Lock()
-	was := s.link == l
-	if was {
+	wasReady := s.link == l
+	if wasReady {
 		s.link = nil
 		s.lastUpAt = time.Now()
 		s.notifyLocked()
 	}
-	over := s.ended
+	ended := s.ended
 	s.mu.Unlock()
+
+	if ended {
+		return
+	}
 	if err == nil {
 		err = fmt.Errorf("ZooKeeper %s: connection closed", l.server)
 	}
-	if !over {
-		s.c.linkDown(was, useless, err)
-	}
+	s.c.linkDown(wasReady, unresponsive, err)
 }
 
-// A step is one of the setup requests (the preamble) that are sent on each new connection to a server.
-type preambleStep struct {
-	op   int32
-	body func(*encoder)
-	done func(response)
-}
-
-// watchChunk is the size of the paths in one setWatches, as in the Java client. A server
-// refuses frames of more than 1 MiB.
-const watchChunkBytes = 128 << 10
-
-// preamble is the first thing to send on a new link: the credentials, the watches to
-// re-arm, and a test for multiRead if we don't know the server yet. If something has
-// changed in the meantime, the server answers the watches with events.
-func (s *session) preamble(l *link) []preambleStep {
-	var steps []preambleStep
-	if s.c.opt.SASL != nil {
-		steps = append(steps, loginProbeStep)
-	}
-	if digest := s.c.opt.Digest; digest != "" {
-		steps = append(steps, preambleStep{op: opAuth, body: func(e *encoder) {
-			e.int32(0)
-			e.str("digest")
-			e.bytes([]byte(digest))
-		}, done: func(a response) {
-			if !a.lost && a.code != model.CodeOK {
-				err := fmt.Errorf("ZooKeeper %s refuses the digest login: %s", l.server, a.code)
-				s.c.failAuth(err)
-				l.close(err)
-			}
-		}})
-	}
-	if s.c.opt.ClusterID != "" {
-		steps = append(steps, s.clusterIDStep(l))
-	}
-	s.mu.Lock()
-	zxid, chunks := s.lastZxid, s.watches.chunks(watchChunkBytes)
-	s.mu.Unlock()
-	for _, w := range chunks {
-		steps = append(steps, preambleStep{op: opSetWatches, body: func(e *encoder) {
-			e.int64(zxid)
-			e.strs(w.data)
-			e.strs(w.exist)
-			e.strs(w.child)
-		}, done: func(a response) {
-			if !a.lost && a.code != model.CodeOK {
-				l.close(fmt.Errorf("ZooKeeper %s refuses to restore the watches: %s", l.server, a.code))
-			}
-		}})
-	}
-	able, known := s.c.support.lookup(l.server)
-	l.multiRead = able
-	if !known {
-		steps = append(steps, preambleStep{op: opMultiRead, body: func(e *encoder) {
-			e.multiHeader(opGetData, false)
-			e.str("/")
-			e.bool(false)
-			e.multiHeader(opError, true)
-		}, done: func(a response) {
-			if err := decodeMultiRead(a, make([]read, 1), make([]readResult, 1)); err != nil {
-				l.closeMalformed(err)
-				return
-			}
-			l.multiRead = s.c.support.learn(l.server, a)
-		}})
-	}
-	return steps
-}
-
-// recordFrame counts a frame and updates the newest zxid. Events and pings don't count for
-// the zxid, because the answers that show their changes may still be on the way.
+// recordFrame records the arrival of a frame from the server and returns its sequence number.
 func (s *session) recordFrame(h replyHeader) uint64 {
+	// Ignore the zxids of events and pings. Responses that reflect those transactions may still be
+	// on their way.
 	if h.xid != xidEvent && h.xid != xidPing {
 		s.mu.Lock()
 		s.lastZxid = max(s.lastZxid, h.zxid)
 		s.mu.Unlock()
 	}
+
 	s.c.lastFrameMillis.Store(time.Now().UnixMilli())
 	return s.c.frameSeq.Add(1)
 }
 
-// recordWatch notes the watch that a read has armed, before the next frame is read.
-func (s *session) recordWatch(f *clientRequest, code model.Code) {
-	if !f.watch {
+// recordWatch records the watch that req has set, if any, given the code of its response. The link
+// calls it before reading the next frame, which may be the watch's event.
+func (s *session) recordWatch(req *clientRequest, code model.Code) {
+	if !req.watch {
 		return
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case f.op == opExists && code == model.CodeNoNode:
-		s.watches.exist[f.path] = true
+	case req.op == opExists && code == model.CodeNoNode:
+		s.watches.exist[req.path] = true
 	case code != model.CodeOK:
-	case f.op == opGetChildren2:
-		s.watches.child[f.path] = true
+		// Any other error means that the server set no watch.
+	case req.op == opGetChildren2:
+		s.watches.child[req.path] = true
 	default:
-		s.watches.data[f.path] = true
+		s.watches.data[req.path] = true
 	}
 }
 
-// consumeWatch removes the watch that has fired. It returns false if there is none, for
-// example because an earlier connection has already delivered the event.
+// consumeWatch removes the one-shot watches that ev triggers. It returns false if no watch was
+// waiting for ev, for example because an earlier connection has already delivered it.
 func (s *session) consumeWatch(ev watchEvent) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return ev.kind != 0 && s.watches.fire(ev)
 }
 
-// onClientEvent is called by go-zookeeper for each event, on the reading goroutine, before
-// the next frame is read.
+// onClientEvent passes znode events to the Conn. go-zookeeper calls it on the goroutine that reads
+// the socket, before the next frame is read.
 func (s *session) onClientEvent(ev zk.Event) {
-	if ev.Type < zk.EventNodeCreated || ev.Type > zk.EventNodeChildrenChanged {
+	isZnodeEvent := ev.Type >= zk.EventNodeCreated && ev.Type <= zk.EventNodeChildrenChanged
+	if !isZnodeEvent {
 		return
 	}
-	path, ok := model.StripChroot(s.c.address.Chroot, ev.Path)
-	if !ok {
+	path, inChroot := model.StripChroot(s.c.address.Chroot, ev.Path)
+	if !inChroot {
 		return
 	}
 	s.c.watchFired(path, model.WatchKind(ev.Type), s.c.frameSeq.Load(), s.zxid())
 }
 
-// claimRequest finds the flight that belongs to a frame of go-zookeeper, or nil.
+// claimRequest returns the request being submitted if an outgoing frame from go-zookeeper belongs
+// to it, and nil otherwise. A request can be claimed only once.
 func (s *session) claimRequest(op int32, body []byte) *clientRequest {
-	f := s.submitting.Load()
-	if f == nil || !f.matches(op, body) {
+	req := s.submitting.Load()
+	if req == nil || !req.matches(op, body) {
 		return nil
 	}
 	s.submitting.Store(nil)
-	return f
+	return req
 }
 
-// submit gives a flight to go-zookeeper and waits until it is sent, or has failed. So
-// requests are sent in the order of the launches, and while there is no connection, at most
-// one waits inside go-zookeeper.
-func (s *session) submit(f *clientRequest) {
+// submit passes req to go-zookeeper and waits until it has been sent or has failed. As a result,
+// requests are sent in the order of submission, and at most one waits inside go-zookeeper while
+// there is no connection.
+func (s *session) submit(req *clientRequest) {
 	s.submitMu.Lock()
 	defer s.submitMu.Unlock()
-	s.submitting.Store(f)
-	go f.run(s.client)
+
+	s.submitting.Store(req)
+	go req.run(s.client)
 	select {
-	case <-f.sent:
-	case <-f.done:
+	case <-req.sent:
+	case <-req.done:
 	}
 	s.submitting.Store(nil)
 }
 
-// submitInWindow is launch, but it first waits until fewer requests than the window allows
-// are in flight.
-func (s *session) submitInWindow(f *clientRequest) {
+// submitInWindow is like submit, but first waits until fewer than Options.Window requests are in flight.
+func (s *session) submitInWindow(req *clientRequest) {
 	s.c.windowSlots <- struct{}{}
-	s.submit(f)
+	s.submit(req)
 	go func() {
-		<-f.done
+		<-req.done
 		<-s.c.windowSlots
 	}()
 }

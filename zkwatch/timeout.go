@@ -12,54 +12,63 @@ import (
 type watchdog struct {
 	limit    time.Duration
 	deadline time.Time
-	extended bool        // time was added since the last answer
-	timer    *time.Timer // nil: wait forever
+	extended bool        // extendOnce has moved the deadline since the last response
+	timer    *time.Timer // fires at the deadline; nil if the watchdog is disabled
 }
 
-// newWatchdog starts the clock. If nothing is answered in time, it calls giveUp with the reason.
+// newWatchdog starts a watchdog, which calls giveUp with the reason if no response arrives in time.
 func (c *Conn) newWatchdog(giveUp func(error)) *watchdog {
-	p := &watchdog{limit: c.opt.SessionTimeout}
-	if c.opt.OnInput == nil {
-		p.deadline = time.Now().Add(p.limit)
-		p.timer = time.AfterFunc(p.limit, func() { giveUp(c.timeoutError(p.limit)) })
+	w := &watchdog{limit: c.opt.SessionTimeout}
+	isController := c.opt.OnInput != nil
+	if isController {
+		return w
 	}
-	return p
+
+	w.deadline = time.Now().Add(w.limit)
+	w.timer = time.AfterFunc(w.limit, func() { giveUp(c.timeoutError(w.limit)) })
+	return w
 }
 
-// answered starts the clock again.
-func (p *watchdog) answered() {
-	p.extended = false
-	p.reset(time.Now().Add(p.limit))
+// restart grants the full time limit again. Call it whenever a response arrives.
+func (w *watchdog) restart() {
+	w.extended = false
+	w.setDeadline(time.Now().Add(w.limit))
 }
 
-// extendOnce adds the time that the rate limit takes, but only once for each answer. Otherwise a
-// server that fails at once would never use up the rest.
-func (p *watchdog) extendOnce(wait time.Duration) {
-	if !p.extended {
-		p.extended = true
-		p.reset(p.deadline.Add(wait))
-	}
-}
-
-func (p *watchdog) reset(until time.Time) {
-	if p.timer != nil && p.timer.Stop() { // otherwise it has given up
-		p.deadline = until
-		p.timer.Reset(time.Until(until))
+// extendOnce postpones the deadline by time spent waiting for the rate limit. It does so only once
+// between responses. Otherwise a server that fails every request at once would never time out.
+func (w *watchdog) extendOnce(wait time.Duration) {
+	if !w.extended {
+		w.extended = true
+		w.setDeadline(w.deadline.Add(wait))
 	}
 }
 
-func (p *watchdog) stop() {
-	if p.timer != nil {
-		p.timer.Stop()
+// setDeadline moves the deadline, unless the watchdog is disabled, was stopped or has already fired.
+func (w *watchdog) setDeadline(deadline time.Time) {
+	if w.timer == nil {
+		return
+	}
+	wasRunning := w.timer.Stop()
+	if wasRunning {
+		w.deadline = deadline
+		w.timer.Reset(time.Until(deadline))
 	}
 }
 
-// timeoutError is the error after a time without an answer.
+func (w *watchdog) stop() {
+	if w.timer != nil {
+		w.timer.Stop()
+	}
+}
+
+// timeoutError returns the error for a call that got no response within limit. It wraps the last
+// connection error, if there is one.
 func (c *Conn) timeoutError(limit time.Duration) error {
-	st := c.State()
-	err := st.Err
-	if err == nil {
-		err = errors.New(st.Server + " keeps the connection open, but answers no request")
+	state := c.State()
+	cause := state.Err
+	if cause == nil {
+		cause = errors.New(state.Server + " keeps the connection open, but answers no request")
 	}
-	return fmt.Errorf("no usable answer within %v: %w", limit, err)
+	return fmt.Errorf("no usable answer within %v: %w", limit, cause)
 }
