@@ -10,32 +10,39 @@ import (
 // the response in a single growing array and may exit if it runs out of heap (ZooKeeper:
 // ServerCnxn.serializeRecord).
 const (
-	// batchReads and batchBytes limit one batch: the number of reads, and the size of
-	// the answers, which is estimated from earlier ones.
+	// maxBatchReads limits the number of reads in a batch, and maxBatchBytes the total size of their
+	// results, as estimated from earlier batches.
 	maxBatchReads = 1000
 	maxBatchBytes = 1 << 20
-	// smallBatch is the size of a batch while there is no estimate, or while the bulk is cautious.
+	// maxBatchRequestBytes limits the size of the encoded reads themselves.
+	maxBatchRequestBytes = maxBatchBytes / 4
+	// smallBatchReads limits a batch while there is no estimate, or while the reader is cautious.
 	smallBatchReads = 32
-	// maxBatch has room for a read that belongs to the last one.
+	// batchCapacity leaves room for one more read, which must stay with the one before it.
 	batchCapacity = maxBatchReads + 1
 
-	// Large znodes may follow small ones, so these two hold whatever the estimate is.
-	maxUnknownPerBatch = 8  // of sizeUnknown in one batch
-	maxLargePerRequest = 32 // of any class but sizeSmall in one request
+	// Large znodes may follow small ones, so these two limits apply whatever the estimate is.
+	maxUnknownPerBatch = 8  // reads of class sizeUnknown
+	maxLargePerRequest = 32 // reads of any class but sizeSmall
 
+	// cautionPeriod is how long readers stay cautious after a multiRead was lost.
 	cautionPeriod = time.Minute
 )
+
+// averageScale is the fixed-point factor of bulkReader.scaledBytesPerRead.
+const averageScale = 16
 
 // A sizeClass is a rough estimate of how large the response to a read will be. It is based on the
 // read's path and kind.
 type sizeClass uint8
 
 const (
-	// sizeUnknown may be 1 MB each time, and such znodes may fill most of the server's heap.
+	// sizeUnknown is for znodes that may each hold 1 MB, and together fill most of the server's heap.
 	sizeUnknown sizeClass = iota
-	// sizeGrowing grows with the number of other znodes, as a topic's assignment or a list of children does.
-	// One answer may be large, but all together are a small part of the server's heap.
+	// sizeGrowing is for results that grow with the number of other znodes, such as a topic's
+	// assignment or a list of children. One may be large, but together they are a small part of the heap.
 	sizeGrowing
+	// sizeSmall is for results of a small, nearly fixed size, such as a partition's state.
 	sizeSmall
 )
 
@@ -46,78 +53,100 @@ func (r *read) classify(chroot string) sizeClass {
 	case readChildren:
 		return sizeGrowing
 	}
+
 	path, _ := model.StripChroot(chroot, r.path)
-	switch ref := model.ParsePath(path); ref.Kind {
+	ref := model.ParsePath(path)
+	switch ref.Kind {
 	case model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
 		return sizeSmall
 	case model.UnknownZnode, model.ConsumersZnode, model.ACLZnode, model.DelegationTokenZnode, model.ConfigTypeZnode:
 		return sizeUnknown
 	case model.ConfigEntityZnode:
-		if ref.Topic == "" { // other programs use /config, too
+		// Other programs use /config too, so only a topic's config is certain to be Kafka's.
+		if ref.Topic == "" {
 			return sizeUnknown
 		}
 	}
 	return sizeGrowing
 }
 
-// cautious tells that a multiRead was lost a short time ago. Its size may have been the cause, and the
-// same request would then bring down the next server.
+// cautious reports whether a multiRead was lost recently. Its size may have crashed the server, and
+// the same request would then crash the next one.
 func (b *bulkReader) cautious() bool {
-	return time.Since(time.UnixMilli(b.c.multiReadLostMillis.Load())) < cautionPeriod
+	lostAt := time.UnixMilli(b.c.multiReadLostMillis.Load())
+	return time.Since(lostAt) < cautionPeriod
 }
 
-// nextBatchSize is the number of reads in the next batch; 0 if one in flight must land first.
-func (b *bulkReader) nextBatchSize() int {
-	n := smallBatchReads
-	if avg := b.scaledBytesPerRead.Load() / 16; avg > 0 {
-		n = int(max(1, min(maxBatchReads, maxBatchBytes/avg)))
+// batchLimits returns how many reads the next batch may have, in total and of class sizeUnknown.
+func (b *bulkReader) batchLimits() (maxReads, maxUnknown int) {
+	maxReads = smallBatchReads
+	if bytesPerRead := b.scaledBytesPerRead.Load() / averageScale; bytesPerRead > 0 {
+		maxReads = int(max(1, min(maxBatchReads, maxBatchBytes/bytesPerRead)))
 	}
-	unknownLeft := maxUnknownPerBatch
+
+	maxUnknown = maxUnknownPerBatch
 	if b.cautious() {
-		n, unknownLeft = min(n, smallBatchReads), 1
+		maxReads = min(maxReads, smallBatchReads)
+		maxUnknown = 1
 	}
-	if b.inFlight >= minWindowBatches { // the answers of a wide window would wait in the server's heap
-		unknownLeft = 0
+	// With a wide window, many large responses could pile up in the server's heap.
+	if b.inFlight >= minWindowBatches {
+		maxUnknown = 0
 	}
-	n = min(n, b.c.readLimiter.burst())
-	asked := 0
+
+	return min(maxReads, b.c.readLimiter.burst()), maxUnknown
+}
+
+// nextBatchSize returns how many of the queued reads form the next batch, and sets their size
+// classes. It returns 0 if a batch in flight must complete first.
+func (b *bulkReader) nextBatchSize() int {
+	maxReads, maxUnknown := b.batchLimits()
+
+	unknown := 0
+	requestBytes := 0
 	for i := range b.queue {
 		r := &b.queue[i]
 		r.size = r.classify(b.c.address.Chroot)
 		if r.size == sizeUnknown {
-			unknownLeft--
+			unknown++
 		}
-		full := i >= n || asked > maxBatchBytes/4 || unknownLeft < 0
-		if i == batchCapacity || full && (i == 0 || !b.queue[i-1].keepWithNext) {
+
+		// End the batch before r if it is full, unless r must stay with the previous read.
+		full := i >= maxReads || requestBytes > maxBatchRequestBytes || unknown > maxUnknown
+		staysWithPrevious := i > 0 && b.queue[i-1].keepWithNext
+		if i == batchCapacity || (full && !staysWithPrevious) {
 			return i
 		}
-		asked += len(r.path) + 14
+		requestBytes += r.encodedSize()
 	}
 	return b.queued()
 }
 
-// nextRequestSize is how many of a batch's reads go into its next multiRead.
+// nextRequestSize returns how many of a batch's remaining reads go into its next multiRead request.
 func (b *bulkReader) nextRequestSize(reads []read) int {
-	largeLeft := maxLargePerRequest
+	maxLarge := maxLargePerRequest
 	if b.cautious() {
-		largeLeft = 1
+		maxLarge = 1
 	}
+
+	large := 0
 	for i := range reads {
 		if reads[i].size != sizeSmall {
-			largeLeft--
+			large++
 		}
-		if largeLeft == 0 {
+		if large == maxLarge {
 			return i + 1
 		}
 	}
 	return len(reads)
 }
 
-// recordResponseSize updates the average size of an answer. Recent answers count more.
+// recordResponseSize updates the average size of a result, given a batch's total response size and
+// its number of reads. The new batch has three times the weight of all earlier ones.
 func (b *bulkReader) recordResponseSize(bytes int64, reads int) {
-	now := bytes * 16 / int64(reads)
-	if old := b.scaledBytesPerRead.Load(); old > 0 {
-		now = (old + 3*now) / 4
+	average := bytes * averageScale / int64(reads)
+	if previous := b.scaledBytesPerRead.Load(); previous > 0 {
+		average = (previous + 3*average) / 4
 	}
-	b.scaledBytesPerRead.Store(max(now, 16))
+	b.scaledBytesPerRead.Store(max(average, averageScale)) // at least one byte, since 0 means unknown
 }

@@ -1,6 +1,7 @@
 package zkwatch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,34 +21,54 @@ const (
 // znode. The search goes 5 levels deep, lists the children of at most 5000 znodes and skips the
 // chroots of kstate's labs.
 func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
-	var found []string
-	lists := 1
-	err := c.crawl(ctx, crawlSpec{initial: []read{{path: "/", kind: readChildren}}, onResult: func(r read, v *readResult) []read {
-		if parent, ok := strings.CutSuffix(r.path, model.BrokersPath); ok {
-			if slices.Contains(v.children, "ids") {
-				found = append(found, max(parent, "/"))
-			}
-			return nil
+	search := chrootSearch{listings: 1} // for the root
+	err := c.crawl(ctx, crawlSpec{
+		initial:  []read{{path: "/", kind: readChildren}},
+		onResult: search.handleChildren,
+	})
+	slices.Sort(search.chroots)
+	return search.chroots, err
+}
+
+// A chrootSearch holds the state of one call to FindChroots.
+type chrootSearch struct {
+	chroots  []string
+	listings int // the number of znodes whose children have been requested
+}
+
+// handleChildren examines the children of one znode, and returns the reads that list theirs.
+func (s *chrootSearch) handleChildren(r read, res *readResult) []read {
+	if parent, isBrokers := strings.CutSuffix(r.path, model.BrokersPath); isBrokers {
+		if slices.Contains(res.children, "ids") {
+			s.chroots = append(s.chroots, cmp.Or(parent, "/"))
 		}
-		if strings.Count(r.path, "/") >= maxSearchDepth {
-			return nil
+		return nil
+	}
+	if strings.Count(r.path, "/") >= maxSearchDepth {
+		return nil
+	}
+
+	looksLikeCluster := slices.Contains(res.children, "brokers")
+	var next []read
+	for _, name := range res.children {
+		if s.listings >= maxSearchListings {
+			break
 		}
-		kafka := slices.Contains(v.children, "brokers")
-		var more []read
-		for _, name := range v.children {
-			path := model.ChildPath(r.path, name)
-			own := model.ParsePath("/"+name).Kind != model.UnknownZnode
-			isNoCluster := path == "/zookeeper" || strings.HasPrefix(path, model.LabChrootPrefix)
-			if isNoCluster || lists >= maxSearchListings || (kafka && own && name != "brokers") {
-				continue
-			}
-			lists++
-			more = append(more, read{path: path, kind: readChildren})
+		path := model.ChildPath(r.path, name)
+		if path == "/zookeeper" || strings.HasPrefix(path, model.LabChrootPrefix) {
+			continue
 		}
-		return more
-	}})
-	slices.Sort(found)
-	return found, err
+
+		// Don't search a cluster's own subtrees, such as /config, for further clusters.
+		isKafkaName := model.ParsePath("/"+name).Kind != model.UnknownZnode
+		if looksLikeCluster && isKafkaName && name != "brokers" {
+			continue
+		}
+
+		s.listings++
+		next = append(next, read{path: path, kind: readChildren})
+	}
+	return next
 }
 
 // A NoKafkaError reports that /brokers/ids does not exist under the chroot.
@@ -63,7 +84,9 @@ func (e *NoKafkaError) Error() string {
 	if e.Address.Chroot != "" {
 		where = "under the chroot " + e.Address.Chroot
 	}
-	msg := fmt.Sprintf("ZooKeeper %s: no Kafka cluster %s: %s does not exist", e.Address, where, model.JoinChroot(e.Address.Chroot, model.BrokerIDsPath))
+	missing := model.JoinChroot(e.Address.Chroot, model.BrokerIDsPath)
+	msg := fmt.Sprintf("ZooKeeper %s: no Kafka cluster %s: %s does not exist", e.Address, where, missing)
+
 	if len(e.Candidates) == 0 {
 		return msg + ", and there is no cluster under any other chroot"
 	}
@@ -74,12 +97,15 @@ func (e *NoKafkaError) Error() string {
 // there isn't. Any other error means that the check itself failed. For example, the error is a
 // *PathError if the connection isn't authorized to read /brokers/ids.
 func (c *Conn) RequireKafka(ctx context.Context) error {
+	path := c.joinChroot(model.BrokerIDsPath)
 	var code model.Code
-	path := model.JoinChroot(c.address.Chroot, model.BrokerIDsPath)
-	err := c.crawl(ctx, crawlSpec{initial: []read{{path: path}}, onResult: func(_ read, v *readResult) []read {
-		code = v.code
-		return nil
-	}})
+	err := c.crawl(ctx, crawlSpec{
+		initial: []read{{path: path}},
+		onResult: func(_ read, res *readResult) []read {
+			code = res.code
+			return nil
+		},
+	})
 	switch {
 	case err != nil:
 		return err
@@ -88,21 +114,32 @@ func (c *Conn) RequireKafka(ctx context.Context) error {
 	case code != model.CodeNoNode:
 		return &PathError{Op: "get", Path: path, Code: code}
 	}
+
+	// There is no cluster here. Look for the chroot that the user may have meant.
 	candidates, err := c.FindChroots(ctx)
 	if err != nil {
 		return err
 	}
-	none := &NoKafkaError{Address: c.address, Candidates: candidates}
-	err = c.crawl(ctx, crawlSpec{initial: []read{{path: "/", kind: readChildren}}, onResult: func(_ read, v *readResult) []read {
-		for _, name := range slices.Sorted(slices.Values(v.children)) {
-			if strings.HasPrefix("/"+name, model.LabChrootPrefix) {
-				none.Labs = append(none.Labs, "/"+name)
-			}
-		}
-		return nil
-	}})
+	labs, err := c.findLabs(ctx)
 	if err != nil {
 		return err
 	}
-	return none
+	return &NoKafkaError{Address: c.address, Candidates: candidates, Labs: labs}
+}
+
+// findLabs returns the chroots of kstate's simulated clusters, in sorted order.
+func (c *Conn) findLabs(ctx context.Context) ([]string, error) {
+	var labs []string
+	err := c.crawl(ctx, crawlSpec{
+		initial: []read{{path: "/", kind: readChildren}},
+		onResult: func(_ read, res *readResult) []read {
+			for _, name := range slices.Sorted(slices.Values(res.children)) {
+				if path := "/" + name; strings.HasPrefix(path, model.LabChrootPrefix) {
+					labs = append(labs, path)
+				}
+			}
+			return nil
+		},
+	})
+	return labs, err
 }

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-
-	"kstate/model"
 )
 
 // Upper bounds on the size and depth of a plausible znode tree. Kafka's own paths have at most 7
@@ -20,18 +18,19 @@ const (
 // server is either broken or fabricating znodes.
 var ErrEndless = errors.New("the tree has no end; this server is broken or hostile")
 
-// checkTreeSize returns ErrEndless if the tree is too large to be real. found is how many znodes
-// were found so far, the last at path.
+// checkTreeSize returns an error that wraps ErrEndless if the tree is too large or too deep to be
+// real. found is the number of znodes discovered so far. path is the latest one, without the chroot.
 func (c *Conn) checkTreeSize(path string, found int) error {
-	most := cmp.Or(c.opt.znodeLimit, maxZnodes)
-	why := ""
+	znodeLimit := cmp.Or(c.opt.znodeLimit, maxZnodes)
+
+	var reason string
 	switch {
-	case found > most:
-		why = fmt.Sprintf("more than %d znodes", most)
+	case found > znodeLimit:
+		reason = fmt.Sprintf("more than %d znodes", znodeLimit)
 	case strings.Count(path, "/") > maxPathDepth:
-		why = fmt.Sprintf("more than %d names in one path", maxPathDepth)
+		reason = fmt.Sprintf("more than %d names in one path", maxPathDepth)
 	default:
 		return nil
 	}
-	return fmt.Errorf("ZooKeeper %s: %w: %s, at %.100q", c.address, ErrEndless, why, model.JoinChroot(c.address.Chroot, path))
+	return fmt.Errorf("ZooKeeper %s: %w: %s, at %.100q", c.address, ErrEndless, reason, c.joinChroot(path))
 }

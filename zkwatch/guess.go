@@ -6,10 +6,21 @@ import (
 	"kstate/model"
 )
 
-const stateChild, partitionsChild = "/state", "/partitions"
+// Listing a znode's children costs a round trip, but most of Kafka's paths are predictable:
+//
+//	/brokers/topics/orders/partitions/0/state
+//
+// A topic has one child named partitions, whose children are numbered from 0, and each of those has
+// one child named state. So Walk and Mirror guess these paths and read them directly. They list a
+// znode's children only if its Stat shows that the guess may be incomplete.
 
-// guessedChild is the only child that Kafka creates under a path (without the chroot), as "/name", or "".
-// Reading it together with its parent saves a request for the list of children.
+const (
+	partitionsChild = "/partitions"
+	stateChild      = "/state"
+)
+
+// guessedChild returns the only child that Kafka creates under path, as "/name". It returns "" if
+// there is no such child. The path excludes the chroot.
 func guessedChild(path string) string {
 	switch model.ParsePath(path).Kind {
 	case model.TopicZnode:
@@ -20,29 +31,41 @@ func guessedChild(path string) string {
 	return ""
 }
 
-// fewPartitions are the ends of the paths of a small topic's states. For a larger one, a list costs little beside them.
-var stateSuffixes = [...]string{"/0/state", "/1/state", "/2/state", "/3/state", "/4/state", "/5/state", "/6/state", "/7/state"}
-
-// guessedStates are the states below a path (without the chroot), if that is the parent of a few partitions.
-// Kafka numbers them from 0, so their number saves the request for their names.
-func guessedStates(path string, stat *model.Stat) []string {
-	if n := int(stat.NumChildren); n > 0 && n <= len(stateSuffixes) && strings.HasSuffix(path, partitionsChild) &&
-		model.ParsePath(path).Kind == model.TopicPartitionsZnode {
-		return stateSuffixes[:n]
-	}
-	return nil
+// stateSuffixes holds the paths of a small topic's state znodes, relative to its partitions znode.
+// For a larger topic, listing the partitions costs little compared to reading them.
+var stateSuffixes = [...]string{
+	"/0/state", "/1/state", "/2/state", "/3/state", "/4/state", "/5/state", "/6/state", "/7/state",
 }
 
-// A guess marks a read whose path was predicted instead of being found by listing the parent's
-// children. This is possible because Kafka numbers partitions from 0.
-//
-// The value is the parent's Pzxid plus one, and is used to detect a wrong prediction. Zero means
-// that the path wasn't predicted.
-type guess int64
+// guessedStates returns the relative paths of the state znodes below path, if that is the partitions
+// znode of a small topic. Otherwise it returns nil. The path excludes the chroot.
+func guessedStates(path string, stat *model.Stat) []string {
+	partitions := int(stat.NumChildren)
+	if partitions <= 0 || partitions > len(stateSuffixes) {
+		return nil
+	}
+	// The suffix is much cheaper to test than the path is to parse.
+	if !strings.HasSuffix(path, partitionsChild) || model.ParsePath(path).Kind != model.TopicPartitionsZnode {
+		return nil
+	}
+	return stateSuffixes[:partitions]
+}
 
-func guessBelow(parent *model.Stat) guess { return guess(parent.Pzxid + 1) }
+// A partitionGuess marks the read of a partition whose path was guessed from its parent's number of
+// children. The value is the parent's Pzxid plus one, so every child that the parent counted has a
+// lower Czxid.
+type partitionGuess int64
 
-// mayBeWrong tells that the znode may not be one of those that its parent has counted. Then they must be listed.
-func (g guess) mayBeWrong(v *readResult) bool {
-	return g != 0 && (v.code != model.CodeOK || v.stat.Czxid >= int64(g))
+// notGuessed is the partitionGuess of every other read.
+const notGuessed partitionGuess = 0
+
+func guessBelow(parent *model.Stat) partitionGuess { return partitionGuess(parent.Pzxid + 1) }
+
+// mayBeWrong reports whether the guessed partition couldn't be read or is newer than the guess. In
+// that case the parent may have counted a child with another name, so its children must be listed.
+func (g partitionGuess) mayBeWrong(res *readResult) bool {
+	if g == notGuessed {
+		return false
+	}
+	return res.code != model.CodeOK || res.stat.Czxid >= int64(g)
 }

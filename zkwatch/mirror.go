@@ -360,7 +360,7 @@ func (m *Mirror) visit(path string, seq uint64) {
 
 // visitWithGuess is visit with recursive watches. One text serves as two paths with the chroot: its last
 // childLen bytes are the guessedChild of the znode. It returns false if this pass has visited the znode before.
-func (m *Mirror) visitWithGuess(both string, childLen int, seq uint64, g guess) bool {
+func (m *Mirror) visitWithGuess(both string, childLen int, seq uint64, g partitionGuess) bool {
 	znode, child := read{path: both[:len(both)-childLen], guess: g}, read{path: both}
 	if !m.due(m.pathOf(znode), seq) {
 		return false

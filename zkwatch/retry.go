@@ -15,18 +15,20 @@ const (
 	firstRetryPause = 25 * time.Millisecond
 )
 
-// isReadFailure reports whether the code of a read says nothing about the znode.
+// isReadFailure reports whether code means that a read has failed and is worth retrying. NONODE and
+// NOAUTH aren't failures, because they describe the znode.
 func isReadFailure(code model.Code) bool {
 	return code != model.CodeOK && code != model.CodeNoNode && code != model.CodeNoAuth
 }
 
-// retryPause is how long to wait after so many tries. All pauses together stay well below the
-// session timeout, after which a caller gives up without knowing the code.
+// retryPause returns how long to wait after the given number of tries. Together, the pauses stay well
+// below the session timeout, after which the caller would give up without learning the error code.
 func (c *Conn) retryPause(tries int) time.Duration {
-	return min(firstRetryPause<<(tries-1), cmp.Or(c.opt.maxRetryPause, c.opt.SessionTimeout/16))
+	longest := cmp.Or(c.opt.maxRetryPause, c.opt.SessionTimeout/16)
+	return min(firstRetryPause<<(tries-1), longest)
 }
 
-// sleep waits for a time, or until ctx ends.
+// sleep waits until d has elapsed or ctx is done.
 func sleep(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -36,43 +38,52 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// failure is the error of a read whose answer says nothing about the znode, or nil.
-func (r read) failure(v *readResult) error {
-	if v.lost || !isReadFailure(v.code) {
+var readKindNames = [...]string{readData: "get", readChildren: "children", readExists: "exists"}
+
+// failure returns a *PathError if the server responded to r with a failure (see isReadFailure). It
+// returns nil otherwise, even if the response was lost.
+func (r read) failure(res *readResult) error {
+	if res.lost || !isReadFailure(res.code) {
 		return nil
 	}
-	op := [...]string{readData: "get", readChildren: "children", readExists: "exists"}[r.kind]
-	return &PathError{Op: op, Path: r.path, Code: v.code}
+	return &PathError{Op: readKindNames[r.kind], Path: r.path, Code: res.code}
 }
 
-// fetch sends a batch, and then again those of its reads that fail. done gets the last answer
-// to each. try is 1 at first.
+// fetch sends a batch of reads without waiting for the responses, and retries the reads that fail.
+// It calls done once, with the last result of each read. try is the number of this attempt, from 1.
 func (b *bulkReader) fetch(l *link, reads []read, try int, done func([]readResult)) {
-	answered := func(values []readResult) {
-		var again []read
-		var at []int
-		for i, r := range reads {
-			if r.failure(&values[i]) != nil {
-				again, at = append(again, r), append(at, i)
-			}
-		}
-		if len(again) == 0 || try == maxReadTries {
-			done(values)
-			return
-		}
-		go func() {
-			sleep(b.s.ctx, b.c.retryPause(try))
-			b.fetch(l, again, try+1, func(repeated []readResult) {
-				for k, i := range at {
-					values[i] = repeated[k]
-				}
-				done(values)
-			})
-		}()
-	}
+	onResults := func(results []readResult) { b.retryFailed(l, reads, results, try, done) }
 	if l.multiRead && !b.noMultiRead {
-		b.fetchByMultiRead(l, reads, answered)
+		b.fetchByMultiRead(l, reads, onResults)
 	} else {
-		go b.fetchSingly(reads, answered)
+		go b.fetchSingly(reads, onResults)
 	}
+}
+
+// retryFailed completes an attempt of fetch. If some reads have failed and tries remain, it fetches
+// those reads again and merges their new results into results before it calls done.
+func (b *bulkReader) retryFailed(l *link, reads []read, results []readResult, try int, done func([]readResult)) {
+	var failed []read
+	var failedIndexes []int
+	for i, r := range reads {
+		if r.failure(&results[i]) != nil {
+			failed = append(failed, r)
+			failedIndexes = append(failedIndexes, i)
+		}
+	}
+	if len(failed) == 0 || try == maxReadTries {
+		done(results)
+		return
+	}
+
+	// The caller may be the goroutine that reads the socket, which must neither sleep nor send.
+	go func() {
+		sleep(b.s.ctx, b.c.retryPause(try))
+		b.fetch(l, failed, try+1, func(retried []readResult) {
+			for k, i := range failedIndexes {
+				results[i] = retried[k]
+			}
+			done(results)
+		})
+	}()
 }

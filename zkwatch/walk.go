@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"kstate/internal/util/progress"
 	"kstate/model"
@@ -30,8 +31,8 @@ func (z *Znode) Model() model.Znode {
 	out := model.Znode{Path: z.Path, Data: z.Data, Stat: z.Stat}
 	if z.Err != nil {
 		out.Err = z.Err.Error()
-		if failed, ok := errors.AsType[*PathError](z.Err); ok {
-			out.Err = failed.Code.String()
+		if pathErr, ok := errors.AsType[*PathError](z.Err); ok {
+			out.Err = pathErr.Code.String()
 		}
 	}
 	return out
@@ -65,15 +66,19 @@ type WalkOptions struct {
 func (c *Conn) Walk(ctx context.Context, opt WalkOptions, visit func(Znode)) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	w := &walk{c: c, opt: opt, visit: visit, stop: stop, task: progress.Begin(ctx, "reading the cluster", progress.Znodes)}
-	defer w.task.End()
-	var todo []read
-	for _, path := range outermost(opt.Paths) {
-		todo = w.appendReads(todo, model.JoinChroot(c.address.Chroot, path), ReachSubtree)
+
+	task := progress.Begin(ctx, "reading the cluster", progress.Znodes)
+	defer task.End()
+	w := &walk{c: c, opt: opt, visit: visit, stop: stop, task: task}
+
+	var initial []read
+	for _, root := range outermost(opt.Paths) {
+		initial = w.appendReads(initial, c.joinChroot(root), ReachSubtree)
 	}
-	err := c.crawl(ctx, crawlSpec{initial: todo, onResult: w.handleResult, more: w.expandListings})
-	if endless := context.Cause(ctx); errors.Is(endless, ErrEndless) {
-		return endless
+	err := c.crawl(ctx, crawlSpec{initial: initial, onResult: w.handleResult, more: w.expandListings})
+
+	if cause := context.Cause(ctx); errors.Is(cause, ErrEndless) {
+		return cause
 	}
 	return err
 }
@@ -81,157 +86,198 @@ func (c *Conn) Walk(ctx context.Context, opt WalkOptions, visit func(Znode)) err
 // ReadTree is like [Conn.Walk] but returns the znodes in a slice, sorted by path. The progress
 // callback may be nil.
 func (c *Conn) ReadTree(ctx context.Context, paths []string, progress func(Progress)) ([]Znode, error) {
-	all := []Znode{}
-	if err := c.Walk(ctx, WalkOptions{Paths: paths, OnProgress: progress}, func(z Znode) { all = append(all, z) }); err != nil {
+	znodes := []Znode{}
+	collect := func(z Znode) { znodes = append(znodes, z) }
+	if err := c.Walk(ctx, WalkOptions{Paths: paths, OnProgress: progress}, collect); err != nil {
 		return nil, err
 	}
-	slices.Reverse(all) // so that the later of two is kept
-	slices.SortStableFunc(all, func(a, b Znode) int { return cmp.Compare(a.Path, b.Path) })
-	return slices.CompactFunc(all, func(a, b Znode) bool { return a.Path == b.Path }), nil
+
+	// If a path was visited twice, the later visit counts. Reverse the slice, because CompactFunc
+	// keeps the first of equal elements.
+	slices.Reverse(znodes)
+	slices.SortStableFunc(znodes, func(a, b Znode) int { return cmp.Compare(a.Path, b.Path) })
+	return slices.CompactFunc(znodes, func(a, b Znode) bool { return a.Path == b.Path }), nil
 }
 
-// outermost leaves out the paths that are within others.
-func outermost(paths []string) (out []string) {
+// outermost returns the paths that don't lie below another of the paths, sorted and without
+// duplicates. A nil slice stands for the root.
+func outermost(paths []string) []string {
 	if paths == nil || slices.Contains(paths, "/") {
 		return []string{"/"}
 	}
-	roots := map[string]bool{}
+
+	// Sorting puts each path after its ancestors.
+	var roots []string
+	isRoot := map[string]bool{}
 	for _, path := range slices.Sorted(slices.Values(paths)) {
-		up := path
-		for up != "" && !roots[up] {
-			up = model.ParentPath(up)
+		ancestor := path
+		for ancestor != "" && !isRoot[ancestor] {
+			ancestor = model.ParentPath(ancestor)
 		}
-		if up == "" {
-			roots[path] = true
-			out = append(out, path)
+		if ancestor == "" {
+			isRoot[path] = true
+			roots = append(roots, path)
 		}
 	}
-	return out
+	return roots
 }
 
 // A walk holds the state of one call to Walk.
+//
+// The walk reads a znode's data and, if the Stat shows that there are children, lists and reads
+// those too. To save round trips, it guesses the children whose names Kafka fixes: a topic's
+// "partitions", a small topic's partition numbers and a partition's "state" (see guess.go).
 type walk struct {
 	c     *Conn
 	opt   WalkOptions
 	visit func(Znode)
-	stop  func(error)
-	task  *progress.Task
+	stop  func(error) // cancels the walk
 
-	listings         []walkListing // a name becomes a read only when its turn comes, because a read is five times as large
-	expandBuf        []read
-	guessBuf         []read // what land has returned
-	lastGuessedChild string // the guessedChild that has just been found; its parent is next
-	lastRelisted     string // the parent of the last partition that was guessed wrong
-	progress         Progress
-	unexplored       int // reads and lists that can still add to progress.Found
+	// listings holds the children that have been listed but not requested yet. A name is turned
+	// into a read as late as possible, because a read takes five times as much memory.
+	listings []walkListing
+
+	lastGuessedChild string // the last data read's path, if it found a guessed child; its parent is next
+	lastRelisted     string // the last path passed to relist
+
+	// Buffers that are reused for the results of expandListings and guessedPartitionReads.
+	expandBuf []read
+	guessBuf  []read
+
+	task       *progress.Task
+	progress   Progress
+	unexplored int // the number of reads and listings that are expected to reveal more znodes
 }
 
-// A list holds the names of a znode's children that a walk hasn't read yet.
+// A walkListing holds the names of a znode's children that a walk hasn't read yet.
 type walkListing struct {
 	parent        string // with the chroot
 	names         []string
-	znodesPerName int  // how many znodes each name has added to Progress.Found
-	leaves        bool // the names are partitions
+	znodesPerName int  // what each name has added to Progress.Found: 1, or 2 with a guessed child
+	leaves        bool // the children are partitions, so they aren't expected to reveal more znodes
 }
 
-func (w *walk) stripChroot(path string) string {
-	inside, _ := model.StripChroot(w.c.address.Chroot, path)
-	return inside
-}
-
-// appendReads adds the reads of a znode, and of the child that it probably has. The path has the chroot.
-func (w *walk) appendReads(reads []read, path string, reach Reach) []read {
+// appendReads appends the read of the znode at fullPath. If the znode has a guessed child that is
+// within reach, the child's read comes first, so that its result is known when the parent's arrives.
+func (w *walk) appendReads(reads []read, fullPath string, reach Reach) []read {
 	if reach == ReachNothing {
 		return reads
 	}
-	child := guessedChild(w.stripChroot(path))
-	leaf := child == stateChild
+
+	child := guessedChild(w.c.stripChroot(fullPath))
+	isPartition := child == stateChild
 	if child != "" && reach == ReachSubtree {
-		both := path + child
-		reads, path = append(reads, w.countRead(read{path: both, keepWithNext: true, leaf: leaf})), both[:len(path)]
+		childPath := fullPath + child
+		fullPath = childPath[:len(fullPath)] // let both paths share one string's memory
+		reads = w.appendCounted(reads, read{path: childPath, keepWithNext: true, leaf: isPartition})
 	}
-	return append(reads, w.countRead(read{path: path, skipChildren: reach == ReachZnode, leaf: leaf}))
+	return w.appendCounted(reads, read{path: fullPath, skipChildren: reach == ReachZnode, leaf: isPartition})
 }
 
-func (w *walk) countRead(r read) read {
-	if w.progress.Found++; !r.leaf {
+// appendCounted appends r to reads, and counts its znode as found.
+func (w *walk) appendCounted(reads []read, r read) []read {
+	w.progress.Found++
+	if !r.leaf {
 		w.unexplored++
 	}
-	return r
+	return append(reads, r)
 }
 
-// expandListings returns the reads of some listed children. The result is valid until the next call.
+// expandListings turns about one batch of listed names into reads. The result is valid until the
+// next call.
 func (w *walk) expandListings() []read {
 	w.expandBuf = w.expandBuf[:0]
 	for len(w.listings) > 0 && len(w.expandBuf) < maxBatchReads {
-		l := &w.listings[0]
-		path, reach := model.ChildPath(l.parent, l.names[0]), ReachSubtree
+		listing := &w.listings[0]
+		fullPath := model.ChildPath(listing.parent, listing.names[0])
+		listing.names = listing.names[1:]
+
+		reach := ReachSubtree
 		if w.opt.Reach != nil {
-			reach = w.opt.Reach(w.stripChroot(path))
+			reach = w.opt.Reach(w.c.stripChroot(fullPath))
 		}
-		w.progress.Found -= l.znodesPerName
-		w.expandBuf = w.appendReads(w.expandBuf, path, reach)
-		if l.names = l.names[1:]; len(l.names) == 0 {
-			if !l.leaves {
+		w.progress.Found -= listing.znodesPerName // appendReads counts the znodes that it really reads
+		w.expandBuf = w.appendReads(w.expandBuf, fullPath, reach)
+
+		if len(listing.names) == 0 {
+			if !listing.leaves {
 				w.unexplored--
 			}
-			w.listings[0], w.listings = walkListing{}, w.listings[1:]
+			w.listings[0] = walkListing{} // release the names
+			w.listings = w.listings[1:]
 		}
 	}
 	return w.expandBuf
 }
 
-// handleResult returns what else to read. The result is valid until the next call.
-func (w *walk) handleResult(r read, v *readResult) []read {
-	defer w.reportProgress()
+// handleResult handles the result of a read, and returns the reads that follow from it. They are
+// valid until the next call.
+func (w *walk) handleResult(r read, res *readResult) []read {
 	if !r.leaf {
 		w.unexplored--
 	}
+
+	var next []read
 	if r.kind == readChildren {
-		w.handleChildren(r, v)
-		return nil
+		w.handleChildren(r, res)
+	} else {
+		next = w.handleData(r, res)
 	}
-	hasGuess := w.lastGuessedChild != "" && model.ParentPath(w.lastGuessedChild) == r.path
-	if w.lastGuessedChild = ""; r.keepWithNext && v.code != model.CodeNoNode {
-		w.lastGuessedChild = r.path
-	}
-	w.progress.Read++
-	w.progress.Bytes += int64(len(v.data))
-	if r.guess.mayBeWrong(v) {
-		return w.relist(model.ParentPath(r.path))
-	}
-	switch v.code {
-	case model.CodeNoNode:
-		return nil
-	case model.CodeOK:
-		w.visit(Znode{Path: w.stripChroot(r.path), Data: v.data, Stat: v.stat})
-	default:
-		w.visit(Znode{Path: w.stripChroot(r.path), Err: &PathError{Op: "get", Path: r.path, Code: v.code}})
-		return nil
-	}
-	if r.skipChildren || v.stat.NumChildren == 0 || v.stat.NumChildren == 1 && hasGuess {
-		return nil
-	}
-	if states := guessedStates(w.stripChroot(r.path), &v.stat); states != nil {
-		return w.guessedPartitionReads(r.path, states, guessBelow(&v.stat))
-	}
-	w.unexplored++
-	return []read{{path: r.path, kind: readChildren, guessedChildFound: hasGuess}}
+	w.reportProgress()
+	return next
 }
 
-// guessedPartitionReads returns the reads of some partitions and of their states.
-func (w *walk) guessedPartitionReads(parent string, states []string, g guess) []read {
-	w.guessBuf = w.guessBuf[:0]
-	for _, end := range states {
-		state := parent + end
-		w.guessBuf = append(w.guessBuf, w.countRead(read{path: state, keepWithNext: true, leaf: true}),
-			w.countRead(read{path: state[:len(state)-len(stateChild)], leaf: true, guess: g}))
+// handleData visits a znode that has been read, and returns the reads that find its children.
+func (w *walk) handleData(r read, res *readResult) []read {
+	guessedChildFound := w.lastGuessedChild != "" && model.ParentPath(w.lastGuessedChild) == r.path
+	w.lastGuessedChild = ""
+	if r.keepWithNext && res.code != model.CodeNoNode {
+		w.lastGuessedChild = r.path
 	}
-	w.reportFound(w.stripChroot(parent))
+
+	w.progress.Read++
+	w.progress.Bytes += int64(len(res.data))
+
+	if r.guess.mayBeWrong(res) {
+		return w.relist(model.ParentPath(r.path))
+	}
+	if res.code == model.CodeNoNode {
+		return nil
+	}
+	path := w.c.stripChroot(r.path)
+	if res.code != model.CodeOK {
+		w.visit(Znode{Path: path, Err: &PathError{Op: "get", Path: r.path, Code: res.code}})
+		return nil
+	}
+	w.visit(Znode{Path: path, Data: res.data, Stat: res.stat})
+
+	allChildrenRead := res.stat.NumChildren == 0 || (res.stat.NumChildren == 1 && guessedChildFound)
+	if r.skipChildren || allChildrenRead {
+		return nil
+	}
+	if states := guessedStates(path, &res.stat); states != nil {
+		return w.guessedPartitionReads(r.path, states, guessBelow(&res.stat))
+	}
+	w.unexplored++
+	return []read{{path: r.path, kind: readChildren, guessedChildFound: guessedChildFound}}
+}
+
+// guessedPartitionReads returns the reads of a small topic's partitions and their state znodes.
+// states holds the paths of the state znodes, relative to parent.
+func (w *walk) guessedPartitionReads(parent string, states []string, guess partitionGuess) []read {
+	w.guessBuf = w.guessBuf[:0]
+	for _, suffix := range states {
+		statePath := parent + suffix
+		partitionPath := strings.TrimSuffix(statePath, stateChild)
+		w.guessBuf = w.appendCounted(w.guessBuf, read{path: statePath, keepWithNext: true, leaf: true})
+		w.guessBuf = w.appendCounted(w.guessBuf, read{path: partitionPath, leaf: true, guess: guess})
+	}
+	w.reportFound(w.c.stripChroot(parent))
 	return w.guessBuf
 }
 
-// relist asks for the children of a znode, once for all wrong guesses about them.
+// relist returns the read that lists parent's children after a wrong guess about them. For further
+// wrong guesses about the same parent, it returns nil.
 func (w *walk) relist(parent string) []read {
 	if parent == w.lastRelisted {
 		return nil
@@ -241,44 +287,53 @@ func (w *walk) relist(parent string) []read {
 	return []read{{path: parent, kind: readChildren}}
 }
 
-func (w *walk) handleChildren(r read, v *readResult) {
-	path, names := w.stripChroot(r.path), v.children
-	if v.code == model.CodeNoAuth {
-		w.visit(Znode{Path: path, Err: &PathError{Op: "children", Path: r.path, Code: v.code}})
+// handleChildren saves a znode's listed children for expandListings.
+func (w *walk) handleChildren(r read, res *readResult) {
+	path := w.c.stripChroot(r.path)
+	if res.code == model.CodeNoAuth {
+		w.visit(Znode{Path: path, Err: &PathError{Op: "children", Path: r.path, Code: res.code}})
 	}
+
+	names := res.children
 	if r.guessedChildFound {
 		names = slices.DeleteFunc(names, func(name string) bool { return "/"+name == guessedChild(path) })
 	}
 	if len(names) == 0 {
 		return
 	}
-	l, last := walkListing{parent: r.path, names: names, znodesPerName: 1}, model.ChildPath(path, names[len(names)-1])
-	child := guessedChild(last)
-	if child != "" {
-		l.znodesPerName++
+
+	// For the progress estimate, assume that all children are of the same kind as the last one.
+	lastChild := model.ChildPath(path, names[len(names)-1])
+	grandchild := guessedChild(lastChild)
+	listing := walkListing{parent: r.path, names: names, znodesPerName: 1, leaves: grandchild == stateChild}
+	if grandchild != "" {
+		listing.znodesPerName = 2
 	}
-	if l.leaves = child == stateChild; !l.leaves {
+	w.listings = append(w.listings, listing)
+
+	if !listing.leaves {
 		w.unexplored++
 	}
-	w.listings = append(w.listings, l)
-	w.progress.Found += l.znodesPerName * len(names)
-	w.reportFound(last)
+	w.progress.Found += listing.znodesPerName * len(names)
+	w.reportFound(lastChild)
 }
 
-// reportFound tells that there are more znodes, the last at path, and ends the walk if they can't be real.
-func (w *walk) reportFound(last string) {
+// reportFound reports the number of znodes found so far, of which lastPath is the latest. It stops
+// the walk if the tree is too large or too deep to be real.
+func (w *walk) reportFound(lastPath string) {
 	w.c.opt.reportFound(w.progress.Found)
-	if err := w.c.checkTreeSize(last, w.progress.Found); err != nil {
+	if err := w.c.checkTreeSize(lastPath, w.progress.Found); err != nil {
 		w.stop(err)
 	}
 }
 
 func (w *walk) reportProgress() {
 	total := w.progress.Found
-	if w.unexplored > 0 { // it may yet grow a thousandfold
-		total = 0
+	if w.unexplored > 0 {
+		total = 0 // unknown, because the count may still grow a thousandfold
 	}
 	w.task.Set(w.progress.Read, total)
+
 	if w.opt.OnProgress != nil {
 		w.opt.OnProgress(w.progress)
 	}
