@@ -19,33 +19,37 @@ type Grant struct{ Scheme, ID, Perms string }
 // Grants returns the ACL of the znode at path. The result is empty if the znode doesn't exist or
 // the connection isn't authorized to read its ACL.
 func (c *Conn) Grants(ctx context.Context, path string) ([]Grant, error) {
-	list, err := c.readACL(ctx, path)
+	acl, err := c.readACL(ctx, path)
 	var grants []Grant
-	for _, a := range list {
-		grants = append(grants, grantOf(a))
+	for _, entry := range acl {
+		grants = append(grants, grantOf(entry))
 	}
 	return grants, err
 }
 
-func grantOf(a zk.ACL) Grant {
-	g := Grant{Scheme: a.Scheme, ID: a.ID}
+// permLetters has the letter of each permission bit, starting with the lowest.
+const permLetters = "rwcda"
+
+func grantOf(entry zk.ACL) Grant {
+	g := Grant{Scheme: entry.Scheme, ID: entry.ID}
 	if g.Scheme == "digest" {
-		g.ID, _, _ = strings.Cut(g.ID, ":")
+		g.ID, _, _ = strings.Cut(g.ID, ":") // drop the password hash
 	}
-	for i, letter := range "rwcda" { // in the order of their bits
-		if a.Perms&(1<<i) != 0 {
+	for bit, letter := range permLetters {
+		if entry.Perms&(1<<bit) != 0 {
 			g.Perms += string(letter)
 		}
 	}
 	return g
 }
 
-// readACL is Grants, with the entries as the server has sent them.
+// readACL is like Grants, but returns the entries as the server sent them. It retries if the server
+// responds with an error.
 func (c *Conn) readACL(ctx context.Context, path string) ([]zk.ACL, error) {
 	for try := 1; ; try++ {
-		grants, err := c.tryReadACL(ctx, path)
-		if _, again := errors.AsType[*PathError](err); !again {
-			return grants, err
+		acl, err := c.tryReadACL(ctx, path)
+		if _, retriable := errors.AsType[*PathError](err); !retriable {
+			return acl, err
 		}
 		if try == maxReadTries {
 			return nil, c.retriesExhaustedError(err)
@@ -54,42 +58,50 @@ func (c *Conn) readACL(ctx context.Context, path string) ([]zk.ACL, error) {
 	}
 }
 
+// tryReadACL sends one getACL request, subject to the rate limit, and waits for the result.
 func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
 	sleep(ctx, c.readLimiter.reserve(1))
 	l := c.session().awaitLink(ctx)
 	if l == nil {
 		return nil, fmt.Errorf("ZooKeeper %s: cannot read who may change %s: there is no connection", c.address, path)
 	}
-	type list struct {
-		grants []zk.ACL
-		err    error
+
+	type result struct {
+		acl []zk.ACL
+		err error
 	}
-	found := make(chan list, 1)
-	l.send(opGetACL, func(e *encoder) { e.str(model.JoinChroot(c.address.Chroot, path)) }, func(a response) {
-		switch {
-		case a.lost:
-			found <- list{err: fmt.Errorf("ZooKeeper %s: the connection broke while reading who may change %s", c.address, path)}
-		case isReadFailure(a.code):
-			found <- list{err: &PathError{Op: "getACL", Path: model.JoinChroot(c.address.Chroot, path), Code: a.code}}
-		case a.code != model.CodeOK:
-			found <- list{}
-		default:
-			grants, err := decodeACL(a.body)
-			found <- list{grants, err}
-		}
+	results := make(chan result, 1)
+	l.send(opGetACL, func(e *encoder) { e.str(c.joinChroot(path)) }, func(resp response) {
+		acl, err := c.aclFromResponse(path, resp)
+		results <- result{acl, err}
 	})
+
 	select {
-	case got := <-found:
-		return got.grants, got.err
+	case res := <-results:
+		return res.acl, res.err
 	case <-ctx.Done():
 		return nil, ctx.Err()
+	}
+}
+
+// aclFromResponse interprets the response to a getACL of path.
+func (c *Conn) aclFromResponse(path string, resp response) ([]zk.ACL, error) {
+	switch {
+	case resp.lost:
+		return nil, fmt.Errorf("ZooKeeper %s: the connection broke while reading who may change %s", c.address, path)
+	case isReadFailure(resp.code):
+		return nil, &PathError{Op: "getACL", Path: c.joinChroot(path), Code: resp.code}
+	case resp.code != model.CodeOK:
+		return nil, nil // the znode is missing, or access is denied
+	default:
+		return decodeACL(resp.body)
 	}
 }
 
 // Identities returns the distinct identities in the ACLs of the given znodes, as sorted scheme:id
 // strings. It omits world:anyone.
 func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error) {
-	var out []string
+	var identities []string
 	for _, path := range paths {
 		grants, err := c.Grants(ctx, path)
 		if err != nil {
@@ -97,50 +109,62 @@ func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error
 		}
 		for _, g := range grants {
 			if g.Scheme != "world" {
-				out = append(out, g.Scheme+":"+g.ID)
+				identities = append(identities, g.Scheme+":"+g.ID)
 			}
 		}
 	}
-	slices.Sort(out)
-	return slices.Compact(out), nil
+
+	slices.Sort(identities)
+	return slices.Compact(identities), nil
 }
 
 // WhoAmI returns the identities that the server associates with the connection, as scheme:id
 // strings. It returns nil if the server doesn't report them, which is always the case before
 // ZooKeeper 3.7.
 func (c *Conn) WhoAmI(ctx context.Context) []string {
+	// A server that is too old for multiRead would close the connection on this request.
 	l := c.session().awaitLink(ctx)
-	if l == nil || !l.multiRead { // an old server would close the connection
+	if l == nil || !l.multiRead {
 		return nil
 	}
-	found := make(chan []string, 1)
-	l.send(opWhoAmI, func(*encoder) {}, func(a response) {
-		var list []string
-		d := decoder{b: a.body}
-		for range d.vectorLen(8) {
-			list = append(list, d.str()+":"+string(d.buffer())) // the super user has no id
-		}
-		if d.err != nil {
-			list = nil
-		}
-		found <- list
-	})
+
+	results := make(chan []string, 1)
+	emptyBody := func(*encoder) {}
+	l.send(opWhoAmI, emptyBody, func(resp response) { results <- decodeIdentities(resp.body) })
+
 	select {
-	case list := <-found:
-		return list
+	case identities := <-results:
+		return identities
 	case <-ctx.Done():
 		return nil
 	}
 }
 
-// decodeACL reads the entries in an answer.
-func decodeACL(body []byte) (out []zk.ACL, err error) {
+// decodeIdentities decodes the body of a response to whoAmI. It returns nil if the body is missing
+// or malformed.
+func decodeIdentities(body []byte) []string {
+	var identities []string
 	d := decoder{b: body}
-	for range d.vectorLen(12) {
-		out = append(out, zk.ACL{Perms: d.int32(), Scheme: d.str(), ID: d.str()})
+	for range d.vectorLen(2 * lengthSize) {
+		scheme := d.str()
+		id := d.buffer() // null for the super user, which d.str would reject
+		identities = append(identities, scheme+":"+string(id))
+	}
+	if d.err != nil {
+		return nil
+	}
+	return identities
+}
+
+// decodeACL decodes the body of a response to getACL.
+func decodeACL(body []byte) ([]zk.ACL, error) {
+	var acl []zk.ACL
+	d := decoder{b: body}
+	for range d.vectorLen(minACLEntrySize) {
+		acl = append(acl, zk.ACL{Perms: d.int32(), Scheme: d.str(), ID: d.str()})
 	}
 	if d.err != nil {
 		return nil, malformedResponseError(opGetACL, d.err)
 	}
-	return out, nil
+	return acl, nil
 }

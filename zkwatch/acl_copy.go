@@ -19,18 +19,22 @@ import (
 func (c *Conn) DoCopyingACLs(ctx context.Context, call *model.Call, like map[string]string) (model.Result, error) {
 	acls := map[string][]zk.ACL{}
 	for _, path := range slices.Sorted(maps.Keys(like)) {
-		list, err := c.readACL(ctx, like[path])
+		source := like[path]
+		acl, err := c.readACL(ctx, source)
 		if err != nil {
 			return model.Result{}, err
 		}
-		if len(list) == 0 || slices.ContainsFunc(list, isMasked) {
-			return model.Result{}, &PathError{Op: "getACL", Path: like[path], Code: model.CodeNoAuth}
+		if len(acl) == 0 || slices.ContainsFunc(acl, isMasked) {
+			return model.Result{}, &PathError{Op: "getACL", Path: source, Code: model.CodeNoAuth}
 		}
-		acls[path] = list
+		acls[path] = acl
 	}
+
 	return c.do(call, acls, nil), nil
 }
 
-// isMasked finds a digest whose hash the server has hidden. Nobody could log in as that.
-// ZooKeeper: FinalRequestProcessor.processRequest.
-func isMasked(a zk.ACL) bool { return a.Scheme == "digest" && strings.HasSuffix(a.ID, ":x") }
+// isMasked reports whether the server has replaced the password hash in a digest entry with "x". A
+// copy of such an entry would match no login. ZooKeeper: FinalRequestProcessor.processRequest.
+func isMasked(entry zk.ACL) bool {
+	return entry.Scheme == "digest" && strings.HasSuffix(entry.ID, ":x")
+}

@@ -10,18 +10,23 @@ import (
 	"kstate/model"
 )
 
-// maxRequest is the largest request that a server accepts with the default jute.maxbuffer.
-// If a request is larger, the server closes the connection, and we would send it again and
-// again.
+// maxRequestBytes is the largest request that a server accepts with the default jute.maxbuffer. A
+// larger one makes the server close the connection, and we would resend it forever.
 const maxRequestBytes = 1048575
 
-// A unit is the part of a call that is sent as one ZooKeeper request. It is a single operation, a
-// fenced write or a transaction.
+// Generous allowances for everything in a request other than its paths and data.
+const (
+	requestOverheadBytes = 64
+	opOverheadBytes      = 128
+)
+
+// A callPart is the part of a call that is sent as one ZooKeeper request. It is a single operation,
+// a fenced write or a transaction.
 type callPart struct {
-	start, end int // its ops in the call: lo to hi-1
-	request    *clientRequest
+	start, end int            // the part consists of Call.Ops[start:end]
+	request    *clientRequest // the latest attempt; nil before the first
 	tries      int
-	failures   int // how many answers to this read were failures
+	failures   int // for a read, the number of responses with a retriable error
 }
 
 // Do executes the operations of a [model.Call] and waits for them to finish. The operations are
@@ -49,40 +54,53 @@ func (c *Conn) DoCounting(call *model.Call, count func(n int)) model.Result {
 	return c.do(call, nil, count)
 }
 
-// do is Do. acls has the lists of those new znodes that don't get the usual one. count may be nil.
-func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, count func(int)) model.Result {
-	d := &callState{c: c, call: call, acls: acls, onCount: count, sess: c.session(), results: make([]model.OpResult, len(call.Ops))}
+// do implements Do and its variants. acls overrides the ACLs of new znodes, by path. Both acls and
+// onCount may be nil.
+func (c *Conn) do(call *model.Call, acls map[string][]zk.ACL, onCount func(int)) model.Result {
+	d := &callState{
+		c:       c,
+		sess:    c.session(),
+		call:    call,
+		acls:    acls,
+		onCount: onCount,
+		results: make([]model.OpResult, len(call.Ops)),
+	}
 	d.watchdog = c.newWatchdog(d.giveUp)
 	defer d.watchdog.stop()
-	for lo := 0; lo < len(call.Ops); {
-		hi := lo
-		for hi < len(call.Ops) && d.batchable(hi) {
-			hi++
+
+	// Runs of two or more plain gets are read in bulk. The operations between them are pipelined.
+	for start := 0; start < len(call.Ops); {
+		end := start
+		if d.startsBatch(start) {
+			for end < len(call.Ops) && d.batchable(end) {
+				end++
+			}
+			d.readMany(start, end)
+		} else {
+			for end < len(call.Ops) && !d.startsBatch(end) {
+				end++
+			}
+			d.pipeline(d.split(start, end))
 		}
-		if hi-lo > 1 {
-			d.readMany(lo, hi)
-			lo = hi
-			continue
-		}
-		for hi = lo; hi < len(call.Ops) && !(d.batchable(hi) && hi+1 < len(call.Ops) && d.batchable(hi+1)); hi++ {
-		}
-		d.pipeline(d.split(lo, hi))
-		lo = hi
+		start = end
 	}
 	return model.Result{At: time.Now().UnixMilli(), Ops: d.results}
 }
 
-// A callState holds the state of one call to Do.
+// A callState holds the state of one call to Do. Its methods identify operations by their indexes
+// in call.Ops, which are also their indexes in results.
 type callState struct {
-	c       *Conn
+	c        *Conn
+	sess     *session // all operations run in this session
+	watchdog *watchdog
+
 	call    *model.Call
 	acls    map[string][]zk.ACL
 	onCount func(int)
-	sess    *session // all ops run in this session
 	results []model.OpResult
-	*watchdog
 }
 
+// giveUp ends the session because ZooKeeper has stopped responding, which fails the remaining operations.
 func (d *callState) giveUp(err error) {
 	err = fmt.Errorf("ZooKeeper %s: %w", d.c.address, err)
 	d.c.mu.Lock()
@@ -91,17 +109,28 @@ func (d *callState) giveUp(err error) {
 	d.sess.end(err)
 }
 
-// setsWatch reports whether an op arms a watch.
+// setsWatch reports whether op sets a watch. Without OnInput, nobody would receive its event.
 func (d *callState) setsWatch(op *model.Op) bool { return op.Watch && d.c.opt.OnInput != nil }
 
-// batchable reports whether an op may be read together with others, in one request.
+// batchable reports whether operation i may share a request with other reads.
 func (d *callState) batchable(i int) bool {
 	op := &d.call.Ops[i]
 	return op.Kind == model.OpGet && !d.setsWatch(op) && !d.call.Atomic
 }
 
-func (d *callState) setFailed(lo, hi int, code model.Code) {
-	for i := lo; i < hi; i++ {
+// startsBatch reports whether operation i and the next one are both batchable.
+func (d *callState) startsBatch(i int) bool {
+	return i+1 < len(d.call.Ops) && d.batchable(i) && d.batchable(i+1)
+}
+
+// fenced reports whether operation i is sent in a transaction with a check of the controller epoch.
+func (d *callState) fenced(i int) bool {
+	return d.call.Fenced && !d.call.Atomic && d.call.Ops[i].Kind.Writes()
+}
+
+// setFailed fails a range of operations, and their epoch checks, with code.
+func (d *callState) setFailed(start, end int, code model.Code) {
+	for i := start; i < end; i++ {
 		d.results[i] = model.OpResult{Code: code}
 		if d.fenced(i) {
 			d.results[i].Check = code
@@ -109,129 +138,152 @@ func (d *callState) setFailed(lo, hi int, code model.Code) {
 	}
 }
 
-func (d *callState) fenced(i int) bool {
-	return d.call.Fenced && !d.call.Atomic && d.call.Ops[i].Kind.Writes()
+// setRejected fails a range of operations that the gate has rejected. Their Check stays OK, because
+// the epoch wasn't checked.
+func (d *callState) setRejected(start, end int) {
+	for i := start; i < end; i++ {
+		d.results[i] = model.OpResult{Code: model.CodeReadOnlyMode}
+	}
 }
 
-// split makes requests of some ops. An op that can't be sent gets its result here.
-func (d *callState) split(lo, hi int) []*callPart {
+// split divides a range of operations into parts, one for each request. Operations that can't be
+// sent are left out, and get their results here.
+func (d *callState) split(start, end int) []*callPart {
 	if d.call.Atomic {
-		if lo == hi || !d.checkSendable(lo, hi) {
+		if start == end || !d.acceptOrFail(start, end) {
 			return nil
 		}
-		return []*callPart{{start: lo, end: hi}}
+		return []*callPart{{start: start, end: end}}
 	}
-	units := make([]*callPart, 0, hi-lo)
-	for i := lo; i < hi; i++ {
-		if d.checkSendable(i, i+1) {
-			units = append(units, &callPart{start: i, end: i + 1})
+
+	parts := make([]*callPart, 0, end-start)
+	for i := start; i < end; i++ {
+		if d.acceptOrFail(i, i+1) {
+			parts = append(parts, &callPart{start: i, end: i + 1})
 		}
 	}
-	return units
+	return parts
 }
 
-func (d *callState) checkSendable(lo, hi int) bool {
+// acceptOrFail returns true if a range of operations may be sent as one request. Otherwise it logs
+// the reason, fails the operations and returns false.
+func (d *callState) acceptOrFail(start, end int) bool {
+	ops := d.call.Ops[start:end]
+
 	var writes []model.Op
-	size := 64
-	for _, op := range d.call.Ops[lo:hi] {
+	size := requestOverheadBytes
+	for _, op := range ops {
 		if op.Kind.Writes() {
 			writes = append(writes, op)
 		} else if d.call.Atomic && op.Kind != model.OpCheck {
 			d.c.opt.logf("%s: %s cannot be part of a transaction", d.call.Purpose, op.String())
-			d.setFailed(lo, hi, model.CodeBadArguments)
+			d.setFailed(start, end, model.CodeBadArguments)
 			return false
 		}
-		size += len(d.c.address.Chroot) + len(op.Path) + len(op.Data) + 128
+		size += len(d.c.address.Chroot) + len(op.Path) + len(op.Data) + opOverheadBytes
 	}
+
 	if size > maxRequestBytes {
-		d.c.opt.logf("%s: did not send %s, because it has %d bytes and ZooKeeper accepts only %d", d.call.Purpose, describeOps(d.call.Ops[lo:hi]), size, maxRequestBytes)
-		d.setFailed(lo, hi, model.CodeMarshallingError)
+		d.c.opt.logf("%s: did not send %s, because it has %d bytes and ZooKeeper accepts only %d",
+			d.call.Purpose, describeOps(ops), size, maxRequestBytes)
+		d.setFailed(start, end, model.CodeMarshallingError)
 		return false
 	}
+
 	if len(writes) == 0 {
 		return true
 	}
 	if err := d.c.opt.Gate.Allow(writes...); err != nil {
 		d.c.opt.logf("%v", err)
-		d.setRejected(lo, hi)
+		d.setRejected(start, end)
 		return false
 	}
 	return true
 }
 
-// setRejected sets the results of ops that the gate refused. Check stays OK: nobody looked at
-// the fence.
-func (d *callState) setRejected(lo, hi int) {
-	for i := lo; i < hi; i++ {
-		d.results[i] = model.OpResult{Code: model.CodeReadOnlyMode}
-	}
-}
-
-// pipeline sends the requests in order, with many in flight, until all are answered.
+// pipeline sends the parts in order, with many in flight, and retries until all have a result.
 // Kafka: KafkaZkClient.retryRequestsUntilConnected.
-func (d *callState) pipeline(units []*callPart) {
-	for len(units) > 0 {
+func (d *callState) pipeline(parts []*callPart) {
+	for len(parts) > 0 {
 		if d.sess.awaitLink(context.Background()) == nil {
-			for _, u := range units {
-				d.setFailed(u.start, u.end, model.CodeSessionExpired)
+			for _, part := range parts {
+				d.setFailed(part.start, part.end, model.CodeSessionExpired)
 			}
 			return
 		}
-		units = d.sendAll(units)
+
+		sent, unsent := d.sendWhileConnected(parts)
+		retry := d.awaitResults(sent)
+		parts = append(retry, unsent...)
 	}
 }
 
-// sendAll sends requests until the link breaks, and returns those that have no answer.
-func (d *callState) sendAll(units []*callPart) []*callPart {
-	var launched, again []*callPart
-	for i, u := range units {
+// sendWhileConnected sends parts until the connection breaks. It doesn't wait for their responses.
+func (d *callState) sendWhileConnected(parts []*callPart) (sent, unsent []*callPart) {
+	for i, part := range parts {
 		if d.sess.isDown() {
-			again = units[i:]
-			break
+			return parts[:i], parts[i:]
 		}
-		u.tries++
-		if u.request != nil && u.request.lost && d.c.opt.OnResend != nil {
-			d.c.opt.OnResend(Resend{Purpose: d.call.Purpose, Ops: d.call.Ops[u.start:u.end], Attempt: u.tries})
+
+		part.tries++
+		wasLost := part.request != nil && part.request.lost
+		if wasLost && d.c.opt.OnResend != nil {
+			d.c.opt.OnResend(Resend{
+				Purpose: d.call.Purpose,
+				Ops:     d.call.Ops[part.start:part.end],
+				Attempt: part.tries,
+			})
 		}
-		u.request = d.newRequest(u)
-		d.sess.submitInWindow(u.request)
-		launched = append(launched, u)
+		part.request = d.newRequest(part)
+		d.sess.submitInWindow(part.request)
 	}
-	var lost []*callPart
-	var pause time.Duration
-	readsOnly := !d.call.Writes() && !d.call.Atomic
-	for _, u := range launched {
-		<-u.request.done
-		switch {
-		case readsOnly && !u.request.lost && isReadFailure(u.request.code) && u.failures+1 < maxReadTries:
-			u.failures++
-			pause = max(pause, d.c.retryPause(u.failures))
-			lost = append(lost, u)
-		case !u.request.lost:
-			d.restart()
-			d.storeResults(u)
-		case d.c.opt.Gate.mode == gateAdmin && d.call.Writes():
-			d.setFailed(u.start, u.end, model.CodeConnectionLoss) // the permit is used up, so it can't be sent again
-		default:
-			lost = append(lost, u)
-		}
-	}
-	if pause > 0 {
-		sleep(d.sess.ctx, pause)
-	}
-	return append(lost, again...)
+	return parts, nil
 }
 
-func (d *callState) newRequest(u *callPart) *clientRequest {
-	op := &d.call.Ops[u.start]
-	path := model.JoinChroot(d.c.address.Chroot, op.Path)
-	switch {
-	case d.call.Atomic:
-		return newMultiRequest(d.appendMultiOps(u, nil))
-	case d.fenced(u.start):
-		fence := &zk.CheckVersionRequest{Path: model.JoinChroot(d.c.address.Chroot, model.ControllerEpochPath), Version: d.call.Epoch}
-		return newMultiRequest(d.appendMultiOps(u, []any{fence}))
+// awaitResults waits for the responses to the sent parts and stores their results. It returns the
+// parts that must be sent again. If a failed read is among them, it first pauses for the backoff.
+func (d *callState) awaitResults(sent []*callPart) (retry []*callPart) {
+	readOnlyCall := !d.call.Writes() && !d.call.Atomic
+	var backoff time.Duration
+
+	for _, part := range sent {
+		req := part.request
+		<-req.done
+
+		switch {
+		case req.lost && d.c.opt.Gate.mode == gateAdmin && d.call.Writes():
+			// The write has used up its permit, so it can't be sent again.
+			d.setFailed(part.start, part.end, model.CodeConnectionLoss)
+		case req.lost:
+			retry = append(retry, part)
+		case readOnlyCall && isReadFailure(req.code) && part.failures+1 < maxReadTries:
+			part.failures++
+			backoff = max(backoff, d.c.retryPause(part.failures))
+			retry = append(retry, part)
+		default:
+			d.watchdog.restart()
+			d.storeResults(part)
+		}
 	}
+
+	if backoff > 0 {
+		sleep(d.sess.ctx, backoff)
+	}
+	return retry
+}
+
+// newRequest returns the request that executes part.
+func (d *callState) newRequest(part *callPart) *clientRequest {
+	if d.call.Atomic {
+		return newMultiRequest(d.appendMultiOps(nil, part))
+	}
+	if d.fenced(part.start) {
+		epochCheck := &zk.CheckVersionRequest{Path: d.c.joinChroot(model.ControllerEpochPath), Version: d.call.Epoch}
+		return newMultiRequest(d.appendMultiOps([]any{epochCheck}, part))
+	}
+
+	op := &d.call.Ops[part.start]
+	path := d.c.joinChroot(op.Path)
 	switch op.Kind {
 	case model.OpGet:
 		return newGetRequest(path, d.setsWatch(op))
@@ -240,51 +292,31 @@ func (d *callState) newRequest(u *callPart) *clientRequest {
 	case model.OpChildren:
 		return newChildrenRequest(path, d.setsWatch(op))
 	case model.OpCreate:
-		return newClientRequest(opCreate, path, false, func(conn *zk.Conn, _ *clientRequest) error {
-			_, err := conn.Create(path, op.Data, createFlags(op), d.acl(op.Path))
-			return err
-		})
+		return newCreateRequest(path, op.Data, createFlags(op), d.acl(op.Path))
 	case model.OpSet:
-		return newClientRequest(opSetData, path, false, func(conn *zk.Conn, f *clientRequest) error {
-			st, err := conn.Set(path, op.Data, op.Version)
-			f.setStat(st)
-			return err
-		})
+		return newSetRequest(path, op.Data, op.Version)
 	default:
-		return newClientRequest(opDelete, path, false, func(conn *zk.Conn, _ *clientRequest) error { return conn.Delete(path, op.Version) })
+		return newDeleteRequest(path, op.Version)
 	}
 }
 
-func newMultiRequest(requests []any) *clientRequest {
-	return newClientRequest(opMulti, "", false, func(conn *zk.Conn, f *clientRequest) error {
-		entries, err := conn.Multi(requests...)
-		for _, e := range entries {
-			if e.Stat != nil {
-				f.setStat(e.Stat)
-			}
-			f.stats = append(f.stats, f.stat)
-		}
-		return err
-	})
-}
-
-// appendMultiOps converts the ops of a unit for go-zookeeper's Multi.
-func (d *callState) appendMultiOps(u *callPart, list []any) []any {
-	for i := u.start; i < u.end; i++ {
+// appendMultiOps appends part's operations to ops, in the form that go-zookeeper's Multi takes.
+func (d *callState) appendMultiOps(ops []any, part *callPart) []any {
+	for i := part.start; i < part.end; i++ {
 		op := &d.call.Ops[i]
-		path := model.JoinChroot(d.c.address.Chroot, op.Path)
+		path := d.c.joinChroot(op.Path)
 		switch op.Kind {
 		case model.OpCreate:
-			list = append(list, &zk.CreateRequest{Path: path, Data: op.Data, Acl: d.acl(op.Path), Flags: createFlags(op)})
+			ops = append(ops, &zk.CreateRequest{Path: path, Data: op.Data, Acl: d.acl(op.Path), Flags: createFlags(op)})
 		case model.OpSet:
-			list = append(list, &zk.SetDataRequest{Path: path, Data: op.Data, Version: op.Version})
+			ops = append(ops, &zk.SetDataRequest{Path: path, Data: op.Data, Version: op.Version})
 		case model.OpDelete:
-			list = append(list, &zk.DeleteRequest{Path: path, Version: op.Version})
+			ops = append(ops, &zk.DeleteRequest{Path: path, Version: op.Version})
 		case model.OpCheck:
-			list = append(list, &zk.CheckVersionRequest{Path: path, Version: op.Version})
+			ops = append(ops, &zk.CheckVersionRequest{Path: path, Version: op.Version})
 		}
 	}
-	return list
+	return ops
 }
 
 func createFlags(op *model.Op) int32 {
@@ -297,75 +329,90 @@ func createFlags(op *model.Op) int32 {
 	return 0
 }
 
+// acl returns the ACL for a znode that the call creates. The path excludes the chroot.
 func (d *callState) acl(path string) []zk.ACL {
-	if list, ok := d.acls[path]; ok {
-		return list
+	if override, ok := d.acls[path]; ok {
+		return override
 	}
 	return d.c.defaultACL(path)
 }
 
-// defaultACL is the usual access control list for a new znode. The path is without the chroot.
+// defaultACL returns the usual ACL for a new znode. The path excludes the chroot.
 // Kafka: ZkData.defaultAcls.
 func (c *Conn) defaultACL(path string) []zk.ACL {
 	if !c.opt.SetACL || path == model.ConsumersPath {
 		return zk.WorldACL(zk.PermAll)
 	}
-	acl := zk.AuthACL(zk.PermAll) // stands for the digest user or the TLS certificate
+
+	acl := zk.AuthACL(zk.PermAll) // the server substitutes the connection's authenticated identities
 	if !model.IsSensitivePath(path) {
 		acl = append(acl, zk.WorldACL(zk.PermRead)...)
 	}
 	return acl
 }
 
-// storeResults turns the answer to a request into the results of its ops.
-func (d *callState) storeResults(u *callPart) {
-	f := u.request
-	o := f.reply.Load()
-	if o != nil && o.code == model.CodeReadOnlyMode {
-		d.setRejected(u.start, u.end)
-		return
-	}
-	if f.op != opMulti {
-		d.results[u.start] = model.OpResult{Code: f.code, Data: f.data, Stat: f.stat, Children: f.children}
-		if f.code != model.CodeOK {
-			d.results[u.start] = model.OpResult{Code: f.code}
-		} else if f.op == opCreate {
-			d.results[u.start].Stat = d.createdStat(u.start, o.zxid)
-		}
-		return
-	}
-	fences := 0
-	if d.fenced(u.start) {
-		fences = 1
-	}
-	if len(o.entries) != fences+u.end-u.start {
-		code := o.code
-		if code == model.CodeOK {
-			code = model.CodeRuntimeInconsistency
-			d.c.opt.logf("ZooKeeper %s: a transaction of %d operations got %d results", d.c.address, fences+u.end-u.start, len(o.entries))
-		}
-		d.setFailed(u.start, u.end, code)
-		return
-	}
-	for i := u.start; i < u.end; i++ {
-		at := fences + i - u.start
-		r := model.OpResult{Code: o.entries[at]}
-		if fences == 1 {
-			r.Check = o.entries[0]
-		}
-		if r.Code == model.CodeOK && at < len(f.stats) {
-			switch d.call.Ops[i].Kind {
-			case model.OpSet:
-				r.Stat = f.stats[at]
-			case model.OpCreate:
-				r.Stat = d.createdStat(i, o.zxid)
-			}
-		}
-		d.results[i] = r
+// storeResults converts the response to part's request into the results of its operations.
+func (d *callState) storeResults(part *callPart) {
+	req := part.request
+	reply := req.reply.Load()
+
+	switch {
+	case reply != nil && reply.code == model.CodeReadOnlyMode:
+		d.setRejected(part.start, part.end)
+	case req.op == opMulti:
+		d.storeMultiResults(part, reply)
+	case req.code != model.CodeOK:
+		d.results[part.start] = model.OpResult{Code: req.code}
+	case req.op == opCreate:
+		d.results[part.start] = model.OpResult{Stat: d.createdStat(part.start, reply.zxid)}
+	default:
+		d.results[part.start] = model.OpResult{Data: req.data, Stat: req.stat, Children: req.children}
 	}
 }
 
-// createdStat is the part of a new znode's Stat that we know without reading it.
+// storeMultiResults is storeResults for a transaction or a fenced write.
+func (d *callState) storeMultiResults(part *callPart, reply *replyInfo) {
+	// The response has an entry for each operation, after one for the epoch check if there is one.
+	fenced := d.fenced(part.start)
+	firstOpEntry := 0
+	if fenced {
+		firstOpEntry = 1
+	}
+
+	// There are no entries if the request failed as a whole.
+	wantEntries := firstOpEntry + part.end - part.start
+	if len(reply.entries) != wantEntries {
+		code := reply.code
+		if code == model.CodeOK {
+			code = model.CodeRuntimeInconsistency
+			d.c.opt.logf("ZooKeeper %s: a transaction of %d operations got %d results",
+				d.c.address, wantEntries, len(reply.entries))
+		}
+		d.setFailed(part.start, part.end, code)
+		return
+	}
+
+	stats := part.request.stats
+	for i := part.start; i < part.end; i++ {
+		entry := firstOpEntry + i - part.start
+		result := model.OpResult{Code: reply.entries[entry]}
+		if fenced {
+			result.Check = reply.entries[0]
+		}
+		if result.Code == model.CodeOK && entry < len(stats) {
+			switch d.call.Ops[i].Kind {
+			case model.OpSet:
+				result.Stat = stats[entry]
+			case model.OpCreate:
+				result.Stat = d.createdStat(i, reply.zxid)
+			}
+		}
+		d.results[i] = result
+	}
+}
+
+// createdStat returns the Stat of the znode that operation i has created, as far as it is known
+// without reading the znode.
 func (d *callState) createdStat(i int, zxid int64) model.Stat {
 	st := model.Stat{Czxid: zxid, Mzxid: zxid, Pzxid: zxid}
 	if d.call.Ops[i].Ephemeral {
@@ -376,58 +423,74 @@ func (d *callState) createdStat(i int, zxid int64) model.Stat {
 	return st
 }
 
-// readMany reads many znodes at once, with multiRead if the server has it.
-func (d *callState) readMany(lo, hi int) {
-	missing := make([]read, 0, hi-lo)
-	for i := lo; i < hi; i++ {
-		missing = append(missing, read{path: model.JoinChroot(d.c.address.Chroot, d.call.Ops[i].Path), opIndex: i})
+// readMany executes a range of gets in bulk, with multiRead if the server supports it.
+func (d *callState) readMany(start, end int) {
+	remaining := make([]read, 0, end-start)
+	for i := start; i < end; i++ {
+		remaining = append(remaining, read{path: d.c.joinChroot(d.call.Ops[i].Path), opIndex: i})
 	}
-	for attempt := 1; len(missing) > 0; attempt++ {
+
+	for attempt := 1; len(remaining) > 0; attempt++ {
 		l := d.sess.awaitLink(context.Background())
 		if l == nil {
-			for _, r := range missing {
+			for _, r := range remaining {
 				d.setFailed(r.opIndex, r.opIndex+1, model.CodeSessionExpired)
 			}
 			return
 		}
+
 		if attempt > 1 && d.c.opt.OnResend != nil {
-			d.c.opt.OnResend(Resend{Purpose: fmt.Sprintf("%s (%d reads)", d.call.Purpose, len(missing)), Ops: []model.Op{d.call.Ops[missing[0].opIndex]}, Attempt: attempt})
+			d.c.opt.OnResend(Resend{
+				Purpose: fmt.Sprintf("%s (%d reads)", d.call.Purpose, len(remaining)),
+				Ops:     []model.Op{d.call.Ops[remaining[0].opIndex]},
+				Attempt: attempt,
+			})
 		}
-		missing = d.readOnce(l, missing)
+		remaining = d.readOnce(l, remaining)
 	}
 }
 
-// readOnce reads through one link and returns the reads that were not answered.
+// readOnce executes reads on the connection l, and returns the ones that got no response.
 func (d *callState) readOnce(l *link, reads []read) (lost []read) {
 	b := newBulkReader(d.c, d.sess)
 	b.queue = reads
+
 	for b.busy() {
-		if b.sendBatchesOrWait(l, d.watchdog); b.inFlight == 0 { // the session has ended during the wait
+		b.sendBatchesOrWait(l, d.watchdog)
+		if b.inFlight == 0 {
+			// Nothing was sent, because the session ended during the wait for the rate limit.
 			return append(lost, b.takeQueued()...)
 		}
+
 		batches, _ := b.completed.wait(context.Background())
 		for _, batch := range batches {
-			if !batch.results[0].lost {
-				d.restart()
-			}
-			answered := 0
-			for i, r := range batch.reads {
-				v := &batch.results[i]
-				if v.lost {
-					lost = append(lost, r)
-					continue
-				}
-				d.results[r.opIndex] = model.OpResult{Code: v.code, Data: v.data, Stat: v.stat}
-				answered++
-			}
-			if d.onCount != nil {
-				d.onCount(answered)
-			}
+			lost = append(lost, d.storeBatch(batch)...)
 			b.release(batch)
 		}
 		if len(lost) > 0 && d.sess.isDown() {
 			lost = append(lost, b.takeQueued()...)
 		}
+	}
+	return lost
+}
+
+// storeBatch stores the results of a completed batch, and returns its reads that got no response.
+func (d *callState) storeBatch(b batch) (lost []read) {
+	if b.gotResponse() {
+		d.watchdog.restart()
+	}
+
+	for i, r := range b.reads {
+		res := &b.results[i]
+		if res.lost {
+			lost = append(lost, r)
+			continue
+		}
+		d.results[r.opIndex] = model.OpResult{Code: res.code, Data: res.data, Stat: res.stat}
+	}
+
+	if d.onCount != nil {
+		d.onCount(len(b.reads) - len(lost))
 	}
 	return lost
 }
