@@ -5,123 +5,168 @@ import (
 	"sync"
 )
 
-// A delivery passes changes to a possibly slow receiver without blocking the sender. If the
-// receiver falls behind, it gets only the latest change for each path.
+// A delivery passes a Mirror's changes to a possibly slow receiver without blocking the sender.
+// Changes collect in a list, which run hands over whenever the receiver is ready. If the receiver
+// falls behind, it gets only the latest change for each path.
 type delivery struct {
 	out     chan []Change
 	stop    <-chan struct{}
-	recycle bool // see MirrorOptions
+	wake    chan struct{} // signals run that there are pending changes
+	recycle bool          // see MirrorOptions.Recycle
 
-	mu          sync.Mutex
-	pending     []Change
-	spare       []Change       // empty, for the next list
-	indexByPath map[string]int // index in list of a path's change
-	indexed     int            // how many changes in list are in at
-	superseded  int            // how many changes in list were replaced
-	wake        chan struct{}
+	mu      sync.Mutex // guards the fields below
+	pending []Change   // oldest first; a superseded change is overwritten with the zero Change
+	spare   []Change   // an empty slice whose memory the next pending list reuses
+
+	indexByPath map[string]int // the position of each path's latest change in pending[:indexed]
+	indexed     int
+	superseded  int // the number of zero Changes in pending
 }
+
+const (
+	// minSupersededToCompact keeps add from compacting short lists, which isn't worth the time.
+	minSupersededToCompact = 1024
+	// maxRecycledChanges is the largest capacity of a recycled list. It is enough for the initial
+	// read, and the list from a larger burst isn't worth its memory.
+	maxRecycledChanges = 4 * maxWaitingChanges
+)
 
 func newDelivery(stop <-chan struct{}) *delivery {
-	return &delivery{out: make(chan []Change), stop: stop, indexByPath: map[string]int{}, wake: make(chan struct{}, 1)}
+	return &delivery{
+		out:         make(chan []Change),
+		stop:        stop,
+		wake:        make(chan struct{}, 1),
+		indexByPath: map[string]int{},
+	}
 }
 
-func (d *delivery) post(ch Change) { d.add(ch, false) }
+// post queues a change, which supersedes any pending change to the same path.
+func (d *delivery) post(change Change) { d.add(change, false) }
 
-// add takes a change. isNew says that the znode did not exist before it. As long as only such changes
-// wait, none can replace another, and the first copy is spared the index.
-func (d *delivery) add(ch Change, isNew bool) {
+// add is like post. If isNew is true, the caller promises that the znode didn't exist before the change.
+func (d *delivery) add(change Change, isNew bool) {
 	d.mu.Lock()
-	if len(d.pending) == cap(d.pending) { // append would copy a long list many times
+	// Grow the list faster than append would, to avoid copying a long one many times.
+	if len(d.pending) == cap(d.pending) {
 		d.pending = slices.Grow(d.pending, 3*min(len(d.pending), maxWaitingChanges))
 	}
-	d.pending = append(d.pending, ch)
-	for ; d.indexed < len(d.pending) && (!isNew || d.indexed > 0); d.indexed++ {
-		if x := &d.pending[d.indexed]; x.Mark == NoMark {
-			if i, waits := d.indexByPath[x.Path]; waits {
-				d.pending[i] = Change{}
-				d.superseded++
-			}
-			d.indexByPath[x.Path] = d.indexed
-		}
+	d.pending = append(d.pending, change)
+
+	// As long as the list holds only new znodes, no change can supersede another, so the index
+	// isn't needed yet. This spares the initial read the cost of building it.
+	onlyNewZnodes := isNew && d.indexed == 0
+	if !onlyNewZnodes {
+		d.updateIndexLocked()
 	}
-	if d.superseded > 1024 && d.superseded > len(d.pending)/2 {
-		d.compact()
+	if d.superseded > minSupersededToCompact && d.superseded > len(d.pending)/2 {
+		d.compactLocked()
 	}
 	d.mu.Unlock()
+
 	select {
 	case d.wake <- struct{}{}:
 	default:
 	}
 }
 
-// waiting counts the changes behind those that are on offer.
+// updateIndexLocked indexes the changes that aren't in the index yet, and zeroes the earlier changes
+// that they supersede. The caller must hold d.mu.
+func (d *delivery) updateIndexLocked() {
+	for i := d.indexed; i < len(d.pending); i++ {
+		change := &d.pending[i]
+		if change.Mark != NoMark {
+			continue
+		}
+		if earlier, ok := d.indexByPath[change.Path]; ok {
+			d.pending[earlier] = Change{}
+			d.superseded++
+		}
+		d.indexByPath[change.Path] = i
+	}
+	d.indexed = len(d.pending)
+}
+
+// compactLocked removes the superseded changes from the list. The caller must hold d.mu.
+func (d *delivery) compactLocked() {
+	kept := d.pending[:0]
+	for _, change := range d.pending {
+		isSuperseded := change.Mark == NoMark && change.Path == ""
+		if isSuperseded {
+			continue
+		}
+		if change.Mark == NoMark {
+			d.indexByPath[change.Path] = len(kept)
+		}
+		kept = append(kept, change)
+	}
+	clear(d.pending[len(kept):])
+
+	d.pending = kept
+	d.indexed = len(kept)
+	d.superseded = 0
+}
+
+// waiting returns the length of the pending list. It excludes a list that run is already offering
+// to the receiver.
 func (d *delivery) waiting() int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return len(d.pending)
 }
 
-// compact removes the replaced changes.
-func (d *delivery) compact() {
-	kept := d.pending[:0]
-	for _, ch := range d.pending {
-		if ch.Mark == NoMark && ch.Path == "" {
-			continue
-		}
-		if ch.Mark == NoMark {
-			d.indexByPath[ch.Path] = len(kept)
-		}
-		kept = append(kept, ch)
-	}
-	clear(d.pending[len(kept):])
-	d.pending, d.indexed, d.superseded = kept, len(kept), 0
-}
-
+// take removes and returns the pending changes, or returns nil if there are none.
 func (d *delivery) take() []Change {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if d.superseded > 0 {
-		d.compact()
+		d.compactLocked()
 	}
-	list := d.pending
-	if len(list) == 0 {
+	changes := d.pending
+	if len(changes) == 0 {
 		return nil
 	}
-	d.pending, d.spare, d.indexed = d.spare, nil, 0
+
+	d.pending = d.spare
+	d.spare = nil
+	d.indexed = 0
 	clear(d.indexByPath)
-	return list
+	return changes
 }
 
+// run sends lists of changes to d.out until d.stop is closed. It then closes d.out.
 func (d *delivery) run() {
 	defer close(d.out)
-	var last []Change // the receiver has it
+
+	var recyclable []Change // the list that the receiver holds, if it is to be reused afterward
 	for {
 		select {
 		case <-d.wake:
 		case <-d.stop:
 			return
 		}
-		list := d.take()
-		if len(list) == 0 {
+		changes := d.take()
+		if len(changes) == 0 {
 			continue
 		}
+
 		select {
-		case d.out <- list:
+		case d.out <- changes:
 		case <-d.stop:
 			return
 		}
-		d.reuse(last)
-		if last = nil; d.recycle && cap(list) <= maxRecycledChanges {
-			last = list
+
+		// The receiver has taken a new list, so it has finished with the previous one.
+		d.setSpare(recyclable)
+		recyclable = nil
+		if d.recycle && cap(changes) <= maxRecycledChanges {
+			recyclable = changes
 		}
 	}
 }
 
-// longestSpare is enough for the first copy. The list of a larger burst is not worth its memory.
-const maxRecycledChanges = 4 * maxWaitingChanges
-
-// reuse keeps a list that the receiver is done with.
-func (d *delivery) reuse(list []Change) {
+// setSpare clears a list and keeps its memory for a later one. The list may be nil.
+func (d *delivery) setSpare(list []Change) {
 	clear(list)
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -58,15 +57,26 @@ type MirrorOptions struct {
 	// paths and data.
 	Recycle bool
 
-	retryPeriod time.Duration // in place of retryRefusedPeriod
+	retryPeriod time.Duration // replaces deniedRetryPeriod in tests
 }
 
 // DefaultPaths returns the subtrees that Kafka's controller watches or reads, plus the znodes for
 // the cluster ID and the KRaft migration state.
 func DefaultPaths() []string {
-	return []string{model.ControllerPath, model.ControllerEpochPath, model.BrokersPath, model.AdminPath, model.ConfigTopicsPath,
-		model.ConfigBrokersPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.FeaturePath, model.ClusterPath, model.MigrationPath,
-		model.TopicDeletionFlagPath}
+	return []string{
+		model.ControllerPath,
+		model.ControllerEpochPath,
+		model.BrokersPath,
+		model.AdminPath,
+		model.ConfigTopicsPath,
+		model.ConfigBrokersPath,
+		model.IsrChangeNotificationPath,
+		model.LogDirEventNotificationPath,
+		model.FeaturePath,
+		model.ClusterPath,
+		model.MigrationPath,
+		model.TopicDeletionFlagPath,
+	}
 }
 
 // A Mirror streams the contents of ZooKeeper subtrees. It delivers every znode once and then
@@ -86,40 +96,68 @@ type Mirror struct {
 	c        *Conn
 	opt      MirrorOptions
 	roots    []string
-	inbox    *inbox[mirrorMessage]
-	delivery *delivery
-	err      error // why it has stopped; set before stop is closed
-	stop     chan struct{}
+	inbox    *inbox[mirrorMessage] // from the Conn
+	delivery *delivery             // to the receiver of Changes
+
+	stop     chan struct{} // closed to end the mirror's goroutines
 	stopOnce sync.Once
+	err      error // why the mirror has stopped; set before stop is closed
 	wg       sync.WaitGroup
 
-	// Only for the goroutine of run.
-	known        knownZnodes
-	pass         uint32
-	sess         *session
-	link         *link // nil if disconnected
-	recursive    bool
-	bulk         *bulkReader
-	listings     []mirrorListing // only with recursive watches
-	listedNames  int             // names in listed
-	lastDataPath string          // the path of the last answer with data
-	expected     int             // znodes, by the numbers of children that this pass has seen
-	synced       bool
-	first        bool // the first copy is not complete
-	watchdog     *watchdog
-	progress     Progress
-	endlessErr   error // ErrEndless: it follows nothing any more
-	denied       deniedReads
+	// The remaining fields belong to the goroutine that executes run.
+
+	// The connection.
+	link      *link    // the connection to the server; nil while disconnected
+	sess      *session // the session in which the current pass began
+	watchMode watchMode
+	watchdog  *watchdog // stops the mirror if ZooKeeper doesn't respond during the initial read
+
+	// The receiver's copy of the tree.
+	state      copyState
+	known      knownZnodes // the version of each znode that was last delivered
+	denied     deniedReads
+	endlessErr error // see treeIsEndless
+
+	// The current pass, which is one complete read of the subtrees (see mirror_pass.go).
+	pass           uint32      // the pass number, starting at 1
+	bulk           *bulkReader // sends the reads, including those for later watch events
+	progress       Progress
+	expectedZnodes int             // the estimated size of the tree, for progress reports
+	listings       []mirrorListing // children that have been listed but not yet read
+	listedNames    int             // the number of names in listings
+	lastDataPath   string          // the znode whose data was read last
 }
 
-// A mirrorMessage notifies a Mirror of a new link, a lost link or a watch event.
+// A copyState says how the receiver's copy of the tree relates to ZooKeeper. A mirror starts in
+// copyInitial and then alternates between the other two states. It sends a Synced mark on entering
+// copySynced, and a Lost mark on entering copyStale.
+type copyState uint8
+
+const (
+	copyInitial copyState = iota // the initial read isn't complete
+	copySynced                   // the copy is complete, and watches keep it up to date
+	copyStale                    // the copy may be missing changes until the mirror has caught up
+)
+
+// A watchMode says how a mirror learns of changes. It is chosen for each new connection.
+type watchMode uint8
+
+const (
+	noWatches        watchMode = iota // the mirror hasn't been connected yet, so no pass has begun
+	recursiveWatches                  // see mirror_recursive.go
+	oneShotWatches                    // see mirror_oneshot.go
+)
+
+// A mirrorMessage notifies a Mirror of a watch event, a new connection or a lost one.
 type mirrorMessage struct {
-	kind      messageKind
-	link      *link
-	err       error
-	path      string // of an event
+	kind messageKind
+	link *link // for linkUpMessage
+	err  error // for linkDownMessage
+
+	// For watchMessage.
+	path      string // without the chroot
 	watchKind model.WatchKind
-	seq       uint64
+	seq       uint64 // the frame's sequence number, which orders responses and watch events
 	zxid      int64
 }
 
@@ -137,29 +175,34 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 	if c.opt.OnInput != nil {
 		return nil, errors.New("zkwatch: a connection with OnInput cannot have a mirror, because both would use the same watches")
 	}
-	m := &Mirror{c: c, opt: opt, roots: slices.Clone(opt.Paths), inbox: newInbox[mirrorMessage](), stop: make(chan struct{}), first: true}
+
+	roots := slices.Clone(opt.Paths)
 	if opt.Paths == nil {
-		m.roots = DefaultPaths()
+		roots = DefaultPaths()
 	}
-	for _, path := range m.roots {
+	for _, path := range roots {
 		if err := model.CheckPath(path); err != nil {
 			return nil, fmt.Errorf("zkwatch: cannot mirror %q: %w", path, err)
 		}
 	}
+
+	m := &Mirror{c: c, opt: opt, roots: roots, inbox: newInbox[mirrorMessage](), stop: make(chan struct{})}
 	m.delivery = newDelivery(m.stop)
 	m.delivery.recycle = opt.Recycle
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed || len(c.mirrors) > 0 {
 		return nil, fmt.Errorf("zkwatch: the connection to %s already has a mirror, or is closed", c.address)
 	}
 	c.mirrors = append(c.mirrors, m)
+
+	// The Conn announces only future connections, so announce the current one here.
 	if l := c.sess.currentLink(); l != nil {
 		m.inbox.post(mirrorMessage{kind: linkUpMessage, link: l})
 	}
-	m.wg.Add(2)
-	go func() { defer m.wg.Done(); m.delivery.run() }()
-	go func() { defer m.wg.Done(); m.run() }()
+	m.wg.Go(m.delivery.run)
+	m.wg.Go(m.run)
 	return m, nil
 }
 
@@ -186,11 +229,13 @@ func (m *Mirror) Err() error {
 func (m *Mirror) Close() {
 	m.end(nil)
 	m.wg.Wait()
+
 	m.c.mu.Lock()
 	defer m.c.mu.Unlock()
-	m.c.mirrors = slices.DeleteFunc(m.c.mirrors, func(o *Mirror) bool { return o == m })
+	m.c.mirrors = slices.DeleteFunc(m.c.mirrors, func(other *Mirror) bool { return other == m })
 }
 
+// end tells the mirror's goroutines to stop because of err. Only the first call has any effect.
 func (m *Mirror) end(err error) {
 	m.stopOnce.Do(func() {
 		m.err = err
@@ -198,379 +243,139 @@ func (m *Mirror) end(err error) {
 	})
 }
 
+func (m *Mirror) isConnected() bool { return m.link != nil }
+
+// treeIsEndless reports whether the mirror has given up on a tree that is too large to be real. It
+// then ignores all messages, but keeps the Changes channel open.
+func (m *Mirror) treeIsEndless() bool { return m.endlessErr != nil }
+
+// run is the mirror's event loop.
 func (m *Mirror) run() {
-	timer := time.NewTimer(time.Hour)
-	defer timer.Stop()
+	sendTimer := time.NewTimer(time.Hour) // reset whenever sending has to wait
+	defer sendTimer.Stop()
 	m.watchdog = m.c.newWatchdog(func(err error) { m.end(fmt.Errorf("ZooKeeper %s: %w", m.c.address, err)) })
 	defer m.watchdog.stop()
-	retry := time.NewTicker(cmp.Or(m.opt.retryPeriod, deniedRetryPeriod))
-	defer retry.Stop()
+	deniedTicker := time.NewTicker(cmp.Or(m.opt.retryPeriod, deniedRetryPeriod))
+	defer deniedTicker.Stop()
+
 	for {
 		select {
 		case <-m.inbox.wake:
-		case <-timer.C:
-		case <-retry.C:
+			// A message has arrived, or a batch of reads has completed.
+		case <-sendTimer.C:
+			// More reads may be sent now.
+		case <-deniedTicker.C:
 			m.retryDenied()
 		case <-m.stop:
 			return
 		}
-		news, _ := m.inbox.take()
-		if m.endlessErr != nil {
+
+		messages, _ := m.inbox.take()
+		if m.treeIsEndless() {
 			continue
 		}
-		for _, n := range news {
-			m.handleMessage(n)
+
+		// Handle everything that has arrived. Each of these steps may queue reads.
+		for _, msg := range messages {
+			m.handleMessage(msg)
 		}
 		m.handleBatches()
 		m.rereadIfAccessGranted()
 		m.visitListed()
-		if m.endlessErr != nil {
-			m.delivery.post(Change{Mark: Lost, Err: m.endlessErr, Zxid: m.sess.zxid()})
-			m.bulk.takeQueued()
-			m.known, m.listings, m.link = knownZnodes{}, nil, nil
+		if m.treeIsEndless() {
+			m.abandonTree()
 			continue
 		}
-		if m.link != nil {
+
+		if m.isConnected() {
 			if wait := m.sendReads(); wait > 0 {
 				m.watchdog.extendOnce(wait)
-				timer.Reset(wait)
+				sendTimer.Reset(wait)
 			}
 		}
 		m.finishPassIfDone()
 	}
 }
 
+// abandonTree tells the receiver that the tree is endless, and frees the memory that it occupies.
+func (m *Mirror) abandonTree() {
+	m.delivery.post(Change{Mark: Lost, Err: m.endlessErr, Zxid: m.sess.zxid()})
+	m.bulk.takeQueued()
+	m.known = knownZnodes{}
+	m.listings = nil
+	m.link = nil
+}
+
 // These constants make a mirror's initial read pause while too many changes are waiting for the
 // receiver. Otherwise the whole tree could pile up in memory.
 const (
-	maxWaitingChanges = 4 * maxBatchReads // changes
+	maxWaitingChanges = 4 * maxBatchReads
 	slowReceiverPause = 10 * time.Millisecond
 )
 
-// sendReads is bulk.pump.
+// sendReads sends as many queued reads as it can. If the receiver or the rate limit holds it back,
+// it returns the time after which to call it again. Otherwise it returns 0.
 func (m *Mirror) sendReads() time.Duration {
-	if m.first && m.bulk.queued() > 0 && m.delivery.waiting() > maxWaitingChanges {
-		m.watchdog.restart() // it is not ZooKeeper that takes long
+	if m.state == copyInitial && m.bulk.queued() > 0 && m.delivery.waiting() > maxWaitingChanges {
+		m.watchdog.restart() // the delay isn't ZooKeeper's fault
 		return slowReceiverPause
 	}
 	return m.bulk.sendBatches(m.link)
 }
 
-func (m *Mirror) handleMessage(n mirrorMessage) {
-	switch {
-	case n.link != nil:
-		m.linkUp(n.link)
-	case n.err != nil:
+func (m *Mirror) handleMessage(msg mirrorMessage) {
+	switch msg.kind {
+	case linkUpMessage:
+		m.linkUp(msg.link)
+	case linkDownMessage:
 		m.link = nil
-		m.markStale(n.err)
-	case m.recursive:
-		m.handleRecursiveEvent(n)
-	case m.sess != nil:
-		m.handleOneShotEvent(n)
+		m.markStale(msg.err)
+	case watchMessage:
+		switch m.watchMode {
+		case recursiveWatches:
+			m.handleRecursiveEvent(msg)
+		case oneShotWatches:
+			m.handleOneShotEvent(msg)
+		case noWatches:
+			// The first pass has yet to begin, and will read the znode anyway.
+		}
 	}
 }
 
-// markStale tells that the copy misses changes from now on.
-func (m *Mirror) markStale(why error) {
-	if m.synced {
-		m.synced = false
-		m.delivery.post(Change{Mark: Lost, Err: why, Zxid: m.sess.zxid()})
+// markStale tells the receiver that its copy may be missing changes from now on. It does nothing
+// unless the copy was in sync.
+func (m *Mirror) markStale(cause error) {
+	if m.state == copySynced {
+		m.state = copyStale
+		m.delivery.post(Change{Mark: Lost, Err: cause, Zxid: m.sess.zxid()})
 	}
 }
 
-// linkUp starts a new pass over the tree. It sets the recursive watches before it reads, so
-// that no change is missed in between. With one-shot watches and the same session, no new
-// pass is needed: the connection has re-armed the watches, and only the lost reads are
-// repeated.
+// linkUp switches to a new connection and, if changes may have been missed, begins a new pass.
 func (m *Mirror) linkUp(l *link) {
 	if m.link == l {
-		return
+		return // a connection that came up while the mirror was starting is announced twice
 	}
-	recursive := l.multiRead && l.s.oneShotWatchCount() == 0
 	m.link = l
-	if m.sess == l.s && !m.recursive && !recursive {
+
+	// A session that has one-shot watches keeps to them, because ZooKeeper can lose a recursive
+	// watch if the same path also has a one-shot watch.
+	mode := oneShotWatches
+	if l.multiRead && l.s.oneShotWatchCount() == 0 {
+		mode = recursiveWatches
+	}
+
+	// Within a session, the connection restores one-shot watches, and the server then sends the
+	// events that were missed. Only the lost reads need to be repeated, which handleBatches does.
+	if m.sess == l.s && m.watchMode == oneShotWatches && mode == oneShotWatches {
 		return
 	}
-	m.sess, m.recursive = l.s, recursive
-	if recursive {
+
+	// Set recursive watches before reading, so that no change falls in between.
+	m.sess = l.s
+	m.watchMode = mode
+	if mode == recursiveWatches {
 		m.addRecursiveWatches(l)
 	}
 	m.beginPass()
-}
-
-// beginPass reads the whole tree again.
-func (m *Mirror) beginPass() {
-	m.pass++
-	m.denied.lifted = false
-	m.progress, m.listings, m.listedNames, m.expected = Progress{}, nil, 0, 0
-	m.bulk = newBulkReader(m.c, m.sess)
-	m.bulk.noMultiRead = !m.recursive
-	m.bulk.completed.wake = m.inbox.wake
-	for _, path := range m.known.paths(func(e znodeState) bool { return e.pendingReads > 0 }) { // those reads belonged to the old bulk
-		e := m.known.get(path)
-		e.pendingReads = 0
-		m.known.put(path, e)
-	}
-	for _, root := range m.roots {
-		m.visit(root, 0)
-	}
-}
-
-func (m *Mirror) addRecursiveWatches(l *link) {
-	full := make([]string, len(m.roots))
-	for i, root := range m.roots {
-		full[i] = model.JoinChroot(m.c.address.Chroot, root)
-	}
-	l.s.mu.Lock()
-	l.s.watches.recursiveRoots = full
-	l.s.mu.Unlock()
-	for _, path := range full {
-		l.send(opAddWatch, func(e *encoder) {
-			e.str(path)
-			e.int32(persistentRecursiveMode)
-		}, func(a response) {
-			if a.lost || a.code == model.CodeOK {
-				return
-			}
-			if a.code != model.CodeThrottledOp { // a busy server gets the same request on the next link
-				m.c.support.learn(l.server, response{code: model.CodeUnimplemented})
-			}
-			l.close(&PathError{Op: "addWatch", Path: path, Code: a.code})
-		})
-	}
-}
-
-func (m *Mirror) joinChroot(path string) string { return model.JoinChroot(m.c.address.Chroot, path) }
-
-func (m *Mirror) pathOf(r read) string {
-	path, _ := model.StripChroot(m.c.address.Chroot, r.path)
-	return path
-}
-
-// visit reads a znode, once in each pass. seq is when we learned that it exists.
-func (m *Mirror) visit(path string, seq uint64) {
-	switch {
-	case m.recursive:
-		child := guessedChild(path)
-		m.visitWithGuess(m.joinChroot(path+child), len(child), seq, 0)
-	case m.due(path, seq):
-		m.visitOneShot(path)
-	}
-}
-
-// visitWithGuess is visit with recursive watches. One text serves as two paths with the chroot: its last
-// childLen bytes are the guessedChild of the znode. It returns false if this pass has visited the znode before.
-func (m *Mirror) visitWithGuess(both string, childLen int, seq uint64, g partitionGuess) bool {
-	znode, child := read{path: both[:len(both)-childLen], guess: g}, read{path: both}
-	if !m.due(m.pathOf(znode), seq) {
-		return false
-	}
-	if childLen > 0 && m.known.get(m.pathOf(child)).pass != m.pass {
-		m.queueDataRead(child)
-	}
-	m.queueDataRead(znode)
-	return true
-}
-
-// due tells whether this pass has still to visit a znode. Otherwise, if an older read than seq says that
-// it doesn't exist, it must be read again. So it must after an older one-shot event: events and answers
-// come through separate queues, and no second event would follow.
-func (m *Mirror) due(path string, seq uint64) bool {
-	e := m.known.get(path)
-	if e.pass != m.pass || !m.recursive && !e.watchesArmed {
-		return true
-	}
-	if !e.exists || !m.recursive {
-		e.rereadAfter = max(e.rereadAfter, seq)
-		m.known.put(path, e)
-	}
-	return false
-}
-
-// queueDataRead reads a znode's data.
-func (m *Mirror) queueDataRead(r read) {
-	m.progress.Found++
-	m.markVisited(m.pathOf(r))
-	m.queue(r)
-}
-
-func (m *Mirror) markVisited(path string) {
-	e := m.known.get(path)
-	e.pass, e.watchesArmed = m.pass, true
-	m.known.put(path, e)
-}
-
-// queueAt is queue for a path without the chroot.
-func (m *Mirror) queueAt(path string, r read) {
-	r.path = m.joinChroot(path)
-	m.queue(r)
-}
-
-// queue queues a read and counts it. A deleted znode is remembered until all its reads are
-// answered. Otherwise an old answer could bring it back.
-func (m *Mirror) queue(r read) {
-	path := m.pathOf(r)
-	e := m.known.get(path)
-	e.pendingReads++
-	m.known.put(path, e)
-	m.bulk.add(r)
-}
-
-// handleRecursiveEvent handles an event of a recursive watch.
-func (m *Mirror) handleRecursiveEvent(n mirrorMessage) {
-	e := m.known.get(n.path)
-	if n.seq <= e.seq {
-		return // it has been read since
-	}
-	if n.watchKind == model.NodeDeleted {
-		m.reportDeleted(n.path, e, n.seq, n.zxid)
-		return
-	}
-	e.rereadAfter = n.seq
-	m.known.put(n.path, e)
-	if e.pendingReads == 0 {
-		m.queueDataRead(read{path: m.joinChroot(n.path)})
-	}
-}
-
-// reportDeleted reports that a znode is gone. Reads of it may still be in flight; their seq will
-// tell whether they are older, or whether the znode has come back.
-func (m *Mirror) reportDeleted(path string, e znodeState, seq uint64, zxid int64) {
-	m.storeOrForget(path, znodeState{seq: seq, pendingReads: e.pendingReads})
-	m.delivery.post(Change{Path: path, Deleted: true, Zxid: zxid})
-}
-
-// storeOrForget remembers a znode, or forgets it if it is gone.
-func (m *Mirror) storeOrForget(path string, e znodeState) {
-	if e.exists || e.pendingReads > 0 {
-		m.known.put(path, e)
-	} else {
-		m.known.put(path, znodeState{})
-	}
-}
-
-// handleBatches handles the answers that have come.
-func (m *Mirror) handleBatches() {
-	if m.bulk == nil {
-		return
-	}
-	batches, _ := m.bulk.completed.take()
-	for _, b := range batches {
-		if m.first && !b.results[0].lost {
-			m.watchdog.restart()
-		}
-		for i, r := range b.reads {
-			v := &b.results[i]
-			switch err := r.failure(v); {
-			case err != nil:
-				if m.first {
-					m.end(m.c.retriesExhaustedError(err))
-				}
-				m.markStale(m.c.retriesExhaustedError(err))
-				m.bulk.add(r) // so the copy does not count as complete
-			case v.lost:
-				m.bulk.add(r) // only with one-shot watches; a new pass has a new bulk
-			case m.recursive:
-				m.handleRecursiveResult(r, v)
-			default:
-				m.handleOneShotResult(r, v)
-			}
-		}
-		m.bulk.release(b)
-	}
-	if m.first && len(batches) > 0 && m.opt.OnProgress != nil {
-		m.opt.OnProgress(Progress{Found: max(m.progress.Found, m.expected), Read: m.progress.Read, Bytes: m.progress.Bytes})
-	}
-}
-
-func (m *Mirror) handleRecursiveResult(r read, v *readResult) {
-	path := m.pathOf(r)
-	e := m.known.get(path)
-	e.pendingReads--
-	e.pass = m.pass
-	if r.kind == readChildren {
-		if v.code == model.CodeNoAuth && v.seq > e.seq {
-			e = m.apply(path, e, v)
-		}
-		m.storeOrForget(path, e)
-		m.addListing(r, v)
-		return
-	}
-	m.progress.Read++
-	m.progress.Bytes += int64(len(v.data))
-	if v.seq > e.seq {
-		e = m.apply(path, e, v)
-	}
-	m.storeOrForget(path, e)
-	previous := m.lastDataPath
-	m.lastDataPath = path
-	if r.guess.mayBeWrong(v) {
-		m.queue(read{path: model.ParentPath(r.path), kind: readChildren})
-	}
-	switch {
-	case e.rereadAfter > v.seq && e.pendingReads == 0:
-		m.queueDataRead(read{path: r.path})
-	case m.synced || v.stat.NumChildren == 0 || v.code != model.CodeOK:
-	case v.stat.NumChildren == 1 && m.foundGuessedChild(path, previous):
-	default:
-		if !m.visitGuessedPartitions(r.path, v) {
-			m.queue(read{path: r.path, kind: readChildren})
-		}
-		m.addExpected(path, int(v.stat.NumChildren))
-	}
-}
-
-// foundGuessedChild tells whether this pass has found the guessedChild of a znode. That was mostly read just
-// before it, so its path need not be put together.
-func (m *Mirror) foundGuessedChild(path, previous string) bool {
-	child, guess := guessedChild(path), previous
-	if child == "" {
-		return false
-	}
-	if rest, below := strings.CutPrefix(guess, path); !below || rest != child {
-		guess = path + child
-	}
-	e := m.known.get(guess)
-	return e.exists && e.pass == m.pass
-}
-
-// apply handles the data of a znode, and delivers it if it has changed.
-func (m *Mirror) apply(path string, e znodeState, v *readResult) znodeState {
-	was := e
-	e.seq, e.code, e.czxid, e.mzxid = v.seq, v.code, v.stat.Czxid, v.stat.Mzxid
-	e.exists = v.code != model.CodeNoNode
-	m.recordDenial(path, was.code, e.code)
-	switch {
-	case !e.exists:
-		if was.exists {
-			m.delivery.post(Change{Path: path, Deleted: true, Zxid: v.zxid})
-		}
-	case was.exists && was.code == e.code && was.czxid == e.czxid && was.mzxid == e.mzxid:
-	case v.code != model.CodeOK:
-		m.delivery.post(Change{Path: path, Err: &PathError{Op: "get", Path: m.joinChroot(path), Code: v.code}, Zxid: v.zxid})
-	default:
-		m.delivery.add(Change{Path: path, Data: v.data, Stat: v.stat, Zxid: v.zxid}, !was.exists)
-	}
-	return e
-}
-
-// finishPassIfDone ends a pass when all reads are answered. Znodes that the pass didn't visit
-// are gone.
-func (m *Mirror) finishPassIfDone() {
-	if m.synced || m.link == nil || m.bulk.busy() || len(m.listings) > 0 {
-		return
-	}
-	zxid := m.sess.zxid()
-	gone := m.known.paths(func(e znodeState) bool { return e.pass != m.pass })
-	slices.Sort(gone)
-	for _, path := range slices.Backward(gone) { // children before parents
-		present := m.known.get(path).exists
-		m.known.put(path, znodeState{})
-		if present {
-			m.delivery.post(Change{Path: path, Deleted: true, Zxid: zxid})
-		}
-	}
-	m.synced, m.first = true, false
-	m.watchdog.stop()
-	m.delivery.post(Change{Mark: Synced, Zxid: zxid})
 }

@@ -6,16 +6,21 @@ import (
 	"kstate/model"
 )
 
-// A listing holds the names of a znode's children that the mirror hasn't read yet. The read for each child is
-// built only when it is needed, because it takes five times as much memory as the name.
+// This file holds the ways in which a mirror visits a znode's children, that is, queues their reads.
+// With recursive watches, it guesses the partitions of a small topic, and otherwise lists the children
+// and visits them a few batches at a time. With one-shot watches, it visits them all at once.
+
+// A mirrorListing holds the names of a znode's children that the mirror hasn't visited yet. The read
+// for each child is built only when it is needed, because it takes five times as much memory as the name.
 type mirrorListing struct {
-	parent       string // with the chroot, and without a slash at its end
+	parent       string // with the chroot, and without a trailing slash
 	names        []string
-	guessedChild string // see guessedGrandchild
-	seq          uint64 // of the answer
+	guessedChild string // the child that each of these children probably has, as "/name", or ""
+	seq          uint64 // the sequence number of the response that listed them
 }
 
-// guessedGrandchild is the guessedChild that the children of a znode have, if Kafka has named them.
+// guessedGrandchild returns the child that Kafka creates under each of path's children, as "/name".
+// It returns "" if there is none.
 func guessedGrandchild(path string) string {
 	switch {
 	case path == model.TopicsPath:
@@ -26,69 +31,98 @@ func guessedGrandchild(path string) string {
 	return ""
 }
 
-// addExpected counts the children of a znode before they are listed, with the child that each probably has.
+// addExpected adds path's children, and the child that each probably has, to the estimated size of
+// the tree. This lets progress reports include znodes that haven't been listed yet.
 func (m *Mirror) addExpected(path string, children int) {
+	m.expectedZnodes += children
 	if guessedGrandchild(path) != "" {
-		children *= 2
+		m.expectedZnodes += children
 	}
-	m.expected += children
-	m.c.opt.reportFound(m.expected)
+	m.c.opt.reportFound(m.expectedZnodes)
 }
 
-// addListing notes the children in an answer for visitListed.
-func (m *Mirror) addListing(r read, v *readResult) {
-	if len(v.children) == 0 {
+// addListing saves the children that the read r has returned, for visitListed.
+func (m *Mirror) addListing(r read, res *readResult) {
+	if len(res.children) == 0 {
 		return
 	}
+
 	path := m.pathOf(r)
-	if m.listedNames += len(v.children); m.checkPlausible(model.ChildPath(path, v.children[0])) {
-		m.listings = append(m.listings, mirrorListing{strings.TrimSuffix(r.path, "/"), v.children, guessedGrandchild(path), v.seq})
+	m.listedNames += len(res.children)
+	m.detectEndlessTree(model.ChildPath(path, res.children[0]))
+	if m.treeIsEndless() {
+		return
 	}
+
+	m.listings = append(m.listings, mirrorListing{
+		parent:       strings.TrimSuffix(r.path, "/"),
+		names:        res.children,
+		guessedChild: guessedGrandchild(path),
+		seq:          res.seq,
+	})
 }
 
-// visitListed queues as many reads as could be sent at once.
+// visitListed visits listed children until as many reads are queued as could be sent at once.
 func (m *Mirror) visitListed() {
 	for len(m.listings) > 0 && m.bulk.wantsMore() {
-		l := &m.listings[0]
-		m.visitWithGuess(l.parent+"/"+l.names[0]+l.guessedChild, len(l.guessedChild), l.seq, 0)
+		listing := &m.listings[0]
+		deepestPath := listing.parent + "/" + listing.names[0] + listing.guessedChild
+		m.visitWithChild(deepestPath, listing.guessedChild, listing.seq, notGuessed)
+
 		m.listedNames--
-		if l.names = l.names[1:]; len(l.names) == 0 {
-			m.listings[0], m.listings = mirrorListing{}, m.listings[1:]
+		listing.names = listing.names[1:]
+		if len(listing.names) == 0 {
+			m.listings[0] = mirrorListing{} // release the names
+			m.listings = m.listings[1:]
 		}
 	}
+
 	if len(m.listings) == 0 {
-		m.listings = nil
+		m.listings = nil // release the array
 	}
 }
 
-// visitGuessedPartitions visits the partitions of a small topic. It returns false if the znode's children must be listed.
-func (m *Mirror) visitGuessedPartitions(parent string, v *readResult) bool {
-	path := m.pathOf(read{path: parent})
-	states := guessedStates(path, &v.stat)
-	for _, end := range states {
-		if !m.visitWithGuess(parent+end, len(stateChild), v.seq, guessBelow(&v.stat)) {
+// visitGuessedPartitions visits the children of the znode that r has read, if they are the partitions
+// of a small topic and so can be guessed. It returns false if the children must be listed instead.
+func (m *Mirror) visitGuessedPartitions(r read, res *readResult) bool {
+	path := m.pathOf(r)
+	stateSuffixes := guessedStates(path, &res.stat)
+	if stateSuffixes == nil {
+		return false
+	}
+
+	guess := guessBelow(&res.stat)
+	for _, suffix := range stateSuffixes {
+		// If the partition was visited before, no read is queued that could verify the guess.
+		queued := m.visitWithChild(r.path+suffix, stateChild, res.seq, guess)
+		if !queued {
 			return false
 		}
 	}
-	return states != nil && m.checkPlausible(path)
+
+	m.detectEndlessTree(path)
+	return !m.treeIsEndless()
 }
 
-// visitChildren visits the children in an answer at once, as one-shot watches need it.
-func (m *Mirror) visitChildren(path string, v *readResult) {
-	for _, name := range v.children {
+// visitChildren visits all the listed children of path at once. It is used with one-shot watches.
+func (m *Mirror) visitChildren(path string, res *readResult) {
+	for _, name := range res.children {
 		child := model.ChildPath(path, name)
-		if !m.checkPlausible(child) {
+		m.detectEndlessTree(child)
+		if m.treeIsEndless() {
 			return
 		}
-		m.visit(child, v.seq)
+		m.visit(child, res.seq)
 	}
 	m.c.opt.reportFound(m.progress.Found)
 }
 
-// checkPlausible tells whether the tree can still be real, with that znode. If not, the mirror gives up.
-func (m *Mirror) checkPlausible(path string) bool {
-	if m.endlessErr == nil {
-		m.endlessErr = m.c.checkTreeSize(path, max(m.known.count, m.listedNames)) // after the first pass, most are in both
+// detectEndlessTree makes the mirror give up if the tree is too large to be real, or if the newly
+// found path is too deep.
+func (m *Mirror) detectEndlessTree(path string) {
+	if m.treeIsEndless() {
+		return
 	}
-	return m.endlessErr == nil
+	// Don't add the two counts. After the first pass, most listed znodes are also known.
+	m.endlessErr = m.c.checkTreeSize(path, max(m.known.count, m.listedNames))
 }

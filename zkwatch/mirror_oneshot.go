@@ -6,101 +6,138 @@ import (
 	"kstate/model"
 )
 
-// This file follows a server that has no recursive watches.
+// This file implements a Mirror for servers older than ZooKeeper 3.6, which lack recursive watches.
+// Each read sets a one-shot watch on the znode's data or children. When a watch fires, the mirror
+// repeats that read, which sets the watch again.
+//
+// Events and results reach the mirror through separate queues, so it may handle them out of order.
+// Their sequence numbers (seq) show which one the server sent first.
 
-// expectedContent tells what Kafka keeps in a znode, and so what to watch: data, children, or both.
+// expectedContent reports whether Kafka keeps data, children or both in the znode at path. The
+// mirror watches only what is expected.
 func expectedContent(path string) (data, children bool) {
 	switch model.ParsePath(path).Kind {
-	case model.UnknownZnode, model.TopicZnode:
+	case model.UnknownZnode, model.TopicZnode, model.ConfigEntityZnode, model.DelegationTokenZnode, model.ACLZnode:
 		return true, true
-	case model.BrokersZnode, model.BrokerIDsZnode, model.TopicsZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode,
-		model.AdminZnode, model.DeleteTopicsZnode, model.IsrChangesZnode, model.LogDirEventsZnode, model.ConfigZnode,
-		model.ConfigTypeZnode, model.ConfigChangesZnode, model.ClusterZnode, model.RootZnode, model.ConsumersZnode:
+	case model.RootZnode, model.ClusterZnode, model.ConsumersZnode,
+		model.BrokersZnode, model.BrokerIDsZnode,
+		model.TopicsZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode,
+		model.AdminZnode, model.DeleteTopicsZnode, model.IsrChangesZnode, model.LogDirEventsZnode,
+		model.ConfigZnode, model.ConfigTypeZnode, model.ConfigChangesZnode:
 		return false, true
-	case model.ConfigEntityZnode, model.DelegationTokenZnode, model.ACLZnode:
-		return true, true
+	default:
+		return true, false
 	}
-	return true, false
 }
 
-// visitOneShot reads a znode and arms its watches. The root of a subtree may not exist yet,
-// and only exists can wait for that.
+func (m *Mirror) isRoot(path string) bool { return slices.Contains(m.roots, path) }
+
+// queueWatchedRead queues a read that sets a one-shot watch.
+func (m *Mirror) queueWatchedRead(path string, kind readKind) {
+	m.queueAt(path, read{kind: kind, watch: true})
+}
+
+// visitOneShot reads a znode and sets its watches.
 func (m *Mirror) visitOneShot(path string) {
-	if slices.Contains(m.roots, path) {
+	// The root of a subtree may not exist yet, and only exists can watch a missing znode.
+	if m.isRoot(path) {
 		m.markVisited(path)
-		m.queueAt(path, read{kind: readExists, watch: true})
+		m.queueWatchedRead(path, readExists)
 		return
 	}
 	m.readAndWatch(path)
 }
 
+// readAndWatch reads and watches whatever the znode is expected to have: data, children or both.
 func (m *Mirror) readAndWatch(path string) {
-	data, children := expectedContent(path)
 	m.progress.Found++
 	m.markVisited(path)
-	if data {
-		m.queueAt(path, read{kind: readData, watch: true})
+
+	hasData, hasChildren := expectedContent(path)
+	if hasData {
+		m.queueWatchedRead(path, readData)
 	}
-	if children {
-		m.queueAt(path, read{kind: readChildren, watch: true})
+	if hasChildren {
+		m.queueWatchedRead(path, readChildren)
 	}
 }
 
-// handleOneShotEvent reads again what has changed, which also arms the watch again.
-func (m *Mirror) handleOneShotEvent(n mirrorMessage) {
-	data, _ := expectedContent(n.path)
-	switch {
-	case n.watchKind == model.NodeDeleted:
-		e := m.known.get(n.path)
-		if n.seq > e.seq {
-			m.reportDeleted(n.path, e, n.seq, n.zxid)
+// handleOneShotEvent rereads the part of a znode that has changed, which also renews the watch.
+func (m *Mirror) handleOneShotEvent(event mirrorMessage) {
+	switch event.watchKind {
+	case model.NodeCreated:
+		m.readAndWatch(event.path)
+	case model.NodeDeleted:
+		m.handleOneShotDeletion(event)
+	case model.NodeChildrenChanged:
+		m.queueWatchedRead(event.path, readChildren)
+	default: // NodeDataChanged
+		if hasData, _ := expectedContent(event.path); hasData {
+			m.queueWatchedRead(event.path, readData)
+		} else {
+			m.queueWatchedRead(event.path, readExists) // its result leads to readAndWatch
 		}
-		// The watches are gone with it, even if a later answer has shown that it is back.
-		if back := max(e.rereadAfter, e.seq) > n.seq; back || slices.Contains(m.roots, n.path) {
-			m.visitOneShot(n.path)
-		}
-	case n.watchKind == model.NodeChildrenChanged:
-		m.queueAt(n.path, read{kind: readChildren, watch: true})
-	case n.watchKind == model.NodeCreated:
-		m.readAndWatch(n.path)
-	case data:
-		m.queueAt(n.path, read{kind: readData, watch: true})
-	default:
-		m.queueAt(n.path, read{kind: readExists, watch: true})
 	}
 }
 
-func (m *Mirror) handleOneShotResult(r read, v *readResult) {
+func (m *Mirror) handleOneShotDeletion(event mirrorMessage) {
+	z := m.known.get(event.path)
+	if event.seq > z.seq {
+		m.reportDeleted(event, z)
+	}
+
+	// The deletion has removed the znode's watches. Set them again if a later response has shown
+	// that the znode is back, or if it is a root, whose creation no parent's watch would report.
+	recreated := max(z.rereadAfter, z.seq) > event.seq
+	if recreated || m.isRoot(event.path) {
+		m.visitOneShot(event.path)
+	}
+}
+
+// handleOneShotResult applies the result of a read, and queues the reads that follow from it.
+func (m *Mirror) handleOneShotResult(r read, res *readResult) {
 	path := m.pathOf(r)
-	e := m.known.get(path)
-	e.pendingReads--
-	e.pass, e.watchesArmed = m.pass, e.watchesArmed && v.code != model.CodeNoNode
-	data, _ := expectedContent(path)
-	switch {
-	case r.kind == readExists && v.code == model.CodeOK:
-		// This read only waited for the root to exist.
-	case r.kind == readChildren && data && v.code == model.CodeOK:
-		// Another read gets the znode itself.
-	case r.kind == readChildren && v.dataLength > 0 && v.code == model.CodeOK:
-		// Unexpected data. The read needs its own watch: it may find a new znode of that name.
-		e.pendingReads++
-		m.bulk.add(read{path: r.path, watch: true})
-	case v.seq > e.seq:
-		e = m.apply(path, e, v)
+	found := res.code == model.CodeOK
+	missing := res.code == model.CodeNoNode
+
+	z := m.known.get(path)
+	z.pendingReads--
+	z.pass = m.pass
+	if missing {
+		z.watchesArmed = false
 	}
+
+	// Update the znode itself. If it has no data, the Stat from listing its children is enough.
+	hasData, _ := expectedContent(path)
+	switch {
+	case found && r.kind == readExists:
+		// This read only checked that the znode exists. It is read properly below.
+	case found && r.kind == readChildren && hasData:
+		// A separate read fetches the data.
+	case found && r.kind == readChildren && res.dataLength > 0:
+		// The znode unexpectedly has data, so fetch it. That read needs a watch of its own,
+		// because it may find a new znode of the same name.
+		z.pendingReads++
+		m.bulk.add(read{path: r.path, kind: readData, watch: true})
+	case res.seq > z.seq:
+		z = m.apply(path, z, res)
+	}
+	m.storeOrForget(path, z)
+
 	if r.kind != readExists {
 		m.progress.Read++
-		m.progress.Bytes += int64(len(v.data))
+		m.progress.Bytes += int64(len(res.data))
 	}
-	m.storeOrForget(path, e)
+
+	// Decide what to read next.
 	switch {
-	case r.kind == readExists && v.code == model.CodeOK:
+	case found && r.kind == readExists:
 		m.readAndWatch(path)
-	case r.kind != readExists && v.code == model.CodeNoNode && slices.Contains(m.roots, path):
-		m.queueAt(path, read{kind: readExists, watch: true})
-	case !e.exists && e.pendingReads == 0 && e.rereadAfter > e.seq:
-		m.readAndWatch(path)
-	case r.kind == readChildren && v.code == model.CodeOK:
-		m.visitChildren(path, v)
+	case missing && r.kind != readExists && m.isRoot(path):
+		m.queueWatchedRead(path, readExists) // wait for the root to be created again
+	case !z.exists && z.pendingReads == 0 && z.rereadAfter > z.seq:
+		m.readAndWatch(path) // a newer listing of its parent shows that the znode is back
+	case found && r.kind == readChildren:
+		m.visitChildren(path, res)
 	}
 }
