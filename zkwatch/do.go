@@ -173,10 +173,16 @@ func (d *callState) acceptOrFail(start, end int) bool {
 	var writes []model.Op
 	size := requestOverheadBytes
 	for _, op := range ops {
-		if op.Kind.Writes() {
+		isCheck := op.Kind == model.OpCheck
+		switch {
+		case op.Kind.Writes():
 			writes = append(writes, op)
-		} else if d.call.Atomic && op.Kind != model.OpCheck {
+		case d.call.Atomic && !isCheck:
 			d.c.opt.logf("%s: %s cannot be part of a transaction", d.call.Purpose, op.String())
+			d.setFailed(start, end, model.CodeBadArguments)
+			return false
+		case !d.call.Atomic && isCheck:
+			d.c.opt.logf("%s: %s must be part of a transaction", d.call.Purpose, op.String())
 			d.setFailed(start, end, model.CodeBadArguments)
 			return false
 		}
@@ -295,9 +301,10 @@ func (d *callState) newRequest(part *callPart) *clientRequest {
 		return newCreateRequest(path, op.Data, createFlags(op), d.acl(op.Path))
 	case model.OpSet:
 		return newSetRequest(path, op.Data, op.Version)
-	default:
+	case model.OpDelete:
 		return newDeleteRequest(path, op.Version)
 	}
+	panic("zkwatch: no request for an operation of kind " + op.Kind.String())
 }
 
 // appendMultiOps appends part's operations to ops, in the form that go-zookeeper's Multi takes.

@@ -139,6 +139,17 @@ func TestATransactionMayCheckAnotherZnode(t *testing.T) {
 	wantCodes(t, write(7), "BADVERSION RUNTIMEINCONSISTENCY")
 }
 
+func TestCheckOutsideATransactionChangesNothing(t *testing.T) {
+	l := newLab(t)
+	l.seed("/brokers/topics/orders")
+	c := l.connect(Options{Gate: Controller()})
+
+	check := model.Op{Kind: model.OpCheck, Path: "/brokers/topics/orders", Version: 0}
+	result := c.Do(call(check, exists(check.Path)))
+
+	wantCodes(t, result, "BADARGUMENTS OK")
+}
+
 func TestWritesLeaveInOrder(t *testing.T) {
 	l := newLab(t)
 	l.seed("/controller_epoch=1", "/brokers/topics")
