@@ -18,7 +18,7 @@ type targetAssignment struct {
 }
 
 // reassignmentResults holds an error code for each partition of a request. ErrNone means that the
-// reassignment has started.
+// reassignment has started, or is even complete.
 type reassignmentResults = map[model.TopicPartition]model.KafkaError
 
 // maybeBuildReassignment returns the assignment that moves a partition to the requested replicas or,

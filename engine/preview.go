@@ -261,7 +261,7 @@ func predictElectionError(
 		return code, why
 	}
 
-	// electable rejects unknown partitions, so partition is not nil from here on.
+	// checkElectable rejects unknown partitions, so partition is not nil from here on.
 	if partition.Unreadable != "" {
 		return model.ErrUnknownServerError, "its state znode cannot be read"
 	}
