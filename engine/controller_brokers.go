@@ -187,8 +187,7 @@ func (kc *controller) onBrokerStartup(started []int32) error {
 	}
 	if toDelete := kc.deletion.replicasOfQueuedTopics(replicas); len(toDelete) > 0 {
 		kc.logf(controllerLogger, model.Info,
-			"some replicas %v for topics scheduled for deletion are on the newly restarted brokers: "+
-				"signaling restart of topic deletion", toDelete)
+			"some replicas %v for topics scheduled for deletion are on the newly restarted brokers: signaling restart of topic deletion", toDelete)
 		err := kc.deletion.resumeDeletionForTopics(topicsOf(toDelete), "a broker with its replicas started")
 		if err != nil {
 			return err

@@ -194,8 +194,7 @@ func (kc *controller) initializeControllerContext() error {
 		}
 	}
 	kc.logf(controllerLogger, model.Info,
-		"currently active brokers in the cluster: [%s]; currently shutting brokers in the cluster: []; "+
-			"current list of topics in the cluster: %d",
+		"currently active brokers in the cluster: [%s]; currently shutting brokers in the cluster: []; current list of topics in the cluster: %d",
 		model.JoinIDs(kc.ctx.LiveOrShuttingDown()), len(topicNames))
 	return nil
 }

@@ -38,10 +38,7 @@ func (kc *controller) initializePartitionReassignments() error {
 	// A missing state znode makes every failover fail, so tell the operator how to get out of that.
 	if missing, ok := errors.AsType[*stateMissing](err); ok {
 		kc.logf(controllerLogger, model.Warn,
-			"the reassignment of %s in %s cannot be taken up, since %s does not exist: "+
-				"no controller can start, this one and the next ones, until a replica of it starts, "+
-				"or that topic znode is written without adding_replicas and removing_replicas; "+
-				"--fix half-deleted-topics passes over it",
+			"the reassignment of %s in %s cannot be taken up, since %s does not exist: no controller can start, this one and the next ones, until a replica of it starts, or that topic znode is written without adding_replicas and removing_replicas; --fix half-deleted-topics passes over it",
 			missing.tp, model.TopicPath(missing.tp.Topic), model.TopicPartitionStatePath(missing.tp))
 	}
 	return err
@@ -338,9 +335,7 @@ func (kc *controller) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderI
 			return nil, &stateMissing{tp}
 		}
 		if current.ControllerEpoch > kc.ctx.Epoch {
-			return nil, stateChangeFailedf("leader and isr path written by another controller: "+
-				"the current controller with epoch %d went through a soft failure "+
-				"and another controller was elected with epoch %d",
+			return nil, stateChangeFailedf("leader and isr path written by another controller: the current controller with epoch %d went through a soft failure and another controller was elected with epoch %d",
 				kc.ctx.Epoch, current.ControllerEpoch)
 		}
 

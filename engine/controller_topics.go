@@ -167,8 +167,7 @@ func (kc *controller) forgetDeletedOutside(topic string) {
 	}
 
 	if leftoverStates := countPartitionStates(kc.ctx.Topic(topic)); leftoverStates > 0 {
-		consequence := "if a topic with this name is created again, " +
-			"it has no leader until the controller moves to another broker (--fix ghost-states avoids that)"
+		consequence := "if a topic with this name is created again, it has no leader until the controller moves to another broker (--fix ghost-states avoids that)"
 		if kc.cfg.Fix.GhostStates {
 			consequence = "they are dropped when a topic of that name is created (--fix ghost-states)"
 		}
