@@ -32,7 +32,7 @@ func (w *explanationWriter) addReplicaTable(replicas []ReplicaVerdict) {
 func (r *ReplicaVerdict) tableRow() LineParts {
 	stopping := UnknownCell
 	if r.ShuttingDown != nil {
-		stopping = yesNoCell(*r.ShuttingDown)
+		stopping = YesNo(*r.ShuttingDown)
 	}
 
 	logDir := "ok"
@@ -47,12 +47,12 @@ func (r *ReplicaVerdict) tableRow() LineParts {
 		Down: !r.Live,
 		Cells: []string{
 			itoa(r.Broker),
-			yesNoCell(r.Live),
+			YesNo(r.Live),
 			stopping,
 			logDir,
-			yesNoCell(r.InISR),
-			yesNoCell(r.Clean),
-			yesNoCell(r.Unclean),
+			YesNo(r.InISR),
+			YesNo(r.Clean),
+			YesNo(r.Unclean),
 			r.State,
 			r.rolesCell(),
 		},
@@ -104,7 +104,7 @@ func (w *explanationWriter) addBalanceTable(brokers []BrokerBalance, balancingOf
 }
 
 func (b *BrokerBalance) tableRow(balancingOff bool) LineParts {
-	up := yesNoCell(b.Live)
+	up := YesNo(b.Live)
 	if b.Unknown {
 		up = UnknownCell
 	}
@@ -129,13 +129,6 @@ func (b *BrokerBalance) tableRow(balancingOff bool) LineParts {
 			balancer,
 		},
 	}
-}
-
-func yesNoCell(yes bool) string {
-	if yes {
-		return "yes"
-	}
-	return "no"
 }
 
 // addTable adds rows as a table with aligned columns. The first row is the header.
