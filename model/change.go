@@ -13,7 +13,8 @@ type Change struct {
 	Do     string `json:"do"`     // the action, such as "broker_down", "set" or "elect"
 	Broker int32  `json:"broker"` // the broker that is affected, or that sends a request or response
 
-	// These fields apply to the znode actions "create", "set" and "delete".
+	// These fields apply to the znode actions "create", "set" and "delete". The action
+	// "remove_logs" also uses Path, to name the topic by its znode.
 	Path string  `json:"path"`
 	Data *string `json:"data"` // the data to write; nil for null
 

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// This file holds the methods that change a partition in a Cluster. Each one fetches a modifiable
-// partition with editPartition, because a Cluster is copy-on-write. It also keeps the cluster's counts up to
-// date, usually by counting the old value with a delta of -1 and the new value with +1.
+// This file holds the methods that change a partition in a Cluster. They keep the cluster's counts
+// up to date, usually by counting the old value with a delta of -1 and the new value with +1.
 
 // PutPartitionState sets the state of tp and updates the partition counts.
 // Kafka: ControllerContext.putPartitionState.

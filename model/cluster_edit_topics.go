@@ -7,8 +7,6 @@ import (
 )
 
 // This file holds the methods that add topics to a Cluster, track their deletion and remove them.
-// A Cluster is copy-on-write, so a topic or partition must be fetched with editTopic or editPartition before
-// it is modified.
 
 // AddTopic marks the named topic as known, which corresponds to adding it to Kafka's allTopics set.
 func (c *Cluster) AddTopic(name string) {

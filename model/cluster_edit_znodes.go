@@ -9,9 +9,6 @@ import (
 // This file holds the methods for a Cluster that mirrors the znodes, as opposed to one that is a
 // controller's in-memory state. Such a cluster must follow whatever happens in ZooKeeper, so these
 // methods make changes that a controller doesn't.
-//
-// A Cluster is copy-on-write, so a topic or partition must be fetched with editTopic or editPartition before
-// it is modified.
 
 // PutTopicID records the ID found in a topic's znode. Pass zero if the znode has no ID. Unlike
 // SetTopicID, PutTopicID accepts a changed or duplicate ID, and it doesn't update the index that

@@ -1,8 +1,7 @@
 package model
 
 // This file holds the methods that record what brokers report about their replicas: failed
-// deletions and failed log directories. A Cluster is copy-on-write, so a partition must be fetched
-// with editPartition before it is modified.
+// deletions and failed log directories.
 
 // SetDeletionError records the error code that a broker returned when asked to delete replica r.
 // The code is used only in explanations and doesn't affect the replica's state. SetDeletionError

@@ -106,7 +106,7 @@ func (c *Candidate) Obstacle() string {
 type Verdict struct {
 	Strategy   Strategy
 	Leader     int32       // NoLeader if no replica could be elected
-	Unclean    bool        // the new leader isn't in the ISR, so records may be lost
+	Unclean    bool        // the new leader wasn't in the ISR, so records may be lost
 	Candidates []Candidate // the replicas, in the order in which they were considered
 
 	// New is the leader and ISR to write to ZooKeeper, or nil if no leader was elected. Its

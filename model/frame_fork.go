@@ -5,7 +5,7 @@ import "time"
 // A ForkOrigin records which cluster a lab (a simulated cluster) was copied from, and when.
 type ForkOrigin struct {
 	Source string // the original cluster's name, even for a copy of a copy
-	At     int64  // when the copy was made, in Unix milliseconds
+	At     int64  // the time of the copied state, in Unix milliseconds
 }
 
 // Time returns o.At formatted in UTC for display.
