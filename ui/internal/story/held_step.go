@@ -2,8 +2,9 @@ package story
 
 import "kstate/model"
 
-// MustDrop reports whether the pending step must be discarded because it is outdated. This applies only when
-// kstate controls a real cluster. A simulated cluster executes outdated steps, as Kafka would.
+// MustDrop reports whether the paused controller's next step must be discarded because it is
+// outdated, meaning that the cluster has changed and the step would now do harm. This applies only
+// when kstate controls a real cluster. A simulated cluster executes outdated steps, as Kafka would.
 func MustDrop(f *model.Frame) bool { return f.Outdated != nil && f.Mode == model.ControlMode }
 
 // LetsRun reports whether c resumes or steps a paused controller.
@@ -17,10 +18,10 @@ func LetsRun(c model.Command) bool {
 
 // EndsPause reports whether the slice holds exactly one command, and that command either executes
 // or discards the pending step.
-func EndsPause(act []model.Command) bool {
-	if len(act) != 1 {
+func EndsPause(commands []model.Command) bool {
+	if len(commands) != 1 {
 		return false
 	}
-	_, drops := act[0].(model.DropStep)
-	return drops || LetsRun(act[0])
+	_, drops := commands[0].(model.DropStep)
+	return drops || LetsRun(commands[0])
 }
