@@ -9,7 +9,7 @@ import (
 
 func TestARequestThatWasLeftBehindIsNotCalledDeleted(t *testing.T) {
 	var w Following
-	w.deletions.topics = map[string]*deletionRecords{"t": {}}
+	w.deletions.byTopic = map[string]*deletionMilestones{"t": {}}
 	f := &model.Frame{
 		Mode:      model.ObserveMode,
 		View:      state.NewCluster(state.DefaultConfig()).View(),

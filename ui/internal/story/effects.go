@@ -9,125 +9,159 @@ import (
 
 // Effects summarizes the ZooKeeper writes and broker requests in the records of one debugger step.
 // It keeps a bounded amount of detail, however large the step is.
+//
+// The debugger may run through leaders' ISR reports during a step without pausing for them (see
+// model.Record.Passed). Those reports are counted, but their writes and requests are left out.
 type Effects struct {
-	Origin   *model.Origin // of its first record; nil if that is not known
-	Inferred bool          // that record is
-	Writes   []Write       // one for each of the first znodes, in the order of their first writes
-	Unlisted int           // writes of other znodes
-	Sends    []Sends
-	Records  []*model.Record // the first ones
-	Total    int             // records
-	Reports  int             // ISR reports that the step passes; their effects are left out
+	Origin   *model.Origin // Kafka's call stack for the first record; nil if unknown
+	Inferred bool          // the first record was inferred
 
-	UnlistedRejected int
-	ReportsWrite     bool // one of those reports is written to ZooKeeper
+	Writes   []Write // one entry for each znode, in the order first written, up to a limit
+	Unlisted int     // number of writes to znodes beyond that limit
+	Sends    []Sends // one entry for each kind of broker request
 
-	lastReport uint64 // the event of the last one
+	Records []*model.Record // the step's first records, up to maxEffectRecords
+	Total   int             // number of records, including those beyond that limit
+	Reports int             // number of ISR reports that the step runs through
+
+	UnlistedRejected int  // how many of the unlisted writes ZooKeeper rejected
+	ReportsWrite     bool // at least one of the ISR reports writes to ZooKeeper
+
+	lastReportEvent uint64 // sequence number of the event for the last ISR report
 }
 
 // A Write summarizes a step's writes to one znode. It holds the znode as it was before the first
 // write, and the last operation applied to it.
 type Write struct {
 	model.ZnodeChange
-	Times    int
+	Times    int // how often the znode was written
 	Inferred bool
-	Failure  model.Code
-	Fenced   bool // the failure is that of the check of the controller's epoch
+	Failure  model.Code // the error from the last write
+	Fenced   bool       // the last write failed the check of the controller epoch
 }
 
+// IsRejected reports whether ZooKeeper rejected the last write to the znode.
 func (w Write) IsRejected() bool { return isRejection(w.Op.Kind, w.Failure) }
 
-// isRejection allows for Kafka deleting some znodes without checking that they exist.
+// isRejection reports whether code means that an operation was rejected. Deleting a missing znode
+// doesn't count, because Kafka deletes some znodes without checking that they exist.
 func isRejection(op model.OpKind, code model.Code) bool {
-	return code != model.CodeOK && (op != model.OpDelete || code != model.CodeNoNode)
+	alreadyDeleted := op == model.OpDelete && code == model.CodeNoNode
+	return code != model.CodeOK && !alreadyDeleted
 }
 
 // Sends summarizes a step's broker requests of one kind.
 type Sends struct {
 	Kind     model.RequestKind
-	Deletes  bool    // of StopReplica
-	Brokers  []int32 // sorted
-	Requests []*model.Send
-	Fewest   int // partitions in one request
-	Most     int
-	Origin   *model.Origin // of the first one; may be nil
+	Deletes  bool          // these are StopReplica requests that delete logs
+	Brokers  []int32       // the recipients, sorted
+	Requests []*model.Send // the first requests, up to maxEffectRequests
+
+	// Fewest and Most are the smallest and largest number of partitions in one request.
+	Fewest int
+	Most   int
+
+	Origin   *model.Origin // Kafka's call stack for the first request; nil if unknown
 	Inferred bool
 }
 
+// These limits bound the detail in Effects.
 const (
-	writesKept   = 40
-	requestsKept = 40
-	recordsKept  = 200
+	maxEffectWrites   = 40 // but see hasRoomFor
+	maxEffectRequests = 40
+	maxEffectRecords  = 200
 )
 
 // Add adds the step's next record to the summary.
-func (x *Effects) Add(r *model.Record) {
-	if r.Passed && r.EventSeq != x.lastReport {
-		x.lastReport = r.EventSeq
-		x.Reports++
-	}
-	if call, ok := r.Step.(*model.Call); ok && r.Passed && call.Writes() {
-		x.ReportsWrite = true
-	}
-	if r.Step == nil || r.Aside != 0 || r.Passed {
+func (e *Effects) Add(r *model.Record) {
+	if r.Passed {
+		e.addISRReport(r)
 		return
 	}
-	if x.Total == 0 {
-		x.Origin = r.Origin
-		x.Inferred = r.Inferred
+
+	// Skip inputs, and the steps of admin requests that run outside the event queue.
+	if r.Step == nil || r.Aside != 0 {
+		return
 	}
-	x.Total++
-	if len(x.Records) < recordsKept {
-		x.Records = append(x.Records, r)
+
+	if e.Total == 0 {
+		e.Origin = r.Origin
+		e.Inferred = r.Inferred
 	}
+	e.Total++
+	if len(e.Records) < maxEffectRecords {
+		e.Records = append(e.Records, r)
+	}
+
 	switch step := r.Step.(type) {
 	case *model.Call:
-		x.addWrites(r, step)
+		e.addWrites(r, step)
 	case *model.Send:
-		x.addSend(r, step)
+		e.addSend(r, step)
 	}
 }
 
-func (x *Effects) addWrites(r *model.Record, call *model.Call) {
+// addISRReport accounts for one of the records of an ISR report that the step runs through.
+func (e *Effects) addISRReport(r *model.Record) {
+	if r.EventSeq != e.lastReportEvent {
+		e.lastReportEvent = r.EventSeq
+		e.Reports++
+	}
+	if call, ok := r.Step.(*model.Call); ok && call.Writes() {
+		e.ReportsWrite = true
+	}
+}
+
+// addWrites adds the write operations in call, which is r's step.
+func (e *Effects) addWrites(r *model.Record, call *model.Call) {
 	if !call.Writes() {
 		return
 	}
-	listed := map[string]int{}
-	for i := range x.Writes {
-		listed[x.Writes[i].Op.Path] = i
+	indexByPath := map[string]int{}
+	for i := range e.Writes {
+		indexByPath[e.Writes[i].Op.Path] = i
 	}
+
 	for i, op := range call.Ops {
-		at, isListed := listed[op.Path]
-		switch {
-		case !op.Kind.Writes():
+		if !op.Kind.Writes() {
 			continue
-		case isListed:
-		case x.hasRoomFor(&op):
-			at = len(x.Writes)
-			listed[op.Path] = at
-			x.Writes = append(x.Writes, Write{ZnodeChange: ChangeOf(r, op)})
-		default:
-			x.Unlisted++
-			if isRejection(op.Kind, failureOf(r.Result, i)) {
-				x.UnlistedRejected++
+		}
+		failure := failureOf(r.Result, i)
+
+		index, isListed := indexByPath[op.Path]
+		if !isListed && !e.hasRoomFor(&op) {
+			e.Unlisted++
+			if isRejection(op.Kind, failure) {
+				e.UnlistedRejected++
 			}
 			continue
 		}
-		w := &x.Writes[at]
-		w.Op = ChangeOf(r, op).Op
+
+		change := ChangeOf(r, op)
+		if !isListed {
+			index = len(e.Writes)
+			indexByPath[op.Path] = index
+			e.Writes = append(e.Writes, Write{ZnodeChange: change})
+		}
+
+		w := &e.Writes[index]
+		w.Op = change.Op
 		w.Times++
 		w.Inferred = w.Inferred || r.Inferred
-		w.Failure = failureOf(r.Result, i)
+		w.Failure = failure
 		w.Fenced = r.Result != nil && i < len(r.Result.Ops) && r.Result.Ops[i].Check == model.CodeBadVersion
 	}
 }
 
-// hasRoomFor keeps places for the znodes that a deletion removes after those of its partitions.
-func (x *Effects) hasRoomFor(op *model.Op) bool {
-	if len(x.Writes) < writesKept {
+// hasRoomFor reports whether op's znode can be added to e.Writes.
+func (e *Effects) hasRoomFor(op *model.Op) bool {
+	if len(e.Writes) < maxEffectWrites {
 		return true
 	}
-	return op.Kind == model.OpDelete && len(x.Writes) < 2*writesKept && !IsBelowTopic(op.Path)
+
+	// A topic deletion removes the partitions' znodes first, and those may fill the list. Allow extra
+	// room for the znodes that it removes afterwards, such as the topic's own.
+	return op.Kind == model.OpDelete && len(e.Writes) < 2*maxEffectWrites && !IsBelowTopic(op.Path)
 }
 
 // IsBelowTopic reports whether path is one of the partition znodes under a topic's znode.
@@ -139,55 +173,68 @@ func IsBelowTopic(path string) bool {
 	return false
 }
 
-func failureOf(r *model.Result, op int) model.Code {
-	switch {
-	case r == nil:
-		return model.CodeOK
-	case op >= len(r.Ops):
-		return r.Code
-	case r.Ops[op].Check != model.CodeOK:
-		return r.Ops[op].Check
-	}
-	return r.Ops[op].Code
-}
-
-// ChangeOf returns the znode change made by op, which is one of the writes in record r. The result's Before
-// field holds the znode's previous contents. If those are unknown, Before.Err is set.
+// ChangeOf returns the znode change made by op, which is one of the writes in record r. The result's
+// Before field holds the znode's previous contents. If those are unknown, Before.Err is set.
 func ChangeOf(r *model.Record, op model.Op) model.ZnodeChange {
+	// If kstate observed the change, the record holds both the old and the new contents.
 	if r.Changed != nil {
-		if i := slices.IndexFunc(r.Changed.Changes, func(c model.ZnodeChange) bool { return c.Op.Path == op.Path }); i >= 0 {
+		i := slices.IndexFunc(r.Changed.Changes, func(c model.ZnodeChange) bool { return c.Op.Path == op.Path })
+		if i >= 0 {
 			return r.Changed.Changes[i]
 		}
 	}
+
 	if op.Kind == model.OpCreate {
 		return model.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Missing: true}}
 	}
-	if r.Before != nil && r.Before.Znodes != nil { // they may be ahead of the record, or behind it
-		was := r.Before.Znodes.Znode(op.Path)
-		isForecast := r.Position == 0
-		isOld := isForecast || op.Kind == model.OpDelete || !bytes.Equal(op.Data, was.Data)
-		if !was.Missing && (op.Version == was.Stat.Version || (op.Version == model.AnyVersion && isOld)) {
-			return model.ZnodeChange{Op: op, Before: was}
+	if r.Before != nil && r.Before.Znodes != nil {
+		if stored := r.Before.Znodes.Znode(op.Path); precedesWrite(&stored, &op, r) {
+			return model.ZnodeChange{Op: op, Before: stored}
 		}
 	}
 	return model.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Err: "it was not recorded"}}
 }
 
-func (x *Effects) addSend(r *model.Record, send *model.Send) {
-	kind := send.Request.Kind()
-	stop, _ := send.Request.(*model.StopReplicaRequest)
-	deletes := stop != nil && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
-	at := slices.IndexFunc(x.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
-	if at < 0 {
-		at = len(x.Sends)
-		x.Sends = append(x.Sends, Sends{Kind: kind, Deletes: deletes, Fewest: send.Request.Size(), Origin: r.Origin})
+// precedesWrite reports whether a znode that was stored with record r can be taken as the contents
+// that op replaced. The stored znodes may be ahead of the record or behind it.
+func precedesWrite(stored *model.Znode, op *model.Op, r *model.Record) bool {
+	if stored.Missing {
+		return false
 	}
-	s := &x.Sends[at]
+	if op.Version == stored.Stat.Version {
+		return true
+	}
+
+	// An unconditional write has no version to compare, so look for a sign that it isn't applied yet.
+	isForecast := r.Position == 0
+	notYetApplied := isForecast || op.Kind == model.OpDelete || !bytes.Equal(op.Data, stored.Data)
+	return op.Version == model.AnyVersion && notYetApplied
+}
+
+// addSend adds the broker request in send, which is r's step.
+func (e *Effects) addSend(r *model.Record, send *model.Send) {
+	kind := send.Request.Kind()
+	size := send.Request.Size()
+	deletes := deletesLogs(send)
+
+	i := slices.IndexFunc(e.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
+	if i < 0 {
+		i = len(e.Sends)
+		e.Sends = append(e.Sends, Sends{Kind: kind, Deletes: deletes, Fewest: size, Origin: r.Origin})
+	}
+
+	s := &e.Sends[i]
 	s.Brokers = withBroker(s.Brokers, send.Broker)
-	s.Fewest = min(s.Fewest, send.Request.Size())
-	s.Most = max(s.Most, send.Request.Size())
+	s.Fewest = min(s.Fewest, size)
+	s.Most = max(s.Most, size)
 	s.Inferred = s.Inferred || r.Inferred
-	if len(s.Requests) < requestsKept {
+	if len(s.Requests) < maxEffectRequests {
 		s.Requests = append(s.Requests, send)
 	}
+}
+
+// deletesLogs reports whether send is a StopReplica request that deletes at least one log.
+func deletesLogs(send *model.Send) bool {
+	stop, ok := send.Request.(*model.StopReplicaRequest)
+	return ok && slices.ContainsFunc(stop.Entries, func(entry model.StopReplicaEntry) bool { return entry.Delete })
 }

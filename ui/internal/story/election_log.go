@@ -7,130 +7,186 @@ import (
 )
 
 // An electionLog scans the history incrementally and groups its records into Elections.
+//
+// An election starts with a series of decisions (model.Elect), one for each partition. Its effects
+// follow: the ZooKeeper write, the state transitions and the requests to brokers. It ends when the
+// controller moves on to another round of decisions, phase of work, batch or event.
 type electionLog struct {
-	read int // how many records
-	all  []*Election
+	nextRecord int         // the first record that hasn't been read
+	elections  []*Election // oldest first
 }
 
-// update reads the new records. The requests have read them before.
+// update reads the new records in h, and forgets old elections whose records h has dropped. The
+// caller must update requests first.
 func (l *electionLog) update(h model.HistoryView, requests *requestLog) {
-	missed := h.First > l.read
-	for n := max(l.read, h.First); n < h.End(); n++ {
-		l.note(h, n, requests)
-		if e := l.newest(); e != nil && e.first == n {
-			r := requests.at(n)
-			e.Partial = missed
-			e.Incidental = r != nil && r.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy && e.writes == 0
+	// If the history has dropped records that were never read, an election that starts with the first
+	// step after the gap may have lost some of its decisions.
+	afterGap := h.First > l.nextRecord
+
+	for n := max(l.nextRecord, h.First); n < h.End(); n++ {
+		l.readRecord(h, n, requests)
+		if e := l.newest(); e != nil && e.firstRecord == n {
+			e.Partial = afterGap
+			e.Incidental = isPartOfReorder(e, requests.at(n)) && e.elected == 0
 		}
-		missed = missed && h.Record(n).Step == nil
+		if afterGap && h.Record(n).Step != nil {
+			afterGap = false
+		}
 	}
-	l.read = max(l.read, h.End())
+	l.nextRecord = max(l.nextRecord, h.End())
+
 	if e := l.newest(); e != nil {
 		e.takeResult(h)
 	}
-	for len(l.all) > 1 && l.all[1].first <= h.First {
-		l.all[0] = nil
-		l.all = l.all[1:]
+
+	for len(l.elections) > 1 && l.elections[1].firstRecord <= h.First {
+		l.elections[0] = nil // let it be garbage collected
+		l.elections = l.elections[1:]
 	}
 }
 
-// newest is nil if there is no election.
+// isPartOfReorder reports whether Kafka ran election e only because request r, which may be nil,
+// was reordering replicas. The election that is meant to change the leaders comes later.
+func isPartOfReorder(e *Election, r *Request) bool {
+	return r != nil && r.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy
+}
+
+// newest returns the latest election, or nil if there is none.
 func (l *electionLog) newest() *Election {
-	if len(l.all) == 0 {
+	if len(l.elections) == 0 {
 		return nil
 	}
-	return l.all[len(l.all)-1]
+	return l.elections[len(l.elections)-1]
 }
 
-// at is the last election that has begun at a record, or nil.
+// at returns the last election that started at or before record n, or nil.
 func (l *electionLog) at(n int) *Election {
-	if i := sort.Search(len(l.all), func(i int) bool { return l.all[i].first > n }); i > 0 {
-		return l.all[i-1]
+	started := sort.Search(len(l.elections), func(i int) bool { return l.elections[i].firstRecord > n })
+	if started == 0 {
+		return nil
 	}
-	return nil
+	return l.elections[started-1]
 }
 
-// withEffect is the election of which a record is an effect, or nil.
+// withEffect returns the election whose effects include record n, or nil.
 func (l *electionLog) withEffect(n int) *Election {
-	if e := l.at(n); e != nil && e.effect <= n && n <= e.last {
+	if e := l.at(n); e != nil && e.firstEffectRecord <= n && n <= e.lastEffectRecord {
 		return e
 	}
 	return nil
 }
 
-func (l *electionLog) note(h model.HistoryView, n int, requests *requestLog) {
-	r := h.Record(n)
-	if _, dropped := r.Input.(*model.StepDropped); dropped {
-		l.newest().end()
+// ongoing returns the election that can still take records, or nil if there is none.
+func (l *electionLog) ongoing() *Election {
+	if e := l.newest(); e != nil && !e.ended {
+		return e
 	}
-	if r.Step == nil || r.Aside != 0 {
-		return
-	}
-	e := l.newest()
-	if e != nil {
-		e.takeResult(h)
-	}
-	switch s := r.Step.(type) {
-	case *model.Elect:
-		if e == nil || e.over || e.effect != model.Now {
-			e = l.begin(n, s.Verdict.Strategy)
-		}
-		e.Inferred = e.Inferred || r.Inferred
-		choice := e.add(s)
-		if request := requests.at(n); request != nil && e.Count() <= runRead {
-			request.noteElection(e, choice)
-		}
-	case *model.OpenBatch, *model.Begin, *model.End:
-		e.end()
-	default:
-		if r.IsEffect() {
-			l.noteEffect(r, n)
-		}
+	return nil
+}
+
+// endOngoing ends the ongoing election, if there is one.
+func (l *electionLog) endOngoing() {
+	if e := l.ongoing(); e != nil {
+		e.ended = true
 	}
 }
 
-// end says that no more records belong to an election, which may be nil.
-func (e *Election) end() {
-	if e != nil {
-		e.over = true
+// start ends the ongoing election and adds a new one that starts at record n. The new election is a
+// retry if the ongoing one had version conflicts in its write.
+func (l *electionLog) start(n int, strategy model.Strategy) *Election {
+	previous := l.ongoing()
+	e := &Election{
+		Strategy:          strategy,
+		Gains:             map[int32]int{},
+		Retry:             previous != nil && previous.Conflicts > 0,
+		firstRecord:       n,
+		firstEffectRecord: model.Now,
+		writeRecord:       model.Now,
 	}
-}
 
-// begin adds an election. If it follows one in the same batch, it is a retry.
-func (l *electionLog) begin(n int, strategy model.Strategy) *Election {
-	e := &Election{Strategy: strategy, Gains: map[int32]int{}, first: n, effect: model.Now, write: model.Now}
-	if before := l.newest(); before != nil && !before.over && before.Conflicts > 0 {
-		e.Retry = true
-	}
-	l.newest().end()
-	l.all = append(l.all, e)
+	l.endOngoing()
+	l.elections = append(l.elections, e)
 	return e
 }
 
-func (l *electionLog) noteEffect(r *model.Record, n int) {
-	e := l.newest()
-	if e != nil && r.BeginsPhase && e.effect != model.Now {
-		e.end()
+// readRecord updates the log with record n.
+func (l *electionLog) readRecord(h model.HistoryView, n int, requests *requestLog) {
+	r := h.Record(n)
+	if _, dropped := r.Input.(*model.StepDropped); dropped {
+		l.endOngoing()
 	}
-	move, moves := r.Step.(*model.MovePartition)
-	elects := moves && move.To == model.OnlinePartition && move.From != model.NewPartition
-	if elects && (e == nil || e.over) && move.Leadership != nil { // Kafka's logs have only the outcome
-		e = l.begin(n, 0)
-		e.outcomeOnly = true
-	}
-	if e == nil || e.over {
+
+	// Skip inputs, and the steps of admin requests that run outside the event queue.
+	if r.Step == nil || r.Aside != 0 {
 		return
 	}
-	e.effect, e.last = min(e.effect, n), n
-	e.Inferred = e.Inferred || r.Inferred && r.IsTransition()
+
+	// Look for the result of the last write first, because it determines whether a retry follows.
+	if e := l.newest(); e != nil {
+		e.takeResult(h)
+	}
+
+	switch step := r.Step.(type) {
+	case *model.Elect:
+		e := l.ongoing()
+		if e == nil || e.hasEffects() {
+			e = l.start(n, step.Verdict.Strategy)
+		}
+		e.Inferred = e.Inferred || r.Inferred
+		choice := e.addDecision(step)
+
+		// A request lists only its first partitions, so don't search it for all of a large election.
+		if request := requests.at(n); request != nil && e.Count() <= maxRunRecords {
+			request.linkElection(e, choice)
+		}
+	case *model.OpenBatch, *model.Begin, *model.End:
+		l.endOngoing()
+	default:
+		if r.IsEffect() {
+			l.readEffect(r, n)
+		}
+	}
+}
+
+// readEffect adds r, which is record number n, to the election that it is an effect of, if any.
+func (l *electionLog) readEffect(r *model.Record, n int) {
+	if e := l.ongoing(); e != nil && e.hasEffects() && r.BeginsPhase {
+		l.endOngoing()
+	}
+
+	// A history built from Kafka's logs has no decisions. There, an election shows only in the
+	// transitions that give an existing partition a leader.
+	move, isMove := r.Step.(*model.MovePartition)
+	showsNewLeader := isMove && move.Leadership != nil &&
+		move.To == model.OnlinePartition && move.From != model.NewPartition
+
+	e := l.ongoing()
+	if e == nil {
+		if !showsNewLeader {
+			return
+		}
+		const unknownStrategy = 0
+		e = l.start(n, unknownStrategy)
+		e.outcomeOnly = true
+	}
+
+	e.firstEffectRecord = min(e.firstEffectRecord, n)
+	e.lastEffectRecord = n
+	if r.Inferred && r.IsTransition() {
+		e.Inferred = true
+	}
 	switch r.Step.(type) {
 	case *model.Call:
-		e.write = n
+		e.writeRecord = n
 	case *model.Send:
-		e.sent = true
+		e.sentRequests = true
 	}
-	if elects && e.outcomeOnly && move.Leadership != nil {
-		record := &move.Leadership.LeaderAndIsr
-		e.add(&model.Elect{TopicPartition: move.TopicPartition, Verdict: model.Verdict{Leader: record.Leader, New: record}})
+
+	if e.outcomeOnly && showsNewLeader {
+		outcome := &move.Leadership.LeaderAndIsr
+		e.addDecision(&model.Elect{
+			TopicPartition: move.TopicPartition,
+			Verdict:        model.Verdict{Leader: outcome.Leader, New: outcome},
+		})
 	}
 }

@@ -9,146 +9,196 @@ import (
 // A Following tracks the controller's progress across the whole cluster. It can also track one
 // topic in particular, called the followed topic. It supplies the data for the state diagrams, the
 // deletion queue and the Step view.
+//
+// The operator can choose the followed topic. Otherwise Update follows a topic while it is being
+// deleted, and returns to the whole cluster when the controller turns to other work.
 type Following struct {
-	Cluster   Story
-	own       Story // of the followed topic; its topic is empty if there is none
+	Cluster    Story // the phases of work in the whole cluster
+	topicStory Story // the phases that concern the followed topic; its Topic is empty if there is none
+
 	deletions deletionLog
 	elections electionLog
 	requests  requestLog
 
-	chosen  bool // by the operator, so a new deletion does not take its place
-	existed bool // the followed topic, in a frame of the present
-	queued  int  // deletionLog.queued at the last frame
+	operatorChose bool // the operator chose what to follow, so a new deletion doesn't replace it
+	topicExisted  bool // a frame of the present has contained the followed topic
+	deletionsSeen int  // deletions.queuedCount as of the last frame
 }
 
-func (w *Following) Topic() string { return w.own.Topic }
+// Topic returns the followed topic, or "" if there is none.
+func (w *Following) Topic() string { return w.topicStory.Topic }
 
 // Story returns the followed topic's story, or the cluster's if no topic is followed.
 func (w *Following) Story() *Story {
 	if w.Topic() == "" {
 		return &w.Cluster
 	}
-	return &w.own
+	return &w.topicStory
 }
 
 // Follow starts following the given topic, or the whole cluster if the name is "". Pass true as the
 // last argument if the operator selected the topic. This stops Update from switching to another
 // topic when a deletion starts.
-func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
-	w.chosen = chosen
+func (w *Following) Follow(f *model.Frame, topic string, operatorChose bool) {
+	w.operatorChose = operatorChose
 	if topic != w.Topic() {
-		w.tell(topic, 0)
+		w.resetTopicStory(topic, 0)
 	}
-	if x := w.deletions.topics[topic]; x != nil && x.first > w.own.From { // what came before is not part of the deletion
-		w.tell(topic, x.first)
+
+	// If the topic has a deletion, leave out whatever happened before that.
+	if deletion := w.deletions.byTopic[topic]; deletion != nil && deletion.firstRecord > w.topicStory.From {
+		w.resetTopicStory(topic, deletion.firstRecord)
 	}
+
 	if topic != "" {
-		w.own.update(f.History, &w.elections)
+		w.topicStory.update(f.History, &w.elections)
 	}
-	w.existed = w.existed || f.Past == nil && f.Cluster().KnowsTopic(topic)
+	if !w.topicExisted && f.Past == nil {
+		w.topicExisted = f.Cluster().KnowsTopic(topic)
+	}
 }
 
 // Requested returns the history record number at which the followed topic's deletion begins, or 0
 // if no deletion is being followed.
 func (w *Following) Requested() int {
-	if x := w.deletions.topics[w.Topic()]; x != nil && x.first >= w.own.From {
-		return x.requested
+	if deletion := w.deletions.byTopic[w.Topic()]; deletion != nil && deletion.firstRecord >= w.topicStory.From {
+		return deletion.requestRecord
 	}
-	return w.own.From
+	return w.topicStory.From
 }
 
 // Vanished reports whether the followed topic has disappeared from ZooKeeper. It can be true only
 // while kstate is observing another controller, because kstate may never learn the steps of that
 // controller's deletions.
 func (w *Following) Vanished(f *model.Frame) bool {
-	return w.existed && f.Mode.Beside() && f.Past == nil && !f.Cluster().KnowsTopic(w.Topic())
+	return w.topicExisted && f.Mode.Beside() && f.Past == nil && !f.Cluster().KnowsTopic(w.Topic())
 }
 
 // AwaitDeletion starts following a topic whose deletion is about to be requested.
 func (w *Following) AwaitDeletion(f *model.Frame, topic string) {
 	if !f.Cluster().IsQueued(topic) {
-		w.tell(topic, f.History.End())
+		w.resetTopicStory(topic, f.History.End())
 	}
 	w.Follow(f, topic, false)
 }
 
-func (w *Following) tell(topic string, from int) {
-	w.existed = w.existed && topic == w.Topic()
-	w.own = Story{Topic: topic, From: from}
+// resetTopicStory makes topic the followed topic, with an empty story that starts at firstRecord.
+func (w *Following) resetTopicStory(topic string, firstRecord int) {
+	if topic != w.Topic() {
+		w.topicExisted = false
+	}
+	w.topicStory = Story{Topic: topic, From: firstRecord}
 }
 
 // Restart discards everything read so far, in preparation for a new history. The followed topic is
 // kept in case the new cluster also has it.
 func (w *Following) Restart() {
-	*w = Following{own: Story{Topic: w.Topic()}, chosen: w.chosen && w.Topic() != ""}
+	*w = Following{
+		topicStory:    Story{Topic: w.Topic()},
+		operatorChose: w.operatorChose && w.Topic() != "",
+	}
 }
-
-// lingerMillis is for how long a deletion that has ended stays on the screen, if something else happens.
-const lingerMillis = 10_000
 
 // Update reads the new records in f. When a topic deletion starts, Update begins following that
 // topic. It doesn't switch if the operator has chosen another topic or is viewing the past.
 func (w *Following) Update(f *model.Frame) {
-	if f.Past == nil && f.History.End() < w.Cluster.read { // another history
+	// A history only grows, so one that ends earlier than before must be a different history.
+	if f.Past == nil && f.History.End() < w.Cluster.nextRecord {
 		w.Restart()
 	}
+
+	// The order matters: elections refer to requests, and phases refer to elections.
 	w.requests.update(f.History)
 	w.elections.update(f.History, &w.requests)
 	w.Cluster.update(f.History, &w.elections)
+
 	w.deletions.update(f.History)
-	if x := w.deletions.underWay(w.Topic()); x != nil && isCancelled(f, w.Topic()) {
+	if w.deletions.underWay(w.Topic()) != nil && isDeletionCancelled(f, w.Topic()) {
 		w.deletions.abandon(w.Topic())
 	}
-	w.Follow(f, w.Topic(), w.chosen)
-	began, v := w.deletions.queued != w.queued, f.Cluster()
-	w.queued = w.deletions.queued
-	first, waiting := v.TopicsToBeDeleted.After("")
+
+	// Bring the followed topic's story up to date before deciding whether to keep following it.
+	w.Follow(f, w.Topic(), w.operatorChose)
+	w.switchTopicIfNeeded(f)
+}
+
+// switchTopicIfNeeded changes the followed topic as deletions start, stall and end.
+func (w *Following) switchTopicIfNeeded(f *model.Frame) {
+	deletionStarted := w.deletions.queuedCount != w.deletionsSeen
+	w.deletionsSeen = w.deletions.queuedCount
+
+	v := f.Cluster()
+	keepsChoice := w.operatorChose && v.KnowsTopic(w.Topic())
+	firstQueued, anyQueued := v.TopicsToBeDeleted.After("")
 	switch {
-	case began && f.Past == nil && !(w.chosen && v.KnowsTopic(w.Topic())):
-		w.Follow(f, w.deletions.newest, false)
-	case slices.Contains(w.deletions.abandoned, w.Topic()):
+	case deletionStarted && f.Past == nil && !keepsChoice:
+		w.Follow(f, w.deletions.lastQueuedTopic, false)
+	case slices.Contains(w.deletions.justAbandoned, w.Topic()):
 		w.Follow(f, "", false)
-	case w.Topic() == "" && waiting && !w.chosen && !w.givesWay(f, first):
-		w.Follow(f, first, false)
-	case w.isOver(f):
+	case w.Topic() == "" && anyQueued && !w.operatorChose && !w.isDeletionSuperseded(f, firstQueued):
+		w.Follow(f, firstQueued, false)
+	case w.isDoneWithTopic(f):
 		w.Follow(f, "", false)
 	}
-	if !w.chosen && w.givesWay(f, w.Topic()) {
+
+	if !w.operatorChose && w.isDeletionSuperseded(f, w.Topic()) {
 		w.Follow(f, "", false)
 	}
 }
 
-// isOver tells that the followed topic is gone, and the controller has turned to something else.
-func (w *Following) isOver(f *model.Frame) bool {
+// lingerMillis is how long a finished deletion stays on the screen while an observed controller
+// does other work.
+const lingerMillis = 10_000
+
+// isDoneWithTopic reports whether the followed topic is gone and the controller has moved on.
+func (w *Following) isDoneWithTopic(f *model.Frame) bool {
 	if w.Topic() == "" || f.Past != nil || f.View == nil || f.View.KnowsTopic(w.Topic()) {
 		return false
 	}
-	if w.deletions.topics[w.Topic()] == nil || len(w.own.Phases) == 0 { // there is nothing to tell about it
+
+	// With no deletion to show, leave the topic as soon as kstate's own controller is idle.
+	phases := w.topicStory.Phases
+	if w.deletions.byTopic[w.Topic()] == nil || len(phases) == 0 {
 		return f.Controller.Self && f.At == nil
 	}
-	acts := (&model.Record{Step: f.At}).IsEffect()
-	lingered := f.Now-w.own.Phases[len(w.own.Phases)-1].At > lingerMillis
-	return acts && f.Run == model.Paused || w.Cluster.changed > w.own.changed && (lingered || !f.Mode.Beside())
+
+	// The controller has moved on if it is paused just before it changes something else.
+	next := model.Record{Step: f.At}
+	if next.IsEffect() && f.Run == model.Paused {
+		return true
+	}
+
+	otherTopicChanged := w.Cluster.lastMemberRecord > w.topicStory.lastMemberRecord
+	lingered := f.Now-phases[len(phases)-1].At > lingerMillis
+	return otherTopicChanged && (lingered || !f.Mode.Beside())
 }
 
-// givesWay tells that the deletion of a topic is blocked, and that a later request has the controller's attention. A
-// broker's return does not count, as the deletion may go on with it.
-func (w *Following) givesWay(f *model.Frame, topic string) bool {
+// isDeletionSuperseded reports whether a topic's deletion is blocked and the controller has turned
+// to a later request, which should be shown instead.
+func (w *Following) isDeletionSuperseded(f *model.Frame, topic string) bool {
 	v := f.Cluster()
-	isHalted := v.TopicsIneligibleForDeletion.Has(topic) || FoundAbout(f.Attention, topic).Waits != nil
-	if f.Past != nil || !v.IsQueued(topic) || !isHalted {
+	isBlocked := v.TopicsIneligibleForDeletion.Has(topic) || FoundAbout(f.Attention, topic).Waits != nil
+	if f.Past != nil || !v.IsQueued(topic) || !isBlocked {
 		return false
 	}
-	r, x := w.Request(f), w.deletions.topics[topic]
+
+	r := w.Request(f)
 	switch {
-	case r == nil || r.Kind == OtherWork || r.Kind == BrokerStarts:
+	case r == nil || r.Kind == OtherWork:
 		return false
-	case r.Kind == BrokerFails && r.Brokers == nil: // until the registrations are read, it may be a start
+	case r.Kind == BrokerStarts:
+		// The broker's return may unblock the deletion.
+		return false
+	case r.Kind == BrokerFails && r.Brokers == nil:
+		// Until the controller has read the registrations, this may turn out to be a broker's start.
 		return false
 	case r.Kind == ChangesISRs:
+		// An ISR change doesn't displace a followed topic, but it keeps a blocked one from returning.
 		return w.Topic() == ""
 	}
-	return x == nil || r.First > max(x.first, x.blocked)
+
+	deletion := w.deletions.byTopic[topic]
+	return deletion == nil || r.First > max(deletion.firstRecord, deletion.blockedRecord)
 }
 
 // Election returns the election to display for frame f, or nil if there is none. This is the latest
@@ -159,10 +209,12 @@ func (w *Following) Election(f *model.Frame) *Election {
 	if e == nil || e.Incidental || w.FollowsDeletion(f) {
 		return nil
 	}
-	if r := w.Request(f); r != nil && e.first >= r.First {
+
+	if r := w.Request(f); r != nil {
+		if e.firstRecord < r.First {
+			return nil
+		}
 		return e
-	} else if r != nil {
-		return nil
 	}
 	if last, next := w.Cluster.Around(f); last.Election == e || next.Election == e {
 		return e
@@ -172,70 +224,16 @@ func (w *Following) Election(f *model.Frame) *Election {
 
 // FollowsDeletion reports whether the followed topic is being deleted or has been deleted.
 func (w *Following) FollowsDeletion(f *model.Frame) bool {
-	return w.Topic() != "" && (w.own.From > 0 || f.Cluster().IsQueued(w.Topic()))
+	storyStartsAtDeletion := w.topicStory.From > 0
+	return w.Topic() != "" && (storyStartsAtDeletion || f.Cluster().IsQueued(w.Topic()))
 }
 
 // Unqueued returns the followed topic's deletion if the topic is not in the controller's deletion
 // queue. This is the case before the topic is queued and after it leaves the queue. The result is a
 // one-element slice in that case, and nil otherwise.
 func (w *Following) Unqueued(f *model.Frame) []Deletion {
-	if x, ok := w.Deletion(f, w.Topic()); ok && !f.Cluster().IsQueued(x.Topic) {
-		return []Deletion{x}
+	if d, ok := w.Deletion(f, w.Topic()); ok && !f.Cluster().IsQueued(d.Topic) {
+		return []Deletion{d}
 	}
 	return nil
 }
-
-// Census returns the number of partitions and replicas in each state for topic, or for the whole
-// cluster if topic is "".
-func (w *Following) Census(f *model.Frame, topic string) Census {
-	if a := f.Attention; f.OnStandby() && topic == "" && a != nil && a.View != nil && a.Unknown == "" {
-		// The controller's memory is empty, but the findings come with what the znodes show.
-		return Census{partitions: a.View.PartitionCounts, replicas: a.View.ReplicaCounts, Known: true}
-	}
-	if f.View == nil || f.Unaware() {
-		return Census{}
-	}
-	if topic == "" {
-		c := Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
-		c.doubted = f.View.DoubtedDeletions.Len() > 0
-		w.undoInferred(f, &w.Cluster, &c)
-		return c
-	}
-	isOfLogs := f.Past != nil && f.Past.NoZnodes // which have states of their own
-	if x, ok := w.Deletion(f, topic); ok && (x.Census.Known || !isOfLogs) {
-		return x.Census
-	}
-	if t := f.View.Topic(topic); f.View.KnowsTopic(topic) {
-		c := Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
-		if topic == w.Topic() {
-			w.undoInferred(f, &w.own, &c)
-		}
-		return c
-	}
-	return Census{Known: true}
-}
-
-// undoInferred takes back what the znodes of a past moment are ahead of its steps. The steps of another controller are
-// inferred after its writes were seen. The view has a deletion's states of that moment already.
-func (w *Following) undoInferred(f *model.Frame, s *Story, c *Census) {
-	if f.Past == nil || !f.Mode.Beside() || s.seen == 0 || f.History.Record(f.Past.Record).Step == nil {
-		return
-	}
-	_, next := s.Around(f)
-	first := s.Done(f)
-	for i := first; i < min(len(s.Phases), first+maxUndone) && s.Phases[i].seen == s.Phases[first].seen; i++ {
-		p := &s.Phases[i]
-		if i == first {
-			p = &next
-		}
-		topic := p.Member.Subject.Topic
-		x := w.deletions.topics[topic]
-		isOfDeletion := x != nil && x.first <= p.First && p.First <= x.deleted
-		if !isOfDeletion && !f.View.InferredDeletions.Has(topic) {
-			c.Undo(p.Edges...)
-		}
-	}
-}
-
-// maxUndone limits the work of a frame.
-const maxUndone = 1000

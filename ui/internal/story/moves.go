@@ -1,5 +1,9 @@
 package story
 
+// This file adds up state transitions ("moves") for the state diagrams. Each total is returned in a
+// Phase, whose Edges count the transitions that were made and whose Refusals count those that failed.
+// An episode (model.Episode) is the history's summary of one controller event or outside change.
+
 import (
 	"slices"
 	"sort"
@@ -8,70 +12,94 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// LastMoves returns the most recent event that tried to change the state of a partition or replica, along with the
-// event's transitions, both those that were made and those that failed. The first result is nil if there is no such event in the recent history.
+// maxEpisodesSearched limits the work that LastMoves does for one frame.
+const maxEpisodesSearched = 500
+
+// LastMoves returns the most recent event that tried to change the state of a partition or replica,
+// along with the event's transitions, both those that were made and those that failed. The first
+// result is nil if there is no such event in the recent history.
 //
 // A broker's response to a replica deletion request is attributed to the event that sent the
 // request, even if other events came in between.
-func LastMoves(all model.Episodes) (cause *model.Episode, moves Phase) {
-	const searched = 500 // limits the work of a frame
-	for i := all.Len() - 1; i >= max(0, all.Len()-searched); i-- {
-		e := all.At(i)
+func LastMoves(episodes model.Episodes) (cause *model.Episode, moves Phase) {
+	var lastResponse *model.Episode
+	for i := episodes.Len() - 1; i >= max(0, episodes.Len()-maxEpisodesSearched); i-- {
+		e := episodes.At(i)
 		attempted := transitionsOf(e)
-		_, isAnswer := e.Event.(*model.TopicDeletionStopReplicaResponseReceived)
-		asks := slices.ContainsFunc(attempted.Edges, func(x EdgeCount) bool { return x.To.Replica == model.ReplicaDeletionStarted })
-		isUnrelated := cause != nil && !isAnswer && !asks
-		isEmpty := attempted.Edges == nil && attempted.Refusals == nil
-		if isEmpty || isUnrelated {
+		if attempted.Edges == nil && attempted.Refusals == nil {
 			continue
 		}
-		moves.Include(&attempted)
-		if !isAnswer {
+
+		// Collect the responses, and keep looking for the event that sent the requests.
+		if _, isResponse := e.Event.(*model.TopicDeletionStopReplicaResponseReceived); isResponse {
+			moves.Include(&attempted)
+			if lastResponse == nil {
+				lastResponse = e
+			}
+			continue
+		}
+
+		if lastResponse == nil || slices.ContainsFunc(attempted.Edges, startsReplicaDeletion) {
+			moves.Include(&attempted)
 			return e, moves
 		}
-		if cause == nil {
-			cause = e
-		}
 	}
-	return cause, moves
+	return lastResponse, moves
 }
+
+func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.ReplicaDeletionStarted }
 
 // MainEvent summarizes the controller event in which request r made its last state transition. It
 // returns the phase that contains that transition, but its Edges and Refusals cover the whole
 // event. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
 // is false if the transition isn't in the history.
-func (w *Following) MainEvent(f *model.Frame, r *Request) (last Phase, ok bool) {
-	if r == nil || r.lastMove <= f.History.First {
-		return last, false
+func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok bool) {
+	if r == nil || r.lastTransitionRecord <= f.History.First {
+		return Phase{}, false
 	}
+	record := r.lastTransitionRecord
+
 	phases := w.Cluster.Phases
-	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= r.lastMove })
-	episode := f.History.Episodes.Search(r.lastMove+1) - 1
-	for episode >= 0 && f.History.Episodes.At(episode).Last < r.lastMove { // a remark that was made during the event
-		episode--
+	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= record })
+	episode := episodeContaining(f.History.Episodes, record)
+	if i == len(phases) || episode == nil {
+		return Phase{}, false
 	}
-	if i == len(phases) || episode < 0 {
-		return last, false
+
+	attempted := transitionsOf(episode)
+	summary = phases[i]
+	summary.Edges = attempted.Edges
+	summary.Refusals = attempted.Refusals
+	return summary, true
+}
+
+// episodeContaining returns the last episode that spans the given record number, or nil.
+func episodeContaining(episodes model.Episodes, record int) *model.Episode {
+	// The last episode to start before the record isn't always the one. A note that was added to the
+	// history in the middle of an event has an episode of its own.
+	for i := episodes.Search(record+1) - 1; i >= 0; i-- {
+		if e := episodes.At(i); e.Last >= record {
+			return e
+		}
 	}
-	last = phases[i]
-	attempted := transitionsOf(f.History.Episodes.At(episode))
-	last.Edges = attempted.Edges
-	last.Refusals = attempted.Refusals
-	return last, true
+	return nil
 }
 
 // transitionsOf returns an episode's transitions in the Edges and Refusals of a Phase.
 func transitionsOf(e *model.Episode) (attempted Phase) {
-	for _, x := range e.Effects {
-		t, ok := graph.TransitionOf(x.Step)
-		count := EdgeCount{Edge: t.Edge, N: x.Count}
-		switch {
-		case !ok:
+	for _, effect := range e.Effects {
+		t, ok := graph.TransitionOf(effect.Step)
+		if !ok {
 			continue
+		}
+
+		count := EdgeCount{Edge: t.Edge, N: effect.Count}
+		switch {
 		case !t.Refused:
 			attempted.Edges = append(attempted.Edges, count)
 		case t.NoLeader != "" && e.Leaders() != 0:
-			// A change of leaders reorders replicas first, and a reorder is not meant to elect anybody.
+			// An election found no leader during a leader change. That isn't a failure, because such
+			// a change reorders replicas first, and a reorder isn't meant to elect anybody.
 		default:
 			attempted.Refusals = withEdges(attempted.Refusals, []EdgeCount{count}, 1)
 		}

@@ -7,74 +7,103 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// An Outlook summarizes the transitions that an upcoming step will make and any data loss that it
-// could cause.
+// An Outlook summarizes the transitions that an upcoming debugger step will make and any data loss
+// that it could cause. Create one with NewOutlook, and pass each of the step's records to Count.
 type Outlook struct {
-	Phases          int   // that it begins or goes on with
-	Moves           Phase // has all its edges
-	TopicMoves      Phase // has those of the followed topic
-	DeletesTopic    bool  // it tells a broker to delete a log of a topic that is being deleted
-	ErasesOffsets   bool  // it removes a partition, whose committed offsets the brokers then erase
-	Elects          bool  // it writes the result of an election
-	ElectsUncleanly bool  // it writes a leader that is not in the ISR
+	Phases     int   // number of phases that the step starts or continues
+	Moves      Phase // totals of all the step's transitions
+	TopicMoves Phase // totals of the transitions in the topic that the dashboard follows
 
-	topic        string
-	view         *model.View     // before the step
-	queued       map[string]bool // the topics that the step itself queues for deletion
-	chose        bool            // the next write is that of an election
-	choseUnclean bool            // the next write is that of an unclean election
+	DeletesTopic    bool // the step tells a broker to delete a log of a topic that is being deleted
+	ErasesOffsets   bool // it removes a partition, whose committed offsets the brokers then erase
+	Elects          bool // it writes the result of an election
+	ElectsUncleanly bool // it writes a leader that is not in the ISR
+
+	followedTopic string
+	viewBefore    *model.View     // the controller's state before the step
+	queuedByStep  map[string]bool // the topics that the step itself queues for deletion
+
+	// An election's decisions precede its write, so these say what the next write will contain.
+	choseLeader        bool
+	choseUncleanLeader bool
 }
 
 // NewOutlook returns an empty Outlook for the next step after frame f.
 func (w *Following) NewOutlook(f *model.Frame) Outlook {
-	o := Outlook{topic: w.Topic(), view: f.Cluster(), queued: map[string]bool{}}
+	o := Outlook{followedTopic: w.Topic(), viewBefore: f.Cluster(), queuedByStep: map[string]bool{}}
+
+	// The controller may be paused between an election's decisions and its write.
 	if e := w.elections.newest(); e.isNext(f) {
-		o.chose = e.Elected() > 0
-		o.choseUnclean = e.Tally[model.ChangesUncleanly] > 0
+		o.choseLeader = e.Elected() > 0
+		o.choseUncleanLeader = e.Tally[model.ChangesUncleanly] > 0
 	}
 	return o
 }
 
-// Count adds the step's next record to the outlook. If the record is a transition, it is counted the given
-// number of times, because one record in a forecast may stand for several similar transitions.
+// Count adds the step's next record to the outlook. If the record is a transition, it is counted the
+// given number of times, because one record in a forecast may stand for several similar transitions.
 func (o *Outlook) Count(r *model.Record, times int) {
+	// Skip admin requests that run outside the event queue, and ISR reports that the step runs through.
 	if r.Aside != 0 || r.Passed {
 		return
 	}
+
+	// The step's first effect counts even if it only continues a phase.
 	if r.BeginsPhase || (o.Phases == 0 && r.IsEffect()) {
 		o.Phases++
 	}
-	if t, moves := graph.TransitionOf(r.Step); moves && t.Refused {
-		o.Moves.addRefusal(t, times)
-		if t.Subject.Topic == o.topic {
-			o.TopicMoves.addRefusal(t, times)
-		}
-	} else if moves {
-		o.Moves.add(t, times)
-		if t.Subject.Topic == o.topic {
-			o.TopicMoves.add(t, times)
-		}
-		o.ErasesOffsets = o.ErasesOffsets || t.To.Partition == model.NonExistentPartition
+	if t, ok := graph.TransitionOf(r.Step); ok {
+		o.countTransition(t, times)
 	}
-	switch s := r.Step.(type) {
+
+	switch step := r.Step.(type) {
 	case *model.Mark:
-		if s.Set == model.ToBeDeleted {
-			o.queued[s.Topic] = true
+		if step.Set == model.ToBeDeleted {
+			o.queuedByStep[step.Topic] = true
 		}
 	case *model.Elect:
-		o.chose = o.chose || s.Verdict.Leader != model.NoLeader
-		o.choseUnclean = o.choseUnclean || s.Verdict.Unclean
+		if step.Verdict.Leader != model.NoLeader {
+			o.choseLeader = true
+		}
+		if step.Verdict.Unclean {
+			o.choseUncleanLeader = true
+		}
 	case *model.Call:
-		o.Elects = o.Elects || (o.chose && s.Writes())
-		o.ElectsUncleanly = o.ElectsUncleanly || (o.choseUnclean && s.Writes())
+		if step.Writes() {
+			o.Elects = o.Elects || o.choseLeader
+			o.ElectsUncleanly = o.ElectsUncleanly || o.choseUncleanLeader
+		}
 	case *model.Send:
-		if stop, ok := s.Request.(*model.StopReplicaRequest); ok && slices.ContainsFunc(stop.Entries, o.deletesTopic) {
+		stop, ok := step.Request.(*model.StopReplicaRequest)
+		if ok && slices.ContainsFunc(stop.Entries, o.deletesTopicLog) {
 			o.DeletesTopic = true
 		}
 	}
 }
 
-// deletesTopic is false for the old replica of a reassignment, whose records have been copied.
-func (o *Outlook) deletesTopic(e model.StopReplicaEntry) bool {
-	return e.Delete && (o.queued[e.Topic] || o.view.IsQueued(e.Topic))
+// countTransition adds t to the totals the given number of times. A failed transition is counted
+// as a refusal only, so it doesn't raise Phase.Count.
+func (o *Outlook) countTransition(t graph.Transition, times int) {
+	isFollowed := t.Subject.Topic == o.followedTopic
+	if t.Refused {
+		o.Moves.addRefusal(t, times)
+		if isFollowed {
+			o.TopicMoves.addRefusal(t, times)
+		}
+		return
+	}
+
+	o.Moves.addMember(t, times)
+	if isFollowed {
+		o.TopicMoves.addMember(t, times)
+	}
+	if t.To.Partition == model.NonExistentPartition {
+		o.ErasesOffsets = true
+	}
+}
+
+// deletesTopicLog reports whether an entry deletes a log as part of a topic deletion. A reassignment
+// also deletes the logs of old replicas, but their records have been replicated elsewhere.
+func (o *Outlook) deletesTopicLog(entry model.StopReplicaEntry) bool {
+	return entry.Delete && (o.queuedByStep[entry.Topic] || o.viewBefore.IsQueued(entry.Topic))
 }

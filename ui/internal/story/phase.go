@@ -11,68 +11,81 @@ import (
 // (model.EffectGrain). It is one of the following:
 //   - a batch of transitions to the same state, with their writes and requests
 //   - a leader election
-//   - a series of changes to the order of replicas
+//   - a series of changes to the order of replicas, each of which is called a reorder
 //   - a standalone write or batch of requests
 //   - the addition of topics to the deletion queue
+//
+// The members of a phase are the partitions or replicas that it tries to move to another state, or
+// the topics that it adds to or removes from the deletion queue. A phase that only writes or sends
+// requests has no members.
 type Phase struct {
-	First, Last int   // its records
-	At          int64 // of the last one, ms since 1970
-	Kind        phaseKind
-	Inferred    bool
-	Rest        bool // it is what is left of an election or a reorder that has begun
-	Aside       bool // it is not about the topic that is followed, so its sentence says about which
+	First, Last int         // numbers of its first and last records in the history
+	At          int64       // time of its last record, in Unix milliseconds
+	Kind        queueChange // whether topics enter or leave the deletion queue
 
-	// Its members are partitions, replicas or topics. A phase of only writes or requests has none.
-	Member  graph.Transition // the first one; without an edge if topics are queued or deleted
-	Count   int
-	Others  int         // members of other topics than the followed one; they are not in Count
-	Edges   []EdgeCount // none if they were refused
-	Brokers []int32     // of replicas, sorted; nil if not known
-	Topic   string      // empty if there are several
+	Inferred bool // kstate deduced the phase by observing another controller
+	Rest     bool // this is the remainder of a phase that is already under way
+	Aside    bool // the phase is about a topic other than the one that the dashboard follows
 
-	Refusals []EdgeCount     // the transitions that have failed
-	Refused  []model.Replica // the first of their members
+	// The members. In the story of one topic, members from other topics appear only in Others.
+	Member  graph.Transition // the first member and its transition, whose Edge is zero for a topic
+	Count   int              // number of members
+	Others  int              // number of members from other topics
+	Edges   []EdgeCount      // the transitions that succeeded
+	Brokers []int32          // the brokers of the member replicas, sorted; nil if unknown
+	Topic   string           // the topic of all the members; empty if there are several topics
 
-	// Conflicts are the partitions whose state znode had changed when the phase last wrote it (BADVERSION). Kafka
-	// records no failed transition for these. It reads the znodes again and retries in the next phase.
+	Refusals []EdgeCount     // the transitions that failed
+	Refused  []model.Replica // the members whose transitions failed; a long list is cut short
+
+	// Conflicts are the partitions whose state znode had changed when the phase last wrote it
+	// (BADVERSION). Kafka records no failed transition for these. It reads the znodes again and
+	// retries in the next phase.
 	Conflicts []model.TopicPartition
 
-	Effect   model.Step // the write, request or answer that it begins with; nil if it begins with a member
-	Writes   bool       // it writes to ZooKeeper
-	Failure  model.Code // of its last write
-	Requests Requests
-	Reported bool      // it is the first phase after a leader's report of its ISRs
-	Reorders int       // partitions whose replicas it puts into another order
-	Election *Election // nil if it is none
+	// Effect is the write, request or response that starts the phase. It is nil if the phase starts
+	// with a member instead.
+	Effect model.Step
 
-	seen int // how many changes of znodes an observer had seen before it
+	Writes   bool       // the phase writes to ZooKeeper
+	Failure  model.Code // the first error from its last write
+	Requests Requests
+	Reported bool      // this is the first phase of an event that handles a leader's ISR report
+	Reorders int       // number of partitions whose replicas it reorders
+	Election *Election // the election that it carries out, or nil
+
+	znodeChanges int // number of znode changes that kstate had observed when the phase started
 }
 
 // Requests counts broker requests, indexed by model.RequestKind.
 type Requests [model.StopReplicaKind + 1]int
 
+// An EdgeCount is the number of transitions from one state to another.
 type EdgeCount struct {
 	graph.Edge
 	N int
 }
 
-// A phaseKind marks a phase in which topics enter or leave the deletion queue. It is zero for all
-// other phases.
-type phaseKind struct{ Queued, Deleted bool }
+// A queueChange marks a phase in which topics enter the deletion queue (Queued) or leave it
+// (Deleted). It is zero for all other phases.
+type queueChange struct{ Queued, Deleted bool }
 
-// memberOf is what a record adds to the members of a phase. ok is false if it adds none.
-func memberOf(r *model.Record) (t graph.Transition, kind phaseKind, ok bool) {
-	t, ok = graph.TransitionOf(r.Step)
+// memberOf returns the member that record r adds to a phase. ok is false unless r is a transition
+// or a change to the deletion queue.
+func memberOf(r *model.Record) (member graph.Transition, change queueChange, ok bool) {
+	member, ok = graph.TransitionOf(r.Step)
 	if ok {
-		return t, kind, true
+		return member, queueChange{}, true
 	}
+
 	mark, ok := r.Step.(*model.Mark)
 	if !ok || mark.Set != model.ToBeDeleted {
-		return t, kind, false
+		return graph.Transition{}, queueChange{}, false
 	}
-	return topicMember(mark.Topic), phaseKind{Queued: mark.On, Deleted: !mark.On}, true
+	return topicMember(mark.Topic), queueChange{Queued: mark.On, Deleted: !mark.On}, true
 }
 
+// topicMember represents a whole topic as a member: a transition of its partition 0 with no edge.
 func topicMember(topic string) graph.Transition {
 	return graph.Transition{Subject: model.Replica{TopicPartition: model.TP(topic, 0), Broker: model.NoBroker}}
 }
@@ -80,8 +93,8 @@ func topicMember(topic string) graph.Transition {
 // InPhase reports whether record r is part of a phase. This is true of state transitions, changes
 // to the deletion queue and records for which IsEffect is true.
 func InPhase(r *model.Record) bool {
-	_, _, member := memberOf(r)
-	return member || r.IsEffect()
+	_, _, isMember := memberOf(r)
+	return isMember || r.IsEffect()
 }
 
 // Exists reports whether p describes any work. It returns false for the zero Phase.
@@ -91,17 +104,30 @@ func (p *Phase) Exists() bool { return p.Count > 0 || p.Effect != nil }
 // deletion queue changes or standalone writes and requests.
 func (p *Phase) Moves() bool { return p.Member.Edge != graph.Edge{} }
 
-// add counts n members that are alike.
-func (p *Phase) add(t graph.Transition, n int) {
-	p.Count += n
-	if p.Count == n {
-		p.Member, p.Topic = t, t.Subject.Topic
+// accepts reports whether a member with the given topic and queue change can join p. The history may
+// still start a new phase for it (see model.Record.BeginsPhase).
+func (p *Phase) accepts(topic string, change queueChange) bool {
+	// A topic leaves the deletion queue in the phase that deletes its znodes.
+	if call, ok := p.Effect.(*model.Call); ok && change.Deleted {
+		return call.DeletedTopic() == topic
+	}
+	return change == p.Kind
+}
+
+// addMember counts n members that make the same transition as t.
+func (p *Phase) addMember(t graph.Transition, n int) {
+	if p.Count == 0 {
+		p.Member = t
+		p.Topic = t.Subject.Topic
 	} else if p.Topic != t.Subject.Topic {
 		p.Topic = ""
 	}
+	p.Count += n
+
 	if t.Subject.Broker != model.NoBroker {
 		p.Brokers = withBroker(p.Brokers, t.Subject.Broker)
 	}
+
 	if t.Refused {
 		p.addRefusal(t, n)
 	} else if t.Edge != (graph.Edge{}) {
@@ -109,13 +135,13 @@ func (p *Phase) add(t graph.Transition, n int) {
 	}
 }
 
-// refusedKept is more replicas than a grid shows.
-const refusedKept = 1000
+// maxRefusedMembers limits the growth of Phase.Refused. It is more than a grid of replicas can show.
+const maxRefusedMembers = 1000
 
-// addRefusal counts n failed transitions that are alike.
+// addRefusal counts n transitions that failed in the same way as t.
 func (p *Phase) addRefusal(t graph.Transition, n int) {
 	p.Refusals = withEdges(p.Refusals, []EdgeCount{{t.Edge, n}}, 1)
-	if len(p.Refused) < refusedKept {
+	if len(p.Refused) < maxRefusedMembers {
 		p.Refused = append(p.Refused, t.Subject)
 	}
 }
@@ -131,9 +157,10 @@ func (p *Phase) Include(other *Phase) {
 // any edge whose count is no longer positive.
 func (p *Phase) AddEdges(edges []EdgeCount, sign int) { p.Edges = withEdges(p.Edges, edges, sign) }
 
-func withEdges(counts, more []EdgeCount, sign int) []EdgeCount {
-	for _, e := range more {
-		i := slices.IndexFunc(counts, func(x EdgeCount) bool { return x.Edge == e.Edge })
+// withEdges is like AddEdges for any list of counts. It modifies counts and returns the updated list.
+func withEdges(counts, edges []EdgeCount, sign int) []EdgeCount {
+	for _, e := range edges {
+		i := slices.IndexFunc(counts, func(c EdgeCount) bool { return c.Edge == e.Edge })
 		if i < 0 {
 			i = len(counts)
 			counts = append(counts, EdgeCount{Edge: e.Edge})
@@ -147,10 +174,10 @@ func withEdges(counts, more []EdgeCount, sign int) []EdgeCount {
 	return counts
 }
 
-// withBroker adds a broker to a sorted set.
+// withBroker adds a broker to a sorted set and returns the updated set.
 func withBroker(set []int32, id int32) []int32 {
-	if at, found := slices.BinarySearch(set, id); !found {
-		return slices.Insert(set, at, id)
+	if i, found := slices.BinarySearch(set, id); !found {
+		return slices.Insert(set, i, id)
 	}
 	return set
 }
@@ -165,11 +192,13 @@ func (p *Phase) Intent() model.Intent {
 }
 
 // isReorder reports whether a step changes the order of a partition's replicas, and nothing else.
-func isReorder(s model.Step) bool {
-	call, ok := s.(*model.Call)
-	return ok && call.Intent != nil && call.Intent.Is != nil && onlyOrderDiffers(*call.Intent.Was, *call.Intent.Is)
-}
+func isReorder(step model.Step) bool {
+	call, ok := step.(*model.Call)
+	if !ok || call.Intent == nil || call.Intent.Is == nil {
+		return false
+	}
 
-func onlyOrderDiffers(was, is model.ReplicaAssignment) bool {
-	return !was.IsBeingReassigned() && !is.IsBeingReassigned() && !slices.Equal(was.Replicas, is.Replicas)
+	// Adding or removing a replica takes a reassignment, so any other difference is one of order.
+	before, after := call.Intent.Was, call.Intent.Is
+	return !before.IsBeingReassigned() && !after.IsBeingReassigned() && !slices.Equal(before.Replicas, after.Replicas)
 }

@@ -1,185 +1,81 @@
 package story
 
-import (
-	"slices"
-
-	"kstate/model"
-)
+import "kstate/model"
 
 // A RequestKind classifies the controller's work by its trigger, such as a reassignment request or
 // a broker failure.
 type RequestKind uint8
 
 const (
-	OtherWork    RequestKind = iota // such as a new topic or a new controller; a deletion has its own type
-	Elects                          // an election alone
-	MovesLeaders                    // a named leader, a balance, a drain or a restore: reorders, then elections
-	Reassigns
-	BrokerKilled // in the lab, until its session expires
-	BrokerFails
-	BrokerShutsDown
-	BrokerStarts
-	ChangesISRs
-	Abandons // one of the others
+	OtherWork       RequestKind = iota // such as a new topic or a failover; for deletions, see Deletion
+	Elects                             // a leader election on its own
+	MovesLeaders                       // a leader change, such as a drain: reorders replicas, then elects
+	Reassigns                          // a partition reassignment
+	BrokerKilled                       // a simulated broker was killed, and its session has yet to expire
+	BrokerFails                        // a broker's registration has disappeared
+	BrokerShutsDown                    // a controlled shutdown
+	BrokerStarts                       // a broker has registered
+	ChangesISRs                        // leaders report that replicas have joined or left their ISRs
+	Abandons                           // the operator has cancelled another request
 )
 
 // A Request is a unit of controller work, such as draining a broker or handling its failure. It may
-// span several controller events.
+// span several controller events. It is what the dashboard names as the controller's current job,
+// and need not be a request in Kafka's protocol.
 type Request struct {
-	Kind    RequestKind
-	First   int         // its first record
-	At      int64       // of its first work, ms since 1970; 0 before that
-	Queued  int64       // when its first event was, ms since 1970
-	Cause   model.Event // its first event; nil if it begins with a remark
-	What    string      // of a change of leaders: drain broker 1
-	Brokers []int32     // that fail, stop or start, or whose ISRs change; sorted, and nil if not known yet
-	Leaves  bool        // they leave ISRs
+	Kind   RequestKind
+	First  int   // number of its first record in the history
+	At     int64 // when its work started, in Unix milliseconds; 0 until then
+	Queued int64 // when its first event was queued, in Unix milliseconds
 
-	// Partitions are the first ones that it is about, with those of Kafka's own topics last. Count is how many there
-	// are at least.
+	Cause model.Event // its first event; nil if it starts with a note in the history instead
+	What  string      // describes a leader change, as in "drain broker 1"; empty for other requests
+
+	// Brokers lists the brokers that fail, stop or start, or that join or leave ISRs. It is sorted,
+	// and is nil until they are known.
+	Brokers []int32
+	Leaves  bool // the brokers leave ISRs instead of joining them
+
+	// Partitions lists the first few affected partitions, with those of Kafka's internal topics last.
+	// Count is a lower bound on the number of affected partitions.
 	Partitions []*Partition
 	Count      int
 
-	// Records, or model.Now while there is none.
-	end    int // the first of the next request
-	closed int // the remark that ends a change of leaders, or where a broker that shuts down is gone
+	// These record numbers are model.Now, which is later than any record, until the record exists.
+	nextRequestRecord int // the first record of the next request
+	closingRecord     int // the note that ends a leader change, or the exit of a broker that shuts down
 
-	lastAt    int64     // of its last step
-	lastMove  int       // the record of its last transition; 0 if it has had none
-	moves     int       // partitions whose reassignment has begun
-	reorders  []int     // the records that have reordered a partition
-	rejected  []int     // those of them that ZooKeeper has rejected
-	toReorder int       // how many the batches so far have asked for
-	spare     Partition // absorbs updates for a partition that is not kept
+	lastStepAt           int64 // in Unix milliseconds; ignores the handling of ISR reports
+	lastTransitionRecord int   // 0 if there has been no transition
+	reassignmentsStarted int
+
+	// A reorder is a write that changes the order of one partition's replicas.
+	reorderRecords         []int
+	rejectedReorderRecords []int // the reorders that ZooKeeper rejected
+	reordersRequested      int   // the total in all batches so far
+
+	overflow Partition // absorbs updates to a partition for which Partitions has no room
 }
 
 // Reordered returns the progress of a request that changes leaders by reordering replicas. The
 // first result is the number of partitions reordered as of frame f. The second is the number of
 // partitions for which a reordering has been requested so far.
-func (r *Request) Reordered(f *model.Frame) (n, of int) {
-	return countBefore(r.reorders, f.Moment()), r.toReorder
+func (r *Request) Reordered(f *model.Frame) (done, requested int) {
+	return countBefore(r.reorderRecords, f.Moment()), r.reordersRequested
 }
 
 // RejectedReorders returns how many of the request's replica reorders ZooKeeper has rejected as of frame f.
-func (r *Request) RejectedReorders(f *model.Frame) int { return countBefore(r.rejected, f.Moment()) }
-
-// A Task is one stage of a Request.
-type Task uint8
-
-const (
-	noTask Task = iota
-	Reorders
-	TakesOffline // partitions
-	ElectsLeaders
-	StopsReplicas
-	AwaitsExit // of a broker
-	Announces  // a broker to the others
-	StartsReplicas
-	AddsReplicas
-	Copies
-	SwitchesOver
-	RemovesReplicas
-)
-
-var tasksByKind = map[RequestKind][]Task{
-	MovesLeaders:    {Reorders, ElectsLeaders},
-	Reassigns:       {AddsReplicas, Copies, SwitchesOver, RemovesReplicas},
-	BrokerFails:     {TakesOffline, ElectsLeaders, StopsReplicas},
-	BrokerShutsDown: {ElectsLeaders, AwaitsExit, StopsReplicas},
-	BrokerStarts:    {Announces, StartsReplicas, ElectsLeaders},
+func (r *Request) RejectedReorders(f *model.Frame) int {
+	return countBefore(r.rejectedReorderRecords, f.Moment())
 }
 
-// Tasks returns the request's stages in order, or nil if its kind has none. A standalone election
-// uses ElectionStage instead.
-func (r *Request) Tasks() []Task { return tasksByKind[r.Kind] }
+// isLeaderChange reports whether r was announced as a leader change by a note in the history. Its
+// kind is then MovesLeaders, or Elects if it turns out to need no reorders.
+func (r *Request) isLeaderChange() bool { return r.What != "" }
 
-// taskOf is the stage to which a phase belongs, or noTask if it only goes on with the one before.
-func (r *Request) taskOf(p *Phase) Task {
-	if r.Kind == Reassigns {
-		return reassignmentTask(p)
-	}
-	switch to := p.Member.To; {
-	case !p.Exists():
-	case p.Reorders > 0, p.Intent().Is != nil:
-		return Reorders
-	case p.Election != nil, to.Partition == model.OnlinePartition:
-		return ElectsLeaders
-	case r.Kind == BrokerShutsDown: // its followers are stopped, and it gets its answer
-		return AwaitsExit
-	case to.Partition == model.OfflinePartition:
-		return TakesOffline
-	case to.Replica == model.OnlineReplica:
-		return StartsReplicas
-	case to.Replica == model.OfflineReplica:
-		return StopsReplicas
-	}
-	return noTask
-}
-
-// Kafka: KafkaController.onPartitionReassignment, phases A and B.
-func reassignmentTask(p *Phase) Task {
-	switch intent, to := p.Intent(), p.Member.To.Replica; {
-	case intent.Is != nil && intent.Is.IsBeingReassigned(), to == model.NewReplica:
-		return AddsReplicas
-	case intent.ISRs != nil:
-		return Copies
-	case p.Election != nil, to == model.OnlineReplica:
-		return SwitchesOver
-	case intent.Is != nil && intent.Was.IsBeingReassigned(), to != model.NoReplicaState:
-		return RemovesReplicas
-	}
-	return noTask
-}
-
-// Awaited returns the stage in which r is waiting for something outside the controller, for example
-// for new replicas to catch up. It returns noTask if r is finished. Call it only when the
-// controller has no work to do for r.
-func (r *Request) Awaited(f *model.Frame) Task {
-	v := f.Cluster()
-	moving := func(p *Partition) bool { return v.Assignment(p.TopicPartition).IsBeingReassigned() }
-	switch {
-	case r.Kind == MovesLeaders && r.closed >= f.Moment():
-		return ElectsLeaders
-	case r.Kind == BrokerShutsDown && r.closed >= f.Moment():
-		return AwaitsExit
-	case r.Kind != Reassigns:
-	case slices.ContainsFunc(r.Partitions, moving), r.Count > len(r.Partitions) && v.ReassigningCount() > 0:
-		return Copies
-	}
-	return noTask
-}
-
-// phasesSearched is how far Stage looks back for a phase that shows the stage.
-const phasesSearched = 16
-
-// Stage returns the index in r.Tasks of the stage in progress as of frame f, or len(r.Tasks()) if r
-// is finished.
-func (w *Following) Stage(f *model.Frame, r *Request) int {
-	s, tasks := &w.Cluster, r.Tasks()
-	last, next := s.Around(f)
-	aftermath := r.Kind != Reassigns && next.Intent().ISRs != nil
-	goesOn := next.Exists() && next.First < r.end && !aftermath || f.Past == nil && w.requests.isRunning(f, r)
-	begun := last.Exists() && last.First >= r.First
-	switch {
-	case !goesOn && !begun && r.Kind == MovesLeaders && !f.Mode.Beside() && r.closed >= f.Moment():
-		return 0
-	case !goesOn && r.Awaited(f) == noTask:
-		return len(tasks)
-	case !goesOn:
-		return slices.Index(tasks, r.Awaited(f))
-	case r.Kind == BrokerShutsDown && r.closed < f.Moment():
-		return slices.Index(tasks, StopsReplicas)
-	}
-	at := slices.Index(tasks, r.taskOf(&next))
-	done := s.Done(f)
-	for i := done - 1; at < 0 && i >= max(0, done-phasesSearched) && s.Phases[i].First >= r.First; i-- {
-		at = slices.Index(tasks, r.taskOf(&s.Phases[i]))
-	}
-	if at < 0 && r.Kind == MovesLeaders && r.Cause != nil && r.Cause.State() == model.StateManualLeaderBalance { // it was interrupted
-		return slices.Index(tasks, ElectsLeaders)
-	}
-	return max(at, 0)
-}
+// isClosed reports whether a leader change has ended, or a broker that shuts down has exited, as of
+// frame f.
+func (r *Request) isClosed(f *model.Frame) bool { return r.closingRecord < f.Moment() }
 
 // Request returns the request to display for frame f, or nil if the history has none. This is the
 // request that the controller is working on, is about to start or has most recently finished.
@@ -188,23 +84,149 @@ func (w *Following) Request(f *model.Frame) *Request {
 	if r == nil {
 		r = w.requests.at(f.Moment())
 	}
-	if r != nil && r.What == "" && r.First < w.Cluster.term && f.Mode.Beside() && f.Past == nil {
-		return nil // the new controller's first steps have not been inferred, and may never be
-	}
-	if f.Past != nil || f.At != nil && !reportsISRs(f) {
+	if f.Past != nil {
 		return r
 	}
-	killed := &Request{Kind: BrokerKilled, First: f.Moment()}
-	if r != nil && r.Kind == ChangesISRs && (r.Leaves || r.Brokers == nil) {
-		killed = &Request{Kind: BrokerKilled, First: r.First, At: r.At, Partitions: r.Partitions, Count: r.Count}
+
+	// Don't show a request from before an observed failover, unless it is a leader change. kstate
+	// hasn't inferred the new controller's first steps, and may never do so.
+	if r != nil && !r.isLeaderChange() && r.First < w.Cluster.epochStartRecord && f.Mode.Beside() {
+		return nil
 	}
-	for _, b := range f.Brokers {
-		if b.State == model.BrokerKilled {
-			killed.Brokers = append(killed.Brokers, b.ID)
+
+	// The controller doesn't notice a killed broker until its session expires. Show the kill in the
+	// meantime, unless the controller is busy with something other than ISR reports.
+	if f.At == nil || isHandlingISRReport(f) {
+		if killed := killedBrokersRequest(f, r); killed != nil {
+			return killed
 		}
 	}
-	if killed.Brokers != nil {
-		return killed
-	}
 	return r
+}
+
+// killedBrokersRequest returns a request that stands for the killed brokers in f, or nil if there are
+// none. latest is the request that it would replace on the screen, and may be nil.
+func killedBrokersRequest(f *model.Frame, latest *Request) *Request {
+	var brokers []int32
+	for _, b := range f.Brokers {
+		if b.State == model.BrokerKilled {
+			brokers = append(brokers, b.ID)
+		}
+	}
+	if brokers == nil {
+		return nil
+	}
+	killed := &Request{Kind: BrokerKilled, First: f.Moment(), Brokers: brokers}
+
+	// Leaders may already be dropping the brokers from their ISRs. Show that as part of the kill.
+	if latest != nil && latest.Kind == ChangesISRs && (latest.Leaves || latest.Brokers == nil) {
+		killed.First = latest.First
+		killed.At = latest.At
+		killed.Partitions = latest.Partitions
+		killed.Count = latest.Count
+	}
+	return killed
+}
+
+// isHandlingISRReport reports whether the event that is running in f, or is about to, is a leader's
+// report of ISR changes.
+func isHandlingISRReport(f *model.Frame) bool {
+	event := eventOfNextStep(f)
+	return event != nil && event.Event.State() == model.StateIsrChange
+}
+
+// eventOfNextStep returns the event that the next step in f starts or belongs to, or nil.
+func eventOfNextStep(f *model.Frame) *model.QueuedEvent {
+	if begin, ok := f.At.(*model.Begin); ok {
+		return &begin.Event
+	}
+	return f.Event
+}
+
+// newRequest returns a request for the given event, without its position in the history. The step is
+// the event's first piece of work, or its pending step if it has done none yet.
+func newRequest(queued *model.QueuedEvent, step model.Step) *Request {
+	r := &Request{
+		Cause:             queued.Event,
+		Queued:            queued.EnqueuedAt,
+		nextRequestRecord: model.Now,
+		closingRecord:     model.Now,
+	}
+	r.classifyByCause()
+	r.classifyByStep(step)
+	return r
+}
+
+// classifyByCause sets r's kind, and if possible its brokers, from its first event.
+func (r *Request) classifyByCause() {
+	switch r.Cause.State() {
+	case model.StateAutoLeaderBalance, model.StateManualLeaderBalance,
+		model.StateUncleanLeaderElectionEnable, model.StateTopicUncleanLeaderElectionEnable:
+		r.Kind = Elects
+	case model.StateAlterPartitionReassignment:
+		r.Kind = Reassigns
+	case model.StateControlledShutdown:
+		r.Kind = BrokerShutsDown
+	case model.StateIsrChange:
+		r.Kind = ChangesISRs
+	}
+
+	switch event := r.Cause.(type) {
+	case *model.BrokerChange:
+		// The event doesn't say what has changed. Assume a failure until a step shows otherwise.
+		r.Kind = BrokerFails
+	case *model.NewTerm:
+		if event.Abandons != "" {
+			r.Kind = Abandons
+		}
+	case *model.ControlledShutdownEvent:
+		r.Brokers = []int32{event.Request.BrokerID}
+	}
+}
+
+// classifyByStep refines r's kind and brokers with what a step of its first event reveals.
+func (r *Request) classifyByStep(step model.Step) {
+	switch step := step.(type) {
+	case *model.Link:
+		// The controller opens or closes its channel to a broker.
+		r.Brokers = []int32{step.Broker.ID}
+		if r.Kind == BrokerFails && step.Up {
+			r.Kind = BrokerStarts
+		}
+	case *model.Call:
+		if step.Intent == nil || step.Intent.ISRs == nil {
+			return
+		}
+		change := step.Intent.ISRs[0]
+		r.Brokers = []int32{change.Broker}
+		r.Leaves = change.Left
+		if change.Adding {
+			// A replica that a reassignment is adding has caught up.
+			r.Kind = Reassigns
+		}
+	}
+}
+
+// classifyByRegistrations sets the kind and brokers of a broker change before the controller has
+// read the registrations in ZooKeeper. As in Kafka, brokers that have started come first.
+func (r *Request) classifyByRegistrations(f *model.Frame) {
+	var started []int32
+	for id, epoch := range f.Registered {
+		if b := f.Cluster().Broker(id); b == nil || b.Epoch != epoch {
+			started = withBroker(started, id)
+		}
+	}
+	if started != nil {
+		r.Kind = BrokerStarts
+		r.Brokers = started
+		return
+	}
+
+	var gone []int32
+	for _, b := range f.Cluster().Brokers() {
+		if !f.IsRegistered(b.ID) {
+			gone = withBroker(gone, b.ID)
+		}
+	}
+	r.Brokers = gone
 }

@@ -1,5 +1,11 @@
 package story
 
+// This file collects the partitions and brokers that a Request affects, from the events and steps
+// that the requestLog passes to it. Throughout, n is the number of the history record being read.
+//
+// A request that changes leaders (MovesLeaders) has two stages. It first reorders each partition's
+// replicas so that the intended leader comes first, and then runs a preferred leader election.
+
 import (
 	"slices"
 
@@ -10,15 +16,20 @@ import (
 // A Partition tracks one of the partitions affected by a Request.
 type Partition struct {
 	model.TopicPartition
-	Target []int32 // of a reassignment; nil if not known
+	Target []int32 // the replicas that a reassignment will leave it with; nil if unknown
 
-	from, to        int32 // the old and the next leader
-	rejected        int   // the record of its reorder, if ZooKeeper has rejected that; otherwise 0
-	chosen, elected int   // records, or model.Now
-	knowsFrom       bool
+	oldLeader int32 // valid only if knowsOldLeader is set
+	newLeader int32 // model.NoLeader until one is chosen
 
-	election *Election // its last one; nil if it has had none
-	choice   Choice    // of that election
+	// These record numbers let Leaders describe any point in the history.
+	rejectedRecord int // ZooKeeper rejected the reorder; 0 if it hasn't
+	chosenRecord   int // the new leader became known; model.Now until then
+	electedRecord  int // the new leader took over; model.Now until then
+
+	knowsOldLeader bool
+
+	election *Election // the partition's latest election; nil if it has had none
+	choice   Choice    // that election's decision for the partition
 }
 
 // A LeaderChange describes the progress of a partition's leader change at one point in the history.
@@ -31,167 +42,241 @@ type LeaderChange struct {
 // Leaders returns the partition's leader change as of frame f. If kstate is observing another
 // controller, the result may lag behind the znodes in f.
 func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
-	c := &LeaderChange{From: p.from, To: p.to, Elected: p.elected < f.Moment()}
-	if !p.knowsFrom && !c.Elected {
+	moment := f.Moment()
+	c := &LeaderChange{
+		From:    p.oldLeader,
+		To:      p.newLeader,
+		Elected: p.electedRecord < moment,
+		Failed:  p.rejectedRecord > 0 && p.rejectedRecord < moment,
+	}
+	if !p.knowsOldLeader && !c.Elected {
 		c.From = f.Cluster().Partition(p.TopicPartition).Leader()
 	}
-	if p.chosen > f.Moment() {
+	if p.chosenRecord > moment {
 		c.To = model.NoLeader
 	}
-	c.Failed = p.rejected > 0 && p.rejected < f.Moment()
+
 	if e := p.election; e != nil && !c.Failed && e.Stage(f) >= Written {
 		c.Failed = p.choice.Effect == model.CannotChange || e.Failure(p.choice) != model.CodeOK
 
-		// The transition may still be waiting for the retry of another partition's write.
-		c.Elected = c.Elected || (!c.Failed && e.result != nil)
+		// A successful write is enough. The transition may still be waiting for the retry of another
+		// partition's write.
+		if !c.Failed && e.writeResult != nil {
+			c.Elected = true
+		}
 	}
 	return c
 }
 
-// noteEvent takes the partitions that an event names.
-func (r *Request) noteEvent(event model.Event, n int) {
-	asked, ok := event.(*model.ApiPartitionReassignment)
+// readEvent adds the partitions of an AlterPartitionReassignments request, which is also how a
+// leader change asks for its reorders. It ignores other events.
+func (r *Request) readEvent(event model.Event, n int) {
+	alter, ok := event.(*model.ApiPartitionReassignment)
 	if !ok {
 		return
 	}
-	moves := asked.Request.Partitions
-	r.toReorder += len(moves)
-	r.Count = max(r.Count, r.toReorder)
-	for _, move := range moves[:min(len(moves), model.MembersKept)] {
-		p := r.partition(move.TopicPartition)
-		p.Target = move.Target
-		if r.Kind == MovesLeaders && len(move.Target) > 0 {
-			p.to, p.chosen = move.Target[0], n
+
+	reassignments := alter.Request.Partitions
+	r.reordersRequested += len(reassignments)
+	r.Count = max(r.Count, r.reordersRequested)
+
+	for _, reassignment := range reassignments[:min(len(reassignments), model.MembersKept)] {
+		p := r.findOrAdd(reassignment.TopicPartition)
+		p.Target = reassignment.Target
+		if r.Kind == MovesLeaders && len(reassignment.Target) > 0 {
+			p.newLeader = reassignment.Target[0]
+			p.chosenRecord = n
 		}
 	}
 }
 
-func (r *Request) noteStep(step model.Step, n int) {
+// readStep adds the partitions and brokers that one of the request's steps acts on.
+func (r *Request) readStep(step model.Step, n int) {
 	if r.Kind == OtherWork {
 		return
 	}
+
 	switch s := step.(type) {
 	case *model.Link:
-		if r.Kind == BrokerShutsDown {
-			r.closed = n
-		} else if s.Up == (r.Kind == BrokerStarts) {
-			r.Brokers = withBroker(r.Brokers, s.Broker.ID)
-		}
+		r.readLink(s, n)
 	case *model.OpenBatch:
-		for _, g := range s.Groups {
-			for _, member := range g.First {
-				r.partition(member.TopicPartition)
+		for _, group := range s.Groups {
+			for _, member := range group.First {
+				r.findOrAdd(member.TopicPartition)
 			}
-			r.atLeast(g.Total)
+			r.raiseCount(group.Total)
 		}
 	case *model.Call:
-		r.noteIntent(s, n)
+		r.readWrite(s, n)
 	case *model.Elect:
-		r.noteChoice(s, n)
+		r.readDecision(s, n)
 	default:
-		if t, moves := graph.TransitionOf(step); moves {
-			p := r.partition(t.Subject.TopicPartition)
+		if t, ok := graph.TransitionOf(step); ok {
+			p := r.findOrAdd(t.Subject.TopicPartition)
 			if t.To.Partition == model.OnlinePartition && !t.Refused {
-				p.elected = n
+				p.electedRecord = n
 			}
 		}
 	}
 }
 
-func (r *Request) noteIntent(write *model.Call, n int) {
-	x := write.Intent
-	if x == nil {
+// readLink handles a step that opens or closes the controller's channel to a broker.
+func (r *Request) readLink(link *model.Link, n int) {
+	if r.Kind == BrokerShutsDown {
+		r.closingRecord = n
 		return
 	}
+
+	// One event may handle both started and failed brokers. List only those that match the request.
+	wantsStarted := r.Kind == BrokerStarts
+	if link.Up == wantsStarted {
+		r.Brokers = withBroker(r.Brokers, link.Broker.ID)
+	}
+}
+
+// readWrite handles a ZooKeeper call. It ignores a call without an Intent, which says what it writes.
+func (r *Request) readWrite(write *model.Call, n int) {
+	intent := write.Intent
+	if intent == nil {
+		return
+	}
+
+	// Most ISR changes are a side effect, and their partitions may be unrelated to the request. The
+	// exceptions are a reassignment's new replicas and a request that consists of ISR changes.
 	switch {
-	case x.ISRs == nil, r.Kind == Reassigns && x.ISRs[0].Adding:
-		p := r.partition(x.First)
-		if x.Is != nil && p.Target == nil {
-			p.Target = x.Is.Target()
-		}
-		if r.Kind == MovesLeaders && x.Is != nil && !slices.Equal(x.Was.Replicas, x.Is.Replicas) {
-			r.reorders = append(r.reorders, n)
-		}
-		if x.Is != nil && x.Is.IsBeingReassigned() {
-			r.moves++
-			r.atLeast(r.moves)
-		}
+	case intent.ISRs == nil, r.Kind == Reassigns && intent.ISRs[0].Adding:
+		r.readPartitionWrite(intent, n)
 	case r.Kind == ChangesISRs:
-		for _, op := range write.Ops[:min(len(write.Ops), partitionsKept)] {
-			r.partition(model.ParsePath(op.Path).TopicPartition())
+		r.readISRWrite(write)
+	}
+}
+
+// readPartitionWrite adds the first partition of a write, and any change to its replica assignment.
+func (r *Request) readPartitionWrite(intent *model.Intent, n int) {
+	p := r.findOrAdd(intent.First)
+	before, after := intent.Was, intent.Is
+	if after == nil {
+		return
+	}
+
+	if p.Target == nil {
+		p.Target = after.Target()
+	}
+	if r.Kind == MovesLeaders && !slices.Equal(before.Replicas, after.Replicas) {
+		r.reorderRecords = append(r.reorderRecords, n)
+	}
+	if after.IsBeingReassigned() {
+		r.reassignmentsStarted++
+		r.raiseCount(r.reassignmentsStarted)
+	}
+}
+
+// readISRWrite adds the partitions and brokers in a write of ISR changes.
+func (r *Request) readISRWrite(write *model.Call) {
+	for _, op := range write.Ops[:min(len(write.Ops), maxListedPartitions)] {
+		r.findOrAdd(model.ParsePath(op.Path).TopicPartition())
+	}
+	r.raiseCount(len(write.Ops))
+
+	// The first broker determines whether the request is about leaving or joining ISRs. Brokers that
+	// go the other way aren't listed.
+	for _, change := range write.Intent.ISRs {
+		if r.Brokers == nil {
+			r.Leaves = change.Left
 		}
-		r.atLeast(len(write.Ops))
-		for _, c := range x.ISRs {
-			if c.Left == r.Leaves || r.Brokers == nil {
-				r.Brokers, r.Leaves = withBroker(r.Brokers, c.Broker), c.Left
-			}
+		if change.Left == r.Leaves {
+			r.Brokers = withBroker(r.Brokers, change.Broker)
 		}
 	}
 }
 
-func (r *Request) noteChoice(x *model.Elect, n int) {
-	if r.Kind == MovesLeaders && len(r.Partitions) == 0 && x.Verdict.Strategy != model.ReassignStrategy {
-		r.Kind = Elects // in batches, without a reorder
+// readDecision handles an election's decision for one partition.
+func (r *Request) readDecision(decision *model.Elect, n int) {
+	// A leader change that starts with an election, without any reorder, is just a series of elections.
+	if r.Kind == MovesLeaders && len(r.Partitions) == 0 && decision.Verdict.Strategy != model.ReassignStrategy {
+		r.Kind = Elects
 	}
-	p := r.partition(x.TopicPartition)
-	if x.Verdict.Leader == model.NoLeader {
+
+	p := r.findOrAdd(decision.TopicPartition)
+	if decision.Verdict.Leader == model.NoLeader {
 		return
 	}
-	p.to, p.chosen, p.elected = x.Verdict.Leader, min(p.chosen, n), model.Now
-	if x.Was != nil {
-		p.from, p.knowsFrom = x.Was.Leader, true
+	p.newLeader = decision.Verdict.Leader
+	p.chosenRecord = min(p.chosenRecord, n)
+	p.electedRecord = model.Now
+	if decision.Was != nil {
+		p.oldLeader = decision.Was.Leader
+		p.knowsOldLeader = true
 	}
 }
 
-// noteReorderResult checks whether ZooKeeper has rejected the last reorder. A record gets its result only later.
-func (r *Request) noteReorderResult(h model.HistoryView) {
-	if len(r.reorders) == 0 {
+// checkLastReorder records whether ZooKeeper has rejected the latest reorder. This is a separate
+// step because a write may get its result only after its record has been read.
+func (r *Request) checkLastReorder(h model.HistoryView) {
+	if len(r.reorderRecords) == 0 {
 		return
 	}
-	n := r.reorders[len(r.reorders)-1]
-	if n < h.First || (len(r.rejected) > 0 && r.rejected[len(r.rejected)-1] == n) {
+	last := r.reorderRecords[len(r.reorderRecords)-1]
+	rejected := r.rejectedReorderRecords
+	alreadyRecorded := len(rejected) > 0 && rejected[len(rejected)-1] == last
+	if last < h.First || alreadyRecorded {
 		return
 	}
-	if write := h.Record(n); write.Result != nil && firstFailure(write.Result) != model.CodeOK {
-		r.rejected = append(r.rejected, n)
-		r.partition(write.Step.(*model.Call).Intent.First).rejected = n
+
+	write := h.Record(last)
+	if write.Result != nil && firstFailure(write.Result) != model.CodeOK {
+		r.rejectedReorderRecords = append(rejected, last)
+		tp := write.Step.(*model.Call).Intent.First
+		r.findOrAdd(tp).rejectedRecord = last
 	}
 }
 
-// noteElection links a partition to its election, so that the grid and the election's pane report the same failures.
-func (r *Request) noteElection(e *Election, c Choice) {
-	isReorder := r.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy // its real election comes later
-	if p := r.find(c.TopicPartition); p != nil && !isReorder {
+// linkElection links c's partition to election e, so that the partition grid and the election pane
+// report the same failures.
+func (r *Request) linkElection(e *Election, c Choice) {
+	if p := r.find(c.TopicPartition); p != nil && !isPartOfReorder(e, r) {
 		p.election = e
 		p.choice = c
 	}
 }
 
-// noteWrite takes a new leader from a change of a znode.
-func (r *Request) noteWrite(c model.ZnodeChange, n int) {
-	ref := model.ParsePath(c.Op.Path)
+// readZnodeChange records a partition's new leader, if an observed znode change shows one.
+func (r *Request) readZnodeChange(change model.ZnodeChange, n int) {
+	path := change.Op.Path
+	ref := model.ParsePath(path)
 	if ref.Kind != model.PartitionStateZnode {
 		return
 	}
-	was, _, errWas := model.DecodePartitionState(c.Op.Path, c.Before.Data)
-	is, _, errIs := model.DecodePartitionState(c.Op.Path, c.Op.Data)
-	if errWas == nil && errIs == nil && was.Leader != is.Leader {
-		p := r.partition(ref.TopicPartition())
-		p.from, p.knowsFrom = was.Leader, true
-		p.to, p.chosen, p.elected = is.Leader, n, n
+
+	before, _, errBefore := model.DecodePartitionState(path, change.Before.Data)
+	after, _, errAfter := model.DecodePartitionState(path, change.Op.Data)
+	if errBefore != nil || errAfter != nil || before.Leader == after.Leader {
+		return
+	}
+
+	p := r.findOrAdd(ref.TopicPartition())
+	p.oldLeader = before.Leader
+	p.knowsOldLeader = true
+	p.newLeader = after.Leader
+	p.chosenRecord = n
+	p.electedRecord = n
+}
+
+// maxListedPartitions limits Request.Partitions. It is more partitions than a screen has rows for.
+const maxListedPartitions = 48
+
+// hasUnlistedPartitions reports whether r affects more partitions than r.Partitions holds.
+func (r *Request) hasUnlistedPartitions() bool { return r.Count > len(r.Partitions) }
+
+// raiseCount raises r.Count to the given estimate, unless r.Partitions is complete and so gives the
+// exact count.
+func (r *Request) raiseCount(estimate int) {
+	if r.hasUnlistedPartitions() {
+		r.Count = max(r.Count, estimate)
 	}
 }
 
-// partitionsKept is how many partitions a request names: more than a screen has rows for.
-const partitionsKept = 48
-
-// atLeast raises the count of its partitions, if they are too many to be counted by their names.
-func (r *Request) atLeast(n int) {
-	if r.Count > len(r.Partitions) {
-		r.Count = max(r.Count, n)
-	}
-}
-
+// find returns the entry for tp in r.Partitions, or nil.
 func (r *Request) find(tp model.TopicPartition) *Partition {
 	for _, p := range r.Partitions {
 		if p.Partition == tp.Partition && p.Topic == tp.Topic {
@@ -201,22 +286,34 @@ func (r *Request) find(tp model.TopicPartition) *Partition {
 	return nil
 }
 
-// partition finds or adds one. If there is no room for it, the result is not kept.
-func (r *Request) partition(tp model.TopicPartition) *Partition {
+// findOrAdd returns the entry for tp in r.Partitions, adding one if necessary. If there is no room,
+// it returns a scratch entry, so that the caller can update the result either way.
+func (r *Request) findOrAdd(tp model.TopicPartition) *Partition {
 	if p := r.find(tp); p != nil {
 		return p
 	}
-	isInternal := func(p *Partition) bool { return model.IsInternalTopic(p.Topic) }
-	r.spare = Partition{TopicPartition: tp, from: model.NoLeader, to: model.NoLeader, chosen: model.Now, elected: model.Now}
-	at := len(r.Partitions)
-	for at > 0 && isInternal(r.Partitions[at-1]) && !isInternal(&r.spare) {
-		at--
-	}
 	r.Count = max(r.Count, len(r.Partitions)+1)
-	if at == partitionsKept {
-		return &r.spare
+
+	entry := Partition{
+		TopicPartition: tp,
+		oldLeader:      model.NoLeader,
+		newLeader:      model.NoLeader,
+		chosenRecord:   model.Now,
+		electedRecord:  model.Now,
 	}
-	r.Partitions = slices.Insert(r.Partitions, at, new(r.spare))
-	r.Partitions = r.Partitions[:min(len(r.Partitions), partitionsKept)]
-	return r.Partitions[at]
+
+	// A user's partition goes before those of internal topics, and may push one of them off the list.
+	i := len(r.Partitions)
+	for i > 0 && model.IsInternalTopic(r.Partitions[i-1].Topic) && !model.IsInternalTopic(tp.Topic) {
+		i--
+	}
+	if i == maxListedPartitions {
+		r.overflow = entry
+		return &r.overflow
+	}
+
+	// Insert a copy. Taking the address of entry would allocate even when the list is full.
+	r.Partitions = slices.Insert(r.Partitions, i, new(entry))
+	r.Partitions = r.Partitions[:min(len(r.Partitions), maxListedPartitions)]
+	return r.Partitions[i]
 }

@@ -137,7 +137,7 @@ func TestAWriteOfAnAssignmentIsTheStageOfReordering(t *testing.T) {
 func TestAChangeOfISRsNamesTheBrokersThatGoTheSameWay(t *testing.T) {
 	changes := []model.ISRChange{{Broker: 3, Left: true}, {Broker: 1}, {Broker: 2, Left: true}}
 	r := &Request{Kind: ChangesISRs}
-	r.noteIntent(&model.Call{Intent: &model.Intent{ISRs: changes}}, 0)
+	r.readWrite(&model.Call{Intent: &model.Intent{ISRs: changes}}, 0)
 	if !r.Leaves || !slices.Equal(r.Brokers, []int32{2, 3}) {
 		t.Errorf("brokers %v leave: %t", r.Brokers, r.Leaves)
 	}
