@@ -304,7 +304,7 @@ func (d *callState) newRequest(part *callPart) *clientRequest {
 	case model.OpDelete:
 		return newDeleteRequest(path, op.Version)
 	}
-	panic("zkwatch: no request for an operation of kind " + op.Kind.String())
+	panic(fmt.Sprintf("zkwatch: no request for an operation of kind %d", op.Kind))
 }
 
 // appendMultiOps appends part's operations to ops, in the form that go-zookeeper's Multi takes.
