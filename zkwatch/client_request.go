@@ -26,7 +26,7 @@ type clientRequest struct {
 	sent     chan struct{} // closed once later requests can't overtake this one
 	sentOnce sync.Once
 	done     chan struct{}             // closed when the result is complete
-	reply    atomic.Pointer[replyInfo] // set by the link; nil until there is a response
+	reply    atomic.Pointer[replyInfo] // set by the link on a response, or if the gate rejects the frame
 
 	// The result, which is valid once done is closed.
 	lost bool // no response came, but the server may still have executed the request

@@ -40,7 +40,8 @@ type callPart struct {
 // often as necessary, except for writes through an [Admin] gate. If the session ends, the result is
 // SESSIONEXPIRED. A write that the gate rejects is not sent, and its result is READONLYMODE. In a
 // read-only call, a read that fails with a code other than NONODE or NOAUTH is retried several
-// times before the code is returned.
+// times before the code is returned. An OpCheck is allowed only in an Atomic call, and a read only
+// outside one. Otherwise the request isn't sent, and its result is BADARGUMENTS.
 //
 // For a write that is fenced by the controller epoch, the result's Check field holds the outcome of
 // the epoch check. If the session ended, both Check and Code are SESSIONEXPIRED. The Stat returned

@@ -11,8 +11,9 @@ import (
 //	/brokers/topics/orders/partitions/0/state
 //
 // A topic has one child named partitions, whose children are numbered from 0, and each of those has
-// one child named state. So Walk and Mirror guess these paths and read them directly. They list a
-// znode's children only if its Stat shows that the guess may be incomplete.
+// one child named state. So Walk, and a Mirror with recursive watches, guess these paths and read
+// them directly. They still list a large topic's partitions, and the children of any znode for which
+// the guess may be wrong or incomplete.
 
 const (
 	partitionsChild = "/partitions"

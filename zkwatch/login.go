@@ -204,7 +204,7 @@ func (s *session) loginFailed(err error, optional bool) {
 }
 
 // logIn performs the SASL login on a new connection, if there is one to perform. It returns false
-// if the connection was closed as a result.
+// if the login failed or was interrupted, in which case the connection is closed.
 //
 // The caller must hold l.writeMu throughout, because a server that requires SASL closes the
 // connection if any other request comes first, even a ping.

@@ -130,7 +130,8 @@ type Mirror struct {
 
 // A copyState says how the receiver's copy of the tree relates to ZooKeeper. A mirror starts in
 // copyInitial and then alternates between the other two states. It sends a Synced mark on entering
-// copySynced, and a Lost mark on entering copyStale.
+// copySynced, and a Lost mark on entering copyStale. An endless tree causes a final Lost mark in
+// any state, and leaves the state as it is (see abandonTree).
 type copyState uint8
 
 const (

@@ -6,12 +6,9 @@ import (
 	"kstate/model"
 )
 
-// This file implements a Mirror for servers older than ZooKeeper 3.6, which lack recursive watches.
-// Each read sets a one-shot watch on the znode's data or children. When a watch fires, the mirror
-// repeats that read, which sets the watch again.
-//
-// Events and results reach the mirror through separate queues, so it may handle them out of order.
-// Their sequence numbers (seq) show which one the server sent first.
+// This file implements a Mirror without recursive watches, mainly for servers older than ZooKeeper
+// 3.6 (see Mirror.linkUp). Each read sets a one-shot watch on the znode's data or children. When a
+// watch fires, the mirror repeats that read, which sets the watch again.
 
 // expectedContent reports whether Kafka keeps data, children or both in the znode at path. The
 // mirror watches only what is expected.

@@ -12,9 +12,11 @@ import (
 // differs from what the receiver already has. When no reads are left, the known znodes that the pass
 // didn't reach are reported as deleted, and a Synced mark follows.
 //
-// This file holds the parts that don't depend on the kind of watches. A parameter named path
-// excludes the chroot, but read.path includes it. A seq is the sequence number of a frame from the
-// server, and shows which of two responses or watch events is newer.
+// Watch events and the results of reads reach the mirror through separate queues, so it may handle
+// them out of order. Their sequence numbers (seq) show which one the server sent first.
+//
+// This file holds the parts that both kinds of watches share. A parameter named path excludes the
+// chroot, but read.path includes it.
 
 // beginPass starts to read all subtrees from their roots. It discards the reads of the previous pass.
 func (m *Mirror) beginPass() {
@@ -142,8 +144,8 @@ func (m *Mirror) handleBatches() {
 }
 
 func (m *Mirror) handleResult(r read, res *readResult) {
-	// The bulkReader has already retried a failed read. That ends the initial read. Afterward the
-	// mirror keeps trying, and the queued read keeps the copy from counting as complete.
+	// A failure here has outlasted the bulkReader's retries. During the initial read, it stops the
+	// mirror. Later, the read is queued again, which also keeps the copy from counting as complete.
 	if err := r.failure(res); err != nil {
 		err = m.c.retriesExhaustedError(err)
 		if m.state == copyInitial {

@@ -9,9 +9,6 @@ import (
 // This file implements a Mirror for ZooKeeper 3.6 and later. One recursive watch on each root
 // reports every znode that is created, changed or deleted below it, so an event leads to at most a
 // reread of that znode. Children need to be found only during a pass (a complete read of the tree).
-//
-// Events and results reach the mirror through separate queues, so it may handle them out of order.
-// Their sequence numbers (seq) show which one the server sent first.
 
 // addRecursiveWatches sets a recursive watch on each root, without waiting for the responses. If the
 // server rejects a watch, the connection is closed.

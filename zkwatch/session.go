@@ -217,7 +217,7 @@ func (s *session) handshakeRejected(server string, err error) {
 	}
 
 	// A server without a quorum also rejects handshakes, but the session is still there when the
-	// quorum returns. If a controller had given it up, it would hold /controller until it expired.
+	// quorum returns. An abandoned session would then hold /controller until it expired.
 	// So a controller counts only the rejections from a server that says it is serving.
 	counts := true
 	if s.c.opt.Gate.mode == gateController {
