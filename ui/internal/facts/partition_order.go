@@ -54,7 +54,7 @@ func (s PartitionSource) Last() (model.TopicPartition, bool) {
 	return s.Before(model.TP(lastTopic, afterLastPartition))
 }
 
-// After returns the partition that follows tp, which need not exist.
+// After returns the partition that follows tp, even if tp no longer exists.
 func (s PartitionSource) After(tp model.TopicPartition) (model.TopicPartition, bool) {
 	if s.By.healthOf(tp) == healthy {
 		return s.nextHealthy(tp, forward)
@@ -62,7 +62,7 @@ func (s PartitionSource) After(tp model.TopicPartition) (model.TopicPartition, b
 	return s.firstFrom(s.countUnhealthyBefore(tp) + 1)
 }
 
-// Before returns the partition that precedes tp, which need not exist.
+// Before returns the partition that precedes tp, even if tp no longer exists.
 func (s PartitionSource) Before(tp model.TopicPartition) (model.TopicPartition, bool) {
 	if s.By.healthOf(tp) == healthy {
 		if previous, found := s.nextHealthy(tp, backward); found {

@@ -73,10 +73,10 @@ func (s TopicSource) First() (string, bool) { return s.next("", s.firstSlot(), f
 // Last returns the last topic in the list.
 func (s TopicSource) Last() (string, bool) { return s.next("", s.lastSlot(), backward) }
 
-// After returns the topic that follows the given one, which need not exist.
+// After returns the topic that follows the given one, even if that no longer exists.
 func (s TopicSource) After(topic string) (string, bool) { return s.next(topic, s.slot(topic), forward) }
 
-// Before returns the topic that precedes the given one, which need not exist.
+// Before returns the topic that precedes the given one, even if that no longer exists.
 func (s TopicSource) Before(topic string) (string, bool) {
 	return s.next(topic, s.slot(topic), backward)
 }
