@@ -87,8 +87,8 @@ func ShortPartition(v *model.View, tp model.TopicPartition, w int) string {
 // similarNames returns a few topics that a shortened name could be mistaken for.
 //
 // It avoids scanning all topics by relying on their sort order. Starting with the whole name as the
-// prefix, it takes the two neighbours on either side of the topics that have that prefix. It then
-// cuts the prefix back to the point where the closer neighbour diverges, and repeats.
+// prefix, it takes one neighbour on each side of the topics that have that prefix. It then cuts the
+// prefix back to the longest part that it shares with either neighbour, and repeats.
 func similarNames(v *model.View, name string) []string {
 	var similar []string
 	prefix := name
