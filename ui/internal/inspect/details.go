@@ -158,7 +158,7 @@ func (in *Inspector) childLines(parent statetree.ID, w, maxLines int) []line {
 		}
 		lines = append(lines, canvas.Wrap(in.flatRow(child, name), w, canvas.Gap)...)
 
-		// Go one level deeper to show what is offline, or what a member of a set such as
+		// Descend into the child to show what is offline, or what a member of a set such as
 		// topicsToBeDeleted is waiting for.
 		if child.IsTroubledGroup() || child.IsMember() {
 			nested := in.childLines(child, w-canvas.Gap, maxNestedLines)
