@@ -9,175 +9,229 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file draws a filteredList as a table, such as the one of topics, and sorts it by a column.
+// The list's rowKind declares the columns. Each column shows one of the kind's fields, which are
+// the named values by which rows can be filtered and sorted.
+
 // A gridColumn describes one column of a list. The column is sized to fit its contents.
 type gridColumn[R any] struct {
 	title string
-	field string         // that it shows, and is sorted by
-	text  func(R) string // if not simply the field
+	field string         // the name of the field that the column shows and sorts by
+	text  func(R) string // formats a cell; nil means the field's default format
 }
 
-func (k *rowKind[K, R]) cells(r R) []string {
+// cells returns the text of each column for row. Without columns, a row has just its first field.
+func (k *rowKind[K, R]) cells(row R) []string {
 	if k.columns == nil {
-		return []string{k.fields[0].Text(r)}
+		return []string{k.fields[0].Text(row)}
 	}
-	out := make([]string, len(k.columns))
-	for i, c := range k.columns {
-		if c.text != nil {
-			out[i] = c.text(r)
+
+	cells := make([]string, len(k.columns))
+	for i, column := range k.columns {
+		if column.text != nil {
+			cells[i] = column.text(row)
 			continue
 		}
-		switch f := k.fields.Find(c.field); {
-		case f.Number != nil:
-			out[i] = itoa(f.Number(r))
-		case f.Brokers != nil:
-			out[i] = cmp.Or(model.JoinIDs(f.Brokers(r)), "-")
+
+		field := k.fields.Find(column.field)
+		switch {
+		case field.Number != nil:
+			cells[i] = itoa(field.Number(row))
+		case field.Brokers != nil:
+			cells[i] = cmp.Or(model.JoinIDs(field.Brokers(row)), "-")
 		default:
-			out[i] = f.Text(r)
+			cells[i] = field.Text(row)
 		}
 	}
-	return out
+	return cells
 }
 
-// cells are the texts of the selected row.
+// cells returns the text of each column for the selected row, or nil if the list is empty.
 func (l *filteredList[K, R]) cells(f *model.Frame) []string {
-	if r, ok := l.current(f); ok {
-		return l.kind.cells(r)
+	if row, ok := l.current(f); ok {
+		return l.kind.cells(row)
 	}
 	return nil
 }
 
-func (l *filteredList[K, R]) titles() (out []string) {
-	for _, c := range l.kind.columns {
-		out = append(out, c.title)
+// titles returns the titles of the columns, or nil if the list has none.
+func (l *filteredList[K, R]) titles() []string {
+	var titles []string
+	for _, column := range l.kind.columns {
+		titles = append(titles, column.title)
 	}
-	return out
+	return titles
 }
 
-// sortBy sorts by a column, or the other way round if the list is sorted by it already.
+// sortBy sorts by a column, or reverses the order if the list is already sorted by that column.
+//
+// A list without a sort field has its default order. A ranked list then shows its worst rows first,
+// and any other list is in ascending order of its first field.
 func (l *filteredList[K, R]) sortBy(column int) {
-	first, by := &l.kind.fields[0], l.kind.fields.Find(l.kind.columns[column].field)
-	was := l.by
-	if l.kind.rank == nil { // its own order is that of the first column
-		was = cmp.Or(was, first)
+	field := l.kind.fields.Find(l.kind.columns[column].field)
+	firstField := &l.kind.fields[0]
+	isRanked := l.kind.rank != nil
+
+	previous := l.by
+	if previous == nil && !isRanked {
+		previous = firstField
 	}
-	l.by, l.reversed = by, by == was && !l.reversed
-	l.set, l.ranked = false, false
-	if by == first && !l.reversed && (l.kind.rank == nil || was == first) {
+	l.by = field
+	l.reversed = field == previous && !l.reversed
+
+	// Ascending order of the first field is the default order of an unranked list. A ranked list
+	// returns to its default once the first field has been sorted in both directions.
+	ascendsByFirst := field == firstField && !l.reversed
+	if ascendsByFirst && (!isRanked || previous == firstField) {
 		l.by = nil
 	}
+
+	// The cursor and the ranking belong to the old order.
+	l.set = false
+	l.ranked = false
 }
 
-// drawGrid draws the list with its title and columns. n is the number of all rows, and dress gives a
-// row its style; it may also change the texts.
-func (l *filteredList[K, R]) drawGrid(a area, f *model.Frame, focused bool, name string, n int, dress func(R, []string) style) {
-	s, f := l.shown(f)
-	a = a.Pane(name, focused, l.info(n)+l.rankInfo(f))
-	var texts [][]string
+// drawGrid draws the list as a table below a title. The total is the number of rows before filtering.
+// The styleRow function returns the style of a row, and may also modify its cells.
+func (l *filteredList[K, R]) drawGrid(
+	a area, f *model.Frame, focused bool, title string, total int, styleRow func(R, []string) style,
+) {
+	source, f := l.shown(f)
+	a = a.Pane(title, focused, l.info(total)+l.rankInfo(f))
+
+	// Format the visible rows first, because they determine the widths of the columns.
+	const headerHeight = 1
+	var rows [][]string
 	var styles []style
-	for _, key := range l.rows(s, a.H-1) {
-		r := l.kind.row(f, key)
-		cells := l.kind.cells(r)
-		texts, styles = append(texts, cells), append(styles, dress(r, cells))
+	for _, key := range l.rows(source, a.H-headerHeight) {
+		row := l.kind.row(f, key)
+		cells := l.kind.cells(row)
+		rows = append(rows, cells)
+		styles = append(styles, styleRow(row, cells))
 	}
-	t := l.fit(texts, a.W)
-	t.Place(func(i, x, w int) {
-		onClick(a.Sub(x, 0, w, 1), func(*dashboard) { l.sortBy(i) })
+	table := l.fitColumns(rows, a.W)
+
+	table.Place(func(column, x, w int) {
+		onClick(a.Sub(x, 0, w, headerHeight), func(*dashboard) { l.sortBy(column) })
 	})
-	a = t.Header(a)
+	a = table.Header(a)
+
 	for y, key := range l.visible {
 		if l.kind.short != nil {
-			texts[y][0] = l.kind.short(f.Cluster(), key, t[0].Width)
+			rows[y][0] = l.kind.short(f.Cluster(), key, table[0].Width)
 		}
-		t.Row(a, y, styles[y], texts[y]...)
+		table.Row(a, y, styles[y], rows[y]...)
 		l.offer(a.Sub(0, y, a.W, 1), key, focused && key == l.cursor)
 	}
 	l.drawEmpty(a, "no "+l.kind.noun+"s")
 }
 
-// The widths to which names and notes are cut before a column is dropped for them.
+// Some lists have long names in their first column and notes in their last. Cutting those to these
+// widths is preferred to hiding more columns.
 const (
-	leastNames = 44
-	leastNotes = 24 // notes begin with the worst
+	minNameColumnWidth = 44
+	minNoteColumnWidth = 24 // a note begins with the worst problem, so its end matters least
 )
 
-// fit shares w cells among the columns.
-func (l *filteredList[K, R]) fit(rows [][]string, w int) canvas.Table {
-	t := l.measure(rows, w)
-	last := len(t) - 1
+// fitColumns returns the list's columns, sized so that the table is at most width cells wide.
+func (l *filteredList[K, R]) fitColumns(rows [][]string, width int) canvas.Table {
+	table := l.measureColumns(rows, width)
+	names, notes := &table[0], &table[len(table)-1]
 	hasNamesAndNotes := l.kind.short != nil
 
-	// The first spare column repeats what others say, so it goes before any text is cut. The rest go only if cutting
-	// the names and notes would not be enough.
+	// Hide the columns that the list can spare. The first of them repeats what other columns say, so
+	// it goes before any text is cut. The rest go only if cutting names and notes wouldn't be enough.
 	for n, field := range l.kind.spare {
-		tolerated := canvas.Margin
+		allowedExcess := canvas.Margin
 		if n > 0 && hasNamesAndNotes {
-			tolerated += max(0, t[0].Width-leastNames) + max(0, t[last].Width-leastNotes)
+			allowedExcess += max(0, names.Width-minNameColumnWidth) + max(0, notes.Width-minNoteColumnWidth)
 		}
 
-		isSortKey := l.kind.fields.Find(field) == l.by
-		if t.Width()-w > tolerated && !isSortKey {
+		isSortField := l.kind.fields.Find(field) == l.by
+		if table.Width()-width > allowedExcess && !isSortField {
 			i := slices.IndexFunc(l.kind.columns, func(c gridColumn[R]) bool { return c.field == field })
-			t[i].Width = 0
+			table[i].Width = 0
 		}
 	}
 
-	for hasNamesAndNotes && t.Width() > w && t[last].Width > leastNotes {
-		t[last].Width--
+	// If the table is still too wide, cut the notes, and then whichever column is widest.
+	for hasNamesAndNotes && table.Width() > width && notes.Width > minNoteColumnWidth {
+		notes.Width--
 	}
-	for t.Width() > max(w, 0) {
-		widest := 0
-		for i := range t {
-			if t[i].Width > t[widest].Width {
-				widest = i
-			}
-		}
-		t[widest].Width--
+	for table.Width() > max(width, 0) {
+		widestColumn(table).Width--
 	}
 
-	if w-t.Width() >= len(t) {
-		for i := range t {
-			t[i].Extra = 1
+	// Widen the gaps between the columns if there is a cell left for each.
+	if width-table.Width() >= len(table) {
+		for i := range table {
+			table[i].Extra = 1
 		}
 	}
-	return t
+	return table
 }
 
-// measure returns the columns with the widths that their contents need, up to w each. The widths only grow, so that
-// the columns don't jump while the list scrolls. An optional column without any value is hidden.
-func (l *filteredList[K, R]) measure(rows [][]string, w int) canvas.Table {
-	t := make(canvas.Table, len(l.kind.columns))
+// widestColumn returns the leftmost of the table's widest columns.
+func widestColumn(table canvas.Table) *canvas.Column {
+	widest := &table[0]
+	for i := range table {
+		if table[i].Width > widest.Width {
+			widest = &table[i]
+		}
+	}
+	return widest
+}
+
+// measureColumns returns the columns with the widths that their contents need, up to maxWidth each.
+// It remembers the widths and lets them only grow, so that the columns don't jump while the list
+// scrolls. An optional column without any value is hidden, unless the list is sorted by it.
+func (l *filteredList[K, R]) measureColumns(rows [][]string, maxWidth int) canvas.Table {
+	table := make(canvas.Table, len(l.kind.columns))
 	if l.widths == nil {
-		l.widths = make([]int, len(t))
+		l.widths = make([]int, len(table))
 	}
 
-	for i, c := range l.kind.columns {
-		field := l.kind.fields.Find(c.field)
-		t[i] = canvas.Column{Title: c.title, Right: field.Number != nil || field.Size != nil}
-		if field == l.by {
-			t[i].Title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
+	for i, column := range l.kind.columns {
+		field := l.kind.fields.Find(column.field)
+		isSortField := field == l.by
+		isNumeric := field.Number != nil || field.Size != nil
+		table[i] = canvas.Column{Title: column.title, Right: isNumeric}
+		if isSortField {
+			table[i].Title += l.sortArrow()
 		}
 
+		mayHide := !isSortField && slices.Contains(l.kind.optional, column.field)
 		hasValue := func(row []string) bool { return row[i] != words.NotKnown }
-		if field != l.by && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, hasValue) {
+		if mayHide && !slices.ContainsFunc(rows, hasValue) {
 			l.widths[i] = 0
 			continue
 		}
 
-		l.widths[i] = max(l.widths[i], canvas.Width(t[i].Title))
+		l.widths[i] = max(l.widths[i], canvas.Width(table[i].Title))
 		for _, row := range rows {
-			l.widths[i] = max(l.widths[i], min(canvas.Width(row[i]), w))
+			l.widths[i] = max(l.widths[i], min(canvas.Width(row[i]), maxWidth))
 		}
-		t[i].Width = l.widths[i]
+		table[i].Width = l.widths[i]
 	}
-	return t
+	return table
 }
 
-// newSort lists the columns of the view.
-func newSort(d *dashboard) dialog {
-	v := d.view.(searchable)
+func (l *filteredList[K, R]) sortArrow() string {
+	if l.reversed {
+		return "↓"
+	}
+	return "↑"
+}
+
+// newSortMenu returns a menu of the columns by which the focused list can be sorted.
+func newSortMenu(d *dashboard) dialog {
+	list := d.view.(searchable)
 	m := &menu{name: "Sort by", yes: "sort or reverse", looks: true}
-	for i, title := range v.titles() {
-		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) { v.sortBy(i) }}})
+	for column, title := range list.titles() {
+		m.items = append(m.items, menuItem{
+			text: title,
+			do:   outcome{close: 1, then: func(*dashboard) { list.sortBy(column) }},
+		})
 	}
 	return m
 }

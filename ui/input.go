@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"kstate/ui/internal/canvas"
 
@@ -12,33 +13,37 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// inputLimit is the most characters in a field. A list of brokers may be long.
+// inputLimit is the maximum number of characters in a text field. It allows for a long list of brokers.
 const inputLimit = 1000
 
 // An input is a text field. It uses the Bubbles text input for editing but draws itself, because
 // Bubbles' rendering doesn't suit the cell canvas.
 type input struct {
-	field    textinput.Model
-	proposed bool // nobody has changed the text yet: typing replaces all of it
-	full     bool // the last text did not fit
+	field      textinput.Model
+	proposed   bool // the text is an untouched suggestion, which typing replaces
+	overflowed bool // the last edit tried to exceed inputLimit
 }
 
-// newInput is a field with a text, and the cursor after it.
+// newInput returns a field that contains text, with the cursor at its end.
 func newInput(text string) input {
 	f := textinput.New()
 	f.CharLimit = inputLimit
 	f.SetVirtualCursor(false) // it would need a timer to blink
+
+	// Bubbles would paste the clipboard of the machine that kstate runs on, so pasting is left to
+	// the terminal.
 	f.KeyMap.Paste.SetEnabled(false)
 	f.KeyMap.AcceptSuggestion.SetEnabled(false)
 	f.KeyMap.NextSuggestion.SetEnabled(false)
 	f.KeyMap.PrevSuggestion.SetEnabled(false)
+
 	f.Focus()
 	f.SetValue(printable(text))
 	f.CursorEnd()
 	return input{field: f}
 }
 
-// newProposal is a field with a text that is replaced when the operator types.
+// newProposal returns a field with a suggested text, which is replaced when the operator types.
 func newProposal(text string) input {
 	in := newInput(text)
 	in.proposed = text != ""
@@ -47,44 +52,47 @@ func newProposal(text string) input {
 
 func (in *input) value() string { return in.field.Value() }
 
-// press edits the text. Bubbles would paste the clipboard of the machine that kstate
-// runs on, so pasting is left to the terminal.
+// press applies a keypress to the text.
 func (in *input) press(k tea.KeyPressMsg) {
 	k.Text = printable(k.Text)
-	if in.replaces(k) {
+	if in.proposed && in.typesOrDeletes(k) {
 		in.field.Reset()
 	}
 	in.proposed = false
-	last := in.field.Position() == len([]rune(in.value()))-1
-	if last && key.Matches(k, in.field.KeyMap.DeleteWordForward) {
-		k = tea.KeyPressMsg{Code: tea.KeyDelete} // bubbles 2.2.1 panics on a word of one character at the end
+
+	// Bubbles 2.2.1 panics when it deletes a one-character word at the end of the text. Deleting
+	// that character has the same effect.
+	isOnLastChar := in.field.Position() == utf8.RuneCountInString(in.value())-1
+	if isOnLastChar && key.Matches(k, in.field.KeyMap.DeleteWordForward) {
+		k = tea.KeyPressMsg{Code: tea.KeyDelete}
 	}
-	in.change(k, k.Text)
+	in.edit(k, k.Text)
 }
 
-// change passes a message to the field, and notes whether a new text fits into it.
-func (in *input) change(m tea.Msg, text string) {
-	in.full = len([]rune(in.value()))+len([]rune(text)) > inputLimit
-	in.field, _ = in.field.Update(m)
+// edit passes msg to the Bubbles field, and records whether the text that msg inserts is too long.
+func (in *input) edit(msg tea.Msg, inserted string) {
+	in.overflowed = utf8.RuneCountInString(in.value())+utf8.RuneCountInString(inserted) > inputLimit
+	in.field, _ = in.field.Update(msg)
 }
 
-// replaces tells that a key replaces or deletes a proposed text.
-func (in *input) replaces(k tea.KeyPressMsg) bool {
-	m := &in.field.KeyMap
-	return in.proposed && (k.Text != "" || key.Matches(k, m.DeleteCharacterBackward, m.DeleteCharacterForward))
+// typesOrDeletes reports whether k types or deletes a character.
+func (in *input) typesOrDeletes(k tea.KeyPressMsg) bool {
+	keyMap := &in.field.KeyMap
+	return k.Text != "" || key.Matches(k, keyMap.DeleteCharacterBackward, keyMap.DeleteCharacterForward)
 }
 
-// insert adds a pasted text at the cursor.
-func (in *input) insert(s string) {
+// insert adds pasted text at the cursor, or in place of a suggested text.
+func (in *input) insert(text string) {
 	if in.proposed {
 		in.field.Reset()
 		in.proposed = false
 	}
-	s = printable(s)
-	in.change(tea.PasteMsg{Content: s}, s)
+
+	text = printable(text)
+	in.edit(tea.PasteMsg{Content: text}, text)
 }
 
-// printable removes line ends and other control characters.
+// printable returns s without line breaks and other unprintable characters.
 func printable(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
@@ -94,27 +102,39 @@ func printable(s string) string {
 	}, s)
 }
 
-// draw shows the part of the text around the cursor. It looks only at that part, so that a
-// long text costs no more than a short one.
+// draw shows the part of the text around the cursor.
 func (in *input) draw(a area, focused bool) {
-	a.Fill(0, 0, a.W, field, " ")
-	text, at := []rune(in.value()), in.field.Position()
-	from := at
-	for w := 0; from > 0; from-- {
-		w += canvas.Width(string(text[from-1]))
-		if w >= a.W {
-			break
-		}
-	}
-	st := field
+	text := []rune(in.value())
+	cursor := in.field.Position()
+	start := firstVisibleRune(text, cursor, a.W)
+
+	textStyle := field
 	if focused && in.proposed {
-		st |= selected
+		textStyle |= selected
 	}
-	a.Put(0, 0, st, string(text[from:]))
-	if x := canvas.Width(string(text[from:at])); focused && x < a.W {
-		a.Sub(x, 0, 1, 1).Restyle(field | selected)
+	a.Fill(0, 0, a.W, field, " ")
+	a.Put(0, 0, textStyle, string(text[start:]))
+
+	cursorX := canvas.Width(string(text[start:cursor]))
+	if focused && cursorX < a.W {
+		a.Sub(cursorX, 0, 1, 1).Restyle(field | selected)
 	}
-	if in.full {
+
+	if in.overflowed {
 		a.Put(0, 0, bad, fmt.Sprintf("at most %d characters ", inputLimit))
 	}
+}
+
+// firstVisibleRune returns the earliest index from which text can be drawn in a field of the given
+// width without hiding the cursor. It measures backwards from the cursor, so that a long text costs
+// no more than a short one.
+func firstVisibleRune(text []rune, cursor, width int) int {
+	usedWidth := 0
+	for start := cursor; start > 0; start-- {
+		usedWidth += canvas.Width(string(text[start-1]))
+		if usedWidth >= width {
+			return start
+		}
+	}
+	return 0
 }

@@ -132,7 +132,7 @@ func lookKeys(d *dashboard) []binding {
 			early: true, label: backLabel, disabled: cannotGoBack, run: (*dashboard).back},
 		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, run: open(newPalette)},
 		{Binding: bind("next problem", "n"), does: "go to the next row with a problem", disabled: noFilter, run: (*dashboard).goToNextProblem},
-		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
+		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSortMenu)},
 		{Binding: bind("go to name", "o"), does: "jump to a topic, partition or broker mentioned in this view", run: open(newNames)},
 		{Binding: bind("entries", "v"), does: "show all log entries and the event queue", early: true, near: &d.episodes, run: show(&d.records)},
 		{Binding: bind("zoom", "z"), does: "toggle full screen for this view", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},

@@ -7,7 +7,8 @@ import (
 )
 
 // A rowSource provides the ordered row keys of a list. There may be a very large number of rows, so
-// the list only asks for neighbouring keys, and these lookups must be fast.
+// the list only asks for neighbouring keys, and these lookups must be fast. After and Before also
+// accept a key that the source doesn't have.
 type rowSource[K any] interface {
 	Compare(a, b K) int
 	Has(k K) bool
@@ -15,6 +16,30 @@ type rowSource[K any] interface {
 	Last() (K, bool)
 	After(k K) (K, bool)
 	Before(k K) (K, bool)
+}
+
+// nthRowBefore returns the key n rows before k, or the first key if there are fewer rows.
+func nthRowBefore[K any](s rowSource[K], k K, n int) K {
+	for range n {
+		prev, ok := s.Before(k)
+		if !ok {
+			break
+		}
+		k = prev
+	}
+	return k
+}
+
+// nthRowAfter returns the key n rows after k, or the last key if there are fewer rows.
+func nthRowAfter[K any](s rowSource[K], k K, n int) K {
+	for range n {
+		next, ok := s.After(k)
+		if !ok {
+			break
+		}
+		k = next
+	}
+	return k
 }
 
 // sliceSource is a rowSource backed by a slice. The slice must already be sorted according to the
@@ -58,19 +83,27 @@ func (s sliceSource[K]) Before(k K) (K, bool) {
 }
 
 // A list tracks the cursor and scroll position in a rowSource. Both are stored as row keys instead
-// of indexes, so the view stays in place when other rows are added or removed.
+// of indexes, so the view stays in place when other rows are added or removed. The window is the
+// range of rows that is on the screen.
 type list[K any] struct {
-	cursor, top K
-	set         bool // cursor and top are valid
-	moved       bool // by the operator
-	follows     bool // the cursor stays on the last row, unless it was moved away
-	page        int  // height of the window
-	visible     []K  // the rows in the window
+	cursor K    // the selected row
+	top    K    // the first row of the window
+	set    bool // whether cursor and top are valid
+
+	// If follows is set, the cursor stays on the last row as new rows arrive, as in tail -f. The
+	// list stops following while the operator has moved the cursor away from that row.
+	follows bool
+	moved   bool // the operator has moved the cursor
+
+	// The window, as it was last drawn.
+	visible  []K
+	pageRows int // how far the page keys move the cursor
 }
 
-// settle puts the cursor on a row that exists. It is false if there is none.
+// settle puts the cursor on a row that exists. It returns false if there are no rows.
 func (l *list[K]) settle(s rowSource[K]) bool {
-	if l.follows && (!l.moved || !l.set) { // in other lists, the last row can be costly to find
+	// The last row can be costly to find, so look for it only if the cursor must go there.
+	if l.follows && (!l.moved || !l.set) {
 		if last, ok := s.Last(); ok {
 			l.cursor = last
 			l.top = last
@@ -81,174 +114,191 @@ func (l *list[K]) settle(s rowSource[K]) bool {
 	if l.set && s.Has(l.cursor) {
 		return true
 	}
-	k, ok := s.First()
+
+	// A new cursor starts on the first row. If its row has disappeared, it goes to a neighbour.
+	key, ok := s.First()
 	if l.set {
 		if next, found := s.After(l.cursor); found {
-			k, ok = next, true
+			key, ok = next, true
 		} else if prev, found := s.Before(l.cursor); found {
-			k, ok = prev, true
+			key, ok = prev, true
 		}
 	}
-	if !ok {
-		return false
+	if ok {
+		l.setCursor(key)
 	}
-	if !l.set {
-		l.top = k
-	}
-	l.cursor, l.set = k, true
-	return true
+	return ok
 }
 
-// rows returns the rows of a window of height h around the cursor. The slice is valid
-// until the next call.
-func (l *list[K]) rows(s rowSource[K], h int) []K {
+// setCursor puts the cursor on a row. If the list had no cursor, the window starts there too.
+func (l *list[K]) setCursor(key K) {
+	if !l.set {
+		l.top = key
+	}
+	l.cursor = key
+	l.set = true
+}
+
+// rows scrolls a window of the given height to the cursor, and returns the rows in it. The slice is
+// valid until the next call.
+func (l *list[K]) rows(s rowSource[K], height int) []K {
 	l.visible = l.visible[:0]
-	l.page = max(h, 1)
-	if h <= 0 || !l.settle(s) {
+	l.pageRows = max(height, 1)
+	if height <= 0 || !l.settle(s) {
 		return nil
 	}
+
+	// Scroll up or down just far enough to show the cursor.
 	if s.Compare(l.cursor, l.top) < 0 {
 		l.top = l.cursor
 	}
-	if !l.walk(s, h) {
-		l.top = l.stepBack(s, l.cursor, h-1)
-		l.walk(s, h)
+	showsCursor := l.fillWindow(s, height)
+	if !showsCursor {
+		l.top = nthRowBefore(s, l.cursor, height-1)
+		l.fillWindow(s, height)
 	}
-	if missing := h - len(l.visible); missing > 0 {
-		if top := l.stepBack(s, l.visible[0], missing); s.Compare(top, l.top) != 0 {
+
+	// At the end of the list, scroll back up so that the window has no blank rows.
+	if blankRows := height - len(l.visible); blankRows > 0 {
+		top := nthRowBefore(s, l.visible[0], blankRows)
+		if s.Compare(top, l.top) != 0 {
 			l.top = top
-			l.walk(s, h)
+			l.fillWindow(s, height)
 		}
 	}
 	return l.visible
 }
 
-// drawRows calls row for each row in the window, and marks the cursor.
-func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int, k K)) {
-	for y, k := range l.rows(s, a.H) {
-		row(y, k)
-		l.offer(a.Sub(0, y, a.W, 1), k, focused && s.Compare(k, l.cursor) == 0)
-	}
-}
-
-// offer lets the mouse choose a row, and marks the chosen one.
-func (l *list[K]) offer(a area, k K, chosen bool) {
-	onRow(a, chosen, func() { l.choose(k) })
-	if chosen {
-		a.Select(0)
-	}
-}
-
-// drawBlocks is drawRows for rows of any number of lines.
-func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K) []line) {
-	l.visible = l.visible[:0]
-	if !l.settle(s) {
-		return
-	}
-	l.visible = append(l.visible, l.cursor)
-	blocks := [][]line{block(l.cursor)}
-	room := a.H - len(blocks[0])
-	above := func(wanted func(k K, h int) bool) {
-		for k, ok := s.Before(l.visible[0]); ok && room > 0; k, ok = s.Before(k) {
-			b := block(k)
-			if !wanted(k, len(b)) {
-				return
-			}
-			b = canvas.CutLines(b, room)
-			l.visible, blocks, room = slices.Insert(l.visible, 0, k), slices.Insert(blocks, 0, b), room-len(b)
-		}
-	}
-	above(func(k K, h int) bool { return s.Compare(k, l.top) >= 0 && h <= room })
-	for k, ok := s.After(l.cursor); ok && room > 0; k, ok = s.After(k) {
-		b := block(k)
-		l.visible, blocks, room = append(l.visible, k), append(blocks, b), room-len(b)
-	}
-	above(func(K, int) bool { return true })
-	l.top, l.page = l.visible[0], len(l.visible)
-	for i, k := range l.visible {
-		part := a.Sub(0, 0, a.W, len(blocks[i]))
-		part.PutLines(blocks[i])
-		l.offer(part, k, focused && s.Compare(k, l.cursor) == 0)
-		a = a.Below(len(blocks[i]))
-	}
-}
-
-// walk fills visible from top on. It is false if the cursor is below the window.
-func (l *list[K]) walk(s rowSource[K], h int) bool {
-	l.visible = l.visible[:0]
-	k, ok := l.top, false
-	// The row may have changed since it was put there: take it from the source again.
-	if prev, found := s.Before(k); found {
-		k, ok = s.After(prev)
+// fillWindow sets l.visible to at most height rows, starting at l.top. It reports whether the cursor
+// is among them.
+func (l *list[K]) fillWindow(s rowSource[K], height int) (showsCursor bool) {
+	// The top row may have changed or disappeared since it was saved, so look it up again.
+	var key K
+	var ok bool
+	if prev, found := s.Before(l.top); found {
+		key, ok = s.After(prev)
 	} else {
-		k, ok = s.First()
+		key, ok = s.First()
 	}
-	seen := false
-	for ok && len(l.visible) < h {
-		l.visible = append(l.visible, k)
-		seen = seen || s.Compare(k, l.cursor) == 0
-		k, ok = s.After(k)
+
+	l.visible = l.visible[:0]
+	for ok && len(l.visible) < height {
+		l.visible = append(l.visible, key)
+		showsCursor = showsCursor || s.Compare(key, l.cursor) == 0
+		key, ok = s.After(key)
 	}
 	if len(l.visible) > 0 {
 		l.top = l.visible[0]
 	}
-	return seen
+	return showsCursor
 }
 
-func (l *list[K]) stepBack(s rowSource[K], k K, n int) K {
-	for range n {
-		prev, ok := s.Before(k)
-		if !ok {
+// drawRows calls drawRow for each row in the window, and highlights the cursor.
+func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, drawRow func(y int, key K)) {
+	for y, key := range l.rows(s, a.H) {
+		drawRow(y, key)
+		l.offer(a.Sub(0, y, a.W, 1), key, focused && s.Compare(key, l.cursor) == 0)
+	}
+}
+
+// offer makes the row in a selectable with the mouse, and highlights it if it is selected.
+func (l *list[K]) offer(a area, key K, isSelected bool) {
+	onRow(a, isSelected, func() { l.choose(key) })
+	if isSelected {
+		a.Select(0)
+	}
+}
+
+// drawBlocks is like drawRows, but each row is a block of any number of lines.
+func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, linesOf func(K) []line) {
+	l.visible = l.visible[:0]
+	if !l.settle(s) {
+		return
+	}
+
+	blocks := l.fillWindowWithBlocks(s, a.H, linesOf)
+	for i, key := range l.visible {
+		height := len(blocks[i])
+		block := a.Sub(0, 0, a.W, height)
+		block.PutLines(blocks[i])
+		l.offer(block, key, focused && s.Compare(key, l.cursor) == 0)
+		a = a.Below(height)
+	}
+}
+
+// fillWindowWithBlocks adds rows around the cursor to the empty window until they fill height lines.
+// It returns the lines of each row in l.visible.
+func (l *list[K]) fillWindowWithBlocks(s rowSource[K], height int, linesOf func(K) []line) [][]line {
+	l.visible = append(l.visible, l.cursor)
+	blocks := [][]line{linesOf(l.cursor)}
+	freeLines := height - len(blocks[0])
+
+	prepend := func(key K, lines []line) {
+		l.visible = slices.Insert(l.visible, 0, key)
+		blocks = slices.Insert(blocks, 0, lines)
+		freeLines -= len(lines)
+	}
+
+	// To avoid scrolling, first go back to the previous top row, as far as whole blocks fit.
+	for key, ok := s.Before(l.cursor); ok && freeLines > 0; key, ok = s.Before(key) {
+		lines := linesOf(key)
+		if s.Compare(key, l.top) < 0 || len(lines) > freeLines {
 			break
 		}
-		k = prev
+		prepend(key, lines)
 	}
-	return k
+
+	// Continue below the cursor. The last block may extend past the window.
+	for key, ok := s.After(l.cursor); ok && freeLines > 0; key, ok = s.After(key) {
+		lines := linesOf(key)
+		l.visible = append(l.visible, key)
+		blocks = append(blocks, lines)
+		freeLines -= len(lines)
+	}
+
+	// At the end of the list, use the remaining lines for earlier rows, cutting the topmost to fit.
+	for key, ok := s.Before(l.visible[0]); ok && freeLines > 0; key, ok = s.Before(key) {
+		prepend(key, canvas.CutLines(linesOf(key), freeLines))
+	}
+
+	l.top = l.visible[0]
+	l.pageRows = len(l.visible)
+	return blocks
 }
 
-// move moves the cursor.
+// move moves the cursor for the operator.
 func (l *list[K]) move(s rowSource[K], m canvas.Movement) {
 	if !l.settle(s) {
 		return
 	}
-	defer func() {
-		_, more := s.After(l.cursor)
-		l.moved = more || !l.follows
-	}()
-	step, n := s.After, 1
+
 	switch m {
-	case canvas.MoveUp:
-		step = s.Before
-	case canvas.MoveDown:
-	case canvas.MovePageUp:
-		step, n = s.Before, l.page
-	case canvas.MovePageDown:
-		n = l.page
 	case canvas.MoveHome:
 		l.cursor, _ = s.First()
-		return
 	case canvas.MoveEnd:
 		l.cursor, _ = s.Last()
-		return
+	case canvas.MovePageUp:
+		l.cursor = nthRowBefore(s, l.cursor, l.pageRows)
+	case canvas.MovePageDown:
+		l.cursor = nthRowAfter(s, l.cursor, l.pageRows)
+	case canvas.MoveUp:
+		l.cursor = nthRowBefore(s, l.cursor, 1)
+	default:
+		l.cursor = nthRowAfter(s, l.cursor, 1)
 	}
-	for range n {
-		k, ok := step(l.cursor)
-		if !ok {
-			break
-		}
-		l.cursor = k
-	}
+
+	_, hasLaterRow := s.After(l.cursor)
+	resumesFollowing := l.follows && !hasLaterRow
+	l.moved = !resumesFollowing
 }
 
-// choose puts the cursor on a row.
-func (l *list[K]) choose(k K) {
-	if !l.set {
-		l.top = k
-	}
-	l.cursor, l.set, l.moved = k, true, true
+// choose puts the cursor on a row that the operator has picked.
+func (l *list[K]) choose(key K) {
+	l.setCursor(key)
+	l.moved = true
 }
 
-// scrolledBack is for the title of a list that follows.
+// scrolledBack returns a suffix for the title of a list that has stopped following new rows, or "".
 func (l *list[K]) scrolledBack() string {
 	if l.moved {
 		return ", scrolled back (end: follow)"

@@ -11,104 +11,165 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// subjectNamed is the topic, partition or replica of that name, or no subject.
-func subjectNamed(v *model.View, name string) model.Subject {
+// This file finds the names of subjects on the screen, so that the operator can jump to them. A
+// subject is a broker ("broker 2"), a topic ("orders"), a partition ("orders-0") or a replica
+// ("orders-0@2"). The names are read back from the drawn cells, so no view has to mark them.
+
+// subjectNamed returns the topic, partition or replica with the given name. It returns the zero
+// Subject if the cluster has no such topic or partition.
+func subjectNamed(cluster *model.View, name string) model.Subject {
 	if strings.Contains(name, cutMark) {
-		return subjectCut(v, name)
+		return subjectWithShortenedName(cluster, name)
 	}
-	if v.KnowsTopic(name) {
+	if cluster.KnowsTopic(name) {
 		return words.TopicSubject(name)
 	}
+
+	partitions := facts.PartitionSource{V: cluster}
 	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
-		if s, err := model.ParseSubject(kind, name); err == nil && (facts.PartitionSource{V: v}).Has(model.TP(s.Topic, s.Partition)) {
-			return s
+		subject, err := model.ParseSubject(kind, name)
+		if err == nil && partitions.Has(model.TP(subject.Topic, subject.Partition)) {
+			return subject
 		}
 	}
 	return model.Subject{}
 }
 
-// cutMark stands for an ellipsis in a name.
+// cutMark stands for the ellipsis in a shortened name. Unlike "…", it takes a single byte.
 const cutMark = "\x01"
 
-// subjectCut finds a name that shortName has cut, unless several fit.
-func subjectCut(v *model.View, name string) (only model.Subject) {
-	for _, suffix := range slices.Compact([]string{"", words.PartitionSuffix.FindString(name)}) {
-		short := strings.TrimSuffix(name, suffix)
-		head, tail := short[:strings.Index(short, cutMark)], short[strings.LastIndex(short, cutMark)+1:]
-		shown := strings.ReplaceAll(short, cutMark, canvas.Ellipsis)
-		for t := range v.Topics() {
-			if head == "" || !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, tail) || words.ShortName(v, t.Name, len(short)) != shown {
+// subjectWithShortenedName is like subjectNamed for a name whose topic was shortened by
+// words.ShortName, as in "ord…ents-0". It returns the zero Subject if several subjects match.
+func subjectWithShortenedName(cluster *model.View, name string) model.Subject {
+	// An ending such as "-0" may be a partition number or part of the topic's name, so try both.
+	suffixes := slices.Compact([]string{"", words.PartitionSuffix.FindString(name)})
+
+	var match model.Subject
+	for _, suffix := range suffixes {
+		shortTopic := strings.TrimSuffix(name, suffix)
+		head := shortTopic[:strings.Index(shortTopic, cutMark)]
+		tail := shortTopic[strings.LastIndex(shortTopic, cutMark)+1:]
+		onScreen := strings.ReplaceAll(shortTopic, cutMark, canvas.Ellipsis)
+
+		for topic := range cluster.Topics() {
+			endsMatch := head != "" && strings.HasPrefix(topic.Name, head) && strings.HasSuffix(topic.Name, tail)
+			if !endsMatch || words.ShortName(cluster, topic.Name, len(shortTopic)) != onScreen {
 				continue
 			}
-			if only.Kind != model.NoSubject {
+			if match.Kind != model.NoSubject {
 				return model.Subject{}
 			}
-			only = subjectNamed(v, t.Name+suffix)
+			match = subjectNamed(cluster, topic.Name+suffix)
 		}
 	}
-	return only
+	return match
 }
 
-// A mention is a place on the screen where a broker, topic, partition or replica is named.
+// A mention is a place on the screen where a subject is named.
 type mention struct {
 	area
 	subject model.Subject
 }
 
-var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d+(?:, ?\d+)*(?: and \d+\b)?)|[\w.@\x01-]*[\w\x01]`)
+const (
+	// brokerListPattern matches text such as "leader 2" or "brokers 1, 2 and 3", and captures the IDs.
+	brokerListPattern = `(?i:brokers? |leader |/ids/)(\d+(?:, ?\d+)*(?: and \d+\b)?)`
+	// subjectNamePattern matches any word that could name a topic, partition or replica.
+	subjectNamePattern = `[\w.@\x01-]*[\w\x01]`
+)
 
-var aNumber = regexp.MustCompile(`\d+`)
+var (
+	mentionRegexp = regexp.MustCompile(brokerListPattern + "|" + subjectNamePattern)
+	aNumber       = regexp.MustCompile(`\d+`)
+)
 
-// mentions finds the names in what was drawn, so that no view has to mark them.
-func mentions(a area, f *model.Frame) (out []mention) {
+// findMentions returns the subjects that are named in a, in reading order.
+func findMentions(a area, f *model.Frame) []mention {
+	var mentions []mention
 	for y := range a.H {
-		row := make([]byte, a.W) // a byte for each cell
-		for x := range row {
-			switch text := a.At(x, y).Text; {
-			case len(text) == 1:
-				row[x] = text[0]
-			case text == canvas.Ellipsis:
-				row[x] = cutMark[0]
-			}
-		}
-		for _, m := range nameOrBrokers.FindAllSubmatchIndex(row, -1) {
-			if m[2] < 0 {
-				if s := subjectNamed(f.Cluster(), string(row[m[0]:m[1]])); s.Kind != model.NoSubject {
-					out = append(out, mention{a.Sub(m[0], y, m[1]-m[0], 1), s})
-				}
+		row := a.Sub(0, y, a.W, 1)
+		text := oneBytePerCell(row)
+		for _, match := range mentionRegexp.FindAllSubmatchIndex(text, -1) {
+			start, end := match[0], match[1]
+			cells := row.Sub(start, 0, end-start, 1)
+
+			capturedBrokerIDs := match[2] >= 0
+			if capturedBrokerIDs {
+				mentions = append(mentions, brokerMentions(cells, text[start:end], f)...)
 				continue
 			}
-			from, list := m[0], row[m[2]:m[3]]
-			for _, n := range aNumber.FindAllIndex(list, -1) {
-				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && facts.BrokerOf(f, id) != nil {
-					out = append(out, mention{a.Sub(from, y, m[2]+n[1]-from, 1), words.BrokerSubject(id)})
-				}
-				from = m[2] + n[1] + 1
+
+			subject := subjectNamed(f.Cluster(), string(text[start:end]))
+			if subject.Kind != model.NoSubject {
+				mentions = append(mentions, mention{area: cells, subject: subject})
 			}
 		}
 	}
-	return out
+	return mentions
 }
 
-// newNames lists the names in the view, or in the text that lies over it. Those of the selected row
-// come first.
-func newNames(d *dashboard) dialog {
-	d.render()
-	var first, rest []mention
-	for _, x := range mentions(d.front, d.frame) {
-		if x.At(0, 0).Style&selected != 0 {
-			first = append(first, x)
-		} else {
-			rest = append(rest, x)
+// oneBytePerCell returns the text of a row such that each byte's index is its column. An ellipsis
+// becomes cutMark, and any other non-ASCII cell becomes 0.
+func oneBytePerCell(row area) []byte {
+	text := make([]byte, row.W)
+	for x := range text {
+		cell := row.At(x, 0).Text
+		switch {
+		case len(cell) == 1:
+			text[x] = cell[0]
+		case cell == canvas.Ellipsis:
+			text[x] = cutMark[0]
 		}
 	}
-	m := &menu{name: "Go to a name", yes: "go", looks: true, empty: "no topic, partition or broker is mentioned here"}
-	seen := map[model.Subject]bool{}
-	for _, x := range append(first, rest...) {
-		if item := subjectItem(x.subject); !seen[x.subject] {
-			item.do.close = d.dialogs.len() + 1
-			seen[x.subject], m.items = true, append(m.items, item)
+	return text
+}
+
+// brokerMentions returns a mention for each known broker in text, which is drawn in a. Each mention
+// includes the words before its ID, so "brokers 1 and 2" yields "brokers 1" and "and 2".
+func brokerMentions(a area, text []byte, f *model.Frame) []mention {
+	var mentions []mention
+	start := 0
+	for _, number := range aNumber.FindAllIndex(text, -1) {
+		idStart, idEnd := number[0], number[1]
+		id, ok := model.ParseID(string(text[idStart:idEnd]))
+		if ok && facts.BrokerOf(f, id) != nil {
+			cells := a.Sub(start, 0, idEnd-start, 1)
+			mentions = append(mentions, mention{area: cells, subject: words.BrokerSubject(id)})
 		}
+		start = idEnd + 1 // skip the comma or space
+	}
+	return mentions
+}
+
+// newNames returns a menu of the subjects that are named in the focused view, or in the dialog that
+// covers it. Those in the selected row come first.
+func newNames(d *dashboard) dialog {
+	d.render()
+	var inSelectedRow, elsewhere []model.Subject
+	for _, found := range findMentions(d.front, d.frame) {
+		if found.At(0, 0).Style&selected != 0 {
+			inSelectedRow = append(inSelectedRow, found.subject)
+		} else {
+			elsewhere = append(elsewhere, found.subject)
+		}
+	}
+
+	m := &menu{
+		name:  "Go to a name",
+		yes:   "go",
+		looks: true,
+		empty: "no topic, partition or broker is mentioned here",
+	}
+	listed := map[model.Subject]bool{}
+	for _, subject := range append(inSelectedRow, elsewhere...) {
+		if listed[subject] {
+			continue
+		}
+		listed[subject] = true
+
+		item := subjectItem(subject)
+		item.do.close = d.dialogs.len() + 1 // this menu and the dialogs below it
+		m.items = append(m.items, item)
 	}
 	return m
 }

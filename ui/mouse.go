@@ -8,125 +8,152 @@ import (
 	"kstate/ui/internal/inspect"
 )
 
-// A spot describes how a screen cell responds to the mouse. Any field may be nil.
-type spot struct {
-	view  view // that has drawn the cell
+// This file handles the mouse. While it draws, code calls Area.Place to lay mouse targets over parts
+// of the screen. A click or a turn of the wheel then looks up the targets under the pointer.
+
+// A mouseHandler describes how a screen cell responds to the mouse. Any field may be nil.
+type mouseHandler struct {
+	view  view // the view that drew the cell
 	click action
-	wheel func(canvas.Movement) // for a view with several panes
+	wheel func(canvas.Movement) // scrolls one pane of a view that has several
 }
 
 // A keyHint is a mouse target for a key name shown on screen. Clicking it presses the key.
 type keyHint tea.KeyPressMsg
 
+// onClick makes a click in a run the given action.
 func onClick(a area, click action) { a.Place(click) }
 
-// onRow selects a row at the first click, and opens it at the second.
-func onRow(a area, chosen bool, choose func()) {
+// onRow makes the first click on a row select it, and the second click open it as enter does.
+func onRow(a area, isSelected bool, selectRow func()) {
 	onClick(a, func(d *dashboard) {
-		if chosen {
+		if isSelected {
 			d.press(tea.KeyPressMsg{Code: tea.KeyEnter})
 			return
 		}
-		choose()
-		if v := d.spotAt(a.X, a.Y).view; v != nil {
+
+		selectRow()
+		if v := d.mouseHandlerAt(a.X, a.Y).view; v != nil {
 			d.activate(v)
 			d.lookAtCursor(v)
 		}
 	})
 }
 
-// offerKeys makes a click on a key's name, or on the words behind it, press that key.
+// offerKeys finds the first key name in each row of a, and makes a click on it, or on the rest of
+// the row, press that key.
 func offerKeys(a area) {
 	for y := range a.H {
 		for x := range a.W {
-			if name := a.At(x, y); name.Style == keyName {
-				a.Sub(x, y, a.W-x, 1).Place(keyHint{Code: rune(name.Text[0]), Text: name.Text})
+			if cell := a.At(x, y); cell.Style == keyName {
+				a.Sub(x, y, a.W-x, 1).Place(keyHint{Code: rune(cell.Text[0]), Text: cell.Text})
 				break
 			}
 		}
 	}
 }
 
-func (d *dashboard) spotAt(x, y int) (s spot) {
+// mouseHandlerAt combines the targets that cover a cell, from the topmost down to the cell's view.
+// Of several targets that take clicks, the topmost wins, except that a keyHint beats the others.
+func (d *dashboard) mouseHandlerAt(x, y int) mouseHandler {
+	var h mouseHandler
 	for target := range d.canvas.TargetsAt(x, y) {
 		switch target := target.(type) {
-		case keyHint: // it has no view, because a name behind the key is no link
-			return spot{click: func(d *dashboard) { d.press(tea.KeyPressMsg(target)) }}
+		case keyHint:
+			// Leave out the view, so that a topic or broker named in the hint doesn't act as a link.
+			return mouseHandler{click: func(d *dashboard) { d.press(tea.KeyPressMsg(target)) }}
 		case action:
-			if s.click == nil {
-				s.click = target
+			if h.click == nil {
+				h.click = target
 			}
-		case model.Subject: // of a pane, which has no actions
-			if s.click == nil {
-				s.click = reveal(target)
+		case model.Subject:
+			// Package panes can't make actions, so it places the topic, partition or broker to jump to.
+			if h.click == nil {
+				h.click = reveal(target)
 			}
 		case inspect.Target:
-			if s.click == nil {
-				s.click = func(d *dashboard) { d.inspector.Click(target) }
-				s.wheel = func(m canvas.Movement) { d.inspector.Wheel(target, m) }
+			if h.click == nil {
+				h.click = func(d *dashboard) { d.inspector.Click(target) }
+				h.wheel = func(m canvas.Movement) { d.inspector.Wheel(target, m) }
 			}
 		case view:
-			s.view = target
-			return s
+			h.view = target
+			return h
 		}
 	}
-	return s
+	return h
 }
 
+// click handles a click of the left button on the cell (x, y).
 func (d *dashboard) click(x, y int) {
 	defer d.syncInspector()
 	d.extendPause()
 	if d.tooSmall() || !d.hasFrame() || d.prompt != nil {
 		return
 	}
-	d.draw() // a key may have come just before
+
+	// A key may have changed the screen just before the click, so bring the targets up to date.
+	d.draw()
 	d.dirty = true
 	d.notices.dismiss()
-	s := d.spotAt(x, y)
-	switch s.view {
-	case &d.home, &d.episodes, &d.records, &d.why: // in other lists, a name stands for its row
-		for _, m := range mentions(d.canvas.All().Sub(0, y, d.w, 1), d.frame) {
-			if m.Has(x, y) {
-				d.reveal(m.subject)
+
+	handler := d.mouseHandlerAt(x, y)
+	if d.namesAreLinksIn(handler.view) {
+		row := d.canvas.All().Sub(0, y, d.w, 1)
+		for _, name := range findMentions(row, d.frame) {
+			if name.Has(x, y) {
+				d.reveal(name.subject)
 				return
 			}
 		}
 	}
-	if s.click != nil {
-		s.click(d)
+	if handler.click != nil {
+		handler.click(d)
 	}
 }
 
-const wheelRows = 3
+// namesAreLinksIn reports whether a click on the name of a topic, partition or broker in v jumps to
+// it. In the other views, such a click counts as a click on the row.
+func (d *dashboard) namesAreLinksIn(v view) bool {
+	return v == &d.home || v == &d.episodes || v == &d.records || v == &d.why
+}
 
-// wheel scrolls the dialog, or else the view under the pointer.
+const rowsPerWheelNotch = 3
+
+// wheel scrolls the top dialog, or else the view under the pointer.
 func (d *dashboard) wheel(x, y int, up bool) {
 	defer d.syncInspector()
 	d.extendPause()
-	m, k := canvas.MoveDown, tea.KeyDown
-	if up {
-		m, k = canvas.MoveUp, tea.KeyUp
+	if d.tooSmall() || !d.hasFrame() {
+		return
 	}
-	s := d.spotAt(x, y)
-	switch v := s.view; {
-	case d.tooSmall() || !d.hasFrame():
+
+	movement, arrowKey := canvas.MoveDown, tea.KeyDown
+	if up {
+		movement, arrowKey = canvas.MoveUp, tea.KeyUp
+	}
+
+	handler := d.mouseHandlerAt(x, y)
+	switch {
 	case d.dialogs.len() > 0:
-		d.press(tea.KeyPressMsg{Code: k})
-	case v == &d.inspector && !d.showsInspect(): // a key has closed it since it was drawn
-	case s.wheel != nil:
-		for range wheelRows {
-			s.wheel(m)
+		d.press(tea.KeyPressMsg{Code: arrowKey})
+	case handler.view == &d.inspector && !d.showsInspect():
+		// A key has closed the Inspect view since it was drawn.
+	case handler.wheel != nil:
+		for range rowsPerWheelNotch {
+			handler.wheel(movement)
 		}
 		d.dirty = true
-	case v != nil && v != &d.graphs:
-		for range wheelRows {
-			v.move(d.frame, m)
+	case handler.view != nil && handler.view != &d.graphs:
+		for range rowsPerWheelNotch {
+			handler.view.move(d.frame, movement)
 		}
-		d.lookAtCursor(v)
+		d.lookAtCursor(handler.view)
 		d.dirty = true
 	}
 }
 
+// toggleMouse switches between sending clicks to the dashboard and letting the terminal select text.
 func (d *dashboard) toggleMouse() {
 	d.terminal.toggleMouse()
 	if d.terminal.capturesMouse() {
