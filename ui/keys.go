@@ -15,25 +15,26 @@ import (
 // A binding associates a key with an action and its help text. The footer, the command palette and
 // docs/keys.md are generated from the bindings in keys_common.go and those of each view.
 type binding struct {
-	key.Binding        // with a word or two for the footer
-	does        string // what it does, for the palette and docs/keys.md
-	group       string
-	footer      rank
-	shownAs     string // in the footer, if it stands for several keys or must come first
-	steps       bool   // forwards or back
-	early       bool   // it works before the first frame
-	near        view   // the view whose rows it changes; there it comes earlier in the footer
-	// label is the word in the footer, if it changes.
-	label func(*dashboard) string
-	// disabled says why the key does nothing now. It is nil or "" if the key works.
-	disabled func(*dashboard) string
-	// idle tells that the key works but is of no use now.
-	idle func(*dashboard) bool
-	// helps reports whether a finding calls for the key, which then comes early in the footer. It may be nil.
-	helps func(*dashboard) bool
+	key.Binding        // the keys, and a label of a word or two for the footer
+	does        string // a longer description, for the palette and docs/keys.md
+	group       string // the heading under which the key is listed, such as runGroup
+
 	run   action
+	steps bool // the key steps the controller or the history, forwards or back
+	early bool // the key works before the first frame has arrived
+	// disabled returns the reason why the key does nothing now, or "" if it works. It may be nil.
+	disabled func(*dashboard) string
+
+	// The remaining fields control the key's entry in the footer, and are all optional.
+	footer  rank                    // where the entry goes; by default there is none
+	shownAs string                  // replaces the key's name, as in "← →", and puts the entry first in its rank
+	near    view                    // the view whose rows the key changes, in which the entry comes earlier
+	label   func(*dashboard) string // replaces the fixed label with one that depends on the situation
+	idle    func(*dashboard) bool   // hides the entry while the key works but is of no use
+	helps   func(*dashboard) bool   // moves the entry forward while a problem in the cluster calls for the key
 }
 
+// The headings under which keys are listed.
 const (
 	runGroup     = "Run"
 	pastGroup    = "Look back"
@@ -44,40 +45,54 @@ const (
 	screenGroup  = "Screen"
 )
 
-// bind names some keys that do the same.
-func bind(name string, keys ...string) key.Binding {
-	shown := make([]string, len(keys))
+// bind returns a key.Binding for one or more equivalent keys. The first is the primary key, which
+// appears in the footer and in messages.
+func bind(label string, keys ...string) key.Binding {
+	names := make([]string, len(keys))
 	for i, k := range keys {
-		shown[i] = shownKey(k)
+		names[i] = shownKey(k)
 	}
-	return key.NewBinding(key.WithKeys(keys...), key.WithHelp(strings.Join(shown, " "), name))
+	return key.NewBinding(key.WithKeys(keys...), key.WithHelp(strings.Join(names, " "), label))
 }
 
 // scrollLeft and scrollRight are the horizontal scrolling keys for views with long lines.
 var (
-	scrollLeft  = binding{Binding: bind("scroll left", "left", "h"), does: "scroll left", run: sideways(canvas.MoveLeft)}
-	scrollRight = binding{Binding: bind("scroll right", "right", "l"), does: "scroll right", footer: viewing, run: sideways(canvas.MoveRight)}
+	scrollLeft = binding{
+		Binding: bind("scroll left", "left", "h"),
+		does:    "scroll left",
+		run:     sideways(canvas.MoveLeft),
+	}
+	scrollRight = binding{
+		Binding: bind("scroll right", "right", "l"),
+		does:    "scroll right",
+		footer:  viewing,
+		run:     sideways(canvas.MoveRight),
+	}
 )
 
-// keysIn lists the keys that work in a view. The view's own keys replace common
-// ones, or come after them.
-func keysIn(v view, common []binding) []binding {
+// bindingsInView returns the bindings that work in v. Each of the view's own bindings replaces the
+// common one with the same primary key, or is added at the end if there is none.
+func bindingsInView(v view, common []binding) []binding {
 	all := slices.Clone(common)
 	for _, own := range v.keys() {
 		own.group = cmp.Or(own.group, lookGroup)
-		i := slices.IndexFunc(all, func(b binding) bool { return b.Keys()[0] == own.Keys()[0] })
-		if i < 0 {
-			all = append(all, own)
-		} else {
+		primary, alternatives := own.Keys()[0], own.Keys()[1:]
+
+		i := slices.IndexFunc(all, func(b binding) bool { return b.Keys()[0] == primary })
+		if i >= 0 {
 			all[i] = own
+		} else {
+			all = append(all, own)
 		}
-		all = slices.DeleteFunc(all, func(b binding) bool { return slices.Contains(own.Keys()[1:], b.Keys()[0]) })
+
+		// The view's alternative keys override other bindings too.
+		all = slices.DeleteFunc(all, func(b binding) bool { return slices.Contains(alternatives, b.Keys()[0]) })
 	}
 	return all
 }
 
-// movements are the keys that move a cursor, or scroll.
-var movements = []struct {
+// movementKeys lists the keys that move a cursor or scroll.
+var movementKeys = []struct {
 	movement canvas.Movement
 	key.Binding
 	does string
@@ -90,9 +105,9 @@ var movements = []struct {
 	{canvas.MoveEnd, bind("last", "end", "G"), "go to the last row"},
 }
 
-// movementOf is what a key moves in a dialog, 0 if it moves nothing.
+// movementOf returns the movement that a key makes in a dialog, or 0 if it makes none.
 func movementOf(k tea.KeyPressMsg) canvas.Movement {
-	for _, m := range movements {
+	for _, m := range movementKeys {
 		if key.Matches(k, m.Binding) {
 			return m.movement
 		}
@@ -103,7 +118,7 @@ func movementOf(k tea.KeyPressMsg) canvas.Movement {
 	return 0
 }
 
-// bindingOf finds the binding of a key.
+// bindingOf returns the binding for a key in the focused view, or nil if there is none.
 func (d *dashboard) bindingOf(k tea.KeyPressMsg) *binding {
 	for i := range d.keys {
 		if key.Matches(k, d.keys[i].Binding) {
@@ -113,27 +128,28 @@ func (d *dashboard) bindingOf(k tea.KeyPressMsg) *binding {
 	return nil
 }
 
-// why says why a key does nothing now. It is empty if the key works.
+// why returns the reason why the key is disabled now, or "" if it works.
 func (b *binding) why(d *dashboard) string {
-	switch {
-	case !d.hasFrame() && !b.early:
+	if !d.hasFrame() && !b.early {
 		return "there is no data yet"
-	case b.disabled == nil:
-		return ""
 	}
-	return b.disabled(d)
+	if b.disabled != nil {
+		return b.disabled(d)
+	}
+	return ""
 }
 
-// try does what the key does, or says why not.
+// try runs the key's action. If the key is disabled, it tells the operator the reason instead.
 func (b *binding) try(d *dashboard) {
-	if why := b.why(d); why != "" {
-		d.notify(model.Warn, d.canvas.KeyNames(shownKey(b.Keys()[0]))+": "+why)
+	if reason := b.why(d); reason != "" {
+		name := d.canvas.KeyNames(shownKey(b.Keys()[0]))
+		d.notify(model.Warn, name+": "+reason)
 		return
 	}
 	b.run(d)
 }
 
-// word says in the footer what the key would do now.
+// word returns the key's current label for the footer.
 func (b *binding) word(d *dashboard) string {
 	if b.label != nil {
 		return b.label(d)
@@ -141,7 +157,7 @@ func (b *binding) word(d *dashboard) string {
 	return b.Help().Desc
 }
 
-// shownKey is a key as people write it.
+// shownKey returns the name of a key for display, with symbols for the arrow keys.
 func shownKey(k string) string {
 	switch k {
 	case "up":

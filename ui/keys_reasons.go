@@ -8,21 +8,31 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// The reasons for which keys do nothing.
+// The functions in this file are values for binding.disabled. Each returns a message that tells the
+// operator why a key does nothing now, or "" if the key works.
+//
+// Most reasons depend on the mode, and on whether the screen shows the present or a moment in the
+// recorded history (Frame.Past is set). kstate runs its own controller in the lab, which is a
+// simulated cluster, and in control mode, which takes over a real one.
 
-func cannotHold(d *dashboard) string {
-	if d.frame.OnStandby() && d.frame.Past == nil {
-		return standbyText(d.frame)
-	}
-	if d.frame.Mode.Beside() && d.frame.Past == nil {
-		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", d.frame.Mode)
+// cannotPause applies to the keys that pause or slow down the controller. In the history, they
+// control the playback instead, which is possible in every mode.
+func cannotPause(d *dashboard) string {
+	f := d.frame
+	switch {
+	case f.Past != nil:
+		return ""
+	case f.OnStandby():
+		return standbyText(f)
+	case f.Mode.Beside(): // kstate only observes the cluster's own controller
+		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", f.Mode)
 	}
 	return ""
 }
 
-func isRunning(d *dashboard) string {
-	if why := cannotHold(d); why != "" {
-		return why
+func cannotResume(d *dashboard) string {
+	if reason := cannotPause(d); reason != "" {
+		return reason
 	}
 	if d.frame.Run == model.Running {
 		return "the controller is already running"
@@ -31,36 +41,45 @@ func isRunning(d *dashboard) string {
 }
 
 func cannotStep(d *dashboard) string {
-	if why := cannotHold(d); why != "" {
-		return why
+	if reason := cannotPause(d); reason != "" {
+		return reason
 	}
-	if d.frame.Run == model.Running && d.frame.Past == nil && d.frame.Pace == 0 {
+
+	f := d.frame
+	runsAtFullSpeed := f.Run == model.Running && f.Pace == 0
+	if runsAtFullSpeed && f.Past == nil {
 		return "the controller is running; press space to pause it"
 	}
 	return ""
 }
 
+// cannotWrite applies to the keys that change the cluster.
 func cannotWrite(d *dashboard) string {
-	if d.frame.Past == nil && d.frame.ReadOnly {
-		return fmt.Sprintf("%s mode is read-only", d.frame.Mode)
+	f := d.frame
+	if f.Past == nil && f.ReadOnly {
+		return fmt.Sprintf("%s mode is read-only", f.Mode)
 	}
 	return cannotKnow(d)
 }
 
-// cannotChange is cannotWrite for the keys that would open a question.
-func cannotChange(d *dashboard) string {
-	why := cannotWrite(d)
-	if d.frame.ReadOnly && d.frame.Past == nil && !facts.IsStale(d.frame) {
-		return why + "; press L to try it or step through it on a copy"
+// cannotChangeCluster is like cannotWrite, but in a read-only mode it also suggests trying the change
+// on a simulated copy of the cluster.
+func cannotChangeCluster(d *dashboard) string {
+	f := d.frame
+	reason := cannotWrite(d)
+	if f.Past == nil && f.ReadOnly && !facts.IsStale(f) {
+		return reason + "; press L to try it or step through it on a copy"
 	}
-	return why
+	return reason
 }
 
+// cannotKnow applies to the keys that need the screen to show the cluster's current state.
 func cannotKnow(d *dashboard) string {
-	if d.frame.OnStandby() {
-		return standbyText(d.frame) + ", or run kstate admin"
+	f := d.frame
+	if f.OnStandby() {
+		return standbyText(f) + ", or run kstate admin"
 	}
-	if d.frame.Past == nil && facts.IsStale(d.frame) {
+	if f.Past == nil && facts.IsStale(f) {
 		return staleReason
 	}
 	return inPast(d)
@@ -69,7 +88,8 @@ func cannotKnow(d *dashboard) string {
 const staleReason = "ZooKeeper is unreachable; the screen may be stale"
 
 func cannotMoveController(d *dashboard) string {
-	switch f := d.frame; {
+	f := d.frame
+	switch {
 	case f.Past != nil:
 		return inPast(d)
 	case !f.Mode.Plans():
@@ -80,61 +100,68 @@ func cannotMoveController(d *dashboard) string {
 	return ""
 }
 
+// labOnly applies to the keys that can change only the lab, such as the one that kills a broker.
 func labOnly(d *dashboard) string {
-	if d.frame.Past == nil && d.frame.Mode != model.LabMode {
-		return fmt.Sprintf("works only in the lab; this is %s mode", d.frame.Mode)
+	f := d.frame
+	if f.Past == nil && f.Mode != model.LabMode {
+		return fmt.Sprintf("works only in the lab; this is %s mode", f.Mode)
 	}
 	return cannotWrite(d)
 }
 
-// noFaults also has the reason why control mode refuses faults, unless it was
-// started with them.
+// noFaults applies to fault injection.
 func noFaults(d *dashboard) string {
-	switch {
-	case inPast(d) != "":
-		return inPast(d)
-	case d.frame.Mode != model.LabMode && d.frame.Mode != model.ControlMode:
+	if reason := inPast(d); reason != "" {
+		return reason
+	}
+
+	f := d.frame
+	if f.Mode != model.LabMode && f.Mode != model.ControlMode {
 		return "faults can be injected only in lab and control mode"
 	}
-	return d.frame.NoFaults
+	// Control mode allows faults only if it was started with them. If not, the frame has the reason.
+	return f.NoFaults
 }
 
-func cannotAsk(d *dashboard) string {
+func cannotQueryBrokers(d *dashboard) string {
 	if d.frame.Asking == nil {
 		return "brokers can only be queried on a live cluster, not in the history"
 	}
 	return ""
 }
 
-func noScenario(d *dashboard) string {
+func noRunningScenario(d *dashboard) string {
 	if d.frame.Scenario == nil {
 		return "no scenario is running; start one with kstate lab NAME"
 	}
 	return ""
 }
 
-func nothingChosen(d *dashboard) string {
+func nothingToInspect(d *dashboard) string {
 	if d.chosen().Kind == model.NoSubject {
 		return "no topic, partition, replica or broker is selected"
 	}
 	return ""
 }
 
-func noFilter(d *dashboard) string {
-	if _, ok := d.view.(searchable); !ok || d.view == &d.home && panes.ShowsSummary(d.frame) {
+func cannotSearchView(d *dashboard) string {
+	_, isList := d.view.(searchable)
+	// Home is normally a list, but in a replay of Kafka's logs it may show their summary instead.
+	if !isList || (d.view == &d.home && panes.ShowsSummary(d.frame)) {
 		return "this view is not a list"
 	}
 	return ""
 }
 
-func noColumns(d *dashboard) string {
-	if v, ok := d.view.(searchable); !ok || v.titles() == nil {
+func cannotSortView(d *dashboard) string {
+	list, isList := d.view.(searchable)
+	if !isList || list.titles() == nil {
 		return "this view can't be sorted"
 	}
 	return ""
 }
 
-// noRow is for the keys of a list that need a row.
+// noRow applies to the keys of a list that act on the selected row.
 func noRow(d *dashboard) string {
 	if d.chosen().Kind == model.NoSubject {
 		return "no row is selected"
@@ -152,6 +179,7 @@ func cannotSuspend(d *dashboard) string {
 	return ""
 }
 
+// inPast applies to the keys that work only in the present.
 func inPast(d *dashboard) string {
 	switch {
 	case d.frame.Past == nil:

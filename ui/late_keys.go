@@ -1,53 +1,70 @@
 package ui
 
-import (
-	"slices"
-	"time"
-)
+import "time"
 
 // lateKeys intercepts keypresses that arrive too late for their intended target. This happens when
-// a dialog closes by itself, or a playback or a pause ends, just before the operator presses a key.
+// something ends by itself just before the operator presses a key, so that the key would now do
+// something else. There are three independent cases:
+//   - A dialog closes while the operator is typing the answer. The letters would run commands.
+//   - A pause of the controller ends. Space was meant to resume the controller, but would pause it.
+//   - A playback of the history ends. Space was meant to pause it, but would resume the controller.
+//
+// Each case has a method that the dashboard calls when the thing ends, and one that it calls for
+// each key, which updates the state and reports whether the key is late.
 type lateKeys struct {
-	lateUntil time.Time // keys before then were meant for the dialog
-	played    bool      // no key has come since a playback reached the present
-	resumed   bool      // only step keys have come since a pause ended with its request
+	answerDeadline time.Time // keys before this time belong to the closed dialog; zero if none are expected
+	pauseEnded     bool      // a pause has ended, and only step keys have been pressed since
+	playbackEnded  bool      // a playback has reached the present, and no key has been pressed since
 }
 
-// lateGap is how long an operator who looks at the keyboard may take for the next letter of an answer.
+// lateGap is how long an operator who is looking at the keyboard may take to type the next letter.
 const lateGap = 3 * time.Second
 
 // expectLateKeys is called when a dialog closes before it was answered.
-func (r *lateKeys) expectLateKeys(now time.Time) { r.lateUntil = now.Add(lateGap) }
+func (l *lateKeys) expectLateKeys(now time.Time) { l.answerDeadline = now.Add(lateGap) }
 
-// takeLate reports whether a key belongs to the answer to that dialog. The keys that leave or quit never do.
-func (r *lateKeys) takeLate(key string, now time.Time) bool {
-	isLateYes := (key == "y" || key == continueKey) && !r.lateUntil.IsZero() // at any time, if no other key has come first
-	isLate := (now.Before(r.lateUntil) || isLateYes) && !slices.Contains([]string{"esc", "q", "ctrl+c"}, key)
-	r.lateUntil = time.Time{}
-	if isLate && key != "enter" {
-		r.expectLateKeys(now)
+// takeLate records a keypress, and reports whether it is part of the answer to the closed dialog.
+func (l *lateKeys) takeLate(key string, now time.Time) bool {
+	deadline := l.answerDeadline
+	l.answerDeadline = time.Time{}
+
+	leavesOrQuits := key == "esc" || key == "q" || key == "ctrl+c"
+	if deadline.IsZero() || leavesOrQuits {
+		return false
+	}
+
+	// A key that confirms belongs to the dialog even after the deadline.
+	confirms := key == "y" || key == continueKey
+	if !now.Before(deadline) && !confirms {
+		return false
+	}
+
+	// The answer goes on until enter.
+	if key != "enter" {
+		l.expectLateKeys(now)
+	}
+	return true
+}
+
+// expectLateResume is called when a pause ends because the request that it was for has ended.
+func (l *lateKeys) expectLateResume() { l.pauseEnded = true }
+
+// takeLateResume records a keypress, and reports whether it may have been meant for the pause. Space
+// counts only once. A step key counts any number of times, because it may be held down.
+func (l *lateKeys) takeLateResume(key string, isStepKey bool) bool {
+	isLate := l.pauseEnded && (isStepKey || key == "space")
+	if !isStepKey {
+		l.pauseEnded = false
 	}
 	return isLate
 }
 
-// expectLateResume is called when a pause ends with its request. The key that would have resumed the controller
-// now pauses it.
-func (r *lateKeys) expectLateResume() { r.resumed = true }
+// expectLatePause is called when a playback ends by itself.
+func (l *lateKeys) expectLatePause() { l.playbackEnded = true }
 
-// takeLateResume takes every key, and reports whether it may have been meant for that pause. Space counts only
-// once. A step key counts any number of times, because it may be held down.
-func (r *lateKeys) takeLateResume(key string, isStepKey bool) bool {
-	isLate := r.resumed && (isStepKey || key == "space")
-	r.resumed = r.resumed && isStepKey
-	return isLate
-}
-
-// expectLatePause is called when a playback ends by itself. The key that would have paused it now continues the controller.
-func (r *lateKeys) expectLatePause() { r.played = true }
-
-// takeLatePause takes every key, and reports whether it may have been meant to pause that playback.
-func (r *lateKeys) takeLatePause(key string) bool {
-	isLate := r.played && key == "space"
-	r.played = false
+// takeLatePause records a keypress, and reports whether it may have been meant to pause the playback.
+func (l *lateKeys) takeLatePause(key string) bool {
+	isLate := l.playbackEnded && key == "space"
+	l.playbackEnded = false
 	return isLate
 }

@@ -6,21 +6,26 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// This file moves the focus between views. A view is one page of the screen, such as the list of topics.
+// This file moves the focus between views. A view is one page of the screen, such as the list of
+// topics. As in a browser, each move saves the previous place on d.backStack, and esc returns to it.
 
-// show opens v as the key of its tab does. If v is a list that was narrowed to some rows, it shows all rows again,
-// freshly sorted.
+// show opens v, as pressing the key of its tab does. If v is a list, its worst rows move to the top
+// again. If the list was narrowed to a subset of its rows, it shows all of them.
 func (d *dashboard) show(v view) {
 	var undo func()
-	if s, ok := v.(searchable); ok {
-		undo = s.unscope()
-		s.rankAgain()
+	if list, ok := v.(searchable); ok {
+		undo = list.unscope()
+		list.rankAgain()
 	}
-	if v != d.view || undo != nil {
+
+	wasNarrowed := undo != nil
+	if v != d.view || wasNarrowed {
 		d.goTo(v, undo)
 	}
+
+	// The state diagrams beside the deletion queue show the topic under its cursor.
 	if v == &d.deletion {
-		d.followCursor() // the graphs beside the deletion queue show the topic under its cursor
+		d.followCursor()
 	}
 }
 
@@ -38,12 +43,17 @@ func (d *dashboard) goTo(v view, undo func()) {
 	d.focus(v)
 }
 
-// focus makes v the view that gets the keys, without saving the way back.
+// focus makes v the view that gets the keys, without saving the current place.
 func (d *dashboard) focus(v view) {
-	d.view, d.keys, d.zoomed = v, keysIn(v, d.commonKeys), false
+	d.view = v
+	d.keys = bindingsInView(v, d.commonKeys)
+	d.zoomed = false
+
 	d.deletion.detailed = d.showsSteps()
 	d.noteMotion()
-	if v != &d.why && d.why.subject.Kind != model.NoSubject { // it would otherwise keep being computed
+
+	// Cancel the Why view's explanation, which would otherwise keep being computed.
+	if v != &d.why && d.why.subject.Kind != model.NoSubject {
 		d.requestExplanation(model.Subject{})
 	}
 	d.syncInspector()
@@ -52,19 +62,23 @@ func (d *dashboard) focus(v view) {
 // back handles esc. It undoes one thing: the first in the switch that applies.
 func (d *dashboard) back() {
 	switch {
-	case d.copying(): // cancel the copying of the cluster into a simulation
+	case d.copying():
+		// Stop copying the cluster into a simulation.
 		d.sendCommand(model.Rehearse{})
 	case isFiltered(d):
 		d.setFilter("")
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		d.graphs.selected = panes.GraphItem{}
 	case d.showsInspect() && d.inspector.IsReading():
+		// Return from the details to the tree.
 		d.inspector.Move(canvas.MoveLeft)
 	case d.zoomed:
 		d.zoomed = false
-	case d.leavesTopic(): // the Step view shows one topic: show all again
+	case d.leavesTopic():
+		// Make the Step view show the whole cluster instead of one topic.
 		d.following.Follow(d.frame, "", true)
-	case d.returnsToNow(): // the screen shows the past
+	case d.returnsToNow():
+		// Leave the recorded history.
 		d.sendCommand(model.LookAt{Record: model.Now})
 	default:
 		d.leaveView()
@@ -73,40 +87,47 @@ func (d *dashboard) back() {
 
 // leaveView returns to the place that goTo saved last, or to Home if there is none.
 func (d *dashboard) leaveView() {
-	p, ok := d.backStack.pop()
+	previous, ok := d.backStack.pop()
 	if !ok {
-		p = place{view: &d.home}
+		previous = place{view: &d.home}
 	}
-	if p.undo != nil {
-		p.undo()
+
+	if previous.undo != nil {
+		previous.undo()
 	}
-	if p.view == &d.why {
-		d.requestExplanation(p.explained)
+	if previous.view == &d.why {
+		d.requestExplanation(previous.explained)
 	}
-	d.focus(p.view)
-	d.zoomed = p.zoomed
+	d.focus(previous.view)
+	d.zoomed = previous.zoomed
 }
 
 // cannotGoBack returns why esc is disabled, or "" if it has something to undo.
 func cannotGoBack(d *dashboard) string {
-	if d.backStack.isEmpty() && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() && !d.copying() {
-		return "no previous view; press q to quit"
+	canLeaveView := !d.backStack.isEmpty() || d.view != &d.home
+	if canLeaveView || d.zoomed || isFiltered(d) || d.returnsToNow() || d.copying() {
+		return ""
 	}
-	return ""
+	return "no previous view; press q to quit"
 }
 
 // reveal opens the list that contains s (a topic, broker, partition or replica), and puts the cursor on it.
+// So that no filter hides s, the list shows all its rows until the operator goes back.
 func (d *dashboard) reveal(s model.Subject) {
 	switch s.Kind {
 	case model.TopicSubject:
-		d.goTo(&d.topics, d.topics.narrow(nil))
+		undo := d.topics.narrow(nil)
+		d.goTo(&d.topics, undo)
 		d.topics.choose(s.Topic)
 	case model.BrokerSubject:
-		d.goTo(&d.brokers, d.brokers.narrow(nil))
+		undo := d.brokers.narrow(nil)
+		d.goTo(&d.brokers, undo)
 		d.brokers.choose(s.Broker)
 	default:
+		undo := d.partitions.narrow(nil)
+		d.goTo(&d.partitions, undo)
+
 		tp := model.TP(s.Topic, s.Partition)
-		d.goTo(&d.partitions, d.partitions.narrow(nil))
 		d.partitions.choose(tp)
 		d.partitions.replica = nil
 		if s.Kind == model.ReplicaSubject {

@@ -10,7 +10,7 @@ import (
 type notice struct {
 	level    model.Level
 	text     string
-	postedAt int64 // ms since 1970; 0 if the time was not known yet
+	postedAt int64 // in Unix milliseconds; 0 if no frame had brought the time yet
 }
 
 func (n notice) style() style {
@@ -24,8 +24,9 @@ func (n notice) style() style {
 }
 
 const (
-	noticeMillis     = 8_000  // how long a notice stays on the screen
-	errorMillis      = 30_000 // how long it stays if it is an error
+	noticeMillis = 8_000  // how long a notice stays on the screen
+	errorMillis  = 30_000 // how long it stays if it is an error
+
 	maxRecentNotices = 200
 )
 
@@ -46,18 +47,20 @@ type noticeBoard struct {
 // post shows a notice in place of the current one.
 func (b *noticeBoard) post(level model.Level, text string, now int64) {
 	b.shown = notice{level: level, text: text, postedAt: now}
+
 	if len(b.history) == maxRecentNotices {
 		b.history = slices.Delete(b.history, 0, 1)
 	}
 	b.history = append(b.history, b.shown)
 }
 
-// postBehindWarning posts information, but leaves a warning or an error on the screen.
+// postBehindWarning posts an informational notice. If a warning or an error is on the screen, that
+// stays, and the new notice only joins the recent ones.
 func (b *noticeBoard) postBehindWarning(text string, now int64) {
-	before := b.shown
+	previous := b.shown
 	b.post(model.Info, text, now)
-	if before.level >= model.Warn {
-		b.shown = before
+	if previous.level >= model.Warn {
+		b.shown = previous
 	}
 }
 
@@ -79,14 +82,17 @@ func (b *noticeBoard) expire(now int64) {
 	if b.neverExpire {
 		return
 	}
-	limit := int64(noticeMillis)
-	if b.shown.level >= model.Error {
-		limit = errorMillis
-	}
-	if b.shown.postedAt == 0 { // posted before the first frame, so its time starts now
+
+	// A notice that was posted before the first frame has no timestamp, so its time starts now.
+	if b.shown.postedAt == 0 {
 		b.shown.postedAt = now
 	}
-	if b.shown.text != "" && now-b.shown.postedAt > limit {
+
+	lifetimeMillis := int64(noticeMillis)
+	if b.shown.level >= model.Error {
+		lifetimeMillis = errorMillis
+	}
+	if b.shown.text != "" && now-b.shown.postedAt > lifetimeMillis {
 		b.dismiss()
 	}
 }

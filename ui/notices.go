@@ -28,47 +28,66 @@ func (d *dashboard) lastNoticeAfter(seq uint64, minLevel model.Level) string {
 	return ""
 }
 
-// drawAwaited fills a dialog that is waiting for the result of a command. It draws the text what, such as
+// drawAwaited fills a dialog that is waiting for the result of a command. It draws a status such as
 // "planning …", and below it the latest warning with a sequence number above seq.
-func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
-	a.Put(0, 0, faint, what)
-	a.Below(2).PutText(warn, d.lastNoticeAfter(seq, model.Warn))
+func (d *dashboard) drawAwaited(a area, status string, seq uint64) {
+	const statusHeight = 2 // includes a blank row
+	a.Put(0, 0, faint, status)
+	a.Below(statusHeight).PutText(warn, d.lastNoticeAfter(seq, model.Warn))
 }
 
 // drawNotice draws the current notice in one row. If it is cut off, the row names the key that shows all of it.
 func (d *dashboard) drawNotice(a area) {
-	more := key.Help{Key: "N", Desc: "full message"}
-	text := d.notices.current().text
-	if p := d.frame.Batches; p != nil && canvas.Width(text) > a.W { // the result matters more than what was asked for
-		text = strings.TrimPrefix(text, p.What+": ")
-	}
-	if d.showsSteps() { // the Step view already shows the topic's name, so a long notice can omit it
-		text = words.WithoutTopic(line{{plain, text}}, d.following.Topic(), a.W).Text()
-	}
-	if short := words.FitLists(d.frame.Cluster(), line{{plain, text}}, a.W).Text(); canvas.Width(short) <= a.W {
-		text = short
-	}
-	if canvas.Width(text) > a.W && d.dialogs.len() == 0 {
-		w := a.W - helpWidthOf(more) - 1
-		a.PutIn(0, 0, w, d.notices.current().style(), text)
-		drawKey(a, w+1, more)
+	n := d.notices.current()
+	text := d.shortenNotice(n.text, a.W)
+
+	// An open dialog would take the key for itself, so don't offer it then.
+	if canvas.Width(text) <= a.W || d.dialogs.len() > 0 {
+		a.Put(0, 0, n.style(), text)
 		return
 	}
-	a.Put(0, 0, d.notices.current().style(), text)
+
+	hint := key.Help{Key: "N", Desc: "full message"}
+	hintX := a.W - helpWidthOf(hint)
+	a.PutIn(0, 0, hintX-1, n.style(), text)
+	drawKey(a, hintX, hint)
+}
+
+// shortenNotice tries to fit a notice's text in width columns by omitting its least useful parts.
+// The result may still be too wide.
+func (d *dashboard) shortenNotice(text string, width int) string {
+	// A notice about a leadership change begins with what was asked for, but the result matters more.
+	if change := d.frame.Batches; change != nil && canvas.Width(text) > width {
+		text = strings.TrimPrefix(text, change.What+": ")
+	}
+
+	// The Step view already shows the topic's name.
+	if d.showsSteps() {
+		text = words.WithoutTopic(line{{plain, text}}, d.following.Topic(), width).Text()
+	}
+
+	// Shorten the lists of names only if that makes the text fit.
+	withShortLists := words.FitLists(d.frame.Cluster(), line{{plain, text}}, width).Text()
+	if canvas.Width(withShortLists) <= width {
+		return withShortLists
+	}
+	return text
 }
 
 // noticeIndent is the width of the column of times in a list of notices.
 const noticeIndent = 9
 
-// newNotices returns the Messages dialog, which lists the recent notices and is scrolled to the newest.
-func newNotices(d *dashboard) dialog {
+// newMessagesDialog returns a dialog that lists the recent notices and is scrolled to the newest.
+func newMessagesDialog(d *dashboard) dialog {
 	p := &pages{name: "Messages", indent: noticeIndent, width: helpWidth}
 	for _, n := range d.notices.recent() {
-		p.lines = append(p.lines, line{{faint, canvas.Pad(d.clock(n.postedAt), noticeIndent)}, {n.style(), n.text}})
+		timestamp := canvas.Pad(d.clock(n.postedAt), noticeIndent)
+		p.lines = append(p.lines, line{{faint, timestamp}, {n.style(), n.text}})
 	}
 	if len(p.lines) == 0 {
 		p.lines = []line{{{faint, "no messages yet"}}}
 	}
+
 	p.scroll.Move(canvas.MoveEnd)
 	return p
 }

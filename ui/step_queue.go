@@ -12,20 +12,26 @@ import (
 //
 // The operator uses these keys to step through a paused Kafka controller, as in a debugger. Each
 // step command must include the controller's current position, which the dashboard learns only from
-// the next frame. A key pressed before that frame arrives therefore has to wait in the queue.
+// the next frame. A key pressed before that frame arrives therefore has to wait in the queue. The
+// dashboard calls next for each frame to learn whether a waiting key can have its turn.
 //
 // The zero value is an empty queue.
 type stepQueue struct {
-	inFlight  uint64        // the position named by a step that was sent and has not been seen to finish; 0 if none
-	queued    []model.Grain // the step size of each waiting key, oldest first
-	idleSince int64         // when the waiting keys first found the controller idle, in ms since 1970; 0 if they have not
+	// inFlightPosition is the position in the last step command, until a frame shows the controller
+	// paused at another position. It is 0 if no step is in flight.
+	inFlightPosition uint64
+
+	// queued holds the step size of each waiting key, oldest first. If the controller has nothing to
+	// step, idleSince is when the keys began to wait for work, in Unix milliseconds. Otherwise it is 0.
+	queued    []model.Grain
+	idleSince int64
 
 	// backSteps counts the steps back into the history that no frame has shown yet. While there are any, a step
 	// forward must move through the history too, and not advance the controller.
 	backSteps int
 
-	// fastForwarding is set while the controller is stepped without keys up to its next effect: a state change, a write or
-	// a request to a broker. The steps before that only read and decide.
+	// fastForwarding is set while the controller is stepped automatically up to its next effect: a
+	// state change, a write or a request to a broker. The steps before that only read and decide.
 	fastForwarding bool
 }
 
@@ -33,7 +39,7 @@ type stepQueue struct {
 func newFastForwardQueue() stepQueue { return stepQueue{fastForwarding: true} }
 
 func (q *stepQueue) isFastForwarding() bool { return q.fastForwarding }
-func (q *stepQueue) hasInFlight() bool      { return q.inFlight != 0 }
+func (q *stepQueue) hasInFlight() bool      { return q.inFlightPosition != 0 }
 func (q *stepQueue) hasBackSteps() bool     { return q.backSteps > 0 }
 func (q *stepQueue) addBackStep()           { q.backSteps++ }
 func (q *stepQueue) removeBackStep()        { q.backSteps = max(0, q.backSteps-1) }
@@ -59,7 +65,7 @@ func (q *stepQueue) enqueue(f *model.Frame, size model.Grain) {
 
 // begin marks a step from the position of f as in flight, and returns the command that the caller must send.
 func (q *stepQueue) begin(f *model.Frame, size model.Grain) model.StepBy {
-	q.inFlight = f.Position
+	q.inFlightPosition = f.Position
 	return model.StepBy{Grain: size, Position: f.Position}
 }
 
@@ -67,34 +73,47 @@ func (q *stepQueue) begin(f *model.Frame, size model.Grain) model.StepBy {
 type stepDecision int
 
 const (
-	keepWaiting    stepDecision = iota
-	fastForward                 // step towards the next effect, without a key
-	takeQueuedStep              // handle the oldest waiting key, which has left the queue
-	reportIdle                  // tell the operator that the waiting keys found nothing to step, and were dropped
+	keepWaiting    stepDecision = iota // do nothing until the next frame
+	fastForward                        // step towards the next effect, without a key
+	takeQueuedStep                     // handle the oldest waiting key, which has left the queue
+	reportIdle                         // tell the operator that there was nothing to step; the keys are dropped
 )
 
 // keyWaitMillis is how long keys wait for an idle controller: a ZooKeeper watch may be about to give it work.
 const keyWaitMillis = 1000
 
-// next updates the queue from a new frame, and returns what to do. The size is set if that is to take a step.
+// next updates the queue from a new frame and returns what to do. If that is to take a step, it also
+// returns the step's size.
 func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grain) {
-	if f.Run != model.Paused || f.Past != nil || f.Position == q.inFlight {
+	isPausedInPresent := f.Run == model.Paused && f.Past == nil
+	if !isPausedInPresent || f.Position == q.inFlightPosition {
 		return keepWaiting, 0
 	}
-	q.inFlight = 0
-	needsKey := narration.NextRecord(f).IsEffect() || f.Erases || story.MustDrop(f)
-	q.fastForwarding = q.fastForwarding && !needsKey
-	hasWork := f.At != nil
-	switch {
-	case q.fastForwarding && hasWork:
+	q.inFlightPosition = 0
+
+	// Only the operator may take a step that has an effect, erases data or has become outdated.
+	if narration.NextRecord(f).IsEffect() || f.Erases || story.MustDrop(f) {
+		q.fastForwarding = false
+	}
+	hasNextStep := f.At != nil
+	if q.fastForwarding && hasNextStep {
 		return fastForward, model.EffectGrain
-	case len(q.queued) == 0:
-	case hasWork:
+	}
+
+	if len(q.queued) == 0 {
+		return keepWaiting, 0
+	}
+	if hasNextStep {
 		size = q.queued[0]
 		q.queued = q.queued[1:]
 		q.idleSince = 0
 		return takeQueuedStep, size
-	case awaitsAnswer(f): // the answer may bring more work
+	}
+
+	// Keys are waiting, but the controller is idle. Give it some time to get more work.
+	switch {
+	case awaitsAnswer(f):
+		// The broker's response may bring work, so the time doesn't run yet.
 		q.idleSince = 0
 	case q.idleSince == 0:
 		q.idleSince = f.Now
