@@ -10,18 +10,30 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file has what the screen says and offers when the operator does not want the step at which the controller is
-// paused, or when it has become outdated.
+// This file has the keys and messages for getting rid of the held step, which is the next action of
+// kstate's paused controller. The operator may not want that step any more, or it may be outdated,
+// meaning that the cluster has changed and the step would now do harm.
+//
+// To drop the step is to discard it by starting a new controller epoch. To abandon is also to cancel
+// the request that the step belongs to (Frame.Request): an election, a deletion or a reassignment.
+//
+// A stepped deletion (Frame.Stepped) is a topic deletion that the operator has requested during a
+// pause and is stepping through. Every drop abandons it, whichever request is being worked on.
 
-var abandonKey = binding{Binding: bind("abandon", "Q"), footer: always, disabled: cannotAbandon,
-	does: "abandon the election, deletion or reassignment being stepped; kstate remains the controller",
-	run:  (*dashboard).abandon}
+var abandonKey = binding{
+	Binding:  bind("abandon", "Q"),
+	does:     "abandon the election, deletion or reassignment being stepped; kstate remains the controller",
+	footer:   always,
+	disabled: cannotAbandon,
+	run:      (*dashboard).abandon,
+}
 
-// abandon leaves somebody else's request alone if the operator has a stepped deletion, which every drop withdraws.
+// abandon asks the operator to confirm abandoning the current request. If there is a stepped deletion,
+// the drop alone cancels that, and a request that somebody else made is left in place.
 func (d *dashboard) abandon() {
 	f := d.frame
-	withRequest := f.Stepped == nil || (holdsAnotherRequest(f) && f.Request.Own)
-	d.askToDrop(model.DropStep{Abandon: withRequest, Prevent: withRequest})
+	cancelsRequest := f.Stepped == nil || (holdsAnotherRequest(f) && f.Request.Own)
+	d.askToDrop(model.DropStep{Abandon: cancelsRequest, Prevent: cancelsRequest})
 }
 
 // holdsAnotherRequest reports whether a request other than the stepped deletions can be abandoned.
@@ -29,8 +41,10 @@ func holdsAnotherRequest(f *model.Frame) bool {
 	return f.Request != nil && f.Request != f.Stepped && f.Request.TooLate == ""
 }
 
+// cannotAbandon returns the reason why abandonKey is disabled, or "" if it works.
 func cannotAbandon(d *dashboard) string {
-	switch f := d.frame; {
+	f := d.frame
+	switch {
 	case f.Past != nil:
 		return inPast(d)
 	case f.Mode.Beside() || f.Mode.Replays():
@@ -38,9 +52,11 @@ func cannotAbandon(d *dashboard) string {
 	case f.Run != model.Paused:
 		return "the controller is not paused"
 	case f.Stepped != nil:
-	case f.Request == nil && d.election() != nil && d.election().Elected() > d.election().Unwritten:
-		return "too late to abandon the election: the new leaders are already in ZooKeeper"
+		return "" // the drop itself abandons a stepped deletion
 	case f.Request == nil:
+		if e := d.election(); e != nil && e.Elected() > e.Unwritten {
+			return "too late to abandon the election: the new leaders are already in ZooKeeper"
+		}
 		return "no election, deletion or reassignment is being stepped"
 	case f.Request.TooLate != "":
 		return "too late to abandon " + f.Request.What + ": " + f.Request.TooLate
@@ -48,79 +64,101 @@ func cannotAbandon(d *dashboard) string {
 	return ""
 }
 
-// planOfDrop is what the term after a dropped step would do, or nil if that is still being tested.
-func planOfDrop(f *model.Frame, c model.DropStep) *model.Plan {
-	if f.Drop == nil || f.Drop.Command != c {
+// planOfDrop returns what the new controller epoch would do after the given drop. It returns nil while
+// that is still being simulated.
+func planOfDrop(f *model.Frame, drop model.DropStep) *model.Plan {
+	if f.Drop == nil || f.Drop.Command != drop {
 		return nil
 	}
 	return f.Drop.Plan
 }
 
-// dropOutdated takes the place of a key that would let the controller run. It asks unless the screen has shown all
-// that the new term does, and that neither loses data nor abandons a deletion.
+// dropOutdated drops an outdated step, in response to a key that would otherwise execute it. It asks
+// first, unless the screen has already shown the drop's effects and they neither lose data nor
+// abandon a deletion.
 func (d *dashboard) dropOutdated() {
-	c := model.DropStep{Position: d.frame.Position}
-	if p := planOfDrop(d.frame, c); p != nil && p.Risk == model.NoDataLoss && d.frame.Stepped == nil {
-		d.sendCommand(c)
-		return
+	drop := model.DropStep{Position: d.frame.Position}
+	plan := planOfDrop(d.frame, drop)
+
+	isKnownHarmless := plan != nil && plan.Risk == model.NoDataLoss && d.frame.Stepped == nil
+	if isKnownHarmless {
+		d.sendCommand(drop)
+	} else {
+		d.askToDrop(drop)
 	}
-	d.askToDrop(c)
 }
 
-func (d *dashboard) askToDrop(c model.DropStep) { d.applyOutcome(outcome{open: newDropConsent(d, c)}) }
-
-// heldStepRows is the most heldStepLines.
-const heldStepRows = 5
-
-// heldStepLines say that the held step is outdated, and what it would now cost. Or they say why a step was dropped,
-// until a key is pressed, or that nothing is left to step.
-func (d *dashboard) heldStepLines(w int) []line {
-	var rows []line
-	switch f := d.frame; {
-	case f.Stepped != nil && !f.Connection.Connected:
-		rows = canvas.Wrap(line{{bad, " " + unreachableWarning(f.Stepped)}}, w, keyGap)
-	case f.Outdated != nil:
-		o := f.Outdated
-		rows = canvas.Wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, w, keyGap)
-		if story.MustDrop(f) {
-			rows = append(rows, canvas.Wrap(newTermLine(f), w, keyGap)...)
-		}
-	case f.Dropped != nil && f.Dropped != d.seenDrop:
-		rows = d.dropLines(w)
-	case f.ContinuedBecause == model.RequestEnded && d.pauseReminder.isDue(f):
-		text := line{{strong, " The controller is running again,"}, {plain, " because " + model.RequestEnded + "."}}
-		rows = canvas.Wrap(text, w, keyGap)
-	case d.isPausedAfterRequest():
-		text := " Your request has ended."
-		if f.Outcome.State == "done" {
-			text = " Your request is complete."
-		}
-		rows = canvas.Wrap(line{{strong, text + " Press"}, {keyName, " space"}, {warn, " to resume the controller."}}, w, keyGap)
-	}
-	if len(rows) > heldStepRows {
-		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " enlarge the terminal to see the rest"}})
-	}
-	return rows
+// askToDrop opens the dialog that confirms a drop.
+func (d *dashboard) askToDrop(drop model.DropStep) {
+	d.applyOutcome(outcome{open: newDropConsent(d, drop)})
 }
 
-// dropLines returns the outcome of the last drop, wrapped to w columns.
-func (d *dashboard) dropLines(w int) []line {
-	drop := d.frame.Dropped
-	st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[drop.Level]
-	return canvas.Wrap(line{{faint, " " + d.clock(drop.At) + " "}, {st, words.Sentence(drop.Text)}}, w, keyGap)
-}
+const maxHeldStepLines = 5
 
-// stepShowsNotice reports whether the current notice is the outcome of a drop, and the Step view already shows all of
-// it among the heldStepLines.
-func (d *dashboard) stepShowsNotice() bool {
+// heldStepLines returns the most urgent message about the held step, wrapped to width columns, or nil
+// if there is none.
+func (d *dashboard) heldStepLines(width int) []line {
 	f := d.frame
-	if f.Dropped == nil || f.Dropped == d.seenDrop || f.Dropped.Text != d.notices.current().text {
+
+	var lines []line
+	switch {
+	case f.Stepped != nil && !f.Connection.Connected:
+		lines = canvas.Wrap(line{{bad, " " + cannotAbandonOfflineText(f.Stepped)}}, width, keyGap)
+
+	case f.Outdated != nil:
+		harm := " " + f.Outdated.Change + ": the step would now " + f.Outdated.Cost + "."
+		lines = canvas.Wrap(line{{alarm, " OUTDATED "}, {bad, harm}}, width, keyGap)
+		if story.MustDrop(f) {
+			lines = append(lines, canvas.Wrap(dropEffectsLine(f), width, keyGap)...)
+		}
+
+	case d.hasUnreadDrop():
+		lines = d.dropOutcomeLines(width)
+
+	case f.ContinuedBecause == model.RequestEnded && d.pauseReminder.isDue(f):
+		message := line{{strong, " The controller is running again,"}, {plain, " because " + model.RequestEnded + "."}}
+		lines = canvas.Wrap(message, width, keyGap)
+
+	case d.isPausedAfterRequest():
+		result := " Your request has ended."
+		if f.Outcome.State == "done" {
+			result = " Your request is complete."
+		}
+		message := line{{strong, result + " Press"}, {keyName, " space"}, {warn, " to resume the controller."}}
+		lines = canvas.Wrap(message, width, keyGap)
+	}
+
+	if len(lines) > maxHeldStepLines {
+		more := line{{faint, "  " + canvas.Ellipsis + " enlarge the terminal to see the rest"}}
+		lines = append(lines[:maxHeldStepLines-1], more)
+	}
+	return lines
+}
+
+// hasUnreadDrop reports whether a step has been dropped, and no key has dismissed the outcome yet.
+func (d *dashboard) hasUnreadDrop() bool {
+	return d.frame.Dropped != nil && d.frame.Dropped != d.seenDrop
+}
+
+// dropOutcomeLines returns the outcome of the last drop, wrapped to width columns.
+func (d *dashboard) dropOutcomeLines(width int) []line {
+	drop := d.frame.Dropped
+	levelStyles := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}
+	message := line{{faint, " " + d.clock(drop.At) + " "}, {levelStyles[drop.Level], words.Sentence(drop.Text)}}
+	return canvas.Wrap(message, width, keyGap)
+}
+
+// stepViewShowsNotice reports whether the current notice is the outcome of a drop, and the Step view
+// already shows all of it in its heldStepLines.
+func (d *dashboard) stepViewShowsNotice() bool {
+	f := d.frame
+	if !d.hasUnreadDrop() || f.Dropped.Text != d.notices.current().text {
 		return false
 	}
 
 	showsHeldStepLines := d.showsSteps() && !d.zoomed && f.Progress == nil
 	warningComesFirst := f.Outdated != nil || !f.Connection.Connected
-	return showsHeldStepLines && !warningComesFirst && len(d.dropLines(d.w)) <= heldStepRows
+	return showsHeldStepLines && !warningComesFirst && len(d.dropOutcomeLines(d.w)) <= maxHeldStepLines
 }
 
 // isPausedAfterRequest reports whether a real cluster's controller is still paused for a request that has ended.
@@ -131,102 +169,122 @@ func (d *dashboard) isPausedAfterRequest() bool {
 	return isPaused && !hasWork && f.Outcome != nil && f.Outcome.Done
 }
 
-// unreachableWarning says what becomes of the stepped deletions if kstate cannot reach ZooKeeper.
-func unreachableWarning(stepped *model.HeldRequest) string {
-	var markers []string
+// cannotAbandonOfflineText warns that the stepped deletions can't be cancelled while ZooKeeper is
+// unreachable, and says how to cancel them by hand.
+func cannotAbandonOfflineText(stepped *model.HeldRequest) string {
+	var znodes []string
 	for _, topic := range stepped.Withdrawal.Deletions {
-		markers = append(markers, model.DeleteTopicPath(topic))
+		znodes = append(znodes, model.DeleteTopicPath(topic))
 	}
-	return "Without ZooKeeper, kstate cannot abandon " + stepped.What + ", and the next controller will complete it. To " +
-		"keep the records, delete " + strings.Join(markers, ", ") + " from another machine before kstate's session expires."
+	return "Without ZooKeeper, kstate cannot abandon " + stepped.What +
+		", and the next controller will complete it. To keep the records, delete " + strings.Join(znodes, ", ") +
+		" from another machine before kstate's session expires."
 }
 
-// dropReadingMillis is how long keys leave the outcome of a drop on the screen if the operator has not asked for it. They
-// may have been meant for the pause.
+// dropReadingMillis is how long keys can't dismiss the outcome of a drop that the operator didn't ask
+// for. A key that comes sooner may have been meant for the pause that has just ended.
 const dropReadingMillis = 5000
 
-// noteDropSeen is called for each key. A dialog may have covered the outcome.
+// noteDropSeen is called for each keypress. It dismisses the outcome of the last drop if the operator
+// has had a chance to read it.
 func (d *dashboard) noteDropSeen() {
 	f := d.frame.Present()
-	isSurprise := f.Dropped != nil && f.ContinuedAt > 0 && f.Now-f.Dropped.At < dropReadingMillis
-	if d.dialogs.len() == 0 && !isSurprise {
+	mayBeCovered := d.dialogs.len() > 0
+	resumedByItself := f.ContinuedAt > 0
+	isTooSoon := f.Dropped != nil && resumedByItself && f.Now-f.Dropped.At < dropReadingMillis
+	if !mayBeCovered && !isTooSoon {
 		d.seenDrop = f.Dropped
 	}
 }
 
-// effectsNamed is how many effects of a new term are named. More are counted.
-const effectsNamed = 2
+// maxListedDropEffects is the most effects that dropEffectsLine lists. It summarizes any more.
+const maxListedDropEffects = 2
 
-// newTermLine names the effects of the term that follows the drop of an outdated step.
-func newTermLine(f *model.Frame) line {
-	l := line{{keyName, " space"}, {plain, " drops it and starts a new controller epoch. "}}
-	p := planOfDrop(f, model.DropStep{Position: f.Position})
+// dropEffectsLine tells the operator that space drops the outdated step, and what will follow.
+func dropEffectsLine(f *model.Frame) line {
+	message := line{{keyName, " space"}, {plain, " drops it and starts a new controller epoch. "}}
+	plan := planOfDrop(f, model.DropStep{Position: f.Position})
 	switch {
 	case f.Stepped != nil:
-		return append(l, span{plain, "This will abandon " + f.Stepped.What + ". kstate will ask first."})
-	case p == nil:
-		return append(l, span{faint, "Testing that on a copy …"})
-	case p.Risk != model.NoDataLoss:
-		return append(l, span{bad, p.RiskText()}, span{plain, " kstate will ask first."})
+		return append(message, span{plain, "This will abandon " + f.Stepped.What + ". kstate will ask first."})
+	case plan == nil:
+		return append(message, span{faint, "Testing that on a copy …"})
+	case plan.Risk != model.NoDataLoss:
+		return append(message, span{bad, plan.RiskText()}, span{plain, " kstate will ask first."})
 	}
-	effects := p.Outcome
-	sumsUp := func(text string) bool { return strings.HasPrefix(text, model.ExpectOnline) } // the lines after it
-	if len(p.Expect) > 0 && len(p.Expect) <= effectsNamed {
-		effects = "Then " + strings.Join(slices.DeleteFunc(slices.Clone(p.Expect), sumsUp), "; ") + "."
+
+	effects := plan.Outcome
+	if len(plan.Expect) > 0 && len(plan.Expect) <= maxListedDropEffects {
+		// Leave out the entry that only sums up the entries after it.
+		isSummary := func(entry string) bool { return strings.HasPrefix(entry, model.ExpectOnline) }
+		details := slices.DeleteFunc(slices.Clone(plan.Expect), isSummary)
+		effects = "Then " + strings.Join(details, "; ") + "."
 	}
-	l = append(l, span{plain, strings.ReplaceAll(effects, " -> ", " → ")})
-	for _, text := range p.Warnings {
-		l = append(l, span{warn, " " + words.Sentence(text)})
+	message = append(message, span{plain, strings.ReplaceAll(effects, " -> ", " → ")})
+
+	for _, warning := range plan.Warnings {
+		message = append(message, span{warn, " " + words.Sentence(warning)})
 	}
-	return l
+	return message
 }
 
-// countdownNameWidth leaves room for the title of a dialog, beside which the countdown stands.
-const countdownNameWidth = 26
+// countdownTopicWidth limits a topic's name in the countdown, which must fit beside a dialog's title.
+const countdownTopicWidth = 26
 
-// countdownText says when a pause ends by itself, and what happens then.
+// countdownText says when a pause will time out, and what will happen then.
 func countdownText(f *model.Frame) string {
-	seconds := itoa(max(0, f.ContinuesAt-f.Now+999)/1000) + " s"
-	switch r := f.Request; {
+	millisLeft := max(0, f.ContinuesAt-f.Now)
+	timeLeft := itoa((millisLeft+millisPerSecond-1)/millisPerSecond) + " s" // rounded up
+
+	request := f.Request
+	switch {
 	case f.Stepped != nil && !f.Connection.Connected:
-		return "will try to abandon your deletion in " + seconds
-	case f.Stepped != nil && r != nil && r != f.Stepped: // the screen shows another request, perhaps a deletion too
-		return "in " + seconds + ", abandoning only " + f.Stepped.What
+		return "will try to abandon your deletion in " + timeLeft
+	case f.Stepped != nil && request != nil && request != f.Stepped:
+		// The screen shows another request, which may be a deletion too, so say which one is meant.
+		return "in " + timeLeft + ", abandoning only " + f.Stepped.What
 	case f.Stepped != nil:
-		return "abandoning your deletion in " + seconds
+		return "abandoning your deletion in " + timeLeft
 	case f.DropsStep:
-		return "dropping the step in " + seconds
-	case r != nil && r.LosesRecords:
-		return "resuming in " + seconds + "; records can be lost"
-	case r != nil && len(r.Withdrawal.Deletions) > 0:
-		topics := canvas.Clean(model.FirstOf(r.Withdrawal.Deletions, 1, ", "))
-		return "resuming in " + seconds + "; will delete " + canvas.ShortMiddle(topics, countdownNameWidth)
+		return "dropping the step in " + timeLeft
+	case request != nil && request.LosesRecords:
+		return "resuming in " + timeLeft + "; records can be lost"
+	case request != nil && len(request.Withdrawal.Deletions) > 0:
+		topics := canvas.Clean(model.FirstOf(request.Withdrawal.Deletions, 1, ", "))
+		return "resuming in " + timeLeft + "; will delete " + canvas.ShortMiddle(topics, countdownTopicWidth)
 	}
-	return "resuming in " + seconds
+	return "resuming in " + timeLeft
 }
 
-// quitConsequence says what becomes of the controller's work if kstate resigns; empty if it has none.
+// quitConsequence says what will become of the controller's work if kstate quits. It returns "" if
+// the controller has no work.
 func quitConsequence(f *model.Frame) string {
-	dropped := "The pending step will be discarded, with nothing written or sent."
+	// Quitting discards the held step and abandons the stepped deletions.
+	discarded := "The pending step will be discarded, with nothing written or sent."
 	if f.Gone != nil {
-		dropped += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
+		discarded += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
 	}
-	if own := f.Stepped; own != nil {
-		dropped = strings.TrimSpace("First it will abandon "+own.What+". "+own.Returns+" "+own.Lost) + " " + dropped
+	if deletion := f.Stepped; deletion != nil {
+		abandoned := "First it will abandon " + deletion.What + ". " + deletion.Returns + " " + deletion.Lost
+		discarded = strings.TrimSpace(abandoned) + " " + discarded
 	}
-	switch r := f.Request; {
+
+	// Any other request may outlive kstate's controller.
+	request := f.Request
+	runsAtFullSpeed := f.Run != model.Paused && f.Pace == 0
+	switch {
 	case f.Stepped != nil && !f.Connection.Connected:
-		return unreachableWarning(f.Stepped)
+		return cannotAbandonOfflineText(f.Stepped)
 	case f.Stepped != nil && !holdsAnotherRequest(f):
-		return dropped
+		return discarded
 	case f.At == nil && f.Stepped == nil:
 		return ""
-	case f.Run != model.Paused && f.Pace == 0:
+	case runsAtFullSpeed:
 		return "Quitting cancels nothing. The next controller will carry out any request left in ZooKeeper, such as a deletion."
-	case r == nil || r.TooLate != "":
-		return dropped + " The next controller will carry out any request left in ZooKeeper, such as a deletion."
-	case r.InMemory && r.Repeats == "":
-		return dropped + " The request for " + r.What + " will be discarded."
+	case request == nil || request.TooLate != "":
+		return discarded + " The next controller will carry out any request left in ZooKeeper, such as a deletion."
+	case request.InMemory && request.Repeats == "":
+		return discarded + " The request for " + request.What + " will be discarded."
 	}
-	return dropped + " But the next controller may continue " + f.Request.What + ". To abandon it, press esc, then Q."
+	return discarded + " But the next controller may continue " + request.What + ". To abandon it, press esc, then Q."
 }

@@ -10,19 +10,58 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// drawStatus draws the second row: the mode, the source, the controller and the
-// connection.
+// drawStatus draws the second row of the screen. It has badges for the mode, then the source of the
+// data, the controller, and the state of the ZooKeeper connection:
+//
+//	OBSERVE  READ-ONLY  zk1:2181/kafka          controller 2 epoch 7  connected
 func (d *dashboard) drawStatus(a area) {
+	const (
+		sourceMargin  = 1 // blank columns on each side of the source
+		controllerGap = 2 // between the controller and the connection
+		totalGaps     = 2*sourceMargin + controllerGap
+	)
 	f := d.frame
+	badgesEnd := drawStatusBadges(a, f)
+
+	// If the source doesn't fit, abbreviate the controller, then the connection, then the source itself.
+	controller := controllerText(f, "controller")
+	connection, connectionStyle := d.connectionText(false)
+	sourceRoom := func() int {
+		return a.W - badgesEnd - canvas.Width(controller) - canvas.Width(connection) - totalGaps
+	}
+	if canvas.Width(f.Source) > sourceRoom() {
+		controller = controllerText(f, "ctl")
+	}
+	if canvas.Width(f.Source) > sourceRoom() {
+		connection, _ = d.connectionText(true)
+	}
+	source := shortSource(f, sourceRoom())
+
+	connectionX := a.W - canvas.Width(connection)
+	a.Put(connectionX, 0, connectionStyle, connection)
+
+	// The controller goes just left of the connection. A source that is still too long pushes it to
+	// the right, so that the end of the controller's text is cut off.
+	sourceX := badgesEnd + sourceMargin
+	sourceEnd := sourceX + canvas.Width(source) + sourceMargin
+	controllerX := max(connectionX-controllerGap-canvas.Width(controller), sourceEnd)
+	beforeConnection := a.Sub(0, 0, connectionX-1, 1)
+	beforeConnection.Put(controllerX, 0, controllerStyle(&f.Controller), controller)
+	beforeConnection.Put(sourceX, 0, plain, source)
+}
+
+// drawStatusBadges draws the mode and the flags that follow it, and returns the column after them.
+func drawStatusBadges(a area, f *model.Frame) int {
 	mode := f.Mode
 	if mode.Replays() {
 		mode = model.ReplayMode
 	}
-	look := badge
-	if mode.Plans() && !f.ReadOnly {
-		look = alarm
+	modeStyle := badge
+	if mode.Plans() && !f.ReadOnly { // this mode can change a real cluster
+		modeStyle = alarm
 	}
-	x := a.Put(0, 0, look, " "+strings.ToUpper(string(mode))+" ")
+	x := a.Put(0, 0, modeStyle, " "+strings.ToUpper(string(mode))+" ")
+
 	if f.Context != "" {
 		x = a.Put(x, 0, strong, " "+canvas.Clean(f.Context)+" ")
 	}
@@ -30,118 +69,128 @@ func (d *dashboard) drawStatus(a area) {
 		x = a.Put(x, 0, good, " READ-ONLY ")
 	}
 	if f.Journal != nil {
-		x = drawJournal(a, x, f.Journal)
+		x = drawJournalBadge(a, x, f.Journal)
 	}
-	if f.Doubts > 0 {
+	if f.Doubts > 0 { // the replayed recording has damaged or missing sections
 		x = a.Put(x, 0, alarm, " INCOMPLETE ")
 	}
 	if facts.DeletionOff(f) {
 		x = a.Put(x+1, 0, warn, "delete off")
 	}
-	link, st := d.linkText(false)
-	controller := controllerText(f, "controller")
-	crowded := func() bool { return x+canvas.Width(f.Source)+canvas.Width(controller)+canvas.Width(link)+4 > a.W }
-	if crowded() { // say the same in fewer words
-		controller = controllerText(f, "ctl")
-	}
-	if crowded() {
-		link, _ = d.linkText(true)
-	}
-	w := a.W - canvas.Width(link)
-	a.Put(w, 0, st, link)
-	source := shortSource(f, w-canvas.Width(controller)-x-4)
-	at := max(w-canvas.Width(controller)-2, x+1+canvas.Width(source)+1)
-	a.Sub(0, 0, w-1, 1).Put(at, 0, controllerStyle(&f.Controller), controller)
-	a.Sub(0, 0, w-1, 1).Put(x+1, 0, plain, source)
+	return x
 }
 
-// leastSource is the least width of a source. If it needs more room than there is,
-// the text on its right is cut.
-const leastSource = 12
+// A source is never shortened below minSourceWidth. The source of a copy names its original only if
+// minOriginalSourceWidth is left for that.
+const (
+	minSourceWidth         = 12
+	minOriginalSourceWidth = minSourceWidth / 2
+)
 
-// shortSource cuts a source to n columns, in its middle, because it begins with the
-// server and ends with the chroot. Of "COPY of ADDRESS at TIME, here ADDRESS" the
-// second address goes first, and the time never.
-func shortSource(f *model.Frame, n int) string {
-	s := canvas.Clean(f.Source)
-	if canvas.Width(s) <= n {
-		return s
+// shortSource returns the frame's source, shortened to about width columns. It cuts out the middle,
+// because an address begins with the server and ends with the chroot.
+func shortSource(f *model.Frame, width int) string {
+	source := canvas.Clean(f.Source)
+	if canvas.Width(source) <= width {
+		return source
 	}
 	if f.ForkOf == nil {
-		return canvas.ShortMiddle(s, max(n, leastSource))
+		return canvas.ShortMiddle(source, max(width, minSourceWidth))
 	}
-	at := " at " + f.ForkOf.Time()
-	n -= canvas.Width("COPY of ") + canvas.Width(at)
-	if n < leastSource/2 {
-		return "COPY" + at
+
+	// The source of a simulated copy reads "COPY of ADDRESS at TIME, here ADDRESS". Drop the second
+	// address, then shorten or drop the first, but keep the time.
+	atTime := " at " + f.ForkOf.Time()
+	addressWidth := width - canvas.Width("COPY of ") - canvas.Width(atTime)
+	if addressWidth < minOriginalSourceWidth {
+		return "COPY" + atTime
 	}
-	return "COPY of " + canvas.ShortMiddle(canvas.Clean(f.ForkOf.Source), n) + at
+	return "COPY of " + canvas.ShortMiddle(canvas.Clean(f.ForkOf.Source), addressWidth) + atTime
 }
 
-// linkText says how current the screen is.
-func (d *dashboard) linkText(short bool) (string, style) {
+// connectionText says how current the data on the screen is. If short is set, it uses fewer words.
+func (d *dashboard) connectionText(short bool) (string, style) {
 	since, unit := "since ", " s old"
 	if short {
 		since, unit = "", "s"
 	}
-	switch f := d.frame; {
-	case f.Past != nil:
+
+	f := d.frame
+	if f.Past != nil {
 		return d.pastText(), alarm
-	case !f.Connection.Connected:
-		return " STALE " + since + d.clock(f.Connection.Since) + " ", alarm
-	case f.Connection.Heard == 0 || f.Now-f.Connection.Heard < pingMillis:
-		return "connected", good
-	default:
-		return "connected, " + itoa((f.Now-f.Connection.Heard)/1000) + unit, good
 	}
+	if !f.Connection.Connected {
+		return " STALE " + since + d.clock(f.Connection.Since) + " ", alarm
+	}
+
+	isMeasured := f.Connection.Heard != 0
+	silentMillis := f.Now - f.Connection.Heard
+	if isMeasured && silentMillis >= normalSilenceMillis {
+		return "connected, " + itoa(silentMillis/millisPerSecond) + unit, good
+	}
+	return "connected", good
 }
 
-// pingMillis is for how long a server may be silent on a sound connection.
-const pingMillis = 10_000
+const (
+	millisPerSecond = 1000
+	// normalSilenceMillis is how long a ZooKeeper server may be silent on a healthy connection.
+	normalSilenceMillis = 10 * millisPerSecond
+)
 
-// roomy is the width from which words need no abbreviation.
+// roomy is the screen width from which labels need no abbreviation.
 const roomy = 100
 
-// drawJournal says whether the journal records everything.
-func drawJournal(a area, x int, j *model.JournalStatus) int {
+// drawJournalBadge shows at column x whether the journal, the file to which the history is being
+// written, is complete. It returns the column after the badge.
+func drawJournalBadge(a area, x int, journal *model.JournalStatus) int {
 	switch {
-	case j.Failing != "" && j.Lost > 0:
-		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL ERROR, %d LOST ", j.Lost))
-	case j.Failing != "":
+	case journal.Failing != "" && journal.Lost > 0:
+		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL ERROR, %d LOST ", journal.Lost))
+	case journal.Failing != "":
 		return a.Put(x, 0, alarm, " JOURNAL ERROR ")
-	case j.Lost > 0:
-		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL LOST %d ", j.Lost))
+	case journal.Lost > 0:
+		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL LOST %d ", journal.Lost))
 	case a.W < roomy:
 		return a.Put(x+1, 0, good, "rec")
 	}
 	return a.Put(x+1, 0, good, "recording")
 }
 
-func (d *dashboard) clock(ms int64) string { return time.UnixMilli(ms).In(d.zone).Format("15:04:05") }
+// clock formats a time of day in the dashboard's time zone.
+func (d *dashboard) clock(unixMillis int64) string {
+	return time.UnixMilli(unixMillis).In(d.zone).Format(time.TimeOnly)
+}
 
-// controllerText says who the controller is. noun is "controller", or short for it.
+// controllerText identifies the controller, as in "controller 2 epoch 7". The noun is "controller" or
+// an abbreviation of it.
 func controllerText(f *model.Frame, noun string) string {
 	c := &f.Controller
 	if c.Status == "" && f.Past != nil {
 		return noun + " unknown"
 	}
-	who := "no " + noun
+
+	var text string
 	switch {
-	case c.ID >= 0 && c.Self:
-		who = noun + " kstate"
-	case c.ID >= 0:
-		who = fmt.Sprintf("%s %d", noun, c.ID)
+	case c.ID < 0:
+		text = "no " + noun
+	case c.Self:
+		text = noun + " kstate"
+	default:
+		text = fmt.Sprintf("%s %d", noun, c.ID)
 	}
-	if c.Status != model.ControllerActive && c.Status != model.ControllerAbsent && c.Status != "" {
-		who += " (" + strings.ReplaceAll(string(c.Status), "-", " ") + ")"
+
+	hasUnusualStatus := c.Status != "" && c.Status != model.ControllerActive && c.Status != model.ControllerAbsent
+	if hasUnusualStatus {
+		text += " (" + strings.ReplaceAll(string(c.Status), "-", " ") + ")"
 	}
+
 	switch {
-	case f.Unaware(): // the epoch is not known
-		return who
+	case f.Unaware(): // without in-memory state, the epoch is unknown
+		return text
 	case c.Epoch < 0:
-		return who + " no epoch"
+		return text + " no epoch"
 	}
-	return fmt.Sprintf("%s epoch %d", who, c.Epoch)
+	return fmt.Sprintf("%s epoch %d", text, c.Epoch)
 }
 
 func controllerStyle(c *model.ControllerStatus) style {

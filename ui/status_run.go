@@ -14,191 +14,278 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// drawRunStatus draws the last but one row: whether the controller runs, what must not be forgotten, a
-// message, and the next step.
+// This file draws the run status, which is the row above the footer. From left to right, it has a
+// badge such as RUNNING or PAUSED, reminders, the current notice, the controller's next step, and the
+// reason for a pause. Later parts are left out if earlier ones need the room.
+//
+// What the row says depends on whose controller is shown. kstate can pause and step its own, but it
+// can only observe a broker's (Mode.Beside). If Frame.Past is set, the screen shows the history.
+
+const (
+	// minRunStatusRoom is how many free columns the row needs to show anything after a notice, or to
+	// show the call stack hint.
+	minRunStatusRoom = 45
+	// runStatusGap is the space after a notice, and the least space before the reason for a pause.
+	runStatusGap = 3
+)
+
 func (d *dashboard) drawRunStatus(a area) {
-	f, x := d.frame, 0
-	put := func(spans ...span) {
-		for _, s := range spans {
-			x = a.Put(x, 0, s.Style, s.Text) + 1
-		}
+	f := d.frame
+
+	x := putRunStatusItems(a, 0, d.runBadge())
+	x = putRunStatusItems(a, x, d.reminders()...)
+	isCopying := f.Copying != ""
+	if isCopying {
+		progress := span{warn, " copying into the lab, " + f.Copying + "  "}
+		x = putRunStatusItems(a, x, span{keyName, "esc"}, span{plain, "cancels"}, progress)
 	}
-	put(d.runBadge())
-	put(d.reminders()...)
-	if f.Copying != "" {
-		put(span{keyName, "esc"}, span{plain, "cancels"}, span{warn, " copying into the lab, " + f.Copying + "  "})
+
+	// The hint takes the right end of the row away from everything that follows.
+	if hint := d.callStackHint(); hint != nil && a.W-x > minRunStatusRoom {
+		hintWidth := canvas.Width(hint.Text())
+		a.Sub(a.W-hintWidth, 0, hintWidth, 1).PutLine(0, hint)
+		a.W -= hintWidth
 	}
-	if hint := d.stackHint(); hint != nil && a.W-x > besideNotice {
-		w := canvas.Width(hint.Text())
-		a.Sub(a.W-w, 0, w, 1).PutLine(0, hint)
-		a.W -= w
-	}
-	told := d.notices.current().text != "" && d.dialogs.len() == 0 && !d.stepShowsNotice()
-	if told {
+
+	// While a dialog is open, the footer shows the notice instead.
+	noticeText := d.notices.current().text
+	showsNotice := noticeText != "" && d.dialogs.len() == 0 && !d.stepViewShowsNotice()
+	if showsNotice {
 		d.drawNotice(a.Sub(x, 0, a.W-x, 1))
-		x += canvas.Width(d.notices.current().text) + reasonGap
+		x += canvas.Width(noticeText) + runStatusGap
 	}
-	if f.Copying != "" || told && a.W-x < besideNotice {
+	if isCopying || (showsNotice && a.W-x < minRunStatusRoom) {
 		return
 	}
+
 	if !f.Connection.Connected {
-		put(span{bad, "no connection: " + panes.WhyNoConnection(f.Connection)})
+		x = putRunStatusItems(a, x, span{bad, "no connection: " + panes.WhyNoConnection(f.Connection)})
 	}
 	if f.Progress != nil {
-		put(span{warn, progressText(f.Progress)})
+		x = putRunStatusItems(a, x, span{warn, loadingProgressText(f.Progress)})
 	}
 	x = d.drawActivity(a, x)
-	reasonIsTold := told && strings.Contains(d.notices.current().text, f.StopReason)
-	if w := canvas.Width(f.StopReason); f.Run == model.Paused && !reasonIsTold && x+reasonGap+w <= a.W {
-		a.Put(a.W-w, 0, warn, f.StopReason)
+
+	reasonX := a.W - canvas.Width(f.StopReason)
+	noticeHasReason := showsNotice && strings.Contains(noticeText, f.StopReason)
+	if f.Run == model.Paused && !noticeHasReason && x+runStatusGap <= reasonX {
+		a.Put(reasonX, 0, warn, f.StopReason)
 	}
 }
 
-// stackHint leads from a breakpoint's hit to the Step view. It takes no room from the warning of a loss.
-func (d *dashboard) stackHint() line {
+// putRunStatusItems draws items from column x on, each followed by a space, and returns the next column.
+func putRunStatusItems(a area, x int, items ...span) int {
+	for _, item := range items {
+		x = a.Put(x, 0, item.Style, item.Text) + 1
+	}
+	return x
+}
+
+// callStackHint names the key that shows the call stack after a breakpoint was hit, or returns nil.
+// There is no hint if the row needs the room to warn that the next step can lose records.
+func (d *dashboard) callStackHint() line {
 	f := d.frame
-	isHit := slices.ContainsFunc(f.Breakpoints, func(b model.Breakpoint) bool { return b.String() == f.StopReason })
-	if !isHit || f.Methods == nil || d.narratesSteps() || d.dialogs.len() > 0 || d.narrator().Loss() != "" {
+	stoppedHere := func(b model.Breakpoint) bool { return b.String() == f.StopReason }
+	isAtBreakpoint := slices.ContainsFunc(f.Breakpoints, stoppedHere)
+	hasCallStacks := f.Methods != nil
+	if !isAtBreakpoint || !hasCallStacks {
+		return nil
+	}
+	if d.narratesSteps() || d.dialogs.len() > 0 || d.narrator().Loss() != "" {
 		return nil
 	}
 	return line{{keyName, "  4"}, {plain, " call stack"}}
 }
 
-// runBadge says whether time passes on the screen, and how quickly.
+// runBadge returns the badge that says whether time is passing on the screen, and how quickly.
 func (d *dashboard) runBadge() span {
 	f := d.frame
-	run, st := strings.ToUpper(f.Run.String()), alarm
-	if f.Run == model.Running || f.Run == model.Waiting && !d.pace.Slow(f) {
-		run, st = "RUNNING", badge
+	label, labelStyle := strings.ToUpper(f.Run.String()), alarm
+
+	// A short wait for a step's result counts as running.
+	waitsBriefly := f.Run == model.Waiting && !d.pace.Slow(f)
+	if f.Run == model.Running || waitsBriefly {
+		label, labelStyle = "RUNNING", badge
 	}
 	if f.OnStandby() && f.Run == model.Running && f.At == nil {
-		run, st = "STANDBY", alarm
+		label, labelStyle = "STANDBY", alarm
 	}
+
+	// The history and an observed controller have their own labels.
 	switch {
 	case f.Past != nil && f.Run != model.Running:
-		return span{st, " PAST "}
+		return span{labelStyle, " PAST "}
 	case f.Past != nil:
-		run = "PLAYING"
+		label = "PLAYING"
 	case f.Mode.Beside() && facts.IsStale(f) && f.Progress == nil:
 		return span{alarm, " STALE "}
-	case f.Mode.Beside(): // the controller is the cluster's own
-		run = "LIVE"
+	case f.Mode.Beside():
+		label = "LIVE"
 	}
+
 	if f.Pace > 0 {
-		run += " " + itoa(int(f.Pace)) + "/s"
+		label += " " + itoa(int(f.Pace)) + "/s"
 	}
-	return span{st, " " + run + " "}
+	return span{labelStyle, " " + label + " "}
 }
 
-// reminders are what the operator has set up, and may have forgotten.
-func (d *dashboard) reminders() (out []span) {
+// reminders returns the things that the operator has started or set up, and may have forgotten.
+func (d *dashboard) reminders() []span {
 	f := d.frame
-	if d.dialogs.len() == 0 { // otherwise the last row has them
-		out = d.pauseWarnings()
+
+	// While a dialog is open, the footer shows the warnings about a pause instead.
+	var items []span
+	if d.dialogs.len() == 0 {
+		items = d.pauseWarnings()
 	}
-	if p := f.Batches; isMovingLeaders(f) && p.Of > 1 && f.Past == nil {
-		out = append(out, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", p.Done, model.Plural(p.Total, "partition"))})
+
+	if batches := f.Batches; isMovingLeaders(f) && batches.Of > 1 && f.Past == nil {
+		total := model.Plural(batches.Total, "partition")
+		items = append(items, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", batches.Done, total)})
 	}
-	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
-		out = append(out, span{alarm, " the real controller is paused: L "})
+
+	// The screen may show a simulated copy while kstate still controls the original cluster.
+	if original := f.Original; original != nil && original.Mode == model.ControlMode {
+		if original.Run == model.Paused || original.Pace > 0 {
+			items = append(items, span{alarm, " the real controller is paused: L "})
+		}
 	}
-	if n := armed(f); n > 0 {
-		out = append(out, span{warn, "*" + itoa(n)})
+
+	if breakpoints := armed(f); breakpoints > 0 {
+		items = append(items, span{warn, "*" + itoa(breakpoints)})
 	}
-	if text := faultCount(f); text != "" {
-		out = append(out, span{alarm, text})
+	if faults := activeFaultsText(f); faults != "" {
+		items = append(items, span{alarm, faults})
 	}
-	return out
+	return items
 }
 
-// countdown has no text unless a pause of a real cluster's controller is going to end by itself.
+// countdown returns the time left until the pause of a real cluster's controller times out. The span
+// is empty if no pause is going to time out.
 func (d *dashboard) countdown() span {
 	f := liveFrame(d.frame)
 	if f.ContinuesAt == 0 {
 		return span{}
 	}
-	st := warn
+
+	countdownStyle := warn
 	if f.Urgent != "" {
-		st = alarm
+		countdownStyle = alarm
 	}
-	return span{st, " " + countdownText(f) + " "}
+	return span{countdownStyle, " " + countdownText(f) + " "}
 }
 
-// pauseWarnings say when a pause of a real cluster's controller ends, and what waits for that.
-func (d *dashboard) pauseWarnings() (out []span) {
+// pauseWarnings returns the warnings about a pause of a real cluster's controller: when it will end,
+// what is waiting for that, and whether it has ended by itself.
+func (d *dashboard) pauseWarnings() []span {
 	f := liveFrame(d.frame)
-	if f.ContinuesAt > 0 && d.dialogs.len() == 0 { // it comes first, because the row may be short; a dialog has it itself
-		out = append(out, d.countdown())
+	var warnings []span
+
+	// The countdown comes first, because the row may be cut off. A dialog draws its own.
+	if f.ContinuesAt > 0 && d.dialogs.len() == 0 {
+		warnings = append(warnings, d.countdown())
 	}
-	if d.drawnStop.guard.hasIgnoredKey() && d.notices.current().level != model.Warn { // a later key's warning needs the room
-		out = append(out, span{warn, "key ignored: too soon; wait 1 s "})
+
+	// If a later key has caused a warning of its own, leave the room to that.
+	if d.drawnStop.guard.hasIgnoredKey() && d.notices.current().level != model.Warn {
+		warnings = append(warnings, span{warn, "key ignored: too soon; wait 1 s "})
 	}
+
 	if f.Urgent != "" {
-		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
+		warnings = append(warnings, span{alarm, " URGENT: " + f.Urgent + " "})
 	} else if f.ClientWaits {
-		out = append(out, span{warn, "client waiting " + canvas.Clean(f.ClientRequest) + " "})
+		warnings = append(warnings, span{warn, "client waiting " + canvas.Clean(f.ClientRequest) + " "})
 	}
-	hasOwnRow := f.ContinuedBecause == model.RequestEnded // see heldStepLines
-	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && !hasOwnRow {
+
+	isInHeldStepLines := f.ContinuedBecause == model.RequestEnded
+	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && !isInHeldStepLines {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
 		if f.ContinuedBecause != "" {
 			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause
 		}
-		out = append(out, span{warn, text + " "})
+		warnings = append(warnings, span{warn, text + " "})
 	}
-	return out
+	return warnings
 }
 
-// drawActivity says what the controller is at, and returns the column after that.
+// drawActivity says from column x on what the controller is doing, and returns the column after that.
 func (d *dashboard) drawActivity(a area, x int) int {
-	switch f := d.frame; {
+	f := d.frame
+	runsOwnController := !f.Mode.Beside() && !f.OnStandby()
+
+	switch {
 	case f.Past != nil && f.Past.Differs != "":
 		return a.Put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
 		return a.Put(x, 0, faint, new(model.ReplayEnd).String())
+
+	// The Step and Inspect views describe the next step themselves, so there the row has controls.
 	case d.narratesSteps() && f.Past != nil:
 		x = d.drawSizes(a, x)
-		d.drawTimeline(a.Sub(x, 0, a.W-x-canvas.Width(f.StopReason)-reasonGap, 1))
+		timelineWidth := a.W - x - canvas.Width(f.StopReason) - runStatusGap
+		d.drawTimeline(a.Sub(x, 0, timelineWidth, 1))
 		return x
-	case d.narratesSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
-		return d.drawTreeKeys(a, d.drawSizes(a, x))
+	case d.narratesSteps() && runsOwnController && f.Alert == "" && f.Progress == nil:
+		x = d.drawSizes(a, x)
+		return d.drawTreeKeys(a, x)
+
 	case f.At != nil:
-		when := narration.DoIt
-		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already
-			x, when = a.Put(x, 0, faint, "last step: "), narration.DidIt
-		} else if f.Run == model.Paused {
-			x = a.Put(x, 0, faint, "next: ")
-		}
-		if loss := d.narrator().Loss(); loss != "" && when == narration.DoIt && f.Run == model.Paused {
-			x = a.Put(x, 0, alarm, narration.NoReturn) + 1
-			return a.Put(x, 0, bad, loss)
-		}
-		next := d.narrator().NextSentence(when, a.W-x)
-		return a.Put(x, 0, next.Style, words.FitNames(f.Cluster(), line{next}, a.W-x).Text())
+		return d.drawStepSentence(a, x)
 	case f.Past != nil:
-		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, dump.RecordLine(narration.NextRecord(f)).Text)
-	default:
-		idle := d.idleText()
-		if idle.Text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {
+		x = a.Put(x, 0, faint, "next: ")
+		return a.Put(x, 0, good, dump.RecordLine(narration.NextRecord(f)).Text)
+	}
+
+	idle := d.idleText()
+	if idle.Text == "" && f.Mode.Beside() {
+		// Use the free room to explain the mark that these views put on an observed controller's steps.
+		if d.showsSteps() || d.view == &d.episodes || d.view == &d.records {
 			idle = span{faint, "~ = inferred"}
 		}
-		return a.Put(x, 0, idle.Style, idle.Text)
 	}
+	return a.Put(x, 0, idle.Style, idle.Text)
+}
+
+// drawStepSentence describes the step in Frame.At from column x on, and returns the column after that.
+func (d *dashboard) drawStepSentence(a area, x int) int {
+	f := d.frame
+	tense := narration.DoIt
+
+	switch {
+	case f.Mode.Beside() && f.Origin != nil:
+		// An observed controller's step is inferred from its writes, so it has already happened.
+		x = a.Put(x, 0, faint, "last step: ")
+		tense = narration.DidIt
+	case f.Run == model.Paused:
+		x = a.Put(x, 0, faint, "next: ")
+	}
+
+	// A warning that the step can lose records takes the place of its description.
+	loss := d.narrator().Loss()
+	if loss != "" && tense == narration.DoIt && f.Run == model.Paused {
+		x = putRunStatusItems(a, x, span{alarm, narration.NoReturn})
+		return a.Put(x, 0, bad, loss)
+	}
+
+	width := a.W - x
+	sentence := d.narrator().NextSentence(tense, width)
+	return a.Put(x, 0, sentence.Style, words.FitNames(f.Cluster(), line{sentence}, width).Text())
 }
 
 // idleText says why there is no next step.
 func (d *dashboard) idleText() span {
-	switch f := d.frame; {
+	f := d.frame
+	switch {
 	case f.QueueLen > 0:
 		return span{faint, fmt.Sprintf("between events, %d queued", f.QueueLen)}
 	case f.Run == model.Paused && !f.OnStandby():
 		return span{faint, "idle; will pause when there is work"}
-	case !f.Connection.Connected || f.Progress != nil: // the row has said so
-		return span{}
+	case !f.Connection.Connected || f.Progress != nil:
+		return span{} // drawRunStatus has already said so
 	case f.Alert != "":
 		return span{alarm, " " + f.Alert + " "}
 	case f.Mode.Beside():
-		return span{faint, followingText(f.Following)}
+		return span{faint, observerStatusText(f.Following)}
 	case f.OnStandby():
 		return span{warn, standbyText(f)}
 	case f.Mode == model.ControlMode:
@@ -207,15 +294,16 @@ func (d *dashboard) idleText() span {
 	return span{faint, "idle"}
 }
 
-// listenerPatienceMillis is how long brokers may leave ISRs shrunk without contacting kstate before the screen suspects
-// its listener. After an ordinary restart, a follower must first catch up, and only then does its leader connect.
+// listenerPatienceMillis is how long ISRs may stay shrunk, with no broker contacting kstate, before
+// the screen suggests that kstate's listener is unreachable. After an ordinary restart, a follower
+// must first catch up, and only then does its leader connect.
 const listenerPatienceMillis = 60_000
 
-// noteListenerWait tracks since when kstate has expected a broker to connect to its listener.
+// noteListenerWait records since when kstate has expected a broker to connect to its listener.
 func (d *dashboard) noteListenerWait() {
 	f := liveFrame(d.frame)
-	a := f.Attention
-	isrsShouldExpand := a != nil && a.UnderReplicated > 0 && a.BrokersDown == 0
+	problems := f.Attention
+	isrsShouldExpand := problems != nil && problems.UnderReplicated > 0 && problems.BrokersDown == 0
 
 	switch {
 	case !isrsShouldExpand || !f.Controller.Self:
@@ -225,8 +313,8 @@ func (d *dashboard) noteListenerWait() {
 	}
 }
 
-// listenerText says whether brokers have reached kstate. They connect only when they need the controller, as for an
-// ISR change.
+// listenerText says whether brokers have reached kstate. They connect only when they need the
+// controller, for example to change an ISR.
 func (d *dashboard) listenerText() span {
 	f := d.frame
 	isOverdue := d.listenerAwaitedSince != 0 && f.Now-d.listenerAwaitedSince >= listenerPatienceMillis
@@ -240,27 +328,21 @@ func (d *dashboard) listenerText() span {
 	return span{faint, "idle; no broker has reached kstate's listener yet"}
 }
 
-// followingText is empty while the cluster's own controller is followed without a surprise.
-func followingText(f *model.Following) string {
+// observerStatusText says why kstate can't account for the actions of the controller that it observes.
+// It returns "" while that controller behaves as expected.
+func observerStatusText(following *model.Following) string {
 	switch {
-	case f == nil:
+	case following == nil:
 		return "showing the znodes"
-	case !f.On:
-		return "showing the znodes; not following the controller: " + f.Why
-	case f.Diverged > 0:
-		return "the controller just made " + model.Plural(f.Diverged, "unexpected change") + "; N for details"
+	case !following.On:
+		return "showing the znodes; not following the controller: " + following.Why
+	case following.Diverged > 0:
+		return "the controller just made " + model.Plural(following.Diverged, "unexpected change") + "; N for details"
 	}
 	return ""
 }
 
-// besideNotice is the least room in which the status row says more than a message.
-const besideNotice = 45
-
-// reasonGap separates the next step from the reason for the pause. Without room for
-// both, the reason is left out.
-const reasonGap = 3
-
-func progressText(p *model.Progress) string {
+func loadingProgressText(p *model.Progress) string {
 	what := p.What
 	if what == "" {
 		what = "znodes"
@@ -271,17 +353,19 @@ func progressText(p *model.Progress) string {
 	return fmt.Sprintf("loading %s: %d of %d found so far", what, p.Done, p.Total)
 }
 
-// faultCount counts the faults that are armed and the responses that are held back.
-func faultCount(f *model.Frame) string {
-	n := 0
+// activeFaultsText counts the injected faults that can still fire, and the broker responses that
+// faults are holding back. It returns "" if there are none.
+func activeFaultsText(f *model.Frame) string {
+	active := 0
 	for i := range f.Faults {
 		if !f.Faults[i].Spent {
-			n++
+			active++
 		}
 	}
+
 	text := ""
-	if n > 0 {
-		text = fmt.Sprintf(" faults: %d ", n)
+	if active > 0 {
+		text = fmt.Sprintf(" faults: %d ", active)
 	}
 	if len(f.Held) > 0 {
 		text += fmt.Sprintf(" held responses: %d ", len(f.Held))
