@@ -10,24 +10,27 @@ import (
 )
 
 // motion animates partition and replica transitions as markers that travel along the edges of the
-// state diagrams. It plays new batches of transitions (story.Phase) one at a time.
+// state diagrams. The diagrams show a story.Story, which is the history of the cluster or of one topic
+// as a series of phases, or batches of transitions. Each new frame queues an animation for each phase
+// since the previous frame, and these play one at a time.
 //
 // Normally the counts in the diagrams update immediately, so the display never lags behind the
 // cluster. When the operator takes a single step, however, the counts don't change until the
 // markers reach their destination.
 type motion struct {
-	on  bool
-	now time.Time
+	on  bool      // whether animations are enabled
+	now time.Time // set by advance
 
-	// What the last frame has shown.
-	of       storyID
-	place    story.Phase // its last phase
-	census   story.Census
-	censusAt time.Time // when the counts last changed
+	// What the diagrams showed for the previous frame.
+	shownStory      storyID
+	lastPhase       story.Phase
+	counts          story.Census // the number of partitions and replicas in each state
+	countsChangedAt time.Time
 
-	animations  []animation // the first one is under way
-	began, ends time.Time   // of that one
-	stepped     bool        // it is all that a key has done
+	// The animation that is playing, followed by those that are waiting.
+	queue        []animation
+	start, end   time.Time // of the animation that is playing
+	isSingleStep bool      // that animation is the whole result of one step by the operator
 }
 
 // A storyID identifies the story.Story that the state diagrams are showing, so that a switch to
@@ -38,153 +41,191 @@ type storyID struct {
 	from  int
 }
 
-// An animation is a batch of transitions (a story.Phase) that is being animated or waiting its turn.
+// An animation is a phase that is being animated or waiting its turn.
 type animation struct {
 	story.Phase
-	back     bool
-	deadline time.Time // it is skipped if it has not begun by then
+	backwards bool      // the operator has moved back through the history
+	deadline  time.Time // the animation is skipped if it hasn't started by then
 }
 
 const (
-	animationTime     = 600 * time.Millisecond // unless many wait
-	shortestAnimation = 2 * minRedrawInterval
-	travelShare       = 0.75 // of an animation; for the rest of it, the members are seen in their new state
+	// An animation lasts animationTime, or as little as minAnimationTime if others are waiting.
+	animationTime    = 600 * time.Millisecond
+	minAnimationTime = 2 * minRedrawInterval
 
-	// maxDelay is how long after its counts a mark may set out.
+	// markerTravelShare is the fraction of an animation during which its markers move. For the rest
+	// of it, the diagrams show the partitions and replicas in their new state.
+	markerTravelShare = 0.75
+
+	// maxDelay is how long after the counts have changed an animation may still start.
 	maxDelay = time.Second
 )
 
-func (m *motion) isActive() bool { return len(m.animations) > 0 }
+func (m *motion) isActive() bool { return len(m.queue) > 0 }
 
-// stop forgets all, so that the next frame is shown at once.
+// stop cancels all animations and forgets the previous frame, so that the next one is shown at once.
 func (m *motion) stop() { *m = motion{on: m.on, now: m.now} }
 
-// note takes a frame with the story that its graphs show, which is nil if they are not on the screen. still reports
-// that the operator steps: then each key replaces the motion of the one before.
-func (m *motion) note(f *model.Frame, w *story.Following, s *story.Story, still bool) {
+// note queues the animations that lead from the previous frame to f. The diagrams show the story s,
+// which is nil if they aren't on the screen. While the operator is stepping, each step's animations
+// replace those of the step before.
+func (m *motion) note(f *model.Frame, following *story.Following, s *story.Story, isStepping bool) {
 	if !m.on || s == nil {
 		m.stop()
 		return
 	}
-	id, census := storyID{s, s.Topic, s.From}, w.Census(f, s.Topic)
-	place, _ := s.Around(f)
-	place.Edges = slices.Clone(place.Edges) // the phase may still grow
-	if census != m.census {
-		m.censusAt = m.now
+
+	id := storyID{story: s, topic: s.Topic, from: s.From}
+	counts := following.Census(f, s.Topic)
+	if counts != m.counts {
+		m.countsChangedAt = m.now
 	}
-	if id != m.of || !m.census.Known {
+	lastPhase, _ := s.Around(f)
+	lastPhase.Edges = slices.Clone(lastPhase.Edges) // the story may still add to this phase
+
+	// There is something to animate only if the previous frame showed the same story.
+	if id == m.shownStory && m.counts.Known {
+		animations := animationsBetween(s, &m.lastPhase, &lastPhase)
+		m.enqueue(m.withDeadlines(f, animations), isStepping)
+	} else {
 		m.stop()
-	} else if news := m.inTime(f, animationsBetween(s, &m.place, &place)); len(news) > 0 {
-		m.play(news, still)
 	}
-	m.of = id
-	m.place = place
-	m.census = census
+
+	m.shownStory = id
+	m.lastPhase = lastPhase
+	m.counts = counts
 }
 
-// animationsBetween lead from one last phase to another, forwards or backwards.
-func animationsBetween(s *story.Story, from, to *story.Phase) (list []animation) {
-	back := to.Last < from.Last || !to.Exists()
-	if back {
+// animationsBetween returns the animations that lead from one point in s to another, forwards or
+// backwards. Each point is given as the phase that precedes it.
+func animationsBetween(s *story.Story, from, to *story.Phase) []animation {
+	backwards := to.Last < from.Last || !to.Exists()
+	if backwards {
 		from, to = to, from
 	}
-	for _, p := range s.Between(from, to) {
-		list = append(list, animation{Phase: p, back: back})
+
+	var animations []animation
+	for _, phase := range s.Between(from, to) {
+		animations = append(animations, animation{Phase: phase, backwards: backwards})
 	}
-	if back {
-		slices.Reverse(list)
+	if backwards {
+		slices.Reverse(animations)
 	}
-	return list
+	return animations
 }
 
-// inTime gives new animations their deadlines, and leaves out those that have missed them. An observer sees the counts
-// change before it can infer the steps, so its marks may be late from the start.
-func (m *motion) inTime(f *model.Frame, news []animation) (kept []animation) {
+// withDeadlines returns the animations with their deadlines set, except for those that are already late.
+func (m *motion) withDeadlines(f *model.Frame, animations []animation) []animation {
+	// When kstate only observes a controller, it sees the counts change before it can infer the
+	// transitions. The allowed delay has then been running since that change.
+	isObservingLive := f.Mode.Beside() && f.Past == nil
 	changesCounts := func(e story.EdgeCount) bool { return e.From != e.To }
-	for _, x := range news {
-		x.deadline = m.now.Add(maxDelay)
-		if f.Mode.Beside() && f.Past == nil && slices.ContainsFunc(x.Edges, changesCounts) {
-			x.deadline = m.censusAt.Add(maxDelay)
-		}
-		if !m.now.After(x.deadline) {
-			kept = append(kept, x)
-		}
-	}
-	return kept
-}
 
-func (m *motion) play(news []animation, still bool) {
-	if still || (m.isActive() && m.animations[0].back != news[0].back) {
-		m.animations = nil
-	}
-	idle := !m.isActive()
-	m.stepped = still && len(news) == 1
-	for _, x := range news {
-		last := len(m.animations) - 1
-		if last > 0 && m.animations[last].First == x.First { // the rest of a phase that still waits
-			m.animations[last].AddEdges(x.Edges, 1)
-		} else {
-			m.animations = append(m.animations, x)
+	var timely []animation
+	for _, a := range animations {
+		a.deadline = m.now.Add(maxDelay)
+		if isObservingLive && slices.ContainsFunc(a.Edges, changesCounts) {
+			a.deadline = m.countsChangedAt.Add(maxDelay)
+		}
+		if !m.now.After(a.deadline) {
+			timely = append(timely, a)
 		}
 	}
-	if idle {
-		m.begin()
-	}
+	return timely
 }
 
-// begin starts the first animation. It is quick if others wait, so that they can meet their deadlines.
-func (m *motion) begin() {
-	share := animationTime
-	if waiting := len(m.animations) - 1; waiting > 0 {
-		left := m.animations[waiting].deadline.Sub(m.now) - minRedrawInterval
-		share = left / time.Duration(waiting)
-	}
-	m.began = m.now
-	m.ends = m.now.Add(min(animationTime, max(shortestAnimation, share)))
-}
-
-// advance sets the clock.
-func (m *motion) advance(now time.Time) {
-	m.now = now
-	if !m.isActive() || now.Before(m.ends) {
+// enqueue adds animations to the queue, and starts the first one if none is playing.
+func (m *motion) enqueue(animations []animation, isStepping bool) {
+	if len(animations) == 0 {
 		return
 	}
-	m.animations = slices.DeleteFunc(m.animations[1:], func(x animation) bool { return now.After(x.deadline) })
-	if m.isActive() {
-		m.begin()
+
+	changesDirection := m.isActive() && m.queue[0].backwards != animations[0].backwards
+	if isStepping || changesDirection {
+		m.queue = nil
+	}
+	wasIdle := !m.isActive()
+	m.isSingleStep = isStepping && len(animations) == 1
+
+	for _, a := range animations {
+		// A phase can span several frames. Merge its parts if the earlier one is still waiting.
+		last := len(m.queue) - 1
+		if last > 0 && m.queue[last].First == a.First {
+			m.queue[last].AddEdges(a.Edges, +1)
+		} else {
+			m.queue = append(m.queue, a)
+		}
+	}
+
+	if wasIdle {
+		m.startNext()
 	}
 }
 
-// current is the animation under way, or nil.
+// startNext starts the animation at the head of the queue.
+func (m *motion) startNext() {
+	duration := animationTime
+
+	// Speed up if necessary, so that the last waiting animation can start before its deadline.
+	if waiting := len(m.queue) - 1; waiting > 0 {
+		timeLeft := m.queue[waiting].deadline.Sub(m.now) - minRedrawInterval
+		duration = timeLeft / time.Duration(waiting)
+		duration = min(animationTime, max(minAnimationTime, duration))
+	}
+
+	m.start = m.now
+	m.end = m.now.Add(duration)
+}
+
+// advance sets the clock. If the current animation has ended, it starts the next one that isn't late.
+func (m *motion) advance(now time.Time) {
+	m.now = now
+	if !m.isActive() || now.Before(m.end) {
+		return
+	}
+
+	m.queue = slices.DeleteFunc(m.queue[1:], func(a animation) bool { return now.After(a.deadline) })
+	if m.isActive() {
+		m.startNext()
+	}
+}
+
+// current returns the animation that is playing, or nil.
 func (m *motion) current() *animation {
 	if !m.isActive() {
 		return nil
 	}
-	return &m.animations[0]
+	return &m.queue[0]
 }
 
-// apply gives a scene the marks.
-func (m *motion) apply(s *panes.Scene) {
-	x := m.current()
-	if x == nil {
+// apply adds the current animation's markers to the scene that the diagrams are about to draw.
+func (m *motion) apply(scene *panes.Scene) {
+	playing := m.current()
+	if playing == nil {
 		return
 	}
-	s.Progress = float64(m.now.Sub(m.began)) / float64(m.ends.Sub(m.began)) / travelShare
-	if s.Progress >= 1 {
+
+	elapsedShare := float64(m.now.Sub(m.start)) / float64(m.end.Sub(m.start))
+	scene.Progress = elapsedShare / markerTravelShare
+	if scene.Progress >= 1 {
+		return // the markers have arrived
+	}
+	scene.Marks = playing.Edges
+	scene.Back = playing.backwards
+	if !m.isSingleStep {
 		return
 	}
-	s.Marks = x.Edges
-	s.Back = x.back
-	if !m.stepped {
-		return
-	}
-	for _, e := range x.Edges {
+
+	// The scene already counts the travelling partitions and replicas at their destination. Take
+	// them out of that count until they arrive.
+	for _, edge := range playing.Edges {
 		switch {
-		case e.From == e.To: // on a loop, they keep their state
-		case x.back:
-			s.Add(e.From, -e.N)
+		case edge.From == edge.To:
+			// They never leave their state.
+		case playing.backwards:
+			scene.Add(edge.From, -edge.N)
 		default:
-			s.Add(e.To, -e.N)
+			scene.Add(edge.To, -edge.N)
 		}
 	}
 }

@@ -72,6 +72,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
+	// On the process's own terminal, divert all other output, which would corrupt the screen.
 	out := o.Out
 	captured := make(chan string, term.CapturedLines)
 	var parentGone <-chan struct{}
@@ -81,21 +82,14 @@ func Run(ctx context.Context, o Options) (err error) {
 			return fmt.Errorf("keep other output off the screen: %w", err)
 		}
 		defer guard.Release()
-		out, parentGone = guard.Terminal(), guard.Done()
+		out = guard.Terminal()
+		parentGone = guard.Done()
 	}
+
 	hangup := make(chan os.Signal, 1)
 	term.NotifyHangup(hangup)
 	defer signal.Stop(hangup)
-	go func() {
-		select {
-		case <-hangup:
-			cancel(ErrHangup)
-		case <-parentGone:
-			term.IgnoreBackground()
-			cancel(errors.New("the parent process was killed"))
-		case <-ctx.Done():
-		}
-	}()
+	go cancelWhenTerminalIsLost(ctx, cancel, hangup, parentGone)
 
 	program := newProgram(ctx, o, captured)
 	if term.IsTerminal(out) {
@@ -104,10 +98,12 @@ func Run(ctx context.Context, o Options) (err error) {
 	if term.Unattended() {
 		program.terminal.forbidSuspend()
 	}
-	p := tea.NewProgram(program, o.teaOptions(ctx, out)...)
-	_, err = p.Run()
+	_, err = tea.NewProgram(program, o.teaOptions(ctx, out)...).Run()
+
+	// Cancel before the guard is released, because releasing it looks like the parent's death.
 	cause := context.Cause(ctx)
-	cancel(nil) // before the guard ends, which would look like the end of the parent
+	cancel(nil)
+
 	if cause != nil {
 		return cause
 	}
@@ -115,6 +111,21 @@ func Run(ctx context.Context, o Options) (err error) {
 		return fmt.Errorf("terminal: %w", err)
 	}
 	return nil
+}
+
+// cancelWhenTerminalIsLost waits until the terminal hangs up or the parent process (see RunInChild)
+// dies, and then cancels ctx with that cause. It also returns once ctx is done.
+func cancelWhenTerminalIsLost(
+	ctx context.Context, cancel context.CancelCauseFunc, hangup <-chan os.Signal, parentGone <-chan struct{},
+) {
+	select {
+	case <-hangup:
+		cancel(ErrHangup)
+	case <-parentGone:
+		term.IgnoreBackground()
+		cancel(errors.New("the parent process was killed"))
+	case <-ctx.Done():
+	}
 }
 
 // RunInChild re-executes the current program as a child process, which may then call Run, and waits
@@ -129,20 +140,24 @@ func Run(ctx context.Context, o Options) (err error) {
 // child or because no child could be started. On non-Unix systems, ended is always false.
 func RunInChild() (code int, ended bool, err error) { return term.RunInChild() }
 
-// redrawsPerSecond is how often Bubble Tea looks for something to draw. It wakes for that also while nothing moves,
-// which is most of what an idle screen costs.
+// redrawsPerSecond is how often Bubble Tea checks for something to draw. It does so even while nothing
+// changes, and these wakeups are most of the cost of an idle screen.
 const redrawsPerSecond = 15
 
+// teaOptions returns the Bubble Tea options for a program that draws to out.
 func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOption {
 	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithOutput(out), tea.WithFPS(redrawsPerSecond)}
 	if o.In != nil {
 		options = append(options, tea.WithInput(o.In))
 	}
-	// For an unknown terminal, Bubble Tea would also drop reverse video, which marks the selected row.
+
+	// The ASCII profile has no colours but keeps reverse video, which marks the selected row. For an
+	// unknown terminal, Bubble Tea would otherwise drop both.
 	isUnknownTerminal := term.IsTerminal(out) && colorprofile.Env(os.Environ()) == colorprofile.NoTTY
 	if o.NoColor || isUnknownTerminal {
 		options = append(options, tea.WithColorProfile(colorprofile.ASCII))
 	}
+
 	if o.Width > 0 && o.Height > 0 {
 		options = append(options, tea.WithWindowSize(o.Width, o.Height))
 	}
@@ -152,57 +167,72 @@ func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOp
 // program adapts the dashboard to the Bubble Tea UI framework by implementing tea.Model.
 type program struct {
 	*dashboard
+	options Options
+
+	// The sources of messages, other than the terminal.
 	done       <-chan struct{} // closed when Run ends
 	frames     <-chan model.Frame
 	captured   <-chan string // lines that other code has written to standard output or error
 	searchDone chan struct{} // signals that a list has been filtered or sorted in the background
-	options    Options
 
 	tty          io.Writer // the output, if it is a terminal
-	awaitsCursor bool      // symbolQuery has had no reply yet
+	awaitsCursor bool      // the terminal hasn't replied to symbolQuery yet
 
 	lastDrawn       time.Time
 	redrawScheduled bool // drawing is put off until the next redrawMsg
-	motionScheduled bool // a motionMsg will come
+	motionScheduled bool // a motionMsg is on its way
 
-	syncs syncRequests
+	syncs syncRequests // used only by tests that drive a real terminal
 }
 
 func newProgram(ctx context.Context, o Options, captured <-chan string) *program {
-	p := &program{done: ctx.Done(), frames: o.Frames, captured: captured, searchDone: make(chan struct{}, 1), options: o}
-	p.dashboard = newDashboard(o.Do, o.Zone, func() {
-		select {
-		case p.searchDone <- struct{}{}:
-		default:
-		}
-	})
+	p := &program{
+		options:    o,
+		done:       ctx.Done(),
+		frames:     o.Frames,
+		captured:   captured,
+		searchDone: make(chan struct{}, 1),
+	}
+	p.dashboard = newDashboard(o.Do, o.Zone, p.signalSearchDone)
+
 	p.terminal = terminalControl{mouse: !o.NoMouse}
 	p.canvas.ASCII = o.ASCII
-	p.motion.on = !o.NoMotion
 	p.canvas.Theme = canvas.NewTheme(o.Palette, o.Background == "light")
+	p.motion.on = !o.NoMotion
 	p.notices.neverExpire = term.Scripted
 	p.flags = words.ClusterFlags(o.ClusterFlags)
 	return p
 }
 
+// signalSearchDone wakes nextFrame without blocking. It is called from a search's goroutine.
+func (p *program) signalSearchDone() {
+	select {
+	case p.searchDone <- struct{}{}:
+	default: // a signal is already pending
+	}
+}
+
 // The dashboard's own Bubble Tea message types.
 type (
 	frameMsg        model.Frame
-	framesEndMsg    struct{}
+	framesEndMsg    struct{} // Options.Frames was closed
 	capturedLineMsg string
 	searchDoneMsg   struct{}
-	redrawMsg       struct{}
-	motionMsg       struct{}
+	redrawMsg       struct{} // a redraw that was put off is due
+	motionMsg       struct{} // an animation is due for its next picture
 )
 
-// minRedrawInterval is the shortest time between two drawings because of keys. A terminal may send
-// thousands of keys at once, for example a pasted text, and Ctrl-C comes behind them.
+// minRedrawInterval is the shortest time between two redraws caused by keys. A terminal may send
+// thousands of keys at once, for example in a paste, and redrawing for each would hold up a Ctrl-C.
 const minRedrawInterval = time.Second / redrawsPerSecond
 
 // Init queries the terminal's capabilities and starts waiting for frames and captured output.
 func (p *program) Init() tea.Cmd {
 	p.querySymbols()
-	if p.options.Background != "" || p.options.NoColor || term.OnlyASCII() { // a vt100 would print the query
+
+	// Ask for the background colour only if it is needed. A VT100 would print the query as text.
+	needsBackground := p.options.Background == "" && !p.options.NoColor
+	if !needsBackground || term.OnlyASCII() {
 		return tea.Batch(p.nextFrame, p.nextCapturedLine)
 	}
 	return tea.Batch(p.nextFrame, p.nextCapturedLine, tea.RequestBackgroundColor)
@@ -212,10 +242,10 @@ func (p *program) Init() tea.Cmd {
 func (p *program) nextFrame() tea.Msg {
 	select {
 	case f, ok := <-p.frames:
-		if ok {
-			return frameMsg(f)
+		if !ok {
+			return framesEndMsg{}
 		}
-		return framesEndMsg{}
+		return frameMsg(f)
 	case <-p.searchDone:
 		return searchDoneMsg{}
 	case <-p.done:
@@ -237,28 +267,55 @@ func (p *program) nextCapturedLine() tea.Msg {
 func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	p.motion.advance(time.Now())
 	cmd := p.handle(m)
-	if p.motion.isActive() && !p.motionScheduled { // the screen has a clock only while something moves
+
+	if p.motion.isActive() && !p.motionScheduled {
 		p.motionScheduled = true
-		cmd = tea.Batch(cmd, tea.Tick(minRedrawInterval, func(time.Time) tea.Msg { return motionMsg{} }))
+		tick := tea.Tick(minRedrawInterval, func(time.Time) tea.Msg { return motionMsg{} })
+		cmd = tea.Batch(cmd, tick)
 	}
 	return p, cmd
 }
 
+// handle applies a message to the dashboard, and returns what Bubble Tea should do next.
 func (p *program) handle(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
-	case motionMsg:
-		p.motionScheduled, p.dirty = false, true
+	// Messages from the channels. A tea.Cmd delivers only one, so it is returned again for the next.
 	case frameMsg:
 		f := model.Frame(m)
 		p.setFrame(&f)
 		return p.nextFrame
 	case searchDoneMsg:
-		p.setFrame(new(*p.frame)) // a list picks up its search result only when the frame pointer changes
+		// A list picks up its search result only when the frame pointer changes, so set a copy.
+		f := *p.frame
+		p.setFrame(&f)
 		return p.nextFrame
+	case framesEndMsg:
+		return tea.Quit
+	case capturedLineMsg:
+		p.notify(model.Warn, "output: "+string(m))
+		return p.nextCapturedLine
+
+	// Timers.
+	case motionMsg:
+		p.motionScheduled = false
+		p.dirty = true
+	case redrawMsg:
+		p.redrawScheduled = false
+
+	// Reports from the terminal.
+	case tea.WindowSizeMsg:
+		p.resize(m.Width, m.Height)
 	case tea.BackgroundColorMsg:
-		p.canvas.Theme, p.dirty = canvas.NewTheme(p.options.Palette, !m.IsDark()), true
+		p.canvas.Theme = canvas.NewTheme(p.options.Palette, !m.IsDark())
+		p.dirty = true
 	case tea.CursorPositionMsg:
 		p.checkSymbols(m)
+
+	// The operator's input.
+	case tea.KeyPressMsg:
+		p.handleKeyMsg(m)
+	case tea.PasteMsg:
+		p.paste(m.Content)
 	case tea.MouseClickMsg:
 		if m.Button == tea.MouseLeft {
 			p.click(m.X, m.Y)
@@ -268,40 +325,35 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 			p.wheel(m.X, m.Y, m.Button == tea.MouseWheelUp)
 			p.throttleRedraw()
 		}
-	case framesEndMsg:
-		return tea.Quit
-	case capturedLineMsg:
-		p.notify(model.Warn, "output: "+string(m))
-		return p.nextCapturedLine
-	case tea.WindowSizeMsg:
-		p.resize(m.Width, m.Height)
-	case tea.KeyPressMsg:
-		if term.Scripted && m.String() == syncKey {
-			p.syncs.add(time.Now())
-			break
-		}
-		if m.String() == "ctrl+j" { // what the terminal makes of an enter that was typed while kstate started
-			m = tea.KeyPressMsg{Code: tea.KeyEnter}
-		}
-		p.press(m)
-		p.throttleRedraw()
-	case redrawMsg:
-		p.redrawScheduled = false
-	case tea.PasteMsg:
-		p.paste(m.Content)
 	}
 	return p.terminal.takeRequests()
 }
 
+func (p *program) handleKeyMsg(k tea.KeyPressMsg) {
+	if term.Scripted && k.String() == syncKey {
+		p.syncs.add(time.Now())
+		return
+	}
+
+	// An enter that was typed while kstate was starting arrives from the terminal as a line feed.
+	if k.String() == "ctrl+j" {
+		k = tea.KeyPressMsg{Code: tea.KeyEnter}
+	}
+	p.press(k)
+	p.throttleRedraw()
+}
+
 // throttleRedraw schedules the next redraw for later if the last one was less than minRedrawInterval ago.
 func (p *program) throttleRedraw() {
-	if p.isAskingToQuit() { // its y counts only once the question is drawn
+	// The quit question accepts an answer only once it has been drawn, so draw it right away.
+	if p.isAskingToQuit() {
 		p.redrawScheduled = false
 		return
 	}
 	if p.redrawScheduled || time.Since(p.lastDrawn) >= minRedrawInterval {
 		return
 	}
+
 	p.redrawScheduled = true
 	p.terminal.request(tea.Tick(minRedrawInterval, func(time.Time) tea.Msg { return redrawMsg{} }))
 }
@@ -313,6 +365,7 @@ func (p *program) View() tea.View {
 		p.draw()
 		p.lastDrawn = time.Now()
 	}
+
 	v := tea.NewView(p.content)
 	v.AltScreen = true
 	if p.terminal.capturesMouse() {
@@ -325,11 +378,12 @@ func (p *program) View() tea.View {
 	return v
 }
 
-// draw returns the screen as text with escape sequences.
+// draw renders the screen if it is out of date, and returns it as text with escape sequences.
 func (d *dashboard) draw() string {
 	if d.dirty {
 		d.render()
-		d.content, d.dirty = d.canvas.Encode(), false
+		d.content = d.canvas.Encode()
+		d.dirty = false
 	}
 	return d.content
 }
