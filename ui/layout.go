@@ -11,116 +11,160 @@ import (
 	"kstate/ui/internal/panes"
 )
 
+// This file lays out the screen. From top to bottom, it has the tabs, the status row, a strip of
+// health counts, the body, the run status and the footer. The body holds the focused view and, if
+// there is room, related panes. The Home and Step tabs have their own layout_*.go files.
+//
+// Layout code divides an area by cutting pieces off it: a.Take(n) removes the first n rows from a and
+// returns them, and a.TakeLast(n) does the same with the last n. All sizes are in terminal cells.
+
+// Sizes of the terminal.
 const (
-	minWidth, minHeight = 60, 16
-	usualWidth          = 80 // of a terminal that nobody has enlarged
-	usualHeight         = 24
-	tallest             = 100 // more rows than any screen has
-	hintRowFrom         = 40  // the height from which a demo's hint has a row of its own
-	viewHeight          = usualHeight - 4
+	minWidth  = 60
+	minHeight = 16
 
-	narrowPane = minWidth // below this width, the entries of a pane take several rows
+	// The size of a terminal that nobody has enlarged, and the rows that it leaves for a view.
+	usualWidth  = 80
+	usualHeight = 24
+	viewHeight  = usualHeight - 4
 
-	// The pane beside the topics grows from narrowSide to wideSide, once the list has wideList columns.
-	narrowSide = 43
-	wideSide   = 56
-	wideList   = 132
+	maxShortScreenHeight = 28 // up to this height, optional rows are left out
+	minHeightForHintRow  = 40 // from this height, a demo's hint can have a row of its own
 )
+
+// narrowPane is the width below which each entry of a pane takes several rows.
+const narrowPane = minWidth
 
 func (d *dashboard) tooSmall() bool { return d.w < minWidth || d.h < minHeight }
 
-// isLow reports whether the views need every row.
-func (d *dashboard) isLow() bool { return d.h <= usualHeight+4 }
+// isShortScreen reports whether the terminal has so few rows that the views need all of them.
+func (d *dashboard) isShortScreen() bool { return d.h <= maxShortScreenHeight }
 
 // render draws the whole screen.
 func (d *dashboard) render() {
 	d.canvas.Reset(max(d.w, 0), max(d.h, 0))
 	d.front = area{}
 	d.noteDrawnStop()
-	a := d.canvas.All()
+
+	screen := d.canvas.All()
 	if d.tooSmall() {
-		d.drawTooSmall(a)
+		d.drawTooSmall(screen)
 		return
 	}
-	if !d.hasFrame() {
-		a.Put(1, 0, faint, "Waiting for data from the cluster. Press q to quit.")
-		d.drawNotice(a.Sub(1, a.H-2, a.W, 1))
+
+	a := screen
+	footer := a.TakeLast(1)
+	if d.hasFrame() {
+		d.drawAboveFooter(a)
 	} else {
-		d.drawFrame(a.Sub(0, 0, a.W, a.H-1))
+		a.Put(1, 0, faint, "Waiting for data from the cluster. Press q to quit.")
+		d.drawNotice(a.TakeLast(1).Indented())
 	}
-	d.drawFooter(a.Sub(0, a.H-1, a.W, 1))
-	for _, g := range d.dialogs.all() {
-		if w, _ := g.size(d); w == wholeScreen || g == d.dialogs.top() { // a box on a box is hard to read
-			drawDialog(a, d, g)
+	d.drawFooter(footer)
+
+	// A box on top of another box is hard to read, so only full-screen dialogs show under the top one.
+	for _, dlg := range d.dialogs.all() {
+		width, _ := dlg.size(d)
+		if width == wholeScreen || dlg == d.dialogs.top() {
+			drawDialog(screen, d, dlg)
 		}
 	}
 }
 
 func (d *dashboard) drawTooSmall(a area) {
-	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("but has %dx%d.", a.W, a.H), "Only q works."}
-	if q, ok := d.dialogs.top().(*quitQuestion); ok {
-		q.guard.markDrawn()
+	lines := []string{
+		"Terminal too small.",
+		fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight),
+		fmt.Sprintf("but has %dx%d.", a.W, a.H),
+		"Only q works.",
+	}
+	if question, ok := d.dialogs.top().(*quitQuestion); ok {
+		question.guard.markDrawn() // otherwise it wouldn't accept an answer
 		lines = []string{"Quit? y or n"}
 	}
-	for y, s := range lines {
-		a.Put(0, y, plain, s)
+
+	for y, text := range lines {
+		a.Put(0, y, plain, text)
 	}
 }
 
-// drawFrame draws the views between the rows that are always there.
-func (d *dashboard) drawFrame(a area) {
+// drawAboveFooter draws the rows that all tabs share, and the body between them.
+func (d *dashboard) drawAboveFooter(a area) {
 	d.drawTabs(a.Take(1))
-	header := a.Take(1)
-	d.drawStatus(header)
+	statusRow := a.Take(1)
+	d.drawStatus(statusRow)
 	if d.frame.Scenario != nil {
 		panes.DrawBanner(&a, d.frame)
 	}
-	if hint := d.demoHint(); hint != nil && d.hintCoversAddress() {
-		row := header.Sub(len(" LAB  "), 0, a.W, 1)
-		row.Clear()
-		row.PutLine(0, hint)
-	} else if hint != nil {
-		a.Take(1).PutLine(0, hint)
+
+	// A guided demo has a hint that names the next key to press.
+	if hint := d.demoHint(); hint != nil {
+		if d.hintCoversStatusRow() {
+			afterModeBadge := statusRow.Sub(len(" LAB  "), 0, a.W, 1)
+			afterModeBadge.Clear()
+			afterModeBadge.PutLine(0, hint)
+		} else {
+			a.Take(1).PutLine(0, hint)
+		}
 	}
-	status := a.TakeLast(1)
-	if !d.narratesSteps() || !d.isLow() { // there, these views need every row
+
+	// On a short screen, the Step and Inspect views can't spare a row for the health strip.
+	runStatusRow := a.TakeLast(1)
+	if !d.narratesSteps() || !d.isShortScreen() {
 		d.drawStrip(a.Take(1))
 	}
+
 	switch {
-	case d.frame.Progress != nil: // of half a cluster, every count and state would be wrong
+	case d.frame.Progress != nil:
+		// With only part of the cluster loaded, every count and state would be wrong.
 		a.Put(1, 1, faint, "Loading cluster state…")
 	case d.showsInspect():
 		d.drawInspect(a)
 	case d.zoomed:
-		d.drawBody(a)
+		d.drawStandardBody(a)
 	case d.showsSteps():
 		d.drawStepView(d.drawMigration(a), d.heldStepLines(a.W))
 	case d.view == &d.home && !panes.ShowsSummary(d.frame):
 		d.drawHome(a)
 	default:
-		d.drawBody(a)
+		d.drawStandardBody(a)
 	}
-	d.drawRunStatus(status)
+	d.drawRunStatus(runStatusRow)
 }
 
-// hintCoversAddress reports whether a demo's hint saves a row. On their own ZooKeeper, users look at the znodes meanwhile.
-func (d *dashboard) hintCoversAddress() bool {
-	_, coversHintRow := d.dialogs.top().(*election)
-	return d.isLow() || coversHintRow || (d.h < hintRowFrom && !strings.Contains(d.frame.Address, model.LabChrootPrefix))
+// hintCoversStatusRow reports whether a demo's hint is drawn over the status row instead of in a row
+// of its own.
+func (d *dashboard) hintCoversStatusRow() bool {
+	// The election dialog would hide the hint's own row.
+	_, showsElectionDialog := d.dialogs.top().(*election)
+	if d.isShortScreen() || showsElectionDialog {
+		return true
+	}
+
+	// Users who run the demo on their own ZooKeeper look at its znodes meanwhile, so they need the
+	// address in the status row.
+	usesOwnZooKeeper := strings.Contains(d.frame.Address, model.LabChrootPrefix)
+	return d.h < minHeightForHintRow && !usesOwnZooKeeper
 }
 
-// remarks are the rows that come and go: about the held step, and what the counts of the health strip rest on.
-func (d *dashboard) remarks(w int) []line {
-	return slices.Concat(d.heldStepLines(w), panes.NoKafkaLines(d.frame, w), panes.AssumptionLines(d.frame, w))
+// remarks returns the messages that appear only at times. They are about the step at which the
+// controller is paused, a cluster with no brokers or topics, or the assumptions behind the health strip.
+func (d *dashboard) remarks(width int) []line {
+	return slices.Concat(
+		d.heldStepLines(width),
+		panes.NoKafkaLines(d.frame, width),
+		panes.AssumptionLines(d.frame, width),
+	)
 }
 
-// drawBody shows the remarks, the view, and others around it as far as there is room.
-func (d *dashboard) drawBody(a area) {
+// drawStandardBody draws the remarks, the focused view, and as many related panes as there is room for.
+func (d *dashboard) drawStandardBody(a area) {
 	remarks := d.remarks(a.W)
 	a.Take(len(remarks)).PutLines(remarks)
 	if d.frame.Past != nil && !d.showsSteps() {
 		d.drawTimeline(a.TakeLast(1))
 	}
+
 	switch {
 	case d.view == &d.why:
 		d.describeStep()
@@ -130,13 +174,13 @@ func (d *dashboard) drawBody(a area) {
 	case d.zoomed:
 		d.drawView(framed(a), d.view)
 	case d.view == &d.home:
-		d.drawHomeOfLogs(framed(a))
+		d.drawHomeWithLogSummary(framed(a))
 	case d.view == &d.topics:
 		d.drawTopics(a)
 	case d.view == &d.partitions:
 		a = framed(a)
 		d.drawView(a, d.view)
-		d.drawDetailsBelow(&a, len(d.partitions.visible)+listChrome+1)
+		d.drawDetailsBelow(&a, listPaneHeight(len(d.partitions.visible)))
 	case d.view == &d.brokers:
 		d.drawBrokers(framed(a))
 	case d.view == &d.episodes:
@@ -146,10 +190,15 @@ func (d *dashboard) drawBody(a area) {
 	}
 }
 
-// hasRoomForFrames reports whether an area that ends at the right edge gets frames, as Home and Step do at that width.
+// listPaneHeight returns the height of a list with its title and header, and a blank row below it.
+func listPaneHeight(rows int) int { return listChrome + rows + 1 }
+
+// hasRoomForFrames reports whether an area that ends at the right edge of the screen gets a border.
+// It does so from the same screen width as the panes of Home and Step.
 func hasRoomForFrames(a area) bool { return a.X+a.W >= sideBySide && a.H > listChrome }
 
-// framed returns the room for panes that lie above each other. Each takes its rows, and begins with its title.
+// framed draws a border around a if there is room, and returns the area for a stack of panes in it.
+// Each pane must take its rows from that area and begin with a title.
 func framed(a area) area {
 	if hasRoomForFrames(a) {
 		return a.Stack()
@@ -157,108 +206,157 @@ func framed(a area) area {
 	return a
 }
 
-// framedColumns is framed for two columns, of which the left one has the width w.
-func framedColumns(a area, w int) (left, right area) {
+// framedColumns is like framed, but divides a into two columns.
+func framedColumns(a area, leftWidth int) (left, right area) {
 	if !hasRoomForFrames(a) {
-		return a.Split(w)
+		return a.Split(leftWidth)
 	}
-	left = a.TakeLeft(w)
+	left = a.TakeLeft(leftWidth)
 	return left.Stack(), a.Stack()
 }
 
-// drawZoomedGraphs prefers larger graphs to a frame. The last row explains the selected state or edge.
+// drawZoomedGraphs fills a with the state diagrams. The last row explains the selected state or edge.
 func (d *dashboard) drawZoomedGraphs(a area) {
-	meaning := a.TakeLast(1).Indented()
+	explanation := a.TakeLast(1).Indented()
 	if d.graphs.hasSelection() {
-		meaning.PutLine(0, d.graphs.selected.Meaning())
+		explanation.PutLine(0, d.graphs.selected.Meaning())
 	}
 
-	const borders = 2
-	pair := graph.AllStates.Fitting(a.W, a.H)
-	if hasRoomForFrames(a) && pair != nil && pair.Height()+borders <= a.H {
-		d.drawGraphsPane(framed(a), pair, "")
+	// Choose the largest diagrams that fit, and add a border only if there is still room for it.
+	const borderRows = 2
+	diagrams := graph.AllStates.Fitting(a.W, a.H)
+	if hasRoomForFrames(a) && diagrams != nil && diagrams.Height()+borderRows <= a.H {
+		d.drawGraphsPane(framed(a), diagrams, "")
 	} else {
-		d.drawGraphs(a, pair)
+		d.drawGraphs(a, diagrams)
 	}
 }
 
-// drawTopics shows the replicas of the selected topic below a short list, or beside a long one.
+// drawTopics draws the list of topics, and a grid of the selected topic's replicas. The grid goes
+// below a short list, or beside a long one if the screen is wide enough.
 func (d *dashboard) drawTopics(a area) {
-	var grid area
-	switch n := d.frame.Cluster().TopicCount + listChrome + 1; {
-	case n+panes.LeastGrid <= a.H:
+	// Beside the list, the grid stays at its minimum width until the list has its preferred width.
+	const (
+		minGridWidth       = 43
+		maxGridWidth       = 56
+		preferredListWidth = 132
+		dividerWidth       = 1
+	)
+
+	var list, grid area
+	listHeight := listPaneHeight(d.frame.Cluster().TopicCount)
+	switch {
+	case listHeight+panes.LeastGrid <= a.H:
 		grid = framed(a)
-		a = grid.Take(n)
-	case a.W >= roomy+wideSide:
-		side := min(max(a.W-wideList, narrowSide), wideSide)
-		a, grid = framedColumns(a, a.W-side-1)
+		list = grid.Take(listHeight)
+	case a.W >= roomy+maxGridWidth:
+		gridWidth := min(max(a.W-preferredListWidth, minGridWidth), maxGridWidth)
+		list, grid = framedColumns(a, a.W-gridWidth-dividerWidth)
 	default:
-		a = framed(a)
+		list = framed(a)
 	}
-	d.drawView(a, &d.topics)
-	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.View == d.frame.View {
-		d.drawDetailsBelow(&grid, max(panes.LeastGrid, t.PartitionCount()+listChrome))
-		panes.DrawTopicGrid(grid, d.frame, t.Topic)
+	d.drawView(list, &d.topics)
+
+	// The selected row may come from an older frame while the list is being filtered or sorted.
+	row, ok := d.topics.current(d.frame)
+	if !ok || grid.H == 0 || row.View != d.frame.View {
+		return
 	}
+	gridHeight := max(panes.LeastGrid, listChrome+row.PartitionCount())
+	d.drawDetailsBelow(&grid, gridHeight)
+	panes.DrawTopicGrid(grid, d.frame, row.Topic)
 }
 
-// drawBrokers shows a migration above the list, and the requests and ZooKeeper's servers below it.
+// drawBrokers draws the list of brokers with its related panes: a KRaft migration, ZooKeeper's
+// servers, the controller's requests and the selected broker's details.
 func (d *dashboard) drawBrokers(a area) {
 	a = d.drawMigration(a)
 	a = panes.DrawEnsemble(a, d.frame.Connection.Ensemble)
-	n := len(d.frame.Brokers) + listChrome + 1
-	if !d.frame.Mode.Beside() && a.H >= 2*n {
-		d.drawDetailsBelow(&a, 2*n)
-		d.drawView(a.TakeLast(a.H-n), &d.requests)
+
+	// The list of requests also has a row for each broker. kstate can't see the requests of a
+	// controller that it only observes.
+	listHeight := listPaneHeight(len(d.frame.Brokers))
+	bothListsHeight := 2 * listHeight
+	if !d.frame.Mode.Beside() && a.H >= bothListsHeight {
+		d.drawDetailsBelow(&a, bothListsHeight)
+		d.drawView(a.TakeLast(a.H-listHeight), &d.requests)
 	} else {
-		d.drawDetailsBelow(&a, n)
+		d.drawDetailsBelow(&a, listHeight)
 	}
 	d.drawView(a, &d.brokers)
 }
 
-// drawDetailsBelow takes the rows that a list does not need for the details of the selected row, if they are enough.
-func (d *dashboard) drawDetailsBelow(a *area, needed int) {
-	const leastDetails = 6
-	if s := d.chosen(); s.Kind != model.NoSubject && a.H-needed >= leastDetails && !d.frame.Unaware() {
-		details := a.TakeLast(a.H - needed)
-		inspect.DrawSubject(details, d.frame, s)
-		onClick(details, (*dashboard).inspect)
+// drawDetailsBelow draws the details of the selected row below the first listHeight rows of a, and
+// removes the rows that it uses from a. It does nothing if there is too little room.
+func (d *dashboard) drawDetailsBelow(a *area, listHeight int) {
+	const minDetailsHeight = 6
+	subject := d.chosen()
+	spareRows := a.H - listHeight
+	if subject.Kind == model.NoSubject || spareRows < minDetailsHeight || d.frame.Unaware() {
+		return
 	}
+
+	details := a.TakeLast(spareRows)
+	inspect.DrawSubject(details, d.frame, subject)
+	onClick(details, (*dashboard).inspect)
 }
 
-// drawEvents shows the entries of the selected event below a list that leaves half of the area blank.
+// drawEvents draws the list of controller events. If that leaves the lower half of a blank, the log
+// entries of the selected event go there.
 func (d *dashboard) drawEvents(a area) {
-	const rowsPerEvent = 2 // most take one or two
-	fitsInHalf := a.H/2 > max(effectsHeight, rowsPerEvent*d.frame.History.Episodes.Len())
-	if e, ok := d.episodes.current(d.frame); ok && fitsInHalf {
-		d.drawEntries(a.TakeLast(a.H/2), e)
+	const rowsPerEvent = 2 // most events take one or two
+	listHeight := max(effectsHeight, rowsPerEvent*d.frame.History.Episodes.Len())
+	halfHeight := a.H / 2
+
+	if event, ok := d.episodes.current(d.frame); ok && listHeight < halfHeight {
+		d.drawEntries(a.TakeLast(halfHeight), event)
 	}
 	d.drawView(a, &d.episodes)
 }
 
+// drawView draws v in a, and makes a click there give it the focus.
 func (d *dashboard) drawView(a area, v view) {
 	if a.H == 0 {
 		return
 	}
-	if v == d.view {
+
+	focused := v == d.view
+	if focused {
 		d.front = a
 	}
 	a.Place(v)
 	onClick(a, func(d *dashboard) { d.activate(v) })
-	if seen := asObserved(d.frame); v == &d.deletion && seen != d.frame {
-		v.draw(a, seen, d.view == v)
-	} else if why := d.unknown(v); why != "" {
-		d.drawUnknown(a, v, why)
-	} else {
-		v.draw(a, d.frame, d.view == v)
+
+	// A standby controller has no state of its own, but the znodes still show the deletion queue.
+	if observed := asObserved(d.frame); v == &d.deletion && observed != d.frame {
+		v.draw(a, observed, focused)
+		return
 	}
+	if reason := d.unknown(v); reason != "" {
+		d.drawUnknown(a, v, reason)
+		return
+	}
+	v.draw(a, d.frame, focused)
 }
 
-// drawMigration shows a migration above the brokers or the graphs, and returns the rest of the area.
+// drawMigration draws the progress of a KRaft migration above the brokers or the state diagrams, if
+// that leaves them enough room. It returns the rest of a.
 func (d *dashboard) drawMigration(a area) area {
-	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
-	if p := panes.NewMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight); belongs && !d.zoomed && a.H-p.Height() >= least {
-		p.Draw(a.Take(p.Height()))
+	var minViewHeight int
+	switch {
+	case d.zoomed:
+		return a
+	case d.view == &d.brokers:
+		minViewHeight = minListPaneHeight
+	case d.view == &d.graphs:
+		minViewHeight = graph.Flat().Height() + narrationHeight
+	default:
+		return a
+	}
+
+	migration := panes.NewMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight)
+	if a.H-migration.Height() >= minViewHeight {
+		migration.Draw(a.Take(migration.Height()))
 	}
 	return a
 }

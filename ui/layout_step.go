@@ -8,7 +8,20 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// graphsFor are the graphs that a request needs; it may be nil.
+// This file lays out the Step view, in which the operator follows the controller one step at a time.
+// The view is about one request, which is a piece of work such as an election or a broker's failure.
+// A large screen looks like this:
+//
+//	header: the request or the deletion queue | call stack       | event queue
+//	graphs: the state diagrams                | ZooKeeper writes | list of steps
+//	grid of replicas                          | broker requests  | leaders per broker
+//	election, or recent events                |                  |
+//	narration: the last and the next step in sentences
+//
+// Smaller screens leave out panes from the right and from the bottom. Sizes depend on the screen and
+// on the kind of request, so that the panes stay in place from its first step to its last.
+
+// graphsFor returns which parts of the state diagrams are needed to follow r, which may be nil.
 func graphsFor(r *story.Request) graph.Need {
 	if r == nil {
 		return graph.AllStates
@@ -22,7 +35,12 @@ func graphsFor(r *story.Request) graph.Need {
 	return graph.AllStates
 }
 
-// request is the one that heads the Step view; nil if the deletion queue does, or the history shows none.
+// reservesElectionPane reports whether to keep rows free for an election. That is the case for requests
+// about leaders or brokers, which are the ones for which graphsFor leaves out some states.
+func reservesElectionPane(need graph.Need) bool { return need != graph.AllStates }
+
+// request returns the request in the Step view's header. It returns nil if the header shows the
+// deletion queue, or if the history has no request.
 func (d *dashboard) request() *story.Request {
 	if d.showsQueue() {
 		return nil
@@ -30,176 +48,251 @@ func (d *dashboard) request() *story.Request {
 	return d.following.Request(d.frame)
 }
 
-// showsQueue tells that the deletion queue heads the Step view.
+// showsQueue reports whether the Step view's header shows the deletion queue instead of a request.
 func (d *dashboard) showsQueue() bool {
 	f := d.frame
 	if d.view == &d.deletion || d.following.FollowsDeletion(f) {
 		return true
 	}
+
 	r := d.following.Request(f)
-	return (r == nil || r.Kind == story.OtherWork) && d.deletion.count(f) > 0
+	hasNotableRequest := r != nil && r.Kind != story.OtherWork
+	return !hasNotableRequest && d.deletion.count(f) > 0
 }
 
-// Column widths for the Step view, including borders.
+// Widths in the Step view, including borders.
 const (
-	graphsColumn = usualWidth + 2
-	sideColumn   = sideBySide - graphsColumn // the least of the others
-	threeColumns = 160                       // the width of the screen from which the lists have a column
+	graphsColumn       = usualWidth + 2            // the first column
+	minStepColumnWidth = sideBySide - graphsColumn // each of the other columns
+	threeColumnsWidth  = 160                       // the screen width from which there is a third column
 )
 
-// leastHead is the queue's title, a topic and its stages.
-const leastHead = 3
+// Heights of the Step view's header.
+const (
+	minStepHeaderHeight = 3 // the deletion queue's title, one topic and that topic's stages
+	// stepHeaderDetailRows is what the header gains if it shows a deletion's other details too.
+	stepHeaderDetailRows = deletionDetails - 1
+)
 
-// drawStepView shows a request or the deletion queue, the graphs, the replicas, the engine, and the steps in sentences.
-// The remarks come and go, so they take their rows from the lowest panes.
+// drawStepView draws the Step view. The remarks are messages that appear only at times, so they take
+// their rows from the lowest panes.
 func (d *dashboard) drawStepView(a area, remarks []line) {
-	sentences := a.TakeLast(narrationHeight)
-	if a.W >= sideBySide && a.H > leastHead+graph.Flat().Height()+panes.LeastGrid {
-		d.drawStepColumns(a, remarks)
+	narration := a.TakeLast(narrationHeight)
+	minColumnHeight := minStepHeaderHeight + graph.Flat().Height() + panes.LeastGrid
+	if a.W >= sideBySide && a.H > minColumnHeight {
+		d.drawLargeStepView(a, remarks)
 	} else {
 		d.drawSmallStepView(a, remarks)
 	}
-	d.drawNarration(sentences)
+	d.drawNarration(narration)
 }
 
-// drawStepColumns gives each pane a place that follows from the size of the area, and the graphs that are needed.
-func (d *dashboard) drawStepColumns(a area, remarks []line) {
-	const listsBelowFrom = 40
-	h := a.H - 1 // without the lower border
+// drawLargeStepView draws the Step view in two or three columns.
+func (d *dashboard) drawLargeStepView(a area, remarks []line) {
+	const (
+		bottomBorder           = 1
+		minHeightForListsBelow = 40
+	)
+
+	// Measure before the remarks take their rows, so that they don't shift the panes.
+	height := a.H - bottomBorder
 	a.TakeLast(len(remarks)).PutLines(remarks)
+
+	// The lists get a third column on a very wide screen, or the lowest quarter of a tall one.
 	switch {
-	case a.W >= threeColumns:
+	case a.W >= threeColumnsWidth:
 		lists := a
-		a = lists.TakeLeft(min(2*graphsColumn, a.W-sideColumn-keyGap))
-		lists = lists.Stack()
-		panes.DrawEventQueue(lists.Take(h/4), d.frame)
-		d.drawSteps(lists.Take(h / 2))
-		panes.DrawLeaderBars(lists, d.frame, d.election())
-	case h >= listsBelowFrom:
+		a = lists.TakeLeft(min(2*graphsColumn, a.W-minStepColumnWidth-keyGap))
+		d.drawListsColumn(lists.Stack(), height)
+	case height >= minHeightForListsBelow:
 		lists := a
-		h = h * 3 / 4
-		a = lists.Take(h + 1)
+		height = height * 3 / 4
+		a = lists.Take(height + bottomBorder)
 		d.drawSteps(lists.TakeLeft(graphsColumn).Stack())
 		panes.DrawEventQueue(lists.Stack(), d.frame)
 	}
-	left := a.TakeLeft(graphsColumn).Stack()
+
+	// On the largest screens, the lowest sixth of the first column lists what the last step changed.
+	firstColumn := a.TakeLeft(graphsColumn).Stack()
 	if d.stepShowsChanges() {
-		above := h - h/6
-		d.drawGraphsColumn(left.Take(above), above)
+		changesHeight := height / 6
+		d.drawGraphsColumn(firstColumn.Take(height-changesHeight), height-changesHeight)
 		d.inspector.SetFrame(d.frame)
-		d.inspector.DrawChanges(left, " in Inspect (6)")
+		d.inspector.DrawChanges(firstColumn, " in Inspect (6)")
 	} else {
-		d.drawGraphsColumn(left, h)
+		d.drawGraphsColumn(firstColumn, height)
 	}
 
-	a = a.Stack()
-	if noStep(d) == "" {
+	d.drawEngineColumn(a.Stack(), height)
+}
+
+// stepShowsChanges reports whether the Step view is open and large enough to include the Inspect
+// tab's pane of changes.
+func (d *dashboard) stepShowsChanges() bool {
+	const minScreenHeight = 48
+	return d.showsSteps() && !d.zoomed && d.w >= threeColumnsWidth && d.h >= minScreenHeight
+}
+
+// drawListsColumn draws the third column. In this and the other columns, height is what a's height
+// would be without remarks.
+func (d *dashboard) drawListsColumn(a area, height int) {
+	queueHeight := height / 4
+	stepsHeight := height / 2
+	panes.DrawEventQueue(a.Take(queueHeight), d.frame)
+	d.drawSteps(a.Take(stepsHeight))
+	panes.DrawLeaderBars(a, d.frame, d.election())
+}
+
+// drawEngineColumn draws the second column, with the step's call stack, writes and broker requests.
+func (d *dashboard) drawEngineColumn(a area, height int) {
+	hasDetails := noStep(d) == ""
+	if hasDetails {
 		onClick(a, open(newStepDetail))
 	}
+
+	// The call stack gets just under half of the rows, and the writes two thirds of the rest.
+	const maxStackHeight = 15
+	stackHeight := min(maxStackHeight, height*4/9)
+	writesHeight := (height - stackHeight) * 2 / 3
+
 	step := d.narrator().Step()
-	const maxStack = 15
-	stack := min(maxStack, h*4/9)
-	panes.DrawStack(a.Take(stack), step)
-	panes.DrawWrites(a.Take((h-stack)*2/3), step)
+	panes.DrawStack(a.Take(stackHeight), step)
+	panes.DrawWrites(a.Take(writesHeight), step)
 	panes.DrawSends(a, d.frame, step)
 }
 
-// stepShowsChanges reports whether the Step view is open, and large enough for the pane of changes from Inspect.
-func (d *dashboard) stepShowsChanges() bool {
-	const leastHeight = 48
-	return d.showsSteps() && !d.zoomed && d.w >= threeColumns && d.h >= leastHeight
+// drawGraphsColumn draws the first column: the header, the graphs and the panes below them.
+func (d *dashboard) drawGraphsColumn(a area, height int) {
+	headerHeight := d.columnHeaderHeight(height)
+	belowHeader := height - headerHeight
+
+	// The graphs leave room for the grid. They also leave room for an election, but to do so they
+	// shrink no further than their smallest form.
+	need := graphsFor(d.request())
+	mayElect := reservesElectionPane(need)
+	room := belowHeader - panes.LeastGrid
+	if mayElect {
+		room = min(room, max(need.Smallest().Height(), room-panes.LeastElection))
+	}
+	diagrams, graphsHeight := fittingGraphs(need, a.W, room)
+	if diagrams != nil && belowHeader-graphsHeight > panes.LeastElection {
+		graphsHeight++ // there is a row to spare for a title
+	}
+
+	d.drawStepHeader(a.Take(headerHeight))
+	d.drawGraphsPane(a.Take(graphsHeight), diagrams, "")
+	d.drawBelowGraphs(a, belowHeader-graphsHeight, mayElect)
 }
 
-// drawGraphsColumn has h rows if there are no remarks. Its panes hold still for all steps of a request.
-func (d *dashboard) drawGraphsColumn(a area, h int) {
-	head := leastHead
-	if h >= leastHead+deletionDetails+graph.Boxed().Height()+panes.LeastGrid+panes.LeastElection {
-		head += deletionDetails - 1
+// columnHeaderHeight returns the height of the header in a first column of the given height.
+func (d *dashboard) columnHeaderHeight(columnHeight int) int {
+	height := minStepHeaderHeight
+
+	// Add rows for a deletion's details if the largest graphs, a grid and an election still fit.
+	otherPanes := graph.Boxed().Height() + panes.LeastGrid + panes.LeastElection
+	if columnHeight >= minStepHeaderHeight+deletionDetails+otherPanes {
+		height += stepHeaderDetailRows
 	}
+
 	if d.view == &d.deletion {
-		head = max(head, d.queueHeight(h))
+		height = max(height, d.deletionQueueHeight(columnHeight))
 	}
-	need := graphsFor(d.request())
-	room := h - head - panes.LeastGrid
-	mayElect := need != graph.AllStates
+	return height
+}
+
+// drawBelowGraphs draws the grid of replicas, and under it the election or else the recent events.
+func (d *dashboard) drawBelowGraphs(a area, height int, mayElect bool) {
+	// The grid gets half of the rows, or a third if an election may need the rest.
+	gridHeight := height / 2
 	if mayElect {
-		room = min(room, max(need.Smallest().Height(), h-head-panes.LeastElection-panes.LeastGrid))
+		gridHeight = height / 3
 	}
-	pair, graphs := fittingGraphs(need, a.W, room)
-	if pair != nil && h-head-graphs > panes.LeastElection { // for a title
-		graphs++
-	}
-	d.drawStepHead(a.Take(head))
-	d.drawGraphsPane(a.Take(graphs), pair, "")
-	rest := h - head - graphs
-	grid := rest / 2
-	least := 2 * panes.LeastElection
-	if mayElect {
-		grid = rest / 3
-		least = 3 * panes.LeastElection
-	}
-	if rest < least {
+	// Split the rows only if even the smaller pane gets as many as an election needs.
+	if gridHeight < panes.LeastElection {
 		d.drawElectionOrGrid(a)
 		return
 	}
-	d.drawStepGrid(a.Take(grid))
+
+	d.drawStepGrid(a.Take(gridHeight))
 	if e := d.election(); e != nil {
-		d.drawElection(a, e, d.request())
+		d.drawElection(a, e)
 	} else {
 		d.drawView(a, &d.episodes)
 	}
 }
 
-// drawSmallStepView has one row for the engine. It draws only the states that the kind of the request needs, so the
-// graphs hold still from its first step to its last.
+// drawSmallStepView draws the Step view in a single column.
 func (d *dashboard) drawSmallStepView(a area, remarks []line) {
-	if a.H > panes.RequestHeight+panes.CountsHeight+panes.LeastElection {
-		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, panes.EngineLine(d.frame, d.narrator().Step(), a.W-1))
+	// One row sums up the panes of the second column, if the essential panes leave room for it.
+	essentialHeight := panes.RequestHeight + panes.CountsHeight + panes.LeastElection
+	if a.H > essentialHeight {
+		row := a.TakeLast(1).Indented()
+		row.PutLine(0, panes.EngineLine(d.frame, d.narrator().Step(), row.W))
 	}
-	head := panes.RequestHeight
+
 	need := graphsFor(d.request())
-	election := 0
+	headerHeight := panes.RequestHeight
 	if d.showsQueue() {
-		head = d.queueHeight(a.H)
+		headerHeight = d.deletionQueueHeight(a.H)
 	}
-	if need != graph.AllStates {
-		election = panes.LeastElection
+
+	// If no graphs fit together with the grid, the smallest ones may take the grid's rows.
+	room := a.H - headerHeight
+	if reservesElectionPane(need) {
+		room -= panes.LeastElection
 	}
-	pair, graphs := fittingGraphs(need, a.W, a.H-head-election-panes.LeastGrid)
-	if pair == nil { // without the grid
-		pair, graphs = fittingGraphs(need, a.W, min(a.H-head-election, need.Smallest().Height()))
+	diagrams, graphsHeight := fittingGraphs(need, a.W, room-panes.LeastGrid)
+	if diagrams == nil {
+		diagrams, graphsHeight = fittingGraphs(need, a.W, min(room, need.Smallest().Height()))
 	}
-	d.drawStepHead(a.Take(head))
+
+	d.drawStepHeader(a.Take(headerHeight))
 	a.TakeLast(len(remarks)).PutLines(remarks)
-	middle := a.Take(graphs)
-	if pair != nil && middle.W >= 2*pair.Width() {
-		panes.DrawLeaderBars(middle.Sub(pair.Width()+1, 0, middle.W, middle.H), d.frame, d.election())
-		middle.W = pair.Width()
+
+	// If the graphs need at most half of the width, the leaders per broker go beside them.
+	graphsArea := a.Take(graphsHeight)
+	if diagrams != nil && diagrams.Width() <= graphsArea.W/2 {
+		beside := graphsArea.Sub(diagrams.Width()+1, 0, graphsArea.W, graphsArea.H)
+		panes.DrawLeaderBars(beside, d.frame, d.election())
+		graphsArea.W = diagrams.Width()
 	}
-	d.drawGraphs(middle, pair)
-	switch e := d.election(); {
+	d.drawGraphs(graphsArea, diagrams)
+
+	d.drawBelowSmallGraphs(a)
+}
+
+// drawBelowSmallGraphs fills the rest of the single column with one or two panes.
+func (d *dashboard) drawBelowSmallGraphs(a area) {
+	const shortGridHeight = panes.LeastGrid - 1
+	halfHeight := a.H / 2
+
+	e := d.election()
+	switch {
 	case e != nil && e.Count() > 1 && d.isElecting(e):
-		d.drawElection(a, e, d.request())
-	case e != nil && a.H >= panes.LeastElection+panes.LeastGrid-1:
-		d.drawElection(a.TakeLast(max(panes.LeastElection, a.H/2)), e, d.request())
+		// An election for several partitions needs all the rows.
+		d.drawElection(a, e)
+	case e != nil && a.H >= panes.LeastElection+shortGridHeight:
+		d.drawElection(a.TakeLast(max(panes.LeastElection, halfHeight)), e)
 		d.drawStepGrid(a)
-	case a.H >= 2*panes.LeastElection:
-		d.drawSteps(a.TakeLast(a.H / 2))
+	case halfHeight >= panes.LeastElection:
+		// The list of steps takes the place of an election.
+		d.drawSteps(a.TakeLast(halfHeight))
 		d.drawStepGrid(a)
 	default:
 		d.drawElectionOrGrid(a)
 	}
 }
 
-// fittingGraphs returns the largest drawings that fit, and their height; nil if there is room only for the counts.
-func fittingGraphs(need graph.Need, w, h int) (*graph.Pair, int) {
-	if pair := need.Fitting(w, h); pair != nil {
-		return pair, pair.Height()
+// fittingGraphs returns the largest state diagrams that fit in the given size, and their height. If
+// none fit, it returns nil and the height of the counts that are drawn instead.
+func fittingGraphs(need graph.Need, width, height int) (*graph.Pair, int) {
+	if diagrams := need.Fitting(width, height); diagrams != nil {
+		return diagrams, diagrams.Height()
 	}
 	return nil, panes.CountsHeight
 }
 
-func (d *dashboard) drawStepHead(a area) {
+func (d *dashboard) drawStepHeader(a area) {
 	if d.showsQueue() {
 		d.drawView(a, &d.deletion)
 	} else {
@@ -207,63 +300,77 @@ func (d *dashboard) drawStepHead(a area) {
 	}
 }
 
-// queueHeight is that of the deletion queue, if it shares room rows with the graphs and the grid.
-func (d *dashboard) queueHeight(room int) int {
-	spare := room - panes.LeastGrid - graph.Flat().Height()
-	h := leastHead + max(0, spare/5-1)
+// deletionQueueHeight returns the queue's share of a column that also holds the graphs and the grid.
+func (d *dashboard) deletionQueueHeight(columnHeight int) int {
+	maxHeight := columnHeight - panes.CountsHeight
+
+	// While the queue has the focus, its topics may fill a third of the column.
 	if d.view == &d.deletion {
-		h = d.deletion.height(d.frame, max(3, room/3), deletionDetails)
-	} else if spare > graph.Boxed().Height() {
-		h += deletionDetails - 1
+		const minTopicRows = 3
+		topicRows := max(minTopicRows, columnHeight/3)
+		return min(d.deletion.height(d.frame, topicRows, deletionDetails), maxHeight)
 	}
-	return min(h, room-panes.CountsHeight)
+
+	// Otherwise it lists one topic for every five spare rows. The minimum already includes one topic.
+	const spareRowsPerTopic = 5
+	spareRows := columnHeight - panes.LeastGrid - graph.Flat().Height()
+	extraTopics := max(0, spareRows/spareRowsPerTopic-1)
+	height := minStepHeaderHeight + extraTopics
+	if spareRows > graph.Boxed().Height() {
+		height += stepHeaderDetailRows
+	}
+	return min(height, maxHeight)
 }
 
-// isElecting reports whether the request has not yet turned from an election to other work.
+// isElecting reports whether e is still the main subject of the view. It stops being so when the brokers
+// have been told the result and the request, if it is more than an election, turns to other work.
 func (d *dashboard) isElecting(e *story.Election) bool {
 	r := d.request()
 	return r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.Told
 }
 
-// drawElectionOrGrid is for an area that is too low for both.
+// drawElectionOrGrid fills an area that has too few rows for both the election and the grid.
 func (d *dashboard) drawElectionOrGrid(a area) {
 	if e := d.election(); e != nil && d.isElecting(e) {
-		d.drawElection(a, e, d.request())
+		d.drawElection(a, e)
 	} else {
 		d.drawStepGrid(a)
 	}
 }
 
-// drawStepGrid shows the replicas of the followed topic, or of the request.
+// drawStepGrid draws a grid of the replicas that matter most: those of the topic that the view
+// follows, or else those of the request, or else those of the cluster's worst partitions.
 func (d *dashboard) drawStepGrid(a area) {
 	f := d.frame
-	r := d.request()
-	topic := d.following.Topic()
-	t := f.Cluster().Topic(topic)
+	request := d.request()
+	topicName := d.following.Topic()
+	topic := f.Cluster().Topic(topicName)
 	failed := d.narrator().FailedReplicas()
+
 	switch {
 	case a.H < listChrome:
+		// There isn't even room for the title and the column headings.
 	case f.Unaware():
 		a.Title(panes.GridTitle, false, "unknown")
-	case f.Cluster().KnowsTopic(topic) && facts.ReplicaCount(t) > 0:
-		panes.DrawTopicGrid(a, f, t, failed...)
-	case topic != "":
+	case f.Cluster().KnowsTopic(topicName) && facts.ReplicaCount(topic) > 0:
+		panes.DrawTopicGrid(a, f, topic, failed...)
+	case topicName != "":
 		a = a.Title(panes.GridTitle, false, "")
 		text := "The topic has no replicas."
-		if d.w < sideBySide { // there is no pane for the writes
+		if d.w < sideBySide { // a narrow screen has no pane for the writes
 			text += d.narrator().Step().DeletedZnodes()
 		}
 		a.PutLines(canvas.CutLines(panes.NoteLines(text, a.W), a.H))
-	case r != nil && len(r.Partitions) > 0:
-		panes.DrawRequestGrid(a, f, r, d.election(), failed...)
+	case request != nil && len(request.Partitions) > 0:
+		panes.DrawRequestGrid(a, f, request, d.election(), failed...)
 	default:
 		panes.DrawWorstPartitions(a, f, failed...)
 	}
 }
 
-// drawElection lets a click list the election's partitions.
-func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
-	panes.DrawElection(a, d.frame, e, r)
+// drawElection draws an election. If it covers several partitions, a click lists them.
+func (d *dashboard) drawElection(a area, e *story.Election) {
+	panes.DrawElection(a, d.frame, e, d.request())
 	if d.listsElection() {
 		onClick(a, open(newChoices))
 	}
