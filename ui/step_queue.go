@@ -21,9 +21,9 @@ type stepQueue struct {
 	// paused at another position. It is 0 if no step is in flight.
 	inFlightPosition uint64
 
-	// queued holds the step size of each waiting key, oldest first. If the controller has nothing to
-	// step, idleSince is when the keys began to wait for work, in Unix milliseconds. Otherwise it is 0.
-	queued    []model.Grain
+	// queued holds the step size of each waiting key, oldest first.
+	queued []model.Grain
+	// idleSince is when the waiting keys found the controller idle, in Unix milliseconds, or 0.
 	idleSince int64
 
 	// backSteps counts the steps back into the history that no frame has shown yet. While there are any, a step
