@@ -38,7 +38,7 @@ func (n *Narrator) Consequence() string {
 	case step.Sends != nil:
 		return words.Capitalized(step.sentText())
 	case p.Election != nil && p.Election.Elected() == 0:
-		return withoutLeaderText(p.Election)
+		return noLeaderConsequence(p.Election)
 	case p.Election != nil && !p.Rest && p.Election.Stage(f) >= story.Written: // Kafka logs an election after its write
 		return "Already written to ZooKeeper"
 	case isComplete && p.Member.From.Partition == model.OnlinePartition && f.Cluster().IsQueued(p.Topic):
@@ -65,10 +65,10 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
 	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:
 		return "Writes to ZooKeeper"
-	case s.offlineWrites == "":
-		s.offlineWrites = s.offlineWritesText()
+	case s.offlineWritesCache == "":
+		s.offlineWritesCache = s.offlineWritesText()
 	}
-	return s.offlineWrites
+	return s.offlineWritesCache
 }
 
 // WriteVerb returns a verb for the step's ZooKeeper writes, such as "writes " or "deleted ". It
@@ -117,11 +117,11 @@ func (s *ShownStep) sentText() string {
 	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Kind == model.StopReplicaKind }):
 		return "stops replicas"
 	}
-	return s.toldText()
+	return s.notifiedBrokersText()
 }
 
-// toldText names the brokers that get a request in the step; empty if there are none.
-func (s *ShownStep) toldText() string {
+// notifiedBrokersText names the brokers that get a request in the step; empty if there are none.
+func (s *ShownStep) notifiedBrokersText() string {
 	var ids []int32
 	for i := range s.Sends {
 		ids = append(ids, s.Sends[i].Brokers...)

@@ -111,13 +111,13 @@ func leaderEpochText(written *model.LeaderAndIsr) string {
 	return fmt.Sprintf("leader epoch %d → %d", written.LeaderEpoch-1, written.LeaderEpoch)
 }
 
-// restOfElection says the transitions that follow the write.
-func restOfElection(e *story.Election) string {
+// restOfElectionSentence says the transitions that follow the write.
+func restOfElectionSentence(e *story.Election) string {
 	return "Finish the election for " + ElectorateText(e, e.Count())
 }
 
-// withoutLeaderText says what it means that an election has found nobody.
-func withoutLeaderText(e *story.Election) string {
+// noLeaderConsequence says what it means that an election has found nobody.
+func noLeaderConsequence(e *story.Election) string {
 	switch {
 	case e.Strategy == model.OfflineStrategy || e.Strategy == model.OfflineUncleanStrategy:
 		return "Nothing is written. With no leader, clients can't read or write"
@@ -127,8 +127,8 @@ func withoutLeaderText(e *story.Election) string {
 	return "Nothing is written and the leader is unchanged"
 }
 
-// electionLoss says which records an unclean election gives up. told names the brokers that hear of it, or is empty.
-func electionLoss(f *model.Frame, e *story.Election, told string) string {
+// uncleanElectionWarning says which records an unclean election gives up. told names the brokers that hear of it, or is empty.
+func uncleanElectionWarning(f *model.Frame, e *story.Election, told string) string {
 	text := "Records can be lost"
 	if e.Count() > 1 {
 		text += " in " + model.Plural(e.Tally[model.ChangesUncleanly], "partition")

@@ -191,9 +191,9 @@ func newAddresses(e *model.Episode) (text string) {
 // isrChanges also names a change of another znode that came at the same time, which has no event of its own.
 func isrChanges(e *model.Episode) string {
 	if endsMoves(e) {
-		return cmp.Or(isrText(withoutRemovals(e)), "new replicas caught up")
+		return cmp.Or(isrChangesText(withoutRemovals(e)), "new replicas caught up")
 	}
-	text := cmp.Or(isrText(e.ISRChanges), "leaders reported their ISRs")
+	text := cmp.Or(isrChangesText(e.ISRChanges), "leaders reported their ISRs")
 	if e.Input != nil && !seenInISRs(e.Input) {
 		return inputText(e) + "; " + text
 	}
@@ -203,7 +203,7 @@ func isrChanges(e *model.Episode) string {
 // withoutRemovals leaves out that old replicas have left their ISRs. The outcome counts them all, while an
 // observer sees only some of those writes by themselves.
 func withoutRemovals(e *model.Episode) []model.ISRChange {
-	removed, _ := sumOf(e, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionStarted })
+	removed, _ := sumEffects(e, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionStarted })
 	return slices.DeleteFunc(slices.Clone(e.ISRChanges), func(c model.ISRChange) bool {
 		return c.Left && slices.Contains(removed.Brokers, c.Broker)
 	})
@@ -211,7 +211,7 @@ func withoutRemovals(e *model.Episode) []model.ISRChange {
 
 // endsMoves is for an ISR change, which moves replicas only if it completes a reassignment.
 func endsMoves(e *model.Episode) bool {
-	moved, _ := sumOf(e, func(*model.MoveReplica) bool { return true })
+	moved, _ := sumEffects(e, func(*model.MoveReplica) bool { return true })
 	return moved.Count > 0
 }
 
@@ -230,7 +230,7 @@ func seenInISRs(in model.Input) bool {
 	return false
 }
 
-func isrText(changes []model.ISRChange) string {
+func isrChangesText(changes []model.ISRChange) string {
 	const named = 4
 	var parts []string
 	for _, c := range changes {

@@ -36,8 +36,8 @@ func (o *outcomes) add(x model.Effect, st style, what string) {
 	}
 }
 
-// sumOf adds up the effects of an episode whose first step is a wanted S. first is nil if there is none.
-func sumOf[S model.Step](e *model.Episode, wanted func(S) bool) (sum model.Effect, first S) {
+// sumEffects adds up the effects of an episode whose first step is a wanted S. first is nil if there is none.
+func sumEffects[S model.Step](e *model.Episode, wanted func(S) bool) (sum model.Effect, first S) {
 	for _, x := range e.Effects {
 		s, ok := x.Step.(S)
 		if !ok || !wanted(s) {
@@ -56,7 +56,7 @@ func sumOf[S model.Step](e *model.Episode, wanted func(S) bool) (sum model.Effec
 }
 
 func (o *outcomes) onlineFrom(from model.PartitionState) model.Effect {
-	x, _ := sumOf(o.Episode, func(s *model.MovePartition) bool { return s.From == from && s.To == model.OnlinePartition })
+	x, _ := sumEffects(o.Episode, func(s *model.MovePartition) bool { return s.From == from && s.To == model.OnlinePartition })
 	return x
 }
 
@@ -67,8 +67,8 @@ func (o *outcomes) addLeaders() {
 
 	moved := o.onlineFrom(model.OnlinePartition)
 	back := o.onlineFrom(model.OfflinePartition)
-	elected, first := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader != model.NoLeader })
-	unclean, _ := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean })
+	elected, first := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader != model.NoLeader })
+	unclean, _ := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean })
 	if moved.Count+back.Count > 0 {
 		o.add(unclean, bad, model.Plural(unclean.Count, "UNCLEAN election"))
 	}
@@ -82,7 +82,7 @@ func (o *outcomes) addLeaders() {
 		o.add(back, plain, model.Plural(back.Count, "partition")+" back online")
 	}
 
-	offline, _ := sumOf(o.Episode, func(s *model.MovePartition) bool { return s.To == model.OfflinePartition })
+	offline, _ := sumEffects(o.Episode, func(s *model.MovePartition) bool { return s.To == model.OfflinePartition })
 	offline.Count = o.Offline
 	o.add(offline, bad, model.Plural(offline.Count, "partition")+" offline")
 	if offline.Count == 0 {
@@ -92,7 +92,7 @@ func (o *outcomes) addLeaders() {
 
 // addFailedElections says that a partition keeps its leader, unless the election was for an offline one.
 func (o *outcomes) addFailedElections() {
-	failed, first := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader == model.NoLeader })
+	failed, first := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader == model.NoLeader })
 	if failed.Count == 0 {
 		return
 	}
@@ -116,7 +116,7 @@ func (o *outcomes) movedVerb() string {
 
 func (o *outcomes) addTopics() {
 	_, isRequest := o.Event.(*model.TopicDeletion)
-	queued, first := sumOf(o.Episode, func(s *model.Mark) bool { return s.Set == model.ToBeDeleted && s.On })
+	queued, first := sumEffects(o.Episode, func(s *model.Mark) bool { return s.Set == model.ToBeDeleted && s.On })
 	for _, x := range o.Effects {
 		mark, ok := x.Step.(*model.Mark)
 		if !ok {
@@ -175,7 +175,7 @@ func refusalText(t graph.Transition, n int) string {
 
 func (o *outcomes) addReplicas() {
 	add := func(what string, wanted func(*model.MoveReplica) bool) {
-		x, _ := sumOf(o.Episode, wanted)
+		x, _ := sumEffects(o.Episode, wanted)
 		who := model.Plural(x.Count, "replica")
 		if _, named := o.Event.(*model.BrokerChange); !named {
 			who += " on " + words.BrokersText(x.Brokers)
@@ -186,9 +186,9 @@ func (o *outcomes) addReplicas() {
 	if o.onlineFrom(model.NewPartition).Count == 0 {
 		add(" added", func(s *model.MoveReplica) bool { return s.To == model.NewReplica })
 	}
-	asked, _ := sumOf(o.Episode, deleted) // they go offline on their way
-	done, _ := sumOf(o.Episode, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionSuccessful })
-	marks, _ := sumOf(o.Episode, func(*model.Mark) bool { return true })
+	asked, _ := sumEffects(o.Episode, deleted) // they go offline on their way
+	done, _ := sumEffects(o.Episode, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionSuccessful })
+	marks, _ := sumEffects(o.Episode, func(*model.Mark) bool { return true })
 	isAnswered := asked.Count > 0 && done.Count > 0 && marks.Count > 0 // a reassignment awaits no answer
 	switch {
 	case isAnswered && done.Count >= asked.Count:
@@ -209,9 +209,9 @@ func (o *outcomes) addJoins() {
 	case nil, *model.AlterPartitionReceived, *model.IsrChangeNotification: // the title has them
 		return
 	}
-	if unclean, _ := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean }); unclean.Count > 0 {
+	if unclean, _ := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean }); unclean.Count > 0 {
 		return // its leader enters the ISR without having caught up
 	}
 	joins := slices.DeleteFunc(slices.Clone(o.ISRChanges), func(c model.ISRChange) bool { return c.Left })
-	o.add(model.Effect{Count: len(joins)}, plain, isrText(joins))
+	o.add(model.Effect{Count: len(joins)}, plain, isrChangesText(joins))
 }

@@ -37,7 +37,7 @@ func (n *Narrator) Loss() string {
 		return "All records will be lost: brokers will delete the logs"
 	}
 	if p := n.NextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
-		return electionLoss(n.Frame, p.Election, step.toldText())
+		return uncleanElectionWarning(n.Frame, p.Election, step.notifiedBrokersText())
 	}
 	if step.ElectsUncleanly || (n.StepSize == model.EventGrain && beginsUncleanElection(n.Frame.At)) {
 		return "Records missing from the new leaders will be lost"

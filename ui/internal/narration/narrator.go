@@ -22,7 +22,7 @@ type Narrator struct {
 	Shown      *ShownSteps    // must be kept from one frame to the next, and reset when stepSize changes
 }
 
-func told(p *story.Phase, when Tense) span {
+func styledPhaseSentence(p *story.Phase, when Tense) span {
 	text := phaseSentence(p, when)
 	if e := p.Election; e != nil && e.Unwritten > 0 && when == DidIt {
 		return span{bad, text}
@@ -128,7 +128,7 @@ func (n *Narrator) LastSentence() span {
 		return lastEventSentence(f)
 	}
 	if last := n.LastPhase(n.Following.Story()); last.Exists() {
-		return told(&last, DidIt)
+		return styledPhaseSentence(&last, DidIt)
 	}
 	if e := n.Following.Election(f); e != nil && e.Stage(f) == story.Chosen {
 		return span{plain, words.Marked("Read the state of "+ElectorateText(e, e.Count())+" and looked for a leader", e.Inferred)}
@@ -235,7 +235,7 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 	p := n.NextPhase()
 	next := n.recordSentence(NextRecord(n.Frame), when)
 	if p.Exists() {
-		next = told(&p, when)
+		next = styledPhaseSentence(&p, when)
 	} else if n.beginsReorder() {
 		next.Text = "Handle event: reorder requested"
 	}
@@ -276,7 +276,7 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 	case p.Count == 0 && !p.Exists():
 		ending(stateDetail(NextRecord(n.Frame).Step), "")
 	case p.Moves() && !p.Member.Refused && n.Request != nil:
-		ending(whyWords[n.Request.Kind][p.Member.To], "")
+		ending(transitionCauses[n.Request.Kind][p.Member.To], "")
 	}
 	const longCaveat = "; the rest of the step is unknown"
 	if caveat != "" && canvas.Width(next.Text+longCaveat) < w {
@@ -327,7 +327,7 @@ func stateDetail(s model.Step) string {
 func (n *Narrator) recordSentence(r *model.Record, when Tense) span {
 	switch p := n.Following.Cluster.Single(r); {
 	case p.Count > 0:
-		return told(&p, when)
+		return styledPhaseSentence(&p, when)
 	case r.Step != nil:
 		return span{plain, words.Marked(stepSentence(r.Step, when), r.Inferred)}
 	}

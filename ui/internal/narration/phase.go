@@ -70,8 +70,8 @@ func wordsOf(p *story.Phase) phaseWords {
 	}
 }
 
-// whyWords end the sentence of the next phase, if there is room: what makes a request move something to a state.
-var whyWords = map[story.RequestKind]map[graph.State]string{
+// transitionCauses end the sentence of the next phase, if there is room: what makes a request move something to a state.
+var transitionCauses = map[story.RequestKind]map[graph.State]string{
 	story.BrokerFails: {
 		graph.OfPartitions(model.OfflinePartition): ": the leader is down",
 		graph.OfReplicas(model.OfflineReplica):     ": the broker is down",
@@ -115,7 +115,7 @@ func phaseSentence(p *story.Phase, when Tense) string {
 	case p.Count == 0:
 		return words.Marked(effectSentence(p, when), p.Inferred)
 	case e != nil:
-		return words.Marked(restOfElection(e), e.Inferred)
+		return words.Marked(restOfElectionSentence(e), e.Inferred)
 	}
 	brokers, on := "the brokers", ""
 	if p.Brokers != nil {
@@ -145,7 +145,7 @@ func PhaseStyle(p *story.Phase) style {
 	switch e := p.Election; {
 	case e != nil && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
 		return bad
-	case e == nil && (p.Member.Refused || (p.Count == 0 && p.Failure != model.CodeOK && !deletesNothing(p))):
+	case e == nil && (p.Member.Refused || (p.Count == 0 && p.Failure != model.CodeOK && !foundNoElectionRequest(p))):
 		return bad
 	}
 	return plain
@@ -226,7 +226,7 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 func PhaseBrief(p *story.Phase, when Tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {
-		return words.WithoutTopic(line{told(p, when)}, topic, w).Text()
+		return words.WithoutTopic(line{styledPhaseSentence(p, when)}, topic, w).Text()
 	}
 	members := words.Marked(model.Plural(p.Count, t.To.Noun()), p.Inferred) + " → "
 	state := t.To.Short()

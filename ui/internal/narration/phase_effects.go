@@ -27,7 +27,7 @@ func effectSentence(p *story.Phase, when Tense) string {
 		switch {
 		case when == DoIt || p.Failure == model.CodeOK:
 			return writeSentence(effect, when)
-		case deletesNothing(p):
+		case foundNoElectionRequest(p):
 			return "Finished taking over as the controller"
 		}
 		text := "Tried to " + LowerFirst(writeSentence(effect, DoIt)) + ": " + p.Failure.String()
@@ -39,9 +39,9 @@ func effectSentence(p *story.Phase, when Tense) string {
 	return stepSentence(p.Effect, when)
 }
 
-// deletesNothing tells that a phase has found no request for a preferred election to remove, which is the last write
+// foundNoElectionRequest tells that a phase has found no request for a preferred election to remove, which is the last write
 // of every new controller.
-func deletesNothing(p *story.Phase) bool {
+func foundNoElectionRequest(p *story.Phase) bool {
 	call, ok := p.Effect.(*model.Call)
 	return ok && call.Ops[0].Path == model.PreferredReplicaElectionPath && p.Failure == model.CodeNoNode
 }
@@ -113,7 +113,7 @@ func isrSentence(x *model.Intent, partitions int, when Tense) string {
 		text = when.Of("Shrank ", "Shrink ") + isrs + ": broker " + itoa(c.Broker) + " has fallen behind"
 	}
 	if len(x.ISRs) > 1 {
-		text += "; " + isrText(x.ISRs[1:])
+		text += "; " + isrChangesText(x.ISRs[1:])
 	}
 	return text
 }

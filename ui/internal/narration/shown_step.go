@@ -17,7 +17,7 @@ type ShownStep struct {
 	StopReason    string         // the breakpoint that has stopped before it, if any
 	Unknown       string         // why it may do more; empty if all is known
 
-	offlineWrites string // the result of offlineWritesText; empty before its first call
+	offlineWritesCache string // the result of offlineWritesText; empty before its first call
 
 	WriteRows []line // of the pane Writes; nil after a change
 	WriteSize [2]int // for which they were made
@@ -157,7 +157,7 @@ func (s *ShownStep) readHistory(h model.HistoryView, end int) {
 				return // the write may still fail
 			}
 			s.WriteRows = nil
-			s.offlineWrites = ""
+			s.offlineWritesCache = ""
 		}
 		s.take(r, 0)
 	}
