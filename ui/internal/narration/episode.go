@@ -10,71 +10,102 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file makes the titles in the dashboard's log. Each entry there is an episode, which summarizes one cause and
+// its effects. The cause is usually a controller event. It can also be an input from outside the controller, such
+// as a znode change that kstate has observed or a note about something that the operator did.
+
 // EpisodeTitle returns an episode's title for the log, which describes its cause.
 func EpisodeTitle(e *model.Episode) string {
-	text := "changes"
+	title := "changes"
 	switch {
 	case e.Event != nil:
-		text = EventTitle(e)
-	case e.ISRChanges != nil && e.Seen > 1 && e.Leaders() == 0:
-		text = isrChanges(e)
+		title = EventTitle(e)
+	case e.ISRChanges != nil && groupsZnodeChanges(e):
+		title = isrChangeTitle(e)
 	case e.Input != nil:
-		text = inputText(e)
+		title = inputTitle(e)
 	case e.Resigned:
-		return controllerChange(e)
+		return controllerChangeTitle(e)
 	case len(e.Effects) == 1:
-		if mark, ok := e.Effects[0].Step.(*model.Mark); ok && mark.Set == model.DeletionStarted { // an observer's doubt
-			text = "deletion of " + mark.Topic + " is overdue"
+		// When kstate observes another controller, it records this mark alone if a deletion takes too long.
+		if mark, ok := e.Effects[0].Step.(*model.Mark); ok && mark.Set == model.DeletionStarted {
+			title = "deletion of " + mark.Topic + " is overdue"
 		}
 	}
+
 	if e.Dropped {
-		text += " (dropped)"
+		title += " (dropped)"
 	}
 	if e.Resigned && !isControllerChange(e.Event) {
-		text += ", then the controller resigned"
+		title += ", then the controller resigned"
 	}
-	text = words.Marked(text, e.Assumed)
-	_, namesBrokers := e.Event.(*model.BrokerChange)
-	_, fromLog := e.Input.(*model.Written) // its text names them
-	if len(e.Gone) > 0 && !namesBrokers && (e.Event != nil || !fromLog) {
-		return words.BrokersText(slices.Sorted(slices.Values(e.Gone))) + " went down; " + text
+	title = words.Marked(title, e.Assumed)
+
+	if len(e.Gone) > 0 && !titleNamesGoneBrokers(e) {
+		gone := slices.Sorted(slices.Values(e.Gone))
+		return words.BrokersText(gone) + " went down; " + title
 	}
-	return text
+	return title
 }
 
-// inputText is the remark of an episode, or its changes of znodes.
-func inputText(e *model.Episode) string {
-	text := e.Input.String()
-	if w, ok := e.Input.(*model.Written); ok {
-		text = strings.ReplaceAll(w.What, " -> ", " → ")
-		if w.Who != "" && !strings.Contains(w.What, w.Who+" ") {
-			text += " (by " + w.Who + ")"
-		}
+// titleNamesGoneBrokers reports whether the description of e's cause already names the brokers that went down.
+func titleNamesGoneBrokers(e *model.Episode) bool {
+	if e.Event != nil {
+		_, isBrokerChange := e.Event.(*model.BrokerChange)
+		return isBrokerChange
 	}
-	if remark, ok := e.Input.(*model.Remarked); ok && remark.Routine && e.Folded > 0 {
+	_, isReplayedTransaction := e.Input.(*model.Written)
+	return isReplayedTransaction
+}
+
+// isLeaderChange reports whether e covers a whole change of leaders, such as a drain. Such an episode has a note
+// that sums it up.
+func isLeaderChange(e *model.Episode) bool { return e.Leaders() != 0 }
+
+// groupsZnodeChanges reports whether e has several observed znode changes, and no note that sums them up.
+func groupsZnodeChanges(e *model.Episode) bool { return e.Seen > 1 && !isLeaderChange(e) }
+
+// inputTitle describes the note or the znode changes that started e.
+func inputTitle(e *model.Episode) string {
+	// Routine notes report a producer's records, and consecutive ones are merged into one episode.
+	if note, ok := e.Input.(*model.Remarked); ok && note.Routine && e.Folded > 0 {
 		return "a producer sent records " + itoa(e.Folded+1) + " times"
 	}
-	if e.Seen > 1 && e.Leaders() == 0 {
-		text += ", and " + model.Plural(e.Seen-1, "more change")
+
+	title := e.Input.String()
+	if transaction, ok := e.Input.(*model.Written); ok {
+		title = strings.ReplaceAll(transaction.What, " -> ", " → ")
+		if transaction.Who != "" && !strings.Contains(transaction.What, transaction.Who+" ") {
+			title += " (by " + transaction.Who + ")"
+		}
 	}
-	return text
+
+	if groupsZnodeChanges(e) {
+		title += ", and " + model.Plural(e.Seen-1, "more change")
+	}
+	return title
 }
 
-func isControllerChange(ev model.Event) bool {
-	switch ev.(type) {
-	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.OperatorTakeover, *model.NewTerm, *model.Expire:
+// isControllerChange reports whether event is about gaining or losing the controller role.
+func isControllerChange(event model.Event) bool {
+	switch event.(type) {
+	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange,
+		*model.OperatorTakeover, *model.NewTerm, *model.Expire:
 		return true
 	}
 	return false
 }
 
-// wasElected relies on the fact that only a winner connects to the brokers.
+// wasElected reports whether the controller election in e was won. Only a winner connects to the brokers.
 func wasElected(e *model.Episode) bool {
-	return slices.ContainsFunc(e.Effects, func(x model.Effect) bool { _, link := x.Step.(*model.Link); return link })
+	return slices.ContainsFunc(e.Effects, func(effect model.Effect) bool {
+		_, isConnection := effect.Step.(*model.Link)
+		return isConnection
+	})
 }
 
-// controllerChange says how an election has ended.
-func controllerChange(e *model.Episode) string {
+// controllerChangeTitle says whether the controller was elected or resigned in e, or both.
+func controllerChangeTitle(e *model.Episode) string {
 	elected := wasElected(e)
 	switch {
 	case elected && e.Resigned:
@@ -87,76 +118,94 @@ func controllerChange(e *model.Episode) string {
 	return "controller election"
 }
 
+// EventTitle describes e.Event, which must not be nil. Many events carry no details, so the title takes those from
+// the episode's effects, if it has any.
 func EventTitle(e *model.Episode) string {
-	switch ev := e.Event.(type) {
+	switch event := e.Event.(type) {
+	// The controller's life cycle.
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange:
-		return controllerChange(e)
+		return controllerChangeTitle(e)
 	case *model.OperatorTakeover:
-		if ev.From >= 0 && wasElected(e) && !e.Resigned {
-			return "kstate took over from broker " + itoa(ev.From)
+		if event.From >= 0 && wasElected(e) && !e.Resigned {
+			return "kstate took over from broker " + itoa(event.From)
 		}
-		return controllerChange(e)
+		return controllerChangeTitle(e)
 	case *model.NewTerm:
-		if ev.Abandons != "" {
-			return "dropped the pending step to abandon " + ev.Abandons // a remark follows with the outcome
+		if event.Abandons != "" {
+			// A separate note in the log reports the outcome.
+			return "dropped the pending step to abandon " + event.Abandons
 		}
 		return "dropped the pending step and reloaded the cluster state"
 	case *model.ProtocolSettled:
-		return "kstate is connecting to the brokers using protocol " + ev.IBP.String()
+		return "kstate is connecting to the brokers using protocol " + event.IBP.String()
 	case *model.SettingsChange:
-		return "kstate is using the configuration from broker " + itoa(ev.Broker)
+		return "kstate is using the configuration from broker " + itoa(event.Broker)
 	case *model.Expire:
 		return "the controller's session expired"
+	case *model.ShutdownEventThread:
+		return "controller shutdown"
+
+	// Brokers.
 	case *model.BrokerChange:
-		return brokerChange(e)
-	case *model.TopicChange:
-		return topicChange(e)
-	case *model.PartitionModifications:
-		return "partitions in " + ev.Topic + " changed"
-	case *model.TopicDeletion:
-		return deletionRequest(e)
-	case *model.TopicDeletionStopReplicaResponseReceived:
-		return deletionAnswer(ev)
-	case *model.UpdateMetadataResponseReceived:
-		return "broker " + itoa(ev.Broker) + " responded to UpdateMetadata"
-	case *model.LeaderAndIsrResponseReceived:
-		return "broker " + itoa(ev.Broker) + " responded to LeaderAndIsr"
+		return brokerChangeTitle(e)
+	case *model.BrokerModifications:
+		return "registration for broker " + itoa(event.Broker) + " changed"
 	case *model.ControlledShutdownEvent:
-		return "broker " + itoa(ev.Request.BrokerID) + " asked to shut down"
+		return "broker " + itoa(event.Request.BrokerID) + " asked to shut down"
+	case *model.LogDirEventNotification:
+		return "a broker reported a failed log directory"
+	case *model.UpdateMetadataResponseReceived:
+		return "broker " + itoa(event.Broker) + " responded to UpdateMetadata"
+	case *model.LeaderAndIsrResponseReceived:
+		return "broker " + itoa(event.Broker) + " responded to LeaderAndIsr"
+
+	// Topics.
+	case *model.TopicChange:
+		return topicChangeTitle(e)
+	case *model.PartitionModifications:
+		return "partitions in " + event.Topic + " changed"
+	case *model.TopicDeletion:
+		return deletionRequestTitle(e)
+	case *model.TopicDeletionStopReplicaResponseReceived:
+		return deletionResponseTitle(event)
+
+	// ISRs and leaders.
 	case *model.AlterPartitionReceived:
-		if e.Folded > 0 || e.ISRChanges != nil || endsMoves(e) {
-			return isrChanges(e)
+		if e.Folded > 0 || e.ISRChanges != nil || completesReassignment(e) {
+			return isrChangeTitle(e)
 		}
-		return "broker " + itoa(ev.Request.BrokerID) + " asked to change " + model.Plural(len(ev.Request.Partitions), "ISR")
+		request := event.Request
+		return "broker " + itoa(request.BrokerID) + " asked to change " + model.Plural(len(request.Partitions), "ISR")
+	case *model.PartitionReassignmentIsrChange:
+		return "the ISR of " + event.TopicPartition.String() + " changed during its reassignment"
 	case *model.OperatorElection:
-		return ev.Strategy.String() + " election"
+		return event.Strategy.String() + " election"
 	case *model.ReplicaLeaderElection:
-		if ev.Request != nil && ev.Request.Type == model.PreferredElection {
+		if event.Request != nil && event.Request.Type == model.PreferredElection {
 			return "preferred election"
 		}
 	case *model.AutoPreferredReplicaLeaderElection:
 		return "automatic leader balance check"
-	case *model.LogDirEventNotification:
-		return "a broker reported a failed log directory"
-	case *model.BrokerModifications:
-		return "registration for broker " + itoa(ev.Broker) + " changed"
-	case *model.PartitionReassignmentIsrChange:
-		return "the ISR of " + ev.TopicPartition.String() + " changed during its reassignment"
+
+	// Other requests.
 	case *model.ListPartitionReassignmentsEvent:
 		return "a client listed reassignments"
 	case *model.UpdateFeaturesEvent:
 		return "a client asked to change features"
 	case *model.AllocateProducerIDsEvent:
 		return "a broker requested producer ids"
-	case *model.ShutdownEventThread:
-		return "controller shutdown"
 	case *model.OperatorTransition:
-		return ev.String()
+		return event.String()
 	}
-	// Of an event with a request, an observer's journal has only the name and the controller's state.
+	return titleByControllerState(e)
+}
+
+// titleByControllerState describes e.Event by the state that Kafka's controller reports while handling it. This
+// also works for an event with a request in an observer's journal, which stores only the event's name and that state.
+func titleByControllerState(e *model.Episode) string {
 	switch e.Event.State() {
 	case model.StateIsrChange:
-		return isrChanges(e)
+		return isrChangeTitle(e)
 	case model.StateAlterPartitionReassignment:
 		return "reassignment requested"
 	case model.StateManualLeaderBalance:
@@ -169,86 +218,102 @@ func EventTitle(e *model.Episode) string {
 	return e.Event.String()
 }
 
-func brokerChange(e *model.Episode) string {
-	var parts []string
-	for _, x := range e.Effects {
-		if link, ok := x.Step.(*model.Link); ok {
-			parts = append(parts, words.BrokersText(x.Brokers)+map[bool]string{true: " came up", false: " went down"}[link.Up])
+// brokerChangeTitle names the brokers that came up or went down in e, and any that have a new address.
+func brokerChangeTitle(e *model.Episode) string {
+	// The controller opens its link to a broker that came up, and closes it to one that went down.
+	var changes []string
+	for _, effect := range e.Effects {
+		link, ok := effect.Step.(*model.Link)
+		if !ok {
+			continue
 		}
+		verb := " went down"
+		if link.Up {
+			verb = " came up"
+		}
+		changes = append(changes, words.BrokersText(effect.Brokers)+verb)
 	}
-	return cmp.Or(strings.Join(parts, ", "), "the broker list changed") + newAddresses(e)
+	title := cmp.Or(strings.Join(changes, ", "), "the broker list changed")
+
+	for _, broker := range e.Relocated {
+		endpoint := broker.Endpoints[0]
+		address := net.JoinHostPort(endpoint.Host, itoa(endpoint.Port))
+		title += "; broker " + itoa(broker.ID) + " has a new address, " + model.Printable(address)
+	}
+	return title
 }
 
-// newAddresses continues the text about brokers that came up.
-func newAddresses(e *model.Episode) (text string) {
-	for _, b := range e.Relocated {
-		address := net.JoinHostPort(b.Endpoints[0].Host, itoa(b.Endpoints[0].Port))
-		text += "; broker " + itoa(b.ID) + " has a new address, " + model.Printable(address)
+// isrChangeTitle names the brokers that joined or left ISRs in e.
+func isrChangeTitle(e *model.Episode) string {
+	if completesReassignment(e) {
+		return cmp.Or(isrChangesText(isrChangesWithoutRemovedReplicas(e)), "new replicas caught up")
 	}
-	return text
+
+	title := cmp.Or(isrChangesText(e.ISRChanges), "leaders reported their ISRs")
+
+	// An unrelated znode may have changed at the same time. That change has no event of its own, so name it here.
+	if e.Input != nil && !changesOnlyISRZnodes(e.Input) {
+		return inputTitle(e) + "; " + title
+	}
+	return title
 }
 
-// isrChanges also names a change of another znode that came at the same time, which has no event of its own.
-func isrChanges(e *model.Episode) string {
-	if endsMoves(e) {
-		return cmp.Or(isrChangesText(withoutRemovals(e)), "new replicas caught up")
-	}
-	text := cmp.Or(isrChangesText(e.ISRChanges), "leaders reported their ISRs")
-	if e.Input != nil && !seenInISRs(e.Input) {
-		return inputText(e) + "; " + text
-	}
-	return text
-}
-
-// withoutRemovals leaves out that old replicas have left their ISRs. The outcome counts them all, while an
-// observer sees only some of those writes by themselves.
-func withoutRemovals(e *model.Episode) []model.ISRChange {
-	removed, _ := sumEffects(e, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionStarted })
-	return slices.DeleteFunc(slices.Clone(e.ISRChanges), func(c model.ISRChange) bool {
-		return c.Left && slices.Contains(removed.Brokers, c.Broker)
+// isrChangesWithoutRemovedReplicas returns e's ISR changes, except those in which a reassignment's old replicas
+// leave. OutcomesOf counts all of those replicas, whereas an observer sees only some of their writes individually.
+func isrChangesWithoutRemovedReplicas(e *model.Episode) []model.ISRChange {
+	removed := replicasMovedTo(e, model.ReplicaDeletionStarted)
+	return slices.DeleteFunc(slices.Clone(e.ISRChanges), func(change model.ISRChange) bool {
+		return change.Left && slices.Contains(removed.Brokers, change.Broker)
 	})
 }
 
-// endsMoves is for an ISR change, which moves replicas only if it completes a reassignment.
-func endsMoves(e *model.Episode) bool {
-	moved, _ := sumEffects(e, func(*model.MoveReplica) bool { return true })
-	return moved.Count > 0
+// completesReassignment reports whether the ISR change in e completes a reassignment, which is the only case in
+// which an ISR change causes replica transitions.
+func completesReassignment(e *model.Episode) bool {
+	transitions, _ := sumEffects(e, func(*model.MoveReplica) bool { return true })
+	return transitions.Count > 0
 }
 
-// seenInISRs tells that an input is a change of the znodes that a new ISR changes.
-func seenInISRs(in model.Input) bool {
-	other := func(path string) bool {
-		kind := model.ParsePath(path).Kind
-		return kind != model.PartitionStateZnode && kind != model.IsrChangeZnode
-	}
-	switch in := in.(type) {
+// changesOnlyISRZnodes reports whether input is a znode change that an ISR change fully explains.
+func changesOnlyISRZnodes(input model.Input) bool {
+	switch input := input.(type) {
 	case *model.ZnodeSeen:
-		return !other(in.Path)
+		return isISRZnode(input.Path)
 	case *model.Written:
-		return !slices.ContainsFunc(in.Paths, other)
+		return !slices.ContainsFunc(input.Paths, func(path string) bool { return !isISRZnode(path) })
 	}
 	return false
 }
 
-func isrChangesText(changes []model.ISRChange) string {
-	const named = 4
-	var parts []string
-	for _, c := range changes {
-		verb := " rejoined "
-		if c.Left {
-			verb = " left "
-		} else if c.Adding {
-			verb = " joined "
-		}
-		parts = append(parts, "broker "+itoa(c.Broker)+verb+model.Plural(c.Count, "ISR"))
-	}
-	return model.FirstOf(parts, named, ", ")
+// isISRZnode reports whether path is a partition's state znode or an ISR change notification.
+func isISRZnode(path string) bool {
+	kind := model.ParsePath(path).Kind
+	return kind == model.PartitionStateZnode || kind == model.IsrChangeZnode
 }
 
-func topicChange(e *model.Episode) string {
-	for _, x := range e.Effects {
-		if move, ok := x.Step.(*model.MovePartition); ok && move.To == model.NewPartition {
-			if x.SeveralTopics {
+// isrChangesText lists the first few changes, as in "broker 3 joined 26 ISRs, broker 2 left 1 ISR". It returns ""
+// if there are none.
+func isrChangesText(changes []model.ISRChange) string {
+	const maxListed = 4
+
+	var clauses []string
+	for _, change := range changes {
+		verb := " rejoined "
+		if change.Left {
+			verb = " left "
+		} else if change.Adding {
+			verb = " joined "
+		}
+		clauses = append(clauses, "broker "+itoa(change.Broker)+verb+model.Plural(change.Count, "ISR"))
+	}
+	return model.FirstOf(clauses, maxListed, ", ")
+}
+
+// topicChangeTitle names the topic that e has created, if any.
+func topicChangeTitle(e *model.Episode) string {
+	for _, effect := range e.Effects {
+		if move, ok := effect.Step.(*model.MovePartition); ok && move.To == model.NewPartition {
+			if effect.SeveralTopics {
 				return "new topics"
 			}
 			return "new topic " + move.Topic
@@ -257,12 +322,13 @@ func topicChange(e *model.Episode) string {
 	return "the topic list changed"
 }
 
-// deletionRequest names the topics that the event has queued. It also comes when a request is removed.
-func deletionRequest(e *model.Episode) string {
-	for _, x := range e.Effects {
-		if mark, ok := x.Step.(*model.Mark); ok && mark.On && mark.Set == model.ToBeDeleted {
-			if x.Count > 1 {
-				return "deletion of " + model.Plural(x.Count, "topic") + " requested"
+// deletionRequestTitle names the topics that e has queued for deletion. There may be none, because the event also
+// fires when a request is removed.
+func deletionRequestTitle(e *model.Episode) string {
+	for _, effect := range e.Effects {
+		if mark, ok := effect.Step.(*model.Mark); ok && queuesDeletion(mark) {
+			if effect.Count > 1 {
+				return "deletion of " + model.Plural(effect.Count, "topic") + " requested"
 			}
 			return "deletion of " + mark.Topic + " requested"
 		}
@@ -270,16 +336,21 @@ func deletionRequest(e *model.Episode) string {
 	return "the deletion requests changed"
 }
 
-// deletionAnswer counts as the controller does: an error of the whole request fails every replica.
-func deletionAnswer(ev *model.TopicDeletionStopReplicaResponseReceived) string {
+// queuesDeletion reports whether mark adds its topic to the controller's deletion queue.
+func queuesDeletion(mark *model.Mark) bool { return mark.Set == model.ToBeDeleted && mark.On }
+
+// deletionResponseTitle says how many replicas a broker has deleted or has failed to delete.
+func deletionResponseTitle(response *model.TopicDeletionStopReplicaResponseReceived) string {
+	// Count as the controller does: an error for the whole request fails every replica.
 	failed := 0
-	for _, p := range ev.Partitions {
-		if ev.Error != model.ErrNone || p.Error != model.ErrNone {
+	for _, partition := range response.Partitions {
+		if response.Error != model.ErrNone || partition.Error != model.ErrNone {
 			failed++
 		}
 	}
+
 	if failed > 0 {
-		return "broker " + itoa(ev.Broker) + " failed to delete " + model.Plural(failed, "replica")
+		return "broker " + itoa(response.Broker) + " failed to delete " + model.Plural(failed, "replica")
 	}
-	return "broker " + itoa(ev.Broker) + " deleted " + model.Plural(len(ev.Partitions), "replica")
+	return "broker " + itoa(response.Broker) + " deleted " + model.Plural(len(response.Partitions), "replica")
 }

@@ -8,210 +8,301 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// OutcomesOf summarizes what an episode changed, covering partitions first, then topics, then
-// replicas. It omits the intermediate steps, which are in the episode's records.
+// OutcomesOf summarizes what an episode changed, in phrases such as "2 leaders moved" and "1 partition offline". An
+// episode is one entry in the dashboard's log, typically a controller event with its effects.
+//
+// The phrases cover partitions first, then topics, then replicas. They omit the intermediate steps, which are in the
+// episode's records.
 func OutcomesOf(e *model.Episode) []span {
-	if e.Leaders() != 0 { // its remark sums it up
+	// The title of a change of leaders already sums it up.
+	if isLeaderChange(e) {
 		return nil
 	}
-	o := &outcomes{Episode: e}
+
+	o := &outcomes{episode: e}
 	o.addLeaders()
-	o.addTopics()
+	o.addTopicDeletions()
 	o.addFailures()
 	o.addReplicas()
-	o.addJoins()
-	return o.list
+	o.addISRJoins()
+	return o.phrases
 }
 
 // outcomes accumulates the phrases that OutcomesOf returns for one episode.
 type outcomes struct {
-	*model.Episode
-	list []span
+	episode *model.Episode
+	phrases []span
 }
 
-// add leaves out what has happened to nobody.
-func (o *outcomes) add(x model.Effect, st style, what string) {
-	if x.Count > 0 {
-		o.list = append(o.list, span{st, words.Marked(what, x.Inferred && !o.Assumed)})
+// add appends a phrase that describes effect, unless the effect's count is zero.
+func (o *outcomes) add(effect model.Effect, textStyle style, text string) {
+	if effect.Count <= 0 {
+		return
 	}
+
+	// If the episode's cause is inferred, its title has the mark for that, and the phrases don't repeat it.
+	needsMark := effect.Inferred && !o.episode.Assumed
+	o.phrases = append(o.phrases, span{textStyle, words.Marked(text, needsMark)})
 }
 
-// sumEffects adds up the effects of an episode whose first step is a wanted S. first is nil if there is none.
-func sumEffects[S model.Step](e *model.Episode, wanted func(S) bool) (sum model.Effect, first S) {
-	for _, x := range e.Effects {
-		s, ok := x.Step.(S)
-		if !ok || !wanted(s) {
+// sumEffects adds up the matching effects of e. Each model.Effect counts a group of similar steps, and keeps the
+// first of them. It matches if that step has type S and satisfies the predicate.
+//
+// The second result is the step of the first matching effect, or nil if there is none.
+func sumEffects[S model.Step](e *model.Episode, matches func(S) bool) (sum model.Effect, first S) {
+	for _, effect := range e.Effects {
+		step, ok := effect.Step.(S)
+		if !ok || !matches(step) {
 			continue
 		}
+
 		if sum.Count == 0 {
-			first = s
+			first = step
 		}
-		sum.Count += x.Count
-		sum.Brokers = append(sum.Brokers, x.Brokers...)
-		sum.Inferred = sum.Inferred || x.Inferred
+		sum.Count += effect.Count
+		sum.Brokers = append(sum.Brokers, effect.Brokers...)
+		sum.Inferred = sum.Inferred || effect.Inferred
 	}
+
 	slices.Sort(sum.Brokers)
 	sum.Brokers = slices.Compact(sum.Brokers)
 	return sum, first
 }
 
-func (o *outcomes) onlineFrom(from model.PartitionState) model.Effect {
-	x, _ := sumEffects(o.Episode, func(s *model.MovePartition) bool { return s.From == from && s.To == model.OnlinePartition })
-	return x
+// partitionsOnlineFrom adds up e's transitions from the given state to OnlinePartition.
+func partitionsOnlineFrom(e *model.Episode, from model.PartitionState) model.Effect {
+	sum, _ := sumEffects(e, func(s *model.MovePartition) bool {
+		return s.From == from && s.To == model.OnlinePartition
+	})
+	return sum
 }
 
-// addLeaders counts transitions, because a choice counts only once it is written.
+// replicasMovedTo adds up e's replica transitions from any state to the given one.
+func replicasMovedTo(e *model.Episode, to model.ReplicaState) model.Effect {
+	sum, _ := sumEffects(e, func(s *model.MoveReplica) bool { return s.To == to })
+	return sum
+}
+
+// replicasMovedBetween adds up e's replica transitions from one given state to another.
+func replicasMovedBetween(e *model.Episode, from, to model.ReplicaState) model.Effect {
+	sum, _ := sumEffects(e, func(s *model.MoveReplica) bool { return s.From == from && s.To == to })
+	return sum
+}
+
+// uncleanElections adds up the decisions in e that chose a leader from outside the ISR.
+func uncleanElections(e *model.Episode) model.Effect {
+	sum, _ := sumEffects(e, func(s *model.Elect) bool { return s.Verdict.Unclean })
+	return sum
+}
+
+// addLeaders describes the partitions that have gained, changed or lost a leader.
 func (o *outcomes) addLeaders() {
-	created := o.onlineFrom(model.NewPartition)
+	e := o.episode
+	created := partitionsOnlineFrom(e, model.NewPartition)
 	o.add(created, plain, model.Plural(created.Count, "new partition")+" online")
 
-	moved := o.onlineFrom(model.OnlinePartition)
-	back := o.onlineFrom(model.OfflinePartition)
-	elected, first := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader != model.NoLeader })
-	unclean, _ := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean })
-	if moved.Count+back.Count > 0 {
-		o.add(unclean, bad, model.Plural(unclean.Count, "UNCLEAN election"))
-	}
-	if elected.Count == 1 && moved.Count+back.Count == 1 {
-		o.add(elected, plain, "broker "+itoa(first.Verdict.Leader)+" now leads "+first.TopicPartition.String())
-	} else {
-		moved.Count += o.Failovers
-		moved.Inferred = moved.Inferred || back.Inferred
-		back.Count -= o.Failovers
-		o.add(moved, plain, model.Plural(moved.Count, "leader")+o.movedVerb())
-		o.add(back, plain, model.Plural(back.Count, "partition")+" back online")
-	}
+	o.addElectedLeaders()
 
-	offline, _ := sumEffects(o.Episode, func(s *model.MovePartition) bool { return s.To == model.OfflinePartition })
-	offline.Count = o.Offline
-	o.add(offline, bad, model.Plural(offline.Count, "partition")+" offline")
-	if offline.Count == 0 {
+	// Many partitions go offline only briefly, so count those that were still offline at the end.
+	offline, _ := sumEffects(e, func(s *model.MovePartition) bool { return s.To == model.OfflinePartition })
+	offline.Count = e.Offline
+	if offline.Count > 0 {
+		o.add(offline, bad, model.Plural(offline.Count, "partition")+" offline")
+	} else {
 		o.addFailedElections()
 	}
 }
 
-// addFailedElections says that a partition keeps its leader, unless the election was for an offline one.
+// addElectedLeaders describes the successful elections for existing partitions. It counts transitions rather than
+// decisions, because a decision takes effect only once it is written to ZooKeeper.
+func (o *outcomes) addElectedLeaders() {
+	e := o.episode
+	moved := partitionsOnlineFrom(e, model.OnlinePartition)
+	backOnline := partitionsOnlineFrom(e, model.OfflinePartition)
+	newLeaders := moved.Count + backOnline.Count
+
+	if newLeaders > 0 {
+		unclean := uncleanElections(e)
+		o.add(unclean, bad, model.Plural(unclean.Count, "UNCLEAN election"))
+	}
+
+	elected, first := sumEffects(e, func(s *model.Elect) bool { return s.Verdict.Leader != model.NoLeader })
+	if elected.Count == 1 && newLeaders == 1 {
+		o.add(elected, plain, "broker "+itoa(first.Verdict.Leader)+" now leads "+first.TopicPartition.String())
+		return
+	}
+
+	// In a failover, a partition goes offline and back online within the episode. Report that as a moved leader.
+	moved.Count += e.Failovers
+	moved.Inferred = moved.Inferred || backOnline.Inferred
+	backOnline.Count -= e.Failovers
+
+	// The operator can also run strategies that may elect the same leader again.
+	verb := " moved"
+	if event, ok := e.Event.(*model.OperatorElection); ok && event.Strategy != model.PreferredStrategy {
+		verb = " elected"
+	}
+
+	o.add(moved, plain, model.Plural(moved.Count, "leader")+verb)
+	o.add(backOnline, plain, model.Plural(backOnline.Count, "partition")+" back online")
+}
+
+// addFailedElections describes the elections that found no eligible leader. Unless it was offline, a partition then
+// keeps its leader.
 func (o *outcomes) addFailedElections() {
-	failed, first := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader == model.NoLeader })
+	failed, first := sumEffects(o.episode, func(s *model.Elect) bool { return s.Verdict.Leader == model.NoLeader })
 	if failed.Count == 0 {
 		return
 	}
+
+	var text string
 	switch first.Verdict.Strategy {
 	case model.OfflineStrategy, model.OfflineUncleanStrategy:
-		o.add(failed, warn, model.Plural(failed.Count, "election")+" found no leader")
+		text = model.Plural(failed.Count, "election") + " found no leader"
 	case model.PreferredStrategy:
-		o.add(failed, warn, model.Plural(failed.Count, "leader")+" unchanged: the preferred replica is down or out of sync")
+		text = model.Plural(failed.Count, "leader") + " unchanged: the preferred replica is down or out of sync"
 	default:
-		o.add(failed, warn, model.Plural(failed.Count, "leader")+" unchanged: no other replica can take over")
+		text = model.Plural(failed.Count, "leader") + " unchanged: no other replica can take over"
 	}
+	o.add(failed, warn, text)
 }
 
-// movedVerb allows for the strategies that elect the same leader again, if the operator runs them.
-func (o *outcomes) movedVerb() string {
-	if ev, ok := o.Event.(*model.OperatorElection); ok && ev.Strategy != model.PreferredStrategy {
-		return " elected"
-	}
-	return " moved"
-}
+// addTopicDeletions describes the topic deletions that have finished or become blocked.
+func (o *outcomes) addTopicDeletions() {
+	// The title of a request to delete a single topic names it, so the phrases needn't.
+	_, isDeletionRequest := o.episode.Event.(*model.TopicDeletion)
+	queued, firstQueued := sumEffects(o.episode, queuesDeletion)
+	titleNamesTopic := isDeletionRequest && queued.Count == 1
 
-func (o *outcomes) addTopics() {
-	_, isRequest := o.Event.(*model.TopicDeletion)
-	queued, first := sumEffects(o.Episode, func(s *model.Mark) bool { return s.Set == model.ToBeDeleted && s.On })
-	for _, x := range o.Effects {
-		mark, ok := x.Step.(*model.Mark)
+	for _, effect := range o.episode.Effects {
+		mark, ok := effect.Step.(*model.Mark)
 		if !ok {
 			continue
 		}
-		who := mark.Topic
-		if x.Count > 1 {
-			who = model.Plural(x.Count, "topic")
+
+		topics := mark.Topic
+		if effect.Count > 1 {
+			topics = model.Plural(effect.Count, "topic")
 		}
-		isInTitle := queued.Count == 1 && x.Count == 1 && first.Topic == mark.Topic && isRequest
-		switch blocks := mark.Set == model.IneligibleForDeletion && mark.On; {
-		case mark.Set == model.ToBeDeleted && !mark.On && isInTitle:
-			o.add(x, plain, "topic gone")
-		case mark.Set == model.ToBeDeleted && !mark.On:
-			o.add(x, plain, who+" gone")
-		case blocks && isInTitle:
-			o.add(x, warn, "blocked")
-		case blocks:
-			o.add(x, warn, "deletion of "+who+" blocked")
+		isInTitle := titleNamesTopic && effect.Count == 1 && mark.Topic == firstQueued.Topic
+		finished := mark.Set == model.ToBeDeleted && !mark.On
+		blocked := mark.Set == model.IneligibleForDeletion && mark.On
+
+		switch {
+		case finished && isInTitle:
+			o.add(effect, plain, "topic gone")
+		case finished:
+			o.add(effect, plain, topics+" gone")
+		case blocked && isInTitle:
+			o.add(effect, warn, "blocked")
+		case blocked:
+			o.add(effect, warn, "deletion of "+topics+" blocked")
 		}
 	}
 }
 
-// addFailures leaves out the transitions that fail with an election, which addLeaders has counted.
+// addFailures describes failed transitions and the controller's log lines.
 func (o *outcomes) addFailures() {
-	for _, x := range o.Effects {
-		if t, _ := graph.TransitionOf(x.Step); t.Refused && t.NoLeader == "" {
-			o.add(x, warn, refusalText(t, x.Count))
+	for _, effect := range o.episode.Effects {
+		// Skip the transitions that failed for lack of an eligible leader, which addLeaders covers.
+		transition, _ := graph.TransitionOf(effect.Step)
+		if transition.Refused && transition.NoLeader == "" {
+			o.add(effect, warn, failedTransitionsText(transition, effect.Count))
 		}
-		switch s, logged := x.Step.(*model.Log); {
-		case logged && x.Count > 1:
-			o.add(x, warn, model.Plural(x.Count, s.Level.String()+" line")+", first: "+s.Text)
-		case logged:
-			o.add(x, warn, s.Level.String()+" "+s.Text)
+
+		if log, ok := effect.Step.(*model.Log); ok {
+			o.add(effect, warn, logLinesText(log, effect.Count))
 		}
 	}
 }
 
-// refusalText describes n refused transitions, of which t is the first. Kafka refuses an illegal transition without
-// trying it. A legal one has failed for some other reason, such as a rejected write, which the text names.
-func refusalText(t graph.Transition, n int) string {
-	members := model.Plural(n, t.To.Noun())
-	if t.Illegal {
-		return members + " can't transition " + graph.EdgeText(t.Edge)
+// failedTransitionsText describes count failed transitions, given the first. Kafka refuses an illegal transition
+// without trying it. A legal one has failed for some other reason, such as a rejected write, which the text names.
+func failedTransitionsText(first graph.Transition, count int) string {
+	members := model.Plural(count, first.To.Noun())
+	if first.Illegal {
+		return members + " can't transition " + graph.EdgeText(first.Edge)
 	}
 
-	text := "could not move " + members + " to " + t.To.Short()
-	if t.From == t.To && t.To.Partition == model.OnlinePartition {
-		text = model.Plural(n, "election") + " failed"
+	text := "could not move " + members + " to " + first.To.Short()
+	isReelection := first.From == first.To && first.To.Partition == model.OnlinePartition
+	if isReelection {
+		text = model.Plural(count, "election") + " failed"
 	}
-	if t.Reason == "" {
+
+	if first.Reason == "" {
 		return text
 	}
-	return text + " (" + rootCause(t.Reason) + ")"
+	return text + " (" + rootCause(first.Reason) + ")"
 }
 
+// logLinesText describes count log lines of the same level, given the first.
+func logLinesText(first *model.Log, count int) string {
+	if count > 1 {
+		return model.Plural(count, first.Level.String()+" line") + ", first: " + first.Text
+	}
+	return first.Level.String() + " " + first.Text
+}
+
+// addReplicas describes the replicas that were added, deleted, taken offline or brought back online.
 func (o *outcomes) addReplicas() {
-	add := func(what string, wanted func(*model.MoveReplica) bool) {
-		x, _ := sumEffects(o.Episode, wanted)
-		who := model.Plural(x.Count, "replica")
-		if _, named := o.Event.(*model.BrokerChange); !named {
-			who += " on " + words.BrokersText(x.Brokers)
-		}
-		o.add(x, plain, who+what)
+	e := o.episode
+
+	// It goes without saying that new partitions come with new replicas.
+	if partitionsOnlineFrom(e, model.NewPartition).Count == 0 {
+		o.addReplicaPhrase(replicasMovedTo(e, model.NewReplica), " added")
 	}
-	deleted := func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionStarted }
-	if o.onlineFrom(model.NewPartition).Count == 0 {
-		add(" added", func(s *model.MoveReplica) bool { return s.To == model.NewReplica })
+
+	// Replicas go offline on their way to being deleted, so report only the deletion in that case.
+	if started := replicasMovedTo(e, model.ReplicaDeletionStarted); started.Count > 0 {
+		o.addReplicaDeletions(started)
+	} else {
+		o.addReplicaPhrase(replicasMovedBetween(e, model.OnlineReplica, model.OfflineReplica), " went offline")
 	}
-	asked, _ := sumEffects(o.Episode, deleted) // they go offline on their way
-	done, _ := sumEffects(o.Episode, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionSuccessful })
-	marks, _ := sumEffects(o.Episode, func(*model.Mark) bool { return true })
-	isAnswered := asked.Count > 0 && done.Count > 0 && marks.Count > 0 // a reassignment awaits no answer
-	switch {
-	case isAnswered && done.Count >= asked.Count:
-		o.add(done, plain, model.Plural(done.Count, "replica")+" deleted")
-	case isAnswered:
-		o.add(done, plain, itoa(done.Count)+" of "+model.Plural(asked.Count, "replica")+" deleted")
-	case asked.Count > 0:
-		add(" to be deleted", deleted)
-	default:
-		add(" went offline", func(s *model.MoveReplica) bool { return s.From == model.OnlineReplica && s.To == model.OfflineReplica })
-	}
-	add(" back online", func(s *model.MoveReplica) bool { return s.From == model.OfflineReplica && s.To == model.OnlineReplica })
+
+	o.addReplicaPhrase(replicasMovedBetween(e, model.OfflineReplica, model.OnlineReplica), " back online")
 }
 
-// addJoins is for an observer, who may see ISRs grow together with the cause of another event.
-func (o *outcomes) addJoins() {
-	switch o.Event.(type) {
-	case nil, *model.AlterPartitionReceived, *model.IsrChangeNotification: // the title has them
+// addReplicaDeletions describes the progress of the replica deletions that the episode has started.
+func (o *outcomes) addReplicaDeletions(started model.Effect) {
+	// A reassignment counts its old replicas as deleted without waiting for the brokers' responses. Only a topic
+	// deletion waits for them, and it can be recognized by its changes to the controller's sets of topics.
+	deleted := replicasMovedTo(o.episode, model.ReplicaDeletionSuccessful)
+	marks, _ := sumEffects(o.episode, func(*model.Mark) bool { return true })
+	brokersResponded := deleted.Count > 0 && marks.Count > 0
+
+	switch {
+	case !brokersResponded:
+		o.addReplicaPhrase(started, " to be deleted")
+	case deleted.Count >= started.Count:
+		o.add(deleted, plain, model.Plural(deleted.Count, "replica")+" deleted")
+	default:
+		o.add(deleted, plain, itoa(deleted.Count)+" of "+model.Plural(started.Count, "replica")+" deleted")
+	}
+}
+
+// addReplicaPhrase adds a phrase such as "3 replicas on broker 2 went offline", which ends in suffix.
+func (o *outcomes) addReplicaPhrase(transitions model.Effect, suffix string) {
+	replicas := model.Plural(transitions.Count, "replica")
+	if _, titleNamesBrokers := o.episode.Event.(*model.BrokerChange); !titleNamesBrokers {
+		replicas += " on " + words.BrokersText(transitions.Brokers)
+	}
+	o.add(transitions, plain, replicas+suffix)
+}
+
+// addISRJoins describes the brokers that have joined ISRs during an event that is about something else. This happens
+// when kstate observes another controller, and sees both changes at once.
+func (o *outcomes) addISRJoins() {
+	switch o.episode.Event.(type) {
+	case nil, *model.AlterPartitionReceived, *model.IsrChangeNotification:
+		return // the title covers the ISR changes
+	}
+
+	// An unclean leader enters the ISR without having caught up, so it would be wrong to say that it has rejoined.
+	if uncleanElections(o.episode).Count > 0 {
 		return
 	}
-	if unclean, _ := sumEffects(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean }); unclean.Count > 0 {
-		return // its leader enters the ISR without having caught up
-	}
-	joins := slices.DeleteFunc(slices.Clone(o.ISRChanges), func(c model.ISRChange) bool { return c.Left })
+
+	joins := slices.DeleteFunc(slices.Clone(o.episode.ISRChanges), func(c model.ISRChange) bool { return c.Left })
 	o.add(model.Effect{Count: len(joins)}, plain, isrChangesText(joins))
 }
