@@ -22,14 +22,6 @@ type Narrator struct {
 	Shown      *ShownSteps    // must be kept from one frame to the next, and reset when stepSize changes
 }
 
-func styledPhaseSentence(p *story.Phase, when Tense) span {
-	text := phaseSentence(p, when)
-	if e := p.Election; e != nil && e.Unwritten > 0 && when == DidIt {
-		return span{bad, text}
-	}
-	return span{PhaseStyle(p), text}
-}
-
 // LastPhase returns the part of story s that the most recent step executed. The result depends on
 // the current step size. The dashboard describes this phase in its "Last" row and highlights it in
 // the state diagrams.

@@ -11,66 +11,112 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file describes a phase in one sentence, such as "Took 3 replicas on broker 2 offline". A phase is typically a
+// batch of transitions to the same state. Its members are the partitions or replicas that change state, or the
+// topics that enter or leave the deletion queue.
+
 // A Tense selects between describing a completed step ("Created") and an upcoming one ("Create").
 type Tense uint8
 
 const (
-	DidIt Tense = iota
-	DoIt
+	DidIt Tense = iota // for a completed step
+	DoIt               // for an upcoming step
 )
 
 // Of returns the wording for tense t. This is the first argument for DidIt and the second for DoIt.
-func (t Tense) Of(did, do string) string { return [...]string{DidIt: did, DoIt: do}[t] }
-
-// phaseWords holds the sentence templates for a phase, indexed by Tense. A template may contain
-// these placeholders:
-//   - WHO: the affected partitions, replicas or topics
-//   - BROKERS: their brokers
-//   - ON: " on " followed by their brokers
-type phaseWords [2]string
-
-var wordsByState = map[graph.State]phaseWords{
-	graph.OfPartitions(model.NewPartition):            {"Created WHO", "Create WHO"},
-	graph.OfPartitions(model.OnlinePartition):         {"Brought WHO online", "Bring WHO online"},
-	graph.OfPartitions(model.OfflinePartition):        {"Took WHO offline", "Take WHO offline"},
-	graph.OfPartitions(model.NonExistentPartition):    {"Removed WHO", "Remove WHO"},
-	graph.OfReplicas(model.NewReplica):                {"Created WHOON", "Create WHOON"},
-	graph.OfReplicas(model.OnlineReplica):             {"Brought WHOON online", "Bring WHOON online"},
-	graph.OfReplicas(model.OfflineReplica):            {"Took WHOON offline", "Take WHOON offline"},
-	graph.OfReplicas(model.ReplicaDeletionStarted):    {"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"},
-	graph.OfReplicas(model.ReplicaDeletionSuccessful): {"BROKERS deleted WHO", "Record that BROKERS deleted WHO"},
-	graph.OfReplicas(model.ReplicaDeletionIneligible): {"Marked WHOON ineligible for deletion", "Mark WHOON ineligible for deletion"},
-	graph.OfReplicas(model.NonExistentReplica):        {"Removed WHO from memory", "Remove WHO from memory"},
+func (t Tense) Of(completed, upcoming string) string {
+	if t == DidIt {
+		return completed
+	}
+	return upcoming
 }
 
+// A wording holds a sentence in both tenses. It is indexed by Tense, so the completed form comes first.
+type wording [2]string
+
+// templatesByState holds the sentence for a phase of transitions, by their target state. These templates and the
+// ones below may contain three placeholders:
+//   - MEMBERS becomes a name or a count, such as "orders-0" or "3 replicas".
+//   - BROKERS becomes the members' brokers, or "the brokers" if they are unknown.
+//   - [ON BROKERS] becomes a phrase such as "on broker 2", and is left out if the brokers are unknown.
+var templatesByState = map[graph.State]wording{
+	graph.OfPartitions(model.NewPartition):         {"Created MEMBERS", "Create MEMBERS"},
+	graph.OfPartitions(model.OnlinePartition):      {"Brought MEMBERS online", "Bring MEMBERS online"},
+	graph.OfPartitions(model.OfflinePartition):     {"Took MEMBERS offline", "Take MEMBERS offline"},
+	graph.OfPartitions(model.NonExistentPartition): {"Removed MEMBERS", "Remove MEMBERS"},
+
+	graph.OfReplicas(model.NewReplica): {
+		"Created MEMBERS [ON BROKERS]",
+		"Create MEMBERS [ON BROKERS]",
+	},
+	graph.OfReplicas(model.OnlineReplica): {
+		"Brought MEMBERS [ON BROKERS] online",
+		"Bring MEMBERS [ON BROKERS] online",
+	},
+	graph.OfReplicas(model.OfflineReplica): {
+		"Took MEMBERS [ON BROKERS] offline",
+		"Take MEMBERS [ON BROKERS] offline",
+	},
+	graph.OfReplicas(model.ReplicaDeletionStarted): {
+		"Asked BROKERS to delete MEMBERS",
+		"Ask BROKERS to delete MEMBERS",
+	},
+	graph.OfReplicas(model.ReplicaDeletionSuccessful): {
+		"BROKERS deleted MEMBERS",
+		"Record that BROKERS deleted MEMBERS",
+	},
+	graph.OfReplicas(model.ReplicaDeletionIneligible): {
+		"Marked MEMBERS [ON BROKERS] ineligible for deletion",
+		"Mark MEMBERS [ON BROKERS] ineligible for deletion",
+	},
+	graph.OfReplicas(model.NonExistentReplica): {
+		"Removed MEMBERS from memory",
+		"Remove MEMBERS from memory",
+	},
+}
+
+// Templates for the phases that a target state alone doesn't describe well.
 var (
-	queuedWords      = phaseWords{"Queued WHO for deletion", "Queue WHO for deletion"}
-	deletedWords     = phaseWords{"Removed znodes for WHO", "Remove znodes for WHO"}
-	firstLeaderWords = phaseWords{"Elected an initial leader for WHO", "Elect an initial leader for WHO"}
-	forgetOneWords   = phaseWords{"Removed WHOON from memory", "Remove WHOON from memory"}
-	retryWords       = phaseWords{"Moved WHOON to Offline for a retry", "Move WHOON to Offline for a retry"}
+	queueTopicsTemplate   = wording{"Queued MEMBERS for deletion", "Queue MEMBERS for deletion"}
+	deleteTopicsTemplate  = wording{"Removed znodes for MEMBERS", "Remove znodes for MEMBERS"}
+	initialLeaderTemplate = wording{"Elected an initial leader for MEMBERS", "Elect an initial leader for MEMBERS"}
+
+	removeOneReplicaTemplate = wording{
+		"Removed MEMBERS [ON BROKERS] from memory",
+		"Remove MEMBERS [ON BROKERS] from memory",
+	}
+	retryDeletionTemplate = wording{
+		"Moved MEMBERS [ON BROKERS] to Offline for a retry",
+		"Move MEMBERS [ON BROKERS] to Offline for a retry",
+	}
 )
 
-func wordsOf(p *story.Phase) phaseWords {
-	switch t := p.Member; {
+// templateFor returns the sentence template for a phase that has members.
+func templateFor(p *story.Phase) wording {
+	from := p.Member.From
+	to := p.Member.To
+
+	switch {
 	case p.Kind.Queued:
-		return queuedWords
+		return queueTopicsTemplate
 	case p.Kind.Deleted:
-		return deletedWords
-	case t.Refused:
-		return phaseWords{"Could not move WHO to " + t.To.Short(), "Fail to move WHO to " + t.To.Short()}
-	case t.From.Replica == model.ReplicaDeletionIneligible && t.To.Replica == model.OfflineReplica:
-		return retryWords
-	case t.From.Partition == model.NewPartition && t.To.Partition == model.OnlinePartition:
-		return firstLeaderWords
-	case t.To.Replica == model.NonExistentReplica && p.Count == 1: // otherwise the replicas of one partition would read alike
-		return forgetOneWords
+		return deleteTopicsTemplate
+	case p.Member.Refused:
+		return wording{"Could not move MEMBERS to " + to.Short(), "Fail to move MEMBERS to " + to.Short()}
+	case from.Replica == model.ReplicaDeletionIneligible && to.Replica == model.OfflineReplica:
+		return retryDeletionTemplate
+	case from.Partition == model.NewPartition && to.Partition == model.OnlinePartition:
+		return initialLeaderTemplate
+	case to.Replica == model.NonExistentReplica && p.Count == 1:
+		// Without the broker, each replica of a partition would get the same sentence.
+		return removeOneReplicaTemplate
 	default:
-		return wordsByState[t.To]
+		return templatesByState[to]
 	}
 }
 
-// transitionCauses end the sentence of the next phase, if there is room: what makes a request move something to a state.
+// transitionCauses holds optional endings for the sentence about the next phase. Each says why a kind of request
+// moves partitions or replicas to a state.
 var transitionCauses = map[story.RequestKind]map[graph.State]string{
 	story.BrokerFails: {
 		graph.OfPartitions(model.OfflinePartition): ": the leader is down",
@@ -85,52 +131,94 @@ var transitionCauses = map[story.RequestKind]map[graph.State]string{
 	},
 }
 
-// membersText names the members: one by its name, several by their number.
+// membersText returns the name of p's member if it has only one, and otherwise their number.
 func membersText(p *story.Phase) string {
-	t, moves := p.Member, p.Moves()
-	switch {
-	case !moves && p.Count == 1:
-		return p.Topic
-	case !moves:
+	// If the phase has no transitions, its members are topics.
+	if !p.Moves() {
+		if p.Count == 1 {
+			return p.Topic
+		}
 		return model.Plural(p.Count, "topic")
-	case p.Count == 1 && t.Subject.Broker == model.NoBroker:
-		return t.Subject.TopicPartition.String()
-	case p.Count == 1 && t.Refused: // the short name leaves room for the error
-		return t.Subject.String()
-	case p.Count == 1:
-		return "replica " + t.Subject.TopicPartition.String()
-	case p.Aside && p.Topic != "":
-		return model.Plural(p.Count, t.To.Noun()) + " in " + p.Topic
-	case p.Aside:
-		return model.Plural(p.Count, t.To.Noun()) + " in other topics"
 	}
-	return model.Plural(p.Count, t.To.Noun())
+
+	if p.Count == 1 {
+		member := p.Member.Subject
+		isPartition := member.Broker == model.NoBroker
+		switch {
+		case isPartition:
+			return member.TopicPartition.String()
+		case p.Member.Refused:
+			return member.String() // the short name leaves room for the error
+		default:
+			return "replica " + member.TopicPartition.String()
+		}
+	}
+
+	// Name the topic only if it isn't the one that the operator is following.
+	count := model.Plural(p.Count, p.Member.To.Noun())
+	switch {
+	case !p.Aside:
+		return count
+	case p.Topic != "":
+		return count + " in " + p.Topic
+	default:
+		return count + " in other topics"
+	}
 }
 
-// phaseSentence says what the phase does, without a full stop.
-func phaseSentence(p *story.Phase, when Tense) string {
-	switch e := p.Election; {
-	case e != nil && !p.Rest:
-		return words.Marked(electionSentence(e, when), e.Inferred)
+// styledPhaseSentence returns the sentence for p in a style that shows whether the phase fails or does harm.
+func styledPhaseSentence(p *story.Phase, tense Tense) span {
+	text := phaseSentence(p, tense)
+	electionWriteFailed := tense == DidIt && p.Election != nil && p.Election.Unwritten > 0
+	if electionWriteFailed {
+		return span{bad, text}
+	}
+	return span{PhaseStyle(p), text}
+}
+
+// phaseSentence says what p does, without a full stop.
+func phaseSentence(p *story.Phase, tense Tense) string {
+	switch {
+	case beginsElection(p):
+		return words.Marked(electionSentence(p.Election, tense), p.Election.Inferred)
 	case p.Count == 0:
-		return words.Marked(effectSentence(p, when), p.Inferred)
-	case e != nil:
-		return words.Marked(restOfElectionSentence(e), e.Inferred)
+		return words.Marked(effectSentence(p, tense), p.Inferred)
+	case p.Election != nil:
+		return words.Marked(restOfElectionSentence(p.Election), p.Election.Inferred)
 	}
-	brokers, on := "the brokers", ""
-	if p.Brokers != nil {
-		brokers = words.BrokersText(p.Brokers)
-		on = " on " + brokers
-	}
-	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(wordsOf(p)[when])
-	text = words.Capitalized(text) // none begins with the name of a topic
-	if t := p.Member; t.Refused && t.Reason != "" {
-		text += ": " + cmp.Or(t.NoLeader, rootCause(t.Reason)) // the rest of an election's reason repeats the step
+
+	// No template begins with MEMBERS, so this doesn't capitalize the name of a topic.
+	text := words.Capitalized(fillTemplate(templateFor(p)[tense], p))
+
+	if p.Member.Refused && p.Member.Reason != "" {
+		text += ": " + shortFailureReason(p.Member)
 	}
 	if p.Others > 0 && p.Moves() {
 		text += ", and " + itoa(p.Others) + " in other topics"
 	}
 	return words.Marked(text, p.Inferred)
+}
+
+// beginsElection reports whether p is an election from its start, rather than the rest of one that has begun.
+func beginsElection(p *story.Phase) bool { return p.Election != nil && !p.Rest }
+
+// fillTemplate replaces the placeholders in template with the members and brokers of p.
+func fillTemplate(template string, p *story.Phase) string {
+	brokers := "the brokers"
+	onBrokers := ""
+	if p.Brokers != nil {
+		brokers = words.BrokersText(p.Brokers)
+		onBrokers = " on " + brokers
+	}
+
+	replacer := strings.NewReplacer("MEMBERS", membersText(p), " [ON BROKERS]", onBrokers, "BROKERS", brokers)
+	return replacer.Replace(template)
+}
+
+// shortFailureReason says briefly why transition t failed. For an election that found no leader, it returns only
+// the explanation, because the rest of the error repeats what the step was.
+func shortFailureReason(t graph.Transition) string {
+	return cmp.Or(t.NoLeader, rootCause(t.Reason))
 }
 
 // rootCause returns the last part of a wrapped error's text. The parts before it would push it off the screen.
@@ -139,108 +227,54 @@ func rootCause(reason string) string {
 	return parts[len(parts)-1]
 }
 
+// LowerFirst returns s with its first letter in lower case. The string must begin with an ASCII character.
 func LowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
 
+// PhaseStyle returns the style for text about p, which highlights failures and unclean elections.
 func PhaseStyle(p *story.Phase) style {
-	switch e := p.Election; {
-	case e != nil && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
-		return bad
-	case e == nil && (p.Member.Refused || (p.Count == 0 && p.Failure != model.CodeOK && !foundNoElectionRequest(p))):
+	if e := p.Election; e != nil {
+		if e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0 {
+			return bad
+		}
+		return plain
+	}
+
+	isFailedWrite := p.Count == 0 && p.Failure != model.CodeOK && !foundNoElectionRequest(p)
+	if p.Member.Refused || isFailedWrite {
 		return bad
 	}
 	return plain
 }
 
-// stepSentence says a step that is part of no phase.
-func stepSentence(s model.Step, when Tense) string {
-	verb := when.Of
-	switch s := s.(type) {
-	case *model.Begin:
-		return verb("Handling", "Handle") + " event: " + EventTitle(&model.Episode{Event: s.Event.Event})
-	case *model.End:
-		return verb("Finished", "Finish") + " event: " + EventTitle(&model.Episode{Event: s.Event.Event})
-	case *model.OpenBatch:
-		return verb("Began", "Begin") + " collecting requests for the brokers"
-	case *model.CloseBatch:
-		return verb("Finished", "Finish") + " collecting requests for the brokers"
-	case *model.Send:
-		return verb("Sent ", "Send ") + s.Request.Kind().String() + " to broker " + itoa(s.Broker)
-	case *model.Call:
-		return callSentence(s, verb)
-	case *model.Reply:
-		if answer, ok := s.Response.(*model.ControlledShutdownResponse); ok {
-			return verb("Answered", "Answer") + " the shutdown request: " + shutdownAnswer(answer)
-		}
-		return verb("Answered", "Answer") + " the request " + s.Name
-	case *model.Elect:
-		if s.Verdict.Leader == model.NoLeader {
-			return verb("Found", "Find") + " no leader for " + s.TopicPartition.String() + ": " + s.Verdict.Why
-		}
-		return verb("Chose", "Choose") + " broker " + itoa(s.Verdict.Leader) + " to lead " + s.TopicPartition.String()
-	case *model.Mark:
-		if s.On {
-			return verb("Added ", "Add ") + s.Topic + " to " + s.Set.String()
-		}
-		return verb("Removed ", "Remove ") + s.Topic + " from " + s.Set.String()
-	case *model.Log:
-		return verb("Logged: ", "Log: ") + s.Text
+// PhaseBrief returns a short description of p for use in a list of steps, such as "3 replicas → Offline, broker 2".
+// It names the brokers involved if they fit in width columns. Pass the topic that the list is about, or "" if the
+// list covers the whole cluster.
+func PhaseBrief(p *story.Phase, tense Tense, topic string, width int) string {
+	// Only ordinary, successful transitions have a brief form.
+	if !p.Moves() || p.Member.Refused || p.Election != nil {
+		sentence := line{styledPhaseSentence(p, tense)}
+		return words.WithoutTopic(sentence, topic, width).Text()
 	}
-	return words.Capitalized(s.String())
+
+	target := p.Member.To
+	members := words.Marked(model.Plural(p.Count, target.Noun()), p.Inferred)
+	stateName := target.Short()
+
+	// Abbreviate the state's name before giving up on the brokers.
+	if p.Brokers != nil {
+		abbreviation := cmp.Or(stateAbbreviations[target.Replica], stateName)
+		for _, name := range []string{stateName, abbreviation} {
+			text := members + " → " + name + ", " + words.BrokersText(p.Brokers)
+			if canvas.Width(text) <= width {
+				return text
+			}
+		}
+	}
+	return members + " → " + stateName
 }
 
-func shutdownAnswer(r *model.ControlledShutdownResponse) string {
-	switch {
-	case r.Error != model.ErrNone:
-		return r.Error.String()
-	case len(r.Remaining) > 0:
-		return "the broker still leads " + model.Plural(len(r.Remaining), "partition")
-	}
-	return "approved"
-}
-
-func callSentence(s *model.Call, verb func(did, do string) string) string {
-	if len(s.Ops) == 0 {
-		return verb("Called", "Call") + " ZooKeeper"
-	}
-	op := firstWrite(s)
-	does := cmp.Or(map[model.OpKind]string{model.OpCreate: verb("Created ", "Create "), model.OpSet: verb("Wrote ", "Write "),
-		model.OpDelete: verb("Deleted ", "Delete "), model.OpChildren: verb("Listed ", "List ")}[op.Kind], "Read ")
-	if ref := model.ParsePath(op.Path); op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode {
-		if len(s.Ops) > 1 {
-			return does + "the state of " + model.Plural(len(s.Ops), "partition")
-		}
-		return does + "the state of " + ref.TopicPartition().String()
-	}
-	if ref := model.ParsePath(op.Path); op.Kind == model.OpSet && ref.Kind == model.TopicZnode && len(s.Ops) == 1 {
-		return does + "the assignment for " + ref.Topic
-	}
-	if len(s.Ops) > 1 {
-		return does + op.Path + " and " + model.Plural(len(s.Ops)-1, "more znode")
-	}
-	return does + op.Path
-}
-
-// PhaseBrief returns a short description of p for use in a list of steps. It names the brokers
-// involved if they fit in w columns. Pass the topic that the list is about, or "" if the list
-// covers the whole cluster.
-func PhaseBrief(p *story.Phase, when Tense, topic string, w int) string {
-	t := p.Member
-	if !p.Moves() || t.Refused || p.Election != nil {
-		return words.WithoutTopic(line{styledPhaseSentence(p, when)}, topic, w).Text()
-	}
-	members := words.Marked(model.Plural(p.Count, t.To.Noun()), p.Inferred) + " → "
-	state := t.To.Short()
-	for _, name := range []string{state, cmp.Or(briefStates[t.To.Replica], state)} {
-		text := members + name + ", " + words.BrokersText(p.Brokers)
-		if p.Brokers != nil && canvas.Width(text) <= w {
-			return text
-		}
-	}
-	return members + state
-}
-
-// briefStates leave room for the brokers in a narrow list.
-var briefStates = map[model.ReplicaState]string{
+// stateAbbreviations shortens the longest state names, to leave room for the brokers in a narrow list.
+var stateAbbreviations = map[model.ReplicaState]string{
 	model.ReplicaDeletionStarted:    "Started",
 	model.ReplicaDeletionSuccessful: "Successful",
 	model.ReplicaDeletionIneligible: "Ineligible",

@@ -8,144 +8,207 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file says a phase without members: what its write changes, or what its requests tell the brokers.
+// This file describes a phase of the controller's work that changes no partition's or replica's state. Such a phase
+// is a ZooKeeper write, a batch of broker requests or a response. Its first step is in story.Phase.Effect.
 
-// effectSentence says a write, some requests, or an answer.
-func effectSentence(p *story.Phase, when Tense) string {
-	switch replicas := "replicas for " + model.Plural(p.Reorders, "partition"); {
+// effectSentence describes a phase without transitions, such as "Told 3 brokers which brokers are up".
+func effectSentence(p *story.Phase, tense Tense) string {
+	// A sentence about an upcoming write doesn't anticipate its failure.
+	failed := tense == DidIt && p.Failure != model.CodeOK
+
+	// Reordering the replicas of many partitions takes many writes, which form one phase.
+	switch {
 	case p.Reorders > 0 && p.Rest:
-		return "Finish reordering " + replicas
-	case p.Reorders > 1 && (when == DoIt || p.Failure == model.CodeOK):
-		return when.Of("Reordered ", "Reorder ") + replicas
+		return "Finish reordering replicas for " + model.Plural(p.Reorders, "partition")
+	case p.Reorders > 1 && !failed:
+		return tense.Of("Reordered", "Reorder") + " replicas for " + model.Plural(p.Reorders, "partition")
 	}
-	switch effect := p.Effect.(type) {
+
+	switch first := p.Effect.(type) {
 	case *model.Send:
-		return requestsSentence(effect, p, when)
-	case *model.Begin: // all of an abandonment is one phase
-		return words.Capitalized(EventTitle(&model.Episode{Event: effect.Event.Event}))
+		return requestsSentence(first, p, tense)
+	case *model.Begin:
+		// Only the event that abandons a request is a phase as a whole.
+		return words.Capitalized(bareEventTitle(first.Event.Event))
 	case *model.Call:
-		switch {
-		case when == DoIt || p.Failure == model.CodeOK:
-			return writeSentence(effect, when)
-		case foundNoElectionRequest(p):
-			return "Finished taking over as the controller"
+		if failed {
+			return failedWriteSentence(first, p)
 		}
-		text := "Tried to " + LowerFirst(writeSentence(effect, DoIt)) + ": " + p.Failure.String()
-		if n := len(p.Conflicts); n > 0 && n < len(effect.Ops) && p.Failure == model.CodeBadVersion {
-			text += " for " + itoa(n)
-		}
-		return text
+		return writeSentence(first, tense)
 	}
-	return stepSentence(p.Effect, when)
+	return stepSentence(p.Effect, tense)
 }
 
-// foundNoElectionRequest tells that a phase has found no request for a preferred election to remove, which is the last write
-// of every new controller.
+// failedWriteSentence describes the failure of phase p, which begins with call.
+func failedWriteSentence(call *model.Call, p *story.Phase) string {
+	if foundNoElectionRequest(p) {
+		return "Finished taking over as the controller"
+	}
+
+	text := "Tried to " + LowerFirst(writeSentence(call, DoIt)) + ": " + p.Failure.String()
+
+	// If only some of the partitions had a version conflict, say how many.
+	conflicts := len(p.Conflicts)
+	if p.Failure == model.CodeBadVersion && conflicts > 0 && conflicts < len(call.Ops) {
+		text += " for " + itoa(conflicts)
+	}
+	return text
+}
+
+// foundNoElectionRequest reports whether p tried to delete /admin/preferred_replica_election, but the znode didn't
+// exist. That isn't a real failure, because every new controller makes this attempt as its last write.
 func foundNoElectionRequest(p *story.Phase) bool {
 	call, ok := p.Effect.(*model.Call)
 	return ok && call.Ops[0].Path == model.PreferredReplicaElectionPath && p.Failure == model.CodeNoNode
 }
 
-// znodeWords say what the controller's write of a znode is for, by tense.
-var znodeWords = map[model.ZnodeKind][2]string{
-	model.ControllerEpochZnode:          {"Created the controller epoch znode", "Create the controller epoch znode"},
-	model.FeatureZnode:                  {"Published the cluster's features", "Publish the cluster's features"},
-	model.ProducerIDBlockZnode:          {"Reserved a block of producer ids", "Reserve a block of producer ids"},
-	model.PreferredReplicaElectionZnode: {"Cleared the preferred election request", "Clear any preferred election request"},
-	model.ReassignPartitionsZnode:       {"Updated the list of requested moves", "Update the list of requested moves"},
-	model.IsrChangeZnode:                {"Cleared the ISR change notifications", "Clear the ISR change notifications"},
-	model.LogDirEventZnode:              {"Cleared the log directory failure notifications", "Clear the log directory failure notifications"},
+// writePurposes describes the controller's writes to the znodes that it writes for just one purpose.
+var writePurposes = map[model.ZnodeKind]wording{
+	model.ControllerEpochZnode: {"Created the controller epoch znode", "Create the controller epoch znode"},
+	model.FeatureZnode:         {"Published the cluster's features", "Publish the cluster's features"},
+	model.ProducerIDBlockZnode: {"Reserved a block of producer ids", "Reserve a block of producer ids"},
+	model.IsrChangeZnode:       {"Cleared the ISR change notifications", "Clear the ISR change notifications"},
+	model.ReassignPartitionsZnode: {
+		"Updated the list of requested moves",
+		"Update the list of requested moves",
+	},
+	model.PreferredReplicaElectionZnode: {
+		"Cleared the preferred election request",
+		"Clear any preferred election request",
+	},
+	model.LogDirEventZnode: {
+		"Cleared the log directory failure notifications",
+		"Clear the log directory failure notifications",
+	},
 }
 
-// writeSentence names the znode only if it is not known what the write changes.
-func writeSentence(call *model.Call, when Tense) string {
-	op := firstWrite(call)
-	kind := model.ParsePath(op.Path).Kind
-	switch x := call.Intent; {
-	case kind == model.ControllerZnode && call.Atomic: // an election, or a takeover
-		return when.Of("Became", "Become") + " the controller with a new epoch"
-	case znodeWords[kind] != [2]string{}:
-		return znodeWords[kind][when]
-	case x == nil:
-	case x.Is != nil:
-		return assignmentSentence(x, when)
-	case x.RaisesEpoch:
-		return when.Of("Raised", "Raise") + " the leader epoch for " + x.First.String() + " to announce its replicas"
-	case x.ISRs != nil:
-		return isrSentence(x, len(call.Ops), when)
+// writeSentence says what a ZooKeeper write changes. If that is unknown, it names the znode instead.
+func writeSentence(call *model.Call, tense Tense) string {
+	kind := model.ParsePath(mainOp(call).Path).Kind
+
+	// A controller election or a takeover writes /controller and the epoch in one transaction.
+	if kind == model.ControllerZnode && call.Atomic {
+		return tense.Of("Became", "Become") + " the controller with a new epoch"
 	}
-	return callSentence(call, when.Of)
+	if purpose, ok := writePurposes[kind]; ok {
+		return purpose[tense]
+	}
+
+	// Writes of assignments and partition states can come with a description of the change.
+	if intent := call.Intent; intent != nil {
+		switch {
+		case intent.Is != nil:
+			return assignmentSentence(intent, tense)
+		case intent.RaisesEpoch:
+			verb := tense.Of("Raised", "Raise")
+			return verb + " the leader epoch for " + intent.First.String() + " to announce its replicas"
+		case intent.ISRs != nil:
+			return isrWriteSentence(intent, len(call.Ops), tense)
+		}
+	}
+	return callSentence(call, tense)
 }
 
-func firstWrite(call *model.Call) *model.Op {
-	return &call.Ops[max(0, slices.IndexFunc(call.Ops, func(o model.Op) bool { return o.Kind.Writes() }))]
-}
+// assignmentSentence describes how a write changes the replica assignment of its first partition.
+func assignmentSentence(intent *model.Intent, tense Tense) string {
+	before := intent.Was
+	after := intent.Is
+	partition := intent.First.String()
+	target := model.JoinIDs(after.Target())
+	added := model.Without(after.Replicas, before.Replicas)
+	removed := model.Without(before.Replicas, after.Replicas)
 
-func assignmentSentence(x *model.Intent, when Tense) string {
-	name, target := x.First.String(), model.JoinIDs(x.Is.Target())
-	added, removed := model.Without(x.Is.Replicas, x.Was.Replicas), model.Without(x.Was.Replicas, x.Is.Replicas)
 	switch {
-	case len(added) > 0 && len(x.Is.Removing) > 0:
-		return when.Of("Added ", "Add ") + words.BrokersText(added) + " to " + name + " to replace " + words.BrokersText(x.Is.Removing)
 	case len(added) > 0:
-		return when.Of("Added ", "Add ") + words.BrokersText(added) + " to " + name
+		text := tense.Of("Added ", "Add ") + words.BrokersText(added) + " to " + partition
+		if len(after.Removing) > 0 {
+			text += " to replace " + words.BrokersText(after.Removing)
+		}
+		return text
 	case len(removed) > 0:
-		return when.Of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + name + ", leaving replicas " + target
-	case len(x.Is.Removing) > 0:
-		return when.Of("Marked ", "Mark ") + words.BrokersText(x.Is.Removing) + " for removal from " + name
-	case !slices.Equal(x.Was.Replicas, x.Is.Replicas):
-		return when.Of("Put", "Put") + " broker " + itoa(x.Is.Replicas[0]) + " first for " + name + ": replicas " + model.JoinIDs(x.Was.Replicas) + " → " + target
+		return tense.Of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + partition +
+			", leaving replicas " + target
+	case len(after.Removing) > 0:
+		return tense.Of("Marked ", "Mark ") + words.BrokersText(after.Removing) + " for removal from " + partition
+	case !slices.Equal(before.Replicas, after.Replicas):
+		return "Put broker " + itoa(after.Replicas[0]) + " first for " + partition +
+			": replicas " + model.JoinIDs(before.Replicas) + " → " + target
 	}
-	return when.Of("Recorded", "Record") + " replicas " + target + " for " + name + " as final"
+	return tense.Of("Recorded", "Record") + " replicas " + target + " for " + partition + " as final"
 }
 
-// isrSentence says the first change of a write of the ISRs of some partitions.
-func isrSentence(x *model.Intent, partitions int, when Tense) string {
-	c := x.ISRs[0]
-	isrs := model.Plural(c.Count, "ISR")
-	if partitions == 1 {
-		isrs = "the ISR of " + x.First.String()
-	} else if partitions == c.Count { // several leaders may report as many, one after the other
-		isrs = "the ISRs of " + x.First.String() + " and " + itoa(partitions-1) + " more"
+// isrWriteSentence describes a write that changes the ISRs of partitionCount partitions. It spells out the first
+// broker's change, and summarizes the others.
+func isrWriteSentence(intent *model.Intent, partitionCount int, tense Tense) string {
+	change := intent.ISRs[0]
+
+	// Several leaders may report the same number of changes in a row. Naming a partition tells their writes apart.
+	var isrs string
+	switch partitionCount {
+	case 1:
+		isrs = "the ISR of " + intent.First.String()
+	case change.Count:
+		isrs = "the ISRs of " + intent.First.String() + " and " + itoa(partitionCount-1) + " more"
+	default:
+		isrs = model.Plural(change.Count, "ISR")
 	}
-	text := when.Of("Expanded ", "Expand ") + isrs + ": broker " + itoa(c.Broker) + " has caught up"
-	if c.Left {
-		text = when.Of("Shrank ", "Shrink ") + isrs + ": broker " + itoa(c.Broker) + " has fallen behind"
+
+	var text string
+	if change.Left {
+		text = tense.Of("Shrank ", "Shrink ") + isrs + ": broker " + itoa(change.Broker) + " has fallen behind"
+	} else {
+		text = tense.Of("Expanded ", "Expand ") + isrs + ": broker " + itoa(change.Broker) + " has caught up"
 	}
-	if len(x.ISRs) > 1 {
-		text += "; " + isrChangesText(x.ISRs[1:])
+
+	if len(intent.ISRs) > 1 {
+		text += "; " + isrChangesText(intent.ISRs[1:])
 	}
 	return text
 }
 
-// requestsSentence says what the first request of a phase tells.
-func requestsSentence(first *model.Send, p *story.Phase, when Tense) string {
-	text := when.Of("Told ", "Tell ") + "broker " + itoa(first.Broker)
-	if n := slices.Max(p.Requests[:]); n > 1 {
-		text = when.Of("Told ", "Tell ") + model.Plural(n, "broker")
+// requestsSentence describes the broker requests of phase p by what the first of them says.
+func requestsSentence(first *model.Send, p *story.Phase, tense Tense) string {
+	// p.Requests counts the requests of each kind. The largest count is taken as the number of recipients.
+	recipients := "broker " + itoa(first.Broker)
+	if count := slices.Max(p.Requests[:]); count > 1 {
+		recipients = model.Plural(count, "broker")
 	}
-	switch r := first.Request.(type) {
+	opening := tense.Of("Told ", "Tell ") + recipients
+
+	switch request := first.Request.(type) {
 	case *model.StopReplicaRequest:
-		return text + " to stop " + model.Plural(len(r.Entries), "replica")
-	case *model.LeaderAndIsrRequest:
-		if len(r.Entries) == 1 {
-			return text + " who leads " + r.Entries[0].TopicPartition.String()
-		}
+		return opening + " to stop " + model.Plural(len(request.Entries), "replica")
 	case *model.UpdateMetadataRequest:
-		switch len(r.Entries) {
-		case 0:
-			return text + " which brokers are up"
-		case 1:
-			x := &r.Entries[0]
-			if p.Reported {
-				return text + " that the ISR of " + x.TopicPartition.String() + " is " + model.IDsOrNone(x.Leadership.ISR) + " (ISR report)"
-			}
-			return text + " about " + x.TopicPartition.String() + ": replicas " + model.JoinIDs(x.Replicas) + ", ISR " + model.IDsOrNone(x.Leadership.ISR)
+		return metadataSentence(opening, request, p.Reported)
+	case *model.LeaderAndIsrRequest:
+		if len(request.Entries) == 1 {
+			return opening + " who leads " + request.Entries[0].TopicPartition.String()
 		}
-		if p.Reported { // several leaders may report as many partitions, one after the other
-			return text + " about the ISRs of " + r.Entries[0].TopicPartition.String() + " and " + itoa(len(r.Entries)-1) + " more"
-		}
-		return text + " about leaders and replicas for " + model.Plural(len(r.Entries), "partition")
 	}
-	return text + " who the leaders are"
+	return opening + " who the leaders are"
+}
+
+// metadataSentence completes an opening such as "Told broker 1" with the contents of an UpdateMetadata request.
+// followsISRReport is set if the request passes on the ISR changes that a leader has just reported.
+func metadataSentence(opening string, request *model.UpdateMetadataRequest, followsISRReport bool) string {
+	count := len(request.Entries)
+	if count == 0 {
+		return opening + " which brokers are up"
+	}
+
+	first := &request.Entries[0]
+	if count == 1 {
+		partition := first.TopicPartition.String()
+		isr := model.IDsOrNone(first.Leadership.ISR)
+		if followsISRReport {
+			return opening + " that the ISR of " + partition + " is " + isr + " (ISR report)"
+		}
+		return opening + " about " + partition + ": replicas " + model.JoinIDs(first.Replicas) + ", ISR " + isr
+	}
+
+	// As in isrWriteSentence, naming a partition tells consecutive reports apart.
+	if followsISRReport {
+		return opening + " about the ISRs of " + first.TopicPartition.String() + " and " + itoa(count-1) + " more"
+	}
+	return opening + " about leaders and replicas for " + model.Plural(count, "partition")
 }
