@@ -6,14 +6,14 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// Nearly every line that draws names one of these types or styles, so they have short names here.
-
+// Short names for the types of styled text, which most files of this package use.
 type (
 	line  = canvas.Line
 	span  = canvas.Span
 	style = canvas.Style
 )
 
+// Short names for the styles that sentences can have.
 const (
 	plain  = canvas.Plain
 	strong = canvas.Strong
@@ -21,4 +21,5 @@ const (
 	bad    = canvas.Bad
 )
 
+// itoa is like strconv.Itoa, but also accepts the integer types of Kafka's IDs and epochs.
 func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }

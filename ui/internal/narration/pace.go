@@ -2,34 +2,49 @@ package narration
 
 import "kstate/model"
 
+// SlowMillis is how long a running controller must wait for a step's result before the dashboard shows that step.
+const SlowMillis = 500
+
 // Pace decides whether the dashboard should display a step that is waiting for its result. While
 // the controller is running, most steps wait only briefly, and displaying them all would make the
 // screen flicker.
 type Pace struct {
-	Held     bool   // paused, or stepping
-	position uint64 // of the waiting step
-	since    int64  // when it was first seen, ms since 1970
+	// Held reports whether the operator has paused the controller. It stays set while a step that the operator
+	// has taken waits for its result, and is cleared when the controller runs again.
+	Held bool
+
+	// The step that was last seen waiting for its result.
+	waitingPosition    uint64 // its model.Frame.Position
+	waitingSinceMillis int64  // the Unix time of the first frame in which it was waiting
 }
 
-const SlowMillis = 500
-
+// Note updates p from the controller's run state in f. Call it for each new frame.
 func (p *Pace) Note(f *model.Frame) {
-	switch {
-	case f.Run == model.Paused:
+	switch f.Run {
+	case model.Paused:
 		p.Held = true
-	case f.Run == model.Running:
+	case model.Running:
 		p.Held = false
-	case p.position != f.Position:
-		p.position, p.since = f.Position, f.Now
+	default:
+		// A step is waiting for its result. Start timing it, unless an earlier frame already did.
+		if f.Position != p.waitingPosition {
+			p.waitingPosition = f.Position
+			p.waitingSinceMillis = f.Now
+		}
 	}
 }
 
 // IsStill reports whether the display is paused, either at the live controller's pending step or at
 // a point in the past.
 func (p *Pace) IsStill(f *model.Frame) bool {
-	return f.Past != nil && f.Run == model.Paused || f.Past == nil && p.Held
+	if f.Past != nil {
+		return f.Run == model.Paused
+	}
+	return p.Held
 }
 
 // Slow reports whether a waiting step should be shown, either because the operator is stepping or
 // because the step has waited at least SlowMillis.
-func (p *Pace) Slow(f *model.Frame) bool { return p.Held || f.Now-p.since >= SlowMillis }
+func (p *Pace) Slow(f *model.Frame) bool {
+	return p.Held || f.Now-p.waitingSinceMillis >= SlowMillis
+}

@@ -5,182 +5,262 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A ShownStep summarizes one step for the three panes that show its call stack, ZooKeeper writes
-// and broker requests. It describes either the next step or the previous one. It is cached between
-// frames so that large steps don't slow down drawing.
+// A ShownStep summarizes one debugger step for the three panes that show its call stack, ZooKeeper writes and broker
+// requests. A debugger step is the range of records that one press of the step key (→) executes. The summary
+// describes either the last step or the next one.
+//
+// A step can have thousands of records, so its summary is cached between frames. For each frame, the Narrator works
+// out the step's Source. If that has changed, it starts a new summary. Otherwise it keeps the old one, and adds any
+// records that the step has gained in the history.
 type ShownStep struct {
-	story.Effects
-	story.Outlook // only of a step that is yet to be taken
-	Source        StepSource
-	end           int            // the record of the history up to which it has been read
-	Strategy      model.Strategy // 0 unless it is an election
-	StopReason    string         // the breakpoint that has stopped before it, if any
-	Unknown       string         // why it may do more; empty if all is known
+	story.Effects // the step's writes and requests
+	story.Outlook // its transitions and any data loss; set only for the next step
 
-	offlineWritesCache string // the result of offlineWritesText; empty before its first call
+	Source     StepSource
+	Strategy   model.Strategy // the strategy of the step's election; 0 if there is no election
+	StopReason string         // why the controller paused before the step, such as a breakpoint; may be empty
+	Unknown    string         // why the summary may be incomplete; empty if it is complete
 
-	WriteRows []line // of the pane Writes; nil after a change
-	WriteSize [2]int // for which they were made
+	// firstUnread is the number of the first history record that the summary doesn't include yet.
+	firstUnread int
+
+	// The remaining fields cache text about the step's writes. See clearWriteTexts.
+	offlineWritesCache string // the result of offlineWritesText; empty until it is needed
+	WriteRows          []line // the rows of the Writes pane, which fills them in; nil until it is drawn
+	WriteSize          [2]int // the pane's width and height when it made WriteRows
 }
 
 // A StepSource identifies the step that a ShownStep was built from, and serves as its cache key.
 type StepSource struct {
-	When     Tense
-	forecast *model.Forecast
-	held     model.Step // while there is no forecast yet
-	first    int        // its first record, if it is taken from the history
-	topic    string     // the followed one, for a step that is yet to be taken
+	When          Tense // DidIt for the last step, and DoIt for the next
+	kind          sourceKind
+	followedTopic string // the topic that the Outlook counts separately; set only for the next step
+
+	firstRecord int             // set for fromHistory
+	forecast    *model.Forecast // set for fromForecast
+	pendingStep model.Step      // set for fromPendingStep
 }
 
-// ShownSteps caches the previous and next steps relative to the displayed frame. The zero value is
-// an empty cache.
-type ShownSteps struct{ last, next ShownStep }
+// A sourceKind says where the records of a ShownStep come from.
+type sourceKind uint8
+
+const (
+	noStep          sourceKind = iota // there is no step to summarize
+	fromHistory                       // the step has already been executed
+	fromForecast                      // the step has been simulated on a copy of the paused controller
+	fromPendingStep                   // the forecast isn't ready, so only the step's first action is known
+	droppedStep                       // the step is outdated, and will be discarded instead of executed
+)
+
+// ShownSteps caches the last and next steps relative to the displayed frame. The zero value is an empty cache.
+type ShownSteps struct {
+	last, next ShownStep
+}
 
 // Step returns the step whose call stack, ZooKeeper writes and broker requests should be displayed.
-// Normally this is the previous step. It is the next step if kstate's own controller is paused or
+// Normally this is the last step. It is the next step if kstate's own controller is paused or
 // the operator is stepping through that controller's history. If there is no such step, the result
 // has no records.
 func (n *Narrator) Step() *ShownStep {
 	f := n.Frame
-	if !f.Mode.Beside() && !f.Mode.Replays() && n.looksAhead() {
-		next := n.NextStep()
-		next.StopReason = f.StopReason
-		return next.withStrategyOf(n.NextPhase().Election)
+	runsOwnController := !f.Mode.Beside() && !f.Mode.Replays()
+	if !runsOwnController || !n.isPausedBeforeStep() {
+		return n.lastStep()
 	}
-	return n.lastStep()
+
+	next := n.NextStep()
+	next.StopReason = f.StopReason
+	next.Strategy = strategyOf(n.NextPhase().Election)
+	return next
 }
 
-// lastStep returns a summary of the previous step.
+// isPausedBeforeStep reports whether the display is paused and there is a step to take, which is either the
+// controller's pending step or the next one in the history.
+func (n *Narrator) isPausedBeforeStep() bool {
+	f := n.Frame
+	return n.Pace.IsStill(f) && (f.At != nil || f.Past != nil)
+}
+
+// strategyOf returns the strategy of e, or 0 if e is nil.
+func strategyOf(e *story.Election) model.Strategy {
+	if e == nil {
+		return 0
+	}
+	return e.Strategy
+}
+
+// lastStep brings the cached summary of the last step up to date, and returns it.
 func (n *Narrator) lastStep() *ShownStep {
-	f := n.Frame
 	phase := n.LastPhase(n.Following.Story())
-	first, end := n.lastRecords(&phase)
+	first, end := n.lastStepRange(&phase)
+	source := StepSource{When: DidIt, kind: fromHistory, firstRecord: first}
+
+	// Records can't be taken out of a summary, so start over if the operator has gone back within the same step.
 	last := &n.Shown.last
-	if source := (StepSource{When: DidIt, first: first}); source != last.Source || end < last.end {
-		*last = ShownStep{Source: source, end: first}
+	if source != last.Source || end < last.firstUnread {
+		*last = ShownStep{Source: source, firstUnread: first}
 	}
-	last.readHistory(f.History, end)
-	return last.withStrategyOf(phase.Election)
+
+	last.readHistory(n.Frame.History, end)
+	last.Strategy = strategyOf(phase.Election)
+	return last
 }
 
-// withStrategyOf notes the strategy of the step's election, which may be nil.
-func (s *ShownStep) withStrategyOf(e *story.Election) *ShownStep {
-	s.Strategy = 0
-	if e != nil {
-		s.Strategy = e.Strategy
-	}
-	return s
-}
-
-// looksAhead reports whether the screen stands still before a step.
-func (n *Narrator) looksAhead() bool {
-	return n.Pace.IsStill(n.Frame) && (n.Frame.At != nil || n.Frame.Past != nil)
-}
-
-// NextStep returns a summary of everything that the step key (→) will do. The summary comes from the
-// forecast, or from the history if the frame shows the past. It has no records while the controller is
-// running. Any text that describes the next step's effects should be based on this summary.
-func (n *Narrator) NextStep() *ShownStep {
-	f := n.Frame
-	s := &n.Shown.next
-	source := StepSource{When: DoIt, topic: n.Following.Topic()}
-	switch {
-	case !n.looksAhead():
-		*s = ShownStep{}
-		return s
-	case f.Past != nil:
-		source.first = f.Moment()
-	case story.MustDrop(f):
-		*s = ShownStep{Source: StepSource{When: DoIt, first: model.Now}, Unknown: "the step will be dropped and a new epoch will begin"}
-		s.Origin = f.Origin
-		return s
-	case f.Forecast == nil:
-		source.held = f.At
-	default:
-		source.forecast = f.Forecast
-	}
-	isNew := source != s.Source
-	if isNew {
-		*s = ShownStep{Source: source, end: source.first, Outlook: n.Following.NewOutlook(f)}
-	}
-	if f.Past != nil {
-		s.readHistory(f.History, n.nextStop())
-	} else if isNew {
-		s.readForecast(f)
-	}
-	return s
-}
-
-// lastRecords returns the range of records of the last step, which has the given phase.
-func (n *Narrator) lastRecords(last *story.Phase) (first, end int) {
-	h := n.Frame.History
-	if n.StepSize == model.EffectGrain && !last.Exists() {
-		return 0, 0
-	}
+// lastStepRange returns the range [first, end) of the last step's records. The argument is the result of LastPhase.
+func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
+	// At the default step size, the step is the phase.
 	if n.StepSize == model.EffectGrain {
-		return last.First, last.Last + 1
+		if !phase.Exists() {
+			return 0, 0
+		}
+		return phase.First, phase.Last + 1
 	}
+
+	// At other sizes, it ends at the displayed frame. If the cached step ends there too, it is the same step.
 	end = n.Frame.Moment()
-	if n.Shown.last.end == end {
-		return n.Shown.last.Source.first, end
+	if cached := &n.Shown.last; cached.firstUnread == end {
+		return cached.Source.firstRecord, end
 	}
-	for first = end - 1; first > h.First; first-- {
-		_, endsEvent := h.Record(first).Step.(*model.End)
-		if !endsEvent && n.StepSize.StopsAt(h.Record(first), model.Phase{}) {
+
+	// Search backwards for the previous stopping point. The end of an event doesn't count as a step of its own.
+	history := n.Frame.History
+	for first = end - 1; first > history.First; first-- {
+		record := history.Record(first)
+		if n.stopsBefore(record) && !IsEnd(record.Step) {
 			break
 		}
 	}
 	return first, end
 }
 
-// nextStop returns the record before which a step from a moment of the past ends.
-func (n *Narrator) nextStop() int {
-	h := n.Frame.History
-	end := max(n.Frame.Moment()+1, n.Shown.next.end)
-	for end < h.End() && !n.StepSize.StopsAt(h.Record(end), model.Phase{}) {
+// stopsBefore reports whether the debugger pauses before r at the current step size.
+func (n *Narrator) stopsBefore(r *model.Record) bool {
+	// StopsAt uses its second argument only for PhaseGrain, which isn't one of the dashboard's step sizes.
+	return n.StepSize.StopsAt(r, model.Phase{})
+}
+
+// NextStep returns a summary of everything that the step key (→) will do. The summary comes from the
+// forecast, or from the history if the frame shows the past. It has no records while the controller is
+// running. Any text that describes the next step's effects should be based on this summary.
+func (n *Narrator) NextStep() *ShownStep {
+	source := n.nextStepSource()
+	next := &n.Shown.next
+
+	// A missing or dropped step has no records to read. Any other step is summarized anew if its source has changed.
+	switch {
+	case source.kind == noStep:
+		*next = ShownStep{}
+	case source.kind == droppedStep:
+		*next = ShownStep{Source: source, Unknown: "the step will be dropped and a new epoch will begin"}
+		next.Origin = n.Frame.Origin
+	case source != next.Source:
+		n.startNextStep(source)
+	}
+
+	// Unlike a forecast, the history can grow, so a cached step may have more records to read.
+	if source.kind == fromHistory {
+		next.readHistory(n.Frame.History, n.nextStepEnd())
+	}
+	return next
+}
+
+// nextStepSource returns the source from which the next step should be summarized in the current frame.
+func (n *Narrator) nextStepSource() StepSource {
+	f := n.Frame
+	source := StepSource{When: DoIt, followedTopic: n.Following.Topic()}
+	switch {
+	case !n.isPausedBeforeStep():
+		source.kind = noStep
+	case f.Past != nil:
+		source.kind = fromHistory
+		source.firstRecord = f.Moment()
+	case story.MustDrop(f):
+		source.kind = droppedStep
+	case f.Forecast == nil:
+		source.kind = fromPendingStep
+		source.pendingStep = f.At
+	default:
+		source.kind = fromForecast
+		source.forecast = f.Forecast
+	}
+	return source
+}
+
+// startNextStep replaces the cached summary of the next step with a new one. It reads the source's forecast or
+// pending step, but leaves reading the history to the caller.
+func (n *Narrator) startNextStep(source StepSource) {
+	f := n.Frame
+	next := &n.Shown.next
+	*next = ShownStep{Source: source, Outlook: n.Following.NewOutlook(f), firstUnread: source.firstRecord}
+
+	switch source.kind {
+	case fromPendingStep:
+		next.Unknown = "still calculating"
+		next.addRecord(&model.Record{Step: f.At, Origin: f.Origin, Before: &model.Moment{Znodes: f.Znodes}}, 0)
+	case fromForecast:
+		next.Unknown = f.Forecast.Unknown
+		for i := range f.Forecast.Records {
+			next.addRecord(&f.Forecast.Records[i], f.Forecast.Repeats[i])
+		}
+	}
+}
+
+// nextStepEnd returns the number of the record that follows the next step, for a frame that shows the past.
+func (n *Narrator) nextStepEnd() int {
+	history := n.Frame.History
+
+	// A step has at least one record, and the records that are already summarized needn't be searched again.
+	end := max(n.Frame.Moment()+1, n.Shown.next.firstUnread)
+	for end < history.End() && !n.stopsBefore(history.Record(end)) {
 		end++
 	}
 	return end
 }
 
-// readHistory reads the records up to before end, as far as it has not read them yet.
-func (s *ShownStep) readHistory(h model.HistoryView, end int) {
-	if s.end < min(end, h.First) {
-		s.end = h.First
+// readHistory adds the history's records from s.firstUnread up to, but not including, end.
+func (s *ShownStep) readHistory(history model.HistoryView, end int) {
+	// The history discards its oldest records when it is full.
+	if s.firstUnread < end && s.firstUnread < history.First {
+		s.firstUnread = history.First
 		s.Unknown = "the start of the step is no longer in the history"
 	}
-	for ; s.end < end; s.end++ {
-		r := h.Record(s.end)
-		if _, calls := r.Step.(*model.Call); calls {
-			isOwn := r.Digest != 0
-			if isOwn && r.Result == nil && s.end == end-1 && s.Source.When == DidIt {
-				return // the write may still fail
+
+	for ; s.firstUnread < end; s.firstUnread++ {
+		record := history.Record(s.firstUnread)
+		if _, callsZooKeeper := record.Step.(*model.Call); callsZooKeeper {
+			// A call at the end of the last step may still fail, so leave it for a frame that has its result.
+			endsLastStep := !s.isNextStep() && s.firstUnread == end-1
+			if endsLastStep && awaitsResult(record) {
+				return
 			}
-			s.WriteRows = nil
-			s.offlineWritesCache = ""
+			s.clearWriteTexts()
 		}
-		s.take(r, 0)
+		s.addRecord(record, 0)
 	}
 }
 
-// readForecast shows only the held step until the forecast is ready.
-func (s *ShownStep) readForecast(f *model.Frame) {
-	if f.Forecast == nil {
-		s.Unknown = "still calculating"
-		s.take(&model.Record{Step: f.At, Origin: f.Origin, Before: &model.Moment{Znodes: f.Znodes}}, 0)
-		return
-	}
-	s.Unknown = f.Forecast.Unknown
-	for i := range f.Forecast.Records {
-		s.take(&f.Forecast.Records[i], f.Forecast.Repeats[i])
+// awaitsResult reports whether call is a ZooKeeper call by kstate's own controller that has no result yet.
+func awaitsResult(call *model.Record) bool {
+	// Records that kstate has inferred by observing another controller have no digest.
+	byOwnController := call.Digest != 0
+	return byOwnController && call.Result == nil
+}
+
+// clearWriteTexts discards the cached text about the step's writes, because the step may be gaining a write.
+func (s *ShownStep) clearWriteTexts() {
+	s.offlineWritesCache = ""
+	s.WriteRows = nil
+}
+
+// addRecord adds r to the summary. A long forecast keeps only one record for a run of similar transitions, and
+// omitted is the number of others that r stands for.
+func (s *ShownStep) addRecord(r *model.Record, omitted int) {
+	s.Effects.Add(r)
+	s.Effects.Total += omitted
+	if s.isNextStep() {
+		s.Outlook.Count(r, 1+omitted)
 	}
 }
 
-// take adds a record, and the number of transitions like it that a forecast has left out.
-func (s *ShownStep) take(r *model.Record, repeats int) {
-	s.Add(r)
-	s.Total += repeats
-	if s.Source.When == DoIt {
-		s.Count(r, 1+repeats)
-	}
-}
+// isNextStep reports whether s describes the step after the displayed frame, rather than the one before it.
+func (s *ShownStep) isNextStep() bool { return s.Source.When == DoIt }
