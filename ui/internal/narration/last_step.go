@@ -1,0 +1,245 @@
+package narration
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
+)
+
+// This file describes the debugger's last step. Depending on the step size, that is one record (IOGrain), one
+// transition (TransitionGrain), one controller event (EventGrain) or, by default, one phase: a batch of transitions
+// with its writes and requests. A story.Story lists the phases of one topic or of the whole cluster.
+
+// LastPhase returns the part of story s that the most recent step executed. The result depends on
+// the current step size. The dashboard describes this phase in its "Last" row and highlights it in
+// the state diagrams. It is the zero Phase if there is nothing to describe.
+func (n *Narrator) LastPhase(s *story.Story) story.Phase {
+	f := n.Frame
+	if n.SumsUp {
+		if mainEvent, ok := n.Following.MainEvent(f, n.Request); ok {
+			return mainEvent
+		}
+	}
+
+	// If the operator has just stepped through a phase about another topic, describe that one instead.
+	last, _ := s.Around(f)
+	cluster := &n.Following.Cluster
+	lastInCluster, _ := cluster.Around(f)
+	otherTopicIsNewer := s.Topic != "" && lastInCluster.First > last.Last && lastInCluster.First >= s.From
+	if otherTopicIsNewer && n.isSteppingLive() {
+		s = cluster
+		last = lastInCluster
+		last.Aside = true
+	}
+
+	// The step size doesn't matter while the controller runs and no view shows its steps.
+	if !n.ShowsSteps && !n.Pace.IsStill(f) {
+		return last
+	}
+
+	// Don't present the work of an observed controller's predecessor as its last step.
+	if n.isObservingLive() && s.IsOfEarlierTerm(&last) {
+		return story.Phase{}
+	}
+	return n.fitToStepSize(s, &last)
+}
+
+// fitToStepSize narrows or widens last, the latest phase of story s, to the last step of the current size.
+func (n *Narrator) fitToStepSize(s *story.Story, last *story.Phase) story.Phase {
+	switch n.StepSize {
+	case model.IOGrain:
+		return s.Single(lastRecord(n.Frame))
+	case model.EventGrain:
+		return n.transitionsOfLastEvent(s, last)
+	}
+
+	if s.Topic == "" && n.isStale(last) {
+		return story.Phase{}
+	}
+
+	if n.StepSize == model.TransitionGrain {
+		if record := s.LastMember(n.Frame, last); record != nil {
+			single := s.Single(record)
+			single.Aside = last.Aside
+			return single
+		}
+	}
+	return *last
+}
+
+// isSteppingLive reports whether the frame shows the present and the operator has paused the controller.
+func (n *Narrator) isSteppingLive() bool { return n.Frame.Past == nil && n.Pace.Held }
+
+// isObservingLive reports whether the frame shows the present state of a controller that kstate only observes.
+func (n *Narrator) isObservingLive() bool { return n.Frame.Past == nil && n.Frame.Mode.Beside() }
+
+// isStale reports whether the controller has moved on to other work since last, the cluster's latest phase, so that
+// it would be misleading to present that phase as the last step.
+func (n *Narrator) isStale(last *story.Phase) bool {
+	// If the latest pause was at the start of the phase or within it, the last key press executed the phase.
+	cluster := &n.Following.Cluster
+	pausedAfter := cluster.WasPaused(last.Last + 1)
+	if cluster.WasPaused(last.First) && !pausedAfter {
+		return false
+	}
+
+	if endedBeforeRequest(last, n.Request) {
+		return true
+	}
+
+	// The last key press may have begun another event, and stopped before that event's first phase.
+	return pausedAfter && n.isSteppingLive() && isInLaterEvent(n.Frame, last)
+}
+
+// endedBeforeRequest reports whether phase was over before request arrived. It returns false if request is nil or
+// of no particular kind.
+func endedBeforeRequest(phase *story.Phase, request *story.Request) bool {
+	if request == nil || request.Kind == story.OtherWork {
+		return false
+	}
+
+	endedAfterQueueing := request.Queued != 0 && phase.At > request.Queued
+	return phase.Last < request.First && !endedAfterQueueing
+}
+
+// isInLaterEvent reports whether the controller is in the middle of an event that began after phase. It returns
+// false if the phase is no longer in the history.
+func isInLaterEvent(f *model.Frame, phase *story.Phase) bool {
+	if !phase.Exists() || phase.Last < f.History.First {
+		return false
+	}
+
+	event, running := lastEvent(f)
+	return running && f.History.Record(phase.Last).EventSeq != event.Seq
+}
+
+// transitionsOfLastEvent merges the transitions that the last event has made in story s, up to and including those
+// of the phase last.
+func (n *Narrator) transitionsOfLastEvent(s *story.Story, last *story.Phase) story.Phase {
+	history := n.Frame.History
+	event, _ := lastEvent(n.Frame)
+	eventStart := story.Phase{First: lastEpisode(n.Frame, event).First}
+
+	var merged story.Phase
+	for _, phase := range s.Between(&eventStart, last) {
+		if phase.First >= history.First && history.Record(phase.First).EventSeq == event.Seq {
+			merged.Include(&phase)
+		}
+	}
+	return merged
+}
+
+// FailedReplicas returns the replicas and partitions whose transition has failed in the last step.
+func (n *Narrator) FailedReplicas() []model.Replica {
+	last := n.LastPhase(n.Following.Story())
+
+	// Kafka records a failed transition only after the write that caused it. If the last step was that write,
+	// the failures are part of the next step.
+	wasFailedWrite := last.Count == 0 && last.Failure != model.CodeOK
+	if wasFailedWrite {
+		return slices.Concat(n.NextStep().Moves.Refused, n.Retries("").Refused)
+	}
+	return last.Refused
+}
+
+// LastSentence describes what the last step did. It returns an empty span if there is nothing to report.
+func (n *Narrator) LastSentence() span {
+	switch n.StepSize {
+	case model.IOGrain:
+		record := lastRecord(n.Frame)
+		if record.Step == nil && record.Input == nil {
+			return span{}
+		}
+		return n.recordSentence(record, DidIt)
+	case model.EventGrain:
+		return lastEventSentence(n.Frame)
+	}
+
+	if last := n.LastPhase(n.Following.Story()); last.Exists() {
+		return styledPhaseSentence(&last, DidIt)
+	}
+	return n.lastSentenceWithoutPhase()
+}
+
+// lastSentenceWithoutPhase describes the controller's latest work when LastPhase has nothing to describe.
+func (n *Narrator) lastSentenceWithoutPhase() span {
+	f := n.Frame
+
+	// An election chooses its leaders before its phase begins with the write.
+	if election := n.Following.Election(f); election != nil && election.Stage(f) == story.Chosen {
+		text := "Read the state of " + ElectorateText(election, election.Count()) + " and looked for a leader"
+		return span{plain, words.Marked(text, election.Inferred)}
+	}
+
+	// An observer can't follow the steps of a change of leaders, such as a drain, so name the change as a whole.
+	changesLeaders := n.Request != nil && n.Request.What != ""
+	if changesLeaders && n.isObservingLive() {
+		episode := EpisodeAt(f, n.Request.First, nil)
+		return span{plain, words.Capitalized(EpisodeTitle(episode))}
+	}
+
+	if event, running := lastEvent(f); running {
+		return span{plain, "Handling event: " + EventTitle(lastEpisode(f, event))}
+	}
+
+	// An event that is over counts as a step only if the operator has paused at some point.
+	if n.Following.Cluster.WasPaused(0) {
+		return lastEventSentence(f)
+	}
+	return span{}
+}
+
+// lastEventSentence names the last event and says how far it has got. It returns an empty span if there is none.
+func lastEventSentence(f *model.Frame) span {
+	event, running := lastEvent(f)
+	if event.Event == nil {
+		return span{}
+	}
+
+	title := EventTitle(lastEpisode(f, event))
+	switch {
+	case !running:
+		return span{plain, "Finished event: " + title}
+	case IsEnd(f.At):
+		return span{plain, "Handled event: " + title}
+	default:
+		return span{plain, "Handling event: " + title}
+	}
+}
+
+// lastEvent returns the event that the controller is handling in frame f, or else the one that has just ended. It
+// returns the zero value if there is neither.
+func lastEvent(f *model.Frame) (event model.QueuedEvent, running bool) {
+	_, isAboutToBegin := f.At.(*model.Begin)
+	if f.Event != nil && !isAboutToBegin {
+		return *f.Event, true
+	}
+
+	// Inputs may have been recorded since the event ended, so search a little way back.
+	const maxRecordsSearched = 64
+	oldest := max(f.History.First, f.Moment()-maxRecordsSearched)
+	for i := f.Moment() - 1; i >= oldest; i-- {
+		if end, ok := f.History.Record(i).Step.(*model.End); ok {
+			return end.Event, false
+		}
+	}
+	return model.QueuedEvent{}, false
+}
+
+// lastEpisode returns the history's summary of event, which is the result of lastEvent. See EpisodeAt.
+func lastEpisode(f *model.Frame, event model.QueuedEvent) *model.Episode {
+	return EpisodeAt(f, f.Moment()-1, event.Event)
+}
+
+// lastRecord returns the last record before frame f that counts as a step, or an empty record if there is none.
+// Inputs count only if kstate is observing another controller.
+func lastRecord(f *model.Frame) *model.Record {
+	for i := f.Moment() - 1; i >= f.History.First; i-- {
+		if record := f.History.Record(i); record.Step != nil || f.Mode.Beside() {
+			return record
+		}
+	}
+	return &model.Record{}
+}
