@@ -9,63 +9,114 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file describes how a debugger step affects the world outside the controller, which is through its ZooKeeper
+// writes (ShownStep.Writes) and its broker requests (ShownStep.Sends). A step can also pass over ISR reports, the
+// events in which a leader reports a changed ISR. Their writes and requests aren't listed with the step's own.
+
 // Consequence describes what the next step will write to ZooKeeper and send to brokers. It returns
 // "" if there is nothing to add to NextSentence.
 func (n *Narrator) Consequence() string {
-	f := n.Frame
-	if story.MustDrop(f) {
+	if story.MustDrop(n.Frame) {
 		return "Nothing from the step is written or sent; kstate will pause again"
 	}
+
 	step := n.NextStep()
-	var p story.Phase
-	if step.Phases <= 1 {
-		p = n.NextPhase()
-	}
-	isComplete := !f.Mode.Beside() // not all that another controller does is seen
-	switch {
-	case step.Total == 0:
+	if step.Total == 0 {
 		return ""
-	case step.Unknown != "":
-		return "Unknown: " + step.Unknown
-	case step.Writes != nil && step.Sends != nil:
-		return step.writtenText(&p) + " and " + step.sentText()
-	case step.Writes != nil:
-		return step.writtenText(&p)
-	case step.Sends != nil && step.Moves.Count == 0 && isComplete && !step.ReportsWrite:
-		return "Sends " + step.requestKinds() + "; nothing is written"
-	case step.Sends != nil && step.ErasesOffsets:
-		return "Once brokers are notified, clients won't be able to read or write"
-	case step.Sends != nil:
-		return words.Capitalized(step.sentText())
-	case p.Election != nil && p.Election.Elected() == 0:
-		return noLeaderConsequence(p.Election)
-	case p.Election != nil && !p.Rest && p.Election.Stage(f) >= story.Written: // Kafka logs an election after its write
-		return "Already written to ZooKeeper"
-	case isComplete && p.Member.From.Partition == model.OnlinePartition && f.Cluster().IsQueued(p.Topic):
-		return "In-memory change only; no client impact yet"
-	case isComplete && step.Moves.Count > 0 && step.ReportsWrite:
-		return "In-memory change only, apart from the ISR reports"
-	case isComplete && step.Moves.Count > 0:
-		return "In-memory change only; nothing is written or sent"
 	}
-	return ""
+	if step.Unknown != "" {
+		return "Unknown: " + step.Unknown
+	}
+
+	// The next phase can make the description more specific, but only if the step has no other phases.
+	var onlyPhase story.Phase
+	if step.Phases <= 1 {
+		onlyPhase = n.NextPhase()
+	}
+
+	switch {
+	case step.Writes != nil && step.Sends != nil:
+		return step.writesText(&onlyPhase) + " and " + step.requestsText()
+	case step.Writes != nil:
+		return step.writesText(&onlyPhase)
+	case step.Sends != nil:
+		return n.requestsOnlyConsequence(step)
+	}
+	return n.inMemoryConsequence(step, &onlyPhase)
 }
 
-// writtenText says what the step writes. p is its only phase, or zero.
-func (s *ShownStep) writtenText(p *story.Phase) string {
-	refused := slices.IndexFunc(s.Writes, story.Write.IsRejected)
+// seesAllEffects reports whether a step's writes and requests are all known. They aren't if kstate only observes
+// another controller, in which case no sentence may claim that nothing is written or sent.
+func (n *Narrator) seesAllEffects() bool { return !n.Frame.Mode.Beside() }
+
+// requestsOnlyConsequence describes a step that sends requests but has no writes.
+func (n *Narrator) requestsOnlyConsequence(step *ShownStep) string {
+	doesNothingElse := n.seesAllEffects() && step.Moves.Count == 0 && !step.ReportsWrite
 	switch {
-	case refused >= 0:
-		return "Fails to write to ZooKeeper (" + s.Writes[refused].Failure.String() + ")"
-	case p.Kind.Deleted:
+	case doesNothingElse:
+		return "Sends " + step.requestNamesText() + "; nothing is written"
+	case step.ErasesOffsets:
+		return "Once brokers are notified, clients won't be able to read or write"
+	}
+	return words.Capitalized(step.requestsText())
+}
+
+// inMemoryConsequence describes a step that has neither writes nor requests, or returns "" if there is nothing to
+// say. onlyPhase is the step's only phase, or the zero Phase.
+func (n *Narrator) inMemoryConsequence(step *ShownStep, onlyPhase *story.Phase) string {
+	f := n.Frame
+	election := onlyPhase.Election
+	if election != nil && election.Elected() == 0 {
+		return noLeaderConsequence(election)
+	}
+
+	// Kafka logs an election only after its write.
+	if beginsElection(onlyPhase) && election.Stage(f) >= story.Written {
+		return "Already written to ZooKeeper"
+	}
+
+	if !n.seesAllEffects() {
+		return ""
+	}
+
+	// A deletion begins by taking the topic's partitions offline, but their leaders keep serving clients.
+	wasOnline := onlyPhase.Member.From.Partition == model.OnlinePartition
+	if wasOnline && f.Cluster().IsQueued(onlyPhase.Topic) {
+		return "In-memory change only; no client impact yet"
+	}
+
+	switch {
+	case step.Moves.Count == 0:
+		return ""
+	case step.ReportsWrite:
+		return "In-memory change only, apart from the ISR reports"
+	}
+	return "In-memory change only; nothing is written or sent"
+}
+
+// writesText describes the step's writes. onlyPhase is the step's only phase, or the zero Phase.
+func (s *ShownStep) writesText(onlyPhase *story.Phase) string {
+	if i := slices.IndexFunc(s.Writes, story.Write.IsRejected); i >= 0 {
+		return "Fails to write to ZooKeeper (" + s.Writes[i].Failure.String() + ")"
+	}
+	if onlyPhase.Kind.Deleted {
 		return "Completes the deletion"
-	case !p.Writes && s.Phases == 1 && p.Moves():
-		return "Writes " + s.WriteCount() + " for the next transitions"
-	case !p.Writes:
+	}
+
+	// If the phase doesn't account for the writes, just count them.
+	if !onlyPhase.Writes {
+		if s.Phases == 1 && onlyPhase.Moves() {
+			return "Writes " + s.WriteCount() + " for the next transitions"
+		}
 		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
-	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:
+	}
+
+	// Taking replicas offline can change leaders, ISRs or neither. Only a complete list of the writes shows which.
+	takesReplicasOffline := onlyPhase.Member.To.Replica == model.OfflineReplica
+	if !takesReplicasOffline || s.Unlisted > 0 {
 		return "Writes to ZooKeeper"
-	case s.offlineWritesCache == "":
+	}
+	if s.offlineWritesCache == "" {
 		s.offlineWritesCache = s.offlineWritesText()
 	}
 	return s.offlineWritesCache
@@ -74,72 +125,80 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 // WriteVerb returns a verb for the step's ZooKeeper writes, such as "writes " or "deleted ". It
 // ends in a space so that the result of WriteCount can be appended.
 func (s *ShownStep) WriteVerb() string {
-	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Op.Kind != model.OpDelete }) {
-		return s.Source.When.Of("wrote ", "writes ")
+	tense := s.Source.When
+	onlyDeletes := !slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Op.Kind != model.OpDelete })
+	if onlyDeletes {
+		return tense.Of("deleted ", "deletes ")
 	}
-	return s.Source.When.Of("deleted ", "deletes ")
+	return tense.Of("wrote ", "writes ")
 }
 
-// offlineWritesText says what the writes for offline replicas change. Kafka never removes an ISR's last member.
+// offlineWritesText says what the writes of a step that takes replicas offline change in their partitions' states.
+// It compares the old and new states because not every ISR shrinks: Kafka never removes an ISR's last member.
 func (s *ShownStep) offlineWritesText() string {
-	var leaders, shrunk int
-	for _, w := range s.Writes {
-		was, known, _ := model.DecodePartitionState(w.Op.Path, w.Before.Data)
-		is, _, _ := model.DecodePartitionState(w.Op.Path, w.Op.Data)
-		switch {
-		case !known:
+	var changedLeaders, shrunkISRs int
+	for _, write := range s.Writes {
+		before, known, _ := model.DecodePartitionState(write.Op.Path, write.Before.Data)
+		if !known {
 			return "Writes to ZooKeeper"
-		case was.Leader != is.Leader:
-			leaders++
 		}
-		if len(is.ISR) < len(was.ISR) {
-			shrunk++
+
+		after, _, _ := model.DecodePartitionState(write.Op.Path, write.Op.Data)
+		if after.Leader != before.Leader {
+			changedLeaders++
+		}
+		if len(after.ISR) < len(before.ISR) {
+			shrunkISRs++
 		}
 	}
+
 	switch {
-	case leaders > 0 && shrunk > 0:
+	case changedLeaders > 0 && shrunkISRs > 0:
 		return "Updates leader and ISR in ZooKeeper"
-	case leaders > 0:
+	case changedLeaders > 0:
 		return "Updates the leader in ZooKeeper"
-	case shrunk == 0:
+	case shrunkISRs == 0:
 		return "Bumps the leader epoch in ZooKeeper"
 	case len(s.Moves.Brokers) == 1:
-		return "Drops " + words.BrokersText(s.Moves.Brokers) + " from " + model.Plural(shrunk, "ISR") + " in ZooKeeper"
+		broker := words.BrokersText(s.Moves.Brokers)
+		return "Drops " + broker + " from " + model.Plural(shrunkISRs, "ISR") + " in ZooKeeper"
 	}
 	return "Updates the ISR in ZooKeeper"
 }
 
-// sentText says the gravest of what the step's requests ask for.
-func (s *ShownStep) sentText() string {
-	switch {
-	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Deletes }):
+// requestsText describes the most drastic of the step's requests, as in "stops replicas".
+func (s *ShownStep) requestsText() string {
+	if slices.ContainsFunc(s.Sends, func(sends story.Sends) bool { return sends.Deletes }) {
 		return "tells brokers to delete logs"
-	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Kind == model.StopReplicaKind }):
+	}
+	if slices.ContainsFunc(s.Sends, func(sends story.Sends) bool { return sends.Kind == model.StopReplicaKind }) {
 		return "stops replicas"
 	}
 	return s.notifiedBrokersText()
 }
 
-// notifiedBrokersText names the brokers that get a request in the step; empty if there are none.
+// notifiedBrokersText names the recipients of the step's requests, as in "notifies broker 1". It returns "" if
+// there are none.
 func (s *ShownStep) notifiedBrokersText() string {
-	var ids []int32
+	var brokers []int32
 	for i := range s.Sends {
-		ids = append(ids, s.Sends[i].Brokers...)
+		brokers = append(brokers, s.Sends[i].Brokers...)
 	}
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
-	if len(ids) == 0 {
+	if len(brokers) == 0 {
 		return ""
 	}
-	return "notifies " + words.BrokersText(ids)
+
+	slices.Sort(brokers)
+	return "notifies " + words.BrokersText(slices.Compact(brokers))
 }
 
-func (s *ShownStep) requestKinds() string {
+// requestNamesText lists the kinds of request that the step sends, as in "LeaderAndIsr and UpdateMetadata".
+func (s *ShownStep) requestNamesText() string {
 	var names []string
 	for i := range s.Sends {
 		names = append(names, RequestName(&s.Sends[i]).Text)
 	}
-	return model.FirstOf(names, len(names), " and ")
+	return strings.Join(names, " and ")
 }
 
 // RequestName returns the styled name of a request kind. For StopReplica it includes the delete
@@ -154,11 +213,14 @@ func RequestName(s *story.Sends) span {
 	return span{strong, s.Kind.String()}
 }
 
+// SendsNote returns the note to show with the list of the step's requests, which says why the list is incomplete
+// or that it is empty. It returns "" if no note is needed.
 func (s *ShownStep) SendsNote(f *model.Frame) string {
 	switch {
 	case s.Unknown != "":
 		return "The rest is unknown: " + s.Unknown
 	case s.Total == 0:
+		return "" // there is no step
 	case f.Mode.Beside():
 		return "Only StopReplica is inferred for another controller"
 	case s.Reports > 0:
@@ -169,41 +231,45 @@ func (s *ShownStep) SendsNote(f *model.Frame) string {
 	return ""
 }
 
-// WriteCount formats the number of znodes that the step writes, such as "3 znodes". If there are
-// too many znodes to track individually, it counts writes instead.
+// WriteCount formats the number of znodes that the step writes, such as "3 znodes", or "2 of 3 znodes" if ZooKeeper
+// rejects one. If there are too many znodes to track individually, it counts writes instead.
 func (s *ShownStep) WriteCount() string {
-	n := len(s.Writes)
+	total := len(s.Writes)
 	noun := "znode"
 	if s.Unlisted > 0 {
-		n = s.Unlisted
+		total = s.Unlisted
 		noun = "change"
 		for i := range s.Writes {
-			n += s.Writes[i].Times
+			total += s.Writes[i].Times
 		}
 	}
+
 	rejected := s.UnlistedRejected
-	for _, w := range s.Writes {
-		if w.IsRejected() {
+	for _, write := range s.Writes {
+		if write.IsRejected() {
 			rejected++
 		}
 	}
+
 	if rejected > 0 {
-		return itoa(n-rejected) + " of " + model.Plural(n, noun)
+		return itoa(total-rejected) + " of " + model.Plural(total, noun)
 	}
-	return model.Plural(n, noun)
+	return model.Plural(total, noun)
 }
 
 // DeletedZnodes returns a sentence that lists the znodes that the step deletes, or "" if there are
 // none. It omits partition znodes. The sentence begins with a space.
 func (s *ShownStep) DeletedZnodes() string {
 	var paths []string
-	for _, w := range s.Writes {
-		if w.Op.Kind == model.OpDelete && w.Failure == model.CodeOK && !story.IsBelowTopic(w.Op.Path) {
-			paths = append(paths, w.Op.Path)
+	for _, write := range s.Writes {
+		deleted := write.Op.Kind == model.OpDelete && write.Failure == model.CodeOK
+		if deleted && !story.IsBelowTopic(write.Op.Path) {
+			paths = append(paths, write.Op.Path)
 		}
 	}
 	if paths == nil {
 		return ""
 	}
+
 	return s.Source.When.Of(" The last step deleted ", " The next step will delete ") + strings.Join(paths, ", ")
 }

@@ -10,8 +10,10 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file says an election in sentences.
+// This file describes leader elections. A story.Election is one round, which may cover many partitions. Its Tally
+// counts them by outcome, and its Selected field holds the decision (story.Choice) for the one that matters most.
 
+// StrategyWords holds the name that the dashboard shows for each election strategy.
 var StrategyWords = [...]string{
 	model.OfflineStrategy:            "offline",
 	model.OfflineUncleanStrategy:     "unclean",
@@ -27,96 +29,120 @@ var StrategyWords = [...]string{
 // strategy. This is because either strategy can end up electing a clean or an unclean leader.
 func StrategyText(e *story.Election) string {
 	strategy := e.Strategy
-	switch unclean := e.Tally[model.ChangesUncleanly]; {
-	case strategy == 0:
+	if strategy == 0 {
 		return ""
-	case unclean > 0 && unclean == e.Elected():
+	}
+
+	elected := e.Elected()
+	allUnclean := elected > 0 && e.Tally[model.ChangesUncleanly] == elected
+	switch {
+	case allUnclean:
 		strategy = model.OfflineUncleanStrategy
-	case strategy == model.OfflineUncleanStrategy && e.Elected() > 0:
+	case strategy == model.OfflineUncleanStrategy && elected > 0:
 		strategy = model.OfflineStrategy
 	}
 	return " (strategy: " + StrategyWords[strategy] + ")"
 }
 
-// ElectorateText describes n partitions from election e, as in "3 partitions". If n is 1, it
+// ElectorateText describes count partitions from election e, as in "3 partitions". If count is 1, it
 // returns the partition's name instead. If only part of the election is known, it always returns a
-// count, as in "at least 1 partition".
-func ElectorateText(e *story.Election, n int) string {
+// number, as in "at least 1 partition".
+func ElectorateText(e *story.Election, count int) string {
 	switch {
 	case e.Partial:
-		return "at least " + model.Plural(n, "partition")
-	case n == 1:
+		return "at least " + model.Plural(count, "partition")
+	case count == 1:
 		return e.Selected.TopicPartition.String()
 	}
-	return model.Plural(n, "partition")
+	return model.Plural(count, "partition")
 }
 
-// electionSentence says what a whole election does, without a full stop.
-func electionSentence(e *story.Election, when Tense) string {
-	verb, elected, written := when.Of("Elected", "Elect"), e.Elected(), e.Elected()
-	if when == DidIt {
-		written -= e.Unwritten
-	}
-	var text string
-	switch {
-	case elected == 0:
+// electionSentence says what a whole election does, without a full stop. An example is "Elected leaders for
+// 3 partitions (strategy: offline), 1 uncleanly".
+func electionSentence(e *story.Election, tense Tense) string {
+	elected := e.Elected()
+	if elected == 0 {
 		return "No eligible leader for " + ElectorateText(e, e.Count()) + StrategyText(e)
-	case written == 0 && e.Conflicts == elected:
-		return "Could not write " + leadersText(e) + ": the state has changed since it was read"
-	case written == 0:
-		return "Could not write " + leadersText(e) + ": ZooKeeper returned " + e.FirstFailure().String()
-	case e.Count() == 1 && !e.Partial:
-		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + ElectorateText(e, 1)
-	case written == 1:
-		text = verb + " a leader for 1 partition"
-	default:
-		text = verb + " leaders for " + ElectorateText(e, written)
 	}
-	if e.Tally[model.CannotChange] == 0 && written == elected { // otherwise 80 columns are too few for both
+
+	// A leader counts only once it is in ZooKeeper. For an upcoming election, assume that all writes succeed.
+	unwritten := 0
+	if tense == DidIt {
+		unwritten = e.Unwritten
+	}
+	written := elected - unwritten
+	if written == 0 {
+		return unwrittenElectionSentence(e)
+	}
+
+	text := tense.Of("Elected ", "Elect ") + newLeadersText(e, written)
+
+	// 80 columns are too few for both the strategy and a clause about failures.
+	withoutCandidate := e.Tally[model.CannotChange]
+	if withoutCandidate == 0 && unwritten == 0 {
 		text += StrategyText(e)
 	}
 	if e.Retry {
 		text += " on retry"
 	}
-	if n := e.Tally[model.ChangesUncleanly]; n > 0 && n < elected {
-		text += ", " + itoa(n) + " uncleanly"
+	if unclean := e.Tally[model.ChangesUncleanly]; unclean > 0 && unclean < elected {
+		text += ", " + itoa(unclean) + " uncleanly"
 	}
-	if n := e.Tally[model.CannotChange]; n > 0 {
-		text += "; no eligible leader for " + itoa(n) + " more"
+
+	if withoutCandidate > 0 {
+		text += "; no eligible leader for " + itoa(withoutCandidate) + " more"
 	}
-	if written < elected {
-		text += "; " + itoa(elected-written) + " not written: " + e.FirstFailure().String()
+	if unwritten > 0 {
+		text += "; " + itoa(unwritten) + " not written: " + e.FirstFailure().String()
 	}
 	return text
 }
 
-func leadersText(e *story.Election) string {
-	if e.Count() == 1 {
-		return "the leader of " + ElectorateText(e, 1)
+// newLeadersText describes count leaders that e has elected, as in "broker 1 for orders-0".
+func newLeadersText(e *story.Election, count int) string {
+	switch {
+	case e.Count() == 1 && !e.Partial:
+		return "broker " + itoa(e.Selected.Verdict.Leader) + " for " + ElectorateText(e, 1)
+	case count == 1:
+		return "a leader for 1 partition"
 	}
-	return model.Plural(e.Elected(), "leader")
+	return "leaders for " + ElectorateText(e, count)
 }
 
-// electionDetail follows the sentence of a single election, if there is room.
+// unwrittenElectionSentence describes an election that chose leaders, but couldn't write any of them to ZooKeeper.
+func unwrittenElectionSentence(e *story.Election) string {
+	leaders := model.Plural(e.Elected(), "leader")
+	if e.Count() == 1 {
+		leaders = "the leader of " + ElectorateText(e, 1)
+	}
+
+	if e.Conflicts == e.Elected() {
+		return "Could not write " + leaders + ": the state has changed since it was read"
+	}
+	return "Could not write " + leaders + ": ZooKeeper returned " + e.FirstFailure().String()
+}
+
+// electionDetail returns an ending for electionSentence that gives the new leader epoch and ISR. It returns "" if
+// the election covers several partitions or elects nobody.
 func electionDetail(e *story.Election) string {
-	v := &e.Selected.Verdict
-	if e.Count() > 1 || v.New == nil {
+	newState := e.Selected.Verdict.New
+	if e.Count() > 1 || newState == nil {
 		return ""
 	}
-	return ": " + leaderEpochText(v.New) + ", ISR " + model.IDsOrNone(v.New.ISR)
+	return ": " + leaderEpochText(newState) + ", ISR " + model.IDsOrNone(newState.ISR)
 }
 
-// leaderEpochText is the change of the leader epoch, which each election raises by one.
-func leaderEpochText(written *model.LeaderAndIsr) string {
-	return fmt.Sprintf("leader epoch %d → %d", written.LeaderEpoch-1, written.LeaderEpoch)
+// leaderEpochText describes the change of the leader epoch, which each election raises by one.
+func leaderEpochText(newState *model.LeaderAndIsr) string {
+	return fmt.Sprintf("leader epoch %d → %d", newState.LeaderEpoch-1, newState.LeaderEpoch)
 }
 
-// restOfElectionSentence says the transitions that follow the write.
+// restOfElectionSentence describes the transitions that remain after an election's write.
 func restOfElectionSentence(e *story.Election) string {
 	return "Finish the election for " + ElectorateText(e, e.Count())
 }
 
-// noLeaderConsequence says what it means that an election has found nobody.
+// noLeaderConsequence describes the consequence of an election that has found no eligible leader.
 func noLeaderConsequence(e *story.Election) string {
 	switch {
 	case e.Strategy == model.OfflineStrategy || e.Strategy == model.OfflineUncleanStrategy:
@@ -127,70 +153,97 @@ func noLeaderConsequence(e *story.Election) string {
 	return "Nothing is written and the leader is unchanged"
 }
 
-// uncleanElectionWarning says which records an unclean election gives up. told names the brokers that hear of it, or is empty.
-func uncleanElectionWarning(f *model.Frame, e *story.Election, told string) string {
+// uncleanElectionWarning says which records the unclean election e can lose. The last argument is a clause such as
+// "notifies broker 1", or "". It is appended unless there is an estimate of the loss to show instead.
+func uncleanElectionWarning(f *model.Frame, e *story.Election, notifies string) string {
 	text := "Records can be lost"
 	if e.Count() > 1 {
 		text += " in " + model.Plural(e.Tally[model.ChangesUncleanly], "partition")
-	} else if loss := previewedLoss(f, e.Selected); loss != "" {
-		return words.Capitalized(loss)
+	} else if estimate := estimatedLoss(f, e.Selected); estimate != "" {
+		return words.Capitalized(estimate)
 	}
-	if told != "" {
-		text += "; " + told
+
+	if notifies != "" {
+		text += "; " + notifies
 	}
 	return text
 }
 
-// previewedLoss is what the plan or the preview of an unclean election knew of its loss; empty if they knew nothing.
-func previewedLoss(f *model.Frame, c story.Choice) string {
-	if o := facts.OutcomeOf(f, f.Plan); o != nil && !o.Done && f.Plan.Leaders != nil {
-		changes := f.Plan.Leaders.Changes
-		i, found := slices.BinarySearchFunc(changes, c.TopicPartition, func(x model.LeaderChange, tp model.TopicPartition) int { return x.Compare(tp) })
-		if found && changes[i].Leader == c.Verdict.Leader && changes[i].Loss != "" {
-			return changes[i].Loss
-		}
+// estimatedLoss returns kstate's earlier estimate of the records that choice loses, or "" if there is none. It
+// prefers the plan that the operator confirmed to the preview of the election.
+func estimatedLoss(f *model.Frame, choice story.Choice) string {
+	if loss := lossInPlan(f, choice); loss != "" {
+		return loss
 	}
-	if p := f.Preview; p != nil {
-		i, found := slices.BinarySearchFunc(p.Results, c.TopicPartition, func(x model.PreviewResult, tp model.TopicPartition) int { return x.Compare(tp) })
-		if found && sameElection(&p.Results[i].Verdict, &c.Verdict) {
-			return p.Logs[c.TopicPartition].Loss
-		}
-	}
-	return ""
+	return lossInPreview(f.Preview, choice)
 }
 
+// lossInPlan returns the loss that the running plan expects from choice, or "" if no such plan elects that leader.
+func lossInPlan(f *model.Frame, choice story.Choice) string {
+	progress := facts.OutcomeOf(f, f.Plan)
+	if progress == nil || progress.Done || f.Plan.Leaders == nil {
+		return ""
+	}
+
+	changes := f.Plan.Leaders.Changes
+	i, found := slices.BinarySearchFunc(changes, choice.TopicPartition, model.LeaderChange.Compare)
+	if !found || changes[i].Leader != choice.Verdict.Leader {
+		return ""
+	}
+	return changes[i].Loss
+}
+
+// lossInPreview returns the loss that preview expects from choice, or "" if it is nil or predicts another result.
+func lossInPreview(preview *model.ElectionPreview, choice story.Choice) string {
+	if preview == nil {
+		return ""
+	}
+
+	i, found := slices.BinarySearchFunc(preview.Results, choice.TopicPartition, model.PreviewResult.Compare)
+	if !found || !sameElection(&preview.Results[i].Verdict, &choice.Verdict) {
+		return ""
+	}
+	return preview.Logs[choice.TopicPartition].Loss
+}
+
+// sameElection reports whether both verdicts elect the same leader in the same leader epoch.
 func sameElection(a, b *model.Verdict) bool {
-	return a.New != nil && b.New != nil && a.Leader == b.Leader && a.New.LeaderEpoch == b.New.LeaderEpoch
+	if a.New == nil || b.New == nil {
+		return false
+	}
+	return a.Leader == b.Leader && a.New.LeaderEpoch == b.New.LeaderEpoch
 }
 
 // ChangeText describes the leader, ISR and leader epoch that an election writes for one partition,
 // or explains why it writes nothing.
-func ChangeText(c story.Choice) string {
-	written := c.Verdict.New
-	if written == nil {
+func ChangeText(choice story.Choice) string {
+	newState := choice.Verdict.New
+	if newState == nil {
 		return "no eligible leader, so nothing is written"
 	}
-	isr := model.IDsOrNone(written.ISR)
-	if c.Was != nil {
-		isr = fromTo(model.IDsOrNone(c.Was.ISR), isr)
+
+	isr := model.IDsOrNone(newState.ISR)
+	if choice.Was != nil {
+		isr = beforeAndAfter(model.IDsOrNone(choice.Was.ISR), isr)
 	}
-	return LeaderChange(c) + ", ISR " + isr + ", " + leaderEpochText(written)
+	return LeaderChange(choice) + ", ISR " + isr + ", " + leaderEpochText(newState)
 }
 
 // LeaderChange formats a choice as "leader 3 → 1". It returns "" if no leader was elected.
-func LeaderChange(c story.Choice) string {
+func LeaderChange(choice story.Choice) string {
 	switch {
-	case c.Verdict.New == nil:
+	case choice.Verdict.New == nil:
 		return ""
-	case c.Was == nil:
-		return "leader " + itoa(c.Verdict.Leader)
+	case choice.Was == nil:
+		return "leader " + itoa(choice.Verdict.Leader)
 	}
-	return "leader " + fromTo(model.LeaderName(c.Was.Leader), itoa(c.Verdict.Leader))
+	return "leader " + beforeAndAfter(model.LeaderName(choice.Was.Leader), itoa(choice.Verdict.Leader))
 }
 
-func fromTo(was, is string) string {
-	if was == is {
-		return is
+// beforeAndAfter joins two values with an arrow, or returns just one if they are equal.
+func beforeAndAfter(before, after string) string {
+	if before == after {
+		return after
 	}
-	return was + " → " + is
+	return before + " → " + after
 }

@@ -9,13 +9,16 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// This file has the warnings of a loss. They must not wait for the forecast, which may be late or fail, so they also
-// judge the held step by itself. A forecast only adds to them.
+// This file warns the operator before a step that loses data. The best evidence is the forecast, a simulation of
+// everything that the step key will execute. But the forecast may be late or fail, and a warning must not wait for
+// it. So these functions also examine the pending step (model.Frame.At), which is the controller's very next action.
+// A forecast can add a warning, but can't take one away.
 
-// NoReturn marks the step after which records are gone.
+// NoReturn is the badge for a step after which records are gone.
 const NoReturn = " NO WAY BACK "
 
-// TransactionRisk is what a rescue cannot undo once the brokers have forgotten a topic, besides its offsets.
+// TransactionRisk warns that abandoning a topic's deletion can't undo everything once the brokers have dropped the
+// topic from their metadata. The risk comes on top of losing the topic's committed offsets.
 const TransactionRisk = "Transactions may wrongly commit or abort even if you abandon later."
 
 // RisksTransactions reports whether the next step could cause transactions to commit or abort
@@ -29,107 +32,161 @@ func (n *Narrator) RisksTransactions() bool {
 // Loss returns a warning if Kafka records could be lost by taking one more step of the current
 // size. Otherwise it returns "". The warning's first clause can be shown on its own.
 func (n *Narrator) Loss() string {
+	// An outdated step is discarded rather than executed.
 	if story.MustDrop(n.Frame) {
 		return ""
 	}
+
 	step := n.NextStep()
-	if step.DeletesTopic || n.destroysData() {
+	if step.DeletesTopic || n.pendingStepDeletesLogs() {
 		return "All records will be lost: brokers will delete the logs"
 	}
-	if p := n.NextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
-		return uncleanElectionWarning(n.Frame, p.Election, step.notifiedBrokersText())
+
+	// If an unclean election comes first, its decisions are known and the warning can be specific.
+	phase := n.NextPhase()
+	if beginsElection(&phase) && phase.Election.Tally[model.ChangesUncleanly] > 0 {
+		return uncleanElectionWarning(n.Frame, phase.Election, step.notifiedBrokersText())
 	}
-	if step.ElectsUncleanly || (n.StepSize == model.EventGrain && beginsUncleanElection(n.Frame.At)) {
+
+	runsWholeUncleanElection := n.StepSize == model.EventGrain && beginsUncleanElection(n.Frame.At)
+	if step.ElectsUncleanly || runsWholeUncleanElection {
 		return "Records missing from the new leaders will be lost"
 	}
 	return ""
 }
 
-func beginsUncleanElection(s model.Step) bool {
-	begin, ok := s.(*model.Begin)
+// beginsUncleanElection reports whether step begins the event for a requested unclean election.
+func beginsUncleanElection(step model.Step) bool {
+	begin, ok := step.(*model.Begin)
 	if !ok {
 		return false
 	}
-	switch e := begin.Event.Event.(type) {
+
+	switch event := begin.Event.Event.(type) {
 	case *model.OperatorElection:
-		return e.Strategy == model.OfflineUncleanStrategy
+		return event.Strategy == model.OfflineUncleanStrategy
 	case *model.ReplicaLeaderElection:
-		return e.Request != nil && e.Request.Type == model.UncleanElection
+		return event.Request != nil && event.Request.Type == model.UncleanElection
 	}
 	return false
 }
 
-// destroysData reports whether the held step alone shows that the next key can make a broker delete a log of a topic
-// that is being deleted.
-func (n *Narrator) destroysData() bool {
+// pendingStepDeletesLogs reports, without using the forecast, whether the step key can make a broker delete a log
+// of a topic that is being deleted.
+func (n *Narrator) pendingStepDeletesLogs() bool {
 	f := n.Frame
-	if f.ErasesLogs && n.StepSize != model.IOGrain {
+
+	// At the smallest step size, the key executes the pending step and nothing else.
+	if n.StepSize == model.IOGrain {
+		return sendsLogDeletion(f)
+	}
+
+	// A larger step can also reach the request from an earlier point in the same phase or event.
+	switch {
+	case f.ErasesLogs:
+		return true
+	case f.At == nil || IsEnd(f.At):
+		return false
+	case sendsLogDeletion(f) || startsLogDeletion(f) || hasUnsentLogDeletions(f):
 		return true
 	}
-	v := f.Cluster()
-	switch at := f.At.(type) {
-	case nil, *model.End:
-		return false
-	case *model.Send:
-		stop, ok := at.Request.(*model.StopReplicaRequest)
-		if ok && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete && v.IsQueued(e.Topic) }) {
-			return true
-		}
-	case *model.MoveReplica:
-		if at.To == model.ReplicaDeletionStarted && v.IsQueued(at.Topic) {
-			return n.StepSize != model.IOGrain
-		}
-	}
-	if n.StepSize == model.IOGrain {
-		return false
-	}
-	last := f.Edges.LastReplica
-	unsent := f.Open != nil && mayEndDeletionBatch(f.At) && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
-	return unsent || (n.StepSize == model.EventGrain && eventDeletes(f))
+	return n.StepSize == model.EventGrain && eventDeletesTopic(f)
 }
 
-// mayEndDeletionBatch is false for a step that the batch which starts deletions never has. The last transition is
-// then that of an earlier batch, whose requests have been sent.
-func mayEndDeletionBatch(s model.Step) bool {
-	switch s := s.(type) {
+// sendsLogDeletion reports whether the pending step sends a StopReplica request that deletes a log of a topic in
+// the deletion queue. Other topics don't count, because a reassignment deletes its old replicas in the same way.
+func sendsLogDeletion(f *model.Frame) bool {
+	send, ok := f.At.(*model.Send)
+	if !ok {
+		return false
+	}
+	request, ok := send.Request.(*model.StopReplicaRequest)
+	if !ok {
+		return false
+	}
+
+	cluster := f.Cluster()
+	return slices.ContainsFunc(request.Entries, func(entry model.StopReplicaEntry) bool {
+		return entry.Delete && cluster.IsQueued(entry.Topic)
+	})
+}
+
+// startsLogDeletion reports whether the pending step starts deleting a replica of a topic in the deletion queue.
+func startsLogDeletion(f *model.Frame) bool {
+	move, ok := f.At.(*model.MoveReplica)
+	return ok && move.To == model.ReplicaDeletionStarted && f.Cluster().IsQueued(move.Topic)
+}
+
+// hasUnsentLogDeletions reports whether the controller may still be holding a batch of requests that delete the
+// logs of a topic in the deletion queue.
+func hasUnsentLogDeletions(f *model.Frame) bool {
+	lastMove := f.Edges.LastReplica
+	if lastMove == nil || lastMove.To != model.ReplicaDeletionStarted {
+		return false
+	}
+
+	// If the pending step can't be part of the batch with that transition, the batch has already been sent.
+	batchIsOpen := f.Open != nil && fitsDeletionBatch(f.At)
+	return batchIsOpen && f.Cluster().IsQueued(lastMove.Subject.Topic)
+}
+
+// fitsDeletionBatch reports whether step can occur in the batch that moves replicas to ReplicaDeletionStarted.
+func fitsDeletionBatch(step model.Step) bool {
+	switch step := step.(type) {
 	case *model.Call, *model.Elect, *model.MovePartition:
 		return false
 	case *model.MoveReplica:
-		return s.To == model.ReplicaDeletionStarted
+		return step.To == model.ReplicaDeletionStarted
 	case *model.Send:
-		return s.Request.Kind() == model.StopReplicaKind
+		return step.Request.Kind() == model.StopReplicaKind
 	}
 	return true
 }
 
-// eventDeletes tells whether the rest of an event carries out a deletion that was just requested.
-func eventDeletes(f *model.Frame) bool {
+// eventDeletesTopic reports whether finishing the current event, or the one that is about to begin, carries out a
+// newly requested topic deletion.
+func eventDeletesTopic(f *model.Frame) bool {
 	event := f.Event
 	if begin, ok := f.At.(*model.Begin); ok {
 		event = &begin.Event
 	}
-	if event == nil || facts.DeletionOff(f) || f.Mode == model.ControlMode { // there, every step stops before it erases
+	if event == nil || facts.DeletionOff(f) {
 		return false
 	}
-	_, deletion := event.Event.(*model.TopicDeletion)
-	// The event also follows the end of a deletion, when there is no request left.
-	tree, known := f.Znodes.(interface{ HasChildren(path string) bool })
-	return deletion && known && tree.HasChildren(model.DeleteTopicsPath)
+	if _, isDeletion := event.Event.(*model.TopicDeletion); !isDeletion {
+		return false
+	}
+
+	// When kstate controls a real cluster, a step of any size stops before it erases anything.
+	if f.Mode == model.ControlMode {
+		return false
+	}
+
+	// The event also fires at the end of a deletion, so check that a request is left.
+	tree, ok := f.Znodes.(interface{ HasChildren(path string) bool })
+	return ok && tree.HasChildren(model.DeleteTopicsPath)
 }
 
-// erasesOffsets reports whether the held step is a part of the phase that tells the brokers to forget a topic.
+// erasesOffsets reports whether the pending step is part of the phase that tells the brokers to drop a topic from
+// their metadata. The group coordinators then erase the topic's committed offsets.
 // Kafka: KafkaApis.handleUpdateMetadataRequest, GroupCoordinator.onPartitionsDeleted.
 func erasesOffsets(f *model.Frame) bool {
+	// On real brokers, the frame itself says what the phase erases.
 	if f.Erases {
 		return !f.ErasesLogs
 	}
-	if t, moves := graph.TransitionOf(NextRecord(f).Step); moves && t.To.Partition == model.NonExistentPartition {
+
+	// The phase begins by removing the topic's partitions.
+	transition, ok := graph.TransitionOf(NextRecord(f).Step)
+	if ok && transition.To.Partition == model.NonExistentPartition {
 		return true
 	}
-	r := f.Request
-	if r == nil || len(r.Withdrawal.Deletions) == 0 || r.Lost != "" {
+
+	// It lasts until the brokers have been told, at which point the deletion request reports the loss.
+	request := f.Request
+	if request == nil || len(request.Withdrawal.Deletions) == 0 || request.Lost != "" {
 		return false
 	}
-	t := f.Cluster().Topic(r.Withdrawal.Deletions[0])
-	return t != nil && t.PartitionCounts[model.NonExistentPartition] > 0
+	topic := f.Cluster().Topic(request.Withdrawal.Deletions[0])
+	return topic != nil && topic.PartitionCounts[model.NonExistentPartition] > 0
 }
