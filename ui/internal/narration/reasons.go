@@ -7,25 +7,30 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// This file holds the reasons for which Kafka's controller takes each of its steps.
+// This file holds the texts that explain why Kafka's controller takes each of its steps.
+//
+// The same action has different reasons in different places. For example, a replica goes offline both when its
+// broker fails and when its topic is deleted. So a reason is looked up by the action and by a method in the step's
+// origin, which is the call stack that Kafka's controller would have at that step.
 
-// An action is what a step does, as far as that decides its reason. The steps of a state machine are told apart by
-// their target state, and all others by their effect.
+// An action classifies a step for looking up its reason. At most one of the fields is set.
 type action struct {
-	to     graph.State
-	effect effectKind
+	targetState graph.State // for a step of the partition or replica state machine
+	effect      effectKind  // for any other step
 }
 
+// An effectKind says what a step outside the state machines does.
 type effectKind uint8
 
 const (
-	noEffect effectKind = iota
-	writeEffect
-	sendEffect
-	replyEffect
-	queueEffect // a topic enters or leaves the deletion queue
+	noEffect    effectKind = iota
+	writeEffect            // it calls ZooKeeper
+	sendEffect             // it sends a request to a broker
+	replyEffect            // it responds to a request
+	queueEffect            // a topic enters or leaves the deletion queue
 )
 
+// These variables and the two functions below are shorthands for the keys of the reasons table.
 var (
 	writing  = action{effect: writeEffect}
 	sending  = action{effect: sendEffect}
@@ -33,11 +38,11 @@ var (
 	queueing = action{effect: queueEffect}
 )
 
-func partitionsTo(s model.PartitionState) action { return action{to: graph.OfPartitions(s)} }
+func partitionsTo(s model.PartitionState) action { return action{targetState: graph.OfPartitions(s)} }
 
-func replicasTo(s model.ReplicaState) action { return action{to: graph.OfReplicas(s)} }
+func replicasTo(s model.ReplicaState) action { return action{targetState: graph.OfReplicas(s)} }
 
-// reasons holds the purpose of each action, by the method of Kafka's that orders it.
+// reasons holds the purpose of each action, by the Kafka method that causes it.
 var reasons = map[string]map[action]string{
 	// Deleting a topic.
 	"KafkaController.processTopicDeletion": {
@@ -93,7 +98,7 @@ var reasons = map[string]map[action]string{
 			"topic's znode has none.",
 	},
 	"KafkaController.processTopicChange": {
-		writing:  whyNotOnKstate,
+		writing:  replicaOnKstateReason,
 		queueing: "Somebody else removed the topic's znode, so the controller forgets the topic and its deletion.",
 	},
 	"KafkaController.processPartitionModifications": {
@@ -105,12 +110,12 @@ var reasons = map[string]map[action]string{
 			"never had a leader, and so has no ISR to elect one from.",
 		replicasTo(model.NewReplica): "The state machines track partitions and replicas separately. No broker can be told " +
 			"about these replicas yet, because there is no leader to follow.",
-		partitionsTo(model.OnlinePartition): whyFirstLeader,
+		partitionsTo(model.OnlinePartition): initialLeaderReason,
 		replicasTo(model.OnlineReplica): "The election has already told the live brokers to create these replicas, so this " +
 			"only completes the controller's bookkeeping.",
 	},
 	"ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions": {
-		partitionsTo(model.OnlinePartition): whyFirstLeader,
+		partitionsTo(model.OnlinePartition): initialLeaderReason,
 	},
 
 	// A broker or a log directory fails.
@@ -164,8 +169,8 @@ var reasons = map[string]map[action]string{
 			"stay assigned until the new ones have caught up.",
 	},
 	"KafkaController.updateLeaderEpochAndSendRequest": {
-		writing: whyEpochRises,
-		sending: whyEpochRises,
+		writing: epochBumpReason,
+		sending: epochBumpReason,
 	},
 	"KafkaController.onPartitionReassignment": {
 		replicasTo(model.NewReplica): "A new replica starts empty and follows the leader. The old replicas keep serving " +
@@ -237,7 +242,7 @@ var reasons = map[string]map[action]string{
 		writing: "A new controller reads every state anew and contacts every broker, which makes older notifications redundant.",
 	},
 	"KafkaController.onControllerFailover": {
-		writing: whyNotOnKstate,
+		writing: replicaOnKstateReason,
 		sending: "The brokers must know who is up before they are told to follow a leader. The request also shows them the " +
 			"new epoch, after which they reject the old controller.",
 		partitionsTo(model.OnlinePartition): "The last controller left a request for a preferred election unfinished.",
@@ -266,17 +271,19 @@ var reasons = map[string]map[action]string{
 	},
 }
 
+// Reasons that occur more than once in the table.
 const (
-	whyNotOnKstate = "A broker has assigned a replica to kstate, which holds no logs. It is replaced or dropped before the " +
-		"partition gets a leader."
-	whyFirstLeader = "A new partition has no records to lose, so its first live replica leads, and all live replicas start " +
-		"out in sync."
-	whyEpochRises = "A broker ignores a partition's new state unless the leader epoch is newer. So the epoch rises whenever " +
-		"the controller announces a reassignment's replicas, even though the leader stays."
+	replicaOnKstateReason = "A broker has assigned a replica to kstate, which holds no logs. " +
+		"It is replaced or dropped before the partition gets a leader."
+	initialLeaderReason = "A new partition has no records to lose, so its first live replica leads, " +
+		"and all live replicas start out in sync."
+	epochBumpReason = "A broker ignores a partition's new state unless the leader epoch is newer. " +
+		"So the epoch rises whenever the controller announces a reassignment's replicas, even though the leader stays."
 )
 
-// whyRefused is the reason for a step that only records a failed transition.
-const whyRefused = "A transition that fails is logged in state-change.log and leaves the old state in place. " +
+// failedTransitionReason is the reason for a step that only records a failed transition.
+const failedTransitionReason = "A transition that fails is logged in state-change.log " +
+	"and leaves the old state in place. " +
 	"Kafka goes on with the rest of the event, and tries again only if a later event calls for it."
 
 // strategyReasons explains the rule by which each strategy chooses a leader.
@@ -292,14 +299,14 @@ var strategyReasons = map[model.Strategy]string{
 		"shutting down, wins.",
 }
 
-// reasonAt returns the reason for an action, from the innermost call of origin that has one. It returns "" if none has.
+// reasonAt returns the reason for an action, from the innermost method in origin that has one, or "" if none has.
 func reasonAt(origin *model.Origin, a action) string {
 	if origin == nil {
 		return ""
 	}
 
-	for _, call := range *origin {
-		if reason := reasons[call][a]; reason != "" {
+	for _, method := range *origin {
+		if reason := reasons[method][a]; reason != "" {
 			return reason
 		}
 	}
@@ -308,11 +315,11 @@ func reasonAt(origin *model.Origin, a action) string {
 
 // actionOf returns what the step of r does. A write or request counts as part of the transitions that it serves.
 func actionOf(r *model.Record) action {
-	if t, moves := graph.TransitionOf(r.Step); moves {
-		return action{to: t.To}
+	if transition, ok := graph.TransitionOf(r.Step); ok {
+		return action{targetState: transition.To}
 	}
-	if to, found := targetIn(r.Origin); found {
-		return action{to: to}
+	if target, found := targetStateIn(r.Origin); found {
+		return action{targetState: target}
 	}
 
 	switch r.Step.(type) {
@@ -328,21 +335,23 @@ func actionOf(r *model.Record) action {
 	return action{}
 }
 
-// targetIn returns the target state of the innermost call of a state machine in origin, which may be nil.
-func targetIn(origin *model.Origin) (graph.State, bool) {
+// targetStateIn returns the target state of the innermost call of a state machine in origin, which may be nil.
+func targetStateIn(origin *model.Origin) (graph.State, bool) {
 	if origin == nil {
 		return graph.State{}, false
 	}
 
 	for _, call := range *origin {
-		_, name, isMachine := strings.Cut(strings.TrimSuffix(call, ")"), "(")
-		if !isMachine {
+		// Only a state machine's call has an argument, as in "handleStateChanges(OfflineReplica)".
+		_, stateName, isStateMachine := strings.Cut(strings.TrimSuffix(call, ")"), "(")
+		if !isStateMachine {
 			continue
 		}
-		if state, ok := model.PartitionGraph.Parse(name); ok && strings.HasSuffix(name, "Partition") {
+
+		if state, ok := model.PartitionGraph.Parse(stateName); ok && strings.HasSuffix(stateName, "Partition") {
 			return graph.OfPartitions(state), true
 		}
-		if state, ok := model.ReplicaGraph.Parse(name); ok {
+		if state, ok := model.ReplicaGraph.Parse(stateName); ok {
 			return graph.OfReplicas(state), true
 		}
 	}
@@ -350,8 +359,9 @@ func targetIn(origin *model.Origin) (graph.State, bool) {
 }
 
 // eventReason returns why the controller handles an event, for a step that has no effect of its own.
-func eventReason(e model.Event) string {
-	switch e.(type) {
+func eventReason(event model.Event) string {
+	switch event.(type) {
+	// Topics.
 	case *model.TopicDeletion:
 		return "Whoever deletes a topic only creates a znode in /admin/delete_topics, and the controller does the rest. " +
 			"Removing that znode sets off the watch again."
@@ -362,6 +372,8 @@ func eventReason(e model.Event) string {
 			"topic's znode is removed."
 	case *model.PartitionModifications:
 		return "The controller watches each topic's znode for added partitions. Its own writes set off that watch too."
+
+	// Brokers.
 	case *model.BrokerChange:
 		return "A broker is up as long as its ephemeral znode exists. The watch doesn't say what changed, so the controller " +
 			"compares /brokers/ids with its memory."
@@ -369,6 +381,8 @@ func eventReason(e model.Event) string {
 		return "A running broker can change its listeners, so the controller watches each registration."
 	case *model.ControlledShutdownEvent:
 		return "A broker that is stopped cleanly first asks the controller to take its partitions off it."
+
+	// Reassignments.
 	case *model.ZkPartitionReassignment:
 		return "The controller reads /admin/reassign_partitions and starts each move that it lists. It also queues this " +
 			"event after deleting that znode, to watch for the next plan."
@@ -378,6 +392,8 @@ func eventReason(e model.Event) string {
 		return "A reassignment has no timer. The controller looks at it again whenever the partition's state changes."
 	case *model.ListPartitionReassignmentsEvent:
 		return "The event thread owns the list of reassignments, so even a question about it waits in the queue."
+
+	// Elections.
 	case *model.ReplicaLeaderElection:
 		return "A requested election waits in the same queue as everything else. The controller also queues this event " +
 			"itself, to watch /admin/preferred_replica_election again."
@@ -387,6 +403,8 @@ func eventReason(e model.Event) string {
 	case *model.UncleanLeaderElectionEnable, *model.TopicUncleanLeaderElectionEnable:
 		return "Settings have changed and unclean election is enabled, so partitions that were waiting for an in-sync " +
 			"replica get another election."
+
+	// Responses, reports and requests from brokers and clients.
 	case *model.LeaderAndIsrResponseReceived:
 		return "A storage error in this answer is how the controller learns that a replica is on a failed log directory."
 	case *model.UpdateMetadataResponseReceived:
@@ -402,6 +420,8 @@ func eventReason(e model.Event) string {
 		return "A broker needs more producer ids, which the controller hands out so that none is used twice."
 	case *model.UpdateFeaturesEvent:
 		return "A feature level must suit every live broker, so the controller checks each change against their registrations."
+
+	// The controller's life cycle.
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect:
 		return "Every broker tries to become the controller when there is none. The winner inherits nothing from its " +
 			"predecessor, and reads everything from ZooKeeper."
@@ -415,6 +435,8 @@ func eventReason(e model.Event) string {
 	case *model.ShutdownEventThread:
 		return "The controller stops between two events, so that none is left half done. kstate first undoes what it " +
 			"wouldn't want its successor to find."
+
+	// The operator's commands, and kstate's own settings.
 	case *model.OperatorElection:
 		return "You asked for this election. Kafka runs most strategies only when an event calls for them, and kstate calls " +
 			"the same code directly."

@@ -1,7 +1,6 @@
 package narration
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,10 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file explains a debugger step for the Why view. A step can span many records, so the code first picks the
+// record that the step is mainly about. It then looks up that record's reason in reasons.go, by the call stack that
+// Kafka's controller would have at that point (model.Origin).
+
 // A Paragraph is a heading with the texts that explain it, each of which starts on a new row.
 type Paragraph struct {
 	Heading span
@@ -18,57 +21,74 @@ type Paragraph struct {
 }
 
 // Why explains the displayed step. If the last step failed, the first paragraph is about that failure. The result is
-// empty if there is no step.
+// empty if there is no step. The frame's pending step must not be outdated.
 func (n *Narrator) Why() []Paragraph {
-	var list []Paragraph
-	if failure, failed := n.lastStep().failure(); failed {
-		list = append(list, failure)
+	var paragraphs []Paragraph
+	if failure, failed := n.lastStep().explainFailure(); failed {
+		paragraphs = append(paragraphs, failure)
 	}
 
+	var (
+		label    string
+		sentence span
+		phase    story.Phase
+	)
 	step := n.Step()
-	label := "Last: "
-	sentence := n.LastSentence()
-	phase := n.LastPhase(n.Following.Story())
-	if step.Source.When == DoIt {
-		const anyWidth = 0 // the reason replaces the optional endings
+	if step.isNextStep() {
+		// The explanation replaces the sentence's optional endings, so leave no room for them.
+		const noRoom = 0
 		label = "Next: "
-		sentence = n.NextSentence(DoIt, anyWidth)
+		sentence = n.NextSentence(DoIt, noRoom)
 		phase = n.NextPhase()
+	} else {
+		label = "Last: "
+		sentence = n.LastSentence()
+		phase = n.LastPhase(n.Following.Story())
 	}
 	if sentence.Text == "" {
-		return list
+		return paragraphs
 	}
 
-	heading := span{strong, label + sentence.Text}
-	return append(list, Paragraph{heading, n.reasonsFor(step, &phase)})
+	return append(paragraphs, Paragraph{
+		Heading: span{strong, label + sentence.Text},
+		Texts:   n.explainStep(step, &phase),
+	})
 }
 
-// reasonsFor returns the sentences that explain a step, whose first phase is p.
-func (n *Narrator) reasonsFor(step *ShownStep, p *story.Phase) []string {
-	r := leadingRecord(step, p)
-	if r == nil {
-		return nonEmpty(eventReason(n.eventOf(step)))
+// explainStep returns the sentences that explain step, given its first phase.
+func (n *Narrator) explainStep(step *ShownStep, phase *story.Phase) []string {
+	event := n.eventOf(step)
+	record := mainRecord(step, phase)
+	if record == nil {
+		return nonEmpty(eventReason(event))
 	}
 
-	sentences := []string{reasonFor(r, n.eventOf(step))}
-	if p.Election != nil && !p.Rest {
-		return nonEmpty(append(sentences, electionReasons(p.Election)...)...)
+	sentences := []string{reasonFor(record, event)}
+	if beginsElection(phase) {
+		sentences = append(sentences, explainElection(phase.Election)...)
+		return nonEmpty(sentences...)
 	}
-	if t, moves := graph.TransitionOf(r.Step); moves && t.Refused && isLegal(t) {
+
+	// The state machine's rules don't help to explain why a legal transition failed.
+	transition, ok := graph.TransitionOf(record.Step)
+	if ok && transition.Refused && isLegal(transition) {
 		return sentences
 	}
-	return nonEmpty(append(sentences, previousStates(actionOf(r).to))...)
+
+	sentences = append(sentences, previousStatesText(actionOf(record).targetState))
+	return nonEmpty(sentences...)
 }
 
-// leadingRecord returns the record that a step's sentence is about, given its first phase. It returns nil if the step
-// only begins an event, reads or takes notes outside the state machines.
-func leadingRecord(step *ShownStep, p *story.Phase) *model.Record {
-	first := slices.IndexFunc(step.Records, story.InPhase)
-	if first == 0 || (first > 0 && p.Exists()) {
-		return step.Records[first]
+// mainRecord returns the record that a step's sentence is about, given its first phase. It returns nil if the step
+// only begins an event, reads znodes or does bookkeeping outside the state machines.
+func mainRecord(step *ShownStep, phase *story.Phase) *model.Record {
+	// Prefer the first record of a phase. If other records precede it, the sentence must be about a phase too.
+	i := slices.IndexFunc(step.Records, story.InPhase)
+	if i == 0 || (i > 0 && phase.Exists()) {
+		return step.Records[i]
 	}
 
-	if _, inMachine := targetIn(step.Origin); inMachine {
+	if _, inStateMachine := targetStateIn(step.Origin); inStateMachine {
 		return step.Records[0]
 	}
 	return nil
@@ -77,25 +97,26 @@ func leadingRecord(step *ShownStep, p *story.Phase) *model.Record {
 // reasonFor returns the reason for the step of r, which belongs to the given event. It returns "" if the record
 // doesn't show where in Kafka's code the step was taken.
 func reasonFor(r *model.Record, event model.Event) string {
-	if t, moves := graph.TransitionOf(r.Step); moves && t.Refused && t.NoLeader == "" {
-		return whyRefused
+	// An election that finds no leader is explained like any other election, but other failures share one reason.
+	transition, ok := graph.TransitionOf(r.Step)
+	if ok && transition.Refused && transition.NoLeader == "" {
+		return failedTransitionReason
 	}
 
 	reason := reasonAt(r.Origin, actionOf(r))
-	if reason == "" && hasNoMethod(event) {
+	if reason == "" && takesStepsDirectly(event) {
 		return eventReason(event)
 	}
 	return reason
 }
 
-// hasNoMethod reports whether an event orders its steps directly, so that no call in their origins gives their reason.
-func hasNoMethod(event model.Event) bool {
+// takesStepsDirectly reports whether event takes steps that no method in their call stacks accounts for, so that
+// the event itself is their reason.
+func takesStepsDirectly(event model.Event) bool {
 	switch event.(type) {
-	case *model.UncleanLeaderElectionEnable, *model.TopicUncleanLeaderElectionEnable:
-		return true
-	case *model.OperatorElection, *model.OperatorTakeover, *model.NewTerm, *model.ShutdownEventThread:
-		return true
-	case *model.ProtocolSettled, *model.SettingsChange:
+	case *model.UncleanLeaderElectionEnable, *model.TopicUncleanLeaderElectionEnable,
+		*model.OperatorElection, *model.OperatorTakeover, *model.NewTerm, *model.ShutdownEventThread,
+		*model.ProtocolSettled, *model.SettingsChange:
 		return true
 	}
 	return false
@@ -109,99 +130,103 @@ func (n *Narrator) eventOf(step *ShownStep) model.Event {
 		}
 	}
 
-	event, _ := lastEvent(n.Frame)
-	return event.Event
+	queued, _ := lastEvent(n.Frame)
+	return queued.Event
 }
 
-// previousStates names the states from which a transition to the given one is legal. It returns "" for the zero State.
-func previousStates(to graph.State) string {
+// previousStatesText names the states from which a transition to target is legal. It returns "" for the zero State.
+func previousStatesText(target graph.State) string {
 	machine := model.PartitionStateMachine
-	if to.Replica != model.NoReplicaState {
+	if target.Replica != model.NoReplicaState {
 		machine = model.ReplicaStateMachine
 	}
 
 	var names []string
 	transitions := graph.Of(machine)
-	for _, from := range transitions.Before(to) {
+	for _, from := range transitions.Before(target) {
 		names = append(names, from.String())
 	}
 
-	switch last := len(names) - 1; last {
-	case -1:
-		return ""
+	switch len(names) {
 	case 0:
-		return to.String() + " can only follow " + names[0] + "."
-	default:
-		return to.String() + " can follow " + strings.Join(names[:last], ", ") + " or " + names[last] + "."
+		return ""
+	case 1:
+		return target.String() + " can only follow " + names[0] + "."
 	}
+	last := len(names) - 1
+	return target.String() + " can follow " + strings.Join(names[:last], ", ") + " or " + names[last] + "."
 }
 
-// electionReasons returns the rule of an election, and how it decided for the partition that matters most.
-func electionReasons(e *story.Election) []string {
-	if e.Selected.Elect == nil {
+// explainElection returns the rule of e's strategy and, if it is known, how that rule decided the partition that
+// matters most.
+func explainElection(e *story.Election) []string {
+	decision := e.Selected.Elect
+	if decision == nil {
 		return []string{strategyReasons[e.Strategy]}
 	}
 
-	verdict := &e.Selected.Verdict
+	// A topic's config can make the ordinary offline strategy elect uncleanly too.
 	strategy := e.Strategy
-	if verdict.Unclean {
+	if decision.Verdict.Unclean {
 		strategy = model.OfflineUncleanStrategy
 	}
-	return []string{strategyReasons[strategy], decisionText(e.Selected.Elect)}
+	return []string{strategyReasons[strategy], decisionText(decision)}
 }
 
-// decisionText names the winner of an election and the replicas that were passed over. It returns "" if the candidates
-// are unknown.
-func decisionText(x *model.Elect) string {
-	verdict := &x.Verdict
-	var facts []string
+// decisionText says which replicas an election passed over and why, and names the winner if it is a clean one. It
+// returns "" if the candidates are unknown.
+func decisionText(decision *model.Elect) string {
+	verdict := &decision.Verdict
+
+	// The election considered the candidates in this order, so those after a clean winner played no part.
+	var clauses []string
 	for i := range verdict.Candidates {
-		c := &verdict.Candidates[i]
-		if c.Broker == verdict.Leader && !verdict.Unclean {
-			facts = append(facts, c.String())
+		candidate := &verdict.Candidates[i]
+		if candidate.Broker == verdict.Leader && !verdict.Unclean {
+			clauses = append(clauses, candidate.String())
 			break
 		}
-		if obstacle := c.Obstacle(); obstacle != "" {
-			facts = append(facts, obstacle)
+		if obstacle := candidate.Obstacle(); obstacle != "" {
+			clauses = append(clauses, obstacle)
 		}
 	}
 
-	if facts == nil {
+	if clauses == nil {
 		return ""
 	}
-	return words.Sentence("for " + x.TopicPartition.String() + ", " + strings.Join(facts, "; "))
+	return words.Sentence("for " + decision.TopicPartition.String() + ", " + strings.Join(clauses, "; "))
 }
 
-// failure describes the step's first rejected write or, if there is none, its first failed transition.
-func (s *ShownStep) failure() (p Paragraph, failed bool) {
+// explainFailure describes the step's first rejected write or, if there is none, its first failed transition.
+func (s *ShownStep) explainFailure() (explanation Paragraph, failed bool) {
 	const label = "Last step failed: "
 
 	if i := slices.IndexFunc(s.Writes, story.Write.IsRejected); i >= 0 {
-		w := s.Writes[i]
-		heading := label + "ZooKeeper rejected the write to " + w.Op.Path + " (" + w.Failure.String() + ")"
-		cause := usualCauses[w.Failure]
-		if w.Fenced {
+		write := s.Writes[i]
+		heading := label + "ZooKeeper rejected the write to " + write.Op.Path + " (" + write.Failure.String() + ")"
+		cause := usualCauses[write.Failure]
+		if write.Fenced {
 			cause = "/controller_epoch has changed, so another controller has been elected since this one."
 		}
-		return Paragraph{span{bad, heading}, nonEmpty(cause)}, true
+		return Paragraph{Heading: span{bad, heading}, Texts: nonEmpty(cause)}, true
 	}
 
-	for _, r := range s.Records {
-		t, moves := graph.TransitionOf(r.Step)
-		if !moves || !t.Refused {
+	for _, record := range s.Records {
+		transition, ok := graph.TransitionOf(record.Step)
+		if !ok || !transition.Refused {
 			continue
 		}
 
-		heading := label + graph.MemberName(t.Subject) + " did not reach " + t.To.String()
-		if t.Reason != "" {
-			heading += ": " + cmp.Or(t.NoLeader, rootCause(t.Reason))
+		heading := label + graph.MemberName(transition.Subject) + " did not reach " + transition.To.String()
+		if transition.Reason != "" {
+			heading += ": " + shortFailureReason(transition)
 		}
-		return Paragraph{span{bad, heading}, nonEmpty(causeOfRefusal(t))}, true
+		return Paragraph{Heading: span{bad, heading}, Texts: nonEmpty(usualCauseOf(transition))}, true
 	}
-	return p, false
+	return Paragraph{}, false
 }
 
-// usualCauses holds what most often makes ZooKeeper answer a write with each error.
+// usualCauses holds the most common cause of each error that ZooKeeper can return for a write.
 var usualCauses = map[model.Code]string{
 	model.CodeNoAuth:     "The znode's ACL does not let the controller write it.",
 	model.CodeAuthFailed: "ZooKeeper did not accept the controller's login.",
@@ -218,27 +243,31 @@ var usualCauses = map[model.Code]string{
 	model.CodeThrottledOp:    "The ZooKeeper server is overloaded.",
 }
 
-// causeOfRefusal returns the usual cause of a failed transition, or "" if its reason says all that is known.
-func causeOfRefusal(t graph.Transition) string {
-	if t.NoLeader != "" {
+// usualCauseOf returns the usual cause of a failed transition, or "" if its Reason says all that is known.
+func usualCauseOf(failed graph.Transition) string {
+	if failed.NoLeader != "" {
 		return "No replica met the strategy's conditions, so the partition stays as it was."
 	}
-	if !isLegal(t) {
-		return previousStates(t.To)
+	if !isLegal(failed) {
+		return previousStatesText(failed.To)
 	}
 
+	// The transition has only the text of its error. If ZooKeeper rejected a write, that text ends in the code.
 	for code, cause := range usualCauses {
-		if strings.HasSuffix(t.Reason, code.String()) {
+		if strings.HasSuffix(failed.Reason, code.String()) {
 			return cause
 		}
 	}
 	return ""
 }
 
+// isLegal reports whether Kafka's partition or replica state machine allows t.
 func isLegal(t graph.Transition) bool {
-	return model.PartitionGraph.Allows(t.From.Partition, t.To.Partition) || model.ReplicaGraph.Allows(t.From.Replica, t.To.Replica)
+	return model.PartitionGraph.Allows(t.From.Partition, t.To.Partition) ||
+		model.ReplicaGraph.Allows(t.From.Replica, t.To.Replica)
 }
 
+// nonEmpty removes the empty strings from sentences, in place, and returns the rest.
 func nonEmpty(sentences ...string) []string {
 	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
 }
