@@ -79,14 +79,20 @@ func electionSentence(e *story.Election, tense Tense) string {
 
 	// 80 columns are too few for both the strategy and a clause about failures.
 	withoutCandidate := e.Tally[model.CannotChange]
-	if withoutCandidate == 0 && unwritten == 0 {
+	namesStrategy := withoutCandidate == 0 && unwritten == 0
+	if namesStrategy {
 		text += StrategyText(e)
 	}
 	if e.Retry {
 		text += " on retry"
 	}
-	if unclean := e.Tally[model.ChangesUncleanly]; unclean > 0 && unclean < elected {
+
+	// If all leaders are unclean, the strategy's name says so.
+	unclean := e.Tally[model.ChangesUncleanly]
+	if unclean > 0 && unclean < elected {
 		text += ", " + itoa(unclean) + " uncleanly"
+	} else if unclean > 0 && !namesStrategy {
+		text += " uncleanly"
 	}
 
 	if withoutCandidate > 0 {

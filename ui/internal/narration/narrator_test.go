@@ -46,6 +46,7 @@ func TestSentencesOfElections(t *testing.T) {
 		{steps{unclean}, "broker 1 for clicks-0 (strategy: unclean)", ": leader epoch 4 → 5, ISR 1"},
 		{steps{clean, electUncleanly(clicks1)}, "leaders for 2 partitions (strategy: offline), 1 uncleanly", ""},
 		{steps{clean, elect(clicks1, model.NoLeader)}, "a leader for 1 partition; no eligible leader for 1 more", ""},
+		{steps{unclean, elect(clicks1, model.NoLeader)}, "a leader for 1 partition uncleanly; no eligible leader for 1 more", ""},
 	} {
 		expectPhase(t, c.decided, steps{write, goOnline}, "Elect "+c.object+c.detail, "Elected "+c.object)
 	}
