@@ -36,12 +36,13 @@ func reveal(s model.Subject) action {
 	return func(d *dashboard) { d.reveal(s) }
 }
 
-// showNext returns an action that goes that many tabs to the right, or to the left if by is negative.
-func showNext(by int) action {
-	return func(d *dashboard) { d.showNext(by) }
+// showNext returns an action that goes offset tabs to the right, or to the left if offset is negative.
+func showNext(offset int) action {
+	return func(d *dashboard) { d.showNext(offset) }
 }
 
-// move returns an action that moves the cursor. In a log, the screen then shows the cluster as it was at that row.
+// move returns an action that moves the cursor. In a log of the controller's history, the screen
+// then shows the cluster as it was at the cursor's row.
 func move(m canvas.Movement) action {
 	return func(d *dashboard) {
 		if d.view == &d.graphs && !d.zoomed {
@@ -54,13 +55,16 @@ func move(m canvas.Movement) action {
 	}
 }
 
-// sideways returns an action that scrolls left or right, or says that there is nothing more. The width of a view is
-// known only once it is drawn, so the action compares the screen before and after.
+// sideways returns an action that scrolls left or right, or tells the operator that the view can't
+// scroll any further. The width of a view is known only once it is drawn, so the action compares
+// the screen before and after.
 func sideways(m canvas.Movement) action {
 	return func(d *dashboard) {
 		d.render()
 		before := d.canvas.Text()
+
 		d.view.move(d.frame, m)
+
 		d.render()
 		if d.canvas.Text() == before {
 			d.notify(model.Info, "can't scroll any further")

@@ -10,12 +10,14 @@ import (
 type place struct {
 	view      view
 	zoomed    bool          // the view filled the whole screen
-	explained model.Subject // if the view is the explanation
+	explained model.Subject // what was being explained, if the view is the Why view
 
-	// undo, if not nil, reverts what the move did to its destination, such as narrowing a list to one topic.
+	// undo, if not nil, reverts what the navigation changed in the view that it led to, such as
+	// narrowing a list to one topic.
 	undo func()
 }
 
+// maxPlaces is the capacity of a backStack.
 const maxPlaces = 50
 
 // A backStack holds the places that esc returns to, like a browser's history. The zero value is an
@@ -39,9 +41,11 @@ func (s *backStack) pop() (place, bool) {
 	if s.isEmpty() {
 		return place{}, false
 	}
-	p := s.places[len(s.places)-1]
-	s.places = s.places[:len(s.places)-1]
-	return p, true
+
+	last := len(s.places) - 1
+	newest := s.places[last]
+	s.places = s.places[:last]
+	return newest, true
 }
 
 // lastViewExcept returns the most recently left view other than v, or nil if there is none.

@@ -5,43 +5,54 @@ import "time"
 const (
 	// keyRepeat is longer than the time between the repeats of a key that is held down.
 	keyRepeat = 150 * time.Millisecond
-	// deliberateGap is how long a warning must be on the screen before a key may erase data. It is longer than the delay
-	// before a held key begins to repeat.
+
+	// deliberateGap is how long a warning must be on the screen before a key may erase data. It is
+	// longer than the delay before a held key begins to repeat.
 	deliberateGap = 700 * time.Millisecond
 )
 
-// A confirmGuard prevents the operator from confirming a prompt without having seen it. It ignores keys that
-// are typed ahead or held down. The zero value represents a prompt that hasn't been drawn yet.
+// A confirmGuard prevents the operator from confirming a prompt without having seen it. It ignores
+// keys that are typed ahead or held down. The zero value represents a prompt that hasn't been drawn yet.
+//
+// A dialog calls markDrawn whenever it draws its prompt, and accepts when the confirming key arrives.
 type confirmGuard struct {
-	since time.Time // when the text was first drawn
-	early time.Time // of the last key that did not count
+	since time.Time // when the current text was first drawn; zero if it hasn't been
+	early time.Time // when the guard last ignored a key; zero if it never has
 }
 
-func (s *confirmGuard) markDrawn() {
-	if s.since.IsZero() {
-		s.since = time.Now()
+// markDrawn records that the prompt is on the screen.
+func (g *confirmGuard) markDrawn() {
+	if g.since.IsZero() {
+		g.since = time.Now()
 	}
 }
 
-// markChanged is called when the text is replaced. A key that is still held down remains ignored.
-func (s *confirmGuard) markChanged() { s.since = time.Time{} }
+// markChanged records that the prompt has a new text, which must be drawn before a key counts. A
+// key that is still held down remains ignored.
+func (g *confirmGuard) markChanged() { g.since = time.Time{} }
 
-// ignoreHeldKey keeps the key that has just opened the text from answering it too, if that key is held down.
-func (s *confirmGuard) ignoreHeldKey() { s.early = time.Now().Add(deliberateGap - keyRepeat) }
+// ignoreHeldKey keeps the key that has just opened the prompt from answering it too, if that key is
+// held down.
+func (g *confirmGuard) ignoreHeldKey() {
+	// A held key starts to repeat only after a delay. With this time in the future, any key within
+	// the next deliberateGap counts as a repeat.
+	g.early = time.Now().Add(deliberateGap - keyRepeat)
+}
 
-// accepts reports whether a key counts. It does not if it was typed ahead, or repeats a key that was.
-func (s *confirmGuard) accepts() bool { return s.acceptsAfter(0) }
+// accepts reports whether a key counts as an answer. It doesn't if the prompt hasn't been drawn, or
+// if it repeats a key that was ignored. An ignored key is recorded, so call accepts once per key.
+func (g *confirmGuard) accepts() bool { return g.acceptsAfter(0) }
 
-// acceptsAfter is like accepts, but requires the prompt to have been on screen for the given
-// reading time. A keypress that comes too early restarts the wait.
-func (s *confirmGuard) acceptsAfter(reading time.Duration) bool {
-	wasRead := !s.since.IsZero() && time.Since(s.since) >= reading
-	isRepeat := time.Since(s.early) < max(reading, keyRepeat)
+// acceptsAfter is like accepts, but requires the prompt to have been on the screen for readingTime.
+// A keypress that comes too early restarts the wait.
+func (g *confirmGuard) acceptsAfter(readingTime time.Duration) bool {
+	wasRead := !g.since.IsZero() && time.Since(g.since) >= readingTime
+	isRepeat := time.Since(g.early) < max(readingTime, keyRepeat)
 	if !wasRead || isRepeat {
-		s.early = time.Now()
+		g.early = time.Now()
 		return false
 	}
 	return true
 }
 
-func (s *confirmGuard) hasIgnoredKey() bool { return !s.early.IsZero() }
+func (g *confirmGuard) hasIgnoredKey() bool { return !g.early.IsZero() }

@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// This file handles searching in the current view (the page on the screen). A view that is a list implements
-// searchable, and keeps its own filter. The prompt is the text field in the last row where that filter is edited.
+// This file handles searching in the current view (the page on the screen). A view that is a list
+// implements searchable, and keeps its own filter. The operator edits that filter in the prompt, a
+// text field in the last row of the screen.
 
 // A filterable is a view that accepts text from the filter prompt. The list views and the Inspect
 // tab implement it.
@@ -22,8 +23,8 @@ func isFiltered(d *dashboard) bool {
 	return text != ""
 }
 
-// filter returns the text of the current view's filter, and the error if it does not parse. The text is empty if the
-// view is not filterable.
+// filter returns the text of the current view's filter, and the error if it does not parse. The
+// text is empty if the view is not filterable.
 func (d *dashboard) filter() (text string, invalid error) {
 	if v, ok := d.view.(filterable); ok {
 		return v.filter()
@@ -36,25 +37,26 @@ func (d *dashboard) setFilter(text string) { d.view.(filterable).setFilter(text)
 
 // goToNextProblem moves the cursor to the next row that has a problem. The current view must be a list.
 func (d *dashboard) goToNextProblem() {
-	if !d.view.(searchable).nextBad(d.frame) {
+	found := d.view.(searchable).nextBad(d.frame)
+	if !found {
 		d.notify(model.Info, "no problems in this list")
-	} else {
-		d.lookAtCursor(d.view) // in a log, show the cluster as it was at that row
+		return
 	}
+	d.lookAtCursor(d.view) // in a log, show the cluster as it was at that row
 }
 
 // openPrompt starts editing the current filter.
 func (d *dashboard) openPrompt() {
 	text, _ := d.filter()
-	in := newInput(text)
-	d.prompt = &in
+	prompt := newInput(text)
+	d.prompt = &prompt
 }
 
-// pressPrompt handles a key while the prompt is open. Each edit filters the rows at once. An invalid filter cannot
-// be kept: it must be corrected or cleared.
+// pressPrompt handles a key while the prompt is open. Each edit filters the rows at once.
 func (d *dashboard) pressPrompt(k tea.KeyPressMsg) {
 	switch k.String() {
 	case "enter", "up", "down", "tab":
+		// Close the prompt and keep the filter. An invalid filter must be corrected or cleared first.
 		if _, invalid := d.filter(); invalid == nil {
 			d.prompt = nil
 		}

@@ -10,38 +10,35 @@ import (
 
 // This file routes keys and pasted text to the part of the screen that has the focus.
 
-// press handles a key. It goes to the top dialog if one is open, else to the filter prompt if that is open, else to
-// the current view (the page on the screen).
+// press handles a key. The key goes to the top dialog if one is open, else to the filter prompt if
+// that is open, else to the current view (the page on the screen).
 func (d *dashboard) press(k tea.KeyPressMsg) {
 	defer d.syncInspector()
+
+	// Any key shows that the operator is there and has moved on.
 	d.dirty = true
 	d.notices.dismiss()
 	d.dialogs.forgetSubmitted()
 	d.extendPause()
+
 	d.pressedKey = k.String()
 	defer func() { d.pressedKey = "" }()
-	isLate := d.lateKeys.takeLate(k.String(), time.Now())
-	if isLate {
-		d.notify(model.Warn, "key ignored: the prompt has closed; press esc")
-		return
-	}
-	if d.lateKeys.takeLatePause(k.String()) && d.frame.Run == model.Paused {
-		d.notify(model.Warn, "key ignored: playback has ended")
-		return
-	}
-	wasMeantForPause := d.lateKeys.takeLateResume(k.String(), d.isForwardKey(k))
-	goesToView := d.dialogs.len() == 0 && d.prompt == nil
-	if wasMeantForPause && goesToView && d.atFullSpeed() {
-		d.notify(model.Warn, "key ignored: "+model.RequestEnded+", and the controller is running")
+
+	tooLate := d.interceptLateKey(k)
+	if tooLate != "" {
+		d.notify(model.Warn, tooLate)
 		return
 	}
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
 	d.noteDropSeen()
-	switch s := k.String(); {
-	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()): // in a visible prompt, ctrl+c only clears the filter
+
+	promptIsVisible := d.prompt != nil && !d.tooSmall()
+	switch {
+	case k.String() == "ctrl+c" && !promptIsVisible: // in the prompt, ctrl+c only clears the filter
 		d.interrupt()
-	case d.tooSmall() && !d.isAskingToQuit(): // the terminal is too small to show what a key does
-		if s == "q" {
+	case d.tooSmall() && !d.isAskingToQuit():
+		// The terminal is too small to show what a key does, so only allow quitting.
+		if k.String() == "q" {
 			d.quit()
 		}
 	case d.dialogs.len() > 0:
@@ -53,8 +50,31 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	}
 }
 
-// extendPause tells a paused controller that the operator is still there. On a real cluster, kstate's controller
-// continues by itself after some time without input, because it handles no broker failures while it is paused.
+// interceptLateKey passes k to d.lateKeys, which detects a key that was meant for a dialog, a
+// playback or a pause that has just ended by itself. It returns the message for the operator if the
+// key must be ignored, and "" otherwise.
+func (d *dashboard) interceptLateKey(k tea.KeyPressMsg) string {
+	meantForDialog := d.lateKeys.takeLate(k.String(), time.Now())
+	if meantForDialog {
+		return "key ignored: the prompt has closed; press esc"
+	}
+
+	meantForPlayback := d.lateKeys.takeLatePause(k.String())
+	if meantForPlayback && d.frame.Run == model.Paused {
+		return "key ignored: playback has ended"
+	}
+
+	meantForPause := d.lateKeys.takeLateResume(k.String(), d.isForwardKey(k))
+	goesToView := d.dialogs.len() == 0 && d.prompt == nil
+	if meantForPause && goesToView && d.atFullSpeed() {
+		return "key ignored: " + model.RequestEnded + ", and the controller is running"
+	}
+	return ""
+}
+
+// extendPause tells a paused controller that the operator is still there. On a real cluster,
+// kstate's controller continues by itself after some time without input, because it handles no
+// broker failures while it is paused.
 func (d *dashboard) extendPause() {
 	if liveFrame(d.frame).ContinuesAt > 0 {
 		d.onCommand(model.KeepPaused{})
@@ -63,6 +83,7 @@ func (d *dashboard) extendPause() {
 
 // pressDialog passes a key to the top dialog, and carries out what the dialog asks for.
 func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
+	// applyOutcome asks for a y before it sends a change that was submitted with enter.
 	d.handlingEnter = k.String() == "enter"
 	d.applyOutcome(d.dialogs.top().press(d, k))
 	d.handlingEnter = false
@@ -70,31 +91,39 @@ func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
 
 // pressView runs the action that a key is bound to in the current view.
 func (d *dashboard) pressView(k tea.KeyPressMsg) {
-	b := d.bindingOf(k)
-	if b == nil {
+	bound := d.bindingOf(k)
+	if bound == nil {
 		d.notify(model.Info, d.canvas.KeyNames(shownKey(k.String()))+" does nothing here; press ? for help")
 		return
 	}
-	if !b.steps { // any other key cancels the debugger steps that are still queued
+
+	// Any key but a step key cancels the debugger steps that are still queued.
+	if !bound.steps {
 		d.steps = stepQueue{}
 	}
-	// Long lists are filtered and sorted in the background. A key that may act on a row waits for the result;
-	// a key that only leaves the view need not.
-	if v, ok := d.view.(searchable); ok && d.hasFrame() && b.group != viewGroup && k.String() != "esc" {
+
+	// Long lists are filtered and sorted in the background. A key that may act on a row waits for the
+	// result. A key that only leaves the view need not.
+	leavesView := bound.group == viewGroup || k.String() == "esc"
+	if v, ok := d.view.(searchable); ok && d.hasFrame() && !leavesView {
 		v.await(d.frame)
 	}
-	b.try(d)
+
+	bound.try(d)
 }
 
-// paste inserts text into the focused text field. Pasted text never counts as keys, so it cannot start or confirm a
-// change.
+// paste inserts text into the focused text field. Pasted text never counts as keys, so it cannot
+// start or confirm a change.
 func (d *dashboard) paste(text string) {
 	defer d.syncInspector()
 	d.dirty = true
-	switch target, acceptsText := d.dialogs.top().(pasted); {
+
+	topDialog, acceptsText := d.dialogs.top().(pasteTarget)
+	switch {
 	case d.tooSmall():
+		// No text field is visible.
 	case acceptsText:
-		target.paste(text)
+		topDialog.paste(text)
 	case d.prompt != nil:
 		d.prompt.insert(text)
 		d.setFilter(d.prompt.value())

@@ -10,8 +10,9 @@ import (
 	"kstate/model"
 )
 
-// quit handles q. It asks first if quitting would lose something: the controller of a real cluster, or a copy. A
-// copy is a simulated cluster that was started from another cluster's state, which may have changed since.
+// quit handles q. It asks first if quitting would lose something: the controller of a real cluster,
+// or a copy. A copy is a simulated cluster that was started from another cluster's state, which may
+// have changed since.
 func (d *dashboard) quit() {
 	showsCopy := d.frame.Original != nil || d.frame.ForkOf != nil
 	if d.inControlMode() || showsCopy {
@@ -21,18 +22,20 @@ func (d *dashboard) quit() {
 	d.terminal.request(tea.Quit)
 }
 
-// interrupt handles ctrl+c. It quits at once, except in control mode, where it closes all dialogs and asks first.
+// interrupt handles ctrl+c. It quits at once, except in control mode, where it closes all dialogs
+// and asks first.
 func (d *dashboard) interrupt() {
-	if d.inControlMode() {
-		d.dialogs = dialogStack{}
-		d.quit()
-	} else {
+	if !d.inControlMode() {
 		d.terminal.request(tea.Quit)
+		return
 	}
+	d.dialogs = dialogStack{}
+	d.quit()
 }
 
-// inControlMode reports whether kstate is the controller of a real Kafka cluster, or is waiting to become it. That
-// remains true while the screen shows a copy; the frame's Original then describes the real cluster.
+// inControlMode reports whether kstate is the controller of a real Kafka cluster, or is waiting to
+// become it. That remains true while the screen shows a copy. The frame's Original then describes
+// the real cluster.
 func (d *dashboard) inControlMode() bool {
 	return cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
 }
@@ -50,23 +53,29 @@ type quitQuestion struct {
 	guard confirmGuard
 }
 
+// follow updates the text for the current frame. A new text must be drawn before y counts.
 func (q *quitQuestion) follow(d *dashboard) {
-	if lines := []string{d.describeQuitting()}; !slices.Equal(lines, q.lines) {
+	lines := []string{d.describeQuitting()}
+	if !slices.Equal(lines, q.lines) {
 		q.lines = lines
 		q.guard.markChanged()
 	}
 }
 
+// describeQuitting returns what would happen if the operator quit now.
 func (d *dashboard) describeQuitting() string {
-	switch f := liveFrame(d.frame); {
+	live := liveFrame(d.frame)
+	switch {
 	case !d.inControlMode() && d.frame.Original != nil:
 		return "This will exit kstate. To close just the copy, press esc, then L."
 	case !d.inControlMode():
 		return "If you quit, this copy of the cluster will be lost."
-	case f.Controller.Self:
-		return strings.TrimSpace("kstate is the controller. If you quit, it will resign and a broker will take over. " + quitConsequence(f))
+	case live.Controller.Self:
+		const resigns = "kstate is the controller. If you quit, it will resign and a broker will take over. "
+		return strings.TrimSpace(resigns + quitConsequence(live))
+	default:
+		return "kstate is waiting to become the controller. Quitting won't affect the cluster."
 	}
-	return "kstate is waiting to become the controller. Quitting won't affect the cluster."
 }
 
 func (q *quitQuestion) draw(a area, d *dashboard) {

@@ -2,42 +2,45 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
-// Names that kstate itself no longer uses. They stay because programs were written against them: see
-// docs/compatibility.md.
+// This file has exported names that kstate itself no longer uses. They stay because programs were
+// written against them: see docs/compatibility.md.
 
 // KeysMarkdown returns the dashboard's key reference in Markdown, as published in docs/keys.md.
 //
 // Deprecated: Read that file.
 func KeysMarkdown() string {
-	var b strings.Builder
-	b.WriteString("# Keys\n\n" +
+	var out strings.Builder
+	out.WriteString("# Keys\n\n" +
 		"Generated from the source by `go test ./ui -run TestKeysDocument -update`.\n" +
 		"If a key is unavailable, kstate explains why when you press it.\n")
-	group := ""
-	put := func(k *binding) {
-		if k.group != group {
-			group = k.group
-			fmt.Fprintf(&b, "\n## %s\n\n| Key | Name | Does |\n|---|---|---|\n", group)
-		}
-		keys := make([]string, len(k.Keys()))
-		for j, name := range k.Keys() {
-			keys[j] = "`" + shownKey(name) + "`"
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(keys, " "), k.Help().Desc, k.does)
-	}
+
+	// List the keys that work everywhere, and then each view's own keys.
 	d := newDashboard(nil, nil, nil)
-	for i := range d.commonKeys {
-		put(&d.commonKeys[i])
-	}
-	for _, t := range d.pages() {
-		own := t.view.keys()
-		for j := range own {
-			own[j].group = "Only in " + t.name
-			put(&own[j])
+	bindings := slices.Clone(d.commonKeys)
+	for _, page := range d.pages() {
+		for _, b := range page.view.keys() {
+			b.group = "Only in " + page.name
+			bindings = append(bindings, b)
 		}
 	}
-	return b.String()
+
+	// Write one table for each group.
+	group := ""
+	for _, b := range bindings {
+		if b.group != group {
+			group = b.group
+			fmt.Fprintf(&out, "\n## %s\n\n| Key | Name | Does |\n|---|---|---|\n", group)
+		}
+
+		var keys []string
+		for _, name := range b.Keys() {
+			keys = append(keys, "`"+shownKey(name)+"`")
+		}
+		fmt.Fprintf(&out, "| %s | %s | %s |\n", strings.Join(keys, " "), b.Help().Desc, b.does)
+	}
+	return out.String()
 }

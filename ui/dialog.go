@@ -14,99 +14,146 @@ import (
 // dialog on top of itself.
 type dialog interface {
 	title() string
-	// size is the space that it would like to have inside, in cells.
+	// size returns the space that the dialog would like to have inside its border, in cells.
 	size(d *dashboard) (w, h int)
 	draw(a area, d *dashboard)
 	press(d *dashboard, k tea.KeyPressMsg) outcome
-	// keys are shown in the lower border.
+	// keys returns the keys to show in the lower border.
 	keys(d *dashboard) []key.Help
 }
 
-// A frameWatcher is a dialog that reacts to new frames. While it is the top dialog, its follow
-// method is called after each frame and keypress, and may send commands.
+// A frameWatcher is a dialog that reacts to new frames (snapshots of the cluster). While it is the
+// top dialog, its follow method is called after each frame and keypress, and may send commands.
 type frameWatcher interface{ follow(d *dashboard) }
 
-// wholeScreen is the size of a dialog that has no border, and leaves nothing of the views.
+// wholeScreen is the size of a dialog that has no border and hides the views completely.
 const wholeScreen = -1
 
-// pasted is implemented by dialogs that accept pasted text.
-type pasted interface{ paste(text string) }
+// A pasteTarget is a dialog that accepts pasted text.
+type pasteTarget interface{ paste(text string) }
 
 // An outcome is the result of a keypress in a dialog. It can close dialogs, send a command or open
-// another dialog.
+// another dialog. The zero value does nothing.
 type outcome struct {
-	close   int
-	command model.Command
-	open    dialog
-	then    action // anything else, at the end
+	close   int           // how many dialogs to close, from the top
+	command model.Command // the command to send, or nil
+	open    dialog        // the dialog to open, or nil
+	then    action        // runs after all of the above; may be nil
 	quit    bool
 
-	// stillValid reports whether the cluster is still as it was when the outcome was offered. It may be nil.
+	// stillValid, if not nil, reports whether the cluster is still as it was when the outcome was offered.
 	stillValid func(*dashboard) bool
 
-	confirmed bool // the operator has answered the command's guard
-	steps     bool // the operator steps through the command's work
+	confirmed bool // the operator has already confirmed the command
+	steps     bool // the operator wants to step through the command's work
 }
 
-// leastBackdrop is the narrowest margin of a dialog in which the views stay. A narrower one would show stray letters.
-const leastBackdrop = 16
+const (
+	// dialogTopRow is the first row of a dialog. The status row above it stays visible, because it
+	// says which cluster this is.
+	dialogTopRow = 2
 
-// drawDialog draws a dialog over the screen. The status row, which says what cluster this is, stays.
-func drawDialog(screen area, d *dashboard, g dialog) {
-	d.canvas.ForgetTargets() // no click reaches what is behind it
-	a, top, foot := screen.Sub(0, 2, screen.W, screen.H-3), screen.Sub(0, 0, screen.W, 1), screen.Below(screen.H-1)
+	// dialogBorder is the number of rows or columns that two opposite sides of a border take.
+	dialogBorder = 2
+
+	// dialogTitleMargin is the number of columns between a corner of the border and any text in it.
+	dialogTitleMargin = 2
+
+	// minBackdropWidth is the narrowest margin beside a dialog in which the views stay visible. A
+	// narrower one would show stray letters.
+	minBackdropWidth = 16
+)
+
+// drawDialog draws a dialog over the screen.
+func drawDialog(screen area, d *dashboard, dlg dialog) {
+	d.canvas.ForgetTargets() // no click may reach what is behind the dialog
+
+	header := screen.Sub(0, 0, screen.W, 1)
+	body := screen.Sub(0, dialogTopRow, screen.W, screen.H-dialogTopRow-1)
+	footer := screen.Below(screen.H - 1)
+
+	w, h := dlg.size(d)
+	if w == wholeScreen {
+		d.front = d.prepareFullScreenDialog(dlg, header, body, footer)
+	} else {
+		header.Dim()
+		body.Dim()
+		d.front = d.prepareFramedDialog(dlg, body, w, h)
+	}
+	dlg.draw(d.front, d)
+}
+
+// prepareFullScreenDialog clears the screen's three parts, and draws the dialog's title, its keys
+// and the current notice. It returns the area that is left for the dialog's content.
+func (d *dashboard) prepareFullScreenDialog(dlg dialog, header, body, footer area) area {
+	header.Clear()
+	body.Clear()
+	footer.Clear()
+
+	countdown := d.countdown() // the time until a paused controller continues by itself
+	header.PutLine(0, line{{heading, " kstate  "}, {strong, dlg.title()}})
+	header.Put(max(0, header.W-canvas.Width(countdown.Text)), 0, countdown.Style, countdown.Text)
+
+	if dlg == d.dialogs.top() {
+		withoutMargins := footer.Sub(1, 0, footer.W-2, 1)
+		drawKeyRow(withoutMargins, d.dialogKeys(dlg))
+	}
+	if notice := d.notices.current(); notice.text != "" {
+		body.Put(1, body.H-1, notice.style(), notice.text)
+		body.H--
+	}
+	return body
+}
+
+// prepareFramedDialog draws the border of a dialog in the middle of body, and returns the area
+// inside it. The dialog's content would like to have w columns and h rows.
+func (d *dashboard) prepareFramedDialog(dlg dialog, body area, w, h int) area {
+	keys := d.dialogKeys(dlg)
 	countdown := d.countdown()
 	countdownWidth := canvas.Width(countdown.Text)
-	if w, h := g.size(d); w == wholeScreen {
-		for _, part := range []area{top, a, foot} {
-			part.Clear()
-		}
-		top.PutLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
-		top.Put(max(0, top.W-countdownWidth), 0, countdown.Style, countdown.Text)
-		if g == d.dialogs.top() {
-			drawKeyRow(foot.Sub(1, 0, foot.W-2, 1), d.dialogKeys(g))
-		}
-		if n := d.notices.current(); n.text != "" {
-			a.Put(1, a.H-1, n.style(), n.text)
-			a.H--
-		}
-		d.front = a
-	} else {
-		w = max(w, canvas.Width(g.title())+2+countdownWidth, keysWidth(d.dialogKeys(g))+2)
-		w, h = min(w+frameWidth, a.W), min(h+2, a.H)
-		x, y := (a.W-w)/2, (a.H-h)/2
-		top.Dim()
-		a.Dim()
-		if x < leastBackdrop {
-			a.Sub(0, y, a.W, h).Clear()
-		}
-		a.Sub(x-1, y, w+2, h).Clear() // words that touch the border are hard to read
-		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(d.dialogKeys(g)))
-		a.Put(x+max(2, w-2-countdownWidth), y, countdown.Style, countdown.Text)
+
+	// The upper border must fit the title and the countdown, and the lower one the keys.
+	upperWidth := canvas.Width(dlg.title()) + dialogTitleMargin + countdownWidth
+	lowerWidth := keysWidth(keys) + dialogTitleMargin
+	outerW := min(max(w, upperWidth, lowerWidth)+frameWidth, body.W)
+	outerH := min(h+dialogBorder, body.H)
+	x := (body.W - outerW) / 2
+	y := (body.H - outerH) / 2
+
+	if x < minBackdropWidth {
+		body.Sub(0, y, body.W, outerH).Clear()
 	}
-	g.draw(d.front, d)
+	// Clear one more column on each side, because words that touch the border are hard to read.
+	body.Sub(x-1, y, outerW+2, outerH).Clear()
+
+	inside := body.Sub(x, y, outerW, outerH).Frame(dlg.title(), keysLegend(keys))
+	countdownX := x + max(dialogTitleMargin, outerW-dialogTitleMargin-countdownWidth)
+	body.Put(countdownX, y, countdown.Style, countdown.Text)
+	return inside
 }
 
-// dialogKeys returns the keys of a dialog, named as the terminal can show them.
-func (d *dashboard) dialogKeys(g dialog) []key.Help {
-	keys := slices.Clone(g.keys(d))
+// dialogKeys returns the keys of a dialog, under names that the terminal can display.
+func (d *dashboard) dialogKeys(dlg dialog) []key.Help {
+	keys := slices.Clone(dlg.keys(d))
 	for i := range keys {
 		keys[i].Key = d.canvas.KeyNames(keys[i].Key)
 	}
 	return keys
 }
 
-// drawKeyRow shows the first keys, as many as fit, and the last one on the right.
+// drawKeyRow draws the last key at the right edge, and as many of the others as fit before it.
 func drawKeyRow(a area, keys []key.Help) {
 	last := keys[len(keys)-1]
-	room, x := a.W-helpWidthOf(last), 0
+	lastX := a.W - helpWidthOf(last)
+
+	x := 0
 	for _, k := range keys[:len(keys)-1] {
-		if x+helpWidthOf(k)+keyGap > room {
+		if x+helpWidthOf(k)+keyGap > lastX {
 			break
 		}
 		x = drawKey(a, x, k)
 	}
-	drawKey(a, room, last)
+	drawKey(a, lastX, last)
 }
 
 // cancelKey closes a dialog without doing anything.
