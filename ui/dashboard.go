@@ -32,14 +32,15 @@ type dashboard struct {
 	commonKeys []binding // the keys that work in every view
 
 	// The newest frame, and what has been derived from the frames so far.
-	frame              *model.Frame         // noFrame until the first one arrives
-	pace               narration.Pace       // whether the controller is paused or slow enough to show single steps
-	motion             motion               // of the marks in the graphs
-	following          story.Following      // the topic or election whose progress the Step tab shows
-	shown              narration.ShownSteps // see step
-	chart, chartOfCopy panes.HealthChart
+	frame       *model.Frame         // noFrame until the first one arrives
+	pace        narration.Pace       // whether the controller is paused or slow enough to show single steps
+	motion      motion               // the animation of the marks in the graphs
+	following   story.Following      // the topic or election whose progress the Step tab shows
+	shown       narration.ShownSteps // caches the steps before and after the frame
+	chart       panes.HealthChart    // the health of the original cluster over time
+	chartOfCopy panes.HealthChart    // the same for its simulated copy
 
-	refusedForecast      *model.Forecast // the last one that had the wrong step size
+	refusedForecast      *model.Forecast // the last forecast of the next step that had the wrong step size
 	listenerAwaitedSince int64           // in Unix milliseconds, or 0; see noteListenerWait
 
 	// The views. Each keeps its own cursor, filter and scroll position.
@@ -61,34 +62,41 @@ type dashboard struct {
 	keys      []binding // commonKeys, merged with the keys of that view
 	zoomed    bool      // that view fills the screen
 	backStack backStack // where esc returns to
-	// Moving the cursor of a log shows the cluster as it was at that row. drivingLog is the log that has chosen the
-	// time in this way, or nil. The cursor of any other log follows the time on the screen.
+
+	// Moving the cursor of a log shows the cluster as it was at that row. drivingLog is the log that
+	// has chosen the time in this way, or nil. The cursor of any other log follows the time on the screen.
 	drivingLog view
 
 	// What the operator is doing.
-	dialogs       dialogStack
-	pressedKey    string    // the key that is being handled; empty for a click or a frame
-	handlingEnter bool      // set while a dialog handles enter; a change then gets a question, which takes a "y"
-	prompt        *input    // the filter being edited, or nil
-	steps         stepQueue // keys that single-step the controller, and have had no result yet
-	lateKeys      lateKeys
-	drawnStop     drawnStop
-	leavesCopy    bool        // the screen still shows a copy, but commands already reach its original
-	pausedForStep bool        // the last pause is for a change that the operator has confirmed
-	stepSize      model.Grain // how far ← and → step
-	demo          *demoRun    // the guided demo in progress, or nil
+	dialogs     dialogStack
+	prompt      *input   // the filter being edited, or nil
+	demo        *demoRun // the guided demo in progress, or nil
+	closingCopy bool     // the screen still shows a copy, but commands already reach its original
 
-	// Output.
-	notices       noticeBoard // one-line messages to the operator
+	// Keyboard input.
+	pressedKey    string   // the key that is being handled; empty for a click or a frame
+	handlingEnter bool     // a dialog is handling enter, which is not enough to confirm a change
+	lateKeys      lateKeys // catches keys that were meant for a dialog or a pause that has just ended
+
+	// Stepping through the controller's work.
+	steps         stepQueue   // keys that single-step the controller, and have had no result yet
+	stepSize      model.Grain // how far ← and → step
+	drawnStop     drawnStop   // keeps a key from erasing data before its warning has been read
+	pausedForStep bool        // the last pause is for a change that the operator has confirmed
+
+	// Messages to the operator.
+	notices       noticeBoard
 	pauseReminder pauseReminder
 	seenDrop      *model.Notice // the last Frame.Dropped at which a key was pressed
-	terminal      terminalControl
-	payloads      dump.Payloads // for the dialogs
-	w, h          int           // the size of the terminal, in cells
-	canvas        canvas.Canvas
-	front         area   // of the view or dialog that has the keyboard, as last drawn
-	content       string // the canvas as last encoded for the terminal
-	dirty         bool   // content is out of date
+
+	// The screen.
+	terminal terminalControl
+	payloads dump.Payloads // formats znode data for the dialogs
+	w, h     int           // the size of the terminal, in cells
+	canvas   canvas.Canvas
+	front    area   // where the view or dialog that has the keyboard was last drawn
+	content  string // the canvas as last encoded for the terminal
+	dirty    bool   // content is out of date
 }
 
 // noFrame stands in until the first frame arrives, so that dashboard.frame is never nil.
@@ -98,8 +106,9 @@ func (d *dashboard) hasFrame() bool { return d.frame != noFrame }
 
 // newDashboard returns a dashboard that shows the Home view. A nil zone means local time.
 //
-// Long lists are filtered and sorted in the background. onSearchDone is called from another goroutine when such a
-// search ends, and should cause a redraw. If it is nil, searches run synchronously.
+// Long lists are filtered and sorted in the background. onSearchDone is called from another
+// goroutine when such a search ends, and should cause a redraw. If it is nil, searches run
+// synchronously.
 func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDone func()) *dashboard {
 	if zone == nil {
 		zone = time.Local
@@ -115,6 +124,7 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 		canvas:    canvas.Canvas{Theme: canvas.NewTheme("", false)},
 		dirty:     true,
 	}
+
 	d.home.init(concernRows, onSearchDone)
 	d.topics.init(topicRows, onSearchDone)
 	d.partitions.init(partitionRows, onSearchDone)
@@ -124,7 +134,10 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 	d.requests.init(requestRows, onSearchDone)
 	d.episodes.init(episodeRows, onSearchDone)
 	d.records.init(recordRows, onSearchDone)
-	d.episodes.follows, d.records.follows = true, true // the logs scroll to new rows, like tail -f
+
+	// The logs scroll to new rows, like tail -f.
+	d.episodes.follows = true
+	d.records.follows = true
 
 	// A view is drawn without access to the dashboard, so it gets pointers to the state that it shares.
 	d.graphs.Following = &d.following
@@ -141,74 +154,104 @@ func (d *dashboard) resize(w, h int) {
 	d.w = w
 	d.h = h
 	d.dirty = true
-	d.syncInspector() // Step may have gained or lost the room for the changes
+	d.syncInspector() // whether the Step tab has room for its pane of changes depends on the size
 }
 
 // setFrame makes f the current frame, and updates everything that depends on frames.
 func (d *dashboard) setFrame(f *model.Frame) {
-	switched := d.hasFrame() && (d.frame.Original == nil) != (f.Original == nil) // between a copy and its original
+	// Handle whatever depends on a comparison with the previous frame.
+	wasCopy := d.frame.Original != nil
+	isCopy := f.Original != nil
+	switchedCluster := d.hasFrame() && isCopy != wasCopy
+	wasReset := d.hasFrame() && f.Resets != d.frame.Resets
 	openDialog := d.dialogs.top()
-	if switched || d.hasFrame() && d.frame.Resets != f.Resets {
+	if switchedCluster || wasReset {
 		d.resetForNewCluster()
 	}
-	wasPlaying := d.frame.Past != nil && d.frame.Run == model.Running
-	if wasPlaying && f.Past == nil && f.Mode == model.ControlMode {
-		d.lateKeys.expectLatePause()
-	}
-	if f.ContinuedBecause == model.RequestEnded && f.ContinuedAt != d.frame.Present().ContinuedAt {
-		d.lateKeys.expectLateResume()
-		d.steps.cancelForward()
-	}
+	d.anticipateLateKeys(f)
 	d.syncLogCursors(f)
 	d.noteHealth(d.frame, f)
-	d.frame, d.dirty = f, true
+
+	d.frame = f
+	d.dirty = true
+
+	// Update the state that is derived from frames.
 	d.pace.Note(f)
 	d.noteListenerWait()
 	d.following.Update(f)
 	d.noteMotion()
 	d.syncInspector()
+
+	// Report what has happened.
 	d.notices.receive(f)
-	if switched && openDialog != nil {
-		d.notify(model.Warn, `"`+openDialog.title()+`" was closed because the dashboard switched between the copy and the original`)
+	if switchedCluster && openDialog != nil {
+		d.notify(model.Warn,
+			`"`+openDialog.title()+`" was closed because the dashboard switched between the copy and the original`)
 	}
 	d.dialogs.reopenRefused(f.Notices) // a form whose command has failed comes back, with the error
+
+	// Continue whatever was waiting for a frame. These calls may send commands.
 	d.runQueuedStep()
 	d.requestForecast()
 	d.advanceDemo()
 	d.updateTopDialog()
+
 	d.notices.expire(f.Present().Now)
 }
 
-// noteMotion is called for each new frame, and when another view is shown.
+// anticipateLateKeys checks whether a playback of the history, or a pause, has ended by itself in
+// the next frame. The operator may be about to press a key for it that would now do the opposite.
+func (d *dashboard) anticipateLateKeys(next *model.Frame) {
+	wasPlaying := d.frame.Past != nil && d.frame.Run == model.Running
+	if wasPlaying && next.Past == nil && next.Mode == model.ControlMode {
+		d.lateKeys.expectLatePause()
+	}
+
+	if next.ContinuedBecause == model.RequestEnded && next.ContinuedAt != d.frame.Present().ContinuedAt {
+		d.lateKeys.expectLateResume()
+		d.steps.cancelForward()
+	}
+}
+
+// noteMotion updates the animation in the graphs. It is called for each new frame, and when another
+// view is shown.
 func (d *dashboard) noteMotion() {
 	d.motion.note(d.frame, &d.following, d.shownStory(), d.pace.IsStill(d.frame))
 }
 
-// resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a copy and its
-// original, or a reset of a simulated cluster. That includes the dialogs: a change that was begun for one cluster
-// must not be applied to another. The focused view and its selection stay.
+// resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a
+// copy and its original, or a reset of a simulated cluster. That includes the dialogs: a change that
+// was begun for one cluster must not be applied to another. The focused view and its selection stay.
 func (d *dashboard) resetForNewCluster() {
+	// Cancel what the operator was doing.
 	d.dialogs = dialogStack{}
 	d.backStack = backStack{}
-	d.home.moved = false     // its cursor returns to the worst finding
-	d.episodes.moved = false // its cursor returns to the newest row
-	d.records.narrow(nil)    // show all records
-	d.following.Restart()
-	d.shown = narration.ShownSteps{}
-	d.chartOfCopy = panes.HealthChart{}
 	d.steps = stepQueue{}
-	d.leavesCopy = false
+	d.closingCopy = false
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it
 		d.demo = nil
 	}
+
+	// Forget what was derived from the previous cluster's frames.
+	d.following.Restart()
+	d.shown = narration.ShownSteps{}
+	d.chartOfCopy = panes.HealthChart{}
 	d.motion.stop()
-	for _, p := range d.pages() {
-		if v, ok := p.view.(searchable); ok {
+
+	// Reset the views.
+	d.home.moved = false     // its cursor returns to the worst finding
+	d.episodes.moved = false // its cursor returns to the newest row
+	d.records.narrow(nil)    // show all records
+	for _, page := range d.pages() {
+		if v, ok := page.view.(searchable); ok {
 			v.forget() // drop cached search results
 		}
 	}
 	d.inspector.Release()
-	d.sendCommand(d.inspector.requested) // a copy and its original each remember what they were asked last
+
+	// A copy and its original each remember the last request of the Inspect and Why views, so repeat
+	// the current ones.
+	d.sendCommand(d.inspector.requested)
 	d.requestExplanation(d.why.subject)
 }
 
