@@ -2,13 +2,15 @@ package ui
 
 import "kstate/ui/internal/words"
 
-// A breakPage describes one page of the "Break or repair" menu.
+// A breakPage describes one page of the "Break or repair" menu. That menu has everything that can
+// be done to the brokers and the controller of the lab, kstate's simulated cluster.
 type breakPage struct {
 	name     string
-	disabled func(*dashboard) string
+	disabled func(*dashboard) string // returns why the page is unavailable, or ""
 	make     func(*dashboard) *menu
 }
 
+// The indexes into breakPages.
 const (
 	brokersPage = iota
 	controllerPage
@@ -18,31 +20,31 @@ const (
 )
 
 var breakPages = [...]breakPage{
-	brokersPage:    {"Brokers", labOnly, brokerFailures},
-	controllerPage: {"Controller", labOnly, controllerFailures},
-	faultsPage:     {"Faults", noFaults, faultMenu},
-	settingsPage:   {"Configuration", labOnly, settingsMenu},
-	znodesPage:     {"Znodes", labOnly, znodeMenu},
+	brokersPage:    {name: "Brokers", disabled: labOnly, make: brokerFailures},
+	controllerPage: {name: "Controller", disabled: labOnly, make: controllerFailures},
+	faultsPage:     {name: "Faults", disabled: noFaults, make: faultMenu},
+	settingsPage:   {name: "Configuration", disabled: labOnly, make: settingsMenu},
+	znodesPage:     {name: "Znodes", disabled: labOnly, make: znodeMenu},
 }
 
-// breakMenuAt opens, on one of its pages, the menu of all that can be done to a lab's brokers and controller.
-// In control mode it has only the faults.
-func breakMenuAt(page int) func(*dashboard) dialog {
+// breakMenuAt returns a constructor for the "Break or repair" menu that opens it on startPage. Other
+// pages are left out if they are unavailable, so in control mode the menu has only the faults.
+func breakMenuAt(startPage int) func(*dashboard) dialog {
 	return func(d *dashboard) dialog {
-		t := &tabbed{name: "Break or repair"}
-		for i, p := range breakPages {
-			if i == page {
-				t.at = len(t.pages)
+		tabs := &tabbed{name: "Break or repair"}
+		for i, page := range breakPages {
+			if i == startPage {
+				tabs.at = len(tabs.pages)
 			}
-			if i == page || p.disabled(d) == "" {
-				t.add(p.name, p.make(d))
+			if i == startPage || page.disabled(d) == "" {
+				tabs.add(page.name, page.make(d))
 			}
 		}
-		return t
+		return tabs
 	}
 }
 
-// newFailure opens the menu on the page that is about the selected row.
+// newFailure returns the "Break or repair" menu, open on the page that is about the selected row.
 func newFailure(d *dashboard) dialog {
 	if words.HasPartition(d.row()) {
 		return breakMenuAt(controllerPage)(d)

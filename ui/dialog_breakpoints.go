@@ -18,167 +18,235 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// breakpoints is the dialog that lists the existing breakpoints and suggests new ones for the
-// current selection.
-type breakpoints struct {
+// A breakpointsDialog lists the existing breakpoints and suggests new ones. A breakpoint pauses the
+// controller at any step that matches its condition, such as "topic=orders" or "znode=/admin write".
+type breakpointsDialog struct {
 	menu
-	offers  []string
-	methods []string           // of the call stack
-	rows    []model.Breakpoint // of the items; those that are only offered have no ID
+	suggestions  []string // conditions that fit the selection
+	stackMethods []string // Kafka's methods on the call stack of the step on the screen
+
+	// itemBreakpoints has the breakpoint of each menu item. Its ID is 0 if it has not been set yet.
+	itemBreakpoints []model.Breakpoint
 }
 
+// newBreakpoints returns the list of breakpoints, or the form for a new one if none is set.
 func newBreakpoints(d *dashboard) dialog {
-	b := &breakpoints{menu: menu{name: "Breakpoints", looks: true}, offers: d.conditions()}
-	isHeld := d.frame.Run == model.Paused && d.frame.Past == nil
-	if d.showsSteps() || isHeld {
-		b.methods = panes.ShownMethods(d.narrator().Step())
+	b := &breakpointsDialog{
+		menu:        menu{name: "Breakpoints", looks: true},
+		suggestions: d.suggestedConditions(),
 	}
+	isPaused := d.frame.Run == model.Paused && d.frame.Past == nil
+	if d.showsSteps() || isPaused {
+		b.stackMethods = panes.ShownMethods(d.narrator().Step())
+	}
+
 	if len(d.frame.Breakpoints) == 0 {
-		return b.form("")
+		return b.formWithSuggestions("")
 	}
 	return b
 }
 
-// form is for a new breakpoint. While nothing is typed, it lists those that fit the selection first.
-func (b *breakpoints) form(typed string) *form {
+// formWithSuggestions returns the form for a new breakpoint, with typed as the start of its condition.
+func (b *breakpointsDialog) formWithSuggestions(typed string) *form {
 	f := breakpointForm(model.Breakpoint{})
 	f.paste(typed)
-	list := f.fields[0].picker
-	list.suggests = "Suggestions"
-	list.offer = func(frame *model.Frame, typed string) iter.Seq[choice] {
-		if typed != "" {
-			return offerMethods(frame, typed)
-		}
-		var first []choice
-		for _, when := range b.offers {
-			first = append(first, choice{when, span{faint, "selected"}})
-		}
-		for _, call := range b.methods {
-			first = append(first, choice{"method=" + call, span{faint, "on the call stack"}})
-		}
-		return slices.Values(slices.AppendSeq(first, offerMethods(frame, "")))
-	}
+
+	conditions := f.fields[0].picker
+	conditions.suggests = "Suggestions"
+	conditions.offer = b.offerConditions
 	return f
 }
 
-// armed counts the breakpoints that are on.
-func armed(f *model.Frame) (n int) {
-	for _, b := range f.Breakpoints {
-		if !b.Off {
-			n++
-		}
+// offerConditions returns the choices for the form's condition. While nothing is typed, the dialog's
+// suggestions come before the list of Kafka's methods.
+func (b *breakpointsDialog) offerConditions(f *model.Frame, typed string) iter.Seq[choice] {
+	if typed != "" {
+		return offerMethods(f, typed)
 	}
-	return n
+
+	var choices []choice
+	for _, condition := range b.suggestions {
+		choices = append(choices, choice{condition, span{faint, "selected"}})
+	}
+	for _, method := range b.stackMethods {
+		choices = append(choices, choice{"method=" + method, span{faint, "on the call stack"}})
+	}
+	choices = slices.AppendSeq(choices, offerMethods(f, ""))
+	return slices.Values(choices)
 }
 
-// conditions are the breakpoints that fit the selection.
-func (d *dashboard) conditions() (out []string) {
-	add := func(field string, value any, more string) {
-		if text := fmt.Sprint(value); strings.ContainsAny(text, " ()") {
-			out = append(out, field+`="`+text+`"`+more)
-		} else if text != "" {
-			out = append(out, field+"="+text+more)
+// armed returns the number of breakpoints that are on.
+func armed(f *model.Frame) int {
+	count := 0
+	for _, b := range f.Breakpoints {
+		if !b.Off {
+			count++
 		}
 	}
-	s := d.chosen()
-	paths := s.Paths()
+	return count
+}
+
+// maxSuggestedZnodes is how many of the selection's znodes get a suggested breakpoint.
+const maxSuggestedZnodes = 3
+
+// suggestedConditions returns the breakpoint conditions that fit the selection, most specific first.
+func (d *dashboard) suggestedConditions() []string {
+	var conditions []string
+
+	// add suggests "field=value" followed by suffix, unless the value is empty.
+	add := func(field, value, suffix string) {
+		if value == "" {
+			return
+		}
+		if strings.ContainsAny(value, " ()") {
+			value = `"` + value + `"`
+		}
+		conditions = append(conditions, field+"="+value+suffix)
+	}
+
+	// Start with what is particular to the current view.
+	subject := d.chosen()
+	paths := subject.Paths()
 	switch d.view {
 	case &d.graphs:
 		if d.graphs.hasSelection() {
-			out = append(out, d.graphs.selected.Condition())
+			conditions = append(conditions, d.graphs.selected.Condition())
 		}
 	case &d.inspector:
 		if id := d.inspector.Cursor(); id.IsZnode() {
 			paths = []string{string(id)}
 		}
 	case &d.home:
-		add("finding", cmp.Or(d.home.concern(d.frame), &model.Concern{}).Kind, "")
+		if concern := d.home.concern(d.frame); concern != nil {
+			add("finding", string(concern.Kind), "")
+		}
 	case &d.requests:
-		out = append(out, "request=LeaderAndIsr", "request=UpdateMetadata", "request=StopReplica")
+		conditions = append(conditions, "request=LeaderAndIsr", "request=UpdateMetadata", "request=StopReplica")
 	case &d.episodes:
-		if e, ok := d.episodes.current(d.frame); ok && e.Event != nil {
-			add("event", strings.Split(e.Event.String(), "(")[0], "")
+		if episode, ok := d.episodes.current(d.frame); ok && episode.Event != nil {
+			eventName, _, _ := strings.Cut(episode.Event.String(), "(")
+			add("event", eventName, "")
 		}
 	case &d.records:
-		if r, ok := d.records.current(d.frame); ok {
-			add("event", r.Event(), "")
-			add("request", r.Request(), "")
-			add("from", r.Parts().From, " state="+r.Parts().To)
-			s.Topic, paths = r.Parts().Topic, r.Paths()
+		if record, ok := d.records.current(d.frame); ok {
+			parts := record.Parts()
+			add("event", record.Event(), "")
+			add("request", record.Request(), "")
+			add("from", parts.From, " state="+parts.To)
+			subject.Topic = parts.Topic
+			paths = record.Paths()
 		}
 	}
-	switch s.Kind {
+
+	// Add the selected replica, partition or broker, and then its topic and znodes.
+	switch subject.Kind {
 	case model.ReplicaSubject:
-		add("partition", model.TP(s.Topic, s.Partition), " broker="+itoa(s.Broker))
+		add("partition", model.TP(subject.Topic, subject.Partition).String(), " broker="+itoa(subject.Broker))
 	case model.PartitionSubject, model.BrokerSubject:
-		add(s.Kind.String(), s.Name(), "")
+		add(subject.Kind.String(), subject.Name(), "")
 	}
-	add("topic", s.Topic, "")
-	for _, path := range paths[:min(len(paths), 3)] {
+	add("topic", subject.Topic, "")
+	for _, path := range paths[:min(len(paths), maxSuggestedZnodes)] {
 		add("znode", path, " write")
 		if d.view == &d.inspector || d.view == &d.records {
 			add("znode", path, " read")
 		}
 	}
-	return out
+	return conditions
 }
 
-func (b *breakpoints) follow(d *dashboard) {
-	b.items, b.rows = nil, nil
-	add := func(x model.Breakpoint, item menuItem) { b.rows, b.items = append(b.rows, x), append(b.items, item) }
-	offer := func(when string) {
-		x := model.Breakpoint{When: when}
-		add(x, menuItem{text: "stop at " + when, yes: "set", do: outcome{close: 1, command: model.SetBreakpoint{Breakpoint: x}}})
+// follow rebuilds the menu from the current frame: first the suggestions, then the existing breakpoints.
+func (b *breakpointsDialog) follow(d *dashboard) {
+	b.items = nil
+	b.itemBreakpoints = nil
+
+	for _, condition := range b.suggestions {
+		b.addSuggestion(condition)
 	}
-	for _, when := range b.offers {
-		offer(when)
+	b.addItem(model.Breakpoint{}, menuItem{
+		text: "stop at any text or condition …",
+		yes:  "add",
+		do:   outcome{close: 1, open: breakpointForm(model.Breakpoint{})},
+	})
+	for _, method := range b.stackMethods {
+		b.addSuggestion("method=" + method)
 	}
-	add(model.Breakpoint{}, menuItem{text: "stop at any text or condition …", yes: "add", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
-	for _, call := range b.methods {
-		offer("method=" + call)
+	for _, bp := range d.frame.Breakpoints {
+		b.addExisting(bp)
 	}
-	for _, x := range d.frame.Breakpoints {
-		state, note := "on ", model.Plural(x.Hits, "hit")
-		if x.Off {
-			state = "off"
-		}
-		if x.Count > 1 {
-			note += ", from hit " + itoa(x.Count)
-		}
-		if x.LogOnly {
-			note += ", log only"
-		}
-		switched := x
-		switched.Off = !x.Off
-		add(x, menuItem{text: fmt.Sprintf("%d %s %s", x.ID, state, x.When), note: note, yes: "toggle", do: outcome{command: model.SetBreakpoint{Breakpoint: switched}}})
-	}
+
 	b.at = min(b.at, len(b.items)-1)
 }
 
-func (b *breakpoints) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	switch x, s := b.rows[b.at], k.String(); {
-	case s == "e":
-		return outcome{close: 1, open: breakpointForm(x)}
-	case x.ID != 0 && (s == "d" || s == "delete"):
-		return outcome{command: model.SetBreakpoint{Breakpoint: x, Remove: true}}
-	case k.Text != "" && s != "q" && movementOf(k) == 0: // the operator has begun to type a condition
-		return outcome{close: 1, open: b.form(k.Text)}
+func (b *breakpointsDialog) addItem(bp model.Breakpoint, item menuItem) {
+	b.itemBreakpoints = append(b.itemBreakpoints, bp)
+	b.items = append(b.items, item)
+}
+
+// addSuggestion adds an item that sets a breakpoint with the given condition.
+func (b *breakpointsDialog) addSuggestion(condition string) {
+	bp := model.Breakpoint{When: condition}
+	b.addItem(bp, menuItem{
+		text: "stop at " + condition,
+		yes:  "set",
+		do:   outcome{close: 1, command: model.SetBreakpoint{Breakpoint: bp}},
+	})
+}
+
+// addExisting adds an item that turns bp on or off.
+func (b *breakpointsDialog) addExisting(bp model.Breakpoint) {
+	state := "on "
+	if bp.Off {
+		state = "off"
+	}
+
+	note := model.Plural(bp.Hits, "hit")
+	if bp.Count > 1 {
+		note += ", from hit " + itoa(bp.Count)
+	}
+	if bp.LogOnly {
+		note += ", log only"
+	}
+
+	toggled := bp
+	toggled.Off = !bp.Off
+	b.addItem(bp, menuItem{
+		text: fmt.Sprintf("%d %s %s", bp.ID, state, bp.When),
+		note: note,
+		yes:  "toggle",
+		do:   outcome{command: model.SetBreakpoint{Breakpoint: toggled}},
+	})
+}
+
+func (b *breakpointsDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	bp := b.itemBreakpoints[b.at]
+	pressed := k.String()
+	switch {
+	case pressed == "e":
+		return outcome{close: 1, open: breakpointForm(bp)}
+	case bp.ID != 0 && (pressed == "d" || pressed == "delete"):
+		return outcome{command: model.SetBreakpoint{Breakpoint: bp, Remove: true}}
+	case k.Text != "" && pressed != "q" && movementOf(k) == 0:
+		// The operator has begun to type a condition.
+		return outcome{close: 1, open: b.formWithSuggestions(k.Text)}
 	}
 	return b.menu.press(d, k)
 }
 
-func (b *breakpoints) keys(d *dashboard) []key.Help {
-	keys := []key.Help{b.menu.keys(d)[0], {Key: "e", Desc: "edit"}}
-	if b.rows[b.at].ID != 0 {
+func (b *breakpointsDialog) keys(d *dashboard) []key.Help {
+	chooseKey := b.menu.keys(d)[0]
+	keys := []key.Help{chooseKey, {Key: "e", Desc: "edit"}}
+	if b.itemBreakpoints[b.at].ID != 0 {
 		keys = append(keys, key.Help{Key: "d", Desc: "remove"})
 	}
 	return append(keys, closeKey)
 }
 
-// newUntil sets a breakpoint, and lets a paused controller run to it.
+// newUntil returns a form that sets a breakpoint, and lets a paused controller run to it.
 func newUntil(*dashboard) dialog {
 	f := breakpointForm(model.Breakpoint{})
-	f.yes, f.then = "set and run", func(d *dashboard) {
+	f.yes = "set and run"
+	f.then = func(d *dashboard) {
 		if d.frame.Run == model.Paused {
 			d.sendCommand(model.Continue{})
 		}
@@ -186,31 +254,41 @@ func newUntil(*dashboard) dialog {
 	return f
 }
 
-// methodName matches "someMethod" and "Class.method". A word in lower case, such as "elect", is more likely meant as text.
-var methodName = regexp.MustCompile(`^([A-Z]\w+\.[a-z]|[a-z]+[A-Z])\w*(\(\w+\))?$`)
+// methodNamePattern matches "someMethod" and "Class.method". A word in lower case, such as "elect",
+// is more likely meant as text.
+var methodNamePattern = regexp.MustCompile(`^([A-Z]\w+\.[a-z]|[a-z]+[A-Z])\w*(\(\w+\))?$`)
 
-// offerMethods finds Kafka's methods by a part of their name, and after those by their class.
+// offerMethods returns a condition for each of Kafka's methods that matches the typed text. Methods
+// that match by name come before those that match only with their class.
 func offerMethods(f *model.Frame, typed string) iter.Seq[choice] {
-	typed = strings.TrimPrefix(strings.TrimPrefix(typed, "method="), "method:")
-	classes := map[string][]string{}
-	for _, call := range f.Methods {
-		class, name, _ := strings.Cut(call, ".")
-		classes[name] = append(classes[name], class)
+	typed = strings.TrimPrefix(typed, "method=")
+	typed = strings.TrimPrefix(typed, "method:")
+
+	// Several classes can have a method of the same name. They share one choice.
+	classesByMethod := map[string][]string{}
+	for _, qualified := range f.Methods {
+		class, name, _ := strings.Cut(qualified, ".")
+		classesByMethod[name] = append(classesByMethod[name], class)
 	}
+
 	var byName, byClass []choice
-	for _, name := range slices.Sorted(maps.Keys(classes)) {
-		c := choice{"method=" + name, span{faint, strings.Join(classes[name], ", ")}}
+	for _, name := range slices.Sorted(maps.Keys(classesByMethod)) {
+		classes := classesByMethod[name]
+		matchesWithClass := func(class string) bool { return hasWords(class+"."+name, typed) }
+
+		c := choice{"method=" + name, span{faint, strings.Join(classes, ", ")}}
 		if hasWords(c.value, typed) {
 			byName = append(byName, c)
-		} else if slices.ContainsFunc(classes[name], func(class string) bool { return hasWords(class+"."+name, typed) }) {
+		} else if slices.ContainsFunc(classes, matchesWithClass) {
 			byClass = append(byClass, c)
 		}
 	}
 	return slices.Values(append(byName, byClass...))
 }
 
-// completeMethod returns the condition for a name, which may be a part of only one method's.
-func completeMethod(f *model.Frame, name string) string {
+// methodCondition returns the condition for a method. It completes a partial name if exactly one
+// method matches.
+func methodCondition(f *model.Frame, name string) string {
 	matches := slices.Collect(offerMethods(f, name))
 	if len(matches) == 1 && query.MethodNamed(name, f.Methods) == "" {
 		return matches[0].value
@@ -218,29 +296,68 @@ func completeMethod(f *model.Frame, name string) string {
 	return "method=" + name
 }
 
-func breakpointForm(x model.Breakpoint) *form {
-	condition := formField{label: "condition", input: newInput(x.When), hint: "or a method name", long: true,
-		picker: &picker{offer: offerMethods, separator: " ", suggests: "Kafka's methods"}}
-	return &form{name: "Breakpoint", yes: "set",
-		about:  []string{"Stop at any step that contains some text or matches a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
-		fields: []formField{condition, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: don't pause")},
-		build: func(d *dashboard, v []string) (model.Command, error) {
-			when := v[0]
-			method := cmp.Or(query.MethodNamed(when, d.frame.Methods), methodName.FindString(when))
-			if when != x.When && method != "" { // a saved text stays a text
-				when = completeMethod(d.frame, method)
-			}
-			_, invalid := query.RecordsWith(d.frame.Methods).Compile(when)
-			if invalid != nil && when != v[0] {
-				invalid = fmt.Errorf("%w; put text in quotes", invalid)
-			}
-			count, err := number("from hit", v[1], 1)
-			if v[0] == "" {
-				invalid = errors.New("enter a condition")
-			}
-			if !slices.Contains([]string{"yes", "y", "no", "n"}, v[2]) {
-				err = errors.New("log only must be yes or no")
-			}
-			return model.SetBreakpoint{Breakpoint: model.Breakpoint{ID: x.ID, When: when, Count: count, LogOnly: strings.HasPrefix(v[2], "y")}}, cmp.Or(invalid, err)
-		}}
+// breakpointForm returns the form that edits bp, or that adds a breakpoint if bp has no ID.
+func breakpointForm(bp model.Breakpoint) *form {
+	return &form{
+		name: "Breakpoint",
+		yes:  "set",
+		about: []string{
+			"Stop at any step that contains some text or matches a condition:",
+			"state:offline topic=orders     from:online broker=3",
+			"znode:/admin write             request=StopReplica",
+			"event=BrokerChange             finding:offline",
+		},
+		fields: []formField{
+			{
+				label:  "condition",
+				input:  newInput(bp.When),
+				hint:   "or a method name",
+				long:   true,
+				picker: &picker{offer: offerMethods, separator: " ", suggests: "Kafka's methods"},
+			},
+			newField("from hit", itoa(max(bp.Count, 1)), ""),
+			newField("log only", model.YesNo(bp.LogOnly), "yes: don't pause"),
+		},
+		build: func(d *dashboard, values []string) (model.Command, error) {
+			return parseBreakpointForm(d.frame, bp, values)
+		},
+	}
+}
+
+// parseBreakpointForm returns the command that replaces old with the values of a breakpointForm.
+func parseBreakpointForm(f *model.Frame, old model.Breakpoint, values []string) (model.Command, error) {
+	typed := values[0]
+	fromHit := values[1]
+	logOnly := values[2]
+	if typed == "" {
+		return nil, errors.New("enter a condition")
+	}
+
+	// Turn a bare method name into a condition. An unchanged text stays a text, whatever it looks like.
+	condition := typed
+	method := cmp.Or(query.MethodNamed(typed, f.Methods), methodNamePattern.FindString(typed))
+	if method != "" && typed != old.When {
+		condition = methodCondition(f, method)
+	}
+	if _, err := query.RecordsWith(f.Methods).Compile(condition); err != nil {
+		if condition != typed { // it was taken for a method, but may be meant as text
+			return nil, fmt.Errorf("%w; put text in quotes", err)
+		}
+		return nil, err
+	}
+
+	if !slices.Contains([]string{"yes", "y", "no", "n"}, logOnly) {
+		return nil, errors.New("log only must be yes or no")
+	}
+	count, err := number("from hit", fromHit, 1)
+	if err != nil {
+		return nil, err
+	}
+
+	return model.SetBreakpoint{Breakpoint: model.Breakpoint{
+		ID:      old.ID,
+		When:    condition,
+		Count:   count,
+		LogOnly: strings.HasPrefix(logOnly, "y"),
+	}}, nil
 }

@@ -10,71 +10,104 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// brokerForm asks for one of the brokers that fit. The hint is none if there is none.
-func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus) bool, make func(id int32) model.Command) *form {
-	preset, hint := "", none
-	chosen := words.BrokerIn(d.chosen())
+// This file has the forms that stop and start the brokers of the lab, kstate's simulated cluster.
+
+// brokerForm completes f as a form that asks for one eligible broker, and then sends the command
+// that commandFor returns for it. If no broker is eligible, the field shows noneHint.
+func brokerForm(
+	d *dashboard,
+	f form,
+	noneHint string,
+	eligible func(*model.BrokerStatus) bool,
+	commandFor func(id int32) model.Command,
+) *form {
+	// Propose the selected broker, if it is eligible.
+	selectedID := words.BrokerIn(d.chosen())
+	proposal := ""
+	hint := noneHint
 	for i := range d.frame.Brokers {
 		b := &d.frame.Brokers[i]
-		if !fits(b) {
+		if !eligible(b) {
 			continue
 		}
 		hint = "id, rack or host"
-		if b.ID == chosen {
-			preset = itoa(b.ID)
+		if b.ID == selectedID {
+			proposal = itoa(b.ID)
 		}
 	}
+
 	f.ofBroker = true
 	f.changes = true
-	f.fields = []formField{newField("broker", preset, hint).picking(offerBrokers(fits))}
-	f.build = func(d *dashboard, v []string) (model.Command, error) {
-		id, err := strconv.ParseInt(v[0], 10, 32)
+	f.fields = []formField{newField("broker", proposal, hint).picking(offerBrokers(eligible))}
+	f.build = func(d *dashboard, values []string) (model.Command, error) {
+		id, err := strconv.ParseInt(values[0], 10, 32)
 		if err != nil {
-			return nil, fmt.Errorf("%q is not a broker id", v[0])
+			return nil, fmt.Errorf("%q is not a broker id", values[0])
 		}
+
 		b := facts.BrokerOf(d.frame, int32(id))
-		switch {
-		case b == nil:
+		if b == nil {
 			return nil, fmt.Errorf("there is no broker %d", id)
-		case !fits(b):
+		}
+		if !eligible(b) {
 			return nil, fmt.Errorf("broker %d is %s", id, b.State.Text())
 		}
-		return make(b.ID), nil
+		return commandFor(b.ID), nil
 	}
 	return &f
 }
 
+// newKill returns the form that kills a running broker.
 func newKill(d *dashboard) dialog {
-	return brokerForm(d, form{name: "Kill a broker", yes: "kill",
-		about: []string{"Like kill -9. The broker's znode remains until its session expires."}},
-		"no broker is running", facts.IsUp, func(id int32) model.Command { return model.KillBroker{Broker: id} })
-}
-
-func newShutDown(d *dashboard) dialog {
-	return brokerForm(d, form{name: "Shut down a broker", yes: "shut down",
-		about: []string{"The broker will hand off leadership, then stop."}},
-		"no broker is running", facts.IsUp, func(id int32) model.Command { return model.ShutDownBroker{Broker: id} })
-}
-
-func newStart(d *dashboard) dialog {
-	f := brokerForm(d, form{name: "Start a broker", yes: "start",
-		about: []string{"The broker will start with its existing data.", `Enter "new" to add a broker.`}},
-		"no broker is down", isDown, func(id int32) model.Command { return model.StartBroker{Broker: id} })
-	byID := f.build
-	f.fields[0].hint += ", or new"
-	if f.fields[0].input.value() == "" {
-		f.fields[0].input = newProposal(firstDown(d))
+	f := form{
+		name:  "Kill a broker",
+		yes:   "kill",
+		about: []string{"Like kill -9. The broker's znode remains until its session expires."},
 	}
-	f.build = func(d *dashboard, v []string) (model.Command, error) {
-		if strings.EqualFold(v[0], "new") {
-			return model.StartBroker{Broker: -1}, nil
+	kill := func(id int32) model.Command { return model.KillBroker{Broker: id} }
+	return brokerForm(d, f, "no broker is running", facts.IsUp, kill)
+}
+
+// newShutDown returns the form for the controlled shutdown of a running broker.
+func newShutDown(d *dashboard) dialog {
+	f := form{
+		name:  "Shut down a broker",
+		yes:   "shut down",
+		about: []string{"The broker will hand off leadership, then stop."},
+	}
+	shutDown := func(id int32) model.Command { return model.ShutDownBroker{Broker: id} }
+	return brokerForm(d, f, "no broker is running", facts.IsUp, shutDown)
+}
+
+// newStart returns the form that starts a stopped broker, or adds a new one.
+func newStart(d *dashboard) dialog {
+	base := form{
+		name:  "Start a broker",
+		yes:   "start",
+		about: []string{"The broker will start with its existing data.", `Enter "new" to add a broker.`},
+	}
+	start := func(id int32) model.Command { return model.StartBroker{Broker: id} }
+	f := brokerForm(d, base, "no broker is down", isDown, start)
+
+	brokerField := &f.fields[0]
+	brokerField.hint += ", or new"
+	if brokerField.input.value() == "" {
+		brokerField.input = newProposal(firstStoppedBrokerOrNew(d))
+	}
+
+	// Accept "new" as well as an ID.
+	buildFromID := f.build
+	f.build = func(d *dashboard, values []string) (model.Command, error) {
+		if strings.EqualFold(values[0], "new") {
+			return model.StartBroker{Broker: model.NoBroker}, nil
 		}
-		return byID(d, v)
+		return buildFromID(d, values)
 	}
 	return f
 }
 
-func firstDown(d *dashboard) string {
+// firstStoppedBrokerOrNew returns the ID of the first broker that is down, or "new" if all are up.
+func firstStoppedBrokerOrNew(d *dashboard) string {
 	for i := range d.frame.Brokers {
 		if b := &d.frame.Brokers[i]; !facts.IsUp(b) {
 			return itoa(b.ID)
@@ -83,14 +116,20 @@ func firstDown(d *dashboard) string {
 	return "new"
 }
 
-// restartBroker restarts the selected broker at once, or asks for one.
+// restartBroker restarts the selected broker at once. If no broker is selected, it asks for one.
 func restartBroker(d *dashboard) {
 	restart := func(id int32) model.Command { return model.RestartBroker{Broker: id} }
-	if s := d.row(); s.Kind == model.BrokerSubject {
-		announce := func(d *dashboard) { d.notify(model.Info, "restarting broker "+itoa(s.Broker)+" …") }
-		d.applyOutcome(outcome{command: restart(s.Broker), then: announce})
+
+	if row := d.row(); row.Kind == model.BrokerSubject {
+		announce := func(d *dashboard) { d.notify(model.Info, "restarting broker "+itoa(row.Broker)+" …") }
+		d.applyOutcome(outcome{command: restart(row.Broker), then: announce})
 		return
 	}
-	d.applyOutcome(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker will hand off leadership, then restart."}},
-		"the lab has no brokers", anyBroker, restart)})
+
+	f := form{
+		name:  "Restart a broker",
+		yes:   "restart",
+		about: []string{"The broker will hand off leadership, then restart."},
+	}
+	d.applyOutcome(outcome{open: brokerForm(d, f, "the lab has no brokers", anyBroker, restart)})
 }
