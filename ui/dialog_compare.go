@@ -9,93 +9,161 @@ import (
 	"kstate/ui/internal/compare"
 )
 
-var compareKey = binding{Binding: bind("compare", "="), does: "compare the copy with the original cluster", footer: stepping, run: open(newComparison),
+var compareKey = binding{
+	Binding: bind("compare", "="),
+	does:    "compare the copy with the original cluster",
+	footer:  stepping,
+	run:     open(newComparison),
 	disabled: func(d *dashboard) string {
 		if d.frame.Original == nil {
 			return "this is not a copy; press L to make one"
 		}
 		return ""
-	}}
-
-// comparedPerMilli slows the comparison of a large cluster down: 200,000 partitions once in two seconds.
-const comparedPerMilli = 100
-
-// A comparison is the dialog that shows how a simulated copy differs from its original cluster. It
-// updates as either one changes.
-type comparison struct {
-	pages
-	of  compared // when the lines were made
-	due int64    // the earliest time to make them again
+	},
 }
 
-// A compared is the cache key for the comparison dialog. It changes whenever the dialog's contents
+// comparedPartitionsPerMilli limits how often a large cluster is compared. For example, 200,000
+// partitions are compared once in two seconds.
+const comparedPartitionsPerMilli = 100
+
+// A comparison is the dialog that shows how a simulated copy differs from its original cluster. It
+// updates as either one changes. Its text is a table with three columns: what differs, its value in
+// the original, and its value in the copy.
+type comparison struct {
+	pages                         // the scrollable text
+	inputs       comparisonInputs // what the text was made from
+	nextUpdateAt int64            // the earliest time to compare again, in Unix milliseconds
+}
+
+// comparisonInputs is the cache key for the text of a comparison. It changes whenever that text
 // might need to be recomputed.
-type compared struct {
-	records   [2]int
-	attention [2]*model.Attention
-	room      int
+type comparisonInputs struct {
+	originalHistoryEnd, copyHistoryEnd int
+	originalFindings, copyFindings     *model.Attention
+	maxWidth                           int
 }
 
 func newComparison(*dashboard) dialog { return &comparison{pages: pages{name: "Original and copy"}} }
 
+// size first updates the text, because the size depends on it.
 func (c *comparison) size(d *dashboard) (int, int) {
-	a, b := d.frame.Original, d.frame
-	if a == nil { // the copy has just been left, which closes the dialog
-		return c.pages.size(d)
-	}
-	now := compared{[2]int{a.History.End(), b.History.End()}, [2]*model.Attention{a.Attention, b.Attention}, d.w - frameWidth - 1}
-	if now != c.of && (b.Present().Now >= c.due || now.room != c.of.room) {
-		c.lay(compare.Frames(a, b), compare.Row{"", "the original, " + d.clock(a.Now), "this copy, " + d.clock(b.Now)}, now.room)
-		c.of, c.due = now, b.Present().Now+int64(b.Cluster().PartitionCount()/comparedPerMilli)
-	}
+	c.update(d)
 	return c.pages.size(d)
 }
 
-// lay makes the lines: a table that is at most room columns wide, and the caveats.
-func (c *comparison) lay(x *compare.Differences, head compare.Row, room int) {
-	const gap, narrowest = 2, 13
-	widths := [3]int{narrowest, narrowest, narrowest}
-	for _, row := range slices.Concat(x.Rows[:]...) {
-		for i, cell := range row {
-			widths[i] = max(widths[i], canvas.Width(cell))
-		}
+// update compares the clusters again if the terminal's width has changed, or if a cluster has
+// changed and the next comparison is due.
+func (c *comparison) update(d *dashboard) {
+	copied := d.frame
+	original := copied.Original
+	if original == nil {
+		return // the operator has just left the copy, which closes the dialog
 	}
-	spare := func() int { return room - widths[0] - widths[1] - widths[2] - 2*gap }
-	for spare() < 0 {
-		widths[slices.Index(widths[:], slices.Max(widths[:]))]--
+
+	inputs := comparisonInputs{
+		originalHistoryEnd: original.History.End(),
+		copyHistoryEnd:     copied.History.End(),
+		originalFindings:   original.Attention,
+		copyFindings:       copied.Attention,
+		maxWidth:           d.w - frameWidth - comparisonRightMargin,
 	}
-	for i, cell := range head { // it is broken rather than a name
-		widths[i] += min(spare(), max(0, canvas.Width(cell)-widths[i]))
+	now := copied.Present().Now
+	wasResized := inputs.maxWidth != c.inputs.maxWidth
+	isDue := inputs != c.inputs && now >= c.nextUpdateAt
+	if !wasResized && !isDue {
+		return
 	}
-	c.width = room - spare() + 1
-	c.lines, c.rows = nil, nil
-	put := func(row compare.Row, styles ...style) { // a cell that is too long is broken within its column
-		top, x := len(c.lines), 0
-		for i, cell := range row {
-			for y, part := range canvas.WrapText(styles[i], cell, widths[i], 0) {
-				if top+y == len(c.lines) {
-					c.lines = append(c.lines, nil)
-				}
-				l := &c.lines[top+y]
-				*l = append(append(*l, span{plain, strings.Repeat(" ", x-canvas.Width(l.Text()))}), part...)
-			}
-			x += widths[i] + gap
-		}
-	}
-	say := func(st style, text string) { c.lines = append(c.lines, canvas.WrapText(st, text, c.width-1, 0)...) }
-	put(head, heading, heading, heading)
-	for rank, rows := range x.Rows {
+
+	header := compare.Row{"", "the original, " + d.clock(original.Now), "this copy, " + d.clock(copied.Now)}
+	c.setText(compare.Frames(original, copied), header, inputs.maxWidth)
+	c.inputs = inputs
+	c.nextUpdateAt = now + int64(copied.Cluster().PartitionCount()/comparedPartitionsPerMilli)
+}
+
+// The layout of the table, in columns of the terminal.
+const (
+	comparisonColumnGap      = 2
+	comparisonMinColumnWidth = 13 // unless the table would not fit
+	comparisonRightMargin    = 1
+)
+
+// setText replaces the text with a table of diff that is at most maxWidth wide, followed by the caveats.
+func (c *comparison) setText(diff *compare.Differences, header compare.Row, maxWidth int) {
+	widths := fitComparisonColumns(diff, header, maxWidth)
+	c.width = widths.total() + comparisonRightMargin
+	c.lines = nil
+	c.rows = nil // the cache of wrapped lines
+
+	// The differences are ranked by importance, and each rank may list only its first few.
+	c.addRow(header, widths, heading, heading, heading)
+	for rank, rows := range diff.Rows {
 		for _, row := range rows {
-			put(row, strong, plain, warn)
+			c.addRow(row, widths, strong, plain, warn)
 		}
-		if more := x.Counts[rank] - len(rows); more > 0 {
-			say(faint, "and "+itoa(more)+" more like these")
+		if unlisted := diff.Counts[rank] - len(rows); unlisted > 0 {
+			c.addParagraph(faint, "and "+itoa(unlisted)+" more like these")
 		}
 	}
-	if x.Known && x.Counts == [compare.Ranks]int{} {
-		say(good, "Brokers, topics, leaders and ISRs are the same.")
+
+	noDifferences := diff.Counts == [compare.Ranks]int{}
+	if diff.Known && noDifferences {
+		c.addParagraph(good, "Brokers, topics, leaders and ISRs are the same.")
 	}
-	for _, text := range x.Caveats {
-		say(faint, text)
+	for _, caveat := range diff.Caveats {
+		c.addParagraph(faint, caveat)
 	}
+}
+
+// comparisonWidths holds the width of each column of the table.
+type comparisonWidths [3]int
+
+func (w comparisonWidths) total() int { return w[0] + w[1] + w[2] + 2*comparisonColumnGap }
+
+// fitComparisonColumns returns the column widths for a table that is at most maxWidth wide.
+func fitComparisonColumns(diff *compare.Differences, header compare.Row, maxWidth int) comparisonWidths {
+	widths := comparisonWidths{comparisonMinColumnWidth, comparisonMinColumnWidth, comparisonMinColumnWidth}
+	for _, rows := range diff.Rows {
+		for _, row := range rows {
+			for i, cell := range row {
+				widths[i] = max(widths[i], canvas.Width(cell))
+			}
+		}
+	}
+
+	for widths.total() > maxWidth {
+		widest := slices.Index(widths[:], slices.Max(widths[:]))
+		widths[widest]--
+	}
+
+	// The header gets only the room that is left, because it is better to wrap it than a name.
+	for i, cell := range header {
+		missing := max(0, canvas.Width(cell)-widths[i])
+		widths[i] += min(missing, maxWidth-widths.total())
+	}
+	return widths
+}
+
+// addRow appends a row of the table, with one style for each cell. A cell that is too long wraps
+// within its column, so the row may take several lines.
+func (c *comparison) addRow(row compare.Row, widths comparisonWidths, styles ...style) {
+	firstLine := len(c.lines)
+	x := 0
+	for i, cell := range row {
+		for offset, cellLine := range canvas.WrapText(styles[i], cell, widths[i], 0) {
+			y := firstLine + offset
+			if y == len(c.lines) {
+				c.lines = append(c.lines, nil)
+			}
+
+			padding := strings.Repeat(" ", x-canvas.Width(c.lines[y].Text()))
+			c.lines[y] = append(c.lines[y], span{plain, padding})
+			c.lines[y] = append(c.lines[y], cellLine...)
+		}
+		x += widths[i] + comparisonColumnGap
+	}
+}
+
+// addParagraph appends text, wrapped to the width of the table.
+func (c *comparison) addParagraph(st style, text string) {
+	c.lines = append(c.lines, canvas.WrapText(st, text, c.width-comparisonRightMargin, 0)...)
 }

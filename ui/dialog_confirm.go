@@ -9,45 +9,81 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// newHarm says what a command of the lab destroys, before it is given.
-func newHarm(c model.Command, deed string, harm ...string) dialog {
-	return &question{name: "Are you sure?", yes: deed, lines: append(describeChange(c), harm...),
-		do: outcome{close: 1, command: c, confirmed: true}}
+// This file has the questions that confirm a change for which there is no plan, mostly in the lab
+// (kstate's simulated cluster). On a real cluster, most changes are confirmed in a planDialog.
+
+// newDataLossQuestion returns a question that warns of what c destroys. verb labels the y key.
+func newDataLossQuestion(c model.Command, verb string, warnings ...string) dialog {
+	return &question{
+		name:  "Are you sure?",
+		yes:   verb,
+		lines: append(describeChange(c), warnings...),
+		do:    outcome{close: 1, command: c, confirmed: true},
+	}
 }
 
-// dataLossWarning returns the question that must precede a command which can destroy data in the lab, from whichever
-// key or menu. It returns nil for other commands.
+// dataLossWarning returns the question that must precede a command which can destroy data in the
+// lab, from whichever key or menu. It returns nil for other commands.
 func dataLossWarning(f *model.Frame, c model.Command) dialog {
-	if deletion, ok := c.(model.DeleteTopic); ok {
-		return newHarm(c, "delete", deletionWarnings(f, deletion.Topic)...)
+	switch change := c.(type) {
+	case model.DeleteTopic:
+		return newDataLossQuestion(c, "delete", deletionWarnings(f, change.Topic)...)
+	case model.ChangeSetting:
+		if enablesUncleanElections(f, change) {
+			return newDataLossQuestion(c, "change the config", uncleanConfigWarning(f, change.Topic))
+		}
 	}
-	s, ok := c.(model.ChangeSetting)
-	if !ok || s.Name != model.UncleanSetting {
-		return nil
+	return nil
+}
+
+// enablesUncleanElections reports whether a config change turns unclean leader elections on.
+func enablesUncleanElections(f *model.Frame, change model.ChangeSetting) bool {
+	if change.Name != model.UncleanSetting {
+		return false
 	}
-	byDefault := slices.ContainsFunc(f.Settings, func(x model.SettingValue) bool { return x.Name == s.Name && model.IsOn(x.Value) })
-	if s.Unset && (s.Topic == "" || !byDefault) || !s.Unset && !model.IsOn(s.Value) {
-		return nil
+	if !change.Unset {
+		return model.IsOn(change.Value)
 	}
+
+	// Without a config of its own, a topic falls back to the brokers' default.
+	isOnByDefault := slices.ContainsFunc(f.Settings, func(s model.SettingValue) bool {
+		return s.Name == model.UncleanSetting && model.IsOn(s.Value)
+	})
+	return change.Topic != "" && isOnByDefault
+}
+
+// uncleanConfigWarning describes the risk of allowing unclean elections for a topic, or for all
+// topics if topic is "".
+func uncleanConfigWarning(f *model.Frame, topic string) string {
+	const maxNamedPartitions = 3
+
 	scope := "all topics"
-	if s.Topic != "" {
-		scope = "topic " + s.Topic
+	if topic != "" {
+		scope = "topic " + topic
 	}
-	harm := "This allows unclean elections for " + scope + ". Records will be lost if all of a partition's in-sync replicas are down."
-	if lossy := offlineIn(f.Cluster(), words.TopicSubject(s.Topic)).lossy; lossy != nil {
-		harm += " They are already down for " + model.FirstOf(lossy, 3, ", ") + "."
+	warning := "This allows unclean elections for " + scope + ". " +
+		"Records will be lost if all of a partition's in-sync replicas are down."
+
+	if atRisk := offlineIn(f.Cluster(), words.TopicSubject(topic)).lossy; atRisk != nil {
+		warning += " They are already down for " + model.FirstOf(atRisk, maxNamedPartitions, ", ") + "."
 	}
-	return newHarm(c, "change the config", harm)
+	return warning
 }
 
-// needsYes reports whether an outcome changes the cluster, and neither a plan nor a warning asks about it.
+// needsYes reports whether an outcome changes the cluster and still needs a question, because it is
+// unconfirmed and neither a plan nor a warning will ask about it.
 func (d *dashboard) needsYes(o outcome) bool {
-	return describeChange(o.command) != nil && !o.confirmed && !needsPlan(d, o.command) && dataLossWarning(d.frame, o.command) == nil
+	changesCluster := describeChange(o.command) != nil
+	if !changesCluster || o.confirmed {
+		return false
+	}
+	return !needsPlan(d, o.command) && dataLossWarning(d.frame, o.command) == nil
 }
 
-// newChangeQuestion lies over the dialog that the change comes from, so that esc leads back to what was typed.
+// newChangeQuestion returns a question that applies o after a y. It opens on top of the dialog that
+// the change comes from, so that esc leads back to what was typed.
 func newChangeQuestion(o outcome) *question {
-	o.close++
+	o.close++ // also close the question itself
 	o.confirmed = true
 	return &question{name: "Confirm", yes: "apply", lines: describeChange(o.command), do: o}
 }
@@ -56,43 +92,50 @@ func newChangeQuestion(o outcome) *question {
 // will lead afterwards. On a real cluster, a planDialog is used instead.
 type reassignQuestion struct {
 	*question
-	move    model.Reassign
-	asked   bool
-	askedAt int                    // the length of the history at the last request for a preview
-	old     *model.ElectionPreview // the one that the frame had at that time
+	reassignment model.Reassign
+
+	// The latest request for a preview of the election.
+	requested  bool
+	historyEnd int                    // the length of the history at that time
+	oldPreview *model.ElectionPreview // the frame's preview at that time, which is not the response
 }
 
+// follow requests a preview, shows it when it arrives, and requests another if the cluster has changed.
 func (q *reassignQuestion) follow(d *dashboard) {
 	f := d.frame
-	hasAnswer := q.asked && f.Preview != nil && f.Preview != q.old && f.Preview.MoveOutcome != ""
-	if hasAnswer {
-		q.lines = append(describeChange(q.move), "", f.Preview.MoveOutcome)
+	hasNewPreview := f.Preview != nil && f.Preview != q.oldPreview
+	hasResponse := q.requested && hasNewPreview && f.Preview.MoveOutcome != ""
+	if hasResponse {
+		q.lines = append(describeChange(q.reassignment), "", f.Preview.MoveOutcome)
 	}
-	isOutdated := hasAnswer && f.History.End() != q.askedAt
-	if !q.asked || isOutdated {
-		q.asked = true
-		q.askedAt = f.History.End()
-		q.old = f.Preview
-		d.sendCommand(model.PreviewElection{Strategy: model.ReassignStrategy, Move: &q.move})
+
+	isOutdated := hasResponse && f.History.End() != q.historyEnd
+	if !q.requested || isOutdated {
+		q.requested = true
+		q.historyEnd = f.History.End()
+		q.oldPreview = f.Preview
+		d.sendCommand(model.PreviewElection{Strategy: model.ReassignStrategy, Move: &q.reassignment})
 	}
 }
 
 // confirmationOf returns the question for a change that was submitted with enter.
 func confirmationOf(o outcome) dialog {
 	q := newChangeQuestion(o)
-	if move, ok := o.command.(model.Reassign); ok {
+	if reassignment, ok := o.command.(model.Reassign); ok {
 		q.lines = append(q.lines, "", "Calculating the next leader …")
-		return &reassignQuestion{question: q, move: move}
+		return &reassignQuestion{question: q, reassignment: reassignment}
 	}
 	return q
 }
 
-// describeChange says what a command does to the cluster; nil if it only looks or steps.
-func describeChange(c model.Command) (lines []string) {
+// describeChange returns lines that say what a command does to the cluster. It returns nil for a
+// command that only inspects the cluster, or pauses or steps the controller.
+func describeChange(c model.Command) []string {
 	switch c := c.(type) {
 	case model.Pause, model.Continue, model.StepBy, model.RunUntil:
 		return nil
 	case model.Sequence:
+		var lines []string
 		for _, step := range c.Commands {
 			lines = append(lines, describeChange(step)...)
 		}
@@ -102,20 +145,24 @@ func describeChange(c model.Command) (lines []string) {
 			return []string{"replace everything in the lab with a new cluster"}
 		}
 		return []string{"replace everything in the lab with " + cmp.Or(c.Scenario, "its initial state")}
-	case model.CreateTopic: // its assignment can fill the screen
-		return []string{fmt.Sprintf("create topic %s: %s, replication factor %d", c.Topic, model.Plural(c.Partitions, "partition"), c.ReplicationFactor)}
+	case model.CreateTopic:
+		// Leave out the replica assignment, which can fill the screen.
+		return []string{fmt.Sprintf("create topic %s: %s, replication factor %d",
+			c.Topic, model.Plural(c.Partitions, "partition"), c.ReplicationFactor)}
 	case model.DropStep:
 		if c.Abandon {
 			return []string{"abandon the request being stepped"}
 		}
 		return []string{"drop the outdated step"}
-	case model.MoveLeaders: // scenarios have no statement for it
+	case model.MoveLeaders:
 		return []string{"reorder replicas and move leaders"}
 	case model.ClearFault:
 		return []string{"clear the selected faults"}
 	}
-	if text := model.CommandText(c); text != "" {
-		return []string{text}
+
+	// Describe any other command by the statement that a scenario would use for it, if there is one.
+	if statement := model.CommandText(c); statement != "" {
+		return []string{statement}
 	}
 	return nil
 }

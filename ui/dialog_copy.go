@@ -10,49 +10,70 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// newCopy lists what can be copied here, the most likely first.
+// newCopy returns a menu of what can be copied to the clipboard from the current view, the most
+// likely choice first.
 func newCopy(d *dashboard) dialog {
-	f, m := d.frame, &menu{name: "Copy", yes: "copy", terse: true}
-	add := func(what, text string) {
-		if first, _, _ := strings.Cut(text, "\n"); text != "" {
-			m.items = append(m.items, menuItem{text: what, note: canvas.CutRight(first, d.w), do: outcome{close: 1, then: copyText(text)}})
+	f := d.frame
+	m := &menu{name: "Copy", yes: "copy", terse: true}
+
+	// add offers a text under a label, unless the text is empty. The menu shows its first line.
+	add := func(label, text string) {
+		if text == "" {
+			return
 		}
+		firstLine, _, _ := strings.Cut(text, "\n")
+		m.items = append(m.items, menuItem{
+			text: label,
+			note: canvas.CutRight(firstLine, d.w),
+			do:   outcome{close: 1, then: copyText(text)},
+		})
 	}
+
+	// Some of the texts come from what is drawn, so bring the screen up to date.
 	d.render()
-	var commands []string
-	if e := d.why.explanation(f); e != nil && d.view == &d.why {
+
+	// The Why view offers its explanation, and the shell commands in it.
+	var explainedCommands []string
+	if explanation := d.why.explanation(f); explanation != nil && d.view == &d.why {
 		var lines []string
-		for _, l := range d.why.withFlags(e, f).Lines(0) {
+		for _, l := range d.why.withFlags(explanation, f).Lines(0) {
 			lines = append(lines, canvas.Clean(l.Text))
 		}
 		add("explanation", strings.Join(lines, "\n"))
-		commands = d.why.pane.Commands()
-	}
-	for _, command := range commands {
-		add("command", command)
-	}
-	add("name", canvas.Clean(d.chosen().Name()))
-	if d.showsInspect() {
-		for _, c := range d.inspector.Copyables() {
-			add(c.Name, c.Text)
+
+		explainedCommands = d.why.pane.Commands()
+		for _, command := range explainedCommands {
+			add("command", command)
 		}
 	}
-	if v, ok := d.view.(searchable); ok {
-		cells := v.cells(f)
+
+	// Offer the selection: its name, then its details in Inspect or its cells in a list.
+	add("name", canvas.Clean(d.chosen().Name()))
+	if d.showsInspect() {
+		for _, detail := range d.inspector.Copyables() {
+			add(detail.Name, detail.Text)
+		}
+	}
+	if table, ok := d.view.(searchable); ok {
+		cells := table.cells(f)
 		add("row", canvas.Clean(strings.TrimSpace(strings.Join(cells, "  "))))
-		for i, title := range v.titles() {
-			if i > 0 && i < len(cells) {
+		for i, title := range table.titles() {
+			if i > 0 && i < len(cells) { // skip the first column, which usually has the name
 				add(title, canvas.Clean(cells[i]))
 			}
 		}
 	}
-	if c := d.fixable(); c != nil {
-		for i := range c.Fix {
-			if command := canvas.Clean(d.commandLine(&c.Fix[i].Remedy)); !slices.Contains(commands, command) {
+
+	// Offer the shell command of each remedy for the selection, unless it is listed above.
+	if concern := d.fixable(); concern != nil {
+		for i := range concern.Fix {
+			command := canvas.Clean(d.commandLine(&concern.Fix[i].Remedy))
+			if !slices.Contains(explainedCommands, command) {
 				add("command", command)
 			}
 		}
 	}
+
 	if f.At != nil {
 		add("next step", canvas.Clean(f.At.String()))
 	}
@@ -60,7 +81,8 @@ func newCopy(d *dashboard) dialog {
 	return m
 }
 
-// copyText uses OSC 52, which also works over ssh. The terminal does not say whether it has worked.
+// copyText returns an action that sends text to the clipboard. It uses the escape sequence OSC 52,
+// which also works over ssh. The terminal does not report whether it has worked.
 func copyText(text string) action {
 	return func(d *dashboard) {
 		d.notify(model.Info, "sent to the clipboard; if that didn't work, press m and select the text")

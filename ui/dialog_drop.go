@@ -11,89 +11,130 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A dropDialog asks the operator to confirm that the controller should discard its pending step
-// (model.DropStep). Unlike in a planDialog, the plan shown is only a preview. Once the operator
-// confirms, the controller executes the command immediately.
+// A dropDialog asks the operator to confirm that the paused controller should drop (discard) its
+// pending step. The same command, model.DropStep, can also abandon the request that the controller
+// is working on, such as an election. Any drop cancels the topic deletions that the operator is
+// stepping through.
+//
+// Unlike in a planDialog, the plan shown is only a preview. Once the operator confirms, the
+// controller executes the command immediately.
 type dropDialog struct {
 	*planDialog
-	prevention bool // the request has one, which tab turns on and off
-	hasOther   bool // another request is held, which tab abandons beside the stepped deletions
-	previewed  bool // the plan has been asked for
+	option           dropOption
+	previewRequested bool
 }
 
-// newDropConsent is about the step on the screen.
-func newDropConsent(d *dashboard, c model.DropStep) *dropDialog {
-	r := d.frame.Request
-	prevention := c.Abandon && r != nil && r.Prevention != ""
-	c.Position, c.Prevent = d.frame.Position, c.Prevent && prevention
-	hasOther := !c.Abandon && d.frame.Stepped != nil && holdsAnotherRequest(d.frame)
-	return &dropDialog{planDialog: newConsent(d, c), prevention: prevention, hasOther: hasOther}
+// A dropOption is the choice that the tab key toggles in a dropDialog.
+type dropOption uint8
+
+const (
+	noDropOption       dropOption = iota
+	preventRepeat                 // also keep the controller from starting the abandoned request again
+	abandonOtherAsWell            // besides the operator's deletions, also abandon the controller's current request
+)
+
+// newDropConsent returns the dialog that confirms drop for the step on the screen.
+func newDropConsent(d *dashboard, drop model.DropStep) *dropDialog {
+	f := d.frame
+	option := noDropOption
+	switch {
+	case drop.Abandon && f.Request != nil && f.Request.Prevention != "":
+		option = preventRepeat
+	case !drop.Abandon && f.Stepped != nil && holdsAnotherRequest(f):
+		option = abandonOtherAsWell
+	}
+
+	drop.Position = f.Position
+	if option != preventRepeat {
+		drop.Prevent = false
+	}
+	return &dropDialog{planDialog: newConsent(d, drop), option: option}
 }
 
-func (c *dropDialog) drop() model.DropStep { return c.command.(model.DropStep) }
+func (c *dropDialog) dropCommand() model.DropStep { return c.command.(model.DropStep) }
 
+// follow requests the preview and shows it when it arrives. It closes the dialog if the step can no
+// longer be dropped.
 func (c *dropDialog) follow(d *dashboard) {
-	f, drop := d.frame, c.drop()
-	isPossible := story.MustDrop(f) || (f.Stepped != nil && f.Run == model.Paused)
+	f := d.frame
+	drop := c.dropCommand()
+
+	var isPossible bool
 	if drop.Abandon {
 		isPossible = cannotAbandon(d) == ""
+	} else {
+		isPausedInDeletion := f.Stepped != nil && f.Run == model.Paused
+		isPossible = story.MustDrop(f) || isPausedInDeletion
 	}
 	if f.Position != drop.Position || !isPossible {
-		d.closeOvertaken(c.cancel())
+		d.closeOutdatedQuestion(c.cancel())
 		return
 	}
-	if !c.previewed {
-		c.previewed = true
+
+	if !c.previewRequested {
+		c.previewRequested = true
 		d.sendCommand(model.PreviewDrop(drop))
 	}
-	if p := planOfDrop(f, drop); p != nil && p != c.plan {
-		c.show(f, p)
+	if plan := planOfDrop(f, drop); plan != nil && plan != c.plan {
+		c.show(f, plan)
 	}
 }
 
-// closeOvertaken closes a question about a held step that has changed, and ignores the keys that were meant for it.
-func (d *dashboard) closeOvertaken(closing outcome) {
+// closeOutdatedQuestion closes a question about a pending step that has changed, by applying the
+// given outcome. The dashboard then ignores the keys that were meant for the question.
+func (d *dashboard) closeOutdatedQuestion(closing outcome) {
 	d.applyOutcome(closing)
 	d.lateKeys.expectLateKeys(time.Now())
-	if d.frame.ContinuedAt == 0 { // otherwise the controller says what has become of the step
+
+	// A controller that has resumed by itself sends its own notice about the step.
+	if d.frame.ContinuedAt == 0 {
 		d.notify(model.Warn, "too late: the pending step has changed")
 	}
 }
 
+// press toggles the dialog's option on tab, and leaves all other keys to the planDialog.
 func (c *dropDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	if k.String() != "tab" {
 		return c.planDialog.press(d, k)
 	}
-	drop := c.drop()
-	switch {
-	case c.hasOther:
+
+	drop := c.dropCommand()
+	switch c.option {
+	case noDropOption:
+		return outcome{}
+	case preventRepeat:
+		drop.Prevent = !drop.Prevent
+	case abandonOtherAsWell:
 		drop.Abandon = !drop.Abandon
 		drop.Prevent = drop.Abandon
-	case c.prevention:
-		drop.Prevent = !drop.Prevent
-	default:
-		return outcome{}
 	}
+
+	// The new command needs its own preview.
 	c.planDialog = newConsent(d, drop)
-	c.previewed = false
+	c.previewRequested = false
 	return outcome{}
 }
 
+// keys returns the keys of the planDialog, with tab relabelled for the dialog's option.
 func (c *dropDialog) keys(d *dashboard) []key.Help {
 	keys := c.planDialog.keys(d)
-	tab := slices.IndexFunc(keys, func(k key.Help) bool { return k.Key == "tab" })
+	tabIndex := slices.IndexFunc(keys, func(k key.Help) bool { return k.Key == "tab" })
+	if tabIndex < 0 {
+		return keys
+	}
+
+	drop := c.dropCommand()
 	switch {
-	case tab < 0:
-	case c.hasOther && c.drop().Abandon:
-		keys[tab].Desc = "abandon only yours"
-	case c.hasOther:
-		keys[tab].Desc = "abandon both"
-	case !c.prevention:
-		keys = slices.Delete(keys, tab, tab+1)
-	case c.drop().Prevent:
-		keys[tab].Desc = "allow it"
+	case c.option == noDropOption:
+		keys = slices.Delete(keys, tabIndex, tabIndex+1)
+	case c.option == preventRepeat && drop.Prevent:
+		keys[tabIndex].Desc = "allow it"
+	case c.option == preventRepeat:
+		keys[tabIndex].Desc = "prevent it"
+	case drop.Abandon:
+		keys[tabIndex].Desc = "abandon only yours"
 	default:
-		keys[tab].Desc = "prevent it"
+		keys[tabIndex].Desc = "abandon both"
 	}
 	return keys
 }
