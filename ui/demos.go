@@ -26,39 +26,62 @@ const (
 
 func (x demo) title() string { return "Demo " + itoa(int(x)+1) + " of 3: " }
 
-// A demoRun tracks the progress of a running demo.
+// A demoRun tracks the progress of a running demo. Each demo resets the lab, waits until the new
+// cluster is ready, and then shows hints that say which key to press:
+//   - deletionDemo offers to delete a topic, and the operator steps through the deletion.
+//   - electionDemo restarts a broker, and the operator steps through the preferred leader election
+//     that gives the broker its partitions back.
+//   - productionDemo loads a scenario in which a broker has died, and the operator repairs it.
+//
+// The dashboard calls advanceDemo for each frame, and demoHint when it draws the screen.
 type demoRun struct {
 	demo
-	resets   int    // of the lab before; the demo begins when the next one is ready
-	begun    bool   // it has
-	asks     bool   // its question is open
-	deleting string // the topic of deletionDemo, until it is gone
-	broker   int32  // that restarts in electionDemo
-	epoch    int64  // of that broker, before
-	act      act    // of electionDemo
-	repaired bool   // the cluster of productionDemo is
-	over     bool   // its steps have all been taken
+	resetsBefore int  // Frame.Resets before the demo's own reset, to recognize the new lab
+	started      bool // the new lab is ready
+	over         bool // the operator has stepped to the end of the deletion or the election
+
+	// For deletionDemo.
+	deleting     string // the topic to delete
+	questionOpen bool   // the operator has yet to confirm the deletion
+
+	// For electionDemo.
+	act            act   // 0 until the broker is restarted
+	broker         int32 // the broker that restarts
+	oldBrokerEpoch int64 // its broker epoch before the restart
+
+	// For productionDemo.
+	repaired bool // the operator has started the dead broker
 }
 
 // An act is one stage of the leader election demo (electionDemo).
 type act uint8
 
 const (
-	brokerRestarts act = iota + 1
-	brokerIsBack
-	brokerIsElected
+	brokerRestarts  act = iota + 1 // the demo waits for the broker to rejoin the ISRs
+	brokerIsBack                   // the broker is in sync, but leads no partitions
+	brokerIsElected                // the operator is stepping through the election
 )
 
-// inAct tells that the screen shows the present of an act.
-func (d *dashboard) inAct(x act) bool { return d.demo != nil && d.demo.act == x && d.frame.Past == nil }
-
-// demoWaitsForS reports whether the dialog that a demo has opened is on the screen.
-func (d *dashboard) demoWaitsForS() bool {
-	e, elects := d.dialogs.top().(*election)
-	return d.demo != nil && (d.demo.asks || (elects && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy))
+// inAct reports whether the election demo is at the given stage, and the screen shows the present.
+func (d *dashboard) inAct(stage act) bool {
+	return d.demo != nil && d.demo.act == stage && d.frame.Past == nil
 }
 
-// demoKey returns the name of a key, but lets → confirm the dialog of a demo: the operator is about to step with it.
+// demoWaitsForS reports whether a demo has opened a dialog in which the operator should press s, to
+// step through the change.
+func (d *dashboard) demoWaitsForS() bool {
+	if d.demo == nil {
+		return false
+	}
+	if d.demo.questionOpen {
+		return true
+	}
+	e, isElection := d.dialogs.top().(*election)
+	return isElection && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy
+}
+
+// demoKey returns the name of a key. In a demo's dialog it treats → as s, because the operator is
+// about to step with → anyway.
 func (d *dashboard) demoKey(k tea.KeyPressMsg) string {
 	if k.String() == "right" && d.demoWaitsForS() {
 		return stepThroughKey.Key
@@ -66,15 +89,18 @@ func (d *dashboard) demoKey(k tea.KeyPressMsg) string {
 	return k.String()
 }
 
-// demoIsStarting tells that a demo waits for its new lab.
-func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.begun }
+// demoIsStarting reports whether a demo is waiting for its new lab.
+func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.started }
 
-// offersNextDemo tells that a demo has been stepped to its end, and enter starts the next.
+// offersNextDemo reports whether a demo has been stepped to its end, so that enter starts the next.
 func (d *dashboard) offersNextDemo() bool {
-	return d.demo != nil && d.demo.over && d.frame.Past == nil && d.view == &d.graphs && !d.graphs.hasSelection()
+	if d.demo == nil || !d.demo.over {
+		return false
+	}
+	return d.frame.Past == nil && d.view == &d.graphs && !d.graphs.hasSelection()
 }
 
-// reset is the command that gives a demo its new lab.
+// reset returns the command that gives a demo its new lab.
 func (x demo) reset() model.Command {
 	if x == productionDemo {
 		return model.ResetLab{Scenario: panes.ProductionScenario}
@@ -82,24 +108,29 @@ func (x demo) reset() model.Command {
 	return model.ResetLab{Plain: true}
 }
 
+// startDemo runs an entry of the welcome menu.
 func (d *dashboard) startDemo(x demo) {
 	if x == moreExercises {
 		open(newExercisePicker)(d)
 		return
 	}
+
 	d.sendCommand(model.LookAt{Record: model.Now})
 	d.sendCommand(x.reset())
 	d.awaitDemo(x)
 }
 
-// awaitDemo is called once the demo's lab has been asked for.
+// awaitDemo prepares the dashboard for a demo whose new lab has been requested.
 func (d *dashboard) awaitDemo(x demo) {
-	d.demo = &demoRun{demo: x, resets: d.frame.Resets}
-	d.home.demo = x + 1
+	d.demo = &demoRun{demo: x, resetsBefore: d.frame.Resets}
+	d.home.demo = x + 1 // the welcome menu will offer the next entry
+
+	// Restore the defaults of the Step tab.
 	d.steps = stepQueue{}
 	d.stepSize = model.EffectGrain
 	d.following.Follow(d.frame, "", false)
 	d.graphs.selected = panes.GraphItem{}
+
 	if x == productionDemo {
 		d.show(&d.home)
 	} else {
@@ -107,27 +138,40 @@ func (d *dashboard) awaitDemo(x demo) {
 	}
 }
 
-// advanceDemo takes a demo on. It ends when the operator turns away.
+// advanceDemo takes the running demo to its next stage if the current frame calls for that. It ends
+// the demo if the operator cancels its question, or leaves the steps after the last one.
 func (d *dashboard) advanceDemo() {
-	switch f, run := d.frame, d.demo; {
-	case run == nil || f.Past != nil:
-	case !run.begun:
-		d.beginDemo()
-	case run.asks && d.dialogs.len() == 0: // it was cancelled
+	f := d.frame
+	run := d.demo
+	if run == nil || f.Past != nil {
+		return
+	}
+
+	switch {
+	case !run.started:
+		d.beginDemoIfReady()
+
+	case run.questionOpen && d.dialogs.len() == 0: // the question was cancelled
 		d.demo = nil
 		d.show(&d.home)
+
 	case run.over && !d.narratesSteps():
 		d.demo = nil
-	case run.asks, run.over:
-	case d.isDeleted(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
+
+	case run.questionOpen, run.over:
+		// Wait for the operator.
+
+	case d.demoDeletionIsDone(), d.demoElectionIsDone():
 		run.over = true
 		d.sendCommand(model.Continue{})
-	case run.act == brokerRestarts && hasRestarted(f, run) && f.At == nil && isInSync(f):
+
+	case run.act == brokerRestarts && run.brokerHasCaughtUp(f):
 		run.act = brokerIsBack
 		if d.dialogs.len() == 0 && d.showsSteps() {
 			d.dialogs.push(electionOf(d, methodOf(model.PreferredStrategy, 0), model.Scope{}))
 		}
-	case run.demo == productionDemo && !run.repaired && isRecovering(f):
+
+	case run.demo == productionDemo && !run.repaired && scenarioBrokersAreUp(f):
 		run.repaired = true
 		if !d.showsSteps() { // Home shows the recovery, unless the operator steps through it
 			d.show(&d.home)
@@ -135,24 +179,29 @@ func (d *dashboard) advanceDemo() {
 	}
 }
 
-// isDeleted goes by the steps, because a controller that loses its session forgets all topics too.
-func (d *dashboard) isDeleted(topic string) bool {
-	x, ok := d.following.Deletion(d.frame, topic)
-	return ok && x.Stage == story.Deleted
+// demoDeletionIsDone reports whether the demo's topic has been deleted. It checks the controller's
+// steps and not its list of topics, because a controller that loses its session forgets all topics too.
+func (d *dashboard) demoDeletionIsDone() bool {
+	deletion, ok := d.following.Deletion(d.frame, d.demo.deleting)
+	return ok && deletion.Stage == story.Deleted
 }
 
-func hasRestarted(f *model.Frame, run *demoRun) bool {
+// brokerHasCaughtUp reports whether the broker of electionDemo has restarted and is in sync again,
+// and the controller has no pending step.
+func (run *demoRun) brokerHasCaughtUp(f *model.Frame) bool {
 	b := f.Cluster().Broker(run.broker)
-	return b != nil && b.Epoch != run.epoch
+	hasRestarted := b != nil && b.Epoch != run.oldBrokerEpoch
+	return hasRestarted && f.At == nil && isInSync(f)
 }
 
-// isRecovering reports whether the operator has started the broker that productionDemo has killed.
-func isRecovering(f *model.Frame) bool {
+// scenarioBrokersAreUp reports whether the lab's scenario has been set up and all brokers are running.
+func scenarioBrokersAreUp(f *model.Frame) bool {
 	isDown := func(b model.BrokerStatus) bool { return !facts.IsUp(&b) }
 	return f.Scenario != nil && f.Scenario.Ready && !slices.ContainsFunc(f.Brokers, isDown)
 }
 
-// isInSync tells that no partition is under-replicated, and that the findings know it: V begins on what they call for.
+// isInSync reports whether no partition is under-replicated. The findings (f.Attention) must agree,
+// because the election dialog opens on the method that they call for.
 func isInSync(f *model.Frame) bool {
 	for _, p := range facts.AllPartitions(f, nil) {
 		if p.IsUnderReplicated() {
@@ -162,30 +211,42 @@ func isInSync(f *model.Frame) bool {
 	return f.Attention != nil && f.Attention.UnderReplicated == 0
 }
 
-func (d *dashboard) electionIsTold() bool {
+// demoElectionIsDone reports whether the controller has sent the result of the demo's election to
+// the brokers.
+func (d *dashboard) demoElectionIsDone() bool {
+	if d.demo.act < brokerIsBack {
+		return false
+	}
 	e := d.election()
 	return e != nil && e.Strategy == model.PreferredStrategy && e.Stage(d.frame) == story.Told
 }
 
-// beginDemo waits until the controller of the new lab has brought its partitions online.
-func (d *dashboard) beginDemo() {
-	f, run := d.frame, d.demo
-	if f.Resets == run.resets {
-		return
+// beginDemoIfReady starts the demo's first stage, once its new lab is ready.
+func (d *dashboard) beginDemoIfReady() {
+	f := d.frame
+	run := d.demo
+	if f.Resets == run.resetsBefore {
+		return // this is still the old lab
 	}
-	if d.notices.current().level == model.Info { // the reset is the demo's own business
+
+	// The reset is part of the demo, so don't announce it.
+	if d.notices.current().level == model.Info {
 		d.notices.dismiss()
 	}
-	switch v := f.Cluster(); {
+
+	switch {
 	case run.demo == productionDemo:
+		// Make sure that the controller runs. The scenario does the rest of the set-up.
 		d.sendCommand(model.Continue{})
-	case f.Run == model.Paused: // the lab was started with --paused
+	case f.Run == model.Paused:
+		// The lab was started with --paused. Let its controller start, and check again later.
 		d.sendCommand(model.Continue{})
 		return
-	case !f.Controller.Self || f.At != nil || awaitsAnswer(f) || v.PartitionCounts[model.OnlinePartition] < max(1, v.PartitionCount()):
+	case !demoClusterIsOnline(f):
 		return
 	}
-	run.begun = true
+
+	run.started = true
 	switch run.demo {
 	case deletionDemo:
 		d.askDemoDeletion()
@@ -194,72 +255,119 @@ func (d *dashboard) beginDemo() {
 	}
 }
 
-// demoHint says which key takes the demo on; nil if there is none.
+// demoClusterIsOnline reports whether the lab's controller has brought all partitions online and is idle.
+func demoClusterIsOnline(f *model.Frame) bool {
+	if !f.Controller.Self || f.At != nil || awaitsAnswer(f) {
+		return false
+	}
+	cluster := f.Cluster()
+	online := cluster.PartitionCounts[model.OnlinePartition]
+	return online > 0 && online >= cluster.PartitionCount()
+}
+
+// demoHint returns the line that tells the operator how to go on with the running demo, or nil if
+// there is none.
 func (d *dashboard) demoHint() line {
-	f, run := d.frame, d.demo
+	run := d.demo
 	if run == nil {
 		return nil
 	}
-	if _, elects := d.dialogs.top().(*election); elects && d.inAct(brokerIsBack) {
+	if _, isElection := d.dialogs.top().(*election); isElection && d.inAct(brokerIsBack) {
 		return nil // the dialog has the instruction
 	}
 
-	title := span{heading, run.title()}
-	press := func(key, does string) line {
-		return line{title, {strong, "press "}, {keyName, d.canvas.KeyNames(key)}, {strong, " " + does}}
-	}
-	broker := "broker " + itoa(run.broker)
-	switch stepped := run.demo != productionDemo && !run.over; {
-	case d.offersNextDemo():
-		return press("enter", "for the next demo ("+narration.LowerFirst(demoMenu(f)[run.demo+1].name)+")")
-	case !run.begun:
-		return line{title, {faint, "starting a new lab …"}}
-	case d.demoWaitsForS():
-		return press("s", "to step through it")
-	case stepped && d.showsInspect() && d.pace.Held:
-		return press("s", "for the next step, or 4 for the graphs")
-	case run.demo != productionDemo && !d.showsSteps():
-		return press("4", "to return to the steps")
-	case run.demo == deletionDemo && startsDeletingReplicas(f.At): // the step before is the one that changes most
-		return press("→", "for the next step, or 6 to inspect this one")
-	case run.demo == deletionDemo && d.showsSteps():
-		return press("→", "to step until the topic is deleted")
-	case run.act > 0 && f.Past != nil:
-		return press(".", "to return to the present")
-	case run.act == brokerRestarts && f.Run == model.Paused:
-		return press("space", "to let "+broker+" restart")
-	case run.act == brokerRestarts:
-		return line{title, {strong, broker + " is restarting and losing leadership …"}}
-	case run.act == brokerIsBack:
-		return press("V", "for an election: "+broker+" leads no partitions")
-	case run.act == brokerIsElected:
-		return press("→", "to apply the election result")
-	case run.demo != productionDemo || f.Scenario == nil || !f.Scenario.Ready:
-		return line{title, {faint, "setting up …"}}
-	case f.Scenario.Reached:
-		return line{{heading, "That was the last demo. "}, {plain, "Try "}, {strong, ownCluster}}
-	}
 	switch {
-	case run.repaired && d.pace.Held:
-		return press("→", "to step, or space to run to the end")
-	case run.repaired:
-		return line{title, {strong, "the cluster is recovering …"}}
+	case d.offersNextDemo():
+		next := demoMenu(d.frame)[run.demo+1]
+		return d.demoKeyHint("enter", "for the next demo ("+narration.LowerFirst(next.name)+")")
+	case !run.started:
+		return run.statusHint(faint, "starting a new lab …")
+	case d.demoWaitsForS():
+		return d.demoKeyHint("s", "to step through it")
+	case run.demo == productionDemo:
+		return d.productionDemoHint()
+	case !run.over && d.showsInspect() && d.pace.Held:
+		return d.demoKeyHint("s", "for the next step, or 4 for the graphs")
+	case !d.showsSteps():
+		return d.demoKeyHint("4", "to return to the steps")
+	case run.demo == deletionDemo:
+		return d.deletionDemoHint()
+	default:
+		return d.electionDemoHint()
 	}
-	return press("w", "for the cause, f for the fix, 2 for the worst topics")
 }
 
-func startsDeletingReplicas(s model.Step) bool {
-	move, moves := s.(*model.MoveReplica)
-	return moves && move.To == model.ReplicaDeletionStarted
+func (d *dashboard) deletionDemoHint() line {
+	// The step just before the replicas are deleted changes the most, so it is the one to inspect.
+	if move, ok := d.frame.At.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
+		return d.demoKeyHint("→", "for the next step, or 6 to inspect this one")
+	}
+	return d.demoKeyHint("→", "to step until the topic is deleted")
 }
 
-// askDemoDeletion opens the dialog of D for the topic with the most replicas, so that the demo teaches the way to step
-// any change. The demo ends if it is cancelled.
+func (d *dashboard) electionDemoHint() line {
+	run := d.demo
+	broker := "broker " + itoa(run.broker)
+	switch {
+	case run.act == 0:
+		return run.statusHint(faint, "setting up …")
+	case d.frame.Past != nil:
+		return d.demoKeyHint(".", "to return to the present")
+	case run.act == brokerRestarts && d.frame.Run == model.Paused:
+		return d.demoKeyHint("space", "to let "+broker+" restart")
+	case run.act == brokerRestarts:
+		return run.statusHint(strong, broker+" is restarting and losing leadership …")
+	case run.act == brokerIsBack:
+		return d.demoKeyHint("V", "for an election: "+broker+" leads no partitions")
+	default:
+		return d.demoKeyHint("→", "to apply the election result")
+	}
+}
+
+func (d *dashboard) productionDemoHint() line {
+	run := d.demo
+	scenario := d.frame.Scenario
+	switch {
+	case scenario == nil || !scenario.Ready:
+		return run.statusHint(faint, "setting up …")
+	case scenario.Reached:
+		return line{{heading, "That was the last demo. "}, {plain, "Try "}, {strong, ownCluster}}
+	case run.repaired && d.pace.Held:
+		return d.demoKeyHint("→", "to step, or space to run to the end")
+	case run.repaired:
+		return run.statusHint(strong, "the cluster is recovering …")
+	default:
+		return d.demoKeyHint("w", "for the cause, f for the fix, 2 for the worst topics")
+	}
+}
+
+// demoKeyHint returns a hint such as "Demo 1 of 3: press s to step through it".
+func (d *dashboard) demoKeyHint(key, purpose string) line {
+	return line{
+		{heading, d.demo.title()},
+		{strong, "press "},
+		{keyName, d.canvas.KeyNames(key)},
+		{strong, " " + purpose},
+	}
+}
+
+// statusHint returns a hint that only says what is happening.
+func (run *demoRun) statusHint(st style, text string) line {
+	return line{{heading, run.title()}, {st, text}}
+}
+
+// askDemoDeletion asks whether to delete a topic, as the D key does, so that the demo teaches how to
+// step through any change. The demo ends if the question is cancelled.
 func (d *dashboard) askDemoDeletion() {
+	// Choose the largest topic for which the graphs still draw each replica.
 	var largest *model.Topic
-	for t := range d.frame.Cluster().Topics() {
-		if n := facts.ReplicaCount(t); n <= panes.MaxDots && (largest == nil || n > facts.ReplicaCount(largest)) {
-			largest = t
+	for topic := range d.frame.Cluster().Topics() {
+		replicas := facts.ReplicaCount(topic)
+		if replicas > panes.MaxDots {
+			continue
+		}
+		if largest == nil || replicas > facts.ReplicaCount(largest) {
+			largest = topic
 		}
 	}
 	if largest == nil {
@@ -267,16 +375,27 @@ func (d *dashboard) askDemoDeletion() {
 		d.demo = nil
 		return
 	}
-	const lesson = "D deletes a topic. Press s to step through the deletion."
+
 	run := d.demo
-	c := model.DeleteTopic{Topic: largest.Name}
 	run.deleting = largest.Name
-	run.asks = true
-	d.dialogs.push(&question{name: "Demo 1 of 3", yes: "delete", lines: append(describeChange(c), lesson),
-		do: outcome{close: 1, command: c, confirmed: true, then: func(*dashboard) { run.asks = false }}})
+	run.questionOpen = true
+
+	deletion := model.DeleteTopic{Topic: largest.Name}
+	d.dialogs.push(&question{
+		name:  "Demo 1 of 3",
+		yes:   "delete",
+		lines: append(describeChange(deletion), "D deletes a topic. Press s to step through the deletion."),
+		do: outcome{
+			close:     1,
+			command:   deletion,
+			confirmed: true,
+			then:      func(*dashboard) { run.questionOpen = false },
+		},
+	})
 }
 
-// restartDemoBroker takes the leaders from the broker that has the most, so that an election has something to do.
+// restartDemoBroker restarts the broker that leads the most partitions, so that a preferred leader
+// election has something to do.
 func (d *dashboard) restartDemoBroker() {
 	brokers := d.frame.Brokers
 	if len(brokers) < 2 {
@@ -284,9 +403,10 @@ func (d *dashboard) restartDemoBroker() {
 		d.demo = nil
 		return
 	}
+
 	busiest := slices.MaxFunc(brokers, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads })
 	d.demo.act = brokerRestarts
 	d.demo.broker = busiest.ID
-	d.demo.epoch = busiest.Epoch
+	d.demo.oldBrokerEpoch = busiest.Epoch
 	d.sendCommand(model.RestartBroker{Broker: busiest.ID})
 }
