@@ -77,7 +77,7 @@ func (d *dashboard) demoWaitsForS() bool {
 		return true
 	}
 	e, isElection := d.dialogs.top().(*election)
-	return isElection && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy
+	return isElection && d.inAct(brokerIsBack) && e.method == preferredMethod
 }
 
 // demoKey returns the name of a key. In a demo's dialog it treats → as s, because the operator is
@@ -168,7 +168,7 @@ func (d *dashboard) advanceDemo() {
 	case run.act == brokerRestarts && run.brokerHasCaughtUp(f):
 		run.act = brokerIsBack
 		if d.dialogs.len() == 0 && d.showsSteps() {
-			d.dialogs.push(electionOf(d, methodOf(model.PreferredStrategy, 0), model.Scope{}))
+			d.dialogs.push(electionOf(d, preferredMethod, allPartitionsScope))
 		}
 
 	case run.demo == productionDemo && !run.repaired && scenarioBrokersAreUp(f):

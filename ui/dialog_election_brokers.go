@@ -9,95 +9,122 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// This file has the election dialog's list of brokers. Every tab that is about a broker shows it beside the preview.
+// This file has the election dialog's list of brokers. Every tab that is about a broker shows the
+// list beside its preview: a drain, the election of a named leader, and a what-if (the preview of a
+// broker's failure or shutdown). Moving the cursor previews another broker.
 
+// listsBrokers reports whether the current tab has the list.
 func (e *election) listsBrokers() bool {
-	goal := e.chosen().goal
-	return e.whatIf || goal == model.DrainLeaders || goal == model.NamedLeader
+	return e.whatIf || e.method == drainMethod || e.method == namedLeaderMethod
 }
 
-// isAboutCursor reports whether the preview is for the broker under the cursor, which the operator may never have moved.
-func (e *election) isAboutCursor() bool {
-	isNamed := e.chosen().goal == model.DrainLeaders && e.named.isSet()
-	return e.listsBrokers() && !isNamed
+// previewsCursorBroker reports whether the preview is for the broker under the list's cursor, which
+// the operator may never have moved. A drain can be for brokers that were named in a form instead.
+func (e *election) previewsCursorBroker() bool {
+	drainsNamedBrokers := e.method == drainMethod && e.drainTarget.isSet()
+	return e.listsBrokers() && !drainsNamedBrokers
 }
 
-// listedBrokers returns the brokers that the tab offers. A broker that is down can be drained, but not stopped, and only
-// a partition's own replicas can lead it.
+// listedBrokers returns the IDs of the brokers that the current tab offers, in ascending order.
 func (e *election) listedBrokers(f *model.Frame) sliceSource[int32] {
+	// Only a partition's own replicas can be named as its leader.
 	var replicas []int32
-	if s := e.scopes[e.rowScope].Subject; e.chosen().goal == model.NamedLeader && s.Kind == model.PartitionSubject {
-		replicas = f.Cluster().Assignment(model.TP(s.Topic, s.Partition)).Replicas
+	subject := e.scopes[e.rowScopeIndex].Subject
+	if e.method == namedLeaderMethod && subject.Kind == model.PartitionSubject {
+		replicas = f.Cluster().Assignment(model.TP(subject.Topic, subject.Partition)).Replicas
 	}
-	listed := sliceSource[int32]{order: cmp.Compare[int32]}
+
+	var ids []int32
 	for i := range f.Brokers {
-		switch b := &f.Brokers[i]; {
-		case e.whatIf && !facts.IsUp(b):
-		case replicas != nil && !slices.Contains(replicas, b.ID):
-		default:
-			listed.rows = append(listed.rows, b.ID)
+		b := &f.Brokers[i]
+		if e.whatIf && !facts.IsUp(b) {
+			continue // a broker that is down can be drained, but not stopped
+		}
+		if replicas == nil || slices.Contains(replicas, b.ID) {
+			ids = append(ids, b.ID)
 		}
 	}
-	slices.Sort(listed.rows)
-	return listed
+	slices.Sort(ids)
+	return sliceSource[int32]{rows: ids, order: cmp.Compare[int32]}
 }
 
-// followCursor drops the preview once the cursor is on another broker.
-func (e *election) followCursor(f *model.Frame) {
-	if !e.isAboutCursor() || !e.brokers.settle(e.listedBrokers(f)) || e.brokers.cursor == e.broker {
+// followBrokerCursor discards the preview once the cursor is on another broker. The cursor also
+// moves by itself if its broker leaves the list.
+func (e *election) followBrokerCursor(f *model.Frame) {
+	if !e.previewsCursorBroker() {
 		return
 	}
-	if b := facts.BrokerOf(f, e.broker); e.whatIf && b != nil && !facts.IsUp(b) {
-		e.message = span{warn, "Broker " + itoa(e.broker) + " has stopped; now showing broker " + itoa(e.brokers.cursor) + "."}
+	hasCursor := e.brokers.settle(e.listedBrokers(f))
+	if !hasCursor || e.brokers.cursor == e.broker {
+		return
+	}
+
+	previous := facts.BrokerOf(f, e.broker)
+	if e.whatIf && previous != nil && !facts.IsUp(previous) {
+		text := "Broker " + itoa(e.broker) + " has stopped; now showing broker " + itoa(e.brokers.cursor) + "."
+		e.message = span{warn, text}
 	}
 	e.broker = e.brokers.cursor
-	e.forget()
+	e.discardPreview()
 }
 
-// useCursor gives up what the form has named, because the operator has turned to the list.
-func (e *election) useCursor() {
-	if !e.isAboutCursor() {
-		e.nameTarget(drainTarget{})
+// useBrokerCursor drops a drain target that was named in the form, because the operator has turned
+// to the list.
+func (e *election) useBrokerCursor() {
+	if !e.previewsCursorBroker() {
+		e.setDrainTarget(drainTarget{})
 	}
 }
 
-// isMarked reports whether the preview is about a broker.
-func (e *election) isMarked(f *model.Frame, id int32) bool {
-	if e.isAboutCursor() {
+// previewsBroker reports whether the preview is about the given broker.
+func (e *election) previewsBroker(f *model.Frame, id int32) bool {
+	if e.previewsCursorBroker() {
 		return id == e.broker
 	}
 	b := f.Cluster().Broker(id)
-	isInRack := b != nil && b.Rack != "" && b.Rack == e.named.rack
-	return isInRack || slices.Contains(e.named.brokers, id)
+	isInDrainedRack := b != nil && b.Rack != "" && b.Rack == e.drainTarget.rack
+	return isInDrainedRack || slices.Contains(e.drainTarget.brokers, id)
 }
 
-// drawBrokers returns the area beside the list. No row begins with a digit, because digits switch tabs.
-func (e *election) drawBrokers(a area, f *model.Frame) area {
+// drawBrokerList draws the list at the left edge of a, and returns the area beside it. No row begins
+// with a digit, because digit keys switch tabs.
+func (e *election) drawBrokerList(a area, f *model.Frame) area {
+	const (
+		markX       = 1
+		nameX       = 3
+		borderWidth = 2
+	)
+
 	listed := e.listedBrokers(f)
-	last, _ := listed.Last()
-	w := canvas.Width(" ► broker " + itoa(last) + " ")
-	var list area
+	highestID, _ := listed.Last()
+	width := canvas.Width(" ► broker " + itoa(highestID) + " ")
+
+	var pane area
 	if hasRoomForFrames(a) {
-		list = a.TakeLeft(w + 2).Stack()
+		pane = a.TakeLeft(width + borderWidth).Stack()
 	} else {
-		list, a = a.Split(w)
+		pane, a = a.Split(width)
 	}
-	list = list.Title("Brokers", true, "")
-	window := e.brokers // drawing must not move the cursor away from the preview
-	for y, id := range window.rows(listed, list.H) {
+	pane = pane.Title("Brokers", true, "")
+
+	// Scroll a copy of the list, because drawing must not move the cursor away from the previewed
+	// broker. Only the scroll position is kept.
+	window := e.brokers
+	for y, id := range window.rows(listed, pane.H) {
 		st := plain
 		if !facts.IsUp(facts.BrokerOf(f, id)) {
 			st = bad
-			list.Put(1, y, st, "✗")
+			pane.Put(markX, y, st, "✗")
 		}
-		list.Put(3, y, st, "broker "+itoa(id))
-		if e.isMarked(f, id) {
-			list.Put(1, y, plain, "►")
-			list.Select(y)
+		pane.Put(nameX, y, st, "broker "+itoa(id))
+		if e.previewsBroker(f, id) {
+			pane.Put(markX, y, plain, "►")
+			pane.Select(y)
 		}
-		onClick(list.Sub(0, y, list.W, 1), func(d *dashboard) {
+
+		onClick(pane.Sub(0, y, pane.W, 1), func(d *dashboard) {
 			e.brokers.choose(id)
-			e.useCursor()
+			e.useBrokerCursor()
 			e.follow(d)
 		})
 	}

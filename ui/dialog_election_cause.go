@@ -1,53 +1,68 @@
 package ui
 
-import (
-	"kstate/model"
-	"kstate/ui/internal/canvas"
-)
+// Some elections happen only as a result of something else, such as a reassignment or a broker's
+// failure. This file has what the election dialog says when it has no election to preview or to
+// run: how the operator can cause one.
 
-// An electionCause tells the operator how to trigger an election that the dialog can't preview.
-type electionCause struct {
-	text   string
-	dialog func(*dashboard) dialog // nil if this mode cannot cause it
-	does   string                  // for the footer
+// A noPreviewNote takes the place of the preview in a tab of the election dialog.
+type noPreviewNote struct {
+	text string
+
+	// openDialog, if not nil, returns the dialog that enter opens to cause the election. enterLabel
+	// describes that key in the footer.
+	openDialog func(*dashboard) dialog
+	enterLabel string
 }
 
-// cause returns nil if the chosen method has a preview.
-func (e *election) cause(d *dashboard) *electionCause {
-	switch strategy := e.chosen().strategy; {
+// whyNoPreview returns the note for the current tab, or nil if the tab can be previewed.
+func (e *election) whyNoPreview(d *dashboard) *noPreviewNote {
+	switch {
 	case e.listsBrokers() && len(e.listedBrokers(d.frame).rows) == 0:
-		return &electionCause{text: "No broker is known to be running."}
-	case strategy == model.ReassignStrategy && cannotWrite(d) == "":
-		return &electionCause{"Press enter to reassign a partition. If the new replicas leave out its leader, " +
-			"the confirmation names the next one.", newReassign, "choose a target"}
-	case strategy == model.ReassignStrategy:
-		return &electionCause{text: "This mode can't move partitions. To try it on a copy, press L, then R."}
-	case strategy == model.OfflineStrategy && !e.whatIf && d.frame.Mode.Beside():
-		return &electionCause{text: "Only the controller can run this. To try it on a copy, press L, then S."}
+		return &noPreviewNote{text: "No broker is known to be running."}
+
+	case e.method == reassignMethod && cannotWrite(d) == "":
+		return &noPreviewNote{
+			text: "Press enter to reassign a partition. If the new replicas leave out its leader, " +
+				"the confirmation names the next one.",
+			openDialog: newReassign,
+			enterLabel: "choose a target",
+		}
+
+	case e.method == reassignMethod:
+		return &noPreviewNote{text: "This mode can't move partitions. To try it on a copy, press L, then R."}
+
+	case e.method == offlineMethod && !e.whatIf && d.frame.Mode.Beside(): // kstate is not the controller
+		return &noPreviewNote{text: "Only the controller can run this. To try it on a copy, press L, then S."}
 	}
 	return nil
 }
 
-func (c *electionCause) lines(w int) []line { return canvas.WrapText(strong, c.text, w, 0) }
-
-// leaveElectionForCause closes the election's dialog once the dialog that it has led to has given a command.
-func (d *dashboard) leaveElectionForCause() {
-	if e, ok := d.dialogs.top().(*election); ok && (e.whatIf || e.cause(d) != nil) {
+// closeElectionAfterSubdialog is called when a dialog has closed with a command. If the election
+// dialog had opened that dialog to cause an election, by reassigning a partition or stopping a
+// broker, the election dialog closes too.
+func (d *dashboard) closeElectionAfterSubdialog() {
+	e, isElection := d.dialogs.top().(*election)
+	if isElection && (e.whatIf || e.whyNoPreview(d) != nil) {
 		d.dialogs.pop(1)
 	}
 }
 
-// howToNeed says how to see an election that can be requested, if no partition needs it. Otherwise it is empty.
-func (e *election) howToNeed(d *dashboard) string {
-	where := "L for a copy"
-	if labOnly(d) == "" {
-		where = "esc"
-	}
-	switch v := d.frame.Cluster(); {
-	case e.chosen().strategy == model.OfflineUncleanStrategy && v.OfflinePartitionCount == 0:
+// howToTry returns advice on how to try a preferred or unclean election when no partition needs one.
+// It returns "" in any other case.
+func (e *election) howToTry(d *dashboard) string {
+	cluster := d.frame.Cluster()
+	switch {
+	case e.method == uncleanMethod && cluster.OfflinePartitionCount == 0:
 		return "No partitions are offline. Try kstate lab offline-unclean-election."
-	case e.chosen().strategy == model.PreferredStrategy && v.PreferredReplicaImbalanceCount == 0:
-		return "To try it, press " + where + ", then r to restart a broker."
+
+	case e.method == preferredMethod && cluster.PreferredReplicaImbalanceCount == 0:
+		// Only a simulated cluster's brokers can be restarted.
+		firstKey := "L for a copy"
+		inLab := labOnly(d) == ""
+		if inLab {
+			firstKey = "esc"
+		}
+		return "To try it, press " + firstKey + ", then r to restart a broker."
 	}
 	return ""
 }

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -11,304 +10,267 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file draws the election dialog. From top to bottom, the dialog has a tab for each method of
+// changing leaders, a summary of the forecast (the formatted preview), and three panes:
+//   - the groups of partitions, sorted by what would happen to them (dialog_election_groups.go)
+//   - a bar for each broker, with the number of partitions that it leads now and afterwards
+//   - the reasons for the result of the selected partition
+//
+// A wide screen shows the bars and the reasons beside the partitions. A narrow one shows either the
+// bars or the reasons, above the partitions.
+
 const (
-	electionWide = 110 // from this width on, the brokers and the reasons are beside the partitions
-	reasonsRows  = 8   // for the reasons of the selected partition
+	electionTwoColumnWidth = 110 // the least width of a wide screen
+	reasonsRows            = 8   // the usual height of the pane of reasons
+
+	// The shares of the panes, in percent.
+	partitionsWidthPercent  = 55 // of a wide screen's width
+	maxReasonsHeightPercent = 60 // of the height that a narrow screen has for the panes
+	maxBarsHeightPercent    = 40 // likewise
 )
 
 func (e *election) draw(a area, d *dashboard) {
-	whole := a
-	a = e.drawMethods(a.Sub(1, 0, a.W-1, a.H))
-	if e.listsBrokers() && e.cause(d) == nil {
-		whole = e.drawBrokers(whole.Below(a.Y-whole.Y), d.frame)
-		a = whole.Sub(1, 0, whole.W-1, whole.H)
+	belowTabs := e.drawMethodTabs(a.Indented())
+	body := a.Below(belowTabs.Y - a.Y)
+
+	noPreview := e.whyNoPreview(d)
+	if e.listsBrokers() && noPreview == nil {
+		body = e.drawBrokerList(body, d.frame)
 	}
-	body := func(y int) area { return whole.Below(a.Y - whole.Y + y) } // its rules begin at the edge
-	c := e.forecast
+
 	switch {
-	case e.cause(d) != nil:
-		lines := e.cause(d).lines(a.W)
-		if d.inAct(brokerIsBack) {
-			lines = append(lines, line{e.remark(d)})
-		}
-		a.PutLines(lines)
-		panes.DrawBrokerBars(framed(body(len(lines)+1)), d.frame)
-		return
-	case e.asked == nil && c == nil: // the cause has gone while its dialog is open
-		return
-	case c == nil:
-		d.drawAwaited(a, "computing the preview …", e.asked.notice)
-		a.Put(0, 1, e.message.Style, e.message.Text)
-		return
+	case noPreview != nil:
+		e.drawNoPreview(body, d, noPreview)
+	case e.forecast != nil:
+		e.drawForecast(body, d)
+	case e.pending != nil:
+		text := body.Indented()
+		d.drawAwaited(text, "computing the preview …", e.pending.lastNoticeSeq)
+		text.Put(0, 1, e.message.Style, e.message.Text)
+	default:
+		// A preview has become possible while another dialog is on top, so none has been requested yet.
 	}
-	if e.planDialog == nil || e.planReady() {
-		e.guard.markDrawn()
-	} else {
-		e.guard.markChanged()
-	}
-	head := e.head(d, a.W, a.H)
-	a.PutLines(head)
-	if a.H > 2*reasonsRows {
-		head = append(head, nil)
-	}
-	e.drawForecast(body(len(head)), d)
 }
 
-// head is the outcome, the risk, and the warnings that fit.
-func (e *election) head(d *dashboard, w, h int) []line {
-	risk, warnings := e.verdict(d)
+// drawNoPreview draws the note that replaces a preview, and the brokers' current leader counts.
+func (e *election) drawNoPreview(body area, d *dashboard, note *noPreviewNote) {
+	text := body.Indented()
+	lines := canvas.WrapText(strong, note.text, text.W, 0)
+	if d.inAct(brokerIsBack) { // the election demo has an instruction here
+		lines = append(lines, line{e.remark(d)})
+	}
+	text.PutLines(lines)
+
+	panes.DrawBrokerBars(framed(body.Below(len(lines)+1)), d.frame)
+}
+
+// drawForecast draws the summary of the forecast and the panes below it.
+func (e *election) drawForecast(body area, d *dashboard) {
+	// A y counts only after the operator has seen the forecast, and its plan if it needs one.
+	if e.hasRequestedPlan() && !e.planReady() {
+		e.guard.markChanged()
+	} else {
+		e.guard.markDrawn()
+	}
+
+	text := body.Indented()
+	risk, warnings := e.riskAndWarnings(d)
+	summary := e.summaryLines(d, risk, len(warnings) > 0, text.W)
+	summary, e.hiddenWarnings = e.appendWarnings(summary, warnings, text)
+	text.PutLines(summary)
+
+	panesY := len(summary)
+	if text.H > 2*reasonsRows {
+		panesY++ // there is room for a blank row
+	}
+	e.drawPanes(body.Below(panesY), d)
+}
+
+// summaryLines returns the outcome and the risk of the change, and any remarks on how to run it.
+func (e *election) summaryLines(d *dashboard, risk line, hasWarnings bool, width int) []line {
+	// Green says that nothing does harm, so don't use it beside another risk or a warning.
 	risk = slices.Clone(risk)
 	for i := range risk {
-		if risk[i].Style == good && (len(warnings) > 0 || len(risk) > 1) { // green says that nothing else does harm
+		if risk[i].Style == good && (hasWarnings || len(risk) > 1) {
 			risk[i].Style = plain
 		}
 	}
-	lines := e.forecast.rescueLines(d.frame, w)
-	lines = append(lines, canvas.Wrap(slices.Concat(e.forecast.outcome, risk), w, 0)...)
+
+	lines := e.forecast.losslessFixLines(d.frame, width)
+	lines = append(lines, canvas.Wrap(slices.Concat(e.forecast.outcome, risk), width, 0)...)
 	if remark := e.remark(d); remark.Text != "" {
-		lines = append(lines, canvas.WrapText(remark.Style, remark.Text, w, 0)...)
+		lines = append(lines, canvas.WrapText(remark.Style, remark.Text, width, 0)...)
 	}
-	if !canStepThrough(d) && e.forecast.run != nil {
-		lines = append(lines, canvas.WrapText(faint, stepElsewhere("L"), w, 0)...)
+
+	// Say where the change can be stepped through, or what stepping through it would mean.
+	if !canStepThrough(d) && e.forecast.canRun() {
+		lines = append(lines, canvas.WrapText(faint, stepElsewhere("L"), width, 0)...)
 	} else if e.planReady() && e.planDialog.asking() {
-		lines = append(lines, canvas.WrapText(faint, d.stepNote(e.planDialog.command, e.planDialog.plan), w, 0)...)
-	}
-	room, more := h/2, ""
-	if e.planReady() { // they matter more than the bars
-		room, more = h-1, "; p shows the whole plan"
-	}
-	e.hidden = len(warnings)
-	for _, text := range warnings {
-		warning := canvas.WrapText(warn, "! "+strings.TrimSuffix(text, ".")+".", w, 2)
-		if len(lines)+len(warning) > room {
-			return append(lines, line{{warn, "and " + model.Plural(e.hidden, "more warning") + more}})
-		}
-		lines = append(lines, warning...)
-		e.hidden--
+		note := d.stepNote(e.planDialog.command, e.planDialog.plan)
+		lines = append(lines, canvas.WrapText(faint, note, width, 0)...)
 	}
 	return lines
 }
 
-// remark is the line below the outcome.
+// appendWarnings appends as many warnings to lines as fit into a, and a count of the rest. It also
+// returns that count.
+func (e *election) appendWarnings(lines []line, warnings []string, a area) (_ []line, hidden int) {
+	const hangingIndent = len("! ")
+
+	// Leave half of the height to the panes, unless the warnings are about a real cluster's plan.
+	maxLines := a.H / 2
+	howToSeeAll := ""
+	if e.planReady() {
+		maxLines = a.H - 1
+		howToSeeAll = "; p shows the whole plan"
+	}
+
+	for i, warning := range warnings {
+		wrapped := canvas.WrapText(warn, "! "+strings.TrimSuffix(warning, ".")+".", a.W, hangingIndent)
+		if len(lines)+len(wrapped) > maxLines {
+			hidden = len(warnings) - i
+			return append(lines, line{{warn, "and " + model.Plural(hidden, "more warning") + howToSeeAll}}), hidden
+		}
+		lines = append(lines, wrapped...)
+	}
+	return lines, 0
+}
+
+// remark returns the line below the outcome. Its text is empty if there is nothing to say.
 func (e *election) remark(d *dashboard) span {
-	switch {
-	case e.message.Text == "" && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy:
-		return span{heading, "Demo 2 of 3: broker " + itoa(d.demo.broker) + " has restarted. Press s to step through the election"}
-	case e.message.Text == "" && d.inAct(brokerIsBack):
-		return span{heading, "Demo 2 of 3: press 1 for the preferred election, then s"}
-	case e.message.Text == "" && e.whatIf:
-	case e.message.Text == "" && e.forecast.run == nil:
-		return span{faint, e.howToNeed(d)}
-	case e.message.Text != "":
+	if e.message.Text != "" {
 		return e.message
-	case d.frame.Mode == model.ObserveMode:
+	}
+
+	if d.inAct(brokerIsBack) { // the election demo waits for this dialog
+		if e.method != preferredMethod {
+			return span{heading, "Demo 2 of 3: press 1 for the preferred election, then s"}
+		}
+		broker := "broker " + itoa(d.demo.broker)
+		return span{heading, "Demo 2 of 3: " + broker + " has restarted. Press s to step through the election"}
+	}
+
+	f := d.frame
+	queriesAreOff := f.Asking != nil && !f.Asking.On
+	switch {
+	case e.whatIf:
+		return span{}
+	case !e.forecast.canRun():
+		return span{faint, e.howToTry(d)}
+	case f.Mode == model.ObserveMode:
 		return span{warn, "Preview only: observe mode is read-only. To apply it, run kstate admin."}
 	case cannotWrite(d) != "":
 		return span{warn, "Preview only: " + cannotWrite(d) + "."}
-	case d.frame.Asking != nil && !d.frame.Asking.On && d.frame.Mode != model.ControlMode: // whose plans always ask
+	case queriesAreOff && f.Mode != model.ControlMode: // in control mode, a plan queries the brokers anyway
 		return span{faint, "Brokers were not queried. To query them, close this and press a."}
 	}
 	return span{}
 }
 
-// drawMethods shows Kafka's strategies, the goals below them, and what the chosen one means. It returns the area below.
-func (e *election) drawMethods(a area) area {
-	const strategiesWidth = 75 // from which they fit into one row
-	var names []string
-	var numbers []int
+// drawMethodTabs draws a row of tabs for Kafka's strategies, another for the methods that reorder
+// replicas, and an explanation of the selected method. It returns the area below.
+func (e *election) drawMethodTabs(a area) area {
+	const fullNamesWidth = 75 // the least width at which the strategies' full names fit into one row
+
+	var labels []string
+	var indexes []int
 	for i, m := range methods {
-		name := itoa(i+1) + " " + m.name
-		if a.W < strategiesWidth {
-			name = strings.Replace(name, "controlled ", "", 1)
+		label := itoa(i+1) + " " + m.name
+		if a.W < fullNamesWidth {
+			label = strings.Replace(label, "controlled ", "", 1)
 		}
-		names = append(names, name)
-		numbers = append(numbers, i)
+		labels = append(labels, label)
+		indexes = append(indexes, i)
 	}
-	goals := len(model.Strategies)
-	a = drawChoices(a, names[:goals], e.method, numbers[:goals])
-	a = drawChoices(a, names[goals:], e.method-goals, numbers[goals:])
-	if e.method != undecided {
-		x := a.Put(0, 0, faint, e.chosen().means) + keyGap
-		if class := panes.StrategyClass(e.chosen().strategy); x+len(class) <= a.W {
+	secondRow := len(model.Strategies) // the index of its first tab
+	a = drawChoices(a, labels[:secondRow], e.method, indexes[:secondRow])
+	a = drawChoices(a, labels[secondRow:], e.method-secondRow, indexes[secondRow:])
+
+	// Explain the method, and name Kafka's class for it if that fits.
+	if e.method != undecidedMethod {
+		chosen := e.chosenMethod()
+		x := a.Put(0, 0, faint, chosen.means) + keyGap
+		if class := panes.StrategyClass(chosen.strategy); x+len(class) <= a.W {
 			a.Put(x, 0, jsonWord, class)
 		}
 	}
+
+	// Follow the explanation with a blank row, unless the screen is low.
 	if a.H < viewHeight {
 		return a.Below(1)
 	}
 	return a.Below(2)
 }
 
-// drawForecast shares the area among the partitions, the brokers, and the reasons.
-func (e *election) drawForecast(a area, d *dashboard) {
-	c := e.forecast
-	if c.leaders == nil && e.whatIf { // it has no result
-		return
-	}
-	if c.leaders == nil {
-		c.leaders = panes.LeadersNow(d.frame)
-	}
-	if len(c.groups) == 0 {
-		panes.DrawLeaders(framed(a), d.frame, panes.NowAndAfter, c.leaders)
-		return
-	}
-	e.group = min(e.group, len(c.groups)-1)
-	g := &c.groups[e.group]
-	e.rows.settle(g.rows)
-	row, brokers := g.row(d.frame, e.rows.cursor), len(c.leaders)+2
-	switch {
-	case d.w >= electionWide:
-		var side area
-		a, side = framedColumns(a, d.w*11/20) // the list of brokers must not take room from the names
-		brokers = min(brokers, side.H-reasonsRows)
-		panes.DrawLeaders(side.Sub(0, 0, side.W, brokers-1), d.frame, panes.NowAndAfter, c.leaders)
-		drawReasons(side.Below(brokers), &row)
-	case e.explains:
-		h := min(reasonsRows, len(row.why)+2, a.H*3/5)
-		drawReasons(a.Sub(0, 0, a.W, h), &row)
-		a = a.Below(h)
-	default:
-		if brokers > min(reasonsRows, a.H-panes.LeastGrid) { // a few are shown in full
-			brokers = min(brokers, a.H*2/5)
+// drawPanes divides the area among the partitions, the brokers' bars and the reasons.
+func (e *election) drawPanes(a area, d *dashboard) {
+	// The height of the bars or the reasons includes a title and a blank row below.
+	const paneChrome = 2
+
+	fc := e.forecast
+	if fc.leaders == nil {
+		if e.whatIf {
+			return // the broker's stop could not be simulated
 		}
-		panes.DrawLeaders(a.Sub(0, 0, a.W, brokers-1), d.frame, panes.NowAndAfter, c.leaders)
-		a = a.Below(brokers)
+		fc.leaders = panes.LeadersNow(d.frame)
+	}
+	if len(fc.groups) == 0 {
+		panes.DrawLeaders(framed(a), d.frame, panes.NowAndAfter, fc.leaders)
+		return
+	}
+
+	// Find the selected row. A new forecast may have fewer groups or rows than the previous one.
+	e.openGroup = min(e.openGroup, len(fc.groups)-1)
+	group := &fc.groups[e.openGroup]
+	e.rows.settle(group.rows)
+	selectedRow := group.row(d.frame, e.rows.cursor)
+
+	barsHeight := len(fc.leaders) + paneChrome
+	switch {
+	case d.w >= electionTwoColumnWidth:
+		// Go by the screen's width, so that a list of brokers takes no room from the partitions' names.
+		var side area
+		a, side = framedColumns(a, d.w*partitionsWidthPercent/100)
+		barsHeight = min(barsHeight, side.H-reasonsRows)
+		panes.DrawLeaders(side.Sub(0, 0, side.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
+		drawReasons(side.Below(barsHeight), &selectedRow)
+
+	case e.showReasons:
+		height := min(reasonsRows, len(selectedRow.why)+paneChrome, a.H*maxReasonsHeightPercent/100)
+		drawReasons(a.Sub(0, 0, a.W, height), &selectedRow)
+		a = a.Below(height)
+
+	default:
+		// Show all the bars if they are few and leave room for the partitions. Otherwise limit them.
+		if barsHeight > min(reasonsRows, a.H-panes.LeastGrid) {
+			barsHeight = min(barsHeight, a.H*maxBarsHeightPercent/100)
+		}
+		panes.DrawLeaders(a.Sub(0, 0, a.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
+		a = a.Below(barsHeight)
 	}
 	e.drawGroups(a, d)
 }
 
-var effectNames = [...]string{model.ChangesUncleanly: "Unclean elections", model.ChangesLeader: "Will change", model.CannotChange: "Cannot change",
-	model.ElectsAgain: "Same leader, new leader epoch", model.NotNeeded: "Unchanged"}
+// drawReasons draws the pane that explains the result for one partition.
+func drawReasons(a area, row *forecastRow) {
+	const hangingIndent = 3
 
-// drawGroups has a title for each effect and a line for each reason, and lists the partitions of one group.
-func (e *election) drawGroups(a area, d *dashboard) {
-	groups := e.forecast.groups
-	nextKey := "enter"
-	if e.whatIf {
-		nextKey = "tab"
-	}
-	tally := map[string]int{}
-	titles, reasons := 0, 0
-	for _, g := range groups {
-		if tally[g.heading()] == 0 {
-			titles++
-		}
-		tally[g.heading()] += g.count
-		if g.reason != "" {
-			reasons++
-		}
-	}
-	shown := min(reasons, max(1, (a.H-titles)/2))
-	first := slices.IndexFunc(groups, func(g forecastGroup) bool { return g.reason != "" })
-	from := first + max(0, min(e.group-first+1, reasons)-shown)
-	room, next := a.H-titles-shown, (e.group+1)%len(groups)
-	for i, g := range groups {
-		hint := ""
-		if i == next && i != e.group {
-			hint = nextKey + " lists them"
-		}
-		open := func(*dashboard) { e.list(i) }
-		if i == 0 || g.heading() != groups[i-1].heading() {
-			info := hint
-			if g.reason != "" {
-				info = ""
-				if shown < reasons {
-					info = fmt.Sprintf("%d of %d reasons; enter for more", shown, reasons)
-				}
-			}
-			onClick(a.Sub(0, 0, a.W, 1), open)
-			a = a.Title(g.heading()+": "+itoa(tally[g.heading()]), g.heading() == groups[e.group].heading(), info)
-		}
-		if g.reason != "" && i >= from && i < from+shown {
-			x := a.Put(1, 0, warn, g.reason) + keyGap
-			if g.waitsFor != model.NoBroker && g.waitsFor == e.startable(d) {
-				x = a.Put(a.Put(x, 0, keyName, "f"), 0, plain, " to start it") + keyGap
-			}
-			if x+canvas.Width(hint) <= a.W {
-				a.Put(x, 0, faint, hint)
-			}
-			onClick(a.Sub(0, 0, a.W, 1), open)
-			a = a.Below(1)
-		}
-		if i == e.group {
-			h := min(room, g.rows.to+1)
-			e.drawRows(a.Sub(0, 0, a.W, h), d.frame, &g)
-			a = a.Below(h)
-		}
-	}
-}
-
-// drawRows lists partitions. The last line counts those that follow.
-func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
-	h := max(1, a.H-1)
-	if g.rows.to == a.H && g.unlisted == 0 {
-		h = a.H
-	}
-	places := e.rows.rows(g.rows, h)
-	var rows []forecastRow
-	names, details := 0, 0
-	for _, i := range places {
-		r := g.row(f, i)
-		rows, names, details = append(rows, r), max(names, canvas.Width(r.name(f.Cluster(), a.W))), max(details, canvas.Width(r.detail))
-	}
-	room := a.W - canvas.Width("   ") - keyGap - canvas.Width("1001 → 1002")
-	if g.byTopic {
-		room -= len("100 partitions") - canvas.Width("1001 → 1002")
-	}
-	names = min(names, room)
-	if names+details+keyGap > room { // the reasons have them whole
-		details = 0
-	}
-	for y, r := range rows {
-		leader := fmt.Sprintf("%4s → %-4s", model.LeaderName(r.from), model.LeaderName(r.to))
-		switch {
-		case r.partitions > 0:
-			leader = canvas.Pad(model.Plural(r.partitions, "partition"), len("100 partitions"))
-		case r.from != r.to:
-		case r.to == model.NoLeader:
-			leader = "  no leader"
-		default:
-			leader = fmt.Sprintf("%4s stays ", model.LeaderName(r.from))
-		}
-		detail := ""
-		if details > 0 {
-			detail = "  " + canvas.Pad(r.detail, details)
-		}
-		if r.warning != "" {
-			r.warning = "  " + r.warning
-		}
-		a.PutLine(y, line{{plain, "   " + canvas.Pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, detail}, {bad, r.warning}})
-		if places[y] == e.rows.cursor {
-			a.Put(1, y, plain, "►")
-			a.Select(y)
-		}
-		onRow(a.Sub(0, y, a.W, 1), false, func() { e.rows.choose(places[y]) })
-	}
-	end := e.rows.top + len(rows)
-	switch more := g.rows.to - end; {
-	case more == 0 && g.unlisted > 0 && e.whatIf:
-		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more not shown")
-	case more == 0 && g.unlisted > 0:
-		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more not shown; / to filter")
-	case more > 0 && e.listsBrokers():
-		a.Put(3, len(rows), faint, itoa(more)+" more; j to scroll")
-	case more > 0:
-		a.Put(3, len(rows), faint, "↓ "+itoa(more)+" more")
-	}
-}
-
-func drawReasons(a area, r *forecastRow) {
-	title := "Why " + r.String() + " goes to broker " + itoa(r.to)
+	var title string
 	switch {
-	case r.to == model.NoLeader:
-		title = "Why " + r.String() + " gets no leader"
-	case r.from == r.to:
-		title = "Why " + r.String() + " stays on broker " + itoa(r.to)
+	case row.newLeader == model.NoLeader:
+		title = "Why " + row.String() + " gets no leader"
+	case row.newLeader == row.oldLeader:
+		title = "Why " + row.String() + " stays on broker " + itoa(row.newLeader)
+	default:
+		title = "Why " + row.String() + " goes to broker " + itoa(row.newLeader)
 	}
-	a = a.Title(words.WithoutTopic(line{{plain, title}}, r.Topic, a.W-frameWidth).Text(), false, "")
+	shortTitle := words.WithoutTopic(line{{plain, title}}, row.Topic, a.W-frameWidth)
+	a = a.Title(shortTitle.Text(), false, "")
+
 	var lines []line
-	for _, l := range r.why {
-		lines = append(lines, canvas.Wrap(append(line{{plain, " "}}, l...), a.W, 3)...)
+	for _, reason := range row.why {
+		indented := append(line{{plain, " "}}, reason...)
+		lines = append(lines, canvas.Wrap(indented, a.W, hangingIndent)...)
 	}
 	a.PutLines(lines)
 }

@@ -11,255 +11,368 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A forecast is a preview of a leadership change, formatted for the election dialog.
+// A forecast is a preview of a leadership change, formatted for the election dialog. It is built
+// from the preview of an election (this file), of a reordering of replicas
+// (dialog_election_reorder.go) or of a broker's failure or shutdown (dialog_election_stop.go).
 type forecast struct {
-	of       *model.ElectionPreview // nil if replicas are reordered
-	what     string                 // of such a change
-	outcome  line
-	risk     line
+	of          *model.ElectionPreview // the preview that it formats; nil for a reordering
+	description string                 // of a reordering, such as "drain broker 1"
+
+	// What the dialog shows.
+	outcome  line // how many leaders change
+	risk     line // what could be lost or break
 	warnings []string
 	groups   []forecastGroup
-	leaders  []model.LeaderCount
+	leaders  []model.LeaderCount // for each broker, before and after
 
-	run  model.Command // nil if there is nothing to do
-	verb string        // what that does
-	harm string        // what it loses or breaks; empty if nothing
+	// What y does.
+	run     model.Command // nil if there is nothing to do
+	verb    string        // the key's label, such as "elect 3 leaders"
+	harmful bool          // run would lose records or elect a leader that is not advised
 
-	unadvised      int // new leaders to which there is an objection
-	firstUnadvised model.TopicPartition
-	objection      string // to the leader of that one
+	// The new leaders that are not advised, for example because their broker is flapping.
+	objectionCount int
+	firstObjection struct {
+		partition model.TopicPartition
+		why       string
+	}
 
-	atRisk []model.TopicPartition // a few of those that lose records
-	better *model.PreviewResult   // the first for which another replica would lose less; may be nil
+	// The unclean elections.
+	atRisk        []model.TopicPartition // a few of the partitions that would lose records
+	betterReplica *model.PreviewResult   // the first result for which another replica would lose less, or nil
 }
+
+func (fc *forecast) isReordering() bool { return fc.of == nil }
+
+func (fc *forecast) canRun() bool { return fc.run != nil }
 
 // A forecastGroup is a set of partitions in a forecast that have the same outcome.
 type forecastGroup struct {
-	effect   model.ElectionEffect
-	title    string // if not that of the effect
-	reason   string // with the count; only for those that cannot change
-	waitsFor int32  // the broker that is in the way, or NoBroker
-	count    int
-	rows     numbers
-	byTopic  bool // each row is a topic
-	unlisted int  // partitions that are in no row
-	row      func(f *model.Frame, i int) forecastRow
+	effect model.ElectionEffect
+	title  string // replaces the effect's usual title, if set
+	count  int    // the number of partitions
+
+	// For partitions whose leader cannot change.
+	reason    string // includes the count, as in "3 prefer broker 4, which is down"
+	blockedBy int32  // the broker that is in the way, or model.NoBroker
+
+	// The rows are built on demand, because there can be very many.
+	rows     numbers // their indexes, from 0
+	row      func(f *model.Frame, index int) forecastRow
+	byTopic  bool // each row is a topic instead of a partition
+	unlisted int  // the number of partitions that no row covers
 }
 
-func (g *forecastGroup) heading() string { return cmp.Or(g.title, effectNames[g.effect]) }
+var electionEffectTitles = [...]string{
+	model.ChangesUncleanly: "Unclean elections",
+	model.ChangesLeader:    "Will change",
+	model.CannotChange:     "Cannot change",
+	model.ElectsAgain:      "Same leader, new leader epoch",
+	model.NotNeeded:        "Unchanged",
+}
+
+func (g *forecastGroup) heading() string { return cmp.Or(g.title, electionEffectTitles[g.effect]) }
+
+func (g *forecastGroup) rowCount() int { return g.rows.to }
 
 // A forecastRow describes the predicted leader change for one partition, or for a whole topic if
 // the rows are grouped by topic.
 type forecastRow struct {
 	model.TopicPartition
-	from, to int32
-	detail   string
-	warning  string
-	why      []line
+	oldLeader, newLeader int32
+	detail               string // such as the new ISR
+	warning              string
+	why                  []line // explains the result while the row is selected
 
-	partitions int // of a row that is a topic; the other fields are about the first of them
+	// partitions is the number of partitions in the row of a topic, and 0 in any other row. The other
+	// fields then describe the first of those partitions.
+	partitions int
 }
 
-func (r *forecastRow) name(v *model.View, w int) string {
-	if r.partitions > 0 {
-		return words.ShortName(v, r.Topic, w)
+func (r *forecastRow) isTopic() bool { return r.partitions > 0 }
+
+// name returns the row's topic or partition, shortened to the given width.
+func (r *forecastRow) name(v *model.View, width int) string {
+	if r.isTopic() {
+		return words.ShortName(v, r.Topic, width)
 	}
-	return words.ShortPartition(v, r.TopicPartition, w)
+	return words.ShortPartition(v, r.TopicPartition, width)
 }
 
-// add adds a group, whose rows are sorted partitions. Many of several topics get a row for each topic instead,
-// Kafka's own last.
-func (c *forecast) add(g forecastGroup, topicOf func(row int) string) {
-	const few = 12
-	g.unlisted = g.count - g.rows.to
+// addGroup adds a group whose rows are sorted partitions. topicOf returns the topic of a row. If the
+// partitions belong to several topics and would be tedious to read, each topic gets one row instead.
+func (fc *forecast) addGroup(group forecastGroup, topicOf func(index int) string) {
+	const maxPartitionRows = 12
+
+	group.unlisted = group.count - group.rowCount()
+
+	// Find the range of rows that belongs to each topic.
 	var topics []numbers
-	for i := range g.rows.to {
+	for i := range group.rowCount() {
 		if i == 0 || topicOf(i) != topicOf(i-1) {
 			topics = append(topics, numbers{from: i})
 		}
 		topics[len(topics)-1].to = i + 1
 	}
-	if len(topics) > 1 && (g.count > few || model.IsInternalTopic(topicOf(0))) {
-		if g.unlisted > 0 { // the last topic may have more
-			last := len(topics) - 1
-			g.unlisted, topics = g.count-topics[last].from, topics[:last]
-		}
-		slices.SortStableFunc(topics, func(a, b numbers) int { return model.InternalLast(topicOf(a.from), topicOf(b.from)) })
-		partition := g.row
-		g.byTopic, g.rows.to = true, len(topics)
-		g.row = func(f *model.Frame, i int) forecastRow {
-			row := partition(f, topics[i].from)
-			row.partitions, row.detail = topics[i].to-topics[i].from, ""
-			return row
-		}
+
+	// Also summarize if one of Kafka's internal topics would come before the operator's own.
+	if len(topics) > 1 && (group.count > maxPartitionRows || model.IsInternalTopic(topicOf(0))) {
+		group.summarizeByTopic(topics, topicOf)
 	}
-	c.groups = append(c.groups, g)
+	fc.groups = append(fc.groups, group)
 }
 
-// lessEven begins the warning of a preview, and also that of a plan.
+// summarizeByTopic replaces the group's rows with one for each topic, with Kafka's internal topics
+// last. Each element of topics is the range of the present rows that belongs to one topic.
+func (g *forecastGroup) summarizeByTopic(topics []numbers, topicOf func(index int) string) {
+	// If the list was cut short, its last topic may be incomplete, so leave that out too.
+	if g.unlisted > 0 {
+		last := len(topics) - 1
+		g.unlisted = g.count - topics[last].from
+		topics = topics[:last]
+	}
+	slices.SortStableFunc(topics, func(a, b numbers) int {
+		return model.InternalLast(topicOf(a.from), topicOf(b.from))
+	})
+
+	partitionRow := g.row
+	g.byTopic = true
+	g.rows.to = len(topics)
+	g.row = func(f *model.Frame, index int) forecastRow {
+		topic := topics[index]
+		row := partitionRow(f, topic.from)
+		row.partitions = topic.to - topic.from
+		row.detail = ""
+		return row
+	}
+}
+
+// lessEven begins the warning that an election worsens the balance, both in a forecast and in a plan.
 const lessEven = "leadership will be less balanced"
 
-func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
+// forecastOfElection formats the preview of one of Kafka's election strategies.
+func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 	if p.Stop != nil {
 		return forecastOfStop(f, p)
 	}
-	c := &forecast{of: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
-	for _, g := range p.Groups {
-		group := forecastGroup{effect: g.Effect, waitsFor: model.NoBroker, count: g.Count, rows: numbers{0, len(g.Shown)},
-			row: func(f *model.Frame, i int) forecastRow { return resultRow(f, p, &p.Results[g.Shown[i]]) }}
-		if g.Effect == model.CannotChange {
-			group.reason, group.waitsFor = blockedText(&p.Results[g.Shown[0]], g.Count)
-		}
-		c.add(group, func(i int) string { return p.Results[g.Shown[i]].Topic })
+
+	fc := &forecast{of: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
+	for _, group := range p.Groups {
+		fc.addPreviewGroup(p, group)
 	}
-	offline := offlineIn(f.Cluster(), p.Scope.Subject)
-	if text := offline.warning(f.Cluster()); text != "" {
-		c.warnings = append(c.warnings, text)
-	}
-	if text := offline.uncleanWarning(); text != "" && p.Strategy != model.OfflineUncleanStrategy && p.Tally[model.ChangesUncleanly] == 0 {
-		c.warnings = append(c.warnings, text)
-	}
-	changes, again := p.Tally.Changes(), p.Tally[model.ElectsAgain]
+	fc.warnOfOfflinePartitions(f.Cluster(), p)
+
+	changes := p.Tally.Changes()
 	if changes == 0 {
-		return c
+		return fc
+	}
+
+	reelected := p.Tally[model.ElectsAgain]
+	if reelected > 0 {
+		text := "The leader epoch will be bumped for " + itoa(reelected) + " of them. "
+		fc.outcome = append(fc.outcome, span{plain, text})
 	}
 	if p.Uneven {
-		c.warnings = append(c.warnings, words.Capitalized(lessEven)+". To even it out, choose balance instead")
+		fc.warnings = append(fc.warnings, words.Capitalized(lessEven)+". To even it out, choose balance instead")
 	}
-	c.verb = "elect " + model.Plural(changes, "leader")
-	if again > 0 {
-		c.outcome = append(c.outcome, span{plain, "The leader epoch will be bumped for " + itoa(again) + " of them. "})
-	}
-	run := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
-	c.compareLogs(f, p)
-	if changes+again == 1 && len(c.atRisk) == 1 { // it is confirmed by its name, and no other may join it
-		run.Scope = model.Scope{Subject: model.PartitionAsSubject(c.atRisk[0])}
-	}
-	c.run = run
+
+	fc.checkUncleanElections(f, p)
 	for i := range p.Results {
-		if r := &p.Results[i]; r.Effect() == model.ChangesLeader {
-			c.checkLeader(f, r.TopicPartition, r.Verdict.Leader)
+		if result := &p.Results[i]; result.Effect() == model.ChangesLeader {
+			fc.checkNewLeader(f, result.TopicPartition, result.Verdict.Leader)
 		}
 	}
-	c.judge(f)
-	return c
+	fc.assessRisk(f)
+
+	// The operator confirms a single lossy election by typing the partition's name. Narrow the scope,
+	// so that no other partition can join that election later.
+	command := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	if changes+reelected == 1 && len(fc.atRisk) == 1 {
+		command.Scope = model.Scope{Subject: model.PartitionAsSubject(fc.atRisk[0])}
+	}
+	fc.run = command
+	fc.verb = "elect " + model.Plural(changes, "leader")
+	return fc
 }
 
-// checkLeader notes an objection to a new leader.
-func (c *forecast) checkLeader(f *model.Frame, tp model.TopicPartition, broker int32) {
+// addPreviewGroup adds the group for source, which is one of p.Groups.
+func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.PreviewGroup) {
+	result := func(index int) *model.PreviewResult { return &p.Results[source.Shown[index]] }
+	group := forecastGroup{
+		effect:    source.Effect,
+		count:     source.Count,
+		blockedBy: model.NoBroker,
+		rows:      numbers{to: len(source.Shown)},
+		row:       func(f *model.Frame, index int) forecastRow { return electionResultRow(f, p, result(index)) },
+	}
+	if source.Effect == model.CannotChange {
+		group.reason, group.blockedBy = whyLeaderStays(result(0), source.Count)
+	}
+	fc.addGroup(group, func(index int) string { return result(index).Topic })
+}
+
+// warnOfOfflinePartitions warns of the partitions in p's scope that the election leaves offline.
+func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPreview) {
+	offline := offlineIn(v, p.Scope.Subject)
+	if text := offline.warning(v); text != "" {
+		fc.warnings = append(fc.warnings, text)
+	}
+
+	isUnclean := p.Strategy == model.OfflineUncleanStrategy || p.Tally[model.ChangesUncleanly] > 0
+	if text := offline.uncleanWarning(); text != "" && !isUnclean {
+		fc.warnings = append(fc.warnings, text)
+	}
+}
+
+// checkNewLeader records any objection to making broker the leader of tp. Objections to a whole
+// broker are left to assessRisk.
+func (fc *forecast) checkNewLeader(f *model.Frame, tp model.TopicPartition, broker int32) {
 	why := objectionToReplica(f, tp, broker)
-	if c.of != nil {
-		why = cmp.Or(c.of.PossibleLosses[tp], why)
+	if !fc.isReordering() {
+		why = cmp.Or(fc.of.PossibleLosses[tp], why)
 	}
 	if why == "" {
 		return
 	}
-	if c.unadvised++; c.unadvised == 1 {
-		c.firstUnadvised, c.objection = tp, why
+
+	if fc.objectionCount == 0 {
+		fc.firstObjection.partition = tp
+		fc.firstObjection.why = why
 	}
+	fc.objectionCount++
 }
 
-// judge says what the change costs.
-func (c *forecast) judge(f *model.Frame) {
-	add := func(text string) {
-		c.risk = append(c.risk, span{bad, text + " "})
-		c.harm += text + " "
+// assessRisk sets fc.risk and fc.harmful, once the groups and objections are complete.
+func (fc *forecast) assessRisk(f *model.Frame) {
+	addHarm := func(text string) {
+		fc.risk = append(fc.risk, span{bad, text + " "})
+		fc.harmful = true
 	}
+
+	first := fc.firstObjection
 	switch {
-	case c.unadvised == 1:
-		add(fmt.Sprintf("Not advised for %s: %s.", c.firstUnadvised, c.objection))
-	case c.unadvised > 1:
-		add(fmt.Sprintf("Not advised for %d partitions, such as %s: %s.", c.unadvised, c.firstUnadvised, c.objection))
+	case fc.objectionCount == 1:
+		addHarm(fmt.Sprintf("Not advised for %s: %s.", first.partition, first.why))
+	case fc.objectionCount > 1:
+		addHarm(fmt.Sprintf("Not advised for %d partitions, such as %s: %s.",
+			fc.objectionCount, first.partition, first.why))
 	}
-	if g := &c.groups[0]; g.effect == model.ChangesUncleanly {
-		add(model.LossText([]model.TopicPartition{g.row(f, 0).TopicPartition}, g.count))
+
+	// Unclean elections, if there are any, are the first group.
+	if group := &fc.groups[0]; group.effect == model.ChangesUncleanly {
+		example := group.row(f, 0).TopicPartition
+		addHarm(model.LossText([]model.TopicPartition{example}, group.count))
 	}
-	for _, b := range c.leaders {
-		if why := facts.ReportOf(f, b.Broker).Unfit; why != "" && b.Gains > 0 {
-			add("Not advised: writes to " + model.Plural(b.Gains, "partition") + " would fail because " + why + ".")
+
+	for _, count := range fc.leaders {
+		if why := facts.ReportOf(f, count.Broker).Unfit; why != "" && count.Gains > 0 {
+			partitions := model.Plural(count.Gains, "partition")
+			addHarm("Not advised: writes to " + partitions + " would fail because " + why + ".")
 		}
 	}
-	if c.harm == "" {
-		c.risk = append(c.risk, span{good, model.LossText(nil, 0)})
+
+	if !fc.harmful {
+		fc.risk = append(fc.risk, span{good, model.LossText(nil, 0)})
 	}
 }
 
-// blockedText says why n partitions like this one keep their leaders, and which broker is in the way.
-func blockedText(r *model.PreviewResult, n int) (text string, broker int32) {
-	if r.Error != model.ErrPreferredLeaderNotAvailable || len(r.Verdict.Candidates) == 0 || r.Verdict.Candidates[0].Electable() {
-		return model.Plural(n, "partition") + ": " + r.Why, model.NoBroker
+// whyLeaderStays says why count partitions with results like r keep their leaders. If their preferred
+// replica can't be elected, it also returns that broker. Otherwise blockedBy is model.NoBroker.
+func whyLeaderStays(r *model.PreviewResult, count int) (reason string, blockedBy int32) {
+	candidates := r.Verdict.Candidates
+	if r.Error != model.ErrPreferredLeaderNotAvailable || len(candidates) == 0 || candidates[0].Electable() {
+		return model.Plural(count, "partition") + ": " + r.Why, model.NoBroker
 	}
-	first, verb, but := &r.Verdict.Candidates[0], "prefer", "which is not in sync"
-	if n == 1 {
+
+	preferred := &candidates[0]
+	var obstacle string
+	switch {
+	case !preferred.Registered:
+		obstacle = "which is down"
+	case preferred.OfflineDir:
+		obstacle = "whose log directory has failed"
+	case preferred.ShuttingDown:
+		obstacle = "which is shutting down"
+	default:
+		obstacle = "which is not in sync"
+	}
+
+	verb := "prefer"
+	if count == 1 {
 		verb = "prefers"
 	}
-	switch {
-	case !first.Registered:
-		but = "which is down"
-	case first.OfflineDir:
-		but = "whose log directory has failed"
-	case first.ShuttingDown:
-		but = "which is shutting down"
-	}
-	return fmt.Sprintf("%d %s broker %d, %s", n, verb, first.Broker, but), first.Broker
+	return fmt.Sprintf("%d %s broker %d, %s", count, verb, preferred.Broker, obstacle), preferred.Broker
 }
 
-// resultRow shows the result for one partition, and explains it.
-func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
-	v := &r.Verdict
-	row := forecastRow{TopicPartition: r.TopicPartition, from: r.OldLeader, to: r.OldLeader}
-	row.why = askedCandidates(f, r.TopicPartition, v, p.Logs[r.TopicPartition])
+// electionResultRow returns the row that shows and explains r, which is one of p's results.
+func electionResultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
+	tp := r.TopicPartition
+	verdict := &r.Verdict
+	row := forecastRow{TopicPartition: tp, oldLeader: r.OldLeader, newLeader: r.OldLeader}
+
+	row.why = describeCandidates(f, tp, verdict, p.Logs[tp])
 	if r.Error != model.ErrNone {
 		row.why = append(row.why, line{{faint, r.Error.String() + ": " + r.Why}})
 	}
-	if setting := settingOf(f, p, r); setting != "" {
-		row.why = append(row.why, line{{faint, setting}})
+	if note := uncleanConfigNote(f, p, r); note != "" {
+		row.why = append(row.why, line{{faint, note}})
 	}
-	if v.New == nil {
-		return row
+	if verdict.New == nil {
+		return row // the election would write nothing
 	}
-	row.to, row.detail = v.Leader, "ISR "+model.JoinIDs(v.New.ISR)
-	row.why = append(row.why, line{{faint, fmt.Sprintf("Leader epoch %d. LeaderAndIsr recipients: %s.", v.New.LeaderEpoch, model.IDsOrNone(v.Recipients))}})
-	if why := cmp.Or(p.PossibleLosses[r.TopicPartition], objectionTo(f, r.TopicPartition, v.Leader)); why != "" {
+
+	row.newLeader = verdict.Leader
+	row.detail = "ISR " + model.JoinIDs(verdict.New.ISR)
+	requestText := fmt.Sprintf("Leader epoch %d. LeaderAndIsr recipients: %s.",
+		verdict.New.LeaderEpoch, model.IDsOrNone(verdict.Recipients))
+	row.why = append(row.why, line{{faint, requestText}})
+	if why := cmp.Or(p.PossibleLosses[tp], objectionTo(f, tp, verdict.Leader)); why != "" {
 		row.warning = "not advised: " + why
 	}
 	return row
 }
 
-// objectionTo says why a replica must not be made the leader; empty if nothing speaks against it.
+// objectionTo returns why broker must not be made the leader of tp, or "" if nothing speaks against it.
 func objectionTo(f *model.Frame, tp model.TopicPartition, broker int32) string {
 	return cmp.Or(objectionToReplica(f, tp, broker), facts.ReportOf(f, broker).Unfit)
 }
 
-// objectionToReplica is objectionTo without what keeps a whole broker from serving.
+// objectionToReplica is like objectionTo, but ignores problems that affect the whole broker.
 func objectionToReplica(f *model.Frame, tp model.TopicPartition, broker int32) string {
-	why := facts.ReportOf(f, broker).UnfitFor[tp]
-	if why == "" && f.Attention != nil && f.Attention.Flapping[model.Replica{TopicPartition: tp, Broker: broker}] {
+	if why := facts.ReportOf(f, broker).UnfitFor[tp]; why != "" {
+		return why
+	}
+	if f.Attention != nil && f.Attention.Flapping[model.Replica{TopicPartition: tp, Broker: broker}] {
 		return "broker " + itoa(broker) + " is flapping"
 	}
-	return why
+	return ""
 }
 
-// settingOf says whether a partition may be elected uncleanly, if the strategy asks for that.
-func settingOf(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) string {
+// uncleanConfigNote says whether the config allows an unclean election of r's partition, or why the
+// config isn't read. It returns "" if the strategy has nothing to do with that config.
+func uncleanConfigNote(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) string {
 	setting := p.Settings[r.Topic]
-	if f.Mode.Beside() && p.ByDefault[r.Topic] { // ZooKeeper does not show that file
+
+	// If kstate is not the controller, it can't see the default in the controller's server.properties.
+	if f.Mode.Beside() && p.ByDefault[r.Topic] {
 		setting = model.UncleanSetting + "=false, unless set in server.properties"
 	}
 	return cmp.Or(dump.NoUncleanNeeded(&r.Verdict), setting)
 }
 
-// askedCandidates lists the candidates, with what their brokers have said.
-func askedCandidates(f *model.Frame, tp model.TopicPartition, v *model.Verdict, logs model.LogEnds) []line {
-	lines := dump.CandidateLines(v)
-	for i, c := range v.Candidates {
-		if end, known := logs.ByBroker[c.Broker]; known {
+// describeCandidates returns a line for each replica that an election considers, with what its
+// broker has reported. If the loss from an unclean election is known, a line about that comes first.
+func describeCandidates(f *model.Frame, tp model.TopicPartition, verdict *model.Verdict, logs model.LogEnds) []line {
+	lines := dump.CandidateLines(verdict)
+	for i, candidate := range verdict.Candidates {
+		if end, known := logs.ByBroker[candidate.Broker]; known {
 			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})
 		}
-		if why := objectionTo(f, tp, c.Broker); why != "" {
+		if why := objectionTo(f, tp, candidate.Broker); why != "" {
 			lines[i] = append(lines[i], span{bad, ", but " + why})
 		}
 	}
+
 	if logs.Loss != "" {
 		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, words.AskedAgo(f)}})
 	}

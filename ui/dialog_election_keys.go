@@ -4,9 +4,172 @@ import (
 	"cmp"
 
 	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
+
+// This file handles the keys of the election dialog, and lists them for its footer. The dialog has a
+// tab for each method of changing leaders, and shows a forecast (a formatted preview) of the change.
+
+func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	e.message = span{}
+	e.autoSelects = false
+
+	// In a tab with a list of brokers, the arrows move in that list, and j and k in the partitions.
+	if e.listsBrokers() && (k.String() == "up" || k.String() == "down") {
+		e.brokers.move(e.listedBrokers(d.frame), movementOf(k))
+		e.useBrokerCursor()
+		return outcome{}
+	}
+
+	noPreview := e.whyNoPreview(d)
+	if e.whatIf && noPreview == nil {
+		result, handled := e.pressInWhatIf(d, k)
+		if handled {
+			return result
+		}
+	}
+
+	pressed := d.demoKey(k)
+	confirms := pressed == "enter" || pressed == "y" || pressed == stepThroughKey.Key
+	digitMethod, isMethodDigit := electionMethodForDigit(pressed)
+	switch {
+	// Leave the dialog.
+	case pressed == "esc", pressed == "q":
+		return e.cancel()
+	case pressed == "L": // try it on a simulated copy of the cluster
+		return outcome{close: 1, then: forkKey.try}
+
+	// Run the change.
+	case confirms && noPreview != nil:
+		if noPreview.openDialog != nil {
+			return outcome{open: noPreview.openDialog(d)}
+		}
+	case pressed == "y":
+		return e.run(d, atOnce)
+	case pressed == stepThroughKey.Key && canStepThrough(d):
+		return e.run(d, stepByStep)
+
+	// Choose what to preview.
+	case turnOf(k) != 0: // ← or →
+		from := max(0, e.method) // an undecided method counts as the first
+		e.selectMethod((from + turnOf(k) + len(methods)) % len(methods))
+	case isMethodDigit:
+		// Selecting the current method again keeps its preview, so that a y can follow at once.
+		if digitMethod != e.method {
+			e.selectMethod(digitMethod)
+		}
+	case pressed == "tab" && e.canChooseScope() && len(e.scopes) > 1:
+		e.selectScope(e.nextScope())
+	case pressed == "/" && e.canChooseScope():
+		return outcome{open: e.scopeForm()}
+	case pressed == "b" && e.method == drainMethod:
+		return outcome{open: e.drainForm()}
+
+	case e.forecast != nil:
+		return e.pressInForecast(d, k)
+	}
+	return outcome{}
+}
+
+// electionMethodForDigit returns the index of the method that a key selects, if it is such a digit.
+func electionMethodForDigit(pressed string) (method int, ok bool) {
+	if len(pressed) != 1 {
+		return 0, false
+	}
+	method = int(pressed[0]) - '1'
+	return method, method >= 0 && method < len(methods)
+}
+
+// pressInForecast handles the keys that need a forecast.
+func (e *election) pressInForecast(d *dashboard, k tea.KeyPressMsg) outcome {
+	fc := e.forecast
+	switch k.String() {
+	case "p":
+		if e.planReady() {
+			return outcome{close: 1, open: e.planDialog}
+		}
+		if e.plansOnRequest(d) {
+			return e.run(d, notAnswered) // this only opens the plan
+		}
+	case "w":
+		e.showReasons = !e.showReasons
+	case "b":
+		if fc.betterReplica != nil {
+			e.switchToBetterReplica()
+		}
+	case "f":
+		return e.offerFix(d)
+	case "enter":
+		e.showNextGroup()
+	default:
+		if movementOf(k) != 0 && e.openGroup < len(fc.groups) {
+			e.rows.move(fc.groups[e.openGroup].rows, movementOf(k))
+		}
+	}
+	return outcome{}
+}
+
+// offerFix offers a remedy that avoids the forecast's data loss or, failing that, offers to start a
+// broker that blocks the election.
+func (e *election) offerFix(d *dashboard) outcome {
+	if fixes := e.forecast.losslessFixes(d.frame); fixes != nil {
+		result := e.cancel()
+		result.open = newFix(d, fixes[0])
+		return result
+	}
+	if broker := e.startableBroker(d); broker != model.NoBroker {
+		return outcome{open: newChangeQuestion(outcome{command: model.StartBroker{Broker: broker}})}
+	}
+	return outcome{}
+}
+
+// startableBroker returns the first broker that blocks an election because it is down, if kstate can
+// start it. That is possible only in the lab. Otherwise the result is model.NoBroker.
+func (e *election) startableBroker(d *dashboard) int32 {
+	for _, group := range e.forecast.groups {
+		b := facts.BrokerOf(d.frame, group.blockedBy)
+		if b != nil && !facts.IsUp(b) && labOnly(d) == "" {
+			return b.ID
+		}
+	}
+	return model.NoBroker
+}
+
+// cancel closes the dialog, and withdraws its plan if it has one.
+func (e *election) cancel() outcome {
+	if e.hasRequestedPlan() {
+		return e.planDialog.cancel()
+	}
+	return outcome{close: 1}
+}
+
+// run sends the command that was previewed. On a real cluster, it confirms or opens the plan instead.
+func (e *election) run(d *dashboard, how answer) outcome {
+	if why := e.planRefusal(d); why != "" {
+		e.message = span{warn, "Nothing was done: " + why + "."}
+		return outcome{}
+	}
+
+	wasSeen := e.guard.accepts()
+	switch {
+	case !wasSeen || e.forecast == nil:
+		e.message = span{warn, "Nothing was done: the preview wasn't ready. Press the key again."}
+	case cannotWrite(d) != "":
+		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
+	case e.hasRequestedPlan():
+		return e.confirmPlan(d, how)
+	case e.plansOnRequest(d):
+		return e.openPlan(d, how)
+	case !e.forecast.canRun():
+		e.message = span{plain, "There is nothing to do."}
+	default:
+		return outcome{close: 1, command: e.forecast.run, steps: how == stepByStep}
+	}
+	return outcome{}
+}
 
 var (
 	strategyKeys = key.Help{Key: "← →", Desc: "strategy"}
@@ -14,68 +177,92 @@ var (
 	tryOnCopyKey = key.Help{Key: "L", Desc: "try on a copy"}
 )
 
-// keys are in the order of their use, because a narrow screen drops the last ones.
-func (e *election) keys(d *dashboard) (keys []key.Help) {
-	if c := e.cause(d); c != nil {
-		if c.dialog != nil {
-			keys = append(keys, key.Help{Key: "enter", Desc: c.does})
+// keys returns the keys for the footer. The most useful come first, because a narrow screen drops
+// the later ones.
+func (e *election) keys(d *dashboard) []key.Help {
+	var keys []key.Help
+	if noPreview := e.whyNoPreview(d); noPreview != nil {
+		if noPreview.openDialog != nil {
+			keys = append(keys, key.Help{Key: "enter", Desc: noPreview.enterLabel})
 		}
 		return append(keys, strategyKeys, tryOnCopyKey, cancelKey)
 	}
 	if e.whatIf {
 		return e.whatIfKeys(d)
 	}
+
 	rowKeys := key.Help{Key: "↑ ↓", Desc: "row"}
 	if e.listsBrokers() {
 		keys = append(keys, brokerKeys)
 		rowKeys.Key = "j k"
 	}
-	if c := e.forecast; c != nil && c.rescues(d.frame) != nil {
-		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
-	}
-	if c := e.forecast; c != nil && c.better != nil {
-		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
-	}
-	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.planDialog == nil || e.planDialog.asking()) {
-		yes := key.Help{Key: "y", Desc: c.verb}
-		if e.plansOnRequest(d) {
-			yes.Desc = "show the plan"
-		}
-		keys = append(keys, yes)
-		if canStepThrough(d) {
-			keys = append(keys, stepThroughKey)
-		}
+
+	// Add the keys that act on the forecast.
+	if e.forecast != nil {
+		keys = e.appendForecastKeys(keys, d)
 	}
 	if e.planReady() {
 		keys = append(keys, key.Help{Key: "p", Desc: "plan"})
 	}
-	if e.chosen().goal == model.DrainLeaders {
+
+	// Add the keys that choose what to preview.
+	if e.method == drainMethod {
 		keys = append(keys, key.Help{Key: "b", Desc: "brokers or rack"})
 	}
-	if !d.demoWaitsForS() { // there, → steps
+	if !d.demoWaitsForS() { // in a demo, → steps through the election instead
 		keys = append(keys, strategyKeys)
 	}
-	if e.scoped() && len(e.scopes) > 1 {
-		keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
-	}
-	if e.scoped() {
+	if e.canChooseScope() {
+		if len(e.scopes) > 1 {
+			keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
+		}
 		keys = append(keys, key.Help{Key: "/", Desc: "filter"})
 	}
-	keys = append(keys, e.whyKeys(d)...)
+
+	// Add the keys that browse the forecast.
+	keys = append(keys, e.toggleReasonsKeys(d)...)
 	keys = append(keys, rowKeys)
-	if e.forecast != nil && len(e.forecast.groups) > 1 {
+	if e.hasSeveralGroups() {
 		keys = append(keys, key.Help{Key: "enter", Desc: "next group"})
 	}
 	return append(keys, tryOnCopyKey, cancelKey)
 }
 
-// whyKeys is empty if the screen has room for both the brokers and the reasons.
-func (e *election) whyKeys(d *dashboard) []key.Help {
-	switch {
-	case d.w >= electionWide:
-		return nil
-	case e.explains:
-		return []key.Help{{Key: "w", Desc: "brokers"}}
+// appendForecastKeys appends the keys that run the previewed change, after those for safer alternatives.
+func (e *election) appendForecastKeys(keys []key.Help, d *dashboard) []key.Help {
+	fc := e.forecast
+	if fc.losslessFixes(d.frame) != nil {
+		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
 	}
-	return []key.Help{{Key: "w", Desc: "why"}}
+	if fc.betterReplica != nil {
+		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
+	}
+
+	planAllowsYes := !e.hasRequestedPlan() || e.planDialog.asking()
+	if !fc.canRun() || cannotWrite(d) != "" || !planAllowsYes {
+		return keys
+	}
+
+	yes := key.Help{Key: "y", Desc: fc.verb}
+	if e.plansOnRequest(d) {
+		yes.Desc = "show the plan"
+	}
+	keys = append(keys, yes)
+	if canStepThrough(d) {
+		keys = append(keys, stepThroughKey)
+	}
+	return keys
+}
+
+// toggleReasonsKeys returns the key that switches between the brokers' leader counts and the reasons
+// for the selected row. It returns nil if the screen has room for both.
+func (e *election) toggleReasonsKeys(d *dashboard) []key.Help {
+	switch {
+	case d.w >= electionTwoColumnWidth:
+		return nil
+	case e.showReasons:
+		return []key.Help{{Key: "w", Desc: "brokers"}}
+	default:
+		return []key.Help{{Key: "w", Desc: "why"}}
+	}
 }

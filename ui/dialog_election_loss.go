@@ -10,97 +10,132 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// What the election dialog says and offers before records are given up.
+// This file has what the election dialog says and offers before an unclean election loses records.
+// It looks for two alternatives: a remedy that loses nothing, such as starting a broker that is in
+// the ISR, and a replica that would lose less than the one that Kafka would pick.
 
-// maxRescues is how many remedies without a loss the dialog names.
-const maxRescues = 3
+// maxPartitionsAtRisk is the number of partitions for which the dialog looks for a lossless remedy.
+const maxPartitionsAtRisk = 3
 
-// noteLoss remembers a partition that loses records. One stands for all that wait for the same brokers.
-func (c *forecast) noteLoss(v *model.View, tp model.TopicPartition) {
-	sameISR := func(other model.TopicPartition) bool {
+// addAtRisk records a partition that would lose records. Partitions with the same ISR wait for the
+// same brokers and so have the same remedy. One of them stands for all.
+func (fc *forecast) addAtRisk(v *model.View, tp model.TopicPartition) {
+	hasSameISR := func(other model.TopicPartition) bool {
 		a, b := v.Leadership(tp), v.Leadership(other)
 		return a != nil && b != nil && slices.Equal(a.ISR, b.ISR)
 	}
-	if len(c.atRisk) < maxRescues && !slices.ContainsFunc(c.atRisk, sameISR) {
-		c.atRisk = append(c.atRisk, tp)
+	if len(fc.atRisk) < maxPartitionsAtRisk && !slices.ContainsFunc(fc.atRisk, hasSameISR) {
+		fc.atRisk = append(fc.atRisk, tp)
 	}
 }
 
-const unknownLogs = "kstate can't tell which replica has the most records for "
+// unknownLogsPrefix begins the warning that the replicas' logs could not be compared.
+const unknownLogsPrefix = "kstate can't tell which replica has the most records for "
 
-// compareLogs warns where Kafka's unclean election passes over a better log, or may do so.
-func (c *forecast) compareLogs(f *model.Frame, p *model.ElectionPreview) {
+// checkUncleanElections records the partitions at risk in p. It warns where Kafka's unclean election
+// would pass over a replica with a better log, and where the logs are unknown.
+func (fc *forecast) checkUncleanElections(f *model.Frame, p *model.ElectionPreview) {
+	const maxNamedPartitions = 2
+
 	var passedOver, unknown []model.TopicPartition
 	for i := range p.Results {
-		r := &p.Results[i]
-		if !r.Verdict.Unclean {
+		result := &p.Results[i]
+		if !result.Verdict.Unclean {
 			continue
 		}
-		tp := r.TopicPartition
-		c.noteLoss(f.Cluster(), tp)
-		switch logs := p.Logs[tp]; {
-		case logs.Loss != "" && logs.Best != r.Verdict.Leader && objectionTo(f, tp, logs.Best) == "":
+		tp := result.TopicPartition
+		fc.addAtRisk(f.Cluster(), tp)
+
+		logs := p.Logs[tp]
+		anotherLosesLess := logs.Loss != "" && logs.Best != result.Verdict.Leader
+		switch {
+		case anotherLosesLess && objectionTo(f, tp, logs.Best) == "":
 			passedOver = append(passedOver, tp)
-			if c.better == nil && !f.Cluster().Assignment(tp).IsBeingReassigned() { // then it can't be reordered
-				c.better = r
+
+			// Electing the better replica reorders the replicas, which a reassignment rules out.
+			if fc.betterReplica == nil && !f.Cluster().Assignment(tp).IsBeingReassigned() {
+				fc.betterReplica = result
 			}
-		case hasUnknownRival(&r.Verdict, logs):
+		case hasUncomparedLogs(&result.Verdict, logs):
 			unknown = append(unknown, tp)
 		}
 	}
+
 	if passedOver != nil {
-		c.warnings = append(c.warnings, words.Capitalized(model.WarnBetterReplica)+model.FirstOf(passedOver, 2, ", "))
+		names := model.FirstOf(passedOver, maxNamedPartitions, ", ")
+		fc.warnings = append(fc.warnings, words.Capitalized(model.WarnBetterReplica)+names)
 	}
 	if unknown != nil {
-		c.warnings = append(c.warnings, unknownLogs+model.FirstOf(unknown, 2, ", "))
+		names := model.FirstOf(unknown, maxNamedPartitions, ", ")
+		fc.warnings = append(fc.warnings, unknownLogsPrefix+names)
 	}
 }
 
-// hasUnknownRival tells that several replicas are up, and not all of their logs are known.
-func hasUnknownRival(v *model.Verdict, logs model.LogEnds) bool {
-	up := slices.DeleteFunc(slices.Clone(v.Candidates), func(c model.Candidate) bool { return !c.Online })
-	return len(up) > 1 && slices.ContainsFunc(up, func(c model.Candidate) bool {
-		_, known := logs.ByBroker[c.Broker]
-		return !known
-	})
-}
-
-// electBetter turns from Kafka's unclean election to the replica that it passes over.
-func (e *election) electBetter() {
-	r, p := e.forecast.better, e.forecast.of
-	logs := p.Logs[r.TopicPartition]
-	text := fmt.Sprintf("Kafka's own unclean election (press %d) would pick broker %d, with %s.",
-		methodOf(model.OfflineUncleanStrategy, 0)+1, r.Verdict.Leader, logs.Loss)
-	if others := p.Tally.Changes() - 1; others > 0 {
-		text += " Afterwards, press V for " + model.Plural(others, "more offline partition") + "."
-	}
-	e.method = methodOf(0, model.NamedLeader)
-	e.brokers.choose(logs.Best)
-	e.broker = logs.Best
-	e.choose(model.Scope{Subject: model.PartitionAsSubject(r.TopicPartition)})
-	e.message = span{plain, text}
-}
-
-// rescues are what f offers for the partitions at risk, if its first remedy loses nothing.
-func (c *forecast) rescues(f *model.Frame) (list []*model.Concern) {
-	for _, tp := range c.atRisk {
-		found := facts.FixesFor(f.Attention, model.PartitionAsSubject(tp))
-		if found == nil {
+// hasUncomparedLogs reports whether several of an election's candidates are online, and the log end
+// offset of at least one of them is unknown.
+func hasUncomparedLogs(verdict *model.Verdict, logs model.LogEnds) bool {
+	online := 0
+	anyUnknown := false
+	for _, candidate := range verdict.Candidates {
+		if !candidate.Online {
 			continue
 		}
-		x := &found.Fix[0]
-		listed := slices.ContainsFunc(list, func(other *model.Concern) bool { return other.Fix[0].ID() == x.ID() })
-		if x.Tried && x.Harm < model.LosesRecords && len(x.Loses) == 0 && !listed {
-			list = append(list, found)
+		online++
+		if _, known := logs.ByBroker[candidate.Broker]; !known {
+			anyUnknown = true
 		}
 	}
-	return list
+	return online > 1 && anyUnknown
 }
 
-// rescueLines come before all else.
-func (c *forecast) rescueLines(f *model.Frame, w int) (lines []line) {
-	for _, x := range c.rescues(f) {
-		lines = append(lines, canvas.WrapText(good, "To avoid data loss, "+words.FixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
+// switchToBetterReplica switches the dialog from Kafka's unclean election to electing, by name, the
+// replica that Kafka would pass over. That covers only one partition.
+func (e *election) switchToBetterReplica() {
+	result := e.forecast.betterReplica
+	preview := e.forecast.of
+	logs := preview.Logs[result.TopicPartition]
+
+	const uncleanDigitKey = uncleanMethod + 1
+	text := fmt.Sprintf("Kafka's own unclean election (press %d) would pick broker %d, with %s.",
+		uncleanDigitKey, result.Verdict.Leader, logs.Loss)
+	if others := preview.Tally.Changes() - 1; others > 0 {
+		text += " Afterwards, press V for " + model.Plural(others, "more offline partition") + "."
+	}
+	e.message = span{plain, text}
+
+	e.method = namedLeaderMethod
+	e.brokers.choose(logs.Best)
+	e.broker = logs.Best
+	e.selectScope(model.Scope{Subject: model.PartitionAsSubject(result.TopicPartition)})
+}
+
+// losslessFixes returns the problems of the partitions at risk whose first remedy has been tested
+// and loses nothing. It returns one problem for each such remedy.
+func (fc *forecast) losslessFixes(f *model.Frame) []*model.Concern {
+	var problems []*model.Concern
+	for _, tp := range fc.atRisk {
+		problem := facts.FixesFor(f.Attention, model.PartitionAsSubject(tp))
+		if problem == nil {
+			continue
+		}
+
+		fix := &problem.Fix[0]
+		isLossless := fix.Tried && fix.Harm < model.LosesRecords && len(fix.Loses) == 0
+		hasSameFix := func(other *model.Concern) bool { return other.Fix[0].ID() == fix.ID() }
+		if isLossless && !slices.ContainsFunc(problems, hasSameFix) {
+			problems = append(problems, problem)
+		}
+	}
+	return problems
+}
+
+// losslessFixLines returns a sentence for each of the losslessFixes, wrapped to the given width. The
+// dialog shows them above the rest of the forecast.
+func (fc *forecast) losslessFixLines(f *model.Frame, width int) []line {
+	var lines []line
+	for _, problem := range fc.losslessFixes(f) {
+		advice := "To avoid data loss, " + words.FixTitle(&problem.Fix[0].Remedy) + "."
+		lines = append(lines, canvas.WrapText(good, advice, width, 0)...)
 	}
 	return lines
 }

@@ -9,137 +9,181 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// On a real cluster, the election dialog asks for the plan of what it previews, and y confirms that plan.
+// On a real cluster, a change needs a plan: kstate rereads the cluster, tests the change on a
+// simulated copy, and lists its risks. The election dialog requests the plan for its forecast (the
+// formatted preview) and keeps it in a planDialog that is not open. Pressing y confirms that plan.
 //
-// The broker under the list's cursor is an exception. A plan rereads the cluster, which moving the cursor must not do, and
-// the cursor starts on a broker that nobody has chosen. So y only opens the plan, which needs its own confirmation.
+// A preview of the broker under the list's cursor is an exception. Moving the cursor must not reread
+// the cluster, and the cursor starts on a broker that nobody has chosen. So there, y only requests
+// and opens the plan, which needs its own confirmation.
+
+// hasRequestedPlan reports whether the dialog has requested a plan for the current forecast.
+func (e *election) hasRequestedPlan() bool { return e.planDialog != nil }
+
+// planReady reports whether that plan has arrived.
+func (e *election) planReady() bool { return e.hasRequestedPlan() && e.planDialog.plan != nil }
 
 // canPlan reports whether the previewed change needs a plan that kstate could carry out.
 func (e *election) canPlan(d *dashboard) bool {
 	return e.forecast != nil && needsPlan(d, e.forecast.run) && cannotWrite(d) == ""
 }
 
-func (e *election) plansOnRequest(d *dashboard) bool { return e.isAboutCursor() && e.canPlan(d) }
+// plansOnRequest reports whether the previewed change needs a plan that only a key will request.
+func (e *election) plansOnRequest(d *dashboard) bool { return e.previewsCursorBroker() && e.canPlan(d) }
 
-// requestPlan is called with each new forecast.
-func (e *election) requestPlan(d *dashboard) {
-	if e.planDialog == nil && e.asked == nil && !e.isAboutCursor() && e.canPlan(d) {
-		e.planDialog = newConsent(d, e.forecast.run)
-		d.sendCommand(e.forecast.run)
+// requestPlanIfNeeded requests the plan for a new forecast, unless that has to wait for a key.
+func (e *election) requestPlanIfNeeded(d *dashboard) {
+	if e.hasRequestedPlan() || e.pending != nil || e.previewsCursorBroker() {
+		return
+	}
+	if e.canPlan(d) {
+		e.requestPlan(d)
 	}
 }
 
-// openPlan replaces the dialog with the plan of the previewed change, which is requested if necessary.
+func (e *election) requestPlan(d *dashboard) {
+	e.planDialog = newConsent(d, e.forecast.run)
+	d.sendCommand(e.forecast.run) // on a real cluster, this only asks for the plan
+}
+
+// openPlan replaces the dialog with the plan of the previewed change, which it requests if necessary.
 func (e *election) openPlan(d *dashboard, how answer) outcome {
-	if e.planDialog == nil {
-		e.planDialog = newConsent(d, e.forecast.run)
-		d.sendCommand(e.forecast.run)
+	if !e.hasRequestedPlan() {
+		e.requestPlan(d)
 	}
 	e.planDialog.guard.ignoreHeldKey()
 	e.planDialog.answer = how
 	return outcome{close: 1, open: e.planDialog}
 }
 
-// followPlan shows the plan's own changes if they are not those of the preview: the plan has read the cluster
-// later, and leaves out replicas that must not lead.
+// followPlan takes a new plan from the frame, if there is one, and makes the forecast agree with it.
+// The two can differ, because the plan has read the cluster later and leaves out replicas that must
+// not lead.
 func (e *election) followPlan(f *model.Frame) {
-	if !e.planDialog.takePlan(f) {
+	isNew := e.planDialog.takePlan(f)
+	if !isNew {
 		return
 	}
 	e.guard.markChanged()
-	p := e.planDialog.plan.Leaders
-	if p == nil || !e.planDialog.writable() {
+
+	planned := e.planDialog.plan.Leaders
+	if planned == nil || !e.planDialog.writable() {
 		return
 	}
-	if after := leadersAfter(f, p); e.forecast.of == nil || !slices.Equal(after, e.forecast.leaders) {
-		e.forecast = forecastOfPlan(f, p)
-		if e.forecast.leaders == nil {
-			e.forecast.leaders = after
-		}
+
+	// Keep the forecast of an election if the plan gives each broker the same number of leaders.
+	counts := plannedLeaderCounts(f, planned)
+	if !e.forecast.isReordering() && slices.Equal(counts, e.forecast.leaders) {
+		return
+	}
+	e.forecast = forecastOfLeaderPlan(f, planned)
+	if e.forecast.leaders == nil {
+		e.forecast.leaders = counts
 	}
 }
 
-// leadersAfter counts the leaders of the whole cluster, before and after a plan.
-func leadersAfter(f *model.Frame, p *model.LeaderPlan) []model.LeaderCount {
-	gains, loses := map[int32]int{}, map[int32]int{}
-	for i := range p.Changes {
-		if c := &p.Changes[i]; c.Moves() {
-			gains[c.Leader]++
-			loses[c.OldLeader]++
+// plannedLeaderCounts counts each broker's leaders in the whole cluster, before and after a plan.
+func plannedLeaderCounts(f *model.Frame, plan *model.LeaderPlan) []model.LeaderCount {
+	gains := map[int32]int{}
+	losses := map[int32]int{}
+	for i := range plan.Changes {
+		if change := &plan.Changes[i]; change.Moves() {
+			gains[change.Leader]++
+			losses[change.OldLeader]++
 		}
 	}
+
 	counts := panes.LeadersNow(f)
 	for i := range counts {
-		c := &counts[i]
-		c.Gains, c.Loses = gains[c.Broker], loses[c.Broker]
+		count := &counts[i]
+		count.Gains = gains[count.Broker]
+		count.Loses = losses[count.Broker]
 	}
 	return counts
 }
 
-// verdict is what the change costs, and what to consider first: by the plan, if it needs one.
-func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
-	c := e.forecast
-	if e.planDialog == nil {
-		return c.risk, c.warnings
+// riskAndWarnings returns the risk of the change, and what to consider before running it. If the
+// change needs a plan, these combine the forecast with that plan.
+func (e *election) riskAndWarnings(d *dashboard) (risk line, warnings []string) {
+	fc := e.forecast
+	if !e.hasRequestedPlan() {
+		return fc.risk, fc.warnings
 	}
-	if c.harm != "" {
-		risk = slices.Clone(c.risk)
+
+	// Keep any harm that the forecast has found, but leave it to the plan to call the change safe.
+	if fc.harmful {
+		risk = slices.Clone(fc.risk)
 	}
-	p := e.planDialog.plan
+
+	plan := e.planDialog.plan
 	switch {
-	case p == nil:
-		if why := e.refusal(d); why != "" {
-			return append(risk, span{warn, "No plan: " + why + "."}), c.warnings
+	case plan == nil:
+		if why := e.planRefusal(d); why != "" {
+			return append(risk, span{warn, "No plan: " + why + "."}), fc.warnings
 		}
-		return append(risk, span{faint, "Testing it on a copy …"}), c.warnings
-	case p.Refused() != "":
-		return line{{bad, words.Sentence("not possible: " + p.Refused())}}, nil
-	case p.Nothing != "":
-		return line{{warn, words.Sentence("nothing to do: " + p.Nothing)}}, nil
-	case p.Risk == model.NoDataLoss:
-		risk = append(risk, span{good, p.RiskText()})
-	default:
-		risk = append(risk, span{bad, p.RiskText()})
+		return append(risk, span{faint, "Testing it on a copy …"}), fc.warnings
+	case plan.Refused() != "":
+		return line{{bad, words.Sentence("not possible: " + plan.Refused())}}, nil
+	case plan.Nothing != "":
+		return line{{warn, words.Sentence("nothing to do: " + plan.Nothing)}}, nil
 	}
-	own := slices.DeleteFunc(slices.Clone(p.Warnings), func(text string) bool {
-		repeatsBetter := c.better != nil && strings.HasPrefix(text, model.WarnBetterReplica)
-		repeatsUneven := c.of != nil && c.of.Uneven && strings.HasPrefix(text, lessEven)
-		return repeatsBetter || repeatsUneven // the preview says how to act on these in the dialog
+
+	riskStyle := bad
+	if plan.Risk == model.NoDataLoss {
+		riskStyle = good
+	}
+	return append(risk, span{riskStyle, plan.RiskText()}), fc.mergeWarnings(d.frame, plan)
+}
+
+// mergeWarnings returns the warnings of the plan and then those of the forecast, without repeats.
+// Warnings are plain text, so it recognizes them by their prefixes.
+func (fc *forecast) mergeWarnings(f *model.Frame, plan *model.Plan) []string {
+	// Where both warn of the same thing, keep the forecast's text, which says how to act in the dialog.
+	planWarnings := slices.DeleteFunc(slices.Clone(plan.Warnings), func(text string) bool {
+		repeatsBetterReplica := fc.betterReplica != nil && strings.HasPrefix(text, model.WarnBetterReplica)
+		repeatsUneven := !fc.isReordering() && fc.of.Uneven && strings.HasPrefix(text, lessEven)
+		return repeatsBetterReplica || repeatsUneven
 	})
-	for _, text := range slices.Concat(own, c.warnings) {
-		if strings.HasPrefix(text, unknownLogs) && knowsLosses(p.Leaders) { // a plan always asks the brokers
+
+	var merged []string
+	for _, text := range slices.Concat(planWarnings, fc.warnings) {
+		// A plan queries the brokers, so it may know the logs that the preview didn't.
+		if strings.HasPrefix(text, unknownLogsPrefix) && knowsAllLosses(plan.Leaders) {
 			continue
 		}
-		if text = panes.WithAskKey(d.frame, text, panes.CloseAndAsk); !slices.Contains(warnings, text) {
-			warnings = append(warnings, text)
+
+		text = panes.WithAskKey(f, text, panes.CloseAndAsk)
+		if !slices.Contains(merged, text) {
+			merged = append(merged, text)
 		}
 	}
-	return risk, warnings
+	return merged
 }
 
-// knowsLosses reports whether a plan, which may be nil, has the loss of each of its unclean elections.
-func knowsLosses(p *model.LeaderPlan) bool {
-	return p != nil && !slices.ContainsFunc(p.Changes, func(c model.LeaderChange) bool { return c.Unclean && c.Loss == "" })
+// knowsAllLosses reports whether a plan, which may be nil, says what each of its unclean elections loses.
+func knowsAllLosses(plan *model.LeaderPlan) bool {
+	hasUnknownLoss := func(c model.LeaderChange) bool { return c.Unclean && c.Loss == "" }
+	return plan != nil && !slices.ContainsFunc(plan.Changes, hasUnknownLoss)
 }
 
-// refusal is why the plan that was asked for will not come; empty if it has come, or still may.
-func (e *election) refusal(d *dashboard) string {
-	if e.planDialog == nil || e.planDialog.plan != nil {
+// planRefusal returns why the requested plan will not arrive. It returns "" if no plan was requested,
+// or if the plan has arrived or still may.
+func (e *election) planRefusal(d *dashboard) string {
+	if !e.hasRequestedPlan() || e.planReady() {
 		return ""
 	}
 	return d.lastNoticeAfter(e.planDialog.seen, model.Warn)
 }
 
-// confirm agrees to the plan if a key is enough, and all its warnings were on the screen. Otherwise it opens the plan.
-func (e *election) confirm(d *dashboard, how answer) outcome {
-	c := e.planDialog
-	if !c.asking() || c.needsName() || e.hidden > 0 {
+// confirmPlan agrees to the plan if one key is enough for that, and all its warnings were on the
+// screen. Otherwise it opens the plan.
+func (e *election) confirmPlan(d *dashboard, how answer) outcome {
+	keyIsEnough := e.planDialog.asking() && !e.planDialog.needsName()
+	if !keyIsEnough || e.hiddenWarnings > 0 {
 		return e.openPlan(d, how)
 	}
-	o := c.agree(d, how)
-	o.close = 1
-	return o
-}
 
-// planReady tells that the plan has come.
-func (e *election) planReady() bool { return e.planDialog != nil && e.planDialog.plan != nil }
+	result := e.planDialog.agree(d, how)
+	result.close = 1
+	return result
+}

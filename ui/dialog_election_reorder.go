@@ -11,6 +11,10 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file has the election dialog's methods that reorder replicas: balance, drain, restore and
+// named leader. Each puts the desired leader first in a partition's list of replicas, and then runs
+// an election. No data is copied. The preview of such a change is a model.LeaderPlan.
+
 // A drainTarget identifies the brokers or rack to drain, as entered by the operator or specified by
 // a remedy. The zero value means that no target is set.
 type drainTarget struct {
@@ -20,167 +24,262 @@ type drainTarget struct {
 
 func (t drainTarget) isSet() bool { return t.brokers != nil || t.rack != "" }
 
-// nameTarget previews a drain of t, and scrolls the list to its first broker.
-func (e *election) nameTarget(t drainTarget) {
-	e.named = t
-	if len(t.brokers) > 0 {
-		e.brokers.choose(t.brokers[0])
+// setDrainTarget previews a drain of target, and scrolls the list of brokers to its first one.
+func (e *election) setDrainTarget(target drainTarget) {
+	e.drainTarget = target
+	if len(target.brokers) > 0 {
+		e.brokers.choose(target.brokers[0])
 	}
-	e.forget()
+	e.discardPreview()
 }
 
-// move returns the command for a method that reorders replicas.
-func (e *election) move() model.MoveLeaders {
-	c := model.MoveLeaders{Goal: e.chosen().goal, Scope: e.scopes[*e.scope()]}
+// reorderCommand returns the command for the selected method, which must reorder replicas.
+func (e *election) reorderCommand() model.MoveLeaders {
+	command := model.MoveLeaders{Goal: e.chosenMethod().goal, Scope: e.chosenScope()}
 	switch {
-	case c.Goal == model.NamedLeader:
-		c.Leader = e.broker
-		c.Unclean = true // the preview shows a loss before it is confirmed
-	case c.Goal != model.DrainLeaders:
-	case e.named.isSet():
-		c.Brokers = e.named.brokers
-		c.Rack = e.named.rack
-	default:
-		c.Brokers = []int32{e.broker}
+	case e.method == namedLeaderMethod:
+		command.Leader = e.broker
+		command.Unclean = true // the preview shows any loss before it is confirmed
+	case e.method == drainMethod && e.drainTarget.isSet():
+		command.Brokers = e.drainTarget.brokers
+		command.Rack = e.drainTarget.rack
+	case e.method == drainMethod:
+		command.Brokers = []int32{e.broker}
 	}
-	return c
+	return command
 }
 
-// restorable are the drained brokers that the next restore gives their leaders back.
-func restorable(f *model.Frame, drained []int32) []int32 {
-	return slices.DeleteFunc(slices.Clone(drained), func(id int32) bool {
-		if f.Attention != nil {
-			if drain, known := f.Attention.Drained[id]; known {
-				return drain.Later != ""
-			}
+// restorableBrokers returns those of the drained brokers that would get their leaders back from the
+// next restore.
+func restorableBrokers(f *model.Frame, drained []int32) []int32 {
+	var restorable []int32
+	for _, id := range drained {
+		if canRestoreBroker(f, id) {
+			restorable = append(restorable, id)
 		}
-		return f.SavedOrder == nil || !slices.ContainsFunc(f.SavedOrder.Partitions, func(p model.SavedPartition) bool { return p.Replicas[0] == id })
-	})
+	}
+	return restorable
 }
 
-// takePlan is take for the methods that reorder.
-func (e *election) takePlan(f *model.Frame) {
-	p := f.LeaderPreview
-	if p == nil || p == e.asked.plan {
+func canRestoreBroker(f *model.Frame, id int32) bool {
+	// If kstate has a record of the drain, any later reordering must be undone first.
+	if f.Attention != nil {
+		if drain, known := f.Attention.Drained[id]; known {
+			return drain.Later == ""
+		}
+	}
+
+	// Otherwise, check whether the saved order makes the broker the preferred replica of a partition.
+	prefersBroker := func(p model.SavedPartition) bool { return p.Replicas[0] == id }
+	return f.SavedOrder != nil && slices.ContainsFunc(f.SavedOrder.Partitions, prefersBroker)
+}
+
+// receiveReordering shows the preview of a reordering, if the frame has the one that was requested.
+func (e *election) receiveReordering(f *model.Frame) {
+	plan := f.LeaderPreview
+	if plan == nil || plan == e.pending.oldReordering {
 		return
 	}
-	want := e.move()
-	if got := &p.Command; got.Goal == want.Goal && got.Scope == want.Scope && got.Leader == want.Leader && got.Rack == want.Rack && slices.Equal(got.Brokers, want.Brokers) {
-		e.show(forecastOfPlan(f, p))
+
+	got := &plan.Command
+	want := e.reorderCommand()
+	isRequested := got.Goal == want.Goal &&
+		got.Scope == want.Scope &&
+		got.Leader == want.Leader &&
+		got.Rack == want.Rack &&
+		slices.Equal(got.Brokers, want.Brokers)
+	if isRequested {
+		e.showForecast(forecastOfLeaderPlan(f, plan))
 	}
 }
 
-// drainForm asks for several brokers or a rack.
+// drainForm returns a form that sets the drain target to several brokers or a rack.
 func (e *election) drainForm() dialog {
-	return &form{name: "Drain", yes: "preview", about: []string{"Name the brokers or a rack."},
-		fields: []formField{newField("brokers", model.JoinIDs(e.named.brokers), "like 1,2").pickingBrokers(), newField("rack", e.named.rack, "")},
-		build: func(d *dashboard, v []string) (_ model.Command, err error) {
-			var ids []int32
-			switch {
-			case v[0] == "" && v[1] == "":
-				err = errors.New("enter a broker or a rack")
-			case v[0] != "":
-				if ids, err = brokerIDs(v[0]); err == nil {
-					err = knownBrokers(d, ids)
-				}
+	return &form{
+		name:  "Drain",
+		yes:   "preview",
+		about: []string{"Name the brokers or a rack."},
+		fields: []formField{
+			newField("brokers", model.JoinIDs(e.drainTarget.brokers), "like 1,2").pickingBrokers(),
+			newField("rack", e.drainTarget.rack, ""),
+		},
+		build: func(d *dashboard, values []string) (model.Command, error) {
+			target, err := parseDrainTarget(d, values[0], values[1])
+			if err != nil {
+				return nil, err
 			}
-			if err == nil {
-				e.nameTarget(drainTarget{ids, v[1]})
-			}
-			return nil, err
-		}}
+			e.setDrainTarget(target)
+			return nil, nil // there is no command to send
+		},
+	}
 }
 
-func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
-	c := &forecast{what: p.What, warnings: p.Warnings}
-	if p.Refused != "" {
-		c.outcome = line{{bad, "Not possible: " + p.Refused + "."}}
-		return c
+func parseDrainTarget(d *dashboard, brokers, rack string) (drainTarget, error) {
+	if brokers == "" && rack == "" {
+		return drainTarget{}, errors.New("enter a broker or a rack")
 	}
-	for _, b := range p.Brokers {
-		c.leaders = append(c.leaders, panes.LeaderCount(b.Broker, b.Before, b.After))
+	if brokers == "" {
+		return drainTarget{rack: rack}, nil
 	}
-	for i := range p.Changes {
-		switch x := &p.Changes[i]; {
-		case x.Unclean:
-			c.noteLoss(f.Cluster(), x.TopicPartition)
-		case x.Moves():
-			c.checkLeader(f, x.TopicPartition, x.Leader)
-		}
+
+	ids, err := brokerIDs(brokers)
+	if err != nil {
+		return drainTarget{}, err
 	}
-	tally, reordered := c.addChanges(p)
-	for _, s := range p.Skips {
-		tally[model.CannotChange] += len(s.Partitions)
-		c.add(forecastGroup{effect: model.CannotChange, reason: model.Plural(len(s.Partitions), "partition") + ": " + s.Why,
-			waitsFor: model.NoBroker, count: len(s.Partitions), rows: numbers{0, len(s.Partitions)}, row: func(f *model.Frame, i int) forecastRow {
-				leader := f.Cluster().Partition(s.Partitions[i]).Leader()
-				return forecastRow{TopicPartition: s.Partitions[i], from: leader, to: leader, why: []line{{{plain, s.Why}}}}
-			}}, func(i int) string { return s.Partitions[i].Topic })
+	if err := knownBrokers(d, ids); err != nil {
+		return drainTarget{}, err
 	}
-	if len(p.Changes) == 0 {
-		c.outcome = line{{strong, "No leaders would change: " + p.Outcome + "."}}
-		return c
-	}
-	c.outcome, c.verb = line{{strong, tally.String() + " "}}, "move "+model.Plural(tally.Changes(), "leader")
-	if reordered > 0 {
-		c.outcome = append(c.outcome, span{plain, "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data will be copied. "})
-	}
-	if tally.Changes() == 0 {
-		c.verb = "reorder"
-	}
-	run := p.Command
-	run.Unclean = tally[model.ChangesUncleanly] > 0 // it is planned again when it runs, and must not lose more than was shown
-	c.run = run
-	c.judge(f)
-	return c
+	return drainTarget{brokers: ids, rack: rack}, nil
 }
 
-// addChanges adds a group for those that lose records, that get another leader, and that only get another order.
-func (c *forecast) addChanges(p *model.LeaderPlan) (tally model.ElectionTally, reordered int) {
-	var byEffect [len(tally)][]*model.LeaderChange
-	for i := range p.Changes {
-		x, effect := &p.Changes[i], model.ElectsAgain
-		switch {
-		case x.Unclean:
-			effect = model.ChangesUncleanly
-		case x.Moves():
-			effect = model.ChangesLeader
-		case !x.Reorders():
-			effect = model.CannotChange
+// forecastOfLeaderPlan formats a plan for the election dialog.
+func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
+	fc := &forecast{description: plan.What, warnings: plan.Warnings}
+	if plan.Refused != "" {
+		fc.outcome = line{{bad, "Not possible: " + plan.Refused + "."}}
+		return fc
+	}
+
+	for _, b := range plan.Brokers {
+		fc.leaders = append(fc.leaders, panes.LeaderCount(b.Broker, b.Before, b.After))
+	}
+	tally := fc.addChangeGroups(plan.Changes)
+	for _, skip := range plan.Skips {
+		tally[model.CannotChange] += len(skip.Partitions)
+		fc.addSkippedGroup(skip)
+	}
+	if len(plan.Changes) == 0 {
+		fc.outcome = line{{strong, "No leaders would change: " + plan.Outcome + "."}}
+		return fc
+	}
+
+	// Look for risks, and count the partitions whose replicas are reordered.
+	reordered := 0
+	for i := range plan.Changes {
+		change := &plan.Changes[i]
+		if change.Unclean {
+			fc.addAtRisk(f.Cluster(), change.TopicPartition)
+		} else if change.Moves() {
+			fc.checkNewLeader(f, change.TopicPartition, change.Leader)
 		}
-		byEffect[effect] = append(byEffect[effect], x)
-		if x.Reorders() {
+		if change.Reorders() {
 			reordered++
 		}
 	}
-	for effect, list := range byEffect {
-		g := forecastGroup{effect: model.ElectionEffect(effect), waitsFor: model.NoBroker, count: len(list), rows: numbers{0, len(list)},
-			row: func(_ *model.Frame, i int) forecastRow { return changeRow(list[i]) }}
-		if g.effect == model.ElectsAgain {
-			g.title = "Same leader, new order"
-		} else {
-			tally[effect] = len(list)
-		}
-		if list != nil {
-			c.add(g, func(i int) string { return list[i].Topic })
-		}
+	fc.assessRisk(f)
+
+	fc.outcome = line{{strong, tally.String() + " "}}
+	if reordered > 0 {
+		text := "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data will be copied. "
+		fc.outcome = append(fc.outcome, span{plain, text})
 	}
-	return tally, reordered
+
+	// The command is planned again when it runs. It may lose records only if the operator has seen a loss.
+	command := plan.Command
+	command.Unclean = tally[model.ChangesUncleanly] > 0
+	fc.run = command
+	fc.verb = "reorder"
+	if moved := tally.Changes(); moved > 0 {
+		fc.verb = "move " + model.Plural(moved, "leader")
+	}
+	return fc
 }
 
-func changeRow(x *model.LeaderChange) forecastRow {
-	row := forecastRow{TopicPartition: x.TopicPartition, from: x.OldLeader, to: x.Leader, detail: "replicas " + model.JoinIDs(x.From)}
-	add := func(st style, text string) { row.why = append(row.why, line{{st, text}}) }
-	if x.Reorders() {
-		row.detail += " → " + model.JoinIDs(x.To)
-		add(plain, words.Sentence(row.detail))
-		add(plain, fmt.Sprintf("Broker %d will become the first replica, so the automatic balancer will prefer it.", x.To[0]))
+// addChangeGroups adds a group for each effect that the changes have. It returns the size of each
+// group, except for the partitions that only get a new order.
+func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.ElectionTally {
+	var tally model.ElectionTally
+	var byEffect [len(tally)][]*model.LeaderChange
+	for i := range changes {
+		effect := effectOfLeaderChange(&changes[i])
+		byEffect[effect] = append(byEffect[effect], &changes[i])
 	}
+
+	for effect, members := range byEffect {
+		if len(members) == 0 {
+			continue
+		}
+
+		group := forecastGroup{
+			effect:    model.ElectionEffect(effect),
+			count:     len(members),
+			blockedBy: model.NoBroker,
+			rows:      numbers{to: len(members)},
+			row:       func(_ *model.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
+		}
+		if group.effect == model.ElectsAgain {
+			group.title = "Same leader, new order"
+		} else {
+			tally[effect] = len(members)
+		}
+		fc.addGroup(group, func(index int) string { return members[index].Topic })
+	}
+	return tally
+}
+
+// effectOfLeaderChange classifies a change. ElectsAgain stands for a new order with the same leader.
+func effectOfLeaderChange(change *model.LeaderChange) model.ElectionEffect {
 	switch {
-	case x.Unclean:
-		add(bad, fmt.Sprintf("Broker %d is not in sync: %s.", x.Leader, cmp.Or(x.Loss, "any records it is missing will be lost")))
-	case x.Election != 0 && x.Moves():
-		add(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election will make it the leader.", x.Leader))
+	case change.Unclean:
+		return model.ChangesUncleanly
+	case change.Moves():
+		return model.ChangesLeader
+	case change.Reorders():
+		return model.ElectsAgain
+	default:
+		return model.CannotChange
+	}
+}
+
+// addSkippedGroup adds a group for partitions that a plan leaves alone for the same reason.
+func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
+	partitions := skip.Partitions
+	skippedRow := func(f *model.Frame, index int) forecastRow {
+		leader := f.Cluster().Partition(partitions[index]).Leader()
+		return forecastRow{
+			TopicPartition: partitions[index],
+			oldLeader:      leader,
+			newLeader:      leader,
+			why:            []line{{{plain, skip.Why}}},
+		}
+	}
+
+	group := forecastGroup{
+		effect:    model.CannotChange,
+		count:     len(partitions),
+		reason:    model.Plural(len(partitions), "partition") + ": " + skip.Why,
+		blockedBy: model.NoBroker,
+		rows:      numbers{to: len(partitions)},
+		row:       skippedRow,
+	}
+	fc.addGroup(group, func(index int) string { return partitions[index].Topic })
+}
+
+// leaderChangeRow returns the row that shows and explains the change to one partition.
+func leaderChangeRow(change *model.LeaderChange) forecastRow {
+	row := forecastRow{
+		TopicPartition: change.TopicPartition,
+		oldLeader:      change.OldLeader,
+		newLeader:      change.Leader,
+		detail:         "replicas " + model.JoinIDs(change.From),
+	}
+	explain := func(st style, text string) { row.why = append(row.why, line{{st, text}}) }
+
+	if change.Reorders() {
+		row.detail += " → " + model.JoinIDs(change.To)
+		explain(plain, words.Sentence(row.detail))
+		explain(plain, fmt.Sprintf("Broker %d will become the first replica, so the automatic balancer will prefer it.",
+			change.To[0]))
+	}
+
+	runsElection := change.Election != 0
+	switch {
+	case change.Unclean:
+		loss := cmp.Or(change.Loss, "any records it is missing will be lost")
+		explain(bad, fmt.Sprintf("Broker %d is not in sync: %s.", change.Leader, loss))
+	case runsElection && change.Moves():
+		explain(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election will make it the leader.",
+			change.Leader))
 	}
 	return row
 }

@@ -12,145 +12,200 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A broker's failure or shutdown causes the elections of two strategies, so their tabs preview that. A tab remains such
-// a what-if until it is left: otherwise a partition that goes offline would turn y into a real election.
+// Kafka runs the offline and the controlled shutdown strategies when a broker fails or shuts down.
+// So their tabs in the election dialog can be a what-if: a preview of what would happen if the
+// selected broker stopped. Only in the lab, kstate's simulated cluster, can the operator then stop it.
+//
+// A tab remains a what-if until the operator leaves it. Otherwise, a partition that goes offline
+// would turn y into a real election.
 
 // beginWhatIf turns the tab into a what-if, if it has no real election to preview.
 func (e *election) beginWhatIf(f *model.Frame) {
-	strategy := e.chosen().strategy
-	nothingIsOffline := strategy == model.OfflineStrategy && f.Cluster().OfflinePartitionCount == 0
-	if !e.whatIf && (nothingIsOffline || strategy == model.ControlledShutdownStrategy) {
+	if e.whatIf {
+		return
+	}
+	nothingIsOffline := e.method == offlineMethod && f.Cluster().OfflinePartitionCount == 0
+	if nothingIsOffline || e.method == controlledShutdownMethod {
 		e.whatIf = true
-		e.forget()
+		e.discardPreview()
 	}
 }
 
-// stop returns the lab's command for the what-if, and what it does.
-func (e *election) stop() (c model.Command, does string) {
-	if e.chosen().strategy == model.ControlledShutdownStrategy {
+// stopCommand returns the lab's command that stops the broker as previewed, and a verb for it.
+func (e *election) stopCommand() (command model.Command, verb string) {
+	if e.method == controlledShutdownMethod {
 		return model.ShutDownBroker{Broker: e.broker}, "shut down"
 	}
 	return model.KillBroker{Broker: e.broker}, "kill"
 }
 
 func (e *election) whatIfTitle() string {
-	if e.chosen().strategy == model.ControlledShutdownStrategy {
+	if e.method == controlledShutdownMethod {
 		return "Simulation: what if broker " + itoa(e.broker) + " shuts down?"
 	}
 	return "Simulation: what if broker " + itoa(e.broker) + " fails?"
 }
 
 // pressInWhatIf handles the keys that mean something else in a what-if.
-func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (o outcome, handled bool) {
+func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (result outcome, handled bool) {
 	switch k.String() {
 	case "tab":
-		e.nextGroup()
+		e.showNextGroup()
+		return outcome{}, true
+
 	case "enter", "y", stepThroughKey.Key:
 		if labOnly(d) != "" {
 			e.message = span{warn, "Nothing was done: this is only a simulation. Press L to try it on a copy."}
-			break
+			return outcome{}, true
 		}
-		c, _ := e.stop()
-		return outcome{open: stopQuestion{newChangeQuestion(outcome{command: c}), e}}, true
-	default:
-		return outcome{}, false
+		command, _ := e.stopCommand()
+		q := stopQuestion{question: newChangeQuestion(outcome{command: command}), whatIf: e}
+		return outcome{open: q}, true
 	}
-	return outcome{}, true
+	return outcome{}, false
 }
 
 // A stopQuestion is the dialog that confirms stopping a broker in the lab. It keeps its preview of
 // the effects up to date while it is open.
 type stopQuestion struct {
 	*question
-	preview *election
+	whatIf *election // the dialog below
 }
 
 func (q stopQuestion) follow(d *dashboard) {
-	e := q.preview
+	// Only the top dialog is told of new frames, so pass this one on.
+	e := q.whatIf
 	e.follow(d)
+
+	// Show the effects, unless the what-if has moved on to another broker.
 	q.lines = describeChange(q.do.command)
-	if c, _ := e.stop(); c == q.do.command && e.forecast != nil {
-		q.lines = append(q.lines, "", slices.Concat(e.forecast.outcome, e.forecast.risk).Text())
+	previewed, _ := e.stopCommand()
+	if previewed == q.do.command && e.forecast != nil {
+		effects := slices.Concat(e.forecast.outcome, e.forecast.risk)
+		q.lines = append(q.lines, "", effects.Text())
 	}
 }
 
+// whatIfKeys returns the keys for the footer of a what-if.
 func (e *election) whatIfKeys(d *dashboard) []key.Help {
-	keys := []key.Help{brokerKeys, tryOnCopyKey}
-	if _, does := e.stop(); labOnly(d) == "" {
-		keys[1] = key.Help{Key: "enter", Desc: does}
+	// The lab can stop the broker. Any other mode can only try that on a simulated copy.
+	tryKey := tryOnCopyKey
+	inLab := labOnly(d) == ""
+	if inLab {
+		_, verb := e.stopCommand()
+		tryKey = key.Help{Key: "enter", Desc: verb}
 	}
-	if e.forecast != nil && len(e.forecast.groups) > 1 {
+
+	keys := []key.Help{brokerKeys, tryKey}
+	if e.hasSeveralGroups() {
 		keys = append(keys, key.Help{Key: "tab", Desc: "next group"})
 	}
-	keys = append(keys, e.whyKeys(d)...)
+	keys = append(keys, e.toggleReasonsKeys(d)...)
 	return append(keys, key.Help{Key: "j k", Desc: "row"}, strategyKeys, cancelKey)
 }
 
-var harmTexts = [...]string{
-	0:                       "only change leader",
+// noStopHarm is the harm to a partition that only gets another leader when a broker stops.
+const noStopHarm model.StopHarm = 0
+
+// stopHarmPhrases complete the sentence "The partitions would ...".
+var stopHarmPhrases = [...]string{
+	noStopHarm:              "only change leader",
 	model.StopRejectsWrites: "reject acks=all writes",
 	model.StopTakesOffline:  "go offline",
 	model.StopIsHeldUp:      "delay the shutdown, then go offline",
 	model.StopLosesRecords:  "lose records",
 }
 
-// forecastOfStop has no command to run.
+// forecastOfStop formats the preview of a what-if for the dialog. The forecast has no command to run.
 func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
-	c := &forecast{of: p, leaders: p.Leaders}
-	var harms []string
-	for _, g := range p.Groups {
-		c.groups = append(c.groups, forecastGroup{title: "Would " + harmTexts[g.Harm], waitsFor: model.NoBroker,
-			count: g.Count, rows: numbers{0, len(g.Shown)}, unlisted: g.Count - len(g.Shown),
-			row: func(f *model.Frame, i int) forecastRow { return stopRow(f, &p.Results[g.Shown[i]]) }})
-		if g.Harm != 0 {
-			subject := model.Plural(g.Count, "partition")
-			if harms != nil { // each partition is in only one group
-				subject = itoa(g.Count) + " more"
-			}
-			harms = append(harms, subject+" would "+harmTexts[g.Harm])
-		}
+	fc := &forecast{of: p, leaders: p.Leaders}
+	for _, group := range p.Groups {
+		fc.groups = append(fc.groups, forecastGroup{
+			title:     "Would " + stopHarmPhrases[group.Harm],
+			count:     group.Count,
+			blockedBy: model.NoBroker,
+			rows:      numbers{to: len(group.Shown)},
+			unlisted:  group.Count - len(group.Shown),
+			row: func(f *model.Frame, index int) forecastRow {
+				return stopResultRow(f, &p.Results[group.Shown[index]])
+			},
+		})
 	}
+
+	for _, unknown := range p.Stop.Unknown {
+		fc.warnings = append(fc.warnings, panes.WithAskKey(f, unknown, panes.CloseAndAsk))
+	}
+
+	// After a crash, writes stall until the controller notices that the broker is gone.
+	stallsWrites := p.Stop.Stall != ""
+	harms := describeStopHarms(p)
+	switch {
+	case harms != nil:
+		fc.outcome = line{{bad, "Not safe: " + strings.Join(harms, "; ") + ". "}}
+	case fc.warnings != nil:
+		// It is unknown whether stopping is safe, so the first warning becomes the outcome.
+		fc.outcome = line{{warn, words.Sentence(fc.warnings[0]) + " "}}
+		fc.warnings = fc.warnings[1:]
+	case stallsWrites:
+		// Green would hide the difference from a controlled shutdown.
+		fc.outcome = line{{plain, words.Sentence(p.Stop.Safe) + " "}}
+	default:
+		fc.outcome = line{{good, words.Sentence(p.Stop.Safe) + " "}}
+	}
+	if stallsWrites {
+		fc.warnings = append(fc.warnings, words.Capitalized(p.Stop.Stall))
+	}
+
+	// There are no leader counts if the elections could not be simulated.
+	if p.Leaders != nil {
+		moved := 0
+		for _, count := range p.Leaders {
+			moved += count.Gains
+		}
+		fc.risk = line{{strong, model.Plural(moved, "leader") + " would move."}}
+	}
+	return fc
+}
+
+// describeStopHarms returns the reasons why it is unsafe to stop the broker, such as "2 partitions
+// would go offline", or nil if none is known.
+func describeStopHarms(p *model.ElectionPreview) []string {
+	var harms []string
+	for _, group := range p.Groups {
+		if group.Harm == noStopHarm {
+			continue
+		}
+		partitions := model.Plural(group.Count, "partition")
+		if harms != nil { // each partition is in only one group
+			partitions = itoa(group.Count) + " more"
+		}
+		harms = append(harms, partitions+" would "+stopHarmPhrases[group.Harm])
+	}
+
 	if p.Stop.Objection != "" {
 		harms = slices.Insert(harms, 0, p.Stop.Objection)
 	}
-	for _, text := range p.Stop.Unknown {
-		c.warnings = append(c.warnings, panes.WithAskKey(f, text, panes.CloseAndAsk))
-	}
-	switch {
-	case harms != nil:
-		c.outcome = line{{bad, "Not safe: " + strings.Join(harms, "; ") + ". "}}
-	case c.warnings != nil:
-		c.outcome = line{{warn, words.Sentence(c.warnings[0]) + " "}}
-		c.warnings = c.warnings[1:]
-	case p.Stop.Stall != "": // green would hide the difference from a shutdown
-		c.outcome = line{{plain, words.Sentence(p.Stop.Safe) + " "}}
-	default:
-		c.outcome = line{{good, words.Sentence(p.Stop.Safe) + " "}}
-	}
-	if p.Stop.Stall != "" {
-		c.warnings = append(c.warnings, words.Capitalized(p.Stop.Stall))
-	}
-	if p.Leaders != nil {
-		moved := 0
-		for _, b := range p.Leaders {
-			moved += b.Gains
-		}
-		c.risk = line{{strong, model.Plural(moved, "leader") + " would move."}}
-	}
-	return c
+	return harms
 }
 
-func stopRow(f *model.Frame, r *model.PreviewResult) forecastRow {
-	v := &r.Verdict
-	row := forecastRow{TopicPartition: r.TopicPartition, from: r.OldLeader, to: v.Leader, detail: "ISR " + model.JoinIDs(v.New.ISR)}
-	row.why = askedCandidates(f, r.TopicPartition, v, model.LogEnds{})
+// stopResultRow returns the row that shows and explains what the stop would do to one partition.
+func stopResultRow(f *model.Frame, r *model.PreviewResult) forecastRow {
+	verdict := &r.Verdict
+	row := forecastRow{
+		TopicPartition: r.TopicPartition,
+		oldLeader:      r.OldLeader,
+		newLeader:      verdict.Leader,
+		detail:         "ISR " + model.JoinIDs(verdict.New.ISR),
+		why:            describeCandidates(f, r.TopicPartition, verdict, model.LogEnds{}),
+	}
+
 	switch {
 	case r.Harm == model.StopRejectsWrites:
-		row.why = append(row.why, line{{bad, "With " + row.detail + ", it would " + harmTexts[r.Harm] + "."}})
+		row.why = append(row.why, line{{bad, "With " + row.detail + ", it would " + stopHarmPhrases[r.Harm] + "."}})
 	case r.Harm == model.StopLosesRecords:
 		row.why = append(row.why, line{{bad, "The new leader may be missing records."}})
-	case v.Why != "":
-		row.why = append(row.why, line{{bad, words.Sentence(v.Why)}})
+	case verdict.Why != "":
+		row.why = append(row.why, line{{bad, words.Sentence(verdict.Why)}})
 	}
 	return row
 }
