@@ -1,0 +1,101 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/probe"
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/kafka/security"
+	"kstate/internal/lab/script"
+	"kstate/internal/ops/admin"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// The election dialog recognizes three warnings by their prefixes (see mergeWarnings). These tests
+// get each sentence from the code that writes it, so that they fail if a sentence is reworded.
+
+func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
+	f := labFrame()
+	sentence := leaders.LessEven(f.View, []model.LeaderCount{
+		{Broker: 1, Before: 6, Gains: 6},
+		{Broker: 2, Before: 6, Loses: 6},
+	})
+	if sentence == "" {
+		t.Fatal("got no warning for moving all leaders to one broker, want one")
+	}
+	fc := &forecast{of: &model.ElectionPreview{Uneven: true}}
+
+	got := fc.mergeWarnings(f, &model.Plan{Warnings: []string{sentence}})
+
+	if len(got) != 0 {
+		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, lessEven)
+	}
+}
+
+func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
+	t.Parallel()
+	scenario, _ := script.Text("unclean-choice")
+	o, lab := openScenario(t, "unclean-choice", scenario)
+	o.play("V|~Make broker 2 the leader|3|~Another replica would lose less")
+	fc := o.dialogs.top().(*election).forecast
+
+	// Plan the same election as kstate would on a real cluster.
+	administrator := &admin.Administrator{
+		Ctx:   t.Context(),
+		Probe: &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}},
+	}
+	const dryRun = true
+	err := administrator.Connect(zkwatch.Options{Servers: lab.Cluster().Addr()}, admin.Settings{}, dryRun)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer administrator.Close()
+	operation, err := administrator.Prepare(func(p *admin.Planner) (*admin.Plan, error) {
+		return p.Elect(model.OfflineUncleanStrategy, fc.betterReplica.Topic, nil, "")
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan := operation.Plan()
+
+	// Only the plan's version of the warning names the command that elects the better replica.
+	namesCommand := func(text string) bool { return strings.Contains(text, "kstate elect run --leader 2") }
+	if !slices.ContainsFunc(plan.Warnings, namesCommand) {
+		t.Fatalf("got the plan's warnings %q, want one that advises broker 2", plan.Warnings)
+	}
+
+	got := fc.mergeWarnings(o.frame, plan)
+
+	if slices.ContainsFunc(got, namesCommand) {
+		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, model.WarnBetterReplica)
+	}
+}
+
+func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
+	tp := model.TP("orders", 0)
+	cluster := onlyUncleanHelps().View.Thaw()
+	cluster.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
+	s := newScreen(frameWith(cluster), 80, 24).typed("V").previewed()
+	fc := s.dialogs.top().(*election).forecast
+
+	for _, test := range []struct {
+		name         string
+		loss         string
+		wantWarnings int
+	}{
+		{name: "the plan doesn't know the loss either", loss: "", wantWarnings: 1},
+		{name: "the plan knows the loss", loss: "3 records", wantWarnings: 0},
+	} {
+		change := model.LeaderChange{TopicPartition: tp, Unclean: true, Loss: test.loss}
+		plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
+
+		got := fc.mergeWarnings(s.frame, plan)
+
+		if len(got) != test.wantWarnings {
+			t.Errorf("%s: got %q, want %d warnings", test.name, got, test.wantWarnings)
+		}
+	}
+}
