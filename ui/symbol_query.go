@@ -7,36 +7,46 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// This file finds out whether the terminal can draw our symbols. It prints some, and asks where the cursor is then.
-// The locale cannot tell: LANG=C works in PuTTY, and zh_CN.UTF-8 doubles their width in some terminals only.
+// This file finds out whether the terminal draws the dashboard's Unicode symbols at the right width. It prints a few
+// of them and asks the terminal for the cursor position. If the column is wrong, the dashboard falls back to ASCII.
+//
+// The locale is no guide: LANG=C works in PuTTY, and zh_CN.UTF-8 doubles the symbols' width in some terminals only.
 
 const (
-	// sampleSymbols end in a space, which completes a character that a GBK terminal has begun.
+	// sampleSymbols ends in a space, because a GBK terminal may take the last byte before it for the first half of
+	// a character.
 	sampleSymbols = "─●· "
-	sampleWidth   = 4
+	sampleWidth   = 4 // columns
 
-	// symbolQuery uses the row below the cursor, because a reply for row 1 looks like F3 with a modifier. It erases
-	// the sample again, and moves back up.
+	// symbolQuery prints the sample, requests the cursor position, erases the sample and moves back up. It uses the
+	// row below the cursor, because a reply for the top row looks like F3 with a modifier.
 	symbolQuery = "\r\n" + sampleSymbols + ansi.RequestCursorPositionReport + "\r" + ansi.EraseLineRight + ansi.CUU1
 
-	// unprotect is DECSCA 0. A Latin-1 xterm takes a byte of "►" for the start of an area that cannot be erased.
-	// The rest erases what a terminal prints that does not know this sequence.
-	unprotect = "\r\x1b[0\"q\r" + ansi.EraseLineRight
+	// endProtectedArea sends DECSCA 0, because a Latin-1 xterm takes a byte of "►" for the start of an area that
+	// can't be erased. It then erases the line, in case the terminal doesn't know the sequence and has printed it.
+	endProtectedArea = "\r\x1b[0\"q\r" + ansi.EraseLineRight
 
 	asciiNotice = "using ASCII: this terminal draws symbols at the wrong width"
 )
 
-// querySymbols must run in Init: the terminal then no longer echoes the reply, and nothing is drawn yet. The reply is
-// not awaited. Bubble Tea tells it from the keys, and waits up to 500 ms for it if the program ends at once.
+// querySymbols sends symbolQuery to the terminal. It must run in Init, when the terminal no longer echoes the reply
+// and nothing has been drawn yet.
+//
+// It doesn't wait for the reply. Bubble Tea separates the reply from keypresses, and waits up to 500 ms for it if
+// the program ends at once.
 func (p *program) querySymbols() {
-	switch {
-	case p.tty == nil || p.canvas.ASCII:
-	case ansi.StringWidth(sampleSymbols) != sampleWidth: // RUNEWIDTH_EASTASIAN makes Bubble Tea count them double
-		p.useASCII()
-	default:
-		_, err := io.WriteString(p.tty, symbolQuery)
-		p.awaitsCursor = err == nil
+	if p.tty == nil || p.canvas.ASCII {
+		return
 	}
+
+	// With RUNEWIDTH_EASTASIAN set, Bubble Tea itself counts the symbols as two columns each.
+	if ansi.StringWidth(sampleSymbols) != sampleWidth {
+		p.useASCII()
+		return
+	}
+
+	_, err := io.WriteString(p.tty, symbolQuery)
+	p.awaitsCursor = err == nil
 }
 
 // checkSymbols handles the reply to symbolQuery.
@@ -46,16 +56,21 @@ func (p *program) checkSymbols(cursor tea.CursorPositionMsg) {
 		return
 	}
 	p.awaitsCursor = false
+
 	if cursor.X != sampleWidth {
 		p.useASCII()
-		// What has been drawn is not where Bubble Tea believes it to be.
-		p.terminal.request(tea.Sequence(tea.Raw(unprotect), tea.ClearScreen))
+		// Clear the screen, because the text drawn so far is not where Bubble Tea believes it to be.
+		p.terminal.request(tea.Sequence(tea.Raw(endProtectedArea), tea.ClearScreen))
 	}
 }
 
+// useASCII switches the dashboard to ASCII and tells the operator.
 func (p *program) useASCII() {
 	p.canvas.ASCII = true
+
+	// Redraw without delay. Otherwise the cleared screen would be filled with the symbols again.
 	p.dirty = true
-	p.redrawScheduled = false // or the cleared screen would be filled with the symbols again
+	p.redrawScheduled = false
+
 	p.notices.postBehindWarning(asciiNotice, p.frame.Present().Now)
 }

@@ -7,14 +7,14 @@ import (
 	"kstate/model"
 )
 
-// syncKey is how a test in a terminal asks whether its earlier keys have been handled; see term.Scripted.
+// syncKey lets a test that drives the dashboard through a terminal wait until its earlier keys have been handled.
+// The test presses the key and then watches the window title for the reply (see syncTitle and term.Scripted).
 const syncKey = "f12"
 
-// syncRequests counts presses of syncKey, which tests use to synchronize with the dashboard. The
-// zero value is ready to use.
+// syncRequests counts presses of syncKey. The zero value is ready to use.
 type syncRequests struct {
 	count  int
-	lastAt int64 // ms since 1970
+	lastAt int64 // time of the last press, in Unix milliseconds
 }
 
 func (r *syncRequests) add(now time.Time) {
@@ -22,7 +22,8 @@ func (r *syncRequests) add(now time.Time) {
 	r.lastAt = now.UnixMilli()
 }
 
-// syncTitle is the window title that answers the last request.
+// syncTitle returns the window title that replies to the last request, such as "sync=3 dialogs=0 idle=true". It
+// withholds the reply while the screen is out of date.
 func (d *dashboard) syncTitle(r syncRequests) string {
 	if d.dirty {
 		return "drawing"
@@ -30,15 +31,21 @@ func (d *dashboard) syncTitle(r syncRequests) string {
 	return fmt.Sprintf("sync=%d dialogs=%d idle=%t", r.count, d.dialogs.len(), d.isIdleAfter(r.lastAt))
 }
 
-// isIdleAfter reports whether a frame made after that time shows a controller that is paused or has no work.
-func (d *dashboard) isIdleAfter(at int64) bool {
+// isIdleAfter reports whether the current frame (a snapshot of the cluster) was made after the given time, and shows
+// a controller that is paused or has no work.
+func (d *dashboard) isIdleAfter(unixMillis int64) bool {
+	// The screen is still changing while a step is unfinished or an animation is running.
 	if !d.hasFrame() || d.steps.hasInFlight() || d.motion.isActive() {
 		return false
 	}
+
+	// A broker's response may give the controller more work.
 	f := d.frame.Present()
-	if f.Now <= at || awaitsAnswer(f) {
+	if f.Now <= unixMillis || awaitsAnswer(f) {
 		return false
 	}
-	hasNoWork := f.Run == model.Running && f.At == nil && f.QueueLen == 0
+
+	hasNextStep := f.At != nil
+	hasNoWork := f.Run == model.Running && !hasNextStep && f.QueueLen == 0
 	return f.Run == model.Paused || hasNoWork
 }

@@ -11,9 +11,10 @@ import tea "charm.land/bubbletea/v2"
 //
 // The zero value has no pending requests, doesn't capture the mouse and allows ctrl+z.
 type terminalControl struct {
-	requests  []tea.Cmd
-	mouse     bool // see capturesMouse
-	noSuspend bool // see forbidSuspend
+	requests []tea.Cmd
+
+	mouse            bool // clicks go to the dashboard
+	suspendForbidden bool // ctrl+z must not stop the process
 }
 
 // request queues a command for Bubble Tea, such as to quit or to set the clipboard.
@@ -32,6 +33,7 @@ func (t *terminalControl) capturesMouse() bool { return t.mouse }
 func (t *terminalControl) toggleMouse() { t.mouse = !t.mouse }
 
 // forbidSuspend records that no shell could resume this process if ctrl+z stopped it.
-func (t *terminalControl) forbidSuspend() { t.noSuspend = true }
+func (t *terminalControl) forbidSuspend() { t.suspendForbidden = true }
 
-func (t *terminalControl) canSuspend() bool { return !t.noSuspend }
+// canSuspend reports whether ctrl+z may stop this process.
+func (t *terminalControl) canSuspend() bool { return !t.suspendForbidden }

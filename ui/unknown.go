@@ -7,66 +7,83 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
+// This file handles the cases in which kstate lacks the data for a view, so that the screen doesn't pass missing
+// data off as an empty cluster. Most views show the controller's in-memory state (Frame.View). That state is empty
+// while kstate's own controller is on standby, waiting to be elected, and it lags behind ZooKeeper during a pause.
+
+// standbyText says who the controller is, for a frame in which kstate's own controller is not active.
 func standbyText(f *model.Frame) string {
+	hasController := f.Controller.ID >= 0
 	who := "There is no controller"
-	if f.Controller.ID >= 0 {
+	if hasController {
 		who = fmt.Sprintf("Broker %d is the controller", f.Controller.ID)
 	}
-	if f.OnStandby() && f.Past == nil && f.Controller.ID >= 0 {
+
+	if hasController && f.OnStandby() && f.Past == nil {
 		return who + "; press M to take over"
 	}
 	return who + "; kstate has no data until it takes over"
 }
 
-// notFound is the error for a name that the frame lacks. A paused controller may not have read it yet.
+// notFound returns the error for a topic, partition or replica name that the frame lacks. If the name is in
+// ZooKeeper, the error says so, because a paused controller may not have read it yet.
 func notFound(f *model.Frame, noun, name string) error {
 	isIn := func(v *model.View) bool { return v != nil && subjectNamed(v, name).Kind != model.NoSubject }
 	isInZooKeeper := f.Attention != nil && isIn(f.Attention.View)
-	if isInZooKeeper && !isIn(f.View) && !f.Mode.Beside() {
+	runsOwnController := !f.Mode.Beside()
+
+	if isInZooKeeper && !isIn(f.View) && runsOwnController {
 		return fmt.Errorf("%s is in ZooKeeper, but the controller hasn't read it yet", canvas.Clean(name))
 	}
 	return fmt.Errorf("there is no %s %s", noun, canvas.Clean(name))
 }
 
-// asObserved returns a frame with what the znodes show in place of a standby's empty memory. The findings come with
-// that. Any other frame is returned as it is.
+// asObserved returns a copy of a standby's frame that shows the cluster as the znodes describe it, as observe mode
+// would. The znodes' state comes from the background analysis in f.Attention. If f is not a standby's frame, or the
+// analysis is missing or unreliable, asObserved returns f itself.
 func asObserved(f *model.Frame) *model.Frame {
-	a := f.Attention
-	if !f.OnStandby() || a == nil || a.View == nil || a.Unknown != "" {
+	analysis := f.Attention
+	isReliable := analysis != nil && analysis.View != nil && analysis.Unknown == ""
+	if !f.OnStandby() || !isReliable {
 		return f
 	}
-	seen := *f
-	seen.Mode = model.ObserveMode
-	seen.View = a.View
-	seen.Brokers = a.View.BrokerStatuses()
-	return &seen
+
+	observed := *f
+	observed.Mode = model.ObserveMode
+	observed.View = analysis.View
+	observed.Brokers = analysis.View.BrokerStatuses()
+	return &observed
 }
 
-// unknown says why a view can't show what there is. It is empty if the view can.
+// unknown returns the reason why kstate has no data for v, or "" if the view can be drawn.
 func (d *dashboard) unknown(v view) string {
 	switch v {
 	case &d.home, &d.episodes, &d.graphs, &d.records, &d.inspector, &d.why:
+		// These views have something to show even without the controller's state.
 		return ""
 	case &d.requests:
-		if d.frame.Mode.Beside() {
+		if d.frame.Mode.Beside() { // kstate only observes the controller
 			return "Only the controller knows which requests it sends to the brokers."
 		}
 	}
+
 	if d.frame.OnStandby() {
 		return standbyText(d.frame) + ". To see the cluster now, run kstate observe."
 	}
-	if d.frame.Unaware() && v != &d.brokers { // a lab knows its brokers
+
+	// The controller has resigned or hasn't started. A simulated cluster still knows its brokers.
+	if d.frame.Unaware() && v != &d.brokers {
 		return standbyText(d.frame) + "."
 	}
 	return ""
 }
 
-// drawUnknown draws a view without its contents.
-func (d *dashboard) drawUnknown(a area, v view, why string) {
+// drawUnknown draws the title of v, with the reason for the missing data in place of its contents.
+func (d *dashboard) drawUnknown(a area, v view, reason string) {
 	for _, p := range d.pages() {
 		if p.view == v {
 			a = a.Pane(p.name, d.view == v, "unknown")
 		}
 	}
-	a.PutText(warn, why)
+	a.PutText(warn, reason)
 }

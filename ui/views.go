@@ -12,21 +12,22 @@ import (
 // type in its own file (view_brokers.go is a good example) and add a page to tabTable. Then run "go
 // test ./ui -update" to regenerate docs/keys.md and the golden files in testdata.
 type view interface {
-	// draw fills the area. The focused view has the keyboard.
+	// draw fills the area from a frame, which is a snapshot of the cluster. The focused view has the keyboard.
 	draw(a area, f *model.Frame, focused bool)
 	// move moves the cursor, or scrolls.
 	move(f *model.Frame, m canvas.Movement)
-	// chosen is what the cursor is on. Keys such as enter, w and D act on it.
+	// chosen returns the topic, partition, replica or broker under the cursor. Keys such as enter, w and D act on it.
 	chosen(f *model.Frame) model.Subject
-	// keys are those that work only in this view, or do something else here.
+	// keys returns the bindings that work only in this view, or that do something else here.
 	keys() []binding
 }
 
 // A tab is one of the dashboard's six top-level sections. Pressing its key again cycles through its pages.
 type tab struct {
-	key, name string
-	does      string // for the help
-	pages     []page
+	key   string
+	name  string
+	does  string // the key's description in the help
+	pages []page
 }
 
 // A page is one of a tab's named views. Each page can receive keyboard focus.
@@ -39,117 +40,169 @@ type page struct {
 // be created here.
 func tabTable(d *dashboard) []tab {
 	return []tab{
-		{"1", "Home", "findings, state graphs, the deletion queue and recent events", []page{{"Home", &d.home}}},
-		{"2", "Topics", "all topics; press again for partitions, " +
-			"then the replica map", []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}}},
-		{"3", "Brokers", "all brokers; " +
-			"press again for the requests kstate's controller sends them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
-		{"4", "Step", "state graphs, the deletion queue and steps; " +
-			"press again to pick a topic from the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
-		{"5", "Log", "events and their effects; press again for all log entries", []page{{"Events", &d.episodes}, {"Entries", &d.records}}},
-		{"6", "Inspect", "a tree of the controller's memory and the znodes, with the last step's changes", []page{{"Inspect", &d.inspector}}},
+		{
+			key:   "1",
+			name:  "Home",
+			does:  "findings, state graphs, the deletion queue and recent events",
+			pages: []page{{"Home", &d.home}},
+		},
+		{
+			key:   "2",
+			name:  "Topics",
+			does:  "all topics; press again for partitions, then the replica map",
+			pages: []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}},
+		},
+		{
+			key:   "3",
+			name:  "Brokers",
+			does:  "all brokers; press again for the requests kstate's controller sends them",
+			pages: []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}},
+		},
+		{
+			key:   "4",
+			name:  "Step",
+			does:  "state graphs, the deletion queue and steps; press again to pick a topic from the queue",
+			pages: []page{{"Step", &d.graphs}, {"Queue", &d.deletion}},
+		},
+		{
+			key:   "5",
+			name:  "Log",
+			does:  "events and their effects; press again for all log entries",
+			pages: []page{{"Events", &d.episodes}, {"Entries", &d.records}},
+		},
+		{
+			key:   "6",
+			name:  "Inspect",
+			does:  "a tree of the controller's memory and the znodes, with the last step's changes",
+			pages: []page{{"Inspect", &d.inspector}},
+		},
 	}
 }
 
-// pages are those of all tabs, and the explanation, which opens over any of them.
-func (d *dashboard) pages() (all []page) {
+// pages returns the pages of all tabs, followed by the Why page, which belongs to no tab and opens over any of them.
+func (d *dashboard) pages() []page {
+	var all []page
 	for _, t := range d.tabs {
 		all = append(all, t.pages...)
 	}
 	return append(all, page{"Why", &d.why})
 }
 
-// index is the place of a view among the pages, or -1.
-func (t *tab) index(v view) int {
+// pageIndex returns the index of v among the tab's pages, or -1.
+func (t *tab) pageIndex(v view) int {
 	return slices.IndexFunc(t.pages, func(p page) bool { return p.view == v })
 }
 
-// following are the pages after the open one, and around. Nobody sees the requests of Kafka's own controller.
-func (t *tab) following(d *dashboard) []page {
-	at := t.index(d.view)
-	return slices.DeleteFunc(slices.Concat(t.pages[at+1:], t.pages[:max(at, 0)]), func(p page) bool {
-		return p.view == &d.requests && d.frame.Mode.Beside()
-	})
+// nextPages returns the pages that repeated presses of the tab's key would open, in that order. It omits the page
+// that is open now.
+func (t *tab) nextPages(d *dashboard) []page {
+	openIndex := t.pageIndex(d.view) // -1 if another tab is open
+	pages := slices.Concat(t.pages[openIndex+1:], t.pages[:max(openIndex, 0)])
+
+	// kstate can't see the requests of a controller that it only observes.
+	isUnavailable := func(p page) bool { return p.view == &d.requests && d.frame.Mode.Beside() }
+	return slices.DeleteFunc(pages, isUnavailable)
 }
 
-// open shows the first page, or the next one if the tab is open already.
+// open shows the tab's first page, or its next one if the tab is already open.
 func (t *tab) open(d *dashboard) {
-	d.show(append(t.following(d), t.pages[0])[0].view)
+	target := t.pages[0]
+	if next := t.nextPages(d); len(next) > 0 {
+		target = next[0]
+	}
+	d.show(target.view)
 }
 
-// currentTab is the index of the open tab, or of the one under the explanation.
+// currentTab returns the index of the open tab. While the Why page is open, that is the tab it was opened from.
 func (d *dashboard) currentTab() int {
 	v := d.view
 	if v == &d.why {
 		v = d.backStack.lastViewExcept(v)
 	}
-	return max(0, slices.IndexFunc(d.tabs, func(t tab) bool { return t.index(v) >= 0 }))
+	return max(0, slices.IndexFunc(d.tabs, func(t tab) bool { return t.pageIndex(v) >= 0 }))
 }
 
-// showNext goes by some tabs to the right, and around at the end.
-func (d *dashboard) showNext(by int) {
-	d.show(d.tabs[(d.currentTab()+by+len(d.tabs))%len(d.tabs)].pages[0].view)
+// showNext opens the tab that is offset places to the right of the current one, wrapping around at either end.
+func (d *dashboard) showNext(offset int) {
+	next := (d.currentTab() + offset + len(d.tabs)) % len(d.tabs)
+	d.show(d.tabs[next].pages[0].view)
 }
 
-// drawTabs draws the first row: the name, the tabs, and the pages of the open one.
+// drawTabs draws the top row of the screen: the program's name, the tabs and a hint about the open tab's other pages.
 func (d *dashboard) drawTabs(a area) {
-	gap, open := 1, d.currentTab()
-	if a.W >= roomy {
-		gap = 2
-	}
-	x := 1
+	x := canvas.Margin
 	if a.W >= usualWidth { // on a narrower screen, the tabs need the room
-		x = a.Put(x, 0, heading, "kstate") + 2
+		x = a.Put(x, 0, heading, "kstate") + keyGap
 	}
+
+	gap := 1
+	if a.W >= roomy {
+		gap = keyGap
+	}
+
+	openIndex := d.currentTab()
 	for i := range d.tabs {
-		t, from := &d.tabs[i], x
-		if i == open {
+		t := &d.tabs[i]
+		start := x
+		if i == openIndex {
 			x = a.Put(x, 0, current, "["+t.key+" "+t.name+"]")
 		} else {
-			x = a.Put(a.Put(x, 0, keyName, t.key), 0, plain, " "+t.name)
+			x = a.Put(x, 0, keyName, t.key)
+			x = a.Put(x, 0, plain, " "+t.name)
 		}
-		onClick(a.Sub(from, 0, x-from, 1), t.open)
+		onClick(a.Sub(start, 0, x-start, 1), t.open)
 		x += gap
 	}
-	d.drawPages(a.Sub(x, 0, a.W-x, 1), &d.tabs[open])
+
+	d.drawPagesHint(a.Sub(x, 0, a.W-x, 1), &d.tabs[openIndex])
 }
 
-// drawPages says where the key of the open tab leads next.
-func (d *dashboard) drawPages(a area, t *tab) {
-	others := t.following(d)
-	if len(others) == 0 || t.index(d.view) < 0 || d.showsSteps() {
+// drawPagesHint draws a right-aligned hint such as "press 2 for Partitions, Map".
+func (d *dashboard) drawPagesHint(a area, t *tab) {
+	pages := t.nextPages(d)
+	if len(pages) == 0 || t.pageIndex(d.view) < 0 || d.showsSteps() {
 		return
 	}
-	names := make([]string, len(others))
-	for i, p := range others {
+
+	names := make([]string, len(pages))
+	for i, p := range pages {
 		names[i] = p.name
 	}
-	before := "press "
-	const after = " for "
-	if len(before+t.key+after+strings.Join(names, ", ")) > a.W { // then only the next page
-		others = others[:1]
-		names = names[:1]
-		before = ""
+
+	// If the whole hint doesn't fit, shorten it to "2 for Partitions".
+	const afterKey = " for "
+	beforeKey := "press "
+	width := len(beforeKey + t.key + afterKey + strings.Join(names, ", "))
+	if width > a.W {
+		beforeKey = ""
+		pages = pages[:1]
+		width = len(t.key + afterKey + names[0])
 	}
-	x := a.W - len(before+t.key+after+strings.Join(names, ", "))
-	if x < 0 {
+	if width > a.W {
 		return
 	}
-	x = a.Put(x, 0, faint, before)
+
+	x := a.Put(a.W-width, 0, faint, beforeKey)
 	x = a.Put(x, 0, keyName, t.key)
-	x = a.Put(x, 0, faint, after)
-	for i, p := range others {
-		end := a.Put(x, 0, plain, names[i])
+	x = a.Put(x, 0, faint, afterKey)
+	for _, p := range pages {
+		end := a.Put(x, 0, plain, p.name)
 		onClick(a.Sub(x, 0, end-x, 1), show(p.view))
-		x = a.Put(end, 0, faint, ", ")
+		x = a.Put(end, 0, faint, ", ") // the last comma falls outside the area
 	}
 }
 
-// chosen is what the cursor of the focused view is on.
+// roomBesideTitle returns the number of columns that a pane's title bar has left for the text after the title.
+func roomBesideTitle(a area, title string) int {
+	const decoration = "─  ─  ─" // as in "─ title ─ text ─"
+	return a.W - canvas.Width(title) - canvas.Width(decoration)
+}
+
+// chosen returns the subject under the cursor of the focused view.
 func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frame) }
 
-// row is the chosen subject for keys that change something. Home and the graphs have none: a finding, or
-// the topic that is followed, comes under the cursor by itself. Nor has a row that has vanished in Inspect.
+// row returns the subject for keys that change the cluster. It is like chosen, but returns no subject in Home and in
+// the graphs, where the selection moves without the operator's doing, or if the row selected in Inspect has vanished.
 func (d *dashboard) row() model.Subject {
 	hasVanished := d.showsInspect() && !d.inspector.CursorExists()
 	if d.view == &d.home || d.view == &d.graphs || hasVanished {

@@ -6,9 +6,13 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// A demoEntry is one row of the lab's welcome menu.
+// This file draws the welcome menu, which offers the guided demos. The Home view shows it in place of the cluster's
+// problems when the lab, kstate's simulated cluster, has just started.
+
+// A demoEntry is one row of the welcome menu.
 type demoEntry struct{ name, about string }
 
+// demoMenu returns the rows of the welcome menu, indexed by demo.
 func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	return [...]demoEntry{
 		deletionDemo:   {"Step through a deletion", "the controller pauses at every step"},
@@ -18,57 +22,74 @@ func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	}
 }
 
-// welcomes reports whether Home offers the demos in place of the findings. It does so only in a lab in which nothing
-// has happened yet, and which has no data of its own, goal, finding or held step, because a demo resets the lab.
+// welcomes reports whether Home shows the welcome menu for f. A demo resets the lab, so the menu appears only if
+// there is nothing to lose: the lab has no data of its own, no scenario, no past events, no paused step and no problem.
 func welcomes(f *model.Frame) bool {
-	if f.Mode != model.LabMode || f.Scenario != nil || f.Scenarios == nil || f.Past != nil {
+	isPlainLab := f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil
+	if !isPlainLab || f.Past != nil {
 		return false
 	}
 
-	isUntouched := f.History.Episodes.Len() <= 1 // the first episode is the controller's election
-	holdsStep := f.Run == model.Paused && f.At != nil && f.Controller.Self
+	isUntouched := f.History.Episodes.Len() <= 1 // the first event is the controller's election
+	isPausedAtStep := f.Run == model.Paused && f.At != nil && f.Controller.Self
 	hasFindings := hasConcerns(f) || (f.Attention != nil && f.Attention.Unknown != "")
-	return isUntouched && !holdsStep && !hasFindings
+	return isUntouched && !isPausedAtStep && !hasFindings
 }
 
+// hasConcerns reports whether the analysis of the cluster has found anything that needs attention.
 func hasConcerns(f *model.Frame) bool { return f.Attention != nil && len(f.Attention.Concerns) > 0 }
 
+// welcoming reports whether the welcome menu has the keyboard focus.
 func (d *dashboard) welcoming() bool { return d.view == &d.home && welcomes(d.frame) }
 
 const (
-	welcomeHeight = 6
-	ownCluster    = "kstate observe --zookeeper HOST:PORT"
+	// spaciousWelcomeHeight is the height from which the menu has a blank row above and below it.
+	spaciousWelcomeHeight = 9
+
+	// ownCluster is the command with which operators can watch their own cluster.
+	ownCluster = "kstate observe --zookeeper HOST:PORT"
 )
 
+// drawWelcome draws the welcome pane: a title with the lab's health, the menu and a hint about real clusters.
 func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	const title = "A simulated cluster: try anything"
-	list := a.Title(title, focused, "")
-	st, verdict := panes.AllClear(f)
-	if len(title)+canvas.Width(verdict)+2*frameWidth <= a.W {
-		a.PutRight(a.W-1, 0, st, " "+verdict+" ")
+	body := a.Title(title, focused, "")
+	healthStyle, health := panes.AllClear(f)
+	if len(title)+canvas.Width(health)+2*frameWidth <= a.W {
+		a.PutRight(a.W-1, 0, healthStyle, " "+health+" ")
 	}
 
-	margin := 0
-	if a.H >= welcomeHeight+3 {
-		margin = 1
+	blankRows := 0
+	if a.H >= spaciousWelcomeHeight {
+		blankRows = 1
 	}
-	list.Take(margin)
-	all := demoMenu(f)
-	for i, x := range all {
-		item := list.Take(1)
-		end := item.Put(3, 0, strong, canvas.Pad(x.name, len(all[electionDemo].name)+keyGap))
-		item.Put(end+1, 0, plain, x.about)
-		chosen := demo(i) == h.demo
-		onRow(item, focused && chosen, func() { h.demo = demo(i) })
-		if chosen {
-			item.Put(1, 0, strong, "►")
-			item.Sub(0, 0, end, 1).Select(0)
+	body.Take(blankRows)
+	h.drawDemoMenu(body.Take(int(demoCount)), f, focused)
+	body.Take(blankRows)
+
+	hint := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
+	if canvas.Width(hint.Text()) > a.W {
+		hint[0].Text = "   Yours: "
+	}
+	body.PutLine(0, hint)
+}
+
+// drawDemoMenu draws a row for each demo, and marks the selected one.
+func (h *home) drawDemoMenu(a area, f *model.Frame, focused bool) {
+	const markerX, nameX = 1, 3
+	entries := demoMenu(f)
+	nameWidth := len(entries[electionDemo].name) + keyGap // that demo has the longest name
+
+	for i, entry := range entries {
+		row := a.Take(1)
+		nameEnd := row.Put(nameX, 0, strong, canvas.Pad(entry.name, nameWidth))
+		row.Put(nameEnd+1, 0, plain, entry.about)
+
+		isSelected := demo(i) == h.demo
+		onRow(row, focused && isSelected, func() { h.demo = demo(i) })
+		if isSelected {
+			row.Put(markerX, 0, strong, "►")
+			row.Sub(0, 0, nameEnd, 1).Select(0)
 		}
 	}
-	list.Take(margin)
-	own := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
-	if canvas.Width(own.Text()) > a.W {
-		own[0].Text = "   Yours: "
-	}
-	list.PutLine(0, own)
 }
