@@ -12,162 +12,266 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file draws the health strip, a row near the top of the screen that counts the cluster's problems:
+//
+//	2 offline  5 under-replicated  1 broker down            3 brokers, 4 topics, 12 partitions
+//
+// The counts come from Frame.Attention, which is a background analysis of the znodes. Clicking a count lists the
+// partitions, brokers or deletions behind it.
+
 // A healthCount is one of the counts in the health strip, such as the number of offline partitions.
 type healthCount struct {
-	n           int
-	st          style
-	text, short string
-	counts      func(query.Partition) bool
-	view        view // that lists it, if it does not count partitions
-	reassures   bool // it is shown even if it is zero
+	n         int
+	style     style
+	text      string // follows the number
+	shortText string // replaces text if the strip is too narrow
+	showsZero bool   // the count is shown even if it is zero
+
+	// A count of partitions has a filter that selects them. Any other count has a view that lists its items.
+	filter func(query.Partition) bool
+	view   view
 }
 
-// healthCounts are those that the strip shows, worst first.
+func (c healthCount) countsPartitions() bool { return c.view == nil }
+
+const offlineCountText = "offline"
+
+// healthCounts returns the counts that the strip shows, worst first. It returns nil before the first analysis.
 func (d *dashboard) healthCounts() []healthCount {
-	a := d.frame.Attention
-	if a == nil {
+	health := d.frame.Attention
+	if health == nil {
 		return nil
 	}
-	brokers, deletions := "brokers down", "deletions blocked"
-	if a.BrokersDown == 1 {
-		brokers = "broker down"
+
+	brokersText := "brokers down"
+	if health.BrokersDown == 1 {
+		brokersText = "broker down"
 	}
-	if a.DeletionsWaiting == 1 {
-		deletions = "deletion blocked"
+	deletionsText := "deletions blocked"
+	if health.DeletionsWaiting == 1 {
+		deletionsText = "deletion blocked"
 	}
+
+	// A partition's service says whether clients can use it.
 	var services model.ServiceCounts
-	if a.Services != nil {
-		services = a.Services.Counts
+	if health.Services != nil {
+		services = health.Services.Counts
 	}
-	with := func(wanted ...model.Service) func(query.Partition) bool {
+	hasService := func(wanted ...model.Service) func(query.Partition) bool {
 		return func(p query.Partition) bool { return slices.Contains(wanted, p.Found.Service(p.Name)) }
 	}
-	calm := a.Offline+services.Refusing()+a.UnderReplicated+a.BrokersDown+a.DeletionsWaiting == 0
-	return slices.DeleteFunc([]healthCount{
-		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), reassures: calm},
-		{n: services.Refusing(), st: bad, text: words.RefusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
-		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, reassures: calm},
-		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
-		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},
-		{n: a.NotPreferred, st: plain, text: "not preferred", short: "not preferred", counts: query.Partitions.Find("not-preferred").Flag},
-	}, func(c healthCount) bool { return c.n == 0 && !c.reassures })
+
+	// A healthy cluster shows "0 offline" and "0 under-replicated", to reassure the operator.
+	problems := health.Offline + services.Refusing() + health.UnderReplicated +
+		health.BrokersDown + health.DeletionsWaiting
+	isHealthy := problems == 0
+
+	counts := []healthCount{
+		{
+			n:         health.Offline,
+			style:     bad,
+			text:      offlineCountText,
+			shortText: offlineCountText,
+			showsZero: isHealthy,
+			filter:    hasService(model.ServiceOffline),
+		},
+		{
+			n:         services.Refusing(),
+			style:     bad,
+			text:      words.RefusingText(services),
+			shortText: "no acks=all",
+			filter:    hasService(model.ServiceNoAcksAll, model.ServiceRefused),
+		},
+		{
+			n:         health.UnderReplicated,
+			style:     warn,
+			text:      "under-replicated",
+			shortText: "under-repl.",
+			showsZero: isHealthy,
+			filter:    query.Partitions.Find("under-replicated").Flag,
+		},
+		{n: health.BrokersDown, style: warn, text: brokersText, shortText: "down", view: &d.brokers},
+		{n: health.DeletionsWaiting, style: warn, text: deletionsText, shortText: "to delete", view: &d.deletion},
+		{
+			n:         health.NotPreferred,
+			style:     plain,
+			text:      "not preferred",
+			shortText: "not preferred",
+			filter:    query.Partitions.Find("not-preferred").Flag,
+		},
+	}
+	return slices.DeleteFunc(counts, func(c healthCount) bool { return c.n == 0 && !c.showsZero })
 }
 
-// alsoDeleting accounts for the rest of OfflinePartition in the graph.
-func (d *dashboard) alsoDeleting(what string) string {
-	a, census := d.frame.Attention, d.following.Census(d.frame, "")
-	drawn, _ := census.Count(graph.OfPartitions(model.OfflinePartition))
-	if a.OfflineDeleting == 0 || drawn <= a.Offline { // a controller's memory has them as NonExistent
+// offlineBeingDeleted returns the number of partitions that the state diagram counts as offline but the strip
+// doesn't, because their topics are being deleted.
+func (d *dashboard) offlineBeingDeleted() int {
+	health := d.frame.Attention
+	census := d.following.Census(d.frame, "")
+	inDiagram, _ := census.Count(graph.OfPartitions(model.OfflinePartition))
+
+	// The diagram may lack these partitions too, because a controller has them as NonExistentPartition.
+	extra := max(0, inDiagram-health.Offline)
+	return min(health.OfflineDeleting, extra)
+}
+
+// open shows the list of the items that c counts.
+func (c healthCount) open(d *dashboard) {
+	if c.countsPartitions() {
+		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(c.text, c.filter)))
+	} else {
+		d.show(c.view)
+	}
+}
+
+// nextPartitionCount returns the nonzero count of partitions that follows the one being listed, or else the first.
+// ok is false if there is no such count.
+func (d *dashboard) nextPartitionCount() (next healthCount, ok bool) {
+	counts := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return !c.countsPartitions() || c.n == 0 })
+	if len(counts) == 0 {
+		return healthCount{}, false
+	}
+
+	listed := -1
+	if scope := d.partitions.scope; scope != nil && d.view == &d.partitions {
+		listed = slices.IndexFunc(counts, func(c healthCount) bool { return c.text == scope.name })
+	}
+	return counts[(listed+1)%len(counts)], true
+}
+
+// countKey lists the partitions behind each count in turn.
+var countKey = binding{
+	Binding: bind("list problems", "!"),
+	does:    "list offline partitions; press again for the next category in the header",
+	footer:  changing,
+	label: func(d *dashboard) string {
+		next, _ := d.nextPartitionCount()
+		return "list " + next.shortText
+	},
+	disabled: cannotListProblemPartitions,
+	run: func(d *dashboard) {
+		next, _ := d.nextPartitionCount()
+		next.open(d)
+	},
+}
+
+func cannotListProblemPartitions(d *dashboard) string {
+	if _, ok := d.nextPartitionCount(); !ok {
+		return "no problem partitions to list"
+	}
+	if d.frame.Past != nil {
 		return ""
 	}
-	return " + " + itoa(min(a.OfflineDeleting, drawn-a.Offline)) + " " + what
+	return cannotKnow(d)
 }
 
-// open lists what is counted.
-func (c healthCount) open(d *dashboard) {
-	if c.view != nil {
-		d.show(c.view)
-	} else {
-		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(c.text, c.counts)))
-	}
-}
-
-// nextCount is the count of partitions after the one that is listed, or the first.
-func (d *dashboard) nextCount() (c healthCount, ok bool) {
-	list := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return c.view != nil || c.n == 0 })
-	if len(list) == 0 {
-		return c, false
-	}
-	at := -1
-	if s := d.partitions.scope; s != nil && d.view == &d.partitions {
-		at = slices.IndexFunc(list, func(c healthCount) bool { return c.text == s.name })
-	}
-	return list[(at+1)%len(list)], true
-}
-
-var countKey = binding{Binding: bind("list problems", "!"), does: "list offline partitions; press again for the next category in the " +
-	"header", footer: changing,
-	label: func(d *dashboard) string { c, _ := d.nextCount(); return "list " + c.short },
-	disabled: func(d *dashboard) string {
-		if _, ok := d.nextCount(); !ok {
-			return "no problem partitions to list"
-		}
-		if d.frame.Past != nil {
-			return ""
-		}
-		return cannotKnow(d)
-	},
-	run: func(d *dashboard) { c, _ := d.nextCount(); c.open(d) }}
-
-// midEvent tells that the screen stands within an event. The graphs then show the controller's memory, which is
-// ahead of the znodes that the strip counts, or behind them.
-func (d *dashboard) midEvent() bool {
+// isPausedMidEvent reports whether the screen shows kstate's own controller partway through an event. The state
+// diagrams then show its in-memory state, which may be ahead of or behind the znodes that the strip counts.
+func (d *dashboard) isPausedMidEvent() bool {
 	switch d.frame.At.(type) {
-	case nil, *model.End:
+	case nil, *model.End: // the controller is idle, or has done the event's work
 		return false
 	}
 	return d.pace.IsStill(d.frame) && !d.frame.Mode.Beside()
 }
 
-// drawStrip says in one row how the cluster is.
+// drawStrip draws the health strip. The cluster's size is on the right, if there is room for it.
 func (d *dashboard) drawStrip(a area) {
-	f, counts := d.frame, d.healthCounts()
-	x := 1
+	f := d.frame
+	x := canvas.Margin
 	switch {
 	case f.Attention == nil:
 		x = a.Put(x, 0, faint, "health: not checked yet")
 	case facts.IsStale(f):
-		x, counts = a.Put(x, 0, warn, "health unknown; showing the state as of "+d.clock(f.Connection.Since)), nil
+		x = a.Put(x, 0, warn, "health unknown; showing the state as of "+d.clock(f.Connection.Since))
 	case f.Attention.Unknown != "":
-		x, counts = a.Put(x, 0, warn, "health unknown: "+f.Attention.Unknown), nil
-	case d.midEvent():
-		x = a.Put(x, 0, faint, "in ZooKeeper: ")
+		x = a.Put(x, 0, warn, "health unknown: "+f.Attention.Unknown)
+	default:
+		x = d.drawHealthCounts(a, x)
 	}
-	if len(counts) > 0 && counts[0].text == "offline" {
-		counts[0].text += d.alsoDeleting("being deleted")
-		counts[0].short += d.alsoDeleting("deleting")
-	}
-	over := x - keyGap - a.W
-	for _, c := range counts {
-		over += len(itoa(c.n)) + 1 + len(c.text) + keyGap
-	}
-	texts := make([]string, len(counts))
-	for i, c := range slices.Backward(counts) {
-		texts[i] = c.text
-		if over > 0 {
-			texts[i], over = c.short, over-len(c.text)+len(c.short)
-		}
-	}
-	for i, c := range d.healthCounts()[:len(counts)] {
-		text := itoa(c.n) + " " + texts[i]
-		if x+canvas.Width(text) > a.W && i > 0 {
-			text = canvas.Ellipsis
-		}
-		if c.n == 0 || d.midEvent() {
-			c.st = faint
-		}
-		end := a.Put(x, 0, c.st, text)
-		onClick(a.Sub(x, 0, end-x, 1), c.open)
-		if text == canvas.Ellipsis {
-			return
-		}
-		x = end + keyGap
-	}
-	if counts != nil && !slices.ContainsFunc(counts, func(c healthCount) bool { return c.n > 0 }) {
-		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
-			x = a.Put(x, 0, panes.SeveritySigns[list[0].Severity].Style, list[0].Text)
-		}
-	}
-	if size := sizeText(f); x+canvas.Width(size) < a.W {
+
+	if size := clusterSizeText(f); x+canvas.Width(size) < a.W {
 		a.PutRight(a.W, 0, faint, size)
 	}
 }
 
-func sizeText(f *model.Frame) string {
-	if f.View == nil || f.Progress != nil || !f.Mode.Beside() && !f.Controller.Self {
+// drawHealthCounts draws the counts from column x on, and returns the first column that is still free.
+func (d *dashboard) drawHealthCounts(a area, x int) int {
+	isMidEvent := d.isPausedMidEvent()
+	if isMidEvent {
+		x = a.Put(x, 0, faint, "in ZooKeeper: ")
+	}
+
+	counts := d.healthCounts()
+	labels := d.fitHealthLabels(counts, a.W-x)
+	for i, c := range counts {
+		text := itoa(c.n) + " " + labels[i]
+		overflows := i > 0 && x+canvas.Width(text) > a.W
+		if overflows {
+			text = canvas.Ellipsis
+		}
+		st := c.style
+		if c.n == 0 || isMidEvent {
+			st = faint
+		}
+
+		end := a.Put(x, 0, st, text)
+		onClick(a.Sub(x, 0, end-x, 1), c.open)
+		if overflows {
+			return a.W
+		}
+		x = end + keyGap
+	}
+
+	// If the counts are all zero, the cluster may still have a problem of another kind. Show the worst one.
+	allZero := !slices.ContainsFunc(counts, func(c healthCount) bool { return c.n > 0 })
+	concerns := d.frame.Attention.Concerns
+	if allZero && len(concerns) > 0 && concerns[0].Severity != model.SeverityInfo {
+		x = a.Put(x, 0, panes.SeveritySigns[concerns[0].Severity].Style, concerns[0].Text)
+	}
+	return x
+}
+
+// fitHealthLabels returns the text to draw after each count's number. If the counts need more than width columns,
+// it switches to the short texts, starting with the least severe count.
+func (d *dashboard) fitHealthLabels(counts []healthCount, width int) []string {
+	// Account for any difference between the offline count and the state diagram.
+	if len(counts) > 0 && counts[0].text == offlineCountText {
+		if deleting := d.offlineBeingDeleted(); deleting > 0 {
+			counts = slices.Clone(counts) // the caller's texts also serve as the titles of lists
+			counts[0].text += " + " + itoa(deleting) + " being deleted"
+			counts[0].shortText += " + " + itoa(deleting) + " deleting"
+		}
+	}
+
+	needed := (len(counts) - 1) * keyGap
+	for _, c := range counts {
+		needed += len(itoa(c.n)) + len(" ") + len(c.text)
+	}
+
+	labels := make([]string, len(counts))
+	for i, c := range slices.Backward(counts) {
+		labels[i] = c.text
+		if needed > width {
+			labels[i] = c.shortText
+			needed -= len(c.text) - len(c.shortText)
+		}
+	}
+	return labels
+}
+
+// clusterSizeText counts the brokers, topics, partitions and queued events. It returns "" while the cluster is
+// loading, or if kstate runs a controller that isn't the active one.
+func clusterSizeText(f *model.Frame) string {
+	isLoading := f.View == nil || f.Progress != nil
+	isInactive := !f.Mode.Beside() && !f.Controller.Self
+	if isLoading || isInactive {
 		return ""
 	}
-	text := model.Plural(len(f.Brokers), "broker") + ", " + model.Plural(f.View.TopicCount, "topic") + ", " + model.Plural(f.View.PartitionCount(), "partition")
+
+	text := model.Plural(len(f.Brokers), "broker") + ", " +
+		model.Plural(f.View.TopicCount, "topic") + ", " +
+		model.Plural(f.View.PartitionCount(), "partition")
 	if f.QueueLen > 0 {
 		text += ", " + model.Plural(f.QueueLen, "event") + " queued"
 	}

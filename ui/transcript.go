@@ -14,47 +14,58 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// A transcript plays the demos on an off-screen dashboard by simulating the operator's keypresses.
-// The code in transcript_text.go prints the dashboard's output as text.
+// A transcript plays the guided demos when there is no terminal. It simulates the operator's keypresses on an
+// off-screen dashboard, and transcript_text.go prints what that dashboard shows as text. The demos run in the lab,
+// which is kstate's simulated cluster.
 type transcript struct {
 	d      *dashboard
 	ctx    context.Context
-	frames <-chan model.Frame
+	frames <-chan model.Frame // snapshots of the lab
 	out    io.Writer
-	err    error // the first one; after it, nothing is awaited or printed
+	err    error // the first error; once it is set, nothing more is awaited or printed
 }
 
 // demoTimeout keeps a script from hanging if the lab fails. A wait normally takes less than a second.
 const demoTimeout = 2 * time.Minute
 
+// printDemos plays the three demos and writes their transcript to o.Transcript.
 func printDemos(ctx context.Context, o Options) error {
-	t := &transcript{d: newDashboard(o.Do, o.Zone, nil), ctx: ctx, frames: o.Frames, out: o.Transcript}
-	t.d.resize(transcriptWidth, 40)
+	t := &transcript{
+		d:      newDashboard(o.Do, o.Zone, nil),
+		ctx:    ctx,
+		frames: o.Frames,
+		out:    o.Transcript,
+	}
+	t.d.resize(transcriptWidth, transcriptHeight)
+
 	if !t.await("the lab", t.d.hasFrame) {
 		return t.err
 	}
 	if t.d.frame.Mode != model.LabMode {
 		return errors.New("the demos need a lab")
 	}
-	t.print("", "This cluster is simulated: kstate's controller runs against an embedded ZooKeeper and simulated brokers.")
+
+	t.printLine("This cluster is simulated: kstate's controller runs against an embedded ZooKeeper and simulated brokers.")
 	t.playDeletion()
 	t.playElection()
 	t.playOutage()
-	t.print("", "")
-	t.print("", "To open the dashboard, run kstate in a terminal (not piped, and not with TERM=dumb).")
-	t.print("", "To watch your own cluster (read-only), run "+ownCluster)
+
+	t.printLine("")
+	t.printLine("To open the dashboard, run kstate in a terminal (not piped, and not with TERM=dumb).")
+	t.printLine("To watch your own cluster (read-only), run " + ownCluster)
 	return t.err
 }
 
-// await takes frames until a condition holds. It returns false after an error.
-func (t *transcript) await(what string, holds func() bool) bool {
+// await passes frames to the dashboard until done returns true, and reports whether that has happened without an
+// error. The argument what names the awaited thing in error messages.
+func (t *transcript) await(what string, done func() bool) bool {
 	timeout := time.After(demoTimeout)
-	for t.err == nil && !holds() {
+	for t.err == nil && !done() {
 		select {
 		case f, ok := <-t.frames:
 			if !ok {
 				t.err = fmt.Errorf("the lab ended while the demo waited for %s", what)
-				break
+				return false
 			}
 			t.d.setFrame(&f)
 		case <-timeout:
@@ -66,95 +77,115 @@ func (t *transcript) await(what string, holds func() bool) bool {
 	return t.err == nil
 }
 
-// press draws first, because a dialog accepts an answer only to what it has shown.
+// press simulates a keypress. It draws the screen first, because a dialog accepts an answer only once it is shown.
 func (t *transcript) press(key rune) {
 	t.d.draw()
 	t.d.press(tea.KeyPressMsg{Code: key, Text: string(key)})
 }
 
-// start begins a demo, and waits until it is ready for a key.
-func (t *transcript) start(x demo, isReady func() bool) bool {
-	t.print("", "")
-	t.print("", x.title()+demoMenu(t.d.frame)[x].name)
-	if t.err == nil {
-		t.d.startDemo(x)
+// startDemo prints a demo's title, starts it and waits until it is ready for a key. It returns false after an error.
+func (t *transcript) startDemo(which demo, isReady func() bool) bool {
+	t.printLine("")
+	t.printLine(which.title() + demoMenu(t.d.frame)[which].name)
+	if t.err != nil {
+		return false
 	}
+
+	t.d.startDemo(which)
 	return t.await("its cluster", func() bool { return !t.d.demoIsStarting() && isReady() })
 }
 
+// playDeletion steps through the deletion of a topic.
 func (t *transcript) playDeletion() {
-	if !t.start(deletionDemo, t.d.demoWaitsForS) {
+	if !t.startDemo(deletionDemo, t.d.demoWaitsForS) {
 		return
 	}
-	t.fact("Cluster", sizeText(t.d.frame))
-	t.fact("Request", "delete topic "+t.d.demo.deleting)
+
+	t.printFact("Cluster", clusterSizeText(t.d.frame))
+	t.printFact("Request", "delete topic "+t.d.demo.deleting)
 	t.stepToEnd()
-	t.fact("Result", t.d.deletionOutcome().Text())
+	t.printFact("Result", t.d.deletionOutcome().Text())
 }
 
+// playElection steps through a preferred leader election after a broker's restart.
 func (t *transcript) playElection() {
 	d := t.d
-	var dialog *election
 	hasPreview := func() bool {
-		dialog, _ = d.dialogs.top().(*election)
-		return dialog != nil && dialog.forecast != nil && dialog.forecast.run != nil
+		dialog, ok := d.dialogs.top().(*election)
+		return ok && dialog.forecast != nil && dialog.forecast.run != nil
 	}
-	if !t.start(electionDemo, hasPreview) {
+	if !t.startDemo(electionDemo, hasPreview) {
 		return
 	}
-	t.fact("Cluster", "broker "+itoa(d.demo.broker)+" has restarted; "+leaderCountsText(d.frame))
-	t.fact("Preview", dialog.forecast.outcome.Text()+dialog.forecast.risk.Text())
+
+	preview := d.dialogs.top().(*election).forecast
+	t.printFact("Cluster", "broker "+itoa(d.demo.broker)+" has restarted; "+leaderCountsText(d.frame))
+	t.printFact("Preview", preview.outcome.Text()+preview.risk.Text())
 	t.stepToEnd()
-	t.fact("Result", leaderCountsText(d.frame))
+	t.printFact("Result", leaderCountsText(d.frame))
 }
 
-// stepToEnd answers the demo's dialog with s. It then prints each step once its forecast is there, and takes it.
+// stepToEnd confirms the demo's dialog, and then prints and takes each of the controller's steps.
 func (t *transcript) stepToEnd() {
 	d := t.d
 	run := d.demo
-	canGoOn := func() bool {
-		isHeld := d.frame.Run == model.Paused && !d.steps.hasInFlight() && !d.steps.isFastForwarding()
-		return run.over || (isHeld && d.frame.Forecast != nil)
+	t.press('s') // confirm, and step through the work
+
+	// A step is described from its forecast (a prediction of its effects), which may arrive after the pause.
+	hasStepOrIsOver := func() bool {
+		isPaused := d.frame.Run == model.Paused && !d.steps.hasInFlight() && !d.steps.isFastForwarding()
+		return run.over || (isPaused && d.frame.Forecast != nil)
 	}
-	t.press('s')
-	for n := 1; t.await("the next step", canGoOn) && !run.over; n++ {
-		t.printStep(n)
+	for number := 1; ; number++ {
+		if !t.await("the next step", hasStepOrIsOver) || run.over {
+			return
+		}
+		t.printStep(number)
 		d.stepForward(d.stepSize)
 	}
 }
 
+// playOutage diagnoses a broker's failure and applies the suggested fix.
 func (t *transcript) playOutage() {
 	d := t.d
 	hasFix := func() bool {
 		f := d.frame
 		return f.Scenario != nil && f.Scenario.Ready && hasCurrentFindings(f) && d.fixable() != nil
 	}
-	if !t.start(productionDemo, hasFix) {
+	if !t.startDemo(productionDemo, hasFix) {
 		return
 	}
+
 	t.printConcern(d.fixable())
-	t.press('f')
-	t.press('y')
+	t.press('f') // open the fix
+	t.press('y') // confirm it
+
 	hasRecovered := func() bool { return d.frame.Scenario.Reached && isInSync(d.frame) && hasCurrentFindings(d.frame) }
 	if !t.await("the recovery", hasRecovered) {
 		return
 	}
-	t.fact("Result", d.healthText())
+
+	t.printFact("Result", d.healthText())
 	if d.frame.Attention.NotPreferred > 0 {
-		t.fact("Next", "run a preferred election, as in demo 2, to move leadership back to the broker")
+		t.printFact("Next", "run a preferred election, as in demo 2, to move leadership back to the broker")
 	}
 }
 
-// hasCurrentFindings reports whether the findings, which are made in the background, have caught up with the controller.
+// hasCurrentFindings reports whether the background analysis of the cluster's problems has finished, and is based on
+// the leaders and ISRs that the controller has now.
 func hasCurrentFindings(f *model.Frame) bool {
-	a := f.Attention
-	if a == nil || a.View == nil || a.Trying {
+	analysis := f.Attention
+	if analysis == nil || analysis.View == nil || analysis.Trying {
 		return false
 	}
+
 	for tp := range facts.AllPartitions(f, nil) {
-		judged := a.View.Leadership(tp)
+		analyzed := analysis.View.Leadership(tp)
 		current := f.Cluster().Leadership(tp)
-		if judged == nil || current == nil || judged.Leader != current.Leader || !slices.Equal(judged.ISR, current.ISR) {
+		if analyzed == nil || current == nil {
+			return false
+		}
+		if analyzed.Leader != current.Leader || !slices.Equal(analyzed.ISR, current.ISR) {
 			return false
 		}
 	}

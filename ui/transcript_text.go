@@ -13,102 +13,137 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file formats the transcript, which is the text that replaces the dashboard when the demos run without a
+// terminal. Each demo has labelled facts, and numbered steps of the controller with labelled details:
+//
+//	Request  delete topic orders
+//	1. Take 3 partitions offline.
+//	     Transitions  3 partitions: OnlinePartition -> OfflinePartition
+//	     Writes       none
+
 const (
-	transcriptWidth = 110
-	writesWidth     = 90 // of a step's writes, behind their label
-	writesRows      = 8
+	// The size of the off-screen dashboard. The text is wrapped to the same width.
+	transcriptWidth  = 110
+	transcriptHeight = 40
+
+	// The room for a step's ZooKeeper writes, to the right of their label.
+	transcriptWritesWidth = 90
+	transcriptWritesRows  = 8
 )
 
-// print writes a text behind a label. It uses ASCII, because the encoding of the reader is unknown.
-func (t *transcript) print(label, text string) {
+// printLabelled prints a label and a text, which wraps at the end of the label. It converts the text to ASCII,
+// because the reader's encoding is unknown.
+func (t *transcript) printLabelled(label, text string) {
 	for _, row := range canvas.WrapText(plain, label+canvas.ToASCII(text), transcriptWidth, len(label)) {
-		if t.err == nil {
-			_, t.err = fmt.Fprintln(t.out, strings.TrimRight(row.Text(), " "))
+		if t.err != nil {
+			return
 		}
+		_, t.err = fmt.Fprintln(t.out, strings.TrimRight(row.Text(), " "))
 	}
 }
 
-// fact prints a line about a whole demo.
-func (t *transcript) fact(label, text string) { t.print(fmt.Sprintf("  %-9s", label), text) }
+func (t *transcript) printLine(text string) { t.printLabelled("", text) }
 
-// detail prints the rows of one pane of a step.
-func (t *transcript) detail(label string, rows ...string) {
+// printFact prints a line about a whole demo.
+func (t *transcript) printFact(label, text string) {
+	t.printLabelled(fmt.Sprintf("  %-9s", label), text)
+}
+
+// printDetail prints one aspect of a step, such as its writes. Only the first row gets the label.
+func (t *transcript) printDetail(label string, rows ...string) {
 	if len(rows) == 0 {
 		rows = []string{"none"}
 	}
 	for _, row := range rows {
-		t.print(fmt.Sprintf("       %-13s", label), row)
+		t.printLabelled(fmt.Sprintf("       %-13s", label), row)
 		label = ""
 	}
 }
 
-// printStep prints what the Step view shows before the next key.
+// printStep prints what the Step view says about the controller's next step.
 func (t *transcript) printStep(number int) {
-	d := t.d
-	narrator := d.narrator()
+	narrator := t.d.narrator()
 	step := narrator.Step()
-	t.print(fmt.Sprintf("  %d. ", number), narrator.NextSentence(narration.DoIt, transcriptWidth).Text+".")
-	if loss := narrator.Loss(); loss != "" {
-		t.detail(strings.TrimSpace(narration.NoReturn), loss+".")
+
+	sentence := narrator.NextSentence(narration.DoIt, transcriptWidth)
+	t.printLabelled(fmt.Sprintf("  %d. ", number), sentence.Text+".")
+	if dataLoss := narrator.Loss(); dataLoss != "" {
+		t.printDetail(strings.TrimSpace(narration.NoReturn), dataLoss+".")
 	}
+
+	// Name the code in Kafka that takes the step.
 	if step.Origin != nil {
-		t.detail("Method", panes.DecidingMethod(*step.Origin))
+		t.printDetail("Method", panes.DecidingMethod(*step.Origin))
 	}
 	if class := panes.StrategyClass(step.Strategy); class != "" {
-		t.detail("Strategy", class)
-		t.detail("Chosen by", panes.ElectionMethods[step.Strategy])
+		t.printDetail("Strategy", class)
+		t.printDetail("Chosen by", panes.ElectionMethods[step.Strategy])
 	}
-	t.detail("Transitions", transitionTexts(step)...)
-	t.detail("Writes", writeTexts(step)...)
-	t.detail("Requests", requestTexts(step)...)
-	if step.Unknown != "" {
-		t.detail("", step.SendsNote(d.frame))
+
+	t.printDetail("Transitions", transitionTexts(step)...)
+	t.printDetail("Writes", znodeWriteTexts(step)...)
+	t.printDetail("Requests", brokerRequestTexts(step)...)
+	if step.Unknown != "" { // the step may do more than is listed
+		t.printDetail("", step.SendsNote(t.d.frame))
 	}
 }
 
-func transitionTexts(s *narration.ShownStep) (texts []string) {
-	var all story.Phase
-	for _, r := range s.Records {
-		if moved, ok := graph.TransitionOf(r.Step); ok && !moved.Refused {
-			all.AddEdges([]story.EdgeCount{{Edge: moved.Edge, N: 1}}, 1)
+// transitionTexts returns a row for each kind of state transition that the step makes, such as
+// "3 partitions: OnlinePartition → OfflinePartition".
+func transitionTexts(step *narration.ShownStep) []string {
+	var totals story.Phase
+	for _, r := range step.Records {
+		if transition, ok := graph.TransitionOf(r.Step); ok && !transition.Refused {
+			totals.AddEdges([]story.EdgeCount{{Edge: transition.Edge, N: 1}}, +1)
 		}
 	}
-	for _, e := range all.Edges {
-		texts = append(texts, fmt.Sprintf("%s: %s → %s", model.Plural(e.N, e.To.Noun()), e.From, e.To))
+
+	var texts []string
+	for _, edge := range totals.Edges {
+		texts = append(texts, fmt.Sprintf("%s: %s → %s", model.Plural(edge.N, edge.To.Noun()), edge.From, edge.To))
 	}
 	return texts
 }
 
-func writeTexts(s *narration.ShownStep) (texts []string) {
-	rows, complete := panes.WriteLines(&s.Effects, true, writesWidth, writesRows)
+// znodeWriteTexts returns the rows that list the step's ZooKeeper writes. If they don't all fit, it adds a total.
+func znodeWriteTexts(step *narration.ShownStep) []string {
+	const foldTopics = true // omit the znodes under a deleted topic
+	rows, complete := panes.WriteLines(&step.Effects, foldTopics, transcriptWritesWidth, transcriptWritesRows)
+
+	var texts []string
 	for _, row := range rows {
 		texts = append(texts, strings.TrimPrefix(row.Text(), " "))
 	}
 	if !complete {
-		texts = append(texts, s.WriteCount()+" in total")
+		texts = append(texts, step.WriteCount()+" in total")
 	}
 	return texts
 }
 
-func requestTexts(s *narration.ShownStep) (texts []string) {
-	for _, sends := range s.Sends {
+// brokerRequestTexts returns a row for each kind of request that the step sends, with its recipients.
+func brokerRequestTexts(step *narration.ShownStep) []string {
+	var texts []string
+	for _, sends := range step.Sends {
 		texts = append(texts, narration.RequestName(&sends).Text+panes.Receivers(sends.Brokers))
 	}
 	return texts
 }
 
-// printConcern prints what Home shows of a cause that has a fix.
+// printConcern prints what the Home view says about a problem. The problem must have a fix.
 func (t *transcript) printConcern(c *model.Concern) {
-	t.fact("Cluster", sizeText(t.d.frame))
-	t.fact("Health", t.d.healthText())
-	t.fact("Cause", c.Text)
+	t.printFact("Cluster", clusterSizeText(t.d.frame))
+	t.printFact("Health", t.d.healthText())
+
+	t.printFact("Cause", c.Text)
 	for _, effect := range c.Effects {
-		t.fact("Effect", effect.Headline)
+		t.printFact("Effect", effect.Headline)
 	}
+
 	best := &c.Fix[0]
-	t.fact("Fix", words.FixTitle(&best.Remedy)+" ("+panes.FixCost(best, c).Text+")")
+	t.printFact("Fix", words.FixTitle(&best.Remedy)+" ("+panes.FixCost(best, c).Text+")")
 }
 
+// healthText counts the cluster's problems, as in "2 offline, 1 broker down".
 func (d *dashboard) healthText() string {
 	var counts []string
 	for _, c := range d.healthCounts() {
@@ -117,6 +152,7 @@ func (d *dashboard) healthText() string {
 	return strings.Join(counts, ", ")
 }
 
+// leaderCountsText counts each broker's leaderships, as in "leaders: 4 on broker 1, 0 on broker 2".
 func leaderCountsText(f *model.Frame) string {
 	var counts []string
 	for _, b := range f.Brokers {
