@@ -10,25 +10,36 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// returnsToNow tells that the past is the last thing that esc can leave.
+// This file lets the operator look at the cluster as it was earlier. The history is a sequence of numbered records,
+// one for each input or step of the controller. The command model.LookAt asks for the moment just before a record,
+// and the frames that follow show that moment and have Past set. The operator chooses a moment by moving the cursor
+// of a log, by clicking the timeline or by typing a time.
+
+// returnsToNow reports whether esc should return to the present. It does so only when it has no view to leave.
 func (d *dashboard) returnsToNow() bool {
-	return d.frame.Past != nil && !d.frame.Mode.Replays() && d.backStack.isEmpty() && d.view == &d.home && !d.zoomed
+	hasLeftPresent := d.frame.Past != nil && !d.frame.Mode.Replays()
+	return hasLeftPresent && d.backStack.isEmpty() && d.view == &d.home && !d.zoomed
 }
 
-// ahead tells that a record has not happened yet at the moment on the screen.
-func ahead(f *model.Frame, record int) bool { return f.Past != nil && record >= f.Past.Record }
+// isFutureRecord reports whether a record has not happened yet at the moment that f shows.
+func isFutureRecord(f *model.Frame, record int) bool { return f.Past != nil && record >= f.Past.Record }
 
-// lookAtCursor moves the screen to the moment under the cursor of a log. The last row of a whole log is now.
+// lookAtCursor makes the screen follow the cursor of v. For a log, it shows the moment of the selected row. For the
+// deletion queue, it follows the selected topic. It does nothing for other views.
 func (d *dashboard) lookAtCursor(v view) {
-	n := model.Now
+	// The last row of an unfiltered log stands for the present. A log's cursor rests there until it is moved, and
+	// found holds the rows of a filtered log.
+	record := model.Now
 	switch v {
 	case &d.records:
-		if r, ok := d.records.current(d.frame); ok && (d.records.moved || d.records.found != nil) {
-			n = r.Number
+		row, ok := d.records.current(d.frame)
+		if ok && (d.records.moved || d.records.found != nil) {
+			record = row.Number
 		}
 	case &d.episodes:
-		if e, ok := d.episodes.current(d.frame); ok && (d.episodes.moved || d.episodes.found != nil) {
-			n = e.Done()
+		row, ok := d.episodes.current(d.frame)
+		if ok && (d.episodes.moved || d.episodes.found != nil) {
+			record = row.Done()
 		}
 	case &d.deletion:
 		d.followCursor()
@@ -36,106 +47,139 @@ func (d *dashboard) lookAtCursor(v view) {
 	default:
 		return
 	}
-	if n < d.frame.History.First {
+
+	if record < d.frame.History.First {
 		d.notify(model.Warn, "that moment is no longer in memory; showing the oldest available")
 	}
-	d.sendCommand(model.LookAt{Record: n})
+	d.sendCommand(model.LookAt{Record: record})
 	d.drivingLog = v
 }
 
-// syncLogCursors moves the cursors of the logs to the moment of a new frame.
+// syncLogCursors moves the cursors of the two logs to the moment that a new frame shows. If one of the logs has
+// chosen that moment (d.drivingLog), its cursor stays where the operator has put it.
 func (d *dashboard) syncLogCursors(f *model.Frame) {
-	record := func(f *model.Frame) int {
-		if f.Past == nil {
-			return model.Now
-		}
-		return f.Past.Record
-	}
-	n := record(f)
-	if n == record(d.frame) {
+	record := lookedAtRecord(f)
+	if record == lookedAtRecord(d.frame) {
 		return
 	}
-	episode, _ := episodeSource{f.History.Episodes}.Before(n)
+
 	if d.drivingLog != &d.records {
-		d.records.choose(min(n, f.History.End()))
+		d.records.choose(min(record, f.History.End()))
 		d.records.moved = f.Past != nil
 	}
 	if d.drivingLog != &d.episodes {
+		episode, _ := episodeSource{f.History.Episodes}.Before(record)
 		d.episodes.choose(episode)
 		d.episodes.moved = f.Past != nil
 	}
 }
 
-// pastText says in the first row which time the screen shows.
-func (d *dashboard) pastText() string {
-	f := d.frame
-	at := time.UnixMilli(f.Now).In(d.zone)
-	if f.Mode.Replays() {
-		return at.Format(" 2006-01-02 15:04:05.000 ")
+// lookedAtRecord returns the number of the record whose moment f shows, or model.Now for the present.
+func lookedAtRecord(f *model.Frame) int {
+	if f.Past == nil {
+		return model.Now
 	}
-	return at.Format(" 15:04:05, ") + words.Duration(f.Present().Now-f.Now) + " ago "
+	return f.Past.Record
 }
 
-// atReplayEnd tells that the screen shows the last moment of a replay.
+// pastText returns the header's label for the time that the screen shows, such as " 03:12:05, 2m ago ".
+func (d *dashboard) pastText() string {
+	f := d.frame
+	shown := time.UnixMilli(f.Now).In(d.zone)
+	if f.Mode.Replays() {
+		return shown.Format(" 2006-01-02 15:04:05.000 ")
+	}
+	return shown.Format(" 15:04:05, ") + words.Duration(f.Present().Now-f.Now) + " ago "
+}
+
+// atReplayEnd reports whether f shows the last moment of a replay.
 func atReplayEnd(f *model.Frame) bool {
 	if f.Past == nil {
 		return false
 	}
-	_, end := f.History.Record(f.Past.Record).Input.(*model.ReplayEnd)
-	return end
+	_, isEnd := f.History.Record(f.Past.Record).Input.(*model.ReplayEnd)
+	return isEnd
 }
 
-// drawTimeline shows where the moment is among the records, and where there was trouble. A click goes there.
+// drawTimeline draws the history as a bar, with ► at the moment on the screen and ✗ at each event in which something
+// failed. The bar is scaled by record number, not by time. The frame must show the past.
+//
+//	03:12:05 ━━━━━✗━━━━►────✗─────── 03:14:40
 func (d *dashboard) drawTimeline(a area) {
-	p, h := d.frame.Past, d.frame.History
-	first := d.clock(h.At(0).At) + " "
-	w := a.W - 2*len(first) // a time at each end
-	if w < len(first) {
+	history := d.frame.History
+	startLabel := d.clock(history.At(0).At) + " "
+	barWidth := a.W - 2*len(startLabel) // there is a time at each end
+	if barWidth < len(startLabel) {
 		return
 	}
-	x := a.Put(0, 0, faint, first)
-	cell := func(record int) int { return (record - h.First) * (w - 1) / max(h.N-1, 1) }
-	at := cell(p.Record)
-	a.Fill(x, 0, w, border, "─")
-	a.Fill(x, 0, at, warn, "━")
-	for i := h.Episodes.Search(h.First); i < h.Episodes.Len(); i++ {
-		if e := h.Episodes.At(i); e.Trouble {
-			a.Put(x+cell(min(e.Done(), h.End()-1)), 0, bad, "✗")
+
+	lastCell := barWidth - 1
+	lastIndex := history.N - 1
+	cellOf := func(record int) int { return (record - history.First) * lastCell / max(lastIndex, 1) }
+	shownCell := cellOf(d.frame.Past.Record)
+
+	barX := a.Put(0, 0, faint, startLabel)
+	a.Fill(barX, 0, barWidth, border, "─")
+	a.Fill(barX, 0, shownCell, warn, "━")
+	for i := history.Episodes.Search(history.First); i < history.Episodes.Len(); i++ {
+		if episode := history.Episodes.At(i); episode.Trouble {
+			record := min(episode.Done(), history.End()-1)
+			a.Put(barX+cellOf(record), 0, bad, "✗")
 		}
 	}
-	a.Put(x+at, 0, strong, "►")
-	a.Put(x+w+1, 0, faint, d.clock(h.At(h.N-1).At))
-	for i := range w {
-		onClick(a.Sub(x+i, 0, 1, 1), sends(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
+	a.Put(barX+shownCell, 0, strong, "►")
+	a.Put(barX+barWidth+1, 0, faint, d.clock(history.At(lastIndex).At))
+
+	// A click goes to the first record at or after that cell. This is the inverse of cellOf, rounded up.
+	for cell := range barWidth {
+		record := history.First + (cell*lastIndex+lastCell-1)/lastCell
+		onClick(a.Sub(barX+cell, 0, 1, 1), sends(model.LookAt{Record: record}))
 	}
 }
 
-func newGoToTime(d *dashboard) dialog {
-	return &form{name: "Go to a time", yes: "go", fields: []formField{newField("time", "", "03:12:05, -1s or +2m")},
-		about: []string{"Enter a time of day (date optional) or a relative offset."},
-		build: func(d *dashboard, v []string) (model.Command, error) {
-			h := d.frame.History
-			at, err := timeNear(v[0], time.UnixMilli(d.frame.Now).In(d.zone))
-			if err == nil && h.N > 0 && at.Unix() < h.At(0).At/1000 {
-				err = errors.New("the history begins at " + time.UnixMilli(h.At(0).At).In(d.zone).Format(time.DateTime))
-			}
-			return model.LookAt{Record: h.After(at.UnixMilli()), Time: at.UnixMilli()}, err
-		}}
+// newGoToTime returns the dialog that asks for a time to look at.
+func newGoToTime(*dashboard) dialog {
+	return &form{
+		name:   "Go to a time",
+		yes:    "go",
+		fields: []formField{newField("time", "", "03:12:05, -1s or +2m")},
+		about:  []string{"Enter a time of day (date optional) or a relative offset."},
+		build:  buildGoToTime,
+	}
 }
 
-// timeNear reads a time. One without a date is the nearest such time.
-func timeNear(text string, near time.Time) (time.Time, error) {
-	if by, err := time.ParseDuration(text); err == nil {
-		return near.Add(by), nil
+// buildGoToTime turns the time that was typed into the dialog into a command.
+func buildGoToTime(d *dashboard, values []string) (model.Command, error) {
+	history := d.frame.History
+	target, err := parseTimeNear(values[0], time.UnixMilli(d.frame.Now).In(d.zone))
+	if err == nil && history.N > 0 {
+		// Compare whole seconds, so that the time in the error message is itself accepted.
+		start := time.UnixMilli(history.At(0).At).In(d.zone)
+		if target.Unix() < start.Unix() {
+			err = errors.New("the history begins at " + start.Format(time.DateTime))
+		}
 	}
-	switch at, daily, err := query.ParseTime(text, near); {
-	case errors.Is(err, query.ErrNoTime):
+	return model.LookAt{Record: history.After(target.UnixMilli()), Time: target.UnixMilli()}, err
+}
+
+// parseTimeNear parses a time, or an offset from near such as "-1s". For a time without a date, it chooses the day
+// that brings the result closest to near.
+func parseTimeNear(text string, near time.Time) (time.Time, error) {
+	if offset, err := time.ParseDuration(text); err == nil {
+		return near.Add(offset), nil
+	}
+
+	parsed, lacksDate, err := query.ParseTime(text, near)
+	if errors.Is(err, query.ErrNoTime) {
 		return near, errors.New("enter a time such as 03:12:05, 2026-12-17 03:12 or -1s")
-	case err != nil:
-		return near, err
-	case daily:
-		return at.AddDate(0, 0, int(math.Round(near.Sub(at).Hours()/24))), nil
-	default:
-		return at, nil
 	}
+	if err != nil {
+		return near, err
+	}
+
+	if lacksDate {
+		days := int(math.Round(near.Sub(parsed).Hours() / 24))
+		return parsed.AddDate(0, 0, days), nil
+	}
+	return parsed, nil
 }

@@ -13,13 +13,18 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// episodeList is the collapsed view of the log. Each row summarizes one model.Episode, such as a
-// controller event and its outcome.
+// episodeList is the collapsed view of the log. The history has a numbered record for each input and
+// step of the controller, and an episode groups the records of one cause, such as a controller event.
+// Each row summarizes an episode, and is keyed by the number of its first record. On the screen,
+// episodes are called events and records are called entries.
+//
+// The history drops old records sooner than their episodes, so an episode may have lost some or all of them.
 type episodeList struct {
-	filteredList[int, episodeRow] // by the first record
-	zone                          *time.Location
+	filteredList[int, episodeRow]
+	zone *time.Location
 }
 
+// An episodeRow is an episode together with the history that holds its records.
 type episodeRow struct {
 	*model.Episode
 	history *model.HistoryView
@@ -28,80 +33,95 @@ type episodeRow struct {
 var episodeRows = &rowKind[int, episodeRow]{
 	noun: "event",
 	fields: query.Fields[episodeRow]{
-		{Name: "text", About: "the event, its effects, and its entries", Text: episodeRow.searched},
-		{Name: "bad", About: "something failed or went offline", Flag: episodeRow.bad},
-		{Name: "broker", About: "a broker involved in the event", One: true, Brokers: func(e episodeRow) (ids []int32) {
-			for i := range e.Effects {
-				ids = append(ids, e.Effects[i].Brokers...)
-			}
-			for _, c := range e.ISRChanges {
-				ids = append(ids, c.Broker)
-			}
-			return append(ids, e.Gone...)
-		}},
+		{Name: "text", About: "the event, its effects, and its entries", Text: episodeRow.searchText},
+		{Name: "bad", About: "something failed or went offline", Flag: episodeRow.isBad},
+		{Name: "broker", About: "a broker involved in the event", One: true, Brokers: episodeRow.involvedBrokers},
 	},
 	source: func(f *model.Frame) rowSource[int] { return episodeSource{f.History.Episodes} },
-	row: func(f *model.Frame, first int) episodeRow {
-		all := f.History.Episodes
-		return episodeRow{all.At(all.Search(first)), &f.History}
+	row: func(f *model.Frame, firstRecord int) episodeRow {
+		episodes := f.History.Episodes
+		return episodeRow{episodes.At(episodes.Search(firstRecord)), &f.History}
 	},
-	bad: episodeRow.bad,
+	bad: episodeRow.isBad,
 }
 
 // An episodeSource is a rowSource of episodes, each keyed by the number of its first record.
 type episodeSource struct{ model.Episodes }
 
-func (s episodeSource) at(i int) (int, bool) {
+// keyAt returns the key of the episode with index i, or false if there is none.
+func (s episodeSource) keyAt(i int) (int, bool) {
 	if i < 0 || i >= s.Len() {
 		return 0, false
 	}
 	return s.At(i).First, true
 }
 
+func (s episodeSource) Has(k int) bool {
+	found, ok := s.keyAt(s.Search(k))
+	return ok && found == k
+}
+
 func (s episodeSource) Compare(a, b int) int     { return a - b }
-func (s episodeSource) Has(k int) bool           { n, ok := s.at(s.Search(k)); return ok && n == k }
-func (s episodeSource) First() (int, bool)       { return s.at(0) }
-func (s episodeSource) Last() (int, bool)        { return s.at(s.Len() - 1) }
-func (s episodeSource) After(k int) (int, bool)  { return s.at(s.Search(k + 1)) }
-func (s episodeSource) Before(k int) (int, bool) { return s.at(s.Search(k) - 1) }
+func (s episodeSource) First() (int, bool)       { return s.keyAt(0) }
+func (s episodeSource) Last() (int, bool)        { return s.keyAt(s.Len() - 1) }
+func (s episodeSource) After(k int) (int, bool)  { return s.keyAt(s.Search(k + 1)) }
+func (s episodeSource) Before(k int) (int, bool) { return s.keyAt(s.Search(k) - 1) }
 
-func (e episodeRow) bad() bool { return e.Trouble || e.Gone != nil }
+// isBad reports whether something failed or went offline in the episode, or a broker's registration disappeared.
+func (e episodeRow) isBad() bool { return e.Trouble || e.Gone != nil }
 
-// summary is the cause and its outcomes in one line.
+// involvedBrokers returns the IDs of the brokers that the episode affected, possibly with duplicates.
+func (e episodeRow) involvedBrokers() []int32 {
+	var ids []int32
+	for i := range e.Effects {
+		ids = append(ids, e.Effects[i].Brokers...)
+	}
+	for _, change := range e.ISRChanges {
+		ids = append(ids, change.Broker)
+	}
+	return append(ids, e.Gone...)
+}
+
+// summary describes the episode in the form "cause: outcome, outcome", with a span for each part.
 func (e episodeRow) summary() line {
 	cause := span{plain, narration.EpisodeTitle(e.Episode)}
-	if e.bad() {
+	if e.isBad() {
 		cause.Style = strong
 	}
-	l := append(line{cause}, narration.OutcomesOf(e.Episode)...)
+	parts := append(line{cause}, narration.OutcomesOf(e.Episode)...)
+
 	separator := ": "
-	for i := range len(l) - 1 {
-		l[i].Text += separator
+	for i := range len(parts) - 1 {
+		parts[i].Text += separator
 		separator = ", "
 	}
-	return l
+	return parts
 }
 
-// brief is the summary with the outcomes that fit into w columns, and at least the first.
-func (e episodeRow) brief(w int) line {
-	whole := e.summary()
-	l := whole
-	for n := len(whole) - 1; n > 1 && canvas.Width(l.Text()) > w; n-- {
-		l = append(slices.Clip(whole[:n]), span{faint, canvas.Ellipsis})
+// shortSummary drops outcomes from the end of the summary until it fits in width columns. It keeps at least the first.
+func (e episodeRow) shortSummary(width int) line {
+	const minParts = 2 // the cause and the first outcome
+	full := e.summary()
+	short := full
+	for kept := len(full) - 1; kept >= minParts && canvas.Width(short.Text()) > width; kept-- {
+		short = append(slices.Clip(full[:kept]), span{faint, canvas.Ellipsis})
 	}
-	return l
+	return short
 }
 
-// searched also has the records, because an effect names only the first of its partitions.
-func (e episodeRow) searched() string {
-	var b strings.Builder
-	b.WriteString(e.summary().Text())
-	for i := max(e.First, e.history.First); i <= e.Last; i++ {
-		b.WriteString("\n" + dump.RecordLine(e.history.At(i-e.history.First)).Text)
+// searchText returns the text that a filter searches. It includes the records, because an outcome in the summary
+// names only the first of its partitions.
+func (e episodeRow) searchText() string {
+	var text strings.Builder
+	text.WriteString(e.summary().Text())
+	for number := max(e.First, e.history.First); number <= e.Last; number++ {
+		record := e.history.At(number - e.history.First)
+		text.WriteString("\n" + dump.RecordLine(record).Text)
 	}
-	return b.String()
+	return text.String()
 }
 
+// cells returns the text of the selected row, or nil if the list is empty.
 func (l *episodeList) cells(f *model.Frame) []string {
 	if e, ok := l.current(f); ok {
 		return []string{e.summary().Text()}
@@ -110,78 +130,106 @@ func (l *episodeList) cells(f *model.Frame) []string {
 }
 
 func (l *episodeList) keys() []binding {
-	return append(stepKeys(),
-		binding{Binding: bind("expand", "enter"), does: "show the event's entries: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
-		followKey(&l.list))
+	expand := binding{
+		Binding:  bind("expand", "enter"),
+		does:     "show the event's entries: every call, write and request",
+		footer:   viewing,
+		disabled: noLogRow,
+		run:      expandEpisode,
+	}
+	return append(stepKeys(), expand, followLogKey(&l.list))
 }
 
-func unfold(d *dashboard) {
+// expandEpisode opens the detailed log, narrowed to the records of the selected episode.
+func expandEpisode(d *dashboard) {
 	e, _ := d.episodes.current(d.frame)
-	name := narration.EpisodeTitle(e.Episode)
+	title := narration.EpisodeTitle(e.Episode)
 	if e.First < d.frame.History.First {
-		name += " (entries were dropped)"
+		title += " (entries were dropped)"
 	}
-	d.goTo(&d.records, d.records.narrow(&scope[recordRow]{name, func(f *model.Frame) func(recordRow) bool {
-		last := e.Last
-		if episodeRows.source(f).Has(e.First) { // it may have gone on
-			last = episodeRows.row(f, e.First).Last
-		}
-		return func(r recordRow) bool { return r.Number >= e.First && r.Number <= last }
-	}}))
+
+	d.goTo(&d.records, d.records.narrow(&scope[recordRow]{title, e.recordFilter}))
 	d.records.choose(e.First)
 }
 
-// drawEntries shows the first entries of an event, in a pane that has no keys.
+// recordFilter returns a filter that selects the episode's records in f. That frame may be newer than e, and the
+// episode may have grown in the meantime.
+func (e episodeRow) recordFilter(f *model.Frame) func(recordRow) bool {
+	last := e.Last
+	if episodeRows.source(f).Has(e.First) {
+		last = episodeRows.row(f, e.First).Last
+	}
+	return func(r recordRow) bool { return r.Number >= e.First && r.Number <= last }
+}
+
+// drawEntries draws a pane with the first records of an episode. The pane never gets the keyboard focus.
 func (d *dashboard) drawEntries(a area, e episodeRow) {
-	first := max(e.First, e.history.First)
-	kept := max(0, e.Last+1-first)
-	shown := min(kept, a.H-1)
-	info := itoa(shown) + " of " + itoa(e.Last+1-e.First)
-	if first > e.First {
+	total := e.Last + 1 - e.First
+	firstKept := max(e.First, e.history.First)
+	kept := max(0, e.Last+1-firstKept)
+	shown := min(kept, a.H-1) // the title takes a row
+
+	info := itoa(shown) + " of " + itoa(total)
+	if firstKept > e.First {
 		info += ", entries were dropped"
 	}
 	if shown < kept {
 		info += "; enter expands"
 	}
 	a = a.Pane("Selected event's entries", false, info)
+
+	const scrollX = 0
 	for y := range shown {
-		d.records.drawRecord(a, y, query.RecordAt(e.history, first+y).Record, 0, ahead(d.frame, first+y))
+		number := firstKept + y
+		record := query.RecordAt(e.history, number).Record
+		d.records.drawRecord(a, y, record, scrollX, isFutureRecord(d.frame, number))
 	}
 }
 
 func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-// effectsHeight is the least height at which the outcomes of an event may take several rows.
+// effectsHeight is the pane height from which summaries are shown in full, even if they take several lines.
 const effectsHeight = 10
 
 func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
-	shown := f
-	s, f := l.shown(f)
-	l.settle(s)
-	info := l.info(f.History.Episodes.Len())
-	if f.History.Episodes.Dropped > 0 {
-		info += ", " + itoa(f.History.Episodes.Dropped) + " older ones dropped"
+	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
+	source, listFrame := l.shown(f)
+	l.settle(source)
+
+	info := l.info(listFrame.History.Episodes.Len())
+	if dropped := listFrame.History.Episodes.Dropped; dropped > 0 {
+		info += ", " + itoa(dropped) + " older ones dropped"
 	}
 	a = a.Pane("Recent events", focused, info+l.scrolledBack())
-	l.drawBlocks(a, s, focused, func(first int) []line {
-		e := l.kind.row(f, first)
-		clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
-		if ahead(shown, first) {
-			return []line{{clock, {faint, "later: " + narration.EpisodeTitle(e.Episode)}}}
-		}
-		if canvas.Margin+a.W < narrowPane { // beside other panes
-			const maxRows = 3
-			text := words.FitNames(f.Cluster(), e.summary(), a.W)
-			return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), maxRows)
-		}
-		if a.H < effectsHeight {
-			return canvas.Wrap(append(line{clock}, e.brief(a.W-len(clock.Text))...), a.W, len(clock.Text))
-		}
-		return canvas.Wrap(append(line{clock}, e.summary()...), a.W, len(clock.Text))
+
+	l.drawBlocks(a, source, focused, func(firstRecord int) []line {
+		e := l.kind.row(listFrame, firstRecord)
+		return l.episodeLines(a, listFrame, e, isFutureRecord(f, firstRecord))
 	})
-	if f.Mode.Replays() {
-		l.drawEmpty(a, "no events were recorded")
-	} else {
-		l.drawEmpty(a, "none since kstate started")
+
+	emptyText := "none since kstate started"
+	if listFrame.Mode.Replays() {
+		emptyText = "no events were recorded"
+	}
+	l.drawEmpty(a, emptyText)
+}
+
+// episodeLines returns the lines of one row: the episode's time, and as much of its summary as suits the area.
+// isFuture is set if the screen shows a moment before the episode, whose outcomes are then left out.
+func (l *episodeList) episodeLines(a area, f *model.Frame, e episodeRow, isFuture bool) []line {
+	clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
+	indent := len(clock.Text)
+
+	switch {
+	case isFuture:
+		return []line{{clock, {faint, "later: " + narration.EpisodeTitle(e.Episode)}}}
+	case canvas.Margin+a.W < narrowPane: // the list is beside other panes
+		const maxLines = 3
+		text := words.FitNames(f.Cluster(), e.summary(), a.W)
+		return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), maxLines)
+	case a.H < effectsHeight:
+		return canvas.Wrap(append(line{clock}, e.shortSummary(a.W-indent)...), a.W, indent)
+	default:
+		return canvas.Wrap(append(line{clock}, e.summary()...), a.W, indent)
 	}
 }

@@ -11,14 +11,15 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// recordList is the detailed view of the log, which shows every record and the event queue. The
-// cursor follows the newest record until the operator moves it back.
+// recordList is the detailed view of the log. It shows the controller's event queue, and below that
+// a row for each record, which is one input or step of the controller. Rows are keyed by record
+// number. The cursor follows the newest record until the operator moves it back.
 type recordList struct {
 	filteredList[int, recordRow]
-	x    int // columns scrolled to the right
-	zone *time.Location
+	scrollX int // the number of columns by which the records' texts are scrolled
+	zone    *time.Location
 
-	outcomes map[*model.Result]string // what went wrong in the records shown
+	failureTexts map[*model.Result]string // the cache of failureText
 }
 
 type recordRow = query.Record
@@ -27,196 +28,233 @@ var recordRows = &rowKind[int, recordRow]{
 	noun:   "line",
 	fields: query.Records,
 	source: func(f *model.Frame) rowSource[int] { return numbers{f.History.First, f.History.End()} },
-	row:    func(f *model.Frame, n int) recordRow { return query.RecordAt(&f.History, n) },
+	row:    func(f *model.Frame, number int) recordRow { return query.RecordAt(&f.History, number) },
 	bad:    recordRow.Bad,
 }
 
-func (h *recordList) keys() []binding {
-	return []binding{
-		{Binding: bind("entry", "enter"), does: "show the entry in full", footer: viewing, disabled: noRecord, run: open(newRecordDetail)},
-		followKey(&h.list), scrollLeft, scrollRight,
+func (l *recordList) keys() []binding {
+	enter := binding{
+		Binding:  bind("entry", "enter"),
+		does:     "show the entry in full",
+		footer:   viewing,
+		disabled: noLogRow,
+		run:      open(newRecordDetail),
+	}
+	return []binding{enter, followLogKey(&l.list), scrollLeft, scrollRight}
+}
+
+// followLogKey returns the binding that makes a log follow its newest row again. It is in the footer only after the
+// cursor has been moved back.
+func followLogKey(log *list[int]) binding {
+	return binding{
+		Binding: bind("follow", "end", "G"),
+		does:    "go to the end and follow",
+		footer:  viewing,
+		idle:    func(*dashboard) bool { return !log.moved },
+		run:     move(canvas.MoveEnd),
 	}
 }
 
-func followKey(l *list[int]) binding {
-	return binding{Binding: bind("follow", "end", "G"), does: "go to the end and follow", footer: viewing,
-		idle: func(*dashboard) bool { return !l.moved }, run: move(canvas.MoveEnd)}
-}
-
-func noRecord(d *dashboard) string {
+// noLogRow returns why a key that needs a row of the open log is disabled, or "" if a row is selected.
+func noLogRow(d *dashboard) string {
 	if d.view.(searchable).cells(d.frame) == nil {
 		return "this list is empty"
 	}
 	return ""
 }
 
-func (h *recordList) chosen(*model.Frame) model.Subject { return model.Subject{} }
+func (l *recordList) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-func (h *recordList) move(f *model.Frame, m canvas.Movement) {
+func (l *recordList) move(f *model.Frame, m canvas.Movement) {
 	switch m {
 	case canvas.MoveLeft:
-		h.x = max(0, h.x-canvas.SideStep)
-		return
+		l.scrollX = max(0, l.scrollX-canvas.SideStep)
 	case canvas.MoveRight:
-		h.x += canvas.SideStep
-		return
+		l.scrollX += canvas.SideStep // limitScroll applies the upper bound while drawing
 	case canvas.MoveHome, canvas.MoveEnd:
-		h.x = 0
+		l.scrollX = 0
+		l.filteredList.move(f, m)
+	default:
+		l.filteredList.move(f, m)
 	}
-	h.filteredList.move(f, m)
 }
 
 // draw shows the current event and the queue, then the records.
-func (h *recordList) draw(a area, f *model.Frame, focused bool) {
-	s, of := h.shown(f)
-	h.settle(s)
-	info := h.info(f.History.End())
+func (l *recordList) draw(a area, f *model.Frame, focused bool) {
+	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
+	source, listFrame := l.shown(f)
+	l.settle(source)
+
+	info := l.info(f.History.End())
 	if f.History.First > 0 {
 		info += ", the first " + itoa(f.History.First) + " dropped"
 	}
-	a = a.Pane("Entries", focused, info+h.scrolledBack())
-	known := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0 // the queue of another controller is unknown
-	if a.H >= 8 && known && h.scope == nil {
-		a = h.drawQueue(a, f)
+	a = a.Pane("Entries", focused, info+l.scrolledBack())
+
+	// If kstate only observes the controller, an empty queue means that the queue is unknown.
+	const minHeightForQueue = 8
+	isQueueKnown := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0
+	if a.H >= minHeightForQueue && isQueueKnown && l.scope == nil {
+		a = drawLogQueue(a, f)
 	}
-	if h.x > 0 {
-		longest := 0
-		for _, n := range h.rows(s, a.H) {
-			r := h.kind.row(of, n)
-			longest = max(longest, canvas.Width(dump.RecordLine(r.Record).Text)+1+canvas.Width(h.outcome(r.Result)))
-		}
-		h.x = max(0, min(h.x, longest-(a.W-recordMargin)))
+
+	if l.scrollX > 0 {
+		l.limitScroll(a, source, listFrame)
 	}
-	h.drawRows(a, s, focused, func(y, n int) { h.drawRecord(a, y, h.kind.row(of, n).Record, h.x, ahead(f, n)) })
-	h.drawEmpty(a, "nothing has happened yet")
+	l.drawRows(a, source, focused, func(y, number int) {
+		record := l.kind.row(listFrame, number).Record
+		l.drawRecord(a, y, record, l.scrollX, isFutureRecord(f, number))
+	})
+	l.drawEmpty(a, "nothing has happened yet")
 }
 
-// longQueue is the number of events above which the controller is behind.
-const longQueue = 100
+// limitScroll keeps the view from scrolling past the end of the longest visible record.
+func (l *recordList) limitScroll(a area, source rowSource[int], f *model.Frame) {
+	longest := 0
+	for _, number := range l.rows(source, a.H) {
+		r := l.kind.row(f, number)
+		width := canvas.Width(dump.RecordLine(r.Record).Text) + len(" ") + canvas.Width(l.failureText(r.Result))
+		longest = max(longest, width)
+	}
 
-// drawQueue shows the current event and the first ones in the queue, and returns the
-// area below.
-func (h *recordList) drawQueue(a area, f *model.Frame) area {
-	x := a.Put(0, 0, faint, "event   ")
-	if e := f.Event; e != nil {
-		x = a.Put(x, 0, strong, e.Event.String())
-		a.Put(x+1, 0, faint, eventOrigin(e, f.Now))
+	textWidth := a.W - recordPrefixWidth
+	l.scrollX = max(0, min(l.scrollX, longest-textWidth))
+}
+
+const (
+	// longQueue is the queue length above which the controller counts as falling behind.
+	longQueue = 100
+
+	// logQueueIndent is the column at which the text after the labels "event" and "queue" begins.
+	logQueueIndent = len("queue   ")
+)
+
+// drawLogQueue draws the controller's current event and the start of its queue, and returns the area below them.
+func drawLogQueue(a area, f *model.Frame) area {
+	maxEvents := a.H / 5 // leave most of the pane to the records
+
+	eventRow := a.Take(1)
+	x := eventRow.Put(0, 0, faint, "event   ")
+	if f.Event != nil {
+		drawLogQueueEvent(eventRow, x, strong, f.Event, f.Now)
 	} else {
-		a.Put(x, 0, faint, "none")
+		eventRow.Put(x, 0, faint, "none")
 	}
-	x = a.Put(0, 1, faint, "queue   ")
-	st := strong
+
+	lengthStyle := strong
 	if f.QueueLen > longQueue {
-		st = warn
+		lengthStyle = warn
 	}
-	a.Put(x, 1, st, itoa(f.QueueLen))
-	y := 2
-	shown := a.H / 5
-	if f.Past != nil { // the records must not jump while the cursor moves through time
-		return h.drawPastQueue(a, x, f)
-	}
-	for i := range f.Queue {
-		if i == shown {
-			break
+	queueRow := a.Take(1)
+	x = queueRow.Put(0, 0, faint, "queue   ")
+	x = queueRow.Put(x, 0, lengthStyle, itoa(f.QueueLen))
+
+	if f.Past != nil {
+		// In the past, the queue is kept to one row, so that the records don't jump as the cursor moves through time.
+		for i := range f.Queue {
+			x = queueRow.Put(x+canvas.Gap, 0, plain, f.Queue[i].Event.String())
 		}
-		e := &f.Queue[i]
-		x := a.Put(8, y, plain, e.Event.String())
-		a.Put(x+1, y, faint, eventOrigin(e, f.Now))
-		y++
+	} else {
+		shown := min(len(f.Queue), maxEvents)
+		for i := range shown {
+			drawLogQueueEvent(a.Take(1), logQueueIndent, plain, &f.Queue[i], f.Now)
+		}
+		if more := f.QueueLen - shown; more > 0 {
+			a.Take(1).Put(logQueueIndent, 0, faint, "and "+itoa(more)+" more")
+		}
 	}
-	if more := f.QueueLen - (y - 2); more > 0 {
-		a.Put(8, y, faint, "and "+itoa(more)+" more")
-		y++
-	}
-	a.Fill(0, y, a.W, border, "╌")
-	return a.Below(y + 1)
+
+	a.Fill(0, 0, a.W, border, "╌")
+	return a.Below(1)
 }
 
-func (h *recordList) drawPastQueue(a area, x int, f *model.Frame) area {
-	x += len(itoa(f.QueueLen))
-	for i := range f.Queue {
-		x = a.Put(x+2, 1, plain, f.Queue[i].Event.String())
-	}
-	a.Fill(0, 2, a.W, border, "╌")
-	return a.Below(3)
-}
-
-func eventOrigin(e *model.QueuedEvent, now int64) string {
-	s := fmt.Sprintf("#%d, queued %s ago", e.Seq, words.Duration(now-e.EnqueuedAt))
+// drawLogQueueEvent draws an event from column x on, followed by its origin, as in "#12, queued 3s ago".
+func drawLogQueueEvent(row area, x int, st style, e *model.QueuedEvent, now int64) {
+	origin := fmt.Sprintf("#%d, queued %s ago", e.Seq, words.Duration(now-e.EnqueuedAt))
 	if e.Cause != "" {
-		s += ", by " + e.Cause
+		origin += ", by " + e.Cause
 	}
-	return s
+
+	x = row.Put(x, 0, st, e.Event.String())
+	row.Put(x+1, 0, faint, origin)
 }
 
-// recordMargin is the width of the time, the position and the mark before a record.
-const recordMargin = 23
+// Each record's text follows a prefix with its time, its position in the history and a mark.
+const (
+	recordTimeLayout    = "15:04:05.000"
+	recordPositionWidth = 7
+	recordPrefixWidth   = len(recordTimeLayout+" ") + recordPositionWidth + len(" ~ ")
+)
 
-func (h *recordList) drawRecord(a area, y int, r *model.Record, scrolled int, ahead bool) {
-	var clock [16]byte
-	x := a.Put(0, y, faint, string(time.UnixMilli(r.At).In(h.zone).AppendFormat(clock[:0], "15:04:05.000")))
-	mark := "»"
-	if r.Step != nil {
-		mark = stepMark(r)
+// drawRecord draws r in row y, with its text scrolled by scrollX columns. isFuture dims a record that has not happened
+// yet at the moment on the screen.
+func (l *recordList) drawRecord(a area, y int, r *model.Record, scrollX int, isFuture bool) {
+	var buf [16]byte // saves an allocation for each row
+	clock := time.UnixMilli(r.At).In(l.zone).AppendFormat(buf[:0], recordTimeLayout)
+	x := a.Put(0, y, faint, string(clock))
+
+	position := itoa(r.Position)
+	padding := max(0, recordPositionWidth-len(position))
+	x = a.Put(x+1+padding, y, faint, position)
+	x = a.Put(x+1, y, faint, recordMark(r))
+
+	text := dump.RecordLine(r)
+	if isFuture {
+		text.Style = faint
 	}
-	l := dump.RecordLine(r)
-	if r.Inferred {
-		mark = "~"
-	}
-	if ahead {
-		l.Style = faint
-	}
-	x = putNumber(a, x+1, y, 7, faint, r.Position)
-	x = a.Put(x+1, y, faint, mark)
 	rest := a.Sub(x+1, y, a.W-x-1, 1)
-	x = rest.Put(0, 0, l.Style, canvas.CutLeft(l.Text, scrolled))
-	if s := h.outcome(r.Result); s != "" {
-		rest.Put(x+1, 0, outcomeStyle(r), s)
+	textEnd := rest.Put(0, 0, text.Style, canvas.CutLeft(text.Text, scrollX))
+	if failure := l.failureText(r.Result); failure != "" {
+		rest.Put(textEnd+1, 0, recordFailureStyle(r), failure)
 	}
 }
 
-// stepMark puts a bracket around the steps of one event.
-func stepMark(r *model.Record) string {
+// recordMark returns the symbol before a record's text. The marks of one event's steps form a bracket.
+func recordMark(r *model.Record) string {
+	if r.Inferred { // kstate has deduced the record by observing another controller
+		return "~"
+	}
+
 	switch r.Step.(type) {
+	case nil: // the record is an input
+		return "»"
 	case *model.Begin:
 		return "┌"
 	case *model.End:
 		return "└"
 	}
-	if r.EventSeq > 0 {
+
+	if r.EventSeq > 0 { // the step belongs to an event
 		return "│"
 	}
 	return "·"
 }
 
-// putNumber writes a number into w columns, to the right. A long one takes more.
-func putNumber(a area, x, y, w int, st style, n uint64) int {
-	s := itoa(n)
-	return a.Put(max(x, x+w-len(s)), y, st, s)
-}
+// maxFailureTexts is the size at which the cache of failureText is emptied.
+const maxFailureTexts = 512
 
-const outcomesKept = 512
-
-// outcome says what went wrong in a call. It is remembered, because a call can have
-// very many operations.
-func (h *recordList) outcome(r *model.Result) string {
-	if r == nil {
+// failureText describes what went wrong in a ZooKeeper call. It returns "" if nothing did, or if result is nil. The
+// text is cached, because a call can have very many operations.
+func (l *recordList) failureText(result *model.Result) string {
+	if result == nil {
 		return ""
 	}
-	s, ok := h.outcomes[r]
-	if !ok {
-		if h.outcomes == nil || len(h.outcomes) >= outcomesKept {
-			h.outcomes = map[*model.Result]string{}
-		}
-		s = r.Failure()
-		h.outcomes[r] = s
+	if text, ok := l.failureTexts[result]; ok {
+		return text
 	}
-	return s
+
+	if l.failureTexts == nil || len(l.failureTexts) >= maxFailureTexts {
+		l.failureTexts = map[*model.Result]string{}
+	}
+	text := result.Failure()
+	l.failureTexts[result] = text
+	return text
 }
 
-// outcomeStyle does not warn if a read found no znode: that is normal.
-func outcomeStyle(r *model.Record) style {
-	if c, ok := r.Step.(*model.Call); ok && !c.Writes() {
+// recordFailureStyle returns the style for r's failure. A failed read gets no warning, because it is normal for a
+// read to find no znode.
+func recordFailureStyle(r *model.Record) style {
+	if call, ok := r.Step.(*model.Call); ok && !call.Writes() {
 		return faint
 	}
 	return warn
