@@ -12,55 +12,121 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// brokerList is the view that lists the brokers.
+// brokerList is the view that lists the brokers. Its rows are keyed by broker ID.
 type brokerList struct {
 	filteredList[int32, *facts.BrokerRow]
 }
 
+// brokerRows describes the rows and columns of the list.
 var brokerRows = &rowKind[int32, *facts.BrokerRow]{
-	noun: "broker",
-	fields: query.Fields[*facts.BrokerRow]{
-		{Name: "text", About: "id, state and endpoints", Text: func(b *facts.BrokerRow) string {
-			return itoa(b.ID) + " " + words.BrokerState(b.BrokerStatus) + " " + facts.Endpoints(b)
-		}},
-		{Name: "down", About: "the broker is not running", Flag: func(b *facts.BrokerRow) bool { return panes.BrokerStateStyle(b.State) == bad }},
-		{Name: "broker", About: "broker id", Number: func(b *facts.BrokerRow) int { return int(b.ID) }},
-		{Name: "state", About: "up, drained, shutting down, down or (in the lab) killed", Text: (*facts.BrokerRow).StateText},
-		{Name: "rack", About: "rack, or - if unset or unknown", Text: func(b *facts.BrokerRow) string { return cmp.Or(b.Rack, words.NotKnown) }},
-		{Name: "epoch", About: "broker epoch", Number: func(b *facts.BrokerRow) int { return int(b.Epoch) }},
-		{Name: "leads", About: "number of partitions led", Number: func(b *facts.BrokerRow) int { return b.Leads }},
-		{Name: "replicas", About: "number of replicas hosted", Number: func(b *facts.BrokerRow) int { return b.Replicas }},
-		{Name: "answers", About: "yes, stale, silent, unreachable, ...; - if not queried", Text: func(b *facts.BrokerRow) string { return cmp.Or(b.Said.Answers, words.NotKnown) }},
-		{Name: "disks", About: "disk usage for each log directory, or failed", Text: facts.Disks},
-		{Name: "endpoints", About: "addresses (last known, if the broker is down)", Text: facts.Endpoints},
+	noun:   "broker",
+	fields: brokerQueryFields,
+	columns: []gridColumn[*facts.BrokerRow]{
+		{title: "BROKER", field: "broker"},
+		{title: "STATE", field: "state", text: (*facts.BrokerRow).StateAndRole},
+		{title: "RACK", field: "rack"},
+		{title: "LEADS", field: "leads"},
+		{title: "REPLICAS", field: "replicas"},
+		{title: "ANSWERS", field: "answers"},
+		{title: "DISKS", field: "disks"},
+		{title: "ENDPOINTS", field: "endpoints"},
 	},
-	columns: []gridColumn[*facts.BrokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", (*facts.BrokerRow).StateAndRole},
-		{"RACK", "rack", nil}, {"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},
-	optional: []string{"rack", "answers", "disks"},
-	spare:    []string{"replicas"},
-	source:   brokersAfter(nil),
-	rank: func(k *rowKind[int32, *facts.BrokerRow], f *model.Frame, by *model.Services) {
-		failed := map[int32]bool{}
-		for i := range f.Brokers {
-			failed[f.Brokers[i].ID] = by != nil && panes.BrokerStyle(facts.NewBrokerRow(f, &f.Brokers[i])) == bad
-		}
-		k.source = brokersAfter(failed)
-	},
-	row: facts.BrokerRowOf,
-	bad: (*facts.BrokerRow).IsBad,
+	optional: []string{"rack", "answers", "disks"}, // hidden while they have no values
+	spare:    []string{"replicas"},                 // dropped if the screen is too narrow
+	source:   failedBrokersFirst(nil),
+	rank:     rankBrokerRows,
+	row:      facts.BrokerRowOf,
+	bad:      (*facts.BrokerRow).IsBad,
 }
 
-// brokersAfter lists the failed brokers, and then the others.
-func brokersAfter(failed map[int32]bool) func(*model.Frame) rowSource[int32] {
+// brokerQueryFields lists the properties by which the operator can filter and sort the brokers.
+var brokerQueryFields = query.Fields[*facts.BrokerRow]{
+	{
+		Name:  "text",
+		About: "id, state and endpoints",
+		Text: func(b *facts.BrokerRow) string {
+			return itoa(b.ID) + " " + words.BrokerState(b.BrokerStatus) + " " + facts.Endpoints(b)
+		},
+	},
+	{
+		Name:  "down",
+		About: "the broker is not running",
+		Flag:  func(b *facts.BrokerRow) bool { return panes.BrokerStateStyle(b.State) == bad },
+	},
+	{
+		Name:   "broker",
+		About:  "broker id",
+		Number: func(b *facts.BrokerRow) int { return int(b.ID) },
+	},
+	{
+		Name:  "state",
+		About: "up, drained, shutting down, down or (in the lab) killed",
+		Text:  (*facts.BrokerRow).StateText,
+	},
+	{
+		Name:  "rack",
+		About: "rack, or - if unset or unknown",
+		Text:  func(b *facts.BrokerRow) string { return cmp.Or(b.Rack, words.NotKnown) },
+	},
+	{
+		Name:   "epoch",
+		About:  "broker epoch",
+		Number: func(b *facts.BrokerRow) int { return int(b.Epoch) },
+	},
+	{
+		Name:   "leads",
+		About:  "number of partitions led",
+		Number: func(b *facts.BrokerRow) int { return b.Leads },
+	},
+	{
+		Name:   "replicas",
+		About:  "number of replicas hosted",
+		Number: func(b *facts.BrokerRow) int { return b.Replicas },
+	},
+	{
+		Name:  "answers",
+		About: "yes, stale, silent, unreachable, ...; - if not queried",
+		Text:  func(b *facts.BrokerRow) string { return cmp.Or(b.Said.Answers, words.NotKnown) },
+	},
+	{
+		Name:  "disks",
+		About: "disk usage for each log directory, or failed",
+		Text:  facts.Disks,
+	},
+	{
+		Name:  "endpoints",
+		About: "addresses (last known, if the broker is down)",
+		Text:  facts.Endpoints,
+	},
+}
+
+// rankBrokerRows moves the brokers that have failed as of f to the top of the list. If services is nil, the list is
+// not to be ranked, and the brokers stay in the order of their IDs.
+func rankBrokerRows(kind *rowKind[int32, *facts.BrokerRow], f *model.Frame, services *model.Services) {
+	failed := map[int32]bool{}
+	if services != nil {
+		for i := range f.Brokers {
+			broker := &f.Brokers[i]
+			failed[broker.ID] = panes.BrokerStyle(facts.NewBrokerRow(f, broker)) == bad
+		}
+	}
+	kind.source = failedBrokersFirst(failed)
+}
+
+// failedBrokersFirst returns a function that lists a frame's broker IDs: first the failed ones and then the others,
+// each in ascending order.
+func failedBrokersFirst(failed map[int32]bool) func(*model.Frame) rowSource[int32] {
 	order := func(a, b int32) int {
 		switch {
 		case failed[a] == failed[b]:
 			return cmp.Compare(a, b)
 		case failed[a]:
 			return -1
+		default:
+			return 1
 		}
-		return 1
 	}
+
 	return func(f *model.Frame) rowSource[int32] {
 		ids := make([]int32, len(f.Brokers))
 		for i := range ids {
@@ -81,10 +147,14 @@ func (l *brokerList) chosen(f *model.Frame) model.Subject {
 }
 
 func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Brokers"+words.AskedAgo(f), len(f.Brokers), func(b *facts.BrokerRow, cells []string) style {
-		if _, address, named := strings.Cut(cells[len(cells)-1], "://"); named && a.W < roomy { // the host matters more than the listener
-			cells[len(cells)-1] = address
+	formatRow := func(b *facts.BrokerRow, cells []string) style {
+		// On a narrow screen the host matters more than the listener's name, so drop "PLAINTEXT://" and the like.
+		endpointsColumn := len(cells) - 1
+		_, address, hasListener := strings.Cut(cells[endpointsColumn], "://")
+		if hasListener && a.W < roomy {
+			cells[endpointsColumn] = address
 		}
 		return panes.BrokerStyle(b)
-	})
+	}
+	l.drawGrid(a, f, focused, "Brokers"+words.AskedAgo(f), len(f.Brokers), formatRow)
 }

@@ -16,59 +16,106 @@ import (
 // the current partition.
 type partitionList struct {
 	filteredList[model.TopicPartition, query.Partition]
-	replica *model.Replica // counts only while the cursor is on its partition
+
+	// replica is the selected replica, or nil if the whole partition is selected. It is ignored while the cursor is
+	// on another partition. See selectedReplicaIndex.
+	replica *model.Replica
 }
 
+// replicasColumn is the index of the REPLICAS column, which also shows the selected replica.
 const replicasColumn = 6
 
+// partitionRows describes the rows and columns of the list.
 var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	noun: "partition",
 	fields: slices.Concat(query.Partitions, query.Fields[query.Partition]{
-		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if unknown (dashboard only)", Text: facts.Serves},
-		{Name: "notes", About: "the NOTES column (dashboard only)", Text: facts.PartitionNotes}}),
-	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
-		{"LEADER", "leader", func(p query.Partition) string { return words.NumberIf(p.Leadership != nil, p.Leader()) }},
-		{"EPOCH", "epoch", facts.LeaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
-	spare: []string{"epoch", "state", "notes"},
-	short: words.ShortPartition,
-	rank: func(k *rowKind[model.TopicPartition, query.Partition], f *model.Frame, services *model.Services) {
-		var by *facts.PartitionRanking
-		if services != nil {
-			by = facts.RankPartitions(f)
-		}
-		k.source = func(f *model.Frame) rowSource[model.TopicPartition] {
-			return facts.PartitionSource{V: f.Cluster(), By: by}
-		}
-		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
-			return facts.AllPartitions(f, by)
-		}
+		{
+			Name:  "serves",
+			About: "yes, no, no acks=all or refuses, with ? if unknown (dashboard only)",
+			Text:  facts.Serves,
+		},
+		{
+			Name:  "notes",
+			About: "the NOTES column (dashboard only)",
+			Text:  facts.PartitionNotes,
+		},
+	}),
+	columns: []gridColumn[query.Partition]{
+		{title: "PARTITION", field: "name"},
+		{title: "STATE", field: "state"},
+		{title: "SERVES", field: "serves"},
+		{title: "LEADER", field: "leader", text: partitionLeaderCell},
+		{title: "EPOCH", field: "epoch", text: facts.LeaderEpoch},
+		{title: "ISR", field: "isr"},
+		replicasColumn: {title: "REPLICAS", field: "replicas"},
+		{title: "NOTES", field: "notes"},
 	},
-	row: facts.PartitionRowOf,
-	bad: func(p query.Partition) bool { return panes.PartitionStyle(p) != plain },
+	spare: []string{"epoch", "state", "notes"}, // dropped in this order if the screen is too narrow
+	short: words.ShortPartition,
+	rank:  rankPartitionRows,
+	row:   facts.PartitionRowOf,
+	bad:   func(p query.Partition) bool { return panes.PartitionStyle(p) != plain },
+}
+
+func partitionLeaderCell(p query.Partition) string {
+	return words.NumberIf(p.Leadership != nil, p.Leader())
+}
+
+// rankPartitionRows moves the partitions that are worst off as of f to the top of the list. If services is nil, the
+// list is not to be ranked, and the partitions stay in the order of their names.
+func rankPartitionRows(kind *rowKind[model.TopicPartition, query.Partition], f *model.Frame, services *model.Services) {
+	var ranking *facts.PartitionRanking
+	if services != nil {
+		ranking = facts.RankPartitions(f)
+	}
+
+	// Later frames keep this ranking until the list is ranked again.
+	kind.source = func(later *model.Frame) rowSource[model.TopicPartition] {
+		return facts.PartitionSource{V: later.Cluster(), By: ranking}
+	}
+	kind.all = func(later *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
+		return facts.AllPartitions(later, ranking)
+	}
 }
 
 func (l *partitionList) keys() []binding {
 	return []binding{
-		{Binding: bind("replica", "left", "h"), does: "select the previous replica, or the whole partition", disabled: noRow, run: chooseReplica(-1)},
-		{Binding: bind("replica", "right", "l"), does: "select the next replica", footer: viewing, disabled: noRow, run: chooseReplica(+1)},
+		{
+			Binding:  bind("replica", "left", "h"),
+			does:     "select the previous replica, or the whole partition",
+			disabled: noRow,
+			run:      moveReplicaSelection(-1),
+		},
+		{
+			Binding:  bind("replica", "right", "l"),
+			does:     "select the next replica",
+			footer:   viewing,
+			disabled: noRow,
+			run:      moveReplicaSelection(+1),
+		},
 	}
 }
 
-func chooseReplica(by int) action {
+// moveReplicaSelection returns an action that moves the selection by offset within the current partition's replicas.
+// The selection stops at the last replica. Moving left of the first one selects the whole partition.
+func moveReplicaSelection(offset int) action {
 	return func(d *dashboard) {
 		l := &d.partitions
 		p, _ := l.current(d.frame)
-		l.choose(p.Name)
-		at := min(l.replicaOf(p)+by, len(p.Assignment.Replicas)-1)
-		l.replica = nil
-		if at >= 0 {
-			l.replica = &model.Replica{TopicPartition: p.Name, Broker: p.Assignment.Replicas[at]}
+		l.choose(p.Name) // pin the cursor, which otherwise follows the worst partition
+
+		replicas := p.Assignment.Replicas
+		index := min(l.selectedReplicaIndex(p)+offset, len(replicas)-1)
+		if index < 0 {
+			l.replica = nil
+			return
 		}
+		l.replica = &model.Replica{TopicPartition: p.Name, Broker: replicas[index]}
 	}
 }
 
-// replicaOf is the place of the selected replica in a partition's assignment, or -1.
-func (l *partitionList) replicaOf(p query.Partition) int {
+// selectedReplicaIndex returns the index of the selected replica in p's assignment, or -1 if p has no selected replica.
+func (l *partitionList) selectedReplicaIndex(p query.Partition) int {
 	if l.replica == nil || l.replica.TopicPartition != p.Name || p.Name != l.cursor {
 		return -1
 	}
@@ -82,25 +129,24 @@ func (l *partitionList) move(f *model.Frame, m canvas.Movement) {
 
 func (l *partitionList) chosen(f *model.Frame) model.Subject {
 	p, ok := l.current(f)
-	s := partitionSubject(p, ok)
-	if ok && l.replicaOf(p) >= 0 {
-		s.Kind, s.Broker = model.ReplicaSubject, l.replica.Broker
-	}
-	return s
-}
-
-func partitionSubject(p query.Partition, ok bool) model.Subject {
 	if !ok {
 		return model.Subject{}
 	}
-	return model.PartitionAsSubject(p.Name)
+
+	subject := model.PartitionAsSubject(p.Name)
+	if l.selectedReplicaIndex(p) >= 0 {
+		subject.Kind = model.ReplicaSubject
+		subject.Broker = l.replica.Broker
+	}
+	return subject
 }
 
 func (l *partitionList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Partitions", f.Cluster().PartitionCount(), func(p query.Partition, cells []string) style {
-		if l.replicaOf(p) >= 0 {
+	formatRow := func(p query.Partition, cells []string) style {
+		if l.selectedReplicaIndex(p) >= 0 {
 			cells[replicasColumn] = "replica " + itoa(l.replica.Broker)
 		}
 		return panes.PartitionStyle(p)
-	})
+	}
+	l.drawGrid(a, f, focused, "Partitions", f.Cluster().PartitionCount(), formatRow)
 }

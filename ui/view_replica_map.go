@@ -10,51 +10,77 @@ import (
 )
 
 // replicaMap is the view that shows replicas in a grid, with a row for each partition and a column
-// for each broker.
+// for each broker. It scrolls sideways if the brokers don't all fit.
 type replicaMap struct {
 	filteredList[model.TopicPartition, query.Partition]
-	from  int // the first broker that is shown
-	names int // the width that the names have needed so far
+	firstBroker int // index in Frame.Brokers of the leftmost column; draw keeps it in range
+	nameWidth   int // of the widest partition name shown so far; it never shrinks, so that the columns don't jump
 }
 
 func (m *replicaMap) keys() []binding { return []binding{scrollLeft, scrollRight} }
 
-func (m *replicaMap) move(f *model.Frame, to canvas.Movement) {
-	switch to {
+func (m *replicaMap) move(f *model.Frame, movement canvas.Movement) {
+	switch movement {
 	case canvas.MoveLeft:
-		m.from -= canvas.SideStep
+		m.firstBroker -= canvas.SideStep
 	case canvas.MoveRight:
-		m.from += canvas.SideStep
+		m.firstBroker += canvas.SideStep
 	default:
-		m.filteredList.move(f, to)
+		m.filteredList.move(f, movement)
 	}
 }
 
-func (m *replicaMap) chosen(f *model.Frame) model.Subject { return partitionSubject(m.current(f)) }
+func (m *replicaMap) chosen(f *model.Frame) model.Subject {
+	if p, ok := m.current(f); ok {
+		return model.PartitionAsSubject(p.Name)
+	}
+	return model.Subject{}
+}
 
 func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
-	s, f := m.shown(f)
-	v, body := f.Cluster(), a.Sub(0, 2, a.W, a.H-3)
-	for _, tp := range m.rows(s, body.H) {
-		m.names = max(m.names, canvas.Width(tp.String()))
-	}
-	g, info := panes.FitGrid(a.W, m.names, f.Brokers), m.info(v.PartitionCount())+m.rankInfo(f)
-	fit := len(g.Brokers)
-	m.from = max(0, min(m.from, len(f.Brokers)-fit))
-	g.Brokers = f.Brokers[m.from : m.from+fit]
-	if fit < len(f.Brokers) {
-		info += fmt.Sprintf(", %d of %d brokers", fit, len(f.Brokers))
+	const (
+		headerRows = 2 // the title and the brokers' IDs
+		legendRows = 1
+	)
+	body := a.Sub(0, headerRows, a.W, a.H-headerRows-legendRows)
+
+	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
+	source, listFrame := m.shown(f)
+	grid := m.fitGrid(m.rows(source, body.H), listFrame.Brokers, a.W)
+
+	info := m.info(listFrame.Cluster().PartitionCount()) + m.rankInfo(listFrame)
+	if len(grid.Brokers) < len(listFrame.Brokers) {
+		info += fmt.Sprintf(", %d of %d brokers", len(grid.Brokers), len(listFrame.Brokers))
 	}
 	header := a.Title("Replica map", focused, info)
-	header.Put(1, 0, faint, "PARTITION")
-	g.DrawHeader(header)
-	m.drawRows(body, s, focused, func(y int, tp model.TopicPartition) {
-		p := m.kind.row(f, tp)
-		g.DrawRow(body, y, f, panes.GridRowOf(f, p))
-		if x := g.Names + g.Cell*fit + 2; a.W-x >= len("Offline") {
-			body.Put(x, y, faint, p.StateName())
+	header.Put(canvas.Margin, 0, faint, "PARTITION")
+	grid.DrawHeader(header)
+
+	// Each partition's state follows the last broker's column, if there is room for it.
+	stateX := grid.Names + grid.Cell*len(grid.Brokers) + canvas.Gap
+	hasRoomForState := a.W-stateX >= len("Offline")
+	m.drawRows(body, source, focused, func(y int, tp model.TopicPartition) {
+		p := m.kind.row(listFrame, tp)
+		grid.DrawRow(body, y, listFrame, panes.GridRowOf(listFrame, p))
+		if hasRoomForState {
+			body.Put(stateX, y, faint, p.StateName())
 		}
 	})
 	m.drawEmpty(body.Indented(), "no partitions")
-	a.PutLine(a.H-1, panes.SignsLegend(panes.UsualSigns, a.W))
+
+	a.PutLine(a.H-legendRows, panes.SignsLegend(panes.UsualSigns, a.W))
+}
+
+// fitGrid lays out a grid of width w for the visible partitions, with as many brokers as fit. It updates
+// nameWidth and firstBroker to match.
+func (m *replicaMap) fitGrid(visible []model.TopicPartition, brokers []model.BrokerStatus, w int) panes.ReplicaGrid {
+	for _, tp := range visible {
+		m.nameWidth = max(m.nameWidth, canvas.Width(tp.String()))
+	}
+	grid := panes.FitGrid(w, m.nameWidth, brokers)
+
+	columns := len(grid.Brokers)
+	m.firstBroker = max(0, min(m.firstBroker, len(brokers)-columns))
+	grid.Brokers = brokers[m.firstBroker : m.firstBroker+columns]
+	return grid
 }

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 
@@ -11,74 +10,127 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// requests is the view that shows the controller's outgoing requests. It lists each broker's queue,
-// as well as the batch that the controller is currently building.
+// requests is the view that shows the controller's outgoing requests. It lists each broker's queue
+// (Frame.Channels), then a heading, and then the entries of the batch that the controller is
+// currently building (Frame.Open). Rows are keyed by their index in that order.
 type requests struct{ filteredList[int, requestRow] }
 
-// A requestRow is one row of the requests view. It shows a broker's queue, a batch entry or a heading.
+// A requestRow is one row of the requests view. Its kind determines which of the other fields are set.
 type requestRow struct {
-	channel *model.Channel
-	entry   *model.BatchEntry
-	heading span
-	bad     bool
+	kind requestRowKind
+
+	channel *model.Channel    // for a brokerQueueRow
+	bad     bool              // for a brokerQueueRow: the broker is disconnected or not responding
+	heading span              // for a batchHeadingRow
+	entry   *model.BatchEntry // for a batchEntryRow
 }
 
+type requestRowKind int
+
+const (
+	batchHeadingRow requestRowKind = iota
+	brokerQueueRow
+	batchEntryRow
+)
+
+func (r requestRow) isBad() bool { return r.bad }
+
+// broker returns the recipient's ID. It returns -1 for the heading, and for an entry that goes to all brokers.
 func (r requestRow) broker() int {
-	switch {
-	case r.channel != nil:
+	switch r.kind {
+	case brokerQueueRow:
 		return int(r.channel.Broker)
-	case r.entry != nil:
+	case batchEntryRow:
 		return int(r.entry.Broker)
+	default:
+		return -1
 	}
-	return -1
 }
 
+// text returns the row's text for searching and copying.
 func (r requestRow) text() string {
-	switch {
-	case r.channel != nil:
+	switch r.kind {
+	case brokerQueueRow:
 		return "broker " + itoa(r.channel.Broker) + " " + r.channel.Head
-	case r.entry != nil:
+	case batchEntryRow:
 		return r.entry.Kind.String() + " " + r.entry.Text
+	default:
+		return r.heading.Text
 	}
-	return r.heading.Text
+}
+
+func (r requestRow) queuedCount() int {
+	if r.kind != brokerQueueRow {
+		return 0
+	}
+	return r.channel.Depth
+}
+
+func (r requestRow) sentCount() int {
+	if r.kind != brokerQueueRow {
+		return 0
+	}
+	return int(r.channel.Sent)
 }
 
 var requestRows = &rowKind[int, requestRow]{
 	noun: "broker",
 	fields: query.Fields[requestRow]{
 		{Name: "text", About: "the request", Text: requestRow.text},
-		{Name: "bad", About: "the broker is disconnected or not responding", Flag: func(r requestRow) bool { return r.bad }},
+		{Name: "bad", About: "the broker is disconnected or not responding", Flag: requestRow.isBad},
 		{Name: "broker", About: "the recipient, or -1 for all brokers", Number: requestRow.broker},
-		{Name: "queued", About: "number of queued requests", Number: func(r requestRow) int { return cmp.Or(r.channel, &model.Channel{}).Depth }},
-		{Name: "sent", About: "number of requests sent", Number: func(r requestRow) int { return int(cmp.Or(r.channel, &model.Channel{}).Sent) }},
+		{Name: "queued", About: "number of queued requests", Number: requestRow.queuedCount},
+		{Name: "sent", About: "number of requests sent", Number: requestRow.sentCount},
 	},
-	source: func(f *model.Frame) rowSource[int] {
-		return numbers{0, len(f.Channels) + 1 + len(cmp.Or(f.Open, &model.OpenRequests{}).Entries)}
+	source: func(f *model.Frame) rowSource[int] { return numbers{0, requestRowCount(f)} },
+	row:    requestRowAt,
+
+	// These columns only fill the sort menu. The rows are drawn with channelTable.
+	columns: []gridColumn[requestRow]{
+		{title: "BROKER", field: "broker"},
+		{title: "QUEUED", field: "queued"},
+		{title: "SENT", field: "sent"},
 	},
-	row:      requestAt,
-	columns:  []gridColumn[requestRow]{{"BROKER", "broker", nil}, {"QUEUED", "queued", nil}, {"SENT", "sent", nil}},
-	unsorted: func(r requestRow) bool { return r.channel == nil },
-	bad:      func(r requestRow) bool { return r.bad },
-	heading:  func(r requestRow) bool { return r.heading.Text != "" },
+	unsorted: func(r requestRow) bool { return r.kind != brokerQueueRow },
+	bad:      requestRow.isBad,
+	heading:  func(r requestRow) bool { return r.kind == batchHeadingRow },
 }
 
-func requestAt(f *model.Frame, i int) requestRow {
-	switch n := len(f.Channels); {
-	case i < n:
-		c := &f.Channels[i]
-		return requestRow{channel: c, bad: !c.Connected || c.Silent(f.Now) > 0}
-	case i > n:
-		return requestRow{entry: &f.Open.Entries[i-n-1]}
-	case f.Open == nil:
-		return requestRow{heading: span{faint, "no open request batch"}}
-	case f.Open.Total == model.NotKept:
-		return requestRow{heading: span{faint, "the open request batch was not recorded for this moment"}}
+func requestRowCount(f *model.Frame) int {
+	count := len(f.Channels) + 1 // the heading is there even without a batch
+	if f.Open != nil {
+		count += len(f.Open.Entries)
 	}
-	text := fmt.Sprintf("request batch for %s: %d entries", f.Open.Machine, f.Open.Total)
-	if n := len(f.Open.Entries); n < f.Open.Total {
-		text += ", the first " + itoa(n)
+	return count
+}
+
+func requestRowAt(f *model.Frame, index int) requestRow {
+	headingIndex := len(f.Channels)
+	switch {
+	case index < headingIndex:
+		c := &f.Channels[index]
+		return requestRow{kind: brokerQueueRow, channel: c, bad: !c.Connected || c.Silent(f.Now) > 0}
+	case index == headingIndex:
+		return requestRow{kind: batchHeadingRow, heading: openBatchHeading(f.Open)}
+	default:
+		return requestRow{kind: batchEntryRow, entry: &f.Open.Entries[index-headingIndex-1]}
 	}
-	return requestRow{heading: span{strong, text}}
+}
+
+// openBatchHeading returns the heading for the batch that is being built. The batch may be nil.
+func openBatchHeading(batch *model.OpenRequests) span {
+	if batch == nil {
+		return span{faint, "no open request batch"}
+	}
+	if batch.Total == model.NotKept {
+		return span{faint, "the open request batch was not recorded for this moment"}
+	}
+
+	text := fmt.Sprintf("request batch for %s: %d entries", batch.Machine, batch.Total)
+	if listed := len(batch.Entries); listed < batch.Total {
+		text += ", the first " + itoa(listed)
+	}
+	return span{strong, text}
 }
 
 func (r *requests) keys() []binding { return nil }
@@ -90,50 +142,74 @@ func (r *requests) chosen(f *model.Frame) model.Subject {
 	return model.Subject{}
 }
 
-var channelTable = canvas.Table{{Title: "BROKER", Width: 6, Right: true}, {Title: "LINK", Width: 4}, {Title: "QUEUED", Width: 6, Right: true},
-	{Title: "AGE", Width: 6, Right: true}, {Title: "SENT", Width: 7, Right: true}, {Title: "FIRST IN QUEUE", Width: math.MaxInt16}}
+// channelTable lays out the rows for the brokers' queues.
+var channelTable = canvas.Table{
+	{Title: "BROKER", Width: 6, Right: true},
+	{Title: "LINK", Width: 4},
+	{Title: "QUEUED", Width: 6, Right: true},
+	{Title: "AGE", Width: 6, Right: true},
+	{Title: "SENT", Width: 7, Right: true},
+	{Title: "FIRST IN QUEUE", Width: math.MaxInt16}, // takes the rest of the row
+}
 
 func (r *requests) draw(a area, f *model.Frame, focused bool) {
-	s, f := r.shown(f)
+	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
+	source, listFrame := r.shown(f)
+
 	queued := 0
-	for i := range f.Channels {
-		queued += f.Channels[i].Depth
+	for i := range listFrame.Channels {
+		queued += listFrame.Channels[i].Depth
 	}
-	a = channelTable.Header(a.Pane("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
-	r.drawRows(a, s, focused, func(y, i int) {
-		switch row, a := requestAt(f, i), a.Sub(0, y, a.W, 1); {
-		case row.channel != nil:
-			drawChannel(a, row.channel, f.Now)
-		case row.entry != nil:
-			drawBatchEntry(a, row.entry)
-		default:
-			a.PutLine(0, line{row.heading})
+	a = a.Pane("Requests", focused, itoa(queued)+" queued to "+r.info(len(listFrame.Channels)))
+	body := channelTable.Header(a)
+
+	r.drawRows(body, source, focused, func(y, index int) {
+		row := requestRowAt(listFrame, index)
+		rowArea := body.Sub(0, y, body.W, 1)
+		switch row.kind {
+		case brokerQueueRow:
+			drawChannel(rowArea, row.channel, listFrame.Now)
+		case batchEntryRow:
+			drawBatchEntry(rowArea, row.entry)
+		case batchHeadingRow:
+			rowArea.PutLine(0, line{row.heading})
 		}
 	})
 }
 
+// drawBatchEntry draws an entry's recipient, the kind of its request and its text.
 func drawBatchEntry(a area, e *model.BatchEntry) {
-	to := "all brokers"
+	const kindX, textX = 14, 29 // a long value pushes the next one to the right
+
+	recipient := "all brokers"
 	if e.Broker >= 0 {
-		to = "broker " + itoa(e.Broker)
+		recipient = "broker " + itoa(e.Broker)
 	}
-	x := a.Put(1, 0, faint, to)
-	x = a.Put(max(x+1, 14), 0, plain, e.Kind.String())
-	a.Put(max(x+1, 29), 0, plain, e.Text)
+
+	x := a.Put(canvas.Margin, 0, faint, recipient)
+	x = a.Put(max(x+1, kindX), 0, plain, e.Kind.String())
+	a.Put(max(x+1, textX), 0, plain, e.Text)
 }
 
+// drawChannel draws the state of one broker's queue. Its age is how long the first request has been at the front.
 func drawChannel(a area, c *model.Channel, now int64) {
-	st, link, age := plain, "up", "-"
+	st := plain
+	link := "up"
 	if !c.Connected {
-		st, link = bad, "down"
+		st = bad
+		link = "down"
 	}
+
+	age := "-"
 	if c.Depth > 0 && c.HeadSince > 0 {
 		age = words.Duration(now - c.HeadSince)
 	}
+
 	channelTable.Row(a, 0, st, itoa(c.Broker), link, itoa(c.Depth), age, itoa(c.Sent), c.Head)
 }
 
-// cells is the request: the columns are only for sorting.
+// cells returns the text of the selected row, or nil. It overrides the list's method, which would return the values
+// of the sort columns.
 func (r *requests) cells(f *model.Frame) []string {
 	if row, ok := r.current(f); ok {
 		return []string{row.text()}
