@@ -20,44 +20,64 @@ import (
 // The controller runs in another goroutine, so the result of a key arrives only with a later frame. d.steps keeps
 // track of keys that are pressed meanwhile.
 
-// stepSizes are the sizes of the steps that ← and → can take, largest first: a whole controller event; a phase, which
-// is EffectGrain (partitions or replicas that change state together, with their writes and requests); one state
-// transition; one call to ZooKeeper or a broker.
-var stepSizes = []model.Grain{model.EventGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain}
+// stepSizes lists the sizes of the steps that ← and → can take, largest first.
+var stepSizes = []model.Grain{
+	model.EventGrain,      // a whole controller event
+	model.EffectGrain,     // a phase: state transitions that happen together, with their writes and requests
+	model.TransitionGrain, // one state transition of a partition or replica
+	model.IOGrain,         // one call to ZooKeeper or a broker
+}
 
 // sizeName returns the name of a step size on the screen.
-func sizeName(g model.Grain) string {
-	if g == model.IOGrain {
+func sizeName(size model.Grain) string {
+	if size == model.IOGrain {
 		return "call"
 	}
-	return g.String()
+	return size.String()
 }
 
 // forwardKeys take the next step.
 var forwardKeys = []string{"right", "l"}
 
-// debuggerKey does so in the Step view, as in gdb; in a list, it sorts.
+// debuggerKey also takes the next step, as in gdb, but only in the Step view. In other lists it sorts.
 const debuggerKey = "s"
 
-// isForwardKey reports whether k takes the next step in the Step view, and that view is open.
+// isForwardKey reports whether the Step view is open and k takes the next step there.
 func (d *dashboard) isForwardKey(k tea.KeyPressMsg) bool {
 	return d.showsSteps() && (slices.Contains(forwardKeys, k.String()) || k.String() == debuggerKey)
 }
 
 // stepKeys returns the bindings of ← and →, for the views that have no other use for these keys. A disabled
 // key is refused with a reason. An idle one works, but is not worth a place in the footer.
-func stepKeys(alsoForward ...string) []binding {
-	return []binding{
-		{Binding: bind("step", slices.Concat(forwardKeys, alsoForward)...), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward,
-			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsStill(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
-		{Binding: bind("step back", "left", "h"), does: "step back through the history without " +
-			"affecting the cluster", shownAs: "←", steps: true, group: runGroup, footer: stepping,
-			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
-			run:  func(d *dashboard) { d.stepBack(d.stepSize) }},
+func stepKeys(extraForwardKeys ...string) []binding {
+	forward := binding{
+		Binding:  bind("step", slices.Concat(forwardKeys, extraForwardKeys)...),
+		does:     "take the next step",
+		shownAs:  "← →",
+		steps:    true,
+		group:    runGroup,
+		footer:   stepping,
+		disabled: cannotStepForward,
+		idle:     func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsStill(d.frame) },
+		run:      func(d *dashboard) { d.stepForward(d.stepSize) },
 	}
+
+	// While → works, its entry in the footer stands for both arrows.
+	back := binding{
+		Binding: bind("step back", "left", "h"),
+		does:    "step back through the history without affecting the cluster",
+		shownAs: "←",
+		steps:   true,
+		group:   runGroup,
+		footer:  stepping,
+		idle:    func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
+		run:     func(d *dashboard) { d.stepBack(d.stepSize) },
+	}
+	return []binding{forward, back}
 }
 
-// namedSteps are the palette's steps of a fixed size. They have no keys, so that no slip of a finger takes a step.
+// namedSteps lists the fixed-size steps that the command palette offers. They have no keys, so that a slip of the
+// finger can't take one.
 var namedSteps = []struct {
 	grain model.Grain
 	means string
@@ -70,10 +90,17 @@ var namedSteps = []struct {
 	{model.NoteGrain, "note: a log line, a mark or an election"},
 }
 
-var sizeKey = binding{Binding: bind("size", "u"), does: "change step size: event, phase, transition or call", run: (*dashboard).cycleStepSize}
+var sizeKey = binding{
+	Binding: bind("size", "u"),
+	does:    "change step size: event, phase, transition or call",
+	run:     (*dashboard).cycleStepSize,
+}
 
 func (d *dashboard) cycleStepSize() {
-	d.adoptStepSize(stepSizes[(slices.Index(stepSizes, d.stepSize)+1)%len(stepSizes)])
+	next := (slices.Index(stepSizes, d.stepSize) + 1) % len(stepSizes)
+	d.adoptStepSize(stepSizes[next])
+
+	// Announce the new size in the cases where drawSizes doesn't show it.
 	if !d.narratesSteps() || d.stepSize == model.EffectGrain {
 		d.notify(model.Info, "step size: "+sizeName(d.stepSize))
 	}
@@ -83,110 +110,135 @@ func (d *dashboard) cycleStepSize() {
 // deletion queue.
 func (d *dashboard) showsSteps() bool { return d.view == &d.graphs || d.view == &d.deletion }
 
-// narratesSteps reports whether the view has the rows Last and Next.
+// narratesSteps reports whether the open view describes the last and the next step in sentences.
 func (d *dashboard) narratesSteps() bool { return d.showsSteps() || d.showsInspect() }
 
-// cannotStepForward returns why → is disabled, or "" if it works. If the deletion on the screen has come to an end,
-// that is given as the reason.
+// cannotStepForward returns why → is disabled, or "" if it works. If the deletion on the screen has finished or is
+// blocked, that is given as the reason.
 func cannotStepForward(d *dashboard) string {
 	why := cannotStep(d)
 	if why == "" {
-		return why
-	}
-	if d.steps.hasBackSteps() || d.steps.isFastForwarding() { // a step will be possible, although this frame does not show it yet
 		return ""
 	}
-	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
-		why = "no newer events; " + d.wayBack()
+
+	// In these cases a step is about to become possible, although the current frame doesn't show it yet.
+	if d.steps.hasBackSteps() || d.steps.isFastForwarding() {
+		return ""
+	}
+
+	if d.frame.Mode.Beside() { // kstate only observes Kafka's own controller, and can't step it
+		why = "no newer events; " + d.historyHint()
 	}
 	return cmp.Or(d.deletionOutcome().Text(), why)
 }
 
-// travel moves the screen one step through the recorded history. If the Step view shows a single topic, the steps of
-// other topics are passed over.
-func (d *dashboard) travel(g model.Grain, back bool) {
-	c := model.Travel{Grain: g, Back: back}
+// stepInHistory moves the screen one step through the recorded history. If the Step view follows a single topic, the
+// steps of other topics are skipped.
+func (d *dashboard) stepInHistory(travel model.Travel) {
 	if d.showsSteps() {
-		c.Topic, c.Earliest = d.following.Topic(), d.following.Requested()
+		travel.Topic = d.following.Topic()
+		travel.Earliest = d.following.Requested()
 	}
-	d.sendCommand(c)
+	d.sendCommand(travel)
 }
 
-// stepBack handles a key that steps back by g.
-func (d *dashboard) stepBack(g model.Grain) {
-	d.adoptStepSize(g)
+// stepBack handles a key that steps back.
+func (d *dashboard) stepBack(size model.Grain) {
+	d.adoptStepSize(size)
 	d.steps.cancelForward()
+
 	// The Step view goes back no further than the request that began what it shows, such as a topic's deletion.
 	followed := d.following.Story()
 	hasRequest := followed.From > 0
 	phasesDone := followed.Done(d.frame)
 	atRequest := d.showsSteps() && hasRequest && phasesDone == 0
+
+	// If → is pressed before the next frame arrives, it must undo this step instead of advancing the controller.
 	if d.frame.Past == nil && !atRequest {
-		d.steps.addBackStep() // a → that comes before the next frame must undo this, not advance the controller
+		d.steps.addBackStep()
 	}
-	d.travel(g, true)
+	d.stepInHistory(model.Travel{Grain: size, Back: true})
 }
 
-// stepForward handles a key that steps forward by g. If the step cannot be taken yet, the key goes to enqueue,
-// which keeps it in the lab and drops it on a real cluster.
-func (d *dashboard) stepForward(g model.Grain) {
-	f, q := d.frame, &d.steps
-	d.adoptStepSize(g)
+// stepForward handles a key that steps forward, in the history or in the present. If the step can't be taken yet,
+// the key is passed to d.steps.enqueue, which keeps it in the lab and drops it on a real cluster.
+func (d *dashboard) stepForward(size model.Grain) {
+	f := d.frame
+	d.adoptStepSize(size)
+
 	switch {
-	case q.isFastForwarding() && f.Mode == model.LabMode: // the key is for the step that is about to be shown
-		q.enqueue(f, g)
-	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
-		q.removeBackStep()
-		d.travel(g, false)
-	case d.needsStepView(g):
+	case d.steps.isFastForwarding() && f.Mode == model.LabMode:
+		// The key is meant for the step at which the fast-forward will stop.
+		d.steps.enqueue(f, size)
+	case f.Past != nil || d.steps.hasBackSteps():
+		// The screen shows the past, or is about to.
+		d.steps.removeBackStep()
+		d.stepInHistory(model.Travel{Grain: size})
+	case d.needsStepView(size):
+		// The step may erase data, and this view has no room for the warning.
 		d.notify(model.Warn, d.wayToStepView())
 	case !d.acceptsStepKey():
-	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
-		d.notifyIdle()
-		q.enqueue(f, g)
-	case f.Mode != model.LabMode: // the position makes sure that only the step on the screen is taken
-		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
-	case q.hasInFlight() || f.Run == model.Waiting && d.pace.Held: // paused, but the previous step has not finished
-		q.enqueue(f, g)
-	case f.Run != model.Paused: // in slow motion, the position would be out of date when the command arrives
-		d.sendCommand(model.Pause{})
-		q.enqueue(f, g)
+		// The step is dangerous, and the screen explains why the key was ignored.
 	default:
-		d.sendCommand(q.begin(f, g))
+		d.advanceController(f, size)
+	}
+}
+
+// advanceController lets the controller take the next step of f, or queues the key if it isn't ready for that.
+func (d *dashboard) advanceController(f *model.Frame, size model.Grain) {
+	waitsForZooKeeper := f.Run == model.Waiting
+	isIdle := f.At == nil && !d.steps.hasInFlight() && !waitsForZooKeeper
+	isFinishingStep := d.steps.hasInFlight() || (waitsForZooKeeper && d.pace.Held)
+
+	switch {
+	case isIdle:
+		d.notifyIdle()
+		d.steps.enqueue(f, size) // in case work arrives after all
+	case f.Mode != model.LabMode:
+		// On a real cluster, the position ensures that only the step on the screen is taken.
+		d.sendCommand(model.StepBy{Grain: size, Position: f.Position})
+	case isFinishingStep:
+		d.steps.enqueue(f, size)
+	case f.Run != model.Paused:
+		// The controller runs in slow motion, so the position would be out of date when the command arrives.
+		d.sendCommand(model.Pause{})
+		d.steps.enqueue(f, size)
+	default:
+		d.sendCommand(d.steps.begin(f, size))
 	}
 }
 
 // isMovingLeaders reports whether a change of leaders is under way.
 func isMovingLeaders(f *model.Frame) bool { return f.Batches != nil && !f.Batches.Over }
 
-// expectsStep reports whether a controller that has no next step is about to get one.
-func (d *dashboard) expectsStep() bool {
-	waitsForZooKeeper := d.frame.Run == model.Waiting
-	return d.steps.hasInFlight() || waitsForZooKeeper
-}
-
-// adoptStepSize makes g the step size if it is one of stepSizes. The palette steps by a fixed size, and the screen
-// should describe steps of the size that was used last.
-func (d *dashboard) adoptStepSize(g model.Grain) {
-	if slices.Contains(stepSizes, g) && g != d.stepSize {
-		d.stepSize = g
-		d.shown = narration.ShownSteps{}
-		d.refusedForecast = nil
-		d.requestForecast()
-	}
-}
-
-// requestForecast asks for a forecast of the chosen step size, if the frame has one of another size. That one is
-// taken out of the frame, so that nothing describes it.
-func (d *dashboard) requestForecast() {
-	x := d.frame.Forecast
-	if x == nil || x.Step.Grain == d.stepSize {
+// adoptStepSize makes size the step size if it is one of stepSizes. The palette steps by a fixed size, and the
+// screen should describe steps of the size that was used last.
+func (d *dashboard) adoptStepSize(size model.Grain) {
+	if size == d.stepSize || !slices.Contains(stepSizes, size) {
 		return
 	}
-	d.frame = new(*d.frame)
+	d.stepSize = size
+
+	// The cached descriptions of steps were made for the previous size.
+	d.shown = narration.ShownSteps{}
+	d.refusedForecast = nil
+	d.requestForecast()
+}
+
+// requestForecast asks for a new forecast (a prediction of the next step's effects) if the frame has one for the
+// wrong step size. It also removes the wrong one from the frame, so that nothing describes it.
+func (d *dashboard) requestForecast() {
+	forecast := d.frame.Forecast
+	if forecast == nil || forecast.Step.Grain == d.stepSize {
+		return
+	}
+
+	d.frame = new(*d.frame) // frames are immutable, so change a copy
 	d.frame.Forecast = nil
-	if x != d.refusedForecast {
-		d.refusedForecast = x
+
+	// Several frames may carry the same forecast. Ask only once.
+	if forecast != d.refusedForecast {
+		d.refusedForecast = forecast
 		d.sendCommand(model.PreviewStep{Grain: d.stepSize})
 	}
 }
@@ -197,15 +249,18 @@ func (d *dashboard) runQueuedStep() {
 	if d.frame.At != nil && d.notices.current().text == idleNotice {
 		d.notices.dismiss()
 	}
-	switch decision, g := d.steps.next(d.frame); decision {
-	case fastForward: // stepThrough has not reached the first effect yet
-		if d.notices.current().level == model.Info { // the message that the request is queued is out of date
+
+	decision, size := d.steps.next(d.frame)
+	switch decision {
+	case fastForward:
+		// The controller has started on the operator's request, so the notice that it is queued is out of date.
+		if d.notices.current().level == model.Info {
 			d.notices.dismiss()
 		}
-		d.sendCommand(d.steps.begin(d.frame, g))
+		d.sendCommand(d.steps.begin(d.frame, size))
 	case takeQueuedStep:
 		d.notices.dismiss()
-		d.stepForward(g)
+		d.stepForward(size)
 	case reportIdle:
 		d.notifyIdle()
 	}
@@ -215,7 +270,8 @@ const idleNotice = "nothing to step: the controller is idle"
 
 // notifyIdle tells the operator that there is no step to take, unless the screen says so already.
 func (d *dashboard) notifyIdle() {
-	if text := cmp.Or(d.deletionOutcome().Text(), idleNotice); text != d.notices.current().text {
+	text := cmp.Or(d.deletionOutcome().Text(), idleNotice)
+	if text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}
 }
@@ -226,15 +282,17 @@ func (d *dashboard) drawSizes(a area, x int) int {
 	if d.stepSize == model.EffectGrain {
 		return x
 	}
-	x = a.Put(a.Put(x, 0, keyName, "u"), 0, faint, " step size:")
-	for _, g := range stepSizes {
-		from := x + 1
-		if g == d.stepSize {
-			x = a.Put(from, 0, strong, "["+sizeName(g)+"]")
+
+	x = a.Put(x, 0, keyName, "u")
+	x = a.Put(x, 0, faint, " step size:")
+	for _, size := range stepSizes {
+		start := x + 1
+		if size == d.stepSize {
+			x = a.Put(start, 0, strong, "["+sizeName(size)+"]")
 		} else {
-			x = a.Put(from, 0, faint, sizeName(g))
+			x = a.Put(start, 0, faint, sizeName(size))
 		}
-		onClick(a.Sub(from, 0, x-from, 1), func(d *dashboard) { d.adoptStepSize(g) })
+		onClick(a.Sub(start, 0, x-start, 1), func(d *dashboard) { d.adoptStepSize(size) })
 	}
 	return x + keyGap
 }

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/internal/query"
@@ -12,39 +11,61 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// home is the view that lists the problems that need attention. The cursor tracks the most severe
-// one until the operator moves it.
+// home is the view that lists the problems that need attention. Each row is a model.Concern, which
+// the screen calls a finding. The cursor tracks the most severe one until the operator moves it.
+//
+// In two cases, something else takes the place of the list:
+//   - A replay of Kafka's log files may show a summary of those logs (see panes.ShowsSummary).
+//   - A new lab, which is kstate's simulated cluster, shows a menu of demos (see welcomes).
 type home struct {
 	filteredList[string, *model.Concern]
-	worst   string        // the key of the worst finding so far
-	demo    demo          // the selected one, while the lab offers them
-	summary canvas.Scroll // of Kafka's logs
+	worstKey string // the key of the worst finding, as last seen by followWorst
+
+	demo          demo // the selected row of the demo menu
+	summaryScroll canvas.Scroll
 }
 
 var concernRows = &rowKind[string, *model.Concern]{
 	noun: "finding",
 	fields: query.Fields[*model.Concern]{
-		{Name: "text", About: "the finding's text and the names of everything affected", Texts: concernTexts},
-		{Name: "kind", About: "as in kstate audit --json", Text: func(c *model.Concern) string { return c.Kind }},
-		{Name: "severity", About: "error, warning or info", Text: func(c *model.Concern) string { return string(c.Severity) }},
+		{
+			Name:  "text",
+			About: "the finding's text and the names of everything affected",
+			Texts: concernSearchTexts,
+		},
+		{
+			Name:  "kind",
+			About: "as in kstate audit --json",
+			Text:  func(c *model.Concern) string { return c.Kind },
+		},
+		{
+			Name:  "severity",
+			About: "error, warning or info",
+			Text:  func(c *model.Concern) string { return string(c.Severity) },
+		},
 	},
-	source: func(f *model.Frame) rowSource[string] {
-		var keys []string
-		place := map[string]int{} // 0 for one that is gone, so that the cursor returns to the worst
-		for c := range f.Attention.All {
-			if place[c.Key] == 0 {
-				keys = append(keys, c.Key)
-				place[c.Key] = len(keys)
-			}
-		}
-		return sliceSource[string]{keys, func(a, b string) int { return place[a] - place[b] }}
-	},
-	row: func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
-	bad: func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
+	source: concernKeySource,
+	row:    func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
+	bad:    func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
 }
 
-// concernTexts has every name, because the text has only the first few.
-func concernTexts(c *model.Concern) []string {
+// concernKeySource lists the keys of f's findings, worst first, with each cause followed by its effects.
+func concernKeySource(f *model.Frame) rowSource[string] {
+	// Positions start at 1. A finding that has gone thus sorts first, and the cursor moves from it to the worst one.
+	var keys []string
+	position := map[string]int{}
+	for c := range f.Attention.All {
+		if position[c.Key] == 0 {
+			keys = append(keys, c.Key)
+			position[c.Key] = len(keys)
+		}
+	}
+	return sliceSource[string]{keys, func(a, b string) int { return position[a] - position[b] }}
+}
+
+// concernSearchTexts returns the texts that a filter searches. They include the name of everything affected, because
+// the finding's own text has only the first few names.
+func concernSearchTexts(c *model.Concern) []string {
 	texts := slices.Concat([]string{c.Text}, c.Topics, c.Others)
 	for _, tp := range c.Partitions {
 		texts = append(texts, tp.String())
@@ -52,6 +73,7 @@ func concernTexts(c *model.Concern) []string {
 	return texts
 }
 
+// cells returns the text of the selected finding, or nil if there is none.
 func (h *home) cells(f *model.Frame) []string {
 	if c, ok := h.current(f); ok && !panes.ShowsSummary(f) {
 		return []string{c.Text}
@@ -60,24 +82,39 @@ func (h *home) cells(f *model.Frame) []string {
 }
 
 func (h *home) keys() []binding {
-	return append(stepKeys(),
-		binding{Binding: bind("open", "enter"), does: "open the finding's affected items, explanation or blocked deletion; in a new lab, start the selected demo", footer: viewing,
-			label: homeEnterLabel, disabled: nothingOnHome, run: homeEnter},
-		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing,
-			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(canvas.MoveDown)})
+	enter := binding{
+		Binding:  bind("open", "enter"),
+		does:     "open the finding's affected items, explanation or blocked deletion; in a new lab, start the selected demo",
+		footer:   viewing,
+		label:    homeEnterLabel,
+		disabled: cannotEnterOnHome,
+		run:      homeEnter,
+	}
+
+	// The arrows work as in any list. This binding adds them to the footer while the demo menu is shown.
+	choose := binding{
+		Binding: bind("choose", "down", "j"),
+		does:    "move down one row",
+		shownAs: "↑↓",
+		footer:  viewing,
+		idle:    func(d *dashboard) bool { return !welcomes(d.frame) },
+		run:     move(canvas.MoveDown),
+	}
+	return append(stepKeys(), enter, choose)
 }
 
 func homeEnterLabel(d *dashboard) string {
 	if d.welcoming() {
 		return "start"
 	}
-	if isBlockedDeletion(d.frame, d.home.concern(d.frame)) {
+	if isAboutBlockedDeletion(d.frame, d.home.concern(d.frame)) {
 		return "step through"
 	}
 	return "open"
 }
 
-func nothingOnHome(d *dashboard) string {
+// cannotEnterOnHome returns why enter is disabled, or "" if it works.
+func cannotEnterOnHome(d *dashboard) string {
 	if d.welcoming() {
 		return ""
 	}
@@ -88,49 +125,62 @@ func homeEnter(d *dashboard) {
 	if d.welcoming() {
 		d.startDemo(d.home.demo)
 	} else {
-		openConcern(d)
+		d.openSelectedConcern()
 	}
 }
 
 func (h *home) move(f *model.Frame, m canvas.Movement) {
 	switch {
 	case panes.ShowsSummary(f):
-		h.summary.Move(m)
-	case !welcomes(f):
-		h.filteredList.move(f, m)
-	case m == canvas.MoveDown:
-		h.demo = min(h.demo+1, moreExercises)
-	case m == canvas.MoveUp:
-		h.demo = max(h.demo-1, 0)
-	case m == canvas.MoveHome || m == canvas.MovePageUp:
-		h.demo = 0
+		h.summaryScroll.Move(m)
+	case welcomes(f):
+		h.moveInDemoMenu(m)
 	default:
-		h.demo = moreExercises
+		h.filteredList.move(f, m)
 	}
 }
 
-// concern is the selected one, or nil.
+func (h *home) moveInDemoMenu(m canvas.Movement) {
+	const first, last = demo(0), demoCount - 1
+	switch m {
+	case canvas.MoveDown:
+		h.demo = min(h.demo+1, last)
+	case canvas.MoveUp:
+		h.demo = max(h.demo-1, first)
+	case canvas.MoveHome, canvas.MovePageUp:
+		h.demo = first
+	default:
+		h.demo = last
+	}
+}
+
+// concern brings the cursor up to date with f, and returns the selected finding or nil.
 func (h *home) concern(f *model.Frame) *model.Concern {
 	if panes.ShowsSummary(f) {
 		return nil
 	}
+
 	h.followWorst(f)
 	c, _ := h.current(f)
 	return c
 }
 
 // followWorst puts the cursor back on the worst finding when that changes, or when the selected one is gone. Otherwise
-// f would offer the fix of a lesser finding that was chosen long ago.
+// the fix key would offer the fix for a lesser finding that was selected long ago.
 func (h *home) followWorst(f *model.Frame) {
-	worst := ""
+	worstKey := ""
 	if hasConcerns(f) {
-		worst = f.Attention.Concerns[0].Key
+		worstKey = f.Attention.Concerns[0].Key
 	}
-	if worst != h.worst || f.Attention.Find(h.cursor) == nil {
-		h.moved = false
+	if worstKey != h.worstKey || f.Attention.Find(h.cursor) == nil {
+		h.moved = false // forget the operator's choice
 	}
-	h.worst = worst
-	h.set = h.set && h.moved
+	h.worstKey = worstKey
+
+	// The list puts a cursor that is not set on its first row.
+	if !h.moved {
+		h.set = false
+	}
 }
 
 func (h *home) chosen(f *model.Frame) model.Subject {
@@ -140,35 +190,52 @@ func (h *home) chosen(f *model.Frame) model.Subject {
 	return model.Subject{}
 }
 
-func openConcern(d *dashboard) {
+// openSelectedConcern opens the view that says most about the selected finding.
+func (d *dashboard) openSelectedConcern() {
 	c := d.home.concern(d.frame)
-	name := c.Label
 	switch {
-	case isBlockedDeletion(d.frame, c):
+	case isAboutBlockedDeletion(d.frame, c):
 		d.followTopic()
 	case len(c.Partitions) > 1:
-		if cause := facts.CauseOf(d.frame.Attention, c); cause != c {
-			name += ", caused by " + words.SubjectName(cause.About)
-		}
-		d.listConcerned(name, func(x *model.Concern) bool { return x.Key == c.Key })
+		d.listAffectedPartitions(c)
 	case len(c.Topics) > 1:
-		d.goTo(&d.topics, d.topics.narrow(&scope[facts.TopicRow]{name, func(f *model.Frame) func(facts.TopicRow) bool {
-			now := cmp.Or(f.Attention.Find(c.Key), &model.Concern{})
-			return func(t facts.TopicRow) bool { _, ok := slices.BinarySearch(now.Topics, t.Name); return ok }
-		}}))
+		d.listAffectedTopics(c)
 	default:
 		d.explainSubject(c.About)
 	}
 }
 
-// listConcerned lists the partitions of some concerns.
-func (d *dashboard) listConcerned(name string, wanted func(*model.Concern) bool) {
-	d.goTo(&d.partitions, d.partitions.narrow(&scope[query.Partition]{name, func(f *model.Frame) func(query.Partition) bool {
-		list := slices.DeleteFunc(slices.Collect(f.Attention.All), func(c *model.Concern) bool { return !wanted(c) })
+// listAffectedPartitions lists a finding's partitions. The list stays current, because it looks the finding up again
+// in each frame.
+func (d *dashboard) listAffectedPartitions(c *model.Concern) {
+	title := c.Label
+	if cause := facts.CauseOf(d.frame.Attention, c); cause != c {
+		title += ", caused by " + words.SubjectName(cause.About)
+	}
+
+	filterFor := func(f *model.Frame) func(query.Partition) bool {
+		hasOtherKey := func(other *model.Concern) bool { return other.Key != c.Key }
+		latest := slices.DeleteFunc(slices.Collect(f.Attention.All), hasOtherKey)
 		return func(p query.Partition) bool {
-			return slices.ContainsFunc(list, func(c *model.Concern) bool { return c.Has(p.Name) })
+			return slices.ContainsFunc(latest, func(c *model.Concern) bool { return c.Has(p.Name) })
 		}
-	}}))
+	}
+	d.goTo(&d.partitions, d.partitions.narrow(&scope[query.Partition]{title, filterFor}))
+}
+
+// listAffectedTopics is like listAffectedPartitions, but for a finding about topics.
+func (d *dashboard) listAffectedTopics(c *model.Concern) {
+	filterFor := func(f *model.Frame) func(facts.TopicRow) bool {
+		var topics []string // sorted
+		if latest := f.Attention.Find(c.Key); latest != nil {
+			topics = latest.Topics
+		}
+		return func(t facts.TopicRow) bool {
+			_, found := slices.BinarySearch(topics, t.Name)
+			return found
+		}
+	}
+	d.goTo(&d.topics, d.topics.narrow(&scope[facts.TopicRow]{c.Label, filterFor}))
 }
 
 func (h *home) draw(a area, f *model.Frame, focused bool) {

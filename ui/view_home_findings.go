@@ -4,95 +4,127 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 )
 
-// A findingsPane lays out the cluster's problems (findings) to fit a pane. Each finding gets at
-// least one row, and the selected one also shows its fix. If space is short, findings that result
-// from another finding are collapsed under it.
+// A findingsPane lays out the cluster's problems (findings) to fit a pane. The findings form two
+// levels: each cause, such as a broker that is down, is followed by its effects, such as offline
+// partitions. The selected finding also shows its fix.
 type findingsPane struct {
-	frame    *model.Frame
-	w, h     int
-	focused  bool
-	selected *model.Concern
+	frame         *model.Frame
+	width, height int
+	focused       bool
+	selected      *model.Concern    // may be nil
+	topicsTexts   panes.TopicsTexts // a cache for one redraw
 
-	whole   bool                   // all fit with their whole texts
-	effects map[*model.Concern]int // how many effects of each cause have rows; nil if all have
-	topics  panes.TopicsTexts
+	density findingsDensity
+	// effectRows holds the number of rows that each cause may use for its effects. It is used only with
+	// foldedFindings.
+	effectRows map[*model.Concern]int
 }
 
-// fold decides what is left out. The effects of the selected cause come first, but leave a row for each other cause.
-func (p *findingsPane) fold() {
-	all := p.frame.Attention
-	spare := p.h - len(all.Concerns) - (len(p.lines(p.selected)) - 1)
-	selected := facts.CauseOf(all, p.selected)
-	p.effects = map[*model.Concern]int{selected: spare}
-	spare -= len(selected.Effects)
-	for i := range all.Concerns {
-		if cause := &all.Concerns[i]; cause != selected && spare > 0 {
-			p.effects[cause] = spare
+// A findingsDensity says how much a findingsPane leaves out. The pane tries the values in order until one fits.
+type findingsDensity int
+
+const (
+	fullFindings      findingsDensity = iota // each finding has its whole text, on several rows if necessary
+	shortenedFindings                        // each finding but the selected one is cut to a single row
+	foldedFindings                           // in addition, some effects are folded into their cause's row
+)
+
+// foldEffects shares out the rows that are left once each cause has one. The effects of the selected finding's cause
+// are served first, and then those of the other causes in order.
+func (p *findingsPane) foldEffects() {
+	causes := p.frame.Attention.Concerns
+	extraForSelected := len(p.lines(p.selected)) - 1
+	spare := p.height - len(causes) - extraForSelected
+
+	selectedCause := facts.CauseOf(p.frame.Attention, p.selected)
+	p.density = foldedFindings
+	p.effectRows = map[*model.Concern]int{selectedCause: spare}
+	spare -= len(selectedCause.Effects)
+
+	for i := range causes {
+		if cause := &causes[i]; cause != selectedCause && spare > 0 {
+			p.effectRows[cause] = spare
 			spare -= len(cause.Effects)
 		}
 	}
 }
 
-// fits reports whether the pane has room for all findings, as they are drawn now.
+// fits reports whether the pane has room for all findings at its current density.
 func (p *findingsPane) fits() bool {
 	rows := 0
 	for c := range p.frame.Attention.All {
 		rows += len(p.lines(c))
-		if rows > p.h {
+		if rows > p.height {
 			return false
 		}
 	}
 	return true
 }
 
-// lines are those of a finding; none if it is folded away.
+// lines returns the rows of a finding, or nil if it is folded away.
 func (p *findingsPane) lines(c *model.Concern) []line {
-	b := panes.ConcernBlock{Concern: c, Frame: p.frame, W: p.w, Whole: p.whole, Focused: p.focused, TopicsTexts: p.topics}
+	block := panes.ConcernBlock{
+		Concern:     c,
+		Frame:       p.frame,
+		W:           p.width,
+		Whole:       p.density == fullFindings,
+		Focused:     p.focused,
+		TopicsTexts: p.topicsTexts,
+	}
 	cause := facts.CauseOf(p.frame.Attention, c)
-	if cause != c {
-		b.Margin = "  "
+	isEffect := cause != c
+	if isEffect {
+		block.Margin = "  "
 	}
-	place := slices.IndexFunc(cause.Effects, func(effect model.Concern) bool { return effect.Key == c.Key })
-	switch folds := p.effects != nil; {
-	case c == p.selected:
-		return b.SelectedLines(p.h)
-	case folds && place >= p.effects[cause]:
-		return nil
-	case folds && cause == c:
-		b.Folded = p.effects[cause] <= 0
+
+	if c == p.selected {
+		return block.SelectedLines(p.height)
 	}
-	return b.Head()
+
+	if p.density == foldedFindings {
+		// A cause has the index -1. It is hidden only if one of its effects is selected and the pane is too low
+		// for all causes, which makes its share of rows negative.
+		index := slices.IndexFunc(cause.Effects, func(effect model.Concern) bool { return effect.Key == c.Key })
+		if index >= p.effectRows[cause] {
+			return nil
+		}
+		block.Folded = !isEffect && p.effectRows[cause] <= 0
+	}
+	return block.Head()
 }
 
+// drawFindings draws the "Needs attention" pane.
 func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	const title = "Needs attention"
-	rows, f := h.shown(f)
-	h.followWorst(f)
-	h.settle(rows)
-	total := len(slices.Collect(f.Attention.All))
+
+	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
+	source, listFrame := h.shown(f)
+	h.followWorst(listFrame)
+	h.settle(source)
+
+	total := len(slices.Collect(listFrame.Attention.All))
 	if total == 0 {
-		st, text := panes.AllClear(f)
-		a.Title(title, focused, "").Sub(1, 0, a.W, a.H).PutText(st, text)
+		st, text := panes.AllClear(listFrame)
+		body := a.Title(title, focused, "")
+		body.Sub(canvas.Margin, 0, a.W, a.H).PutText(st, text)
 		return
 	}
 
-	list := a.Title(title, focused, h.info(total)+", worst first")
-	pane := findingsPane{frame: f, w: list.W, h: list.H, focused: focused, selected: f.Attention.Find(h.cursor), whole: true, topics: panes.TopicsTexts{}}
-	pane.whole = pane.fits()
-	if !pane.fits() && pane.selected != nil && h.query == "" {
-		pane.fold()
-	}
-	linesOf := func(key string) []line { return pane.lines(f.Attention.Find(key)) }
-	h.drawBlocks(list, rows, focused, linesOf)
-	offerKeys(list)
-	h.drawEmpty(list.Indented(), "")
+	body := a.Title(title, focused, h.info(total)+", worst first")
+	pane := h.fitFindings(body, listFrame, focused)
+	linesOf := func(key string) []line { return pane.lines(listFrame.Attention.Find(key)) }
+	h.drawBlocks(body, source, focused, linesOf)
+	offerKeys(body) // make the key names in the text clickable
+	h.drawEmpty(body.Indented(), "")
 
+	// Count the findings that are scrolled out of view or folded away, and say so in the title bar.
 	hidden := 0
-	for key, ok := rows.First(); ok; key, ok = rows.After(key) {
+	for key, ok := source.First(); ok; key, ok = source.After(key) {
 		if !slices.Contains(h.visible, key) || linesOf(key) == nil {
 			hidden++
 		}
@@ -102,7 +134,31 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	}
 }
 
+// fitFindings returns the most detailed layout of f's findings that fits in the area. The list scrolls if none does.
+func (h *home) fitFindings(a area, f *model.Frame, focused bool) findingsPane {
+	pane := findingsPane{
+		frame:       f,
+		width:       a.W,
+		height:      a.H,
+		focused:     focused,
+		selected:    f.Attention.Find(h.cursor),
+		topicsTexts: panes.TopicsTexts{},
+		density:     fullFindings,
+	}
+	if pane.fits() {
+		return pane
+	}
+
+	pane.density = shortenedFindings
+	canFold := pane.selected != nil && h.query == "" // folding would hide a filter's matches
+	if !pane.fits() && canFold {
+		pane.foldEffects()
+	}
+	return pane
+}
+
+// drawSummary draws the analysis of replayed Kafka log files, which takes the place of the findings.
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
 	a = a.Title("Summary", focused, "whole log, current problems first")
-	h.summary.Draw(a, panes.SummaryLines(f.Summary, a.W))
+	h.summaryScroll.Draw(a, panes.SummaryLines(f.Summary, a.W))
 }

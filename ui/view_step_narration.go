@@ -12,7 +12,16 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// narrator describes the steps around the moment on the screen.
+// This file draws the narration, which is the three rows at the bottom of the Step and Inspect tabs:
+//
+//	Last ━  what the controller's last step did
+//	Next ═  what its next step will do, or why there is none
+//	Effect  what that step will write, send or destroy
+//
+// If there is no effect to report, the third row may say how the followed deletion stands. That is the deletion of
+// the one topic, if any, that the Step tab concentrates on.
+
+// narrator returns a Narrator, which describes the steps before and after the moment on the screen.
 func (d *dashboard) narrator() *narration.Narrator {
 	n := &narration.Narrator{
 		Frame:      d.frame,
@@ -23,66 +32,87 @@ func (d *dashboard) narrator() *narration.Narrator {
 		Request:    d.request(),
 		Shown:      &d.shown,
 	}
+
+	// Nobody is stepping at full speed, so sum up the request's main event and ignore the chosen step size.
 	if d.showsSteps() && d.atFullSpeed() && d.following.Topic() == "" {
 		n.SumsUp = true
-		n.StepSize = model.EffectGrain // nobody is stepping
+		n.StepSize = model.EffectGrain
 	}
 	return n
 }
 
-// narrationHeight is a row each for the last step, the next one, and what comes of it.
 const narrationHeight = 3
 
-// deletionOutcome says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
+// narrationLabelWidth is the number of columns before each row's text.
+var narrationLabelWidth = canvas.Width(" Last ━  ")
+
+// deletionOutcome says how the followed deletion has ended, or what blocks it. It returns nil while the deletion is
+// making progress, or if there is none.
 func (d *dashboard) deletionOutcome() line {
 	f := d.frame
-	x, ok := d.following.Deletion(f, d.following.Topic())
-	name := x.Topic
-	switch {
-	case !ok && d.following.Vanished(f):
-		return line{{good, d.following.Topic() + " was deleted"}}
-	case !ok && d.following.Topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.Topic()):
-		return line{{plain, "there is no topic " + d.following.Topic() + " at this moment"}}
-	case !ok:
-		return nil
-	case x.Stage == story.Deleted:
-		return line{{good, name + " was deleted"}}
-	case x.Waits == nil:
+	topic := d.following.Topic()
+
+	deletion, ok := d.following.Deletion(f, topic)
+	if !ok {
+		if d.following.Vanished(f) {
+			return line{{good, topic + " was deleted"}}
+		}
+		knowsCluster := f.View != nil && !f.Unaware()
+		if topic != "" && knowsCluster && !f.View.KnowsTopic(topic) {
+			return line{{plain, "there is no topic " + topic + " at this moment"}}
+		}
 		return nil
 	}
-	text := name + " is waiting for " + words.BlockersText(x.Waits)
-	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
+	if deletion.Stage == story.Deleted {
+		return line{{good, topic + " was deleted"}}
+	}
+	if deletion.Waits == nil {
+		return nil
+	}
+
+	// On a real cluster, warn that the deletion will go on by itself, unless the operator is stepping through it.
+	text := topic + " is waiting for " + words.BlockersText(deletion.Waits)
+	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, topic)
 	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
 		text += ", then will be deleted automatically"
 	}
-	return append(line{{warn, text}}, fixHint(d, x.Topic)...)
+	return append(line{{warn, text}}, d.deletionFixHint(topic)...)
 }
 
-// fixHint says what f offers for a topic.
-func fixHint(d *dashboard, topic string) line {
-	x := facts.BestFix(d.frame, topic)
-	if x == nil {
+// deletionFixHint says what the key f offers for a blocked deletion, as in " (f to start it)". It returns nil if there
+// is no fix.
+func (d *dashboard) deletionFixHint(topic string) line {
+	fix := facts.BestFix(d.frame, topic)
+	if fix == nil {
 		return nil
 	}
-	starts := len(x.Act) > 0 && cannotAct(d, x.Act) == ""
-	for _, c := range x.Act {
-		_, start := c.(model.StartBroker)
-		starts = starts && start
+
+	commands := fix.Act
+	startsBrokers := len(commands) > 0 && cannotAct(d, commands) == ""
+	for _, command := range commands {
+		if _, ok := command.(model.StartBroker); !ok {
+			startsBrokers = false
+		}
 	}
-	words := " to see the fix"
-	if starts && len(x.Act) > 1 {
-		words = " to start them"
-	} else if starts && len(d.frame.Attention.Deletions[topic].Waits.Brokers) == 1 {
-		words = " to start it"
+
+	purpose := " to see the fix"
+	switch {
+	case startsBrokers && len(commands) > 1:
+		purpose = " to start them"
+	case startsBrokers && len(d.frame.Attention.Deletions[topic].Waits.Brokers) == 1:
+		purpose = " to start it"
 	}
-	return line{{plain, " ("}, {keyName, "f"}, {plain, words + ")"}}
+	return line{{plain, " ("}, {keyName, "f"}, {plain, purpose + ")"}}
 }
 
-// wayBack says where to see what Kafka's own controller did. Its steps are not inferred for a change of leaders.
-func (d *dashboard) wayBack() string {
-	if last := d.narrator().LastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
+// historyHint says how to see the earlier work of a controller that kstate only observes. It points to the log if
+// there are no steps to go back through, as after a change of leaders, whose steps kstate doesn't infer.
+func (d *dashboard) historyHint() string {
+	last := d.narrator().LastPhase(d.following.Story())
+	if !last.Exists() && last.Edges == nil {
 		return "press 5 for past events"
 	}
+
 	key := d.canvas.KeyNames("←")
 	if d.showsInspect() {
 		key = stepBackKey
@@ -90,64 +120,95 @@ func (d *dashboard) wayBack() string {
 	return "press " + key + " to step back through the history"
 }
 
-// drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
+// drawNarration draws the three rows. The last one shows the most important thing that there is to say.
 func (d *dashboard) drawNarration(a area) {
+	lastRow := a.Take(1)
+	nextRow := a.Take(1)
+	effectRow := a.Take(1)
+	textWidth := a.W - narrationLabelWidth
+
 	narrator := d.narrator()
-	margin := canvas.Width(" Last ━  ")
-	row := func(y int, st style, label string, l line) {
-		a.Put(1, y, st, label)
-		rest := a.Sub(margin, y, a.W, 1)
-		rest.PutLine(0, words.FitNames(d.frame.Cluster(), words.WithoutTopic(l, d.following.Topic(), rest.W), rest.W))
-	}
-	sentence := func(s span, otherwise string) line {
-		if s.Text == "" {
-			return line{{faint, otherwise}}
-		}
-		return line{s, {s.Style, "."}}
-	}
-	next := narrator.NextSentence(narration.DoIt, a.W-margin)
-	then := narrator.Consequence()
-	loss := narrator.Loss()
-	idle := "Nothing: the controller is idle."
-	switch f := d.frame; {
-	case d.howToStep() != "":
-		idle = "Nothing yet. " + d.howToStep()
-	case f.Mode.Beside():
-		idle = "Not known yet. " + words.Capitalized(d.wayBack()) + "."
-	case f.OnStandby():
-		idle = standbyText(f) + "."
-	case narrator.AwaitedText() != "":
-		idle = "Nothing yet: the controller is waiting " + narrator.AwaitedText() + "."
-	}
-	row(0, lastEdge, "Last ━", sentence(narrator.LastSentence(), "No step yet."))
-	row(1, nextEdge, "Next ═", sentence(next, idle))
-	switch ending := d.deletionOutcome(); {
-	case loss != "":
-		if margin+canvas.Width(narration.NoReturn+" "+loss+".") > a.W {
-			loss = loss[:strings.IndexAny(loss+":", ":;")]
-		}
-		row(2, strong, "Effect", line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}})
+	next := narrator.NextSentence(narration.DoIt, textWidth)
+	consequence := narrator.Consequence()
+	dataLoss := narrator.Loss()
+	noNextText := d.noNextStepText(narrator)
+
+	d.drawNarrationRow(lastRow, lastEdge, "Last ━", narratedSentence(narrator.LastSentence(), "No step yet."))
+	d.drawNarrationRow(nextRow, nextEdge, "Next ═", narratedSentence(next, noNextText))
+
+	deletionStatus := d.deletionOutcome()
+	switch {
+	case dataLoss != "":
+		d.drawNarrationRow(effectRow, strong, "Effect", narratedLossWarning(dataLoss, textWidth))
 	case narrator.RisksTransactions():
-		row(2, strong, "Effect", transactionWarning(a.W-margin))
+		d.drawNarrationRow(effectRow, strong, "Effect", transactionWarning(textWidth))
 	case d.view == &d.graphs && d.graphs.hasSelection():
-		if ending != nil && next.Text == "" { // that says more than "idle"
-			a.Sub(0, 1, a.W, 1).Clear()
-			row(1, strong, "Now", append(ending, span{plain, "."}))
+		// The meaning of the selected state or edge takes the third row. If there is no next step, the deletion's
+		// status moves up, because it says more than "idle".
+		if deletionStatus != nil && next.Text == "" {
+			nextRow.Clear()
+			d.drawNarrationRow(nextRow, strong, "Now", append(deletionStatus, span{plain, "."}))
 		}
-		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.Meaning())
-	case then != "":
-		row(2, strong, "Effect", line{{plain, then + "."}})
-	case ending != nil:
-		row(2, strong, "Now", append(ending, span{plain, "."}))
+		effectRow.Indented().PutLine(0, d.graphs.selected.Meaning())
+	case consequence != "":
+		d.drawNarrationRow(effectRow, strong, "Effect", line{{plain, consequence + "."}})
+	case deletionStatus != nil:
+		d.drawNarrationRow(effectRow, strong, "Now", append(deletionStatus, span{plain, "."}))
 	}
-	offerKeys(a.Sub(0, 2, a.W, 1))
+	offerKeys(effectRow) // make the key names in the text clickable
 }
 
-// transactionWarning says what comes of the step that makes real brokers forget a topic, in w columns if it can.
-func transactionWarning(w int) line {
-	l := line{{plain, "Clients won't be able to read or write. "}, {bad, narration.TransactionRisk}}
-	if canvas.Width(l.Text()) > w {
+// drawNarrationRow draws a label and a text. If the text is too wide, it shortens the topic and partition names in it.
+func (d *dashboard) drawNarrationRow(row area, labelStyle style, label string, text line) {
+	row.Put(canvas.Margin, 0, labelStyle, label)
+
+	rest := row.Sub(narrationLabelWidth, 0, row.W, 1)
+	text = words.WithoutTopic(text, d.following.Topic(), rest.W)
+	rest.PutLine(0, words.FitNames(d.frame.Cluster(), text, rest.W))
+}
+
+// narratedSentence returns s with a full stop, or the fallback in a faint style if s is empty.
+func narratedSentence(s span, fallback string) line {
+	if s.Text == "" {
+		return line{{faint, fallback}}
+	}
+	return line{s, {s.Style, "."}}
+}
+
+// noNextStepText returns the text for the "Next" row in case there is no next step.
+func (d *dashboard) noNextStepText(narrator *narration.Narrator) string {
+	if hint := d.blockedDeletionHint(); hint != "" {
+		return "Nothing yet. " + hint
+	}
+	if d.frame.Mode.Beside() { // kstate only observes the controller
+		return "Not known yet. " + words.Capitalized(d.historyHint()) + "."
+	}
+	if d.frame.OnStandby() {
+		return standbyText(d.frame) + "."
+	}
+	if awaited := narrator.AwaitedText(); awaited != "" {
+		return "Nothing yet: the controller is waiting " + awaited + "."
+	}
+	return "Nothing: the controller is idle."
+}
+
+// narratedLossWarning returns the warning for a step that loses data. If the description of the loss doesn't fit in
+// width columns, only its first clause is kept.
+func narratedLossWarning(loss string, width int) line {
+	if canvas.Width(narration.NoReturn+" "+loss+".") > width {
+		if clauseEnd := strings.IndexAny(loss, ":;"); clauseEnd >= 0 {
+			loss = loss[:clauseEnd]
+		}
+	}
+	return line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}}
+}
+
+// transactionWarning returns the warning for the step that makes real brokers forget a topic. It uses a shorter
+// wording if the usual one doesn't fit in width columns.
+func transactionWarning(width int) line {
+	warning := line{{plain, "Clients won't be able to read or write. "}, {bad, narration.TransactionRisk}}
+	if canvas.Width(warning.Text()) > width {
 		return line{{plain, "Clients lose access; "}, {bad, "open transactions may wrongly commit or abort."}}
 	}
-	return l
+	return warning
 }
