@@ -12,12 +12,19 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// litEvent returns the last event that has moved a partition or replica, with its edges. Home lights those while the
-// controller runs. It is nil if there is none, or if the graphs show single steps.
-func (d *dashboard) litEvent() (e *model.Episode, moves story.Phase) {
+// This file prepares the graphs of Kafka's partition and replica state machines for the Home and Step tabs. Each
+// node is a state, with the number of partitions or replicas in it, and each edge is a transition. The graphs light
+// up the edges that were just taken in one style (lastEdge), and those of the next step in another (nextEdge).
+//
+// The transitions come from a story, which is the controller's recorded work for one topic or for the whole cluster.
+// A story is divided into phases, each of which is a batch of transitions to the same state.
+
+// litEvent returns the last event that changed the state of a partition or replica, along with its transitions. Home
+// lights these while the controller runs. The event is nil if there is none, or if the graphs show single steps.
+func (d *dashboard) litEvent() (event *model.Episode, transitions story.Phase) {
 	f := d.frame
 	if d.showsSteps() || d.pace.IsStill(f) || f.Past != nil {
-		return nil, moves
+		return nil, story.Phase{}
 	}
 	return story.LastMoves(f.History.Episodes)
 }
@@ -27,59 +34,84 @@ func (d *dashboard) atFullSpeed() bool {
 	return !d.pace.IsStill(d.frame) && d.frame.Past == nil && d.frame.Pace == 0
 }
 
-// litEventText says whose counts are on the edges.
+// litEventText returns a legend that names the event whose edges are lit, or "" if there is none.
 func (d *dashboard) litEventText() string {
-	if e, _ := d.litEvent(); e != nil {
-		return "━ " + d.clock(e.At) + " " + narration.EpisodeTitle(e)
+	event, _ := d.litEvent()
+	if event == nil {
+		return ""
 	}
-	return ""
+	return "━ " + d.clock(event.At) + " " + narration.EpisodeTitle(event)
 }
 
-// shownStory is the one that the graphs show; nil if they are not on the screen. Home has the whole cluster.
+// shownStory returns the story that the graphs show, or nil if they are not on the screen. Home shows the whole
+// cluster, while Step may follow a single topic.
 func (d *dashboard) shownStory() *story.Story {
 	switch {
 	case d.view == &d.home:
 		return &d.following.Cluster
 	case d.showsSteps():
 		return d.following.Story()
+	default:
+		return nil
 	}
-	return nil
 }
 
-// drawGraphs draws a pair of graphs, or with nil only the counts. They light the edges of the steps that the rows Last
-// and Next name.
+// drawGraphs draws the given pair of graphs. If pair is nil, it draws only the count for each state.
 func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
-	f, s := d.frame, d.shownStory()
-	out := &panes.Scene{Of: s.Topic, View: f.Cluster(), Census: d.following.Census(f, s.Topic)}
-	if s.Topic == "" {
-		out.Remark = panes.PartitionRemark(f.Cluster())
+	f := d.frame
+	shown := d.shownStory()
+	scene := &panes.Scene{Of: shown.Topic, View: f.Cluster(), Census: d.following.Census(f, shown.Topic)}
+	if shown.Topic == "" {
+		scene.Remark = panes.PartitionRemark(f.Cluster())
 	}
-	still := d.pace.IsStill(f)
-	event, moves := d.litEvent()
-	switch running := d.motion.current(); {
-	case event != nil:
-		out.Light(&moves, lastEdge)
-	case s.Topic != "" && d.following.FollowsDeletion(f) && d.atFullSpeed():
-		out.Light(new(s.AllMoves()), lastEdge)
-	case running != nil && !still && !d.narrator().SumsUp:
-		out.Light(&running.Phase, lastEdge)
-	case still || d.showsSteps() || f.Past != nil:
-		out.Light(new(d.narrator().LastPhase(s)), lastEdge)
-	}
-	if still || f.Past != nil {
-		out.Light(new(d.narrator().Retries(s.Topic)), lastEdge)
-	}
-	switch {
-	case still && s.Topic == "":
-		out.Light(&d.narrator().NextStep().Moves, nextEdge)
-	case still:
-		out.Light(&d.narrator().NextStep().TopicMoves, nextEdge)
-	case f.Pace > 0:
-		out.Light(new(d.narrator().NextPhaseOf(s)), nextEdge)
-	}
-	d.motion.apply(out)
-	d.graphs.scene, d.graphs.pair = out, pair
+
+	d.lightLastEdges(scene, shown)
+	d.lightNextEdges(scene, shown)
+	d.motion.apply(scene) // add the marks that travel along the edges
+
+	d.graphs.scene = scene
+	d.graphs.pair = pair
 	d.drawView(a, &d.graphs)
+}
+
+// lightLastEdges lights the transitions that have just happened. While the operator is stepping, these are the ones
+// of the last step. At full speed, single steps can't be followed, so a whole event or deletion is lit instead.
+func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
+	f := d.frame
+	isPaused := d.pace.IsStill(f)
+	event, eventTransitions := d.litEvent()
+	animation := d.motion.current()
+
+	switch {
+	case event != nil:
+		scene.Light(&eventTransitions, lastEdge)
+	case shown.Topic != "" && d.following.FollowsDeletion(f) && d.atFullSpeed():
+		scene.Light(new(shown.AllMoves()), lastEdge)
+	case animation != nil && !isPaused && !d.narrator().SumsUp:
+		scene.Light(&animation.Phase, lastEdge)
+	case isPaused || d.showsSteps() || f.Past != nil:
+		scene.Light(new(d.narrator().LastPhase(shown)), lastEdge)
+	}
+
+	// Also mark the transitions that will be retried because their write has just failed.
+	if isPaused || f.Past != nil {
+		scene.Light(new(d.narrator().Retries(shown.Topic)), lastEdge)
+	}
+}
+
+// lightNextEdges lights the transitions of the next step, if the controller is paused or in slow motion.
+func (d *dashboard) lightNextEdges(scene *panes.Scene, shown *story.Story) {
+	isPaused := d.pace.IsStill(d.frame)
+	isSlowMotion := d.frame.Pace > 0
+
+	switch {
+	case isPaused && shown.Topic == "":
+		scene.Light(&d.narrator().NextStep().Moves, nextEdge)
+	case isPaused:
+		scene.Light(&d.narrator().NextStep().TopicMoves, nextEdge)
+	case isSlowMotion:
+		scene.Light(new(d.narrator().NextPhaseOf(shown)), nextEdge)
+	}
 }
 
 // moveInGraphs moves the cursor among the states and edges that are in use. Zoomed graphs offer all of them instead.
@@ -94,40 +126,50 @@ func (d *dashboard) moveInGraphs(m canvas.Movement) {
 
 // drawGraphsPane centres the graphs, below a title if the area has a row for it.
 func (d *dashboard) drawGraphsPane(a area, pair *graph.Pair, info string) {
-	if pair != nil && a.H > pair.Height() {
-		a = a.Title("State machines", false, info)
-	}
 	if pair != nil {
-		a = a.Sub((a.W-pair.Width())/2, 0, a.W, a.H)
+		if a.H > pair.Height() {
+			a = a.Title("State machines", false, info)
+		}
+		leftMargin := (a.W - pair.Width()) / 2
+		a = a.Sub(leftMargin, 0, a.W, a.H)
 	}
 	d.drawGraphs(a, pair)
 }
 
-// listMembers lists what is in a state now, or the transitions that have taken an edge: those of one topic, or of all.
-func (d *dashboard) listMembers(x panes.GraphItem, topic string) {
-	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
-	if !x.IsState() {
-		name = x.From.Noun() + "s " + graph.EdgeText(graph.Edge(x))
+// listGraphItem opens a list for a state or an edge. For a state, it lists the partitions or replicas that are in it
+// now. For an edge, it lists the recorded transitions. The list is limited to the given topic, unless that is "".
+func (d *dashboard) listGraphItem(item panes.GraphItem, topic string) {
+	title := item.From.String()
+	if !item.IsState() {
+		title = item.From.Noun() + "s " + graph.EdgeText(graph.Edge(item))
 	}
 	if topic != "" {
-		name += " in " + topic
+		title += " in " + topic
 	}
-	switch {
-	case !x.IsState():
-		d.goTo(&d.records, d.records.narrow(scopeOf(name, func(r recordRow) bool {
-			t, _ := graph.TransitionOf(r.Step)
-			return t.Edge == graph.Edge(x) && !t.Refused && wanted(t.Subject.Topic)
-		})))
-	case x.From.Replica == model.NoReplicaState:
-		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(name, func(p query.Partition) bool { return p.State == x.From.Partition && wanted(p.Name.Topic) })))
-	default:
-		d.goTo(&d.replicas, d.replicas.narrow(scopeOf("with "+name, func(p query.Partition) bool {
-			return wanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == x.From.Replica })
-		})))
+	isWanted := func(name string) bool { return topic == "" || name == topic }
+
+	switch state := item.From; {
+	case !item.IsState():
+		tookEdge := func(r recordRow) bool {
+			transition, _ := graph.TransitionOf(r.Step)
+			return transition.Edge == graph.Edge(item) && !transition.Refused && isWanted(transition.Subject.Topic)
+		}
+		d.goTo(&d.records, d.records.narrow(scopeOf(title, tookEdge)))
+
+	case state.Replica == model.NoReplicaState: // a partition state
+		isInState := func(p query.Partition) bool { return p.State == state.Partition && isWanted(p.Name.Topic) }
+		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(title, isInState)))
+
+	default: // a replica state
+		isInState := func(r model.ReplicaStatus) bool { return r.State == state.Replica }
+		hasReplicaInState := func(p query.Partition) bool {
+			return isWanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, isInState)
+		}
+		d.goTo(&d.replicas, d.replicas.narrow(scopeOf("with "+title, hasReplicaInState)))
 	}
 }
 
-// scopeOf is a scope that a row itself decides.
-func scopeOf[R any](name string, in func(R) bool) *scope[R] {
-	return &scope[R]{name, func(*model.Frame) func(R) bool { return in }}
+// scopeOf returns a scope (a named subset of a list's rows) whose filter doesn't depend on the frame.
+func scopeOf[R any](name string, includes func(R) bool) *scope[R] {
+	return &scope[R]{name, func(*model.Frame) func(R) bool { return includes }}
 }

@@ -7,52 +7,107 @@ import (
 	"kstate/ui/internal/inspect"
 )
 
-// inspectView connects the Inspect tab (package inspect) to the dashboard's keys and commands.
+// inspectView connects the Inspect tab (package inspect) to the dashboard's keys and commands. The
+// tab shows the controller's in-memory state and the znodes as a tree, with details of the selected row.
+//
+// Frames don't include this data by default. The dashboard asks for it with a model.Inspect command,
+// and sends a new command whenever it needs something else.
 type inspectView struct {
 	*inspect.Inspector
-	requested model.Inspect // zero while none of its panes is shown
+	requested model.Inspect // the last command sent; zero while none of the tab's panes is shown
 	zoomed    bool
 }
 
-// stepBackKey replaces ← here, where the arrows move in the tree.
+// stepBackKey replaces ← in this view, because the arrows move in the tree.
 const stepBackKey = "b"
 
 func (v *inspectView) keys() []binding {
 	return []binding{
-		{Binding: bind("step", "s"), does: "take the next step; in control mode, irreversible steps must be taken in the Step view",
-			steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
-		{Binding: bind("step back", stepBackKey), does: "step back through the history without affecting the cluster",
-			steps: true, group: runGroup, footer: stepping, run: func(d *dashboard) { d.stepBack(d.stepSize) }},
-		{Binding: bind("next change", "n"), does: "go to the next row changed by the last step", footer: viewing,
-			shownAs: "n", disabled: nothingChanged, run: func(*dashboard) { v.NextChange() }},
-		{Binding: bind("find", "/"), does: "find a variable, topic, partition, broker or path", footer: viewing, run: (*dashboard).openPrompt},
-		{Binding: bind("open", "right", "l"), does: "expand the row or go to its first child", run: move(canvas.MoveRight)},
-		{Binding: bind("close", "left", "h"), does: "collapse the row or go to its parent", run: move(canvas.MoveLeft)},
-		{Binding: bind("details", "enter"), does: "expand the row, then switch focus between the tree and the details",
-			footer: viewing, label: inspectEnterLabel, run: func(*dashboard) { v.Enter() }},
-		{Binding: bind("why", "w"), does: "explain the selected topic, partition, replica or broker (default: the topic being deleted, or the controller)",
-			footer: changing, run: (*dashboard).explain},
-		{Binding: bind("copy", "y"), does: "copy the row's name, path, data or details", footer: changing, run: open(newCopy)},
+		{
+			Binding:  bind("step", "s"),
+			does:     "take the next step; in control mode, irreversible steps must be taken in the Step view",
+			steps:    true,
+			group:    runGroup,
+			footer:   stepping,
+			disabled: cannotStepForward,
+			run:      func(d *dashboard) { d.stepForward(d.stepSize) },
+		},
+		{
+			Binding: bind("step back", stepBackKey),
+			does:    "step back through the history without affecting the cluster",
+			steps:   true,
+			group:   runGroup,
+			footer:  stepping,
+			run:     func(d *dashboard) { d.stepBack(d.stepSize) },
+		},
+		{
+			Binding:  bind("next change", "n"),
+			does:     "go to the next row changed by the last step",
+			footer:   viewing,
+			shownAs:  "n",
+			disabled: cannotGoToNextChange,
+			run:      func(*dashboard) { v.NextChange() },
+		},
+		{
+			Binding: bind("find", "/"),
+			does:    "find a variable, topic, partition, broker or path",
+			footer:  viewing,
+			run:     (*dashboard).openPrompt,
+		},
+		{
+			Binding: bind("open", "right", "l"),
+			does:    "expand the row or go to its first child",
+			run:     move(canvas.MoveRight),
+		},
+		{
+			Binding: bind("close", "left", "h"),
+			does:    "collapse the row or go to its parent",
+			run:     move(canvas.MoveLeft),
+		},
+		{
+			Binding: bind("details", "enter"),
+			does:    "expand the row, then switch focus between the tree and the details",
+			footer:  viewing,
+			label:   inspectEnterLabel,
+			run:     func(*dashboard) { v.Enter() },
+		},
+		{
+			Binding: bind("why", "w"),
+			does:    "explain the selected topic, partition, replica or broker (default: the topic being deleted, or the controller)",
+			footer:  changing,
+			run:     (*dashboard).explain,
+		},
+		{
+			Binding: bind("copy", "y"),
+			does:    "copy the row's name, path, data or details",
+			footer:  changing,
+			run:     open(newCopy),
+		},
 	}
 }
 
+// inspectEnterLabel returns the footer's word for what enter would do.
 func inspectEnterLabel(d *dashboard) string {
-	switch v := &d.inspector; {
-	case v.IsReading() || v.Query() != "":
+	v := &d.inspector
+	switch {
+	case v.IsReading() || v.Query() != "": // the focus is on the details or on search results
 		return "tree"
 	case v.CanOpen():
 		return "open"
+	default:
+		return "details"
 	}
-	return "details"
 }
 
-func nothingChanged(d *dashboard) string {
+// cannotGoToNextChange returns why n is disabled, or "" if it works.
+func cannotGoToNextChange(d *dashboard) string {
 	if !d.inspector.HasChanges() {
 		return "no rows are marked as changed"
 	}
 	return ""
 }
 
+// draw ignores the frame, because syncInspector has already passed it on.
 func (v *inspectView) draw(a area, _ *model.Frame, _ bool) { v.Draw(a, hasRoomForFrames(a), v.zoomed) }
 
 func (v *inspectView) move(_ *model.Frame, m canvas.Movement) { v.Move(m) }
@@ -69,52 +124,61 @@ func (v *inspectView) setFilter(text string)   { v.SetQuery(text) }
 
 func (d *dashboard) showsInspect() bool { return d.view == &d.inspector }
 
-// inspect opens the tree at the selected row.
+// inspect opens the tree at the subject that is selected in the current view.
 func (d *dashboard) inspect() { d.inspectSubject(d.chosen()) }
 
 func (d *dashboard) inspectController() { d.inspectSubject(model.Subject{}) }
 
+// inspectSubject opens the tree at a topic, partition, replica or broker. The zero Subject stands for the controller.
 func (d *dashboard) inspectSubject(s model.Subject) {
 	d.inspector.Reveal(statetree.IDOf(s))
 	d.show(&d.inspector)
 }
 
-// syncInspector follows each frame and input. While no pane of Inspect is shown, nothing is worked out or kept for it.
+// syncInspector requests the data that the visible panes of Inspect need. It is called after each frame and each
+// input. While none of these panes is shown, nothing is computed or cached for them.
 func (d *dashboard) syncInspector() {
 	v := &d.inspector
+
 	var wanted model.Inspect
 	switch {
 	case d.showsInspect():
 		v.SetFrame(d.frame)
 		wanted = v.Request(d.stepSize)
-	case d.stepShowsChanges():
+	case d.stepShowsChanges(): // on a large screen, the Step tab borrows the pane with the last step's changes
 		wanted = model.Inspect{Tree: true, Grain: d.stepSize}
 	default:
 		v.Release()
 	}
+
 	if wanted != v.requested && d.hasFrame() {
 		v.requested = wanted
 		d.sendCommand(wanted)
 	}
 }
 
-// drawInspect has the same last rows as the Step view.
+// drawInspect draws the tab. As in the Step tab, the bottom rows describe the last and the next step, below any
+// warnings about the step at which the controller is paused.
 func (d *dashboard) drawInspect(a area) {
 	d.drawNarration(a.TakeLast(narrationHeight))
-	remarks := d.heldStepLines(a.W)
-	a.TakeLast(len(remarks)).PutLines(remarks)
+	warnings := d.heldStepLines(a.W)
+	a.TakeLast(len(warnings)).PutLines(warnings)
+
 	d.inspector.zoomed = d.zoomed
 	d.drawView(a, &d.inspector)
 }
 
-// drawTreeKeys uses the status row from column x on, where the keys for stepping fill a narrow footer.
+// drawTreeKeys draws the tree's keys in the status row from column x on, and returns the column after them. It does
+// so only while the controller is paused on a narrow screen, where the stepping keys fill the footer.
 func (d *dashboard) drawTreeKeys(a area, x int) int {
-	if !d.showsInspect() || !d.pace.Held || a.W >= sideBySide || d.frame.StopReason != "" {
+	isFooterFull := d.showsInspect() && d.pace.Held && a.W < sideBySide
+	if !isFooterFull || d.frame.StopReason != "" { // the reason for a stop needs the status row itself
 		return x
 	}
-	for _, h := range d.ranked()[viewing] {
-		if x+helpWidthOf(h) <= a.W {
-			x = drawKey(a, x, h)
+
+	for _, help := range d.ranked()[viewing] {
+		if x+helpWidthOf(help) <= a.W {
+			x = drawKey(a, x, help)
 		}
 	}
 	return x

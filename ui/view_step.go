@@ -15,38 +15,58 @@ import (
 
 // graphs is the view that shows the partition and replica state diagrams. It is the part of the
 // Step tab that has keyboard focus. The surrounding panes are laid out in layout_step.go.
+//
+// The tab shows the controller's work on either the whole cluster or a single topic, which is
+// called the followed topic. Following.Topic returns its name, or "" for the whole cluster.
 type graphs struct {
 	*story.Following
-	selected panes.GraphItem
+	selected panes.GraphItem // a state or an edge; see hasSelection
 
-	// What to draw, see dashboard.drawGraphs.
-	scene *panes.Scene
-	pair  *graph.Pair
+	// dashboard.drawGraphs sets these before each call of draw.
+	scene *panes.Scene // the counts and the highlighted edges
+	pair  *graph.Pair  // the two diagrams, in a size that fits; nil if there is room only for the counts
 }
 
+// operatorsChoice tells Following.Follow that the operator has picked the topic. The tab then stays with that topic
+// when another deletion starts.
+const operatorsChoice = true
+
 func (g *graphs) keys() []binding {
-	return append(stepKeys(debuggerKey),
-		binding{Binding: bind("details", "enter"), does: "show the step in full, or list what is in the selected state or edge", footer: viewing,
-			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
-		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge and show what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})
+	enter := binding{
+		Binding:  bind("details", "enter"),
+		does:     "show the step in full, or list what is in the selected state or edge",
+		footer:   viewing,
+		label:    graphsEnterLabel,
+		disabled: noStep,
+		run:      graphsEnter,
+	}
+	selectNext := binding{
+		Binding: bind("states", "down", "j"),
+		does:    "select the next state or edge and show what it means",
+		shownAs: "↑↓",
+		footer:  changing,
+		run:     move(canvas.MoveDown),
+	}
+	return append(stepKeys(debuggerKey), enter, selectNext)
 }
 
 func (g *graphs) hasSelection() bool { return g.selected != panes.GraphItem{} }
 
 func graphsEnterLabel(d *dashboard) string {
-	if d.graphs.hasSelection() {
+	switch {
+	case d.graphs.hasSelection():
 		return "list them"
-	}
-	if d.offersNextDemo() {
+	case d.offersNextDemo():
 		return "next demo"
+	default:
+		return "details"
 	}
-	return "details"
 }
 
 func graphsEnter(d *dashboard) {
 	switch {
 	case d.graphs.hasSelection():
-		d.listMembers(d.graphs.selected, d.following.Topic())
+		d.listGraphItem(d.graphs.selected, d.following.Topic())
 	case d.offersNextDemo():
 		d.startDemo(d.demo.demo + 1)
 	default:
@@ -60,54 +80,69 @@ func (d *dashboard) listsElection() bool {
 	return e != nil && e.Count() > 1 && d.view == &d.graphs && !d.offersNextDemo()
 }
 
+// noStep returns why enter is disabled, or "" if it has a step or anything else to open.
 func noStep(d *dashboard) string {
-	if d.frame.At == nil && d.narrator().Step().Total == 0 && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
-		return "there is no next step: the controller is idle"
+	hasStep := d.frame.At != nil || d.narrator().Step().Total != 0 // the next step, or a recorded one
+	if hasStep || d.graphs.hasSelection() || d.offersNextDemo() || d.listsElection() {
+		return ""
 	}
-	return ""
+	return "there is no next step: the controller is idle"
 }
 
 func (g *graphs) move(_ *model.Frame, m canvas.Movement) { g.selected = g.selected.Moved(m) }
 
+// chosen returns the followed topic. If the tab shows the whole cluster, it returns the partition that is selected in
+// the current leader election. It returns no subject if the controller doesn't know the topic.
 func (g *graphs) chosen(f *model.Frame) model.Subject {
-	if e := g.Election(f); e != nil && g.Topic() == "" && f.Cluster().KnowsTopic(e.Selected.Topic) {
+	e := g.Election(f)
+	if e != nil && g.Topic() == "" && f.Cluster().KnowsTopic(e.Selected.Topic) {
 		return model.PartitionAsSubject(e.Selected.TopicPartition)
 	}
-	if !f.Cluster().KnowsTopic(g.Topic()) {
-		return model.Subject{}
+
+	if f.Cluster().KnowsTopic(g.Topic()) {
+		return words.TopicSubject(g.Topic())
 	}
-	return words.TopicSubject(g.Topic())
+	return model.Subject{}
 }
 
-// draw lets the mouse select a state or an edge at the first click, and list its members at the second.
+// draw draws the diagrams and makes their states and edges clickable. The first click selects an item, and the second
+// lists its partitions, replicas or transitions.
 func (g *graphs) draw(a area, f *model.Frame, focused bool) {
-	topic := g.scene.Of
+	drawnTopic := g.scene.Of
 	g.scene.Draw(a, g.pair, func(item panes.GraphItem, parts []area) {
-		chosen := focused && item == g.selected
-		choose := func() {
+		isSelected := focused && item == g.selected
+		selectItem := func() {
 			g.selected = item
-			if topic != g.Topic() {
-				g.Follow(f, topic, true)
+
+			// Home draws the whole cluster even while a topic is followed. Keep to what the operator has clicked.
+			if drawnTopic != g.Topic() {
+				g.Follow(f, drawnTopic, operatorsChoice)
 			}
 		}
+
 		for _, part := range parts {
-			onRow(part, chosen, choose)
-			if chosen {
+			onRow(part, isSelected, selectItem)
+			if isSelected {
 				part.Select(0)
 			}
 		}
 	})
 }
 
-var followTopicKey = binding{Binding: bind("follow", "J"), does: "follow the selected topic in the Step view; in Step, follow the next " +
-	"topic in the deletion queue",
-	disabled: nothingToFollow, run: (*dashboard).followTopic}
+var followTopicKey = binding{
+	Binding:  bind("follow", "J"),
+	does:     "follow the selected topic in the Step view; in Step, follow the next topic in the deletion queue",
+	disabled: nothingToFollow,
+	run:      (*dashboard).followTopic,
+}
 
-// topicToFollow is the selected one, or the next one in the queue.
+// topicToFollow returns the selected topic. In the diagrams, or if no topic is selected, it returns the next topic in
+// the deletion queue, wrapping around at the end. The result is "" if the queue is empty too.
 func (d *dashboard) topicToFollow() string {
 	if topic := d.chosen().Topic; topic != "" && d.view != &d.graphs {
 		return topic
 	}
+
 	queue := &d.frame.Cluster().TopicsToBeDeleted
 	next, _ := queue.After(d.following.Topic())
 	first, _ := queue.After("")
@@ -121,45 +156,58 @@ func nothingToFollow(d *dashboard) string {
 	return ""
 }
 
+// followTopic opens the Step tab on the result of topicToFollow.
 func (d *dashboard) followTopic() {
-	d.following.Follow(d.frame, d.topicToFollow(), true)
+	d.following.Follow(d.frame, d.topicToFollow(), operatorsChoice)
 	d.show(&d.graphs)
 }
 
-// followCursor follows the topic that is selected in the queue.
+// followCursor follows the topic that is selected in the deletion queue.
 func (d *dashboard) followCursor() {
-	if topic := d.deletion.chosen(d.frame).Topic; topic != "" && topic != d.following.Topic() {
-		d.following.Follow(d.frame, topic, true)
+	topic := d.deletion.chosen(d.frame).Topic
+	if topic != "" && topic != d.following.Topic() {
+		d.following.Follow(d.frame, topic, operatorsChoice)
 	}
 }
 
-// leavesTopic tells that esc turns from the followed topic to the whole cluster.
+// leavesTopic reports whether esc would switch from the followed topic to the whole cluster.
 func (d *dashboard) leavesTopic() bool {
 	return d.view == &d.graphs && d.following.Topic() != "" && !d.graphs.hasSelection() && !d.zoomed
 }
 
-// election is the one that the Step view shows, or nil.
+// election returns the leader election that the Step tab shows, or nil.
 func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
 
-// newChoices lists the partitions of the election by outcome. The Step view then explains the one that is chosen.
+// newChoices returns a menu of the partitions in the current election, grouped by outcome. The Step tab then explains
+// the election for the partition that the operator picks.
 func newChoices(d *dashboard) dialog {
 	const noteWidth = len("  leader 1001 → 1002")
-	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
+	nameWidth := min(menuWidth, d.w-frameWidth) - itemIndent - noteWidth
+	closeAll := d.dialogs.len() + 1 // the open dialogs and this menu
+
+	e := d.election()
 	m := &menu{name: "Partitions in this election", yes: "explain", looks: true}
 	for _, effect := range panes.ListedOutcomes {
-		list := slices.Clone(e.Choices[effect])
-		if len(list) == 0 {
+		// The election counts all partitions with this outcome, but keeps its choices only for the first ones.
+		total := e.Tally[effect]
+		choices := slices.Clone(e.Choices[effect])
+		if len(choices) == 0 {
 			continue
 		}
-		heading := panes.OutcomeText(e, effect, e.Tally[effect])
-		if len(list) < e.Tally[effect] {
-			heading += "; showing the first " + itoa(len(list)) + "; see the log (v) for the rest"
+
+		heading := panes.OutcomeText(e, effect, total)
+		if len(choices) < total {
+			heading += "; showing the first " + itoa(len(choices)) + "; see the log (v) for the rest"
 		}
 		m.head(heading)
-		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
-		for _, c := range list {
-			m.items = append(m.items, menuItem{text: words.ShortPartition(d.frame.Cluster(), c.TopicPartition, names), note: narration.LeaderChange(c),
-				do: outcome{close: d.dialogs.len() + 1, then: func(*dashboard) { e.Selected = c }}})
+
+		slices.SortStableFunc(choices, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
+		for _, choice := range choices {
+			m.items = append(m.items, menuItem{
+				text: words.ShortPartition(d.frame.Cluster(), choice.TopicPartition, nameWidth),
+				note: narration.LeaderChange(choice),
+				do:   outcome{close: closeAll, then: func(*dashboard) { e.Selected = choice }},
+			})
 		}
 	}
 	return m

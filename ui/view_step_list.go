@@ -12,81 +12,133 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// timesWidth is the width from which the steps have their time.
-const timesWidth = 56
+// This file draws the "Steps" pane of the Step tab. Each entry is a phase, which is the work that the controller does
+// in one step of the default size, such as a batch of state transitions with its writes and requests. The phases come
+// from a story, which is the recorded work for the followed topic or for the whole cluster. The pane marks the last
+// phase with ━ and the next one with ═. While the screen shows the past, later phases follow in a faint style.
 
-// drawSteps lists the phases up to the next one. A click goes there.
+const (
+	// minWidthForStepTimes is the pane width from which each entry shows its time.
+	minWidthForStepTimes = 56
+
+	maxStepEntryRows = 2
+)
+
+// drawSteps lists the phases around the moment on the screen. Clicking a recorded phase goes to its start.
 func (d *dashboard) drawSteps(a area) {
-	f, s := d.frame, d.following.Story()
-	of := s.Topic
-	if canvas.Width("─ Steps ─  ─"+of) > a.W {
-		of = "for this topic"
+	f := d.frame
+	followed := d.following.Story()
+
+	const title = "Steps"
+	info := followed.Topic
+	if canvas.Width(info) > roomBesideTitle(a, title) {
+		info = "for this topic"
 	}
-	first := 0
-	if r := d.request(); r != nil && r.Kind != story.OtherWork && s.Topic == "" {
-		first = sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].First >= r.First })
-	}
-	a = a.Title("Steps", false, of)
-	done, n := s.Done(f), len(s.Phases)
+	a = a.Title(title, false, info)
+
+	// The list consists of the phases with the indexes first to end-1. If the controller is paused or in slow motion,
+	// it ends with a prediction of the upcoming phase, which has not been recorded yet.
+	first := d.firstListedPhase(followed)
+	end := len(followed.Phases)
+	next := followed.Done(f)
 	var upcoming story.Phase
-	if f.Past == nil && done == n && (d.pace.Held || f.Pace > 0) {
-		upcoming = s.Upcoming(f)
+	if f.Past == nil && next == end && (d.pace.Held || f.Pace > 0) {
+		upcoming = followed.Upcoming(f)
 	}
 	if upcoming.Exists() {
-		n++
+		end++
 	}
-	if r := d.request(); n == first && r != nil && r.What != "" && f.Mode.Beside() {
-		a.Put(3, 0, faint, "kstate can only see their results")
-	} else if n == first {
-		a.Put(3, 0, faint, "none so far")
-	}
-	phase := func(i int) *story.Phase {
-		if i < len(s.Phases) {
-			return &s.Phases[i]
-		}
-		return &upcoming
+	if first == end {
+		d.drawEmptyStepList(a)
+		return
 	}
 
-	// The window ends a third of its height behind the next step, or with the last one.
+	// The phases after the next one get up to a third of the pane. Fill it from there upwards.
+	maxLaterPhases := a.H / 3 / maxStepEntryRows
+	top := min(end, next+1+maxLaterPhases)
 	var entries [][]line
-	top := min(n, done+1+a.H/6)
-	for rows := 0; top > first; top-- {
-		entry := d.stepEntry(phase(top-1), top-1-done, a.W)
-		rows += len(entry)
-		if rows > a.H && top <= done+1 {
+	for usedRows := 0; top > first; top-- {
+		index := top - 1
+		phase := &upcoming
+		if index < len(followed.Phases) {
+			phase = &followed.Phases[index]
+		}
+
+		entry := d.stepEntry(phase, index-next, a.W)
+		usedRows += len(entry)
+		if usedRows > a.H {
 			break
 		}
 		entries = append(entries, entry)
 	}
-	for i, entry := range slices.Backward(entries) {
+	slices.Reverse(entries)
+
+	for i, entry := range entries {
 		rows := a.Take(len(entry))
 		rows.PutLines(entry)
-		if at := top + len(entries) - 1 - i; at < len(s.Phases) {
-			onClick(rows, sends(model.LookAt{Record: s.Phases[at].First}))
+		if index := top + i; index < len(followed.Phases) {
+			onClick(rows, sends(model.LookAt{Record: followed.Phases[index].First}))
 		}
 	}
 }
 
-// stepEntry is a phase in at most two rows. ahead is 0 for the next one, and -1 for the last.
-func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
-	const maxRows = 2
-	st, when, sign := narration.PhaseStyle(p), narration.DidIt, " "
+// firstListedPhase returns the index in s.Phases at which the list starts. If the tab shows the whole cluster and a
+// request, such as a reassignment, the list omits the phases before that request.
+func (d *dashboard) firstListedPhase(s *story.Story) int {
+	request := d.request()
+	if request == nil || request.Kind == story.OtherWork || s.Topic != "" {
+		return 0
+	}
+	return sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].First >= request.First })
+}
+
+// drawEmptyStepList explains why there are no phases to list.
+func (d *dashboard) drawEmptyStepList(a area) {
+	const indent = 3 // lines up with the text after an entry's mark
+
+	// If kstate only observes the controller, it can't infer the steps of a change of leaders.
+	request := d.request()
+	changesLeaders := request != nil && request.What != ""
+	if changesLeaders && d.frame.Mode.Beside() {
+		a.Put(indent, 0, faint, "kstate can only see their results")
+	} else {
+		a.Put(indent, 0, faint, "none so far")
+	}
+}
+
+// stepEntry describes a phase in at most maxStepEntryRows rows of the given width. The offset is the phase's distance
+// from the next one: 0 for the next phase itself, and -1 for the last one that has happened.
+func (d *dashboard) stepEntry(p *story.Phase, offset, width int) []line {
+	st := narration.PhaseStyle(p)
+	mark := " "
 	switch {
-	case ahead == -1:
-		st, sign = lastEdge, "━"
-	case ahead == 0:
-		st, when, sign = nextEdge, narration.DoIt, "═"
-	case ahead > 0:
-		st, when = faint, narration.DoIt
+	case offset == -1:
+		st = lastEdge
+		mark = "━"
+	case offset == 0:
+		st = nextEdge
+		mark = "═"
+	case offset > 0:
+		st = faint
 	}
-	l := line{{st, " " + sign + " "}}
-	if w >= timesWidth {
-		l = append(l, span{faint, d.clock(cmp.Or(p.At, d.frame.Now)) + " "})
+
+	prefix := line{{st, " " + mark + " "}}
+	if width >= minWidthForStepTimes {
+		at := cmp.Or(p.At, d.frame.Now) // the upcoming phase may have no time yet
+		prefix = append(prefix, span{faint, d.clock(at) + " "})
 	}
-	margin := canvas.Width(l.Text())
-	text := line{{st, narration.PhaseBrief(p, when, d.following.Topic(), w-margin)}}
-	rows := canvas.Wrap(append(l, words.FitNames(d.frame.Cluster(), text, maxRows*(w-margin))...), w, margin+1)
-	if len(rows) > maxRows {
+	prefixWidth := canvas.Width(prefix.Text())
+	textWidth := width - prefixWidth
+
+	tense := narration.DidIt
+	if offset >= 0 {
+		tense = narration.DoIt
+	}
+	text := line{{st, narration.PhaseBrief(p, tense, d.following.Topic(), textWidth)}}
+	text = words.FitNames(d.frame.Cluster(), text, maxStepEntryRows*textWidth)
+
+	rows := canvas.Wrap(append(prefix, text...), width, prefixWidth+1)
+	if len(rows) > maxStepEntryRows {
 		return []line{rows[0], append(rows[1], span{st, canvas.Ellipsis})}
 	}
 	return rows

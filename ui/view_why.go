@@ -12,26 +12,40 @@ import (
 )
 
 // whyView is the view that explains what is wrong with a subject, such as a topic or broker. It can
-// be opened from any tab.
+// be opened from any tab. The dashboard asks for the explanation with a model.Explain command, and
+// receives it in a later frame.
 type whyView struct {
 	pane    panes.Why
 	subject model.Subject
-	flags   *words.ClusterFlags
+	flags   *words.ClusterFlags // identify the cluster in the shell commands that the explanation suggests
 
-	step      []narration.Paragraph // explains the displayed step; see describeStep
-	ownsPause bool                  // the controller is paused at that step, which is about the subject
+	// If the view was opened while stepping, it also explains the controller's step. See describeStep.
+	step             []narration.Paragraph
+	pausedForSubject bool // that step concerns the subject
 }
 
-// pauseCause is the Cause.What of a paused controller.
+// pauseCause is the value of model.Cause.What that blames a paused controller.
 const pauseCause = "controller-paused"
 
 func (v *whyView) keys() []binding {
 	return []binding{
-		{Binding: bind("inspect", "w"), does: "switch between the explanation and its subject in Inspect",
-			footer: viewing, label: turnOverLabel, run: (*dashboard).turnOver},
-		{Binding: bind("steps", "enter"), does: "expand or collapse the selected remedy",
-			footer: viewing, label: foldLabel, disabled: nothingFolds, run: (*dashboard).toggleFold},
-		scrollLeft, scrollRight,
+		{
+			Binding: bind("inspect", "w"),
+			does:    "switch between the explanation and its subject in Inspect",
+			footer:  viewing,
+			label:   switchToInspectLabel,
+			run:     (*dashboard).switchToInspect,
+		},
+		{
+			Binding:  bind("steps", "enter"),
+			does:     "expand or collapse the selected remedy",
+			footer:   viewing,
+			label:    toggleRemedyLabel,
+			disabled: cannotToggleRemedy,
+			run:      (*dashboard).toggleRemedy,
+		},
+		scrollLeft,
+		scrollRight,
 	}
 }
 
@@ -40,113 +54,131 @@ func (v *whyView) move(_ *model.Frame, m canvas.Movement) { v.pane.Move(m) }
 func (v *whyView) chosen(*model.Frame) model.Subject { return v.subject }
 
 func (v *whyView) draw(a area, f *model.Frame, focused bool) {
-	info := words.FitNames(f.Cluster(), line{{plain, words.SubjectName(v.subject)}}, a.W-canvas.Width("─ Why ─  ─")).Text()
-	e := v.explanation(f)
-	if e != nil && e.Memory {
-		info += ", from the controller's memory"
-	} else if e != nil {
-		info += ", from the znodes"
-	}
-	a = a.Title("Why", focused, info)
-	if e == nil {
-		a.Put(canvas.Margin, 0, faint, "looking for the cause …")
+	const title = "Why"
+	name := line{{plain, words.SubjectName(v.subject)}}
+	info := words.FitNames(f.Cluster(), name, roomBesideTitle(a, title)).Text()
+
+	explanation := v.explanation(f)
+	if explanation == nil {
+		body := a.Title(title, focused, info)
+		body.Put(canvas.Margin, 0, faint, "looking for the cause …")
 		return
 	}
-	v.pane.Draw(a, f, v.step, v.withFlags(e, f), func(row area, remedy model.RemedyKey) {
+
+	if explanation.Memory {
+		info += ", from the controller's memory"
+	} else {
+		info += ", from the znodes"
+	}
+	body := a.Title(title, focused, info)
+
+	toggleOnClick := func(row area, remedy model.RemedyKey) {
 		onClick(row, func(*dashboard) { v.pane.Toggle(remedy) })
-	})
+	}
+	v.pane.Draw(body, f, v.step, v.withFlags(explanation, f), toggleOnClick)
 }
 
-// explanation is the one of the subject, nil until it is ready.
+// explanation returns the explanation of the subject, or nil if it hasn't arrived yet.
 func (v *whyView) explanation(f *model.Frame) *model.Explanation {
 	if f.Explanation == nil || f.Explanation.Subject != v.subject {
 		return nil
 	}
-	if !v.ownsPause {
+	if !v.pausedForSubject {
 		return f.Explanation
 	}
 
-	// The operator has paused in order to look at this subject, so the pause is no news to them.
-	e := *f.Explanation
+	// The operator has paused in order to look at this subject, so don't list the pause as a cause of its problems.
+	filtered := *f.Explanation
 	isPause := func(c model.Cause) bool { return c.What == pauseCause }
-	e.Causes = slices.DeleteFunc(slices.Clone(e.Causes), isPause)
-	return &e
+	filtered.Causes = slices.DeleteFunc(slices.Clone(filtered.Causes), isPause)
+	return &filtered
 }
 
-// describeStep updates the explanation of the displayed step. There is one only if Why was opened from a view that
-// shows steps, and while those don't rush by.
+// describeStep updates the explanation of the controller's current step. There is one only if the Why view was opened
+// from a view that shows steps, and while the steps are slow enough to read.
 func (d *dashboard) describeStep() {
-	f := d.frame
-	from := d.backStack.lastViewExcept(&d.why)
-	isFromSteps := from == &d.graphs || from == &d.deletion || from == &d.inspector
 	d.why.step = nil
-	d.why.ownsPause = false
-	if !isFromSteps || !(d.pace.IsStill(f) || f.Mode.Beside() || f.Mode.Replays()) {
+	d.why.pausedForSubject = false
+
+	f := d.frame
+	previous := d.backStack.lastViewExcept(&d.why)
+	cameFromSteps := previous == &d.graphs || previous == &d.deletion || previous == &d.inspector
+	isReadable := d.pace.IsStill(f) || f.Mode.Beside() || f.Mode.Replays() // paused, only observed, or replayed
+	if !cameFromSteps || !isReadable {
 		return
 	}
 
-	// The reasons for an outdated step no longer hold, and the pause has remedies that must stay in view.
+	// A step is outdated if the cluster has changed during the pause. The reasons for the step then no longer hold,
+	// and the remedies for the pause must stay in view.
 	if f.Outdated != nil {
 		return
 	}
 
-	n := d.narrator()
-	n.ShowsSteps = true
-	d.why.step = n.Why()
+	narrator := d.narrator()
+	narrator.ShowsSteps = true
+	d.why.step = narrator.Why()
 
-	// A phase without members, such as a write that is going to fail, counts as aside only because it names no topic.
-	next := n.NextPhase()
-	d.why.ownsPause = !next.Aside || next.Count == 0
+	// Aside marks work that isn't about the followed topic. But work without partitions or replicas, such as a write
+	// that is going to fail, has that mark only because it names no topic.
+	next := narrator.NextPhase()
+	isAboutOtherTopic := next.Aside && next.Count != 0
+	d.why.pausedForSubject = !isAboutOtherTopic
 }
 
-func nothingFolds(d *dashboard) string {
+// cannotToggleRemedy returns why enter is disabled, or "" if it works.
+func cannotToggleRemedy(d *dashboard) string {
 	if d.why.pane.HasFolds() {
 		return ""
 	}
 	return "there is no remedy to open"
 }
 
-func foldLabel(d *dashboard) string {
+func toggleRemedyLabel(d *dashboard) string {
 	if d.why.pane.IsOpen() {
 		return "close"
 	}
 	return "open"
 }
 
-func (d *dashboard) toggleFold() { d.why.pane.Toggle(d.why.pane.Selected()) }
+// toggleRemedy expands or collapses the selected remedy.
+func (d *dashboard) toggleRemedy() { d.why.pane.Toggle(d.why.pane.Selected()) }
 
-// explain explains the selected row. Without one, it explains what the sentences follow, or the controller.
+// explain opens the Why view for the selected row. If that has no subject, it explains the controller. Inspect first
+// falls back to the topic or partition that the Step tab follows, unless its cursor is on the controller.
 func (d *dashboard) explain() {
-	s := d.chosen()
-	if s.Kind == model.NoSubject && d.showsInspect() && d.inspector.Cursor() != statetree.Controller {
-		s = d.graphs.chosen(d.frame)
+	subject := d.chosen()
+	if subject.Kind == model.NoSubject && d.showsInspect() && d.inspector.Cursor() != statetree.Controller {
+		subject = d.graphs.chosen(d.frame)
 	}
-	if s.Kind == model.NoSubject {
-		s.Kind = model.ControllerSubject
+	if subject.Kind == model.NoSubject {
+		subject.Kind = model.ControllerSubject
 	}
-	d.explainSubject(s)
+	d.explainSubject(subject)
 }
 
-// turnOver replaces the explanation with its subject in Inspect.
-func (d *dashboard) turnOver() {
-	if onlyExplained(d.why.subject) || d.backStack.lastViewExcept(&d.why) == &d.inspector {
+// switchToInspect replaces the explanation with its subject in Inspect. It goes back to the previous view instead if
+// that was Inspect, or if the subject can't be inspected.
+func (d *dashboard) switchToInspect() {
+	cameFromInspect := d.backStack.lastViewExcept(&d.why) == &d.inspector
+	if cameFromInspect || !isInspectable(d.why.subject) {
 		d.leaveView()
 		return
 	}
+
 	d.inspector.Reveal(statetree.IDOf(d.why.subject))
 	d.focus(&d.inspector)
 }
 
-func turnOverLabel(d *dashboard) string {
-	if onlyExplained(d.why.subject) {
-		return "back"
+func switchToInspectLabel(d *dashboard) string {
+	if isInspectable(d.why.subject) {
+		return "inspect"
 	}
-	return "inspect"
+	return "back"
 }
 
-// onlyExplained tells that a subject has an explanation, but nothing to inspect.
-func onlyExplained(s model.Subject) bool {
-	return s.Kind == model.ControllerSubject || s.Kind == model.LeadershipSubject
+// isInspectable reports whether the subject of an explanation has something to show in Inspect.
+func isInspectable(s model.Subject) bool {
+	return s.Kind != model.ControllerSubject && s.Kind != model.LeadershipSubject
 }
 
 // explainLeadership shows how leaders are spread over the brokers.
@@ -154,20 +186,22 @@ func (d *dashboard) explainLeadership() {
 	d.explainSubject(model.Subject{Kind: model.LeadershipSubject})
 }
 
+// explainSubject opens the Why view for s.
 func (d *dashboard) explainSubject(s model.Subject) {
 	d.show(&d.why)
 	d.requestExplanation(s)
 }
 
-// requestExplanation gives the view its subject. Without one, it ends the work on the last.
+// requestExplanation resets the view to s and asks for its explanation. The zero Subject stops the background work
+// on the previous one.
 func (d *dashboard) requestExplanation(s model.Subject) {
 	d.why = whyView{subject: s, flags: &d.flags}
 	d.sendCommand(model.Explain{Subject: s})
 }
 
-// withFlags names the cluster in the commands of an explanation.
+// withFlags returns a copy of e whose suggested shell commands identify the cluster.
 func (v *whyView) withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
-	named := *e
-	named.Flags = v.flags.Of(f)
-	return &named
+	result := *e
+	result.Flags = v.flags.Of(f)
+	return &result
 }
