@@ -10,23 +10,23 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// This file has the second answer to every question that starts work for kstate's own controller: y lets the controller
-// do that work at once, and s steps through it.
+// When kstate runs the controller itself, a dialog that confirms a change has two answers. With y, the controller does
+// the resulting work at once. With s, it pauses first, and the operator steps through that work as in a debugger. This
+// file implements the second answer.
 
 var stepThroughKey = key.Help{Key: "s", Desc: "step"}
 
-// startsWork reports whether a command is a change whose effects are worth stepping.
+// startsWork reports whether a command is a change whose effects are worth stepping through.
 func startsWork(c model.Command) bool {
 	switch c := c.(type) {
 	case model.Sequence:
 		return slices.ContainsFunc(c.Commands, startsWork)
-	case model.CreateTopic, model.AddPartitions, model.DeleteTopic, model.Reassign, model.RunElection, model.MoveLeaders:
-		return true
-	case model.StartBroker, model.KillBroker, model.ShutDownBroker, model.RestartBroker, model.ExpireSession:
-		return true
-	case model.CutBroker, model.HealBroker, model.SetBehavior, model.FailLogDir, model.RepairLogDirs, model.FillDisk:
-		return true
-	case model.WriteZnode, model.ChangeSetting, model.ForceMove, model.Produce, model.ReleaseAnswers, model.RivalLeaves:
+	case model.CreateTopic, model.AddPartitions, model.DeleteTopic,
+		model.Reassign, model.RunElection, model.MoveLeaders,
+		model.StartBroker, model.KillBroker, model.ShutDownBroker, model.RestartBroker, model.ExpireSession,
+		model.CutBroker, model.HealBroker, model.SetBehavior,
+		model.FailLogDir, model.RepairLogDirs, model.FillDisk,
+		model.WriteZnode, model.ChangeSetting, model.ForceMove, model.Produce, model.ReleaseAnswers, model.RivalLeaves:
 		return true
 	}
 	return false
@@ -46,106 +46,140 @@ func replacesController(c model.Command) bool {
 // canStepThrough reports whether the controller is kstate's own, and so can be paused.
 func canStepThrough(d *dashboard) bool { return !d.frame.Mode.Beside() && !d.frame.Mode.Replays() }
 
+// offersStep reports whether a dialog that confirms c should accept s.
 func (d *dashboard) offersStep(c model.Command) bool { return canStepThrough(d) && startsWork(c) }
 
-// answerKeys are y, which does what yes says, and s if the command can be stepped. For a deletion, s comes first.
-func (d *dashboard) answerKeys(c model.Command, yes string) []key.Help {
+// answerKeys returns the key legend for confirming c. It has y, with the given label, and s if c can be stepped
+// through. For a topic deletion, s comes first.
+func (d *dashboard) answerKeys(c model.Command, yesLabel string) []key.Help {
+	yes := key.Help{Key: "y", Desc: yesLabel}
 	if !d.offersStep(c) {
-		return []key.Help{{Key: "y", Desc: yes}}
+		return []key.Help{yes}
 	}
-	keys := []key.Help{{Key: "y", Desc: yes}, stepThroughKey}
 	if _, deletes := c.(model.DeleteTopic); deletes {
-		slices.Reverse(keys)
+		return []key.Help{stepThroughKey, yes}
 	}
-	return keys
+	return []key.Help{yes, stepThroughKey}
 }
 
-// stepNote says in a plan how a pause would end by itself, or where its change can be stepped. The plan may be nil.
+// stepNote returns the note about stepping that appears below the plan for a change to a real cluster. It says what
+// happens if the pause ends by itself or, if stepping isn't possible in this mode, where it is. It returns "" if the
+// plan is nil or there is nothing to step through.
 func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
-	switch {
-	case !startsWork(c) || plan == nil:
+	const millisPerSecond = 1000
+
+	if !startsWork(c) || plan == nil {
 		return ""
-	case !canStepThrough(d):
+	}
+	if !canStepThrough(d) {
 		return stepElsewhere("esc, then L")
 	}
-	var endings []string
-	if limit := d.frame.PauseLimit; limit > 0 {
-		endings = append(endings, "the pause times out ("+itoa(limit/1000)+" s at most without a keypress)")
-	}
-	result := "the change will go ahead unless you abandon it with Q."
-	isStored := len(plan.Writes) > 0 // in ZooKeeper, where the next controller finds it
+
+	// A change that is stored in ZooKeeper outlives kstate, because the next controller finds it there.
+	outlivesKstate := len(plan.Writes) > 0
+	consequence := "the change will go ahead unless you abandon it with Q."
 	switch c.(type) {
 	case model.RunElection, model.MoveLeaders:
-		isStored = false
+		outlivesKstate = false
 		if plan.Risk == model.MayLoseData {
-			result = "the election will be dropped."
+			consequence = "the election will be dropped."
 		}
 	case model.DeleteTopic:
-		result = "the deletion will be abandoned. Logs are deleted only if you keep stepping, or press space and ctrl+y. But if kstate " +
-			"is killed or loses its role, the next controller will delete them."
+		consequence = "the deletion will be abandoned. " +
+			"Logs are deleted only if you keep stepping, or press space and ctrl+y. " +
+			"But if kstate is killed or loses its role, the next controller will delete them."
 	case model.CreateTopic, model.AddPartitions:
-		result = "the change will go ahead."
+		consequence = "the change will go ahead."
 	}
-	if isStored {
-		endings = append(endings, "you quit")
+
+	var conditions []string
+	if limitMillis := d.frame.PauseLimit; limitMillis > 0 {
+		seconds := itoa(limitMillis / millisPerSecond)
+		conditions = append(conditions, "the pause times out ("+seconds+" s at most without a keypress)")
 	}
-	if endings == nil {
+	if outlivesKstate {
+		conditions = append(conditions, "you quit")
+	}
+
+	if conditions == nil {
 		return "s pauses before anything changes."
 	}
-	return "s pauses before anything changes. If " + strings.Join(endings, " or ") + ", " + result
+	return "s pauses before anything changes. If " + strings.Join(conditions, " or ") + ", " + consequence
 }
 
-// stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.
+// stepElsewhere returns advice for the modes in which kstate is not the controller. keys names the keys that lead to a
+// simulated copy of the cluster.
 func stepElsewhere(keys string) string {
 	return "To step through it, press " + keys + " for a copy, or use kstate control."
 }
 
-// stepped is an outcome whose command the operator steps through.
+// stepped returns a copy of o whose command the operator steps through.
 func (o outcome) stepped() outcome {
 	o.steps = true
 	return o
 }
 
 // stepThrough pauses the controller, and sends a command that gives it work. The Step view opens, unless Inspect is
-// open. The controller stops before the first effect of that work: until then, it only reads and decides.
+// open.
 func (d *dashboard) stepThrough(c model.Command) {
-	_, consents := c.(model.Consent)
-	d.sendCommand(model.Pause{ForPlan: consents})
+	_, confirmsPlan := c.(model.Consent)
+	d.sendCommand(model.Pause{ForPlan: confirmsPlan})
 	d.pausedForStep = true
-	isRequest := consents || model.IsPlanned(c)
-	switch topic := d.topicDeletedBy(c); {
-	case topic != "":
-		d.following.AwaitDeletion(d.frame, topic)
-	case !isRequest && d.narratesSteps() && d.frame.Cluster().IsQueued(d.following.Topic()): // it may unblock that deletion
-		d.following.Follow(d.frame, d.following.Topic(), false)
-	default:
-		d.following.Follow(d.frame, "", true) // all topics, as the operator's own choice
-	}
+
+	d.followWorkOf(c)
 	d.openStepView()
 	d.graphs.selected = panes.GraphItem{}
+
+	// At first, the controller only reads and decides. Skip ahead to just before the work's first effect.
 	d.steps = newFastForwardQueue()
+
+	// In the guided election demo, this is the election that the demo was waiting for.
 	if d.inAct(brokerIsBack) {
 		d.demo.act = brokerIsElected
 	}
-	if kill, ok := c.(model.KillBroker); ok { // nothing could be stepped until its session expires
+
+	// The controller doesn't notice a killed broker until its session expires. Don't make the operator wait for that.
+	if kill, ok := c.(model.KillBroker); ok {
 		c = model.Sequence{Commands: []model.Command{kill, model.ExpireSession(kill)}}
 	}
 	d.sendCommand(c)
 }
 
-// endStepping lets a lab run again before a change that is not to be stepped, if it is paused only because an earlier
-// one was, and has nothing left to do. Otherwise y would seem to do nothing. On a real cluster, the session ends such a pause.
+// followWorkOf chooses whether the Step view shows one topic or all of them while the operator steps through c.
+func (d *dashboard) followWorkOf(c model.Command) {
+	if topic := d.topicDeletedBy(c); topic != "" {
+		d.following.AwaitDeletion(d.frame, topic)
+		return
+	}
+
+	// If the screen shows a pending deletion, stay with it for a change that may unblock it, such as starting a broker.
+	// An admin request, such as an election, is work of its own.
+	_, confirmsPlan := c.(model.Consent)
+	isAdminRequest := confirmsPlan || model.IsPlanned(c)
+	if !isAdminRequest && d.narratesSteps() && d.frame.Cluster().IsQueued(d.following.Topic()) {
+		d.following.Follow(d.frame, d.following.Topic(), false)
+		return
+	}
+
+	// Show all topics. This counts as the operator's own choice, so that no deletion takes over the view.
+	d.following.Follow(d.frame, "", true)
+}
+
+// endStepping is called before a command that the operator doesn't step through. If the lab (the simulated cluster) is
+// still paused from stepping through an earlier change and has nothing left to do, endStepping resumes it. Otherwise y
+// would seem to do nothing. On a real cluster, such a pause ends by itself.
 func (d *dashboard) endStepping(next model.Command) {
 	f := d.frame
-	isOver := d.pausedForStep && f.Mode == model.LabMode && f.Run == model.Paused && f.At == nil
-	if isOver && (startsWork(next) || replacesController(next)) {
+	isPausedAndIdle := f.Run == model.Paused && f.At == nil
+	isLeftoverPause := d.pausedForStep && f.Mode == model.LabMode && isPausedAndIdle
+	if isLeftoverPause && (startsWork(next) || replacesController(next)) {
 		d.sendCommand(model.Continue{})
 	}
 }
 
-// topicDeletedBy is the topic that a command, or the plan to which it consents, deletes; empty if there is none.
+// topicDeletedBy returns the topic that c deletes, directly or by confirming a plan. It returns "" if there is none.
 func (d *dashboard) topicDeletedBy(c model.Command) string {
-	if _, consents := c.(model.Consent); consents {
+	if _, confirmsPlan := c.(model.Consent); confirmsPlan {
 		c = d.frame.Planned
 	}
 	deletion, _ := c.(model.DeleteTopic)

@@ -5,27 +5,44 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// This file keeps a step that erases data on real brokers for the Step view, with its warning on the screen. In other
-// views, the same keys open a row or sort a list.
+// In control mode, kstate is the controller of a real cluster, and the operator can pause it and take one step at a
+// time. Some steps erase logs or offsets on real brokers. This file keeps a stray key from taking such a step:
+//
+//   - The step can be taken only in the Step view, which shows a warning. In other views, the same keys open a row or
+//     sort a list.
+//   - Only → takes it, not one of the letters that also step.
+//   - The warning must have been on the screen long enough to be read.
+//
+// The last rule also applies to dropping an outdated step, one that has become harmful because the cluster changed
+// during the pause.
 
-// needsStepView reports whether a step of size g may not be taken in this view, because it may erase something. Only
-// phases and calls show that without a forecast.
-func (d *dashboard) needsStepView(g model.Grain) bool {
+// needsStepView reports whether a step of the given size must be refused in the current view, because it may
+// erase data.
+func (d *dashboard) needsStepView(size model.Grain) bool {
 	f := d.frame
-	if d.showsWholeStepView() || f.Mode != model.ControlMode || f.At == nil || story.MustDrop(f) {
+	hasStepToTake := f.Mode == model.ControlMode && f.At != nil && !story.MustDrop(f)
+	if !hasStepToTake || d.showsWholeStepView() {
 		return false
 	}
+
 	narrator := d.narrator()
 	next := narrator.NextStep()
-	isForecast := g == d.stepSize && f.Forecast != nil && next.Unknown == ""
-	isKnown := isForecast || g == model.EffectGrain || g == model.IOGrain
-	return !isKnown || f.Erases || next.ErasesOffsets || narrator.Loss() != ""
+
+	// For a phase or a single call, the frame itself says whether it erases data. Any other step size needs a forecast
+	// of what the step will do.
+	isPhaseOrCall := size == model.EffectGrain || size == model.IOGrain
+	hasForecast := size == d.stepSize && f.Forecast != nil && next.Unknown == ""
+	if !isPhaseOrCall && !hasForecast {
+		return true
+	}
+	return f.Erases || next.ErasesOffsets || narrator.Loss() != ""
 }
 
-// showsWholeStepView is false for a zoomed pane, which has no room for the warning.
+// showsWholeStepView reports whether the Step view is open and not zoomed. A zoomed pane has no room for the warning.
 func (d *dashboard) showsWholeStepView() bool { return d.showsSteps() && !d.zoomed }
 
-// wayToStepView fits beside the countdown, in 80 columns.
+// wayToStepView returns the message for a step that needsStepView has refused. The message must fit beside the pause's
+// countdown on a terminal of 80 columns.
 func (d *dashboard) wayToStepView() string {
 	if d.showsSteps() {
 		return "may erase data: zoom out (z) first"
@@ -33,54 +50,62 @@ func (d *dashboard) wayToStepView() string {
 	return "may erase data: go to Step (4)"
 }
 
-// openStepView shows work that has begun. Before an erasing step it leaves the view as it is, because the next key may
-// still be meant for that.
+// openStepView opens the Step view to show work that has begun, unless Inspect is open. If the next step erases data,
+// the view doesn't change either, because the operator's next key may still be meant for the old view.
 func (d *dashboard) openStepView() {
 	if !d.showsInspect() && !d.frame.Erases {
 		d.show(&d.graphs)
 	}
 }
 
-// A warnedStop identifies a controller pause that requires a warning, because the pending step
-// erases data or is outdated. If any field changes, the dashboard treats the warning as new.
-type warnedStop struct {
-	position   uint64
-	isOutdated bool
-	noWayBack  bool // depends on the step size
+// A stepWarning identifies the warning about a pending step that erases data or is outdated. If any field changes, the
+// warning counts as new and has to be read again. The zero value means that there is no warning.
+type stepWarning struct {
+	position     uint64 // identifies the step
+	isOutdated   bool
+	losesRecords bool // this depends on the step size too
 }
 
-// warnedStop is zero unless the current frame of a real cluster has such a pause.
-func (d *dashboard) warnedStop() warnedStop {
+// dueStepWarning returns the warning that the screen should show now, or the zero value if there is none.
+func (d *dashboard) dueStepWarning() stepWarning {
 	f := d.frame
-	isPaused := f.Mode == model.ControlMode && f.Past == nil && f.Run == model.Paused
+	isPausedOnRealCluster := f.Mode == model.ControlMode && f.Past == nil && f.Run == model.Paused
+	if !isPausedOnRealCluster {
+		return stepWarning{}
+	}
+
 	switch {
-	case isPaused && story.MustDrop(f):
-		return warnedStop{position: f.Position, isOutdated: true}
-	case isPaused && f.Erases && d.showsWholeStepView():
+	case story.MustDrop(f):
+		return stepWarning{position: f.Position, isOutdated: true}
+	case f.Erases && d.showsWholeStepView():
 		narrator := d.narrator()
-		return warnedStop{position: f.Position, noWayBack: narrator.Loss() != ""}
+		return stepWarning{position: f.Position, losesRecords: narrator.Loss() != ""}
 	}
-	return warnedStop{}
+	return stepWarning{}
 }
 
-// A drawnStop records which warning about the paused controller is currently on screen. It is the
-// zero value if no warning is shown.
+// A drawnStop records which warning about the pending step is on the screen, and since when. It is the zero value if
+// no warning is visible.
 type drawnStop struct {
-	stop  warnedStop
-	guard confirmGuard
+	warning stepWarning
+	guard   confirmGuard
 }
 
-// noteDrawnStop is called for each drawing of the screen.
+// noteDrawnStop updates the record of the visible warning. It is called each time that the screen is drawn.
 func (d *dashboard) noteDrawnStop() {
-	isCovered := d.dialogs.len() > 0
-	if detail, ok := d.dialogs.top().(*stepDetail); ok { // its first rows have the warning
-		isCovered = detail.scroll.Y > 0
+	// Any dialog hides the warning, except that the step's details repeat it in their first rows.
+	isHidden := d.dialogs.len() > 0
+	if detail, ok := d.dialogs.top().(*stepDetail); ok {
+		isHidden = detail.scroll.Y > 0
 	}
-	switch stop := d.warnedStop(); {
-	case stop == warnedStop{} || isCovered || d.tooSmall():
+
+	warning := d.dueStepWarning()
+	switch {
+	case warning == stepWarning{} || isHidden || d.tooSmall():
 		d.drawnStop = drawnStop{}
-	case stop != d.drawnStop.stop:
-		d.drawnStop = drawnStop{stop: stop}
+	case warning != d.drawnStop.warning:
+		// A new warning has appeared, so the time for reading it starts now.
+		d.drawnStop = drawnStop{warning: warning}
 		d.drawnStop.guard.markDrawn()
 	}
 }
@@ -88,19 +113,33 @@ func (d *dashboard) noteDrawnStop() {
 // erasingKey is the only key that takes a step which erases data. The other stepping keys are letters.
 const erasingKey = "right"
 
-// acceptsStepKey reports whether the pressed key may take the held step, or drop it. If not, the screen says why.
+// acceptsStepKey reports whether the pressed key may take the pending step, or drop it if it is outdated. If not, the
+// screen says why.
 func (d *dashboard) acceptsStepKey() bool {
-	drops := story.MustDrop(d.frame)
-	isFromPalette := d.handlingEnter
-	switch {
-	case !drops && !d.frame.Erases, drops && isFromPalette:
+	if story.MustDrop(d.frame) {
+		// A command from the palette, where it is chosen with enter, can't be a stray key.
+		isFromPalette := d.handlingEnter
+		return isFromPalette || d.acceptsKeyAfterWarning()
+	}
+	if !d.frame.Erases {
 		return true
-	case !drops && d.pressedKey != erasingKey:
+	}
+
+	if d.pressedKey != erasingKey {
 		d.notify(model.Warn, "this step erases data: press "+d.canvas.KeyNames(shownKey(erasingKey)))
 		return false
-	case d.drawnStop.stop != d.warnedStop():
+	}
+	return d.acceptsKeyAfterWarning()
+}
+
+// acceptsKeyAfterWarning reports whether the current warning has been on the screen long enough for a key to count. A
+// key that comes too early restarts the wait.
+func (d *dashboard) acceptsKeyAfterWarning() bool {
+	if d.drawnStop.warning != d.dueStepWarning() {
 		d.notify(model.Warn, "key ignored: read the warning first")
 		return false
 	}
-	return d.drawnStop.guard.acceptsAfter(deliberateGap) // pauseWarnings reports an ignored key
+
+	// If the guard ignores the key, pauseWarnings tells the operator so.
+	return d.drawnStop.guard.acceptsAfter(deliberateGap)
 }

@@ -4,136 +4,175 @@ import (
 	"cmp"
 	"slices"
 
-	"kstate/ui/internal/canvas"
-
 	"charm.land/bubbles/v2/key"
+
+	"kstate/ui/internal/canvas"
 )
 
-// drawFooter draws the last row: the filter being typed, or the keys. A dialog has its own, and covers the
-// status row, so then messages come here.
+// drawFooter draws the last row of the screen. It normally lists the useful keys, or shows the filter being typed.
+// An open dialog lists its own keys and covers the row that has the messages, so those move to the footer.
 func (d *dashboard) drawFooter(a area) {
 	switch {
 	case d.prompt != nil:
-		d.drawPrompt(a)
+		d.drawFilterPrompt(a)
 	case d.dialogs.len() == 0:
-		d.drawKeys(a.Sub(1, 0, a.W-1, 1))
+		d.drawFooterKeys(a.Sub(1, 0, a.W-1, 1))
 	case liveFrame(d.frame).Urgent != "" || d.notices.current().text == "":
+		// Warnings about a paused controller give way to a notice, unless a problem is affecting clients.
 		a.PutLine(0, d.pauseWarnings())
 	default:
 		d.drawNotice(a)
 	}
 }
 
-// drawPrompt shows the filter being typed, and what is wrong with it or which fields there are.
-func (d *dashboard) drawPrompt(a area) {
-	x, w := a.Put(0, 0, keyName, "/"), min(max(canvas.Width(d.prompt.value())+1, 20), a.W*2/3)
-	d.prompt.draw(a.Sub(x, 0, w, 1), true)
-	hint := span{faint, "variable, topic, partition or path; enter applies, esc clears"}
-	if list, ok := d.view.(searchable); ok {
-		hint.Text = "enter applies, esc clears; fields:"
-		for _, f := range list.fieldHelp()[1:] {
-			hint.Text += " " + f[0]
-		}
-	}
-	if _, invalid := d.filter(); invalid != nil {
-		hint = span{warn, invalid.Error()}
-	}
-	a.Put(x+w+1, 0, hint.Style, hint.Text)
+// minFilterPromptWidth is the width, in cells, of the filter's input while the text is short.
+const minFilterPromptWidth = 20
+
+// drawFilterPrompt draws the filter being typed, followed by a hint.
+func (d *dashboard) drawFilterPrompt(a area) {
+	x := a.Put(0, 0, keyName, "/")
+
+	// The input grows with the text and its cursor, but leaves a third of the row for the hint.
+	width := max(canvas.Width(d.prompt.value())+1, minFilterPromptWidth)
+	width = min(width, a.W*2/3)
+	d.prompt.draw(a.Sub(x, 0, width, 1), true)
+
+	hint := d.filterPromptHint()
+	a.Put(x+width+1, 0, hint.Style, hint.Text)
 }
 
-// A rank determines the group in which a key binding appears in the footer.
+// filterPromptHint says what is wrong with the filter being typed, or else what it can test.
+func (d *dashboard) filterPromptHint() span {
+	if _, err := d.filter(); err != nil {
+		return span{warn, err.Error()}
+	}
+
+	list, isList := d.view.(searchable)
+	if !isList { // the Inspect view filters a tree
+		return span{faint, "variable, topic, partition or path; enter applies, esc clears"}
+	}
+
+	// The first field is the row's name, which a bare word already matches.
+	text := "enter applies, esc clears; fields:"
+	for _, nameAndHelp := range list.fieldHelp()[1:] {
+		text += " " + nameAndHelp[0]
+	}
+	return span{faint, text}
+}
+
+// A rank determines the group in which a key binding appears in the footer. The groups are drawn from left to right,
+// and keys that no longer fit are left out.
 type rank uint8
 
 const (
-	unseen   rank = iota // only in the palette
-	stepping             // steps, pauses or continues
-	viewing              // shows more of what this view shows
-	changing             // changes what this view shows
-	often                // anything else, if there is room
-	always               // on the right, always there
-	rankEnd
+	unseen   rank = iota // keys that are listed only in the command palette
+	stepping             // keys that step, pause or continue the controller
+	viewing              // keys that show more of what this view shows
+	changing             // keys that change what this view shows
+	often                // other keys, shown if there is room
+	always               // keys that have their own space at the right edge
+	footerGroupCount
 )
 
-// rank is unseen if the key is of no use now.
+// rank returns the footer group that the key belongs in right now.
 func (b *binding) rank(d *dashboard) rank {
 	switch {
-	case b.why(d) != "", b.idle != nil && b.idle(d):
+	case b.why(d) != "": // the key is disabled
 		return unseen
-	case b.helps != nil && b.helps(d):
+	case b.idle != nil && b.idle(d): // it works, but is of no use now
+		return unseen
+	case b.helps != nil && b.helps(d): // one of the cluster's problems calls for it
 		return viewing
-	case b.near == d.view:
+	case b.near == d.view: // it changes the rows of this view
 		return changing
 	}
 	return b.footer
 }
 
-// ranked returns the keys that are of use now, by rank.
-func (d *dashboard) ranked() *[rankEnd][]key.Help {
-	var keys [rankEnd][]key.Help
+// ranked returns the keys that are of use now, indexed by footer group.
+func (d *dashboard) ranked() *[footerGroupCount][]key.Help {
+	var groups [footerGroupCount][]key.Help
 	for i := range d.keys {
-		switch b, r := &d.keys[i], d.keys[i].rank(d); {
-		case r == unseen:
-		case b.shownAs != "": // such keys lead their group
-			keys[r] = slices.Insert(keys[r], 0, b.shown(d))
-		default:
-			keys[r] = append(keys[r], b.shown(d))
+		b := &d.keys[i]
+		group := b.rank(d)
+		if group == unseen {
+			continue
+		}
+
+		// A key with its own name for the footer, such as "← →", leads its group.
+		if b.shownAs != "" {
+			groups[group] = slices.Insert(groups[group], 0, b.footerEntry(d))
+		} else {
+			groups[group] = append(groups[group], b.footerEntry(d))
 		}
 	}
-	return &keys
+	return &groups
 }
 
-// drawKeys shows the keys that matter in this view, group by group, as many as fit.
-func (d *dashboard) drawKeys(a area) {
-	keys := d.ranked()
+// drawFooterKeys draws the keys that matter in this view, group by group, as many as fit.
+func (d *dashboard) drawFooterKeys(a area) {
+	groups := d.ranked()
+
+	// Unless the operator is stepping or looking at the history, the view's own keys matter more than stepping.
 	isStepping := d.showsSteps() || (d.showsInspect() && d.pace.Held)
-	if !isStepping && d.frame.Past == nil { // elsewhere, what the view offers matters more
-		keys[stepping], keys[viewing] = keys[viewing], keys[stepping]
+	if !isStepping && d.frame.Past == nil {
+		groups[stepping], groups[viewing] = groups[viewing], groups[stepping]
 	}
-	room, x := a.W-keysWidth(keys[always]), 0
-	for _, group := range keys[stepping:always] {
-		for i, h := range group {
-			if x+helpWidthOf(h)+keyGap > room {
-				continue
+
+	rightGroupX := a.W - keysWidth(groups[always])
+	x := 0
+	for _, group := range groups[stepping:always] {
+		for i, entry := range group {
+			end := x + helpWidthOf(entry) + keyGap
+			if end > rightGroupX {
+				continue // a shorter entry may still fit
 			}
-			if i == 0 && x > 0 && a.W >= roomy && x+helpWidthOf(h)+2*keyGap < room {
+
+			// On a wide terminal, a bar separates the groups if there is room for it.
+			startsLaterGroup := i == 0 && x > 0
+			if startsLaterGroup && a.W >= roomy && end+keyGap < rightGroupX {
 				x = a.Put(x, 0, border, "│") + keyGap
 			}
-			x = drawKey(a, x, h)
+			x = drawKey(a, x, entry)
 		}
 	}
-	x = room
-	for _, h := range keys[always] {
-		x = drawKey(a, x, h)
+
+	x = rightGroupX
+	for _, entry := range groups[always] {
+		x = drawKey(a, x, entry)
 	}
 }
 
-// shown is the binding in the footer: its first key, and what it does now.
-func (b *binding) shown(d *dashboard) key.Help {
-	return key.Help{Key: d.canvas.KeyNames(cmp.Or(b.shownAs, shownKey(b.Keys()[0]))), Desc: b.word(d)}
+// footerEntry returns the binding as the footer shows it: its first key, and a word for what it does now.
+func (b *binding) footerEntry(d *dashboard) key.Help {
+	name := cmp.Or(b.shownAs, shownKey(b.Keys()[0]))
+	return key.Help{Key: d.canvas.KeyNames(name), Desc: b.word(d)}
 }
 
+// helpWidthOf returns the width of a key's name and its description, with a space between them.
 func helpWidthOf(h key.Help) int { return canvas.Width(h.Key) + 1 + canvas.Width(h.Desc) }
 
-// keysWidth is the width of several keys in a row.
+// keysWidth returns the width of several keys in a row.
 func keysWidth(keys []key.Help) int {
-	w := 0
+	width := 0
 	for i, h := range keys {
 		if i > 0 {
-			w += keyGap
+			width += keyGap
 		}
-		w += helpWidthOf(h)
+		width += helpWidthOf(h)
 	}
-	return w
+	return width
 }
 
-// keysLegend has the keys for the lower border of a dialog.
+// keysLegend formats keys for the lower border of a dialog.
 func keysLegend(keys []key.Help) (legend line) {
-	for _, k := range keys {
-		legend = append(legend, span{plain, " "}, span{keyName, k.Key}, span{plain, " " + k.Desc + " "})
+	for _, h := range keys {
+		legend = append(legend, span{plain, " "}, span{keyName, h.Key}, span{plain, " " + h.Desc + " "})
 	}
 	return legend
 }
 
+// drawKey draws a key and its description at column x, and returns the column for the next key.
 func drawKey(a area, x int, h key.Help) int {
 	x = a.Put(x, 0, keyName, h.Key)
 	return a.Put(x, 0, plain, " "+h.Desc) + keyGap
