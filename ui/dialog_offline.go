@@ -7,61 +7,86 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// unelectablePartitions describes the offline partitions for which a clean election can't find a leader.
+// unelectablePartitions describes the offline partitions for which a clean election can't find a leader, because none
+// of their in-sync replicas is online. Dialogs use it to warn that these partitions will stay offline or lose records.
 type unelectablePartitions struct {
-	lossy    []model.TopicPartition // a replica is up, but not in sync
-	stranded int                    // no replica is up
-	holders  []int32                // the ISRs of those, sorted
+	// lossy lists the partitions that have an online replica outside the ISR. An unclean election could pick it.
+	lossy []model.TopicPartition
+
+	// The other partitions have no online replica at all, and must wait for a member of their ISR to return.
+	waitingCount   int
+	awaitedBrokers []int32 // the members of those ISRs, sorted and without duplicates
 }
 
-// offlineIn looks at the partitions of a topic or a broker, at one partition, or at all.
-func offlineIn(v *model.View, scope model.Subject) (h unelectablePartitions) {
+// offlineIn finds the unelectable partitions within a scope: a topic, a broker, a single partition or, for the zero
+// value, the whole cluster. It ignores topics that are queued for deletion.
+func offlineIn(v *model.View, scope model.Subject) (u unelectablePartitions) {
 	for t := range v.Topics() {
-		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) || scope.Topic != "" && scope.Topic != t.Name {
+		isOtherTopic := scope.Topic != "" && scope.Topic != t.Name
+		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) || isOtherTopic {
 			continue
 		}
+
 		for n, p := range t.Partitions() {
-			up := func(id int32) bool { return v.IsReplicaOnline(id, model.TP(t.Name, n), false) }
+			tp := model.TP(t.Name, n)
+			isOnline := func(broker int32) bool { return v.IsReplicaOnline(broker, tp, false) }
+			if !p.IsOffline() || slices.ContainsFunc(p.ISR(), isOnline) {
+				continue
+			}
+			if scope.Kind == model.PartitionSubject && scope.Partition != n {
+				continue
+			}
+			if scope.Kind == model.BrokerSubject && !slices.Contains(p.Assignment.Replicas, scope.Broker) {
+				continue
+			}
+
 			switch {
-			case !p.IsOffline() || slices.ContainsFunc(p.ISR(), up):
-			case scope.Kind == model.PartitionSubject && scope.Partition != n:
-			case scope.Kind == model.BrokerSubject && !slices.Contains(p.Assignment.Replicas, scope.Broker):
-			case slices.ContainsFunc(p.Assignment.Replicas, up):
-				h.lossy = append(h.lossy, model.TP(t.Name, n))
+			case slices.ContainsFunc(p.Assignment.Replicas, isOnline):
+				u.lossy = append(u.lossy, tp)
 			case len(p.ISR()) > 0:
-				h.stranded, h.holders = h.stranded+1, append(h.holders, p.ISR()...)
+				u.waitingCount++
+				u.awaitedBrokers = append(u.awaitedBrokers, p.ISR()...)
 			}
 		}
 	}
-	slices.Sort(h.holders)
-	h.holders = slices.Compact(h.holders)
-	return h
+
+	slices.Sort(u.awaitedBrokers)
+	u.awaitedBrokers = slices.Compact(u.awaitedBrokers)
+	return u
 }
 
-// warning says what helps those that have no replica to elect. It is empty if there are none.
-func (h unelectablePartitions) warning(v *model.View) string {
-	cure := "Start " + words.BrokersText(h.holders)
-	if slices.ContainsFunc(h.holders, v.IsLive) {
-		cure = "Bring back the replicas on " + words.BrokersText(h.holders)
-	}
-	switch h.stranded {
-	case 0:
+// warning says how to revive the partitions that have no online replica. It returns "" if there are none.
+func (u unelectablePartitions) warning(v *model.View) string {
+	if u.waitingCount == 0 {
 		return ""
-	case 1:
-		return "1 partition will stay offline: it has no live replica to elect. " + cure
 	}
-	return itoa(h.stranded) + " partitions will stay offline: they have no live replica to elect. " + cure
+
+	// A broker that is already live can't be started. Its replicas are offline for another reason.
+	advice := "Start " + words.BrokersText(u.awaitedBrokers)
+	if slices.ContainsFunc(u.awaitedBrokers, v.IsLive) {
+		advice = "Bring back the replicas on " + words.BrokersText(u.awaitedBrokers)
+	}
+
+	if u.waitingCount == 1 {
+		return "1 partition will stay offline: it has no live replica to elect. " + advice
+	}
+	return itoa(u.waitingCount) + " partitions will stay offline: they have no live replica to elect. " + advice
 }
 
-// uncleanWarning points to the election that would give the others a leader. It is empty if there are none.
-func (h unelectablePartitions) uncleanWarning() string {
-	how := " offline: no in-sync replica is up. Only an unclean election (press " + itoa(methodOf(model.OfflineUncleanStrategy, 0)+1) + ") " +
-		"would help right away, and it would lose records"
-	switch len(h.lossy) {
-	case 0:
+// uncleanWarning points to the unclean election that would give the lossy partitions a leader. It returns "" if there
+// are none.
+func (u unelectablePartitions) uncleanWarning() string {
+	if len(u.lossy) == 0 {
 		return ""
-	case 1:
-		return h.lossy[0].String() + " will stay" + how
 	}
-	return itoa(len(h.lossy)) + " partitions will stay" + how
+
+	partitions := itoa(len(u.lossy)) + " partitions"
+	if len(u.lossy) == 1 {
+		partitions = u.lossy[0].String()
+	}
+
+	// The election dialog selects its methods with the digit keys, starting at 1.
+	uncleanKey := itoa(methodOf(model.OfflineUncleanStrategy, 0) + 1)
+	return partitions + " will stay offline: no in-sync replica is up. " +
+		"Only an unclean election (press " + uncleanKey + ") would help right away, and it would lose records"
 }

@@ -8,12 +8,12 @@ import (
 )
 
 // A question is a dialog that asks the operator to confirm a change by pressing y. If the change
-// can be stepped through, it also accepts s. No other key confirms it.
+// can be stepped through, it also accepts s. Enter doesn't confirm it.
 type question struct {
 	name  string
 	lines []string
-	yes   string // what y does
-	do    outcome
+	yes   string  // the key legend's word for y, such as "delete"
+	do    outcome // what happens if the operator confirms
 }
 
 func (q *question) title() string { return q.name }
@@ -22,19 +22,21 @@ func (q *question) size(d *dashboard) (w, h int) {
 	for _, l := range q.lines {
 		w = max(w, canvas.Width(l))
 	}
-	return w, len(q.broken(d.w - frameWidth))
+	return w, len(q.wrapped(d.w - frameWidth))
 }
 
-func (q *question) broken(w int) (out []line) {
+// wrapped returns the question's lines wrapped to the given width.
+func (q *question) wrapped(width int) (rows []line) {
 	for _, l := range q.lines {
-		out = append(out, canvas.WrapText(plain, l, w, 0)...)
+		rows = append(rows, canvas.WrapText(plain, l, width, 0)...)
 	}
-	return out
+	return rows
 }
 
-func (q *question) draw(a area, _ *dashboard) { a.PutLines(q.broken(a.W)) }
+func (q *question) draw(a area, _ *dashboard) { a.PutLines(q.wrapped(a.W)) }
 
 func (q *question) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	// In a guided demo, → counts as s.
 	switch d.demoKey(k) {
 	case "y":
 		return q.do

@@ -5,50 +5,95 @@ import (
 	"kstate/ui/internal/facts"
 )
 
+// This file has the keys that act on the session as a whole: resetting the lab, moving the controller role, and copying
+// the cluster into the lab. The lab is kstate's simulated cluster. While it holds a copy, Frame.Original is the
+// cluster that was copied.
+
+// newReset returns the question that confirms a reset of the lab.
 func newReset(d *dashboard) dialog {
-	means := "The lab will restart from its initial state."
+	effect := "The lab will restart from its initial state."
 	if d.frame.Original != nil {
-		means = "The copy will be reset to the moment it was taken."
+		effect = "The copy will be reset to the moment it was taken."
 	}
-	return &question{name: "Reset the lab", yes: "reset",
-		lines: []string{means, "All changes and the log will be lost."},
-		do:    outcome{close: 1, command: model.ResetLab{}}}
+
+	return &question{
+		name:  "Reset the lab",
+		lines: []string{effect, "All changes and the log will be lost."},
+		yes:   "reset",
+		do:    outcome{close: 1, command: model.ResetLab{}},
+	}
 }
 
-var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: stepping, disabled: cannotMoveController,
-	does: "take over as controller (control mode) or move the controller to another broker (admin mode)",
-	idle: func(d *dashboard) bool { return !d.frame.OnStandby() },
-	label: func(d *dashboard) string {
-		if d.frame.OnStandby() {
-			return "take over"
-		}
-		return "move controller"
-	},
-	run: func(d *dashboard) {
-		if d.frame.OnStandby() {
-			d.applyOutcome(outcome{command: model.TakeOver{}})
-		} else {
-			d.applyOutcome(outcome{command: model.MoveController{}})
-		}
-	}}
+// moveControllerKey makes kstate the controller if it is on standby, waiting for that role. Otherwise it makes the
+// current controller give up the role. The footer shows the key only on standby.
+var moveControllerKey = binding{
+	Binding:  bind("move controller", "M"),
+	does:     "take over as controller (control mode) or move the controller to another broker (admin mode)",
+	footer:   stepping,
+	label:    moveControllerLabel,
+	disabled: cannotMoveController,
+	idle:     func(d *dashboard) bool { return !d.frame.OnStandby() },
+	run:      takeOverOrMoveController,
+}
 
-var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy of the cluster that you can break and step through; press again to discard the copy", footer: stepping,
-	label: func(d *dashboard) string {
-		return map[bool]string{false: "lab copy", true: "leave the copy"}[d.frame.Original != nil]
-	},
-	idle: func(d *dashboard) bool { f := d.frame; return !f.Mode.Beside() && f.Past == nil && f.Original == nil },
-	disabled: func(d *dashboard) string {
-		switch f := d.frame; {
-		case f.Progress != nil:
-			return "kstate is still reading the cluster"
-		case facts.IsStale(f):
-			return "the connection is down, so a copy would be out of date"
-		case f.Original == nil && f.Past != nil && f.Past.NoZnodes && f.Mode.Beside(): // our own controller is about to read them
-			return "there are no znodes to copy at this moment"
-		}
-		return ""
-	},
-	run: func(d *dashboard) { d.sendCommand(model.Rehearse{On: d.frame.Original == nil}) }}
+func moveControllerLabel(d *dashboard) string {
+	if d.frame.OnStandby() {
+		return "take over"
+	}
+	return "move controller"
+}
 
-// copying tells that a copy is being made.
+func takeOverOrMoveController(d *dashboard) {
+	if d.frame.OnStandby() {
+		d.applyOutcome(outcome{command: model.TakeOver{}})
+	} else {
+		d.applyOutcome(outcome{command: model.MoveController{}})
+	}
+}
+
+// forkKey copies the cluster into the lab, or discards the copy if there already is one.
+var forkKey = binding{
+	Binding:  bind("lab copy", "L"),
+	does:     "try it on a copy of the cluster that you can break and step through; press again to discard the copy",
+	footer:   stepping,
+	label:    labCopyLabel,
+	disabled: cannotCopyToLab,
+	idle:     isLabCopyUnneeded,
+	run:      func(d *dashboard) { d.sendCommand(model.Rehearse{On: d.frame.Original == nil}) },
+}
+
+func labCopyLabel(d *dashboard) string {
+	if d.frame.Original != nil {
+		return "leave the copy"
+	}
+	return "lab copy"
+}
+
+// isLabCopyUnneeded reports whether the screen shows the present of kstate's own controller, outside a copy. The footer
+// then leaves the key out.
+func isLabCopyUnneeded(d *dashboard) bool {
+	f := d.frame
+	return !f.Mode.Beside() && f.Past == nil && f.Original == nil
+}
+
+// cannotCopyToLab returns why the key that makes a copy is disabled, or "" if it works.
+func cannotCopyToLab(d *dashboard) string {
+	f := d.frame
+	if f.Progress != nil {
+		return "kstate is still reading the cluster"
+	}
+	if facts.IsStale(f) {
+		return "the connection is down, so a copy would be out of date"
+	}
+
+	// A moment in the history may have no znodes. That matters only if kstate merely observes the controller, because
+	// its own controller would be about to read them.
+	lacksZnodes := f.Original == nil && f.Past != nil && f.Past.NoZnodes
+	if lacksZnodes && f.Mode.Beside() {
+		return "there are no znodes to copy at this moment"
+	}
+	return ""
+}
+
+// copying reports whether the cluster is being copied into the lab.
 func (d *dashboard) copying() bool { return d.frame.Copying != "" }

@@ -1,6 +1,10 @@
 package ui
 
-import "kstate/model"
+import (
+	"slices"
+
+	"kstate/model"
+)
 
 // A dialogStack holds the open dialogs. The top one receives keypresses.
 //
@@ -16,12 +20,12 @@ type dialogStack struct {
 // A submittedForm is a closed form whose command may still be rejected.
 type submittedForm struct {
 	form      *form
-	sentAt    int64  // ms since 1970
+	sentAt    int64  // in Unix milliseconds
 	noticeSeq uint64 // the sequence number of the newest notice (message from the cluster) at that time
 }
 
-// refusalMillis is how long the reply to a form may take. A later error is taken to be about something else.
-const refusalMillis = 5000
+// maxFormReplyMillis is how long the reply to a form may take. A later error is taken to be about something else.
+const maxFormReplyMillis = 5000
 
 func (s *dialogStack) len() int { return len(s.open) }
 
@@ -36,7 +40,7 @@ func (s *dialogStack) top() dialog {
 	return s.open[len(s.open)-1]
 }
 
-func (s *dialogStack) push(g dialog) { s.open = append(s.open, g) }
+func (s *dialogStack) push(opened dialog) { s.open = append(s.open, opened) }
 
 // pop closes the top n dialogs, or all if there are fewer. The result is valid until the next push.
 func (s *dialogStack) pop(n int) (closed []dialog) {
@@ -60,22 +64,23 @@ func (s *dialogStack) popSubmitted(n int, now int64, noticeSeq uint64) {
 // catch keys that are meant for something else.
 func (s *dialogStack) forgetSubmitted() { s.submitted = nil }
 
-// reopenRefused opens the submitted form again, with the error, if its command was refused. Commands have no
-// direct reply, so the first notice after the command counts as one. Only an error is a refusal: a warning may be
+// reopenRefused opens the submitted form again, with the error, if its command was rejected. Commands have no
+// direct reply, so the first notice after the command counts as one. Only an error is a rejection: a warning may be
 // unrelated, for example about a broker.
 func (s *dialogStack) reopenRefused(notices model.Notices) {
 	if s.submitted == nil {
 		return
 	}
-	for _, n := range notices {
-		if n.Seq <= s.submitted.noticeSeq {
-			continue
-		}
-		if n.Level >= model.Error && n.At-s.submitted.sentAt < refusalMillis && len(s.open) == 0 {
-			s.submitted.form.err = n.Text
-			s.push(s.submitted.form)
-		}
-		s.forgetSubmitted()
-		return
+	i := slices.IndexFunc(notices, func(n model.Notice) bool { return n.Seq > s.submitted.noticeSeq })
+	if i < 0 {
+		return // there is no reply yet
 	}
+
+	reply := notices[i]
+	isRejection := reply.Level >= model.Error && reply.At-s.submitted.sentAt < maxFormReplyMillis
+	if isRejection && len(s.open) == 0 {
+		s.submitted.form.err = reply.Text
+		s.push(s.submitted.form)
+	}
+	s.forgetSubmitted()
 }

@@ -3,42 +3,48 @@ package ui
 import (
 	"slices"
 
-	"kstate/ui/internal/canvas"
-
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
+
+	"kstate/ui/internal/canvas"
 )
 
 // tabbed is a dialog that presents several other dialogs as pages. The ← and → keys switch between them.
 type tabbed struct {
 	name  string
-	names []string
+	names []string // the name of each page
 	pages []dialog
-	at    int
+	at    int // index of the current page
 }
 
+// tabbedHeaderRows is the height of the row of page names and the blank row below it.
+const tabbedHeaderRows = 2
+
 func (t *tabbed) add(name string, page dialog) {
-	t.names, t.pages = append(t.names, name), append(t.pages, page)
+	t.names = append(t.names, name)
+	t.pages = append(t.pages, page)
 }
 
 func (t *tabbed) title() string { return t.name }
 
-// size is that of the largest page, so that their names stay in place.
+// size returns a size that fits every page, so that the page names stay in place when the operator switches pages.
 func (t *tabbed) size(d *dashboard) (w, h int) {
-	for _, p := range t.pages {
-		columns, rows := p.size(d)
-		w, h = max(w, columns), max(h, rows)
+	for _, page := range t.pages {
+		pageWidth, pageHeight := page.size(d)
+		w = max(w, pageWidth)
+		h = max(h, pageHeight)
 	}
-	return w, h + 2
+	return w, tabbedHeaderRows + h
 }
 
 func (t *tabbed) draw(a area, d *dashboard) {
-	t.pages[t.at].draw(drawChoices(a, t.names, t.at, nil).Below(1), d)
+	belowNames := drawChoices(a, t.names, t.at, nil)
+	t.pages[t.at].draw(belowNames.Below(1), d)
 }
 
 func (t *tabbed) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	if by := turnOf(k); by != 0 {
-		t.at = (t.at + by + len(t.pages)) % len(t.pages)
+	if direction := turnOf(k); direction != 0 {
+		t.at = (t.at + direction + len(t.pages)) % len(t.pages)
 		return outcome{}
 	}
 	return t.pages[t.at].press(d, k)
@@ -49,35 +55,43 @@ var pageKey = key.Help{Key: "← →", Desc: "page"}
 func (t *tabbed) keys(d *dashboard) []key.Help {
 	keys := t.pages[t.at].keys(d)
 	if len(t.pages) > 1 {
-		keys = slices.Insert(keys, len(keys)-1, pageKey)
+		keys = slices.Insert(keys, len(keys)-1, pageKey) // the key that closes the dialog stays last
 	}
 	return keys
 }
 
-// drawChoices shows what ← and → go through, in as many rows as that takes, and returns the area below.
-// If they have numbers, which count from 0, a click on one presses its number.
+// drawChoices draws a row of tabs, such as "Keys [Filters] Symbols", and returns the area below it. The row wraps if
+// it is too long.
+//
+// If numbers isn't nil, the tabs can be clicked. A click on tab i presses the digit key numbers[i]+1.
 func drawChoices(a area, names []string, chosen int, numbers []int) area {
 	x := 0
 	for i, name := range names {
-		l := line{{plain, " " + name + " "}}
+		label := line{{plain, " " + name + " "}}
 		if i == chosen {
-			l = line{{heading, "[" + name + "]"}}
+			label = line{{heading, "[" + name + "]"}}
 		}
-		w := canvas.Width(l.Text())
-		if x > 0 && x+w > a.W {
-			a, x = a.Below(1), 0
+
+		width := canvas.Width(label.Text())
+		if x > 0 && x+width > a.W {
+			a = a.Below(1)
+			x = 0
 		}
-		place := a.Sub(x, 0, w, 1)
-		place.PutLine(0, l)
+
+		tabArea := a.Sub(x, 0, width, 1)
+		tabArea.PutLine(0, label)
 		if numbers != nil {
-			onClick(place, func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + numbers[i]), Text: itoa(numbers[i] + 1)}) })
+			onClick(tabArea, func(d *dashboard) {
+				digit := numbers[i] + 1
+				d.press(tea.KeyPressMsg{Code: rune('0' + digit), Text: itoa(digit)})
+			})
 		}
-		x += w + 1
+		x += width + 1
 	}
 	return a.Below(1)
 }
 
-// turnOf is by how many choices a key goes to the right: 1, -1 or 0.
+// turnOf returns -1 for a key that goes to the previous tab, 1 for one that goes to the next, and 0 for any other key.
 func turnOf(k tea.KeyPressMsg) int {
 	switch k.String() {
 	case "left", "h":
