@@ -1,12 +1,8 @@
 package ui
 
 import (
-	"cmp"
 	"iter"
-	"reflect"
 	"slices"
-	"sync/atomic"
-	"time"
 
 	"kstate/internal/query"
 	"kstate/model"
@@ -14,315 +10,171 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// A rowKind describes the rows of a list. K is a row's key, which is stable across frames, and R is
-// the row's data in a given frame. The functions are also called from background goroutines, so
-// they must not access anything but their arguments.
+// A rowKind describes the rows of a list. K is a row's key, which is stable across frames (snapshots of the cluster),
+// and R is the row's data in a given frame. The functions are also called from background goroutines, so they must not
+// access anything but their arguments.
 type rowKind[K, R any] struct {
-	noun   string
-	fields query.Fields[R]
+	noun   string          // what a row is, such as "topic"
+	fields query.Fields[R] // what a filter can test; the first field is the row's name
 	source func(*model.Frame) rowSource[K]
-	row    func(*model.Frame, K) R // of a key that the source has
-	bad    func(R) bool            // n goes to the next such row
+	row    func(*model.Frame, K) R // the key must be in the source
+	bad    func(R) bool            // reports whether the row has a problem; the n key jumps to such rows
 
-	// The rest is optional.
-	all      func(*model.Frame) iter.Seq2[K, R] // quicker than walking the source
-	heading  func(R) bool                       // no filter hides such a row
-	unsorted func(R) bool                       // such rows stay at the end, in their order
+	// The remaining fields are optional.
+	all      func(*model.Frame) iter.Seq2[K, R] // yields all rows, more quickly than walking the source
+	heading  func(R) bool                       // reports whether the row is a heading, which no filter hides
+	unsorted func(R) bool                       // reports whether sorting leaves the row at the end
+
+	// These describe the columns of a list that is drawn as a table.
 	columns  []gridColumn[R]
-	optional []string                                 // fields whose columns appear only while a row has a value
-	spare    []string                                 // fields whose columns go, in this order, before a name is cut
-	short    func(v *model.View, key K, w int) string // the first column, if it is a name that may be too long
-	// rank sets source and all, for a kind whose worst rows come first. Without by, they are in their own order.
-	rank func(k *rowKind[K, R], f *model.Frame, by *model.Services)
+	optional []string // fields whose columns appear only while some row has a value
+	spare    []string // fields whose columns are dropped, in this order, before a name is truncated
+	// short returns the first column's text shortened to w cells. It is set if that column has long names.
+	short func(v *model.View, key K, w int) string
+
+	// rank is set for a kind that lists its least healthy rows first. It sets k.source and k.all to the order that
+	// follows from the given health assessment, or to the rows' natural order if that is nil.
+	rank func(k *rowKind[K, R], f *model.Frame, health *model.Services)
 	// sameOrder reports whether sorting by a field would give the same rows for both frames.
 	sameOrder func(by *query.Field[R], before, f *model.Frame) bool
 }
 
+// each yields the key and data of all rows in f, in the order of the source.
 func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
 	if k.all != nil {
 		return k.all(f)
 	}
 	return func(yield func(K, R) bool) {
-		s := k.source(f)
-		for key, ok := s.First(); ok && yield(key, k.row(f, key)); {
-			key, ok = s.After(key)
+		source := k.source(f)
+		for key, ok := source.First(); ok; key, ok = source.After(key) {
+			if !yield(key, k.row(f, key)) {
+				return
+			}
 		}
 	}
 }
 
-// A selection determines which rows a list shows and how they are sorted.
+// A selection determines which rows a list shows and how they are sorted. The zero value selects all rows, in the
+// order of the source.
 type selection[R any] struct {
-	query    string // a valid one
-	scope    *scope[R]
-	by       *query.Field[R] // nil for the order of the source
+	query    string          // a valid filter, or ""
+	scope    *scope[R]       // nil for all rows
+	by       *query.Field[R] // the field to sort by; nil for the order of the source
 	reversed bool
 }
+
+// selectsAll reports whether the rows can be taken straight from the source, with no filtering or sorting.
+func (s selection[R]) selectsAll() bool { return s == selection[R]{} }
 
 // A scope restricts a list to a named subset of its rows. Examples are the partitions affected by a
 // problem and the partitions in a given state.
 type scope[R any] struct {
 	name string
-	in   func(*model.Frame) func(R) bool
+	in   func(*model.Frame) func(R) bool // returns the test for the rows of one frame
 }
 
-// A filteredList is a list that can be filtered and sorted. Because frames are immutable, it can do
-// this work in the background and show the previous result in the meantime.
+// A filteredList is a list that can be filtered and sorted. That takes a search through all rows, which can be slow.
+// Because frames are immutable, the list can search in the background and show the previous result in the meantime.
+// See filtered_list_search.go for that part.
 type filteredList[K comparable, R any] struct {
-	list[K]
+	list[K] // the cursor and scroll position
 	selection[R]
 	kind *rowKind[K, R]
-	wake func() // draws the screen again; without it, the screen waits for each search
+	wake func() // requests a redraw when a background search ends; if it is nil, searches run synchronously
 
-	typed   string // the filter; while it is invalid, the last valid one applies
-	invalid error
-	found   *search[K, R]
-	running *search[K, R]
-	polled  *model.Frame // the rows change only with the frame or the selection
-	widths  []int        // that the columns have needed so far
+	// The filter as the operator typed it. While it is invalid, the last valid one stays in the selection.
+	filterText string
+	filterErr  error
 
-	ranked  bool
-	ranking *model.Services // by which the rows are ordered
+	found       *search[K, R] // the last finished search, which has the rows to show; nil if there is none
+	running     *search[K, R] // the search whose result is still to be collected; nil if there is none
+	polledFrame *model.Frame  // the last frame for which updateSearch looked for a new result
+
+	widths []int // the greatest width that each column has needed so far
+
+	// These are used only for a kind that lists its least healthy rows first.
+	ranked   bool            // the order has been set up
+	rankedBy *model.Services // the health assessment behind that order; nil for the natural order
 }
 
-func (l *filteredList[K, R]) init(kind *rowKind[K, R], wake func()) { l.kind, l.wake = kind, wake }
-
-// A search computes and holds the filtered, sorted rows for one frame and selection.
-type search[K comparable, R any] struct {
-	selection[R]
-	frame          *model.Frame
-	began          time.Time
-	given          atomic.Bool // given up
-	done           chan struct{}
-	sliceSource[K] // when done
-	duration       time.Duration
-	unknown        int    // rows of which nobody can tell whether they match
-	why            string // that is so
+func (l *filteredList[K, R]) init(kind *rowKind[K, R], wake func()) {
+	l.kind = kind
+	l.wake = wake
 }
 
-const (
-	searchWait  = 4 * time.Millisecond // for which the screen waits for a search
-	searchShare = 4                    // a slow search is repeated after that many times its duration
-)
-
-// shown returns the rows, and the frame to draw them from, which may be a little older than f.
+// shown brings the list up to date with f and returns its rows. It also returns the frame from which to draw them,
+// which is older than f while a search is catching up.
 func (l *filteredList[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
-	l.rank(f)
-	if l.running != nil && l.running.selection != l.selection {
-		l.running.given.Store(true)
-		l.running = nil
-	}
-	if l.selection == (selection[R]{}) {
-		l.found = nil
+	l.updateRanking(f)
+	l.updateSearch(f)
+
+	switch {
+	case l.selectsAll():
 		return l.kind.source(f), f
-	}
-	if l.isStillSorted(f) {
-		l.found.frame = f
-	}
-	if l.polled != f || l.running == nil && l.searching() { // not in the middle of a key
-		l.polled = f
-		l.poll()
-		if l.running == nil && l.stale(f) {
-			l.start(f)
-			l.poll()
-		}
-	}
-	if l.found == nil {
+	case l.found == nil: // there are no rows until the first search ends
 		return sliceSource[K]{order: l.kind.source(f).Compare}, f
 	}
 	return l.found.sliceSource, l.found.frame
 }
 
-// isStillSorted reports whether the last search only sorted the rows, and its order holds for f.
-func (l *filteredList[K, R]) isStillSorted(f *model.Frame) bool {
-	onlySorts := l.query == "" && l.scope == nil
-	isIdle := l.running == nil && !l.searching()
-	return onlySorts && isIdle && l.kind.sameOrder != nil && l.kind.sameOrder(l.by, l.found.frame, f)
-}
-
-// poll takes the result of a search that has ended.
-func (l *filteredList[K, R]) poll() {
-	if l.running == nil {
-		return
-	}
-	select {
-	case <-l.running.done:
-		l.finish()
-	default:
-	}
-}
-
-func (l *filteredList[K, R]) stale(f *model.Frame) bool {
-	s := l.found
-	switch {
-	case l.searching():
-		return true
-	case s.frame == f:
-		return false
-	case s.duration < searchWait || l.wake == nil:
-		return true
-	}
-	same := s.frame.History.End() == f.History.End() && s.frame.Position == f.Position && s.frame.Attention == f.Attention && s.frame.Progress == f.Progress && reflect.DeepEqual(s.frame.Brokers, f.Brokers)
-	return !same && time.Since(s.began) > searchShare*s.duration
-}
-
-// searching tells that the rows of the selection are not there yet.
-func (l *filteredList[K, R]) searching() bool {
-	return l.selection != (selection[R]{}) && (l.found == nil || l.found.selection != l.selection)
-}
-
-func (l *filteredList[K, R]) start(f *model.Frame) {
-	s, kind, wake := &search[K, R]{selection: l.selection, frame: f, began: time.Now(), done: make(chan struct{})}, l.kind, l.wake
-	l.running = s
-	if wake == nil {
-		s.run(kind)
-		return
-	}
-	go s.run(kind)
-	select {
-	case <-s.done:
-	case <-time.After(searchWait):
-		go func() { <-s.done; wake() }()
-	}
-}
-
-// finish waits for the search that is running.
-func (l *filteredList[K, R]) finish() {
-	if l.running != nil {
-		<-l.running.done
-		l.set = l.set && !(l.searching() && l.found != nil) // the cursor was on the rows of another selection
-		l.found, l.running = l.running, nil
-	}
-}
-
-// A sortable pairs a row's key with the values that it is sorted by.
-type sortable[K any] struct {
-	unsorted int // 1 or 0
-	key      K
-	number   int
-	text     string
-}
-
-func (s *search[K, R]) run(kind *rowKind[K, R]) {
-	defer close(s.done)
-	matches, _ := kind.fields.Compile(s.query) // it is valid
-	unknown := kind.fields.Unknown(s.query)
-	in := func(R) bool { return true }
-	if s.scope != nil {
-		in = s.scope.in(s.frame)
-	}
-	for key, r := range kind.each(s.frame) {
-		if s.given.Load() {
-			return
-		}
-		if why := unknown(r); why != "" && in(r) {
-			s.unknown, s.why = s.unknown+1, why
-		}
-		if in(r) && matches(r) || kind.heading != nil && kind.heading(r) {
-			s.rows = append(s.rows, key)
-		}
-	}
-	s.order = kind.source(s.frame).Compare
-	if s.by != nil {
-		s.sort(kind)
-	}
-	s.duration = time.Since(s.began)
-}
-
-func (s *search[K, R]) sort(kind *rowKind[K, R]) {
-	all := kind.source(s.frame)
-	of := func(key K) sortable[K] {
-		x := sortable[K]{key: key}
-		if kind.unsorted != nil && all.Has(key) && kind.unsorted(kind.row(s.frame, key)) {
-			x.unsorted = 1
-		} else if s.by != &kind.fields[0] && all.Has(key) { // the source is sorted by name, with 9 before 10
-			r := kind.row(s.frame, key)
-			x.number, x.text = s.by.Key(r)
-			if s.by.Unknown != nil && s.by.Unknown(r) != "" {
-				x.unsorted = 1
-			}
-		}
-		return x
-	}
-	order := func(a, b sortable[K]) int {
-		if a.unsorted+b.unsorted > 0 {
-			return cmp.Or(a.unsorted-b.unsorted, all.Compare(a.key, b.key))
-		}
-		if s.reversed {
-			a, b = b, a
-		}
-		return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.text, b.text), all.Compare(a.key, b.key))
-	}
-	list := make([]sortable[K], len(s.rows))
-	for i, key := range s.rows {
-		list[i] = of(key)
-	}
-	slices.SortFunc(list, order)
-	place := make(map[K]int, len(list)) // each frame compares rows many times, and building them is slow
-	for i := range list {
-		s.rows[i] = list[i].key
-		place[list[i].key] = i
-	}
-	s.order = func(a, b K) int {
-		i, hasA := place[a]
-		j, hasB := place[b]
-		if hasA && hasB {
-			return i - j
-		}
-		return order(of(a), of(b))
-	}
-}
-
 // searchable is the interface through which key handlers operate on any view's filteredList.
 type searchable interface {
 	filterable
-	await(f *model.Frame)
 	fieldHelp() [][2]string
+	unscope() (undo func())
+
 	titles() []string
 	sortBy(column int)
-	nextBad(f *model.Frame) bool
-	cells(f *model.Frame) []string
-	unscope() (undo func())
 	rankAgain()
+
+	cells(f *model.Frame) []string
+	nextBad(f *model.Frame) bool
+
+	await(f *model.Frame)
 	forget()
 }
 
-func (l *filteredList[K, R]) filter() (string, error) { return l.typed, l.invalid }
+func (l *filteredList[K, R]) filter() (string, error) { return l.filterText, l.filterErr }
 
 func (l *filteredList[K, R]) setFilter(text string) {
-	l.moved = l.moved || l.kind.rank != nil && l.typed != "" && text == "" // the row that was found stays selected
-	l.typed = text
-	_, l.invalid = l.kind.fields.Compile(text)
-	if l.invalid == nil {
+	// When the filter is cleared, the row that it found stays selected. A ranked list would otherwise put the cursor
+	// back on its worst row.
+	isCleared := l.filterText != "" && text == ""
+	if isCleared && l.kind.rank != nil {
+		l.moved = true
+	}
+
+	l.filterText = text
+	_, l.filterErr = l.kind.fields.Compile(text)
+	if l.filterErr == nil {
 		l.query = text
 	}
 }
 
-// await waits for the rows of a new selection, so that the next key acts on them.
-func (l *filteredList[K, R]) await(f *model.Frame) {
-	l.shown(f)
-	if l.searching() {
-		l.finish()
-	}
-}
-
-// forget drops what was found, because the screen shows another cluster now.
-func (l *filteredList[K, R]) forget() { l.found, l.running, l.polled = nil, nil, nil }
-
-func (l *filteredList[K, R]) fieldHelp() (out [][2]string) {
+// fieldHelp returns the name and description of each field that a filter can test.
+func (l *filteredList[K, R]) fieldHelp() (help [][2]string) {
 	for _, f := range l.kind.fields {
-		out = append(out, [2]string{f.Name, f.About})
+		help = append(help, [2]string{f.Name, f.About})
 	}
-	return out
+	return help
 }
 
-// narrow shows all rows of a scope, or with nil all rows. undo brings back what was shown before.
+// narrow resets the list to show the rows of a scope, or all rows if s is nil. The returned function restores the
+// previous filter, order and cursor.
 func (l *filteredList[K, R]) narrow(s *scope[R]) (undo func()) {
 	before := *l
 	before.forget()
-	*l = filteredList[K, R]{list: list[K]{follows: l.follows}, kind: l.kind, wake: l.wake, selection: selection[R]{scope: s}}
+
+	*l = filteredList[K, R]{
+		list:      list[K]{follows: l.follows},
+		selection: selection[R]{scope: s},
+		kind:      l.kind,
+		wake:      l.wake,
+	}
 	return func() { *l = before }
 }
 
+// unscope resets a list that has a scope to show all rows. It returns nil if the list has no scope.
 func (l *filteredList[K, R]) unscope() (undo func()) {
 	if l.scope == nil {
 		return nil
@@ -331,118 +183,153 @@ func (l *filteredList[K, R]) unscope() (undo func()) {
 }
 
 func (l *filteredList[K, R]) move(f *model.Frame, m canvas.Movement) {
-	s, _ := l.shown(f)
-	l.list.move(s, m)
+	rows, _ := l.shown(f)
+	l.list.move(rows, m)
+
+	// Going to the top of a ranked list lets it keep the worst row first again.
 	if m == canvas.MoveHome && l.kind.rank != nil {
 		l.moved = false
 	}
 }
 
-// current is the row under the cursor.
-func (l *filteredList[K, R]) current(f *model.Frame) (r R, ok bool) {
-	s, f := l.shown(f)
-	if !l.settle(s) {
-		return r, false
+// current returns the row under the cursor. ok is false if the list is empty.
+func (l *filteredList[K, R]) current(f *model.Frame) (row R, ok bool) {
+	rows, f := l.shown(f)
+	if !l.settle(rows) {
+		return row, false
 	}
 	return l.kind.row(f, l.cursor), true
 }
 
-// nextBad moves the cursor to the next bad row, and around at the end. It is false if there is none.
+// nextBad moves the cursor to the next row that has a problem, wrapping around at the end. It reports whether there is
+// such a row.
 func (l *filteredList[K, R]) nextBad(f *model.Frame) bool {
-	s, f := l.shown(f)
-	if !l.settle(s) {
+	rows, f := l.shown(f)
+	if !l.settle(rows) {
 		return false
 	}
 	if l.found != nil {
-		at, _ := l.found.find(l.cursor)
-		for i := range l.found.rows {
-			if key := l.found.rows[(at+1+i)%len(l.found.rows)]; l.kind.bad(l.kind.row(f, key)) {
-				l.choose(key)
-				return true
-			}
-		}
-		return false
+		return l.nextBadInResult(f)
 	}
-	from, any := l.cursor, false
-	for key, r := range l.kind.each(f) {
-		if !l.kind.bad(r) {
+
+	// Without a search result, the rows can only be scanned from the top. The first bad row is the fallback in case
+	// none comes after the cursor.
+	start := l.cursor
+	hasBadRow := false
+	for key, row := range l.kind.each(f) {
+		if !l.kind.bad(row) {
 			continue
 		}
-		later := s.Compare(key, from) > 0
-		if later || !any {
+		if rows.Compare(key, start) > 0 {
 			l.choose(key)
+			return true
 		}
-		any = true
-		if later {
-			break
+		if !hasBadRow {
+			l.choose(key)
+			hasBadRow = true
 		}
 	}
-	return any
+	return hasBadRow
 }
 
-// info is the text in the title of a list of n rows: how many are shown, and why.
-func (l *filteredList[K, R]) info(n int) string {
-	info := model.Plural(n, l.kind.noun)
-	if l.found != nil && l.kind.heading == nil && (l.scope != nil || l.query != "") {
-		info = itoa(len(l.found.rows)) + " of " + info
+// nextBadInResult implements nextBad for a list that shows the result of a search.
+func (l *filteredList[K, R]) nextBadInResult(f *model.Frame) bool {
+	keys := l.found.rows
+	start, _ := l.found.find(l.cursor)
+	for i := range keys {
+		key := keys[(start+1+i)%len(keys)]
+		if l.kind.bad(l.kind.row(f, key)) {
+			l.choose(key)
+			return true
+		}
+	}
+	return false
+}
+
+// info returns the text for the list's title, such as "3 of 20 topics, filter orders". total is the number of rows
+// before filtering.
+func (l *filteredList[K, R]) info(total int) string {
+	text := model.Plural(total, l.kind.noun)
+
+	// The length of the result isn't the number of matches if it includes headings.
+	isFiltered := l.scope != nil || l.query != ""
+	if isFiltered && l.found != nil && l.kind.heading == nil {
+		text = itoa(len(l.found.rows)) + " of " + text
 	}
 	if l.scope != nil {
-		info += ": " + l.scope.name
+		text += ": " + l.scope.name
 	}
 	if l.query != "" {
-		info += ", filter " + l.query
+		text += ", filter " + l.query
 	}
-	if l.searching() {
-		info += " (searching)"
-	} else if l.found != nil && l.found.unknown > 0 {
-		info += ", unknown for " + itoa(l.found.unknown)
+
+	if l.awaitsResult() {
+		text += " (searching)"
+	} else if l.found != nil && l.found.unknownCount > 0 {
+		text += ", unknown for " + itoa(l.found.unknownCount)
 	}
-	return info
+	return text
 }
 
-// drawEmpty explains a list without rows. why is for one that has none at all.
-func (l *filteredList[K, R]) drawEmpty(a area, why string) {
+// drawEmpty explains why the list shows no rows, and does nothing if it shows some. noRowsText is the explanation to
+// use if no filter or scope is to blame.
+func (l *filteredList[K, R]) drawEmpty(a area, noRowsText string) {
+	if len(l.visible) > 0 {
+		return
+	}
+
 	switch {
-	case len(l.visible) > 0:
-		return
-	case l.searching():
-		why = "searching …"
-	case l.found != nil && l.found.unknown > 0:
-		a.PutText(warn, "Unknown for "+model.Plural(l.found.unknown, l.kind.noun)+": "+l.found.why)
-		return
+	case l.awaitsResult():
+		a.Put(0, 0, faint, "searching …")
+	case l.found != nil && l.found.unknownCount > 0:
+		a.PutText(warn, "Unknown for "+model.Plural(l.found.unknownCount, l.kind.noun)+": "+l.found.unknownReason)
 	case l.query != "":
-		why = "nothing matches " + l.query + " (esc clears the filter)"
+		a.Put(0, 0, faint, "nothing matches "+l.query+" (esc clears the filter)")
 	case l.scope != nil:
-		why = "none left (esc to go back)"
+		a.Put(0, 0, faint, "none left (esc to go back)")
+	default:
+		a.Put(0, 0, faint, noRowsText)
 	}
-	a.Put(0, 0, faint, why)
 }
 
-// rank keeps the worst row first, and the cursor on it. Once the operator has moved the cursor, the rows stay
-// where they are until rankAgain.
-func (l *filteredList[K, R]) rank(f *model.Frame) {
-	if l.kind.rank == nil || l.ranked && l.moved {
+// updateRanking keeps the least healthy row first, and the cursor on it. Once the operator has moved the cursor, the
+// rows stay where they are until rankAgain is called.
+func (l *filteredList[K, R]) updateRanking(f *model.Frame) {
+	isOrderFrozen := l.ranked && l.moved
+	if l.kind.rank == nil || isOrderFrozen {
 		return
 	}
-	by := facts.ServicesOf(f)
+
+	// Health doesn't affect the order while the list is sorted by a column.
+	health := facts.ServicesOf(f)
 	if l.by != nil {
-		by = nil
+		health = nil
 	}
-	if !l.ranked || by != l.ranking {
-		l.kind = new(*l.kind) // a search may be using the old one
-		l.kind.rank(l.kind, f, by)
+	if !l.ranked || health != l.rankedBy {
+		l.kind = new(*l.kind) // change a copy, because a background search may be using the original
+		l.kind.rank(l.kind, f, health)
 	}
-	l.ranked, l.ranking, l.set = true, by, l.set && l.moved
+	l.ranked = true
+	l.rankedBy = health
+
+	// A cursor that isn't set goes to the first row.
+	if !l.moved {
+		l.set = false
+	}
 }
 
 func (l *filteredList[K, R]) rankAgain() { l.ranked = false }
 
-// rankInfo is the end of the list's title.
+// rankInfo returns the end of the list's title. It says that the worst rows come first or, if that order is out of
+// date, how to renew it.
 func (l *filteredList[K, R]) rankInfo(f *model.Frame) string {
-	switch now := facts.WorstFirst(f).Troubled(); {
-	case l.kind.rank == nil || l.by != nil || now == nil:
+	troubledNow := facts.WorstFirst(f).Troubled()
+	if l.kind.rank == nil || l.by != nil || troubledNow == nil {
 		return ""
-	case l.ranking != facts.ServicesOf(f) && !slices.Equal(now, facts.TopicSource{By: l.ranking}.Troubled()):
+	}
+
+	troubledWhenRanked := facts.TopicSource{By: l.rankedBy}.Troubled()
+	if l.rankedBy != facts.ServicesOf(f) && !slices.Equal(troubledNow, troubledWhenRanked) {
 		return "; g sorts worst first"
 	}
 	return ", worst first"
