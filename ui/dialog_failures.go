@@ -9,175 +9,296 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A brokerAction is an operation that the operator can apply to a simulated broker in the lab.
+// This file builds the Brokers, Controller and Znodes pages of the "Break or repair" menu. They let the operator
+// cause and undo failures in the lab, which is kstate's simulated cluster.
+
+// A brokerAction is an operation that the operator can apply to a simulated broker.
 type brokerAction struct {
-	text    string // %s stands for the broker
-	note    string
-	fits    func(*model.BrokerStatus) bool
-	command func(id int32) model.Command
+	format    string // the menu text, with %s for the broker
+	note      string
+	appliesTo func(*model.BrokerStatus) bool
+	command   func(id int32) model.Command
 }
 
 func isDown(b *model.BrokerStatus) bool { return !facts.IsUp(b) }
 
 func misbehaves(b *model.BrokerStatus) bool { return b.Behavior != "" }
 
-func behave(how model.Behavior) func(int32) model.Command {
-	return func(id int32) model.Command { return model.SetBehavior{Broker: id, Behavior: how} }
+func setBehaviorCommand(behavior model.Behavior) func(int32) model.Command {
+	return func(id int32) model.Command { return model.SetBehavior{Broker: id, Behavior: behavior} }
 }
 
-func cutOff(from model.Side) func(int32) model.Command {
+func cutOffCommand(from model.Side) func(int32) model.Command {
 	return func(id int32) model.Command { return model.CutBroker{Broker: id, From: from} }
 }
 
+// nearlyFullPercent is the disk usage that the action "fill a broker's disk" produces.
+const nearlyFullPercent = 97
+
+// brokerActions is in the order of the menu.
 var brokerActions = []brokerAction{
-	{"bring %s back to normal", "reachable and responding again", misbehaves,
-		func(id int32) model.Command { return model.HealBroker{Broker: id} }},
-	{"start %s", "with its existing data", isDown,
-		func(id int32) model.Command { return model.StartBroker{Broker: id} }},
-	{"shut down %s", "hands off leadership first", facts.IsUp,
-		func(id int32) model.Command { return model.ShutDownBroker{Broker: id} }},
-	{"restart %s", "shuts down, then starts again", facts.IsUp,
-		func(id int32) model.Command { return model.RestartBroker{Broker: id} }},
-	{"kill %s", "like kill -9", facts.IsUp,
-		func(id int32) model.Command { return model.KillBroker{Broker: id} }},
-	{"fail a log dir on %s", "the first healthy one", facts.IsUp,
-		func(id int32) model.Command { return model.FailLogDir{Broker: id} }},
-	{"cut %s off from ZooKeeper", "its session will expire", facts.IsUp, cutOff(model.ZooKeeperSide)},
-	{"cut %s off from controller", "receives no requests", facts.IsUp, cutOff(model.ControllerSide)},
-	{"make %s silent", "never responds to the controller", facts.IsUp, behave(model.Silent)},
-	{"make %s refuse connections", "stays registered", facts.IsUp, behave(model.Refusing)},
-	{"make %s lag", "stops replicating", facts.IsUp, behave(model.Lagging)},
-	{"freeze %s", "registered but unresponsive", facts.IsUp, behave(model.Frozen)},
-	{"give %s the wrong address", "clients cannot reach it", facts.IsUp, behave(model.Misadvertised)},
-	{"make %s deny clients", "as if they had no ACLs", facts.IsUp, behave(model.Denying)},
-	{"fill %s's disk", fmt.Sprintf("to %d%%, with other files", nearlyFull), facts.IsUp,
-		func(id int32) model.Command { return model.FillDisk{Broker: id, Percent: nearlyFull} }},
-	{"expire %s's session", "it will register again", facts.IsUp,
-		func(id int32) model.Command { return model.ExpireSession{Broker: id} }},
-	{"repair %s's log dirs", "takes effect after a restart", anyBroker,
-		func(id int32) model.Command { return model.RepairLogDirs{Broker: id} }},
+	{
+		format:    "bring %s back to normal",
+		note:      "reachable and responding again",
+		appliesTo: misbehaves,
+		command:   func(id int32) model.Command { return model.HealBroker{Broker: id} },
+	},
+	{
+		format:    "start %s",
+		note:      "with its existing data",
+		appliesTo: isDown,
+		command:   func(id int32) model.Command { return model.StartBroker{Broker: id} },
+	},
+	{
+		format:    "shut down %s",
+		note:      "hands off leadership first",
+		appliesTo: facts.IsUp,
+		command:   func(id int32) model.Command { return model.ShutDownBroker{Broker: id} },
+	},
+	{
+		format:    "restart %s",
+		note:      "shuts down, then starts again",
+		appliesTo: facts.IsUp,
+		command:   func(id int32) model.Command { return model.RestartBroker{Broker: id} },
+	},
+	{
+		format:    "kill %s",
+		note:      "like kill -9",
+		appliesTo: facts.IsUp,
+		command:   func(id int32) model.Command { return model.KillBroker{Broker: id} },
+	},
+	{
+		format:    "fail a log dir on %s",
+		note:      "the first healthy one",
+		appliesTo: facts.IsUp,
+		command:   func(id int32) model.Command { return model.FailLogDir{Broker: id} },
+	},
+	{
+		format:    "cut %s off from ZooKeeper",
+		note:      "its session will expire",
+		appliesTo: facts.IsUp,
+		command:   cutOffCommand(model.ZooKeeperSide),
+	},
+	{
+		format:    "cut %s off from controller",
+		note:      "receives no requests",
+		appliesTo: facts.IsUp,
+		command:   cutOffCommand(model.ControllerSide),
+	},
+	{
+		format:    "make %s silent",
+		note:      "never responds to the controller",
+		appliesTo: facts.IsUp,
+		command:   setBehaviorCommand(model.Silent),
+	},
+	{
+		format:    "make %s refuse connections",
+		note:      "stays registered",
+		appliesTo: facts.IsUp,
+		command:   setBehaviorCommand(model.Refusing),
+	},
+	{
+		format:    "make %s lag",
+		note:      "stops replicating",
+		appliesTo: facts.IsUp,
+		command:   setBehaviorCommand(model.Lagging),
+	},
+	{
+		format:    "freeze %s",
+		note:      "registered but unresponsive",
+		appliesTo: facts.IsUp,
+		command:   setBehaviorCommand(model.Frozen),
+	},
+	{
+		format:    "give %s the wrong address",
+		note:      "clients cannot reach it",
+		appliesTo: facts.IsUp,
+		command:   setBehaviorCommand(model.Misadvertised),
+	},
+	{
+		format:    "make %s deny clients",
+		note:      "as if they had no ACLs",
+		appliesTo: facts.IsUp,
+		command:   setBehaviorCommand(model.Denying),
+	},
+	{
+		format:    "fill %s's disk",
+		note:      fmt.Sprintf("to %d%%, with other files", nearlyFullPercent),
+		appliesTo: facts.IsUp,
+		command:   func(id int32) model.Command { return model.FillDisk{Broker: id, Percent: nearlyFullPercent} },
+	},
+	{
+		format:    "expire %s's session",
+		note:      "it will register again",
+		appliesTo: facts.IsUp,
+		command:   func(id int32) model.Command { return model.ExpireSession{Broker: id} },
+	},
+	{
+		format:    "repair %s's log dirs",
+		note:      "takes effect after a restart",
+		appliesTo: anyBroker,
+		command:   func(id int32) model.Command { return model.RepairLogDirs{Broker: id} },
+	},
 }
 
-// brokerFailures lists each action that some broker allows. The broker is chosen afterwards, as for K.
+// brokerFailures returns a menu of the actions that apply to at least one broker. Choosing an action opens a form
+// that asks for the broker.
 func brokerFailures(d *dashboard) *menu {
 	m := &menu{yes: "choose the broker", empty: "the lab has no brokers"}
-	for _, action := range brokerActions {
-		if !slices.ContainsFunc(d.frame.Brokers, func(b model.BrokerStatus) bool { return action.fits(&b) }) {
+	for _, a := range brokerActions {
+		if !slices.ContainsFunc(d.frame.Brokers, func(b model.BrokerStatus) bool { return a.appliesTo(&b) }) {
 			continue
 		}
-		text := fmt.Sprintf(action.text, "a broker")
-		chooseBroker := func(d *dashboard) dialog {
-			f := form{name: words.Capitalized(text), yes: "apply", about: []string{words.Sentence(action.note)}}
-			return brokerForm(d, f, "no broker allows this", action.fits, action.command)
+
+		text := fmt.Sprintf(a.format, "a broker")
+		askForBroker := func(d *dashboard) dialog {
+			f := form{name: words.Capitalized(text), yes: "apply", about: []string{words.Sentence(a.note)}}
+			return brokerForm(d, f, "no broker allows this", a.appliesTo, a.command)
 		}
-		m.items = append(m.items, menuItem{text: text, note: action.note, do: outcome{close: 1, then: open(chooseBroker)}})
+		m.items = append(m.items, menuItem{text: text, note: a.note, do: outcome{close: 1, then: open(askForBroker)}})
 	}
 	return m
 }
 
-// brokerCommands lists the actions for each broker. The palette has those, so that one can type "kill broker 2".
+// brokerCommands returns a menu with an item for each broker and each action that applies to it. The command palette
+// includes these items, so that the operator can type "kill broker 2".
 func brokerCommands(d *dashboard) *menu {
 	m := &menu{}
 	for i := range d.frame.Brokers {
 		b := &d.frame.Brokers[i]
-		for _, action := range brokerActions {
-			if action.fits(b) {
-				m.add(fmt.Sprintf(action.text, "broker "+itoa(b.ID)), action.note, action.command(b.ID))
+		for _, a := range brokerActions {
+			if a.appliesTo(b) {
+				m.add(fmt.Sprintf(a.format, "broker "+itoa(b.ID)), a.note, a.command(b.ID))
 			}
 		}
 	}
 	return m
 }
 
+// controllerFailures returns the menu of failures that can be caused in the controller.
 func controllerFailures(d *dashboard) *menu {
+	const controllerSession = -1 // in place of a broker ID
+
 	m := &menu{yes: "apply"}
 	m.head("the controller")
-	m.add("expire the controller's session", "loses /controller, then retries", model.ExpireSession{Broker: -1})
+	m.add("expire the controller's session", "loses /controller, then retries",
+		model.ExpireSession{Broker: controllerSession})
 	m.add("move controller", "deletes /controller", model.MoveController{})
 	m.add("restart controller", "clears its memory", model.RestartController{})
 	m.add("let a rival take over", "this controller won't notice", model.RivalTakesOver{})
 	m.add("stop the rival", "ends its session", model.RivalLeaves{})
 
 	// These rows depend on the selection. They come last, so that the same keys always reach the rows above.
-	firstForced := len(m.items) + 1 // after its heading
-	forced(m, d)
+	firstTransition := len(m.items) + 1 // skip their heading
+	addIllegalTransitions(m, d)
 
-	// From a row of a partition or replica, Z opens this page for the sake of those rows.
-	if words.HasPartition(d.row()) && firstForced < len(m.items) {
-		m.at = firstForced
+	// When a partition or replica is selected, the menu opens on this page for the sake of those rows.
+	if words.HasPartition(d.row()) && firstTransition < len(m.items) {
+		m.at = firstTransition
 	}
 	return m
 }
 
-func znodeMenu(*dashboard) *menu {
-	item := func(text, note string, remove bool) menuItem {
-		return menuItem{text: text, note: note, do: outcome{close: 1, then: open(func(d *dashboard) dialog { return znodeForm(d, remove) })}}
+// addIllegalTransitions adds an item for each illegal state transition of the selected partition or replica. The
+// operator can force one to watch the controller reject it.
+func addIllegalTransitions(m *menu, d *dashboard) {
+	subject := d.chosen()
+	v := d.frame.View
+	if v == nil || !words.HasPartition(subject) {
+		return
 	}
-	return &menu{yes: "choose the znode", items: []menuItem{item("write znode …", "create or overwrite it", false), item("delete znode …", "if it has no children", true)}}
+
+	addIfIllegal := func(t model.Transition) {
+		if t.Illegal(v) {
+			force := model.ForceMove{Transition: t}
+			m.add(model.CommandText(force), "illegal: will be rejected", force)
+		}
+	}
+	t := model.Transition{TopicPartition: model.TP(subject.Topic, subject.Partition)}
+
+	if subject.Kind == model.ReplicaSubject {
+		t.Broker = subject.Broker
+		m.head("replica " + t.Replica().String() + ": " + v.ReplicaState(t.Replica()).String())
+		for _, state := range model.ReplicaStates {
+			t.ToReplica = state
+			addIfIllegal(t)
+		}
+	}
+
+	// Without a broker, a transition applies to the partition.
+	t.Broker = model.NoBroker
+	m.head("partition " + t.TopicPartition.String() + ": " + v.PartitionState(t.TopicPartition).String())
+	for _, state := range model.PartitionStates {
+		t.ToPartition = state
+		addIfIllegal(t)
+	}
 }
 
-// selectedZnode is the first znode of the selected row. Its data is empty if that can't be edited as it is.
+// znodeMenu returns the menu for editing znodes by hand.
+func znodeMenu(*dashboard) *menu {
+	return &menu{
+		yes: "choose the znode",
+		items: []menuItem{
+			{text: "write znode …", note: "create or overwrite it", do: outcome{close: 1, then: open(writeZnodeForm)}},
+			{text: "delete znode …", note: "if it has no children", do: outcome{close: 1, then: open(deleteZnodeForm)}},
+		},
+	}
+}
+
+// selectedZnode returns the first znode of the selected row. The data is empty if a text field couldn't hold it
+// unchanged.
 func selectedZnode(d *dashboard) (path, data string) {
 	paths := d.chosen().Paths()
 	if len(paths) == 0 {
 		return "", ""
 	}
+	path = paths[0]
 	if d.frame.Znodes == nil {
-		return paths[0], ""
+		return path, ""
 	}
-	raw := d.frame.Znodes.Znode(paths[0]).Data
-	data = string(model.MaskedData(paths[0], raw))
-	if data != string(raw) || data != printable(data) || len(data) > inputLimit {
-		data = ""
+
+	raw := d.frame.Znodes.Znode(path).Data
+	data = string(model.MaskedData(path, raw))
+	hasSecrets := data != string(raw)
+	if hasSecrets || data != printable(data) || len(data) > inputLimit {
+		return path, ""
 	}
-	return paths[0], data
+	return path, data
 }
 
-// znodeForm asks for a znode to write or delete.
-func znodeForm(d *dashboard, remove bool) *form {
+func writeZnodeForm(d *dashboard) dialog {
 	path, data := selectedZnode(d)
-	f := &form{name: "Write a znode", yes: toQuestion, wide: true, fields: []formField{newField("path", path, ""), {label: "data", input: newInput(data)}}}
-	f.fields[1].input.field.CursorStart()
-	if remove {
-		f.name, f.fields = "Delete a znode", f.fields[:1]
-	}
-	f.build = func(_ *dashboard, v []string) (model.Command, error) {
-		if err := model.CheckPath(v[0]); err != nil {
-			return nil, fmt.Errorf("invalid path: %w", err)
-		}
-		if remove {
-			return model.WriteZnode{Path: v[0], Delete: true}, nil
-		}
-		return model.WriteZnode{Path: v[0], Data: []byte(v[1])}, nil
-	}
-	return f
-}
+	dataField := formField{label: "data", input: newInput(data)}
+	dataField.input.field.CursorStart()
 
-// forced offers illegal transitions of the selected partition or replica, to show that the
-// controller refuses them.
-func forced(m *menu, d *dashboard) {
-	sub, v := d.chosen(), d.frame.View
-	if v == nil || !words.HasPartition(sub) {
-		return
-	}
-	t := model.Transition{TopicPartition: model.TP(sub.Topic, sub.Partition), Broker: model.NoBroker}
-	offer := func() {
-		if t.Illegal(v) {
-			m.add(model.CommandText(model.ForceMove{Transition: t}), "illegal: will be rejected", model.ForceMove{Transition: t})
-		}
-	}
-	if sub.Kind == model.ReplicaSubject {
-		t.Broker = sub.Broker
-		m.head("replica " + t.Replica().String() + ": " + v.ReplicaState(t.Replica()).String())
-		for _, t.ToReplica = range model.ReplicaStates {
-			offer()
-		}
-		t.Broker = model.NoBroker
-	}
-	m.head("partition " + t.TopicPartition.String() + ": " + v.PartitionState(t.TopicPartition).String())
-	for _, t.ToPartition = range model.PartitionStates {
-		offer()
+	return &form{
+		name:   "Write a znode",
+		yes:    toQuestion,
+		wide:   true,
+		fields: []formField{newField("path", path, ""), dataField},
+		build: func(_ *dashboard, values []string) (model.Command, error) {
+			path, data := values[0], values[1]
+			if err := model.CheckPath(path); err != nil {
+				return nil, fmt.Errorf("invalid path: %w", err)
+			}
+			return model.WriteZnode{Path: path, Data: []byte(data)}, nil
+		},
 	}
 }
 
-const nearlyFull = 97 // percent of a disk
+func deleteZnodeForm(d *dashboard) dialog {
+	path, _ := selectedZnode(d)
+	return &form{
+		name:   "Delete a znode",
+		yes:    toQuestion,
+		wide:   true,
+		fields: []formField{newField("path", path, "")},
+		build: func(_ *dashboard, values []string) (model.Command, error) {
+			path := values[0]
+			if err := model.CheckPath(path); err != nil {
+				return nil, fmt.Errorf("invalid path: %w", err)
+			}
+			return model.WriteZnode{Path: path, Delete: true}, nil
+		},
+	}
+}

@@ -6,151 +6,268 @@ import (
 	"kstate/model"
 )
 
-// faultMenu lists the faults that can hit the next step or a later one, and those that are
-// armed.
+// This file builds the Faults page of the "Break or repair" menu. A fault makes one of the controller's ZooKeeper
+// calls or broker requests go wrong. It has a match, which selects the step, and an effect, which says what happens
+// to that step. An injected fault stays armed while it waits for a matching step.
+
+// faultMenu returns a menu of the faults that can be injected into the pending step or a later one, followed by the
+// items that undo earlier faults.
 func faultMenu(d *dashboard) *menu {
 	f := d.frame
+	isPaused := f.Run == model.Paused
+	inLab := f.Mode == model.LabMode
+
 	m := &menu{yes: "apply", empty: "no faults available"}
-	if f.Run == model.Paused && f.At != nil {
+	if isPaused && f.At != nil {
 		m.about = []line{{{faint, "next step: "}, {plain, f.At.String()}}}
 	} else {
 		m.about = []line{{{faint, "A fault applies to the next matching step."}}}
 	}
-	a := faultMenuBuilder{menu: m, lab: f.Mode == model.LabMode}
-	if f.Run == model.Paused {
-		a.position = f.Position
-	}
-	switch s := f.At.(type) {
-	case *model.Call:
-		if f.Run == model.Paused {
-			a.call(s)
-		}
-	case *model.Send:
-		if f.Run == model.Paused {
-			a.send(s)
+
+	if isPaused {
+		forPendingStep := faultMenuBuilder{menu: m, inLab: inLab, position: f.Position}
+		switch step := f.At.(type) {
+		case *model.Call:
+			forPendingStep.addCallFaults(step)
+		case *model.Send:
+			forPendingStep.addRequestFaults(step)
 		}
 	}
-	a.position = 0
-	a.next()
-	a.armed(f)
+
+	forAnyStep := faultMenuBuilder{menu: m, inLab: inLab}
+	forAnyStep.addNextWriteFaults()
+	forAnyStep.addNextResponseFaults()
+
+	addHeldResponses(m, f)
+	addArmedFaults(m, f)
 	return m
 }
 
-// A faultMenuBuilder builds the menu items for injecting faults.
+// A faultOption is the effect of a fault, with the text and note of its menu item.
+type faultOption struct {
+	effect     model.FaultEffect
+	text, note string
+}
+
+// These effects apply to a ZooKeeper operation.
+var (
+	epochCheckFault = faultOption{
+		effect: model.FaultEffect{Kind: model.FenceFails},
+		text:   "fails the epoch check",
+		note:   "as if another controller took over",
+	}
+	openBatchFault = faultOption{
+		effect: model.FaultEffect{Kind: model.LeavesDirty},
+		text:   "leaves the batch open",
+		note:   "later transitions are rejected (KAFKA-12315)",
+	}
+	lostOpFault = faultOption{
+		effect: model.FaultEffect{Kind: model.LostBefore},
+		text:   "is lost in transit",
+		note:   "kstate will retry",
+	}
+	lostOpResponseFault = faultOption{
+		effect: model.FaultEffect{Kind: model.LostAfter},
+		text:   "loses its response",
+		note:   "the operation is still applied",
+	}
+	expiredSessionFault = faultOption{
+		effect: model.FaultEffect{Kind: model.ExpiresSession},
+		text:   "finds the session expired",
+		note:   "the controller has to reconnect",
+	}
+)
+
+// zkErrorFault returns the option that fails a ZooKeeper operation with the given error.
+func zkErrorFault(code model.Code) faultOption {
+	return faultOption{
+		effect: model.FaultEffect{Kind: model.AnswerCode, Code: code},
+		text:   "fails with " + code.String(),
+		note:   "the operation is not applied",
+	}
+}
+
+// These effects apply to a broker's response.
+var (
+	heldResponseFault = faultOption{
+		effect: model.FaultEffect{Kind: model.HoldAnswer},
+		text:   "is held back",
+		note:   "until you release it here",
+	}
+	droppedResponseFault = faultOption{
+		effect: model.FaultEffect{Kind: model.DropAnswer},
+		text:   "is dropped",
+		note:   "the connection breaks; the request is sent again",
+	}
+	delayedResponseFault = faultOption{
+		effect: model.FaultEffect{Kind: model.DelayAnswer, Millis: 5000},
+		text:   "is delayed by 5 s",
+		note:   "later requests wait",
+	}
+)
+
+// kafkaErrorFault returns the option that makes a broker respond with the given error.
+func kafkaErrorFault(err model.KafkaError) faultOption {
+	return faultOption{
+		effect: model.FaultEffect{Kind: model.ErrorAnswer, Error: err},
+		text:   "returns " + err.String(),
+		note:   "for every partition",
+	}
+}
+
+// A faultMenuBuilder adds the menu items for injecting faults.
 type faultMenuBuilder struct {
 	menu     *menu
-	lab      bool
-	position uint64 // of the step to hit; 0: the next one that fits
+	inLab    bool   // the cluster is simulated, which allows more faults
+	position uint64 // the step that the faults must hit, or 0 for the next step that matches
 }
 
-func (a *faultMenuBuilder) fault(m model.FaultMatch, e model.FaultEffect, text, note string) {
-	if m.Nth == 0 {
-		m.Nth = 1
-	}
-	f := model.Fault{Match: m, Effect: e}
-	if f.Check() != nil {
+// add adds an item whose fault hits the first matching step. It leaves out a fault that the model rejects as invalid.
+func (b *faultMenuBuilder) add(match model.FaultMatch, option faultOption) {
+	match.Nth = 1
+	fault := model.Fault{Match: match, Effect: option.effect}
+	if fault.Check() != nil {
 		return
 	}
-	a.menu.add(text, note, model.InjectFault{Fault: f, Position: a.position})
+	b.menu.add(option.text, option.note, model.InjectFault{Fault: fault, Position: b.position})
 }
 
-const opsOffered = 8 // of each call
+// maxFaultableOps is how many of a call's operations the menu lists.
+const maxFaultableOps = 8
 
-// call offers faults for the operations of a call.
-func (a *faultMenuBuilder) call(c *model.Call) {
-	for i := range c.Ops {
-		if i == opsOffered {
-			a.menu.head(fmt.Sprintf("%d more operations; use a scenario for them", len(c.Ops)-i))
+// addCallFaults adds the faults for each operation of a ZooKeeper call.
+func (b *faultMenuBuilder) addCallFaults(call *model.Call) {
+	for i := range call.Ops {
+		if i == maxFaultableOps {
+			b.menu.head(fmt.Sprintf("%d more operations; use a scenario for them", len(call.Ops)-i))
 			return
 		}
-		op := &c.Ops[i]
-		a.menu.head(op.String())
-		m := model.FaultMatch{At: model.AtOp, Op: model.OpMatch(op.Kind.String()), Path: model.Pattern(op.Path)}
-		for _, code := range codesOf(op.Kind) {
-			a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: code}, "fails with "+code.String(), "the operation is not applied")
+
+		op := &call.Ops[i]
+		match := model.FaultMatch{At: model.AtOp, Op: model.OpMatch(op.Kind.String()), Path: model.Pattern(op.Path)}
+
+		b.menu.head(op.String())
+		for _, code := range possibleZKErrors(op.Kind) {
+			b.add(match, zkErrorFault(code))
 		}
-		if c.Fenced && op.Kind.Writes() {
-			a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fails the epoch check", "as if another controller took over")
+		if call.Fenced && op.Kind.Writes() {
+			b.add(match, epochCheckFault)
 		}
-		if a.lab {
-			a.fault(m, model.FaultEffect{Kind: model.LostBefore}, "is lost in transit", "kstate will retry")
-			a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation is still applied")
+		if b.inLab {
+			b.add(match, lostOpFault)
+			b.add(match, lostOpResponseFault)
 		}
-		a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "finds the session expired", "the controller has to reconnect")
+		b.add(match, expiredSessionFault)
 	}
 }
 
-// codesOf returns the errors that ZooKeeper could return for an operation.
-func codesOf(k model.OpKind) []model.Code {
-	switch k {
+// possibleZKErrors returns the errors that ZooKeeper could return for an operation.
+func possibleZKErrors(kind model.OpKind) []model.Code {
+	var specific []model.Code
+	switch kind {
 	case model.OpCreate:
-		return []model.Code{model.CodeNodeExists, model.CodeNoNode, model.CodeNoAuth, model.CodeAuthFailed}
+		specific = []model.Code{model.CodeNodeExists, model.CodeNoNode}
 	case model.OpSet:
-		return []model.Code{model.CodeBadVersion, model.CodeNoNode, model.CodeNoAuth, model.CodeAuthFailed}
+		specific = []model.Code{model.CodeBadVersion, model.CodeNoNode}
 	case model.OpDelete:
-		return []model.Code{model.CodeBadVersion, model.CodeNoNode, model.CodeNotEmpty, model.CodeNoAuth, model.CodeAuthFailed}
+		specific = []model.Code{model.CodeBadVersion, model.CodeNoNode, model.CodeNotEmpty}
+	default:
+		specific = []model.Code{model.CodeNoNode}
 	}
-	return []model.Code{model.CodeNoNode, model.CodeNoAuth, model.CodeAuthFailed}
+	return append(specific, model.CodeNoAuth, model.CodeAuthFailed)
 }
 
-// send offers faults for a request and its response.
-func (a *faultMenuBuilder) send(s *model.Send) {
-	kind := s.Request.Kind()
-	m := model.FaultMatch{At: model.AtAnswer, Broker: s.Broker, Request: kind}
-	a.menu.head(fmt.Sprintf("broker %d's response to %s", s.Broker, kind))
-	a.fault(m, model.FaultEffect{Kind: model.HoldAnswer}, "is held back", "until you release it here")
-	a.fault(m, model.FaultEffect{Kind: model.DropAnswer}, "is dropped", "the connection breaks; the request is sent again")
-	a.fault(m, model.FaultEffect{Kind: model.DelayAnswer, Millis: 5000}, "is delayed by 5 s", "later requests wait")
-	for _, e := range []model.KafkaError{model.ErrKafkaStorageError, model.ErrStaleControllerEpoch, model.ErrFencedLeaderEpoch, model.ErrUnknownServerError} {
-		if kind != model.UpdateMetadataKind || e != model.ErrKafkaStorageError {
-			a.fault(m, model.FaultEffect{Kind: model.ErrorAnswer, Error: e}, "returns "+e.String(), "for every partition")
+// injectableKafkaErrors are the errors that the menu offers for a broker's response.
+var injectableKafkaErrors = []model.KafkaError{
+	model.ErrKafkaStorageError,
+	model.ErrStaleControllerEpoch,
+	model.ErrFencedLeaderEpoch,
+	model.ErrUnknownServerError,
+}
+
+// addRequestFaults adds the faults for a request to a broker and for its response.
+func (b *faultMenuBuilder) addRequestFaults(send *model.Send) {
+	kind := send.Request.Kind()
+	response := model.FaultMatch{At: model.AtAnswer, Broker: send.Broker, Request: kind}
+
+	b.menu.head(fmt.Sprintf("broker %d's response to %s", send.Broker, kind))
+	b.add(response, heldResponseFault)
+	b.add(response, droppedResponseFault)
+	b.add(response, delayedResponseFault)
+	for _, err := range injectableKafkaErrors {
+		if kind == model.UpdateMetadataKind && err == model.ErrKafkaStorageError {
+			continue // UpdateMetadata doesn't touch the broker's logs
 		}
+		b.add(response, kafkaErrorFault(err))
 	}
-	if !a.lab {
+
+	// A simulated broker can also be made to fail just before the request is sent.
+	if !b.inLab {
 		return
 	}
-	m.At = model.AtSend
-	a.menu.head("before it is sent")
-	for _, c := range []model.Command{model.KillBroker{Broker: s.Broker}, model.FailLogDir{Broker: s.Broker}, model.CutBroker{Broker: s.Broker, From: model.ControllerSide}} {
-		a.fault(m, model.FaultEffect{Kind: model.DoFirst, Do: c}, model.CommandText(c), "")
+	request := model.FaultMatch{At: model.AtSend, Broker: send.Broker, Request: kind}
+	failures := []model.Command{
+		model.KillBroker{Broker: send.Broker},
+		model.FailLogDir{Broker: send.Broker},
+		model.CutBroker{Broker: send.Broker, From: model.ControllerSide},
+	}
+
+	b.menu.head("before it is sent")
+	for _, failure := range failures {
+		effect := model.FaultEffect{Kind: model.DoFirst, Do: failure}
+		b.add(request, faultOption{effect: effect, text: model.CommandText(failure)})
 	}
 }
 
-// next offers faults for the next write and the next response, whatever they are.
-func (a *faultMenuBuilder) next() {
-	a.menu.head("the next write to ZooKeeper")
-	m := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*"}
-	a.fault(m, model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}, "fails with BADVERSION", "the operation is not applied")
-	a.fault(m, model.FaultEffect{Kind: model.FenceFails}, "fails the epoch check", "as if another controller took over")
-	a.fault(m, model.FaultEffect{Kind: model.LeavesDirty}, "leaves the batch open", "later transitions are rejected (KAFKA-12315)")
-	if a.lab {
-		a.fault(m, model.FaultEffect{Kind: model.LostAfter}, "loses its response", "the operation is still applied")
+func (b *faultMenuBuilder) addNextWriteFaults() {
+	anyWrite := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*"}
+
+	b.menu.head("the next write to ZooKeeper")
+	b.add(anyWrite, zkErrorFault(model.CodeBadVersion))
+	b.add(anyWrite, epochCheckFault)
+	b.add(anyWrite, openBatchFault)
+	if b.inLab {
+		b.add(anyWrite, lostOpResponseFault)
 	}
-	a.fault(m, model.FaultEffect{Kind: model.ExpiresSession}, "finds the session expired", "the controller has to reconnect")
-	a.menu.head("the next response from any broker")
-	x := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker}
-	a.fault(x, model.FaultEffect{Kind: model.HoldAnswer}, "is held back", "until you release it here")
-	a.fault(x, model.FaultEffect{Kind: model.DropAnswer}, "is dropped", "the connection breaks; the request is sent again")
+	b.add(anyWrite, expiredSessionFault)
 }
 
-// armed lists the responses that are held back, to release them, and the armed faults, to
-// remove them.
-func (a *faultMenuBuilder) armed(f *model.Frame) {
-	if len(f.Held) > 0 {
-		a.menu.head("responses held back")
+func (b *faultMenuBuilder) addNextResponseFaults() {
+	anyResponse := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker}
+
+	b.menu.head("the next response from any broker")
+	b.add(anyResponse, heldResponseFault)
+	b.add(anyResponse, droppedResponseFault)
+}
+
+// addHeldResponses adds an item for each broker whose responses a fault is holding back. The item releases them.
+func addHeldResponses(m *menu, f *model.Frame) {
+	if len(f.Held) == 0 {
+		return
 	}
-	told := map[int32]bool{}
-	for _, h := range f.Held {
-		if !told[h.Broker] {
-			told[h.Broker] = true
-			a.menu.add(fmt.Sprintf("release broker %d's responses", h.Broker), h.Request, model.ReleaseAnswers{Broker: h.Broker})
+
+	m.head("responses held back")
+	listed := map[int32]bool{}
+	for _, held := range f.Held {
+		if listed[held.Broker] {
+			continue
 		}
+		listed[held.Broker] = true
+		text := fmt.Sprintf("release broker %d's responses", held.Broker)
+		m.add(text, held.Request, model.ReleaseAnswers{Broker: held.Broker})
 	}
-	if len(f.Faults) > 0 {
-		a.menu.head("armed")
+}
+
+// addArmedFaults adds an item for each injected fault. The item removes it.
+func addArmedFaults(m *menu, f *model.Frame) {
+	if len(f.Faults) == 0 {
+		return
 	}
+
+	m.head("armed")
 	for i := range f.Faults {
-		x := &f.Faults[i]
-		a.menu.add("clear "+x.Fault.String(), fmt.Sprintf("matched %d, hit %d", x.Seen, x.Hit), model.ClearFault{ID: x.ID})
+		armed := &f.Faults[i]
+		counts := fmt.Sprintf("matched %d, hit %d", armed.Seen, armed.Hit)
+		m.add("clear "+armed.Fault.String(), counts, model.ClearFault{ID: armed.ID})
 	}
 }
