@@ -14,38 +14,53 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// A form is a dialog that builds a command from the values of its text fields.
+// A form is a dialog that builds a command from the values of its text fields. From top to bottom, it shows an
+// introduction, the fields, and then an error, a list of suggestions for the focused field, or a preview.
+//
+// Enter submits the form. Elsewhere in the dashboard, y confirms a change and s steps through it, but in a form these
+// keys are usually just letters. The exception is a form that asks only for a broker, once a broker has been chosen.
 type form struct {
 	name   string
-	about  []string
+	about  []string // the paragraphs of the introduction
 	fields []formField
-	yes    string // what enter does, or y once a broker is chosen
-	build  func(d *dashboard, values []string) (model.Command, error)
-	below  func(d *dashboard, values []string) []line // what the values come to; may be nil
-	then   action                                     // after the command; may be nil
-	at     int
-	err    string
+	yes    string // the key legend's word for submitting the form
+
+	// build and preview receive the trimmed text of each field, in order.
+	build   func(d *dashboard, values []string) (model.Command, error)
+	preview func(d *dashboard, values []string) []line // optional; describes the result of the values so far
+	then    action                                     // optional; runs after the command has been sent
 
 	wide     bool // the fields are for long texts, and have no hints
-	ofBroker bool // its only field is a broker
-	changes  bool // its command acts on that broker at once
+	ofBroker bool // the only field is a broker
+	changes  bool // the command acts on that broker at once, so it can be stepped through
+
+	at  int    // index of the focused field
+	err string // why the last submission failed; empty once the operator types again
 }
 
 // A formField is one row of a form, consisting of a label, a text input and a trailing hint.
 type formField struct {
 	label, hint string
 	input       input
-	long        bool    // it takes the whole width, and shows its hint only while it is empty
-	picker      *picker // may be nil
+	long        bool    // the input takes the whole width, so the hint shows only while it is empty
+	picker      *picker // the list of suggestions; nil if the field has none
 }
 
+// The layout of a form, in cells.
 const (
-	labelWidth = 20
-	inputWidth = 26
-	errorRows  = 3
-	belowRows  = 6
+	formLabelWidth     = 20
+	wideFormLabelWidth = 10
+	formInputWidth     = 26
+	formHintGap        = 2
+	formHintColumn     = formLabelWidth + formInputWidth + formHintGap
+
+	// These are alternatives for the space below the fields.
+	formErrorRows   = 3
+	formPreviewRows = 6
+	formPickerRows  = 1 + pickerRows // a title and the choices
 )
 
+// newField returns a field with a proposed value, which typing replaces.
 func newField(label, value, hint string) formField {
 	return formField{label: label, hint: hint, input: newProposal(value)}
 }
@@ -53,32 +68,44 @@ func newField(label, value, hint string) formField {
 func (f *form) title() string { return f.name }
 
 func (f *form) size(d *dashboard) (w, h int) {
-	w = labelWidth + inputWidth
-	for _, l := range f.about {
-		w = max(w, min(canvas.Width(l), menuWidth))
-	}
-	for i := range f.fields {
-		w = max(w, labelWidth+inputWidth+2+canvas.Width(f.fields[i].hint))
-	}
-	if slices.ContainsFunc(f.fields, func(x formField) bool { return x.long || x.picker != nil }) {
-		w = max(w, menuWidth)
-	}
-	if slices.ContainsFunc(f.fields, func(x formField) bool { return x.picker != nil }) {
-		h = pickerRows + 1 - errorRows
-	}
-	if f.wide {
-		w = detailWidth
-	}
-	if f.below != nil {
-		h = belowRows - errorRows
-	}
-	return w, h + len(f.aboutLines(min(w, d.w-frameWidth))) + len(f.fields) + errorRows
+	w = f.preferredWidth()
+	aboutRows := len(f.aboutLines(min(w, d.w-frameWidth)))
+	return w, aboutRows + len(f.fields) + f.rowsBelowFields()
 }
 
-// aboutLines end in an empty one, if there are any.
-func (f *form) aboutLines(w int) (lines []line) {
-	for _, l := range f.about {
-		lines = append(lines, canvas.WrapText(plain, l, w, 0)...)
+func (f *form) preferredWidth() int {
+	if f.wide {
+		return detailWidth
+	}
+
+	width := formLabelWidth + formInputWidth
+	for _, paragraph := range f.about {
+		width = max(width, min(canvas.Width(paragraph), menuWidth))
+	}
+	for i := range f.fields {
+		row := &f.fields[i]
+		width = max(width, formHintColumn+canvas.Width(row.hint))
+		if row.long || row.picker != nil {
+			width = max(width, menuWidth)
+		}
+	}
+	return width
+}
+
+func (f *form) rowsBelowFields() int {
+	switch {
+	case f.preview != nil:
+		return formPreviewRows
+	case slices.ContainsFunc(f.fields, func(row formField) bool { return row.picker != nil }):
+		return formPickerRows
+	}
+	return formErrorRows
+}
+
+// aboutLines returns the wrapped introduction, followed by a blank line. It returns nil if there is no introduction.
+func (f *form) aboutLines(width int) (lines []line) {
+	for _, paragraph := range f.about {
+		lines = append(lines, canvas.WrapText(plain, paragraph, width, 0)...)
 	}
 	if lines != nil {
 		lines = append(lines, nil)
@@ -88,102 +115,105 @@ func (f *form) aboutLines(w int) (lines []line) {
 
 func (f *form) draw(a area, d *dashboard) {
 	about := f.aboutLines(a.W)
-	refusal := canvas.WrapText(bad, f.err, a.W, 0)
-	if f.err != "" && len(about)+len(f.fields)+len(refusal) > a.H {
-		about = nil
+	errorLines := canvas.WrapText(bad, f.err, a.W, 0)
+	hasError := f.err != ""
+	if hasError && len(about)+len(f.fields)+len(errorLines) > a.H {
+		about = nil // make room for the error
 	}
 	a.PutLines(about)
+
 	y := len(about)
 	for i := range f.fields {
-		x := &f.fields[i]
-		st := plain
-		if i == f.at {
-			st = strong
-		}
-		a.Put(0, y, st, x.label)
-		if f.wide {
-			x.input.draw(a.Sub(labelWidth/2, y, a.W, 1), i == f.at)
-		} else if x.long && x.input.value() != "" {
-			x.input.draw(a.Sub(labelWidth, y, a.W, 1), i == f.at)
-		} else {
-			x.input.draw(a.Sub(labelWidth, y, inputWidth, 1), i == f.at)
-			a.Put(labelWidth+inputWidth+2, y, faint, x.hint)
-		}
+		f.drawField(a, y, &f.fields[i], i == f.at)
 		y++
 	}
-	if p := f.picker(d); p != nil && f.err == "" {
-		p.draw(a.Below(y), d.frame.Cluster())
+
+	suggestions := f.refreshedPicker(d)
+	if !hasError && suggestions != nil {
+		suggestions.draw(a.Below(y), d.frame.Cluster())
 	}
-	if f.err == "" && f.below != nil {
-		a.Below(y + 1).PutLines(f.below(d, f.values()))
+	if !hasError && f.preview != nil {
+		a.Below(y + 1).PutLines(f.preview(d, f.values()))
 	}
-	a.Below(y).PutLines(refusal)
+	a.Below(y).PutLines(errorLines)
 }
 
-// picker is that of the field with the cursor, or nil.
-func (f *form) picker(d *dashboard) *picker {
-	x := &f.fields[f.at]
-	if x.picker != nil {
-		x.picker.narrow(d.frame, &x.input)
+func (f *form) drawField(a area, y int, row *formField, focused bool) {
+	labelStyle := plain
+	if focused {
+		labelStyle = strong
 	}
-	return x.picker
+	a.Put(0, y, labelStyle, row.label)
+
+	switch {
+	case f.wide:
+		row.input.draw(a.Sub(wideFormLabelWidth, y, a.W, 1), focused)
+	case row.long && row.input.value() != "":
+		row.input.draw(a.Sub(formLabelWidth, y, a.W, 1), focused)
+	default:
+		row.input.draw(a.Sub(formLabelWidth, y, formInputWidth, 1), focused)
+		a.Put(formHintColumn, y, faint, row.hint)
+	}
 }
 
-// takesY tells that y confirms, as in other dialogs, because a broker is chosen. Otherwise it is a letter of the text.
-func (f *form) takesY(d *dashboard) bool {
+// refreshedPicker updates the focused field's suggestions to match its text, and returns them. It returns nil if the
+// field has no picker.
+func (f *form) refreshedPicker(d *dashboard) *picker {
+	focused := &f.fields[f.at]
+	if focused.picker != nil {
+		focused.picker.refresh(d.frame, &focused.input)
+	}
+	return focused.picker
+}
+
+// hasChosenBroker reports whether the form asks only for a broker, and the operator has typed its ID or selected it in
+// the list. Only then does y submit the form.
+func (f *form) hasChosenBroker(d *dashboard) bool {
 	if !f.ofBroker {
 		return false
 	}
+
 	text := f.fields[0].input.value()
-	_, isID := model.ParseID(text)
-	return isID || text == "" && f.picker(d).at >= 0
+	if _, isID := model.ParseID(text); isID {
+		return true
+	}
+	return text == "" && f.refreshedPicker(d).hasSelection()
 }
 
-// takesS reports whether s steps through the form's change, at the same times as y confirms it.
-func (f *form) takesS(d *dashboard) bool { return f.changes && f.takesY(d) && canStepThrough(d) }
+// offersStep reports whether s submits the form and steps through its change.
+func (f *form) offersStep(d *dashboard) bool {
+	return f.changes && f.hasChosenBroker(d) && canStepThrough(d)
+}
 
 func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	switch enter := (tea.KeyPressMsg{Code: tea.KeyEnter}); {
-	case k.String() == "y" && f.takesY(d):
-		return f.press(d, enter)
-	case k.String() == stepThroughKey.Key && f.takesS(d):
-		o := f.press(d, enter)
+	pressed := k.String()
+	switch {
+	case pressed == "enter", pressed == "y" && f.hasChosenBroker(d):
+		return f.submit(d)
+	case pressed == stepThroughKey.Key && f.offersStep(d):
+		o := f.submit(d)
 		o.steps = o.command != nil
 		return o
 	}
-	if p := f.picker(d); p != nil {
-		switch s := k.String(); s {
-		case "up", "down", "pgup", "pgdown":
+
+	// In a field with suggestions, the arrow keys move through them instead of leaving the field.
+	if suggestions := f.refreshedPicker(d); suggestions != nil {
+		if rows, moves := pickerMoves[pressed]; moves {
 			f.err = ""
-			p.move(map[string]int{"up": -1, "down": 1, "pgup": -pickerRows, "pgdown": pickerRows}[s])
+			suggestions.move(rows)
 			return outcome{}
-		case "enter", "tab", "shift+tab":
-			p.accept(&f.fields[f.at].input)
 		}
 	}
-	switch k.String() {
+
+	switch pressed {
 	case "esc":
 		return outcome{close: 1}
 	case "tab", "down":
+		f.acceptSuggestion(d)
 		f.at = (f.at + 1) % len(f.fields)
 	case "shift+tab", "up":
+		f.acceptSuggestion(d)
 		f.at = (f.at + len(f.fields) - 1) % len(f.fields)
-	case "enter":
-		c, err := f.build(d, f.values())
-		if err != nil && f.needsFirstChoice() { // the error would hide the list to choose from
-			f.at = 0
-			f.picker(d).move(0)
-			return outcome{}
-		}
-		if missing, ok := errors.AsType[missingField](err); ok && f.at != missing.at {
-			f.at = missing.at
-			return outcome{}
-		}
-		if err != nil {
-			f.err = err.Error()
-			return outcome{}
-		}
-		return outcome{close: 1, command: c, then: f.then}
 	default:
 		f.err = ""
 		f.fields[f.at].input.press(k)
@@ -191,17 +221,46 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
+// acceptSuggestion puts the selected suggestion, if there is one, into the focused field.
+func (f *form) acceptSuggestion(d *dashboard) {
+	if suggestions := f.refreshedPicker(d); suggestions != nil {
+		suggestions.accept(&f.fields[f.at].input)
+	}
+}
+
+// submit builds the command and closes the form. If the values aren't valid, the form stays open, and either moves the
+// focus to a field that needs a value or shows the error.
+func (f *form) submit(d *dashboard) outcome {
+	f.acceptSuggestion(d)
+	command, err := f.build(d, f.values())
+	if err == nil {
+		return outcome{close: 1, command: command, then: f.then}
+	}
+
+	missing, isMissing := errors.AsType[missingFieldError](err)
+	switch {
+	case f.needsFirstChoice():
+		// An error would hide the list to choose from, so make sure that a choice is selected instead.
+		f.at = 0
+		f.refreshedPicker(d).move(0)
+	case isMissing && missing.fieldIndex != f.at:
+		f.at = missing.fieldIndex
+	default:
+		f.err = err.Error()
+	}
+	return outcome{}
+}
+
 // needsFirstChoice reports whether the first field is empty and must be filled from its list.
 func (f *form) needsFirstChoice() bool {
 	list := f.fields[0].picker
-	return list != nil && list.suggests == "" && f.values()[0] == ""
+	return list != nil && !list.allowsOtherText() && f.values()[0] == ""
 }
 
-// A missingField is the error that form.build returns if a required field is empty. The form
-// responds by moving the cursor to that field. If the cursor is already there, the form shows the
-// error instead.
-type missingField struct {
-	at int
+// A missingFieldError is the error that form.build returns if a required field is empty. The form responds by moving
+// the focus to that field. If the focus is already there, the form shows the error instead.
+type missingFieldError struct {
+	fieldIndex int
 	error
 }
 
@@ -216,15 +275,18 @@ func (f *form) values() []string {
 func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }
 
 func (f *form) keys(d *dashboard) []key.Help {
-	keys := []key.Help{{Key: "enter", Desc: f.yes}}
+	var keys []key.Help
 	switch {
-	case f.takesS(d):
+	case f.offersStep(d):
 		keys = []key.Help{{Key: "y", Desc: f.yes}, stepThroughKey}
-	case f.takesY(d):
-		keys[0].Key = "y"
+	case f.hasChosenBroker(d):
+		keys = []key.Help{{Key: "y", Desc: f.yes}}
 	case f.ofBroker:
-		keys[0].Desc = toQuestion
+		keys = []key.Help{{Key: "enter", Desc: toQuestion}}
+	default:
+		keys = []key.Help{{Key: "enter", Desc: f.yes}}
 	}
+
 	if f.fields[f.at].picker != nil {
 		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "choose"})
 	}
@@ -234,8 +296,8 @@ func (f *form) keys(d *dashboard) []key.Help {
 	return append(keys, cancelKey)
 }
 
-// knownTopic checks that a topic exists.
-func knownTopic(d *dashboard, topic string) error {
+// checkTopicExists returns an error for the operator unless the cluster has the given topic.
+func checkTopicExists(d *dashboard, topic string) error {
 	switch {
 	case topic == "":
 		return errors.New("enter a topic name")
@@ -245,22 +307,23 @@ func knownTopic(d *dashboard, topic string) error {
 	return nil
 }
 
-// number reads a number of at least low.
-func number(what, text string, low int) (int, error) {
+// number parses the text of the field with the given label as an integer of at least minimum.
+func number(label, text string, minimum int) (int, error) {
 	n, err := strconv.Atoi(text)
-	if err != nil || n < low {
-		return 0, fmt.Errorf("%s must be a number of at least %d, not %q", what, low, text)
+	if err != nil || n < minimum {
+		return 0, fmt.Errorf("%s must be a number of at least %d, not %q", label, minimum, text)
 	}
 	return n, nil
 }
 
-// toQuestion is what enter does in a form whose change is then confirmed with y.
+// toQuestion is the key legend's word for enter in a form whose change must then be confirmed with y.
 const toQuestion = "continue"
 
-// enterDoes says what enter does in a form. A real cluster gets a plan first.
-func enterDoes(d *dashboard, deed string) string {
+// plannedChangeLabel returns the key legend's words for enter in a form whose change, on a real cluster, is first
+// shown as a plan.
+func plannedChangeLabel(d *dashboard) string {
 	if d.frame.Mode.Plans() {
 		return "show the plan"
 	}
-	return deed
+	return toQuestion
 }

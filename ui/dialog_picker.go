@@ -19,113 +19,141 @@ type choice struct {
 	note  span
 }
 
-// An offer yields the choices that match the typed text, most likely first.
-type offer func(f *model.Frame, typed string) iter.Seq[choice]
+// A choiceSource yields the choices that match the typed text, most likely first. It takes them from f, the snapshot
+// of the cluster that is on the screen.
+type choiceSource func(f *model.Frame, typed string) iter.Seq[choice]
 
 // A picker is the list of suggestions below a form field, filtered as the operator types.
 type picker struct {
-	offer     offer
-	separator string // of a field that is a list, whose last item is picked
-	suggests  string // names the choices if any other text is valid too; then only the operator selects one
+	offer choiceSource
+	// separator is set for a field that holds a list, such as "1,2,3". The picker completes the last item.
+	separator string
+	// suggests is set for a field that accepts any text, not only the choices. It is the title of the list.
+	suggests string
 
-	typed   string   // for which the choices are
-	choices []choice // nil until something matches
-	at      int      // -1 while the text counts as it is
+	query   string   // the text that the choices were computed for
+	choices []choice // nil while nothing matches
+	at      int      // index of the selected choice, or -1 if the typed text stands as it is
 }
 
 const (
-	pickerRows = 8
-	maxChoices = 500
+	pickerRows       = 8
+	maxPickerChoices = 500
 )
 
-// picking gives a field a list. Names can be long, so it gets the whole width.
-func (x formField) picking(o offer) formField {
-	x.picker, x.long = &picker{offer: o}, true
-	return x
+// pickerMoves maps the keys that move a picker's selection to their distance in rows.
+var pickerMoves = map[string]int{"up": -1, "down": 1, "pgup": -pickerRows, "pgdown": pickerRows}
+
+// picking returns the field with a picker added. Names can be long, so the field gets the whole width.
+func (f formField) picking(source choiceSource) formField {
+	f.picker = &picker{offer: source}
+	f.long = true
+	return f
 }
 
-// pickingBrokers is picking for a list of ids.
-func (x formField) pickingBrokers() formField {
-	x.picker = &picker{offer: offerBrokers(anyBroker), separator: ","}
-	return x
+// pickingBrokers returns the field with a picker for a comma-separated list of broker IDs.
+func (f formField) pickingBrokers() formField {
+	f.picker = &picker{offer: offerBrokers(anyBroker), separator: ","}
+	return f
 }
 
-// split divides the text of a field into what stays, and what a choice replaces.
-func (p *picker) split(in *input) (kept, last string) {
-	text, at := in.value(), 0
-	if p.separator != "" {
-		at = strings.LastIndex(text, p.separator) + 1
-	}
-	return text[:at], strings.TrimSpace(text[at:])
-}
+// allowsOtherText reports whether the field may hold a text that isn't one of the choices.
+func (p *picker) allowsOtherText() bool { return p.suggests != "" }
 
-// narrow follows the text, and not the frames: the list must not change under the operator's keys. An empty
-// list is the exception, because a new controller may not have read the topics yet.
-func (p *picker) narrow(f *model.Frame, in *input) {
-	_, typed := p.split(in)
+func (p *picker) hasSelection() bool { return p.at >= 0 }
+
+// splitInput divides a field's text into the part that stays and the part that a choice replaces. For example, it
+// divides "1,2,3" into "1,2," and "3". Both are empty while the field still has the value that the form proposed.
+func (p *picker) splitInput(in *input) (prefix, query string) {
 	if in.proposed {
-		typed = ""
+		return "", ""
 	}
-	if p.choices != nil && typed == p.typed {
+
+	text := in.value()
+	start := 0
+	if p.separator != "" {
+		start = strings.LastIndex(text, p.separator) + 1
+	}
+	return text[:start], strings.TrimSpace(text[start:])
+}
+
+// refresh recomputes the choices if the field's text has changed. A new frame alone doesn't affect them, because the
+// list must not change under the operator's keys. An empty list is the exception, because a new controller may not
+// have read the topics yet.
+func (p *picker) refresh(f *model.Frame, in *input) {
+	_, query := p.splitInput(in)
+	if p.choices != nil && query == p.query {
 		return
 	}
-	p.typed = typed
+
+	p.query = query
 	p.choices = nil
-	for c := range p.offer(f, typed) {
-		if len(p.choices) == maxChoices {
+	for c := range p.offer(f, query) {
+		if len(p.choices) == maxPickerChoices {
 			break
 		}
 		p.choices = append(p.choices, c)
 	}
-	p.at = slices.IndexFunc(p.choices, func(c choice) bool { return c.value == typed })
-	_, isID := model.ParseID(strings.TrimPrefix(typed, "broker ")) // 1 is not short for 10
-	if p.at < 0 && typed != "" && len(p.choices) > 0 && !isID && p.suggests == "" {
+
+	// Select the exact match. Without one, treat the text as an abbreviation of the first choice. A broker ID is never
+	// an abbreviation: 1 is not short for 10.
+	p.at = slices.IndexFunc(p.choices, func(c choice) bool { return c.value == query })
+	_, isID := model.ParseID(strings.TrimPrefix(query, "broker "))
+	isAbbreviation := query != "" && !isID && !p.allowsOtherText()
+	if !p.hasSelection() && isAbbreviation && len(p.choices) > 0 {
 		p.at = 0
 	}
 }
 
-func (p *picker) move(by int) { p.at = min(max(p.at+by, 0), len(p.choices)-1) }
+// move moves the selection down by the given number of rows, stopping at either end. Afterwards a choice is selected,
+// unless the list is empty.
+func (p *picker) move(rows int) { p.at = min(max(p.at+rows, 0), len(p.choices)-1) }
 
-// accept puts the selected choice into the field.
+// accept puts the selected choice, if there is one, into the field.
 func (p *picker) accept(in *input) {
-	if p.at < 0 || p.choices[p.at].value == p.typed {
+	if !p.hasSelection() || p.choices[p.at].value == p.query {
 		return
 	}
-	kept, _ := p.split(in)
-	if in.proposed {
-		kept = ""
-	}
-	*in = newInput(kept + canvas.Clean(p.choices[p.at].value))
+	prefix, _ := p.splitInput(in)
+	*in = newInput(prefix + canvas.Clean(p.choices[p.at].value))
 }
 
 func (p *picker) draw(a area, v *model.View) {
-	info := itoa(len(p.choices))
+	count := itoa(len(p.choices))
 	switch len(p.choices) {
 	case 0:
-		info = "no matches"
-	case maxChoices:
-		info = "the first " + info + "; keep typing"
+		count = "no matches"
+	case maxPickerChoices:
+		count = "the first " + count + "; keep typing"
 	}
-	a = a.Title(cmp.Or(p.suggests, "Type to filter"), false, info)
-	top := max(0, p.at-a.H+1)
-	shown, names := p.choices[top:min(len(p.choices), top+a.H)], 0
-	for _, c := range shown {
-		names = max(names, canvas.Width(c.value))
+	a = a.Title(cmp.Or(p.suggests, "Type to filter"), false, count)
+
+	// Scroll just far enough to show the selection.
+	first := max(0, p.at-a.H+1)
+	visible := p.choices[first:min(len(p.choices), first+a.H)]
+
+	nameWidth := 0
+	for _, c := range visible {
+		nameWidth = max(nameWidth, canvas.Width(c.value))
 	}
-	if p.suggests != "" { // one long method must not cut the class of all others
-		names = min(names, a.W*2/3)
+	if p.allowsOtherText() {
+		// This is the list of Kafka's methods. One long method name must not truncate the notes of all the others.
+		nameWidth = min(nameWidth, a.W*2/3)
 	}
-	for y, c := range shown {
+
+	for y, c := range visible {
 		name := words.FitNames(v, line{{plain, c.value}}, a.W-1).Text()
-		a.PutLine(y, line{{plain, " " + canvas.Pad(name, names+keyGap)}, c.note})
-		onRow(a.Sub(0, y, a.W, 1), top+y == p.at, func() { p.at = top + y })
-		if top+y == p.at {
+		a.PutLine(y, line{{plain, " " + canvas.Pad(name, nameWidth+keyGap)}, c.note})
+
+		index := first + y
+		onRow(a.Sub(0, y, a.W, 1), index == p.at, func() { p.at = index })
+		if index == p.at {
 			a.Select(y)
 		}
 	}
 }
 
-// hasWords tells whether each word that was typed is a part of the text.
+// hasWords reports whether text contains each of the typed words, ignoring case.
 func hasWords(text, typed string) bool {
 	text = strings.ToLower(text)
 	for word := range strings.FieldsSeq(strings.ToLower(typed)) {
@@ -136,37 +164,51 @@ func hasWords(text, typed string) bool {
 	return true
 }
 
+// offerTopics is a choiceSource for topics. An exact match comes first, then the others from least to most healthy.
 func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
-	of := func(name string) choice {
-		t := topicRows.row(f, name)
-		return choice{name, span{cmp.Or(panes.TopicStyle(t), faint), cmp.Or(t.Notes(), model.Plural(t.PartitionCount(), "partition"))}}
-	}
 	return func(yield func(choice) bool) {
-		if f.Cluster().KnowsTopic(typed) && !yield(of(typed)) {
+		if f.Cluster().KnowsTopic(typed) && !yield(topicChoice(f, typed)) {
 			return
 		}
+
 		for t := range facts.WorstFirst(f).All {
-			if t.Name != typed && hasWords(t.Name, typed) && !yield(of(t.Name)) {
+			if t.Name == typed || !hasWords(t.Name, typed) {
+				continue
+			}
+			if !yield(topicChoice(f, t.Name)) {
 				return
 			}
 		}
 	}
 }
 
-// offerPartitions takes a part of a topic's name, which may end in the number of a partition.
-func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
-	named, err := model.ParseTopicPartition(typed)
-	numbered := err == nil && !f.Cluster().KnowsTopic(typed)
-	if numbered {
-		typed = named.Topic
+func topicChoice(f *model.Frame, name string) choice {
+	topic := topicRows.row(f, name)
+	note := span{
+		Style: cmp.Or(panes.TopicStyle(topic), faint),
+		Text:  cmp.Or(topic.Notes(), model.Plural(topic.PartitionCount(), "partition")),
 	}
+	return choice{value: name, note: note}
+}
+
+// offerPartitions is a choiceSource for partitions. The typed text is part of a topic's name, optionally followed by a
+// partition number: "ord-2" matches orders-2.
+func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
+	topicQuery := typed
+	parsed, err := model.ParseTopicPartition(typed)
+	hasNumber := err == nil && !f.Cluster().KnowsTopic(typed) // a topic's own name can end in a number too
+	if hasNumber {
+		topicQuery = parsed.Topic
+	}
+
 	return func(yield func(choice) bool) {
-		for topic := range offerTopics(f, typed) {
+		for topic := range offerTopics(f, topicQuery) {
 			for n, p := range f.View.Topic(topic.value).Partitions() {
-				if numbered && n != named.Partition {
+				if hasNumber && n != parsed.Partition {
 					continue
 				}
-				if !yield(choice{model.TP(topic.value, n).String(), span{faint, "on " + words.AssignmentText(*p.Assignment)}}) {
+				note := span{faint, "on " + words.AssignmentText(*p.Assignment)}
+				if !yield(choice{value: model.TP(topic.value, n).String(), note: note}) {
 					return
 				}
 			}
@@ -176,23 +218,16 @@ func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
 
 func anyBroker(*model.BrokerStatus) bool { return true }
 
-// offerBrokers finds those that fit by the beginning of their id, or by rack or address.
-func offerBrokers(fits func(*model.BrokerStatus) bool) offer {
+// offerBrokers returns a choiceSource for the IDs of the brokers that are eligible.
+func offerBrokers(isEligible func(*model.BrokerStatus) bool) choiceSource {
 	return func(f *model.Frame, typed string) iter.Seq[choice] {
-		_, isID := model.ParseID(typed)
 		return func(yield func(choice) bool) {
 			for i := range f.Brokers {
 				b := facts.NewBrokerRow(f, &f.Brokers[i])
-				_, hosts, _ := strings.Cut(facts.Endpoints(b), "://")
-				place := strings.TrimSpace(b.Rack + "  " + facts.Endpoints(b))
-				if !fits(b.BrokerStatus) || !strings.HasPrefix(itoa(b.ID), typed) && (isID || !hasWords(b.Rack+" "+hosts, typed)) {
+				if !isEligible(b.BrokerStatus) || !brokerMatchesQuery(b, typed) {
 					continue
 				}
-				note := span{cmp.Or(panes.BrokerStyle(b), faint), b.StateText() + ", leads " + itoa(b.Leads) + "  " + place}
-				if f.Unaware() && b.State == model.BrokerRunning { // only the controller knows more
-					note = span{faint, "running  " + place}
-				}
-				if !yield(choice{itoa(b.ID), note}) {
+				if !yield(brokerChoice(f, b)) {
 					return
 				}
 			}
@@ -200,12 +235,42 @@ func offerBrokers(fits func(*model.BrokerStatus) bool) offer {
 	}
 }
 
-// offerScopes has the topics and the brokers, and nothing for a text that names a partition.
+// brokerMatchesQuery reports whether the typed text is the start of a broker's ID, or matches its rack and address.
+// A number is compared only with the ID.
+func brokerMatchesQuery(b *facts.BrokerRow, typed string) bool {
+	if strings.HasPrefix(itoa(b.ID), typed) {
+		return true
+	}
+	if _, isID := model.ParseID(typed); isID {
+		return false
+	}
+	_, hosts, _ := strings.Cut(facts.Endpoints(b), "://")
+	return hasWords(b.Rack+" "+hosts, typed)
+}
+
+func brokerChoice(f *model.Frame, b *facts.BrokerRow) choice {
+	location := strings.TrimSpace(b.Rack + "  " + facts.Endpoints(b))
+
+	// While kstate has no controller state, it can't tell how many partitions a running broker leads.
+	if f.Unaware() && b.State == model.BrokerRunning {
+		return choice{value: itoa(b.ID), note: span{faint, "running  " + location}}
+	}
+
+	note := span{
+		Style: cmp.Or(panes.BrokerStyle(b), faint),
+		Text:  b.StateText() + ", leads " + itoa(b.Leads) + "  " + location,
+	}
+	return choice{value: itoa(b.ID), note: note}
+}
+
+// offerScopes is a choiceSource for the scope of an election: the brokers, then the topics. It yields nothing if the
+// text names a partition.
 func offerScopes(f *model.Frame, typed string) iter.Seq[choice] {
 	return func(yield func(choice) bool) {
 		if words.HasPartition(subjectNamed(f.Cluster(), typed)) {
 			return
 		}
+
 		for c := range offerBrokers(anyBroker)(f, "") {
 			c.value = "broker " + c.value
 			if hasWords(c.value, typed) && !yield(c) {

@@ -1,58 +1,96 @@
 package ui
 
 import (
-	"fmt"
+	"errors"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
 
-// settingsMenu lists the settings that can be changed in the lab. Those of the selected topic come first.
+// settingsMenu returns a menu of the Kafka configs that can be changed in the lab, which is kstate's simulated cluster.
+// If a topic is selected, its configs come first.
 func settingsMenu(d *dashboard) *menu {
-	m := &menu{yes: "change", about: []line{{{faint, "Some take effect only after a controller restart, as in Kafka."}}}}
-	ask := func(text, note string, f *form) {
-		m.items = append(m.items, menuItem{text: text + " …", note: note, do: outcome{close: 1, open: f}})
+	m := &menu{
+		yes:   "change",
+		about: []line{{{faint, "Some take effect only after a controller restart, as in Kafka."}}},
 	}
+
 	topic := d.row().Topic
 	if topic != "" {
-		m.head("topic " + canvas.Clean(topic))
-		name := model.UncleanSetting
-		for _, v := range []string{"true", "false"} {
-			m.add(name+": "+v, "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: v})
-		}
-		m.add(name+": default", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
-		ask("another config for this topic", "", settingForm(topic, "", ""))
+		addTopicSettings(m, topic)
 	}
+
 	m.head("all brokers and the controller")
-	for _, s := range d.frame.Settings {
-		note := ""
-		if s.AtStart {
-			note = "restarts the controller"
-		}
-		if to := map[string]string{"true": "false", "false": "true"}[s.Value]; to != "" {
-			m.add(s.Name+": "+s.Value+" → "+to, note, model.ChangeSetting{Name: s.Name, Value: to})
-		} else {
-			ask(s.Name+": "+s.Value, note, settingForm("", s.Name, s.Value))
-		}
+	for _, setting := range d.frame.Settings {
+		addClusterSetting(m, setting)
 	}
+
 	if topic == "" {
-		ask("a topic config", "or select the topic first", settingForm("", "", ""))
+		m.addForm("a topic config", "or select the topic first", settingForm("", "", ""))
 	}
 	return m
 }
 
+// addTopicSettings adds an item for each value of unclean.leader.election.enable, and one for any other config.
+func addTopicSettings(m *menu, topic string) {
+	const name = model.UncleanSetting
+
+	m.head("topic " + canvas.Clean(topic))
+	m.add(name+": true", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: "true"})
+	m.add(name+": false", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: "false"})
+	m.add(name+": default", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
+	m.addForm("another config for this topic", "", settingForm(topic, "", ""))
+}
+
+// addClusterSetting adds an item that toggles a boolean config, or opens a form for any other kind.
+func addClusterSetting(m *menu, setting model.SettingValue) {
+	text := setting.Name + ": " + setting.Value
+	note := ""
+	if setting.AtStart {
+		note = "restarts the controller"
+	}
+
+	switch setting.Value {
+	case "true":
+		m.add(text+" → false", note, model.ChangeSetting{Name: setting.Name, Value: "false"})
+	case "false":
+		m.add(text+" → true", note, model.ChangeSetting{Name: setting.Name, Value: "true"})
+	default:
+		m.addForm(text, note, settingForm("", setting.Name, setting.Value))
+	}
+}
+
+// addForm appends an item that replaces the menu with a form.
+func (m *menu) addForm(text, note string, f *form) {
+	m.items = append(m.items, menuItem{text: text + " …", note: note, do: outcome{close: 1, open: f}})
+}
+
+// settingForm returns a form that changes one config. The arguments are the proposed values, and may be empty.
 func settingForm(topic, name, value string) *form {
-	return &form{name: "Change a config", yes: toQuestion,
-		fields: []formField{newField("config", name, ""), newField("value", value, "empty: default"), newField("topic", topic, "empty: all brokers").picking(offerTopics)},
-		build: func(d *dashboard, v []string) (model.Command, error) {
-			if v[0] == "" {
-				return nil, fmt.Errorf("enter a config name")
-			}
-			if v[2] != "" {
-				if err := knownTopic(d, v[2]); err != nil {
-					return nil, err
-				}
-			}
-			return model.ChangeSetting{Topic: v[2], Name: v[0], Value: v[1], Unset: v[1] == ""}, nil
-		}}
+	return &form{
+		name: "Change a config",
+		yes:  toQuestion,
+		fields: []formField{
+			newField("config", name, ""),
+			newField("value", value, "empty: default"),
+			newField("topic", topic, "empty: all brokers").picking(offerTopics),
+		},
+		build: buildChangeSetting,
+	}
+}
+
+func buildChangeSetting(d *dashboard, values []string) (model.Command, error) {
+	name := values[0]
+	value := values[1]
+	topic := values[2]
+
+	if name == "" {
+		return nil, errors.New("enter a config name")
+	}
+	if topic != "" {
+		if err := checkTopicExists(d, topic); err != nil {
+			return nil, err
+		}
+	}
+	return model.ChangeSetting{Topic: topic, Name: name, Value: value, Unset: value == ""}, nil
 }

@@ -12,12 +12,18 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// brokerIDs reads a list like 1,2,3.
+// This file has the forms that create a topic, add partitions, delete a topic and reassign a partition.
+//
+// On a real cluster, submitting a form only requests a plan, which the operator then confirms (Mode.Plans is true). The
+// lab, which is kstate's simulated cluster, has no plans.
+
+// brokerIDs parses a list of distinct broker IDs, such as "1,2,3".
 func brokerIDs(text string) ([]int32, error) {
 	ids, err := model.ParseIDs(text, ",")
 	if err != nil {
 		return nil, fmt.Errorf("%w; enter a list such as 1,2,3", err)
 	}
+
 	for i, id := range ids {
 		if slices.Contains(ids[:i], id) {
 			return nil, fmt.Errorf("broker %d appears twice in %s", id, text)
@@ -26,34 +32,40 @@ func brokerIDs(text string) ([]int32, error) {
 	return ids, nil
 }
 
-// knownBrokers checks that all brokers exist, up or down. In the lab, a new one would be made.
+// knownBrokers returns an error unless all the given brokers exist, whether up or down. Without this check, a mistyped
+// ID would create a new broker in the lab.
 func knownBrokers(d *dashboard, ids []int32) error {
-	var all []int32
+	var existing []int32
 	for i := range d.frame.Brokers {
-		all = append(all, d.frame.Brokers[i].ID)
+		existing = append(existing, d.frame.Brokers[i].ID)
 	}
+
 	for _, id := range ids {
-		if !slices.Contains(all, id) {
-			return fmt.Errorf("there is no broker %d (brokers: %s)", id, model.IDsOrNone(all))
+		if !slices.Contains(existing, id) {
+			return fmt.Errorf("there is no broker %d (brokers: %s)", id, model.IDsOrNone(existing))
 		}
 	}
 	return nil
 }
 
-// usualFactor is proposed for a real cluster whose default replication factor is not known.
-const usualFactor = 3
+// usualReplicationFactor is proposed for a real cluster whose default replication factor is unknown.
+const usualReplicationFactor = 3
 
-// topicDefaults are the partitions and the replication factor that the form proposes.
+// topicDefaults returns the partition count and the replication factor to propose for a new topic.
 func topicDefaults(f *model.Frame) (partitions, factor string) {
-	partitions, factor = "1", "1"
+	partitions = "1"
+	factor = "1"
 	if f.Mode == model.AdminMode {
-		factor = itoa(max(1, min(usualFactor, len(placeable(f)))))
+		factor = itoa(max(1, min(usualReplicationFactor, len(placeableBrokers(f)))))
 	}
+
+	// The controller's configs are known only if the controller is kstate's own.
 	if f.Term == nil {
 		return partitions, factor
 	}
 	for _, setting := range f.Term.Settings {
-		switch name, value, _ := strings.Cut(setting, "="); name {
+		name, value, _ := strings.Cut(setting, "=")
+		switch name {
 		case "num.partitions":
 			partitions = value
 		case "default.replication.factor":
@@ -63,88 +75,148 @@ func topicDefaults(f *model.Frame) (partitions, factor string) {
 	return partitions, factor
 }
 
+// These are the indexes of the fields in the form that creates a topic.
+const (
+	topicNameField = iota
+	topicPartitionsField
+	topicFactorField
+	topicAssignmentField
+	topicConfigField
+)
+
 func newCreateTopic(d *dashboard) dialog {
 	partitions, factor := topicDefaults(d.frame)
-	return &form{name: "Create a topic", yes: enterDoes(d, toQuestion),
-		fields: []formField{{label: "name", input: newInput(""), long: true}, newField("partitions", partitions, ""), newField("replication factor", factor, ""),
-			newField("assignment", "", "or brokers: 1,2;2,3"), newField("config", "", "key=value,...")},
-		build: buildCreateTopic, below: layoutLines}
+	return &form{
+		name: "Create a topic",
+		yes:  plannedChangeLabel(d),
+		fields: []formField{
+			topicNameField:       {label: "name", input: newInput(""), long: true},
+			topicPartitionsField: newField("partitions", partitions, ""),
+			topicFactorField:     newField("replication factor", factor, ""),
+			topicAssignmentField: newField("assignment", "", "or brokers: 1,2;2,3"),
+			topicConfigField:     newField("config", "", "key=value,..."),
+		},
+		build:   buildCreateTopic,
+		preview: previewAssignment,
+	}
 }
 
-// maxPlaced is the most partitions that are placed while one types. The controller places more.
-const maxPlaced = 10_000
+// maxFormAssignedPartitions is the largest topic whose replicas the form assigns while the operator types. For a larger
+// one, that is left to the controller.
+const maxFormAssignedPartitions = 10_000
 
-// placeable are the brokers that can get replicas. For old brokers, kstate registers as one.
-func placeable(f *model.Frame) []model.Broker {
-	return slices.DeleteFunc(slices.Clone(f.Cluster().Brokers()), func(b model.Broker) bool {
+// placeableBrokers returns the brokers that can host replicas. That excludes kstate itself, which may register a broker
+// ID while it is the controller, for the sake of old brokers.
+func placeableBrokers(f *model.Frame) []model.Broker {
+	isKstate := func(b model.Broker) bool {
 		return f.Controller.Self && f.Mode == model.ControlMode && b.ID == f.Controller.ID
-	})
+	}
+	return slices.DeleteFunc(slices.Clone(f.Cluster().Brokers()), isKstate)
 }
 
-// layoutOf chooses the brokers as Kafka does, so that what is shown is what is created. Kafka begins with a
-// random broker; this begins with the one that leads least. On a real cluster the plan has the layout.
-func layoutOf(f *model.Frame, c model.CreateTopic) [][]int32 {
-	if f.Mode.Plans() || c.Partitions > maxPlaced {
+// assignReplicas chooses the brokers for each partition of a new topic, as Kafka does. The result goes into the
+// command, so that the topic is created exactly as previewed. It returns nil for a very large topic, and on a real
+// cluster, where the plan has the assignment.
+func assignReplicas(f *model.Frame, c model.CreateTopic) [][]int32 {
+	if f.Mode.Plans() || c.Partitions > maxFormAssignedPartitions {
 		return nil
 	}
-	brokers, v, start := placeable(f), f.Cluster(), 0
+
+	// Kafka starts with a random broker. Start with the one that leads the fewest partitions instead.
+	brokers := placeableBrokers(f)
+	v := f.Cluster()
+	start := 0
 	for i := range brokers {
 		if v.Leads(brokers[i].ID) < v.Leads(brokers[start].ID) {
 			start = i
 		}
 	}
-	return model.Place(brokers, c.Partitions, c.ReplicationFactor, 0, start, v.TopicCount)
+
+	const firstPartition = 0
+	followerShift := v.TopicCount
+	return model.Place(brokers, c.Partitions, c.ReplicationFactor, firstPartition, start, followerShift)
 }
 
-// layoutLines shows where the replicas would go.
-func layoutLines(d *dashboard, v []string) (out []line) {
-	const shown = 8
-	v[0], v[4] = "a-name-is-not-needed-yet", ""
-	c, _ := buildCreateTopic(d, v)
-	topic, _ := c.(model.CreateTopic)
+// previewAssignment describes where a new topic's replicas would go. It returns nil if the form's values don't yield
+// an assignment.
+func previewAssignment(d *dashboard, values []string) (lines []line) {
+	const maxListedPartitions = 8
+
+	// The name and the config don't affect the assignment, so mistakes in them shouldn't hide the preview.
+	values[topicNameField] = "a-name-is-not-needed-yet"
+	values[topicConfigField] = ""
+	command, _ := buildCreateTopic(d, values)
+	topic, _ := command.(model.CreateTopic)
 	if topic.Assignment == nil {
 		return nil
 	}
-	for _, figure := range model.Balance(topic.Assignment, placeable(d.frame)) {
-		out = append(out, line{{good, figure}})
+
+	for _, figure := range model.Balance(topic.Assignment, placeableBrokers(d.frame)) {
+		lines = append(lines, line{{good, figure}})
 	}
-	var parts []string
-	for i, replicas := range topic.Assignment {
-		parts = append(parts, itoa(i)+"→"+model.JoinIDs(replicas))
+
+	var partitions []string
+	for n, replicas := range topic.Assignment {
+		partitions = append(partitions, itoa(n)+"→"+model.JoinIDs(replicas))
 	}
-	return append(out, canvas.WrapText(plain, "layout: "+model.FirstOf(parts, shown, "  "), minWidth-frameWidth, 0)...)
+	layout := "layout: " + model.FirstOf(partitions, maxListedPartitions, "  ")
+	return append(lines, canvas.WrapText(plain, layout, minWidth-frameWidth, 0)...)
 }
 
-func buildCreateTopic(d *dashboard, v []string) (model.Command, error) {
-	c := model.CreateTopic{Topic: v[0]}
-	err := model.ValidateTopicName(c.Topic)
-	if err == nil && d.frame.Cluster().IsQueued(c.Topic) {
-		err = fmt.Errorf("topic %s is being deleted: wait until it is gone", c.Topic)
-	} else if err == nil && d.frame.Cluster().KnowsTopic(c.Topic) {
-		err = fmt.Errorf("topic %s already exists", c.Topic)
+func buildCreateTopic(d *dashboard, values []string) (model.Command, error) {
+	c := model.CreateTopic{Topic: values[topicNameField]}
+	err := checkNewTopicName(d, c.Topic)
+	if err != nil {
+		return nil, err
 	}
-	if err == nil && v[3] != "" {
-		if c.Assignment, err = assignmentLists(v[3]); err == nil {
-			c.Partitions, c.ReplicationFactor = len(c.Assignment), len(c.Assignment[0])
-			err = knownBrokers(d, slices.Concat(c.Assignment...))
+
+	// An explicit assignment overrides the partition count and the replication factor.
+	if text := values[topicAssignmentField]; text != "" {
+		c.Assignment, err = parseReplicaLists(text)
+		if err != nil {
+			return nil, err
 		}
-	} else if err == nil {
-		if c.Partitions, err = number("partitions", v[1], 1); err == nil {
-			c.ReplicationFactor, err = number("replication factor", v[2], 1)
-			c.Assignment = layoutOf(d.frame, c)
+		if err := knownBrokers(d, slices.Concat(c.Assignment...)); err != nil {
+			return nil, err
 		}
+		c.Partitions = len(c.Assignment)
+		c.ReplicationFactor = len(c.Assignment[0])
+	} else {
+		c.Partitions, err = number("partitions", values[topicPartitionsField], 1)
+		if err != nil {
+			return nil, err
+		}
+		c.ReplicationFactor, err = number("replication factor", values[topicFactorField], 1)
+		if err != nil {
+			return nil, err
+		}
+		c.Assignment = assignReplicas(d.frame, c)
 	}
-	if err == nil {
-		c.Config, err = configPairs(v[4])
-	}
+
+	c.Config, err = configPairs(values[topicConfigField])
 	if err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
-// assignmentLists reads the replicas of each partition, like 1,2;2,3.
-func assignmentLists(text string) ([][]int32, error) {
+// checkNewTopicName returns an error if the name is invalid or already in use.
+func checkNewTopicName(d *dashboard, name string) error {
+	if err := model.ValidateTopicName(name); err != nil {
+		return err
+	}
+
+	switch v := d.frame.Cluster(); {
+	case v.IsQueued(name):
+		return fmt.Errorf("topic %s is being deleted: wait until it is gone", name)
+	case v.KnowsTopic(name):
+		return fmt.Errorf("topic %s already exists", name)
+	}
+	return nil
+}
+
+// parseReplicaLists parses the replicas of each partition, such as "1,2;2,3" for two partitions.
+func parseReplicaLists(text string) ([][]int32, error) {
 	var lists [][]int32
 	for part := range strings.SplitSeq(text, ";") {
 		ids, err := brokerIDs(part)
@@ -152,72 +224,91 @@ func assignmentLists(text string) ([][]int32, error) {
 			return nil, err
 		}
 		if len(lists) > 0 && len(ids) != len(lists[0]) {
-			return nil, fmt.Errorf("partition 0 has %d replicas but partition %d has %d; all need the same number", len(lists[0]), len(lists), len(ids))
+			return nil, fmt.Errorf("partition 0 has %d replicas but partition %d has %d; all need the same number",
+				len(lists[0]), len(lists), len(ids))
 		}
 		lists = append(lists, ids)
 	}
 	return lists, nil
 }
 
+// configPairs parses topic configs, such as "cleanup.policy=compact,delete,retention.ms=1000".
 func configPairs(text string) (map[string]string, error) {
 	if text == "" {
 		return nil, nil
 	}
-	m := map[string]string{}
-	last := ""
+
+	configs := map[string]string{}
+	previousName := ""
 	for part := range strings.SplitSeq(text, ",") {
-		if last != "" && !strings.Contains(part, "=") { // the value is a list
-			m[last] += "," + strings.TrimSpace(part)
+		// A part without a name continues the previous value, which is a list.
+		if previousName != "" && !strings.Contains(part, "=") {
+			configs[previousName] += "," + strings.TrimSpace(part)
 			continue
 		}
-		k, v, err := model.ParseSetting(part)
+
+		name, value, err := model.ParseSetting(part)
 		if err != nil {
 			return nil, err
 		}
-		m[k], last = v, k
+		configs[name] = value
+		previousName = name
 	}
-	for k, v := range m {
-		if strings.HasPrefix(v, "[") && strings.HasSuffix(v, "]") { // as kafka-configs takes a list
-			m[k] = v[1 : len(v)-1]
+
+	// As in kafka-configs.sh, a list may be enclosed in brackets.
+	for name, value := range configs {
+		if strings.HasPrefix(value, "[") && strings.HasSuffix(value, "]") {
+			configs[name] = value[1 : len(value)-1]
 		}
 	}
-	return m, nil
+	return configs, nil
 }
 
 func newAddPartitions(d *dashboard) dialog {
-	topic, total := d.row().Topic, ""
+	topic := d.row().Topic
+	proposedTotal := ""
 	if t := d.frame.Cluster().Topic(topic); t != nil {
-		total = itoa(t.PartitionCount() + 1)
+		proposedTotal = itoa(t.PartitionCount() + 1)
 	}
-	f := &form{name: "Add partitions", yes: enterDoes(d, toQuestion),
-		fields: []formField{newField("topic", topic, "").picking(offerTopics), newField("total partitions", total, "must increase")},
-		build:  buildAddPartitions}
+
+	f := &form{
+		name: "Add partitions",
+		yes:  plannedChangeLabel(d),
+		fields: []formField{
+			newField("topic", topic, "").picking(offerTopics),
+			newField("total partitions", proposedTotal, "must increase"),
+		},
+		build: buildAddPartitions,
+	}
 	if topic != "" {
-		f.at = 1
+		f.at = 1 // the topic is filled in, so start at the total
 	}
 	return f
 }
 
-func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
-	if err := knownTopic(d, v[0]); err != nil {
+func buildAddPartitions(d *dashboard, values []string) (model.Command, error) {
+	topic, totalText := values[0], values[1]
+	if err := checkTopicExists(d, topic); err != nil {
 		return nil, err
 	}
-	have := d.frame.Cluster().Topic(v[0]).PartitionCount()
-	n, err := number("total partitions", v[1], have+1)
+
+	existing := d.frame.Cluster().Topic(topic).PartitionCount()
+	total, err := number("total partitions", totalText, existing+1)
 	if err != nil {
 		return nil, err
 	}
-	return model.AddPartitions{Topic: v[0], Total: n}, nil
+	return model.AddPartitions{Topic: topic, Total: total}, nil
 }
 
-const deletionMeans = "This will delete the topic, all its records and its committed offsets."
+const deletionConsequences = "This will delete the topic, all its records and its committed offsets."
 
-// deletionWarnings say what a deletion does, and which brokers it will wait for.
+// deletionWarnings returns sentences that say what deleting a topic does, and which brokers it will wait for.
 func deletionWarnings(f *model.Frame, topic string) []string {
-	warnings := []string{deletionMeans}
+	warnings := []string{deletionConsequences}
 	if size, known := facts.SizesOf(f)[topic]; known {
 		warnings = append(warnings, "It will erase "+size.String()+" across all replicas.")
 	}
+
 	v := f.Cluster()
 	var down []int32
 	for _, p := range v.Topic(topic).Partitions() {
@@ -226,12 +317,14 @@ func deletionWarnings(f *model.Frame, topic string) []string {
 	if len(down) == 0 {
 		return warnings
 	}
+
 	slices.Sort(down)
 	awaited := words.BrokersText(slices.Compact(down))
-	return append(warnings, "The deletion can't finish without "+awaited+", but live brokers may delete their data immediately.")
+	return append(warnings,
+		"The deletion can't finish without "+awaited+", but live brokers may delete their data immediately.")
 }
 
-// deleteTopic asks which topic. On a real cluster, its name is then typed below the plan.
+// deleteTopic handles the key that deletes a topic. In admin mode, the same key cancels a pending deletion.
 func deleteTopic(d *dashboard) {
 	topic := d.row().Topic
 	switch {
@@ -240,54 +333,93 @@ func deleteTopic(d *dashboard) {
 	case topic != "" && !d.frame.Mode.Plans():
 		d.applyOutcome(outcome{command: model.DeleteTopic{Topic: topic}})
 	default:
-		d.applyOutcome(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, toQuestion), about: []string{deletionMeans},
-			fields: []formField{newField("topic", topic, "any part of the name").picking(offerTopics)},
-			build: func(d *dashboard, v []string) (model.Command, error) {
-				if v[0] == canvas.Clean(topic) {
-					v[0] = topic
-				}
-				return model.DeleteTopic{Topic: v[0]}, knownTopic(d, v[0])
-			}}})
+		d.applyOutcome(outcome{open: deleteTopicForm(d, topic)})
 	}
 }
 
-func newReassign(d *dashboard) dialog {
-	s := d.row()
-	name, target := "", ""
-	f := &form{name: "Reassign a partition", yes: enterDoes(d, toQuestion), build: buildReassign,
-		about: []string{"Leave brokers empty to cancel the reassignment."}}
-	if words.HasPartition(s) {
-		tp := model.TP(s.Topic, s.Partition)
-		a := d.frame.Cluster().Assignment(tp)
-		name, target = tp.String(), model.JoinIDs(a.Target())
-		f.at = 1
-		f.about = append(f.about, "The replicas are currently on "+words.AssignmentText(a)+".")
+// deleteTopicForm returns a form that asks which topic to delete. On a real cluster, the operator must afterwards type
+// the topic's name again, below the plan.
+func deleteTopicForm(d *dashboard, proposed string) *form {
+	return &form{
+		name:   "Delete a topic",
+		yes:    plannedChangeLabel(d),
+		about:  []string{deletionConsequences},
+		fields: []formField{newField("topic", proposed, "any part of the name").picking(offerTopics)},
+		build: func(d *dashboard, values []string) (model.Command, error) {
+			// If the name has characters that the screen replaces, accept it in the form in which it is shown.
+			topic := values[0]
+			if topic == canvas.Clean(proposed) {
+				topic = proposed
+			}
+
+			if err := checkTopicExists(d, topic); err != nil {
+				return nil, err
+			}
+			return model.DeleteTopic{Topic: topic}, nil
+		},
 	}
-	f.fields = []formField{newField("partition", name, "e.g. orders-0").picking(offerPartitions), newField("brokers", target, "e.g. 1,2,3, or empty").pickingBrokers()}
+}
+
+// These are the indexes of the fields in the form that reassigns a partition.
+const (
+	reassignPartitionField = iota
+	reassignBrokersField
+)
+
+func newReassign(d *dashboard) dialog {
+	f := &form{
+		name:  "Reassign a partition",
+		yes:   plannedChangeLabel(d),
+		about: []string{"Leave brokers empty to cancel the reassignment."},
+		build: buildReassign,
+	}
+
+	// If a partition is selected, propose it with its present target replicas.
+	var partition, brokers string
+	if subject := d.row(); words.HasPartition(subject) {
+		tp := model.TP(subject.Topic, subject.Partition)
+		assignment := d.frame.Cluster().Assignment(tp)
+		partition = tp.String()
+		brokers = model.JoinIDs(assignment.Target())
+		f.at = reassignBrokersField
+		f.about = append(f.about, "The replicas are currently on "+words.AssignmentText(assignment)+".")
+	}
+
+	f.fields = []formField{
+		reassignPartitionField: newField("partition", partition, "e.g. orders-0").picking(offerPartitions),
+		reassignBrokersField:   newField("brokers", brokers, "e.g. 1,2,3, or empty").pickingBrokers(),
+	}
 	return f
 }
 
-func buildReassign(d *dashboard, v []string) (model.Command, error) {
-	tp, err := model.ParseTopicPartition(v[0])
+func buildReassign(d *dashboard, values []string) (model.Command, error) {
+	name := values[reassignPartitionField]
+	tp, err := model.ParseTopicPartition(name)
 	if err != nil {
 		return nil, err
 	}
 	p := d.frame.Cluster().Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return nil, notFound(d.frame, "partition", v[0])
+		return nil, notFound(d.frame, "partition", name)
 	}
-	if v[1] == "" {
+
+	brokers := values[reassignBrokersField]
+	if brokers == "" {
 		if !p.Reassigning && !p.Assignment.IsBeingReassigned() {
-			return nil, missingField{1, errors.New("there is no reassignment to cancel; enter the brokers")}
+			return nil, missingFieldError{
+				fieldIndex: reassignBrokersField,
+				error:      errors.New("there is no reassignment to cancel; enter the brokers"),
+			}
 		}
 		return model.Reassign{TopicPartition: tp, Cancel: true}, nil
 	}
-	ids, err := brokerIDs(v[1])
-	if err == nil {
-		err = knownBrokers(d, ids)
-	}
+
+	target, err := brokerIDs(brokers)
 	if err != nil {
 		return nil, err
 	}
-	return model.Reassign{TopicPartition: tp, Target: ids}, nil
+	if err := knownBrokers(d, target); err != nil {
+		return nil, err
+	}
+	return model.Reassign{TopicPartition: tp, Target: target}, nil
 }
