@@ -14,43 +14,59 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// fixable is what f is about: the explanation that is shown, the worst concern of the selected row, or
-// the one that Home has selected. It is nil if that has no remedy.
+// This file implements the f key, which fixes the selected problem.
+//
+// A problem is a model.Concern, and each of its fixes is a remedy that kstate suggests. A remedy reaches the operator
+// in one of three ways, in order of preference: the dashboard sends its commands (Remedy.Act), it is copied to the
+// clipboard as a shell command, or the Why view explains how to carry it out by hand.
+
+// fixable returns the problem that f would fix, or nil if there is none with a remedy. That is the problem explained
+// in the Why view, the one selected in the Home view, or else the worst one that affects the selected row.
 func (d *dashboard) fixable() *model.Concern {
-	f, s := d.frame, d.chosen()
-	if e := d.why.explanation(f); e != nil && d.view == &d.why {
-		if c := advised(e); c.Fix != nil {
-			return c
+	f := d.frame
+	subject := d.chosen()
+
+	if explanation := d.why.explanation(f); explanation != nil && d.view == &d.why {
+		if concern := concernOfExplanation(explanation); concern.Fix != nil {
+			return concern
 		}
 	}
+
 	if d.view == &d.home {
-		c := d.home.concern(f)
-		if c == nil || len(c.Fix) > 0 {
-			return c
+		concern := d.home.concern(f)
+		if concern == nil || len(concern.Fix) > 0 {
+			return concern
 		}
-		return facts.OwnFixes(f.Attention, c, c.About)
+		// It has no remedy of its own, but its cause may have one.
+		return facts.OwnFixes(f.Attention, concern, concern.About)
 	}
-	c := facts.FixesFor(f.Attention, s)
-	if c == nil && d.showsInspect() { // its sentences offer the fix for what they follow
+
+	concern := facts.FixesFor(f.Attention, subject)
+	if concern == nil && d.showsInspect() {
+		// Inspect narrates the same subject as the Step view, and its sentences offer the fix for that subject.
 		return facts.FixesFor(f.Attention, d.graphs.chosen(f))
 	}
-	return c
+	return concern
 }
 
-// advised has the remedies of an explanation that were tried.
-func advised(e *model.Explanation) *model.Concern {
-	c := &model.Concern{Text: e.Answer, About: e.Subject}
+// concernOfExplanation returns a concern that has the tested remedies of the causes that the Why view shows, without
+// duplicates and with the least harmful first.
+func concernOfExplanation(e *model.Explanation) *model.Concern {
+	concern := &model.Concern{Text: e.Answer, About: e.Subject}
 	for i := range min(len(e.Causes), panes.CausesShown) {
-		for _, r := range e.Causes[i].Fix {
-			if !slices.ContainsFunc(c.Fix, func(x model.Fix) bool { return x.ID() == r.ID() }) {
-				c.Fix = append(c.Fix, model.Fix{Remedy: r, Tried: true})
+		for _, remedy := range e.Causes[i].Fix {
+			isListed := slices.ContainsFunc(concern.Fix, func(fix model.Fix) bool { return fix.ID() == remedy.ID() })
+			if !isListed {
+				concern.Fix = append(concern.Fix, model.Fix{Remedy: remedy, Tried: true})
 			}
 		}
 	}
-	slices.SortStableFunc(c.Fix, func(a, b model.Fix) int { return model.LeastHarmFirst(a.Remedy, b.Remedy) })
-	return c
+
+	slices.SortStableFunc(concern.Fix, func(a, b model.Fix) int { return model.LeastHarmFirst(a.Remedy, b.Remedy) })
+	return concern
 }
 
+// noFix returns why f is disabled, or "" if there is something to fix.
 func noFix(d *dashboard) string {
 	if d.frame.Past == nil && facts.IsStale(d.frame) {
 		return staleReason
@@ -58,101 +74,143 @@ func noFix(d *dashboard) string {
 	if d.fixable() != nil {
 		return ""
 	}
-	a, s := d.frame.Attention, d.row()
-	if a == nil || a.Unknown != "" {
+
+	attention := d.frame.Attention
+	if attention == nil || attention.Unknown != "" {
 		return "the cluster's health is unknown"
 	}
-	for c := range a.All {
-		switch {
-		case s.Kind != model.NoSubject && !facts.IsAbout(c, s):
-		case a.Trying:
-			return "kstate is still testing fixes"
-		default:
-			return "no known fix; press w for details"
+
+	// Look for a problem that has no remedy. With nothing selected, any problem counts.
+	subject := d.row()
+	for concern := range attention.All {
+		if subject.Kind != model.NoSubject && !facts.IsAbout(concern, subject) {
+			continue
 		}
+		if attention.Trying {
+			return "kstate is still testing fixes"
+		}
+		return "no known fix; press w for details"
 	}
-	if len(a.Concerns) > 0 {
-		return "nothing to fix for " + words.SubjectName(s)
+
+	if len(attention.Concerns) > 0 {
+		return "nothing to fix for " + words.SubjectName(subject)
 	}
 	return "nothing to fix"
 }
 
-// fix opens the list of remedies only if it has something to choose or to read first.
+// fix handles the f key. It opens the menu of remedies only if there is something to choose or to read first.
 func (d *dashboard) fix() {
-	c := d.fixable()
-	usable := func(x model.Fix) bool { return cannotAct(d, x.Act) == "" || d.commandLine(&x.Remedy) != "" }
-	switch x := &c.Fix[0]; {
-	case !slices.ContainsFunc(c.Fix, usable):
-		d.explainFix(c, x)
-	case len(c.Fix) == 1 && x.If+x.Price == "" && x.Else == nil && len(x.Act) == 1 && cannotAct(d, x.Act) == "" && previewOf(d, x.Act[0]) != nil:
-		d.applyOutcome(outcome{open: previewOf(d, x.Act[0])})
-	default:
-		d.applyOutcome(outcome{open: newFix(d, c)})
+	concern := d.fixable()
+	first := &concern.Fix[0]
+
+	canRunOrCopy := func(fix model.Fix) bool { return cannotAct(d, fix.Act) == "" || d.commandLine(&fix.Remedy) != "" }
+	if !slices.ContainsFunc(concern.Fix, canRunOrCopy) {
+		d.explainFix(concern, first)
+		return
 	}
+
+	// If the only remedy is a single command that has a preview dialog, go straight to that dialog.
+	hasCaveats := first.If != "" || first.Price != "" || first.Else != nil
+	if len(concern.Fix) == 1 && !hasCaveats && len(first.Act) == 1 && cannotAct(d, first.Act) == "" {
+		if preview := previewOf(d, first.Act[0]); preview != nil {
+			d.applyOutcome(outcome{open: preview})
+			return
+		}
+	}
+
+	d.applyOutcome(outcome{open: newFix(d, concern)})
 }
 
-// explainFix is for a remedy that the operator has to carry out. The explanation has its steps and its other cases.
-func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
-	d.explainSubject(c.About)
-	d.why.pane.Toggle(x.ID())
-	if d.frame.Past != nil {
+// explainFix handles a remedy that the operator has to carry out by hand. It opens the Why view, which lists the
+// remedy's steps and its alternatives.
+func (d *dashboard) explainFix(concern *model.Concern, fix *model.Fix) {
+	d.explainSubject(concern.About)
+	d.why.pane.Toggle(fix.ID())
+
+	switch {
+	case d.frame.Past != nil:
 		d.notify(model.Info, inPast(d))
-	} else if words.BeginsByAbandoning(&x.Remedy) {
+	case words.BeginsByAbandoning(&fix.Remedy):
 		d.notify(model.Info, "press Q to abandon; do the rest outside kstate")
-	} else {
-		d.notify(model.Info, "do this outside kstate: "+words.FixTitle(&x.Remedy))
+	default:
+		d.notify(model.Info, "do this outside kstate: "+words.FixTitle(&fix.Remedy))
 	}
 }
 
-// newFix lists the remedies. What this mode can't do is copied as a command, or explained.
-func newFix(d *dashboard, c *model.Concern) dialog {
-	flags := d.flags.Of(d.frame)
-	m := &menu{name: "Fix", yes: "apply", about: canvas.WrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
-	for i := range c.Fix {
-		x := &c.Fix[i]
-		cost := panes.FixCost(x, c)
-		item := menuItem{text: words.FixTitle(&x.Remedy), note: cost.Text, noteStyle: cost.Style}
-		repeats := i > 0 && isLike(&x.Remedy, &c.Fix[i-1].Remedy)
-		if x.Worst() == model.HarmsWrites { // the next line names the side effect
-			item.note = ""
+// newFix returns a menu of a problem's remedies.
+func newFix(d *dashboard, concern *model.Concern) dialog {
+	m := &menu{
+		name:  "Fix",
+		yes:   "apply",
+		about: canvas.WrapText(strong, concern.Text, min(menuWidth, d.w-frameWidth), 0),
+	}
+
+	// The style is what marks a line as a shell command; see remedyStyle.
+	isShellCommand := func(l line) bool { return l[0].Style == faint }
+
+	for i := range concern.Fix {
+		fix := &concern.Fix[i]
+		item := fixMenuItem(d, concern, fix)
+
+		// While it isn't selected, a remedy omits its shell commands. If it is much like the one above, it omits all
+		// of its details.
+		resemblesPrevious := i > 0 && areSimilarRemedies(&fix.Remedy, &concern.Fix[i-1].Remedy)
+		if !resemblesPrevious {
+			item.briefDetails = slices.DeleteFunc(slices.Clone(item.details), isShellCommand)
 		}
-		more := func(st style, text string) {
-			if text != "" {
-				item.more = append(item.more, line{{st, panes.WithAskKey(d.frame, text, panes.CloseAndAsk)}})
-			}
-		}
-		for _, l := range (&model.RemedyWriter{Flags: flags}).Details(&x.Remedy) {
-			more(remedyStyle(&l), l.Text)
-		}
-		if other := x.Else; other != nil {
-			more(warn, "This doesn't apply "+cmp.Or(other.If, "in every case")+". For alternatives, close this and press w.")
-		}
-		if why := cannotAct(d, x.Act); why != "" {
-			more(warn, why)
-			item.yes, item.do = "explain", outcome{close: 1, then: func(d *dashboard) { d.explainFix(c, x) }}
-			if command := d.commandLine(&x.Remedy); command != "" {
-				item.yes, item.do.then = "copy the command", copyText(command)
-			}
-		} else {
-			item.do = fixOutcome(d, c.Key, x)
-		}
-		isCommand := func(l line) bool { return l[0].Style == faint } // see remedyStyle
-		if !repeats {
-			item.brief = slices.DeleteFunc(slices.Clone(item.more), isCommand)
-		}
-		item.folded = true
 		m.items = append(m.items, item)
 	}
 	return m
 }
 
-// isLike tells that two remedies do the same at the same price, to whichever subjects.
-func isLike(a, b *model.Remedy) bool {
+// fixMenuItem returns the menu item for one remedy. If the dashboard can't apply the remedy, the item copies its shell
+// command or explains it.
+func fixMenuItem(d *dashboard, concern *model.Concern, fix *model.Fix) menuItem {
+	cost := panes.FixCost(fix, concern)
+	item := menuItem{text: words.FixTitle(&fix.Remedy), note: cost.Text, noteStyle: cost.Style}
+	if fix.Worst() == model.HarmsWrites {
+		item.note = "" // the details name this side effect already
+	}
+
+	addDetail := func(st style, text string) {
+		if text != "" {
+			item.details = append(item.details, line{{st, panes.WithAskKey(d.frame, text, panes.CloseAndAsk)}})
+		}
+	}
+	writer := model.RemedyWriter{Flags: d.flags.Of(d.frame)}
+	for _, l := range writer.Details(&fix.Remedy) {
+		addDetail(remedyStyle(&l), l.Text)
+	}
+	if fix.Else != nil {
+		when := cmp.Or(fix.Else.If, "in every case")
+		addDetail(warn, "This doesn't apply "+when+". For alternatives, close this and press w.")
+	}
+
+	obstacle := cannotAct(d, fix.Act)
+	if obstacle == "" {
+		item.do = fixOutcome(d, concern.Key, fix)
+		return item
+	}
+
+	addDetail(warn, obstacle)
+	if command := d.commandLine(&fix.Remedy); command != "" {
+		item.yes = "copy the command"
+		item.do = outcome{close: 1, then: copyText(command)}
+	} else {
+		item.yes = "explain"
+		item.do = outcome{close: 1, then: func(d *dashboard) { d.explainFix(concern, fix) }}
+	}
+	return item
+}
+
+// areSimilarRemedies reports whether two remedies take the same kinds of action and have the same side effects. They
+// may apply to different subjects.
+func areSimilarRemedies(a, b *model.Remedy) bool {
 	sameKind := func(x, y model.Action) bool { return x.Kind == y.Kind }
 	return a.Price == b.Price && a.Worst() == b.Worst() && slices.EqualFunc(a.Actions(), b.Actions(), sameKind)
 }
 
-// remedyStyle sets off what a remedy costs.
+// remedyStyle returns the style for one line of a remedy's details. Side effects stand out, and shell commands recede.
 func remedyStyle(l *model.ExplanationLine) style {
 	switch l.Parts.Remedy[0].Kind {
 	case model.RemedyPrice:
@@ -168,61 +226,94 @@ func cancelsDeletion(c model.Command) bool {
 	return cancels
 }
 
-// cannotAct says why this mode can't give the commands of a remedy; empty if it can.
-func cannotAct(d *dashboard, act []model.Command) string {
+// cannotAct returns why the dashboard can't send a remedy's commands in the current mode, or "" if it can.
+func cannotAct(d *dashboard, commands []model.Command) string {
 	f := d.frame
-	switch {
-	case f.Past != nil:
+	if f.Past != nil {
 		return "The history is read-only. To try this in a lab, press esc, then L."
-	case f.Mode == model.LabMode && slices.ContainsFunc(act, cancelsDeletion):
-		return "The lab can't cancel a deletion; run the command in another terminal."
-	case len(act) > 0 && f.Mode == model.LabMode, story.EndsPause(act):
+	}
+
+	// The lab, which is kstate's simulated cluster, accepts any number of commands.
+	if f.Mode == model.LabMode && len(commands) > 0 {
+		if slices.ContainsFunc(commands, cancelsDeletion) {
+			return "The lab can't cancel a deletion; run the command in another terminal."
+		}
 		return ""
-	case len(act) > 1 && story.EndsPause(act[:1]):
+	}
+
+	// Elsewhere, a remedy must be a single command. It either ends the controller's pause or is a change that kstate
+	// can plan.
+	if story.EndsPause(commands) {
+		return ""
+	}
+	if len(commands) > 1 && story.EndsPause(commands[:1]) {
 		return "Press esc, then Q to abandon it before you do the rest."
-	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):
+	}
+
+	isOnePlannedChange := len(commands) == 1 && model.IsPlanned(commands[0])
+	movesOwnController := isOnePlannedChange && f.Mode == model.ControlMode && commands[0] == model.MoveController{}
+	if !isOnePlannedChange || movesOwnController {
 		return "kstate can't do this for you."
-	case cannotWrite(d) != "":
-		return "Not available here: " + cannotWrite(d) + "."
+	}
+	if why := cannotWrite(d); why != "" {
+		return "Not available here: " + why + "."
 	}
 	return ""
 }
 
-// fixOutcome takes the same way as the key for that command would: an election has its preview, and a change
-// of a live cluster its plan. key is that of the remedy's concern, or empty for an explanation.
-func fixOutcome(d *dashboard, key string, x *model.Fix) outcome {
-	c := x.Act[0]
-	if len(x.Act) > 1 {
-		c = model.Sequence{Commands: x.Act}
+// fixOutcome returns the outcome that applies a remedy. It goes through the same dialogs as the command's own key:
+// an election is previewed first, and a change to a real cluster is planned first. concernKey identifies the remedy's
+// concern, and is empty if the remedy comes from an explanation.
+func fixOutcome(d *dashboard, concernKey string, fix *model.Fix) outcome {
+	command := fix.Act[0]
+	if len(fix.Act) > 1 {
+		command = model.Sequence{Commands: fix.Act}
 	}
-	o := outcome{close: 1, command: c}
-	if previewOf(d, c) != nil {
-		o.command = nil
-		o.then = open(func(d *dashboard) dialog { return previewOf(d, c) })
+
+	o := outcome{
+		close:      1,
+		stillValid: func(d *dashboard) bool { return d.stillSuggestsFix(concernKey, fix) },
 	}
-	if drop, ok := c.(model.DropStep); ok && d.frame.Stepped != nil { // its dialog says that this abandons them
-		o.command = nil
+	drop, isDrop := command.(model.DropStep)
+	switch {
+	case isDrop && d.frame.Stepped != nil:
+		// Dropping the step also abandons the deletions that the operator is stepping through. This dialog says so.
 		o.then = func(d *dashboard) { d.askToDrop(drop) }
-	}
-	o.stillValid = func(d *dashboard) bool {
-		now := d.frame.Attention.Find(key)
-		if key == "" {
-			now = d.fixable()
-		}
-		return now != nil && slices.ContainsFunc(now.Fix, func(y model.Fix) bool { return reflect.DeepEqual(y.Remedy, x.Remedy) })
+	case previewOf(d, command) != nil:
+		o.then = open(func(d *dashboard) dialog { return previewOf(d, command) })
+	default:
+		o.command = command
 	}
 	return o
 }
 
-// commandLine is the remedy for a shell; empty unless it begins with kstate, and each step has a command. A look
-// that comes first decides whether the rest is done at all, so it is never chained with that.
+// stillSuggestsFix reports whether a concern still exists and still has exactly the given remedy. An empty concernKey
+// stands for the problem that f would fix now.
+func (d *dashboard) stillSuggestsFix(concernKey string, fix *model.Fix) bool {
+	concern := d.frame.Attention.Find(concernKey)
+	if concernKey == "" {
+		concern = d.fixable()
+	}
+
+	isSame := func(other model.Fix) bool { return reflect.DeepEqual(other.Remedy, fix.Remedy) }
+	return concern != nil && slices.ContainsFunc(concern.Fix, isSame)
+}
+
+// commandLine returns a remedy as one shell command line. It returns "" unless the remedy begins with a kstate command
+// and each of its actions has a command.
 func (d *dashboard) commandLine(r *model.Remedy) string {
-	var lines []string
+	if r.Command == "" {
+		return ""
+	}
+
+	var commands []string
 	for _, a := range r.Actions() {
-		if r.Command == "" || a.Command == "" || a.Kind == model.ActionLook && a.Command != r.Command {
+		// The result of a preliminary check decides whether the rest is done at all, so the two must not be chained.
+		isPreliminaryCheck := a.Kind == model.ActionLook && a.Command != r.Command
+		if a.Command == "" || isPreliminaryCheck {
 			return ""
 		}
-		lines = append(lines, a.CommandLine(d.flags.Of(d.frame)))
+		commands = append(commands, a.CommandLine(d.flags.Of(d.frame)))
 	}
-	return strings.Join(lines, " && ")
+	return strings.Join(commands, " && ")
 }

@@ -4,17 +4,18 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/dump"
-
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
+
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 )
 
+// Widths in cells.
 const (
-	helpWidth  = 84
-	helpKey    = 7  // cells for a key
-	helpColumn = 38 // cells for a key and what it does
+	helpWidth       = 84
+	helpKeyWidth    = 7  // a key's name
+	helpColumnWidth = 38 // a key's name and its description
 )
 
 // A helpGroup is a titled group of keys in the help dialog. The groups contain only the most
@@ -25,7 +26,11 @@ type helpGroup struct {
 	keys []helpEntry
 }
 
-type helpEntry struct{ keys, does string }
+// A helpEntry is one row of a helpGroup.
+type helpEntry struct {
+	keys        string // key names, separated by spaces
+	description string
+}
 
 var (
 	lookHelp = helpGroup{"Look", []helpEntry{
@@ -60,100 +65,136 @@ var (
 	}}
 )
 
-// bindings are those that the entry names, as far as the view has them.
-func (h helpEntry) bindings(d *dashboard) (out []*binding) {
+// bindings returns the current view's bindings for the keys that the entry names.
+func (e helpEntry) bindings(d *dashboard) (found []*binding) {
+	names := strings.Fields(e.keys)
 	for i := range d.keys {
-		if b := &d.keys[i]; slices.Contains(strings.Fields(h.keys), b.Keys()[0]) {
-			out = append(out, b)
+		if b := &d.keys[i]; slices.Contains(names, b.Keys()[0]) {
+			found = append(found, b)
 		}
 	}
-	return out
+	return found
 }
 
-// lacking tells that the mode has no such key. One that only looks may just wait for a selection.
-func (h helpEntry) lacking(d *dashboard) bool {
-	return slices.ContainsFunc(h.bindings(d), func(b *binding) bool { return b.group != lookGroup && b.why(d) != "" })
+// isUnavailable reports whether one of the entry's keys is disabled. Keys of the Look group don't count, because they
+// may just be waiting for a selection.
+func (e helpEntry) isUnavailable(d *dashboard) bool {
+	return slices.ContainsFunc(e.bindings(d), func(b *binding) bool { return b.group != lookGroup && b.why(d) != "" })
 }
 
-// help is the help dialog. It has pages for the most important keys, the current view's filters and
-// the symbols.
-type help struct{ tabbed }
+// A helpDialog has pages for the most important keys, the current view's filters and the symbols.
+type helpDialog struct{ tabbed }
 
 func newHelp(d *dashboard) dialog {
-	h := &help{tabbed{name: "Help"}}
-	add := func(name string, indent int, lines []line) {
-		h.add(name, &pages{indent: indent, width: 2 * helpColumn, lines: lines})
+	h := &helpDialog{tabbed{name: "Help"}}
+
+	// The Inspect view gives many keys another meaning, so it has a page of its own.
+	if d.showsInspect() {
+		h.addPage("Inspect", helpKeyWidth, viewKeyHelpLines(d))
 	}
-	if d.showsInspect() { // it gives many keys another meaning
-		var lines []line
-		for _, b := range d.view.keys() {
-			lines = append(lines, line{{keyName, canvas.Pad(d.canvas.KeyNames(b.Help().Key), helpKey)}, {plain, b.does}})
-		}
-		add("Inspect", helpKey, lines)
+	h.addPage("Keys", helpKeyWidth, mainKeyHelpLines(d))
+	if list, ok := d.view.(searchable); ok {
+		h.addPage("Filters", dump.FactWidth, filterHelpLines(list))
 	}
-	add("Keys", helpKey, keyLines(d))
-	if v, ok := d.view.(searchable); ok {
-		lines := []line{{{faint, "Press / and type: word  field:value  field<3  field~regex  not  or  ( )"}}, nil}
-		for _, f := range v.fieldHelp() {
-			lines = append(lines, line{{keyName, canvas.Pad(f[0], dump.FactWidth)}, {plain, f[1]}})
-		}
-		add("Filters", dump.FactWidth, lines)
-	}
-	add("Symbols", dump.FactWidth, symbolLines())
+	h.addPage("Symbols", dump.FactWidth, symbolHelpLines())
 	return h
 }
 
-// keyLines has the groups in two columns, if they fit. Keys that this mode lacks are faint.
-func keyLines(d *dashboard) []line {
-	var sides [2][]line
-	for i, groups := range [][]helpGroup{{lookHelp, anywhereHelp}, {stepHelp, changeHelp}} {
-		for _, g := range groups {
-			sides[i] = append(sides[i], line{{heading, g.name}})
-			for _, k := range g.keys {
-				l := line{{keyName, canvas.Pad(d.canvas.KeyNames(k.keys), helpKey)}, {plain, k.does}}
-				if k.lacking(d) {
-					l = line{{faint, l.Text()}}
-				}
-				sides[i] = append(sides[i], l)
-			}
-			sides[i] = append(sides[i], nil)
-		}
-	}
-	lines := sides[0]
-	for y, right := range sides[1] {
-		if d.w >= 2*helpColumn+frameWidth && y < len(sides[0]) {
-			lines[y] = append(append(lines[y], span{plain, canvas.Pad("", helpColumn-canvas.Width(lines[y].Text()))}), right...)
-		} else {
-			lines = append(lines, right)
-		}
-	}
-	return append(lines, line{{plain, "The command palette ("}, {keyName, ":"}, {plain, ") lists all other commands and their keys."}})
+// addPage appends a page of text. If a line has to be wrapped, the rest of it is indented by the given width.
+func (h *helpDialog) addPage(name string, indent int, lines []line) {
+	h.add(name, &pages{indent: indent, width: 2 * helpColumnWidth, lines: lines})
 }
 
-func symbolLines() (lines []line) {
-	explain := func(st style, sign, means string) {
-		lines = append(lines, line{{st, canvas.Pad(sign, dump.FactWidth)}, {plain, means}})
+// keyHelpLine returns a row with key names on the left and their description on the right.
+func keyHelpLine(d *dashboard, keys, description string) line {
+	return line{{keyName, canvas.Pad(d.canvas.KeyNames(keys), helpKeyWidth)}, {plain, description}}
+}
+
+// viewKeyHelpLines lists the current view's own keys.
+func viewKeyHelpLines(d *dashboard) (lines []line) {
+	for _, b := range d.view.keys() {
+		lines = append(lines, keyHelpLine(d, b.Help().Key, b.does))
 	}
-	explain(plain, "✗ ! ·", "error, warning, note")
-	explain(plain, ">5m00s", "at least this long (it began before kstate was watching)")
-	explain(lastEdge, "━━►", "the last step, with its transition count")
-	explain(nextEdge, "══►", "the next step")
-	explain(plain, "● ○ ◌ ✗ ·", "leader, in sync, out of sync, down, no replica")
-	explain(plain, "► ◇ ◆", "next leader, former leader, former leader (down)")
-	explain(plain, "▾ …", "replica pending deletion; truncated text")
-	explain(plain, "┌ │ └", "in log entries: an event's start, steps and end")
-	explain(plain, "» · ~", "an input, a step outside any event, an inferred value")
-	explain(plain, "* + - ≠", "in Inspect: changed, added, removed, differs from ZooKeeper")
 	return lines
 }
 
-func (h *help) press(d *dashboard, k tea.KeyPressMsg) outcome {
+// mainKeyHelpLines lists the help groups in two columns, or in one if the terminal is narrow.
+func mainKeyHelpLines(d *dashboard) []line {
+	left := helpGroupLines(d, lookHelp, anywhereHelp)
+	right := helpGroupLines(d, stepHelp, changeHelp)
+	fitsTwoColumns := d.w >= 2*helpColumnWidth+frameWidth
+
+	lines := left
+	for y, rightLine := range right {
+		if fitsTwoColumns && y < len(left) {
+			padding := span{plain, canvas.Pad("", helpColumnWidth-canvas.Width(left[y].Text()))}
+			lines[y] = slices.Concat(left[y], line{padding}, rightLine)
+		} else {
+			lines = append(lines, rightLine)
+		}
+	}
+
+	return append(lines, line{
+		{plain, "The command palette ("},
+		{keyName, ":"},
+		{plain, ") lists all other commands and their keys."},
+	})
+}
+
+// helpGroupLines lists the groups one below the other. Keys that are unavailable are faint.
+func helpGroupLines(d *dashboard, groups ...helpGroup) (lines []line) {
+	for _, group := range groups {
+		lines = append(lines, line{{heading, group.name}})
+		for _, entry := range group.keys {
+			l := keyHelpLine(d, entry.keys, entry.description)
+			if entry.isUnavailable(d) {
+				l = line{{faint, l.Text()}}
+			}
+			lines = append(lines, l)
+		}
+		lines = append(lines, nil)
+	}
+	return lines
+}
+
+// filterHelpLines gives the syntax of a filter, and lists the fields that it can test in the given list.
+func filterHelpLines(list searchable) []line {
+	lines := []line{
+		{{faint, "Press / and type: word  field:value  field<3  field~regex  not  or  ( )"}},
+		nil,
+	}
+	for _, help := range list.fieldHelp() {
+		name, description := help[0], help[1]
+		lines = append(lines, line{{keyName, canvas.Pad(name, dump.FactWidth)}, {plain, description}})
+	}
+	return lines
+}
+
+func symbolHelpLines() []line {
+	row := func(st style, symbols, meaning string) line {
+		return line{{st, canvas.Pad(symbols, dump.FactWidth)}, {plain, meaning}}
+	}
+	return []line{
+		row(plain, "✗ ! ·", "error, warning, note"),
+		row(plain, ">5m00s", "at least this long (it began before kstate was watching)"),
+		row(lastEdge, "━━►", "the last step, with its transition count"),
+		row(nextEdge, "══►", "the next step"),
+		row(plain, "● ○ ◌ ✗ ·", "leader, in sync, out of sync, down, no replica"),
+		row(plain, "► ◇ ◆", "next leader, former leader, former leader (down)"),
+		row(plain, "▾ …", "replica pending deletion; truncated text"),
+		row(plain, "┌ │ └", "in log entries: an event's start, steps and end"),
+		row(plain, "» · ~", "an input, a step outside any event, an inferred value"),
+		row(plain, "* + - ≠", "in Inspect: changed, added, removed, differs from ZooKeeper"),
+	}
+}
+
+func (h *helpDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	if k.String() == ":" && d.hasFrame() {
 		return outcome{close: 1, open: newPalette(d)}
 	}
 	return h.tabbed.press(d, k)
 }
 
-func (h *help) keys(*dashboard) []key.Help {
+func (h *helpDialog) keys(*dashboard) []key.Help {
 	return []key.Help{pageKey, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }

@@ -10,38 +10,50 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// A menu is a dialog for choosing a command from a list.
+// A menu is a dialog for choosing a command from a list. The operator chooses the selected item with y or enter. The
+// two keys differ only for an item that changes the cluster: after enter, the dashboard asks for confirmation.
 type menu struct {
 	name  string
-	about []line
-	yes   string // what y does; enter does the same, but asks before a change
+	about []line // an introduction above the items
+	yes   string // the key legend's word for choosing an item
 	items []menuItem
-	empty string // shown if there are none
-	looks bool   // no item changes anything, so the footer names enter: y is for changes
-	terse bool   // each item has one row, and its note may be cut
-	at    int
-	top   int // the first visible item
-	shown int // how many items are visible
+	empty string // the text to show if there are no items
+
+	looks bool // no item changes the cluster, so the key legend names enter instead of y
+	terse bool // an item's text and note share one row, even if that truncates the note
+
+	at           int // index of the selected item
+	firstVisible int // index of the item at the top of the window
+	visibleCount int // how many items were last drawn
 }
 
 // A menuItem is a menu entry, either a command or a heading.
 type menuItem struct {
 	text, note string
-	noteStyle  style  // plain stands for faint
-	more       []line // below it, indented
-	folded     bool   // those lines are shown only while it is selected
-	brief      []line // in their place otherwise
-	yes        string // what y does, if not what the menu says
-	do         outcome
-	heading    bool
+	noteStyle  style // the zero value, plain, is drawn as faint
+
+	// One of these is drawn below the item, indented.
+	details      []line // while the item is selected
+	briefDetails []line // while it isn't
+
+	yes     string // if set, it replaces the menu's word in the key legend
+	do      outcome
+	heading bool // the item is a title that can't be chosen
 }
 
-const menuWidth = 74
+// Widths in cells.
+const (
+	menuWidth        = 74
+	itemIndent       = 2
+	itemDetailIndent = 2 * itemIndent
+)
 
+// add appends an item that closes the menu and sends c.
 func (m *menu) add(text, note string, c model.Command) {
 	m.items = append(m.items, menuItem{text: text, note: note, do: outcome{close: 1, command: c}})
 }
 
+// head appends a heading.
 func (m *menu) head(text string) {
 	m.items = append(m.items, menuItem{text: text, heading: true})
 }
@@ -49,60 +61,72 @@ func (m *menu) head(text string) {
 func (m *menu) title() string { return m.name }
 
 func (m *menu) size(d *dashboard) (w, h int) {
-	w = min(menuWidth, d.w-frameWidth)
-	notes := m.notesColumn(w)
+	width := min(menuWidth, d.w-frameWidth)
+	noteX := m.noteColumn(width)
+
+	// There is no need to measure more items than fill the terminal.
 	for i := 0; i < len(m.items) && h < d.h; i++ {
-		h += len(m.lines(i, w, notes))
+		h += len(m.itemLines(i, width, noteX))
 	}
-	h = max(h, 1)
+	h = max(h, 1) // an empty menu shows one line of text
+
 	if len(m.about) > 0 {
 		h += len(m.about) + 1
 	}
 	return menuWidth, h
 }
 
-const itemIndent = 2
-
-// notesColumn is where the notes begin.
-func (m *menu) notesColumn(w int) (x int) {
+// noteColumn returns the column at which the notes are aligned in a menu of the given width.
+func (m *menu) noteColumn(width int) (x int) {
 	for i := range m.items {
 		if item := &m.items[i]; item.note != "" {
 			x = max(x, itemIndent+canvas.Width(item.text)+keyGap)
 		}
 	}
-	if m.terse && len(m.items) > paletteRows { // a few long names must not push all notes out
-		return min(x, w/4)
+
+	// In a long list of one-row items, a few long names must not push all the notes out of view.
+	if m.terse && len(m.items) > paletteRows {
+		return min(x, width/4)
 	}
-	return min(x, w/2)
+	return min(x, width/2)
 }
 
-// lines are those of an item. What does not fit into one is wrapped.
-func (m *menu) lines(i, w, notes int) []line {
-	x := &m.items[i]
-	if x.heading {
-		return canvas.WrapText(heading, x.text, w, 0)
+// itemLines returns the rows of item i. Its note starts at column noteX, or moves to the next row if it doesn't fit.
+func (m *menu) itemLines(i, width, noteX int) []line {
+	item := &m.items[i]
+	if item.heading {
+		return canvas.WrapText(heading, item.text, width, 0)
 	}
-	more := x.more
-	if x.folded && i != m.at {
-		more = x.brief
+
+	details := item.briefDetails
+	if i == m.at {
+		details = item.details
 	}
-	text, note := line{{plain, canvas.Pad("", itemIndent)}, {plain, x.text}}, span{cmp.Or(x.noteStyle, faint), x.note}
-	used := canvas.Width(text.Text())
-	if gap := max(keyGap, notes-used); m.terse || used+gap+canvas.Width(x.note) <= w {
-		return append([]line{append(text, span{plain, canvas.Pad("", gap)}, note)}, underItem(w, more...)...)
+
+	text := line{{plain, canvas.Pad("", itemIndent)}, {plain, item.text}}
+	note := span{cmp.Or(item.noteStyle, faint), item.note}
+	textWidth := canvas.Width(text.Text())
+	gap := max(keyGap, noteX-textWidth)
+
+	if m.terse || textWidth+gap+canvas.Width(item.note) <= width {
+		row := append(text, span{plain, canvas.Pad("", gap)}, note)
+		return append([]line{row}, wrapUnderItem(width, details...)...)
 	}
-	lines := canvas.Wrap(text, w, itemIndent)
-	if x.note != "" {
-		lines = append(lines, underItem(w, line{note})...)
+
+	rows := canvas.Wrap(text, width, itemIndent)
+	if item.note != "" {
+		rows = append(rows, wrapUnderItem(width, line{note})...)
 	}
-	return append(lines, underItem(w, more...)...)
+	return append(rows, wrapUnderItem(width, details...)...)
 }
 
-func underItem(w int, lines ...line) (out []line) {
+// wrapUnderItem indents and wraps lines that belong to the item above them.
+func wrapUnderItem(width int, lines ...line) (rows []line) {
 	for _, l := range lines {
-		out = append(out, canvas.Wrap(append(line{{plain, canvas.Pad("", 2*itemIndent)}}, l...), w, 2*itemIndent)...)
+		indented := append(line{{plain, canvas.Pad("", itemDetailIndent)}}, l...)
+		rows = append(rows, canvas.Wrap(indented, width, itemDetailIndent)...)
 	}
-	return out
+	return rows
 }
 
 func (m *menu) draw(a area, _ *dashboard) {
@@ -114,121 +138,158 @@ func (m *menu) draw(a area, _ *dashboard) {
 		a.Put(0, 0, faint, m.empty)
 		return
 	}
-	m.settle()
-	notes := m.notesColumn(a.W)
-	lines := func(i int) []line { return m.lines(i, a.W, notes) }
-	// fitting is how many items from top on fit into h rows; at least one.
-	fitting := func(top, h int) (n int) {
-		for ; top+n < len(m.items); n++ {
-			h -= len(lines(top + n))
-			if h < 0 {
-				break
-			}
-		}
-		return max(n, 1)
-	}
-	m.shown = fitting(0, a.H)
-	if m.shown == len(m.items) {
-		m.top = 0
-	} else {
-		m.top = min(max(m.top, m.at-a.H), m.at)
-		if m.top == m.at && m.at > 0 && m.items[m.at-1].heading {
-			m.top--
-		}
-		for m.shown = fitting(m.top, a.H-1); m.top+m.shown <= m.at; m.shown = fitting(m.top, a.H-1) {
-			m.top++
-		}
-		a.Put(0, a.H-1, faint, m.hidden())
+
+	m.skipHeadings()
+	noteX := m.noteColumn(a.W)
+	m.scrollToSelection(a, noteX)
+	if m.visibleCount < len(m.items) {
+		a.Put(0, a.H-1, faint, m.scrollHint())
 		a.H--
 	}
-	for i := m.top; i < m.top+m.shown; i++ {
-		block := lines(i)
-		a.PutLines(block)
+
+	for i := m.firstVisible; i < m.firstVisible+m.visibleCount; i++ {
+		rows := m.itemLines(i, a.W, noteX)
+		a.PutLines(rows)
 		if !m.items[i].heading {
-			onRow(a.Sub(0, 0, a.W, len(block)), i == m.at, func() { m.at = i })
-			if i == m.at {
+			isSelected := i == m.at
+			onRow(a.Sub(0, 0, a.W, len(rows)), isSelected, func() { m.at = i })
+			if isSelected {
 				a.Select(0)
 			}
 		}
-		a = a.Below(len(block))
+		a = a.Below(len(rows))
 	}
 }
 
-// hidden counts the choices above and below those that are shown.
-func (m *menu) hidden() (text string) {
-	for i, items := range [][]menuItem{m.items[m.top+m.shown:], m.items[:m.top]} {
-		n := 0
-		for j := range items {
-			if !items[j].heading {
-				n++
-			}
-		}
-		if n > 0 {
-			text += [...]string{"↓ ", "↑ "}[i] + itoa(n) + " more  "
-		}
+// scrollToSelection sets firstVisible and visibleCount so that the selected item is inside the area. If the items
+// don't all fit, it leaves the last row free for the scroll hint.
+func (m *menu) scrollToSelection(a area, noteX int) {
+	if m.countFitting(0, a.W, a.H, noteX) == len(m.items) {
+		m.firstVisible = 0
+		m.visibleCount = len(m.items)
+		return
 	}
-	return text
+
+	// Each item takes at least one row, so the window can't start more than its height above the selection.
+	m.firstVisible = max(m.firstVisible, m.at-a.H)
+	m.firstVisible = min(m.firstVisible, m.at)
+
+	// Show the heading of an item that is selected at the very top.
+	if m.firstVisible == m.at && m.at > 0 && m.items[m.at-1].heading {
+		m.firstVisible--
+	}
+
+	// Items vary in height, so scroll down one at a time until the selection is in view.
+	for {
+		m.visibleCount = m.countFitting(m.firstVisible, a.W, a.H-1, noteX)
+		if m.at < m.firstVisible+m.visibleCount {
+			return
+		}
+		m.firstVisible++
+	}
 }
 
-// settle keeps the cursor off headings.
-func (m *menu) settle() {
+// countFitting returns how many items, starting at index first, fit into the given size. It returns at least 1.
+func (m *menu) countFitting(first, width, height, noteX int) int {
+	count := 0
+	for i := first; i < len(m.items); i++ {
+		height -= len(m.itemLines(i, width, noteX))
+		if height < 0 {
+			break
+		}
+		count++
+	}
+	return max(count, 1)
+}
+
+// scrollHint returns a text that says how many choices are below and above the window.
+func (m *menu) scrollHint() (hint string) {
+	if below := countMenuChoices(m.items[m.firstVisible+m.visibleCount:]); below > 0 {
+		hint += "↓ " + itoa(below) + " more  "
+	}
+	if above := countMenuChoices(m.items[:m.firstVisible]); above > 0 {
+		hint += "↑ " + itoa(above) + " more  "
+	}
+	return hint
+}
+
+// countMenuChoices returns the number of items that aren't headings.
+func countMenuChoices(items []menuItem) (n int) {
+	for i := range items {
+		if !items[i].heading {
+			n++
+		}
+	}
+	return n
+}
+
+// skipHeadings moves the selection down until it is off any headings, but not past the last item.
+func (m *menu) skipHeadings() {
 	for m.at < len(m.items)-1 && m.items[m.at].heading {
 		m.at++
 	}
 }
 
-// step moves to the next item that is no heading, and around at the end.
-func (m *menu) step(by int) {
+// selectAdjacent selects the next item (direction +1) or the previous one (-1). It skips headings, and wraps around at
+// either end.
+func (m *menu) selectAdjacent(direction int) {
 	for range m.items {
-		m.at = (m.at + by + len(m.items)) % len(m.items)
+		m.at = (m.at + direction + len(m.items)) % len(m.items)
 		if !m.items[m.at].heading {
 			return
 		}
 	}
 }
 
+func (m *menu) moveSelection(movement canvas.Movement) {
+	switch movement {
+	case canvas.MoveUp:
+		m.selectAdjacent(-1)
+	case canvas.MoveDown:
+		m.selectAdjacent(+1)
+	case canvas.MoveHome:
+		m.at = 0
+		m.skipHeadings()
+	case canvas.MoveEnd:
+		m.at = 0
+		m.selectAdjacent(-1) // wraps around to the last choice
+	case canvas.MovePageUp:
+		for range min(m.visibleCount, m.at) {
+			m.selectAdjacent(-1)
+		}
+	case canvas.MovePageDown:
+		for range min(m.visibleCount, len(m.items)-1-m.at) {
+			m.selectAdjacent(+1)
+		}
+	}
+}
+
 func (m *menu) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	switch k.String() {
-	case "esc", "q":
+	pressed := k.String()
+	if pressed == "esc" || pressed == "q" {
 		return outcome{close: 1}
 	}
 	if len(m.items) == 0 {
 		return outcome{}
 	}
-	m.settle()
-	switch movementOf(k) {
-	case canvas.MoveUp:
-		m.step(-1)
-	case canvas.MoveDown:
-		m.step(+1)
-	case canvas.MoveHome:
-		m.at = 0
-		m.settle()
-	case canvas.MoveEnd:
-		m.at = 0
-		m.step(-1)
-	case canvas.MovePageUp:
-		for range min(m.shown, m.at) {
-			m.step(-1)
-		}
-	case canvas.MovePageDown:
-		for range min(m.shown, len(m.items)-1-m.at) {
-			m.step(+1)
-		}
-	}
-	switch k.String() {
-	case "tab":
-		m.step(+1)
-	case "shift+tab":
-		m.step(-1)
+
+	m.skipHeadings()
+	item := &m.items[m.at]
+	switch pressed {
 	case "enter", "y":
-		if !m.items[m.at].heading {
-			return m.items[m.at].do
+		if !item.heading {
+			return item.do
 		}
 	case stepThroughKey.Key:
-		if item := &m.items[m.at]; d.offersStep(item.do.command) {
+		if d.offersStep(item.do.command) {
 			return item.do.stepped()
 		}
+	case "tab":
+		m.selectAdjacent(+1)
+	case "shift+tab":
+		m.selectAdjacent(-1)
+	default:
+		m.moveSelection(movementOf(k))
 	}
 	return outcome{}
 }
@@ -237,7 +298,8 @@ func (m *menu) keys(d *dashboard) []key.Help {
 	if len(m.items) == 0 {
 		return []key.Help{cancelKey}
 	}
-	m.settle()
+
+	m.skipHeadings()
 	item := &m.items[m.at]
 	keys := d.answerKeys(item.do.command, cmp.Or(item.yes, m.yes))
 	if m.looks {

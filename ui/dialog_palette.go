@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"charm.land/bubbles/v2/key"
-
 	tea "charm.land/bubbletea/v2"
 	"github.com/sahilm/fuzzy"
 
@@ -17,167 +16,269 @@ import (
 )
 
 // palette is the command palette, a menu of all commands that is filtered as the operator types.
+//
+// The commands are collected once, when the palette opens. Topics can be far too many for that, so they are looked up
+// again after each keypress. The embedded menu holds the items that match the current text.
 type palette struct {
 	menu
-	typed  input
-	all    []menuItem
-	barred []menuItem  // commands that do nothing now; a search finds them, with the reason
-	view   *model.View // its topics are offered, too
+	query input
+
+	available   []menuItem
+	unavailable []menuItem  // commands that are disabled now; they appear only in search results, with the reason
+	cluster     *model.View // the source of the topics
 }
 
 const (
-	paletteRows   = 19
-	paletteTopics = 500 // that are ranked for one text
+	paletteRows      = 19
+	paletteNoteRows  = 2   // at the bottom, for the selected item's note, which its own row may truncate
+	maxPaletteTopics = 500 // how many topics are ranked for one text
 )
 
 func newPalette(d *dashboard) dialog {
-	p := &palette{menu: menu{name: "Commands", yes: "run", empty: "no matches", terse: true}, typed: newInput(""), view: d.frame.Cluster()}
-	add := func(text, note, barred string, run action) {
-		item := menuItem{text: text, note: note, do: outcome{close: 1, then: run}}
-		if barred == "" {
-			p.all = append(p.all, item)
-			return
-		}
-		item.note, item.noteStyle = note+" (unavailable: "+barred+")", warn
-		p.barred = append(p.barred, item)
+	p := &palette{
+		menu:    menu{name: "Commands", yes: "run", empty: "no matches", terse: true},
+		query:   newInput(""),
+		cluster: d.frame.Cluster(),
 	}
-	listed := map[*binding]bool{}
-	addKey := func(b *binding) {
-		if !listed[b] && b.group != moveGroup && b.Keys()[0] != ":" {
-			add(b.Help().Desc, canvas.Pad(d.canvas.KeyNames(shownKey(b.Keys()[0])), helpKey)+b.does, b.why(d), b.try)
-		}
-		listed[b] = true
-	}
-	for _, h := range slices.Concat(changeHelp.keys, lookHelp.keys, stepHelp.keys, anywhereHelp.keys) {
-		for _, b := range h.bindings(d) {
-			addKey(b)
+
+	// Until the operator types, the items appear in this order. The keys from the help dialog matter most.
+	isListed := map[*binding]bool{}
+	addKeyOnce := func(b *binding) {
+		if !isListed[b] {
+			isListed[b] = true
+			p.addKey(d, b)
 		}
 	}
-	for i, m := range methods {
-		does := m.means
-		if m.goal == 0 {
-			does = "strategy " + itoa(i+1) + ". " + does
+	for _, entry := range slices.Concat(changeHelp.keys, lookHelp.keys, stepHelp.keys, anywhereHelp.keys) {
+		for _, b := range entry.bindings(d) {
+			addKeyOnce(b)
 		}
-		addKey(&binding{Binding: bind(m.command, "V"), does: does, disabled: cannotKnow, run: func(d *dashboard) {
-			scope := model.Scope{}
-			if m.goal == model.NamedLeader {
-				scope = scopesOf(d.row())[0]
-			}
-			d.applyOutcome(outcome{open: electionOf(d, i, scope)})
-		}})
 	}
-	for x := demo(0); x < moreExercises && noScenarios(d) == ""; x++ {
-		item := demoItem(d.frame, x)
-		item.text, item.note = "demo "+itoa(int(x)+1), canvas.Pad("x", helpKey)+narration.LowerFirst(item.text)
-		p.all = append(p.all, item)
-	}
-	for _, c := range d.healthCounts() {
-		add(c.text, canvas.Pad("", helpKey)+"list these "+itoa(c.n), "", c.open)
-	}
+	p.addElectionMethods(d)
+	p.addDemos(d)
+	p.addHealthCounts(d)
 	for i := range d.keys {
-		addKey(&d.keys[i])
+		addKeyOnce(&d.keys[i])
 	}
-	noKey := canvas.Pad("", helpKey)
-	for _, s := range namedSteps {
-		name := sizeName(s.grain)
-		add("next "+name, noKey+"step to the next "+s.means, cannotStepForward(d), func(d *dashboard) { d.stepForward(s.grain) })
-		add("last "+name, noKey+"go back to the last "+name, "", func(d *dashboard) { d.stepBack(s.grain) })
-	}
+	p.addFixedSizeSteps(d)
 	for _, b := range d.frame.Brokers {
-		p.all = append(p.all, subjectItem(words.BrokerSubject(b.ID)))
+		p.available = append(p.available, subjectItem(words.BrokerSubject(b.ID)))
 	}
-	for i, page := range breakPages {
-		if i == brokersPage {
-			page.make = brokerCommands
-		}
-		if page.disabled(d) == "" && i != faultsPage { // a fault makes no sense without its heading
-			p.all = append(p.all, slices.DeleteFunc(page.make(d).items, func(x menuItem) bool { return x.heading })...)
-		}
-	}
-	p.narrow()
+	p.addFailures(d)
+
+	p.applyQuery()
 	return p
 }
 
+// addCommand adds an item that runs an action. disabledBecause is empty if the action is available.
+func (p *palette) addCommand(text, note, disabledBecause string, run action) {
+	item := menuItem{text: text, note: note, do: outcome{close: 1, then: run}}
+	if disabledBecause == "" {
+		p.available = append(p.available, item)
+		return
+	}
+
+	item.note += " (unavailable: " + disabledBecause + ")"
+	item.noteStyle = warn
+	p.unavailable = append(p.unavailable, item)
+}
+
+// paletteNote returns an item's note: the name of its key, which may be empty, and then its description.
+func paletteNote(shortcut, description string) string {
+	return canvas.Pad(shortcut, helpKeyWidth) + description
+}
+
+// addKey adds the command of a key binding, unless the key only moves the cursor or opens the palette.
+func (p *palette) addKey(d *dashboard, b *binding) {
+	firstKey := b.Keys()[0]
+	if b.group == moveGroup || firstKey == ":" {
+		return
+	}
+	note := paletteNote(d.canvas.KeyNames(shownKey(firstKey)), b.does)
+	p.addCommand(b.Help().Desc, note, b.why(d), b.try)
+}
+
+// addElectionMethods adds a command for each method of the election dialog, which the V key opens.
+func (p *palette) addElectionMethods(d *dashboard) {
+	for i, method := range methods {
+		description := method.means
+		if method.goal == 0 { // it is one of Kafka's own election strategies
+			description = "strategy " + itoa(i+1) + ". " + description
+		}
+
+		openDialog := func(d *dashboard) {
+			// Only naming a leader starts with the selected row. The other methods start with all partitions.
+			scope := model.Scope{}
+			if method.goal == model.NamedLeader {
+				scope = scopesOf(d.row())[0]
+			}
+			d.applyOutcome(outcome{open: electionOf(d, i, scope)})
+		}
+		p.addKey(d, &binding{
+			Binding:  bind(method.command, "V"),
+			does:     description,
+			disabled: cannotKnow,
+			run:      openDialog,
+		})
+	}
+}
+
+// addDemos adds the guided demos, if they can run here.
+func (p *palette) addDemos(d *dashboard) {
+	if noScenarios(d) != "" {
+		return
+	}
+	for x := range moreExercises { // the demos are the values below this one
+		item := demoItem(d.frame, x)
+		item.note = paletteNote("x", narration.LowerFirst(item.text))
+		item.text = "demo " + itoa(int(x)+1)
+		p.available = append(p.available, item)
+	}
+}
+
+// addHealthCounts adds a command for each of the cluster's problem counts, such as that of offline partitions.
+func (p *palette) addHealthCounts(d *dashboard) {
+	for _, count := range d.healthCounts() {
+		p.addCommand(count.text, paletteNote("", "list these "+itoa(count.n)), "", count.open)
+	}
+}
+
+// addFixedSizeSteps adds the commands that step the controller by a particular step size. They have no keys.
+func (p *palette) addFixedSizeSteps(d *dashboard) {
+	for _, step := range namedSteps {
+		name := sizeName(step.grain)
+		forward := func(d *dashboard) { d.stepForward(step.grain) }
+		back := func(d *dashboard) { d.stepBack(step.grain) }
+		p.addCommand("next "+name, paletteNote("", "step to the next "+step.means), cannotStepForward(d), forward)
+		p.addCommand("last "+name, paletteNote("", "go back to the last "+name), "", back)
+	}
+}
+
+// addFailures adds the items of the "Break or repair" menu, without its headings.
+func (p *palette) addFailures(d *dashboard) {
+	for i, page := range breakPages {
+		// A fault, such as "is dropped", makes no sense without its heading.
+		if page.disabled(d) != "" || i == faultsPage {
+			continue
+		}
+
+		// The menu's own page asks for the broker afterwards. Here, each item names its broker.
+		newMenu := page.make
+		if i == brokersPage {
+			newMenu = brokerCommands
+		}
+		for _, item := range newMenu(d).items {
+			if !item.heading {
+				p.available = append(p.available, item)
+			}
+		}
+	}
+}
+
+// subjectItem returns a menu item that goes to a topic, partition, replica or broker.
 func subjectItem(s model.Subject) menuItem {
 	return menuItem{text: words.SubjectName(s), do: outcome{close: 1, then: reveal(s)}}
 }
 
-// narrow keeps what matches the text, the best first.
-func (p *palette) narrow() {
-	text := strings.TrimSpace(p.typed.value())
-	topics, more := p.topics(strings.ToLower(strings.TrimPrefix(text, "topic ")))
-	items := slices.Clone(p.all)
-	if s := subjectNamed(p.view, text); s.Kind != model.NoSubject && !slices.Contains(topics, text) {
-		items = append(items, subjectItem(s))
+// applyQuery fills the menu with the items that match the typed text, best first, and selects the first one.
+func (p *palette) applyQuery() {
+	text := strings.TrimSpace(p.query.value())
+	topics, omittedTopics := p.candidateTopics(strings.ToLower(strings.TrimPrefix(text, "topic ")))
+
+	items := slices.Clone(p.available)
+	if named := subjectNamed(p.cluster, text); named.Kind != model.NoSubject && !slices.Contains(topics, text) {
+		items = append(items, subjectItem(named))
 	}
 	for _, name := range topics {
 		items = append(items, subjectItem(words.TopicSubject(name)))
 	}
-	p.items, p.at, p.top = items, 0, 0
 	if text != "" {
-		p.items = ranked(append(items, p.barred...), text)
+		items = rankPaletteItems(append(items, p.unavailable...), text)
 	}
-	if more > 0 {
-		p.head("and " + model.Plural(more, "more topic") + "; type more of the name")
+
+	p.items = items
+	p.at = 0
+	p.firstVisible = 0
+	if omittedTopics > 0 {
+		p.head("and " + model.Plural(omittedTopics, "more topic") + "; type more of the name")
 	}
 }
 
-// ranked are the items that match a text: by their whole name, by its beginning, by a part of it, by all words
-// in name or description, and last by scattered letters.
-func ranked(items []menuItem, text string) []menuItem {
+// rankPaletteItems returns the items that match a text, best first.
+func rankPaletteItems(items []menuItem, text string) []menuItem {
 	text = strings.ToLower(text)
-	var ranks [4][]menuItem
+
+	var exact, byPrefix, bySubstring, byWords []menuItem
 	var rest []menuItem
-	var names []string
-	for _, x := range items {
-		name := strings.ToLower(canvas.Clean(x.text))
-		all := name + " " + strings.ToLower(x.note)
-		lacks := func(word string) bool { return !strings.Contains(all, word) }
-		fits := []bool{name == text || name == "topic "+text, strings.HasPrefix(name, text), strings.Contains(name, text), !slices.ContainsFunc(strings.Fields(text), lacks)}
-		if i := slices.Index(fits, true); i >= 0 {
-			ranks[i] = append(ranks[i], x)
-		} else {
-			rest, names = append(rest, x), append(names, name)
+	var restNames []string
+	for _, item := range items {
+		name := strings.ToLower(canvas.Clean(item.text))
+		switch {
+		case name == text || name == "topic "+text:
+			exact = append(exact, item)
+		case strings.HasPrefix(name, text):
+			byPrefix = append(byPrefix, item)
+		case strings.Contains(name, text):
+			bySubstring = append(bySubstring, item)
+		case hasWords(name+" "+item.note, text):
+			byWords = append(byWords, item)
+		default:
+			rest = append(rest, item)
+			restNames = append(restNames, name)
 		}
 	}
-	found := slices.Concat(ranks[:]...)
-	for _, m := range fuzzy.Find(text, names) {
-		found = append(found, rest[m.Index])
+
+	// Last come the names that have the text's letters in the right order, but scattered.
+	matches := slices.Concat(exact, byPrefix, bySubstring, byWords)
+	for _, match := range fuzzy.Find(text, restNames) {
+		matches = append(matches, rest[match.Index])
 	}
-	return found
+	return matches
 }
 
-// topics are those that can match, because ranking 100,000 would take too long for a key. Those that
-// contain the text in one piece come first.
-func (p *palette) topics(text string) (names []string, more int) {
+// candidateTopics returns up to maxPaletteTopics topics that can match a lower-case text, and how many more there are.
+// Topics that contain the text in one piece come first. This quick pass is needed because ranking 100,000 topics would
+// take too long for a keypress.
+func (p *palette) candidateTopics(text string) (names []string, omitted int) {
 	var scattered []string
-	for t := range (facts.TopicSource{V: p.view}).All {
-		name, rest := strings.ToLower(t.Name), text
-		for i := 0; i < len(name) && rest != ""; i++ {
-			if name[i] == rest[0] {
-				rest = rest[1:]
-			}
+	for t := range (facts.TopicSource{V: p.cluster}).All {
+		name := strings.ToLower(t.Name)
+		if !containsSubsequence(name, text) {
+			continue
 		}
-		if rest == "" && strings.Contains(name, text) {
+		if strings.Contains(name, text) {
 			names = append(names, t.Name)
-		} else if rest == "" {
+		} else {
 			scattered = append(scattered, t.Name)
 		}
 	}
+
 	names = append(names, scattered...)
-	return names[:min(len(names), paletteTopics)], len(names) - paletteTopics
+	kept := min(len(names), maxPaletteTopics)
+	return names[:kept], len(names) - kept
+}
+
+// containsSubsequence reports whether s contains the bytes of sub in order, though not necessarily next to each other.
+func containsSubsequence(s, sub string) bool {
+	for i := 0; i < len(s) && sub != ""; i++ {
+		if s[i] == sub[0] {
+			sub = sub[1:]
+		}
+	}
+	return sub == ""
 }
 
 func (p *palette) size(*dashboard) (w, h int) { return detailWidth, paletteRows }
 
 func (p *palette) draw(a area, d *dashboard) {
 	x := a.Put(0, 0, keyName, ": ")
-	p.typed.draw(a.Sub(x, 0, a.W-x, 1), true)
-	const noteRows = 2 // for the description of the selected command, which its row may have cut
-	p.menu.draw(a.Sub(0, 1, a.W, a.H-1-noteRows), d)
+	p.query.draw(a.Sub(x, 0, a.W-x, 1), true)
+
+	p.menu.draw(a.Sub(0, 1, a.W, a.H-1-paletteNoteRows), d)
+
 	if len(p.items) > 0 {
-		x := &p.items[p.at]
-		a.Below(a.H-noteRows).PutText(x.noteStyle, strings.TrimSpace(x.note))
+		item := &p.items[p.at]
+		a.Below(a.H-paletteNoteRows).PutText(item.noteStyle, strings.TrimSpace(item.note))
 	}
 }
 
@@ -186,17 +287,18 @@ func (p *palette) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case "esc", "enter", "up", "down", "pgup", "pgdown", "tab", "shift+tab":
 		return p.menu.press(d, k)
 	}
-	p.typed.press(k)
-	p.narrow()
+
+	p.query.press(k)
+	p.applyQuery()
 	return outcome{}
 }
 
 func (p *palette) paste(text string) {
-	p.typed.insert(text)
-	p.narrow()
+	p.query.insert(text)
+	p.applyQuery()
 }
 
-// keys name enter, because y is a letter here.
+// keys returns the menu's key legend, but with enter in place of y, which is just a letter here.
 func (p *palette) keys(d *dashboard) []key.Help {
 	keys := p.menu.keys(d)
 	if len(p.items) > 0 {
