@@ -10,47 +10,64 @@ import (
 // pages is a dialog that shows scrollable, read-only text.
 type pages struct {
 	name   string
-	indent int // of the rows after the first of a broken line
-	width  int // the width that it would like to have
+	indent int // in cells, for the continuation rows of a wrapped line
+	width  int // the preferred width, in cells
 	scroll canvas.Scroll
-	lines  []line // before they are broken
+	lines  []line // the text before wrapping
 
-	rows     []line // the lines broken at rowWidth, nil after a change
+	// rows caches the lines wrapped to rowWidth. It must be cleared whenever the lines change.
+	rows     []line
 	rowWidth int
 }
 
-// broken returns the lines broken at a width.
-func (h *pages) broken(w int) []line {
-	if h.rows == nil || h.rowWidth != w {
-		h.rows, h.rowWidth = h.rows[:0], w
-		for _, l := range h.lines {
-			h.rows = append(h.rows, canvas.Wrap(l, w, h.indent)...)
-		}
+// wrapped returns the lines wrapped to the given width.
+func (p *pages) wrapped(width int) []line {
+	if p.rows != nil && p.rowWidth == width {
+		return p.rows
 	}
-	return h.rows
+
+	p.rows = p.rows[:0]
+	p.rowWidth = width
+	for _, l := range p.lines {
+		p.rows = append(p.rows, canvas.Wrap(l, width, p.indent)...)
+	}
+	return p.rows
 }
 
-func (h *pages) title() string { return h.name }
-
-func (h *pages) size(d *dashboard) (int, int) {
-	return h.width, len(h.broken(min(h.width, d.w-frameWidth))) + 1
+// clearLines removes the text, so that it can be built again. The scroll position stays.
+func (p *pages) clearLines() {
+	p.lines = p.lines[:0]
+	p.rows = nil
 }
 
-func (h *pages) draw(a area, _ *dashboard) { h.scroll.Draw(a, h.broken(a.W)) }
+// addLine appends a line to a text that hasn't been wrapped yet. Without spans, the line is blank.
+func (p *pages) addLine(spans ...span) { p.lines = append(p.lines, spans) }
 
-func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
+func (p *pages) title() string { return p.name }
+
+func (p *pages) size(d *dashboard) (w, h int) {
+	rows := p.wrapped(min(p.width, d.w-frameWidth))
+	return p.width, len(rows) + 1
+}
+
+func (p *pages) draw(a area, _ *dashboard) { p.scroll.Draw(a, p.wrapped(a.W)) }
+
+func (p *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
-	case "esc", "q", "?", "N", "enter":
+	case "esc", "q", "enter":
 		return outcome{close: 1}
-	case "o":
+	case "?", "N": // these keys open the help and the messages, and close them again
+		return outcome{close: 1}
+	case "o": // list the topics, partitions and brokers that the text mentions
 		if d.hasFrame() {
 			return outcome{open: newNames(d)}
 		}
 	}
-	h.scroll.Move(movementOf(k))
+
+	p.scroll.Move(movementOf(k))
 	return outcome{}
 }
 
-func (h *pages) keys(*dashboard) []key.Help {
+func (p *pages) keys(*dashboard) []key.Help {
 	return []key.Help{{Key: "↑ ↓ pgup pgdown", Desc: "scroll"}, closeKey}
 }

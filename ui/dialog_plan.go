@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
-	"strings"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -12,31 +11,41 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
-	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
-// planDialog is the dialog that shows the plan for a change. After the operator confirms the
-// change, the dialog shows its progress. The dialog opens before the plan is ready.
+// A planDialog shows the plan for a change to a real cluster, asks the operator to confirm it, and then shows the
+// change's progress.
 //
-// The operator confirms by pressing y or, for some changes, by typing a name. If the change supports
-// stepping, the operator can press s instead of y to step through it. When a name is required, the choice
-// between y and s comes afterwards, because the name may contain those letters.
+// The command for such a change only requests a plan, which says what would be written and at what risk. The dialog
+// opens at once, and the plan arrives with a later frame (snapshot of the cluster). Nothing is written until the dialog
+// sends model.Consent. The exception is model.DropStep: its plan is only a preview, so confirming it sends the command
+// itself.
+//
+// The operator confirms by pressing y or, if data may be lost, by typing a name. If the change supports stepping, the
+// operator can press s instead of y to step through it. When a name is required, the choice between y and s comes
+// afterwards, because the name may contain those letters.
 type planDialog struct {
 	command model.Command
-	before  *model.Plan // the previous plan
-	seen    uint64      // the newest notice when the dialog opened
-	plan    *model.Plan // nil until it is ready
-	typed   input
-	named   bool   // the name has been typed
-	answer  answer // if it was given before the plan was shown
-	given   bool   // the operator agreed, and sees the outcome
-	done    bool   // the change is complete
-	err     string
-	guard   confirmGuard
 
+	// These identify what was already there when the dialog opened, so that it isn't mistaken for the response.
+	previousPlan *model.Plan
+	seen         uint64 // the sequence number of the newest notice (message from the cluster)
+
+	// The plan, and its two pages.
+	plan             *model.Plan // nil until it is ready
 	summary, details pages
-	exact            bool // the details are shown
+	showsDetails     bool
+
+	// The confirmation. See stage for how these fields combine.
+	guard        confirmGuard // ignores keys that were pressed before the plan was on the screen
+	nameInput    input
+	nameAccepted bool   // the operator has typed the right name
+	answer       answer // set if the operator chose y or s in an earlier dialog
+	given        bool   // the operator has confirmed the plan
+	err          string // what was wrong with the last key
+
+	changeDone bool // the confirmed change is complete
 }
 
 // An answer records whether the operator chose to run a change immediately or to step through it.
@@ -48,168 +57,132 @@ const (
 	stepByStep
 )
 
+// A planStage says what a planDialog is waiting for. The dialog goes from planAwaited through planAsksName and
+// planAsksAnswer to planConfirmed, skipping the questions that it doesn't need. A new plan for the same command
+// restarts the questions, unless the operator has already confirmed.
+type planStage uint8
+
+const (
+	planAwaited     planStage = iota // the plan hasn't arrived
+	planNotWritable                  // a check failed, or there is nothing to do; the plan can only be read
+	planAsksName                     // the operator must type a name
+	planAsksAnswer                   // the operator must press y or s
+	planConfirmed                    // the dialog shows the change's progress
+)
+
+func (c *planDialog) stage() planStage {
+	switch {
+	case c.plan == nil:
+		return planAwaited
+	case c.given:
+		return planConfirmed
+	case !c.writable():
+		return planNotWritable
+	}
+
+	// Topics that will be deleted whatever the operator answers don't count as a loss.
+	mayLoseData := c.plan.Risk != model.NoDataLoss && c.plan.DeletedAnyway == nil
+	if mayLoseData && !c.nameAccepted {
+		return planAsksName
+	}
+	return planAsksAnswer
+}
+
+// writable reports whether there is a plan that kstate could carry out.
+func (c *planDialog) writable() bool {
+	return c.plan != nil && c.plan.Refused() == "" && c.plan.Nothing == ""
+}
+
+// asking reports whether the dialog is waiting for the operator to confirm the plan.
+func (c *planDialog) asking() bool {
+	stage := c.stage()
+	return stage == planAsksName || stage == planAsksAnswer
+}
+
+// needsName reports whether the operator has yet to type a name, because y is not enough.
+func (c *planDialog) needsName() bool { return c.stage() == planAsksName }
+
+// dropsStep reports whether the dialog is about discarding the paused controller's pending step.
+func (c *planDialog) dropsStep() bool {
+	_, drops := c.command.(model.DropStep)
+	return drops
+}
+
 // needsPlan reports whether a command changes a real cluster, and so must be planned and confirmed first.
 func needsPlan(d *dashboard, c model.Command) bool {
 	return d.frame.Mode.Plans() && model.IsPlanned(c)
 }
 
+// newConsent returns a dialog that waits for the plan of command c. The caller must request that plan.
 func newConsent(d *dashboard, c model.Command) *planDialog {
-	return &planDialog{command: c, before: d.frame.Plan, seen: d.notices.lastSeq(), typed: newInput("")}
+	return &planDialog{
+		command:      c,
+		previousPlan: d.frame.Plan,
+		seen:         d.notices.lastSeq(),
+		nameInput:    newInput(""),
+	}
 }
 
-// payloadLimit is the most bytes of a payload on the screen.
-const payloadLimit = 4000
-
-// follow shows a newer frame. Once a deletion is written, the deletion queue shows the rest.
+// follow updates the dialog from the current frame. It closes the dialog when there is nothing more to read in it.
 func (c *planDialog) follow(d *dashboard) {
 	c.takePlan(d.frame)
-	o := facts.OutcomeOf(d.frame, c.plan)
-	if o == nil {
+
+	progress := facts.OutcomeOf(d.frame, c.plan)
+	if progress == nil {
 		return
 	}
-	c.done = o.Done
-	if _, deletes := c.command.(model.DeleteTopic); deletes && o.Written() {
-		d.applyOutcome(outcome{close: 1, then: (*dashboard).showDeletion})
-	}
-	warns := slices.ContainsFunc(o.Lines, func(l model.PlanLine) bool { return l.Level >= model.Warn })
-	if _, takesOver := c.command.(model.TakeOver); takesOver && o.Done && d.frame.Controller.Self && !warns {
-		d.applyOutcome(outcome{close: 1})
+	c.changeDone = progress.Done
+
+	switch c.command.(type) {
+	case model.DeleteTopic:
+		// Once the request is written, the deletion queue shows the rest.
+		if progress.Written() {
+			d.applyOutcome(outcome{close: 1, then: (*dashboard).showDeletion})
+		}
+	case model.TakeOver:
+		hasWarnings := slices.ContainsFunc(progress.Lines, func(l model.PlanLine) bool { return l.Level >= model.Warn })
+		if progress.Done && d.frame.Controller.Self && !hasWarnings {
+			d.applyOutcome(outcome{close: 1})
+		}
 	}
 }
 
-// takePlan is true if the frame has a new plan for the command. That one has to be seen before it can be confirmed.
+// takePlan shows the frame's plan if that is a new plan for the dialog's command, and reports whether it did.
 func (c *planDialog) takePlan(f *model.Frame) bool {
 	p := f.Plan
-	if c.given || p == nil || p == c.before || c.plan != nil && p.Number == c.plan.Number || f.Planned != nil && !reflect.DeepEqual(f.Planned, c.command) {
+	if c.given || p == nil || p == c.previousPlan {
 		return false
 	}
+	if c.plan != nil && p.Number == c.plan.Number {
+		return false // it is already shown
+	}
+	if f.Planned != nil && !reflect.DeepEqual(f.Planned, c.command) {
+		return false // it belongs to another command
+	}
+
 	c.show(f, p)
 	return true
 }
 
+// show replaces the dialog's plan with p. The confirmation starts over, because the operator has to see a plan before
+// confirming it.
 func (c *planDialog) show(f *model.Frame, p *model.Plan) {
 	c.plan = p
 	c.guard.markChanged()
-	c.typed = newInput("")
-	c.named = false
+	c.nameInput = newInput("")
+	c.nameAccepted = false
+
 	summary, details := planTexts(f, p)
 	if deletion, ok := c.command.(model.DeleteTopic); ok && c.writable() {
-		summary = deletionSummary(summary, deletion.Topic)
+		summary = shortenDeletionSummary(summary, deletion.Topic)
 	}
-	c.summary, c.details = planPages(summary), planPages(details)
+	c.summary = planPages(summary)
+	c.details = planPages(details)
 }
 
-// planRowWidth is a row of the dialog on a terminal of 80 columns.
-const planRowWidth = 80 - frameWidth
-
-// deletionSummary keeps a long name, which the question has, only in the title, and only if that fits into a row.
-func deletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
-	for _, l := range summary {
-		if l.Kind == model.PlanTitle {
-			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, planRowWidth).Text()
-		} else if !strings.Contains(l.Text, " --") { // a command must stay as it is
-			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, 0).Text()
-		}
-		short = append(short, l)
-	}
-	return short
-}
-
-// planTexts sums up the warnings about unknown settings in one line, and moves them to the details.
-func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText) {
-	short := *p
-	short.Warnings = nil
-	var unknown []string
-	for _, text := range p.Warnings {
-		if setting := p.UnknownSettings[text]; setting != "" {
-			unknown = append(unknown, setting)
-			details = append(details, model.PlanText{Kind: model.PlanWarning, Text: panes.WithAskKey(f, text, panes.CloseAndAsk)})
-		} else {
-			short.Warnings = append(short.Warnings, text)
-		}
-	}
-	if unknown != nil {
-		short.Notes = append(slices.Clip(p.Notes), "unknown: "+strings.Join(unknown, ", ")+" (tab for details)")
-	}
-	if lines := words.ExpectedByTopic(p); lines != nil {
-		short.Expect = lines
-		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
-		for _, text := range p.Expect {
-			details = append(details, model.PlanText{Kind: model.PlanFact, Text: "  " + text})
-		}
-	}
-	summary = short.Summary()
-	for i := range summary { // the details stay exact
-		summary[i].Text = panes.WithAskKey(f, strings.ReplaceAll(summary[i].Text, " -> ", " → "), panes.CloseAndAsk)
-	}
-	return summary, append(p.Details(payloadLimit), details...)
-}
-
-func planPages(lines []model.PlanText) pages {
-	p := pages{indent: canvas.OwnIndent}
-	for _, l := range lines {
-		p.lines = append(p.lines, line{{planStyle(l.Kind), l.Text}})
-	}
-	return p
-}
-
-// body is the part of the plan that is shown.
-func (c *planDialog) body() *pages {
-	if c.exact {
-		return &c.details
-	}
-	return &c.summary
-}
-
-func planStyle(k model.PlanTextKind) style {
-	switch k {
-	case model.PlanTitle, model.PlanOp, model.PlanOutcome:
-		return strong
-	case model.PlanSafe:
-		return good
-	case model.PlanHeading:
-		return heading
-	case model.PlanHolds:
-		return faint
-	case model.PlanFails:
-		return bad
-	case model.PlanOld:
-		return removed
-	case model.PlanNew:
-		return added
-	case model.PlanWarning:
-		return warn
-	}
-	return plain
-}
-
-func (c *planDialog) title() string {
-	switch {
-	case c.plan == nil:
-		return "Planning"
-	case c.given:
-		return "Confirmed"
-	case c.writable():
-		return "Confirm"
-	}
-	return "Plan"
-}
-
-// writable tells that there is something to agree to.
-func (c *planDialog) writable() bool {
-	return c.plan != nil && c.plan.Refused() == "" && c.plan.Nothing == ""
-}
-
-// asking tells that the operator has yet to agree.
-func (c *planDialog) asking() bool { return c.writable() && !c.given }
-
-// needsName tells that y is not enough.
-func (c *planDialog) needsName() bool {
-	return c.asking() && c.plan.Risk != model.NoDataLoss && c.plan.DeletedAnyway == nil && !c.named
-}
-
-// name is what the operator is asked to type: the partition if the change is of only one, or else the plan's subject.
-func (c *planDialog) name() string {
+// nameToType returns the name that the operator is asked to type. That is the partition if the change affects only
+// one, or else the plan's subject.
+func (c *planDialog) nameToType() string {
 	var scope model.Scope
 	switch command := c.command.(type) {
 	case model.RunElection:
@@ -217,14 +190,139 @@ func (c *planDialog) name() string {
 	case model.MoveLeaders:
 		scope = command.Scope
 	}
+
 	if scope.Subject.Kind == model.PartitionSubject {
 		return canvas.Clean(scope.Subject.Name())
 	}
 	return canvas.Clean(c.plan.Confirm)
 }
 
-// verb is what agreeing does.
-func (c *planDialog) verb() string {
+func (c *planDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	c.err = ""
+	pressed := k.String()
+	stage := c.stage()
+
+	// An answer that comes before the plan is taken too, but only to be rejected with an explanation.
+	takesAnswer := stage == planAsksAnswer || stage == planAwaited
+	// While a name is being typed, or may be about to be, q is just a letter.
+	closesOnQ := stage != planAsksName && stage != planAwaited
+
+	switch {
+	case pressed == "esc", pressed == "q" && closesOnQ:
+		return c.cancel()
+	case pressed == "y" && takesAnswer:
+		return c.pressAnswer(d, pressed, cmp.Or(c.answer, atOnce))
+	case pressed == stepThroughKey.Key && takesAnswer && c.offersStep(d):
+		return c.pressAnswer(d, pressed, stepByStep)
+	case stage == planAwaited:
+		// The remaining keys need a plan.
+	case pressed == "tab":
+		c.showsDetails = !c.showsDetails
+	case pressed == "up", pressed == "down", pressed == "pgup", pressed == "pgdown":
+		c.currentPage().scroll.Move(movementOf(k))
+	case pressed == "enter" && stage == planAsksName:
+		return c.submitName(d)
+	case pressed == "enter" && !c.asking():
+		return outcome{close: 1}
+	case stage == planAsksName:
+		c.nameInput.press(k)
+	}
+	return outcome{}
+}
+
+func (c *planDialog) paste(text string) {
+	if c.needsName() {
+		c.err = ""
+		c.nameInput.insert(text)
+	}
+}
+
+// submitName checks the typed name. If it is right, the dialog goes on to ask for y or s, or confirms the plan.
+func (c *planDialog) submitName(d *dashboard) outcome {
+	name := c.nameToType()
+	if typed := c.nameInput.value(); typed != name && typed != c.plan.Confirm {
+		c.err = words.WithoutTopic(line{{plain, "Type " + name + " to confirm."}}, name, 0).Text()
+		return outcome{}
+	}
+
+	c.nameAccepted = true
+	if c.asksAnswerAfterName(d) {
+		return outcome{}
+	}
+	return c.agree(d, c.answer)
+}
+
+// offersStep reports whether s is a valid answer. It isn't offered again if the operator has already chosen y.
+func (c *planDialog) offersStep(d *dashboard) bool {
+	return c.answer != atOnce && d.offersStep(c.command)
+}
+
+// asksAnswerAfterName reports whether s or y must follow the name. That is so even if the controller is already paused.
+// Otherwise an s that is pressed from habit would take the pending step, which may belong to another request.
+func (c *planDialog) asksAnswerAfterName(d *dashboard) bool {
+	return c.answer == notAnswered && c.offersStep(d)
+}
+
+// pressAnswer handles y or s. It confirms the plan, unless the key was typed ahead.
+func (c *planDialog) pressAnswer(d *dashboard, pressed string, how answer) outcome {
+	if !c.guard.accepts() {
+		c.err = "Nothing was written: " + pressed + " was pressed before the plan was ready."
+		return outcome{}
+	}
+	return c.agree(d, how)
+}
+
+// cancel returns the outcome that closes the dialog and discards an unconfirmed plan.
+func (c *planDialog) cancel() outcome {
+	switch {
+	case c.dropsStep():
+		return outcome{close: 1, command: model.PreviewDrop{}} // the zero value ends the preview
+	case c.asking():
+		return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
+	}
+	return outcome{close: 1}
+}
+
+// agree confirms the plan. If the operator chose to step, the controller is paused only now, because until now the
+// operator could have cancelled.
+func (c *planDialog) agree(d *dashboard, how answer) outcome {
+	if c.dropsStep() {
+		return outcome{close: 1, command: c.command, confirmed: true}
+	}
+	if facts.IsStale(d.frame) { // the connection is down, and the dialog already says so
+		return outcome{}
+	}
+
+	c.given = true
+	consent := model.Consent{Number: c.plan.Number, Typed: "y"}
+	if c.nameAccepted {
+		consent.Typed = c.plan.Confirm
+	}
+	o := outcome{command: consent, steps: how == stepByStep}
+
+	// If kstate's controller is already paused, the change won't proceed until the operator steps.
+	isPaused := d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused
+	if isPaused {
+		d.pausedForStep = true
+	}
+	if deletion, ok := c.command.(model.DeleteTopic); ok {
+		d.following.AwaitDeletion(d.frame, deletion.Topic)
+		if isPaused {
+			o.then = (*dashboard).openStepView
+		}
+	}
+
+	// In these cases the status row reports the progress, so the dialog can close.
+	movesLeaders := c.plan.Leaders != nil
+	if o.steps || isPaused || movesLeaders {
+		o.close = 1
+		d.notify(model.Info, "rechecking the plan")
+	}
+	return o
+}
+
+// confirmVerb returns the word for what confirming the plan does.
+func (c *planDialog) confirmVerb() string {
 	switch c.command.(type) {
 	case model.DeleteTopic:
 		return "delete"
@@ -238,230 +336,51 @@ func (c *planDialog) verb() string {
 	return "apply"
 }
 
-const consentWidth = 100
-
-// footRows are a rule, and the question or the outcome below it.
-func (c *planDialog) footRows(d *dashboard, w int) int {
-	switch {
-	case c.given:
-		return 6
-	case c.needsName():
-		return len(c.question(d, w)) + 3
-	case c.asking():
-		return len(c.question(d, w)) + 2
-	}
-	return 0
-}
-
-// question has what stepping means, and the whole name to type, however long it is.
-func (c *planDialog) question(d *dashboard, w int) (lines []line) {
-	if note := d.stepNote(c.command, c.plan); note != "" && c.answer != atOnce {
-		lines = canvas.WrapText(plain, note, w, 0)
-	}
-	switch {
-	case c.needsName():
-		return append(lines, canvas.Wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)...)
-	case c.named:
-		yes := " to " + c.verb() + " now."
-		if d.frame.Run == model.Paused {
-			yes = " to queue it; the controller stays paused."
-		}
-		choice := line{{strong, "Press "}, {keyName, "s"}, {strong, " to step through it, or "}, {keyName, "y"}, {strong, yes}}
-		return append(lines, choice)
-	}
-	return lines
-}
-
-func (c *planDialog) size(d *dashboard) (w, h int) {
-	if c.plan == nil {
-		return consentWidth, 6
-	}
-	inside := min(consentWidth, d.w-frameWidth)
-	return consentWidth, len(c.body().broken(inside)) + c.footRows(d, inside)
-}
-
-func (c *planDialog) draw(a area, d *dashboard) {
-	if c.plan == nil {
-		d.drawAwaited(a, "planning …", c.seen)
-		return
-	}
-	c.guard.markDrawn()
-	foot := a.Below(a.H - c.footRows(d, a.W))
-	c.body().draw(a.Sub(0, 0, a.W, a.H-foot.H), d)
-	foot.Fill(0, 0, a.W, border, "─")
-	c.drawFoot(foot.Below(1), d)
-}
-
-// drawFoot asks for consent, or shows the outcome.
-func (c *planDialog) drawFoot(a area, d *dashboard) {
-	if c.given {
-		a.PutLines(c.outcomeLines(d, a.W, a.H))
-		return
-	}
-	question := c.question(d, a.W)
-	a.Take(len(question)).PutLines(question)
-	if c.needsName() {
-		c.typed.draw(a.Take(1), true)
-	}
-	if _, drops := c.command.(model.DropStep); !drops && facts.IsStale(d.frame) {
-		a.Put(0, 0, bad, "Nothing can be written: "+staleReason+".")
-		return
-	}
-	a.Put(0, 0, bad, c.err)
-}
-
-// outcomeLines returns the last lines about the change, as many as fit.
-func (c *planDialog) outcomeLines(d *dashboard, w, h int) []line {
-	p := facts.OutcomeOf(d.frame, c.plan)
-	if p == nil {
-		text := d.lastNoticeAfter(c.seen, model.Warn)
-		if text == "" {
-			return []line{{{faint, "writing …"}}}
-		}
-		return canvas.WrapText(bad, text, w, 0)
-	}
-	var out []line
-	for i := range p.Lines {
-		l := &p.Lines[i]
-		st := plain
-		switch {
-		case l.Level >= model.Error:
-			st = bad
-		case l.Level == model.Warn:
-			st = warn
-		case p.Done && i == len(p.Lines)-1:
-			st = good
-		}
-		out = append(out, canvas.Wrap(line{{faint, d.clock(l.At) + " "}, {st, l.Text}}, w, noticeIndent)...)
-	}
-	return out[max(0, len(out)-h):]
-}
-
-func (c *planDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	c.err = ""
-	switch s := k.String(); {
-	case s == "esc", s == "q" && c.plan != nil && !c.needsName():
-		return c.cancel()
-	case s == "y" && (c.plan == nil || c.asking() && !c.needsName()):
-		return c.answered(d, s, cmp.Or(c.answer, atOnce))
-	case s == stepThroughKey.Key && c.offersStep(d) && (c.plan == nil || (c.asking() && !c.needsName())):
-		return c.answered(d, s, stepByStep)
-	case c.plan == nil:
-	case s == "tab":
-		c.exact = !c.exact
-	case s == "up", s == "down", s == "pgup", s == "pgdown":
-		c.body().scroll.Move(movementOf(k))
-	case s == "enter" && !c.asking():
-		return outcome{close: 1}
-	case !c.needsName():
-	case s != "enter":
-		c.typed.press(k)
-	case c.typed.value() == c.plan.Confirm, c.typed.value() == c.name():
-		c.named = true
-		if !c.choiceFollows(d) {
-			return c.agree(d, c.answer)
-		}
-	default:
-		c.err = words.WithoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).Text()
-	}
-	return outcome{}
-}
-
-// offersStep reports whether s is an answer. After y in a preview, it is not asked again.
-func (c *planDialog) offersStep(d *dashboard) bool {
-	return c.answer != atOnce && d.offersStep(c.command)
-}
-
-// choiceFollows reports whether s or y must follow the name. That is so in a pause too, or an s that is pressed from
-// habit would take the held step, which may belong to another request.
-func (c *planDialog) choiceFollows(d *dashboard) bool {
-	return c.answer == notAnswered && c.offersStep(d)
-}
-
-// answered takes y or s, unless the key was typed ahead.
-func (c *planDialog) answered(d *dashboard, key string, how answer) outcome {
-	if !c.guard.accepts() {
-		c.err = "Nothing was written: " + key + " was pressed before the plan was ready."
-		return outcome{}
-	}
-	return c.agree(d, how)
-}
-
-func (c *planDialog) cancel() outcome {
-	if _, drops := c.command.(model.DropStep); drops {
-		return outcome{close: 1, command: model.PreviewDrop{}}
-	}
-	if c.asking() {
-		return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
-	}
-	return outcome{close: 1}
-}
-
-// agree confirms the plan. The controller is paused for stepping only now: until then, the operator could cancel.
-func (c *planDialog) agree(d *dashboard, how answer) outcome {
-	if _, drops := c.command.(model.DropStep); drops {
-		return outcome{close: 1, command: c.command, confirmed: true}
-	}
-	if facts.IsStale(d.frame) {
-		return outcome{}
-	}
-	c.given = true
-	typed := "y"
-	if c.named {
-		typed = c.plan.Confirm
-	}
-	o := outcome{command: model.Consent{Number: c.plan.Number, Typed: typed}}
-	isPaused := d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused // nothing happens until the operator steps
-	deletion, deletes := c.command.(model.DeleteTopic)
-	if deletes {
-		d.following.AwaitDeletion(d.frame, deletion.Topic)
-	}
-	o.steps = how == stepByStep
-	d.pausedForStep = d.pausedForStep || isPaused
-	if o.steps || isPaused || c.plan.Leaders != nil { // the status row says how it goes on
-		o.close = 1
-		d.notify(model.Info, "rechecking the plan")
-	}
-	if deletes && isPaused {
-		o.then = (*dashboard).openStepView
-	}
-	return o
-}
-
-func (c *planDialog) paste(text string) {
-	if c.needsName() {
-		c.err = ""
-		c.typed.insert(text)
-	}
-}
-
 func (c *planDialog) keys(d *dashboard) []key.Help {
-	other, scrolling := key.Help{Key: "tab", Desc: "show znodes"}, key.Help{Key: "↑ ↓", Desc: "scroll"}
-	switch {
-	case c.exact:
-		other.Desc = "outcome"
-	case !c.writable():
-		other.Desc = "checks"
-	case len(c.plan.Writes) == 0:
-		other.Desc = "show request"
-	}
-	switch {
-	case c.plan == nil:
+	tab := key.Help{Key: "tab", Desc: c.otherPageLabel()}
+	scroll := key.Help{Key: "↑ ↓", Desc: "scroll"}
+
+	switch c.stage() {
+	case planAwaited:
 		return []key.Help{cancelKey}
-	case c.needsName() && c.choiceFollows(d):
-		return []key.Help{{Key: "enter", Desc: "continue, then s step or y " + c.verb()}, other, cancelKey}
-	case c.needsName() && c.answer == stepByStep:
-		return []key.Help{{Key: "enter", Desc: stepThroughKey.Desc}, other, scrolling, cancelKey}
-	case c.needsName():
-		return []key.Help{{Key: "enter", Desc: c.verb()}, other, scrolling, cancelKey}
-	case c.asking() && c.answer == stepByStep:
-		return []key.Help{stepThroughKey, other, scrolling, cancelKey}
-	case c.asking() && c.offersStep(d):
-		return append(d.answerKeys(c.command, c.verb()), other, scrolling, cancelKey)
-	case c.asking():
-		return []key.Help{{Key: "y", Desc: c.verb()}, other, scrolling, cancelKey}
-	case c.given && !c.done:
-		return []key.Help{other, {Key: "esc", Desc: "close; kstate keeps watching"}}
+
+	case planAsksName:
+		switch {
+		case c.asksAnswerAfterName(d):
+			return []key.Help{{Key: "enter", Desc: "continue, then s step or y " + c.confirmVerb()}, tab, cancelKey}
+		case c.answer == stepByStep:
+			return []key.Help{{Key: "enter", Desc: stepThroughKey.Desc}, tab, scroll, cancelKey}
+		default:
+			return []key.Help{{Key: "enter", Desc: c.confirmVerb()}, tab, scroll, cancelKey}
+		}
+
+	case planAsksAnswer:
+		switch {
+		case c.answer == stepByStep:
+			return []key.Help{stepThroughKey, tab, scroll, cancelKey}
+		case c.offersStep(d):
+			return append(d.answerKeys(c.command, c.confirmVerb()), tab, scroll, cancelKey)
+		default:
+			return []key.Help{{Key: "y", Desc: c.confirmVerb()}, tab, scroll, cancelKey}
+		}
+
+	case planConfirmed:
+		if !c.changeDone {
+			return []key.Help{tab, {Key: "esc", Desc: "close; kstate keeps watching"}}
+		}
 	}
-	return []key.Help{other, scrolling, closeKey}
+	return []key.Help{tab, scroll, closeKey}
+}
+
+// otherPageLabel returns the key legend's words for the page that tab switches to.
+func (c *planDialog) otherPageLabel() string {
+	switch {
+	case c.showsDetails:
+		return "outcome"
+	case !c.writable():
+		return "checks"
+	case len(c.plan.Writes) == 0:
+		return "show request"
+	}
+	return "show znodes"
 }

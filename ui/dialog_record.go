@@ -8,35 +8,42 @@ import (
 	"kstate/ui/internal/dump"
 )
 
+// detailWidth is the preferred width, in cells, of the dialogs that show long lines.
 const detailWidth = 110
 
-// newRecordDetail shows the selected record of the log in full.
+// newRecordDetail returns a dialog that shows the log's selected record in full. A record is either an input to the
+// controller, such as a znode change, or one of the controller's steps with its result.
 func newRecordDetail(d *dashboard) dialog {
-	r, _ := d.records.current(d.frame)
-	p := &pages{name: "Entry " + itoa(r.Position), indent: canvas.OwnIndent, width: detailWidth}
-	at := time.UnixMilli(r.At).In(d.zone).Format("2006-01-02 15:04:05.000")
-	if r.EventSeq > 0 {
-		at += ", in event #" + itoa(r.EventSeq)
+	record, _ := d.records.current(d.frame)
+	p := &pages{name: "Entry " + itoa(record.Position), indent: canvas.OwnIndent, width: detailWidth}
+
+	header := time.UnixMilli(record.At).In(d.zone).Format("2006-01-02 15:04:05.000")
+	if record.EventSeq > 0 {
+		header += ", in event #" + itoa(record.EventSeq)
 	}
-	if r.Inferred {
-		at += ", inferred"
+	if record.Inferred {
+		header += ", inferred"
 	}
-	p.lines = append(p.lines, line{{faint, at}}, nil)
-	if r.Number >= d.frame.History.First { // a search may show an older frame
-		p.lines = append(p.lines, oldAndNew(d.frame.History, r.Number, &d.payloads)...)
+	p.addLine(span{faint, header})
+	p.addLine()
+
+	// A filtered log can lag behind the current frame, whose history may have dropped this record already.
+	if history := d.frame.History; record.Number >= history.First {
+		p.lines = append(p.lines, beforeAndAfterLines(history, record.Number, &d.payloads)...)
 	}
-	switch r.Step.(type) {
-	case nil:
-		if r.Input != nil {
-			p.lines = append(p.lines, line{{good, "» "}, {good, r.Input.String()}}, nil)
-			p.lines = append(p.lines, dump.FieldLines(r.Input)...)
+
+	switch {
+	case record.Step != nil:
+		if _, isCall := record.Step.(*model.Call); isCall && record.Result == nil {
+			p.addLine(span{warn, "no response yet"})
 		}
-		return p
-	case *model.Call:
-		if r.Result == nil {
-			p.lines = append(p.lines, line{{warn, "no response yet"}})
-		}
+		stepLines := dump.StepLines(record.Step, record.Result, &d.payloads)
+		p.lines = append(p.lines, dump.WithOrigin(stepLines, record.Origin)...)
+
+	case record.Input != nil:
+		p.addLine(span{good, "» "}, span{good, record.Input.String()})
+		p.addLine()
+		p.lines = append(p.lines, dump.FieldLines(record.Input)...)
 	}
-	p.lines = append(p.lines, dump.WithOrigin(dump.StepLines(r.Step, r.Result, &d.payloads), r.Origin)...)
 	return p
 }

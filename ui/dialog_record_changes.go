@@ -9,64 +9,101 @@ import (
 	"kstate/ui/internal/story"
 )
 
-const changesShown = 40
+// This file formats changes to znodes as diffs, for the dialogs that show a history record or a controller step.
 
-// changeLines shows each znode with its old and its new content.
-func changeLines(changes []model.ZnodeChange, p *dump.Payloads) (out []line) {
+// maxZnodeChangesShown is how many changes changeLines shows. It only counts the rest.
+const maxZnodeChangesShown = 40
+
+// changeLines returns a heading and a diff for each change, with blank lines between the changes.
+func changeLines(changes []model.ZnodeChange, payloads *dump.Payloads) (lines []line) {
 	for i := range changes {
-		if i == changesShown {
-			return append(out, line{{faint, fmt.Sprintf("and %d more writes", len(changes)-i)}})
-		}
-		op, was := &changes[i].Op, &changes[i].Before
-		about, content := "was version "+itoa(was.Stat.Version), []line(nil)
-		switch {
-		case was.Err != "":
-			about = "previous content unknown: " + was.Err
-		case was.Missing:
-			about = "did not exist"
-		case op.Kind == model.OpDelete:
-			content = p.Signed(op.Path, was.Data, span{removed, "-"})
-		default:
-			content = p.Changed(op.Path, was.Data, op.Data)
-		}
-		if content == nil && op.Kind != model.OpDelete {
-			content = p.Signed(op.Path, op.Data, span{added, "+"})
+		if i == maxZnodeChangesShown {
+			return append(lines, line{{faint, fmt.Sprintf("and %d more writes", len(changes)-i)}})
 		}
 		if i > 0 {
-			out = append(out, nil)
+			lines = append(lines, nil)
 		}
-		out = append(out, line{{strong, op.Kind.String() + " " + op.Path}, {faint, "  " + about}})
-		out = append(out, content...)
+
+		change := &changes[i]
+		lines = append(lines, line{
+			{strong, change.Op.Kind.String() + " " + change.Op.Path},
+			{faint, "  " + describeZnodeBefore(change)},
+		})
+		lines = append(lines, znodeDiffLines(change, payloads)...)
 	}
-	return out
+	return lines
 }
 
-// recordChanges are the znodes that a record changes; nil if their old content is not known.
-func recordChanges(h model.HistoryView, n int) (changes []model.ZnodeChange) {
-	r := h.Record(n)
-	if r.Changed != nil {
-		return r.Changed.Changes
+// describeZnodeBefore describes the znode as it was before the change.
+func describeZnodeBefore(change *model.ZnodeChange) string {
+	switch before := &change.Before; {
+	case before.Err != "":
+		return "previous content unknown: " + before.Err
+	case before.Missing:
+		return "did not exist"
+	default:
+		return "was version " + itoa(before.Stat.Version)
 	}
-	call, ok := r.Step.(*model.Call)
-	if !ok || r.Before == nil || r.Before.Znodes == nil || r.Result != nil && r.Result.Failure() != "" {
+}
+
+// znodeDiffLines returns the data that a change removes from a znode and the data that it adds.
+func znodeDiffLines(change *model.ZnodeChange, payloads *dump.Payloads) []line {
+	op, before := &change.Op, &change.Before
+	hasOldData := before.Err == "" && !before.Missing
+
+	if op.Kind == model.OpDelete {
+		if !hasOldData {
+			return nil
+		}
+		return payloads.Signed(op.Path, before.Data, span{removed, "-"})
+	}
+
+	if hasOldData {
+		if diff := payloads.Changed(op.Path, before.Data, op.Data); diff != nil {
+			return diff
+		}
+	}
+	// There is no diff to show, so show all of the new data as added.
+	return payloads.Signed(op.Path, op.Data, span{added, "+"})
+}
+
+// recordChanges returns the znode changes in the history's record number n. For a ZooKeeper call, these are the updates
+// and deletions of the znodes whose old content is known.
+func recordChanges(history model.HistoryView, n int) (changes []model.ZnodeChange) {
+	record := history.Record(n)
+	if record.Changed != nil {
+		return record.Changed.Changes
+	}
+
+	call, isCall := record.Step.(*model.Call)
+	knowsOldZnodes := record.Before != nil && record.Before.Znodes != nil
+	if !isCall || !knowsOldZnodes {
 		return nil
 	}
+	if record.Result != nil && record.Result.Failure() != "" {
+		return nil
+	}
+
 	for _, op := range call.Ops {
 		if op.Kind != model.OpSet && op.Kind != model.OpDelete {
 			continue
 		}
-		if c := story.ChangeOf(r, op); c.Before.Err == "" {
-			changes = append(changes, c)
+		if change := story.ChangeOf(record, op); change.Before.Err == "" {
+			changes = append(changes, change)
 		}
 	}
 	return changes
 }
 
-// oldAndNew is the part of a record's details that shows what it has changed.
-func oldAndNew(h model.HistoryView, n int, p *dump.Payloads) []line {
-	changes := recordChanges(h, n)
+// beforeAndAfterLines returns the section of a record's details that shows the znodes it changed, or nil if there are
+// none.
+func beforeAndAfterLines(history model.HistoryView, n int, payloads *dump.Payloads) []line {
+	changes := recordChanges(history, n)
 	if len(changes) == 0 {
 		return nil
 	}
-	return slices.Concat([]line{{{heading, "Before and after"}}}, changeLines(changes, p), []line{nil})
+
+	title := line{{heading, "Before and after"}}
+	var blank line
+	return slices.Concat([]line{title}, changeLines(changes, payloads), []line{blank})
 }

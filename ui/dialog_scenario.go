@@ -10,128 +10,180 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// exercise is the dialog that shows the current scenario's goal and remaining tasks, and reveals
-// hints and the solution on request.
-type exercise struct {
+// A scenario sets up a situation in the lab, which is kstate's simulated cluster, and may give the operator a goal to
+// reach. This file has the dialog for the current scenario, and the menu that starts a scenario or a guided demo.
+
+// A scenarioDialog shows the current scenario's goal and remaining tasks, and reveals hints and the solution on
+// request.
+type scenarioDialog struct {
 	pages
-	hints    int // shown so far
-	solution bool
+	hintsShown    int // how many hints the operator has asked for
+	showsSolution bool
 }
 
 func newExercise(d *dashboard) dialog {
-	return &exercise{pages: pages{name: "Scenario " + d.frame.Scenario.Name, indent: 4, width: helpWidth}}
+	return &scenarioDialog{pages: pages{name: "Scenario " + d.frame.Scenario.Name, indent: 4, width: helpWidth}}
 }
 
-// follow updates the lines, because the goal may have come nearer.
-func (e *exercise) follow(d *dashboard) {
-	s := d.frame.Scenario
-	if s == nil {
+// follow rebuilds the text after each frame and keypress, because the operator may have come nearer to the goal or
+// asked for help.
+func (s *scenarioDialog) follow(d *dashboard) {
+	scenario := d.frame.Scenario
+	if scenario == nil {
 		return
 	}
-	put := func(l ...span) { e.lines = append(e.lines, l) }
-	e.lines, e.rows = e.lines[:0], nil
-	put(span{heading, cmp.Or(s.Title, s.Name)})
-	put(span{plain, cmp.Or(s.Goal, "This scenario has no goal.")})
-	if s.Failed != "" {
-		put(span{bad, "Setup failed: " + s.Failed})
+
+	s.clearLines()
+	s.addGoal(scenario)
+	s.addLine()
+	s.addTasks(scenario)
+	s.addLine()
+	s.addHelp(scenario)
+}
+
+func (s *scenarioDialog) addGoal(scenario *model.Scenario) {
+	s.addLine(span{heading, cmp.Or(scenario.Title, scenario.Name)})
+	s.addLine(span{plain, cmp.Or(scenario.Goal, "This scenario has no goal.")})
+	if scenario.Failed != "" {
+		s.addLine(span{bad, "Setup failed: " + scenario.Failed})
 	}
-	if s.Reached {
-		put(span{good, "✓ Goal reached"})
+	if scenario.Reached {
+		s.addLine(span{good, "✓ Goal reached"})
 	}
-	put()
-	for _, g := range s.Goals {
+}
+
+// addTasks adds a checklist of the conditions that make up the goal.
+func (s *scenarioDialog) addTasks(scenario *model.Scenario) {
+	for _, task := range scenario.Goals {
 		switch {
-		case g.Holds:
-			put(span{good, "✓ "}, span{plain, g.Text})
-		case g.Found == "":
-			put(span{warn, "· "}, span{plain, g.Text})
+		case task.Holds:
+			s.addLine(span{good, "✓ "}, span{plain, task.Text})
+		case task.Found == "":
+			s.addLine(span{warn, "· "}, span{plain, task.Text})
 		default:
-			put(span{warn, "· "}, span{plain, g.Text}, span{faint, " (now: " + g.Found + ")"})
+			s.addLine(span{warn, "· "}, span{plain, task.Text}, span{faint, " (now: " + task.Found + ")"})
 		}
 	}
-	if !s.Reached && s.Goal != "" {
-		put(span{faint, "If you can no longer reach the goal, close this and press "}, span{keyName, "X"}, span{faint, " to start again."})
+
+	if hasOpenGoal(scenario) {
+		s.addLine(
+			span{faint, "If you can no longer reach the goal, close this and press "},
+			span{keyName, "X"},
+			span{faint, " to start again."},
+		)
 	}
-	put()
-	if s.Reached || e.solution || s.Goal == "" { // before that, it would give the solution away
-		for _, t := range s.Teaches {
-			put(span{faint, "Learn: "}, span{plain, t})
+}
+
+// addHelp adds the scenario's lessons, and the hints and solution that the operator has asked for.
+func (s *scenarioDialog) addHelp(scenario *model.Scenario) {
+	// While the operator is still working on the goal, the lessons would give the solution away.
+	if !hasOpenGoal(scenario) || s.showsSolution {
+		for _, lesson := range scenario.Teaches {
+			s.addLine(span{faint, "Learn: "}, span{plain, lesson})
 		}
 	}
-	for i := range min(e.hints, len(s.Hints)) {
-		put(span{keyName, "Hint: "}, span{plain, s.Hints[i]})
+
+	for i := range min(s.hintsShown, len(scenario.Hints)) {
+		s.addLine(span{keyName, "Hint: "}, span{plain, scenario.Hints[i]})
 	}
-	if e.solution {
-		put()
-		put(span{heading, "Solution"})
-		for _, l := range s.Solution {
-			put(span{plain, "  " + l})
+
+	if s.showsSolution {
+		s.addLine()
+		s.addLine(span{heading, "Solution"})
+		for _, step := range scenario.Solution {
+			s.addLine(span{plain, "  " + step})
 		}
 	}
 }
 
-func (e *exercise) press(d *dashboard, k tea.KeyPressMsg) outcome {
+// hasOpenGoal reports whether the scenario has a goal that the operator has yet to reach.
+func hasOpenGoal(scenario *model.Scenario) bool { return scenario.Goal != "" && !scenario.Reached }
+
+func (s *scenarioDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
 	case "h":
-		e.hints++
+		s.hintsShown++
 	case "s":
-		e.solution = !e.solution
-	case "H":
+		s.showsSolution = !s.showsSolution
+	case "H": // the key that opened the dialog
 		return outcome{close: 1}
 	default:
-		return e.pages.press(d, k)
+		return s.pages.press(d, k)
 	}
-	e.scroll.Move(canvas.MoveEnd)
+
+	s.scroll.Move(canvas.MoveEnd) // hints and the solution are at the bottom
 	return outcome{}
 }
 
-func (e *exercise) keys(*dashboard) []key.Help {
+func (s *scenarioDialog) keys(*dashboard) []key.Help {
 	return []key.Help{{Key: "h", Desc: "hint"}, {Key: "s", Desc: "solution"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }
 
-// newPicker lists the demos and the scenarios. After a goal was reached, the next one is selected.
-func newPicker(d *dashboard) dialog { return pickerOf(d) }
+// newPicker returns the menu of demos and scenarios.
+func newPicker(d *dashboard) dialog { return scenarioMenu(d) }
 
-// newExercisePicker is newPicker with the first scenario selected.
+// newExercisePicker returns the same menu, but with a scenario selected rather than a demo.
 func newExercisePicker(d *dashboard) dialog {
-	m := pickerOf(d)
-	m.at = max(m.at, len(m.items)-len(d.frame.Scenarios))
+	m := scenarioMenu(d)
+	firstScenario := len(m.items) - len(d.frame.Scenarios)
+	m.at = max(m.at, firstScenario)
 	return m
 }
 
-func pickerOf(d *dashboard) *menu {
+// scenarioMenu lists the demos and the scenarios. It selects the current scenario or, if its goal has been reached, the
+// next one.
+func scenarioMenu(d *dashboard) *menu {
 	f := d.frame
-	m := &menu{name: "Demos and scenarios", yes: "start", about: []line{{{faint, "Starting one replaces everything in the lab."}}}}
+	m := &menu{
+		name:  "Demos and scenarios",
+		yes:   "start",
+		about: []line{{{faint, "Starting one replaces everything in the lab."}}},
+	}
+
 	m.head("Demos")
-	for x := range moreExercises {
+	for x := range moreExercises { // the demos are the values below this one
 		m.items = append(m.items, demoItem(f, x))
 	}
+
 	m.head("Scenarios")
-	first := len(m.items)
-	for i, s := range f.Scenarios {
-		m.add(s.Title, "", model.ResetLab{Scenario: s.Name})
-		item := &m.items[first+i]
-		item.do.then = show(&d.home)
-		if f.Scenario == nil || f.Scenario.Name != s.Name || d.demo != nil {
-			continue
+	firstScenario := len(m.items)
+	for i, scenario := range f.Scenarios {
+		item := menuItem{
+			text: scenario.Title,
+			do:   outcome{close: 1, command: model.ResetLab{Scenario: scenario.Name}, then: show(&d.home)},
 		}
-		m.at = first + i
-		if f.Scenario.Reached {
-			item.note, m.at = "✓", first+(i+1)%len(f.Scenarios)
+
+		isCurrent := f.Scenario != nil && f.Scenario.Name == scenario.Name && d.demo == nil
+		switch {
+		case isCurrent && f.Scenario.Reached:
+			item.note = "✓"
+			m.at = firstScenario + (i+1)%len(f.Scenarios)
+		case isCurrent:
+			m.at = firstScenario + i
 		}
+		m.items = append(m.items, item)
 	}
 	return m
 }
 
+// demoItem returns a menu item that resets the lab and starts a demo in it.
 func demoItem(f *model.Frame, x demo) menuItem {
-	return menuItem{text: demoMenu(f)[x].name, do: outcome{close: 1, command: x.reset(), then: func(d *dashboard) { d.awaitDemo(x) }}}
+	return menuItem{
+		text: demoMenu(f)[x].name,
+		do:   outcome{close: 1, command: x.reset(), then: func(d *dashboard) { d.awaitDemo(x) }},
+	}
 }
 
+// noScenarios returns why demos and scenarios are unavailable, or "" if they can be started.
 func noScenarios(d *dashboard) string {
-	if why := labOnly(d); why != "" || d.frame.Scenarios != nil {
+	if why := labOnly(d); why != "" {
 		return why
 	}
-	if d.frame.Original != nil {
+
+	switch {
+	case d.frame.Scenarios != nil:
+		return ""
+	case d.frame.Original != nil:
 		return "scenarios are unavailable in a copy; press L to leave it"
 	}
 	return "this lab has its own data; for scenarios, run kstate lab"

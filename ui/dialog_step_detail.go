@@ -14,57 +14,79 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// stepDetail is the dialog that shows a step's call stack, requests and znode writes in full. The
-// stepping keys still work while it is open.
+// stepDetail is the dialog that shows a controller step's call stack, requests and znode writes in full. The step is
+// the one that the Step view describes: the next one, or else the last one taken. Depending on the step size, it can
+// consist of many smaller steps.
+//
+// The stepping keys still work while the dialog is open, and its text changes with each step.
 type stepDetail struct {
 	pages
-	position uint64 // of the frame that is shown
-	tallest  int    // so that the height does not change with each step
+	position  uint64 // the controller's position when the text was last built
+	maxHeight int    // the greatest height so far
 }
 
 func newStepDetail(*dashboard) dialog {
 	return &stepDetail{pages: pages{indent: canvas.OwnIndent, width: detailWidth}}
 }
 
-// follow shows a newer frame.
+// follow rebuilds the text from the current frame (snapshot of the controller).
 func (s *stepDetail) follow(d *dashboard) {
-	narrator := d.narrator()
 	f := d.frame
+	narrator := d.narrator()
 	step := narrator.Step()
+	isNextStep := step.Source.When == narration.DoIt
+
+	// Each new step is shown from the top.
 	if s.position != f.Position {
+		s.position = f.Position
 		s.scroll.Y = 0
 	}
-	s.position = f.Position
 	s.name = step.Source.When.Of("Last step", "Next step")
-	s.rows = nil
-	s.lines = []line{{cmp.Or(narrator.LastSentence(), span{faint, "None: the controller is between events."})}}
-	if step.Source.When == narration.DoIt {
-		s.lines = []line{{narrator.NextSentence(narration.DoIt, detailWidth)}, {{faint, heldText(f) + "."}}}
+	s.clearLines()
+
+	// Begin with a one-sentence summary and any warnings.
+	if isNextStep {
+		s.addLine(narrator.NextSentence(narration.DoIt, detailWidth))
+		s.addLine(span{faint, pendingStepStatus(f) + "."})
+	} else {
+		s.addLine(cmp.Or(narrator.LastSentence(), span{faint, "None: the controller is between events."}))
 	}
-	if loss := narrator.Loss(); loss != "" && step.Source.When == narration.DoIt {
-		s.lines = append(s.lines, line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}})
+	if loss := narrator.Loss(); loss != "" && isNextStep {
+		s.addLine(span{alarm, narration.NoReturn}, span{bad, " " + loss + "."})
 	}
 	if narrator.RisksTransactions() {
-		s.lines = append(s.lines, line{{bad, narration.TransactionRisk}})
+		s.addLine(span{bad, narration.TransactionRisk})
 	}
+
+	// Show the first of the smaller steps in full. When stepping by whole phases, omit it if it is an effect, such as a
+	// write or a request: the sections below cover those.
 	if step.Total > 0 && (!narrator.StepsWholePhases() || !step.Records[0].IsEffect()) {
-		s.section("Starts with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
+		s.addSection("Starts with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
 	}
 	if step.Origin != nil {
-		s.section(panes.StackTitle, panes.StackLines(*step.Origin, step, detailWidth))
+		s.addSection(panes.StackTitle, panes.StackLines(*step.Origin, step, detailWidth))
 	}
-	s.section("Requests", slices.Concat(requestLines(step), panes.SenderLines(step, detailWidth), panes.NoteLines(step.SendsNote(f), detailWidth)))
-	s.section("Znodes, before and after", znodeChangeLines(step, &d.payloads))
-	s.section("In order", orderLines(step))
+	s.addSection("Requests", slices.Concat(
+		stepRequestLines(step),
+		panes.SenderLines(step, detailWidth),
+		panes.NoteLines(step.SendsNote(f), detailWidth),
+	))
+	s.addSection("Znodes, before and after", stepWriteLines(step, &d.payloads))
+	s.addSection("In order", substepLines(step))
 }
 
-func (s *stepDetail) section(title string, lines []line) {
-	if lines != nil {
-		s.lines = slices.Concat(s.lines, []line{nil, {{heading, title}}}, lines)
+// addSection appends a heading and its lines. It does nothing if lines is nil.
+func (s *stepDetail) addSection(title string, lines []line) {
+	if lines == nil {
+		return
 	}
+	s.addLine()
+	s.addLine(span{heading, title})
+	s.lines = append(s.lines, lines...)
 }
 
-func heldText(f *model.Frame) string {
+// pendingStepStatus says why the next step hasn't been completed.
+func pendingStepStatus(f *model.Frame) string {
 	switch {
 	case f.Run == model.Waiting:
 		return "Waiting for the result"
@@ -74,17 +96,23 @@ func heldText(f *model.Frame) string {
 	return "Not taken yet"
 }
 
-func requestLines(step *narration.ShownStep) (lines []line) {
-	const entries = 20 // of each request
+// stepRequestLines lists the step's requests to brokers. Each group of requests has a line with its name, followed by a
+// line for each broker.
+func stepRequestLines(step *narration.ShownStep) (lines []line) {
+	const maxPartitionsListed = 20 // for each request
+
 	for i := range step.Sends {
-		x := &step.Sends[i]
-		lines = append(lines, line{{plain, " "}, narration.RequestName(x), {plain, " to " + model.JoinIDs(x.Brokers)}})
-		for _, send := range x.Requests {
-			l := line{{faint, "   broker " + itoa(send.Broker) + ", " + model.Plural(send.Request.Size(), "partition") + ":"}}
-			for n := range min(entries, send.Request.Size()) {
+		group := &step.Sends[i]
+		name := narration.RequestName(group)
+		lines = append(lines, line{{plain, " "}, name, {plain, " to " + model.JoinIDs(group.Brokers)}})
+
+		for _, send := range group.Requests {
+			partitions := send.Request.Size()
+			l := line{{faint, "   broker " + itoa(send.Broker) + ", " + model.Plural(partitions, "partition") + ":"}}
+			for n := range min(partitions, maxPartitionsListed) {
 				l = append(l, span{plain, "  " + panes.EntryText(send.Request, n)})
 			}
-			if send.Request.Size() > entries {
+			if partitions > maxPartitionsListed {
 				l = append(l, span{faint, "  " + canvas.Ellipsis})
 			}
 			lines = append(lines, l)
@@ -93,29 +121,39 @@ func requestLines(step *narration.ShownStep) (lines []line) {
 	return lines
 }
 
-func znodeChangeLines(step *narration.ShownStep, p *dump.Payloads) (lines []line) {
+// stepWriteLines lists the step's writes to ZooKeeper, each as a header and a diff.
+func stepWriteLines(step *narration.ShownStep, payloads *dump.Payloads) (lines []line) {
 	for _, write := range step.Writes {
-		block := changeLines([]model.ZnodeChange{write.ZnodeChange}, p)
+		block := changeLines([]model.ZnodeChange{write.ZnodeChange}, payloads)
+		header := block[0]
+
+		// A rejected write changed nothing, so keep only its operation and path, and give the error.
 		if write.Failure != model.CodeOK {
-			block = []line{{block[0][0], {warn, "  refused: " + write.Failure.String()}}}
+			operation := header[0]
+			header = line{operation, {warn, "  refused: " + write.Failure.String()}}
+			block = block[:1]
 		}
 		if write.Times > 1 {
-			block[0] = append(block[0], span{faint, "; " + itoa(write.Times) + " writes"})
+			header = append(header, span{faint, "; " + itoa(write.Times) + " writes"})
 		}
 		if write.Inferred {
-			block[0] = append(block[0], span{faint, step.Source.When.Of("; inferred", "; expected")})
+			header = append(header, span{faint, step.Source.When.Of("; inferred", "; expected")})
 		}
+
+		block[0] = header
 		lines = append(lines, canvas.Indented(" ", block)...)
 	}
+
 	if step.Unlisted > 0 {
 		lines = append(lines, line{{faint, " and " + model.Plural(step.Unlisted, "more write")}})
 	}
 	return lines
 }
 
-func orderLines(step *narration.ShownStep) (lines []line) {
-	for _, r := range step.Records {
-		lines = append(lines, line{{dump.StepStyle(r.Step), " " + r.Step.String()}})
+// substepLines lists, in order, the smaller steps that the step consists of.
+func substepLines(step *narration.ShownStep) (lines []line) {
+	for _, record := range step.Records {
+		lines = append(lines, line{{dump.StepStyle(record.Step), " " + record.Step.String()}})
 	}
 	if step.Total > len(step.Records) {
 		lines = append(lines, line{{faint, " and more, which will appear in the log (v) once taken"}})
@@ -123,22 +161,25 @@ func orderLines(step *narration.ShownStep) (lines []line) {
 	return lines
 }
 
+// size lets the dialog grow but not shrink, so that its border doesn't jump with each step.
 func (s *stepDetail) size(d *dashboard) (w, h int) {
 	w, h = s.pages.size(d)
-	s.tallest = max(s.tallest, h)
-	return w, s.tallest
+	s.maxHeight = max(s.maxHeight, h)
+	return w, s.maxHeight
 }
 
 func (s *stepDetail) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	// If the step is an election for several partitions, enter lists them.
 	if k.String() == "enter" && d.listsElection() {
 		return outcome{open: newChoices(d)}
 	}
-	b := d.bindingOf(k)
-	if b == nil || (b.group != runGroup && b.group != pastGroup) {
-		return s.pages.press(d, k)
+
+	// The keys that run the controller or move through its history work as they do in the view behind the dialog.
+	if b := d.bindingOf(k); b != nil && (b.group == runGroup || b.group == pastGroup) {
+		b.try(d)
+		return outcome{}
 	}
-	b.try(d)
-	return outcome{}
+	return s.pages.press(d, k)
 }
 
 func (s *stepDetail) keys(d *dashboard) []key.Help {
