@@ -55,10 +55,10 @@ func move(m canvas.Movement) action {
 	}
 }
 
-// sideways returns an action that scrolls left or right, or tells the operator that the view can't
+// scrollSideways returns an action that scrolls left or right, or tells the operator that the view can't
 // scroll any further. The width of a view is known only once it is drawn, so the action compares
 // the screen before and after.
-func sideways(m canvas.Movement) action {
+func scrollSideways(m canvas.Movement) action {
 	return func(d *dashboard) {
 		d.render()
 		before := d.canvas.Text()

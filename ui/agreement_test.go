@@ -138,7 +138,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 	}
 	same("Partitions", strings.Count(s.typed("2").text(), " no acks=all "), total[1])
 
-	source, _ := s.partitions.shown(s.frame)
+	source, _ := s.partitions.refreshedRows(s.frame)
 	var searched, backwards []model.TopicPartition
 	for tp := range s.partitions.kind.each(s.frame) {
 		searched = append(searched, tp)

@@ -38,7 +38,7 @@ func dialogText(s *screen) string {
 	if w, _ := s.dialogs.top().size(s.dashboard); w == wholeScreen {
 		return whole
 	}
-	inside := s.front
+	inside := s.focusedArea
 	box := s.canvas.All().Sub(inside.X-frameWidth/2, inside.Y-1, inside.W+frameWidth, inside.H+2)
 	var b strings.Builder
 	for y := range box.H {

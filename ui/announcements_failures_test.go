@@ -64,7 +64,7 @@ type shownElections struct {
 func (s *randomStepper) readElections(rejected string) shownElections {
 	defer s.resize(s.w, s.h)
 	s.resize(200, 140)
-	r := s.request()
+	r := s.shownRequest()
 	isOwn := r != nil && r.Cause != nil && r.What == "" && r.Cause.State() == model.StateManualLeaderBalance
 	return shownElections{screen: s.text(), rejected: rejected, isResult: isOwn && s.frame.At == nil}
 }

@@ -107,8 +107,8 @@ func (s *randomStepper) checkAnnouncedEdges(before picture, taken map[graph.Edge
 // checkPlaces holds that the boxes are where they were in the other pictures of their story. An operation may have
 // several: a deletion can go on after it, and an earlier operation can have late effects.
 func (s *randomStepper) checkPlaces(pictures []picture) {
-	key := fmt.Sprint(s.showsQueue(), s.following.Topic())
-	if r := s.request(); r != nil {
+	key := fmt.Sprint(s.showsDeletionQueue(), s.following.Topic())
+	if r := s.shownRequest(); r != nil {
 		key += fmt.Sprint(r.Kind)
 	}
 	if s.places[key] == nil {
@@ -123,7 +123,7 @@ func (s *randomStepper) checkPlaces(pictures []picture) {
 
 // goBack steps back through the phases of an operation, and returns to the present.
 func (s *randomStepper) goBack() {
-	for n := s.frame.History.End() - 1; n >= s.first && len(s.places) == 1 && !s.showsQueue(); n-- {
+	for n := s.frame.History.End() - 1; n >= s.first && len(s.places) == 1 && !s.showsDeletionQueue(); n-- {
 		if r := s.frame.History.Record(n); r.BeginsPhase && !r.Passed {
 			s.typed("left")
 			s.until("an earlier phase", func() bool { return s.frame.Moment() <= n })

@@ -107,7 +107,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 	}
 	for w, h := range map[int]int{120: 36, 200: 50} {
 		s.resize(w, h)
-		layout := stepLayout{w, graphsFor(s.request())}
+		layout := stepLayout{w, graphsFor(s.shownRequest())}
 		places := panePlaces(gridOf(s.text()))
 		switch {
 		case s.frame.Outdated != nil: // that remark covers the lowest rows
@@ -121,8 +121,8 @@ func (s *randomStepper) readPanes() announcedPanes {
 	s.resize(200, 140)
 	out := announcedPanes{znodes: map[string]string{}, requests: map[delivery]int{}}
 	for _, row := range gridOf(s.text()) {
-		if len(row) > 2*graphsColumn && strings.TrimSpace(string(row[graphsColumn+1:2*graphsColumn-1])) != "" {
-			out.text += strings.TrimRight(string(row[graphsColumn+1:2*graphsColumn-1]), " ") + "\n"
+		if len(row) > 2*graphsColumnWidth && strings.TrimSpace(string(row[graphsColumnWidth+1:2*graphsColumnWidth-1])) != "" {
+			out.text += strings.TrimRight(string(row[graphsColumnWidth+1:2*graphsColumnWidth-1]), " ") + "\n"
 		}
 	}
 	for _, write := range writeRow.FindAllStringSubmatch(out.text, -1) {
@@ -132,7 +132,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 		out.znodes[write[1]] = write[2]
 	}
 	for _, m := range sendRow.FindAllStringSubmatch(out.text, -1) {
-		ids, _ := brokerIDs(m[2])
+		ids, _ := parseBrokerIDs(m[2])
 		for _, id := range ids {
 			out.requests[delivery{m[1], id}] = s.wire.count(delivery{m[1], id})
 		}
@@ -143,7 +143,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 // panePlaces lists the corners and junctions in the left borders of the columns.
 func panePlaces(g grid) (places string) {
 	for y := range g {
-		for x := 0; x < len(g[y]); x += graphsColumn {
+		for x := 0; x < len(g[y]); x += graphsColumnWidth {
 			if strings.ContainsRune("╭├╰", g[y][x]) {
 				places += fmt.Sprint(x, ",", y, " ")
 			}

@@ -347,7 +347,7 @@ func (x *stepEffects) unannouncedRequests() string {
 		return ""
 	}
 	var named []int32
-	for _, id := range aNumber.FindAllString(m[1], -1) {
+	for _, id := range digitsRegexp.FindAllString(m[1], -1) {
 		n, _ := strconv.Atoi(id)
 		named = append(named, int32(n))
 	}

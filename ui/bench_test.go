@@ -182,7 +182,7 @@ func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
 			s.setFrame(frame())
 			s.draw()
 			bestKey, bestFrame = min(bestKey, key), min(bestFrame, time.Since(began))
-			s.partitions.finish()
+			s.partitions.collectSearch()
 		}
 		slowestKey, slowestFrame = max(slowestKey, bestKey), max(slowestFrame, bestFrame)
 	}

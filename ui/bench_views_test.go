@@ -192,7 +192,7 @@ func BenchmarkTopics100000(b *testing.B) {
 					s.setFrame(&next)
 					s.draw()
 				}
-				s.topics.finish()
+				s.topics.collectSearch()
 			})
 		}
 	}

@@ -67,7 +67,7 @@ func TestElectionDemoGivesItsInstructionOnce(t *testing.T) {
 
 func TestControllerFailuresKeepTheirPlaces(t *testing.T) {
 	texts := func(s *screen) (all []string) {
-		for _, item := range controllerFailures(s.dashboard).items {
+		for _, item := range controllerFailureMenu(s.dashboard).items {
 			all = append(all, item.text)
 		}
 		return all

@@ -3,12 +3,12 @@ package ui
 import "time"
 
 const (
-	// keyRepeat is longer than the time between the repeats of a key that is held down.
-	keyRepeat = 150 * time.Millisecond
+	// keyRepeatGap is longer than the time between the repeats of a key that is held down.
+	keyRepeatGap = 150 * time.Millisecond
 
-	// deliberateGap is how long a warning must be on the screen before a key may erase data. It is
+	// minReadingTime is how long a warning must be on the screen before a key may erase data. It is
 	// longer than the delay before a held key begins to repeat.
-	deliberateGap = 700 * time.Millisecond
+	minReadingTime = 700 * time.Millisecond
 )
 
 // A confirmGuard prevents the operator from confirming a prompt without having seen it. It ignores
@@ -16,27 +16,27 @@ const (
 //
 // A dialog calls markDrawn whenever it draws its prompt, and accepts when the confirming key arrives.
 type confirmGuard struct {
-	since time.Time // when the current text was first drawn; zero if it hasn't been
-	early time.Time // when the guard last ignored a key; zero if it never has
+	drawnAt       time.Time // when the current text was first drawn; zero if it hasn't been
+	lastIgnoredAt time.Time // when the guard last ignored a key; zero if it never has
 }
 
 // markDrawn records that the prompt is on the screen.
 func (g *confirmGuard) markDrawn() {
-	if g.since.IsZero() {
-		g.since = time.Now()
+	if g.drawnAt.IsZero() {
+		g.drawnAt = time.Now()
 	}
 }
 
 // markChanged records that the prompt has a new text, which must be drawn before a key counts. A
 // key that is still held down remains ignored.
-func (g *confirmGuard) markChanged() { g.since = time.Time{} }
+func (g *confirmGuard) markChanged() { g.drawnAt = time.Time{} }
 
 // ignoreHeldKey keeps the key that has just opened the prompt from answering it too, if that key is
 // held down.
 func (g *confirmGuard) ignoreHeldKey() {
 	// A held key starts to repeat only after a delay. With this time in the future, any key within
-	// the next deliberateGap counts as a repeat.
-	g.early = time.Now().Add(deliberateGap - keyRepeat)
+	// the next minReadingTime counts as a repeat.
+	g.lastIgnoredAt = time.Now().Add(minReadingTime - keyRepeatGap)
 }
 
 // accepts reports whether a key counts as an answer. It doesn't if the prompt hasn't been drawn, or
@@ -46,13 +46,13 @@ func (g *confirmGuard) accepts() bool { return g.acceptsAfter(0) }
 // acceptsAfter is like accepts, but requires the prompt to have been on the screen for readingTime.
 // A keypress that comes too early restarts the wait.
 func (g *confirmGuard) acceptsAfter(readingTime time.Duration) bool {
-	wasRead := !g.since.IsZero() && time.Since(g.since) >= readingTime
-	isRepeat := time.Since(g.early) < max(readingTime, keyRepeat)
+	wasRead := !g.drawnAt.IsZero() && time.Since(g.drawnAt) >= readingTime
+	isRepeat := time.Since(g.lastIgnoredAt) < max(readingTime, keyRepeatGap)
 	if !wasRead || isRepeat {
-		g.early = time.Now()
+		g.lastIgnoredAt = time.Now()
 		return false
 	}
 	return true
 }
 
-func (g *confirmGuard) hasIgnoredKey() bool { return !g.early.IsZero() }
+func (g *confirmGuard) hasIgnoredKey() bool { return !g.lastIgnoredAt.IsZero() }

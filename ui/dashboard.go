@@ -36,24 +36,24 @@ type dashboard struct {
 	pace        narration.Pace       // whether the controller is paused or slow enough to show single steps
 	motion      motion               // the animation of the marks in the graphs
 	following   story.Following      // the topic or election whose progress the Step tab shows
-	shown       narration.ShownSteps // caches the steps before and after the frame
+	shownSteps  narration.ShownSteps // caches the steps before and after the frame
 	chart       panes.HealthChart    // the health of the original cluster over time
 	chartOfCopy panes.HealthChart    // the same for its simulated copy
 
 	refusedForecast      *model.Forecast // the last forecast of the next step that had the wrong step size
-	listenerAwaitedSince int64           // in Unix milliseconds, or 0; see noteListenerWait
+	listenerAwaitedSince int64           // in Unix milliseconds, or 0; see trackListenerWait
 
 	// The views. Each keeps its own cursor, filter and scroll position.
-	home       home
+	home       homeView
 	episodes   episodeList // the log with one row for each controller event
 	records    recordList  // the log with one row for each input or step of the controller
 	replicas   replicaMap
-	graphs     graphs // the state machines of partitions and replicas, in the Step tab
+	graphs     graphsView // the state machines of partitions and replicas, in the Step tab
 	topics     topicList
 	partitions partitionList
 	brokers    brokerList
 	deletion   deletionList // the topics that are queued for deletion
-	requests   requests     // from the controller to the brokers
+	requests   requestList  // from the controller to the brokers
 	inspector  inspectView  // the tree of the controller's memory and the znodes
 	why        whyView
 
@@ -79,10 +79,10 @@ type dashboard struct {
 	lateKeys      lateKeys // catches keys that were meant for a dialog or a pause that has just ended
 
 	// Stepping through the controller's work.
-	steps         stepQueue   // keys that single-step the controller, and have had no result yet
-	stepSize      model.Grain // how far ← and → step
-	drawnStop     drawnStop   // keeps a key from erasing data before its warning has been read
-	pausedForStep bool        // the last pause is for a change that the operator has confirmed
+	steps          stepQueue      // keys that single-step the controller, and have had no result yet
+	stepSize       model.Grain    // how far ← and → step
+	visibleWarning visibleWarning // keeps a key from erasing data before its warning has been read
+	pausedForStep  bool           // the last pause is for a change that the operator has confirmed
 
 	// Messages to the operator.
 	notices       noticeBoard
@@ -90,13 +90,13 @@ type dashboard struct {
 	seenDrop      *model.Notice // the last Frame.Dropped at which a key was pressed
 
 	// The screen.
-	terminal terminalControl
-	payloads dump.Payloads // formats znode data for the dialogs
-	w, h     int           // the size of the terminal, in cells
-	canvas   canvas.Canvas
-	front    area   // where the view or dialog that has the keyboard was last drawn
-	content  string // the canvas as last encoded for the terminal
-	dirty    bool   // content is out of date
+	terminal    terminalControl
+	payloads    dump.Payloads // formats znode data for the dialogs
+	w, h        int           // the size of the terminal, in cells
+	canvas      canvas.Canvas
+	focusedArea area   // where the view or dialog that has the keyboard was last drawn
+	content     string // the canvas as last encoded for the terminal
+	dirty       bool   // content is out of date
 }
 
 // noFrame stands in until the first frame arrives, so that dashboard.frame is never nil.
@@ -136,8 +136,8 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 	d.records.init(recordRows, onSearchDone)
 
 	// The logs scroll to new rows, like tail -f.
-	d.episodes.follows = true
-	d.records.follows = true
+	d.episodes.followsLastRow = true
+	d.records.followsLastRow = true
 
 	// A view is drawn without access to the dashboard, so it gets pointers to the state that it shares.
 	d.graphs.Following = &d.following
@@ -170,16 +170,16 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	}
 	d.anticipateLateKeys(f)
 	d.syncLogCursors(f)
-	d.noteHealth(d.frame, f)
+	d.recordHealth(d.frame, f)
 
 	d.frame = f
 	d.dirty = true
 
 	// Update the state that is derived from frames.
 	d.pace.Note(f)
-	d.noteListenerWait()
+	d.trackListenerWait()
 	d.following.Update(f)
-	d.noteMotion()
+	d.updateMotion()
 	d.syncInspector()
 
 	// Report what has happened.
@@ -213,10 +213,10 @@ func (d *dashboard) anticipateLateKeys(next *model.Frame) {
 	}
 }
 
-// noteMotion updates the animation in the graphs. It is called for each new frame, and when another
+// updateMotion updates the animation in the graphs. It is called for each new frame, and when another
 // view is shown.
-func (d *dashboard) noteMotion() {
-	d.motion.note(d.frame, &d.following, d.shownStory(), d.pace.IsStill(d.frame))
+func (d *dashboard) updateMotion() {
+	d.motion.observeFrame(d.frame, &d.following, d.shownStory(), d.pace.IsStill(d.frame))
 }
 
 // resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a
@@ -234,15 +234,15 @@ func (d *dashboard) resetForNewCluster() {
 
 	// Forget what was derived from the previous cluster's frames.
 	d.following.Restart()
-	d.shown = narration.ShownSteps{}
+	d.shownSteps = narration.ShownSteps{}
 	d.chartOfCopy = panes.HealthChart{}
 	d.motion.stop()
 
 	// Reset the views.
-	d.home.moved = false     // its cursor returns to the worst finding
-	d.episodes.moved = false // its cursor returns to the newest row
-	d.records.narrow(nil)    // show all records
-	for _, page := range d.pages() {
+	d.home.cursorMoved = false     // its cursor returns to the worst finding
+	d.episodes.cursorMoved = false // its cursor returns to the newest row
+	d.records.narrow(nil)          // show all records
+	for _, page := range d.allPages() {
 		if v, ok := page.view.(searchable); ok {
 			v.forget() // drop cached search results
 		}

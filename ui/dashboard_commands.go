@@ -113,7 +113,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 		d.dialogs.pop(d.dialogs.len())
 		d.stepThrough(o.command)
 	} else {
-		d.endStepping(o.command)
+		d.resumeIdleLab(o.command)
 		d.sendCommand(o.command)
 	}
 
@@ -136,7 +136,7 @@ func (d *dashboard) withPlanOrWarning(o outcome) outcome {
 	switch {
 	case needsPlan(d, o.command):
 		// The command is still sent, because it only asks for the plan.
-		plan := newConsent(d, o.command)
+		plan := newPlanDialog(d, o.command)
 		if o.steps {
 			plan.answer = stepByStep
 		}

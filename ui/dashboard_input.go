@@ -30,7 +30,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 		return
 	}
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
-	d.noteDropSeen()
+	d.markDropSeen()
 
 	promptIsVisible := d.prompt != nil && !d.tooSmall()
 	switch {
@@ -54,7 +54,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 // playback or a pause that has just ended by itself. It returns the message for the operator if the
 // key must be ignored, and "" otherwise.
 func (d *dashboard) interceptLateKey(k tea.KeyPressMsg) string {
-	meantForDialog := d.lateKeys.takeLate(k.String(), time.Now())
+	meantForDialog := d.lateKeys.takeLateAnswer(k.String(), time.Now())
 	if meantForDialog {
 		return "key ignored: the prompt has closed; press esc"
 	}
@@ -93,12 +93,12 @@ func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
 func (d *dashboard) pressView(k tea.KeyPressMsg) {
 	bound := d.bindingOf(k)
 	if bound == nil {
-		d.notify(model.Info, d.canvas.KeyNames(shownKey(k.String()))+" does nothing here; press ? for help")
+		d.notify(model.Info, d.canvas.KeyNames(keyDisplayName(k.String()))+" does nothing here; press ? for help")
 		return
 	}
 
 	// Any key but a step key cancels the debugger steps that are still queued.
-	if !bound.steps {
+	if !bound.isStepKey {
 		d.steps = stepQueue{}
 	}
 
@@ -109,7 +109,7 @@ func (d *dashboard) pressView(k tea.KeyPressMsg) {
 		v.await(d.frame)
 	}
 
-	bound.try(d)
+	bound.runIfEnabled(d)
 }
 
 // paste inserts text into the focused text field. Pasted text never counts as keys, so it cannot

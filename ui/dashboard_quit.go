@@ -16,7 +16,7 @@ import (
 func (d *dashboard) quit() {
 	showsCopy := d.frame.Original != nil || d.frame.ForkOf != nil
 	if d.inControlMode() || showsCopy {
-		d.applyOutcome(outcome{open: &quitQuestion{question: question{name: "Quit", yes: "quit"}}})
+		d.applyOutcome(outcome{open: &quitQuestion{question: question{name: "Quit", yesLabel: "quit"}}})
 		return
 	}
 	d.terminal.request(tea.Quit)

@@ -40,7 +40,7 @@ func TestQuitFollowsTheCluster(t *testing.T) {
 			if text := s.text(); strings.Contains(text, promise) {
 				t.Errorf("the promise stays:\n%s", text)
 			}
-			time.Sleep(keyRepeat)
+			time.Sleep(keyRepeatGap)
 			if s.press(keyPress("y")) == nil {
 				t.Error("y does not count for the new text")
 			}

@@ -38,52 +38,52 @@ type demoRun struct {
 	demo
 	resetsBefore int  // Frame.Resets before the demo's own reset, to recognize the new lab
 	started      bool // the new lab is ready
-	over         bool // the operator has stepped to the end of the deletion or the election
+	finished     bool // the operator has stepped to the end of the deletion or the election
 
 	// For deletionDemo.
-	deleting     string // the topic to delete
-	questionOpen bool   // the operator has yet to confirm the deletion
+	topicToDelete string // the topic to delete
+	questionOpen  bool   // the operator has yet to confirm the deletion
 
 	// For electionDemo.
-	act            act   // 0 until the broker is restarted
-	broker         int32 // the broker that restarts
-	oldBrokerEpoch int64 // its broker epoch before the restart
+	electionStage  electionDemoStage // 0 until the broker is restarted
+	broker         int32             // the broker that restarts
+	oldBrokerEpoch int64             // its broker epoch before the restart
 
 	// For productionDemo.
 	repaired bool // the operator has started the dead broker
 }
 
-// An act is one stage of the leader election demo (electionDemo).
-type act uint8
+// An electionDemoStage is one stage of the leader election demo (electionDemo).
+type electionDemoStage uint8
 
 const (
-	brokerRestarts  act = iota + 1 // the demo waits for the broker to rejoin the ISRs
-	brokerIsBack                   // the broker is in sync, but leads no partitions
-	brokerIsElected                // the operator is stepping through the election
+	brokerRestarts  electionDemoStage = iota + 1 // the demo waits for the broker to rejoin the ISRs
+	brokerIsBack                                 // the broker is in sync, but leads no partitions
+	brokerIsElected                              // the operator is stepping through the election
 )
 
-// inAct reports whether the election demo is at the given stage, and the screen shows the present.
-func (d *dashboard) inAct(stage act) bool {
-	return d.demo != nil && d.demo.act == stage && d.frame.Past == nil
+// inElectionDemoStage reports whether the election demo is at the given stage, and the screen shows the present.
+func (d *dashboard) inElectionDemoStage(stage electionDemoStage) bool {
+	return d.demo != nil && d.demo.electionStage == stage && d.frame.Past == nil
 }
 
-// demoWaitsForS reports whether a demo has opened a dialog in which the operator should press s, to
+// demoAwaitsStepKey reports whether a demo has opened a dialog in which the operator should press s, to
 // step through the change.
-func (d *dashboard) demoWaitsForS() bool {
+func (d *dashboard) demoAwaitsStepKey() bool {
 	if d.demo == nil {
 		return false
 	}
 	if d.demo.questionOpen {
 		return true
 	}
-	e, isElection := d.dialogs.top().(*election)
-	return isElection && d.inAct(brokerIsBack) && e.method == preferredMethod
+	e, isElection := d.dialogs.top().(*leaderElectionDialog)
+	return isElection && d.inElectionDemoStage(brokerIsBack) && e.method == preferredMethod
 }
 
 // demoKey returns the name of a key. In a demo's dialog it treats → as s, because the operator is
 // about to step with → anyway.
 func (d *dashboard) demoKey(k tea.KeyPressMsg) string {
-	if k.String() == "right" && d.demoWaitsForS() {
+	if k.String() == "right" && d.demoAwaitsStepKey() {
 		return stepThroughKey.Key
 	}
 	return k.String()
@@ -94,14 +94,14 @@ func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.star
 
 // offersNextDemo reports whether a demo has been stepped to its end, so that enter starts the next.
 func (d *dashboard) offersNextDemo() bool {
-	if d.demo == nil || !d.demo.over {
+	if d.demo == nil || !d.demo.finished {
 		return false
 	}
 	return d.frame.Past == nil && d.view == &d.graphs && !d.graphs.hasSelection()
 }
 
-// reset returns the command that gives a demo its new lab.
-func (x demo) reset() model.Command {
+// resetCommand returns the command that gives a demo its new lab.
+func (x demo) resetCommand() model.Command {
 	if x == productionDemo {
 		return model.ResetLab{Scenario: panes.ProductionScenario}
 	}
@@ -111,19 +111,19 @@ func (x demo) reset() model.Command {
 // startDemo runs an entry of the welcome menu.
 func (d *dashboard) startDemo(x demo) {
 	if x == moreExercises {
-		open(newExercisePicker)(d)
+		open(newScenarioMenuDialog)(d)
 		return
 	}
 
 	d.sendCommand(model.LookAt{Record: model.Now})
-	d.sendCommand(x.reset())
+	d.sendCommand(x.resetCommand())
 	d.awaitDemo(x)
 }
 
 // awaitDemo prepares the dashboard for a demo whose new lab has been requested.
 func (d *dashboard) awaitDemo(x demo) {
 	d.demo = &demoRun{demo: x, resetsBefore: d.frame.Resets}
-	d.home.demo = x + 1 // the welcome menu will offer the next entry
+	d.home.selectedDemo = x + 1 // the welcome menu will offer the next entry
 
 	// Restore the defaults of the Step tab.
 	d.steps = stepQueue{}
@@ -155,20 +155,20 @@ func (d *dashboard) advanceDemo() {
 		d.demo = nil
 		d.show(&d.home)
 
-	case run.over && !d.narratesSteps():
+	case run.finished && !d.narratesSteps():
 		d.demo = nil
 
-	case run.questionOpen, run.over:
+	case run.questionOpen, run.finished:
 		// Wait for the operator.
 
 	case d.demoDeletionIsDone(), d.demoElectionIsDone():
-		run.over = true
+		run.finished = true
 		d.sendCommand(model.Continue{})
 
-	case run.act == brokerRestarts && run.brokerHasCaughtUp(f):
-		run.act = brokerIsBack
+	case run.electionStage == brokerRestarts && run.brokerHasCaughtUp(f):
+		run.electionStage = brokerIsBack
 		if d.dialogs.len() == 0 && d.showsSteps() {
-			d.dialogs.push(electionOf(d, preferredMethod, allPartitionsScope))
+			d.dialogs.push(newElectionWith(d, preferredMethod, allPartitionsScope))
 		}
 
 	case run.demo == productionDemo && !run.repaired && scenarioBrokersAreUp(f):
@@ -182,7 +182,7 @@ func (d *dashboard) advanceDemo() {
 // demoDeletionIsDone reports whether the demo's topic has been deleted. It checks the controller's
 // steps and not its list of topics, because a controller that loses its session forgets all topics too.
 func (d *dashboard) demoDeletionIsDone() bool {
-	deletion, ok := d.following.Deletion(d.frame, d.demo.deleting)
+	deletion, ok := d.following.Deletion(d.frame, d.demo.topicToDelete)
 	return ok && deletion.Stage == story.Deleted
 }
 
@@ -214,7 +214,7 @@ func isInSync(f *model.Frame) bool {
 // demoElectionIsDone reports whether the controller has sent the result of the demo's election to
 // the brokers.
 func (d *dashboard) demoElectionIsDone() bool {
-	if d.demo.act < brokerIsBack {
+	if d.demo.electionStage < brokerIsBack {
 		return false
 	}
 	e := d.election()
@@ -257,7 +257,7 @@ func (d *dashboard) beginDemoIfReady() {
 
 // demoClusterIsOnline reports whether the lab's controller has brought all partitions online and is idle.
 func demoClusterIsOnline(f *model.Frame) bool {
-	if !f.Controller.Self || f.At != nil || awaitsAnswer(f) {
+	if !f.Controller.Self || f.At != nil || awaitsBrokerResponse(f) {
 		return false
 	}
 	cluster := f.Cluster()
@@ -272,7 +272,7 @@ func (d *dashboard) demoHint() line {
 	if run == nil {
 		return nil
 	}
-	if _, isElection := d.dialogs.top().(*election); isElection && d.inAct(brokerIsBack) {
+	if _, isElection := d.dialogs.top().(*leaderElectionDialog); isElection && d.inElectionDemoStage(brokerIsBack) {
 		return nil // the dialog has the instruction
 	}
 
@@ -282,11 +282,11 @@ func (d *dashboard) demoHint() line {
 		return d.demoKeyHint("enter", "for the next demo ("+narration.LowerFirst(next.name)+")")
 	case !run.started:
 		return run.statusHint(faint, "starting a new lab …")
-	case d.demoWaitsForS():
+	case d.demoAwaitsStepKey():
 		return d.demoKeyHint("s", "to step through it")
 	case run.demo == productionDemo:
 		return d.productionDemoHint()
-	case !run.over && d.showsInspect() && d.pace.Held:
+	case !run.finished && d.showsInspect() && d.pace.Held:
 		return d.demoKeyHint("s", "for the next step, or 4 for the graphs")
 	case !d.showsSteps():
 		return d.demoKeyHint("4", "to return to the steps")
@@ -309,15 +309,15 @@ func (d *dashboard) electionDemoHint() line {
 	run := d.demo
 	broker := "broker " + itoa(run.broker)
 	switch {
-	case run.act == 0:
+	case run.electionStage == 0:
 		return run.statusHint(faint, "setting up …")
 	case d.frame.Past != nil:
 		return d.demoKeyHint(".", "to return to the present")
-	case run.act == brokerRestarts && d.frame.Run == model.Paused:
+	case run.electionStage == brokerRestarts && d.frame.Run == model.Paused:
 		return d.demoKeyHint("space", "to let "+broker+" restart")
-	case run.act == brokerRestarts:
+	case run.electionStage == brokerRestarts:
 		return run.statusHint(strong, broker+" is restarting and losing leadership …")
-	case run.act == brokerIsBack:
+	case run.electionStage == brokerIsBack:
 		return d.demoKeyHint("V", "for an election: "+broker+" leads no partitions")
 	default:
 		return d.demoKeyHint("→", "to apply the election result")
@@ -331,7 +331,7 @@ func (d *dashboard) productionDemoHint() line {
 	case scenario == nil || !scenario.Ready:
 		return run.statusHint(faint, "setting up …")
 	case scenario.Reached:
-		return line{{heading, "That was the last demo. "}, {plain, "Try "}, {strong, ownCluster}}
+		return line{{heading, "That was the last demo. "}, {plain, "Try "}, {strong, observeOwnClusterCommand}}
 	case run.repaired && d.pace.Held:
 		return d.demoKeyHint("→", "to step, or space to run to the end")
 	case run.repaired:
@@ -377,15 +377,15 @@ func (d *dashboard) askDemoDeletion() {
 	}
 
 	run := d.demo
-	run.deleting = largest.Name
+	run.topicToDelete = largest.Name
 	run.questionOpen = true
 
 	deletion := model.DeleteTopic{Topic: largest.Name}
 	d.dialogs.push(&question{
-		name:  "Demo 1 of 3",
-		yes:   "delete",
-		lines: append(describeChange(deletion), "D deletes a topic. Press s to step through the deletion."),
-		do: outcome{
+		name:     "Demo 1 of 3",
+		yesLabel: "delete",
+		lines:    append(describeChange(deletion), "D deletes a topic. Press s to step through the deletion."),
+		onYes: outcome{
 			close:     1,
 			command:   deletion,
 			confirmed: true,
@@ -405,7 +405,7 @@ func (d *dashboard) restartDemoBroker() {
 	}
 
 	busiest := slices.MaxFunc(brokers, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads })
-	d.demo.act = brokerRestarts
+	d.demo.electionStage = brokerRestarts
 	d.demo.broker = busiest.ID
 	d.demo.oldBrokerEpoch = busiest.Epoch
 	d.sendCommand(model.RestartBroker{Broker: busiest.ID})

@@ -21,7 +21,7 @@ func KeysMarkdown() string {
 	// List the keys that work everywhere, and then each view's own keys.
 	d := newDashboard(nil, nil, nil)
 	bindings := slices.Clone(d.commonKeys)
-	for _, page := range d.pages() {
+	for _, page := range d.allPages() {
 		for _, b := range page.view.keys() {
 			b.group = "Only in " + page.name
 			bindings = append(bindings, b)
@@ -38,9 +38,9 @@ func KeysMarkdown() string {
 
 		var keys []string
 		for _, name := range b.Keys() {
-			keys = append(keys, "`"+shownKey(name)+"`")
+			keys = append(keys, "`"+keyDisplayName(name)+"`")
 		}
-		fmt.Fprintf(&out, "| %s | %s | %s |\n", strings.Join(keys, " "), b.Help().Desc, b.does)
+		fmt.Fprintf(&out, "| %s | %s | %s |\n", strings.Join(keys, " "), b.Help().Desc, b.description)
 	}
 	return out.String()
 }

@@ -74,13 +74,13 @@ func drawDialog(screen area, d *dashboard, dlg dialog) {
 
 	w, h := dlg.size(d)
 	if w == wholeScreen {
-		d.front = d.prepareFullScreenDialog(dlg, header, body, footer)
+		d.focusedArea = d.prepareFullScreenDialog(dlg, header, body, footer)
 	} else {
 		header.Dim()
 		body.Dim()
-		d.front = d.prepareFramedDialog(dlg, body, w, h)
+		d.focusedArea = d.prepareFramedDialog(dlg, body, w, h)
 	}
-	dlg.draw(d.front, d)
+	dlg.draw(d.focusedArea, d)
 }
 
 // prepareFullScreenDialog clears the screen's three parts, and draws the dialog's title, its keys
@@ -144,11 +144,11 @@ func (d *dashboard) dialogKeys(dlg dialog) []key.Help {
 // drawKeyRow draws the last key at the right edge, and as many of the others as fit before it.
 func drawKeyRow(a area, keys []key.Help) {
 	last := keys[len(keys)-1]
-	lastX := a.W - helpWidthOf(last)
+	lastX := a.W - keyHelpWidth(last)
 
 	x := 0
 	for _, k := range keys[:len(keys)-1] {
-		if x+helpWidthOf(k)+keyGap > lastX {
+		if x+keyHelpWidth(k)+keyGap > lastX {
 			break
 		}
 		x = drawKey(a, x, k)

@@ -5,9 +5,9 @@ import "kstate/ui/internal/words"
 // A breakPage describes one page of the "Break or repair" menu. That menu has everything that can
 // be done to the brokers and the controller of the lab, kstate's simulated cluster.
 type breakPage struct {
-	name     string
-	disabled func(*dashboard) string // returns why the page is unavailable, or ""
-	make     func(*dashboard) *menu
+	name        string
+	whyDisabled func(*dashboard) string // returns why the page is unavailable, or ""
+	newMenu     func(*dashboard) *menu
 }
 
 // The indexes into breakPages.
@@ -20,11 +20,11 @@ const (
 )
 
 var breakPages = [...]breakPage{
-	brokersPage:    {name: "Brokers", disabled: labOnly, make: brokerFailures},
-	controllerPage: {name: "Controller", disabled: labOnly, make: controllerFailures},
-	faultsPage:     {name: "Faults", disabled: noFaults, make: faultMenu},
-	settingsPage:   {name: "Configuration", disabled: labOnly, make: settingsMenu},
-	znodesPage:     {name: "Znodes", disabled: labOnly, make: znodeMenu},
+	brokersPage:    {name: "Brokers", whyDisabled: needsLab, newMenu: brokerFailureMenu},
+	controllerPage: {name: "Controller", whyDisabled: needsLab, newMenu: controllerFailureMenu},
+	faultsPage:     {name: "Faults", whyDisabled: cannotInjectFaults, newMenu: faultMenu},
+	settingsPage:   {name: "Configuration", whyDisabled: needsLab, newMenu: settingsMenu},
+	znodesPage:     {name: "Znodes", whyDisabled: needsLab, newMenu: znodeMenu},
 }
 
 // breakMenuAt returns a constructor for the "Break or repair" menu that opens it on startPage. Other
@@ -34,19 +34,19 @@ func breakMenuAt(startPage int) func(*dashboard) dialog {
 		tabs := &tabbed{name: "Break or repair"}
 		for i, page := range breakPages {
 			if i == startPage {
-				tabs.at = len(tabs.pages)
+				tabs.currentPage = len(tabs.pages)
 			}
-			if i == startPage || page.disabled(d) == "" {
-				tabs.add(page.name, page.make(d))
+			if i == startPage || page.whyDisabled(d) == "" {
+				tabs.add(page.name, page.newMenu(d))
 			}
 		}
 		return tabs
 	}
 }
 
-// newFailure returns the "Break or repair" menu, open on the page that is about the selected row.
-func newFailure(d *dashboard) dialog {
-	if words.HasPartition(d.row()) {
+// newBreakMenu returns the "Break or repair" menu, open on the page that is about the selected row.
+func newBreakMenu(d *dashboard) dialog {
+	if words.HasPartition(d.subjectToChange()) {
 		return breakMenuAt(controllerPage)(d)
 	}
 	return breakMenuAt(brokersPage)(d)

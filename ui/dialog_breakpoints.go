@@ -32,7 +32,7 @@ type breakpointsDialog struct {
 // newBreakpoints returns the list of breakpoints, or the form for a new one if none is set.
 func newBreakpoints(d *dashboard) dialog {
 	b := &breakpointsDialog{
-		menu:        menu{name: "Breakpoints", looks: true},
+		menu:        menu{name: "Breakpoints", readOnly: true},
 		suggestions: d.suggestedConditions(),
 	}
 	isPaused := d.frame.Run == model.Paused && d.frame.Past == nil
@@ -52,8 +52,8 @@ func (b *breakpointsDialog) formWithSuggestions(typed string) *form {
 	f.paste(typed)
 
 	conditions := f.fields[0].picker
-	conditions.suggests = "Suggestions"
-	conditions.offer = b.offerConditions
+	conditions.freeTextTitle = "Suggestions"
+	conditions.source = b.offerConditions
 	return f
 }
 
@@ -75,8 +75,8 @@ func (b *breakpointsDialog) offerConditions(f *model.Frame, typed string) iter.S
 	return slices.Values(choices)
 }
 
-// armed returns the number of breakpoints that are on.
-func armed(f *model.Frame) int {
+// countEnabledBreakpoints returns the number of breakpoints that are on.
+func countEnabledBreakpoints(f *model.Frame) int {
 	count := 0
 	for _, b := range f.Breakpoints {
 		if !b.Off {
@@ -117,7 +117,7 @@ func (d *dashboard) suggestedConditions() []string {
 			paths = []string{string(id)}
 		}
 	case &d.home:
-		if concern := d.home.concern(d.frame); concern != nil {
+		if concern := d.home.selectedConcern(d.frame); concern != nil {
 			add("finding", string(concern.Kind), "")
 		}
 	case &d.requests:
@@ -164,9 +164,9 @@ func (b *breakpointsDialog) follow(d *dashboard) {
 		b.addSuggestion(condition)
 	}
 	b.addItem(model.Breakpoint{}, menuItem{
-		text: "stop at any text or condition …",
-		yes:  "add",
-		do:   outcome{close: 1, open: breakpointForm(model.Breakpoint{})},
+		text:        "stop at any text or condition …",
+		chooseLabel: "add",
+		onChoose:    outcome{close: 1, open: breakpointForm(model.Breakpoint{})},
 	})
 	for _, method := range b.stackMethods {
 		b.addSuggestion("method=" + method)
@@ -175,7 +175,7 @@ func (b *breakpointsDialog) follow(d *dashboard) {
 		b.addExisting(bp)
 	}
 
-	b.at = min(b.at, len(b.items)-1)
+	b.cursor = min(b.cursor, len(b.items)-1)
 }
 
 func (b *breakpointsDialog) addItem(bp model.Breakpoint, item menuItem) {
@@ -187,9 +187,9 @@ func (b *breakpointsDialog) addItem(bp model.Breakpoint, item menuItem) {
 func (b *breakpointsDialog) addSuggestion(condition string) {
 	bp := model.Breakpoint{When: condition}
 	b.addItem(bp, menuItem{
-		text: "stop at " + condition,
-		yes:  "set",
-		do:   outcome{close: 1, command: model.SetBreakpoint{Breakpoint: bp}},
+		text:        "stop at " + condition,
+		chooseLabel: "set",
+		onChoose:    outcome{close: 1, command: model.SetBreakpoint{Breakpoint: bp}},
 	})
 }
 
@@ -211,15 +211,15 @@ func (b *breakpointsDialog) addExisting(bp model.Breakpoint) {
 	toggled := bp
 	toggled.Off = !bp.Off
 	b.addItem(bp, menuItem{
-		text: fmt.Sprintf("%d %s %s", bp.ID, state, bp.When),
-		note: note,
-		yes:  "toggle",
-		do:   outcome{command: model.SetBreakpoint{Breakpoint: toggled}},
+		text:        fmt.Sprintf("%d %s %s", bp.ID, state, bp.When),
+		note:        note,
+		chooseLabel: "toggle",
+		onChoose:    outcome{command: model.SetBreakpoint{Breakpoint: toggled}},
 	})
 }
 
 func (b *breakpointsDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	bp := b.itemBreakpoints[b.at]
+	bp := b.itemBreakpoints[b.cursor]
 	pressed := k.String()
 	switch {
 	case pressed == "e":
@@ -236,16 +236,16 @@ func (b *breakpointsDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 func (b *breakpointsDialog) keys(d *dashboard) []key.Help {
 	chooseKey := b.menu.keys(d)[0]
 	keys := []key.Help{chooseKey, {Key: "e", Desc: "edit"}}
-	if b.itemBreakpoints[b.at].ID != 0 {
+	if b.itemBreakpoints[b.cursor].ID != 0 {
 		keys = append(keys, key.Help{Key: "d", Desc: "remove"})
 	}
 	return append(keys, closeKey)
 }
 
-// newUntil returns a form that sets a breakpoint, and lets a paused controller run to it.
-func newUntil(*dashboard) dialog {
+// newRunUntilForm returns a form that sets a breakpoint, and lets a paused controller run to it.
+func newRunUntilForm(*dashboard) dialog {
 	f := breakpointForm(model.Breakpoint{})
-	f.yes = "set and run"
+	f.submitLabel = "set and run"
 	f.then = func(d *dashboard) {
 		if d.frame.Run == model.Paused {
 			d.sendCommand(model.Continue{})
@@ -274,10 +274,10 @@ func offerMethods(f *model.Frame, typed string) iter.Seq[choice] {
 	var byName, byClass []choice
 	for _, name := range slices.Sorted(maps.Keys(classesByMethod)) {
 		classes := classesByMethod[name]
-		matchesWithClass := func(class string) bool { return hasWords(class+"."+name, typed) }
+		matchesWithClass := func(class string) bool { return containsAllWords(class+"."+name, typed) }
 
 		c := choice{"method=" + name, span{faint, strings.Join(classes, ", ")}}
-		if hasWords(c.value, typed) {
+		if containsAllWords(c.value, typed) {
 			byName = append(byName, c)
 		} else if slices.ContainsFunc(classes, matchesWithClass) {
 			byClass = append(byClass, c)
@@ -299,8 +299,8 @@ func methodCondition(f *model.Frame, name string) string {
 // breakpointForm returns the form that edits bp, or that adds a breakpoint if bp has no ID.
 func breakpointForm(bp model.Breakpoint) *form {
 	return &form{
-		name: "Breakpoint",
-		yes:  "set",
+		name:        "Breakpoint",
+		submitLabel: "set",
 		about: []string{
 			"Stop at any step that contains some text or matches a condition:",
 			"state:offline topic=orders     from:online broker=3",
@@ -313,7 +313,7 @@ func breakpointForm(bp model.Breakpoint) *form {
 				input:  newInput(bp.When),
 				hint:   "or a method name",
 				long:   true,
-				picker: &picker{offer: offerMethods, separator: " ", suggests: "Kafka's methods"},
+				picker: &picker{source: offerMethods, separator: " ", freeTextTitle: "Kafka's methods"},
 			},
 			newField("from hit", itoa(max(bp.Count, 1)), ""),
 			newField("log only", model.YesNo(bp.LogOnly), "yes: don't pause"),
@@ -349,7 +349,7 @@ func parseBreakpointForm(f *model.Frame, old model.Breakpoint, values []string) 
 	if !slices.Contains([]string{"yes", "y", "no", "n"}, logOnly) {
 		return nil, errors.New("log only must be yes or no")
 	}
-	count, err := number("from hit", fromHit, 1)
+	count, err := parseNumberField("from hit", fromHit, 1)
 	if err != nil {
 		return nil, err
 	}

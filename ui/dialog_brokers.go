@@ -36,9 +36,9 @@ func brokerForm(
 		}
 	}
 
-	f.ofBroker = true
-	f.changes = true
-	f.fields = []formField{newField("broker", proposal, hint).picking(offerBrokers(eligible))}
+	f.asksForBroker = true
+	f.steppable = true
+	f.fields = []formField{newField("broker", proposal, hint).withPicker(offerBrokers(eligible))}
 	f.build = func(d *dashboard, values []string) (model.Command, error) {
 		id, err := strconv.ParseInt(values[0], 10, 32)
 		if err != nil {
@@ -57,34 +57,34 @@ func brokerForm(
 	return &f
 }
 
-// newKill returns the form that kills a running broker.
-func newKill(d *dashboard) dialog {
+// newKillForm returns the form that kills a running broker.
+func newKillForm(d *dashboard) dialog {
 	f := form{
-		name:  "Kill a broker",
-		yes:   "kill",
-		about: []string{"Like kill -9. The broker's znode remains until its session expires."},
+		name:        "Kill a broker",
+		submitLabel: "kill",
+		about:       []string{"Like kill -9. The broker's znode remains until its session expires."},
 	}
 	kill := func(id int32) model.Command { return model.KillBroker{Broker: id} }
 	return brokerForm(d, f, "no broker is running", facts.IsUp, kill)
 }
 
-// newShutDown returns the form for the controlled shutdown of a running broker.
-func newShutDown(d *dashboard) dialog {
+// newShutDownForm returns the form for the controlled shutdown of a running broker.
+func newShutDownForm(d *dashboard) dialog {
 	f := form{
-		name:  "Shut down a broker",
-		yes:   "shut down",
-		about: []string{"The broker will hand off leadership, then stop."},
+		name:        "Shut down a broker",
+		submitLabel: "shut down",
+		about:       []string{"The broker will hand off leadership, then stop."},
 	}
 	shutDown := func(id int32) model.Command { return model.ShutDownBroker{Broker: id} }
 	return brokerForm(d, f, "no broker is running", facts.IsUp, shutDown)
 }
 
-// newStart returns the form that starts a stopped broker, or adds a new one.
-func newStart(d *dashboard) dialog {
+// newStartForm returns the form that starts a stopped broker, or adds a new one.
+func newStartForm(d *dashboard) dialog {
 	base := form{
-		name:  "Start a broker",
-		yes:   "start",
-		about: []string{"The broker will start with its existing data.", `Enter "new" to add a broker.`},
+		name:        "Start a broker",
+		submitLabel: "start",
+		about:       []string{"The broker will start with its existing data.", `Enter "new" to add a broker.`},
 	}
 	start := func(id int32) model.Command { return model.StartBroker{Broker: id} }
 	f := brokerForm(d, base, "no broker is down", isDown, start)
@@ -120,16 +120,16 @@ func firstStoppedBrokerOrNew(d *dashboard) string {
 func restartBroker(d *dashboard) {
 	restart := func(id int32) model.Command { return model.RestartBroker{Broker: id} }
 
-	if row := d.row(); row.Kind == model.BrokerSubject {
+	if row := d.subjectToChange(); row.Kind == model.BrokerSubject {
 		announce := func(d *dashboard) { d.notify(model.Info, "restarting broker "+itoa(row.Broker)+" …") }
 		d.applyOutcome(outcome{command: restart(row.Broker), then: announce})
 		return
 	}
 
 	f := form{
-		name:  "Restart a broker",
-		yes:   "restart",
-		about: []string{"The broker will hand off leadership, then restart."},
+		name:        "Restart a broker",
+		submitLabel: "restart",
+		about:       []string{"The broker will hand off leadership, then restart."},
 	}
 	d.applyOutcome(outcome{open: brokerForm(d, f, "the lab has no brokers", anyBroker, restart)})
 }

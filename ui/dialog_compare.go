@@ -10,10 +10,10 @@ import (
 )
 
 var compareKey = binding{
-	Binding: bind("compare", "="),
-	does:    "compare the copy with the original cluster",
-	footer:  stepping,
-	run:     open(newComparison),
+	Binding:     bind("compare", "="),
+	description: "compare the copy with the original cluster",
+	footer:      footerStepping,
+	run:         open(newComparison),
 	disabled: func(d *dashboard) string {
 		if d.frame.Original == nil {
 			return "this is not a copy; press L to make one"
@@ -74,7 +74,7 @@ func (c *comparison) update(d *dashboard) {
 		return
 	}
 
-	header := compare.Row{"", "the original, " + d.clock(original.Now), "this copy, " + d.clock(copied.Now)}
+	header := compare.Row{"", "the original, " + d.formatTime(original.Now), "this copy, " + d.formatTime(copied.Now)}
 	c.setText(compare.Frames(original, copied), header, inputs.maxWidth)
 	c.inputs = inputs
 	c.nextUpdateAt = now + int64(copied.Cluster().PartitionCount()/comparedPartitionsPerMilli)

@@ -15,10 +15,10 @@ import (
 // newDataLossQuestion returns a question that warns of what c destroys. verb labels the y key.
 func newDataLossQuestion(c model.Command, verb string, warnings ...string) dialog {
 	return &question{
-		name:  "Are you sure?",
-		yes:   verb,
-		lines: append(describeChange(c), warnings...),
-		do:    outcome{close: 1, command: c, confirmed: true},
+		name:     "Are you sure?",
+		yesLabel: verb,
+		lines:    append(describeChange(c), warnings...),
+		onYes:    outcome{close: 1, command: c, confirmed: true},
 	}
 }
 
@@ -64,7 +64,7 @@ func uncleanConfigWarning(f *model.Frame, topic string) string {
 	warning := "This allows unclean elections for " + scope + ". " +
 		"Records will be lost if all of a partition's in-sync replicas are down."
 
-	if atRisk := offlineIn(f.Cluster(), words.TopicSubject(topic)).lossy; atRisk != nil {
+	if atRisk := findUnelectable(f.Cluster(), words.TopicSubject(topic)).lossy; atRisk != nil {
 		warning += " They are already down for " + model.FirstOf(atRisk, maxNamedPartitions, ", ") + "."
 	}
 	return warning
@@ -85,7 +85,7 @@ func (d *dashboard) needsYes(o outcome) bool {
 func newChangeQuestion(o outcome) *question {
 	o.close++ // also close the question itself
 	o.confirmed = true
-	return &question{name: "Confirm", yes: "apply", lines: describeChange(o.command), do: o}
+	return &question{name: "Confirm", yesLabel: "apply", lines: describeChange(o.command), onYes: o}
 }
 
 // A reassignQuestion is the dialog that confirms a reassignment in the lab and shows which broker

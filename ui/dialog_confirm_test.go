@@ -59,7 +59,7 @@ func TestDecliningKeepsWhatWasTyped(t *testing.T) {
 // A y that comes too early starts the time in which its repeats do not count either.
 func TestAnEarlyYIsRemembered(t *testing.T) {
 	var s confirmGuard
-	if s.accepts() || s.early.IsZero() {
+	if s.accepts() || s.lastIgnoredAt.IsZero() {
 		t.Errorf("after a y before anything was drawn: %+v", s)
 	}
 }

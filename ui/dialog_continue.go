@@ -113,7 +113,7 @@ func (q *continueQuestion) draw(a area, _ *dashboard) {
 func (q *continueQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
 	case continueKey:
-		if q.guard.acceptsAfter(deliberateGap) {
+		if q.guard.acceptsAfter(minReadingTime) {
 			return outcome{close: 1, command: model.Continue{Seen: q.seen}}
 		}
 		d.notify(model.Warn, "key ignored: too soon; read the prompt, then press ctrl+y again")

@@ -71,10 +71,10 @@ func TestContinueIgnoresAnEarlyYes(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 		r.catchUp()
 		r.typed("space").draw()
-		r.pass(deliberateGap - time.Millisecond)
+		r.pass(minReadingTime - time.Millisecond)
 		for range 30 { // held down
 			r.typed("ctrl+y")
-			r.pass(keyRepeat / 2)
+			r.pass(keyRepeatGap / 2)
 		}
 		holds(t, "too soon", r.text(), "key ignored: too soon")
 
@@ -126,10 +126,10 @@ func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
 		for _, way := range [][2]string{{"6", "esc"}, {"2", "4"}, {"left", "."}, {"?", "esc"}} {
 			r.unhurried(way[0])
 			r.typed(way[1])
-			r.pass(keyRepeat)
+			r.pass(keyRepeatGap)
 			r.catchUp()
 			r.draw()
-			r.pass(deliberateGap / 2)
+			r.pass(minReadingTime / 2)
 			holds(t, way[0], r.typed("right").text(), "key ignored")
 			r.wantLost(losses{})
 		}

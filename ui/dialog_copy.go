@@ -10,11 +10,11 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// newCopy returns a menu of what can be copied to the clipboard from the current view, the most
+// newClipboardMenu returns a menu of what can be copied to the clipboard from the current view, the most
 // likely choice first.
-func newCopy(d *dashboard) dialog {
+func newClipboardMenu(d *dashboard) dialog {
 	f := d.frame
-	m := &menu{name: "Copy", yes: "copy", terse: true}
+	m := &menu{name: "Copy", chooseLabel: "copy", oneRowItems: true}
 
 	// add offers a text under a label, unless the text is empty. The menu shows its first line.
 	add := func(label, text string) {
@@ -23,9 +23,9 @@ func newCopy(d *dashboard) dialog {
 		}
 		firstLine, _, _ := strings.Cut(text, "\n")
 		m.items = append(m.items, menuItem{
-			text: label,
-			note: canvas.CutRight(firstLine, d.w),
-			do:   outcome{close: 1, then: copyText(text)},
+			text:     label,
+			note:     canvas.CutRight(firstLine, d.w),
+			onChoose: outcome{close: 1, then: copyText(text)},
 		})
 	}
 
@@ -65,7 +65,7 @@ func newCopy(d *dashboard) dialog {
 	}
 
 	// Offer the shell command of each remedy for the selection, unless it is listed above.
-	if concern := d.fixable(); concern != nil {
+	if concern := d.fixableConcern(); concern != nil {
 		for i := range concern.Fix {
 			command := canvas.Clean(d.commandLine(&concern.Fix[i].Remedy))
 			if !slices.Contains(explainedCommands, command) {

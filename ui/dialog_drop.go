@@ -33,8 +33,8 @@ const (
 	abandonOtherAsWell            // besides the operator's deletions, also abandon the controller's current request
 )
 
-// newDropConsent returns the dialog that confirms drop for the step on the screen.
-func newDropConsent(d *dashboard, drop model.DropStep) *dropDialog {
+// newDropDialog returns the dialog that confirms drop for the step on the screen.
+func newDropDialog(d *dashboard, drop model.DropStep) *dropDialog {
 	f := d.frame
 	option := noDropOption
 	switch {
@@ -48,7 +48,7 @@ func newDropConsent(d *dashboard, drop model.DropStep) *dropDialog {
 	if option != preventRepeat {
 		drop.Prevent = false
 	}
-	return &dropDialog{planDialog: newConsent(d, drop), option: option}
+	return &dropDialog{planDialog: newPlanDialog(d, drop), option: option}
 }
 
 func (c *dropDialog) dropCommand() model.DropStep { return c.command.(model.DropStep) }
@@ -76,7 +76,7 @@ func (c *dropDialog) follow(d *dashboard) {
 		d.sendCommand(model.PreviewDrop(drop))
 	}
 	if plan := planOfDrop(f, drop); plan != nil && plan != c.plan {
-		c.show(f, plan)
+		c.showPlan(f, plan)
 	}
 }
 
@@ -84,7 +84,7 @@ func (c *dropDialog) follow(d *dashboard) {
 // given outcome. The dashboard then ignores the keys that were meant for the question.
 func (d *dashboard) closeOutdatedQuestion(closing outcome) {
 	d.applyOutcome(closing)
-	d.lateKeys.expectLateKeys(time.Now())
+	d.lateKeys.expectLateAnswer(time.Now())
 
 	// A controller that has resumed by itself sends its own notice about the step.
 	if d.frame.ContinuedAt == 0 {
@@ -110,7 +110,7 @@ func (c *dropDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	}
 
 	// The new command needs its own preview.
-	c.planDialog = newConsent(d, drop)
+	c.planDialog = newPlanDialog(d, drop)
 	c.previewRequested = false
 	return outcome{}
 }

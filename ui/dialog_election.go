@@ -17,13 +17,13 @@ import (
 // This file has the dialog's state and the choice of method and scope. The other dialog_election_*.go
 // files request the preview (preview), format it (forecast), draw it (draw) and handle keys (keys).
 
-// A method is one of the election dialog's options for changing partition leaders. It either runs
+// A electionMethod is one of the election dialog's options for changing partition leaders. It either runs
 // one of Kafka's election strategies or reorders replicas to reach a goal, such as draining a
 // broker. Each method has a tab in the dialog.
-type method struct {
-	name    string // the label of its tab
-	command string // its name in the command palette
-	means   string // one or two sentences that explain it
+type electionMethod struct {
+	name        string // the label of its tab
+	paletteName string // its name in the command palette
+	explanation string // one or two sentences that explain it
 
 	// Exactly one of these is set.
 	strategy model.Strategy
@@ -46,77 +46,79 @@ const (
 // undecidedMethod stands in for an index until the first preview has shown which method would help.
 const undecidedMethod = -1
 
-var methods = []method{
+var electionMethods = []electionMethod{
 	preferredMethod: {
-		name:     "preferred",
-		command:  "preferred leader election",
-		means:    "Rebalances leadership by electing the first replica if it is in sync.",
-		strategy: model.PreferredStrategy,
+		name:        "preferred",
+		paletteName: "preferred leader election",
+		explanation: "Rebalances leadership by electing the first replica if it is in sync.",
+		strategy:    model.PreferredStrategy,
 	},
 	offlineMethod: {
-		name:     "offline",
-		command:  "offline leader election",
-		means:    "Elects the first live, in-sync replica when a leader fails.",
-		strategy: model.OfflineStrategy,
+		name:        "offline",
+		paletteName: "offline leader election",
+		explanation: "Elects the first live, in-sync replica when a leader fails.",
+		strategy:    model.OfflineStrategy,
 	},
 	uncleanMethod: {
-		name:     "unclean",
-		command:  "unclean leader election",
-		means:    "Last resort, even if disabled: elects an out-of-sync replica. Risks data loss.",
-		strategy: model.OfflineUncleanStrategy,
+		name:        "unclean",
+		paletteName: "unclean leader election",
+		explanation: "Last resort, even if disabled: elects an out-of-sync replica. Risks data loss.",
+		strategy:    model.OfflineUncleanStrategy,
 	},
 	reassignMethod: {
-		name:     "reassign",
-		command:  "reassign leader election",
-		means:    "Elects the first in-sync target replica if the leader is reassigned.",
-		strategy: model.ReassignStrategy,
+		name:        "reassign",
+		paletteName: "reassign leader election",
+		explanation: "Elects the first in-sync target replica if the leader is reassigned.",
+		strategy:    model.ReassignStrategy,
 	},
 	controlledShutdownMethod: {
-		name:     "controlled shutdown",
-		command:  "controlled shutdown leader election",
-		means:    "Elects the first remaining in-sync replica when a leader shuts down.",
-		strategy: model.ControlledShutdownStrategy,
+		name:        "controlled shutdown",
+		paletteName: "controlled shutdown leader election",
+		explanation: "Elects the first remaining in-sync replica when a leader shuts down.",
+		strategy:    model.ControlledShutdownStrategy,
 	},
 	balanceMethod: {
-		name:    "balance",
-		command: "balance leaders",
-		means:   "Spreads leaders evenly across brokers with as few changes as possible.",
-		goal:    model.BalanceLeaders,
+		name:        "balance",
+		paletteName: "balance leaders",
+		explanation: "Spreads leaders evenly across brokers with as few changes as possible.",
+		goal:        model.BalanceLeaders,
 	},
 	drainMethod: {
-		name:    "drain",
-		command: "drain brokers or a rack",
-		means:   "Moves all leaders off the chosen brokers or rack and keeps them off.",
-		goal:    model.DrainLeaders,
+		name:        "drain",
+		paletteName: "drain brokers or a rack",
+		explanation: "Moves all leaders off the chosen brokers or rack and keeps them off.",
+		goal:        model.DrainLeaders,
 	},
 	restoreMethod: {
-		name:    "restore",
-		command: "restore leaders",
-		means:   "Moves leaders back to where they were before the last balance or drain.",
-		goal:    model.RestoreLeaders,
+		name:        "restore",
+		paletteName: "restore leaders",
+		explanation: "Moves leaders back to where they were before the last balance or drain.",
+		goal:        model.RestoreLeaders,
 	},
 	namedLeaderMethod: {
-		name:    "named leader",
-		command: "named leader election",
-		means:   "Makes the broker you choose both the leader and the preferred replica.",
-		goal:    model.NamedLeader,
+		name:        "named leader",
+		paletteName: "named leader election",
+		explanation: "Makes the broker you choose both the leader and the preferred replica.",
+		goal:        model.NamedLeader,
 	},
 }
 
-// methodOf returns the index of the method with the given strategy or goal. The other argument must be 0.
-func methodOf(strategy model.Strategy, goal model.LeaderGoal) int {
-	return slices.IndexFunc(methods, func(m method) bool { return m.strategy == strategy && m.goal == goal })
+// electionMethodIndex returns the index of the method with the given strategy or goal. The other argument must be 0.
+func electionMethodIndex(strategy model.Strategy, goal model.LeaderGoal) int {
+	return slices.IndexFunc(electionMethods, func(m electionMethod) bool { return m.strategy == strategy && m.goal == goal })
 }
 
 // reordersReplicas reports whether the method has a goal instead of one of Kafka's strategies.
-func (m method) reordersReplicas() bool { return m.goal != 0 }
+func (m electionMethod) reordersReplicas() bool { return m.goal != 0 }
 
 // isClusterWide reports whether the method is about whole brokers, so that it starts with all
 // partitions as its scope instead of the selected row.
-func (m method) isClusterWide() bool { return m.reordersReplicas() && m.goal != model.NamedLeader }
+func (m electionMethod) isClusterWide() bool {
+	return m.reordersReplicas() && m.goal != model.NamedLeader
+}
 
-// election is the dialog that previews a leadership change and runs it when the operator presses y.
-type election struct {
+// leaderElectionDialog is the dialog that previews a leadership change and runs it when the operator presses y.
+type leaderElectionDialog struct {
 	// The method.
 	method      int  // an index into methods, or undecidedMethod
 	autoSelects bool // the dialog may switch to a better method, until the operator presses a key
@@ -156,44 +158,44 @@ type election struct {
 func newElection(d *dashboard) dialog {
 	if isMovingLeaders(d.frame) {
 		return &question{
-			name:  words.Capitalized(d.frame.Batches.What),
-			lines: []string{"Leaders are still being moved. If you stop now, completed moves won't be undone."},
-			yes:   "stop after this batch",
-			do:    outcome{close: 1, command: model.StopBatches{}},
+			name:     words.Capitalized(d.frame.Batches.What),
+			lines:    []string{"Leaders are still being moved. If you stop now, completed moves won't be undone."},
+			yesLabel: "stop after this batch",
+			onYes:    outcome{close: 1, command: model.StopBatches{}},
 		}
 	}
-	return electionOf(d, undecidedMethod, scopesOf(d.row())[0])
+	return newElectionWith(d, undecidedMethod, scopesOf(d.subjectToChange())[0])
 }
 
-// electionOf returns an election dialog that starts with the given method and scope.
-func electionOf(d *dashboard, method int, scope model.Scope) *election {
-	e := &election{
+// newElectionWith returns an election dialog that starts with the given method and scope.
+func newElectionWith(d *dashboard, method int, scope model.Scope) *leaderElectionDialog {
+	e := &leaderElectionDialog{
 		method:      method,
 		autoSelects: method == undecidedMethod,
-		scopes:      scopesOf(d.row()),
+		scopes:      scopesOf(d.subjectToChange()),
 		broker:      model.NoBroker,
 	}
 	e.wideScopeIndex = len(e.scopes) - 1 // all partitions
 	e.selectScope(scope)
-	e.brokers.choose(words.BrokerIn(d.row()))
+	e.brokers.choose(words.BrokerIn(d.subjectToChange()))
 	return e
 }
 
-// previewOf returns the dialog that previews c, or nil if there is none. Elections, most
+// previewDialogFor returns the dialog that previews c, or nil if there is none. Elections, most
 // reorderings of replicas and the dropping of a step have one.
-func previewOf(d *dashboard, c model.Command) dialog {
+func previewDialogFor(d *dashboard, c model.Command) dialog {
 	switch c := c.(type) {
 	case model.RunElection:
-		return electionOf(d, methodOf(c.Strategy, 0), c.Scope)
+		return newElectionWith(d, electionMethodIndex(c.Strategy, 0), c.Scope)
 
 	case model.DropStep:
-		return newDropConsent(d, c)
+		return newDropDialog(d, c)
 
 	case model.MoveLeaders:
 		if c.Partitions != nil || c.Order != nil {
 			return nil // the dialog can't express a list of partitions or a given order
 		}
-		e := electionOf(d, methodOf(0, c.Goal), c.Scope)
+		e := newElectionWith(d, electionMethodIndex(0, c.Goal), c.Scope)
 		if c.Goal == model.NamedLeader {
 			e.brokers.choose(c.Leader)
 		} else {
@@ -205,15 +207,15 @@ func previewOf(d *dashboard, c model.Command) dialog {
 }
 
 // chosenMethod returns the selected method, or the zero method while that is undecided.
-func (e *election) chosenMethod() method {
+func (e *leaderElectionDialog) chosenMethod() electionMethod {
 	if e.method == undecidedMethod {
-		return method{}
+		return electionMethod{}
 	}
-	return methods[e.method]
+	return electionMethods[e.method]
 }
 
 // selectMethod switches to the tab of another method.
-func (e *election) selectMethod(method int) {
+func (e *leaderElectionDialog) selectMethod(method int) {
 	e.method = method
 	e.whatIf = false
 	e.discardPreview()
@@ -252,22 +254,24 @@ func scopeName(s model.Scope) string {
 }
 
 // canChooseScope reports whether the current tab lets the operator choose a scope.
-func (e *election) canChooseScope() bool { return e.method != restoreMethod && !e.whatIf }
+func (e *leaderElectionDialog) canChooseScope() bool { return e.method != restoreMethod && !e.whatIf }
 
 // scopeIndex returns the index in e.scopes of the selected method's scope.
-func (e *election) scopeIndex() int {
+func (e *leaderElectionDialog) scopeIndex() int {
 	if e.chosenMethod().isClusterWide() {
 		return e.wideScopeIndex
 	}
 	return e.rowScopeIndex
 }
 
-func (e *election) chosenScope() model.Scope { return e.scopes[e.scopeIndex()] }
+func (e *leaderElectionDialog) chosenScope() model.Scope { return e.scopes[e.scopeIndex()] }
 
-func (e *election) nextScope() model.Scope { return e.scopes[(e.scopeIndex()+1)%len(e.scopes)] }
+func (e *leaderElectionDialog) nextScope() model.Scope {
+	return e.scopes[(e.scopeIndex()+1)%len(e.scopes)]
+}
 
 // selectScope sets the scope of the selected method, and adds it to e.scopes if it is new.
-func (e *election) selectScope(scope model.Scope) {
+func (e *leaderElectionDialog) selectScope(scope model.Scope) {
 	if !slices.Contains(e.scopes, scope) {
 		e.scopes = append(e.scopes, scope)
 	}
@@ -282,12 +286,12 @@ func (e *election) selectScope(scope model.Scope) {
 }
 
 // scopeForm returns a form that sets the scope to any topic, partition or broker.
-func (e *election) scopeForm() dialog {
+func (e *leaderElectionDialog) scopeForm() dialog {
 	return &form{
-		name:   "Elect leaders for",
-		yes:    "preview",
-		about:  []string{"Enter a topic, a partition such as orders-0, or broker 3."},
-		fields: []formField{newField("name", "", "empty: all partitions").picking(offerScopes)},
+		name:        "Elect leaders for",
+		submitLabel: "preview",
+		about:       []string{"Enter a topic, a partition such as orders-0, or broker 3."},
+		fields:      []formField{newField("name", "", "empty: all partitions").withPicker(offerScopes)},
 		build: func(d *dashboard, values []string) (model.Command, error) {
 			scope, err := parseElectionScope(d.frame, values[0])
 			if err != nil {
@@ -313,10 +317,10 @@ func parseElectionScope(f *model.Frame, name string) (model.Scope, error) {
 	if isID && facts.BrokerOf(f, id) != nil {
 		return model.Scope{Subject: words.BrokerSubject(id)}, nil
 	}
-	return model.Scope{}, notFound(f, "topic, partition or broker", name)
+	return model.Scope{}, nameNotFoundError(f, "topic, partition or broker", name)
 }
 
-func (e *election) title() string {
+func (e *leaderElectionDialog) title() string {
 	if e.whatIf && e.broker != model.NoBroker {
 		return e.whatIfTitle()
 	}
@@ -326,13 +330,13 @@ func (e *election) title() string {
 		switch {
 		case fc.isReordering():
 			return strings.TrimSuffix(words.Sentence(fc.description), ".")
-		case fc.of.Scope.OnlyOffline:
-			return "Elect leaders for " + model.Plural(fc.of.Total, "offline partition")
-		case fc.of.Total > 1 && scope == allPartitionsScope:
-			return fmt.Sprintf("Elect leaders for all %d partitions", fc.of.Total)
+		case fc.preview.Scope.OnlyOffline:
+			return "Elect leaders for " + model.Plural(fc.preview.Total, "offline partition")
+		case fc.preview.Total > 1 && scope == allPartitionsScope:
+			return fmt.Sprintf("Elect leaders for all %d partitions", fc.preview.Total)
 		}
 	}
 	return "Elect leaders for " + scopeName(scope)
 }
 
-func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen }
+func (e *leaderElectionDialog) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen }

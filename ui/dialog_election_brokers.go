@@ -14,19 +14,19 @@ import (
 // broker's failure or shutdown). Moving the cursor previews another broker.
 
 // listsBrokers reports whether the current tab has the list.
-func (e *election) listsBrokers() bool {
+func (e *leaderElectionDialog) listsBrokers() bool {
 	return e.whatIf || e.method == drainMethod || e.method == namedLeaderMethod
 }
 
 // previewsCursorBroker reports whether the preview is for the broker under the list's cursor, which
 // the operator may never have moved. A drain can be for brokers that were named in a form instead.
-func (e *election) previewsCursorBroker() bool {
+func (e *leaderElectionDialog) previewsCursorBroker() bool {
 	drainsNamedBrokers := e.method == drainMethod && e.drainTarget.isSet()
 	return e.listsBrokers() && !drainsNamedBrokers
 }
 
 // listedBrokers returns the IDs of the brokers that the current tab offers, in ascending order.
-func (e *election) listedBrokers(f *model.Frame) sliceSource[int32] {
+func (e *leaderElectionDialog) listedBrokers(f *model.Frame) sliceSource[int32] {
 	// Only a partition's own replicas can be named as its leader.
 	var replicas []int32
 	subject := e.scopes[e.rowScopeIndex].Subject
@@ -50,11 +50,11 @@ func (e *election) listedBrokers(f *model.Frame) sliceSource[int32] {
 
 // followBrokerCursor discards the preview once the cursor is on another broker. The cursor also
 // moves by itself if its broker leaves the list.
-func (e *election) followBrokerCursor(f *model.Frame) {
+func (e *leaderElectionDialog) followBrokerCursor(f *model.Frame) {
 	if !e.previewsCursorBroker() {
 		return
 	}
-	hasCursor := e.brokers.settle(e.listedBrokers(f))
+	hasCursor := e.brokers.ensureCursor(e.listedBrokers(f))
 	if !hasCursor || e.brokers.cursor == e.broker {
 		return
 	}
@@ -70,14 +70,14 @@ func (e *election) followBrokerCursor(f *model.Frame) {
 
 // useBrokerCursor drops a drain target that was named in the form, because the operator has turned
 // to the list.
-func (e *election) useBrokerCursor() {
+func (e *leaderElectionDialog) useBrokerCursor() {
 	if !e.previewsCursorBroker() {
 		e.setDrainTarget(drainTarget{})
 	}
 }
 
 // previewsBroker reports whether the preview is about the given broker.
-func (e *election) previewsBroker(f *model.Frame, id int32) bool {
+func (e *leaderElectionDialog) previewsBroker(f *model.Frame, id int32) bool {
 	if e.previewsCursorBroker() {
 		return id == e.broker
 	}
@@ -88,7 +88,7 @@ func (e *election) previewsBroker(f *model.Frame, id int32) bool {
 
 // drawBrokerList draws the list at the left edge of a, and returns the area beside it. No row begins
 // with a digit, because digit keys switch tabs.
-func (e *election) drawBrokerList(a area, f *model.Frame) area {
+func (e *leaderElectionDialog) drawBrokerList(a area, f *model.Frame) area {
 	const (
 		markX       = 1
 		nameX       = 3

@@ -39,7 +39,7 @@ func TestBrokerListActsOnlyOnTheDrawnPreview(t *testing.T) {
 				t.Errorf("tab %s: before broker 2's preview, %s sends %#v", tab, key, s.given())
 			}
 		}
-		s.planned().dialogs.top().(*election).guard = confirmGuard{}
+		s.planned().dialogs.top().(*leaderElectionDialog).guard = confirmGuard{}
 		c, _ := s.typed("y").given().(model.MoveLeaders)
 		if c.Leader != 2 && !slices.Equal(c.Brokers, []int32{2}) {
 			t.Errorf("tab %s: y sends %#v", tab, s.given())
@@ -68,10 +68,10 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 		s.setFrame(f)
 		holds(t, "the plan", s.text(), "Confirm", "change broker 1")
 		plan := s.dialogs.top().(*planDialog)
-		if plan.given || !plan.guard.hasIgnoredKey() {
+		if plan.confirmed || !plan.guard.hasIgnoredKey() {
 			t.Errorf("%v: a held key could confirm the plan", c)
 		}
-		plan.guard.early = time.Time{}
+		plan.guard.lastIgnoredAt = time.Time{}
 		if got := s.typed("y").given(); got != model.Command(model.Consent{Number: 1, Typed: "y"}) {
 			t.Errorf("%v: the second key sends a %T:\n%s", c, got, s.text())
 		}

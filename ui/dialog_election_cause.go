@@ -15,7 +15,7 @@ type noPreviewNote struct {
 }
 
 // whyNoPreview returns the note for the current tab, or nil if the tab can be previewed.
-func (e *election) whyNoPreview(d *dashboard) *noPreviewNote {
+func (e *leaderElectionDialog) whyNoPreview(d *dashboard) *noPreviewNote {
 	switch {
 	case e.listsBrokers() && len(e.listedBrokers(d.frame).rows) == 0:
 		return &noPreviewNote{text: "No broker is known to be running."}
@@ -41,7 +41,7 @@ func (e *election) whyNoPreview(d *dashboard) *noPreviewNote {
 // dialog had opened that dialog to cause an election, by reassigning a partition or stopping a
 // broker, the election dialog closes too.
 func (d *dashboard) closeElectionAfterSubdialog() {
-	e, isElection := d.dialogs.top().(*election)
+	e, isElection := d.dialogs.top().(*leaderElectionDialog)
 	if isElection && (e.whatIf || e.whyNoPreview(d) != nil) {
 		d.dialogs.pop(1)
 	}
@@ -49,7 +49,7 @@ func (d *dashboard) closeElectionAfterSubdialog() {
 
 // howToTry returns advice on how to try a preferred or unclean election when no partition needs one.
 // It returns "" in any other case.
-func (e *election) howToTry(d *dashboard) string {
+func (e *leaderElectionDialog) howToTry(d *dashboard) string {
 	cluster := d.frame.Cluster()
 	switch {
 	case e.method == uncleanMethod && cluster.OfflinePartitionCount == 0:
@@ -58,7 +58,7 @@ func (e *election) howToTry(d *dashboard) string {
 	case e.method == preferredMethod && cluster.PreferredReplicaImbalanceCount == 0:
 		// Only a simulated cluster's brokers can be restarted.
 		firstKey := "L for a copy"
-		inLab := labOnly(d) == ""
+		inLab := needsLab(d) == ""
 		if inLab {
 			firstKey = "esc"
 		}

@@ -29,7 +29,7 @@ const (
 	maxBarsHeightPercent    = 40 // likewise
 )
 
-func (e *election) draw(a area, d *dashboard) {
+func (e *leaderElectionDialog) draw(a area, d *dashboard) {
 	belowTabs := e.drawMethodTabs(a.Indented())
 	body := a.Below(belowTabs.Y - a.Y)
 
@@ -45,7 +45,7 @@ func (e *election) draw(a area, d *dashboard) {
 		e.drawForecast(body, d)
 	case e.pending != nil:
 		text := body.Indented()
-		d.drawAwaited(text, "computing the preview …", e.pending.lastNoticeSeq)
+		d.drawWaiting(text, "computing the preview …", e.pending.lastNoticeSeq)
 		text.Put(0, 1, e.message.Style, e.message.Text)
 	default:
 		// A preview has become possible while another dialog is on top, so none has been requested yet.
@@ -53,10 +53,10 @@ func (e *election) draw(a area, d *dashboard) {
 }
 
 // drawNoPreview draws the note that replaces a preview, and the brokers' current leader counts.
-func (e *election) drawNoPreview(body area, d *dashboard, note *noPreviewNote) {
+func (e *leaderElectionDialog) drawNoPreview(body area, d *dashboard, note *noPreviewNote) {
 	text := body.Indented()
 	lines := canvas.WrapText(strong, note.text, text.W, 0)
-	if d.inAct(brokerIsBack) { // the election demo has an instruction here
+	if d.inElectionDemoStage(brokerIsBack) { // the election demo has an instruction here
 		lines = append(lines, line{e.remark(d)})
 	}
 	text.PutLines(lines)
@@ -65,7 +65,7 @@ func (e *election) drawNoPreview(body area, d *dashboard, note *noPreviewNote) {
 }
 
 // drawForecast draws the summary of the forecast and the panes below it.
-func (e *election) drawForecast(body area, d *dashboard) {
+func (e *leaderElectionDialog) drawForecast(body area, d *dashboard) {
 	// A y counts only after the operator has seen the forecast, and its plan if it needs one.
 	if e.hasRequestedPlan() && !e.planReady() {
 		e.guard.markChanged()
@@ -87,7 +87,7 @@ func (e *election) drawForecast(body area, d *dashboard) {
 }
 
 // summaryLines returns the outcome and the risk of the change, and any remarks on how to run it.
-func (e *election) summaryLines(d *dashboard, risk line, hasWarnings bool, width int) []line {
+func (e *leaderElectionDialog) summaryLines(d *dashboard, risk line, hasWarnings bool, width int) []line {
 	// Green says that nothing does harm, so don't use it beside another risk or a warning.
 	risk = slices.Clone(risk)
 	for i := range risk {
@@ -105,7 +105,7 @@ func (e *election) summaryLines(d *dashboard, risk line, hasWarnings bool, width
 	// Say where the change can be stepped through, or what stepping through it would mean.
 	if !canStepThrough(d) && e.forecast.canRun() {
 		lines = append(lines, canvas.WrapText(faint, stepElsewhere("L"), width, 0)...)
-	} else if e.planReady() && e.planDialog.asking() {
+	} else if e.planReady() && e.planDialog.awaitsConfirmation() {
 		note := d.stepNote(e.planDialog.command, e.planDialog.plan)
 		lines = append(lines, canvas.WrapText(faint, note, width, 0)...)
 	}
@@ -114,7 +114,7 @@ func (e *election) summaryLines(d *dashboard, risk line, hasWarnings bool, width
 
 // appendWarnings appends as many warnings to lines as fit into a, and a count of the rest. It also
 // returns that count.
-func (e *election) appendWarnings(lines []line, warnings []string, a area) (_ []line, hidden int) {
+func (e *leaderElectionDialog) appendWarnings(lines []line, warnings []string, a area) (_ []line, hidden int) {
 	const hangingIndent = len("! ")
 
 	// Leave half of the height to the panes, unless the warnings are about a real cluster's plan.
@@ -137,12 +137,12 @@ func (e *election) appendWarnings(lines []line, warnings []string, a area) (_ []
 }
 
 // remark returns the line below the outcome. Its text is empty if there is nothing to say.
-func (e *election) remark(d *dashboard) span {
+func (e *leaderElectionDialog) remark(d *dashboard) span {
 	if e.message.Text != "" {
 		return e.message
 	}
 
-	if d.inAct(brokerIsBack) { // the election demo waits for this dialog
+	if d.inElectionDemoStage(brokerIsBack) { // the election demo waits for this dialog
 		if e.method != preferredMethod {
 			return span{heading, "Demo 2 of 3: press 1 for the preferred election, then s"}
 		}
@@ -169,12 +169,12 @@ func (e *election) remark(d *dashboard) span {
 
 // drawMethodTabs draws a row of tabs for Kafka's strategies, another for the methods that reorder
 // replicas, and an explanation of the selected method. It returns the area below.
-func (e *election) drawMethodTabs(a area) area {
+func (e *leaderElectionDialog) drawMethodTabs(a area) area {
 	const fullNamesWidth = 75 // the least width at which the strategies' full names fit into one row
 
 	var labels []string
 	var indexes []int
-	for i, m := range methods {
+	for i, m := range electionMethods {
 		label := itoa(i+1) + " " + m.name
 		if a.W < fullNamesWidth {
 			label = strings.Replace(label, "controlled ", "", 1)
@@ -183,27 +183,27 @@ func (e *election) drawMethodTabs(a area) area {
 		indexes = append(indexes, i)
 	}
 	secondRow := len(model.Strategies) // the index of its first tab
-	a = drawChoices(a, labels[:secondRow], e.method, indexes[:secondRow])
-	a = drawChoices(a, labels[secondRow:], e.method-secondRow, indexes[secondRow:])
+	a = drawTabRow(a, labels[:secondRow], e.method, indexes[:secondRow])
+	a = drawTabRow(a, labels[secondRow:], e.method-secondRow, indexes[secondRow:])
 
 	// Explain the method, and name Kafka's class for it if that fits.
 	if e.method != undecidedMethod {
 		chosen := e.chosenMethod()
-		x := a.Put(0, 0, faint, chosen.means) + keyGap
+		x := a.Put(0, 0, faint, chosen.explanation) + keyGap
 		if class := panes.StrategyClass(chosen.strategy); x+len(class) <= a.W {
 			a.Put(x, 0, jsonWord, class)
 		}
 	}
 
 	// Follow the explanation with a blank row, unless the screen is low.
-	if a.H < viewHeight {
+	if a.H < usualViewHeight {
 		return a.Below(1)
 	}
 	return a.Below(2)
 }
 
 // drawPanes divides the area among the partitions, the brokers' bars and the reasons.
-func (e *election) drawPanes(a area, d *dashboard) {
+func (e *leaderElectionDialog) drawPanes(a area, d *dashboard) {
 	// The height of the bars or the reasons includes a title and a blank row below.
 	const paneChrome = 2
 
@@ -222,7 +222,7 @@ func (e *election) drawPanes(a area, d *dashboard) {
 	// Find the selected row. A new forecast may have fewer groups or rows than the previous one.
 	e.openGroup = min(e.openGroup, len(fc.groups)-1)
 	group := &fc.groups[e.openGroup]
-	e.rows.settle(group.rows)
+	e.rows.ensureCursor(group.rows)
 	selectedRow := group.row(d.frame, e.rows.cursor)
 
 	barsHeight := len(fc.leaders) + paneChrome

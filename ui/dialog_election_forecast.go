@@ -15,7 +15,7 @@ import (
 // from the preview of an election (this file), of a reordering of replicas
 // (dialog_election_reorder.go) or of a broker's failure or shutdown (dialog_election_stop.go).
 type forecast struct {
-	of          *model.ElectionPreview // the preview that it formats; nil for a reordering
+	preview     *model.ElectionPreview // the preview that it formats; nil for a reordering
 	description string                 // of a reordering, such as "drain broker 1"
 
 	// What the dialog shows.
@@ -26,7 +26,7 @@ type forecast struct {
 	leaders  []model.LeaderCount // for each broker, before and after
 
 	// What y does.
-	run     model.Command // nil if there is nothing to do
+	command model.Command // nil if there is nothing to do
 	verb    string        // the key's label, such as "elect 3 leaders"
 	harmful bool          // run would lose records or elect a leader that is not advised
 
@@ -42,9 +42,9 @@ type forecast struct {
 	betterReplica *model.PreviewResult   // the first result for which another replica would lose less, or nil
 }
 
-func (fc *forecast) isReordering() bool { return fc.of == nil }
+func (fc *forecast) isReordering() bool { return fc.preview == nil }
 
-func (fc *forecast) canRun() bool { return fc.run != nil }
+func (fc *forecast) canRun() bool { return fc.command != nil }
 
 // A forecastGroup is a set of partitions in a forecast that have the same outcome.
 type forecastGroup struct {
@@ -57,7 +57,7 @@ type forecastGroup struct {
 	blockedBy int32  // the broker that is in the way, or model.NoBroker
 
 	// The rows are built on demand, because there can be very many.
-	rows     numbers // their indexes, from 0
+	rows     intRangeSource // their indexes, from 0
 	row      func(f *model.Frame, index int) forecastRow
 	byTopic  bool // each row is a topic instead of a partition
 	unlisted int  // the number of partitions that no row covers
@@ -107,10 +107,10 @@ func (fc *forecast) addGroup(group forecastGroup, topicOf func(index int) string
 	group.unlisted = group.count - group.rowCount()
 
 	// Find the range of rows that belongs to each topic.
-	var topics []numbers
+	var topics []intRangeSource
 	for i := range group.rowCount() {
 		if i == 0 || topicOf(i) != topicOf(i-1) {
-			topics = append(topics, numbers{from: i})
+			topics = append(topics, intRangeSource{from: i})
 		}
 		topics[len(topics)-1].to = i + 1
 	}
@@ -124,14 +124,14 @@ func (fc *forecast) addGroup(group forecastGroup, topicOf func(index int) string
 
 // summarizeByTopic replaces the group's rows with one for each topic, with Kafka's internal topics
 // last. Each element of topics is the range of the present rows that belongs to one topic.
-func (g *forecastGroup) summarizeByTopic(topics []numbers, topicOf func(index int) string) {
+func (g *forecastGroup) summarizeByTopic(topics []intRangeSource, topicOf func(index int) string) {
 	// If the list was cut short, its last topic may be incomplete, so leave that out too.
 	if g.unlisted > 0 {
 		last := len(topics) - 1
 		g.unlisted = g.count - topics[last].from
 		topics = topics[:last]
 	}
-	slices.SortStableFunc(topics, func(a, b numbers) int {
+	slices.SortStableFunc(topics, func(a, b intRangeSource) int {
 		return model.InternalLast(topicOf(a.from), topicOf(b.from))
 	})
 
@@ -147,8 +147,8 @@ func (g *forecastGroup) summarizeByTopic(topics []numbers, topicOf func(index in
 	}
 }
 
-// lessEven begins the warning that an election worsens the balance, both in a forecast and in a plan.
-const lessEven = "leadership will be less balanced"
+// lessEvenPrefix begins the warning that an election worsens the balance, both in a forecast and in a plan.
+const lessEvenPrefix = "leadership will be less balanced"
 
 // forecastOfElection formats the preview of one of Kafka's election strategies.
 func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
@@ -156,7 +156,7 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 		return forecastOfStop(f, p)
 	}
 
-	fc := &forecast{of: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
+	fc := &forecast{preview: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
 	for _, group := range p.Groups {
 		fc.addPreviewGroup(p, group)
 	}
@@ -173,7 +173,7 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 		fc.outcome = append(fc.outcome, span{plain, text})
 	}
 	if p.Uneven {
-		fc.warnings = append(fc.warnings, words.Capitalized(lessEven)+". To even it out, choose balance instead")
+		fc.warnings = append(fc.warnings, words.Capitalized(lessEvenPrefix)+". To even it out, choose balance instead")
 	}
 
 	fc.checkUncleanElections(f, p)
@@ -190,7 +190,7 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 	if changes+reelected == 1 && len(fc.atRisk) == 1 {
 		command.Scope = model.Scope{Subject: model.PartitionAsSubject(fc.atRisk[0])}
 	}
-	fc.run = command
+	fc.command = command
 	fc.verb = "elect " + model.Plural(changes, "leader")
 	return fc
 }
@@ -202,7 +202,7 @@ func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.Previ
 		effect:    source.Effect,
 		count:     source.Count,
 		blockedBy: model.NoBroker,
-		rows:      numbers{to: len(source.Shown)},
+		rows:      intRangeSource{to: len(source.Shown)},
 		row:       func(f *model.Frame, index int) forecastRow { return electionResultRow(f, p, result(index)) },
 	}
 	if source.Effect == model.CannotChange {
@@ -213,8 +213,8 @@ func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.Previ
 
 // warnOfOfflinePartitions warns of the partitions in p's scope that the election leaves offline.
 func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPreview) {
-	offline := offlineIn(v, p.Scope.Subject)
-	if text := offline.warning(v); text != "" {
+	offline := findUnelectable(v, p.Scope.Subject)
+	if text := offline.noReplicaWarning(v); text != "" {
 		fc.warnings = append(fc.warnings, text)
 	}
 
@@ -229,7 +229,7 @@ func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPrev
 func (fc *forecast) checkNewLeader(f *model.Frame, tp model.TopicPartition, broker int32) {
 	why := objectionToReplica(f, tp, broker)
 	if !fc.isReordering() {
-		why = cmp.Or(fc.of.PossibleLosses[tp], why)
+		why = cmp.Or(fc.preview.PossibleLosses[tp], why)
 	}
 	if why == "" {
 		return

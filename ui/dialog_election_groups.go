@@ -19,21 +19,23 @@ import (
 //	 2 prefer broker 5, which is down
 
 // showGroup opens the group with the given index, with the cursor on its first row.
-func (e *election) showGroup(index int) {
+func (e *leaderElectionDialog) showGroup(index int) {
 	e.openGroup = index
 	e.rows = list[int]{}
 }
 
-func (e *election) hasSeveralGroups() bool { return e.forecast != nil && len(e.forecast.groups) > 1 }
+func (e *leaderElectionDialog) hasSeveralGroups() bool {
+	return e.forecast != nil && len(e.forecast.groups) > 1
+}
 
-func (e *election) showNextGroup() {
+func (e *leaderElectionDialog) showNextGroup() {
 	if e.hasSeveralGroups() {
 		e.showGroup((e.openGroup + 1) % len(e.forecast.groups))
 	}
 }
 
 // drawGroups draws the titles of all groups, the reasons that fit, and the rows of the open group.
-func (e *election) drawGroups(a area, d *dashboard) {
+func (e *leaderElectionDialog) drawGroups(a area, d *dashboard) {
 	groups := e.forecast.groups
 
 	partitionsByTitle := map[string]int{}
@@ -87,7 +89,7 @@ type reasonWindow struct {
 
 // visibleReasons returns a window of at most maxShown reasons, but at least one if there are any. It
 // scrolls just far enough to include the open group.
-func (e *election) visibleReasons(maxShown int) reasonWindow {
+func (e *leaderElectionDialog) visibleReasons(maxShown int) reasonWindow {
 	groups := e.forecast.groups
 	total := 0
 	for i := range groups {
@@ -116,7 +118,7 @@ func (w reasonWindow) overflowHint() string {
 }
 
 // groupKeyHint names the key that opens the group with the given index, if that group is the next one.
-func (e *election) groupKeyHint(index int) string {
+func (e *leaderElectionDialog) groupKeyHint(index int) string {
 	next := (e.openGroup + 1) % len(e.forecast.groups)
 	switch {
 	case index != next || index == e.openGroup:
@@ -129,7 +131,7 @@ func (e *election) groupKeyHint(index int) string {
 }
 
 // drawGroupReason draws why a group's leaders can't change, followed by the keys that apply to it.
-func (e *election) drawGroupReason(a area, d *dashboard, group *forecastGroup, keyHint string) {
+func (e *leaderElectionDialog) drawGroupReason(a area, d *dashboard, group *forecastGroup, keyHint string) {
 	x := a.Put(1, 0, warn, group.reason) + keyGap
 	if group.blockedBy != model.NoBroker && group.blockedBy == e.startableBroker(d) {
 		x = a.Put(x, 0, keyName, "f")
@@ -149,7 +151,7 @@ const (
 )
 
 // drawGroupRows lists a group's partitions or topics. The last line counts those that follow, if any.
-func (e *election) drawGroupRows(a area, f *model.Frame, group *forecastGroup) {
+func (e *leaderElectionDialog) drawGroupRows(a area, f *model.Frame, group *forecastGroup) {
 	height := max(1, a.H-1)
 	if group.rowCount() == a.H && group.unlisted == 0 {
 		height = a.H // the rows fit exactly, so nothing needs to be counted
@@ -228,7 +230,7 @@ func (r *forecastRow) changeText() string {
 
 // moreRowsText returns the line below a group's rows, or "". It counts the rows that scrolling would
 // reveal or, at the end of the list, the partitions that the preview has left out.
-func (e *election) moreRowsText(rowsBelow, unlisted int) string {
+func (e *leaderElectionDialog) moreRowsText(rowsBelow, unlisted int) string {
 	switch {
 	case rowsBelow > 0 && e.listsBrokers(): // there, ↓ moves in the list of brokers
 		return itoa(rowsBelow) + " more; j to scroll"

@@ -13,7 +13,7 @@ import (
 // This file handles the keys of the election dialog, and lists them for its footer. The dialog has a
 // tab for each method of changing leaders, and shows a forecast (a formatted preview) of the change.
 
-func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
+func (e *leaderElectionDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
 	e.autoSelects = false
 
@@ -40,7 +40,7 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case pressed == "esc", pressed == "q":
 		return e.cancel()
 	case pressed == "L": // try it on a simulated copy of the cluster
-		return outcome{close: 1, then: forkKey.try}
+		return outcome{close: 1, then: labCopyKey.runIfEnabled}
 
 	// Run the change.
 	case confirms && noPreview != nil:
@@ -53,9 +53,9 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return e.run(d, stepByStep)
 
 	// Choose what to preview.
-	case turnOf(k) != 0: // ← or →
+	case tabDirectionOf(k) != 0: // ← or →
 		from := max(0, e.method) // an undecided method counts as the first
-		e.selectMethod((from + turnOf(k) + len(methods)) % len(methods))
+		e.selectMethod((from + tabDirectionOf(k) + len(electionMethods)) % len(electionMethods))
 	case isMethodDigit:
 		// Selecting the current method again keeps its preview, so that a y can follow at once.
 		if digitMethod != e.method {
@@ -80,11 +80,11 @@ func electionMethodForDigit(pressed string) (method int, ok bool) {
 		return 0, false
 	}
 	method = int(pressed[0]) - '1'
-	return method, method >= 0 && method < len(methods)
+	return method, method >= 0 && method < len(electionMethods)
 }
 
 // pressInForecast handles the keys that need a forecast.
-func (e *election) pressInForecast(d *dashboard, k tea.KeyPressMsg) outcome {
+func (e *leaderElectionDialog) pressInForecast(d *dashboard, k tea.KeyPressMsg) outcome {
 	fc := e.forecast
 	switch k.String() {
 	case "p":
@@ -114,10 +114,10 @@ func (e *election) pressInForecast(d *dashboard, k tea.KeyPressMsg) outcome {
 
 // offerFix offers a remedy that avoids the forecast's data loss or, failing that, offers to start a
 // broker that blocks the election.
-func (e *election) offerFix(d *dashboard) outcome {
+func (e *leaderElectionDialog) offerFix(d *dashboard) outcome {
 	if fixes := e.forecast.losslessFixes(d.frame); fixes != nil {
 		result := e.cancel()
-		result.open = newFix(d, fixes[0])
+		result.open = newFixMenu(d, fixes[0])
 		return result
 	}
 	if broker := e.startableBroker(d); broker != model.NoBroker {
@@ -128,10 +128,10 @@ func (e *election) offerFix(d *dashboard) outcome {
 
 // startableBroker returns the first broker that blocks an election because it is down, if kstate can
 // start it. That is possible only in the lab. Otherwise the result is model.NoBroker.
-func (e *election) startableBroker(d *dashboard) int32 {
+func (e *leaderElectionDialog) startableBroker(d *dashboard) int32 {
 	for _, group := range e.forecast.groups {
 		b := facts.BrokerOf(d.frame, group.blockedBy)
-		if b != nil && !facts.IsUp(b) && labOnly(d) == "" {
+		if b != nil && !facts.IsUp(b) && needsLab(d) == "" {
 			return b.ID
 		}
 	}
@@ -139,7 +139,7 @@ func (e *election) startableBroker(d *dashboard) int32 {
 }
 
 // cancel closes the dialog, and withdraws its plan if it has one.
-func (e *election) cancel() outcome {
+func (e *leaderElectionDialog) cancel() outcome {
 	if e.hasRequestedPlan() {
 		return e.planDialog.cancel()
 	}
@@ -147,7 +147,7 @@ func (e *election) cancel() outcome {
 }
 
 // run sends the command that was previewed. On a real cluster, it confirms or opens the plan instead.
-func (e *election) run(d *dashboard, how answer) outcome {
+func (e *leaderElectionDialog) run(d *dashboard, how answer) outcome {
 	if why := e.planRefusal(d); why != "" {
 		e.message = span{warn, "Nothing was done: " + why + "."}
 		return outcome{}
@@ -166,7 +166,7 @@ func (e *election) run(d *dashboard, how answer) outcome {
 	case !e.forecast.canRun():
 		e.message = span{plain, "There is nothing to do."}
 	default:
-		return outcome{close: 1, command: e.forecast.run, steps: how == stepByStep}
+		return outcome{close: 1, command: e.forecast.command, steps: how == stepByStep}
 	}
 	return outcome{}
 }
@@ -179,7 +179,7 @@ var (
 
 // keys returns the keys for the footer. The most useful come first, because a narrow screen drops
 // the later ones.
-func (e *election) keys(d *dashboard) []key.Help {
+func (e *leaderElectionDialog) keys(d *dashboard) []key.Help {
 	var keys []key.Help
 	if noPreview := e.whyNoPreview(d); noPreview != nil {
 		if noPreview.openDialog != nil {
@@ -209,7 +209,7 @@ func (e *election) keys(d *dashboard) []key.Help {
 	if e.method == drainMethod {
 		keys = append(keys, key.Help{Key: "b", Desc: "brokers or rack"})
 	}
-	if !d.demoWaitsForS() { // in a demo, → steps through the election instead
+	if !d.demoAwaitsStepKey() { // in a demo, → steps through the election instead
 		keys = append(keys, strategyKeys)
 	}
 	if e.canChooseScope() {
@@ -229,7 +229,7 @@ func (e *election) keys(d *dashboard) []key.Help {
 }
 
 // appendForecastKeys appends the keys that run the previewed change, after those for safer alternatives.
-func (e *election) appendForecastKeys(keys []key.Help, d *dashboard) []key.Help {
+func (e *leaderElectionDialog) appendForecastKeys(keys []key.Help, d *dashboard) []key.Help {
 	fc := e.forecast
 	if fc.losslessFixes(d.frame) != nil {
 		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
@@ -238,7 +238,7 @@ func (e *election) appendForecastKeys(keys []key.Help, d *dashboard) []key.Help 
 		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
 	}
 
-	planAllowsYes := !e.hasRequestedPlan() || e.planDialog.asking()
+	planAllowsYes := !e.hasRequestedPlan() || e.planDialog.awaitsConfirmation()
 	if !fc.canRun() || cannotWrite(d) != "" || !planAllowsYes {
 		return keys
 	}
@@ -256,7 +256,7 @@ func (e *election) appendForecastKeys(keys []key.Help, d *dashboard) []key.Help 
 
 // toggleReasonsKeys returns the key that switches between the brokers' leader counts and the reasons
 // for the selected row. It returns nil if the screen has room for both.
-func (e *election) toggleReasonsKeys(d *dashboard) []key.Help {
+func (e *leaderElectionDialog) toggleReasonsKeys(d *dashboard) []key.Help {
 	switch {
 	case d.w >= electionTwoColumnWidth:
 		return nil

@@ -90,9 +90,9 @@ func hasUncomparedLogs(verdict *model.Verdict, logs model.LogEnds) bool {
 
 // switchToBetterReplica switches the dialog from Kafka's unclean election to electing, by name, the
 // replica that Kafka would pass over. That covers only one partition.
-func (e *election) switchToBetterReplica() {
+func (e *leaderElectionDialog) switchToBetterReplica() {
 	result := e.forecast.betterReplica
-	preview := e.forecast.of
+	preview := e.forecast.preview
 	logs := preview.Logs[result.TopicPartition]
 
 	const uncleanDigitKey = uncleanMethod + 1

@@ -18,21 +18,25 @@ import (
 // and opens the plan, which needs its own confirmation.
 
 // hasRequestedPlan reports whether the dialog has requested a plan for the current forecast.
-func (e *election) hasRequestedPlan() bool { return e.planDialog != nil }
+func (e *leaderElectionDialog) hasRequestedPlan() bool { return e.planDialog != nil }
 
 // planReady reports whether that plan has arrived.
-func (e *election) planReady() bool { return e.hasRequestedPlan() && e.planDialog.plan != nil }
+func (e *leaderElectionDialog) planReady() bool {
+	return e.hasRequestedPlan() && e.planDialog.plan != nil
+}
 
 // canPlan reports whether the previewed change needs a plan that kstate could carry out.
-func (e *election) canPlan(d *dashboard) bool {
-	return e.forecast != nil && needsPlan(d, e.forecast.run) && cannotWrite(d) == ""
+func (e *leaderElectionDialog) canPlan(d *dashboard) bool {
+	return e.forecast != nil && needsPlan(d, e.forecast.command) && cannotWrite(d) == ""
 }
 
 // plansOnRequest reports whether the previewed change needs a plan that only a key will request.
-func (e *election) plansOnRequest(d *dashboard) bool { return e.previewsCursorBroker() && e.canPlan(d) }
+func (e *leaderElectionDialog) plansOnRequest(d *dashboard) bool {
+	return e.previewsCursorBroker() && e.canPlan(d)
+}
 
 // requestPlanIfNeeded requests the plan for a new forecast, unless that has to wait for a key.
-func (e *election) requestPlanIfNeeded(d *dashboard) {
+func (e *leaderElectionDialog) requestPlanIfNeeded(d *dashboard) {
 	if e.hasRequestedPlan() || e.pending != nil || e.previewsCursorBroker() {
 		return
 	}
@@ -41,13 +45,13 @@ func (e *election) requestPlanIfNeeded(d *dashboard) {
 	}
 }
 
-func (e *election) requestPlan(d *dashboard) {
-	e.planDialog = newConsent(d, e.forecast.run)
-	d.sendCommand(e.forecast.run) // on a real cluster, this only asks for the plan
+func (e *leaderElectionDialog) requestPlan(d *dashboard) {
+	e.planDialog = newPlanDialog(d, e.forecast.command)
+	d.sendCommand(e.forecast.command) // on a real cluster, this only asks for the plan
 }
 
 // openPlan replaces the dialog with the plan of the previewed change, which it requests if necessary.
-func (e *election) openPlan(d *dashboard, how answer) outcome {
+func (e *leaderElectionDialog) openPlan(d *dashboard, how answer) outcome {
 	if !e.hasRequestedPlan() {
 		e.requestPlan(d)
 	}
@@ -59,7 +63,7 @@ func (e *election) openPlan(d *dashboard, how answer) outcome {
 // followPlan takes a new plan from the frame, if there is one, and makes the forecast agree with it.
 // The two can differ, because the plan has read the cluster later and leaves out replicas that must
 // not lead.
-func (e *election) followPlan(f *model.Frame) {
+func (e *leaderElectionDialog) followPlan(f *model.Frame) {
 	isNew := e.planDialog.takePlan(f)
 	if !isNew {
 		return
@@ -104,7 +108,7 @@ func plannedLeaderCounts(f *model.Frame, plan *model.LeaderPlan) []model.LeaderC
 
 // riskAndWarnings returns the risk of the change, and what to consider before running it. If the
 // change needs a plan, these combine the forecast with that plan.
-func (e *election) riskAndWarnings(d *dashboard) (risk line, warnings []string) {
+func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warnings []string) {
 	fc := e.forecast
 	if !e.hasRequestedPlan() {
 		return fc.risk, fc.warnings
@@ -141,7 +145,7 @@ func (fc *forecast) mergeWarnings(f *model.Frame, plan *model.Plan) []string {
 	// Where both warn of the same thing, keep the forecast's text, which says how to act in the dialog.
 	planWarnings := slices.DeleteFunc(slices.Clone(plan.Warnings), func(text string) bool {
 		repeatsBetterReplica := fc.betterReplica != nil && strings.HasPrefix(text, model.WarnBetterReplica)
-		repeatsUneven := !fc.isReordering() && fc.of.Uneven && strings.HasPrefix(text, lessEven)
+		repeatsUneven := !fc.isReordering() && fc.preview.Uneven && strings.HasPrefix(text, lessEvenPrefix)
 		return repeatsBetterReplica || repeatsUneven
 	})
 
@@ -168,22 +172,22 @@ func knowsAllLosses(plan *model.LeaderPlan) bool {
 
 // planRefusal returns why the requested plan will not arrive. It returns "" if no plan was requested,
 // or if the plan has arrived or still may.
-func (e *election) planRefusal(d *dashboard) string {
+func (e *leaderElectionDialog) planRefusal(d *dashboard) string {
 	if !e.hasRequestedPlan() || e.planReady() {
 		return ""
 	}
-	return d.lastNoticeAfter(e.planDialog.seen, model.Warn)
+	return d.lastNoticeAfter(e.planDialog.noticeSeqAtOpen, model.Warn)
 }
 
 // confirmPlan agrees to the plan if one key is enough for that, and all its warnings were on the
 // screen. Otherwise it opens the plan.
-func (e *election) confirmPlan(d *dashboard, how answer) outcome {
-	keyIsEnough := e.planDialog.asking() && !e.planDialog.needsName()
+func (e *leaderElectionDialog) confirmPlan(d *dashboard, how answer) outcome {
+	keyIsEnough := e.planDialog.awaitsConfirmation() && !e.planDialog.needsName()
 	if !keyIsEnough || e.hiddenWarnings > 0 {
 		return e.openPlan(d, how)
 	}
 
-	result := e.planDialog.agree(d, how)
+	result := e.planDialog.confirm(d, how)
 	result.close = 1
 	return result
 }

@@ -130,7 +130,7 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	previewed := *s.frame
 	previewed.Preview = &preview
 	s.setFrame(&previewed)
-	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{lessEven + ": 0 to 12 leaders per broker"}}, nil)
+	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{lessEvenPrefix + ": 0 to 12 leaders per broker"}}, nil)
 	f.Planned = electPreferred
 	s.setFrame(f)
 	text := s.text()

@@ -45,7 +45,7 @@ func previewBasisOf(f *model.Frame) previewBasis {
 const previewedPartitionsPerMilli = 20
 
 // discardPreview drops the forecast and its plan, after a change to what should be previewed.
-func (e *election) discardPreview() {
+func (e *leaderElectionDialog) discardPreview() {
 	e.needsRequest = true
 	e.forecast = nil
 	e.planDialog = nil
@@ -55,7 +55,7 @@ func (e *election) discardPreview() {
 
 // follow is called after each frame and key. It shows a preview that has arrived, and requests a
 // new one if the operator's choices or the cluster have changed.
-func (e *election) follow(d *dashboard) {
+func (e *leaderElectionDialog) follow(d *dashboard) {
 	f := d.frame
 	e.beginWhatIf(f)
 	e.followBrokerCursor(f)
@@ -86,7 +86,7 @@ func (e *election) follow(d *dashboard) {
 
 // isRefreshDue reports whether the cluster has changed since the last preview, and enough time has
 // passed to request another.
-func (e *election) isRefreshDue(f *model.Frame) bool {
+func (e *leaderElectionDialog) isRefreshDue(f *model.Frame) bool {
 	if e.pending != nil || f.Past != nil {
 		return false
 	}
@@ -107,7 +107,7 @@ func (e *election) isRefreshDue(f *model.Frame) bool {
 	return f.Now >= e.requestedAt+intervalMillis
 }
 
-func (e *election) requestPreview(d *dashboard) {
+func (e *leaderElectionDialog) requestPreview(d *dashboard) {
 	f := d.frame
 	e.needsRequest = false
 	e.pending = &previewRequest{
@@ -127,7 +127,7 @@ func (e *election) requestPreview(d *dashboard) {
 }
 
 // previewScope returns the scope in which to preview one of Kafka's strategies.
-func (e *election) previewScope() model.Scope {
+func (e *leaderElectionDialog) previewScope() model.Scope {
 	if e.whatIf {
 		return model.Scope{Subject: words.BrokerSubject(e.broker)}
 	}
@@ -137,7 +137,7 @@ func (e *election) previewScope() model.Scope {
 }
 
 // matchesChoices reports whether p previews the election that the dialog is set to.
-func (e *election) matchesChoices(p *model.ElectionPreview) bool {
+func (e *leaderElectionDialog) matchesChoices(p *model.ElectionPreview) bool {
 	isWhatIf := p.Stop != nil
 	if isWhatIf != e.whatIf {
 		return false
@@ -150,7 +150,7 @@ func (e *election) matchesChoices(p *model.ElectionPreview) bool {
 }
 
 // receivePreview shows the frame's preview, if it is new and matches the operator's choices.
-func (e *election) receivePreview(f *model.Frame) {
+func (e *leaderElectionDialog) receivePreview(f *model.Frame) {
 	p := f.Preview
 	switch {
 	case e.needsRequest:
@@ -159,14 +159,14 @@ func (e *election) receivePreview(f *model.Frame) {
 		e.receiveReordering(f)
 	case e.pending != nil:
 		e.receiveElection(f)
-	case p != nil && p != e.forecast.of && e.matchesChoices(p):
+	case p != nil && p != e.forecast.preview && e.matchesChoices(p):
 		// A preview is updated without a request once the brokers have responded to a query.
 		e.showForecast(forecastOfElection(f, p))
 	}
 }
 
 // receiveElection shows the preview of an election, if the frame has the one that was requested.
-func (e *election) receiveElection(f *model.Frame) {
+func (e *leaderElectionDialog) receiveElection(f *model.Frame) {
 	p := f.Preview
 	if p == nil || p == e.pending.oldElection || !e.matchesChoices(p) {
 		return
@@ -186,7 +186,7 @@ func (e *election) receiveElection(f *model.Frame) {
 		e.message = span{warn, text}
 		e.rowScopeIndex = slices.Index(e.scopes, allPartitionsScope)
 	}
-	e.method = methodOf(p.Strategy, 0)
+	e.method = electionMethodIndex(p.Strategy, 0)
 	e.showForecast(forecastOfElection(f, p))
 }
 
@@ -207,7 +207,7 @@ func adviseOnUnevenLeaders(f *model.Frame, p *model.ElectionPreview) (method int
 }
 
 // showForecast puts a formatted preview on the screen.
-func (e *election) showForecast(fc *forecast) {
+func (e *leaderElectionDialog) showForecast(fc *forecast) {
 	// If the first forecast is harmful, its reasons matter more than the brokers' leader counts.
 	isFirst := e.forecast == nil
 	if isFirst && !e.whatIf {

@@ -25,7 +25,7 @@ type drainTarget struct {
 func (t drainTarget) isSet() bool { return t.brokers != nil || t.rack != "" }
 
 // setDrainTarget previews a drain of target, and scrolls the list of brokers to its first one.
-func (e *election) setDrainTarget(target drainTarget) {
+func (e *leaderElectionDialog) setDrainTarget(target drainTarget) {
 	e.drainTarget = target
 	if len(target.brokers) > 0 {
 		e.brokers.choose(target.brokers[0])
@@ -34,7 +34,7 @@ func (e *election) setDrainTarget(target drainTarget) {
 }
 
 // reorderCommand returns the command for the selected method, which must reorder replicas.
-func (e *election) reorderCommand() model.MoveLeaders {
+func (e *leaderElectionDialog) reorderCommand() model.MoveLeaders {
 	command := model.MoveLeaders{Goal: e.chosenMethod().goal, Scope: e.chosenScope()}
 	switch {
 	case e.method == namedLeaderMethod:
@@ -75,7 +75,7 @@ func canRestoreBroker(f *model.Frame, id int32) bool {
 }
 
 // receiveReordering shows the preview of a reordering, if the frame has the one that was requested.
-func (e *election) receiveReordering(f *model.Frame) {
+func (e *leaderElectionDialog) receiveReordering(f *model.Frame) {
 	plan := f.LeaderPreview
 	if plan == nil || plan == e.pending.oldReordering {
 		return
@@ -94,13 +94,13 @@ func (e *election) receiveReordering(f *model.Frame) {
 }
 
 // drainForm returns a form that sets the drain target to several brokers or a rack.
-func (e *election) drainForm() dialog {
+func (e *leaderElectionDialog) drainForm() dialog {
 	return &form{
-		name:  "Drain",
-		yes:   "preview",
-		about: []string{"Name the brokers or a rack."},
+		name:        "Drain",
+		submitLabel: "preview",
+		about:       []string{"Name the brokers or a rack."},
 		fields: []formField{
-			newField("brokers", model.JoinIDs(e.drainTarget.brokers), "like 1,2").pickingBrokers(),
+			newField("brokers", model.JoinIDs(e.drainTarget.brokers), "like 1,2").withBrokerListPicker(),
 			newField("rack", e.drainTarget.rack, ""),
 		},
 		build: func(d *dashboard, values []string) (model.Command, error) {
@@ -122,11 +122,11 @@ func parseDrainTarget(d *dashboard, brokers, rack string) (drainTarget, error) {
 		return drainTarget{rack: rack}, nil
 	}
 
-	ids, err := brokerIDs(brokers)
+	ids, err := parseBrokerIDs(brokers)
 	if err != nil {
 		return drainTarget{}, err
 	}
-	if err := knownBrokers(d, ids); err != nil {
+	if err := checkBrokersExist(d, ids); err != nil {
 		return drainTarget{}, err
 	}
 	return drainTarget{brokers: ids, rack: rack}, nil
@@ -177,7 +177,7 @@ func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
 	// The command is planned again when it runs. It may lose records only if the operator has seen a loss.
 	command := plan.Command
 	command.Unclean = tally[model.ChangesUncleanly] > 0
-	fc.run = command
+	fc.command = command
 	fc.verb = "reorder"
 	if moved := tally.Changes(); moved > 0 {
 		fc.verb = "move " + model.Plural(moved, "leader")
@@ -204,7 +204,7 @@ func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.Election
 			effect:    model.ElectionEffect(effect),
 			count:     len(members),
 			blockedBy: model.NoBroker,
-			rows:      numbers{to: len(members)},
+			rows:      intRangeSource{to: len(members)},
 			row:       func(_ *model.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
 		}
 		if group.effect == model.ElectsAgain {
@@ -249,7 +249,7 @@ func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
 		count:     len(partitions),
 		reason:    model.Plural(len(partitions), "partition") + ": " + skip.Why,
 		blockedBy: model.NoBroker,
-		rows:      numbers{to: len(partitions)},
+		rows:      intRangeSource{to: len(partitions)},
 		row:       skippedRow,
 	}
 	fc.addGroup(group, func(index int) string { return partitions[index].Topic })

@@ -19,7 +19,7 @@ func TestOnlyTheRequestedElectionIsShown(t *testing.T) {
 		answered := s.given().(model.PreviewElection)
 		change(&answered)
 		s.commands = append(s.commands, answered)
-		if shown := s.previewed().dialogs.top().(*election).forecast != nil; shown != (name == "nothing") {
+		if shown := s.previewed().dialogs.top().(*leaderElectionDialog).forecast != nil; shown != (name == "nothing") {
 			t.Errorf("%s differs: shown is %t", name, shown)
 		}
 	}
@@ -35,7 +35,7 @@ func TestOnlyTheRequestedLeaderMoveIsShown(t *testing.T) {
 		"the broker": func(c *model.MoveLeaders) { c.Brokers = []int32{2} },
 	} {
 		s := newScreen(labFrame(), 80, 24).typed("3", "V", "7")
-		isShown := func() bool { return s.dialogs.top().(*election).forecast != nil }
+		isShown := func() bool { return s.dialogs.top().(*leaderElectionDialog).forecast != nil }
 		f := *s.frame
 		f.LeaderPreview = &model.LeaderPlan{Command: model.MoveLeaders(s.given().(model.PreviewLeaders))}
 		change(&f.LeaderPreview.Command)
@@ -87,7 +87,7 @@ func TestYDoesNotConfirmAReplacedElectionPlan(t *testing.T) {
 // The y that opens a plan with hidden warnings may be held down, and must not confirm that plan as well.
 func TestTheYThatOpensAPlanCountsAsEarly(t *testing.T) {
 	s := plannedElection(func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} })
-	if s.typed("y").dialogs.top().(*planDialog).guard.early.IsZero() {
+	if s.typed("y").dialogs.top().(*planDialog).guard.lastIgnoredAt.IsZero() {
 		t.Error("a repeat of the key would confirm the plan")
 	}
 }

@@ -20,7 +20,7 @@ import (
 // would turn y into a real election.
 
 // beginWhatIf turns the tab into a what-if, if it has no real election to preview.
-func (e *election) beginWhatIf(f *model.Frame) {
+func (e *leaderElectionDialog) beginWhatIf(f *model.Frame) {
 	if e.whatIf {
 		return
 	}
@@ -32,14 +32,14 @@ func (e *election) beginWhatIf(f *model.Frame) {
 }
 
 // stopCommand returns the lab's command that stops the broker as previewed, and a verb for it.
-func (e *election) stopCommand() (command model.Command, verb string) {
+func (e *leaderElectionDialog) stopCommand() (command model.Command, verb string) {
 	if e.method == controlledShutdownMethod {
 		return model.ShutDownBroker{Broker: e.broker}, "shut down"
 	}
 	return model.KillBroker{Broker: e.broker}, "kill"
 }
 
-func (e *election) whatIfTitle() string {
+func (e *leaderElectionDialog) whatIfTitle() string {
 	if e.method == controlledShutdownMethod {
 		return "Simulation: what if broker " + itoa(e.broker) + " shuts down?"
 	}
@@ -47,14 +47,14 @@ func (e *election) whatIfTitle() string {
 }
 
 // pressInWhatIf handles the keys that mean something else in a what-if.
-func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (result outcome, handled bool) {
+func (e *leaderElectionDialog) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (result outcome, handled bool) {
 	switch k.String() {
 	case "tab":
 		e.showNextGroup()
 		return outcome{}, true
 
 	case "enter", "y", stepThroughKey.Key:
-		if labOnly(d) != "" {
+		if needsLab(d) != "" {
 			e.message = span{warn, "Nothing was done: this is only a simulation. Press L to try it on a copy."}
 			return outcome{}, true
 		}
@@ -69,7 +69,7 @@ func (e *election) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (result outcom
 // the effects up to date while it is open.
 type stopQuestion struct {
 	*question
-	whatIf *election // the dialog below
+	whatIf *leaderElectionDialog // the dialog below
 }
 
 func (q stopQuestion) follow(d *dashboard) {
@@ -78,19 +78,19 @@ func (q stopQuestion) follow(d *dashboard) {
 	e.follow(d)
 
 	// Show the effects, unless the what-if has moved on to another broker.
-	q.lines = describeChange(q.do.command)
+	q.lines = describeChange(q.onYes.command)
 	previewed, _ := e.stopCommand()
-	if previewed == q.do.command && e.forecast != nil {
+	if previewed == q.onYes.command && e.forecast != nil {
 		effects := slices.Concat(e.forecast.outcome, e.forecast.risk)
 		q.lines = append(q.lines, "", effects.Text())
 	}
 }
 
 // whatIfKeys returns the keys for the footer of a what-if.
-func (e *election) whatIfKeys(d *dashboard) []key.Help {
+func (e *leaderElectionDialog) whatIfKeys(d *dashboard) []key.Help {
 	// The lab can stop the broker. Any other mode can only try that on a simulated copy.
 	tryKey := tryOnCopyKey
-	inLab := labOnly(d) == ""
+	inLab := needsLab(d) == ""
 	if inLab {
 		_, verb := e.stopCommand()
 		tryKey = key.Help{Key: "enter", Desc: verb}
@@ -118,13 +118,13 @@ var stopHarmPhrases = [...]string{
 
 // forecastOfStop formats the preview of a what-if for the dialog. The forecast has no command to run.
 func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
-	fc := &forecast{of: p, leaders: p.Leaders}
+	fc := &forecast{preview: p, leaders: p.Leaders}
 	for _, group := range p.Groups {
 		fc.groups = append(fc.groups, forecastGroup{
 			title:     "Would " + stopHarmPhrases[group.Harm],
 			count:     group.Count,
 			blockedBy: model.NoBroker,
-			rows:      numbers{to: len(group.Shown)},
+			rows:      intRangeSource{to: len(group.Shown)},
 			unlisted:  group.Count - len(group.Shown),
 			row: func(f *model.Frame, index int) forecastRow {
 				return stopResultRow(f, &p.Results[group.Shown[index]])

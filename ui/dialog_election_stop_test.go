@@ -32,7 +32,7 @@ func TestStoppingABrokerGivesThePreviewedLeaders(t *testing.T) {
 func (o *operator) previewAndStop(tab string, broker int32) {
 	o.until("all leaders", func() bool { return o.frame.Attention != nil && o.frame.View.PartitionCount() > 0 })
 	o.play("1|V|" + tab)
-	e := o.dialogs.top().(*election)
+	e := o.dialogs.top().(*leaderElectionDialog)
 	o.typed("up", "up", "up")
 	for range 3 {
 		if e.broker != broker {
@@ -40,7 +40,7 @@ func (o *operator) previewAndStop(tab string, broker int32) {
 		}
 	}
 	o.play(fmt.Sprintf("~what if broker %d .*would\\s.*move", broker))
-	preview := e.forecast.of
+	preview := e.forecast.preview
 	want := leadersIn(o.frame.View)
 	for _, r := range preview.Results {
 		want[r.TopicPartition] = r.Verdict.Leader

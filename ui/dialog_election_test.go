@@ -127,16 +127,16 @@ func TestAnElectionIsPreviewedFirst(t *testing.T) {
 	if s.setFrame(s.frame); s.typed("y").given() != model.Command(model.PreviewElection{Strategy: model.PreferredStrategy}) {
 		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
 	}
-	e := s.dialogs.top().(*election)
-	e.guard.early = time.Time{}
+	e := s.dialogs.top().(*leaderElectionDialog)
+	e.guard.lastIgnoredAt = time.Time{}
 	if s.previewed().press(keyPress("y")); ran() {
 		t.Fatal("an election ran before its preview was drawn")
 	}
-	e.guard.early = time.Now().Add(time.Minute)
+	e.guard.lastIgnoredAt = time.Now().Add(time.Minute)
 	if s.typed("y"); ran() {
 		t.Fatal("a key that is held down ran an election")
 	}
-	e.guard.early = time.Time{}
+	e.guard.lastIgnoredAt = time.Time{}
 	if s.typed("y"); !ran() {
 		t.Errorf("y gives %#v", s.given())
 	}
@@ -242,7 +242,7 @@ func TestElectionForgetsThatThereWasNothingToDo(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "return", "brokers 2\ntopic orders 2x2\nstart:\n wait idle\n kill broker 1\n expect eventually broker 1 down\n wait idle\n")
 	o.play("V|1|~prefers broker 1")
-	o.dialogs.top().(*election).message = span{plain, "There is nothing to do."}
+	o.dialogs.top().(*leaderElectionDialog).message = span{plain, "There is nothing to do."}
 
 	o.sendCommand(model.StartBroker{Broker: 1})
 	o.play("~1 leader will change")

@@ -26,12 +26,12 @@ func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 	if sentence == "" {
 		t.Fatal("got no warning for moving all leaders to one broker, want one")
 	}
-	fc := &forecast{of: &model.ElectionPreview{Uneven: true}}
+	fc := &forecast{preview: &model.ElectionPreview{Uneven: true}}
 
 	got := fc.mergeWarnings(f, &model.Plan{Warnings: []string{sentence}})
 
 	if len(got) != 0 {
-		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, lessEven)
+		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, lessEvenPrefix)
 	}
 }
 
@@ -40,7 +40,7 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	scenario, _ := script.Text("unclean-choice")
 	o, lab := openScenario(t, "unclean-choice", scenario)
 	o.play("V|~Make broker 2 the leader|3|~Another replica would lose less")
-	fc := o.dialogs.top().(*election).forecast
+	fc := o.dialogs.top().(*leaderElectionDialog).forecast
 
 	// Plan the same election as kstate would on a real cluster.
 	administrator := &admin.Administrator{
@@ -79,7 +79,7 @@ func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
 	cluster := onlyUncleanHelps().View.Thaw()
 	cluster.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
 	s := newScreen(frameWith(cluster), 80, 24).typed("V").previewed()
-	fc := s.dialogs.top().(*election).forecast
+	fc := s.dialogs.top().(*leaderElectionDialog).forecast
 
 	for _, test := range []struct {
 		name         string

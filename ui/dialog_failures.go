@@ -141,10 +141,10 @@ var brokerActions = []brokerAction{
 	},
 }
 
-// brokerFailures returns a menu of the actions that apply to at least one broker. Choosing an action opens a form
+// brokerFailureMenu returns a menu of the actions that apply to at least one broker. Choosing an action opens a form
 // that asks for the broker.
-func brokerFailures(d *dashboard) *menu {
-	m := &menu{yes: "choose the broker", empty: "the lab has no brokers"}
+func brokerFailureMenu(d *dashboard) *menu {
+	m := &menu{chooseLabel: "choose the broker", emptyText: "the lab has no brokers"}
 	for _, a := range brokerActions {
 		if !slices.ContainsFunc(d.frame.Brokers, func(b model.BrokerStatus) bool { return a.appliesTo(&b) }) {
 			continue
@@ -152,10 +152,10 @@ func brokerFailures(d *dashboard) *menu {
 
 		text := fmt.Sprintf(a.format, "a broker")
 		askForBroker := func(d *dashboard) dialog {
-			f := form{name: words.Capitalized(text), yes: "apply", about: []string{words.Sentence(a.note)}}
+			f := form{name: words.Capitalized(text), submitLabel: "apply", about: []string{words.Sentence(a.note)}}
 			return brokerForm(d, f, "no broker allows this", a.appliesTo, a.command)
 		}
-		m.items = append(m.items, menuItem{text: text, note: a.note, do: outcome{close: 1, then: open(askForBroker)}})
+		m.items = append(m.items, menuItem{text: text, note: a.note, onChoose: outcome{close: 1, then: open(askForBroker)}})
 	}
 	return m
 }
@@ -175,12 +175,12 @@ func brokerCommands(d *dashboard) *menu {
 	return m
 }
 
-// controllerFailures returns the menu of failures that can be caused in the controller.
-func controllerFailures(d *dashboard) *menu {
+// controllerFailureMenu returns the menu of failures that can be caused in the controller.
+func controllerFailureMenu(d *dashboard) *menu {
 	const controllerSession = -1 // in place of a broker ID
 
-	m := &menu{yes: "apply"}
-	m.head("the controller")
+	m := &menu{chooseLabel: "apply"}
+	m.addHeading("the controller")
 	m.add("expire the controller's session", "loses /controller, then retries",
 		model.ExpireSession{Broker: controllerSession})
 	m.add("move controller", "deletes /controller", model.MoveController{})
@@ -193,8 +193,8 @@ func controllerFailures(d *dashboard) *menu {
 	addIllegalTransitions(m, d)
 
 	// When a partition or replica is selected, the menu opens on this page for the sake of those rows.
-	if words.HasPartition(d.row()) && firstTransition < len(m.items) {
-		m.at = firstTransition
+	if words.HasPartition(d.subjectToChange()) && firstTransition < len(m.items) {
+		m.cursor = firstTransition
 	}
 	return m
 }
@@ -218,7 +218,7 @@ func addIllegalTransitions(m *menu, d *dashboard) {
 
 	if subject.Kind == model.ReplicaSubject {
 		t.Broker = subject.Broker
-		m.head("replica " + t.Replica().String() + ": " + v.ReplicaState(t.Replica()).String())
+		m.addHeading("replica " + t.Replica().String() + ": " + v.ReplicaState(t.Replica()).String())
 		for _, state := range model.ReplicaStates {
 			t.ToReplica = state
 			addIfIllegal(t)
@@ -227,7 +227,7 @@ func addIllegalTransitions(m *menu, d *dashboard) {
 
 	// Without a broker, a transition applies to the partition.
 	t.Broker = model.NoBroker
-	m.head("partition " + t.TopicPartition.String() + ": " + v.PartitionState(t.TopicPartition).String())
+	m.addHeading("partition " + t.TopicPartition.String() + ": " + v.PartitionState(t.TopicPartition).String())
 	for _, state := range model.PartitionStates {
 		t.ToPartition = state
 		addIfIllegal(t)
@@ -237,10 +237,10 @@ func addIllegalTransitions(m *menu, d *dashboard) {
 // znodeMenu returns the menu for editing znodes by hand.
 func znodeMenu(*dashboard) *menu {
 	return &menu{
-		yes: "choose the znode",
+		chooseLabel: "choose the znode",
 		items: []menuItem{
-			{text: "write znode …", note: "create or overwrite it", do: outcome{close: 1, then: open(writeZnodeForm)}},
-			{text: "delete znode …", note: "if it has no children", do: outcome{close: 1, then: open(deleteZnodeForm)}},
+			{text: "write znode …", note: "create or overwrite it", onChoose: outcome{close: 1, then: open(writeZnodeForm)}},
+			{text: "delete znode …", note: "if it has no children", onChoose: outcome{close: 1, then: open(deleteZnodeForm)}},
 		},
 	}
 }
@@ -260,7 +260,7 @@ func selectedZnode(d *dashboard) (path, data string) {
 	raw := d.frame.Znodes.Znode(path).Data
 	data = string(model.MaskedData(path, raw))
 	hasSecrets := data != string(raw)
-	if hasSecrets || data != printable(data) || len(data) > inputLimit {
+	if hasSecrets || data != printable(data) || len(data) > maxInputLength {
 		return path, ""
 	}
 	return path, data
@@ -272,10 +272,10 @@ func writeZnodeForm(d *dashboard) dialog {
 	dataField.input.field.CursorStart()
 
 	return &form{
-		name:   "Write a znode",
-		yes:    toQuestion,
-		wide:   true,
-		fields: []formField{newField("path", path, ""), dataField},
+		name:        "Write a znode",
+		submitLabel: continueLabel,
+		wide:        true,
+		fields:      []formField{newField("path", path, ""), dataField},
 		build: func(_ *dashboard, values []string) (model.Command, error) {
 			path, data := values[0], values[1]
 			if err := model.CheckPath(path); err != nil {
@@ -289,10 +289,10 @@ func writeZnodeForm(d *dashboard) dialog {
 func deleteZnodeForm(d *dashboard) dialog {
 	path, _ := selectedZnode(d)
 	return &form{
-		name:   "Delete a znode",
-		yes:    toQuestion,
-		wide:   true,
-		fields: []formField{newField("path", path, "")},
+		name:        "Delete a znode",
+		submitLabel: continueLabel,
+		wide:        true,
+		fields:      []formField{newField("path", path, "")},
 		build: func(_ *dashboard, values []string) (model.Command, error) {
 			path := values[0]
 			if err := model.CheckPath(path); err != nil {

@@ -17,7 +17,7 @@ func faultMenu(d *dashboard) *menu {
 	isPaused := f.Run == model.Paused
 	inLab := f.Mode == model.LabMode
 
-	m := &menu{yes: "apply", empty: "no faults available"}
+	m := &menu{chooseLabel: "apply", emptyText: "no faults available"}
 	if isPaused && f.At != nil {
 		m.about = []line{{{faint, "next step: "}, {plain, f.At.String()}}}
 	} else {
@@ -139,14 +139,14 @@ const maxFaultableOps = 8
 func (b *faultMenuBuilder) addCallFaults(call *model.Call) {
 	for i := range call.Ops {
 		if i == maxFaultableOps {
-			b.menu.head(fmt.Sprintf("%d more operations; use a scenario for them", len(call.Ops)-i))
+			b.menu.addHeading(fmt.Sprintf("%d more operations; use a scenario for them", len(call.Ops)-i))
 			return
 		}
 
 		op := &call.Ops[i]
 		match := model.FaultMatch{At: model.AtOp, Op: model.OpMatch(op.Kind.String()), Path: model.Pattern(op.Path)}
 
-		b.menu.head(op.String())
+		b.menu.addHeading(op.String())
 		for _, code := range possibleZKErrors(op.Kind) {
 			b.add(match, zkErrorFault(code))
 		}
@@ -190,7 +190,7 @@ func (b *faultMenuBuilder) addRequestFaults(send *model.Send) {
 	kind := send.Request.Kind()
 	response := model.FaultMatch{At: model.AtAnswer, Broker: send.Broker, Request: kind}
 
-	b.menu.head(fmt.Sprintf("broker %d's response to %s", send.Broker, kind))
+	b.menu.addHeading(fmt.Sprintf("broker %d's response to %s", send.Broker, kind))
 	b.add(response, heldResponseFault)
 	b.add(response, droppedResponseFault)
 	b.add(response, delayedResponseFault)
@@ -212,7 +212,7 @@ func (b *faultMenuBuilder) addRequestFaults(send *model.Send) {
 		model.CutBroker{Broker: send.Broker, From: model.ControllerSide},
 	}
 
-	b.menu.head("before it is sent")
+	b.menu.addHeading("before it is sent")
 	for _, failure := range failures {
 		effect := model.FaultEffect{Kind: model.DoFirst, Do: failure}
 		b.add(request, faultOption{effect: effect, text: model.CommandText(failure)})
@@ -222,7 +222,7 @@ func (b *faultMenuBuilder) addRequestFaults(send *model.Send) {
 func (b *faultMenuBuilder) addNextWriteFaults() {
 	anyWrite := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*"}
 
-	b.menu.head("the next write to ZooKeeper")
+	b.menu.addHeading("the next write to ZooKeeper")
 	b.add(anyWrite, zkErrorFault(model.CodeBadVersion))
 	b.add(anyWrite, epochCheckFault)
 	b.add(anyWrite, openBatchFault)
@@ -235,7 +235,7 @@ func (b *faultMenuBuilder) addNextWriteFaults() {
 func (b *faultMenuBuilder) addNextResponseFaults() {
 	anyResponse := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker}
 
-	b.menu.head("the next response from any broker")
+	b.menu.addHeading("the next response from any broker")
 	b.add(anyResponse, heldResponseFault)
 	b.add(anyResponse, droppedResponseFault)
 }
@@ -246,7 +246,7 @@ func addHeldResponses(m *menu, f *model.Frame) {
 		return
 	}
 
-	m.head("responses held back")
+	m.addHeading("responses held back")
 	listed := map[int32]bool{}
 	for _, held := range f.Held {
 		if listed[held.Broker] {
@@ -264,7 +264,7 @@ func addArmedFaults(m *menu, f *model.Frame) {
 		return
 	}
 
-	m.head("armed")
+	m.addHeading("armed")
 	for i := range f.Faults {
 		armed := &f.Faults[i]
 		counts := fmt.Sprintf("matched %d, hit %d", armed.Seen, armed.Hit)

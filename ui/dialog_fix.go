@@ -20,9 +20,9 @@ import (
 // in one of three ways, in order of preference: the dashboard sends its commands (Remedy.Act), it is copied to the
 // clipboard as a shell command, or the Why view explains how to carry it out by hand.
 
-// fixable returns the problem that f would fix, or nil if there is none with a remedy. That is the problem explained
+// fixableConcern returns the problem that f would fix, or nil if there is none with a remedy. That is the problem explained
 // in the Why view, the one selected in the Home view, or else the worst one that affects the selected row.
-func (d *dashboard) fixable() *model.Concern {
+func (d *dashboard) fixableConcern() *model.Concern {
 	f := d.frame
 	subject := d.chosen()
 
@@ -33,7 +33,7 @@ func (d *dashboard) fixable() *model.Concern {
 	}
 
 	if d.view == &d.home {
-		concern := d.home.concern(f)
+		concern := d.home.selectedConcern(f)
 		if concern == nil || len(concern.Fix) > 0 {
 			return concern
 		}
@@ -66,12 +66,12 @@ func concernOfExplanation(e *model.Explanation) *model.Concern {
 	return concern
 }
 
-// noFix returns why f is disabled, or "" if there is something to fix.
-func noFix(d *dashboard) string {
+// cannotFix returns why f is disabled, or "" if there is something to fix.
+func cannotFix(d *dashboard) string {
 	if d.frame.Past == nil && facts.IsStale(d.frame) {
 		return staleReason
 	}
-	if d.fixable() != nil {
+	if d.fixableConcern() != nil {
 		return ""
 	}
 
@@ -81,7 +81,7 @@ func noFix(d *dashboard) string {
 	}
 
 	// Look for a problem that has no remedy. With nothing selected, any problem counts.
-	subject := d.row()
+	subject := d.subjectToChange()
 	for concern := range attention.All {
 		if subject.Kind != model.NoSubject && !facts.IsAbout(concern, subject) {
 			continue
@@ -100,7 +100,7 @@ func noFix(d *dashboard) string {
 
 // fix handles the f key. It opens the menu of remedies only if there is something to choose or to read first.
 func (d *dashboard) fix() {
-	concern := d.fixable()
+	concern := d.fixableConcern()
 	first := &concern.Fix[0]
 
 	canRunOrCopy := func(fix model.Fix) bool { return cannotAct(d, fix.Act) == "" || d.commandLine(&fix.Remedy) != "" }
@@ -112,13 +112,13 @@ func (d *dashboard) fix() {
 	// If the only remedy is a single command that has a preview dialog, go straight to that dialog.
 	hasCaveats := first.If != "" || first.Price != "" || first.Else != nil
 	if len(concern.Fix) == 1 && !hasCaveats && len(first.Act) == 1 && cannotAct(d, first.Act) == "" {
-		if preview := previewOf(d, first.Act[0]); preview != nil {
+		if preview := previewDialogFor(d, first.Act[0]); preview != nil {
 			d.applyOutcome(outcome{open: preview})
 			return
 		}
 	}
 
-	d.applyOutcome(outcome{open: newFix(d, concern)})
+	d.applyOutcome(outcome{open: newFixMenu(d, concern)})
 }
 
 // explainFix handles a remedy that the operator has to carry out by hand. It opens the Why view, which lists the
@@ -129,7 +129,7 @@ func (d *dashboard) explainFix(concern *model.Concern, fix *model.Fix) {
 
 	switch {
 	case d.frame.Past != nil:
-		d.notify(model.Info, inPast(d))
+		d.notify(model.Info, needsPresent(d))
 	case words.BeginsByAbandoning(&fix.Remedy):
 		d.notify(model.Info, "press Q to abandon; do the rest outside kstate")
 	default:
@@ -137,12 +137,12 @@ func (d *dashboard) explainFix(concern *model.Concern, fix *model.Fix) {
 	}
 }
 
-// newFix returns a menu of a problem's remedies.
-func newFix(d *dashboard, concern *model.Concern) dialog {
+// newFixMenu returns a menu of a problem's remedies.
+func newFixMenu(d *dashboard, concern *model.Concern) dialog {
 	m := &menu{
-		name:  "Fix",
-		yes:   "apply",
-		about: canvas.WrapText(strong, concern.Text, min(menuWidth, d.w-frameWidth), 0),
+		name:        "Fix",
+		chooseLabel: "apply",
+		about:       canvas.WrapText(strong, concern.Text, min(menuWidth, d.w-frameWidth), 0),
 	}
 
 	// The style is what marks a line as a shell command; see remedyStyle.
@@ -188,17 +188,17 @@ func fixMenuItem(d *dashboard, concern *model.Concern, fix *model.Fix) menuItem 
 
 	obstacle := cannotAct(d, fix.Act)
 	if obstacle == "" {
-		item.do = fixOutcome(d, concern.Key, fix)
+		item.onChoose = fixOutcome(d, concern.Key, fix)
 		return item
 	}
 
 	addDetail(warn, obstacle)
 	if command := d.commandLine(&fix.Remedy); command != "" {
-		item.yes = "copy the command"
-		item.do = outcome{close: 1, then: copyText(command)}
+		item.chooseLabel = "copy the command"
+		item.onChoose = outcome{close: 1, then: copyText(command)}
 	} else {
-		item.yes = "explain"
-		item.do = outcome{close: 1, then: func(d *dashboard) { d.explainFix(concern, fix) }}
+		item.chooseLabel = "explain"
+		item.onChoose = outcome{close: 1, then: func(d *dashboard) { d.explainFix(concern, fix) }}
 	}
 	return item
 }
@@ -279,8 +279,8 @@ func fixOutcome(d *dashboard, concernKey string, fix *model.Fix) outcome {
 	case isDrop && d.frame.Stepped != nil:
 		// Dropping the step also abandons the deletions that the operator is stepping through. This dialog says so.
 		o.then = func(d *dashboard) { d.askToDrop(drop) }
-	case previewOf(d, command) != nil:
-		o.then = open(func(d *dashboard) dialog { return previewOf(d, command) })
+	case previewDialogFor(d, command) != nil:
+		o.then = open(func(d *dashboard) dialog { return previewDialogFor(d, command) })
 	default:
 		o.command = command
 	}
@@ -292,7 +292,7 @@ func fixOutcome(d *dashboard, concernKey string, fix *model.Fix) outcome {
 func (d *dashboard) stillSuggestsFix(concernKey string, fix *model.Fix) bool {
 	concern := d.frame.Attention.Find(concernKey)
 	if concernKey == "" {
-		concern = d.fixable()
+		concern = d.fixableConcern()
 	}
 
 	isSame := func(other model.Fix) bool { return reflect.DeepEqual(other.Remedy, fix.Remedy) }

@@ -20,22 +20,22 @@ import (
 // Enter submits the form. Elsewhere in the dashboard, y confirms a change and s steps through it, but in a form these
 // keys are usually just letters. The exception is a form that asks only for a broker, once a broker has been chosen.
 type form struct {
-	name   string
-	about  []string // the paragraphs of the introduction
-	fields []formField
-	yes    string // the key legend's word for submitting the form
+	name        string
+	about       []string // the paragraphs of the introduction
+	fields      []formField
+	submitLabel string // the key legend's word for submitting the form
 
 	// build and preview receive the trimmed text of each field, in order.
 	build   func(d *dashboard, values []string) (model.Command, error)
 	preview func(d *dashboard, values []string) []line // optional; describes the result of the values so far
 	then    action                                     // optional; runs after the command has been sent
 
-	wide     bool // the fields are for long texts, and have no hints
-	ofBroker bool // the only field is a broker
-	changes  bool // the command acts on that broker at once, so it can be stepped through
+	wide          bool // the fields are for long texts, and have no hints
+	asksForBroker bool // the only field is a broker
+	steppable     bool // the command acts on that broker at once, so it can be stepped through
 
-	at  int    // index of the focused field
-	err string // why the last submission failed; empty once the operator types again
+	focus int    // index of the focused field
+	err   string // why the last submission failed; empty once the operator types again
 }
 
 // A formField is one row of a form, consisting of a label, a text input and a trailing hint.
@@ -124,7 +124,7 @@ func (f *form) draw(a area, d *dashboard) {
 
 	y := len(about)
 	for i := range f.fields {
-		f.drawField(a, y, &f.fields[i], i == f.at)
+		f.drawField(a, y, &f.fields[i], i == f.focus)
 		y++
 	}
 
@@ -159,7 +159,7 @@ func (f *form) drawField(a area, y int, row *formField, focused bool) {
 // refreshedPicker updates the focused field's suggestions to match its text, and returns them. It returns nil if the
 // field has no picker.
 func (f *form) refreshedPicker(d *dashboard) *picker {
-	focused := &f.fields[f.at]
+	focused := &f.fields[f.focus]
 	if focused.picker != nil {
 		focused.picker.refresh(d.frame, &focused.input)
 	}
@@ -169,7 +169,7 @@ func (f *form) refreshedPicker(d *dashboard) *picker {
 // hasChosenBroker reports whether the form asks only for a broker, and the operator has typed its ID or selected it in
 // the list. Only then does y submit the form.
 func (f *form) hasChosenBroker(d *dashboard) bool {
-	if !f.ofBroker {
+	if !f.asksForBroker {
 		return false
 	}
 
@@ -182,7 +182,7 @@ func (f *form) hasChosenBroker(d *dashboard) bool {
 
 // offersStep reports whether s submits the form and steps through its change.
 func (f *form) offersStep(d *dashboard) bool {
-	return f.changes && f.hasChosenBroker(d) && canStepThrough(d)
+	return f.steppable && f.hasChosenBroker(d) && canStepThrough(d)
 }
 
 func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
@@ -210,13 +210,13 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1}
 	case "tab", "down":
 		f.acceptSuggestion(d)
-		f.at = (f.at + 1) % len(f.fields)
+		f.focus = (f.focus + 1) % len(f.fields)
 	case "shift+tab", "up":
 		f.acceptSuggestion(d)
-		f.at = (f.at + len(f.fields) - 1) % len(f.fields)
+		f.focus = (f.focus + len(f.fields) - 1) % len(f.fields)
 	default:
 		f.err = ""
-		f.fields[f.at].input.press(k)
+		f.fields[f.focus].input.press(k)
 	}
 	return outcome{}
 }
@@ -224,7 +224,7 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 // acceptSuggestion puts the selected suggestion, if there is one, into the focused field.
 func (f *form) acceptSuggestion(d *dashboard) {
 	if suggestions := f.refreshedPicker(d); suggestions != nil {
-		suggestions.accept(&f.fields[f.at].input)
+		suggestions.accept(&f.fields[f.focus].input)
 	}
 }
 
@@ -241,10 +241,10 @@ func (f *form) submit(d *dashboard) outcome {
 	switch {
 	case f.needsFirstChoice():
 		// An error would hide the list to choose from, so make sure that a choice is selected instead.
-		f.at = 0
+		f.focus = 0
 		f.refreshedPicker(d).move(0)
-	case isMissing && missing.fieldIndex != f.at:
-		f.at = missing.fieldIndex
+	case isMissing && missing.fieldIndex != f.focus:
+		f.focus = missing.fieldIndex
 	default:
 		f.err = err.Error()
 	}
@@ -272,22 +272,22 @@ func (f *form) values() []string {
 	return values
 }
 
-func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }
+func (f *form) paste(text string) { f.fields[f.focus].input.insert(text) }
 
 func (f *form) keys(d *dashboard) []key.Help {
 	var keys []key.Help
 	switch {
 	case f.offersStep(d):
-		keys = []key.Help{{Key: "y", Desc: f.yes}, stepThroughKey}
+		keys = []key.Help{{Key: "y", Desc: f.submitLabel}, stepThroughKey}
 	case f.hasChosenBroker(d):
-		keys = []key.Help{{Key: "y", Desc: f.yes}}
-	case f.ofBroker:
-		keys = []key.Help{{Key: "enter", Desc: toQuestion}}
+		keys = []key.Help{{Key: "y", Desc: f.submitLabel}}
+	case f.asksForBroker:
+		keys = []key.Help{{Key: "enter", Desc: continueLabel}}
 	default:
-		keys = []key.Help{{Key: "enter", Desc: f.yes}}
+		keys = []key.Help{{Key: "enter", Desc: f.submitLabel}}
 	}
 
-	if f.fields[f.at].picker != nil {
+	if f.fields[f.focus].picker != nil {
 		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "choose"})
 	}
 	if len(f.fields) > 1 {
@@ -302,13 +302,13 @@ func checkTopicExists(d *dashboard, topic string) error {
 	case topic == "":
 		return errors.New("enter a topic name")
 	case !d.frame.Cluster().KnowsTopic(topic):
-		return notFound(d.frame, "topic", topic)
+		return nameNotFoundError(d.frame, "topic", topic)
 	}
 	return nil
 }
 
-// number parses the text of the field with the given label as an integer of at least minimum.
-func number(label, text string, minimum int) (int, error) {
+// parseNumberField parses the text of the field with the given label as an integer of at least minimum.
+func parseNumberField(label, text string, minimum int) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < minimum {
 		return 0, fmt.Errorf("%s must be a number of at least %d, not %q", label, minimum, text)
@@ -316,8 +316,8 @@ func number(label, text string, minimum int) (int, error) {
 	return n, nil
 }
 
-// toQuestion is the key legend's word for enter in a form whose change must then be confirmed with y.
-const toQuestion = "continue"
+// continueLabel is the key legend's word for enter in a form whose change must then be confirmed with y.
+const continueLabel = "continue"
 
 // plannedChangeLabel returns the key legend's words for enter in a form whose change, on a real cluster, is first
 // shown as a plan.
@@ -325,5 +325,5 @@ func plannedChangeLabel(d *dashboard) string {
 	if d.frame.Mode.Plans() {
 		return "show the plan"
 	}
-	return toQuestion
+	return continueLabel
 }

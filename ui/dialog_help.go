@@ -79,7 +79,7 @@ func (e helpEntry) bindings(d *dashboard) (found []*binding) {
 // isUnavailable reports whether one of the entry's keys is disabled. Keys of the Look group don't count, because they
 // may just be waiting for a selection.
 func (e helpEntry) isUnavailable(d *dashboard) bool {
-	return slices.ContainsFunc(e.bindings(d), func(b *binding) bool { return b.group != lookGroup && b.why(d) != "" })
+	return slices.ContainsFunc(e.bindings(d), func(b *binding) bool { return b.group != lookGroup && b.disabledReason(d) != "" })
 }
 
 // A helpDialog has pages for the most important keys, the current view's filters and the symbols.
@@ -113,7 +113,7 @@ func keyHelpLine(d *dashboard, keys, description string) line {
 // viewKeyHelpLines lists the current view's own keys.
 func viewKeyHelpLines(d *dashboard) (lines []line) {
 	for _, b := range d.view.keys() {
-		lines = append(lines, keyHelpLine(d, b.Help().Key, b.does))
+		lines = append(lines, keyHelpLine(d, b.Help().Key, b.description))
 	}
 	return lines
 }

@@ -13,16 +13,16 @@ import (
 // A menu is a dialog for choosing a command from a list. The operator chooses the selected item with y or enter. The
 // two keys differ only for an item that changes the cluster: after enter, the dashboard asks for confirmation.
 type menu struct {
-	name  string
-	about []line // an introduction above the items
-	yes   string // the key legend's word for choosing an item
-	items []menuItem
-	empty string // the text to show if there are no items
+	name        string
+	about       []line // an introduction above the items
+	chooseLabel string // the key legend's word for choosing an item
+	items       []menuItem
+	emptyText   string // the text to show if there are no items
 
-	looks bool // no item changes the cluster, so the key legend names enter instead of y
-	terse bool // an item's text and note share one row, even if that truncates the note
+	readOnly    bool // no item changes the cluster, so the key legend names enter instead of y
+	oneRowItems bool // an item's text and note share one row, even if that truncates the note
 
-	at           int // index of the selected item
+	cursor       int // index of the selected item
 	firstVisible int // index of the item at the top of the window
 	visibleCount int // how many items were last drawn
 }
@@ -36,9 +36,9 @@ type menuItem struct {
 	details      []line // while the item is selected
 	briefDetails []line // while it isn't
 
-	yes     string // if set, it replaces the menu's word in the key legend
-	do      outcome
-	heading bool // the item is a title that can't be chosen
+	chooseLabel string // if set, it replaces the menu's word in the key legend
+	onChoose    outcome
+	isHeading   bool // the item is a title that can't be chosen
 }
 
 // Widths in cells.
@@ -50,12 +50,12 @@ const (
 
 // add appends an item that closes the menu and sends c.
 func (m *menu) add(text, note string, c model.Command) {
-	m.items = append(m.items, menuItem{text: text, note: note, do: outcome{close: 1, command: c}})
+	m.items = append(m.items, menuItem{text: text, note: note, onChoose: outcome{close: 1, command: c}})
 }
 
-// head appends a heading.
-func (m *menu) head(text string) {
-	m.items = append(m.items, menuItem{text: text, heading: true})
+// addHeading appends a heading.
+func (m *menu) addHeading(text string) {
+	m.items = append(m.items, menuItem{text: text, isHeading: true})
 }
 
 func (m *menu) title() string { return m.name }
@@ -85,7 +85,7 @@ func (m *menu) noteColumn(width int) (x int) {
 	}
 
 	// In a long list of one-row items, a few long names must not push all the notes out of view.
-	if m.terse && len(m.items) > paletteRows {
+	if m.oneRowItems && len(m.items) > paletteRows {
 		return min(x, width/4)
 	}
 	return min(x, width/2)
@@ -94,12 +94,12 @@ func (m *menu) noteColumn(width int) (x int) {
 // itemLines returns the rows of item i. Its note starts at column noteX, or moves to the next row if it doesn't fit.
 func (m *menu) itemLines(i, width, noteX int) []line {
 	item := &m.items[i]
-	if item.heading {
+	if item.isHeading {
 		return canvas.WrapText(heading, item.text, width, 0)
 	}
 
 	details := item.briefDetails
-	if i == m.at {
+	if i == m.cursor {
 		details = item.details
 	}
 
@@ -108,7 +108,7 @@ func (m *menu) itemLines(i, width, noteX int) []line {
 	textWidth := canvas.Width(text.Text())
 	gap := max(keyGap, noteX-textWidth)
 
-	if m.terse || textWidth+gap+canvas.Width(item.note) <= width {
+	if m.oneRowItems || textWidth+gap+canvas.Width(item.note) <= width {
 		row := append(text, span{plain, canvas.Pad("", gap)}, note)
 		return append([]line{row}, wrapUnderItem(width, details...)...)
 	}
@@ -135,7 +135,7 @@ func (m *menu) draw(a area, _ *dashboard) {
 		a = a.Below(len(m.about) + 1)
 	}
 	if len(m.items) == 0 {
-		a.Put(0, 0, faint, m.empty)
+		a.Put(0, 0, faint, m.emptyText)
 		return
 	}
 
@@ -150,9 +150,9 @@ func (m *menu) draw(a area, _ *dashboard) {
 	for i := m.firstVisible; i < m.firstVisible+m.visibleCount; i++ {
 		rows := m.itemLines(i, a.W, noteX)
 		a.PutLines(rows)
-		if !m.items[i].heading {
-			isSelected := i == m.at
-			onRow(a.Sub(0, 0, a.W, len(rows)), isSelected, func() { m.at = i })
+		if !m.items[i].isHeading {
+			isSelected := i == m.cursor
+			onRow(a.Sub(0, 0, a.W, len(rows)), isSelected, func() { m.cursor = i })
 			if isSelected {
 				a.Select(0)
 			}
@@ -171,18 +171,18 @@ func (m *menu) scrollToSelection(a area, noteX int) {
 	}
 
 	// Each item takes at least one row, so the window can't start more than its height above the selection.
-	m.firstVisible = max(m.firstVisible, m.at-a.H)
-	m.firstVisible = min(m.firstVisible, m.at)
+	m.firstVisible = max(m.firstVisible, m.cursor-a.H)
+	m.firstVisible = min(m.firstVisible, m.cursor)
 
 	// Show the heading of an item that is selected at the very top.
-	if m.firstVisible == m.at && m.at > 0 && m.items[m.at-1].heading {
+	if m.firstVisible == m.cursor && m.cursor > 0 && m.items[m.cursor-1].isHeading {
 		m.firstVisible--
 	}
 
 	// Items vary in height, so scroll down one at a time until the selection is in view.
 	for {
 		m.visibleCount = m.countFitting(m.firstVisible, a.W, a.H-1, noteX)
-		if m.at < m.firstVisible+m.visibleCount {
+		if m.cursor < m.firstVisible+m.visibleCount {
 			return
 		}
 		m.firstVisible++
@@ -216,7 +216,7 @@ func (m *menu) scrollHint() (hint string) {
 // countMenuChoices returns the number of items that aren't headings.
 func countMenuChoices(items []menuItem) (n int) {
 	for i := range items {
-		if !items[i].heading {
+		if !items[i].isHeading {
 			n++
 		}
 	}
@@ -225,8 +225,8 @@ func countMenuChoices(items []menuItem) (n int) {
 
 // skipHeadings moves the selection down until it is off any headings, but not past the last item.
 func (m *menu) skipHeadings() {
-	for m.at < len(m.items)-1 && m.items[m.at].heading {
-		m.at++
+	for m.cursor < len(m.items)-1 && m.items[m.cursor].isHeading {
+		m.cursor++
 	}
 }
 
@@ -234,8 +234,8 @@ func (m *menu) skipHeadings() {
 // either end.
 func (m *menu) selectAdjacent(direction int) {
 	for range m.items {
-		m.at = (m.at + direction + len(m.items)) % len(m.items)
-		if !m.items[m.at].heading {
+		m.cursor = (m.cursor + direction + len(m.items)) % len(m.items)
+		if !m.items[m.cursor].isHeading {
 			return
 		}
 	}
@@ -248,17 +248,17 @@ func (m *menu) moveSelection(movement canvas.Movement) {
 	case canvas.MoveDown:
 		m.selectAdjacent(+1)
 	case canvas.MoveHome:
-		m.at = 0
+		m.cursor = 0
 		m.skipHeadings()
 	case canvas.MoveEnd:
-		m.at = 0
+		m.cursor = 0
 		m.selectAdjacent(-1) // wraps around to the last choice
 	case canvas.MovePageUp:
-		for range min(m.visibleCount, m.at) {
+		for range min(m.visibleCount, m.cursor) {
 			m.selectAdjacent(-1)
 		}
 	case canvas.MovePageDown:
-		for range min(m.visibleCount, len(m.items)-1-m.at) {
+		for range min(m.visibleCount, len(m.items)-1-m.cursor) {
 			m.selectAdjacent(+1)
 		}
 	}
@@ -274,15 +274,15 @@ func (m *menu) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	}
 
 	m.skipHeadings()
-	item := &m.items[m.at]
+	item := &m.items[m.cursor]
 	switch pressed {
 	case "enter", "y":
-		if !item.heading {
-			return item.do
+		if !item.isHeading {
+			return item.onChoose
 		}
 	case stepThroughKey.Key:
-		if d.offersStep(item.do.command) {
-			return item.do.stepped()
+		if d.offersStep(item.onChoose.command) {
+			return item.onChoose.stepped()
 		}
 	case "tab":
 		m.selectAdjacent(+1)
@@ -300,9 +300,9 @@ func (m *menu) keys(d *dashboard) []key.Help {
 	}
 
 	m.skipHeadings()
-	item := &m.items[m.at]
-	keys := d.answerKeys(item.do.command, cmp.Or(item.yes, m.yes))
-	if m.looks {
+	item := &m.items[m.cursor]
+	keys := d.answerKeys(item.onChoose.command, cmp.Or(item.chooseLabel, m.chooseLabel))
+	if m.readOnly {
 		keys[0].Key = "enter"
 	}
 	return append(keys, key.Help{Key: "↑ ↓", Desc: "choose"}, cancelKey)

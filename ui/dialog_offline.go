@@ -18,9 +18,9 @@ type unelectablePartitions struct {
 	awaitedBrokers []int32 // the members of those ISRs, sorted and without duplicates
 }
 
-// offlineIn finds the unelectable partitions within a scope: a topic, a broker, a single partition or, for the zero
+// findUnelectable finds the unelectable partitions within a scope: a topic, a broker, a single partition or, for the zero
 // value, the whole cluster. It ignores topics that are queued for deletion.
-func offlineIn(v *model.View, scope model.Subject) (u unelectablePartitions) {
+func findUnelectable(v *model.View, scope model.Subject) (u unelectablePartitions) {
 	for t := range v.Topics() {
 		isOtherTopic := scope.Topic != "" && scope.Topic != t.Name
 		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) || isOtherTopic {
@@ -55,8 +55,8 @@ func offlineIn(v *model.View, scope model.Subject) (u unelectablePartitions) {
 	return u
 }
 
-// warning says how to revive the partitions that have no online replica. It returns "" if there are none.
-func (u unelectablePartitions) warning(v *model.View) string {
+// noReplicaWarning says how to revive the partitions that have no online replica. It returns "" if there are none.
+func (u unelectablePartitions) noReplicaWarning(v *model.View) string {
 	if u.waitingCount == 0 {
 		return ""
 	}
@@ -86,7 +86,7 @@ func (u unelectablePartitions) uncleanWarning() string {
 	}
 
 	// The election dialog selects its methods with the digit keys, starting at 1.
-	uncleanKey := itoa(methodOf(model.OfflineUncleanStrategy, 0) + 1)
+	uncleanKey := itoa(electionMethodIndex(model.OfflineUncleanStrategy, 0) + 1)
 	return partitions + " will stay offline: no in-sync replica is up. " +
 		"Only an unclean election (press " + uncleanKey + ") would help right away, and it would lose records"
 }

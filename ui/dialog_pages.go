@@ -60,7 +60,7 @@ func (p *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1}
 	case "o": // list the topics, partitions and brokers that the text mentions
 		if d.hasFrame() {
-			return outcome{open: newNames(d)}
+			return outcome{open: newMentionsMenu(d)}
 		}
 	}
 

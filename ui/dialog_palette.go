@@ -36,7 +36,7 @@ const (
 
 func newPalette(d *dashboard) dialog {
 	p := &palette{
-		menu:    menu{name: "Commands", yes: "run", empty: "no matches", terse: true},
+		menu:    menu{name: "Commands", chooseLabel: "run", emptyText: "no matches", oneRowItems: true},
 		query:   newInput(""),
 		cluster: d.frame.Cluster(),
 	}
@@ -72,7 +72,7 @@ func newPalette(d *dashboard) dialog {
 
 // addCommand adds an item that runs an action. disabledBecause is empty if the action is available.
 func (p *palette) addCommand(text, note, disabledBecause string, run action) {
-	item := menuItem{text: text, note: note, do: outcome{close: 1, then: run}}
+	item := menuItem{text: text, note: note, onChoose: outcome{close: 1, then: run}}
 	if disabledBecause == "" {
 		p.available = append(p.available, item)
 		return
@@ -94,14 +94,14 @@ func (p *palette) addKey(d *dashboard, b *binding) {
 	if b.group == moveGroup || firstKey == ":" {
 		return
 	}
-	note := paletteNote(d.canvas.KeyNames(shownKey(firstKey)), b.does)
-	p.addCommand(b.Help().Desc, note, b.why(d), b.try)
+	note := paletteNote(d.canvas.KeyNames(keyDisplayName(firstKey)), b.description)
+	p.addCommand(b.Help().Desc, note, b.disabledReason(d), b.runIfEnabled)
 }
 
 // addElectionMethods adds a command for each method of the election dialog, which the V key opens.
 func (p *palette) addElectionMethods(d *dashboard) {
-	for i, method := range methods {
-		description := method.means
+	for i, method := range electionMethods {
+		description := method.explanation
 		if method.goal == 0 { // it is one of Kafka's own election strategies
 			description = "strategy " + itoa(i+1) + ". " + description
 		}
@@ -110,22 +110,22 @@ func (p *palette) addElectionMethods(d *dashboard) {
 			// Only naming a leader starts with the selected row. The other methods start with all partitions.
 			scope := model.Scope{}
 			if method.goal == model.NamedLeader {
-				scope = scopesOf(d.row())[0]
+				scope = scopesOf(d.subjectToChange())[0]
 			}
-			d.applyOutcome(outcome{open: electionOf(d, i, scope)})
+			d.applyOutcome(outcome{open: newElectionWith(d, i, scope)})
 		}
 		p.addKey(d, &binding{
-			Binding:  bind(method.command, "V"),
-			does:     description,
-			disabled: cannotKnow,
-			run:      openDialog,
+			Binding:     bind(method.paletteName, "V"),
+			description: description,
+			disabled:    needsCurrentState,
+			run:         openDialog,
 		})
 	}
 }
 
 // addDemos adds the guided demos, if they can run here.
 func (p *palette) addDemos(d *dashboard) {
-	if noScenarios(d) != "" {
+	if cannotStartScenario(d) != "" {
 		return
 	}
 	for x := range moreExercises { // the demos are the values below this one
@@ -139,14 +139,14 @@ func (p *palette) addDemos(d *dashboard) {
 // addHealthCounts adds a command for each of the cluster's problem counts, such as that of offline partitions.
 func (p *palette) addHealthCounts(d *dashboard) {
 	for _, count := range d.healthCounts() {
-		p.addCommand(count.text, paletteNote("", "list these "+itoa(count.n)), "", count.open)
+		p.addCommand(count.text, paletteNote("", "list these "+itoa(count.number)), "", count.open)
 	}
 }
 
 // addFixedSizeSteps adds the commands that step the controller by a particular step size. They have no keys.
 func (p *palette) addFixedSizeSteps(d *dashboard) {
 	for _, step := range namedSteps {
-		name := sizeName(step.grain)
+		name := stepSizeName(step.grain)
 		forward := func(d *dashboard) { d.stepForward(step.grain) }
 		back := func(d *dashboard) { d.stepBack(step.grain) }
 		p.addCommand("next "+name, paletteNote("", "step to the next "+step.means), cannotStepForward(d), forward)
@@ -158,17 +158,17 @@ func (p *palette) addFixedSizeSteps(d *dashboard) {
 func (p *palette) addFailures(d *dashboard) {
 	for i, page := range breakPages {
 		// A fault, such as "is dropped", makes no sense without its heading.
-		if page.disabled(d) != "" || i == faultsPage {
+		if page.whyDisabled(d) != "" || i == faultsPage {
 			continue
 		}
 
 		// The menu's own page asks for the broker afterwards. Here, each item names its broker.
-		newMenu := page.make
+		newMenu := page.newMenu
 		if i == brokersPage {
 			newMenu = brokerCommands
 		}
 		for _, item := range newMenu(d).items {
-			if !item.heading {
+			if !item.isHeading {
 				p.available = append(p.available, item)
 			}
 		}
@@ -177,7 +177,7 @@ func (p *palette) addFailures(d *dashboard) {
 
 // subjectItem returns a menu item that goes to a topic, partition, replica or broker.
 func subjectItem(s model.Subject) menuItem {
-	return menuItem{text: words.SubjectName(s), do: outcome{close: 1, then: reveal(s)}}
+	return menuItem{text: words.SubjectName(s), onChoose: outcome{close: 1, then: reveal(s)}}
 }
 
 // applyQuery fills the menu with the items that match the typed text, best first, and selects the first one.
@@ -197,10 +197,10 @@ func (p *palette) applyQuery() {
 	}
 
 	p.items = items
-	p.at = 0
+	p.cursor = 0
 	p.firstVisible = 0
 	if omittedTopics > 0 {
-		p.head("and " + model.Plural(omittedTopics, "more topic") + "; type more of the name")
+		p.addHeading("and " + model.Plural(omittedTopics, "more topic") + "; type more of the name")
 	}
 }
 
@@ -220,7 +220,7 @@ func rankPaletteItems(items []menuItem, text string) []menuItem {
 			byPrefix = append(byPrefix, item)
 		case strings.Contains(name, text):
 			bySubstring = append(bySubstring, item)
-		case hasWords(name+" "+item.note, text):
+		case containsAllWords(name+" "+item.note, text):
 			byWords = append(byWords, item)
 		default:
 			rest = append(rest, item)
@@ -277,7 +277,7 @@ func (p *palette) draw(a area, d *dashboard) {
 	p.menu.draw(a.Sub(0, 1, a.W, a.H-1-paletteNoteRows), d)
 
 	if len(p.items) > 0 {
-		item := &p.items[p.at]
+		item := &p.items[p.cursor]
 		a.Below(a.H-paletteNoteRows).PutText(item.noteStyle, strings.TrimSpace(item.note))
 	}
 }

@@ -25,15 +25,15 @@ type choiceSource func(f *model.Frame, typed string) iter.Seq[choice]
 
 // A picker is the list of suggestions below a form field, filtered as the operator types.
 type picker struct {
-	offer choiceSource
+	source choiceSource
 	// separator is set for a field that holds a list, such as "1,2,3". The picker completes the last item.
 	separator string
-	// suggests is set for a field that accepts any text, not only the choices. It is the title of the list.
-	suggests string
+	// freeTextTitle is set for a field that accepts any text, not only the choices. It is the title of the list.
+	freeTextTitle string
 
 	query   string   // the text that the choices were computed for
 	choices []choice // nil while nothing matches
-	at      int      // index of the selected choice, or -1 if the typed text stands as it is
+	cursor  int      // index of the selected choice, or -1 if the typed text stands as it is
 }
 
 const (
@@ -44,23 +44,23 @@ const (
 // pickerMoves maps the keys that move a picker's selection to their distance in rows.
 var pickerMoves = map[string]int{"up": -1, "down": 1, "pgup": -pickerRows, "pgdown": pickerRows}
 
-// picking returns the field with a picker added. Names can be long, so the field gets the whole width.
-func (f formField) picking(source choiceSource) formField {
-	f.picker = &picker{offer: source}
+// withPicker returns the field with a picker added. Names can be long, so the field gets the whole width.
+func (f formField) withPicker(source choiceSource) formField {
+	f.picker = &picker{source: source}
 	f.long = true
 	return f
 }
 
-// pickingBrokers returns the field with a picker for a comma-separated list of broker IDs.
-func (f formField) pickingBrokers() formField {
-	f.picker = &picker{offer: offerBrokers(anyBroker), separator: ","}
+// withBrokerListPicker returns the field with a picker for a comma-separated list of broker IDs.
+func (f formField) withBrokerListPicker() formField {
+	f.picker = &picker{source: offerBrokers(anyBroker), separator: ","}
 	return f
 }
 
 // allowsOtherText reports whether the field may hold a text that isn't one of the choices.
-func (p *picker) allowsOtherText() bool { return p.suggests != "" }
+func (p *picker) allowsOtherText() bool { return p.freeTextTitle != "" }
 
-func (p *picker) hasSelection() bool { return p.at >= 0 }
+func (p *picker) hasSelection() bool { return p.cursor >= 0 }
 
 // splitInput divides a field's text into the part that stays and the part that a choice replaces. For example, it
 // divides "1,2,3" into "1,2," and "3". Both are empty while the field still has the value that the form proposed.
@@ -88,7 +88,7 @@ func (p *picker) refresh(f *model.Frame, in *input) {
 
 	p.query = query
 	p.choices = nil
-	for c := range p.offer(f, query) {
+	for c := range p.source(f, query) {
 		if len(p.choices) == maxPickerChoices {
 			break
 		}
@@ -97,25 +97,25 @@ func (p *picker) refresh(f *model.Frame, in *input) {
 
 	// Select the exact match. Without one, treat the text as an abbreviation of the first choice. A broker ID is never
 	// an abbreviation: 1 is not short for 10.
-	p.at = slices.IndexFunc(p.choices, func(c choice) bool { return c.value == query })
+	p.cursor = slices.IndexFunc(p.choices, func(c choice) bool { return c.value == query })
 	_, isID := model.ParseID(strings.TrimPrefix(query, "broker "))
 	isAbbreviation := query != "" && !isID && !p.allowsOtherText()
 	if !p.hasSelection() && isAbbreviation && len(p.choices) > 0 {
-		p.at = 0
+		p.cursor = 0
 	}
 }
 
 // move moves the selection down by the given number of rows, stopping at either end. Afterwards a choice is selected,
 // unless the list is empty.
-func (p *picker) move(rows int) { p.at = min(max(p.at+rows, 0), len(p.choices)-1) }
+func (p *picker) move(rows int) { p.cursor = min(max(p.cursor+rows, 0), len(p.choices)-1) }
 
 // accept puts the selected choice, if there is one, into the field.
 func (p *picker) accept(in *input) {
-	if !p.hasSelection() || p.choices[p.at].value == p.query {
+	if !p.hasSelection() || p.choices[p.cursor].value == p.query {
 		return
 	}
 	prefix, _ := p.splitInput(in)
-	*in = newInput(prefix + canvas.Clean(p.choices[p.at].value))
+	*in = newInput(prefix + canvas.Clean(p.choices[p.cursor].value))
 }
 
 func (p *picker) draw(a area, v *model.View) {
@@ -126,10 +126,10 @@ func (p *picker) draw(a area, v *model.View) {
 	case maxPickerChoices:
 		count = "the first " + count + "; keep typing"
 	}
-	a = a.Title(cmp.Or(p.suggests, "Type to filter"), false, count)
+	a = a.Title(cmp.Or(p.freeTextTitle, "Type to filter"), false, count)
 
 	// Scroll just far enough to show the selection.
-	first := max(0, p.at-a.H+1)
+	first := max(0, p.cursor-a.H+1)
 	visible := p.choices[first:min(len(p.choices), first+a.H)]
 
 	nameWidth := 0
@@ -146,15 +146,15 @@ func (p *picker) draw(a area, v *model.View) {
 		a.PutLine(y, line{{plain, " " + canvas.Pad(name, nameWidth+keyGap)}, c.note})
 
 		index := first + y
-		onRow(a.Sub(0, y, a.W, 1), index == p.at, func() { p.at = index })
-		if index == p.at {
+		onRow(a.Sub(0, y, a.W, 1), index == p.cursor, func() { p.cursor = index })
+		if index == p.cursor {
 			a.Select(y)
 		}
 	}
 }
 
-// hasWords reports whether text contains each of the typed words, ignoring case.
-func hasWords(text, typed string) bool {
+// containsAllWords reports whether text contains each of the typed words, ignoring case.
+func containsAllWords(text, typed string) bool {
 	text = strings.ToLower(text)
 	for word := range strings.FieldsSeq(strings.ToLower(typed)) {
 		if !strings.Contains(text, word) {
@@ -172,7 +172,7 @@ func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
 		}
 
 		for t := range facts.WorstFirst(f).All {
-			if t.Name == typed || !hasWords(t.Name, typed) {
+			if t.Name == typed || !containsAllWords(t.Name, typed) {
 				continue
 			}
 			if !yield(topicChoice(f, t.Name)) {
@@ -245,7 +245,7 @@ func brokerMatchesQuery(b *facts.BrokerRow, typed string) bool {
 		return false
 	}
 	_, hosts, _ := strings.Cut(facts.Endpoints(b), "://")
-	return hasWords(b.Rack+" "+hosts, typed)
+	return containsAllWords(b.Rack+" "+hosts, typed)
 }
 
 func brokerChoice(f *model.Frame, b *facts.BrokerRow) choice {
@@ -273,7 +273,7 @@ func offerScopes(f *model.Frame, typed string) iter.Seq[choice] {
 
 		for c := range offerBrokers(anyBroker)(f, "") {
 			c.value = "broker " + c.value
-			if hasWords(c.value, typed) && !yield(c) {
+			if containsAllWords(c.value, typed) && !yield(c) {
 				return
 			}
 		}

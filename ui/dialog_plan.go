@@ -29,8 +29,8 @@ type planDialog struct {
 	command model.Command
 
 	// These identify what was already there when the dialog opened, so that it isn't mistaken for the response.
-	previousPlan *model.Plan
-	seen         uint64 // the sequence number of the newest notice (message from the cluster)
+	previousPlan    *model.Plan
+	noticeSeqAtOpen uint64 // the sequence number of the newest notice (message from the cluster)
 
 	// The plan, and its two pages.
 	plan             *model.Plan // nil until it is ready
@@ -42,7 +42,7 @@ type planDialog struct {
 	nameInput    input
 	nameAccepted bool   // the operator has typed the right name
 	answer       answer // set if the operator chose y or s in an earlier dialog
-	given        bool   // the operator has confirmed the plan
+	confirmed    bool   // the operator has confirmed the plan
 	err          string // what was wrong with the last key
 
 	changeDone bool // the confirmed change is complete
@@ -74,7 +74,7 @@ func (c *planDialog) stage() planStage {
 	switch {
 	case c.plan == nil:
 		return planAwaited
-	case c.given:
+	case c.confirmed:
 		return planConfirmed
 	case !c.writable():
 		return planNotWritable
@@ -93,8 +93,8 @@ func (c *planDialog) writable() bool {
 	return c.plan != nil && c.plan.Refused() == "" && c.plan.Nothing == ""
 }
 
-// asking reports whether the dialog is waiting for the operator to confirm the plan.
-func (c *planDialog) asking() bool {
+// awaitsConfirmation reports whether the dialog is waiting for the operator to confirm the plan.
+func (c *planDialog) awaitsConfirmation() bool {
 	stage := c.stage()
 	return stage == planAsksName || stage == planAsksAnswer
 }
@@ -113,13 +113,13 @@ func needsPlan(d *dashboard, c model.Command) bool {
 	return d.frame.Mode.Plans() && model.IsPlanned(c)
 }
 
-// newConsent returns a dialog that waits for the plan of command c. The caller must request that plan.
-func newConsent(d *dashboard, c model.Command) *planDialog {
+// newPlanDialog returns a dialog that waits for the plan of command c. The caller must request that plan.
+func newPlanDialog(d *dashboard, c model.Command) *planDialog {
 	return &planDialog{
-		command:      c,
-		previousPlan: d.frame.Plan,
-		seen:         d.notices.lastSeq(),
-		nameInput:    newInput(""),
+		command:         c,
+		previousPlan:    d.frame.Plan,
+		noticeSeqAtOpen: d.notices.lastSeq(),
+		nameInput:       newInput(""),
 	}
 }
 
@@ -150,7 +150,7 @@ func (c *planDialog) follow(d *dashboard) {
 // takePlan shows the frame's plan if that is a new plan for the dialog's command, and reports whether it did.
 func (c *planDialog) takePlan(f *model.Frame) bool {
 	p := f.Plan
-	if c.given || p == nil || p == c.previousPlan {
+	if c.confirmed || p == nil || p == c.previousPlan {
 		return false
 	}
 	if c.plan != nil && p.Number == c.plan.Number {
@@ -160,13 +160,13 @@ func (c *planDialog) takePlan(f *model.Frame) bool {
 		return false // it belongs to another command
 	}
 
-	c.show(f, p)
+	c.showPlan(f, p)
 	return true
 }
 
-// show replaces the dialog's plan with p. The confirmation starts over, because the operator has to see a plan before
+// showPlan replaces the dialog's plan with p. The confirmation starts over, because the operator has to see a plan before
 // confirming it.
-func (c *planDialog) show(f *model.Frame, p *model.Plan) {
+func (c *planDialog) showPlan(f *model.Frame, p *model.Plan) {
 	c.plan = p
 	c.guard.markChanged()
 	c.nameInput = newInput("")
@@ -222,7 +222,7 @@ func (c *planDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		c.currentPage().scroll.Move(movementOf(k))
 	case pressed == "enter" && stage == planAsksName:
 		return c.submitName(d)
-	case pressed == "enter" && !c.asking():
+	case pressed == "enter" && !c.awaitsConfirmation():
 		return outcome{close: 1}
 	case stage == planAsksName:
 		c.nameInput.press(k)
@@ -249,7 +249,7 @@ func (c *planDialog) submitName(d *dashboard) outcome {
 	if c.asksAnswerAfterName(d) {
 		return outcome{}
 	}
-	return c.agree(d, c.answer)
+	return c.confirm(d, c.answer)
 }
 
 // offersStep reports whether s is a valid answer. It isn't offered again if the operator has already chosen y.
@@ -269,7 +269,7 @@ func (c *planDialog) pressAnswer(d *dashboard, pressed string, how answer) outco
 		c.err = "Nothing was written: " + pressed + " was pressed before the plan was ready."
 		return outcome{}
 	}
-	return c.agree(d, how)
+	return c.confirm(d, how)
 }
 
 // cancel returns the outcome that closes the dialog and discards an unconfirmed plan.
@@ -277,15 +277,15 @@ func (c *planDialog) cancel() outcome {
 	switch {
 	case c.dropsStep():
 		return outcome{close: 1, command: model.PreviewDrop{}} // the zero value ends the preview
-	case c.asking():
+	case c.awaitsConfirmation():
 		return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
 	}
 	return outcome{close: 1}
 }
 
-// agree confirms the plan. If the operator chose to step, the controller is paused only now, because until now the
+// confirm confirms the plan. If the operator chose to step, the controller is paused only now, because until now the
 // operator could have cancelled.
-func (c *planDialog) agree(d *dashboard, how answer) outcome {
+func (c *planDialog) confirm(d *dashboard, how answer) outcome {
 	if c.dropsStep() {
 		return outcome{close: 1, command: c.command, confirmed: true}
 	}
@@ -293,7 +293,7 @@ func (c *planDialog) agree(d *dashboard, how answer) outcome {
 		return outcome{}
 	}
 
-	c.given = true
+	c.confirmed = true
 	consent := model.Consent{Number: c.plan.Number, Typed: "y"}
 	if c.nameAccepted {
 		consent.Typed = c.plan.Confirm

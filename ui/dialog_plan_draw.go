@@ -185,7 +185,7 @@ func (c *planDialog) questionLines(d *dashboard, width int) (lines []line) {
 
 func (c *planDialog) draw(a area, d *dashboard) {
 	if c.stage() == planAwaited {
-		d.drawAwaited(a, "planning …", c.seen)
+		d.drawWaiting(a, "planning …", c.noticeSeqAtOpen)
 		return
 	}
 	c.guard.markDrawn() // from now on, a key can confirm the plan
@@ -222,7 +222,7 @@ func (c *planDialog) progressLines(d *dashboard, width, height int) []line {
 	progress := facts.OutcomeOf(d.frame, c.plan)
 	if progress == nil {
 		// The change hasn't started. If it was rejected, a notice says why.
-		if warning := d.lastNoticeAfter(c.seen, model.Warn); warning != "" {
+		if warning := d.lastNoticeAfter(c.noticeSeqAtOpen, model.Warn); warning != "" {
 			return canvas.WrapText(bad, warning, width, 0)
 		}
 		return []line{{{faint, "writing …"}}}
@@ -240,7 +240,7 @@ func (c *planDialog) progressLines(d *dashboard, width, height int) []line {
 		case progress.Done && i == len(progress.Lines)-1:
 			st = good
 		}
-		timestamped := line{{faint, d.clock(message.At) + " "}, {st, message.Text}}
+		timestamped := line{{faint, d.formatTime(message.At) + " "}, {st, message.Text}}
 		lines = append(lines, canvas.Wrap(timestamped, width, noticeIndent)...)
 	}
 	return lines[max(0, len(lines)-height):]

@@ -109,7 +109,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	plan.Risk = model.NoDataLoss
 	s := newScreen(f, 80, 24).typed("M", "y")
 	c := s.dialogs.top().(*planDialog)
-	c.guard.early = time.Time{}
+	c.guard.lastIgnoredAt = time.Time{}
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("y"))
 	holds(t, "too early", s.text(), "y was pressed before the plan", "y apply")
@@ -117,7 +117,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	if s.typed("enter"); len(s.commands) != 1 {
 		t.Fatalf("commands %#v", s.commands)
 	}
-	c.guard.early = time.Time{}
+	c.guard.lastIgnoredAt = time.Time{}
 	if s.typed("y"); s.given() != model.Command(model.Consent{Number: 2, Typed: "y"}) {
 		t.Errorf("y gives %#v", s.given())
 	}

@@ -10,10 +10,10 @@ import (
 // A question is a dialog that asks the operator to confirm a change by pressing y. If the change
 // can be stepped through, it also accepts s. Enter doesn't confirm it.
 type question struct {
-	name  string
-	lines []string
-	yes   string  // the key legend's word for y, such as "delete"
-	do    outcome // what happens if the operator confirms
+	name     string
+	lines    []string
+	yesLabel string  // the key legend's word for y, such as "delete"
+	onYes    outcome // what happens if the operator confirms
 }
 
 func (q *question) title() string { return q.name }
@@ -39,10 +39,10 @@ func (q *question) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	// In a guided demo, → counts as s.
 	switch d.demoKey(k) {
 	case "y":
-		return q.do
+		return q.onYes
 	case stepThroughKey.Key:
-		if d.offersStep(q.do.command) {
-			return q.do.stepped()
+		if d.offersStep(q.onYes.command) {
+			return q.onYes.stepped()
 		}
 	case "esc", "n", "q":
 		return outcome{close: 1}
@@ -51,5 +51,5 @@ func (q *question) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (q *question) keys(d *dashboard) []key.Help {
-	return append(d.answerKeys(q.do.command, q.yes), cancelKey)
+	return append(d.answerKeys(q.onYes.command, q.yesLabel), cancelKey)
 }

@@ -17,23 +17,23 @@ func newReset(d *dashboard) dialog {
 	}
 
 	return &question{
-		name:  "Reset the lab",
-		lines: []string{effect, "All changes and the log will be lost."},
-		yes:   "reset",
-		do:    outcome{close: 1, command: model.ResetLab{}},
+		name:     "Reset the lab",
+		lines:    []string{effect, "All changes and the log will be lost."},
+		yesLabel: "reset",
+		onYes:    outcome{close: 1, command: model.ResetLab{}},
 	}
 }
 
 // moveControllerKey makes kstate the controller if it is on standby, waiting for that role. Otherwise it makes the
 // current controller give up the role. The footer shows the key only on standby.
 var moveControllerKey = binding{
-	Binding:  bind("move controller", "M"),
-	does:     "take over as controller (control mode) or move the controller to another broker (admin mode)",
-	footer:   stepping,
-	label:    moveControllerLabel,
-	disabled: cannotMoveController,
-	idle:     func(d *dashboard) bool { return !d.frame.OnStandby() },
-	run:      takeOverOrMoveController,
+	Binding:        bind("move controller", "M"),
+	description:    "take over as controller (control mode) or move the controller to another broker (admin mode)",
+	footer:         footerStepping,
+	label:          moveControllerLabel,
+	disabled:       cannotMoveController,
+	hideFromFooter: func(d *dashboard) bool { return !d.frame.OnStandby() },
+	run:            takeOverOrMoveController,
 }
 
 func moveControllerLabel(d *dashboard) string {
@@ -51,15 +51,15 @@ func takeOverOrMoveController(d *dashboard) {
 	}
 }
 
-// forkKey copies the cluster into the lab, or discards the copy if there already is one.
-var forkKey = binding{
-	Binding:  bind("lab copy", "L"),
-	does:     "try it on a copy of the cluster that you can break and step through; press again to discard the copy",
-	footer:   stepping,
-	label:    labCopyLabel,
-	disabled: cannotCopyToLab,
-	idle:     isLabCopyUnneeded,
-	run:      func(d *dashboard) { d.sendCommand(model.Rehearse{On: d.frame.Original == nil}) },
+// labCopyKey copies the cluster into the lab, or discards the copy if there already is one.
+var labCopyKey = binding{
+	Binding:        bind("lab copy", "L"),
+	description:    "try it on a copy of the cluster that you can break and step through; press again to discard the copy",
+	footer:         footerStepping,
+	label:          labCopyLabel,
+	disabled:       cannotCopyToLab,
+	hideFromFooter: isLabCopyUnneeded,
+	run:            func(d *dashboard) { d.sendCommand(model.Rehearse{On: d.frame.Original == nil}) },
 }
 
 func labCopyLabel(d *dashboard) string {

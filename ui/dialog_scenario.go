@@ -21,7 +21,7 @@ type scenarioDialog struct {
 	showsSolution bool
 }
 
-func newExercise(d *dashboard) dialog {
+func newScenarioDialog(d *dashboard) dialog {
 	return &scenarioDialog{pages: pages{name: "Scenario " + d.frame.Scenario.Name, indent: 4, width: helpWidth}}
 }
 
@@ -119,14 +119,14 @@ func (s *scenarioDialog) keys(*dashboard) []key.Help {
 	return []key.Help{{Key: "h", Desc: "hint"}, {Key: "s", Desc: "solution"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }
 
-// newPicker returns the menu of demos and scenarios.
-func newPicker(d *dashboard) dialog { return scenarioMenu(d) }
+// newDemoMenuDialog returns the menu of demos and scenarios.
+func newDemoMenuDialog(d *dashboard) dialog { return scenarioMenu(d) }
 
-// newExercisePicker returns the same menu, but with a scenario selected rather than a demo.
-func newExercisePicker(d *dashboard) dialog {
+// newScenarioMenuDialog returns the same menu, but with a scenario selected rather than a demo.
+func newScenarioMenuDialog(d *dashboard) dialog {
 	m := scenarioMenu(d)
 	firstScenario := len(m.items) - len(d.frame.Scenarios)
-	m.at = max(m.at, firstScenario)
+	m.cursor = max(m.cursor, firstScenario)
 	return m
 }
 
@@ -135,31 +135,31 @@ func newExercisePicker(d *dashboard) dialog {
 func scenarioMenu(d *dashboard) *menu {
 	f := d.frame
 	m := &menu{
-		name:  "Demos and scenarios",
-		yes:   "start",
-		about: []line{{{faint, "Starting one replaces everything in the lab."}}},
+		name:        "Demos and scenarios",
+		chooseLabel: "start",
+		about:       []line{{{faint, "Starting one replaces everything in the lab."}}},
 	}
 
-	m.head("Demos")
+	m.addHeading("Demos")
 	for x := range moreExercises { // the demos are the values below this one
 		m.items = append(m.items, demoItem(f, x))
 	}
 
-	m.head("Scenarios")
+	m.addHeading("Scenarios")
 	firstScenario := len(m.items)
 	for i, scenario := range f.Scenarios {
 		item := menuItem{
-			text: scenario.Title,
-			do:   outcome{close: 1, command: model.ResetLab{Scenario: scenario.Name}, then: show(&d.home)},
+			text:     scenario.Title,
+			onChoose: outcome{close: 1, command: model.ResetLab{Scenario: scenario.Name}, then: show(&d.home)},
 		}
 
 		isCurrent := f.Scenario != nil && f.Scenario.Name == scenario.Name && d.demo == nil
 		switch {
 		case isCurrent && f.Scenario.Reached:
 			item.note = "✓"
-			m.at = firstScenario + (i+1)%len(f.Scenarios)
+			m.cursor = firstScenario + (i+1)%len(f.Scenarios)
 		case isCurrent:
-			m.at = firstScenario + i
+			m.cursor = firstScenario + i
 		}
 		m.items = append(m.items, item)
 	}
@@ -169,14 +169,14 @@ func scenarioMenu(d *dashboard) *menu {
 // demoItem returns a menu item that resets the lab and starts a demo in it.
 func demoItem(f *model.Frame, x demo) menuItem {
 	return menuItem{
-		text: demoMenu(f)[x].name,
-		do:   outcome{close: 1, command: x.reset(), then: func(d *dashboard) { d.awaitDemo(x) }},
+		text:     demoMenu(f)[x].name,
+		onChoose: outcome{close: 1, command: x.resetCommand(), then: func(d *dashboard) { d.awaitDemo(x) }},
 	}
 }
 
-// noScenarios returns why demos and scenarios are unavailable, or "" if they can be started.
-func noScenarios(d *dashboard) string {
-	if why := labOnly(d); why != "" {
+// cannotStartScenario returns why demos and scenarios are unavailable, or "" if they can be started.
+func cannotStartScenario(d *dashboard) string {
+	if why := needsLab(d); why != "" {
 		return why
 	}
 

@@ -11,16 +11,16 @@ import (
 // If a topic is selected, its configs come first.
 func settingsMenu(d *dashboard) *menu {
 	m := &menu{
-		yes:   "change",
-		about: []line{{{faint, "Some take effect only after a controller restart, as in Kafka."}}},
+		chooseLabel: "change",
+		about:       []line{{{faint, "Some take effect only after a controller restart, as in Kafka."}}},
 	}
 
-	topic := d.row().Topic
+	topic := d.subjectToChange().Topic
 	if topic != "" {
 		addTopicSettings(m, topic)
 	}
 
-	m.head("all brokers and the controller")
+	m.addHeading("all brokers and the controller")
 	for _, setting := range d.frame.Settings {
 		addClusterSetting(m, setting)
 	}
@@ -35,7 +35,7 @@ func settingsMenu(d *dashboard) *menu {
 func addTopicSettings(m *menu, topic string) {
 	const name = model.UncleanSetting
 
-	m.head("topic " + canvas.Clean(topic))
+	m.addHeading("topic " + canvas.Clean(topic))
 	m.add(name+": true", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: "true"})
 	m.add(name+": false", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: "false"})
 	m.add(name+": default", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
@@ -62,18 +62,18 @@ func addClusterSetting(m *menu, setting model.SettingValue) {
 
 // addForm appends an item that replaces the menu with a form.
 func (m *menu) addForm(text, note string, f *form) {
-	m.items = append(m.items, menuItem{text: text + " …", note: note, do: outcome{close: 1, open: f}})
+	m.items = append(m.items, menuItem{text: text + " …", note: note, onChoose: outcome{close: 1, open: f}})
 }
 
 // settingForm returns a form that changes one config. The arguments are the proposed values, and may be empty.
 func settingForm(topic, name, value string) *form {
 	return &form{
-		name: "Change a config",
-		yes:  toQuestion,
+		name:        "Change a config",
+		submitLabel: continueLabel,
 		fields: []formField{
 			newField("config", name, ""),
 			newField("value", value, "empty: default"),
-			newField("topic", topic, "empty: all brokers").picking(offerTopics),
+			newField("topic", topic, "empty: all brokers").withPicker(offerTopics),
 		},
 		build: buildChangeSetting,
 	}

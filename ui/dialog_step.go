@@ -134,8 +134,8 @@ func (d *dashboard) stepThrough(c model.Command) {
 	d.steps = newFastForwardQueue()
 
 	// In the guided election demo, this is the election that the demo was waiting for.
-	if d.inAct(brokerIsBack) {
-		d.demo.act = brokerIsElected
+	if d.inElectionDemoStage(brokerIsBack) {
+		d.demo.electionStage = brokerIsElected
 	}
 
 	// The controller doesn't notice a killed broker until its session expires. Don't make the operator wait for that.
@@ -165,10 +165,10 @@ func (d *dashboard) followWorkOf(c model.Command) {
 	d.following.Follow(d.frame, "", true)
 }
 
-// endStepping is called before a command that the operator doesn't step through. If the lab (the simulated cluster) is
-// still paused from stepping through an earlier change and has nothing left to do, endStepping resumes it. Otherwise y
+// resumeIdleLab is called before a command that the operator doesn't step through. If the lab (the simulated cluster) is
+// still paused from stepping through an earlier change and has nothing left to do, resumeIdleLab resumes it. Otherwise y
 // would seem to do nothing. On a real cluster, such a pause ends by itself.
-func (d *dashboard) endStepping(next model.Command) {
+func (d *dashboard) resumeIdleLab(next model.Command) {
 	f := d.frame
 	isPausedAndIdle := f.Run == model.Paused && f.At == nil
 	isLeftoverPause := d.pausedForStep && f.Mode == model.LabMode && isPausedAndIdle

@@ -171,12 +171,12 @@ func (s *stepDetail) size(d *dashboard) (w, h int) {
 func (s *stepDetail) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	// If the step is an election for several partitions, enter lists them.
 	if k.String() == "enter" && d.listsElection() {
-		return outcome{open: newChoices(d)}
+		return outcome{open: newElectionPartitionsMenu(d)}
 	}
 
 	// The keys that run the controller or move through its history work as they do in the view behind the dialog.
 	if b := d.bindingOf(k); b != nil && (b.group == runGroup || b.group == pastGroup) {
-		b.try(d)
+		b.runIfEnabled(d)
 		return outcome{}
 	}
 	return s.pages.press(d, k)

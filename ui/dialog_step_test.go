@@ -73,7 +73,7 @@ func (c *questionCrawler) visit(keys []string) {
 	switch g := s.dialogs.top().(type) {
 	case *tabbed:
 		for range g.pages {
-			if m, ok := g.pages[g.at].(*menu); ok {
+			if m, ok := g.pages[g.currentPage].(*menu); ok {
 				c.visitMenu(keys, m)
 			}
 			keys = then(keys, "right")
@@ -83,7 +83,7 @@ func (c *questionCrawler) visit(keys []string) {
 		c.visitMenu(keys, g)
 	case *form:
 		answers, known := formAnswers[g.name]
-		if g.ofBroker {
+		if g.asksForBroker {
 			answers, known = []string{"ctrl+u", "down"}, true
 		}
 		if !known {
@@ -99,7 +99,7 @@ func (c *questionCrawler) visit(keys []string) {
 			return
 		}
 		named := then(keys, "'name", "enter")
-		if after := c.play(named); after.dialogs.top() != nil && !after.dialogs.top().(*planDialog).given {
+		if after := c.play(named); after.dialogs.top() != nil && !after.dialogs.top().(*planDialog).confirmed {
 			holds(c.t, "before the name", s.text(), "s step")
 			c.check(named)
 		} else {
@@ -118,10 +118,10 @@ func (c *questionCrawler) visitMenu(keys []string, m *menu) {
 	}
 	var choices []choice
 	for _, item := range m.items {
-		if item.heading || m.looks {
+		if item.isHeading || m.readOnly {
 			continue
 		}
-		choices = append(choices, choice{keys, item.do.close > 0})
+		choices = append(choices, choice{keys, item.onChoose.close > 0})
 		keys = then(keys, "down")
 	}
 	for _, choice := range rounds.Sample(choices, 5) {
@@ -324,7 +324,7 @@ func TestYResumesOnlyAnIdleLabAfterStepping(t *testing.T) {
 			f := *s.frame
 			f.Mode, f.Run, f.At = pause.mode, model.Paused, pause.held
 			s.setFrame(&f)
-			s.dialogs.push(&question{do: outcome{close: 1, command: c, confirmed: true}})
+			s.dialogs.push(&question{onYes: outcome{close: 1, command: c, confirmed: true}})
 			before := len(s.commands)
 			sent := s.typed("y").commands[before:]
 			resumes := slices.ContainsFunc(sent, func(c model.Command) bool {

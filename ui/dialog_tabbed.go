@@ -11,17 +11,17 @@ import (
 
 // tabbed is a dialog that presents several other dialogs as pages. The ← and → keys switch between them.
 type tabbed struct {
-	name  string
-	names []string // the name of each page
-	pages []dialog
-	at    int // index of the current page
+	name        string
+	pageNames   []string // the name of each page
+	pages       []dialog
+	currentPage int // index of the current page
 }
 
 // tabbedHeaderRows is the height of the row of page names and the blank row below it.
 const tabbedHeaderRows = 2
 
 func (t *tabbed) add(name string, page dialog) {
-	t.names = append(t.names, name)
+	t.pageNames = append(t.pageNames, name)
 	t.pages = append(t.pages, page)
 }
 
@@ -38,33 +38,33 @@ func (t *tabbed) size(d *dashboard) (w, h int) {
 }
 
 func (t *tabbed) draw(a area, d *dashboard) {
-	belowNames := drawChoices(a, t.names, t.at, nil)
-	t.pages[t.at].draw(belowNames.Below(1), d)
+	belowNames := drawTabRow(a, t.pageNames, t.currentPage, nil)
+	t.pages[t.currentPage].draw(belowNames.Below(1), d)
 }
 
 func (t *tabbed) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	if direction := turnOf(k); direction != 0 {
-		t.at = (t.at + direction + len(t.pages)) % len(t.pages)
+	if direction := tabDirectionOf(k); direction != 0 {
+		t.currentPage = (t.currentPage + direction + len(t.pages)) % len(t.pages)
 		return outcome{}
 	}
-	return t.pages[t.at].press(d, k)
+	return t.pages[t.currentPage].press(d, k)
 }
 
 var pageKey = key.Help{Key: "← →", Desc: "page"}
 
 func (t *tabbed) keys(d *dashboard) []key.Help {
-	keys := t.pages[t.at].keys(d)
+	keys := t.pages[t.currentPage].keys(d)
 	if len(t.pages) > 1 {
 		keys = slices.Insert(keys, len(keys)-1, pageKey) // the key that closes the dialog stays last
 	}
 	return keys
 }
 
-// drawChoices draws a row of tabs, such as "Keys [Filters] Symbols", and returns the area below it. The row wraps if
+// drawTabRow draws a row of tabs, such as "Keys [Filters] Symbols", and returns the area below it. The row wraps if
 // it is too long.
 //
 // If numbers isn't nil, the tabs can be clicked. A click on tab i presses the digit key numbers[i]+1.
-func drawChoices(a area, names []string, chosen int, numbers []int) area {
+func drawTabRow(a area, names []string, chosen int, numbers []int) area {
 	x := 0
 	for i, name := range names {
 		label := line{{plain, " " + name + " "}}
@@ -91,8 +91,8 @@ func drawChoices(a area, names []string, chosen int, numbers []int) area {
 	return a.Below(1)
 }
 
-// turnOf returns -1 for a key that goes to the previous tab, 1 for one that goes to the next, and 0 for any other key.
-func turnOf(k tea.KeyPressMsg) int {
+// tabDirectionOf returns -1 for a key that goes to the previous tab, 1 for one that goes to the next, and 0 for any other key.
+func tabDirectionOf(k tea.KeyPressMsg) int {
 	switch k.String() {
 	case "left", "h":
 		return -1

@@ -17,8 +17,8 @@ import (
 // On a real cluster, submitting a form only requests a plan, which the operator then confirms (Mode.Plans is true). The
 // lab, which is kstate's simulated cluster, has no plans.
 
-// brokerIDs parses a list of distinct broker IDs, such as "1,2,3".
-func brokerIDs(text string) ([]int32, error) {
+// parseBrokerIDs parses a list of distinct broker IDs, such as "1,2,3".
+func parseBrokerIDs(text string) ([]int32, error) {
 	ids, err := model.ParseIDs(text, ",")
 	if err != nil {
 		return nil, fmt.Errorf("%w; enter a list such as 1,2,3", err)
@@ -32,9 +32,9 @@ func brokerIDs(text string) ([]int32, error) {
 	return ids, nil
 }
 
-// knownBrokers returns an error unless all the given brokers exist, whether up or down. Without this check, a mistyped
+// checkBrokersExist returns an error unless all the given brokers exist, whether up or down. Without this check, a mistyped
 // ID would create a new broker in the lab.
-func knownBrokers(d *dashboard, ids []int32) error {
+func checkBrokersExist(d *dashboard, ids []int32) error {
 	var existing []int32
 	for i := range d.frame.Brokers {
 		existing = append(existing, d.frame.Brokers[i].ID)
@@ -87,8 +87,8 @@ const (
 func newCreateTopic(d *dashboard) dialog {
 	partitions, factor := topicDefaults(d.frame)
 	return &form{
-		name: "Create a topic",
-		yes:  plannedChangeLabel(d),
+		name:        "Create a topic",
+		submitLabel: plannedChangeLabel(d),
 		fields: []formField{
 			topicNameField:       {label: "name", input: newInput(""), long: true},
 			topicPartitionsField: newField("partitions", partitions, ""),
@@ -176,24 +176,24 @@ func buildCreateTopic(d *dashboard, values []string) (model.Command, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := knownBrokers(d, slices.Concat(c.Assignment...)); err != nil {
+		if err := checkBrokersExist(d, slices.Concat(c.Assignment...)); err != nil {
 			return nil, err
 		}
 		c.Partitions = len(c.Assignment)
 		c.ReplicationFactor = len(c.Assignment[0])
 	} else {
-		c.Partitions, err = number("partitions", values[topicPartitionsField], 1)
+		c.Partitions, err = parseNumberField("partitions", values[topicPartitionsField], 1)
 		if err != nil {
 			return nil, err
 		}
-		c.ReplicationFactor, err = number("replication factor", values[topicFactorField], 1)
+		c.ReplicationFactor, err = parseNumberField("replication factor", values[topicFactorField], 1)
 		if err != nil {
 			return nil, err
 		}
 		c.Assignment = assignReplicas(d.frame, c)
 	}
 
-	c.Config, err = configPairs(values[topicConfigField])
+	c.Config, err = parseTopicConfigs(values[topicConfigField])
 	if err != nil {
 		return nil, err
 	}
@@ -219,7 +219,7 @@ func checkNewTopicName(d *dashboard, name string) error {
 func parseReplicaLists(text string) ([][]int32, error) {
 	var lists [][]int32
 	for part := range strings.SplitSeq(text, ";") {
-		ids, err := brokerIDs(part)
+		ids, err := parseBrokerIDs(part)
 		if err != nil {
 			return nil, err
 		}
@@ -232,8 +232,8 @@ func parseReplicaLists(text string) ([][]int32, error) {
 	return lists, nil
 }
 
-// configPairs parses topic configs, such as "cleanup.policy=compact,delete,retention.ms=1000".
-func configPairs(text string) (map[string]string, error) {
+// parseTopicConfigs parses topic configs, such as "cleanup.policy=compact,delete,retention.ms=1000".
+func parseTopicConfigs(text string) (map[string]string, error) {
 	if text == "" {
 		return nil, nil
 	}
@@ -265,23 +265,23 @@ func configPairs(text string) (map[string]string, error) {
 }
 
 func newAddPartitions(d *dashboard) dialog {
-	topic := d.row().Topic
+	topic := d.subjectToChange().Topic
 	proposedTotal := ""
 	if t := d.frame.Cluster().Topic(topic); t != nil {
 		proposedTotal = itoa(t.PartitionCount() + 1)
 	}
 
 	f := &form{
-		name: "Add partitions",
-		yes:  plannedChangeLabel(d),
+		name:        "Add partitions",
+		submitLabel: plannedChangeLabel(d),
 		fields: []formField{
-			newField("topic", topic, "").picking(offerTopics),
+			newField("topic", topic, "").withPicker(offerTopics),
 			newField("total partitions", proposedTotal, "must increase"),
 		},
 		build: buildAddPartitions,
 	}
 	if topic != "" {
-		f.at = 1 // the topic is filled in, so start at the total
+		f.focus = 1 // the topic is filled in, so start at the total
 	}
 	return f
 }
@@ -293,7 +293,7 @@ func buildAddPartitions(d *dashboard, values []string) (model.Command, error) {
 	}
 
 	existing := d.frame.Cluster().Topic(topic).PartitionCount()
-	total, err := number("total partitions", totalText, existing+1)
+	total, err := parseNumberField("total partitions", totalText, existing+1)
 	if err != nil {
 		return nil, err
 	}
@@ -326,7 +326,7 @@ func deletionWarnings(f *model.Frame, topic string) []string {
 
 // deleteTopic handles the key that deletes a topic. In admin mode, the same key cancels a pending deletion.
 func deleteTopic(d *dashboard) {
-	topic := d.row().Topic
+	topic := d.subjectToChange().Topic
 	switch {
 	case d.frame.Mode == model.AdminMode && d.frame.Cluster().IsQueued(topic):
 		d.applyOutcome(outcome{command: model.CancelDeletion{Topic: topic}})
@@ -341,10 +341,10 @@ func deleteTopic(d *dashboard) {
 // the topic's name again, below the plan.
 func deleteTopicForm(d *dashboard, proposed string) *form {
 	return &form{
-		name:   "Delete a topic",
-		yes:    plannedChangeLabel(d),
-		about:  []string{deletionConsequences},
-		fields: []formField{newField("topic", proposed, "any part of the name").picking(offerTopics)},
+		name:        "Delete a topic",
+		submitLabel: plannedChangeLabel(d),
+		about:       []string{deletionConsequences},
+		fields:      []formField{newField("topic", proposed, "any part of the name").withPicker(offerTopics)},
 		build: func(d *dashboard, values []string) (model.Command, error) {
 			// If the name has characters that the screen replaces, accept it in the form in which it is shown.
 			topic := values[0]
@@ -368,26 +368,26 @@ const (
 
 func newReassign(d *dashboard) dialog {
 	f := &form{
-		name:  "Reassign a partition",
-		yes:   plannedChangeLabel(d),
-		about: []string{"Leave brokers empty to cancel the reassignment."},
-		build: buildReassign,
+		name:        "Reassign a partition",
+		submitLabel: plannedChangeLabel(d),
+		about:       []string{"Leave brokers empty to cancel the reassignment."},
+		build:       buildReassign,
 	}
 
 	// If a partition is selected, propose it with its present target replicas.
 	var partition, brokers string
-	if subject := d.row(); words.HasPartition(subject) {
+	if subject := d.subjectToChange(); words.HasPartition(subject) {
 		tp := model.TP(subject.Topic, subject.Partition)
 		assignment := d.frame.Cluster().Assignment(tp)
 		partition = tp.String()
 		brokers = model.JoinIDs(assignment.Target())
-		f.at = reassignBrokersField
+		f.focus = reassignBrokersField
 		f.about = append(f.about, "The replicas are currently on "+words.AssignmentText(assignment)+".")
 	}
 
 	f.fields = []formField{
-		reassignPartitionField: newField("partition", partition, "e.g. orders-0").picking(offerPartitions),
-		reassignBrokersField:   newField("brokers", brokers, "e.g. 1,2,3, or empty").pickingBrokers(),
+		reassignPartitionField: newField("partition", partition, "e.g. orders-0").withPicker(offerPartitions),
+		reassignBrokersField:   newField("brokers", brokers, "e.g. 1,2,3, or empty").withBrokerListPicker(),
 	}
 	return f
 }
@@ -400,7 +400,7 @@ func buildReassign(d *dashboard, values []string) (model.Command, error) {
 	}
 	p := d.frame.Cluster().Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return nil, notFound(d.frame, "partition", name)
+		return nil, nameNotFoundError(d.frame, "partition", name)
 	}
 
 	brokers := values[reassignBrokersField]
@@ -414,11 +414,11 @@ func buildReassign(d *dashboard, values []string) (model.Command, error) {
 		return model.Reassign{TopicPartition: tp, Cancel: true}, nil
 	}
 
-	target, err := brokerIDs(brokers)
+	target, err := parseBrokerIDs(brokers)
 	if err != nil {
 		return nil, err
 	}
-	if err := knownBrokers(d, target); err != nil {
+	if err := checkBrokersExist(d, target); err != nil {
 		return nil, err
 	}
 	return model.Reassign{TopicPartition: tp, Target: target}, nil

@@ -41,9 +41,9 @@ func (d *dashboard) needsStepView(size model.Grain) bool {
 // showsWholeStepView reports whether the Step view is open and not zoomed. A zoomed pane has no room for the warning.
 func (d *dashboard) showsWholeStepView() bool { return d.showsSteps() && !d.zoomed }
 
-// wayToStepView returns the message for a step that needsStepView has refused. The message must fit beside the pause's
+// stepViewAdvice returns the message for a step that needsStepView has refused. The message must fit beside the pause's
 // countdown on a terminal of 80 columns.
-func (d *dashboard) wayToStepView() string {
+func (d *dashboard) stepViewAdvice() string {
 	if d.showsSteps() {
 		return "may erase data: zoom out (z) first"
 	}
@@ -84,15 +84,15 @@ func (d *dashboard) dueStepWarning() stepWarning {
 	return stepWarning{}
 }
 
-// A drawnStop records which warning about the pending step is on the screen, and since when. It is the zero value if
+// A visibleWarning records which warning about the pending step is on the screen, and since when. It is the zero value if
 // no warning is visible.
-type drawnStop struct {
+type visibleWarning struct {
 	warning stepWarning
 	guard   confirmGuard
 }
 
-// noteDrawnStop updates the record of the visible warning. It is called each time that the screen is drawn.
-func (d *dashboard) noteDrawnStop() {
+// updateVisibleWarning updates the record of the visible warning. It is called each time that the screen is drawn.
+func (d *dashboard) updateVisibleWarning() {
 	// Any dialog hides the warning, except that the step's details repeat it in their first rows.
 	isHidden := d.dialogs.len() > 0
 	if detail, ok := d.dialogs.top().(*stepDetail); ok {
@@ -102,11 +102,11 @@ func (d *dashboard) noteDrawnStop() {
 	warning := d.dueStepWarning()
 	switch {
 	case warning == stepWarning{} || isHidden || d.tooSmall():
-		d.drawnStop = drawnStop{}
-	case warning != d.drawnStop.warning:
+		d.visibleWarning = visibleWarning{}
+	case warning != d.visibleWarning.warning:
 		// A new warning has appeared, so the time for reading it starts now.
-		d.drawnStop = drawnStop{warning: warning}
-		d.drawnStop.guard.markDrawn()
+		d.visibleWarning = visibleWarning{warning: warning}
+		d.visibleWarning.guard.markDrawn()
 	}
 }
 
@@ -126,7 +126,7 @@ func (d *dashboard) acceptsStepKey() bool {
 	}
 
 	if d.pressedKey != erasingKey {
-		d.notify(model.Warn, "this step erases data: press "+d.canvas.KeyNames(shownKey(erasingKey)))
+		d.notify(model.Warn, "this step erases data: press "+d.canvas.KeyNames(keyDisplayName(erasingKey)))
 		return false
 	}
 	return d.acceptsKeyAfterWarning()
@@ -135,11 +135,11 @@ func (d *dashboard) acceptsStepKey() bool {
 // acceptsKeyAfterWarning reports whether the current warning has been on the screen long enough for a key to count. A
 // key that comes too early restarts the wait.
 func (d *dashboard) acceptsKeyAfterWarning() bool {
-	if d.drawnStop.warning != d.dueStepWarning() {
+	if d.visibleWarning.warning != d.dueStepWarning() {
 		d.notify(model.Warn, "key ignored: read the warning first")
 		return false
 	}
 
 	// If the guard ignores the key, pauseWarnings tells the operator so.
-	return d.drawnStop.guard.acceptsAfter(deliberateGap)
+	return d.visibleWarning.guard.acceptsAfter(minReadingTime)
 }

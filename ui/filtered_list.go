@@ -14,27 +14,27 @@ import (
 // and R is the row's data in a given frame. The functions are also called from background goroutines, so they must not
 // access anything but their arguments.
 type rowKind[K, R any] struct {
-	noun   string          // what a row is, such as "topic"
-	fields query.Fields[R] // what a filter can test; the first field is the row's name
-	source func(*model.Frame) rowSource[K]
-	row    func(*model.Frame, K) R // the key must be in the source
-	bad    func(R) bool            // reports whether the row has a problem; the n key jumps to such rows
+	noun       string          // what a row is, such as "topic"
+	fields     query.Fields[R] // what a filter can test; the first field is the row's name
+	source     func(*model.Frame) rowSource[K]
+	row        func(*model.Frame, K) R // the key must be in the source
+	hasProblem func(R) bool            // reports whether the row has a problem; the n key jumps to such rows
 
 	// The remaining fields are optional.
-	all      func(*model.Frame) iter.Seq2[K, R] // yields all rows, more quickly than walking the source
-	heading  func(R) bool                       // reports whether the row is a heading, which no filter hides
-	unsorted func(R) bool                       // reports whether sorting leaves the row at the end
+	all       func(*model.Frame) iter.Seq2[K, R] // yields all rows, more quickly than walking the source
+	isHeading func(R) bool                       // reports whether the row is a heading, which no filter hides
+	sortsLast func(R) bool                       // reports whether sorting leaves the row at the end
 
 	// These describe the columns of a list that is drawn as a table.
-	columns  []gridColumn[R]
-	optional []string // fields whose columns appear only while some row has a value
-	spare    []string // fields whose columns are dropped, in this order, before a name is truncated
-	// short returns the first column's text shortened to w cells. It is set if that column has long names.
-	short func(v *model.View, key K, w int) string
+	columns          []gridColumn[R]
+	optionalColumns  []string // fields whose columns appear only while some row has a value
+	droppableColumns []string // fields whose columns are dropped, in this order, before a name is truncated
+	// shortName returns the first column's text shortened to w cells. It is set if that column has long names.
+	shortName func(v *model.View, key K, w int) string
 
-	// rank is set for a kind that lists its least healthy rows first. It sets k.source and k.all to the order that
+	// applyRanking is set for a kind that lists its least healthy rows first. It sets k.source and k.all to the order that
 	// follows from the given health assessment, or to the rows' natural order if that is nil.
-	rank func(k *rowKind[K, R], f *model.Frame, health *model.Services)
+	applyRanking func(k *rowKind[K, R], f *model.Frame, health *model.Services)
 	// sameOrder reports whether sorting by a field would give the same rows for both frames.
 	sameOrder func(by *query.Field[R], before, f *model.Frame) bool
 }
@@ -57,10 +57,10 @@ func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
 // A selection determines which rows a list shows and how they are sorted. The zero value selects all rows, in the
 // order of the source.
 type selection[R any] struct {
-	query    string          // a valid filter, or ""
-	scope    *scope[R]       // nil for all rows
-	by       *query.Field[R] // the field to sort by; nil for the order of the source
-	reversed bool
+	query     string          // a valid filter, or ""
+	scope     *scope[R]       // nil for all rows
+	sortField *query.Field[R] // the field to sort by; nil for the order of the source
+	reversed  bool
 }
 
 // selectsAll reports whether the rows can be taken straight from the source, with no filtering or sorting.
@@ -69,8 +69,8 @@ func (s selection[R]) selectsAll() bool { return s == selection[R]{} }
 // A scope restricts a list to a named subset of its rows. Examples are the partitions affected by a
 // problem and the partitions in a given state.
 type scope[R any] struct {
-	name string
-	in   func(*model.Frame) func(R) bool // returns the test for the rows of one frame
+	name    string
+	matcher func(*model.Frame) func(R) bool // returns the test for the rows of one frame
 }
 
 // A filteredList is a list that can be filtered and sorted. That takes a search through all rows, which can be slow.
@@ -79,14 +79,14 @@ type scope[R any] struct {
 type filteredList[K comparable, R any] struct {
 	list[K] // the cursor and scroll position
 	selection[R]
-	kind *rowKind[K, R]
-	wake func() // requests a redraw when a background search ends; if it is nil, searches run synchronously
+	kind          *rowKind[K, R]
+	requestRedraw func() // requests a redraw when a background search ends; if it is nil, searches run synchronously
 
 	// The filter as the operator typed it. While it is invalid, the last valid one stays in the selection.
 	filterText string
 	filterErr  error
 
-	found       *search[K, R] // the last finished search, which has the rows to show; nil if there is none
+	lastSearch  *search[K, R] // the last finished search, which has the rows to show; nil if there is none
 	running     *search[K, R] // the search whose result is still to be collected; nil if there is none
 	polledFrame *model.Frame  // the last frame for which updateSearch looked for a new result
 
@@ -99,22 +99,22 @@ type filteredList[K comparable, R any] struct {
 
 func (l *filteredList[K, R]) init(kind *rowKind[K, R], wake func()) {
 	l.kind = kind
-	l.wake = wake
+	l.requestRedraw = wake
 }
 
-// shown brings the list up to date with f and returns its rows. It also returns the frame from which to draw them,
+// refreshedRows brings the list up to date with f and returns its rows. It also returns the frame from which to draw them,
 // which is older than f while a search is catching up.
-func (l *filteredList[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
+func (l *filteredList[K, R]) refreshedRows(f *model.Frame) (rowSource[K], *model.Frame) {
 	l.updateRanking(f)
 	l.updateSearch(f)
 
 	switch {
 	case l.selectsAll():
 		return l.kind.source(f), f
-	case l.found == nil: // there are no rows until the first search ends
+	case l.lastSearch == nil: // there are no rows until the first search ends
 		return sliceSource[K]{order: l.kind.source(f).Compare}, f
 	}
-	return l.found.sliceSource, l.found.frame
+	return l.lastSearch.sliceSource, l.lastSearch.frame
 }
 
 // searchable is the interface through which key handlers operate on any view's filteredList.
@@ -140,8 +140,8 @@ func (l *filteredList[K, R]) setFilter(text string) {
 	// When the filter is cleared, the row that it found stays selected. A ranked list would otherwise put the cursor
 	// back on its worst row.
 	isCleared := l.filterText != "" && text == ""
-	if isCleared && l.kind.rank != nil {
-		l.moved = true
+	if isCleared && l.kind.applyRanking != nil {
+		l.cursorMoved = true
 	}
 
 	l.filterText = text
@@ -166,10 +166,10 @@ func (l *filteredList[K, R]) narrow(s *scope[R]) (undo func()) {
 	before.forget()
 
 	*l = filteredList[K, R]{
-		list:      list[K]{follows: l.follows},
-		selection: selection[R]{scope: s},
-		kind:      l.kind,
-		wake:      l.wake,
+		list:          list[K]{followsLastRow: l.followsLastRow},
+		selection:     selection[R]{scope: s},
+		kind:          l.kind,
+		requestRedraw: l.requestRedraw,
 	}
 	return func() { *l = before }
 }
@@ -183,19 +183,19 @@ func (l *filteredList[K, R]) unscope() (undo func()) {
 }
 
 func (l *filteredList[K, R]) move(f *model.Frame, m canvas.Movement) {
-	rows, _ := l.shown(f)
+	rows, _ := l.refreshedRows(f)
 	l.list.move(rows, m)
 
 	// Going to the top of a ranked list lets it keep the worst row first again.
-	if m == canvas.MoveHome && l.kind.rank != nil {
-		l.moved = false
+	if m == canvas.MoveHome && l.kind.applyRanking != nil {
+		l.cursorMoved = false
 	}
 }
 
 // current returns the row under the cursor. ok is false if the list is empty.
 func (l *filteredList[K, R]) current(f *model.Frame) (row R, ok bool) {
-	rows, f := l.shown(f)
-	if !l.settle(rows) {
+	rows, f := l.refreshedRows(f)
+	if !l.ensureCursor(rows) {
 		return row, false
 	}
 	return l.kind.row(f, l.cursor), true
@@ -204,11 +204,11 @@ func (l *filteredList[K, R]) current(f *model.Frame) (row R, ok bool) {
 // nextBad moves the cursor to the next row that has a problem, wrapping around at the end. It reports whether there is
 // such a row.
 func (l *filteredList[K, R]) nextBad(f *model.Frame) bool {
-	rows, f := l.shown(f)
-	if !l.settle(rows) {
+	rows, f := l.refreshedRows(f)
+	if !l.ensureCursor(rows) {
 		return false
 	}
-	if l.found != nil {
+	if l.lastSearch != nil {
 		return l.nextBadInResult(f)
 	}
 
@@ -217,7 +217,7 @@ func (l *filteredList[K, R]) nextBad(f *model.Frame) bool {
 	start := l.cursor
 	hasBadRow := false
 	for key, row := range l.kind.each(f) {
-		if !l.kind.bad(row) {
+		if !l.kind.hasProblem(row) {
 			continue
 		}
 		if rows.Compare(key, start) > 0 {
@@ -234,11 +234,11 @@ func (l *filteredList[K, R]) nextBad(f *model.Frame) bool {
 
 // nextBadInResult implements nextBad for a list that shows the result of a search.
 func (l *filteredList[K, R]) nextBadInResult(f *model.Frame) bool {
-	keys := l.found.rows
-	start, _ := l.found.find(l.cursor)
+	keys := l.lastSearch.rows
+	start, _ := l.lastSearch.find(l.cursor)
 	for i := range keys {
 		key := keys[(start+1+i)%len(keys)]
-		if l.kind.bad(l.kind.row(f, key)) {
+		if l.kind.hasProblem(l.kind.row(f, key)) {
 			l.choose(key)
 			return true
 		}
@@ -253,8 +253,8 @@ func (l *filteredList[K, R]) info(total int) string {
 
 	// The length of the result isn't the number of matches if it includes headings.
 	isFiltered := l.scope != nil || l.query != ""
-	if isFiltered && l.found != nil && l.kind.heading == nil {
-		text = itoa(len(l.found.rows)) + " of " + text
+	if isFiltered && l.lastSearch != nil && l.kind.isHeading == nil {
+		text = itoa(len(l.lastSearch.rows)) + " of " + text
 	}
 	if l.scope != nil {
 		text += ": " + l.scope.name
@@ -265,8 +265,8 @@ func (l *filteredList[K, R]) info(total int) string {
 
 	if l.awaitsResult() {
 		text += " (searching)"
-	} else if l.found != nil && l.found.unknownCount > 0 {
-		text += ", unknown for " + itoa(l.found.unknownCount)
+	} else if l.lastSearch != nil && l.lastSearch.unknownCount > 0 {
+		text += ", unknown for " + itoa(l.lastSearch.unknownCount)
 	}
 	return text
 }
@@ -281,8 +281,8 @@ func (l *filteredList[K, R]) drawEmpty(a area, noRowsText string) {
 	switch {
 	case l.awaitsResult():
 		a.Put(0, 0, faint, "searching …")
-	case l.found != nil && l.found.unknownCount > 0:
-		a.PutText(warn, "Unknown for "+model.Plural(l.found.unknownCount, l.kind.noun)+": "+l.found.unknownReason)
+	case l.lastSearch != nil && l.lastSearch.unknownCount > 0:
+		a.PutText(warn, "Unknown for "+model.Plural(l.lastSearch.unknownCount, l.kind.noun)+": "+l.lastSearch.unknownReason)
 	case l.query != "":
 		a.Put(0, 0, faint, "nothing matches "+l.query+" (esc clears the filter)")
 	case l.scope != nil:
@@ -295,26 +295,26 @@ func (l *filteredList[K, R]) drawEmpty(a area, noRowsText string) {
 // updateRanking keeps the least healthy row first, and the cursor on it. Once the operator has moved the cursor, the
 // rows stay where they are until rankAgain is called.
 func (l *filteredList[K, R]) updateRanking(f *model.Frame) {
-	isOrderFrozen := l.ranked && l.moved
-	if l.kind.rank == nil || isOrderFrozen {
+	isOrderFrozen := l.ranked && l.cursorMoved
+	if l.kind.applyRanking == nil || isOrderFrozen {
 		return
 	}
 
 	// Health doesn't affect the order while the list is sorted by a column.
 	health := facts.ServicesOf(f)
-	if l.by != nil {
+	if l.sortField != nil {
 		health = nil
 	}
 	if !l.ranked || health != l.rankedBy {
 		l.kind = new(*l.kind) // change a copy, because a background search may be using the original
-		l.kind.rank(l.kind, f, health)
+		l.kind.applyRanking(l.kind, f, health)
 	}
 	l.ranked = true
 	l.rankedBy = health
 
 	// A cursor that isn't set goes to the first row.
-	if !l.moved {
-		l.set = false
+	if !l.cursorMoved {
+		l.hasCursor = false
 	}
 }
 
@@ -324,7 +324,7 @@ func (l *filteredList[K, R]) rankAgain() { l.ranked = false }
 // date, how to renew it.
 func (l *filteredList[K, R]) rankInfo(f *model.Frame) string {
 	troubledNow := facts.WorstFirst(f).Troubled()
-	if l.kind.rank == nil || l.by != nil || troubledNow == nil {
+	if l.kind.applyRanking == nil || l.sortField != nil || troubledNow == nil {
 		return ""
 	}
 

@@ -47,12 +47,12 @@ func (l *filteredList[K, R]) updateSearch(f *model.Frame) {
 		l.running = nil
 	}
 	if l.selectsAll() {
-		l.found = nil
+		l.lastSearch = nil
 		return
 	}
 
 	if l.isStillSorted(f) {
-		l.found.frame = f
+		l.lastSearch.frame = f
 	}
 
 	// Look for new rows only if the frame or the selection has changed. This method is called several times while a
@@ -72,14 +72,14 @@ func (l *filteredList[K, R]) updateSearch(f *model.Frame) {
 
 // awaitsResult reports whether the list has yet to get any result for its current selection.
 func (l *filteredList[K, R]) awaitsResult() bool {
-	return !l.selectsAll() && (l.found == nil || l.found.selection != l.selection)
+	return !l.selectsAll() && (l.lastSearch == nil || l.lastSearch.selection != l.selection)
 }
 
 // isStillSorted reports whether the last search only sorted the rows, and its order holds for f.
 func (l *filteredList[K, R]) isStillSorted(f *model.Frame) bool {
 	onlySorts := l.query == "" && l.scope == nil
 	isIdle := l.running == nil && !l.awaitsResult()
-	return onlySorts && isIdle && l.kind.sameOrder != nil && l.kind.sameOrder(l.by, l.found.frame, f)
+	return onlySorts && isIdle && l.kind.sameOrder != nil && l.kind.sameOrder(l.sortField, l.lastSearch.frame, f)
 }
 
 // needsSearch reports whether it is time to start a search for frame f.
@@ -88,11 +88,11 @@ func (l *filteredList[K, R]) needsSearch(f *model.Frame) bool {
 		return true
 	}
 
-	last := l.found
+	last := l.lastSearch
 	if last.frame == f {
 		return false
 	}
-	if last.duration < maxSearchWait || l.wake == nil {
+	if last.duration < maxSearchWait || l.requestRedraw == nil {
 		return true // the search is quick, or searches run synchronously
 	}
 	return !haveSameListData(last.frame, f) && time.Since(last.startedAt) > slowSearchBackoff*last.duration
@@ -112,7 +112,7 @@ func (l *filteredList[K, R]) startSearch(f *model.Frame) {
 	s := &search[K, R]{selection: l.selection, frame: f, startedAt: time.Now(), done: make(chan struct{})}
 	l.running = s
 
-	wake := l.wake // the goroutine below must not read the list
+	wake := l.requestRedraw // the goroutine below must not read the list
 	if wake == nil {
 		s.run(l.kind)
 		return
@@ -136,37 +136,37 @@ func (l *filteredList[K, R]) collectIfDone() {
 	}
 	select {
 	case <-l.running.done:
-		l.finish()
+		l.collectSearch()
 	default:
 	}
 }
 
-// finish waits for the running search, if there is one, and takes its result.
-func (l *filteredList[K, R]) finish() {
+// collectSearch waits for the running search, if there is one, and takes its result.
+func (l *filteredList[K, R]) collectSearch() {
 	if l.running == nil {
 		return
 	}
 	<-l.running.done
 
 	// Reset the cursor if it was on the rows of another selection.
-	if l.found != nil && l.awaitsResult() {
-		l.set = false
+	if l.lastSearch != nil && l.awaitsResult() {
+		l.hasCursor = false
 	}
-	l.found = l.running
+	l.lastSearch = l.running
 	l.running = nil
 }
 
 // await waits for the rows of a new selection, so that the next key acts on them.
 func (l *filteredList[K, R]) await(f *model.Frame) {
-	l.shown(f) // starts the search if necessary
+	l.refreshedRows(f) // starts the search if necessary
 	if l.awaitsResult() {
-		l.finish()
+		l.collectSearch()
 	}
 }
 
 // forget drops the list's searches, for example because the screen now shows another cluster.
 func (l *filteredList[K, R]) forget() {
-	l.found = nil
+	l.lastSearch = nil
 	l.running = nil
 	l.polledFrame = nil
 }
@@ -179,7 +179,7 @@ func (s *search[K, R]) run(kind *rowKind[K, R]) {
 	whyUnknown := kind.fields.Unknown(s.query)
 	inScope := func(R) bool { return true }
 	if s.scope != nil {
-		inScope = s.scope.in(s.frame)
+		inScope = s.scope.matcher(s.frame)
 	}
 
 	for key, row := range kind.each(s.frame) {
@@ -192,13 +192,13 @@ func (s *search[K, R]) run(kind *rowKind[K, R]) {
 		}
 
 		isMatch := inScope(row) && matches(row)
-		if isMatch || (kind.heading != nil && kind.heading(row)) {
+		if isMatch || (kind.isHeading != nil && kind.isHeading(row)) {
 			s.rows = append(s.rows, key)
 		}
 	}
 
 	s.order = kind.source(s.frame).Compare
-	if s.by != nil {
+	if s.sortField != nil {
 		s.sort(kind)
 	}
 	s.duration = time.Since(s.startedAt)
@@ -244,20 +244,20 @@ func (s *search[K, R]) sort(kind *rowKind[K, R]) {
 // sortEntryOf returns the values by which a row is sorted. They are zero for a row that no longer exists.
 func (s *search[K, R]) sortEntryOf(kind *rowKind[K, R], source rowSource[K], key K) sortEntry[K] {
 	entry := sortEntry[K]{key: key}
-	if kind.unsorted != nil && source.Has(key) && kind.unsorted(kind.row(s.frame, key)) {
+	if kind.sortsLast != nil && source.Has(key) && kind.sortsLast(kind.row(s.frame, key)) {
 		entry.atEnd = true
 		return entry
 	}
 
 	// Sorting by name needs no values. The source's order breaks all ties, and it has the names with 9 before 10.
-	sortsByName := s.by == &kind.fields[0]
+	sortsByName := s.sortField == &kind.fields[0]
 	if sortsByName || !source.Has(key) {
 		return entry
 	}
 
 	row := kind.row(s.frame, key)
-	entry.number, entry.text = s.by.Key(row)
-	entry.atEnd = s.by.Unknown != nil && s.by.Unknown(row) != ""
+	entry.number, entry.text = s.sortField.Key(row)
+	entry.atEnd = s.sortField.Unknown != nil && s.sortField.Unknown(row) != ""
 	return entry
 }
 

@@ -74,7 +74,7 @@ func TestWhereTheCursorGoes(t *testing.T) {
 // A search of a large cluster runs beside the screen, but the next key acts on its result.
 func TestAKeyWaitsForTheSearch(t *testing.T) {
 	s := newScreen(many(), 80, 24)
-	s.partitions.wake = func() {}
+	s.partitions.requestRedraw = func() {}
 	s.typed(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
 	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); !s.showsInspect() || s.chosen() != want {
 		t.Errorf("enter gives %v", s.given())
@@ -136,7 +136,7 @@ func TestFiltersDocument(t *testing.T) {
 	}
 	text, _, _ := strings.Cut(string(old), mark)
 	text += mark
-	for _, tab := range newDashboard(nil, nil, nil).pages() {
+	for _, tab := range newDashboard(nil, nil, nil).allPages() {
 		if v, ok := tab.view.(searchable); ok && tab.name != "Map" {
 			text += "\n## " + tab.name + "\n\n| field | meaning |\n|---|---|\n"
 			for _, f := range v.fieldHelp() {

@@ -60,42 +60,42 @@ func (d *dashboard) filterPromptHint() span {
 	return span{faint, text}
 }
 
-// A rank determines the group in which a key binding appears in the footer. The groups are drawn from left to right,
+// A footerGroup determines the group in which a key binding appears in the footer. The groups are drawn from left to right,
 // and keys that no longer fit are left out.
-type rank uint8
+type footerGroup uint8
 
 const (
-	unseen   rank = iota // keys that are listed only in the command palette
-	stepping             // keys that step, pause or continue the controller
-	viewing              // keys that show more of what this view shows
-	changing             // keys that change what this view shows
-	often                // other keys, shown if there is room
-	always               // keys that have their own space at the right edge
+	footerHidden   footerGroup = iota // keys that are listed only in the command palette
+	footerStepping                    // keys that step, pause or continue the controller
+	footerViewing                     // keys that show more of what this view shows
+	footerChanging                    // keys that change what this view shows
+	footerIfRoom                      // other keys, shown if there is room
+	footerAlways                      // keys that have their own space at the right edge
 	footerGroupCount
 )
 
-// rank returns the footer group that the key belongs in right now.
-func (b *binding) rank(d *dashboard) rank {
+// currentFooterGroup returns the footer group that the key belongs in right now.
+func (b *binding) currentFooterGroup(d *dashboard) footerGroup {
 	switch {
-	case b.why(d) != "": // the key is disabled
-		return unseen
-	case b.idle != nil && b.idle(d): // it works, but is of no use now
-		return unseen
-	case b.helps != nil && b.helps(d): // one of the cluster's problems calls for it
-		return viewing
-	case b.near == d.view: // it changes the rows of this view
-		return changing
+	case b.disabledReason(d) != "": // the key is disabled
+		return footerHidden
+	case b.hideFromFooter != nil && b.hideFromFooter(d): // it works, but is of no use now
+		return footerHidden
+	case b.isSuggested != nil && b.isSuggested(d): // one of the cluster's problems calls for it
+		return footerViewing
+	case b.relatedView == d.view: // it changes the rows of this view
+		return footerChanging
 	}
 	return b.footer
 }
 
-// ranked returns the keys that are of use now, indexed by footer group.
-func (d *dashboard) ranked() *[footerGroupCount][]key.Help {
+// footerKeys returns the keys that are of use now, indexed by footer group.
+func (d *dashboard) footerKeys() *[footerGroupCount][]key.Help {
 	var groups [footerGroupCount][]key.Help
 	for i := range d.keys {
 		b := &d.keys[i]
-		group := b.rank(d)
-		if group == unseen {
+		group := b.currentFooterGroup(d)
+		if group == footerHidden {
 			continue
 		}
 
@@ -111,26 +111,26 @@ func (d *dashboard) ranked() *[footerGroupCount][]key.Help {
 
 // drawFooterKeys draws the keys that matter in this view, group by group, as many as fit.
 func (d *dashboard) drawFooterKeys(a area) {
-	groups := d.ranked()
+	groups := d.footerKeys()
 
 	// Unless the operator is stepping or looking at the history, the view's own keys matter more than stepping.
 	isStepping := d.showsSteps() || (d.showsInspect() && d.pace.Held)
 	if !isStepping && d.frame.Past == nil {
-		groups[stepping], groups[viewing] = groups[viewing], groups[stepping]
+		groups[footerStepping], groups[footerViewing] = groups[footerViewing], groups[footerStepping]
 	}
 
-	rightGroupX := a.W - keysWidth(groups[always])
+	rightGroupX := a.W - keysWidth(groups[footerAlways])
 	x := 0
-	for _, group := range groups[stepping:always] {
+	for _, group := range groups[footerStepping:footerAlways] {
 		for i, entry := range group {
-			end := x + helpWidthOf(entry) + keyGap
+			end := x + keyHelpWidth(entry) + keyGap
 			if end > rightGroupX {
 				continue // a shorter entry may still fit
 			}
 
 			// On a wide terminal, a bar separates the groups if there is room for it.
 			startsLaterGroup := i == 0 && x > 0
-			if startsLaterGroup && a.W >= roomy && end+keyGap < rightGroupX {
+			if startsLaterGroup && a.W >= unabbreviatedWidth && end+keyGap < rightGroupX {
 				x = a.Put(x, 0, border, "│") + keyGap
 			}
 			x = drawKey(a, x, entry)
@@ -138,19 +138,19 @@ func (d *dashboard) drawFooterKeys(a area) {
 	}
 
 	x = rightGroupX
-	for _, entry := range groups[always] {
+	for _, entry := range groups[footerAlways] {
 		x = drawKey(a, x, entry)
 	}
 }
 
 // footerEntry returns the binding as the footer shows it: its first key, and a word for what it does now.
 func (b *binding) footerEntry(d *dashboard) key.Help {
-	name := cmp.Or(b.shownAs, shownKey(b.Keys()[0]))
-	return key.Help{Key: d.canvas.KeyNames(name), Desc: b.word(d)}
+	name := cmp.Or(b.shownAs, keyDisplayName(b.Keys()[0]))
+	return key.Help{Key: d.canvas.KeyNames(name), Desc: b.footerLabel(d)}
 }
 
-// helpWidthOf returns the width of a key's name and its description, with a space between them.
-func helpWidthOf(h key.Help) int { return canvas.Width(h.Key) + 1 + canvas.Width(h.Desc) }
+// keyHelpWidth returns the width of a key's name and its description, with a space between them.
+func keyHelpWidth(h key.Help) int { return canvas.Width(h.Key) + 1 + canvas.Width(h.Desc) }
 
 // keysWidth returns the width of several keys in a row.
 func keysWidth(keys []key.Help) int {
@@ -159,7 +159,7 @@ func keysWidth(keys []key.Help) int {
 		if i > 0 {
 			width += keyGap
 		}
-		width += helpWidthOf(h)
+		width += keyHelpWidth(h)
 	}
 	return width
 }

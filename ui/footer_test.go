@@ -62,7 +62,7 @@ func TestFooterOffersWhatWorks(t *testing.T) {
 			s.at(v)
 			s.draw()
 			for _, b := range s.keys {
-				if why := b.why(s.dashboard); why != "" && b.rank(s.dashboard) != unseen {
+				if why := b.disabledReason(s.dashboard); why != "" && b.currentFooterGroup(s.dashboard) != footerHidden {
 					t.Errorf("%s, view %s: %s is offered, but %s", name, v, b.Help().Desc, why)
 				}
 			}

@@ -130,7 +130,7 @@ func (s *screen) press(k tea.KeyPressMsg) tea.Cmd {
 // viewNames are the names of all views.
 func viewNames() []string {
 	var names []string
-	for _, t := range newDashboard(nil, nil, nil).pages() {
+	for _, t := range newDashboard(nil, nil, nil).allPages() {
 		names = append(names, t.name)
 	}
 	return names
@@ -138,13 +138,13 @@ func viewNames() []string {
 
 // at shows a view by its name.
 func (s *screen) at(name string) *screen {
-	s.show(s.pages()[slices.Index(viewNames(), name)].view)
+	s.show(s.allPages()[slices.Index(viewNames(), name)].view)
 	s.dirty = true
 	return s
 }
 
 func (s *screen) viewName(v view) string {
-	return viewNames()[slices.IndexFunc(s.pages(), func(t page) bool { return t.view == v })]
+	return viewNames()[slices.IndexFunc(s.allPages(), func(t page) bool { return t.view == v })]
 }
 
 // turnTo presses the key of a page's tab until that page is open.

@@ -70,24 +70,24 @@ func (l *filteredList[K, R]) titles() []string {
 func (l *filteredList[K, R]) sortBy(column int) {
 	field := l.kind.fields.Find(l.kind.columns[column].field)
 	firstField := &l.kind.fields[0]
-	isRanked := l.kind.rank != nil
+	isRanked := l.kind.applyRanking != nil
 
-	previous := l.by
+	previous := l.sortField
 	if previous == nil && !isRanked {
 		previous = firstField
 	}
-	l.by = field
+	l.sortField = field
 	l.reversed = field == previous && !l.reversed
 
 	// Ascending order of the first field is the default order of an unranked list. A ranked list
 	// returns to its default once the first field has been sorted in both directions.
 	ascendsByFirst := field == firstField && !l.reversed
 	if ascendsByFirst && (!isRanked || previous == firstField) {
-		l.by = nil
+		l.sortField = nil
 	}
 
 	// The cursor and the ranking belong to the old order.
-	l.set = false
+	l.hasCursor = false
 	l.ranked = false
 }
 
@@ -96,7 +96,7 @@ func (l *filteredList[K, R]) sortBy(column int) {
 func (l *filteredList[K, R]) drawGrid(
 	a area, f *model.Frame, focused bool, title string, total int, styleRow func(R, []string) style,
 ) {
-	source, f := l.shown(f)
+	source, f := l.refreshedRows(f)
 	a = a.Pane(title, focused, l.info(total)+l.rankInfo(f))
 
 	// Format the visible rows first, because they determine the widths of the columns.
@@ -117,11 +117,11 @@ func (l *filteredList[K, R]) drawGrid(
 	a = table.Header(a)
 
 	for y, key := range l.visible {
-		if l.kind.short != nil {
-			rows[y][0] = l.kind.short(f.Cluster(), key, table[0].Width)
+		if l.kind.shortName != nil {
+			rows[y][0] = l.kind.shortName(f.Cluster(), key, table[0].Width)
 		}
 		table.Row(a, y, styles[y], rows[y]...)
-		l.offer(a.Sub(0, y, a.W, 1), key, focused && key == l.cursor)
+		l.makeSelectable(a.Sub(0, y, a.W, 1), key, focused && key == l.cursor)
 	}
 	l.drawEmpty(a, "no "+l.kind.noun+"s")
 }
@@ -137,17 +137,17 @@ const (
 func (l *filteredList[K, R]) fitColumns(rows [][]string, width int) canvas.Table {
 	table := l.measureColumns(rows, width)
 	names, notes := &table[0], &table[len(table)-1]
-	hasNamesAndNotes := l.kind.short != nil
+	hasNamesAndNotes := l.kind.shortName != nil
 
 	// Hide the columns that the list can spare. The first of them repeats what other columns say, so
 	// it goes before any text is cut. The rest go only if cutting names and notes wouldn't be enough.
-	for n, field := range l.kind.spare {
+	for n, field := range l.kind.droppableColumns {
 		allowedExcess := canvas.Margin
 		if n > 0 && hasNamesAndNotes {
 			allowedExcess += max(0, names.Width-minNameColumnWidth) + max(0, notes.Width-minNoteColumnWidth)
 		}
 
-		isSortField := l.kind.fields.Find(field) == l.by
+		isSortField := l.kind.fields.Find(field) == l.sortField
 		if table.Width()-width > allowedExcess && !isSortField {
 			i := slices.IndexFunc(l.kind.columns, func(c gridColumn[R]) bool { return c.field == field })
 			table[i].Width = 0
@@ -193,14 +193,14 @@ func (l *filteredList[K, R]) measureColumns(rows [][]string, maxWidth int) canva
 
 	for i, column := range l.kind.columns {
 		field := l.kind.fields.Find(column.field)
-		isSortField := field == l.by
+		isSortField := field == l.sortField
 		isNumeric := field.Number != nil || field.Size != nil
 		table[i] = canvas.Column{Title: column.title, Right: isNumeric}
 		if isSortField {
 			table[i].Title += l.sortArrow()
 		}
 
-		mayHide := !isSortField && slices.Contains(l.kind.optional, column.field)
+		mayHide := !isSortField && slices.Contains(l.kind.optionalColumns, column.field)
 		hasValue := func(row []string) bool { return row[i] != words.NotKnown }
 		if mayHide && !slices.ContainsFunc(rows, hasValue) {
 			l.widths[i] = 0
@@ -226,11 +226,11 @@ func (l *filteredList[K, R]) sortArrow() string {
 // newSortMenu returns a menu of the columns by which the focused list can be sorted.
 func newSortMenu(d *dashboard) dialog {
 	list := d.view.(searchable)
-	m := &menu{name: "Sort by", yes: "sort or reverse", looks: true}
+	m := &menu{name: "Sort by", chooseLabel: "sort or reverse", readOnly: true}
 	for column, title := range list.titles() {
 		m.items = append(m.items, menuItem{
-			text: title,
-			do:   outcome{close: 1, then: func(*dashboard) { list.sortBy(column) }},
+			text:     title,
+			onChoose: outcome{close: 1, then: func(*dashboard) { list.sortBy(column) }},
 		})
 	}
 	return m

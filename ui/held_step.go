@@ -21,11 +21,11 @@ import (
 // pause and is stepping through. Every drop abandons it, whichever request is being worked on.
 
 var abandonKey = binding{
-	Binding:  bind("abandon", "Q"),
-	does:     "abandon the election, deletion or reassignment being stepped; kstate remains the controller",
-	footer:   always,
-	disabled: cannotAbandon,
-	run:      (*dashboard).abandon,
+	Binding:     bind("abandon", "Q"),
+	description: "abandon the election, deletion or reassignment being stepped; kstate remains the controller",
+	footer:      footerAlways,
+	disabled:    cannotAbandon,
+	run:         (*dashboard).abandon,
 }
 
 // abandon asks the operator to confirm abandoning the current request. If there is a stepped deletion,
@@ -46,7 +46,7 @@ func cannotAbandon(d *dashboard) string {
 	f := d.frame
 	switch {
 	case f.Past != nil:
-		return inPast(d)
+		return needsPresent(d)
 	case f.Mode.Beside() || f.Mode.Replays():
 		return "only kstate's own controller can abandon a step"
 	case f.Run != model.Paused:
@@ -90,7 +90,7 @@ func (d *dashboard) dropOutdated() {
 
 // askToDrop opens the dialog that confirms a drop.
 func (d *dashboard) askToDrop(drop model.DropStep) {
-	d.applyOutcome(outcome{open: newDropConsent(d, drop)})
+	d.applyOutcome(outcome{open: newDropDialog(d, drop)})
 }
 
 const maxHeldStepLines = 5
@@ -144,7 +144,7 @@ func (d *dashboard) hasUnreadDrop() bool {
 func (d *dashboard) dropOutcomeLines(width int) []line {
 	drop := d.frame.Dropped
 	levelStyles := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}
-	message := line{{faint, " " + d.clock(drop.At) + " "}, {levelStyles[drop.Level], words.Sentence(drop.Text)}}
+	message := line{{faint, " " + d.formatTime(drop.At) + " "}, {levelStyles[drop.Level], words.Sentence(drop.Text)}}
 	return canvas.Wrap(message, width, keyGap)
 }
 
@@ -185,9 +185,9 @@ func cannotAbandonOfflineText(stepped *model.HeldRequest) string {
 // for. A key that comes sooner may have been meant for the pause that has just ended.
 const dropReadingMillis = 5000
 
-// noteDropSeen is called for each keypress. It dismisses the outcome of the last drop if the operator
+// markDropSeen is called for each keypress. It dismisses the outcome of the last drop if the operator
 // has had a chance to read it.
-func (d *dashboard) noteDropSeen() {
+func (d *dashboard) markDropSeen() {
 	f := d.frame.Present()
 	mayBeCovered := d.dialogs.len() > 0
 	resumedByItself := f.ContinuedAt > 0

@@ -13,21 +13,21 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// inputLimit is the maximum number of characters in a text field. It allows for a long list of brokers.
-const inputLimit = 1000
+// maxInputLength is the maximum number of characters in a text field. It allows for a long list of brokers.
+const maxInputLength = 1000
 
 // An input is a text field. It uses the Bubbles text input for editing but draws itself, because
 // Bubbles' rendering doesn't suit the cell canvas.
 type input struct {
 	field      textinput.Model
 	proposed   bool // the text is an untouched suggestion, which typing replaces
-	overflowed bool // the last edit tried to exceed inputLimit
+	overflowed bool // the last edit tried to exceed maxInputLength
 }
 
 // newInput returns a field that contains text, with the cursor at its end.
 func newInput(text string) input {
 	f := textinput.New()
-	f.CharLimit = inputLimit
+	f.CharLimit = maxInputLength
 	f.SetVirtualCursor(false) // it would need a timer to blink
 
 	// Bubbles would paste the clipboard of the machine that kstate runs on, so pasting is left to
@@ -71,7 +71,7 @@ func (in *input) press(k tea.KeyPressMsg) {
 
 // edit passes msg to the Bubbles field, and records whether the text that msg inserts is too long.
 func (in *input) edit(msg tea.Msg, inserted string) {
-	in.overflowed = utf8.RuneCountInString(in.value())+utf8.RuneCountInString(inserted) > inputLimit
+	in.overflowed = utf8.RuneCountInString(in.value())+utf8.RuneCountInString(inserted) > maxInputLength
 	in.field, _ = in.field.Update(msg)
 }
 
@@ -121,7 +121,7 @@ func (in *input) draw(a area, focused bool) {
 	}
 
 	if in.overflowed {
-		a.Put(0, 0, bad, fmt.Sprintf("at most %d characters ", inputLimit))
+		a.Put(0, 0, bad, fmt.Sprintf("at most %d characters ", maxInputLength))
 	}
 }
 

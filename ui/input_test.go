@@ -119,11 +119,11 @@ func TestInputTakesAnyKeys(t *testing.T) {
 
 func TestInputIsBounded(t *testing.T) {
 	in := newInput("")
-	for range inputLimit {
+	for range maxInputLength {
 		in.insert("ab")
 	}
 	in.press(tea.KeyPressMsg{Code: 'c', Text: "c"})
-	if n := len(in.value()); n != inputLimit {
+	if n := len(in.value()); n != maxInputLength {
 		t.Errorf("the field holds %d characters", n)
 	}
 }
@@ -136,8 +136,8 @@ func TestALongTextCostsNoMore(t *testing.T) {
 		in := newInput(strings.Repeat("x", n))
 		return testing.AllocsPerRun(10, func() { in.draw(c.All(), true) })
 	}
-	if short, long := cost(100), cost(inputLimit); long > short {
-		t.Errorf("drawing %d characters takes %v allocations, drawing 100 takes %v", inputLimit, long, short)
+	if short, long := cost(100), cost(maxInputLength); long > short {
+		t.Errorf("drawing %d characters takes %v allocations, drawing 100 takes %v", maxInputLength, long, short)
 	}
 }
 
@@ -145,17 +145,17 @@ func TestTheLimitOfATextIsShown(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("C")
 	in := &s.dialogs.top().(*form).fields[0].input
 	said := func() bool { return strings.Contains(s.text(), "at most 1000 characters") }
-	s.paste(strings.Repeat("x", inputLimit))
+	s.paste(strings.Repeat("x", maxInputLength))
 	if said() {
 		t.Error("a text that fits is too long")
 	}
-	if s.typed("y"); !said() || len(in.value()) != inputLimit {
+	if s.typed("y"); !said() || len(in.value()) != maxInputLength {
 		t.Errorf("one more is typed, and the field has %d:\n%s", len(in.value()), s.text())
 	}
 	if s.typed("backspace"); said() {
 		t.Error("the limit is shown when there is room again")
 	}
-	if s.paste("yz"); !said() || len(in.value()) != inputLimit {
+	if s.paste("yz"); !said() || len(in.value()) != maxInputLength {
 		t.Errorf("two more are pasted, and the field has %d:\n%s", len(in.value()), s.text())
 	}
 }

@@ -16,22 +16,22 @@ import (
 // docs/keys.md are generated from the bindings in keys_common.go and those of each view.
 type binding struct {
 	key.Binding        // the keys, and a label of a word or two for the footer
-	does        string // a longer description, for the palette and docs/keys.md
+	description string // a longer description, for the palette and docs/keys.md
 	group       string // the heading under which the key is listed, such as runGroup
 
-	run   action
-	steps bool // the key steps the controller or the history, forwards or back
-	early bool // the key works before the first frame has arrived
+	run              action
+	isStepKey        bool // the key steps the controller or the history, forwards or back
+	worksWithoutData bool // the key works before the first frame has arrived
 	// disabled returns the reason why the key does nothing now, or "" if it works. It may be nil.
 	disabled func(*dashboard) string
 
 	// The remaining fields control the key's entry in the footer, and are all optional.
-	footer  rank                    // where the entry goes; by default there is none
-	shownAs string                  // replaces the key's name, as in "← →", and puts the entry first in its rank
-	near    view                    // the view whose rows the key changes, in which the entry comes earlier
-	label   func(*dashboard) string // replaces the fixed label with one that depends on the situation
-	idle    func(*dashboard) bool   // hides the entry while the key works but is of no use
-	helps   func(*dashboard) bool   // moves the entry forward while a problem in the cluster calls for the key
+	footer         footerGroup             // where the entry goes; by default there is none
+	shownAs        string                  // replaces the key's name, as in "← →", and puts the entry first in its rank
+	relatedView    view                    // the view whose rows the key changes, in which the entry comes earlier
+	label          func(*dashboard) string // replaces the fixed label with one that depends on the situation
+	hideFromFooter func(*dashboard) bool   // hides the entry while the key works but is of no use
+	isSuggested    func(*dashboard) bool   // moves the entry forward while a problem in the cluster calls for the key
 }
 
 // The headings under which keys are listed.
@@ -50,7 +50,7 @@ const (
 func bind(label string, keys ...string) key.Binding {
 	names := make([]string, len(keys))
 	for i, k := range keys {
-		names[i] = shownKey(k)
+		names[i] = keyDisplayName(k)
 	}
 	return key.NewBinding(key.WithKeys(keys...), key.WithHelp(strings.Join(names, " "), label))
 }
@@ -58,15 +58,15 @@ func bind(label string, keys ...string) key.Binding {
 // scrollLeft and scrollRight are the horizontal scrolling keys for views with long lines.
 var (
 	scrollLeft = binding{
-		Binding: bind("scroll left", "left", "h"),
-		does:    "scroll left",
-		run:     sideways(canvas.MoveLeft),
+		Binding:     bind("scroll left", "left", "h"),
+		description: "scroll left",
+		run:         scrollSideways(canvas.MoveLeft),
 	}
 	scrollRight = binding{
-		Binding: bind("scroll right", "right", "l"),
-		does:    "scroll right",
-		footer:  viewing,
-		run:     sideways(canvas.MoveRight),
+		Binding:     bind("scroll right", "right", "l"),
+		description: "scroll right",
+		footer:      footerViewing,
+		run:         scrollSideways(canvas.MoveRight),
 	}
 )
 
@@ -128,9 +128,9 @@ func (d *dashboard) bindingOf(k tea.KeyPressMsg) *binding {
 	return nil
 }
 
-// why returns the reason why the key is disabled now, or "" if it works.
-func (b *binding) why(d *dashboard) string {
-	if !d.hasFrame() && !b.early {
+// disabledReason returns the reason why the key is disabled now, or "" if it works.
+func (b *binding) disabledReason(d *dashboard) string {
+	if !d.hasFrame() && !b.worksWithoutData {
 		return "there is no data yet"
 	}
 	if b.disabled != nil {
@@ -139,26 +139,26 @@ func (b *binding) why(d *dashboard) string {
 	return ""
 }
 
-// try runs the key's action. If the key is disabled, it tells the operator the reason instead.
-func (b *binding) try(d *dashboard) {
-	if reason := b.why(d); reason != "" {
-		name := d.canvas.KeyNames(shownKey(b.Keys()[0]))
+// runIfEnabled runs the key's action. If the key is disabled, it tells the operator the reason instead.
+func (b *binding) runIfEnabled(d *dashboard) {
+	if reason := b.disabledReason(d); reason != "" {
+		name := d.canvas.KeyNames(keyDisplayName(b.Keys()[0]))
 		d.notify(model.Warn, name+": "+reason)
 		return
 	}
 	b.run(d)
 }
 
-// word returns the key's current label for the footer.
-func (b *binding) word(d *dashboard) string {
+// footerLabel returns the key's current label for the footer.
+func (b *binding) footerLabel(d *dashboard) string {
 	if b.label != nil {
 		return b.label(d)
 	}
 	return b.Help().Desc
 }
 
-// shownKey returns the name of a key for display, with symbols for the arrow keys.
-func shownKey(k string) string {
+// keyDisplayName returns the name of a key for display, with symbols for the arrow keys.
+func keyDisplayName(k string) string {
 	switch k {
 	case "up":
 		return "↑"

@@ -21,7 +21,7 @@ func keyTable(d *dashboard) []binding {
 		for _, b := range bindings {
 			b.group = group
 			if group == viewGroup || group == screenGroup {
-				b.early = true // these keys need no data from the cluster
+				b.worksWithoutData = true // these keys need no data from the cluster
 			}
 			all = append(all, b)
 		}
@@ -41,51 +41,51 @@ func keyTable(d *dashboard) []binding {
 func runKeys() []binding {
 	return []binding{
 		{
-			Binding:  bind("pause", "space"),
-			does:     "pause or continue",
-			footer:   stepping,
-			label:    pauseKeyLabel,
-			disabled: cannotPause,
-			run:      (*dashboard).togglePause,
+			Binding:     bind("pause", "space"),
+			description: "pause or continue",
+			footer:      footerStepping,
+			label:       pauseKeyLabel,
+			disabled:    cannotPause,
+			run:         (*dashboard).togglePause,
 		},
 		{
-			Binding:  bind("continue", "c"),
-			does:     "continue",
-			disabled: cannotResume,
-			run:      sends(model.Continue{}),
+			Binding:     bind("continue", "c"),
+			description: "continue",
+			disabled:    cannotResume,
+			run:         sends(model.Continue{}),
 		},
-		sizeKey,
+		stepSizeKey,
 		abandonKey,
 		{
-			Binding:  bind("slower", "-"),
-			does:     "run slower: 20, 5, 2 or 1 transitions per second",
-			disabled: cannotPause,
-			run:      sends(model.ChangePace{Slower: true}),
+			Binding:     bind("slower", "-"),
+			description: "run slower: 20, 5, 2 or 1 transitions per second",
+			disabled:    cannotPause,
+			run:         sends(model.ChangePace{Slower: true}),
 		},
 		{
-			Binding:  bind("faster", "+"),
-			does:     "run faster",
-			footer:   changing,
-			idle:     func(d *dashboard) bool { return d.frame.Pace == 0 }, // already at full speed
-			disabled: cannotPause,
-			run:      sends(model.ChangePace{}),
+			Binding:        bind("faster", "+"),
+			description:    "run faster",
+			footer:         footerChanging,
+			hideFromFooter: func(d *dashboard) bool { return d.frame.Pace == 0 }, // already at full speed
+			disabled:       cannotPause,
+			run:            sends(model.ChangePace{}),
 		},
 		{
-			Binding: bind("breakpoints", "*"),
-			does:    "list breakpoints, or set one on a condition or the selected state, edge, row, znode or finding",
-			run:     open(newBreakpoints),
+			Binding:     bind("breakpoints", "*"),
+			description: "list breakpoints, or set one on a condition or the selected state, edge, row, znode or finding",
+			run:         open(newBreakpoints),
 		},
 		{
-			Binding:  bind("fault", "F"),
-			does:     "inject or clear a fault, such as an error, a lost request, an expired session, or a held or dropped response",
-			disabled: noFaults,
-			run:      open(breakMenuAt(faultsPage)),
+			Binding:     bind("fault", "F"),
+			description: "inject or clear a fault, such as an error, a lost request, an expired session, or a held or dropped response",
+			disabled:    cannotInjectFaults,
+			run:         open(breakMenuAt(faultsPage)),
 		},
 		{
-			Binding:  bind("until", "U"),
-			does:     "run until a step contains the text you enter (sets a breakpoint and continues)",
-			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotPause(d)) },
-			run:      open(newUntil),
+			Binding:     bind("until", "U"),
+			description: "run until a step contains the text you enter (sets a breakpoint and continues)",
+			disabled:    func(d *dashboard) string { return cmp.Or(needsPresent(d), cannotPause(d)) },
+			run:         open(newRunUntilForm),
 		},
 	}
 }
@@ -111,26 +111,26 @@ func pauseKeyLabel(d *dashboard) string {
 func pastKeys() []binding {
 	return []binding{
 		{
-			Binding: bind("look back", "["),
-			does:    "go back to the previous pause or breakpoint; with no breakpoints set, event boundaries count too",
-			run:     sends(model.Travel{Grain: model.StopGrain, Back: true}),
+			Binding:     bind("look back", "["),
+			description: "go back to the previous pause or breakpoint; with no breakpoints set, event boundaries count too",
+			run:         sends(model.Travel{Grain: model.StopGrain, Back: true}),
 		},
 		{
-			Binding: bind("next stop", "]"),
-			does:    "go forward to the next stop",
-			run:     sends(model.Travel{Grain: model.StopGrain}),
+			Binding:     bind("next stop", "]"),
+			description: "go forward to the next stop",
+			run:         sends(model.Travel{Grain: model.StopGrain}),
 		},
 		{
-			Binding: bind("go to a time", "@"),
-			does:    "go to a time",
-			run:     open(newGoToTime),
+			Binding:     bind("go to a time", "@"),
+			description: "go to a time",
+			run:         open(newGoToTime),
 		},
 		{
-			Binding: bind("now", "."),
-			does:    "return to the present, or jump to the end of a replay",
-			footer:  stepping,
-			idle:    func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() },
-			run:     sends(model.LookAt{Record: model.Now}),
+			Binding:        bind("now", "."),
+			description:    "return to the present, or jump to the end of a replay",
+			footer:         footerStepping,
+			hideFromFooter: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() },
+			run:            sends(model.LookAt{Record: model.Now}),
 		},
 	}
 }
@@ -140,112 +140,112 @@ func clusterKeys(d *dashboard) []binding {
 	return []binding{
 		// Administrative changes.
 		{
-			Binding:  bind("elect", "V"),
-			does:     "elect, balance or drain leaders, with a preview",
-			footer:   often,
-			near:     &d.partitions,
-			helps:    suggestsPreferredElection,
-			disabled: cannotKnow,
-			run:      open(newElection),
+			Binding:     bind("elect", "V"),
+			description: "elect, balance or drain leaders, with a preview",
+			footer:      footerIfRoom,
+			relatedView: &d.partitions,
+			isSuggested: suggestsPreferredElection,
+			disabled:    needsCurrentState,
+			run:         open(newElection),
 		},
 		{
-			Binding:  bind("create", "C"),
-			does:     "create a topic",
-			footer:   often,
-			near:     &d.topics,
-			disabled: cannotChangeCluster,
-			run:      open(newCreateTopic),
+			Binding:     bind("create", "C"),
+			description: "create a topic",
+			footer:      footerIfRoom,
+			relatedView: &d.topics,
+			disabled:    cannotChangeCluster,
+			run:         open(newCreateTopic),
 		},
 		{
-			Binding:  bind("add partitions", "A"),
-			does:     "add partitions to a topic",
-			near:     &d.topics,
-			disabled: cannotChangeCluster,
-			run:      open(newAddPartitions),
+			Binding:     bind("add partitions", "A"),
+			description: "add partitions to a topic",
+			relatedView: &d.topics,
+			disabled:    cannotChangeCluster,
+			run:         open(newAddPartitions),
 		},
 		{
-			Binding:  bind("delete", "D"),
-			does:     "delete a topic",
-			footer:   often,
-			near:     &d.topics,
-			disabled: cannotChangeCluster,
-			run:      deleteTopic,
+			Binding:     bind("delete", "D"),
+			description: "delete a topic",
+			footer:      footerIfRoom,
+			relatedView: &d.topics,
+			disabled:    cannotChangeCluster,
+			run:         deleteTopic,
 		},
 		{
-			Binding:  bind("reassign", "R"),
-			does:     "reassign a partition to other brokers, or cancel its reassignment",
-			near:     &d.partitions,
-			disabled: cannotChangeCluster,
-			run:      open(newReassign),
+			Binding:     bind("reassign", "R"),
+			description: "reassign a partition to other brokers, or cancel its reassignment",
+			relatedView: &d.partitions,
+			disabled:    cannotChangeCluster,
+			run:         open(newReassign),
 		},
 		moveControllerKey,
 
 		// Experiments in the lab.
 		{
-			Binding:  bind("kill", "K"),
-			does:     "kill a lab broker, like kill -9",
-			footer:   often,
-			near:     &d.brokers,
-			disabled: labOnly,
-			run:      open(newKill),
+			Binding:     bind("kill", "K"),
+			description: "kill a lab broker, like kill -9",
+			footer:      footerIfRoom,
+			relatedView: &d.brokers,
+			disabled:    needsLab,
+			run:         open(newKillForm),
 		},
 		{
-			Binding:  bind("start", "S"),
-			does:     "start a stopped lab broker or add a new one",
-			near:     &d.brokers,
-			disabled: labOnly,
-			run:      open(newStart),
+			Binding:     bind("start", "S"),
+			description: "start a stopped lab broker or add a new one",
+			relatedView: &d.brokers,
+			disabled:    needsLab,
+			run:         open(newStartForm),
 		},
 		{
-			Binding:  bind("shut down", "d"),
-			does:     "shut down a lab broker gracefully (controlled shutdown)",
-			near:     &d.brokers,
-			disabled: labOnly,
-			run:      open(newShutDown),
+			Binding:     bind("shut down", "d"),
+			description: "shut down a lab broker gracefully (controlled shutdown)",
+			relatedView: &d.brokers,
+			disabled:    needsLab,
+			run:         open(newShutDownForm),
 		},
 		{
-			Binding:  bind("restart", "r"),
-			does:     "restart a lab broker, immediately if one is selected",
-			near:     &d.brokers,
-			disabled: labOnly,
-			run:      restartBroker,
+			Binding:     bind("restart", "r"),
+			description: "restart a lab broker, immediately if one is selected",
+			relatedView: &d.brokers,
+			disabled:    needsLab,
+			run:         restartBroker,
 		},
 		{
-			Binding:  bind("break", "Z"),
-			does:     "break or repair a broker, the controller, a step, a config or a znode in the lab",
-			near:     &d.brokers,
-			disabled: labOnly,
-			run:      open(newFailure),
+			Binding:     bind("break", "Z"),
+			description: "break or repair a broker, the controller, a step, a config or a znode in the lab",
+			relatedView: &d.brokers,
+			disabled:    needsLab,
+			run:         open(newBreakMenu),
 		},
 		{
-			Binding:  bind("settings", "O"),
-			does:     "change the lab's broker, controller or topic configuration",
-			disabled: labOnly,
-			run:      open(breakMenuAt(settingsPage)),
+			Binding:     bind("settings", "O"),
+			description: "change the lab's broker, controller or topic configuration",
+			disabled:    needsLab,
+			run:         open(breakMenuAt(settingsPage)),
 		},
 		{
-			Binding:  bind("reset", "X"),
-			does:     "reset the lab to its initial state",
-			disabled: labOnly,
-			run:      open(newReset),
+			Binding:     bind("reset", "X"),
+			description: "reset the lab to its initial state",
+			disabled:    needsLab,
+			run:         open(newReset),
 		},
 		{
-			Binding:  bind("scenarios", "x"),
-			does:     "pick a demo or a scenario",
-			footer:   often,
-			near:     &d.home,
-			label:    func(*dashboard) string { return "demos" },
-			idle:     func(d *dashboard) bool { return welcomes(d.frame) }, // Home already offers the demos
-			disabled: noScenarios,
-			run:      open(newPicker),
+			Binding:        bind("scenarios", "x"),
+			description:    "pick a demo or a scenario",
+			footer:         footerIfRoom,
+			relatedView:    &d.home,
+			label:          func(*dashboard) string { return "demos" },
+			hideFromFooter: func(d *dashboard) bool { return offersWelcomeMenu(d.frame) }, // Home already offers the demos
+			disabled:       cannotStartScenario,
+			run:            open(newDemoMenuDialog),
 		},
 		{
-			Binding:  bind("scenario", "H"),
-			does:     "show the scenario's goal, remaining tasks, hints and solution",
-			disabled: noRunningScenario,
-			run:      open(newExercise),
+			Binding:     bind("scenario", "H"),
+			description: "show the scenario's goal, remaining tasks, hints and solution",
+			disabled:    noRunningScenario,
+			run:         open(newScenarioDialog),
 		},
-		forkKey,
+		labCopyKey,
 		compareKey,
 	}
 }
@@ -261,103 +261,103 @@ func suggestsPreferredElection(d *dashboard) bool {
 func lookKeys(d *dashboard) []binding {
 	return []binding{
 		{
-			Binding:  bind("inspect", "enter"),
-			does:     "inspect the selected row's controller state and znodes",
-			footer:   viewing,
-			disabled: nothingToInspect,
-			run:      (*dashboard).inspect,
+			Binding:     bind("inspect", "enter"),
+			description: "inspect the selected row's controller state and znodes",
+			footer:      footerViewing,
+			disabled:    nothingToInspect,
+			run:         (*dashboard).inspect,
 		},
 		{
-			Binding: bind("why", "w"),
-			does:    "explain what is wrong with the selected row (default: the controller), with evidence and fixes",
-			footer:  viewing,
-			idle:    (*dashboard).welcoming,
-			run:     (*dashboard).explain,
+			Binding:        bind("why", "w"),
+			description:    "explain what is wrong with the selected row (default: the controller), with evidence and fixes",
+			footer:         footerViewing,
+			hideFromFooter: (*dashboard).showsWelcomeMenu,
+			run:            (*dashboard).explain,
 		},
 		{
-			Binding:  bind("fix", "f"),
-			does:     "fix it: choose a remedy for the selected finding or row",
-			footer:   viewing,
-			disabled: noFix,
-			run:      (*dashboard).fix,
+			Binding:     bind("fix", "f"),
+			description: "fix it: choose a remedy for the selected finding or row",
+			footer:      footerViewing,
+			disabled:    cannotFix,
+			run:         (*dashboard).fix,
 		},
 		{
-			Binding: bind("controller", "8"),
-			does:    "inspect the controller's epoch and counters",
-			run:     (*dashboard).inspectController,
+			Binding:     bind("controller", "8"),
+			description: "inspect the controller's epoch and counters",
+			run:         (*dashboard).inspectController,
 		},
-		countKey,
+		healthCountKey,
 		followTopicKey,
 		{
-			Binding:  bind("ask brokers", "a"),
-			does:     "start or stop querying brokers for their status, leadership and logs (read-only)",
-			near:     &d.brokers,
-			disabled: cannotQueryBrokers,
-			run:      func(d *dashboard) { d.sendCommand(model.AskBrokers{On: !d.frame.Asking.On}) },
+			Binding:     bind("ask brokers", "a"),
+			description: "start or stop querying brokers for their status, leadership and logs (read-only)",
+			relatedView: &d.brokers,
+			disabled:    cannotQueryBrokers,
+			run:         func(d *dashboard) { d.sendCommand(model.AskBrokers{On: !d.frame.Asking.On}) },
 		},
 		{
-			Binding: bind("leadership", "W"),
-			does:    "show leader distribution and what the automatic balancer would do",
-			near:    &d.brokers,
-			run:     (*dashboard).explainLeadership,
+			Binding:     bind("leadership", "W"),
+			description: "show leader distribution and what the automatic balancer would do",
+			relatedView: &d.brokers,
+			run:         (*dashboard).explainLeadership,
 		},
 		{
-			Binding:  bind("filter", "/"),
-			does:     "filter the list by text or by a condition such as offline, isr<3 or broker:3",
-			footer:   viewing,
-			idle:     func(d *dashboard) bool { return isFiltered(d) || d.welcoming() },
-			disabled: cannotSearchView,
-			run:      (*dashboard).openPrompt,
+			Binding:        bind("filter", "/"),
+			description:    "filter the list by text or by a condition such as offline, isr<3 or broker:3",
+			footer:         footerViewing,
+			hideFromFooter: func(d *dashboard) bool { return isFiltered(d) || d.showsWelcomeMenu() },
+			disabled:       cannotSearchView,
+			run:            (*dashboard).openPrompt,
 		},
 		{
-			Binding:  bind("back", "esc"),
-			does:     "go back: cancel a copy in progress, clear the filter, zoom out, or return to the previous view",
-			footer:   viewing,
-			label:    backKeyLabel,
-			early:    true,
-			disabled: cannotGoBack,
-			run:      (*dashboard).back,
+			Binding:          bind("back", "esc"),
+			description:      "go back: cancel a copy in progress, clear the filter, zoom out, or return to the previous view",
+			footer:           footerViewing,
+			label:            backKeyLabel,
+			worksWithoutData: true,
+			disabled:         cannotGoBack,
+			run:              (*dashboard).back,
 		},
 		{
-			Binding: bind("commands", ":"),
-			does:    "search all commands, topics and brokers",
-			footer:  always,
-			run:     open(newPalette),
+			Binding:     bind("commands", ":"),
+			description: "search all commands, topics and brokers",
+			footer:      footerAlways,
+			run:         open(newPalette),
 		},
 		{
-			Binding:  bind("next problem", "n"),
-			does:     "go to the next row with a problem",
-			disabled: cannotSearchView,
-			run:      (*dashboard).goToNextProblem,
+			Binding:     bind("next problem", "n"),
+			description: "go to the next row with a problem",
+			disabled:    cannotSearchView,
+			run:         (*dashboard).goToNextProblem,
 		},
 		{
-			Binding:  bind("sort", "s"),
-			does:     "sort by a column",
-			disabled: cannotSortView,
-			run:      open(newSortMenu),
+			Binding:     bind("sort", "s"),
+			description: "sort by a column",
+			disabled:    cannotSortView,
+			run:         open(newSortMenu),
 		},
 		{
-			Binding: bind("go to name", "o"),
-			does:    "jump to a topic, partition or broker mentioned in this view",
-			run:     open(newNames),
+			Binding:     bind("go to name", "o"),
+			description: "jump to a topic, partition or broker mentioned in this view",
+			run:         open(newMentionsMenu),
 		},
 		{
-			Binding: bind("entries", "v"),
-			does:    "show all log entries and the event queue",
-			near:    &d.episodes,
-			early:   true,
-			run:     show(&d.records),
+			Binding:          bind("entries", "v"),
+			description:      "show all log entries and the event queue",
+			relatedView:      &d.episodes,
+			worksWithoutData: true,
+			run:              show(&d.records),
 		},
 		{
-			Binding: bind("zoom", "z"),
-			does:    "toggle full screen for this view",
-			early:   true,
-			run:     func(d *dashboard) { d.zoomed = !d.zoomed },
+			Binding:          bind("zoom", "z"),
+			description:      "toggle full screen for this view",
+			worksWithoutData: true,
+			run:              func(d *dashboard) { d.zoomed = !d.zoomed },
 		},
 		{
-			Binding: bind("copy", "y"),
-			does:    "copy a name, cell, row, command or explanation",
-			run:     open(newCopy),
+			Binding:     bind("copy", "y"),
+			description: "copy a name, cell, row, command or explanation",
+			run:         open(newClipboardMenu),
 		},
 	}
 }
@@ -369,9 +369,9 @@ func backKeyLabel(d *dashboard) string {
 		return "cancel the copy"
 	case isFiltered(d):
 		return "show all"
-	case d.returnsToNow():
+	case d.escReturnsToNow():
 		return "now"
-	case d.leavesTopic():
+	case d.escLeavesTopic():
 		return "whole cluster"
 	}
 	return "back"
@@ -380,12 +380,12 @@ func backKeyLabel(d *dashboard) string {
 // viewKeys returns the keys that switch between tabs.
 func viewKeys(tabs []tab) []binding {
 	keys := []binding{
-		{Binding: bind("next view", "tab"), does: "go to the next view", run: showNext(+1)},
-		{Binding: bind("previous view", "shift+tab"), does: "go to the previous view", run: showNext(-1)},
+		{Binding: bind("next view", "tab"), description: "go to the next view", run: showNext(+1)},
+		{Binding: bind("previous view", "shift+tab"), description: "go to the previous view", run: showNext(-1)},
 	}
 	for i := range tabs {
 		t := &tabs[i]
-		keys = append(keys, binding{Binding: bind(strings.ToLower(t.name), t.key), does: t.does, run: t.open})
+		keys = append(keys, binding{Binding: bind(strings.ToLower(t.name), t.key), description: t.description, run: t.open})
 	}
 	return keys
 }
@@ -394,7 +394,7 @@ func viewKeys(tabs []tab) []binding {
 func moveKeys() []binding {
 	var keys []binding
 	for _, m := range movementKeys {
-		keys = append(keys, binding{Binding: m.Binding, does: m.does, run: move(m.movement)})
+		keys = append(keys, binding{Binding: m.Binding, description: m.does, run: move(m.movement)})
 	}
 	return keys
 }
@@ -403,37 +403,37 @@ func moveKeys() []binding {
 func screenKeys() []binding {
 	return []binding{
 		{
-			Binding: bind("help", "?"),
-			does:    "show the main keys, filters and symbols",
-			footer:  always,
-			run:     open(newHelp),
+			Binding:     bind("help", "?"),
+			description: "show the main keys, filters and symbols",
+			footer:      footerAlways,
+			run:         open(newHelp),
 		},
 		{
-			Binding: bind("messages", "N"),
-			does:    "list recent status messages",
-			run:     open(newMessagesDialog),
+			Binding:     bind("messages", "N"),
+			description: "list recent status messages",
+			run:         open(newMessagesDialog),
 		},
 		{
-			Binding: bind("mouse", "m"),
-			does:    "toggle mouse capture so you can select text",
-			run:     (*dashboard).toggleMouse,
+			Binding:     bind("mouse", "m"),
+			description: "toggle mouse capture so you can select text",
+			run:         (*dashboard).toggleMouse,
 		},
 		{
-			Binding: bind("redraw", "ctrl+l"),
-			does:    "redraw the screen",
-			run:     asksTerminal(tea.ClearScreen),
+			Binding:     bind("redraw", "ctrl+l"),
+			description: "redraw the screen",
+			run:         asksTerminal(tea.ClearScreen),
 		},
 		{
-			Binding:  bind("suspend", "ctrl+z"),
-			does:     "suspend kstate (except in control mode)",
-			disabled: cannotSuspend,
-			run:      asksTerminal(tea.Suspend),
+			Binding:     bind("suspend", "ctrl+z"),
+			description: "suspend kstate (except in control mode)",
+			disabled:    cannotSuspend,
+			run:         asksTerminal(tea.Suspend),
 		},
 		{
-			Binding: bind("quit", "q", "ctrl+c"),
-			does:    "quit; asks for confirmation in control mode, and if you press q in a copy of a cluster",
-			footer:  always,
-			run:     (*dashboard).quit,
+			Binding:     bind("quit", "q", "ctrl+c"),
+			description: "quit; asks for confirmation in control mode, and if you press q in a copy of a cluster",
+			footer:      footerAlways,
+			run:         (*dashboard).quit,
 		},
 	}
 }

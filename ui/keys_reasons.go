@@ -59,7 +59,7 @@ func cannotWrite(d *dashboard) string {
 	if f.Past == nil && f.ReadOnly {
 		return fmt.Sprintf("%s mode is read-only", f.Mode)
 	}
-	return cannotKnow(d)
+	return needsCurrentState(d)
 }
 
 // cannotChangeCluster is like cannotWrite, but in a read-only mode it also suggests trying the change
@@ -73,8 +73,8 @@ func cannotChangeCluster(d *dashboard) string {
 	return reason
 }
 
-// cannotKnow applies to the keys that need the screen to show the cluster's current state.
-func cannotKnow(d *dashboard) string {
+// needsCurrentState applies to the keys that need the screen to show the cluster's current state.
+func needsCurrentState(d *dashboard) string {
 	f := d.frame
 	if f.OnStandby() {
 		return standbyText(f) + ", or run kstate admin"
@@ -82,7 +82,7 @@ func cannotKnow(d *dashboard) string {
 	if f.Past == nil && facts.IsStale(f) {
 		return staleReason
 	}
-	return inPast(d)
+	return needsPresent(d)
 }
 
 const staleReason = "ZooKeeper is unreachable; the screen may be stale"
@@ -91,7 +91,7 @@ func cannotMoveController(d *dashboard) string {
 	f := d.frame
 	switch {
 	case f.Past != nil:
-		return inPast(d)
+		return needsPresent(d)
 	case !f.Mode.Plans():
 		return fmt.Sprintf("works only in admin and control mode; this is %s mode", f.Mode)
 	case f.Controller.Self && f.Mode == model.ControlMode:
@@ -100,8 +100,8 @@ func cannotMoveController(d *dashboard) string {
 	return ""
 }
 
-// labOnly applies to the keys that can change only the lab, such as the one that kills a broker.
-func labOnly(d *dashboard) string {
+// needsLab applies to the keys that can change only the lab, such as the one that kills a broker.
+func needsLab(d *dashboard) string {
 	f := d.frame
 	if f.Past == nil && f.Mode != model.LabMode {
 		return fmt.Sprintf("works only in the lab; this is %s mode", f.Mode)
@@ -109,9 +109,9 @@ func labOnly(d *dashboard) string {
 	return cannotWrite(d)
 }
 
-// noFaults applies to fault injection.
-func noFaults(d *dashboard) string {
-	if reason := inPast(d); reason != "" {
+// cannotInjectFaults applies to fault injection.
+func cannotInjectFaults(d *dashboard) string {
+	if reason := needsPresent(d); reason != "" {
 		return reason
 	}
 
@@ -161,8 +161,8 @@ func cannotSortView(d *dashboard) string {
 	return ""
 }
 
-// noRow applies to the keys of a list that act on the selected row.
-func noRow(d *dashboard) string {
+// noRowSelected applies to the keys of a list that act on the selected row.
+func noRowSelected(d *dashboard) string {
 	if d.chosen().Kind == model.NoSubject {
 		return "no row is selected"
 	}
@@ -179,8 +179,8 @@ func cannotSuspend(d *dashboard) string {
 	return ""
 }
 
-// inPast applies to the keys that work only in the present.
-func inPast(d *dashboard) string {
+// needsPresent applies to the keys that work only in the present.
+func needsPresent(d *dashboard) string {
 	switch {
 	case d.frame.Past == nil:
 		return ""

@@ -77,7 +77,7 @@ func TestRemediesThatAModeCannotApply(t *testing.T) {
 
 func TestControlModeOffersOnlyFaults(t *testing.T) {
 	menu := newScreen(frameIn(model.ControlMode), 80, 24).typed("F").dialogs.top().(*tabbed)
-	if !slices.Equal(menu.names, []string{"Faults"}) {
-		t.Errorf("pages %v", menu.names)
+	if !slices.Equal(menu.pageNames, []string{"Faults"}) {
+		t.Errorf("pages %v", menu.pageNames)
 	}
 }

@@ -21,7 +21,7 @@ func TestNoKeyTwice(t *testing.T) {
 				}
 				seen[k] = b.Help().Desc
 			}
-			if b.does == "" || b.group == "" || b.Help().Desc == "" {
+			if b.description == "" || b.group == "" || b.Help().Desc == "" {
 				t.Errorf("%v has no name, group or description", b.Keys())
 			}
 		}
@@ -95,7 +95,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 			for _, key := range probe.keys[i].Keys() {
 				s := newScreen(c.frame, 80, 24)
 				s.at(c.view)
-				why := s.keys[i].why(s.dashboard)
+				why := s.keys[i].disabledReason(s.dashboard)
 				if why == "" {
 					continue
 				}
@@ -345,11 +345,11 @@ func TestYConfirmsAChosenBroker(t *testing.T) {
 
 func TestATimeoutIsShownUntilTheOperatorIsBack(t *testing.T) {
 	f := labFrame()
-	f.ContinuedAt = f.Now - 10*errorMillis
+	f.ContinuedAt = f.Now - 10*errorNoticeMillis
 	s := newScreen(f, 120, 24)
 	holds(t, "after a key", s.typed("2").text(), "the pause timed out")
 	later := *f
-	later.Now += errorMillis
+	later.Now += errorNoticeMillis
 	s.setFrame(&later)
 	if strings.Contains(s.text(), "the pause timed out") {
 		t.Errorf("it stays:\n%s", s.text())
@@ -360,7 +360,7 @@ func TestEnterOnAnEmptyFormKeepsItsList(t *testing.T) {
 	for keys, first := range map[string]string{"R|enter": "clicks-0", "R|tab|enter": "clicks-0", "D|enter": "clicks", "A|enter": "clicks"} {
 		s := newScreen(labFrame(), 80, 24).typed(strings.Split(keys, "|")...)
 		f := s.dialogs.top().(*form)
-		if f.err != "" || len(s.commands) > 0 || f.at != 0 || f.fields[0].picker.at != 0 {
+		if f.err != "" || len(s.commands) > 0 || f.focus != 0 || f.fields[0].picker.cursor != 0 {
 			t.Errorf("%s: %v\n%s", keys, s.commands, s.text())
 		}
 		holds(t, keys, s.text(), "Type to filter", first)

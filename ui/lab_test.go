@@ -90,7 +90,7 @@ func (o *operator) play(steps string) (keys int) {
 			continue
 		}
 		if step == "idle" {
-			o.until(step, func() bool { return labtest.Idle(o.frame) && !awaitsAnswer(o.frame) })
+			o.until(step, func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
 			continue
 		}
 		if step == "in sync" {

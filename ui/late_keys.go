@@ -17,14 +17,14 @@ type lateKeys struct {
 	playbackEnded  bool      // a playback has reached the present, and no key has been pressed since
 }
 
-// lateGap is how long an operator who is looking at the keyboard may take to type the next letter.
-const lateGap = 3 * time.Second
+// lateKeyWindow is how long an operator who is looking at the keyboard may take to type the next letter.
+const lateKeyWindow = 3 * time.Second
 
-// expectLateKeys is called when a dialog closes before it was answered.
-func (l *lateKeys) expectLateKeys(now time.Time) { l.answerDeadline = now.Add(lateGap) }
+// expectLateAnswer is called when a dialog closes before it was answered.
+func (l *lateKeys) expectLateAnswer(now time.Time) { l.answerDeadline = now.Add(lateKeyWindow) }
 
-// takeLate records a keypress, and reports whether it is part of the answer to the closed dialog.
-func (l *lateKeys) takeLate(key string, now time.Time) bool {
+// takeLateAnswer records a keypress, and reports whether it is part of the answer to the closed dialog.
+func (l *lateKeys) takeLateAnswer(key string, now time.Time) bool {
 	deadline := l.answerDeadline
 	l.answerDeadline = time.Time{}
 
@@ -41,7 +41,7 @@ func (l *lateKeys) takeLate(key string, now time.Time) bool {
 
 	// The answer goes on until enter.
 	if key != "enter" {
-		l.expectLateKeys(now)
+		l.expectLateAnswer(now)
 	}
 	return true
 }

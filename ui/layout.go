@@ -24,16 +24,16 @@ const (
 	minHeight = 16
 
 	// The size of a terminal that nobody has enlarged, and the rows that it leaves for a view.
-	usualWidth  = 80
-	usualHeight = 24
-	viewHeight  = usualHeight - 4
+	usualWidth      = 80
+	usualHeight     = 24
+	usualViewHeight = usualHeight - 4
 
 	maxShortScreenHeight = 28 // up to this height, optional rows are left out
 	minHeightForHintRow  = 40 // from this height, a demo's hint can have a row of its own
 )
 
-// narrowPane is the width below which each entry of a pane takes several rows.
-const narrowPane = minWidth
+// narrowPaneWidth is the width below which each entry of a pane takes several rows.
+const narrowPaneWidth = minWidth
 
 func (d *dashboard) tooSmall() bool { return d.w < minWidth || d.h < minHeight }
 
@@ -43,8 +43,8 @@ func (d *dashboard) isShortScreen() bool { return d.h <= maxShortScreenHeight }
 // render draws the whole screen.
 func (d *dashboard) render() {
 	d.canvas.Reset(max(d.w, 0), max(d.h, 0))
-	d.front = area{}
-	d.noteDrawnStop()
+	d.focusedArea = area{}
+	d.updateVisibleWarning()
 
 	screen := d.canvas.All()
 	if d.tooSmall() {
@@ -136,7 +136,7 @@ func (d *dashboard) drawAboveFooter(a area) {
 // of its own.
 func (d *dashboard) hintCoversStatusRow() bool {
 	// The election dialog would hide the hint's own row.
-	_, showsElectionDialog := d.dialogs.top().(*election)
+	_, showsElectionDialog := d.dialogs.top().(*leaderElectionDialog)
 	if d.isShortScreen() || showsElectionDialog {
 		return true
 	}
@@ -195,7 +195,7 @@ func listPaneHeight(rows int) int { return listChrome + rows + 1 }
 
 // hasRoomForFrames reports whether an area that ends at the right edge of the screen gets a border.
 // It does so from the same screen width as the panes of Home and Step.
-func hasRoomForFrames(a area) bool { return a.X+a.W >= sideBySide && a.H > listChrome }
+func hasRoomForFrames(a area) bool { return a.X+a.W >= wideScreenWidth && a.H > listChrome }
 
 // framed draws a border around a if there is room, and returns the area for a stack of panes in it.
 // Each pane must take its rows from that area and begin with a title.
@@ -249,7 +249,7 @@ func (d *dashboard) drawTopics(a area) {
 	case listHeight+panes.LeastGrid <= a.H:
 		grid = framed(a)
 		list = grid.Take(listHeight)
-	case a.W >= roomy+maxGridWidth:
+	case a.W >= unabbreviatedWidth+maxGridWidth:
 		gridWidth := min(max(a.W-preferredListWidth, minGridWidth), maxGridWidth)
 		list, grid = framedColumns(a, a.W-gridWidth-dividerWidth)
 	default:
@@ -305,7 +305,7 @@ func (d *dashboard) drawDetailsBelow(a *area, listHeight int) {
 // entries of the selected event go there.
 func (d *dashboard) drawEvents(a area) {
 	const rowsPerEvent = 2 // most events take one or two
-	listHeight := max(effectsHeight, rowsPerEvent*d.frame.History.Episodes.Len())
+	listHeight := max(minHeightForFullSummaries, rowsPerEvent*d.frame.History.Episodes.Len())
 	halfHeight := a.H / 2
 
 	if event, ok := d.episodes.current(d.frame); ok && listHeight < halfHeight {
@@ -322,7 +322,7 @@ func (d *dashboard) drawView(a area, v view) {
 
 	focused := v == d.view
 	if focused {
-		d.front = a
+		d.focusedArea = a
 	}
 	a.Place(v)
 	onClick(a, func(d *dashboard) { d.activate(v) })
@@ -332,7 +332,7 @@ func (d *dashboard) drawView(a area, v view) {
 		v.draw(a, observed, focused)
 		return
 	}
-	if reason := d.unknown(v); reason != "" {
+	if reason := d.whyNoData(v); reason != "" {
 		d.drawUnknown(a, v, reason)
 		return
 	}

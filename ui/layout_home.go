@@ -39,18 +39,18 @@ const (
 	minQueuePaneHeight  = 2
 	minListPaneHeight   = 3
 
-	sideBySide = 116 // the screen width from which the lists are beside the graphs instead of below them
+	wideScreenWidth = 116 // the screen width from which the lists are beside the graphs instead of below them
 )
 
 // layOutHome divides a among the Home tab's panes. On a wide screen, it also draws their borders.
 func layOutHome(a area, withChart bool) homeLayout {
 	var l homeLayout
-	isWide := a.W >= sideBySide
+	isWide := a.W >= wideScreenWidth
 
 	// On a wide screen, a becomes the left column, which gets three of every eight extra cells.
 	var lists area
 	if isWide {
-		leftWidth := graphsColumn + (a.W-sideBySide)/8*3
+		leftWidth := graphsColumnWidth + (a.W-wideScreenWidth)/8*3
 		lists = a
 		a = lists.TakeLeft(leftWidth).Stack()
 		lists = lists.Stack()
@@ -158,9 +158,9 @@ func (d *dashboard) drawHome(a area) {
 	}
 }
 
-// noteHealth adds the new frame f to the health charts. While the screen shows a simulated copy of
+// recordHealth adds the new frame f to the health charts. While the screen shows a simulated copy of
 // the cluster, the copy has its own chart, and the original's keeps recording.
-func (d *dashboard) noteHealth(previous, f *model.Frame) {
+func (d *dashboard) recordHealth(previous, f *model.Frame) {
 	wasReset := liveFrame(previous).Resets != liveFrame(f).Resets
 	if wasReset {
 		d.chart = panes.HealthChart{}

@@ -272,7 +272,7 @@ func TestTheCursorReturnsToTheWorstFinding(t *testing.T) {
 		s := newScreen(stage.frame(), 80, 24).typed("down")
 		f := next()
 		s.setFrame(f)
-		if got := s.home.concern(f); got != &f.Attention.Concerns[0] {
+		if got := s.home.selectedConcern(f); got != &f.Attention.Concerns[0] {
 			t.Errorf("%s: the cursor is on %q", name, got.Text)
 		}
 	}

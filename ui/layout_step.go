@@ -39,17 +39,17 @@ func graphsFor(r *story.Request) graph.Need {
 // about leaders or brokers, which are the ones for which graphsFor leaves out some states.
 func reservesElectionPane(need graph.Need) bool { return need != graph.AllStates }
 
-// request returns the request in the Step view's header. It returns nil if the header shows the
+// shownRequest returns the request in the Step view's header. It returns nil if the header shows the
 // deletion queue, or if the history has no request.
-func (d *dashboard) request() *story.Request {
-	if d.showsQueue() {
+func (d *dashboard) shownRequest() *story.Request {
+	if d.showsDeletionQueue() {
 		return nil
 	}
 	return d.following.Request(d.frame)
 }
 
-// showsQueue reports whether the Step view's header shows the deletion queue instead of a request.
-func (d *dashboard) showsQueue() bool {
+// showsDeletionQueue reports whether the Step view's header shows the deletion queue instead of a request.
+func (d *dashboard) showsDeletionQueue() bool {
 	f := d.frame
 	if d.view == &d.deletion || d.following.FollowsDeletion(f) {
 		return true
@@ -62,16 +62,16 @@ func (d *dashboard) showsQueue() bool {
 
 // Widths in the Step view, including borders.
 const (
-	graphsColumn       = usualWidth + 2            // the first column
-	minStepColumnWidth = sideBySide - graphsColumn // each of the other columns
-	threeColumnsWidth  = 160                       // the screen width from which there is a third column
+	graphsColumnWidth  = usualWidth + 2                      // the first column
+	minStepColumnWidth = wideScreenWidth - graphsColumnWidth // each of the other columns
+	threeColumnsWidth  = 160                                 // the screen width from which there is a third column
 )
 
 // Heights of the Step view's header.
 const (
 	minStepHeaderHeight = 3 // the deletion queue's title, one topic and that topic's stages
 	// stepHeaderDetailRows is what the header gains if it shows a deletion's other details too.
-	stepHeaderDetailRows = deletionDetails - 1
+	stepHeaderDetailRows = maxDeletionDetails - 1
 )
 
 // drawStepView draws the Step view. The remarks are messages that appear only at times, so they take
@@ -79,7 +79,7 @@ const (
 func (d *dashboard) drawStepView(a area, remarks []line) {
 	narration := a.TakeLast(narrationHeight)
 	minColumnHeight := minStepHeaderHeight + graph.Flat().Height() + panes.LeastGrid
-	if a.W >= sideBySide && a.H > minColumnHeight {
+	if a.W >= wideScreenWidth && a.H > minColumnHeight {
 		d.drawLargeStepView(a, remarks)
 	} else {
 		d.drawSmallStepView(a, remarks)
@@ -102,18 +102,18 @@ func (d *dashboard) drawLargeStepView(a area, remarks []line) {
 	switch {
 	case a.W >= threeColumnsWidth:
 		lists := a
-		a = lists.TakeLeft(min(2*graphsColumn, a.W-minStepColumnWidth-keyGap))
+		a = lists.TakeLeft(min(2*graphsColumnWidth, a.W-minStepColumnWidth-keyGap))
 		d.drawListsColumn(lists.Stack(), height)
 	case height >= minHeightForListsBelow:
 		lists := a
 		height = height * 3 / 4
 		a = lists.Take(height + bottomBorder)
-		d.drawSteps(lists.TakeLeft(graphsColumn).Stack())
+		d.drawSteps(lists.TakeLeft(graphsColumnWidth).Stack())
 		panes.DrawEventQueue(lists.Stack(), d.frame)
 	}
 
 	// On the largest screens, the lowest sixth of the first column lists what the last step changed.
-	firstColumn := a.TakeLeft(graphsColumn).Stack()
+	firstColumn := a.TakeLeft(graphsColumnWidth).Stack()
 	if d.stepShowsChanges() {
 		changesHeight := height / 6
 		d.drawGraphsColumn(firstColumn.Take(height-changesHeight), height-changesHeight)
@@ -145,7 +145,7 @@ func (d *dashboard) drawListsColumn(a area, height int) {
 
 // drawEngineColumn draws the second column, with the step's call stack, writes and broker requests.
 func (d *dashboard) drawEngineColumn(a area, height int) {
-	hasDetails := noStep(d) == ""
+	hasDetails := cannotOpenStep(d) == ""
 	if hasDetails {
 		onClick(a, open(newStepDetail))
 	}
@@ -168,7 +168,7 @@ func (d *dashboard) drawGraphsColumn(a area, height int) {
 
 	// The graphs leave room for the grid. They also leave room for an election, but to do so they
 	// shrink no further than their smallest form.
-	need := graphsFor(d.request())
+	need := graphsFor(d.shownRequest())
 	mayElect := reservesElectionPane(need)
 	room := belowHeader - panes.LeastGrid
 	if mayElect {
@@ -190,7 +190,7 @@ func (d *dashboard) columnHeaderHeight(columnHeight int) int {
 
 	// Add rows for a deletion's details if the largest graphs, a grid and an election still fit.
 	otherPanes := graph.Boxed().Height() + panes.LeastGrid + panes.LeastElection
-	if columnHeight >= minStepHeaderHeight+deletionDetails+otherPanes {
+	if columnHeight >= minStepHeaderHeight+maxDeletionDetails+otherPanes {
 		height += stepHeaderDetailRows
 	}
 
@@ -230,9 +230,9 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 		row.PutLine(0, panes.EngineLine(d.frame, d.narrator().Step(), row.W))
 	}
 
-	need := graphsFor(d.request())
+	need := graphsFor(d.shownRequest())
 	headerHeight := panes.RequestHeight
-	if d.showsQueue() {
+	if d.showsDeletionQueue() {
 		headerHeight = d.deletionQueueHeight(a.H)
 	}
 
@@ -293,10 +293,10 @@ func fittingGraphs(need graph.Need, width, height int) (*graph.Pair, int) {
 }
 
 func (d *dashboard) drawStepHeader(a area) {
-	if d.showsQueue() {
+	if d.showsDeletionQueue() {
 		d.drawView(a, &d.deletion)
 	} else {
-		panes.DrawRequest(a, d.frame, &d.following, d.request(), d.clock)
+		panes.DrawRequest(a, d.frame, &d.following, d.shownRequest(), d.formatTime)
 	}
 }
 
@@ -308,7 +308,7 @@ func (d *dashboard) deletionQueueHeight(columnHeight int) int {
 	if d.view == &d.deletion {
 		const minTopicRows = 3
 		topicRows := max(minTopicRows, columnHeight/3)
-		return min(d.deletion.height(d.frame, topicRows, deletionDetails), maxHeight)
+		return min(d.deletion.height(d.frame, topicRows, maxDeletionDetails), maxHeight)
 	}
 
 	// Otherwise it lists one topic for every five spare rows. The minimum already includes one topic.
@@ -325,7 +325,7 @@ func (d *dashboard) deletionQueueHeight(columnHeight int) int {
 // isElecting reports whether e is still the main subject of the view. It stops being so when the brokers
 // have been told the result and the request, if it is more than an election, turns to other work.
 func (d *dashboard) isElecting(e *story.Election) bool {
-	r := d.request()
+	r := d.shownRequest()
 	return r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.Told
 }
 
@@ -342,7 +342,7 @@ func (d *dashboard) drawElectionOrGrid(a area) {
 // follows, or else those of the request, or else those of the cluster's worst partitions.
 func (d *dashboard) drawStepGrid(a area) {
 	f := d.frame
-	request := d.request()
+	request := d.shownRequest()
 	topicName := d.following.Topic()
 	topic := f.Cluster().Topic(topicName)
 	failed := d.narrator().FailedReplicas()
@@ -357,7 +357,7 @@ func (d *dashboard) drawStepGrid(a area) {
 	case topicName != "":
 		a = a.Title(panes.GridTitle, false, "")
 		text := "The topic has no replicas."
-		if d.w < sideBySide { // a narrow screen has no pane for the writes
+		if d.w < wideScreenWidth { // a narrow screen has no pane for the writes
 			text += d.narrator().Step().DeletedZnodes()
 		}
 		a.PutLines(canvas.CutLines(panes.NoteLines(text, a.W), a.H))
@@ -370,8 +370,8 @@ func (d *dashboard) drawStepGrid(a area) {
 
 // drawElection draws an election. If it covers several partitions, a click lists them.
 func (d *dashboard) drawElection(a area, e *story.Election) {
-	panes.DrawElection(a, d.frame, e, d.request())
+	panes.DrawElection(a, d.frame, e, d.shownRequest())
 	if d.listsElection() {
-		onClick(a, open(newChoices))
+		onClick(a, open(newElectionPartitionsMenu))
 	}
 }

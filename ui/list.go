@@ -86,38 +86,38 @@ func (s sliceSource[K]) Before(k K) (K, bool) {
 // of indexes, so the view stays in place when other rows are added or removed. The window is the
 // range of rows that is on the screen.
 type list[K any] struct {
-	cursor K    // the selected row
-	top    K    // the first row of the window
-	set    bool // whether cursor and top are valid
+	cursor    K    // the selected row
+	top       K    // the first row of the window
+	hasCursor bool // whether cursor and top are valid
 
 	// If follows is set, the cursor stays on the last row as new rows arrive, as in tail -f. The
 	// list stops following while the operator has moved the cursor away from that row.
-	follows bool
-	moved   bool // the operator has moved the cursor
+	followsLastRow bool
+	cursorMoved    bool // the operator has moved the cursor
 
 	// The window, as it was last drawn.
 	visible  []K
 	pageRows int // how far the page keys move the cursor
 }
 
-// settle puts the cursor on a row that exists. It returns false if there are no rows.
-func (l *list[K]) settle(s rowSource[K]) bool {
+// ensureCursor puts the cursor on a row that exists. It returns false if there are no rows.
+func (l *list[K]) ensureCursor(s rowSource[K]) bool {
 	// The last row can be costly to find, so look for it only if the cursor must go there.
-	if l.follows && (!l.moved || !l.set) {
+	if l.followsLastRow && (!l.cursorMoved || !l.hasCursor) {
 		if last, ok := s.Last(); ok {
 			l.cursor = last
 			l.top = last
-			l.set = true
-			l.moved = false
+			l.hasCursor = true
+			l.cursorMoved = false
 		}
 	}
-	if l.set && s.Has(l.cursor) {
+	if l.hasCursor && s.Has(l.cursor) {
 		return true
 	}
 
 	// A new cursor starts on the first row. If its row has disappeared, it goes to a neighbour.
 	key, ok := s.First()
-	if l.set {
+	if l.hasCursor {
 		if next, found := s.After(l.cursor); found {
 			key, ok = next, true
 		} else if prev, found := s.Before(l.cursor); found {
@@ -132,11 +132,11 @@ func (l *list[K]) settle(s rowSource[K]) bool {
 
 // setCursor puts the cursor on a row. If the list had no cursor, the window starts there too.
 func (l *list[K]) setCursor(key K) {
-	if !l.set {
+	if !l.hasCursor {
 		l.top = key
 	}
 	l.cursor = key
-	l.set = true
+	l.hasCursor = true
 }
 
 // rows scrolls a window of the given height to the cursor, and returns the rows in it. The slice is
@@ -144,7 +144,7 @@ func (l *list[K]) setCursor(key K) {
 func (l *list[K]) rows(s rowSource[K], height int) []K {
 	l.visible = l.visible[:0]
 	l.pageRows = max(height, 1)
-	if height <= 0 || !l.settle(s) {
+	if height <= 0 || !l.ensureCursor(s) {
 		return nil
 	}
 
@@ -197,12 +197,12 @@ func (l *list[K]) fillWindow(s rowSource[K], height int) (showsCursor bool) {
 func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, drawRow func(y int, key K)) {
 	for y, key := range l.rows(s, a.H) {
 		drawRow(y, key)
-		l.offer(a.Sub(0, y, a.W, 1), key, focused && s.Compare(key, l.cursor) == 0)
+		l.makeSelectable(a.Sub(0, y, a.W, 1), key, focused && s.Compare(key, l.cursor) == 0)
 	}
 }
 
-// offer makes the row in a selectable with the mouse, and highlights it if it is selected.
-func (l *list[K]) offer(a area, key K, isSelected bool) {
+// makeSelectable makes the row in a selectable with the mouse, and highlights it if it is selected.
+func (l *list[K]) makeSelectable(a area, key K, isSelected bool) {
 	onRow(a, isSelected, func() { l.choose(key) })
 	if isSelected {
 		a.Select(0)
@@ -212,7 +212,7 @@ func (l *list[K]) offer(a area, key K, isSelected bool) {
 // drawBlocks is like drawRows, but each row is a block of any number of lines.
 func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, linesOf func(K) []line) {
 	l.visible = l.visible[:0]
-	if !l.settle(s) {
+	if !l.ensureCursor(s) {
 		return
 	}
 
@@ -221,7 +221,7 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, linesOf func(
 		height := len(blocks[i])
 		block := a.Sub(0, 0, a.W, height)
 		block.PutLines(blocks[i])
-		l.offer(block, key, focused && s.Compare(key, l.cursor) == 0)
+		l.makeSelectable(block, key, focused && s.Compare(key, l.cursor) == 0)
 		a = a.Below(height)
 	}
 }
@@ -268,7 +268,7 @@ func (l *list[K]) fillWindowWithBlocks(s rowSource[K], height int, linesOf func(
 
 // move moves the cursor for the operator.
 func (l *list[K]) move(s rowSource[K], m canvas.Movement) {
-	if !l.settle(s) {
+	if !l.ensureCursor(s) {
 		return
 	}
 
@@ -288,31 +288,31 @@ func (l *list[K]) move(s rowSource[K], m canvas.Movement) {
 	}
 
 	_, hasLaterRow := s.After(l.cursor)
-	resumesFollowing := l.follows && !hasLaterRow
-	l.moved = !resumesFollowing
+	resumesFollowing := l.followsLastRow && !hasLaterRow
+	l.cursorMoved = !resumesFollowing
 }
 
 // choose puts the cursor on a row that the operator has picked.
 func (l *list[K]) choose(key K) {
 	l.setCursor(key)
-	l.moved = true
+	l.cursorMoved = true
 }
 
-// scrolledBack returns a suffix for the title of a list that has stopped following new rows, or "".
-func (l *list[K]) scrolledBack() string {
-	if l.moved {
+// scrolledBackSuffix returns a suffix for the title of a list that has stopped following new rows, or "".
+func (l *list[K]) scrolledBackSuffix() string {
+	if l.cursorMoved {
 		return ", scrolled back (end: follow)"
 	}
 	return ""
 }
 
-// numbers is a rowSource of the integers in the range [from, to).
-type numbers struct{ from, to int }
+// intRangeSource is a rowSource of the integers in the range [from, to).
+type intRangeSource struct{ from, to int }
 
-func (s numbers) Compare(a, b int) int     { return a - b }
-func (s numbers) Has(k int) bool           { return k >= s.from && k < s.to }
-func (s numbers) at(k int) (int, bool)     { return k, s.Has(k) }
-func (s numbers) First() (int, bool)       { return s.at(s.from) }
-func (s numbers) Last() (int, bool)        { return s.at(s.to - 1) }
-func (s numbers) After(k int) (int, bool)  { return s.at(max(k+1, s.from)) }
-func (s numbers) Before(k int) (int, bool) { return s.at(min(k, s.to) - 1) }
+func (s intRangeSource) Compare(a, b int) int     { return a - b }
+func (s intRangeSource) Has(k int) bool           { return k >= s.from && k < s.to }
+func (s intRangeSource) at(k int) (int, bool)     { return k, s.Has(k) }
+func (s intRangeSource) First() (int, bool)       { return s.at(s.from) }
+func (s intRangeSource) Last() (int, bool)        { return s.at(s.to - 1) }
+func (s intRangeSource) After(k int) (int, bool)  { return s.at(max(k+1, s.from)) }
+func (s intRangeSource) Before(k int) (int, bool) { return s.at(min(k, s.to) - 1) }

@@ -187,7 +187,7 @@ func TestLogStaysWhenScrolledBack(t *testing.T) {
 	}
 	s.typed("end")
 	more(1)
-	if !strings.Contains(lastRow(), "started") || s.records.moved {
+	if !strings.Contains(lastRow(), "started") || s.records.cursorMoved {
 		t.Errorf("after end the last row is %q", lastRow())
 	}
 	// Records that are dropped move a view that was on them.
@@ -210,8 +210,8 @@ func TestLogCursor(t *testing.T) {
 		back bool
 	}{{"up", 99, true}, {"up", 98, true}, {"down", 99, true}, {"down", 100, false}, {"down", 100, false}, {"home", 1, true}, {"up", 1, true}, {"pgdown", 16, true}, {"end", 100, false}, {"pgup", 85, true}} {
 		s.typed(c.key)
-		if r, _ := s.records.current(f); r.Position != c.at || s.records.moved != c.back {
-			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.records.moved, c.at, c.back)
+		if r, _ := s.records.current(f); r.Position != c.at || s.records.cursorMoved != c.back {
+			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.records.cursorMoved, c.at, c.back)
 		}
 	}
 	empty := newScreen(labFrame(), 80, 24).typed("v", "up", "enter")
@@ -228,7 +228,7 @@ func TestATopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
 
 func TestListsHaveTheFramesOfHome(t *testing.T) {
 	f := troubleFrame()
-	for w, edge := range map[int]string{minWidth: " ", sideBySide - 1: " ", sideBySide: "│ ", 200: "│ "} {
+	for w, edge := range map[int]string{minWidth: " ", wideScreenWidth - 1: " ", wideScreenWidth: "│ ", 200: "│ "} {
 		for page, first := range map[string]string{"Home": "✗", "Topics": "TOPIC", "Partitions": "PARTITION", "Map": "PARTITION",
 			"Brokers": "BROKER", "Requests": "BROKER", "Events": "18:", "Entries": "18:"} {
 			s := newScreen(f, w, 30).at(page)

@@ -18,7 +18,7 @@ import (
 // subjectNamed returns the topic, partition or replica with the given name. It returns the zero
 // Subject if the cluster has no such topic or partition.
 func subjectNamed(cluster *model.View, name string) model.Subject {
-	if strings.Contains(name, cutMark) {
+	if strings.Contains(name, ellipsisMark) {
 		return subjectWithShortenedName(cluster, name)
 	}
 	if cluster.KnowsTopic(name) {
@@ -35,8 +35,8 @@ func subjectNamed(cluster *model.View, name string) model.Subject {
 	return model.Subject{}
 }
 
-// cutMark stands for the ellipsis in a shortened name. Unlike "…", it takes a single byte.
-const cutMark = "\x01"
+// ellipsisMark stands for the ellipsis in a shortened name. Unlike "…", it takes a single byte.
+const ellipsisMark = "\x01"
 
 // subjectWithShortenedName is like subjectNamed for a name whose topic was shortened by
 // words.ShortName, as in "ord…ents-0". It returns the zero Subject if several subjects match.
@@ -47,9 +47,9 @@ func subjectWithShortenedName(cluster *model.View, name string) model.Subject {
 	var match model.Subject
 	for _, suffix := range suffixes {
 		shortTopic := strings.TrimSuffix(name, suffix)
-		head := shortTopic[:strings.Index(shortTopic, cutMark)]
-		tail := shortTopic[strings.LastIndex(shortTopic, cutMark)+1:]
-		onScreen := strings.ReplaceAll(shortTopic, cutMark, canvas.Ellipsis)
+		head := shortTopic[:strings.Index(shortTopic, ellipsisMark)]
+		tail := shortTopic[strings.LastIndex(shortTopic, ellipsisMark)+1:]
+		onScreen := strings.ReplaceAll(shortTopic, ellipsisMark, canvas.Ellipsis)
 
 		for topic := range cluster.Topics() {
 			endsMatch := head != "" && strings.HasPrefix(topic.Name, head) && strings.HasSuffix(topic.Name, tail)
@@ -80,7 +80,7 @@ const (
 
 var (
 	mentionRegexp = regexp.MustCompile(brokerListPattern + "|" + subjectNamePattern)
-	aNumber       = regexp.MustCompile(`\d+`)
+	digitsRegexp  = regexp.MustCompile(`\d+`)
 )
 
 // findMentions returns the subjects that are named in a, in reading order.
@@ -109,7 +109,7 @@ func findMentions(a area, f *model.Frame) []mention {
 }
 
 // oneBytePerCell returns the text of a row such that each byte's index is its column. An ellipsis
-// becomes cutMark, and any other non-ASCII cell becomes 0.
+// becomes ellipsisMark, and any other non-ASCII cell becomes 0.
 func oneBytePerCell(row area) []byte {
 	text := make([]byte, row.W)
 	for x := range text {
@@ -118,7 +118,7 @@ func oneBytePerCell(row area) []byte {
 		case len(cell) == 1:
 			text[x] = cell[0]
 		case cell == canvas.Ellipsis:
-			text[x] = cutMark[0]
+			text[x] = ellipsisMark[0]
 		}
 	}
 	return text
@@ -129,7 +129,7 @@ func oneBytePerCell(row area) []byte {
 func brokerMentions(a area, text []byte, f *model.Frame) []mention {
 	var mentions []mention
 	start := 0
-	for _, number := range aNumber.FindAllIndex(text, -1) {
+	for _, number := range digitsRegexp.FindAllIndex(text, -1) {
 		idStart, idEnd := number[0], number[1]
 		id, ok := model.ParseID(string(text[idStart:idEnd]))
 		if ok && facts.BrokerOf(f, id) != nil {
@@ -141,12 +141,12 @@ func brokerMentions(a area, text []byte, f *model.Frame) []mention {
 	return mentions
 }
 
-// newNames returns a menu of the subjects that are named in the focused view, or in the dialog that
+// newMentionsMenu returns a menu of the subjects that are named in the focused view, or in the dialog that
 // covers it. Those in the selected row come first.
-func newNames(d *dashboard) dialog {
+func newMentionsMenu(d *dashboard) dialog {
 	d.render()
 	var inSelectedRow, elsewhere []model.Subject
-	for _, found := range findMentions(d.front, d.frame) {
+	for _, found := range findMentions(d.focusedArea, d.frame) {
 		if found.At(0, 0).Style&selected != 0 {
 			inSelectedRow = append(inSelectedRow, found.subject)
 		} else {
@@ -155,10 +155,10 @@ func newNames(d *dashboard) dialog {
 	}
 
 	m := &menu{
-		name:  "Go to a name",
-		yes:   "go",
-		looks: true,
-		empty: "no topic, partition or broker is mentioned here",
+		name:        "Go to a name",
+		chooseLabel: "go",
+		readOnly:    true,
+		emptyText:   "no topic, partition or broker is mentioned here",
 	}
 	listed := map[model.Subject]bool{}
 	for _, subject := range append(inSelectedRow, elsewhere...) {
@@ -168,7 +168,7 @@ func newNames(d *dashboard) dialog {
 		listed[subject] = true
 
 		item := subjectItem(subject)
-		item.do.close = d.dialogs.len() + 1 // this menu and the dialogs below it
+		item.onChoose.close = d.dialogs.len() + 1 // this menu and the dialogs below it
 		m.items = append(m.items, item)
 	}
 	return m

@@ -18,8 +18,8 @@ import (
 // cluster. When the operator takes a single step, however, the counts don't change until the
 // markers reach their destination.
 type motion struct {
-	on  bool      // whether animations are enabled
-	now time.Time // set by advance
+	enabled bool      // whether animations are enabled
+	now     time.Time // set by advance
 
 	// What the diagrams showed for the previous frame.
 	shownStory      storyID
@@ -57,20 +57,20 @@ const (
 	// of it, the diagrams show the partitions and replicas in their new state.
 	markerTravelShare = 0.75
 
-	// maxDelay is how long after the counts have changed an animation may still start.
-	maxDelay = time.Second
+	// maxAnimationDelay is how long after the counts have changed an animation may still start.
+	maxAnimationDelay = time.Second
 )
 
 func (m *motion) isActive() bool { return len(m.queue) > 0 }
 
 // stop cancels all animations and forgets the previous frame, so that the next one is shown at once.
-func (m *motion) stop() { *m = motion{on: m.on, now: m.now} }
+func (m *motion) stop() { *m = motion{enabled: m.enabled, now: m.now} }
 
-// note queues the animations that lead from the previous frame to f. The diagrams show the story s,
+// observeFrame queues the animations that lead from the previous frame to f. The diagrams show the story s,
 // which is nil if they aren't on the screen. While the operator is stepping, each step's animations
 // replace those of the step before.
-func (m *motion) note(f *model.Frame, following *story.Following, s *story.Story, isStepping bool) {
-	if !m.on || s == nil {
+func (m *motion) observeFrame(f *model.Frame, following *story.Following, s *story.Story, isStepping bool) {
+	if !m.enabled || s == nil {
 		m.stop()
 		return
 	}
@@ -123,9 +123,9 @@ func (m *motion) withDeadlines(f *model.Frame, animations []animation) []animati
 
 	var timely []animation
 	for _, a := range animations {
-		a.deadline = m.now.Add(maxDelay)
+		a.deadline = m.now.Add(maxAnimationDelay)
 		if isObservingLive && slices.ContainsFunc(a.Edges, changesCounts) {
-			a.deadline = m.countsChangedAt.Add(maxDelay)
+			a.deadline = m.countsChangedAt.Add(maxAnimationDelay)
 		}
 		if !m.now.After(a.deadline) {
 			timely = append(timely, a)
@@ -198,8 +198,8 @@ func (m *motion) current() *animation {
 	return &m.queue[0]
 }
 
-// apply adds the current animation's markers to the scene that the diagrams are about to draw.
-func (m *motion) apply(scene *panes.Scene) {
+// addMarkers adds the current animation's markers to the scene that the diagrams are about to draw.
+func (m *motion) addMarkers(scene *panes.Scene) {
 	playing := m.current()
 	if playing == nil {
 		return

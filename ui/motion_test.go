@@ -12,7 +12,7 @@ import (
 // movingScreen has the motion on, and a clock that only film advances.
 func movingScreen(f *model.Frame, w, h int, keys ...string) *screen {
 	s := newScreen(nil, w, h)
-	s.motion = motion{on: true, now: time.UnixMilli(testNow)}
+	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
 	s.setFrame(f)
 	return s.typed(keys...)
 }
@@ -63,7 +63,7 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 			holds(t, "the counts", s.text(), " 590 ▇", " 2 ▇", " 288 ▇")
 		})
 		got := slices.CompactFunc(marks, func(a, b string) bool { return strings.Trim(a, "►◄▲▼") == strings.Trim(b, "►◄▲▼") })
-		if len(got) != 3 || got[0] != "98►" || !strings.Contains(got[1], "96") || got[2] != "288►" || len(columns) < 4 || took > maxDelay+2*animationTime {
+		if len(got) != 3 || got[0] != "98►" || !strings.Contains(got[1], "96") || got[2] != "288►" || len(columns) < 4 || took > maxAnimationDelay+2*animationTime {
 			t.Errorf("%v: the marks %q at %d places, in %s", c, got, len(columns), took)
 		}
 		if still := newScreen(after, c.w, c.h).typed(c.key); s.text() != still.text() {
@@ -83,7 +83,7 @@ func TestTheMotionNeverFallsFarBehind(t *testing.T) {
 		s.setFrame(stage.catchUp().run(nil))
 		s.motion.advance(s.motion.now.Add(minRedrawInterval))
 	}
-	if took := s.film(func() {}); took > maxDelay+animationTime {
+	if took := s.film(func() {}); took > maxAnimationDelay+animationTime {
 		t.Errorf("it has taken %s", took)
 	}
 }
@@ -92,8 +92,8 @@ func TestGoingBackTheMarkTravelsBackwards(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "back", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n kill broker 3\n expect eventually isr orders-0 1,2\n wait idle\n")
 	o.play("4|space|~Last ━  Took replica.*PAUSED")
-	o.motion = motion{on: true, now: time.UnixMilli(testNow)}
-	o.noteMotion()
+	o.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
+	o.updateMotion()
 	o.play("left|~PAST")
 	var columns []int
 	o.film(func() {
@@ -124,7 +124,7 @@ func TestAnObserversLateMarksAreSkipped(t *testing.T) {
 		f.Mode = model.ObserveMode
 		f.Following = &model.Following{On: true}
 	}
-	for delay, travels := range map[time.Duration]bool{maxDelay / 4: true, 2 * maxDelay: false} {
+	for delay, travels := range map[time.Duration]bool{maxAnimationDelay / 4: true, 2 * maxAnimationDelay: false} {
 		s := movingScreen(before, 120, 36)
 		s.setFrame(&seen)
 		holds(t, "before the steps", s.text(), " 2 ●● ")

@@ -40,9 +40,9 @@ func onRow(a area, isSelected bool, selectRow func()) {
 	})
 }
 
-// offerKeys finds the first key name in each row of a, and makes a click on it, or on the rest of
+// makeKeysClickable finds the first key name in each row of a, and makes a click on it, or on the rest of
 // the row, press that key.
-func offerKeys(a area) {
+func makeKeysClickable(a area) {
 	for y := range a.H {
 		for x := range a.W {
 			if cell := a.At(x, y); cell.Style == keyName {

@@ -25,7 +25,7 @@ func (d *dashboard) show(v view) {
 
 	// The state diagrams beside the deletion queue show the topic under its cursor.
 	if v == &d.deletion {
-		d.followCursor()
+		d.followQueueCursor()
 	}
 }
 
@@ -50,7 +50,7 @@ func (d *dashboard) focus(v view) {
 	d.zoomed = false
 
 	d.deletion.detailed = d.showsSteps()
-	d.noteMotion()
+	d.updateMotion()
 
 	// Cancel the Why view's explanation, which would otherwise keep being computed.
 	if v != &d.why && d.why.subject.Kind != model.NoSubject {
@@ -74,10 +74,10 @@ func (d *dashboard) back() {
 		d.inspector.Move(canvas.MoveLeft)
 	case d.zoomed:
 		d.zoomed = false
-	case d.leavesTopic():
+	case d.escLeavesTopic():
 		// Make the Step view show the whole cluster instead of one topic.
 		d.following.Follow(d.frame, "", true)
-	case d.returnsToNow():
+	case d.escReturnsToNow():
 		// Leave the recorded history.
 		d.sendCommand(model.LookAt{Record: model.Now})
 	default:
@@ -105,7 +105,7 @@ func (d *dashboard) leaveView() {
 // cannotGoBack returns why esc is disabled, or "" if it has something to undo.
 func cannotGoBack(d *dashboard) string {
 	canLeaveView := !d.backStack.isEmpty() || d.view != &d.home
-	if canLeaveView || d.zoomed || isFiltered(d) || d.returnsToNow() || d.copying() {
+	if canLeaveView || d.zoomed || isFiltered(d) || d.escReturnsToNow() || d.copying() {
 		return ""
 	}
 	return "no previous view; press q to quit"

@@ -24,8 +24,8 @@ func (n notice) style() style {
 }
 
 const (
-	noticeMillis = 8_000  // how long a notice stays on the screen
-	errorMillis  = 30_000 // how long it stays if it is an error
+	noticeMillis      = 8_000  // how long a notice stays on the screen
+	errorNoticeMillis = 30_000 // how long it stays if it is an error
 
 	maxRecentNotices = 200
 )
@@ -90,7 +90,7 @@ func (b *noticeBoard) expire(now int64) {
 
 	lifetimeMillis := int64(noticeMillis)
 	if b.shown.level >= model.Error {
-		lifetimeMillis = errorMillis
+		lifetimeMillis = errorNoticeMillis
 	}
 	if b.shown.text != "" && now-b.shown.postedAt > lifetimeMillis {
 		b.dismiss()

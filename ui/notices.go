@@ -28,9 +28,9 @@ func (d *dashboard) lastNoticeAfter(seq uint64, minLevel model.Level) string {
 	return ""
 }
 
-// drawAwaited fills a dialog that is waiting for the result of a command. It draws a status such as
+// drawWaiting fills a dialog that is waiting for the result of a command. It draws a status such as
 // "planning …", and below it the latest warning with a sequence number above seq.
-func (d *dashboard) drawAwaited(a area, status string, seq uint64) {
+func (d *dashboard) drawWaiting(a area, status string, seq uint64) {
 	const statusHeight = 2 // includes a blank row
 	a.Put(0, 0, faint, status)
 	a.Below(statusHeight).PutText(warn, d.lastNoticeAfter(seq, model.Warn))
@@ -48,7 +48,7 @@ func (d *dashboard) drawNotice(a area) {
 	}
 
 	hint := key.Help{Key: "N", Desc: "full message"}
-	hintX := a.W - helpWidthOf(hint)
+	hintX := a.W - keyHelpWidth(hint)
 	a.PutIn(0, 0, hintX-1, n.style(), text)
 	drawKey(a, hintX, hint)
 }
@@ -81,7 +81,7 @@ const noticeIndent = 9
 func newMessagesDialog(d *dashboard) dialog {
 	p := &pages{name: "Messages", indent: noticeIndent, width: helpWidth}
 	for _, n := range d.notices.recent() {
-		timestamp := canvas.Pad(d.clock(n.postedAt), noticeIndent)
+		timestamp := canvas.Pad(d.formatTime(n.postedAt), noticeIndent)
 		p.lines = append(p.lines, line{{faint, timestamp}, {n.style(), n.text}})
 	}
 	if len(p.lines) == 0 {

@@ -57,14 +57,14 @@ func TestLateKeysForAClosedQuestionAreIgnored(t *testing.T) {
 	for name, end := range map[string]func(*screen){
 		"enter":   func(s *screen) { s.typed("enter") },
 		"esc":     func(s *screen) { s.typed("esc") },
-		"silence": func(*screen) { time.Sleep(lateGap) },
+		"silence": func(*screen) { time.Sleep(lateKeyWindow) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newScreen(f, 80, 24).typed("4", "space")
 			s.setFrame(labFrame())
 			s.commands = nil
 			for _, letter := range "abandon" {
-				time.Sleep(lateGap - time.Millisecond)
+				time.Sleep(lateKeyWindow - time.Millisecond)
 				holds(t, string(letter), s.typed(string(letter)).text(), "key ignored")
 			}
 			if s.commands != nil || s.dialogs.len() != 0 {

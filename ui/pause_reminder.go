@@ -24,7 +24,7 @@ func (r *pauseReminder) keyPressed(live *model.Frame) {
 // isDue reports whether the reminder should be on the screen.
 func (r *pauseReminder) isDue(live *model.Frame) bool {
 	timedOut := live.ContinuedAt > 0
-	wasRead := r.hasReturned(live) && live.Now-r.returnedAt >= errorMillis
+	wasRead := r.hasReturned(live) && live.Now-r.returnedAt >= errorNoticeMillis
 	return timedOut && !wasRead
 }
 

@@ -195,10 +195,10 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 	}
 	p.dashboard = newDashboard(o.Do, o.Zone, p.signalSearchDone)
 
-	p.terminal = terminalControl{mouse: !o.NoMouse}
+	p.terminal = terminalControl{mouseCaptured: !o.NoMouse}
 	p.canvas.ASCII = o.ASCII
 	p.canvas.Theme = canvas.NewTheme(o.Palette, o.Background == "light")
-	p.motion.on = !o.NoMotion
+	p.motion.enabled = !o.NoMotion
 	p.notices.neverExpire = term.Scripted
 	p.flags = words.ClusterFlags(o.ClusterFlags)
 	return p

@@ -91,7 +91,7 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 		name := names[r.IntN(len(names))]
 		s := newScreen(all[name], w, h)
 		s.inspector.Reveal(statetree.IDOf(ordersOne))
-		s.show(s.pages()[r.IntN(len(s.pages()))].view)
+		s.show(s.allPages()[r.IntN(len(s.allPages()))].view)
 		var pressed []string
 		for range r.IntN(3) {
 			if k := keys[r.IntN(len(keys))]; k != "" {
@@ -166,13 +166,13 @@ func TestNotices(t *testing.T) {
 		t.Fatalf("the notice is not shown:\n%s", s.text())
 	}
 	later := disconnectedFrame()
-	later.Now += errorMillis
+	later.Now += errorNoticeMillis
 	s.setFrame(later)
 	if !strings.Contains(s.text(), "lost the connection") {
 		t.Error("the notice went too early")
 	}
 	later = disconnectedFrame()
-	later.Now += errorMillis + 1
+	later.Now += errorNoticeMillis + 1
 	s.setFrame(later)
 	if strings.Contains(s.text(), "lost the connection") {
 		t.Error("the notice stays, and was shown twice")

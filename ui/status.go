@@ -120,7 +120,7 @@ func (d *dashboard) connectionText(short bool) (string, style) {
 		return d.pastText(), alarm
 	}
 	if !f.Connection.Connected {
-		return " STALE " + since + d.clock(f.Connection.Since) + " ", alarm
+		return " STALE " + since + d.formatTime(f.Connection.Since) + " ", alarm
 	}
 
 	isMeasured := f.Connection.Heard != 0
@@ -137,8 +137,8 @@ const (
 	normalSilenceMillis = 10 * millisPerSecond
 )
 
-// roomy is the screen width from which labels need no abbreviation.
-const roomy = 100
+// unabbreviatedWidth is the screen width from which labels need no abbreviation.
+const unabbreviatedWidth = 100
 
 // drawJournalBadge shows at column x whether the journal, the file to which the history is being
 // written, is complete. It returns the column after the badge.
@@ -150,14 +150,14 @@ func drawJournalBadge(a area, x int, journal *model.JournalStatus) int {
 		return a.Put(x, 0, alarm, " JOURNAL ERROR ")
 	case journal.Lost > 0:
 		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL LOST %d ", journal.Lost))
-	case a.W < roomy:
+	case a.W < unabbreviatedWidth:
 		return a.Put(x+1, 0, good, "rec")
 	}
 	return a.Put(x+1, 0, good, "recording")
 }
 
-// clock formats a time of day in the dashboard's time zone.
-func (d *dashboard) clock(unixMillis int64) string {
+// formatTime formats a time of day in the dashboard's time zone.
+func (d *dashboard) formatTime(unixMillis int64) string {
 	return time.UnixMilli(unixMillis).In(d.zone).Format(time.TimeOnly)
 }
 

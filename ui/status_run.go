@@ -151,7 +151,7 @@ func (d *dashboard) reminders() []span {
 		}
 	}
 
-	if breakpoints := armed(f); breakpoints > 0 {
+	if breakpoints := countEnabledBreakpoints(f); breakpoints > 0 {
 		items = append(items, span{warn, "*" + itoa(breakpoints)})
 	}
 	if faults := activeFaultsText(f); faults != "" {
@@ -187,7 +187,7 @@ func (d *dashboard) pauseWarnings() []span {
 	}
 
 	// If a later key has caused a warning of its own, leave the room to that.
-	if d.drawnStop.guard.hasIgnoredKey() && d.notices.current().level != model.Warn {
+	if d.visibleWarning.guard.hasIgnoredKey() && d.notices.current().level != model.Warn {
 		warnings = append(warnings, span{warn, "key ignored: too soon; wait 1 s "})
 	}
 
@@ -199,9 +199,9 @@ func (d *dashboard) pauseWarnings() []span {
 
 	isInHeldStepLines := f.ContinuedBecause == model.RequestEnded
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && !isInHeldStepLines {
-		text := "the pause timed out at " + d.clock(f.ContinuedAt)
+		text := "the pause timed out at " + d.formatTime(f.ContinuedAt)
 		if f.ContinuedBecause != "" {
-			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause
+			text = "the pause ended at " + d.formatTime(f.ContinuedAt) + ": " + f.ContinuedBecause
 		}
 		warnings = append(warnings, span{warn, text + " "})
 	}
@@ -221,12 +221,12 @@ func (d *dashboard) drawActivity(a area, x int) int {
 
 	// The Step and Inspect views describe the next step themselves, so there the row has controls.
 	case d.narratesSteps() && f.Past != nil:
-		x = d.drawSizes(a, x)
+		x = d.drawStepSizes(a, x)
 		timelineWidth := a.W - x - canvas.Width(f.StopReason) - runStatusGap
 		d.drawTimeline(a.Sub(x, 0, timelineWidth, 1))
 		return x
 	case d.narratesSteps() && runsOwnController && f.Alert == "" && f.Progress == nil:
-		x = d.drawSizes(a, x)
+		x = d.drawStepSizes(a, x)
 		return d.drawTreeKeys(a, x)
 
 	case f.At != nil:
@@ -299,8 +299,8 @@ func (d *dashboard) idleText() span {
 // must first catch up, and only then does its leader connect.
 const listenerPatienceMillis = 60_000
 
-// noteListenerWait records since when kstate has expected a broker to connect to its listener.
-func (d *dashboard) noteListenerWait() {
+// trackListenerWait records since when kstate has expected a broker to connect to its listener.
+func (d *dashboard) trackListenerWait() {
 	f := liveFrame(d.frame)
 	problems := f.Attention
 	isrsShouldExpand := problems != nil && problems.UnderReplicated > 0 && problems.BrokersDown == 0

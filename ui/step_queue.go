@@ -112,7 +112,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 
 	// Keys are waiting, but the controller is idle. Give it some time to get more work.
 	switch {
-	case awaitsAnswer(f):
+	case awaitsBrokerResponse(f):
 		// The broker's response may bring work, so the time doesn't run yet.
 		q.idleSince = 0
 	case q.idleSince == 0:
@@ -124,7 +124,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 	return keepWaiting, 0
 }
 
-// awaitsAnswer reports whether the controller has an unanswered request to a broker that is still responsive.
-func awaitsAnswer(f *model.Frame) bool {
+// awaitsBrokerResponse reports whether the controller has an unanswered request to a broker that is still responsive.
+func awaitsBrokerResponse(f *model.Frame) bool {
 	return slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 })
 }

@@ -44,8 +44,8 @@ func everyKey() []string {
 // readWarning acts as if the warning on the screen, if there is one, had been there for a while.
 func (s *screen) readWarning() *screen {
 	s.draw()
-	if seen := &s.drawnStop.guard; !seen.since.IsZero() {
-		seen.since = seen.since.Add(-deliberateGap)
+	if seen := &s.visibleWarning.guard; !seen.drawnAt.IsZero() {
+		seen.drawnAt = seen.drawnAt.Add(-minReadingTime)
 	}
 	return s
 }
@@ -85,14 +85,14 @@ func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 		s := newScreen(f, 80, 24).typed("4")
 		s.draw()
 		for range 5 {
-			time.Sleep(deliberateGap - time.Millisecond)
+			time.Sleep(minReadingTime - time.Millisecond)
 			s.typed("right")
 		}
 		holds(t, "held down", s.text(), "key ignored")
 		if slices.ContainsFunc(s.commands, story.LetsRun) {
 			t.Errorf("it sends %#v", s.commands)
 		}
-		time.Sleep(deliberateGap)
+		time.Sleep(minReadingTime)
 		if !slices.ContainsFunc(s.typed("right").commands, story.LetsRun) {
 			t.Error("a deliberate key does not count")
 		}
@@ -202,13 +202,13 @@ func TestOutdatedStepIsNotDroppedByAHeldKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScreen(f, 80, 24).typed("4")
 		for range 50 {
-			time.Sleep(keyRepeat / 2)
+			time.Sleep(keyRepeatGap / 2)
 			s.typed("right")
 		}
 		if slices.Contains(s.commands, drop) {
 			t.Error("a held key drops the step")
 		}
-		time.Sleep(deliberateGap)
+		time.Sleep(minReadingTime)
 		if !slices.Contains(s.typed("right").commands, drop) {
 			t.Error("a deliberate key does not count")
 		}

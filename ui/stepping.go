@@ -28,8 +28,8 @@ var stepSizes = []model.Grain{
 	model.IOGrain,         // one call to ZooKeeper or a broker
 }
 
-// sizeName returns the name of a step size on the screen.
-func sizeName(size model.Grain) string {
+// stepSizeName returns the name of a step size on the screen.
+func stepSizeName(size model.Grain) string {
 	if size == model.IOGrain {
 		return "call"
 	}
@@ -51,27 +51,27 @@ func (d *dashboard) isForwardKey(k tea.KeyPressMsg) bool {
 // key is refused with a reason. An idle one works, but is not worth a place in the footer.
 func stepKeys(extraForwardKeys ...string) []binding {
 	forward := binding{
-		Binding:  bind("step", slices.Concat(forwardKeys, extraForwardKeys)...),
-		does:     "take the next step",
-		shownAs:  "← →",
-		steps:    true,
-		group:    runGroup,
-		footer:   stepping,
-		disabled: cannotStepForward,
-		idle:     func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsStill(d.frame) },
-		run:      func(d *dashboard) { d.stepForward(d.stepSize) },
+		Binding:        bind("step", slices.Concat(forwardKeys, extraForwardKeys)...),
+		description:    "take the next step",
+		shownAs:        "← →",
+		isStepKey:      true,
+		group:          runGroup,
+		footer:         footerStepping,
+		disabled:       cannotStepForward,
+		hideFromFooter: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsStill(d.frame) },
+		run:            func(d *dashboard) { d.stepForward(d.stepSize) },
 	}
 
 	// While → works, its entry in the footer stands for both arrows.
 	back := binding{
-		Binding: bind("step back", "left", "h"),
-		does:    "step back through the history without affecting the cluster",
-		shownAs: "←",
-		steps:   true,
-		group:   runGroup,
-		footer:  stepping,
-		idle:    func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
-		run:     func(d *dashboard) { d.stepBack(d.stepSize) },
+		Binding:        bind("step back", "left", "h"),
+		description:    "step back through the history without affecting the cluster",
+		shownAs:        "←",
+		isStepKey:      true,
+		group:          runGroup,
+		footer:         footerStepping,
+		hideFromFooter: func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
+		run:            func(d *dashboard) { d.stepBack(d.stepSize) },
 	}
 	return []binding{forward, back}
 }
@@ -90,19 +90,19 @@ var namedSteps = []struct {
 	{model.NoteGrain, "note: a log line, a mark or an election"},
 }
 
-var sizeKey = binding{
-	Binding: bind("size", "u"),
-	does:    "change step size: event, phase, transition or call",
-	run:     (*dashboard).cycleStepSize,
+var stepSizeKey = binding{
+	Binding:     bind("size", "u"),
+	description: "change step size: event, phase, transition or call",
+	run:         (*dashboard).cycleStepSize,
 }
 
 func (d *dashboard) cycleStepSize() {
 	next := (slices.Index(stepSizes, d.stepSize) + 1) % len(stepSizes)
 	d.adoptStepSize(stepSizes[next])
 
-	// Announce the new size in the cases where drawSizes doesn't show it.
+	// Announce the new size in the cases where drawStepSizes doesn't show it.
 	if !d.narratesSteps() || d.stepSize == model.EffectGrain {
-		d.notify(model.Info, "step size: "+sizeName(d.stepSize))
+		d.notify(model.Info, "step size: "+stepSizeName(d.stepSize))
 	}
 }
 
@@ -176,7 +176,7 @@ func (d *dashboard) stepForward(size model.Grain) {
 		d.stepInHistory(model.Travel{Grain: size})
 	case d.needsStepView(size):
 		// The step may erase data, and this view has no room for the warning.
-		d.notify(model.Warn, d.wayToStepView())
+		d.notify(model.Warn, d.stepViewAdvice())
 	case !d.acceptsStepKey():
 		// The step is dangerous, and the screen explains why the key was ignored.
 	default:
@@ -220,7 +220,7 @@ func (d *dashboard) adoptStepSize(size model.Grain) {
 	d.stepSize = size
 
 	// The cached descriptions of steps were made for the previous size.
-	d.shown = narration.ShownSteps{}
+	d.shownSteps = narration.ShownSteps{}
 	d.refusedForecast = nil
 	d.requestForecast()
 }
@@ -276,9 +276,9 @@ func (d *dashboard) notifyIdle() {
 	}
 }
 
-// drawSizes draws the step sizes from column x on, with the current one marked, and returns the column after them.
+// drawStepSizes draws the step sizes from column x on, with the current one marked, and returns the column after them.
 // It draws nothing while the size is the default.
-func (d *dashboard) drawSizes(a area, x int) int {
+func (d *dashboard) drawStepSizes(a area, x int) int {
 	if d.stepSize == model.EffectGrain {
 		return x
 	}
@@ -288,9 +288,9 @@ func (d *dashboard) drawSizes(a area, x int) int {
 	for _, size := range stepSizes {
 		start := x + 1
 		if size == d.stepSize {
-			x = a.Put(start, 0, strong, "["+sizeName(size)+"]")
+			x = a.Put(start, 0, strong, "["+stepSizeName(size)+"]")
 		} else {
-			x = a.Put(start, 0, faint, sizeName(size))
+			x = a.Put(start, 0, faint, stepSizeName(size))
 		}
 		onClick(a.Sub(start, 0, x-start, 1), func(d *dashboard) { d.adoptStepSize(size) })
 	}

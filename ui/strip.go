@@ -21,7 +21,7 @@ import (
 
 // A healthCount is one of the counts in the health strip, such as the number of offline partitions.
 type healthCount struct {
-	n         int
+	number    int
 	style     style
 	text      string // follows the number
 	shortText string // replaces text if the strip is too narrow
@@ -68,7 +68,7 @@ func (d *dashboard) healthCounts() []healthCount {
 
 	counts := []healthCount{
 		{
-			n:         health.Offline,
+			number:    health.Offline,
 			style:     bad,
 			text:      offlineCountText,
 			shortText: offlineCountText,
@@ -76,31 +76,31 @@ func (d *dashboard) healthCounts() []healthCount {
 			filter:    hasService(model.ServiceOffline),
 		},
 		{
-			n:         services.Refusing(),
+			number:    services.Refusing(),
 			style:     bad,
 			text:      words.RefusingText(services),
 			shortText: "no acks=all",
 			filter:    hasService(model.ServiceNoAcksAll, model.ServiceRefused),
 		},
 		{
-			n:         health.UnderReplicated,
+			number:    health.UnderReplicated,
 			style:     warn,
 			text:      "under-replicated",
 			shortText: "under-repl.",
 			showsZero: isHealthy,
 			filter:    query.Partitions.Find("under-replicated").Flag,
 		},
-		{n: health.BrokersDown, style: warn, text: brokersText, shortText: "down", view: &d.brokers},
-		{n: health.DeletionsWaiting, style: warn, text: deletionsText, shortText: "to delete", view: &d.deletion},
+		{number: health.BrokersDown, style: warn, text: brokersText, shortText: "down", view: &d.brokers},
+		{number: health.DeletionsWaiting, style: warn, text: deletionsText, shortText: "to delete", view: &d.deletion},
 		{
-			n:         health.NotPreferred,
+			number:    health.NotPreferred,
 			style:     plain,
 			text:      "not preferred",
 			shortText: "not preferred",
 			filter:    query.Partitions.Find("not-preferred").Flag,
 		},
 	}
-	return slices.DeleteFunc(counts, func(c healthCount) bool { return c.n == 0 && !c.showsZero })
+	return slices.DeleteFunc(counts, func(c healthCount) bool { return c.number == 0 && !c.showsZero })
 }
 
 // offlineBeingDeleted returns the number of partitions that the state diagram counts as offline but the strip
@@ -127,7 +127,7 @@ func (c healthCount) open(d *dashboard) {
 // nextPartitionCount returns the nonzero count of partitions that follows the one being listed, or else the first.
 // ok is false if there is no such count.
 func (d *dashboard) nextPartitionCount() (next healthCount, ok bool) {
-	counts := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return !c.countsPartitions() || c.n == 0 })
+	counts := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return !c.countsPartitions() || c.number == 0 })
 	if len(counts) == 0 {
 		return healthCount{}, false
 	}
@@ -139,11 +139,11 @@ func (d *dashboard) nextPartitionCount() (next healthCount, ok bool) {
 	return counts[(listed+1)%len(counts)], true
 }
 
-// countKey lists the partitions behind each count in turn.
-var countKey = binding{
-	Binding: bind("list problems", "!"),
-	does:    "list offline partitions; press again for the next category in the header",
-	footer:  changing,
+// healthCountKey lists the partitions behind each count in turn.
+var healthCountKey = binding{
+	Binding:     bind("list problems", "!"),
+	description: "list offline partitions; press again for the next category in the header",
+	footer:      footerChanging,
 	label: func(d *dashboard) string {
 		next, _ := d.nextPartitionCount()
 		return "list " + next.shortText
@@ -162,7 +162,7 @@ func cannotListProblemPartitions(d *dashboard) string {
 	if d.frame.Past != nil {
 		return ""
 	}
-	return cannotKnow(d)
+	return needsCurrentState(d)
 }
 
 // isPausedMidEvent reports whether the screen shows kstate's own controller partway through an event. The state
@@ -183,7 +183,7 @@ func (d *dashboard) drawStrip(a area) {
 	case f.Attention == nil:
 		x = a.Put(x, 0, faint, "health: not checked yet")
 	case facts.IsStale(f):
-		x = a.Put(x, 0, warn, "health unknown; showing the state as of "+d.clock(f.Connection.Since))
+		x = a.Put(x, 0, warn, "health unknown; showing the state as of "+d.formatTime(f.Connection.Since))
 	case f.Attention.Unknown != "":
 		x = a.Put(x, 0, warn, "health unknown: "+f.Attention.Unknown)
 	default:
@@ -205,13 +205,13 @@ func (d *dashboard) drawHealthCounts(a area, x int) int {
 	counts := d.healthCounts()
 	labels := d.fitHealthLabels(counts, a.W-x)
 	for i, c := range counts {
-		text := itoa(c.n) + " " + labels[i]
+		text := itoa(c.number) + " " + labels[i]
 		overflows := i > 0 && x+canvas.Width(text) > a.W
 		if overflows {
 			text = canvas.Ellipsis
 		}
 		st := c.style
-		if c.n == 0 || isMidEvent {
+		if c.number == 0 || isMidEvent {
 			st = faint
 		}
 
@@ -224,7 +224,7 @@ func (d *dashboard) drawHealthCounts(a area, x int) int {
 	}
 
 	// If the counts are all zero, the cluster may still have a problem of another kind. Show the worst one.
-	allZero := !slices.ContainsFunc(counts, func(c healthCount) bool { return c.n > 0 })
+	allZero := !slices.ContainsFunc(counts, func(c healthCount) bool { return c.number > 0 })
 	concerns := d.frame.Attention.Concerns
 	if allZero && len(concerns) > 0 && concerns[0].Severity != model.SeverityInfo {
 		x = a.Put(x, 0, panes.SeveritySigns[concerns[0].Severity].Style, concerns[0].Text)
@@ -246,7 +246,7 @@ func (d *dashboard) fitHealthLabels(counts []healthCount, width int) []string {
 
 	needed := (len(counts) - 1) * keyGap
 	for _, c := range counts {
-		needed += len(itoa(c.n)) + len(" ") + len(c.text)
+		needed += len(itoa(c.number)) + len(" ") + len(c.text)
 	}
 
 	labels := make([]string, len(counts))

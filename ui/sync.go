@@ -41,7 +41,7 @@ func (d *dashboard) isIdleAfter(unixMillis int64) bool {
 
 	// A broker's response may give the controller more work.
 	f := d.frame.Present()
-	if f.Now <= unixMillis || awaitsAnswer(f) {
+	if f.Now <= unixMillis || awaitsBrokerResponse(f) {
 		return false
 	}
 

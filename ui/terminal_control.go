@@ -13,7 +13,7 @@ import tea "charm.land/bubbletea/v2"
 type terminalControl struct {
 	requests []tea.Cmd
 
-	mouse            bool // clicks go to the dashboard
+	mouseCaptured    bool // clicks go to the dashboard
 	suspendForbidden bool // ctrl+z must not stop the process
 }
 
@@ -28,9 +28,9 @@ func (t *terminalControl) takeRequests() tea.Cmd {
 }
 
 // capturesMouse reports whether clicks go to the dashboard. Otherwise the terminal uses them to select text.
-func (t *terminalControl) capturesMouse() bool { return t.mouse }
+func (t *terminalControl) capturesMouse() bool { return t.mouseCaptured }
 
-func (t *terminalControl) toggleMouse() { t.mouse = !t.mouse }
+func (t *terminalControl) toggleMouse() { t.mouseCaptured = !t.mouseCaptured }
 
 // forbidSuspend records that no shell could resume this process if ctrl+z stopped it.
 func (t *terminalControl) forbidSuspend() { t.suspendForbidden = true }

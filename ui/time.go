@@ -15,8 +15,8 @@ import (
 // and the frames that follow show that moment and have Past set. The operator chooses a moment by moving the cursor
 // of a log, by clicking the timeline or by typing a time.
 
-// returnsToNow reports whether esc should return to the present. It does so only when it has no view to leave.
-func (d *dashboard) returnsToNow() bool {
+// escReturnsToNow reports whether esc should return to the present. It does so only when it has no view to leave.
+func (d *dashboard) escReturnsToNow() bool {
 	hasLeftPresent := d.frame.Past != nil && !d.frame.Mode.Replays()
 	return hasLeftPresent && d.backStack.isEmpty() && d.view == &d.home && !d.zoomed
 }
@@ -33,16 +33,16 @@ func (d *dashboard) lookAtCursor(v view) {
 	switch v {
 	case &d.records:
 		row, ok := d.records.current(d.frame)
-		if ok && (d.records.moved || d.records.found != nil) {
+		if ok && (d.records.cursorMoved || d.records.lastSearch != nil) {
 			record = row.Number
 		}
 	case &d.episodes:
 		row, ok := d.episodes.current(d.frame)
-		if ok && (d.episodes.moved || d.episodes.found != nil) {
+		if ok && (d.episodes.cursorMoved || d.episodes.lastSearch != nil) {
 			record = row.Done()
 		}
 	case &d.deletion:
-		d.followCursor()
+		d.followQueueCursor()
 		return
 	default:
 		return
@@ -65,12 +65,12 @@ func (d *dashboard) syncLogCursors(f *model.Frame) {
 
 	if d.drivingLog != &d.records {
 		d.records.choose(min(record, f.History.End()))
-		d.records.moved = f.Past != nil
+		d.records.cursorMoved = f.Past != nil
 	}
 	if d.drivingLog != &d.episodes {
 		episode, _ := episodeSource{f.History.Episodes}.Before(record)
 		d.episodes.choose(episode)
-		d.episodes.moved = f.Past != nil
+		d.episodes.cursorMoved = f.Past != nil
 	}
 }
 
@@ -107,7 +107,7 @@ func atReplayEnd(f *model.Frame) bool {
 //	03:12:05 ━━━━━✗━━━━►────✗─────── 03:14:40
 func (d *dashboard) drawTimeline(a area) {
 	history := d.frame.History
-	startLabel := d.clock(history.At(0).At) + " "
+	startLabel := d.formatTime(history.At(0).At) + " "
 	barWidth := a.W - 2*len(startLabel) // there is a time at each end
 	if barWidth < len(startLabel) {
 		return
@@ -128,7 +128,7 @@ func (d *dashboard) drawTimeline(a area) {
 		}
 	}
 	a.Put(barX+shownCell, 0, strong, "►")
-	a.Put(barX+barWidth+1, 0, faint, d.clock(history.At(lastIndex).At))
+	a.Put(barX+barWidth+1, 0, faint, d.formatTime(history.At(lastIndex).At))
 
 	// A click goes to the first record at or after that cell. This is the inverse of cellOf, rounded up.
 	for cell := range barWidth {
@@ -140,11 +140,11 @@ func (d *dashboard) drawTimeline(a area) {
 // newGoToTime returns the dialog that asks for a time to look at.
 func newGoToTime(*dashboard) dialog {
 	return &form{
-		name:   "Go to a time",
-		yes:    "go",
-		fields: []formField{newField("time", "", "03:12:05, -1s or +2m")},
-		about:  []string{"Enter a time of day (date optional) or a relative offset."},
-		build:  buildGoToTime,
+		name:        "Go to a time",
+		submitLabel: "go",
+		fields:      []formField{newField("time", "", "03:12:05, -1s or +2m")},
+		about:       []string{"Enter a time of day (date optional) or a relative offset."},
+		build:       buildGoToTime,
 	}
 }
 

@@ -52,7 +52,7 @@ func printDemos(ctx context.Context, o Options) error {
 
 	t.printLine("")
 	t.printLine("To open the dashboard, run kstate in a terminal (not piped, and not with TERM=dumb).")
-	t.printLine("To watch your own cluster (read-only), run " + ownCluster)
+	t.printLine("To watch your own cluster (read-only), run " + observeOwnClusterCommand)
 	return t.err
 }
 
@@ -97,12 +97,12 @@ func (t *transcript) startDemo(which demo, isReady func() bool) bool {
 
 // playDeletion steps through the deletion of a topic.
 func (t *transcript) playDeletion() {
-	if !t.startDemo(deletionDemo, t.d.demoWaitsForS) {
+	if !t.startDemo(deletionDemo, t.d.demoAwaitsStepKey) {
 		return
 	}
 
 	t.printFact("Cluster", clusterSizeText(t.d.frame))
-	t.printFact("Request", "delete topic "+t.d.demo.deleting)
+	t.printFact("Request", "delete topic "+t.d.demo.topicToDelete)
 	t.stepToEnd()
 	t.printFact("Result", t.d.deletionOutcome().Text())
 }
@@ -111,14 +111,14 @@ func (t *transcript) playDeletion() {
 func (t *transcript) playElection() {
 	d := t.d
 	hasPreview := func() bool {
-		dialog, ok := d.dialogs.top().(*election)
-		return ok && dialog.forecast != nil && dialog.forecast.run != nil
+		dialog, ok := d.dialogs.top().(*leaderElectionDialog)
+		return ok && dialog.forecast != nil && dialog.forecast.command != nil
 	}
 	if !t.startDemo(electionDemo, hasPreview) {
 		return
 	}
 
-	preview := d.dialogs.top().(*election).forecast
+	preview := d.dialogs.top().(*leaderElectionDialog).forecast
 	t.printFact("Cluster", "broker "+itoa(d.demo.broker)+" has restarted; "+leaderCountsText(d.frame))
 	t.printFact("Preview", preview.outcome.Text()+preview.risk.Text())
 	t.stepToEnd()
@@ -134,10 +134,10 @@ func (t *transcript) stepToEnd() {
 	// A step is described from its forecast (a prediction of its effects), which may arrive after the pause.
 	hasStepOrIsOver := func() bool {
 		isPaused := d.frame.Run == model.Paused && !d.steps.hasInFlight() && !d.steps.isFastForwarding()
-		return run.over || (isPaused && d.frame.Forecast != nil)
+		return run.finished || (isPaused && d.frame.Forecast != nil)
 	}
 	for number := 1; ; number++ {
-		if !t.await("the next step", hasStepOrIsOver) || run.over {
+		if !t.await("the next step", hasStepOrIsOver) || run.finished {
 			return
 		}
 		t.printStep(number)
@@ -150,13 +150,13 @@ func (t *transcript) playOutage() {
 	d := t.d
 	hasFix := func() bool {
 		f := d.frame
-		return f.Scenario != nil && f.Scenario.Ready && hasCurrentFindings(f) && d.fixable() != nil
+		return f.Scenario != nil && f.Scenario.Ready && hasCurrentFindings(f) && d.fixableConcern() != nil
 	}
 	if !t.startDemo(productionDemo, hasFix) {
 		return
 	}
 
-	t.printConcern(d.fixable())
+	t.printConcern(d.fixableConcern())
 	t.press('f') // open the fix
 	t.press('y') // confirm it
 

@@ -147,7 +147,7 @@ func (t *transcript) printConcern(c *model.Concern) {
 func (d *dashboard) healthText() string {
 	var counts []string
 	for _, c := range d.healthCounts() {
-		counts = append(counts, itoa(c.n)+" "+c.text)
+		counts = append(counts, itoa(c.number)+" "+c.text)
 	}
 	return strings.Join(counts, ", ")
 }

@@ -25,9 +25,9 @@ func standbyText(f *model.Frame) string {
 	return who + "; kstate has no data until it takes over"
 }
 
-// notFound returns the error for a topic, partition or replica name that the frame lacks. If the name is in
+// nameNotFoundError returns the error for a topic, partition or replica name that the frame lacks. If the name is in
 // ZooKeeper, the error says so, because a paused controller may not have read it yet.
-func notFound(f *model.Frame, noun, name string) error {
+func nameNotFoundError(f *model.Frame, noun, name string) error {
 	isIn := func(v *model.View) bool { return v != nil && subjectNamed(v, name).Kind != model.NoSubject }
 	isInZooKeeper := f.Attention != nil && isIn(f.Attention.View)
 	runsOwnController := !f.Mode.Beside()
@@ -55,8 +55,8 @@ func asObserved(f *model.Frame) *model.Frame {
 	return &observed
 }
 
-// unknown returns the reason why kstate has no data for v, or "" if the view can be drawn.
-func (d *dashboard) unknown(v view) string {
+// whyNoData returns the reason why kstate has no data for v, or "" if the view can be drawn.
+func (d *dashboard) whyNoData(v view) string {
 	switch v {
 	case &d.home, &d.episodes, &d.graphs, &d.records, &d.inspector, &d.why:
 		// These views have something to show even without the controller's state.
@@ -80,7 +80,7 @@ func (d *dashboard) unknown(v view) string {
 
 // drawUnknown draws the title of v, with the reason for the missing data in place of its contents.
 func (d *dashboard) drawUnknown(a area, v view, reason string) {
-	for _, p := range d.pages() {
+	for _, p := range d.allPages() {
 		if p.view == v {
 			a = a.Pane(p.name, d.view == v, "unknown")
 		}

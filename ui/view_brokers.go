@@ -31,12 +31,12 @@ var brokerRows = &rowKind[int32, *facts.BrokerRow]{
 		{title: "DISKS", field: "disks"},
 		{title: "ENDPOINTS", field: "endpoints"},
 	},
-	optional: []string{"rack", "answers", "disks"}, // hidden while they have no values
-	spare:    []string{"replicas"},                 // dropped if the screen is too narrow
-	source:   failedBrokersFirst(nil),
-	rank:     rankBrokerRows,
-	row:      facts.BrokerRowOf,
-	bad:      (*facts.BrokerRow).IsBad,
+	optionalColumns:  []string{"rack", "answers", "disks"}, // hidden while they have no values
+	droppableColumns: []string{"replicas"},                 // dropped if the screen is too narrow
+	source:           failedBrokersFirst(nil),
+	applyRanking:     rankBrokerRows,
+	row:              facts.BrokerRowOf,
+	hasProblem:       (*facts.BrokerRow).IsBad,
 }
 
 // brokerQueryFields lists the properties by which the operator can filter and sort the brokers.
@@ -151,7 +151,7 @@ func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
 		// On a narrow screen the host matters more than the listener's name, so drop "PLAINTEXT://" and the like.
 		endpointsColumn := len(cells) - 1
 		_, address, hasListener := strings.Cut(cells[endpointsColumn], "://")
-		if hasListener && a.W < roomy {
+		if hasListener && a.W < unabbreviatedWidth {
 			cells[endpointsColumn] = address
 		}
 		return panes.BrokerStyle(b)

@@ -47,9 +47,9 @@ var deletionRows = &rowKind[string, deletionRow]{
 		{Name: "topic", About: "topic name", Text: func(r deletionRow) string { return r.topic }},
 		{Name: "stuck", About: "the deletion is blocked", Flag: deletionRow.isBlocked},
 	},
-	source: func(f *model.Frame) rowSource[string] { return queueSource{&f.Cluster().TopicsToBeDeleted} },
-	row:    func(f *model.Frame, topic string) deletionRow { return deletionRow{topic, f} },
-	bad:    deletionRow.isBlocked,
+	source:     func(f *model.Frame) rowSource[string] { return queueSource{&f.Cluster().TopicsToBeDeleted} },
+	row:        func(f *model.Frame, topic string) deletionRow { return deletionRow{topic, f} },
+	hasProblem: deletionRow.isBlocked,
 }
 
 // A queueSource is a rowSource of the topics that are queued for deletion.
@@ -64,11 +64,11 @@ func (s queueSource) Before(k string) (string, bool) { return s.topics.Before(k)
 
 func (l *deletionList) keys() []binding {
 	return append(stepKeys(debuggerKey), binding{
-		Binding:  bind("step through", "enter"),
-		does:     "follow the selected deletion in the Step view",
-		footer:   viewing,
-		disabled: noRow,
-		run:      (*dashboard).followTopic,
+		Binding:     bind("step through", "enter"),
+		description: "follow the selected deletion in the Step view",
+		footer:      footerViewing,
+		disabled:    noRowSelected,
+		run:         (*dashboard).followTopic,
 	})
 }
 
@@ -113,8 +113,8 @@ func (l *deletionList) chosen(f *model.Frame) model.Subject {
 	return model.Subject{}
 }
 
-// deletionDetails is the most lines of details that the followed topic can have: its stages, its fix and its sets.
-const deletionDetails = 3
+// maxDeletionDetails is the most lines of details that the followed topic can have: its stages, its fix and its sets.
+const maxDeletionDetails = 3
 
 // height returns the number of lines needed for the title, up to maxTopics topics and the followed topic's details.
 func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
@@ -161,7 +161,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 // layOut scrolls the list to its cursor and decides which deletions and details fit in the area. Unless the list has
 // the focus, it first puts the cursor on the followed topic.
 func (l *deletionList) layOut(a area, f *model.Frame, focused bool) deletionLayout {
-	source, listFrame := l.shown(f)
+	source, listFrame := l.refreshedRows(f)
 	if followed := l.following.Topic(); source.Has(followed) && !focused {
 		l.choose(followed)
 	}
@@ -172,11 +172,11 @@ func (l *deletionList) layOut(a area, f *model.Frame, focused bool) deletionLayo
 	// The details normally get the lines that the topics leave over. Where they matter more, they may take up to
 	// half of the pane.
 	room := a.H - 1 // without the title
-	maxDetails := max(0, min(deletionDetails, room-unqueued-queued))
+	maxDetails := max(0, min(maxDeletionDetails, room-unqueued-queued))
 	if focused || (queued > 1 && l.detailed) {
-		maxDetails = max(maxDetails, min(deletionDetails, (room-1)/2))
+		maxDetails = max(maxDetails, min(maxDeletionDetails, (room-1)/2))
 	}
-	narrow := a.W < narrowPane
+	narrow := a.W < narrowPaneWidth
 	if narrow {
 		room /= 2
 		maxDetails = 0
@@ -225,7 +225,7 @@ func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLay
 
 		// Only topics in the queue can be selected.
 		if i >= layout.firstQueued {
-			l.offer(row, deletion.Topic, focused && deletion.Topic == l.cursor)
+			l.makeSelectable(row, deletion.Topic, focused && deletion.Topic == l.cursor)
 		}
 
 		if isFollowed {

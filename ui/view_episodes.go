@@ -42,7 +42,7 @@ var episodeRows = &rowKind[int, episodeRow]{
 		episodes := f.History.Episodes
 		return episodeRow{episodes.At(episodes.Search(firstRecord)), &f.History}
 	},
-	bad: episodeRow.isBad,
+	hasProblem: episodeRow.isBad,
 }
 
 // An episodeSource is a rowSource of episodes, each keyed by the number of its first record.
@@ -131,11 +131,11 @@ func (l *episodeList) cells(f *model.Frame) []string {
 
 func (l *episodeList) keys() []binding {
 	expand := binding{
-		Binding:  bind("expand", "enter"),
-		does:     "show the event's entries: every call, write and request",
-		footer:   viewing,
-		disabled: noLogRow,
-		run:      expandEpisode,
+		Binding:     bind("expand", "enter"),
+		description: "show the event's entries: every call, write and request",
+		footer:      footerViewing,
+		disabled:    noLogRow,
+		run:         expandEpisode,
 	}
 	return append(stepKeys(), expand, followLogKey(&l.list))
 }
@@ -188,19 +188,19 @@ func (d *dashboard) drawEntries(a area, e episodeRow) {
 
 func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-// effectsHeight is the pane height from which summaries are shown in full, even if they take several lines.
-const effectsHeight = 10
+// minHeightForFullSummaries is the pane height from which summaries are shown in full, even if they take several lines.
+const minHeightForFullSummaries = 10
 
 func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
-	source, listFrame := l.shown(f)
-	l.settle(source)
+	source, listFrame := l.refreshedRows(f)
+	l.ensureCursor(source)
 
 	info := l.info(listFrame.History.Episodes.Len())
 	if dropped := listFrame.History.Episodes.Dropped; dropped > 0 {
 		info += ", " + itoa(dropped) + " older ones dropped"
 	}
-	a = a.Pane("Recent events", focused, info+l.scrolledBack())
+	a = a.Pane("Recent events", focused, info+l.scrolledBackSuffix())
 
 	l.drawBlocks(a, source, focused, func(firstRecord int) []line {
 		e := l.kind.row(listFrame, firstRecord)
@@ -223,11 +223,11 @@ func (l *episodeList) episodeLines(a area, f *model.Frame, e episodeRow, isFutur
 	switch {
 	case isFuture:
 		return []line{{clock, {faint, "later: " + narration.EpisodeTitle(e.Episode)}}}
-	case canvas.Margin+a.W < narrowPane: // the list is beside other panes
+	case canvas.Margin+a.W < narrowPaneWidth: // the list is beside other panes
 		const maxLines = 3
 		text := words.FitNames(f.Cluster(), e.summary(), a.W)
 		return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), maxLines)
-	case a.H < effectsHeight:
+	case a.H < minHeightForFullSummaries:
 		return canvas.Wrap(append(line{clock}, e.shortSummary(a.W-indent)...), a.W, indent)
 	default:
 		return canvas.Wrap(append(line{clock}, e.summary()...), a.W, indent)

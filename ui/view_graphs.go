@@ -40,7 +40,7 @@ func (d *dashboard) litEventText() string {
 	if event == nil {
 		return ""
 	}
-	return "━ " + d.clock(event.At) + " " + narration.EpisodeTitle(event)
+	return "━ " + d.formatTime(event.At) + " " + narration.EpisodeTitle(event)
 }
 
 // shownStory returns the story that the graphs show, or nil if they are not on the screen. Home shows the whole
@@ -67,7 +67,7 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 
 	d.lightLastEdges(scene, shown)
 	d.lightNextEdges(scene, shown)
-	d.motion.apply(scene) // add the marks that travel along the edges
+	d.motion.addMarkers(scene) // add the marks that travel along the edges
 
 	d.graphs.scene = scene
 	d.graphs.pair = pair

@@ -11,17 +11,17 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// home is the view that lists the problems that need attention. Each row is a model.Concern, which
+// homeView is the view that lists the problems that need attention. Each row is a model.Concern, which
 // the screen calls a finding. The cursor tracks the most severe one until the operator moves it.
 //
 // In two cases, something else takes the place of the list:
 //   - A replay of Kafka's log files may show a summary of those logs (see panes.ShowsSummary).
-//   - A new lab, which is kstate's simulated cluster, shows a menu of demos (see welcomes).
-type home struct {
+//   - A new lab, which is kstate's simulated cluster, shows a menu of demos (see offersWelcomeMenu).
+type homeView struct {
 	filteredList[string, *model.Concern]
 	worstKey string // the key of the worst finding, as last seen by followWorst
 
-	demo          demo // the selected row of the demo menu
+	selectedDemo  demo // the selected row of the demo menu
 	summaryScroll canvas.Scroll
 }
 
@@ -44,9 +44,9 @@ var concernRows = &rowKind[string, *model.Concern]{
 			Text:  func(c *model.Concern) string { return string(c.Severity) },
 		},
 	},
-	source: concernKeySource,
-	row:    func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
-	bad:    func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
+	source:     concernKeySource,
+	row:        func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
+	hasProblem: func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
 }
 
 // concernKeySource lists the keys of f's findings, worst first, with each cause followed by its effects.
@@ -74,40 +74,40 @@ func concernSearchTexts(c *model.Concern) []string {
 }
 
 // cells returns the text of the selected finding, or nil if there is none.
-func (h *home) cells(f *model.Frame) []string {
+func (h *homeView) cells(f *model.Frame) []string {
 	if c, ok := h.current(f); ok && !panes.ShowsSummary(f) {
 		return []string{c.Text}
 	}
 	return nil
 }
 
-func (h *home) keys() []binding {
+func (h *homeView) keys() []binding {
 	enter := binding{
-		Binding:  bind("open", "enter"),
-		does:     "open the finding's affected items, explanation or blocked deletion; in a new lab, start the selected demo",
-		footer:   viewing,
-		label:    homeEnterLabel,
-		disabled: cannotEnterOnHome,
-		run:      homeEnter,
+		Binding:     bind("open", "enter"),
+		description: "open the finding's affected items, explanation or blocked deletion; in a new lab, start the selected demo",
+		footer:      footerViewing,
+		label:       homeEnterLabel,
+		disabled:    cannotEnterOnHome,
+		run:         homeEnter,
 	}
 
 	// The arrows work as in any list. This binding adds them to the footer while the demo menu is shown.
 	choose := binding{
-		Binding: bind("choose", "down", "j"),
-		does:    "move down one row",
-		shownAs: "↑↓",
-		footer:  viewing,
-		idle:    func(d *dashboard) bool { return !welcomes(d.frame) },
-		run:     move(canvas.MoveDown),
+		Binding:        bind("choose", "down", "j"),
+		description:    "move down one row",
+		shownAs:        "↑↓",
+		footer:         footerViewing,
+		hideFromFooter: func(d *dashboard) bool { return !offersWelcomeMenu(d.frame) },
+		run:            move(canvas.MoveDown),
 	}
 	return append(stepKeys(), enter, choose)
 }
 
 func homeEnterLabel(d *dashboard) string {
-	if d.welcoming() {
+	if d.showsWelcomeMenu() {
 		return "start"
 	}
-	if isAboutBlockedDeletion(d.frame, d.home.concern(d.frame)) {
+	if isAboutBlockedDeletion(d.frame, d.home.selectedConcern(d.frame)) {
 		return "step through"
 	}
 	return "open"
@@ -115,47 +115,47 @@ func homeEnterLabel(d *dashboard) string {
 
 // cannotEnterOnHome returns why enter is disabled, or "" if it works.
 func cannotEnterOnHome(d *dashboard) string {
-	if d.welcoming() {
+	if d.showsWelcomeMenu() {
 		return ""
 	}
-	return noRow(d)
+	return noRowSelected(d)
 }
 
 func homeEnter(d *dashboard) {
-	if d.welcoming() {
-		d.startDemo(d.home.demo)
+	if d.showsWelcomeMenu() {
+		d.startDemo(d.home.selectedDemo)
 	} else {
 		d.openSelectedConcern()
 	}
 }
 
-func (h *home) move(f *model.Frame, m canvas.Movement) {
+func (h *homeView) move(f *model.Frame, m canvas.Movement) {
 	switch {
 	case panes.ShowsSummary(f):
 		h.summaryScroll.Move(m)
-	case welcomes(f):
+	case offersWelcomeMenu(f):
 		h.moveInDemoMenu(m)
 	default:
 		h.filteredList.move(f, m)
 	}
 }
 
-func (h *home) moveInDemoMenu(m canvas.Movement) {
+func (h *homeView) moveInDemoMenu(m canvas.Movement) {
 	const first, last = demo(0), demoCount - 1
 	switch m {
 	case canvas.MoveDown:
-		h.demo = min(h.demo+1, last)
+		h.selectedDemo = min(h.selectedDemo+1, last)
 	case canvas.MoveUp:
-		h.demo = max(h.demo-1, first)
+		h.selectedDemo = max(h.selectedDemo-1, first)
 	case canvas.MoveHome, canvas.MovePageUp:
-		h.demo = first
+		h.selectedDemo = first
 	default:
-		h.demo = last
+		h.selectedDemo = last
 	}
 }
 
-// concern brings the cursor up to date with f, and returns the selected finding or nil.
-func (h *home) concern(f *model.Frame) *model.Concern {
+// selectedConcern brings the cursor up to date with f, and returns the selected finding or nil.
+func (h *homeView) selectedConcern(f *model.Frame) *model.Concern {
 	if panes.ShowsSummary(f) {
 		return nil
 	}
@@ -167,24 +167,24 @@ func (h *home) concern(f *model.Frame) *model.Concern {
 
 // followWorst puts the cursor back on the worst finding when that changes, or when the selected one is gone. Otherwise
 // the fix key would offer the fix for a lesser finding that was selected long ago.
-func (h *home) followWorst(f *model.Frame) {
+func (h *homeView) followWorst(f *model.Frame) {
 	worstKey := ""
 	if hasConcerns(f) {
 		worstKey = f.Attention.Concerns[0].Key
 	}
 	if worstKey != h.worstKey || f.Attention.Find(h.cursor) == nil {
-		h.moved = false // forget the operator's choice
+		h.cursorMoved = false // forget the operator's choice
 	}
 	h.worstKey = worstKey
 
 	// The list puts a cursor that is not set on its first row.
-	if !h.moved {
-		h.set = false
+	if !h.cursorMoved {
+		h.hasCursor = false
 	}
 }
 
-func (h *home) chosen(f *model.Frame) model.Subject {
-	if c := h.concern(f); c != nil {
+func (h *homeView) chosen(f *model.Frame) model.Subject {
+	if c := h.selectedConcern(f); c != nil {
 		return c.About
 	}
 	return model.Subject{}
@@ -192,7 +192,7 @@ func (h *home) chosen(f *model.Frame) model.Subject {
 
 // openSelectedConcern opens the view that says most about the selected finding.
 func (d *dashboard) openSelectedConcern() {
-	c := d.home.concern(d.frame)
+	c := d.home.selectedConcern(d.frame)
 	switch {
 	case isAboutBlockedDeletion(d.frame, c):
 		d.followTopic()
@@ -238,11 +238,11 @@ func (d *dashboard) listAffectedTopics(c *model.Concern) {
 	d.goTo(&d.topics, d.topics.narrow(&scope[facts.TopicRow]{c.Label, filterFor}))
 }
 
-func (h *home) draw(a area, f *model.Frame, focused bool) {
+func (h *homeView) draw(a area, f *model.Frame, focused bool) {
 	switch {
 	case panes.ShowsSummary(f):
 		h.drawSummary(a, f, focused)
-	case welcomes(f):
+	case offersWelcomeMenu(f):
 		h.drawWelcome(a, f, focused)
 	default:
 		h.drawFindings(a, f, focused)

@@ -99,13 +99,13 @@ func (p *findingsPane) lines(c *model.Concern) []line {
 }
 
 // drawFindings draws the "Needs attention" pane.
-func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawFindings(a area, f *model.Frame, focused bool) {
 	const title = "Needs attention"
 
 	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
-	source, listFrame := h.shown(f)
+	source, listFrame := h.refreshedRows(f)
 	h.followWorst(listFrame)
-	h.settle(source)
+	h.ensureCursor(source)
 
 	total := len(slices.Collect(listFrame.Attention.All))
 	if total == 0 {
@@ -119,7 +119,7 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	pane := h.fitFindings(body, listFrame, focused)
 	linesOf := func(key string) []line { return pane.lines(listFrame.Attention.Find(key)) }
 	h.drawBlocks(body, source, focused, linesOf)
-	offerKeys(body) // make the key names in the text clickable
+	makeKeysClickable(body) // make the key names in the text clickable
 	h.drawEmpty(body.Indented(), "")
 
 	// Count the findings that are scrolled out of view or folded away, and say so in the title bar.
@@ -135,7 +135,7 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 }
 
 // fitFindings returns the most detailed layout of f's findings that fits in the area. The list scrolls if none does.
-func (h *home) fitFindings(a area, f *model.Frame, focused bool) findingsPane {
+func (h *homeView) fitFindings(a area, f *model.Frame, focused bool) findingsPane {
 	pane := findingsPane{
 		frame:       f,
 		width:       a.W,
@@ -158,7 +158,7 @@ func (h *home) fitFindings(a area, f *model.Frame, focused bool) findingsPane {
 }
 
 // drawSummary draws the analysis of replayed Kafka log files, which takes the place of the findings.
-func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawSummary(a area, f *model.Frame, focused bool) {
 	a = a.Title("Summary", focused, "whole log, current problems first")
 	h.summaryScroll.Draw(a, panes.SummaryLines(f.Summary, a.W))
 }

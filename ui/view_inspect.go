@@ -24,64 +24,64 @@ const stepBackKey = "b"
 func (v *inspectView) keys() []binding {
 	return []binding{
 		{
-			Binding:  bind("step", "s"),
-			does:     "take the next step; in control mode, irreversible steps must be taken in the Step view",
-			steps:    true,
-			group:    runGroup,
-			footer:   stepping,
-			disabled: cannotStepForward,
-			run:      func(d *dashboard) { d.stepForward(d.stepSize) },
+			Binding:     bind("step", "s"),
+			description: "take the next step; in control mode, irreversible steps must be taken in the Step view",
+			isStepKey:   true,
+			group:       runGroup,
+			footer:      footerStepping,
+			disabled:    cannotStepForward,
+			run:         func(d *dashboard) { d.stepForward(d.stepSize) },
 		},
 		{
-			Binding: bind("step back", stepBackKey),
-			does:    "step back through the history without affecting the cluster",
-			steps:   true,
-			group:   runGroup,
-			footer:  stepping,
-			run:     func(d *dashboard) { d.stepBack(d.stepSize) },
+			Binding:     bind("step back", stepBackKey),
+			description: "step back through the history without affecting the cluster",
+			isStepKey:   true,
+			group:       runGroup,
+			footer:      footerStepping,
+			run:         func(d *dashboard) { d.stepBack(d.stepSize) },
 		},
 		{
-			Binding:  bind("next change", "n"),
-			does:     "go to the next row changed by the last step",
-			footer:   viewing,
-			shownAs:  "n",
-			disabled: cannotGoToNextChange,
-			run:      func(*dashboard) { v.NextChange() },
+			Binding:     bind("next change", "n"),
+			description: "go to the next row changed by the last step",
+			footer:      footerViewing,
+			shownAs:     "n",
+			disabled:    cannotGoToNextChange,
+			run:         func(*dashboard) { v.NextChange() },
 		},
 		{
-			Binding: bind("find", "/"),
-			does:    "find a variable, topic, partition, broker or path",
-			footer:  viewing,
-			run:     (*dashboard).openPrompt,
+			Binding:     bind("find", "/"),
+			description: "find a variable, topic, partition, broker or path",
+			footer:      footerViewing,
+			run:         (*dashboard).openPrompt,
 		},
 		{
-			Binding: bind("open", "right", "l"),
-			does:    "expand the row or go to its first child",
-			run:     move(canvas.MoveRight),
+			Binding:     bind("open", "right", "l"),
+			description: "expand the row or go to its first child",
+			run:         move(canvas.MoveRight),
 		},
 		{
-			Binding: bind("close", "left", "h"),
-			does:    "collapse the row or go to its parent",
-			run:     move(canvas.MoveLeft),
+			Binding:     bind("close", "left", "h"),
+			description: "collapse the row or go to its parent",
+			run:         move(canvas.MoveLeft),
 		},
 		{
-			Binding: bind("details", "enter"),
-			does:    "expand the row, then switch focus between the tree and the details",
-			footer:  viewing,
-			label:   inspectEnterLabel,
-			run:     func(*dashboard) { v.Enter() },
+			Binding:     bind("details", "enter"),
+			description: "expand the row, then switch focus between the tree and the details",
+			footer:      footerViewing,
+			label:       inspectEnterLabel,
+			run:         func(*dashboard) { v.Enter() },
 		},
 		{
-			Binding: bind("why", "w"),
-			does:    "explain the selected topic, partition, replica or broker (default: the topic being deleted, or the controller)",
-			footer:  changing,
-			run:     (*dashboard).explain,
+			Binding:     bind("why", "w"),
+			description: "explain the selected topic, partition, replica or broker (default: the topic being deleted, or the controller)",
+			footer:      footerChanging,
+			run:         (*dashboard).explain,
 		},
 		{
-			Binding: bind("copy", "y"),
-			does:    "copy the row's name, path, data or details",
-			footer:  changing,
-			run:     open(newCopy),
+			Binding:     bind("copy", "y"),
+			description: "copy the row's name, path, data or details",
+			footer:      footerChanging,
+			run:         open(newClipboardMenu),
 		},
 	}
 }
@@ -171,13 +171,13 @@ func (d *dashboard) drawInspect(a area) {
 // drawTreeKeys draws the tree's keys in the status row from column x on, and returns the column after them. It does
 // so only while the controller is paused on a narrow screen, where the stepping keys fill the footer.
 func (d *dashboard) drawTreeKeys(a area, x int) int {
-	isFooterFull := d.showsInspect() && d.pace.Held && a.W < sideBySide
+	isFooterFull := d.showsInspect() && d.pace.Held && a.W < wideScreenWidth
 	if !isFooterFull || d.frame.StopReason != "" { // the reason for a stop needs the status row itself
 		return x
 	}
 
-	for _, help := range d.ranked()[viewing] {
-		if x+helpWidthOf(help) <= a.W {
+	for _, help := range d.footerKeys()[footerViewing] {
+		if x+keyHelpWidth(help) <= a.W {
 			x = drawKey(a, x, help)
 		}
 	}

@@ -106,7 +106,7 @@ func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {
 	} {
 		s := inspectedDeletion(80, 24)
 		s.inspector.Reveal(id)
-		if got := s.row().Topic; got != want {
+		if got := s.subjectToChange().Topic; got != want {
 			t.Errorf("on %s, D and V take %q, want %q", id, got, want)
 		}
 	}
@@ -147,7 +147,7 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 			tries = append(tries, []string{key, key, key}) // as if it were held down
 		}
 		for _, step := range namedSteps {
-			tries = append(tries, []string{":", "'next " + sizeName(step.grain), "enter"})
+			tries = append(tries, []string{":", "'next " + stepSizeName(step.grain), "enter"})
 		}
 		synctest.Test(t, func(t *testing.T) {
 			for _, keys := range tries {
@@ -167,7 +167,7 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 			s := newScreen(f, 80, 24).typed("6", "s")
 			holds(t, name, s.text(), "[6 Inspect]", "go to Step")
 			s.typed("4").draw()
-			time.Sleep(deliberateGap)
+			time.Sleep(minReadingTime)
 			if s.typed("right").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
 				t.Errorf("%s: in Step, → sends %#v", name, s.given())
 			}

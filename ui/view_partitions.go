@@ -50,11 +50,11 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		replicasColumn: {title: "REPLICAS", field: "replicas"},
 		{title: "NOTES", field: "notes"},
 	},
-	spare: []string{"epoch", "state", "notes"}, // dropped in this order if the screen is too narrow
-	short: words.ShortPartition,
-	rank:  rankPartitionRows,
-	row:   facts.PartitionRowOf,
-	bad:   func(p query.Partition) bool { return panes.PartitionStyle(p) != plain },
+	droppableColumns: []string{"epoch", "state", "notes"}, // dropped in this order if the screen is too narrow
+	shortName:        words.ShortPartition,
+	applyRanking:     rankPartitionRows,
+	row:              facts.PartitionRowOf,
+	hasProblem:       func(p query.Partition) bool { return panes.PartitionStyle(p) != plain },
 }
 
 func partitionLeaderCell(p query.Partition) string {
@@ -81,17 +81,17 @@ func rankPartitionRows(kind *rowKind[model.TopicPartition, query.Partition], f *
 func (l *partitionList) keys() []binding {
 	return []binding{
 		{
-			Binding:  bind("replica", "left", "h"),
-			does:     "select the previous replica, or the whole partition",
-			disabled: noRow,
-			run:      moveReplicaSelection(-1),
+			Binding:     bind("replica", "left", "h"),
+			description: "select the previous replica, or the whole partition",
+			disabled:    noRowSelected,
+			run:         moveReplicaSelection(-1),
 		},
 		{
-			Binding:  bind("replica", "right", "l"),
-			does:     "select the next replica",
-			footer:   viewing,
-			disabled: noRow,
-			run:      moveReplicaSelection(+1),
+			Binding:     bind("replica", "right", "l"),
+			description: "select the next replica",
+			footer:      footerViewing,
+			disabled:    noRowSelected,
+			run:         moveReplicaSelection(+1),
 		},
 	}
 }

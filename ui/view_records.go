@@ -25,20 +25,20 @@ type recordList struct {
 type recordRow = query.Record
 
 var recordRows = &rowKind[int, recordRow]{
-	noun:   "line",
-	fields: query.Records,
-	source: func(f *model.Frame) rowSource[int] { return numbers{f.History.First, f.History.End()} },
-	row:    func(f *model.Frame, number int) recordRow { return query.RecordAt(&f.History, number) },
-	bad:    recordRow.Bad,
+	noun:       "line",
+	fields:     query.Records,
+	source:     func(f *model.Frame) rowSource[int] { return intRangeSource{f.History.First, f.History.End()} },
+	row:        func(f *model.Frame, number int) recordRow { return query.RecordAt(&f.History, number) },
+	hasProblem: recordRow.Bad,
 }
 
 func (l *recordList) keys() []binding {
 	enter := binding{
-		Binding:  bind("entry", "enter"),
-		does:     "show the entry in full",
-		footer:   viewing,
-		disabled: noLogRow,
-		run:      open(newRecordDetail),
+		Binding:     bind("entry", "enter"),
+		description: "show the entry in full",
+		footer:      footerViewing,
+		disabled:    noLogRow,
+		run:         open(newRecordDetail),
 	}
 	return []binding{enter, followLogKey(&l.list), scrollLeft, scrollRight}
 }
@@ -47,11 +47,11 @@ func (l *recordList) keys() []binding {
 // cursor has been moved back.
 func followLogKey(log *list[int]) binding {
 	return binding{
-		Binding: bind("follow", "end", "G"),
-		does:    "go to the end and follow",
-		footer:  viewing,
-		idle:    func(*dashboard) bool { return !log.moved },
-		run:     move(canvas.MoveEnd),
+		Binding:        bind("follow", "end", "G"),
+		description:    "go to the end and follow",
+		footer:         footerViewing,
+		hideFromFooter: func(*dashboard) bool { return !log.cursorMoved },
+		run:            move(canvas.MoveEnd),
 	}
 }
 
@@ -82,14 +82,14 @@ func (l *recordList) move(f *model.Frame, m canvas.Movement) {
 // draw shows the current event and the queue, then the records.
 func (l *recordList) draw(a area, f *model.Frame, focused bool) {
 	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
-	source, listFrame := l.shown(f)
-	l.settle(source)
+	source, listFrame := l.refreshedRows(f)
+	l.ensureCursor(source)
 
 	info := l.info(f.History.End())
 	if f.History.First > 0 {
 		info += ", the first " + itoa(f.History.First) + " dropped"
 	}
-	a = a.Pane("Entries", focused, info+l.scrolledBack())
+	a = a.Pane("Entries", focused, info+l.scrolledBackSuffix())
 
 	// If kstate only observes the controller, an empty queue means that the queue is unknown.
 	const minHeightForQueue = 8

@@ -45,7 +45,7 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	body := a.Sub(0, headerRows, a.W, a.H-headerRows-legendRows)
 
 	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
-	source, listFrame := m.shown(f)
+	source, listFrame := m.refreshedRows(f)
 	grid := m.fitGrid(m.rows(source, body.H), listFrame.Brokers, a.W)
 
 	info := m.info(listFrame.Cluster().PartitionCount()) + m.rankInfo(listFrame)

@@ -10,10 +10,10 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// requests is the view that shows the controller's outgoing requests. It lists each broker's queue
+// requestList is the view that shows the controller's outgoing requests. It lists each broker's queue
 // (Frame.Channels), then a heading, and then the entries of the batch that the controller is
 // currently building (Frame.Open). Rows are keyed by their index in that order.
-type requests struct{ filteredList[int, requestRow] }
+type requestList struct{ filteredList[int, requestRow] }
 
 // A requestRow is one row of the requests view. Its kind determines which of the other fields are set.
 type requestRow struct {
@@ -82,7 +82,7 @@ var requestRows = &rowKind[int, requestRow]{
 		{Name: "queued", About: "number of queued requests", Number: requestRow.queuedCount},
 		{Name: "sent", About: "number of requests sent", Number: requestRow.sentCount},
 	},
-	source: func(f *model.Frame) rowSource[int] { return numbers{0, requestRowCount(f)} },
+	source: func(f *model.Frame) rowSource[int] { return intRangeSource{0, requestRowCount(f)} },
 	row:    requestRowAt,
 
 	// These columns only fill the sort menu. The rows are drawn with channelTable.
@@ -91,9 +91,9 @@ var requestRows = &rowKind[int, requestRow]{
 		{title: "QUEUED", field: "queued"},
 		{title: "SENT", field: "sent"},
 	},
-	unsorted: func(r requestRow) bool { return r.kind != brokerQueueRow },
-	bad:      requestRow.isBad,
-	heading:  func(r requestRow) bool { return r.kind == batchHeadingRow },
+	sortsLast:  func(r requestRow) bool { return r.kind != brokerQueueRow },
+	hasProblem: requestRow.isBad,
+	isHeading:  func(r requestRow) bool { return r.kind == batchHeadingRow },
 }
 
 func requestRowCount(f *model.Frame) int {
@@ -133,9 +133,9 @@ func openBatchHeading(batch *model.OpenRequests) span {
 	return span{strong, text}
 }
 
-func (r *requests) keys() []binding { return nil }
+func (r *requestList) keys() []binding { return nil }
 
-func (r *requests) chosen(f *model.Frame) model.Subject {
+func (r *requestList) chosen(f *model.Frame) model.Subject {
 	if row, ok := r.current(f); ok && row.broker() >= 0 {
 		return words.BrokerSubject(int32(row.broker()))
 	}
@@ -152,9 +152,9 @@ var channelTable = canvas.Table{
 	{Title: "FIRST IN QUEUE", Width: math.MaxInt16}, // takes the rest of the row
 }
 
-func (r *requests) draw(a area, f *model.Frame, focused bool) {
+func (r *requestList) draw(a area, f *model.Frame, focused bool) {
 	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
-	source, listFrame := r.shown(f)
+	source, listFrame := r.refreshedRows(f)
 
 	queued := 0
 	for i := range listFrame.Channels {
@@ -210,7 +210,7 @@ func drawChannel(a area, c *model.Channel, now int64) {
 
 // cells returns the text of the selected row, or nil. It overrides the list's method, which would return the values
 // of the sort columns.
-func (r *requests) cells(f *model.Frame) []string {
+func (r *requestList) cells(f *model.Frame) []string {
 	if row, ok := r.current(f); ok {
 		return []string{row.text()}
 	}

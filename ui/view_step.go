@@ -13,12 +13,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// graphs is the view that shows the partition and replica state diagrams. It is the part of the
+// graphsView is the view that shows the partition and replica state diagrams. It is the part of the
 // Step tab that has keyboard focus. The surrounding panes are laid out in layout_step.go.
 //
 // The tab shows the controller's work on either the whole cluster or a single topic, which is
 // called the followed topic. Following.Topic returns its name, or "" for the whole cluster.
-type graphs struct {
+type graphsView struct {
 	*story.Following
 	selected panes.GraphItem // a state or an edge; see hasSelection
 
@@ -31,26 +31,26 @@ type graphs struct {
 // when another deletion starts.
 const operatorsChoice = true
 
-func (g *graphs) keys() []binding {
+func (g *graphsView) keys() []binding {
 	enter := binding{
-		Binding:  bind("details", "enter"),
-		does:     "show the step in full, or list what is in the selected state or edge",
-		footer:   viewing,
-		label:    graphsEnterLabel,
-		disabled: noStep,
-		run:      graphsEnter,
+		Binding:     bind("details", "enter"),
+		description: "show the step in full, or list what is in the selected state or edge",
+		footer:      footerViewing,
+		label:       graphsEnterLabel,
+		disabled:    cannotOpenStep,
+		run:         graphsEnter,
 	}
 	selectNext := binding{
-		Binding: bind("states", "down", "j"),
-		does:    "select the next state or edge and show what it means",
-		shownAs: "↑↓",
-		footer:  changing,
-		run:     move(canvas.MoveDown),
+		Binding:     bind("states", "down", "j"),
+		description: "select the next state or edge and show what it means",
+		shownAs:     "↑↓",
+		footer:      footerChanging,
+		run:         move(canvas.MoveDown),
 	}
 	return append(stepKeys(debuggerKey), enter, selectNext)
 }
 
-func (g *graphs) hasSelection() bool { return g.selected != panes.GraphItem{} }
+func (g *graphsView) hasSelection() bool { return g.selected != panes.GraphItem{} }
 
 func graphsEnterLabel(d *dashboard) string {
 	switch {
@@ -80,8 +80,8 @@ func (d *dashboard) listsElection() bool {
 	return e != nil && e.Count() > 1 && d.view == &d.graphs && !d.offersNextDemo()
 }
 
-// noStep returns why enter is disabled, or "" if it has a step or anything else to open.
-func noStep(d *dashboard) string {
+// cannotOpenStep returns why enter is disabled, or "" if it has a step or anything else to open.
+func cannotOpenStep(d *dashboard) string {
 	hasStep := d.frame.At != nil || d.narrator().Step().Total != 0 // the next step, or a recorded one
 	if hasStep || d.graphs.hasSelection() || d.offersNextDemo() || d.listsElection() {
 		return ""
@@ -89,11 +89,11 @@ func noStep(d *dashboard) string {
 	return "there is no next step: the controller is idle"
 }
 
-func (g *graphs) move(_ *model.Frame, m canvas.Movement) { g.selected = g.selected.Moved(m) }
+func (g *graphsView) move(_ *model.Frame, m canvas.Movement) { g.selected = g.selected.Moved(m) }
 
 // chosen returns the followed topic. If the tab shows the whole cluster, it returns the partition that is selected in
 // the current leader election. It returns no subject if the controller doesn't know the topic.
-func (g *graphs) chosen(f *model.Frame) model.Subject {
+func (g *graphsView) chosen(f *model.Frame) model.Subject {
 	e := g.Election(f)
 	if e != nil && g.Topic() == "" && f.Cluster().KnowsTopic(e.Selected.Topic) {
 		return model.PartitionAsSubject(e.Selected.TopicPartition)
@@ -107,7 +107,7 @@ func (g *graphs) chosen(f *model.Frame) model.Subject {
 
 // draw draws the diagrams and makes their states and edges clickable. The first click selects an item, and the second
 // lists its partitions, replicas or transitions.
-func (g *graphs) draw(a area, f *model.Frame, focused bool) {
+func (g *graphsView) draw(a area, f *model.Frame, focused bool) {
 	drawnTopic := g.scene.Of
 	g.scene.Draw(a, g.pair, func(item panes.GraphItem, parts []area) {
 		isSelected := focused && item == g.selected
@@ -130,10 +130,10 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 }
 
 var followTopicKey = binding{
-	Binding:  bind("follow", "J"),
-	does:     "follow the selected topic in the Step view; in Step, follow the next topic in the deletion queue",
-	disabled: nothingToFollow,
-	run:      (*dashboard).followTopic,
+	Binding:     bind("follow", "J"),
+	description: "follow the selected topic in the Step view; in Step, follow the next topic in the deletion queue",
+	disabled:    nothingToFollow,
+	run:         (*dashboard).followTopic,
 }
 
 // topicToFollow returns the selected topic. In the diagrams, or if no topic is selected, it returns the next topic in
@@ -162,31 +162,31 @@ func (d *dashboard) followTopic() {
 	d.show(&d.graphs)
 }
 
-// followCursor follows the topic that is selected in the deletion queue.
-func (d *dashboard) followCursor() {
+// followQueueCursor follows the topic that is selected in the deletion queue.
+func (d *dashboard) followQueueCursor() {
 	topic := d.deletion.chosen(d.frame).Topic
 	if topic != "" && topic != d.following.Topic() {
 		d.following.Follow(d.frame, topic, operatorsChoice)
 	}
 }
 
-// leavesTopic reports whether esc would switch from the followed topic to the whole cluster.
-func (d *dashboard) leavesTopic() bool {
+// escLeavesTopic reports whether esc would switch from the followed topic to the whole cluster.
+func (d *dashboard) escLeavesTopic() bool {
 	return d.view == &d.graphs && d.following.Topic() != "" && !d.graphs.hasSelection() && !d.zoomed
 }
 
 // election returns the leader election that the Step tab shows, or nil.
 func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
 
-// newChoices returns a menu of the partitions in the current election, grouped by outcome. The Step tab then explains
+// newElectionPartitionsMenu returns a menu of the partitions in the current election, grouped by outcome. The Step tab then explains
 // the election for the partition that the operator picks.
-func newChoices(d *dashboard) dialog {
+func newElectionPartitionsMenu(d *dashboard) dialog {
 	const noteWidth = len("  leader 1001 → 1002")
 	nameWidth := min(menuWidth, d.w-frameWidth) - itemIndent - noteWidth
 	closeAll := d.dialogs.len() + 1 // the open dialogs and this menu
 
 	e := d.election()
-	m := &menu{name: "Partitions in this election", yes: "explain", looks: true}
+	m := &menu{name: "Partitions in this election", chooseLabel: "explain", readOnly: true}
 	for _, effect := range panes.ListedOutcomes {
 		// The election counts all partitions with this outcome, but keeps its choices only for the first ones.
 		total := e.Tally[effect]
@@ -199,14 +199,14 @@ func newChoices(d *dashboard) dialog {
 		if len(choices) < total {
 			heading += "; showing the first " + itoa(len(choices)) + "; see the log (v) for the rest"
 		}
-		m.head(heading)
+		m.addHeading(heading)
 
 		slices.SortStableFunc(choices, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
 		for _, choice := range choices {
 			m.items = append(m.items, menuItem{
-				text: words.ShortPartition(d.frame.Cluster(), choice.TopicPartition, nameWidth),
-				note: narration.LeaderChange(choice),
-				do:   outcome{close: closeAll, then: func(*dashboard) { e.Selected = choice }},
+				text:     words.ShortPartition(d.frame.Cluster(), choice.TopicPartition, nameWidth),
+				note:     narration.LeaderChange(choice),
+				onChoose: outcome{close: closeAll, then: func(*dashboard) { e.Selected = choice }},
 			})
 		}
 	}

@@ -111,7 +111,7 @@ func TestStepDetailsHaveBlankMargins(t *testing.T) {
 	s := newScreen(deletionFrame(), 120, 30).typed("4", "enter")
 	text := s.text()
 	holds(t, "the dialog", text, "Next step")
-	for _, row := range strings.Split(text, "\n")[s.front.Y:][:s.front.H] {
+	for _, row := range strings.Split(text, "\n")[s.focusedArea.Y:][:s.focusedArea.H] {
 		if !strings.HasPrefix(row, "   │") || canvas.Width(row) != 117 {
 			t.Errorf("a margin has text: %q", row)
 		}

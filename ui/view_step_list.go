@@ -85,7 +85,7 @@ func (d *dashboard) drawSteps(a area) {
 // firstListedPhase returns the index in s.Phases at which the list starts. If the tab shows the whole cluster and a
 // request, such as a reassignment, the list omits the phases before that request.
 func (d *dashboard) firstListedPhase(s *story.Story) int {
-	request := d.request()
+	request := d.shownRequest()
 	if request == nil || request.Kind == story.OtherWork || s.Topic != "" {
 		return 0
 	}
@@ -97,7 +97,7 @@ func (d *dashboard) drawEmptyStepList(a area) {
 	const indent = 3 // lines up with the text after an entry's mark
 
 	// If kstate only observes the controller, it can't infer the steps of a change of leaders.
-	request := d.request()
+	request := d.shownRequest()
 	changesLeaders := request != nil && request.What != ""
 	if changesLeaders && d.frame.Mode.Beside() {
 		a.Put(indent, 0, faint, "kstate can only see their results")
@@ -125,7 +125,7 @@ func (d *dashboard) stepEntry(p *story.Phase, offset, width int) []line {
 	prefix := line{{st, " " + mark + " "}}
 	if width >= minWidthForStepTimes {
 		at := cmp.Or(p.At, d.frame.Now) // the upcoming phase may have no time yet
-		prefix = append(prefix, span{faint, d.clock(at) + " "})
+		prefix = append(prefix, span{faint, d.formatTime(at) + " "})
 	}
 	prefixWidth := canvas.Width(prefix.Text())
 	textWidth := width - prefixWidth

@@ -29,8 +29,8 @@ func (d *dashboard) narrator() *narration.Narrator {
 		Pace:       &d.pace,
 		StepSize:   d.stepSize,
 		ShowsSteps: d.narratesSteps(),
-		Request:    d.request(),
-		Shown:      &d.shown,
+		Request:    d.shownRequest(),
+		Shown:      &d.shownSteps,
 	}
 
 	// Nobody is stepping at full speed, so sum up the request's main event and ignore the chosen step size.
@@ -155,7 +155,7 @@ func (d *dashboard) drawNarration(a area) {
 	case deletionStatus != nil:
 		d.drawNarrationRow(effectRow, strong, "Now", append(deletionStatus, span{plain, "."}))
 	}
-	offerKeys(effectRow) // make the key names in the text clickable
+	makeKeysClickable(effectRow) // make the key names in the text clickable
 }
 
 // drawNarrationRow draws a label and a text. If the text is too wide, it shortens the topic and partition names in it.

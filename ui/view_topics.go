@@ -26,13 +26,13 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 		{title: "SIZE", field: "size", text: facts.TopicRow.SizeText},
 		{title: "NOTES", field: "notes"},
 	},
-	optional:  []string{"size"},                             // hidden while it has no values
-	spare:     []string{"leaderless", "partitions", "size"}, // dropped in this order if the screen is too narrow
-	sameOrder: sameSizeOrder,
-	short:     words.ShortName,
-	rank:      rankTopicRows,
-	row:       facts.TopicRowOf,
-	bad:       func(t facts.TopicRow) bool { return panes.TopicStyle(t) != plain },
+	optionalColumns:  []string{"size"},                             // hidden while it has no values
+	droppableColumns: []string{"leaderless", "partitions", "size"}, // dropped in this order if the screen is too narrow
+	sameOrder:        sameSizeOrder,
+	shortName:        words.ShortName,
+	applyRanking:     rankTopicRows,
+	row:              facts.TopicRowOf,
+	hasProblem:       func(t facts.TopicRow) bool { return panes.TopicStyle(t) != plain },
 }
 
 // topicQueryFields lists the properties by which the operator can filter and sort the topics.
@@ -141,11 +141,11 @@ func sameSizeOrder(sortField *query.Field[facts.TopicRow], before, after *model.
 
 func (l *topicList) keys() []binding {
 	return []binding{{
-		Binding:  bind("partitions", "enter", "right", "l"),
-		does:     "list the topic's partitions",
-		footer:   viewing,
-		disabled: noRow,
-		run:      showPartitions,
+		Binding:     bind("partitions", "enter", "right", "l"),
+		description: "list the topic's partitions",
+		footer:      footerViewing,
+		disabled:    noRowSelected,
+		run:         showPartitions,
 	}}
 }
 

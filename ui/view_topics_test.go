@@ -47,7 +47,7 @@ var sampleSizes = map[string]model.TopicSize{"big": {Bytes: 12e9, Exact: true}, 
 
 func topicOrder(s *screen) string {
 	s.draw()
-	return strings.Join(s.topics.found.rows, " ")
+	return strings.Join(s.topics.lastSearch.rows, " ")
 }
 
 func sortBySize(s *screen) { s.typed("s", "j", "j", "j", "j", "j", "enter") }
@@ -80,7 +80,7 @@ func TestSizeOrderIsReusedUntilTheTopicsChange(t *testing.T) {
 	s := newScreen(f, 80, 24).at("Topics")
 	sortBySize(s)
 	s.draw()
-	sorted := s.topics.found
+	sorted := s.topics.lastSearch
 	show := func(topics ...string) string {
 		c := model.NewCluster()
 		for _, name := range topics {
@@ -92,7 +92,7 @@ func TestSizeOrderIsReusedUntilTheTopicsChange(t *testing.T) {
 		return topicOrder(s)
 	}
 	show("big", "empty", "new", "replacement") // the findings have not caught up, and the list must still be drawn
-	if s.topics.found != sorted {
+	if s.topics.lastSearch != sorted {
 		t.Error("a frame with the same findings was sorted again")
 	}
 	if got := show("big", "empty"); got != "empty big" {

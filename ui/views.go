@@ -24,10 +24,10 @@ type view interface {
 
 // A tab is one of the dashboard's six top-level sections. Pressing its key again cycles through its pages.
 type tab struct {
-	key   string
-	name  string
-	does  string // the key's description in the help
-	pages []page
+	key         string
+	name        string
+	description string // the key's description in the help
+	pages       []page
 }
 
 // A page is one of a tab's named views. Each page can receive keyboard focus.
@@ -41,46 +41,46 @@ type page struct {
 func tabTable(d *dashboard) []tab {
 	return []tab{
 		{
-			key:   "1",
-			name:  "Home",
-			does:  "findings, state graphs, the deletion queue and recent events",
-			pages: []page{{"Home", &d.home}},
+			key:         "1",
+			name:        "Home",
+			description: "findings, state graphs, the deletion queue and recent events",
+			pages:       []page{{"Home", &d.home}},
 		},
 		{
-			key:   "2",
-			name:  "Topics",
-			does:  "all topics; press again for partitions, then the replica map",
-			pages: []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}},
+			key:         "2",
+			name:        "Topics",
+			description: "all topics; press again for partitions, then the replica map",
+			pages:       []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}},
 		},
 		{
-			key:   "3",
-			name:  "Brokers",
-			does:  "all brokers; press again for the requests kstate's controller sends them",
-			pages: []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}},
+			key:         "3",
+			name:        "Brokers",
+			description: "all brokers; press again for the requests kstate's controller sends them",
+			pages:       []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}},
 		},
 		{
-			key:   "4",
-			name:  "Step",
-			does:  "state graphs, the deletion queue and steps; press again to pick a topic from the queue",
-			pages: []page{{"Step", &d.graphs}, {"Queue", &d.deletion}},
+			key:         "4",
+			name:        "Step",
+			description: "state graphs, the deletion queue and steps; press again to pick a topic from the queue",
+			pages:       []page{{"Step", &d.graphs}, {"Queue", &d.deletion}},
 		},
 		{
-			key:   "5",
-			name:  "Log",
-			does:  "events and their effects; press again for all log entries",
-			pages: []page{{"Events", &d.episodes}, {"Entries", &d.records}},
+			key:         "5",
+			name:        "Log",
+			description: "events and their effects; press again for all log entries",
+			pages:       []page{{"Events", &d.episodes}, {"Entries", &d.records}},
 		},
 		{
-			key:   "6",
-			name:  "Inspect",
-			does:  "a tree of the controller's memory and the znodes, with the last step's changes",
-			pages: []page{{"Inspect", &d.inspector}},
+			key:         "6",
+			name:        "Inspect",
+			description: "a tree of the controller's memory and the znodes, with the last step's changes",
+			pages:       []page{{"Inspect", &d.inspector}},
 		},
 	}
 }
 
-// pages returns the pages of all tabs, followed by the Why page, which belongs to no tab and opens over any of them.
-func (d *dashboard) pages() []page {
+// allPages returns the pages of all tabs, followed by the Why page, which belongs to no tab and opens over any of them.
+func (d *dashboard) allPages() []page {
 	var all []page
 	for _, t := range d.tabs {
 		all = append(all, t.pages...)
@@ -136,7 +136,7 @@ func (d *dashboard) drawTabs(a area) {
 	}
 
 	gap := 1
-	if a.W >= roomy {
+	if a.W >= unabbreviatedWidth {
 		gap = keyGap
 	}
 
@@ -201,9 +201,9 @@ func roomBesideTitle(a area, title string) int {
 // chosen returns the subject under the cursor of the focused view.
 func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frame) }
 
-// row returns the subject for keys that change the cluster. It is like chosen, but returns no subject in Home and in
+// subjectToChange returns the subject for keys that change the cluster. It is like chosen, but returns no subject in Home and in
 // the graphs, where the selection moves without the operator's doing, or if the row selected in Inspect has vanished.
-func (d *dashboard) row() model.Subject {
+func (d *dashboard) subjectToChange() model.Subject {
 	hasVanished := d.showsInspect() && !d.inspector.CursorExists()
 	if d.view == &d.home || d.view == &d.graphs || hasVanished {
 		return model.Subject{}

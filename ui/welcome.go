@@ -22,9 +22,9 @@ func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	}
 }
 
-// welcomes reports whether Home shows the welcome menu for f. A demo resets the lab, so the menu appears only if
+// offersWelcomeMenu reports whether Home shows the welcome menu for f. A demo resets the lab, so the menu appears only if
 // there is nothing to lose: the lab has no data of its own, no scenario, no past events, no paused step and no problem.
-func welcomes(f *model.Frame) bool {
+func offersWelcomeMenu(f *model.Frame) bool {
 	isPlainLab := f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil
 	if !isPlainLab || f.Past != nil {
 		return false
@@ -39,19 +39,19 @@ func welcomes(f *model.Frame) bool {
 // hasConcerns reports whether the analysis of the cluster has found anything that needs attention.
 func hasConcerns(f *model.Frame) bool { return f.Attention != nil && len(f.Attention.Concerns) > 0 }
 
-// welcoming reports whether the welcome menu has the keyboard focus.
-func (d *dashboard) welcoming() bool { return d.view == &d.home && welcomes(d.frame) }
+// showsWelcomeMenu reports whether the welcome menu has the keyboard focus.
+func (d *dashboard) showsWelcomeMenu() bool { return d.view == &d.home && offersWelcomeMenu(d.frame) }
 
 const (
 	// spaciousWelcomeHeight is the height from which the menu has a blank row above and below it.
 	spaciousWelcomeHeight = 9
 
-	// ownCluster is the command with which operators can watch their own cluster.
-	ownCluster = "kstate observe --zookeeper HOST:PORT"
+	// observeOwnClusterCommand is the command with which operators can watch their own cluster.
+	observeOwnClusterCommand = "kstate observe --zookeeper HOST:PORT"
 )
 
 // drawWelcome draws the welcome pane: a title with the lab's health, the menu and a hint about real clusters.
-func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawWelcome(a area, f *model.Frame, focused bool) {
 	const title = "A simulated cluster: try anything"
 	body := a.Title(title, focused, "")
 	healthStyle, health := panes.AllClear(f)
@@ -67,7 +67,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	h.drawDemoMenu(body.Take(int(demoCount)), f, focused)
 	body.Take(blankRows)
 
-	hint := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
+	hint := line{{plain, "   Your own cluster, read-only: "}, {heading, observeOwnClusterCommand}}
 	if canvas.Width(hint.Text()) > a.W {
 		hint[0].Text = "   Yours: "
 	}
@@ -75,7 +75,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 }
 
 // drawDemoMenu draws a row for each demo, and marks the selected one.
-func (h *home) drawDemoMenu(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawDemoMenu(a area, f *model.Frame, focused bool) {
 	const markerX, nameX = 1, 3
 	entries := demoMenu(f)
 	nameWidth := len(entries[electionDemo].name) + keyGap // that demo has the longest name
@@ -85,8 +85,8 @@ func (h *home) drawDemoMenu(a area, f *model.Frame, focused bool) {
 		nameEnd := row.Put(nameX, 0, strong, canvas.Pad(entry.name, nameWidth))
 		row.Put(nameEnd+1, 0, plain, entry.about)
 
-		isSelected := demo(i) == h.demo
-		onRow(row, focused && isSelected, func() { h.demo = demo(i) })
+		isSelected := demo(i) == h.selectedDemo
+		onRow(row, focused && isSelected, func() { h.selectedDemo = demo(i) })
 		if isSelected {
 			row.Put(markerX, 0, strong, "►")
 			row.Sub(0, 0, nameEnd, 1).Select(0)
