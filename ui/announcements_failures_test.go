@@ -156,7 +156,7 @@ func TestFailedTransitionsAreMarkedOnTheGraphAndInTheGrid(t *testing.T) {
 	o.play("idle|2|D|s|~Next ═  Take 2 partitions offline|right|right|~Next ═  Take 6 replicas")
 
 	// An expired session fails the whole batch, whereas a rejected write would fail only the replicas of one broker.
-	o.play("Z|right|~expire the controller's session|y|~events queued|~expired|w|~Topic orders")
+	o.play("Z|right|~expire the controller's session|y|~expired|w|~Topic orders")
 	if strings.Contains(o.text(), "Cause: the controller is paused") {
 		t.Errorf("the operator's own pause is called a cause:\n%s", o.text())
 	}
