@@ -34,12 +34,12 @@ func DrawBanner(a *area, f *model.Frame) {
 	}
 	w := a.W - len(" H hints")
 	// The goal alone decides on the height, so that nothing below moves while the scenario goes on.
-	rows := min(len(canvas.Wrap(goal, w, keyGap)), bannerRows)
+	rows := min(len(canvas.Wrap(goal, w, columnGap)), bannerRows)
 	if s.Failed != "" {
 		rows = bannerRows
 	}
 	banner := a.Take(rows)
-	banner.Sub(0, 0, w, rows).PutLines(canvas.Wrap(l, w, keyGap))
+	banner.Sub(0, 0, w, rows).PutLines(canvas.Wrap(l, w, columnGap))
 	banner.Sub(w+1, 0, a.W, 1).PutLine(0, more)
 }
 

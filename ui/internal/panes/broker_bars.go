@@ -120,7 +120,7 @@ func DrawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) 
 		if gain := leaderGain(c); gain != 0 {
 			a.PutRight(x+digits+1, y, st, fmt.Sprintf("%+d", gain))
 		}
-		x += digits + 1 + keyGap
+		x += digits + 1 + columnGap
 		const longestBar = 40
 		room := max(0, min(longestBar, a.W-x-1))
 		a.Put(x, y, st, words.Bar(changed, max(c.Before, c.After()), most, room))

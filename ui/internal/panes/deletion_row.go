@@ -43,12 +43,12 @@ func FitDeletions(f *model.Frame, rows []story.Deletion, w int) (c DeletionColum
 		c.stage, c.waits = max(c.stage, len(stageWords[x.Stage][0])), max(c.waits, canvas.Width(waitsText(x)))
 		c.age, c.retries = max(c.age, len(deletionAge(f, x)), len("59s")), max(c.retries, len(retriesText(x)))
 	}
-	room := w - canvas.Width(" ► ") - c.count - max(c.stage, c.waits) - 2*keyGap
-	if c.topic+c.age+c.retries+2*keyGap > room && c.topic > w/4 { // the name matters more
+	room := w - canvas.Width(" ► ") - c.count - max(c.stage, c.waits) - 2*columnGap
+	if c.topic+c.age+c.retries+2*columnGap > room && c.topic > w/4 { // the name matters more
 		c.topic, c.age, c.retries = min(c.topic, max(room, w/4)), 0, 0
 	}
-	w -= canvas.Width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
-	w -= c.waits + keyGap
+	w -= canvas.Width(" ► ") + c.topic + c.count + c.age + c.retries + 4*columnGap
+	w -= c.waits + columnGap
 	if slices.ContainsFunc(rows, func(x story.Deletion) bool { return x.Waits != nil }) && w >= fixWidth {
 		c.Fix, w = true, w-fixWidth
 	}
@@ -87,13 +87,13 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followe
 	put := func(w int, st style, text string) {
 		if w > 0 {
 			a.PutIn(at, 0, w, st, text)
-			at += w + keyGap
+			at += w + columnGap
 		}
 	}
 	if followed {
 		a.Put(at, 0, heading, "►")
 	}
-	at += keyGap
+	at += columnGap
 	put(c.topic, strong, words.ShortName(f.Cluster(), x.Topic, c.topic))
 	if deleted, all := x.Progress(); c.bar > 0 {
 		a.Fill(at, 0, c.bar, faint, "▱")
@@ -129,7 +129,7 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followe
 func DrawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
 	room := first.W - canvas.Width(" ► ")
 	count := canvas.Width(countText(x))
-	DeletionColumns{topic: room - keyGap - count, count: count}.Draw(first, f, x, followed)
+	DeletionColumns{topic: room - columnGap - count, count: count}.Draw(first, f, x, followed)
 	progress := DeletionColumns{bar: barWidth, waits: room - barWidth - 1}
 	if canvas.Width(waitsText(x)) > progress.waits { // what it waits for matters more
 		progress = DeletionColumns{waits: room}
@@ -176,7 +176,7 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	}
 	var stages []line
 	for s := range int(story.Deleted) {
-		stages = append(stages, stageSpans(stageWords[s], s, at))
+		stages = append(stages, stageLine(stageWords[s], s, at))
 	}
 	lines := []line{joinStages(stages...)}
 	if x.Stage == story.StageUnknown {

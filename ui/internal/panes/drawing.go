@@ -33,9 +33,9 @@ const (
 	added    = canvas.Added
 	removed  = canvas.Removed
 
-	keyGap     = canvas.Gap
-	frameWidth = canvas.FrameWidth
-	listChrome = canvas.ListChrome
+	columnGap          = canvas.Gap
+	frameWidth         = canvas.FrameWidth
+	titleAndHeaderRows = canvas.ListChrome
 )
 
 func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }

@@ -61,7 +61,7 @@ func electionLines(f *model.Frame, e *story.Election, w, h int) []line {
 		block := explainedChoice(f, e, c, w, h)
 		crowdsOutOthers := len(lines)+len(block)+(left-1)*briefRows > h
 		if crowdsOutOthers && len(block) > briefRows {
-			block = append(block[:1], briefStandings(standings(f, c), w, e.Inferred)...)
+			block = append(block[:1], briefReasonLines(replicaReasons(f, c), w, e.Inferred)...)
 		}
 		if len(block) > room {
 			break
@@ -78,7 +78,7 @@ func electionLines(f *model.Frame, e *story.Election, w, h int) []line {
 
 // explainedChoice has a line for each replica, as far as h lines allow.
 func explainedChoice(f *model.Frame, e *story.Election, c story.Choice, w, h int) []line {
-	lines := append([]line{choiceLine(f, e, c, w)}, standingLines(standings(f, c), h-1, e.Inferred)...)
+	lines := append([]line{choiceLine(f, e, c, w)}, reasonLines(replicaReasons(f, c), h-1, e.Inferred)...)
 	if c.Setting != "" && e.Strategy == model.OfflineStrategy && settingMatters(&c.Verdict) && len(lines) < h {
 		lines = append(lines, line{{faint, "     " + c.Setting}})
 	}

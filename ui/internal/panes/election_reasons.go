@@ -27,9 +27,9 @@ var winnerWords = [...]string{
 	model.ControlledShutdownStrategy: "first in-sync replica that isn't shutting down",
 }
 
-// standings has each replica of a choice: the candidates in the order in which they were considered, and then those
+// replicaReasons has each replica of a choice: the candidates in the order in which they were considered, and then those
 // that the strategy does not look at.
-func standings(f *model.Frame, c story.Choice) (list []standing) {
+func replicaReasons(f *model.Frame, c story.Choice) (list []standing) {
 	v := &c.Verdict
 	if v.Candidates == nil {
 		return unrecordedStandings(f, c)
@@ -143,8 +143,8 @@ func unrecordedStandings(f *model.Frame, c story.Choice) (list []standing) {
 	return list
 }
 
-// briefStandings has the replicas side by side, three in a row of the usual width.
-func briefStandings(list []standing, w int, inferred bool) (lines []line) {
+// briefReasonLines has the replicas side by side, three in a row of the usual width.
+func briefReasonLines(list []standing, w int, inferred bool) (lines []line) {
 	const column = 23
 	row := line{{plain, "   "}}
 	for i, x := range list {
@@ -164,8 +164,8 @@ func briefStandings(list []standing, w int, inferred bool) (lines []line) {
 	return append(lines, row)
 }
 
-// standingLines has a line for each of at most n replicas. The winner is never left out.
-func standingLines(list []standing, n int, inferred bool) (lines []line) {
+// reasonLines has a line for each of at most n replicas. The winner is never left out.
+func reasonLines(list []standing, n int, inferred bool) (lines []line) {
 	hidden := 0
 	for len(list) > max(n, 2) || hidden > 0 && len(list) >= max(n, 2) { // the count takes a line
 		last := len(list) - 1
@@ -179,7 +179,7 @@ func standingLines(list []standing, n int, inferred bool) (lines []line) {
 		ids = max(ids, len(itoa(x.broker)))
 	}
 	for _, x := range list {
-		mark, name := span{plain, "     "}, span{plain, "broker " + canvas.Pad(itoa(x.broker), ids+keyGap)}
+		mark, name := span{plain, "     "}, span{plain, "broker " + canvas.Pad(itoa(x.broker), ids+columnGap)}
 		if x.wins {
 			mark, name.Style = span{heading, "   ► "}, strong
 		}

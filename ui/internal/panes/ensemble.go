@@ -15,7 +15,7 @@ func DrawEnsemble(a area, e *model.Ensemble) area {
 	if e == nil {
 		return a
 	}
-	height := min(len(e.Servers)+listChrome, a.H/2)
+	height := min(len(e.Servers)+titleAndHeaderRows, a.H/2)
 	info := fmt.Sprintf("%d of %d known to be serving", e.Count(model.ServerServing), len(e.Servers))
 	t := canvas.Table{{Title: "SERVER", Width: len("SERVER")}, {Title: "ROLE", Width: len("does not report its state")}, {Title: "LATENCY AVG / MAX", Width: 20}}
 	for _, s := range e.Servers {

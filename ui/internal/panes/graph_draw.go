@@ -112,7 +112,7 @@ func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 	s.drawTitle(a, p, m)
 	widest := 0
 	for i := range p.Nodes {
-		widest = max(widest, membersPlace(a, &p.Nodes[i]).W)
+		widest = max(widest, membersArea(a, &p.Nodes[i]).W)
 	}
 	for i := range p.Nodes {
 		s.drawNode(a, &p.Nodes[i], widest)
@@ -167,7 +167,7 @@ func (s *Scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 	}
 	for _, state := range graph.States(m) {
 		if n, _ := s.Count(state); n > 0 && p.Node(state) == nil {
-			x = a.Put(x+1, 0, lookOf(&s.Census, state).st, "+"+itoa(n)+" "+state.Short())
+			x = a.Put(x+1, 0, appearanceOf(&s.Census, state).st, "+"+itoa(n)+" "+state.Short())
 		}
 	}
 }
@@ -196,8 +196,8 @@ func (s *Scene) topicName(w int) string {
 }
 
 func (s *Scene) drawNode(a area, n *graph.Node, widest int) {
-	place := membersPlace(a, n)
-	members := membersOf(&s.Census, n.State, place.W, widest)
+	place := membersArea(a, n)
+	members := membersLabel(&s.Census, n.State, place.W, widest)
 	if members.Style != faint {
 		a.Sub(n.X, n.Y, n.W, n.H).Restyle(members.Style)
 	}
@@ -260,7 +260,7 @@ func failureLabel(n int) string { return "✗" + words.Rounded(n) }
 
 func offerItems(a area, p *graph.Picture, offer func(GraphItem, []area)) {
 	for _, n := range p.Nodes {
-		offer(GraphItem{From: n.State}, []area{a.Sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersPlace(a, &n)})
+		offer(GraphItem{From: n.State}, []area{a.Sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersArea(a, &n)})
 	}
 	var cells []area
 	for e, path := range p.Edges {
@@ -294,14 +294,14 @@ func (s *Scene) drawCounts(a area, m model.Machine, offer func(GraphItem, []area
 			if !s.Knows(state) {
 				count = "?"
 			}
-			end := a.Put(x, 0, lookOf(&s.Census, state).st, count+" "+state.Short())
+			end := a.Put(x, 0, appearanceOf(&s.Census, state).st, count+" "+state.Short())
 			offer(GraphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
-			x = end + keyGap
+			x = end + columnGap
 		}
 	}
 	for _, t := range s.Failed {
 		if slices.Contains(graph.States(m), t.To) {
-			x = a.Put(x, 0, bad, failureLabel(t.N)+" → "+t.To.Short()) + keyGap
+			x = a.Put(x, 0, bad, failureLabel(t.N)+" → "+t.To.Short()) + columnGap
 		}
 	}
 	a.Put(x, 0, warn, remark)

@@ -29,7 +29,7 @@ var stateLooks = map[graph.State]stateLook{
 	graph.OfReplicas(model.ReplicaDeletionIneligible): {bad, "✗"},
 }
 
-func lookOf(c *story.Census, s graph.State) stateLook {
+func appearanceOf(c *story.Census, s graph.State) stateLook {
 	l := stateLooks[s]
 	if c.Deleting && (s.Partition == model.OfflinePartition || s.Replica == model.OfflineReplica) {
 		l.st = warn
@@ -40,11 +40,11 @@ func lookOf(c *story.Census, s graph.State) stateLook {
 // MaxDots is up to how many members a graph has a dot for each.
 const MaxDots = 24
 
-// membersOf says in w columns how many are in a state: with dots if the widest box of its picture could have
+// membersLabel says in w columns how many are in a state: with dots if the widest box of its picture could have
 // one for each member of the machine, and otherwise with a bar.
-func membersOf(c *story.Census, s graph.State, w, widest int) span {
+func membersLabel(c *story.Census, s graph.State, w, widest int) span {
 	n, total := c.Count(s)
-	look, text := lookOf(c, s), itoa(n)+" "
+	look, text := appearanceOf(c, s), itoa(n)+" "
 	room := w - len(text)
 	switch {
 	case !c.Known:
@@ -65,8 +65,8 @@ func membersOf(c *story.Census, s graph.State, w, widest int) span {
 	return span{look.st, text}
 }
 
-// membersPlace is below the name of a node, or behind it.
-func membersPlace(a area, n *graph.Node) area {
+// membersArea is below the name of a node, or behind it.
+func membersArea(a area, n *graph.Node) area {
 	if n.H == 1 {
 		return a.Sub(n.Name.X+n.NameWidth+1, n.Y, n.W-n.NameWidth-3, 1)
 	}

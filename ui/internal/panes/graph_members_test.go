@@ -24,9 +24,9 @@ func TestMembersAreDotsOrABar(t *testing.T) {
 		census := story.Census{Known: true}
 		census.Add(online, c.online)
 		census.Add(graph.OfPartitions(model.OfflinePartition), c.offline)
-		checkPicture(t, itoa(c.online)+" online", membersOf(&census, online, c.w, c.w).Text, c.want)
+		checkPicture(t, itoa(c.online)+" online", membersLabel(&census, online, c.w, c.w).Text, c.want)
 	}
-	checkPicture(t, "unknown", membersOf(&story.Census{}, online, 10, 10).Text, words.NotKnown)
+	checkPicture(t, "unknown", membersLabel(&story.Census{}, online, 10, 10).Text, words.NotKnown)
 }
 
 func TestMembersAreCountedWhereNoGraphFits(t *testing.T) {

@@ -139,8 +139,8 @@ func FitGrid(w, names int, brokers []model.BrokerStatus) ReplicaGrid {
 		g.Cell = max(g.Cell, len(itoa(brokers[i].ID))+1)
 	}
 	g.Names = max(min(names, max(w/4, w-g.Cell*len(brokers)-1)), len("PARTITION")) + 1
-	if cell := (w - g.Names - keyGap) / max(len(brokers), 1); cell >= len("broker (down)")+g.Cell {
-		g.Names, g.Cell, g.hasWords = g.Names+keyGap, min(cell, wordsWidth), true
+	if cell := (w - g.Names - columnGap) / max(len(brokers), 1); cell >= len("broker (down)")+g.Cell {
+		g.Names, g.Cell, g.hasWords = g.Names+columnGap, min(cell, wordsWidth), true
 	}
 	g.Brokers = brokers[:max(0, min((w-g.Names)/g.Cell, len(brokers)))]
 	return g

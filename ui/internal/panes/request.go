@@ -31,8 +31,8 @@ var taskWords = [...][2]string{
 	story.RemovesReplicas: {"removing old replicas", "old replicas removed"},
 }
 
-// stageSpans are those of the stage number i, if the one under way has the number at.
-func stageSpans(words [2]string, i, at int) line {
+// stageLine are those of the stage number i, if the one under way has the number at.
+func stageLine(words [2]string, i, at int) line {
 	switch {
 	case i < at:
 		return line{{good, "✓ "}, {plain, words[1]}}
@@ -68,7 +68,7 @@ func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Re
 	if p := f.Batches; r.What != "" && f.Past == nil && p != nil && !p.Over && p.Of > 1 {
 		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
 	}
-	title := words.FitNames(f.Cluster(), line{{plain, words.Capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-keyGap)
+	title := words.FitNames(f.Cluster(), line{{plain, words.Capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-columnGap)
 	a = a.Title(title.Text(), true, info)
 	if f.Event != nil {
 		text := "Event: " + f.Event.Event.String()
@@ -93,7 +93,7 @@ func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Re
 func requestStages(f *model.Frame, r *story.Request, at int, e *story.Election) line {
 	var stages []line
 	for i, task := range r.Tasks() {
-		stage := stageSpans(taskWords[task], i, at)
+		stage := stageLine(taskWords[task], i, at)
 		switch n, of := r.Reordered(f); {
 		case task == story.Reorders && r.RejectedReorders(f) > 0:
 			stage = line{{bad, "✗ " + itoa(r.RejectedReorders(f)) + " not reordered"}}
@@ -185,7 +185,7 @@ func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election
 			rows = append(rows, row)
 		}
 	}
-	if last := a.H - listChrome - 1; e != nil && last >= 0 && last < len(rows) {
+	if last := a.H - titleAndHeaderRows - 1; e != nil && last >= 0 && last < len(rows) {
 		selected := func(row GridRow) bool { return row.Name == e.Selected.TopicPartition }
 		if at := slices.IndexFunc(rows, selected); at > last {
 			rows[last], rows[at] = rows[at], rows[last]

@@ -137,10 +137,10 @@ func DrawEventQueue(a area, f *model.Frame) {
 	a = a.Title(title, false, itoa(f.QueueLen)+" waiting")
 	lines := []line{{{faint, "   no event is running"}}}
 	if f.Event != nil {
-		lines = listedName(f.Event.Event.String(), true, a.W)
+		lines = listEntryLines(f.Event.Event.String(), true, a.W)
 	}
 	for _, q := range f.Queue[:min(len(f.Queue), a.H)] {
-		lines = append(lines, listedName(q.Event.String(), false, a.W)...)
+		lines = append(lines, listEntryLines(q.Event.String(), false, a.W)...)
 	}
 	a.PutLines(lines)
 }
@@ -152,7 +152,7 @@ func EngineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 	if s.Origin == nil || len(*s.Origin) == 0 {
 		return nil
 	}
-	class, method, _ := strings.Cut(MarkedMethod(s), ".")
+	class, method, _ := strings.Cut(highlightedMethod(s), ".")
 	build := func(name string, withReceivers bool) line {
 		l := line{{jsonName, words.Marked(name, s.Inferred)}, {plain, ": "}}
 		switch {

@@ -57,7 +57,7 @@ func DrawStack(a area, s *narration.ShownStep) {
 	}
 	a = a.Title(StackTitle, false, words.Marked(s.Source.When.Of("last step", "next step"), s.Inferred))
 	methods := withoutEventLoop(*s.Origin)
-	marked := MarkedMethod(s)
+	marked := highlightedMethod(s)
 	if !slices.Contains(methods, marked) {
 		methods = slices.Clone(*s.Origin)
 	}
@@ -110,10 +110,10 @@ func ShownMethods(s *narration.ShownStep) []string {
 }
 
 // StackLines formats the given methods as a call stack, grouped by class. It highlights the method
-// that MarkedMethod returns for s.
+// that highlightedMethod returns for s.
 func StackLines(methods model.Origin, s *narration.ShownStep, w int) (lines []line) {
 	strategy := s.Strategy
-	marked := MarkedMethod(s)
+	marked := highlightedMethod(s)
 	lastClass := ""
 	for _, name := range slices.Backward(methods) {
 		class, method, _ := strings.Cut(name, ".")
@@ -121,7 +121,7 @@ func StackLines(methods model.Origin, s *narration.ShownStep, w int) (lines []li
 			lines = append(lines, wrapName(span{plain, " "}, span{jsonName, class}, w)...)
 		}
 		lastClass = class
-		lines = append(lines, listedName(method, name == marked, w)...)
+		lines = append(lines, listEntryLines(method, name == marked, w)...)
 	}
 	if chooser := ElectionMethods[strategy]; chooser != "" && !slices.Contains(methods, chooser) {
 		lines = append(lines, wrapName(span{faint, " after "}, span{jsonWord, strings.TrimPrefix(chooser, "Election.")}, w)...)
@@ -132,8 +132,8 @@ func StackLines(methods model.Origin, s *narration.ShownStep, w int) (lines []li
 	return lines
 }
 
-// listedName returns the rows of a method or an event.
-func listedName(name string, highlighted bool, w int) []line {
+// listEntryLines returns the rows of a method or an event.
+func listEntryLines(name string, highlighted bool, w int) []line {
 	if highlighted {
 		return wrapName(span{nextEdge, " ► "}, span{strong, name}, w)
 	}
@@ -156,9 +156,9 @@ func wrapName(prefix, name span, w int) []line {
 	return canvas.Wrap(l, w, indent)
 }
 
-// MarkedMethod returns the method to highlight in the step's call stack. This is the method named
+// highlightedMethod returns the method to highlight in the step's call stack. This is the method named
 // by the breakpoint that was hit, if any, and otherwise the DecidingMethod.
-func MarkedMethod(s *narration.ShownStep) string {
+func highlightedMethod(s *narration.ShownStep) string {
 	if len(*s.Origin) == 0 {
 		return ""
 	}
