@@ -13,63 +13,105 @@ import (
 // The note appears below the health strip. If there are no findings, AssumptionLines returns nil
 // because the Home tab shows the assumptions instead.
 func AssumptionLines(f *model.Frame, w int) []line {
-	a, asking := f.Attention, f.Asking
-	if a == nil || a.Unknown != "" || len(a.Concerns) == 0 {
+	attention := f.Attention
+	if attention == nil || attention.Unknown != "" || len(attention.Concerns) == 0 {
 		return nil
 	}
-	assumed, unasked := a.Assumed, ""
-	switch {
-	case asking == nil:
-	case !asking.On:
-		assumed, _, _ = strings.Cut(assumed, " (") // the key does as much as the flag
-		unasked = "brokers not queried (press a to query)"
-	case asking.Problem != "" && f.Mode != model.LabMode: // there, the operator has caused it
-		unasked = asking.Problem
-	case len(a.Gaps) > 0 && f.Mode != model.LabMode:
-		unasked = "unknown: " + model.FirstOf(a.Gaps, 1, "")
+
+	assumed := attention.Assumed
+	if canStartPolling(f) {
+		// Drop the advice in parentheses. It names a command-line flag, and the note is about to
+		// name a key that does the same.
+		assumed, _, _ = strings.Cut(assumed, " (")
 	}
-	text := unasked
+
+	text := missingDataText(f)
 	if assumed != "" {
-		text = strings.TrimSuffix("assuming "+assumed+"; "+unasked, "; ")
+		text = strings.TrimSuffix("assuming "+assumed+"; "+text, "; ")
 	}
 	if text == "" {
 		return nil
 	}
-	lines := canvas.WrapText(warn, " "+words.Capitalized(text), w, 1)
+
+	// The note gets at most two rows. The second one is truncated when it is drawn.
+	lines := noticeLines(warn, words.Capitalized(text), w)
 	if len(lines) > 2 {
 		return []line{lines[0], slices.Concat(lines[1:]...)}
 	}
 	return lines
 }
 
+// canStartPolling reports whether kstate could query the brokers, but isn't doing so.
+func canStartPolling(f *model.Frame) bool { return f.Asking != nil && !f.Asking.On }
+
+// missingDataText says which data kstate lacks from the brokers. It returns "" if there is nothing
+// to report. f.Attention must not be nil.
+func missingDataText(f *model.Frame) string {
+	polling := f.Asking
+	switch {
+	case polling == nil:
+		return ""
+	case !polling.On:
+		return "brokers not queried (press a to query)"
+	case f.Mode == model.LabMode:
+		// If a simulated broker doesn't respond, the operator has caused that.
+		return ""
+	case polling.Problem != "":
+		return polling.Problem
+	case len(f.Attention.Gaps) > 0:
+		return "unknown: " + model.FirstOf(f.Attention.Gaps, 1, "")
+	}
+	return ""
+}
+
 // NoKafkaLines returns a notice if the live ZooKeeper server has no brokers or topics, and nil
 // otherwise. The notice suggests starting a simulated cluster. It doesn't suggest trying another
 // chroot, because kstate would have exited at startup if it had found a cluster there.
 func NoKafkaLines(f *model.Frame, w int) []line {
-	a := f.Attention
 	isLive := f.Mode != model.LabMode && !f.Mode.Replays()
-	if !isLive || a == nil || a.Unknown != "" || a.View == nil || a.View.KRaft || a.View.TopicCount+len(a.View.Brokers()) > 0 {
+	if !isLive || !showsEmptyZooKeeper(f.Attention) {
 		return nil
 	}
-	servers, _, _ := strings.Cut(f.Source, "/")
-	lines := canvas.WrapText(warn, " If you had a cluster here, restore ZooKeeper's data before any broker restarts.", w, 1)
-	lines = append(lines, canvas.WrapText(plain, " No brokers or topics found. To simulate a cluster on this server, run:", w, 1)...)
-	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
+
+	servers, _, _ := strings.Cut(f.Source, "/") // without the chroot
+	return slices.Concat(
+		noticeLines(warn, "If you had a cluster here, restore ZooKeeper's data before any broker restarts.", w),
+		noticeLines(plain, "No brokers or topics found. To simulate a cluster on this server, run:", w),
+		noticeLines(heading, "kstate lab --zookeeper "+servers, w),
+	)
+}
+
+// showsEmptyZooKeeper reports whether ZooKeeper is known to have no brokers and no topics.
+func showsEmptyZooKeeper(attention *model.Attention) bool {
+	if attention == nil || attention.Unknown != "" || attention.View == nil {
+		return false
+	}
+	cluster := attention.View
+	return !cluster.KRaft && cluster.TopicCount == 0 && len(cluster.Brokers()) == 0
+}
+
+// noticeLines wraps text to w columns, with a margin on the left of each row.
+func noticeLines(st style, text string, w int) []line {
+	return canvas.WrapText(st, " "+text, w, canvas.Margin)
 }
 
 // WithAskKey adapts a command-line message for the dashboard. Where the message advises passing
 // --ask-brokers, WithAskKey substitutes the given key instruction, such as "press a". Shell
 // commands within the message keep the flag.
-func WithAskKey(f *model.Frame, text, press string) string {
+func WithAskKey(f *model.Frame, text, instruction string) string {
 	const flag = "--ask-brokers"
-	if f.Asking == nil || f.Asking.On || !strings.Contains(text, flag) {
+	if !canStartPolling(f) || !strings.Contains(text, flag) {
 		return text
 	}
-	return strings.NewReplacer("("+flag+")", "("+press+" to query them)",
-		"pass "+flag+")", press+" to query the brokers)",
-		"Pass "+flag+", --properties or", words.Capitalized(press)+", or pass --properties or",
-		"Pass "+flag+" or", words.Capitalized(press)+", or pass").Replace(text)
+
+	capitalized := words.Capitalized(instruction)
+	return strings.NewReplacer(
+		"("+flag+")", "("+instruction+" to query them)",
+		"pass "+flag+")", instruction+" to query the brokers)",
+		"Pass "+flag+", --properties or", capitalized+", or pass --properties or",
+		"Pass "+flag+" or", capitalized+", or pass",
+	).Replace(text)
 }
 
-// CloseAndAsk is the way to the key from a dialog.
+// CloseAndAsk is the instruction to pass to WithAskKey for text in a dialog, where the key doesn't work.
 const CloseAndAsk = "close this and press a"

@@ -10,34 +10,55 @@ import (
 )
 
 // DrawEnsemble draws a table of ZooKeeper servers at the bottom of the area and returns the space
-// that remains. If e is nil, it draws nothing.
-func DrawEnsemble(a area, e *model.Ensemble) area {
-	if e == nil {
+// that remains. The table takes at most half of the rows. If ensemble is nil, it draws nothing.
+func DrawEnsemble(a area, ensemble *model.Ensemble) area {
+	const (
+		roleWidth    = len("does not report its state")
+		latencyWidth = 20
+	)
+	if ensemble == nil {
 		return a
 	}
-	height := min(len(e.Servers)+titleAndHeaderRows, a.H/2)
-	info := fmt.Sprintf("%d of %d known to be serving", e.Count(model.ServerServing), len(e.Servers))
-	t := canvas.Table{{Title: "SERVER", Width: len("SERVER")}, {Title: "ROLE", Width: len("does not report its state")}, {Title: "LATENCY AVG / MAX", Width: 20}}
-	for _, s := range e.Servers {
-		t[0].Width = max(t[0].Width, min(len(s.Address), a.W/2))
+
+	addressWidth := len("SERVER")
+	for _, server := range ensemble.Servers {
+		addressWidth = max(addressWidth, min(len(server.Address), a.W/2))
 	}
-	rows := t.Header(a.TakeLast(height).Pane("ZooKeeper", false, info))
-	for y, s := range e.Servers {
+	table := canvas.Table{
+		{Title: "SERVER", Width: addressWidth},
+		{Title: "ROLE", Width: roleWidth},
+		{Title: "LATENCY AVG / MAX", Width: latencyWidth},
+	}
+
+	height := min(titleAndHeaderRows+len(ensemble.Servers), a.H/2)
+	info := fmt.Sprintf("%d of %d known to be serving", ensemble.Count(model.ServerServing), len(ensemble.Servers))
+	pane := a.TakeLast(height).Pane("ZooKeeper", false, info)
+	body := table.Header(pane)
+
+	for y, server := range ensemble.Servers {
+		isServing := server.State == model.ServerServing
 		switch {
-		case s.State == model.ServerServing && s.Role == "": // only kstate's own session shows that
-			t.Row(rows, y, plain, s.Address, s.State.String(), words.NotKnown)
-		case s.State == model.ServerServing:
-			latency := fmt.Sprintf("%.1f / %d ms", float64(s.Latency)/float64(time.Millisecond), s.MaxLatency.Milliseconds())
-			t.Row(rows, y, plain, s.Address, s.Role, latency)
-		case s.State.Out():
-			t.Row(rows, y, bad, s.Address, s.State.String(), words.NotKnown)
+		case isServing && server.Role != "":
+			table.Row(body, y, plain, server.Address, server.Role, latencyText(server))
+		case isServing:
+			// The server gave no details. kstate knows that it serves only from its own session.
+			table.Row(body, y, plain, server.Address, server.State.String(), words.NotKnown)
+		case server.State.Out():
+			table.Row(body, y, bad, server.Address, server.State.String(), words.NotKnown)
 		default:
-			t.Row(rows, y, faint, s.Address, s.State.String(), words.NotKnown)
+			table.Row(body, y, faint, server.Address, server.State.String(), words.NotKnown)
 		}
 	}
 	return a
 }
 
+// latencyText formats a server's average and maximum latency, as in "0.5 / 1000 ms".
+func latencyText(server model.EnsembleServer) string {
+	averageMillis := float64(server.Latency) / float64(time.Millisecond)
+	return fmt.Sprintf("%.1f / %d ms", averageMillis, server.MaxLatency.Milliseconds())
+}
+
+// WhyNoConnection returns the reason why the connection to ZooKeeper is down.
 func WhyNoConnection(c model.Connection) string {
 	if c.Ensemble.LacksQuorum() {
 		return "ZooKeeper has no quorum"

@@ -8,32 +8,47 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// FixCost returns a short label that gives the main risk of fix x. For a harmless fix, the label
-// says instead whether the fix was tested and how much of problem c it resolves.
-func FixCost(x *model.Fix, c *model.Concern) span {
+// FixCost returns a short label that gives the main risk of a fix. For a harmless fix, the label
+// says instead whether the fix was tested and how much of the problem it resolves.
+func FixCost(fix *model.Fix, problem *model.Concern) span {
 	switch {
-	case len(x.Loses) > 0:
-		text := "loses records from " + x.Loses[0]
-		if more := len(x.Loses) + x.More - 1; more > 0 {
-			text += fmt.Sprintf(" and %d more", more)
+	case len(fix.Loses) > 0:
+		// Name the first partition that loses records, and count the others, listed or not.
+		text := "loses records from " + fix.Loses[0]
+		if others := len(fix.Loses) - 1 + fix.More; others > 0 {
+			text += fmt.Sprintf(" and %d more", others)
 		}
 		return span{bad, text}
-	case x.Harm >= model.LosesRecords:
+	case fix.Harm >= model.LosesRecords:
 		return span{bad, "loses records"}
-	case slices.ContainsFunc(x.Order, savesLogs):
+	case slices.ContainsFunc(fix.Order, savesLogs):
 		return span{warn, "may delete the last copy unless you save the logs"}
-	case x.Harm != model.Harmless:
+	case fix.Harm != model.Harmless:
 		return span{warn, "has a side effect"}
-	case story.EndsPause(x.Act): // there is nothing to test
+	}
+	return testResultLabel(fix, problem)
+}
+
+// testResultLabel says how a harmless fix was tested. kstate tests fixes on a simulated copy of the cluster.
+func testResultLabel(fix *model.Fix, problem *model.Concern) span {
+	switch {
+	case story.EndsPause(fix.Act):
+		// The fix only ends the debugger's pause, so there is nothing to test.
 		return span{}
-	case !x.Tried:
+	case !fix.Tried:
 		return span{warn, "not tested"}
-	case !x.Tested:
+	case !fix.Tested:
 		return span{warn, "worked in simulation; may fail on real brokers"}
-	case len(x.Helps) < c.Count-c.LeftOut:
-		return span{good, fmt.Sprintf("tested on a copy: fixes %d of %d, no data loss", len(x.Helps), c.Count-c.LeftOut)}
-	case len(x.Helps) < c.Count:
-		return span{good, fmt.Sprintf("tested on a copy for %d of them: no data loss", len(x.Helps))}
+	}
+
+	// A problem can cover many findings, and some of them may have been left out of the simulation.
+	simulated := problem.Count - problem.LeftOut
+	fixed := len(fix.Helps)
+	switch {
+	case fixed < simulated:
+		return span{good, fmt.Sprintf("tested on a copy: fixes %d of %d, no data loss", fixed, simulated)}
+	case fixed < problem.Count:
+		return span{good, fmt.Sprintf("tested on a copy for %d of them: no data loss", fixed)}
 	}
 	return span{good, "tested on a copy: no data loss"}
 }

@@ -6,8 +6,10 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// The lists use these styles too, so that a subject has one colour everywhere.
+// The dashboard's lists use these styles too, so that a broker, topic or partition has the same
+// colour everywhere.
 
+// BrokerStyle returns the style for a broker, given its state and what it reported when queried.
 func BrokerStyle(b *facts.BrokerRow) style {
 	if b.ReportsTrouble() {
 		return bad
@@ -18,6 +20,7 @@ func BrokerStyle(b *facts.BrokerRow) style {
 	return BrokerStateStyle(b.State)
 }
 
+// BrokerStateStyle returns the style for a broker of which only the state matters.
 func BrokerStateStyle(state model.BrokerState) style {
 	switch state {
 	case model.BrokerLive:
@@ -30,21 +33,31 @@ func BrokerStateStyle(state model.BrokerState) style {
 	return bad
 }
 
+// TopicStyle returns the style that matches a topic's most severe problem.
 func TopicStyle(t facts.TopicRow) style {
 	switch {
-	case t.Unreadable != "" || t.UnreadableStates() > 0 || t.Offline() || t.Refusing():
+	case t.Unreadable != "" || t.UnreadableStates() > 0:
 		return bad
-	case t.PartitionCounts[model.OfflinePartition] > 0 && !t.Deleting(): // as in the graphs; a replay of logs has no verdict
+	case t.Offline() || t.Refusing():
 		return bad
-	case t.UnderReplicated() || t.View.TopicsIneligibleForDeletion.Has(t.Name) || t.Blockers() != nil:
+	case t.PartitionCounts[model.OfflinePartition] > 0 && !t.Deleting():
+		// A replay of Kafka's logs has no health assessment for Offline to use. Go by the
+		// controller's partition states instead, as the state diagrams do.
+		return bad
+	case t.UnderReplicated():
+		return warn
+	case t.View.TopicsIneligibleForDeletion.Has(t.Name) || t.Blockers() != nil:
 		return warn
 	}
 	return plain
 }
 
+// PartitionStyle returns the style that matches a partition's most severe problem.
 func PartitionStyle(p query.Partition) style {
 	switch {
 	case p.Deleting:
+		// It is normal for a partition to go offline while it is being deleted.
+		return plain
 	case p.IsOffline() || p.Found.Service(p.Name) >= model.ServiceNoAcksAll:
 		return bad
 	case p.IsUnderReplicated():

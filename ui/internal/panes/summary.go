@@ -11,22 +11,43 @@ import (
 // appears at the end of a log replay. It also appears earlier in the replay if no topics are known
 // at that point. Otherwise the tab shows its usual findings and diagrams.
 func ShowsSummary(f *model.Frame) bool {
-	return f.Summary != nil && (f.Past == nil || f.Past.Record >= f.History.End()-1 || f.Cluster().TopicCount == 0)
+	if f.Summary == nil {
+		return false
+	}
+	isAtEnd := f.Past == nil || f.Past.Record >= f.History.End()-1
+	return isAtEnd || f.Cluster().TopicCount == 0
 }
 
-// SummaryLines formats the log summary entries, wrapped to w columns.
-func SummaryLines(entries []model.SummaryEntry, w int) (lines []line) {
-	const margin = "   "
-	for _, e := range entries {
-		text := model.Printable(e.Text)
-		if e.Severity == "" {
-			lines = append(lines, canvas.Wrap(line{{plain, " "}, {strong, text}}, w, 1)...)
+// SummaryLines formats the log summary entries, wrapped to w columns. For example:
+//
+//	One broker has failed.
+//	✗ broker 3 has stopped
+//	  cause: its only log
+//	    directory is full
+func SummaryLines(entries []model.SummaryEntry, w int) []line {
+	const (
+		indent           = "   " // aligns a row with the text after the severity's sign
+		detailWrapIndent = len(indent) + 2
+	)
+
+	var lines []line
+	for _, entry := range entries {
+		text := model.Printable(entry.Text)
+
+		// An entry without a severity is the overall verdict, a heading or a count.
+		if entry.Severity == "" {
+			row := line{{plain, " "}, {strong, text}}
+			lines = append(lines, canvas.Wrap(row, w, canvas.Margin)...)
 			continue
 		}
-		lines = append(lines, canvas.Wrap(line{{plain, " "}, SeveritySigns[e.Severity], {plain, text}}, w, len(margin))...)
-		for _, detail := range e.Details {
-			label, rest, _ := strings.Cut(model.Printable(detail), ": ")
-			lines = append(lines, canvas.Wrap(line{{plain, margin}, {faint, label + ": "}, {plain, rest}}, w, len(margin)+2)...)
+
+		problem := line{{plain, " "}, SeveritySigns[entry.Severity], {plain, text}}
+		lines = append(lines, canvas.Wrap(problem, w, len(indent))...)
+
+		for _, detail := range entry.Details {
+			label, sentence, _ := strings.Cut(model.Printable(detail), ": ")
+			row := line{{plain, indent}, {faint, label + ": "}, {plain, sentence}}
+			lines = append(lines, canvas.Wrap(row, w, detailWrapIndent)...)
 		}
 	}
 	return lines

@@ -19,31 +19,53 @@ func AllClear(f *model.Frame) (style, string) {
 	case facts.IsStale(f):
 		return warn, "No problems had been found when the connection was lost."
 	}
-	st, text := verdict(f)
+
+	st, text := noProblemsMessage(f)
 	if assumed := f.Attention.Assumed; assumed != "" {
 		text += " Assuming " + assumed + "."
 	}
 	return st, text
 }
 
-// verdict says what was looked at, if nothing was found.
-func verdict(f *model.Frame) (style, string) {
-	const zooKeeper = "ZooKeeper shows no problems"
-	a, asking := f.Attention, f.Asking
-	unheard := func(b model.Broker) bool { _, heard := a.Brokers[b.ID]; return !heard }
+// noProblemsMessage says that no problems were found, and whether that rests on ZooKeeper alone or
+// also on the brokers' responses.
+func noProblemsMessage(f *model.Frame) (style, string) {
+	const zooKeeperOK = "ZooKeeper shows no problems"
+	attention := f.Attention
+
+	// f.Asking is nil if the brokers can't be queried, as in a replay.
+	if polling := f.Asking; polling != nil {
+		switch {
+		case polling.Problem != "":
+			return warn, zooKeeperOK + ", but " + polling.Problem + "."
+		case !polling.On:
+			return good, "✓ " + zooKeeperOK + "; brokers were not queried (press a to query)."
+		case awaitsBrokerReports(attention):
+			return faint, zooKeeperOK + "; querying brokers …"
+		}
+	}
+
+	hasReports := attention.Brokers != nil
 	switch {
-	case asking != nil && asking.Problem != "":
-		return warn, zooKeeper + ", but " + asking.Problem + "."
-	case asking != nil && !asking.On:
-		return good, "✓ " + zooKeeper + "; brokers were not queried (press a to query)."
-	case asking != nil && (a.Brokers == nil || a.View != nil && slices.ContainsFunc(a.View.Brokers(), unheard)):
-		return faint, zooKeeper + "; querying brokers …"
-	case a.Brokers == nil && f.Past != nil && !f.Mode.Replays(): // their answers are not kept
-		return good, "✓ " + zooKeeper + "."
-	case a.Brokers == nil:
-		return good, "✓ " + zooKeeper + "; brokers were not queried."
-	case len(a.Gaps) > 0:
-		return warn, "No problems found. Unknown: " + strings.Join(a.Gaps, "; ") + "."
+	case !hasReports && f.Past != nil && !f.Mode.Replays():
+		// The brokers may have been queried at that time, but the history doesn't keep their responses.
+		return good, "✓ " + zooKeeperOK + "."
+	case !hasReports:
+		return good, "✓ " + zooKeeperOK + "; brokers were not queried."
+	case len(attention.Gaps) > 0:
+		return warn, "No problems found. Unknown: " + strings.Join(attention.Gaps, "; ") + "."
 	}
 	return good, "✓ No problems found."
+}
+
+// awaitsBrokerReports reports whether the result of querying some broker has yet to arrive.
+func awaitsBrokerReports(attention *model.Attention) bool {
+	if attention.Brokers == nil {
+		return true
+	}
+	lacksReport := func(b model.Broker) bool {
+		_, ok := attention.Brokers[b.ID]
+		return !ok
+	}
+	return attention.View != nil && slices.ContainsFunc(attention.View.Brokers(), lacksReport)
 }
