@@ -13,106 +13,168 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A ConcernBlock lays out one entry of the "Needs attention" list as lines of text.
+// A ConcernBlock lays out one entry of the "Needs attention" list as lines of text. Most entries
+// show only their head, which is the problem and its age. The selected one also shows notes and a fix:
+//
+//	✗ 2 are offline: their only in-sync      8s
+//	  replica is on broker 2
+//	  clicks-1 is offline
+//	  f start broker 2  not tested
 type ConcernBlock struct {
 	*model.Concern
 	Frame       *model.Frame
 	TopicsTexts TopicsTexts
-	W           int
-	Margin      string
-	Whole       bool // it may take several rows
-	selected    bool
-	Focused     bool // the keys are about it
-	rows        int  // the most that its text may take; 0 for no limit
-	Folded      bool // its effects have no rows of their own
+
+	W      int    // columns available
+	Margin string // spaces that indent an entry below the entry that caused it
+
+	Whole   bool // there is room to wrap the text, so it needn't be shortened
+	Focused bool // the list has the keyboard focus, so the entry can offer keys
+	Folded  bool // the problems that this one causes have no rows of their own
 }
 
+// SeveritySigns holds the symbol, followed by a space, that begins an entry of each severity.
 var SeveritySigns = map[model.Severity]span{
-	model.SeverityError: {bad, term.Bad.Sign() + " "}, model.SeverityWarning: {warn, term.Warn.Sign() + " "}, model.SeverityInfo: {faint, term.Faint.Sign() + " "},
+	model.SeverityError:   {bad, term.Bad.Sign() + " "},
+	model.SeverityWarning: {warn, term.Warn.Sign() + " "},
+	model.SeverityInfo:    {faint, term.Faint.Sign() + " "},
 }
 
+// concernAgeWidth is the number of columns reserved for the age at the right edge.
+const concernAgeWidth = len(" >47h59m")
+
+// Head returns the lines of an entry that isn't selected. Unless b.Whole is set, it shortens the
+// text to one row.
 func (b *ConcernBlock) Head() []line {
-	millis := b.Frame.Now - b.Since
-	if facts.IsStale(b.Frame) {
-		millis = b.Frame.Connection.Since - b.Since
+	sign := b.sign()
+	room := b.textWidth(sign)
+
+	text := b.problemText()
+	if b.Partitions != nil && b.Count > 1 && canvas.Width(text) > room {
+		text = b.Headline + b.TopicsTexts.get(b.Concern)
 	}
-	age := words.AgeText(millis)
-	if b.Earlier && millis < time.Minute.Milliseconds() { // that would mostly count the seconds since kstate began to look
-		age = ""
-	} else if b.Earlier {
-		age = ">" + age
-	}
-	text, sign, w := b.Text, SeveritySigns[b.Severity], b.W-len(" >47h59m")
-	sign.Text = " " + b.Margin + sign.Text
-	if b.Folded && b.Effects != nil {
-		text = b.Headline + " ▸ " + b.Effects[0].Headline
-	}
-	if b.Partitions != nil && b.Count > 1 && canvas.Width(text) > w-canvas.Width(sign.Text) && !b.selected {
-		text = b.Headline + b.TopicsTexts.of(b.Concern)
-	}
-	switch room := w - canvas.Width(sign.Text); {
-	case b.Whole:
-	case b.selected:
-		text = words.FitNames(b.Frame.Cluster(), line{{plain, text}}, 3*room/2).Text()
-	default:
-		text = words.FitNames(b.Frame.Cluster(), line{{plain, text}}, room).Text()
+	if !b.Whole {
+		text = fitNames(b.Frame, text, room)
 		if canvas.Width(text) > room {
 			text = canvas.CutRight(text, room-1) + canvas.Ellipsis
 		}
 	}
-	lines := canvas.Wrap(line{sign, {plain, text}}, w, canvas.Width(sign.Text))
-	if b.rows > 0 {
-		lines = canvas.CutLines(lines, b.rows)
-	}
-	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.W-canvas.Width(lines[0].Text())-len(age))) + age})
-	return lines
+	return b.withAge(b.wrapProblem(sign, text))
 }
 
 // SelectedLines returns the expanded form of the selected entry. It shows the problem, its best fix
 // and as many notes as paneHeight allows. The problem's text is truncated if necessary to leave
 // room for the fix.
 func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
-	const maxRows = 4 // unless the pane is tall
-	b.selected = true
-	fix := b.fix()
-	example := b.note(b.First)
-	seen := b.note(b.lastSeen())
+	sign := b.sign()
+	example := b.noteLines(b.First)
+	lastSeen := b.noteLines(b.lastSeenText())
+	fix := b.fixLines()
 	if b.Whole {
-		return slices.Concat(b.Head(), example, seen, fix)
+		head := b.withAge(b.wrapProblem(sign, b.problemText()))
+		return slices.Concat(head, example, lastSeen, fix)
 	}
-	rows := min(paneHeight, max(maxRows, paneHeight/2))
-	fix = canvas.CutLines(fix, rows-1)
-	b.rows = rows - len(fix)
-	head := b.Head()
-	if len(head)+len(example)+len(fix) <= rows {
-		head = append(head, example...)
+
+	// The entry gets a few rows, or half of a tall pane. The fix may take all of them but one.
+	const usualRows = 4
+	maxRows := min(paneHeight, max(usualRows, paneHeight/2))
+	fix = canvas.CutLines(fix, maxRows-1)
+
+	// Abbreviate long names if the problem would take more than a row and a half.
+	text := fitNames(b.Frame, b.problemText(), b.textWidth(sign)*3/2)
+	lines := b.wrapProblem(sign, text)
+	if headRows := maxRows - len(fix); headRows > 0 {
+		lines = canvas.CutLines(lines, headRows)
 	}
-	if len(head)+len(seen)+len(fix) <= paneHeight/3 {
-		head = append(head, seen...)
+	lines = b.withAge(lines)
+
+	if len(lines)+len(example)+len(fix) <= maxRows {
+		lines = append(lines, example...)
 	}
-	return append(head, fix...)
+	if len(lines)+len(lastSeen)+len(fix) <= paneHeight/3 {
+		lines = append(lines, lastSeen...)
+	}
+	return append(lines, fix...)
 }
 
+// sign returns the start of the first row, which is the margin and the symbol for the severity.
+func (b *ConcernBlock) sign() span {
+	sign := SeveritySigns[b.Severity]
+	sign.Text = " " + b.Margin + sign.Text
+	return sign
+}
+
+// textWidth returns the number of columns between the sign and the age.
+func (b *ConcernBlock) textWidth(sign span) int {
+	return b.W - canvas.Width(sign.Text) - concernAgeWidth
+}
+
+// problemText describes the problem. A folded entry gives up its details to name its first effect.
+func (b *ConcernBlock) problemText() string {
+	if b.Folded && b.Effects != nil {
+		return b.Headline + " ▸ " + b.Effects[0].Headline
+	}
+	return b.Text
+}
+
+func (b *ConcernBlock) wrapProblem(sign span, text string) []line {
+	return canvas.Wrap(line{sign, {plain, text}}, b.W-concernAgeWidth, canvas.Width(sign.Text))
+}
+
+// withAge adds the problem's age at the right edge of the first line, and returns lines.
+func (b *ConcernBlock) withAge(lines []line) []line {
+	age := b.ageText()
+	padding := max(1, b.W-canvas.Width(lines[0].Text())-len(age))
+	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", padding) + age})
+	return lines
+}
+
+// ageText says how long the problem has existed, such as "8s" or ">5m". The age stops advancing
+// while the connection to ZooKeeper is lost.
+func (b *ConcernBlock) ageText() string {
+	now := b.Frame.Now
+	if facts.IsStale(b.Frame) {
+		now = b.Frame.Connection.Since
+	}
+	ageMillis := now - b.Since
+	if !b.Earlier {
+		return words.AgeText(ageMillis)
+	}
+
+	// The problem was already there when kstate first looked, so the age is a lower bound. A small
+	// one would mostly count the seconds since kstate started.
+	if ageMillis < time.Minute.Milliseconds() {
+		return ""
+	}
+	return ">" + words.AgeText(ageMillis)
+}
+
+// indent returns the spaces that align a row with the problem's text.
 func (b *ConcernBlock) indent() span { return span{plain, b.Margin + "   "} }
 
-func (b *ConcernBlock) note(text string) []line {
+// noteLines wraps a note that goes below the problem. It returns nil if text is empty.
+func (b *ConcernBlock) noteLines(text string) []line {
 	if text == "" {
 		return nil
 	}
-	return canvas.Wrap(line{b.indent(), {faint, text}}, b.W, len(b.indent().Text))
+	indent := b.indent()
+	return canvas.Wrap(line{indent, {faint, text}}, b.W, len(indent.Text))
 }
 
-// lastSeen says where the broker was that the concern is about; empty if there is none.
-func (b *ConcernBlock) lastSeen() string {
+// lastSeenText says when and where the entry's broker was last registered. It returns "" unless the
+// entry is about a single broker that kstate saw go down.
+func (b *ConcernBlock) lastSeenText() string {
 	if len(b.Others) > 1 {
 		return ""
 	}
 	return words.LastSeen(facts.DepartureOf(b.Frame, words.BrokerIn(b.About)))
 }
 
-// fix is the best remedy, with its key.
-func (b *ConcernBlock) fix() []line {
-	l := line{b.indent()}
+// fixLines returns the best fix with the key that opens it. If there is no fix, a focused entry
+// says that kstate is still looking for one, or else offers the key for details.
+func (b *ConcernBlock) fixLines() []line {
+	indent := b.indent()
+	row := line{indent}
 	switch {
 	case len(b.Fix) > 0:
 		label := span{keyName, "f "}
@@ -120,40 +182,45 @@ func (b *ConcernBlock) fix() []line {
 			label = span{faint, "fix: "}
 		}
 		best := &b.Fix[0]
-		l = append(l, label, span{strong, words.FixTitle(&best.Remedy) + "  "}, FixCost(best, b.Concern))
+		row = append(row, label, span{strong, words.FixTitle(&best.Remedy) + "  "}, FixCost(best, b.Concern))
 	case !b.Focused:
 		return nil
 	case b.Frame.Attention.Trying:
-		l = append(l, span{faint, "testing fixes …"})
+		row = append(row, span{faint, "testing fixes …"})
 	default:
-		l = append(l, span{keyName, "w "}, span{faint, "details"})
+		row = append(row, span{keyName, "w "}, span{faint, "details"})
 	}
-	return canvas.Wrap(l, b.W, len(b.indent().Text)+2)
+	return canvas.Wrap(row, b.W, len(indent.Text)+len("f "))
 }
 
-// TopicsTexts caches the result of topicsText for each entry in the "Needs attention" list. It
+// TopicsTexts caches the result of topicsSuffix for each entry in the "Needs attention" list. It
 // lasts for one redraw, during which an entry may be laid out several times.
 type TopicsTexts map[*model.Concern]string
 
-func (t TopicsTexts) of(c *model.Concern) string {
-	if t[c] == "" {
-		t[c] = topicsText(c.Partitions)
+// get returns the suffix for c's partitions, computing it on first use.
+func (cache TopicsTexts) get(c *model.Concern) string {
+	if cache[c] == "" {
+		cache[c] = topicsSuffix(c.Partitions)
 	}
-	return t[c]
+	return cache[c]
 }
 
-// topicsText says in which topics some sorted partitions are: one by its name, several by their number.
-func topicsText(list []model.TopicPartition) string {
-	const counted = 1000 // topics; a frame has no time for more
-	first, topics := list[0].Topic, 0
-	for ; len(list) > 0; topics++ {
-		if topics == counted {
-			return " in over " + model.Plural(counted, "topic")
+// topicsSuffix says which topics the partitions belong to, as in " in orders" or " in 3 topics".
+// The list must be sorted and not empty.
+func topicsSuffix(partitions []model.TopicPartition) string {
+	const maxCounted = 1000 // counting more topics would slow down the redraw
+
+	topics := 0
+	for rest := partitions; len(rest) > 0; topics++ {
+		if topics == maxCounted {
+			return " in over " + model.Plural(maxCounted, "topic")
 		}
-		list = list[sort.Search(len(list), func(i int) bool { return list[i].Topic != list[0].Topic }):]
+		nextTopic := sort.Search(len(rest), func(i int) bool { return rest[i].Topic != rest[0].Topic })
+		rest = rest[nextTopic:]
 	}
+
 	if topics == 1 {
-		return " in " + first
+		return " in " + partitions[0].Topic
 	}
 	return " in " + model.Plural(topics, "topic")
 }
