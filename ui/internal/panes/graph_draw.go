@@ -11,20 +11,28 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// This file draws the diagrams of Kafka's partition and replica state machines. Package graph
+// supplies each diagram as a fixed picture of boxes and edges, and a Scene paints over it:
+//
+//   - Each state's box shows its members, which are the partitions or replicas in that state.
+//   - An edge is lit, and labelled with a count, if members have just taken it or are about to.
+//   - During an animation, a mark such as "3►" travels along the edge in place of the label.
+
 // A Scene holds the data for drawing the state diagrams, namely the count in each state and the
 // recent and upcoming transitions.
 type Scene struct {
 	story.Census
-	Of      string // the topic; empty for the whole cluster
-	Remark  string // about the partitions
-	Traffic []Traffic
-	Failed  []Traffic // the transitions that have just failed or are about to
-	View    *model.View
+	Of     string      // the topic that is shown; empty for the whole cluster
+	Remark string      // a note for the title of the partitions' diagram; see PartitionRemark
+	View   *model.View // the cluster, for abbreviating the topic's name
 
-	// The members that are on their way, see motion.
-	Marks    []story.EdgeCount
-	Back     bool
-	Progress float64 // from 0 to 1
+	Traffic []Traffic // the lit edges; later entries are drawn over earlier ones
+	Failed  []Traffic // the transitions that have just failed or are about to
+
+	// The animation in progress, if any.
+	Marks    []story.EdgeCount // how many members are travelling along each edge
+	Back     bool              // they travel against the direction of the edges
+	Progress float64           // how far they have come, from 0 to 1
 }
 
 // Traffic counts the partitions or replicas that have just made a given transition or are about to
@@ -47,260 +55,328 @@ func PartitionRemark(v *model.View) string {
 	return ""
 }
 
-// Light highlights the diagram edges for the transitions in phase p, using style st. It does
-// nothing if the diagrams are showing one topic and p concerns another.
-func (s *Scene) Light(p *story.Phase, st style) {
-	if p.Aside {
+// Light highlights the diagram edges for the transitions in a phase of the controller's work, using
+// style st. It does nothing if the diagrams are showing one topic and the phase concerns another.
+func (s *Scene) Light(phase *story.Phase, st style) {
+	if phase.Aside {
 		return
 	}
-	for _, t := range p.Edges {
-		s.Traffic = append(s.Traffic, Traffic{t.Edge, t.N, st})
+
+	for _, made := range phase.Edges {
+		s.Traffic = append(s.Traffic, Traffic{Edge: made.Edge, N: made.N, Style: st})
 	}
 
-	for _, t := range p.Refusals {
-		if s.failedOn(t.Edge) == 0 { // the last step's count takes precedence
-			s.Failed = append(s.Failed, Traffic{t.Edge, t.N, st})
+	// An edge shows only one count of failures, and the last step's takes precedence.
+	for _, refused := range phase.Refusals {
+		if s.failuresOn(refused.Edge) == 0 {
+			s.Failed = append(s.Failed, Traffic{Edge: refused.Edge, N: refused.N, Style: st})
 		}
 	}
 }
 
-// failedOn returns the number of failed transitions along an edge.
-func (s *Scene) failedOn(e graph.Edge) int {
-	if i := slices.IndexFunc(s.Failed, func(t Traffic) bool { return t.Edge == e }); i >= 0 {
-		return s.Failed[i].N
+// failuresOn returns the number of failed transitions along an edge.
+func (s *Scene) failuresOn(e graph.Edge) int {
+	for _, t := range s.Failed {
+		if t.Edge == e {
+			return t.N
+		}
 	}
 	return 0
 }
 
-// Lit strokes have other shapes, so that they stand out without colour.
-var strokeShapes = map[style]map[string]string{
-	lastEdge: {"─": "━", "│": "┃", "╮": "┓", "╯": "┛", "╭": "┏", "╰": "┗", "├": "┝", "┤": "┥", "┬": "┰", "┴": "┸"},
-	nextEdge: {"─": "═", "│": "║", "╮": "╗", "╯": "╝", "╭": "╔", "╰": "╚", "├": "╞", "┤": "╡", "┬": "╥", "┴": "╨"},
-}
-
-// Draw draws the diagrams in p. If p is nil, it draws only the count for each state. It passes each
-// state and edge to the callback, along with the screen areas that the item occupies.
-func (s *Scene) Draw(a area, p *graph.Pair, offer func(GraphItem, []area)) {
-	if p == nil {
-		s.drawCounts(a, model.PartitionStateMachine, offer)
-		s.drawCounts(a.Below(1), model.ReplicaStateMachine, offer)
+// Draw draws a pair of diagrams. If pair is nil, it draws only the count for each state. It calls
+// onItem with each state and edge, along with the screen areas that the item occupies.
+func (s *Scene) Draw(a area, pair *graph.Pair, onItem func(GraphItem, []area)) {
+	if pair == nil {
+		s.drawCounts(a, model.PartitionStateMachine, onItem)
+		s.drawCounts(a.Below(1), model.ReplicaStateMachine, onItem)
 		return
 	}
-	s.drawPicture(a, p.Partitions, model.PartitionStateMachine, offer)
-	if at := p.ReplicasAt; p.Replicas.H > 0 {
-		s.drawPicture(a.Sub(at.X, at.Y, a.W, a.H), p.Replicas, model.ReplicaStateMachine, offer)
+
+	s.drawDiagram(a, pair.Partitions, model.PartitionStateMachine, onItem)
+	if pair.Replicas.H > 0 {
+		at := pair.ReplicasAt
+		s.drawDiagram(a.Sub(at.X, at.Y, a.W, a.H), pair.Replicas, model.ReplicaStateMachine, onItem)
 	}
 }
 
-// titleOf names a machine, with what else is to be said of its members.
-func (s *Scene) titleOf(m model.Machine) (title, remark string) {
-	if m == model.PartitionStateMachine {
+// titleOf returns the title of a state machine's diagram, and the note that follows it, if any.
+func (s *Scene) titleOf(machine model.Machine) (title, remark string) {
+	if machine == model.PartitionStateMachine {
 		return "Partitions", s.Remark
 	}
 	return "Replicas", ""
 }
 
-func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer func(GraphItem, []area)) {
-	a = a.Sub(0, 0, p.W, p.H)
-	for y, row := range p.Rows {
-		for x, g := range row {
-			if g != " " {
-				a.Fill(x, y, 1, faint, g)
+// drawDiagram draws one state machine in layers, each of which may cover parts of the earlier ones.
+func (s *Scene) drawDiagram(a area, pic *graph.Picture, machine model.Machine, onItem func(GraphItem, []area)) {
+	a = a.Sub(0, 0, pic.W, pic.H)
+	drawOutline(a, pic)
+	s.drawTitle(a, pic, machine)
+	s.drawNodes(a, pic)
+
+	for _, t := range s.Failed {
+		lightEdge(a, pic, t, bad)
+	}
+	for _, t := range s.Traffic {
+		lightEdge(a, pic, t, t.Style)
+	}
+
+	s.labelTraffic(a, pic)
+	for _, mark := range s.Marks {
+		s.drawMark(a, pic, mark)
+	}
+	for _, t := range s.Failed {
+		if belongsTo(machine, t.To) && !s.hasMark(pic, t.Edge) {
+			s.labelFailure(a, pic, t)
+		}
+	}
+
+	reportItems(a, pic, onItem)
+}
+
+func belongsTo(machine model.Machine, state graph.State) bool {
+	return slices.Contains(graph.States(machine), state)
+}
+
+// drawOutline draws the bare picture, with nothing highlighted.
+func drawOutline(a area, pic *graph.Picture) {
+	for y, row := range pic.Rows {
+		for x, glyph := range row {
+			if glyph != " " {
+				a.Fill(x, y, 1, faint, glyph)
 			}
 		}
 	}
-	s.drawTitle(a, p, m)
-	widest := 0
-	for i := range p.Nodes {
-		widest = max(widest, membersArea(a, &p.Nodes[i]).W)
-	}
-	for i := range p.Nodes {
-		s.drawNode(a, &p.Nodes[i], widest)
-	}
-	for _, t := range s.Failed {
-		lightEdge(a, p, t, bad)
-	}
-	for _, t := range s.Traffic {
-		lightEdge(a, p, t, t.Style)
-	}
-	for i, t := range s.Traffic { // an edge has the number of its mark, or else of the stroke that lies on top
-		isOnTop := !slices.ContainsFunc(s.Traffic[i+1:], func(x Traffic) bool { return x.Edge == t.Edge })
-		if t.N > 0 && !s.hasMark(p, t.Edge) && isOnTop && s.failedOn(t.Edge) == 0 {
-			labelEdge(a, p, t)
-		}
-	}
-	for _, x := range s.Marks {
-		s.drawMark(a, p, x)
-	}
-	for _, t := range s.Failed {
-		if !s.hasMark(p, t.Edge) {
-			s.labelFailure(a, p, m, t)
-		}
-	}
-	offerItems(a, p, offer)
-}
-
-// hasMark reports whether a mark is moving along an edge of p. A label there would collide with it.
-func (s *Scene) hasMark(p *graph.Picture, e graph.Edge) bool {
-	return p.Edges[e] != nil && slices.ContainsFunc(s.Marks, func(x story.EdgeCount) bool { return x.Edge == e })
 }
 
 // titleCorner returns the part of a that lies to the left of the picture's first row.
-func titleCorner(a area, p *graph.Picture) area {
-	if free := slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " }); free >= 0 {
-		a.W = free - 1
+func titleCorner(a area, pic *graph.Picture) area {
+	firstGlyph := slices.IndexFunc(pic.Rows[0], func(glyph string) bool { return glyph != " " })
+	if firstGlyph >= 0 {
+		a.W = firstGlyph - 1
 	}
 	return a
 }
 
-// drawTitle fills the upper left corner. It counts the members of the states that the picture leaves out.
-func (s *Scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
-	title, remark := s.titleOf(m)
-	a = titleCorner(a, p)
+// drawTitle draws the title in the diagram's upper left corner.
+func (s *Scene) drawTitle(a area, pic *graph.Picture, machine model.Machine) {
+	title, remark := s.titleOf(machine)
+	a = titleCorner(a, pic)
 	x := a.Put(0, 0, heading, title)
-	switch {
-	case s.Of != "":
+
+	if s.Of != "" {
 		a.Put(x, 0, plain, " in "+s.topicName(a.W-x-len(" in ")))
 		return
-	case remark != "":
+	}
+	if remark != "" {
 		x = a.Put(x+1, 0, warn, remark)
 	}
-	for _, state := range graph.States(m) {
-		if n, _ := s.Count(state); n > 0 && p.Node(state) == nil {
-			x = a.Put(x+1, 0, appearanceOf(&s.Census, state).st, "+"+itoa(n)+" "+state.Short())
+
+	// A small picture leaves some states out, so count their members here.
+	for _, state := range graph.States(machine) {
+		if n, _ := s.Count(state); n > 0 && pic.Node(state) == nil {
+			st := appearanceOf(&s.Census, state).style
+			x = a.Put(x+1, 0, st, "+"+itoa(n)+" "+state.Short())
 		}
 	}
 }
 
-// drawMark shows how far the members on an edge have come. Its arrow leads.
-func (s *Scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
-	at, head, drawn := p.Along(x.Edge, s.Progress, s.Back)
-	if !drawn {
-		return
-	}
-	from, to := p.Gap(at) // beside a count, it would read as a part of that
-	text := words.Rounded(x.N) + head
-	if head == "◄" {
-		text = head + words.Rounded(x.N)
-	} else {
-		at.X -= canvas.Width(text) - 1
-	}
-	a.Put(max(from, min(at.X, to-canvas.Width(text))), at.Y, moving, text)
-}
-
+// topicName returns the name of the scene's topic, shortened to w columns.
 func (s *Scene) topicName(w int) string {
-	if canvas.Width(s.Of) > w && s.Deleting { // the queue above has its name
+	// During a deletion, the deletion queue above the diagrams already shows the name.
+	if canvas.Width(s.Of) > w && s.Deleting {
 		return "this topic"
 	}
 	return words.ShortName(s.View, s.Of, w)
 }
 
-func (s *Scene) drawNode(a area, n *graph.Node, widest int) {
-	place := membersArea(a, n)
-	members := membersLabel(&s.Census, n.State, place.W, widest)
-	if members.Style != faint {
-		a.Sub(n.X, n.Y, n.W, n.H).Restyle(members.Style)
+// drawNodes shows the members in each state's box, and colours the boxes that may have any.
+func (s *Scene) drawNodes(a area, pic *graph.Picture) {
+	widest := 0
+	for i := range pic.Nodes {
+		widest = max(widest, membersArea(a, &pic.Nodes[i]).W)
 	}
-	place.Put(0, 0, members.Style, members.Text)
+
+	for i := range pic.Nodes {
+		node := &pic.Nodes[i]
+		labelArea := membersArea(a, node)
+		label := membersLabel(&s.Census, node.State, labelArea.W, widest)
+		if label.Style != faint {
+			a.Sub(node.X, node.Y, node.W, node.H).Restyle(label.Style)
+		}
+		labelArea.Put(0, 0, label.Style, label.Text)
+	}
 }
 
-// lightEdge draws an edge in the shape that t.Style stands for, and in the given colour.
-func lightEdge(a area, p *graph.Picture, t Traffic, colour style) {
-	for _, at := range p.Edges[t.Edge] {
-		g := p.At(at)
-		a.Put(at.X, at.Y, colour, cmp.Or(strokeShapes[t.Style][g], g))
+// litGlyphs maps the thin lines of an edge to heavy ones for the last transition and double ones
+// for the next. This makes a lit edge stand out without colour.
+var litGlyphs = map[style]map[string]string{
+	lastEdge: {"─": "━", "│": "┃", "╮": "┓", "╯": "┛", "╭": "┏", "╰": "┗", "├": "┝", "┤": "┥", "┬": "┰", "┴": "┸"},
+	nextEdge: {"─": "═", "│": "║", "╮": "╗", "╯": "╝", "╭": "╔", "╰": "╚", "├": "╞", "┤": "╡", "┬": "╥", "┴": "╨"},
+}
+
+// lightEdge redraws t's edge with the glyphs for t.Style, in the given colour.
+func lightEdge(a area, pic *graph.Picture, t Traffic, colour style) {
+	for _, at := range pic.Edges[t.Edge] {
+		glyph := pic.At(at)
+		a.Put(at.X, at.Y, colour, cmp.Or(litGlyphs[t.Style][glyph], glyph))
 	}
 }
 
-// labelEdge writes the number on an edge. Without room there, it goes into the border of its box.
-func labelEdge(a area, p *graph.Picture, t Traffic) {
-	number := words.Rounded(t.N)
-	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
-		if at, ok := p.LabelPlace(t.Edge, len(text), margin); ok {
-			a.Put(at.X, at.Y, t.Style, text)
-			return
+// labelTraffic writes the counts on the lit edges. It skips the edges with a mark or with failures,
+// which get their counts from drawMark and labelFailure.
+func (s *Scene) labelTraffic(a area, pic *graph.Picture) {
+	for i, t := range s.Traffic {
+		isCovered := slices.ContainsFunc(s.Traffic[i+1:], func(later Traffic) bool { return later.Edge == t.Edge })
+		if t.N > 0 && !isCovered && !s.hasMark(pic, t.Edge) && s.failuresOn(t.Edge) == 0 {
+			labelEdge(a, pic, t)
 		}
 	}
-	if n := p.Node(t.To); t.From == t.To && n != nil && n.H > 1 { // the loop at the side of a box
-		a.Put(n.X+1, n.Y+n.H-1, t.Style, number+" again")
-	}
 }
 
-// labelFailure writes the number of failed transitions on their edge, after that of the successful ones if both fit. If
-// there is no room, or the transition is illegal and has no edge, the number goes into the border of the box that they
-// have not left, or else at the end of the title.
-func (s *Scene) labelFailure(a area, p *graph.Picture, m model.Machine, t Traffic) {
-	if !slices.Contains(graph.States(m), t.To) {
+// labelEdge writes t's count on its edge, with some space around it if there is room.
+func labelEdge(a area, pic *graph.Picture, t Traffic) {
+	count := words.Rounded(t.N)
+	padded := " " + count + " "
+	if at, ok := pic.LabelPlace(t.Edge, len(padded), 1); ok {
+		a.Put(at.X, at.Y, t.Style, padded)
+		return
+	}
+	if at, ok := pic.LabelPlace(t.Edge, len(count), 0); ok {
+		a.Put(at.X, at.Y, t.Style, count)
 		return
 	}
 
-	text := failureLabel(t.N)
+	// The loop from a state to itself can be too small for a label.
+	if node := pic.Node(t.To); t.From == t.To && hasBorder(node) {
+		putInBottomBorder(a, node, t.Style, count+" again")
+	}
+}
+
+// hasBorder reports whether a node is drawn as a box, and not just as a name in brackets. node may be nil.
+func hasBorder(node *graph.Node) bool { return node != nil && node.H > 1 }
+
+func putInBottomBorder(a area, node *graph.Node, st style, text string) {
+	a.Put(node.X+1, node.Y+node.H-1, st, text)
+}
+
+// hasMark reports whether a mark is moving along an edge of pic. A label there would collide with it.
+func (s *Scene) hasMark(pic *graph.Picture, e graph.Edge) bool {
+	isOnEdge := func(mark story.EdgeCount) bool { return mark.Edge == e }
+	return pic.Edges[e] != nil && slices.ContainsFunc(s.Marks, isOnEdge)
+}
+
+// drawMark draws the number of travelling members at their current point on the edge, behind an arrowhead.
+func (s *Scene) drawMark(a area, pic *graph.Picture, mark story.EdgeCount) {
+	at, arrowhead, ok := pic.Along(mark.Edge, s.Progress, s.Back)
+	if !ok {
+		return
+	}
+
+	count := words.Rounded(mark.N)
+	text := arrowhead + count
+	x := at.X
+	if arrowhead != "◄" {
+		text = count + arrowhead
+		x -= canvas.Width(count)
+	}
+
+	// Keep clear of the nodes. Next to a node's count, the mark would read as part of that number.
+	freeStart, freeEnd := pic.Gap(at)
+	x = max(freeStart, min(x, freeEnd-canvas.Width(text)))
+	a.Put(x, at.Y, moving, text)
+}
+
+// labelFailure writes the number of failed transitions in the best place that has room.
+func (s *Scene) labelFailure(a area, pic *graph.Picture, failed Traffic) {
+	text := failureLabel(failed.N)
+
+	// The best place is on the edge, after the number of successful transitions.
 	for _, made := range slices.Backward(s.Traffic) {
-		if made.Edge != t.Edge || made.N == 0 {
+		if made.Edge != failed.Edge || made.N == 0 {
 			continue
 		}
 
-		number := words.Rounded(made.N) + " "
-		if at, ok := p.LabelPlace(t.Edge, canvas.Width(number+text), 0); ok {
-			a.Put(a.Put(at.X, at.Y, made.Style, number), at.Y, bad, text)
+		count := words.Rounded(made.N) + " "
+		if at, ok := pic.LabelPlace(failed.Edge, canvas.Width(count+text), 0); ok {
+			countEnd := a.Put(at.X, at.Y, made.Style, count)
+			a.Put(countEnd, at.Y, bad, text)
 			return
 		}
 	}
-
-	if at, ok := p.LabelPlace(t.Edge, canvas.Width(text), 0); ok {
+	if at, ok := pic.LabelPlace(failed.Edge, canvas.Width(text), 0); ok {
 		a.Put(at.X, at.Y, bad, text)
-	} else if n := p.Node(t.From); n != nil && n.H > 1 {
-		a.Put(n.X+1, n.Y+n.H-1, bad, text)
-	} else {
-		a.PutRight(titleCorner(a, p).W, 0, bad, " "+text)
+		return
 	}
+
+	// The edge is too short, or the picture lacks it, as it does for an illegal transition. Use the
+	// box of the state that the members failed to leave, or else the end of the title.
+	if node := pic.Node(failed.From); hasBorder(node) {
+		putInBottomBorder(a, node, bad, text)
+		return
+	}
+	a.PutRight(titleCorner(a, pic).W, 0, bad, " "+text)
 }
 
 func failureLabel(n int) string { return "✗" + words.Rounded(n) }
 
-func offerItems(a area, p *graph.Picture, offer func(GraphItem, []area)) {
-	for _, n := range p.Nodes {
-		offer(GraphItem{From: n.State}, []area{a.Sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersArea(a, &n)})
+// reportItems calls onItem with each of the picture's states and edges, and the areas that it occupies.
+func reportItems(a area, pic *graph.Picture, onItem func(GraphItem, []area)) {
+	for _, node := range pic.Nodes {
+		name := a.Sub(node.Name.X, node.Name.Y, node.NameWidth, 1)
+		onItem(GraphItem{From: node.State}, []area{name, membersArea(a, &node)})
 	}
-	var cells []area
-	for e, path := range p.Edges {
-		cells = cells[:0]
+
+	// Consecutive cells of an edge that lie in the same row are merged into one area.
+	var segments []area
+	for edge, path := range pic.Edges {
+		segments = segments[:0]
 		for _, at := range path {
 			cell := a.Sub(at.X, at.Y, 1, 1)
-			if last := len(cells) - 1; last >= 0 && cells[last].Y == cell.Y { // a stroke is one target
-				cells[last].X = min(cells[last].X, cell.X)
-				cells[last].W += cell.W
+			if last := len(segments) - 1; last >= 0 && segments[last].Y == cell.Y {
+				segments[last].X = min(segments[last].X, cell.X)
+				segments[last].W += cell.W
 			} else {
-				cells = append(cells, cell)
+				segments = append(segments, cell)
 			}
 		}
-		offer(GraphItem(e), cells)
+		onItem(GraphItem(edge), segments)
 	}
 }
 
-// CountsHeight is what the counts of both machines need.
+// CountsHeight is the number of rows that Scene.Draw needs without diagrams, one for each state machine.
 const CountsHeight = 2
 
-// drawCounts replaces the graph of a machine by one row, in a small terminal.
-func (s *Scene) drawCounts(a area, m model.Machine, offer func(GraphItem, []area)) {
-	title, remark := s.titleOf(m)
-	x := a.Put(0, 0, heading, canvas.Pad(title, len("Partitions")+1))
+// drawCounts draws the row that replaces a state machine's diagram in a small terminal:
+//
+//	Replicas   6 DeletionSuccessful  3 DeletionIneligible
+func (s *Scene) drawCounts(a area, machine model.Machine, onItem func(GraphItem, []area)) {
+	const titleWidth = len("Partitions ")
+
+	title, remark := s.titleOf(machine)
+	x := a.Put(0, 0, heading, canvas.Pad(title, titleWidth))
 	if !s.Known {
 		a.Put(x, 0, faint, "unknown")
 	}
-	for _, state := range graph.States(m) {
-		if n, _ := s.Count(state); n > 0 && s.Known {
-			count := itoa(n)
-			if !s.Knows(state) {
-				count = "?"
-			}
-			end := a.Put(x, 0, appearanceOf(&s.Census, state).st, count+" "+state.Short())
-			offer(GraphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
-			x = end + columnGap
+
+	for _, state := range graph.States(machine) {
+		n, _ := s.Count(state)
+		if !s.Known || n <= 0 {
+			continue
 		}
+
+		count := itoa(n)
+		if !s.Knows(state) {
+			count = "?"
+		}
+		end := a.Put(x, 0, appearanceOf(&s.Census, state).style, count+" "+state.Short())
+		onItem(GraphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
+		x = end + columnGap
 	}
+
 	for _, t := range s.Failed {
-		if slices.Contains(graph.States(m), t.To) {
+		if belongsTo(machine, t.To) {
 			x = a.Put(x, 0, bad, failureLabel(t.N)+" → "+t.To.Short()) + columnGap
 		}
 	}

@@ -9,17 +9,19 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A stateLook holds the style and symbol used to draw the partitions or replicas in a state.
-type stateLook struct {
-	st  style
-	dot string
+// A stateAppearance holds the style and symbol that the state diagrams use for a state's members,
+// which are the partitions or replicas in that state.
+type stateAppearance struct {
+	style style
+	dot   string // stands for one member
 }
 
-var stateLooks = map[graph.State]stateLook{
-	graph.OfPartitions(model.NonExistentPartition):    {plain, "●"},
-	graph.OfPartitions(model.NewPartition):            {plain, "●"},
-	graph.OfPartitions(model.OnlinePartition):         {good, "●"},
-	graph.OfPartitions(model.OfflinePartition):        {bad, "●"},
+var stateAppearances = map[graph.State]stateAppearance{
+	graph.OfPartitions(model.NonExistentPartition): {plain, "●"},
+	graph.OfPartitions(model.NewPartition):         {plain, "●"},
+	graph.OfPartitions(model.OnlinePartition):      {good, "●"},
+	graph.OfPartitions(model.OfflinePartition):     {bad, "●"},
+
 	graph.OfReplicas(model.NonExistentReplica):        {plain, "●"},
 	graph.OfReplicas(model.NewReplica):                {plain, "●"},
 	graph.OfReplicas(model.OnlineReplica):             {good, "●"},
@@ -29,46 +31,64 @@ var stateLooks = map[graph.State]stateLook{
 	graph.OfReplicas(model.ReplicaDeletionIneligible): {bad, "✗"},
 }
 
-func appearanceOf(c *story.Census, s graph.State) stateLook {
-	l := stateLooks[s]
-	if c.Deleting && (s.Partition == model.OfflinePartition || s.Replica == model.OfflineReplica) {
-		l.st = warn
+// appearanceOf returns how to draw the members of a state.
+func appearanceOf(census *story.Census, state graph.State) stateAppearance {
+	appearance := stateAppearances[state]
+
+	// Going offline is a normal step in a topic's deletion, so it doesn't look like an error there.
+	isOffline := state.Partition == model.OfflinePartition || state.Replica == model.OfflineReplica
+	if isOffline && census.Deleting {
+		appearance.style = warn
 	}
-	return l
+	return appearance
 }
 
-// MaxDots is up to how many members a graph has a dot for each.
+// MaxDots is the largest number of partitions or replicas for which a diagram shows one dot each.
 const MaxDots = 24
 
-// membersLabel says in w columns how many are in a state: with dots if the widest box of its picture could have
-// one for each member of the machine, and otherwise with a bar.
-func membersLabel(c *story.Census, s graph.State, w, widest int) span {
-	n, total := c.Count(s)
-	look, text := appearanceOf(c, s), itoa(n)+" "
-	room := w - len(text)
+// membersLabel returns a label of about w columns that shows how many members a state has, as in
+// "3 ●●●" or "50 ▇▇▇▇". It uses dots only if the diagram's widest label, of widest columns, could
+// show a dot for every member of the state machine. Otherwise a bar shows the state's share of them.
+func membersLabel(census *story.Census, state graph.State, w, widest int) span {
+	n, total := census.Count(state)
 	switch {
-	case !c.Known:
+	case !census.Known:
 		return span{faint, words.NotKnown}
-	case !c.Knows(s): // beside known counts, a dash would read as none
+	case !census.Knows(state):
+		// Next to the known counts of other states, the usual dash would read as zero.
 		return span{warn, "?"}
 	case n == 0:
 		return span{faint, ""}
-	case len(itoa(n)) > w:
-		text = words.Rounded(n)
-	case room < 1:
-		text = itoa(n)
-	case total <= MaxDots && len(itoa(total)+" ")+total <= widest && n <= room:
-		text += strings.Repeat(look.dot, n)
-	default:
-		text += words.Bar("▇", n, total, room)
 	}
-	return span{look.st, text}
+
+	appearance := appearanceOf(census, state)
+	count := itoa(n)
+	room := w - len(count+" ")
+	allDotsFit := total <= MaxDots && len(itoa(total)+" ")+total <= widest
+	switch {
+	case len(count) > w:
+		return span{appearance.style, words.Rounded(n)}
+	case room < 1:
+		return span{appearance.style, count}
+	case allDotsFit && n <= room:
+		return span{appearance.style, count + " " + strings.Repeat(appearance.dot, n)}
+	}
+	return span{appearance.style, count + " " + words.Bar("▇", n, total, room)}
 }
 
-// membersArea is below the name of a node, or behind it.
-func membersArea(a area, n *graph.Node) area {
-	if n.H == 1 {
-		return a.Sub(n.Name.X+n.NameWidth+1, n.Y, n.W-n.NameWidth-3, 1)
+// membersArea returns the area for a node's membersLabel. It follows the state's name in a node of
+// one row, and lies below the name in a box.
+func membersArea(a area, node *graph.Node) area {
+	// Either kind of node has a border or bracket on each side, and a space before the label.
+	const (
+		borderWidth = 1
+		spaceWidth  = 1
+	)
+	w := node.W - 2*borderWidth - spaceWidth
+
+	if node.H == 1 {
+		nameEnd := node.Name.X + node.NameWidth
+		return a.Sub(nameEnd+spaceWidth, node.Y, w-node.NameWidth, 1)
 	}
-	return a.Sub(n.X+2, n.Name.Y+1, n.W-3, 1)
+	return a.Sub(node.X+borderWidth+spaceWidth, node.Name.Y+1, w, 1)
 }
