@@ -12,21 +12,35 @@ import (
 
 // A ReplicaSign is the styled symbol and label that indicate a replica's status in a grid.
 type ReplicaSign struct {
-	st           style
-	symbol, word string
+	style  style
+	symbol string
+	label  string
 }
 
 var (
+	// A replica's role and health.
 	leaderSign    = ReplicaSign{good, "●", "leader"}
 	inSyncSign    = ReplicaSign{plain, "○", "in sync"}
 	outOfSyncSign = ReplicaSign{warn, "◌", "out of sync"}
+	observerSign  = ReplicaSign{faint, "◌", "observer"}
 	downSign      = ReplicaSign{bad, "✗", "down"}
-	deletingSign  = ReplicaSign{warn, "▾", "being deleted"}
-	deletedSign   = ReplicaSign{good, "✓", "deleted"}
+	failedSign    = ReplicaSign{bad, "!", "failed"}
 	unknownSign   = ReplicaSign{faint, "?", "unknown"}
 	absentSign    = ReplicaSign{faint, "·", "no replica"}
 
-	failedSign     = ReplicaSign{bad, "!", "failed"}
+	// During a reassignment.
+	beingAddedSign   = ReplicaSign{warn, "◌", "being added"}
+	beingRemovedSign = ReplicaSign{warn, "▾", "being removed"}
+
+	// During a deletion.
+	beingDeletedSign    = ReplicaSign{warn, "▾", "being deleted"} // the exact stage is unknown
+	stillOnlineSign     = ReplicaSign{plain, "▾", "online"}
+	stoppedSign         = ReplicaSign{warn, "▾", "stopped"}
+	deletionStartedSign = ReplicaSign{warn, "▾", "deleting"}
+	deletionBlockedSign = ReplicaSign{bad, "✗", "waiting"}
+	deletedSign         = ReplicaSign{good, "✓", "deleted"}
+
+	// During a change of leader.
 	nextLeaderSign = ReplicaSign{nextEdge, "►", "next leader"}
 	notElectedSign = ReplicaSign{bad, "!", "not elected"}
 	newLeaderSign  = ReplicaSign{good, "●", "new leader"}
@@ -34,153 +48,258 @@ var (
 	deadLeaderSign = ReplicaSign{bad, "◆", "former leader"}
 )
 
-var UsualSigns = []ReplicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
+// UsualSigns lists the signs for a legend that doesn't depend on the rows shown.
+var UsualSigns = []ReplicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, beingDeletedSign, deletedSign}
 
 // SignsLegend returns a legend for the given signs, omitting any that don't fit in w columns.
-func SignsLegend(signs []ReplicaSign, w int) (l line) {
-	for _, s := range signs {
-		w -= canvas.Width(" " + s.symbol + " " + s.word + " ")
-		if w >= -1 {
-			l = append(l, span{s.st, " " + s.symbol}, span{faint, " " + s.word + " "})
+func SignsLegend(signs []ReplicaSign, w int) line {
+	var legend line
+	used := 0
+	for _, sign := range signs {
+		used += canvas.Width(" " + sign.symbol + " " + sign.label)
+		if used > w {
+			break
 		}
+		legend = append(legend, span{sign.style, " " + sign.symbol}, span{faint, " " + sign.label + " "})
+		used++ // for the trailing space, which needn't fit
 	}
-	return l
+	return legend
 }
 
 // A GridRow holds the data for one partition's row in a ReplicaGrid.
 type GridRow struct {
 	query.Partition
-	unknown bool                // how far its replicas are deleted: the znodes don't show that
-	change  *story.LeaderChange // that a request makes; may be nil
-	failed  []model.Replica     // of any partition, whose transition has failed in the last step
+
+	// deletionUntracked is set if the partition is being deleted and its replicas' progress is
+	// unknown. The znodes don't show that progress.
+	deletionUntracked bool
+
+	// change is the change of leader to highlight, or nil.
+	change *story.LeaderChange
+
+	// failed lists the replicas, of any partition, whose state transition failed in the last step.
+	// An entry whose broker is model.NoBroker stands for the partition itself.
+	failed []model.Replica
 }
 
+// GridRowOf returns the row for partition p, with nothing highlighted.
 func GridRowOf(f *model.Frame, p query.Partition) GridRow {
-	v := f.Cluster()
-	isTraced := v.InferredDeletions.Has(p.Name.Topic) && !v.DoubtedDeletions.Has(p.Name.Topic)
-	return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !isTraced}
+	// If kstate only observes the controller, it has to infer the progress of a deletion.
+	cluster := f.Cluster()
+	topic := p.Name.Topic
+	isInferred := cluster.InferredDeletions.Has(topic) && !cluster.DoubtedDeletions.Has(topic)
+	return GridRow{Partition: p, deletionUntracked: p.Deleting && f.Mode.Beside() && !isInferred}
 }
 
-func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {
-	r, _ := p.Replica(id)
-	leader, change := p.Leader(), story.LeaderChange{From: model.NoLeader, To: model.NoLeader}
-	if p.change != nil && p.change.From != p.change.To {
-		change = *p.change
-	}
-	if p.change != nil && !p.change.Elected {
-		leader = p.change.From
-	}
-	down := r.OfflineDir || !f.IsRegistered(id) && !f.Cluster().KRaft
+// sign returns the sign for the partition's replica on the given broker. If several signs apply,
+// it returns the one that is checked first.
+func (row *GridRow) sign(f *model.Frame, broker int32) ReplicaSign {
+	replica, _ := row.Replica(broker)
+	state := replica.State
+	isAssigned := slices.Contains(row.Assignment.Replicas, broker)
+	exists := state != model.NoReplicaState && state != model.NonExistentReplica
 	switch {
-	case slices.Contains(p.failed, model.Replica{TopicPartition: p.Name, Broker: id}):
+	case row.transitionFailed(broker):
 		return failedSign
-	case r.State == model.ReplicaDeletionSuccessful || r.State == model.NonExistentReplica && p.Deleting:
+	case state == model.ReplicaDeletionSuccessful, state == model.NonExistentReplica && row.Deleting:
 		return deletedSign
-	case !slices.Contains(p.Assignment.Replicas, id) && r.State != model.NoReplicaState && r.State != model.NonExistentReplica && p.Reassigning:
-		return ReplicaSign{warn, "▾", "being removed"}
-	case !slices.Contains(p.Assignment.Replicas, id):
+	case !isAssigned && exists && row.Reassigning:
+		return beingRemovedSign
+	case !isAssigned:
 		return absentSign
-	case p.IsUnknown() || p.Unreadable != "":
+	case row.IsUnknown() || row.Unreadable != "":
 		return unknownSign
-	case p.Deleting && (down || r.State == model.ReplicaDeletionIneligible):
-		return ReplicaSign{bad, "✗", "waiting"}
-	case down && id == change.From:
+	}
+
+	// The brokers of a KRaft cluster don't register in ZooKeeper.
+	isDown := replica.OfflineDir || (!f.IsRegistered(broker) && !f.Cluster().KRaft)
+	switch {
+	case row.Deleting:
+		return row.deletionSign(state, isDown)
+	case isDown && row.movesLeader() && broker == row.change.From:
 		return deadLeaderSign
-	case down:
+	case isDown:
 		return downSign
-	case p.unknown:
-		return deletingSign
-	case r.State == model.ReplicaDeletionStarted:
-		return ReplicaSign{warn, "▾", "deleting"}
-	case p.Deleting && r.State == model.OfflineReplica:
-		return ReplicaSign{warn, "▾", "stopped"}
-	case p.Deleting:
-		return ReplicaSign{plain, "▾", "online"}
-	case id == change.To && change.Failed:
-		return notElectedSign
-	case id == change.To && slices.Contains(p.failed, model.Replica{TopicPartition: p.Name, Broker: model.NoBroker}):
-		return failedSign
-	case id == change.To && change.Elected:
-		return newLeaderSign
-	case id == change.To:
-		return nextLeaderSign
-	case id == change.From && change.Elected:
-		return oldLeaderSign
-	case id == leader:
+	case state == model.ReplicaDeletionStarted:
+		return deletionStartedSign
+	}
+
+	if sign, ok := row.leaderChangeSign(broker); ok {
+		return sign
+	}
+	return row.roleSign(broker)
+}
+
+func (row *GridRow) transitionFailed(broker int32) bool {
+	return slices.Contains(row.failed, model.Replica{TopicPartition: row.Name, Broker: broker})
+}
+
+// movesLeader reports whether the row highlights a change to a different leader.
+func (row *GridRow) movesLeader() bool { return row.change != nil && row.change.From != row.change.To }
+
+// deletionSign returns the sign for a remaining replica of a partition that is being deleted.
+func (row *GridRow) deletionSign(state model.ReplicaState, isDown bool) ReplicaSign {
+	switch {
+	case isDown || state == model.ReplicaDeletionIneligible:
+		return deletionBlockedSign
+	case row.deletionUntracked:
+		return beingDeletedSign
+	case state == model.ReplicaDeletionStarted:
+		return deletionStartedSign
+	case state == model.OfflineReplica:
+		return stoppedSign
+	}
+	return stillOnlineSign
+}
+
+// leaderChangeSign returns the sign for a live replica that is gaining or has lost the leadership.
+// ok is false for any other replica.
+func (row *GridRow) leaderChangeSign(broker int32) (sign ReplicaSign, ok bool) {
+	if !row.movesLeader() {
+		return ReplicaSign{}, false
+	}
+
+	change := row.change
+	switch {
+	case broker == change.To && change.Failed:
+		return notElectedSign, true
+	case broker == change.To && row.transitionFailed(model.NoBroker):
+		return failedSign, true
+	case broker == change.To && change.Elected:
+		return newLeaderSign, true
+	case broker == change.To:
+		return nextLeaderSign, true
+	case broker == change.From && change.Elected:
+		return oldLeaderSign, true
+	}
+	return ReplicaSign{}, false
+}
+
+// roleSign returns the sign for a live replica's role in its partition.
+func (row *GridRow) roleSign(broker int32) ReplicaSign {
+	// Keep showing the old leader until the highlighted change has elected the new one.
+	leader := row.Leader()
+	if row.change != nil && !row.change.Elected {
+		leader = row.change.From
+	}
+
+	switch {
+	case broker == leader:
 		return leaderSign
-	case slices.Contains(p.ISR(), id):
+	case slices.Contains(row.ISR(), broker):
 		return inSyncSign
-	case p.IsObserver(id):
-		return ReplicaSign{faint, "◌", "observer"}
-	case slices.Contains(p.Assignment.Adding, id):
-		return ReplicaSign{warn, "◌", "being added"}
+	case row.IsObserver(broker):
+		return observerSign
+	case slices.Contains(row.Assignment.Adding, broker):
+		return beingAddedSign
 	}
 	return outOfSyncSign
 }
 
-// A ReplicaGrid draws replica statuses in a table with a row for each partition and a column for each broker.
+// A ReplicaGrid draws replica statuses in a table with a row for each partition and a column for
+// each broker. It has a wide form with labels and a narrow form without:
+//
+//	          broker 1       broker 2 (down)                  1  2
+//	orders-0  ● leader       ✗ down                 orders-0  ●  ✗
+//	orders-1  ◌ out of sync  ✗ down                 orders-1  ◌  ✗
 type ReplicaGrid struct {
-	Brokers     []model.BrokerStatus // those that fit
-	Names, Cell int                  // widths
-	hasWords    bool                 // beside the symbols
-	numbered    bool                 // the rows are of one topic, whose long name is not repeated
-	signs       []ReplicaSign        // that have been drawn
+	Brokers []model.BrokerStatus // the brokers that fit
+	Names   int                  // the width of the first column, including its margin
+	Cell    int                  // the width of each broker's column
+
+	isWide     bool
+	rowLabels  rowLabeling
+	drawnSigns []ReplicaSign // the distinct signs that DrawRow has drawn, for a legend
 }
 
-// wordsWidth is that of a cell with a word, if there is room.
-const wordsWidth = len("broker 1001 (down)") + 1
+// A rowLabeling says how a grid's first column identifies a partition.
+type rowLabeling uint8
 
-// FitGrid lays out a grid that is w columns wide and has as many brokers as fit. The second
-// argument is the preferred width for partition names. Each cell shows a symbol, and also a label
-// if there is room for one in every broker's column.
-func FitGrid(w, names int, brokers []model.BrokerStatus) ReplicaGrid {
-	g := ReplicaGrid{Cell: 3}
+const (
+	labelByName   rowLabeling = iota // as "orders-0"
+	labelByNumber                    // as "partition 0", to avoid repeating one topic's long name
+)
+
+// FitGrid lays out a grid that is w columns wide and has as many brokers as fit. nameWidth is the
+// preferred width for partition names. Each cell shows a symbol, and also a label if there is room
+// for one in every broker's column.
+func FitGrid(w, nameWidth int, brokers []model.BrokerStatus) ReplicaGrid {
+	const (
+		minNarrowCell = 3
+		maxWideCell   = len("broker 1001 (down)") + 1
+	)
+
+	// Start with the narrow form, in which a column holds a broker's ID and a space.
+	g := ReplicaGrid{Cell: minNarrowCell}
 	for i := range brokers {
 		g.Cell = max(g.Cell, len(itoa(brokers[i].ID))+1)
 	}
-	g.Names = max(min(names, max(w/4, w-g.Cell*len(brokers)-1)), len("PARTITION")) + 1
-	if cell := (w - g.Names - columnGap) / max(len(brokers), 1); cell >= len("broker (down)")+g.Cell {
-		g.Names, g.Cell, g.hasWords = g.Names+columnGap, min(cell, wordsWidth), true
+
+	// Long names get what the brokers leave over, but at least a quarter of the grid.
+	leftOver := w - canvas.Margin - g.Cell*len(brokers)
+	nameWidth = min(nameWidth, max(w/4, leftOver))
+	g.Names = canvas.Margin + max(nameWidth, len("PARTITION"))
+
+	// Switch to the wide form if each column would have room for its longest header.
+	wideCell := (w - g.Names - columnGap) / max(len(brokers), 1)
+	if wideCell >= len("broker (down)")+g.Cell {
+		g.isWide = true
+		g.Names += columnGap
+		g.Cell = min(wideCell, maxWideCell)
 	}
-	g.Brokers = brokers[:max(0, min((w-g.Names)/g.Cell, len(brokers)))]
+
+	fitting := max(0, (w-g.Names)/g.Cell)
+	g.Brokers = brokers[:min(fitting, len(brokers))]
 	return g
 }
 
+// columnStart returns the x coordinate of the column for g.Brokers[i].
+func (g *ReplicaGrid) columnStart(i int) int { return g.Names + g.Cell*i }
+
+// DrawHeader draws the brokers' column headers in the area's first row, which may hold a title bar.
 func (g *ReplicaGrid) DrawHeader(a area) {
-	if !g.hasWords {
+	// Narrow columns are too close together for a title bar's line to show between them.
+	if !g.isWide {
 		a.Fill(g.Names, 0, g.Cell*len(g.Brokers)+1, plain, " ")
 	}
+
 	for i := range g.Brokers {
-		b, x := &g.Brokers[i], g.Names+g.Cell*i
-		switch st := BrokerStateStyle(b.State); {
-		case !g.hasWords:
-			a.PutRight(x+g.Cell, 0, st, itoa(b.ID))
+		broker := &g.Brokers[i]
+		x := g.columnStart(i)
+		st := BrokerStateStyle(broker.State)
+		switch {
+		case !g.isWide:
+			a.PutRight(x+g.Cell, 0, st, itoa(broker.ID))
 		case st == bad:
-			a.Put(x-1, 0, st, " broker "+itoa(b.ID)+" (down) ")
+			a.Put(x-1, 0, st, " broker "+itoa(broker.ID)+" (down) ")
 		default:
-			a.Put(x-1, 0, st, " broker "+itoa(b.ID)+" ")
+			a.Put(x-1, 0, st, " broker "+itoa(broker.ID)+" ")
 		}
 	}
 }
 
-func (g *ReplicaGrid) DrawRow(a area, y int, f *model.Frame, p GridRow) {
-	name := "partition " + itoa(p.Name.Partition)
-	if !g.numbered {
-		name = words.ShortPartition(f.Cluster(), p.Name, g.Names-1)
+// DrawRow draws one partition in row y, and remembers the signs that it used.
+func (g *ReplicaGrid) DrawRow(a area, y int, f *model.Frame, row GridRow) {
+	name := "partition " + itoa(row.Name.Partition)
+	if g.rowLabels == labelByName {
+		name = words.ShortPartition(f.Cluster(), row.Name, g.Names-canvas.Margin)
 	}
-	a.Put(1, y, PartitionStyle(p.Partition), name)
+	a.Put(canvas.Margin, y, PartitionStyle(row.Partition), name)
+
 	for i := range g.Brokers {
-		s, x := p.sign(f, g.Brokers[i].ID), g.Names+g.Cell*i
+		sign := row.sign(f, g.Brokers[i].ID)
+		x := g.columnStart(i)
 		switch {
-		case !g.hasWords:
-			a.Put(x+g.Cell-1, y, s.st, s.symbol)
-		case s == absentSign:
-			a.Put(x, y, s.st, s.symbol)
+		case !g.isWide:
+			a.Put(x+g.Cell-1, y, sign.style, sign.symbol) // right-aligned, like the broker's ID
+		case sign == absentSign:
+			a.Put(x, y, sign.style, sign.symbol)
 		default:
-			a.Put(x, y, s.st, s.symbol+" "+s.word)
+			a.Put(x, y, sign.style, sign.symbol+" "+sign.label)
 		}
-		if !slices.Contains(g.signs, s) {
-			g.signs = append(g.signs, s)
+
+		if !slices.Contains(g.drawnSigns, sign) {
+			g.drawnSigns = append(g.drawnSigns, sign)
 		}
 	}
 }

@@ -197,7 +197,7 @@ func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election
 	if e != nil { // until it is written, the request has counted only its first partitions
 		total = max(total, e.Count())
 	}
-	drawGridPane(a, f, rows, total, f.Brokers, false)
+	drawGridPane(a, f, rows, total, f.Brokers, labelByName)
 }
 
 func existingRow(f *model.Frame, tp model.TopicPartition) (GridRow, bool) {
