@@ -3,6 +3,7 @@ package panes
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
@@ -10,16 +11,20 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// A standing explains why one replica won an election or was skipped.
-type standing struct {
+// A replicaReason explains why one replica won an election or was skipped.
+type replicaReason struct {
 	broker int32
 	wins   bool
-	why    span
-	brief  string // why, in a word or two
+	full   span   // the reason as a phrase, in the style that both forms use
+	brief  string // the reason in a word or two
 }
 
-var winnerWords = [...]string{
-	0:                                "elected (reason not recorded)",
+// unrecordedStrategy is the strategy of an election whose records don't show which one was used.
+const unrecordedStrategy model.Strategy = 0
+
+// winnerPhrases says how each strategy picks its winner in a clean election.
+var winnerPhrases = [...]string{
+	unrecordedStrategy:               "elected (reason not recorded)",
 	model.OfflineStrategy:            "first live, in-sync replica",
 	model.OfflineUncleanStrategy:     "first live, in-sync replica",
 	model.ReassignStrategy:           "first live, in-sync target replica",
@@ -27,47 +32,68 @@ var winnerWords = [...]string{
 	model.ControlledShutdownStrategy: "first in-sync replica that isn't shutting down",
 }
 
-// replicaReasons has each replica of a choice: the candidates in the order in which they were considered, and then those
-// that the strategy does not look at.
-func replicaReasons(f *model.Frame, c story.Choice) (list []standing) {
-	v := &c.Verdict
-	if v.Candidates == nil {
-		return unrecordedStandings(f, c)
+// replicaReasons returns a reason for each replica of c's partition. The candidates come first, in
+// the order in which the election considered them. They are followed by the replicas that the
+// strategy doesn't consider.
+func replicaReasons(f *model.Frame, c story.Choice) []replicaReason {
+	verdict := &c.Verdict
+	if verdict.Candidates == nil {
+		return inferReasons(f, c)
 	}
-	for i := range v.Candidates {
-		x := &v.Candidates[i]
-		s := standing{broker: x.Broker}
-		s.why, s.brief = passedOver(x, v)
-		if x.Broker == v.Leader {
-			s = winner(v)
-		}
-		if news := newsOf(f, x); news != "" {
-			s.why = span{bad, news}
-			s.brief = news
-		}
-		list = append(list, s)
+
+	var reasons []replicaReason
+	for i := range verdict.Candidates {
+		reasons = append(reasons, candidateReason(f, &verdict.Candidates[i], verdict))
 	}
-	others := v.Recipients
-	if c.Was != nil && v.Strategy == model.ReassignStrategy {
+
+	// The other replicas are among the brokers that will be notified of the result. In a
+	// reassignment, look at the old leader and ISR instead.
+	others := verdict.Recipients
+	if c.Was != nil && verdict.Strategy == model.ReassignStrategy {
 		others = append([]int32{c.Was.Leader}, c.Was.ISR...)
 	}
-	for _, id := range others {
-		if id == model.NoLeader || slices.ContainsFunc(list, func(x standing) bool { return x.broker == id }) {
+	for _, broker := range others {
+		isListed := slices.ContainsFunc(reasons, func(r replicaReason) bool { return r.broker == broker })
+		if isListed || broker == model.NoLeader {
 			continue
 		}
-		why, brief := notConsidered(v.Strategy)
-		if c.Was != nil && c.Was.Leader == id {
-			why = "incumbent leader, but " + why
+
+		full, brief := whyNotConsidered(verdict.Strategy)
+		if c.Was != nil && c.Was.Leader == broker {
+			full = "incumbent leader, but " + full
 		}
-		list = append(list, standing{broker: id, why: span{plain, why}, brief: brief})
+		reasons = append(reasons, replicaReason{broker: broker, full: span{plain, full}, brief: brief})
 	}
-	return list
+	return reasons
 }
 
-// newsOf says how a candidate has changed since the choice; empty if it has not.
-func newsOf(f *model.Frame, c *model.Candidate) string {
+// candidateReason explains why a candidate won or was skipped. If its broker has gone down or come
+// back since the election, the reason says that instead.
+func candidateReason(f *model.Frame, c *model.Candidate, verdict *model.Verdict) replicaReason {
+	reason := replicaReason{broker: c.Broker}
+	if c.Broker == verdict.Leader {
+		reason = winnerReason(verdict)
+	} else {
+		reason.full, reason.brief = whySkipped(c, verdict)
+	}
+
+	if change := changeSinceElection(f, c); change != "" {
+		reason.full = span{bad, change}
+		reason.brief = change
+	}
+	return reason
+}
+
+// changeSinceElection says whether a candidate's broker has gone down or come back since the leader
+// was chosen. It returns "" if neither is known to have happened.
+func changeSinceElection(f *model.Frame, c *model.Candidate) string {
+	// The comparison is made only while kstate runs the controller itself.
+	if f.Mode.Beside() || f.Mode.Replays() || c.Unknown {
+		return ""
+	}
+
 	switch {
-	case f.Mode.Beside() || f.Mode.Replays() || c.Unknown || c.Registered == f.IsRegistered(c.Broker):
+	case c.Registered == f.IsRegistered(c.Broker):
 		return ""
 	case c.Registered:
 		return "went down after the leader was chosen"
@@ -77,116 +103,165 @@ func newsOf(f *model.Frame, c *model.Candidate) string {
 	return "came back after the leader was chosen"
 }
 
-func winner(v *model.Verdict) standing {
-	if v.Unclean {
-		return standing{v.Leader, true, span{bad, "first live replica, NOT in sync: may be missing records"}, "NOT in sync"}
+func winnerReason(verdict *model.Verdict) replicaReason {
+	reason := replicaReason{broker: verdict.Leader, wins: true}
+	if verdict.Unclean {
+		reason.full = span{bad, "first live replica, NOT in sync: may be missing records"}
+		reason.brief = "NOT in sync"
+	} else {
+		reason.full = span{good, winnerPhrases[verdict.Strategy]}
+		reason.brief = "wins"
 	}
-	return standing{v.Leader, true, span{good, winnerWords[v.Strategy]}, "wins"}
+	return reason
 }
 
-func notConsidered(s model.Strategy) (why, brief string) {
-	if s == model.ReassignStrategy {
+// whyNotConsidered explains why a replica isn't a candidate under the given strategy.
+func whyNotConsidered(strategy model.Strategy) (full, brief string) {
+	if strategy == model.ReassignStrategy {
 		return "not a reassignment target", "not a target"
 	}
 	return "not the preferred replica", "not preferred"
 }
 
-func passedOver(c *model.Candidate, v *model.Verdict) (why span, brief string) {
-	missed := ""
-	if c.InISR && (v.Unclean || v.Leader == model.NoLeader) {
-		missed = " (still in the ISR)"
+// whySkipped explains why a candidate didn't win.
+func whySkipped(c *model.Candidate, verdict *model.Verdict) (full span, brief string) {
+	// If no in-sync replica could be elected, point out the unavailable ones that are in the ISR.
+	isrNote := ""
+	if c.InISR && (verdict.Unclean || verdict.Leader == model.NoLeader) {
+		isrNote = " (still in the ISR)"
 	}
+
 	switch {
 	case c.Unknown:
 		return span{warn, "not known to be up"}, "unknown"
 	case !c.Registered:
-		return span{bad, "down" + missed}, "down"
+		return span{bad, "down" + isrNote}, "down"
 	case c.OfflineDir:
-		return span{bad, "its log directory has failed" + missed}, "log dir failed"
+		return span{bad, "its log directory has failed" + isrNote}, "log dir failed"
 	case c.ShuttingDown:
 		return span{warn, "shutting down"}, "shutting down"
 	case c.InISR:
 		return span{plain, "in sync, but listed later"}, "in sync"
-	case v.Unclean:
+	case verdict.Unclean:
 		return span{plain, "also not in sync, and listed later"}, "not in sync"
-	case v.Leader == model.NoLeader && v.Strategy == model.OfflineStrategy:
+	case verdict.Leader == model.NoLeader && verdict.Strategy == model.OfflineStrategy:
 		return span{warn, "up but not in sync; unclean election is not allowed"}, "not in sync"
 	}
 	return span{warn, "up but not in sync"}, "not in sync"
 }
 
-// unrecordedStandings is for a recording that has only the outcome. The order of the replicas explains a part of it.
-func unrecordedStandings(f *model.Frame, c story.Choice) (list []standing) {
-	v := &c.Verdict
-	replicas := f.Cluster().Assignment(c.TopicPartition).Replicas
-	won := slices.Index(replicas, v.Leader)
-	if won < 0 && v.Leader != model.NoLeader {
-		list = append(list, winner(v))
+// inferReasons is like replicaReasons, for a recording that has the election's outcome but not its
+// candidates. It explains what it can from the order of the replicas and the brokers that are down.
+func inferReasons(f *model.Frame, c story.Choice) []replicaReason {
+	verdict := &c.Verdict
+	cluster := f.Cluster()
+	replicas := cluster.Assignment(c.TopicPartition).Replicas
+	winnerIndex := slices.Index(replicas, verdict.Leader)
+
+	// Show the winner even if the assignment doesn't list it.
+	var reasons []replicaReason
+	if winnerIndex < 0 && verdict.Leader != model.NoLeader {
+		reasons = append(reasons, winnerReason(verdict))
 	}
-	for i, id := range replicas {
-		why := "skipped (reason not recorded)"
-		brief := "skipped"
-		switch {
-		case i == won:
-			list = append(list, winner(v))
+
+	for i, broker := range replicas {
+		if i == winnerIndex {
+			reasons = append(reasons, winnerReason(verdict))
 			continue
-		case v.Strategy == model.PreferredStrategy && i > 0:
-			why, brief = notConsidered(v.Strategy)
-		case v.Strategy == 0:
-		case f.Cluster().ShowsWhoIsDown() && !f.Cluster().IsLiveOrShuttingDown(id):
-			why = words.Marked("down", true)
-		case won >= 0 && i > won && v.Strategy != model.ReassignStrategy:
-			why = words.Marked("listed later", true)
 		}
-		list = append(list, standing{broker: id, why: span{plain, why}, brief: brief})
+
+		full, brief := "skipped (reason not recorded)", "skipped"
+		followsWinner := winnerIndex >= 0 && i > winnerIndex
+		switch {
+		case verdict.Strategy == unrecordedStrategy:
+			// Nothing can be inferred without the strategy.
+		case verdict.Strategy == model.PreferredStrategy && i > 0:
+			full, brief = whyNotConsidered(verdict.Strategy)
+		case cluster.ShowsWhoIsDown() && !cluster.IsLiveOrShuttingDown(broker):
+			full = words.Marked("down", true)
+		case followsWinner && verdict.Strategy != model.ReassignStrategy:
+			full = words.Marked("listed later", true)
+		}
+		reasons = append(reasons, replicaReason{broker: broker, full: span{plain, full}, brief: brief})
 	}
-	return list
+	return reasons
 }
 
-// briefReasonLines has the replicas side by side, three in a row of the usual width.
-func briefReasonLines(list []standing, w int, inferred bool) (lines []line) {
-	const column = 23
-	row := line{{plain, "   "}}
-	for i, x := range list {
-		name := "broker " + itoa(x.broker) + "  "
-		why := fmt.Sprintf("%-*s", column-len(name), words.Marked(x.brief, inferred))
-		cell := line{{plain, "  "}, {plain, name}, {x.why.Style, why}}
-		if x.wins {
-			cell[0] = span{heading, "► "}
-			cell[1].Style = strong
+// briefReasonLines puts the brief reasons side by side, in as many rows of w columns as they need.
+// If inferred is set, each reason is marked with "~".
+//
+//	broker 1  down         ► broker 2  wins           broker 3  not in sync
+func briefReasonLines(reasons []replicaReason, w int, inferred bool) []line {
+	const columnWidth = 23 // without the marker; three columns fit a terminal of the usual width
+	indent := span{plain, "   "}
+
+	var lines []line
+	row := line{indent}
+	for i, reason := range reasons {
+		marker := span{plain, "  "}
+		name := span{plain, "broker " + itoa(reason.broker) + "  "}
+		if reason.wins {
+			marker = span{heading, "► "}
+			name.Style = strong
 		}
-		if i > 0 && canvas.Width(row.Text()+cell.Text()) > w {
+		padded := fmt.Sprintf("%-*s", columnWidth-len(name.Text), words.Marked(reason.brief, inferred))
+		column := line{marker, name, {reason.full.Style, padded}}
+
+		if i > 0 && canvas.Width(row.Text()+column.Text()) > w {
 			lines = append(lines, row)
-			row = line{row[0]}
+			row = line{indent}
 		}
-		row = append(row, cell...)
+		row = append(row, column...)
 	}
 	return append(lines, row)
 }
 
-// reasonLines has a line for each of at most n replicas. The winner is never left out.
-func reasonLines(list []standing, n int, inferred bool) (lines []line) {
-	hidden := 0
-	for len(list) > max(n, 2) || hidden > 0 && len(list) >= max(n, 2) { // the count takes a line
-		last := len(list) - 1
-		if list[last].wins {
-			last--
+// reasonIndent sets a replica's row off from the row of its partition.
+const reasonIndent = "     "
+
+// reasonLines returns a line for each of the full reasons. If they need more than h lines, the last
+// line counts the omitted replicas. The winner is never omitted, so the result can have two lines
+// even if h is less. If inferred is set, each reason is marked with "~".
+func reasonLines(reasons []replicaReason, h int, inferred bool) []line {
+	maxLines := max(h, 2)
+	omitted := 0
+	if len(reasons) > maxLines {
+		omitted = len(reasons) - (maxLines - 1)
+		reasons = dropLastSkipped(reasons, omitted)
+	}
+
+	idWidth := 0
+	for _, reason := range reasons {
+		idWidth = max(idWidth, len(itoa(reason.broker)))
+	}
+
+	var lines []line
+	for _, reason := range reasons {
+		marker := span{plain, reasonIndent}
+		name := span{plain, "broker " + canvas.Pad(itoa(reason.broker), idWidth+columnGap)}
+		if reason.wins {
+			marker = span{heading, "   ► "}
+			name.Style = strong
 		}
-		list, hidden = slices.Delete(list, last, last+1), hidden+1
+		alreadyMarked := strings.HasPrefix(reason.full.Text, "~") // by inferReasons
+		text := words.Marked(reason.full.Text, inferred && !alreadyMarked)
+		lines = append(lines, line{marker, name, {reason.full.Style, text}})
 	}
-	ids := 0
-	for _, x := range list {
-		ids = max(ids, len(itoa(x.broker)))
-	}
-	for _, x := range list {
-		mark, name := span{plain, "     "}, span{plain, "broker " + canvas.Pad(itoa(x.broker), ids+columnGap)}
-		if x.wins {
-			mark, name.Style = span{heading, "   ► "}, strong
-		}
-		lines = append(lines, line{mark, name, {x.why.Style, words.Marked(x.why.Text, inferred && x.why.Text[0] != '~')}})
-	}
-	if hidden > 0 {
-		lines = append(lines, line{{faint, "     and " + model.Plural(hidden, "more replica")}})
+
+	if omitted > 0 {
+		lines = append(lines, line{{faint, reasonIndent + "and " + model.Plural(omitted, "more replica")}})
 	}
 	return lines
+}
+
+// dropLastSkipped removes the last n reasons other than the winner's, in place.
+func dropLastSkipped(reasons []replicaReason, n int) []replicaReason {
+	for range n {
+		last := len(reasons) - 1
+		if reasons[last].wins {
+			last--
+		}
+		reasons = slices.Delete(reasons, last, last+1)
+	}
+	return reasons
 }
