@@ -62,7 +62,7 @@ func TestDeletionStages(t *testing.T) {
 		story.Inherited:       "   Logs may already be gone. A new controller can't tell, so it starts over.",
 		story.StageUnknown:    "   Progress unknown: kstate missed some steps, and ZooKeeper doesn't show them",
 	} {
-		checkPicture(t, stageWords[stage][0], pictureOfLines(DeletionLines(sample.LabFrame(), &story.Deletion{Stage: stage})), want)
+		checkPicture(t, deletionStageLabels[stage].active, pictureOfLines(DeletionLines(sample.LabFrame(), &story.Deletion{Stage: stage})), want)
 	}
 }
 

@@ -11,13 +11,15 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file is the part of the Step view that follows a request: its head, its partitions, and the leaders.
+// This file draws the Step view's panes for a request: its title and stages, its partitions, and the
+// leaders per broker. A request here is not a Kafka RPC. It is a unit of controller work that may
+// span several events, such as draining a broker or handling its failure.
 
-// RequestHeight is a title and the stages.
+// RequestHeight is the number of rows for a request's title and stages.
 const RequestHeight = 2
 
-// taskWords name each stage while it is under way, and after it.
-var taskWords = [...][2]string{
+// taskLabels names each stage of a request, while it is in progress and once it is done.
+var taskLabels = [...]stageLabel{
 	story.Reorders:        {"reordering replicas", "replicas reordered"},
 	story.TakesOffline:    {"taking partitions offline", "partitions offline"},
 	story.ElectsLeaders:   {"electing leaders", "leaders elected"},
@@ -31,95 +33,109 @@ var taskWords = [...][2]string{
 	story.RemovesReplicas: {"removing old replicas", "old replicas removed"},
 }
 
-// stageLine are those of the stage number i, if the one under way has the number at.
-func stageLine(words [2]string, i, at int) line {
-	switch {
-	case i < at:
-		return line{{good, "✓ "}, {plain, words[1]}}
-	case i == at:
-		return line{{warn, "● "}, {strong, words[0]}}
-	}
-	return line{{faint, "○ " + words[1]}}
-}
-
-// joinStages puts stages into one row.
-func joinStages(stages ...line) line {
-	l := line{{plain, "   "}}
-	for i, stage := range stages {
-		if i > 0 {
-			l = append(l, span{border, " ─ "})
-		}
-		l = append(l, stage...)
-	}
-	return l
-}
-
 // DrawRequest draws the title and progress of request r. If r is nil, it draws only a generic title.
-func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Request, clock func(millis int64) string) {
-	e := following.Election(f)
+// clock formats a Unix time for display.
+func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Request,
+	clock func(millis int64) string) {
+	const indent = 3 // aligns a sentence with a row of stages
+
+	election := following.Election(f)
 	if r == nil {
 		a.Title("Controller steps", false, "")
 		return
 	}
+
 	info := ""
 	if r.At > 0 {
 		info = clock(r.At)
 	}
-	if p := f.Batches; r.What != "" && f.Past == nil && p != nil && !p.Over && p.Of > 1 {
-		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
+	if batches := batchProgress(f, r); batches != nil && !batches.Over && batches.Of > 1 {
+		info += ", batch " + itoa(batches.Batch+1) + " of " + itoa(batches.Of)
 	}
-	title := words.FitNames(f.Cluster(), line{{plain, words.Capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-columnGap)
-	a = a.Title(title.Text(), true, info)
-	if f.Event != nil {
-		text := "Event: " + f.Event.Event.String()
-		if _, isOwn := f.Event.Event.(*model.OperatorElection); isOwn {
-			text = "Event: kstate's equivalent of Kafka's onReplicaElection"
-		}
-		a.Put(3, 1, faint, text)
-	}
+	title := words.Capitalized(requestTitle(f, r, election))
+	titleWidth := a.W - frameWidth - canvas.Width(info) - columnGap
+	a = a.Title(fitNames(f, title, titleWidth), true, info)
+
 	switch {
 	case r.Kind == story.Elects:
-		a.PutLine(0, electionStages(f, e, "written to ZooKeeper"))
+		a.PutLine(0, electionStages(f, election, "written to ZooKeeper"))
 	case r.Tasks() != nil:
-		a.PutLine(0, requestStages(f, r, following.Stage(f, r), e))
+		a.PutLine(0, requestStages(f, r, following.Stage(f, r), election))
 	case r.Kind == story.BrokerKilled:
-		a.Put(3, 0, faint, "The controller will notice when the broker's ZooKeeper session expires.")
+		a.Put(indent, 0, faint, "The controller will notice when the broker's ZooKeeper session expires.")
 	case r.Kind == story.ChangesISRs:
-		a.Put(3, 0, faint, "Leaders report their in-sync followers, and the controller records them.")
+		a.Put(indent, 0, faint, "Leaders report their in-sync followers, and the controller records them.")
+	}
+
+	// This row is visible only if the area is taller than RequestHeight.
+	if f.Event != nil {
+		a.Put(indent, 1, faint, runningEventText(f.Event.Event))
 	}
 }
 
-// requestStages shows the stage number at. e is the request's last election, or nil.
-func requestStages(f *model.Frame, r *story.Request, at int, e *story.Election) line {
+// batchProgress returns the progress of r's batches if r is a leadership change, such as a drain.
+// It returns nil for other requests, if f shows the past, or if f has no progress to report.
+func batchProgress(f *model.Frame, r *story.Request) *model.BatchProgress {
+	isLeadershipChange := r.What != ""
+	if !isLeadershipChange || f.Past != nil {
+		return nil
+	}
+	return f.Batches
+}
+
+func runningEventText(event model.Event) string {
+	// Kafka has no event for an election that kstate's operator starts.
+	if _, ok := event.(*model.OperatorElection); ok {
+		return "Event: kstate's equivalent of Kafka's onReplicaElection"
+	}
+	return "Event: " + event.String()
+}
+
+// requestStages returns the row of r's stages. current is the index of the stage in progress, and e
+// is the request's last election, or nil.
+func requestStages(f *model.Frame, r *story.Request, current int, e *story.Election) line {
 	var stages []line
 	for i, task := range r.Tasks() {
-		stage := stageLine(taskWords[task], i, at)
-		switch n, of := r.Reordered(f); {
-		case task == story.Reorders && r.RejectedReorders(f) > 0:
-			stage = line{{bad, "✗ " + itoa(r.RejectedReorders(f)) + " not reordered"}}
-		case task == story.Reorders && i == at && of > 1:
-			stage = append(stage, span{plain, ": " + itoa(n) + " of " + itoa(of)})
-		case task != story.ElectsLeaders || i >= at:
-		case e == nil && r.Kind != story.MovesLeaders:
-			stage = line{{good, "✓ "}, {plain, "no leader change"}}
-		case r.What != "" && f.Past == nil && f.Batches != nil && f.Batches.Over && f.Batches.Level >= model.Warn:
-			stage = line{{bad, "✗ not all as planned"}, {plain, "; "}, {keyName, "N"}, {plain, " for details"}}
-		case e != nil && e.Count() > e.Elected()-e.Unwritten:
-			stage = line{{bad, "✗ " + itoa(e.Count()-e.Elected()+e.Unwritten) + " not elected"}}
+		stage := stageLine(taskLabels[task], i, current)
+
+		// Two kinds of stage can have more to say than their labels.
+		switch {
+		case task == story.Reorders:
+			reordered, total := r.Reordered(f)
+			if rejected := r.RejectedReorders(f); rejected > 0 {
+				stage = line{{bad, "✗ " + itoa(rejected) + " not reordered"}}
+			} else if i == current && total > 1 {
+				stage = append(stage, span{plain, ": " + itoa(reordered) + " of " + itoa(total)})
+			}
+		case task == story.ElectsLeaders && i < current:
+			stage = finishedElectionStage(f, r, e)
 		}
 		stages = append(stages, stage)
 	}
 	return joinStages(stages...)
 }
 
-// requestTitle says what was requested, or what has happened to the cluster. e is the request's last election, or nil.
-func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
-	brokers := func(one, several string) string {
-		if len(r.Brokers) == 1 {
-			return words.BrokersText(r.Brokers) + " " + one
-		}
-		return words.BrokersText(r.Brokers) + " " + several
+// finishedElectionStage says how the stage that elects r's leaders has ended. e is the request's last
+// election, or nil.
+func finishedElectionStage(f *model.Frame, r *story.Request, e *story.Election) line {
+	if e == nil && r.Kind != story.MovesLeaders {
+		return doneStage("no leader change")
 	}
+	if batches := batchProgress(f, r); batches != nil && batches.Over && batches.Level >= model.Warn {
+		return line{{bad, "✗ not all as planned"}, {plain, "; "}, {keyName, "N"}, {plain, " for details"}}
+	}
+	if e != nil {
+		written := e.Elected() - e.Unwritten
+		if failed := e.Count() - written; failed > 0 {
+			return line{{bad, "✗ " + itoa(failed) + " not elected"}}
+		}
+	}
+	return doneStage(taskLabels[story.ElectsLeaders].done)
+}
+
+// requestTitle says what was requested, or what has happened to the cluster. e is the request's last
+// election, or nil.
+func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 	switch {
 	case r.What != "":
 		return r.What
@@ -128,31 +144,53 @@ func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 	case r.Kind == story.Reassigns:
 		return reassignmentTitle(r)
 	case r.Kind == story.Abandons:
-		return "new controller epoch" // The Last row already says what was abandoned.
-	case r.Brokers == nil:
-	case r.Kind == story.BrokerKilled:
-		return brokers("was killed", "were killed")
-	case r.Kind == story.BrokerFails:
-		return brokers("went down", "went down")
-	case r.Kind == story.BrokerShutsDown:
-		return brokers("shutdown", "shut down")
-	case r.Kind == story.BrokerStarts:
-		return brokers("came up", "came up")
-	case r.Kind == story.ChangesISRs && r.Leaves:
-		return brokers("falling out of sync", "falling out of sync")
-	case r.Kind == story.ChangesISRs:
-		return brokers("catching up", "catching up")
+		// The dashboard's "Last" row already says what was abandoned.
+		return "new controller epoch"
+	}
+
+	if verb := brokersVerb(r); verb != "" && r.Brokers != nil {
+		return words.BrokersText(r.Brokers) + " " + verb
 	}
 	return narration.EventTitle(narration.EpisodeAt(f, r.First, r.Cause))
 }
 
+// brokersVerb says what has happened to r's brokers, such as "went down". It returns "" for a kind
+// of request that isn't about brokers.
+func brokersVerb(r *story.Request) string {
+	isSingle := len(r.Brokers) == 1
+	switch r.Kind {
+	case story.BrokerKilled:
+		if isSingle {
+			return "was killed"
+		}
+		return "were killed"
+	case story.BrokerFails:
+		return "went down"
+	case story.BrokerShutsDown:
+		if isSingle {
+			return "shutdown"
+		}
+		return "shut down"
+	case story.BrokerStarts:
+		return "came up"
+	case story.ChangesISRs:
+		if r.Leaves {
+			return "falling out of sync"
+		}
+		return "catching up"
+	}
+	return ""
+}
+
+// electionRequestTitle names the strategy and the trigger of a standalone election. e may be nil.
 func electionRequestTitle(r *story.Request, e *story.Election) string {
 	strategy := "leader"
-	if asked, ok := r.Cause.(*model.OperatorElection); ok {
-		strategy = narration.StrategyWords[asked.Strategy]
-	} else if e != nil && e.Strategy != 0 {
+	if requested, ok := r.Cause.(*model.OperatorElection); ok {
+		strategy = narration.StrategyWords[requested.Strategy]
+	} else if e != nil && e.Strategy != unrecordedStrategy {
 		strategy = narration.StrategyWords[e.Strategy]
 	}
+
 	switch r.Cause.State() {
 	case model.StateAutoLeaderBalance:
 		return "automatic " + strategy + " election"
@@ -162,44 +200,67 @@ func electionRequestTitle(r *story.Request, e *story.Election) string {
 	return strategy + " election after enabling unclean elections"
 }
 
+// reassignmentTitle describes a reassignment in as much detail as is known.
 func reassignmentTitle(r *story.Request) string {
-	switch {
-	case r.Count == 0:
+	if r.Count == 0 {
 		return "reassignment"
-	case r.Count > 1 || len(r.Partitions) == 0:
-		return "reassignment of " + model.Plural(r.Count, "partition")
-	case r.Partitions[0].Target == nil:
-		return "reassignment of " + r.Partitions[0].TopicPartition.String()
 	}
-	return "move " + r.Partitions[0].TopicPartition.String() + " to " + words.BrokersText(r.Partitions[0].Target)
+	if r.Count > 1 || len(r.Partitions) == 0 {
+		return "reassignment of " + model.Plural(r.Count, "partition")
+	}
+
+	partition := r.Partitions[0]
+	name := partition.TopicPartition.String()
+	if partition.Target == nil {
+		return "reassignment of " + name
+	}
+	return "move " + name + " to " + words.BrokersText(partition.Target)
 }
 
 // DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. If
 // e is not nil, the grid always includes e.Selected, the partition shown in the election pane.
 func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election, failed ...model.Replica) {
 	var rows []GridRow
-	for _, p := range r.Partitions {
-		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.H {
-			row.change = p.Leaders(f)
+	for _, partition := range r.Partitions {
+		if row, ok := existingRow(f, partition.TopicPartition); ok && len(rows) < a.H {
+			row.change = partition.Leaders(f)
 			row.failed = failed
 			rows = append(rows, row)
 		}
 	}
-	if last := a.H - titleAndHeaderRows - 1; e != nil && last >= 0 && last < len(rows) {
-		selected := func(row GridRow) bool { return row.Name == e.Selected.TopicPartition }
-		if at := slices.IndexFunc(rows, selected); at > last {
-			rows[last], rows[at] = rows[at], rows[last]
-		} else if row, ok := existingRow(f, e.Selected.TopicPartition); at < 0 && ok {
-			rows[last] = row
-		}
-	}
+
 	total := max(r.Count, len(rows))
-	if e != nil { // until it is written, the request has counted only its first partitions
+	if e != nil {
+		// The grid uses one row for its header, and may need another to count the omitted partitions.
+		const headerAndFooterRows = 2
+		ensureVisible(f, rows, a.H-headerAndFooterRows, e.Selected.TopicPartition)
+
+		// Until the election is written, the request has counted only its first partitions.
 		total = max(total, e.Count())
 	}
 	drawGridPane(a, f, rows, total, f.Brokers, labelByName)
 }
 
+// ensureVisible moves the partition's row into the last visible position, unless it already comes
+// earlier. It does nothing if the rows don't reach that position.
+func ensureVisible(f *model.Frame, rows []GridRow, visible int, partition model.TopicPartition) {
+	if visible <= 0 || visible > len(rows) {
+		return
+	}
+
+	last := visible - 1
+	i := slices.IndexFunc(rows, func(row GridRow) bool { return row.Name == partition })
+	switch {
+	case i > last:
+		rows[last], rows[i] = rows[i], rows[last]
+	case i < 0:
+		if row, ok := existingRow(f, partition); ok {
+			rows[last] = row
+		}
+	}
+}
+
+// existingRow returns the grid row for a partition, or false if f has no assignment for it.
 func existingRow(f *model.Frame, tp model.TopicPartition) (GridRow, bool) {
 	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
 		return GridRow{}, false
@@ -214,21 +275,28 @@ func DrawLeaderBars(a area, f *model.Frame, e *story.Election) {
 		DrawBrokerBars(a, f)
 		return
 	}
-	written := e.Stage(f) >= story.Written
+
+	// The frame's counts include the election once it is written. If kstate only observes the
+	// controller, it has seen the write before it infers the election.
+	isWritten := e.Stage(f) >= story.Written
+	countsIncludeElection := isWritten || f.Mode.Beside()
+
 	counts := LeadersNow(f)
-	for i, c := range counts {
-		before := c.Before
-		if written || f.Mode.Beside() { // an observer has seen the write before it has inferred the election
-			before = max(0, before-e.Gains[c.Broker])
+	for i, current := range counts {
+		gain := e.Gains[current.Broker]
+		before := current.Before
+		if !f.Cluster().IsLiveOrShuttingDown(current.Broker) {
+			// Count only what a dead broker loses in this election. It loses the rest a step later.
+			before = max(0, -gain)
+		} else if countsIncludeElection {
+			before = max(0, before-gain)
 		}
-		if !f.Cluster().IsLiveOrShuttingDown(c.Broker) { // it loses the others a step later
-			before = max(0, -e.Gains[c.Broker])
-		}
-		counts[i] = LeaderCount(c.Broker, before, max(0, before+e.Gains[c.Broker]))
+		counts[i] = LeaderCount(current.Broker, before, max(0, before+gain))
 	}
-	if written {
-		DrawLeaders(a, f, beforeAndNow, counts)
-	} else {
-		DrawLeaders(a, f, NowAndAfter, counts)
+
+	label := NowAndAfter
+	if isWritten {
+		label = beforeAndNow
 	}
+	DrawLeaders(a, f, label, counts)
 }
