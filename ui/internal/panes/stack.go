@@ -13,8 +13,17 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// strategyClasses are Kafka's names, without their common ending.
-var strategyClasses = map[model.Strategy]string{
+// This file draws the call stack that Kafka's own controller would have at a debugger step. A stack
+// (model.Origin) lists its calls as "Class.method", innermost first. The pane reverses that order,
+// groups the calls by class and highlights one of them:
+//
+//	KafkaController
+//	  processTopicDeletion
+//	TopicDeletionManager
+//	► onTopicDeletion
+
+// strategyClassPrefixes holds the name of Kafka's class for each election strategy, without StrategyEnding.
+var strategyClassPrefixes = map[model.Strategy]string{
 	model.OfflineStrategy:            "OfflinePartition",
 	model.OfflineUncleanStrategy:     "OfflinePartition",
 	model.ReassignStrategy:           "ReassignPartition",
@@ -22,17 +31,19 @@ var strategyClasses = map[model.Strategy]string{
 	model.ControlledShutdownStrategy: "ControlledShutdownPartition",
 }
 
+// StrategyEnding is the suffix that the names of Kafka's strategy classes share.
 const StrategyEnding = "LeaderElectionStrategy"
 
 // StrategyClass returns the name of Kafka's class for an election strategy, or "" if the strategy is unknown.
-func StrategyClass(s model.Strategy) string {
-	if s == 0 {
+func StrategyClass(strategy model.Strategy) string {
+	if strategy == unrecordedStrategy {
 		return ""
 	}
-	return strategyClasses[s] + StrategyEnding
+	return strategyClassPrefixes[strategy] + StrategyEnding
 }
 
-// ElectionMethods choose the leaders. They have returned by the time that their choice is written.
+// ElectionMethods holds the Kafka method that chooses the leaders under each strategy. That method
+// has returned by the time its choice is written, so it isn't on the stack of the write.
 var ElectionMethods = map[model.Strategy]string{
 	model.OfflineStrategy:            "Election.leaderForOffline",
 	model.OfflineUncleanStrategy:     "Election.leaderForOffline",
@@ -41,98 +52,124 @@ var ElectionMethods = map[model.Strategy]string{
 	model.ControlledShutdownStrategy: "Election.leaderForControlledShutdown",
 }
 
+// StackTitle is the title of the call stack pane.
 const StackTitle = "Call stack"
 
 // DrawStack draws the step's Kafka call stack, outermost method first. If it doesn't fit, the least
 // important calls are omitted.
-func DrawStack(a area, s *narration.ShownStep) {
-	if s.Origin == nil {
-		a = a.Title(StackTitle, false, "")
-		if s.Total > 0 {
-			a.Put(1, 0, faint, "unknown for this step")
-		} else {
-			a.Put(1, 0, faint, "no step to show")
+func DrawStack(a area, step *narration.ShownStep) {
+	if step.Origin == nil {
+		text := "no step to show"
+		if step.Total > 0 {
+			text = "unknown for this step"
 		}
+		a.Title(StackTitle, false, "").Put(canvas.Margin, 0, faint, text)
 		return
 	}
-	a = a.Title(StackTitle, false, words.Marked(s.Source.When.Of("last step", "next step"), s.Inferred))
-	methods := withoutEventLoop(*s.Origin)
-	marked := highlightedMethod(s)
-	if !slices.Contains(methods, marked) {
-		methods = slices.Clone(*s.Origin)
+
+	which := step.Source.When.Of("last step", "next step")
+	a = a.Title(StackTitle, false, words.Marked(which, step.Inferred))
+
+	// Show the event loop's calls only if one of them is highlighted.
+	highlighted := highlightedMethod(step)
+	calls := withoutEventLoop(*step.Origin)
+	if !slices.Contains(calls, highlighted) {
+		calls = slices.Clone(*step.Origin)
 	}
-	lines := StackLines(methods, s, a.W)
-	for omitted := 1; len(lines) > a.H && len(methods) > 1; omitted++ {
-		drop := leastImportant(methods, marked)
-		methods = slices.Delete(methods, drop, drop+1)
-		lines = StackLines(methods, s, a.W)
+
+	// Omit one call at a time until the stack fits, and count the omissions in the first row.
+	lines := StackLines(calls, step, a.W)
+	for omitted := 1; len(lines) > a.H && len(calls) > 1; omitted++ {
+		i := leastImportantCall(calls, highlighted)
+		calls = slices.Delete(calls, i, i+1)
+		lines = StackLines(calls, step, a.W)
 		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(omitted, "call") + ")"})
 	}
 	a.PutLines(lines)
 }
 
-// withoutEventLoop returns a copy of a stack without the calls that every event has, but keeps the innermost call.
-func withoutEventLoop(methods model.Origin) model.Origin {
-	if i := slices.Index(methods, "KafkaController.process"); i >= 0 {
-		methods = methods[:max(1, i)]
+// withoutEventLoop returns a copy of a stack without the outer calls that every event has. It keeps
+// the innermost call even if that is one of them.
+func withoutEventLoop(calls model.Origin) model.Origin {
+	if i := slices.Index(calls, "KafkaController.process"); i >= 0 {
+		calls = calls[:max(1, i)]
 	}
-	return slices.Clone(methods)
+	return slices.Clone(calls)
 }
 
-// leastImportant returns the index of the call to omit first: one within handleStateChanges, or else the outermost.
-// It is never the marked one.
-func leastImportant(methods model.Origin, marked string) int {
-	kept := slices.Index(methods, marked)
-	stateChange := slices.IndexFunc(methods, func(name string) bool { return strings.Contains(name, ".handleStateChanges") })
+// leastImportantCall returns the index of the call to omit first. This is a call made within
+// handleStateChanges, or else the outermost call. It is never the highlighted one.
+func leastImportantCall(calls model.Origin, highlighted string) int {
+	keep := slices.Index(calls, highlighted)
+
+	isStateChange := func(call string) bool { return strings.Contains(call, ".handleStateChanges") }
+	stateChange := slices.IndexFunc(calls, isStateChange)
 	for i := stateChange - 1; i >= 0; i-- {
-		if i != kept {
+		if i != keep {
 			return i
 		}
 	}
-	outermost := len(methods) - 1
-	if outermost == kept {
+
+	outermost := len(calls) - 1
+	if outermost == keep {
 		return outermost - 1
 	}
 	return outermost
 }
 
 // ShownMethods returns the methods that the call stack pane would list given enough room, outermost first.
-func ShownMethods(s *narration.ShownStep) []string {
-	if s.Origin == nil {
+func ShownMethods(step *narration.ShownStep) []string {
+	if step.Origin == nil {
 		return nil
 	}
-	methods := withoutEventLoop(*s.Origin)
-	slices.Reverse(methods)
-	if chooser := ElectionMethods[s.Strategy]; chooser != "" && !slices.Contains(methods, chooser) {
-		methods = append(methods, chooser)
+
+	calls := withoutEventLoop(*step.Origin)
+	slices.Reverse(calls)
+	if method := returnedElectionMethod(calls, step.Strategy); method != "" {
+		calls = append(calls, method)
 	}
-	return slices.Compact(methods)
+	return slices.Compact(calls)
 }
 
-// StackLines formats the given methods as a call stack, grouped by class. It highlights the method
-// that highlightedMethod returns for s.
-func StackLines(methods model.Origin, s *narration.ShownStep, w int) (lines []line) {
-	strategy := s.Strategy
-	marked := highlightedMethod(s)
-	lastClass := ""
-	for _, name := range slices.Backward(methods) {
-		class, method, _ := strings.Cut(name, ".")
-		if class != lastClass {
+// returnedElectionMethod returns the method that chose the leaders under the given strategy. It
+// returns "" if there is no such method or it is still among the calls.
+func returnedElectionMethod(calls model.Origin, strategy model.Strategy) string {
+	method := ElectionMethods[strategy]
+	if slices.Contains(calls, method) {
+		return ""
+	}
+	return method
+}
+
+// StackLines formats the given calls as a call stack, grouped by class. It highlights the method
+// that highlightedMethod returns for the step.
+func StackLines(calls model.Origin, step *narration.ShownStep, w int) []line {
+	highlighted := highlightedMethod(step)
+
+	var lines []line
+	previousClass := ""
+	for _, call := range slices.Backward(calls) {
+		class, method, _ := strings.Cut(call, ".")
+		if class != previousClass {
 			lines = append(lines, wrapName(span{plain, " "}, span{jsonName, class}, w)...)
+			previousClass = class
 		}
-		lastClass = class
-		lines = append(lines, listEntryLines(method, name == marked, w)...)
+		lines = append(lines, listEntryLines(method, call == highlighted, w)...)
 	}
-	if chooser := ElectionMethods[strategy]; chooser != "" && !slices.Contains(methods, chooser) {
-		lines = append(lines, wrapName(span{faint, " after "}, span{jsonWord, strings.TrimPrefix(chooser, "Election.")}, w)...)
+
+	// For an election, also name the method that chose the leaders and the strategy's class. The
+	// class is left out if it would have to wrap, because the election pane shows it too.
+	if method := returnedElectionMethod(calls, step.Strategy); method != "" {
+		name := strings.TrimPrefix(method, "Election.")
+		lines = append(lines, wrapName(span{faint, " after "}, span{jsonWord, name}, w)...)
 	}
-	if class := StrategyClass(strategy); class != "" && len(" with "+class) <= w { // the pane of the election has it too
+	if class := StrategyClass(step.Strategy); class != "" && len(" with "+class) <= w {
 		lines = append(lines, line{{faint, " with "}, {jsonWord, class}})
 	}
 	return lines
 }
 
-// listEntryLines returns the rows of a method or an event.
+// listEntryLines formats the name of a method or an event as an indented list entry.
 func listEntryLines(name string, highlighted bool, w int) []line {
 	if highlighted {
 		return wrapName(span{nextEdge, " ► "}, span{strong, name}, w)
@@ -143,39 +180,50 @@ func listEntryLines(name string, highlighted bool, w int) []line {
 // namePart matches the arguments of a call, or one word of a name in camel case.
 var namePart = regexp.MustCompile(`\(.*|.[^A-Z(]*`)
 
-// wrapName breaks a name that is wider than w columns between its words.
+// wrapName returns the prefix followed by a name in camel case. If they are wider than w columns,
+// it breaks the name between its words.
 func wrapName(prefix, name span, w int) []line {
-	const indent = 5
+	const continuationIndent = 5
 	if canvas.Width(prefix.Text)+len(name.Text) <= w {
 		return []line{{prefix, name}}
 	}
-	l := line{prefix}
+
+	// Wrap can break between spans, so give each word its own.
+	row := line{prefix}
 	for _, part := range namePart.FindAllString(name.Text, -1) {
-		l = append(l, span{name.Style, part})
+		row = append(row, span{name.Style, part})
 	}
-	return canvas.Wrap(l, w, indent)
+	return canvas.Wrap(row, w, continuationIndent)
 }
 
 // highlightedMethod returns the method to highlight in the step's call stack. This is the method named
 // by the breakpoint that was hit, if any, and otherwise the DecidingMethod.
-func highlightedMethod(s *narration.ShownStep) string {
-	if len(*s.Origin) == 0 {
+func highlightedMethod(step *narration.ShownStep) string {
+	calls := *step.Origin
+	if len(calls) == 0 {
 		return ""
 	}
-	return cmp.Or(query.CallNamedIn(s.StopReason, *s.Origin), DecidingMethod(*s.Origin))
+	return cmp.Or(query.CallNamedIn(step.StopReason, calls), DecidingMethod(calls))
 }
 
 // DecidingMethod returns the innermost method that explains why a step is taken, as opposed to the
-// deeper calls that merely carry it out.
-func DecidingMethod(methods model.Origin) string {
-	for _, name := range methods {
-		class, method, _ := strings.Cut(name, ".")
-		decides := class == "KafkaController" || class == "TopicDeletionManager" || class == "Election"
-		if decides && !strings.HasPrefix(method, "send") && method != "process" {
-			return name
+// deeper calls that merely carry it out. The stack must not be empty.
+func DecidingMethod(calls model.Origin) string {
+	for _, call := range calls {
+		class, method, _ := strings.Cut(call, ".")
+		classDecides := class == "KafkaController" || class == "TopicDeletionManager" || class == "Election"
+		onlyForwards := strings.HasPrefix(method, "send") || method == "process"
+		if classDecides && !onlyForwards {
+			return call
 		}
 	}
-	// An election by kstate's operator has no such method in Kafka.
-	isAboveClient := func(name string) bool { return !strings.HasPrefix(name, "KafkaZkClient.") }
-	return methods[max(0, slices.IndexFunc(methods, isAboveClient))]
+
+	// An election that kstate's operator starts has no such method in Kafka. Fall back to the
+	// innermost call outside the ZooKeeper client.
+	for _, call := range calls {
+		if !strings.HasPrefix(call, "KafkaZkClient.") {
+			return call
+		}
+	}
+	return calls[0]
 }

@@ -15,62 +15,91 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// DrawWrites draws the pane that lists a step's znode writes, showing which fields change. The
-// operator can press enter to see the full data in the details dialog.
-func DrawWrites(a area, s *narration.ShownStep) {
-	title := s.Source.When.Of("Wrote", "Writes")
-	if s.Writes == nil {
-		a = a.Title(title, false, "")
-		if s.Unknown != "" {
-			a.Put(1, 0, faint, "unknown")
-		} else if s.ReportsWrite {
-			a.Put(1, 0, faint, "only for "+model.Plural(s.Reports, "ISR report"))
-		} else if s.Total > 0 {
-			a.Put(1, 0, faint, "nothing")
-		}
+// DrawWrites draws the pane that lists a debugger step's znode writes, showing which fields change.
+// The operator can press enter to see the full data in the details dialog.
+//
+//	set /brokers/topics/orders/partitions/0/state
+//	  isr [1,2] → [2]  leader 1 → 2
+func DrawWrites(a area, step *narration.ShownStep) {
+	// tense.Of picks the first wording for a step that was taken, and the second for the next step.
+	tense := step.Source.When
+	title := tense.Of("Wrote", "Writes")
+	if step.Writes == nil {
+		a.Title(title, false, "").Put(canvas.Margin, 0, faint, noWritesText(step))
 		return
 	}
-	if !slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Failure != model.CodeNoNode || w.IsRejected() }) {
-		title = s.Source.When.Of("Tried to write", title)
+
+	if onlyDeletesMissingZnodes(step.Writes) {
+		title = tense.Of("Tried to write", title)
 	}
-	info := s.WriteCount()
-	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Inferred }) {
-		info = s.Source.When.Of(words.Marked(info, true), info+", expected")
+	info := step.WriteCount()
+	if slices.ContainsFunc(step.Writes, func(write story.Write) bool { return write.Inferred }) {
+		info = tense.Of(words.Marked(info, true), info+", expected")
 	}
 	a = a.Title(title, false, info)
-	if size := [2]int{a.W, a.H}; s.WriteRows == nil || s.WriteSize != size {
-		s.WriteSize = size
-		s.WriteRows = fitWrites(&s.Effects, a.W, a.H)
+
+	// Comparing the znodes' JSON is too slow for every frame, so the step caches the rows.
+	size := [2]int{a.W, a.H}
+	if step.WriteRows == nil || step.WriteSize != size {
+		step.WriteSize = size
+		step.WriteRows = fitWrites(&step.Effects, a.W, a.H)
 	}
-	a.PutLines(s.WriteRows)
+	a.PutLines(step.WriteRows)
 }
 
-func fitWrites(x *story.Effects, w, h int) []line {
+// noWritesText returns the pane's text for a step without writes to list, or "" if there is no step.
+func noWritesText(step *narration.ShownStep) string {
+	switch {
+	case step.Unknown != "":
+		return "unknown"
+	case step.ReportsWrite:
+		return "only for " + model.Plural(step.Reports, "ISR report")
+	case step.Total > 0:
+		return "nothing"
+	}
+	return ""
+}
+
+// onlyDeletesMissingZnodes reports whether each write deletes a znode that doesn't exist. Kafka
+// deletes some znodes without checking for them, so such a write doesn't count as rejected.
+func onlyDeletesMissingZnodes(writes []story.Write) bool {
+	for _, write := range writes {
+		if write.Failure != model.CodeNoNode || write.IsRejected() {
+			return false
+		}
+	}
+	return true
+}
+
+// fitWrites formats the writes in the most detailed form that fits in h rows.
+func fitWrites(effects *story.Effects, w, h int) []line {
 	for _, foldTopics := range []bool{false, true} {
-		if rows, complete := WriteLines(x, foldTopics, w, h); complete {
+		if rows, complete := WriteLines(effects, foldTopics, w, h); complete {
 			return rows
 		}
 	}
-	rows, _ := WriteLines(x, true, w, h-1)
+
+	// Even the folded list is too long. Use the last row to say where the rest is.
+	rows, _ := WriteLines(effects, true, w, h-1)
 	return append(rows, line{{faint, " " + canvas.Ellipsis + " enter shows more"}})
 }
 
-// WriteLines formats as many of x's writes as fit in h rows and reports whether the list is
+// WriteLines formats as many of a step's writes as fit in h rows and reports whether the list is
 // complete. If foldTopics is true, it omits the znodes under a deleted topic.
-func WriteLines(x *story.Effects, foldTopics bool, w, h int) (rows []line, complete bool) {
-	isTopicDeletion := func(c story.Write) bool {
-		return c.Op.Kind == model.OpDelete && model.ParsePath(c.Op.Path).Kind == model.TopicZnode
-	}
-	folds := foldTopics && slices.ContainsFunc(x.Writes, isTopicDeletion)
-	for _, write := range x.Writes {
+func WriteLines(effects *story.Effects, foldTopics bool, w, h int) (rows []line, complete bool) {
+	folds := foldTopics && slices.ContainsFunc(effects.Writes, deletesTopicZnode)
+	for _, write := range effects.Writes {
 		if folds && write.Op.Kind == model.OpDelete && story.IsBelowTopic(write.Op.Path) {
 			continue
 		}
-		block := znodeLines(&write, w)
-		if folds && isTopicDeletion(write) {
+
+		block := describeWrite(&write, w)
+		if folds && deletesTopicZnode(write) {
 			block = append(block, line{{faint, "   with its partitions and states"}})
 		}
+
 		if len(rows)+len(block) > h {
+			// Show a part of a write only if the list would otherwise be empty.
 			if rows == nil {
 				rows = canvas.CutLines(block, h)
 			}
@@ -78,91 +107,133 @@ func WriteLines(x *story.Effects, foldTopics bool, w, h int) (rows []line, compl
 		}
 		rows = append(rows, block...)
 	}
-	return rows, x.Unlisted == 0 || folds
+
+	// A large step keeps only its first writes. In a folded list, the others are taken to be among
+	// the omitted znodes.
+	return rows, effects.Unlisted == 0 || folds
 }
 
-var opStyles = map[model.OpKind]style{model.OpCreate: added, model.OpSet: warn, model.OpDelete: removed}
+func deletesTopicZnode(write story.Write) bool {
+	return write.Op.Kind == model.OpDelete && model.ParsePath(write.Op.Path).Kind == model.TopicZnode
+}
 
-func znodeLines(c *story.Write, w int) []line {
-	verb := " " + c.Op.Kind.String() + " "
-	path := c.Op.Path
-	if len(verb+path) > w && story.IsBelowTopic(path) {
-		path = canvas.Ellipsis + strings.TrimPrefix(path, model.TopicsPath)
-	}
-	if len(verb)+canvas.Width(path) > w { // the topic's name says more
-		path = strings.Replace(path, "/partitions/", "/"+canvas.Ellipsis+"/", 1)
-	}
-	rows := []line{{{opStyles[c.Op.Kind], verb}, {plain, canvas.ShortMiddle(path, w-len(verb))}}}
+var opStyles = map[model.OpKind]style{
+	model.OpCreate: added,
+	model.OpSet:    warn,
+	model.OpDelete: removed,
+}
+
+// describeWrite returns a row with the operation and its path, followed by rows with the error or
+// the changed fields.
+func describeWrite(write *story.Write, w int) []line {
+	op := &write.Op
+	verb := " " + op.Kind.String() + " "
+	rows := []line{{{opStyles[op.Kind], verb}, {plain, shortZnodePath(op.Path, w-len(verb))}}}
+
 	switch {
-	case c.Failure == model.CodeNoNode:
+	case write.Failure == model.CodeNoNode:
 		return append(rows, line{{faint, "   no such znode"}})
-	case c.Failure != model.CodeOK:
-		return append(rows, line{{bad, "   refused: " + c.Failure.String()}})
-	case c.Op.Kind == model.OpDelete || len(c.Op.Data) == 0:
+	case write.Failure != model.CodeOK:
+		return append(rows, line{{bad, "   refused: " + write.Failure.String()}})
+	case op.Kind == model.OpDelete || len(op.Data) == 0:
 		return rows
-	case len(c.Op.Data)+len(c.Before.Data) > dump.HighlightLimit:
-		return append(rows, line{{faint, "   " + itoa(len(c.Op.Data)) + " bytes"}})
+	case len(op.Data)+len(write.Before.Data) > dump.HighlightLimit:
+		return append(rows, line{{faint, "   " + itoa(len(op.Data)) + " bytes"}})
 	}
-	before := model.MaskedData(dump.KafkaPath(c.Op.Path), c.Before.Data)
-	after := model.MaskedData(dump.KafkaPath(c.Op.Path), c.Op.Data)
-	if c.Before.Err != "" {
+
+	if write.Before.Err != "" {
 		rows = append(rows, line{{faint, "   from unknown content to"}})
 	}
-	return append(rows, packed(fieldChanges(before, after), w)...)
+
+	// Configs can contain passwords, so compare the data with its secrets masked.
+	path := dump.KafkaPath(op.Path)
+	before := model.MaskedData(path, write.Before.Data)
+	after := model.MaskedData(path, op.Data)
+	return append(rows, packIntoRows(fieldChanges(before, after), w)...)
 }
 
-func highlighted(text string) line { return slices.Concat(dump.Colour(dump.JSONLexer, text)...) }
+// shortZnodePath shortens a path to w columns. It first drops the parts that all partition znodes
+// share, because the topic's name says more.
+func shortZnodePath(path string, w int) string {
+	if len(path) > w && story.IsBelowTopic(path) {
+		path = canvas.Ellipsis + strings.TrimPrefix(path, model.TopicsPath)
+	}
+	if canvas.Width(path) > w {
+		path = strings.Replace(path, "/partitions/", "/"+canvas.Ellipsis+"/", 1)
+	}
+	return canvas.ShortMiddle(path, w)
+}
 
-// fieldChanges lists the first fields that differ between two documents. Without the old one, it lists those of the new.
-func fieldChanges(before, after []byte) (changes []line) {
-	const most = 12
-	was := jsonFields(before, "")
-	is := jsonFields(after, "")
-	all := maps.Clone(was)
-	maps.Copy(all, is)
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if was[name] == is[name] {
+// fieldChanges describes the first fields that differ between two JSON documents, as in
+// "leader 1 → 2". If there is no old document, it lists the fields of the new one.
+func fieldChanges(before, after []byte) []line {
+	const maxChanges = 12
+
+	oldFields := flattenJSON(before, "")
+	newFields := flattenJSON(after, "")
+	allFields := maps.Clone(oldFields)
+	maps.Copy(allFields, newFields)
+
+	var changes []line
+	for _, name := range slices.Sorted(maps.Keys(allFields)) {
+		oldValue, newValue := oldFields[name], newFields[name]
+		if oldValue == newValue {
 			continue
 		}
-		if len(changes) == most {
+		if len(changes) == maxChanges {
 			return append(changes, line{{faint, canvas.Ellipsis}})
 		}
+
 		change := line{{jsonName, name + " "}}
 		if len(before) > 0 {
-			change = append(change, dump.Former(words.OrNone(was[name])))
+			change = append(change, dump.Former(words.OrNone(oldValue)))
 		}
-		if is[name] == "" {
+		if newValue == "" {
 			change = append(change, span{plain, "none"})
 		}
-		changes = append(changes, append(change, highlighted(is[name])...))
+		change = append(change, highlightJSON(newValue)...)
+		changes = append(changes, change)
 	}
+
 	if changes == nil {
 		return []line{{{faint, "content unchanged"}}}
 	}
 	return changes
 }
 
-// jsonFields returns the values of a document by their dotted names, which begin with prefix.
-func jsonFields(data []byte, prefix string) map[string]string {
+// highlightJSON returns JSON text as a single line with syntax colouring.
+func highlightJSON(text string) line { return slices.Concat(dump.Colour(dump.JSONLexer, text)...) }
+
+// flattenJSON returns the values in a JSON document by their dotted names, which begin with prefix.
+// For example, {"a":{"b":[1]}} has the value "[1]" under the name "a.b".
+func flattenJSON(data []byte, prefix string) map[string]string {
 	fields := map[string]string{}
+	if len(data) == 0 {
+		return fields
+	}
+
+	// Anything other than an object is a single value.
 	var object map[string]json.RawMessage
-	if len(data) > 0 && json.Unmarshal(data, &object) != nil {
+	if err := json.Unmarshal(data, &object); err != nil {
 		fields[strings.TrimSuffix(prefix, ".")] = string(bytes.TrimSpace(data))
 	}
 	for name, value := range object {
-		maps.Copy(fields, jsonFields(value, prefix+name+"."))
+		maps.Copy(fields, flattenJSON(value, prefix+name+"."))
 	}
 	return fields
 }
 
-// packed puts as many items into each indented row as fit.
-func packed(items []line, w int) (rows []line) {
+// packIntoRows puts as many items into each indented row as fit in w columns.
+func packIntoRows(items []line, w int) []line {
+	const indent, separator = "   ", "  "
+
+	var rows []line
 	for _, item := range items {
 		last := len(rows) - 1
-		if last >= 0 && canvas.Width(rows[last].Text()+"  "+item.Text()) <= w {
-			rows[last] = slices.Concat(rows[last], line{{plain, "  "}}, item)
+		if last >= 0 && canvas.Width(rows[last].Text()+separator+item.Text()) <= w {
+			rows[last] = slices.Concat(rows[last], line{{plain, separator}}, item)
 		} else {
-			rows = append(rows, append(line{{plain, "   "}}, item...))
+			rows = append(rows, append(line{{plain, indent}}, item...))
 		}
 	}
 	return rows
