@@ -9,75 +9,128 @@ import (
 )
 
 // A Why is a scrollable pane that shows an explanation of a problem. Each of the explanation's
-// remedies can be expanded separately. The zero value is scrolled to the top.
+// remedies can be expanded separately, and a remedy that can be expanded is called a fold. The zero
+// value is scrolled to the top.
+//
+// Draw lays out the page anew for each frame, so the pane refers to remedies by their keys. The
+// other methods work on the page as it was last drawn.
 type Why struct {
-	scroll   canvas.Scroll
-	opened   []model.RemedyKey
-	selected model.RemedyKey
-	reveals  bool // the next Draw scrolls to the selected remedy
+	scroll           canvas.Scroll
+	expanded         []model.RemedyKey
+	selected         model.RemedyKey
+	scrollToSelected bool // the selected fold was just toggled, so the next Draw brings it into view
 
-	page   whyPage // as last drawn
-	height int     // how many of its rows were visible
+	// The results of the last Draw.
+	page        whyPage
+	visibleRows int
 }
 
-// Draw draws the paragraphs about a step, if there are any, and then explanation e. The area should not include the
-// title. For each visible remedy that can be expanded or collapsed, Draw calls onFold with the remedy's first row.
-func (v *Why) Draw(a area, f *model.Frame, step []narration.Paragraph, e *model.Explanation, onFold func(area, model.RemedyKey)) {
-	text := a.Sub(canvas.Margin, 0, a.W-2*canvas.Margin, a.H)
-	v.page = whyPage{frame: f, explanation: e, width: text.W, opened: v.opened, titles: map[int]string{}}
+// Draw draws the paragraphs about a debugger step, if there are any, and then explanation e. The
+// area should not include the title. For each visible remedy that can be expanded or collapsed,
+// Draw calls onFold with the remedy's first row.
+func (v *Why) Draw(a area, f *model.Frame, step []narration.Paragraph, e *model.Explanation,
+	onFold func(area, model.RemedyKey)) {
+	textArea := a.Sub(canvas.Margin, 0, a.W-2*canvas.Margin, a.H)
+	v.page = whyPage{
+		frame:       f,
+		explanation: e,
+		width:       textArea.W,
+		expanded:    v.expanded,
+		titles:      map[int]string{},
+	}
 	v.page.addStep(step)
-	v.page.layOut(a.H)
-	if v.reveals && v.HasFolds() && v.Selected() == v.selected {
-		x := v.page.folds[v.cursor()]
-		v.scroll.Y = min(x.first, max(v.scroll.Y, x.end+1-a.H))
+	v.page.addExplanation(a.H)
+
+	if v.scrollToSelected {
+		v.revealSelected(a.H)
+		v.scrollToSelected = false
 	}
-	v.reveals = false
-	v.scroll.Draw(text, v.page.rows)
-	v.height = a.H
-	if v.scroll.Y+a.H < len(v.page.rows) { // the last row counts the rest
-		v.height--
+	v.scroll.Draw(textArea, v.page.rows)
+
+	// If the page continues below the area, the last row only counts the remaining rows.
+	v.visibleRows = a.H
+	if v.scroll.Y+a.H < len(v.page.rows) {
+		v.visibleRows--
 	}
-	for y := range v.height {
+
+	v.keepSelectionVisible()
+	v.drawSectionTitles(a)
+	v.drawFolds(a, onFold)
+}
+
+// revealSelected scrolls a pane of h rows as little as is needed to show the whole selected fold.
+// If the fold is too tall for that, its first row goes to the top.
+func (v *Why) revealSelected(h int) {
+	if !v.HasFolds() || v.Selected() != v.selected {
+		return // the page no longer has that remedy
+	}
+
+	selected := v.page.folds[v.selectedIndex()]
+	scrollToShowEnd := selected.endRow - (h - 1) // leaves the last row for the count of the rest
+	v.scroll.Y = min(selected.firstRow, max(v.scroll.Y, scrollToShowEnd))
+}
+
+// keepSelectionVisible selects the first visible fold, if any, when the selected one is out of view.
+func (v *Why) keepSelectionVisible() {
+	if v.isFoldVisible(v.selectedIndex()) {
+		return
+	}
+	for i, fold := range v.page.folds {
+		if v.isFoldVisible(i) {
+			v.selected = fold.key
+			return
+		}
+	}
+}
+
+// drawSectionTitles draws a title bar in each visible row that the page has reserved for one.
+func (v *Why) drawSectionTitles(a area) {
+	for y := range v.visibleRows {
 		if title := v.page.titles[v.scroll.Y+y]; title != "" {
 			a.Below(y).Title(title, false, "")
 		}
 	}
-	for i, x := range v.page.folds {
-		if !v.shows(i) {
+}
+
+// drawFolds passes the first row of each visible fold to onFold, and highlights the selected one.
+func (v *Why) drawFolds(a area, onFold func(area, model.RemedyKey)) {
+	for i, fold := range v.page.folds {
+		if !v.isFoldVisible(i) {
 			continue
 		}
-		if !v.shows(v.cursor()) {
-			v.selected = x.key
-		}
-		row := a.Sub(0, x.first-v.scroll.Y, a.W, 1)
-		onFold(row, x.key)
-		if i == v.cursor() { // a whole bar would hide the colour of the price
+
+		row := a.Sub(0, fold.firstRow-v.scroll.Y, a.W, 1)
+		onFold(row, fold.key)
+
+		// Highlight only the sign. A bar across the row would hide the colour of the side effects.
+		if i == v.selectedIndex() {
 			row.TakeLeft(canvas.Margin + signWidth).Restyle(canvas.Current)
 		}
 	}
 }
 
-// cursor is the place of the selected remedy among the folds.
-func (v *Why) cursor() int {
-	return max(0, slices.IndexFunc(v.page.folds, func(x fold) bool { return x.key == v.selected }))
+// selectedIndex returns the index of the selected remedy among the folds, or 0 if it isn't one of them.
+func (v *Why) selectedIndex() int {
+	return max(0, slices.IndexFunc(v.page.folds, func(f fold) bool { return f.key == v.selected }))
 }
 
-// shows reports whether there is a fold number i, and it begins on the screen.
-func (v *Why) shows(i int) bool {
+// isFoldVisible reports whether there is a fold with index i, and its first row is on the screen.
+func (v *Why) isFoldVisible(i int) bool {
 	if i < 0 || i >= len(v.page.folds) {
 		return false
 	}
-	y := v.page.folds[i].first - v.scroll.Y
-	return y >= 0 && y < v.height
+	y := v.page.folds[i].firstRow - v.scroll.Y
+	return y >= 0 && y < v.visibleRows
 }
 
 // Move selects the previous or next remedy if it is on screen, and otherwise scrolls.
 func (v *Why) Move(m canvas.Movement) {
-	switch at := v.cursor(); {
-	case m == canvas.MoveDown && v.shows(at+1):
-		v.selected = v.page.folds[at+1].key
-	case m == canvas.MoveUp && v.shows(at-1):
-		v.selected = v.page.folds[at-1].key
+	i := v.selectedIndex()
+	switch {
+	case m == canvas.MoveDown && v.isFoldVisible(i+1):
+		v.selected = v.page.folds[i+1].key
+	case m == canvas.MoveUp && v.isFoldVisible(i-1):
+		v.selected = v.page.folds[i-1].key
 	default:
 		v.scroll.Move(m)
 	}
@@ -87,19 +140,20 @@ func (v *Why) Move(m canvas.Movement) {
 func (v *Why) HasFolds() bool { return len(v.page.folds) > 0 }
 
 // Selected returns the key of the selected remedy. It panics unless HasFolds is true.
-func (v *Why) Selected() model.RemedyKey { return v.page.folds[v.cursor()].key }
+func (v *Why) Selected() model.RemedyKey { return v.page.folds[v.selectedIndex()].key }
 
 // IsOpen reports whether the selected remedy is expanded to show its steps.
-func (v *Why) IsOpen() bool { return v.HasFolds() && slices.Contains(v.opened, v.Selected()) }
+func (v *Why) IsOpen() bool { return v.HasFolds() && slices.Contains(v.expanded, v.Selected()) }
 
 // Toggle selects the remedy with the given key and expands or collapses it.
 func (v *Why) Toggle(key model.RemedyKey) {
 	v.selected = key
-	v.reveals = true
-	if at := slices.Index(v.opened, key); at >= 0 {
-		v.opened = slices.Delete(v.opened, at, at+1)
+	v.scrollToSelected = true
+
+	if i := slices.Index(v.expanded, key); i >= 0 {
+		v.expanded = slices.Delete(v.expanded, i, i+1)
 	} else {
-		v.opened = append(v.opened, key)
+		v.expanded = append(v.expanded, key)
 	}
 }
 

@@ -12,144 +12,207 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// CausesShown is the most causes of an explanation on the screen.
+// CausesShown is the maximum number of an explanation's causes that the dashboard shows.
 const CausesShown = 200
 
-// signWidth is the margin in which the answer and the remedies have their signs.
+// signWidth is the width of the left margin that holds a sign, such as the "✗ " before the answer
+// or the "▸ " before a remedy.
 const signWidth = 2
 
 // A whyPage lays out the output of "kstate why" as screen rows, with the most important parts at the top.
+//
+// The command prints its answer, each cause with its effects and remedies, some tables, the
+// evidence, and finally what is unknown. That can push the evidence far off the first screen, so
+// the page moves it up to follow the first fix.
 type whyPage struct {
+	// The input.
 	frame       *model.Frame
 	explanation *model.Explanation
 	width       int
-	opened      []model.RemedyKey
+	expanded    []model.RemedyKey // the remedies that the operator has expanded
 
+	// The result.
 	rows     []line
-	titles   map[int]string // of the sections, by their rows
+	titles   map[int]string // section titles, by the index of the empty row reserved for each
 	folds    []fold
-	commands []string
-	firstFix *model.Remedy
+	commands []string      // the shell commands that the rows show
+	firstFix *model.Remedy // the first remedy, which is always shown in full; may be nil
 }
 
 // A fold records which rows belong to an expandable remedy.
 type fold struct {
-	key        model.RemedyKey
-	first, end int
+	key      model.RemedyKey
+	firstRow int
+	endRow   int // exclusive
 }
 
 // whyLines holds the lines of an explanation that remain to be laid out.
 type whyLines []model.ExplanationLine
 
-// takeWhile removes the first lines that fit, and returns them.
-func (rest *whyLines) takeWhile(fits func(model.ExplanationLine) bool) whyLines {
-	all := *rest
+// takeWhile removes the leading lines that match, and returns them.
+func (lines *whyLines) takeWhile(matches func(model.ExplanationLine) bool) whyLines {
+	all := *lines
 	n := 0
-	for n < len(all) && fits(all[n]) {
+	for n < len(all) && matches(all[n]) {
 		n++
 	}
-	*rest = all[n:]
+	*lines = all[n:]
 	return all[:n]
+}
+
+// takeUntil removes the lines before the first one that matches, and returns them.
+func (lines *whyLines) takeUntil(matches func(model.ExplanationLine) bool) whyLines {
+	return lines.takeWhile(func(l model.ExplanationLine) bool { return !matches(l) })
+}
+
+// takeRemedy removes the leading lines that describe remedy r, and returns them. They don't include
+// the lines of the alternative in r.Else.
+func (lines *whyLines) takeRemedy(r *model.Remedy) whyLines {
+	return lines.takeWhile(func(l model.ExplanationLine) bool { return isRemedy(l) && l.Parts.Case == r })
 }
 
 func isRemedy(l model.ExplanationLine) bool { return l.Kind == model.ResumesLine }
 
 func isBlank(l model.ExplanationLine) bool { return l.Kind == model.BlankLine }
 
-func isTitle(l model.ExplanationLine) bool { return l.Kind == model.HeadingLine && l.Parts == nil }
+// isSectionTitle reports whether l is a title such as "Evidence". Other headings, such as a table's, have parts.
+func isSectionTitle(l model.ExplanationLine) bool {
+	return l.Kind == model.HeadingLine && l.Parts == nil
+}
 
-// addStep lays out the paragraphs about a step, and a title that separates them from the explanation.
+func endsEvidence(l model.ExplanationLine) bool { return isBlank(l) || l.Kind == model.NotKnownLine }
+
+// addStep lays out the paragraphs about a debugger step, and a title that separates them from the explanation.
 func (p *whyPage) addStep(step []narration.Paragraph) {
 	if len(step) == 0 {
 		return
 	}
 
 	for _, paragraph := range step {
-		p.wrap(line{paragraph.Heading}, signWidth)
+		p.addWrapped(line{paragraph.Heading}, signWidth)
 		for _, text := range paragraph.Texts {
-			p.wrap(line{{plain, "  " + text}}, signWidth)
+			p.addWrapped(line{{plain, "  " + text}}, signWidth)
 		}
 		p.rows = append(p.rows, nil)
 	}
+	p.addTitle(words.Capitalized(words.SubjectName(p.explanation.Subject)))
+}
 
-	p.titles[len(p.rows)] = words.Capitalized(words.SubjectName(p.explanation.Subject))
+// addExplanation lays out the explanation for a pane of h rows. A list that would take too much of
+// the first screen is split, and continues further down.
+func (p *whyPage) addExplanation(h int) {
+	const rowsForRemedies = 8 // kept free on the first screen, below the evidence
+
+	// Split the command's output into its parts, and drop its section titles.
+	lines := whyLines(p.explanation.Lines(CausesShown))
+	details := lines.takeUntil(isSectionTitle)
+	lines = slices.DeleteFunc(lines, isSectionTitle)
+	evidence := lines.takeUntil(endsEvidence)
+	unknowns := lines
+
+	// The answer is followed by its effects. That leaves details starting at the first remedy, or
+	// empty if there is none.
+	answer := details.takeUntil(isRemedy)
+	answerShown := len(answer)
+	if len(details) > 0 {
+		p.firstFix = details[0].Parts.Case
+
+		// Shorten the list of effects so that the fix appears early. A blank line, however, means
+		// that the fix is for a later cause, which must stay above it.
+		if !slices.ContainsFunc(answer, isBlank) {
+			answerShown = min(answerShown, 1+h/5)
+		}
+	}
+	p.addLines(answer[:answerShown])
+
+	// Keep the fix's alternatives with it, because they say when it would do harm.
+	for r := p.firstFix; r != nil; r = r.Else {
+		p.addLines(details.takeRemedy(r))
+	}
+
+	// If more than a blank line is left, it shares the first screen with the evidence.
+	evidenceShown := len(evidence)
+	if len(details) > 1 {
+		room := h - answerShown - titleRows - rowsForRemedies
+		evidenceShown = min(evidenceShown, max(h/4, room))
+	}
+	otherRemedies := details.takeWhile(isRemedy)
+
+	p.addSection("Evidence", evidence[:evidenceShown])
+	p.addSection("Other remedies", otherRemedies)
+	p.addSection("More effects", answer[answerShown:])
+	p.addSection("Details", details)
+	p.addSection("More evidence", evidence[evidenceShown:])
+	p.addSection("Unknown", unknowns)
+}
+
+// addSection adds a title and the lines, without any leading blank ones. It omits an empty section.
+func (p *whyPage) addSection(title string, lines whyLines) {
+	lines.takeWhile(isBlank)
+	if len(lines) > 0 {
+		p.addTitle(title)
+		p.addLines(lines)
+	}
+}
+
+// addTitle reserves an empty row, in which Why.Draw draws the title bar.
+func (p *whyPage) addTitle(title string) {
+	p.titles[len(p.rows)] = title
 	p.rows = append(p.rows, nil)
 }
 
-// layOut moves the evidence up behind the first fix. Lists that are long for a pane of h rows go on further down.
-func (p *whyPage) layOut(h int) {
-	rest := whyLines(p.explanation.Lines(CausesShown))
-	causes := rest.takeWhile(func(l model.ExplanationLine) bool { return !isTitle(l) })
-	rest = slices.DeleteFunc(rest, isTitle)
-	evidence := rest.takeWhile(func(l model.ExplanationLine) bool { return l.Kind != model.NotKnownLine && l.Kind != model.BlankLine })
-
-	answer := causes.takeWhile(func(l model.ExplanationLine) bool { return !isRemedy(l) })
-	shown := len(answer)
-	if len(causes) > 0 {
-		p.firstFix = causes[0].Parts.Case
-		if !slices.ContainsFunc(answer, isBlank) { // otherwise the fix is for a later cause, which must stay above it
-			shown = min(shown, 1+h/5)
-		}
-	}
-	p.add(answer[:shown])
-	for r := p.firstFix; r != nil; r = r.Else { // its other cases say when it would do harm
-		p.add(causes.takeCase(r))
-	}
-	early := len(evidence)
-	if len(causes) > 1 {
-		const forRemedies = 8 // rows
-		early = min(early, max(h/4, h-shown-1-forRemedies))
-	}
-	p.section("Evidence", evidence[:early])
-	p.section("Other remedies", causes.takeWhile(isRemedy))
-	p.section("More effects", answer[shown:])
-	p.section("Details", causes)
-	p.section("More evidence", evidence[early:])
-	p.section("Unknown", rest)
-}
-
-func (rest *whyLines) takeCase(r *model.Remedy) whyLines {
-	return rest.takeWhile(func(l model.ExplanationLine) bool { return isRemedy(l) && l.Parts.Case == r })
-}
-
-func (p *whyPage) section(title string, lines whyLines) {
-	lines.takeWhile(isBlank)
-	if len(lines) > 0 {
-		p.titles[len(p.rows)] = title
-		p.rows = append(p.rows, nil)
-		p.add(lines)
-	}
-}
-
-func (p *whyPage) add(lines whyLines) {
+// addLines adds the rows for some lines of the explanation, except for a blank line at the end.
+func (p *whyPage) addLines(lines whyLines) {
 	for len(lines) > 0 {
 		l := lines[0]
 		if isRemedy(l) && l.Parts.Case != nil {
-			p.addRemedy(lines.takeCase(l.Parts.Case))
+			p.addRemedy(lines.takeRemedy(l.Parts.Case))
 			continue
 		}
+
 		lines = lines[1:]
-		switch {
-		case l.Kind == model.AnswerLine:
-			p.addAnswer(l.Text)
-		case l.Kind == model.TableLine, l.Kind == model.HeadingLine:
-			row := strings.Replace(strings.TrimSpace(l.Text), "Replica", "", 1) // as in the graphs, so that a state fits 80 columns
-			p.rows = append(p.rows, line{{whyStyles[l.Kind], row}})
-		case l.Kind == model.NotKnownLine:
-			p.wrap(line{{faint, l.Text}}, l.Indent)
-		case !isBlank(l) || len(lines) > 0: // only the lead has a colour, so that the answer and the prices stand out
-			text := strings.TrimLeft(l.Text, " ")
-			lead := whyLead.FindString(text)
-			p.wrap(line{{whyStyles[l.Kind], "  " + lead}, {plain, text[len(lead):]}}, 2*signWidth)
+		isTrailingBlank := isBlank(l) && len(lines) == 0
+		if !isTrailingBlank {
+			p.addLine(l)
 		}
 	}
 }
 
-// whyLead matches a dash, a path, or a label such as "queried broker 1:".
-var whyLead = regexp.MustCompile(`^(-|/\S*|[\w ]+:) `)
+// addLine adds the rows for a line that isn't part of an expandable remedy.
+func (p *whyPage) addLine(l model.ExplanationLine) {
+	switch l.Kind {
+	case model.AnswerLine:
+		p.addAnswer(l.Text)
 
-var whyStyles = map[model.LineKind]style{model.HoldsLine: bad, model.RemarkLine: warn, model.HeadingLine: faint, model.EvidenceLine: jsonName}
+	case model.TableLine, model.HeadingLine:
+		// Shorten a state's name as the diagrams do, so that the table fits in 80 columns.
+		row := strings.Replace(strings.TrimSpace(l.Text), "Replica", "", 1)
+		p.rows = append(p.rows, line{{whyLineStyles[l.Kind], row}})
 
+	case model.NotKnownLine:
+		p.addWrapped(line{{faint, l.Text}}, l.Indent)
+
+	default:
+		// Colour only the line's prefix, so that the answer and the remedies' side effects stand out.
+		text := strings.TrimLeft(l.Text, " ")
+		prefix := whyLinePrefix.FindString(text)
+		p.addWrapped(line{{whyLineStyles[l.Kind], "  " + prefix}, {plain, text[len(prefix):]}}, 2*signWidth)
+	}
+}
+
+// whyLinePrefix matches a dash, a path, or a label such as "queried broker 1:".
+var whyLinePrefix = regexp.MustCompile(`^(-|/\S*|[\w ]+:) `)
+
+// whyLineStyles holds the style for each kind of line that isn't plain.
+var whyLineStyles = map[model.LineKind]style{
+	model.HoldsLine:    bad,  // a cause that makes the subject unavailable or stuck
+	model.RemarkLine:   warn, // a cause that is only informational
+	model.HeadingLine:  faint,
+	model.EvidenceLine: jsonName,
+}
+
+// addAnswer adds the explanation's conclusion. For a broker that kstate saw go down, it also says
+// when that broker was last seen.
 func (p *whyPage) addAnswer(text string) {
 	e := p.explanation
 	answer := span{strong, "  " + text}
@@ -158,13 +221,18 @@ func (p *whyPage) addAnswer(text string) {
 	} else if e.Undecided {
 		answer = span{warn, "? " + text}
 	}
-	p.wrap(line{answer}, signWidth)
-	if seen := words.LastSeen(facts.DepartureOf(p.frame, words.BrokerIn(e.Subject))); seen != "" {
-		p.wrap(line{{faint, "  " + words.Sentence("broker "+itoa(e.Subject.Broker)+" was "+seen)}}, signWidth)
+	p.addWrapped(line{answer}, signWidth)
+
+	lastSeen := words.LastSeen(facts.DepartureOf(p.frame, words.BrokerIn(e.Subject)))
+	if lastSeen != "" {
+		sentence := words.Sentence("broker " + itoa(e.Subject.Broker) + " was " + lastSeen)
+		p.addWrapped(line{{faint, "  " + sentence}}, signWidth)
 	}
 }
 
-func (p *whyPage) wrap(l line, indent int) {
+// addWrapped adds l, wrapped to the page's width with the given indentation of later rows. It
+// replaces advice to pass --ask-brokers with the dashboard's key for that.
+func (p *whyPage) addWrapped(l line, indent int) {
 	for i := range l {
 		l[i].Text = WithAskKey(p.frame, l[i].Text, "press a")
 	}

@@ -9,44 +9,68 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// remedyIndent is where the words of a remedy begin.
+// This file lays out the remedies on a whyPage. A remedy arrives as the lines that "kstate why"
+// prints for it, which give its steps, their shell commands and its price (its side effects). Each
+// line has three parts, as in "  Fix: start broker 3": a blank margin of signWidth columns, a label
+// that may be blank or empty, and the text, which starts at the line's Indent.
+
+// remedyIndent is the column in which a remedy's text begins.
 const remedyIndent = len("  Fix: ")
 
-// addRemedy takes the lines of one case of a remedy. The first fix is always open.
-func (p *whyPage) addRemedy(lines whyLines) {
-	r := lines[0].Parts.Case
-	first := len(p.rows)
-	switch {
-	case r == p.firstFix || len(lines) == 1:
-		p.addSteps("  ", lines)
-		return
-	case slices.Contains(p.opened, r.ID()):
-		p.addSteps("▾ ", lines)
-	default:
-		p.wrap(closedRemedy(lines, p.width), remedyIndent)
-	}
-	p.folds = append(p.folds, fold{r.ID(), first, len(p.rows)})
+// noSign fills the margin of a row that has no sign for expanding or collapsing.
+const noSign = "  "
+
+// splitRemedyLine returns the label and the text of one of a remedy's lines.
+func splitRemedyLine(l model.ExplanationLine) (label, text string) {
+	return l.Text[signWidth:l.Indent], l.Text[l.Indent:]
 }
 
-func (p *whyPage) addSteps(sign string, lines whyLines) {
+// addRemedy adds the rows for one remedy, given its lines. An alternative (Remedy.Else) counts as a
+// remedy of its own. The page's first fix and a remedy of a single line can't be collapsed.
+func (p *whyPage) addRemedy(lines whyLines) {
+	remedy := lines[0].Parts.Case
+	if remedy == p.firstFix || len(lines) == 1 {
+		p.addRemedyInFull(noSign, lines)
+		return
+	}
+
+	firstRow := len(p.rows)
+	if slices.Contains(p.expanded, remedy.ID()) {
+		p.addRemedyInFull("▾ ", lines)
+	} else {
+		p.addWrapped(collapsedRemedy(lines, p.width), remedyIndent)
+	}
+	p.folds = append(p.folds, fold{key: remedy.ID(), firstRow: firstRow, endRow: len(p.rows)})
+}
+
+// addRemedyInFull adds all of a remedy's lines, with the given sign in the margin of the first.
+func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 	for _, l := range lines {
-		lead := line{{keyName, sign}, {strong, l.Text[signWidth:l.Indent]}}
-		text := l.Text[l.Indent:]
-		switch part := l.Parts.Remedy[0]; part.Kind {
+		label, text := splitRemedyLine(l)
+		prefix := line{{keyName, sign}, {strong, label}}
+		sign = noSign
+
+		part := l.Parts.Remedy[0]
+		switch part.Kind {
 		case model.RemedyCommand:
 			p.commands = append(p.commands, canvas.Clean(part.Text))
-			p.rows = append(p.rows, canvas.Indented(lead.Text(), commandRows(text, p.width-l.Indent))...)
+			rows := wrapCommand(text, p.width-l.Indent)
+			p.rows = append(p.rows, canvas.Indented(prefix.Text(), rows)...)
+
 		case model.RemedyPrice:
-			p.wrap(append(lead, span{bad, text}), l.Indent)
+			p.addWrapped(append(prefix, span{bad, text}), l.Indent)
+
 		default:
-			does, _, _ := strings.Cut(text, "DATA LOSS") // a remedy that only refers to another has its price in its words
-			p.wrap(append(lead, span{remedyStyle(l.Parts.Case), does}, span{bad, text[len(does):]}), l.Indent)
+			// A remedy that only refers to another one has no separate line for its price, and states
+			// the price at the end of this line instead.
+			action, _, _ := strings.Cut(text, "DATA LOSS")
+			price := text[len(action):]
+			p.addWrapped(append(prefix, span{remedyStyle(l.Parts.Case), action}, span{bad, price}), l.Indent)
 		}
-		sign = "  "
 	}
 }
 
-// remedyStyle is green only for a tested fix that gives nothing up.
+// remedyStyle returns the style for a remedy's text. It is green only for a tested fix that gives nothing up.
 func remedyStyle(r *model.Remedy) style {
 	if r.Tested && !r.Retreat && r.Worst() == model.Harmless && r.Price == "" {
 		return good
@@ -54,37 +78,53 @@ func remedyStyle(r *model.Remedy) style {
 	return plain
 }
 
-// closedRemedy has the whole condition and the whole price. Only a list of steps is cut to fit w columns.
-func closedRemedy(lines whyLines, w int) line {
-	head := lines[0]
-	r := head.Parts.Case
-	label := head.Text[signWidth:head.Indent]
+// collapsedRemedy summarizes a remedy in one line, for the caller to wrap to w columns. The line
+// always has the remedy's whole condition and its whole price. Only a list of steps is shortened.
+func collapsedRemedy(lines whyLines, w int) line {
+	remedy := lines[0].Parts.Case
+	label, firstText := splitRemedyLine(lines[0])
+
 	condition := ""
-	if label == "" { // a further case of the remedy above
-		condition = head.Text[head.Indent:] + " "
-	} else if r.If != "" {
-		condition = r.If + ", "
+	if label == "" {
+		// This is an alternative to the remedy above, and its first line states the condition.
+		condition = firstText + " "
+	} else if remedy.If != "" {
+		condition = remedy.If + ", "
 	}
+
 	price := ""
-	for _, x := range lines {
-		if x.Parts.Remedy[0].Kind == model.RemedyPrice {
-			price += x.Text[x.Indent:] + " "
+	for _, l := range lines {
+		if l.Parts.Remedy[0].Kind == model.RemedyPrice {
+			price += l.Text[l.Indent:] + " "
 		}
 	}
-	does := r.Actions()[0].Do
-	count := ""
-	if len(r.Order) > 1 {
-		count = "(" + model.Plural(len(r.Order), "step") + ") "
-		priceLabel, _, _ := strings.Cut(price, ":") // it stays in the first row
-		does = stepsInBrief(r.Order, w-signWidth-canvas.Width(label+condition+count+priceLabel+": "))
+
+	action := remedy.Actions()[0].Do
+	stepCount := ""
+	if len(remedy.Order) > 1 {
+		stepCount = "(" + model.Plural(len(remedy.Order), "step") + ") "
+
+		// Leave room in the first row for the price's label, such as "DATA LOSS".
+		priceLabel, _, _ := strings.Cut(price, ":")
+		room := w - signWidth - canvas.Width(label+condition+stepCount+priceLabel+": ")
+		action = summarizeSteps(remedy.Order, room)
 	}
-	return line{{keyName, "▸ "}, {strong, label}, {remedyStyle(r), condition + does + " "}, {faint, count}, {bad, price}}
+
+	return line{
+		{keyName, "▸ "},
+		{strong, label},
+		{remedyStyle(remedy), condition + action + " "},
+		{faint, stepCount},
+		{bad, price},
+	}
 }
 
-// stepsInBrief names the steps that change something, in as many words as fit.
-func stepsInBrief(steps []model.Action, w int) string {
-	const longest = 80
-	w = min(w, longest)
+// summarizeSteps joins the steps that change something, and cuts the text after the last word that
+// fits in w columns.
+func summarizeSteps(steps []model.Action, w int) string {
+	const maxWidth = 80
+	w = min(w, maxWidth)
+
 	var changes []string
 	for _, step := range steps {
 		if step.Kind != model.ActionLook {
@@ -95,32 +135,41 @@ func stepsInBrief(steps []model.Action, w int) string {
 	if canvas.Width(text) <= w {
 		return text
 	}
-	text = canvas.CutRight(text, w-1)
-	return text[:strings.LastIndex(text, " ")+1] + canvas.Ellipsis
+
+	text = canvas.CutRight(text, w-canvas.Width(canvas.Ellipsis))
+	lastSpace := strings.LastIndex(text, " ")
+	return text[:lastSpace+1] + canvas.Ellipsis
 }
 
-// shellWord matches a word with the spaces that it has in quotes.
+// shellWord matches one word of a shell command, including any quoted or escaped spaces.
 var shellWord = regexp.MustCompile(`(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+`)
 
-// commandRows breaks a command as one would in a shell. A word that is wider than w stays in one row.
-func commandRows(command string, w int) (rows []line) {
-	const continued = ` \`
+// wrapCommand breaks a command into rows of w columns, with backslashes as in a shell. It never
+// breaks a word, so a row can be too wide for the screen. In that case, a last row names the key
+// that copies the command.
+func wrapCommand(command string, w int) []line {
+	const continuation = ` \`
+
+	var rows []line
 	row := ""
-	isCut := false
+	overflows := false
 	for _, word := range shellWord.FindAllString(command, -1) {
 		switch {
 		case row == "":
 			row = word
-		case canvas.Width(row+" "+word+continued) <= w:
+		case canvas.Width(row+" "+word+continuation) <= w:
 			row += " " + word
 		default:
-			rows = append(rows, line{{jsonWord, row}, {faint, continued}})
+			rows = append(rows, line{{jsonWord, row}, {faint, continuation}})
 			row = "  " + word
 		}
-		isCut = isCut || canvas.Width(row+continued) > w
+		if canvas.Width(row+continuation) > w {
+			overflows = true
+		}
 	}
 	rows = append(rows, line{{jsonWord, row}})
-	if isCut {
+
+	if overflows {
 		rows = append(rows, line{{keyName, "  y"}, {faint, " copies the whole command"}})
 	}
 	return rows
