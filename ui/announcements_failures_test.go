@@ -19,7 +19,7 @@ import (
 func (s *randomStepper) reject() (path string) {
 	call, ok := s.frame.At.(*model.Call)
 	next := s.narrator().NextPhase()
-	moves := ok && call.Purpose == "update_state" && (next.Election != nil || next.Moves())
+	moves := ok && call.Purpose == "update_state" && (next.Election != nil || next.HasTransitions())
 	if !moves || !(s.rejectsAll || (s.onStep == nil && s.random.IntN(3) == 0)) {
 		return ""
 	}

@@ -32,13 +32,13 @@ type dashboard struct {
 	commonKeys []binding // the keys that work in every view
 
 	// The newest frame, and what has been derived from the frames so far.
-	frame       *model.Frame         // noFrame until the first one arrives
-	pace        narration.Pace       // whether the controller is paused or slow enough to show single steps
-	motion      motion               // the animation of the marks in the graphs
-	following   story.Following      // the topic or election whose progress the Step tab shows
-	shownSteps  narration.ShownSteps // caches the steps before and after the frame
-	chart       panes.HealthChart    // the health of the original cluster over time
-	chartOfCopy panes.HealthChart    // the same for its simulated copy
+	frame       *model.Frame        // noFrame until the first one arrives
+	pace        narration.Pace      // whether the controller is paused or slow enough to show single steps
+	motion      motion              // the animation of the marks in the graphs
+	following   story.Following     // the topic or election whose progress the Step tab shows
+	shownSteps  narration.StepCache // caches the steps before and after the frame
+	chart       panes.HealthChart   // the health of the original cluster over time
+	chartOfCopy panes.HealthChart   // the same for its simulated copy
 
 	refusedForecast      *model.Forecast // the last forecast of the next step that had the wrong step size
 	listenerAwaitedSince int64           // in Unix milliseconds, or 0; see trackListenerWait
@@ -176,7 +176,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.dirty = true
 
 	// Update the state that is derived from frames.
-	d.pace.Note(f)
+	d.pace.Update(f)
 	d.trackListenerWait()
 	d.following.Update(f)
 	d.updateMotion()
@@ -216,7 +216,7 @@ func (d *dashboard) anticipateLateKeys(next *model.Frame) {
 // updateMotion updates the animation in the graphs. It is called for each new frame, and when another
 // view is shown.
 func (d *dashboard) updateMotion() {
-	d.motion.observeFrame(d.frame, &d.following, d.shownStory(), d.pace.IsStill(d.frame))
+	d.motion.observeFrame(d.frame, &d.following, d.shownStory(), d.pace.IsPaused(d.frame))
 }
 
 // resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a
@@ -234,7 +234,7 @@ func (d *dashboard) resetForNewCluster() {
 
 	// Forget what was derived from the previous cluster's frames.
 	d.following.Restart()
-	d.shownSteps = narration.ShownSteps{}
+	d.shownSteps = narration.StepCache{}
 	d.chartOfCopy = panes.HealthChart{}
 	d.motion.stop()
 

@@ -329,7 +329,7 @@ func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
 		return shownDeletion{}
 	}
 
-	shown := shownDeletion{isQueued: true, isKnown: x.Census.Known, waits: x.Waits,
+	shown := shownDeletion{isQueued: true, isKnown: x.Census.Known, waits: x.BlockedBy,
 		isStarted: slices.Contains(x.Sets, model.DeletionStarted), isIneligible: slices.Contains(x.Sets, model.IneligibleForDeletion)}
 	graphs := d.following.Census(f, topic)
 	shown.isDoubted = graphs.Known && !graphs.Knows(graph.OfReplicas(model.ReplicaDeletionSuccessful))
@@ -370,11 +370,11 @@ func (p *deletionPlay) checkBlockers(f *model.Frame, x *story.Deletion) {
 		isOnHome = isOnHome || (c.Kind == "deletion-blocked" && slices.Contains(c.Topics, x.Topic))
 	}
 	why := f.Explanation
-	if isBlocked := x.Waits != nil; isOnHome != isBlocked || (why.State == "waiting") != isBlocked || (isBlocked && f.Attention.DeletionsWaiting == 0) {
-		p.fail("%s: the queue says that %s waits for %v; blocked on Home: %t; Why: %s, %s", f.Mode, x.Topic, x.Waits, isOnHome, why.State, why.Answer)
+	if isBlocked := x.BlockedBy != nil; isOnHome != isBlocked || (why.State == "waiting") != isBlocked || (isBlocked && f.Attention.DeletionsWaiting == 0) {
+		p.fail("%s: the queue says that %s waits for %v; blocked on Home: %t; Why: %s, %s", f.Mode, x.Topic, x.BlockedBy, isOnHome, why.State, why.Answer)
 		return
 	}
-	if x.Waits == nil {
+	if x.BlockedBy == nil {
 		return
 	}
 	p.checkFixes(f, x)
@@ -387,8 +387,8 @@ func (p *deletionPlay) checkBlockers(f *model.Frame, x *story.Deletion) {
 		}
 	}
 	slices.Sort(brokers)
-	if !slices.Equal(brokers, x.Waits.Brokers) || movesBlock != strings.Contains(x.Waits.Other, "reassignment") {
-		p.fail("%s: the queue says that %s waits for %v, and Why for %v", f.Mode, x.Topic, x.Waits, why.BlockedBy)
+	if !slices.Equal(brokers, x.BlockedBy.Brokers) || movesBlock != strings.Contains(x.BlockedBy.Other, "reassignment") {
+		p.fail("%s: the queue says that %s waits for %v, and Why for %v", f.Mode, x.Topic, x.BlockedBy, why.BlockedBy)
 	}
 }
 
@@ -399,7 +399,7 @@ func (p *deletionPlay) checkFixes(f *model.Frame, x *story.Deletion) {
 	}
 	for c := range f.Attention.All {
 		for _, fix := range c.Fix {
-			for _, id := range x.Waits.Brokers {
+			for _, id := range x.BlockedBy.Brokers {
 				if len(fix.Act) == 1 && fix.Act[0] == (model.StartBroker{Broker: id}) && fix.Harm < model.LosesRecords {
 					p.fail("%s: starting broker %d deletes %s without a warning", f.Mode, id, x.Topic)
 				}

@@ -55,7 +55,7 @@ func TestBlockersOfStagedDeletions(t *testing.T) {
 				p.check()
 				x, _ := p.lab.following.Deletion(p.lab.frame, "orders")
 				fix := facts.BestFix(p.lab.frame, "orders")
-				if p.faults != nil || words.BlockersText(x.Waits) != c.waits || fix == nil || !strings.HasPrefix(words.FixTitle(&fix.Remedy), c.fix) {
+				if p.faults != nil || words.BlockersText(x.BlockedBy) != c.waits || fix == nil || !strings.HasPrefix(words.FixTitle(&fix.Remedy), c.fix) {
 					t.Errorf("%v\n%s", p.faults, p.lab.typed("4").text())
 				}
 			})
@@ -130,7 +130,7 @@ func TestObserverNeverBlamesAMoveThatTheControllerIgnored(t *testing.T) {
 		silence := func(p *deletionPlay) { p.silent[2] = &backlog{} }
 		p.do(func(p *deletionPlay) { p.reassign("orders") }, silence, deleteOrders, killing(2), func(p *deletionPlay) { p.cluster.start(2) })
 		p.check()
-		if x, _ := p.observer.following.Deletion(p.observer.frame, "orders"); p.faults != nil || !strings.Contains(words.BlockersText(x.Waits), "a broker's response") {
+		if x, _ := p.observer.following.Deletion(p.observer.frame, "orders"); p.faults != nil || !strings.Contains(words.BlockersText(x.BlockedBy), "a broker's response") {
 			t.Errorf("%v\n%s", p.faults, p.observer.text())
 		}
 	})
@@ -148,8 +148,8 @@ func TestObserverKeepsADeletionBlockedAfterItsDeadBrokerIsEditedOut(t *testing.T
 		p.do(killing(3), deleteOrders, editOutBroker3)
 
 		x, _ := p.observer.following.Deletion(p.observer.frame, "orders")
-		if x.Waits == nil || x.Waits.Other != "a new controller" {
-			t.Errorf("the deletion waits for %+v, want a new controller:\n%s", x.Waits, p.observer.text())
+		if x.BlockedBy == nil || x.BlockedBy.Other != "a new controller" {
+			t.Errorf("the deletion waits for %+v, want a new controller:\n%s", x.BlockedBy, p.observer.text())
 		}
 	})
 }

@@ -218,7 +218,7 @@ func (d *dashboard) demoElectionIsDone() bool {
 		return false
 	}
 	e := d.election()
-	return e != nil && e.Strategy == model.PreferredStrategy && e.Stage(d.frame) == story.Told
+	return e != nil && e.Strategy == model.PreferredStrategy && e.Stage(d.frame) == story.BrokersNotified
 }
 
 // beginDemoIfReady starts the demo's first stage, once its new lab is ready.

@@ -37,7 +37,7 @@ func newBreakpoints(d *dashboard) dialog {
 	}
 	isPaused := d.frame.Run == model.Paused && d.frame.Past == nil
 	if d.showsSteps() || isPaused {
-		b.stackMethods = panes.ShownMethods(d.narrator().Step())
+		b.stackMethods = panes.ShownMethods(d.narrator().DisplayedStep())
 	}
 
 	if len(d.frame.Breakpoints) == 0 {

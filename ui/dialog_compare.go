@@ -106,7 +106,7 @@ func (c *comparison) setText(diff *compare.Differences, header compare.Row, maxW
 	}
 
 	noDifferences := diff.Counts == [compare.Ranks]int{}
-	if diff.Known && noDifferences {
+	if diff.Comparable && noDifferences {
 		c.addParagraph(good, "Brokers, topics, leaders and ISRs are the same.")
 	}
 	for _, caveat := range diff.Caveats {

@@ -56,7 +56,7 @@ func (q *continueQuestion) follow(d *dashboard) {
 func continueLines(f *model.Frame) []line {
 	const maxNamedTopics = 3
 	topics := model.FirstOf(f.SteppedTopics(), maxNamedTopics, ", ")
-	irreversible := span{alarm, narration.NoReturn}
+	irreversible := span{alarm, narration.NoWayBackBadge}
 
 	var loss line
 	var nextPause string

@@ -23,7 +23,7 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 				return state.Leader
 			}
 			o.play("V|" + keys)
-			for o.awaitStop(); !strings.Contains(o.text(), class+panes.StrategyEnding); o.awaitStop() {
+			for o.awaitStop(); !strings.Contains(o.text(), class+panes.StrategyClassSuffix); o.awaitStop() {
 				o.typed("right")
 			}
 			before := leader()

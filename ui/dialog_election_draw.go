@@ -215,7 +215,7 @@ func (e *leaderElectionDialog) drawPanes(a area, d *dashboard) {
 		fc.leaders = panes.LeadersNow(d.frame)
 	}
 	if len(fc.groups) == 0 {
-		panes.DrawLeaders(framed(a), d.frame, panes.NowAndAfter, fc.leaders)
+		panes.DrawLeaderChanges(framed(a), d.frame, panes.NowAndAfter, fc.leaders)
 		return
 	}
 
@@ -232,7 +232,7 @@ func (e *leaderElectionDialog) drawPanes(a area, d *dashboard) {
 		var side area
 		a, side = framedColumns(a, d.w*partitionsWidthPercent/100)
 		barsHeight = min(barsHeight, side.H-reasonsRows)
-		panes.DrawLeaders(side.Sub(0, 0, side.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
+		panes.DrawLeaderChanges(side.Sub(0, 0, side.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
 		drawReasons(side.Below(barsHeight), &selectedRow)
 
 	case e.showReasons:
@@ -242,10 +242,10 @@ func (e *leaderElectionDialog) drawPanes(a area, d *dashboard) {
 
 	default:
 		// Show all the bars if they are few and leave room for the partitions. Otherwise limit them.
-		if barsHeight > min(reasonsRows, a.H-panes.LeastGrid) {
+		if barsHeight > min(reasonsRows, a.H-panes.MinGridHeight) {
 			barsHeight = min(barsHeight, a.H*maxBarsHeightPercent/100)
 		}
-		panes.DrawLeaders(a.Sub(0, 0, a.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
+		panes.DrawLeaderChanges(a.Sub(0, 0, a.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
 		a = a.Below(barsHeight)
 	}
 	e.drawGroups(a, d)

@@ -156,7 +156,7 @@ func (fc *forecast) mergeWarnings(f *model.Frame, plan *model.Plan) []string {
 			continue
 		}
 
-		text = panes.WithAskKey(f, text, panes.CloseAndAsk)
+		text = panes.WithAskKey(f, text, panes.AskKeyFromDialog)
 		if !slices.Contains(merged, text) {
 			merged = append(merged, text)
 		}

@@ -141,7 +141,7 @@ func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
 	}
 
 	for _, b := range plan.Brokers {
-		fc.leaders = append(fc.leaders, panes.LeaderCount(b.Broker, b.Before, b.After))
+		fc.leaders = append(fc.leaders, panes.NewLeaderCount(b.Broker, b.Before, b.After))
 	}
 	tally := fc.addChangeGroups(plan.Changes)
 	for _, skip := range plan.Skips {

@@ -133,7 +133,7 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 	}
 
 	for _, unknown := range p.Stop.Unknown {
-		fc.warnings = append(fc.warnings, panes.WithAskKey(f, unknown, panes.CloseAndAsk))
+		fc.warnings = append(fc.warnings, panes.WithAskKey(f, unknown, panes.AskKeyFromDialog))
 	}
 
 	// After a crash, writes stall until the controller notices that the broker is gone.

@@ -53,7 +53,7 @@ func (d *dashboard) fixableConcern() *model.Concern {
 // duplicates and with the least harmful first.
 func concernOfExplanation(e *model.Explanation) *model.Concern {
 	concern := &model.Concern{Text: e.Answer, About: e.Subject}
-	for i := range min(len(e.Causes), panes.CausesShown) {
+	for i := range min(len(e.Causes), panes.MaxCausesShown) {
 		for _, remedy := range e.Causes[i].Fix {
 			isListed := slices.ContainsFunc(concern.Fix, func(fix model.Fix) bool { return fix.ID() == remedy.ID() })
 			if !isListed {
@@ -166,7 +166,7 @@ func newFixMenu(d *dashboard, concern *model.Concern) dialog {
 // fixMenuItem returns the menu item for one remedy. If the dashboard can't apply the remedy, the item copies its shell
 // command or explains it.
 func fixMenuItem(d *dashboard, concern *model.Concern, fix *model.Fix) menuItem {
-	cost := panes.FixCost(fix, concern)
+	cost := panes.FixCostLabel(fix, concern)
 	item := menuItem{text: words.FixTitle(&fix.Remedy), note: cost.Text, noteStyle: cost.Style}
 	if fix.Worst() == model.HarmsWrites {
 		item.note = "" // the details name this side effect already
@@ -174,7 +174,7 @@ func fixMenuItem(d *dashboard, concern *model.Concern, fix *model.Fix) menuItem 
 
 	addDetail := func(st style, text string) {
 		if text != "" {
-			item.details = append(item.details, line{{st, panes.WithAskKey(d.frame, text, panes.CloseAndAsk)}})
+			item.details = append(item.details, line{{st, panes.WithAskKey(d.frame, text, panes.AskKeyFromDialog)}})
 		}
 	}
 	writer := model.RemedyWriter{Flags: d.flags.Of(d.frame)}

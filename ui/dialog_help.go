@@ -94,9 +94,9 @@ func newHelp(d *dashboard) dialog {
 	}
 	h.addPage("Keys", helpKeyWidth, mainKeyHelpLines(d))
 	if list, ok := d.view.(searchable); ok {
-		h.addPage("Filters", dump.FactWidth, filterHelpLines(list))
+		h.addPage("Filters", dump.LabelWidth, filterHelpLines(list))
 	}
-	h.addPage("Symbols", dump.FactWidth, symbolHelpLines())
+	h.addPage("Symbols", dump.LabelWidth, symbolHelpLines())
 	return h
 }
 
@@ -165,14 +165,14 @@ func filterHelpLines(list searchable) []line {
 	}
 	for _, help := range list.fieldHelp() {
 		name, description := help[0], help[1]
-		lines = append(lines, line{{keyName, canvas.Pad(name, dump.FactWidth)}, {plain, description}})
+		lines = append(lines, line{{keyName, canvas.Pad(name, dump.LabelWidth)}, {plain, description}})
 	}
 	return lines
 }
 
 func symbolHelpLines() []line {
 	row := func(st style, symbols, meaning string) line {
-		return line{{st, canvas.Pad(symbols, dump.FactWidth)}, {plain, meaning}}
+		return line{{st, canvas.Pad(symbols, dump.LabelWidth)}, {plain, meaning}}
 	}
 	return []line{
 		row(plain, "✗ ! ·", "error, warning, note"),

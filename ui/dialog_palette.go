@@ -241,7 +241,7 @@ func rankPaletteItems(items []menuItem, text string) []menuItem {
 // take too long for a keypress.
 func (p *palette) candidateTopics(text string) (names []string, omitted int) {
 	var scattered []string
-	for t := range (facts.TopicSource{V: p.cluster}).All {
+	for t := range (facts.TopicSource{View: p.cluster}).All {
 		name := strings.ToLower(t.Name)
 		if !containsSubsequence(name, text) {
 			continue

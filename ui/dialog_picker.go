@@ -244,12 +244,12 @@ func brokerMatchesQuery(b *facts.BrokerRow, typed string) bool {
 	if _, isID := model.ParseID(typed); isID {
 		return false
 	}
-	_, hosts, _ := strings.Cut(facts.Endpoints(b), "://")
+	_, hosts, _ := strings.Cut(facts.EndpointsText(b), "://")
 	return containsAllWords(b.Rack+" "+hosts, typed)
 }
 
 func brokerChoice(f *model.Frame, b *facts.BrokerRow) choice {
-	location := strings.TrimSpace(b.Rack + "  " + facts.Endpoints(b))
+	location := strings.TrimSpace(b.Rack + "  " + facts.EndpointsText(b))
 
 	// While kstate has no controller state, it can't tell how many partitions a running broker leads.
 	if f.Unaware() && b.State == model.BrokerRunning {

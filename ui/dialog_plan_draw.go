@@ -42,7 +42,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 			continue
 		}
 		unknownConfigs = append(unknownConfigs, config)
-		text := panes.WithAskKey(f, warning, panes.CloseAndAsk)
+		text := panes.WithAskKey(f, warning, panes.AskKeyFromDialog)
 		details = append(details, model.PlanText{Kind: model.PlanWarning, Text: text})
 	}
 	if unknownConfigs != nil {
@@ -63,7 +63,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	summary = short.Summary()
 	for i := range summary {
 		text := strings.ReplaceAll(summary[i].Text, " -> ", " → ")
-		summary[i].Text = panes.WithAskKey(f, text, panes.CloseAndAsk)
+		summary[i].Text = panes.WithAskKey(f, text, panes.AskKeyFromDialog)
 	}
 	return summary, details
 }

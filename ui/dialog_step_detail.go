@@ -33,26 +33,26 @@ func newStepDetail(*dashboard) dialog {
 func (s *stepDetail) follow(d *dashboard) {
 	f := d.frame
 	narrator := d.narrator()
-	step := narrator.Step()
-	isNextStep := step.Source.When == narration.DoIt
+	step := narrator.DisplayedStep()
+	isNextStep := step.Source.Tense == narration.Imperative
 
 	// Each new step is shown from the top.
 	if s.position != f.Position {
 		s.position = f.Position
 		s.scroll.Y = 0
 	}
-	s.name = step.Source.When.Of("Last step", "Next step")
+	s.name = step.Source.Tense.Choose("Last step", "Next step")
 	s.clearLines()
 
 	// Begin with a one-sentence summary and any warnings.
 	if isNextStep {
-		s.addLine(narrator.NextSentence(narration.DoIt, detailWidth))
+		s.addLine(narrator.NextSentence(narration.Imperative, detailWidth))
 		s.addLine(span{faint, pendingStepStatus(f) + "."})
 	} else {
 		s.addLine(cmp.Or(narrator.LastSentence(), span{faint, "None: the controller is between events."}))
 	}
-	if loss := narrator.Loss(); loss != "" && isNextStep {
-		s.addLine(span{alarm, narration.NoReturn}, span{bad, " " + loss + "."})
+	if loss := narrator.LossWarning(); loss != "" && isNextStep {
+		s.addLine(span{alarm, narration.NoWayBackBadge}, span{bad, " " + loss + "."})
 	}
 	if narrator.RisksTransactions() {
 		s.addLine(span{bad, narration.TransactionRisk})
@@ -137,7 +137,7 @@ func stepWriteLines(step *narration.ShownStep, payloads *dump.Payloads) (lines [
 			header = append(header, span{faint, "; " + itoa(write.Times) + " writes"})
 		}
 		if write.Inferred {
-			header = append(header, span{faint, step.Source.When.Of("; inferred", "; expected")})
+			header = append(header, span{faint, step.Source.Tense.Choose("; inferred", "; expected")})
 		}
 
 		block[0] = header

@@ -31,11 +31,11 @@ func (d *dashboard) needsStepView(size model.Grain) bool {
 	// For a phase or a single call, the frame itself says whether it erases data. Any other step size needs a forecast
 	// of what the step will do.
 	isPhaseOrCall := size == model.EffectGrain || size == model.IOGrain
-	hasForecast := size == d.stepSize && f.Forecast != nil && next.Unknown == ""
+	hasForecast := size == d.stepSize && f.Forecast != nil && next.WhyIncomplete == ""
 	if !isPhaseOrCall && !hasForecast {
 		return true
 	}
-	return f.Erases || next.ErasesOffsets || narrator.Loss() != ""
+	return f.Erases || next.ErasesOffsets || narrator.LossWarning() != ""
 }
 
 // showsWholeStepView reports whether the Step view is open and not zoomed. A zoomed pane has no room for the warning.
@@ -79,7 +79,7 @@ func (d *dashboard) dueStepWarning() stepWarning {
 		return stepWarning{position: f.Position, isOutdated: true}
 	case f.Erases && d.showsWholeStepView():
 		narrator := d.narrator()
-		return stepWarning{position: f.Position, losesRecords: narrator.Loss() != ""}
+		return stepWarning{position: f.Position, losesRecords: narrator.LossWarning() != ""}
 	}
 	return stepWarning{}
 }

@@ -328,7 +328,7 @@ func (l *filteredList[K, R]) rankInfo(f *model.Frame) string {
 		return ""
 	}
 
-	troubledWhenRanked := facts.TopicSource{By: l.rankedBy}.Troubled()
+	troubledWhenRanked := facts.TopicSource{Services: l.rankedBy}.Troubled()
 	if l.rankedBy != facts.ServicesOf(f) && !slices.Equal(troubledNow, troubledWhenRanked) {
 		return "; g sorts worst first"
 	}

@@ -111,7 +111,7 @@ func (l *filteredList[K, R]) drawGrid(
 	}
 	table := l.fitColumns(rows, a.W)
 
-	table.Place(func(column, x, w int) {
+	table.EachColumn(func(column, x, w int) {
 		onClick(a.Sub(x, 0, w, headerHeight), func(*dashboard) { l.sortBy(column) })
 	})
 	a = table.Header(a)
@@ -165,7 +165,7 @@ func (l *filteredList[K, R]) fitColumns(rows [][]string, width int) canvas.Table
 	// Widen the gaps between the columns if there is a cell left for each.
 	if width-table.Width() >= len(table) {
 		for i := range table {
-			table[i].Extra = 1
+			table[i].ExtraGap = 1
 		}
 	}
 	return table
@@ -195,7 +195,7 @@ func (l *filteredList[K, R]) measureColumns(rows [][]string, maxWidth int) canva
 		field := l.kind.fields.Find(column.field)
 		isSortField := field == l.sortField
 		isNumeric := field.Number != nil || field.Size != nil
-		table[i] = canvas.Column{Title: column.title, Right: isNumeric}
+		table[i] = canvas.Column{Title: column.title, AlignRight: isNumeric}
 		if isSortField {
 			table[i].Title += l.sortArrow()
 		}

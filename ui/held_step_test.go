@@ -24,7 +24,7 @@ func TestTheRestOfAnElectionAnnouncesNoLoss(t *testing.T) {
 	t.Parallel()
 	o := uncleanChoice(t)
 	o.play("u|u|right|~already written.*PAUSED|u|u|~Next") // one call, and then whole phases again
-	if !o.narrator().NextPhase().Rest || strings.Contains(o.text(), "NO WAY BACK") {
+	if !o.narrator().NextPhase().IsRemainder || strings.Contains(o.text(), "NO WAY BACK") {
 		t.Errorf("the leader is written, and the screen still warns:\n%s", o.text())
 	}
 }

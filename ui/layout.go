@@ -246,7 +246,7 @@ func (d *dashboard) drawTopics(a area) {
 	var list, grid area
 	listHeight := listPaneHeight(d.frame.Cluster().TopicCount)
 	switch {
-	case listHeight+panes.LeastGrid <= a.H:
+	case listHeight+panes.MinGridHeight <= a.H:
 		grid = framed(a)
 		list = grid.Take(listHeight)
 	case a.W >= unabbreviatedWidth+maxGridWidth:
@@ -262,7 +262,7 @@ func (d *dashboard) drawTopics(a area) {
 	if !ok || grid.H == 0 || row.View != d.frame.View {
 		return
 	}
-	gridHeight := max(panes.LeastGrid, listChrome+row.PartitionCount())
+	gridHeight := max(panes.MinGridHeight, listChrome+row.PartitionCount())
 	d.drawDetailsBelow(&grid, gridHeight)
 	panes.DrawTopicGrid(grid, d.frame, row.Topic)
 }
@@ -324,7 +324,7 @@ func (d *dashboard) drawView(a area, v view) {
 	if focused {
 		d.focusedArea = a
 	}
-	a.Place(v)
+	a.AddTarget(v)
 	onClick(a, func(d *dashboard) { d.activate(v) })
 
 	// A standby controller has no state of its own, but the znodes still show the deletion queue.

@@ -112,7 +112,7 @@ func homeFindingsHeight(room int, isWide bool) int {
 	}
 
 	// Apply the maximum only if that frees enough rows for a grid of partitions.
-	if height > maxFindingsHeight+panes.LeastGrid {
+	if height > maxFindingsHeight+panes.MinGridHeight {
 		return maxFindingsHeight
 	}
 	return height
@@ -166,9 +166,9 @@ func (d *dashboard) recordHealth(previous, f *model.Frame) {
 		d.chart = panes.HealthChart{}
 	}
 
-	d.chart.Note(liveFrame(f).Present())
+	d.chart.Record(liveFrame(f).Present())
 	if f.Original != nil {
-		d.chartOfCopy.Note(f.Present())
+		d.chartOfCopy.Record(f.Present())
 	}
 }
 

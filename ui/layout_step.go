@@ -78,7 +78,7 @@ const (
 // their rows from the lowest panes.
 func (d *dashboard) drawStepView(a area, remarks []line) {
 	narration := a.TakeLast(narrationHeight)
-	minColumnHeight := minStepHeaderHeight + graph.Flat().Height() + panes.LeastGrid
+	minColumnHeight := minStepHeaderHeight + graph.Flat().Height() + panes.MinGridHeight
 	if a.W >= wideScreenWidth && a.H > minColumnHeight {
 		d.drawLargeStepView(a, remarks)
 	} else {
@@ -140,7 +140,7 @@ func (d *dashboard) drawListsColumn(a area, height int) {
 	stepsHeight := height / 2
 	panes.DrawEventQueue(a.Take(queueHeight), d.frame)
 	d.drawSteps(a.Take(stepsHeight))
-	panes.DrawLeaderBars(a, d.frame, d.election())
+	panes.DrawElectionLeaders(a, d.frame, d.election())
 }
 
 // drawEngineColumn draws the second column, with the step's call stack, writes and broker requests.
@@ -155,7 +155,7 @@ func (d *dashboard) drawEngineColumn(a area, height int) {
 	stackHeight := min(maxStackHeight, height*4/9)
 	writesHeight := (height - stackHeight) * 2 / 3
 
-	step := d.narrator().Step()
+	step := d.narrator().DisplayedStep()
 	panes.DrawStack(a.Take(stackHeight), step)
 	panes.DrawWrites(a.Take(writesHeight), step)
 	panes.DrawSends(a, d.frame, step)
@@ -170,12 +170,12 @@ func (d *dashboard) drawGraphsColumn(a area, height int) {
 	// shrink no further than their smallest form.
 	need := graphsFor(d.shownRequest())
 	mayElect := reservesElectionPane(need)
-	room := belowHeader - panes.LeastGrid
+	room := belowHeader - panes.MinGridHeight
 	if mayElect {
-		room = min(room, max(need.Smallest().Height(), room-panes.LeastElection))
+		room = min(room, max(need.Smallest().Height(), room-panes.MinElectionHeight))
 	}
 	diagrams, graphsHeight := fittingGraphs(need, a.W, room)
-	if diagrams != nil && belowHeader-graphsHeight > panes.LeastElection {
+	if diagrams != nil && belowHeader-graphsHeight > panes.MinElectionHeight {
 		graphsHeight++ // there is a row to spare for a title
 	}
 
@@ -189,7 +189,7 @@ func (d *dashboard) columnHeaderHeight(columnHeight int) int {
 	height := minStepHeaderHeight
 
 	// Add rows for a deletion's details if the largest graphs, a grid and an election still fit.
-	otherPanes := graph.Boxed().Height() + panes.LeastGrid + panes.LeastElection
+	otherPanes := graph.Boxed().Height() + panes.MinGridHeight + panes.MinElectionHeight
 	if columnHeight >= minStepHeaderHeight+maxDeletionDetails+otherPanes {
 		height += stepHeaderDetailRows
 	}
@@ -208,7 +208,7 @@ func (d *dashboard) drawBelowGraphs(a area, height int, mayElect bool) {
 		gridHeight = height / 3
 	}
 	// Split the rows only if even the smaller pane gets as many as an election needs.
-	if gridHeight < panes.LeastElection {
+	if gridHeight < panes.MinElectionHeight {
 		d.drawElectionOrGrid(a)
 		return
 	}
@@ -224,10 +224,10 @@ func (d *dashboard) drawBelowGraphs(a area, height int, mayElect bool) {
 // drawSmallStepView draws the Step view in a single column.
 func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	// One row sums up the panes of the second column, if the essential panes leave room for it.
-	essentialHeight := panes.RequestHeight + panes.CountsHeight + panes.LeastElection
+	essentialHeight := panes.RequestHeight + panes.CountsHeight + panes.MinElectionHeight
 	if a.H > essentialHeight {
 		row := a.TakeLast(1).Indented()
-		row.PutLine(0, panes.EngineLine(d.frame, d.narrator().Step(), row.W))
+		row.PutLine(0, panes.StepSummaryLine(d.frame, d.narrator().DisplayedStep(), row.W))
 	}
 
 	need := graphsFor(d.shownRequest())
@@ -239,9 +239,9 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	// If no graphs fit together with the grid, the smallest ones may take the grid's rows.
 	room := a.H - headerHeight
 	if reservesElectionPane(need) {
-		room -= panes.LeastElection
+		room -= panes.MinElectionHeight
 	}
-	diagrams, graphsHeight := fittingGraphs(need, a.W, room-panes.LeastGrid)
+	diagrams, graphsHeight := fittingGraphs(need, a.W, room-panes.MinGridHeight)
 	if diagrams == nil {
 		diagrams, graphsHeight = fittingGraphs(need, a.W, min(room, need.Smallest().Height()))
 	}
@@ -253,7 +253,7 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	graphsArea := a.Take(graphsHeight)
 	if diagrams != nil && diagrams.Width() <= graphsArea.W/2 {
 		beside := graphsArea.Sub(diagrams.Width()+1, 0, graphsArea.W, graphsArea.H)
-		panes.DrawLeaderBars(beside, d.frame, d.election())
+		panes.DrawElectionLeaders(beside, d.frame, d.election())
 		graphsArea.W = diagrams.Width()
 	}
 	d.drawGraphs(graphsArea, diagrams)
@@ -263,7 +263,7 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 
 // drawBelowSmallGraphs fills the rest of the single column with one or two panes.
 func (d *dashboard) drawBelowSmallGraphs(a area) {
-	const shortGridHeight = panes.LeastGrid - 1
+	const shortGridHeight = panes.MinGridHeight - 1
 	halfHeight := a.H / 2
 
 	e := d.election()
@@ -271,10 +271,10 @@ func (d *dashboard) drawBelowSmallGraphs(a area) {
 	case e != nil && e.Count() > 1 && d.isElecting(e):
 		// An election for several partitions needs all the rows.
 		d.drawElection(a, e)
-	case e != nil && a.H >= panes.LeastElection+shortGridHeight:
-		d.drawElection(a.TakeLast(max(panes.LeastElection, halfHeight)), e)
+	case e != nil && a.H >= panes.MinElectionHeight+shortGridHeight:
+		d.drawElection(a.TakeLast(max(panes.MinElectionHeight, halfHeight)), e)
 		d.drawStepGrid(a)
-	case halfHeight >= panes.LeastElection:
+	case halfHeight >= panes.MinElectionHeight:
 		// The list of steps takes the place of an election.
 		d.drawSteps(a.TakeLast(halfHeight))
 		d.drawStepGrid(a)
@@ -313,7 +313,7 @@ func (d *dashboard) deletionQueueHeight(columnHeight int) int {
 
 	// Otherwise it lists one topic for every five spare rows. The minimum already includes one topic.
 	const spareRowsPerTopic = 5
-	spareRows := columnHeight - panes.LeastGrid - graph.Flat().Height()
+	spareRows := columnHeight - panes.MinGridHeight - graph.Flat().Height()
 	extraTopics := max(0, spareRows/spareRowsPerTopic-1)
 	height := minStepHeaderHeight + extraTopics
 	if spareRows > graph.Boxed().Height() {
@@ -326,7 +326,7 @@ func (d *dashboard) deletionQueueHeight(columnHeight int) int {
 // have been told the result and the request, if it is more than an election, turns to other work.
 func (d *dashboard) isElecting(e *story.Election) bool {
 	r := d.shownRequest()
-	return r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.Told
+	return r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.BrokersNotified
 }
 
 // drawElectionOrGrid fills an area that has too few rows for both the election and the grid.
@@ -358,7 +358,7 @@ func (d *dashboard) drawStepGrid(a area) {
 		a = a.Title(panes.GridTitle, false, "")
 		text := "The topic has no replicas."
 		if d.w < wideScreenWidth { // a narrow screen has no pane for the writes
-			text += d.narrator().Step().DeletedZnodes()
+			text += d.narrator().DisplayedStep().DeletedZnodesText()
 		}
 		a.PutLines(canvas.CutLines(panes.NoteLines(text, a.W), a.H))
 	case request != nil && len(request.Partitions) > 0:

@@ -14,7 +14,7 @@ import (
 // shown returns the partitions in a window of h rows.
 func shown(l *partitionList, v *model.View, h int) []string {
 	var out []string
-	for _, tp := range l.rows(facts.PartitionSource{V: v}, h) {
+	for _, tp := range l.rows(facts.PartitionSource{View: v}, h) {
 		out = append(out, tp.String())
 	}
 	return out
@@ -23,7 +23,7 @@ func shown(l *partitionList, v *model.View, h int) []string {
 // walkPartitions returns all rows, which must be the same forwards, backwards and in a search.
 func walkPartitions(t *testing.T, f *model.Frame, by *facts.PartitionRanking) []model.TopicPartition {
 	t.Helper()
-	s := facts.PartitionSource{V: f.View, By: by}
+	s := facts.PartitionSource{View: f.View, Ranking: by}
 	var forwards, backwards, searched []model.TopicPartition
 	for tp, ok := s.Last(); ok; tp, ok = s.Before(tp) {
 		backwards = append(backwards, tp)
@@ -52,7 +52,7 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 	var kinds []string
 	for _, tp := range rows {
 		p := facts.PartitionRowOf(f, tp)
-		kind := facts.Serves(p)
+		kind := facts.ServiceText(p)
 		if panes.PartitionStyle(p) == warn {
 			kind = "under-replicated"
 		}
@@ -75,16 +75,16 @@ func TestPartitionWindow(t *testing.T) {
 	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-00000-0", "topic-00000-1", "topic-00000-2"}) {
 		t.Errorf("the first rows are %v", got)
 	}
-	l.list.move(facts.PartitionSource{V: v}, canvas.MoveEnd)
+	l.list.move(facts.PartitionSource{View: v}, canvas.MoveEnd)
 	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-01999-97", "topic-01999-98", "topic-01999-99"}) {
 		t.Errorf("the last rows are %v", got)
 	}
-	l.list.move(facts.PartitionSource{V: v}, canvas.MovePageUp)
+	l.list.move(facts.PartitionSource{View: v}, canvas.MovePageUp)
 	if got := shown(l, v, 3); l.cursor != model.TP("topic-01999", 96) || got[0] != "topic-01999-96" {
 		t.Errorf("a page up: cursor %s, rows %v", l.cursor, got)
 	}
 	l.choose(model.TP("topic-01000", 99))
-	l.list.move(facts.PartitionSource{V: v}, canvas.MoveDown)
+	l.list.move(facts.PartitionSource{View: v}, canvas.MoveDown)
 	if got := shown(l, v, 2); l.cursor != model.TP("topic-01001", 0) || !slices.Equal(got, []string{"topic-01001-0", "topic-01001-1"}) {
 		t.Errorf("down over the end of a topic: cursor %s, rows %v", l.cursor, got)
 	}
@@ -96,24 +96,24 @@ func TestCursorStaysWhereItIs(t *testing.T) {
 	c := labCluster()
 	l := &topicList{}
 	v := c.Freeze()
-	l.list.move(facts.TopicSource{V: v}, canvas.MoveDown)
-	l.rows(facts.TopicSource{V: v}, 2)
+	l.list.move(facts.TopicSource{View: v}, canvas.MoveDown)
+	l.rows(facts.TopicSource{View: v}, 2)
 	addTopic(c, "aaa", []int32{1})
 	c.DropTopic("orders")
 	v = c.Freeze()
-	rows := slices.Clone(l.rows(facts.TopicSource{V: v}, 2))
+	rows := slices.Clone(l.rows(facts.TopicSource{View: v}, 2))
 	if l.cursor != "unclean" || !slices.Equal(rows, []string{"clicks", "unclean"}) {
 		t.Errorf("cursor %s, rows %v", l.cursor, rows)
 	}
 	c.DropTopic("unclean")
 	v = c.Freeze()
-	if rows := l.rows(facts.TopicSource{V: v}, 2); l.cursor != "clicks" || len(rows) != 2 {
+	if rows := l.rows(facts.TopicSource{View: v}, 2); l.cursor != "clicks" || len(rows) != 2 {
 		t.Errorf("after the last one went: cursor %s, rows %v", l.cursor, rows)
 	}
 	for _, name := range []string{"aaa", "clicks"} {
 		c.DropTopic(name)
 	}
-	if rows := l.rows(facts.TopicSource{V: c.Freeze()}, 2); len(rows) != 0 {
+	if rows := l.rows(facts.TopicSource{View: c.Freeze()}, 2); len(rows) != 0 {
 		t.Errorf("an empty cluster shows %v", rows)
 	}
 }

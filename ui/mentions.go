@@ -25,7 +25,7 @@ func subjectNamed(cluster *model.View, name string) model.Subject {
 		return words.TopicSubject(name)
 	}
 
-	partitions := facts.PartitionSource{V: cluster}
+	partitions := facts.PartitionSource{View: cluster}
 	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
 		subject, err := model.ParseSubject(kind, name)
 		if err == nil && partitions.Has(model.TP(subject.Topic, subject.Partition)) {

@@ -211,7 +211,7 @@ func (m *motion) addMarkers(scene *panes.Scene) {
 		return // the markers have arrived
 	}
 	scene.Marks = playing.Edges
-	scene.Back = playing.backwards
+	scene.Reversed = playing.backwards
 	if !m.isSingleStep {
 		return
 	}

@@ -8,7 +8,7 @@ import (
 	"kstate/ui/internal/inspect"
 )
 
-// This file handles the mouse. While it draws, code calls Area.Place to lay mouse targets over parts
+// This file handles the mouse. While it draws, code calls Area.AddTarget to lay mouse targets over parts
 // of the screen. A click or a turn of the wheel then looks up the targets under the pointer.
 
 // A mouseHandler describes how a screen cell responds to the mouse. Any field may be nil.
@@ -22,7 +22,7 @@ type mouseHandler struct {
 type keyHint tea.KeyPressMsg
 
 // onClick makes a click in a run the given action.
-func onClick(a area, click action) { a.Place(click) }
+func onClick(a area, click action) { a.AddTarget(click) }
 
 // onRow makes the first click on a row select it, and the second click open it as enter does.
 func onRow(a area, isSelected bool, selectRow func()) {
@@ -46,7 +46,7 @@ func makeKeysClickable(a area) {
 	for y := range a.H {
 		for x := range a.W {
 			if cell := a.At(x, y); cell.Style == keyName {
-				a.Sub(x, y, a.W-x, 1).Place(keyHint{Code: rune(cell.Text[0]), Text: cell.Text})
+				a.Sub(x, y, a.W-x, 1).AddTarget(keyHint{Code: rune(cell.Text[0]), Text: cell.Text})
 				break
 			}
 		}

@@ -69,7 +69,7 @@ func (d *dashboard) back() {
 		d.setFilter("")
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		d.graphs.selected = panes.GraphItem{}
-	case d.showsInspect() && d.inspector.IsReading():
+	case d.showsInspect() && d.inspector.DetailsFocused():
 		// Return from the details to the tree.
 		d.inspector.Move(canvas.MoveLeft)
 	case d.zoomed:

@@ -67,7 +67,7 @@ func TestCutNamesStayDistinct(t *testing.T) {
 			seen[short] = topic.Name
 		}
 	}
-	short := strings.ReplaceAll(words.ShortName(v, cartTopic, words.LeastName), canvas.Ellipsis, ellipsisMark)
+	short := strings.ReplaceAll(words.ShortName(v, cartTopic, words.MaxShortNameWidth), canvas.Ellipsis, ellipsisMark)
 	if got := subjectNamed(v, short+"-0"); got.Name() != cartTopic+"-0" {
 		t.Errorf("a click on %q leads to %v", short, got)
 	}

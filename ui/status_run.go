@@ -91,7 +91,7 @@ func (d *dashboard) callStackHint() line {
 	if !isAtBreakpoint || !hasCallStacks {
 		return nil
 	}
-	if d.narratesSteps() || d.dialogs.len() > 0 || d.narrator().Loss() != "" {
+	if d.narratesSteps() || d.dialogs.len() > 0 || d.narrator().LossWarning() != "" {
 		return nil
 	}
 	return line{{keyName, "  4"}, {plain, " call stack"}}
@@ -103,7 +103,7 @@ func (d *dashboard) runBadge() span {
 	label, labelStyle := strings.ToUpper(f.Run.String()), alarm
 
 	// A short wait for a step's result counts as running.
-	waitsBriefly := f.Run == model.Waiting && !d.pace.Slow(f)
+	waitsBriefly := f.Run == model.Waiting && !d.pace.ShowsWaitingStep(f)
 	if f.Run == model.Running || waitsBriefly {
 		label, labelStyle = "RUNNING", badge
 	}
@@ -249,21 +249,21 @@ func (d *dashboard) drawActivity(a area, x int) int {
 // drawStepSentence describes the step in Frame.At from column x on, and returns the column after that.
 func (d *dashboard) drawStepSentence(a area, x int) int {
 	f := d.frame
-	tense := narration.DoIt
+	tense := narration.Imperative
 
 	switch {
 	case f.Mode.Beside() && f.Origin != nil:
 		// An observed controller's step is inferred from its writes, so it has already happened.
 		x = a.Put(x, 0, faint, "last step: ")
-		tense = narration.DidIt
+		tense = narration.PastTense
 	case f.Run == model.Paused:
 		x = a.Put(x, 0, faint, "next: ")
 	}
 
 	// A warning that the step can lose records takes the place of its description.
-	loss := d.narrator().Loss()
-	if loss != "" && tense == narration.DoIt && f.Run == model.Paused {
-		x = putRunStatusItems(a, x, span{alarm, narration.NoReturn})
+	loss := d.narrator().LossWarning()
+	if loss != "" && tense == narration.Imperative && f.Run == model.Paused {
+		x = putRunStatusItems(a, x, span{alarm, narration.NoWayBackBadge})
 		return a.Put(x, 0, bad, loss)
 	}
 

@@ -58,7 +58,7 @@ func stepKeys(extraForwardKeys ...string) []binding {
 		group:          runGroup,
 		footer:         footerStepping,
 		disabled:       cannotStepForward,
-		hideFromFooter: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsStill(d.frame) },
+		hideFromFooter: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsPaused(d.frame) },
 		run:            func(d *dashboard) { d.stepForward(d.stepSize) },
 	}
 
@@ -137,7 +137,7 @@ func cannotStepForward(d *dashboard) string {
 func (d *dashboard) stepInHistory(travel model.Travel) {
 	if d.showsSteps() {
 		travel.Topic = d.following.Topic()
-		travel.Earliest = d.following.Requested()
+		travel.Earliest = d.following.DeletionStartRecord()
 	}
 	d.sendCommand(travel)
 }
@@ -150,7 +150,7 @@ func (d *dashboard) stepBack(size model.Grain) {
 	// The Step view goes back no further than the request that began what it shows, such as a topic's deletion.
 	followed := d.following.Story()
 	hasRequest := followed.From > 0
-	phasesDone := followed.Done(d.frame)
+	phasesDone := followed.PhasesDone(d.frame)
 	atRequest := d.showsSteps() && hasRequest && phasesDone == 0
 
 	// If → is pressed before the next frame arrives, it must undo this step instead of advancing the controller.
@@ -220,7 +220,7 @@ func (d *dashboard) adoptStepSize(size model.Grain) {
 	d.stepSize = size
 
 	// The cached descriptions of steps were made for the previous size.
-	d.shownSteps = narration.ShownSteps{}
+	d.shownSteps = narration.StepCache{}
 	d.refusedForecast = nil
 	d.requestForecast()
 }

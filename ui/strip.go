@@ -172,7 +172,7 @@ func (d *dashboard) isPausedMidEvent() bool {
 	case nil, *model.End: // the controller is idle, or has done the event's work
 		return false
 	}
-	return d.pace.IsStill(d.frame) && !d.frame.Mode.Beside()
+	return d.pace.IsPaused(d.frame) && !d.frame.Mode.Beside()
 }
 
 // drawStrip draws the health strip. The cluster's size is on the right, if there is room for it.

@@ -63,12 +63,12 @@ func (t *transcript) printDetail(label string, rows ...string) {
 // printStep prints what the Step view says about the controller's next step.
 func (t *transcript) printStep(number int) {
 	narrator := t.d.narrator()
-	step := narrator.Step()
+	step := narrator.DisplayedStep()
 
-	sentence := narrator.NextSentence(narration.DoIt, transcriptWidth)
+	sentence := narrator.NextSentence(narration.Imperative, transcriptWidth)
 	t.printLabelled(fmt.Sprintf("  %d. ", number), sentence.Text+".")
-	if dataLoss := narrator.Loss(); dataLoss != "" {
-		t.printDetail(strings.TrimSpace(narration.NoReturn), dataLoss+".")
+	if dataLoss := narrator.LossWarning(); dataLoss != "" {
+		t.printDetail(strings.TrimSpace(narration.NoWayBackBadge), dataLoss+".")
 	}
 
 	// Name the code in Kafka that takes the step.
@@ -83,7 +83,7 @@ func (t *transcript) printStep(number int) {
 	t.printDetail("Transitions", transitionTexts(step)...)
 	t.printDetail("Writes", znodeWriteTexts(step)...)
 	t.printDetail("Requests", brokerRequestTexts(step)...)
-	if step.Unknown != "" { // the step may do more than is listed
+	if step.WhyIncomplete != "" { // the step may do more than is listed
 		t.printDetail("", step.SendsNote(t.d.frame))
 	}
 }
@@ -115,7 +115,7 @@ func znodeWriteTexts(step *narration.ShownStep) []string {
 		texts = append(texts, strings.TrimPrefix(row.Text(), " "))
 	}
 	if !complete {
-		texts = append(texts, step.WriteCount()+" in total")
+		texts = append(texts, step.WriteCountText()+" in total")
 	}
 	return texts
 }
@@ -124,7 +124,7 @@ func znodeWriteTexts(step *narration.ShownStep) []string {
 func brokerRequestTexts(step *narration.ShownStep) []string {
 	var texts []string
 	for _, sends := range step.Sends {
-		texts = append(texts, narration.RequestName(&sends).Text+panes.Receivers(sends.Brokers))
+		texts = append(texts, narration.RequestName(&sends).Text+panes.RecipientsSuffix(sends.Brokers))
 	}
 	return texts
 }
@@ -140,7 +140,7 @@ func (t *transcript) printConcern(c *model.Concern) {
 	}
 
 	best := &c.Fix[0]
-	t.printFact("Fix", words.FixTitle(&best.Remedy)+" ("+panes.FixCost(best, c).Text+")")
+	t.printFact("Fix", words.FixTitle(&best.Remedy)+" ("+panes.FixCostLabel(best, c).Text+")")
 }
 
 // healthText counts the cluster's problems, as in "2 offline, 1 broker down".

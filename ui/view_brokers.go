@@ -45,7 +45,7 @@ var brokerQueryFields = query.Fields[*facts.BrokerRow]{
 		Name:  "text",
 		About: "id, state and endpoints",
 		Text: func(b *facts.BrokerRow) string {
-			return itoa(b.ID) + " " + words.BrokerState(b.BrokerStatus) + " " + facts.Endpoints(b)
+			return itoa(b.ID) + " " + words.BrokerState(b.BrokerStatus) + " " + facts.EndpointsText(b)
 		},
 	},
 	{
@@ -86,17 +86,17 @@ var brokerQueryFields = query.Fields[*facts.BrokerRow]{
 	{
 		Name:  "answers",
 		About: "yes, stale, silent, unreachable, ...; - if not queried",
-		Text:  func(b *facts.BrokerRow) string { return cmp.Or(b.Said.Answers, words.NotKnown) },
+		Text:  func(b *facts.BrokerRow) string { return cmp.Or(b.Report.Answers, words.NotKnown) },
 	},
 	{
 		Name:  "disks",
 		About: "disk usage for each log directory, or failed",
-		Text:  facts.Disks,
+		Text:  facts.DisksText,
 	},
 	{
 		Name:  "endpoints",
 		About: "addresses (last known, if the broker is down)",
-		Text:  facts.Endpoints,
+		Text:  facts.EndpointsText,
 	},
 }
 

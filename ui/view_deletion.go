@@ -38,7 +38,7 @@ func (r deletionRow) isBlocked() bool { return isDeletionBlocked(r.frame, r.topi
 
 // isDeletionBlocked reports whether the topic's deletion is waiting for something, such as a broker that is down.
 func isDeletionBlocked(f *model.Frame, topic string) bool {
-	return story.FoundAbout(f.Attention, topic).Waits != nil
+	return story.DeletionFindings(f.Attention, topic).Waits != nil
 }
 
 var deletionRows = &rowKind[string, deletionRow]{
@@ -126,7 +126,7 @@ func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
 
 // count returns the number of topics to list, including the followed topic if it is outside the queue.
 func (l *deletionList) count(f *model.Frame) int {
-	return f.Cluster().TopicsToBeDeleted.Len() + len(l.following.Unqueued(f))
+	return f.Cluster().TopicsToBeDeleted.Len() + len(l.following.UnqueuedDeletion(f))
 }
 
 // A deletionLayout holds the part of the deletion queue that fits in the pane.
@@ -166,7 +166,7 @@ func (l *deletionList) layOut(a area, f *model.Frame, focused bool) deletionLayo
 		l.choose(followed)
 	}
 	queued := listFrame.Cluster().TopicsToBeDeleted.Len()
-	deletions := l.following.Unqueued(f)
+	deletions := l.following.UnqueuedDeletion(f)
 	unqueued := len(deletions)
 
 	// The details normally get the lines that the topics leave over. Where they matter more, they may take up to
@@ -218,7 +218,7 @@ func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLay
 		} else {
 			columns := commonColumns
 			if isFollowed && layout.maxDetails >= detailsWithFix {
-				columns.Fix = false
+				columns.HasFix = false
 			}
 			columns.Draw(row, f, deletion, isFollowed)
 		}
@@ -240,7 +240,7 @@ func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLay
 func (l *deletionList) detailLines(f *model.Frame, deletion *story.Deletion) []line {
 	lines := panes.DeletionLines(f, deletion)
 	if l.detailed && deletion.Sets != nil {
-		lines = append(lines, panes.SetsLine(deletion))
+		lines = append(lines, panes.DeletionSetsLine(deletion))
 	}
 	return lines
 }
@@ -274,13 +274,13 @@ func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout,
 		return count
 	}
 	if len(layout.deletions) > 1 {
-		return panes.WithIneligible(count, layout.listFrame, layout.deletions)
+		return panes.WithIneligibleCount(count, layout.listFrame, layout.deletions)
 	}
 
 	// If the followed topic's deletion sets don't fit below its row, name them here.
 	followed, ok := l.following.Deletion(f, l.following.Topic())
 	if ok && l.detailed && len(l.detailLines(f, &followed)) > layout.maxDetails {
-		return panes.WithSets(count, &followed, roomBesideTitle(a, deletionQueueTitle))
+		return panes.DeletionSetsTitle(count, &followed, roomBesideTitle(a, deletionQueueTitle))
 	}
 	return count
 }

@@ -14,7 +14,7 @@ func TestLiveDeletionLightsItsWholePath(t *testing.T) {
 		s := newStage()
 		defer s.engine.Close()
 		screen := newScreen(s.frame(), 120, 36)
-		s.deleteTopic("orders").takeUntil(narration.IsEnd)
+		s.deleteTopic("orders").takeUntil(narration.EndsEvent)
 		s.Now += answersAfter
 		screen.setFrame(s.run(nil))
 		for _, tab := range []string{"1", "4"} {

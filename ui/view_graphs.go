@@ -23,7 +23,7 @@ import (
 // lights these while the controller runs. The event is nil if there is none, or if the graphs show single steps.
 func (d *dashboard) litEvent() (event *model.Episode, transitions story.Phase) {
 	f := d.frame
-	if d.showsSteps() || d.pace.IsStill(f) || f.Past != nil {
+	if d.showsSteps() || d.pace.IsPaused(f) || f.Past != nil {
 		return nil, story.Phase{}
 	}
 	return story.LastMoves(f.History.Episodes)
@@ -31,7 +31,7 @@ func (d *dashboard) litEvent() (event *model.Episode, transitions story.Phase) {
 
 // atFullSpeed reports whether the screen shows a running controller that is not in slow motion.
 func (d *dashboard) atFullSpeed() bool {
-	return !d.pace.IsStill(d.frame) && d.frame.Past == nil && d.frame.Pace == 0
+	return !d.pace.IsPaused(d.frame) && d.frame.Past == nil && d.frame.Pace == 0
 }
 
 // litEventText returns a legend that names the event whose edges are lit, or "" if there is none.
@@ -60,7 +60,7 @@ func (d *dashboard) shownStory() *story.Story {
 func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	f := d.frame
 	shown := d.shownStory()
-	scene := &panes.Scene{Of: shown.Topic, View: f.Cluster(), Census: d.following.Census(f, shown.Topic)}
+	scene := &panes.Scene{Topic: shown.Topic, View: f.Cluster(), Census: d.following.Census(f, shown.Topic)}
 	if shown.Topic == "" {
 		scene.Remark = panes.PartitionRemark(f.Cluster())
 	}
@@ -78,7 +78,7 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 // of the last step. At full speed, single steps can't be followed, so a whole event or deletion is lit instead.
 func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
 	f := d.frame
-	isPaused := d.pace.IsStill(f)
+	isPaused := d.pace.IsPaused(f)
 	event, eventTransitions := d.litEvent()
 	animation := d.motion.current()
 
@@ -87,7 +87,7 @@ func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
 		scene.Light(&eventTransitions, lastEdge)
 	case shown.Topic != "" && d.following.FollowsDeletion(f) && d.atFullSpeed():
 		scene.Light(new(shown.AllMoves()), lastEdge)
-	case animation != nil && !isPaused && !d.narrator().SumsUp:
+	case animation != nil && !isPaused && !d.narrator().SummarizesRequest:
 		scene.Light(&animation.Phase, lastEdge)
 	case isPaused || d.showsSteps() || f.Past != nil:
 		scene.Light(new(d.narrator().LastPhase(shown)), lastEdge)
@@ -101,7 +101,7 @@ func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
 
 // lightNextEdges lights the transitions of the next step, if the controller is paused or in slow motion.
 func (d *dashboard) lightNextEdges(scene *panes.Scene, shown *story.Story) {
-	isPaused := d.pace.IsStill(d.frame)
+	isPaused := d.pace.IsPaused(d.frame)
 	isSlowMotion := d.frame.Pace > 0
 
 	switch {

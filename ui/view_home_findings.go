@@ -16,8 +16,8 @@ type findingsPane struct {
 	frame         *model.Frame
 	width, height int
 	focused       bool
-	selected      *model.Concern    // may be nil
-	topicsTexts   panes.TopicsTexts // a cache for one redraw
+	selected      *model.Concern         // may be nil
+	topicsTexts   panes.TopicSuffixCache // a cache for one redraw
 
 	density findingsDensity
 	// effectRows holds the number of rows that each cause may use for its effects. It is used only with
@@ -69,12 +69,12 @@ func (p *findingsPane) fits() bool {
 // lines returns the rows of a finding, or nil if it is folded away.
 func (p *findingsPane) lines(c *model.Concern) []line {
 	block := panes.ConcernBlock{
-		Concern:     c,
-		Frame:       p.frame,
-		W:           p.width,
-		Whole:       p.density == fullFindings,
-		Focused:     p.focused,
-		TopicsTexts: p.topicsTexts,
+		Concern:       c,
+		Frame:         p.frame,
+		Width:         p.width,
+		Unabridged:    p.density == fullFindings,
+		Focused:       p.focused,
+		TopicSuffixes: p.topicsTexts,
 	}
 	cause := facts.CauseOf(p.frame.Attention, c)
 	isEffect := cause != c
@@ -142,7 +142,7 @@ func (h *homeView) fitFindings(a area, f *model.Frame, focused bool) findingsPan
 		height:      a.H,
 		focused:     focused,
 		selected:    f.Attention.Find(h.cursor),
-		topicsTexts: panes.TopicsTexts{},
+		topicsTexts: panes.TopicSuffixCache{},
 		density:     fullFindings,
 	}
 	if pane.fits() {

@@ -90,7 +90,7 @@ func (v *inspectView) keys() []binding {
 func inspectEnterLabel(d *dashboard) string {
 	v := &d.inspector
 	switch {
-	case v.IsReading() || v.Query() != "": // the focus is on the details or on search results
+	case v.DetailsFocused() || v.Query() != "": // the focus is on the details or on search results
 		return "tree"
 	case v.CanOpen():
 		return "open"

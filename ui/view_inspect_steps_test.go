@@ -127,7 +127,7 @@ func leadershipOf(p *model.Partition) string {
 	if p.Leadership == nil {
 		return ""
 	}
-	return words.RecordText(p.Leadership)
+	return words.LeaderAndISRText(p.Leadership)
 }
 
 // valuesBefore returns those that the session took from the engine and the server right before a record.

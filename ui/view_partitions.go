@@ -32,7 +32,7 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		{
 			Name:  "serves",
 			About: "yes, no, no acks=all or refuses, with ? if unknown (dashboard only)",
-			Text:  facts.Serves,
+			Text:  facts.ServiceText,
 		},
 		{
 			Name:  "notes",
@@ -45,7 +45,7 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		{title: "STATE", field: "state"},
 		{title: "SERVES", field: "serves"},
 		{title: "LEADER", field: "leader", text: partitionLeaderCell},
-		{title: "EPOCH", field: "epoch", text: facts.LeaderEpoch},
+		{title: "EPOCH", field: "epoch", text: facts.LeaderEpochText},
 		{title: "ISR", field: "isr"},
 		replicasColumn: {title: "REPLICAS", field: "replicas"},
 		{title: "NOTES", field: "notes"},
@@ -71,7 +71,7 @@ func rankPartitionRows(kind *rowKind[model.TopicPartition, query.Partition], f *
 
 	// Later frames keep this ranking until the list is ranked again.
 	kind.source = func(later *model.Frame) rowSource[model.TopicPartition] {
-		return facts.PartitionSource{V: later.Cluster(), By: ranking}
+		return facts.PartitionSource{View: later.Cluster(), Ranking: ranking}
 	}
 	kind.all = func(later *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
 		return facts.AllPartitions(later, ranking)

@@ -57,7 +57,7 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	grid.DrawHeader(header)
 
 	// Each partition's state follows the last broker's column, if there is room for it.
-	stateX := grid.Names + grid.Cell*len(grid.Brokers) + canvas.Gap
+	stateX := grid.NameWidth + grid.CellWidth*len(grid.Brokers) + canvas.Gap
 	hasRoomForState := a.W-stateX >= len("Offline")
 	m.drawRows(body, source, focused, func(y int, tp model.TopicPartition) {
 		p := m.kind.row(listFrame, tp)

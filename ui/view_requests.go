@@ -144,11 +144,11 @@ func (r *requestList) chosen(f *model.Frame) model.Subject {
 
 // channelTable lays out the rows for the brokers' queues.
 var channelTable = canvas.Table{
-	{Title: "BROKER", Width: 6, Right: true},
+	{Title: "BROKER", Width: 6, AlignRight: true},
 	{Title: "LINK", Width: 4},
-	{Title: "QUEUED", Width: 6, Right: true},
-	{Title: "AGE", Width: 6, Right: true},
-	{Title: "SENT", Width: 7, Right: true},
+	{Title: "QUEUED", Width: 6, AlignRight: true},
+	{Title: "AGE", Width: 6, AlignRight: true},
+	{Title: "SENT", Width: 7, AlignRight: true},
 	{Title: "FIRST IN QUEUE", Width: math.MaxInt16}, // takes the rest of the row
 }
 

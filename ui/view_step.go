@@ -82,7 +82,7 @@ func (d *dashboard) listsElection() bool {
 
 // cannotOpenStep returns why enter is disabled, or "" if it has a step or anything else to open.
 func cannotOpenStep(d *dashboard) string {
-	hasStep := d.frame.At != nil || d.narrator().Step().Total != 0 // the next step, or a recorded one
+	hasStep := d.frame.At != nil || d.narrator().DisplayedStep().Total != 0 // the next step, or a recorded one
 	if hasStep || d.graphs.hasSelection() || d.offersNextDemo() || d.listsElection() {
 		return ""
 	}
@@ -108,7 +108,7 @@ func (g *graphsView) chosen(f *model.Frame) model.Subject {
 // draw draws the diagrams and makes their states and edges clickable. The first click selects an item, and the second
 // lists its partitions, replicas or transitions.
 func (g *graphsView) draw(a area, f *model.Frame, focused bool) {
-	drawnTopic := g.scene.Of
+	drawnTopic := g.scene.Topic
 	g.scene.Draw(a, g.pair, func(item panes.GraphItem, parts []area) {
 		isSelected := focused && item == g.selected
 		selectItem := func() {
@@ -187,7 +187,7 @@ func newElectionPartitionsMenu(d *dashboard) dialog {
 
 	e := d.election()
 	m := &menu{name: "Partitions in this election", chooseLabel: "explain", readOnly: true}
-	for _, effect := range panes.ListedOutcomes {
+	for _, effect := range panes.OutcomesByUrgency {
 		// The election counts all partitions with this outcome, but keeps its choices only for the first ones.
 		total := e.Tally[effect]
 		choices := slices.Clone(e.Choices[effect])
@@ -205,7 +205,7 @@ func newElectionPartitionsMenu(d *dashboard) dialog {
 		for _, choice := range choices {
 			m.items = append(m.items, menuItem{
 				text:     words.ShortPartition(d.frame.Cluster(), choice.TopicPartition, nameWidth),
-				note:     narration.LeaderChange(choice),
+				note:     narration.LeaderChangeText(choice),
 				onChoose: outcome{close: closeAll, then: func(*dashboard) { e.Selected = choice }},
 			})
 		}

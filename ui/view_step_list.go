@@ -40,7 +40,7 @@ func (d *dashboard) drawSteps(a area) {
 	// it ends with a prediction of the upcoming phase, which has not been recorded yet.
 	first := d.firstListedPhase(followed)
 	end := len(followed.Phases)
-	next := followed.Done(f)
+	next := followed.PhasesDone(f)
 	var upcoming story.Phase
 	if f.Past == nil && next == end && (d.pace.Held || f.Pace > 0) {
 		upcoming = followed.Upcoming(f)
@@ -130,9 +130,9 @@ func (d *dashboard) stepEntry(p *story.Phase, offset, width int) []line {
 	prefixWidth := canvas.Width(prefix.Text())
 	textWidth := width - prefixWidth
 
-	tense := narration.DidIt
+	tense := narration.PastTense
 	if offset >= 0 {
-		tense = narration.DoIt
+		tense = narration.Imperative
 	}
 	text := line{{st, narration.PhaseBrief(p, tense, d.following.Topic(), textWidth)}}
 	text = words.FitNames(d.frame.Cluster(), text, maxStepEntryRows*textWidth)

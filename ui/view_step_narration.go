@@ -30,12 +30,12 @@ func (d *dashboard) narrator() *narration.Narrator {
 		StepSize:   d.stepSize,
 		ShowsSteps: d.narratesSteps(),
 		Request:    d.shownRequest(),
-		Shown:      &d.shownSteps,
+		Cache:      &d.shownSteps,
 	}
 
 	// Nobody is stepping at full speed, so sum up the request's main event and ignore the chosen step size.
 	if d.showsSteps() && d.atFullSpeed() && d.following.Topic() == "" {
-		n.SumsUp = true
+		n.SummarizesRequest = true
 		n.StepSize = model.EffectGrain
 	}
 	return n
@@ -66,12 +66,12 @@ func (d *dashboard) deletionOutcome() line {
 	if deletion.Stage == story.Deleted {
 		return line{{good, topic + " was deleted"}}
 	}
-	if deletion.Waits == nil {
+	if deletion.BlockedBy == nil {
 		return nil
 	}
 
 	// On a real cluster, warn that the deletion will go on by itself, unless the operator is stepping through it.
-	text := topic + " is waiting for " + words.BlockersText(deletion.Waits)
+	text := topic + " is waiting for " + words.BlockersText(deletion.BlockedBy)
 	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, topic)
 	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
 		text += ", then will be deleted automatically"
@@ -128,9 +128,9 @@ func (d *dashboard) drawNarration(a area) {
 	textWidth := a.W - narrationLabelWidth
 
 	narrator := d.narrator()
-	next := narrator.NextSentence(narration.DoIt, textWidth)
+	next := narrator.NextSentence(narration.Imperative, textWidth)
 	consequence := narrator.Consequence()
-	dataLoss := narrator.Loss()
+	dataLoss := narrator.LossWarning()
 	noNextText := d.noNextStepText(narrator)
 
 	d.drawNarrationRow(lastRow, lastEdge, "Last ━", narratedSentence(narrator.LastSentence(), "No step yet."))
@@ -195,12 +195,12 @@ func (d *dashboard) noNextStepText(narrator *narration.Narrator) string {
 // narratedLossWarning returns the warning for a step that loses data. If the description of the loss doesn't fit in
 // width columns, only its first clause is kept.
 func narratedLossWarning(loss string, width int) line {
-	if canvas.Width(narration.NoReturn+" "+loss+".") > width {
+	if canvas.Width(narration.NoWayBackBadge+" "+loss+".") > width {
 		if clauseEnd := strings.IndexAny(loss, ":;"); clauseEnd >= 0 {
 			loss = loss[:clauseEnd]
 		}
 	}
-	return line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}}
+	return line{{alarm, narration.NoWayBackBadge}, {bad, " " + loss + "."}}
 }
 
 // transactionWarning returns the warning for the step that makes real brokers forget a topic. It uses a shorter

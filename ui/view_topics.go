@@ -21,7 +21,7 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 		{title: "TOPIC", field: "topic"},
 		{title: "PARTITIONS", field: "partitions"},
 		{title: "LEADERLESS", field: "leaderless"},
-		{title: "RF", field: "rf", text: facts.TopicRow.FactorText},
+		{title: "RF", field: "rf", text: facts.TopicRow.ReplicationFactorText},
 		{title: "MIN ISR", field: "min-isr", text: facts.TopicRow.MinISRText},
 		{title: "SIZE", field: "size", text: facts.TopicRow.SizeText},
 		{title: "NOTES", field: "notes"},
@@ -75,7 +75,7 @@ var topicQueryFields = query.Fields[facts.TopicRow]{
 	{
 		Name:   "rf",
 		About:  "replication factor (the lowest, if partitions differ)",
-		Number: facts.TopicRow.LeastFactor,
+		Number: facts.TopicRow.MinReplicationFactor,
 	},
 	{
 		Name:   "min-isr",
@@ -128,7 +128,9 @@ func brokersHostingTopic(t facts.TopicRow) []int32 {
 // rankTopicRows moves the topics that are worst off to the top of the list. If services is nil, the list is not to
 // be ranked, and the topics stay in the order of their names.
 func rankTopicRows(kind *rowKind[string, facts.TopicRow], _ *model.Frame, services *model.Services) {
-	kind.source = func(f *model.Frame) rowSource[string] { return facts.TopicSource{V: f.Cluster(), By: services} }
+	kind.source = func(f *model.Frame) rowSource[string] {
+		return facts.TopicSource{View: f.Cluster(), Services: services}
+	}
 }
 
 // sameSizeOrder reports whether the list is sorted by size and that order still holds in the frame after. It saves

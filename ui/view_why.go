@@ -103,7 +103,7 @@ func (d *dashboard) describeStep() {
 	f := d.frame
 	previous := d.backStack.lastViewExcept(&d.why)
 	cameFromSteps := previous == &d.graphs || previous == &d.deletion || previous == &d.inspector
-	isReadable := d.pace.IsStill(f) || f.Mode.Beside() || f.Mode.Replays() // paused, only observed, or replayed
+	isReadable := d.pace.IsPaused(f) || f.Mode.Beside() || f.Mode.Replays() // paused, only observed, or replayed
 	if !cameFromSteps || !isReadable {
 		return
 	}
@@ -121,7 +121,7 @@ func (d *dashboard) describeStep() {
 	// Aside marks work that isn't about the followed topic. But work without partitions or replicas, such as a write
 	// that is going to fail, has that mark only because it names no topic.
 	next := narrator.NextPhase()
-	isAboutOtherTopic := next.Aside && next.Count != 0
+	isAboutOtherTopic := next.OfOtherTopic && next.Count != 0
 	d.why.pausedForSubject = !isAboutOtherTopic
 }
 

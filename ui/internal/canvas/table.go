@@ -2,22 +2,22 @@ package canvas
 
 // A Column describes the title, width and alignment of one Table column.
 type Column struct {
-	Title string
-	Width int  // 0 hides the column
-	Right bool // align the text to the right
-	Extra int  // blank cells after the column, in addition to Gap
+	Title      string
+	Width      int  // 0 hides the column
+	AlignRight bool // align the text to the right
+	ExtraGap   int  // blank cells after the column, in addition to Gap
 }
 
 // A Table is a set of fixed-width columns for drawing a header and rows of text.
 type Table []Column
 
-// Place calls visit for each column, passing the column's index, starting position and width.
-func (t Table) Place(visit func(i, x, w int)) {
+// EachColumn calls visit for each column, passing the column's index, starting position and width.
+func (t Table) EachColumn(visit func(i, x, w int)) {
 	x := 0
 	for i, column := range t {
 		visit(i, x, column.Width)
 		if column.Width > 0 {
-			x += column.Width + Gap + column.Extra
+			x += column.Width + Gap + column.ExtraGap
 		}
 	}
 }
@@ -25,7 +25,7 @@ func (t Table) Place(visit func(i, x, w int)) {
 // Width returns the number of cells from the start of the first column to the end of the last visible one.
 func (t Table) Width() int {
 	end := 0
-	t.Place(func(_, x, w int) {
+	t.EachColumn(func(_, x, w int) {
 		if w > 0 {
 			end = x + w
 		}
@@ -35,7 +35,7 @@ func (t Table) Width() int {
 
 // Header draws the column titles in the area's first row and returns the rest of the area.
 func (t Table) Header(a Area) Area {
-	t.Place(func(i, x, w int) {
+	t.EachColumn(func(i, x, w int) {
 		t[i].draw(a.Sub(x, 0, w, 1), Faint, t[i].Title)
 	})
 	return a.Below(1)
@@ -43,7 +43,7 @@ func (t Table) Header(a Area) Area {
 
 // Row draws the given values in row y of the area, one per column.
 func (t Table) Row(a Area, y int, style Style, values ...string) {
-	t.Place(func(i, x, w int) {
+	t.EachColumn(func(i, x, w int) {
 		if i < len(values) {
 			t[i].draw(a.Sub(x, y, w, 1), style, values[i])
 		}
@@ -52,7 +52,7 @@ func (t Table) Row(a Area, y int, style Style, values ...string) {
 
 // draw draws text in the one-row area a, with the column's alignment.
 func (c *Column) draw(a Area, style Style, text string) {
-	if c.Right {
+	if c.AlignRight {
 		a.PutRight(a.W, 0, style, text)
 	} else {
 		a.Put(0, 0, style, text)

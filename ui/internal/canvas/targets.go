@@ -12,8 +12,8 @@ type placedTarget struct {
 	target any
 }
 
-// Place registers a mouse target that covers the area. The new target lies on top of any existing ones.
-func (a Area) Place(target any) {
+// AddTarget registers a mouse target that covers the area. The new target lies on top of any existing ones.
+func (a Area) AddTarget(target any) {
 	a.canvas.targets = append(a.canvas.targets, placedTarget{area: a, target: target})
 }
 

@@ -48,10 +48,10 @@ type Differences struct {
 	// had to start another one.
 	copyHasNewController bool
 
-	Known   bool         // both sides have a view, so brokers, topics and partitions were compared
-	Rows    [Ranks][]Row // the first maxRowsPerRank differences of each rank
-	Counts  [Ranks]int   // the total number of differences of each rank
-	Caveats []string     // sentences about the limits of the comparison
+	Comparable bool         // both sides have a view, so brokers, topics and partitions were compared
+	Rows       [Ranks][]Row // the first maxRowsPerRank differences of each rank
+	Counts     [Ranks]int   // the total number of differences of each rank
+	Caveats    []string     // sentences about the limits of the comparison
 }
 
 // Frames compares the latest frame of the original cluster with the latest frame of its copy.
@@ -66,11 +66,11 @@ func Frames(original, copied *model.Frame) *Differences {
 
 	d.loadSide(originalSide, "The original")
 	d.loadSide(copySide, "This copy")
-	d.Known = d.views[originalSide] != nil && d.views[copySide] != nil
+	d.Comparable = d.views[originalSide] != nil && d.views[copySide] != nil
 
 	d.add(rankCluster, "controller", d.controllerText)
 	d.compareLosses()
-	if d.Known {
+	if d.Comparable {
 		d.compareHealth()
 		diff := model.DiffViews(d.views[originalSide], d.views[copySide])
 		d.compareBrokers(diff.Brokers)

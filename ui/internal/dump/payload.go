@@ -28,7 +28,7 @@ const maxCachedPayloads = 64
 func (p *Payloads) Lines(data []byte) []line {
 	// Null data is shown differently from empty data, but would have the same cache key.
 	if data == nil {
-		return LayOut(nil)
+		return FormatData(nil)
 	}
 	if lines, ok := p.cache[string(data)]; ok {
 		return lines
@@ -37,7 +37,7 @@ func (p *Payloads) Lines(data []byte) []line {
 	if p.cache == nil || len(p.cache) >= maxCachedPayloads {
 		p.cache = map[string][]line{}
 	}
-	lines := LayOut(data)
+	lines := FormatData(data)
 	p.cache[string(data)] = lines
 	return lines
 }
@@ -100,20 +100,20 @@ func (p *Payloads) Signed(path string, data []byte, sign span) []line {
 	return diff
 }
 
-// LayOut is like Payloads.Lines, but doesn't cache the result.
-func LayOut(data []byte) []line {
+// FormatData is like Payloads.Lines, but doesn't cache the result.
+func FormatData(data []byte) []line {
 	switch {
 	case data == nil:
 		return []line{{{faint, "null"}}}
 	case len(data) == 0:
 		return []line{{{faint, "empty"}}}
 	case json.Valid(data) && !isDeeplyNested(data):
-		return Colour(JSONLexer, indentJSON(data))
+		return Highlight(JSONLexer, indentJSON(data))
 	case isText(data):
 		// The text may be malformed JSON, in which case the lexer highlights the errors.
-		return Colour(JSONLexer, string(data))
+		return Highlight(JSONLexer, string(data))
 	}
-	return Colour(hexLexer, hex.Dump(data))
+	return Highlight(hexLexer, hex.Dump(data))
 }
 
 // isDeeplyNested reports whether indentation could make JSON many times as large.
@@ -179,9 +179,9 @@ func joinUnindented(rows []string) string {
 	return strings.Join(rows, " ")
 }
 
-// Colour splits text into lines and highlights its syntax using the given lexer. Text longer than
+// Highlight splits text into lines and highlights its syntax using the given lexer. Text longer than
 // HighlightLimit is left plain.
-func Colour(lexer chroma.Lexer, text string) []line {
+func Highlight(lexer chroma.Lexer, text string) []line {
 	if len(text) > HighlightLimit {
 		return plainLines(text)
 	}

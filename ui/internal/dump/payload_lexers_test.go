@@ -13,7 +13,7 @@ func TestJSONIsColouredAsByChromasOwnLexer(t *testing.T) {
 		indentJSON([]byte(`{"version":3,"partitions":{"0":[1,2],"1":[]},"a":{},"b":[{"c":null},true,-1.5e3],"d\"":"x\\"}`)),
 		`{"leader":1,"isr":[1,2`, `{"leader":1 "isr"]}`, `{leader: 'one'}`, "17", "two\nlines", `"text" 007`,
 	} {
-		if got, want := Colour(JSONLexer, text), Colour(lexers.Get("json"), text); !reflect.DeepEqual(got, want) {
+		if got, want := Highlight(JSONLexer, text), Highlight(lexers.Get("json"), text); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s:\n got %v\nwant %v", text, got, want)
 		}
 	}
@@ -21,7 +21,7 @@ func TestJSONIsColouredAsByChromasOwnLexer(t *testing.T) {
 
 func TestTheColoursOfADump(t *testing.T) {
 	var got []span
-	for _, s := range Colour(hexLexer, hex.Dump([]byte("\x00|a")))[0] {
+	for _, s := range Highlight(hexLexer, hex.Dump([]byte("\x00|a")))[0] {
 		if s.Style != plain {
 			got = append(got, s)
 		}

@@ -13,8 +13,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// FactWidth is the width of the label column in lines that consist of a label and a value.
-const FactWidth = 17
+// LabelWidth is the width of the label column in lines that consist of a label and a value.
+const LabelWidth = 17
 
 // maxListEntries is the most entries that are shown of one list. A request may have 100,000 partitions.
 const maxListEntries = 500
@@ -47,7 +47,7 @@ func appendFields(lines []line, v reflect.Value, indent string) []line {
 		text, isSimple := simpleText(value)
 		switch {
 		case isSimple:
-			lines = append(lines, line{{plain, indent}, {faint, canvas.Pad(label, FactWidth)}, {plain, text}})
+			lines = append(lines, line{{plain, indent}, {faint, canvas.Pad(label, LabelWidth)}, {plain, text}})
 		case field.Anonymous:
 			lines = appendFields(lines, value, indent)
 		case value.Kind() == reflect.Slice:
@@ -167,7 +167,7 @@ func simpleText(v reflect.Value) (text string, isSimple bool) {
 		if value == nil {
 			return "none", true
 		}
-		return words.RecordText(value), true
+		return words.LeaderAndISRText(value), true
 	case []int32:
 		return model.IDsOrNone(value), true
 	case bool:

@@ -94,8 +94,8 @@ func WithOrigin(lines []line, origin *model.Origin) []line {
 // eventLines formats a controller event's sequence number, cause and fields.
 func eventLines(queued *model.QueuedEvent) []line {
 	lines := []line{
-		{{faint, canvas.Pad("event", FactWidth)}, {plain, "#" + itoa(queued.Seq)}},
-		{{faint, canvas.Pad("caused by", FactWidth)}, {plain, words.OrNone(queued.Cause)}},
+		{{faint, canvas.Pad("event", LabelWidth)}, {plain, "#" + itoa(queued.Seq)}},
+		{{faint, canvas.Pad("caused by", LabelWidth)}, {plain, words.OrNone(queued.Cause)}},
 	}
 	return append(lines, FieldLines(queued.Event)...)
 }

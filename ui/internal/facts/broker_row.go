@@ -14,8 +14,8 @@ import (
 // A BrokerRow gathers everything that a frame knows about one broker, for a row in a list.
 type BrokerRow struct {
 	*model.BrokerStatus
-	Said model.BrokerReport // the broker's response to kstate's queries; zero if it wasn't queried
-	Rack string             // for a broker that is down, its last known rack
+	Report model.BrokerReport // the broker's response to kstate's queries; zero if it wasn't queried
+	Rack   string             // for a broker that is down, its last known rack
 
 	departure    model.Departure // zero unless kstate saw the broker go down
 	drain        model.Drain     // zero unless the broker is drained
@@ -35,7 +35,7 @@ func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
 	departure, _ := DepartureOf(f, b.ID)
 	row := &BrokerRow{
 		BrokerStatus: b,
-		Said:         ReportOf(f, b.ID),
+		Report:       ReportOf(f, b.ID),
 		Rack:         cmp.Or(registeredRack(f, b.ID), departure.Broker.Rack),
 		departure:    departure,
 		isController: f.Controller.ID == b.ID && f.Controller.Status == model.ControllerActive,
@@ -73,14 +73,14 @@ func ReportOf(f *model.Frame, id int32) model.BrokerReport {
 
 // ReportsTrouble reports whether querying the broker showed that it is unfit to lead or has a failed disk.
 func (b *BrokerRow) ReportsTrouble() bool {
-	return b.Said.Unfit != "" || slices.ContainsFunc(b.Said.Disks, func(d model.Disk) bool { return d.Failed })
+	return b.Report.Unfit != "" || slices.ContainsFunc(b.Report.Disks, func(d model.Disk) bool { return d.Failed })
 }
 
-// Disks formats how full each of the broker's disks is, as in "75% failed up". A working disk of
+// DisksText formats how full each of the broker's disks is, as in "75% failed up". A working disk of
 // unknown size is shown as "up".
-func Disks(b *BrokerRow) string {
+func DisksText(b *BrokerRow) string {
 	var parts []string
-	for _, disk := range b.Said.Disks {
+	for _, disk := range b.Report.Disks {
 		switch {
 		case disk.Failed:
 			parts = append(parts, "failed")
@@ -108,7 +108,7 @@ func (b *BrokerRow) StateText() string {
 	switch {
 	case b.seenGoingDown():
 		return text + " since " + b.departure.At.Format(time.TimeOnly)
-	case isLive && b.Said.Stopped && b.Behavior == "":
+	case isLive && b.Report.Stopped && b.Behavior == "":
 		// The broker is still registered but no longer accepts connections, and no simulated
 		// fault explains that.
 		return "probably dead"
@@ -127,8 +127,8 @@ func (b *BrokerRow) StateAndRole() string {
 	return b.StateText()
 }
 
-// Endpoints formats the broker's endpoints, or its last known ones if it went down.
-func Endpoints(b *BrokerRow) string {
+// EndpointsText formats the broker's endpoints, or its last known ones if it went down.
+func EndpointsText(b *BrokerRow) string {
 	if b.Endpoints == nil && b.seenGoingDown() {
 		return words.EndpointText(b.departure.Broker.Endpoints)
 	}

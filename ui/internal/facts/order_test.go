@@ -69,7 +69,7 @@ func incident() *model.Frame {
 // walk returns all rows, which must be the same forwards, backwards and in a search.
 func walk(t *testing.T, f *model.Frame, by *PartitionRanking) string {
 	t.Helper()
-	s := PartitionSource{V: f.View, By: by}
+	s := PartitionSource{View: f.View, Ranking: by}
 	var forwards, backwards, searched []model.TopicPartition
 	for tp, ok := s.Last(); ok; tp, ok = s.Before(tp) {
 		backwards = append(backwards, tp)

@@ -18,8 +18,8 @@ import (
 // two sections. The unhealthy partitions come from the ranking, and are skipped if they no longer
 // exist. The healthy ones follow, and are found by walking the view's topics.
 type PartitionSource struct {
-	V  *model.View       // determines which partitions exist
-	By *PartitionRanking // determines their order; may be nil or come from an earlier frame
+	View    *model.View       // determines which partitions exist
+	Ranking *PartitionRanking // determines their order; may be nil or come from an earlier frame
 }
 
 // These partition numbers are starting points for searching a whole topic forward or backward.
@@ -28,12 +28,14 @@ const (
 	afterLastPartition   = math.MaxInt32
 )
 
-func (s PartitionSource) topics() TopicSource { return TopicSource{V: s.V, By: s.By.services()} }
+func (s PartitionSource) topics() TopicSource {
+	return TopicSource{View: s.View, Services: s.Ranking.services()}
+}
 
 // Compare orders two partitions by their positions in the list.
 func (s PartitionSource) Compare(a, b model.TopicPartition) int {
 	return cmp.Or(
-		cmp.Compare(s.By.healthOf(a), s.By.healthOf(b)),
+		cmp.Compare(s.Ranking.healthOf(a), s.Ranking.healthOf(b)),
 		s.topics().Compare(a.Topic, b.Topic),
 		cmp.Compare(a.Partition, b.Partition),
 	)
@@ -41,8 +43,8 @@ func (s PartitionSource) Compare(a, b model.TopicPartition) int {
 
 // Has reports whether tp is in the list.
 func (s PartitionSource) Has(tp model.TopicPartition) bool {
-	p := s.V.Partition(tp)
-	return p != nil && p.Assignment != nil && s.V.KnowsTopic(tp.Topic)
+	p := s.View.Partition(tp)
+	return p != nil && p.Assignment != nil && s.View.KnowsTopic(tp.Topic)
 }
 
 // First returns the first partition in the list.
@@ -56,7 +58,7 @@ func (s PartitionSource) Last() (model.TopicPartition, bool) {
 
 // After returns the partition that follows tp, even if tp no longer exists.
 func (s PartitionSource) After(tp model.TopicPartition) (model.TopicPartition, bool) {
-	if s.By.healthOf(tp) == healthy {
+	if s.Ranking.healthOf(tp) == healthy {
 		return s.nextHealthy(tp, forward)
 	}
 	return s.firstFrom(s.countUnhealthyBefore(tp) + 1)
@@ -64,7 +66,7 @@ func (s PartitionSource) After(tp model.TopicPartition) (model.TopicPartition, b
 
 // Before returns the partition that precedes tp, even if tp no longer exists.
 func (s PartitionSource) Before(tp model.TopicPartition) (model.TopicPartition, bool) {
-	if s.By.healthOf(tp) == healthy {
+	if s.Ranking.healthOf(tp) == healthy {
 		if previous, found := s.nextHealthy(tp, backward); found {
 			return previous, true
 		}
@@ -72,7 +74,7 @@ func (s PartitionSource) Before(tp model.TopicPartition) (model.TopicPartition, 
 
 	// No healthy partition precedes tp, so continue in the unhealthy section.
 	for i := s.countUnhealthyBefore(tp) - 1; i >= 0; i-- {
-		if previous := s.By.unhealthy[i]; s.Has(previous) {
+		if previous := s.Ranking.unhealthy[i]; s.Has(previous) {
 			return previous, true
 		}
 	}
@@ -85,9 +87,9 @@ func (s PartitionSource) countUnhealthyBefore(tp model.TopicPartition) int {
 	// Load more of the ranking until it reaches tp or ends. Doubling the loaded part each time
 	// keeps the number of searches small.
 	count := 0
-	for s.By.loadThrough(count) && s.Compare(s.By.unhealthy[count], tp) < 0 {
-		s.By.loadThrough(2 * count)
-		count, _ = slices.BinarySearchFunc(s.By.unhealthy, tp, s.Compare)
+	for s.Ranking.loadThrough(count) && s.Compare(s.Ranking.unhealthy[count], tp) < 0 {
+		s.Ranking.loadThrough(2 * count)
+		count, _ = slices.BinarySearchFunc(s.Ranking.unhealthy, tp, s.Compare)
 	}
 	return count
 }
@@ -95,8 +97,8 @@ func (s PartitionSource) countUnhealthyBefore(tp model.TopicPartition) int {
 // firstFrom returns the first existing partition at or after index start in the unhealthy section.
 // If there is none, it returns the first healthy partition.
 func (s PartitionSource) firstFrom(start int) (model.TopicPartition, bool) {
-	for i := start; s.By.loadThrough(i); i++ {
-		if tp := s.By.unhealthy[i]; s.Has(tp) {
+	for i := start; s.Ranking.loadThrough(i); i++ {
+		if tp := s.Ranking.unhealthy[i]; s.Has(tp) {
 			return tp, true
 		}
 	}
@@ -128,13 +130,13 @@ func (s PartitionSource) nextHealthy(from model.TopicPartition, dir direction) (
 
 // nextHealthyInTopic is like nextHealthy, but stays within from's topic and returns a partition number.
 func (s PartitionSource) nextHealthyInTopic(from model.TopicPartition, dir direction) (int32, bool) {
-	if !s.V.KnowsTopic(from.Topic) || (dir == forward && from.Partition == afterLastPartition) {
+	if !s.View.KnowsTopic(from.Topic) || (dir == forward && from.Partition == afterLastPartition) {
 		return 0, false
 	}
 
 	// Don't scan a topic whose partitions all have the same problem.
-	topic := s.V.Topic(from.Topic)
-	counts := s.By.countProblems(from.Topic)
+	topic := s.View.Topic(from.Topic)
+	counts := s.Ranking.countProblems(from.Topic)
 	if slices.Max(counts[:]) == topic.PartitionCount() {
 		return 0, false
 	}
@@ -144,7 +146,7 @@ func (s PartitionSource) nextHealthyInTopic(from model.TopicPartition, dir direc
 		step = topic.PartitionBefore
 	}
 	n, p := step(from.Partition)
-	for p != nil && s.By.healthOf(model.TP(from.Topic, n)) != healthy {
+	for p != nil && s.Ranking.healthOf(model.TP(from.Topic, n)) != healthy {
 		n, p = step(n)
 	}
 	return n, p != nil
@@ -153,7 +155,7 @@ func (s PartitionSource) nextHealthyInTopic(from model.TopicPartition, dir direc
 // AllPartitions yields every partition in the same order as a PartitionSource, but faster. Unlike a
 // PartitionSource, it is safe to use from any goroutine.
 func AllPartitions(f *model.Frame, ranking *PartitionRanking) iter.Seq2[model.TopicPartition, query.Partition] {
-	source := PartitionSource{V: f.Cluster(), By: ranking}
+	source := PartitionSource{View: f.Cluster(), Ranking: ranking}
 	return func(yield func(model.TopicPartition, query.Partition) bool) {
 		// The unhealthy section. This bypasses the ranking's cache, which isn't safe for concurrent use.
 		for level := offline; level < healthy; level++ {

@@ -23,8 +23,8 @@ func PartitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, d
 	return row
 }
 
-// Serves says in a word or two whether the partition serves its clients, as in "yes" or "no acks=all".
-func Serves(p query.Partition) string {
+// ServiceText says in a word or two whether the partition serves its clients, as in "yes" or "no acks=all".
+func ServiceText(p query.Partition) string {
 	service := p.Found.Service(p.Name)
 
 	// There is no assessment for a partition that is being deleted, or that is known only from the
@@ -35,8 +35,8 @@ func Serves(p query.Partition) string {
 	return serviceLabels[service]
 }
 
-// LeaderEpoch formats the partition's leader epoch, or returns "-" if it has no leader and ISR state.
-func LeaderEpoch(p query.Partition) string {
+// LeaderEpochText formats the partition's leader epoch, or returns "-" if it has no leader and ISR state.
+func LeaderEpochText(p query.Partition) string {
 	if p.Leadership == nil {
 		return "-"
 	}

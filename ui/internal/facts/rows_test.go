@@ -18,7 +18,7 @@ func TestPartitionRows(t *testing.T) {
 		model.TP("old", 0):    {"?", "being deleted"},
 	} {
 		row := PartitionRowOf(f, tp)
-		if got := [2]string{Serves(row), PartitionNotes(row)}; got != want {
+		if got := [2]string{ServiceText(row), PartitionNotes(row)}; got != want {
 			t.Errorf("%s: got %q, want %q", tp, got, want)
 		}
 	}
@@ -47,7 +47,7 @@ func TestTopicFactorLeavesOutReplicasThatAreBeingRemoved(t *testing.T) {
 		c.AddTopic("orders")
 		well.addTo(c, model.TP("orders", 0))
 		c.UpdateAssignment(model.TP("orders", 1), second)
-		if got := TopicRowOf(&model.Frame{View: c.Freeze()}, "orders").FactorText(); got != want {
+		if got := TopicRowOf(&model.Frame{View: c.Freeze()}, "orders").ReplicationFactorText(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
@@ -89,7 +89,7 @@ func TestBrokerRows(t *testing.T) {
 		4: {"down since 06:37:22", "-", true},
 	} {
 		row := BrokerRowOf(f, id)
-		got := cells{row.StateAndRole(), Disks(row), row.IsBad()}
+		got := cells{row.StateAndRole(), DisksText(row), row.IsBad()}
 		if got != want {
 			t.Errorf("broker %d: got %v, want %v", id, got, want)
 		}

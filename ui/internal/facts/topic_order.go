@@ -20,8 +20,8 @@ import (
 //	 1  __consumer_offsets
 //	 2  __transaction_state
 type TopicSource struct {
-	V  *model.View     // determines which topics exist
-	By *model.Services // determines their order; may be nil or come from an earlier frame
+	View     *model.View     // determines which topics exist
+	Services *model.Services // determines their order; may be nil or come from an earlier frame
 }
 
 var internalTopics = []string{model.GroupMetadataTopic, model.TransactionStateTopic}
@@ -39,10 +39,10 @@ const (
 
 // Troubled returns the unhealthy topics, worst first. They may no longer exist.
 func (s TopicSource) Troubled() []string {
-	if s.By == nil {
+	if s.Services == nil {
 		return nil
 	}
-	return s.By.Troubled
+	return s.Services.Troubled
 }
 
 func (s TopicSource) firstSlot() int { return -len(s.Troubled()) }
@@ -50,7 +50,7 @@ func (s TopicSource) lastSlot() int  { return len(internalTopics) }
 
 // slot returns the slot that a topic belongs in.
 func (s TopicSource) slot(topic string) int {
-	if rank := s.By.Topic(topic).Rank; rank > 0 {
+	if rank := s.Services.Topic(topic).Rank; rank > 0 {
 		return s.firstSlot() + rank - 1 // ranks start at 1
 	}
 	if i := slices.Index(internalTopics, topic); i >= 0 {
@@ -65,7 +65,7 @@ func (s TopicSource) Compare(a, b string) int {
 }
 
 // Has reports whether the topic is in the list.
-func (s TopicSource) Has(topic string) bool { return s.V.KnowsTopic(topic) }
+func (s TopicSource) Has(topic string) bool { return s.View.KnowsTopic(topic) }
 
 // First returns the first topic in the list.
 func (s TopicSource) First() (string, bool) { return s.next("", s.firstSlot(), forward) }
@@ -106,14 +106,14 @@ func (s TopicSource) next(from string, slot int, dir direction) (string, bool) {
 
 // nextOrdinary is like next, but searches only ordinarySlot. It returns "" if it finds no topic.
 func (s TopicSource) nextOrdinary(from string, dir direction) string {
-	step := s.V.TopicAfter
+	step := s.View.TopicAfter
 	if dir == backward {
-		step = s.V.TopicBefore
+		step = s.View.TopicBefore
 	}
 
 	topic := step(from)
 	if from == "" && dir == backward {
-		topic = s.V.LastTopic()
+		topic = s.View.LastTopic()
 	}
 	for ; topic != nil; topic = step(topic.Name) {
 		if s.slot(topic.Name) == ordinarySlot {
@@ -126,11 +126,13 @@ func (s TopicSource) nextOrdinary(from string, dir direction) string {
 // All yields every topic in the list, in order.
 func (s TopicSource) All(yield func(*model.Topic) bool) {
 	for name, ok := s.First(); ok; name, ok = s.After(name) {
-		if !yield(s.V.Topic(name)) {
+		if !yield(s.View.Topic(name)) {
 			return
 		}
 	}
 }
 
 // WorstFirst returns f's topics ordered by its current health assessment, least healthy first.
-func WorstFirst(f *model.Frame) TopicSource { return TopicSource{V: f.Cluster(), By: ServicesOf(f)} }
+func WorstFirst(f *model.Frame) TopicSource {
+	return TopicSource{View: f.Cluster(), Services: ServicesOf(f)}
+}

@@ -12,9 +12,9 @@ import (
 
 // These limits keep a frame cheap to draw when a topic has very many partitions.
 const (
-	// PartitionsSearched is the most partitions of a topic that drawing code inspects by itself.
+	// MaxPartitionsSearched is the most partitions of a topic that drawing code inspects by itself.
 	// Problems in later partitions show up only through the findings.
-	PartitionsSearched = 1000
+	MaxPartitionsSearched = 1000
 
 	// partitionsSampled is how many partitions are taken to represent a topic that looks uniform.
 	partitionsSampled = 16
@@ -65,7 +65,9 @@ func (t TopicRow) UnreadableStates() int {
 func (t TopicRow) Deleting() bool { return t.View.IsQueued(t.Name) }
 
 // Blockers returns whatever is blocking the topic's deletion, or nil.
-func (t TopicRow) Blockers() *model.Blockers { return story.FoundAbout(t.attention, t.Name).Waits }
+func (t TopicRow) Blockers() *model.Blockers {
+	return story.DeletionFindings(t.attention, t.Name).Waits
+}
 
 // Offline reports whether any partition is offline.
 func (t TopicRow) Offline() bool { return t.service.Counts[model.ServiceOffline] > 0 }
@@ -92,21 +94,21 @@ func (t TopicRow) replicationFactors() (lowest, highest int) {
 		// If this factor accounts for the topic's total number of replicas, the remaining
 		// partitions very likely have it too.
 		looksUniform := inspected >= partitionsSampled && factor*t.PartitionCount() == ReplicaCount(t.Topic)
-		if looksUniform || inspected == PartitionsSearched {
+		if looksUniform || inspected == MaxPartitionsSearched {
 			break
 		}
 	}
 	return lowest, highest
 }
 
-// LeastFactor returns the topic's replication factor, or the lowest one if its partitions differ.
-func (t TopicRow) LeastFactor() int {
+// MinReplicationFactor returns the topic's replication factor, or the lowest one if its partitions differ.
+func (t TopicRow) MinReplicationFactor() int {
 	lowest, _ := t.replicationFactors()
 	return lowest
 }
 
-// FactorText formats the replication factor as "3", or as "2-3" if the partitions differ.
-func (t TopicRow) FactorText() string {
+// ReplicationFactorText formats the replication factor as "3", or as "2-3" if the partitions differ.
+func (t TopicRow) ReplicationFactorText() string {
 	lowest, highest := t.replicationFactors()
 	if lowest < highest {
 		return strconv.Itoa(lowest) + "-" + strconv.Itoa(highest)

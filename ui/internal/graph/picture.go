@@ -25,7 +25,7 @@ func (p Point) plus(d Point) Point { return Point{p.X + d.X, p.Y + d.Y} }
 type Node struct {
 	State      State
 	X, Y, W, H int
-	Name       Point // the first cell of the state's name
+	NameStart  Point // the first cell of the state's name
 	NameWidth  int
 }
 
@@ -123,17 +123,17 @@ func (p *Picture) parseNode(states []State, corner Point) Node {
 	switch {
 	case top[0] == "[":
 		node.H = bracketsHeight
-		node.Name = corner.plus(right)
+		node.NameStart = corner.plus(right)
 	case isNameGlyph(p.At(title)):
 		node.H = titledBoxHeight
-		node.Name = title
+		node.NameStart = title
 	default:
 		node.H = fullBoxHeight
-		node.Name = title.plus(down)
+		node.NameStart = title.plus(down)
 	}
 
 	name := ""
-	for cell := node.Name; isNameGlyph(p.At(cell)); cell = cell.plus(right) {
+	for cell := node.NameStart; isNameGlyph(p.At(cell)); cell = cell.plus(right) {
 		name += p.At(cell)
 	}
 	i := slices.IndexFunc(states, func(s State) bool { return s.String() == name || s.Short() == name })
@@ -207,10 +207,10 @@ func (p *Picture) Node(s State) *Node {
 	return nil
 }
 
-// LabelPlace returns the position on edge e for a label that is w columns wide. It centers the label on the
+// LabelPosition returns the position on edge e for a label that is w columns wide. It centers the label on the
 // edge's horizontal part if there is room for both the label and the given margin. Otherwise it puts the
 // label next to a vertical part. ok is false if the label fits in neither place.
-func (p *Picture) LabelPlace(e Edge, w, margin int) (start Point, ok bool) {
+func (p *Picture) LabelPosition(e Edge, w, margin int) (start Point, ok bool) {
 	path := p.Edges[e]
 
 	horizontal := slices.DeleteFunc(slices.Clone(path), func(cell Point) bool { return p.At(cell) != "─" })
@@ -246,9 +246,9 @@ func (p *Picture) isBlank(start Point, w int) bool {
 	return true
 }
 
-// Gap returns the half-open range of free columns around the given cell of an edge. Drawing in
+// FreeColumns returns the half-open range of free columns around the given cell of an edge. Drawing in
 // these columns won't hide any node's name or contents.
-func (p *Picture) Gap(cell Point) (from, to int) {
+func (p *Picture) FreeColumns(cell Point) (from, to int) {
 	from, to = 0, p.W
 	for _, node := range p.Nodes {
 		// The border of a box may be drawn over, but brackets may not.
@@ -269,10 +269,10 @@ func (p *Picture) Gap(cell Point) (from, to int) {
 	return from, to
 }
 
-// Along returns a cell partway along edge e, and an arrowhead that points in the direction of travel at that
+// PointAlong returns a cell partway along edge e, and an arrowhead that points in the direction of travel at that
 // cell. The progress is a fraction from 0 at the start to 1 at the end. If reverse is set, the edge is
 // traversed backward. ok is false if the picture doesn't contain e.
-func (p *Picture) Along(e Edge, progress float64, reverse bool) (cell Point, arrowhead string, ok bool) {
+func (p *Picture) PointAlong(e Edge, progress float64, reverse bool) (cell Point, arrowhead string, ok bool) {
 	path := slices.Clone(p.Edges[e])
 	if len(path) < 2 {
 		return Point{}, "", false

@@ -57,8 +57,8 @@ func (in *Inspector) NextChange() {
 	in.Reveal(cmp.Or(next, first, in.cursor))
 }
 
-// IsReading reports whether the details pane has keyboard focus.
-func (in *Inspector) IsReading() bool { return in.detailsFocused }
+// DetailsFocused reports whether the details pane has keyboard focus.
+func (in *Inspector) DetailsFocused() bool { return in.detailsFocused }
 
 // CanOpen reports whether the selected row is collapsed and has children.
 func (in *Inspector) CanOpen() bool { return !in.expanded[in.cursor] && in.row(in.cursor).hasChildren }

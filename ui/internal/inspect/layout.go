@@ -107,7 +107,7 @@ func (in *Inspector) treeStatus() string {
 
 // drawDetails draws the details pane for the selected row.
 func (in *Inspector) drawDetails(a area) {
-	a.Place(Target{}) // the zero Target is the details pane
+	a.AddTarget(Target{}) // the zero Target is the details pane
 	if !in.IsSelected() {
 		a.Title("Details", false, "")
 		return

@@ -138,7 +138,7 @@ func (in *Inspector) drawRow(a area, id statetree.ID, y int) {
 		arrowWidth    = 2
 	)
 	r := in.row(id)
-	a.Place(Target{row: id, y: y})
+	a.AddTarget(Target{row: id, y: y})
 
 	// The marker has a column of its own, where no long name can push it off the screen. A
 	// collapsed row also shows the changes that it hides.
@@ -171,7 +171,7 @@ func (in *Inspector) drawRow(a area, id statetree.ID, y int) {
 			arrow = "▾"
 		}
 		a.Put(arrowX, 0, faint, arrow)
-		a.Sub(arrowX, 0, arrowWidth, 1).Place(Target{row: id, y: y, isArrow: true})
+		a.Sub(arrowX, 0, arrowWidth, 1).AddTarget(Target{row: id, y: y, isArrow: true})
 	}
 
 	nameX := arrowX + arrowWidth

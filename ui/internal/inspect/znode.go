@@ -209,12 +209,12 @@ func (c *znodeDataCache) lines(z *statetree.Znode, w int) []line {
 func formatData(z *statetree.Znode) []line {
 	switch {
 	case z.Change == statetree.Unchanged || z.Former.Err != "":
-		return dump.LayOut(z.Data)
+		return dump.FormatData(z.Data)
 	case z.Change == statetree.Added:
-		return dump.Diff(nil, dump.LayOut(z.Data))
+		return dump.Diff(nil, dump.FormatData(z.Data))
 	case z.Change == statetree.Removed:
-		return dump.Diff(dump.LayOut(z.Former.Data), nil)
+		return dump.Diff(dump.FormatData(z.Former.Data), nil)
 	default:
-		return dump.Diff(dump.LayOut(z.Former.Data), dump.LayOut(z.Data))
+		return dump.Diff(dump.FormatData(z.Former.Data), dump.FormatData(z.Data))
 	}
 }

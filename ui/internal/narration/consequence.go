@@ -24,8 +24,8 @@ func (n *Narrator) Consequence() string {
 	if step.Total == 0 {
 		return ""
 	}
-	if step.Unknown != "" {
-		return "Unknown: " + step.Unknown
+	if step.WhyIncomplete != "" {
+		return "Unknown: " + step.WhyIncomplete
 	}
 
 	// The next phase can make the description more specific, but only if the step has no other phases.
@@ -51,7 +51,7 @@ func (n *Narrator) seesAllEffects() bool { return !n.Frame.Mode.Beside() }
 
 // requestsOnlyConsequence describes a step that sends requests but has no writes.
 func (n *Narrator) requestsOnlyConsequence(step *ShownStep) string {
-	doesNothingElse := n.seesAllEffects() && step.Moves.Count == 0 && !step.ReportsWrite
+	doesNothingElse := n.seesAllEffects() && step.Moves.Count == 0 && !step.ISRReportWrites
 	switch {
 	case doesNothingElse:
 		return "Sends " + step.requestNamesText() + "; nothing is written"
@@ -80,7 +80,7 @@ func (n *Narrator) inMemoryConsequence(step *ShownStep, onlyPhase *story.Phase) 
 	}
 
 	// A deletion begins by taking the topic's partitions offline, but their leaders keep serving clients.
-	wasOnline := onlyPhase.Member.From.Partition == model.OnlinePartition
+	wasOnline := onlyPhase.FirstMember.From.Partition == model.OnlinePartition
 	if wasOnline && f.Cluster().IsQueued(onlyPhase.Topic) {
 		return "In-memory change only; no client impact yet"
 	}
@@ -88,7 +88,7 @@ func (n *Narrator) inMemoryConsequence(step *ShownStep, onlyPhase *story.Phase) 
 	switch {
 	case step.Moves.Count == 0:
 		return ""
-	case step.ReportsWrite:
+	case step.ISRReportWrites:
 		return "In-memory change only, apart from the ISR reports"
 	}
 	return "In-memory change only; nothing is written or sent"
@@ -99,20 +99,20 @@ func (s *ShownStep) writesText(onlyPhase *story.Phase) string {
 	if i := slices.IndexFunc(s.Writes, story.Write.IsRejected); i >= 0 {
 		return "Fails to write to ZooKeeper (" + s.Writes[i].Failure.String() + ")"
 	}
-	if onlyPhase.Kind.Deleted {
+	if onlyPhase.QueueChange.Deleted {
 		return "Completes the deletion"
 	}
 
 	// If the phase doesn't account for the writes, just count them.
 	if !onlyPhase.Writes {
-		if s.Phases == 1 && onlyPhase.Moves() {
-			return "Writes " + s.WriteCount() + " for the next transitions"
+		if s.Phases == 1 && onlyPhase.HasTransitions() {
+			return "Writes " + s.WriteCountText() + " for the next transitions"
 		}
-		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
+		return words.Capitalized(s.WriteVerb()) + s.WriteCountText()
 	}
 
 	// Taking replicas offline can change leaders, ISRs or neither. Only a complete list of the writes shows which.
-	takesReplicasOffline := onlyPhase.Member.To.Replica == model.OfflineReplica
+	takesReplicasOffline := onlyPhase.FirstMember.To.Replica == model.OfflineReplica
 	if !takesReplicasOffline || s.Unlisted > 0 {
 		return "Writes to ZooKeeper"
 	}
@@ -123,14 +123,14 @@ func (s *ShownStep) writesText(onlyPhase *story.Phase) string {
 }
 
 // WriteVerb returns a verb for the step's ZooKeeper writes, such as "writes " or "deleted ". It
-// ends in a space so that the result of WriteCount can be appended.
+// ends in a space so that the result of WriteCountText can be appended.
 func (s *ShownStep) WriteVerb() string {
-	tense := s.Source.When
+	tense := s.Source.Tense
 	onlyDeletes := !slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Op.Kind != model.OpDelete })
 	if onlyDeletes {
-		return tense.Of("deleted ", "deletes ")
+		return tense.Choose("deleted ", "deletes ")
 	}
-	return tense.Of("wrote ", "writes ")
+	return tense.Choose("wrote ", "writes ")
 }
 
 // offlineWritesText says what the writes of a step that takes replicas offline change in their partitions' states.
@@ -217,23 +217,23 @@ func RequestName(s *story.Sends) span {
 // or that it is empty. It returns "" if no note is needed.
 func (s *ShownStep) SendsNote(f *model.Frame) string {
 	switch {
-	case s.Unknown != "":
-		return "The rest is unknown: " + s.Unknown
+	case s.WhyIncomplete != "":
+		return "The rest is unknown: " + s.WhyIncomplete
 	case s.Total == 0:
 		return "" // there is no step
 	case f.Mode.Beside():
 		return "Only StopReplica is inferred for another controller"
-	case s.Reports > 0:
-		return "Also handles " + model.Plural(s.Reports, "ISR report")
+	case s.ISRReports > 0:
+		return "Also handles " + model.Plural(s.ISRReports, "ISR report")
 	case s.Sends == nil:
 		return "nothing"
 	}
 	return ""
 }
 
-// WriteCount formats the number of znodes that the step writes, such as "3 znodes", or "2 of 3 znodes" if ZooKeeper
+// WriteCountText formats the number of znodes that the step writes, such as "3 znodes", or "2 of 3 znodes" if ZooKeeper
 // rejects one. If there are too many znodes to track individually, it counts writes instead.
-func (s *ShownStep) WriteCount() string {
+func (s *ShownStep) WriteCountText() string {
 	total := len(s.Writes)
 	noun := "znode"
 	if s.Unlisted > 0 {
@@ -257,9 +257,9 @@ func (s *ShownStep) WriteCount() string {
 	return model.Plural(total, noun)
 }
 
-// DeletedZnodes returns a sentence that lists the znodes that the step deletes, or "" if there are
+// DeletedZnodesText returns a sentence that lists the znodes that the step deletes, or "" if there are
 // none. It omits partition znodes. The sentence begins with a space.
-func (s *ShownStep) DeletedZnodes() string {
+func (s *ShownStep) DeletedZnodesText() string {
 	var paths []string
 	for _, write := range s.Writes {
 		deleted := write.Op.Kind == model.OpDelete && write.Failure == model.CodeOK
@@ -271,5 +271,5 @@ func (s *ShownStep) DeletedZnodes() string {
 		return ""
 	}
 
-	return s.Source.When.Of(" The last step deleted ", " The next step will delete ") + strings.Join(paths, ", ")
+	return s.Source.Tense.Choose(" The last step deleted ", " The next step will delete ") + strings.Join(paths, ", ")
 }

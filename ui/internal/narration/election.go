@@ -13,8 +13,8 @@ import (
 // This file describes leader elections. A story.Election is one round, which may cover many partitions. Its Tally
 // counts them by outcome, and its Selected field holds the decision (story.Choice) for the one that matters most.
 
-// StrategyWords holds the name that the dashboard shows for each election strategy.
-var StrategyWords = [...]string{
+// StrategyNames holds the name that the dashboard shows for each election strategy.
+var StrategyNames = [...]string{
 	model.OfflineStrategy:            "offline",
 	model.OfflineUncleanStrategy:     "unclean",
 	model.ReassignStrategy:           "reassignment",
@@ -22,12 +22,12 @@ var StrategyWords = [...]string{
 	model.ControlledShutdownStrategy: "controlled shutdown",
 }
 
-// StrategyText returns a suffix that names e's election strategy, such as " (strategy: offline)".
+// StrategySuffix returns a suffix that names e's election strategy, such as " (strategy: offline)".
 // It returns "" if the strategy is unknown.
 //
 // For offline partitions, the name ("offline" or "unclean") reflects the outcome rather than the requested
 // strategy. This is because either strategy can end up electing a clean or an unclean leader.
-func StrategyText(e *story.Election) string {
+func StrategySuffix(e *story.Election) string {
 	strategy := e.Strategy
 	if strategy == 0 {
 		return ""
@@ -41,13 +41,13 @@ func StrategyText(e *story.Election) string {
 	case strategy == model.OfflineUncleanStrategy && elected > 0:
 		strategy = model.OfflineStrategy
 	}
-	return " (strategy: " + StrategyWords[strategy] + ")"
+	return " (strategy: " + StrategyNames[strategy] + ")"
 }
 
-// ElectorateText describes count partitions from election e, as in "3 partitions". If count is 1, it
+// PartitionsText describes count partitions from election e, as in "3 partitions". If count is 1, it
 // returns the partition's name instead. If only part of the election is known, it always returns a
 // number, as in "at least 1 partition".
-func ElectorateText(e *story.Election, count int) string {
+func PartitionsText(e *story.Election, count int) string {
 	switch {
 	case e.Partial:
 		return "at least " + model.Plural(count, "partition")
@@ -62,12 +62,12 @@ func ElectorateText(e *story.Election, count int) string {
 func electionSentence(e *story.Election, tense Tense) string {
 	elected := e.Elected()
 	if elected == 0 {
-		return "No eligible leader for " + ElectorateText(e, e.Count()) + StrategyText(e)
+		return "No eligible leader for " + PartitionsText(e, e.Count()) + StrategySuffix(e)
 	}
 
 	// A leader counts only once it is in ZooKeeper. For an upcoming election, assume that all writes succeed.
 	unwritten := 0
-	if tense == DidIt {
+	if tense == PastTense {
 		unwritten = e.Unwritten
 	}
 	written := elected - unwritten
@@ -75,13 +75,13 @@ func electionSentence(e *story.Election, tense Tense) string {
 		return unwrittenElectionSentence(e)
 	}
 
-	text := tense.Of("Elected ", "Elect ") + newLeadersText(e, written)
+	text := tense.Choose("Elected ", "Elect ") + newLeadersText(e, written)
 
 	// 80 columns are too few for both the strategy and a clause about failures.
 	withoutCandidate := e.Tally[model.CannotChange]
 	namesStrategy := withoutCandidate == 0 && unwritten == 0
 	if namesStrategy {
-		text += StrategyText(e)
+		text += StrategySuffix(e)
 	}
 	if e.Retry {
 		text += " on retry"
@@ -108,18 +108,18 @@ func electionSentence(e *story.Election, tense Tense) string {
 func newLeadersText(e *story.Election, count int) string {
 	switch {
 	case e.Count() == 1 && !e.Partial:
-		return "broker " + itoa(e.Selected.Verdict.Leader) + " for " + ElectorateText(e, 1)
+		return "broker " + itoa(e.Selected.Verdict.Leader) + " for " + PartitionsText(e, 1)
 	case count == 1:
 		return "a leader for 1 partition"
 	}
-	return "leaders for " + ElectorateText(e, count)
+	return "leaders for " + PartitionsText(e, count)
 }
 
 // unwrittenElectionSentence describes an election that chose leaders, but couldn't write any of them to ZooKeeper.
 func unwrittenElectionSentence(e *story.Election) string {
 	leaders := model.Plural(e.Elected(), "leader")
 	if e.Count() == 1 {
-		leaders = "the leader of " + ElectorateText(e, 1)
+		leaders = "the leader of " + PartitionsText(e, 1)
 	}
 
 	if e.Conflicts == e.Elected() {
@@ -145,7 +145,7 @@ func leaderEpochText(newState *model.LeaderAndIsr) string {
 
 // restOfElectionSentence describes the transitions that remain after an election's write.
 func restOfElectionSentence(e *story.Election) string {
-	return "Finish the election for " + ElectorateText(e, e.Count())
+	return "Finish the election for " + PartitionsText(e, e.Count())
 }
 
 // noLeaderConsequence describes the consequence of an election that has found no eligible leader.
@@ -220,9 +220,9 @@ func sameElection(a, b *model.Verdict) bool {
 	return a.Leader == b.Leader && a.New.LeaderEpoch == b.New.LeaderEpoch
 }
 
-// ChangeText describes the leader, ISR and leader epoch that an election writes for one partition,
+// ElectionChangeText describes the leader, ISR and leader epoch that an election writes for one partition,
 // or explains why it writes nothing.
-func ChangeText(choice story.Choice) string {
+func ElectionChangeText(choice story.Choice) string {
 	newState := choice.Verdict.New
 	if newState == nil {
 		return "no eligible leader, so nothing is written"
@@ -232,11 +232,11 @@ func ChangeText(choice story.Choice) string {
 	if choice.Was != nil {
 		isr = beforeAndAfter(model.IDsOrNone(choice.Was.ISR), isr)
 	}
-	return LeaderChange(choice) + ", ISR " + isr + ", " + leaderEpochText(newState)
+	return LeaderChangeText(choice) + ", ISR " + isr + ", " + leaderEpochText(newState)
 }
 
-// LeaderChange formats a choice as "leader 3 → 1". It returns "" if no leader was elected.
-func LeaderChange(choice story.Choice) string {
+// LeaderChangeText formats a choice as "leader 3 → 1". It returns "" if no leader was elected.
+func LeaderChangeText(choice story.Choice) string {
 	switch {
 	case choice.Verdict.New == nil:
 		return ""

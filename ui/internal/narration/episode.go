@@ -39,7 +39,7 @@ func EpisodeTitle(e *model.Episode) string {
 	if e.Resigned && !isControllerChange(e.Event) {
 		title += ", then the controller resigned"
 	}
-	title = words.Marked(title, e.Assumed)
+	title = words.MarkInferred(title, e.Assumed)
 
 	if len(e.Gone) > 0 && !titleNamesGoneBrokers(e) {
 		gone := slices.Sorted(slices.Values(e.Gone))

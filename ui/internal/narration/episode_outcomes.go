@@ -42,7 +42,7 @@ func (o *outcomes) add(effect model.Effect, textStyle style, text string) {
 
 	// If the episode's cause is inferred, its title has the mark for that, and the phrases don't repeat it.
 	needsMark := effect.Inferred && !o.episode.Assumed
-	o.phrases = append(o.phrases, span{textStyle, words.Marked(text, needsMark)})
+	o.phrases = append(o.phrases, span{textStyle, words.MarkInferred(text, needsMark)})
 }
 
 // sumEffects adds up the matching effects of e. Each model.Effect counts a group of similar steps, and keeps the

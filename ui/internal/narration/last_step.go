@@ -17,7 +17,7 @@ import (
 // the state diagrams. It is the zero Phase if there is nothing to describe.
 func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	f := n.Frame
-	if n.SumsUp {
+	if n.SummarizesRequest {
 		if mainEvent, ok := n.Following.MainEvent(f, n.Request); ok {
 			return mainEvent
 		}
@@ -31,11 +31,11 @@ func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	if otherTopicIsNewer && n.isSteppingLive() {
 		s = cluster
 		last = lastInCluster
-		last.Aside = true
+		last.OfOtherTopic = true
 	}
 
 	// The step size doesn't matter while the controller runs and no view shows its steps.
-	if !n.ShowsSteps && !n.Pace.IsStill(f) {
+	if !n.ShowsSteps && !n.Pace.IsPaused(f) {
 		return last
 	}
 
@@ -62,7 +62,7 @@ func (n *Narrator) fitToStepSize(s *story.Story, last *story.Phase) story.Phase 
 	if n.StepSize == model.TransitionGrain {
 		if record := s.LastMember(n.Frame, last); record != nil {
 			single := s.Single(record)
-			single.Aside = last.Aside
+			single.OfOtherTopic = last.OfOtherTopic
 			return single
 		}
 	}
@@ -100,7 +100,7 @@ func endedBeforeRequest(phase *story.Phase, request *story.Request) bool {
 		return false
 	}
 
-	endedAfterQueueing := request.Queued != 0 && phase.At > request.Queued
+	endedAfterQueueing := request.QueuedAt != 0 && phase.At > request.QueuedAt
 	return phase.Last < request.First && !endedAfterQueueing
 }
 
@@ -139,9 +139,9 @@ func (n *Narrator) FailedReplicas() []model.Replica {
 	// the failures are part of the next step.
 	wasFailedWrite := last.Count == 0 && last.Failure != model.CodeOK
 	if wasFailedWrite {
-		return slices.Concat(n.NextStep().Moves.Refused, n.Retries("").Refused)
+		return slices.Concat(n.NextStep().Moves.RefusedMembers, n.Retries("").RefusedMembers)
 	}
-	return last.Refused
+	return last.RefusedMembers
 }
 
 // LastSentence describes what the last step did. It returns an empty span if there is nothing to report.
@@ -152,13 +152,13 @@ func (n *Narrator) LastSentence() span {
 		if record.Step == nil && record.Input == nil {
 			return span{}
 		}
-		return n.recordSentence(record, DidIt)
+		return n.recordSentence(record, PastTense)
 	case model.EventGrain:
 		return lastEventSentence(n.Frame)
 	}
 
 	if last := n.LastPhase(n.Following.Story()); last.Exists() {
-		return styledPhaseSentence(&last, DidIt)
+		return styledPhaseSentence(&last, PastTense)
 	}
 	return n.lastSentenceWithoutPhase()
 }
@@ -169,8 +169,8 @@ func (n *Narrator) lastSentenceWithoutPhase() span {
 
 	// An election chooses its leaders before its phase begins with the write.
 	if election := n.Following.Election(f); election != nil && election.Stage(f) == story.Chosen {
-		text := "Read the state of " + ElectorateText(election, election.Count()) + " and looked for a leader"
-		return span{plain, words.Marked(text, election.Inferred)}
+		text := "Read the state of " + PartitionsText(election, election.Count()) + " and looked for a leader"
+		return span{plain, words.MarkInferred(text, election.Inferred)}
 	}
 
 	// An observer can't follow the steps of a change of leaders, such as a drain, so name the change as a whole.
@@ -202,7 +202,7 @@ func lastEventSentence(f *model.Frame) span {
 	switch {
 	case !running:
 		return span{plain, "Finished event: " + title}
-	case IsEnd(f.At):
+	case EndsEvent(f.At):
 		return span{plain, "Handled event: " + title}
 	default:
 		return span{plain, "Handling event: " + title}

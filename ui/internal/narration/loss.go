@@ -14,8 +14,8 @@ import (
 // it. So these functions also examine the pending step (model.Frame.At), which is the controller's very next action.
 // A forecast can add a warning, but can't take one away.
 
-// NoReturn is the badge for a step after which records are gone.
-const NoReturn = " NO WAY BACK "
+// NoWayBackBadge is the badge for a step after which records are gone.
+const NoWayBackBadge = " NO WAY BACK "
 
 // TransactionRisk warns that abandoning a topic's deletion can't undo everything once the brokers have dropped the
 // topic from their metadata. The risk comes on top of losing the topic's committed offsets.
@@ -29,9 +29,9 @@ func (n *Narrator) RisksTransactions() bool {
 	return f.Erases && !f.ErasesLogs && !story.MustDrop(f)
 }
 
-// Loss returns a warning if Kafka records could be lost by taking one more step of the current
+// LossWarning returns a warning if Kafka records could be lost by taking one more step of the current
 // size. Otherwise it returns "". The warning's first clause can be shown on its own.
-func (n *Narrator) Loss() string {
+func (n *Narrator) LossWarning() string {
 	// An outdated step is discarded rather than executed.
 	if story.MustDrop(n.Frame) {
 		return ""
@@ -85,7 +85,7 @@ func (n *Narrator) pendingStepDeletesLogs() bool {
 	switch {
 	case f.ErasesLogs:
 		return true
-	case f.At == nil || IsEnd(f.At):
+	case f.At == nil || EndsEvent(f.At):
 		return false
 	case sendsLogDeletion(f) || startsLogDeletion(f) || hasUnsentLogDeletions(f):
 		return true

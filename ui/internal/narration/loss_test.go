@@ -38,11 +38,11 @@ func TestLossInTheForecast(t *testing.T) {
 		{"a forecast takes no warning away", model.EventGrain, nil, steps{askUnclean, clean, write}, tailsLost},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			loss := pausedBefore(c.size, c.taken, c.ahead).Loss()
+			loss := pausedBefore(c.size, c.taken, c.ahead).LossWarning()
 			expect(t, loss, c.want)
 			// A narrow screen shows only the first clause, so that clause has to fit.
 			firstClause := loss[:strings.IndexAny(loss+":", ":;")]
-			if row := " Effect  " + NoReturn + " " + firstClause + "."; len(row) > 80 {
+			if row := " Effect  " + NoWayBackBadge + " " + firstClause + "."; len(row) > 80 {
 				t.Errorf("cut off at 80 columns: %s", row)
 			}
 		})
@@ -92,7 +92,7 @@ func TestLossWithoutAForecast(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			n := pausedBefore(c.size, c.taken, steps{c.held})
 			n.Frame.Open = &model.OpenRequests{}
-			expect(t, n.Loss(), c.want)
+			expect(t, n.LossWarning(), c.want)
 		})
 	}
 }
@@ -101,7 +101,7 @@ func TestLossWithoutAForecast(t *testing.T) {
 func TestLossWithoutAPause(t *testing.T) {
 	n := pausedBefore(model.IOGrain, nil, steps{stop("orders", true)})
 	n.Pace.Held = false
-	expect(t, n.Loss(), logsLost)
+	expect(t, n.LossWarning(), logsLost)
 }
 
 // onlyParent is a tree of znodes in which one path has children.
@@ -136,7 +136,7 @@ func TestLossOfAWholeDeletionEvent(t *testing.T) {
 			n := pausedBefore(model.EventGrain, nil, steps{begin(&model.TopicDeletion{})})
 			n.Frame.Znodes = onlyParent{path: model.DeleteTopicsPath}
 			c.change(n)
-			expect(t, n.Loss(), c.want)
+			expect(t, n.LossWarning(), c.want)
 		})
 	}
 }
@@ -162,8 +162,8 @@ func TestLossOnRealBrokers(t *testing.T) {
 		n.Frame.Erases = c.erases
 		n.Frame.ErasesLogs = c.logs
 		n.Frame.Outdated = c.outdated
-		if n.Loss() != c.loss || n.RisksTransactions() != c.risksTransactions {
-			t.Errorf("%s: the loss is %q; risks transactions: %v", c.name, n.Loss(), n.RisksTransactions())
+		if n.LossWarning() != c.loss || n.RisksTransactions() != c.risksTransactions {
+			t.Errorf("%s: the loss is %q; risks transactions: %v", c.name, n.LossWarning(), n.RisksTransactions())
 		}
 	}
 }
@@ -206,6 +206,6 @@ func TestLossFromAPlanIsOnlyForItsLeader(t *testing.T) {
 		change := model.LeaderChange{TopicPartition: clicks0, Leader: leader, Loss: "about 40 records are lost"}
 		n.Frame.Plan = &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
 		n.Frame.Outcome = &model.PlanProgress{}
-		expect(t, n.Loss(), want)
+		expect(t, n.LossWarning(), want)
 	}
 }

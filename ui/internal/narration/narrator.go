@@ -17,15 +17,15 @@ type Narrator struct {
 
 	// ShowsSteps is set if the Step or Inspect view is open. These views have the "Last" and "Next" rows.
 	ShowsSteps bool
-	// SumsUp is set if the main event of Request should be described in place of the last step. The Step view
+	// SummarizesRequest is set if the main event of Request should be described in place of the last step. The Step view
 	// does that while the controller runs at full speed.
-	SumsUp bool
+	SummarizesRequest bool
 	// Request is the work that the Step view's heading names, such as draining a broker. It may be nil.
 	Request *story.Request
 
-	// Shown caches the summaries of both steps. The caller must keep it from one frame to the next, and reset it
+	// Cache caches the summaries of both steps. The caller must keep it from one frame to the next, and reset it
 	// when StepSize changes.
-	Shown *ShownSteps
+	Cache *StepCache
 }
 
 // StepsWholePhases reports whether the step size is a phase or larger.
@@ -46,7 +46,7 @@ func (n *Narrator) AwaitedText() string {
 		return ""
 	}
 
-	switch n.Request.Awaited(n.Frame) {
+	switch n.Request.AwaitedTask(n.Frame) {
 	case story.Copies:
 		return "for the new replicas to catch up"
 	case story.AwaitsExit:
@@ -64,15 +64,15 @@ func (n *Narrator) recordSentence(r *model.Record, tense Tense) span {
 		return styledPhaseSentence(&phase, tense)
 	}
 	if r.Step != nil {
-		return span{plain, words.Marked(stepSentence(r.Step, tense), r.Inferred)}
+		return span{plain, words.MarkInferred(stepSentence(r.Step, tense), r.Inferred)}
 	}
 
 	// An input has no sentence, so it appears as it does in the history.
 	return dump.RecordLine(r)
 }
 
-// IsEnd reports whether s is the step that ends a controller event.
-func IsEnd(s model.Step) bool {
+// EndsEvent reports whether s is the step that ends a controller event.
+func EndsEvent(s model.Step) bool {
 	_, ends := s.(*model.End)
 	return ends
 }

@@ -11,7 +11,7 @@ import (
 func expectPhase(t *testing.T, decided, phase steps, next, last string) {
 	t.Helper()
 	before := pausedBefore(model.EffectGrain, decided, append(phase, logLine))
-	expect(t, before.NextSentence(DoIt, 100).Text, next)
+	expect(t, before.NextSentence(Imperative, 100).Text, next)
 	after := pausedBefore(model.EffectGrain, slices.Concat(decided, phase), steps{logLine})
 	expect(t, after.LastSentence().Text, last)
 }
@@ -102,16 +102,16 @@ func TestNextSentenceSaysHowFarTheStepGoes(t *testing.T) {
 		{model.EventGrain, steps{goOffline, clean, write}, "Take clicks-0 offline, then 1 more phase"},
 		{model.EventGrain, steps{beginBrokerChange, goOffline}, "Handle event: the broker list changed"},
 	} {
-		expect(t, pausedBefore(c.size, nil, c.ahead).NextSentence(DoIt, 100).Text, c.want)
+		expect(t, pausedBefore(c.size, nil, c.ahead).NextSentence(Imperative, 100).Text, c.want)
 	}
 }
 
 func TestNextSentenceFitsWheneverItsShortestFormDoes(t *testing.T) {
 	const shortest = "Remove orders-0: erases committed offsets; rest unknown"
 	n := pausedBefore(model.EffectGrain, nil, steps{removePartition})
-	expect(t, n.NextSentence(DoIt, 0).Text, shortest)
+	expect(t, n.NextSentence(Imperative, 0).Text, shortest)
 	for w := len(shortest + "."); w <= 120; w++ {
-		if text := n.NextSentence(DoIt, w).Text + "."; len(text) > w {
+		if text := n.NextSentence(Imperative, w).Text + "."; len(text) > w {
 			t.Errorf("%q does not fit %d columns", text, w)
 		}
 	}
@@ -121,8 +121,8 @@ func TestOutdatedStepIsAnnouncedAsADrop(t *testing.T) {
 	n := pausedBefore(model.EffectGrain, nil, steps{write, tell})
 	n.Frame.Mode = model.ControlMode
 	n.Frame.Outdated = &model.Outdated{}
-	expect(t, n.NextSentence(DoIt, 100).Text, "Drop the outdated step and start a new controller epoch")
-	if step := n.Step(); step.Writes != nil || step.Sends != nil {
+	expect(t, n.NextSentence(Imperative, 100).Text, "Drop the outdated step and start a new controller epoch")
+	if step := n.DisplayedStep(); step.Writes != nil || step.Sends != nil {
 		t.Errorf("it writes %v, and sends %v", step.Writes, step.Sends)
 	}
 }
@@ -131,7 +131,7 @@ func TestShownStepIsTheLastOneForAnObserver(t *testing.T) {
 	for mode, want := range map[model.Mode]string{model.LabMode: "deletes 1 znode", model.ObserveMode: "wrote 1 znode"} {
 		n := pausedBefore(model.EffectGrain, steps{write}, steps{call(model.OpDelete, model.TopicPath("orders")), logLine})
 		n.Frame.Mode = mode
-		expect(t, n.Step().WriteVerb()+n.Step().WriteCount(), want)
+		expect(t, n.DisplayedStep().WriteVerb()+n.DisplayedStep().WriteCountText(), want)
 	}
 }
 
@@ -142,6 +142,6 @@ func TestPhaseBriefShortensTheStateBeforeItDropsTheBrokers(t *testing.T) {
 		30: "1 replica → Started, broker 1",
 		28: "1 replica → DeletionStarted",
 	} {
-		expect(t, PhaseBrief(&p, DoIt, "orders", w), want)
+		expect(t, PhaseBrief(&p, Imperative, "orders", w), want)
 	}
 }

@@ -34,7 +34,7 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 	comesNext := phase.Exists() && phase.First <= n.Frame.Moment()
 	if !comesNext {
 		phase = n.upcomingPhase(&n.Following.Cluster, record)
-		phase.Aside = followed.Topic != ""
+		phase.OfOtherTopic = followed.Topic != ""
 	}
 	return phase
 }
@@ -83,7 +83,7 @@ func (n *Narrator) NextSentence(tense Tense, width int) span {
 	sentence := n.firstActionSentence(&phase, tense)
 
 	furtherPhases := ""
-	if tense == DoIt {
+	if tense == Imperative {
 		furtherPhases = n.furtherPhasesText(step, &phase)
 	}
 	sentence.Text += furtherPhases
@@ -91,7 +91,7 @@ func (n *Narrator) NextSentence(tense Tense, width int) span {
 	// An ordinary detail is about the first phase, so it can't follow further phases. The warning can.
 	var detail ending
 	switch {
-	case tense == DoIt && (step.ErasesOffsets || erasesOffsets(f)):
+	case tense == Imperative && (step.ErasesOffsets || erasesOffsets(f)):
 		sentence.Style = bad
 		detail = n.erasedOffsetsWarning()
 	case furtherPhases == "":
@@ -99,7 +99,7 @@ func (n *Narrator) NextSentence(tense Tense, width int) span {
 	}
 
 	var caveat ending
-	if step.Unknown != "" && f.Past == nil {
+	if step.WhyIncomplete != "" && f.Past == nil {
 		caveat = ending{long: "; the rest of the step is unknown", short: "; rest unknown"}
 	}
 
@@ -171,19 +171,19 @@ func (n *Narrator) erasedOffsetsWarning() ending {
 // zero value if there is none.
 func (n *Narrator) nextPhaseDetail(phase *story.Phase, tense Tense) ending {
 	// Kafka writes to ZooKeeper before it records the transitions, so a small step can fall between the two.
-	if tense == DoIt && n.Following.Cluster.Written(n.Frame) {
+	if tense == Imperative && n.Following.Cluster.ContinuesAfterWrite(n.Frame) {
 		return alreadyWrittenDetail(phase)
 	}
 
 	switch {
 	case beginsElection(phase):
 		return ending{long: electionDetail(phase.Election)}
-	case phase.Moves() && n.Retries("").Refusals != nil:
+	case phase.HasTransitions() && n.Retries("").Refusals != nil:
 		return ending{long: ", retrying the write", short: " on retry"}
 	case !phase.Exists():
 		return ending{long: partitionStateDetail(NextRecord(n.Frame).Step)}
-	case phase.Moves() && !phase.Member.Refused && n.Request != nil:
-		return ending{long: transitionCauses[n.Request.Kind][phase.Member.To]}
+	case phase.HasTransitions() && !phase.FirstMember.Refused && n.Request != nil:
+		return ending{long: transitionCauses[n.Request.Kind][phase.FirstMember.To]}
 	}
 	return ending{}
 }
@@ -191,9 +191,9 @@ func (n *Narrator) nextPhaseDetail(phase *story.Phase, tense Tense) ending {
 // alreadyWrittenDetail returns the ending for a phase that has already written to ZooKeeper.
 func alreadyWrittenDetail(phase *story.Phase) ending {
 	// Replicas go offline one broker at a time, so writes for the other brokers may still be to come.
-	takesReplicasOffline := phase.Member.To.Replica == model.OfflineReplica
+	takesReplicasOffline := phase.FirstMember.To.Replica == model.OfflineReplica
 	if takesReplicasOffline && phase.Writes && len(phase.Brokers) != 1 {
-		broker := itoa(phase.Member.Subject.Broker)
+		broker := itoa(phase.FirstMember.Subject.Broker)
 		return ending{
 			long:  " (already written to ZooKeeper for broker " + broker + ")",
 			short: " (already written for broker " + broker + ")",

@@ -18,8 +18,8 @@ type Pace struct {
 	waitingSinceMillis int64  // the Unix time of the first frame in which it was waiting
 }
 
-// Note updates p from the controller's run state in f. Call it for each new frame.
-func (p *Pace) Note(f *model.Frame) {
+// Update updates p from the controller's run state in f. Call it for each new frame.
+func (p *Pace) Update(f *model.Frame) {
 	switch f.Run {
 	case model.Paused:
 		p.Held = true
@@ -34,17 +34,17 @@ func (p *Pace) Note(f *model.Frame) {
 	}
 }
 
-// IsStill reports whether the display is paused, either at the live controller's pending step or at
+// IsPaused reports whether the display is paused, either at the live controller's pending step or at
 // a point in the past.
-func (p *Pace) IsStill(f *model.Frame) bool {
+func (p *Pace) IsPaused(f *model.Frame) bool {
 	if f.Past != nil {
 		return f.Run == model.Paused
 	}
 	return p.Held
 }
 
-// Slow reports whether a waiting step should be shown, either because the operator is stepping or
+// ShowsWaitingStep reports whether a waiting step should be shown, either because the operator is stepping or
 // because the step has waited at least SlowMillis.
-func (p *Pace) Slow(f *model.Frame) bool {
+func (p *Pace) ShowsWaitingStep(f *model.Frame) bool {
 	return p.Held || f.Now-p.waitingSinceMillis >= SlowMillis
 }

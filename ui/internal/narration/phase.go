@@ -19,13 +19,13 @@ import (
 type Tense uint8
 
 const (
-	DidIt Tense = iota // for a completed step
-	DoIt               // for an upcoming step
+	PastTense  Tense = iota // for a completed step
+	Imperative              // for an upcoming step
 )
 
-// Of returns the wording for tense t. This is the first argument for DidIt and the second for DoIt.
-func (t Tense) Of(completed, upcoming string) string {
-	if t == DidIt {
+// Choose returns the wording for tense t. This is the first argument for PastTense and the second for Imperative.
+func (t Tense) Choose(completed, upcoming string) string {
+	if t == PastTense {
 		return completed
 	}
 	return upcoming
@@ -93,15 +93,15 @@ var (
 
 // templateFor returns the sentence template for a phase that has members.
 func templateFor(p *story.Phase) wording {
-	from := p.Member.From
-	to := p.Member.To
+	from := p.FirstMember.From
+	to := p.FirstMember.To
 
 	switch {
-	case p.Kind.Queued:
+	case p.QueueChange.Queued:
 		return queueTopicsTemplate
-	case p.Kind.Deleted:
+	case p.QueueChange.Deleted:
 		return deleteTopicsTemplate
-	case p.Member.Refused:
+	case p.FirstMember.Refused:
 		return wording{"Could not move MEMBERS to " + to.Short(), "Fail to move MEMBERS to " + to.Short()}
 	case from.Replica == model.ReplicaDeletionIneligible && to.Replica == model.OfflineReplica:
 		return retryDeletionTemplate
@@ -134,7 +134,7 @@ var transitionCauses = map[story.RequestKind]map[graph.State]string{
 // membersText returns the name of p's member if it has only one, and otherwise their number.
 func membersText(p *story.Phase) string {
 	// If the phase has no transitions, its members are topics.
-	if !p.Moves() {
+	if !p.HasTransitions() {
 		if p.Count == 1 {
 			return p.Topic
 		}
@@ -142,12 +142,12 @@ func membersText(p *story.Phase) string {
 	}
 
 	if p.Count == 1 {
-		member := p.Member.Subject
+		member := p.FirstMember.Subject
 		isPartition := member.Broker == model.NoBroker
 		switch {
 		case isPartition:
 			return member.TopicPartition.String()
-		case p.Member.Refused:
+		case p.FirstMember.Refused:
 			return member.String() // the short name leaves room for the error
 		default:
 			return "replica " + member.TopicPartition.String()
@@ -155,9 +155,9 @@ func membersText(p *story.Phase) string {
 	}
 
 	// Name the topic only if it isn't the one that the operator is following.
-	count := model.Plural(p.Count, p.Member.To.Noun())
+	count := model.Plural(p.Count, p.FirstMember.To.Noun())
 	switch {
-	case !p.Aside:
+	case !p.OfOtherTopic:
 		return count
 	case p.Topic != "":
 		return count + " in " + p.Topic
@@ -169,7 +169,7 @@ func membersText(p *story.Phase) string {
 // styledPhaseSentence returns the sentence for p in a style that shows whether the phase fails or does harm.
 func styledPhaseSentence(p *story.Phase, tense Tense) span {
 	text := phaseSentence(p, tense)
-	electionWriteFailed := tense == DidIt && p.Election != nil && p.Election.Unwritten > 0
+	electionWriteFailed := tense == PastTense && p.Election != nil && p.Election.Unwritten > 0
 	if electionWriteFailed {
 		return span{bad, text}
 	}
@@ -180,27 +180,27 @@ func styledPhaseSentence(p *story.Phase, tense Tense) span {
 func phaseSentence(p *story.Phase, tense Tense) string {
 	switch {
 	case beginsElection(p):
-		return words.Marked(electionSentence(p.Election, tense), p.Election.Inferred)
+		return words.MarkInferred(electionSentence(p.Election, tense), p.Election.Inferred)
 	case p.Count == 0:
-		return words.Marked(effectSentence(p, tense), p.Inferred)
+		return words.MarkInferred(effectSentence(p, tense), p.Inferred)
 	case p.Election != nil:
-		return words.Marked(restOfElectionSentence(p.Election), p.Election.Inferred)
+		return words.MarkInferred(restOfElectionSentence(p.Election), p.Election.Inferred)
 	}
 
 	// No template begins with MEMBERS, so this doesn't capitalize the name of a topic.
 	text := words.Capitalized(fillTemplate(templateFor(p)[tense], p))
 
-	if p.Member.Refused && p.Member.Reason != "" {
-		text += ": " + shortFailureReason(p.Member)
+	if p.FirstMember.Refused && p.FirstMember.Reason != "" {
+		text += ": " + shortFailureReason(p.FirstMember)
 	}
-	if p.Others > 0 && p.Moves() {
+	if p.Others > 0 && p.HasTransitions() {
 		text += ", and " + itoa(p.Others) + " in other topics"
 	}
-	return words.Marked(text, p.Inferred)
+	return words.MarkInferred(text, p.Inferred)
 }
 
 // beginsElection reports whether p is an election from its start, rather than the rest of one that has begun.
-func beginsElection(p *story.Phase) bool { return p.Election != nil && !p.Rest }
+func beginsElection(p *story.Phase) bool { return p.Election != nil && !p.IsRemainder }
 
 // fillTemplate replaces the placeholders in template with the members and brokers of p.
 func fillTemplate(template string, p *story.Phase) string {
@@ -240,7 +240,7 @@ func PhaseStyle(p *story.Phase) style {
 	}
 
 	isFailedWrite := p.Count == 0 && p.Failure != model.CodeOK && !foundNoElectionRequest(p)
-	if p.Member.Refused || isFailedWrite {
+	if p.FirstMember.Refused || isFailedWrite {
 		return bad
 	}
 	return plain
@@ -251,13 +251,13 @@ func PhaseStyle(p *story.Phase) style {
 // list covers the whole cluster.
 func PhaseBrief(p *story.Phase, tense Tense, topic string, width int) string {
 	// Only ordinary, successful transitions have a brief form.
-	if !p.Moves() || p.Member.Refused || p.Election != nil {
+	if !p.HasTransitions() || p.FirstMember.Refused || p.Election != nil {
 		sentence := line{styledPhaseSentence(p, tense)}
 		return words.WithoutTopic(sentence, topic, width).Text()
 	}
 
-	target := p.Member.To
-	members := words.Marked(model.Plural(p.Count, target.Noun()), p.Inferred)
+	target := p.FirstMember.To
+	members := words.MarkInferred(model.Plural(p.Count, target.Noun()), p.Inferred)
 	stateName := target.Short()
 
 	// Abbreviate the state's name before giving up on the brokers.

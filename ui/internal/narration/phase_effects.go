@@ -14,14 +14,14 @@ import (
 // effectSentence describes a phase without transitions, such as "Told 3 brokers which brokers are up".
 func effectSentence(p *story.Phase, tense Tense) string {
 	// A sentence about an upcoming write doesn't anticipate its failure.
-	failed := tense == DidIt && p.Failure != model.CodeOK
+	failed := tense == PastTense && p.Failure != model.CodeOK
 
 	// Reordering the replicas of many partitions takes many writes, which form one phase.
 	switch {
-	case p.Reorders > 0 && p.Rest:
+	case p.Reorders > 0 && p.IsRemainder:
 		return "Finish reordering replicas for " + model.Plural(p.Reorders, "partition")
 	case p.Reorders > 1 && !failed:
-		return tense.Of("Reordered", "Reorder") + " replicas for " + model.Plural(p.Reorders, "partition")
+		return tense.Choose("Reordered", "Reorder") + " replicas for " + model.Plural(p.Reorders, "partition")
 	}
 
 	switch first := p.Effect.(type) {
@@ -45,7 +45,7 @@ func failedWriteSentence(call *model.Call, p *story.Phase) string {
 		return "Finished taking over as the controller"
 	}
 
-	text := "Tried to " + LowerFirst(writeSentence(call, DoIt)) + ": " + p.Failure.String()
+	text := "Tried to " + LowerFirst(writeSentence(call, Imperative)) + ": " + p.Failure.String()
 
 	// If only some of the partitions had a version conflict, say how many.
 	conflicts := len(p.Conflicts)
@@ -88,7 +88,7 @@ func writeSentence(call *model.Call, tense Tense) string {
 
 	// A controller election or a takeover writes /controller and the epoch in one transaction.
 	if kind == model.ControllerZnode && call.Atomic {
-		return tense.Of("Became", "Become") + " the controller with a new epoch"
+		return tense.Choose("Became", "Become") + " the controller with a new epoch"
 	}
 	if purpose, ok := writePurposes[kind]; ok {
 		return purpose[tense]
@@ -100,7 +100,7 @@ func writeSentence(call *model.Call, tense Tense) string {
 		case intent.Is != nil:
 			return assignmentSentence(intent, tense)
 		case intent.RaisesEpoch:
-			verb := tense.Of("Raised", "Raise")
+			verb := tense.Choose("Raised", "Raise")
 			return verb + " the leader epoch for " + intent.First.String() + " to announce its replicas"
 		case intent.ISRs != nil:
 			return isrWriteSentence(intent, len(call.Ops), tense)
@@ -120,21 +120,21 @@ func assignmentSentence(intent *model.Intent, tense Tense) string {
 
 	switch {
 	case len(added) > 0:
-		text := tense.Of("Added ", "Add ") + words.BrokersText(added) + " to " + partition
+		text := tense.Choose("Added ", "Add ") + words.BrokersText(added) + " to " + partition
 		if len(after.Removing) > 0 {
 			text += " to replace " + words.BrokersText(after.Removing)
 		}
 		return text
 	case len(removed) > 0:
-		return tense.Of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + partition +
+		return tense.Choose("Removed ", "Remove ") + words.BrokersText(removed) + " from " + partition +
 			", leaving replicas " + target
 	case len(after.Removing) > 0:
-		return tense.Of("Marked ", "Mark ") + words.BrokersText(after.Removing) + " for removal from " + partition
+		return tense.Choose("Marked ", "Mark ") + words.BrokersText(after.Removing) + " for removal from " + partition
 	case !slices.Equal(before.Replicas, after.Replicas):
 		return "Put broker " + itoa(after.Replicas[0]) + " first for " + partition +
 			": replicas " + model.JoinIDs(before.Replicas) + " → " + target
 	}
-	return tense.Of("Recorded", "Record") + " replicas " + target + " for " + partition + " as final"
+	return tense.Choose("Recorded", "Record") + " replicas " + target + " for " + partition + " as final"
 }
 
 // isrWriteSentence describes a write that changes the ISRs of partitionCount partitions. It spells out the first
@@ -155,9 +155,9 @@ func isrWriteSentence(intent *model.Intent, partitionCount int, tense Tense) str
 
 	var text string
 	if change.Left {
-		text = tense.Of("Shrank ", "Shrink ") + isrs + ": broker " + itoa(change.Broker) + " has fallen behind"
+		text = tense.Choose("Shrank ", "Shrink ") + isrs + ": broker " + itoa(change.Broker) + " has fallen behind"
 	} else {
-		text = tense.Of("Expanded ", "Expand ") + isrs + ": broker " + itoa(change.Broker) + " has caught up"
+		text = tense.Choose("Expanded ", "Expand ") + isrs + ": broker " + itoa(change.Broker) + " has caught up"
 	}
 
 	if len(intent.ISRs) > 1 {
@@ -173,13 +173,13 @@ func requestsSentence(first *model.Send, p *story.Phase, tense Tense) string {
 	if count := slices.Max(p.Requests[:]); count > 1 {
 		recipients = model.Plural(count, "broker")
 	}
-	opening := tense.Of("Told ", "Tell ") + recipients
+	opening := tense.Choose("Told ", "Tell ") + recipients
 
 	switch request := first.Request.(type) {
 	case *model.StopReplicaRequest:
 		return opening + " to stop " + model.Plural(len(request.Entries), "replica")
 	case *model.UpdateMetadataRequest:
-		return metadataSentence(opening, request, p.Reported)
+		return metadataSentence(opening, request, p.FollowsISRReport)
 	case *model.LeaderAndIsrRequest:
 		if len(request.Entries) == 1 {
 			return opening + " who leads " + request.Entries[0].TopicPartition.String()

@@ -16,10 +16,10 @@ type ShownStep struct {
 	story.Effects // the step's writes and requests
 	story.Outlook // its transitions and any data loss; set only for the next step
 
-	Source     StepSource
-	Strategy   model.Strategy // the strategy of the step's election; 0 if there is no election
-	StopReason string         // why the controller paused before the step, such as a breakpoint; may be empty
-	Unknown    string         // why the summary may be incomplete; empty if it is complete
+	Source        StepSource
+	Strategy      model.Strategy // the strategy of the step's election; 0 if there is no election
+	StopReason    string         // why the controller paused before the step, such as a breakpoint; may be empty
+	WhyIncomplete string         // why the summary may be incomplete; empty if it is complete
 
 	// firstUnread is the number of the first history record that the summary doesn't include yet.
 	firstUnread int
@@ -27,12 +27,12 @@ type ShownStep struct {
 	// The remaining fields cache text about the step's writes. See clearWriteTexts.
 	offlineWritesCache string // the result of offlineWritesText; empty until it is needed
 	WriteRows          []line // the rows of the Writes pane, which fills them in; nil until it is drawn
-	WriteSize          [2]int // the pane's width and height when it made WriteRows
+	WritePaneSize      [2]int // the pane's width and height when it made WriteRows
 }
 
 // A StepSource identifies the step that a ShownStep was built from, and serves as its cache key.
 type StepSource struct {
-	When          Tense // DidIt for the last step, and DoIt for the next
+	Tense         Tense // PastTense for the last step, and Imperative for the next
 	kind          sourceKind
 	followedTopic string // the topic that the Outlook counts separately; set only for the next step
 
@@ -52,16 +52,16 @@ const (
 	droppedStep                       // the step is outdated, and will be discarded instead of executed
 )
 
-// ShownSteps caches the last and next steps relative to the displayed frame. The zero value is an empty cache.
-type ShownSteps struct {
+// StepCache caches the last and next steps relative to the displayed frame. The zero value is an empty cache.
+type StepCache struct {
 	last, next ShownStep
 }
 
-// Step returns the step whose call stack, ZooKeeper writes and broker requests should be displayed.
+// DisplayedStep returns the step whose call stack, ZooKeeper writes and broker requests should be displayed.
 // Normally this is the last step. It is the next step if kstate's own controller is paused or
 // the operator is stepping through that controller's history. If there is no such step, the result
 // has no records.
-func (n *Narrator) Step() *ShownStep {
+func (n *Narrator) DisplayedStep() *ShownStep {
 	f := n.Frame
 	runsOwnController := !f.Mode.Beside() && !f.Mode.Replays()
 	if !runsOwnController || !n.isPausedBeforeStep() {
@@ -78,7 +78,7 @@ func (n *Narrator) Step() *ShownStep {
 // controller's pending step or the next one in the history.
 func (n *Narrator) isPausedBeforeStep() bool {
 	f := n.Frame
-	return n.Pace.IsStill(f) && (f.At != nil || f.Past != nil)
+	return n.Pace.IsPaused(f) && (f.At != nil || f.Past != nil)
 }
 
 // strategyOf returns the strategy of e, or 0 if e is nil.
@@ -93,10 +93,10 @@ func strategyOf(e *story.Election) model.Strategy {
 func (n *Narrator) lastStep() *ShownStep {
 	phase := n.LastPhase(n.Following.Story())
 	first, end := n.lastStepRange(&phase)
-	source := StepSource{When: DidIt, kind: fromHistory, firstRecord: first}
+	source := StepSource{Tense: PastTense, kind: fromHistory, firstRecord: first}
 
 	// Records can't be taken out of a summary, so start over if the operator has gone back within the same step.
-	last := &n.Shown.last
+	last := &n.Cache.last
 	if source != last.Source || end < last.firstUnread {
 		*last = ShownStep{Source: source, firstUnread: first}
 	}
@@ -118,7 +118,7 @@ func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 
 	// At other sizes, it ends at the displayed frame. If the cached step ends there too, it is the same step.
 	end = n.Frame.Moment()
-	if cached := &n.Shown.last; cached.firstUnread == end {
+	if cached := &n.Cache.last; cached.firstUnread == end {
 		return cached.Source.firstRecord, end
 	}
 
@@ -126,7 +126,7 @@ func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 	history := n.Frame.History
 	for first = end - 1; first > history.First; first-- {
 		record := history.Record(first)
-		if n.stopsBefore(record) && !IsEnd(record.Step) {
+		if n.stopsBefore(record) && !EndsEvent(record.Step) {
 			break
 		}
 	}
@@ -144,14 +144,14 @@ func (n *Narrator) stopsBefore(r *model.Record) bool {
 // running. Any text that describes the next step's effects should be based on this summary.
 func (n *Narrator) NextStep() *ShownStep {
 	source := n.nextStepSource()
-	next := &n.Shown.next
+	next := &n.Cache.next
 
 	// A missing or dropped step has no records to read. Any other step is summarized anew if its source has changed.
 	switch {
 	case source.kind == noStep:
 		*next = ShownStep{}
 	case source.kind == droppedStep:
-		*next = ShownStep{Source: source, Unknown: "the step will be dropped and a new epoch will begin"}
+		*next = ShownStep{Source: source, WhyIncomplete: "the step will be dropped and a new epoch will begin"}
 		next.Origin = n.Frame.Origin
 	case source != next.Source:
 		n.startNextStep(source)
@@ -167,7 +167,7 @@ func (n *Narrator) NextStep() *ShownStep {
 // nextStepSource returns the source from which the next step should be summarized in the current frame.
 func (n *Narrator) nextStepSource() StepSource {
 	f := n.Frame
-	source := StepSource{When: DoIt, followedTopic: n.Following.Topic()}
+	source := StepSource{Tense: Imperative, followedTopic: n.Following.Topic()}
 	switch {
 	case !n.isPausedBeforeStep():
 		source.kind = noStep
@@ -190,15 +190,15 @@ func (n *Narrator) nextStepSource() StepSource {
 // pending step, but leaves reading the history to the caller.
 func (n *Narrator) startNextStep(source StepSource) {
 	f := n.Frame
-	next := &n.Shown.next
+	next := &n.Cache.next
 	*next = ShownStep{Source: source, Outlook: n.Following.NewOutlook(f), firstUnread: source.firstRecord}
 
 	switch source.kind {
 	case fromPendingStep:
-		next.Unknown = "still calculating"
+		next.WhyIncomplete = "still calculating"
 		next.addRecord(&model.Record{Step: f.At, Origin: f.Origin, Before: &model.Moment{Znodes: f.Znodes}}, 0)
 	case fromForecast:
-		next.Unknown = f.Forecast.Unknown
+		next.WhyIncomplete = f.Forecast.Unknown
 		for i := range f.Forecast.Records {
 			next.addRecord(&f.Forecast.Records[i], f.Forecast.Repeats[i])
 		}
@@ -210,7 +210,7 @@ func (n *Narrator) nextStepEnd() int {
 	history := n.Frame.History
 
 	// A step has at least one record, and the records that are already summarized needn't be searched again.
-	end := max(n.Frame.Moment()+1, n.Shown.next.firstUnread)
+	end := max(n.Frame.Moment()+1, n.Cache.next.firstUnread)
 	for end < history.End() && !n.stopsBefore(history.Record(end)) {
 		end++
 	}
@@ -222,7 +222,7 @@ func (s *ShownStep) readHistory(history model.HistoryView, end int) {
 	// The history discards its oldest records when it is full.
 	if s.firstUnread < end && s.firstUnread < history.First {
 		s.firstUnread = history.First
-		s.Unknown = "the start of the step is no longer in the history"
+		s.WhyIncomplete = "the start of the step is no longer in the history"
 	}
 
 	for ; s.firstUnread < end; s.firstUnread++ {
@@ -263,4 +263,4 @@ func (s *ShownStep) addRecord(r *model.Record, omitted int) {
 }
 
 // isNextStep reports whether s describes the step after the displayed frame, rather than the one before it.
-func (s *ShownStep) isNextStep() bool { return s.Source.When == DoIt }
+func (s *ShownStep) isNextStep() bool { return s.Source.Tense == Imperative }

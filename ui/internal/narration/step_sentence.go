@@ -12,22 +12,22 @@ import (
 func stepSentence(step model.Step, tense Tense) string {
 	switch step := step.(type) {
 	case *model.Begin:
-		return tense.Of("Handling", "Handle") + " event: " + bareEventTitle(step.Event.Event)
+		return tense.Choose("Handling", "Handle") + " event: " + bareEventTitle(step.Event.Event)
 	case *model.End:
-		return tense.Of("Finished", "Finish") + " event: " + bareEventTitle(step.Event.Event)
+		return tense.Choose("Finished", "Finish") + " event: " + bareEventTitle(step.Event.Event)
 
 	case *model.OpenBatch:
-		return tense.Of("Began", "Begin") + " collecting requests for the brokers"
+		return tense.Choose("Began", "Begin") + " collecting requests for the brokers"
 	case *model.CloseBatch:
-		return tense.Of("Finished", "Finish") + " collecting requests for the brokers"
+		return tense.Choose("Finished", "Finish") + " collecting requests for the brokers"
 	case *model.Send:
-		return tense.Of("Sent ", "Send ") + step.Request.Kind().String() + " to broker " + itoa(step.Broker)
+		return tense.Choose("Sent ", "Send ") + step.Request.Kind().String() + " to broker " + itoa(step.Broker)
 
 	case *model.Call:
 		return callSentence(step, tense)
 
 	case *model.Reply:
-		verb := tense.Of("Answered", "Answer")
+		verb := tense.Choose("Answered", "Answer")
 		if response, ok := step.Response.(*model.ControlledShutdownResponse); ok {
 			return verb + " the shutdown request: " + shutdownResponseText(response)
 		}
@@ -36,18 +36,18 @@ func stepSentence(step model.Step, tense Tense) string {
 	case *model.Elect:
 		partition := step.TopicPartition.String()
 		if step.Verdict.Leader == model.NoLeader {
-			return tense.Of("Found", "Find") + " no leader for " + partition + ": " + step.Verdict.Why
+			return tense.Choose("Found", "Find") + " no leader for " + partition + ": " + step.Verdict.Why
 		}
-		return tense.Of("Chose", "Choose") + " broker " + itoa(step.Verdict.Leader) + " to lead " + partition
+		return tense.Choose("Chose", "Choose") + " broker " + itoa(step.Verdict.Leader) + " to lead " + partition
 
 	case *model.Mark:
 		if step.On {
-			return tense.Of("Added ", "Add ") + step.Topic + " to " + step.Set.String()
+			return tense.Choose("Added ", "Add ") + step.Topic + " to " + step.Set.String()
 		}
-		return tense.Of("Removed ", "Remove ") + step.Topic + " from " + step.Set.String()
+		return tense.Choose("Removed ", "Remove ") + step.Topic + " from " + step.Set.String()
 
 	case *model.Log:
-		return tense.Of("Logged: ", "Log: ") + step.Text
+		return tense.Choose("Logged: ", "Log: ") + step.Text
 	}
 	return words.Capitalized(step.String())
 }
@@ -72,7 +72,7 @@ func shutdownResponseText(response *model.ControlledShutdownResponse) string {
 func callSentence(call *model.Call, tense Tense) string {
 	count := len(call.Ops)
 	if count == 0 {
-		return tense.Of("Called", "Call") + " ZooKeeper"
+		return tense.Choose("Called", "Call") + " ZooKeeper"
 	}
 
 	op := mainOp(call)
@@ -109,13 +109,13 @@ func mainOp(call *model.Call) *model.Op {
 func opVerb(kind model.OpKind, tense Tense) string {
 	switch kind {
 	case model.OpCreate:
-		return tense.Of("Created", "Create")
+		return tense.Choose("Created", "Create")
 	case model.OpSet:
-		return tense.Of("Wrote", "Write")
+		return tense.Choose("Wrote", "Write")
 	case model.OpDelete:
-		return tense.Of("Deleted", "Delete")
+		return tense.Choose("Deleted", "Delete")
 	case model.OpChildren:
-		return tense.Of("Listed", "List")
+		return tense.Choose("Listed", "List")
 	}
 	return "Read"
 }

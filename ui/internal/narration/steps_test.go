@@ -81,7 +81,7 @@ func pausedBefore(size model.Grain, taken, ahead steps) *Narrator {
 			f.Forecast.Records = append(f.Forecast.Records, r)
 		}
 	}
-	n := &Narrator{Frame: f, Following: &story.Following{}, Pace: &Pace{Held: true}, StepSize: size, Shown: &ShownSteps{}}
+	n := &Narrator{Frame: f, Following: &story.Following{}, Pace: &Pace{Held: true}, StepSize: size, Cache: &StepCache{}}
 	n.Following.Update(f)
 	return n
 }

@@ -33,12 +33,12 @@ func (n *Narrator) Why() []Paragraph {
 		sentence span
 		phase    story.Phase
 	)
-	step := n.Step()
+	step := n.DisplayedStep()
 	if step.isNextStep() {
 		// The explanation replaces the sentence's optional endings, so leave no room for them.
 		const noRoom = 0
 		label = "Next: "
-		sentence = n.NextSentence(DoIt, noRoom)
+		sentence = n.NextSentence(Imperative, noRoom)
 		phase = n.NextPhase()
 	} else {
 		label = "Last: "

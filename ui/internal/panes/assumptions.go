@@ -113,5 +113,5 @@ func WithAskKey(f *model.Frame, text, instruction string) string {
 	).Replace(text)
 }
 
-// CloseAndAsk is the instruction to pass to WithAskKey for text in a dialog, where the key doesn't work.
-const CloseAndAsk = "close this and press a"
+// AskKeyFromDialog is the instruction to pass to WithAskKey for text in a dialog, where the key doesn't work.
+const AskKeyFromDialog = "close this and press a"

@@ -48,7 +48,7 @@ func DrawBrokerBars(a area, f *model.Frame) {
 	for i, b := range facts.WorstBrokers(f, f.Brokers, shown) {
 		column, y := i/a.H, i%a.H
 		row := a.Sub(column*columnWidth, y, columnWidth, 1)
-		row.Place(words.BrokerSubject(b.ID))
+		row.AddTarget(words.BrokerSubject(b.ID))
 
 		broker := facts.NewBrokerRow(f, &b)
 		st := BrokerStyle(broker)
@@ -74,8 +74,8 @@ func brokerTroubleText(b *facts.BrokerRow) string {
 
 	// A broker that looks live may have shown a problem when it was queried.
 	if text == model.BrokerLive.Text() {
-		if b.Said.Unfit != "" {
-			text = b.Said.Answers
+		if b.Report.Unfit != "" {
+			text = b.Report.Answers
 		} else if b.ReportsTrouble() {
 			text = "disk failed"
 		}
@@ -97,8 +97,8 @@ func LeadersNow(f *model.Frame) []model.LeaderCount {
 	return counts
 }
 
-// LeaderCount describes a broker that leads the given numbers of partitions before and after a change.
-func LeaderCount(broker int32, before, after int) model.LeaderCount {
+// NewLeaderCount describes a broker that leads the given numbers of partitions before and after a change.
+func NewLeaderCount(broker int32, before, after int) model.LeaderCount {
 	return model.LeaderCount{
 		Broker: broker,
 		Before: before,
@@ -110,19 +110,19 @@ func LeaderCount(broker int32, before, after int) model.LeaderCount {
 // leaderGain returns how many more partitions a broker leads after a change. A loss is negative.
 func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }
 
-// Labels for the two counts that DrawLeaders shows.
+// Labels for the two counts that DrawLeaderChanges shows.
 const (
 	NowAndAfter  = "now → after"  // the change is still to come
 	beforeAndNow = "before → now" // the change has been made
 )
 
-// DrawLeaders draws each broker's leader count before and after a change. The label appears in the
+// DrawLeaderChanges draws each broker's leader count before and after a change. The label appears in the
 // title to explain the two counts, as in "now → after". If there isn't room for every broker,
-// DrawLeaders shows those with the largest changes and summarizes the rest:
+// DrawLeaderChanges shows those with the largest changes and summarizes the rest:
 //
 //	broker 3  6 → 3  -3  ▇▇▇▇▇░░░░
 //	3 more brokers: 0 to +2 each
-func DrawLeaders(a area, f *model.Frame, label string, counts []model.LeaderCount) {
+func DrawLeaderChanges(a area, f *model.Frame, label string, counts []model.LeaderCount) {
 	title := "Leaders per broker: " + label
 	if canvas.Width(title)+frameWidth > a.W {
 		title = "Leaders: " + label

@@ -26,8 +26,8 @@ func TestBrokerBars(t *testing.T) {
 }
 
 func TestLeadersThatChangeMostAreShown(t *testing.T) {
-	counts := []model.LeaderCount{LeaderCount(1, 2, 4), LeaderCount(2, 0, 0), LeaderCount(3, 6, 3), LeaderCount(4, 1, 2)}
-	draw := func(a area) { DrawLeaders(a, sample.OfflineFrame(), NowAndAfter, counts) }
+	counts := []model.LeaderCount{NewLeaderCount(1, 2, 4), NewLeaderCount(2, 0, 0), NewLeaderCount(3, 6, 3), NewLeaderCount(4, 1, 2)}
+	draw := func(a area) { DrawLeaderChanges(a, sample.OfflineFrame(), NowAndAfter, counts) }
 	checkPicture(t, "all brokers", pictureOf(40, 5, draw), `
 ─ Leaders per broker: now → after ──────
  broker 1  2 → 4  +2  ▇▇▇▇▇▇▇▇▇▇▇▇

@@ -22,15 +22,15 @@ import (
 //	  f start broker 2  not tested
 type ConcernBlock struct {
 	*model.Concern
-	Frame       *model.Frame
-	TopicsTexts TopicsTexts
+	Frame         *model.Frame
+	TopicSuffixes TopicSuffixCache
 
-	W      int    // columns available
+	Width  int    // columns available
 	Margin string // spaces that indent an entry below the entry that caused it
 
-	Whole   bool // there is room to wrap the text, so it needn't be shortened
-	Focused bool // the list has the keyboard focus, so the entry can offer keys
-	Folded  bool // the problems that this one causes have no rows of their own
+	Unabridged bool // there is room to wrap the text, so it needn't be shortened
+	Focused    bool // the list has the keyboard focus, so the entry can offer keys
+	Folded     bool // the problems that this one causes have no rows of their own
 }
 
 // SeveritySigns holds the symbol, followed by a space, that begins an entry of each severity.
@@ -51,9 +51,9 @@ func (b *ConcernBlock) Head() []line {
 
 	text := b.problemText()
 	if b.Partitions != nil && b.Count > 1 && canvas.Width(text) > room {
-		text = b.Headline + b.TopicsTexts.get(b.Concern)
+		text = b.Headline + b.TopicSuffixes.get(b.Concern)
 	}
-	if !b.Whole {
+	if !b.Unabridged {
 		text = fitNames(b.Frame, text, room)
 		if canvas.Width(text) > room {
 			text = canvas.CutRight(text, room-1) + canvas.Ellipsis
@@ -70,7 +70,7 @@ func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
 	example := b.noteLines(b.First)
 	lastSeen := b.noteLines(b.lastSeenText())
 	fix := b.fixLines()
-	if b.Whole {
+	if b.Unabridged {
 		head := b.withAge(b.wrapProblem(sign, b.problemText()))
 		return slices.Concat(head, example, lastSeen, fix)
 	}
@@ -106,7 +106,7 @@ func (b *ConcernBlock) sign() span {
 
 // textWidth returns the number of columns between the sign and the age.
 func (b *ConcernBlock) textWidth(sign span) int {
-	return b.W - canvas.Width(sign.Text) - concernAgeWidth
+	return b.Width - canvas.Width(sign.Text) - concernAgeWidth
 }
 
 // problemText describes the problem. A folded entry gives up its details to name its first effect.
@@ -118,13 +118,13 @@ func (b *ConcernBlock) problemText() string {
 }
 
 func (b *ConcernBlock) wrapProblem(sign span, text string) []line {
-	return canvas.Wrap(line{sign, {plain, text}}, b.W-concernAgeWidth, canvas.Width(sign.Text))
+	return canvas.Wrap(line{sign, {plain, text}}, b.Width-concernAgeWidth, canvas.Width(sign.Text))
 }
 
 // withAge adds the problem's age at the right edge of the first line, and returns lines.
 func (b *ConcernBlock) withAge(lines []line) []line {
 	age := b.ageText()
-	padding := max(1, b.W-canvas.Width(lines[0].Text())-len(age))
+	padding := max(1, b.Width-canvas.Width(lines[0].Text())-len(age))
 	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", padding) + age})
 	return lines
 }
@@ -158,7 +158,7 @@ func (b *ConcernBlock) noteLines(text string) []line {
 		return nil
 	}
 	indent := b.indent()
-	return canvas.Wrap(line{indent, {faint, text}}, b.W, len(indent.Text))
+	return canvas.Wrap(line{indent, {faint, text}}, b.Width, len(indent.Text))
 }
 
 // lastSeenText says when and where the entry's broker was last registered. It returns "" unless the
@@ -182,7 +182,7 @@ func (b *ConcernBlock) fixLines() []line {
 			label = span{faint, "fix: "}
 		}
 		best := &b.Fix[0]
-		row = append(row, label, span{strong, words.FixTitle(&best.Remedy) + "  "}, FixCost(best, b.Concern))
+		row = append(row, label, span{strong, words.FixTitle(&best.Remedy) + "  "}, FixCostLabel(best, b.Concern))
 	case !b.Focused:
 		return nil
 	case b.Frame.Attention.Trying:
@@ -190,15 +190,15 @@ func (b *ConcernBlock) fixLines() []line {
 	default:
 		row = append(row, span{keyName, "w "}, span{faint, "details"})
 	}
-	return canvas.Wrap(row, b.W, len(indent.Text)+len("f "))
+	return canvas.Wrap(row, b.Width, len(indent.Text)+len("f "))
 }
 
-// TopicsTexts caches the result of topicsSuffix for each entry in the "Needs attention" list. It
+// TopicSuffixCache caches the result of topicsSuffix for each entry in the "Needs attention" list. It
 // lasts for one redraw, during which an entry may be laid out several times.
-type TopicsTexts map[*model.Concern]string
+type TopicSuffixCache map[*model.Concern]string
 
 // get returns the suffix for c's partitions, computing it on first use.
-func (cache TopicsTexts) get(c *model.Concern) string {
+func (cache TopicSuffixCache) get(c *model.Concern) string {
 	if cache[c] == "" {
 		cache[c] = topicsSuffix(c.Partitions)
 	}

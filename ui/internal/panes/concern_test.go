@@ -17,7 +17,7 @@ func offlineBlock() *ConcernBlock {
 	}
 	f := sample.OfflineFrame()
 	f.Attention = &model.Attention{}
-	return &ConcernBlock{Concern: concern, Frame: f, TopicsTexts: TopicsTexts{}, W: 44, Focused: true}
+	return &ConcernBlock{Concern: concern, Frame: f, TopicSuffixes: TopicSuffixCache{}, Width: 44, Focused: true}
 }
 
 func TestConcernHead(t *testing.T) {
@@ -26,7 +26,7 @@ func TestConcernHead(t *testing.T) {
 		change func(*ConcernBlock)
 		want   string
 	}{
-		{"wide", func(b *ConcernBlock) { b.W = 70 }, " ✗ 2 are offline: their only in-sync replica is on broker 2         8s"},
+		{"wide", func(b *ConcernBlock) { b.Width = 70 }, " ✗ 2 are offline: their only in-sync replica is on broker 2         8s"},
 		{"several topics", func(*ConcernBlock) {}, " ✗ 2 are offline in 2 topics              8s"},
 		{"one topic", func(b *ConcernBlock) { b.Partitions[0] = model.TP("orders", 0) }, " ✗ 2 are offline in orders                8s"},
 		{"no partitions", func(b *ConcernBlock) { b.Partitions = nil }, " ✗ 2 are offline: their only in-syn…      8s"},

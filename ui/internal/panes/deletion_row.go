@@ -36,7 +36,7 @@ type DeletionColumns struct {
 	blockers int // if the stage has no column, this one shows the stage of an unblocked deletion
 	age      int
 	retries  int
-	Fix      bool // the rest of the row shows how to unblock the deletion
+	HasFix   bool // the rest of the row shows how to unblock the deletion
 }
 
 const (
@@ -62,9 +62,9 @@ func FitDeletions(f *model.Frame, deletions []story.Deletion, w int) DeletionCol
 
 	// The spare cells go to the fix first, then to the bar, and last to the stage.
 	spare := w - markerWidth - c.topic - c.count - c.blockers - c.age - c.retries - 5*columnGap
-	isBlocked := func(d story.Deletion) bool { return d.Waits != nil }
+	isBlocked := func(d story.Deletion) bool { return d.BlockedBy != nil }
 	if spare >= minFixWidth && slices.ContainsFunc(deletions, isBlocked) {
-		c.Fix = true
+		c.HasFix = true
 		spare -= minFixWidth
 	}
 
@@ -125,7 +125,7 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, d *story.Deletion, followe
 	putColumn(c.stage, stage.Style, stage.Text)
 
 	// If the two share a column, the blockers win because they say more than the stage.
-	isBlocked := d.Waits != nil
+	isBlocked := d.BlockedBy != nil
 	if c.stage == 0 && !isBlocked {
 		putColumn(c.blockers, stage.Style, stage.Text)
 	} else {
@@ -134,7 +134,7 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, d *story.Deletion, followe
 
 	putColumn(c.age, faint, deletionAgeText(f, d))
 	putColumn(c.retries, faint, retriesText(d))
-	if c.Fix && isBlocked {
+	if c.HasFix && isBlocked {
 		drawDeletionFix(a.Sub(x, 0, a.W, 1), f, d.Topic)
 	}
 }
@@ -192,14 +192,14 @@ func deletedCountText(d *story.Deletion) string {
 	case d.Uncounted || !d.Census.Known:
 		return fmt.Sprintf("? of %d", total)
 	}
-	return words.Marked(fmt.Sprintf("%d of %d", deleted, total), d.Inferred)
+	return words.MarkInferred(fmt.Sprintf("%d of %d", deleted, total), d.Inferred)
 }
 
 func blockersText(d *story.Deletion) string {
-	if d.Waits == nil {
+	if d.BlockedBy == nil {
 		return ""
 	}
-	return "waiting for " + words.BlockersText(d.Waits)
+	return "waiting for " + words.BlockersText(d.BlockedBy)
 }
 
 func retriesText(d *story.Deletion) string {
@@ -229,7 +229,7 @@ func deletionFixLine(f *model.Frame, topic string) line {
 
 	// The usual label for a harmless fix promises "no data loss". That holds only for the other
 	// topics, so it would mislead here.
-	cost := FixCost(fix, &model.Concern{})
+	cost := FixCostLabel(fix, &model.Concern{})
 	if cost.Style == good {
 		cost = span{faint, "the topic will be deleted"}
 	}
@@ -242,7 +242,7 @@ const deletionDetailIndent = "   "
 // DeletionLines returns the detail lines for a deletion, most useful first.
 func DeletionLines(f *model.Frame, d *story.Deletion) []line {
 	lines := []line{deletionStagesLine(d.Stage)}
-	if fix := deletionFixLine(f, d.Topic); fix != nil && d.Waits != nil {
+	if fix := deletionFixLine(f, d.Topic); fix != nil && d.BlockedBy != nil {
 		lines = append(lines, append(line{{plain, deletionDetailIndent}}, fix...))
 	}
 	return lines
@@ -272,15 +272,15 @@ func deletionStagesLine(stage story.Stage) line {
 	return joinStages(stages...)
 }
 
-// SetsLine names the controller's deletion sets that contain d's topic, such as topicsToBeDeleted.
-func SetsLine(d *story.Deletion) line {
+// DeletionSetsLine names the controller's deletion sets that contain d's topic, such as topicsToBeDeleted.
+func DeletionSetsLine(d *story.Deletion) line {
 	names := model.FirstOf(d.Sets, len(d.Sets), ", ")
-	return line{{plain, deletionDetailIndent}, {faint, words.Marked("in "+names, d.Inferred)}}
+	return line{{plain, deletionDetailIndent}, {faint, words.MarkInferred("in "+names, d.Inferred)}}
 }
 
-// WithIneligible appends the number of topics that are ineligible for deletion to the deletion
+// WithIneligibleCount appends the number of topics that are ineligible for deletion to the deletion
 // queue's title text. If no topics are ineligible, it returns the text unchanged.
-func WithIneligible(text string, f *model.Frame, deletions []story.Deletion) string {
+func WithIneligibleCount(text string, f *model.Frame, deletions []story.Deletion) string {
 	ineligible := 0
 	for i := range deletions {
 		if slices.Contains(deletions[i].Sets, model.IneligibleForDeletion) {
@@ -298,18 +298,18 @@ func WithIneligible(text string, f *model.Frame, deletions []story.Deletion) str
 		howMany = "both"
 	}
 	inferred := f.Mode.Beside() // kstate can't see the sets of a controller that it only observes
-	return text + ", " + words.Marked(howMany+" ineligible", inferred)
+	return text + ", " + words.MarkInferred(howMany+" ineligible", inferred)
 }
 
-// WithSets returns the title text for a deletion queue whose only entry is d. The text names each
+// DeletionSetsTitle returns the title text for a deletion queue whose only entry is d. The text names each
 // of the controller's deletion sets that contains d's topic, such as topicsToBeDeleted. To fit w
-// columns, WithSets omits sets from the front, since those are the least informative. If there are
+// columns, DeletionSetsTitle omits sets from the front, since those are the least informative. If there are
 // no sets or none fits, it returns the fallback text.
-func WithSets(fallback string, d *story.Deletion, w int) string {
+func DeletionSetsTitle(fallback string, d *story.Deletion, w int) string {
 	prefix := "in "
 	for first := range d.Sets {
 		names := model.FirstOf(d.Sets[first:], len(d.Sets), ", ")
-		text := words.Marked(prefix+names, d.Inferred)
+		text := words.MarkInferred(prefix+names, d.Inferred)
 		if canvas.Width(text) <= w {
 			return text
 		}

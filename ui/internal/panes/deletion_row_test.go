@@ -13,8 +13,8 @@ import (
 func blockedDeletion() *story.Deletion {
 	x := &story.Deletion{
 		Topic: "orders", Stage: story.DeletesReplicas, Since: sample.Now - 8000, Retries: 1,
-		Waits: &model.Blockers{Brokers: []int32{3}},
-		Sets:  []model.DeletionSet{model.ToBeDeleted, model.IneligibleForDeletion},
+		BlockedBy: &model.Blockers{Brokers: []int32{3}},
+		Sets:      []model.DeletionSet{model.ToBeDeleted, model.IneligibleForDeletion},
 	}
 	x.Census.Known = true
 	x.Census.Add(graph.OfReplicas(model.ReplicaDeletionSuccessful), 6)
@@ -32,7 +32,7 @@ func TestDeletionRow(t *testing.T) {
 	}{
 		{"wide", 120, func(*story.Deletion) {}, " ► orders  ▰▰▰▰▰▰▱▱▱▱ 6 of 9  deleting replicas  waiting for broker 3  8s   1 retry"},
 		{"narrow", 60, func(*story.Deletion) {}, " ► orders  6 of 9  waiting for broker 3  8s   1 retry"},
-		{"not blocked", 60, func(x *story.Deletion) { x.Waits = nil }, " ► orders  6 of 9  deleting replicas  8s   1 retry"},
+		{"not blocked", 60, func(x *story.Deletion) { x.BlockedBy = nil }, " ► orders  6 of 9  deleting replicas  8s   1 retry"},
 		{"inferred", 60, func(x *story.Deletion) { x.Inferred = true }, " ► orders  ~ 6 of 9  waiting for broker 3  8s   1 retry"},
 		{"replicas unknown", 120, func(x *story.Deletion) { x.Census.Known = false }, " ► orders  ▱▱▱▱▱▱▱▱▱▱ ? of 9  deleting replicas  waiting for broker 3  8s   1 retry"},
 		{"a long name", 62, func(x *story.Deletion) { x.Topic = "prod.checkout.cart-abandoned" }, " ► prod.checkout.cart-abandoned  6 of 9  waiting for broker 3"},
@@ -72,9 +72,9 @@ func TestDeletionSetsGiveWayFromTheFirst(t *testing.T) {
 		40: "…, topicsIneligibleForDeletion",
 		20: "1 topic",
 	} {
-		checkPicture(t, itoa(w)+" columns", WithSets("1 topic", blockedDeletion(), w), want)
+		checkPicture(t, itoa(w)+" columns", DeletionSetsTitle("1 topic", blockedDeletion(), w), want)
 	}
-	checkPicture(t, "a row of their own", pictureOfLines([]line{SetsLine(blockedDeletion())}), "   in topicsToBeDeleted, topicsIneligibleForDeletion")
+	checkPicture(t, "a row of their own", pictureOfLines([]line{DeletionSetsLine(blockedDeletion())}), "   in topicsToBeDeleted, topicsIneligibleForDeletion")
 }
 
 func TestQueueTitleCountsIneligibleTopics(t *testing.T) {
@@ -85,6 +85,6 @@ func TestQueueTitleCountsIneligibleTopics(t *testing.T) {
 		"topics, both ineligible": {blocked, blocked},
 		"topics, all ineligible":  {blocked, blocked, blocked},
 	} {
-		checkPicture(t, want, WithIneligible("topics", sample.LabFrame(), all), want)
+		checkPicture(t, want, WithIneligibleCount("topics", sample.LabFrame(), all), want)
 	}
 }

@@ -13,14 +13,14 @@ import (
 // This file draws the Step view's election pane. For each partition that fits, the pane shows the
 // election's choice of a leader, followed by the reason why each replica won or was skipped.
 
-// LeastElection is the minimum height of the election pane: a title, one partition and three replicas.
-const LeastElection = 5
+// MinElectionHeight is the minimum height of the election pane: a title, one partition and three replicas.
+const MinElectionHeight = 5
 
 // DrawElection draws the election pane, which explains why each replica was elected or skipped. The
 // title shows the election's stages, unless another pane is already showing the stages of request
 // r. The request may be nil.
 func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
-	title := words.Marked("Election for "+narration.ElectorateText(e, e.Count()), e.Inferred)
+	title := words.MarkInferred("Election for "+narration.PartitionsText(e, e.Count()), e.Inferred)
 
 	// Without the stages, the title bar has room for the strategy. Prefer Kafka's class name for it.
 	suffix := titleBarStages(f, e, r)
@@ -29,7 +29,7 @@ func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 		if class != "" && canvas.Width(title+class)+2*frameWidth <= a.W {
 			suffix = line{{jsonWord, " " + class + " "}}
 		} else {
-			title += narration.StrategyText(e)
+			title += narration.StrategySuffix(e)
 		}
 	}
 	titleWidth := max(a.W/2, a.W-frameWidth-canvas.Width(suffix.Text()))
@@ -49,7 +49,7 @@ func titleBarStages(f *model.Frame, e *story.Election, r *story.Request) line {
 
 	space := span{plain, " "}
 	stages := electionStages(f, e, "written")
-	if unresponsiveBrokers(f) != nil && e.Stage(f) == story.Told {
+	if unresponsiveBrokers(f) != nil && e.Stage(f) == story.BrokersNotified {
 		// The last stage names those brokers, which leaves no room for the other stages.
 		return line{space, stages[len(stages)-1], space}
 	}
@@ -130,7 +130,7 @@ func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 		sign = span{bad, " ✗ "}
 	}
 
-	change := span{plain, narration.ChangeText(c)}
+	change := span{plain, narration.ElectionChangeText(c)}
 	if code := e.Failure(c); code != model.CodeOK && e.Stage(f) >= story.Written {
 		change = span{bad, "not written: ZooKeeper returned " + code.String()}
 	}
@@ -170,7 +170,7 @@ func electionStages(f *model.Frame, e *story.Election, writeLabel string) line {
 		succeeded := e.Elected() - e.Unwritten
 		written = line{{warn, "● " + itoa(succeeded) + " of " + itoa(e.Elected()) + " " + writeLabel}}
 	}
-	if stage != story.Told {
+	if stage != story.BrokersNotified {
 		return joinStages(chosen, written, pendingStage(notifyLabel))
 	}
 
@@ -178,7 +178,7 @@ func electionStages(f *model.Frame, e *story.Election, writeLabel string) line {
 	if brokers := unresponsiveBrokers(f); brokers != nil {
 		return joinStages(chosen, written, line{{warn, "● no response from " + words.BrokersText(brokers)}})
 	}
-	notified := words.Marked(notifyLabel, f.Mode.Beside())
+	notified := words.MarkInferred(notifyLabel, f.Mode.Beside())
 	if e.Unwritten > 0 {
 		return joinStages(chosen, written, doneStage(notified))
 	}
@@ -202,9 +202,9 @@ func unresponsiveBrokers(f *model.Frame) []int32 {
 	return brokers
 }
 
-// ListedOutcomes gives the order in which to list an election's outcomes. Those that need the
+// OutcomesByUrgency gives the order in which to list an election's outcomes. Those that need the
 // operator's attention come first.
-var ListedOutcomes = []model.ElectionEffect{
+var OutcomesByUrgency = []model.ElectionEffect{
 	model.ChangesUncleanly,
 	model.CannotChange,
 	model.ChangesLeader,
@@ -221,7 +221,7 @@ var outcomeStyles = [...]style{
 // outcomeCounts returns a row that gives the tally's number of partitions for each outcome.
 func outcomeCounts(f *model.Frame, e *story.Election, tally model.ElectionTally) line {
 	var row line
-	for _, effect := range ListedOutcomes {
+	for _, effect := range OutcomesByUrgency {
 		n := tally[effect]
 		if n <= 0 {
 			continue

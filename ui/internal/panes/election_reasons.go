@@ -178,9 +178,9 @@ func inferReasons(f *model.Frame, c story.Choice) []replicaReason {
 		case verdict.Strategy == model.PreferredStrategy && i > 0:
 			full, brief = whyNotConsidered(verdict.Strategy)
 		case cluster.ShowsWhoIsDown() && !cluster.IsLiveOrShuttingDown(broker):
-			full = words.Marked("down", true)
+			full = words.MarkInferred("down", true)
 		case followsWinner && verdict.Strategy != model.ReassignStrategy:
-			full = words.Marked("listed later", true)
+			full = words.MarkInferred("listed later", true)
 		}
 		reasons = append(reasons, replicaReason{broker: broker, full: span{plain, full}, brief: brief})
 	}
@@ -204,7 +204,7 @@ func briefReasonLines(reasons []replicaReason, w int, inferred bool) []line {
 			marker = span{heading, "► "}
 			name.Style = strong
 		}
-		padded := fmt.Sprintf("%-*s", columnWidth-len(name.Text), words.Marked(reason.brief, inferred))
+		padded := fmt.Sprintf("%-*s", columnWidth-len(name.Text), words.MarkInferred(reason.brief, inferred))
 		column := line{marker, name, {reason.full.Style, padded}}
 
 		if i > 0 && canvas.Width(row.Text()+column.Text()) > w {
@@ -244,7 +244,7 @@ func reasonLines(reasons []replicaReason, h int, inferred bool) []line {
 			name.Style = strong
 		}
 		alreadyMarked := strings.HasPrefix(reason.full.Text, "~") // by inferReasons
-		text := words.Marked(reason.full.Text, inferred && !alreadyMarked)
+		text := words.MarkInferred(reason.full.Text, inferred && !alreadyMarked)
 		lines = append(lines, line{marker, name, {reason.full.Style, text}})
 	}
 

@@ -8,9 +8,9 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// FixCost returns a short label that gives the main risk of a fix. For a harmless fix, the label
+// FixCostLabel returns a short label that gives the main risk of a fix. For a harmless fix, the label
 // says instead whether the fix was tested and how much of the problem it resolves.
-func FixCost(fix *model.Fix, problem *model.Concern) span {
+func FixCostLabel(fix *model.Fix, problem *model.Concern) span {
 	switch {
 	case len(fix.Loses) > 0:
 		// Name the first partition that loses records, and count the others, listed or not.

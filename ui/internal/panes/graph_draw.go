@@ -22,7 +22,7 @@ import (
 // recent and upcoming transitions.
 type Scene struct {
 	story.Census
-	Of     string      // the topic that is shown; empty for the whole cluster
+	Topic  string      // the topic that is shown; empty for the whole cluster
 	Remark string      // a note for the title of the partitions' diagram; see PartitionRemark
 	View   *model.View // the cluster, for abbreviating the topic's name
 
@@ -31,7 +31,7 @@ type Scene struct {
 
 	// The animation in progress, if any.
 	Marks    []story.EdgeCount // how many members are travelling along each edge
-	Back     bool              // they travel against the direction of the edges
+	Reversed bool              // they travel against the direction of the edges
 	Progress float64           // how far they have come, from 0 to 1
 }
 
@@ -58,7 +58,7 @@ func PartitionRemark(v *model.View) string {
 // Light highlights the diagram edges for the transitions in a phase of the controller's work, using
 // style st. It does nothing if the diagrams are showing one topic and the phase concerns another.
 func (s *Scene) Light(phase *story.Phase, st style) {
-	if phase.Aside {
+	if phase.OfOtherTopic {
 		return
 	}
 
@@ -165,7 +165,7 @@ func (s *Scene) drawTitle(a area, pic *graph.Picture, machine model.Machine) {
 	a = titleCorner(a, pic)
 	x := a.Put(0, 0, heading, title)
 
-	if s.Of != "" {
+	if s.Topic != "" {
 		a.Put(x, 0, plain, " in "+s.topicName(a.W-x-len(" in ")))
 		return
 	}
@@ -185,10 +185,10 @@ func (s *Scene) drawTitle(a area, pic *graph.Picture, machine model.Machine) {
 // topicName returns the name of the scene's topic, shortened to w columns.
 func (s *Scene) topicName(w int) string {
 	// During a deletion, the deletion queue above the diagrams already shows the name.
-	if canvas.Width(s.Of) > w && s.Deleting {
+	if canvas.Width(s.Topic) > w && s.Deleting {
 		return "this topic"
 	}
-	return words.ShortName(s.View, s.Of, w)
+	return words.ShortName(s.View, s.Topic, w)
 }
 
 // drawNodes shows the members in each state's box, and colours the boxes that may have any.
@@ -237,13 +237,13 @@ func (s *Scene) labelTraffic(a area, pic *graph.Picture) {
 
 // labelEdge writes t's count on its edge, with some space around it if there is room.
 func labelEdge(a area, pic *graph.Picture, t Traffic) {
-	count := words.Rounded(t.N)
+	count := words.RoundedCount(t.N)
 	padded := " " + count + " "
-	if at, ok := pic.LabelPlace(t.Edge, len(padded), 1); ok {
+	if at, ok := pic.LabelPosition(t.Edge, len(padded), 1); ok {
 		a.Put(at.X, at.Y, t.Style, padded)
 		return
 	}
-	if at, ok := pic.LabelPlace(t.Edge, len(count), 0); ok {
+	if at, ok := pic.LabelPosition(t.Edge, len(count), 0); ok {
 		a.Put(at.X, at.Y, t.Style, count)
 		return
 	}
@@ -269,12 +269,12 @@ func (s *Scene) hasMark(pic *graph.Picture, e graph.Edge) bool {
 
 // drawMark draws the number of travelling members at their current point on the edge, behind an arrowhead.
 func (s *Scene) drawMark(a area, pic *graph.Picture, mark story.EdgeCount) {
-	at, arrowhead, ok := pic.Along(mark.Edge, s.Progress, s.Back)
+	at, arrowhead, ok := pic.PointAlong(mark.Edge, s.Progress, s.Reversed)
 	if !ok {
 		return
 	}
 
-	count := words.Rounded(mark.N)
+	count := words.RoundedCount(mark.N)
 	text := arrowhead + count
 	x := at.X
 	if arrowhead != "◄" {
@@ -283,7 +283,7 @@ func (s *Scene) drawMark(a area, pic *graph.Picture, mark story.EdgeCount) {
 	}
 
 	// Keep clear of the nodes. Next to a node's count, the mark would read as part of that number.
-	freeStart, freeEnd := pic.Gap(at)
+	freeStart, freeEnd := pic.FreeColumns(at)
 	x = max(freeStart, min(x, freeEnd-canvas.Width(text)))
 	a.Put(x, at.Y, moving, text)
 }
@@ -298,14 +298,14 @@ func (s *Scene) labelFailure(a area, pic *graph.Picture, failed Traffic) {
 			continue
 		}
 
-		count := words.Rounded(made.N) + " "
-		if at, ok := pic.LabelPlace(failed.Edge, canvas.Width(count+text), 0); ok {
+		count := words.RoundedCount(made.N) + " "
+		if at, ok := pic.LabelPosition(failed.Edge, canvas.Width(count+text), 0); ok {
 			countEnd := a.Put(at.X, at.Y, made.Style, count)
 			a.Put(countEnd, at.Y, bad, text)
 			return
 		}
 	}
-	if at, ok := pic.LabelPlace(failed.Edge, canvas.Width(text), 0); ok {
+	if at, ok := pic.LabelPosition(failed.Edge, canvas.Width(text), 0); ok {
 		a.Put(at.X, at.Y, bad, text)
 		return
 	}
@@ -319,12 +319,12 @@ func (s *Scene) labelFailure(a area, pic *graph.Picture, failed Traffic) {
 	a.PutRight(titleCorner(a, pic).W, 0, bad, " "+text)
 }
 
-func failureLabel(n int) string { return "✗" + words.Rounded(n) }
+func failureLabel(n int) string { return "✗" + words.RoundedCount(n) }
 
 // reportItems calls onItem with each of the picture's states and edges, and the areas that it occupies.
 func reportItems(a area, pic *graph.Picture, onItem func(GraphItem, []area)) {
 	for _, node := range pic.Nodes {
-		name := a.Sub(node.Name.X, node.Name.Y, node.NameWidth, 1)
+		name := a.Sub(node.NameStart.X, node.NameStart.Y, node.NameWidth, 1)
 		onItem(GraphItem{From: node.State}, []area{name, membersArea(a, &node)})
 	}
 

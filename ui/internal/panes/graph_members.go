@@ -67,7 +67,7 @@ func membersLabel(census *story.Census, state graph.State, w, widest int) span {
 	allDotsFit := total <= MaxDots && len(itoa(total)+" ")+total <= widest
 	switch {
 	case len(count) > w:
-		return span{appearance.style, words.Rounded(n)}
+		return span{appearance.style, words.RoundedCount(n)}
 	case room < 1:
 		return span{appearance.style, count}
 	case allDotsFit && n <= room:
@@ -87,8 +87,8 @@ func membersArea(a area, node *graph.Node) area {
 	w := node.W - 2*borderWidth - spaceWidth
 
 	if node.H == 1 {
-		nameEnd := node.Name.X + node.NameWidth
+		nameEnd := node.NameStart.X + node.NameWidth
 		return a.Sub(nameEnd+spaceWidth, node.Y, w-node.NameWidth, 1)
 	}
-	return a.Sub(node.X+borderWidth+spaceWidth, node.Name.Y+1, w, 1)
+	return a.Sub(node.X+borderWidth+spaceWidth, node.NameStart.Y+1, w, 1)
 }

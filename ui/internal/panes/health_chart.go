@@ -63,8 +63,8 @@ func currentCounts(f *model.Frame) (counts seriesCounts, known bool) {
 	return seriesCounts{attention.Offline, attention.UnderReplicated}, true
 }
 
-// Note adds f's counts to the chart. f must show the present, not a point in the history.
-func (c *HealthChart) Note(f *model.Frame) {
+// Record adds f's counts to the chart. f must show the present, not a point in the history.
+func (c *HealthChart) Record(f *model.Frame) {
 	counts, known := currentCounts(f)
 	disconnected := !f.Connection.Connected && f.Attention != nil
 	if f.Now <= 0 || (!known && !disconnected) {
@@ -166,7 +166,7 @@ func drawSeries(a area, label span, intervals []healthInterval, series int) {
 
 	a.PutLine(0, line{label})
 	if highest > 0 {
-		a.PutRight(a.W, 0, faint, "max "+words.Rounded(highest))
+		a.PutRight(a.W, 0, faint, "max "+words.RoundedCount(highest))
 	}
 
 	bars := a.Below(seriesLabelRows)

@@ -13,7 +13,7 @@ func TestHealthChartSkipsNewPartitionsOnlyAtTheStartOfALab(t *testing.T) {
 		f.Now = int64(i+1) * IntervalMillis
 		f.Attention = &model.Attention{View: &model.View{}}
 		f.Attention.View.PartitionCounts[state] = 1
-		chart.Note(f)
+		chart.Record(f)
 		if noted := chart.intervals[f.Now/IntervalMillis%ChartIntervals].number != 0; noted != (i > 0) {
 			t.Errorf("frame %d is in the chart: %t", i, noted)
 		}
@@ -29,9 +29,9 @@ func TestHealthChartScalesEachSeriesAndLeavesGaps(t *testing.T) {
 		f.Now += IntervalMillis
 		f.Attention.Offline = offline
 		f.Connection.Connected = offline != disconnected
-		chart.Note(f)
+		chart.Record(f)
 		f.Attention.Offline = 0 // an interval keeps its worst count
-		chart.Note(f)
+		chart.Record(f)
 	}
 	checkPicture(t, "after an outage", pictureOf(38, ChartHeight, func(a area) { chart.Draw(a, f) }), `
 ─ Health ─ partitions, last 6 min ────

@@ -203,9 +203,9 @@ func (row *GridRow) roleSign(broker int32) ReplicaSign {
 //	orders-0  ● leader       ✗ down                 orders-0  ●  ✗
 //	orders-1  ◌ out of sync  ✗ down                 orders-1  ◌  ✗
 type ReplicaGrid struct {
-	Brokers []model.BrokerStatus // the brokers that fit
-	Names   int                  // the width of the first column, including its margin
-	Cell    int                  // the width of each broker's column
+	Brokers   []model.BrokerStatus // the brokers that fit
+	NameWidth int                  // the width of the first column, including its margin
+	CellWidth int                  // the width of each broker's column
 
 	isWide     bool
 	rowLabels  rowLabeling
@@ -230,37 +230,37 @@ func FitGrid(w, nameWidth int, brokers []model.BrokerStatus) ReplicaGrid {
 	)
 
 	// Start with the narrow form, in which a column holds a broker's ID and a space.
-	g := ReplicaGrid{Cell: minNarrowCell}
+	g := ReplicaGrid{CellWidth: minNarrowCell}
 	for i := range brokers {
-		g.Cell = max(g.Cell, len(itoa(brokers[i].ID))+1)
+		g.CellWidth = max(g.CellWidth, len(itoa(brokers[i].ID))+1)
 	}
 
 	// Long names get what the brokers leave over, but at least a quarter of the grid.
-	leftOver := w - canvas.Margin - g.Cell*len(brokers)
+	leftOver := w - canvas.Margin - g.CellWidth*len(brokers)
 	nameWidth = min(nameWidth, max(w/4, leftOver))
-	g.Names = canvas.Margin + max(nameWidth, len("PARTITION"))
+	g.NameWidth = canvas.Margin + max(nameWidth, len("PARTITION"))
 
 	// Switch to the wide form if each column would have room for its longest header.
-	wideCell := (w - g.Names - columnGap) / max(len(brokers), 1)
-	if wideCell >= len("broker (down)")+g.Cell {
+	wideCell := (w - g.NameWidth - columnGap) / max(len(brokers), 1)
+	if wideCell >= len("broker (down)")+g.CellWidth {
 		g.isWide = true
-		g.Names += columnGap
-		g.Cell = min(wideCell, maxWideCell)
+		g.NameWidth += columnGap
+		g.CellWidth = min(wideCell, maxWideCell)
 	}
 
-	fitting := max(0, (w-g.Names)/g.Cell)
+	fitting := max(0, (w-g.NameWidth)/g.CellWidth)
 	g.Brokers = brokers[:min(fitting, len(brokers))]
 	return g
 }
 
 // columnStart returns the x coordinate of the column for g.Brokers[i].
-func (g *ReplicaGrid) columnStart(i int) int { return g.Names + g.Cell*i }
+func (g *ReplicaGrid) columnStart(i int) int { return g.NameWidth + g.CellWidth*i }
 
 // DrawHeader draws the brokers' column headers in the area's first row, which may hold a title bar.
 func (g *ReplicaGrid) DrawHeader(a area) {
 	// Narrow columns are too close together for a title bar's line to show between them.
 	if !g.isWide {
-		a.Fill(g.Names, 0, g.Cell*len(g.Brokers)+1, plain, " ")
+		a.Fill(g.NameWidth, 0, g.CellWidth*len(g.Brokers)+1, plain, " ")
 	}
 
 	for i := range g.Brokers {
@@ -269,7 +269,7 @@ func (g *ReplicaGrid) DrawHeader(a area) {
 		st := BrokerStateStyle(broker.State)
 		switch {
 		case !g.isWide:
-			a.PutRight(x+g.Cell, 0, st, itoa(broker.ID))
+			a.PutRight(x+g.CellWidth, 0, st, itoa(broker.ID))
 		case st == bad:
 			a.Put(x-1, 0, st, " broker "+itoa(broker.ID)+" (down) ")
 		default:
@@ -282,7 +282,7 @@ func (g *ReplicaGrid) DrawHeader(a area) {
 func (g *ReplicaGrid) DrawRow(a area, y int, f *model.Frame, row GridRow) {
 	name := "partition " + itoa(row.Name.Partition)
 	if g.rowLabels == labelByName {
-		name = words.ShortPartition(f.Cluster(), row.Name, g.Names-canvas.Margin)
+		name = words.ShortPartition(f.Cluster(), row.Name, g.NameWidth-canvas.Margin)
 	}
 	a.Put(canvas.Margin, y, PartitionStyle(row.Partition), name)
 
@@ -291,7 +291,7 @@ func (g *ReplicaGrid) DrawRow(a area, y int, f *model.Frame, row GridRow) {
 		x := g.columnStart(i)
 		switch {
 		case !g.isWide:
-			a.Put(x+g.Cell-1, y, sign.style, sign.symbol) // right-aligned, like the broker's ID
+			a.Put(x+g.CellWidth-1, y, sign.style, sign.symbol) // right-aligned, like the broker's ID
 		case sign == absentSign:
 			a.Put(x, y, sign.style, sign.symbol)
 		default:

@@ -22,8 +22,8 @@ const (
 	// GridTitle is the title of a grid pane.
 	GridTitle = "By broker"
 
-	// LeastGrid is the height that a grid pane should get at least: a header and three partitions.
-	LeastGrid = 4
+	// MinGridHeight is the height that a grid pane should get at least: a header and three partitions.
+	MinGridHeight = 4
 )
 
 // drawGridPane draws as many of the rows as fit. They are the first of total partitions.
@@ -46,19 +46,19 @@ func drawGridPane(a area, f *model.Frame, rows []GridRow, total int,
 	// The last row becomes a footer if there are omissions to count or symbols to explain.
 	shown := min(len(rows), a.H)
 	omitsPartitions := shown < total
-	isShort := titleRows+a.H < LeastGrid
+	isShort := titleRows+a.H < MinGridHeight
 	needsLegend := !grid.isWide && a.H > 1
 	if omitsPartitions && isShort && !omitsBrokers && grid.isWide {
 		// A footer would take half of the rows, so the count replaces the title instead.
 		title := header.Sub(0, 0, len(GridTitle)+frameWidth, 1)
-		title.Title(itoa(shown)+" of "+words.Rounded(total), false, "")
+		title.Title(itoa(shown)+" of "+words.RoundedCount(total), false, "")
 	} else if omitsPartitions || omitsBrokers || needsLegend {
 		shown = max(0, min(shown, a.H-1))
 	}
 
 	for y, row := range rows[:shown] {
 		grid.DrawRow(a, y, f, row)
-		a.Sub(0, y, a.W, 1).Place(model.PartitionAsSubject(row.Name))
+		a.Sub(0, y, a.W, 1).AddTarget(model.PartitionAsSubject(row.Name))
 	}
 
 	footer := omissionsLine(shown, total, len(grid.Brokers), len(brokers))
@@ -122,7 +122,7 @@ func DrawTopicGrid(a area, f *model.Frame, topic *model.Topic, failed ...model.R
 	}
 
 	labels := labelByName
-	if canvas.Width(topic.Name) > words.LeastName {
+	if canvas.Width(topic.Name) > words.MaxShortNameWidth {
 		labels = labelByNumber
 	}
 	drawGridPane(a, f, rows, topic.PartitionCount(), scan.brokers, labels)
@@ -161,7 +161,7 @@ func scanTopic(f *model.Frame, topic *model.Topic, limit int, rowOf func(model.T
 		}
 
 		scanned++
-		if scanned == facts.PartitionsSearched {
+		if scanned == facts.MaxPartitionsSearched {
 			break
 		}
 	}
@@ -183,7 +183,7 @@ func DrawWorstPartitions(a area, f *model.Frame, failed ...model.Replica) {
 		return
 	}
 
-	ranking := facts.PartitionSource{V: f.Cluster(), By: facts.RankPartitions(f)}
+	ranking := facts.PartitionSource{View: f.Cluster(), Ranking: facts.RankPartitions(f)}
 	var topRanked []model.TopicPartition
 	for tp, ok := ranking.First(); ok && len(topRanked) < a.H; tp, ok = ranking.After(tp) {
 		topRanked = append(topRanked, tp)
@@ -245,7 +245,7 @@ func firstDistinct(n int, lists ...[]model.TopicPartition) []model.TopicPartitio
 func drawProblemTopics(a area, f *model.Frame) {
 	const (
 		minNoteWidth      = len(" 100 under-replicated")
-		minOneRowWidth    = 2*minNoteWidth + words.LeastName/2
+		minOneRowWidth    = 2*minNoteWidth + words.MaxShortNameWidth/2
 		stackedNoteIndent = 3
 	)
 	isStacked := a.W < minOneRowWidth
@@ -277,6 +277,6 @@ func drawProblemTopics(a area, f *model.Frame) {
 			entry.Put(canvas.Margin+nameWidth+1, 0, TopicStyle(topic), topic.WorstNote())
 		}
 		entry.Put(canvas.Margin, 0, plain, words.ShortName(f.View, name, nameWidth))
-		entry.Place(words.TopicSubject(name))
+		entry.AddTarget(words.TopicSubject(name))
 	}
 }

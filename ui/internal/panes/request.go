@@ -174,7 +174,7 @@ func brokersVerb(r *story.Request) string {
 	case story.BrokerStarts:
 		return "came up"
 	case story.ChangesISRs:
-		if r.Leaves {
+		if r.LeavesISRs {
 			return "falling out of sync"
 		}
 		return "catching up"
@@ -186,9 +186,9 @@ func brokersVerb(r *story.Request) string {
 func electionRequestTitle(r *story.Request, e *story.Election) string {
 	strategy := "leader"
 	if requested, ok := r.Cause.(*model.OperatorElection); ok {
-		strategy = narration.StrategyWords[requested.Strategy]
+		strategy = narration.StrategyNames[requested.Strategy]
 	} else if e != nil && e.Strategy != unrecordedStrategy {
-		strategy = narration.StrategyWords[e.Strategy]
+		strategy = narration.StrategyNames[e.Strategy]
 	}
 
 	switch r.Cause.State() {
@@ -268,9 +268,9 @@ func existingRow(f *model.Frame, tp model.TopicPartition) (GridRow, bool) {
 	return GridRowOf(f, facts.PartitionRowOf(f, tp)), true
 }
 
-// DrawLeaderBars draws how election e changes each broker's leader count. If e is nil or its effect
+// DrawElectionLeaders draws how election e changes each broker's leader count. If e is nil or its effect
 // isn't fully known, it draws only the current counts.
-func DrawLeaderBars(a area, f *model.Frame, e *story.Election) {
+func DrawElectionLeaders(a area, f *model.Frame, e *story.Election) {
 	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
 		DrawBrokerBars(a, f)
 		return
@@ -291,12 +291,12 @@ func DrawLeaderBars(a area, f *model.Frame, e *story.Election) {
 		} else if countsIncludeElection {
 			before = max(0, before-gain)
 		}
-		counts[i] = LeaderCount(current.Broker, before, max(0, before+gain))
+		counts[i] = NewLeaderCount(current.Broker, before, max(0, before+gain))
 	}
 
 	label := NowAndAfter
 	if isWritten {
 		label = beforeAndNow
 	}
-	DrawLeaders(a, f, label, counts)
+	DrawLeaderChanges(a, f, label, counts)
 }

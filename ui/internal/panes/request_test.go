@@ -17,7 +17,7 @@ func TestRequestTitle(t *testing.T) {
 		"brokers 1 and 2 shut down":    {Kind: story.BrokerShutsDown, Brokers: []int32{1, 2}},
 		"broker 1 came up":             {Kind: story.BrokerStarts, Brokers: []int32{1}},
 		"broker 1 catching up":         {Kind: story.ChangesISRs, Brokers: []int32{1}},
-		"broker 1 falling out of sync": {Kind: story.ChangesISRs, Brokers: []int32{1}, Leaves: true},
+		"broker 1 falling out of sync": {Kind: story.ChangesISRs, Brokers: []int32{1}, LeavesISRs: true},
 		"reassignment of 2 partitions": {Kind: story.Reassigns, Count: 2, Partitions: moved},
 		"move orders-0 to broker 3":    {Kind: story.Reassigns, Count: 1, Partitions: moved},
 		"manual preferred election":    {Kind: story.Elects, Cause: &model.OperatorElection{Strategy: model.PreferredStrategy}},

@@ -14,9 +14,9 @@ import (
 // This file draws the requests that the controller sends to brokers in one debugger step, and the
 // controller's event queue. The step is either the one just taken or the next one.
 
-// Receivers formats a request's recipients as a suffix such as " to 1,2,3", or as a count if there
+// RecipientsSuffix formats a request's recipients as a suffix such as " to 1,2,3", or as a count if there
 // are more than six.
-func Receivers(brokers []int32) string {
+func RecipientsSuffix(brokers []int32) string {
 	const maxListed = 6
 	if len(brokers) > maxListed {
 		return " to " + model.Plural(len(brokers), "broker")
@@ -32,15 +32,15 @@ func Receivers(brokers []int32) string {
 //	  orders-1
 //	sent by ZkReplicaStateMachine.handleStateChanges
 func DrawSends(a area, f *model.Frame, step *narration.ShownStep) {
-	tense := step.Source.When
+	tense := step.Source.Tense
 
 	// Requests that kstate has only inferred are "expected" before the step, and marked after it.
 	info := ""
 	isInferred := func(sends story.Sends) bool { return sends.Inferred }
-	if tense == narration.DoIt && slices.ContainsFunc(step.Sends, isInferred) {
+	if tense == narration.Imperative && slices.ContainsFunc(step.Sends, isInferred) {
 		info = "expected"
 	}
-	a = a.Title(tense.Of("Sent", "Sends"), false, info)
+	a = a.Title(tense.Choose("Sent", "Sends"), false, info)
 
 	// Name the sender only if that leaves each kind of request its heading, and all but one of them
 	// a row for their contents.
@@ -55,8 +55,8 @@ func DrawSends(a area, f *model.Frame, step *narration.ShownStep) {
 	for i := range step.Sends {
 		sends := &step.Sends[i]
 		name := narration.RequestName(sends)
-		name.Text = " " + words.Marked(name.Text, sends.Inferred && tense == narration.DidIt)
-		a.Take(1).PutLine(0, line{name, {plain, Receivers(sends.Brokers)}})
+		name.Text = " " + words.MarkInferred(name.Text, sends.Inferred && tense == narration.PastTense)
+		a.Take(1).PutLine(0, line{name, {plain, RecipientsSuffix(sends.Brokers)}})
 
 		// Each kind gets an equal share of the rows that the earlier ones have left.
 		remainingKinds := len(step.Sends) - i
@@ -199,12 +199,12 @@ func DrawEventQueue(a area, f *model.Frame) {
 	a.PutLines(lines)
 }
 
-// EngineLine returns a one-line summary of a step's Kafka method, ZooKeeper writes and broker
+// StepSummaryLine returns a one-line summary of a step's Kafka method, ZooKeeper writes and broker
 // requests. On a small screen, it replaces the three panes that normally show them. If the line is
-// wider than w columns, EngineLine omits the class name and then, if necessary, the recipients.
+// wider than w columns, StepSummaryLine omits the class name and then, if necessary, the recipients.
 //
 //	TopicDeletionManager.onTopicDeletion: no writes; StopReplica delete=true to 1,2
-func EngineLine(f *model.Frame, step *narration.ShownStep, w int) line {
+func StepSummaryLine(f *model.Frame, step *narration.ShownStep, w int) line {
 	if step.Origin == nil || len(*step.Origin) == 0 {
 		return nil
 	}
@@ -234,15 +234,15 @@ func EngineLine(f *model.Frame, step *narration.ShownStep, w int) line {
 	return summary
 }
 
-// stepSummary returns one form of EngineLine, which begins with the given method name.
+// stepSummary returns one form of StepSummaryLine, which begins with the given method name.
 func stepSummary(f *model.Frame, step *narration.ShownStep, name string, withRecipients bool) line {
-	summary := line{{jsonName, words.Marked(name, step.Inferred)}, {plain, ": "}}
-	isFullyKnown := step.Unknown == ""
+	summary := line{{jsonName, words.MarkInferred(name, step.Inferred)}, {plain, ": "}}
+	isFullyKnown := step.WhyIncomplete == ""
 
 	switch {
 	case step.Writes != nil:
-		summary = append(summary, span{plain, step.WriteVerb() + step.WriteCount() + "; "})
-	case step.ReportsWrite:
+		summary = append(summary, span{plain, step.WriteVerb() + step.WriteCountText() + "; "})
+	case step.ISRReportWrites:
 		summary = append(summary, span{faint, "ISR reports; "})
 	case isFullyKnown:
 		summary = append(summary, span{faint, "no writes; "})
@@ -263,7 +263,7 @@ func stepSummary(f *model.Frame, step *narration.ShownStep, name string, withRec
 		}
 		summary = append(summary, narration.RequestName(sends))
 		if withRecipients {
-			summary = append(summary, span{plain, Receivers(sends.Brokers)})
+			summary = append(summary, span{plain, RecipientsSuffix(sends.Brokers)})
 		}
 	}
 	return summary

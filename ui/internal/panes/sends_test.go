@@ -18,7 +18,7 @@ func stoppingStep() *narration.ShownStep {
 	for n := range int32(3) {
 		request.Entries = append(request.Entries, model.StopReplicaEntry{TopicPartition: model.TP("orders", n), Delete: true})
 	}
-	s := &narration.ShownStep{Source: narration.StepSource{When: narration.DoIt}}
+	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	for _, broker := range []int32{1, 2} {
 		s.Add(&model.Record{Step: &model.Send{Broker: broker, Request: request}, Origin: origin})
 	}
@@ -55,7 +55,7 @@ func TestEngineLineGetsShorter(t *testing.T) {
 		60: "onTopicDeletion: no writes; StopReplica delete=true to 1,2",
 		50: "onTopicDeletion: no writes; StopReplica delete=true",
 	} {
-		checkPicture(t, itoa(w)+" columns", EngineLine(sample.LabFrame(), stoppingStep(), w).Text(), want)
+		checkPicture(t, itoa(w)+" columns", StepSummaryLine(sample.LabFrame(), stoppingStep(), w).Text(), want)
 	}
 }
 

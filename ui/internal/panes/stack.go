@@ -22,7 +22,7 @@ import (
 //	TopicDeletionManager
 //	► onTopicDeletion
 
-// strategyClassPrefixes holds the name of Kafka's class for each election strategy, without StrategyEnding.
+// strategyClassPrefixes holds the name of Kafka's class for each election strategy, without StrategyClassSuffix.
 var strategyClassPrefixes = map[model.Strategy]string{
 	model.OfflineStrategy:            "OfflinePartition",
 	model.OfflineUncleanStrategy:     "OfflinePartition",
@@ -31,15 +31,15 @@ var strategyClassPrefixes = map[model.Strategy]string{
 	model.ControlledShutdownStrategy: "ControlledShutdownPartition",
 }
 
-// StrategyEnding is the suffix that the names of Kafka's strategy classes share.
-const StrategyEnding = "LeaderElectionStrategy"
+// StrategyClassSuffix is the suffix that the names of Kafka's strategy classes share.
+const StrategyClassSuffix = "LeaderElectionStrategy"
 
 // StrategyClass returns the name of Kafka's class for an election strategy, or "" if the strategy is unknown.
 func StrategyClass(strategy model.Strategy) string {
 	if strategy == unrecordedStrategy {
 		return ""
 	}
-	return strategyClassPrefixes[strategy] + StrategyEnding
+	return strategyClassPrefixes[strategy] + StrategyClassSuffix
 }
 
 // ElectionMethods holds the Kafka method that chooses the leaders under each strategy. That method
@@ -67,8 +67,8 @@ func DrawStack(a area, step *narration.ShownStep) {
 		return
 	}
 
-	which := step.Source.When.Of("last step", "next step")
-	a = a.Title(StackTitle, false, words.Marked(which, step.Inferred))
+	which := step.Source.Tense.Choose("last step", "next step")
+	a = a.Title(StackTitle, false, words.MarkInferred(which, step.Inferred))
 
 	// Show the event loop's calls only if one of them is highlighted.
 	highlighted := highlightedMethod(step)

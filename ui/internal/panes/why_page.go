@@ -12,8 +12,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// CausesShown is the maximum number of an explanation's causes that the dashboard shows.
-const CausesShown = 200
+// MaxCausesShown is the maximum number of an explanation's causes that the dashboard shows.
+const MaxCausesShown = 200
 
 // signWidth is the width of the left margin that holds a sign, such as the "✗ " before the answer
 // or the "▸ " before a remedy.
@@ -104,7 +104,7 @@ func (p *whyPage) addExplanation(h int) {
 	const rowsForRemedies = 8 // kept free on the first screen, below the evidence
 
 	// Split the command's output into its parts, and drop its section titles.
-	lines := whyLines(p.explanation.Lines(CausesShown))
+	lines := whyLines(p.explanation.Lines(MaxCausesShown))
 	details := lines.takeUntil(isSectionTitle)
 	lines = slices.DeleteFunc(lines, isSectionTitle)
 	evidence := lines.takeUntil(endsEvidence)

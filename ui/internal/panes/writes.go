@@ -22,26 +22,26 @@ import (
 //	  isr [1,2] → [2]  leader 1 → 2
 func DrawWrites(a area, step *narration.ShownStep) {
 	// tense.Of picks the first wording for a step that was taken, and the second for the next step.
-	tense := step.Source.When
-	title := tense.Of("Wrote", "Writes")
+	tense := step.Source.Tense
+	title := tense.Choose("Wrote", "Writes")
 	if step.Writes == nil {
 		a.Title(title, false, "").Put(canvas.Margin, 0, faint, noWritesText(step))
 		return
 	}
 
 	if onlyDeletesMissingZnodes(step.Writes) {
-		title = tense.Of("Tried to write", title)
+		title = tense.Choose("Tried to write", title)
 	}
-	info := step.WriteCount()
+	info := step.WriteCountText()
 	if slices.ContainsFunc(step.Writes, func(write story.Write) bool { return write.Inferred }) {
-		info = tense.Of(words.Marked(info, true), info+", expected")
+		info = tense.Choose(words.MarkInferred(info, true), info+", expected")
 	}
 	a = a.Title(title, false, info)
 
 	// Comparing the znodes' JSON is too slow for every frame, so the step caches the rows.
 	size := [2]int{a.W, a.H}
-	if step.WriteRows == nil || step.WriteSize != size {
-		step.WriteSize = size
+	if step.WriteRows == nil || step.WritePaneSize != size {
+		step.WritePaneSize = size
 		step.WriteRows = fitWrites(&step.Effects, a.W, a.H)
 	}
 	a.PutLines(step.WriteRows)
@@ -50,10 +50,10 @@ func DrawWrites(a area, step *narration.ShownStep) {
 // noWritesText returns the pane's text for a step without writes to list, or "" if there is no step.
 func noWritesText(step *narration.ShownStep) string {
 	switch {
-	case step.Unknown != "":
+	case step.WhyIncomplete != "":
 		return "unknown"
-	case step.ReportsWrite:
-		return "only for " + model.Plural(step.Reports, "ISR report")
+	case step.ISRReportWrites:
+		return "only for " + model.Plural(step.ISRReports, "ISR report")
 	case step.Total > 0:
 		return "nothing"
 	}
@@ -202,7 +202,7 @@ func fieldChanges(before, after []byte) []line {
 }
 
 // highlightJSON returns JSON text as a single line with syntax colouring.
-func highlightJSON(text string) line { return slices.Concat(dump.Colour(dump.JSONLexer, text)...) }
+func highlightJSON(text string) line { return slices.Concat(dump.Highlight(dump.JSONLexer, text)...) }
 
 // flattenJSON returns the values in a JSON document by their dotted names, which begin with prefix.
 // For example, {"a":{"b":[1]}} has the value "[1]" under the name "a.b".

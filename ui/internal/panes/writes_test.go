@@ -15,7 +15,7 @@ func setting(path, before, after string) story.Write {
 }
 
 func TestWritesShowTheMostDetailThatFits(t *testing.T) {
-	s := &narration.ShownStep{Source: narration.StepSource{When: narration.DoIt}}
+	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	for n := range int32(2) {
 		path := model.TopicPartitionStatePath(model.TP("orders", n))
 		s.Writes = append(s.Writes, setting(path, `{"leader":1,"isr":[1,2],"version":1}`, `{"leader":2,"isr":[2],"version":1}`))
@@ -58,7 +58,7 @@ func TestWriteLines(t *testing.T) {
 }
 
 func TestARefusedWriteIsNotCalledWritten(t *testing.T) {
-	s := &narration.ShownStep{Source: narration.StepSource{When: narration.DidIt}}
+	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.PastTense}}
 	s.Writes = []story.Write{setting("/a", `{"x":1}`, `{"x":2}`)}
 	s.Writes[0].Failure = model.CodeBadVersion
 	checkPicture(t, "refused", pictureOf(36, 3, func(a area) { DrawWrites(a, s) }), `
@@ -68,7 +68,7 @@ func TestARefusedWriteIsNotCalledWritten(t *testing.T) {
 }
 
 func TestWritesOfISRReportsAreNotCalledNothing(t *testing.T) {
-	s := &narration.ShownStep{Source: narration.StepSource{When: narration.DoIt}}
+	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	s.Add(&model.Record{Step: &model.Log{}})
 	s.Add(&model.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, Passed: true, EventSeq: 2})
 	checkPicture(t, "reports", pictureOf(24, 2, func(a area) { DrawWrites(a, s) }), `

@@ -124,7 +124,7 @@ func (w *Following) undoStepsAhead(f *model.Frame, s *Story, c *Census) {
 
 	// Undo the phases from f up to the next znode change that kstate observed.
 	_, next := s.Around(f)
-	first := s.Done(f)
+	first := s.PhasesDone(f)
 	end := min(len(s.Phases), first+maxUndonePhases)
 	for i := first; i < end && s.Phases[i].znodeChanges == s.Phases[first].znodeChanges; i++ {
 		p := &s.Phases[i]
@@ -133,7 +133,7 @@ func (w *Following) undoStepsAhead(f *model.Frame, s *Story, c *Census) {
 		}
 
 		// For a topic that is being deleted, the view already has the states as of f.
-		topic := p.Member.Subject.Topic
+		topic := p.FirstMember.Subject.Topic
 		deletion := w.deletions.byTopic[topic]
 		isPartOfDeletion := deletion != nil && deletion.firstRecord <= p.First && p.First <= deletion.deletedRecord
 		if !isPartOfDeletion && !f.View.InferredDeletions.Has(topic) {

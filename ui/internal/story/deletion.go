@@ -34,9 +34,9 @@ type Deletion struct {
 	Census   Census // the replica states are unknown while kstate can't track an observed controller
 	Inferred bool   // kstate deduced the progress by observing another controller
 
-	Since   int64           // when the deletion was requested, in Unix milliseconds; 0 if unknown
-	Retries int             // -1 if unknown
-	Waits   *model.Blockers // what is blocking the deletion; nil if nothing is known to
+	Since     int64           // when the deletion was requested, in Unix milliseconds; 0 if unknown
+	Retries   int             // -1 if unknown
+	BlockedBy *model.Blockers // what is blocking the deletion; nil if nothing is known to
 
 	// Uncounted reports that no replica is known to be deleted, although some may be.
 	Uncounted bool
@@ -59,15 +59,15 @@ func (w *Following) Deletion(f *model.Frame, topic string) (d Deletion, ok bool)
 	observing := f.Mode.Beside()
 
 	milestones := w.deletions.byTopic[topic]
-	findings := FoundAbout(f.Attention, topic)
+	findings := DeletionFindings(f.Attention, topic)
 	hasFindings := findings != model.Deletion{}
 
 	d = Deletion{
-		Topic:   topic,
-		Since:   findings.Since,
-		Retries: -1,
-		Waits:   findings.Waits,
-		Sets:    deletionSetsOf(v, topic),
+		Topic:     topic,
+		Since:     findings.Since,
+		Retries:   -1,
+		BlockedBy: findings.Waits,
+		Sets:      deletionSetsOf(v, topic),
 	}
 	switch {
 	case findings.LeftBehind && f.Past == nil:
@@ -162,7 +162,7 @@ func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
 
 	isStarted := slices.Contains(d.Sets, model.DeletionStarted)
 	isIneligible := slices.Contains(d.Sets, model.IneligibleForDeletion)
-	isBlocked := isIneligible || d.Waits != nil
+	isBlocked := isIneligible || d.BlockedBy != nil
 
 	// The history shows whether the deletion was inherited from an earlier controller. Failing that,
 	// assume so if the topic is ineligible before its deletion has started, as after a failover.
@@ -192,8 +192,8 @@ func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
 	d.Uncounted = deletedReplicas == 0 && (isInherited || mayHaveResponded || d.Census.hasUncertainDeletion)
 }
 
-// FoundAbout returns the findings about a topic's deletion, or the zero value if a is nil or has none.
-func FoundAbout(a *model.Attention, topic string) model.Deletion {
+// DeletionFindings returns the findings about a topic's deletion, or the zero value if a is nil or has none.
+func DeletionFindings(a *model.Attention, topic string) model.Deletion {
 	if a == nil {
 		return model.Deletion{}
 	}

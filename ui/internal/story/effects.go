@@ -20,12 +20,12 @@ type Effects struct {
 	Unlisted int     // number of writes to znodes beyond that limit
 	Sends    []Sends // one entry for each kind of broker request
 
-	Records []*model.Record // the step's first records, up to maxEffectRecords
-	Total   int             // number of records, including those beyond that limit
-	Reports int             // number of ISR reports that the step runs through
+	Records    []*model.Record // the step's first records, up to maxEffectRecords
+	Total      int             // number of records, including those beyond that limit
+	ISRReports int             // number of ISR reports that the step runs through
 
 	UnlistedRejected int  // how many of the unlisted writes ZooKeeper rejected
-	ReportsWrite     bool // at least one of the ISR reports writes to ZooKeeper
+	ISRReportWrites  bool // at least one of the ISR reports writes to ZooKeeper
 
 	lastReportEvent uint64 // sequence number of the event for the last ISR report
 }
@@ -105,10 +105,10 @@ func (e *Effects) Add(r *model.Record) {
 func (e *Effects) addISRReport(r *model.Record) {
 	if r.EventSeq != e.lastReportEvent {
 		e.lastReportEvent = r.EventSeq
-		e.Reports++
+		e.ISRReports++
 	}
 	if call, ok := r.Step.(*model.Call); ok && call.Writes() {
-		e.ReportsWrite = true
+		e.ISRReportWrites = true
 	}
 }
 

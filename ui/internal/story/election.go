@@ -203,10 +203,10 @@ func (e *Election) hasEffects() bool { return e.firstEffectRecord != model.Now }
 type ElectionStage uint8
 
 const (
-	Choosing ElectionStage = iota // the controller is still making decisions
-	Chosen                        // the decisions are made, but not yet in ZooKeeper
-	Written                       // ZooKeeper has responded to the write, or there was nothing to write
-	Told                          // the requests to the brokers have been sent
+	Choosing        ElectionStage = iota // the controller is still making decisions
+	Chosen                               // the decisions are made, but not yet in ZooKeeper
+	Written                              // ZooKeeper has responded to the write, or there was nothing to write
+	BrokersNotified                      // the requests to the brokers have been sent
 )
 
 // Stage returns the election's stage as of frame f.
@@ -232,7 +232,7 @@ func (e *Election) Stage(f *model.Frame) ElectionStage {
 	case beforeLastEffect || stillSending:
 		return Written
 	case e.sentRequests || assumeSent:
-		return Told
+		return BrokersNotified
 	}
 	return Written
 }

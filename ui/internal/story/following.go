@@ -58,9 +58,9 @@ func (w *Following) Follow(f *model.Frame, topic string, operatorChose bool) {
 	}
 }
 
-// Requested returns the history record number at which the followed topic's deletion begins, or 0
+// DeletionStartRecord returns the history record number at which the followed topic's deletion begins, or 0
 // if no deletion is being followed.
-func (w *Following) Requested() int {
+func (w *Following) DeletionStartRecord() int {
 	if deletion := w.deletions.byTopic[w.Topic()]; deletion != nil && deletion.firstRecord >= w.topicStory.From {
 		return deletion.requestRecord
 	}
@@ -177,7 +177,7 @@ func (w *Following) isDoneWithTopic(f *model.Frame) bool {
 // to a later request, which should be shown instead.
 func (w *Following) isDeletionSuperseded(f *model.Frame, topic string) bool {
 	v := f.Cluster()
-	isBlocked := v.TopicsIneligibleForDeletion.Has(topic) || FoundAbout(f.Attention, topic).Waits != nil
+	isBlocked := v.TopicsIneligibleForDeletion.Has(topic) || DeletionFindings(f.Attention, topic).Waits != nil
 	if f.Past != nil || !v.IsQueued(topic) || !isBlocked {
 		return false
 	}
@@ -228,10 +228,10 @@ func (w *Following) FollowsDeletion(f *model.Frame) bool {
 	return w.Topic() != "" && (storyStartsAtDeletion || f.Cluster().IsQueued(w.Topic()))
 }
 
-// Unqueued returns the followed topic's deletion if the topic is not in the controller's deletion
+// UnqueuedDeletion returns the followed topic's deletion if the topic is not in the controller's deletion
 // queue. This is the case before the topic is queued and after it leaves the queue. The result is a
 // one-element slice in that case, and nil otherwise.
-func (w *Following) Unqueued(f *model.Frame) []Deletion {
+func (w *Following) UnqueuedDeletion(f *model.Frame) []Deletion {
 	if d, ok := w.Deletion(f, w.Topic()); ok && !f.Cluster().IsQueued(d.Topic) {
 		return []Deletion{d}
 	}

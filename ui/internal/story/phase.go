@@ -21,22 +21,22 @@ import (
 type Phase struct {
 	First, Last int         // numbers of its first and last records in the history
 	At          int64       // time of its last record, in Unix milliseconds
-	Kind        queueChange // whether topics enter or leave the deletion queue
+	QueueChange queueChange // whether topics enter or leave the deletion queue
 
-	Inferred bool // kstate deduced the phase by observing another controller
-	Rest     bool // this is the remainder of a phase that is already under way
-	Aside    bool // the phase is about a topic other than the one that the dashboard follows
+	Inferred     bool // kstate deduced the phase by observing another controller
+	IsRemainder  bool // this is the remainder of a phase that is already under way
+	OfOtherTopic bool // the phase is about a topic other than the one that the dashboard follows
 
 	// The members. In the story of one topic, members from other topics appear only in Others.
-	Member  graph.Transition // the first member and its transition, whose Edge is zero for a topic
-	Count   int              // number of members
-	Others  int              // number of members from other topics
-	Edges   []EdgeCount      // the transitions that succeeded
-	Brokers []int32          // the brokers of the member replicas, sorted; nil if unknown
-	Topic   string           // the topic of all the members; empty if there are several topics
+	FirstMember graph.Transition // the first member and its transition, whose Edge is zero for a topic
+	Count       int              // number of members
+	Others      int              // number of members from other topics
+	Edges       []EdgeCount      // the transitions that succeeded
+	Brokers     []int32          // the brokers of the member replicas, sorted; nil if unknown
+	Topic       string           // the topic of all the members; empty if there are several topics
 
-	Refusals []EdgeCount     // the transitions that failed
-	Refused  []model.Replica // the members whose transitions failed; a long list is cut short
+	Refusals       []EdgeCount     // the transitions that failed
+	RefusedMembers []model.Replica // the members whose transitions failed; a long list is cut short
 
 	// Conflicts are the partitions whose state znode had changed when the phase last wrote it
 	// (BADVERSION). Kafka records no failed transition for these. It reads the znodes again and
@@ -47,12 +47,12 @@ type Phase struct {
 	// with a member instead.
 	Effect model.Step
 
-	Writes   bool       // the phase writes to ZooKeeper
-	Failure  model.Code // the first error from its last write
-	Requests Requests
-	Reported bool      // this is the first phase of an event that handles a leader's ISR report
-	Reorders int       // number of partitions whose replicas it reorders
-	Election *Election // the election that it carries out, or nil
+	Writes           bool       // the phase writes to ZooKeeper
+	Failure          model.Code // the first error from its last write
+	Requests         Requests
+	FollowsISRReport bool      // this is the first phase of an event that handles a leader's ISR report
+	Reorders         int       // number of partitions whose replicas it reorders
+	Election         *Election // the election that it carries out, or nil
 
 	znodeChanges int // number of znode changes that kstate had observed when the phase started
 }
@@ -100,9 +100,9 @@ func InPhase(r *model.Record) bool {
 // Exists reports whether p describes any work. It returns false for the zero Phase.
 func (p *Phase) Exists() bool { return p.Count > 0 || p.Effect != nil }
 
-// Moves reports whether the phase consists of partition or replica transitions, as opposed to
+// HasTransitions reports whether the phase consists of partition or replica transitions, as opposed to
 // deletion queue changes or standalone writes and requests.
-func (p *Phase) Moves() bool { return p.Member.Edge != graph.Edge{} }
+func (p *Phase) HasTransitions() bool { return p.FirstMember.Edge != graph.Edge{} }
 
 // accepts reports whether a member with the given topic and queue change can join p. The history may
 // still start a new phase for it (see model.Record.BeginsPhase).
@@ -111,13 +111,13 @@ func (p *Phase) accepts(topic string, change queueChange) bool {
 	if call, ok := p.Effect.(*model.Call); ok && change.Deleted {
 		return call.DeletedTopic() == topic
 	}
-	return change == p.Kind
+	return change == p.QueueChange
 }
 
 // addMember counts n members that make the same transition as t.
 func (p *Phase) addMember(t graph.Transition, n int) {
 	if p.Count == 0 {
-		p.Member = t
+		p.FirstMember = t
 		p.Topic = t.Subject.Topic
 	} else if p.Topic != t.Subject.Topic {
 		p.Topic = ""
@@ -135,14 +135,14 @@ func (p *Phase) addMember(t graph.Transition, n int) {
 	}
 }
 
-// maxRefusedMembers limits the growth of Phase.Refused. It is more than a grid of replicas can show.
+// maxRefusedMembers limits the growth of Phase.RefusedMembers. It is more than a grid of replicas can show.
 const maxRefusedMembers = 1000
 
 // addRefusal counts n transitions that failed in the same way as t.
 func (p *Phase) addRefusal(t graph.Transition, n int) {
 	p.Refusals = withEdges(p.Refusals, []EdgeCount{{t.Edge, n}}, 1)
-	if len(p.Refused) < maxRefusedMembers {
-		p.Refused = append(p.Refused, t.Subject)
+	if len(p.RefusedMembers) < maxRefusedMembers {
+		p.RefusedMembers = append(p.RefusedMembers, t.Subject)
 	}
 }
 
@@ -150,7 +150,7 @@ func (p *Phase) addRefusal(t graph.Transition, n int) {
 func (p *Phase) Include(other *Phase) {
 	p.AddEdges(other.Edges, 1)
 	p.Refusals = withEdges(p.Refusals, other.Refusals, 1)
-	p.Refused = append(p.Refused, other.Refused...)
+	p.RefusedMembers = append(p.RefusedMembers, other.RefusedMembers...)
 }
 
 // AddEdges adds the given transition counts to p.Edges, or subtracts them if sign is -1. It removes

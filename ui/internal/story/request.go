@@ -23,18 +23,18 @@ const (
 // span several controller events. It is what the dashboard names as the controller's current job,
 // and need not be a request in Kafka's protocol.
 type Request struct {
-	Kind   RequestKind
-	First  int   // number of its first record in the history
-	At     int64 // when its work started, in Unix milliseconds; 0 until then
-	Queued int64 // when its first event was queued, in Unix milliseconds
+	Kind     RequestKind
+	First    int   // number of its first record in the history
+	At       int64 // when its work started, in Unix milliseconds; 0 until then
+	QueuedAt int64 // when its first event was queued, in Unix milliseconds
 
 	Cause model.Event // its first event; nil if it starts with a note in the history instead
 	What  string      // describes a leader change, as in "drain broker 1"; empty for other requests
 
 	// Brokers lists the brokers that fail, stop or start, or that join or leave ISRs. It is sorted,
 	// and is nil until they are known.
-	Brokers []int32
-	Leaves  bool // the brokers leave ISRs instead of joining them
+	Brokers    []int32
+	LeavesISRs bool // the brokers leave ISRs instead of joining them
 
 	// Partitions lists the first few affected partitions, with those of Kafka's internal topics last.
 	// Count is a lower bound on the number of affected partitions.
@@ -119,7 +119,7 @@ func killedBrokersRequest(f *model.Frame, latest *Request) *Request {
 	killed := &Request{Kind: BrokerKilled, First: f.Moment(), Brokers: brokers}
 
 	// Leaders may already be dropping the brokers from their ISRs. Show that as part of the kill.
-	if latest != nil && latest.Kind == ChangesISRs && (latest.Leaves || latest.Brokers == nil) {
+	if latest != nil && latest.Kind == ChangesISRs && (latest.LeavesISRs || latest.Brokers == nil) {
 		killed.First = latest.First
 		killed.At = latest.At
 		killed.Partitions = latest.Partitions
@@ -148,7 +148,7 @@ func eventOfNextStep(f *model.Frame) *model.QueuedEvent {
 func newRequest(queued *model.QueuedEvent, step model.Step) *Request {
 	r := &Request{
 		Cause:             queued.Event,
-		Queued:            queued.EnqueuedAt,
+		QueuedAt:          queued.EnqueuedAt,
 		nextRequestRecord: model.Now,
 		closingRecord:     model.Now,
 	}
@@ -199,7 +199,7 @@ func (r *Request) classifyByStep(step model.Step) {
 		}
 		change := step.Intent.ISRs[0]
 		r.Brokers = []int32{change.Broker}
-		r.Leaves = change.Left
+		r.LeavesISRs = change.Left
 		if change.Adding {
 			// A replica that a reassignment is adding has caught up.
 			r.Kind = Reassigns

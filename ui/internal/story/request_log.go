@@ -241,7 +241,7 @@ func (l *requestLog) requestStartedBy(queued *model.QueuedEvent, step model.Step
 func resumeLeaderChange(interrupted *Request, queued *model.QueuedEvent) *Request {
 	remainder := *interrupted
 	remainder.Cause = queued.Event
-	remainder.Queued = queued.EnqueuedAt
+	remainder.QueuedAt = queued.EnqueuedAt
 	remainder.At = 0
 	remainder.nextRequestRecord = model.Now
 	remainder.Partitions = slices.Clone(interrupted.Partitions)
@@ -272,13 +272,13 @@ func isrChangeContinues(previous, r *Request) bool {
 	directionUnknown := r.Brokers == nil
 	switch {
 	case previous.Kind == ChangesISRs:
-		return directionUnknown || r.Leaves == previous.Leaves
+		return directionUnknown || r.LeavesISRs == previous.LeavesISRs
 	case previous.Kind == Reassigns && directionUnknown:
 		return true
 	case previous.Kind == OtherWork:
 		return false
 	}
-	return !r.Leaves && r.Queued-previous.lastStepAt < catchUpMillis
+	return !r.LeavesISRs && r.QueuedAt-previous.lastStepAt < catchUpMillis
 }
 
 // pending returns the request that the current event is about to start, if f shows the present and

@@ -182,9 +182,9 @@ func (r *Request) readISRWrite(write *model.Call) {
 	// go the other way aren't listed.
 	for _, change := range write.Intent.ISRs {
 		if r.Brokers == nil {
-			r.Leaves = change.Left
+			r.LeavesISRs = change.Left
 		}
-		if change.Left == r.Leaves {
+		if change.Left == r.LeavesISRs {
 			r.Brokers = withBroker(r.Brokers, change.Broker)
 		}
 	}

@@ -49,7 +49,7 @@ func (r *Request) taskOf(p *Phase) Task {
 	}
 
 	writesAssignment := p.Intent().Is != nil
-	target := p.Member.To
+	target := p.FirstMember.To
 	switch {
 	case p.Reorders > 0 || writesAssignment:
 		return Reorders
@@ -74,7 +74,7 @@ func (r *Request) taskOf(p *Phase) Task {
 func reassignmentTask(p *Phase) Task {
 	intent := p.Intent()
 	writesAssignment := intent.Is != nil
-	target := p.Member.To.Replica
+	target := p.FirstMember.To.Replica
 
 	switch {
 	case writesAssignment && intent.Is.IsBeingReassigned(), target == model.NewReplica:
@@ -89,10 +89,10 @@ func reassignmentTask(p *Phase) Task {
 	return noTask
 }
 
-// Awaited returns the stage in which r is waiting for something outside the controller, for example
+// AwaitedTask returns the stage in which r is waiting for something outside the controller, for example
 // for new replicas to catch up. It returns noTask if r is finished. Call it only when the
 // controller has no work to do for r.
-func (r *Request) Awaited(f *model.Frame) Task {
+func (r *Request) AwaitedTask(f *model.Frame) Task {
 	switch {
 	case r.Kind == MovesLeaders && !r.isClosed(f):
 		return ElectsLeaders
@@ -131,7 +131,7 @@ func (w *Following) Stage(f *model.Frame, r *Request) int {
 		return 0
 	}
 
-	if awaited := r.Awaited(f); awaited != noTask {
+	if awaited := r.AwaitedTask(f); awaited != noTask {
 		return slices.Index(tasks, awaited)
 	}
 	return len(tasks)
@@ -164,7 +164,7 @@ func (w *Following) activeStage(f *model.Frame, r *Request, next *Phase) int {
 		return stage
 	}
 	phases := w.Cluster.Phases
-	done := w.Cluster.Done(f)
+	done := w.Cluster.PhasesDone(f)
 	for i := done - 1; i >= max(0, done-maxPhasesSearched) && phases[i].First >= r.First; i-- {
 		if stage := slices.Index(tasks, r.taskOf(&phases[i])); stage >= 0 {
 			return stage

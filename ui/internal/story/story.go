@@ -172,13 +172,13 @@ func (s *Story) addToPhase(r *model.Record, n, times int) (startedPhase bool) {
 
 	switch {
 	case isMember && s.covers(member.Subject.Topic):
-		p.Kind = change
+		p.QueueChange = change
 		p.Inferred = p.Inferred || r.Inferred
 		p.addMember(member, times)
 		s.lastMemberRecord = n
 		concernsTopic = true
 	case isMember:
-		p.Kind = change
+		p.QueueChange = change
 		p.Others += times
 	case startedPhase:
 		p.Effect = r.Step
@@ -227,7 +227,7 @@ func (s *Story) current() *Phase {
 // startPhase replaces the current phase with an empty one that starts at record n.
 func (s *Story) startPhase(n int) {
 	s.leaveCurrent()
-	s.unlisted = Phase{First: n, Reported: s.isrReportStarted, znodeChanges: s.znodeChanges}
+	s.unlisted = Phase{First: n, FollowsISRReport: s.isrReportStarted, znodeChanges: s.znodeChanges}
 	s.currentOpen = true
 	s.isrReportStarted = false
 }

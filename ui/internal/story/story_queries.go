@@ -12,9 +12,9 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// Done returns the number of phases that have ended as of frame f. If f shows the present, the last
+// PhasesDone returns the number of phases that have ended as of frame f. If f shows the present, the last
 // of them may still be extended by later steps.
-func (s *Story) Done(f *model.Frame) int {
+func (s *Story) PhasesDone(f *model.Frame) int {
 	done := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= f.Moment() })
 
 	// A write enters the history when it is sent, but remains the next step until ZooKeeper responds.
@@ -27,7 +27,7 @@ func (s *Story) Done(f *model.Frame) int {
 // Around returns the phases just before and just after frame f. Either may be the zero Phase. If f
 // falls in the middle of a phase, Around returns the two parts of that phase.
 func (s *Story) Around(f *model.Frame) (last, next Phase) {
-	done := s.Done(f)
+	done := s.PhasesDone(f)
 	if done > 0 {
 		last = s.Phases[done-1]
 	}
@@ -47,7 +47,7 @@ func (s *Story) Around(f *model.Frame) (last, next Phase) {
 		whole := &s.Phases[done]
 		s.beforeSplit = s.partOf(f.History, whole, whole.First, moment-1)
 		s.afterSplit = s.partOf(f.History, whole, moment, whole.Last)
-		s.afterSplit.Rest = true
+		s.afterSplit.IsRemainder = true
 		s.splitRecord = moment
 	}
 	return s.beforeSplit, s.afterSplit
@@ -81,9 +81,9 @@ func (s *Story) IsOfEarlierTerm(p *Phase) bool { return p.Last < s.epochStartRec
 // WasPaused reports whether the controller was paused just before the given record or any later one.
 func (s *Story) WasPaused(from int) bool { return s.lastPauseRecord > 0 && s.lastPauseRecord >= from }
 
-// Written reports whether the next step in f continues a phase that has already written to
+// ContinuesAfterWrite reports whether the next step in f continues a phase that has already written to
 // ZooKeeper. The receiver must be the story of the whole cluster, not of one topic.
-func (s *Story) Written(f *model.Frame) bool {
+func (s *Story) ContinuesAfterWrite(f *model.Frame) bool {
 	next := &model.Record{Step: f.At}
 	if f.Past != nil {
 		next = f.History.Record(f.Past.Record)
@@ -107,13 +107,13 @@ func (s *Story) Written(f *model.Frame) bool {
 func (s *Story) Retries(f *model.Frame, topic string) (retries Phase) {
 	// A write doesn't say which transition it is for, but the retry that follows it does.
 	last, next := s.Around(f)
-	if last.Conflicts == nil || !next.Writes || !next.Moves() {
+	if last.Conflicts == nil || !next.Writes || !next.HasTransitions() {
 		return Phase{}
 	}
 
 	for _, tp := range last.Conflicts {
 		if topic == "" || tp.Topic == topic {
-			transition := next.Member
+			transition := next.FirstMember
 			transition.Subject.TopicPartition = tp
 			retries.addRefusal(transition, 1)
 		}
@@ -129,7 +129,7 @@ func (s *Story) Single(r *model.Record) Phase {
 		return Phase{}
 	}
 
-	p := Phase{Kind: change, Inferred: r.Inferred}
+	p := Phase{QueueChange: change, Inferred: r.Inferred}
 	p.addMember(member, 1)
 	return p
 }

@@ -38,8 +38,8 @@ func stepThrough(t *testing.T, d *labtest.Lab, c model.Command, done func(*Follo
 		f = d.Step(model.EffectGrain)
 		w.Update(&f)
 		taken, _ := w.Cluster.Around(&f)
-		if announced.Count > 0 && (taken.Count != announced.Count || taken.Member.To != announced.Member.To) {
-			t.Fatalf("%d to %v were announced, and %d went to %v", announced.Count, announced.Member.To, taken.Count, taken.Member.To)
+		if announced.Count > 0 && (taken.Count != announced.Count || taken.FirstMember.To != announced.FirstMember.To) {
+			t.Fatalf("%d to %v were announced, and %d went to %v", announced.Count, announced.FirstMember.To, taken.Count, taken.FirstMember.To)
 		}
 	}
 }
@@ -87,9 +87,9 @@ func TestAPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 			t.Fatalf("the election is %+v", e)
 		}
 		leaders[e.Stage(f)] = d.State(tp).Leader
-		return e.Stage(f) == Told
+		return e.Stage(f) == BrokersNotified
 	})
-	if leaders[Chosen] != 1 || leaders[Told] != 3 {
+	if leaders[Chosen] != 1 || leaders[BrokersNotified] != 3 {
 		t.Errorf("the leaders in ZooKeeper, by stage: %v", leaders)
 	}
 }
@@ -138,7 +138,7 @@ func TestAChangeOfISRsNamesTheBrokersThatGoTheSameWay(t *testing.T) {
 	changes := []model.ISRChange{{Broker: 3, Left: true}, {Broker: 1}, {Broker: 2, Left: true}}
 	r := &Request{Kind: ChangesISRs}
 	r.readWrite(&model.Call{Intent: &model.Intent{ISRs: changes}}, 0)
-	if !r.Leaves || !slices.Equal(r.Brokers, []int32{2, 3}) {
-		t.Errorf("brokers %v leave: %t", r.Brokers, r.Leaves)
+	if !r.LeavesISRs || !slices.Equal(r.Brokers, []int32{2, 3}) {
+		t.Errorf("brokers %v leave: %t", r.Brokers, r.LeavesISRs)
 	}
 }

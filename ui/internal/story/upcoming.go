@@ -49,10 +49,10 @@ func (s *Story) continuation(f *model.Frame) *Story {
 
 	switch current := s.current(); {
 	case current.Reorders > 0:
-		scratch.unlisted = Phase{Rest: true, Effect: f.At, Reorders: 1}
+		scratch.unlisted = Phase{IsRemainder: true, Effect: f.At, Reorders: 1}
 		scratch.currentOpen = true
 	case current.Election != nil && f.At.Grain() == model.TransitionGrain:
-		scratch.unlisted = Phase{Rest: true, Election: current.Election}
+		scratch.unlisted = Phase{IsRemainder: true, Election: current.Election}
 		scratch.currentOpen = true
 	}
 	return scratch

@@ -11,14 +11,14 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// LeastName is the width up to which a name counts as short.
-const LeastName = 28
+// MaxShortNameWidth is the width up to which a name counts as short.
+const MaxShortNameWidth = 28
 
 // These patterns find names in text that has already been formatted.
 var (
-	// longName matches a word of more than LeastName characters. Besides the name of a topic,
+	// longName matches a word of more than MaxShortNameWidth characters. Besides the name of a topic,
 	// partition or replica, that can be a znode path, an event or a config.
-	longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, LeastName))
+	longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, MaxShortNameWidth))
 
 	// longMention matches a long name together with the word "topic", if that precedes it as in SubjectName.
 	longMention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
@@ -190,7 +190,7 @@ func FitLists(v *model.View, l canvas.Line, w int) canvas.Line {
 // columns. It applies FitLists first, because one full name and a count are more informative than
 // several truncated names.
 func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
-	const minNameWidth = LeastName * 2 / 3
+	const minNameWidth = MaxShortNameWidth * 2 / 3
 
 	l = FitLists(v, l, w)
 	excess := canvas.Width(l.Text()) - w
@@ -232,7 +232,7 @@ func looksLikeTopic(name string) bool {
 // with "partition N". It does so only if the name is long and l is wider than w. Use it where a
 // title already shows the name.
 func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
-	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= LeastName {
+	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= MaxShortNameWidth {
 		return l
 	}
 

@@ -55,8 +55,8 @@ func IDText(id model.Uuid) string {
 	return id.String()
 }
 
-// RecordText formats a partition's leader, ISR and epochs as a single line.
-func RecordText(l *model.LeaderIsrAndControllerEpoch) string {
+// LeaderAndISRText formats a partition's leader, ISR and epochs as a single line.
+func LeaderAndISRText(l *model.LeaderIsrAndControllerEpoch) string {
 	s := fmt.Sprintf("leader %s, ISR %s, leader epoch %d, partition epoch %d, controller epoch %d",
 		model.LeaderName(l.Leader), model.IDsOrNone(l.ISR), l.LeaderEpoch, l.PartitionEpoch, l.ControllerEpoch)
 	if l.Recovery != model.Recovered {
@@ -89,9 +89,9 @@ func NumberIf[N int32 | int64](known bool, n N) string {
 	return itoa(n)
 }
 
-// Rounded formats a count in at most four characters, rounding large values down to forms such as
+// RoundedCount formats a count in at most four characters, rounding large values down to forms such as
 // "12k" or "3M".
-func Rounded(n int) string {
+func RoundedCount(n int) string {
 	switch {
 	case n < 10_000:
 		return itoa(n)
@@ -108,8 +108,8 @@ func Bar(cell string, n, maxN, w int) string {
 	return strings.Repeat(cell, max(0, length))
 }
 
-// Marked returns the text, prefixed with "~ " if it describes something that kstate has only inferred.
-func Marked(text string, inferred bool) string {
+// MarkInferred returns the text, prefixed with "~ " if it describes something that kstate has only inferred.
+func MarkInferred(text string, inferred bool) string {
 	if inferred {
 		return "~ " + text
 	}

@@ -37,9 +37,9 @@ func TestTimesChangeTheirUnit(t *testing.T) {
 
 func TestCounts(t *testing.T) {
 	texts{
-		{Rounded(9999), "9999"},
-		{Rounded(999_999), "999k"},
-		{Rounded(1_000_000), "1M"},
+		{RoundedCount(9999), "9999"},
+		{RoundedCount(999_999), "999k"},
+		{RoundedCount(1_000_000), "1M"},
 		{NumberIf(true, int32(0)), "0"},
 		{NumberIf(false, int32(0)), "-"},
 		{Bar("#", 0, 0, 4), ""},
@@ -66,7 +66,7 @@ func TestPartitionValues(t *testing.T) {
 	record.LeaderAndIsr = model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}, LeaderEpoch: 5, PartitionEpoch: 7}
 	moving := model.ReplicaAssignment{Replicas: []int32{4, 2, 1}, Adding: []int32{4}, Removing: []int32{1}}
 	texts{
-		{RecordText(record), "leader none, ISR 3, leader epoch 5, partition epoch 7, controller epoch 2"},
+		{LeaderAndISRText(record), "leader none, ISR 3, leader epoch 5, partition epoch 7, controller epoch 2"},
 		{AssignmentText(moving), "4,2,1 +4 -1"},
 		{AssignmentText(model.ReplicaAssignment{}), "none"},
 		{IDText(model.Uuid{}), "none"},
