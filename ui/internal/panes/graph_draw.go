@@ -154,7 +154,7 @@ func drawOutline(a area, pic *graph.Picture) {
 func titleCorner(a area, pic *graph.Picture) area {
 	firstGlyph := slices.IndexFunc(pic.Rows[0], func(glyph string) bool { return glyph != " " })
 	if firstGlyph >= 0 {
-		a.W = firstGlyph - 1
+		a.W = min(a.W, firstGlyph-1)
 	}
 	return a
 }

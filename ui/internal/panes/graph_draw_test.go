@@ -37,3 +37,15 @@ func TestAnEdgeThatIsNotDrawnHasNoNumber(t *testing.T) {
 		t.Errorf("another edge has its number:\n%s", text)
 	}
 }
+
+func TestTitleStaysInsideANarrowArea(t *testing.T) {
+	const width = 4
+	c := canvas.Canvas{}
+	c.Reset(40, 1)
+
+	(&Scene{}).Draw(c.All().Sub(0, 0, width, 1), graph.Boxed(), func(GraphItem, []area) {})
+
+	if got := strings.TrimSpace(c.Text()); canvas.Width(got) > width {
+		t.Errorf("got %q, want at most %d columns", got, width)
+	}
+}
