@@ -151,7 +151,7 @@ func (m *motion) enqueue(animations []animation, isStepping bool) {
 		// A phase can span several frames. Merge its parts if the earlier one is still waiting.
 		last := len(m.queue) - 1
 		if last > 0 && m.queue[last].First == a.First {
-			m.queue[last].AddEdges(a.Edges, +1)
+			m.queue[last].Edges.Add(a.Edges...)
 		} else {
 			m.queue = append(m.queue, a)
 		}

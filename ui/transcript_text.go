@@ -91,15 +91,15 @@ func (t *transcript) printStep(number int) {
 // transitionTexts returns a row for each kind of state transition that the step makes, such as
 // "3 partitions: OnlinePartition → OfflinePartition".
 func transitionTexts(step *narration.ShownStep) []string {
-	var totals story.Phase
+	var totals story.EdgeCounts
 	for _, r := range step.Records {
 		if transition, ok := graph.TransitionOf(r.Step); ok && !transition.Refused {
-			totals.AddEdges([]story.EdgeCount{{Edge: transition.Edge, N: 1}}, +1)
+			totals.Add(story.EdgeCount{Edge: transition.Edge, N: 1})
 		}
 	}
 
 	var texts []string
-	for _, edge := range totals.Edges {
+	for _, edge := range totals {
 		texts = append(texts, fmt.Sprintf("%s: %s → %s", model.Plural(edge.N, edge.To.Noun()), edge.From, edge.To))
 	}
 	return texts

@@ -21,10 +21,10 @@ import (
 
 // litEvent returns the last event that changed the state of a partition or replica, along with its transitions. Home
 // lights these while the controller runs. The event is nil if there is none, or if the graphs show single steps.
-func (d *dashboard) litEvent() (event *model.Episode, transitions story.Phase) {
+func (d *dashboard) litEvent() (event *model.Episode, transitions story.Moves) {
 	f := d.frame
 	if d.showsSteps() || d.pace.IsPaused(f) || f.Past != nil {
-		return nil, story.Phase{}
+		return nil, story.Moves{}
 	}
 	return story.LastMoves(f.History.Episodes)
 }
@@ -84,9 +84,9 @@ func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
 
 	switch {
 	case event != nil:
-		scene.Light(&eventTransitions, lastEdge)
+		scene.LightMoves(&eventTransitions, lastEdge)
 	case shown.Topic != "" && d.following.FollowsDeletion(f) && d.atFullSpeed():
-		scene.Light(new(shown.AllMoves()), lastEdge)
+		scene.LightMoves(new(shown.AllMoves()), lastEdge)
 	case animation != nil && !isPaused && !d.narrator().SummarizesRequest:
 		scene.Light(&animation.Phase, lastEdge)
 	case isPaused || d.showsSteps() || f.Past != nil:
@@ -95,7 +95,7 @@ func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
 
 	// Also mark the transitions that will be retried because their write has just failed.
 	if isPaused || f.Past != nil {
-		scene.Light(new(d.narrator().Retries(shown.Topic)), lastEdge)
+		scene.LightMoves(new(d.narrator().Retries(shown.Topic)), lastEdge)
 	}
 }
 
@@ -106,9 +106,9 @@ func (d *dashboard) lightNextEdges(scene *panes.Scene, shown *story.Story) {
 
 	switch {
 	case isPaused && shown.Topic == "":
-		scene.Light(&d.narrator().NextStep().Moves, nextEdge)
+		scene.LightMoves(&d.narrator().NextStep().Moves, nextEdge)
 	case isPaused:
-		scene.Light(&d.narrator().NextStep().TopicMoves, nextEdge)
+		scene.LightMoves(&d.narrator().NextStep().TopicMoves, nextEdge)
 	case isSlowMotion:
 		scene.Light(new(d.narrator().NextPhaseOf(shown)), nextEdge)
 	}

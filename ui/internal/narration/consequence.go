@@ -51,7 +51,7 @@ func (n *Narrator) seesAllEffects() bool { return !n.Frame.Mode.Beside() }
 
 // requestsOnlyConsequence describes a step that sends requests but has no writes.
 func (n *Narrator) requestsOnlyConsequence(step *ShownStep) string {
-	doesNothingElse := n.seesAllEffects() && step.Moves.Count == 0 && !step.ISRReportWrites
+	doesNothingElse := n.seesAllEffects() && step.Moved.Count == 0 && !step.ISRReportWrites
 	switch {
 	case doesNothingElse:
 		return "Sends " + step.requestNamesText() + "; nothing is written"
@@ -86,7 +86,7 @@ func (n *Narrator) inMemoryConsequence(step *ShownStep, onlyPhase *story.Phase) 
 	}
 
 	switch {
-	case step.Moves.Count == 0:
+	case step.Moved.Count == 0:
 		return ""
 	case step.ISRReportWrites:
 		return "In-memory change only, apart from the ISR reports"
@@ -159,8 +159,8 @@ func (s *ShownStep) offlineWritesText() string {
 		return "Updates the leader in ZooKeeper"
 	case shrunkISRs == 0:
 		return "Bumps the leader epoch in ZooKeeper"
-	case len(s.Moves.Brokers) == 1:
-		broker := words.BrokersText(s.Moves.Brokers)
+	case len(s.Moved.Brokers) == 1:
+		broker := words.BrokersText(s.Moved.Brokers)
 		return "Drops " + broker + " from " + model.Plural(shrunkISRs, "ISR") + " in ZooKeeper"
 	}
 	return "Updates the ISR in ZooKeeper"

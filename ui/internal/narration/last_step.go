@@ -116,7 +116,7 @@ func isInLaterEvent(f *model.Frame, phase *story.Phase) bool {
 }
 
 // transitionsOfLastEvent merges the transitions that the last event has made in story s, up to and including those
-// of the phase last.
+// of the phase last. Only the Moves of the result are set.
 func (n *Narrator) transitionsOfLastEvent(s *story.Story, last *story.Phase) story.Phase {
 	history := n.Frame.History
 	event, _ := lastEvent(n.Frame)
@@ -125,7 +125,7 @@ func (n *Narrator) transitionsOfLastEvent(s *story.Story, last *story.Phase) sto
 	var merged story.Phase
 	for _, phase := range s.Between(&eventStart, last) {
 		if phase.First >= history.First && history.Record(phase.First).EventSeq == event.Seq {
-			merged.Include(&phase)
+			merged.Include(&phase.Moves)
 		}
 	}
 	return merged

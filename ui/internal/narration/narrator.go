@@ -34,8 +34,8 @@ func (n *Narrator) StepsWholePhases() bool {
 }
 
 // Retries returns the transitions that the controller is about to retry because their write has just failed. They
-// are in the Refusals and Refused fields of the result. It considers only the given topic, or all topics if that is "".
-func (n *Narrator) Retries(topic string) story.Phase {
+// count as refusals in the result. It considers only the given topic, or all topics if that is "".
+func (n *Narrator) Retries(topic string) story.Moves {
 	return n.Following.Cluster.Retries(n.Frame, topic)
 }
 

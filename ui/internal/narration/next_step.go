@@ -23,7 +23,7 @@ func NextRecord(f *model.Frame) *model.Record {
 func (n *Narrator) NextPhase() story.Phase { return n.NextPhaseOf(n.Following.Story()) }
 
 // NextPhaseOf is like NextPhase, but takes the story to follow, which lists the phases of one topic or of the whole
-// cluster. If the next phase is about another topic, the result has its Aside field set.
+// cluster. If the next phase is about another topic, the result has its OfOtherTopic field set.
 func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 	record := NextRecord(n.Frame)
 	if !story.InPhase(record) {

@@ -58,16 +58,19 @@ func PartitionRemark(v *model.View) string {
 // Light highlights the diagram edges for the transitions in a phase of the controller's work, using
 // style st. It does nothing if the diagrams are showing one topic and the phase concerns another.
 func (s *Scene) Light(phase *story.Phase, st style) {
-	if phase.OfOtherTopic {
-		return
+	if !phase.OfOtherTopic {
+		s.LightMoves(&phase.Moves, st)
 	}
+}
 
-	for _, made := range phase.Edges {
+// LightMoves highlights the diagram edges for the given transitions, using style st.
+func (s *Scene) LightMoves(moves *story.Moves, st style) {
+	for _, made := range moves.Edges {
 		s.Traffic = append(s.Traffic, Traffic{Edge: made.Edge, N: made.N, Style: st})
 	}
 
 	// An edge shows only one count of failures, and the last step's takes precedence.
-	for _, refused := range phase.Refusals {
+	for _, refused := range moves.Refusals {
 		if s.failuresOn(refused.Edge) == 0 {
 			s.Failed = append(s.Failed, Traffic{Edge: refused.Edge, N: refused.N, Style: st})
 		}

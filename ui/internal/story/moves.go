@@ -1,9 +1,5 @@
 package story
 
-// This file adds up state transitions ("moves") for the state diagrams. Each total is returned in a
-// Phase, whose Edges count the transitions that were made and whose Refusals count those that failed.
-// An episode (model.Episode) is the history's summary of one controller event or outside change.
-
 import (
 	"slices"
 	"sort"
@@ -11,6 +7,9 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
+
+// This file adds up state transitions ("moves") for the state diagrams. An episode (model.Episode)
+// is the history's summary of one controller event or outside change.
 
 // maxEpisodesSearched limits the work that LastMoves does for one frame.
 const maxEpisodesSearched = 500
@@ -21,7 +20,7 @@ const maxEpisodesSearched = 500
 //
 // A broker's response to a replica deletion request is attributed to the event that sent the
 // request, even if other events came in between.
-func LastMoves(episodes model.Episodes) (cause *model.Episode, moves Phase) {
+func LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
 	var lastResponse *model.Episode
 	for i := episodes.Len() - 1; i >= max(0, episodes.Len()-maxEpisodesSearched); i-- {
 		e := episodes.At(i)
@@ -85,8 +84,8 @@ func episodeContaining(episodes model.Episodes, record int) *model.Episode {
 	return nil
 }
 
-// transitionsOf returns an episode's transitions in the Edges and Refusals of a Phase.
-func transitionsOf(e *model.Episode) (attempted Phase) {
+// transitionsOf counts an episode's transitions. It leaves RefusedMembers empty.
+func transitionsOf(e *model.Episode) (attempted Moves) {
 	for _, effect := range e.Effects {
 		t, ok := graph.TransitionOf(effect.Step)
 		if !ok {
@@ -101,19 +100,19 @@ func transitionsOf(e *model.Episode) (attempted Phase) {
 			// An election found no leader during a leader change. That isn't a failure, because such
 			// a change reorders replicas first, and a reorder isn't meant to elect anybody.
 		default:
-			attempted.Refusals = withEdges(attempted.Refusals, []EdgeCount{count}, 1)
+			attempted.Refusals.Add(count)
 		}
 	}
 	return attempted
 }
 
-// AllMoves adds up all of the story's transitions in the current controller epoch. It returns the
-// totals in the Edges and Refusals of a Phase.
-func (s *Story) AllMoves() (moves Phase) {
+// AllMoves adds up all of the story's transitions in the current controller epoch. It leaves
+// RefusedMembers empty.
+func (s *Story) AllMoves() (moves Moves) {
 	for i := range s.Phases {
 		if p := &s.Phases[i]; !s.IsOfEarlierTerm(p) {
-			moves.AddEdges(p.Edges, 1)
-			moves.Refusals = withEdges(moves.Refusals, p.Refusals, 1)
+			moves.Edges.Add(p.Edges...)
+			moves.Refusals.Add(p.Refusals...)
 		}
 	}
 	return moves

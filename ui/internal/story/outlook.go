@@ -10,9 +10,10 @@ import (
 // An Outlook summarizes the transitions that an upcoming debugger step will make and any data loss
 // that it could cause. Create one with NewOutlook, and pass each of the step's records to Count.
 type Outlook struct {
-	Phases     int   // number of phases that the step starts or continues
-	Moves      Phase // totals of all the step's transitions
-	TopicMoves Phase // totals of the transitions in the topic that the dashboard follows
+	Phases     int     // number of phases that the step starts or continues
+	Moved      Members // the partitions and replicas that it moves successfully
+	Moves      Moves   // totals of all the step's transitions
+	TopicMoves Moves   // totals of the transitions in the topic that the dashboard follows
 
 	DeletesTopic    bool // the step tells a broker to delete a log of a topic that is being deleted
 	ErasesOffsets   bool // it removes a partition, whose committed offsets the brokers then erase
@@ -81,22 +82,17 @@ func (o *Outlook) Count(r *model.Record, times int) {
 	}
 }
 
-// countTransition adds t to the totals the given number of times. A failed transition is counted
-// as a refusal only, so it doesn't raise Phase.Count.
+// countTransition adds t to the totals the given number of times.
 func (o *Outlook) countTransition(t graph.Transition, times int) {
-	isFollowed := t.Subject.Topic == o.followedTopic
+	o.Moves.addTransition(t, times)
+	if t.Subject.Topic == o.followedTopic {
+		o.TopicMoves.addTransition(t, times)
+	}
 	if t.Refused {
-		o.Moves.addRefusal(t, times)
-		if isFollowed {
-			o.TopicMoves.addRefusal(t, times)
-		}
 		return
 	}
 
-	o.Moves.addMember(t, times)
-	if isFollowed {
-		o.TopicMoves.addMember(t, times)
-	}
+	o.Moved.add(t, times)
 	if t.To.Partition == model.NonExistentPartition {
 		o.ErasesOffsets = true
 	}

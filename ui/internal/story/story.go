@@ -120,7 +120,7 @@ func (s *Story) addToAbandonment(r *model.Record, n int) bool {
 	if begin, ok := r.Step.(*model.Begin); ok && s.Topic == "" {
 		if term, ok := begin.Event.Event.(*model.NewTerm); ok && term.Abandons != "" {
 			s.abandoningEvent = begin.Event.Seq
-			s.Phases = append(s.Phases, Phase{First: n, Last: n, At: r.At, Effect: begin, znodeChanges: s.znodeChanges})
+			s.Phases = append(s.Phases, Phase{First: n, Last: n, At: r.At, Effect: begin, Circumstances: Circumstances{znodeChanges: s.znodeChanges}})
 			s.leaveCurrent()
 			return true
 		}
@@ -227,7 +227,7 @@ func (s *Story) current() *Phase {
 // startPhase replaces the current phase with an empty one that starts at record n.
 func (s *Story) startPhase(n int) {
 	s.leaveCurrent()
-	s.unlisted = Phase{First: n, FollowsISRReport: s.isrReportStarted, znodeChanges: s.znodeChanges}
+	s.unlisted = Phase{First: n, Circumstances: Circumstances{FollowsISRReport: s.isrReportStarted, znodeChanges: s.znodeChanges}}
 	s.currentOpen = true
 	s.isrReportStarted = false
 }

@@ -1,9 +1,5 @@
 package story
 
-// This file answers questions about a Story at the point in the history that a frame shows. That
-// point is just before record number f.Moment(). If f.Past is nil, the frame shows the present, and
-// f.At is the step that the controller will take next, if any.
-
 import (
 	"slices"
 	"sort"
@@ -11,6 +7,10 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
+
+// This file answers questions about a Story at the point in the history that a frame shows. That
+// point is just before record number f.Moment(). If f.Past is nil, the frame shows the present, and
+// f.At is the step that the controller will take next, if any.
 
 // PhasesDone returns the number of phases that have ended as of frame f. If f shows the present, the last
 // of them may still be extended by later steps.
@@ -102,13 +102,13 @@ func (s *Story) ContinuesAfterWrite(f *model.Frame) bool {
 }
 
 // Retries returns the transitions that the step before frame f could not make because of a conflict
-// (see Phase.Conflicts), as the refusals of a Phase. It counts only the given topic, or all topics
+// (see Phase.Conflicts), as refusals. It counts only the given topic, or all topics
 // if that is "". The receiver must be the story of the whole cluster.
-func (s *Story) Retries(f *model.Frame, topic string) (retries Phase) {
+func (s *Story) Retries(f *model.Frame, topic string) (retries Moves) {
 	// A write doesn't say which transition it is for, but the retry that follows it does.
 	last, next := s.Around(f)
 	if last.Conflicts == nil || !next.Writes || !next.HasTransitions() {
-		return Phase{}
+		return Moves{}
 	}
 
 	for _, tp := range last.Conflicts {
@@ -129,7 +129,9 @@ func (s *Story) Single(r *model.Record) Phase {
 		return Phase{}
 	}
 
-	p := Phase{QueueChange: change, Inferred: r.Inferred}
+	var p Phase
+	p.QueueChange = change
+	p.Inferred = r.Inferred
 	p.addMember(member, 1)
 	return p
 }
@@ -169,7 +171,7 @@ func (s *Story) Between(from, to *Phase) (phases []Phase) {
 		// It may also start inside its first phase. The part before that point is from.
 		p.Edges = slices.Clone(p.Edges)
 		if i == first && p.First <= from.First {
-			p.AddEdges(from.Edges, -1)
+			p.Edges.subtract(from.Edges...)
 		}
 
 		if len(p.Edges) > 0 {

@@ -49,10 +49,10 @@ func (s *Story) continuation(f *model.Frame) *Story {
 
 	switch current := s.current(); {
 	case current.Reorders > 0:
-		scratch.unlisted = Phase{IsRemainder: true, Effect: f.At, Reorders: 1}
+		scratch.unlisted = Phase{Circumstances: Circumstances{IsRemainder: true}, Effect: f.At, WriteSummary: WriteSummary{Reorders: 1}}
 		scratch.currentOpen = true
 	case current.Election != nil && f.At.Grain() == model.TransitionGrain:
-		scratch.unlisted = Phase{IsRemainder: true, Election: current.Election}
+		scratch.unlisted = Phase{Circumstances: Circumstances{IsRemainder: true}, Election: current.Election}
 		scratch.currentOpen = true
 	}
 	return scratch
