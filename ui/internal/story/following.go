@@ -87,14 +87,14 @@ func (w *Following) resetTopicStory(topic string, firstRecord int) {
 	if topic != w.Topic() {
 		w.topicExisted = false
 	}
-	w.topicStory = Story{Topic: topic, From: firstRecord}
+	w.topicStory = newStory(topic, firstRecord)
 }
 
 // Restart discards everything read so far, in preparation for a new history. The followed topic is
 // kept in case the new cluster also has it.
 func (w *Following) Restart() {
 	*w = Following{
-		topicStory:    Story{Topic: w.Topic()},
+		topicStory:    newStory(w.Topic(), 0),
 		operatorChose: w.operatorChose && w.Topic() != "",
 	}
 }

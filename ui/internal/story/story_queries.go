@@ -43,26 +43,37 @@ func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	}
 
 	// The frame falls inside a phase. Splitting it means rereading its records, so cache the halves.
-	if s.splitRecord != moment {
+	if s.split.record != moment {
 		whole := &s.Phases[done]
-		s.beforeSplit = s.partOf(f.History, whole, whole.First, moment-1)
-		s.afterSplit = s.partOf(f.History, whole, moment, whole.Last)
-		s.afterSplit.IsRemainder = true
-		s.splitRecord = moment
+		s.split = splitPhase{
+			record: moment,
+			before: s.partOf(f.History, whole, whole.First, moment-1),
+			after:  s.partOf(f.History, whole, moment, whole.Last),
+		}
+		s.split.after.IsRemainder = true
 	}
-	return s.beforeSplit, s.afterSplit
+	return s.split.before, s.split.after
 }
+
+// A splitPhase holds the two halves of a phase that a frame falls inside.
+type splitPhase struct {
+	record        int // the first record of the second half
+	before, after Phase
+}
+
+// invalidate makes sure that no frame matches p. No phase can be split before record 0.
+func (p *splitPhase) invalidate() { p.record = 0 }
 
 // partOf returns the part of a phase from record first through record last. It returns the zero
 // Phase if none of those records concerns the story's topic.
 func (s *Story) partOf(h model.HistoryView, whole *Phase, first, last int) Phase {
-	scratch := Story{Topic: s.Topic}
+	scratch := phaseList{Topic: s.Topic}
 	for n := max(first, h.First); n <= last && n < h.End(); n++ {
-		startedPhase := scratch.addToPhase(h.Record(n), n, 1)
+		scratch.addRecord(h.Record(n), n, 1)
 
 		// The part may start after the write that reordered a partition's replicas. It must still
 		// count that partition.
-		if startedPhase && whole.Reorders > 0 {
+		if scratch.startedAt(n) && whole.Reorders > 0 {
 			scratch.current().Reorders = 1
 		}
 	}

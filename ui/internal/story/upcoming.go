@@ -2,11 +2,17 @@ package story
 
 import "kstate/model"
 
+// A forecastPhase holds the first phase of a forecast.
+type forecastPhase struct {
+	forecast *model.Forecast
+	phase    Phase
+}
+
 // Upcoming returns the phase that the pending step (f.At) will start or continue, as predicted by
 // f's forecast. If the forecast is missing or incomplete, the phase contains only the pending step.
 //
 // A forecast lists the records that the controller is expected to produce next. Upcoming groups them
-// into phases just like real records, but in a scratch Story.
+// into phases just like real records, but in a scratch phaseList.
 func (s *Story) Upcoming(f *model.Frame) Phase {
 	pending := model.Record{Step: f.At}
 	if !pending.IsEffect() {
@@ -16,14 +22,13 @@ func (s *Story) Upcoming(f *model.Frame) Phase {
 	var p Phase
 	switch {
 	case f.Forecast == nil || f.Forecast.Unknown != "":
-		scratch := Story{Topic: s.Topic, isrReportStarted: s.isrReportStarted}
+		scratch := phaseList{Topic: s.Topic, isrReportStarted: s.isrReportStarted}
 		p = scratch.readFirstPhase(&model.Forecast{Records: []model.Record{pending}})
-	case f.Forecast == s.upcomingForecast:
-		p = s.upcoming
+	case f.Forecast == s.upcoming.forecast:
+		p = s.upcoming.phase
 	default:
 		p = s.continuation(f).readFirstPhase(f.Forecast)
-		s.upcomingForecast = f.Forecast
-		s.upcoming = p
+		s.upcoming = forecastPhase{forecast: f.Forecast, phase: p}
 	}
 
 	// An election's decisions precede its first effect, so they are in the history, not the forecast.
@@ -39,46 +44,50 @@ func (s *Story) Upcoming(f *model.Frame) Phase {
 	return p
 }
 
-// continuation returns a scratch story for the records from the pending step on. If that step is in
-// the middle of an election or a reorder, the story starts with an open phase for the remainder.
-func (s *Story) continuation(f *model.Frame) *Story {
-	scratch := &Story{Topic: s.Topic, isrReportStarted: s.isrReportStarted}
+// continuation returns a scratch list for the records from the pending step on. If that step is in
+// the middle of an election or a reorder, the list starts with an open phase for the remainder.
+func (s *Story) continuation(f *model.Frame) *phaseList {
+	scratch := &phaseList{Topic: s.Topic, isrReportStarted: s.isrReportStarted}
 	if f.History.BeginsPhase(f.At) || isReorder(f.At) {
 		return scratch
 	}
 
+	remainder := &scratch.unlisted
 	switch current := s.current(); {
 	case current.Reorders > 0:
-		scratch.unlisted = Phase{Circumstances: Circumstances{IsRemainder: true}, Effect: f.At, WriteSummary: WriteSummary{Reorders: 1}}
-		scratch.currentOpen = true
+		remainder.Effect = f.At
+		remainder.Reorders = 1
 	case current.Election != nil && f.At.Grain() == model.TransitionGrain:
-		scratch.unlisted = Phase{Circumstances: Circumstances{IsRemainder: true}, Election: current.Election}
-		scratch.currentOpen = true
+		remainder.Election = current.Election
+	default:
+		return scratch
 	}
+	remainder.IsRemainder = true
+	scratch.state.open = true
 	return scratch
 }
 
-// readFirstPhase reads a forecast into s, which must be a scratch story, and returns the forecast's
-// first phase. It returns the zero Phase if that phase doesn't concern the story's topic.
-func (s *Story) readFirstPhase(forecast *model.Forecast) Phase {
+// readFirstPhase reads a forecast into l, which must be a scratch list, and returns the forecast's
+// first phase. It returns the zero Phase if that phase doesn't concern the list's topic.
+func (l *phaseList) readFirstPhase(forecast *model.Forecast) Phase {
 	for i := range forecast.Records {
 		r := &forecast.Records[i]
 		if r.Passed {
 			// This record belongs to an ISR report that the debugger will run through.
 			break
 		}
-		startedPhase := s.addToPhase(r, i, 1+forecast.Repeats[i])
-		if startedPhase && i > 0 {
+		l.addRecord(r, i, 1+forecast.Repeats[i])
+		if i > 0 && l.startedAt(i) {
 			break
 		}
 	}
 
 	// The loop also reads the first record of the second phase, which may be the only one listed.
-	if s.Phases == nil || s.Phases[0].First > 0 {
+	if l.Phases == nil || l.Phases[0].First > 0 {
 		return Phase{}
 	}
 
-	p := s.Phases[0]
+	p := l.Phases[0]
 	p.Inferred = false // in a forecast, Inferred only means that a ZooKeeper read comes first
 	return p
 }
