@@ -65,7 +65,7 @@ func (s *randomStepper) readElections(rejected string) shownElections {
 	defer s.resize(s.w, s.h)
 	s.resize(200, 140)
 	r := s.shownRequest()
-	isOwn := r != nil && r.Cause != nil && r.What == "" && r.Cause.State() == model.StateManualLeaderBalance
+	isOwn := r != nil && r.Cause != nil && !r.IsLeaderChange && r.Cause.State() == model.StateManualLeaderBalance
 	return shownElections{screen: s.text(), rejected: rejected, isResult: isOwn && s.frame.At == nil}
 }
 

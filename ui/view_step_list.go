@@ -98,7 +98,7 @@ func (d *dashboard) drawEmptyStepList(a area) {
 
 	// If kstate only observes the controller, it can't infer the steps of a change of leaders.
 	request := d.shownRequest()
-	changesLeaders := request != nil && request.What != ""
+	changesLeaders := request != nil && request.IsLeaderChange
 	if changesLeaders && d.frame.Mode.Beside() {
 		a.Put(indent, 0, faint, "kstate can only see their results")
 	} else {

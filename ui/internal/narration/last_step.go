@@ -174,7 +174,7 @@ func (n *Narrator) lastSentenceWithoutPhase() span {
 	}
 
 	// An observer can't follow the steps of a change of leaders, such as a drain, so name the change as a whole.
-	changesLeaders := n.Request != nil && n.Request.What != ""
+	changesLeaders := n.Request != nil && n.Request.IsLeaderChange
 	if changesLeaders && n.isObservingLive() {
 		episode := EpisodeAt(f, n.Request.First, nil)
 		return span{plain, words.Capitalized(EpisodeTitle(episode))}

@@ -76,8 +76,7 @@ func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Re
 // batchProgress returns the progress of r's batches if r is a leadership change, such as a drain.
 // It returns nil for other requests, if f shows the past, or if f has no progress to report.
 func batchProgress(f *model.Frame, r *story.Request) *model.BatchProgress {
-	isLeadershipChange := r.What != ""
-	if !isLeadershipChange || f.Past != nil {
+	if !r.IsLeaderChange || f.Past != nil {
 		return nil
 	}
 	return f.Batches
@@ -137,7 +136,7 @@ func finishedElectionStage(f *model.Frame, r *story.Request, e *story.Election) 
 // election, or nil.
 func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 	switch {
-	case r.What != "":
+	case r.IsLeaderChange:
 		return r.What
 	case r.Kind == story.Elects:
 		return electionRequestTitle(r, e)

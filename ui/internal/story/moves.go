@@ -53,10 +53,10 @@ func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.Repl
 // event. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
 // is false if the transition isn't in the history.
 func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok bool) {
-	if r == nil || r.lastTransitionRecord <= f.History.First {
+	if r == nil || r.milestones.lastTransitionRecord <= f.History.First {
 		return Phase{}, false
 	}
-	record := r.lastTransitionRecord
+	record := r.milestones.lastTransitionRecord
 
 	phases := w.Cluster.Phases
 	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= record })

@@ -1,7 +1,6 @@
 package story
 
 import (
-	"slices"
 	"sort"
 
 	"kstate/model"
@@ -106,9 +105,9 @@ func (l *requestLog) inLeaderChange() bool {
 // add makes r the newest request.
 func (l *requestLog) add(r *Request) {
 	if previous := l.newest(); previous != nil {
-		previous.nextRequestRecord = r.First
+		previous.milestones.nextRequestRecord = r.First
 	}
-	if r.isLeaderChange() {
+	if r.IsLeaderChange {
 		l.leaderChange = r
 	}
 	l.requests = append(l.requests, r)
@@ -116,35 +115,51 @@ func (l *requestLog) add(r *Request) {
 
 // readInput handles rec, record number n, which isn't a step. Such records matter only to leader changes.
 func (l *requestLog) readInput(rec *model.Record, n int) {
-	r := l.newest()
 	note, isNote := rec.Input.(*model.Remarked)
 	switch {
 	case isNote && note.Leaders == model.Begins:
-		// A change can be announced twice: by kstate when it requests the change, and again when it
-		// observes the reorders. Keep the first note, which has the better description.
-		if l.leaderChange != nil {
-			return
-		}
-		l.add(&Request{
-			Kind:              MovesLeaders,
-			First:             n,
-			At:                rec.At,
-			What:              note.Text,
-			nextRequestRecord: model.Now,
-			closingRecord:     model.Now,
-		})
-
+		l.beginLeaderChange(note.Text, n, rec.At)
 	case isNote && note.Leaders == model.Ends:
-		l.leaderChange = nil
-		if r != nil && r.isLeaderChange() {
-			r.closingRecord = min(r.closingRecord, n)
-		}
+		l.endLeaderChange(n)
+	case rec.Changed != nil:
+		l.readZnodeChanges(rec.Changed.Changes, n)
+	}
+}
 
-	case rec.Changed != nil && r != nil && r.Kind == MovesLeaders && r.closingRecord == model.Now:
-		// If kstate only observes the controller, it learns the new leaders from the znodes.
-		for _, change := range rec.Changed.Changes {
-			r.readZnodeChange(change, n)
-		}
+// beginLeaderChange starts a request for the leader change that the note in record n announces.
+func (l *requestLog) beginLeaderChange(what string, n int, atMillis int64) {
+	// A change can be announced twice: by kstate when it requests the change, and again when it
+	// observes the reorders. Keep the first note, which has the better description.
+	if l.leaderChange != nil {
+		return
+	}
+	l.add(&Request{
+		Kind:           MovesLeaders,
+		First:          n,
+		At:             atMillis,
+		IsLeaderChange: true,
+		What:           what,
+		milestones:     noMilestones,
+	})
+}
+
+// endLeaderChange handles the note in record n that ends a leader change.
+func (l *requestLog) endLeaderChange(n int) {
+	l.leaderChange = nil
+	if r := l.newest(); r != nil && r.IsLeaderChange && r.isOpen() {
+		r.milestones.closingRecord = n
+	}
+}
+
+// readZnodeChanges passes the changes in record n to an unfinished leader change. If kstate only
+// observes the controller, that is how it learns the new leaders.
+func (l *requestLog) readZnodeChanges(changes []model.ZnodeChange, n int) {
+	r := l.newest()
+	if r == nil || r.Kind != MovesLeaders || !r.isOpen() {
+		return
+	}
+	for _, change := range changes {
+		r.readZnodeChange(change, n)
 	}
 }
 
@@ -176,10 +191,10 @@ func (l *requestLog) readStep(rec *model.Record, n int) {
 	r := l.newest()
 	r.readStep(rec.Step, n)
 	if rec.IsTransition() {
-		r.lastTransitionRecord = n
+		r.milestones.lastTransitionRecord = n
 	}
 	if l.event.Event.State() != model.StateIsrChange {
-		r.lastStepAt = rec.At
+		r.milestones.lastStepAt = rec.At
 	}
 }
 
@@ -206,129 +221,4 @@ func isWork(step model.Step) bool {
 		return true
 	}
 	return InPhase(&model.Record{Step: step})
-}
-
-// requestStartedBy returns the request that an event starts, or nil if the event continues the
-// newest request. The step is the event's first work, or its pending step if it has done none yet.
-func (l *requestLog) requestStartedBy(queued *model.QueuedEvent, step model.Step) *Request {
-	r := newRequest(queued, step)
-	previous := l.newest()
-	if previous == nil {
-		return r
-	}
-
-	continues := false
-	switch r.Kind {
-	case Elects, Reassigns:
-		if l.leaderChange != nil && !l.inLeaderChange() {
-			return resumeLeaderChange(l.leaderChange, queued)
-		}
-		continues = l.inLeaderChange() || (r.Kind == previous.Kind && reportsCatchUp(queued.Event))
-	case BrokerFails, BrokerShutsDown:
-		continues = continuesShutdown(previous, r)
-	case ChangesISRs:
-		continues = l.inLeaderChange() || isrChangeContinues(previous, r)
-	}
-
-	if continues {
-		return nil
-	}
-	return r
-}
-
-// resumeLeaderChange returns a request for the remainder of an interrupted leader change, starting
-// with the given event.
-func resumeLeaderChange(interrupted *Request, queued *model.QueuedEvent) *Request {
-	remainder := *interrupted
-	remainder.Cause = queued.Event
-	remainder.QueuedAt = queued.EnqueuedAt
-	remainder.At = 0
-	remainder.nextRequestRecord = model.Now
-	remainder.Partitions = slices.Clone(interrupted.Partitions)
-	return &remainder
-}
-
-// reportsCatchUp reports whether an event is one of those that tell the controller that a
-// reassignment's new replicas have joined the ISR.
-func reportsCatchUp(event model.Event) bool {
-	_, ok := event.(*model.PartitionReassignmentIsrChange)
-	return ok || event.State() == model.StateIsrChange
-}
-
-// continuesShutdown reports whether r is part of an unfinished controlled shutdown in previous. A
-// broker repeats its shutdown request until it may stop, and its exit then looks like a failure.
-func continuesShutdown(previous, r *Request) bool {
-	isShuttingDown := previous.Kind == BrokerShutsDown && previous.closingRecord == model.Now
-	return isShuttingDown && (r.Brokers == nil || slices.Equal(r.Brokers, previous.Brokers))
-}
-
-// catchUpMillis is how long after a request's last step a follower that joins an ISR is attributed to
-// that request, for example to its broker's restart.
-const catchUpMillis = 30_000
-
-// isrChangeContinues reports whether the ISR change r is part of the previous request.
-func isrChangeContinues(previous, r *Request) bool {
-	// Until the event's write is known, it isn't clear whether replicas are joining or leaving.
-	directionUnknown := r.Brokers == nil
-	switch {
-	case previous.Kind == ChangesISRs:
-		return directionUnknown || r.LeavesISRs == previous.LeavesISRs
-	case previous.Kind == Reassigns && directionUnknown:
-		return true
-	case previous.Kind == OtherWork:
-		return false
-	}
-	return !r.LeavesISRs && r.QueuedAt-previous.lastStepAt < catchUpMillis
-}
-
-// pending returns the request that the current event is about to start, if f shows the present and
-// that event has done no work yet. Otherwise it returns nil. The request isn't added to the log.
-func (l *requestLog) pending(f *model.Frame) *Request {
-	event := eventOfNextStep(f)
-	if f.Past != nil || f.At == nil || event == nil || event.Seq == l.lastAddedEvent {
-		return nil
-	}
-	if !isWork(f.At) && !isLikelyToWork(f, event.Event) {
-		return nil
-	}
-	r := l.requestStartedBy(event, f.At)
-	if r == nil {
-		return nil
-	}
-
-	r.First = f.History.End()
-	if r.Kind == BrokerFails && r.Brokers == nil {
-		r.classifyByRegistrations(f)
-	}
-	r.readEvent(event.Event, r.First)
-	r.readStep(f.At, r.First)
-	return r
-}
-
-// isLikelyToWork reports whether an event can be expected to do some work. It is false for those that
-// usually change nothing, such as broker responses and timers.
-func isLikelyToWork(f *model.Frame, event model.Event) bool {
-	switch event.(type) {
-	case *model.ZkPartitionReassignment, *model.ReplicaLeaderElection, *model.TopicDeletion:
-		// These watches also fire when the controller itself removes a request from ZooKeeper.
-		return f.Request != nil
-	case *model.BrokerChange, *model.ControlledShutdownEvent, *model.OperatorElection,
-		*model.ApiPartitionReassignment, *model.AlterPartitionReceived, *model.TopicChange,
-		*model.LogDirEventNotification:
-		return true
-	}
-	return event.State() == model.StateControllerChange
-}
-
-// isRunning reports whether the controller is in the middle of one of r's events, or is about to
-// begin the first. Frame f must show the present, and r must be the request displayed for it.
-func (l *requestLog) isRunning(f *model.Frame, r *Request) bool {
-	// Unless r is the newest request, it is one that isn't in the log yet (see pending).
-	if r != l.newest() {
-		return true
-	}
-
-	// An ISR report counts as work only for a reassignment.
-	isInEvent := f.At != nil && f.Event != nil && f.Event.Seq == l.lastAddedEvent
-	return isInEvent && (r.Kind == Reassigns || !isHandlingISRReport(f))
 }

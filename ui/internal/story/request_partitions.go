@@ -1,11 +1,5 @@
 package story
 
-// This file collects the partitions and brokers that a Request affects, from the events and steps
-// that the requestLog passes to it. Throughout, n is the number of the history record being read.
-//
-// A request that changes leaders (MovesLeaders) has two stages. It first reorders each partition's
-// replicas so that the intended leader comes first, and then runs a preferred leader election.
-
 import (
 	"slices"
 
@@ -13,60 +7,11 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// A Partition tracks one of the partitions affected by a Request.
-type Partition struct {
-	model.TopicPartition
-	Target []int32 // the replicas that a reassignment will leave it with; nil if unknown
-
-	oldLeader int32 // valid only if knowsOldLeader is set
-	newLeader int32 // model.NoLeader until one is chosen
-
-	// These record numbers let Leaders describe any point in the history.
-	rejectedRecord int // ZooKeeper rejected the reorder; 0 if it hasn't
-	chosenRecord   int // the new leader became known; model.Now until then
-	electedRecord  int // the new leader took over; model.Now until then
-
-	knowsOldLeader bool
-
-	election *Election // the partition's latest election; nil if it has had none
-	choice   Choice    // that election's decision for the partition
-}
-
-// A LeaderChange describes the progress of a partition's leader change at one point in the history.
-type LeaderChange struct {
-	From, To int32 // model.NoLeader if there is none, or none is chosen yet
-	Elected  bool
-	Failed   bool // To will not lead: it was not eligible, or ZooKeeper rejected the write
-}
-
-// Leaders returns the partition's leader change as of frame f. If kstate is observing another
-// controller, the result may lag behind the znodes in f.
-func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
-	moment := f.Moment()
-	c := &LeaderChange{
-		From:    p.oldLeader,
-		To:      p.newLeader,
-		Elected: p.electedRecord < moment,
-		Failed:  p.rejectedRecord > 0 && p.rejectedRecord < moment,
-	}
-	if !p.knowsOldLeader && !c.Elected {
-		c.From = f.Cluster().Partition(p.TopicPartition).Leader()
-	}
-	if p.chosenRecord > moment {
-		c.To = model.NoLeader
-	}
-
-	if e := p.election; e != nil && !c.Failed && e.Stage(f) >= Written {
-		c.Failed = p.choice.Effect == model.CannotChange || e.Failure(p.choice) != model.CodeOK
-
-		// A successful write is enough. The transition may still be waiting for the retry of another
-		// partition's write.
-		if !c.Failed && e.writeResult != nil {
-			c.Elected = true
-		}
-	}
-	return c
-}
+// This file collects the partitions and brokers that a Request affects, from the events and steps
+// that the requestLog passes to it. Throughout, n is the number of the history record being read.
+//
+// A request that changes leaders (MovesLeaders) has two stages. It first reorders each partition's
+// replicas so that the intended leader comes first, and then runs a preferred leader election.
 
 // readEvent adds the partitions of an AlterPartitionReassignments request, which is also how a
 // leader change asks for its reorders. It ignores other events.
@@ -77,8 +22,8 @@ func (r *Request) readEvent(event model.Event, n int) {
 	}
 
 	reassignments := alter.Request.Partitions
-	r.reordersRequested += len(reassignments)
-	r.Count = max(r.Count, r.reordersRequested)
+	r.reorders.requested += len(reassignments)
+	r.Count = max(r.Count, r.reorders.requested)
 
 	for _, reassignment := range reassignments[:min(len(reassignments), model.MembersKept)] {
 		p := r.findOrAdd(reassignment.TopicPartition)
@@ -123,7 +68,7 @@ func (r *Request) readStep(step model.Step, n int) {
 // readLink handles a step that opens or closes the controller's channel to a broker.
 func (r *Request) readLink(link *model.Link, n int) {
 	if r.Kind == BrokerShutsDown {
-		r.closingRecord = n
+		r.milestones.closingRecord = n
 		return
 	}
 
@@ -163,7 +108,7 @@ func (r *Request) readPartitionWrite(intent *model.Intent, n int) {
 		p.Target = after.Target()
 	}
 	if r.Kind == MovesLeaders && !slices.Equal(before.Replicas, after.Replicas) {
-		r.reorderRecords = append(r.reorderRecords, n)
+		r.reorders.records = append(r.reorders.records, n)
 	}
 	if after.IsBeingReassigned() {
 		r.reassignmentsStarted++
@@ -210,27 +155,6 @@ func (r *Request) readDecision(decision *model.Elect, n int) {
 	}
 }
 
-// checkLastReorder records whether ZooKeeper has rejected the latest reorder. This is a separate
-// step because a write may get its result only after its record has been read.
-func (r *Request) checkLastReorder(h model.HistoryView) {
-	if len(r.reorderRecords) == 0 {
-		return
-	}
-	last := r.reorderRecords[len(r.reorderRecords)-1]
-	rejected := r.rejectedReorderRecords
-	alreadyRecorded := len(rejected) > 0 && rejected[len(rejected)-1] == last
-	if last < h.First || alreadyRecorded {
-		return
-	}
-
-	write := h.Record(last)
-	if write.Result != nil && firstFailure(write.Result) != model.CodeOK {
-		r.rejectedReorderRecords = append(rejected, last)
-		tp := write.Step.(*model.Call).Intent.First
-		r.findOrAdd(tp).rejectedRecord = last
-	}
-}
-
 // linkElection links c's partition to election e, so that the partition grid and the election pane
 // report the same failures.
 func (r *Request) linkElection(e *Election, c Choice) {
@@ -260,60 +184,4 @@ func (r *Request) readZnodeChange(change model.ZnodeChange, n int) {
 	p.newLeader = after.Leader
 	p.chosenRecord = n
 	p.electedRecord = n
-}
-
-// maxListedPartitions limits Request.Partitions. It is more partitions than a screen has rows for.
-const maxListedPartitions = 48
-
-// hasUnlistedPartitions reports whether r affects more partitions than r.Partitions holds.
-func (r *Request) hasUnlistedPartitions() bool { return r.Count > len(r.Partitions) }
-
-// raiseCount raises r.Count to the given estimate, unless r.Partitions is complete and so gives the
-// exact count.
-func (r *Request) raiseCount(estimate int) {
-	if r.hasUnlistedPartitions() {
-		r.Count = max(r.Count, estimate)
-	}
-}
-
-// find returns the entry for tp in r.Partitions, or nil.
-func (r *Request) find(tp model.TopicPartition) *Partition {
-	for _, p := range r.Partitions {
-		if p.Partition == tp.Partition && p.Topic == tp.Topic {
-			return p
-		}
-	}
-	return nil
-}
-
-// findOrAdd returns the entry for tp in r.Partitions, adding one if necessary. If there is no room,
-// it returns a scratch entry, so that the caller can update the result either way.
-func (r *Request) findOrAdd(tp model.TopicPartition) *Partition {
-	if p := r.find(tp); p != nil {
-		return p
-	}
-	r.Count = max(r.Count, len(r.Partitions)+1)
-
-	entry := Partition{
-		TopicPartition: tp,
-		oldLeader:      model.NoLeader,
-		newLeader:      model.NoLeader,
-		chosenRecord:   model.Now,
-		electedRecord:  model.Now,
-	}
-
-	// A user's partition goes before those of internal topics, and may push one of them off the list.
-	i := len(r.Partitions)
-	for i > 0 && model.IsInternalTopic(r.Partitions[i-1].Topic) && !model.IsInternalTopic(tp.Topic) {
-		i--
-	}
-	if i == maxListedPartitions {
-		r.overflow = entry
-		return &r.overflow
-	}
-
-	// Insert a copy. Taking the address of entry would allocate even when the list is full.
-	r.Partitions = slices.Insert(r.Partitions, i, new(entry))
-	r.Partitions = r.Partitions[:min(len(r.Partitions), maxListedPartitions)]
-	return r.Partitions[i]
 }

@@ -142,7 +142,7 @@ func (w *Following) Stage(f *model.Frame, r *Request) int {
 func (w *Following) hasWorkFor(f *model.Frame, r *Request, next *Phase) bool {
 	// ISR changes are a stage of a reassignment. For other requests, they are only a side effect.
 	isSideEffect := r.Kind != Reassigns && next.Intent().ISRs != nil
-	if next.Exists() && next.First < r.nextRequestRecord && !isSideEffect {
+	if next.Exists() && next.First < r.milestones.nextRequestRecord && !isSideEffect {
 		return true
 	}
 	return f.Past == nil && w.requests.isRunning(f, r)
