@@ -203,9 +203,8 @@ func blockersText(d *story.Deletion) string {
 }
 
 func retriesText(d *story.Deletion) string {
-	const unknown = -1
 	switch d.Retries {
-	case unknown, 0:
+	case 0:
 		return ""
 	case 1:
 		return "1 retry"

@@ -7,24 +7,6 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// A Stage indicates how far a topic deletion has progressed.
-type Stage uint8
-
-const (
-	// The stages that a deletion goes through, in order.
-	Queued Stage = iota
-	RemovesPartitions
-	DeletesReplicas
-	RemovesZnodes
-	Deleted
-
-	// The stages outside that sequence.
-	Requested    // the controller has not read the request yet
-	StageUnknown // the znodes show only the request
-	Inherited    // this controller has not started the deletion, but an earlier one may have
-	LeftBehind   // only the request remains, and the controller is not going to remove it
-)
-
 // A Deletion describes the progress of one topic's deletion as of a frame. It combines three
 // sources: the controller's state in the frame, kstate's findings about the cluster, and the
 // milestones that a deletionLog has collected from the history.
@@ -35,7 +17,7 @@ type Deletion struct {
 	Inferred bool   // kstate deduced the progress by observing another controller
 
 	Since     int64           // when the deletion was requested, in Unix milliseconds; 0 if unknown
-	Retries   int             // -1 if unknown
+	Retries   int             // the number of retries that the history shows
 	BlockedBy *model.Blockers // what is blocking the deletion; nil if nothing is known to
 
 	// Uncounted reports that no replica is known to be deleted, although some may be.
@@ -50,58 +32,70 @@ func (d *Deletion) Progress() (deleted, all int) {
 	return deleted + d.Census.replicas[model.NonExistentReplica], all
 }
 
+// isIn reports whether the given deletion set of the controller is known to contain the topic.
+func (d *Deletion) isIn(set model.DeletionSet) bool { return slices.Contains(d.Sets, set) }
+
 // Deletion returns the progress of a topic's deletion as of frame f. ok is false if the topic is
 // neither being deleted nor already deleted at that point.
 func (w *Following) Deletion(f *model.Frame, topic string) (d Deletion, ok bool) {
 	v := f.Cluster()
-	t := v.Topic(topic)
 	exists := v.KnowsTopic(topic)
-	observing := f.Mode.Beside()
-
 	milestones := w.deletions.byTopic[topic]
 	findings := DeletionFindings(f.Attention, topic)
 	hasFindings := findings != model.Deletion{}
 
-	d = Deletion{
-		Topic:     topic,
-		Since:     findings.Since,
-		Retries:   -1,
-		BlockedBy: findings.Waits,
-		Sets:      deletionSetsOf(v, topic),
-	}
+	d = Deletion{Topic: topic, Since: findings.Since, BlockedBy: findings.Waits, Sets: deletionSetsOf(v, topic)}
 	switch {
 	case findings.LeftBehind && f.Past == nil:
 		d.Stage = LeftBehind
-
 	case exists && v.IsQueued(topic):
-		d.Inferred = observing
-		d.Census = Census{
-			partitions:           t.PartitionCounts,
-			replicas:             t.ReplicaCounts,
-			Known:                !observing || v.InferredDeletions.Has(topic),
-			Deleting:             true,
-			hasUncertainDeletion: v.DoubtedDeletions.Has(topic),
-		}
-		d.addMilestones(milestones, f.Moment())
-		d.setProgress(f, milestones)
-
+		d.describeQueued(f, milestones)
 	case exists && hasFindings:
-		// ZooKeeper has the request, but the topic isn't in the controller's queue yet. During a
-		// failover, an earlier controller may already have deleted some replicas.
-		d.Stage = Requested
-		d.Census = Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
-		d.Uncounted = f.Event != nil && f.Event.Event.State() == model.StateControllerChange
-
+		d.describeRequested(f)
 	case !exists && milestones != nil && (milestones.deletedRecord < f.Moment() || isGoneFromZooKeeper(f, topic)):
-		// The controller has forgotten the topic, so the counts come from the history alone.
-		d = Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: observing}
-		d.Census.partitions[model.NonExistentPartition] = milestones.partitionsRemoved
-		d.addMilestones(milestones, f.Moment())
-
+		d = finishedDeletion(f, topic, milestones)
 	default:
 		return Deletion{}, false
 	}
 	return d, true
+}
+
+// describeRequested completes d for a topic whose deletion request is in ZooKeeper, but which isn't
+// in the controller's queue yet.
+func (d *Deletion) describeRequested(f *model.Frame) {
+	t := f.Cluster().Topic(d.Topic)
+	d.Stage = Requested
+	d.Census = Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
+
+	// During a failover, an earlier controller may already have deleted some replicas.
+	d.Uncounted = f.Event != nil && f.Event.Event.State() == model.StateControllerChange
+}
+
+// describeQueued completes d for a topic that is in the controller's deletion queue. m may be nil.
+func (d *Deletion) describeQueued(f *model.Frame, m *deletionMilestones) {
+	v := f.Cluster()
+	t := v.Topic(d.Topic)
+	observing := f.Mode.Beside()
+
+	d.Inferred = observing
+	d.Census = Census{
+		partitions:           t.PartitionCounts,
+		replicas:             t.ReplicaCounts,
+		Known:                !observing || v.InferredDeletions.Has(d.Topic),
+		Deleting:             true,
+		hasUncertainDeletion: v.DoubtedDeletions.Has(d.Topic),
+	}
+	d.addMilestones(m, f.Moment())
+	d.setProgress(f, m)
+}
+
+// finishedDeletion describes a topic that is gone. The controller has forgotten it, so the counts come
+// from the history alone.
+func finishedDeletion(f *model.Frame, topic string, m *deletionMilestones) Deletion {
+	d := Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Beside()}
+	d.Census.partitions[model.NonExistentPartition] = m.partitionsRemoved
+	d.addMilestones(m, f.Moment())
+	return d
 }
 
 // deletionSetsOf returns the controller's deletion sets that are known to contain topic.
@@ -148,48 +142,9 @@ func (d *Deletion) addMilestones(m *deletionMilestones, n int) {
 		// For an observed controller, the history has the removals only once. They may therefore
 		// predate the last start of the deletion.
 		d.Census.replicas[model.NonExistentReplica] = m.replicasRemovedBefore
-	case d.Stage == Deleted || slices.Contains(d.Sets, model.DeletionStarted):
+	case d.Stage == Deleted || d.isIn(model.DeletionStarted):
 		d.Census.replicas[model.NonExistentReplica] += countBefore(m.replicaRemovalRecords, n)
 	}
-}
-
-// setProgress sets d.Stage and d.Uncounted for a topic that is in the deletion queue. m may be nil.
-func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
-	deletedReplicas, allReplicas := d.Progress()
-	removedPartitions, allPartitions := d.Census.Count(graph.OfPartitions(model.NonExistentPartition))
-	allPartitionsRemoved := removedPartitions > 0 && removedPartitions == allPartitions
-	hasLostLeaders := d.Census.partitions[model.OnlinePartition] < allPartitions
-
-	isStarted := slices.Contains(d.Sets, model.DeletionStarted)
-	isIneligible := slices.Contains(d.Sets, model.IneligibleForDeletion)
-	isBlocked := isIneligible || d.BlockedBy != nil
-
-	// The history shows whether the deletion was inherited from an earlier controller. Failing that,
-	// assume so if the topic is ineligible before its deletion has started, as after a failover.
-	// Kafka: KafkaController.fetchTopicDeletionsInProgress
-	isInherited := isIneligible && !isStarted
-	if m != nil && m.firstRecord <= f.Moment() {
-		isInherited = m.inheritedRecord <= f.Moment()
-	}
-
-	switch {
-	case !d.Census.Known:
-		d.Stage = StageUnknown
-	case isStarted && deletedReplicas == allReplicas:
-		d.Stage = RemovesZnodes
-	case isStarted || allPartitionsRemoved:
-		d.Stage = DeletesReplicas
-	case isInherited && hasLostLeaders && removedPartitions == 0:
-		d.Stage = Inherited
-	case removedPartitions > 0 || (hasLostLeaders && !isBlocked):
-		d.Stage = RemovesPartitions
-	default:
-		d.Stage = Queued
-	}
-
-	// An observer doesn't see the brokers' responses, so they may have deleted their replicas by now.
-	mayHaveResponded := d.Inferred && f.Past == nil && d.Census.replicas[model.ReplicaDeletionStarted] > 0
-	d.Uncounted = deletedReplicas == 0 && (isInherited || mayHaveResponded || d.Census.hasUncertainDeletion)
 }
 
 // DeletionFindings returns the findings about a topic's deletion, or the zero value if a is nil or has none.

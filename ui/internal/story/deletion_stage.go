@@ -1,0 +1,90 @@
+package story
+
+import (
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// A Stage indicates how far a topic deletion has progressed.
+type Stage uint8
+
+const (
+	// The stages that a deletion goes through, in order.
+	Queued Stage = iota
+	RemovesPartitions
+	DeletesReplicas
+	RemovesZnodes
+	Deleted
+
+	// The stages outside that sequence.
+	Requested    // the controller has not read the request yet
+	StageUnknown // the znodes show only the request
+	Inherited    // this controller has not started the deletion, but an earlier one may have
+	LeftBehind   // only the request remains, and the controller is not going to remove it
+)
+
+// deletionEvidence holds the facts from which the Stage of a queued deletion follows.
+type deletionEvidence struct {
+	isStarted   bool // the topic is in topicsWithDeletionStarted
+	isBlocked   bool // it is ineligible for deletion, or something else is known to block it
+	isInherited bool // an earlier controller left the deletion unfinished
+
+	hasLostLeaders        bool // some of the topic's partitions aren't online
+	somePartitionsRemoved bool
+	allPartitionsRemoved  bool
+	allReplicasDeleted    bool
+}
+
+// stage returns the furthest stage that the evidence shows.
+func (e deletionEvidence) stage() Stage {
+	switch {
+	case e.isStarted && e.allReplicasDeleted:
+		return RemovesZnodes
+	case e.isStarted || e.allPartitionsRemoved:
+		return DeletesReplicas
+	case e.somePartitionsRemoved:
+		return RemovesPartitions
+	case e.hasLostLeaders && e.isInherited:
+		return Inherited
+	case e.hasLostLeaders && !e.isBlocked:
+		return RemovesPartitions
+	}
+	return Queued
+}
+
+// setProgress sets d.Stage and d.Uncounted for a topic that is in the deletion queue. m may be nil.
+func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
+	deletedReplicas, allReplicas := d.Progress()
+	removedPartitions, allPartitions := d.Census.Count(graph.OfPartitions(model.NonExistentPartition))
+	evidence := deletionEvidence{
+		isStarted:   d.isIn(model.DeletionStarted),
+		isBlocked:   d.isIn(model.IneligibleForDeletion) || d.BlockedBy != nil,
+		isInherited: d.isInherited(f, m),
+
+		hasLostLeaders:        d.Census.partitions[model.OnlinePartition] < allPartitions,
+		somePartitionsRemoved: removedPartitions > 0,
+		allPartitionsRemoved:  removedPartitions > 0 && removedPartitions == allPartitions,
+		allReplicasDeleted:    deletedReplicas == allReplicas,
+	}
+
+	d.Stage = StageUnknown
+	if d.Census.Known {
+		d.Stage = evidence.stage()
+	}
+
+	// An observer doesn't see the brokers' responses, so they may have deleted their replicas by now.
+	mayHaveResponded := d.Inferred && f.Past == nil && d.Census.replicas[model.ReplicaDeletionStarted] > 0
+	d.Uncounted = deletedReplicas == 0 && (evidence.isInherited || mayHaveResponded || d.Census.hasUncertainDeletion)
+}
+
+// isInherited reports whether an earlier controller left the deletion unfinished. m may be nil.
+func (d *Deletion) isInherited(f *model.Frame, m *deletionMilestones) bool {
+	if m != nil && m.firstRecord <= f.Moment() {
+		return m.inheritedRecord <= f.Moment()
+	}
+
+	// The history doesn't say. Assume so if the topic is ineligible before its deletion has started,
+	// as it is after a failover.
+	// Kafka: KafkaController.fetchTopicDeletionsInProgress
+	return d.isIn(model.IneligibleForDeletion) && !d.isIn(model.DeletionStarted)
+}
