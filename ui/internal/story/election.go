@@ -26,6 +26,8 @@ type Election struct {
 	Unwritten int           // number of new leaders that could not be written to ZooKeeper
 	Conflicts int           // how many of those failed because the state znode had changed
 
+	elected int // number of leaders chosen, and so of operations in the write
+
 	Retry    bool // the election repeats one that had conflicts
 	Inferred bool // kstate deduced it by observing another controller
 	Partial  bool // the history dropped its first decisions before they were read
@@ -34,24 +36,7 @@ type Election struct {
 	// meant to elect a leader, and that it has found none.
 	Incidental bool
 
-	// Record numbers in the history.
-	firstRecord       int
-	firstEffectRecord int // model.Now until there is an effect
-	writeRecord       int // model.Now until there is a write
-	lastEffectRecord  int // 0 until there is an effect
-
-	ended        bool          // no more records belong to the election
-	outcomeOnly  bool          // the history has no decisions, so the choices come from the transitions
-	elected      int           // number of leaders chosen, and so of operations in the write
-	writeResult  *model.Result // nil until ZooKeeper responds
-	sentRequests bool          // the controller has sent requests to brokers
-}
-
-// A Choice is an election's decision for one partition.
-type Choice struct {
-	*model.Elect
-	Effect  model.ElectionEffect
-	opIndex int // index of the partition's operation in the write, if a leader was chosen
+	electionProgress
 }
 
 const (
@@ -60,19 +45,6 @@ const (
 	// maxWorstChoices limits Election.Worst. It is more partitions than a pane can show.
 	maxWorstChoices = 50
 )
-
-// effectOfDecision classifies what a decision does to its partition.
-func effectOfDecision(decision *model.Elect) model.ElectionEffect {
-	switch verdict := &decision.Verdict; {
-	case verdict.Leader == model.NoLeader:
-		return model.CannotChange
-	case verdict.Unclean:
-		return model.ChangesUncleanly
-	case decision.Was != nil && decision.Was.Leader == verdict.Leader:
-		return model.ElectsAgain
-	}
-	return model.ChangesLeader
-}
 
 // addDecision adds the controller's decision for one partition, and returns it as a Choice.
 func (e *Election) addDecision(decision *model.Elect) Choice {
@@ -110,36 +82,6 @@ func (e *Election) rank(c Choice) {
 	if i == 0 {
 		e.Selected = c
 	}
-}
-
-// isOldLeaderDown reports whether a decision shows that the partition's previous leader is down.
-func isOldLeaderDown(decision *model.Elect) bool {
-	if decision.Was == nil {
-		return false
-	}
-	return slices.ContainsFunc(decision.Verdict.Candidates, func(c model.Candidate) bool {
-		return c.Broker == decision.Was.Leader && !c.Registered
-	})
-}
-
-// IsHarmful reports whether the choice could lose records or leaves the partition offline.
-func (c Choice) IsHarmful() bool {
-	strategy := c.Verdict.Strategy
-	isOfflineElection := strategy == model.OfflineStrategy || strategy == model.OfflineUncleanStrategy
-	wasOffline := isOfflineElection || (c.Was != nil && c.Was.Leader == model.NoLeader)
-	return c.Effect == model.ChangesUncleanly || (c.Effect == model.CannotChange && wasOffline)
-}
-
-// mattersMoreThan orders choices for the operator: harmful ones first, then by effect, and then with
-// Kafka's internal topics last.
-func (c Choice) mattersMoreThan(other Choice) bool {
-	if c.IsHarmful() != other.IsHarmful() {
-		return c.IsHarmful()
-	}
-	if c.Effect != other.Effect {
-		return c.Effect < other.Effect
-	}
-	return model.IsInternalTopic(other.Topic) && !model.IsInternalTopic(c.Topic)
 }
 
 // Count returns the number of partitions in the election.
@@ -189,65 +131,4 @@ func (e *Election) takeResult(h model.HistoryView) {
 			e.Conflicts++
 		}
 	}
-}
-
-// hasWriteIn reports whether h contains the record of the election's write.
-func (e *Election) hasWriteIn(h model.HistoryView) bool {
-	return e.writeRecord >= h.First && e.writeRecord < h.End()
-}
-
-// hasEffects reports whether the controller has started to act on its decisions.
-func (e *Election) hasEffects() bool { return e.firstEffectRecord != model.Now }
-
-// An ElectionStage indicates how far an election has progressed.
-type ElectionStage uint8
-
-const (
-	Choosing        ElectionStage = iota // the controller is still making decisions
-	Chosen                               // the decisions are made, but not yet in ZooKeeper
-	Written                              // ZooKeeper has responded to the write, or there was nothing to write
-	BrokersNotified                      // the requests to the brokers have been sent
-)
-
-// Stage returns the election's stage as of frame f.
-func (e *Election) Stage(f *model.Frame) ElectionStage {
-	beforeFirstEffect := f.Moment() <= e.firstEffectRecord
-	beforeLastEffect := f.Moment() <= e.lastEffectRecord
-
-	_, nextStepDecides := f.At.(*model.Elect)
-	_, nextStepSends := f.At.(*model.Send)
-	stillSending := f.Past == nil && nextStepSends && !e.ended
-
-	// kstate can't see the requests of a controller that it only observes, so it assumes them.
-	assumeSent := f.Mode.Beside() && e.elected > 0
-
-	switch {
-	case beforeLastEffect && e.outcomeOnly:
-		// Kafka logs the transitions after the write.
-		return Written
-	case beforeFirstEffect && nextStepDecides:
-		return Choosing
-	case beforeFirstEffect || e.isWriteInFlight(f):
-		return Chosen
-	case beforeLastEffect || stillSending:
-		return Written
-	case e.sentRequests || assumeSent:
-		return BrokersNotified
-	}
-	return Written
-}
-
-// isWriteInFlight reports whether f shows the present and ZooKeeper has yet to respond to the
-// election's write. The write is then in the history, but is also still the next step.
-func (e *Election) isWriteInFlight(f *model.Frame) bool {
-	return f.Past == nil && f.At != nil && e.hasWriteIn(f.History) && f.History.Record(e.writeRecord).Step == f.At
-}
-
-// isNext reports whether f shows the present and the election's first effect is yet to come or is
-// in flight. It returns false if e is nil.
-func (e *Election) isNext(f *model.Frame) bool {
-	if e == nil || f.Past != nil {
-		return false
-	}
-	return (!e.hasEffects() && !e.ended) || e.isWriteInFlight(f)
 }

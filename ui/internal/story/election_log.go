@@ -96,12 +96,10 @@ func (l *electionLog) endOngoing() {
 func (l *electionLog) start(n int, strategy model.Strategy) *Election {
 	previous := l.ongoing()
 	e := &Election{
-		Strategy:          strategy,
-		Gains:             map[int32]int{},
-		Retry:             previous != nil && previous.Conflicts > 0,
-		firstRecord:       n,
-		firstEffectRecord: model.Now,
-		writeRecord:       model.Now,
+		Strategy:         strategy,
+		Gains:            map[int32]int{},
+		Retry:            previous != nil && previous.Conflicts > 0,
+		electionProgress: progressFrom(n),
 	}
 
 	l.endOngoing()
