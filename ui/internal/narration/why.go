@@ -11,7 +11,7 @@ import (
 )
 
 // This file explains a debugger step for the Why view. A step can span many records, so the code first picks the
-// record that the step is mainly about. It then looks up that record's reason in reasons.go, by the call stack that
+// record that the step is mainly about. It then looks up that record's reason (see reasonAt), by the call stack that
 // Kafka's controller would have at that point (model.Origin).
 
 // A Paragraph is a heading with the texts that explain it, each of which starts on a new row.
