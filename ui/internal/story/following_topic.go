@@ -15,7 +15,7 @@ type Chooser bool
 
 const (
 	Automatically Chooser = false // Update may switch to another topic when a deletion starts
-	ByOperator    Chooser = true  // Update keeps the chosen topic for as long as it exists
+	ByOperator    Chooser = true  // a new deletion does not replace the chosen topic
 )
 
 // Follow starts following the given topic, or the whole cluster if the name is "".

@@ -2,118 +2,81 @@ package story
 
 import (
 	"slices"
-	"sort"
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
 
-// This file adds up state transitions ("moves") for the state diagrams. An episode (model.Episode)
-// is the history's summary of one controller event or outside change.
-
-// maxEpisodesSearched limits the work that LastMoves does for one frame.
-const maxEpisodesSearched = 500
-
-// LastMoves returns the most recent event that tried to change the state of a partition or replica,
-// along with the event's transitions, both those that were made and those that failed. The first
-// result is nil if there is no such event in the recent history.
-//
-// A broker's response to a replica deletion request is attributed to the event that sent the
-// request, even if other events came in between.
-func LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
-	var lastResponse *model.Episode
-	for i := episodes.Len() - 1; i >= max(0, episodes.Len()-maxEpisodesSearched); i-- {
-		e := episodes.At(i)
-		attempted := transitionsOf(e)
-		if attempted.Edges == nil && attempted.Refusals == nil {
-			continue
-		}
-
-		// Collect the responses, and keep looking for the event that sent the requests.
-		if _, isResponse := e.Event.(*model.TopicDeletionStopReplicaResponseReceived); isResponse {
-			moves.Include(&attempted)
-			if lastResponse == nil {
-				lastResponse = e
-			}
-			continue
-		}
-
-		if lastResponse == nil || slices.ContainsFunc(attempted.Edges, startsReplicaDeletion) {
-			moves.Include(&attempted)
-			return e, moves
-		}
-	}
-	return lastResponse, moves
+// Moves holds the totals of some state transitions, such as those of a phase or of a whole event.
+// The state diagrams show these totals on their edges.
+type Moves struct {
+	Edges          EdgeCounts      // the transitions that succeeded
+	Refusals       EdgeCounts      // the transitions that failed
+	RefusedMembers []model.Replica // the partitions or replicas that failed to move; a long list is cut short
 }
 
-func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.ReplicaDeletionStarted }
+// maxRefusedMembers limits the growth of Moves.RefusedMembers. It is more than a grid of replicas can show.
+const maxRefusedMembers = 1000
 
-// MainEvent summarizes the controller event in which request r made its last state transition. It
-// returns the phase that contains that transition, but its Edges and Refusals cover the whole
-// event. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
-// is false if the transition isn't in the history.
-func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok bool) {
-	if r == nil || r.milestones.lastTransitionRecord <= f.History.First {
-		return Phase{}, false
+// addTransition counts n transitions that succeeded or failed in the same way as t.
+func (m *Moves) addTransition(t graph.Transition, n int) {
+	if t.Refused {
+		m.addRefusal(t, n)
+	} else {
+		m.Edges.Add(EdgeCount{t.Edge, n})
 	}
-	record := r.milestones.lastTransitionRecord
-
-	phases := w.Cluster.Phases
-	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= record })
-	episode := episodeContaining(f.History.Episodes, record)
-	if i == len(phases) || episode == nil {
-		return Phase{}, false
-	}
-
-	attempted := transitionsOf(episode)
-	summary = phases[i]
-	summary.Edges = attempted.Edges
-	summary.Refusals = attempted.Refusals
-	return summary, true
 }
 
-// episodeContaining returns the last episode that spans the given record number, or nil.
-func episodeContaining(episodes model.Episodes, record int) *model.Episode {
-	// The last episode to start before the record isn't always the one. A note that was added to the
-	// history in the middle of an event has an episode of its own.
-	for i := episodes.Search(record+1) - 1; i >= 0; i-- {
-		if e := episodes.At(i); e.Last >= record {
-			return e
-		}
+// addRefusal counts n failed transitions along t's edge.
+func (m *Moves) addRefusal(t graph.Transition, n int) {
+	m.Refusals.Add(EdgeCount{t.Edge, n})
+	if len(m.RefusedMembers) < maxRefusedMembers {
+		m.RefusedMembers = append(m.RefusedMembers, t.Subject)
 	}
-	return nil
 }
 
-// transitionsOf counts an episode's transitions. It leaves RefusedMembers empty.
-func transitionsOf(e *model.Episode) (attempted Moves) {
-	for _, effect := range e.Effects {
-		t, ok := graph.TransitionOf(effect.Step)
-		if !ok {
-			continue
-		}
-
-		count := EdgeCount{Edge: t.Edge, N: effect.Count}
-		switch {
-		case !t.Refused:
-			attempted.Edges = append(attempted.Edges, count)
-		case t.NoLeader != "" && e.Leaders() != 0:
-			// An election found no leader during a leader change. That isn't a failure, because such
-			// a change reorders replicas first, and a reorder isn't meant to elect anybody.
-		default:
-			attempted.Refusals.Add(count)
-		}
-	}
-	return attempted
+// Include adds the totals of other to m.
+func (m *Moves) Include(other *Moves) {
+	m.Edges.Add(other.Edges...)
+	m.Refusals.Add(other.Refusals...)
+	m.RefusedMembers = append(m.RefusedMembers, other.RefusedMembers...)
 }
 
-// AllMoves adds up all of the story's transitions in the current controller epoch. It leaves
-// RefusedMembers empty.
-func (s *Story) AllMoves() (moves Moves) {
-	for i := range s.Phases {
-		if p := &s.Phases[i]; !s.IsOfEarlierTerm(p) {
-			moves.Edges.Add(p.Edges...)
-			moves.Refusals.Add(p.Refusals...)
-		}
+// An EdgeCount is the number of transitions from one state to another.
+type EdgeCount struct {
+	graph.Edge
+	N int
+}
+
+// EdgeCounts lists numbers of transitions by their edge in a state diagram.
+type EdgeCounts []EdgeCount
+
+// Add adds each of the given counts to the entry for its edge.
+func (c *EdgeCounts) Add(counts ...EdgeCount) {
+	for _, count := range counts {
+		c.adjust(count.Edge, count.N)
 	}
-	return moves
+}
+
+// subtract is the reverse of Add.
+func (c *EdgeCounts) subtract(counts ...EdgeCount) {
+	for _, count := range counts {
+		c.adjust(count.Edge, -count.N)
+	}
+}
+
+// adjust changes an edge's count by delta, and removes the entry if its count is no longer positive.
+func (c *EdgeCounts) adjust(edge graph.Edge, delta int) {
+	counts := *c
+	i := slices.IndexFunc(counts, func(count EdgeCount) bool { return count.Edge == edge })
+	if i < 0 {
+		i = len(counts)
+		counts = append(counts, EdgeCount{Edge: edge})
+	}
+
+	counts[i].N += delta
+	if counts[i].N <= 0 {
+		counts = slices.Delete(counts, i, i+1)
+	}
+	*c = counts
 }

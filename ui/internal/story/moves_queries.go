@@ -1,0 +1,119 @@
+package story
+
+import (
+	"slices"
+	"sort"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// This file adds up state transitions ("moves") for the state diagrams. An episode (model.Episode)
+// is the history's summary of one controller event or outside change.
+
+// maxEpisodesSearched limits the work that LastMoves does for one frame.
+const maxEpisodesSearched = 500
+
+// LastMoves returns the most recent event that tried to change the state of a partition or replica,
+// along with the event's transitions, both those that were made and those that failed. The first
+// result is nil if there is no such event in the recent history.
+//
+// A broker's response to a replica deletion request is attributed to the event that sent the
+// request, even if other events came in between.
+func LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
+	var lastResponse *model.Episode
+	for i := episodes.Len() - 1; i >= max(0, episodes.Len()-maxEpisodesSearched); i-- {
+		e := episodes.At(i)
+		attempted := transitionsOf(e)
+		if attempted.Edges == nil && attempted.Refusals == nil {
+			continue
+		}
+
+		// Collect the responses, and keep looking for the event that sent the requests.
+		if _, isResponse := e.Event.(*model.TopicDeletionStopReplicaResponseReceived); isResponse {
+			moves.Include(&attempted)
+			if lastResponse == nil {
+				lastResponse = e
+			}
+			continue
+		}
+
+		if lastResponse == nil || slices.ContainsFunc(attempted.Edges, startsReplicaDeletion) {
+			moves.Include(&attempted)
+			return e, moves
+		}
+	}
+	return lastResponse, moves
+}
+
+func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.ReplicaDeletionStarted }
+
+// MainEvent summarizes the controller event in which request r made its last state transition. It
+// returns the phase that contains that transition, but its Edges and Refusals cover the whole
+// event. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
+// is false if the transition isn't in the history.
+func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok bool) {
+	if r == nil || r.milestones.lastTransitionRecord <= f.History.First {
+		return Phase{}, false
+	}
+	record := r.milestones.lastTransitionRecord
+
+	phases := w.Cluster.Phases
+	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= record })
+	episode := episodeContaining(f.History.Episodes, record)
+	if i == len(phases) || episode == nil {
+		return Phase{}, false
+	}
+
+	attempted := transitionsOf(episode)
+	summary = phases[i]
+	summary.Edges = attempted.Edges
+	summary.Refusals = attempted.Refusals
+	return summary, true
+}
+
+// episodeContaining returns the last episode that spans the given record number, or nil.
+func episodeContaining(episodes model.Episodes, record int) *model.Episode {
+	// The last episode to start before the record isn't always the one. A note that was added to the
+	// history in the middle of an event has an episode of its own.
+	for i := episodes.Search(record+1) - 1; i >= 0; i-- {
+		if e := episodes.At(i); e.Last >= record {
+			return e
+		}
+	}
+	return nil
+}
+
+// transitionsOf counts an episode's transitions. It leaves RefusedMembers empty.
+func transitionsOf(e *model.Episode) (attempted Moves) {
+	for _, effect := range e.Effects {
+		t, ok := graph.TransitionOf(effect.Step)
+		if !ok {
+			continue
+		}
+
+		count := EdgeCount{Edge: t.Edge, N: effect.Count}
+		switch {
+		case !t.Refused:
+			attempted.Edges = append(attempted.Edges, count)
+		case t.NoLeader != "" && e.Leaders() != 0:
+			// An election found no leader during a leader change. That isn't a failure, because such
+			// a change reorders replicas first, and a reorder isn't meant to elect anybody.
+		default:
+			attempted.Refusals.Add(count)
+		}
+	}
+	return attempted
+}
+
+// AllMoves adds up all of the story's transitions in the current controller epoch. It leaves
+// RefusedMembers empty.
+func (s *Story) AllMoves() (moves Moves) {
+	for i := range s.Phases {
+		if p := &s.Phases[i]; !s.IsOfEarlierTerm(p) {
+			moves.Edges.Add(p.Edges...)
+			moves.Refusals.Add(p.Refusals...)
+		}
+	}
+	return moves
+}
