@@ -13,7 +13,7 @@ const (
 )
 
 // electionProgress holds what the history shows of an Election's course: first its decisions, and then
-// its effects, which are the ZooKeeper write, the state transitions and the requests to brokers.
+// its effects.
 type electionProgress struct {
 	// Record numbers in the history. model.Now is later than any record.
 	firstRecord       int

@@ -19,7 +19,8 @@ type Phase struct {
 	At          int64 // time of its last record, in Unix milliseconds
 
 	// Effect is the write, request or response that starts the phase. It is nil if the phase starts
-	// with a transition or a change to the deletion queue.
+	// with a transition or a change to the deletion queue. An event that abandons a request is a single
+	// phase, whose Effect is the event's model.Begin.
 	Effect model.Step
 
 	Members                // the partitions, replicas or topics that it acts on, if any

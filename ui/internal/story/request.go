@@ -36,8 +36,9 @@ type Request struct {
 	Brokers    []int32 // the brokers that fail, stop, start, or join or leave ISRs; sorted, and nil until known
 	LeavesISRs bool    // the brokers leave ISRs instead of joining them
 
-	// A leader change is announced by a note in the history. Its kind is MovesLeaders, or Elects if
-	// it turns out to need no reorders.
+	// A leader change sets a named leader, balances leaders, drains a broker or restores an earlier
+	// order. A note in the history announces it. Its kind is MovesLeaders, or Elects if it turns out
+	// to need no reorders.
 	IsLeaderChange bool
 	What           string // the text of the note, such as "drain broker 1"
 

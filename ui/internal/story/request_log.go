@@ -6,8 +6,7 @@ import (
 	"kstate/model"
 )
 
-// A requestLog groups the history's controller events into Requests. A Request is all the work that
-// results from one trigger, such as a broker's failure.
+// A requestLog groups the history's controller events into Requests.
 //
 // An event is added to a request only after the event has done some work: made a decision or had an
 // effect. Many events change nothing, and this rule keeps them out of the display. At that point,

@@ -98,7 +98,7 @@ func isLikelyToWork(f *model.Frame, event model.Event) bool {
 // isRunning reports whether the controller is in the middle of one of r's events, or is about to
 // begin the first. Frame f must show the present, and r must be the request displayed for it.
 func (l *requestLog) isRunning(f *model.Frame, r *Request) bool {
-	// Unless r is the newest request, it is one that isn't in the log yet (see pending).
+	// Unless r is the newest request, it isn't in the log (see pending and killedBrokersRequest).
 	if r != l.newest() {
 		return true
 	}

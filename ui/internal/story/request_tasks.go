@@ -6,9 +6,8 @@ import (
 	"kstate/model"
 )
 
-// A Task is one stage of a Request, which is a unit of controller work such as handling a broker's
-// failure. The history doesn't record stages. They are deduced from the request's phases, each of
-// which is one batch of transitions, writes and broker requests.
+// A Task is one stage of a Request. The history doesn't record stages, so they are deduced from the
+// request's phases.
 type Task uint8
 
 const (
