@@ -87,7 +87,7 @@ func electionSentence(e *story.Election, tense Tense) string {
 		text += " on retry"
 	}
 
-	// If all leaders are unclean, the strategy's name says so.
+	// If all leaders are unclean, the strategy's name says so, unless it was left out.
 	unclean := e.Tally[model.ChangesUncleanly]
 	if unclean > 0 && unclean < elected {
 		text += ", " + itoa(unclean) + " uncleanly"

@@ -58,8 +58,8 @@ func titleNamesGoneBrokers(e *model.Episode) bool {
 	return isReplayedTransaction
 }
 
-// isLeaderChange reports whether e covers a whole change of leaders, such as a drain. Such an episode has a note
-// that sums it up.
+// isLeaderChange reports whether e is a change of leaders, such as a drain, whether finished or not. Such an episode
+// has a note that sums it up.
 func isLeaderChange(e *model.Episode) bool { return e.Leaders() != 0 }
 
 // groupsZnodeChanges reports whether e has several observed znode changes, and no note that sums them up.

@@ -7,8 +7,7 @@ import (
 	"kstate/model"
 )
 
-// This file makes the log's title for an episode that changed ISRs, such as "broker 3 rejoined 26 ISRs". An episode
-// is one entry in the dashboard's log, typically a controller event with its effects.
+// This file makes the log's title for an episode that changed ISRs, such as "broker 3 rejoined 26 ISRs".
 
 // isrChangeTitle names the brokers that joined or left ISRs in e.
 func isrChangeTitle(e *model.Episode) string {

@@ -23,7 +23,7 @@ type Narrator struct {
 	// Request is the work that the Step view's heading names, such as draining a broker. It may be nil.
 	Request *story.Request
 
-	// Cache caches the summaries of both steps. The caller must keep it from one frame to the next, and reset it
+	// Cache holds the summaries of both steps. The caller must keep it from one frame to the next, and reset it
 	// when StepSize changes.
 	Cache *StepCache
 }

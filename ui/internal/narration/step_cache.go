@@ -6,7 +6,7 @@ import (
 )
 
 // This file finds the records of the last and the next debugger step, and keeps their summaries in the Narrator's
-// StepCache up to date. A debugger step is the range of records that one press of the step key (→) executes.
+// StepCache up to date.
 //
 // For each frame, the Narrator works out the step's StepSource. If that has changed, it starts a new summary.
 // Otherwise it keeps the old one, and adds any records that the step has gained in the history.

@@ -21,7 +21,8 @@ type Paragraph struct {
 }
 
 // Why explains the displayed step. If the last step failed, the first paragraph is about that failure. The result is
-// empty if there is no step. The frame's pending step must not be outdated.
+// empty if there is no step. The frame's pending step must not be outdated, because a step that will
+// be dropped has no records to explain.
 func (n *Narrator) Why() []Paragraph {
 	var paragraphs []Paragraph
 	if failure, failed := n.lastStep().explainFailure(); failed {
