@@ -35,6 +35,12 @@ const (
 // narrowPaneWidth is the width below which each entry of a pane takes several rows.
 const narrowPaneWidth = minWidth
 
+// A share is a fraction of a width or height.
+type share struct{ numerator, denominator int }
+
+// of returns the share of the given number of cells, rounded down.
+func (s share) of(cells int) int { return cells * s.numerator / s.denominator }
+
 func (d *dashboard) tooSmall() bool { return d.w < minWidth || d.h < minHeight }
 
 // isShortScreen reports whether the terminal has so few rows that the views need all of them.
