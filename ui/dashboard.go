@@ -9,7 +9,6 @@ import (
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/inspect"
 	"kstate/ui/internal/narration"
-	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -32,13 +31,12 @@ type dashboard struct {
 	commonKeys []binding // the keys that work in every view
 
 	// The newest frame, and what has been derived from the frames so far.
-	frame       *model.Frame        // noFrame until the first one arrives
-	pace        narration.Pace      // whether the controller is paused or slow enough to show single steps
-	motion      motion              // the animation of the marks in the graphs
-	following   story.Following     // the topic or election whose progress the Step tab shows
-	shownSteps  narration.StepCache // caches the steps before and after the frame
-	chart       panes.HealthChart   // the health of the original cluster over time
-	chartOfCopy panes.HealthChart   // the same for its simulated copy
+	frame      *model.Frame        // noFrame until the first one arrives
+	pace       narration.Pace      // whether the controller is paused or slow enough to show single steps
+	motion     motion              // the animation of the marks in the graphs
+	following  story.Following     // the topic or election whose progress the Step tab shows
+	shownSteps narration.StepCache // caches the steps before and after the frame
+	charts     healthCharts
 
 	refusedForecast      *model.Forecast // the last forecast of the next step that had the wrong step size
 	listenerAwaitedSince int64           // in Unix milliseconds, or 0; see trackListenerWait
@@ -170,7 +168,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	}
 	d.anticipateLateKeys(f)
 	d.syncLogCursors(f)
-	d.recordHealth(d.frame, f)
+	d.charts.record(d.frame, f)
 
 	d.frame = f
 	d.dirty = true
@@ -235,7 +233,7 @@ func (d *dashboard) resetForNewCluster() {
 	// Forget what was derived from the previous cluster's frames.
 	d.following.Restart()
 	d.shownSteps = narration.StepCache{}
-	d.chartOfCopy = panes.HealthChart{}
+	d.charts.forgetCopy()
 	d.motion.stop()
 
 	// Reset the views.

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
@@ -42,76 +41,85 @@ const (
 	wideScreenWidth = 116 // the screen width from which the lists are beside the graphs instead of below them
 )
 
+// How the Home tab's panes share the rows.
+var (
+	maxChartShare   = share{1, 3}  // of the right column
+	maxLeadersShare = share{1, 3}  // of the rows for the lists
+	eventsShare     = share{7, 10} // of the rows below the leaders
+)
+
 // layOutHome divides a among the Home tab's panes. On a wide screen, it also draws their borders.
 func layOutHome(a area, withChart bool) homeLayout {
-	var l homeLayout
-	isWide := a.W >= wideScreenWidth
-
-	// On a wide screen, a becomes the left column, which gets three of every eight extra cells.
-	var lists area
-	if isWide {
-		leftWidth := graphsColumnWidth + (a.W-wideScreenWidth)/8*3
-		lists = a
-		a = lists.TakeLeft(leftWidth).Stack()
-		lists = lists.Stack()
-
-		// The chart may take up to a third of the right column.
-		if withChart && panes.ChartHeight <= lists.H/3 {
-			l.chart = lists.Take(panes.ChartHeight)
-		}
+	if a.W < wideScreenWidth {
+		return layOutNarrowHome(a)
 	}
 
-	diagrams, graphsHeight := homeDiagrams(a.W, a.H)
-	findingsHeight := homeFindingsHeight(a.H-graphsHeight, isWide)
-	l.diagrams = diagrams
-	l.findings = a.Take(findingsHeight)
-	l.graphs = a.Take(graphsHeight)
-	if isWide {
-		l.partitions = a
-	} else {
-		lists = a
-	}
+	// The left column gets three of every eight extra cells.
+	leftWidth := graphsColumnWidth + (a.W-wideScreenWidth)/8*3
+	left := a.TakeLeft(leftWidth).Stack()
+	right := a.Stack()
 
-	// The leaders get up to a third of the lists' rows, and the events 70% of the rest.
-	if lists.H > 3*minListPaneHeight {
-		l.leaders = lists.Take(min(findingsHeight, lists.H/3))
+	graphs := homeGraphs(left.W, left.H)
+	findingsHeight := limitFindingsHeight(left.H - graphs.height)
+
+	l := homeLayout{diagrams: graphs.diagrams}
+	l.findings = left.Take(findingsHeight)
+	l.graphs = left.Take(graphs.height)
+	l.partitions = left
+
+	if withChart && panes.ChartHeight <= maxChartShare.of(right.H) {
+		l.chart = right.Take(panes.ChartHeight)
 	}
-	if lists.H >= minQueuePaneHeight+minListPaneHeight {
-		eventsHeight := min(lists.H*70/100, lists.H-minQueuePaneHeight)
-		l.events = lists.TakeLast(eventsHeight)
-	}
-	l.queue = lists
+	l.placeLists(right, findingsHeight)
 	return l
 }
 
-// homeDiagrams chooses the state diagrams for a column of the given size, and returns the height of
-// their pane. They squeeze the findings to their minimum only if no diagrams would fit otherwise.
-func homeDiagrams(columnWidth, columnHeight int) (diagrams *graph.Pair, height int) {
-	const titleHeight = 1
-	room := columnHeight - minQueuePaneHeight
-	diagrams = graph.AllStates.Fitting(columnWidth, room-usualFindingsHeight-titleHeight)
-	if diagrams == nil {
-		diagrams = graph.AllStates.Fitting(columnWidth, room-minFindingsHeight)
-	}
+func layOutNarrowHome(a area) homeLayout {
+	// The findings and the lists share the rows that the graphs leave. The lists get half, unless that
+	// would cramp the findings.
+	graphs := homeGraphs(a.W, a.H)
+	room := a.H - graphs.height
+	uncrampedHeight := min(usualFindingsHeight, room-minQueuePaneHeight)
+	findingsHeight := limitFindingsHeight(max(room/2, uncrampedHeight))
 
-	switch diagrams {
-	case nil:
-		return nil, panes.CountsHeight
-	case graph.Boxed(): // only a screen that fits the largest diagrams can spare a row for their title
-		return diagrams, diagrams.Height() + titleHeight
-	}
-	return diagrams, diagrams.Height()
+	l := homeLayout{diagrams: graphs.diagrams}
+	l.findings = a.Take(findingsHeight)
+	l.graphs = a.Take(graphs.height)
+	l.placeLists(a, findingsHeight)
+	return l
 }
 
-// homeFindingsHeight returns the findings' share of the rows that the graphs leave in their column.
-func homeFindingsHeight(room int, isWide bool) int {
-	height := room
-	if !isWide {
-		// The lists share this column. They get half, unless that would cramp the findings.
-		height = max(room/2, min(room-minQueuePaneHeight, usualFindingsHeight))
+// placeLists divides a among the leaders, the queue and the events. The queue is the last to be left out.
+func (l *homeLayout) placeLists(a area, maxLeadersHeight int) {
+	const listCount = 3
+	if a.H > listCount*minListPaneHeight {
+		l.leaders = a.Take(min(maxLeadersHeight, maxLeadersShare.of(a.H)))
+	}
+	if a.H >= minQueuePaneHeight+minListPaneHeight {
+		l.events = a.TakeLast(min(eventsShare.of(a.H), a.H-minQueuePaneHeight))
+	}
+	l.queue = a
+}
+
+// homeGraphs chooses the state diagrams for a column of the given size. They squeeze the findings to
+// their minimum only if no diagrams would fit otherwise.
+func homeGraphs(columnWidth, columnHeight int) sizedGraphs {
+	const titleHeight = 1
+	room := columnHeight - minQueuePaneHeight
+	graphs := fittingGraphs(graph.AllStates, columnWidth, room-usualFindingsHeight-titleHeight)
+	if !graphs.hasDiagrams() {
+		graphs = fittingGraphs(graph.AllStates, columnWidth, room-minFindingsHeight)
 	}
 
-	// Apply the maximum only if that frees enough rows for a grid of partitions.
+	// Only a screen that fits the largest diagrams can spare a row for their title.
+	if graphs.diagrams == graph.Boxed() {
+		graphs.height += titleHeight
+	}
+	return graphs
+}
+
+// limitFindingsHeight applies maxFindingsHeight, but only if that frees enough rows for a grid of partitions.
+func limitFindingsHeight(height int) int {
 	if height > maxFindingsHeight+panes.MinGridHeight {
 		return maxFindingsHeight
 	}
@@ -122,7 +130,7 @@ func homeFindingsHeight(room int, isWide bool) int {
 func (d *dashboard) drawHome(a area) {
 	l := layOutHome(a, !d.frame.Mode.Replays())
 	if l.chart.H > 0 {
-		d.drawHealthChart(l.chart)
+		d.charts.draw(l.chart, d.frame)
 	}
 
 	// The timeline, the remarks and a KRaft migration appear only at times. They take their rows from
@@ -155,28 +163,6 @@ func (d *dashboard) drawHome(a area) {
 	panes.DrawBrokerBars(l.leaders, f)
 	if l.partitions.H > 0 {
 		panes.DrawWorstPartitions(l.partitions, f)
-	}
-}
-
-// recordHealth adds the new frame f to the health charts. While the screen shows a simulated copy of
-// the cluster, the copy has its own chart, and the original's keeps recording.
-func (d *dashboard) recordHealth(previous, f *model.Frame) {
-	wasReset := liveFrame(previous).Resets != liveFrame(f).Resets
-	if wasReset {
-		d.chart = panes.HealthChart{}
-	}
-
-	d.chart.Record(liveFrame(f).Present())
-	if f.Original != nil {
-		d.chartOfCopy.Record(f.Present())
-	}
-}
-
-func (d *dashboard) drawHealthChart(a area) {
-	if d.frame.Original != nil {
-		d.chartOfCopy.Draw(a, d.frame)
-	} else {
-		d.chart.Draw(a, d.frame)
 	}
 }
 
