@@ -6,14 +6,12 @@ import (
 	"strings"
 
 	"kstate/model"
-	"kstate/ui/internal/graph"
-	"kstate/ui/internal/inspect"
 	"kstate/ui/internal/panes"
 )
 
 // This file lays out the screen. From top to bottom, it has the tabs, the status row, a strip of
 // health counts, the body, the run status and the footer. The body holds the focused view and, if
-// there is room, related panes. The Home and Step tabs have their own layout_*.go files.
+// there is room, related panes. The other layout_*.go files lay it out.
 //
 // Layout code divides an area by cutting pieces off it: a.Take(n) removes the first n rows from a and
 // returns them, and a.TakeLast(n) does the same with the last n. All sizes are in terminal cells.
@@ -105,13 +103,13 @@ func (d *dashboard) drawAboveFooter(a area) {
 
 	// A guided demo has a hint that names the next key to press.
 	if hint := d.demoHint(); hint != nil {
+		hintRow := statusRow.Sub(len(" LAB  "), 0, a.W, 1) // after the mode's badge
 		if d.hintCoversStatusRow() {
-			afterModeBadge := statusRow.Sub(len(" LAB  "), 0, a.W, 1)
-			afterModeBadge.Clear()
-			afterModeBadge.PutLine(0, hint)
+			hintRow.Clear()
 		} else {
-			a.Take(1).PutLine(0, hint)
+			hintRow = a.Take(1)
 		}
+		hintRow.PutLine(0, hint)
 	}
 
 	// On a short screen, the Step and Inspect views can't spare a row for the health strip.
@@ -120,6 +118,12 @@ func (d *dashboard) drawAboveFooter(a area) {
 		d.drawStrip(a.Take(1))
 	}
 
+	d.drawBody(a)
+	d.drawRunStatus(runStatusRow)
+}
+
+// drawBody chooses the layout for the focused view.
+func (d *dashboard) drawBody(a area) {
 	switch {
 	case d.frame.Progress != nil:
 		// With only part of the cluster loaded, every count and state would be wrong.
@@ -135,7 +139,6 @@ func (d *dashboard) drawAboveFooter(a area) {
 	default:
 		d.drawStandardBody(a)
 	}
-	d.drawRunStatus(runStatusRow)
 }
 
 // hintCoversStatusRow reports whether a demo's hint is drawn over the status row instead of in a row
@@ -163,42 +166,6 @@ func (d *dashboard) remarks(width int) []line {
 	)
 }
 
-// drawStandardBody draws the remarks, the focused view, and as many related panes as there is room for.
-func (d *dashboard) drawStandardBody(a area) {
-	remarks := d.remarks(a.W)
-	a.Take(len(remarks)).PutLines(remarks)
-	if d.frame.Past != nil && !d.showsSteps() {
-		d.drawTimeline(a.TakeLast(1))
-	}
-
-	switch {
-	case d.view == &d.why:
-		d.describeStep()
-		d.drawView(a.Stack(), d.view)
-	case d.zoomed && d.view == &d.graphs:
-		d.drawZoomedGraphs(a)
-	case d.zoomed:
-		d.drawView(framed(a), d.view)
-	case d.view == &d.home:
-		d.drawHomeWithLogSummary(framed(a))
-	case d.view == &d.topics:
-		d.drawTopics(a)
-	case d.view == &d.partitions:
-		a = framed(a)
-		d.drawView(a, d.view)
-		d.drawDetailsBelow(&a, listPaneHeight(len(d.partitions.visible)))
-	case d.view == &d.brokers:
-		d.drawBrokers(framed(a))
-	case d.view == &d.episodes:
-		d.drawEvents(framed(a))
-	default:
-		d.drawView(framed(a), d.view)
-	}
-}
-
-// listPaneHeight returns the height of a list with its title and header, and a blank row below it.
-func listPaneHeight(rows int) int { return listChrome + rows + 1 }
-
 // hasRoomForFrames reports whether an area that ends at the right edge of the screen gets a border.
 // It does so from the same screen width as the panes of Home and Step.
 func hasRoomForFrames(a area) bool { return a.X+a.W >= wideScreenWidth && a.H > listChrome }
@@ -219,105 +186,6 @@ func framedColumns(a area, leftWidth int) (left, right area) {
 	}
 	left = a.TakeLeft(leftWidth)
 	return left.Stack(), a.Stack()
-}
-
-// drawZoomedGraphs fills a with the state diagrams. The last row explains the selected state or edge.
-func (d *dashboard) drawZoomedGraphs(a area) {
-	explanation := a.TakeLast(1).Indented()
-	if d.graphs.hasSelection() {
-		explanation.PutLine(0, d.graphs.selected.Meaning())
-	}
-
-	// Choose the largest diagrams that fit, and add a border only if there is still room for it.
-	const borderRows = 2
-	diagrams := graph.AllStates.Fitting(a.W, a.H)
-	if hasRoomForFrames(a) && diagrams != nil && diagrams.Height()+borderRows <= a.H {
-		d.drawGraphsPane(framed(a), diagrams, "")
-	} else {
-		d.drawGraphs(a, diagrams)
-	}
-}
-
-// drawTopics draws the list of topics, and a grid of the selected topic's replicas. The grid goes
-// below a short list, or beside a long one if the screen is wide enough.
-func (d *dashboard) drawTopics(a area) {
-	// Beside the list, the grid stays at its minimum width until the list has its preferred width.
-	const (
-		minGridWidth       = 43
-		maxGridWidth       = 56
-		preferredListWidth = 132
-		dividerWidth       = 1
-	)
-
-	var list, grid area
-	listHeight := listPaneHeight(d.frame.Cluster().TopicCount)
-	switch {
-	case listHeight+panes.MinGridHeight <= a.H:
-		grid = framed(a)
-		list = grid.Take(listHeight)
-	case a.W >= unabbreviatedWidth+maxGridWidth:
-		gridWidth := min(max(a.W-preferredListWidth, minGridWidth), maxGridWidth)
-		list, grid = framedColumns(a, a.W-gridWidth-dividerWidth)
-	default:
-		list = framed(a)
-	}
-	d.drawView(list, &d.topics)
-
-	// The selected row may come from an older frame while the list is being filtered or sorted.
-	row, ok := d.topics.current(d.frame)
-	if !ok || grid.H == 0 || row.View != d.frame.View {
-		return
-	}
-	gridHeight := max(panes.MinGridHeight, listChrome+row.PartitionCount())
-	d.drawDetailsBelow(&grid, gridHeight)
-	panes.DrawTopicGrid(grid, d.frame, row.Topic)
-}
-
-// drawBrokers draws the list of brokers with its related panes: a KRaft migration, ZooKeeper's
-// servers, the controller's requests and the selected broker's details.
-func (d *dashboard) drawBrokers(a area) {
-	a = d.drawMigration(a)
-	a = panes.DrawEnsemble(a, d.frame.Connection.Ensemble)
-
-	// The list of requests also has a row for each broker. kstate can't see the requests of a
-	// controller that it only observes.
-	listHeight := listPaneHeight(len(d.frame.Brokers))
-	bothListsHeight := 2 * listHeight
-	if !d.frame.Mode.Beside() && a.H >= bothListsHeight {
-		d.drawDetailsBelow(&a, bothListsHeight)
-		d.drawView(a.TakeLast(a.H-listHeight), &d.requests)
-	} else {
-		d.drawDetailsBelow(&a, listHeight)
-	}
-	d.drawView(a, &d.brokers)
-}
-
-// drawDetailsBelow draws the details of the selected row below the first listHeight rows of a, and
-// removes the rows that it uses from a. It does nothing if there is too little room.
-func (d *dashboard) drawDetailsBelow(a *area, listHeight int) {
-	const minDetailsHeight = 6
-	subject := d.chosen()
-	spareRows := a.H - listHeight
-	if subject.Kind == model.NoSubject || spareRows < minDetailsHeight || d.frame.Unaware() {
-		return
-	}
-
-	details := a.TakeLast(spareRows)
-	inspect.DrawSubject(details, d.frame, subject)
-	onClick(details, (*dashboard).inspect)
-}
-
-// drawEvents draws the list of controller events. If that leaves the lower half of a blank, the log
-// entries of the selected event go there.
-func (d *dashboard) drawEvents(a area) {
-	const rowsPerEvent = 2 // most events take one or two
-	listHeight := max(minHeightForFullSummaries, rowsPerEvent*d.frame.History.Episodes.Len())
-	halfHeight := a.H / 2
-
-	if event, ok := d.episodes.current(d.frame); ok && listHeight < halfHeight {
-		d.drawEntries(a.TakeLast(halfHeight), event)
-	}
-	d.drawView(a, &d.episodes)
 }
 
 // drawView draws v in a, and makes a click there give it the focus.
@@ -343,26 +211,4 @@ func (d *dashboard) drawView(a area, v view) {
 		return
 	}
 	v.draw(a, d.frame, focused)
-}
-
-// drawMigration draws the progress of a KRaft migration above the brokers or the state diagrams, if
-// that leaves them enough room. It returns the rest of a.
-func (d *dashboard) drawMigration(a area) area {
-	var minViewHeight int
-	switch {
-	case d.zoomed:
-		return a
-	case d.view == &d.brokers:
-		minViewHeight = minListPaneHeight
-	case d.view == &d.graphs:
-		minViewHeight = graph.Flat().Height() + narrationHeight
-	default:
-		return a
-	}
-
-	migration := panes.NewMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight)
-	if a.H-migration.Height() >= minViewHeight {
-		migration.Draw(a.Take(migration.Height()))
-	}
-	return a
 }
