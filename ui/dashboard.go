@@ -237,9 +237,9 @@ func (d *dashboard) resetForNewCluster() {
 	d.motion.stop()
 
 	// Reset the views.
-	d.home.cursorMoved = false     // its cursor returns to the worst finding
-	d.episodes.cursorMoved = false // its cursor returns to the newest row
-	d.records.narrow(nil)          // show all records
+	d.home.unpin()        // its cursor returns to the worst finding
+	d.episodes.unpin()    // its cursor returns to the newest row
+	d.records.narrow(nil) // show all records
 	for _, page := range d.allPages() {
 		if v, ok := page.view.(searchable); ok {
 			v.forget() // drop cached search results

@@ -187,7 +187,7 @@ func TestLogStaysWhenScrolledBack(t *testing.T) {
 	}
 	s.typed("end")
 	more(1)
-	if !strings.Contains(lastRow(), "started") || s.records.cursorMoved {
+	if !strings.Contains(lastRow(), "started") || s.records.pinned {
 		t.Errorf("after end the last row is %q", lastRow())
 	}
 	// Records that are dropped move a view that was on them.
@@ -210,8 +210,8 @@ func TestLogCursor(t *testing.T) {
 		back bool
 	}{{"up", 99, true}, {"up", 98, true}, {"down", 99, true}, {"down", 100, false}, {"down", 100, false}, {"home", 1, true}, {"up", 1, true}, {"pgdown", 16, true}, {"end", 100, false}, {"pgup", 85, true}} {
 		s.typed(c.key)
-		if r, _ := s.records.current(f); r.Position != c.at || s.records.cursorMoved != c.back {
-			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.records.cursorMoved, c.at, c.back)
+		if r, _ := s.records.current(f); r.Position != c.at || s.records.pinned != c.back {
+			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.records.pinned, c.at, c.back)
 		}
 	}
 	empty := newScreen(labFrame(), 80, 24).typed("v", "up", "enter")

@@ -33,12 +33,12 @@ func (d *dashboard) lookAtCursor(v view) {
 	switch v {
 	case &d.records:
 		row, ok := d.records.current(d.frame)
-		if ok && (d.records.cursorMoved || d.records.lastSearch != nil) {
+		if ok && (d.records.pinned || d.records.lastSearch != nil) {
 			record = row.Number
 		}
 	case &d.episodes:
 		row, ok := d.episodes.current(d.frame)
-		if ok && (d.episodes.cursorMoved || d.episodes.lastSearch != nil) {
+		if ok && (d.episodes.pinned || d.episodes.lastSearch != nil) {
 			record = row.Done()
 		}
 	case &d.deletion:
@@ -65,12 +65,12 @@ func (d *dashboard) syncLogCursors(f *model.Frame) {
 
 	if d.drivingLog != &d.records {
 		d.records.choose(min(record, f.History.End()))
-		d.records.cursorMoved = f.Past != nil
+		d.records.pinned = f.Past != nil
 	}
 	if d.drivingLog != &d.episodes {
 		episode, _ := episodeSource{f.History.Episodes}.Before(record)
 		d.episodes.choose(episode)
-		d.episodes.cursorMoved = f.Past != nil
+		d.episodes.pinned = f.Past != nil
 	}
 }
 

@@ -172,15 +172,13 @@ func (h *homeView) followWorst(f *model.Frame) {
 	if hasConcerns(f) {
 		worstKey = f.Attention.Concerns[0].Key
 	}
-	if worstKey != h.worstKey || f.Attention.Find(h.cursor) == nil {
-		h.cursorMoved = false // forget the operator's choice
-	}
+	hasNewWorst := worstKey != h.worstKey
 	h.worstKey = worstKey
 
-	// The list puts a cursor that is not set on its first row.
-	if !h.cursorMoved {
-		h.hasCursor = false
+	if hasNewWorst || f.Attention.Find(h.cursor) == nil {
+		h.unpin()
 	}
+	h.followFirstRow()
 }
 
 func (h *homeView) chosen(f *model.Frame) model.Subject {

@@ -50,7 +50,7 @@ func followLogKey(log *list[int]) binding {
 		Binding:        bind("follow", "end", "G"),
 		description:    "go to the end and follow",
 		footer:         footerViewing,
-		hideFromFooter: func(*dashboard) bool { return !log.cursorMoved },
+		hideFromFooter: func(*dashboard) bool { return !log.pinned },
 		run:            move(canvas.MoveEnd),
 	}
 }
