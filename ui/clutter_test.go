@@ -102,7 +102,7 @@ func TestListenerWarningWaitsForAnOrdinaryRestart(t *testing.T) {
 		f.Attention = &model.Attention{Health: model.Health{UnderReplicated: c.underReplicated}}
 		s.setFrame(f)
 
-		if text := s.listenerText().Text; strings.Contains(text, "quit if") != c.warns {
+		if text := s.listenerWait.idleText(s.frame).Text; strings.Contains(text, "quit if") != c.warns {
 			t.Errorf("%+v: got %q", c, text)
 		}
 	}

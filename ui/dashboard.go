@@ -38,8 +38,8 @@ type dashboard struct {
 	shownSteps narration.StepCache // caches the steps before and after the frame
 	charts     healthCharts
 
-	refusedForecast      *model.Forecast // the last forecast of the next step that had the wrong step size
-	listenerAwaitedSince int64           // in Unix milliseconds, or 0; see trackListenerWait
+	refusedForecast *model.Forecast // the last forecast of the next step that had the wrong step size
+	listenerWait    listenerWait
 
 	// The views. Each keeps its own cursor, filter and scroll position.
 	home       homeView
@@ -175,7 +175,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 
 	// Update the state that is derived from frames.
 	d.pace.Update(f)
-	d.trackListenerWait()
+	d.listenerWait.update(liveFrame(f))
 	d.following.Update(f)
 	d.updateMotion()
 	d.syncInspector()

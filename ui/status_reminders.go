@@ -1,0 +1,114 @@
+package ui
+
+import (
+	"fmt"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+)
+
+// This file has the reminders in the run status, which is the row above the footer. They are about things
+// that the operator may have forgotten: a paused controller, a change of leaders, breakpoints and faults.
+
+// reminders returns the things that the operator has started or set up, and may have forgotten.
+func (d *dashboard) reminders() []span {
+	f := d.frame
+
+	// While a dialog is open, the footer shows the warnings about a pause instead.
+	var items []span
+	if d.dialogs.len() == 0 {
+		items = d.pauseWarnings()
+	}
+
+	if batches := f.Batches; isMovingLeaders(f) && batches.Of > 1 && f.Past == nil {
+		total := model.Plural(batches.Total, "partition")
+		items = append(items, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", batches.Done, total)})
+	}
+
+	// The screen may show a simulated copy while kstate still controls the original cluster.
+	if original := f.Original; original != nil && original.Mode == model.ControlMode {
+		if original.Run == model.Paused || original.Pace > 0 {
+			items = append(items, span{alarm, " the real controller is paused: L "})
+		}
+	}
+
+	if breakpoints := countEnabledBreakpoints(f); breakpoints > 0 {
+		items = append(items, span{warn, "*" + itoa(breakpoints)})
+	}
+	if faults := activeFaultsText(f); faults != "" {
+		items = append(items, span{alarm, faults})
+	}
+	return items
+}
+
+// pauseWarnings returns the warnings about a pause of a real cluster's controller: when it will end,
+// what is waiting for that, and whether it has ended by itself.
+func (d *dashboard) pauseWarnings() []span {
+	f := liveFrame(d.frame)
+	var warnings []span
+
+	// The countdown comes first, because the row may be cut off. A dialog draws its own.
+	if f.ContinuesAt > 0 && d.dialogs.len() == 0 {
+		warnings = append(warnings, d.countdown())
+	}
+
+	// If a later key has caused a warning of its own, leave the room to that.
+	if d.visibleWarning.guard.hasIgnoredKey() && d.notices.current().level != model.Warn {
+		warnings = append(warnings, span{warn, "key ignored: too soon; wait 1 s "})
+	}
+
+	if f.Urgent != "" {
+		warnings = append(warnings, span{alarm, " URGENT: " + f.Urgent + " "})
+	} else if f.ClientWaits {
+		warnings = append(warnings, span{warn, "client waiting " + canvas.Clean(f.ClientRequest) + " "})
+	}
+
+	isInHeldStepLines := f.ContinuedBecause == model.RequestEnded
+	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && !isInHeldStepLines {
+		warnings = append(warnings, span{warn, d.pauseEndText(f) + " "})
+	}
+	return warnings
+}
+
+// pauseEndText says when and why the last pause ended by itself.
+func (d *dashboard) pauseEndText(live *model.Frame) string {
+	if live.ContinuedBecause == "" {
+		return "the pause timed out at " + d.formatTime(live.ContinuedAt)
+	}
+	return "the pause ended at " + d.formatTime(live.ContinuedAt) + ": " + live.ContinuedBecause
+}
+
+// countdown returns the time left until the pause of a real cluster's controller times out. The span
+// is empty if no pause is going to time out.
+func (d *dashboard) countdown() span {
+	f := liveFrame(d.frame)
+	if f.ContinuesAt == 0 {
+		return span{}
+	}
+
+	countdownStyle := warn
+	if f.Urgent != "" {
+		countdownStyle = alarm
+	}
+	return span{countdownStyle, " " + countdownText(f) + " "}
+}
+
+// activeFaultsText counts the injected faults that can still fire, and the broker responses that
+// faults are holding back. It returns "" if there are none.
+func activeFaultsText(f *model.Frame) string {
+	active := 0
+	for i := range f.Faults {
+		if !f.Faults[i].Spent {
+			active++
+		}
+	}
+
+	text := ""
+	if active > 0 {
+		text = fmt.Sprintf(" faults: %d ", active)
+	}
+	if len(f.Held) > 0 {
+		text += fmt.Sprintf(" held responses: %d ", len(f.Held))
+	}
+	return text
+}
