@@ -25,7 +25,7 @@ func (d *dashboard) drawStatus(a area) {
 
 	// If the source doesn't fit, abbreviate the controller, then the connection, then the source itself.
 	controller := controllerText(f, "controller")
-	connection, connectionStyle := d.connectionText(false)
+	connection, connectionStyle := d.connectionText(fullConnectionWording)
 	sourceRoom := func() int {
 		return a.W - badgesEnd - canvas.Width(controller) - canvas.Width(connection) - totalGaps
 	}
@@ -33,7 +33,7 @@ func (d *dashboard) drawStatus(a area) {
 		controller = controllerText(f, "ctl")
 	}
 	if canvas.Width(f.Source) > sourceRoom() {
-		connection, _ = d.connectionText(true)
+		connection, _ = d.connectionText(shortConnectionWording)
 	}
 	source := shortSource(f, sourceRoom())
 
@@ -108,25 +108,28 @@ func shortSource(f *model.Frame, width int) string {
 	return "COPY of " + canvas.ShortMiddle(canvas.Clean(f.ForkOf.Source), addressWidth) + atTime
 }
 
-// connectionText says how current the data on the screen is. If short is set, it uses fewer words.
-func (d *dashboard) connectionText(short bool) (string, style) {
-	since, unit := "since ", " s old"
-	if short {
-		since, unit = "", "s"
-	}
+// A connectionWording holds the words of connectionText that can be abbreviated.
+type connectionWording struct{ since, secondsOld string }
 
+var (
+	fullConnectionWording  = connectionWording{since: "since ", secondsOld: " s old"}
+	shortConnectionWording = connectionWording{since: "", secondsOld: "s"}
+)
+
+// connectionText says how current the data on the screen is.
+func (d *dashboard) connectionText(wording connectionWording) (string, style) {
 	f := d.frame
 	if f.Past != nil {
 		return d.pastText(), alarm
 	}
 	if !f.Connection.Connected {
-		return " STALE " + since + d.formatTime(f.Connection.Since) + " ", alarm
+		return " STALE " + wording.since + d.formatTime(f.Connection.Since) + " ", alarm
 	}
 
 	isMeasured := f.Connection.Heard != 0
 	silentMillis := f.Now - f.Connection.Heard
 	if isMeasured && silentMillis >= normalSilenceMillis {
-		return "connected, " + itoa(silentMillis/millisPerSecond) + unit, good
+		return "connected, " + itoa(silentMillis/millisPerSecond) + wording.secondsOld, good
 	}
 	return "connected", good
 }

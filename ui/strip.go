@@ -3,177 +3,18 @@ package ui
 import (
 	"slices"
 
-	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
-	"kstate/ui/internal/words"
 )
 
 // This file draws the health strip, a row near the top of the screen that counts the cluster's problems:
 //
 //	2 offline  5 under-replicated  1 broker down            3 brokers, 4 topics, 12 partitions
 //
-// The counts come from Frame.Attention, which is a background analysis of the znodes. Clicking a count lists the
-// partitions, brokers or deletions behind it.
-
-// A healthCount is one of the counts in the health strip, such as the number of offline partitions.
-type healthCount struct {
-	number    int
-	style     style
-	text      string // follows the number
-	shortText string // replaces text if the strip is too narrow
-	showsZero bool   // the count is shown even if it is zero
-
-	// A count of partitions has a filter that selects them. Any other count has a view that lists its items.
-	filter func(query.Partition) bool
-	view   view
-}
-
-func (c healthCount) countsPartitions() bool { return c.view == nil }
-
-const offlineCountText = "offline"
-
-// healthCounts returns the counts that the strip shows, worst first. It returns nil before the first analysis.
-func (d *dashboard) healthCounts() []healthCount {
-	health := d.frame.Attention
-	if health == nil {
-		return nil
-	}
-
-	brokersText := "brokers down"
-	if health.BrokersDown == 1 {
-		brokersText = "broker down"
-	}
-	deletionsText := "deletions blocked"
-	if health.DeletionsWaiting == 1 {
-		deletionsText = "deletion blocked"
-	}
-
-	// A partition's service says whether clients can use it.
-	var services model.ServiceCounts
-	if health.Services != nil {
-		services = health.Services.Counts
-	}
-	hasService := func(wanted ...model.Service) func(query.Partition) bool {
-		return func(p query.Partition) bool { return slices.Contains(wanted, p.Found.Service(p.Name)) }
-	}
-
-	// A healthy cluster shows "0 offline" and "0 under-replicated", to reassure the operator.
-	problems := health.Offline + services.Refusing() + health.UnderReplicated +
-		health.BrokersDown + health.DeletionsWaiting
-	isHealthy := problems == 0
-
-	counts := []healthCount{
-		{
-			number:    health.Offline,
-			style:     bad,
-			text:      offlineCountText,
-			shortText: offlineCountText,
-			showsZero: isHealthy,
-			filter:    hasService(model.ServiceOffline),
-		},
-		{
-			number:    services.Refusing(),
-			style:     bad,
-			text:      words.RefusingText(services),
-			shortText: "no acks=all",
-			filter:    hasService(model.ServiceNoAcksAll, model.ServiceRefused),
-		},
-		{
-			number:    health.UnderReplicated,
-			style:     warn,
-			text:      "under-replicated",
-			shortText: "under-repl.",
-			showsZero: isHealthy,
-			filter:    query.Partitions.Find("under-replicated").Flag,
-		},
-		{number: health.BrokersDown, style: warn, text: brokersText, shortText: "down", view: &d.brokers},
-		{number: health.DeletionsWaiting, style: warn, text: deletionsText, shortText: "to delete", view: &d.deletion},
-		{
-			number:    health.NotPreferred,
-			style:     plain,
-			text:      "not preferred",
-			shortText: "not preferred",
-			filter:    query.Partitions.Find("not-preferred").Flag,
-		},
-	}
-	return slices.DeleteFunc(counts, func(c healthCount) bool { return c.number == 0 && !c.showsZero })
-}
-
-// offlineBeingDeleted returns the number of partitions that the state diagram counts as offline but the strip
-// doesn't, because their topics are being deleted.
-func (d *dashboard) offlineBeingDeleted() int {
-	health := d.frame.Attention
-	census := d.following.Census(d.frame, "")
-	inDiagram, _ := census.Count(graph.OfPartitions(model.OfflinePartition))
-
-	// The diagram may lack these partitions too, because a controller has them as NonExistentPartition.
-	extra := max(0, inDiagram-health.Offline)
-	return min(health.OfflineDeleting, extra)
-}
-
-// open shows the list of the items that c counts.
-func (c healthCount) open(d *dashboard) {
-	if c.countsPartitions() {
-		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(c.text, c.filter)))
-	} else {
-		d.show(c.view)
-	}
-}
-
-// nextPartitionCount returns the nonzero count of partitions that follows the one being listed, or else the first.
-// ok is false if there is no such count.
-func (d *dashboard) nextPartitionCount() (next healthCount, ok bool) {
-	counts := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return !c.countsPartitions() || c.number == 0 })
-	if len(counts) == 0 {
-		return healthCount{}, false
-	}
-
-	listed := -1
-	if scope := d.partitions.scope; scope != nil && d.view == &d.partitions {
-		listed = slices.IndexFunc(counts, func(c healthCount) bool { return c.text == scope.name })
-	}
-	return counts[(listed+1)%len(counts)], true
-}
-
-// healthCountKey lists the partitions behind each count in turn.
-var healthCountKey = binding{
-	Binding:     bind("list problems", "!"),
-	description: "list offline partitions; press again for the next category in the header",
-	footer:      footerChanging,
-	label: func(d *dashboard) string {
-		next, _ := d.nextPartitionCount()
-		return "list " + next.shortText
-	},
-	disabled: cannotListProblemPartitions,
-	run: func(d *dashboard) {
-		next, _ := d.nextPartitionCount()
-		next.open(d)
-	},
-}
-
-func cannotListProblemPartitions(d *dashboard) string {
-	if _, ok := d.nextPartitionCount(); !ok {
-		return "no problem partitions to list"
-	}
-	if d.frame.Past != nil {
-		return ""
-	}
-	return needsCurrentState(d)
-}
-
-// isPausedMidEvent reports whether the screen shows kstate's own controller partway through an event. The state
-// diagrams then show its in-memory state, which may be ahead of or behind the znodes that the strip counts.
-func (d *dashboard) isPausedMidEvent() bool {
-	switch d.frame.At.(type) {
-	case nil, *model.End: // the controller is idle, or has done the event's work
-		return false
-	}
-	return d.pace.IsPaused(d.frame) && !d.frame.Mode.Beside()
-}
+// The counts come from health_counts.go.
 
 // drawStrip draws the health strip. The cluster's size is on the right, if there is room for it.
 func (d *dashboard) drawStrip(a area) {
@@ -276,4 +117,26 @@ func clusterSizeText(f *model.Frame) string {
 		text += ", " + model.Plural(f.QueueLen, "event") + " queued"
 	}
 	return text
+}
+
+// offlineBeingDeleted returns the number of partitions that the state diagram counts as offline but the strip
+// doesn't, because their topics are being deleted.
+func (d *dashboard) offlineBeingDeleted() int {
+	health := d.frame.Attention
+	census := d.following.Census(d.frame, "")
+	inDiagram, _ := census.Count(graph.OfPartitions(model.OfflinePartition))
+
+	// The diagram may lack these partitions too, because a controller has them as NonExistentPartition.
+	extra := max(0, inDiagram-health.Offline)
+	return min(health.OfflineDeleting, extra)
+}
+
+// isPausedMidEvent reports whether the screen shows kstate's own controller partway through an event. The state
+// diagrams then show its in-memory state, which may be ahead of or behind the znodes that the strip counts.
+func (d *dashboard) isPausedMidEvent() bool {
+	switch d.frame.At.(type) {
+	case nil, *model.End: // the controller is idle, or has done the event's work
+		return false
+	}
+	return d.pace.IsPaused(d.frame) && !d.frame.Mode.Beside()
 }
