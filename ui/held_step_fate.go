@@ -1,0 +1,103 @@
+package ui
+
+import (
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
+)
+
+// This file says what will become of the paused controller's work if the pause times out, or if kstate quits.
+//
+// That work is the held step (Frame.At) and the request that it belongs to (Frame.Request), such as an
+// election. There may also be a stepped deletion (Frame.Stepped): a topic deletion that the operator has
+// requested during the pause. kstate abandons that instead of letting it finish unattended.
+
+// countdownTopicWidth limits a topic's name in the countdown, which must fit beside a dialog's title.
+const countdownTopicWidth = 26
+
+// countdownText says when a pause will time out, and what will happen then.
+func countdownText(f *model.Frame) string {
+	millisLeft := max(0, f.ContinuesAt-f.Now)
+	timeLeft := itoa((millisLeft+millisPerSecond-1)/millisPerSecond) + " s" // rounded up
+
+	request := f.Request
+	stepsDeletion := f.Stepped != nil
+	switch {
+	case stepsDeletion && !f.Connection.Connected:
+		return "will try to abandon your deletion in " + timeLeft
+	case stepsDeletion && request != nil && request != f.Stepped:
+		// The screen shows another request, which may be a deletion too, so say which one is meant.
+		return "in " + timeLeft + ", abandoning only " + f.Stepped.What
+	case stepsDeletion:
+		return "abandoning your deletion in " + timeLeft
+	case f.DropsStep:
+		return "dropping the step in " + timeLeft
+	case request != nil && request.LosesRecords:
+		return "resuming in " + timeLeft + "; records can be lost"
+	case request != nil && len(request.Withdrawal.Deletions) > 0:
+		topics := canvas.Clean(model.FirstOf(request.Withdrawal.Deletions, 1, ", "))
+		return "resuming in " + timeLeft + "; will delete " + canvas.ShortMiddle(topics, countdownTopicWidth)
+	}
+	return "resuming in " + timeLeft
+}
+
+// quitConsequence says what will become of the controller's work if kstate quits. It returns "" if
+// the controller has no work.
+func quitConsequence(f *model.Frame) string {
+	stepsDeletion := f.Stepped != nil
+	runsAtFullSpeed := f.Run != model.Paused && f.Pace == 0
+
+	switch {
+	case stepsDeletion && !f.Connection.Connected:
+		return cannotAbandonOfflineText(f.Stepped)
+	case stepsDeletion && !holdsAnotherRequest(f):
+		return discardedWorkText(f)
+	case !stepsDeletion && f.At == nil:
+		return ""
+	case runsAtFullSpeed:
+		return "Quitting cancels nothing. " + leftoverRequestsText
+	}
+	return discardedWorkText(f) + " " + requestFateText(f.Request)
+}
+
+// discardedWorkText says what quitting discards: the stepped deletions, if any, and the held step.
+func discardedWorkText(f *model.Frame) string {
+	text := "The pending step will be discarded, with nothing written or sent."
+	if f.Gone != nil {
+		text += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
+	}
+
+	deletion := f.Stepped
+	if deletion == nil {
+		return text
+	}
+	abandoned := "First it will abandon " + deletion.What + ". " + deletion.Returns + " " + deletion.Lost
+	return strings.TrimSpace(abandoned) + " " + text
+}
+
+// requestFateText says whether a request, which may be nil, outlives kstate's controller.
+func requestFateText(request *model.HeldRequest) string {
+	switch {
+	case request == nil || request.TooLate != "":
+		return leftoverRequestsText
+	case request.InMemory && request.Repeats == "":
+		return "The request for " + request.What + " will be discarded."
+	}
+	return "But the next controller may continue " + request.What + ". To abandon it, press esc, then Q."
+}
+
+const leftoverRequestsText = "The next controller will carry out any request left in ZooKeeper, such as a deletion."
+
+// cannotAbandonOfflineText warns that the stepped deletions can't be cancelled while ZooKeeper is
+// unreachable, and says how to cancel them by hand.
+func cannotAbandonOfflineText(stepped *model.HeldRequest) string {
+	var znodes []string
+	for _, topic := range stepped.Withdrawal.Deletions {
+		znodes = append(znodes, model.DeleteTopicPath(topic))
+	}
+	return "Without ZooKeeper, kstate cannot abandon " + stepped.What +
+		", and the next controller will complete it. To keep the records, delete " + strings.Join(znodes, ", ") +
+		" from another machine before kstate's session expires."
+}
