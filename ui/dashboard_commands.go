@@ -96,7 +96,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 		d.notify(model.Warn, "nothing was done because the cluster has changed; check it again")
 		o = outcome{close: o.close}
 	}
-	if d.handlingEnter && d.needsYes(o) {
+	if d.currentKey.submitsDialog && d.needsYes(o) {
 		o = outcome{open: confirmationOf(o)} // the question applies the original outcome after a y
 	}
 

@@ -10,6 +10,12 @@ import (
 
 // This file routes keys and pasted text to the part of the screen that has the focus.
 
+// currentKey describes the key that the dashboard is handling. It is the zero value during a click or a frame.
+type currentKey struct {
+	name          string
+	submitsDialog bool // it is enter, pressed in a dialog
+}
+
 // press handles a key. The key goes to the top dialog if one is open, else to the filter prompt if
 // that is open, else to the current view (the page on the screen).
 func (d *dashboard) press(k tea.KeyPressMsg) {
@@ -21,8 +27,8 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dialogs.forgetSubmitted()
 	d.extendPause()
 
-	d.pressedKey = k.String()
-	defer func() { d.pressedKey = "" }()
+	d.currentKey.name = k.String()
+	defer func() { d.currentKey.name = "" }()
 
 	tooLate := d.interceptLateKey(k)
 	if tooLate != "" {
@@ -84,9 +90,9 @@ func (d *dashboard) extendPause() {
 // pressDialog passes a key to the top dialog, and carries out what the dialog asks for.
 func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
 	// applyOutcome asks for a y before it sends a change that was submitted with enter.
-	d.handlingEnter = k.String() == "enter"
+	d.currentKey.submitsDialog = k.String() == "enter"
 	d.applyOutcome(d.dialogs.top().press(d, k))
-	d.handlingEnter = false
+	d.currentKey.submitsDialog = false
 }
 
 // pressView runs the action that a key is bound to in the current view.

@@ -118,14 +118,14 @@ const erasingKey = "right"
 func (d *dashboard) acceptsStepKey() bool {
 	if story.MustDrop(d.frame) {
 		// A command from the palette, where it is chosen with enter, can't be a stray key.
-		isFromPalette := d.handlingEnter
+		isFromPalette := d.currentKey.submitsDialog
 		return isFromPalette || d.acceptsKeyAfterWarning()
 	}
 	if !d.frame.Erases {
 		return true
 	}
 
-	if d.pressedKey != erasingKey {
+	if d.currentKey.name != erasingKey {
 		d.notify(model.Warn, "this step erases data: press "+d.canvas.KeyNames(keyDisplayName(erasingKey)))
 		return false
 	}

@@ -9,6 +9,18 @@ import (
 // This file moves the focus between views. A view is one page of the screen, such as the list of
 // topics. As in a browser, each move saves the previous place on d.backStack, and esc returns to it.
 
+// navigation is the part of the dashboard's state that says where the operator is.
+type navigation struct {
+	view      view      // the focused view: a pointer to one of the fields of the viewSet
+	keys      []binding // the common keys, merged with those of that view
+	zoomed    bool      // that view fills the screen
+	backStack backStack // where esc returns to
+
+	// Moving the cursor of a log shows the cluster as it was at that row. drivingLog is the log that
+	// has chosen the time in this way, or nil. The cursor of any other log follows the time on the screen.
+	drivingLog view
+}
+
 // show opens v, as pressing the key of its tab does. If v is a list, its worst rows move to the top
 // again. If the list was narrowed to a subset of its rows, it shows all of them.
 func (d *dashboard) show(v view) {
@@ -76,7 +88,7 @@ func (d *dashboard) back() {
 		d.zoomed = false
 	case d.escLeavesTopic():
 		// Make the Step view show the whole cluster instead of one topic.
-		d.following.Follow(d.frame, "", true)
+		d.following.Follow(d.frame, "", operatorsChoice)
 	case d.escReturnsToNow():
 		// Leave the recorded history.
 		d.sendCommand(model.LookAt{Record: model.Now})

@@ -112,3 +112,6 @@ func activeFaultsText(f *model.Frame) string {
 	}
 	return text
 }
+
+// isMovingLeaders reports whether a change of leaders is under way.
+func isMovingLeaders(f *model.Frame) bool { return f.Batches != nil && !f.Batches.Over }

@@ -20,20 +20,15 @@ import (
 // The controller runs in another goroutine, so the result of a key arrives only with a later frame. d.steps keeps
 // track of keys that are pressed meanwhile.
 
-// stepSizes lists the sizes of the steps that ← and → can take, largest first.
-var stepSizes = []model.Grain{
-	model.EventGrain,      // a whole controller event
-	model.EffectGrain,     // a phase: state transitions that happen together, with their writes and requests
-	model.TransitionGrain, // one state transition of a partition or replica
-	model.IOGrain,         // one call to ZooKeeper or a broker
-}
+// steppingState is the part of the dashboard's state that concerns stepping.
+type steppingState struct {
+	steps          stepQueue      // keys that have had no result yet
+	visibleWarning visibleWarning // keeps a key from erasing data before its warning has been read
+	pausedForStep  bool           // the last pause is for a change that the operator has confirmed
 
-// stepSizeName returns the name of a step size on the screen.
-func stepSizeName(size model.Grain) string {
-	if size == model.IOGrain {
-		return "call"
-	}
-	return size.String()
+	stepSize        model.Grain         // how far ← and → step
+	shownSteps      narration.StepCache // the descriptions of the last and the next step of that size
+	refusedForecast *model.Forecast     // the last forecast of the next step that was for another size
 }
 
 // forwardKeys take the next step.
@@ -47,8 +42,7 @@ func (d *dashboard) isForwardKey(k tea.KeyPressMsg) bool {
 	return d.showsSteps() && (slices.Contains(forwardKeys, k.String()) || k.String() == debuggerKey)
 }
 
-// stepKeys returns the bindings of ← and →, for the views that have no other use for these keys. A disabled
-// key is refused with a reason. An idle one works, but is not worth a place in the footer.
+// stepKeys returns the bindings of ← and →, for the views that have no other use for these keys.
 func stepKeys(extraForwardKeys ...string) []binding {
 	forward := binding{
 		Binding:        bind("step", slices.Concat(forwardKeys, extraForwardKeys)...),
@@ -75,43 +69,6 @@ func stepKeys(extraForwardKeys ...string) []binding {
 	}
 	return []binding{forward, back}
 }
-
-// namedSteps lists the fixed-size steps that the command palette offers. They have no keys, so that a slip of the
-// finger can't take one.
-var namedSteps = []struct {
-	grain model.Grain
-	means string
-}{
-	{model.EventGrain, "event"},
-	{model.BatchGrain, "batch of broker requests being collected or sent"},
-	{model.EffectGrain, "phase: a group of transitions to one state, with its writes and requests"},
-	{model.TransitionGrain, "transition"},
-	{model.IOGrain, "call: a read, write or request"},
-	{model.NoteGrain, "note: a log line, a mark or an election"},
-}
-
-var stepSizeKey = binding{
-	Binding:     bind("size", "u"),
-	description: "change step size: event, phase, transition or call",
-	run:         (*dashboard).cycleStepSize,
-}
-
-func (d *dashboard) cycleStepSize() {
-	next := (slices.Index(stepSizes, d.stepSize) + 1) % len(stepSizes)
-	d.adoptStepSize(stepSizes[next])
-
-	// Announce the new size in the cases where drawStepSizes doesn't show it.
-	if !d.narratesSteps() || d.stepSize == model.EffectGrain {
-		d.notify(model.Info, "step size: "+stepSizeName(d.stepSize))
-	}
-}
-
-// showsSteps reports whether the Step view is open. It has two parts: the graphs of the state machines, and the
-// deletion queue.
-func (d *dashboard) showsSteps() bool { return d.view == &d.graphs || d.view == &d.deletion }
-
-// narratesSteps reports whether the open view describes the last and the next step in sentences.
-func (d *dashboard) narratesSteps() bool { return d.showsSteps() || d.showsInspect() }
 
 // cannotStepForward returns why → is disabled, or "" if it works. If the deletion on the screen has finished or is
 // blocked, that is given as the reason.
@@ -208,41 +165,6 @@ func (d *dashboard) advanceController(f *model.Frame, size model.Grain) {
 	}
 }
 
-// isMovingLeaders reports whether a change of leaders is under way.
-func isMovingLeaders(f *model.Frame) bool { return f.Batches != nil && !f.Batches.Over }
-
-// adoptStepSize makes size the step size if it is one of stepSizes. The palette steps by a fixed size, and the
-// screen should describe steps of the size that was used last.
-func (d *dashboard) adoptStepSize(size model.Grain) {
-	if size == d.stepSize || !slices.Contains(stepSizes, size) {
-		return
-	}
-	d.stepSize = size
-
-	// The cached descriptions of steps were made for the previous size.
-	d.shownSteps = narration.StepCache{}
-	d.refusedForecast = nil
-	d.requestForecast()
-}
-
-// requestForecast asks for a new forecast (a prediction of the next step's effects) if the frame has one for the
-// wrong step size. It also removes the wrong one from the frame, so that nothing describes it.
-func (d *dashboard) requestForecast() {
-	forecast := d.frame.Forecast
-	if forecast == nil || forecast.Step.Grain == d.stepSize {
-		return
-	}
-
-	d.frame = new(*d.frame) // frames are immutable, so change a copy
-	d.frame.Forecast = nil
-
-	// Several frames may carry the same forecast. Ask only once.
-	if forecast != d.refusedForecast {
-		d.refusedForecast = forecast
-		d.sendCommand(model.PreviewStep{Grain: d.stepSize})
-	}
-}
-
 // runQueuedStep is called for each new frame. It takes the next queued step if the controller is ready for it.
 func (d *dashboard) runQueuedStep() {
 	d.steps.confirmBackSteps(d.frame)
@@ -274,25 +196,4 @@ func (d *dashboard) notifyIdle() {
 	if text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}
-}
-
-// drawStepSizes draws the step sizes from column x on, with the current one marked, and returns the column after them.
-// It draws nothing while the size is the default.
-func (d *dashboard) drawStepSizes(a area, x int) int {
-	if d.stepSize == model.EffectGrain {
-		return x
-	}
-
-	x = a.Put(x, 0, keyName, "u")
-	x = a.Put(x, 0, faint, " step size:")
-	for _, size := range stepSizes {
-		start := x + 1
-		if size == d.stepSize {
-			x = a.Put(start, 0, strong, "["+stepSizeName(size)+"]")
-		} else {
-			x = a.Put(start, 0, faint, stepSizeName(size))
-		}
-		onClick(a.Sub(start, 0, x-start, 1), func(d *dashboard) { d.adoptStepSize(size) })
-	}
-	return x + keyGap
 }

@@ -210,3 +210,10 @@ func (d *dashboard) subjectToChange() model.Subject {
 	}
 	return d.chosen()
 }
+
+// showsSteps reports whether the Step view is open. It has two parts: the graphs of the state machines, and the
+// deletion queue.
+func (d *dashboard) showsSteps() bool { return d.view == &d.graphs || d.view == &d.deletion }
+
+// narratesSteps reports whether the open view describes the last and the next step in sentences.
+func (d *dashboard) narratesSteps() bool { return d.showsSteps() || d.showsInspect() }

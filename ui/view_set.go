@@ -1,0 +1,57 @@
+package ui
+
+import "kstate/ui/internal/inspect"
+
+// viewSet holds the dashboard's views. Each keeps its own cursor, filter and scroll position.
+type viewSet struct {
+	home       homeView
+	topics     topicList
+	partitions partitionList
+	replicas   replicaMap
+	brokers    brokerList
+	requests   requestList  // from the controller to the brokers
+	graphs     graphsView   // the state machines of partitions and replicas, in the Step tab
+	deletion   deletionList // the topics that are queued for deletion
+	episodes   episodeList  // the log with one row for each controller event
+	records    recordList   // the log with one row for each input or step of the controller
+	inspector  inspectView  // the tree of the controller's memory and the znodes
+	why        whyView
+}
+
+// initViews sets up the views of a new dashboard. The lists call onSearchDone when a background search ends.
+func (d *dashboard) initViews(onSearchDone func()) {
+	d.home.init(concernRows, onSearchDone)
+	d.topics.init(topicRows, onSearchDone)
+	d.partitions.init(partitionRows, onSearchDone)
+	d.replicas.init(partitionRows, onSearchDone)
+	d.brokers.init(brokerRows, onSearchDone)
+	d.deletion.init(deletionRows, onSearchDone)
+	d.requests.init(requestRows, onSearchDone)
+	d.episodes.init(episodeRows, onSearchDone)
+	d.records.init(recordRows, onSearchDone)
+	d.inspector.Inspector = inspect.New(d.zone)
+
+	// The logs scroll to new rows, like tail -f.
+	d.episodes.followsLastRow = true
+	d.records.followsLastRow = true
+
+	// A view is drawn without access to the dashboard, so it is given the state that it shares.
+	d.episodes.zone = d.zone
+	d.records.zone = d.zone
+	d.graphs.Following = &d.following
+	d.deletion.following = &d.following
+	d.why.flags = &d.flags
+}
+
+// resetViews makes the views forget what they know about the previous cluster.
+func (d *dashboard) resetViews() {
+	d.home.unpin()        // its cursor returns to the worst finding
+	d.episodes.unpin()    // its cursor returns to the newest row
+	d.records.narrow(nil) // show all records
+	for _, page := range d.allPages() {
+		if v, ok := page.view.(searchable); ok {
+			v.forget() // drop cached search results
+		}
+	}
+	d.inspector.Release()
+}
