@@ -61,7 +61,7 @@ func (d *dashboard) focus(v view) {
 	d.keys = bindingsInView(v, d.commonKeys)
 	d.zoomed = false
 
-	d.deletion.detailed = d.showsSteps()
+	d.deletion.inStepTab = d.showsSteps()
 	d.updateMotion()
 
 	// Cancel the Why view's explanation, which would otherwise keep being computed.

@@ -6,9 +6,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
-	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -23,9 +21,9 @@ type deletionList struct {
 	filteredList[string, deletionRow]
 	following *story.Following
 
-	// detailed is set in the Step tab. There, the followed topic's details take precedence over other topics' rows,
+	// In the Step tab, the followed topic's details take precedence over other topics' rows,
 	// and include the controller's deletion sets that contain the topic, such as topicsToBeDeleted.
-	detailed bool
+	inStepTab bool
 }
 
 // A deletionRow is a queued topic, as the list's filter sees it.
@@ -111,197 +109,4 @@ func (l *deletionList) chosen(f *model.Frame) model.Subject {
 		return words.TopicSubject(r.topic)
 	}
 	return model.Subject{}
-}
-
-// maxDeletionDetails is the most lines of details that the followed topic can have: its stages, its fix and its sets.
-const maxDeletionDetails = 3
-
-// height returns the number of lines needed for the title, up to maxTopics topics and the followed topic's details.
-func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
-	if _, ok := l.following.Deletion(f, l.following.Topic()); !ok {
-		detailLines = 0
-	}
-	return 1 + min(l.count(f), maxTopics) + detailLines
-}
-
-// count returns the number of topics to list, including the followed topic if it is outside the queue.
-func (l *deletionList) count(f *model.Frame) int {
-	return f.Cluster().TopicsToBeDeleted.Len() + len(l.following.UnqueuedDeletion(f))
-}
-
-// A deletionLayout holds the part of the deletion queue that fits in the pane.
-type deletionLayout struct {
-	deletions   []story.Deletion // one for each row
-	firstQueued int              // index of the first deletion that is in the controller's queue
-	hidden      int              // number of deletions without a row; 0 while the list is filtered
-	maxDetails  int              // number of lines available below the followed topic
-	narrow      bool             // each row takes two lines
-
-	// listFrame is the frame from which the topics were listed. It may be a little older than the frame that is
-	// being drawn, because filters run in the background.
-	listFrame *model.Frame
-}
-
-const deletionQueueTitle = "Deletion queue"
-
-func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
-	layout := l.layOut(a, f, focused)
-	body := a.Title(deletionQueueTitle, focused, l.titleInfo(a, f, &layout, focused))
-
-	switch {
-	case len(layout.deletions) > 0:
-		l.drawDeletions(body, f, &layout, focused)
-	case l.query != "":
-		l.drawEmpty(body.Indented(), "")
-	case layout.hidden == 0 && layout.listFrame.View != nil:
-		body.Put(canvas.Margin, 0, faint, emptyQueueText(layout.listFrame))
-	}
-}
-
-// layOut scrolls the list to its cursor and decides which deletions and details fit in the area. Unless the list has
-// the focus, it first puts the cursor on the followed topic.
-func (l *deletionList) layOut(a area, f *model.Frame, focused bool) deletionLayout {
-	source, listFrame := l.refreshedRows(f)
-	if followed := l.following.Topic(); source.Has(followed) && !focused {
-		l.choose(followed)
-	}
-	queued := listFrame.Cluster().TopicsToBeDeleted.Len()
-	deletions := l.following.UnqueuedDeletion(f)
-	unqueued := len(deletions)
-
-	// The details normally get the lines that the topics leave over. Where they matter more, they may take up to
-	// half of the pane.
-	room := a.H - 1 // without the title
-	maxDetails := max(0, min(maxDeletionDetails, room-unqueued-queued))
-	if focused || (queued > 1 && l.detailed) {
-		maxDetails = max(maxDetails, min(maxDeletionDetails, (room-1)/2))
-	}
-	narrow := a.W < narrowPaneWidth
-	if narrow {
-		room /= 2
-		maxDetails = 0
-	}
-
-	for _, topic := range l.rows(source, max(0, room-unqueued-maxDetails)) {
-		if deletion, ok := l.following.Deletion(f, topic); ok {
-			deletions = append(deletions, deletion)
-		}
-	}
-	deletions = deletions[:min(len(deletions), max(0, room))]
-
-	hidden := 0
-	if l.query == "" {
-		hidden = unqueued + queued - len(deletions)
-	}
-	return deletionLayout{
-		deletions:   deletions,
-		firstQueued: unqueued,
-		hidden:      hidden,
-		maxDetails:  maxDetails,
-		narrow:      narrow,
-		listFrame:   listFrame,
-	}
-}
-
-// drawDeletions draws the rows of the layout, and the details below the followed topic.
-func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLayout, focused bool) {
-	const detailsWithFix = 2 // the fix is the second line of the details
-	commonColumns := panes.FitDeletions(f, layout.deletions, a.W)
-
-	for i := range layout.deletions {
-		deletion := &layout.deletions[i]
-		isFollowed := deletion.Topic == l.following.Topic()
-
-		row := a.Take(1)
-		if layout.narrow {
-			panes.DrawNarrowDeletion(row, a.Take(1), f, deletion, isFollowed)
-		} else {
-			columns := commonColumns
-			if isFollowed && layout.maxDetails >= detailsWithFix {
-				columns.HasFix = false
-			}
-			columns.Draw(row, f, deletion, isFollowed)
-		}
-
-		// Only topics in the queue can be selected.
-		if i >= layout.firstQueued {
-			l.makeSelectable(row, deletion.Topic, focused && deletion.Topic == l.cursor)
-		}
-
-		if isFollowed {
-			details := l.detailLines(f, deletion)
-			details = details[:min(len(details), layout.maxDetails)]
-			a.Take(len(details)).PutLines(details)
-		}
-	}
-}
-
-// detailLines returns the lines below the followed topic, most useful first.
-func (l *deletionList) detailLines(f *model.Frame, deletion *story.Deletion) []line {
-	lines := panes.DeletionLines(f, deletion)
-	if l.detailed && deletion.Sets != nil {
-		lines = append(lines, panes.DeletionSetsLine(deletion))
-	}
-	return lines
-}
-
-// emptyQueueText explains an empty queue. ZooKeeper may hold requests that a busy or inactive controller hasn't read.
-func emptyQueueText(f *model.Frame) string {
-	hasRequests := f.Attention != nil && len(f.Attention.Deletions) > 0
-	if hasRequests && (f.At != nil || f.Unaware()) {
-		return model.Plural(len(f.Attention.Deletions), "request") + " not read yet."
-	}
-	return "No topics are being deleted."
-}
-
-// titleInfo returns the text beside the pane's title. This is normally a count of the topics, sometimes with a hint.
-func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout, focused bool) string {
-	count := l.countText(layout)
-
-	// Say how to reach the hidden topics. The key 4 opens the Step tab, and pressing it there focuses this list.
-	if layout.hidden > 0 && !focused {
-		switch {
-		case layout.narrow:
-			return itoa(layout.hidden) + " more; press 4"
-		case l.detailed:
-			return count + "; press 4 for all"
-		default:
-			return count + "; press 4 twice for all"
-		}
-	}
-
-	if layout.narrow || l.query != "" || layout.hidden > 0 {
-		return count
-	}
-	if len(layout.deletions) > 1 {
-		return panes.WithIneligibleCount(count, layout.listFrame, layout.deletions)
-	}
-
-	// If the followed topic's deletion sets don't fit below its row, name them here.
-	followed, ok := l.following.Deletion(f, l.following.Topic())
-	if ok && l.detailed && len(l.detailLines(f, &followed)) > layout.maxDetails {
-		return panes.DeletionSetsTitle(count, &followed, roomBesideTitle(a, deletionQueueTitle))
-	}
-	return count
-}
-
-// countText says how many topics are listed, as in "3 of 8 topics".
-func (l *deletionList) countText(layout *deletionLayout) string {
-	shown := len(layout.deletions)
-	queued := layout.listFrame.Cluster().TopicsToBeDeleted.Len()
-
-	switch {
-	case layout.hidden > 0:
-		return itoa(shown) + " of " + model.Plural(shown+layout.hidden, "topic")
-	case queued > 0 && shown > queued: // the followed topic is listed in addition to the queue
-		return model.Plural(shown, "topic")
-	case queued > 0 || l.query != "":
-		return l.info(queued)
-	case layout.listFrame.View == nil:
-		return "not loaded yet"
-	case shown == 0:
-		return "empty"
-	default: // only the followed topic is listed
-		return ""
-	}
 }

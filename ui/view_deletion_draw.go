@@ -1,0 +1,166 @@
+package ui
+
+import (
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/panes"
+	"kstate/ui/internal/story"
+)
+
+// This file draws the deletion queue. From top to bottom, the pane has:
+//   - A title that counts the topics.
+//   - A row for the followed topic if it is outside the queue, just before or after its time there.
+//   - A row for each queued topic that fits.
+//
+// The followed topic is the one whose progress the Step tab shows. It has lines of details below its row.
+
+// maxDeletionDetails is the most lines of details that the followed topic can have: its stages, its fix and its sets.
+const maxDeletionDetails = 3
+
+// height returns the number of lines needed for the title, up to maxTopics topics and the followed topic's details.
+func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
+	if _, ok := l.following.Deletion(f, l.following.Topic()); !ok {
+		detailLines = 0
+	}
+	return 1 + min(l.count(f), maxTopics) + detailLines
+}
+
+// count returns the number of topics to list, including the followed topic if it is outside the queue.
+func (l *deletionList) count(f *model.Frame) int {
+	return f.Cluster().TopicsToBeDeleted.Len() + len(l.following.UnqueuedDeletion(f))
+}
+
+// deletionPaneSizes says how the pane's lines are shared.
+type deletionPaneSizes struct {
+	maxRows    int  // the number of topics that fit if there are no details
+	maxDetails int  // the number of lines below the followed topic
+	narrow     bool // each row takes two lines
+}
+
+// A deletionLayout holds the part of the deletion queue that fits in the pane.
+type deletionLayout struct {
+	deletionPaneSizes
+	deletions   []story.Deletion // one for each row
+	firstQueued int              // index of the first deletion that is in the controller's queue
+	hidden      int              // number of deletions without a row; 0 while the list is filtered
+
+	// listFrame is the frame from which the topics were listed. It may be a little older than the frame that is
+	// being drawn, because filters run in the background.
+	listFrame *model.Frame
+}
+
+func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
+	// Unless the operator is choosing a topic, the cursor stays on the followed one.
+	source, listFrame := l.refreshedRows(f)
+	if followed := l.following.Topic(); source.Has(followed) && !focused {
+		l.choose(followed)
+	}
+
+	layout := l.layOut(a, f, listFrame, source, focused)
+	body := a.Title(deletionQueueTitle, focused, l.titleInfo(a, f, &layout, focused))
+
+	switch {
+	case len(layout.deletions) > 0:
+		l.drawDeletions(body, f, &layout, focused)
+	case l.query != "":
+		l.drawEmpty(body.Indented(), "")
+	case layout.hidden == 0 && layout.listFrame.View != nil:
+		body.Put(canvas.Margin, 0, faint, emptyQueueText(layout.listFrame))
+	}
+}
+
+// layOut decides which deletions and details fit in the area, around the cursor.
+func (l *deletionList) layOut(
+	a area, f, listFrame *model.Frame, source rowSource[string], focused bool,
+) deletionLayout {
+	queued := listFrame.Cluster().TopicsToBeDeleted.Len()
+	deletions := l.following.UnqueuedDeletion(f)
+	unqueued := len(deletions)
+
+	prefersDetails := focused || (queued > 1 && l.inStepTab)
+	sizes := measureDeletionPane(a, unqueued+queued, prefersDetails)
+
+	queuedRows := max(0, sizes.maxRows-unqueued-sizes.maxDetails)
+	for _, topic := range l.rows(source, queuedRows) {
+		if deletion, ok := l.following.Deletion(f, topic); ok {
+			deletions = append(deletions, deletion)
+		}
+	}
+
+	layout := deletionLayout{
+		deletionPaneSizes: sizes,
+		deletions:         deletions[:min(len(deletions), sizes.maxRows)],
+		firstQueued:       unqueued,
+		listFrame:         listFrame,
+	}
+	if l.query == "" {
+		layout.hidden = unqueued + queued - len(layout.deletions)
+	}
+	return layout
+}
+
+// measureDeletionPane shares the lines of a between the given number of topics and the details.
+func measureDeletionPane(a area, topics int, prefersDetails bool) deletionPaneSizes {
+	lines := max(0, a.H-1) // without the title
+	if a.W < narrowPaneWidth {
+		return deletionPaneSizes{maxRows: lines / 2, narrow: true}
+	}
+
+	// The details get the lines that the topics leave over or, if preferred, almost half of the pane.
+	detailLines := max(0, lines-topics)
+	if prefersDetails {
+		detailLines = max(detailLines, (lines-1)/2)
+	}
+	return deletionPaneSizes{maxRows: lines, maxDetails: min(detailLines, maxDeletionDetails)}
+}
+
+// drawDeletions draws the rows of the layout, and the details below the followed topic.
+func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLayout, focused bool) {
+	const detailsWithFix = 2 // the fix is the second line of the details
+	commonColumns := panes.FitDeletions(f, layout.deletions, a.W)
+
+	for i := range layout.deletions {
+		deletion := &layout.deletions[i]
+		isFollowed := deletion.Topic == l.following.Topic()
+
+		row := a.Take(1)
+		if layout.narrow {
+			panes.DrawNarrowDeletion(row, a.Take(1), f, deletion, isFollowed)
+		} else {
+			columns := commonColumns
+			if isFollowed && layout.maxDetails >= detailsWithFix {
+				columns.HasFix = false
+			}
+			columns.Draw(row, f, deletion, isFollowed)
+		}
+
+		// Only topics in the queue can be selected.
+		if i >= layout.firstQueued {
+			l.makeSelectable(row, deletion.Topic, focused && deletion.Topic == l.cursor)
+		}
+
+		if isFollowed {
+			details := l.detailLines(f, deletion)
+			details = details[:min(len(details), layout.maxDetails)]
+			a.Take(len(details)).PutLines(details)
+		}
+	}
+}
+
+// detailLines returns the lines below the followed topic, most useful first.
+func (l *deletionList) detailLines(f *model.Frame, deletion *story.Deletion) []line {
+	lines := panes.DeletionLines(f, deletion)
+	if l.inStepTab && deletion.Sets != nil {
+		lines = append(lines, panes.DeletionSetsLine(deletion))
+	}
+	return lines
+}
+
+// emptyQueueText explains an empty queue. ZooKeeper may hold requests that a busy or inactive controller hasn't read.
+func emptyQueueText(f *model.Frame) string {
+	hasRequests := f.Attention != nil && len(f.Attention.Deletions) > 0
+	if hasRequests && (f.At != nil || f.Unaware()) {
+		return model.Plural(len(f.Attention.Deletions), "request") + " not read yet."
+	}
+	return "No topics are being deleted."
+}

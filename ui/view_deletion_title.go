@@ -1,0 +1,66 @@
+package ui
+
+import (
+	"kstate/model"
+	"kstate/ui/internal/panes"
+)
+
+// This file words the title of the deletion queue's pane. Besides the queued topics, the pane may list the
+// followed topic, whose progress the Step tab shows. Topics that don't fit in the pane are called hidden.
+
+const deletionQueueTitle = "Deletion queue"
+
+// titleInfo returns the text beside the pane's title. This is normally a count of the topics, sometimes with a hint.
+func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout, focused bool) string {
+	count := l.countText(layout)
+
+	switch {
+	case layout.hidden > 0 && !focused:
+		return l.hiddenTopicsHint(layout, count)
+	case layout.hidden > 0 || layout.narrow || l.query != "":
+		return count
+	case len(layout.deletions) > 1:
+		return panes.WithIneligibleCount(count, layout.listFrame, layout.deletions)
+	}
+
+	// If the followed topic's deletion sets don't fit below its row, name them here.
+	followed, ok := l.following.Deletion(f, l.following.Topic())
+	if ok && l.inStepTab && len(l.detailLines(f, &followed)) > layout.maxDetails {
+		return panes.DeletionSetsTitle(count, &followed, roomBesideTitle(a, deletionQueueTitle))
+	}
+	return count
+}
+
+// hiddenTopicsHint says how to reach the hidden topics. The key 4 opens the Step tab, and pressing it there
+// focuses this list.
+func (l *deletionList) hiddenTopicsHint(layout *deletionLayout, count string) string {
+	switch {
+	case layout.narrow:
+		return itoa(layout.hidden) + " more; press 4"
+	case l.inStepTab:
+		return count + "; press 4 for all"
+	default:
+		return count + "; press 4 twice for all"
+	}
+}
+
+// countText says how many topics are listed, as in "3 of 8 topics".
+func (l *deletionList) countText(layout *deletionLayout) string {
+	shown := len(layout.deletions)
+	queued := layout.listFrame.Cluster().TopicsToBeDeleted.Len()
+
+	switch {
+	case layout.hidden > 0:
+		return itoa(shown) + " of " + model.Plural(shown+layout.hidden, "topic")
+	case queued > 0 && shown > queued: // the followed topic is listed in addition to the queue
+		return model.Plural(shown, "topic")
+	case queued > 0 || l.query != "":
+		return l.info(queued)
+	case layout.listFrame.View == nil:
+		return "not loaded yet"
+	case shown == 0:
+		return "empty"
+	default: // only the followed topic is listed
+		return ""
+	}
+}
