@@ -84,8 +84,8 @@ func (d *dashboard) dueStepWarning() stepWarning {
 	return stepWarning{}
 }
 
-// A visibleWarning records which warning about the pending step is on the screen, and since when. It is the zero value if
-// no warning is visible.
+// A visibleWarning records which warning about the pending step is on the screen, and since when. It is the zero
+// value if no warning is visible.
 type visibleWarning struct {
 	warning stepWarning
 	guard   confirmGuard

@@ -60,8 +60,8 @@ func (d *dashboard) filterPromptHint() span {
 	return span{faint, text}
 }
 
-// A footerGroup determines the group in which a key binding appears in the footer. The groups are drawn from left to right,
-// and keys that no longer fit are left out.
+// A footerGroup determines the group in which a key binding appears in the footer. The groups are drawn from left to
+// right, and keys that no longer fit are left out.
 type footerGroup uint8
 
 const (

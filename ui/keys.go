@@ -27,7 +27,7 @@ type binding struct {
 
 	// The remaining fields control the key's entry in the footer, and are all optional.
 	footer         footerGroup             // where the entry goes; by default there is none
-	shownAs        string                  // replaces the key's name, as in "← →", and puts the entry first in its rank
+	shownAs        string                  // replaces the key's name, as in "← →", and puts the entry first in its group
 	relatedView    view                    // the view whose rows the key changes, in which the entry comes earlier
 	label          func(*dashboard) string // replaces the fixed label with one that depends on the situation
 	hideFromFooter func(*dashboard) bool   // hides the entry while the key works but is of no use

@@ -27,18 +27,16 @@ func isFutureRecord(f *model.Frame, record int) bool { return f.Past != nil && r
 // lookAtCursor makes the screen follow the cursor of v. For a log, it shows the moment of the selected row. For the
 // deletion queue, it follows the selected topic. It does nothing for other views.
 func (d *dashboard) lookAtCursor(v view) {
-	// The last row of an unfiltered log stands for the present. A log's cursor rests there until it is moved, and
-	// found holds the rows of a filtered log.
 	record := model.Now
 	switch v {
 	case &d.records:
 		row, ok := d.records.current(d.frame)
-		if ok && (d.records.pinned || d.records.lastSearch != nil) {
+		if ok && !d.records.standsForPresent() {
 			record = row.Number
 		}
 	case &d.episodes:
 		row, ok := d.episodes.current(d.frame)
-		if ok && (d.episodes.pinned || d.episodes.lastSearch != nil) {
+		if ok && !d.episodes.standsForPresent() {
 			record = row.Done()
 		}
 	case &d.deletion:
@@ -55,6 +53,9 @@ func (d *dashboard) lookAtCursor(v view) {
 	d.drivingLog = v
 }
 
+// standsForPresent reports whether the cursor of a log is following the last row, and no filter hides later ones.
+func (l *filteredList[K, R]) standsForPresent() bool { return !l.pinned && l.lastSearch == nil }
+
 // syncLogCursors moves the cursors of the two logs to the moment that a new frame shows. If one of the logs has
 // chosen that moment (d.drivingLog), its cursor stays where the operator has put it.
 func (d *dashboard) syncLogCursors(f *model.Frame) {
@@ -64,13 +65,19 @@ func (d *dashboard) syncLogCursors(f *model.Frame) {
 	}
 
 	if d.drivingLog != &d.records {
-		d.records.choose(min(record, f.History.End()))
-		d.records.pinned = f.Past != nil
+		moveLogCursor(&d.records.list, min(record, f.History.End()), f)
 	}
 	if d.drivingLog != &d.episodes {
 		episode, _ := episodeSource{f.History.Episodes}.Before(record)
-		d.episodes.choose(episode)
-		d.episodes.pinned = f.Past != nil
+		moveLogCursor(&d.episodes.list, episode, f)
+	}
+}
+
+// moveLogCursor pins a log's cursor to a row while f shows the past. In the present, the log follows new rows again.
+func moveLogCursor(log *list[int], row int, f *model.Frame) {
+	log.choose(row)
+	if f.Past == nil {
+		log.unpin()
 	}
 }
 

@@ -67,7 +67,7 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 
 	d.lightLastEdges(scene, shown)
 	d.lightNextEdges(scene, shown)
-	d.motion.addMarkers(scene) // add the marks that travel along the edges
+	d.motion.addMarkers(scene)
 
 	d.graphs.scene = scene
 	d.graphs.pair = pair

@@ -119,7 +119,7 @@ func (h *homeView) drawFindings(a area, f *model.Frame, focused bool) {
 	pane := h.fitFindings(body, listFrame, focused)
 	linesOf := func(key string) []line { return pane.lines(listFrame.Attention.Find(key)) }
 	h.drawBlocks(body, source, focused, linesOf)
-	makeKeysClickable(body) // make the key names in the text clickable
+	makeKeysClickable(body)
 	h.drawEmpty(body.Indented(), "")
 
 	// Count the findings that are scrolled out of view or folded away, and say so in the title bar.

@@ -178,8 +178,8 @@ func (d *dashboard) escLeavesTopic() bool {
 // election returns the leader election that the Step tab shows, or nil.
 func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
 
-// newElectionPartitionsMenu returns a menu of the partitions in the current election, grouped by outcome. The Step tab then explains
-// the election for the partition that the operator picks.
+// newElectionPartitionsMenu returns a menu of the partitions in the current election, grouped by outcome.
+// The Step tab then explains the election for the partition that the operator picks.
 func newElectionPartitionsMenu(d *dashboard) dialog {
 	const noteWidth = len("  leader 1001 → 1002")
 	nameWidth := min(menuWidth, d.w-frameWidth) - itemIndent - noteWidth

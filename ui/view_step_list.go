@@ -26,7 +26,6 @@ const (
 
 // drawSteps lists the phases around the moment on the screen. Clicking a recorded phase goes to its start.
 func (d *dashboard) drawSteps(a area) {
-	f := d.frame
 	followed := d.following.Story()
 
 	const title = "Steps"
@@ -36,50 +35,79 @@ func (d *dashboard) drawSteps(a area) {
 	}
 	a = a.Title(title, false, info)
 
-	// The list consists of the phases with the indexes first to end-1. If the controller is paused or in slow motion,
-	// it ends with a prediction of the upcoming phase, which has not been recorded yet.
-	first := d.firstListedPhase(followed)
-	end := len(followed.Phases)
-	next := followed.PhasesDone(f)
-	var upcoming story.Phase
-	if f.Past == nil && next == end && (d.pace.Held || f.Pace > 0) {
-		upcoming = followed.Upcoming(f)
-	}
-	if upcoming.Exists() {
-		end++
-	}
-	if first == end {
+	phases := d.listedPhases(followed)
+	if phases.first == phases.end {
 		d.drawEmptyStepList(a)
 		return
 	}
 
-	// The phases after the next one get up to a third of the pane. Fill it from there upwards.
-	maxLaterPhases := a.H / 3 / maxStepEntryRows
-	top := min(end, next+1+maxLaterPhases)
-	var entries [][]line
-	for usedRows := 0; top > first; top-- {
-		index := top - 1
-		phase := &upcoming
-		if index < len(followed.Phases) {
-			phase = &followed.Phases[index]
+	for _, entry := range d.fittingStepEntries(&phases, a.W, a.H) {
+		rows := a.Take(len(entry.lines))
+		rows.PutLines(entry.lines)
+		if phases.isRecorded(entry.index) {
+			onClick(rows, sends(model.LookAt{Record: phases.at(entry.index).First}))
 		}
+	}
+}
 
-		entry := d.stepEntry(phase, index-next, a.W)
-		usedRows += len(entry)
-		if usedRows > a.H {
+// A phaseRange holds the phases that the pane can list, which have the indexes first to end-1.
+type phaseRange struct {
+	recorded []story.Phase
+	upcoming story.Phase // a prediction, which may follow the recorded phases
+
+	first, end int
+	next       int // the index of the first phase that hasn't happened at the moment on the screen
+}
+
+func (r *phaseRange) isRecorded(index int) bool { return index < len(r.recorded) }
+
+func (r *phaseRange) at(index int) *story.Phase {
+	if r.isRecorded(index) {
+		return &r.recorded[index]
+	}
+	return &r.upcoming
+}
+
+// listedPhases returns the phases of s to list. They end with the upcoming one if the controller is paused or in
+// slow motion.
+func (d *dashboard) listedPhases(s *story.Story) phaseRange {
+	f := d.frame
+	r := phaseRange{recorded: s.Phases, first: d.firstListedPhase(s), end: len(s.Phases), next: s.PhasesDone(f)}
+
+	isAtEnd := f.Past == nil && r.next == r.end
+	if isAtEnd && (d.pace.Held || f.Pace > 0) {
+		r.upcoming = s.Upcoming(f)
+	}
+	if r.upcoming.Exists() {
+		r.end++
+	}
+	return r
+}
+
+// A stepListEntry is the description of one phase in a phaseRange.
+type stepListEntry struct {
+	index int
+	lines []line
+}
+
+// fittingStepEntries returns the entries that fit in the given size, oldest first. The phases after the next one get
+// up to a third of the rows, and earlier ones fill the rest.
+func (d *dashboard) fittingStepEntries(phases *phaseRange, width, height int) []stepListEntry {
+	maxLaterPhases := height / 3 / maxStepEntryRows
+	last := min(phases.end-1, phases.next+maxLaterPhases)
+
+	var entries []stepListEntry
+	freeRows := height
+	for index := last; index >= phases.first; index-- {
+		lines := d.stepEntry(phases.at(index), index-phases.next, width)
+		if len(lines) > freeRows {
 			break
 		}
-		entries = append(entries, entry)
+		freeRows -= len(lines)
+		entries = append(entries, stepListEntry{index: index, lines: lines})
 	}
 	slices.Reverse(entries)
-
-	for i, entry := range entries {
-		rows := a.Take(len(entry))
-		rows.PutLines(entry)
-		if index := top + i; index < len(followed.Phases) {
-			onClick(rows, sends(model.LookAt{Record: followed.Phases[index].First}))
-		}
-	}
+	return entries
 }
 
 // firstListedPhase returns the index in s.Phases at which the list starts. If the tab shows the whole cluster and a

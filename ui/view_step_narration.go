@@ -155,7 +155,7 @@ func (d *dashboard) drawNarration(a area) {
 	case deletionStatus != nil:
 		d.drawNarrationRow(effectRow, strong, "Now", append(deletionStatus, span{plain, "."}))
 	}
-	makeKeysClickable(effectRow) // make the key names in the text clickable
+	makeKeysClickable(effectRow)
 }
 
 // drawNarrationRow draws a label and a text. If the text is too wide, it shortens the topic and partition names in it.

@@ -118,8 +118,8 @@ func (d *dashboard) describeStep() {
 	narrator.ShowsSteps = true
 	d.why.step = narrator.Why()
 
-	// Aside marks work that isn't about the followed topic. But work without partitions or replicas, such as a write
-	// that is going to fail, has that mark only because it names no topic.
+	// OfOtherTopic marks work that isn't about the followed topic. But work without partitions or replicas, such as
+	// a write that is going to fail, has that mark only because it names no topic.
 	next := narrator.NextPhase()
 	isAboutOtherTopic := next.OfOtherTopic && next.Count != 0
 	d.why.pausedForSubject = !isAboutOtherTopic

@@ -201,8 +201,9 @@ func roomBesideTitle(a area, title string) int {
 // chosen returns the subject under the cursor of the focused view.
 func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frame) }
 
-// subjectToChange returns the subject for keys that change the cluster. It is like chosen, but returns no subject in Home and in
-// the graphs, where the selection moves without the operator's doing, or if the row selected in Inspect has vanished.
+// subjectToChange returns the subject for keys that change the cluster. It is like chosen, but returns no subject
+// in Home and in the graphs, where the selection moves without the operator's doing, or if the row selected in Inspect
+// has vanished.
 func (d *dashboard) subjectToChange() model.Subject {
 	hasVanished := d.showsInspect() && !d.inspector.CursorExists()
 	if d.view == &d.home || d.view == &d.graphs || hasVanished {
