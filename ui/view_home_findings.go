@@ -87,15 +87,24 @@ func (p *findingsPane) lines(c *model.Concern) []line {
 	}
 
 	if p.density == foldedFindings {
-		// A cause has the index -1. It is hidden only if one of its effects is selected and the pane is too low
-		// for all causes, which makes its share of rows negative.
-		index := slices.IndexFunc(cause.Effects, func(effect model.Concern) bool { return effect.Key == c.Key })
-		if index >= p.effectRows[cause] {
+		if p.isFoldedAway(c, cause) {
 			return nil
 		}
 		block.Folded = !isEffect && p.effectRows[cause] <= 0
 	}
 	return block.Head()
+}
+
+// isFoldedAway reports whether foldEffects has left no row for c, which is the cause itself or one of its effects.
+func (p *findingsPane) isFoldedAway(c, cause *model.Concern) bool {
+	// A cause gives way only to its selected effect, in a pane that is too low for all causes. Its share of
+	// rows is then negative.
+	if c == cause {
+		return p.effectRows[cause] < 0
+	}
+
+	index := slices.IndexFunc(cause.Effects, func(effect model.Concern) bool { return effect.Key == c.Key })
+	return index >= p.effectRows[cause]
 }
 
 // drawFindings draws the "Needs attention" pane.
