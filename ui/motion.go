@@ -21,16 +21,20 @@ type motion struct {
 	enabled bool      // whether animations are enabled
 	now     time.Time // set by advance
 
-	// What the diagrams showed for the previous frame.
-	shownStory      storyID
-	lastPhase       story.Phase
-	counts          story.Census // the number of partitions and replicas in each state
-	countsChangedAt time.Time
+	shown           diagramState // for the previous frame
+	countsChangedAt time.Time    // when shown.counts last changed
 
 	// The animation that is playing, followed by those that are waiting.
 	queue        []animation
 	start, end   time.Time // of the animation that is playing
 	isSingleStep bool      // that animation is the whole result of one step by the operator
+}
+
+// A diagramState is what the diagrams show for one frame.
+type diagramState struct {
+	story     storyID
+	lastPhase story.Phase
+	counts    story.Census // the number of partitions and replicas in each state
 }
 
 // A storyID identifies the story.Story that the state diagrams are showing, so that a switch to
@@ -77,23 +81,21 @@ func (m *motion) observeFrame(f *model.Frame, following *story.Following, s *sto
 
 	id := storyID{story: s, topic: s.Topic, from: s.From}
 	counts := following.Census(f, s.Topic)
-	if counts != m.counts {
+	if counts != m.shown.counts {
 		m.countsChangedAt = m.now
 	}
 	lastPhase, _ := s.Around(f)
 	lastPhase.Edges = slices.Clone(lastPhase.Edges) // the story may still add to this phase
 
 	// There is something to animate only if the previous frame showed the same story.
-	if id == m.shownStory && m.counts.Known {
-		animations := animationsBetween(s, &m.lastPhase, &lastPhase)
+	if id == m.shown.story && m.shown.counts.Known {
+		animations := animationsBetween(s, &m.shown.lastPhase, &lastPhase)
 		m.enqueue(m.withDeadlines(f, animations), isStepping)
 	} else {
 		m.stop()
 	}
 
-	m.shownStory = id
-	m.lastPhase = lastPhase
-	m.counts = counts
+	m.shown = diagramState{story: id, lastPhase: lastPhase, counts: counts}
 }
 
 // animationsBetween returns the animations that lead from one point in s to another, forwards or

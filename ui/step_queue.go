@@ -110,7 +110,11 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		return takeQueuedStep, size
 	}
 
-	// Keys are waiting, but the controller is idle. Give it some time to get more work.
+	return q.waitForWork(f), 0
+}
+
+// waitForWork gives an idle controller some time to get work for the waiting keys, and then drops them.
+func (q *stepQueue) waitForWork(f *model.Frame) stepDecision {
 	switch {
 	case awaitsBrokerResponse(f):
 		// The broker's response may bring work, so the time doesn't run yet.
@@ -119,9 +123,9 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		q.idleSince = f.Now
 	case f.Now-q.idleSince >= keyWaitMillis:
 		*q = stepQueue{}
-		return reportIdle, 0
+		return reportIdle
 	}
-	return keepWaiting, 0
+	return keepWaiting
 }
 
 // awaitsBrokerResponse reports whether the controller has an unanswered request to a broker that is still responsive.
