@@ -56,7 +56,7 @@ func (e *leaderElectionDialog) draw(a area, d *dashboard) {
 func (e *leaderElectionDialog) drawNoPreview(body area, d *dashboard, note *noPreviewNote) {
 	text := body.Indented()
 	lines := canvas.WrapText(strong, note.text, text.W, 0)
-	if d.inElectionDemoStage(brokerIsBack) { // the election demo has an instruction here
+	if d.demoAwaitingElection() != nil { // the election demo has an instruction here
 		lines = append(lines, line{e.remark(d)})
 	}
 	text.PutLines(lines)
@@ -142,12 +142,8 @@ func (e *leaderElectionDialog) remark(d *dashboard) span {
 		return e.message
 	}
 
-	if d.inElectionDemoStage(brokerIsBack) { // the election demo waits for this dialog
-		if e.method != preferredMethod {
-			return span{heading, "Demo 2 of 3: press 1 for the preferred election, then s"}
-		}
-		broker := "broker " + itoa(d.demo.broker)
-		return span{heading, "Demo 2 of 3: " + broker + " has restarted. Press s to step through the election"}
+	if script := d.demoAwaitingElection(); script != nil {
+		return script.dialogHint(e.method)
 	}
 
 	f := d.frame

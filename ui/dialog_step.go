@@ -134,8 +134,8 @@ func (d *dashboard) stepThrough(c model.Command) {
 	d.steps = newFastForwardQueue()
 
 	// In the guided election demo, this is the election that the demo was waiting for.
-	if d.inElectionDemoStage(brokerIsBack) {
-		d.demo.electionStage = brokerIsElected
+	if script := d.demoAwaitingElection(); script != nil {
+		script.stage = brokerIsElected
 	}
 
 	// The controller doesn't notice a killed broker until its session expires. Don't make the operator wait for that.

@@ -101,8 +101,9 @@ func (t *transcript) playDeletion() {
 		return
 	}
 
+	topic := t.d.demo.script.(*deletionScript).topic
 	t.printFact("Cluster", clusterSizeText(t.d.frame))
-	t.printFact("Request", "delete topic "+t.d.demo.topicToDelete)
+	t.printFact("Request", "delete topic "+topic)
 	t.stepToEnd()
 	t.printFact("Result", t.d.deletionOutcome().Text())
 }
@@ -118,8 +119,9 @@ func (t *transcript) playElection() {
 		return
 	}
 
+	broker := d.demo.script.(*electionScript).broker
 	preview := d.dialogs.top().(*leaderElectionDialog).forecast
-	t.printFact("Cluster", "broker "+itoa(d.demo.broker)+" has restarted; "+leaderCountsText(d.frame))
+	t.printFact("Cluster", "broker "+itoa(broker)+" has restarted; "+leaderCountsText(d.frame))
 	t.printFact("Preview", preview.outcome.Text()+preview.risk.Text())
 	t.stepToEnd()
 	t.printFact("Result", leaderCountsText(d.frame))
@@ -134,10 +136,10 @@ func (t *transcript) stepToEnd() {
 	// A step is described from its forecast (a prediction of its effects), which may arrive after the pause.
 	hasStepOrIsOver := func() bool {
 		isPaused := d.frame.Run == model.Paused && !d.steps.hasInFlight() && !d.steps.isFastForwarding()
-		return run.finished || (isPaused && d.frame.Forecast != nil)
+		return run.stage == demoFinished || (isPaused && d.frame.Forecast != nil)
 	}
 	for number := 1; ; number++ {
-		if !t.await("the next step", hasStepOrIsOver) || run.finished {
+		if !t.await("the next step", hasStepOrIsOver) || run.stage == demoFinished {
 			return
 		}
 		t.printStep(number)

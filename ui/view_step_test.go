@@ -308,7 +308,7 @@ func TestDeletionDemoStaysPausedWhenTheSessionExpires(t *testing.T) {
 	forgetful := *o.frame
 	forgetful.View = model.NewCluster().Freeze()
 	o.setFrame(&forgetful)
-	if o.demo.finished {
+	if o.demo.stage == demoFinished {
 		t.Error("the demo has ended, and lets the controller run")
 	}
 }
