@@ -68,7 +68,7 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 		s.setFrame(f)
 		holds(t, "the plan", s.text(), "Confirm", "change broker 1")
 		plan := s.dialogs.top().(*planDialog)
-		if plan.confirmed || !plan.guard.hasIgnoredKey() {
+		if plan.stage == planConfirmed || !plan.guard.hasIgnoredKey() {
 			t.Errorf("%v: a held key could confirm the plan", c)
 		}
 		plan.guard.lastIgnoredAt = time.Time{}

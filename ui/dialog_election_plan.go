@@ -64,10 +64,10 @@ func (e *leaderElectionDialog) openPlan(d *dashboard, how answer) outcome {
 // The two can differ, because the plan has read the cluster later and leaves out replicas that must
 // not lead.
 func (e *leaderElectionDialog) followPlan(f *model.Frame) {
-	isNew := e.planDialog.takePlan(f)
-	if !isNew {
+	if !e.planDialog.hasNewPlan(f) {
 		return
 	}
+	e.planDialog.showPlan(f, f.Plan)
 	e.guard.markChanged()
 
 	planned := e.planDialog.plan.Leaders
@@ -182,7 +182,7 @@ func (e *leaderElectionDialog) planRefusal(d *dashboard) string {
 // confirmPlan agrees to the plan if one key is enough for that, and all its warnings were on the
 // screen. Otherwise it opens the plan.
 func (e *leaderElectionDialog) confirmPlan(d *dashboard, how answer) outcome {
-	keyIsEnough := e.planDialog.awaitsConfirmation() && !e.planDialog.needsName()
+	keyIsEnough := e.planDialog.stage == planAsksAnswer
 	if !keyIsEnough || e.hiddenWarnings > 0 {
 		return e.openPlan(d, how)
 	}

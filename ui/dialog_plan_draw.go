@@ -1,14 +1,9 @@
 package ui
 
 import (
-	"slices"
-	"strings"
-
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
-	"kstate/ui/internal/panes"
-	"kstate/ui/internal/words"
 )
 
 // This file draws the planDialog, which asks the operator to confirm a change to a real cluster. The upper part of the
@@ -23,98 +18,6 @@ const (
 	planProgressRows  = 5
 )
 
-// maxPlanPayloadBytes is how much of a znode's data the details show.
-const maxPlanPayloadBytes = 4000
-
-// planTexts returns the lines of a plan's summary and of its details. To keep the summary short, it moves some long
-// lists to the details.
-func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText) {
-	short := *p
-	details = p.Details(maxPlanPayloadBytes)
-
-	// Replace the warnings about unknown configs with one note that lists their names.
-	short.Warnings = nil
-	var unknownConfigs []string
-	for _, warning := range p.Warnings {
-		config := p.UnknownSettings[warning]
-		if config == "" {
-			short.Warnings = append(short.Warnings, warning)
-			continue
-		}
-		unknownConfigs = append(unknownConfigs, config)
-		text := panes.WithAskKey(f, warning, panes.AskKeyFromDialog)
-		details = append(details, model.PlanText{Kind: model.PlanWarning, Text: text})
-	}
-	if unknownConfigs != nil {
-		note := "unknown: " + strings.Join(unknownConfigs, ", ") + " (tab for details)"
-		short.Notes = append(slices.Clip(p.Notes), note) // Clip keeps append from writing into the immutable plan
-	}
-
-	// Replace a long list of expected results, one for each partition, with one line for each topic.
-	if byTopic := words.ExpectedByTopic(p); byTopic != nil {
-		short.Expect = byTopic
-		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
-		for _, expected := range p.Expect {
-			details = append(details, model.PlanText{Kind: model.PlanFact, Text: "  " + expected})
-		}
-	}
-
-	// The plan is worded for the command line. Adapt the summary to the dashboard, but leave the details exact.
-	summary = short.Summary()
-	for i := range summary {
-		text := strings.ReplaceAll(summary[i].Text, " -> ", " → ")
-		summary[i].Text = panes.WithAskKey(f, text, panes.AskKeyFromDialog)
-	}
-	return summary, details
-}
-
-// shortenDeletionSummary replaces a long topic name with "the topic", because the question below shows the name in
-// full. The name stays in shell commands, and in the title if that fits into one row.
-func shortenDeletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
-	for _, l := range summary {
-		hasShellCommand := strings.Contains(l.Text, " --")
-		switch {
-		case l.Kind == model.PlanTitle:
-			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, planRowWidth).Text()
-		case !hasShellCommand:
-			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, 0).Text()
-		}
-		short = append(short, l)
-	}
-	return short
-}
-
-// planPages returns the lines of a plan as styled, scrollable text.
-func planPages(lines []model.PlanText) pages {
-	p := pages{indent: canvas.OwnIndent}
-	for _, l := range lines {
-		p.addLine(span{planStyle(l.Kind), l.Text})
-	}
-	return p
-}
-
-func planStyle(kind model.PlanTextKind) style {
-	switch kind {
-	case model.PlanTitle, model.PlanOp, model.PlanOutcome:
-		return strong
-	case model.PlanSafe:
-		return good
-	case model.PlanHeading:
-		return heading
-	case model.PlanHolds:
-		return faint
-	case model.PlanFails:
-		return bad
-	case model.PlanOld:
-		return removed
-	case model.PlanNew:
-		return added
-	case model.PlanWarning:
-		return warn
-	}
-	return plain
-}
-
 func (c *planDialog) currentPage() *pages {
 	if c.showsDetails {
 		return &c.details
@@ -123,7 +26,7 @@ func (c *planDialog) currentPage() *pages {
 }
 
 func (c *planDialog) title() string {
-	switch c.stage() {
+	switch c.stage {
 	case planAwaited:
 		return "Planning"
 	case planNotWritable:
@@ -135,7 +38,7 @@ func (c *planDialog) title() string {
 }
 
 func (c *planDialog) size(d *dashboard) (w, h int) {
-	if c.stage() == planAwaited {
+	if c.stage == planAwaited {
 		return planDialogWidth, awaitedPlanHeight
 	}
 	width := min(planDialogWidth, d.w-frameWidth)
@@ -146,7 +49,7 @@ func (c *planDialog) size(d *dashboard) (w, h int) {
 func (c *planDialog) footHeight(d *dashboard, width int) int {
 	const ruleRows, inputRows, errorRows = 1, 1, 1
 
-	switch c.stage() {
+	switch c.stage {
 	case planAsksName:
 		return ruleRows + len(c.questionLines(d, width)) + inputRows + errorRows
 	case planAsksAnswer:
@@ -170,7 +73,7 @@ func (c *planDialog) questionLines(d *dashboard, width int) (lines []line) {
 		prompt := line{{plain, "To confirm, type "}, {strong, c.nameToType()}}
 		return append(lines, canvas.Wrap(prompt, width, 0)...)
 
-	case c.nameAccepted:
+	case c.stage == planAsksAnswer && planRequiresName(c.plan): // the name has been typed
 		effectOfY := " to " + c.confirmVerb() + " now."
 		if d.frame.Run == model.Paused {
 			effectOfY = " to queue it; the controller stays paused."
@@ -184,7 +87,7 @@ func (c *planDialog) questionLines(d *dashboard, width int) (lines []line) {
 }
 
 func (c *planDialog) draw(a area, d *dashboard) {
-	if c.stage() == planAwaited {
+	if c.stage == planAwaited {
 		d.drawWaiting(a, "planning …", c.noticeSeqAtOpen)
 		return
 	}
@@ -195,7 +98,7 @@ func (c *planDialog) draw(a area, d *dashboard) {
 
 	foot.Fill(0, 0, a.W, border, "─")
 	foot = foot.Below(1)
-	if c.stage() == planConfirmed {
+	if c.stage == planConfirmed {
 		foot.PutLines(c.progressLines(d, foot.W, foot.H))
 	} else {
 		c.drawQuestion(foot, d)

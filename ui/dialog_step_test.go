@@ -99,7 +99,7 @@ func (c *questionCrawler) visit(keys []string) {
 			return
 		}
 		named := then(keys, "'name", "enter")
-		if after := c.play(named); after.dialogs.top() != nil && !after.dialogs.top().(*planDialog).confirmed {
+		if after := c.play(named); after.dialogs.top() != nil && after.dialogs.top().(*planDialog).stage != planConfirmed {
 			holds(c.t, "before the name", s.text(), "s step")
 			c.check(named)
 		} else {

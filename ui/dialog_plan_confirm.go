@@ -1,0 +1,188 @@
+package ui
+
+import (
+	"cmp"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/words"
+)
+
+// This file handles the keys of the planDialog, which asks the operator to confirm a change to a real cluster.
+//
+// The operator confirms by pressing y or, if data may be lost, by typing a name. If the change supports stepping, the
+// operator can press s instead of y to step through it. When a name is required, the choice between y and s comes
+// afterwards, because the name may contain those letters.
+
+func (c *planDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	c.err = ""
+	pressed := k.String()
+	if pressed == "esc" {
+		return c.cancel()
+	}
+
+	switch c.stage {
+	case planAwaited:
+		// An answer is rejected with an explanation. Other keys do nothing: even q may be the start of a name.
+		if how := c.answerOf(d, pressed); how != notAnswered {
+			return c.pressAnswer(d, pressed, how)
+		}
+		return outcome{}
+
+	case planAsksName:
+		if pressed == "enter" {
+			return c.submitName(d)
+		}
+
+	case planAsksAnswer:
+		if how := c.answerOf(d, pressed); how != notAnswered {
+			return c.pressAnswer(d, pressed, how)
+		}
+		if pressed == "q" {
+			return c.cancel()
+		}
+
+	case planNotWritable, planConfirmed:
+		if pressed == "enter" {
+			return outcome{close: 1}
+		}
+		if pressed == "q" {
+			return c.cancel()
+		}
+	}
+
+	// The remaining keys browse the plan, or edit the name.
+	switch pressed {
+	case "tab":
+		c.showsDetails = !c.showsDetails
+	case "up", "down", "pgup", "pgdown":
+		c.currentPage().scroll.Move(movementOf(k))
+	default:
+		if c.needsName() {
+			c.nameInput.press(k)
+		}
+	}
+	return outcome{}
+}
+
+// answerOf returns the answer that a key gives, or notAnswered. A y keeps the choice of an earlier dialog.
+func (c *planDialog) answerOf(d *dashboard, pressed string) answer {
+	switch {
+	case pressed == "y":
+		return cmp.Or(c.answer, atOnce)
+	case pressed == stepThroughKey.Key && c.offersStep(d):
+		return stepByStep
+	}
+	return notAnswered
+}
+
+// offersStep reports whether s is a valid answer. It isn't offered again if the operator has already chosen y.
+func (c *planDialog) offersStep(d *dashboard) bool {
+	return c.answer != atOnce && d.offersStep(c.command)
+}
+
+// pressAnswer handles y or s. It confirms the plan, unless the key was typed ahead.
+func (c *planDialog) pressAnswer(d *dashboard, pressed string, how answer) outcome {
+	if !c.guard.accepts() {
+		c.err = "Nothing was written: " + pressed + " was pressed before the plan was ready."
+		return outcome{}
+	}
+	return c.confirm(d, how)
+}
+
+func (c *planDialog) paste(text string) {
+	if c.needsName() {
+		c.err = ""
+		c.nameInput.insert(text)
+	}
+}
+
+// nameToType returns the name that the operator is asked to type. That is the partition if the change affects only
+// one, or else the plan's subject.
+func (c *planDialog) nameToType() string {
+	var scope model.Scope
+	switch command := c.command.(type) {
+	case model.RunElection:
+		scope = command.Scope
+	case model.MoveLeaders:
+		scope = command.Scope
+	}
+
+	if scope.Subject.Kind == model.PartitionSubject {
+		return canvas.Clean(scope.Subject.Name())
+	}
+	return canvas.Clean(c.plan.Confirm)
+}
+
+// submitName checks the typed name. If it is right, the dialog goes on to ask for y or s, or confirms the plan.
+func (c *planDialog) submitName(d *dashboard) outcome {
+	name := c.nameToType()
+	if typed := c.nameInput.value(); typed != name && typed != c.plan.Confirm {
+		c.err = words.WithoutTopic(line{{plain, "Type " + name + " to confirm."}}, name, 0).Text()
+		return outcome{}
+	}
+
+	c.stage = planAsksAnswer
+	if c.asksAnswerAfterName(d) {
+		return outcome{}
+	}
+	return c.confirm(d, c.answer)
+}
+
+// asksAnswerAfterName reports whether s or y must follow the name. That is so even if the controller is already paused.
+// Otherwise an s that is pressed from habit would take the pending step, which may belong to another request.
+func (c *planDialog) asksAnswerAfterName(d *dashboard) bool {
+	return c.answer == notAnswered && c.offersStep(d)
+}
+
+// cancel returns the outcome that closes the dialog and discards an unconfirmed plan.
+func (c *planDialog) cancel() outcome {
+	switch {
+	case c.dropsStep():
+		return outcome{close: 1, command: model.PreviewDrop{}} // the zero value ends the preview
+	case c.awaitsConfirmation():
+		return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
+	}
+	return outcome{close: 1}
+}
+
+// confirm confirms the plan. If the operator chose to step, the controller is paused only now, because until now the
+// operator could have cancelled.
+func (c *planDialog) confirm(d *dashboard, how answer) outcome {
+	if c.dropsStep() {
+		return outcome{close: 1, command: c.command, confirmed: true}
+	}
+	if facts.IsStale(d.frame) { // the connection is down, and the dialog already says so
+		return outcome{}
+	}
+
+	c.stage = planConfirmed
+	consent := model.Consent{Number: c.plan.Number, Typed: "y"}
+	if planRequiresName(c.plan) {
+		consent.Typed = c.plan.Confirm
+	}
+	o := outcome{command: consent, steps: how == stepByStep}
+
+	// If kstate's controller is already paused, the change won't proceed until the operator steps.
+	isPaused := d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused
+	if isPaused {
+		d.pausedForStep = true
+	}
+	if deletion, ok := c.command.(model.DeleteTopic); ok {
+		d.following.AwaitDeletion(d.frame, deletion.Topic)
+		if isPaused {
+			o.then = (*dashboard).openStepView
+		}
+	}
+
+	// In these cases the status row reports the progress, so the dialog can close.
+	movesLeaders := c.plan.Leaders != nil
+	if o.steps || isPaused || movesLeaders {
+		o.close = 1
+		d.notify(model.Info, "rechecking the plan")
+	}
+	return o
+}

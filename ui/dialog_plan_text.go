@@ -1,0 +1,106 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/panes"
+	"kstate/ui/internal/words"
+)
+
+// This file turns a plan for a change to a real cluster into the two pages of a planDialog: a short summary, and the
+// exact details.
+
+// maxPlanPayloadBytes is how much of a znode's data the details show.
+const maxPlanPayloadBytes = 4000
+
+// planTexts returns the lines of a plan's summary and of its details. To keep the summary short, it moves some long
+// lists to the details.
+func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText) {
+	short := *p
+	details = p.Details(maxPlanPayloadBytes)
+
+	// Replace the warnings about unknown configs with one note that lists their names.
+	short.Warnings = nil
+	var unknownConfigs []string
+	for _, warning := range p.Warnings {
+		config := p.UnknownSettings[warning]
+		if config == "" {
+			short.Warnings = append(short.Warnings, warning)
+			continue
+		}
+		unknownConfigs = append(unknownConfigs, config)
+		text := panes.WithAskKey(f, warning, panes.AskKeyFromDialog)
+		details = append(details, model.PlanText{Kind: model.PlanWarning, Text: text})
+	}
+	if unknownConfigs != nil {
+		note := "unknown: " + strings.Join(unknownConfigs, ", ") + " (tab for details)"
+		short.Notes = append(slices.Clip(p.Notes), note) // Clip keeps append from writing into the immutable plan
+	}
+
+	// Replace a long list of expected results, one for each partition, with one line for each topic.
+	if byTopic := words.ExpectedByTopic(p); byTopic != nil {
+		short.Expect = byTopic
+		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
+		for _, expected := range p.Expect {
+			details = append(details, model.PlanText{Kind: model.PlanFact, Text: "  " + expected})
+		}
+	}
+
+	// The plan is worded for the command line. Adapt the summary to the dashboard, but leave the details exact.
+	summary = short.Summary()
+	for i := range summary {
+		text := strings.ReplaceAll(summary[i].Text, " -> ", " → ")
+		summary[i].Text = panes.WithAskKey(f, text, panes.AskKeyFromDialog)
+	}
+	return summary, details
+}
+
+// shortenDeletionSummary replaces a long topic name with "the topic", because the question below shows the name in
+// full. The name stays in shell commands, and in the title if that fits into one row.
+func shortenDeletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
+	for _, l := range summary {
+		hasShellCommand := strings.Contains(l.Text, " --")
+		switch {
+		case l.Kind == model.PlanTitle:
+			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, planRowWidth).Text()
+		case !hasShellCommand:
+			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, 0).Text()
+		}
+		short = append(short, l)
+	}
+	return short
+}
+
+// planPages returns the lines of a plan as styled, scrollable text.
+func planPages(lines []model.PlanText) pages {
+	p := pages{indent: canvas.OwnIndent}
+	for _, l := range lines {
+		p.addLine(span{planStyle(l.Kind), l.Text})
+	}
+	return p
+}
+
+func planStyle(kind model.PlanTextKind) style {
+	switch kind {
+	case model.PlanTitle, model.PlanOp, model.PlanOutcome:
+		return strong
+	case model.PlanSafe:
+		return good
+	case model.PlanHeading:
+		return heading
+	case model.PlanHolds:
+		return faint
+	case model.PlanFails:
+		return bad
+	case model.PlanOld:
+		return removed
+	case model.PlanNew:
+		return added
+	case model.PlanWarning:
+		return warn
+	}
+	return plain
+}
