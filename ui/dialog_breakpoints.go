@@ -52,7 +52,7 @@ func (b *breakpointsDialog) formWithSuggestions(typed string) *form {
 	f.paste(typed)
 
 	conditions := f.fields[0].picker
-	conditions.freeTextTitle = "Suggestions"
+	conditions.title = "Suggestions"
 	conditions.source = b.offerConditions
 	return f
 }
@@ -309,11 +309,17 @@ func breakpointForm(bp model.Breakpoint) *form {
 		},
 		fields: []formField{
 			{
-				label:  "condition",
-				input:  newInput(bp.When),
-				hint:   "or a method name",
-				long:   true,
-				picker: &picker{source: offerMethods, separator: " ", freeTextTitle: "Kafka's methods"},
+				label: "condition",
+				input: newInput(bp.When),
+				hint:  "or a method name",
+				long:  true,
+				picker: &picker{
+					source:          offerMethods,
+					title:           "Kafka's methods",
+					separator:       " ",
+					allowsOtherText: true,
+					limitsNameWidth: true,
+				},
 			},
 			newField("from hit", itoa(max(bp.Count, 1)), ""),
 			newField("log only", model.YesNo(bp.LogOnly), "yes: don't pause"),

@@ -36,8 +36,7 @@ func brokerForm(
 		}
 	}
 
-	f.asksForBroker = true
-	f.steppable = true
+	f.kind = oneBrokerForm
 	f.fields = []formField{newField("broker", proposal, hint).withPicker(offerBrokers(eligible))}
 	f.build = func(d *dashboard, values []string) (model.Command, error) {
 		id, err := strconv.ParseInt(values[0], 10, 32)

@@ -274,7 +274,7 @@ func writeZnodeForm(d *dashboard) dialog {
 	return &form{
 		name:        "Write a znode",
 		submitLabel: continueLabel,
-		wide:        true,
+		kind:        longTextForm,
 		fields:      []formField{newField("path", path, ""), dataField},
 		build: func(_ *dashboard, values []string) (model.Command, error) {
 			path, data := values[0], values[1]
@@ -291,7 +291,7 @@ func deleteZnodeForm(d *dashboard) dialog {
 	return &form{
 		name:        "Delete a znode",
 		submitLabel: continueLabel,
-		wide:        true,
+		kind:        longTextForm,
 		fields:      []formField{newField("path", path, "")},
 		build: func(_ *dashboard, values []string) (model.Command, error) {
 			path := values[0]

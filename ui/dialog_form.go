@@ -2,24 +2,17 @@ package ui
 
 import (
 	"errors"
-	"fmt"
-	"slices"
-	"strconv"
 	"strings"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 )
 
-// A form is a dialog that builds a command from the values of its text fields. From top to bottom, it shows an
-// introduction, the fields, and then an error, a list of suggestions for the focused field, or a preview.
-//
-// Enter submits the form. Elsewhere in the dashboard, y confirms a change and s steps through it, but in a form these
-// keys are usually just letters. The exception is a form that asks only for a broker, once a broker has been chosen.
+// A form is a dialog that builds a command from the values of its text fields. Enter submits it.
 type form struct {
+	kind        formKind
 	name        string
 	about       []string // the paragraphs of the introduction
 	fields      []formField
@@ -30,13 +23,23 @@ type form struct {
 	preview func(d *dashboard, values []string) []line // optional; describes the result of the values so far
 	then    action                                     // optional; runs after the command has been sent
 
-	wide          bool // the fields are for long texts, and have no hints
-	asksForBroker bool // the only field is a broker
-	steppable     bool // the command acts on that broker at once, so it can be stepped through
-
 	focus int    // index of the focused field
 	err   string // why the last submission failed; empty once the operator types again
 }
+
+// A formKind says what a form asks for.
+type formKind uint8
+
+const (
+	ordinaryForm formKind = iota
+
+	// A longTextForm has wide fields, and no room for hints.
+	longTextForm
+
+	// A oneBrokerForm asks only for a broker. Once that is chosen, y confirms the change and s steps through it, as
+	// elsewhere in the dashboard. In other forms, these keys are just letters.
+	oneBrokerForm
+)
 
 // A formField is one row of a form, consisting of a label, a text input and a trailing hint.
 type formField struct {
@@ -46,115 +49,12 @@ type formField struct {
 	picker      *picker // the list of suggestions; nil if the field has none
 }
 
-// The layout of a form, in cells.
-const (
-	formLabelWidth     = 20
-	wideFormLabelWidth = 10
-	formInputWidth     = 26
-	formHintGap        = 2
-	formHintColumn     = formLabelWidth + formInputWidth + formHintGap
-
-	// These are alternatives for the space below the fields.
-	formErrorRows   = 3
-	formPreviewRows = 6
-	formPickerRows  = 1 + pickerRows // a title and the choices
-)
-
 // newField returns a field with a proposed value, which typing replaces.
 func newField(label, value, hint string) formField {
 	return formField{label: label, hint: hint, input: newProposal(value)}
 }
 
 func (f *form) title() string { return f.name }
-
-func (f *form) size(d *dashboard) (w, h int) {
-	w = f.preferredWidth()
-	aboutRows := len(f.aboutLines(min(w, d.w-frameWidth)))
-	return w, aboutRows + len(f.fields) + f.rowsBelowFields()
-}
-
-func (f *form) preferredWidth() int {
-	if f.wide {
-		return detailWidth
-	}
-
-	width := formLabelWidth + formInputWidth
-	for _, paragraph := range f.about {
-		width = max(width, min(canvas.Width(paragraph), menuWidth))
-	}
-	for i := range f.fields {
-		row := &f.fields[i]
-		width = max(width, formHintColumn+canvas.Width(row.hint))
-		if row.long || row.picker != nil {
-			width = max(width, menuWidth)
-		}
-	}
-	return width
-}
-
-func (f *form) rowsBelowFields() int {
-	switch {
-	case f.preview != nil:
-		return formPreviewRows
-	case slices.ContainsFunc(f.fields, func(row formField) bool { return row.picker != nil }):
-		return formPickerRows
-	}
-	return formErrorRows
-}
-
-// aboutLines returns the wrapped introduction, followed by a blank line. It returns nil if there is no introduction.
-func (f *form) aboutLines(width int) (lines []line) {
-	for _, paragraph := range f.about {
-		lines = append(lines, canvas.WrapText(plain, paragraph, width, 0)...)
-	}
-	if lines != nil {
-		lines = append(lines, nil)
-	}
-	return lines
-}
-
-func (f *form) draw(a area, d *dashboard) {
-	about := f.aboutLines(a.W)
-	errorLines := canvas.WrapText(bad, f.err, a.W, 0)
-	hasError := f.err != ""
-	if hasError && len(about)+len(f.fields)+len(errorLines) > a.H {
-		about = nil // make room for the error
-	}
-	a.PutLines(about)
-
-	y := len(about)
-	for i := range f.fields {
-		f.drawField(a, y, &f.fields[i], i == f.focus)
-		y++
-	}
-
-	suggestions := f.refreshedPicker(d)
-	if !hasError && suggestions != nil {
-		suggestions.draw(a.Below(y), d.frame.Cluster())
-	}
-	if !hasError && f.preview != nil {
-		a.Below(y + 1).PutLines(f.preview(d, f.values()))
-	}
-	a.Below(y).PutLines(errorLines)
-}
-
-func (f *form) drawField(a area, y int, row *formField, focused bool) {
-	labelStyle := plain
-	if focused {
-		labelStyle = strong
-	}
-	a.Put(0, y, labelStyle, row.label)
-
-	switch {
-	case f.wide:
-		row.input.draw(a.Sub(wideFormLabelWidth, y, a.W, 1), focused)
-	case row.long && row.input.value() != "":
-		row.input.draw(a.Sub(formLabelWidth, y, a.W, 1), focused)
-	default:
-		row.input.draw(a.Sub(formLabelWidth, y, formInputWidth, 1), focused)
-		a.Put(formHintColumn, y, faint, row.hint)
-	}
-}
 
 // refreshedPicker updates the focused field's suggestions to match its text, and returns them. It returns nil if the
 // field has no picker.
@@ -169,7 +69,7 @@ func (f *form) refreshedPicker(d *dashboard) *picker {
 // hasChosenBroker reports whether the form asks only for a broker, and the operator has typed its ID or selected it in
 // the list. Only then does y submit the form.
 func (f *form) hasChosenBroker(d *dashboard) bool {
-	if !f.asksForBroker {
+	if f.kind != oneBrokerForm {
 		return false
 	}
 
@@ -182,7 +82,7 @@ func (f *form) hasChosenBroker(d *dashboard) bool {
 
 // offersStep reports whether s submits the form and steps through its change.
 func (f *form) offersStep(d *dashboard) bool {
-	return f.steppable && f.hasChosenBroker(d) && canStepThrough(d)
+	return f.hasChosenBroker(d) && canStepThrough(d)
 }
 
 func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
@@ -254,7 +154,7 @@ func (f *form) submit(d *dashboard) outcome {
 // needsFirstChoice reports whether the first field is empty and must be filled from its list.
 func (f *form) needsFirstChoice() bool {
 	list := f.fields[0].picker
-	return list != nil && !list.allowsOtherText() && f.values()[0] == ""
+	return list != nil && !list.allowsOtherText && f.values()[0] == ""
 }
 
 // A missingFieldError is the error that form.build returns if a required field is empty. The form responds by moving
@@ -281,7 +181,7 @@ func (f *form) keys(d *dashboard) []key.Help {
 		keys = []key.Help{{Key: "y", Desc: f.submitLabel}, stepThroughKey}
 	case f.hasChosenBroker(d):
 		keys = []key.Help{{Key: "y", Desc: f.submitLabel}}
-	case f.asksForBroker:
+	case f.kind == oneBrokerForm:
 		keys = []key.Help{{Key: "enter", Desc: continueLabel}}
 	default:
 		keys = []key.Help{{Key: "enter", Desc: f.submitLabel}}
@@ -294,36 +194,4 @@ func (f *form) keys(d *dashboard) []key.Help {
 		keys = append(keys, key.Help{Key: "tab", Desc: "next field"})
 	}
 	return append(keys, cancelKey)
-}
-
-// checkTopicExists returns an error for the operator unless the cluster has the given topic.
-func checkTopicExists(d *dashboard, topic string) error {
-	switch {
-	case topic == "":
-		return errors.New("enter a topic name")
-	case !d.frame.Cluster().KnowsTopic(topic):
-		return nameNotFoundError(d.frame, "topic", topic)
-	}
-	return nil
-}
-
-// parseNumberField parses the text of the field with the given label as an integer of at least minimum.
-func parseNumberField(label, text string, minimum int) (int, error) {
-	n, err := strconv.Atoi(text)
-	if err != nil || n < minimum {
-		return 0, fmt.Errorf("%s must be a number of at least %d, not %q", label, minimum, text)
-	}
-	return n, nil
-}
-
-// continueLabel is the key legend's word for enter in a form whose change must then be confirmed with y.
-const continueLabel = "continue"
-
-// plannedChangeLabel returns the key legend's words for enter in a form whose change, on a real cluster, is first
-// shown as a plan.
-func plannedChangeLabel(d *dashboard) string {
-	if d.frame.Mode.Plans() {
-		return "show the plan"
-	}
-	return continueLabel
 }

@@ -83,7 +83,7 @@ func (c *questionCrawler) visit(keys []string) {
 		c.visitMenu(keys, g)
 	case *form:
 		answers, known := formAnswers[g.name]
-		if g.asksForBroker {
+		if g.kind == oneBrokerForm {
 			answers, known = []string{"ctrl+u", "down"}, true
 		}
 		if !known {

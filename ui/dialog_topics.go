@@ -17,37 +17,6 @@ import (
 // On a real cluster, submitting a form only requests a plan, which the operator then confirms (Mode.Plans is true). The
 // lab, which is kstate's simulated cluster, has no plans.
 
-// parseBrokerIDs parses a list of distinct broker IDs, such as "1,2,3".
-func parseBrokerIDs(text string) ([]int32, error) {
-	ids, err := model.ParseIDs(text, ",")
-	if err != nil {
-		return nil, fmt.Errorf("%w; enter a list such as 1,2,3", err)
-	}
-
-	for i, id := range ids {
-		if slices.Contains(ids[:i], id) {
-			return nil, fmt.Errorf("broker %d appears twice in %s", id, text)
-		}
-	}
-	return ids, nil
-}
-
-// checkBrokersExist returns an error unless all the given brokers exist, whether up or down. Without this check, a mistyped
-// ID would create a new broker in the lab.
-func checkBrokersExist(d *dashboard, ids []int32) error {
-	var existing []int32
-	for i := range d.frame.Brokers {
-		existing = append(existing, d.frame.Brokers[i].ID)
-	}
-
-	for _, id := range ids {
-		if !slices.Contains(existing, id) {
-			return fmt.Errorf("there is no broker %d (brokers: %s)", id, model.IDsOrNone(existing))
-		}
-	}
-	return nil
-}
-
 // usualReplicationFactor is proposed for a real cluster whose default replication factor is unknown.
 const usualReplicationFactor = 3
 

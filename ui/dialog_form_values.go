@@ -1,0 +1,75 @@
+package ui
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"kstate/model"
+)
+
+// This file has the checks and labels that the forms for different commands share.
+
+// checkTopicExists returns an error for the operator unless the cluster has the given topic.
+func checkTopicExists(d *dashboard, topic string) error {
+	switch {
+	case topic == "":
+		return errors.New("enter a topic name")
+	case !d.frame.Cluster().KnowsTopic(topic):
+		return nameNotFoundError(d.frame, "topic", topic)
+	}
+	return nil
+}
+
+// parseNumberField parses the text of the field with the given label as an integer of at least minimum.
+func parseNumberField(label, text string, minimum int) (int, error) {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < minimum {
+		return 0, fmt.Errorf("%s must be a number of at least %d, not %q", label, minimum, text)
+	}
+	return n, nil
+}
+
+// parseBrokerIDs parses a list of distinct broker IDs, such as "1,2,3".
+func parseBrokerIDs(text string) ([]int32, error) {
+	ids, err := model.ParseIDs(text, ",")
+	if err != nil {
+		return nil, fmt.Errorf("%w; enter a list such as 1,2,3", err)
+	}
+
+	for i, id := range ids {
+		if slices.Contains(ids[:i], id) {
+			return nil, fmt.Errorf("broker %d appears twice in %s", id, text)
+		}
+	}
+	return ids, nil
+}
+
+// checkBrokersExist returns an error unless all the given brokers exist, whether up or down. Without this check,
+// a mistyped ID would create a new broker in the lab.
+func checkBrokersExist(d *dashboard, ids []int32) error {
+	var existing []int32
+	for i := range d.frame.Brokers {
+		existing = append(existing, d.frame.Brokers[i].ID)
+	}
+
+	for _, id := range ids {
+		if !slices.Contains(existing, id) {
+			return fmt.Errorf("there is no broker %d (brokers: %s)", id, model.IDsOrNone(existing))
+		}
+	}
+	return nil
+}
+
+// continueLabel is the key legend's word for enter in a form whose change must then be confirmed with y.
+const continueLabel = "continue"
+
+// plannedChangeLabel returns the key legend's words for enter in a form whose change, on a real cluster, is first
+// shown as a plan.
+func plannedChangeLabel(d *dashboard) string {
+	if d.frame.Mode.Plans() {
+		return "show the plan"
+	}
+	return continueLabel
+}

@@ -1,0 +1,142 @@
+package ui
+
+import (
+	"cmp"
+	"iter"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
+	"kstate/ui/internal/words"
+)
+
+// This file has the sources of the suggestions that a picker lists below a form field: topics, partitions and brokers.
+
+// containsAllWords reports whether text contains each of the typed words, ignoring case.
+func containsAllWords(text, typed string) bool {
+	text = strings.ToLower(text)
+	for word := range strings.FieldsSeq(strings.ToLower(typed)) {
+		if !strings.Contains(text, word) {
+			return false
+		}
+	}
+	return true
+}
+
+// offerTopics is a choiceSource for topics. An exact match comes first, then the others from least to most healthy.
+func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
+	return func(yield func(choice) bool) {
+		if f.Cluster().KnowsTopic(typed) && !yield(topicChoice(f, typed)) {
+			return
+		}
+
+		for t := range facts.WorstFirst(f).All {
+			if t.Name == typed || !containsAllWords(t.Name, typed) {
+				continue
+			}
+			if !yield(topicChoice(f, t.Name)) {
+				return
+			}
+		}
+	}
+}
+
+func topicChoice(f *model.Frame, name string) choice {
+	topic := topicRows.row(f, name)
+	note := span{
+		Style: cmp.Or(panes.TopicStyle(topic), faint),
+		Text:  cmp.Or(topic.Notes(), model.Plural(topic.PartitionCount(), "partition")),
+	}
+	return choice{value: name, note: note}
+}
+
+// offerPartitions is a choiceSource for partitions. The typed text is part of a topic's name, optionally followed by a
+// partition number: "ord-2" matches orders-2.
+func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
+	topicQuery := typed
+	parsed, err := model.ParseTopicPartition(typed)
+	hasNumber := err == nil && !f.Cluster().KnowsTopic(typed) // a topic's own name can end in a number too
+	if hasNumber {
+		topicQuery = parsed.Topic
+	}
+
+	return func(yield func(choice) bool) {
+		for topic := range offerTopics(f, topicQuery) {
+			for n, p := range f.View.Topic(topic.value).Partitions() {
+				if hasNumber && n != parsed.Partition {
+					continue
+				}
+				note := span{faint, "on " + words.AssignmentText(*p.Assignment)}
+				if !yield(choice{value: model.TP(topic.value, n).String(), note: note}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func anyBroker(*model.BrokerStatus) bool { return true }
+
+// offerBrokers returns a choiceSource for the IDs of the brokers that are eligible.
+func offerBrokers(isEligible func(*model.BrokerStatus) bool) choiceSource {
+	return func(f *model.Frame, typed string) iter.Seq[choice] {
+		return func(yield func(choice) bool) {
+			for i := range f.Brokers {
+				b := facts.NewBrokerRow(f, &f.Brokers[i])
+				if !isEligible(b.BrokerStatus) || !brokerMatchesQuery(b, typed) {
+					continue
+				}
+				if !yield(brokerChoice(f, b)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// brokerMatchesQuery reports whether the typed text is the start of a broker's ID, or matches its rack and address.
+// A number is compared only with the ID.
+func brokerMatchesQuery(b *facts.BrokerRow, typed string) bool {
+	if strings.HasPrefix(itoa(b.ID), typed) {
+		return true
+	}
+	if _, isID := model.ParseID(typed); isID {
+		return false
+	}
+	_, hosts, _ := strings.Cut(facts.EndpointsText(b), "://")
+	return containsAllWords(b.Rack+" "+hosts, typed)
+}
+
+func brokerChoice(f *model.Frame, b *facts.BrokerRow) choice {
+	location := strings.TrimSpace(b.Rack + "  " + facts.EndpointsText(b))
+
+	// While kstate has no controller state, it can't tell how many partitions a running broker leads.
+	if f.Unaware() && b.State == model.BrokerRunning {
+		return choice{value: itoa(b.ID), note: span{faint, "running  " + location}}
+	}
+
+	note := span{
+		Style: cmp.Or(panes.BrokerStyle(b), faint),
+		Text:  b.StateText() + ", leads " + itoa(b.Leads) + "  " + location,
+	}
+	return choice{value: itoa(b.ID), note: note}
+}
+
+// offerScopes is a choiceSource for the scope of an election: the brokers, then the topics. It yields nothing if the
+// text names a partition.
+func offerScopes(f *model.Frame, typed string) iter.Seq[choice] {
+	return func(yield func(choice) bool) {
+		if words.HasPartition(subjectNamed(f.Cluster(), typed)) {
+			return
+		}
+
+		for c := range offerBrokers(anyBroker)(f, "") {
+			c.value = "broker " + c.value
+			if containsAllWords(c.value, typed) && !yield(c) {
+				return
+			}
+		}
+		offerTopics(f, typed)(yield)
+	}
+}
