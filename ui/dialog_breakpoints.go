@@ -1,19 +1,13 @@
 package ui
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"iter"
-	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/panes"
 )
@@ -84,75 +78,6 @@ func countEnabledBreakpoints(f *model.Frame) int {
 		}
 	}
 	return count
-}
-
-// maxSuggestedZnodes is how many of the selection's znodes get a suggested breakpoint.
-const maxSuggestedZnodes = 3
-
-// suggestedConditions returns the breakpoint conditions that fit the selection, most specific first.
-func (d *dashboard) suggestedConditions() []string {
-	var conditions []string
-
-	// add suggests "field=value" followed by suffix, unless the value is empty.
-	add := func(field, value, suffix string) {
-		if value == "" {
-			return
-		}
-		if strings.ContainsAny(value, " ()") {
-			value = `"` + value + `"`
-		}
-		conditions = append(conditions, field+"="+value+suffix)
-	}
-
-	// Start with what is particular to the current view.
-	subject := d.chosen()
-	paths := subject.Paths()
-	switch d.view {
-	case &d.graphs:
-		if d.graphs.hasSelection() {
-			conditions = append(conditions, d.graphs.selected.Condition())
-		}
-	case &d.inspector:
-		if id := d.inspector.Cursor(); id.IsZnode() {
-			paths = []string{string(id)}
-		}
-	case &d.home:
-		if concern := d.home.selectedConcern(d.frame); concern != nil {
-			add("finding", string(concern.Kind), "")
-		}
-	case &d.requests:
-		conditions = append(conditions, "request=LeaderAndIsr", "request=UpdateMetadata", "request=StopReplica")
-	case &d.episodes:
-		if episode, ok := d.episodes.current(d.frame); ok && episode.Event != nil {
-			eventName, _, _ := strings.Cut(episode.Event.String(), "(")
-			add("event", eventName, "")
-		}
-	case &d.records:
-		if record, ok := d.records.current(d.frame); ok {
-			parts := record.Parts()
-			add("event", record.Event(), "")
-			add("request", record.Request(), "")
-			add("from", parts.From, " state="+parts.To)
-			subject.Topic = parts.Topic
-			paths = record.Paths()
-		}
-	}
-
-	// Add the selected replica, partition or broker, and then its topic and znodes.
-	switch subject.Kind {
-	case model.ReplicaSubject:
-		add("partition", model.TP(subject.Topic, subject.Partition).String(), " broker="+itoa(subject.Broker))
-	case model.PartitionSubject, model.BrokerSubject:
-		add(subject.Kind.String(), subject.Name(), "")
-	}
-	add("topic", subject.Topic, "")
-	for _, path := range paths[:min(len(paths), maxSuggestedZnodes)] {
-		add("znode", path, " write")
-		if d.view == &d.inspector || d.view == &d.records {
-			add("znode", path, " read")
-		}
-	}
-	return conditions
 }
 
 // follow rebuilds the menu from the current frame: first the suggestions, then the existing breakpoints.
@@ -240,130 +165,4 @@ func (b *breakpointsDialog) keys(d *dashboard) []key.Help {
 		keys = append(keys, key.Help{Key: "d", Desc: "remove"})
 	}
 	return append(keys, closeKey)
-}
-
-// newRunUntilForm returns a form that sets a breakpoint, and lets a paused controller run to it.
-func newRunUntilForm(*dashboard) dialog {
-	f := breakpointForm(model.Breakpoint{})
-	f.submitLabel = "set and run"
-	f.then = func(d *dashboard) {
-		if d.frame.Run == model.Paused {
-			d.sendCommand(model.Continue{})
-		}
-	}
-	return f
-}
-
-// methodNamePattern matches "someMethod" and "Class.method". A word in lower case, such as "elect",
-// is more likely meant as text.
-var methodNamePattern = regexp.MustCompile(`^([A-Z]\w+\.[a-z]|[a-z]+[A-Z])\w*(\(\w+\))?$`)
-
-// offerMethods returns a condition for each of Kafka's methods that matches the typed text. Methods
-// that match by name come before those that match only with their class.
-func offerMethods(f *model.Frame, typed string) iter.Seq[choice] {
-	typed = strings.TrimPrefix(typed, "method=")
-	typed = strings.TrimPrefix(typed, "method:")
-
-	// Several classes can have a method of the same name. They share one choice.
-	classesByMethod := map[string][]string{}
-	for _, qualified := range f.Methods {
-		class, name, _ := strings.Cut(qualified, ".")
-		classesByMethod[name] = append(classesByMethod[name], class)
-	}
-
-	var byName, byClass []choice
-	for _, name := range slices.Sorted(maps.Keys(classesByMethod)) {
-		classes := classesByMethod[name]
-		matchesWithClass := func(class string) bool { return containsAllWords(class+"."+name, typed) }
-
-		c := choice{"method=" + name, span{faint, strings.Join(classes, ", ")}}
-		if containsAllWords(c.value, typed) {
-			byName = append(byName, c)
-		} else if slices.ContainsFunc(classes, matchesWithClass) {
-			byClass = append(byClass, c)
-		}
-	}
-	return slices.Values(append(byName, byClass...))
-}
-
-// methodCondition returns the condition for a method. It completes a partial name if exactly one
-// method matches.
-func methodCondition(f *model.Frame, name string) string {
-	matches := slices.Collect(offerMethods(f, name))
-	if len(matches) == 1 && query.MethodNamed(name, f.Methods) == "" {
-		return matches[0].value
-	}
-	return "method=" + name
-}
-
-// breakpointForm returns the form that edits bp, or that adds a breakpoint if bp has no ID.
-func breakpointForm(bp model.Breakpoint) *form {
-	return &form{
-		name:        "Breakpoint",
-		submitLabel: "set",
-		about: []string{
-			"Stop at any step that contains some text or matches a condition:",
-			"state:offline topic=orders     from:online broker=3",
-			"znode:/admin write             request=StopReplica",
-			"event=BrokerChange             finding:offline",
-		},
-		fields: []formField{
-			{
-				label: "condition",
-				input: newInput(bp.When),
-				hint:  "or a method name",
-				long:  true,
-				picker: &picker{
-					source:          offerMethods,
-					title:           "Kafka's methods",
-					separator:       " ",
-					allowsOtherText: true,
-					limitsNameWidth: true,
-				},
-			},
-			newField("from hit", itoa(max(bp.Count, 1)), ""),
-			newField("log only", model.YesNo(bp.LogOnly), "yes: don't pause"),
-		},
-		build: func(d *dashboard, values []string) (model.Command, error) {
-			return parseBreakpointForm(d.frame, bp, values)
-		},
-	}
-}
-
-// parseBreakpointForm returns the command that replaces old with the values of a breakpointForm.
-func parseBreakpointForm(f *model.Frame, old model.Breakpoint, values []string) (model.Command, error) {
-	typed := values[0]
-	fromHit := values[1]
-	logOnly := values[2]
-	if typed == "" {
-		return nil, errors.New("enter a condition")
-	}
-
-	// Turn a bare method name into a condition. An unchanged text stays a text, whatever it looks like.
-	condition := typed
-	method := cmp.Or(query.MethodNamed(typed, f.Methods), methodNamePattern.FindString(typed))
-	if method != "" && typed != old.When {
-		condition = methodCondition(f, method)
-	}
-	if _, err := query.RecordsWith(f.Methods).Compile(condition); err != nil {
-		if condition != typed { // it was taken for a method, but may be meant as text
-			return nil, fmt.Errorf("%w; put text in quotes", err)
-		}
-		return nil, err
-	}
-
-	if !slices.Contains([]string{"yes", "y", "no", "n"}, logOnly) {
-		return nil, errors.New("log only must be yes or no")
-	}
-	count, err := parseNumberField("from hit", fromHit, 1)
-	if err != nil {
-		return nil, err
-	}
-
-	return model.SetBreakpoint{Breakpoint: model.Breakpoint{
-		ID:      old.ID,
-		When:    condition,
-		Count:   count,
-		LogOnly: strings.HasPrefix(logOnly, "y"),
-	}}, nil
 }
