@@ -13,6 +13,13 @@ import (
 // list beside its preview: a drain, the election of a named leader, and a what-if (the preview of a
 // broker's failure or shutdown). Moving the cursor previews another broker.
 
+// electionBrokers is the election dialog's choice of broker, in the tabs that are about one.
+type electionBrokers struct {
+	brokers     list[int32] // the list beside the preview
+	broker      int32       // the broker that the preview is about
+	drainTarget drainTarget // if set, a drain uses this instead of the list's cursor
+}
+
 // listsBrokers reports whether the current tab has the list.
 func (e *leaderElectionDialog) listsBrokers() bool {
 	return e.whatIf || e.method == drainMethod || e.method == namedLeaderMethod
@@ -29,7 +36,7 @@ func (e *leaderElectionDialog) previewsCursorBroker() bool {
 func (e *leaderElectionDialog) listedBrokers(f *model.Frame) sliceSource[int32] {
 	// Only a partition's own replicas can be named as its leader.
 	var replicas []int32
-	subject := e.scopes[e.rowScopeIndex].Subject
+	subject := e.scopes.regular().Subject
 	if e.method == namedLeaderMethod && subject.Kind == model.PartitionSubject {
 		replicas = f.Cluster().Assignment(model.TP(subject.Topic, subject.Partition)).Replicas
 	}

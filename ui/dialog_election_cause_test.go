@@ -77,7 +77,7 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 
 func TestElectionDigitsBrowseKafkasStrategies(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("V")
-	for i := range electionMethodIndex(0, model.DrainLeaders) {
+	for i := range methodForGoal(model.DrainLeaders) {
 		s.typed(itoa(i + 1))
 		if e, ok := s.dialogs.top().(*leaderElectionDialog); !ok || e.method != i {
 			t.Fatalf("after %d:\n%s", i+1, s.text())

@@ -43,9 +43,9 @@ func (e *leaderElectionDialog) draw(a area, d *dashboard) {
 		e.drawNoPreview(body, d, noPreview)
 	case e.forecast != nil:
 		e.drawForecast(body, d)
-	case e.pending != nil:
+	case e.requests.pending != nil:
 		text := body.Indented()
-		d.drawWaiting(text, "computing the preview …", e.pending.lastNoticeSeq)
+		d.drawWaiting(text, "computing the preview …", e.requests.pending.lastNoticeSeq)
 		text.Put(0, 1, e.message.Style, e.message.Text)
 	default:
 		// A preview has become possible while another dialog is on top, so none has been requested yet.

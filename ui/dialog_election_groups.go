@@ -18,6 +18,13 @@ import (
 //	 3 prefer broker 4, which is down     the reason of each group
 //	 2 prefer broker 5, which is down
 
+// A forecastSelection is the part of a forecast that the operator is looking at.
+type forecastSelection struct {
+	openGroup   int       // the index of the group whose partitions are listed
+	rows        list[int] // the cursor in that group
+	showReasons bool      // on a narrow screen, explain the selected row instead of showing the brokers
+}
+
 // showGroup opens the group with the given index, with the cursor on its first row.
 func (e *leaderElectionDialog) showGroup(index int) {
 	e.openGroup = index

@@ -61,7 +61,7 @@ func (e *leaderElectionDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		if digitMethod != e.method {
 			e.selectMethod(digitMethod)
 		}
-	case pressed == "tab" && e.canChooseScope() && len(e.scopes) > 1:
+	case pressed == "tab" && e.canChooseScope() && len(e.scopes.all) > 1:
 		e.selectScope(e.nextScope())
 	case pressed == "/" && e.canChooseScope():
 		return outcome{open: e.scopeForm()}
@@ -213,7 +213,7 @@ func (e *leaderElectionDialog) keys(d *dashboard) []key.Help {
 		keys = append(keys, strategyKeys)
 	}
 	if e.canChooseScope() {
-		if len(e.scopes) > 1 {
+		if len(e.scopes.all) > 1 {
 			keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
 		}
 		keys = append(keys, key.Help{Key: "/", Desc: "filter"})

@@ -37,7 +37,7 @@ func (e *leaderElectionDialog) plansOnRequest(d *dashboard) bool {
 
 // requestPlanIfNeeded requests the plan for a new forecast, unless that has to wait for a key.
 func (e *leaderElectionDialog) requestPlanIfNeeded(d *dashboard) {
-	if e.hasRequestedPlan() || e.pending != nil || e.previewsCursorBroker() {
+	if e.hasRequestedPlan() || e.requests.pending != nil || e.previewsCursorBroker() {
 		return
 	}
 	if e.canPlan(d) {

@@ -74,25 +74,6 @@ func canRestoreBroker(f *model.Frame, id int32) bool {
 	return f.SavedOrder != nil && slices.ContainsFunc(f.SavedOrder.Partitions, prefersBroker)
 }
 
-// receiveReordering shows the preview of a reordering, if the frame has the one that was requested.
-func (e *leaderElectionDialog) receiveReordering(f *model.Frame) {
-	plan := f.LeaderPreview
-	if plan == nil || plan == e.pending.oldReordering {
-		return
-	}
-
-	got := &plan.Command
-	want := e.reorderCommand()
-	isRequested := got.Goal == want.Goal &&
-		got.Scope == want.Scope &&
-		got.Leader == want.Leader &&
-		got.Rack == want.Rack &&
-		slices.Equal(got.Brokers, want.Brokers)
-	if isRequested {
-		e.showForecast(forecastOfLeaderPlan(f, plan))
-	}
-}
-
 // drainForm returns a form that sets the drain target to several brokers or a rack.
 func (e *leaderElectionDialog) drainForm() dialog {
 	return &form{

@@ -86,7 +86,7 @@ func (u unelectablePartitions) uncleanWarning() string {
 	}
 
 	// The election dialog selects its methods with the digit keys, starting at 1.
-	uncleanKey := itoa(electionMethodIndex(model.OfflineUncleanStrategy, 0) + 1)
+	uncleanKey := itoa(uncleanMethod + 1)
 	return partitions + " will stay offline: no in-sync replica is up. " +
 		"Only an unclean election (press " + uncleanKey + ") would help right away, and it would lose records"
 }

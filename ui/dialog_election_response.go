@@ -1,0 +1,119 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/words"
+)
+
+// This file takes the response to the election dialog's request for a preview. A frame (snapshot of
+// the cluster) holds only the latest preview, so the dialog must check that it is the one it wants.
+//
+// If the operator hasn't chosen a method, the first response also decides which tab the dialog opens on.
+
+// receivePreview shows the frame's preview, if it is new and matches the operator's choices.
+func (e *leaderElectionDialog) receivePreview(f *model.Frame) {
+	p := f.Preview
+	switch {
+	case e.requests.needed:
+		// Any preview in the frame is for earlier choices.
+	case e.requests.pending != nil && e.chosenMethod().reordersReplicas():
+		e.receiveReordering(f)
+	case e.requests.pending != nil:
+		e.receiveElection(f)
+	case p != nil && p != e.forecast.preview && e.matchesChoices(p):
+		// A preview is updated without a request once the brokers have responded to a query.
+		e.showForecast(forecastOfElection(f, p))
+	}
+}
+
+// receiveElection shows the preview of an election, if the frame has the one that was requested.
+func (e *leaderElectionDialog) receiveElection(f *model.Frame) {
+	p := f.Preview
+	if p == nil || p == e.requests.pending.oldElection || !e.matchesChoices(p) {
+		return
+	}
+
+	if e.method == undecidedMethod {
+		if method, why := adviseOnUnevenLeaders(f, p); method != undecidedMethod {
+			e.selectMethod(method)
+			e.message = span{plain, why}
+			return
+		}
+	}
+
+	// If the method was undecided, adopt the scope and the strategy that the response has picked.
+	if requested := e.previewScope(); p.Scope != requested {
+		text := "No election is needed for " + scopeName(requested) + "; showing all partitions instead."
+		e.message = span{warn, text}
+		e.scopes.regularIndex = slices.Index(e.scopes.all, allPartitionsScope)
+	}
+	e.method = methodForStrategy(p.Strategy)
+	e.showForecast(forecastOfElection(f, p))
+}
+
+// matchesChoices reports whether p previews the election that the dialog is set to.
+func (e *leaderElectionDialog) matchesChoices(p *model.ElectionPreview) bool {
+	isWhatIf := p.Stop != nil
+	if isWhatIf != e.whatIf {
+		return false
+	}
+	if e.method == undecidedMethod {
+		// The response picks a strategy, and may widen the scope to all partitions.
+		return p.Scope == e.scopes.regular() || p.Scope == allPartitionsScope
+	}
+	return p.Strategy == e.chosenMethod().strategy && p.Scope == e.previewScope()
+}
+
+// adviseOnUnevenLeaders returns the method to open on, and why, if p shows uneven leadership that no
+// election would fix. Otherwise it returns undecidedMethod.
+func adviseOnUnevenLeaders(f *model.Frame, p *model.ElectionPreview) (method int, why string) {
+	restorable := restorableBrokers(f, p.Drained)
+	switch {
+	case len(restorable) > 0:
+		return restoreMethod, "kstate has drained " + words.BrokersText(restorable) + "; this will undo the drain."
+	case p.Drained != nil:
+		ids := model.JoinIDs(p.Drained)
+		return preferredMethod, "If you drained broker " + ids + ", run kstate elect restore. Otherwise, choose balance."
+	case p.Uneven && p.Tally.Changes() == 0:
+		return balanceMethod, "An election won't help, but the preferred replicas are unevenly spread."
+	}
+	return undecidedMethod, ""
+}
+
+// receiveReordering shows the preview of a reordering, if the frame has the one that was requested.
+func (e *leaderElectionDialog) receiveReordering(f *model.Frame) {
+	plan := f.LeaderPreview
+	if plan == nil || plan == e.requests.pending.oldReordering {
+		return
+	}
+
+	got := &plan.Command
+	want := e.reorderCommand()
+	isRequested := got.Goal == want.Goal &&
+		got.Scope == want.Scope &&
+		got.Leader == want.Leader &&
+		got.Rack == want.Rack &&
+		slices.Equal(got.Brokers, want.Brokers)
+	if isRequested {
+		e.showForecast(forecastOfLeaderPlan(f, plan))
+	}
+}
+
+// showForecast puts a formatted preview on the screen.
+func (e *leaderElectionDialog) showForecast(fc *forecast) {
+	// If the first forecast is harmful, its reasons matter more than the brokers' leader counts.
+	isFirst := e.forecast == nil
+	if isFirst && !e.whatIf {
+		e.showReasons = fc.harmful
+	}
+
+	// A message about the previous preview, such as "There is nothing to do", must not contradict this one.
+	if !isFirst && e.forecast.canRun() != fc.canRun() {
+		e.message = span{}
+	}
+
+	e.requests.pending = nil
+	e.forecast = fc
+}
