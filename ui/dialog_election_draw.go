@@ -7,27 +7,11 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
-	"kstate/ui/internal/words"
 )
 
 // This file draws the election dialog. From top to bottom, the dialog has a tab for each method of
-// changing leaders, a summary of the forecast (the formatted preview), and three panes:
-//   - the groups of partitions, sorted by what would happen to them (dialog_election_groups.go)
-//   - a bar for each broker, with the number of partitions that it leads now and afterwards
-//   - the reasons for the result of the selected partition
-//
-// A wide screen shows the bars and the reasons beside the partitions. A narrow one shows either the
-// bars or the reasons, above the partitions.
-
-const (
-	electionTwoColumnWidth = 110 // the least width of a wide screen
-	reasonsRows            = 8   // the usual height of the pane of reasons
-
-	// The shares of the panes, in percent.
-	partitionsWidthPercent  = 55 // of a wide screen's width
-	maxReasonsHeightPercent = 60 // of the height that a narrow screen has for the panes
-	maxBarsHeightPercent    = 40 // likewise
-)
+// changing leaders, a summary of the forecast (the formatted preview), and the panes that give the
+// details (dialog_election_panes.go).
 
 func (e *leaderElectionDialog) draw(a area, d *dashboard) {
 	belowTabs := e.drawMethodTabs(a.Indented())
@@ -76,7 +60,9 @@ func (e *leaderElectionDialog) drawForecast(body area, d *dashboard) {
 	text := body.Indented()
 	risk, warnings := e.riskAndWarnings(d)
 	summary := e.summaryLines(d, risk, len(warnings) > 0, text.W)
-	summary, e.hiddenWarnings = e.appendWarnings(summary, warnings, text)
+	warningLines, hidden := e.fitWarnings(warnings, text, len(summary))
+	e.hiddenWarnings = hidden
+	summary = append(summary, warningLines...)
 	text.PutLines(summary)
 
 	panesY := len(summary)
@@ -112,9 +98,9 @@ func (e *leaderElectionDialog) summaryLines(d *dashboard, risk line, hasWarnings
 	return lines
 }
 
-// appendWarnings appends as many warnings to lines as fit into a, and a count of the rest. It also
-// returns that count.
-func (e *leaderElectionDialog) appendWarnings(lines []line, warnings []string, a area) (_ []line, hidden int) {
+// fitWarnings returns as many warnings as fit into a below its first usedRows, followed by a line that
+// counts the rest. It also returns that count.
+func (e *leaderElectionDialog) fitWarnings(warnings []string, a area, usedRows int) (lines []line, hidden int) {
 	const hangingIndent = len("! ")
 
 	// Leave half of the height to the panes, unless the warnings are about a real cluster's plan.
@@ -127,7 +113,7 @@ func (e *leaderElectionDialog) appendWarnings(lines []line, warnings []string, a
 
 	for i, warning := range warnings {
 		wrapped := canvas.WrapText(warn, "! "+strings.TrimSuffix(warning, ".")+".", a.W, hangingIndent)
-		if len(lines)+len(wrapped) > maxLines {
+		if usedRows+len(lines)+len(wrapped) > maxLines {
 			hidden = len(warnings) - i
 			return append(lines, line{{warn, "and " + model.Plural(hidden, "more warning") + howToSeeAll}}), hidden
 		}
@@ -196,77 +182,4 @@ func (e *leaderElectionDialog) drawMethodTabs(a area) area {
 		return a.Below(1)
 	}
 	return a.Below(2)
-}
-
-// drawPanes divides the area among the partitions, the brokers' bars and the reasons.
-func (e *leaderElectionDialog) drawPanes(a area, d *dashboard) {
-	// The height of the bars or the reasons includes a title and a blank row below.
-	const paneChrome = 2
-
-	fc := e.forecast
-	if fc.leaders == nil {
-		if e.whatIf {
-			return // the broker's stop could not be simulated
-		}
-		fc.leaders = panes.LeadersNow(d.frame)
-	}
-	if len(fc.groups) == 0 {
-		panes.DrawLeaderChanges(framed(a), d.frame, panes.NowAndAfter, fc.leaders)
-		return
-	}
-
-	// Find the selected row. A new forecast may have fewer groups or rows than the previous one.
-	e.openGroup = min(e.openGroup, len(fc.groups)-1)
-	group := &fc.groups[e.openGroup]
-	e.rows.ensureCursor(group.rows)
-	selectedRow := group.row(d.frame, e.rows.cursor)
-
-	barsHeight := len(fc.leaders) + paneChrome
-	switch {
-	case d.w >= electionTwoColumnWidth:
-		// Go by the screen's width, so that a list of brokers takes no room from the partitions' names.
-		var side area
-		a, side = framedColumns(a, d.w*partitionsWidthPercent/100)
-		barsHeight = min(barsHeight, side.H-reasonsRows)
-		panes.DrawLeaderChanges(side.Sub(0, 0, side.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
-		drawReasons(side.Below(barsHeight), &selectedRow)
-
-	case e.showReasons:
-		height := min(reasonsRows, len(selectedRow.why)+paneChrome, a.H*maxReasonsHeightPercent/100)
-		drawReasons(a.Sub(0, 0, a.W, height), &selectedRow)
-		a = a.Below(height)
-
-	default:
-		// Show all the bars if they are few and leave room for the partitions. Otherwise limit them.
-		if barsHeight > min(reasonsRows, a.H-panes.MinGridHeight) {
-			barsHeight = min(barsHeight, a.H*maxBarsHeightPercent/100)
-		}
-		panes.DrawLeaderChanges(a.Sub(0, 0, a.W, barsHeight-1), d.frame, panes.NowAndAfter, fc.leaders)
-		a = a.Below(barsHeight)
-	}
-	e.drawGroups(a, d)
-}
-
-// drawReasons draws the pane that explains the result for one partition.
-func drawReasons(a area, row *forecastRow) {
-	const hangingIndent = 3
-
-	var title string
-	switch {
-	case row.newLeader == model.NoLeader:
-		title = "Why " + row.String() + " gets no leader"
-	case row.newLeader == row.oldLeader:
-		title = "Why " + row.String() + " stays on broker " + itoa(row.newLeader)
-	default:
-		title = "Why " + row.String() + " goes to broker " + itoa(row.newLeader)
-	}
-	shortTitle := words.WithoutTopic(line{{plain, title}}, row.Topic, a.W-frameWidth)
-	a = a.Title(shortTitle.Text(), false, "")
-
-	var lines []line
-	for _, reason := range row.why {
-		indented := append(line{{plain, " "}}, reason...)
-		lines = append(lines, canvas.Wrap(indented, a.W, hangingIndent)...)
-	}
-	a.PutLines(lines)
 }
