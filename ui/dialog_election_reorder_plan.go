@@ -1,0 +1,165 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+
+	"kstate/model"
+	"kstate/ui/internal/panes"
+	"kstate/ui/internal/words"
+)
+
+// This file turns a model.LeaderPlan, which moves leaders by reordering replicas, into a forecast. That
+// is what the election dialog shows: an outcome, the risk, and the partitions grouped by their result.
+
+// forecastOfLeaderPlan formats a plan for the election dialog.
+func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
+	fc := &forecast{description: plan.What, warnings: plan.Warnings}
+	if plan.Refused != "" {
+		fc.outcome = line{{bad, "Not possible: " + plan.Refused + "."}}
+		return fc
+	}
+
+	for _, b := range plan.Brokers {
+		fc.leaders = append(fc.leaders, panes.NewLeaderCount(b.Broker, b.Before, b.After))
+	}
+	tally := fc.addChangeGroups(plan.Changes)
+	for _, skip := range plan.Skips {
+		tally[model.CannotChange] += len(skip.Partitions)
+		fc.addSkippedGroup(skip)
+	}
+	if len(plan.Changes) == 0 {
+		fc.outcome = line{{strong, "No leaders would change: " + plan.Outcome + "."}}
+		return fc
+	}
+
+	// Look for risks, and count the partitions whose replicas are reordered.
+	reordered := 0
+	for i := range plan.Changes {
+		change := &plan.Changes[i]
+		if change.Unclean {
+			fc.addAtRisk(f.Cluster(), change.TopicPartition)
+		} else if change.Moves() {
+			fc.checkNewLeader(f, change.TopicPartition, change.Leader)
+		}
+		if change.Reorders() {
+			reordered++
+		}
+	}
+	fc.assessRisk(f)
+
+	fc.outcome = line{{strong, tally.String() + " "}}
+	if reordered > 0 {
+		text := "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data will be copied. "
+		fc.outcome = append(fc.outcome, span{plain, text})
+	}
+
+	// The command is planned again when it runs. It may lose records only if the operator has seen a loss.
+	command := plan.Command
+	command.Unclean = tally[model.ChangesUncleanly] > 0
+	fc.command = command
+	fc.verb = "reorder"
+	if moved := tally.Changes(); moved > 0 {
+		fc.verb = "move " + model.Plural(moved, "leader")
+	}
+	return fc
+}
+
+// addChangeGroups adds a group for each effect that the changes have. It returns the size of each
+// group, except for the partitions that only get a new order.
+func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.ElectionTally {
+	var tally model.ElectionTally
+	var byEffect [len(tally)][]*model.LeaderChange
+	for i := range changes {
+		effect := effectOfLeaderChange(&changes[i])
+		byEffect[effect] = append(byEffect[effect], &changes[i])
+	}
+
+	for effect, members := range byEffect {
+		if len(members) == 0 {
+			continue
+		}
+
+		group := forecastGroup{
+			effect:    model.ElectionEffect(effect),
+			count:     len(members),
+			blockedBy: model.NoBroker,
+			rows:      intRangeSource{to: len(members)},
+			row:       func(_ *model.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
+		}
+		if group.effect == model.ElectsAgain {
+			group.title = "Same leader, new order"
+		} else {
+			tally[effect] = len(members)
+		}
+		fc.addGroup(group, func(index int) string { return members[index].Topic })
+	}
+	return tally
+}
+
+// effectOfLeaderChange classifies a change. ElectsAgain stands for a new order with the same leader.
+func effectOfLeaderChange(change *model.LeaderChange) model.ElectionEffect {
+	switch {
+	case change.Unclean:
+		return model.ChangesUncleanly
+	case change.Moves():
+		return model.ChangesLeader
+	case change.Reorders():
+		return model.ElectsAgain
+	default:
+		return model.CannotChange
+	}
+}
+
+// addSkippedGroup adds a group for partitions that a plan leaves alone for the same reason.
+func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
+	partitions := skip.Partitions
+	skippedRow := func(f *model.Frame, index int) forecastRow {
+		leader := f.Cluster().Partition(partitions[index]).Leader()
+		return forecastRow{
+			TopicPartition: partitions[index],
+			oldLeader:      leader,
+			newLeader:      leader,
+			why:            []line{{{plain, skip.Why}}},
+		}
+	}
+
+	group := forecastGroup{
+		effect:    model.CannotChange,
+		count:     len(partitions),
+		reason:    model.Plural(len(partitions), "partition") + ": " + skip.Why,
+		blockedBy: model.NoBroker,
+		rows:      intRangeSource{to: len(partitions)},
+		row:       skippedRow,
+	}
+	fc.addGroup(group, func(index int) string { return partitions[index].Topic })
+}
+
+// leaderChangeRow returns the row that shows and explains the change to one partition.
+func leaderChangeRow(change *model.LeaderChange) forecastRow {
+	row := forecastRow{
+		TopicPartition: change.TopicPartition,
+		oldLeader:      change.OldLeader,
+		newLeader:      change.Leader,
+		detail:         "replicas " + model.JoinIDs(change.From),
+	}
+	explain := func(st style, text string) { row.why = append(row.why, line{{st, text}}) }
+
+	if change.Reorders() {
+		row.detail += " → " + model.JoinIDs(change.To)
+		explain(plain, words.Sentence(row.detail))
+		explain(plain, fmt.Sprintf("Broker %d will become the first replica, so the automatic balancer will prefer it.",
+			change.To[0]))
+	}
+
+	runsElection := change.Election != 0
+	switch {
+	case change.Unclean:
+		loss := cmp.Or(change.Loss, "any records it is missing will be lost")
+		explain(bad, fmt.Sprintf("Broker %d is not in sync: %s.", change.Leader, loss))
+	case runsElection && change.Moves():
+		explain(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election will make it the leader.",
+			change.Leader))
+	}
+	return row
+}

@@ -1,0 +1,178 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/dump"
+	"kstate/ui/internal/words"
+)
+
+// This file turns the preview of one of Kafka's election strategies into a forecast, which is what the
+// election dialog shows: an outcome, warnings, and a row for each partition that explains its result.
+
+// lessEvenPrefix begins the warning that an election worsens the balance, both in a forecast and in a plan.
+const lessEvenPrefix = "leadership will be less balanced"
+
+// forecastOfElection formats the preview of one of Kafka's election strategies.
+func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
+	if p.Stop != nil {
+		return forecastOfStop(f, p)
+	}
+
+	fc := &forecast{preview: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
+	for _, group := range p.Groups {
+		fc.addPreviewGroup(p, group)
+	}
+	fc.warnOfOfflinePartitions(f.Cluster(), p)
+
+	changes := p.Tally.Changes()
+	if changes == 0 {
+		return fc
+	}
+
+	reelected := p.Tally[model.ElectsAgain]
+	if reelected > 0 {
+		text := "The leader epoch will be bumped for " + itoa(reelected) + " of them. "
+		fc.outcome = append(fc.outcome, span{plain, text})
+	}
+	if p.Uneven {
+		fc.warnings = append(fc.warnings, words.Capitalized(lessEvenPrefix)+". To even it out, choose balance instead")
+	}
+
+	fc.checkUncleanElections(f, p)
+	for i := range p.Results {
+		if result := &p.Results[i]; result.Effect() == model.ChangesLeader {
+			fc.checkNewLeader(f, result.TopicPartition, result.Verdict.Leader)
+		}
+	}
+	fc.assessRisk(f)
+
+	// The operator confirms a single lossy election by typing the partition's name. Narrow the scope,
+	// so that no other partition can join that election later.
+	command := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	if changes+reelected == 1 && len(fc.atRisk) == 1 {
+		command.Scope = model.Scope{Subject: model.PartitionAsSubject(fc.atRisk[0])}
+	}
+	fc.command = command
+	fc.verb = "elect " + model.Plural(changes, "leader")
+	return fc
+}
+
+// addPreviewGroup adds the group for source, which is one of p.Groups.
+func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.PreviewGroup) {
+	result := func(index int) *model.PreviewResult { return &p.Results[source.Shown[index]] }
+	group := forecastGroup{
+		effect:    source.Effect,
+		count:     source.Count,
+		blockedBy: model.NoBroker,
+		rows:      intRangeSource{to: len(source.Shown)},
+		row:       func(f *model.Frame, index int) forecastRow { return electionResultRow(f, p, result(index)) },
+	}
+	if source.Effect == model.CannotChange {
+		group.reason, group.blockedBy = whyLeaderStays(result(0), source.Count)
+	}
+	fc.addGroup(group, func(index int) string { return result(index).Topic })
+}
+
+// warnOfOfflinePartitions warns of the partitions in p's scope that the election leaves offline.
+func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPreview) {
+	offline := findUnelectable(v, p.Scope.Subject)
+	if text := offline.noReplicaWarning(v); text != "" {
+		fc.warnings = append(fc.warnings, text)
+	}
+
+	isUnclean := p.Strategy == model.OfflineUncleanStrategy || p.Tally[model.ChangesUncleanly] > 0
+	if text := offline.uncleanWarning(); text != "" && !isUnclean {
+		fc.warnings = append(fc.warnings, text)
+	}
+}
+
+// whyLeaderStays says why count partitions with results like r keep their leaders. If their preferred
+// replica can't be elected, it also returns that broker. Otherwise blockedBy is model.NoBroker.
+func whyLeaderStays(r *model.PreviewResult, count int) (reason string, blockedBy int32) {
+	candidates := r.Verdict.Candidates
+	if r.Error != model.ErrPreferredLeaderNotAvailable || len(candidates) == 0 || candidates[0].Electable() {
+		return model.Plural(count, "partition") + ": " + r.Why, model.NoBroker
+	}
+
+	preferred := &candidates[0]
+	var obstacle string
+	switch {
+	case !preferred.Registered:
+		obstacle = "which is down"
+	case preferred.OfflineDir:
+		obstacle = "whose log directory has failed"
+	case preferred.ShuttingDown:
+		obstacle = "which is shutting down"
+	default:
+		obstacle = "which is not in sync"
+	}
+
+	verb := "prefer"
+	if count == 1 {
+		verb = "prefers"
+	}
+	return fmt.Sprintf("%d %s broker %d, %s", count, verb, preferred.Broker, obstacle), preferred.Broker
+}
+
+// electionResultRow returns the row that shows and explains r, which is one of p's results.
+func electionResultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
+	tp := r.TopicPartition
+	verdict := &r.Verdict
+	row := forecastRow{TopicPartition: tp, oldLeader: r.OldLeader, newLeader: r.OldLeader}
+
+	row.why = describeCandidates(f, tp, verdict, p.Logs[tp])
+	if r.Error != model.ErrNone {
+		row.why = append(row.why, line{{faint, r.Error.String() + ": " + r.Why}})
+	}
+	if note := uncleanConfigNote(f, p, r); note != "" {
+		row.why = append(row.why, line{{faint, note}})
+	}
+	if verdict.New == nil {
+		return row // the election would write nothing
+	}
+
+	row.newLeader = verdict.Leader
+	row.detail = "ISR " + model.JoinIDs(verdict.New.ISR)
+	requestText := fmt.Sprintf("Leader epoch %d. LeaderAndIsr recipients: %s.",
+		verdict.New.LeaderEpoch, model.IDsOrNone(verdict.Recipients))
+	row.why = append(row.why, line{{faint, requestText}})
+	if why := cmp.Or(p.PossibleLosses[tp], objectionTo(f, tp, verdict.Leader)); why != "" {
+		row.warning = "not advised: " + why
+	}
+	return row
+}
+
+// uncleanConfigNote says whether the config allows an unclean election of r's partition, or why the
+// config isn't read. It returns "" if the strategy has nothing to do with that config.
+func uncleanConfigNote(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) string {
+	setting := p.Settings[r.Topic]
+
+	// If kstate is not the controller, it can't see the default in the controller's server.properties.
+	if f.Mode.Beside() && p.ByDefault[r.Topic] {
+		setting = model.UncleanSetting + "=false, unless set in server.properties"
+	}
+	return cmp.Or(dump.NoUncleanNeeded(&r.Verdict), setting)
+}
+
+// describeCandidates returns a line for each replica that an election considers, with what its
+// broker has reported. If the loss from an unclean election is known, a line about that comes first.
+func describeCandidates(f *model.Frame, tp model.TopicPartition, verdict *model.Verdict, logs model.LogEnds) []line {
+	lines := dump.CandidateLines(verdict)
+	for i, candidate := range verdict.Candidates {
+		if end, known := logs.ByBroker[candidate.Broker]; known {
+			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})
+		}
+		if why := objectionTo(f, tp, candidate.Broker); why != "" {
+			lines[i] = append(lines[i], span{bad, ", but " + why})
+		}
+	}
+
+	if logs.Loss != "" {
+		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, words.AskedAgo(f)}})
+	}
+	return lines
+}
