@@ -14,6 +14,14 @@ type noPreviewNote struct {
 	enterLabel string
 }
 
+// confirm handles a key that would run the election if there were one.
+func (n *noPreviewNote) confirm(d *dashboard) outcome {
+	if n.openDialog == nil {
+		return outcome{}
+	}
+	return outcome{open: n.openDialog(d)}
+}
+
 // whyNoPreview returns the note for the current tab, or nil if the tab can be previewed.
 func (e *leaderElectionDialog) whyNoPreview(d *dashboard) *noPreviewNote {
 	switch {

@@ -1,17 +1,14 @@
 package ui
 
 import (
-	"cmp"
-
-	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
 	"kstate/ui/internal/facts"
 )
 
-// This file handles the keys of the election dialog, and lists them for its footer. The dialog has a
-// tab for each method of changing leaders, and shows a forecast (a formatted preview) of the change.
+// This file handles the keys of the election dialog. The dialog has a tab for each method of changing
+// leaders, and shows a forecast (a formatted preview) of the change.
 
 func (e *leaderElectionDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
@@ -34,25 +31,26 @@ func (e *leaderElectionDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 
 	pressed := d.demoKey(k)
 	confirms := pressed == "enter" || pressed == "y" || pressed == stepThroughKey.Key
-	digitMethod, isMethodDigit := electionMethodForDigit(pressed)
 	switch {
-	// Leave the dialog.
 	case pressed == "esc", pressed == "q":
 		return e.cancel()
 	case pressed == "L": // try it on a simulated copy of the cluster
 		return outcome{close: 1, then: labCopyKey.runIfEnabled}
-
-	// Run the change.
 	case confirms && noPreview != nil:
-		if noPreview.openDialog != nil {
-			return outcome{open: noPreview.openDialog(d)}
-		}
+		return noPreview.confirm(d)
 	case pressed == "y":
 		return e.run(d, atOnce)
 	case pressed == stepThroughKey.Key && canStepThrough(d):
 		return e.run(d, stepByStep)
+	}
+	return e.pressToChoose(d, k)
+}
 
-	// Choose what to preview.
+// pressToChoose handles the keys that choose what to preview, and passes the others on to the forecast.
+func (e *leaderElectionDialog) pressToChoose(d *dashboard, k tea.KeyPressMsg) outcome {
+	pressed := k.String()
+	digitMethod, isMethodDigit := electionMethodForDigit(pressed)
+	switch {
 	case tabDirectionOf(k) != 0: // ← or →
 		from := max(0, e.method) // an undecided method counts as the first
 		e.selectMethod((from + tabDirectionOf(k) + len(electionMethods)) % len(electionMethods))
@@ -169,100 +167,4 @@ func (e *leaderElectionDialog) run(d *dashboard, how answer) outcome {
 		return outcome{close: 1, command: e.forecast.command, steps: how == stepByStep}
 	}
 	return outcome{}
-}
-
-var (
-	strategyKeys = key.Help{Key: "← →", Desc: "strategy"}
-	brokerKeys   = key.Help{Key: "↑ ↓", Desc: "broker"}
-	tryOnCopyKey = key.Help{Key: "L", Desc: "try on a copy"}
-)
-
-// keys returns the keys for the footer. The most useful come first, because a narrow screen drops
-// the later ones.
-func (e *leaderElectionDialog) keys(d *dashboard) []key.Help {
-	var keys []key.Help
-	if noPreview := e.whyNoPreview(d); noPreview != nil {
-		if noPreview.openDialog != nil {
-			keys = append(keys, key.Help{Key: "enter", Desc: noPreview.enterLabel})
-		}
-		return append(keys, strategyKeys, tryOnCopyKey, cancelKey)
-	}
-	if e.whatIf {
-		return e.whatIfKeys(d)
-	}
-
-	rowKeys := key.Help{Key: "↑ ↓", Desc: "row"}
-	if e.listsBrokers() {
-		keys = append(keys, brokerKeys)
-		rowKeys.Key = "j k"
-	}
-
-	// Add the keys that act on the forecast.
-	if e.forecast != nil {
-		keys = e.appendForecastKeys(keys, d)
-	}
-	if e.planReady() {
-		keys = append(keys, key.Help{Key: "p", Desc: "plan"})
-	}
-
-	// Add the keys that choose what to preview.
-	if e.method == drainMethod {
-		keys = append(keys, key.Help{Key: "b", Desc: "brokers or rack"})
-	}
-	if !d.demoAwaitsStepKey() { // in a demo, → steps through the election instead
-		keys = append(keys, strategyKeys)
-	}
-	if e.canChooseScope() {
-		if len(e.scopes.all) > 1 {
-			keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
-		}
-		keys = append(keys, key.Help{Key: "/", Desc: "filter"})
-	}
-
-	// Add the keys that browse the forecast.
-	keys = append(keys, e.toggleReasonsKeys(d)...)
-	keys = append(keys, rowKeys)
-	if e.hasSeveralGroups() {
-		keys = append(keys, key.Help{Key: "enter", Desc: "next group"})
-	}
-	return append(keys, tryOnCopyKey, cancelKey)
-}
-
-// appendForecastKeys appends the keys that run the previewed change, after those for safer alternatives.
-func (e *leaderElectionDialog) appendForecastKeys(keys []key.Help, d *dashboard) []key.Help {
-	fc := e.forecast
-	if fc.losslessFixes(d.frame) != nil {
-		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
-	}
-	if fc.betterReplica != nil {
-		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
-	}
-
-	planAllowsYes := !e.hasRequestedPlan() || e.planDialog.awaitsConfirmation()
-	if !fc.canRun() || cannotWrite(d) != "" || !planAllowsYes {
-		return keys
-	}
-
-	yes := key.Help{Key: "y", Desc: fc.verb}
-	if e.plansOnRequest(d) {
-		yes.Desc = "show the plan"
-	}
-	keys = append(keys, yes)
-	if canStepThrough(d) {
-		keys = append(keys, stepThroughKey)
-	}
-	return keys
-}
-
-// toggleReasonsKeys returns the key that switches between the brokers' leader counts and the reasons
-// for the selected row. It returns nil if the screen has room for both.
-func (e *leaderElectionDialog) toggleReasonsKeys(d *dashboard) []key.Help {
-	switch {
-	case d.w >= electionTwoColumnWidth:
-		return nil
-	case e.showReasons:
-		return []key.Help{{Key: "w", Desc: "brokers"}}
-	default:
-		return []key.Help{{Key: "w", Desc: "why"}}
-	}
 }
