@@ -9,7 +9,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file builds the Brokers, Controller and Znodes pages of the "Break or repair" menu. They let the operator
+// This file builds the Brokers and Controller pages of the "Break or repair" menu. They let the operator
 // cause and undo failures in the lab, which is kstate's simulated cluster.
 
 // A brokerAction is an operation that the operator can apply to a simulated broker.
@@ -155,7 +155,8 @@ func brokerFailureMenu(d *dashboard) *menu {
 			f := form{name: words.Capitalized(text), submitLabel: "apply", about: []string{words.Sentence(a.note)}}
 			return brokerForm(d, f, "no broker allows this", a.appliesTo, a.command)
 		}
-		m.items = append(m.items, menuItem{text: text, note: a.note, onChoose: outcome{close: 1, then: open(askForBroker)}})
+		onChoose := outcome{close: 1, then: open(askForBroker)}
+		m.items = append(m.items, menuItem{text: text, note: a.note, onChoose: onChoose})
 	}
 	return m
 }
@@ -231,74 +232,5 @@ func addIllegalTransitions(m *menu, d *dashboard) {
 	for _, state := range model.PartitionStates {
 		t.ToPartition = state
 		addIfIllegal(t)
-	}
-}
-
-// znodeMenu returns the menu for editing znodes by hand.
-func znodeMenu(*dashboard) *menu {
-	return &menu{
-		chooseLabel: "choose the znode",
-		items: []menuItem{
-			{text: "write znode …", note: "create or overwrite it", onChoose: outcome{close: 1, then: open(writeZnodeForm)}},
-			{text: "delete znode …", note: "if it has no children", onChoose: outcome{close: 1, then: open(deleteZnodeForm)}},
-		},
-	}
-}
-
-// selectedZnode returns the first znode of the selected row. The data is empty if a text field couldn't hold it
-// unchanged.
-func selectedZnode(d *dashboard) (path, data string) {
-	paths := d.chosen().Paths()
-	if len(paths) == 0 {
-		return "", ""
-	}
-	path = paths[0]
-	if d.frame.Znodes == nil {
-		return path, ""
-	}
-
-	raw := d.frame.Znodes.Znode(path).Data
-	data = string(model.MaskedData(path, raw))
-	hasSecrets := data != string(raw)
-	if hasSecrets || data != printable(data) || len(data) > maxInputLength {
-		return path, ""
-	}
-	return path, data
-}
-
-func writeZnodeForm(d *dashboard) dialog {
-	path, data := selectedZnode(d)
-	dataField := formField{label: "data", input: newInput(data)}
-	dataField.input.field.CursorStart()
-
-	return &form{
-		name:        "Write a znode",
-		submitLabel: continueLabel,
-		kind:        longTextForm,
-		fields:      []formField{newField("path", path, ""), dataField},
-		build: func(_ *dashboard, values []string) (model.Command, error) {
-			path, data := values[0], values[1]
-			if err := model.CheckPath(path); err != nil {
-				return nil, fmt.Errorf("invalid path: %w", err)
-			}
-			return model.WriteZnode{Path: path, Data: []byte(data)}, nil
-		},
-	}
-}
-
-func deleteZnodeForm(d *dashboard) dialog {
-	path, _ := selectedZnode(d)
-	return &form{
-		name:        "Delete a znode",
-		submitLabel: continueLabel,
-		kind:        longTextForm,
-		fields:      []formField{newField("path", path, "")},
-		build: func(_ *dashboard, values []string) (model.Command, error) {
-			path := values[0]
-			if err := model.CheckPath(path); err != nil {
-				return nil, fmt.Errorf("invalid path: %w", err)
-			}
-			return model.WriteZnode{Path: path, Delete: true}, nil
-		},
 	}
 }

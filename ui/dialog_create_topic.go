@@ -1,0 +1,230 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+)
+
+// This file has the form that creates a topic. In the lab, which is kstate's simulated cluster, the form also assigns
+// the replicas and previews the result. On a real cluster, submitting it only requests a plan,
+// which has the assignment.
+
+// These are the indexes of the fields in the form that creates a topic.
+const (
+	topicNameField = iota
+	topicPartitionsField
+	topicFactorField
+	topicAssignmentField
+	topicConfigField
+)
+
+func newCreateTopic(d *dashboard) dialog {
+	partitions, factor := topicDefaults(d.frame)
+	return &form{
+		name:        "Create a topic",
+		submitLabel: plannedChangeLabel(d),
+		fields: []formField{
+			topicNameField:       {label: "name", input: newInput(""), long: true},
+			topicPartitionsField: newField("partitions", partitions, ""),
+			topicFactorField:     newField("replication factor", factor, ""),
+			topicAssignmentField: newField("assignment", "", "or brokers: 1,2;2,3"),
+			topicConfigField:     newField("config", "", "key=value,..."),
+		},
+		build:   buildCreateTopic,
+		preview: previewAssignment,
+	}
+}
+
+// usualReplicationFactor is proposed for a real cluster whose default replication factor is unknown.
+const usualReplicationFactor = 3
+
+// topicDefaults returns the partition count and the replication factor to propose for a new topic.
+func topicDefaults(f *model.Frame) (partitions, factor string) {
+	partitions = "1"
+	factor = "1"
+	if f.Mode == model.AdminMode {
+		factor = itoa(max(1, min(usualReplicationFactor, len(placeableBrokers(f)))))
+	}
+
+	// The controller's configs are known only if the controller is kstate's own.
+	if f.Term == nil {
+		return partitions, factor
+	}
+	for _, setting := range f.Term.Settings {
+		name, value, _ := strings.Cut(setting, "=")
+		switch name {
+		case "num.partitions":
+			partitions = value
+		case "default.replication.factor":
+			factor = value
+		}
+	}
+	return partitions, factor
+}
+
+func buildCreateTopic(d *dashboard, values []string) (model.Command, error) {
+	c := model.CreateTopic{Topic: values[topicNameField]}
+	err := checkNewTopicName(d, c.Topic)
+	if err != nil {
+		return nil, err
+	}
+
+	// An explicit assignment overrides the partition count and the replication factor.
+	if text := values[topicAssignmentField]; text != "" {
+		c.Assignment, err = parseReplicaLists(text)
+		if err != nil {
+			return nil, err
+		}
+		if err := checkBrokersExist(d, slices.Concat(c.Assignment...)); err != nil {
+			return nil, err
+		}
+		c.Partitions = len(c.Assignment)
+		c.ReplicationFactor = len(c.Assignment[0])
+	} else {
+		c.Partitions, err = parseNumberField("partitions", values[topicPartitionsField], 1)
+		if err != nil {
+			return nil, err
+		}
+		c.ReplicationFactor, err = parseNumberField("replication factor", values[topicFactorField], 1)
+		if err != nil {
+			return nil, err
+		}
+		c.Assignment = assignReplicas(d.frame, c)
+	}
+
+	c.Config, err = parseTopicConfigs(values[topicConfigField])
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// checkNewTopicName returns an error if the name is invalid or already in use.
+func checkNewTopicName(d *dashboard, name string) error {
+	if err := model.ValidateTopicName(name); err != nil {
+		return err
+	}
+
+	switch v := d.frame.Cluster(); {
+	case v.IsQueued(name):
+		return fmt.Errorf("topic %s is being deleted: wait until it is gone", name)
+	case v.KnowsTopic(name):
+		return fmt.Errorf("topic %s already exists", name)
+	}
+	return nil
+}
+
+// parseReplicaLists parses the replicas of each partition, such as "1,2;2,3" for two partitions.
+func parseReplicaLists(text string) ([][]int32, error) {
+	var lists [][]int32
+	for part := range strings.SplitSeq(text, ";") {
+		ids, err := parseBrokerIDs(part)
+		if err != nil {
+			return nil, err
+		}
+		if len(lists) > 0 && len(ids) != len(lists[0]) {
+			return nil, fmt.Errorf("partition 0 has %d replicas but partition %d has %d; all need the same number",
+				len(lists[0]), len(lists), len(ids))
+		}
+		lists = append(lists, ids)
+	}
+	return lists, nil
+}
+
+// parseTopicConfigs parses topic configs, such as "cleanup.policy=compact,delete,retention.ms=1000".
+func parseTopicConfigs(text string) (map[string]string, error) {
+	if text == "" {
+		return nil, nil
+	}
+
+	configs := map[string]string{}
+	previousName := ""
+	for part := range strings.SplitSeq(text, ",") {
+		// A part without a name continues the previous value, which is a list.
+		if previousName != "" && !strings.Contains(part, "=") {
+			configs[previousName] += "," + strings.TrimSpace(part)
+			continue
+		}
+
+		name, value, err := model.ParseSetting(part)
+		if err != nil {
+			return nil, err
+		}
+		configs[name] = value
+		previousName = name
+	}
+
+	// As in kafka-configs.sh, a list may be enclosed in brackets.
+	for name, value := range configs {
+		if strings.HasPrefix(value, "[") && strings.HasSuffix(value, "]") {
+			configs[name] = value[1 : len(value)-1]
+		}
+	}
+	return configs, nil
+}
+
+// maxFormAssignedPartitions is the largest topic whose replicas the form assigns while the operator types. For a larger
+// one, that is left to the controller.
+const maxFormAssignedPartitions = 10_000
+
+// placeableBrokers returns the brokers that can host replicas. That excludes kstate itself, which may register a broker
+// ID while it is the controller, for the sake of old brokers.
+func placeableBrokers(f *model.Frame) []model.Broker {
+	isKstate := func(b model.Broker) bool {
+		return f.Controller.Self && f.Mode == model.ControlMode && b.ID == f.Controller.ID
+	}
+	return slices.DeleteFunc(slices.Clone(f.Cluster().Brokers()), isKstate)
+}
+
+// assignReplicas chooses the brokers for each partition of a new topic, as Kafka does. The result goes into the
+// command, so that the topic is created exactly as previewed. It returns nil for a very large topic, and on a real
+// cluster, where the plan has the assignment.
+func assignReplicas(f *model.Frame, c model.CreateTopic) [][]int32 {
+	if f.Mode.Plans() || c.Partitions > maxFormAssignedPartitions {
+		return nil
+	}
+
+	// Kafka starts with a random broker. Start with the one that leads the fewest partitions instead.
+	brokers := placeableBrokers(f)
+	v := f.Cluster()
+	start := 0
+	for i := range brokers {
+		if v.Leads(brokers[i].ID) < v.Leads(brokers[start].ID) {
+			start = i
+		}
+	}
+
+	const firstPartition = 0
+	followerShift := v.TopicCount
+	return model.Place(brokers, c.Partitions, c.ReplicationFactor, firstPartition, start, followerShift)
+}
+
+// previewAssignment describes where a new topic's replicas would go. It returns nil if the form's values don't yield
+// an assignment.
+func previewAssignment(d *dashboard, values []string) (lines []line) {
+	const maxListedPartitions = 8
+
+	// The name and the config don't affect the assignment, so mistakes in them shouldn't hide the preview.
+	values[topicNameField] = "a-name-is-not-needed-yet"
+	values[topicConfigField] = ""
+	command, _ := buildCreateTopic(d, values)
+	topic, _ := command.(model.CreateTopic)
+	if topic.Assignment == nil {
+		return nil
+	}
+
+	for _, figure := range model.Balance(topic.Assignment, placeableBrokers(d.frame)) {
+		lines = append(lines, line{{good, figure}})
+	}
+
+	var partitions []string
+	for n, replicas := range topic.Assignment {
+		partitions = append(partitions, itoa(n)+"→"+model.JoinIDs(replicas))
+	}
+	layout := "layout: " + model.FirstOf(partitions, maxListedPartitions, "  ")
+	return append(lines, canvas.WrapText(plain, layout, minWidth-frameWidth, 0)...)
+}

@@ -1,0 +1,81 @@
+package ui
+
+import (
+	"fmt"
+
+	"kstate/model"
+)
+
+// This file builds the Znodes page of the "Break or repair" menu. It lets the operator write and delete znodes in the
+// lab, which is kstate's simulated cluster.
+
+// znodeMenu returns the menu for editing znodes by hand.
+func znodeMenu(*dashboard) *menu {
+	write := outcome{close: 1, then: open(writeZnodeForm)}
+	remove := outcome{close: 1, then: open(deleteZnodeForm)}
+	return &menu{
+		chooseLabel: "choose the znode",
+		items: []menuItem{
+			{text: "write znode …", note: "create or overwrite it", onChoose: write},
+			{text: "delete znode …", note: "if it has no children", onChoose: remove},
+		},
+	}
+}
+
+// selectedZnode returns the first znode of the selected row. The data is empty if a text field couldn't hold it
+// unchanged.
+func selectedZnode(d *dashboard) (path, data string) {
+	paths := d.chosen().Paths()
+	if len(paths) == 0 {
+		return "", ""
+	}
+	path = paths[0]
+	if d.frame.Znodes == nil {
+		return path, ""
+	}
+
+	raw := d.frame.Znodes.Znode(path).Data
+	data = string(model.MaskedData(path, raw))
+	hasSecrets := data != string(raw)
+	if hasSecrets || data != printable(data) || len(data) > maxInputLength {
+		return path, ""
+	}
+	return path, data
+}
+
+func writeZnodeForm(d *dashboard) dialog {
+	path, data := selectedZnode(d)
+	dataField := formField{label: "data", input: newInput(data)}
+	dataField.input.field.CursorStart()
+
+	return &form{
+		name:        "Write a znode",
+		submitLabel: continueLabel,
+		kind:        longTextForm,
+		fields:      []formField{newField("path", path, ""), dataField},
+		build: func(_ *dashboard, values []string) (model.Command, error) {
+			path, data := values[0], values[1]
+			if err := model.CheckPath(path); err != nil {
+				return nil, fmt.Errorf("invalid path: %w", err)
+			}
+			return model.WriteZnode{Path: path, Data: []byte(data)}, nil
+		},
+	}
+}
+
+func deleteZnodeForm(d *dashboard) dialog {
+	path, _ := selectedZnode(d)
+	return &form{
+		name:        "Delete a znode",
+		submitLabel: continueLabel,
+		kind:        longTextForm,
+		fields:      []formField{newField("path", path, "")},
+		build: func(_ *dashboard, values []string) (model.Command, error) {
+			path := values[0]
+			if err := model.CheckPath(path); err != nil {
+				return nil, fmt.Errorf("invalid path: %w", err)
+			}
+			return model.WriteZnode{Path: path, Delete: true}, nil
+		},
+	}
+}
