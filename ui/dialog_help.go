@@ -79,7 +79,9 @@ func (e helpEntry) bindings(d *dashboard) (found []*binding) {
 // isUnavailable reports whether one of the entry's keys is disabled. Keys of the Look group don't count, because they
 // may just be waiting for a selection.
 func (e helpEntry) isUnavailable(d *dashboard) bool {
-	return slices.ContainsFunc(e.bindings(d), func(b *binding) bool { return b.group != lookGroup && b.disabledReason(d) != "" })
+	return slices.ContainsFunc(e.bindings(d), func(b *binding) bool {
+		return b.group != lookGroup && b.disabledReason(d) != ""
+	})
 }
 
 // A helpDialog has pages for the most important keys, the current view's filters and the symbols.

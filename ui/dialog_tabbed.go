@@ -91,7 +91,8 @@ func drawTabRow(a area, names []string, chosen int, numbers []int) area {
 	return a.Below(1)
 }
 
-// tabDirectionOf returns -1 for a key that goes to the previous tab, 1 for one that goes to the next, and 0 for any other key.
+// tabDirectionOf returns -1 for a key that goes to the previous tab, 1 for one that goes to the next, and 0 for any
+// other key.
 func tabDirectionOf(k tea.KeyPressMsg) int {
 	switch k.String() {
 	case "left", "h":

@@ -1,0 +1,110 @@
+package ui
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// This file decides how a remedy, which is a suggested fix for a problem, can be carried out. The dashboard sends the
+// remedy's commands (Remedy.Act) if the current mode allows that. Otherwise the operator may copy a shell command.
+
+// cannotAct returns why the dashboard can't send a remedy's commands in the current mode, or "" if it can.
+func cannotAct(d *dashboard, commands []model.Command) string {
+	f := d.frame
+	if f.Past != nil {
+		return "The history is read-only. To try this in a lab, press esc, then L."
+	}
+
+	// The lab, which is kstate's simulated cluster, accepts any number of commands.
+	if f.Mode == model.LabMode && len(commands) > 0 {
+		if slices.ContainsFunc(commands, cancelsDeletion) {
+			return "The lab can't cancel a deletion; run the command in another terminal."
+		}
+		return ""
+	}
+
+	// Elsewhere, a remedy must be a single command. It either ends the controller's pause or is a change that kstate
+	// can plan.
+	if story.EndsPause(commands) {
+		return ""
+	}
+	if len(commands) > 1 && story.EndsPause(commands[:1]) {
+		return "Press esc, then Q to abandon it before you do the rest."
+	}
+
+	isOnePlannedChange := len(commands) == 1 && model.IsPlanned(commands[0])
+	movesOwnController := isOnePlannedChange && f.Mode == model.ControlMode && commands[0] == model.MoveController{}
+	if !isOnePlannedChange || movesOwnController {
+		return "kstate can't do this for you."
+	}
+	if why := cannotWrite(d); why != "" {
+		return "Not available here: " + why + "."
+	}
+	return ""
+}
+
+func cancelsDeletion(c model.Command) bool {
+	_, cancels := c.(model.CancelDeletion)
+	return cancels
+}
+
+// fixOutcome returns the outcome that applies a remedy. It goes through the same dialogs as the command's own key:
+// an election is previewed first, and a change to a real cluster is planned first. concernKey identifies the remedy's
+// concern, and is empty if the remedy comes from an explanation.
+func fixOutcome(d *dashboard, concernKey string, fix *model.Fix) outcome {
+	command := fix.Act[0]
+	if len(fix.Act) > 1 {
+		command = model.Sequence{Commands: fix.Act}
+	}
+
+	o := outcome{
+		close:      1,
+		stillValid: func(d *dashboard) bool { return d.stillSuggestsFix(concernKey, fix) },
+	}
+	drop, isDrop := command.(model.DropStep)
+	switch {
+	case isDrop && d.frame.Stepped != nil:
+		// Dropping the step also abandons the deletions that the operator is stepping through. This dialog says so.
+		o.then = func(d *dashboard) { d.askToDrop(drop) }
+	case previewDialogFor(d, command) != nil:
+		o.then = open(func(d *dashboard) dialog { return previewDialogFor(d, command) })
+	default:
+		o.command = command
+	}
+	return o
+}
+
+// stillSuggestsFix reports whether a concern still exists and still has exactly the given remedy. An empty concernKey
+// stands for the problem that f would fix now.
+func (d *dashboard) stillSuggestsFix(concernKey string, fix *model.Fix) bool {
+	concern := d.frame.Attention.Find(concernKey)
+	if concernKey == "" {
+		concern = d.fixableConcern()
+	}
+
+	isSame := func(other model.Fix) bool { return reflect.DeepEqual(other.Remedy, fix.Remedy) }
+	return concern != nil && slices.ContainsFunc(concern.Fix, isSame)
+}
+
+// commandLine returns a remedy as one shell command line. It returns "" unless the remedy begins with a kstate command
+// and each of its actions has a command.
+func (d *dashboard) commandLine(r *model.Remedy) string {
+	if r.Command == "" {
+		return ""
+	}
+
+	var commands []string
+	for _, a := range r.Actions() {
+		// The result of a preliminary check decides whether the rest is done at all, so the two must not be chained.
+		isPreliminaryCheck := a.Kind == model.ActionLook && a.Command != r.Command
+		if a.Command == "" || isPreliminaryCheck {
+			return ""
+		}
+		commands = append(commands, a.CommandLine(d.flags.Of(d.frame)))
+	}
+	return strings.Join(commands, " && ")
+}

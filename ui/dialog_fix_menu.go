@@ -1,0 +1,98 @@
+package ui
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/panes"
+	"kstate/ui/internal/words"
+)
+
+// This file builds the menu that the f key opens. It lists the remedies that kstate suggests for a problem
+// (a model.Concern), each with its cost and details.
+
+// newFixMenu returns a menu of a problem's remedies.
+func newFixMenu(d *dashboard, concern *model.Concern) dialog {
+	m := &menu{
+		name:        "Fix",
+		chooseLabel: "apply",
+		about:       canvas.WrapText(strong, concern.Text, min(menuWidth, d.w-frameWidth), 0),
+	}
+
+	// The style is what marks a line as a shell command; see remedyStyle.
+	isShellCommand := func(l line) bool { return l[0].Style == faint }
+
+	for i := range concern.Fix {
+		fix := &concern.Fix[i]
+		item := fixMenuItem(d, concern, fix)
+
+		// While it isn't selected, a remedy omits its shell commands. If it is much like the one above, it omits all
+		// of its details.
+		resemblesPrevious := i > 0 && areSimilarRemedies(&fix.Remedy, &concern.Fix[i-1].Remedy)
+		if !resemblesPrevious {
+			item.briefDetails = slices.DeleteFunc(slices.Clone(item.details), isShellCommand)
+		}
+		m.items = append(m.items, item)
+	}
+	return m
+}
+
+// fixMenuItem returns the menu item for one remedy. If the dashboard can't apply the remedy, the item copies its shell
+// command or explains it.
+func fixMenuItem(d *dashboard, concern *model.Concern, fix *model.Fix) menuItem {
+	cost := panes.FixCostLabel(fix, concern)
+	item := menuItem{text: words.FixTitle(&fix.Remedy), note: cost.Text, noteStyle: cost.Style}
+	if fix.Worst() == model.HarmsWrites {
+		item.note = "" // the details name this side effect already
+	}
+
+	addDetail := func(st style, text string) {
+		if text != "" {
+			item.details = append(item.details, line{{st, panes.WithAskKey(d.frame, text, panes.AskKeyFromDialog)}})
+		}
+	}
+	writer := model.RemedyWriter{Flags: d.flags.Of(d.frame)}
+	for _, l := range writer.Details(&fix.Remedy) {
+		addDetail(remedyStyle(&l), l.Text)
+	}
+	if fix.Else != nil {
+		when := cmp.Or(fix.Else.If, "in every case")
+		addDetail(warn, "This doesn't apply "+when+". For alternatives, close this and press w.")
+	}
+
+	obstacle := cannotAct(d, fix.Act)
+	if obstacle == "" {
+		item.onChoose = fixOutcome(d, concern.Key, fix)
+		return item
+	}
+
+	addDetail(warn, obstacle)
+	if command := d.commandLine(&fix.Remedy); command != "" {
+		item.chooseLabel = "copy the command"
+		item.onChoose = outcome{close: 1, then: copyText(command)}
+	} else {
+		item.chooseLabel = "explain"
+		item.onChoose = outcome{close: 1, then: func(d *dashboard) { d.explainFix(concern, fix) }}
+	}
+	return item
+}
+
+// areSimilarRemedies reports whether two remedies take the same kinds of action and have the same side effects. They
+// may apply to different subjects.
+func areSimilarRemedies(a, b *model.Remedy) bool {
+	sameKind := func(x, y model.Action) bool { return x.Kind == y.Kind }
+	return a.Price == b.Price && a.Worst() == b.Worst() && slices.EqualFunc(a.Actions(), b.Actions(), sameKind)
+}
+
+// remedyStyle returns the style for one line of a remedy's details. Side effects stand out, and shell commands recede.
+func remedyStyle(l *model.ExplanationLine) style {
+	switch l.Parts.Remedy[0].Kind {
+	case model.RemedyPrice:
+		return bad
+	case model.RemedyCommand:
+		return faint
+	}
+	return plain
+}
