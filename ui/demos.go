@@ -31,7 +31,8 @@ func (x demo) resetCommand() model.Command {
 type demoScript interface {
 	// begin is called once, when the demo's lab is ready.
 	begin(d *dashboard)
-	// advance is called for each later frame (snapshot of the cluster), until it calls finishDemo.
+	// advance is called for each later frame (snapshot of the cluster) that shows the present, until the
+	// script calls finishDemo.
 	advance(d *dashboard)
 	// hint returns the line that tells the operator how to go on.
 	hint(d *dashboard) line

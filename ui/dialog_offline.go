@@ -18,8 +18,8 @@ type unelectablePartitions struct {
 	awaitedBrokers []int32 // the members of those ISRs, sorted and without duplicates
 }
 
-// findUnelectable finds the unelectable partitions within a scope: a topic, a broker, a single partition or, for the zero
-// value, the whole cluster. It ignores topics that are queued for deletion.
+// findUnelectable finds the unelectable partitions within a scope: a topic, a broker, a single partition or, for the
+// zero value, the whole cluster. It ignores topics that are queued for deletion.
 func findUnelectable(v *model.View, scope model.Subject) (u unelectablePartitions) {
 	for t := range v.Topics() {
 		isOtherTopic := scope.Topic != "" && scope.Topic != t.Name
