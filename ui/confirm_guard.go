@@ -17,7 +17,7 @@ const (
 // A dialog calls markDrawn whenever it draws its prompt, and accepts when the confirming key arrives.
 type confirmGuard struct {
 	drawnAt       time.Time // when the current text was first drawn; zero if it hasn't been
-	lastIgnoredAt time.Time // when the guard last ignored a key; zero if it never has
+	lastIgnoredAt time.Time // when the guard last ignored a key, or zero; ignoreHeldKey sets it ahead
 }
 
 // markDrawn records that the prompt is on the screen.
@@ -34,8 +34,8 @@ func (g *confirmGuard) markChanged() { g.drawnAt = time.Time{} }
 // ignoreHeldKey keeps the key that has just opened the prompt from answering it too, if that key is
 // held down.
 func (g *confirmGuard) ignoreHeldKey() {
-	// A held key starts to repeat only after a delay. With this time in the future, any key within
-	// the next minReadingTime counts as a repeat.
+	// A held key starts to repeat only after a delay. With this time in the future, the next key
+	// counts as a repeat if it comes within minReadingTime.
 	g.lastIgnoredAt = time.Now().Add(minReadingTime - keyRepeatGap)
 }
 

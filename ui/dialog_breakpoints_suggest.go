@@ -9,7 +9,8 @@ import (
 // This file suggests breakpoints for the row that the operator has selected. For example, a partition yields
 // "partition=orders-0", "topic=orders" and a condition for writes to its znodes.
 
-// suggestedConditions returns the breakpoint conditions that fit the selection, most specific first.
+// suggestedConditions returns the breakpoint conditions that fit the selection: those of the view, then those of the
+// selected subject, its topic and its znodes.
 func (d *dashboard) suggestedConditions() []string {
 	subject, paths := d.selectedSubjectAndZnodes()
 	conditions := d.conditionsOfView()
@@ -65,7 +66,7 @@ func (d *dashboard) conditionsOfView() conditionList {
 		}
 	case &d.home:
 		if concern := d.home.selectedConcern(d.frame); concern != nil {
-			conditions.add("finding", string(concern.Kind), "")
+			conditions.add("finding", concern.Kind, "")
 		}
 	case &d.requests:
 		conditions = append(conditions, "request=LeaderAndIsr", "request=UpdateMetadata", "request=StopReplica")

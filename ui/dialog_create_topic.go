@@ -10,8 +10,8 @@ import (
 )
 
 // This file has the form that creates a topic. In the lab, which is kstate's simulated cluster, the form also assigns
-// the replicas and previews the result. On a real cluster, submitting it only requests a plan,
-// which has the assignment.
+// the replicas and previews the result. On a real cluster, submitting it only requests a plan, which has the
+// assignment.
 
 // These are the indexes of the fields in the form that creates a topic.
 const (

@@ -51,7 +51,7 @@ func (e *leaderElectionDialog) pressToChoose(d *dashboard, k tea.KeyPressMsg) ou
 	pressed := k.String()
 	digitMethod, isMethodDigit := electionMethodForDigit(pressed)
 	switch {
-	case tabDirectionOf(k) != 0: // ← or →
+	case tabDirectionOf(k) != 0:
 		from := max(0, e.method) // an undecided method counts as the first
 		e.selectMethod((from + tabDirectionOf(k) + len(electionMethods)) % len(electionMethods))
 	case isMethodDigit:

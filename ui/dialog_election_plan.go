@@ -75,7 +75,7 @@ func (e *leaderElectionDialog) followPlan(f *model.Frame) {
 		return
 	}
 
-	// Keep the forecast of an election if the plan gives each broker the same number of leaders.
+	// Keep the forecast of an election if each broker gains and loses as many leaders in the plan.
 	counts := plannedLeaderCounts(f, planned)
 	if !e.forecast.isReordering() && slices.Equal(counts, e.forecast.leaders) {
 		return

@@ -50,8 +50,8 @@ const (
 //
 //	planAwaited → planAsksName → planAsksAnswer → planConfirmed
 //
-// The dialog skips the questions that it doesn't need. A new plan for the same command restarts the questions, unless
-// the operator has already confirmed.
+// The dialog skips the questions that it doesn't need, and a plan that can't be carried out leads to planNotWritable
+// instead. A new plan for the same command restarts the questions, unless the operator has already confirmed.
 type planStage uint8
 
 const (

@@ -26,7 +26,8 @@ func (c *planDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 
 	switch c.stage {
 	case planAwaited:
-		// An answer is rejected with an explanation. Other keys do nothing: even q may be the start of a name.
+		// The guard rejects an answer, because no plan has been drawn, and then ignores its repeats. Other keys do
+		// nothing: even q may be the start of a name.
 		if how := c.answerOf(d, pressed); how != notAnswered {
 			return c.pressAnswer(d, pressed, how)
 		}
@@ -84,7 +85,7 @@ func (c *planDialog) offersStep(d *dashboard) bool {
 	return c.answer != atOnce && d.offersStep(c.command)
 }
 
-// pressAnswer handles y or s. It confirms the plan, unless the key was typed ahead.
+// pressAnswer handles y or s. It confirms the plan, unless the key was typed ahead or is being held down.
 func (c *planDialog) pressAnswer(d *dashboard, pressed string, how answer) outcome {
 	if !c.guard.accepts() {
 		c.err = "Nothing was written: " + pressed + " was pressed before the plan was ready."

@@ -133,7 +133,7 @@ func (d *dashboard) stepThrough(c model.Command) {
 	// At first, the controller only reads and decides. Skip ahead to just before the work's first effect.
 	d.steps = newFastForwardQueue()
 
-	// In the guided election demo, this is the election that the demo was waiting for.
+	// If the guided demo is waiting for its election, it takes this command to be that election.
 	if script := d.demoAwaitingElection(); script != nil {
 		script.stage = brokerIsElected
 	}
