@@ -82,9 +82,14 @@ func (r *Record) IsTransition() bool { return r.Step != nil && r.Step.Grain() ==
 
 // Phase returns the phase of r, which should be a transition.
 func (r *Record) Phase() Phase {
-	transition, _ := effectOf(r.Step)
-	transition.from = 0
-	return Phase{eventSeq: r.EventSeq, transition: transition}
+	return Phase{eventSeq: r.EventSeq, transition: transitionOf(r.Step)}
+}
+
+// transitionOf returns the kind of transition that s is, without the state that it starts from.
+func transitionOf(s Step) effectKind {
+	kind, _ := effectOf(s)
+	kind.from = 0
+	return kind
 }
 
 // A Pace is the controller's speed limit in transitions per second. Zero means full speed.

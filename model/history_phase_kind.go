@@ -1,0 +1,85 @@
+package model
+
+import "slices"
+
+// A phase is a group of the controller's steps that the debugger runs for one keypress. This file
+// classifies the steps, so that runningPhase can decide which of them belong together.
+
+// A phaseKind is the kind of work that a phase does.
+type phaseKind uint8
+
+const (
+	noPhase            phaseKind = iota // no phase is under way
+	electionPhase                       // carries out the decisions of an election
+	newPartitionsPhase                  // creates the state znodes of new partitions
+	stateWritePhase                     // changes state znodes without an election
+	transitionPhase                     // begins with a transition
+	rejectionPhase                      // begins with a rejected transition
+	topicRemovalPhase                   // deletes the znodes of one topic
+	reorderPhase                        // changes the order of replicas, one partition after another
+	otherPhase                          // any other write, or only requests
+)
+
+// phaseKindOf returns the kind of work that an effect (see Record.IsEffect) does, judging by the
+// effect alone. The result is never electionPhase, which only the steps before the effect can reveal.
+func phaseKindOf(effect Step) phaseKind {
+	switch s := effect.(type) {
+	case *MovePartition, *MoveReplica:
+		return transitionPhase
+	case *RefusePartition, *RefuseReplica:
+		return rejectionPhase
+	case *Call:
+		return phaseKindOfWrite(s)
+	}
+	return otherPhase
+}
+
+func phaseKindOfWrite(write *Call) phaseKind {
+	op := &write.Ops[0]
+	znode := ParsePath(op.Path).Kind
+	isPartitionZnode := znode == TopicPartitionsZnode || znode == TopicPartitionZnode || znode == PartitionStateZnode
+
+	switch {
+	case write.DeletedTopic() != "":
+		return topicRemovalPhase
+	case write.reordersReplicas():
+		return reorderPhase
+	case op.Kind == OpSet && znode == PartitionStateZnode:
+		return stateWritePhase
+	case op.Kind == OpCreate && isPartitionZnode:
+		return newPartitionsPhase
+	}
+	return otherPhase
+}
+
+// reordersReplicas reports whether c changes the order of a partition's replicas, and nothing else.
+func (c *Call) reordersReplicas() bool {
+	if c.Intent == nil || c.Intent.Is == nil {
+		return false
+	}
+	before, after := c.Intent.Was, c.Intent.Is
+	return !before.IsBeingReassigned() && !after.IsBeingReassigned() && !slices.Equal(before.Replicas, after.Replicas)
+}
+
+// movesPartitionTo reports whether s is a partition's transition to the given state.
+func movesPartitionTo(s Step, state PartitionState) bool {
+	move, ok := s.(*MovePartition)
+	return ok && move.To == state
+}
+
+// movesReplicaTo reports whether s is a replica's transition to the given state.
+func movesReplicaTo(s Step, state ReplicaState) bool {
+	move, ok := s.(*MoveReplica)
+	return ok && move.To == state
+}
+
+// deleteSameTopic reports whether a and b both delete znodes of one topic.
+func deleteSameTopic(a, b Step) bool {
+	callA, okA := a.(*Call)
+	callB, okB := b.(*Call)
+	if !okA || !okB {
+		return false
+	}
+	topic := callA.DeletedTopic()
+	return topic != "" && topic == callB.DeletedTopic()
+}
