@@ -105,10 +105,7 @@ type History struct {
 	chunkBytes    []int64 // for each chunk
 	retainedBytes int64   // the sum of chunkBytes
 	addedBytes    int64   // like retainedBytes, but includes dropped chunks
-
-	// The newest values that later records may share. Shared data is counted only once.
-	lastMoment   *Moment
-	lastMetadata *UpdateMetadataEntry // identifies a list of entries by its first element
+	shared        sharedData
 }
 
 // NewHistory returns an empty History with the given approximate memory limit in bytes. The limit
@@ -135,12 +132,13 @@ func (h *History) Append(r Record) {
 	h.episodes.add(&r, h.dropped+h.retained)
 	h.retained++
 
-	// Each of these calls returns the number of bytes that its part of the record adds.
-	bytes := r.estimateBytes()
-	bytes += h.shareMetadata(r.Step)
-	bytes += h.shareMoment(r.Before)
-	bytes += h.trackDeletions(&r)
-	h.addBytes(chunk, bytes)
+	if h.shared.isNewMoment(r.Before) && h.shared.moment != nil {
+		r.Before.reuseUnchanged(h.shared.moment)
+	}
+	h.trackDeletions(&r)
+
+	h.addBytes(chunk, r.estimateBytes()+h.shared.estimateNewBytes(&r)+h.deletions.takeCopiedBytes())
+	h.shared.remember(&r)
 }
 
 func (h *History) startChunk() {

@@ -68,21 +68,26 @@ func (f frozenDeletions) thaw() *deletionTracker {
 	return &deletionTracker{Cluster: f.tracked.Thaw(), znodes: f.znodes, started: f.started}
 }
 
-// trackDeletions applies r to the tracked deletions and returns the approximate number of bytes
-// that this added.
-func (h *History) trackDeletions(r *Record) int64 {
-	if h.deletions == nil {
-		// The history of kstate's own controller has neither kind of record, and needs no tracker.
-		isObserved := r.ChangesZnodes() || r.Inferred
-		if !isObserved {
-			return 0
-		}
+// trackDeletions applies r to the tracked deletions.
+func (h *History) trackDeletions(r *Record) {
+	// The history of kstate's own controller has neither kind of record, and needs no tracker.
+	isObserved := r.ChangesZnodes() || r.Inferred
+	if h.deletions == nil && isObserved {
 		h.deletions = newDeletionTracker()
 	}
+	if h.deletions != nil {
+		h.deletions.apply(r)
+	}
+}
 
-	h.deletions.apply(r)
-	bytes := h.deletions.copiedBytes
-	h.deletions.copiedBytes = 0
+// takeCopiedBytes returns the approximate number of bytes that d has copied since the last call.
+// d may be nil.
+func (d *deletionTracker) takeCopiedBytes() int64 {
+	if d == nil {
+		return 0
+	}
+	bytes := d.copiedBytes
+	d.copiedBytes = 0
 	return bytes
 }
 

@@ -1,0 +1,57 @@
+package model
+
+import (
+	"slices"
+
+	"kstate/internal/util/cow"
+)
+
+// A History stores a Moment, which is a snapshot of the cluster, for many of its records. Little
+// changes from one to the next, so it saves memory by letting them share their unchanged parts.
+
+// reuseUnchanged replaces each part of m that hasn't changed with the previous Moment's copy.
+func (m *Moment) reuseUnchanged(previous *Moment) {
+	if m.View.isUnchangedFrom(previous.View) {
+		m.View = previous.View
+	}
+	if slices.EqualFunc(m.Brokers, previous.Brokers, BrokerStatus.isUnchangedFrom) {
+		m.Brokers = previous.Brokers
+	}
+	if slices.Equal(m.Channels, previous.Channels) {
+		m.Channels = previous.Channels
+	}
+	if slices.Equal(m.Settings, previous.Settings) {
+		m.Settings = previous.Settings
+	}
+}
+
+// isUnchangedFrom reports whether b equals old. It compares Lost and BrokenBy only by length.
+func (b BrokerStatus) isUnchangedFrom(old BrokerStatus) bool {
+	return b.ID == old.ID &&
+		b.Epoch == old.Epoch &&
+		b.State == old.State &&
+		b.Leads == old.Leads &&
+		b.Replicas == old.Replicas &&
+		b.Behavior == old.Behavior &&
+		slices.Equal(b.Endpoints, old.Endpoints) &&
+		len(b.Lost) == len(old.Lost) &&
+		len(b.BrokenBy) == len(old.BrokenBy)
+}
+
+// isUnchangedFrom reports whether nothing was modified between the frozen views old and v. It mostly
+// checks that the two share their storage. It skips the counts, which follow from the topics.
+func (v *View) isUnchangedFrom(old *View) bool {
+	sameController := v.Epoch == old.Epoch && v.EpochZkVersion == old.EpochZkVersion && v.KRaft == old.KRaft
+	sameTopics := cow.Shares(&v.topics, &old.topics) && v.editCount == old.editCount
+	sameDeletions := cow.Shares(&v.TopicsToBeDeleted.names, &old.TopicsToBeDeleted.names) &&
+		cow.Shares(&v.TopicsWithDeletionStarted.names, &old.TopicsWithDeletionStarted.names) &&
+		cow.Shares(&v.ineligibleReasons, &old.ineligibleReasons)
+	sameBrokers := isSameSlice(v.brokers, old.brokers) && slices.Equal(v.shuttingDown, old.shuttingDown)
+
+	return sameController && sameTopics && sameDeletions && sameBrokers
+}
+
+// isSameSlice reports whether a and b are the same elements in memory, or are both empty.
+func isSameSlice[T any](a, b []T) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+}

@@ -1,0 +1,88 @@
+package model
+
+// A History has a memory limit, so it must know how much memory each record keeps alive. This file
+// estimates the data that belongs to one record alone. For data that records share, see sharedData.
+//
+// All sizes are approximate. TestAHistoryKeepsToItsBytes compares them with the actual heap.
+
+// estimateBytes returns the size of r without the data that it may share with other records.
+func (r *Record) estimateBytes() int64 {
+	const recordBytes = 202
+	bytes := recordBytes + estimateStepBytes(r.Step) + estimateInputBytes(r.Input)
+	return int64(bytes) + r.Changed.estimateBytes() + r.Result.estimateBytes()
+}
+
+// estimateStepBytes returns the size of a step, or 0 for one that is too small to matter.
+func estimateStepBytes(step Step) int {
+	switch s := step.(type) {
+	case *Elect:
+		const electBytes = 300
+		return electBytes
+
+	case *OpenBatch:
+		const batchBytes, memberBytes = 200, 48
+		return batchBytes + memberBytes*min(s.Subjects, MembersKept)
+
+	case *Log:
+		return len(s.Text)
+
+	case *Send:
+		const sendBytes, partitionBytes = 200, 80
+		if _, sharesEntries := s.Request.(*UpdateMetadataRequest); sharesEntries {
+			return sendBytes
+		}
+		return sendBytes + partitionBytes*s.Request.Size()
+
+	case *Call:
+		const opBytes = 64
+		bytes := 0
+		for i := range s.Ops {
+			bytes += opBytes + len(s.Ops[i].Path) + cap(s.Ops[i].Data)
+		}
+		return bytes
+	}
+	return 0
+}
+
+// estimateInputBytes returns the size of an input, or 0 for one that is too small to matter.
+func estimateInputBytes(input Input) int {
+	const inputBytes, partitionBytes, pathBytes = 100, 32, 80
+
+	switch in := input.(type) {
+	case *Responded:
+		return inputBytes + partitionBytes*len(in.Response.Partitions)
+	case *Remarked:
+		return inputBytes + len(in.Text)
+	case *Written:
+		return inputBytes + len(in.What) + pathBytes*len(in.Paths)
+	}
+	return 0
+}
+
+// estimateBytes returns the size of z, or 0 if z is nil.
+func (z *StepZnodes) estimateBytes() int64 {
+	if z == nil {
+		return 0
+	}
+
+	const headerBytes, changeBytes = 32, 208
+	bytes := headerBytes + changeBytes*cap(z.Changes)
+	for i := range z.Changes {
+		bytes += len(z.Changes[i].Before.Data)
+	}
+	return int64(bytes)
+}
+
+// estimateBytes returns the size of r, or 0 if r is nil.
+func (r *Result) estimateBytes() int64 {
+	if r == nil {
+		return 0
+	}
+
+	const headerBytes, opBytes, childBytes = 64, 128, 40
+	bytes := headerBytes
+	for i := range r.Ops {
+		bytes += opBytes + cap(r.Ops[i].Data) + childBytes*len(r.Ops[i].Children)
+	}
+	return int64(bytes)
+}
