@@ -87,9 +87,8 @@ func (r *Record) Phase() Phase {
 
 // transitionOf returns the kind of transition that s is, without the state that it starts from.
 func transitionOf(s Step) effectKind {
-	kind, _ := effectOf(s)
-	kind.from = 0
-	return kind
+	kind := effectKindOf(s)
+	return effectKind{class: kind.class, to: kind.to}
 }
 
 // A Pace is the controller's speed limit in transitions per second. Zero means full speed.

@@ -49,7 +49,7 @@ type Episode struct {
 	// include the controller's own broker, even though no controller event reports that failure.
 	Gone []int32
 
-	// These fields help to decide whether the episode can be merged with its neighbours (see join).
+	// These fields help to decide whether the episode can be merged with its neighbours (see joinReason).
 	sawNonStateZnode    bool  // a znode changed that is neither a partition state nor an ISR notification
 	sawNonLeaderZnode   bool  // a znode changed that no leader change writes; see isLeaderChangeZnode
 	leaderChangeEndedAt int64 // time of the note that ended the leader change, in Unix milliseconds
@@ -68,8 +68,8 @@ func (e *Episode) Done() int {
 // isEmpty reports whether e has nothing to show, as with an event that has only read znodes.
 func (e *Episode) isEmpty() bool { return e.Effects == nil && e.Input == nil && !e.Resigned }
 
-// addStep adds the step in r to the episode. The last two arguments are the results of effectOf.
-func (e *Episode) addStep(r *Record, kind effectKind, broker int32) {
+// addStep adds the step in r to the episode. kind is the result of effectKindOf.
+func (e *Episode) addStep(r *Record, kind effectKind) {
 	s := r.Step
 	if e.isPartOfSelfTakeover(s) {
 		return
@@ -87,7 +87,7 @@ func (e *Episode) addStep(r *Record, kind effectKind, broker int32) {
 		}
 	}
 
-	e.ensureEffect(kind, s).addStep(r, broker)
+	e.ensureEffect(kind, s).addStep(r)
 }
 
 // isPartOfSelfTakeover reports whether s only ends the old controller epoch in a NewTerm event. In

@@ -35,8 +35,8 @@ type episodeBuilder struct {
 	// after that event, so they wait for it to end.
 	pendingNotes []Episode
 
-	outcome   outcomeTracker       // for the open episode
-	addresses map[int32][]Endpoint // each broker's last known endpoints, even if it is down
+	outcome   outcomeTracker // for the open episode
+	addresses brokerAddresses
 }
 
 // episodeStartingAt returns a new episode that starts with r, which is record number n.
@@ -58,37 +58,48 @@ func (b *episodeBuilder) add(r *Record, n int) {
 		b.initAddresses(r.Before.View)
 	}
 
-	// The changes that kstate missed while it was disconnected follow a note that sums them up.
-	if change, ok := r.Input.(*ZnodeSeen); ok && change.Missed {
+	change, isChange := r.Input.(*ZnodeSeen)
+	_, isNote := r.Input.(*Remarked)
+	_, beginsEvent := r.Step.(*Begin)
+
+	switch {
+	case isChange && change.Missed:
+		// The changes that kstate missed while it was disconnected follow a note that sums them up.
 		b.extendLastNote(n)
-		return
-	}
-	if _, ok := r.Step.(*Begin); ok {
-		b.closeOpen()
-		b.open = episodeStartingAt(r, n)
-		return
-	}
-	if _, ok := r.Input.(*Remarked); ok {
+	case beginsEvent:
+		b.startEpisode(r, n)
+	case isNote:
 		b.addNote(episodeStartingAt(r, n))
-		return
+	case b.inEvent():
+		b.addToEvent(r, n)
+	default:
+		b.addToBurst(r, n)
 	}
+}
 
-	// Outside an event, only the records that change something matter. They are grouped into bursts.
-	if !b.inEvent() {
-		kind, _ := effectOf(r.Step)
-		if kind.class == noEffect && !r.ChangesZnodes() {
-			return
-		}
-		if !b.continuesBurst(r) {
-			b.closeOpen()
-			b.open = episodeStartingAt(r, n)
-		}
-	}
+// startEpisode closes the open episode and opens one that starts with r, which is record number n.
+func (b *episodeBuilder) startEpisode(r *Record, n int) {
+	b.closeOpen()
+	b.open = episodeStartingAt(r, n)
+}
 
+// addToEvent adds a record of the open event, and closes the episode if the event ends.
+func (b *episodeBuilder) addToEvent(r *Record, n int) {
 	b.addToOpen(r, n)
 	if _, ok := r.Step.(*End); ok {
 		b.closeOpen()
 	}
+}
+
+// addToBurst adds a record from outside any event. It ignores one that changes nothing.
+func (b *episodeBuilder) addToBurst(r *Record, n int) {
+	if effectKindOf(r.Step).class == noEffect && !r.ChangesZnodes() {
+		return
+	}
+	if !b.continuesBurst(r) {
+		b.startEpisode(r, n)
+	}
+	b.addToOpen(r, n)
 }
 
 // continuesBurst reports whether r belongs to the open episode, which must not be an event. A burst
@@ -100,7 +111,7 @@ func (b *episodeBuilder) continuesBurst(r *Record) bool {
 
 // addToOpen adds r, which is record number n, to the open episode.
 func (b *episodeBuilder) addToOpen(r *Record, n int) {
-	kind, broker := effectOf(r.Step)
+	kind := effectKindOf(r.Step)
 
 	// If the controller was paused between an election's decisions and its write, the notes made in
 	// the meantime came before the election took effect. List them first.
@@ -115,7 +126,7 @@ func (b *episodeBuilder) addToOpen(r *Record, n int) {
 		b.open.addZnodeChange(r)
 	}
 	if kind.class != noEffect && !isStaleMetadataResponse(b.open.Event) {
-		b.open.addStep(r, kind, broker)
+		b.open.addStep(r, kind)
 		b.open.Inferred = b.open.Inferred || r.Inferred
 	}
 	if link, ok := r.Step.(*Link); ok && link.Up {
@@ -185,36 +196,6 @@ func (b *episodeBuilder) extendLastNote(n int) {
 	}
 }
 
-// initAddresses stores the endpoints of the brokers that started before the history began. It does
-// nothing if v is nil or some endpoints are already known.
-func (b *episodeBuilder) initAddresses(v *View) {
-	if v == nil || len(b.addresses) > 0 {
-		return
-	}
-	for _, broker := range v.Brokers() {
-		b.updateAddress(broker)
-	}
-}
-
-// updateAddress stores a live broker's endpoints. If it has kept none of its previous endpoints, the
-// open episode lists it as relocated. Another machine may have taken over its ID, with an empty disk.
-func (b *episodeBuilder) updateAddress(broker Broker) {
-	if len(broker.Endpoints) == 0 {
-		return
-	}
-
-	previous := b.addresses[broker.ID]
-	isPrevious := func(e Endpoint) bool { return slices.Contains(previous, e) }
-	if len(previous) > 0 && !slices.ContainsFunc(broker.Endpoints, isPrevious) {
-		b.open.Relocated = append(slices.Clip(b.open.Relocated), broker)
-	}
-
-	if b.addresses == nil {
-		b.addresses = map[int32][]Endpoint{}
-	}
-	b.addresses[broker.ID] = broker.Endpoints
-}
-
 // dropBefore discards the episodes that end before the given record number, but keeps the newest
 // episodesKept final episodes.
 func (b *episodeBuilder) dropBefore(record int) {
@@ -234,12 +215,16 @@ func (b *episodeBuilder) snapshot() Episodes {
 
 		// Don't merge the open episode into an earlier event yet. Only its end will show whether it
 		// is routine.
-		joined := false
-		if n := len(recent); n > 0 && recent[n-1].Event == nil {
-			joined = recent[n-1].join(&open)
+		reason := noJoin
+		last := len(recent) - 1
+		if last >= 0 && recent[last].Event == nil {
+			reason = recent[last].reasonToJoin(&open)
 		}
-		if !joined {
+
+		if reason == noJoin {
 			recent = append(recent, open)
+		} else {
+			recent[last].join(&open, reason)
 		}
 	}
 

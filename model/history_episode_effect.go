@@ -24,90 +24,14 @@ type Effect struct {
 	topicNames map[string]bool
 }
 
-// An effectKind classifies a step. Steps of the same kind are merged into one Effect.
-type effectKind struct {
-	class effectClass
-
-	// For a transition, from and to are the old and the new state. Other classes use them for the
-	// details that keep their steps apart, such as whether an election was unclean.
-	from, to uint8
-}
-
-// An effectClass corresponds roughly to the type of a Step.
-type effectClass uint8
-
-const (
-	noEffect               effectClass = iota // a step that episodes ignore, such as a read
-	partitionMoveEffect                       // MovePartition
-	replicaMoveEffect                         // MoveReplica
-	partitionRefusalEffect                    // RefusePartition, except for noLeaderEffect
-	noLeaderEffect                            // RefusePartition after an election that found no leader
-	replicaRefusalEffect                      // RefuseReplica
-	electEffect                               // Elect
-	markEffect                                // Mark
-	linkEffect                                // Link
-	sendEffect                                // Send
-	writeEffect                               // a Call that writes
-	warningEffect                             // a Log at level Warn or above
-)
-
-// effectOf returns the kind of step s and the broker that it concerns, or NoBroker. The kind's
-// class is noEffect if s is nil or changes nothing.
-func effectOf(s Step) (kind effectKind, broker int32) {
-	switch s := s.(type) {
-	case *MovePartition:
-		return effectKind{partitionMoveEffect, uint8(s.From), uint8(s.To)}, NoBroker
-	case *MoveReplica:
-		return effectKind{replicaMoveEffect, uint8(s.From), uint8(s.To)}, s.Broker
-	case *RefusePartition:
-		// An Effect keeps only its first step, so a failed election must not share an Effect with a
-		// rejected write.
-		class := partitionRefusalEffect
-		if s.NoLeader != "" {
-			class = noLeaderEffect
-		}
-		return effectKind{class, uint8(s.From), uint8(s.To)}, NoBroker
-	case *RefuseReplica:
-		return effectKind{replicaRefusalEffect, uint8(s.From), uint8(s.To)}, s.Broker
-
-	case *Elect:
-		failed := s.Verdict.Leader == NoLeader
-		return effectKind{electEffect, boolToUint8(failed), boolToUint8(s.Verdict.Unclean)}, NoBroker
-	case *Mark:
-		return effectKind{markEffect, uint8(s.Set), boolToUint8(s.On)}, NoBroker
-	case *Link:
-		return effectKind{class: linkEffect, to: boolToUint8(s.Up)}, s.Broker.ID
-	case *Send:
-		return effectKind{class: sendEffect}, s.Broker
-	case *Call:
-		if s.Writes() {
-			return effectKind{class: writeEffect}, NoBroker
-		}
-	case *Log:
-		if s.Level >= Warn {
-			return effectKind{class: warningEffect, to: uint8(s.Level)}, NoBroker
-		}
-	}
-	return effectKind{class: noEffect}, NoBroker
-}
-
-func boolToUint8(b bool) uint8 {
-	if b {
-		return 1
-	}
-	return 0
-}
-
-// addStep adds the step in r, which must be of x's kind. broker is the broker that the step
-// concerns, or NoBroker.
-func (x *Effect) addStep(r *Record, broker int32) {
+// addStep adds the step in r, which must be of x's kind.
+func (x *Effect) addStep(r *Record) {
 	if call, ok := r.Step.(*Call); ok {
 		x.Count += len(call.Ops)
 	} else {
 		x.Count++
 	}
 	x.Inferred = x.Inferred || r.Inferred
-	x.addBroker(broker)
 
 	switch s := r.Step.(type) {
 	case *MovePartition:
@@ -117,12 +41,18 @@ func (x *Effect) addStep(r *Record, broker int32) {
 		}
 	case *MoveReplica:
 		x.addTopic(s.Topic)
+		x.addBroker(s.Broker)
 	case *RefusePartition:
 		x.addTopic(s.Topic)
 	case *RefuseReplica:
 		x.addTopic(s.Topic)
+		x.addBroker(s.Broker)
 	case *Elect:
 		x.addTopic(s.Topic)
+	case *Link:
+		x.addBroker(s.Broker.ID)
+	case *Send:
+		x.addBroker(s.Broker)
 	}
 }
 

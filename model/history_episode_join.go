@@ -3,12 +3,24 @@ package model
 import "slices"
 
 // The dashboard's log shows one entry for each Episode. To keep the log short, this file merges an
-// episode into the one before it if the two tell the same story:
-//
-//   - kstate saw some znodes change, and then inferred the controller event that changed them.
-//   - The same routine event, such as an ISR change, happened again. This is called folding.
-//   - The controller asked brokers to delete replicas, and one of them confirmed that it has.
-//   - Both are parts of one leader change. See joinLeaderChange.
+// episode into the one before it if the two tell the same story.
+
+// A joinReason says why an episode can be merged into the one before it.
+type joinReason uint8
+
+const (
+	noJoin joinReason = iota
+
+	joinInferredEvent // kstate saw znodes change, and then inferred the event that changed them
+	joinRepetition    // the same routine event, such as an ISR change, happened again
+	joinConfirmation  // a broker confirmed that it has deleted replicas, as the controller asked
+
+	// A leader change, such as draining a broker, lies between two notes (see Bracket).
+
+	joinLeaderChangeStart // its first note follows the znode changes that requested it
+	joinLeaderChangeWork  // it reordered replicas or elected leaders
+	joinLeaderChangeEnd   // its last note, which sums it up
+)
 
 const (
 	// maxJoinDepth is the number of episodes that a merge can reach back. An event can join the
@@ -23,68 +35,68 @@ const (
 	routineMillis = 60_000
 )
 
-// addZnodeChange counts a record that describes observed znode changes, and remembers which kinds
-// of znode have changed.
-func (e *Episode) addZnodeChange(r *Record) {
-	e.Seen++
-
-	var paths []string
-	switch in := r.Input.(type) {
-	case *ZnodeSeen:
-		paths = []string{in.Path}
-	case *Written:
-		paths = in.Paths
-	}
-
-	for _, path := range paths {
-		e.sawNonStateZnode = e.sawNonStateZnode || !isStateZnode(path)
-		e.sawNonLeaderZnode = e.sawNonLeaderZnode || !isLeaderChangeZnode(path)
-	}
-}
-
-// isStateZnode reports whether path is a partition's state znode or an ISR change notification.
-func isStateZnode(path string) bool {
-	kind := ParsePath(path).Kind
-	return kind == PartitionStateZnode || kind == IsrChangeZnode
-}
-
 // joinLast merges the last episode in list into the one before it, repeatedly and for as long as
 // that is possible. It returns the shortened list.
 func joinLast(list []Episode) []Episode {
 	for len(list) > 1 {
-		last := len(list) - 1
-		if !list[last-1].join(&list[last]) {
+		previous, last := &list[len(list)-2], &list[len(list)-1]
+		reason := previous.reasonToJoin(last)
+		if reason == noJoin {
 			break
 		}
-		list = list[:last]
+		previous.join(last, reason)
+		list = list[:len(list)-1]
 	}
 	return list
 }
 
-// join merges the next episode into e if the two belong together, and reports whether it did.
-func (e *Episode) join(next *Episode) bool {
-	if e.joinLeaderChange(next) {
-		return true
-	}
-	if e.Leaders() != 0 {
-		return false // nothing else may join a leader change
-	}
-
+// reasonToJoin returns the reason why the next episode belongs to e, or noJoin if it doesn't.
+func (e *Episode) reasonToJoin(next *Episode) joinReason {
 	switch {
+	case e.Leaders() == Begins && next.Leaders() == Ends:
+		return joinLeaderChangeEnd
+	case e.requestsLeaderChange(next):
+		return joinLeaderChangeStart
+	case e.isLeaderChangeContinuedBy(next):
+		return joinLeaderChangeWork
+	case e.isLeaderChange():
+		return noJoin // nothing else may join a leader change
+
 	case e.isEvidenceFor(next):
+		return joinInferredEvent
+	case e.isRepeatedBy(next):
+		return joinRepetition
+	case e.isDeletionConfirmedBy(next):
+		return joinConfirmation
+	}
+	return noJoin
+}
+
+// join merges the next episode into e, for the reason that reasonToJoin gave.
+func (e *Episode) join(next *Episode, reason joinReason) {
+	switch reason {
+	case joinInferredEvent:
 		e.Event = next.Event
 		e.Assumed = next.Assumed
 		e.Trouble = next.Trouble
-	case e.isRepeatedBy(next):
+		e.mergeContents(next)
+	case joinRepetition:
 		e.Folded += next.Folded + 1
-	case e.isDeletionConfirmedBy(next):
+		e.mergeContents(next)
+	case joinConfirmation:
 		e.Trouble = e.Trouble || next.Trouble
-	default:
-		return false
-	}
+		e.mergeContents(next)
 
-	e.mergeContents(next)
-	return true
+	case joinLeaderChangeStart:
+		e.Input = next.Input
+		e.mergeIntoLeaderChange(next)
+	case joinLeaderChangeWork:
+		e.mergeIntoLeaderChange(next)
+	case joinLeaderChangeEnd:
+		e.Input = next.Input
+		e.leaderChangeEndedAt = next.At
+		e.mergeIntoLeaderChange(next)
+	}
 }
 
 // mergeContents adds the next episode's records, counts and effects to e.
@@ -124,24 +136,6 @@ func (e *Episode) isEvidenceFor(next *Episode) bool {
 	return onlyZnodeChanges && nextIsBareEvent && next.At-e.At <= inferenceMillis
 }
 
-// isRepeatedBy reports whether e and next are routine episodes of the same kind, and close enough
-// in time to be folded.
-func (e *Episode) isRepeatedBy(next *Episode) bool {
-	kind := e.routineKind()
-	if kind == notRoutine || kind != next.routineKind() {
-		return false
-	}
-
-	// A folded episode shows only the time of its first event. An ISR shrink must keep roughly its
-	// own time, because that is how an operator finds its cause.
-	elapsedMillis := next.At - e.At
-	shrinksISR := slices.ContainsFunc(next.ISRChanges, func(c ISRChange) bool { return c.Left })
-	if kind == routineISRChange && shrinksISR {
-		return elapsedMillis <= burstMillis
-	}
-	return elapsedMillis <= routineMillis
-}
-
 // isDeletionConfirmedBy reports whether next is a broker's timely confirmation that it has deleted
 // replicas, as requested in e. A response with an error doesn't count, so it keeps its own episode.
 func (e *Episode) isDeletionConfirmedBy(next *Episode) bool {
@@ -166,75 +160,4 @@ func (e *Episode) isDeletionConfirmedBy(next *Episode) bool {
 		}
 	}
 	return true
-}
-
-// A routineKind classifies routine episodes. Consecutive episodes of the same kind can be folded into one.
-type routineKind uint8
-
-const (
-	notRoutine             routineKind = iota
-	routineISRChange                   // an ISR change and nothing else
-	routineNote                        // a note with Remarked.Routine set
-	routineReassignmentEnd             // an ISR change that completes a reassignment
-
-	// To an observer, one request for many partitions looks like a separate request for each.
-
-	inferredElection     // a requested election
-	inferredReassignment // a requested reassignment
-	inferredRemoval      // a requested reassignment that only removes replicas, as a cancellation does
-)
-
-// routineKind returns the kind of routine episode that e is, or notRoutine.
-func (e *Episode) routineKind() routineKind {
-	if e.Trouble {
-		return notRoutine
-	}
-	if note, ok := e.Input.(*Remarked); ok && note.Routine {
-		return routineNote
-	}
-
-	state := e.controllerState()
-	_, requestedByZnode := e.Event.(*ZkPartitionReassignment)
-	isInferredRequest := e.Inferred && state == StateAlterPartitionReassignment && !requestedByZnode
-
-	// A change to an unrelated znode must not disappear among routine events. The exception is a
-	// reassignment that adds or removes replicas, because its throttles may change at the same time.
-	switch {
-	case isInferredRequest && e.movesReplicasTo(NewReplica):
-		return inferredReassignment
-	case isInferredRequest && e.movesReplicasTo(ReplicaDeletionStarted):
-		return inferredRemoval
-	case e.sawNonLeaderZnode:
-		return notRoutine
-	case isInferredRequest:
-		return inferredReassignment
-	case state == StateIsrChange && !e.hasOnlyEffects(writeEffect, sendEffect):
-		return routineReassignmentEnd
-	case state == StateIsrChange && !e.sawNonStateZnode:
-		return routineISRChange
-	case state == StateManualLeaderBalance && e.Inferred && !e.sawNonStateZnode:
-		return inferredElection
-	}
-	return notRoutine
-}
-
-// controllerState returns the kind of work that the episode's event does. It returns StateIdle if
-// there is no event, or if the event must not be folded.
-//
-// Episodes are folded by this state instead of by the event's type. A journal stores only the name
-// of an event that carries a request, and its replay must be folded in the same way as the live log.
-func (e *Episode) controllerState() ControllerState {
-	switch e.Event.(type) {
-	case nil, *OperatorTransition, *PartitionReassignmentIsrChange:
-		return StateIdle
-	}
-	return e.Event.State()
-}
-
-// movesReplicasTo reports whether any replica enters the given state during the episode.
-func (e *Episode) movesReplicasTo(state ReplicaState) bool {
-	return slices.ContainsFunc(e.Effects, func(x Effect) bool {
-		move, ok := x.Step.(*MoveReplica)
-		return ok && move.To == state
-	})
 }

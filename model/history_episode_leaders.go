@@ -5,7 +5,7 @@ import "slices"
 // A leader change, such as draining a broker, reorders the replicas of many partitions and runs many
 // elections. The dashboard's log should show all of this as one entry, that is, one Episode. So
 // kstate adds a note to the history when a leader change begins and another when it ends, and this
-// file merges the episodes between them.
+// file recognizes the episodes that belong between them.
 
 // A Bracket marks a note in the history (see Remarked) as the start or end of a leader change. The
 // replica reorderings and elections between the two notes are merged into one Episode.
@@ -27,32 +27,31 @@ func (e *Episode) Leaders() Bracket {
 	return 0
 }
 
-// joinLeaderChange merges the next episode into e if both are parts of one leader change, and
-// reports whether it did. The merged episode keeps the latest note, which sums up the change.
-func (e *Episode) joinLeaderChange(next *Episode) bool {
-	switch {
-	case e.Leaders() == Begins && next.Leaders() == Ends:
-		e.Input = next.Input
-		e.leaderChangeEndedAt = next.At
+func (e *Episode) isLeaderChange() bool { return e.Leaders() != 0 }
 
-	case next.Leaders() == Begins && e.Event == nil && e.onlyMovesLeaders() && next.At-e.At <= burstMillis:
-		// The znode changes just before the first note were the request for the leader change.
-		e.Input = next.Input
+// requestsLeaderChange reports whether next is the first note of a leader change, and e holds the
+// znode changes that requested that change.
+func (e *Episode) requestsLeaderChange(next *Episode) bool {
+	return next.Leaders() == Begins && e.Event == nil && e.onlyMovesLeaders() && next.At-e.At <= burstMillis
+}
 
-	case e.Leaders() == Begins && next.onlyMovesLeaders():
-		// The leader change is in progress, and next is part of its work.
-
-	case e.Leaders() == Ends && next.onlyMovesLeaders() && next.At-e.leaderChangeEndedAt <= burstMillis:
+// isLeaderChangeContinuedBy reports whether e is a leader change, and next is part of its work.
+func (e *Episode) isLeaderChangeContinuedBy(next *Episode) bool {
+	switch e.Leaders() {
+	case Begins:
+		return next.onlyMovesLeaders()
+	case Ends:
 		// When kstate only observes the controller, it may see the last of the work after the final note.
-
-	default:
-		return false
+		return next.onlyMovesLeaders() && next.At-e.leaderChangeEndedAt <= burstMillis
 	}
+	return false
+}
 
+// mergeIntoLeaderChange adds the next episode's records and effects to the leader change e.
+func (e *Episode) mergeIntoLeaderChange(next *Episode) {
 	e.Last = max(e.Last, next.Last)
 	e.Seen += next.Seen
 	e.mergeEffects(next.Effects)
-	return true
 }
 
 // onlyMovesLeaders reports whether everything in e could result from reordering replicas and
@@ -64,7 +63,7 @@ func (e *Episode) onlyMovesLeaders() bool {
 
 	// Without an event, e qualifies if it is a burst of znode changes that isn't part of a leader change yet.
 	if e.Event == nil {
-		return e.Seen > 0 && e.Leaders() == 0
+		return e.Seen > 0 && !e.isLeaderChange()
 	}
 
 	switch e.controllerState() {
