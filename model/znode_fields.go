@@ -1,13 +1,6 @@
 package model
 
-import (
-	"errors"
-	"math"
-	"strconv"
-	"strings"
-	"unicode"
-	"unicode/utf8"
-)
+import "strconv"
 
 // readJSON parses a znode's data into a tree. Null data and invalid JSON are errors.
 func readJSON(path string, data []byte) (jsonNode, *DecodeError) {
@@ -272,48 +265,6 @@ func (r *fieldReader) checkObjectsOfInts() {
 
 // indexSuffix returns the suffix that names an array element in errors, such as "[2]".
 func indexSuffix(i int) string { return "[" + strconv.Itoa(i) + "]" }
-
-// javaTrim removes leading and trailing spaces and control characters, like Java's String.trim.
-func javaTrim(s string) string {
-	return strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
-}
-
-// parseJavaInt parses an integer like Java's Integer.parseInt if bits is 32, or like Long.parseLong
-// if it is 64. Java accepts an optional sign followed by digits of any script. The problem result
-// is empty on success, and otherwise OutOfRange or NotANumber.
-func parseJavaInt(s string, bits int) (n int64, problem DecodeCategory) {
-	for i := range len(s) {
-		if s[i] >= utf8.RuneSelf {
-			s = strings.Map(toASCIIDigit, s)
-			break
-		}
-	}
-
-	n, err := strconv.ParseInt(s, 10, bits)
-	switch {
-	case err == nil:
-		return n, ""
-	case errors.Is(err, strconv.ErrRange):
-		return 0, OutOfRange
-	}
-	return 0, NotANumber
-}
-
-// toASCIIDigit converts a decimal digit of any script to ASCII, and returns any other rune unchanged.
-// That includes digits above U+FFFF, because Java parses numbers one 16-bit char at a time.
-func toASCIIDigit(r rune) rune {
-	if r < utf8.RuneSelf || r > math.MaxUint16 {
-		return r
-	}
-
-	// Each of Unicode's ranges of decimal digits starts with a zero.
-	for _, digits := range unicode.Nd.R16 {
-		if rune(digits.Lo) <= r && r <= rune(digits.Hi) {
-			return '0' + (r-rune(digits.Lo))%10
-		}
-	}
-	return r
-}
 
 // ParseID parses a znode name as a broker ID or partition number and reports whether it is valid.
 // Like Kafka, it accepts a sign and leading zeros.
