@@ -132,13 +132,15 @@ func (h *History) Append(r Record) {
 	h.episodes.add(&r, h.dropped+h.retained)
 	h.retained++
 
+	// Share as much as possible with earlier records, and count only the rest against the limit.
 	if h.shared.isNewMoment(r.Before) && h.shared.moment != nil {
 		r.Before.reuseUnchanged(h.shared.moment)
 	}
-	h.trackDeletions(&r)
-
-	h.addBytes(chunk, r.estimateBytes()+h.shared.estimateNewBytes(&r)+h.deletions.takeCopiedBytes())
+	bytes := r.estimateBytes() + h.shared.estimateNewBytes(&r)
 	h.shared.remember(&r)
+
+	h.trackDeletions(&r)
+	h.addBytes(chunk, bytes+h.deletions.takeCopiedBytes())
 }
 
 func (h *History) startChunk() {

@@ -19,7 +19,7 @@ const (
 
 	joinLeaderChangeStart // its first note follows the znode changes that requested it
 	joinLeaderChangeWork  // it reordered replicas or elected leaders
-	joinLeaderChangeEnd   // its last note, which sums it up
+	joinLeaderChangeEnd   // its last note has arrived, and sums it up
 )
 
 const (

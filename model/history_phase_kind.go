@@ -73,13 +73,10 @@ func movesReplicaTo(s Step, state ReplicaState) bool {
 	return ok && move.To == state
 }
 
-// deleteSameTopic reports whether a and b both delete znodes of one topic.
-func deleteSameTopic(a, b Step) bool {
-	callA, okA := a.(*Call)
-	callB, okB := b.(*Call)
-	if !okA || !okB {
-		return false
+// topicDeletedBy returns the topic whose znodes s deletes, or "" if s does something else.
+func topicDeletedBy(s Step) string {
+	if call, ok := s.(*Call); ok {
+		return call.DeletedTopic()
 	}
-	topic := callA.DeletedTopic()
-	return topic != "" && topic == callB.DeletedTopic()
+	return ""
 }

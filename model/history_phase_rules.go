@@ -8,7 +8,7 @@ package model
 //	kind                first effect          may continue with
 //	electionPhase       any, after an Elect   partitions that go online or find no leader
 //	newPartitionsPhase  create state znodes   more such writes, then partitions that go online
-//	stateWritePhase     set state znodes      replicas that go offline
+//	stateWritePhase     set state znodes      replicas that go offline, then more such writes
 //	transitionPhase     a transition          more transitions to the same state
 //	rejectionPhase      a rejection           more rejections like it, but no requests
 //	topicRemovalPhase   delete topic znodes   more deletions for the same topic
@@ -78,7 +78,7 @@ func (p *runningPhase) acceptsWork(next Step) bool {
 	case transitionPhase, rejectionPhase:
 		return transitionOf(next) == transitionOf(p.first)
 	case topicRemovalPhase:
-		return deleteSameTopic(p.first, next)
+		return topicDeletedBy(next) == topicDeletedBy(p.first)
 	}
 	return false
 }
