@@ -88,7 +88,12 @@ func (r *Record) Phase() Phase {
 // transitionOf returns the kind of transition that s is, without the state that it starts from.
 func transitionOf(s Step) effectKind {
 	kind := effectKindOf(s)
-	return effectKind{class: kind.class, to: kind.to}
+	kind.from = 0
+
+	// Record.Phase also accepts other steps, and doesn't tell them apart by these details.
+	kind.failed = false
+	kind.set = 0
+	return kind
 }
 
 // A Pace is the controller's speed limit in transitions per second. Zero means full speed.
