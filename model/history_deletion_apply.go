@@ -6,12 +6,12 @@ import (
 	"kstate/internal/util/cow"
 )
 
-// ZooKeeper doesn't show how far a topic deletion has got. So when kstate only observes a
-// controller, a deletionTracker replays the controller's inferred steps on its own copy of the
-// topics being deleted. This file applies each record of the history to that copy.
+// This file applies the history's records to a deletionTracker, which follows the topic deletions
+// of a controller that kstate only observes.
 //
 // Tracking of a topic starts when the controller queues it for deletion or resumes its deletion. It
-// stops when the topic leaves the queue or is created again, or when kstate loses track of the steps.
+// stops when the topic leaves the queue or is created again, when the controller changes, or when
+// kstate loses track of the steps.
 
 // apply updates the tracked deletions with the next record.
 func (d *deletionTracker) apply(r *Record) {

@@ -2,8 +2,8 @@ package model
 
 import "slices"
 
-// A phase is a group of the controller's steps that the debugger runs for one keypress. This file
-// classifies the steps, so that runningPhase can decide which of them belong together.
+// This file classifies the controller's steps, so that runningPhase can decide which of them belong
+// to one phase.
 
 // A phaseKind is the kind of work that a phase does.
 type phaseKind uint8

@@ -1,18 +1,21 @@
 package model
 
-// A runningPhase is the group of effects that the debugger is running for one keypress. An effect
-// is a step that changes something: a write, a transition or a request to a broker.
+// A runningPhase is the phase that is under way. A phase is the group of effects (see
+// Record.IsEffect) that the debugger runs for one keypress.
 //
 // A phase does one kind of work, and then sends the requests that tell the brokers about it:
 //
 //	kind                first effect          may continue with
 //	electionPhase       any, after an Elect   partitions that go online or find no leader
 //	newPartitionsPhase  create state znodes   more such writes, then partitions that go online
-//	stateWritePhase     set state znodes      replicas that go offline, then more such writes
+//	stateWritePhase     set state znodes      replicas that go offline
 //	transitionPhase     a transition          more transitions to the same state
 //	rejectionPhase      a rejection           more rejections like it, but no requests
 //	topicRemovalPhase   delete topic znodes   more deletions for the same topic
 //	reorderPhase        reorder replicas      see acceptsWhileReordering
+//	otherPhase          anything else         only requests
+//
+// A phase that has just taken a replica offline may also continue by setting state znodes.
 //
 // The debugger must be able to describe a whole phase before it starts. A new decision, a retry or
 // an unexpected rejection therefore begins a new phase. Where possible, the rules rely on the
@@ -23,7 +26,7 @@ type runningPhase struct {
 	first, last Step // the first and the latest effect
 	effectCount int
 
-	batchClosed bool           // the work is done, and only its requests remain to be sent
+	batchClosed bool           // only requests may follow, except in a reorderPhase
 	reordered   TopicPartition // in a reorderPhase, the partition being reordered
 }
 

@@ -12,7 +12,7 @@ func (r *Record) estimateBytes() int64 {
 	return int64(bytes) + r.Changed.estimateBytes() + r.Result.estimateBytes()
 }
 
-// estimateStepBytes returns the size of a step, or 0 for one that is too small to matter.
+// estimateStepBytes returns the size that a step adds to its record, or 0 if its type isn't counted.
 func estimateStepBytes(step Step) int {
 	switch s := step.(type) {
 	case *Elect:
@@ -44,7 +44,7 @@ func estimateStepBytes(step Step) int {
 	return 0
 }
 
-// estimateInputBytes returns the size of an input, or 0 for one that is too small to matter.
+// estimateInputBytes returns the size that an input adds to its record, or 0 if its type isn't counted.
 func estimateInputBytes(input Input) int {
 	const inputBytes, partitionBytes, pathBytes = 100, 32, 80
 

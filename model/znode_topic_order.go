@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// Kafka doesn't list a topic's partitions in numerical order in the topic's znode, because it
+// Kafka doesn't always list the partitions in a topic's znode in numerical order, because it
 // serializes a hash map. This file reproduces the map's order for EncodeTopic.
 
 // inScalaMapOrder returns the partitions in the order in which Kafka writes them. That is the
