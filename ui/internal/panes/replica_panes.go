@@ -1,7 +1,6 @@
 package panes
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -10,100 +9,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file draws the panes that show a replica grid, with a row for each partition and a column
-// for each broker. The panes can't be scrolled, so they put the unhealthy partitions first:
-//
-//	─ By broker ─  1  2  3 ─────────────────────────
-//	 orders-1      ◌  ✗  ◌
-//	 clicks-0      ●  ✗  ○
-//	 and 3 more  ✗ down  ◌ out of sync  ● leader
+// This file chooses the partitions for the replica grids of a topic and of the whole cluster. A
+// gridPane can't be scrolled, so the partitions in the "Needs attention" list come first, and other
+// unhealthy ones next.
 
-const (
-	// GridTitle is the title of a grid pane.
-	GridTitle = "By broker"
-
-	// MinGridHeight is the height that a grid pane should get at least: a header and three partitions.
-	MinGridHeight = 4
-)
-
-// drawGridPane draws as many of the rows as fit. They are the first of total partitions.
-func drawGridPane(a area, f *model.Frame, rows []GridRow, total int,
-	brokers []model.BrokerStatus, labels rowLabeling) {
-	grid := FitGrid(a.W, preferredNameWidth(rows, total, labels), brokers)
-	grid.rowLabels = labels
-
-	// If only some brokers fit, prefer the unhealthy ones.
-	omitsBrokers := len(grid.Brokers) < len(brokers)
-	if omitsBrokers {
-		grid.Brokers = facts.WorstBrokers(f, brokers, len(grid.Brokers))
-		slices.SortFunc(grid.Brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
-	}
-
-	header := a.Take(titleRows)
-	header.Title(GridTitle, false, "")
-	grid.DrawHeader(header)
-
-	// The last row becomes a footer if there are omissions to count or symbols to explain.
-	shown := min(len(rows), a.H)
-	omitsPartitions := shown < total
-	isShort := titleRows+a.H < MinGridHeight
-	needsLegend := !grid.isWide && a.H > 1
-	if omitsPartitions && isShort && !omitsBrokers && grid.isWide {
-		// A footer would take half of the rows, so the count replaces the title instead.
-		title := header.Sub(0, 0, len(GridTitle)+frameWidth, 1)
-		title.Title(itoa(shown)+" of "+words.RoundedCount(total), false, "")
-	} else if omitsPartitions || omitsBrokers || needsLegend {
-		shown = max(0, min(shown, a.H-1))
-	}
-
-	for y, row := range rows[:shown] {
-		grid.DrawRow(a, y, f, row)
-		a.Sub(0, y, a.W, 1).AddTarget(model.PartitionAsSubject(row.Name))
-	}
-
-	footer := omissionsLine(shown, total, len(grid.Brokers), len(brokers))
-	if !grid.isWide {
-		slices.SortStableFunc(grid.drawnSigns, mostStrikingFirst)
-		footer = append(footer, SignsLegend(grid.drawnSigns, a.W-canvas.Width(footer.Text()))...)
-	}
-	a.PutLine(shown, footer)
-}
-
-// preferredNameWidth returns the width that the grid's first column needs for its title and row labels.
-func preferredNameWidth(rows []GridRow, total int, labels rowLabeling) int {
-	if labels == labelByNumber {
-		return len("partition " + itoa(total))
-	}
-
-	width := len(GridTitle) + frameWidth - canvas.Margin
-	for _, row := range rows {
-		width = max(width, canvas.Width(row.Name.String()))
-	}
-	return width
-}
-
-// omissionsLine says how many partitions and brokers a grid leaves out. It returns nil if the grid is complete.
-func omissionsLine(shownPartitions, partitions, shownBrokers, brokers int) line {
-	if shownPartitions == 0 && partitions > 0 {
-		return line{{faint, " no room for " + model.Plural(partitions, "partition") + " "}}
-	}
-
-	var row line
-	if shownPartitions < partitions {
-		row = append(row, span{faint, " and " + itoa(partitions-shownPartitions) + " more "})
-	}
-	if shownBrokers < brokers {
-		row = append(row, span{faint, " " + itoa(shownBrokers) + " of " + itoa(brokers) + " brokers "})
-	}
-	return row
-}
-
-// mostStrikingFirst orders the signs of a legend. It relies on the order of canvas's styles, in
-// which bad comes after warn, good and plain.
-func mostStrikingFirst(a, b ReplicaSign) int { return cmp.Compare(b.style, a.style) }
-
-// DrawTopicGrid draws the replica grid for a topic, with unhealthy partitions first. It marks the replicas whose
-// transition has failed.
+// DrawTopicGrid draws the replica grid for a topic, with unhealthy partitions first. It marks the
+// replicas whose transition has failed.
 func DrawTopicGrid(a area, f *model.Frame, topic *model.Topic, failed ...model.Replica) {
 	isQueued := f.Cluster().IsQueued(topic.Name)
 	rowOf := func(tp model.TopicPartition) GridRow {
@@ -125,7 +36,8 @@ func DrawTopicGrid(a area, f *model.Frame, topic *model.Topic, failed ...model.R
 	if canvas.Width(topic.Name) > words.MaxShortNameWidth {
 		labels = labelByNumber
 	}
-	drawGridPane(a, f, rows, topic.PartitionCount(), scan.brokers, labels)
+	pane := gridPane{rows: rows, total: topic.PartitionCount(), brokers: scan.brokers, labels: labels}
+	pane.draw(a, f)
 }
 
 // A topicScan is the result of looking through a topic's partitions.
@@ -149,15 +61,17 @@ func scanTopic(f *model.Frame, topic *model.Topic, limit int, rowOf func(model.T
 
 		tp := model.TP(topic.Name, number)
 		row := rowOf(tp)
-		list := &scan.others
+		isBad := false
 		for _, broker := range p.Assignment.Replicas {
 			hasReplica[broker] = true
-			if row.sign(f, broker).style == bad {
-				list = &scan.withBadReplica
-			}
+			isBad = isBad || row.sign(f, broker).style == bad
 		}
-		if len(*list) < limit {
-			*list = append(*list, tp)
+
+		if isBad && len(scan.withBadReplica) < limit {
+			scan.withBadReplica = append(scan.withBadReplica, tp)
+		}
+		if !isBad && len(scan.others) < limit {
+			scan.others = append(scan.others, tp)
 		}
 
 		scanned++
@@ -199,7 +113,8 @@ func DrawWorstPartitions(a area, f *model.Frame, failed ...model.Replica) {
 			rows = append(rows, row)
 		}
 	}
-	drawGridPane(a, f, rows, f.Cluster().PartitionCount(), f.Brokers, labelByName)
+	pane := gridPane{rows: rows, total: f.Cluster().PartitionCount(), brokers: f.Brokers, labels: labelByName}
+	pane.draw(a, f)
 }
 
 // anyTopic makes reportedPartitions return the partitions of all topics.
@@ -238,45 +153,4 @@ func firstDistinct(n int, lists ...[]model.TopicPartition) []model.TopicPartitio
 		}
 	}
 	return distinct
-}
-
-// drawProblemTopics lists the worst topics, each with a note on its most urgent problem. In a
-// narrow pane, the note goes below the name.
-func drawProblemTopics(a area, f *model.Frame) {
-	const (
-		minNoteWidth      = len(" 100 under-replicated")
-		minOneRowWidth    = 2*minNoteWidth + words.MaxShortNameWidth/2
-		stackedNoteIndent = 3
-	)
-	isStacked := a.W < minOneRowWidth
-	rowsPerTopic := 1
-	if isStacked {
-		rowsPerTopic = 2
-	}
-
-	names := facts.WorstFirst(f).Troubled()
-	shown := min(len(names), (a.H-titleRows)/rowsPerTopic)
-	info := itoa(len(names))
-	if shown < len(names) {
-		info = itoa(shown) + " of " + info
-	}
-	a = a.Title("Problem topics", false, info)
-
-	for _, name := range names[:max(0, shown)] {
-		if !f.View.KnowsTopic(name) {
-			continue
-		}
-
-		topic := facts.TopicRowOf(f, name)
-		entry := a.Take(rowsPerTopic)
-		nameWidth := a.W - canvas.Margin
-		if isStacked {
-			entry.Put(stackedNoteIndent, 1, TopicStyle(topic), topic.WorstNote())
-		} else {
-			nameWidth -= max(minNoteWidth, a.W/3)
-			entry.Put(canvas.Margin+nameWidth+1, 0, TopicStyle(topic), topic.WorstNote())
-		}
-		entry.Put(canvas.Margin, 0, plain, words.ShortName(f.View, name, nameWidth))
-		entry.AddTarget(words.TopicSubject(name))
-	}
 }

@@ -237,7 +237,8 @@ func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election
 		// Until the election is written, the request has counted only its first partitions.
 		total = max(total, e.Count())
 	}
-	drawGridPane(a, f, rows, total, f.Brokers, labelByName)
+	pane := gridPane{rows: rows, total: total, brokers: f.Brokers, labels: labelByName}
+	pane.draw(a, f)
 }
 
 // ensureVisible moves the partition's row into the last visible position, unless it already comes
