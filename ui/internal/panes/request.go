@@ -1,19 +1,15 @@
 package panes
 
 import (
-	"slices"
-
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/facts"
-	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
 
-// This file draws the Step view's panes for a request: its title and stages, its partitions, and the
-// leaders per broker. A request here is not a Kafka RPC. It is a unit of controller work that may
-// span several events, such as draining a broker or handling its failure.
+// This file draws the title and the stages of a request in the Step view. A request here is not a
+// Kafka RPC. It is a unit of controller work that may span several events, such as draining a
+// broker or handling its failure.
 
 // RequestHeight is the number of rows for a request's title and stages.
 const RequestHeight = 2
@@ -130,173 +126,4 @@ func finishedElectionStage(f *model.Frame, r *story.Request, e *story.Election) 
 		}
 	}
 	return doneStage(taskLabels[story.ElectsLeaders].done)
-}
-
-// requestTitle says what was requested, or what has happened to the cluster. e is the request's last
-// election, or nil.
-func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
-	switch {
-	case r.IsLeaderChange:
-		return r.What
-	case r.Kind == story.Elects:
-		return electionRequestTitle(r, e)
-	case r.Kind == story.Reassigns:
-		return reassignmentTitle(r)
-	case r.Kind == story.Abandons:
-		// The dashboard's "Last" row already says what was abandoned.
-		return "new controller epoch"
-	}
-
-	if verb := brokersVerb(r); verb != "" && r.Brokers != nil {
-		return words.BrokersText(r.Brokers) + " " + verb
-	}
-	return narration.EventTitle(narration.EpisodeAt(f, r.First, r.Cause))
-}
-
-// brokersVerb says what has happened to r's brokers, such as "went down". It returns "" for a kind
-// of request that isn't about brokers.
-func brokersVerb(r *story.Request) string {
-	isSingle := len(r.Brokers) == 1
-	switch r.Kind {
-	case story.BrokerKilled:
-		if isSingle {
-			return "was killed"
-		}
-		return "were killed"
-	case story.BrokerFails:
-		return "went down"
-	case story.BrokerShutsDown:
-		if isSingle {
-			return "shutdown"
-		}
-		return "shut down"
-	case story.BrokerStarts:
-		return "came up"
-	case story.ChangesISRs:
-		if r.LeavesISRs {
-			return "falling out of sync"
-		}
-		return "catching up"
-	}
-	return ""
-}
-
-// electionRequestTitle names the strategy and the trigger of a standalone election. e may be nil.
-func electionRequestTitle(r *story.Request, e *story.Election) string {
-	strategy := "leader"
-	if requested, ok := r.Cause.(*model.OperatorElection); ok {
-		strategy = narration.StrategyNames[requested.Strategy]
-	} else if e != nil && e.Strategy != unrecordedStrategy {
-		strategy = narration.StrategyNames[e.Strategy]
-	}
-
-	switch r.Cause.State() {
-	case model.StateAutoLeaderBalance:
-		return "automatic " + strategy + " election"
-	case model.StateManualLeaderBalance:
-		return "manual " + strategy + " election"
-	}
-	return strategy + " election after enabling unclean elections"
-}
-
-// reassignmentTitle describes a reassignment in as much detail as is known.
-func reassignmentTitle(r *story.Request) string {
-	if r.Count == 0 {
-		return "reassignment"
-	}
-	if r.Count > 1 || len(r.Partitions) == 0 {
-		return "reassignment of " + model.Plural(r.Count, "partition")
-	}
-
-	partition := r.Partitions[0]
-	name := partition.TopicPartition.String()
-	if partition.Target == nil {
-		return "reassignment of " + name
-	}
-	return "move " + name + " to " + words.BrokersText(partition.Target)
-}
-
-// DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. If
-// e is not nil, the grid always includes e.Selected, the partition shown in the election pane.
-func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election, failed ...model.Replica) {
-	var rows []GridRow
-	for _, partition := range r.Partitions {
-		if row, ok := existingRow(f, partition.TopicPartition); ok && len(rows) < a.H {
-			row.change = partition.Leaders(f)
-			row.failed = failed
-			rows = append(rows, row)
-		}
-	}
-
-	total := max(r.Count, len(rows))
-	if e != nil {
-		// The grid uses one row for its header, and may need another to count the omitted partitions.
-		const headerAndFooterRows = 2
-		ensureVisible(f, rows, a.H-headerAndFooterRows, e.Selected.TopicPartition)
-
-		// Until the election is written, the request has counted only its first partitions.
-		total = max(total, e.Count())
-	}
-	pane := gridPane{rows: rows, total: total, brokers: f.Brokers, labels: labelByName}
-	pane.draw(a, f)
-}
-
-// ensureVisible moves the partition's row into the last visible position, unless it already comes
-// earlier. It does nothing if the rows don't reach that position.
-func ensureVisible(f *model.Frame, rows []GridRow, visible int, partition model.TopicPartition) {
-	if visible <= 0 || visible > len(rows) {
-		return
-	}
-
-	last := visible - 1
-	i := slices.IndexFunc(rows, func(row GridRow) bool { return row.Name == partition })
-	switch {
-	case i > last:
-		rows[last], rows[i] = rows[i], rows[last]
-	case i < 0:
-		if row, ok := existingRow(f, partition); ok {
-			rows[last] = row
-		}
-	}
-}
-
-// existingRow returns the grid row for a partition, or false if f has no assignment for it.
-func existingRow(f *model.Frame, tp model.TopicPartition) (GridRow, bool) {
-	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
-		return GridRow{}, false
-	}
-	return GridRowOf(f, facts.PartitionRowOf(f, tp)), true
-}
-
-// DrawElectionLeaders draws how election e changes each broker's leader count. If e is nil or its effect
-// isn't fully known, it draws only the current counts.
-func DrawElectionLeaders(a area, f *model.Frame, e *story.Election) {
-	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
-		DrawBrokerBars(a, f)
-		return
-	}
-
-	// The frame's counts include the election once it is written. If kstate only observes the
-	// controller, it has seen the write before it infers the election.
-	isWritten := e.Stage(f) >= story.Written
-	countsIncludeElection := isWritten || f.Mode.Beside()
-
-	counts := LeadersNow(f)
-	for i, current := range counts {
-		gain := e.Gains[current.Broker]
-		before := current.Before
-		if !f.Cluster().IsLiveOrShuttingDown(current.Broker) {
-			// Count only what a dead broker loses in this election. It loses the rest a step later.
-			before = max(0, -gain)
-		} else if countsIncludeElection {
-			before = max(0, before-gain)
-		}
-		counts[i] = NewLeaderCount(current.Broker, before, max(0, before+gain))
-	}
-
-	label := NowAndAfter
-	if isWritten {
-		label = beforeAndNow
-	}
-	DrawLeaderChanges(a, f, label, counts)
 }
