@@ -11,8 +11,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file draws the requests that the controller sends to brokers in one debugger step, and the
-// controller's event queue. The step is either the one just taken or the next one.
+// This file draws the requests that the controller sends to brokers in one debugger step, which is
+// either the step just taken or the next one. A story.Sends groups the requests of one kind.
 
 // RecipientsSuffix formats a request's recipients as a suffix such as " to 1,2,3", or as a count if there
 // are more than six.
@@ -40,33 +40,48 @@ func DrawSends(a area, f *model.Frame, step *narration.ShownStep) {
 	if tense == narration.Imperative && slices.ContainsFunc(step.Sends, isInferred) {
 		info = "expected"
 	}
-	a = a.Title(tense.Choose("Sent", "Sends"), false, info)
+	body := a.Title(tense.Choose("Sent", "Sends"), false, info)
 
-	// Name the sender only if that leaves each kind of request its heading, and all but one of them
-	// a row for their contents.
-	notes := NoteLines(step.SendsNote(f), a.W)
-	sender := SenderLines(step, a.W)
-	minRequestRows := 2*len(step.Sends) - 1
-	if minRequestRows+len(sender)+len(notes) <= a.H {
-		notes = append(sender, notes...)
-	}
+	notes := sendsNotes(f, step, body.W, body.H)
+	headingRows := len(step.Sends)
+	contentRows := body.H - headingRows - len(notes)
 
-	spareRows := a.H - len(step.Sends) - len(notes)
 	for i := range step.Sends {
 		sends := &step.Sends[i]
-		name := narration.RequestName(sends)
-		name.Text = " " + words.MarkInferred(name.Text, sends.Inferred && tense == narration.PastTense)
-		a.Take(1).PutLine(0, line{name, {plain, RecipientsSuffix(sends.Brokers)}})
 
 		// Each kind gets an equal share of the rows that the earlier ones have left.
 		remainingKinds := len(step.Sends) - i
-		contents := requestContents(sends, spareRows/remainingKinds)
-		spareRows -= len(contents)
-		for _, row := range contents {
-			a.Take(1).PutLine(0, words.FitNames(f.Cluster(), row, a.W))
+		contents := requestContents(sends, contentRows/remainingKinds)
+		contentRows -= len(contents)
+
+		block := body.Take(1 + len(contents))
+		block.PutLine(0, sendsHeading(sends, tense))
+		for j, row := range contents {
+			block.PutLine(1+j, words.FitNames(f.Cluster(), row, block.W))
 		}
 	}
-	a.PutLines(notes)
+	body.PutLines(notes)
+}
+
+// sendsHeading names one kind of request and its recipients.
+func sendsHeading(sends *story.Sends, tense narration.Tense) line {
+	name := narration.RequestName(sends)
+	name.Text = " " + words.MarkInferred(name.Text, sends.Inferred && tense == narration.PastTense)
+	return line{name, {plain, RecipientsSuffix(sends.Brokers)}}
+}
+
+// sendsNotes returns the notes that follow the requests in a pane of w by h cells. It names the
+// sender only if that leaves each kind of request its heading, and all but one a row of contents.
+func sendsNotes(f *model.Frame, step *narration.ShownStep, w, h int) []line {
+	notes := NoteLines(step.SendsNote(f), w)
+	sender := SenderLines(step, w)
+
+	headingRows := len(step.Sends)
+	minContentRows := len(step.Sends) - 1
+	if headingRows+minContentRows+len(sender)+len(notes) > h {
+		return notes
+	}
+	return append(sender, notes...)
 }
 
 // SenderLines returns a "sent by" note that names the Kafka method responsible for the step's first
@@ -178,93 +193,4 @@ func EntryText(request model.ControlRequest, i int) string {
 		return request.Entries[i].TopicPartition.String()
 	}
 	return ""
-}
-
-// DrawEventQueue draws the controller's running event and its queued events, using Kafka's event names.
-func DrawEventQueue(a area, f *model.Frame) {
-	const title = "Event queue"
-	if f.Mode.Beside() { // kstate only observes the controller
-		a.Title(title, false, "").Put(canvas.Margin, 0, faint, "only the controller can see it")
-		return
-	}
-	a = a.Title(title, false, itoa(f.QueueLen)+" waiting")
-
-	lines := []line{{{faint, "   no event is running"}}}
-	if f.Event != nil {
-		lines = listEntryLines(f.Event.Event.String(), true, a.W)
-	}
-	for _, queued := range f.Queue[:min(len(f.Queue), a.H)] {
-		lines = append(lines, listEntryLines(queued.Event.String(), false, a.W)...)
-	}
-	a.PutLines(lines)
-}
-
-// StepSummaryLine returns a one-line summary of a step's Kafka method, ZooKeeper writes and broker
-// requests. On a small screen, it replaces the three panes that normally show them. If the line is
-// wider than w columns, StepSummaryLine omits the class name and then, if necessary, the recipients.
-//
-//	TopicDeletionManager.onTopicDeletion: no writes; StopReplica delete=true to 1,2
-func StepSummaryLine(f *model.Frame, step *narration.ShownStep, w int) line {
-	if step.Origin == nil || len(*step.Origin) == 0 {
-		return nil
-	}
-
-	class, method, _ := strings.Cut(highlightedMethod(step), ".")
-	forms := []struct {
-		name           string
-		withRecipients bool
-	}{
-		{class + "." + method, true},
-		{method, true},
-		{method, false},
-	}
-	var summary line
-	for _, form := range forms {
-		summary = stepSummary(f, step, form.name, form.withRecipients)
-		if canvas.Width(summary.Text()) <= w {
-			return summary
-		}
-	}
-
-	// Even the shortest form is too wide, so remove the words that say the least.
-	abbreviator := strings.NewReplacer("writes ", "", "wrote ", "", " delete=false", "")
-	for i := range summary {
-		summary[i].Text = abbreviator.Replace(summary[i].Text)
-	}
-	return summary
-}
-
-// stepSummary returns one form of StepSummaryLine, which begins with the given method name.
-func stepSummary(f *model.Frame, step *narration.ShownStep, name string, withRecipients bool) line {
-	summary := line{{jsonName, words.MarkInferred(name, step.Inferred)}, {plain, ": "}}
-	isFullyKnown := step.WhyIncomplete == ""
-
-	switch {
-	case step.Writes != nil:
-		summary = append(summary, span{plain, step.WriteVerb() + step.WriteCountText() + "; "})
-	case step.ISRReportWrites:
-		summary = append(summary, span{faint, "ISR reports; "})
-	case isFullyKnown:
-		summary = append(summary, span{faint, "no writes; "})
-	}
-
-	if step.Sends == nil {
-		// kstate can't see the requests of a controller that it only observes.
-		if !isFullyKnown || f.Mode.Beside() {
-			return append(summary, span{faint, "requests unknown"})
-		}
-		return append(summary, span{faint, "no requests"})
-	}
-
-	for i := range step.Sends {
-		sends := &step.Sends[i]
-		if i > 0 {
-			summary = append(summary, span{plain, ", "})
-		}
-		summary = append(summary, narration.RequestName(sends))
-		if withRecipients {
-			summary = append(summary, span{plain, RecipientsSuffix(sends.Brokers)})
-		}
-	}
-	return summary
 }
