@@ -2,7 +2,6 @@ package panes
 
 import (
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -43,8 +42,8 @@ var SeveritySigns = map[model.Severity]span{
 // concernAgeWidth is the number of columns reserved for the age at the right edge.
 const concernAgeWidth = len(" >47h59m")
 
-// Head returns the lines of an entry that isn't selected. Unless b.Whole is set, it shortens the
-// text to one row.
+// Head returns the lines of an entry that isn't selected. Unless b.Unabridged is set, it shortens
+// the text to one row.
 func (b *ConcernBlock) Head() []line {
 	sign := b.sign()
 	room := b.textWidth(sign)
@@ -66,35 +65,41 @@ func (b *ConcernBlock) Head() []line {
 // and as many notes as paneHeight allows. The problem's text is truncated if necessary to leave
 // room for the fix.
 func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
-	sign := b.sign()
 	example := b.noteLines(b.First)
 	lastSeen := b.noteLines(b.lastSeenText())
-	fix := b.fixLines()
 	if b.Unabridged {
-		head := b.withAge(b.wrapProblem(sign, b.problemText()))
-		return slices.Concat(head, example, lastSeen, fix)
+		head := b.withAge(b.wrapProblem(b.sign(), b.problemText()))
+		return slices.Concat(head, example, lastSeen, b.fixLines())
 	}
 
-	// The entry gets a few rows, or half of a tall pane. The fix may take all of them but one.
+	// The entry gets a few rows, or half of a tall pane. The least important note appears only if
+	// the entry then takes no more than a third of the pane.
 	const usualRows = 4
 	maxRows := min(paneHeight, max(usualRows, paneHeight/2))
-	fix = canvas.CutLines(fix, maxRows-1)
+	maxRowsWithLastSeen := paneHeight / 3
 
-	// Abbreviate long names if the problem would take more than a row and a half.
-	text := fitNames(b.Frame, b.problemText(), b.textWidth(sign)*3/2)
-	lines := b.wrapProblem(sign, text)
-	if headRows := maxRows - len(fix); headRows > 0 {
-		lines = canvas.CutLines(lines, headRows)
-	}
-	lines = b.withAge(lines)
-
+	fix := canvas.CutLines(b.fixLines(), maxRows-1) // the problem keeps at least one row
+	lines := b.abridgedProblem(maxRows - len(fix))
 	if len(lines)+len(example)+len(fix) <= maxRows {
 		lines = append(lines, example...)
 	}
-	if len(lines)+len(lastSeen)+len(fix) <= paneHeight/3 {
+	if len(lines)+len(lastSeen)+len(fix) <= maxRowsWithLastSeen {
 		lines = append(lines, lastSeen...)
 	}
 	return append(lines, fix...)
+}
+
+// abridgedProblem returns the problem and its age, cut to maxRows if that is positive. It abbreviates
+// long names if the text would take more than a row and a half.
+func (b *ConcernBlock) abridgedProblem(maxRows int) []line {
+	sign := b.sign()
+	rowAndAHalf := b.textWidth(sign) * 3 / 2
+
+	lines := b.wrapProblem(sign, fitNames(b.Frame, b.problemText(), rowAndAHalf))
+	if maxRows > 0 {
+		lines = canvas.CutLines(lines, maxRows)
+	}
+	return b.withAge(lines)
 }
 
 // sign returns the start of the first row, which is the margin and the symbol for the severity.
@@ -191,36 +196,4 @@ func (b *ConcernBlock) fixLines() []line {
 		row = append(row, span{keyName, "w "}, span{faint, "details"})
 	}
 	return canvas.Wrap(row, b.Width, len(indent.Text)+len("f "))
-}
-
-// TopicSuffixCache caches the result of topicsSuffix for each entry in the "Needs attention" list. It
-// lasts for one redraw, during which an entry may be laid out several times.
-type TopicSuffixCache map[*model.Concern]string
-
-// get returns the suffix for c's partitions, computing it on first use.
-func (cache TopicSuffixCache) get(c *model.Concern) string {
-	if cache[c] == "" {
-		cache[c] = topicsSuffix(c.Partitions)
-	}
-	return cache[c]
-}
-
-// topicsSuffix says which topics the partitions belong to, as in " in orders" or " in 3 topics".
-// The list must be sorted and not empty.
-func topicsSuffix(partitions []model.TopicPartition) string {
-	const maxCounted = 1000 // counting more topics would slow down the redraw
-
-	topics := 0
-	for rest := partitions; len(rest) > 0; topics++ {
-		if topics == maxCounted {
-			return " in over " + model.Plural(maxCounted, "topic")
-		}
-		nextTopic := sort.Search(len(rest), func(i int) bool { return rest[i].Topic != rest[0].Topic })
-		rest = rest[nextTopic:]
-	}
-
-	if topics == 1 {
-		return " in " + partitions[0].Topic
-	}
-	return " in " + model.Plural(topics, "topic")
 }
