@@ -2,7 +2,6 @@ package panes
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"kstate/model"
@@ -46,42 +45,6 @@ type fold struct {
 	endRow   int // exclusive
 }
 
-// whyLines holds the lines of an explanation that remain to be laid out.
-type whyLines []model.ExplanationLine
-
-// takeWhile removes the leading lines that match, and returns them.
-func (lines *whyLines) takeWhile(matches func(model.ExplanationLine) bool) whyLines {
-	all := *lines
-	n := 0
-	for n < len(all) && matches(all[n]) {
-		n++
-	}
-	*lines = all[n:]
-	return all[:n]
-}
-
-// takeUntil removes the lines before the first one that matches, and returns them.
-func (lines *whyLines) takeUntil(matches func(model.ExplanationLine) bool) whyLines {
-	return lines.takeWhile(func(l model.ExplanationLine) bool { return !matches(l) })
-}
-
-// takeRemedy removes the leading lines that describe remedy r, and returns them. They don't include
-// the lines of the alternative in r.Else.
-func (lines *whyLines) takeRemedy(r *model.Remedy) whyLines {
-	return lines.takeWhile(func(l model.ExplanationLine) bool { return isRemedy(l) && l.Parts.Case == r })
-}
-
-func isRemedy(l model.ExplanationLine) bool { return l.Kind == model.ResumesLine }
-
-func isBlank(l model.ExplanationLine) bool { return l.Kind == model.BlankLine }
-
-// isSectionTitle reports whether l is a title such as "Evidence". Other headings, such as a table's, have parts.
-func isSectionTitle(l model.ExplanationLine) bool {
-	return l.Kind == model.HeadingLine && l.Parts == nil
-}
-
-func endsEvidence(l model.ExplanationLine) bool { return isBlank(l) || l.Kind == model.NotKnownLine }
-
 // addStep lays out the paragraphs about a debugger step, and a title that separates them from the explanation.
 func (p *whyPage) addStep(step []narration.Paragraph) {
 	if len(step) == 0 {
@@ -101,54 +64,24 @@ func (p *whyPage) addStep(step []narration.Paragraph) {
 // addExplanation lays out the explanation for a pane of h rows. A list that would take too much of
 // the first screen is split, and continues further down.
 func (p *whyPage) addExplanation(h int) {
-	const rowsForRemedies = 8 // kept free on the first screen, below the evidence
+	parts := splitExplanation(p.explanation)
+	answerShown := parts.leadingAnswerLines(h)
+	evidenceShown := parts.leadingEvidenceLines(h)
+	p.firstFix = parts.firstFix()
 
-	// Split the command's output into its parts, and drop its section titles.
-	lines := whyLines(p.explanation.Lines(MaxCausesShown))
-	details := lines.takeUntil(isSectionTitle)
-	lines = slices.DeleteFunc(lines, isSectionTitle)
-	evidence := lines.takeUntil(endsEvidence)
-	unknowns := lines
-
-	// The answer is followed by its effects. That leaves details starting at the first remedy, or
-	// empty if there is none.
-	answer := details.takeUntil(isRemedy)
-	answerShown := len(answer)
-	if len(details) > 0 {
-		p.firstFix = details[0].Parts.Case
-
-		// Shorten the list of effects so that the fix appears early. A blank line, however, means
-		// that the fix is for a later cause, which must stay above it.
-		if !slices.ContainsFunc(answer, isBlank) {
-			answerShown = min(answerShown, 1+h/5)
-		}
-	}
-	p.addLines(answer[:answerShown])
-
-	// Keep the fix's alternatives with it, because they say when it would do harm.
-	for r := p.firstFix; r != nil; r = r.Else {
-		p.addLines(details.takeRemedy(r))
-	}
-
-	// If more than a blank line is left, it shares the first screen with the evidence.
-	evidenceShown := len(evidence)
-	if len(details) > 1 {
-		room := h - answerShown - titleRows - rowsForRemedies
-		evidenceShown = min(evidenceShown, max(h/4, room))
-	}
-	otherRemedies := details.takeWhile(isRemedy)
-
-	p.addSection("Evidence", evidence[:evidenceShown])
-	p.addSection("Other remedies", otherRemedies)
-	p.addSection("More effects", answer[answerShown:])
-	p.addSection("Details", details)
-	p.addSection("More evidence", evidence[evidenceShown:])
-	p.addSection("Unknown", unknowns)
+	p.addLines(parts.answer[:answerShown])
+	p.addLines(parts.fix)
+	p.addSection("Evidence", parts.evidence[:evidenceShown])
+	p.addSection("Other remedies", parts.otherRemedies)
+	p.addSection("More effects", parts.answer[answerShown:])
+	p.addSection("Details", parts.details)
+	p.addSection("More evidence", parts.evidence[evidenceShown:])
+	p.addSection("Unknown", parts.unknowns)
 }
 
 // addSection adds a title and the lines, without any leading blank ones. It omits an empty section.
 func (p *whyPage) addSection(title string, lines whyLines) {
-	lines.takeWhile(isBlank)
+	_, lines = lines.cutWhile(isBlank)
 	if len(lines) > 0 {
 		p.addTitle(title)
 		p.addLines(lines)
@@ -166,7 +99,9 @@ func (p *whyPage) addLines(lines whyLines) {
 	for len(lines) > 0 {
 		l := lines[0]
 		if isRemedy(l) && l.Parts.Case != nil {
-			p.addRemedy(lines.takeRemedy(l.Parts.Case))
+			remedy, rest := lines.cutRemedy(l.Parts.Case)
+			p.addRemedy(remedy)
+			lines = rest
 			continue
 		}
 
