@@ -26,35 +26,52 @@ func (t table) hasStoredColumn() bool { return t.storedX < t.width }
 
 // valueLines formats a row's values as a table that is w columns wide.
 func valueLines(values []statetree.Value, w int) []line {
+	t := fitTable(values, w)
+
+	var lines []line
+	if slices.ContainsFunc(values, isStored) {
+		lines = t.header()
+	}
+	for _, v := range values {
+		lines = append(lines, t.addStoredValue(t.memoryValueLines(v), v)...)
+	}
+	return lines
+}
+
+// isStored reports whether v is the kind of value that ZooKeeper stores too.
+func isStored(v statetree.Value) bool { return v.Stored.Applies() }
+
+// fitTable positions the columns for the given values in a width of w.
+func fitTable(values []statetree.Value, w int) table {
 	const (
+		minLabelColumn       = len("controller epoch *")
 		minValueWidth        = 10 // long labels must leave this much room
 		minWidthForStored    = 50 // a narrower table shows only those of ZooKeeper's values that differ
 		maxMemoryColumnWidth = 40
 	)
 
 	// The label column grows to fit the longest label and a change marker.
-	t := table{memoryX: len("controller epoch *"), storedX: w, width: w}
+	labelColumn := minLabelColumn
 	for _, v := range values {
-		t.memoryX = max(t.memoryX, min(len(v.Label()+" *"), w-minValueWidth))
+		labelColumn = max(labelColumn, min(len(v.Label()+" *"), w-minValueWidth))
+	}
+	if w < minWidthForStored || !slices.ContainsFunc(values, isStored) {
+		return table{memoryX: labelColumn, storedX: w, width: w}
 	}
 
-	// The table needs a header only if ZooKeeper stores some of the values.
-	var lines []line
-	if slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored.Applies() }) {
-		if w < minWidthForStored {
-			lines = canvas.WrapText(faint, "memory (= means ZooKeeper agrees)", w, 0)
-		} else {
-			// The in-memory values get about three fifths of the room, since they also show changes.
-			room := w - t.memoryX
-			t.storedX = t.memoryX + min(room/5*3+canvas.Gap, maxMemoryColumnWidth, room-len("ZooKeeper"))
-			lines = []line{{{faint, canvas.Pad(spaces(t.memoryX)+"memory", t.storedX) + "ZooKeeper"}}}
-		}
-	}
+	// The in-memory values get about three fifths of the rest, since they also show changes.
+	rest := w - labelColumn
+	share := rest/5*3 + canvas.Gap
+	memoryColumn := min(share, maxMemoryColumnWidth, rest-len("ZooKeeper"))
+	return table{memoryX: labelColumn, storedX: labelColumn + memoryColumn, width: w}
+}
 
-	for _, v := range values {
-		lines = append(lines, t.addStoredValue(t.memoryValueLines(v), v)...)
+// header returns the lines that tell the in-memory values from ZooKeeper's.
+func (t table) header() []line {
+	if !t.hasStoredColumn() {
+		return canvas.WrapText(faint, "memory (= means ZooKeeper agrees)", t.width, 0)
 	}
-	return lines
+	return []line{{{faint, canvas.Pad(spaces(t.memoryX)+"memory", t.storedX) + "ZooKeeper"}}}
 }
 
 // spaces returns n spaces, or "" if n is negative.
@@ -80,23 +97,38 @@ func (t table) memoryValueLines(v statetree.Value) []line {
 	}
 	value := phraseLine(phrase, plain)
 
-	// Widen the column, or indent less, to avoid splitting the longest word.
-	longestWord := 0
-	for word := range strings.FieldsSeq(value.Text()) {
-		longestWord = max(longestWord, canvas.Width(word))
+	wordWidth := longestWordWidth(value.Text())
+	end := t.memoryEnd(wordWidth)
+	return canvas.Wrap(append(l, value...), end, t.indentToFit(wordWidth, end))
+}
+
+func longestWordWidth(text string) int {
+	longest := 0
+	for word := range strings.FieldsSeq(text) {
+		longest = max(longest, canvas.Width(word))
 	}
-	wrapWidth := t.width
-	if t.hasStoredColumn() {
-		columnEnd := t.storedX - canvas.Width(" ≠ ")
-		wrapWidth = min(t.width, max(columnEnd, t.memoryX+longestWord))
+	return longest
+}
+
+// memoryEnd returns the column at which an in-memory value wraps. That is just before ZooKeeper's
+// column, or further right if a word of the given width would otherwise be split.
+func (t table) memoryEnd(wordWidth int) int {
+	if !t.hasStoredColumn() {
+		return t.width
 	}
-	indent := max(canvas.Gap, min(t.memoryX, wrapWidth-longestWord))
-	return canvas.Wrap(append(l, value...), wrapWidth, indent)
+	usualEnd := t.storedX - canvas.Width(" ≠ ")
+	return min(t.width, max(usualEnd, t.memoryX+wordWidth))
+}
+
+// indentToFit returns the indentation that aligns text with the in-memory values, or a smaller one
+// if text of the given width would otherwise pass column end.
+func (t table) indentToFit(textWidth, end int) int {
+	return max(canvas.Gap, min(t.memoryX, end-textWidth))
 }
 
 // addStoredValue adds ZooKeeper's value, if it should have one, to the result of memoryValueLines.
 func (t table) addStoredValue(lines []line, v statetree.Value) []line {
-	if !v.Stored.Applies() {
+	if !isStored(v) {
 		return lines
 	}
 
@@ -121,7 +153,7 @@ func (t table) addStoredValue(lines []line, v statetree.Value) []line {
 	case v.Differs():
 		// A difference must be visible, so it gets a line of its own.
 		text := "≠ ZooKeeper: " + stored.Text
-		indent := max(canvas.Gap, min(t.memoryX, t.width-canvas.Width(text)))
+		indent := t.indentToFit(canvas.Width(text), t.width)
 		lines = append(lines, canvas.WrapText(warn, spaces(indent)+text, t.width, indent)...)
 	}
 	return lines
