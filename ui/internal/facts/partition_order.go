@@ -3,7 +3,6 @@ package facts
 import (
 	"cmp"
 	"iter"
-	"math"
 	"slices"
 
 	"kstate/internal/query"
@@ -15,18 +14,17 @@ import (
 //
 // A cluster can have too many partitions to sort for each frame, so the list is never built.
 // Instead, First, Last, After and Before step through it, returning false at its ends. The list has
-// two sections. The unhealthy partitions come from the ranking, and are skipped if they no longer
-// exist. The healthy ones follow, and are found by walking the view's topics.
+// two sections:
+//
+//	orders-1  offline           The unhealthy section comes from the ranking, which loads it on
+//	clicks-0  under-replicated  demand. Partitions that no longer exist are skipped.
+//
+//	orders-0                    The healthy section is found by walking the view's topics.
+//	orders-2
 type PartitionSource struct {
 	View    *model.View       // determines which partitions exist
 	Ranking *PartitionRanking // determines their order; may be nil or come from an earlier frame
 }
-
-// These partition numbers are starting points for searching a whole topic forward or backward.
-const (
-	beforeFirstPartition = -1
-	afterLastPartition   = math.MaxInt32
-)
 
 func (s PartitionSource) topics() TopicSource {
 	return TopicSource{View: s.View, Services: s.Ranking.services()}
@@ -105,51 +103,6 @@ func (s PartitionSource) firstFrom(start int) (model.TopicPartition, bool) {
 
 	firstTopic, _ := s.topics().First()
 	return s.nextHealthy(model.TP(firstTopic, beforeFirstPartition), forward)
-}
-
-// nextHealthy returns the nearest healthy partition beyond from in the given direction. It searches
-// the rest of from's topic, and then one topic after another.
-func (s PartitionSource) nextHealthy(from model.TopicPartition, dir direction) (model.TopicPartition, bool) {
-	topics := s.topics()
-	for {
-		if n, found := s.nextHealthyInTopic(from, dir); found {
-			return model.TP(from.Topic, n), true
-		}
-
-		nextTopic, found := topics.next(from.Topic, topics.slot(from.Topic), dir)
-		if !found {
-			return model.TopicPartition{}, false
-		}
-		if dir == forward {
-			from = model.TP(nextTopic, beforeFirstPartition)
-		} else {
-			from = model.TP(nextTopic, afterLastPartition)
-		}
-	}
-}
-
-// nextHealthyInTopic is like nextHealthy, but stays within from's topic and returns a partition number.
-func (s PartitionSource) nextHealthyInTopic(from model.TopicPartition, dir direction) (int32, bool) {
-	if !s.View.KnowsTopic(from.Topic) || (dir == forward && from.Partition == afterLastPartition) {
-		return 0, false
-	}
-
-	// Don't scan a topic whose partitions all have the same problem.
-	topic := s.View.Topic(from.Topic)
-	counts := s.Ranking.countProblems(from.Topic)
-	if slices.Max(counts[:]) == topic.PartitionCount() {
-		return 0, false
-	}
-
-	step := topic.PartitionAfter
-	if dir == backward {
-		step = topic.PartitionBefore
-	}
-	n, p := step(from.Partition)
-	for p != nil && s.Ranking.healthOf(model.TP(from.Topic, n)) != healthy {
-		n, p = step(n)
-	}
-	return n, p != nil
 }
 
 // AllPartitions yields every partition in the same order as a PartitionSource, but faster. Unlike a

@@ -26,8 +26,13 @@ type TopicSource struct {
 
 var internalTopics = []string{model.GroupMetadataTopic, model.TransactionStateTopic}
 
-// ordinarySlot is shared by all topics that are neither troubled nor internal.
-const ordinarySlot = 0
+const (
+	ordinarySlot      = 0 // shared by all topics that are neither troubled nor internal
+	firstInternalSlot = 1
+)
+
+// wholeSlot takes the place of a topic's name, to start a search at the edge of a slot.
+const wholeSlot = ""
 
 // A direction is the way in which a search moves through a list.
 type direction int
@@ -46,7 +51,7 @@ func (s TopicSource) Troubled() []string {
 }
 
 func (s TopicSource) firstSlot() int { return -len(s.Troubled()) }
-func (s TopicSource) lastSlot() int  { return len(internalTopics) }
+func (s TopicSource) lastSlot() int  { return firstInternalSlot + len(internalTopics) - 1 }
 
 // slot returns the slot that a topic belongs in.
 func (s TopicSource) slot(topic string) int {
@@ -54,7 +59,7 @@ func (s TopicSource) slot(topic string) int {
 		return s.firstSlot() + rank - 1 // ranks start at 1
 	}
 	if i := slices.Index(internalTopics, topic); i >= 0 {
-		return i + 1
+		return firstInternalSlot + i
 	}
 	return ordinarySlot
 }
@@ -68,10 +73,10 @@ func (s TopicSource) Compare(a, b string) int {
 func (s TopicSource) Has(topic string) bool { return s.View.KnowsTopic(topic) }
 
 // First returns the first topic in the list.
-func (s TopicSource) First() (string, bool) { return s.next("", s.firstSlot(), forward) }
+func (s TopicSource) First() (string, bool) { return s.next(wholeSlot, s.firstSlot(), forward) }
 
 // Last returns the last topic in the list.
-func (s TopicSource) Last() (string, bool) { return s.next("", s.lastSlot(), backward) }
+func (s TopicSource) Last() (string, bool) { return s.next(wholeSlot, s.lastSlot(), backward) }
 
 // After returns the topic that follows the given one, even if that no longer exists.
 func (s TopicSource) After(topic string) (string, bool) { return s.next(topic, s.slot(topic), forward) }
@@ -82,26 +87,29 @@ func (s TopicSource) Before(topic string) (string, bool) {
 }
 
 // next returns the nearest existing topic in the given direction, starting in the given slot.
-// Within that slot, the search starts just beyond the topic from, or covers the whole slot if from is "".
+// Within that slot, the search starts just beyond the topic from, or covers all of it for wholeSlot.
 func (s TopicSource) next(from string, slot int, dir direction) (string, bool) {
 	for ; slot >= s.firstSlot() && slot <= s.lastSlot(); slot += int(dir) {
-		var candidate string
-		switch {
-		case slot < ordinarySlot:
-			candidate = s.Troubled()[slot-s.firstSlot()]
-		case slot > ordinarySlot:
-			candidate = internalTopics[slot-1]
-		default:
-			candidate = s.nextOrdinary(from, dir)
-		}
+		candidate := s.candidateIn(slot, from, dir)
 
 		// An internal topic that is troubled belongs among the troubled ones, not in its usual slot.
 		if candidate != from && s.Has(candidate) && s.slot(candidate) == slot {
 			return candidate, true
 		}
-		from = ""
+		from = wholeSlot
 	}
 	return "", false
+}
+
+// candidateIn returns the only topic of a troubled or internal slot, or the next topic in ordinarySlot.
+func (s TopicSource) candidateIn(slot int, from string, dir direction) string {
+	switch {
+	case slot < ordinarySlot:
+		return s.Troubled()[slot-s.firstSlot()]
+	case slot >= firstInternalSlot:
+		return internalTopics[slot-firstInternalSlot]
+	}
+	return s.nextOrdinary(from, dir)
 }
 
 // nextOrdinary is like next, but searches only ordinarySlot. It returns "" if it finds no topic.
@@ -112,7 +120,7 @@ func (s TopicSource) nextOrdinary(from string, dir direction) string {
 	}
 
 	topic := step(from)
-	if from == "" && dir == backward {
+	if from == wholeSlot && dir == backward {
 		topic = s.View.LastTopic()
 	}
 	for ; topic != nil; topic = step(topic.Name) {
