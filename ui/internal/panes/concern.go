@@ -27,7 +27,7 @@ type ConcernBlock struct {
 	Width  int    // columns available
 	Margin string // spaces that indent an entry below the entry that caused it
 
-	Unabridged bool // there is room to wrap the text, so it needn't be shortened
+	Unabridged bool // there is room to wrap the text, so it needn't be truncated
 	Focused    bool // the list has the keyboard focus, so the entry can offer keys
 	Folded     bool // the problems that this one causes have no rows of their own
 }
@@ -42,12 +42,13 @@ var SeveritySigns = map[model.Severity]span{
 // concernAgeWidth is the number of columns reserved for the age at the right edge.
 const concernAgeWidth = len(" >47h59m")
 
-// Head returns the lines of an entry that isn't selected. Unless b.Unabridged is set, it shortens
+// Head returns the lines of an entry that isn't selected. Unless b.Unabridged is set, it truncates
 // the text to one row.
 func (b *ConcernBlock) Head() []line {
 	sign := b.sign()
 	room := b.textWidth(sign)
 
+	// If the text about several partitions would wrap, only name their topics, even if b.Unabridged is set.
 	text := b.problemText()
 	if b.Partitions != nil && b.Count > 1 && canvas.Width(text) > room {
 		text = b.Headline + b.TopicSuffixes.get(b.Concern)

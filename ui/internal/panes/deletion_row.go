@@ -10,9 +10,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file draws one row of the queue of topic deletions, in the columns that FitDeletions chose:
-//
-//	► orders  ▰▰▰▰▰▰▱▱▱▱ 6 of 9  deleting replicas  waiting for broker 3  8s  1 retry  fix: …
+// This file draws one row of the queue of topic deletions. See DeletionColumns for an example.
 
 // deletionStageLabels names each stage of a topic deletion, while it is in progress and once it is done.
 var deletionStageLabels = [...]stageLabel{

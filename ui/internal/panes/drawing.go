@@ -53,8 +53,8 @@ const (
 // itoa formats an integer in decimal.
 func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
-// fitNames abbreviates the long topic and partition names in text, as far as is needed to fit w
-// columns. The result may still be wider than w.
+// fitNames shortens the lists of names in text, and then its long topic and partition names, as far
+// as is needed to fit w columns. The result may still be wider than w.
 func fitNames(f *model.Frame, text string, w int) string {
 	return words.FitNames(f.Cluster(), line{{plain, text}}, w).Text()
 }

@@ -9,9 +9,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file draws the diagram of one of Kafka's state machines. Package graph supplies it as a fixed
-// picture of boxes (nodes) and edges. A Scene paints over the picture to show each state's members,
-// which are the partitions or replicas in that state, and the transitions that they make.
+// This file draws the title and the boxes (nodes) of one state diagram. See graph_scene.go for an overview.
 
 // drawDiagram draws one state machine in layers, each of which may cover parts of the earlier ones.
 func (s *Scene) drawDiagram(a area, pic *graph.Picture, machine model.Machine, onItem func(GraphItem, []area)) {

@@ -56,7 +56,8 @@ func lightEdge(a area, pic *graph.Picture, t Traffic, colour style) {
 }
 
 // labelTraffic writes the counts on the lit edges. It skips the edges with a mark or with failures,
-// which get their counts from drawMark and labelFailure.
+// which get their counts from drawMark and labelFailure. An edge that is lit twice gets the count of
+// the later entry, which is drawn on top.
 func (s *Scene) labelTraffic(a area, pic *graph.Picture) {
 	for i, t := range s.Traffic {
 		isCovered := slices.ContainsFunc(s.Traffic[i+1:], func(later Traffic) bool { return later.Edge == t.Edge })

@@ -14,7 +14,6 @@ import (
 //
 //   - Each state's box shows its members, which are the partitions or replicas in that state.
 //   - An edge is lit, and labelled with a count, if members have just taken it or are about to.
-//   - During an animation, a mark such as "3►" travels along the edge in place of the label.
 
 // A Scene holds the data for drawing the state diagrams, namely the count in each state and the
 // recent and upcoming transitions.

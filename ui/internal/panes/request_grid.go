@@ -9,7 +9,8 @@ import (
 )
 
 // DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. If
-// e is not nil, the grid always includes e.Selected, the partition shown in the election pane.
+// e is not nil and the rows fill the pane, the grid makes room for e.Selected, the partition shown in
+// the election pane.
 func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election, failed ...model.Replica) {
 	var rows []GridRow
 	for _, partition := range r.Partitions {

@@ -22,7 +22,7 @@ func ShowsSummary(f *model.Frame) bool {
 //
 //	One broker has failed.
 //	✗ broker 3 has stopped
-//	  cause: its only log
+//	  Cause: its only log
 //	    directory is full
 func SummaryLines(entries []model.SummaryEntry, w int) []line {
 	const (

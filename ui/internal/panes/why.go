@@ -8,9 +8,9 @@ import (
 	"kstate/ui/internal/narration"
 )
 
-// A Why is a scrollable pane that shows an explanation of a problem. Each of the explanation's
-// remedies can be expanded separately, and a remedy that can be expanded is called a fold. The zero
-// value is scrolled to the top.
+// A Why is a scrollable pane that shows an explanation of a problem. The first fix and remedies of a
+// single line are shown in full. Any other remedy is a fold, which can be expanded separately. The
+// zero value is scrolled to the top.
 //
 // Draw lays out the page anew for each frame, so the pane refers to remedies by their keys. The
 // other methods work on the page as it was last drawn.
@@ -157,5 +157,5 @@ func (v *Why) Toggle(key model.RemedyKey) {
 	}
 }
 
-// Commands returns the shell commands in the expanded remedies, without line wrapping.
+// Commands returns the shell commands in the remedies that are shown in full, without line wrapping.
 func (v *Why) Commands() []string { return v.page.commands }

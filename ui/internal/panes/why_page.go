@@ -113,7 +113,7 @@ func (p *whyPage) addLines(lines whyLines) {
 	}
 }
 
-// addLine adds the rows for a line that isn't part of an expandable remedy.
+// addLine adds the rows for a line that doesn't describe a remedy.
 func (p *whyPage) addLine(l model.ExplanationLine) {
 	switch l.Kind {
 	case model.AnswerLine:

@@ -9,7 +9,7 @@ import (
 // whyParts holds the output of "kstate why", split into the parts that a whyPage rearranges. The
 // parts are listed in the order in which the command prints them. Any of them may be empty.
 type whyParts struct {
-	answer        whyLines // the conclusion and its effects, up to the first remedy
+	answer        whyLines // the conclusion, and everything else before the first remedy or the evidence
 	fix           whyLines // the first remedy and its alternatives, which say when it would do harm
 	otherRemedies whyLines // the remedies that directly follow those
 	details       whyLines // the remaining causes with their remedies, and the tables
