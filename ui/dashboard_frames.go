@@ -52,8 +52,8 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.notices.expire(f.Present().Now)
 }
 
-// anticipateLateKeys checks whether a playback of the history, or a pause, has ended by itself in
-// the next frame. The operator may be about to press a key for it that would now do the opposite.
+// anticipateLateKeys checks whether the next frame ends a playback of the history, or ends a pause
+// because its request has ended. The operator may be about to press a key that would now do the opposite.
 func (d *dashboard) anticipateLateKeys(next *model.Frame) {
 	wasPlaying := d.frame.Past != nil && d.frame.Run == model.Running
 	if wasPlaying && next.Past == nil && next.Mode == model.ControlMode {

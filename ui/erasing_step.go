@@ -13,8 +13,8 @@ import (
 //   - Only → takes it, not one of the letters that also step.
 //   - The warning must have been on the screen long enough to be read.
 //
-// The last rule also applies to dropping an outdated step, one that has become harmful because the cluster changed
-// during the pause.
+// The last rule also applies when a step key drops an outdated step, one that has become harmful because the cluster
+// changed during the pause. Space and c are not step keys, and are checked by guardRun instead.
 
 // needsStepView reports whether a step of the given size must be refused in the current view, because it may
 // erase data.

@@ -10,7 +10,8 @@ import (
 
 // This file computes the counts of the cluster's problems for the health strip (strip.go), such as
 // "2 offline" or "1 broker down". They come from Frame.Attention, which is a background analysis of the
-// znodes. A click on a count, or the ! key, lists the partitions, brokers or deletions behind it.
+// znodes. A click on a count lists the partitions, brokers or deletions behind it. The ! key does so
+// for the counts of partitions.
 
 // A healthCount is one of the counts in the health strip, such as the number of offline partitions.
 type healthCount struct {

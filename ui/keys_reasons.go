@@ -109,7 +109,6 @@ func needsLab(d *dashboard) string {
 	return cannotWrite(d)
 }
 
-// cannotInjectFaults applies to fault injection.
 func cannotInjectFaults(d *dashboard) string {
 	if reason := needsPresent(d); reason != "" {
 		return reason

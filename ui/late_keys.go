@@ -6,7 +6,8 @@ import "time"
 // something ends by itself just before the operator presses a key, so that the key would now do
 // something else. There are three independent cases:
 //   - A dialog closes while the operator is typing the answer. The letters would run commands.
-//   - A pause of the controller ends. Space was meant to resume the controller, but would pause it.
+//   - A pause ends together with the request that it was for. Space was meant to resume the
+//     controller, but would pause it. A step key may also still be held down.
 //   - A playback of the history ends. Space was meant to pause it, but would resume the controller.
 //
 // Each case has a method that the dashboard calls when the thing ends, and one that it calls for

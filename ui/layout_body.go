@@ -129,8 +129,8 @@ func (d *dashboard) drawDetailsBelow(a *area, listHeight int) {
 	onClick(details, (*dashboard).inspect)
 }
 
-// drawEvents draws the list of controller events. If that leaves the lower half of a blank, the log
-// entries of the selected event go there.
+// drawEvents draws the list of controller events. If that leaves the lower half of the area blank,
+// the log entries of the selected event go there.
 func (d *dashboard) drawEvents(a area) {
 	const rowsPerEvent = 2 // most events take one or two
 	listHeight := max(minHeightForFullSummaries, rowsPerEvent*d.frame.History.Episodes.Len())

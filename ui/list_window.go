@@ -72,7 +72,7 @@ func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, drawRow func(y 
 	}
 }
 
-// makeSelectable makes the row in a selectable with the mouse, and highlights it if it is selected.
+// makeSelectable lets a click in the area select the row, and highlights it if it is selected.
 func (l *list[K]) makeSelectable(a area, key K, isSelected bool) {
 	onRow(a, isSelected, func() { l.choose(key) })
 	if isSelected {

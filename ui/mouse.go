@@ -21,7 +21,7 @@ type mouseHandler struct {
 // A keyHint is a mouse target for a key name shown on screen. Clicking it presses the key.
 type keyHint tea.KeyPressMsg
 
-// onClick makes a click in a run the given action.
+// onClick runs the given action when the operator clicks in the area.
 func onClick(a area, click action) { a.AddTarget(click) }
 
 // onRow makes the first click on a row select it, and the second click open it as enter does.

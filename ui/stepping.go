@@ -34,7 +34,8 @@ type steppingState struct {
 // forwardKeys take the next step.
 var forwardKeys = []string{"right", "l"}
 
-// debuggerKey also takes the next step, as in gdb, but only in the Step view. In other lists it sorts.
+// debuggerKey also takes the next step in the Step view, as in gdb. Inspect has its own binding for it, and in the
+// other views it sorts.
 const debuggerKey = "s"
 
 // isForwardKey reports whether the Step view is open and k takes the next step there.
@@ -132,7 +133,7 @@ func (d *dashboard) stepForward(size model.Grain) {
 		d.steps.removeBackStep()
 		d.stepInHistory(model.Travel{Grain: size})
 	case d.needsStepView(size):
-		// The step may erase data, and this view has no room for the warning.
+		// The step may erase data, and this view doesn't show the full warning.
 		d.notify(model.Warn, d.stepViewAdvice())
 	case !d.acceptsStepKey():
 		// The step is dangerous, and the screen explains why the key was ignored.

@@ -89,7 +89,7 @@ func lookedAtRecord(f *model.Frame) int {
 	return f.Past.Record
 }
 
-// pastText returns the header's label for the time that the screen shows, such as " 03:12:05, 2m ago ".
+// pastText returns the status row's label for the time that the screen shows, such as " 03:12:05, 2m ago ".
 func (d *dashboard) pastText() string {
 	f := d.frame
 	shown := time.UnixMilli(f.Now).In(d.zone)

@@ -31,8 +31,8 @@ var brokerRows = &rowKind[int32, *facts.BrokerRow]{
 		{title: "DISKS", field: "disks"},
 		{title: "ENDPOINTS", field: "endpoints"},
 	},
-	optionalColumns:  []string{"rack", "answers", "disks"}, // hidden while they have no values
-	droppableColumns: []string{"replicas"},                 // dropped if the screen is too narrow
+	optionalColumns:  []string{"rack", "answers", "disks"},
+	droppableColumns: []string{"replicas"},
 	source:           failedBrokersFirst(nil),
 	applyRanking:     rankBrokerRows,
 	row:              facts.BrokerRowOf,

@@ -106,7 +106,7 @@ func measureDeletionPane(a area, topics int, prefersDetails bool) deletionPaneSi
 		return deletionPaneSizes{maxRows: lines / 2, narrow: true}
 	}
 
-	// The details get the lines that the topics leave over or, if preferred, almost half of the pane.
+	// The details get the lines that the topics leave over or, if preferred, up to half of the pane.
 	detailLines := max(0, lines-topics)
 	if prefersDetails {
 		detailLines = max(detailLines, (lines-1)/2)

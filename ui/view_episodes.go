@@ -192,7 +192,6 @@ func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{
 const minHeightForFullSummaries = 10
 
 func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
-	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
 	source, listFrame := l.refreshedRows(f)
 	l.ensureCursor(source)
 

@@ -111,7 +111,6 @@ func (p *findingsPane) isFoldedAway(c, cause *model.Concern) bool {
 func (h *homeView) drawFindings(a area, f *model.Frame, focused bool) {
 	const title = "Needs attention"
 
-	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
 	source, listFrame := h.refreshedRows(f)
 	h.followWorst(listFrame)
 	h.ensureCursor(source)

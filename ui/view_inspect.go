@@ -168,11 +168,11 @@ func (d *dashboard) drawInspect(a area) {
 	d.drawView(a, &d.inspector)
 }
 
-// drawTreeKeys draws the tree's keys in the status row from column x on, and returns the column after them. It does
+// drawTreeKeys draws the tree's keys in the run status from column x on, and returns the column after them. It does
 // so only while the controller is paused on a narrow screen, where the stepping keys fill the footer.
 func (d *dashboard) drawTreeKeys(a area, x int) int {
 	isFooterFull := d.showsInspect() && d.pace.Held && a.W < wideScreenWidth
-	if !isFooterFull || d.frame.StopReason != "" { // the reason for a stop needs the status row itself
+	if !isFooterFull || d.frame.StopReason != "" { // the reason for a stop needs the room
 		return x
 	}
 

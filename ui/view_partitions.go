@@ -50,7 +50,7 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		replicasColumn: {title: "REPLICAS", field: "replicas"},
 		{title: "NOTES", field: "notes"},
 	},
-	droppableColumns: []string{"epoch", "state", "notes"}, // dropped in this order if the screen is too narrow
+	droppableColumns: []string{"epoch", "state", "notes"},
 	shortName:        words.ShortPartition,
 	applyRanking:     rankPartitionRows,
 	row:              facts.PartitionRowOf,
@@ -62,7 +62,7 @@ func partitionLeaderCell(p query.Partition) string {
 }
 
 // rankPartitionRows moves the partitions that are worst off as of f to the top of the list. If services is nil, the
-// list is not to be ranked, and the partitions stay in the order of their names.
+// list is not to be ranked, and the partitions stay in the order of their topics and numbers.
 func rankPartitionRows(kind *rowKind[model.TopicPartition, query.Partition], f *model.Frame, services *model.Services) {
 	var ranking *facts.PartitionRanking
 	if services != nil {

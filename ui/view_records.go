@@ -79,7 +79,6 @@ func (l *recordList) move(f *model.Frame, m canvas.Movement) {
 
 // draw shows the current event and the queue, then the records.
 func (l *recordList) draw(a area, f *model.Frame, focused bool) {
-	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
 	source, listFrame := l.refreshedRows(f)
 	l.ensureCursor(source)
 

@@ -44,7 +44,6 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	)
 	body := a.Sub(0, headerRows, a.W, a.H-headerRows-legendRows)
 
-	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
 	source, listFrame := m.refreshedRows(f)
 	grid := m.fitGrid(m.rows(source, body.H), listFrame.Brokers, a.W)
 

@@ -153,7 +153,6 @@ var channelTable = canvas.Table{
 }
 
 func (r *requestList) draw(a area, f *model.Frame, focused bool) {
-	// A filter runs in the background, so the rows may come from a frame that is a little older than f.
 	source, listFrame := r.refreshedRows(f)
 
 	queued := 0

@@ -26,8 +26,8 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 		{title: "SIZE", field: "size", text: facts.TopicRow.SizeText},
 		{title: "NOTES", field: "notes"},
 	},
-	optionalColumns:  []string{"size"},                             // hidden while it has no values
-	droppableColumns: []string{"leaderless", "partitions", "size"}, // dropped in this order if the screen is too narrow
+	optionalColumns:  []string{"size"},
+	droppableColumns: []string{"leaderless", "partitions", "size"},
 	sameOrder:        sameSizeOrder,
 	shortName:        words.ShortName,
 	applyRanking:     rankTopicRows,
@@ -126,7 +126,7 @@ func brokersHostingTopic(t facts.TopicRow) []int32 {
 }
 
 // rankTopicRows moves the topics that are worst off to the top of the list. If services is nil, the list is not to
-// be ranked, and the topics stay in the order of their names.
+// be ranked, and the topics stay in the order of their names, with Kafka's internal topics last.
 func rankTopicRows(kind *rowKind[string, facts.TopicRow], _ *model.Frame, services *model.Services) {
 	kind.source = func(f *model.Frame) rowSource[string] {
 		return facts.TopicSource{View: f.Cluster(), Services: services}

@@ -36,8 +36,8 @@ type page struct {
 	view view
 }
 
-// tabTable lists the tabs. A page that other code needs to reach is a field of the dashboard; others can
-// be created here.
+// tabTable lists the tabs. A page that other code needs to reach is a field of viewSet, and is set up
+// in initViews. Others can be created here.
 func tabTable(d *dashboard) []tab {
 	return []tab{
 		{
