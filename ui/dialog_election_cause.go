@@ -14,8 +14,8 @@ type noPreviewNote struct {
 	enterLabel string
 }
 
-// confirm handles a key that would run the election if there were one.
-func (n *noPreviewNote) confirm(d *dashboard) outcome {
+// openAlternative handles a key that would run the election if there were one.
+func (n *noPreviewNote) openAlternative(d *dashboard) outcome {
 	if n.openDialog == nil {
 		return outcome{}
 	}

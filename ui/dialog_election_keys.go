@@ -8,7 +8,9 @@ import (
 )
 
 // This file handles the keys of the election dialog. The dialog has a tab for each method of changing
-// leaders, and shows a forecast (a formatted preview) of the change.
+// leaders, and shows a forecast (a formatted preview) of the change. A key goes to the first of these
+// that has a use for it: the list of brokers, a what-if forecast, the keys that confirm or close the
+// dialog, the keys that choose what to preview, and the forecast.
 
 func (e *leaderElectionDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
@@ -37,7 +39,7 @@ func (e *leaderElectionDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case pressed == "L": // try it on a simulated copy of the cluster
 		return outcome{close: 1, then: labCopyKey.runIfEnabled}
 	case confirms && noPreview != nil:
-		return noPreview.confirm(d)
+		return noPreview.openAlternative(d)
 	case pressed == "y":
 		return e.run(d, atOnce)
 	case pressed == stepThroughKey.Key && canStepThrough(d):

@@ -33,26 +33,8 @@ func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
 		return fc
 	}
 
-	// Look for risks, and count the partitions whose replicas are reordered.
-	reordered := 0
-	for i := range plan.Changes {
-		change := &plan.Changes[i]
-		if change.Unclean {
-			fc.addAtRisk(f.Cluster(), change.TopicPartition)
-		} else if change.Moves() {
-			fc.checkNewLeader(f, change.TopicPartition, change.Leader)
-		}
-		if change.Reorders() {
-			reordered++
-		}
-	}
-	fc.assessRisk(f)
-
-	fc.outcome = line{{strong, tally.String() + " "}}
-	if reordered > 0 {
-		text := "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data will be copied. "
-		fc.outcome = append(fc.outcome, span{plain, text})
-	}
+	fc.assessChanges(f, plan.Changes)
+	fc.outcome = leaderPlanOutcome(plan.Changes, tally)
 
 	// The command is planned again when it runs. It may lose records only if the operator has seen a loss.
 	command := plan.Command
@@ -64,6 +46,39 @@ func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
 	}
 	return fc
 }
+
+// assessChanges records what the changes put at risk.
+func (fc *forecast) assessChanges(f *model.Frame, changes []model.LeaderChange) {
+	for i := range changes {
+		change := &changes[i]
+		if change.Unclean {
+			fc.addAtRisk(f.Cluster(), change.TopicPartition)
+		} else if change.Moves() {
+			fc.checkNewLeader(f, change.TopicPartition, change.Leader)
+		}
+	}
+	fc.assessRisk(f)
+}
+
+// leaderPlanOutcome says how many leaders will change, and for how many partitions the replicas will be reordered.
+func leaderPlanOutcome(changes []model.LeaderChange, tally model.ElectionTally) line {
+	reordered := 0
+	for i := range changes {
+		if changes[i].Reorders() {
+			reordered++
+		}
+	}
+
+	outcome := line{{strong, tally.String() + " "}}
+	if reordered > 0 {
+		text := "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data will be copied. "
+		outcome = append(outcome, span{plain, text})
+	}
+	return outcome
+}
+
+// onlyReordered is the effect under which the dialog lists a partition that gets a new order but keeps its leader.
+const onlyReordered = model.ElectsAgain
 
 // addChangeGroups adds a group for each effect that the changes have. It returns the size of each
 // group, except for the partitions that only get a new order.
@@ -87,7 +102,7 @@ func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.Election
 			rows:      intRangeSource{to: len(members)},
 			row:       func(_ *model.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
 		}
-		if group.effect == model.ElectsAgain {
+		if group.effect == onlyReordered {
 			group.title = "Same leader, new order"
 		} else {
 			tally[effect] = len(members)
@@ -97,7 +112,7 @@ func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.Election
 	return tally
 }
 
-// effectOfLeaderChange classifies a change. ElectsAgain stands for a new order with the same leader.
+// effectOfLeaderChange returns the group in which the dialog lists a change.
 func effectOfLeaderChange(change *model.LeaderChange) model.ElectionEffect {
 	switch {
 	case change.Unclean:
@@ -105,7 +120,7 @@ func effectOfLeaderChange(change *model.LeaderChange) model.ElectionEffect {
 	case change.Moves():
 		return model.ChangesLeader
 	case change.Reorders():
-		return model.ElectsAgain
+		return onlyReordered
 	default:
 		return model.CannotChange
 	}

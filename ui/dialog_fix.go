@@ -15,31 +15,31 @@ import (
 // in one of three ways, in order of preference: the dashboard sends its commands (Remedy.Act), it is copied to the
 // clipboard as a shell command, or the Why view explains how to carry it out by hand.
 
-// fixableConcern returns the problem that f would fix, or nil if there is none with a remedy. That is the problem
+// fixableConcern returns the problem that the f key would fix, or nil if there is none with a remedy. That is the problem
 // explained in the Why view, the one selected in the Home view, or else the worst one that affects the selected row.
 func (d *dashboard) fixableConcern() *model.Concern {
-	f := d.frame
+	frame := d.frame
 	subject := d.chosen()
 
-	if explanation := d.why.explanation(f); explanation != nil && d.view == &d.why {
+	if explanation := d.why.explanation(frame); explanation != nil && d.view == &d.why {
 		if concern := concernOfExplanation(explanation); concern.Fix != nil {
 			return concern
 		}
 	}
 
 	if d.view == &d.home {
-		concern := d.home.selectedConcern(f)
+		concern := d.home.selectedConcern(frame)
 		if concern == nil || len(concern.Fix) > 0 {
 			return concern
 		}
 		// It has no remedy of its own, but its cause may have one.
-		return facts.OwnFixes(f.Attention, concern, concern.About)
+		return facts.OwnFixes(frame.Attention, concern, concern.About)
 	}
 
-	concern := facts.FixesFor(f.Attention, subject)
+	concern := facts.FixesFor(frame.Attention, subject)
 	if concern == nil && d.showsInspect() {
 		// Inspect narrates the same subject as the Step view, and its sentences offer the fix for that subject.
-		return facts.FixesFor(f.Attention, d.graphs.chosen(f))
+		return facts.FixesFor(frame.Attention, d.graphs.chosen(frame))
 	}
 	return concern
 }
@@ -61,7 +61,7 @@ func concernOfExplanation(e *model.Explanation) *model.Concern {
 	return concern
 }
 
-// cannotFix returns why f is disabled, or "" if there is something to fix.
+// cannotFix returns why the f key is disabled, or "" if there is something to fix.
 func cannotFix(d *dashboard) string {
 	if d.frame.Past == nil && facts.IsStale(d.frame) {
 		return staleReason

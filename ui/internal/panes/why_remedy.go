@@ -20,6 +20,9 @@ const remedyIndent = len("  Fix: ")
 // noSign fills the margin of a row that has no sign for expanding or collapsing.
 const noSign = "  "
 
+// dataLossLabel begins the text about a remedy's side effects if it loses records.
+const dataLossLabel = "DATA LOSS"
+
 // splitRemedyLine returns the label and the text of one of a remedy's lines.
 func splitRemedyLine(l model.ExplanationLine) (label, text string) {
 	return l.Text[signWidth:l.Indent], l.Text[l.Indent:]
@@ -63,7 +66,7 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 		default:
 			// A remedy that only refers to another one has no separate line for its price, and states
 			// the price at the end of this line instead.
-			action, _, _ := strings.Cut(text, "DATA LOSS")
+			action, _, _ := strings.Cut(text, dataLossLabel)
 			price := text[len(action):]
 			p.addWrapped(append(prefix, span{remedyStyle(l.Parts.Case), action}, span{bad, price}), l.Indent)
 		}
@@ -92,13 +95,7 @@ func collapsedRemedy(lines whyLines, w int) line {
 		condition = remedy.If + ", "
 	}
 
-	price := ""
-	for _, l := range lines {
-		if l.Parts.Remedy[0].Kind == model.RemedyPrice {
-			price += l.Text[l.Indent:] + " "
-		}
-	}
-
+	price := sideEffectsText(lines)
 	action := remedy.Actions()[0].Do
 	stepCount := ""
 	if len(remedy.Order) > 1 {
@@ -117,6 +114,18 @@ func collapsedRemedy(lines whyLines, w int) line {
 		{faint, stepCount},
 		{bad, price},
 	}
+}
+
+// sideEffectsText joins the lines of a remedy that state its side effects. Each is followed by a space.
+func sideEffectsText(lines whyLines) string {
+	joined := ""
+	for _, l := range lines {
+		if l.Parts.Remedy[0].Kind == model.RemedyPrice {
+			_, text := splitRemedyLine(l)
+			joined += text + " "
+		}
+	}
+	return joined
 }
 
 // summarizeSteps joins the steps that change something, and cuts the text after the last word that
