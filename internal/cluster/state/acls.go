@@ -93,8 +93,8 @@ func (s *Snapshot) SetACL(path string, list []ACL) {
 // ACLs determines which operations the controller may perform on a snapshot's znodes. This matters
 // because brokers with different ZooKeeper identities can lock each other out.
 type ACLs struct {
-	tree znodes.Tree
-	ids  []ACL // who the controller is; only Scheme and ID are set
+	tree          znodes.Tree
+	controllerIDs []ACL // who the controller is; only Scheme and ID are set
 }
 
 // ACLs returns the controller's ZooKeeper permissions. It infers the controller's identity from the
@@ -111,10 +111,10 @@ func (s *Snapshot) ACLs() *ACLs {
 	for _, path := range at {
 		for _, a := range r.acl(path) {
 			if a.Scheme != "world" && strings.Contains(a.Perms, "w") {
-				r.ids = append(r.ids, ACL{Scheme: a.Scheme, ID: a.ID})
+				r.controllerIDs = append(r.controllerIDs, ACL{Scheme: a.Scheme, ID: a.ID})
 			}
 		}
-		if r.ids != nil {
+		if r.controllerIDs != nil {
 			return r
 		}
 	}
@@ -145,7 +145,7 @@ func (r *ACLs) May(op *model.Op) bool {
 	}
 	acl := r.acl(path)
 	return acl == nil || slices.ContainsFunc(acl, func(a ACL) bool {
-		return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || slices.Contains(r.ids, ACL{Scheme: a.Scheme, ID: a.ID}))
+		return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || slices.Contains(r.controllerIDs, ACL{Scheme: a.Scheme, ID: a.ID}))
 	})
 }
 
@@ -177,7 +177,7 @@ type MarkerAccess struct {
 func (s *Cluster) MarkerAccess() (m MarkerAccess) {
 	may := func(perm string) bool {
 		return slices.ContainsFunc(s.markerACL, func(a ACL) bool {
-			return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || s.acls != nil && slices.Contains(s.acls.ids, ACL{Scheme: a.Scheme, ID: a.ID}))
+			return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || s.acls != nil && slices.Contains(s.acls.controllerIDs, ACL{Scheme: a.Scheme, ID: a.ID}))
 		})
 	}
 	if s.markerACL == nil || may("c") && may("d") {

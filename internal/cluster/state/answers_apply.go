@@ -59,8 +59,8 @@ func (a BrokerAnswers) release() (r model.Release, known bool) {
 func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	before := s.answers
 	s.ticker.changed = true
-	s.stopping = map[int32]Verdict{}
-	s.answers, s.replicaProblems = a, doubtsOf(a)
+	s.shutdownVerdicts = map[int32]Verdict{}
+	s.answers, s.replicaProblems = a, indexReplicaProblems(a)
 	for id := range before.Brokers {
 		if s.cluster.OnOfflineDirs(id) > 0 {
 			s.cluster.ClearOfflineDirs(id)
@@ -72,8 +72,8 @@ func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 		if b == nil || len(b.Offline) == 0 {
 			continue
 		}
-		s.stopping[id] = s.judgeShutdown(id, b)
-		if s.stopping[id] != No {
+		s.shutdownVerdicts[id] = s.shutdownVerdict(id, b)
+		if s.shutdownVerdicts[id] != No {
 			continue
 		}
 		for topic, partitions := range b.Offline {

@@ -148,7 +148,7 @@ type replicaProblems struct {
 	diverged   map[model.TopicPartition][]Divergence
 }
 
-func doubtsOf(a BrokerAnswers) replicaProblems {
+func indexReplicaProblems(a BrokerAnswers) replicaProblems {
 	if !a.Asked() {
 		return replicaProblems{}
 	}

@@ -48,7 +48,7 @@ func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (f LongestLo
 			f.Lost = max(f.Lost, end-from)
 		}
 	}
-	f.Diverged = s.newestAgainst(tp, f.Broker)
+	f.Diverged = s.findNewerLog(tp, f.Broker)
 	return f, true
 }
 
@@ -75,10 +75,10 @@ func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	return 0, false
 }
 
-// newestAgainst compares the given broker's log for tp with the other replicas' logs. If one of
+// findNewerLog compares the given broker's log for tp with the other replicas' logs. If one of
 // them has diverged and has newer records, it returns that divergence. Otherwise it returns nil.
 // Among several candidates, it prefers the newest log and then the longest.
-func (s *Cluster) newestAgainst(tp model.TopicPartition, older int32) (best *Divergence) {
+func (s *Cluster) findNewerLog(tp model.TopicPartition, older int32) (best *Divergence) {
 	outdated := map[int32]bool{}
 	for _, d := range s.Divergences(tp) {
 		outdated[d.Older] = outdated[d.Older] || s.Answer(d.Newer) != nil

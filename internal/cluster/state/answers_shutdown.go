@@ -12,15 +12,15 @@ import (
 // and No if there is no sign of either.
 // Kafka: ControllerContext.isReplicaOnline.
 func (s *Cluster) ShuttingDown(id int32) Verdict {
-	if verdict, found := s.stopping[id]; found && s.Answer(id) != nil {
+	if verdict, found := s.shutdownVerdicts[id]; found && s.Answer(id) != nil {
 		return verdict
 	}
 	return No
 }
 
-// judgeShutdown decides whether a broker's offline replicas are due to a controlled shutdown rather
+// shutdownVerdict decides whether a broker's offline replicas are due to a controlled shutdown rather
 // than a failed log directory.
-func (s *Cluster) judgeShutdown(id int32, b *BrokerAnswer) Verdict {
+func (s *Cluster) shutdownVerdict(id int32, b *BrokerAnswer) Verdict {
 	switch {
 	case b.HasFailedDir():
 		return No

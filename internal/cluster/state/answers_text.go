@@ -40,11 +40,11 @@ func (a BrokerAnswers) Unasked() string {
 	if first.Contact != Unreachable || a.Reached() {
 		return text + first.Err
 	}
-	return text + first.Err + noneReached
+	return text + first.Err + noneReachedHint
 }
 
-// noneReached continues the error of a broker when no other one can be reached either.
-const noneReached = ". Either this machine can't reach them (because of a firewall, for example), no broker is running, " +
+// noneReachedHint continues the error of a broker when no other one can be reached either.
+const noneReachedHint = ". Either this machine can't reach them (because of a firewall, for example), no broker is running, " +
 	"or advertised.listeners is wrong, which would also lock out the controller and clients"
 
 var questionTexts = map[Question]string{

@@ -125,20 +125,20 @@ type Backlog struct {
 	tasks []Task
 	index map[TaskID]int
 
-	wrote        int64         // the controller's last write, by ZooKeeper's clock
-	elected      int64         // the same for its election
-	takeover     time.Duration // that a new controller gets in addition
-	leaderless   bool          // brokers are up, and none is the controller
-	piledUp      bool          // more waits than a working controller is ever caught with
-	deadFollower bool          // a dead broker is still in the ISR of a partition that has a leader
-	live         []int32       // the registered brokers
-	foreign      RoleEdit      // see Cluster.foreignWrite
-	roleWritten  int64         // the last write to /controller, by ZooKeeper's clock
+	wrote         int64         // the controller's last write, by ZooKeeper's clock
+	elected       int64         // the same for its election
+	takeover      time.Duration // that a new controller gets in addition
+	leaderless    bool          // brokers are up, and none is the controller
+	piledUp       bool          // more waits than a working controller is ever caught with
+	deadFollower  bool          // a dead broker is still in the ISR of a partition that has a leader
+	live          []int32       // the registered brokers
+	suspectedEdit RoleEdit      // see Cluster.detectRoleEdit
+	roleWrittenAt int64         // the last write to /controller, by ZooKeeper's clock
 
-	edited   RoleEdit // see ControllerEdited
-	patience Patience // see Patience
-	stopped  bool     // see ControllerStopped
-	doubt    TaskID   // see ControllerInDoubt
+	confirmedEdit RoleEdit // see ControllerEdited
+	patience      Patience // see Patience
+	stopped       bool     // see ControllerStopped
+	doubt         TaskID   // see ControllerInDoubt
 }
 
 // Backlog returns the controller's pending work as of the snapshot or the last Tick.
@@ -172,7 +172,7 @@ func (b *Backlog) ControllerStopped() bool { return b.stopped }
 
 // ControllerEdited returns a verdict on whether someone other than the controller wrote
 // /controller. It ignores a write that is less than Timeouts.RecheckAfter old.
-func (b *Backlog) ControllerEdited() RoleEdit { return b.edited }
+func (b *Backlog) ControllerEdited() RoleEdit { return b.confirmedEdit }
 
 // ControllerInDoubt returns a task that suggests, but doesn't prove, that the controller has
 // stopped working. It returns false if the controller has shown signs of working or no timestamps
@@ -192,7 +192,7 @@ func (b *Backlog) Idle() (idle time.Duration) {
 
 // Agrees reports whether b and other have the same tasks and statuses and reach the same conclusions.
 func (b *Backlog) Agrees(other *Backlog) bool {
-	if b.edited != other.edited || b.patience != other.patience {
+	if b.confirmedEdit != other.confirmedEdit || b.patience != other.patience {
 		return false
 	}
 	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool { return x.TaskID == y.TaskID && x.Status == y.Status })
@@ -201,7 +201,7 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 // NeedsRecheck reports whether rereading the znodes after a few seconds would help to distinguish
 // work in progress from a real problem.
 func (b *Backlog) NeedsRecheck() bool {
-	if b.leaderless || b.foreign != RoleUnedited || b.HasNewSuspicion() {
+	if b.leaderless || b.suspectedEdit != RoleUnedited || b.HasNewSuspicion() {
 		return true
 	}
 	return slices.ContainsFunc(b.tasks, func(t Task) bool {
@@ -213,7 +213,7 @@ func (b *Backlog) NeedsRecheck() bool {
 // broker restart that the controller may have missed or a possible manual edit of /controller.
 func (b *Backlog) HasNewSuspicion() bool {
 	isYoungReturn := func(t Task) bool { return t.Kind == HandleReturn && t.Status == InProgress }
-	return b.foreign != b.edited || slices.ContainsFunc(b.tasks, isYoungReturn)
+	return b.suspectedEdit != b.confirmedEdit || slices.ContainsFunc(b.tasks, isYoungReturn)
 }
 
 // Undone describes the tasks that the controller has not done, as a phrase beginning with "has not".

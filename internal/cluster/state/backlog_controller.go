@@ -43,7 +43,7 @@ func (s *Cluster) ReturnedLeaders() (ids []int32) {
 	for _, id := range s.cluster.Live() {
 		lastSign := lastState
 		if leadersWrite { // a write of another leader says nothing about the controller
-			lastSign = s.ledZxids[id]
+			lastSign = s.stateZxidByLeader[id]
 		}
 		if s.registered[id].Epoch > max(lastSign, s.controllerCzxid()) && len(s.LedBy(id)) > 0 {
 			ids = append(ids, id)
@@ -62,7 +62,7 @@ func (s *Cluster) leadersWriteISRs() bool {
 
 // hasStateWrittenBetween reports whether a state is known to have been written between two transactions.
 func (s *Cluster) hasStateWrittenBetween(from, to int64) bool {
-	for _, zxid := range s.ledZxids {
+	for _, zxid := range s.stateZxidByLeader {
 		if from < zxid && zxid < to {
 			return true
 		}
@@ -121,13 +121,13 @@ const (
 	RoleEdited
 )
 
-// foreignWrite examines the stat of /controller to detect a manual edit. Kafka only creates and
+// detectRoleEdit examines the stat of /controller to detect a manual edit. Kafka only creates and
 // deletes that znode and never updates it. If someone changes the ID in it, the controller resigns,
 // and no broker takes over while the znode exists.
 // Kafka: KafkaController.maybeResign, elect.
-func (s *Cluster) foreignWrite() RoleEdit {
-	registration, found := s.Znode(model.BrokerIDPath(s.holder.Broker))
-	if s.holder.Outsider || !found || registration.Err != "" {
+func (s *Cluster) detectRoleEdit() RoleEdit {
+	registration, found := s.Znode(model.BrokerIDPath(s.controllerReg.Broker))
+	if s.controllerReg.Outsider || !found || registration.Err != "" {
 		return RoleUnedited
 	}
 	role := s.controller.Stat

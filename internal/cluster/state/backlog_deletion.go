@@ -14,9 +14,9 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 	}
 	hosts := hostsOf(t)
 	switch {
-	case len(l.ineligible(te)) > 0, l.MarkerAccess().NoDelete, l.crowdedMarkers()[te.name]:
+	case len(l.ineligible(te)) > 0, l.MarkerAccess().NoDelete, l.undeletableMarkers()[te.name]:
 		return
-	case slices.ContainsFunc(hosts, l.isUnroutable), len(l.unfitDeleters(t)) > 0:
+	case slices.ContainsFunc(hosts, l.isUnroutable), len(l.unhealthyHosts(t)) > 0:
 		return
 	}
 	marker, _ := l.Znode(model.DeleteTopicPath(te.name))
@@ -27,14 +27,14 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 		task.advanced = te.writtenBelow // before that, the writes may be those of leaders
 	}
 	if t != nil && hasBegunDeletion(t) {
-		l.noteLogs(&task, hosts, marker.Stat.Mtime)
+		l.checkRemainingLogs(&task, hosts, marker.Stat.Mtime)
 	}
 	l.add(task)
 }
 
-// noteLogs updates a deletion task with the brokers that still have the topic's logs. It sets
+// checkRemainingLogs updates a deletion task with the brokers that still have the topic's logs. It sets
 // task.AwaitsBrokers unless all the given brokers are known to have deleted their logs.
-func (l *taskLister) noteLogs(task *Task, hosts []int32, requested int64) {
+func (l *taskLister) checkRemainingLogs(task *Task, hosts []int32, requested int64) {
 	outdated := l.answers.At != 0 && l.answers.At < l.timing.local(requested) // the dashboard keeps answers for a while
 	for _, id := range hosts {
 		switch b := l.Answer(id); {
@@ -88,13 +88,13 @@ func (s *Cluster) DeletionWaitsFor(topic string) []int32 {
 	if task := s.backlog.Task(TaskID{Kind: DeleteTopic, Topic: topic}); task.Status == Blocked {
 		return task.Undeleted
 	}
-	return s.unfitDeleters(s.cluster.Topic(topic))
+	return s.unhealthyHosts(s.cluster.Topic(topic))
 }
 
-// unfitDeleters returns the brokers that host t and have a defect that may delay the topic's
+// unhealthyHosts returns the brokers that host t and have a defect that may delay the topic's
 // deletion. Any failed log directory counts, because kstate can't tell whether the directory holds
 // t. Brokers stop reporting a topic's offline replicas once the topic is being deleted.
-func (s *Cluster) unfitDeleters(t *model.Topic) []int32 {
+func (s *Cluster) unhealthyHosts(t *model.Topic) []int32 {
 	if !s.answers.Asked() {
 		return nil
 	}

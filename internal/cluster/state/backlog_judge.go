@@ -12,14 +12,14 @@ func (b Backlog) judged(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
 	b.stopped = b.piledUp && t.Now == 0
 	b.doubt = TaskID{}
-	b.edited = b.foreign
-	if age, known := t.since(t.local(b.roleWritten)); known && age < t.RecheckAfter { // the registration may be from before
-		b.edited = RoleUnedited
+	b.confirmedEdit = b.suspectedEdit
+	if age, known := t.since(t.local(b.roleWrittenAt)); known && age < t.RecheckAfter { // the registration may be from before
+		b.confirmedEdit = RoleUnedited
 	}
 	front := b.queueFront(t)
 	for i := range b.tasks {
 		task := &b.tasks[i]
-		task.Status = b.judge(task, t, front)
+		task.Status = b.judgeTask(task, t, front)
 		if task.Status == InProgress && b.isNeglected(task, t) {
 			task.Status = Neglected
 		}
@@ -38,9 +38,9 @@ func (b Backlog) judged(t *Timing) Backlog {
 	return b
 }
 
-// judge returns a task's status and sets its Waited and Idle fields. The last argument must be the
+// judgeTask returns a task's status and sets its Waited and Idle fields. The last argument must be the
 // result of queueFront.
-func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
+func (b *Backlog) judgeTask(task *Task, t *Timing, front int64) TaskStatus {
 	task.Waited = 0
 	task.Idle = 0
 	ready := t.local(task.ready)

@@ -48,7 +48,7 @@ func (b *Backlog) AwaitsElection(topic string) bool {
 
 // judgePatience returns the value for Backlog.Patience. The tasks must already have their statuses.
 func (b *Backlog) judgePatience(t *Timing) Patience {
-	isInTrouble := b.stopped || b.edited != RoleUnedited || b.Tasks(Neglected) != nil
+	isInTrouble := b.stopped || b.confirmedEdit != RoleUnedited || b.Tasks(Neglected) != nil
 	if isInTrouble || t.Supervised {
 		return NoPatience
 	}

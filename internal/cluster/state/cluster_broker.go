@@ -29,7 +29,7 @@ func (m members) leads(id int32) bool { return m.leader == id && id != model.NoL
 
 func (m members) hosts(id int32) bool { return slices.Contains(m.replicas, id) }
 
-func (m members) concern(id int32) bool { return m.leads(id) || m.hosts(id) }
+func (m members) involves(id int32) bool { return m.leads(id) || m.hosts(id) }
 
 // applyBroker applies a change to a broker's registration. If the znode is unreadable, the broker counts as
 // live with unknown endpoints. If the znode is malformed, the broker counts as live only while it is a leader
@@ -52,7 +52,7 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	} else {
 		delete(s.registered, id)
 	}
-	s.noteUnparsable(id, !present && !z.Missing)
+	s.setUnparsable(id, !present && !z.Missing)
 	restarted := s.cluster.OnOfflineDirs(id) > 0 && s.Answer(id) == nil
 	if restarted {
 		s.cluster.ClearOfflineDirs(id)
@@ -62,12 +62,12 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	}
 	for name := range s.placements { // they depend on racks
 		if te := s.entry(name); te != nil && te.exists && s.cluster.Hosts(id) > 0 {
-			s.markObservers(s.topic(name))
+			s.markObservers(s.editTopic(name))
 		}
 	}
 }
 
-func (s *Cluster) noteUnparsable(id int32, unparsable bool) {
+func (s *Cluster) setUnparsable(id int32, unparsable bool) {
 	if unparsable == slices.Contains(s.unparsable, id) {
 		return
 	}
@@ -113,7 +113,7 @@ func (s *Cluster) resettle(id int32) {
 	for t := range s.cluster.Topics() {
 		concerned := false
 		for n, p := range t.Partitions() {
-			if membersOf(p).concern(id) {
+			if membersOf(p).involves(id) {
 				s.settle(model.TP(t.Name, n))
 				concerned = true
 			}
@@ -155,7 +155,7 @@ func (s *Cluster) IsRegistered(id int32) bool {
 // demand, because it depends on which brokers are live.
 func (s *Cluster) applyController(z *model.Znode) {
 	was := s.outsider()
-	s.controller, s.holder = nil, nil
+	s.controller, s.controllerReg = nil, nil
 	defer func() {
 		s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft)
 		for _, id := range []int32{was, s.outsider()} {
@@ -170,7 +170,7 @@ func (s *Cluster) applyController(z *model.Znode) {
 	kept := *z
 	s.controller = &kept
 	if reg, ok := decodeController(z); ok {
-		s.holder = &reg
+		s.controllerReg = &reg
 	}
 	if z.Err == "" {
 		if _, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
@@ -183,8 +183,8 @@ func (s *Cluster) applyController(z *model.Znode) {
 // As the controller, kstate registers as a broker so that brokers older than Kafka 3.0 can find it.
 // Unlike a real broker, it can't host replicas.
 func (s *Cluster) outsider() int32 {
-	if s.holder != nil && s.holder.Outsider {
-		return s.holder.Broker
+	if s.controllerReg != nil && s.controllerReg.Outsider {
+		return s.controllerReg.Broker
 	}
 	return model.NoLeader
 }
@@ -205,7 +205,7 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		st.Status = model.ControllerAbsent
 		return st
 	}
-	reg := s.holder
+	reg := s.controllerReg
 	if reg == nil {
 		st.Status = model.ControllerUnparsable
 		return st
@@ -228,10 +228,10 @@ func (s *Cluster) Controller() model.ControllerStatus {
 
 // KRaftController returns the content of /controller and reports whether a KRaft controller wrote it.
 func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) {
-	if s.holder == nil {
+	if s.controllerReg == nil {
 		return reg, false
 	}
-	return *s.holder, s.holder.IsKRaft()
+	return *s.controllerReg, s.controllerReg.IsKRaft()
 }
 
 // Ensemble returns the status of the ZooKeeper servers as recorded in the snapshot. It may be nil.

@@ -57,7 +57,7 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 		delete(s.placements, name)
 	}
 	if te := s.entry(name); te != nil && te.exists {
-		s.markObservers(s.topic(name))
+		s.markObservers(s.editTopic(name))
 	}
 }
 

@@ -86,7 +86,7 @@ func (s *Cluster) DeletionSwitch() (on bool, name string) {
 
 // applyDeletionFlag stores /topic_deletion_flag and rechecks the topics queued for deletion.
 func (s *Cluster) applyDeletionFlag(z *model.Znode) {
-	s.keep(z)
+	s.storeRaw(z)
 	for _, name := range s.cluster.TopicsToBeDeleted.Slice() {
 		s.judge(s.entry(name))
 	}
