@@ -24,7 +24,8 @@ func (a ACL) identity() string {
 	return a.Scheme + ":" + a.ID
 }
 
-// permLetters are ZooKeeper's permissions, from the lowest bit up.
+// permLetters has a letter for each of ZooKeeper's permission bits, from the lowest bit up: read,
+// write, create, delete and admin.
 const permLetters = "rwcda"
 
 // permissions converts ACL entries to the form used by package znodes.
@@ -47,6 +48,7 @@ func entries(list *znodes.ACL) (out []ACL) {
 	if list == nil || list.Open {
 		return nil
 	}
+
 	for _, p := range list.Entries {
 		a := ACL{Scheme: p.Scheme, ID: p.ID}
 		for bit, letter := range permLetters {
@@ -74,7 +76,9 @@ func (s *Snapshot) Granted(path, perm string) (identities []string) {
 	if s == nil {
 		return nil
 	}
-	for _, a := range (&ACLs{tree: s.Znodes}).acl(path) {
+
+	acls := &ACLs{tree: s.Znodes}
+	for _, a := range acls.acl(path) {
 		if strings.Contains(a.Perms, perm) {
 			identities = append(identities, a.identity())
 		}
@@ -94,21 +98,24 @@ func (s *Snapshot) SetACL(path string, list []ACL) {
 // because brokers with different ZooKeeper identities can lock each other out.
 type ACLs struct {
 	tree          znodes.Tree
-	controllerIDs []ACL // who the controller is; only Scheme and ID are set
+	controllerIDs []ACL // the controller's ZooKeeper identities; only Scheme and ID are set
 }
 
 // ACLs returns the controller's ZooKeeper permissions. It infers the controller's identity from the
 // ACL of /controller or, failing that, from a broker registration. It returns nil if ZooKeeper
 // restricts nothing or the identity can't be determined.
 func (s *Snapshot) ACLs() *ACLs {
-	r := &ACLs{tree: s.Znodes}
-	at := []string{model.ControllerPath}
+	candidates := []string{model.ControllerPath}
 	for z := range s.Below(model.BrokerIDsPath) {
 		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
-			at = append(at, z.Path)
+			candidates = append(candidates, z.Path)
 		}
 	}
-	for _, path := range at {
+
+	// A broker grants itself write access to the znodes that it creates, so the first candidate
+	// with a named writer reveals the identity.
+	r := &ACLs{tree: s.Znodes}
+	for _, path := range candidates {
 		for _, a := range r.acl(path) {
 			if a.Scheme != "world" && strings.Contains(a.Perms, "w") {
 				r.controllerIDs = append(r.controllerIDs, ACL{Scheme: a.Scheme, ID: a.ID})
@@ -136,6 +143,8 @@ func (r *ACLs) May(op *model.Op) bool {
 	if r == nil {
 		return true
 	}
+
+	// ZooKeeper checks the right to create or delete a znode against the ACL of its parent.
 	path, perm := op.Path, "w"
 	switch op.Kind {
 	case model.OpCreate:
@@ -143,9 +152,17 @@ func (r *ACLs) May(op *model.Op) bool {
 	case model.OpDelete:
 		path, perm = model.ParentPath(path), "d"
 	}
+
 	acl := r.acl(path)
-	return acl == nil || slices.ContainsFunc(acl, func(a ACL) bool {
-		return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || slices.Contains(r.controllerIDs, ACL{Scheme: a.Scheme, ID: a.ID}))
+	return acl == nil || r.grantsController(acl, perm)
+}
+
+// grantsController reports whether an entry of acl gives the controller the permission perm. If r
+// is nil, the controller's identity is unknown, and only the entries that apply to everyone count.
+func (r *ACLs) grantsController(acl []ACL, perm string) bool {
+	return slices.ContainsFunc(acl, func(a ACL) bool {
+		namesController := r != nil && slices.Contains(r.controllerIDs, ACL{Scheme: a.Scheme, ID: a.ID})
+		return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || namesController)
 	})
 }
 
@@ -155,40 +172,48 @@ func (s *Cluster) Writers(path string) []string {
 	if s.acls.May(&model.Op{Kind: model.OpSet, Path: path}) {
 		return nil
 	}
-	var out []string
+
+	var writers []string
 	for _, a := range s.acls.acl(path) {
 		if strings.Contains(a.Perms, "w") {
-			out = append(out, a.ID)
+			writers = append(writers, a.ID)
 		}
 	}
-	return out
+	return writers
 }
 
 // MarkerAccess describes the ACL restrictions that prevent the brokers from using
-// /admin/delete_topics.
+// /admin/delete_topics. A marker is a child of that znode, and requests a topic's deletion.
 type MarkerAccess struct {
-	NoCreate, NoDelete bool     // they may not do that to the requests below it
-	Sure               bool     // ZooKeeper shows who the brokers are; otherwise they may be among the Owners
-	Owners             []string // who may, as scheme:id
+	NoCreate bool // the brokers may not create markers
+	NoDelete bool // the brokers may not delete markers
+
+	// Sure is set if ZooKeeper shows who the brokers are. Otherwise they may be among the Owners.
+	Sure bool
+	// Owners lists the identities, as scheme:id, that have a permission that the brokers lack.
+	Owners []string
 }
 
 // MarkerAccess returns the restrictions on the brokers' access to /admin/delete_topics, or the zero
 // value if none are known.
-func (s *Cluster) MarkerAccess() (m MarkerAccess) {
-	may := func(perm string) bool {
-		return slices.ContainsFunc(s.markerACL, func(a ACL) bool {
-			return strings.Contains(a.Perms, perm) && (a.Scheme == "world" || s.acls != nil && slices.Contains(s.acls.controllerIDs, ACL{Scheme: a.Scheme, ID: a.ID}))
-		})
+func (s *Cluster) MarkerAccess() MarkerAccess {
+	mayCreate := s.acls.grantsController(s.markerACL, "c")
+	mayDelete := s.acls.grantsController(s.markerACL, "d")
+	if s.markerACL == nil || (mayCreate && mayDelete) {
+		return MarkerAccess{}
 	}
-	if s.markerACL == nil || may("c") && may("d") {
-		return m
-	}
-	m.NoCreate, m.NoDelete, m.Sure = !may("c"), !may("d"), true
+
+	access := MarkerAccess{NoCreate: !mayCreate, NoDelete: !mayDelete, Sure: true}
 	for _, a := range s.markerACL {
-		if m.NoCreate && strings.Contains(a.Perms, "c") || m.NoDelete && strings.Contains(a.Perms, "d") {
-			m.Owners = append(m.Owners, a.identity())
-			m.Sure = m.Sure && s.acls != nil && a.Scheme != "ip"
+		ownsCreate := access.NoCreate && strings.Contains(a.Perms, "c")
+		ownsDelete := access.NoDelete && strings.Contains(a.Perms, "d")
+		if ownsCreate || ownsDelete {
+			access.Owners = append(access.Owners, a.identity())
+
+			// This owner could be a broker if their identity is unknown or it is just an IP address.
+			differsFromBrokers := s.acls != nil && a.Scheme != "ip"
+			access.Sure = access.Sure && differsFromBrokers
 		}
 	}
-	return m
+	return access
 }

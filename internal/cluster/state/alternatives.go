@@ -11,8 +11,8 @@ import (
 // An Assumption is the value that kstate assumes for an unknown setting.
 type Assumption struct {
 	Setting string
-	Value   string // can follow "is"
-	Missing *MissingFacts
+	Value   string        // the assumed value, worded so that it can follow "is"
+	Missing *MissingFacts // why the real value is unknown
 }
 
 // String returns the assumption as a clause that can follow "assuming that".
@@ -36,51 +36,63 @@ type Alternative struct {
 // simulate each planned change on every variant. A change that harms a variant is safe only if the
 // variant's Assumption is correct. The snapshot may contain some or all of the topics in s.
 //
-// Two settings need no variant. For delete.topic.enable, kstate already guesses the more dangerous
-// value. The controller doesn't use min.insync.replicas, so MinISR.TakesWrites can cover all of
-// that setting's values at once.
+// There is at most one variant, in which unclean leader elections are enabled. Two other settings
+// need none. For delete.topic.enable, kstate already guesses the more dangerous value. The
+// controller doesn't use min.insync.replicas, so MinISR.TakesWrites can cover all of that setting's
+// values at once.
 func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
-	var missing *MissingFacts
-	var unread []string
-	other := snap.Fork()
-	successor, mayBeUnclean := s.brokerWithUnclean()
+	variantSnap := snap.Fork()
+	successor, hasUncleanSuccessor := s.brokerWithUnclean()
+
+	// Find the topics at risk for which unclean elections are only assumed to be disabled.
+	var missing *MissingFacts     // the reason to report for the assumption
+	var topicsToOverride []string // topics that a broker-wide override might not reach
 	for t := range s.View().Topics() {
 		if !hasReplicaOutOfSync(t) {
 			continue
 		}
+
+		// Even a value that is certain on this controller may be different on the next one.
 		setting := s.Setting(model.UncleanSetting, t.Name, s.Controller().ID)
-		if setting.Missing == nil && mayBeUnclean && model.IsOn(s.Setting(model.UncleanSetting, t.Name, successor).Value) {
+		if setting.Missing == nil && hasUncleanSuccessor && s.allowsUncleanOn(successor, t.Name) {
 			setting.Missing = &MissingFacts{Facts: TopicSettings, Reason: BrokersDiffer}
 		}
 		if setting.Missing == nil || model.IsOn(setting.Value) {
 			continue
 		}
+
+		// Prefer a reason that names a znode.
 		if missing == nil || missing.Path == "" {
 			missing = setting.Missing
 		}
-		if setting.Missing.Facts&TopicSettings != 0 || setting.Path != "" {
-			unread = append(unread, t.Name)
-		} else if !other.Config.UncleanElection() {
-			other.Config.Settings = other.Config.Settings.With(config.OverrideSource, model.UncleanSetting, "true")
+
+		dependsOnZnode := setting.Missing.Facts&TopicSettings != 0 || setting.Path != ""
+		if dependsOnZnode {
+			topicsToOverride = append(topicsToOverride, t.Name)
+		} else if cfg := &variantSnap.Config; !cfg.UncleanElection() {
+			cfg.Settings = cfg.Settings.With(config.OverrideSource, model.UncleanSetting, "true")
 		}
 	}
 	if missing == nil {
 		return nil
 	}
-	cluster := s.Fork()
-	cluster.SetConfig(other.Config)
-	for _, topic := range unread {
-		own := s.Configs(topic)
-		own[model.UncleanSetting] = "true"
-		z := model.Znode{Path: model.TopicConfigPath(topic), Data: model.EncodeConfig(own)}
-		other.Apply(z)
-		cluster.Apply(z)
+
+	// Make the same changes to the snapshot and to the decoded cluster.
+	variant := s.Fork()
+	variant.SetConfig(variantSnap.Config)
+	for _, topic := range topicsToOverride {
+		configs := s.Configs(topic)
+		configs[model.UncleanSetting] = "true"
+		z := model.Znode{Path: model.TopicConfigPath(topic), Data: model.EncodeConfig(configs)}
+		variantSnap.Apply(z)
+		variant.Apply(z)
 	}
-	assumed := "false"
+
+	assumption := Assumption{Setting: model.UncleanSetting, Value: "false", Missing: missing}
 	if missing.Reason == BrokersDiffer {
-		assumed = fmt.Sprintf("false on the next controller, although broker %d has it enabled", successor)
+		assumption.Value = fmt.Sprintf("false on the next controller, although broker %d has it enabled", successor)
 	}
-	return []Alternative{{Assumption{model.UncleanSetting, assumed, missing}, other, cluster}}
+	return []Alternative{{Assumption: assumption, Snapshot: variantSnap, Cluster: variant}}
 }
 
 // brokerWithUnclean finds a live broker that allows unclean elections by default. Such a broker is
@@ -88,11 +100,17 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 // risk, because the simulation keeps the current controller's settings.
 func (s *Cluster) brokerWithUnclean() (id int32, found bool) {
 	for _, id := range s.View().Live() {
-		if model.IsOn(s.Setting(model.UncleanSetting, "", id).Value) {
+		if s.allowsUncleanOn(id, "") {
 			return id, true
 		}
 	}
 	return 0, false
+}
+
+// allowsUncleanOn reports whether the given broker, as the controller, would allow unclean
+// elections for a topic. An empty topic name asks for the broker's default.
+func (s *Cluster) allowsUncleanOn(broker int32, topic string) bool {
+	return model.IsOn(s.Setting(model.UncleanSetting, topic, broker).Value)
 }
 
 // hasReplicaOutOfSync reports whether any replica of t is offline or outside the ISR, and so could

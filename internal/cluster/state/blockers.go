@@ -14,17 +14,17 @@ type BlockerKind uint8
 
 // The kinds of blockers.
 const (
-	DownBroker       BlockerKind = iota // has a replica
-	MovingPartition                     // is being reassigned
+	DownBroker       BlockerKind = iota // a broker that hosts one of the topic's replicas is down
+	MovingPartition                     // one of the topic's partitions is being reassigned
 	DisabledDeletion                    // delete.topic.enable is false
 )
 
 // A Blocker is one condition that is blocking a topic's deletion.
 type Blocker struct {
 	Kind      BlockerKind
-	Broker    int32                // of DownBroker
-	Partition model.TopicPartition // of MovingPartition
-	Switch    string               // of DisabledDeletion: what is false, see DeletionSwitch
+	Broker    int32                // set for DownBroker
+	Partition model.TopicPartition // set for MovingPartition
+	Switch    string               // set for DisabledDeletion: the name from Cluster.DeletionSwitch
 }
 
 // String returns a human-readable name for the blocker, such as "broker 2".
@@ -53,13 +53,14 @@ func (b Blocker) Code() string {
 // Blockers returns the conditions that are blocking a topic's pending deletion. Brokers that are
 // down come first, sorted by ID.
 func (s *Cluster) Blockers(topic string) []Blocker {
-	te := s.entry(topic)
-	if te == nil || len(s.ineligible(te)) == 0 {
+	entry := s.entry(topic)
+	if entry == nil || len(s.ineligible(entry)) == 0 {
 		return nil
 	}
 	if on, name := s.DeletionSwitch(); !on {
 		return []Blocker{{Kind: DisabledDeletion, Switch: name}}
 	}
+
 	var brokers, moves []Blocker
 	for n, p := range s.cluster.Topic(topic).Partitions() {
 		for _, r := range p.Replicas {
@@ -71,6 +72,8 @@ func (s *Cluster) Blockers(topic string) []Blocker {
 			moves = append(moves, Blocker{Kind: MovingPartition, Partition: model.TP(topic, n)})
 		}
 	}
+
+	// List each broker once, even if it has several offline replicas.
 	slices.SortFunc(brokers, func(a, b Blocker) int { return cmp.Compare(a.Broker, b.Broker) })
 	return append(slices.Compact(brokers), moves...)
 }

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,26 +10,29 @@ import (
 )
 
 // FindChroots returns the paths in t that contain a Kafka cluster. The root is returned as "".
-func FindChroots(t *znodes.Tree) []string {
-	var found []string
-	var search func(path string, n *znodes.Node)
-	search = func(path string, n *znodes.Node) {
-		if strings.HasPrefix(path, model.LabChrootPrefix) {
-			return
-		}
-		if isClusterRoot(n) {
-			found = append(found, path)
-		}
-		for name, child := range n.Children() {
-			if child.Len() > 0 && name != "brokers" && name != "consumers" && path+"/"+name != zooKeeperPath {
-				search(path+"/"+name, child)
-			}
+func FindChroots(t *znodes.Tree) []string { return appendChroots(nil, "", t.Find("/")) }
+
+// appendChroots appends the paths of the Kafka clusters at or below n, which is the znode at path.
+// It leaves out the simulated clusters that kstate's lab creates.
+func appendChroots(found []string, path string, n *znodes.Node) []string {
+	if strings.HasPrefix(path, model.LabChrootPrefix) {
+		return found
+	}
+	if isClusterRoot(n) {
+		found = append(found, path)
+	}
+
+	for name, child := range n.Children() {
+		// Topics and consumer groups can have any name, so their znodes could look like a cluster.
+		hasUserNames := name == "brokers" || name == "consumers"
+		if child.Len() > 0 && !hasUserNames && path+"/"+name != zooKeeperPath {
+			found = appendChroots(found, path+"/"+name, child)
 		}
 	}
-	search("", t.Find("/"))
 	return found
 }
 
+// isClusterRoot reports whether n has the znodes that mark the root of a Kafka cluster.
 func isClusterRoot(n *znodes.Node) bool {
 	return hasChild(n, "brokers", "ids") || hasChild(n, "brokers", "topics")
 }
@@ -42,6 +46,7 @@ func hasChild(n *znodes.Node, child, grandchild string) bool {
 // OtherChroots returns the sorted chroots of any other Kafka clusters among the znodes that were
 // read. A cluster without a chroot is listed as "/".
 func (s *Snapshot) OtherChroots() []string {
+	// Other clusters may be nested below the chroot of this one, or lie outside it.
 	var found []string
 	for _, path := range FindChroots(&s.Znodes) {
 		if path != "" {
@@ -50,9 +55,10 @@ func (s *Snapshot) OtherChroots() []string {
 	}
 	if s.Outside != nil {
 		for _, path := range FindChroots(s.Outside) {
-			found = append(found, max(path, "/"))
+			found = append(found, cmp.Or(path, "/"))
 		}
 	}
+
 	slices.Sort(found)
 	return found
 }
@@ -63,11 +69,12 @@ func (s *Snapshot) Ignored() int {
 	if s.Outside == nil {
 		return 0
 	}
-	n := s.Outside.Len()
-	for path := model.ParentPath(s.Chroot); path != ""; path = model.ParentPath(path) {
-		if s.Outside.Find(path) != nil {
-			n--
+
+	count := s.Outside.Len()
+	for ancestor := model.ParentPath(s.Chroot); ancestor != ""; ancestor = model.ParentPath(ancestor) {
+		if s.Outside.Find(ancestor) != nil {
+			count--
 		}
 	}
-	return n
+	return count
 }
