@@ -12,79 +12,98 @@ import (
 // WithAnswers returns a copy of the snapshot that includes the given broker responses. The copy's
 // Config reflects the settings and Kafka release that the brokers reported.
 func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
-	f := s.Fork()
-	f.Brokers = a
+	fork := s.Fork()
+	fork.Brokers = a
+
 	controller, _, _ := model.DecodeController(model.ControllerPath, s.Znodes.Znode(model.ControllerPath).Data)
-	f.Config.Settings = f.Config.Settings.WithTold(a.settings(controller))
+	fork.Config.Settings = fork.Config.Settings.WithTold(a.settings(controller))
 	if release, known := a.release(); known {
-		f.Config.Inferred.Release = release
+		fork.Config.Inferred.Release = release
 	}
-	return f
+	return fork
 }
 
 // settings merges the settings that the brokers reported. The controller's values take precedence,
 // because most of these settings are used by the controller. For min.insync.replicas, the highest
 // value wins instead, because the result also applies to brokers that did not respond.
 func (a BrokerAnswers) settings(controller int32) map[string]string {
-	out, minISR := map[string]string{}, 0
+	merged := map[string]string{}
+	minISR := 0
+
+	// Visit the controller again at the end, so that its values overwrite the others.
 	for _, id := range append(a.IDs(), controller) {
 		if b := a.Brokers[id]; b != nil {
-			maps.Copy(out, b.Settings)
+			maps.Copy(merged, b.Settings)
 			minISR = max(minISR, positive(b.Settings[config.MinISR]))
 		}
 	}
+
 	if minISR > 0 {
-		out[config.MinISR] = strconv.Itoa(minISR)
+		merged[config.MinISR] = strconv.Itoa(minISR)
 	}
-	return out
+	return merged
 }
 
 // release returns the range of Kafka releases that covers every broker that responded.
-func (a BrokerAnswers) release() (r model.Release, known bool) {
+func (a BrokerAnswers) release() (release model.Release, known bool) {
 	for _, b := range a.Brokers {
 		switch {
 		case b.Newest == model.NoIBP:
+			// This broker's release is unknown.
 		case !known:
-			r, known = model.Release{Oldest: b.Oldest, Newest: b.Newest}, true
+			release = model.Release{Oldest: b.Oldest, Newest: b.Newest}
+			known = true
 		default:
-			r = model.Release{Oldest: min(r.Oldest, b.Oldest), Newest: max(r.Newest, b.Newest)}
+			release.Oldest = min(release.Oldest, b.Oldest)
+			release.Newest = max(release.Newest, b.Newest)
 		}
 	}
-	return r, known
+	return release, known
 }
 
 // SetBrokerAnswers replaces the cluster's broker responses and marks replicas in failed log
 // directories as offline. It does not apply the brokers' settings, which belong to the Config. See
 // Snapshot.WithAnswers.
 func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
-	before := s.answers
-	s.ticker.changed = true
+	previous := s.answers
+	s.answers = a
+	s.replicaProblems = indexReplicaProblems(a)
 	s.shutdownVerdicts = map[int32]Verdict{}
-	s.answers, s.replicaProblems = a, indexReplicaProblems(a)
-	for id := range before.Brokers {
+	s.ticker.changed = true
+
+	// Forget the failed log directories that the previous responses showed.
+	for id := range previous.Brokers {
 		if s.cluster.OnOfflineDirs(id) > 0 {
 			s.cluster.ClearOfflineDirs(id)
 			s.resettle(id)
 		}
 	}
+
+	// A live broker has offline replicas if it is shutting down or a log directory has failed.
 	for _, id := range a.IDs() {
 		b := s.Answer(id)
 		if b == nil || len(b.Offline) == 0 {
 			continue
 		}
 		s.shutdownVerdicts[id] = s.shutdownVerdict(id, b)
-		if s.shutdownVerdicts[id] != No {
-			continue
+		if s.shutdownVerdicts[id] == No {
+			s.markOnFailedDir(id, b.Offline)
 		}
-		for topic, partitions := range b.Offline {
-			for _, n := range partitions {
-				if tp := model.TP(topic, n); membersOf(s.cluster.Partition(tp)).hosts(id) {
-					s.cluster.SetOfflineDir(model.Replica{TopicPartition: tp, Broker: id}, true)
-				}
+	}
+}
+
+// markOnFailedDir records that broker id's replicas of the given partitions, which are listed by
+// topic, are in a failed log directory. It skips partitions that are not assigned to the broker.
+func (s *Cluster) markOnFailedDir(id int32, offline map[string][]int32) {
+	for topic, partitions := range offline {
+		for _, n := range partitions {
+			tp := model.TP(topic, n)
+			if membersOf(s.cluster.Partition(tp)).hosts(id) {
+				s.cluster.SetOfflineDir(model.Replica{TopicPartition: tp, Broker: id}, true)
 			}
 		}
-		s.resettle(id)
 	}
+	s.resettle(id)
 }
 
 // BrokerAnswers returns all the broker responses. They may be older than the znodes, so use
@@ -95,7 +114,8 @@ func (s *Cluster) BrokerAnswers() BrokerAnswers { return s.answers }
 // since stopped or restarted.
 func (s *Cluster) Answer(id int32) *BrokerAnswer {
 	b := s.answers.Brokers[id]
-	if reg, up := s.registered[id]; b == nil || !up || reg.Epoch != b.Epoch {
+	registration, isRegistered := s.registered[id]
+	if b == nil || !isRegistered || registration.Epoch != b.Epoch {
 		return nil
 	}
 	return b
@@ -115,7 +135,8 @@ func (s *Cluster) Disputes() []ReportedPartition {
 	if s.controllerChanged() {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), func(x ReportedPartition) bool { return !s.Holds(x.Observed) })
+	isOutdated := func(p ReportedPartition) bool { return !s.Holds(p.Observed) }
+	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), isOutdated)
 }
 
 // controllerChanged reports whether a new controller is known to have been elected since the
@@ -154,15 +175,20 @@ func (a BrokerAnswers) nameOtherController() bool {
 
 // IsStale reports whether broker id is serving stale partition metadata or naming the wrong controller.
 func (s *Cluster) IsStale(id int32) bool {
+	if _, namesWrongController := s.OtherController(id); namesWrongController {
+		return true
+	}
+
 	b := s.Answer(id)
-	_, other := s.OtherController(id)
-	return other || b != nil && slices.ContainsFunc(b.Stale, func(x ReportedPartition) bool { return s.Holds(x.Observed) })
+	return b != nil && slices.ContainsFunc(b.Stale, func(p ReportedPartition) bool { return s.Holds(p.Observed) })
 }
 
 // IsStray reports whether tp is not assigned to the given broker, so that any log the broker has
 // for tp is a stray. It returns false if the topic's znode can't be read.
 func (s *Cluster) IsStray(broker int32, tp model.TopicPartition) bool {
-	if t := s.cluster.Topic(tp.Topic); t != nil && t.Unreadable != "" || s.CheckZnode(model.TopicsPath) != nil {
+	t := s.cluster.Topic(tp.Topic)
+	topicUnreadable := t != nil && t.Unreadable != ""
+	if topicUnreadable || s.CheckZnode(model.TopicsPath) != nil {
 		return false
 	}
 	return !membersOf(s.cluster.Partition(tp)).hosts(broker)

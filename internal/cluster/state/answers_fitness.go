@@ -11,8 +11,9 @@ import (
 // brokers' responses. Kafka also requires a leader to be live and in the ISR, but the controller
 // engine checks that separately. See model.Candidate.
 type Fitness struct {
-	Verdict Verdict
-	// Defect is what was seen to fail. Such a broker or replica gets no leader, even if the Verdict is Undecided.
+	Verdict Verdict // whether it may lead
+	// Defect is the failure that was observed, if any. A broker or replica with a defect must not be
+	// made a leader, even if the Verdict is Undecided.
 	Defect Defect
 	Why    string // empty if the Verdict is Yes
 }
@@ -20,18 +21,21 @@ type Fitness struct {
 // A Defect is a reason why a live broker or one of its replicas should not be a leader.
 type Defect uint8
 
-// The defects of a broker, and then those of one replica.
 const (
-	NoDefect      Defect = iota
-	NotAnswering         // it answers nothing that clients need
-	NotConnecting        // its address, TLS or authentication fails, and those of other brokers work
-	StaleMetadata        // it does not hear from the controller
-	TimingOut            // it answers clients and another request times out, as with a hanging disk; or connecting times out
-	Stopping             // it is shutting down, or may be
-	Leaving              // it stopped, or began to, while it was asked
-	NotFetching          // it counts as in sync, and lacks records
-	NotServing           // it has a log, and does not count it as its replica
-	Disputed             // the controller goes by something else than the partition's znodes
+	NoDefect Defect = iota
+
+	// Defects of a whole broker.
+	NotAnswering  // it doesn't respond to the requests that clients need
+	NotConnecting // its address, TLS or authentication fails, although those of other brokers work
+	StaleMetadata // it isn't receiving the controller's updates
+	TimingOut     // connecting times out, or some requests do, as with a hanging disk
+	Stopping      // it is shutting down, or may be
+	Leaving       // it stopped, or began to stop, while it was being queried
+
+	// Defects of one replica.
+	NotFetching // it is in the ISR but lacks records
+	NotServing  // the broker has the log but doesn't count it as one of its replicas
+	Disputed    // the controller's view of the partition differs from its znodes
 )
 
 // Objection returns the reason why the broker or replica must not be made a leader, or "" if it has
@@ -43,57 +47,75 @@ func (f Fitness) Objection() string {
 	return f.Why
 }
 
+// unfit returns the Fitness of a broker or replica that certainly has the defect d.
 func unfit(d Defect, format string, args ...any) Fitness {
-	return Fitness{No, d, fmt.Sprintf(format, args...)}
+	return Fitness{Verdict: No, Defect: d, Why: fmt.Sprintf(format, args...)}
+}
+
+// undecidedFitness returns the Fitness of a broker about which the responses are inconclusive.
+func undecidedFitness(d Defect, format string, args ...any) Fitness {
+	return Fitness{Verdict: Undecided, Defect: d, Why: fmt.Sprintf(format, args...)}
 }
 
 // MayLead assesses whether the live broker id is healthy enough to lead partitions.
 func (s *Cluster) MayLead(id int32) Fitness {
 	b := s.Answer(id)
 	switch {
+	// There is no usable response.
 	case !s.answers.Asked():
-		return Fitness{Why: NotAsked}
+		return Fitness{Verdict: Undecided, Why: NotAsked}
 	case b != nil && b.Contact == Left:
-		return Fitness{Undecided, Leaving, fmt.Sprintf("broker %d stopped or restarted while it was being queried", id)}
+		return undecidedFitness(Leaving, "broker %d stopped or restarted while it was being queried", id)
 	case b == nil || s.answers.failedToAsk(b):
-		return Fitness{Why: fmt.Sprintf("broker %d could not be queried", id)}
+		return undecidedFitness(NoDefect, "broker %d could not be queried", id)
+
+	// The broker is about to stop.
 	case s.ShuttingDown(id) == Yes:
 		return unfit(Stopping, "broker %d is shutting down", id)
 	case s.ShuttingDown(id) == Undecided:
 		return unfit(Stopping, "broker %d may be shutting down", id)
+
+	// The attempt to reach the broker failed.
 	case b.Contact == Silent:
 		return unfit(NotAnswering, "broker %d is not responding", id)
 	case b.ConnectTimedOut():
-		return Fitness{Undecided, TimingOut, fmt.Sprintf("kstate cannot connect to broker %d at %s", id, b.Address)}
+		return undecidedFitness(TimingOut, "kstate cannot connect to broker %d at %s", id, b.Address)
 	case b.Contact == Unreachable:
 		return unfit(NotConnecting, "broker %d can't be reached at %s", id, b.Address)
 	case b.Contact == Rejected:
 		return unfit(NotConnecting, "connections to broker %d fail at %s", id, b.Address)
+
+	// The broker responded, but with stale or incomplete data.
 	case s.IsStale(id):
 		return unfit(StaleMetadata, "broker %d is not hearing from the controller", id)
 	case slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.Why == TimedOut }):
-		return Fitness{Undecided, TimingOut, fmt.Sprintf("a request to broker %d timed out", id)}
+		return undecidedFitness(TimingOut, "a request to broker %d timed out", id)
 	case !s.answers.Knows(id, AboutLeaders) || !s.answers.Knows(id, AboutOffsets):
-		return Fitness{Why: fmt.Sprintf("broker %d did not respond for all topics", id)}
+		return undecidedFitness(NoDefect, "broker %d did not respond for all topics", id)
 	}
 	return Fitness{Verdict: Yes}
 }
 
 // ReplicaMayLead is like MayLead but also checks for defects in the broker's replica of tp.
 func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
-	broker := s.MayLead(id)
+	brokerFitness := s.MayLead(id)
+	p := s.cluster.Partition(tp)
+	if brokerFitness.Verdict == No || s.Answer(id) == nil || p == nil {
+		return brokerFitness
+	}
+
 	stall, stalled := s.replicaProblems.stalled[model.Replica{TopicPartition: tp, Broker: id}]
 	log, _ := s.answers.Log(id, tp)
-	switch p := s.cluster.Partition(tp); {
-	case broker.Verdict == No || s.Answer(id) == nil || p == nil:
+	switch {
 	case s.IsDisputed(tp):
 		return unfit(Disputed, "%s", WhyDisputed)
 	case stalled && s.Holds(stall):
 		return unfit(NotFetching, "broker %d is in the ISR but is not fetching", id)
-	case log.Unserved && p.IsOnline() && slices.Contains(p.Assignment.Replicas, id): // a stray log is not served either
+	case log.Unserved && p.IsOnline() && slices.Contains(p.Assignment.Replicas, id):
+		// The assignment matters because it is normal for a broker not to serve a stray log.
 		return unfit(NotServing, "broker %d is not serving its log", id)
 	}
-	return broker
+	return brokerFitness
 }
 
 // UnfitReplicas maps each replica that should not be a leader to the reason. It omits reasons that
@@ -101,20 +123,21 @@ func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 func (s *Cluster) UnfitReplicas() (objections map[model.Replica]string) {
 	for tp := range s.replicaProblems.partitions {
 		for _, id := range s.cluster.Assignment(tp).Replicas {
-			f := s.ReplicaMayLead(tp, id)
-			if f == s.MayLead(id) {
-				continue
+			fitness := s.ReplicaMayLead(tp, id)
+			if fitness == s.MayLead(id) {
+				continue // the replica has no defect of its own
 			}
+
 			if objections == nil {
 				objections = map[model.Replica]string{}
 			}
-			objections[model.Replica{TopicPartition: tp, Broker: id}] = f.Why
+			objections[model.Replica{TopicPartition: tp, Broker: id}] = fitness.Why
 		}
 	}
 	return objections
 }
 
-// WhyDisputed is what speaks against changing a partition for which IsDisputed is true.
+// WhyDisputed is the reason not to change a partition for which IsDisputed is true.
 const WhyDisputed = "the brokers disagree with the partition's znodes"
 
 // IsDisputed reports whether every broker's metadata for tp disagrees with ZooKeeper. See Disputes.
@@ -129,7 +152,8 @@ func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
 	switch b.Contact {
 	case Answered:
 		return false
-	case Silent: // a tunnel or a proxy accepts connections even if it cannot pass them on
+	case Silent:
+		// A tunnel or proxy accepts connections even if it can't pass them on.
 		return len(a.Brokers) > 1 && !a.Reached()
 	case Unreachable:
 		return !a.Reached()
@@ -142,38 +166,50 @@ func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
 // replicaProblems is an immutable index of the problems that broker responses reveal about individual
 // partitions and replicas.
 type replicaProblems struct {
+	// partitions is the set of partitions with a dispute, a stall or an unserved log.
 	partitions map[model.TopicPartition]bool
-	stalled    map[model.Replica]Observed
-	disputed   map[model.TopicPartition]Observed
-	diverged   map[model.TopicPartition][]Divergence
+
+	stalled  map[model.Replica]Observed // followers that hold back the high watermark
+	disputed map[model.TopicPartition]Observed
+	diverged map[model.TopicPartition][]Divergence
 }
 
 func indexReplicaProblems(a BrokerAnswers) replicaProblems {
 	if !a.Asked() {
 		return replicaProblems{}
 	}
-	d := replicaProblems{map[model.TopicPartition]bool{}, map[model.Replica]Observed{}, map[model.TopicPartition]Observed{}, map[model.TopicPartition][]Divergence{}}
-	for _, x := range a.Symptoms.Divergences {
-		d.diverged[x.TopicPartition()] = append(d.diverged[x.TopicPartition()], x)
+	index := replicaProblems{
+		partitions: map[model.TopicPartition]bool{},
+		stalled:    map[model.Replica]Observed{},
+		disputed:   map[model.TopicPartition]Observed{},
+		diverged:   map[model.TopicPartition][]Divergence{},
 	}
-	for _, told := range a.Disputes {
-		d.partitions[told.TopicPartition()] = true
-		d.disputed[told.TopicPartition()] = told.Observed
+
+	for _, divergence := range a.Symptoms.Divergences {
+		tp := divergence.TopicPartition()
+		index.diverged[tp] = append(index.diverged[tp], divergence)
 	}
+	for _, dispute := range a.Disputes {
+		tp := dispute.TopicPartition()
+		index.partitions[tp] = true
+		index.disputed[tp] = dispute.Observed
+	}
+
 	for _, b := range a.Brokers {
 		for _, stall := range b.Stalls {
-			d.partitions[stall.TopicPartition()] = true
+			tp := stall.TopicPartition()
+			index.partitions[tp] = true
 			for _, id := range stall.Followers {
-				d.stalled[model.Replica{TopicPartition: stall.TopicPartition(), Broker: id}] = stall.Observed
+				index.stalled[model.Replica{TopicPartition: tp, Broker: id}] = stall.Observed
 			}
 		}
 		for topic, logs := range b.Logs {
 			for _, log := range logs {
 				if log.Unserved {
-					d.partitions[model.TP(topic, log.Partition)] = true
+					index.partitions[model.TP(topic, log.Partition)] = true
 				}
 			}
 		}
 	}
-	return d
+	return index
 }

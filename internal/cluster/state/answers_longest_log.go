@@ -9,12 +9,16 @@ import (
 // A LongestLog identifies the live replica that has the longest log for a partition. It also
 // records how far a proposed leader lags behind that replica.
 type LongestLog struct {
-	Broker int32
-	End    int64
-	// Lost is how many offsets another replica has that the elected one lacks. A compacted or transactional topic has
-	// fewer records than offsets. What only a broker that is down has can't be known.
+	Broker int32 // the broker with the longest log
+	End    int64 // its log end offset
+
+	// Lost is how many offsets another replica has that the proposed leader lacks. A compacted or
+	// transactional topic has fewer records than offsets. Offsets that exist only on a broker that is
+	// down can't be counted.
 	Lost int64
-	// Diverged is set if the longest log lacks newer records. Of several, it names the broker with the newest.
+
+	// Diverged is set if another log has newer records that the longest log lacks. If several logs
+	// do, it names the broker with the newest records.
 	Diverged *Divergence
 }
 
@@ -29,27 +33,33 @@ func (f LongestLog) Best() int32 {
 
 // LongestLog compares the proposed leader's log for tp with the logs of the other live replicas. It
 // returns false if the proposed leader's log end offset is unknown.
-func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (f LongestLog, known bool) {
-	own, known := s.LogEnd(leader, tp)
+func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (longest LongestLog, known bool) {
+	leaderEnd, known := s.LogEnd(leader, tp)
 	if !known {
 		return LongestLog{}, false
 	}
-	f = LongestLog{Broker: leader, End: own}
+
+	longest = LongestLog{Broker: leader, End: leaderEnd}
 	for _, id := range s.cluster.Assignment(tp).Replicas {
 		end, known := s.LogEnd(id, tp)
 		if !known {
 			continue
 		}
-		if end > f.End {
-			f.Broker, f.End = id, end
+		if end > longest.End {
+			longest.Broker = id
+			longest.End = end
 		}
-		f.Lost = max(f.Lost, end-own)
+
+		// The replica would lose the offsets beyond the leader's log end. If the two logs have
+		// diverged, it would lose everything from the point where they differ.
+		longest.Lost = max(longest.Lost, end-leaderEnd)
 		if from, diverged := s.Divergences(tp).Between(id, leader); diverged {
-			f.Lost = max(f.Lost, end-from)
+			longest.Lost = max(longest.Lost, end-from)
 		}
 	}
-	f.Diverged = s.findNewerLog(tp, f.Broker)
-	return f, true
+
+	longest.Diverged = s.findNewerLog(tp, longest.Broker)
+	return longest, true
 }
 
 // Divergences lists the pairs of a partition's replicas whose logs have diverged.
@@ -68,7 +78,7 @@ func (s *Cluster) Divergences(tp model.TopicPartition) Divergences {
 // returns the offset from which they differ.
 func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	for _, d := range list {
-		if d.Newer == a && d.Older == b || d.Newer == b && d.Older == a {
+		if (d.Newer == a && d.Older == b) || (d.Newer == b && d.Older == a) {
 			return d.Offset, true
 		}
 	}
@@ -79,20 +89,27 @@ func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 // them has diverged and has newer records, it returns that divergence. Otherwise it returns nil.
 // Among several candidates, it prefers the newest log and then the longest.
 func (s *Cluster) findNewerLog(tp model.TopicPartition, older int32) (best *Divergence) {
-	outdated := map[int32]bool{}
+	// A log isn't the newest if a broker that is still up has a newer one.
+	superseded := map[int32]bool{}
 	for _, d := range s.Divergences(tp) {
-		outdated[d.Older] = outdated[d.Older] || s.Answer(d.Newer) != nil
+		if s.Answer(d.Newer) != nil {
+			superseded[d.Older] = true
+		}
 	}
-	var longest int64
+
+	var bestEnd int64
 	for _, d := range s.Divergences(tp) {
-		if end, known := s.LogEnd(d.Newer, tp); known && d.Older == older && !outdated[d.Newer] && end > longest {
-			best, longest = &d, end
+		end, known := s.LogEnd(d.Newer, tp)
+		isCandidate := known && d.Older == older && !superseded[d.Newer]
+		if isCandidate && end > bestEnd {
+			best = &d
+			bestEnd = end
 		}
 	}
 	return best
 }
 
-// NoLongerLog is all that the brokers add about an unclean election that loses nothing they know of.
+// NoLongerLog describes an unclean election that loses no records that the live brokers know of.
 const NoLongerLog = "no live broker has a longer log"
 
 // String describes the data that an unclean election would lose. The text is meant to end a
@@ -101,7 +118,8 @@ func (f LongestLog) String() string {
 	lost := "at least " + model.Plural(int(f.Lost), "offset") + " lost"
 	switch {
 	case f.Diverged != nil:
-		return fmt.Sprintf("%s: the logs have diverged; broker %d has the longest, and broker %d has newer records from offset %d on", lost, f.Broker, f.Diverged.Newer, f.Diverged.Offset)
+		return fmt.Sprintf("%s: the logs have diverged; broker %d has the longest, and broker %d has newer records from offset %d on",
+			lost, f.Broker, f.Diverged.Newer, f.Diverged.Offset)
 	case f.Lost == 0:
 		return fmt.Sprintf("any records that broker %d is missing will be lost: %s", f.Broker, NoLongerLog)
 	}

@@ -25,8 +25,10 @@ func (s *Cluster) shutdownVerdict(id int32, b *BrokerAnswer) Verdict {
 	case b.HasFailedDir():
 		return No
 	case b.Dirs != nil:
+		// The broker listed its log directories, and none of them has failed.
 		return Yes
-	case b.Contact == Answered && s.inSyncWithOthers(id): // so only some of its replicas are offline
+	case b.Contact == Answered && s.inSyncWithOthers(id):
+		// Only some of its replicas are offline, whereas a shutdown would affect all of them.
 		return No
 	}
 	return Undecided

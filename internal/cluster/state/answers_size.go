@@ -12,22 +12,24 @@ func (s *Cluster) TopicSize(name string) (size model.TopicSize, known bool) {
 	if topic == nil || isNewerThanAnswers {
 		return model.TopicSize{}, false
 	}
-	missing := false
+
+	someUnknown := false
 	for n, p := range topic.Partitions() {
 		for _, id := range p.Assignment.Replicas {
-			if bytes := s.replicaSize(model.TP(name, n), id); bytes == Unknown {
-				missing = true
-			} else {
-				size.Bytes += bytes
-				known = true
+			bytes := s.replicaSize(model.TP(name, n), id)
+			if bytes == Unknown {
+				someUnknown = true
+				continue
 			}
+			size.Bytes += bytes
+			known = true
 		}
 	}
 
-	if missing && size.Bytes == 0 {
+	if someUnknown && size.Bytes == 0 {
 		return model.TopicSize{}, false
 	}
-	size.Exact = known && !missing
+	size.Exact = known && !someUnknown
 	return size, known
 }
 
@@ -40,7 +42,9 @@ func (s *Cluster) replicaSize(tp model.TopicPartition, id int32) int64 {
 	if log, found := b.FindLog(tp); found {
 		return log.Bytes
 	}
-	if s.answers.Knows(id, AboutLogs) && !b.HasFailedDir() { // the log has been deleted, or not created yet
+
+	// If the broker listed all of its logs, this one has been deleted or not created yet.
+	if s.answers.Knows(id, AboutLogs) && !b.HasFailedDir() {
 		return 0
 	}
 	return Unknown

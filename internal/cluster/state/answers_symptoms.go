@@ -10,12 +10,13 @@ import (
 type Symptoms struct {
 	Zombies          []Zombie          `json:"zombies,omitempty"`
 	ForeignBrokers   []ForeignBroker   `json:"foreigners,omitempty"`
-	MissingTopics    []string          `json:"missing_topics,omitempty"` // that brokers serve, and ZooKeeper lacks
+	MissingTopics    []string          `json:"missing_topics,omitempty"` // served by brokers, but not in ZooKeeper
 	StalledFollowers []StalledFollower `json:"standstills,omitempty"`
 	Divergences      []Divergence      `json:"divergences,omitempty"`
-	EmptyStarts      []Observed        `json:"empty_starts,omitempty"` // the leader has no record from before its restart
-	Overruns         []Overrun         `json:"overruns,omitempty"`
-	Hanging          []Transaction     `json:"hanging_transactions,omitempty"`
+	// EmptyStarts lists the partitions whose leader has no records from before its restart.
+	EmptyStarts []Observed    `json:"empty_starts,omitempty"`
+	Overruns    []Overrun     `json:"overruns,omitempty"`
+	Hanging     []Transaction `json:"hanging_transactions,omitempty"`
 }
 
 // IsZero reports whether no symptoms were found.
@@ -25,7 +26,7 @@ func (s Symptoms) IsZero() bool { return reflect.ValueOf(s).IsZero() }
 type Zombie struct {
 	Broker  int32              `json:"broker"`
 	Address string             `json:"address"`
-	Leads   map[string][]int32 `json:"leads,omitempty"` // as it tells its clients, by topic
+	Leads   map[string][]int32 `json:"leads,omitempty"` // the partitions that it claims to lead, by topic
 }
 
 // A ForeignBroker is a broker from another cluster, according to the cluster ID that it reports. It
@@ -49,9 +50,13 @@ type StallKind string
 
 // The kinds of stalled followers.
 const (
-	FetchesNothing StallKind = "fetches-nothing" // no record from this leader, or fewer than are written: then its logs have a Growth
-	FetchesOthers  StallKind = "fetches-others"  // it gets those of other partitions
-	CaughtUp       StallKind = "caught-up"       // it has all committed records
+	// FetchesNothing means that the follower gets no records from this leader, or fewer than are
+	// being written. In the second case, Log.Growth is set for its logs.
+	FetchesNothing StallKind = "fetches-nothing"
+	// FetchesOthers means that it gets records for other partitions, but not for this one.
+	FetchesOthers StallKind = "fetches-others"
+	// CaughtUp means that it has all committed records, but is still outside the ISR.
+	CaughtUp StallKind = "caught-up"
 )
 
 // A Divergence records that two logs of an offline partition contain different records, starting at
@@ -77,27 +82,27 @@ type Transaction struct {
 	Observed
 	Producer  int64 `json:"producer_id"`
 	Start     int64 `json:"start_offset"`
-	LastWrite int64 `json:"last_timestamp"` // in ms since 1970, by the producer's clock
+	LastWrite int64 `json:"last_timestamp"` // in Unix milliseconds, by the producer's clock
 }
 
 // Zombie returns the details of broker id if it responded while unregistered and is still
 // unregistered. Otherwise it returns nil.
 func (s *Cluster) Zombie(id int32) *Zombie {
-	list := s.answers.Symptoms.Zombies
-	i := slices.IndexFunc(list, func(z Zombie) bool { return z.Broker == id })
+	zombies := s.answers.Symptoms.Zombies
+	i := slices.IndexFunc(zombies, func(z Zombie) bool { return z.Broker == id })
 	if i < 0 || s.IsRegistered(id) {
 		return nil
 	}
-	return &list[i]
+	return &zombies[i]
 }
 
 // AheadOfZnodes returns the partitions whose leader epoch is higher on the brokers than in
 // ZooKeeper. Their znodes must have been rolled back, because a controller writes each epoch to
 // ZooKeeper before notifying the brokers. The result is a sorted subset of Disputes.
 func (s *Cluster) AheadOfZnodes() []ReportedPartition {
-	list := slices.DeleteFunc(s.Disputes(), func(told ReportedPartition) bool {
-		return told.Epoch <= s.cluster.Leadership(told.TopicPartition()).LeaderEpoch
+	ahead := slices.DeleteFunc(s.Disputes(), func(reported ReportedPartition) bool {
+		return reported.Epoch <= s.cluster.Leadership(reported.TopicPartition()).LeaderEpoch
 	})
-	slices.SortFunc(list, func(a, b ReportedPartition) int { return a.TopicPartition().Compare(b.TopicPartition()) })
-	return list
+	slices.SortFunc(ahead, func(a, b ReportedPartition) int { return a.TopicPartition().Compare(b.TopicPartition()) })
+	return ahead
 }

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// NotAsked is what a verdict says, once, if it rests on ZooKeeper alone.
+// NotAsked is the caveat that is shown once with a verdict that is based on ZooKeeper alone.
 const NotAsked = "brokers were not queried (--ask-brokers)"
 
 // WhyNotAsked returns a message explaining why the brokers were not queried. The usual message is
@@ -29,11 +29,14 @@ func (a BrokerAnswers) Unasked() string {
 	if len(ids) == 0 {
 		return ""
 	}
+
+	// Show the first broker's error as an example.
 	first := a.Brokers[ids[0]]
 	text := brokerList(ids) + " could not be queried: "
 	if first.Address != "" {
 		text += first.Address + ": "
 	}
+
 	if first.Contact == Silent {
 		return text + first.Err + ". Since none is responding, the cause may be a tunnel or proxy between kstate and the brokers"
 	}
@@ -43,10 +46,12 @@ func (a BrokerAnswers) Unasked() string {
 	return text + first.Err + noneReachedHint
 }
 
-// noneReachedHint continues the error of a broker when no other one can be reached either.
+// noneReachedHint is appended to a broker's connection error if no other broker can be reached either.
 const noneReachedHint = ". Either this machine can't reach them (because of a firewall, for example), no broker is running, " +
 	"or advertised.listeners is wrong, which would also lock out the controller and clients"
 
+// questionTexts describes the information that each Question asks for. A list of brokers follows
+// the text.
 var questionTexts = map[Question]string{
 	AboutLeaders:  "the metadata served by",
 	AboutLogs:     "the logs and directories on",
@@ -62,25 +67,28 @@ var questionTexts = map[Question]string{
 // NotKnown describes the gaps in the brokers' responses. Each line names the missing information,
 // the affected brokers and the reason.
 func (a BrokerAnswers) NotKnown() (lines []string) {
+	// Group the brokers by gap, keeping the gaps in the order in which they first appear.
 	var gaps []Gap
-	who := map[Gap][]int32{}
+	brokersByGap := map[Gap][]int32{}
 	for _, id := range a.IDs() {
 		for _, g := range a.Brokers[id].Gaps {
-			if who[g] == nil {
+			if brokersByGap[g] == nil {
 				gaps = append(gaps, g)
 			}
-			who[g] = append(who[g], id)
+			brokersByGap[g] = append(brokersByGap[g], id)
 		}
 	}
+
 	for _, g := range gaps {
-		lines = append(lines, fmt.Sprintf("%s %s: %s", questionTexts[g.About], brokerList(who[g]), g.Why))
+		lines = append(lines, fmt.Sprintf("%s %s: %s", questionTexts[g.About], brokerList(brokersByGap[g]), g.Why))
 	}
 	return lines
 }
 
+// brokerList names the given brokers in a message, shortening a long list.
 func brokerList(ids []int32) string {
-	const shown = 12
-	return NameFirstBrokers(ids, shown)
+	const maxShown = 12
+	return NameFirstBrokers(ids, maxShown)
 }
 
 // ReleaseText returns the range of Kafka releases that the broker may be running, or "" if it did
