@@ -8,22 +8,27 @@ import (
 	"kstate/model"
 )
 
+// A controller can stop working while it still holds /controller, and ZooKeeper doesn't record that.
+// kstate detects it from the work that is left waiting, such as a deletion request or a dead leader.
+// Cluster.listBacklog finds those tasks in the znodes. Backlog.judged then gives each one a status,
+// based on how long it has waited and whether the controller has done anything else meanwhile.
+
 // A TaskKind is a type of work that the controller has to do.
 type TaskKind uint8
 
 // The kinds of tasks.
 const (
-	DeleteTopic    TaskKind = iota + 1
-	CreateTopic             // give the new partitions of a topic their states
-	FinishMove              // of a topic's partitions whose new replicas are in sync
-	ElectLeader             // of a topic's partitions that have no leader, but a live in-sync replica
-	ReplaceBroker           // that is down, as a leader
-	HandleReturn            // of a broker that has registered again, and still leads
-	HandleMoves             // the request in /admin
-	DropMoves               // of a topic, from that request, because they name partitions that are gone
-	HandleElection          // the same
-	ReadISRChanges
-	ReadLogDirEvents
+	DeleteTopic      TaskKind = iota + 1 // delete a topic that is marked for deletion
+	CreateTopic                          // create the state znodes of a topic's new partitions
+	FinishMove                           // finish a topic's reassignments whose new replicas are in sync
+	ElectLeader                          // elect leaders for a topic's partitions that have a live in-sync replica
+	ReplaceBroker                        // move leadership off a broker that is down
+	HandleReturn                         // move leadership off a broker that has reregistered
+	HandleMoves                          // start the reassignments in /admin/reassign_partitions
+	DropMoves                            // remove a topic's entries there that name partitions that are gone
+	HandleElection                       // run the election in /admin/preferred_replica_election
+	ReadISRChanges                       // process the ISR change notifications
+	ReadLogDirEvents                     // process the log directory failure notifications
 )
 
 // A TaskID identifies a task by its kind and, for some kinds, a topic or a broker.
@@ -35,7 +40,8 @@ type TaskID struct {
 
 // String describes the task as a phrase that can follow "the controller has not".
 func (id TaskID) String() string {
-	switch topic := model.Printable(id.Topic); id.Kind {
+	topic := model.Printable(id.Topic)
+	switch id.Kind {
 	case DeleteTopic:
 		return "deleted " + topic
 	case CreateTopic:
@@ -80,18 +86,25 @@ func (id TaskID) Path() string {
 // A TaskStatus classifies a task, for example as in progress, blocked or stuck.
 type TaskStatus uint8
 
-// The judgements.
 const (
-	// NotPending is work whose next step is not the controller's: there is none, or something that the rules name
-	// blocks it at any age.
+	// NotPending means that the next step is not the controller's. Either there is no such work, or
+	// it is blocked, whatever its age, by a problem that a diagnostic rule reports.
 	NotPending TaskStatus = iota
+	// AgeUnknown means that kstate lacks the timestamps, or hasn't watched long enough, to judge.
 	AgeUnknown
-	InProgress // it is young, its queue advances, or it waits its turn behind other work
-	Neglected  // a broker has died or returned, and the controller has done nothing for longer than it needs to react
-	Blocked    // a deletion has stood still, and the brokers have shown for which of them it waits
-	LeftOver   // an old request for something that is gone; Kafka will not act on it
-	Overdue    // it has waited too long, and the evidence fits more than one cause
-	Stuck      // its next step is certainly the controller's, which has stopped
+	// InProgress means that the task is recent, or is waiting its turn while other work advances.
+	InProgress
+	// Neglected means that a broker has died or returned, and the controller has done nothing for
+	// longer than it needs to react.
+	Neglected
+	// Blocked means that a deletion has stalled, and the responses show which brokers it waits for.
+	Blocked
+	// LeftOver means that an old request concerns something that is gone. Kafka will not act on it.
+	LeftOver
+	// Overdue means that the task has waited too long, but the evidence fits more than one cause.
+	Overdue
+	// Stuck means that the next step is certainly the controller's, and the controller has stopped.
+	Stuck
 )
 
 // A Task is a piece of the controller's pending work. Either the controller has yet to do it, or
@@ -99,47 +112,67 @@ const (
 type Task struct {
 	TaskID
 	Status TaskStatus
-	Waited time.Duration // for which the task itself has stood still; 0 if not known
-	Idle   time.Duration // for which it has waited while the controller advanced nothing; 0 if not known
-	// AwaitsBrokers tells that the controller has begun, and may be waiting for their answers.
+
+	// Waited is how long this task has made no progress. Idle is how long it has waited while the
+	// controller made no progress on anything. Both are 0 if unknown.
+	Waited time.Duration
+	Idle   time.Duration
+
+	// AwaitsBrokers is set if the controller has begun the task and may be waiting for responses.
 	AwaitsBrokers bool
-	// Undeleted are the brokers that have said that they still have logs of a topic whose deletion has begun.
+	// Undeleted lists the brokers that still report logs of a topic whose deletion has begun.
 	Undeleted []int32
 
-	// Times by ZooKeeper's clock; 0 if not known.
-	ready    int64 // since when it can be done
-	advanced int64 // the controller's last write for it
+	// These times are Unix milliseconds by ZooKeeper's clock, or 0 if unknown.
+	ready    int64 // when the task became possible
+	advanced int64 // when the controller last wrote a znode for it
 
-	znodesLeft     int  // that a deletion has yet to remove; a znode that goes leaves no time
-	partlyDeleted  bool // a broker has said that it has no log of the topic any more
-	obsolete       bool // what it asks for is gone
-	stranded       bool // see Cluster.IsStranded
-	momentary      bool // the same znodes are damage, and not the controller's fault, if they last
-	inherited      bool // its partitions are older than the controller's term
-	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
+	// These fields apply to deletions.
+	znodesLeft    int  // partition znodes yet to be removed; removals leave no timestamp to measure progress by
+	partlyDeleted bool // a broker has reported that it no longer has any log of the topic
+	stranded      bool // see Cluster.IsStranded
+
+	// obsolete is set if the topic or partition that the request names is gone.
+	obsolete bool
+	// momentary is set if the znodes are normal only for a moment. If they stay as they are, they
+	// show damage that is not the controller's fault.
+	momentary bool
+	// inherited is set if the task's partitions are older than the current controller's election.
+	inherited bool
+	// mayBeRecreated is set if the controller may be ignoring a new topic for good, because it still
+	// remembers an earlier topic with the same name.
+	mayBeRecreated bool
 }
 
 // A Backlog is an immutable list of the controller's pending tasks. All decisions about a task's
 // status are made by this type.
 type Backlog struct {
 	tasks []Task
-	index map[TaskID]int
+	index map[TaskID]int // positions in tasks; see wasListed
 
-	wrote         int64         // the controller's last write, by ZooKeeper's clock
-	elected       int64         // the same for its election
-	takeover      time.Duration // that a new controller gets in addition
-	leaderless    bool          // brokers are up, and none is the controller
-	piledUp       bool          // more waits than a working controller is ever caught with
+	// These times are Unix milliseconds by ZooKeeper's clock.
+	wrote         int64 // the controller's last write
+	elected       int64 // the controller's election
+	roleWrittenAt int64 // the last write to /controller
+
+	// Other evidence that listBacklog found in the znodes.
+	takeover      time.Duration // extra time that a new controller gets because of the cluster's size
+	leaderless    bool          // brokers are up, but there is no controller
+	piledUp       bool          // more work is waiting than a working controller would leave
 	deadFollower  bool          // a dead broker is still in the ISR of a partition that has a leader
-	live          []int32       // the registered brokers
-	suspectedEdit RoleEdit      // see Cluster.detectRoleEdit
-	roleWrittenAt int64         // the last write to /controller, by ZooKeeper's clock
+	live          []int32       // the live brokers
+	suspectedEdit RoleEdit      // the result of Cluster.detectRoleEdit
 
+	// The conclusions that judged draws.
 	confirmedEdit RoleEdit // see ControllerEdited
 	patience      Patience // see Patience
 	stopped       bool     // see ControllerStopped
 	doubt         TaskID   // see ControllerInDoubt
 }
+
+// wasListed reports whether listBacklog looked for tasks at all. It doesn't when no controller can
+// be expected to work on them.
+func (b *Backlog) wasListed() bool { return b.index != nil }
 
 // Backlog returns the controller's pending work as of the snapshot or the last Tick.
 func (s *Cluster) Backlog() *Backlog { return new(s.backlog) }
@@ -195,7 +228,9 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 	if b.confirmedEdit != other.confirmedEdit || b.patience != other.patience {
 		return false
 	}
-	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool { return x.TaskID == y.TaskID && x.Status == y.Status })
+	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool {
+		return x.TaskID == y.TaskID && x.Status == y.Status
+	})
 }
 
 // NeedsRecheck reports whether rereading the znodes after a few seconds would help to distinguish
@@ -212,9 +247,12 @@ func (b *Backlog) NeedsRecheck() bool {
 // HasNewSuspicion reports whether a suspicious event is still too recent to judge. The event is either a
 // broker restart that the controller may have missed or a possible manual edit of /controller.
 func (b *Backlog) HasNewSuspicion() bool {
-	isYoungReturn := func(t Task) bool { return t.Kind == HandleReturn && t.Status == InProgress }
-	return b.suspectedEdit != b.confirmedEdit || slices.ContainsFunc(b.tasks, isYoungReturn)
+	hasRecentEdit := b.suspectedEdit != b.confirmedEdit
+	return hasRecentEdit || b.hasTask(HandleReturn, InProgress)
 }
 
 // Undone describes the tasks that the controller has not done, as a phrase beginning with "has not".
-func Undone(tasks []Task) string { return "has not " + model.FirstOf(tasks, 2, " or ") }
+func Undone(tasks []Task) string {
+	const maxShown = 2
+	return "has not " + model.FirstOf(tasks, maxShown, " or ")
+}

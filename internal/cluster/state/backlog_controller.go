@@ -7,23 +7,30 @@ import (
 	"kstate/model"
 )
 
-// This file finds two failures of the controller that leave no request waiting in ZooKeeper.
+// This file detects two controller failures that leave no request waiting in ZooKeeper: a missed
+// broker restart and a manual edit of /controller. Both checks compare zxids to find the order of
+// events. A broker's epoch is the zxid of its registration.
 
 // addMissedReturns adds a HandleReturn task for each broker restart that the controller appears to
 // have missed. The sign is that the broker has reregistered but is still a leader, whereas a
 // working controller would have moved its leadership away.
 // Kafka: KafkaController.processBrokerChange.
 func (l *taskLister) addMissedReturns() {
-	// The znodes of Kafka 2.2 and 2.3 look like those of older releases, whose controller can overlook a quick restart.
-	// The broker then serves nothing either, so an unknown release is no reason to keep quiet.
+	// Before Kafka 2.2, even a working controller can overlook a quick restart. Skip the check only
+	// if the release is known to be that old. The znodes of 2.2 and 2.3 look like those of older
+	// releases, and an overlooked broker serves nothing in either case.
 	overlooksBounces := l.Release().Lacks(model.IBP_2_2_IV0) && l.outsider() < 0
 	if overlooksBounces || l.Coverage().CheckFacts(States) != nil {
 		return
 	}
+
+	// A broker that registers while a new controller is still listing the brokers keeps its
+	// partitions. So require a sign that the controller had finished starting up by then.
+	electedAt := l.result.elected
+	startupEndsAt := electedAt + (DefaultTimeouts.StuckAfter + l.result.takeover).Milliseconds()
 	for _, id := range l.ReturnedLeaders() {
-		// A broker that registers while a new controller lists the brokers keeps its partitions.
 		wroteBefore := l.hasStateWrittenBetween(l.controllerCzxid(), l.registered[id].Epoch) && l.hasWrittenAState()
-		cameMuchLater := l.elected > 0 && l.RegisteredAt(id) > l.elected+(DefaultTimeouts.StuckAfter+l.takeover).Milliseconds()
+		cameMuchLater := electedAt > 0 && l.RegisteredAt(id) > startupEndsAt
 		if wroteBefore || cameMuchLater {
 			l.add(Task{TaskID: TaskID{Kind: HandleReturn, Broker: id}, ready: l.RegisteredAt(id)})
 		}
@@ -41,11 +48,15 @@ func (s *Cluster) ReturnedLeaders() (ids []int32) {
 
 	leadersWrite := s.leadersWriteISRs()
 	for _, id := range s.cluster.Live() {
-		lastSign := lastState
-		if leadersWrite { // a write of another leader says nothing about the controller
-			lastSign = s.stateZxidByLeader[id]
+		// A state written after the registration suggests that the controller has noticed it. If
+		// leaders write states too, the writes for other leaders' partitions prove nothing.
+		lastRelevantWrite := lastState
+		if leadersWrite {
+			lastRelevantWrite = s.stateZxidByLeader[id]
 		}
-		if s.registered[id].Epoch > max(lastSign, s.controllerCzxid()) && len(s.LedBy(id)) > 0 {
+
+		unnoticed := s.registered[id].Epoch > max(lastRelevantWrite, s.controllerCzxid())
+		if unnoticed && len(s.LedBy(id)) > 0 {
 			ids = append(ids, id)
 		}
 	}
@@ -60,7 +71,7 @@ func (s *Cluster) leadersWriteISRs() bool {
 	return !protocol.AlterPartition() || len(s.Children(model.IsrChangeNotificationPath)) > 0
 }
 
-// hasStateWrittenBetween reports whether a state is known to have been written between two transactions.
+// hasStateWrittenBetween reports whether a state is known to have been written between two zxids.
 func (s *Cluster) hasStateWrittenBetween(from, to int64) bool {
 	for _, zxid := range s.stateZxidByLeader {
 		if from < zxid && zxid < to {
@@ -70,9 +81,10 @@ func (s *Cluster) hasStateWrittenBetween(from, to int64) bool {
 	return false
 }
 
+// lastStateZxid returns the zxid of the last write to any state znode, or 0 if it is unknown.
 func (s *Cluster) lastStateZxid() (last int64) {
-	for _, te := range cow.All(&s.topics) {
-		last = max(last, te.stateZxid)
+	for _, entry := range cow.All(&s.topics) {
+		last = max(last, entry.stateZxid)
 	}
 	return last
 }
@@ -95,15 +107,22 @@ func (s *Cluster) LedBy(id int32) (list []model.TopicPartition) {
 	if s.cluster.Leads(id) == 0 {
 		return nil
 	}
+
 	for t := range s.cluster.Topics() {
 		if s.cluster.IsQueued(t.Name) {
 			continue
 		}
 		for n, p := range t.Partitions() {
-			if p.Leader() != id || !slices.Contains(p.Assignment.Replicas, id) || p.Leadership.ControllerEpoch > s.cluster.Epoch {
+			if p.Leader() != id || !slices.Contains(p.Assignment.Replicas, id) {
 				continue
 			}
-			if tp := model.TP(t.Name, n); s.Writers(model.TopicPartitionStatePath(tp)) == nil {
+
+			// The controller can't change a state that has a newer epoch or an ACL that locks it out.
+			if p.Leadership.ControllerEpoch > s.cluster.Epoch {
+				continue
+			}
+			tp := model.TP(t.Name, n)
+			if s.Writers(model.TopicPartitionStatePath(tp)) == nil {
 				list = append(list, tp)
 			}
 		}
@@ -114,7 +133,7 @@ func (s *Cluster) LedBy(id int32) (list []model.TopicPartition) {
 // A RoleEdit is a verdict (no, maybe or yes) on whether someone other than the controller wrote /controller.
 type RoleEdit uint8
 
-// The answers.
+// The verdicts.
 const (
 	RoleUnedited RoleEdit = iota
 	RoleMaybeEdited
@@ -130,13 +149,23 @@ func (s *Cluster) detectRoleEdit() RoleEdit {
 	if s.controllerReg.Outsider || !found || registration.Err != "" {
 		return RoleUnedited
 	}
-	role := s.controller.Stat
-	owner := registration.Stat.EphemeralOwner
-	knowsOwners := owner != 0 && owner != fileSession && role.EphemeralOwner != fileSession
+
+	// A broker creates its registration and /controller in the same session. The sessions can't be
+	// compared if the znodes come from a file, which has only a placeholder.
+	controller := s.controller.Stat
+	brokerSession := registration.Stat.EphemeralOwner
+	knowsSessions := brokerSession != 0 && brokerSession != fileSession && controller.EphemeralOwner != fileSession
+	sessionsDiffer := knowsSessions && brokerSession != controller.EphemeralOwner
+
+	wasRewritten := controller.Version > 0
+	registeredFirst := registration.Stat.Czxid < controller.Czxid
 	switch {
-	case knowsOwners && owner != role.EphemeralOwner && (role.Version > 0 || registration.Stat.Czxid < role.Czxid):
+	case sessionsDiffer && (wasRewritten || registeredFirst):
 		return RoleEdited
-	case role.Version == 0, knowsOwners && role.Version == 1: // writing the same id again is harmless
+	case controller.Version == 0:
+		return RoleUnedited
+	case knowsSessions && controller.Version == 1:
+		// The only write kept the ID of the broker that owns the znode, which is harmless.
 		return RoleUnedited
 	}
 	return RoleMaybeEdited

@@ -8,23 +8,34 @@ import (
 
 // addDeletion adds a task for a topic's deletion. It adds nothing if the deletion is blocked by a
 // known problem that won't resolve itself. t is nil if the topic no longer exists.
-func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
-	if !te.exists {
+func (l *taskLister) addDeletion(entry *topic, t *model.Topic) {
+	if !entry.exists {
 		t = nil
 	}
 	hosts := hostsOf(t)
+
 	switch {
-	case len(l.ineligible(te)) > 0, l.MarkerAccess().NoDelete, l.undeletableMarkers()[te.name]:
-		return
+	case len(l.ineligible(entry)) > 0:
+		return // Kafka itself holds the deletion back
+	case l.MarkerAccess().NoDelete, l.undeletableMarkers()[entry.name]:
+		return // the controller can't remove the request from /admin/delete_topics
 	case slices.ContainsFunc(hosts, l.isUnroutable), len(l.unhealthyHosts(t)) > 0:
-		return
+		return // a broker may be unable to delete its replicas
 	}
-	marker, _ := l.Znode(model.DeleteTopicPath(te.name))
-	task := Task{TaskID: TaskID{Kind: DeleteTopic, Topic: te.name}, obsolete: t == nil, znodesLeft: len(te.znodes)}
-	task.stranded = t == nil && l.IsStranded(te.name)
-	task.ready = max(marker.Stat.Ctime, l.RegisteredAt(hosts...))
+
+	marker, _ := l.Znode(model.DeleteTopicPath(entry.name))
+	task := Task{
+		TaskID:     TaskID{Kind: DeleteTopic, Topic: entry.name},
+		ready:      max(marker.Stat.Ctime, l.RegisteredAt(hosts...)),
+		znodesLeft: len(entry.znodes),
+		obsolete:   t == nil,
+		stranded:   t == nil && l.IsStranded(entry.name),
+	}
+
+	// While all partitions are online, writes to their states may come from their leaders, so they
+	// don't count as the controller's progress.
 	if t != nil && t.PartitionCounts[model.OnlinePartition] < t.PartitionCount() {
-		task.advanced = te.writtenBelow // before that, the writes may be those of leaders
+		task.advanced = entry.writtenBelow
 	}
 	if t != nil && hasBegunDeletion(t) {
 		l.checkRemainingLogs(&task, hosts, marker.Stat.Mtime)
@@ -34,13 +45,17 @@ func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
 
 // checkRemainingLogs updates a deletion task with the brokers that still have the topic's logs. It sets
 // task.AwaitsBrokers unless all the given brokers are known to have deleted their logs.
-func (l *taskLister) checkRemainingLogs(task *Task, hosts []int32, requested int64) {
-	outdated := l.answers.At != 0 && l.answers.At < l.timing.local(requested) // the dashboard keeps answers for a while
+func (l *taskLister) checkRemainingLogs(task *Task, hosts []int32, requestedAt int64) {
+	// The dashboard reuses responses for a while, so they may predate the deletion request.
+	answersOutdated := l.answers.At != 0 && l.answers.At < l.timing.local(requestedAt)
+	isOnDisk := func(log Log) bool { return log.Dir != Unknown }
+
 	for _, id := range hosts {
-		switch b := l.Answer(id); {
-		case b == nil || outdated || !l.answers.Knows(id, AboutLogs):
+		answer := l.Answer(id)
+		switch {
+		case answer == nil || answersOutdated || !l.answers.Knows(id, AboutLogs):
 			task.AwaitsBrokers = true
-		case slices.ContainsFunc(b.Logs[task.Topic], func(log Log) bool { return log.Dir != Unknown }):
+		case slices.ContainsFunc(answer.Logs[task.Topic], isOnDisk):
 			task.AwaitsBrokers = true
 			task.Undeleted = append(task.Undeleted, id)
 		default:
@@ -60,8 +75,9 @@ func (l *taskLister) isUnroutable(id int32) bool {
 func (s *Cluster) markersWithChildren() map[string]bool {
 	topics := map[string]bool{}
 	for path := range s.Znodes() {
-		if marker := model.ParentPath(path); model.ParentPath(marker) == model.DeleteTopicsPath {
-			topics[model.ChildName(marker)] = true
+		parent := model.ParentPath(path)
+		if model.ParentPath(parent) == model.DeleteTopicsPath {
+			topics[model.ChildName(parent)] = true
 		}
 	}
 	return topics
@@ -98,9 +114,16 @@ func (s *Cluster) unhealthyHosts(t *model.Topic) []int32 {
 	if !s.answers.Asked() {
 		return nil
 	}
-	return slices.DeleteFunc(hostsOf(t), func(id int32) bool {
-		b := s.Answer(id)
-		unfit := b != nil && (b.HasFailedDir() || s.ShuttingDown(id) != No || hasBegunDeletion(t) && s.MayLead(id).Defect != NoDefect)
-		return !unfit
-	})
+
+	isUnhealthy := func(id int32) bool {
+		answer := s.Answer(id)
+		if answer == nil {
+			return false
+		}
+		if answer.HasFailedDir() || s.ShuttingDown(id) != No {
+			return true
+		}
+		return hasBegunDeletion(t) && s.MayLead(id).Defect != NoDefect
+	}
+	return slices.DeleteFunc(hostsOf(t), func(id int32) bool { return !isUnhealthy(id) })
 }

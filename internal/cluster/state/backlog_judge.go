@@ -6,81 +6,121 @@ import (
 	"time"
 )
 
+// This file decides whether the controller's pending tasks are merely waiting their turn or show
+// that it has stopped. Age alone can't tell, because a busy controller may take minutes to reach a
+// task. So each task gets two measurements: Waited, the time since the task itself made progress,
+// and Idle, the time since the controller made progress on anything.
+//
+// A task is InProgress until it has waited for Timeouts.StuckAfter. After that, it is typically
+// Stuck if the controller has been idle for as long, and Overdue if the controller keeps doing
+// other work but never gets to it.
+//
+// Znode timestamps are by ZooKeeper's clock. Timing.local converts them to kstate's clock.
+
 // judged returns a copy of the backlog with every task's status filled in. The copy also holds the
 // conclusions about the controller's health.
 func (b Backlog) judged(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
-	b.stopped = b.piledUp && t.Now == 0
 	b.doubt = TaskID{}
+
+	// Without timestamps, the amount of waiting work is the only evidence.
+	b.stopped = b.piledUp && t.Now == 0
+
+	// Just after a write to /controller, the broker registration that it was compared with may
+	// still be an earlier one.
 	b.confirmedEdit = b.suspectedEdit
-	if age, known := t.since(t.local(b.roleWrittenAt)); known && age < t.RecheckAfter { // the registration may be from before
+	if t.isYoungerThan(t.local(b.roleWrittenAt), t.RecheckAfter) {
 		b.confirmedEdit = RoleUnedited
 	}
-	front := b.queueFront(t)
+
+	// Judge each task on its own.
+	queueFront := b.queueFront(t)
 	for i := range b.tasks {
 		task := &b.tasks[i]
-		task.Status = b.judgeTask(task, t, front)
+		task.Status = b.judgeTask(task, t, queueFront)
 		if task.Status == InProgress && b.isNeglected(task, t) {
 			task.Status = Neglected
 		}
-		b.stopped = b.stopped || task.Status == Stuck
+		if task.Status == Stuck {
+			b.stopped = true
+		}
 	}
+
+	// If one task proves that the controller has stopped, that also explains the other late tasks.
 	for i := range b.tasks {
 		task := &b.tasks[i]
-		if b.stopped && (task.Status == Overdue || task.Status == Neglected) { // other work has proven which of its causes it is
+		if b.stopped && (task.Status == Overdue || task.Status == Neglected) {
 			task.Status = Stuck
 		}
-		if b.doubt.Kind == 0 && castsDoubt(task, t) {
+		if _, inDoubt := b.ControllerInDoubt(); !inDoubt && castsDoubt(task, t) {
 			b.doubt = task.TaskID
 		}
 	}
+
 	b.patience = b.judgePatience(t)
 	return b
 }
 
-// judgeTask returns a task's status and sets its Waited and Idle fields. The last argument must be the
-// result of queueFront.
-func (b *Backlog) judgeTask(task *Task, t *Timing, front int64) TaskStatus {
+// judgeTask returns a task's status and sets its Waited and Idle fields. The last argument must be
+// the result of Backlog.queueFront.
+func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus {
 	task.Waited = 0
 	task.Idle = 0
-	ready := t.local(task.ready)
-	if task.Kind == ReplaceBroker { // a broker that goes leaves no time
-		ready = t.Departed[task.Broker]
+
+	// A broker that goes down leaves no timestamp, so use the time at which kstate saw it go.
+	readyAt := t.local(task.ready)
+	if task.Kind == ReplaceBroker {
+		readyAt = t.Departed[task.Broker]
 	}
-	age, ageKnown := t.since(ready)
-	stoodSince := max(ready, t.local(task.advanced), t.local(b.elected)) // a new controller begins anew
-	waited, _ := t.since(stoodSince)
-	idle, idleKnown := t.since(max(stoodSince, t.local(b.wrote), t.Advanced))
+	age, ageKnown := t.since(readyAt)
+
+	// The election of a new controller restarts the wait.
+	waitingSince := max(readyAt, t.local(task.advanced), t.local(b.elected))
+	waited, _ := t.since(waitingSince)
+	idle, idleKnown := t.since(max(waitingSince, t.local(b.wrote), t.Advanced))
+
+	// Handle the tasks that are not judged by these measurements.
 	switch {
 	case t.Supervised:
-		return NotPending
+		return NotPending // kstate itself is the controller, and is idle or paused
 	case task.Kind == ElectLeader:
 		return b.judgeElection(task, t)
 	case task.momentary && (!ageKnown || age >= t.RecheckAfter):
-		return NotPending
+		return NotPending // a state that should be brief has lasted, so it counts as damage
 	case task.momentary:
 		return InProgress
 	case task.stranded:
 		return LeftOver
-	case ageKnown && idleKnown:
-	case t.Advanced != 0 && t.Advanced == t.Now:
-		return InProgress
-	default:
+	}
+	if !ageKnown || !idleKnown {
+		if t.Advanced != 0 && t.Advanced == t.Now {
+			return InProgress // the controller has just been seen working
+		}
 		return AgeUnknown
 	}
+
 	task.Waited = waited
 	task.Idle = idle
-	if term, _ := t.since(t.local(b.elected)); waited < t.StuckAfter || term < t.StuckAfter+b.takeover {
+	controllerAge, _ := t.since(t.local(b.elected))
+	if waited < t.StuckAfter || controllerAge < t.StuckAfter+b.takeover {
 		return InProgress
 	}
-	// The controller takes what was requested at about the same time in any order, and so all that is very old.
-	queueAdvances := front <= max(ready+t.StuckAfter.Milliseconds(), t.Now-t.overdueAfter().Milliseconds())
+
+	// The controller is still working toward this task unless it has moved on to much newer work.
+	// It handles requests from about the same time in any order, and likewise all very old requests.
+	aboutSameTime := readyAt + t.StuckAfter.Milliseconds()
+	veryOld := t.Now - t.overdueAfter().Milliseconds()
+	queueAdvances := queueFront <= max(aboutSameTime, veryOld)
+
 	status := judgeDelayedTask(task, t, queueAdvances)
 	switch {
 	case status == InProgress:
-	case task.mayBeRecreated, task.Kind == CreateTopic && status == Overdue: // clients meet that, and the rules know its causes
+		return InProgress
+	case task.mayBeRecreated, task.Kind == CreateTopic && status == Overdue:
+		// Clients notice an unfinished topic, and the diagnostic rules report its possible causes.
 		return NotPending
 	case !t.Watched:
+		// Don't blame the controller before kstate has had a chance to see it working.
 		return AgeUnknown
 	}
 	return status
@@ -89,17 +129,19 @@ func (b *Backlog) judgeTask(task *Task, t *Timing, front int64) TaskStatus {
 // judgeDelayedTask returns the status of a task that has made no progress for at least StuckAfter.
 func judgeDelayedTask(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 	controllerWorks := task.Idle < t.StuckAfter
+	brokersKeepLogs := len(task.Undeleted) > 0
+
 	switch {
-	case len(task.Undeleted) > 0 && task.partlyDeleted:
-		return Blocked
+	case brokersKeepLogs && task.partlyDeleted:
+		return Blocked // other brokers have deleted their logs, so the controller did its part
 	case queueAdvances && controllerWorks:
 		return InProgress
-	case len(task.Undeleted) > 0 && controllerWorks:
+	case brokersKeepLogs && controllerWorks:
 		return Blocked
 	case task.obsolete:
 		return LeftOver
 	case task.AwaitsBrokers:
-		return Overdue
+		return Overdue // either a broker or the controller may be at fault
 	case !controllerWorks:
 		return Stuck
 	case task.Waited < t.overdueAfter():
@@ -126,14 +168,17 @@ func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 // castsDoubt reports whether task gives enough reason to suspect that the controller has stopped.
 // The task's status must already be set.
 func castsDoubt(task *Task, t *Timing) bool {
-	// The writes with which the controller began the task may go on for a moment after the task's own.
-	nothingSince := task.Waited-task.Idle <= t.RecheckAfter
-	switch {
-	case task.Kind == ReplaceBroker, task.Kind == HandleReturn:
+	switch task.Kind {
+	case ReplaceBroker, HandleReturn:
 		return t.Watched && task.Status != NotPending
-	case task.Kind == DeleteTopic:
-		// The request is the last znode of a deletion to go, so a controller may have stopped just before that.
-		return nothingSince && (task.Status == Overdue || task.Status == LeftOver)
+	case DeleteTopic:
+		// The controller has done nothing since it began the deletion. Allow a moment for the other
+		// writes of the same batch.
+		idleEverSince := task.Waited-task.Idle <= t.RecheckAfter
+
+		// A leftover request counts too. It is the last znode of a deletion to be removed, so the
+		// controller may have stopped just before that.
+		return idleEverSince && (task.Status == Overdue || task.Status == LeftOver)
 	}
 	return false
 }
@@ -143,17 +188,16 @@ func castsDoubt(task *Task, t *Timing) bool {
 // became ready, by kstate's clock, or math.MaxInt64 if no task qualifies.
 func (b *Backlog) queueFront(t *Timing) int64 {
 	front := int64(math.MaxInt64)
-	recent := func(at int64) bool {
-		age, known := t.since(at)
-		return known && age < t.StuckAfter
-	}
-	for _, seen := range t.Served {
-		if recent(seen.At) {
-			front = min(front, t.local(seen.Ready))
+
+	// t.Served covers the progress that left no timestamp, including tasks that are finished.
+	for _, served := range t.Served {
+		if t.isYoungerThan(served.At, t.StuckAfter) {
+			front = min(front, t.local(served.Ready))
 		}
 	}
 	for i := range b.tasks {
-		if task := &b.tasks[i]; recent(t.local(task.advanced)) {
+		task := &b.tasks[i]
+		if t.isYoungerThan(t.local(task.advanced), t.StuckAfter) {
 			front = min(front, t.local(task.ready))
 		}
 	}
@@ -162,19 +206,21 @@ func (b *Backlog) queueFront(t *Timing) int64 {
 
 // servedSince reports whether any task in the earlier backlog has since finished or made progress. It also
 // returns the time at which the oldest such task became ready, or 0 if no such time is known.
-func (b *Backlog) servedSince(earlier *Backlog) (ready int64, served bool) {
+func (b *Backlog) servedSince(earlier *Backlog) (oldestReady int64, served bool) {
 	for i := range earlier.tasks {
-		was := &earlier.tasks[i]
-		j, still := b.index[was.TaskID]
-		if was.momentary || still && b.tasks[j].ready == was.ready && b.tasks[j].znodesLeft >= was.znodesLeft {
+		old := &earlier.tasks[i]
+		j, stillListed := b.index[old.TaskID]
+		unchanged := stillListed && b.tasks[j].ready == old.ready && b.tasks[j].znodesLeft >= old.znodesLeft
+		if old.momentary || unchanged {
 			continue
 		}
+
 		served = true
-		if ready == 0 || was.ready != 0 && was.ready < ready {
-			ready = was.ready
+		if oldestReady == 0 || (old.ready != 0 && old.ready < oldestReady) {
+			oldestReady = old.ready
 		}
 	}
-	return ready, served
+	return oldestReady, served
 }
 
 // noteServed records that the controller has just made progress on a task that became ready at the
@@ -183,8 +229,11 @@ func (t *Timing) noteServed(ready int64) {
 	if ready == 0 {
 		return
 	}
-	kept := slices.DeleteFunc(slices.Clone(t.Served), func(seen Served) bool {
-		return seen.Ready >= ready || time.Duration(t.Now-seen.At)*time.Millisecond >= t.StuckAfter
+
+	kept := slices.DeleteFunc(slices.Clone(t.Served), func(served Served) bool {
+		superseded := served.Ready >= ready
+		expired := time.Duration(t.Now-served.At)*time.Millisecond >= t.StuckAfter
+		return superseded || expired
 	})
 	t.Served = append(kept, Served{At: t.Now, Ready: ready})
 }

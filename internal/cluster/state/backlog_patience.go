@@ -8,7 +8,7 @@ import "slices"
 // Patience names the work that a controller is being given time to finish.
 type Patience uint8
 
-// The kinds of work.
+// The kinds of work. SuspendsJudgement depends on their order.
 const (
 	NoPatience  Patience = iota
 	ForFailure           // a broker has just gone down
@@ -58,8 +58,8 @@ func (b *Backlog) judgePatience(t *Timing) Patience {
 	switch {
 	case b.leaderless && t.isYoungerThan(t.Vacated, t.RecheckAfter):
 		return ForVacancy
-	case b.index == nil: // no controller is at work; see listBacklog
-		return NoPatience
+	case !b.wasListed():
+		return NoPatience // no controller is at work
 	case b.isTakingOver(t) && (hasLeaderless || hasDeadLeader || b.deadFollower):
 		return ForTakeover
 	case hasLeaderless:
@@ -70,6 +70,7 @@ func (b *Backlog) judgePatience(t *Timing) Patience {
 	return NoPatience
 }
 
+// hasTask reports whether there is a task of the given kind with any of the given statuses.
 func (b *Backlog) hasTask(kind TaskKind, status ...TaskStatus) bool {
 	matches := func(t Task) bool { return t.Kind == kind && slices.Contains(status, t.Status) }
 	return slices.ContainsFunc(b.tasks, matches)
