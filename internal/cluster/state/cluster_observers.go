@@ -8,8 +8,11 @@ import (
 	"kstate/model"
 )
 
-// PlacementSetting is Confluent's setting of a topic that says in which racks its replicas and its
-// observers belong.
+// Confluent's distribution of Kafka has observers: replicas that follow the leader but normally stay
+// out of the ISR. This file identifies them, so that they aren't mistaken for lagging followers.
+
+// PlacementSetting is Confluent's topic config that says in which racks a topic's regular replicas
+// and its observers belong.
 const PlacementSetting = "confluent.placement.constraints"
 
 // A placement is the decoded value of PlacementSetting.
@@ -27,6 +30,7 @@ func decodePlacement(z *model.Znode) *placement {
 	if !bytes.Contains(z.Data, []byte(PlacementSetting)) {
 		return nil
 	}
+
 	settings, _ := model.DecodeConfig(z.Path, z.Data)
 	var p placement
 	if json.Unmarshal([]byte(settings[PlacementSetting]), &p) != nil || len(p.Observers) == 0 {
@@ -37,9 +41,12 @@ func decodePlacement(z *model.Znode) *placement {
 
 // decodeObservers returns the Confluent observers listed in a topic's znode, keyed by partition.
 func decodeObservers(data []byte) map[int32][]int32 {
-	if !bytes.Contains(data, []byte(`observers"`)) { // a search for a quote would stop at each key
+	// Few topics have observers, so check cheaply before decoding. The pattern omits the opening
+	// quote, because a search that begins with a quote would stop at every key.
+	if !bytes.Contains(data, []byte(`observers"`)) {
 		return nil
 	}
+
 	var topic struct{ Observers map[int32][]int32 }
 	if json.Unmarshal(data, &topic) != nil {
 		return nil
@@ -53,10 +60,13 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 	if p == nil && s.placements[name] == nil {
 		return
 	}
-	if s.placements[name] = p; p == nil {
+
+	if p == nil {
 		delete(s.placements, name)
+	} else {
+		s.placements[name] = p
 	}
-	if te := s.entry(name); te != nil && te.exists {
+	if entry := s.entry(name); entry != nil && entry.exists {
 		s.markObservers(s.editTopic(name))
 	}
 }
@@ -64,18 +74,23 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 // markObservers determines which of a topic's replicas are Confluent observers. It uses the list in
 // the topic's znode if there is one. Otherwise it infers the observers from the placement
 // constraints and the brokers' racks.
-func (s *Cluster) markObservers(te *topic) {
-	wanted := s.placements[te.name]
-	if wanted == nil && len(te.observers) == 0 && !te.hasObservers {
+func (s *Cluster) markObservers(entry *topic) {
+	constraints := s.placements[entry.name]
+	listedInZnode := len(entry.observers) > 0
+
+	// A topic that no longer has observers needs one more pass to clear them.
+	hadObservers := entry.hasObservers
+	entry.hasObservers = constraints != nil || listedInZnode
+	if !entry.hasObservers && !hadObservers {
 		return
 	}
-	te.hasObservers = wanted != nil || len(te.observers) > 0
-	for n, p := range s.cluster.Topic(te.name).Partitions() {
-		observers := te.observers[n]
-		if len(te.observers) == 0 && wanted != nil {
-			observers = wanted.observersAmong(p.Assignment.Origin(), s.registered)
+
+	for n, p := range s.cluster.Topic(entry.name).Partitions() {
+		observers := entry.observers[n]
+		if !listedInZnode && constraints != nil {
+			observers = constraints.observersAmong(p.Assignment.Origin(), s.registered)
 		}
-		s.cluster.SetObservers(model.TP(te.name, n), observers)
+		s.cluster.SetObservers(model.TP(entry.name, n), observers)
 	}
 }
 
@@ -83,23 +98,31 @@ func (s *Cluster) markObservers(te *topic) {
 // observer constraints. It starts from the end of the list, because Confluent puts observers last.
 // A broker that is down has no known rack, so only its position in the list is used.
 func (p *placement) observersAmong(replicas []int32, brokers map[int32]model.Broker) (observers []int32) {
-	inSync := 0
+	regularCount := 0
 	for _, c := range p.Replicas {
-		inSync += c.Count
+		regularCount += c.Count
 	}
-	open := slices.Clone(p.Observers)
-	for i := len(replicas) - 1; i >= 0 && len(replicas)-len(observers) > max(inSync, 1); i-- {
-		rack := brokers[replicas[i]].Rack
-		j := slices.IndexFunc(open, func(c constraint) bool {
+
+	// Leave as many regular replicas as the constraints ask for, and at least one.
+	maxObservers := len(replicas) - max(regularCount, 1)
+	unfilled := slices.Clone(p.Observers) // each Count goes down as observers are found
+
+	for i := len(replicas) - 1; i >= 0 && len(observers) < maxObservers; i-- {
+		id := replicas[i]
+		rack := brokers[id].Rack
+		if rack == "" {
+			if i >= regularCount {
+				observers = append(observers, id)
+			}
+			continue
+		}
+
+		match := slices.IndexFunc(unfilled, func(c constraint) bool {
 			return c.Count > 0 && (c.Constraints.Rack == rack || c.Constraints.Rack == "")
 		})
-		switch {
-		case rack == "" && i < inSync:
-		case rack == "":
-			observers = append(observers, replicas[i])
-		case j >= 0:
-			open[j].Count--
-			observers = append(observers, replicas[i])
+		if match >= 0 {
+			unfilled[match].Count--
+			observers = append(observers, id)
 		}
 	}
 	return observers

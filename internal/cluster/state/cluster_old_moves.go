@@ -6,9 +6,10 @@ import (
 	"kstate/model"
 )
 
-// Before Kafka 2.4, a topic's znode has no adding and removing replicas. While a partition moves, it
-// has the old and the new replicas together, and the request stays in /admin/reassign_partitions.
-// A Cluster shows such a move as later releases would have written it.
+// Before Kafka 2.4, a topic's znode doesn't record which replicas a reassignment is adding and
+// removing. It lists the old and the new replicas together, and the target stays in
+// /admin/reassign_partitions until the reassignment is done. This file combines the two znodes, so
+// that a Cluster shows such a reassignment as later releases would have written it.
 // Kafka 2.3: KafkaController.onPartitionReassignment.
 
 // applyMoveRequest applies a change to /admin/reassign_partitions. It does nothing if the cluster
@@ -17,17 +18,20 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	if s.releases.Has(model.IBP_2_4_IV0) {
 		return
 	}
-	concerned := map[model.TopicPartition][]int32{}
-	maps.Copy(concerned, s.moveTargets)
+
+	previousTargets := s.moveTargets
 	s.moveTargets = map[model.TopicPartition][]int32{}
 	if !z.Missing {
-		list, _ := model.DecodeReassignPartitions(z.Path, z.Data)
-		for i := range list {
-			s.moveTargets[list[i].TopicPartition] = list[i].Replicas
+		moves, _ := model.DecodeReassignPartitions(z.Path, z.Data)
+		for i := range moves {
+			s.moveTargets[moves[i].TopicPartition] = moves[i].Replicas
 		}
 	}
-	maps.Copy(concerned, s.moveTargets)
-	for tp := range concerned {
+
+	// Update the partitions that are in either the previous request or the new one.
+	affected := maps.Clone(s.moveTargets)
+	maps.Copy(affected, previousTargets)
+	for tp := range affected {
 		if p := s.cluster.Partition(tp); p != nil && p.Assignment != nil {
 			s.markOldMove(tp)
 			s.judge(s.entry(tp.Topic))
@@ -42,17 +46,23 @@ func (s *Cluster) markOldMove(tp model.TopicPartition) {
 	if !s.entry(tp.Topic).oldFormat {
 		return
 	}
+
 	p := s.cluster.Partition(tp)
-	a := model.ReplicaAssignment{Replicas: p.Assignment.Replicas}
-	if target := s.moveTargets[tp]; len(target) > 0 && len(model.Without(target, a.Replicas)) == 0 {
-		a.Removing = model.Without(a.Replicas, target)
+	assignment := model.ReplicaAssignment{Replicas: p.Assignment.Replicas}
+
+	// The reassignment has started once the controller has assigned all of the target replicas.
+	target := s.moveTargets[tp]
+	hasStarted := len(target) > 0 && len(model.Without(target, assignment.Replicas)) == 0
+	if hasStarted {
+		assignment.Removing = model.Without(assignment.Replicas, target)
 		if p.Leadership != nil {
-			a.Adding = model.Without(target, p.Leadership.ISR)
+			assignment.Adding = model.Without(target, p.Leadership.ISR)
 		}
 	}
-	if !a.Equal(*p.Assignment) {
-		s.cluster.UpdateAssignment(tp, a)
-		s.cluster.SetReassigning(tp, a.IsBeingReassigned())
+
+	if !assignment.Equal(*p.Assignment) {
+		s.cluster.UpdateAssignment(tp, assignment)
+		s.cluster.SetReassigning(tp, assignment.IsBeingReassigned())
 	}
 }
 
@@ -78,6 +88,7 @@ func (s *Cluster) Predates24() bool {
 	return s.releases.Lacks(model.IBP_2_4_IV0)
 }
 
-// NoCancelBefore24 says what can be done instead of cancelling a move.
-const NoCancelBefore24 = "Kafka before 2.4 cannot cancel a move. To abandon all moves, delete " + model.ReassignPartitionsPath +
+// NoCancelBefore24 tells the operator what to do instead of cancelling a reassignment.
+const NoCancelBefore24 = "Kafka before 2.4 cannot cancel a move. To abandon all moves, delete " +
+	model.ReassignPartitionsPath +
 	", then move the controller to another broker; the partitions will keep both their old and new replicas"

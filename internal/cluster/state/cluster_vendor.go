@@ -2,7 +2,6 @@ package state
 
 import (
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
@@ -32,39 +31,66 @@ func (s *Cluster) RunsVendorRelease() bool {
 	if b, known := s.registered[s.Controller().ID]; known {
 		return VendorProtocol(&b) != ""
 	}
-	return len(s.registered) > 0 && !slices.ContainsFunc(s.cluster.Brokers(), func(b model.Broker) bool { return VendorProtocol(&b) == "" })
+
+	usesOnlyApacheProtocols := func(b model.Broker) bool { return VendorProtocol(&b) == "" }
+	return len(s.registered) > 0 && !slices.ContainsFunc(s.cluster.Brokers(), usesOnlyApacheProtocols)
 }
 
 // decodeVendorBroker decodes a broker registration that is valid except for a vendor's security
 // protocols. The znode must be ephemeral, which shows that a running broker wrote it.
+//
+// model.DecodeBroker rejects unknown protocols, as Apache Kafka does. So decodeVendorBroker swaps
+// each protocol for PLAINTEXT, decodes the result, and then puts the real protocols back.
 func decodeVendorBroker(z *model.Znode) (reg model.BrokerRegistration, ok bool) {
-	const protocolsField = "listener_security_protocol_map"
+	if z.Stat.EphemeralOwner == 0 {
+		return reg, false
+	}
 	var fields map[string]json.RawMessage
-	var listed struct {
+	if json.Unmarshal(z.Data, &fields) != nil || fields == nil {
+		return reg, false
+	}
+	protocols, ok := decodeListenerProtocols(z.Data)
+	if !ok {
+		return reg, false
+	}
+
+	substitutes := map[string]string{}
+	for listener := range protocols {
+		substitutes[listener] = "PLAINTEXT"
+	}
+
+	// Marshaling can't fail, because the values are strings or came from valid JSON.
+	fields["listener_security_protocol_map"], _ = json.Marshal(substitutes)
+	data, _ := json.Marshal(fields)
+
+	reg, err := model.DecodeBroker(z.Path, data)
+	for i := range reg.Endpoints {
+		endpoint := &reg.Endpoints[i]
+		endpoint.Protocol = strings.ToUpper(protocols[endpoint.Listener])
+	}
+	return reg, err == nil && VendorProtocol(&reg.Broker) != ""
+}
+
+// decodeListenerProtocols returns the security protocol of each listener in a broker registration.
+func decodeListenerProtocols(data []byte) (protocols map[string]string, ok bool) {
+	var registration struct {
 		Endpoints []string
 		Protocols map[string]string `json:"listener_security_protocol_map"`
 	}
-	if z.Stat.EphemeralOwner == 0 || json.Unmarshal(z.Data, &fields) != nil || json.Unmarshal(z.Data, &listed) != nil || fields == nil {
-		return reg, false
+	if json.Unmarshal(data, &registration) != nil {
+		return nil, false
 	}
-	if listed.Protocols == nil { // before version 4, a listener has the name of its protocol
-		listed.Protocols = map[string]string{}
-		for _, endpoint := range listed.Endpoints {
-			name, _, _ := strings.Cut(strings.ToUpper(endpoint), "://")
-			listed.Protocols[name] = name
-		}
+	if registration.Protocols != nil {
+		return registration.Protocols, true
 	}
-	readable := maps.Clone(listed.Protocols)
-	for listener := range readable {
-		readable[listener] = apacheProtocols[0]
+
+	// Before version 4 of the format, each listener is named after its protocol.
+	protocols = map[string]string{}
+	for _, endpoint := range registration.Endpoints {
+		name, _, _ := strings.Cut(strings.ToUpper(endpoint), "://")
+		protocols[name] = name
 	}
-	fields[protocolsField], _ = json.Marshal(readable) // both were JSON before
-	data, _ := json.Marshal(fields)
-	reg, err := model.DecodeBroker(z.Path, data)
-	for i := range reg.Endpoints {
-		reg.Endpoints[i].Protocol = strings.ToUpper(listed.Protocols[reg.Endpoints[i].Listener])
-	}
-	return reg, err == nil && VendorProtocol(&reg.Broker) != ""
+	return protocols, true
 }
 
 // DeletionFlag parses the content of /topic_deletion_flag. In LinkedIn's Kafka, a value of true or
