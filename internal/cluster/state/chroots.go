@@ -23,9 +23,9 @@ func appendChroots(found []string, path string, n *znodes.Node) []string {
 	}
 
 	for name, child := range n.Children() {
-		// Topics and consumer groups can have any name, so their znodes could look like a cluster.
-		hasUserNames := name == "brokers" || name == "consumers"
-		if child.Len() > 0 && !hasUserNames && path+"/"+name != zooKeeperPath {
+		// Don't search among a cluster's topics and consumer groups, or among ZooKeeper's own znodes.
+		isKafkaData := name == "brokers" || name == "consumers"
+		if child.Len() > 0 && !isKafkaData && path+"/"+name != zooKeeperPath {
 			found = appendChroots(found, path+"/"+name, child)
 		}
 	}

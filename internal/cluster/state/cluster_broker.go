@@ -35,42 +35,65 @@ func (m members) involves(id int32) bool { return m.leads(id) || m.hosts(id) }
 // live with unknown endpoints. If the znode is malformed, the broker counts as live only while it is a leader
 // or an in-sync follower. Being either shows that the controller accepted the registration.
 func (s *Cluster) applyBroker(id int32, z *model.Znode) {
-	broker := model.Broker{ID: id, Epoch: z.Stat.Czxid}
-	present := !z.Missing
-	if present && z.Err == "" {
-		reg, err := model.DecodeBroker(z.Path, z.Data)
-		if err != nil {
-			if reg, present = decodeVendorBroker(z); !present {
-				s.recordError(z.Path, err)
-			}
-		}
-		reg.ID, reg.Epoch = id, z.Stat.Czxid
-		broker = reg.Broker
-	}
-	if present {
+	broker, isRegistered := s.readRegistration(id, z)
+	if isRegistered {
 		s.registered[id] = broker
 	} else {
 		delete(s.registered, id)
 	}
-	s.setUnparsable(id, !present && !z.Missing)
-	restarted := s.cluster.OnOfflineDirs(id) > 0 && s.Answer(id) == nil
-	if restarted {
+	s.setUnparsable(id, !isRegistered && !z.Missing)
+
+	// What the broker reported about failed log directories no longer applies once it has stopped.
+	failedDirsOutdated := s.cluster.OnOfflineDirs(id) > 0 && s.Answer(id) == nil
+	if failedDirsOutdated {
 		s.cluster.ClearOfflineDirs(id)
 	}
-	if s.updateBroker(id) || restarted {
+
+	livenessChanged := s.updateBroker(id)
+	if livenessChanged || failedDirsOutdated {
 		s.resettle(id)
 	}
-	for name := range s.placements { // they depend on racks
-		if te := s.entry(name); te != nil && te.exists && s.cluster.Hosts(id) > 0 {
+
+	// Confluent's observers are inferred from the brokers' racks, which may have changed.
+	for name := range s.placements {
+		if entry := s.entry(name); entry != nil && entry.exists && s.cluster.Hosts(id) > 0 {
 			s.markObservers(s.editTopic(name))
 		}
 	}
 }
 
+// readRegistration decodes the znode of broker id. It returns false if the znode is gone or
+// malformed, and records an error in the second case.
+func (s *Cluster) readRegistration(id int32, z *model.Znode) (broker model.Broker, isRegistered bool) {
+	if z.Missing {
+		return model.Broker{}, false
+	}
+	if z.Err != "" {
+		return model.Broker{ID: id, Epoch: z.Stat.Czxid}, true
+	}
+
+	reg, err := model.DecodeBroker(z.Path, z.Data)
+	if err != nil {
+		vendorReg, isVendor := decodeVendorBroker(z)
+		if !isVendor {
+			s.recordError(z.Path, err)
+			return model.Broker{}, false
+		}
+		reg = vendorReg
+	}
+
+	reg.ID = id
+	reg.Epoch = z.Stat.Czxid
+	return reg.Broker, true
+}
+
+// setUnparsable records whether the registration of broker id is malformed.
 func (s *Cluster) setUnparsable(id int32, unparsable bool) {
 	if unparsable == slices.Contains(s.unparsable, id) {
 		return
 	}
+
+	// Forks share the slice, so build a new one.
 	s.unparsable = model.Without(s.unparsable, []int32{id})
 	if unparsable {
 		s.unparsable = append(s.unparsable, id)
@@ -81,7 +104,8 @@ func (s *Cluster) setUnparsable(id int32, unparsable bool) {
 // applyBrokerList applies a change to /brokers/ids or one of its ancestors. While one of these
 // znodes is unreadable, kstate can't tell which brokers are down.
 func (s *Cluster) applyBrokerList() {
-	if unlisted := s.CheckZnode(model.BrokerIDsPath) != nil; unlisted != s.cluster.Unlisted && !s.Pasted() {
+	unlisted := s.CheckZnode(model.BrokerIDsPath) != nil
+	if unlisted != s.cluster.Unlisted && !s.Pasted() {
 		s.cluster.Unlisted = unlisted
 		s.settleAll()
 	}
@@ -89,18 +113,24 @@ func (s *Cluster) applyBrokerList() {
 
 // updateBroker recomputes whether broker id counts as live and reports whether the result changed.
 func (s *Cluster) updateBroker(id int32) bool {
-	was := s.cluster.IsLive(id)
-	broker, up := s.registered[id]
-	up = up && id != s.outsider()
-	if !up && (s.upByStates() || slices.Contains(s.unparsable, id)) && s.serving[id] > 0 {
-		broker, up = model.Broker{ID: id}, true
+	wasLive := s.cluster.IsLive(id)
+	broker, isRegistered := s.registered[id]
+	isLive := isRegistered && id != s.outsider()
+
+	// If the registration can't show whether the broker is up, infer that from the partition states.
+	// The broker counts as live while they name it as a leader or an in-sync follower.
+	inferFromStates := !isLive && (s.upByStates() || slices.Contains(s.unparsable, id))
+	if inferFromStates && s.serving[id] > 0 {
+		broker = model.Broker{ID: id}
+		isLive = true
 	}
-	if up {
+
+	if isLive {
 		s.cluster.PutBroker(broker)
-	} else if was {
+	} else if wasLive {
 		s.cluster.RemoveBroker(id)
 	}
-	return was != up
+	return wasLive != isLive
 }
 
 // resettle updates the partitions of a broker that has come up or gone down. It finds them by
@@ -110,15 +140,16 @@ func (s *Cluster) resettle(id int32) {
 	if s.cluster.Hosts(id) == 0 && s.cluster.Leads(id) == 0 {
 		return
 	}
+
 	for t := range s.cluster.Topics() {
-		concerned := false
+		topicAffected := false
 		for n, p := range t.Partitions() {
 			if membersOf(p).involves(id) {
 				s.settle(model.TP(t.Name, n))
-				concerned = true
+				topicAffected = true
 			}
 		}
-		if concerned {
+		if topicAffected {
 			s.judge(s.entry(t.Name))
 		}
 	}
@@ -128,20 +159,24 @@ func (s *Cluster) resettle(id int32) {
 func (s *Cluster) Brokers() []model.BrokerStatus {
 	ids := s.cluster.LiveOrShuttingDown()
 	for _, id := range s.cluster.HostsOrLeaders() {
-		if id >= 0 && s.cluster.Broker(id) == nil { // a state znode may contain a negative id, but there is no such broker
+		// A state znode may contain a negative ID, but there is no such broker.
+		if id >= 0 && s.cluster.Broker(id) == nil {
 			ids = append(ids, id)
 		}
 	}
 	slices.Sort(ids)
-	var out []model.BrokerStatus
+
+	var statuses []model.BrokerStatus
 	for _, id := range ids {
-		b := s.cluster.BrokerStatus(id)
-		if s.CheckZnode(model.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) { // it has a znode, but no controller may be able to use that
-			b.State = model.BrokerUnknown
+		status := s.cluster.BrokerStatus(id)
+
+		// If the broker's znode is unreadable or malformed, the controller may be unable to use it too.
+		if s.CheckZnode(model.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) {
+			status.State = model.BrokerUnknown
 		}
-		out = append(out, b)
+		statuses = append(statuses, status)
 	}
-	return out
+	return statuses
 }
 
 // IsRegistered reports whether broker id has a znode under /brokers/ids. A malformed registration
@@ -154,24 +189,36 @@ func (s *Cluster) IsRegistered(id int32) bool {
 // applyController applies a change to /controller. The controller's status is computed later, on
 // demand, because it depends on which brokers are live.
 func (s *Cluster) applyController(z *model.Znode) {
-	was := s.outsider()
-	s.controller, s.controllerReg = nil, nil
-	defer func() {
-		s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft)
-		for _, id := range []int32{was, s.outsider()} {
-			if id >= 0 && s.updateBroker(id) {
-				s.resettle(id)
-			}
+	previousOutsider := s.outsider()
+	s.storeController(z)
+	s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft)
+
+	// An ID doesn't count as a live broker while kstate holds it as the controller (see outsider).
+	for _, id := range []int32{previousOutsider, s.outsider()} {
+		if id < 0 {
+			continue
 		}
-	}()
+		livenessChanged := s.updateBroker(id)
+		if livenessChanged {
+			s.resettle(id)
+		}
+	}
+}
+
+// storeController replaces the cluster's copy of /controller and its decoded content.
+func (s *Cluster) storeController(z *model.Znode) {
+	s.controller = nil
+	s.controllerReg = nil
 	if z.Missing {
 		return
 	}
-	kept := *z
-	s.controller = &kept
+
+	s.controller = new(*z)
 	if reg, ok := decodeController(z); ok {
 		s.controllerReg = &reg
 	}
+
+	// decodeController is lenient, so decode the content again to report any error.
 	if z.Err == "" {
 		if _, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
 			s.recordError(z.Path, err)
@@ -192,38 +239,41 @@ func (s *Cluster) outsider() int32 {
 // Controller returns the controller's status according to the znodes. ID is -1 if there is no
 // controller, and Epoch is -1 if /controller_epoch is missing or invalid.
 func (s *Cluster) Controller() model.ControllerStatus {
-	st := model.ControllerStatus{ID: model.NoLeader, Epoch: -1}
+	controller := model.ControllerStatus{ID: model.NoLeader, Epoch: -1}
 	if s.epochKnown {
-		st.Epoch = s.cluster.Epoch
+		controller.Epoch = s.cluster.Epoch
 	}
+
+	// Pasted tool output may simply not show the controller.
 	z := s.controller
-	if z == nil && s.Pasted() || s.CheckZnode(model.ControllerPath) != nil {
-		st.Status = model.ControllerUnknown
-		return st
+	if (z == nil && s.Pasted()) || s.CheckZnode(model.ControllerPath) != nil {
+		controller.Status = model.ControllerUnknown
+		return controller
 	}
 	if z == nil {
-		st.Status = model.ControllerAbsent
-		return st
+		controller.Status = model.ControllerAbsent
+		return controller
 	}
 	reg := s.controllerReg
 	if reg == nil {
-		st.Status = model.ControllerUnparsable
-		return st
+		controller.Status = model.ControllerUnparsable
+		return controller
 	}
-	st.ID = reg.Broker
+
+	controller.ID = reg.Broker
 	switch {
 	case reg.IsKRaft():
-		st.Status = model.ControllerKRaft
+		controller.Status = model.ControllerKRaft
 	case z.Stat.EphemeralOwner == 0:
-		st.Status = model.ControllerPersistent
+		controller.Status = model.ControllerPersistent
 	case !reg.Outsider && s.CheckZnode(model.BrokerIDsPath) != nil:
-		st.Status = model.ControllerUnknown
-	case !s.cluster.IsLive(reg.Broker) && !reg.Outsider:
-		st.Status = model.ControllerNotRegistered
+		controller.Status = model.ControllerUnknown
+	case !reg.Outsider && !s.cluster.IsLive(reg.Broker):
+		controller.Status = model.ControllerNotRegistered
 	default:
-		st.Status = model.ControllerActive
+		controller.Status = model.ControllerActive
 	}
-	return st
+	return controller
 }
 
 // KRaftController returns the content of /controller and reports whether a KRaft controller wrote it.
@@ -243,11 +293,12 @@ func (s *Cluster) NoteElections(n int) { s.elections = n }
 // Role is like Controller but reports ControllerUnstable if several elections took place while
 // kstate was reading the cluster. In that case the ID in /controller is arbitrary.
 func (s *Cluster) Role() model.ControllerStatus {
-	st := s.Controller()
+	controller := s.Controller()
 	if s.elections > 1 {
-		st.Status, st.ID = model.ControllerUnstable, model.NoLeader
+		controller.Status = model.ControllerUnstable
+		controller.ID = model.NoLeader
 	}
-	return st
+	return controller
 }
 
 // decodeController decodes /controller the way a broker does during a controller election. An
@@ -263,15 +314,22 @@ func decodeController(z *model.Znode) (reg model.ControllerRegistration, ok bool
 	return model.ControllerRegistration{Broker: id}, present && err == nil
 }
 
+// applyEpoch applies a change to /controller_epoch.
 func (s *Cluster) applyEpoch(z *model.Znode) {
-	s.epochKnown, s.cluster.Epoch, s.cluster.EpochZkVersion = false, 0, 0
+	s.epochKnown = false
+	s.cluster.Epoch = 0
+	s.cluster.EpochZkVersion = 0
 	if z.Missing || z.Err != "" {
 		return
 	}
+
 	epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
 	if err != nil {
 		s.recordError(z.Path, err)
 		return
 	}
-	s.epochKnown, s.cluster.Epoch, s.cluster.EpochZkVersion = true, epoch, z.Stat.Version
+
+	s.epochKnown = true
+	s.cluster.Epoch = epoch
+	s.cluster.EpochZkVersion = z.Stat.Version
 }

@@ -15,6 +15,7 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	task := progress.Begin(ctx, "decoding the cluster", progress.Znodes)
 	defer task.End()
 	task.Set(0, snap.Znodes.Len())
+
 	s := NewCluster(snap.Config)
 	s.acls = snap.ACLs()
 	s.markerACL = snap.ACL(model.DeleteTopicsPath)
@@ -22,16 +23,20 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 		s.Apply(z)
 		task.Add(1)
 	}
+
+	// Add the parts of the snapshot that are not znodes.
 	s.SetBrokerAnswers(snap.Brokers)
 	s.ensemble = snap.Ensemble
 	s.NoteElections(snap.Elections)
-	for _, was := range snap.Ended {
-		s.NoteEnded(was)
+	for _, incarnation := range snap.Ended {
+		s.NoteEnded(incarnation)
 	}
 	s.observed = snap.ObservedChanges
 	s.unstable = snap.UnstablePaths
 	s.pruned = snap.Pruned
 	s.timing = snap.Timing
+
+	// The controller's pending work depends on all of the above, so it comes last.
 	s.backlog = s.listBacklog().judged(&s.timing)
 	return s
 }

@@ -12,6 +12,8 @@ func (s *Cluster) SharedIDs() (groups [][]string) {
 	for t := range s.View().Topics() {
 		byID[t.ID] = append(byID[t.ID], t.Name)
 	}
+
+	// Topics without an ID all have the zero value, which is not a conflict.
 	for id, names := range byID {
 		if !id.IsZero() && len(names) > 1 {
 			groups = append(groups, names)
