@@ -14,20 +14,23 @@ type Config struct {
 	Settings *config.Broker // the brokers' settings that are known, each with its source
 	Inferred Inferred
 
-	ControllerID int32 // the broker that takes over on a copy; -1 if a tree file does not say so
+	// ControllerID is the broker that becomes the controller when the cluster is simulated. It is -1
+	// unless a tree file names one.
+	ControllerID int32
+
 	// DualWrite reports whether a KRaft controller was seen keeping the znodes up to date. A single
 	// read of the tree can't show this.
 	DualWrite bool
 
-	Paste Paste
+	Paste Paste // set if the cluster was read from a tool's output instead of ZooKeeper
 }
 
 // Inferred holds estimates, most of which come from the znodes' formats. Known settings override
 // Protocol and Listener. Settings and the brokers' responses can also narrow down Release.
 type Inferred struct {
 	Release  model.Release
-	Protocol string // a guess, which is good enough for the controller on a copy
-	Listener string // a guess at the one that brokers use among themselves
+	Protocol string // a guess at the inter-broker protocol, good enough for a simulated controller
+	Listener string // a guess at the name of the inter-broker listener
 }
 
 // DefaultConfig returns the Config for a cluster about which nothing is known.
@@ -43,9 +46,12 @@ func (c Config) With(settings *config.Broker) Config {
 
 // Equal reports whether c and other are equal, comparing Settings by content.
 func (c Config) Equal(other Config) bool {
-	same := c.Settings.Equal(other.Settings)
-	c.Settings, other.Settings = nil, nil
-	return same && c == other
+	sameSettings := c.Settings.Equal(other.Settings)
+
+	// Clear the pointers, so that == compares only the remaining fields.
+	c.Settings = nil
+	other.Settings = nil
+	return sameSettings && c == other
 }
 
 // Release returns the range of Kafka releases that the brokers may be running.

@@ -13,30 +13,35 @@ const (
 )
 
 // Facts is a bit set of the kinds of information that can be known about a cluster.
+//
+// kstate often sees only part of a cluster: an ACL may hide znodes, or the input may be a paste of
+// a tool's output (see Paste). So each analysis names the facts that it needs, and asks
+// Cluster.CheckFacts whether any of them are missing before it draws a conclusion.
 type Facts uint32
 
-// The facts. Assignments, States and TopicSettings can be known of one topic, and not of another.
+// The facts. Assignments, States and TopicSettings can be known for one topic but not for another.
 const (
-	// Znodes are those of the cluster, so that a znode which is missing or malformed means something.
+	// Znodes means that the znodes are the cluster's real ones, so a missing or malformed znode is significant.
 	Znodes           Facts = 1 << iota
-	ZooKeeperMode          // what the controller does: it is no KRaft controller
-	LiveBrokers            // which brokers are down
-	Registrations          // the addresses, racks and sessions of those that are up
-	ControllerID           // who the controller is
-	ControllerEpoch        // which states it may change
+	ZooKeeperMode          // how the controller behaves, which is known unless it is a KRaft controller
+	LiveBrokers            // which brokers are up and which are down
+	Registrations          // the addresses, racks and sessions of the live brokers
+	ControllerID           // which broker is the controller
+	ControllerEpoch        // the epoch, which determines the partition states that the controller may change
 	TopicNames             // which topics exist
 	Assignments            // all partitions of a topic, with their replicas
-	States                 // whether they are online, their leaders and their ISRs
-	TopicSettings          // a topic's own
-	BrokerSettings         // those that were changed at runtime, in /config/brokers
+	States                 // whether the partitions are online, and their leaders and ISRs
+	TopicSettings          // a topic's own configs
+	BrokerSettings         // the dynamic broker configs in /config/brokers
 	Deletions              // which topics are marked for deletion
-	Requests               // what else a controller finds when it starts: elections, moves, notifications, features
-	OtherZnodes            // the cluster id, the state of a migration, and the like
-	ServerProperties       // see Setting
-	ControllerMemory       // its queues, the progress of deletions, and which brokers are shutting down
+	Requests               // what else a new controller reads: elections, reassignments, notifications, features
+	OtherZnodes            // the cluster ID, the state of a migration, and the like
+	ServerProperties       // the static broker configs; see Setting
+	ControllerMemory       // the controller's queues, the progress of deletions, and which brokers are shutting down
 
-	// AllFacts are all that ZooKeeper shows. On a secured cluster only the brokers may read BrokerSettings, so
-	// whatever depends on one of these asks for the Setting.
+	// AllFacts holds the facts that ZooKeeper shows, which are those listed before ServerProperties. It
+	// omits BrokerSettings, because on a secured cluster only the brokers may read them. Code that
+	// depends on a broker config checks its Setting instead.
 	AllFacts = (ServerProperties - 1) &^ BrokerSettings
 )
 
@@ -45,13 +50,13 @@ type Reason uint8
 
 // The reasons.
 const (
-	PermissionDenied Reason = iota
-	ReadFailed              // when the tree was exported
-	NotInPaste
-	OwnedByKRaft
-	BrokersDiffer // the answer depends on which broker becomes the controller
-	NotInZooKeeper
-	NotGiven // by the operator
+	PermissionDenied Reason = iota // an ACL hides a znode
+	ReadFailed                     // a read failed when the tree was exported
+	NotInPaste                     // the pasted text doesn't show the facts
+	OwnedByKRaft                   // a KRaft controller has taken over
+	BrokersDiffer                  // the answer depends on which broker becomes the controller
+	NotInZooKeeper                 // only the controller knows the facts
+	NotGiven                       // the operator has not supplied server.properties
 )
 
 // MissingFacts describes which facts about a cluster are unknown and why. It also serves as the
@@ -59,18 +64,18 @@ const (
 type MissingFacts struct {
 	Facts  Facts
 	Reason Reason
-	Path   string // of the znode that could not be read, if that is the reason
+	Path   string // the znode that could not be read, if that is the reason
 
-	brokersAsked bool // so asking them is no way to supply the facts
+	brokersAsked bool // the brokers were already queried, so Supply must not suggest that
 }
 
 // Why returns a human-readable explanation of why the facts are unknown.
-func (l *MissingFacts) Why() string {
-	switch l.Reason {
+func (m *MissingFacts) Why() string {
+	switch m.Reason {
 	case PermissionDenied:
-		return "no permission to read " + model.Printable(l.Path)
+		return "no permission to read " + model.Printable(m.Path)
 	case ReadFailed:
-		return model.Printable(l.Path) + " could not be read"
+		return model.Printable(m.Path) + " could not be read"
 	case NotInPaste:
 		return "a paste does not show whether the controller and brokers are working"
 	case NotInZooKeeper:
@@ -84,27 +89,30 @@ func (l *MissingFacts) Why() string {
 }
 
 // Supply returns advice for the operator on how to supply the missing facts.
-func (l *MissingFacts) Supply() string {
-	switch {
-	case l.Reason == ReadFailed:
+func (m *MissingFacts) Supply() string {
+	switch m.Reason {
+	case ReadFailed:
 		return "export the tree again"
-	case l.Reason == NotInPaste:
+	case NotInPaste:
 		return "pass --zookeeper"
-	case l.Reason == OwnedByKRaft:
+	case OwnedByKRaft:
 		return "see kstate migrate status"
-	case l.Reason == NotInZooKeeper:
+	case NotInZooKeeper:
 		return "see its controller.log"
-	case l.Reason == BrokersDiffer:
+	case BrokersDiffer:
 		return "set the same value on all brokers"
-	case l.Reason == NotGiven:
+	case NotGiven:
 		return "pass --properties"
-	case l.Facts == BrokerSettings && !l.brokersAsked:
+	}
+
+	// Permission was denied. The brokers can report their own configs, but other facts need credentials.
+	if m.Facts == BrokerSettings && !m.brokersAsked {
 		return "pass --ask-brokers"
 	}
 	return "authenticate to ZooKeeper with --properties and --jaas"
 }
 
-func (l *MissingFacts) Error() string { return l.Why() + " (" + l.Supply() + ")" }
+func (m *MissingFacts) Error() string { return m.Why() + " (" + m.Supply() + ")" }
 
 // Listings are the facts that nearly every answer needs: which brokers are up, and which topics exist.
 const Listings = LiveBrokers | TopicNames
@@ -112,10 +120,14 @@ const Listings = LiveBrokers | TopicNames
 // FactsAt returns the facts stored in the znode at path and its descendants. It returns 0 for the
 // znodes of users, tokens and other applications.
 func FactsAt(path string) Facts {
-	const ofBrokers, ofTopics = LiveBrokers | Registrations | States, TopicNames | Assignments | States
+	const (
+		ofBrokers = LiveBrokers | Registrations | States // a partition is online only if its leader is live
+		ofTopics  = TopicNames | Assignments | States
+	)
+
 	switch ref := model.ParsePath(path); ref.Kind {
 	case model.RootZnode:
-		return AllFacts&^Znodes | BrokerSettings
+		return (AllFacts &^ Znodes) | BrokerSettings
 	case model.ControllerZnode:
 		return ControllerID
 	case model.ControllerEpochZnode:
@@ -136,8 +148,8 @@ func FactsAt(path string) Facts {
 		return Deletions | Requests
 	case model.DeleteTopicsZnode:
 		return Deletions
-	case model.ReassignPartitionsZnode, model.PreferredReplicaElectionZnode, model.IsrChangesZnode, model.IsrChangeZnode,
-		model.LogDirEventsZnode, model.LogDirEventZnode, model.FeatureZnode:
+	case model.ReassignPartitionsZnode, model.PreferredReplicaElectionZnode, model.FeatureZnode,
+		model.IsrChangesZnode, model.IsrChangeZnode, model.LogDirEventsZnode, model.LogDirEventZnode:
 		return Requests
 	case model.DeleteTopicZnode, model.ClusterZnode, model.ClusterIDZnode, model.MigrationZnode:
 		return OtherZnodes

@@ -12,31 +12,37 @@ import (
 // means that all facts are known.
 type Coverage struct {
 	all     []*MissingFacts
-	byTopic map[string][]*MissingFacts // under "", those that concern every topic
+	byTopic map[string][]*MissingFacts // the same entries, by the topic that they concern or under clusterWide
 }
+
+// clusterWide is the key in Coverage.byTopic for the missing facts that concern every topic.
+const clusterWide = ""
 
 // Coverage computes which facts about the cluster are unknown. Use it when making many checks in a
 // row. For a single check, use CheckFacts or CheckTopicFacts.
 func (s *Cluster) Coverage() Coverage {
 	c := Coverage{byTopic: map[string][]*MissingFacts{}}
-	add := func(topic string, l *MissingFacts) {
-		c.all = append(c.all, l)
-		c.byTopic[topic] = append(c.byTopic[topic], l)
+	add := func(topic string, missing *MissingFacts) {
+		c.all = append(c.all, missing)
+		c.byTopic[topic] = append(c.byTopic[topic], missing)
 	}
-	add("", &MissingFacts{Facts: ControllerMemory, Reason: NotInZooKeeper})
+
+	add(clusterWide, &MissingFacts{Facts: ControllerMemory, Reason: NotInZooKeeper})
 	if s.Pasted() {
-		add("", &MissingFacts{Facts: s.config.Paste.missingFacts(), Reason: NotInPaste})
+		add(clusterWide, &MissingFacts{Facts: s.config.Paste.missingFacts(), Reason: NotInPaste})
 	}
 	if s.cluster.KRaft {
-		l := &MissingFacts{Facts: ZooKeeperMode | LiveBrokers, Reason: OwnedByKRaft}
+		missing := &MissingFacts{Facts: ZooKeeperMode | LiveBrokers, Reason: OwnedByKRaft}
 		if s.outdated() {
-			l.Facts |= States
+			missing.Facts |= States
 		}
-		add("", l)
+		add(clusterWide, missing)
 	}
+
+	// A path that belongs to no topic has the topic "", so its facts are missing cluster-wide.
 	for _, e := range s.ZnodeErrors() {
-		if l := e.missingFacts(); l != nil {
-			add(model.ParsePath(e.Path).Topic, l)
+		if missing := e.missingFacts(); missing != nil {
+			add(model.ParsePath(e.Path).Topic, missing)
 		}
 	}
 	return c
@@ -63,7 +69,7 @@ func (c Coverage) CheckFacts(facts Facts) *MissingFacts { return firstMissing(c.
 
 // CheckTopicFacts is like CheckFacts but considers only cluster-wide facts and those of the given topic.
 func (c Coverage) CheckTopicFacts(topic string, facts Facts) *MissingFacts {
-	return cmp.Or(firstMissing(c.byTopic[""], facts), firstMissing(c.byTopic[topic], facts))
+	return cmp.Or(firstMissing(c.byTopic[clusterWide], facts), firstMissing(c.byTopic[topic], facts))
 }
 
 // Unread returns a Coverage limited to the facts that are unknown because a znode could not be read.
@@ -71,29 +77,34 @@ func (c Coverage) Unread() Coverage {
 	if c.all == nil {
 		return c
 	}
-	other := func(l *MissingFacts) bool { return l.Path == "" }
-	out := Coverage{all: slices.DeleteFunc(slices.Clone(c.all), other), byTopic: maps.Clone(c.byTopic)}
-	out.byTopic[""] = slices.DeleteFunc(slices.Clone(c.byTopic[""]), other)
-	return out
+
+	hasNoPath := func(missing *MissingFacts) bool { return missing.Path == "" }
+	unread := Coverage{
+		all:     slices.DeleteFunc(slices.Clone(c.all), hasNoPath),
+		byTopic: maps.Clone(c.byTopic),
+	}
+	// The entries of individual topics need no filtering, because they all come from unreadable znodes.
+	unread.byTopic[clusterWide] = slices.DeleteFunc(slices.Clone(c.byTopic[clusterWide]), hasNoPath)
+	return unread
 }
 
 // Missing returns the facts that are unknown for topic. If topic is "", it returns only those that
 // are unknown cluster-wide.
 func (c Coverage) Missing(topic string) (facts Facts) {
-	for _, l := range c.byTopic[""] {
-		facts |= l.Facts
+	for _, missing := range c.byTopic[clusterWide] {
+		facts |= missing.Facts
 	}
-	for _, l := range c.byTopic[topic] {
-		facts |= l.Facts
+	for _, missing := range c.byTopic[topic] {
+		facts |= missing.Facts
 	}
 	return facts
 }
 
 // Paths returns the paths of the unreadable znodes that hold any of the given facts.
 func (c Coverage) Paths(facts Facts) (paths []string) {
-	for _, l := range c.all {
-		if l.Facts&facts != 0 && l.Path != "" {
-			paths = append(paths, l.Path)
+	for _, missing := range c.all {
+		if missing.Facts&facts != 0 && missing.Path != "" {
+			paths = append(paths, missing.Path)
 		}
 	}
 	return paths
@@ -102,17 +113,21 @@ func (c Coverage) Paths(facts Facts) (paths []string) {
 // NotRead returns a one-line message naming the unreadable znodes that hold any of the given facts.
 // It returns nil if there are no such znodes.
 func (c Coverage) NotRead(facts Facts) []string {
-	const named = 5
-	if paths := c.Paths(facts); paths != nil {
-		return []string{"the contents of " + model.Printable(model.FirstOf(paths, named, ", ")) + ", which could not be read"}
+	const maxPathsNamed = 5
+
+	paths := c.Paths(facts)
+	if paths == nil {
+		return nil
 	}
-	return nil
+	names := model.Printable(model.FirstOf(paths, maxPathsNamed, ", "))
+	return []string{"the contents of " + names + ", which could not be read"}
 }
 
+// firstMissing returns the first entry in list that concerns any of the given facts, or nil.
 func firstMissing(list []*MissingFacts, facts Facts) *MissingFacts {
-	for _, l := range list {
-		if l.Facts&facts != 0 {
-			return l
+	for _, missing := range list {
+		if missing.Facts&facts != 0 {
+			return missing
 		}
 	}
 	return nil
@@ -124,18 +139,26 @@ func (e ZnodeError) missingFacts() *MissingFacts {
 	if !e.Refused || FactsAt(e.Path) == 0 {
 		return nil
 	}
-	l := &MissingFacts{Facts: FactsAt(e.Path), Reason: PermissionDenied, Path: e.Path}
+
+	missing := &MissingFacts{Facts: FactsAt(e.Path), Reason: PermissionDenied, Path: e.Path}
 	if e.Failed {
-		l.Reason = ReadFailed
+		missing.Reason = ReadFailed
 	}
-	return l
+	return missing
 }
 
 // CheckZnode returns the reason why the znode at path is unknown, or nil. A znode is unknown if it
 // could not be read or one of its ancestors could not be listed.
 func (s *Cluster) CheckZnode(path string) *MissingFacts {
-	for up := path; s.refused > 0 && up != ""; up = model.ParentPath(up) {
-		if e := s.znodeErrors[up]; e.Refused && (up == path || !s.lookup(path).Exists) {
+	if s.refused <= 0 { // no read has failed
+		return nil
+	}
+
+	// Check the znode and then its ancestors. An unreadable ancestor doesn't matter if the znode
+	// itself was seen.
+	for current := path; current != ""; current = model.ParentPath(current) {
+		e := s.znodeErrors[current]
+		if e.Refused && (current == path || !s.lookup(path).Exists) {
 			return e.missingFacts()
 		}
 	}

@@ -11,10 +11,10 @@ import (
 // so a missing znode proves nothing. Epochs, versions and timestamps are unknown. The zero value
 // means that the source was not pasted text.
 type Paste struct {
-	Tool       string `json:"tool"`                 // whose output it is
-	Brokers    bool   `json:"brokers,omitempty"`    // it lists the brokers that are up
-	Settings   bool   `json:"settings,omitempty"`   // it has the settings of each of its topics
-	Partitions bool   `json:"partitions,omitempty"` // it has all partitions of each of its topics
+	Tool       string `json:"tool"`                 // the tool that printed the text
+	Brokers    bool   `json:"brokers,omitempty"`    // the text lists the live brokers
+	Settings   bool   `json:"settings,omitempty"`   // the text shows the configs of each of its topics
+	Partitions bool   `json:"partitions,omitempty"` // the text shows all partitions of each of its topics
 }
 
 // missingFacts returns the facts that the pasted text does not provide.
@@ -48,20 +48,26 @@ func (s *Cluster) NotKnown() (list []string) {
 	if !s.Pasted() {
 		return append(s.answers.NotKnown(), s.silentServers()...)
 	}
-	p, controller := s.config.Paste, "the controller"
-	if !p.Brokers {
+
+	paste := s.config.Paste
+	if !paste.Brokers {
 		list = append(list, "which brokers are registered (leaders and their in-sync followers are assumed to be up)")
 	}
-	if !p.Partitions {
+	if !paste.Partitions {
 		list = append(list, "the other partitions in these topics")
 	}
-	if !p.Settings {
+	if !paste.Settings {
 		list = append(list, "the topics' own settings, such as min.insync.replicas")
 	}
+
+	// Some tools name the controller, but none shows whether it works.
+	aboutController := "the controller"
 	if s.controller != nil {
-		controller = "whether the controller is working"
+		aboutController = "whether the controller is working"
 	}
-	return append(list, fmt.Sprintf("%s, epochs, other topics, and anything else that %s does not show (pass --zookeeper)", controller, p.Tool))
+	rest := fmt.Sprintf("%s, epochs, other topics, and anything else that %s does not show (pass --zookeeper)",
+		aboutController, paste.Tool)
+	return append(list, rest)
 }
 
 // silentServers returns a line for each ZooKeeper server that may be frozen, down or merely
@@ -72,7 +78,8 @@ func (s *Cluster) silentServers() (lines []string) {
 	}
 	for _, server := range s.ensemble.Servers {
 		if server.State == model.ServerUnknown || server.State == model.ServerUnreachable {
-			lines = append(lines, fmt.Sprintf("whether ZooKeeper server %s is working: it %s", server.Address, server.State))
+			line := fmt.Sprintf("whether ZooKeeper server %s is working: it %s", server.Address, server.State)
+			lines = append(lines, line)
 		}
 	}
 	return lines
