@@ -9,35 +9,50 @@ import (
 	"kstate/model"
 )
 
-// A MinISR computes how many replicas must be in sync for acks=all writes. It caches its results,
-// so it is not safe for concurrent use and is valid only until the cluster changes.
+// A MinISR computes how many replicas must be in sync for acks=all writes. A topic's own
+// min.insync.replicas applies if it has one. Otherwise each partition inherits its leader's value.
+//
+// A MinISR caches its results, so it is not safe for concurrent use and is valid only until the
+// cluster changes.
 type MinISR struct {
 	settings Settings
-	capped   bool
-	faults   map[Observed]Obstacle // see TakesWrites
+	capped   bool                  // the brokers may cap the setting at the replica count; see Effective
+	faults   map[Observed]Obstacle // obstacles to writes that the brokers reported; see TakesWrites
 
-	ofBroker map[int32]minISR
-	topic    string // most questions are about the same topic as the one before
-	data     []byte // its settings
-	ofTopic  minISR // zero if it inherits the value
+	byBroker map[int32]minISR // cached results of brokerValue
+
+	// The last topic that was looked up. Most lookups are for the same topic as the previous one.
+	lastTopic  string
+	lastConfig []byte // the data of its config znode
+	lastValue  minISR // see topicValue
 }
 
 // A minISR is a min.insync.replicas Setting parsed as a number.
 type minISR struct {
-	n       int // 0 if nobody has given it
-	missing *MissingFacts
+	n       int           // 0 if no source provides a valid value
+	missing *MissingFacts // set if n is uncertain
 }
 
+// isInherited reports whether v, a result of topicValue, leaves the setting to the partitions'
+// leaders. That is so if the topic's config is readable and has no valid value.
+func (v minISR) isInherited() bool { return v == minISR{} }
+
 func minISROf(s Setting) minISR {
-	if s.Path == "" && s.Source == "" {
+	isDefault := s.Path == "" && s.Source == ""
+	if isDefault {
 		return minISR{missing: s.Missing}
 	}
-	return minISR{positive(s.Value), s.Missing}
+	return minISR{n: positive(s.Value), missing: s.Missing}
 }
 
 // MinISR returns a MinISR for repeated lookups of min.insync.replicas.
 func (s Settings) MinISR() *MinISR {
-	return &MinISR{settings: s, capped: !s.cluster.Release().Lacks(model.IBP_3_7_IV0), faults: s.cluster.writeFaults(), ofBroker: map[int32]minISR{}}
+	return &MinISR{
+		settings: s,
+		capped:   !s.cluster.Release().Lacks(model.IBP_3_7_IV0),
+		faults:   s.cluster.writeFaults(),
+		byBroker: map[int32]minISR{},
+	}
 }
 
 // MinISR is shorthand for s.Settings().MinISR().
@@ -50,32 +65,39 @@ func (m *MinISR) Setting(topic string, leader int32) (n int, known bool) {
 	return max(v.n, 1), v.missing == nil
 }
 
+// find returns the value that applies to a partition of topic with the given leader.
 func (m *MinISR) find(topic string, leader int32) minISR {
-	if own := m.own(topic); own != (minISR{}) {
-		return own
+	if v := m.topicValue(topic); !v.isInherited() {
+		return v
 	}
-	return m.inherited(leader)
+	return m.brokerValue(leader)
 }
 
-func (m *MinISR) own(topic string) minISR {
-	if topic == m.topic {
-		return m.ofTopic
+// topicValue returns the value in a topic's own config. See minISR.isInherited.
+func (m *MinISR) topicValue(topic string) minISR {
+	if topic == m.lastTopic {
+		return m.lastValue
 	}
-	m.topic = topic
-	data := m.settings.readOwn(topic)
-	if len(data) > 0 && bytes.Equal(data, m.data) { // most topics have the same as the one before
-		return m.ofTopic
+	m.lastTopic = topic
+
+	// Most topics have the same config as the previous one, so it need not be decoded again.
+	data := m.settings.readTopicConfig(topic)
+	if len(data) > 0 && bytes.Equal(data, m.lastConfig) {
+		return m.lastValue
 	}
-	own, _ := model.DecodeConfig("", data)
-	m.data, m.ofTopic = data, minISR{positive(own[config.MinISR]), m.settings.checkOwn(topic)}
-	return m.ofTopic
+
+	topicConfig, _ := model.DecodeConfig("", data)
+	m.lastConfig = data
+	m.lastValue = minISR{n: positive(topicConfig[config.MinISR]), missing: m.settings.checkTopicConfig(topic)}
+	return m.lastValue
 }
 
-func (m *MinISR) inherited(leader int32) minISR {
-	v, seen := m.ofBroker[leader]
-	if !seen {
+// brokerValue returns the value that a broker applies to topics without one of their own.
+func (m *MinISR) brokerValue(leader int32) minISR {
+	v, cached := m.byBroker[leader]
+	if !cached {
 		v = minISROf(m.settings.Find(config.MinISR, "", leader))
-		m.ofBroker[leader] = v
+		m.byBroker[leader] = v
 	}
 	return v
 }
@@ -83,16 +105,16 @@ func (m *MinISR) inherited(leader int32) minISR {
 // MinISRs returns min.insync.replicas for all topics and brokers, in a form that any goroutine may read.
 func (s *Cluster) MinISRs() *model.MinISR {
 	m := s.MinISR()
-	out := &model.MinISR{Topics: map[string]int{}, Brokers: map[int32]int{}, Capped: m.capped}
+	all := &model.MinISR{Topics: map[string]int{}, Brokers: map[int32]int{}, Capped: m.capped}
 	for t := range s.View().Topics() {
-		if own := m.own(t.Name); own != (minISR{}) {
-			out.Topics[t.Name] = own.n
+		if v := m.topicValue(t.Name); !v.isInherited() {
+			all.Topics[t.Name] = v.n
 		}
 	}
 	for _, id := range s.View().Assigned() {
-		out.Brokers[id] = m.inherited(id).n
+		all.Brokers[id] = m.brokerValue(id).n
 	}
-	return out
+	return all
 }
 
 // Effective returns the number of in-sync replicas that p needs for acks=all writes. Kafka 3.7 and

@@ -9,31 +9,41 @@ import (
 )
 
 // A Setting is the effective value of a config for a topic on a broker, together with its source.
+// If both Path and Source are empty, the value is Kafka's default.
 type Setting struct {
 	Name, Value string
-	Path        string // of the znode that has the value; empty if none has
-	Source      string // otherwise, who has given it; empty for Kafka's default
-	// Missing is nil if the value is certain. Otherwise it is only the best guess.
+	Path        string // the config znode that sets the value, if any
+	Source      string // who reported the value, if it doesn't come from a znode
+
+	// Missing is nil if the value is certain. Otherwise Value is only the best guess.
 	Missing *MissingFacts
 }
 
-// kafkaDefaults are the guesses for settings that nobody has given.
+// kafkaDefaults holds the values that kstate assumes for settings that no source provides.
 var kafkaDefaults = map[string]string{config.MinISR: "1", model.UncleanSetting: "false"}
 
 // Settings looks up the effective values of a cluster's configs.
 type Settings struct {
 	cluster *Cluster
-	read    func(path string) []byte
-	readOwn func(topic string) []byte // spares the path
+	read    func(path string) []byte // returns the data of a config znode
+
+	// readTopicConfig is like read for a topic's config znode. It can avoid building the path.
+	readTopicConfig func(topic string) []byte
 }
 
 // Settings returns a Settings that reads the cluster's current znodes.
-func (s *Cluster) Settings() Settings { return Settings{s, s.data, s.SettingsData} }
+func (s *Cluster) Settings() Settings {
+	return Settings{cluster: s, read: s.data, readTopicConfig: s.SettingsData}
+}
 
 // ReadWith returns a copy of s that uses the given function to read config znodes. The function
 // must return nil for a missing znode.
 func (s Settings) ReadWith(read func(path string) []byte) Settings {
-	return Settings{s.cluster, read, func(topic string) []byte { return read(model.TopicConfigPath(topic)) }}
+	return Settings{
+		cluster:         s.cluster,
+		read:            read,
+		readTopicConfig: func(topic string) []byte { return read(model.TopicConfigPath(topic)) },
+	}
 }
 
 // Setting is shorthand for s.Settings().Find.
@@ -46,41 +56,58 @@ func (s *Cluster) Setting(name, topic string, broker int32) Setting {
 // --override flag takes precedence over the last two sources. The topic name may be empty.
 // Kafka: LogConfig.fromProps, DynamicBrokerConfig.updateCurrentConfig.
 func (s Settings) Find(name, topic string, broker int32) Setting {
-	out := Setting{Name: name, Value: kafkaDefaults[name], Missing: s.checkOwn(topic)}
-	if out.Missing != nil {
-		return out
-	}
 	c := s.cluster
-	if value, path := model.FindSetting(name, topic, broker, s.read); path != "" {
-		out.Value, out.Path = value, path
-		if path == model.BrokerDefaultConfigPath() {
-			out.Missing = c.CheckZnode(model.BrokerConfigPath(broker))
-		}
-		return out
+	setting := Setting{Name: name, Value: kafkaDefaults[name]}
+
+	// An unreadable topic config could override every other source.
+	setting.Missing = s.checkTopicConfig(topic)
+	if setting.Missing != nil {
+		return setting
 	}
-	given, known := c.config.Settings.Lookup(name)
-	if known {
-		out.Value, out.Source = given.Text, given.Source
+
+	// Look in the config znodes. The default for all brokers is certain only if this broker's own
+	// config, which would override it, is readable.
+	if value, path := model.FindSetting(name, topic, broker, s.read); path != "" {
+		setting.Value = value
+		setting.Path = path
+		if path == model.BrokerDefaultConfigPath() {
+			setting.Missing = c.CheckZnode(model.BrokerConfigPath(broker))
+		}
+		return setting
+	}
+
+	// Fall back on the known static configs, and then let the broker's own report replace them.
+	if given, known := c.config.Settings.Lookup(name); known {
+		setting.Value = given.Text
+		setting.Source = given.Source
 	}
 	if c.config.Settings.Overrides(name) {
-		return out
+		return setting
 	}
-	if b := c.answers.Brokers[broker]; b != nil && b.Settings[name] != "" {
-		out.Value, out.Source = b.Settings[name], config.BrokersSource
+	if answer := c.answers.Brokers[broker]; answer != nil && answer.Settings[name] != "" {
+		setting.Value = answer.Settings[name]
+		setting.Source = config.BrokersSource
 	}
-	if out.Source != config.BrokersSource { // they tell the value in force, wherever it is set
-		out.Missing = cmp.Or(c.CheckZnode(model.BrokerConfigPath(broker)), c.CheckZnode(model.BrokerDefaultConfigPath()))
+
+	// A broker reports the value in force, wherever it is set. A value from any other source might
+	// be overridden by a dynamic broker config that kstate could not read.
+	if setting.Source != config.BrokersSource {
+		setting.Missing = cmp.Or(
+			c.CheckZnode(model.BrokerConfigPath(broker)),
+			c.CheckZnode(model.BrokerDefaultConfigPath()),
+		)
 	}
-	if out.Source == "" && out.Missing == nil {
-		out.Missing = &MissingFacts{Facts: ServerProperties, Reason: NotGiven}
+	if setting.Source == "" && setting.Missing == nil {
+		setting.Missing = &MissingFacts{Facts: ServerProperties, Reason: NotGiven}
 	}
-	return out
+	return setting
 }
 
 // Own returns the raw content of a topic's config znode, or nil.
-func (s Settings) Own(topic string) []byte { return s.readOwn(topic) }
+func (s Settings) Own(topic string) []byte { return s.readTopicConfig(topic) }
 
-func (s Settings) checkOwn(topic string) *MissingFacts {
+// checkTopicConfig returns the reason why a topic's config znode is unknown, or nil.
+func (s Settings) checkTopicConfig(topic string) *MissingFacts {
 	if topic == "" || s.cluster.refused == 0 {
 		return nil
 	}
@@ -94,6 +121,6 @@ func (s Settings) AllowsUnclean(topic string, controller int32) bool {
 	if !model.IsOn(s.Find(model.UncleanSetting, topic, controller).Value) {
 		return false
 	}
-	_, err := engine.UncleanAllowed(nil, model.Znode{Data: s.readOwn(topic)})
+	_, err := engine.UncleanAllowed(nil, model.Znode{Data: s.readTopicConfig(topic)})
 	return err == nil
 }

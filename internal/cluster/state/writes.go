@@ -11,21 +11,22 @@ import (
 // An Obstacle is a reason why a partition can't accept acks=all writes.
 type Obstacle uint8
 
-// The obstacles. Of several, the first counts.
+// The obstacles. If several apply to a partition, the first one in this list is reported.
 const (
-	NoObstacle Obstacle = iota
-	Leaderless
-	TooFewInSync   // for min.insync.replicas
-	LeaderRefuses  // it has said so, whatever ZooKeeper shows
-	FollowerStalls // it counts as in sync, and is down or does not fetch, so that producers wait
+	NoObstacle     Obstacle = iota
+	Leaderless              // the partition is not online
+	TooFewInSync            // the ISR is smaller than min.insync.replicas
+	LeaderRefuses           // the leader has rejected a request, whatever ZooKeeper shows
+	FollowerStalls          // a follower in the ISR is down or doesn't fetch, so producers have to wait
 )
 
 // Writable describes whether a partition can accept acks=all writes.
 type Writable struct {
 	Verdict  Verdict
-	Obstacle Obstacle // if it does not
-	// Missing is set if only min.insync.replicas leaves that undecided. The partition then takes writes if the setting
-	// is at most the size of its ISR.
+	Obstacle Obstacle // set if Verdict is No
+
+	// Missing is set if Verdict is Undecided only because min.insync.replicas is unknown. The
+	// partition then accepts writes if that setting is at most the size of its ISR.
 	Missing *MissingFacts
 }
 
@@ -39,8 +40,12 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 	if obstacle := m.obstacle(v, tp, p); obstacle != NoObstacle {
 		return Writable{Verdict: No, Obstacle: obstacle}
 	}
-	// A topic with several replicas that needs more than it has would never have worked.
-	atRisk := p.IsUnderReplicated() || len(p.ISR()) == 1 && !m.settings.cluster.Release().Has(model.IBP_3_7_IV0)
+
+	// An uncertain min.insync.replicas matters if replicas are out of sync. With a full ISR of several
+	// replicas, assume that it is met, because the topic would otherwise never have worked. A single
+	// replica is certainly enough only from Kafka 3.7 on, which caps the setting at the replica count.
+	atRisk := p.IsUnderReplicated() ||
+		(len(p.ISR()) == 1 && !m.settings.cluster.Release().Has(model.IBP_3_7_IV0))
 	if missing := m.find(tp.Topic, p.Leader()).missing; missing != nil && atRisk {
 		return Writable{Verdict: Undecided, Missing: missing}
 	}
@@ -50,16 +55,18 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 // TakesWritesWith is like TakesWrites but assumes that only the replicas in isr are in sync. isr
 // must not be empty.
 func (m *MinISR) TakesWritesWith(v *model.View, tp model.TopicPartition, isr []int32) Writable {
-	p := *v.Partition(tp)
+	p := *v.Partition(tp) // a copy, so that v is not changed
 	leader := p.Leader()
 	if !slices.Contains(isr, leader) {
 		leader = isr[0]
 	}
+
 	p.State = model.OnlinePartition
 	p.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: isr}}
 	return m.TakesWrites(v, tp, &p)
 }
 
+// obstacle returns the first known obstacle to acks=all writes to p, or NoObstacle.
 func (m *MinISR) obstacle(v *model.View, tp model.TopicPartition, p *model.Partition) Obstacle {
 	switch {
 	case !p.IsOnline():
@@ -67,10 +74,15 @@ func (m *MinISR) obstacle(v *model.View, tp model.TopicPartition, p *model.Parti
 	case len(p.ISR()) < m.Effective(tp.Topic, p):
 		return TooFewInSync
 	}
-	if fault, seen := m.faults[Observed{tp.Topic, tp.Partition, p.Leadership.PartitionEpoch}]; seen {
+
+	// A broker's report counts only for the version of the state znode that was current at the time.
+	current := Observed{Topic: tp.Topic, Partition: tp.Partition, Version: p.Leadership.PartitionEpoch}
+	if fault, reported := m.faults[current]; reported {
 		return fault
 	}
-	if v.ShowsWhoIsDown() && slices.ContainsFunc(p.ISR(), func(id int32) bool { return !v.IsLiveOrShuttingDown(id) }) {
+
+	isDown := func(id int32) bool { return !v.IsLiveOrShuttingDown(id) }
+	if v.ShowsWhoIsDown() && slices.ContainsFunc(p.ISR(), isDown) {
 		return FollowerStalls
 	}
 	return NoObstacle
@@ -80,13 +92,15 @@ func (m *MinISR) obstacle(v *model.View, tp model.TopicPartition, p *model.Parti
 func (s *Cluster) writeFaults() map[Observed]Obstacle {
 	faults := map[Observed]Obstacle{}
 	for _, id := range s.answers.IDs() {
-		if b := s.Answer(id); b != nil {
-			for i := range b.Stalls {
-				faults[b.Stalls[i].Observed] = FollowerStalls
-			}
-			for _, refusal := range b.Refusals {
-				faults[refusal.Observed] = LeaderRefuses
-			}
+		answer := s.Answer(id)
+		if answer == nil {
+			continue
+		}
+		for i := range answer.Stalls {
+			faults[answer.Stalls[i].Observed] = FollowerStalls
+		}
+		for _, refusal := range answer.Refusals {
+			faults[refusal.Observed] = LeaderRefuses
 		}
 	}
 	return faults
@@ -95,7 +109,7 @@ func (s *Cluster) writeFaults() map[Observed]Obstacle {
 // EnoughInSync returns the assumption that min.insync.replicas is at most n.
 func EnoughInSync(n int, missing *MissingFacts) Assumption {
 	if n == 1 {
-		return Assumption{config.MinISR, "1", missing}
+		return Assumption{Setting: config.MinISR, Value: "1", Missing: missing}
 	}
-	return Assumption{config.MinISR, fmt.Sprint("at most ", n), missing}
+	return Assumption{Setting: config.MinISR, Value: fmt.Sprint("at most ", n), Missing: missing}
 }
