@@ -17,36 +17,36 @@ import (
 	"kstate/model"
 )
 
-// The versions of the format of tree files. A file has the lowest one that can hold it.
+// The versions of the tree file format. A file is written with the lowest version that can hold its content.
 const (
-	firstFormat    = 1
-	settingsFormat = 2 // has broker_settings
-	answersFormat  = 3 // has broker_answers
-	pasteFormat    = 4 // has paste
-	symptomsFormat = 5 // has broker_answers.symptoms
-	movingFormat   = 6 // has changing, or the offline replicas of a broker that answers while it shuts down
-	ignoredFormat  = 7 // has a broker that names another controller
-	newestFormat   = ignoredFormat
+	firstFormat           = 1
+	settingsFormat        = 2 // adds broker_settings
+	answersFormat         = 3 // adds broker_answers
+	pasteFormat           = 4 // adds paste
+	symptomsFormat        = 5 // adds broker_answers.symptoms
+	changingFormat        = 6 // adds changing, foreign brokers, and the offline replicas of a broker in shutdown
+	otherControllerFormat = 7 // adds brokers that name another controller than ZooKeeper does
+	newestFormat          = otherControllerFormat
 )
 
 // A File is the content of a tree file, the JSON form of a Snapshot. It is only a storage format,
 // and code that analyzes a cluster takes a Snapshot instead.
 type File struct {
-	Chroot        string // "" for none, else /a/b
+	Chroot        string // such as /a/b, or "" for none
 	Config        Config
 	Brokers       BrokerAnswers
 	UnstablePaths UnstablePaths
-	DefaultACL    []ACL   // for znodes that have none of their own
-	Znodes        []Znode // also those outside the chroot
+	DefaultACL    []ACL   // applies to the znodes that have no ACL of their own
+	Znodes        []Znode // includes the znodes outside the chroot
 }
 
 // A Znode is a znode as stored in a tree file.
 type Znode struct {
-	Path      string // with the chroot
+	Path      string // includes the chroot
 	Data      []byte // nil for null data
 	Ephemeral bool   // belongs to a live session
 	Version   int32  // data version
-	Czxid     int64  // zxid of its creation; a broker's epoch
+	Czxid     int64  // the zxid that created it; for a broker's registration, this is the broker epoch
 	ACL       []ACL
 	Error     string // the error when reading this znode, such as NoAuth
 }
@@ -63,6 +63,7 @@ type znodeJSON struct {
 	Error     string  `json:"error,omitempty"`
 }
 
+// znode validates j and converts it to a Znode.
 func (j *znodeJSON) znode() (Znode, error) {
 	z := Znode{Path: j.Path, Ephemeral: j.Ephemeral, Version: j.Version, Czxid: j.Czxid, ACL: j.ACL, Error: j.Error}
 	if j.Path == "" {
@@ -71,6 +72,7 @@ func (j *znodeJSON) znode() (Znode, error) {
 	if err := model.CheckPath(z.Path); err != nil {
 		return z, fmt.Errorf("field path: %w", err)
 	}
+
 	switch {
 	case j.Data != nil && j.DataB64 != nil:
 		return z, errors.New(`it has both data and data_b64: remove one of them`)
@@ -97,8 +99,12 @@ func (j *znodeJSON) znode() (Znode, error) {
 //   - an invalid setting
 //   - a field of the wrong type
 func ReadSnapshot(r io.Reader) (*Snapshot, error) {
-	l := loader{dec: userfile.NewJSONDecoder(r), file: &File{Config: DefaultConfig()}, tree: newTreeBuilder()}
-	if err := l.root(); err != nil {
+	l := loader{
+		dec:  userfile.NewJSONDecoder(r),
+		file: &File{Config: DefaultConfig()},
+		tree: newTreeBuilder(),
+	}
+	if err := l.readObject(); err != nil {
 		return nil, err
 	}
 	return l.finish()
@@ -115,34 +121,45 @@ func Load(r io.Reader) (*File, error) {
 
 // A loader reads a tree file token by token, so that only one znode's JSON is in memory at a time.
 type loader struct {
-	dec       *json.Decoder
-	file      *File // without its znodes
-	saved     *config.Saved
-	paste     Paste
-	tree      *treeBuilder
-	count     int    // of the znodes so far
-	last      string // the path of the last one
+	dec *json.Decoder
+
+	// The content read so far. finish combines these parts into a snapshot.
+	file     *File         // everything except the parts below
+	settings *config.Saved // the field broker_settings
+	paste    Paste         // the field paste
+	tree     *treeBuilder  // the znodes
+
+	// The position in the array of znodes, for error messages.
+	znodeCount int
+	lastPath   string
+
+	// Whether the required fields were found.
 	hasFormat bool
 	hasZnodes bool
 }
 
-func (l *loader) root() error {
-	if tok, err := l.dec.Token(); err != nil {
-		return l.broken("", err)
-	} else if tok != json.Delim('{') {
+// readObject reads the file's top-level object, and checks that nothing follows it.
+func (l *loader) readObject() error {
+	opening, err := l.dec.Token()
+	if err != nil {
+		return l.decodeError("", err)
+	}
+	if opening != json.Delim('{') {
 		return errors.New("this is not a tree file: it is not a JSON object")
 	}
+
 	for l.dec.More() {
-		tok, err := l.dec.Token()
+		name, err := l.dec.Token()
 		if err != nil {
-			return l.broken("", err)
+			return l.decodeError("", err)
 		}
-		if err := l.field(tok.(string)); err != nil {
+		if err := l.readField(name.(string)); err != nil {
 			return err
 		}
 	}
-	if _, err := l.dec.Token(); err != nil {
-		return l.broken("", err)
+
+	if _, err := l.dec.Token(); err != nil { // the closing brace
+		return l.decodeError("", err)
 	}
 	if _, err := l.dec.Token(); err != io.EOF {
 		return fmt.Errorf("there is more text after the end of the JSON object, at byte %d", l.dec.InputOffset())
@@ -150,104 +167,136 @@ func (l *loader) root() error {
 	return nil
 }
 
-// field reads the value of the named top-level field.
-func (l *loader) field(name string) error {
+// readField reads the value of the named top-level field.
+func (l *loader) readField(name string) error {
 	switch name {
 	case "format":
-		var format json.RawMessage
-		if err := l.dec.Decode(&format); err != nil {
-			return l.broken("field format: ", err)
-		}
-		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > newestFormat {
-			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, newestFormat)
-		}
-		l.hasFormat = true
+		return l.readFormat()
 	case "chroot":
-		return l.broken("field chroot: ", l.dec.Decode(&l.file.Chroot))
+		return l.decodeField(name, &l.file.Chroot)
 	case "config":
 		var c configJSON
-		if err := l.dec.Decode(&c); err != nil {
-			return l.broken("field config: ", err)
+		if err := l.decodeField(name, &c); err != nil {
+			return err
 		}
 		l.file.Config = c.config()
+		return nil
 	case "broker_settings":
-		return l.broken("field broker_settings: ", l.dec.Decode(&l.saved))
+		return l.decodeField(name, &l.settings)
 	case "broker_answers":
-		return l.broken("field broker_answers: ", l.dec.Decode(&l.file.Brokers))
+		return l.decodeField(name, &l.file.Brokers)
 	case "changing":
-		return l.broken("field changing: ", l.dec.Decode(&l.file.UnstablePaths))
+		return l.decodeField(name, &l.file.UnstablePaths)
 	case "paste":
-		return l.broken("field paste: ", l.dec.Decode(&l.paste))
+		return l.decodeField(name, &l.paste)
 	case "default_acl":
-		return l.broken("field default_acl: ", l.dec.Decode(&l.file.DefaultACL))
+		return l.decodeField(name, &l.file.DefaultACL)
 	case "znodes":
 		l.hasZnodes = true
-		return l.znodes()
+		return l.readZnodes()
 	default:
 		var skipped json.RawMessage
-		return l.broken("field "+name+": ", l.dec.Decode(&skipped))
+		return l.decodeField(name, &skipped)
 	}
+}
+
+// decodeField decodes the value of the named top-level field into target.
+func (l *loader) decodeField(name string, target any) error {
+	return l.decodeError("field "+name+": ", l.dec.Decode(target))
+}
+
+// readFormat reads the format version, which may be a number or a string, and checks that it is supported.
+func (l *loader) readFormat() error {
+	var format json.RawMessage
+	if err := l.decodeField("format", &format); err != nil {
+		return err
+	}
+
+	version, err := strconv.Atoi(strings.Trim(string(format), `"`))
+	if err != nil || version < firstFormat || version > newestFormat {
+		return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d",
+			format, firstFormat, newestFormat)
+	}
+	l.hasFormat = true
 	return nil
 }
 
-func (l *loader) znodes() error {
-	tok, err := l.dec.Token()
+// readZnodes reads the array of znodes into l.tree.
+func (l *loader) readZnodes() error {
+	opening, err := l.dec.Token()
 	if err != nil {
-		return l.broken("field znodes: ", err)
+		return l.decodeError("field znodes: ", err)
 	}
-	if tok != json.Delim('[') {
+	if opening != json.Delim('[') {
 		return errors.New("field znodes must be an array")
 	}
+
 	for l.dec.More() {
-		var j znodeJSON
-		err := l.dec.Decode(&j)
-		if isTorn(err) || limit.Passed(err) {
-			return l.broken("", err)
-		}
-		var z Znode
-		if err == nil {
-			z, err = j.znode()
-		} else {
-			err = typeError(err)
-		}
+		z, err := l.decodeZnode()
 		if err != nil {
-			return fmt.Errorf("%s: %w", l.entry(j.Path), err)
+			return err
 		}
-		if err := cmp.Or(CheckLimits(z.Path, z.Data), limit.Znodes.Check(int64(l.count+1))); err != nil {
+		if err := cmp.Or(CheckLimits(z.Path, z.Data), limit.Znodes.Check(int64(l.znodeCount+1))); err != nil {
 			return err
 		}
 		if err := l.tree.add(&z); err != nil {
 			return err
 		}
-		l.count, l.last = l.count+1, z.Path
+		l.znodeCount++
+		l.lastPath = z.Path
 	}
-	_, err = l.dec.Token()
-	return l.broken("field znodes: ", err)
+
+	_, err = l.dec.Token() // the closing bracket
+	return l.decodeError("field znodes: ", err)
 }
 
-// entry identifies the current znode in an error message. path may be empty.
-func (l *loader) entry(path string) string {
+// decodeZnode decodes and validates the next element of the array of znodes.
+func (l *loader) decodeZnode() (Znode, error) {
+	var j znodeJSON
+	err := l.dec.Decode(&j)
+	if isTruncated(err) || limit.Passed(err) {
+		// The file is too short or too large, which is not the fault of this znode.
+		return Znode{}, l.decodeError("", err)
+	}
+	if err != nil {
+		return Znode{}, fmt.Errorf("%s: %w", l.describeZnode(j.Path), typeError(err))
+	}
+
+	z, err := j.znode()
+	if err != nil {
+		return Znode{}, fmt.Errorf("%s: %w", l.describeZnode(j.Path), err)
+	}
+	return z, nil
+}
+
+// describeZnode identifies the current znode in an error message. path may be empty.
+func (l *loader) describeZnode(path string) string {
 	if path != "" {
-		return fmt.Sprintf("znode %q (entry %d)", path, l.count+1)
+		return fmt.Sprintf("znode %q (entry %d)", path, l.znodeCount+1)
 	}
-	return fmt.Sprintf("znode entry %d", l.count+1)
+	return fmt.Sprintf("znode entry %d", l.znodeCount+1)
 }
 
-func isTorn(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
+// isTruncated reports whether err means that the file ended too early.
+func isTruncated(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+}
 
 // typeError rewrites a JSON type error so that it doesn't mention Go types. Other errors are
 // returned unchanged.
 func typeError(err error) error {
-	if bad, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		if bad.Field == "" {
-			return fmt.Errorf("it is a JSON %s, but must be an object", bad.Value)
-		}
-		return fmt.Errorf("field %s is a JSON %s, but must be %s", bad.Field, bad.Value, wanted(bad.Type.Kind()))
+	bad, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok {
+		return err
 	}
-	return err
+	if bad.Field == "" {
+		return fmt.Errorf("it is a JSON %s, but must be an object", bad.Value)
+	}
+	return fmt.Errorf("field %s is a JSON %s, but must be %s", bad.Field, bad.Value, describeJSONKind(bad.Type.Kind()))
 }
 
-func wanted(k reflect.Kind) string {
+// describeJSONKind describes the JSON values that can be decoded into a Go value of kind k.
+func describeJSONKind(k reflect.Kind) string {
 	switch k {
 	case reflect.String:
 		return "a string"
@@ -263,48 +312,56 @@ func wanted(k reflect.Kind) string {
 	return "an object"
 }
 
-// broken annotates a JSON decoding error with its location in the file. It returns nil if err is nil.
-func (l *loader) broken(where string, err error) error {
+// decodeError annotates a JSON decoding error with its location in the file. prefix is either empty
+// or names a field, as in "field znodes: ". The result is nil if err is nil.
+func (l *loader) decodeError(prefix string, err error) error {
 	if err == nil {
 		return nil
 	}
-	if !isTorn(err) {
-		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-			return fmt.Errorf("%sinvalid JSON at byte %d: %w", where, syntax.Offset, err)
+
+	if isTruncated(err) {
+		if l.znodeCount == 0 {
+			return fmt.Errorf("%sthe file is incomplete: it ends before its first znode", prefix)
 		}
-		return fmt.Errorf("%s%w", where, typeError(err))
+		return fmt.Errorf("%sthe file is incomplete: it ends after znode %d, %s; export it again",
+			prefix, l.znodeCount, l.lastPath)
 	}
-	if l.count == 0 {
-		return fmt.Errorf("%sthe file is incomplete: it ends before its first znode", where)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return fmt.Errorf("%sinvalid JSON at byte %d: %w", prefix, syntax.Offset, err)
 	}
-	return fmt.Errorf("%sthe file is incomplete: it ends after znode %d, %s; export it again", where, l.count, l.last)
+	return fmt.Errorf("%s%w", prefix, typeError(err))
 }
 
 // finish validates the file as a whole and returns its snapshot. These checks must come last
 // because the fields may appear in any order.
 func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
-		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, newestFormat)
+		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d",
+			firstFormat, newestFormat)
 	}
 	if !l.hasZnodes {
 		return nil, errors.New("the field znodes is missing")
 	}
+
 	chroot, err := cleanChroot(l.file.Chroot)
 	if err != nil {
 		return nil, fmt.Errorf("field chroot %q: %w", chroot, err)
 	}
-	given, err := l.saved.Broker(treeFileSource)
+	settings, err := l.settings.Broker(treeFileSource)
 	if err != nil {
 		return nil, fmt.Errorf("field broker_settings: %w", err)
 	}
 	if err := l.file.Brokers.check(); err != nil {
 		return nil, fmt.Errorf("field broker_answers: %w", err)
 	}
-	l.file.Chroot, l.file.Config = chroot, l.file.Config.With(given)
+
+	l.file.Chroot = chroot
+	l.file.Config = l.file.Config.With(settings)
 	l.file.Config.Paste = l.paste
 	return l.tree.snapshot(l.file), nil
 }
 
+// cleanChroot removes a trailing slash from chroot and checks that the result is a valid path or empty.
 func cleanChroot(chroot string) (string, error) {
 	if chroot == "" || chroot == "/" {
 		return "", nil

@@ -21,19 +21,22 @@ type configJSON struct {
 	DualWrite                   *bool   `json:"dual_write,omitempty"`
 }
 
+// config converts j to a Config, using defaults for the fields that j omits.
 func (j configJSON) config() Config {
 	c := DefaultConfig()
-	orDefault(&c.ControllerID, j.ControllerID)
-	orDefault(&c.Inferred.Protocol, j.InterBrokerProtocol)
-	orDefault(&c.Inferred.Listener, j.InterBrokerListener)
-	orDefault(&c.DualWrite, j.DualWrite)
+	setIfPresent(&c.ControllerID, j.ControllerID)
+	setIfPresent(&c.Inferred.Protocol, j.InterBrokerProtocol)
+	setIfPresent(&c.Inferred.Listener, j.InterBrokerListener)
+	setIfPresent(&c.DualWrite, j.DualWrite)
+
+	// The values below count as known settings, not as guesses.
 	if on := j.DeleteTopicEnable; on != nil {
 		c.Settings = c.Settings.WithRecorded(treeFileSource, config.DeleteTopicEnable, strconv.FormatBool(*on))
 	}
 	if on := j.UncleanLeaderElectionEnable; on != nil {
 		c.Settings = c.Settings.WithRecorded(treeFileSource, model.UncleanSetting, strconv.FormatBool(*on))
 	}
-	if name := j.InterBrokerProtocol; name != nil && !isGuess(*name) {
+	if name := j.InterBrokerProtocol; name != nil && !isGuessedProtocol(*name) {
 		if _, err := model.ParseInterBrokerProtocol(*name); err == nil {
 			c.Settings = c.Settings.WithRecorded(treeFileSource, config.Protocol, *name)
 		}
@@ -41,52 +44,64 @@ func (j configJSON) config() Config {
 	return c
 }
 
-// isGuess reports whether the given protocol name is one that Infer uses for a guess. In a tree
-// file, such a name says nothing about the Kafka release. To avoid confusion, a known protocol is
-// stored under its short name, such as 3.9.
-func isGuess(protocol string) bool {
-	return protocol == model.LatestIBP.String() || protocol == model.IBP_2_7_IV2.String() || protocol == model.IBP_2_6_IV0.String()
-}
-
-func orDefault[T any](field *T, given *T) {
-	if given != nil {
-		*field = *given
+func setIfPresent[T any](field *T, value *T) {
+	if value != nil {
+		*field = *value
 	}
 }
 
 // json converts c to its tree file form, omitting default values.
 func (c Config) json() configJSON {
-	d, listener := DefaultConfig(), c.Listener()
+	defaults := DefaultConfig()
+
+	// The listener may come from any source. For the other fields, leave out the operator's
+	// settings, which are stored in broker_settings.
+	listener := c.Listener()
 	c.Settings = c.Settings.Recorded()
+
 	j := configJSON{
-		ControllerID:                unlessDefault(c.ControllerID, d.ControllerID),
-		DeleteTopicEnable:           unlessDefault(c.DeleteTopicEnable(), d.DeleteTopicEnable()),
-		UncleanLeaderElectionEnable: unlessDefault(c.UncleanElection(), d.UncleanElection()),
-		InterBrokerProtocol:         unlessDefault(c.ProtocolName(), d.ProtocolName()),
-		InterBrokerListener:         unlessDefault(listener, d.Listener()),
-		DualWrite:                   unlessDefault(c.DualWrite, d.DualWrite),
+		ControllerID:                unlessDefault(c.ControllerID, defaults.ControllerID),
+		DeleteTopicEnable:           unlessDefault(c.DeleteTopicEnable(), defaults.DeleteTopicEnable()),
+		UncleanLeaderElectionEnable: unlessDefault(c.UncleanElection(), defaults.UncleanElection()),
+		InterBrokerProtocol:         unlessDefault(c.ProtocolName(), defaults.ProtocolName()),
+		InterBrokerListener:         unlessDefault(listener, defaults.Listener()),
+		DualWrite:                   unlessDefault(c.DualWrite, defaults.DualWrite),
 	}
-	if c.Settings.Protocol() != model.NoIBP { // even if it is the default, or the reader would not know it
+
+	// Write a known protocol even if it equals the default, or a reader would take it for a guess.
+	if c.Settings.Protocol() != model.NoIBP {
 		j.InterBrokerProtocol = new(c.ProtocolName())
 	}
 	return j
 }
 
 // ProtocolName returns the inter-broker protocol as it is written in tree files, where the spelling
-// distinguishes a guess from a known value.
+// distinguishes a guess from a known value. See isGuessedProtocol.
 func (c Config) ProtocolName() string {
-	v, known := c.Settings.Lookup(config.Protocol)
+	setting, known := c.Settings.Lookup(config.Protocol)
 	switch {
 	case !known && c.Inferred.Protocol == model.IBP_3_2_IV0.String():
-		return model.LatestIBP.String() // readers would take the other name for a fact, and can infer it from /feature
+		// Readers would take this name for a known value. They can infer it again from /feature.
+		return model.LatestIBP.String()
 	case !known:
 		return c.Inferred.Protocol
-	case isGuess(v.Text):
+	case isGuessedProtocol(setting.Text):
+		// The value is known but is spelled like a guess, so use its short name.
 		return c.Settings.Protocol().Release()
 	}
-	return v.Text
+	return setting.Text
 }
 
+// isGuessedProtocol reports whether the given protocol name is one that Infer uses for a guess, such
+// as 2.7-IV2. In a tree file, such a name says nothing about the Kafka release. To avoid confusion,
+// a known protocol is stored under its short name, such as 2.7.
+func isGuessedProtocol(name string) bool {
+	return name == model.LatestIBP.String() ||
+		name == model.IBP_2_7_IV2.String() ||
+		name == model.IBP_2_6_IV0.String()
+}
+
+// unlessDefault returns a pointer to v, or nil if v is the default value.
 func unlessDefault[T comparable](v, byDefault T) *T {
 	if v == byDefault {
 		return nil

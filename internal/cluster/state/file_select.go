@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -13,9 +14,14 @@ import (
 func (f *File) Chroots() []string {
 	found := map[string]bool{}
 	for i := range f.Znodes {
-		if at, ok := strings.CutSuffix(f.Znodes[i].Path, model.BrokerIDsPath); ok && at != f.Chroot && !strings.HasPrefix(at, model.LabChrootPrefix) {
-			found[max(at, "/")] = true
+		chroot, ok := strings.CutSuffix(f.Znodes[i].Path, model.BrokerIDsPath)
+		if !ok || chroot == f.Chroot {
+			continue
 		}
+		if strings.HasPrefix(chroot, model.LabChrootPrefix) {
+			continue // one of kstate's own simulated clusters
+		}
+		found[cmp.Or(chroot, "/")] = true
 	}
 	return slices.Sorted(maps.Keys(found))
 }
@@ -23,14 +29,21 @@ func (f *File) Chroots() []string {
 // OnlyTopics returns a copy of f with only the topics for which keep returns true. The other
 // topics' znodes, configs and deletion markers are removed.
 func (f *File) OnlyTopics(keep func(topic string) bool) *File {
-	out := *f
-	out.Znodes = slices.DeleteFunc(slices.Clone(f.Znodes), func(z Znode) bool {
-		path, inside := model.StripChroot(f.Chroot, z.Path)
-		topic := model.ParsePath(path).Topic
-		if rest, ok := strings.CutPrefix(path, model.TopicsPath+"/"); ok { // at any depth
-			topic, _, _ = strings.Cut(rest, "/")
-		}
-		return inside && topic != "" && !keep(topic)
+	filtered := *f
+	filtered.Znodes = slices.DeleteFunc(slices.Clone(f.Znodes), func(z Znode) bool {
+		path, inCluster := model.StripChroot(f.Chroot, z.Path)
+		topic := topicOwningPath(path)
+		return inCluster && topic != "" && !keep(topic)
 	})
-	return &out
+	return &filtered
+}
+
+// topicOwningPath returns the topic to which the znode at path belongs, or "". Unlike
+// model.ParsePath, it accepts any descendant of a topic's znode, even one that Kafka doesn't use.
+func topicOwningPath(path string) string {
+	if rest, ok := strings.CutPrefix(path, model.TopicsPath+"/"); ok {
+		topic, _, _ := strings.Cut(rest, "/")
+		return topic
+	}
+	return model.ParsePath(path).Topic
 }

@@ -9,28 +9,38 @@ import (
 	"kstate/model"
 )
 
-// fileSession owns the ephemeral znodes of a tree file, which has no sessions.
+// fileSession is the session ID given to a tree file's ephemeral znodes, since the file stores no sessions.
 const fileSession = 1
 
 // A treeBuilder builds a snapshot from a tree file's znodes, which arrive one at a time in any
 // order. The file's other fields may arrive after them.
 type treeBuilder struct {
-	whole      znodes.Tree
-	defaultACL *znodes.ACL // a node without any list is a parent that the file has not named yet
-	readErrors map[string]string
+	tree       znodes.Tree       // by full path, including the chroot
+	readErrors map[string]string // by full path
+
+	// defaultACL is shared by the znodes that have no ACL of their own. Its entries are filled in at
+	// the end, because the file may list them after the znodes.
+	defaultACL *znodes.ACL
 }
 
 func newTreeBuilder() *treeBuilder {
-	return &treeBuilder{whole: znodes.New(), defaultACL: &znodes.ACL{}, readErrors: map[string]string{}}
+	return &treeBuilder{tree: znodes.New(), readErrors: map[string]string{}, defaultACL: &znodes.ACL{}}
 }
 
 // add adds z to the tree, creating any missing parents with null data.
 func (b *treeBuilder) add(z *Znode) error {
-	n := b.whole.Make(z.Path)
-	if n.ACL != nil {
+	n := b.tree.Make(z.Path)
+
+	// Every added znode gets an ACL, whereas a node that was created only as a parent has none.
+	alreadyAdded := n.ACL != nil
+	if alreadyAdded {
 		return fmt.Errorf("znode %q is in the file twice", z.Path)
 	}
-	n.Data, n.Version, n.Czxid, n.ACL = z.Data, z.Version, z.Czxid, b.defaultACL
+
+	n.Data = z.Data
+	n.Version = z.Version
+	n.Czxid = z.Czxid
+	n.ACL = b.defaultACL
 	if z.ACL != nil {
 		n.ACL = &znodes.ACL{Entries: permissions(z.ACL)}
 	}
@@ -38,7 +48,8 @@ func (b *treeBuilder) add(z *Znode) error {
 		n.Owner = fileSession
 	}
 	if z.Error != "" {
-		n.Code, b.readErrors[z.Path] = model.CodeNoAuth, z.Error
+		n.Code = model.CodeNoAuth // marks the node as unreadable; readErrors has the actual error
+		b.readErrors[z.Path] = z.Error
 	}
 	return nil
 }
@@ -46,51 +57,83 @@ func (b *treeBuilder) add(z *Znode) error {
 // snapshot returns the finished snapshot, taking everything except the znodes from f.
 func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	b.defaultACL.Entries = permissions(f.DefaultACL)
-	s := SnapshotAt(b.whole, f.Chroot)
-	inferred := s.Config.Inferred
-	s.Config, s.defaultACL, s.readErrors = f.Config, b.defaultACL, b.readErrors
-	s.Config.Inferred.Release, s.Brokers = inferred.Release, f.Brokers
-	if f.Config.Inferred.Protocol == model.LatestIBP.String() && inferred.Protocol == model.IBP_3_2_IV0.String() {
-		s.Config.Inferred.Protocol = inferred.Protocol // ProtocolName has no name for this guess
-	}
+
+	s := SnapshotAt(b.tree, f.Chroot)
+	s.Config = f.completeConfig(s.Config.Inferred)
+	s.Brokers = f.Brokers
 	s.UnstablePaths = slices.Sorted(slices.Values(f.UnstablePaths))
-	if f.Config.Pasted() { // kstate has chosen the formats of its znodes
-		s.Config.Inferred.Release = model.Release{}
-	}
-	if told, known := f.Brokers.release(); known {
-		s.Config.Inferred.Release = told
-	}
+	s.defaultACL = b.defaultACL
+	s.readErrors = b.readErrors
 	return s
+}
+
+// completeConfig returns f.Config with the estimates that a tree file doesn't store. The argument
+// holds the estimates that were made from the formats of f's znodes.
+func (f *File) completeConfig(fromZnodes Inferred) Config {
+	c := f.Config
+
+	// Config.ProtocolName stores a guess of 3.2 as the latest protocol, so restore that guess.
+	if c.Inferred.Protocol == model.LatestIBP.String() && fromZnodes.Protocol == model.IBP_3_2_IV0.String() {
+		c.Inferred.Protocol = fromZnodes.Protocol
+	}
+
+	reported, known := f.Brokers.release()
+	switch {
+	case known:
+		c.Inferred.Release = reported
+	case c.Pasted():
+		// kstate made up the znodes of a paste, so their formats say nothing about the release.
+		c.Inferred.Release = model.Release{}
+	default:
+		c.Inferred.Release = fromZnodes.Release
+	}
+	return c
 }
 
 // Snapshot converts f to a Snapshot. If a path occurs more than once, the first znode is used.
 func (f *File) Snapshot() *Snapshot {
 	b := newTreeBuilder()
 	for i := range f.Znodes {
-		_ = b.add(&f.Znodes[i])
+		_ = b.add(&f.Znodes[i]) // fails only for a duplicate
 	}
 	return b.snapshot(f)
 }
 
 // File converts s to a File. Timestamps and session IDs are lost, because tree files don't store them.
 func (s *Snapshot) File() *File {
-	f := &File{Chroot: s.Chroot, Config: s.Config, Brokers: s.Brokers, DefaultACL: entries(s.defaultACL), Znodes: make([]Znode, 0, s.Znodes.Len())}
-	f.UnstablePaths = s.UnstablePaths
-	add := func(chroot string, t *znodes.Tree) {
-		t.Walk("/", func(path string, n *znodes.Node) bool {
-			z := Znode{Path: model.JoinChroot(chroot, path), Data: n.Data, Ephemeral: n.Owner != 0, Version: n.Version, Czxid: n.Czxid,
-				Error: s.znode(chroot, path, n).Err}
-			if n.ACL != s.defaultACL {
-				z.ACL = entries(n.ACL)
-			}
-			f.Znodes = append(f.Znodes, z)
-			return true
-		})
+	f := &File{
+		Chroot:        s.Chroot,
+		Config:        s.Config,
+		Brokers:       s.Brokers,
+		UnstablePaths: s.UnstablePaths,
+		DefaultACL:    entries(s.defaultACL),
+		Znodes:        make([]Znode, 0, s.Znodes.Len()),
 	}
-	add(s.Chroot, &s.Znodes)
+
+	f.Znodes = s.appendFileZnodes(f.Znodes, s.Chroot, &s.Znodes)
 	if s.Outside != nil {
-		add("", s.Outside)
+		f.Znodes = s.appendFileZnodes(f.Znodes, "", s.Outside)
 	}
 	slices.SortFunc(f.Znodes, func(a, b Znode) int { return strings.Compare(a.Path, b.Path) })
 	return f
+}
+
+// appendFileZnodes appends the znodes of t, whose paths are relative to chroot, to list.
+func (s *Snapshot) appendFileZnodes(list []Znode, chroot string, t *znodes.Tree) []Znode {
+	t.Walk("/", func(path string, n *znodes.Node) bool {
+		z := Znode{
+			Path:      model.JoinChroot(chroot, path),
+			Data:      n.Data,
+			Ephemeral: n.Owner != 0,
+			Version:   n.Version,
+			Czxid:     n.Czxid,
+			Error:     s.znode(chroot, path, n).Err,
+		}
+		if n.ACL != s.defaultACL {
+			z.ACL = entries(n.ACL)
+		}
+		list = append(list, z)
+		return true
+	})
+	return list
 }

@@ -15,98 +15,119 @@ import (
 // Write writes f to w as a tree file, with one znode per line in the order of f.Znodes. It omits
 // any operator-supplied settings that kstate doesn't use to analyze a cluster.
 func Write(w io.Writer, f *File) error {
-	out := &fileWriter{w: bufio.NewWriterSize(w, 1<<16)}
-	out.json = jsonout.NewEncoder(&out.buf, jsonout.Compact)
-	format, saved := firstFormat, f.Config.Settings.Saved()
-	if saved != nil {
-		format = settingsFormat
-	}
-	if f.Brokers.Asked() {
-		format = answersFormat
-	}
-	if f.Config.Pasted() {
-		format = pasteFormat
-	}
-	if !f.Brokers.Symptoms.IsZero() {
-		format = symptomsFormat
-	}
-	if f.UnstablePaths != nil || f.Brokers.Symptoms.ForeignBrokers != nil || f.Brokers.showShutdown() {
-		format = movingFormat
-	}
-	if f.Brokers.nameOtherController() {
-		format = ignoredFormat
-	}
-	out.line(`{"format": %d,`, format)
-	out.field("chroot", f.Chroot)
+	out := newFileWriter(w)
+	settings := f.Config.Settings.Saved()
+
+	out.writeString(fmt.Sprintf(`{"format": %d,`+"\n", f.lowestFormat(settings != nil)))
+	out.writeField("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {
-		out.field("config", c)
+		out.writeField("config", c)
 	}
 	if f.Config.Pasted() {
-		out.field("paste", f.Config.Paste)
+		out.writeField("paste", f.Config.Paste)
 	}
-	if saved != nil {
-		out.field("broker_settings", saved)
+	if settings != nil {
+		out.writeField("broker_settings", settings)
 	}
 	if f.Brokers.Asked() {
-		out.field("broker_answers", f.Brokers)
+		out.writeField("broker_answers", f.Brokers)
 	}
 	if f.UnstablePaths != nil {
-		out.field("changing", f.UnstablePaths)
+		out.writeField("changing", f.UnstablePaths)
 	}
 	if len(f.DefaultACL) > 0 {
-		out.field("default_acl", f.DefaultACL)
+		out.writeField("default_acl", f.DefaultACL)
 	}
-	out.line(`"znodes": [`)
+
+	out.writeString(`"znodes": [` + "\n")
 	for i := range f.Znodes {
-		out.value(f.Znodes[i].json())
+		out.writeJSON(f.Znodes[i].json())
 		if i+1 < len(f.Znodes) {
-			out.text(",")
+			out.writeString(",")
 		}
-		out.text("\n")
+		out.writeString("\n")
 	}
-	out.line("]}")
-	if out.err == nil {
-		out.err = out.w.Flush()
-	}
-	return out.err
+	out.writeString("]}\n")
+
+	return out.flush()
 }
 
-// A fileWriter remembers its first error so that Write doesn't need to check after every line.
+// lowestFormat returns the lowest format version that can hold f, so that older versions of kstate
+// can read the file if possible. hasSettings says whether the file has the field broker_settings.
+func (f *File) lowestFormat(hasSettings bool) int {
+	switch {
+	case f.Brokers.nameOtherController():
+		return otherControllerFormat
+	case f.UnstablePaths != nil, f.Brokers.Symptoms.ForeignBrokers != nil, f.Brokers.showShutdown():
+		return changingFormat
+	case !f.Brokers.Symptoms.IsZero():
+		return symptomsFormat
+	case f.Config.Pasted():
+		return pasteFormat
+	case f.Brokers.Asked():
+		return answersFormat
+	case hasSettings:
+		return settingsFormat
+	}
+	return firstFormat
+}
+
+// A fileWriter writes the parts of a tree file. It remembers its first error, and does nothing from
+// then on, so that Write doesn't need to check after every line.
 type fileWriter struct {
-	w    *bufio.Writer
-	buf  bytes.Buffer
-	json *json.Encoder
-	err  error
+	w       *bufio.Writer
+	encoder *json.Encoder // writes to encoded
+	encoded bytes.Buffer  // holds one value, so that the encoder's trailing newline can be removed
+	err     error
 }
 
-func (o *fileWriter) text(s string) {
-	if o.err == nil {
-		_, o.err = o.w.WriteString(s)
+func newFileWriter(w io.Writer) *fileWriter {
+	const bufferBytes = 64 << 10
+	fw := &fileWriter{w: bufio.NewWriterSize(w, bufferBytes)}
+	fw.encoder = jsonout.NewEncoder(&fw.encoded, jsonout.Compact)
+	return fw
+}
+
+func (fw *fileWriter) writeString(s string) {
+	if fw.err == nil {
+		_, fw.err = fw.w.WriteString(s)
 	}
 }
 
-func (o *fileWriter) line(format string, args ...any) { o.text(fmt.Sprintf(format+"\n", args...)) }
-
-func (o *fileWriter) value(v any) {
-	if o.err != nil {
+// writeJSON writes v as compact JSON, without a newline.
+func (fw *fileWriter) writeJSON(v any) {
+	if fw.err != nil {
 		return
 	}
-	o.buf.Reset()
-	if o.err = o.json.Encode(v); o.err == nil {
-		_, o.err = o.w.Write(bytes.TrimSuffix(o.buf.Bytes(), []byte("\n")))
+
+	fw.encoded.Reset()
+	fw.err = fw.encoder.Encode(v)
+	if fw.err == nil {
+		_, fw.err = fw.w.Write(bytes.TrimSuffix(fw.encoded.Bytes(), []byte("\n")))
 	}
 }
 
-func (o *fileWriter) field(name string, v any) {
-	o.text(`"` + name + `": `)
-	o.value(v)
-	o.text(",\n")
+// writeField writes a top-level field and a comma on a line of their own.
+func (fw *fileWriter) writeField(name string, v any) {
+	fw.writeString(`"` + name + `": `)
+	fw.writeJSON(v)
+	fw.writeString(",\n")
 }
 
+// flush writes any buffered text and returns the first error.
+func (fw *fileWriter) flush() error {
+	if fw.err != nil {
+		return fw.err
+	}
+	return fw.w.Flush()
+}
+
+// json converts z to its JSON form. Data that isn't valid UTF-8 is encoded in base64.
 func (z *Znode) json() znodeJSON {
 	j := znodeJSON{Path: z.Path, Ephemeral: z.Ephemeral, Version: z.Version, Czxid: z.Czxid, ACL: z.ACL, Error: z.Error}
 	switch {
 	case z.Data == nil:
+		// Null data is represented by omitting both fields.
 	case utf8.Valid(z.Data):
 		text := string(z.Data)
 		j.Data = &text
