@@ -29,28 +29,35 @@ func (s *Snapshot) ForeignPaths() []string {
 }
 
 // foreignBelow returns the topmost znodes at or below n that belong to other applications. It also
-// reports whether n's subtree contains a Kafka cluster. The string arguments are the chroot of the
-// nearest enclosing cluster and n's full path.
-func (s *Snapshot) foreignBelow(root, whole string, n *znodes.Node) (paths []string, leadsToCluster bool) {
-	if whole == "/zookeeper" { // the server's own
+// reports whether n's subtree contains a Kafka cluster. chroot is the root of the nearest enclosing
+// cluster, and fullPath is the path of n. Both are "" for ZooKeeper's root.
+func (s *Snapshot) foreignBelow(chroot, fullPath string, n *znodes.Node) (paths []string, leadsToCluster bool) {
+	if fullPath == zooKeeperPath {
 		return nil, false
 	}
-	path := strings.TrimPrefix(whole, root)
-	if beginsCluster(path, n) {
-		root = whole
+
+	pathInCluster := strings.TrimPrefix(fullPath, chroot)
+	if beginsCluster(pathInCluster, n) {
+		chroot = fullPath
 	}
-	leadsToCluster = root == whole || below(whole, s.Chroot)
+
+	// The snapshot's own cluster is not in s.Outside, so its ancestors are recognized by their paths.
+	leadsToCluster = chroot == fullPath || below(fullPath, s.Chroot)
 	for name, child := range n.Children() {
-		found, leads := s.foreignBelow(root, whole+"/"+name, child)
-		paths = append(paths, found...)
-		leadsToCluster = leadsToCluster || leads
+		childPaths, childLeadsToCluster := s.foreignBelow(chroot, fullPath+"/"+name, child)
+		paths = append(paths, childPaths...)
+		leadsToCluster = leadsToCluster || childLeadsToCluster
 	}
+
 	switch {
-	case !IsForeign(path):
+	case !IsForeign(pathInCluster):
+		// n is one of Kafka's znodes, so only its descendants can be foreign.
 	case !leadsToCluster:
-		paths = []string{whole}
+		// The whole subtree is foreign, so n stands for its descendants.
+		paths = []string{fullPath}
 	case len(n.Data) > 0:
-		paths = append(paths, cmp.Or(whole, "/"))
+		// n is part of a cluster's chroot, but Kafka stores no data there.
+		paths = append(paths, cmp.Or(fullPath, "/"))
 	}
 	return paths, leadsToCluster
 }

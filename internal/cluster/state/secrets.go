@@ -26,25 +26,32 @@ func (s *Snapshot) WithoutSecrets() (clean *Snapshot, dropped int) {
 // dropSecrets removes the secrets of every cluster in t and returns the number of znodes affected.
 // Each znode belongs to the nearest enclosing cluster.
 func dropSecrets(t *znodes.Tree) (dropped int) {
-	var visit func(root, whole string, n *znodes.Node)
-	visit = func(root, whole string, n *znodes.Node) {
-		path := strings.TrimPrefix(whole, root)
+	// chroot is the root of the nearest enclosing cluster, and fullPath is the path of n. Both are ""
+	// for the root of the tree.
+	var visit func(chroot, fullPath string, n *znodes.Node)
+	visit = func(chroot, fullPath string, n *znodes.Node) {
+		path := strings.TrimPrefix(fullPath, chroot)
+
+		// Remove tokens and their notifications altogether. Other znodes only lose secret data.
 		if below(model.DelegationTokensPath, path) || below(model.DelegationTokenChangesPath, path) {
 			dropped += 1 + n.Below()
-			t.Remove(whole)
+			t.Remove(fullPath)
 			return
 		}
 		if clean, changed := withoutSecrets(path, n.Data); changed {
-			t.Edit(cmp.Or(whole, "/")).Data = clean
+			t.Edit(cmp.Or(fullPath, "/")).Data = clean
 			dropped++
 		}
+
 		if beginsCluster(path, n) {
-			root = whole
+			chroot = fullPath
 		}
 		for name, child := range n.Children() {
-			visit(root, whole+"/"+name, child)
+			visit(chroot, fullPath+"/"+name, child)
 		}
 	}
+
+	// Walk an unchanging copy, because visit modifies t.
 	before := t.Fork()
 	visit("", "", before.Find("/"))
 	return dropped
@@ -52,21 +59,23 @@ func dropSecrets(t *znodes.Tree) (dropped int) {
 
 // PathInCluster converts a znode's full path to a path relative to the nearest enclosing Kafka
 // cluster. The relative path determines which parts of the znode are secret.
-func PathInCluster(t *znodes.Tree, whole string) string {
-	root := 0 // the length of that cluster's chroot
-	end := 0
+func PathInCluster(t *znodes.Tree, fullPath string) string {
+	// Descend along the path. At each step, n is the node at fullPath[:nodeEnd], and
+	// fullPath[:chrootEnd] is the root of the innermost cluster found so far.
+	chrootEnd := 0
+	nodeEnd := 0
 	n := t.Find("/")
-	for name := range strings.SplitSeq(strings.TrimPrefix(whole, "/"), "/") {
+	for name := range strings.SplitSeq(strings.TrimPrefix(fullPath, "/"), "/") {
 		if n == nil {
 			break
 		}
-		if beginsCluster(whole[root:end], n) {
-			root = end
+		if beginsCluster(fullPath[chrootEnd:nodeEnd], n) {
+			chrootEnd = nodeEnd
 		}
 		n = n.Child(name)
-		end += len("/") + len(name)
+		nodeEnd += len("/") + len(name)
 	}
-	return whole[root:]
+	return fullPath[chrootEnd:]
 }
 
 // beginsCluster reports whether n is the root of a Kafka cluster. The path must be relative to the
@@ -78,21 +87,27 @@ func beginsCluster(path string, n *znodes.Node) bool {
 // mayHaveSecrets reports whether n looks like the root of a Kafka cluster, even one whose znodes
 // are mostly gone.
 func mayHaveSecrets(n *znodes.Node) bool {
-	return isClusterRoot(n) || hasChild(n, "config", "users") || hasChild(n, "config", "brokers") || hasChild(n, "delegation_token", "tokens")
+	return isClusterRoot(n) ||
+		hasChild(n, "config", "users") ||
+		hasChild(n, "config", "brokers") ||
+		hasChild(n, "delegation_token", "tokens")
 }
 
+// below reports whether path is a descendant of root.
 func below(root, path string) bool { return strings.HasPrefix(path, root+"/") }
 
 // withoutSecrets returns a znode's data with any secrets removed. If there are none, it returns data itself.
 func withoutSecrets(path string, data []byte) (clean []byte, changed bool) {
-	config, secret, readable := model.SecretSettings(path, data)
+	config, secretNames, readable := model.SecretSettings(path, data)
 	switch {
 	case !readable:
+		// The secrets can't be told apart from the rest, so drop all the data.
 		return nil, true
-	case secret == nil:
+	case secretNames == nil:
 		return data, false
 	}
-	for _, name := range secret {
+
+	for _, name := range secretNames {
 		delete(config, name)
 	}
 	return model.EncodeConfig(config), true

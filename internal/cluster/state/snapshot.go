@@ -12,38 +12,41 @@ import (
 // A Snapshot holds everything known about a cluster at one point in time and is the input to all analysis.
 // Once shared, it must not be modified, and any goroutine may read it. To make changes, use Fork.
 type Snapshot struct {
-	Source string // the address or the file that the znodes come from; empty for a tree in memory
-	Chroot string // where the cluster is in its ZooKeeper: "" or /a/b
+	Source string // the address or file that the znodes come from; empty for a tree in memory
+	Chroot string // the cluster's root in ZooKeeper, such as /a/b, or "" for none
 
-	// Znodes have paths without the chroot. Their stats and access control lists are those that the
-	// source has: a zxid or a time is 0, and a list nil, if it is not known.
+	// Znodes holds the cluster's znodes, with paths relative to the chroot. Not every source provides
+	// stats and ACLs. An unknown zxid or time is 0, and an unknown ACL is nil.
 	Znodes znodes.Tree
-	// Outside has what the source holds besides the cluster, with whole paths. It is nil if the
-	// source did not look there.
+	// Outside holds the znodes outside the chroot, with their full paths. It is nil if the source did
+	// not look there.
 	Outside *znodes.Tree
 
-	// Unread are the topics that exist, and were not read because the question does not need them; sorted.
+	// Unread lists, in sorted order, the topics that exist but were skipped because the caller
+	// didn't need them.
 	Unread []string
 
 	UnstablePaths UnstablePaths
 	Timing        Timing
-	// Pruned has the topics below which a znode was deleted at some time; nil if the source does not show that.
+	// Pruned is the set of topics below which a znode was deleted at some time. It is nil if the
+	// source doesn't show that.
 	Pruned map[string]bool
 
 	Config  Config
 	Brokers BrokerAnswers
-	// Elections is how many controllers were elected just after the znodes were read. Only a live
-	// source can count them.
+
+	// Elections is the number of controllers that were elected just after the znodes were read. Only
+	// a live source can count them.
 	Elections int
-	// Ensemble is what ZooKeeper's servers have said of themselves; nil if they were not asked.
+	// Ensemble holds the status that each ZooKeeper server reported. It is nil if they were not queried.
 	Ensemble *model.Ensemble
-	// Ended are topics that were deleted earlier, as far as the source has a past and was asked for it.
+	// Ended lists topics that were deleted earlier, if the source has a history and was asked for it.
 	Ended []Incarnation
 	// ObservedChanges is empty unless the source has been following the cluster.
 	ObservedChanges ObservedChanges
 
-	defaultACL *znodes.ACL       // of a tree file; the znodes that have no list of their own share it
-	readErrors map[string]string // why znodes can't be read, in the source's words, by whole path
+	defaultACL *znodes.ACL       // in a tree file, the ACL shared by the znodes that have none of their own
+	readErrors map[string]string // the source's own wording of each read error, by full path
 }
 
 // NewSnapshot returns an empty snapshot of a cluster at chroot.
@@ -80,7 +83,9 @@ func (s *Snapshot) Fork() *Snapshot {
 	f.Znodes = f.Znodes.Fork()
 	f.readErrors = maps.Clone(s.readErrors)
 	if s.Outside != nil {
-		f.Outside = new(new(*s.Outside).Fork())
+		// Tree.Fork modifies its receiver, so call it on a copy. Other goroutines may be reading s.
+		outside := *s.Outside
+		f.Outside = new(outside.Fork())
 	}
 	return &f
 }
@@ -98,6 +103,7 @@ func (s *Snapshot) Apply(z model.Znode) {
 	if z.Err == "" {
 		return
 	}
+
 	if s.readErrors == nil {
 		s.readErrors = map[string]string{}
 	}
@@ -132,14 +138,19 @@ func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
 	if topics == nil {
 		return
 	}
-	for topic, t := range topics.Children() {
-		partitions := t.Child("partitions")
+
+	for topic, topicNode := range topics.Children() {
+		partitions := topicNode.Child("partitions")
 		if partitions == nil {
 			continue
 		}
-		for name, p := range partitions.Children() {
+		for name, partitionNode := range partitions.Children() {
 			number, ok := model.ParseZnodeNumber(name)
-			if n := p.Child("state"); ok && n != nil && !yield(model.TP(topic, number), n) {
+			stateNode := partitionNode.Child("state")
+			if !ok || stateNode == nil {
+				continue
+			}
+			if !yield(model.TP(topic, number), stateNode) {
 				return
 			}
 		}
