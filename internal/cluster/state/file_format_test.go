@@ -1,0 +1,60 @@
+package state
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+func TestWriteUsesLowestFormat(t *testing.T) {
+	broker := &BrokerAnswer{}
+	f := &File{Config: DefaultConfig()}
+
+	// Each step adds content to the file of the previous step.
+	steps := []struct {
+		content string
+		add     func()
+		want    int
+	}{
+		{"nothing", func() {}, 1},
+		{"broker answers", func() { f.Brokers = BrokerAnswers{At: 1, Brokers: map[int32]*BrokerAnswer{1: broker}} }, 3},
+		{"a paste", func() { f.Config.Paste.Tool = "kcat" }, 4},
+		{"symptoms", func() { f.Brokers.Symptoms.MissingTopics = []string{"t"} }, 5},
+		{"unstable paths", func() { f.UnstablePaths = UnstablePaths{model.BrokerIDsPath} }, 6},
+		{"another controller", func() { broker.OtherController = new(int32(2)) }, 7},
+	}
+	for _, step := range steps {
+		step.add()
+
+		var text strings.Builder
+		if err := Write(&text, f); err != nil {
+			t.Fatal(err)
+		}
+
+		got, _, _ := strings.Cut(text.String(), "\n")
+		if want := fmt.Sprintf(`{"format": %d,`, step.want); got != want {
+			t.Errorf("after adding %s: got %s, want %s", step.content, got, want)
+		}
+	}
+}
+
+func TestFileSnapshotInfersRelease(t *testing.T) {
+	f := &File{Config: DefaultConfig(), Znodes: []Znode{{Path: model.FeaturePath}}}
+	check := func(source string, want model.InterBrokerProtocol) {
+		t.Helper()
+		if got := f.Snapshot().Config.Inferred.Release.Oldest; got != want {
+			t.Errorf("%s: got oldest release %v, want %v", source, got, want)
+		}
+	}
+
+	check("znodes", model.IBP_2_7_IV2)
+
+	f.Config.Paste.Tool = "kcat"
+	check("a paste", model.NoIBP)
+
+	broker := &BrokerAnswer{Contact: Answered, Oldest: model.IBP_3_4_IV0, Newest: model.IBP_3_4_IV0}
+	f.Brokers = BrokerAnswers{At: 1, Brokers: map[int32]*BrokerAnswer{1: broker}}
+	check("a paste and broker answers", model.IBP_3_4_IV0)
+}
