@@ -6,9 +6,14 @@ import (
 	"kstate/model"
 )
 
-// A topic is half deleted if somebody has removed its marker after the brokers were told to delete its logs. The
-// controller keeps it queued, and finishes the deletion when the last broker responds. A new controller knows nothing
-// of that. It elects an emptied replica, and the remaining copies are truncated to match.
+// A topic is half deleted if somebody removed its deletion marker (its znode in /admin/delete_topics)
+// after the brokers were told to delete its logs. The current controller keeps the topic queued, and
+// finishes the deletion when the last broker responds. But a new controller knows nothing of that.
+// It elects a replica whose log was deleted, and the remaining copies are truncated to match.
+//
+// In ZooKeeper, each partition of such a topic has no leader and one replica left in its ISR. An
+// ordinary outage looks the same while that replica is down. So kstate suspects a deletion if the
+// replica is up and still not elected, and is certain if the brokers report that the logs are gone.
 
 // HalfDeleted returns the topics whose deletion was interrupted. Their deletion markers were
 // removed after the brokers had been told to delete the logs. Each topic's verdict is Yes if this
@@ -23,13 +28,16 @@ func (s *Cluster) HalfDeleted() map[string]Verdict {
 	return found
 }
 
+// isHalfDeleted combines the verdicts of IsEmptied for t's partitions. The result is No if any
+// partition has a leader. Otherwise Undecided takes precedence over Yes, and Yes over No.
 func (s *Cluster) isHalfDeleted(t *model.Topic) Verdict {
 	verdict := No
 	for n, p := range t.Partitions() {
 		if p.Leader() != model.NoLeader {
 			return No
 		}
-		if emptied := s.IsEmptied(model.TP(t.Name, n)); emptied != No && verdict != Undecided {
+		emptied := s.IsEmptied(model.TP(t.Name, n))
+		if emptied != No && verdict != Undecided {
 			verdict = emptied
 		}
 	}
@@ -44,19 +52,25 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	if v.IsQueued(tp.Topic) || !s.looksDeleted(tp) {
 		return No
 	}
-	last := p.ISR()[0]
-	mayHaveLog := func(id int32) bool { return s.mayKeepLog(id, tp) }
+
 	replicas := p.Assignment.Replicas
+	mayHaveLog := func(id int32) bool { return s.mayKeepLog(id, tp) }
 	logsAreGone := slices.ContainsFunc(replicas, v.IsLive) && !slices.ContainsFunc(replicas, mayHaveLog)
-	isLastUp := v.IsReplicaOnline(last, tp, false)
+
+	lastInSync := p.ISR()[0]
+	lastInSyncIsUp := v.IsReplicaOnline(lastInSync, tp, false)
+
 	switch {
-	case s.showsKeptLog(last, tp):
+	case s.showsKeptLog(lastInSync, tp):
 		return No
-	case !isLastUp && !(logsAreGone && s.IsDisputed(tp)): // the znodes are those of an ordinary outage
+	case !lastInSyncIsUp && !(logsAreGone && s.IsDisputed(tp)):
+		// This is an ordinary outage. To conclude otherwise, the live brokers would have to both
+		// lack the logs and contradict ZooKeeper's metadata for the partition.
 		return No
 	case logsAreGone:
 		return Yes
-	case len(replicas) == 1: // there is no other copy that an election could truncate
+	case len(replicas) == 1:
+		// There is no other copy that an election could truncate.
 		return No
 	}
 	return Undecided
@@ -64,7 +78,9 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 
 // mayKeepLog reports whether broker id is registered and has not shown that it deleted its log for tp.
 func (s *Cluster) mayKeepLog(id int32, tp model.TopicPartition) bool {
-	listsAllLogs := s.Answer(id) != nil && s.answers.Knows(id, AboutLogs) && !s.Answer(id).HasFailedDir()
+	// A log that a broker doesn't list may still exist in a failed log directory.
+	answer := s.Answer(id)
+	listsAllLogs := answer != nil && s.answers.Knows(id, AboutLogs) && !answer.HasFailedDir()
 	return s.View().IsLiveOrShuttingDown(id) && (s.showsKeptLog(id, tp) || !listsAllLogs)
 }
 
@@ -88,6 +104,7 @@ func (s *Cluster) showsKeptLog(id int32, tp model.TopicPartition) bool {
 	if !found || s.Answer(id) == nil {
 		return false
 	}
+
 	knowsPartition := s.answers.Knows(id, AboutLeaders) && !s.IsDisputed(tp) && len(s.Answer(id).Stale) == 0
 	return log.Bytes != 0 || knowsPartition
 }

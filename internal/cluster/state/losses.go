@@ -10,7 +10,7 @@ import (
 // A Position holds a partition's high watermark and log end offset as reported by its leader.
 type Position struct {
 	model.TopicPartition
-	TopicCzxid    int64
+	TopicCzxid    int64 // distinguishes the topic from others with the same name
 	HighWatermark int64 // may be Unknown
 	End           int64
 }
@@ -19,16 +19,18 @@ type Position struct {
 // observation of it.
 type Loss struct {
 	model.TopicPartition
-	At     int64 // in ms since 1970
-	Leader int32 // the broker that lacked them
-	// From is the high watermark before, and To the end of the log afterwards. Both are 0 if only the unclean
-	// election was seen.
-	From, To int64
-	Holders  []int32      // replicas that may have had the records, and have not been in sync since
-	Deletion DeletionFate // if the loss is only suspected, because of a deletion
+	At     int64 // in Unix milliseconds
+	Leader int32 // the leader that lacked the records
 
-	topicCzxid  int64
-	leaderEpoch int32
+	// From is the high watermark before the loss, and To is the log end offset after it. Both are 0 if
+	// kstate saw only the unclean election.
+	From, To int64
+
+	Holders  []int32      // replicas that may have had the records, and have not been in sync since
+	Deletion DeletionFate // set if the loss is only suspected, because of an unfinished topic deletion
+
+	topicCzxid  int64 // distinguishes the topic from others with the same name
+	leaderEpoch int32 // the epoch in which the loss was found
 }
 
 // UncleanElection reports whether the znode change z proves that an unclean election took place. It
@@ -40,46 +42,69 @@ func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 		return loss, false
 	}
 	tp := ref.TopicPartition()
-	was := s.cluster.Leadership(tp)
-	if was == nil || len(was.ISR) == 0 {
+	before := s.cluster.Leadership(tp)
+	if before == nil || len(before.ISR) == 0 {
 		return loss, false
 	}
-	decoded, _ := decodeState(z) // Apply reports an error
-	now := decoded.leadership
-	if now == nil || now.Leader < 0 || now.LeaderEpoch <= was.LeaderEpoch || slices.Contains(was.ISR, now.Leader) {
+
+	// The change must elect a leader from outside the old ISR.
+	decoded, _ := decodeState(z) // Apply reports any error
+	after := decoded.leadership
+	isElection := after != nil && after.Leader >= 0 && after.LeaderEpoch > before.LeaderEpoch
+	if !isElection || slices.Contains(before.ISR, after.Leader) {
 		return loss, false
 	}
-	nextState := now.PartitionEpoch == was.PartitionEpoch+1
-	// An unclean election leaves the new leader alone in the ISR. Abandoning a deletion restores the former ISR in a
-	// new term, without the brokers that have gone.
-	keepsISR := len(model.Without(was.ISR, now.ISR)) == 0
-	restoresISR := was.Leader == model.NoLeader && len(now.ISR) > 1 && now.ControllerEpoch > was.ControllerEpoch
-	if nextState && (keepsISR || restoresISR) {
+
+	// An unclean election leaves the new leader alone in the ISR. In contrast, abandoning a topic
+	// deletion restores the former ISR under a new controller epoch, minus the brokers that have gone.
+	isNextWrite := after.PartitionEpoch == before.PartitionEpoch+1
+	keepsISR := len(model.Without(before.ISR, after.ISR)) == 0
+	restoresISR := before.Leader == model.NoLeader && len(after.ISR) > 1 &&
+		after.ControllerEpoch > before.ControllerEpoch
+	if isNextWrite && (keepsISR || restoresISR) {
 		return loss, false
 	}
-	nextLeader := was.Leader == model.NoLeader && now.LeaderEpoch == was.LeaderEpoch+1
-	loss = Loss{TopicPartition: tp, At: z.Stat.Mtime, Leader: now.Leader, Holders: was.ISR, topicCzxid: s.TopicCzxid(tp.Topic), leaderEpoch: now.LeaderEpoch}
-	return loss, nextState || nextLeader || now.Recovery == model.Recovering
+
+	loss = Loss{
+		TopicPartition: tp,
+		At:             z.Stat.Mtime,
+		Leader:         after.Leader,
+		Holders:        before.ISR,
+		topicCzxid:     s.TopicCzxid(tp.Topic),
+		leaderEpoch:    after.LeaderEpoch,
+	}
+
+	// The new leader can't have joined the ISR unseen if kstate missed no write, or if there was no
+	// leader in between to add it. Kafka also marks an uncleanly elected leader as recovering.
+	hadNoLeaderBetween := before.Leader == model.NoLeader && after.LeaderEpoch == before.LeaderEpoch+1
+	return loss, isNextWrite || hadNoLeaderBetween || after.Recovery == model.Recovering
 }
 
-// A LossTracker follows a changing cluster and remembers each partition's most recent data loss.
+// A LossTracker follows a changing cluster and remembers each partition's most recent data loss. It
+// has three sources of evidence:
+//   - a znode change that proves an unclean election (NoteZnode)
+//   - a leader whose log ends below an earlier high watermark (comparePositions)
+//   - a topic deletion that began but was not finished (NoteDeletions)
+//
 // The zero value is ready to use.
 type LossTracker struct {
 	losses    map[model.TopicPartition]Loss
 	deletions map[model.TopicPartition]*begunDeletion
-	positions map[model.TopicPartition]Position
-	answersAt int64
+
+	positions   map[model.TopicPartition]Position // the last ones that the leaders reported
+	positionsAt int64                             // the time of the brokers' responses that were last compared
 }
 
 // NoteZnode checks a znode change for an unclean election. Call it for every change before applying
 // the change to s.
 func (t *LossTracker) NoteZnode(s *Cluster, z *model.Znode) {
 	if loss, proven := s.UncleanElection(z); proven {
-		t.note(loss)
+		t.record(loss)
 	}
 }
 
-func (t *LossTracker) note(loss Loss) {
+// record stores loss in place of any earlier loss of the same partition.
+func (t *LossTracker) record(loss Loss) {
 	if t.losses == nil {
 		t.losses = map[model.TopicPartition]Loss{}
 	}
@@ -87,19 +112,26 @@ func (t *LossTracker) note(loss Loss) {
 }
 
 // Losses returns the most recent data loss of each existing partition, in partition order. It then
-// appends any suspected losses from unfinished topic deletions. Call it after each change to s.
+// appends any suspected losses from unfinished topic deletions. It also brings t up to date with s,
+// so call it after each change to s.
 func (t *LossTracker) Losses(s *Cluster, now int64) (list []Loss) {
-	if s.answers.At > t.answersAt {
-		t.answersAt = s.answers.At
+	if s.answers.At > t.positionsAt {
+		t.positionsAt = s.answers.At
 		t.comparePositions(s, now)
 	}
+
 	for _, tp := range slices.SortedFunc(maps.Keys(t.losses), model.TopicPartition.Compare) {
-		loss, l := t.losses[tp], s.cluster.Leadership(tp)
+		loss := t.losses[tp]
+		current := s.cluster.Leadership(tp)
 		switch {
-		case l == nil || loss.topicCzxid != s.TopicCzxid(tp.Topic):
+		case current == nil || loss.topicCzxid != s.TopicCzxid(tp.Topic):
+			// The partition is gone, or its topic was recreated.
 			delete(t.losses, tp)
-		case l.LeaderEpoch >= loss.leaderEpoch: // or else this is a look at the time before
-			loss.Holders = model.Without(loss.Holders, l.ISR)
+		case current.LeaderEpoch < loss.leaderEpoch:
+			// s shows a time before the loss. Keep the loss for later, but don't list it.
+		default:
+			// A replica that is back in sync has truncated its log to match the leader's.
+			loss.Holders = model.Without(loss.Holders, current.ISR)
 			t.losses[tp] = loss
 			list = append(list, loss)
 		}
@@ -113,21 +145,42 @@ func (t *LossTracker) comparePositions(s *Cluster, now int64) {
 	if t.positions == nil {
 		t.positions = map[model.TopicPartition]Position{}
 	}
-	maps.DeleteFunc(t.positions, func(tp model.TopicPartition, p Position) bool { return p.TopicCzxid != s.TopicCzxid(tp.Topic) })
-	for id, b := range s.answers.Brokers {
-		for _, p := range b.Positions {
-			tp := p.TopicPartition
-			l := s.cluster.Leadership(tp)
-			if l == nil || p.TopicCzxid != s.TopicCzxid(tp.Topic) {
-				continue
-			}
-			if before := t.positions[tp].HighWatermark; p.End < before {
-				t.note(Loss{TopicPartition: tp, At: now, Leader: id, From: before, To: p.End, Holders: s.cluster.Assignment(tp).Replicas,
-					topicCzxid: p.TopicCzxid, leaderEpoch: l.LeaderEpoch})
-			} else {
-				p.HighWatermark = max(p.HighWatermark, before) // a leader that has restarted may be behind with it
-			}
-			t.positions[tp] = p
+
+	// Offsets from a deleted topic must not be compared with those of its successor.
+	maps.DeleteFunc(t.positions, func(tp model.TopicPartition, p Position) bool {
+		return p.TopicCzxid != s.TopicCzxid(tp.Topic)
+	})
+
+	for leader, answer := range s.answers.Brokers {
+		for _, position := range answer.Positions {
+			t.comparePosition(s, leader, position, now)
 		}
 	}
+}
+
+// comparePosition compares one position that a leader reported with the previous one, and stores it.
+func (t *LossTracker) comparePosition(s *Cluster, leader int32, p Position, now int64) {
+	tp := p.TopicPartition
+	current := s.cluster.Leadership(tp)
+	if current == nil || p.TopicCzxid != s.TopicCzxid(tp.Topic) {
+		return
+	}
+
+	committed := t.positions[tp].HighWatermark
+	if p.End < committed {
+		t.record(Loss{
+			TopicPartition: tp,
+			At:             now,
+			Leader:         leader,
+			From:           committed,
+			To:             p.End,
+			Holders:        s.cluster.Assignment(tp).Replicas,
+			topicCzxid:     p.TopicCzxid,
+			leaderEpoch:    current.LeaderEpoch,
+		})
+	} else {
+		// A leader that has restarted may report a lower high watermark although it lost nothing.
+		p.HighWatermark = max(p.HighWatermark, committed)
+	}
+	t.positions[tp] = p
 }

@@ -7,6 +7,13 @@ import (
 	"kstate/model"
 )
 
+// A topic deletion that is interrupted can lose records. The live brokers have deleted their logs,
+// so the last copies are on the brokers that were down. If the deletion marker is then removed and
+// a new controller elects one of the emptied replicas, those copies are truncated too.
+//
+// A LossTracker therefore records the holders of the last copies as soon as a deletion begins. It
+// reports a suspected loss once the marker is gone, until no records are at risk any more.
+
 // A DeletionFate is the outcome of a topic deletion whose marker was removed after the deletion had begun.
 type DeletionFate uint8
 
@@ -21,28 +28,31 @@ const (
 // begun. It is needed because the next election erases the evidence from the znodes.
 type begunDeletion struct {
 	Loss
-	controllerEpoch int32 // of the controller that has it queued
-	wasMarked       bool  // the request was seen
-	isrChanges      int32 // see isrChangesOf
+	controllerEpoch int32 // the epoch of the controller that has the topic queued
+	wasMarked       bool  // kstate saw the deletion marker
+	leaderWrites    int32 // leaderWriteCount when the deletion was first seen
 }
 
-// isrChangesOf returns the number of writes to a partition's state that did not come from a controller. Every
+// leaderWriteCount returns the number of writes to a partition's state that did not come from a controller. Every
 // write raises the partition epoch, but only a controller's write raises the leader epoch.
-func isrChangesOf(l *model.LeaderIsrAndControllerEpoch) int32 {
+func leaderWriteCount(l *model.LeaderIsrAndControllerEpoch) int32 {
 	return l.PartitionEpoch - l.LeaderEpoch
 }
 
 // NoteDeletions records which replicas may hold the last copies of topics that are being deleted. If kstate
-// is the controller, pass the controller's in-memory state as the view. Otherwise pass nil.
-func (t *LossTracker) NoteDeletions(s *Cluster, own *model.View, now int64) {
+// is the controller, pass its in-memory state as controller. Otherwise pass nil.
+func (t *LossTracker) NoteDeletions(s *Cluster, controller *model.View, now int64) {
 	if t.deletions == nil {
 		t.deletions = map[model.TopicPartition]*begunDeletion{}
 	}
+
 	risks := s.ElectionRisks()
 	for topic := range s.View().Topics() {
-		if !hasBegunDeletion(topic) || (own != nil && !hasDeletedLogs(own.Topic(topic.Name))) {
+		// The znodes only suggest that logs were deleted, but kstate's own controller knows it.
+		if !hasBegunDeletion(topic) || (controller != nil && !hasDeletedLogs(controller.Topic(topic.Name))) {
 			continue
 		}
+		// Without a marker, suspect a deletion only for lack of a better explanation.
 		if !s.cluster.IsQueued(topic.Name) && s.explainsMissingLeaders(topic) {
 			continue
 		}
@@ -50,9 +60,16 @@ func (t *LossTracker) NoteDeletions(s *Cluster, own *model.View, now int64) {
 			t.noteDeletion(risks, model.TP(topic.Name, n), now)
 		}
 	}
-	maps.DeleteFunc(t.deletions, func(_ model.TopicPartition, d *begunDeletion) bool { return !d.update(s) })
+
+	for tp, d := range t.deletions {
+		atRisk := d.update(s)
+		if !atRisk {
+			delete(t.deletions, tp)
+		}
+	}
 }
 
+// hasDeletedLogs reports whether the controller has seen a broker delete a log of t, which may be nil.
 func hasDeletedLogs(t *model.Topic) bool {
 	return t != nil && t.ReplicaCounts[model.ReplicaDeletionSuccessful] > 0
 }
@@ -62,18 +79,30 @@ func hasDeletedLogs(t *model.Topic) bool {
 func (t *LossTracker) noteDeletion(risks ElectionRisks, tp model.TopicPartition, now int64) {
 	s := risks.cluster
 	isQueued := s.cluster.IsQueued(tp.Topic)
+
 	holders := risks.mayHaveLastCopy(tp)
-	if isQueued && len(holders) == 0 && s.looksDeleted(tp) { // any of them may be slow to obey
+	if isQueued && len(holders) == 0 && s.looksDeleted(tp) {
+		// No replica is down, but any of them may be slow to delete its log.
 		holders = s.cluster.Assignment(tp).Replicas
 	}
 	if len(holders) == 0 {
 		return
 	}
-	l := s.cluster.Leadership(tp)
+
 	d := t.deletions[tp]
 	if d == nil {
-		d = &begunDeletion{controllerEpoch: l.ControllerEpoch, isrChanges: isrChangesOf(l)}
-		d.Loss = Loss{TopicPartition: tp, At: now, Holders: holders, Deletion: Forgotten, topicCzxid: s.TopicCzxid(tp.Topic)}
+		leadership := s.cluster.Leadership(tp)
+		d = &begunDeletion{
+			Loss: Loss{
+				TopicPartition: tp,
+				At:             now,
+				Holders:        holders,
+				Deletion:       Forgotten, // unfinishedDeletions reports StillQueued while that applies
+				topicCzxid:     s.TopicCzxid(tp.Topic),
+			},
+			controllerEpoch: leadership.ControllerEpoch,
+			leaderWrites:    leaderWriteCount(leadership),
+		}
 		t.deletions[tp] = d
 	}
 	if isQueued {
@@ -97,9 +126,10 @@ func (s *Cluster) explainsMissingLeaders(t *model.Topic) bool {
 		}
 		found = true
 
-		last := p.ISR()[0]
-		hasFailedDir := s.ReportedFailedDir(last) || (s.Answer(last) != nil && s.Answer(last).HasFailedDir())
-		hasRestarted := s.RegisteredAt(last) >= s.StateWrittenAt(t.Name)
+		lastInSync := p.ISR()[0]
+		answer := s.Answer(lastInSync)
+		hasFailedDir := s.ReportedFailedDir(lastInSync) || (answer != nil && answer.HasFailedDir())
+		hasRestarted := s.RegisteredAt(lastInSync) >= s.StateWrittenAt(t.Name)
 		if !hasFailedDir && !hasRestarted {
 			return false
 		}
@@ -110,21 +140,27 @@ func (s *Cluster) explainsMissingLeaders(t *model.Topic) bool {
 // update removes any replica from d.Holders that has rejoined a leader's ISR. It reports whether
 // any records are still at risk.
 func (d *begunDeletion) update(s *Cluster) (atRisk bool) {
-	l := s.cluster.Leadership(d.TopicPartition)
-	if l == nil || d.topicCzxid != s.TopicCzxid(d.Topic) {
-		return false
+	current := s.cluster.Leadership(d.TopicPartition)
+	if current == nil || d.topicCzxid != s.TopicCzxid(d.Topic) {
+		return false // the partition is gone, or its topic was recreated
 	}
-	if l.Leader == model.NoLeader {
-		onlyHolderMayLead := len(d.Holders) == 1 && slices.Equal(l.ISR, d.Holders)
-		return !onlyHolderMayLead && !s.hasKeptLog(d.TopicPartition, l.ISR)
+
+	// Before an election, the records are safe if the replica that would be elected still has them.
+	if current.Leader == model.NoLeader {
+		onlyHolderMayLead := len(d.Holders) == 1 && slices.Equal(current.ISR, d.Holders)
+		return !onlyHolderMayLead && !s.anyShowsKeptLog(d.TopicPartition, current.ISR)
 	}
-	d.Holders = model.Without(d.Holders, l.ISR)
-	// An election leaves the leader alone in the ISR. Only abandoning a deletion in time puts the others back.
-	isAbandoned := len(l.ISR) > 1 && isrChangesOf(l) == d.isrChanges
+
+	d.Holders = model.Without(d.Holders, current.ISR)
+
+	// An election leaves the leader alone in the ISR. If the ISR is larger although the leader has
+	// not written it, the deletion was abandoned in time and the former ISR was restored.
+	isAbandoned := len(current.ISR) > 1 && leaderWriteCount(current) == d.leaderWrites
 	return len(d.Holders) > 0 && !isAbandoned
 }
 
-func (s *Cluster) hasKeptLog(tp model.TopicPartition, ids []int32) bool {
+// anyShowsKeptLog reports whether any of the given brokers has shown that it never deleted its log for tp.
+func (s *Cluster) anyShowsKeptLog(tp model.TopicPartition, ids []int32) bool {
 	return slices.ContainsFunc(ids, func(id int32) bool { return s.showsKeptLog(id, tp) })
 }
 
@@ -136,6 +172,8 @@ func (t *LossTracker) unfinishedDeletions(s *Cluster) (list []Loss) {
 		if s.cluster.Epoch <= d.controllerEpoch {
 			loss.Deletion = StillQueued
 		}
+
+		// A deletion whose marker kstate never saw is reported only after the controller has changed.
 		if !s.cluster.IsQueued(tp.Topic) && (d.wasMarked || loss.Deletion == Forgotten) {
 			list = append(list, loss)
 		}

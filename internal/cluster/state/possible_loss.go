@@ -13,10 +13,10 @@ type LossCondition uint8
 
 // The conditions.
 const (
-	NoLossCondition LossCondition = iota
-	IfRequestRemoved
-	IfLogDeleted
-	IfRecreated
+	NoLossCondition  LossCondition = iota
+	IfRequestRemoved               // somebody removed the topic's deletion request after the deletion had begun
+	IfLogDeleted                   // the new leader, which is now down, had already deleted its log
+	IfRecreated                    // the topic was removed by hand and recreated, so the brokers have old logs
 )
 
 // Text describes the condition for topic as a clause beginning with "if". It returns "" for
@@ -33,7 +33,7 @@ func (c LossCondition) Text(topic string) string {
 	return ""
 }
 
-// PossibleLosses lists, for each LossCondition, the topics that would lose records if the condition holds.
+// PossibleLosses lists the topics that would lose records if a condition holds. It is indexed by LossCondition.
 type PossibleLosses [IfRecreated + 1][]string
 
 // Add records that topic would lose records under condition c. Duplicates are allowed.
@@ -41,26 +41,29 @@ func (p *PossibleLosses) Add(c LossCondition, topic string) { p[c] = append(p[c]
 
 // Text describes the recorded conditions as clauses beginning with "if", or returns "" if there are none.
 func (p *PossibleLosses) Text() string {
-	const topicsNamed = 3
-	var cases []string
+	const maxTopicsNamed = 3
+
+	var clauses []string
 	for c, topics := range p {
 		if topics != nil {
 			names := slices.Compact(slices.Sorted(slices.Values(topics)))
-			cases = append(cases, LossCondition(c).Text(model.FirstOf(names, topicsNamed, " or ")))
+			clauses = append(clauses, LossCondition(c).Text(model.FirstOf(names, maxTopicsNamed, " or ")))
 		}
 	}
-	return strings.Join(cases, ", or ")
+	return strings.Join(clauses, ", or ")
 }
 
 // ElectionRisks identifies leader elections that may lose records even though they look clean in ZooKeeper.
 type ElectionRisks struct {
 	cluster     *Cluster
-	halfDeleted map[string]Verdict
+	halfDeleted map[string]Verdict // the result of cluster.HalfDeleted
 }
 
 // ElectionRisks returns the cluster's ElectionRisks. It scans every topic, so callers should reuse
 // the result, which is valid until the cluster changes.
-func (s *Cluster) ElectionRisks() ElectionRisks { return ElectionRisks{s, s.HalfDeleted()} }
+func (s *Cluster) ElectionRisks() ElectionRisks {
+	return ElectionRisks{cluster: s, halfDeleted: s.HalfDeleted()}
+}
 
 // HalfDeleted returns the result of Cluster.HalfDeleted, which the caller must not modify.
 func (r ElectionRisks) HalfDeleted() map[string]Verdict { return r.halfDeleted }
@@ -73,6 +76,7 @@ func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) Loss
 	case r.cluster.MayReplaceEarlierTopic(tp):
 		return IfRecreated
 	case len(holders) == 0, slices.Equal(holders, []int32{leader}):
+		// No log has survived a deletion, or only that of the new leader itself.
 		return NoLossCondition
 	case r.cluster.View().IsLive(leader):
 		return IfRequestRemoved
@@ -85,18 +89,24 @@ func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) Loss
 // data, because its last member has usually been told to delete its log.
 func (r ElectionRisks) mayHaveLastCopy(tp model.TopicPartition) []int32 {
 	v := r.cluster.View()
-	verdict, isListed := r.halfDeleted[tp.Topic]
-	if !(isListed || v.IsQueued(tp.Topic)) || !r.cluster.looksDeleted(tp) {
+	verdict, isSuspected := r.halfDeleted[tp.Topic]
+	mayBeDeleting := isSuspected || v.IsQueued(tp.Topic)
+	if !mayBeDeleting || !r.cluster.looksDeleted(tp) {
 		return nil
 	}
+
 	p := v.Partition(tp)
-	down := model.Without(p.Assignment.Replicas, v.Live())
-	if len(down) == 0 && isListed && verdict == Undecided { // a broker that hangs can block a deletion too
-		return model.Without(p.Assignment.Replicas, p.ISR())
-	}
-	if verdict == Yes { // the other partitions prove the deletion, although a broker of this one may not have answered
+	replicas := p.Assignment.Replicas
+	down := model.Without(replicas, v.Live())
+	switch {
+	case len(down) == 0 && isSuspected && verdict == Undecided:
+		// No broker is down, but one that hangs can block a deletion too, and still has its log.
+		return model.Without(replicas, p.ISR())
+	case verdict == Yes:
+		// The deletion is certain, but the proof may come from other partitions. A live broker of this
+		// one may not have responded, and so may still have its log.
 		hasNoLog := func(id int32) bool { return v.IsLive(id) && !r.cluster.mayKeepLog(id, tp) }
-		return slices.DeleteFunc(slices.Clone(p.Assignment.Replicas), hasNoLog)
+		return slices.DeleteFunc(slices.Clone(replicas), hasNoLog)
 	}
 	return down
 }
@@ -111,16 +121,23 @@ func (s *Cluster) MayReplaceEarlierTopic(tp model.TopicPartition) bool {
 	if leftover := s.Leftover(tp); leftover != NoLeftover {
 		return leftover == EarlierTopic
 	}
-	isExplained := s.IsAdded(tp) || s.unstable.Partition(tp) || !slices.ContainsFunc(p.Assignment.Replicas, s.View().IsLive)
+
+	// Leftover looks only at the live replicas, but other brokers may have logs too. Suspect that if
+	// nothing else explains why the controller has not created the state znode.
+	isExplained := s.IsAdded(tp) ||
+		s.unstable.Partition(tp) ||
+		!slices.ContainsFunc(p.Assignment.Replicas, s.View().IsLive)
 	return !isExplained && s.createsStates(tp.Topic) && s.anyMayHaveLog(tp)
 }
 
 // anyMayHaveLog reports whether any broker may have a log for tp. It also checks brokers that are
 // not replicas, because an earlier topic with the same name may have had a different assignment.
 func (s *Cluster) anyMayHaveLog(tp model.TopicPartition) bool {
-	return slices.ContainsFunc(slices.Concat(s.View().Live(), s.View().Assignment(tp).Replicas), func(id int32) bool {
-		_, found := s.answers.Log(id, tp)
-		listsAllLogs := s.View().IsLive(id) && s.answers.Knows(id, AboutLogs) && !s.answers.Brokers[id].HasFailedDir()
-		return found || !listsAllLogs
+	v := s.View()
+	brokers := slices.Concat(v.Live(), v.Assignment(tp).Replicas)
+	return slices.ContainsFunc(brokers, func(id int32) bool {
+		_, hasLog := s.answers.Log(id, tp)
+		listsAllLogs := v.IsLive(id) && s.answers.Knows(id, AboutLogs) && !s.answers.Brokers[id].HasFailedDir()
+		return hasLog || !listsAllLogs
 	})
 }
