@@ -11,8 +11,8 @@ import (
 // same name starts a new incarnation.
 type Incarnation struct {
 	Topic string
-	ID    model.Uuid // zero if it has none, or if that is not known
-	Czxid int64      // of its znode, which tells it from the others
+	ID    model.Uuid // zero if the topic has no ID, or if its ID is unknown
+	Czxid int64      // the zxid that created the topic's znode, which distinguishes the incarnations
 }
 
 // maxEnded is how many deleted topics a Cluster remembers.
@@ -20,32 +20,45 @@ const maxEnded = 1000
 
 // NoteEnded records that a topic was deleted or replaced. Apply calls it automatically. A caller
 // that has the cluster's history can also use it to add earlier deletions.
-func (s *Cluster) NoteEnded(was Incarnation) {
-	if was.Czxid == 0 || slices.ContainsFunc(s.ended[was.Topic], func(i Incarnation) bool { return i.Czxid == was.Czxid }) {
+func (s *Cluster) NoteEnded(old Incarnation) {
+	isSame := func(other Incarnation) bool { return other.Czxid == old.Czxid }
+	if old.Czxid == 0 || slices.ContainsFunc(s.ended[old.Topic], isSame) {
 		return
 	}
+
 	if s.ended == nil {
 		s.ended = map[string][]Incarnation{}
 	}
-	s.ended[was.Topic], s.endedOrder = append(s.ended[was.Topic], was), append(s.endedOrder, was.Topic)
-	if oldest := s.endedOrder[0]; len(s.endedOrder) > maxEnded {
-		s.endedOrder = s.endedOrder[1:]
-		if s.ended[oldest] = s.ended[oldest][1:]; len(s.ended[oldest]) == 0 {
-			delete(s.ended, oldest)
-		}
+	s.ended[old.Topic] = append(s.ended[old.Topic], old)
+	s.endedOrder = append(s.endedOrder, old.Topic)
+
+	if len(s.endedOrder) > maxEnded {
+		s.forgetOldestIncarnation()
+	}
+}
+
+// forgetOldestIncarnation removes the incarnation that NoteEnded recorded first.
+func (s *Cluster) forgetOldestIncarnation() {
+	name := s.endedOrder[0]
+	s.endedOrder = s.endedOrder[1:]
+
+	s.ended[name] = s.ended[name][1:]
+	if len(s.ended[name]) == 0 {
+		delete(s.ended, name)
 	}
 }
 
 // noteEnding records the end of a topic if z deletes or replaces its znode. It must be called
 // before z is applied. A deletion and recreation may arrive as a single change.
-func (s *Cluster) noteEnding(te *topic, z *model.Znode) {
-	if te.exists && (z.Missing || z.Stat.Czxid != te.czxid) {
-		s.NoteEnded(s.incarnation(te))
+func (s *Cluster) noteEnding(entry *topic, z *model.Znode) {
+	if entry.exists && (z.Missing || z.Stat.Czxid != entry.czxid) {
+		s.NoteEnded(s.incarnation(entry))
 	}
 }
 
-func (s *Cluster) incarnation(te *topic) Incarnation {
-	return Incarnation{te.name, s.cluster.Topic(te.name).ID, te.czxid}
+// incarnation returns the current incarnation of an existing topic.
+func (s *Cluster) incarnation(entry *topic) Incarnation {
+	return Incarnation{Topic: entry.name, ID: s.cluster.Topic(entry.name).ID, Czxid: entry.czxid}
 }
 
 // A RecreatedTopic is a topic that was deleted and then created again under the same name.
@@ -54,13 +67,15 @@ type RecreatedTopic struct{ Old, New Incarnation }
 // RecreatedTopic reports whether an existing topic replaced an earlier one with the same name, and
 // returns both. A single snapshot of the znodes can't reveal this. It orders the topics by creation
 // zxid rather than by when they were seen, because a Cluster can be rewound.
-func (s *Cluster) RecreatedTopic(name string) (c RecreatedTopic, found bool) {
-	for _, was := range s.ended[name] {
-		if was.Czxid < s.TopicCzxid(name) && was.Czxid > c.Old.Czxid {
-			c, found = RecreatedTopic{was, s.incarnation(s.entry(name))}, true
+func (s *Cluster) RecreatedTopic(name string) (recreated RecreatedTopic, found bool) {
+	// Find the newest incarnation that is older than the current one.
+	for _, old := range s.ended[name] {
+		if old.Czxid < s.TopicCzxid(name) && old.Czxid > recreated.Old.Czxid {
+			recreated = RecreatedTopic{Old: old, New: s.incarnation(s.entry(name))}
+			found = true
 		}
 	}
-	return c, found
+	return recreated, found
 }
 
 // String returns a message saying that the topic was recreated, including any known topic IDs.

@@ -3,27 +3,36 @@ package state
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
 	"kstate/model"
 )
 
+// To decide whether the controller is stuck, kstate needs to know how long each task in the Backlog
+// has been waiting and when the controller last made progress. Two clocks are involved. The times
+// in znodes come from ZooKeeper's clock, and the current time from kstate's. kstate estimates the
+// difference, Timing.Skew, from writes that it has only just seen.
+//
+// Progress shows only by comparison. A cluster that is read just twice gets it from CompareWith,
+// and one that is updated continuously gets it from Tick.
+
 // Timeouts sets how long the controller may take before its work counts as stuck or overdue.
 type Timeouts struct {
-	StuckAfter   time.Duration // without advancing anything, while work waits for it
-	RecheckAfter time.Duration // for which kstate itself must have seen that
-	// OverdueAfter is for how long work may wait its turn while the controller does other work; 0 is the default.
+	// StuckAfter is how long the controller may make no progress at all while work is pending.
+	StuckAfter time.Duration
+	// RecheckAfter is how long kstate itself must have watched that lack of progress.
+	RecheckAfter time.Duration
+	// OverdueAfter is how long a task may wait while the controller does other work. 0 selects the default.
 	OverdueAfter time.Duration
 
-	// These are the times that Backlog.Patience allows, besides the takeover allowance. With 0, it allows none.
+	// Backlog.Patience allows these times, besides the takeover allowance. With 0, it allows none.
 	TakeoverTime time.Duration // for a new controller to take over
 	ReturnTime   time.Duration // for the controller to elect a broker that has returned
 }
 
-func (p Timeouts) overdueAfter() time.Duration {
-	return cmp.Or(p.OverdueAfter, DefaultTimeouts.OverdueAfter)
+func (t Timeouts) overdueAfter() time.Duration {
+	return cmp.Or(t.OverdueAfter, DefaultTimeouts.OverdueAfter)
 }
 
 // DefaultTimeouts applies unless a test shortens it.
@@ -39,14 +48,14 @@ type timeoutsKey struct{}
 
 // WithTimeouts returns a copy of ctx that carries the given timeouts. They apply to any cluster
 // that is read or watched with that context.
-func WithTimeouts(ctx context.Context, p Timeouts) context.Context {
-	return context.WithValue(ctx, timeoutsKey{}, p)
+func WithTimeouts(ctx context.Context, timeouts Timeouts) context.Context {
+	return context.WithValue(ctx, timeoutsKey{}, timeouts)
 }
 
 // TimeoutsFrom returns the timeouts set by WithTimeouts, or DefaultTimeouts if ctx has none.
 func TimeoutsFrom(ctx context.Context) Timeouts {
-	p, _ := ctx.Value(timeoutsKey{}).(Timeouts)
-	return cmp.Or(p, DefaultTimeouts)
+	timeouts, _ := ctx.Value(timeoutsKey{}).(Timeouts)
+	return cmp.Or(timeouts, DefaultTimeouts)
 }
 
 // Timing holds the current time and the observations needed to determine how long work has been
@@ -55,22 +64,26 @@ func TimeoutsFrom(ctx context.Context) Timeouts {
 type Timing struct {
 	Timeouts
 	Now  int64
-	Skew int64 // how far ZooKeeper's clock was seen to be ahead
-	// Watched reports whether kstate has watched the cluster for long enough to know Advanced.
+	Skew int64 // how far ZooKeeper's clock was seen to be ahead of kstate's
+
+	// Watched reports whether kstate has watched the cluster for long enough to rely on Advanced.
 	Watched  bool
-	Advanced int64           // when kstate last saw the controller finish something; 0 if never
-	Departed map[int32]int64 // since when it has seen these brokers down; replaced, never changed
-	Vacated  int64           // when Tick last saw the live brokers left without a controller; 0 if never
-	Served   []Served        // within StuckAfter; replaced, never changed
-	// Supervised tells that the controller is kstate's own, and is idle or held by the operator. Nothing is in
-	// progress then, however young it is.
+	Advanced int64 // when kstate last saw the controller finish something; 0 if never
+
+	// Copies of a Timing share Departed and Served, so these are replaced rather than modified.
+	Departed map[int32]int64 // when kstate first saw each dead broker down
+	Vacated  int64           // when Tick last saw the live brokers lose their controller; 0 if never
+	Served   []Served        // the controller's progress within the last StuckAfter
+
+	// Supervised reports whether the controller is kstate's own, and is idle or paused by the operator.
+	// No task then counts as in progress, however recent it is.
 	Supervised bool
 }
 
 // Served records that kstate saw a pending task finish or make progress.
 type Served struct {
-	At    int64 // by kstate's clock
-	Ready int64 // since when that work could be done, by ZooKeeper's clock
+	At    int64 // when kstate saw that, by its own clock
+	Ready int64 // when the task became ready for the controller, by ZooKeeper's clock
 }
 
 // local converts a znode timestamp to kstate's clock. It returns 0 if the timestamp or the current
@@ -87,8 +100,10 @@ func (t *Timing) local(at int64) int64 {
 // be explained by clock skew.
 func (t *Timing) since(at int64) (age time.Duration, known bool) {
 	const tolerance = 2 * time.Second
+
 	age = time.Duration(t.Now-at) * time.Millisecond
-	return max(age, 0), at > 0 && t.Now > 0 && age > -tolerance
+	known = at > 0 && t.Now > 0 && age > -tolerance
+	return max(age, 0), known
 }
 
 // isYoungerThan reports whether the given timestamp is known to be less than limit ago.
@@ -105,8 +120,8 @@ func (s *Cluster) Age(at int64) (age time.Duration, known bool) {
 // StateWrittenAt returns the time of the last write to any of a topic's partition znodes or states,
 // or 0 if it is unknown.
 func (s *Cluster) StateWrittenAt(topic string) int64 {
-	if te := s.entry(topic); te != nil {
-		return te.writtenBelow
+	if entry := s.entry(topic); entry != nil {
+		return entry.writtenBelow
 	}
 	return 0
 }
@@ -130,15 +145,18 @@ func (s *Cluster) Timing() Timing { return s.timing }
 func (s *Cluster) CompareWith(first *Backlog) {
 	t := &s.timing
 	t.Watched = true
-	wrote := s.backlog.wrote > first.wrote
-	if wrote && first.wrote > 0 { // that write was a moment ago, whatever its time says
-		t.Skew = max(s.backlog.wrote, s.lastArrival()) - t.Now
+
+	// A write between the two reads happened a moment ago, so its timestamp reveals the skew.
+	controllerWrote := s.backlog.wrote > first.wrote
+	if controllerWrote && first.wrote > 0 {
+		t.Skew = max(s.backlog.wrote, s.lastRegistration()) - t.Now
 	}
-	ready, served := s.backlog.servedSince(first)
-	if wrote || served {
+
+	readyAt, served := s.backlog.servedSince(first)
+	if controllerWrote || served {
 		t.Advanced = t.Now
 	}
-	t.noteServed(ready)
+	t.noteServed(readyAt)
 
 	t.Departed = map[int32]int64{}
 	for _, id := range model.Without(first.live, s.cluster.Live()) {
@@ -148,9 +166,9 @@ func (s *Cluster) CompareWith(first *Backlog) {
 	s.backlog = s.backlog.judged(t)
 }
 
-// lastArrival returns the time of the latest registration of a broker or a controller. A skew that ignored it could
-// put that time in the future, where its age is unknown.
-func (s *Cluster) lastArrival() int64 {
+// lastRegistration returns the time of the latest registration of a broker or a controller. A skew
+// that ignored it could put that time in the future, where its age is unknown.
+func (s *Cluster) lastRegistration() int64 {
 	last := s.backlog.elected
 	for _, id := range s.cluster.Live() {
 		last = max(last, s.RegisteredAt(id))
@@ -160,66 +178,91 @@ func (s *Cluster) lastArrival() int64 {
 
 // A ticker accumulates the changes that a Cluster sees between calls to Tick.
 type ticker struct {
-	since    int64 // the first tick; 0 before it
-	newest   int64 // the latest time in any znode
-	written  bool  // newest has risen
-	changed  bool
-	finished bool // a znode is gone that the controller removes when it is done
+	// These two fields carry over from one Tick to the next.
+	firstTickAt int64 // 0 before the first Tick, and again after Interrupt
+	newestMtime int64 // the latest modification time of any znode, by ZooKeeper's clock
+
+	// These are reset by each Tick.
+	changed      bool // something happened that may affect the backlog
+	sawNewWrite  bool // newestMtime has risen
+	sawTaskEnded bool // a znode was deleted that the controller removes when it has finished a task
 }
 
+// note records a change to z, a znode of the given kind.
 func (t *ticker) note(kind model.ZnodeKind, z *model.Znode) {
 	t.changed = true
-	if z.Stat.Mtime > t.newest {
-		t.newest = z.Stat.Mtime
-		t.written = true
+	if z.Stat.Mtime > t.newestMtime {
+		t.newestMtime = z.Stat.Mtime
+		t.sawNewWrite = true
 	}
+
 	switch kind {
-	case model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode,
-		model.DeleteTopicZnode, model.PartitionStateZnode:
-		t.finished = t.finished || z.Missing
+	case model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode,
+		model.ReassignPartitionsZnode, model.DeleteTopicZnode, model.PartitionStateZnode:
+		if z.Missing {
+			t.sawTaskEnded = true
+		}
 	}
 }
 
 // Tick sets the current time of a continuously updated cluster and reevaluates its Backlog. Call it
 // after each batch of changes and about once a second. The last argument sets Timing.Supervised.
-func (s *Cluster) Tick(now int64, p Timeouts, supervised bool) {
-	t := &s.timing
+func (s *Cluster) Tick(now int64, timeouts Timeouts, supervised bool) {
+	// Take the changes since the previous tick, and start collecting anew.
 	seen := s.ticker
-	if seen.since != 0 && seen.written {
-		t.Skew = seen.newest - now
-	}
-	if seen.since != 0 && seen.finished {
-		t.Advanced = now
-	}
-	s.ticker = ticker{since: cmp.Or(seen.since, now), newest: seen.newest}
-	t.Timeouts = p
+	isFirstTick := seen.firstTickAt == 0
+	s.ticker = ticker{firstTickAt: cmp.Or(seen.firstTickAt, now), newestMtime: seen.newestMtime}
+
+	t := &s.timing
+	t.Timeouts = timeouts
 	t.Now = now
 	t.Supervised = supervised
-	t.Watched = now-s.ticker.since >= p.RecheckAfter.Milliseconds()
-	if seen.changed || seen.since == 0 {
+	t.Watched = now-s.ticker.firstTickAt >= timeouts.RecheckAfter.Milliseconds()
+
+	// Changes since a previous tick have only just happened. Those before the first tick may be old.
+	if !isFirstTick && seen.sawNewWrite {
+		t.Skew = seen.newestMtime - now
+	}
+	if !isFirstTick && seen.sawTaskEnded {
+		t.Advanced = now
+	}
+
+	if seen.changed || isFirstTick {
 		s.noteDepartures()
 		earlier := s.backlog
 		s.backlog = s.listBacklog()
-		if seen.since != 0 {
-			ready, _ := s.backlog.servedSince(&earlier)
-			t.noteServed(ready)
-			if s.backlog.leaderless && !earlier.leaderless {
-				t.Vacated = now
-			}
+		if !isFirstTick {
+			s.noteProgressSince(&earlier)
 		}
 	}
+
+	// The tasks' statuses depend on the time, so they can change even if nothing else has.
 	s.backlog = s.backlog.judged(t)
+}
+
+// noteProgressSince records which tasks the controller has served since the earlier backlog, and
+// whether the cluster has lost its controller since then.
+func (s *Cluster) noteProgressSince(earlier *Backlog) {
+	readyAt, _ := s.backlog.servedSince(earlier)
+	s.timing.noteServed(readyAt)
+
+	if s.backlog.leaderless && !earlier.leaderless {
+		s.timing.Vacated = s.timing.Now
+	}
 }
 
 // Interrupt records that kstate has stopped seeing changes for a while. The next Tick then won't
 // assume that the changes applied in the meantime have just happened.
-func (s *Cluster) Interrupt() { s.ticker.since = 0 }
+func (s *Cluster) Interrupt() { s.ticker.firstTickAt = 0 }
 
+// noteDepartures rebuilds Timing.Departed from the brokers that have replicas assigned but are not
+// live. A broker that was already down keeps its time.
 func (s *Cluster) noteDepartures() {
 	departed := map[int32]int64{}
 	for _, id := range s.cluster.Assigned() {
-		departed[id] = cmp.Or(s.timing.Departed[id], s.timing.Now)
+		if !s.cluster.IsLive(id) {
+			departed[id] = cmp.Or(s.timing.Departed[id], s.timing.Now)
+		}
 	}
-	maps.DeleteFunc(departed, func(id int32, _ int64) bool { return s.cluster.IsLive(id) })
 	s.timing.Departed = departed
 }

@@ -27,19 +27,20 @@ func (c UnstablePaths) Partition(tp model.TopicPartition) bool {
 	return c != nil && (c.Topic(tp.Topic) || c.has(model.TopicPartitionPath(tp)))
 }
 
-// Only returns the topic and partition paths that satisfy the given predicate. It always keeps /brokers/ids.
-func (c UnstablePaths) Only(matters func(model.ZnodeRef) bool) (out UnstablePaths) {
+// Only returns the topic and partition paths for which matters returns true. It always keeps /brokers/ids.
+func (c UnstablePaths) Only(matters func(model.ZnodeRef) bool) (kept UnstablePaths) {
 	for _, path := range c {
 		if path == model.BrokerIDsPath || matters(model.ParsePath(path)) {
-			out = append(out, path)
+			kept = append(kept, path)
 		}
 	}
-	return out
+	return kept
 }
 
 // String returns a sentence naming the first few items that kept changing.
 func (c UnstablePaths) String() string {
-	const named = 5
+	const maxNamed = 5
+
 	names := make([]string, len(c))
 	for i, path := range c {
 		switch ref := model.ParsePath(path); ref.Kind {
@@ -51,7 +52,7 @@ func (c UnstablePaths) String() string {
 			names[i] = "the brokers or the controller"
 		}
 	}
-	return model.Printable(model.FirstOf(names, named, ", ")) + " kept changing while the cluster was being read"
+	return model.Printable(model.FirstOf(names, maxNamed, ", ")) + " kept changing while the cluster was being read"
 }
 
 // UnstablePaths returns the subtrees that kept changing while the snapshot was being read.
