@@ -11,111 +11,167 @@ import (
 // Infer guesses a cluster's Config from the data formats of its znodes. The input should include /controller,
 // /feature, the broker registrations and some topics. Paths must not include the chroot.
 func Infer(znodes iter.Seq2[string, []byte]) Config {
-	var seen formats
+	var evidence formatEvidence
 	for path, data := range znodes {
-		seen.add(path, data)
+		evidence.add(path, data)
 	}
+
 	c := DefaultConfig()
-	c.Inferred = Inferred{Release: seen.release(), Listener: model.CommonListener(seen.brokers),
-		Protocol: seen.protocol().String()}
+	c.Inferred = Inferred{
+		Release:  evidence.release(),
+		Listener: model.CommonListener(evidence.brokers),
+		Protocol: evidence.protocol().String(),
+	}
 	return c
 }
 
-// InferTree is like Infer but reads an in-memory tree. It is called every second, so it decodes as
-// few topics as possible. After the first topic, it decodes only those that appear to have a topic
-// ID or use the Kafka 2.4 format.
+// InferTree is like Infer but reads an in-memory tree.
 func InferTree(t *znodes.Tree) Config {
 	return Infer(func(yield func(string, []byte) bool) {
 		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
 		t.Walk(model.FeaturePath, visit)
 		t.Walk(model.ControllerPath, visit)
 		t.Walk(model.BrokerIDsPath, visit)
-		topics, first, seen24 := t.Find(model.TopicsPath), true, false
-		if topics == nil {
-			return
-		}
-		for name, n := range topics.Children() {
-			since24 := !seen24 && bytes.Contains(n.Data, []byte("adding_replicas"))
-			if first || since24 || bytes.Contains(n.Data, []byte("topic_id")) {
-				visit(model.TopicPath(name), n)
-				if a, _, _ := model.DecodeTopic("", n.Data); !a.ID.IsZero() {
-					return
-				}
-			}
-			first, seen24 = false, seen24 || since24
-		}
+		visitSampleTopics(t, visit)
 	})
 }
 
-// formats collects the evidence that znode formats give about the Kafka release that wrote them.
-type formats struct {
-	brokers                   []model.Broker
-	topics, topicID, features bool
-	controller                int32 // the version of a broker's /controller; 0 if there is none
-	since                     model.InterBrokerProtocol
-	finalized                 *model.FinalizedFeatures // nil unless /feature can be decoded
+// visitSampleTopics calls visit for the topics that can reveal something about the Kafka release.
+// InferTree runs every second, so it must decode as few topics as possible. The sample consists of
+// the first topic, the first one in the format of Kafka 2.4, and those that appear to have a topic ID.
+func visitSampleTopics(t *znodes.Tree, visit func(path string, n *znodes.Node) bool) {
+	topics := t.Find(model.TopicsPath)
+	if topics == nil {
+		return
+	}
+
+	isFirst := true
+	seenFormat24 := false
+	for name, n := range topics.Children() {
+		isFirstInFormat24 := !seenFormat24 && bytes.Contains(n.Data, []byte("adding_replicas"))
+		if isFirst || isFirstInFormat24 || bytes.Contains(n.Data, []byte("topic_id")) {
+			visit(model.TopicPath(name), n)
+
+			// A topic ID is the newest feature that a topic can show, so the rest would add nothing.
+			if assignment, _, _ := model.DecodeTopic("", n.Data); !assignment.ID.IsZero() {
+				return
+			}
+		}
+		isFirst = false
+		seenFormat24 = seenFormat24 || isFirstInFormat24
+	}
 }
 
-func (f *formats) add(path string, data []byte) {
-	switch kind := model.ParsePath(path).Kind; {
+// formatEvidence collects the evidence that znode formats give about the Kafka release that wrote them.
+type formatEvidence struct {
+	minRelease model.InterBrokerProtocol // the oldest release that could have written all the znodes
+
+	brokers           []model.Broker
+	controllerVersion int32 // the format version of /controller; 0 unless a broker is the controller
+
+	hasTopics  bool
+	hasTopicID bool
+
+	hasFeatureZnode bool
+	features        *model.FinalizedFeatures // nil unless /feature can be decoded
+}
+
+// add records what the format of one znode reveals.
+func (f *formatEvidence) add(path string, data []byte) {
+	kind := model.ParsePath(path).Kind
+	switch {
 	case kind == model.BrokerZnode:
-		if reg, err := model.DecodeBroker(path, data); err == nil {
-			f.brokers = append(f.brokers, reg.Broker)
-			f.needs(reg.Version >= 5, model.IBP_2_7_IV0)
-		}
+		f.addBroker(path, data)
 	case path == model.FeaturePath:
-		features, err := model.DecodeFeatures(path, data)
-		f.features = true
-		if err == nil {
-			f.finalized = &features
-		}
-		f.needs(true, model.IBP_2_7_IV0)
-		f.needs(err == nil && features.Version >= 2, model.IBP_3_3_IV0)
+		f.addFeatures(path, data)
 	case path == model.ControllerPath:
-		if reg, err := model.DecodeControllerRegistration(path, data); err == nil && !reg.Outsider {
-			f.controller = reg.Version
-			f.needs(reg.Version >= 2, model.IBP_3_4_IV0)
-		}
-	case kind == model.TopicZnode && !f.topicID:
-		a, _, err := model.DecodeTopic(path, data)
-		f.topics, f.topicID = true, err == nil && !a.ID.IsZero()
-		f.needs(a.Version >= 2, model.IBP_2_4_IV0)
-		f.needs(f.topicID, model.IBP_2_8_IV0) // version 3 without an id may be the work of a tool
+		f.addController(path, data)
+	case kind == model.TopicZnode && !f.hasTopicID:
+		f.addTopic(path, data)
 	}
+}
+
+func (f *formatEvidence) addBroker(path string, data []byte) {
+	registration, err := model.DecodeBroker(path, data)
+	if err != nil {
+		return
+	}
+	f.brokers = append(f.brokers, registration.Broker)
+	if registration.Version >= 5 {
+		f.requireRelease(model.IBP_2_7_IV0)
+	}
+}
+
+func (f *formatEvidence) addFeatures(path string, data []byte) {
+	f.hasFeatureZnode = true
+	f.requireRelease(model.IBP_2_7_IV0)
+
+	features, err := model.DecodeFeatures(path, data)
+	if err != nil {
+		return
+	}
+	f.features = &features
+	if features.Version >= 2 {
+		f.requireRelease(model.IBP_3_3_IV0)
+	}
+}
+
+func (f *formatEvidence) addController(path string, data []byte) {
+	// A controller that is not a broker, such as kstate itself, says nothing about the brokers.
+	registration, err := model.DecodeControllerRegistration(path, data)
+	if err != nil || registration.Outsider {
+		return
+	}
+	f.controllerVersion = registration.Version
+	if registration.Version >= 2 {
+		f.requireRelease(model.IBP_3_4_IV0)
+	}
+}
+
+func (f *formatEvidence) addTopic(path string, data []byte) {
+	assignment, _, err := model.DecodeTopic(path, data)
+	f.hasTopics = true
+	f.hasTopicID = err == nil && !assignment.ID.IsZero()
+
+	if assignment.Version >= 2 {
+		f.requireRelease(model.IBP_2_4_IV0)
+	}
+	// Format version 3 also came with Kafka 2.8, but without an ID it may be the work of a tool.
+	if f.hasTopicID {
+		f.requireRelease(model.IBP_2_8_IV0)
+	}
+}
+
+// requireRelease records that the cluster runs at least release v.
+func (f *formatEvidence) requireRelease(v model.InterBrokerProtocol) {
+	f.minRelease = max(f.minRelease, v)
 }
 
 // protocol returns the newest inter-broker protocol that is consistent with the znode formats. It
 // trusts /feature more than the topic znodes. Each new controller updates /feature to match its own
 // protocol, whereas topic znodes keep their old format.
 // Kafka: KafkaController.maybeSetupFeatureVersioning.
-func (f *formats) protocol() model.InterBrokerProtocol {
-	guess := model.GuessProtocol(f.topics, f.topicID, f.features)
+func (f *formatEvidence) protocol() model.InterBrokerProtocol {
+	guess := model.GuessProtocol(f.hasTopics, f.hasTopicID, f.hasFeatureZnode)
 	switch {
-	case f.finalized == nil:
+	case f.features == nil:
 		return guess
-	case f.finalized.Status == model.FeaturesDisabled:
+	case f.features.Status == model.FeaturesDisabled:
 		return model.IBP_2_6_IV0
-	case f.finalized.Version < model.IBP_3_3_IV0.FeatureZnodeVersion():
+	case f.features.Version < model.IBP_3_3_IV0.FeatureZnodeVersion():
 		return min(guess, model.IBP_3_2_IV0)
 	}
 	return model.LatestIBP
 }
 
-// needs records that the cluster runs at least release v, provided that the first argument is true.
-func (f *formats) needs(seen bool, v model.InterBrokerProtocol) {
-	if seen {
-		f.since = max(f.since, v)
-	}
-}
-
 // release returns the range of Kafka releases that is consistent with the znode formats. Only znodes written
 // by the current controller can set an upper bound. Controllers create /feature from Kafka 2.7 on and write
 // version 2 of /controller from 3.4 on, whatever their inter-broker protocol.
-func (f *formats) release() model.Release {
-	r := model.Release{}.Since(f.since)
-	if f.controller == 1 {
+func (f *formatEvidence) release() model.Release {
+	r := model.Release{}.Since(f.minRelease)
+	if f.controllerVersion == 1 {
 		r = r.Until(model.IBP_3_3_IV0)
-		if !f.features {
+		if !f.hasFeatureZnode {
 			r = r.Until(model.IBP_2_6_IV0)
 		}
 	}

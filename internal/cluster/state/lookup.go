@@ -10,48 +10,57 @@ import (
 type ZnodeInfo struct {
 	Exists  bool
 	Version *int32 // data version; nil if the znode doesn't exist or the version is unknown
-	Err     string // why we don't know whether it exists, or what it contains; otherwise empty
+	Err     string // why its existence or content is unknown; otherwise empty
 }
 
 // Lookup returns whether the znode at path exists, along with its version. If an unreadable
 // ancestor makes its existence unknown, the result's Err is set.
 func (s *Cluster) Lookup(path string) ZnodeInfo {
-	see := s.lookup(path)
-	if t, ok := s.znodeErrors[path]; ok {
-		see = ZnodeInfo{Exists: true, Err: t.Err}
-		if !t.Refused {
-			see.Version = &t.Version
+	// A znode with an error exists. Its version is known if it could be read but not decoded.
+	if e, ok := s.znodeErrors[path]; ok {
+		info := ZnodeInfo{Exists: true, Err: e.Err}
+		if !e.Refused {
+			info.Version = &e.Version
+		}
+		return info
+	}
+
+	info := s.lookup(path)
+	if info.Exists {
+		return info
+	}
+
+	// The znode was not seen, but it may be hidden below an unreadable ancestor.
+	for ancestor := model.ParentPath(path); ancestor != ""; ancestor = model.ParentPath(ancestor) {
+		if e, ok := s.znodeErrors[ancestor]; ok && e.Refused {
+			return ZnodeInfo{Err: e.Err}
 		}
 	}
-	if see.Exists {
-		return see
-	}
-	for up := model.ParentPath(path); up != ""; up = model.ParentPath(up) {
-		if t, ok := s.znodeErrors[up]; ok && t.Refused {
-			return ZnodeInfo{Err: t.Err}
-		}
-	}
-	return see
+	return info
 }
 
+// lookup is like Lookup but ignores the recorded read and decode errors.
 func (s *Cluster) lookup(path string) ZnodeInfo {
 	ref := model.ParsePath(path)
-	te := s.entry(ref.Topic)
+	entry := s.entry(ref.Topic)
+
+	// The Cluster keeps the znodes of topics and partitions only in decoded form.
 	switch {
-	case ref.Kind == model.TopicZnode && te != nil && te.exists:
-		version := te.version
-		return ZnodeInfo{Exists: true, Version: &version}
-	case ref.Kind == model.TopicPartitionZnode && te != nil:
-		return ZnodeInfo{Exists: slices.Contains(te.znodes, ref.Partition)}
-	case ref.Kind == model.PartitionStateZnode && te != nil:
-		l := s.cluster.Leadership(ref.TopicPartition())
-		if l == nil {
-			l = te.strays[ref.Partition].leadership
+	case ref.Kind == model.TopicZnode && entry != nil && entry.exists:
+		return ZnodeInfo{Exists: true, Version: new(entry.version)}
+	case ref.Kind == model.TopicPartitionZnode && entry != nil:
+		return ZnodeInfo{Exists: slices.Contains(entry.znodes, ref.Partition)}
+	case ref.Kind == model.PartitionStateZnode && entry != nil:
+		leadership := s.cluster.Leadership(ref.TopicPartition())
+		if leadership == nil {
+			// The znode may belong to a partition that is missing from the topic's assignment.
+			leadership = entry.strays[ref.Partition].leadership
 		}
-		if l != nil {
-			return ZnodeInfo{Exists: true, Version: &l.PartitionEpoch}
+		if leadership != nil {
+			return ZnodeInfo{Exists: true, Version: &leadership.PartitionEpoch}
 		}
 	}
+
 	if z, ok := s.Znode(path); ok {
 		return ZnodeInfo{Exists: true, Version: &z.Stat.Version}
 	}

@@ -11,14 +11,15 @@ func NameBrokers(ids []int32) string { return NameFirstBrokers(ids, len(ids)) }
 
 // NameFirstBrokers is like NameBrokers but lists at most n IDs, followed by a count of the rest.
 func NameFirstBrokers(ids []int32, n int) string {
-	switch last := len(ids) - 1; {
-	case last < 0:
+	switch {
+	case len(ids) == 0:
 		return "no broker"
-	case last == 0:
+	case len(ids) == 1:
 		return fmt.Sprintf("broker %d", ids[0])
-	case last >= n:
+	case len(ids) > n:
 		return "brokers " + model.FirstOf(ids, n, ", ")
-	default:
-		return fmt.Sprintf("brokers %s and %d", model.FirstOf(ids[:last], last, ", "), ids[last])
 	}
+
+	last := len(ids) - 1
+	return fmt.Sprintf("brokers %s and %d", model.FirstOf(ids[:last], last, ", "), ids[last])
 }
