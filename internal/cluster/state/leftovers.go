@@ -6,17 +6,22 @@ import (
 	"kstate/model"
 )
 
+// A partition can be assigned but have no state znode for several reasons. Usually it is new, and
+// the controller has yet to create the znode. But somebody may also have removed znodes by hand
+// while the brokers kept their logs. The functions in this file tell these cases apart.
+
 // A Leftover classifies the data that brokers still hold for a partition whose state is no longer
 // in ZooKeeper.
 type Leftover uint8
 
 const (
+	// NoLeftover means that there is no sign of such data.
 	NoLeftover Leftover = iota
 	// LostState is a partition whose state znode was removed or damaged. Its brokers remember a leader
-	// epoch, and ignore a controller that begins at 0 again.
+	// epoch, and ignore a controller that starts again from epoch 0.
 	LostState
 	// EarlierTopic is a partition of a topic that was removed by hand and created again. Its brokers have
-	// the logs of the earlier topic, and refuse another topic id.
+	// the logs of the earlier topic, and reject the new topic ID.
 	EarlierTopic
 )
 
@@ -29,12 +34,20 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	p := v.Partition(tp)
 	switch {
 	case p == nil || p.Assignment == nil || p.Leadership != nil || p.IsUnseen() || v.IsQueued(tp.Topic):
+		// The partition doesn't exist, has or may have a valid state, or is being deleted anyway.
 		return NoLeftover
 	case p.Unreadable != "":
 		return LostState
 	case s.IsBeingCreated(tp), s.IsAdded(tp), s.unstable.Partition(tp), !s.hasLogs(tp, p):
+		// The partition is new, or kept changing while it was read, or there is no sign of any logs.
 		return NoLeftover
-	case len(s.entry(tp.Topic).znodes) > 0 || s.entry(tp.Topic).hadPartitions || v.Topic(tp.Topic).ID.IsZero():
+	}
+
+	// The brokers probably have logs. These belong to this very topic if a controller has already created
+	// znodes below it. Without a topic ID, the brokers can't tell it from an earlier topic anyway.
+	entry := s.entry(tp.Topic)
+	wasInitialized := len(entry.znodes) > 0 || entry.hadPartitions
+	if wasInitialized || v.Topic(tp.Topic).ID.IsZero() {
 		return LostState
 	}
 	return EarlierTopic
@@ -43,9 +56,11 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 // IsBeingCreated reports whether tp has no state znode because the controller has not created it yet.
 func (s *Cluster) IsBeingCreated(tp model.TopicPartition) bool {
 	status := s.backlog.Status(TaskID{Kind: CreateTopic, Topic: tp.Topic})
+	isPending := status == InProgress || status == Stuck
+
 	p := s.cluster.Partition(tp)
-	return (status == InProgress || status == Stuck) && p != nil && p.Leadership == nil && p.Unreadable == "" &&
-		slices.ContainsFunc(p.Assignment.Replicas, s.cluster.IsLive)
+	lacksStateZnode := p != nil && p.Leadership == nil && p.Unreadable == ""
+	return isPending && lacksStateZnode && slices.ContainsFunc(p.Assignment.Replicas, s.cluster.IsLive)
 }
 
 // IsNew is like IsBeingCreated but returns false if the creation is stuck.
@@ -56,39 +71,45 @@ func (s *Cluster) IsNew(tp model.TopicPartition) bool {
 // IsAdded reports whether tp was added to an existing topic and has never had a state znode, as far
 // as kstate can tell.
 func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
-	te := s.entry(tp.Topic)
+	entry := s.entry(tp.Topic)
 	p := s.cluster.Partition(tp)
-	if p == nil || p.Assignment == nil || p.Leadership != nil || !te.looksAdded(tp.Partition) {
+	if p == nil || p.Assignment == nil || p.Leadership != nil || !entry.looksAdded(tp.Partition) {
 		return false
 	}
-	passedOver := s.backlog.Task(TaskID{Kind: CreateTopic, Topic: tp.Topic}).mayBeRecreated
-	return !passedOver && !s.pruned[tp.Topic] && s.brokersHaveLogs(tp, p) != Yes
+
+	// Rule out the signs of an old partition: the controller has ignored it, somebody has deleted
+	// znodes below the topic, or a broker has a log for it.
+	ignoredByController := s.backlog.Task(TaskID{Kind: CreateTopic, Topic: tp.Topic}).mayBeRecreated
+	hadZnodesDeleted := s.pruned[tp.Topic]
+	return !ignoredByController && !hadZnodesDeleted && s.brokersHaveLogs(tp, p) != Yes
 }
 
 // MayHaveLostState reports whether tp looks newly added but might be an old partition whose znodes
 // were removed by hand. The two cases look the same for a topic's highest-numbered partitions.
 func (s *Cluster) MayHaveLostState(tp model.TopicPartition) bool {
-	return s.IsAdded(tp) && s.pruned == nil && s.brokersHaveLogs(tp, s.cluster.Partition(tp)) != No
+	sourceShowsDeletions := s.pruned != nil
+	return s.IsAdded(tp) && !sourceShowsDeletions && s.brokersHaveLogs(tp, s.cluster.Partition(tp)) != No
 }
 
 // looksAdded reports whether partition n appears to have been added after the topic was created. The signs
 // are that the topic's znode was rewritten and that only lower-numbered partitions have znodes.
 func (te *topic) looksAdded(n int32) bool {
-	rewritten := te.version > 0 || te.czxid == 0 // a source without transaction ids may lack versions too
-	return rewritten && len(te.znodes) > 0 && te.znodes[len(te.znodes)-1] < n
+	// A source without zxids may lack versions too, so a rewrite can't be ruled out there.
+	mayBeRewritten := te.version > 0 || te.czxid == 0
+	return mayBeRewritten && len(te.znodes) > 0 && te.znodes[len(te.znodes)-1] < n
 }
 
 // hasLogs reports whether a live broker has a log for tp, a partition with no state znode. If the
 // brokers' responses are inconclusive, it assumes that a log exists unless a known problem explains
 // the missing znode.
 func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
-	told := s.brokersHaveLogs(tp, p)
-	return told == Yes || told == Undecided && s.createsStates(tp.Topic)
+	reported := s.brokersHaveLogs(tp, p)
+	return reported == Yes || (reported == Undecided && s.createsStates(tp.Topic))
 }
 
 // brokersHaveLogs reports whether any live replica of tp has a log, based only on the brokers' responses.
 func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) Verdict {
-	told := No
+	verdict := No
 	for _, id := range p.Assignment.Replicas {
 		if !s.View().IsLive(id) {
 			continue
@@ -97,28 +118,36 @@ func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) V
 			return Yes
 		}
 		if !s.answers.Knows(id, AboutLogs) {
-			told = Undecided
+			verdict = Undecided
 		}
 	}
-	return told
+	return verdict
 }
 
 // createsStates reports whether the controller should be able to create the topic's partition state
 // znodes. It returns false if a known problem would prevent that.
 func (s *Cluster) createsStates(topic string) bool {
+	// There must be a stable controller, and the topic's ACL must let it write.
 	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
 		return false
 	}
+
+	// If the deletion marker can't be read, the topic may be partly deleted.
 	if s.CheckZnode(model.DeleteTopicPath(topic)) != nil {
-		return false // it may be half deleted
+		return false
 	}
-	parent, _ := s.Znode(model.TopicsPath)
-	if topics, took := parent.Stat.Czxid, s.controller.Stat.Czxid; took > 0 && topics > took {
-		return false // its watch is gone
+
+	// If /brokers/topics was recreated after the controller's election, its watch there is gone.
+	topicsZnode, _ := s.Znode(model.TopicsPath)
+	electedZxid := s.controller.Stat.Czxid
+	if electedZxid > 0 && topicsZnode.Stat.Czxid > electedZxid {
+		return false
 	}
+
+	// The controller reads new topics together, so one bad topic znode makes it fail for all of them.
 	for path := range s.znodeErrors {
 		if model.ParsePath(path).Kind == model.TopicZnode {
-			return false // it reads new topics together, and fails at this one
+			return false
 		}
 	}
 	return true
@@ -128,12 +157,14 @@ func (s *Cluster) createsStates(topic string) bool {
 // also reports whether the deletion has begun. If so, the ISR excludes the live brokers, which may
 // already have deleted their records. The ISR may be empty.
 func KeptISR(l *model.LeaderAndIsr, replicas, live []int32) (isr []int32, begun bool) {
-	const bare = 1 // the controller takes all others out of the ISR
-	if l.Leader != model.NoLeader || len(l.ISR) > bare {
+	// A deletion begins by removing the leader, and all replicas but one from the ISR.
+	if l.Leader != model.NoLeader || len(l.ISR) > 1 {
 		return slices.Clone(l.ISR), false
 	}
-	if inSync := model.Without(l.ISR, live); len(inSync) > 0 {
-		return inSync, true
+
+	// Prefer the last in-sync replica if it is down. Otherwise use all replicas that are down.
+	if downInSync := model.Without(l.ISR, live); len(downInSync) > 0 {
+		return downInSync, true
 	}
 	return model.Without(replicas, live), true
 }

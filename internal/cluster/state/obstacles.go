@@ -7,18 +7,24 @@ import (
 	"kstate/model"
 )
 
-// This file finds what keeps a controller from its work although it runs.
+// This file detects two problems that keep a running controller from doing its work: a lost watch,
+// and a topic config that makes leader elections fail.
 
-// watchedPaths are the znodes whose children every controller watches as long as it is one.
-var watchedPaths = []string{model.DeleteTopicsPath, model.TopicsPath, model.BrokerIDsPath,
-	model.IsrChangeNotificationPath, model.LogDirEventNotificationPath}
+// watchedPaths lists the znodes whose children a controller watches for as long as it is active.
+var watchedPaths = []string{
+	model.DeleteTopicsPath,
+	model.TopicsPath,
+	model.BrokerIDsPath,
+	model.IsrChangeNotificationPath,
+	model.LogDirEventNotificationPath,
+}
 
 // LostWatch returns the path of a watched znode that was deleted and recreated since the current controller
 // was elected, or "" if there is none. Deleting a znode also removes the controller's watch on it.
 func (s *Cluster) LostWatch() string {
-	elected := s.controllerCzxid()
+	electedZxid := s.controllerCzxid()
 	for _, path := range watchedPaths {
-		if z, ok := s.readableZnode(path); ok && elected > 0 && z.Stat.Czxid > elected {
+		if z, ok := s.readableZnode(path); ok && electedZxid > 0 && z.Stat.Czxid > electedZxid {
 			return path
 		}
 	}
@@ -33,10 +39,12 @@ func (s *Cluster) controllerCzxid() int64 {
 	return s.controller.Stat.Czxid
 }
 
+// readableZnode is like Znode but treats a znode that kstate could not read as absent. The
+// controller may well be able to read it, so kstate's error must not be mistaken for the controller's.
 func (s *Cluster) readableZnode(path string) (model.Znode, bool) {
 	z, ok := s.Znode(path)
 	if !ok || z.Err != "" {
-		return model.Znode{Path: path}, false // kstate's error must not pass for one of the controller
+		return model.Znode{Path: path}, false
 	}
 	return z, true
 }
@@ -50,11 +58,15 @@ func FailingElection(v *model.View, read func(path string) (model.Znode, bool)) 
 		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) {
 			continue
 		}
+
 		config, _ := read(model.TopicConfigPath(t.Name))
 		_, err := engine.UncleanAllowed(nil, config)
 		if err == nil {
 			continue
 		}
+
+		// The controller reads the config only if it needs an unclean election, that is, if no
+		// in-sync replica is live.
 		for n, p := range t.Partitions() {
 			if p.State == model.OfflinePartition && !slices.ContainsFunc(p.ISR(), v.IsLive) {
 				return model.TP(t.Name, n), err

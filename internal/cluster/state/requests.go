@@ -11,19 +11,24 @@ import (
 // from electing any leaders. It would also keep other controllers from starting while the request
 // remained in /admin. Kafka: KafkaController.processReplicaLeaderElection,
 // fetchPendingPreferredReplicaElections.
-func ToElect(v *model.View, s model.Strategy, tps []model.TopicPartition) (needed []model.PreviewResult, stateless []model.TopicPartition) {
+func ToElect(
+	v *model.View, strategy model.Strategy, tps []model.TopicPartition,
+) (needed []model.PreviewResult, stateless []model.TopicPartition) {
 	var usable []model.TopicPartition
 	for _, tp := range tps {
 		switch {
 		case v.IsQueued(tp.Topic):
+			// The controller elects no leaders for a topic that is being deleted.
 		case v.Leadership(tp) == nil || len(v.Assignment(tp).Replicas) == 0:
 			stateless = append(stateless, tp)
 		default:
 			usable = append(usable, tp)
 		}
 	}
-	never := func(string) (bool, error) { return false, nil } // neither strategy asks
-	for _, r := range engine.Preview(v, model.NoIBP, s, usable, never) {
+
+	// Neither a preferred nor a forced unclean election depends on unclean.leader.election.enable.
+	uncleanAllowed := func(string) (bool, error) { return false, nil }
+	for _, r := range engine.Preview(v, model.NoIBP, strategy, usable, uncleanAllowed) {
 		if r.Error != model.ErrElectionNotNeeded {
 			needed = append(needed, r)
 		}
@@ -33,15 +38,17 @@ func ToElect(v *model.View, s model.Strategy, tps []model.TopicPartition) (neede
 
 // RequestedTopics returns the set of topics named in the reassignment and preferred election
 // requests under /admin.
-func RequestedTopics(moves, elections model.Znode) map[string]bool {
-	out := map[string]bool{}
-	moved, _ := model.DecodeReassignPartitions(moves.Path, moves.Data)
-	for i := range moved {
-		out[moved[i].Topic] = true
+func RequestedTopics(reassignments, elections model.Znode) map[string]bool {
+	topics := map[string]bool{}
+
+	toReassign, _ := model.DecodeReassignPartitions(reassignments.Path, reassignments.Data)
+	for i := range toReassign {
+		topics[toReassign[i].Topic] = true
 	}
-	elected, _ := model.DecodePreferredReplicaElection(elections.Path, elections.Data)
-	for _, tp := range elected {
-		out[tp.Topic] = true
+
+	toElect, _ := model.DecodePreferredReplicaElection(elections.Path, elections.Data)
+	for _, tp := range toElect {
+		topics[tp.Topic] = true
 	}
-	return out
+	return topics
 }

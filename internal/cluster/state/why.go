@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Why a partition is not OnlinePartition. There are no other values.
+// The reasons why a partition is not in the state OnlinePartition. Why returns no other values.
 const (
 	NoStateZnode            = "no-state-znode"            // there is no state znode
 	StateZnodeUnparsable    = "state-znode-unparsable"    // it exists but can't be read
@@ -20,31 +20,40 @@ const (
 	LiveIsrNotAssigned      = "live-isr-not-assigned"     // isr has live members, but none of them is assigned
 	NewerControllerEpoch    = "newer-controller-epoch"    // written with a higher epoch than /controller_epoch
 	ElectableNow            = "electable-now"             // a controller could elect an in-sync replica now
-	UncleanElectionDisabled = "unclean-election-disabled" // there are live replicas, but none in sync, and unclean election is off
+	UncleanElectionDisabled = "unclean-election-disabled" // only out-of-sync replicas are live, and none may be elected
 	TopicDeleting           = "topic-deleting"            // the topic has a deletion marker
 )
 
-// dependsOnBrokers are the reasons that need to know which brokers are down, and what a
-// controller in ZooKeeper mode would do.
-var dependsOnBrokers = map[string]bool{NoLiveReplica: true, NoLiveIsrMember: true, LiveIsrNotAssigned: true, NewerControllerEpoch: true,
-	ElectableNow: true, UncleanElectionDisabled: true}
+// dependsOnBrokers is the set of reasons that can be given only if kstate knows which brokers are
+// down and what a controller in ZooKeeper mode would do.
+var dependsOnBrokers = map[string]bool{
+	NoLiveReplica:           true,
+	NoLiveIsrMember:         true,
+	LiveIsrNotAssigned:      true,
+	NewerControllerEpoch:    true,
+	ElectableNow:            true,
+	UncleanElectionDisabled: true,
+}
 
 // Why returns the reasons why tp is not online, as far as the znodes show them. It returns nil if
 // the partition is online, has no assignment or is in an unknown state.
 func (s *Cluster) Why(tp model.TopicPartition) []string {
-	return slices.DeleteFunc(Why(s.View(), tp, s.UncleanElectionEnabled), func(word string) bool { return s.CannotTell(word, tp.Topic) })
+	reasons := Why(s.View(), tp, s.UncleanElectionEnabled)
+	return slices.DeleteFunc(reasons, func(reason string) bool { return s.CannotTell(reason, tp.Topic) })
 }
 
 // CannotTell reports whether a reason returned by Cluster.Why is uncertain because it depends on
 // information that kstate could not read.
-func (s *Cluster) CannotTell(word, topic string) bool {
-	switch word {
+func (s *Cluster) CannotTell(reason, topic string) bool {
+	switch reason {
 	case UncleanElectionDisabled:
 		missing := s.Setting(model.UncleanSetting, topic, s.Controller().ID).Missing
-		return s.Pasted() || missing != nil && missing.Path != ""
+		configIsUnreadable := missing != nil && missing.Path != ""
+		return s.Pasted() || configIsUnreadable
 	case NewerControllerEpoch:
 		return s.CheckZnode(model.ControllerEpochPath) != nil
 	case ElectableNow:
+		// The controller elects no leader if the topic is marked for deletion.
 		return s.CheckZnode(model.DeleteTopicPath(topic)) != nil
 	}
 	return false
@@ -53,40 +62,57 @@ func (s *Cluster) CannotTell(word, topic string) bool {
 // Why is like Cluster.Why but accepts any view, including a controller's in-memory state. In the
 // controller's state, a replica is not live if its broker is shutting down or its log directory has
 // failed. The callback reports whether unclean.leader.election.enable is set for a topic.
-func Why(v *model.View, tp model.TopicPartition, unclean func(topic string) bool) []string {
+func Why(v *model.View, tp model.TopicPartition, uncleanEnabled func(topic string) bool) []string {
 	p := v.Partition(tp)
 	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() || p.IsUnseen() {
 		return nil
 	}
-	var why []string
-	say := func(on bool, word string) {
-		if on && (v.ShowsWhoIsDown() || !dependsOnBrokers[word]) {
-			why = append(why, word)
+
+	var reasons []string
+	addIf := func(applies bool, reason string) {
+		if applies && (v.ShowsWhoIsDown() || !dependsOnBrokers[reason]) {
+			reasons = append(reasons, reason)
 		}
 	}
-	live := func(id int32) bool { return v.IsReplicaOnline(id, tp, false) }
-	elected := engine.Preview(v, model.NoIBP, model.OfflineStrategy, []model.TopicPartition{tp}, func(topic string) (bool, error) { return unclean(topic), nil })[0]
-	candidate := func(ok func(c model.Candidate) bool) bool { return slices.ContainsFunc(elected.Verdict.Candidates, ok) }
-	liveReplica := candidate(func(c model.Candidate) bool { return c.Online })
+	isLive := func(id int32) bool { return v.IsReplicaOnline(id, tp, false) }
 
-	l, assigned := p.Leadership, len(p.Assignment.Replicas) > 0
-	say(l == nil && p.Unreadable == "", NoStateZnode)
-	say(l == nil && p.Unreadable != "", StateZnodeUnparsable)
-	say(l != nil && l.Leader == model.NoLeader, LeaderNone)
-	say(l != nil && l.Leader != model.NoLeader && !live(l.Leader), LeaderNotLive)
-	say(!assigned, AssignmentEmpty)
-	say(assigned && !liveReplica, NoLiveReplica)
-	if l != nil {
-		liveISR := slices.ContainsFunc(l.ISR, live)
-		say(len(l.ISR) == 0, IsrEmpty)
-		say(len(l.ISR) > 0 && !liveISR, NoLiveIsrMember)
-		say(liveISR && !candidate(func(c model.Candidate) bool { return c.Electable() }), LiveIsrNotAssigned)
-		say(l.ControllerEpoch > v.Epoch, NewerControllerEpoch)
-		say(elected.Error == model.ErrNone && !elected.Verdict.Unclean, ElectableNow)
-		say(!liveISR && liveReplica && !unclean(tp.Topic), UncleanElectionDisabled)
+	// The state znode and its leader.
+	state := p.Leadership
+	addIf(state == nil && p.Unreadable == "", NoStateZnode)
+	addIf(state == nil && p.Unreadable != "", StateZnodeUnparsable)
+	addIf(state != nil && state.Leader == model.NoLeader, LeaderNone)
+	addIf(state != nil && state.Leader != model.NoLeader && !isLive(state.Leader), LeaderNotLive)
+
+	// The assigned replicas, which are the candidates in an election.
+	election := previewOfflineElection(v, tp, uncleanEnabled)
+	candidates := election.Verdict.Candidates
+	isAssigned := len(p.Assignment.Replicas) > 0
+	hasLiveReplica := slices.ContainsFunc(candidates, func(c model.Candidate) bool { return c.Online })
+	addIf(!isAssigned, AssignmentEmpty)
+	addIf(isAssigned && !hasLiveReplica, NoLiveReplica)
+
+	// The ISR, and what an election would do with it.
+	if state != nil {
+		hasLiveISRMember := slices.ContainsFunc(state.ISR, isLive)
+		hasElectable := slices.ContainsFunc(candidates, func(c model.Candidate) bool { return c.Electable() })
+		addIf(len(state.ISR) == 0, IsrEmpty)
+		addIf(len(state.ISR) > 0 && !hasLiveISRMember, NoLiveIsrMember)
+		addIf(hasLiveISRMember && !hasElectable, LiveIsrNotAssigned)
+		addIf(state.ControllerEpoch > v.Epoch, NewerControllerEpoch)
+		addIf(election.Error == model.ErrNone && !election.Verdict.Unclean, ElectableNow)
+		addIf(!hasLiveISRMember && hasLiveReplica && !uncleanEnabled(tp.Topic), UncleanElectionDisabled)
 	}
-	say(v.IsQueued(tp.Topic), TopicDeleting)
-	return why
+
+	addIf(v.IsQueued(tp.Topic), TopicDeleting)
+	return reasons
+}
+
+// previewOfflineElection predicts the result of the election that a controller runs when tp is offline.
+func previewOfflineElection(
+	v *model.View, tp model.TopicPartition, uncleanEnabled func(topic string) bool,
+) model.PreviewResult {
+	uncleanAllowed := func(topic string) (bool, error) { return uncleanEnabled(topic), nil }
+	return engine.Preview(v, model.NoIBP, model.OfflineStrategy, []model.TopicPartition{tp}, uncleanAllowed)[0]
 }
 
 // UncleanElectionEnabled reports whether the current controller would allow an unclean election for
@@ -104,21 +130,25 @@ func (s *Cluster) data(path string) []byte {
 // IneligibleReasons returns the reasons why a marked topic can't be deleted yet, as far as the
 // znodes show them. The znodes alone don't reveal failed log directories.
 func (s *Cluster) IneligibleReasons(topic string) []model.IneligibleReason {
-	if te := s.entry(topic); te != nil {
-		return s.ineligible(te)
+	if entry := s.entry(topic); entry != nil {
+		return s.ineligible(entry)
 	}
 	return nil
 }
 
-func (s *Cluster) ineligible(te *topic) []model.IneligibleReason {
-	if !te.marked || !te.exists {
+// ineligible is like IneligibleReasons but takes the Cluster's entry for the topic.
+func (s *Cluster) ineligible(entry *topic) []model.IneligibleReason {
+	if !entry.marked || !entry.exists {
 		return nil
 	}
-	if on, _ := s.DeletionSwitch(); !on {
-		return []model.IneligibleReason{model.DeleteTopicDisabled} // Kafka removes the marker without any further check
+
+	// If deletion is disabled, Kafka removes the marker without checking anything else.
+	if enabled, _ := s.DeletionSwitch(); !enabled {
+		return []model.IneligibleReason{model.DeleteTopicDisabled}
 	}
+
 	var reasons []model.IneligibleReason
-	t := s.cluster.Topic(te.name)
+	t := s.cluster.Topic(entry.name)
 	if t.ReplicaCounts[model.OfflineReplica] > 0 {
 		reasons = append(reasons, model.OfflineReplicas)
 	}
