@@ -16,9 +16,9 @@ const (
 	replicasCatchUp = "catch_up"
 )
 
-// onEach returns simulated changes that perform the given steps on each broker in ids. All the
+// changesOnBrokers returns simulated changes that perform the given steps on each broker in ids. All the
 // steps for one broker come before those for the next.
-func onEach(ids []int32, steps ...string) (list []model.Change) {
+func changesOnBrokers(ids []int32, steps ...string) (list []model.Change) {
 	for _, id := range ids {
 		for _, step := range steps {
 			list = append(list, model.Change{Do: step, Broker: id})
@@ -30,7 +30,7 @@ func onEach(ids []int32, steps ...string) (list []model.Change) {
 // start returns a plan that starts the given brokers without any precautions. To start them safely,
 // use adviser.bringBack, which chooses the order and adds preconditions.
 func start(ids ...int32) Plan {
-	a := action{kind: StartBroker, verb: model.ActionStart, words: "start " + brokers(ids), brokers: ids, changes: onEach(ids, brokerUp)}
+	a := action{kind: StartBroker, verb: model.ActionStart, words: "start " + brokers(ids), brokers: ids, changes: changesOnBrokers(ids, brokerUp)}
 	for _, id := range ids {
 		a.screen = append(a.screen, model.StartBroker{Broker: id})
 	}
@@ -43,7 +43,7 @@ func start(ids ...int32) Plan {
 func startEmpty(ids ...int32) Plan {
 	words := byNumber(ids, fmt.Sprintf("start an empty broker with id %d", ids[0]), "start "+brokers(ids)+" with empty disks")
 	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
-		changes: append(onEach(ids, diskLost), onEach(ids, brokerUp)...)})
+		changes: append(changesOnBrokers(ids, diskLost), changesOnBrokers(ids, brokerUp)...)})
 	if slices.Max(ids) > lastStaticID {
 		return plan.noting("a generated id is kept in meta.properties. If that file is missing, set broker.id to that id and " +
 			"set broker.id.generation.enable=false")
@@ -52,7 +52,7 @@ func startEmpty(ids ...int32) Plan {
 }
 
 func (pl *planner) restart(ids ...int32) Plan {
-	a := action{kind: RestartBroker, verb: model.ActionRestart, words: "restart " + inTurn(ids), brokers: ids, changes: onEach(ids, brokerDown, brokerUp)}
+	a := action{kind: RestartBroker, verb: model.ActionRestart, words: "restart " + inTurn(ids), brokers: ids, changes: changesOnBrokers(ids, brokerDown, brokerUp)}
 	for _, id := range ids {
 		a.screen = append(a.screen, model.RestartBroker{Broker: id})
 	}
@@ -80,7 +80,7 @@ func moveController() Plan {
 // awaitSync returns a plan that waits for the given brokers to catch up. Simulating it shows what
 // happens once they are in sync, but doesn't prove that they will get there.
 func awaitSync(kind model.RemedyKind, ids ...int32) Plan {
-	return planOf(action{kind: kind, verb: model.ActionWait, words: "wait for " + brokers(ids) + " to catch up", brokers: ids, changes: onEach(ids, replicasCatchUp)})
+	return planOf(action{kind: kind, verb: model.ActionWait, words: "wait for " + brokers(ids) + " to catch up", brokers: ids, changes: changesOnBrokers(ids, replicasCatchUp)})
 }
 
 func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).withoutTrial() }

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-func electionOf(s model.Strategy, subject model.Subject) []model.Command {
+func dashboardElection(s model.Strategy, subject model.Subject) []model.Command {
 	return []model.Command{model.RunElection{Strategy: s, Scope: model.Scope{Subject: subject}}}
 }
 
@@ -19,15 +19,15 @@ func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
 	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leader for " + tp.String(),
 		command: kstate("elect run --strategy preferred", partitionOptions(tp)),
-		screen:  electionOf(model.PreferredStrategy, model.PartitionAsSubject(tp)),
-		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)}}).noting(pl.unaskedLeaders())
+		screen:  dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
+		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)}}).noting(pl.reachabilityCaveat())
 }
 
 func (pl *planner) electAllPreferred() Plan {
 	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leaders",
 		command: kstate("elect run --strategy preferred --all"),
-		screen:  electionOf(model.PreferredStrategy, model.Subject{}),
-		changes: []model.Change{{Do: "elect_all_preferred"}}}).noting(pl.unaskedLeaders())
+		screen:  dashboardElection(model.PreferredStrategy, model.Subject{}),
+		changes: []model.Change{{Do: "elect_all_preferred"}}}).noting(pl.reachabilityCaveat())
 }
 
 func balanceTopic(topic string) Plan {
@@ -39,13 +39,13 @@ func (pl *planner) balanceLeaders() Plan {
 	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "balance the leaders (no data is copied)",
 		command: kstate("elect balance"),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
-		changes: []model.Change{{Do: "balance"}}}).noting(pl.unaskedLeaders())
+		changes: []model.Change{{Do: "balance"}}}).noting(pl.reachabilityCaveat())
 }
 
-// unaskedLeaders returns a caveat for an election that replaces working leaders. The caveat warns
+// reachabilityCaveat returns a caveat for an election that replaces working leaders. The caveat warns
 // that the new leaders are only assumed to be reachable. If the brokers have been queried,
-// unaskedLeaders returns "".
-func (pl *planner) unaskedLeaders() string {
+// reachabilityCaveat returns "".
+func (pl *planner) reachabilityCaveat() string {
 	if pl.answers().Asked() {
 		return ""
 	}
@@ -64,7 +64,7 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
 	a.addition = NamePartitions(list) // a scope such as --all does not say whose records are lost
 	if len(list) == 1 {
-		a.screen = electionOf(model.OfflineUncleanStrategy, model.PartitionAsSubject(list[0]))
+		a.screen = dashboardElection(model.OfflineUncleanStrategy, model.PartitionAsSubject(list[0]))
 	}
 	if len(list) == 1 && pl.inSyncIsUp(list[0]) { // such a request takes a replica in sync if there is one
 		a.words = fmt.Sprintf("elect a leader for %s only", list[0])
@@ -82,8 +82,8 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 	const widens = "the election will also cover partitions that go offline before you run it, so check its plan"
 	groups := groupByTopic(list)
-	plan := pl.givingUp(list)
-	plan = then(plan, pl.compareLogs(plan.loses)).noting(pl.passedOverInMove(list))
+	plan := pl.riskingRecords(list)
+	plan = then(plan, pl.compareLogs(plan.loses)).noting(pl.shorterLogCaveat(list))
 	if pl.mayPredate24() {
 		return then(plan, pl.putBestFirst(topicsOf(list)), pl.allowUncleanOnce(topicsOf(list)))
 	}
@@ -106,22 +106,22 @@ func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 // unclean election. It returns an empty plan if the brokers have already been queried, or if
 // querying them wouldn't help to choose a leader.
 func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
-	if pl.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return pl.unaskedLogs(tp) != "" }) {
+	if pl.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return pl.unknownLogsCaveat(tp) != "" }) {
 		return Plan{}
 	}
 	return planOf(action{verb: model.ActionLook, preparatory: true,
 		words: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log"})
 }
 
-// givingUp returns a plan with no actions that marks the given partitions as at risk of data loss
+// riskingRecords returns a plan with no actions that marks the given partitions as at risk of data loss
 // from an unclean election. It skips any partition that has only one replica or has an in-sync
 // replica online.
-func (pl *planner) givingUp(list []model.TopicPartition) (plan Plan) {
+func (pl *planner) riskingRecords(list []model.TopicPartition) (plan Plan) {
 	for _, tp := range list {
 		p := pl.view.Partition(tp)
 		if !pl.inSyncIsUp(tp) && len(model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))) > 1 {
 			plan.loses = append(plan.loses, tp)
-			plan.caveat = cmp.Or(plan.caveat, pl.unaskedLogs(tp))
+			plan.caveat = cmp.Or(plan.caveat, pl.unknownLogsCaveat(tp))
 		}
 	}
 	return plan
@@ -142,9 +142,9 @@ func (pl *planner) allowUncleanOnce(topics []string) Plan {
 	return then(pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "true"), moveController().adding(" and wait until it has elected leaders"), undo)
 }
 
-// unaskedLogs returns a caveat for an unclean election of tp if several replicas are online and
+// unknownLogsCaveat returns a caveat for an unclean election of tp if several replicas are online and
 // kstate can't tell which has the most records. Otherwise it returns "".
-func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
+func (pl *planner) unknownLogsCaveat(tp model.TopicPartition) string {
 	live := pl.onlineReplicas(tp)
 	unknown := func(id int32) bool {
 		_, known := pl.answers().LogEnd(id, tp)
@@ -218,10 +218,10 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 		"or Kafka will elect shorter logs", len(edits)), moveController().adding(" so that it reads the new order"))
 }
 
-// passedOverInMove returns a caveat that an unclean election won't choose the best replica for some
+// shorterLogCaveat returns a caveat that an unclean election won't choose the best replica for some
 // of the given partitions. This happens when a partition is being reassigned, which prevents
 // reordering its replicas. The result is "" if no partition is affected.
-func (pl *planner) passedOverInMove(list []model.TopicPartition) string {
+func (pl *planner) shorterLogCaveat(list []model.TopicPartition) string {
 	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
 		if !pl.isMoving(tp) {
 			return true
@@ -246,7 +246,7 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 		return plan, nil
 	}
 	best := order[0]
-	plan = pl.givingUp([]model.TopicPartition{tp})
+	plan = pl.riskingRecords([]model.TopicPartition{tp})
 	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
 		words:   fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s", best, tp, merit),
 		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), pl.bootstrapOption()),

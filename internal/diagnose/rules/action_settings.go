@@ -61,7 +61,7 @@ func (pl *planner) configure(kind model.RemedyKind, topic, key, value string) Pl
 		}
 		return pl.write(words, path, data)
 	}
-	a := action{kind: kind, words: words, screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{pl.written(path, data)}}
+	a := action{kind: kind, words: words, screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{pl.upsertChange(path, data)}}
 	return pl.alterConfig(a, path, "--add-config", key+"="+value)
 }
 
@@ -144,7 +144,7 @@ func (pl *planner) removeRateLimits(limits []rateLimit, followers ...int32) Plan
 		if l.path == model.BrokerDefaultConfigPath() {
 			whose = "all brokers"
 		}
-		a := action{kind: RemoveThrottle, words: fmt.Sprintf("remove the %s throttle from %s", l.side, whose), changes: onEach(followers, replicasCatchUp)}
+		a := action{kind: RemoveThrottle, words: fmt.Sprintf("remove the %s throttle from %s", l.side, whose), changes: changesOnBrokers(followers, replicasCatchUp)}
 		steps = append(steps, pl.alterConfig(a, l.path, "--delete-config", l.key()))
 	}
 	return then(steps...)

@@ -25,21 +25,21 @@ func writing(step, path string, data []byte) model.Change {
 	return model.Change{Do: step, Path: path, Data: new(string(data))}
 }
 
-// written returns a simulated change that writes data to the znode at path, creating the znode if necessary.
-func (pl *planner) written(path string, data []byte) model.Change {
+// upsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
+func (pl *planner) upsertChange(path string, data []byte) model.Change {
 	if pl.lookup(path).Exists {
 		return writing(znodeSet, path, data)
 	}
 	return writing(znodeCreated, path, data)
 }
 
-// versioned returns a zookeeper-shell.sh command that fails if the znode has changed since kstate read it.
+// versionedCommand returns a zookeeper-shell.sh command that fails if the znode has changed since kstate read it.
 //
 // Before Kafka 2.4, the shell takes the znode version as its last argument. Later releases take it
 // with -v. If the release is unknown, the command uses the old syntax, which newer shells accept
 // without checking the version. The new syntax would be riskier, because an old shell rejects it
 // but still exits with status 0.
-func (pl *planner) versioned(verb, path string, data ...string) command {
+func (pl *planner) versionedCommand(verb, path string, data ...string) command {
 	args := append([]string{verb, path}, data...)
 	switch version := pl.lookup(path).Version; {
 	case version == nil:
@@ -71,14 +71,14 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 	shown := blankValue
 	if data != nil {
 		a.screen = []model.Command{model.WriteZnode{Path: path, Data: data}}
-		a.changes = []model.Change{pl.written(path, data)}
+		a.changes = []model.Change{pl.upsertChange(path, data)}
 		if len(data) <= maxArgument {
 			shown = string(data)
 		}
 	}
-	plan := pl.edit(a, shown)
+	plan := pl.editZnode(a, shown)
 	if shown == blankValue {
-		return plan.noting("replace " + blankValue + " with the znode's full value, in single quotes").noting(pl.formOf(path))
+		return plan.noting("replace " + blankValue + " with the znode's full value, in single quotes").noting(pl.znodeFormatHint(path))
 	}
 	if len(shown) > maxDataShown {
 		return plan.asOneStep(words)
@@ -90,31 +90,31 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 // two forms of the value: one to display, with the missing parts marked (shown), and one to use in
 // simulations (standIn).
 func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan {
-	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{pl.written(path, standIn)}}
+	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{pl.upsertChange(path, standIn)}}
 	if len(shown) > maxArgument {
 		return pl.write(words, path, nil)
 	}
-	plan := pl.edit(a, shown)
+	plan := pl.editZnode(a, shown)
 	if len(shown) > maxDataShown {
 		return plan.asOneStep(words)
 	}
 	return plan
 }
 
-// edit returns a plan for action a with a command that writes value to the znode at a.path. If the
+// editZnode returns a plan for action a with a command that writes value to the znode at a.path. If the
 // znode exists, the plan saves the old value first.
-func (pl *planner) edit(a action, value string) Plan {
+func (pl *planner) editZnode(a action, value string) Plan {
 	if !pl.lookup(a.path).Exists {
 		a.command = command{zookeeperShell, []string{"create", a.path, value}}
 		return planOf(a)
 	}
-	a.command = pl.versioned("set", a.path, value)
+	a.command = pl.versionedCommand("set", a.path, value)
 	return then(saveValue(a.path), planOf(a)).noting(pl.shellCaveat())
 }
 
-// formOf describes the expected format of the znode at path. It returns "" unless the znode holds a
+// znodeFormatHint describes the expected format of the znode at path. It returns "" unless the znode holds a
 // partition state, a topic or a config.
-func (pl *planner) formOf(path string) string {
+func (pl *planner) znodeFormatHint(path string) string {
 	switch ref := model.ParsePath(path); {
 	case ref.Kind == model.PartitionStateZnode:
 		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, pl.view.Epoch) +
@@ -136,7 +136,7 @@ func (pl *planner) formOf(path string) string {
 func (pl *planner) remove(paths ...string) Plan {
 	var steps []Plan
 	for _, path := range paths {
-		a := action{kind: EditZnode, verb: model.ActionRun, words: "delete " + path, path: path, command: pl.versioned("delete", path),
+		a := action{kind: EditZnode, verb: model.ActionRun, words: "delete " + path, path: path, command: pl.versionedCommand("delete", path),
 			changes: []model.Change{{Do: znodeDeleted, Path: path}}}
 		subtree := pl.subtree(path)
 		for _, below := range slices.Backward(subtree) {

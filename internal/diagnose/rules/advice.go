@@ -23,9 +23,9 @@ type adviser struct {
 
 	// Some plans never get to the judge: those of causes, and of findings that only a frame shows. guard adds their
 	// precautions, since it has the znodes, which a checker of a controller's memory or of a frame lacks.
-	guard  *adviser
-	to     Target
-	worded map[hintKey]model.Remedy
+	guard           *adviser
+	to              Target
+	guardedRemedies map[guardedRemedyKey]model.Remedy
 
 	// What several remedies need is worked out once, when the first one asks.
 	harmByController     func() *model.Finding

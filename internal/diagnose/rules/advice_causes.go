@@ -9,9 +9,9 @@ import (
 // Remedies belong to findings. A cause in the answer of kstate why shows those of the findings behind it, and has
 // advice of its own only for what no finding is about. That is never tried, and never called a fix.
 
-// A hintKey is the cache key for the results of adviser.guarded. They are cached because choosing
+// A guardedRemedyKey is the cache key for the results of adviser.guarded. They are cached because choosing
 // precautions involves scanning the whole cluster, which is too slow to repeat for every frame.
-type hintKey struct {
+type guardedRemedyKey struct {
 	plan model.RemedyKey
 	to   Target
 }
@@ -35,8 +35,8 @@ func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 // guarded adds the necessary precautions to p and returns it as a model.Remedy. Results are cached.
 func (adv *adviser) guarded(p Plan) model.Remedy {
 	guard := adv.guard
-	key := hintKey{p.Key(), adv.to}
-	if r, known := guard.worded[key]; known {
+	key := guardedRemedyKey{p.Key(), adv.to}
+	if r, known := guard.guardedRemedies[key]; known {
 		return r
 	}
 	p = guard.WithFirstAid(guard.WithPrecautions(p))
@@ -48,10 +48,10 @@ func (adv *adviser) guarded(p Plan) model.Remedy {
 	if p.Else != nil {
 		r.Else = new(adv.guarded(*p.Else))
 	}
-	if guard.worded == nil {
-		guard.worded = map[hintKey]model.Remedy{}
+	if guard.guardedRemedies == nil {
+		guard.guardedRemedies = map[guardedRemedyKey]model.Remedy{}
 	}
-	guard.worded[key] = r
+	guard.guardedRemedies[key] = r
 	return r
 }
 
@@ -84,7 +84,7 @@ func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSu
 func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list []model.Finding) {
 	for _, f := range Join(c.clusterFindings(), ofFrame) {
 		behind := func(x model.Cause) bool {
-			return blocks(&f, &x) || isCause(&f, &x) && (f.Path != "" || f.Text == x.Subject)
+			return isBlockerOfCause(&f, &x) || isCause(&f, &x) && (f.Path != "" || f.Text == x.Subject)
 		}
 		if !isAbout(&f, e.Subject) && slices.ContainsFunc(e.Causes, behind) {
 			list = append(list, f)
@@ -92,33 +92,33 @@ func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (list [
 	}
 	for i := range e.Causes {
 		if x := &e.Causes[i]; e.Subject.Topic == "" || e.Subject.Kind == model.ReplicaSubject {
-			list = append(list, c.behindState(x, e.Subject)...)
+			list = append(list, c.summarizedFindings(x, e.Subject)...)
 		}
 	}
 	return list
 }
 
-// behindState returns the partition findings that underlie x, a cause that summarizes several
+// summarizedFindings returns the partition findings that underlie x, a cause that summarizes several
 // partitions. It checks only the first partition in x's evidence and omits findings about the given
 // subject. It returns nil for other kinds of causes.
-func (c *Checker) behindState(x *model.Cause, subject model.Subject) []model.Finding {
+func (c *Checker) summarizedFindings(x *model.Cause, subject model.Subject) []model.Finding {
 	i := slices.IndexFunc(x.Evidence, func(e model.Evidence) bool { return model.ParsePath(e.Path).Kind == model.PartitionStateZnode })
-	if i < 0 || summedUp[x.What] == nil {
+	if i < 0 || summarizedKinds[x.What] == nil {
 		return nil
 	}
 	list := c.FindingsAbout(model.PartitionAsSubject(model.ParsePath(x.Evidence[i].Path).TopicPartition()))
-	return slices.DeleteFunc(list, func(f model.Finding) bool { return !f.Is(summedUp[x.What]...) || isAbout(&f, subject) })
+	return slices.DeleteFunc(list, func(f model.Finding) bool { return !f.Is(summarizedKinds[x.What]...) || isAbout(&f, subject) })
 }
 
-// summedUp has the kinds of findings about partitions for which a cause of another subject stands.
-var summedUp = map[string][]Kind{
+// summarizedKinds has the kinds of findings about partitions for which a cause of another subject stands.
+var summarizedKinds = map[string][]Kind{
 	NotInISR:                    {UnderReplicated, ReassignmentInProgress},
 	LeaderImbalance:             {LeaderNotPreferred},
 	string(UnderReplicated):     {UnderReplicated},
 	string(StateFromNewerEpoch): {StateFromNewerEpoch},
 }
 
-func blocks(f *model.Finding, x *model.Cause) bool {
+func isBlockerOfCause(f *model.Finding, x *model.Cause) bool {
 	return slices.Contains(x.BlockedBy, rootName(f)) || f.Is(LogDirOffline) && slices.Contains(x.BlockedBy, because(*f.Broker))
 }
 
@@ -150,7 +150,7 @@ func ShowRemedies(e *model.Explanation, related []model.Finding) {
 		}
 	}
 	for i := range e.Causes {
-		showRemedies(&e.Causes[i], behind[i], e.Subject)
+		attachRemedies(&e.Causes[i], behind[i], e.Subject)
 	}
 }
 
@@ -159,7 +159,7 @@ func findingsBehind(x *model.Cause, findings []*model.Finding, subject model.Sub
 	itself := slices.ContainsFunc(findings, func(f *model.Finding) bool { return isCause(f, x) })
 	return slices.DeleteFunc(findings, func(f *model.Finding) bool {
 		standsFor := !itself && isAbout(f, subject) && Explains(x, f)
-		return !standsFor && !f.Is(summedUp[x.What]...) && !isCause(f, x) && !blocks(f, x)
+		return !standsFor && !f.Is(summarizedKinds[x.What]...) && !isCause(f, x) && !isBlockerOfCause(f, x)
 	})
 }
 
@@ -173,9 +173,9 @@ func isOfOtherPartition(f *model.Finding, x *model.Cause) bool {
 	return !among
 }
 
-// showRemedies adds the remedies for the given findings to x. A subject such as a topic can have
+// attachRemedies adds the remedies for the given findings to x. A subject such as a topic can have
 // findings for many partitions, so only the best few remedies for those findings are added.
-func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject) {
+func attachRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject) {
 	var own []model.Advice
 	var ofPartitions []*model.Finding
 	for _, f := range behind {

@@ -13,8 +13,8 @@ import (
 // maxFixes is how many remedies a text has for one cause.
 const maxFixes = 3
 
-// atOnce is the weight of a command that helps now against an error: a broker may take long to start.
-const atOnce = 1_000_000
+// immediateFixBonus is the weight of a command that helps now against an error: a broker may take long to start.
+const immediateFixBonus = 1_000_000
 
 // SortAdvice sorts list in place from least to most harmful, except that retiring a broker always
 // comes last. It returns the remedies that worked in a simulation.
@@ -39,8 +39,8 @@ func includes(r, other *model.Remedy) bool {
 	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
 		return hasActionsOf(r, other)
 	}
-	if awaited(r) != nil && awaited(other) != nil {
-		return len(model.Without(awaited(other), awaited(r))) == 0
+	if awaitedBrokers(r) != nil && awaitedBrokers(other) != nil {
+		return len(model.Without(awaitedBrokers(other), awaitedBrokers(r))) == 0
 	}
 	if !onlyStarts(r) || !onlyStarts(other) || len(other.Act) == 0 || r.Worst() > other.Worst() {
 		return false
@@ -53,9 +53,9 @@ func onlyStarts(r *model.Remedy) bool {
 	return r.Kind == StartBroker || len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
 }
 
-// awaited returns the brokers that r waits for, if r simply waits for replicas to catch up.
+// awaitedBrokers returns the brokers that r waits for, if r simply waits for replicas to catch up.
 // Otherwise it returns nil.
-func awaited(r *model.Remedy) []int32 {
+func awaitedBrokers(r *model.Remedy) []int32 {
 	if r.Kind != AwaitReplica && r.Kind != AwaitMove || r.Order[0].Kind != model.ActionWait {
 		return nil
 	}
@@ -66,10 +66,10 @@ func awaited(r *model.Remedy) []int32 {
 // given advice, extended to wait for more brokers. The extra brokers come from each finding's first
 // remedy, if that remedy is of the same kind as the advice.
 func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
-	ids := slices.Clone(awaited(&one.Remedy))
+	ids := slices.Clone(awaitedBrokers(&one.Remedy))
 	for _, f := range findings {
 		if a := &f.Advice[0]; a.Kind == one.Kind && a.Tested == one.Tested {
-			ids = append(ids, model.Without(awaited(&a.Remedy), ids)...)
+			ids = append(ids, model.Without(awaitedBrokers(&a.Remedy), ids)...)
 		}
 	}
 	slices.Sort(ids)
@@ -89,7 +89,7 @@ func fewestRemedies(findings []*model.Finding) (out []model.Advice, more int) {
 	left := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return f.Advice == nil })
 	for len(out) < maxFixes && len(left) > 0 {
 		best := mostHelpful(left)
-		if awaited(&best.Remedy) != nil {
+		if awaitedBrokers(&best.Remedy) != nil {
 			best = waitForAll(best, left)
 		}
 		included := func(a model.Advice) bool { return includes(&best.Remedy, &a.Remedy) }
@@ -113,7 +113,7 @@ func mostHelpful(findings []*model.Finding) (best *model.Advice) {
 			}
 			helps[a.ID()]++
 			if a.Tested && a.Order[len(a.Order)-1].Command != "" && f.Severity == model.SeverityError {
-				helps[a.ID()] += atOnce
+				helps[a.ID()] += immediateFixBonus
 			}
 			if best == nil || helps[a.ID()] > helps[best.ID()] {
 				best = a
@@ -239,13 +239,13 @@ func Advice(list []model.Finding) []model.Remedy {
 	for _, a := range append(printed, distinctAdvice(findings)...) {
 		if !seen[a.ID()] {
 			seen[a.ID()] = true
-			out = append(out, inFull(a.Remedy))
+			out = append(out, expandedRemedy(a.Remedy))
 		}
 	}
 	return out
 }
 
-func inFull(r model.Remedy) model.Remedy {
+func expandedRemedy(r model.Remedy) model.Remedy {
 	r.Loses, r.More = r.AllLosses, 0
 	var steps []model.Action
 	for _, a := range r.Order {
@@ -253,7 +253,7 @@ func inFull(r model.Remedy) model.Remedy {
 	}
 	r.Order = steps
 	if r.Else != nil {
-		r.Else = new(inFull(*r.Else))
+		r.Else = new(expandedRemedy(*r.Else))
 	}
 	return r
 }

@@ -8,9 +8,9 @@ import (
 
 // This file holds back advice while the controller is at work. state.Backlog decides for how long.
 
-// patiently replaces the proposals that are premature with the advice to wait. It returns the list unchanged if none
+// withholdPremature replaces the proposals that are premature with the advice to wait. It returns the list unchanged if none
 // of them is.
-func (adv *adviser) patiently(list []Proposal) []Proposal {
+func (adv *adviser) withholdPremature(list []Proposal) []Proposal {
 	isPremature := func(p Proposal) bool { return adv.isPremature(p.Plan) }
 	if !slices.ContainsFunc(list, isPremature) {
 		return list

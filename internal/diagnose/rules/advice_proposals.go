@@ -31,7 +31,7 @@ var usualRemedies = []Proposer{startBrokers, anotherController}
 // Proposals returns the candidate remedies for a group of findings, which must be one of the groups
 // returned by GroupForRemedies.
 func (adv *adviser) Proposals(same []*model.Finding) []Proposal {
-	return adv.patiently(adv.propose(same))
+	return adv.withholdPremature(adv.propose(same))
 }
 
 func (adv *adviser) propose(same []*model.Finding) (out []Proposal) {

@@ -54,7 +54,7 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	c.GuardedBy(witness, to)
 	witness.GuardedBy(witness, to)
 	e := &explainer{c.adviser, &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory), Problems: c.FindingsAbout(s)}}
-	o := e.fromState()
+	o := e.explainState()
 	if witness != c {
 		e.adviser, e.Problems = witness.adviser, witness.FindingsAbout(s)
 	}
@@ -77,19 +77,19 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 		}
 	}
 	e.addStartCheck()
-	e.addNewIDs()
+	e.addChangedIDCauses()
 	e.addStuckController()
-	told := e.fromBrokers()
+	told := e.addBrokerResponses()
 	if e.waitsForStuckController() {
 		o.well = state.No
 	}
 	e.warnOfLastController()
-	e.conclude(o, told, checkFacts(e.known.Unread(), s, needsOf(s.Kind)))
+	e.conclude(o, told, checkFacts(e.known.Unread(), s, factsNeededFor(s.Kind)))
 	return e.Explanation, nil
 }
 
-// needsOf returns the facts that must be known before a subject of the given kind can be declared healthy.
-func needsOf(kind model.SubjectKind) state.Facts {
+// factsNeededFor returns the facts that must be known before a subject of the given kind can be declared healthy.
+func factsNeededFor(kind model.SubjectKind) state.Facts {
 	switch kind {
 	case model.TopicSubject:
 		return state.AllFacts
@@ -101,9 +101,9 @@ func needsOf(kind model.SubjectKind) state.Facts {
 	return state.AllFacts &^ (state.OtherZnodes | state.TopicSettings)
 }
 
-// fromState examines the subject's current state and adds the resulting facts and causes to the
+// explainState examines the subject's current state and adds the resulting facts and causes to the
 // explanation. It returns the explanation's opening statement.
-func (e *explainer) fromState() opening {
+func (e *explainer) explainState() opening {
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)
 	switch missing := e.known.Unread().CheckTopicFacts(s.Topic, state.LiveBrokers|state.Assignments); {
@@ -114,14 +114,14 @@ func (e *explainer) fromState() opening {
 	case missing != nil:
 		return e.unread(missing)
 	case e.Memory && !e.status().Self:
-		e.State, e.Causes = notKnown, e.otherController()
+		e.State, e.Causes = notKnown, e.inactiveControllerCauses()
 		return undecided("%s", sentence(e.Causes[0].Subject))
 	}
 	if o := e.underKRaft(); o != noSuchSubject {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 		return o
 	}
-	if o := e.inFlux(); o != noSuchSubject {
+	if o := e.explainInFlux(); o != noSuchSubject {
 		return o
 	}
 	switch s.Kind {

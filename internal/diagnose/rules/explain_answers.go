@@ -17,16 +17,16 @@ func (e *explainer) unlessAsked(what string) {
 	}
 }
 
-// probeFindings records how the brokers' responses affect an explanation's conclusion.
-type probeFindings struct {
+// responseEffects records how the brokers' responses affect an explanation's conclusion.
+type responseEffects struct {
 	instead opening  // replaces that of the state, if they contradict it
 	remark  string   // follows the opening
 	faults  []string // the causes that only they show, in words
 }
 
-// fromBrokers adds the facts and causes from the brokers' responses to the explanation and returns
+// addBrokerResponses adds the facts and causes from the brokers' responses to the explanation and returns
 // their effect on its conclusion.
-func (e *explainer) fromBrokers() (t probeFindings) {
+func (e *explainer) addBrokerResponses() (t responseEffects) {
 	if !e.answers().Asked() {
 		return t
 	}
@@ -34,7 +34,7 @@ func (e *explainer) fromBrokers() (t probeFindings) {
 	case model.PartitionSubject:
 		tp := model.TP(s.Topic, s.Partition)
 		e.addLogFacts(tp, e.view.Assignment(tp).Replicas...)
-		t.instead = e.unserved(tp)
+		t.instead = e.reconcileAvailability(tp)
 	case model.ReplicaSubject:
 		e.addReplicaAnswers(&t, model.Replica{TopicPartition: model.TP(s.Topic, s.Partition), Broker: s.Broker})
 	case model.TopicSubject:
@@ -52,7 +52,7 @@ func (e *explainer) fromBrokers() (t probeFindings) {
 
 // addFault adds a problem found in the brokers' responses to the explanation's causes. It also
 // records the problem in t so that the conclusion will mention it.
-func (e *explainer) addFault(t *probeFindings, x model.Cause) {
+func (e *explainer) addFault(t *responseEffects, x model.Cause) {
 	e.Causes = append(e.Causes, x)
 	t.faults = append(t.faults, x.Subject)
 }
@@ -76,11 +76,11 @@ func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	}
 }
 
-// unserved checks whether the brokers contradict ZooKeeper about tp's availability. For example,
+// reconcileAvailability checks whether the brokers contradict ZooKeeper about tp's availability. For example,
 // the leader may be unresponsive or rejecting requests, or the brokers may be serving a partition
 // whose znode is out of date. If there is a contradiction, unserved returns a new opening statement
 // for the explanation. Otherwise it returns the zero value.
-func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
+func (e *explainer) reconcileAvailability(tp model.TopicPartition) (o opening) {
 	if e.servedAnyway(tp) {
 		e.Availability = available
 		return unwell("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)
@@ -109,7 +109,7 @@ func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 	return o
 }
 
-func (e *explainer) addReplicaAnswers(t *probeFindings, r model.Replica) {
+func (e *explainer) addReplicaAnswers(t *responseEffects, r model.Replica) {
 	p := e.view.Partition(r.TopicPartition)
 	if p == nil || p.Assignment == nil {
 		return
@@ -133,7 +133,7 @@ func (e *explainer) addReplicaAnswers(t *probeFindings, r model.Replica) {
 // addTopicAnswers adds the brokers' information about a topic. If the topic is gone or being
 // deleted, it lists the logs that remain in each log directory. Otherwise it checks for leaders
 // that aren't working.
-func (e *explainer) addTopicAnswers(t *probeFindings, topic string) {
+func (e *explainer) addTopicAnswers(t *responseEffects, topic string) {
 	if e.view.KnowsTopic(topic) && !e.view.IsQueued(topic) {
 		e.addLeadersOutOfAction(t, topic)
 		return
@@ -162,7 +162,7 @@ func (e *explainer) addTopicAnswers(t *probeFindings, topic string) {
 
 // addLeadersOutOfAction adds a fault for each of the topic's leaders that is registered but not
 // working, for example because it doesn't respond. Stale metadata alone doesn't count.
-func (e *explainer) addLeadersOutOfAction(t *probeFindings, topic string) {
+func (e *explainer) addLeadersOutOfAction(t *responseEffects, topic string) {
 	var leaders []int32
 	for _, p := range e.view.Topic(topic).Partitions() {
 		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {
@@ -175,7 +175,7 @@ func (e *explainer) addLeadersOutOfAction(t *probeFindings, topic string) {
 		}
 	}
 	if t.faults != nil { // followers that are behind are their effect
-		holdingFirst(e.Causes)
+		sortBlockingFirst(e.Causes)
 	}
 }
 

@@ -28,8 +28,8 @@ func (e *explainer) balancer() balancer {
 	b := balancer{percentage: cfg.ImbalancePercentage, seconds: int(cfg.ImbalanceCheckInterval / 1000)}
 	on, onKnown := e.given().Switch(config.AutoRebalance)
 	b.on = on || !onKnown
-	limitKnown := e.givenNumber(config.ImbalancePercentage, &b.percentage)
-	e.givenNumber(config.ImbalanceInterval, &b.seconds)
+	limitKnown := e.readIntConfig(config.ImbalancePercentage, &b.percentage)
+	e.readIntConfig(config.ImbalanceInterval, &b.seconds)
 	b.known = e.given().Complete() || onKnown && limitKnown
 	if release := e.release(); b.on && !e.status().Self && e.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
 		b.paused = release.Lacks(model.IBP_3_4_IV0)
@@ -38,9 +38,9 @@ func (e *explainer) balancer() balancer {
 	return b
 }
 
-// givenNumber looks up an integer broker config and reports whether its value is known. If so, it
+// readIntConfig looks up an integer broker config and reports whether its value is known. If so, it
 // stores the value through the given pointer. Otherwise it leaves the destination unchanged.
-func (e *explainer) givenNumber(name string, into *int) (known bool) {
+func (e *explainer) readIntConfig(name string, into *int) (known bool) {
 	v, _ := e.given().Lookup(name)
 	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
 	if err == nil {

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// deletingOn returns the topics for which the broker has been told to delete replicas but hasn't
+// topicsDeletingOn returns the topics for which the broker has been told to delete replicas but hasn't
 // yet confirmed doing so.
-func (e *explainer) deletingOn(id int32) []string {
+func (e *explainer) topicsDeletingOn(id int32) []string {
 	var out []string
 	for t := range e.view.Topics() {
 		for _, p := range t.Partitions() {
@@ -47,7 +47,7 @@ func (e *explainer) broker(id int32) opening {
 	if st := e.status(); st.ID == id {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 	}
-	e.brokerCauses(id, b, &w)
+	e.addBrokerCauses(id, b, &w)
 	if b == nil && w.uncounted.refused {
 		e.NotKnown = append(e.NotKnown, "which partitions are offline without it: "+w.uncounted.String()+" cannot be read")
 	}
@@ -84,7 +84,7 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 	return e.byCauses(words + w.uncounted.remark()).then(however)
 }
 
-func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
+func (e *explainer) addBrokerCauses(id int32, b *model.Broker, w *work) {
 	own := e.registration(id, b)
 	block := []string{because(id)}
 	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
@@ -123,7 +123,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		w.offline, w.lagging = slices.DeleteFunc(w.offline, onFailedDir), slices.DeleteFunc(w.lagging, onFailedDir)
 	}
 	e.addCauses(AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
-	e.brokerSilent(id, say)
+	e.addSilenceCauses(id, say)
 	if n := len(w.waiting); n > 0 {
 		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: fix}
 		for _, t := range w.waiting[:min(n, numbersShown)] {
@@ -167,7 +167,7 @@ func checkStart(id int32) Plan {
 
 // addStartCheck advises the operator to check whether an apparently dead broker is just slow to
 // start. It attaches the advice to the first cause that involves such a broker. It does nothing
-// when explaining a broker, since brokerCauses handles that case.
+// when explaining a broker, since addBrokerCauses handles that case.
 func (e *explainer) addStartCheck() {
 	if e.Subject.Kind == model.BrokerSubject || !e.knows(state.Znodes|state.LiveBrokers) {
 		return
@@ -183,9 +183,9 @@ func (e *explainer) addStartCheck() {
 	}
 }
 
-// addNewIDs checks whether the subject depends on a dead broker that may have restarted under a new
+// addChangedIDCauses checks whether the subject depends on a dead broker that may have restarted under a new
 // ID. Any registered broker with no replicas is a candidate. It adds a cause for each likely match.
-func (e *explainer) addNewIDs() {
+func (e *explainer) addChangedIDCauses() {
 	awaited := func(id int32) bool {
 		if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {
 			return true
@@ -210,13 +210,13 @@ func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicP
 	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return e.obstacle(tp, e.view.Partition(tp)) != state.TooFewInSync })
 }
 
-// brokerSilent passes a cause to the callback if the broker isn't responding to the controller. The
+// addSilenceCauses passes a cause to the callback if the broker isn't responding to the controller. The
 // cause also names any topic deletions that are waiting for the broker.
-func (e *explainer) brokerSilent(id int32, say func(model.Cause)) {
+func (e *explainer) addSilenceCauses(id int32, say func(model.Cause)) {
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Broker == id && ch.Silent(e.now) > 0 {
 			x := e.silence(ch)
-			if topics := e.deletingOn(id); len(topics) > 0 {
+			if topics := e.topicsDeletingOn(id); len(topics) > 0 {
 				x.Subject += "; " + deletionWaits(topics)
 			}
 			say(x)

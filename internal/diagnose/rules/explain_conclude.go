@@ -67,7 +67,7 @@ func (e *explainer) held() bool {
 // conclude sets the explanation's verdict and answer text. It must be called after all causes have
 // been added. The last argument describes any required data that couldn't be read, and is nil if
 // there is none. A definite problem is reported even if some data is missing.
-func (e *explainer) conclude(o opening, told probeFindings, missing *state.MissingFacts) {
+func (e *explainer) conclude(o opening, told responseEffects, missing *state.MissingFacts) {
 	o = cmp.Or(told.instead, o)
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
 	e.Found = o.well == state.No || hasError || told.faults != nil
@@ -85,7 +85,7 @@ func (e *explainer) conclude(o opening, told probeFindings, missing *state.Missi
 	}
 	if o.link != "" && len(e.Causes) > 0 && Kind(e.Causes[0].What) != NoPermission {
 		named = e.Causes[0].Subject
-		answer += string(o.link) + e.shortened(named)
+		answer += string(o.link) + e.withControllerPronoun(named)
 		if isOutageOfTopic(&e.Causes[0]) && o.well == state.Yes {
 			answer = named
 			o.afterword = ""
@@ -104,12 +104,12 @@ func (e *explainer) conclude(o opening, told probeFindings, missing *state.Missi
 	}
 	e.Answer = answer
 	e.noteUnread(missing)
-	complete(e.Explanation)
+	finalizeExplanation(e.Explanation)
 }
 
-// shortened replaces "the controller" with "it" at the start of the given text, to avoid
+// withControllerPronoun replaces "the controller" with "it" at the start of the given text, to avoid
 // repetition. It does so only if the explanation is about the controller.
-func (e *explainer) shortened(cause string) string {
+func (e *explainer) withControllerPronoun(cause string) string {
 	if rest, ok := strings.CutPrefix(cause, "the controller "); ok && e.Subject.Kind == model.ControllerSubject {
 		return "it " + rest
 	}
@@ -119,7 +119,7 @@ func (e *explainer) shortened(cause string) string {
 // noteUnread records the data that couldn't be read. If missing permissions prevented a verdict, it
 // also adds a cause that advises logging in.
 func (e *explainer) noteUnread(missing *state.MissingFacts) {
-	e.NotKnown = append(e.NotKnown, e.known.NotRead(needsOf(e.Subject.Kind))...)
+	e.NotKnown = append(e.NotKnown, e.known.NotRead(factsNeededFor(e.Subject.Kind))...)
 	said := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == NoPermission })
 	if e.Undecided && missing != nil && missing.Reason == state.PermissionDenied && !said {
 		e.Causes = append(e.Causes, model.Cause{What: string(NoPermission), Subject: noPermissionFor + missing.Path,
@@ -127,13 +127,13 @@ func (e *explainer) noteUnread(missing *state.MissingFacts) {
 	}
 }
 
-// complete finalizes e by moving blocking causes to the front, filling in e.BlockedBy and replacing
+// finalizeExplanation finalizes e by moving blocking causes to the front, filling in e.BlockedBy and replacing
 // nil slices with empty ones.
-func complete(e *model.Explanation) {
-	holdingFirst(e.Causes)
+func finalizeExplanation(e *model.Explanation) {
+	sortBlockingFirst(e.Causes)
 	for i := range e.Causes {
 		x := &e.Causes[i]
-		x.BlockedBy, x.Evidence, x.Resumes = listed(x.BlockedBy), listed(x.Evidence), listed(x.Resumes)
+		x.BlockedBy, x.Evidence, x.Resumes = emptyIfNil(x.BlockedBy), emptyIfNil(x.Evidence), emptyIfNil(x.Resumes)
 		if !x.Holds || e.State == NotDeleting { // of a topic, the list is about its deletion
 			continue
 		}
@@ -143,12 +143,12 @@ func complete(e *model.Explanation) {
 			}
 		}
 	}
-	e.Problems = listed(e.Problems)
-	e.Why, e.IneligibleReasons, e.BlockedBy = listed(e.Why), listed(e.IneligibleReasons), listed(e.BlockedBy)
-	e.Causes, e.Facts, e.Replicas, e.Balance, e.NotKnown = listed(e.Causes), listed(e.Facts), listed(e.Replicas), listed(e.Balance), listed(e.NotKnown)
+	e.Problems = emptyIfNil(e.Problems)
+	e.Why, e.IneligibleReasons, e.BlockedBy = emptyIfNil(e.Why), emptyIfNil(e.IneligibleReasons), emptyIfNil(e.BlockedBy)
+	e.Causes, e.Facts, e.Replicas, e.Balance, e.NotKnown = emptyIfNil(e.Causes), emptyIfNil(e.Facts), emptyIfNil(e.Replicas), emptyIfNil(e.Balance), emptyIfNil(e.NotKnown)
 }
 
-func holdingFirst(causes []model.Cause) {
+func sortBlockingFirst(causes []model.Cause) {
 	slices.SortStableFunc(causes, func(a, b model.Cause) int { return order(a.Holds) - order(b.Holds) })
 }
 
@@ -159,7 +159,7 @@ func order(holds bool) int {
 	return 1
 }
 
-func listed[T any](list []T) []T {
+func emptyIfNil[T any](list []T) []T {
 	if list == nil {
 		return []T{}
 	}

@@ -20,13 +20,13 @@ func (e *explainer) controller() opening {
 	trouble := e.controllerCauses()
 	e.Causes = append(e.Causes, trouble...)
 	e.addCauses(ControllerCannotStart, ControllerEpochMissing)
-	e.laterEpochs()
+	e.addLaterEpochCause()
 	e.addCauses()
 	if len(e.Causes) == 0 && e.known.CheckFacts(state.AllFacts) == nil {
-		e.Causes = append(e.delayCauses(), e.untimedWork()...)
+		e.Causes = append(e.delayCauses(), e.untimedWorkCauses()...)
 	}
-	e.pendingFacts()
-	e.queueFacts()
+	e.addPendingFacts()
+	e.addQueueFacts()
 	_, inDoubt := e.znodes.Backlog().ControllerInDoubt()
 	switch {
 	case st.Status == model.ControllerUnknown:
@@ -43,9 +43,9 @@ func (e *explainer) controller() opening {
 	return e.byCauses(sentence(holder(st))).then(but)
 }
 
-// queueFacts adds facts about the controller's queued events and unanswered requests, or notes that
+// addQueueFacts adds facts about the controller's queued events and unanswered requests, or notes that
 // they are unknown.
-func (e *explainer) queueFacts() {
+func (e *explainer) addQueueFacts() {
 	if !e.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "the controller's in-memory state and event queue")
 		return
@@ -58,9 +58,9 @@ func (e *explainer) queueFacts() {
 	}
 }
 
-// laterEpochs adds a cause listing any partitions that the controller can't change because their
+// addLaterEpochCause adds a cause listing any partitions that the controller can't change because their
 // state was written in a later controller epoch.
-func (e *explainer) laterEpochs() {
+func (e *explainer) addLaterEpochCause() {
 	var newer []model.TopicPartition
 	for t := range e.view.Topics() {
 		for n, p := range t.Partitions() {
@@ -76,8 +76,8 @@ func (e *explainer) laterEpochs() {
 	}
 }
 
-// pendingFacts adds facts about the reassignments, deletions and notifications that are pending in ZooKeeper.
-func (e *explainer) pendingFacts() {
+// addPendingFacts adds facts about the reassignments, deletions and notifications that are pending in ZooKeeper.
+func (e *explainer) addPendingFacts() {
 	var moving []model.TopicPartition
 	for t := range e.view.Topics() {
 		if t.Reassigning == 0 {
@@ -107,7 +107,7 @@ func (e *explainer) pendingFacts() {
 // also apply to any subject that is waiting for the controller.
 func (e *explainer) controllerCauses() []model.Cause {
 	if e.knows(state.ControllerMemory) {
-		return e.otherController()
+		return e.inactiveControllerCauses()
 	}
 	if kind := e.controllerTrouble(); kind != "" && e.applies(byKind[kind]) {
 		return []model.Cause{e.causeOf(e.firstOf(kind))}
@@ -115,9 +115,9 @@ func (e *explainer) controllerCauses() []model.Cause {
 	return nil
 }
 
-// otherController returns a cause if kstate's own controller is inactive or has been replaced, in
+// inactiveControllerCauses returns a cause if kstate's own controller is inactive or has been replaced, in
 // which case its in-memory state can't be relied on. Otherwise it returns nil.
-func (e *explainer) otherController() []model.Cause {
+func (e *explainer) inactiveControllerCauses() []model.Cause {
 	st := e.status()
 	if id, ok := e.successor(st); ok {
 		return []model.Cause{{What: string(ControllerReplaced), Subject: replacedBy(id), Holds: true,
@@ -149,9 +149,9 @@ func (e *explainer) stuckEvidence() (list []model.Evidence) {
 	return list
 }
 
-// untimedWork returns a cause if the controller has pending work of unknown age and so may be
+// untimedWorkCauses returns a cause if the controller has pending work of unknown age and so may be
 // stuck. The cause appears in the output of "kstate why controller".
-func (e *explainer) untimedWork() []model.Cause {
+func (e *explainer) untimedWorkCauses() []model.Cause {
 	tasks := e.tasks(state.AgeUnknown)
 	if len(tasks) == 0 || e.controllerTrouble() != "" {
 		return nil
@@ -172,10 +172,10 @@ func (e *explainer) untimedWork() []model.Cause {
 // workPending is the word for that cause.
 const workPending = "work-pending"
 
-// inFlux explains a topic or partition that is still being created or that kept changing while
+// explainInFlux explains a topic or partition that is still being created or that kept changing while
 // kstate read it. It returns noSuchSubject if neither applies. It also returns noSuchSubject if the
 // subject has an error-level finding.
-func (e *explainer) inFlux() opening {
+func (e *explainer) explainInFlux() opening {
 	s := e.Subject
 	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
 		return noSuchSubject
