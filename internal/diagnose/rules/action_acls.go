@@ -7,8 +7,14 @@ import (
 	"kstate/model"
 )
 
+// showACL returns a preparatory step, described by words, that prints the ACL of the znode at path.
 func showACL(words, path string) Plan {
-	return planOf(action{verb: model.ActionLook, words: words, preparatory: true, command: command{zookeeperShell, []string{"getAcl", path}}})
+	return planOf(action{
+		verb:        model.ActionLook,
+		words:       words,
+		command:     command{zookeeperShell, []string{"getAcl", path}},
+		preparatory: true,
+	})
 }
 
 // setACL returns a plan that restores access to an inaccessible znode (locked). The plan sets the
@@ -17,13 +23,16 @@ func showACL(words, path string) Plan {
 // PrepRequestProcessor.pRequest2Txn in ZooKeeper.
 func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 	who := "ZooKeeper's super user"
-	if admins := pl.facts.Snapshot.Granted(locked, "a"); admins != nil {
+	if admins := pl.facts.Snapshot.Granted(locked, "a"); admins != nil { // "a" is the ADMIN permission
 		who = model.Printable(strings.Join(admins, ", ")) + " or " + who
 	}
-	set := action{verb: model.ActionOther, words: words,
-		command: command{zookeeperShell, slices.Concat([]string{"setAcl"}, options, []string{path, blankACL})}}
-	return then(showACL("save the current ACL", locked), planOf(set), showACL("check the new ACL, because a rejected setAcl may still exit "+
-		"with 0", locked)).
+
+	save := showACL("save the current ACL", locked)
+	args := slices.Concat([]string{"setAcl"}, options, []string{path, blankACL})
+	set := planOf(action{verb: model.ActionOther, words: words, command: command{zookeeperShell, args}})
+	verify := showACL("check the new ACL, because a rejected setAcl may still exit with 0", locked)
+
+	return then(save, set, verify).
 		noting("setAcl needs the ADMIN permission, so run it as " + who).
 		noting("for a digest login, start the shell without a command and type addauth digest USER:PASSWORD before running setAcl").
 		noting("replace " + blankACL + " with an ACL such as sasl:kafka:cdrwa,world:anyone:r")

@@ -7,7 +7,11 @@ import (
 	"kstate/model"
 )
 
-// The steps of a copy that happen to a broker.
+// This file builds the plans that start, stop and repair brokers. Each action in a plan has words
+// for the operator to read. Where possible, it also has the equivalent dashboard commands (screen)
+// and the changes that imitate it on a simulated cluster (changes).
+
+// Values of model.Change.Do that act on a simulated broker.
 const (
 	brokerUp        = "broker_up"
 	brokerDown      = "broker_down"
@@ -30,7 +34,13 @@ func changesOnBrokers(ids []int32, steps ...string) (list []model.Change) {
 // start returns a plan that starts the given brokers without any precautions. To start them safely,
 // use adviser.bringBack, which chooses the order and adds preconditions.
 func start(ids ...int32) Plan {
-	a := action{kind: StartBroker, verb: model.ActionStart, words: "start " + brokers(ids), brokers: ids, changes: changesOnBrokers(ids, brokerUp)}
+	a := action{
+		kind:    StartBroker,
+		verb:    model.ActionStart,
+		words:   "start " + brokers(ids),
+		brokers: ids,
+		changes: changesOnBrokers(ids, brokerUp),
+	}
 	for _, id := range ids {
 		a.screen = append(a.screen, model.StartBroker{Broker: id})
 	}
@@ -41,22 +51,41 @@ func start(ids ...int32) Plan {
 // looks like a normal start. If one of the brokers was a partition's last in-sync replica, it will
 // therefore become the leader with an empty log.
 func startEmpty(ids ...int32) Plan {
-	words := byNumber(ids, fmt.Sprintf("start an empty broker with id %d", ids[0]), "start "+brokers(ids)+" with empty disks")
-	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
-		changes: append(changesOnBrokers(ids, diskLost), changesOnBrokers(ids, brokerUp)...)})
-	if slices.Max(ids) > lastStaticID {
+	words := byNumber(ids,
+		fmt.Sprintf("start an empty broker with id %d", ids[0]),
+		"start "+brokers(ids)+" with empty disks")
+	plan := planOf(action{
+		kind:    StartEmptyBroker,
+		verb:    model.ActionStartEmpty,
+		words:   words,
+		brokers: ids,
+		changes: append(changesOnBrokers(ids, diskLost), changesOnBrokers(ids, brokerUp)...),
+	})
+
+	hasGeneratedID := slices.Max(ids) > lastStaticID
+	if hasGeneratedID {
 		return plan.noting("a generated id is kept in meta.properties. If that file is missing, set broker.id to that id and " +
 			"set broker.id.generation.enable=false")
 	}
 	return plan
 }
 
+// restart returns a plan that restarts the given brokers one at a time.
 func (pl *planner) restart(ids ...int32) Plan {
-	a := action{kind: RestartBroker, verb: model.ActionRestart, words: "restart " + inTurn(ids), brokers: ids, changes: changesOnBrokers(ids, brokerDown, brokerUp)}
+	a := action{
+		kind:    RestartBroker,
+		verb:    model.ActionRestart,
+		words:   "restart " + inTurn(ids),
+		brokers: ids,
+		changes: changesOnBrokers(ids, brokerDown, brokerUp),
+	}
 	for _, id := range ids {
 		a.screen = append(a.screen, model.RestartBroker{Broker: id})
 	}
-	if slices.Contains(ids, pl.status().ID) {
+
+	// Restarting the controller's broker also causes a controller failover.
+	controller := pl.status().ID
+	if slices.Contains(ids, controller) {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
 	return planOf(a)
@@ -65,24 +94,43 @@ func (pl *planner) restart(ids ...int32) Plan {
 // startByHand returns a plan for a manual step that starts or restarts the given brokers. The
 // format string and args describe the step. If ids is nil, the operator chooses the brokers.
 func startByHand(ids []int32, format string, args ...any) Plan {
-	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...), brokers: ids, startsByHand: true})
+	return planOf(action{
+		verb:         model.ActionOther,
+		words:        fmt.Sprintf(format, args...),
+		brokers:      ids,
+		startsByHand: true,
+	})
 }
 
 func stop(id int32) Plan {
 	return planOf(action{verb: model.ActionStop, words: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
 }
 
+// moveController returns a plan that forces a controller election by deleting /controller.
 func moveController() Plan {
-	return planOf(action{kind: MoveController, verb: model.ActionRun, words: "move the controller to another broker", command: kstate("controller move"),
-		screen: []model.Command{model.MoveController{}}, changes: []model.Change{{Do: znodeDeleted, Path: model.ControllerPath}}})
+	return planOf(action{
+		kind:    MoveController,
+		verb:    model.ActionRun,
+		words:   "move the controller to another broker",
+		command: kstate("controller move"),
+		screen:  []model.Command{model.MoveController{}},
+		changes: []model.Change{{Do: znodeDeleted, Path: model.ControllerPath}},
+	})
 }
 
 // awaitSync returns a plan that waits for the given brokers to catch up. Simulating it shows what
 // happens once they are in sync, but doesn't prove that they will get there.
 func awaitSync(kind model.RemedyKind, ids ...int32) Plan {
-	return planOf(action{kind: kind, verb: model.ActionWait, words: "wait for " + brokers(ids) + " to catch up", brokers: ids, changes: changesOnBrokers(ids, replicasCatchUp)})
+	return planOf(action{
+		kind:    kind,
+		verb:    model.ActionWait,
+		words:   "wait for " + brokers(ids) + " to catch up",
+		brokers: ids,
+		changes: changesOnBrokers(ids, replicasCatchUp),
+	})
 }
 
+// waitFor is like awaitSync, but its plan is not simulated.
 func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).withoutTrial() }
 
 // repairNetwork returns a plan to repair the connections between the given brokers, or all of a
@@ -92,44 +140,66 @@ func repairNetwork(words string, ids ...int32) Plan {
 	return planOf(action{verb: model.ActionRepairNetwork, words: words, brokers: ids})
 }
 
-// repairDir returns a plan to fix a broker's failed log directory. The plan can't be simulated,
-// because a simulated broker can't lose just one directory. The same limit applies to dropDir.
+// repairDir returns a plan to fix a broker's failed log directory. Its description begins with how.
+// The plan can't be simulated, because a simulated broker can't lose just one directory.
 func repairDir(id int32, how string) Plan {
-	repair := action{verb: model.ActionRepairDir, words: fmt.Sprintf("%s broker %d's failed log directory", how, id), brokers: []int32{id},
-		screen: []model.Command{model.RepairLogDirs{Broker: id}}}
-	return planOf(repair)
+	return planOf(action{
+		verb:    model.ActionRepairDir,
+		words:   fmt.Sprintf("%s broker %d's failed log directory", how, id),
+		brokers: []int32{id},
+		screen:  []model.Command{model.RepairLogDirs{Broker: id}},
+	})
 }
 
+// dropDir returns a plan that takes a broker's failed log directory out of use. Like the plan from
+// repairDir, it can't be simulated.
 func dropDir(id int32) Plan {
-	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the failed directory from broker %d's log.dirs", id), brokers: []int32{id}})
+	return planOf(action{
+		verb:    model.ActionDropDir,
+		words:   fmt.Sprintf("remove the failed directory from broker %d's log.dirs", id),
+		brokers: []int32{id},
+	})
 }
 
 // folderNames lists the directory names of the given partitions of a topic, abbreviating a long consecutive
 // run as a range. It avoids wildcards, which could also match another topic's directories.
 func folderNames(list []model.TopicPartition) string {
 	first, last := list[0], list[len(list)-1]
-	if len(list) > FewLines && int(last.Partition-first.Partition) == len(list)-1 {
+	consecutive := int(last.Partition-first.Partition) == len(list)-1
+	if len(list) > FewLines && consecutive {
 		return first.String() + " to " + last.String()
 	}
 	return model.FirstOf(list, len(list), ", ")
 }
 
+// removeLogs returns a plan that removes the logs of the given partitions, which must belong to one
+// topic, from each broker that hosts the topic.
 func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
-	first := list[0]
-	hosts := pl.hosts(first.Topic)
-	a := action{kind: RemoveLogs, verb: model.ActionOther, brokers: hosts,
-		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", inTurn(hosts), folderNames(list))}
+	topic := list[0].Topic
+	hosts := pl.hosts(topic)
+	a := action{
+		kind: RemoveLogs,
+		verb: model.ActionOther,
+		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again",
+			inTurn(hosts), folderNames(list)),
+		brokers: hosts,
+	}
+
 	for _, id := range hosts {
 		if pl.view.IsLiveOrShuttingDown(id) {
 			a.changes = append(a.changes, model.Change{Do: brokerDown, Broker: id})
 		}
-		a.changes = append(a.changes, model.Change{Do: logsRemoved, Broker: id, Path: model.TopicPath(first.Topic)}, model.Change{Do: brokerUp, Broker: id})
+		a.changes = append(a.changes,
+			model.Change{Do: logsRemoved, Broker: id, Path: model.TopicPath(topic)},
+			model.Change{Do: brokerUp, Broker: id})
 	}
 	return planOf(a)
 }
 
+// inTurn names the brokers, followed by "one at a time" if there are several.
 func inTurn(ids []int32) string { return brokers(ids) + byNumber(ids, "", " one at a time") }
 
+// byNumber chooses the singular or the plural wording according to the length of list.
 func byNumber[T any](list []T, one, several string) string {
 	if len(list) == 1 {
 		return one

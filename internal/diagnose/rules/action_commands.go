@@ -14,18 +14,22 @@ import (
 // A Target holds the connection options to include in the commands that remedies suggest. With the
 // zero Target, the operator has to fill in the cluster's address.
 type Target struct {
-	Flags         string // for kstate, quoted for a shell
-	WhyFlags      string // for kstate why, which also reads a saved cluster; empty if they are the same
-	ZooKeeper     string // the connection string, for Kafka's tools
-	ZooKeeperTLS  string // their --zk-tls-config-file
-	CommandConfig string // their --command-config
+	// Options for kstate.
+	Flags    string // the connection flags, quoted for a shell
+	WhyFlags string // the flags for kstate why, which can also read a saved cluster; empty if the same as Flags
+
+	// Options for Kafka's tools.
+	ZooKeeper     string // the connection string
+	ZooKeeperTLS  string // the value of --zk-tls-config-file
+	CommandConfig string // the value of --command-config
 }
 
-// placeholder stands for an address or a file that kstate does not know. No tool finds anything there.
+// placeholder stands for an address or a file that kstate doesn't know. It is harmless if the
+// operator leaves it in, because no tool will find anything there.
 const placeholder = "..."
 
-// Blanks stand for values that a tool would take as they are. They are printed without quotes, so that a shell
-// refuses the command until the operator has filled them in.
+// A blank stands for a value that the operator must supply and that a tool would accept literally.
+// Blanks are printed without quotes, so a shell rejects the command until they are filled in.
 const (
 	blankValue       = "<NEW_VALUE>"
 	blankACL         = "<NEW_ACL>"
@@ -33,7 +37,8 @@ const (
 	BlankLogin       = "<USER:PASSWORD>"
 )
 
-// gap marks where a part of a word is a blankValue. No argument of a program can have this byte.
+// gap marks a blank in the middle of an argument, such as one value in a JSON config. It is printed
+// as blankValue. A real argument can't contain this byte.
 const gap = "\x00"
 
 func isBlank(word string) bool {
@@ -44,13 +49,13 @@ func isBlank(word string) bool {
 type program uint8
 
 const (
-	noProgram program = iota
-	kstateProgram
-	configsByBroker
-	configsByZooKeeper
-	zookeeperShell
-	consumerGroups
-	transactions
+	noProgram          program = iota // the action has no command
+	kstateProgram                     // kstate
+	configsByBroker                   // kafka-configs.sh --bootstrap-server
+	configsByZooKeeper                // kafka-configs.sh --zookeeper
+	zookeeperShell                    // zookeeper-shell.sh
+	consumerGroups                    // kafka-consumer-groups.sh
+	transactions                      // kafka-transactions.sh
 )
 
 // A command is a command line without the connection options, which come from a Target.
@@ -87,31 +92,44 @@ func partitionOptions(list ...model.TopicPartition) []string {
 // It omits kstate's own connection flags, which model.Action.CommandLine adds.
 func (c command) words(to Target) []string {
 	zookeeper := cmp.Or(to.ZooKeeper, placeholder)
+	commandConfig := option("--command-config", to.CommandConfig)
+
 	switch c.program {
 	case kstateProgram:
 		return slices.Concat([]string{"kstate"}, c.args)
 	case configsByBroker:
-		return slices.Concat([]string{"kafka-configs.sh"}, c.args, option("--command-config", to.CommandConfig))
+		return slices.Concat([]string{"kafka-configs.sh"}, c.args, commandConfig)
 	case consumerGroups:
-		return slices.Concat([]string{"kafka-consumer-groups.sh"}, c.args, option("--command-config", to.CommandConfig))
+		return slices.Concat([]string{"kafka-consumer-groups.sh"}, c.args, commandConfig)
 	case transactions:
-		if to.CommandConfig != "" { // kstate's user may not see all transactions, and the tool would agree with it
-			to.CommandConfig = blankAdminConfig
+		// Ask for an admin's login. The user that kstate logs in as may not be allowed to see all
+		// transactions, and the tool would then miss the same ones.
+		if to.CommandConfig != "" {
+			commandConfig = option("--command-config", blankAdminConfig)
 		}
-		return slices.Concat([]string{"kafka-transactions.sh"}, option("--command-config", to.CommandConfig), c.args)
+		return slices.Concat([]string{"kafka-transactions.sh"}, commandConfig, c.args)
 	case configsByZooKeeper:
-		return slices.Concat([]string{"kafka-configs.sh", "--zookeeper", zookeeper}, option("--zk-tls-config-file", to.ZooKeeperTLS), c.args)
+		tls := option("--zk-tls-config-file", to.ZooKeeperTLS)
+		return slices.Concat([]string{"kafka-configs.sh", "--zookeeper", zookeeper}, tls, c.args)
 	case zookeeperShell:
-		return slices.Concat([]string{"zookeeper-shell.sh", zookeeper}, option("-zk-tls-config-file", to.ZooKeeperTLS), c.args)
+		tls := option("-zk-tls-config-file", to.ZooKeeperTLS)
+		return slices.Concat([]string{"zookeeper-shell.sh", zookeeper}, tls, c.args)
 	}
 	return nil
 }
 
+// line returns the command as it is printed for the operator, quoted for a shell.
 func (c command) line(to Target) string {
 	words := c.words(to)
+
+	// The arguments of kstate replay are glob patterns from readLogs, which the shell must expand.
+	if c.program == kstateProgram && c.args[0] == "replay" {
+		return strings.Join(words, " ")
+	}
+
 	for i, word := range words {
-		isPattern := c.program == kstateProgram && c.args[0] == "replay" // its words are our own, see readLogs
-		if !isBlank(word) && !isPattern {
+		if !isBlank(word) {
+			// A gap is inside single quotes, so close them before the blank and reopen them after it.
 			words[i] = strings.ReplaceAll(shell.Word(word), gap, "'"+blankValue+"'")
 		}
 	}
@@ -121,8 +139,12 @@ func (c command) line(to Target) string {
 // argv returns the arguments that a shell would parse from the printed command. It also reports
 // whether the command is ready to run, with no values left for the operator to fill in.
 func (c command) argv(to Target) (argv []string, complete bool) {
-	argv = shell.Split(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
-	return argv, !c.hasBlank() && !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
+	connectionFlags := cmp.Or(to.Flags, " --zookeeper "+placeholder)
+	printed := model.Action{Command: c.line(to)}.CommandLine(connectionFlags)
+	argv = shell.Split(printed)
+
+	needsInput := c.hasBlank() || slices.Contains(argv, placeholder) || slices.ContainsFunc(argv, isBlank)
+	return argv, !needsInput
 }
 
 // hasBlank reports whether the command's own arguments contain a placeholder for the operator to
@@ -136,27 +158,39 @@ func (pl *planner) bootstrapOption() []string { return option("--bootstrap-serve
 // findBootstrap returns the broker address to use in suggested commands, or a placeholder if none is
 // suitable. It prefers a broker that has responded, and then a PLAINTEXT listener, which needs no login.
 func (pl *planner) findBootstrap() string {
-	best, bestRank := placeholder, 0
-	offer := func(address string, rank int) {
+	// The kinds of addresses, from worst to best.
+	const (
+		noAddress = iota
+		securedListener
+		plaintextListener
+		respondingAddress
+	)
+	best, bestRank := placeholder, noAddress
+	consider := func(address string, rank int) {
 		if rank > bestRank {
-			best, bestRank = address, rank
+			best = address
+			bestRank = rank
 		}
 	}
+
 	for _, b := range pl.view.Brokers() {
 		if pl.unfit(b.ID) {
 			continue
 		}
-		if said := pl.answer(b.ID); said != nil && said.Contact == state.Answered && said.Address != "" {
-			offer(said.Address, 3)
+
+		response := pl.answer(b.ID)
+		if response != nil && response.Contact == state.Answered && response.Address != "" {
+			consider(response.Address, respondingAddress)
 		}
-		for _, e := range b.Endpoints {
-			switch address := addressOf(e); {
-			case e.Host == "":
-			case e.Protocol == "PLAINTEXT":
-				offer(address, 2)
-			default:
-				offer(address, 1)
+		for _, endpoint := range b.Endpoints {
+			if endpoint.Host == "" {
+				continue
 			}
+			rank := securedListener
+			if endpoint.Protocol == "PLAINTEXT" {
+				rank = plaintextListener
+			}
+			consider(addressOf(endpoint), rank)
 		}
 	}
 	return best
@@ -174,9 +208,13 @@ func seeWhy(s model.Subject) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", shell.Split(s.Arguments()))})
 }
 
+// seeMigration returns a plan that tells the operator to check on the migration to KRaft.
 func seeMigration() Plan {
-	return planOf(action{verb: model.ActionLook, words: "check the migration's progress and " +
-		"whether you can roll it back", command: kstate("migrate status")})
+	return planOf(action{
+		verb:    model.ActionLook,
+		words:   "check the migration's progress and whether you can roll it back",
+		command: kstate("migrate status"),
+	})
 }
 
 // migrateBack returns a plan that runs kstate migrate back. The step is marked as manual because

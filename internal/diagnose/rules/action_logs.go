@@ -8,8 +8,9 @@ import (
 	"kstate/model"
 )
 
-// The brokers' answers show symptoms. Where one has several causes with different remedies, its plan begins with
-// the log that tells them apart.
+// The brokers' responses show only symptoms. If a symptom has several possible causes that need
+// different remedies, its plan begins by reading the log file that tells them apart. This file
+// builds those steps.
 
 // A logFile is the name of a log file that a broker writes under Kafka's default log4j.properties.
 type logFile string
@@ -23,7 +24,8 @@ const (
 // pattern returns a glob that matches the file and its rotated copies, since Kafka rolls its logs every hour.
 func (f logFile) pattern() string { return string(f) + "*" }
 
-// connectionFaults are why one broker's requests fail at another. From outside, all look the same.
+// connectionFaults lists the reasons why one broker's requests to another can fail. They all look
+// the same from outside.
 const connectionFaults = "the network connection, TLS, authentication or a missing ClusterAction ACL"
 
 // slowness is the most common cause of follower lag. A slow follower may appear stalled between two checks.
@@ -35,9 +37,15 @@ func readLogs(words string, files ...logFile) Plan {
 	for _, file := range files {
 		patterns = append(patterns, file.pattern())
 	}
-	return planOf(action{verb: model.ActionLook, words: words, command: kstate("replay", patterns), readsLogs: true})
+	return planOf(action{
+		verb:      model.ActionLook,
+		words:     words,
+		command:   kstate("replay", patterns),
+		readsLogs: true,
+	})
 }
 
+// askBrokers returns a plan, described by words, that runs an audit that also queries the brokers.
 func askBrokers(words string) Plan {
 	return planOf(action{verb: model.ActionLook, words: words, command: kstate("audit --ask-brokers")})
 }
@@ -68,14 +76,15 @@ func (p Plan) SeeksCause() bool {
 }
 
 // splitAfterLogs splits the plan into its leading log-reading actions and the rest.
-func (p Plan) splitAfterLogs() (looks, rest Plan) {
+func (p Plan) splitAfterLogs() (logReading, rest Plan) {
 	n := 0
 	for n < len(p.actions) && p.actions[n].readsLogs {
 		n++
 	}
-	looks.actions = p.actions[:n]
-	p.actions = p.actions[n:]
-	return looks, p
+
+	rest = p
+	rest.actions = p.actions[n:]
+	return Plan{actions: p.actions[:n]}, rest
 }
 
 // withoutLogs returns the plan without its log-reading actions. It is used in the lab, whose
