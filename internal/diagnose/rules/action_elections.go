@@ -9,6 +9,17 @@ import (
 	"kstate/model"
 )
 
+// This file builds the plans that elect leaders. Each action in a plan has words for the operator to
+// read and usually a command line. Where possible, it also has the equivalent dashboard commands
+// (screen) and the changes that imitate it on a simulated cluster (changes).
+//
+// Most of the code is about unclean elections. Kafka elects the first live replica, whatever its log
+// contains. So if the brokers have reported their log ends, the plans move the best replica to the
+// front first. The steps depend on the release:
+//   - From Kafka 2.4 on, an election can be requested for single partitions (electLongestLog, requestUnclean).
+//   - Before that, it takes znode edits, a topic config and controller moves (putBestFirst, allowUncleanOnce).
+
+// dashboardElection returns the dashboard command that runs an election for the subject's partitions.
 func dashboardElection(s model.Strategy, subject model.Subject) []model.Command {
 	return []model.Command{model.RunElection{Strategy: s, Scope: model.Scope{Subject: subject}}}
 }
@@ -17,29 +28,45 @@ func dashboardElection(s model.Strategy, subject model.Subject) []model.Command 
 // simulated change creates the election znode, so it fails while an earlier request is pending.
 func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
-	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leader for " + tp.String(),
+	return planOf(action{
+		kind:    ElectPreferred,
+		verb:    model.ActionRun,
+		words:   "elect the preferred leader for " + tp.String(),
 		command: kstate("elect run --strategy preferred", partitionOptions(tp)),
 		screen:  dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
-		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)}}).noting(pl.reachabilityCaveat())
+		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)},
+	}).noting(pl.reachabilityCaveat())
 }
 
 func (pl *planner) electAllPreferred() Plan {
-	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leaders",
+	return planOf(action{
+		kind:    ElectPreferred,
+		verb:    model.ActionRun,
+		words:   "elect the preferred leaders",
 		command: kstate("elect run --strategy preferred --all"),
 		screen:  dashboardElection(model.PreferredStrategy, model.Subject{}),
-		changes: []model.Change{{Do: "elect_all_preferred"}}}).noting(pl.reachabilityCaveat())
+		changes: []model.Change{{Do: "elect_all_preferred"}},
+	}).noting(pl.reachabilityCaveat())
 }
 
 func balanceTopic(topic string) Plan {
-	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "reorder the replicas of " + topic + " (no data is copied)",
-		command: kstate("elect balance", option("--topic", topic))})
+	return planOf(action{
+		kind:    BalanceLeaders,
+		verb:    model.ActionRun,
+		words:   "reorder the replicas of " + topic + " (no data is copied)",
+		command: kstate("elect balance", option("--topic", topic)),
+	})
 }
 
 func (pl *planner) balanceLeaders() Plan {
-	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "balance the leaders (no data is copied)",
+	return planOf(action{
+		kind:    BalanceLeaders,
+		verb:    model.ActionRun,
+		words:   "balance the leaders (no data is copied)",
 		command: kstate("elect balance"),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
-		changes: []model.Change{{Do: "balance"}}}).noting(pl.reachabilityCaveat())
+		changes: []model.Change{{Do: "balance"}},
+	}).noting(pl.reachabilityCaveat())
 }
 
 // reachabilityCaveat returns a caveat for an election that replaces working leaders. The caveat warns
@@ -52,6 +79,7 @@ func (pl *planner) reachabilityCaveat() string {
 	return "this assumes the controller can reach the new leaders"
 }
 
+// uncleanRequest returns a simulated request for an unclean election of the given partitions.
 func uncleanRequest(list ...model.TopicPartition) model.Change {
 	names, _ := json.Marshal(partitionNames(list))
 	return model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
@@ -60,15 +88,27 @@ func uncleanRequest(list ...model.TopicPartition) model.Change {
 // requestUnclean returns a plan that requests an unclean election for the given partitions. The
 // scope argument holds the command-line flags that select those partitions.
 func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) Plan {
-	a := action{kind: ElectUnclean, verb: model.ActionRun, words: "run an unclean election for " + NamePartitions(list),
-		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
-	a.addition = NamePartitions(list) // a scope such as --all does not say whose records are lost
+	a := action{
+		kind:    ElectUnclean,
+		verb:    model.ActionRun,
+		words:   "run an unclean election for " + NamePartitions(list),
+		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()),
+		changes: []model.Change{uncleanRequest(list...)},
+
+		// With a scope such as --all, the command alone doesn't show which partitions may lose records.
+		addition: NamePartitions(list),
+	}
+
 	if len(list) == 1 {
-		a.screen = dashboardElection(model.OfflineUncleanStrategy, model.PartitionAsSubject(list[0]))
+		tp := list[0]
+		a.screen = dashboardElection(model.OfflineUncleanStrategy, model.PartitionAsSubject(tp))
+
+		// Kafka picks an in-sync replica if there is one, so the election is then unclean in name only.
+		if pl.inSyncIsUp(tp) {
+			a.words = fmt.Sprintf("elect a leader for %s only", tp)
+		}
 	}
-	if len(list) == 1 && pl.inSyncIsUp(list[0]) { // such a request takes a replica in sync if there is one
-		a.words = fmt.Sprintf("elect a leader for %s only", list[0])
-	}
+
 	if !pl.release().Has(model.IBP_2_4_IV0) {
 		return planOf(a).noting("before Kafka 2.4, enable unclean election for the topic and move the controller instead")
 	}
@@ -76,41 +116,51 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 }
 
 // electUnclean returns a plan that runs unclean elections for the given offline partitions, which
-// must be sorted. The boolean argument should be true if no other partitions will be offline when
-// the plan runs. The command can then select a whole topic or the whole cluster instead of naming
-// many partitions.
-func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
-	const widens = "the election will also cover partitions that go offline before you run it, so check its plan"
-	groups := groupByTopic(list)
-	plan := pl.riskingRecords(list)
-	plan = then(plan, pl.compareLogs(plan.loses)).noting(pl.shorterLogCaveat(list))
+// must be sorted. Set noOthersOffline if no other partitions will be offline when the plan runs.
+// The command can then select a whole topic or the whole cluster instead of naming many partitions.
+func (pl *planner) electUnclean(list []model.TopicPartition, noOthersOffline bool) Plan {
+	const wideScopeCaveat = "the election will also cover partitions that go offline before you run it, so check its plan"
+
+	warnings := pl.riskingRecords(list)
+	warnings = then(warnings, pl.compareLogs(warnings.loses)).noting(pl.shorterLogCaveat(list))
 	if pl.mayPredate24() {
-		return then(plan, pl.putBestFirst(topicsOf(list)), pl.allowUncleanOnce(topicsOf(list)))
+		return then(warnings, pl.putBestFirst(topicsOf(list)), pl.allowUncleanOnce(topicsOf(list)))
 	}
-	if len(groups) > maxCommands && last {
-		return then(plan, pl.requestUnclean(list, []string{"--all"})).noting(widens)
+
+	byTopic := groupByTopic(list)
+	if len(byTopic) > maxCommands && noOthersOffline {
+		return then(warnings, pl.requestUnclean(list, []string{"--all"})).noting(wideScopeCaveat)
 	}
+
+	// Use one command for each topic.
 	var steps []Plan
-	for _, same := range groups {
-		topic := pl.view.Topic(same[0].Topic)
-		if len(same) > maxCommands && (last || len(same) == topic.PartitionCounts[model.OfflinePartition]) {
-			steps = append(steps, pl.requestUnclean(same, option("--topic", topic.Name)).noting(widens))
+	for _, partitions := range byTopic {
+		topic := pl.view.Topic(partitions[0].Topic)
+		selectsTopic := len(partitions) > maxCommands &&
+			(noOthersOffline || len(partitions) == topic.PartitionCounts[model.OfflinePartition])
+		if selectsTopic {
+			steps = append(steps, pl.requestUnclean(partitions, option("--topic", topic.Name)).noting(wideScopeCaveat))
 		} else {
-			steps = append(steps, pl.requestUnclean(same, partitionOptions(same...)))
+			steps = append(steps, pl.requestUnclean(partitions, partitionOptions(partitions...)))
 		}
 	}
-	return then(plan, series(steps, "run an unclean election for %s", NamePartitions(list)).triedAtOnce(uncleanRequest(list...)))
+	elections := series(steps, "run an unclean election for %s", NamePartitions(list))
+	return then(warnings, elections.triedAtOnce(uncleanRequest(list...)))
 }
 
 // compareLogs returns a step that suggests querying the brokers to find the longest log before an
 // unclean election. It returns an empty plan if the brokers have already been queried, or if
 // querying them wouldn't help to choose a leader.
 func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
-	if pl.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return pl.unknownLogsCaveat(tp) != "" }) {
+	hasUnknownLogs := func(tp model.TopicPartition) bool { return pl.unknownLogsCaveat(tp) != "" }
+	if pl.answers().Asked() || !slices.ContainsFunc(list, hasUnknownLogs) {
 		return Plan{}
 	}
-	return planOf(action{verb: model.ActionLook, preparatory: true,
-		words: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log"})
+	return planOf(action{
+		verb:        model.ActionLook,
+		words:       "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log",
+		preparatory: true,
+	})
 }
 
 // riskingRecords returns a plan with no actions that marks the given partitions as at risk of data loss
@@ -118,8 +168,12 @@ func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 // replica online.
 func (pl *planner) riskingRecords(list []model.TopicPartition) (plan Plan) {
 	for _, tp := range list {
+		if pl.inSyncIsUp(tp) {
+			continue
+		}
 		p := pl.view.Partition(tp)
-		if !pl.inSyncIsUp(tp) && len(model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))) > 1 {
+		replicas := model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))
+		if len(replicas) > 1 {
 			plan.loses = append(plan.loses, tp)
 			plan.caveat = cmp.Or(plan.caveat, pl.unknownLogsCaveat(tp))
 		}
@@ -132,14 +186,18 @@ func (pl *planner) riskingRecords(list []model.TopicPartition) (plan Plan) {
 // 2.4, this works on every release. The controller has to move because before 2.1 it doesn't react
 // to the config change. Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
 func (pl *planner) allowUncleanOnce(topics []string) Plan {
+	// Leave alone the topics that already allow unclean election.
 	topics = slices.DeleteFunc(topics, pl.unclean)
-	undo := pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "false")
-	for i := range undo.actions {
-		for j := range undo.actions[i].changes {
-			undo.actions[i].changes[j].Do = znodeSet // the znode exists by then
+	enable := pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "true")
+	disable := pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "false")
+
+	// A config znode that is missing now will exist once enable has run, so disable must not create it.
+	for i := range disable.actions {
+		for j := range disable.actions[i].changes {
+			disable.actions[i].changes[j].Do = znodeSet
 		}
 	}
-	return then(pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "true"), moveController().adding(" and wait until it has elected leaders"), undo)
+	return then(enable, moveController().adding(" and wait until it has elected leaders"), disable)
 }
 
 // unknownLogsCaveat returns a caveat for an unclean election of tp if several replicas are online and
@@ -163,24 +221,29 @@ func (pl *planner) unknownLogsCaveat(tp model.TopicPartition) string {
 // The second result describes the best replica's advantage, such as "the most records". The order
 // is nil if no improvement is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit string) {
+func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, advantage string) {
 	if !pl.answers().Asked() || pl.view.PartitionState(tp) != model.OfflinePartition {
 		return nil, ""
 	}
-	v := pl.elected(tp, model.OfflineUncleanStrategy)
-	if v == nil || !v.Unclean {
+
+	// Find the replica that Kafka would elect with the current order.
+	election := pl.elected(tp, model.OfflineUncleanStrategy)
+	if election == nil || !election.Unclean {
 		return nil, ""
 	}
-	longest, known := pl.znodes.LongestLog(tp, v.Leader)
+
+	longest, known := pl.znodes.LongestLog(tp, election.Leader)
 	best := longest.Best()
-	if !known || best == v.Leader || pl.objection(tp, best) != "" {
+	if !known || best == election.Leader || pl.objection(tp, best) != "" {
 		return nil, ""
 	}
-	merit = "the most records"
+
+	advantage = "the most records"
 	if longest.Diverged != nil {
-		merit = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", longest.Broker)
+		advantage = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", longest.Broker)
 	}
-	return append([]int32{best}, model.Without(pl.view.Assignment(tp).Replicas, []int32{best})...), merit
+	others := model.Without(pl.view.Assignment(tp).Replicas, []int32{best})
+	return append([]int32{best}, others...), advantage
 }
 
 // putBestFirst returns a plan that moves each offline partition's best replica to the front of its
@@ -192,89 +255,113 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, merit stri
 func (pl *planner) putBestFirst(topics []string) Plan {
 	var edits []Plan
 	for _, topic := range topics {
-		orders := map[int32][]int32{}
+		orders := map[int32][]int32{} // by partition
 		example := ""
 		for n := range pl.view.Topic(topic).Partitions() {
-			if order, merit := pl.bestOrder(model.TP(topic, n)); order != nil && !pl.isMoving(model.TP(topic, n)) {
+			tp := model.TP(topic, n)
+			order, advantage := pl.bestOrder(tp)
+			if order != nil && !pl.isMoving(tp) {
 				orders[n] = order
-				example = cmp.Or(example, fmt.Sprintf("in partition %d, broker %d has %s", n, order[0], merit))
+				example = cmp.Or(example, fmt.Sprintf("in partition %d, broker %d has %s", n, order[0], advantage))
 			}
 		}
 		if len(orders) == 0 {
 			continue
 		}
-		words := fmt.Sprintf("reorder the replicas for %s in %s, "+
-			"or Kafka will elect a shorter log (%s)", model.Plural(len(orders), "partition"), topic, example)
-		edits = append(edits, pl.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
+
+		words := fmt.Sprintf("reorder the replicas for %s in %s, or Kafka will elect a shorter log (%s)",
+			model.Plural(len(orders), "partition"), topic, example)
+		reorder := func(n int32, a *model.ReplicaAssignment) {
 			if orders[n] != nil {
 				a.Replicas = orders[n]
 			}
-		}))
+		}
+		edits = append(edits, pl.rewrite(words, topic, reorder))
 	}
+
 	if edits == nil {
 		return Plan{}
 	}
-	return then(series(edits, "reorder the replicas for %d topics, "+
-		"or Kafka will elect shorter logs", len(edits)), moveController().adding(" so that it reads the new order"))
+	return then(
+		series(edits, "reorder the replicas for %d topics, or Kafka will elect shorter logs", len(edits)),
+		moveController().adding(" so that it reads the new order"))
 }
 
 // shorterLogCaveat returns a caveat that an unclean election won't choose the best replica for some
 // of the given partitions. This happens when a partition is being reassigned, which prevents
 // reordering its replicas. The result is "" if no partition is affected.
 func (pl *planner) shorterLogCaveat(list []model.TopicPartition) string {
-	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
+	var affected []model.TopicPartition
+	for _, tp := range list {
 		if !pl.isMoving(tp) {
-			return true
+			continue
 		}
-		order, _ := pl.bestOrder(tp)
-		return order == nil
-	})
-	if len(list) == 0 {
+		if order, _ := pl.bestOrder(tp); order != nil {
+			affected = append(affected, tp)
+		}
+	}
+
+	if len(affected) == 0 {
 		return ""
 	}
-	return "this will elect a shorter log for " + NamePartitions(list) + " because a reassignment controls the replica order. To keep more " +
-		"records, make sure the brokers with the shorter logs are down during the election (see kstate elect preview --strategy unclean " +
-		"--ask-brokers)"
+	return "this will elect a shorter log for " + NamePartitions(affected) +
+		" because a reassignment controls the replica order. " +
+		"To keep more records, make sure the brokers with the shorter logs are down during the election " +
+		"(see kstate elect preview --strategy unclean --ask-brokers)"
 }
 
 // electLongestLog returns a plan that reorders tp's replicas according to bestOrder and then
 // requests an unclean election. It also returns the new order, which is nil if reordering is
 // unnecessary or impossible.
 func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
-	order, merit := pl.bestOrder(tp)
+	order, advantage := pl.bestOrder(tp)
 	if order == nil || pl.view.Assignment(tp).IsBeingReassigned() || pl.mayPredate24() {
-		return plan, nil
+		return Plan{}, nil
 	}
+
 	best := order[0]
+	words := fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
+		best, tp, advantage)
+	moveLeader := model.MoveLeaders{
+		Goal:    model.NamedLeader,
+		Scope:   model.Scope{Subject: model.PartitionAsSubject(tp)},
+		Leader:  best,
+		Unclean: true,
+	}
 	plan = pl.riskingRecords([]model.TopicPartition{tp})
-	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
-		words:   fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s", best, tp, merit),
+	plan.actions = []action{{
+		kind:    InOrder(ReorderReplicas, ElectUnclean),
+		verb:    model.ActionRun,
+		words:   words,
 		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), pl.bootstrapOption()),
-		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: best, Unclean: true}},
-		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)}}}
+		screen:  []model.Command{moveLeader},
+		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)},
+	}}
 	return plan, order
 }
 
 // electBest is like electUnclean, but first uses electLongestLog for the partitions where Kafka
 // would otherwise elect a worse replica.
-func (pl *planner) electBest(list []model.TopicPartition, last bool) Plan {
+func (pl *planner) electBest(list []model.TopicPartition, noOthersOffline bool) Plan {
 	var steps []Plan
 	var reordered, rest []model.TopicPartition
-	orders := map[string][]int32{}
+	orders := map[string][]int32{} // by partition name
 	for _, tp := range list {
-		longest, order := pl.electLongestLog(tp)
+		step, order := pl.electLongestLog(tp)
 		if order == nil {
 			rest = append(rest, tp)
 			continue
 		}
-		steps = append(steps, longest)
+		steps = append(steps, step)
 		reordered = append(reordered, tp)
 		orders[tp.String()] = order
 	}
-	plan := series(steps, "run an unclean election that picks the replica with the most records for %s", NamePartitions(reordered)).
-		triedAtOnce(reassignRequests(orders), uncleanRequest(reordered...))
+
+	plan := series(steps, "run an unclean election that picks the replica with the most records for %s",
+		NamePartitions(reordered))
+	plan = plan.triedAtOnce(reassignRequests(orders), uncleanRequest(reordered...))
 	if rest == nil {
 		return plan
 	}
-	return then(plan, pl.electUnclean(rest, last))
+	return then(plan, pl.electUnclean(rest, noOthersOffline))
 }
