@@ -8,19 +8,28 @@ import (
 	"kstate/model"
 )
 
-// The steps of a copy that happen to a znode.
+// This file builds the plans that edit znodes with zookeeper-shell.sh. Each action in a plan has
+// words for the operator to read and a command line. Where possible, it also has the equivalent
+// dashboard commands (screen) and the changes that imitate it on a simulated cluster (changes).
+
+// Values of model.Change.Do that act on a simulated znode.
 const (
 	znodeCreated = "create"
 	znodeSet     = "set"
 	znodeDeleted = "delete"
 )
 
-// Limits in bytes for a znode's new value in a command.
+// Limits on the size of a znode's new value in a command.
 const (
-	maxDataShown = 2000    // nobody reads more
-	maxArgument  = 130_000 // Linux runs no command with a longer one (MAX_ARG_STRLEN)
+	// maxShownBytes is the longest value that anyone would read. A plan with a longer one is
+	// collapsed into a single step.
+	maxShownBytes = 2000
+	// maxArgumentBytes is just under Linux's limit for one argument (MAX_ARG_STRLEN). A longer value
+	// is left for the operator to supply.
+	maxArgumentBytes = 130_000
 )
 
+// writing returns a simulated change that writes data to a znode. The step is znodeCreated or znodeSet.
 func writing(step, path string, data []byte) model.Change {
 	return model.Change{Do: step, Path: path, Data: new(string(data))}
 }
@@ -43,6 +52,7 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) command {
 	args := append([]string{verb, path}, data...)
 	switch version := pl.lookup(path).Version; {
 	case version == nil:
+		// The znode's version is unknown, so there is nothing to check.
 	case !pl.release().Has(model.IBP_2_4_IV0):
 		args = append(args, fmt.Sprint(*version))
 	default:
@@ -60,27 +70,37 @@ func (pl *planner) shellCaveat() string {
 	return "in Kafka 2.4 and later, zookeeper-shell.sh checks the trailing version only if you pass it with -v"
 }
 
+// saveValue returns a preparatory step that prints a znode, so that the operator can undo an edit.
 func saveValue(path string) Plan {
-	return planOf(action{verb: model.ActionLook, words: "save the old value", preparatory: true, command: command{zookeeperShell, []string{"get", path}}})
+	return planOf(action{
+		verb:        model.ActionLook,
+		words:       "save the old value",
+		command:     command{zookeeperShell, []string{"get", path}},
+		preparatory: true,
+	})
 }
 
 // write returns a plan that writes data to the znode at path. If data is nil, the operator must
 // supply the value.
 func (pl *planner) write(words, path string, data []byte) Plan {
 	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path}
-	shown := blankValue
 	if data != nil {
 		a.screen = []model.Command{model.WriteZnode{Path: path, Data: data}}
 		a.changes = []model.Change{pl.upsertChange(path, data)}
-		if len(data) <= maxArgument {
-			shown = string(data)
-		}
 	}
+
+	shown := blankValue
+	if data != nil && len(data) <= maxArgumentBytes {
+		shown = string(data)
+	}
+
 	plan := pl.editZnode(a, shown)
 	if shown == blankValue {
-		return plan.noting("replace " + blankValue + " with the znode's full value, in single quotes").noting(pl.znodeFormatHint(path))
+		return plan.
+			noting("replace " + blankValue + " with the znode's full value, in single quotes").
+			noting(pl.znodeFormatHint(path))
 	}
-	if len(shown) > maxDataShown {
+	if len(shown) > maxShownBytes {
 		return plan.asOneStep(words)
 	}
 	return plan
@@ -90,12 +110,19 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 // two forms of the value: one to display, with the missing parts marked (shown), and one to use in
 // simulations (standIn).
 func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan {
-	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{pl.upsertChange(path, standIn)}}
-	if len(shown) > maxArgument {
+	if len(shown) > maxArgumentBytes {
 		return pl.write(words, path, nil)
 	}
+
+	a := action{
+		kind:    EditZnode,
+		verb:    model.ActionRun,
+		words:   words,
+		path:    path,
+		changes: []model.Change{pl.upsertChange(path, standIn)},
+	}
 	plan := pl.editZnode(a, shown)
-	if len(shown) > maxDataShown {
+	if len(shown) > maxShownBytes {
 		return plan.asOneStep(words)
 	}
 	return plan
@@ -132,35 +159,52 @@ func (pl *planner) znodeFormatHint(path string) string {
 	return ""
 }
 
-// remove returns a plan that deletes the given znodes and all their descendants.
+// remove returns a plan that deletes the given znodes and all their descendants. It saves each
+// znode's old value first.
 func (pl *planner) remove(paths ...string) Plan {
 	var steps []Plan
 	for _, path := range paths {
-		a := action{kind: EditZnode, verb: model.ActionRun, words: "delete " + path, path: path, command: pl.versionedCommand("delete", path),
-			changes: []model.Change{{Do: znodeDeleted, Path: path}}}
 		subtree := pl.subtree(path)
-		for _, below := range slices.Backward(subtree) {
-			a.screen = append(a.screen, model.WriteZnode{Path: below, Delete: true})
+		hasChildren := len(subtree) > 1
+
+		a := action{
+			kind:    EditZnode,
+			verb:    model.ActionRun,
+			words:   "delete " + path,
+			path:    path,
+			changes: []model.Change{{Do: znodeDeleted, Path: path}},
 		}
-		caveat := ""
-		switch {
-		case len(subtree) <= 1:
-			caveat = pl.shellCaveat()
-		case pl.mayPredate24():
-			a.command.args = []string{"rmr", path}
-		default:
-			a.command.args = []string{"deleteall", path}
-			if !pl.release().Has(model.IBP_2_4_IV0) {
-				caveat = "before Kafka 2.4, deleteall is called rmr"
-			}
+		var caveat string
+		a.command, caveat = pl.deleteZnodeCommand(path, hasChildren)
+
+		// The dashboard deletes one znode at a time, so children must go before their parents.
+		for _, znode := range slices.Backward(subtree) {
+			a.screen = append(a.screen, model.WriteZnode{Path: znode, Delete: true})
 		}
-		saved := path
-		if model.ParsePath(path).Kind == model.TopicPartitionZnode && len(subtree) > 1 { // only its state has a value
-			saved = subtree[1]
+
+		// A partition's znode is empty. The value worth saving is in its child, the state znode.
+		toSave := path
+		if model.ParsePath(path).Kind == model.TopicPartitionZnode && hasChildren {
+			toSave = subtree[1]
 		}
-		steps = append(steps, saveValue(saved), planOf(a).noting(caveat))
+		steps = append(steps, saveValue(toSave), planOf(a).noting(caveat))
 	}
 	return then(steps...)
+}
+
+// deleteZnodeCommand returns the command that deletes the znode at path, together with any children.
+// It also returns a caveat if the right syntax depends on a Kafka release that isn't known.
+func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd command, caveat string) {
+	if !hasChildren {
+		return pl.versionedCommand("delete", path), pl.shellCaveat()
+	}
+	if pl.mayPredate24() {
+		return command{zookeeperShell, []string{"rmr", path}}, ""
+	}
+	if !pl.release().Has(model.IBP_2_4_IV0) {
+		caveat = "before Kafka 2.4, deleteall is called rmr"
+	}
+	return command{zookeeperShell, []string{"deleteall", path}}, caveat
 }
 
 // subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
@@ -175,24 +219,34 @@ func (pl *planner) subtree(path string) (paths []string) {
 	return paths
 }
 
-// rewrite returns a plan that edits a topic's znode. It calls the callback to modify each existing
-// partition's assignment, then appends any new partitions. It preserves the znode's format version
+// rewrite returns a plan that edits a topic's znode. It calls change to modify each existing
+// partition's assignment, then appends the added partitions. It preserves the znode's format version
 // and any fields added by other Kafka distributions.
-func (pl *planner) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment) Plan {
+func (pl *planner) rewrite(
+	words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment,
+) Plan {
+	// Without the znode's current JSON, the operator has to supply the whole value.
 	path := model.TopicPath(topic)
-	var fields, changed map[string]json.RawMessage
-	if pl.facts.Snapshot == nil || json.Unmarshal(pl.facts.Snapshot.Znodes.Znode(path).Data, &fields) != nil {
+	if pl.facts.Snapshot == nil {
 		return pl.write(words, path, nil)
 	}
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(pl.facts.Snapshot.Znodes.Znode(path).Data, &fields); err != nil {
+		return pl.write(words, path, nil)
+	}
+
 	var assignment model.TopicAssignment
 	for n, p := range pl.view.Topic(topic).Partitions() {
-		a := *p.Assignment
-		change(n, &a)
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: a})
+		edited := model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment}
+		change(n, &edited.ReplicaAssignment)
+		assignment.Partitions = append(assignment.Partitions, edited)
 	}
 	assignment.Partitions = append(assignment.Partitions, added...)
-	_ = json.Unmarshal(model.EncodeTopic(assignment), &changed) // it is JSON
-	for name, value := range changed {
+
+	// Replace only fields that the znode already has, so that it keeps its format.
+	var newFields map[string]json.RawMessage
+	_ = json.Unmarshal(model.EncodeTopic(assignment), &newFields) // EncodeTopic returns valid JSON
+	for name, value := range newFields {
 		if fields[name] != nil && name != "version" {
 			fields[name] = value
 		}
@@ -201,6 +255,13 @@ func (pl *planner) rewrite(words, topic string, change func(n int32, a *model.Re
 	return pl.write(words, path, data)
 }
 
+// createParent returns a preparatory step that creates an empty znode, to hold one that follows.
 func createParent(path string) Plan {
-	return planOf(action{kind: EditZnode, verb: model.ActionRun, words: "create " + path, preparatory: true, command: command{zookeeperShell, []string{"create", path, ""}}})
+	return planOf(action{
+		kind:        EditZnode,
+		verb:        model.ActionRun,
+		words:       "create " + path,
+		command:     command{zookeeperShell, []string{"create", path, ""}},
+		preparatory: true,
+	})
 }
