@@ -8,12 +8,21 @@ import (
 	"kstate/model"
 )
 
-// This file chooses among the remedies of findings what an audit advises.
+// This file chooses which remedies an audit report shows.
+//
+// The report groups its findings into paragraphs, each usually a root cause and its effects. A
+// paragraph may have thousands of findings, each with several remedies, so it shows just a few that
+// together help the most findings (fewestRemedies). A remedy that an earlier paragraph already
+// shows is replaced by a reference to that paragraph (chooseAll).
+//
+// A remedy is "tried" if it worked in a simulation. It is "tested" if, in addition, remedies of its
+// kind have worked on real brokers.
 
-// maxFixes is how many remedies a text has for one cause.
+// maxFixes is the most remedies that fewestRemedies picks for one group of findings.
 const maxFixes = 3
 
-// immediateFixBonus is the weight of a command that helps now against an error: a broker may take long to start.
+// immediateFixBonus is the extra score of a command that fixes an error at once. It outweighs a
+// remedy that helps more findings but has to wait, for example for a broker to start.
 const immediateFixBonus = 1_000_000
 
 // SortAdvice sorts list in place from least to most harmful, except that retiring a broker always
@@ -22,6 +31,7 @@ func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 	slices.SortStableFunc(list, func(a, b model.Advice) int {
 		return cmp.Or(term.TrueLast(isRetirement(a), isRetirement(b)), model.LeastHarmFirst(a.Remedy, b.Remedy))
 	})
+
 	for i := range list {
 		if list[i].Tried {
 			tried = append(tried, list[i].Remedy)
@@ -30,52 +40,71 @@ func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 	return tried
 }
 
-// includes reports whether the first remedy makes the second redundant. For example, the first may
-// be identical to the second, begin with all of its actions, or start all of the same brokers.
+// includes reports whether r makes other redundant. For example, r may be identical to other, begin
+// with all of its actions, or start all of the same brokers.
 func includes(r, other *model.Remedy) bool {
-	if r.ID() == other.ID() || isFullRemedy(r) && continues(r, other) {
+	if r.ID() == other.ID() || (isFullRemedy(r) && continues(r, other)) {
 		return true
 	}
+
+	// A remedy that only saves logs is covered by any that contains the same step.
 	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
 		return hasActionsOf(r, other)
 	}
+
+	// If both wait for replicas, r must wait for all of other's brokers.
 	if awaitedBrokers(r) != nil && awaitedBrokers(other) != nil {
 		return len(model.Without(awaitedBrokers(other), awaitedBrokers(r))) == 0
 	}
+
+	// If both start brokers, r must start all of other's brokers and do no more harm.
 	if !onlyStarts(r) || !onlyStarts(other) || len(other.Act) == 0 || r.Worst() > other.Worst() {
 		return false
 	}
-	return !slices.ContainsFunc(other.Act, func(start model.Command) bool { return !slices.Contains(r.Act, start) })
+	for _, start := range other.Act {
+		if !slices.Contains(r.Act, start) {
+			return false
+		}
+	}
+	return true
 }
 
 // onlyStarts reports whether r does nothing but start brokers, possibly after saving their logs.
 func onlyStarts(r *model.Remedy) bool {
-	return r.Kind == StartBroker || len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
+	if r.Kind == StartBroker {
+		return true
+	}
+	return len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
 }
 
 // awaitedBrokers returns the brokers that r waits for, if r simply waits for replicas to catch up.
 // Otherwise it returns nil.
 func awaitedBrokers(r *model.Remedy) []int32 {
-	if r.Kind != AwaitReplica && r.Kind != AwaitMove || r.Order[0].Kind != model.ActionWait {
+	awaitsReplicas := r.Kind == AwaitReplica || r.Kind == AwaitMove
+	if !awaitsReplicas || r.Order[0].Kind != model.ActionWait {
 		return nil
 	}
 	return r.Order[0].Brokers
 }
 
-// waitForAll merges several remedies that wait for brokers to catch up. It returns a copy of the
-// given advice, extended to wait for more brokers. The extra brokers come from each finding's first
-// remedy, if that remedy is of the same kind as the advice.
-func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
-	ids := slices.Clone(awaitedBrokers(&one.Remedy))
+// waitForAll merges several remedies that wait for brokers to catch up. It returns a copy of base,
+// extended to wait for more brokers. The extra brokers come from each finding's first remedy, if
+// that remedy is of the same kind as base.
+func waitForAll(base *model.Advice, findings []*model.Finding) *model.Advice {
+	ids := slices.Clone(awaitedBrokers(&base.Remedy))
 	for _, f := range findings {
-		if a := &f.Advice[0]; a.Kind == one.Kind && a.Tested == one.Tested {
-			ids = append(ids, model.Without(awaitedBrokers(&a.Remedy), ids)...)
+		if first := &f.Advice[0]; first.Kind == base.Kind && first.Tested == base.Tested {
+			ids = append(ids, model.Without(awaitedBrokers(&first.Remedy), ids)...)
 		}
 	}
 	slices.Sort(ids)
-	all, widened := *one, awaitSync(one.Kind, ids...).Remedy(Target{})
-	all.Key, all.Do, all.Order = widened.Key, widened.Do, widened.Order
-	return &all
+
+	widened := awaitSync(base.Kind, ids...).Remedy(Target{})
+	merged := *base
+	merged.Key = widened.Key
+	merged.Do = widened.Do
+	merged.Order = widened.Order
+	return &merged
 }
 
 // isFullRemedy reports whether r fixes a problem without losing records, lowering durability or
@@ -85,37 +114,46 @@ func isFullRemedy(r *model.Remedy) bool { return !r.Retreat && r.Worst() < model
 // fewestRemedies picks up to maxFixes remedies that together cover as many findings as possible. It
 // picks a harmful remedy only if a finding has no safer one. It also returns the number of findings
 // that still need a different remedy.
-func fewestRemedies(findings []*model.Finding) (out []model.Advice, more int) {
-	left := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return f.Advice == nil })
-	for len(out) < maxFixes && len(left) > 0 {
-		best := mostHelpful(left)
+func fewestRemedies(findings []*model.Finding) (picked []model.Advice, uncoveredCount int) {
+	uncovered := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return f.Advice == nil })
+	for len(picked) < maxFixes && len(uncovered) > 0 {
+		best := mostHelpful(uncovered)
 		if awaitedBrokers(&best.Remedy) != nil {
-			best = waitForAll(best, left)
+			best = waitForAll(best, uncovered)
 		}
-		included := func(a model.Advice) bool { return includes(&best.Remedy, &a.Remedy) }
-		out = append(slices.DeleteFunc(out, included), *best)
-		left = slices.DeleteFunc(left, func(f *model.Finding) bool { return slices.ContainsFunc(f.Advice, included) })
+
+		// The new remedy may replace earlier picks, as well as covering findings.
+		isRedundant := func(a model.Advice) bool { return includes(&best.Remedy, &a.Remedy) }
+		picked = slices.DeleteFunc(picked, isRedundant)
+		picked = append(picked, *best)
+		uncovered = slices.DeleteFunc(uncovered, func(f *model.Finding) bool {
+			return slices.ContainsFunc(f.Advice, isRedundant)
+		})
 	}
-	SortAdvice(out)
-	return out, len(left)
+
+	SortAdvice(picked)
+	return picked, len(uncovered)
 }
 
 // mostHelpful returns the remedy that helps with the most findings. It favours tested commands that
 // fix an error immediately. The candidates are each finding's first remedy and any tested
 // alternatives that do no more harm than the first.
 func mostHelpful(findings []*model.Finding) (best *model.Advice) {
-	helps := map[model.RemedyKey]int{}
+	score := map[model.RemedyKey]int{}
 	for _, f := range findings {
 		for i := range f.Advice {
 			a := &f.Advice[i]
-			if i > 0 && (!a.Tested || model.LeastHarmFirst(a.Remedy, f.Advice[0].Remedy) > 0) {
+			isCandidate := i == 0 || (a.Tested && model.LeastHarmFirst(a.Remedy, f.Advice[0].Remedy) <= 0)
+			if !isCandidate {
 				continue
 			}
-			helps[a.ID()]++
-			if a.Tested && a.Order[len(a.Order)-1].Command != "" && f.Severity == model.SeverityError {
-				helps[a.ID()] += immediateFixBonus
+
+			score[a.ID()]++
+			worksAtOnce := a.Tested && a.Order[len(a.Order)-1].Command != ""
+			if worksAtOnce && f.Severity == model.SeverityError {
+				score[a.ID()] += immediateFixBonus
 			}
-			if best == nil || helps[a.ID()] > helps[best.ID()] {
+			if best == nil || score[a.ID()] > score[best.ID()] {
 				best = a
 			}
 		}
@@ -125,48 +163,89 @@ func mostHelpful(findings []*model.Finding) (best *model.Advice) {
 
 // A choice holds the remedies selected for one paragraph of an audit report.
 type choice struct {
-	needed       []model.Advice // each for some of its findings
-	alternatives []model.Advice
-	retirement   *model.Remedy // of its broker, unless an earlier paragraph has that
-	more         int           // findings that need something else
-	sameAs       *paragraph    // an earlier one that has a remedy which is needed here too
-	justAbove    bool          // no other remedy is between the two
+	needed       []model.Advice // all are needed, because each fixes only some of the findings
+	alternatives []model.Advice // may be used instead of the one needed remedy
+	retirement   *model.Remedy  // removes the paragraph's broker for good; set in at most one paragraph
+	more         int            // the number of findings that need yet another remedy
+
+	// sameAs is an earlier paragraph that shows a remedy that is needed here too, or nil.
+	sameAs *paragraph
+	// justAbove is set if no other remedy is shown between sameAs and this paragraph.
+	justAbove bool
+}
+
+// covers reports whether c already shows a, or a remedy that makes a redundant.
+func (c choice) covers(a model.Advice) bool {
+	covering := func(shown model.Advice) bool {
+		// The command for a znode edit can run only once, so a must not repeat it as its first step.
+		repeatsEdit := shown.Kind == EditZnode && continues(&a.Remedy, &shown.Remedy)
+		return repeatsEdit || includes(&shown.Remedy, &a.Remedy)
+	}
+	return slices.ContainsFunc(c.needed, covering) || slices.ContainsFunc(c.alternatives, covering)
 }
 
 // worthFixing returns the findings in p whose remedies are worth showing. Informational findings
 // are omitted if p has any warnings or errors. Otherwise they are included only if their remedy is
 // both useful and harmless.
 func (p *paragraph) worthFixing() []*model.Finding {
-	return slices.DeleteFunc(slices.Concat(p.effects, []*model.Finding{p.cause}), func(f *model.Finding) bool {
+	var worth []*model.Finding
+	for _, f := range slices.Concat(p.effects, []*model.Finding{p.cause}) {
 		if f == nil || f.Advice == nil {
-			return true
+			continue
 		}
-		first := &f.Advice[0]
-		helps := f.Fix != nil || first.Kind == ElectPreferred || first.Kind == BalanceLeaders || first.Kind == StartBroker // of a paste, where nothing is tried
-		return f.Severity == model.SeverityInfo && (p.severity != model.SeverityInfo || !helps || first.Retreat || first.Worst() > model.Harmless)
-	})
+		if f.Severity != model.SeverityInfo || (p.severity == model.SeverityInfo && hasHarmlessFix(f)) {
+			worth = append(worth, f)
+		}
+	}
+	return worth
+}
+
+// hasHarmlessFix reports whether f's first remedy is both useful and harmless.
+func hasHarmlessFix(f *model.Finding) bool {
+	first := &f.Advice[0]
+
+	// Nothing is simulated for pasted kafka-topics.sh output, so these kinds count as useful anyway.
+	isRoutine := first.Kind == ElectPreferred || first.Kind == BalanceLeaders || first.Kind == StartBroker
+	isUseful := f.Fix != nil || isRoutine
+	return isUseful && !first.Retreat && first.Worst() <= model.Harmless
 }
 
 // choose selects the remedies to show for the paragraph. If it selects just one, and that remedy is
 // untested or has to wait for replication, it also offers alternatives.
 func (p *paragraph) choose() (c choice) {
 	findings := p.worthFixing()
-	curable := findings
-	if p.cause != nil && p.cause.Advice != nil { // fix the cause before trying lossy or untested remedies on its effects
-		curable = slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
-			return f != p.cause && (!isFullRemedy(&f.Advice[0].Remedy) || !f.Advice[0].Tried)
+
+	// If the root cause has a remedy, leave out effects whose own remedy is lossy or wasn't tried.
+	// The operator should fix the cause before resorting to those.
+	toFix := findings
+	if p.cause != nil && p.cause.Advice != nil {
+		toFix = slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
+			first := &f.Advice[0]
+			return f != p.cause && (!isFullRemedy(&first.Remedy) || !first.Tried)
 		})
 	}
-	c.needed, c.more = fewestRemedies(curable)
-	if len(c.needed) != 1 || c.needed[0].Tested && c.needed[0].Kind != AddReplicas || c.needed[0].Else != nil {
+	c.needed, c.more = fewestRemedies(toFix)
+	if len(c.needed) != 1 {
 		return c
 	}
+
+	chosen := &c.needed[0]
+	isQuickFix := chosen.Tested && chosen.Kind != AddReplicas
+	if isQuickFix || chosen.Else != nil {
+		return c
+	}
+
 	for _, a := range distinctAdvice(findings) {
-		room := maxFixes - 1
-		if a.Kind == LowerMinISR { // it sorts after the full remedies, but is the only one that helps at once
-			room++
+		// Lowering min.insync.replicas gets an extra place. It sorts after the full remedies, but
+		// it is the only one that helps at once.
+		limit := maxFixes - 1
+		if a.Kind == LowerMinISR {
+			limit++
 		}
-		if len(c.alternatives) < room && !includes(&c.needed[0].Remedy, &a.Remedy) && !isReadOnly(&a.Remedy) && !isRetirement(a) {
+		if len(c.alternatives) >= limit {
+			continue
+		}
+		if !includes(&chosen.Remedy, &a.Remedy) && !isReadOnly(&a.Remedy) && !isRetirement(a) {
 			c.alternatives = append(c.alternatives, a)
 		}
 	}
@@ -194,29 +273,17 @@ func distinctAdvice(findings []*model.Finding) (list []model.Advice) {
 
 // chooseAll selects the remedies for every paragraph. A remedy that applies to several paragraphs
 // is shown only with the first.
-func chooseAll(all []*paragraph) []choice {
-	choices := make([]choice, len(all))
-	for i, p := range all {
-		earlier := func(a model.Advice) int {
-			has := func(b model.Advice) bool {
-				sameEdit := b.Kind == EditZnode && continues(&a.Remedy, &b.Remedy) // its command can run only once
-				return sameEdit || includes(&b.Remedy, &a.Remedy)
-			}
-			return slices.IndexFunc(choices[:i], func(c choice) bool {
-				return slices.ContainsFunc(c.needed, has) || slices.ContainsFunc(c.alternatives, has)
-			})
-		}
-		given := func(a model.Advice) bool { return earlier(a) >= 0 }
+func chooseAll(paragraphs []*paragraph) []choice {
+	choices := make([]choice, len(paragraphs))
+	retirementShown := false
+	for i, p := range paragraphs {
 		c := p.choose()
-		if j := slices.IndexFunc(c.needed, given); j >= 0 {
-			at := earlier(c.needed[j])
-			c.sameAs = all[at]
-			c.justAbove = !slices.ContainsFunc(choices[at+1:i], func(between choice) bool { return between.sameAs == nil || len(between.needed) > 0 })
-		}
-		c.needed, c.alternatives = slices.DeleteFunc(c.needed, given), slices.DeleteFunc(c.alternatives, given)
-		if p.cause != nil && !slices.ContainsFunc(choices[:i], func(c choice) bool { return c.retirement != nil }) {
+		c.omitRepeated(choices[:i], paragraphs)
+
+		if p.cause != nil && !retirementShown {
 			if j := slices.IndexFunc(p.cause.Advice, isRetirement); j >= 0 {
 				c.retirement = &p.cause.Advice[j].Remedy
+				retirementShown = true
 			}
 		}
 		choices[i] = c
@@ -224,34 +291,67 @@ func chooseAll(all []*paragraph) []choice {
 	return choices
 }
 
+// omitRepeated removes from c the remedies that the earlier choices already show. If one of them is
+// needed, c refers to the paragraph that shows it. Each earlier[i] belongs to paragraphs[i].
+func (c *choice) omitRepeated(earlier []choice, paragraphs []*paragraph) {
+	shownAt := func(a model.Advice) int {
+		return slices.IndexFunc(earlier, func(other choice) bool { return other.covers(a) })
+	}
+	isShown := func(a model.Advice) bool { return shownAt(a) >= 0 }
+
+	if first := slices.IndexFunc(c.needed, isShown); first >= 0 {
+		at := shownAt(c.needed[first])
+		c.sameAs = paragraphs[at]
+
+		// Paragraphs in between don't count if they only refer back to an earlier one.
+		c.justAbove = !slices.ContainsFunc(earlier[at+1:], func(between choice) bool {
+			return between.sameAs == nil || len(between.needed) > 0
+		})
+	}
+
+	c.needed = slices.DeleteFunc(c.needed, isShown)
+	c.alternatives = slices.DeleteFunc(c.alternatives, isShown)
+}
+
 // Advice returns the distinct remedies for all errors and warnings among the given findings. Each
 // remedy lists its steps and any data loss in full. The remedies that WriteFindings prints come
 // first, in the same order. The rest follow from least to most harmful.
 func Advice(list []model.Finding) []model.Remedy {
-	all := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool { return p.severity == model.SeverityInfo })
+	serious := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool {
+		return p.severity == model.SeverityInfo
+	})
+
 	var printed []model.Advice
 	var findings []*model.Finding
-	for i, c := range chooseAll(all) {
-		printed = append(append(printed, c.needed...), c.alternatives...)
-		findings = append(findings, all[i].worthFixing()...)
+	for i, c := range chooseAll(serious) {
+		printed = append(printed, c.needed...)
+		printed = append(printed, c.alternatives...)
+		findings = append(findings, serious[i].worthFixing()...)
 	}
-	out, seen := []model.Remedy{}, map[model.RemedyKey]bool{}
+
+	remedies := []model.Remedy{}
+	seen := map[model.RemedyKey]bool{}
 	for _, a := range append(printed, distinctAdvice(findings)...) {
 		if !seen[a.ID()] {
 			seen[a.ID()] = true
-			out = append(out, expandedRemedy(a.Remedy))
+			remedies = append(remedies, expandedRemedy(a.Remedy))
 		}
 	}
-	return out
+	return remedies
 }
 
+// expandedRemedy returns a copy of r with nothing abbreviated. It names every partition that may
+// lose records, and lists the single commands of steps that were collapsed into one.
 func expandedRemedy(r model.Remedy) model.Remedy {
-	r.Loses, r.More = r.AllLosses, 0
+	r.Loses = r.AllLosses
+	r.More = 0
+
 	var steps []model.Action
 	for _, a := range r.Order {
 		steps = append(steps, a.Steps()...)
 	}
 	r.Order = steps
+
 	if r.Else != nil {
 		r.Else = new(expandedRemedy(*r.Else))
 	}
