@@ -10,7 +10,7 @@ import (
 // cluster. Its methods are in action_*.go.
 type planner struct {
 	*knownCluster
-	bootstrap func() string // see findBootstrap
+	bootstrap func() string // the cached result of findBootstrap
 }
 
 // Bootstrap returns a broker address to use in a suggested command, or a placeholder if none is suitable.
@@ -21,24 +21,30 @@ func (pl *planner) Bootstrap() string { return pl.bootstrap() }
 type adviser struct {
 	*planner
 
-	// Some plans never get to the judge: those of causes, and of findings that only a frame shows. guard adds their
-	// precautions, since it has the znodes, which a checker of a controller's memory or of a frame lacks.
+	// Package audit adds precautions to the plans that it simulates, but it never sees the plans for
+	// the causes in an explanation or for findings that only the dashboard has. Their precautions
+	// come from guard, which must have the znodes. By default, guard is this adviser. One that lacks
+	// the znodes, such as that of a controller's in-memory state, gets another (see Checker.GuardedBy).
 	guard           *adviser
-	to              Target
-	guardedRemedies map[guardedRemedyKey]model.Remedy
+	to              Target                            // how suggested commands connect to the cluster
+	guardedRemedies map[guardedRemedyKey]model.Remedy // cached results of guarded
 
-	// What several remedies need is worked out once, when the first one asks.
-	harmByController     func() *model.Finding
-	stoppingBrokers      func() []model.Finding
-	leaderlessPartitions func() []leaderless
-	stateless            func() []model.TopicPartition
-	starts               func() []Proposal
-	remedies             map[*replicationStall][]Plan
+	// Several remedies need the following results, so each is computed on first use and cached.
+	harmByController     func() *model.Finding         // the first finding that a controller move would worsen, or nil
+	stoppingBrokers      func() []model.Finding        // the findings about configs that stop brokers
+	leaderlessPartitions func() []leaderless           // offline partitions, and the brokers that they wait for
+	stateless            func() []model.TopicPartition // partitions that seem to have logs but no state znode
+	starts               func() []Proposal             // proposals to start the brokers that are down
+	remedies             map[*replicationStall][]Plan  // the plans for each cause of follower lag
 }
 
 func newAdviser(c *knownCluster) *adviser {
-	adv := &adviser{planner: &planner{knownCluster: c}, remedies: map[*replicationStall][]Plan{}}
+	adv := &adviser{
+		planner:  &planner{knownCluster: c},
+		remedies: map[*replicationStall][]Plan{},
+	}
 	adv.guard = adv
+
 	adv.bootstrap = sync.OnceValue(adv.findBootstrap)
 	adv.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	adv.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })

@@ -6,36 +6,43 @@ import (
 	"kstate/internal/cluster/state"
 )
 
-// This file holds back advice while the controller is at work. state.Backlog decides for how long.
+// This file holds back advice while the controller is at work, for example just after a failover.
+// Until it has elected leaders, the znodes look like those of a stuck controller or a half-deleted
+// topic, and acting on them could do harm. A state.Patience names the work in progress, and
+// state.Backlog decides how long it may take. Some kinds of work also "suspend judgement", which
+// means that it is too early to tell why a partition is offline.
 
-// withholdPremature replaces the proposals that are premature with the advice to wait. It returns the list unchanged if none
-// of them is.
+// withholdPremature replaces the premature proposals with the advice to wait. It returns the list
+// unchanged if none is premature.
 func (adv *adviser) withholdPremature(list []Proposal) []Proposal {
 	isPremature := func(p Proposal) bool { return adv.isPremature(p.Plan) }
 	if !slices.ContainsFunc(list, isPremature) {
 		return list
 	}
 
-	// A last resort, such as lowering min.insync.replicas, must not come first because better remedies are held back.
-	suspends := adv.Patience().SuspendsJudgement()
+	// While judgement is suspended, keep only repairs. Otherwise a last resort, such as lowering
+	// min.insync.replicas, could come first just because better remedies are held back.
+	onlyRepairs := adv.Patience().SuspendsJudgement()
 	list = slices.DeleteFunc(slices.Clone(list), func(p Proposal) bool {
-		return isPremature(p) || (suspends && !isRepair(p.Plan))
+		return isPremature(p) || (onlyRepairs && !isRepair(p.Plan))
 	})
 	return append(list, Proposal{Plan: adv.awaitWork()})
 }
 
 // isPremature reports whether p would interrupt the controller's present work, or depends on how that work ends.
 func (adv *adviser) isPremature(p Plan) bool {
-	switch patience := adv.Patience(); {
-	case patience == state.NoPatience, isRepair(p):
+	patience := adv.Patience()
+	if patience == state.NoPatience || isRepair(p) {
 		return false
-	case p.Kind() == MoveController:
-		return true
-	default:
-		// A broker that is still down may have the last copy of a half-deleted topic.
-		electsLeaders := p.Has(MoveController, ElectPreferred, ElectUnclean, ElectNamed, AllowUnclean, BalanceLeaders)
-		return patience.SuspendsJudgement() && (p.StartsBrokers() || electsLeaders || p.Has(RetireBroker))
 	}
+	if p.Kind() == MoveController {
+		return true
+	}
+
+	// Starting or retiring a broker must wait too, because a broker that is still down may have the
+	// last copy of a half-deleted topic.
+	electsLeaders := p.Has(MoveController, ElectPreferred, ElectUnclean, ElectNamed, AllowUnclean, BalanceLeaders)
+	return patience.SuspendsJudgement() && (p.StartsBrokers() || electsLeaders || p.Has(RetireBroker))
 }
 
 // isRepair reports whether p undoes damage that no controller would undo by itself. An edit that gives something up,
@@ -45,6 +52,7 @@ func isRepair(p Plan) bool {
 	return isPlainEdit || p.Has(CancelDeletion)
 }
 
+// awaitWork returns a plan that waits for the controller to finish its current work.
 func (adv *adviser) awaitWork() Plan {
 	return wait("wait a few seconds and check again, because " + adv.Patience().String())
 }

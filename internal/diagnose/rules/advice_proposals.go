@@ -7,93 +7,121 @@ import (
 )
 
 // A Proposer returns possible remedies for findings of one kind, best first. Package audit tests
-// the proposals on a simulated cluster.
-type Proposer func(adv *adviser, same []*model.Finding) []Proposal
+// the proposals on a simulated cluster. Each Rule lists its Proposers in Remedies, and most build
+// them from the adapters in this file, such as each and only.
+type Proposer func(adv *adviser, findings []*model.Finding) []Proposal
 
 // A Proposal is a candidate remedy for one or more findings.
 type Proposal struct {
 	Plan
-	For *model.Finding // nil if it is for all whose goal it reaches
-	// LastResort is only for findings without a harmless fix: it does several things, or is one of many trials.
+
+	// For is the finding that the plan is meant for. If it is nil, the plan is offered to every
+	// finding in the group that it resolves.
+	For *model.Finding
+
+	// LastResort restricts the plan to findings that have no harmless fix yet. It is set if the plan
+	// does several things at once, or is one of many that would have to be simulated.
 	LastResort bool
-	// Proven tells that it is safe by construction. If no copy can confirm that it helps, it is given as not tested.
+
+	// Proven means that the plan is safe by construction. If no simulation can confirm that it helps,
+	// it is still offered, as an untested remedy.
 	Proven bool
-	// Named is the kind of a plan that is not tried, if the kinds of its steps do not say what it is for.
+
+	// Named overrides the kind of a plan that isn't simulated. Set it if the kinds of the plan's
+	// steps don't convey its purpose.
 	Named model.RemedyKind
 }
 
-// maxOneByOne is how many findings of a kind get plans of their own. kstate why has them for any other.
+// maxOneByOne is how many findings of one kind get plans of their own. For the others, the operator
+// can run "kstate why".
 const maxOneByOne = 20
 
-// usualRemedies help with most that is wrong with a partition or a request.
+// usualRemedies help with most problems of a partition or of a pending request.
 var usualRemedies = []Proposer{startBrokers, anotherController}
 
 // Proposals returns the candidate remedies for a group of findings, which must be one of the groups
 // returned by GroupForRemedies.
-func (adv *adviser) Proposals(same []*model.Finding) []Proposal {
-	return adv.withholdPremature(adv.propose(same))
+func (adv *adviser) Proposals(findings []*model.Finding) []Proposal {
+	return adv.withholdPremature(adv.propose(findings))
 }
 
-func (adv *adviser) propose(same []*model.Finding) (out []Proposal) {
-	rule := Of(same[0])
+// propose runs the Proposers of the findings' rule, unless a condition of the whole cluster or of
+// the controller calls for different advice.
+func (adv *adviser) propose(findings []*model.Finding) (proposals []Proposal) {
+	first := findings[0]
+	rule := Of(first)
+	isRolledBack := len(adv.rolledBack()) > 0
+
 	proposers := rule.Remedies
 	switch {
-	case len(adv.rolledBack()) > 0 && !same[0].Is(ZooKeeperRolledBack): // they would go by znodes that are wrong
-		proposers = []Proposer{fixed(seeWhy(model.Subject{Kind: model.ControllerSubject}).adding(" first, because ZooKeeper's data has " +
-			"been rolled back"))}
-	case len(adv.rolledBack()) == 0 && len(adv.rolledForward()) > 0: // a new controller alone would stop these partitions
+	case isRolledBack && !first.Is(ZooKeeperRolledBack):
+		// The usual remedies would rely on znodes that are out of date.
+		seeController := seeWhy(model.Subject{Kind: model.ControllerSubject})
+		proposers = []Proposer{fixed(seeController.adding(" first, because ZooKeeper's data has been rolled back"))}
+	case !isRolledBack && len(adv.rolledForward()) > 0:
+		// The repair of a rollback is half done. A new controller alone would stop its partitions.
 		proposers = []Proposer{fixed(adv.finishRollForward())}
-	case awaitsController(same[0]):
+	case awaitsController(first):
 		proposers = []Proposer{awaitController}
-	case adv.delayOf(same[0]) != noDelay:
-		return adv.adviseOnDelay(same)
-	case adv.pasted(), adv.view.KRaft && same[0].Partition != "":
+	case adv.delayOf(first) != noDelay:
+		return adv.adviseOnDelay(findings)
+	case adv.pasted(), adv.view.KRaft && first.Partition != "":
+		// Neither pasted kafka-topics.sh output nor a KRaft cluster can be simulated.
 		proposers = []Proposer{each((*adviser).adviseByState)}
 	}
-	for _, propose := range proposers {
-		for _, p := range propose(adv, same) {
-			if adv.view.KRaft && p.Triable() { // a copy has no KRaft controller
+
+	for _, proposer := range proposers {
+		for _, p := range proposer(adv, findings) {
+			// A simulation has no KRaft controller. Of the plans that would be simulated, keep only the
+			// znode edits, and offer them untested.
+			if adv.view.KRaft && p.Triable() {
 				if p.Kind() != EditZnode {
 					continue
 				}
 				p.Plan = p.withoutTrial()
 			}
-			out = append(out, p)
+			proposals = append(proposals, p)
 		}
 	}
+
 	if rule.Advice != "" {
-		out = append(out, Proposal{Plan: byHand("%s", rule.Advice)})
+		proposals = append(proposals, Proposal{Plan: byHand("%s", rule.Advice)})
 	}
-	return out
+	return proposals
 }
 
-// each returns a Proposer that calls the given function on each finding in turn. The Proposer stops
-// once it has plans for maxOneByOne findings.
-func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
-	return func(adv *adviser, same []*model.Finding) (out []Proposal) {
+// each returns a Proposer that calls plansFor on each finding in turn. The Proposer stops once it
+// has plans for maxOneByOne findings.
+func each(plansFor func(adv *adviser, f *model.Finding) []Plan) Proposer {
+	return func(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+		tooMany := len(findings) > maxOneByOne
 		served := 0
-		for _, f := range same {
-			list := plans(adv, f)
-			for _, plan := range list {
-				out = append(out, Proposal{Plan: plan, For: f, LastResort: len(same) > maxOneByOne})
+		for _, f := range findings {
+			plans := plansFor(adv, f)
+			if len(plans) == 0 {
+				continue
 			}
-			served += min(len(list), 1)
+			for _, plan := range plans {
+				proposals = append(proposals, Proposal{Plan: plan, For: f, LastResort: tooMany})
+			}
+
+			served++
 			if served == maxOneByOne {
 				break
 			}
 		}
-		return out
+		return proposals
 	}
 }
 
 // eachTopicAndBroker is like the function each, but is for plans that cover all of a topic's
 // replicas on one broker. It first handles one finding per (topic, broker) pair, so that a single
 // large topic can't exhaust the maxOneByOne limit.
-func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
-	return func(adv *adviser, same []*model.Finding) []Proposal {
+func eachTopicAndBroker(plansFor func(adv *adviser, f *model.Finding) []Plan) Proposer {
+	return func(adv *adviser, findings []*model.Finding) []Proposal {
 		var first, rest []*model.Finding
 		seen := map[model.Subject]bool{}
-		for _, f := range same {
+		for _, f := range findings {
 			pair := model.Subject{Topic: partitionOf(f).Topic, Broker: *f.Broker}
 			if seen[pair] {
 				rest = append(rest, f)
@@ -102,19 +130,20 @@ func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Propo
 			}
 			seen[pair] = true
 		}
-		return each(plans)(adv, append(first, rest...))
+		return each(plansFor)(adv, append(first, rest...))
 	}
 }
 
-// eachPartition returns a Proposer that calls the given function on each finding's partition,
-// skipping partitions that have no assignment. It stops once it has plans for maxOneByOne findings.
-func eachPartition(plans func(*adviser, model.TopicPartition, *model.Partition) []Plan) Proposer {
+// eachPartition returns a Proposer that calls plansFor on each finding's partition, skipping
+// partitions that have no assignment. It stops once it has plans for maxOneByOne findings.
+func eachPartition(plansFor func(*adviser, model.TopicPartition, *model.Partition) []Plan) Proposer {
 	return each(func(adv *adviser, f *model.Finding) []Plan {
 		tp := partitionOf(f)
-		if p := adv.view.Partition(tp); p != nil && p.Assignment != nil {
-			return plans(adv, tp, p)
+		p := adv.view.Partition(tp)
+		if p == nil || p.Assignment == nil {
+			return nil
 		}
-		return nil
+		return plansFor(adv, tp, p)
 	})
 }
 
@@ -129,26 +158,32 @@ func fixed(plan Plan) Proposer {
 	return func(*adviser, []*model.Finding) []Proposal { return []Proposal{{Plan: plan}} }
 }
 
-// removeItsZnode is a Proposer for a znode that only has to go.
+// removeItsZnode is a Proposer that suggests deleting each finding's znode.
 var removeItsZnode = each(func(adv *adviser, f *model.Finding) []Plan { return []Plan{adv.remove(f.Path)} })
 
 // anotherController is a Proposer that suggests moving the controller to another broker. It doesn't
 // suggest a move if no other broker could take over.
-func anotherController(adv *adviser, same []*model.Finding) []Proposal {
+func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
 	if !adv.hasSuccessor() || adv.status().ID < 0 {
 		return nil
 	}
-	if same[0].Is(ReassignmentTargetMissing) && adv.predates24() { // unlike its copy, such a controller takes up the move again
+
+	// Before Kafka 2.4, a new controller resumes such a reassignment, though a simulated one wouldn't.
+	if findings[0].Is(ReassignmentTargetMissing) && adv.predates24() {
 		return nil
 	}
-	plan, ok := adv.movingForWork(moveController(), same)
+
+	plan, ok := adv.movingForWork(moveController(), findings)
 	if !ok {
 		return nil
 	}
-	for _, f := range same {
+	for _, f := range findings {
+		// The state znode's ACL may shut out the next controller, which a simulation wouldn't show.
+		// The plan from letElect repairs the ACL first.
 		if f.Partition != "" && adv.doubtfulWriters(partitionOf(f)) != nil && adv.inSyncIsUp(partitionOf(f)) {
-			return nil // a copy's controller may write it; letElect opens it first
+			return nil
 		}
+
 		if f.Is(StaleDeleteMarker) {
 			plan = plan.noting(adv.logsMayRemain(f.Topic))
 		}
@@ -179,13 +214,18 @@ func (adv *adviser) restartAny(effect string) []Plan {
 // Kafka: KafkaController.processBrokerChange.
 func (adv *adviser) noticesRestarts() bool { return len(adv.undecodable(model.BrokerZnode)) == 0 }
 
-// whenOnline returns a Rule.Goal that requires the finding's partition to be online. If the
-// callback is non-nil, it must return true as well.
-func whenOnline(also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool) func(*knownCluster, *model.Finding) bool {
+// whenOnline returns a Rule.Goal that requires the finding's partition to be online after a
+// simulated remedy. If also is non-nil, it must return true as well.
+func whenOnline(
+	also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool,
+) func(*knownCluster, *model.Finding) bool {
 	return func(after *knownCluster, f *model.Finding) bool {
 		tp := partitionOf(f)
 		p := after.view.Partition(tp)
-		return p != nil && p.Assignment != nil && p.Leadership != nil && p.State == model.OnlinePartition && (also == nil || also(after, tp, p))
+		if p == nil || p.Assignment == nil || p.Leadership == nil || p.State != model.OnlinePartition {
+			return false
+		}
+		return also == nil || also(after, tp, p)
 	}
 }
 

@@ -13,16 +13,38 @@ type Checker struct{ *adviser }
 // OfCluster returns a Checker for the znodes and broker responses in s.
 func OfCluster(s *state.Cluster) *Checker {
 	c := &knownCluster{}
-	c.input = input{view: s.View(), role: s.Controller(), settings: s.Settings(), known: s.Coverage(), znodes: s,
-		reader: treeReader{s, func() *keptZnodes { return c.kept() }}}
+
+	// newChecker hasn't set c.kept yet, so the reader must look it up on each call.
+	kept := func() *keptZnodes { return c.kept() }
+	c.input = input{
+		view:     s.View(),
+		role:     s.Controller(),
+		settings: s.Settings(),
+		known:    s.Coverage(),
+		znodes:   s,
+		reader:   treeReader{s, kept},
+	}
 	return newChecker(c)
 }
 
 // OfMemory returns a Checker for a controller's in-memory state.
 func OfMemory(m Memory) *Checker {
-	c, s := &knownCluster{}, state.NewCluster(state.DefaultConfig().With(config.OfEngine(m.Config).Over(m.Settings)))
-	c.input = input{view: m.View, role: m.Controller, settings: s.Settings().ReadWith(c.content), znodes: s,
-		reader: peekReader{m.Peek, map[string]model.Znode{}}, channels: m.Channels, now: m.Now, queued: m.Queued}
+	// The rules expect a state.Cluster. This one has the controller's config but no znodes. Single
+	// znodes are read through m.Peek instead.
+	settings := config.OfEngine(m.Config).Over(m.Settings)
+	empty := state.NewCluster(state.DefaultConfig().With(settings))
+
+	c := &knownCluster{}
+	c.input = input{
+		view:     m.View,
+		role:     m.Controller,
+		settings: empty.Settings().ReadWith(c.content),
+		znodes:   empty,
+		reader:   peekReader{m.Peek, map[string]model.Znode{}},
+		channels: m.Channels,
+		now:      m.Now,
+		queued:   m.Queued,
+	}
 	return newChecker(c)
 }
 
@@ -65,21 +87,25 @@ func (c *Checker) WithBlockers(b Blockers) *Checker {
 // Checkers must describe the same cluster. GuardedBy also sets the Target for suggested commands
 // and returns c.
 func (c *Checker) GuardedBy(guard *Checker, to Target) *Checker {
-	c.guard, c.to = guard.adviser, to
+	c.guard = guard.adviser
+	c.to = to
 	return c
 }
 
-// OfFrame returns the findings that the znodes alone can't reveal. They come from kstate's own
-// controller, from failures injected in the lab and from changes observed over time. Their remedies
-// can't be tested, because a simulation built from the znodes lacks this information.
+// OfFrame returns the findings in a dashboard frame that the znodes alone can't reveal. They come
+// from kstate's own controller, from failures injected in the lab and from changes observed over
+// time. Their remedies can't be tested, because a simulation built from the znodes lacks this information.
 func (c *Checker) OfFrame(frame *model.Frame) []model.Finding {
-	list := c.runFrameRules(frame)
-	for i := range list {
-		if f := &list[i]; Of(f).FrameRemedies != nil {
-			for _, p := range Of(f).FrameRemedies(c.adviser, frame, f) {
-				f.Try = append(f.Try, c.guarded(p))
-			}
+	findings := c.runFrameRules(frame)
+	for i := range findings {
+		f := &findings[i]
+		rule := Of(f)
+		if rule.FrameRemedies == nil {
+			continue
+		}
+		for _, plan := range rule.FrameRemedies(c.adviser, frame, f) {
+			f.Try = append(f.Try, c.guarded(plan))
 		}
 	}
-	return list
+	return findings
 }

@@ -9,10 +9,11 @@
 // carries its evidence, such as a znode's version and content or a broker's response, and advice on
 // how to fix it. Anything that the data doesn't show is reported as unknown rather than guessed.
 //
-// The package has no election logic of its own and calls engine.Preview to learn who would be elected. It
-// proposes remedies as Plan values but doesn't test them. Package audit tests them on a simulated copy of the
-// cluster and, if one does harm, adds a safeguard such as Checker.DisableUncleanFirst. TestedKinds lists the
-// kinds of remedies that have been verified on real brokers.
+// The package has no election logic of its own and calls engine.Preview to learn who would be elected.
+//
+// Remedies are proposed as Plan values but aren't tested here. Package audit tests them on a simulated
+// copy of the cluster and, if one does harm, adds a safeguard such as Checker.DisableUncleanFirst.
+// TestedKinds lists the kinds of remedies that have been verified on real brokers.
 //
 // The code is organized by type and file name:
 //   - knownCluster (known_*.go) answers questions about the cluster.
