@@ -24,7 +24,12 @@ func (e *UnknownError) Error() string {
 	return text
 }
 
-// An explainer collects the causes and evidence for one subject. Its methods are in explain_*.go.
+// An explainer collects the causes and evidence for one subject, such as a partition or a broker.
+// Its methods are in explain_*.go.
+//
+// It works in three stages. First it examines the subject's state, which yields an opening: a first
+// sentence and a provisional verdict. Then it adds causes from the findings and from the brokers'
+// responses. Finally, conclude combines all of these into the verdict and the answer's text.
 type explainer struct {
 	*adviser
 	*model.Explanation
@@ -47,45 +52,74 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 // findings, broker responses and precautions come from the second Checker (witness), because c
 // can't supply them if it is checking a controller's in-memory state. The ofFrame argument holds
 // additional findings from OfFrame.
-func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model.Finding, to Target) (*model.Explanation, error) {
+func (c *Checker) ExplainWith(
+	s model.Subject, witness *Checker, ofFrame []model.Finding, to Target,
+) (*model.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
 	}
 	c.GuardedBy(witness, to)
 	witness.GuardedBy(witness, to)
-	e := &explainer{c.adviser, &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory), Problems: c.FindingsAbout(s)}}
-	o := e.explainState()
+
+	e := &explainer{
+		adviser: c.adviser,
+		Explanation: &model.Explanation{
+			Subject:  s,
+			Kind:     s.Kind.String(),
+			Name:     s.Name(),
+			Memory:   c.knows(state.ControllerMemory),
+			Problems: c.FindingsAbout(s),
+		},
+	}
+	opening := e.explainState()
+
+	// From here on, the explainer takes its information from the witness.
 	if witness != c {
-		e.adviser, e.Problems = witness.adviser, witness.FindingsAbout(s)
+		e.adviser = witness.adviser
+		e.Problems = witness.FindingsAbout(s)
 	}
 	e.Problems = Join(e.Problems, About(ofFrame, s))
 	sortBySeverity(e.Problems)
-	if o == noSuchSubject {
+
+	if opening == noSuchSubject {
 		if len(e.Problems) == 0 {
-			return nil, &UnknownError{s, c.near(s)}
+			return nil, &UnknownError{Subject: s, Near: c.near(s)}
 		}
-		e.State = notKnown // something is left of it, or names it
-		o = unwell("There is no %s %s", s.Kind, model.Printable(s.Name())).then(but)
+		// The subject doesn't exist, but findings show that it has left traces or is referred to.
+		e.State = notKnown
+		opening = unwell("There is no %s %s", s.Kind, model.Printable(s.Name())).then(but)
 	}
-	if s.Kind != model.LeadershipSubject { // its table names them
+
+	e.addRemainingCauses()
+	responses := e.addBrokerResponses()
+	if e.waitsForStuckController() {
+		opening.well = state.No
+	}
+	e.warnOfLastController()
+
+	missing := checkFacts(e.known.Unread(), s, factsNeededFor(s.Kind))
+	e.conclude(opening, responses, missing)
+	return e.Explanation, nil
+}
+
+// addRemainingCauses adds the causes and advice that the subject's state alone didn't reveal.
+func (e *explainer) addRemainingCauses() {
+	// The explanation of leadership has a table that already shows its findings.
+	if e.Subject.Kind != model.LeadershipSubject {
 		e.addCauses()
 	}
-	nothingUrgent := len(e.Causes) == 0 || (len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityInfo)
-	if s.Kind == model.TopicSubject && nothingUrgent {
-		if x := e.topicSkewCause(s.Topic); x != nil {
-			e.Causes = append(e.Causes, *x)
+
+	// Mention a topic's uneven leaders only if there is nothing more urgent to say.
+	onlyNotes := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityInfo
+	if e.Subject.Kind == model.TopicSubject && (len(e.Causes) == 0 || onlyNotes) {
+		if cause := e.topicSkewCause(e.Subject.Topic); cause != nil {
+			e.Causes = append(e.Causes, *cause)
 		}
 	}
+
 	e.addStartCheck()
 	e.addChangedIDCauses()
 	e.addStuckController()
-	told := e.addBrokerResponses()
-	if e.waitsForStuckController() {
-		o.well = state.No
-	}
-	e.warnOfLastController()
-	e.conclude(o, told, checkFacts(e.known.Unread(), s, factsNeededFor(s.Kind)))
-	return e.Explanation, nil
 }
 
 // factsNeededFor returns the facts that must be known before a subject of the given kind can be declared healthy.
@@ -102,21 +136,26 @@ func factsNeededFor(kind model.SubjectKind) state.Facts {
 }
 
 // explainState examines the subject's current state and adds the resulting facts and causes to the
-// explanation. It returns the explanation's opening statement.
+// explanation. It returns the explanation's opening statement, or noSuchSubject.
 func (e *explainer) explainState() opening {
 	s := e.Subject
-	tp := model.TP(s.Topic, s.Partition)
-	switch missing := e.known.Unread().CheckTopicFacts(s.Topic, state.LiveBrokers|state.Assignments); {
+	missing := e.known.Unread().CheckTopicFacts(s.Topic, state.LiveBrokers|state.Assignments)
+	switch {
 	case e.pasted():
+		// Pasted kafka-topics.sh output shows so little that it has explanations of its own.
 		return e.ofPaste()
 	case s.Kind == model.ControllerSubject:
 		return e.controller()
 	case missing != nil:
 		return e.unread(missing)
 	case e.Memory && !e.status().Self:
-		e.State, e.Causes = notKnown, e.inactiveControllerCauses()
+		// The in-memory state is that of kstate's own controller, which is inactive.
+		e.State = notKnown
+		e.Causes = e.inactiveControllerCauses()
 		return undecided("%s", sentence(e.Causes[0].Subject))
 	}
+
+	// These two special cases return noSuchSubject if they don't apply.
 	if o := e.underKRaft(); o != noSuchSubject {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 		return o
@@ -124,6 +163,8 @@ func (e *explainer) explainState() opening {
 	if o := e.explainInFlux(); o != noSuchSubject {
 		return o
 	}
+
+	tp := model.TP(s.Topic, s.Partition)
 	switch s.Kind {
 	case model.TopicSubject:
 		return e.topic(s.Topic)
@@ -143,7 +184,10 @@ func (e *explainer) explainState() opening {
 func (e *explainer) unread(missing *state.MissingFacts) opening {
 	e.State = notKnown
 	if e.Subject.Kind == model.PartitionSubject {
-		e.Availability, e.Leadership = notKnown, notKnown
+		e.Availability = notKnown
+		e.Leadership = notKnown
 	}
-	return undecided("The state of %s is unknown: %s", strings.TrimSpace(e.Kind+" "+model.Printable(e.Name)), missing.Why())
+
+	subject := strings.TrimSpace(e.Kind + " " + model.Printable(e.Name))
+	return undecided("The state of %s is unknown: %s", subject, missing.Why())
 }

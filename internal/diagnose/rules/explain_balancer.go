@@ -10,43 +10,58 @@ import (
 	"kstate/model"
 )
 
-// BalancerWaitsForMoves is the word for a cause: an old controller balances nothing during a reassignment.
+// BalancerWaitsForMoves is the keyword (Cause.What) for automatic leader balancing that is suspended.
+// Before Kafka 3.4, the controller balances nothing while any partition is being reassigned.
 const BalancerWaitsForMoves = "balancer-waits-for-moves"
 
 // A balancer describes the controller's automatic leader balancing. Unknown settings take Kafka's defaults.
 type balancer struct {
-	on, known  bool // whether it is on and its limit are
-	percentage int
-	seconds    int
-	// paused tells that it does nothing now, and perhapsPaused that this depends on the release.
+	on              bool // auto.leader.rebalance.enable
+	percentage      int  // leader.imbalance.per.broker.percentage
+	intervalSeconds int  // leader.imbalance.check.interval.seconds
+	known           bool // on and percentage are the brokers' real settings, not assumed defaults
+
+	// While a reassignment is running, paused is set if the release is known to suspend balancing, and
+	// perhapsPaused if the release isn't known well enough to tell. At most one of them is set.
 	// Kafka 3.3: KafkaController.checkAndTriggerAutoLeaderRebalance.
-	paused, perhapsPaused bool
+	paused        bool
+	perhapsPaused bool
 }
 
+// balancer returns what is known about automatic leader balancing in this cluster.
 func (e *explainer) balancer() balancer {
-	cfg := engine.DefaultConfig(0)
-	b := balancer{percentage: cfg.ImbalancePercentage, seconds: int(cfg.ImbalanceCheckInterval / 1000)}
+	defaults := engine.DefaultConfig(0)
+	defaultSeconds := int(defaults.ImbalanceCheckInterval / 1000) // from milliseconds
+
 	on, onKnown := e.given().Switch(config.AutoRebalance)
-	b.on = on || !onKnown
-	limitKnown := e.readIntConfig(config.ImbalancePercentage, &b.percentage)
-	e.readIntConfig(config.ImbalanceInterval, &b.seconds)
-	b.known = e.given().Complete() || onKnown && limitKnown
-	if release := e.release(); b.on && !e.status().Self && e.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
+	percentage, percentageKnown := e.readIntConfig(config.ImbalancePercentage, defaults.ImbalancePercentage)
+	intervalSeconds, _ := e.readIntConfig(config.ImbalanceInterval, defaultSeconds)
+	b := balancer{
+		on:              on || !onKnown,
+		percentage:      percentage,
+		intervalSeconds: intervalSeconds,
+		known:           e.given().Complete() || (onKnown && percentageKnown),
+	}
+
+	// If kstate itself is the controller, the brokers' release doesn't matter.
+	release := e.release()
+	mayBeOldController := !e.status().Self && !release.Has(model.IBP_3_4_IV0)
+	if b.on && mayBeOldController && e.view.ReassigningCount() > 0 {
 		b.paused = release.Lacks(model.IBP_3_4_IV0)
 		b.perhapsPaused = !b.paused
 	}
 	return b
 }
 
-// readIntConfig looks up an integer broker config and reports whether its value is known. If so, it
-// stores the value through the given pointer. Otherwise it leaves the destination unchanged.
-func (e *explainer) readIntConfig(name string, into *int) (known bool) {
-	v, _ := e.given().Lookup(name)
-	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
-	if err == nil {
-		*into = n
+// readIntConfig returns the value of an integer broker config. If the value is unknown, it returns
+// fallback and false.
+func (e *explainer) readIntConfig(name string, fallback int) (value int, known bool) {
+	setting, _ := e.given().Lookup(name)
+	value, err := strconv.Atoi(strings.TrimSpace(setting.Text))
+	if err != nil {
+		return fallback, false
 	}
-	return err == nil
+	return value, true
 }
 
 // promise returns a phrase that describes when automatic balancing runs, for use after "wait for".
@@ -55,7 +70,8 @@ func (b balancer) promise() string {
 	if !b.on || b.paused {
 		return ""
 	}
-	text := fmt.Sprintf("automatic balancing, which runs every %d s", b.seconds)
+
+	text := fmt.Sprintf("automatic balancing, which runs every %d s", b.intervalSeconds)
 	if !b.known {
 		text += " if enabled"
 	}
@@ -68,23 +84,33 @@ func (b balancer) promise() string {
 // pausedBalancer returns a cause stating that automatic balancing is, or may be, suspended by
 // running reassignments.
 func (e *explainer) pausedBalancer(b balancer) model.Cause {
+	cause := model.Cause{What: BalancerWaitsForMoves, Holds: b.paused}
+
+	// Collect the running reassignments, and cite the first few as evidence.
 	var moves []model.TopicPartition
-	x := model.Cause{What: BalancerWaitsForMoves, Holds: b.paused}
 	for t := range e.view.Topics() {
 		for n, p := range t.Partitions() {
-			if tp := model.TP(t.Name, n); p.Reassigning {
-				if moves = append(moves, tp); len(moves) <= FewLines {
-					x.Evidence, x.BlockedBy = append(x.Evidence, e.assignmentEvidence(tp, p)), append(x.BlockedBy, "reassignment:"+tp.String())
-				}
+			if !p.Reassigning {
+				continue
+			}
+			tp := model.TP(t.Name, n)
+			moves = append(moves, tp)
+			if len(moves) <= FewLines {
+				cause.Evidence = append(cause.Evidence, e.assignmentEvidence(tp, p))
+				cause.BlockedBy = append(cause.BlockedBy, "reassignment:"+tp.String())
 			}
 		}
 	}
-	moving := fmt.Sprintf("while %s %s being reassigned", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
-	x.Subject = fmt.Sprintf("automatic balancing is suspended %s, as in all Kafka releases before 3.4", moving)
-	if !b.paused {
-		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing is suspended %s, and these brokers may be running any release "+
-			"from %s", moving, e.release())
+
+	while := fmt.Sprintf("while %s %s being reassigned", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
+	if b.paused {
+		cause.Subject = fmt.Sprintf("automatic balancing is suspended %s, as in all Kafka releases before 3.4", while)
+	} else {
+		cause.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing is suspended %s, "+
+			"and these brokers may be running any release from %s", while, e.release())
 	}
-	x.Resumes = append(advise("run the preferred election manually", "let the reassignment finish"), seePartition(moves[0])...)
-	return x
+
+	cause.Resumes = advise("run the preferred election manually", "let the reassignment finish")
+	cause.Resumes = append(cause.Resumes, seePartition(moves[0])...)
+	return cause
 }

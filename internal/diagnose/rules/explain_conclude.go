@@ -11,14 +11,19 @@ import (
 )
 
 // An opening is the first statement of an explanation. It describes the subject's state and gives a
-// provisional verdict on whether the subject is healthy.
+// provisional verdict on whether the subject is healthy. conclude builds the answer from it:
+//
+//	words:        "Broker 2 hosts 9 replicas (3 as leader, 9 in sync)"
+//	link:         ". However, "
+//	first cause:  "it is shutting down"
 type opening struct {
-	well  state.Verdict
+	well  state.Verdict // whether the subject is healthy
 	words string
-	link  link // to the first cause, if the words don't name it
-	// flawless takes the place of the words if nothing at all was found; it may be empty.
+	link  link // empty if the first cause isn't to be appended, as when words already names it
+
+	// flawless, if set, replaces words when there are no causes or findings at all.
 	flawless string
-	// afterword ends the answer, unless something is wrong.
+	// afterword is appended to the answer unless a problem was found.
 	afterword string
 }
 
@@ -32,20 +37,26 @@ const (
 	besides link = ". Also, "
 )
 
+// noSuchSubject is the zero opening. It means that the subject doesn't exist or, from a function
+// that explains a special case, that the case doesn't apply.
 var noSuchSubject opening
 
+// well returns the opening for a healthy subject. Any cause will follow it after "but".
 func well(format string, args ...any) opening {
 	return opening{well: state.Yes, words: fmt.Sprintf(format, args...), link: but}
 }
 
+// unwell returns the opening for a subject that has a problem.
 func unwell(format string, args ...any) opening {
 	return opening{well: state.No, words: fmt.Sprintf(format, args...)}
 }
 
+// undecided returns the opening for a subject whose health can't be determined.
 func undecided(format string, args ...any) opening {
 	return opening{well: state.Undecided, words: fmt.Sprintf(format, args...)}
 }
 
+// then returns a copy of o that is joined to the first cause by l.
 func (o opening) then(l link) opening {
 	o.link = l
 	return o
@@ -60,51 +71,71 @@ func (e *explainer) byCauses(words string) opening {
 	return opening{well: state.Yes, words: words}
 }
 
+// held reports whether any cause found so far is blocking, meaning that it is enough by itself to
+// make the subject unavailable or stuck.
 func (e *explainer) held() bool {
-	return slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
+	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return c.Holds })
 }
 
 // conclude sets the explanation's verdict and answer text. It must be called after all causes have
-// been added. The last argument describes any required data that couldn't be read, and is nil if
+// been added. The missing argument describes any required data that couldn't be read, and is nil if
 // there is none. A definite problem is reported even if some data is missing.
-func (e *explainer) conclude(o opening, told responseEffects, missing *state.MissingFacts) {
-	o = cmp.Or(told.instead, o)
+func (e *explainer) conclude(o opening, responses responseEffects, missing *state.MissingFacts) {
+	// The brokers' responses take precedence over the subject's recorded state.
+	o = cmp.Or(responses.newOpening, o)
+
+	// The findings in e.Problems are sorted by severity.
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
-	e.Found = o.well == state.No || hasError || told.faults != nil
+	e.Found = o.well == state.No || hasError || responses.faults != nil
 	e.Undecided = !e.Found && (o.well == state.Undecided || missing != nil)
 
-	if o.flawless != "" && !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0 {
+	nothingToReport := !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0
+	if nothingToReport && o.flawless != "" {
 		o.words = o.flawless
 		if !e.answers().Asked() || len(e.NotKnown) > 0 {
 			o.words += " as far as kstate can tell"
 		}
 	}
-	answer, named := o.words+told.remark, ""
+
+	// Name a definite error even if the subject's state is unknown.
 	if hasError && o.well == state.Undecided {
 		o.link = besides
 	}
+	e.Answer = e.composeAnswer(o, responses, missing)
+
+	e.noteUnread(missing)
+	finalizeExplanation(e.Explanation)
+}
+
+// composeAnswer returns the answer's text: the opening, the first cause and any other faults that
+// the brokers' responses revealed. The verdict must have been set.
+func (e *explainer) composeAnswer(o opening, responses responseEffects, missing *state.MissingFacts) string {
+	answer := o.words + responses.remark
+
+	firstCause := ""
 	if o.link != "" && len(e.Causes) > 0 && Kind(e.Causes[0].What) != NoPermission {
-		named = e.Causes[0].Subject
-		answer += string(o.link) + e.withControllerPronoun(named)
+		firstCause = e.Causes[0].Subject
 		if isOutageOfTopic(&e.Causes[0]) && o.well == state.Yes {
-			answer = named
+			// A reassuring opening would distract from the outage, so state the outage alone.
+			answer = firstCause
 			o.afterword = ""
+		} else {
+			answer += string(o.link) + e.withControllerPronoun(firstCause)
 		}
 	}
-	for _, fault := range told.faults {
-		if fault != named {
+	for _, fault := range responses.faults {
+		if fault != firstCause {
 			answer += string(besides) + fault
 		}
 	}
+
 	if e.Undecided && o.well == state.Yes {
 		answer += ". There may be other problems: " + missing.Why()
 	}
 	if !e.Found {
 		answer += o.afterword
 	}
-	e.Answer = answer
-	e.noteUnread(missing)
-	finalizeExplanation(e.Explanation)
+	return answer
 }
 
 // withControllerPronoun replaces "the controller" with "it" at the start of the given text, to avoid
@@ -120,40 +151,62 @@ func (e *explainer) withControllerPronoun(cause string) string {
 // also adds a cause that advises logging in.
 func (e *explainer) noteUnread(missing *state.MissingFacts) {
 	e.NotKnown = append(e.NotKnown, e.known.NotRead(factsNeededFor(e.Subject.Kind))...)
-	said := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == NoPermission })
-	if e.Undecided && missing != nil && missing.Reason == state.PermissionDenied && !said {
-		e.Causes = append(e.Causes, model.Cause{What: string(NoPermission), Subject: noPermissionFor + missing.Path,
-			Evidence: []model.Evidence{e.znodeEvidence(missing.Path)}, Resumes: advise(logIn)})
+
+	denied := missing != nil && missing.Reason == state.PermissionDenied
+	alreadyListed := slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return Kind(c.What) == NoPermission })
+	if e.Undecided && denied && !alreadyListed {
+		e.Causes = append(e.Causes, model.Cause{
+			What:     string(NoPermission),
+			Subject:  noPermissionFor + missing.Path,
+			Evidence: []model.Evidence{e.znodeEvidence(missing.Path)},
+			Resumes:  advise(logIn),
+		})
 	}
 }
 
-// finalizeExplanation finalizes e by moving blocking causes to the front, filling in e.BlockedBy and replacing
-// nil slices with empty ones.
+// finalizeExplanation moves e's blocking causes to the front and fills in e.BlockedBy. It also
+// replaces nil slices with empty ones, so that JSON output shows [] rather than null.
 func finalizeExplanation(e *model.Explanation) {
 	sortBlockingFirst(e.Causes)
+
+	// For a topic, e.BlockedBy lists what its deletion is waiting for. It has no meaning if the topic
+	// isn't being deleted.
 	for i := range e.Causes {
-		x := &e.Causes[i]
-		x.BlockedBy, x.Evidence, x.Resumes = emptyIfNil(x.BlockedBy), emptyIfNil(x.Evidence), emptyIfNil(x.Resumes)
-		if !x.Holds || e.State == NotDeleting { // of a topic, the list is about its deletion
+		cause := &e.Causes[i]
+		if !cause.Holds || e.State == NotDeleting {
 			continue
 		}
-		for _, b := range x.BlockedBy {
-			if !slices.Contains(e.BlockedBy, b) {
-				e.BlockedBy = append(e.BlockedBy, b)
+		for _, blocker := range cause.BlockedBy {
+			if !slices.Contains(e.BlockedBy, blocker) {
+				e.BlockedBy = append(e.BlockedBy, blocker)
 			}
 		}
 	}
+
+	for i := range e.Causes {
+		cause := &e.Causes[i]
+		cause.BlockedBy = emptyIfNil(cause.BlockedBy)
+		cause.Evidence = emptyIfNil(cause.Evidence)
+		cause.Resumes = emptyIfNil(cause.Resumes)
+	}
 	e.Problems = emptyIfNil(e.Problems)
-	e.Why, e.IneligibleReasons, e.BlockedBy = emptyIfNil(e.Why), emptyIfNil(e.IneligibleReasons), emptyIfNil(e.BlockedBy)
-	e.Causes, e.Facts, e.Replicas, e.Balance, e.NotKnown = emptyIfNil(e.Causes), emptyIfNil(e.Facts), emptyIfNil(e.Replicas), emptyIfNil(e.Balance), emptyIfNil(e.NotKnown)
+	e.Why = emptyIfNil(e.Why)
+	e.IneligibleReasons = emptyIfNil(e.IneligibleReasons)
+	e.BlockedBy = emptyIfNil(e.BlockedBy)
+	e.Causes = emptyIfNil(e.Causes)
+	e.Facts = emptyIfNil(e.Facts)
+	e.Replicas = emptyIfNil(e.Replicas)
+	e.Balance = emptyIfNil(e.Balance)
+	e.NotKnown = emptyIfNil(e.NotKnown)
 }
 
+// sortBlockingFirst moves the blocking causes to the front, and otherwise keeps the order.
 func sortBlockingFirst(causes []model.Cause) {
-	slices.SortStableFunc(causes, func(a, b model.Cause) int { return order(a.Holds) - order(b.Holds) })
+	slices.SortStableFunc(causes, func(a, b model.Cause) int { return blockingRank(a.Holds) - blockingRank(b.Holds) })
 }
 
-func order(holds bool) int {
-	if holds {
+func blockingRank(blocking bool) int {
+	if blocking {
 		return 0
 	}
 	return 1
