@@ -8,68 +8,89 @@ import (
 	"kstate/model"
 )
 
+// This file implements "kstate why broker". The explanation is a list of causes. In each one,
+// Subject is the sentence to show and Resumes is the advice. Holds marks a cause that by itself
+// makes the broker count as unhealthy.
+
 // topicsDeletingOn returns the topics for which the broker has been told to delete replicas but hasn't
 // yet confirmed doing so.
 func (e *explainer) topicsDeletingOn(id int32) []string {
-	var out []string
+	var topics []string
 	for t := range e.view.Topics() {
 		for _, p := range t.Partitions() {
 			if r, ok := p.Replica(id); ok && r.State == model.ReplicaDeletionStarted {
-				out = append(out, t.Name)
+				topics = append(topics, t.Name)
 				break
 			}
 		}
 	}
-	return out
+	return topics
 }
 
 // broker explains a broker's problems and the work that is waiting for it.
 func (e *explainer) broker(id int32) opening {
 	b := e.view.Broker(id)
+	registered := b != nil
+	hasZnode := e.lookup(model.BrokerIDPath(id)).Exists // also true of a registration that can't be parsed
 	w := e.work(id)
-	see := e.lookup(model.BrokerIDPath(id))
-	if b == nil && w.hosts+w.leads == 0 && !see.Exists {
+
+	if !registered && !hasZnode && w.hosts+w.leads == 0 {
+		// The broker may just be down, and have replicas in topics that couldn't be read.
 		if missing := e.known.CheckFacts(state.Assignments); missing != nil {
-			return e.unread(missing) // it may be down, and have replicas
+			return e.unread(missing)
 		}
 		return noSuchSubject
 	}
-	e.State = string(model.BrokerDead)
+
 	switch {
 	case e.hasUnparsableRegistration(id):
 		e.State = string(model.BrokerUnknown)
-	case b != nil && !e.view.IsLive(id), e.znodes.ShuttingDown(id) == state.Yes:
+	case registered && !e.view.IsLive(id), e.znodes.ShuttingDown(id) == state.Yes:
 		e.State = string(model.BrokerShuttingDown)
-	case b != nil:
+	case registered:
 		e.State = string(model.BrokerLive)
+	default:
+		e.State = string(model.BrokerDead)
 	}
+
 	e.Facts = append(e.Facts, e.datedRegistration(id, b, e.registeredSince(id)))
-	if st := e.status(); st.ID == id {
+	if e.status().ID == id {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 	}
-	e.addBrokerCauses(id, b, &w)
-	if b == nil && w.uncounted.refused {
+
+	e.addBrokerCauses(id, &w)
+
+	if !registered && w.uncounted.refused {
 		e.NotKnown = append(e.NotKnown, "which partitions are offline without it: "+w.uncounted.String()+" cannot be read")
 	}
 	if !e.knows(state.ControllerMemory) {
-		if see.Exists && e.znodes.ShuttingDown(id) != state.Yes {
-			e.NotKnown = append(e.NotKnown, "whether it is shutting down (ZooKeeper doesn't show this)")
-		}
-		if e.hasUnlocatedDirFailure(id) {
-			e.unlessAsked("whether the broker is responding, and which log directory has failed")
-		} else {
-			e.unlessAsked("whether the broker is responding, and whether a log directory has failed")
-		}
-		if !see.Exists && !e.isZombie(id) {
-			e.NotKnown = append(e.NotKnown, "whether it is still running but cut off from ZooKeeper (to check, include its address in "+
-				"--bootstrap-server)")
-		}
+		e.addBrokerUnknowns(id, hasZnode)
 	}
 	return e.brokerOpening(id, &w)
 }
 
+// addBrokerUnknowns records what the znodes can't tell about a broker.
+func (e *explainer) addBrokerUnknowns(id int32, hasZnode bool) {
+	if hasZnode && e.znodes.ShuttingDown(id) != state.Yes {
+		e.NotKnown = append(e.NotKnown, "whether it is shutting down (ZooKeeper doesn't show this)")
+	}
+
+	if e.hasUnlocatedDirFailure(id) {
+		e.unlessAsked("whether the broker is responding, and which log directory has failed")
+	} else {
+		e.unlessAsked("whether the broker is responding, and whether a log directory has failed")
+	}
+
+	if !hasZnode && !e.isZombie(id) {
+		e.NotKnown = append(e.NotKnown,
+			"whether it is still running but cut off from ZooKeeper (to check, include its address in --bootstrap-server)")
+	}
+}
+
+// brokerOpening returns the first sentence of a broker's explanation. The causes must have been added.
 func (e *explainer) brokerOpening(id int32, w *work) opening {
-	switch idle := w.hosts+w.leads == 0; {
+	idle := w.hosts+w.leads == 0
+	switch {
 	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
 		return unwell("%s", sentence(e.Causes[0].Subject))
 	case idle && len(e.Causes) == 0 && !w.uncounted.refused:
@@ -77,84 +98,160 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 	case idle && !e.held():
 		return well("Broker %d is up", id)
 	}
-	words := fmt.Sprintf("Broker %d hosts %s (%d as leader, %d in sync)", id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+
+	words := fmt.Sprintf("Broker %d hosts %s (%d as leader, %d in sync)",
+		id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
 	if w.observes > 0 {
 		words += fmt.Sprintf("; it is an observer for %d", w.observes)
 	}
 	return e.byCauses(words + w.uncounted.remark()).then(however)
 }
 
-func (e *explainer) addBrokerCauses(id int32, b *model.Broker, w *work) {
-	own := e.registration(id, b)
-	block := []string{because(id)}
-	say := func(x model.Cause) { e.Causes = append(e.Causes, x) }
-	var fix, catchUp []model.Advice // a broker that is down, or has a failed directory, has a finding with remedies
-	if b != nil && e.view.OnOfflineDirs(id) == 0 {
-		fix = e.hints(e.restart(id).adding(" if it is hung or failed to delete the logs"))
-		catchUp = e.hints(waitFor(id))
+// addBrokerCauses adds the broker's own problems first, then the work that they hold up, and finally
+// any other findings about the broker.
+func (e *explainer) addBrokerCauses(id int32, w *work) {
+	e.addRegistrationCause(id, w)
+	e.addCauses(append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
+
+	// If the brokers were queried, the cause for a failed directory already covers its replicas.
+	if e.answers().Asked() {
+		onFailedDir := func(tp model.TopicPartition) bool { return e.view.OnOfflineDir(id, tp) }
+		w.offline = slices.DeleteFunc(w.offline, onFailedDir)
+		w.lagging = slices.DeleteFunc(w.lagging, onFailedDir)
 	}
-	further := e.hints(checkStart(id).noting("that log will also reveal a wrong chroot or cluster id, or a duplicate broker id"))
-	if w.uncounted.refused { // some may be offline
-		further = advise("to see possible fixes, " + logIn)
-	}
+
+	e.addCauses(AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
+	e.addSilenceCauses(id)
+	e.addWaitingWorkCauses(id, w)
+	e.addCauses()
+}
+
+// addRegistrationCause adds a cause if the broker's registration is invalid or missing, or if the
+// broker is shutting down.
+func (e *explainer) addRegistrationCause(id int32, w *work) {
+	b := e.view.Broker(id)
+	startupAdvice := e.hints(
+		checkStart(id).noting("that log will also reveal a wrong chroot or cluster id, or a duplicate broker id"))
+
 	switch {
 	case e.hasUnparsableRegistration(id), b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
 		e.addCauses(BrokerZnodeUnparsable)
 	case e.isZombie(id):
+		// The broker is running, but without a registration.
 		e.addCauses(ZombieBroker)
 	case b == nil:
-		subject := fmt.Sprintf("broker %d is down and hosts %s", id, model.Plural(w.hosts, "replica"))
-		if e.onlyTargetOf(id) != nil {
-			subject = fmt.Sprintf("broker %d is down or has never run; it appears only in a reassignment", id)
-			further = nil
-		}
-		if where := e.runsElsewhere(id); where != "" {
-			subject = where
-		}
-		say(model.Cause{What: BrokerNotRegistered, Subject: subject, Holds: true, BlockedBy: block,
-			Evidence: []model.Evidence{own}, Resumes: further})
+		e.Causes = append(e.Causes, e.notRegisteredCause(id, w, startupAdvice))
 	case !e.view.IsLive(id):
-		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
-			Evidence: []model.Evidence{own, remembers("broker %d requested a controlled shutdown", id)}, Resumes: e.startAgain(id)})
+		e.Causes = append(e.Causes, model.Cause{
+			What:    BrokerShuttingDown,
+			Subject: "it is shutting down",
+			Holds:   true,
+			Evidence: []model.Evidence{
+				e.registration(id, b),
+				remembers("broker %d requested a controlled shutdown", id),
+			},
+			Resumes: e.startAgain(id),
+		})
 	}
-	e.addCauses(append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
-	if e.answers().Asked() { // that cause has the replicas in a failed directory
-		onFailedDir := func(tp model.TopicPartition) bool { return e.view.OnOfflineDir(id, tp) }
-		w.offline, w.lagging = slices.DeleteFunc(w.offline, onFailedDir), slices.DeleteFunc(w.lagging, onFailedDir)
+}
+
+// notRegisteredCause returns the cause for a broker that appears to be down. The cause carries
+// startupAdvice, unless the broker may never have run or kstate has to log in first.
+func (e *explainer) notRegisteredCause(id int32, w *work, startupAdvice []model.Advice) model.Cause {
+	cause := model.Cause{
+		What:      BrokerNotRegistered,
+		Subject:   fmt.Sprintf("broker %d is down and hosts %s", id, model.Plural(w.hosts, "replica")),
+		Holds:     true,
+		BlockedBy: []string{because(id)},
+		Evidence:  []model.Evidence{e.registration(id, nil)},
 	}
-	e.addCauses(AddressNotRoutable, NoFollowerInSync, BrokerInNoISR)
-	e.addSilenceCauses(id, say)
-	if n := len(w.waiting); n > 0 {
-		x := model.Cause{What: WaitsForBroker, Subject: deletionWaits(w.waiting), Holds: true, BlockedBy: block, Resumes: fix}
-		for _, t := range w.waiting[:min(n, numbersShown)] {
-			x.Evidence = append(x.Evidence, e.markerEvidence(t))
+
+	switch {
+	case e.onlyTargetOf(id) != nil:
+		cause.Subject = fmt.Sprintf("broker %d is down or has never run; it appears only in a reassignment", id)
+	case w.uncounted.refused:
+		// ZooKeeper denied access to some partitions, which may be offline and need other remedies.
+		cause.Resumes = advise("to see possible fixes, " + logIn)
+	default:
+		cause.Resumes = startupAdvice
+	}
+
+	if elsewhere := e.runsElsewhere(id); elsewhere != "" {
+		cause.Subject = elsewhere
+	}
+	return cause
+}
+
+// addWaitingWorkCauses adds a cause for each kind of work that depends on the broker: topic
+// deletions, offline partitions, acks=all writes, reassignments and replication.
+func (e *explainer) addWaitingWorkCauses(id int32, w *work) {
+	registered := e.view.Broker(id) != nil
+	blockedBy := []string{because(id)}
+
+	// A broker that is down or has a failed directory gets its remedies from its finding instead.
+	var restartAdvice, waitAdvice []model.Advice
+	if registered && e.view.OnOfflineDirs(id) == 0 {
+		restartAdvice = e.hints(e.restart(id).adding(" if it is hung or failed to delete the logs"))
+		waitAdvice = e.hints(waitFor(id))
+	}
+
+	if topics := w.waiting; len(topics) > 0 {
+		cause := model.Cause{
+			What:      WaitsForBroker,
+			Subject:   deletionWaits(topics),
+			Holds:     true,
+			BlockedBy: blockedBy,
+			Resumes:   restartAdvice,
 		}
-		say(x)
+		for _, topic := range topics[:min(len(topics), numbersShown)] {
+			cause.Evidence = append(cause.Evidence, e.markerEvidence(topic))
+		}
+		e.Causes = append(e.Causes, cause)
 	}
+
 	if n := len(w.offline); n > 0 {
-		subject := fmt.Sprintf("%s that it could lead %s offline: %s", model.Plural(n, "partition"), is(n), Examples(w.offline))
-		x := model.Cause{What: string(OfflinePartition), Subject: subject, Holds: true, BlockedBy: block,
-			Evidence: e.someStates(w.offline), Resumes: fix}
-		if b != nil {
-			x.Resumes = seePartition(w.offline[0])
+		cause := model.Cause{
+			What: string(OfflinePartition),
+			Subject: fmt.Sprintf("%s that it could lead %s offline: %s",
+				model.Plural(n, "partition"), is(n), Examples(w.offline)),
+			Holds:     true,
+			BlockedBy: blockedBy,
+			Evidence:  e.someStates(w.offline),
 		}
-		say(x)
+		if registered {
+			cause.Resumes = seePartition(w.offline[0])
+		}
+		e.Causes = append(e.Causes, cause)
 	}
-	if refusing := e.withTooFewInSync(w.lagging); len(refusing) > 0 && b == nil {
-		say(model.Cause{What: string(UnderMinISR), Subject: "acks=all writes are being rejected without it: " + NamePartitions(refusing),
-			BlockedBy: block, Evidence: e.someStates(refusing[:1])})
+
+	if rejecting := e.withTooFewInSync(w.lagging); len(rejecting) > 0 && !registered {
+		e.Causes = append(e.Causes, model.Cause{
+			What:      string(UnderMinISR),
+			Subject:   "acks=all writes are being rejected without it: " + NamePartitions(rejecting),
+			BlockedBy: blockedBy,
+			Evidence:  e.someStates(rejecting[:1]),
+		})
 	}
+
 	if n := len(w.moves); n > 0 {
-		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), Examples(w.moves)), Holds: b == nil,
-			Evidence: e.someStates(w.moves), Resumes: catchUp})
+		e.Causes = append(e.Causes, model.Cause{
+			What:     string(ReassignmentInProgress),
+			Subject:  fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), Examples(w.moves)),
+			Holds:    !registered,
+			Evidence: e.someStates(w.moves),
+			Resumes:  waitAdvice,
+		})
 	}
-	if n := len(w.lagging); n > 0 && b != nil && w.inSync > 0 {
-		x := model.Cause{What: string(UnderReplicated), Subject: fmt.Sprintf("it is out of sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
-			Evidence: e.someStates(w.lagging)}
-		e.addLagCause(&x, id, w.lagging)
-		say(x)
+
+	if n := len(w.lagging); n > 0 && registered && w.inSync > 0 {
+		cause := model.Cause{
+			What:     string(UnderReplicated),
+			Subject:  fmt.Sprintf("it is out of sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
+			Evidence: e.someStates(w.lagging),
+		}
+		e.addLagCause(&cause, id, w.lagging)
+		e.Causes = append(e.Causes, cause)
 	}
-	e.addCauses()
 }
 
 // checkStart returns a plan to check whether an unregistered broker is still starting. After a
@@ -172,13 +269,19 @@ func (e *explainer) addStartCheck() {
 	if e.Subject.Kind == model.BrokerSubject || !e.knows(state.Znodes|state.LiveBrokers) {
 		return
 	}
+
 	for i := range e.Causes {
-		x := &e.Causes[i]
+		cause := &e.Causes[i]
 		for _, id := range e.downBrokers() {
-			if slices.Contains(x.BlockedBy, because(id)) && !e.runsUnregistered(id) && e.onlyTargetOf(id) == nil {
-				x.Resumes = append(slices.Clip(x.Resumes), e.hints(checkStart(id))...)
-				return
+			if !slices.Contains(cause.BlockedBy, because(id)) {
+				continue
 			}
+			// Skip a broker that is known to be running, or that may never have existed.
+			if e.runsUnregistered(id) || e.onlyTargetOf(id) != nil {
+				continue
+			}
+			cause.Resumes = append(slices.Clip(cause.Resumes), e.hints(checkStart(id))...)
+			return
 		}
 	}
 }
@@ -186,40 +289,49 @@ func (e *explainer) addStartCheck() {
 // addChangedIDCauses checks whether the subject depends on a dead broker that may have restarted under a new
 // ID. Any registered broker with no replicas is a candidate. It adds a cause for each likely match.
 func (e *explainer) addChangedIDCauses() {
-	awaited := func(id int32) bool {
-		if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {
-			return true
-		}
-		return slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return slices.Contains(x.BlockedBy, because(id)) })
-	}
 	for _, f := range e.clusterFindings() {
 		if !f.Is(BrokerWithoutReplicas) || isAbout(&f, e.Subject) {
 			continue
 		}
-		x := e.causeOf(&f)
-		for _, id := range slices.DeleteFunc(e.downBefore(*f.Broker), func(id int32) bool { return !awaited(id) }) {
-			x.BlockedBy = append(x.BlockedBy, because(id))
+
+		cause := e.causeOf(&f)
+		for _, oldID := range e.downBefore(*f.Broker) {
+			if e.subjectDependsOn(oldID) {
+				cause.BlockedBy = append(cause.BlockedBy, because(oldID))
+			}
 		}
-		if x.BlockedBy != nil {
-			e.Causes = append(e.Causes, x)
+		if cause.BlockedBy != nil {
+			e.Causes = append(e.Causes, cause)
 		}
 	}
 }
 
-func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicPartition {
-	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return e.obstacle(tp, e.view.Partition(tp)) != state.TooFewInSync })
+// subjectDependsOn reports whether the subject is a topic with a replica on the given broker, or has
+// a cause that is waiting for that broker.
+func (e *explainer) subjectDependsOn(id int32) bool {
+	if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {
+		return true
+	}
+	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return slices.Contains(c.BlockedBy, because(id)) })
 }
 
-// addSilenceCauses passes a cause to the callback if the broker isn't responding to the controller. The
-// cause also names any topic deletions that are waiting for the broker.
-func (e *explainer) addSilenceCauses(id int32, say func(model.Cause)) {
+// withTooFewInSync returns the partitions in list that are below min.insync.replicas.
+func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicPartition {
+	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
+		return e.obstacle(tp, e.view.Partition(tp)) != state.TooFewInSync
+	})
+}
+
+// addSilenceCauses adds a cause if the broker isn't responding to the controller. The cause also
+// names any topic deletions that are waiting for the broker.
+func (e *explainer) addSilenceCauses(id int32) {
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Broker == id && ch.Silent(e.now) > 0 {
-			x := e.silence(ch)
+			cause := e.silence(ch)
 			if topics := e.topicsDeletingOn(id); len(topics) > 0 {
-				x.Subject += "; " + deletionWaits(topics)
+				cause.Subject += "; " + deletionWaits(topics)
 			}
-			say(x)
+			e.Causes = append(e.Causes, cause)
 		}
 	}
 }
@@ -237,6 +349,7 @@ func (e *explainer) someStates(list []model.TopicPartition) []model.Evidence {
 	return out
 }
 
+// startAgain returns the advice for a broker that is shutting down.
 func (e *explainer) startAgain(id int32) []model.Advice {
 	return e.hints(start(id).adding(" again once it has stopped"))
 }

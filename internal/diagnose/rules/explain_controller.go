@@ -9,38 +9,56 @@ import (
 	"kstate/model"
 )
 
+// This file implements "kstate why controller", and supplies the controller's problems to the
+// explanations of other subjects. An explanation is a list of causes. In each one, Subject is the
+// sentence to show and Resumes is the advice. Holds marks a cause that by itself makes the subject
+// unavailable or stuck.
+
 // controller explains which broker is the controller and what work is pending for it.
 func (e *explainer) controller() opening {
-	st := e.status()
-	e.State = string(st.Status)
+	role := e.status()
+	e.State = string(role.Status)
 	e.Facts = append(e.Facts, e.controllerEvidence(), e.epochEvidence())
-	if st.ID >= 0 && !e.view.KRaft && !st.Self { // kstate's own controller needs no registration
-		e.Facts = append(e.Facts, e.brokerEvidence(st.ID))
+
+	// Show the controller's broker registration. A KRaft controller and kstate's own don't need one.
+	if role.ID >= 0 && !e.view.KRaft && !role.Self {
+		e.Facts = append(e.Facts, e.brokerEvidence(role.ID))
 	}
+
 	trouble := e.controllerCauses()
 	e.Causes = append(e.Causes, trouble...)
 	e.addCauses(ControllerCannotStart, ControllerEpochMissing)
 	e.addLaterEpochCause()
-	e.addCauses()
+	e.addCauses() // for all remaining findings
+
+	// Delayed work is worth mentioning only if nothing else is wrong and everything could be read.
 	if len(e.Causes) == 0 && e.known.CheckFacts(state.AllFacts) == nil {
 		e.Causes = append(e.delayCauses(), e.untimedWorkCauses()...)
 	}
+
 	e.addPendingFacts()
 	e.addQueueFacts()
-	_, inDoubt := e.znodes.Backlog().ControllerInDoubt()
+	return e.controllerOpening(trouble)
+}
+
+// controllerOpening returns the first sentence of the controller's explanation. The causes must have
+// been added, and trouble holds those from controllerCauses.
+func (e *explainer) controllerOpening(trouble []model.Cause) opening {
+	role := e.status()
+	_, mayBeStuck := e.znodes.Backlog().ControllerInDoubt()
 	switch {
-	case st.Status == model.ControllerUnknown:
+	case role.Status == model.ControllerUnknown:
 		return undecided("The controller is unknown")
 	case len(trouble) > 0:
 		return e.byCauses(sentence(trouble[0].Subject))
-	case st.Self && e.controllerEvidence().Missing:
+	case role.Self && e.controllerEvidence().Missing:
 		return e.byCauses("kstate has lost the controller role").then(and)
-	case st.ID < 0:
-		return e.byCauses(sentence(holder(st))).then(and)
-	case inDoubt && !e.held():
-		return undecided("%s", sentence(holder(st))).then(but)
+	case role.ID < 0:
+		return e.byCauses(sentence(holder(role))).then(and)
+	case mayBeStuck && !e.held():
+		return undecided("%s", sentence(holder(role))).then(but)
 	}
-	return e.byCauses(sentence(holder(st))).then(but)
+	return e.byCauses(sentence(holder(role))).then(but)
 }
 
 // addQueueFacts adds facts about the controller's queued events and unanswered requests, or notes that
@@ -50,6 +68,7 @@ func (e *explainer) addQueueFacts() {
 		e.NotKnown = append(e.NotKnown, "the controller's in-memory state and event queue")
 		return
 	}
+
 	e.Facts = append(e.Facts, remembers("%s queued or running", model.Plural(e.queued, "event")))
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Depth > 0 {
@@ -69,11 +88,17 @@ func (e *explainer) addLaterEpochCause() {
 			}
 		}
 	}
-	if len(newer) > 0 {
-		e.Causes = append(e.Causes, model.Cause{What: string(StateFromNewerEpoch), Subject: fmt.Sprintf("it cannot change %s written in "+
-			"a later controller epoch: %s", model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")), Holds: true,
-			Evidence: append([]model.Evidence{e.epochEvidence()}, e.someStates(newer)...)})
+	if len(newer) == 0 {
+		return
 	}
+
+	e.Causes = append(e.Causes, model.Cause{
+		What: string(StateFromNewerEpoch),
+		Subject: fmt.Sprintf("it cannot change %s written in a later controller epoch: %s",
+			model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")),
+		Holds:    true,
+		Evidence: append([]model.Evidence{e.epochEvidence()}, e.someStates(newer)...),
+	})
 }
 
 // addPendingFacts adds facts about the reassignments, deletions and notifications that are pending in ZooKeeper.
@@ -90,15 +115,23 @@ func (e *explainer) addPendingFacts() {
 		}
 	}
 	if len(moving) > 0 {
-		e.Facts = append(e.Facts, e.atTopic(moving[0].Topic, fmt.Sprintf("%s running: %s", model.Plural(len(moving), "reassignment"), model.FirstOf(moving, numbersShown, ", ")), ""))
+		text := fmt.Sprintf("%s running: %s",
+			model.Plural(len(moving), "reassignment"), model.FirstOf(moving, numbersShown, ", "))
+		e.Facts = append(e.Facts, e.atTopic(moving[0].Topic, text, ""))
 	}
+
 	if n := e.children(model.DeleteTopicsPath); n > 0 {
 		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, model.Plural(n, "topic")+" to be deleted", ""))
 	}
-	for _, x := range []struct{ path, what string }{{model.IsrChangeNotificationPath, "unread notification"},
-		{model.LogDirEventNotificationPath, "unread notification"}, {model.ConfigChangesPath, "config change"}} {
-		if n := e.children(x.path); n > 0 {
-			e.Facts = append(e.Facts, e.at(x.path, model.Plural(n, x.what), ""))
+
+	notifications := []struct{ path, noun string }{
+		{model.IsrChangeNotificationPath, "unread notification"},
+		{model.LogDirEventNotificationPath, "unread notification"},
+		{model.ConfigChangesPath, "config change"},
+	}
+	for _, parent := range notifications {
+		if n := e.children(parent.path); n > 0 {
+			e.Facts = append(e.Facts, e.at(parent.path, model.Plural(n, parent.noun), ""))
 		}
 	}
 }
@@ -118,17 +151,28 @@ func (e *explainer) controllerCauses() []model.Cause {
 // inactiveControllerCauses returns a cause if kstate's own controller is inactive or has been replaced, in
 // which case its in-memory state can't be relied on. Otherwise it returns nil.
 func (e *explainer) inactiveControllerCauses() []model.Cause {
-	st := e.status()
-	if id, ok := e.successor(st); ok {
-		return []model.Cause{{What: string(ControllerReplaced), Subject: replacedBy(id), Holds: true,
-			Evidence: []model.Evidence{e.controllerEvidence(), e.epochEvidence()}, Resumes: advise(letItNotice)}}
+	role := e.status()
+	if id, replaced := e.successor(role); replaced {
+		return []model.Cause{{
+			What:     string(ControllerReplaced),
+			Subject:  replacedBy(id),
+			Holds:    true,
+			Evidence: []model.Evidence{e.controllerEvidence(), e.epochEvidence()},
+			Resumes:  advise(letItNotice),
+		}}
 	}
-	if st.Self {
+	if role.Self {
 		return nil
 	}
-	cause := model.Cause{What: string(NoController), Subject: holder(st) + "; kstate has no data until it takes over", Holds: true,
-		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(st), "there is no controller")}}
-	if st.ID >= 0 { // a vacant role needs no takeover
+
+	cause := model.Cause{
+		What:     string(NoController),
+		Subject:  holder(role) + "; kstate has no data until it takes over",
+		Holds:    true,
+		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(role), "there is no controller")},
+	}
+	// The --take-over flag is needed only to displace another controller.
+	if role.ID >= 0 {
 		cause.Resumes = advise("restart kstate control with --take-over")
 	}
 	return []model.Cause{cause}
@@ -138,15 +182,20 @@ func replacedBy(id int32) string {
 	return fmt.Sprintf("broker %d has taken over, but this controller hasn't noticed yet", id)
 }
 
+// letItNotice is the advice for when kstate's own controller has been replaced.
 const letItNotice = "let the controller continue; it will resign when ZooKeeper rejects its next write"
 
-func (e *explainer) stuckEvidence() (list []model.Evidence) {
+// stuckEvidence returns the first few tasks that a stuck controller has failed to do.
+func (e *explainer) stuckEvidence() (evidence []model.Evidence) {
 	stuck := e.tasks(state.Stuck, state.Neglected)
-	for _, t := range stuck[:min(len(stuck), FewLines)] {
-		says := fmt.Sprintf("in the last %v, the controller has not %s or made any other progress", t.Idle.Round(time.Second), t)
-		list = append(list, e.at(t.Path(), says, says))
+	for _, task := range stuck[:min(len(stuck), FewLines)] {
+		text := fmt.Sprintf("in the last %v, the controller has not %s or made any other progress",
+			task.Idle.Round(time.Second), task)
+
+		// The text is the same whether or not the task's znode exists.
+		evidence = append(evidence, e.at(task.Path(), text, text))
 	}
-	return list
+	return evidence
 }
 
 // untimedWorkCauses returns a cause if the controller has pending work of unknown age and so may be
@@ -156,20 +205,26 @@ func (e *explainer) untimedWorkCauses() []model.Cause {
 	if len(tasks) == 0 || e.controllerTrouble() != "" {
 		return nil
 	}
-	x := model.Cause{What: workPending, Subject: "it " + state.Undone(tasks) + " yet, and kstate can't tell how long that has been pending"}
-	for _, t := range tasks[:min(len(tasks), FewLines)] {
-		x.Evidence = append(x.Evidence, e.znodeEvidence(t.Path()))
+
+	cause := model.Cause{
+		What:    workPending,
+		Subject: "it " + state.Undone(tasks) + " yet, and kstate can't tell how long that has been pending",
 	}
-	if e.hasSuccessor() && e.harmByController() == nil {
-		x.Resumes = e.hints(ifItLasts(moveController()))
+	for _, task := range tasks[:min(len(tasks), FewLines)] {
+		cause.Evidence = append(cause.Evidence, e.znodeEvidence(task.Path()))
 	}
-	if topic := tasks[0].Topic; tasks[0].Kind == state.CreateTopic { // a move may only hide what is wrong with it
-		x.Resumes = seeTopic(topic)
+
+	switch {
+	case tasks[0].Kind == state.CreateTopic:
+		// Moving the controller might only hide what is wrong with the topic.
+		cause.Resumes = seeTopic(tasks[0].Topic)
+	case e.hasSuccessor() && e.harmByController() == nil:
+		cause.Resumes = e.hints(ifItLasts(moveController()))
 	}
-	return []model.Cause{x}
+	return []model.Cause{cause}
 }
 
-// workPending is the word for that cause.
+// workPending is the keyword (Cause.What) for work that is overdue, left over or of unknown age.
 const workPending = "work-pending"
 
 // explainInFlux explains a topic or partition that is still being created or that kept changing while
@@ -177,19 +232,29 @@ const workPending = "work-pending"
 // subject has an error-level finding.
 func (e *explainer) explainInFlux() opening {
 	s := e.Subject
-	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
+	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
+	if s.Topic == "" || hasError {
 		return noSuchSubject
 	}
+
 	unstable := e.znodes.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
-		return ref.Topic == s.Topic && (s.Kind == model.TopicSubject || ref.Kind == model.TopicZnode || ref.Partition == s.Partition)
+		if ref.Topic != s.Topic {
+			return false
+		}
+		return s.Kind == model.TopicSubject || ref.Kind == model.TopicZnode || ref.Partition == s.Partition
 	})
-	switch created := First(e.Problems, PartitionNotInitialized); {
-	case unstable != nil && !unstable.Members():
+	if unstable != nil && !unstable.Members() {
 		e.State = notKnown
 		return undecided("%s; try again", unstable)
-	case created == nil || !created.InProgress:
+	}
+
+	uninitialized := First(e.Problems, PartitionNotInitialized)
+	if uninitialized == nil || !uninitialized.InProgress {
 		return noSuchSubject
-	case s.Kind == model.TopicSubject:
+	}
+
+	// These sentences say it all, so their empty link keeps the first cause from being appended.
+	if s.Kind == model.TopicSubject {
 		e.State = NotDeleting
 		return well("%s has new partitions that are about to get leaders", s.Topic).then("")
 	}
@@ -199,6 +264,8 @@ func (e *explainer) explainInFlux() opening {
 	return well("%s is new and about to get a leader", s.Name()).then("")
 }
 
+// waitsForStuckController reports whether a stuck controller is the root cause of any of the
+// subject's findings.
 func (e *explainer) waitsForStuckController() bool {
 	root := e.idleControllerRoot()
 	return root != "" && slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
@@ -207,8 +274,10 @@ func (e *explainer) waitsForStuckController() bool {
 // addStuckController lists the stuck controller as the explanation's first cause, if the subject is
 // waiting for it.
 func (e *explainer) addStuckController() {
-	named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == e.controllerTrouble() })
-	if e.waitsForStuckController() && !named {
+	alreadyListed := slices.ContainsFunc(e.Causes, func(c model.Cause) bool {
+		return Kind(c.What) == e.controllerTrouble()
+	})
+	if e.waitsForStuckController() && !alreadyListed {
 		e.Causes = append(e.controllerCauses(), e.Causes...)
 	}
 }
@@ -218,59 +287,69 @@ func (e *explainer) addStuckController() {
 func (e *explainer) delayCauses() (causes []model.Cause) {
 	if overdue := e.tasks(state.Overdue); len(overdue) > 0 {
 		task := overdue[0]
-		x := model.Cause{What: workPending, Evidence: []model.Evidence{e.znodeEvidence(task.Path())}}
+		cause := model.Cause{What: workPending, Evidence: []model.Evidence{e.znodeEvidence(task.Path())}}
 		if task.AwaitsBrokers {
-			x.Subject = fmt.Sprintf("the deletion of %s is overdue: %s", model.Printable(task.Topic), e.whyOverdue(task))
-			x.Resumes = e.hints(e.findDeleter()...)
+			cause.Subject = fmt.Sprintf("the deletion of %s is overdue: %s", model.Printable(task.Topic), e.whyOverdue(task))
+			cause.Resumes = e.hints(e.findDeleter()...)
 		} else {
-			x.Subject = "it " + state.Undone(overdue[:1]) + ", which is overdue: " + e.whyOverdue(task)
-			x.Resumes = e.hints(e.moveUnlessBehind())
+			cause.Subject = "it " + state.Undone(overdue[:1]) + ", which is overdue: " + e.whyOverdue(task)
+			cause.Resumes = e.hints(e.moveUnlessBehind())
 		}
-		causes = append(causes, x)
+		causes = append(causes, cause)
 	}
-	if left := e.tasks(state.LeftOver); len(left) > 0 {
-		task := left[0]
-		causes = append(causes, model.Cause{What: workPending, Resumes: seeTopic(task.Topic),
-			Subject:  fmt.Sprintf("an old request for %s was left behind and won't go away on its own", model.Printable(task.Topic)),
-			Evidence: []model.Evidence{e.znodeEvidence(task.Path())}})
+
+	if leftOver := e.tasks(state.LeftOver); len(leftOver) > 0 {
+		task := leftOver[0]
+		topic := model.Printable(task.Topic)
+		causes = append(causes, model.Cause{
+			What:     workPending,
+			Subject:  fmt.Sprintf("an old request for %s was left behind and won't go away on its own", topic),
+			Evidence: []model.Evidence{e.znodeEvidence(task.Path())},
+			Resumes:  seeTopic(task.Topic),
+		})
 	}
 	return causes
 }
 
-func showControllerZnode(e *explainer, _ *model.Finding, x *model.Cause) {
-	x.Holds, x.Evidence = true, []model.Evidence{e.controllerEvidence()}
+// showControllerZnode is a Rule.Explain that marks the cause as blocking and cites /controller.
+func showControllerZnode(e *explainer, _ *model.Finding, cause *model.Cause) {
+	cause.Holds = true
+	cause.Evidence = []model.Evidence{e.controllerEvidence()}
 }
 
 // holding is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
-func holding(_ *explainer, _ *model.Finding, x *model.Cause) { x.Holds = true }
+func holding(_ *explainer, _ *model.Finding, cause *model.Cause) { cause.Holds = true }
 
 // blockersIn returns a cause for each of the topic's znodes that would prevent a new controller
 // from starting.
-func (e *explainer) blockersIn(topic string) (out []model.Cause) {
+func (e *explainer) blockersIn(topic string) (causes []model.Cause) {
 	for i := range e.facts.StartupBlockers {
 		if blocker := &e.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
-			out = append(out, e.blockerCause(blocker))
+			causes = append(causes, e.blockerCause(blocker))
 		}
 	}
-	return out
+	return causes
 }
 
 // warnOfLastController adds a warning if no new controller could start. The warning matters for any
 // subject, because advice often involves restarting a broker, which may be the controller.
 func (e *explainer) warnOfLastController() {
-	warned := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(ControllerCannotStart) })
+	warned := slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return Kind(c.What) == ControllerCannotStart })
 	if e.hasSuccessor() || warned || len(e.Causes) == 0 || Kind(e.Causes[0].What) == NoPermission {
 		return
 	}
-	x := e.blockerCause(&e.facts.StartupBlockers[0])
-	x.Holds = false // here: it is about another subject
-	e.Causes = append(e.Causes, x)
+
+	// Here the cause is only a warning. It doesn't block the subject that is being explained.
+	cause := e.blockerCause(&e.facts.StartupBlockers[0])
+	cause.Holds = false
+	e.Causes = append(e.Causes, cause)
 }
 
-func (e *explainer) blockerCause(t *state.ZnodeError) model.Cause {
-	x := model.Cause{What: string(ControllerCannotStart), Subject: e.blockerText(t), Holds: true}
-	if t.Path != "" {
-		x.Evidence = []model.Evidence{e.at(t.Path, t.Short(), "")}
+// blockerCause returns the cause for a znode that would keep a new controller from starting.
+func (e *explainer) blockerCause(blocker *state.ZnodeError) model.Cause {
+	cause := model.Cause{What: string(ControllerCannotStart), Subject: e.blockerText(blocker), Holds: true}
+	if blocker.Path != "" {
+		cause.Evidence = []model.Evidence{e.at(blocker.Path, blocker.Short(), "")}
 	}
-	return x
+	return cause
 }
