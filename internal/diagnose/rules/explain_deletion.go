@@ -21,7 +21,7 @@ func (e *explainer) tryAgain(topic string) []model.Advice {
 	return e.hints(restart, byHand("complete a reassignment of one of its partitions"), e.restartDeletion(topic))
 }
 
-func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
+func (e *explainer) failedReplicaCause(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
 	rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 	x := model.Cause{What: string(model.ReplicaDeletionFailed), Subject: fmt.Sprintf("broker %d failed to delete replica %s: %s", r.Broker, rep, r.DeletionError),
 		Holds: true, BlockedBy: []string{because(r.Broker)},
@@ -39,26 +39,26 @@ func (e *explainer) deletionCause(name string, b blocker) model.Cause {
 	id := b.broker
 	switch b.kind {
 	case disabledDeletion:
-		return e.disabled(name)
+		return e.deletionDisabledCause(name)
 	case downHost:
-		return e.absentReplicas(name, BrokerNotRegistered, id)
+		return e.offlineHostCause(name, BrokerNotRegistered, id)
 	case failedHostDir:
-		return e.absentReplicas(name, OfflineLogDir, id)
+		return e.offlineHostCause(name, OfflineLogDir, id)
 	case stoppingHost:
-		return e.absentReplicas(name, BrokerShuttingDown, id)
+		return e.offlineHostCause(name, BrokerShuttingDown, id)
 	case unreachableHost:
 		x := e.addressCause(e.localAddresses()[id])
 		x.Subject += ", so neither this controller nor a new one can tell it to delete its replicas"
 		return x
 	case movingPartition:
-		return e.moveCause(b.partition)
+		return e.blockingReassignmentCause(b.partition)
 	case slowHost:
 		return model.Cause{What: ReplicaDeletionUnanswered, Holds: true, BlockedBy: []string{because(id)},
 			Subject:  fmt.Sprintf("broker %d has not deleted its logs", id),
 			Evidence: []model.Evidence{says(id, "it still lists logs for %s", name)}}
 	case failedReplica:
 		r, _ := e.rememberedTopic(name).Partition(b.partition.Partition).Replica(id)
-		return e.failedReplica(b.partition, r)
+		return e.failedReplicaCause(b.partition, r)
 	case unseenResponse:
 		return model.Cause{What: ReplicaDeletionUnanswered, Holds: true, Subject: "a broker has probably not responded to the controller",
 			Evidence: []model.Evidence{e.markerEvidence(name)}, Resumes: e.hints(findUndeleted(name))}
@@ -179,9 +179,9 @@ func (e *explainer) startFacts(name string) {
 	}
 }
 
-// memoryFacts adds facts about a topic's deletion from the controller's in-memory state, namely the
+// addDeletionMemoryFacts adds facts about a topic's deletion from the controller's in-memory state, namely the
 // deletion sets that contain the topic and the states of its replicas.
-func (e *explainer) memoryFacts(name string) {
+func (e *explainer) addDeletionMemoryFacts(name string) {
 	v := e.view
 	for _, set := range []struct {
 		which model.DeletionSet
@@ -210,10 +210,10 @@ func (e *explainer) memoryFacts(name string) {
 	e.startFacts(name)
 }
 
-// droppedRequests returns a cause if the controller discards deletion requests because
+// droppedRequestCauses returns a cause if the controller discards deletion requests because
 // delete.topic.enable is false. This explains why a request has vanished. It returns nil otherwise.
 // Kafka: KafkaController.processTopicDeletion.
-func (e *explainer) droppedRequests(topic string) []model.Cause {
+func (e *explainer) droppedRequestCauses(topic string) []model.Cause {
 	controller := e.status().ID
 	if e.deleteEnabled() || e.flaggedOff() || controller < 0 {
 		return nil
@@ -246,6 +246,6 @@ func (e *explainer) markerAccessCauses() []model.Cause {
 		Resumes:  e.hints(e.openMarkers())}}
 }
 
-func (e *explainer) flagEvidence() model.Evidence {
+func (e *explainer) deletionFlagEvidence() model.Evidence {
 	return e.at(model.TopicDeletionFlagPath, "false, so LinkedIn's Kafka drops topic deletion requests regardless of server.properties", "")
 }

@@ -59,7 +59,7 @@ func (e *explainer) addCausesOf(list []model.Finding, kinds ...Kind) {
 			continue
 		}
 		if same[0].Partition != "" && e.Subject.Kind != model.PartitionSubject {
-			e.Causes = append(e.Causes, e.summary(same))
+			e.Causes = append(e.Causes, e.summaryCause(same))
 			continue
 		}
 		for _, f := range same {
@@ -140,9 +140,9 @@ func (e *explainer) causeOf(f *model.Finding) model.Cause {
 	return x
 }
 
-// summary returns a single cause that summarizes partition findings of the same kind. It refers to
+// summaryCause returns a single cause that summarizes partition findings of the same kind. It refers to
 // the first partition's own explanation for details.
-func (e *explainer) summary(same []*model.Finding) model.Cause {
+func (e *explainer) summaryCause(same []*model.Finding) model.Cause {
 	b := bundle{same, Of(same[0])}
 	if awaitsController(same[0]) {
 		b.rule = workInProgress

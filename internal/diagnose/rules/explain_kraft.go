@@ -31,7 +31,7 @@ func (e *explainer) underKRaft() opening {
 		return e.brokerOfKRaft(s.Broker)
 	case s.Kind == model.TopicSubject && e.view.KnowsTopic(s.Topic) && !e.lookup(model.DeleteTopicPath(s.Topic)).Exists && !e.dualWrite():
 		e.State = NotDeleting
-		e.topicFact(s.Topic)
+		e.addTopicFact(s.Topic)
 		return e.outdated("what state " + s.Topic + " is in")
 	case s.Kind == model.LeadershipSubject && !e.dualWrite():
 		e.State = notKnown
@@ -51,7 +51,7 @@ func (e *explainer) outdated(what string) opening {
 func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition) opening {
 	e.State = state.PartitionStateName(p)
 	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
-	switch e.Availability, e.Leadership = e.verdict(p); {
+	switch e.Availability, e.Leadership = e.availabilityAndLeadership(p); {
 	case e.dualWrite(), e.pasted():
 	case p.State == model.OnlinePartition:
 		return undecided("%s seems to be online: its last leader, broker %d, is up. But %s", tp, p.Leader(), e.znodes.Outdated())

@@ -10,10 +10,10 @@ import (
 	"kstate/model"
 )
 
-// remarks adds causes for any problems with a partition that is still available.
-func (e *explainer) remarks(tp model.TopicPartition, p *model.Partition) {
+// addOnlinePartitionCauses adds causes for any problems with a partition that is still available.
+func (e *explainer) addOnlinePartitionCauses(tp model.TopicPartition, p *model.Partition) {
 	if e.view.IsQueued(tp.Topic) {
-		e.Causes = append(e.Causes, e.topicDeleting(tp.Topic))
+		e.Causes = append(e.Causes, e.topicDeletingCause(tp.Topic))
 	}
 	if leader := p.Leader(); !e.view.IsReplicaOnline(leader, tp, false) {
 		e.Causes = append(e.Causes, model.Cause{What: state.LeaderNotLive, Evidence: e.offlineReplicas(tp, []int32{leader}),
@@ -61,10 +61,10 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 	return slices.Insert(reasons, 0, fmt.Sprintf("%s %s %s", brokers(absent), is(len(absent)), absence))
 }
 
-// reasonsBehind describes why a partition's replicas are out of sync. Replicas that lag for no
+// outOfSyncReasons describes why a partition's replicas are out of sync. Replicas that lag for no
 // known reason are named together in the last entry. The boolean result reports whether at least
 // one specific reason was found.
-func (e *explainer) reasonsBehind(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
+func (e *explainer) outOfSyncReasons(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
 	reasons = e.outageReasons(tp, outOfSync(p))
 	var lagging []int32
 	for _, id := range outOfSync(p) {
@@ -85,8 +85,8 @@ func (e *explainer) reasonsBehind(tp model.TopicPartition, p *model.Partition) (
 	return reasons, explained
 }
 
-// becauseOf joins reasons into a ", because ..." clause. It returns "" if there are none.
-func becauseOf(reasons []string) string {
+// becauseClause joins reasons into a ", because ..." clause. It returns "" if there are none.
+func becauseClause(reasons []string) string {
 	if len(reasons) == 0 {
 		return ""
 	}
@@ -96,8 +96,8 @@ func becauseOf(reasons []string) string {
 // tooFewInSync returns a phrase such as "has 1 replica in sync but needs 2", followed by any
 // reasons, for a partition that is rejecting acks=all writes.
 func (e *explainer) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
-	reasons, _ := e.reasonsBehind(tp, p)
-	return fmt.Sprintf("has %s in sync but needs %d", model.Plural(len(p.ISR()), "replica"), e.minISR.Effective(tp.Topic, p)) + becauseOf(reasons)
+	reasons, _ := e.outOfSyncReasons(tp, p)
+	return fmt.Sprintf("has %s in sync but needs %d", model.Plural(len(p.ISR()), "replica"), e.minISR.Effective(tp.Topic, p)) + becauseClause(reasons)
 }
 
 func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
@@ -111,11 +111,11 @@ func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Par
 	var outages []model.Evidence
 	x.BlockedBy, outages = e.whyBehind(tp, p)
 	x.Evidence = append([]model.Evidence{e.stateEvidence(tp)}, outages...)
-	reasons, explained := e.reasonsBehind(tp, p)
+	reasons, explained := e.outOfSyncReasons(tp, p)
 	if !explained || e.obstacle(tp, p) == state.TooFewInSync { // the refusal has the reasons
 		return
 	}
-	x.Subject = "it " + someInSync(p) + becauseOf(reasons)
+	x.Subject = "it " + someInSync(p) + becauseClause(reasons)
 	if progress := e.Progress(tp, outOfSync(p)); progress != nil {
 		x.Subject += " (" + progress.String() + ")"
 	}

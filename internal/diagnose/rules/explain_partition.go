@@ -22,17 +22,17 @@ const (
 func (e *explainer) partition(tp model.TopicPartition) opening {
 	p := e.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return e.unassigned(tp)
+		return e.unassignedPartition(tp)
 	}
 	e.State = state.PartitionStateName(p)
-	e.Availability, e.Leadership = e.verdict(p)
+	e.Availability, e.Leadership = e.availabilityAndLeadership(p)
 	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
 	e.addBackground(e.epochEvidence(), e.controllerEvidence())
-	if why := e.whyUnseen(tp, p); why != "" {
+	if why := e.stateReadError(tp, p); why != "" {
 		e.Availability, e.Leadership = notKnown, notKnown
 		return undecided("Cannot tell whether %s is online: %s", tp, why)
 	}
-	e.Replicas = e.candidates(tp, p)
+	e.Replicas = e.replicaVerdicts(tp, p)
 	if p.State != model.OnlinePartition && len(e.why(tp)) == 0 { // a takeover or a new topic, between two steps
 		e.Availability, e.Leadership = notKnown, notKnown
 		return undecided("Cannot tell yet whether %s is online: the controller has not determined its state", tp)
@@ -47,7 +47,7 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	if e.Availability != available {
 		return e.unavailable(tp, p)
 	}
-	e.remarks(tp, p)
+	e.addOnlinePartitionCauses(tp, p)
 	for _, x := range e.blockersIn(tp.Topic) {
 		x.Holds = false // here: the partition itself is available
 		e.Causes = append(e.Causes, x)
@@ -62,7 +62,7 @@ func (e *explainer) withOutages(word, cause string, tp model.TopicPartition, p *
 	if !vague {
 		return cause
 	}
-	return cause + becauseOf(e.outageReasons(tp, e.returning(p)))
+	return cause + becauseClause(e.outageReasons(tp, e.returning(p)))
 }
 
 func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) opening {
@@ -81,7 +81,7 @@ func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) ope
 	if f := First(e.Problems, UncleanElectionImminent); f != nil {
 		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(f))
 	}
-	e.Causes = slices.Concat(e.Causes, e.coordinatorCause(tp), e.controllerCauses())
+	e.Causes = slices.Concat(e.Causes, e.coordinatorCauses(tp), e.controllerCauses())
 	e.Causes[0].Subject = e.withOutages(e.Causes[0].What, e.Causes[0].Subject, tp, p)
 	if p.State == model.NewPartition {
 		return unwell("%s has no leader: %s", tp, e.Causes[0].Subject)
@@ -89,8 +89,8 @@ func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) ope
 	return unwell("%s is offline: %s", tp, e.Causes[0].Subject)
 }
 
-// unassigned explains a partition that isn't in its topic's assignment.
-func (e *explainer) unassigned(tp model.TopicPartition) opening {
+// unassignedPartition explains a partition that isn't in its topic's assignment.
+func (e *explainer) unassignedPartition(tp model.TopicPartition) opening {
 	if why := e.unreadableTopic(tp.Topic); why != "" {
 		e.State, e.Availability, e.Leadership = notKnown, notKnown, notKnown
 		return e.brokenTopic(tp.Topic, why)
@@ -113,9 +113,9 @@ func (e *explainer) orphan(tp model.TopicPartition, path string) model.Cause {
 		Evidence: []model.Evidence{e.at(path, "the partition's znode", ""), e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
 }
 
-// verdict returns the keywords that describe a partition's availability and leadership, such as
+// availabilityAndLeadership returns the keywords that describe a partition's availability and leadership, such as
 // "available" and "not-preferred".
-func (e *explainer) verdict(p *model.Partition) (availability, leadership string) {
+func (e *explainer) availabilityAndLeadership(p *model.Partition) (availability, leadership string) {
 	switch {
 	case p.State != model.OnlinePartition && p.Leadership == nil && p.Unreadable != "":
 		return unavailable, notKnown
@@ -127,8 +127,8 @@ func (e *explainer) verdict(p *model.Partition) (availability, leadership string
 	return available, notPreferred
 }
 
-// candidates returns a verdict for each of a partition's replicas on whether it could be elected leader now.
-func (e *explainer) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
+// replicaVerdicts returns a verdict for each of a partition's replicas on whether it could be elected leader now.
+func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
 	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) })
 	out := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
 	for _, x := range e.preview(tp, model.OfflineStrategy).Verdict.Candidates {
@@ -197,8 +197,8 @@ func implied(word string, p *model.Partition, why []string) bool {
 	return false
 }
 
-// whyUnseen returns the reason that kstate couldn't read a partition's state znode, or "" if it could.
-func (e *explainer) whyUnseen(tp model.TopicPartition, p *model.Partition) string {
+// stateReadError returns the reason that kstate couldn't read a partition's state znode, or "" if it could.
+func (e *explainer) stateReadError(tp model.TopicPartition, p *model.Partition) string {
 	if p.State != model.NoPartitionState {
 		return ""
 	}

@@ -14,7 +14,7 @@ func (e *explainer) replica(r model.Replica) opening {
 	tp := r.TopicPartition
 	p := e.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return e.unassigned(tp)
+		return e.unassignedPartition(tp)
 	}
 	e.Facts = append(e.Facts, e.brokerEvidence(r.Broker), e.stateEvidence(tp), e.assignmentEvidence(tp, p))
 	status, _ := p.Replica(r.Broker)
@@ -23,10 +23,10 @@ func (e *explainer) replica(r model.Replica) opening {
 		e.Causes = append(e.Causes, e.notAssigned(r, p))
 		return unwell("%s", sentence(e.Causes[0].Subject))
 	}
-	if why := e.whyUnseen(tp, p); why != "" {
+	if why := e.stateReadError(tp, p); why != "" {
 		return e.unseenReplica(r, p, why)
 	}
-	for _, v := range e.candidates(tp, p) {
+	for _, v := range e.replicaVerdicts(tp, p) {
 		if v.Broker == r.Broker {
 			e.Replicas = []model.ReplicaVerdict{v}
 			break
@@ -35,10 +35,10 @@ func (e *explainer) replica(r model.Replica) opening {
 	e.replicaOffline(r)
 	e.replicaOutOfSync(r, p)
 	if status.DeletionError != model.ErrNone {
-		e.Causes = append(e.Causes, e.failedReplica(tp, status))
+		e.Causes = append(e.Causes, e.failedReplicaCause(tp, status))
 	}
 	if e.view.IsQueued(tp.Topic) {
-		e.Causes = append(e.Causes, e.topicDeleting(tp.Topic))
+		e.Causes = append(e.Causes, e.topicDeletingCause(tp.Topic))
 	}
 	return e.replicaOpening(r, p)
 }

@@ -31,7 +31,7 @@ func (e *explainer) topic(name string) opening {
 			return undecided("Cannot tell whether %s exists: %s", name, why)
 		}
 		if model.IsInternalTopic(name) {
-			return e.absentInternal(name)
+			return e.absentInternalTopic(name)
 		}
 		return noSuchSubject
 	}
@@ -46,19 +46,19 @@ func (e *explainer) topic(name string) opening {
 		e.State = notKnown
 		return undecided("Cannot tell whether %s is marked for deletion: %s", name, marker.Err)
 	case !marker.Exists && !queued:
-		return e.notDeleting(name)
+		return e.topicHealth(name)
 	case !known && !queued:
 		return e.staleMarker(name)
 	}
 	return e.deletion(name)
 }
 
-// topicDeleting returns a cause stating that a partition's topic is marked for deletion.
-func (e *explainer) topicDeleting(name string) model.Cause {
+// topicDeletingCause returns a cause stating that a partition's topic is marked for deletion.
+func (e *explainer) topicDeletingCause(name string) model.Cause {
 	return model.Cause{What: state.TopicDeleting, Subject: topicIsMarked, Evidence: []model.Evidence{e.markerEvidence(name)}, Resumes: seeTopic(name)}
 }
 
-func (e *explainer) topicFact(name string) {
+func (e *explainer) addTopicFact(name string) {
 	if e.unreadableTopic(name) != "" {
 		return // the cause says so
 	}
@@ -110,7 +110,7 @@ func (e *explainer) staleMarkerCause(name string) model.Cause {
 
 // deletion explains a topic that is marked for deletion.
 func (e *explainer) deletion(name string) opening {
-	e.topicFact(name)
+	e.addTopicFact(name)
 	e.addBackground(e.controllerEvidence())
 	if why := e.unreadableTopic(name); why != "" {
 		e.Causes = append(e.Causes, e.unparsable(name, why))
@@ -122,7 +122,7 @@ func (e *explainer) deletion(name string) opening {
 	if e.deleteEnabled() {
 		e.Causes = append(e.Causes, e.ignoredMoves(name, blockers)...)
 		if e.knows(state.ControllerMemory) {
-			e.memoryFacts(name)
+			e.addDeletionMemoryFacts(name)
 		} else {
 			e.Causes = append(e.Causes, e.halfDeleted(name)...)
 			e.Causes = append(e.Causes, e.dirNotices(name)...)
@@ -216,18 +216,18 @@ func (e *explainer) deletionState(name string) string {
 	return deletionQueued
 }
 
-func (e *explainer) disabled(name string) model.Cause {
+func (e *explainer) deletionDisabledCause(name string) model.Cause {
 	x := model.Cause{What: string(model.DeleteTopicDisabled), Subject: "delete.topic.enable is false", Holds: true,
 		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{e.markerEvidence(name)}}
 	if e.flaggedOff() {
-		x.Subject, x.Evidence = model.TopicDeletionFlagPath+" is false", append(x.Evidence, e.flagEvidence())
+		x.Subject, x.Evidence = model.TopicDeletionFlagPath+" is false", append(x.Evidence, e.deletionFlagEvidence())
 	}
 	return x
 }
 
-// absentReplicas returns the cause for a broker that can't delete its replicas of a topic because
+// offlineHostCause returns the cause for a broker that can't delete its replicas of a topic because
 // it is down, is shutting down or has a failed log directory.
-func (e *explainer) absentReplicas(name, outage string, id int32) model.Cause {
+func (e *explainer) offlineHostCause(name, outage string, id int32) model.Cause {
 	var list []int32
 	for n, p := range e.rememberedTopic(name).Partitions() {
 		r, _ := p.Replica(id)
@@ -264,7 +264,7 @@ func (e *explainer) replicaStates(name string, id int32, list []int32) []model.E
 	return out
 }
 
-func (e *explainer) moveCause(tp model.TopicPartition) model.Cause {
+func (e *explainer) blockingReassignmentCause(tp model.TopicPartition) model.Cause {
 	a := e.view.Assignment(tp)
 	return model.Cause{What: string(model.ReassignmentInProgress), Subject: tp.String() + " is being reassigned", Holds: true,
 		BlockedBy: []string{"reassignment:" + tp.String()},
@@ -280,7 +280,7 @@ func (e *explainer) ignoredMoves(name string, blockers []blocker) (out []model.C
 	}
 	for n, p := range e.view.Topic(name).Partitions() {
 		if p.Reassigning {
-			x := e.moveCause(model.TP(name, n))
+			x := e.blockingReassignmentCause(model.TP(name, n))
 			x.Holds = false
 			x.BlockedBy = nil
 			x.Evidence = append(x.Evidence, remembers("the deletion is not waiting for the reassignment"))

@@ -15,13 +15,13 @@ import (
 // This file explains a topic that nobody deletes. Partitions that have the same trouble for the same reason share
 // a cause.
 
-// notDeleting explains the health of a topic that isn't being deleted.
-func (e *explainer) notDeleting(name string) opening {
+// topicHealth explains the health of a topic that isn't being deleted.
+func (e *explainer) topicHealth(name string) opening {
 	e.State = NotDeleting
-	e.topicFact(name)
+	e.addTopicFact(name)
 	afterword := e.noteCreation(name)
 	if e.flaggedOff() {
-		e.Facts = append(e.Facts, e.flagEvidence())
+		e.Facts = append(e.Facts, e.deletionFlagEvidence())
 	}
 	for _, x := range e.markerAccessCauses() { // somebody may wonder why the request is not there
 		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, x.Subject+"; "+x.Evidence[0].Says, ""))
@@ -31,7 +31,7 @@ func (e *explainer) notDeleting(name string) opening {
 	}
 	o := e.leadersOf(name)
 	o.afterword = afterword
-	e.Causes = append(e.Causes, e.droppedRequests(name)...)
+	e.Causes = append(e.Causes, e.droppedRequestCauses(name)...)
 	if e.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted right away: the controller still remembers failing to delete an earlier topic with this name",
 			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: e.hints(moveController())})
@@ -46,7 +46,7 @@ func (e *explainer) leadersOf(name string) opening {
 	t := e.view.Topic(name)
 	for n, p := range t.Partitions() {
 		switch {
-		case e.whyUnseen(model.TP(name, n), p) != "":
+		case e.stateReadError(model.TP(name, n), p) != "":
 			unseen = append(unseen, n)
 		case p.State != model.OnlinePartition:
 			offline = append(offline, n)
@@ -59,7 +59,7 @@ func (e *explainer) leadersOf(name string) opening {
 		return unwell("%s", causes[0].Subject)
 	case len(unseen) > 0:
 		return undecided("Cannot tell whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
-			e.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
+			e.stateReadError(model.TP(name, unseen[0]), t.Partition(unseen[0])))
 	case t == nil || t.PartitionCount() == 0:
 		return well("%s is not being deleted", name)
 	}
@@ -109,11 +109,11 @@ func (e *explainer) replicationTrouble() trouble {
 	return trouble{
 		kind: UnderReplicated, one: "%s is under-replicated%s", several: "%s are under-replicated%s", rest: "%s are under-replicated",
 		reason: func(tp model.TopicPartition, p *model.Partition) string {
-			reasons, _ := e.reasonsBehind(tp, p)
+			reasons, _ := e.outOfSyncReasons(tp, p)
 			if e.mayBeMoving(tp, p) {
-				return becauseOf(reasons) + ". It has more replicas than usual, so this may be a reassignment"
+				return becauseClause(reasons) + ". It has more replicas than usual, so this may be a reassignment"
 			}
-			return becauseOf(reasons)
+			return becauseClause(reasons)
 		},
 		explain: e.explainUnderReplicated,
 	}
@@ -147,7 +147,7 @@ func (e *explainer) partitionCauses(same []*model.Finding) []model.Cause {
 		}
 		return causes
 	}
-	x := e.summary(same)
+	x := e.summaryCause(same)
 	x.Partitions, x.Resumes = numbers, nil // the findings have the remedies
 	root := same[0].Because
 	isDown := slices.ContainsFunc(e.downBrokers(), func(id int32) bool { return because(id) == root })
@@ -277,9 +277,9 @@ func (e *explainer) whoRecreates() string {
 	return "some program recreated it (" + config.AutoCreateTopics + " is false), so stop that program first"
 }
 
-// coordinatorCause returns a cause naming the clients that have no coordinator while tp is offline.
+// coordinatorCauses returns a cause naming the clients that have no coordinator while tp is offline.
 // It returns nil unless tp belongs to one of Kafka's internal topics.
-func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
+func (e *explainer) coordinatorCauses(tp model.TopicPartition) []model.Cause {
 	own, internal := internalTopics[tp.Topic]
 	if !internal {
 		return nil
@@ -288,13 +288,13 @@ func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
 		Subject: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s", own.client, own.stalled)}}
 }
 
-// absentInternal explains why one of Kafka's internal topics doesn't exist.
+// absentInternalTopic explains why one of Kafka's internal topics doesn't exist.
 // Kafka: DefaultAutoTopicCreationManager.creatableTopic.
-func (e *explainer) absentInternal(name string) opening {
+func (e *explainer) absentInternalTopic(name string) opening {
 	own, up := internalTopics[name], len(e.view.Live())
 	e.State = NotDeleting
 	words := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
-	e.topicFact(name)
+	e.addTopicFact(name)
 	if need, known := e.internalFactor(name); !known && up < need {
 		e.NotKnown = append(e.NotKnown, own.factor+": pass --properties or --override "+own.factor+"=N")
 		return undecided("%s, unless %s is greater than the number of live brokers (%d). With the default of %d, no %s can start", words, own.factor, up, need, own.client)

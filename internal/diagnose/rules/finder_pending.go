@@ -16,10 +16,10 @@ func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
 	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
-// judgeWork adjusts f according to the status of the controller task that would resolve it. If the
+// applyTaskStatus adjusts f according to the status of the controller task that would resolve it. If the
 // task is in progress, f becomes informational. If the task is overdue, f becomes at least a
 // warning. If it is stuck, the controller is recorded as f's cause.
-func (r *finder) judgeWork(f *model.Finding) {
+func (r *finder) applyTaskStatus(f *model.Finding) {
 	id, words := r.taskOf(f)
 	switch status := r.statusOf(id); {
 	case status == state.Stuck, status == state.Neglected:
@@ -37,10 +37,10 @@ func (r *finder) judgeWork(f *model.Finding) {
 	}
 }
 
-// requestBehind returns the path of the request znode if f reports an election or deletion in
+// requestPaths returns the path of the request znode if f reports an election or deletion in
 // progress. It returns nil for other findings. The znode helps to date the finding, because the
 // work can't have begun before it was requested.
-func (r *finder) requestBehind(f *model.Finding) (paths []string) {
+func (r *finder) requestPaths(f *model.Finding) (paths []string) {
 	if !f.InProgress {
 		return nil
 	}

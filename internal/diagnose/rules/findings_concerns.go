@@ -25,9 +25,9 @@ func Concerns(list []model.Finding) []model.Concern {
 			continue
 		}
 		c := bundle{[]*model.Finding{p.cause}, Of(p.cause)}.concern()
-		if p.outage != nil {
+		if p.deadBrokers != nil {
 			c.Key, c.Others = c.Kind, nil
-			for _, id := range p.outage {
+			for _, id := range p.deadBrokers {
 				c.Others = append(c.Others, fmt.Sprint(id))
 			}
 		}
@@ -67,8 +67,8 @@ func harm(c *model.Concern) int {
 }
 
 func (b bundle) concern() model.Concern {
-	first := b.same[0]
-	c := model.Concern{Key: first.Kind, Kind: first.Kind, Severity: first.Severity, Text: b.text(namesInConcern), Count: len(b.same), Since: b.since(), About: first.About(), Fix: alternatives(b.same)}
+	first := b.findings[0]
+	c := model.Concern{Key: first.Kind, Kind: first.Kind, Severity: first.Severity, Text: b.text(namesInConcern), Count: len(b.findings), Since: b.since(), About: first.About(), Fix: alternatives(b.findings)}
 	if b.rule.Many == "" || rootName(first) != "" { // these never share a line
 		c.Key += " " + subjectOf(first)
 	}
@@ -77,7 +77,7 @@ func (b bundle) concern() model.Concern {
 	}
 	if b.rule == workInProgress {
 		c.Key = b.rule.Label
-		moves := slices.DeleteFunc(slices.Clone(b.same), awaitsController)
+		moves := slices.DeleteFunc(slices.Clone(b.findings), awaitsController)
 		c.Fix = alternatives(moves)
 		if len(c.Fix) > 0 { // the explanation must have the fix that the line names
 			c.About = c.Fix[0].Helps[0]
@@ -86,11 +86,11 @@ func (b bundle) concern() model.Concern {
 		}
 	}
 	c.Headline = b.headline()
-	if len(b.same) > 1 {
-		c.Label = cmp.Or(b.rule.Label, b.many())
+	if len(b.findings) > 1 {
+		c.Label = cmp.Or(b.rule.Label, b.pluralPhrase())
 		c.First = model.Printable(first.Text)
 	}
-	for _, f := range b.same {
+	for _, f := range b.findings {
 		if f.LeftOut && f.Fix == nil {
 			c.LeftOut++
 		}

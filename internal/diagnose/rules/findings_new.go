@@ -37,7 +37,7 @@ func DescribeNewFindings(before, after []model.Finding, names int) []string {
 		if p.cause != nil {
 			out = append(out, model.Printable(p.cause.Text))
 		}
-		out = append(out, p.lines(names)...)
+		out = append(out, p.effectLines(names)...)
 	}
 	return out
 }

@@ -30,7 +30,7 @@ func asOneOutage(all []*paragraph) []*paragraph {
 	cause := *all[first].cause
 	cause.Text = fmt.Sprintf("%d brokers are down", len(ids))
 	detailed(&cause, ": %s", model.FirstOf(ids, len(ids), ", "))
-	outage := &paragraph{severity: all[first].severity, cause: &cause, outage: ids, effects: slices.Concat(effects...)}
+	outage := &paragraph{severity: all[first].severity, cause: &cause, deadBrokers: ids, effects: slices.Concat(effects...)}
 	return slices.Insert(slices.DeleteFunc(all, isDown), first, outage)
 }
 
@@ -64,9 +64,9 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 // maxRemedyLines leaves room for the findings, so that the text of an outage fits on one page.
 const maxRemedyLines = 42
 
-// withCasesFolded shortens a remedy for starting dead brokers if it is longer than maxRemedyLines.
+// withoutLostDiskSteps shortens a remedy for starting dead brokers if it is longer than maxRemedyLines.
 // It removes the steps for recovering from lost disks and substitutes a command that prints them.
-func withCasesFolded(r *model.Remedy) *model.Remedy {
+func withoutLostDiskSteps(r *model.Remedy) *model.Remedy {
 	lines := new(model.RemedyWriter).Lines(r.Label(), r)
 	if r.Else == nil || len(lines) <= maxRemedyLines {
 		return r

@@ -27,11 +27,11 @@ func progressNote(list []*model.Finding, word func(bundle) string) string {
 			i = len(sorts)
 			sorts = append(sorts, bundle{rule: &Rule{Many: many}})
 		}
-		sorts[i].same = append(sorts[i].same, f)
+		sorts[i].findings = append(sorts[i].findings, f)
 	}
 	var parts, throttles []string
 	for _, b := range sorts {
-		if b.same[0].Is(ReassignmentThrottled, LeftoverThrottle) {
+		if b.findings[0].Is(ReassignmentThrottled, LeftoverThrottle) {
 			throttles = append(throttles, word(b))
 		} else {
 			parts = append(parts, word(b))
@@ -40,9 +40,9 @@ func progressNote(list []*model.Finding, word func(bundle) string) string {
 	return strings.Join(append(parts, throttles...), "; ")
 }
 
-// copiedInAll returns the findings' combined replication progress as a suffix of the form " (X of Y
+// totalCopiedSuffix returns the findings' combined replication progress as a suffix of the form " (X of Y
 // copied)". It returns "" if there is only one finding or the progress of any is unknown.
-func copiedInAll(list []*model.Finding) string {
+func totalCopiedSuffix(list []*model.Finding) string {
 	var copied, total int64
 	for _, f := range list {
 		if len(list) == 1 || f.Reported == nil || f.CopyProgress == nil {

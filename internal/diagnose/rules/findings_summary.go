@@ -32,7 +32,7 @@ func Summary(list []model.Finding, least model.Severity) (text string, more int)
 			continue
 		}
 		if j, ok := at[f.Kind]; ok && kinds[j].rule.Many != "" {
-			kinds[j].same = append(kinds[j].same, f)
+			kinds[j].findings = append(kinds[j].findings, f)
 		} else {
 			at[f.Kind], kinds = len(kinds), append(kinds, bundle{[]*model.Finding{f}, Of(f)})
 		}
@@ -43,14 +43,14 @@ func Summary(list []model.Finding, least model.Severity) (text string, more int)
 	}
 	for i, b := range kinds {
 		switch {
-		case text == "" && len(b.same) == 1: // nothing else says why
-			text = b.same[0].Text
+		case text == "" && len(b.findings) == 1: // nothing else says why
+			text = b.findings[0].Text
 		case text == "":
 			text = b.headline()
 		case i == 0 || more == 0 && len(text)+len(b.headline()) <= summaryLength:
 			text += "; " + b.headline()
 		default:
-			more += len(b.same)
+			more += len(b.findings)
 		}
 	}
 	return text, more
@@ -59,18 +59,18 @@ func Summary(list []model.Finding, least model.Severity) (text string, more int)
 // headline returns the bundle's text without details, such as "5 partitions are offline".
 func (b bundle) headline() string {
 	if b.rule == workInProgress {
-		return b.rule.Label + ": " + progressNote(b.same, bundle.headline)
+		return b.rule.Label + ": " + progressNote(b.findings, bundle.headline)
 	}
-	if len(b.same) > 1 {
-		return fmt.Sprintf("%d %s", len(b.same), b.many())
+	if len(b.findings) > 1 {
+		return fmt.Sprintf("%d %s", len(b.findings), b.pluralPhrase())
 	}
-	return model.Printable(cmp.Or(b.same[0].Headline, b.same[0].Text))
+	return model.Printable(cmp.Or(b.findings[0].Headline, b.findings[0].Text))
 }
 
-// many returns the phrase that follows the count in the bundle's headline, such as "partitions are offline".
-func (b bundle) many() string {
+// pluralPhrase returns the phrase that follows the count in the bundle's headline, such as "partitions are offline".
+func (b bundle) pluralPhrase() string {
 	usual := func(f *model.Finding) bool { return worst[f.Severity] >= worst[b.rule.Severity] }
-	if b.rule.ManyIfWorse == "" || slices.ContainsFunc(b.same, usual) {
+	if b.rule.ManyIfWorse == "" || slices.ContainsFunc(b.findings, usual) {
 		return b.rule.Many
 	}
 	return b.rule.ManyIfWorse

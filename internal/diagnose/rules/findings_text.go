@@ -26,10 +26,10 @@ func rootName(f *model.Finding) string {
 // A paragraph is a group of findings that are reported together. It holds a root cause and its
 // effects. If there is no root cause, it holds findings of the same kind and severity.
 type paragraph struct {
-	severity model.Severity // the worst of all
-	cause    *model.Finding
-	effects  []*model.Finding
-	outage   []int32 // the brokers for which the cause stands, if many are down
+	severity    model.Severity // the worst of all
+	cause       *model.Finding
+	effects     []*model.Finding
+	deadBrokers []int32 // the brokers for which the cause stands, if many are down
 }
 
 func (p *paragraph) add(f *model.Finding) {
@@ -156,7 +156,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 		block := p.block(bundles, names)
 		block.Notes = p.notes(&choices[i], writer)
 		block.Print(out)
-		cut = cut || names > 0 && slices.ContainsFunc(bundles, func(b bundle) bool { return len(b.same) > names })
+		cut = cut || names > 0 && slices.ContainsFunc(bundles, func(b bundle) bool { return len(b.findings) > names })
 	}
 	answers := s.BrokerAnswers()
 	switch {
@@ -207,8 +207,8 @@ func startsBroker(a model.Advice) bool {
 func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
 	write := func(label string, r *model.Remedy) {
 		r = withStagesJoined(*r)
-		if p.outage != nil && !w.Whole {
-			r = withCasesFolded(r)
+		if p.deadBrokers != nil && !w.Whole {
+			r = withoutLostDiskSteps(r)
 		}
 		for _, l := range w.Lines(label, r) {
 			notes = append(notes, BlockNote{l.Text[:l.Indent], remedySpans(l.Parts.Remedy)})
@@ -267,8 +267,8 @@ func (p *paragraph) first() *model.Finding {
 
 // A bundle is a group of findings, normally of the same kind, that are shown on one line.
 type bundle struct {
-	same []*model.Finding
-	rule *Rule
+	findings []*model.Finding
+	rule     *Rule
 }
 
 // bundles groups the paragraph's effects into output lines. Findings of one kind share a line if
@@ -304,20 +304,20 @@ func (p *paragraph) bundles(few int) []bundle {
 // meaning no limit.
 func (b bundle) text(names int) string {
 	if b.rule == workInProgress {
-		return b.rule.Label + ": " + progressNote(b.same, func(sort bundle) string { return sort.text(names) + copiedInAll(sort.same) })
+		return b.rule.Label + ": " + progressNote(b.findings, func(sort bundle) string { return sort.text(names) + totalCopiedSuffix(sort.findings) })
 	}
-	if len(b.same) == 1 {
-		return model.Printable(b.same[0].Text)
+	if len(b.findings) == 1 {
+		return model.Printable(b.findings[0].Text)
 	}
-	if names > 0 && len(b.same) > names && b.same[0].Partition != "" && !b.rule.ByPath {
-		list := make([]model.TopicPartition, len(b.same))
-		for i, f := range b.same {
+	if names > 0 && len(b.findings) > names && b.findings[0].Partition != "" && !b.rule.ByPath {
+		list := make([]model.TopicPartition, len(b.findings))
+		for i, f := range b.findings {
 			list[i] = partitionOf(f)
 		}
 		return b.headline() + ": " + model.Printable(countByTopic(list, min(names, FewLines)))
 	}
-	subjects := make([]string, len(b.same))
-	for i, f := range b.same {
+	subjects := make([]string, len(b.findings))
+	for i, f := range b.findings {
 		subjects[i] = subjectOf(f)
 	}
 	return b.headline() + ": " + NameSubjects(subjects, names)
@@ -335,12 +335,12 @@ func (b bundle) spans(style term.Style, names int) []term.Span {
 
 // severity returns the highest severity among the bundle's findings.
 func (b bundle) severity() model.Severity {
-	return slices.MinFunc(b.same, func(x, y *model.Finding) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) }).Severity
+	return slices.MinFunc(b.findings, func(x, y *model.Finding) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) }).Severity
 }
 
 // since returns the earliest known Since time among the bundle's findings, or 0 if none is known.
 func (b bundle) since() (at int64) {
-	for _, f := range b.same {
+	for _, f := range b.findings {
 		if f.Since != 0 && (at == 0 || f.Since < at) {
 			at = f.Since
 		}
@@ -355,7 +355,7 @@ func sinceText(at int64) string {
 	return " (since " + time.UnixMilli(at).Format(time.DateTime) + " or earlier)"
 }
 
-func (p *paragraph) lines(names int) []string {
+func (p *paragraph) effectLines(names int) []string {
 	var out []string
 	for _, b := range p.bundles(FewLines) {
 		out = append(out, b.text(names))
