@@ -8,47 +8,71 @@ import (
 	"kstate/model"
 )
 
-// The same znodes mean work or damage, depending on how long they have stood. state.Backlog decides that, and this
-// file applies its judgement to the findings.
+// The same znodes can mean routine work or a real problem, depending on how long they have been
+// unchanged. For example, a deletion request is normal a second after it was made, but not an hour
+// later. state.Backlog gives each of the controller's pending tasks a status, such as in progress,
+// overdue or stuck. This file applies that status to the findings that the task would resolve.
 
 // topicTask returns the ID of the task of the given kind for f's topic.
 func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
 	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
-// applyTaskStatus adjusts f according to the status of the controller task that would resolve it. If the
-// task is in progress, f becomes informational. If the task is overdue, f becomes at least a
+// applyTaskStatus adjusts f according to the status of the controller task that would resolve it. If
+// the task is in progress, f becomes informational. If the task is overdue, f becomes at least a
 // warning. If it is stuck, the controller is recorded as f's cause.
 func (r *finder) applyTaskStatus(f *model.Finding) {
-	id, words := r.taskOf(f)
-	switch status := r.statusOf(id); {
-	case status == state.Stuck, status == state.Neglected:
+	id, progressText := r.taskOf(f)
+
+	// A finding has no progress text if it affects clients right now. Its severity doesn't depend on its age.
+	dependsOnAge := progressText != ""
+
+	switch r.statusOf(id) {
+	case state.Stuck, state.Neglected:
 		f.Because = cmp.Or(r.idleControllerRoot(), f.Because)
-	case status == state.Overdue && words != "" && !f.Is(LeaderNotPreferred): // the finding about its election warns
-		r.markOverdue(f, r.znodes.Backlog().Task(id))
-	case status == state.InProgress && words != "":
-		f.InProgress = true
-		f.Severity = model.SeverityInfo
-		f.Because = ""
-		if !f.Is(DeletionNotBlocked) { // its own words say so, and what is left on the disks
-			f.Text = words
-			f.Headline = ""
+
+	case state.Overdue:
+		// An overdue preferred election has a warning of its own, so its partitions needn't repeat it.
+		if dependsOnAge && !f.Is(LeaderNotPreferred) {
+			r.markOverdue(f, r.znodes.Backlog().Task(id))
 		}
+
+	case state.InProgress:
+		if dependsOnAge {
+			markFindingInProgress(f, progressText)
+		}
+	}
+}
+
+// markFindingInProgress turns f into an informational note with the given text.
+func markFindingInProgress(f *model.Finding, progressText string) {
+	f.InProgress = true
+	f.Severity = model.SeverityInfo
+	f.Because = ""
+
+	// A deletion's own text already says that it is in progress, and also what is left on the disks.
+	if !f.Is(DeletionNotBlocked) {
+		f.Text = progressText
+		f.Headline = ""
 	}
 }
 
 // requestPaths returns the path of the request znode if f reports an election or deletion in
 // progress. It returns nil for other findings. The znode helps to date the finding, because the
 // work can't have begun before it was requested.
-func (r *finder) requestPaths(f *model.Finding) (paths []string) {
+func (r *finder) requestPaths(f *model.Finding) []string {
 	if !f.InProgress {
 		return nil
 	}
-	switch id, words := r.taskOf(f); {
-	case words == "":
-	case id.Kind == state.HandleElection:
+	id, progressText := r.taskOf(f)
+	if progressText == "" {
+		return nil
+	}
+
+	switch id.Kind {
+	case state.HandleElection:
 		return []string{model.PreferredReplicaElectionPath}
-	case id.Kind == state.DeleteTopic:
+	case state.DeleteTopic:
 		return []string{model.DeleteTopicPath(id.Topic)}
 	}
 	return nil
@@ -71,16 +95,19 @@ func (r *finder) addUndone(f *model.Finding, tasks []state.Task) {
 		return
 	}
 	detailed(f, ": it %s", state.Undone(tasks))
+
 	longest := slices.MaxFunc(tasks, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
 	f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
 }
 
 // awaitsController reports whether f will be resolved by a step that the controller is about to take.
+// That excludes reassignments and their throttles, which are waiting for the brokers to replicate.
 func awaitsController(f *model.Finding) bool {
 	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled, LeftoverThrottle)
 }
 
-// workInProgress stands for the rule of the one bundle that has all findings with InProgress.
+// workInProgress is a pseudo-rule that isn't in the rule table. Findings that are in progress share
+// one line of output whatever their kinds, and this rule supplies that line's wording.
 var workInProgress = &Rule{Severity: model.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
 
 // markOverdue raises f to at least a warning and appends the possible causes of the delay to its text.
@@ -88,10 +115,12 @@ func (r *finder) markOverdue(f *model.Finding, task state.Task) {
 	if f.Severity == model.SeverityInfo {
 		f.Severity = model.SeverityWarning
 	}
-	if f.Headline == "" {
-		detailed(f, ": %s", r.whyOverdue(task))
-	} else {
+
+	hasDetails := f.Headline != ""
+	if hasDetails {
 		f.Text += "; " + r.whyOverdue(task)
+	} else {
+		detailed(f, ": %s", r.whyOverdue(task))
 	}
 }
 
