@@ -8,70 +8,91 @@ import (
 	"kstate/model"
 )
 
-// This file keeps the text of a large outage short.
+// This file keeps the report of a large outage short. Normally each dead broker gets a paragraph,
+// which lists its effects and remedies. With dozens of dead brokers, that would fill many pages.
 
 // asOneOutage merges the paragraphs about dead brokers into a single paragraph if their number exceeds
 // FewLines. Merging is possible because startBrokers proposes the same remedy for every dead broker.
-func asOneOutage(all []*paragraph) []*paragraph {
-	isDown := func(p *paragraph) bool { return p.cause != nil && p.cause.Is(BrokerDown) }
-	var ids []int32
+// The report must be sorted by severity, and is modified in place.
+func asOneOutage(report []*paragraph) []*paragraph {
+	var deadBrokers []int32
 	var effects [][]*model.Finding
-	for _, p := range all {
-		if isDown(p) {
-			ids = append(ids, *p.cause.Broker)
+	for _, p := range report {
+		if p.isAboutDeadBroker() {
+			deadBrokers = append(deadBrokers, *p.cause.Broker)
 			effects = append(effects, p.effects)
 		}
 	}
-	if len(ids) <= FewLines {
-		return all
+	if len(deadBrokers) <= FewLines {
+		return report
 	}
-	slices.Sort(ids)
-	first := slices.IndexFunc(all, isDown) // it is the worst of them
-	cause := *all[first].cause
-	cause.Text = fmt.Sprintf("%d brokers are down", len(ids))
-	detailed(&cause, ": %s", model.FirstOf(ids, len(ids), ", "))
-	outage := &paragraph{severity: all[first].severity, cause: &cause, deadBrokers: ids, effects: slices.Concat(effects...)}
-	return slices.Insert(slices.DeleteFunc(all, isDown), first, outage)
+	slices.Sort(deadBrokers)
+
+	// The merged paragraph takes the place of the first one, which is the most severe.
+	first := slices.IndexFunc(report, (*paragraph).isAboutDeadBroker)
+	cause := *report[first].cause
+	cause.Text = fmt.Sprintf("%d brokers are down", len(deadBrokers))
+	detailed(&cause, ": %s", model.FirstOf(deadBrokers, len(deadBrokers), ", "))
+	merged := &paragraph{
+		severity:    report[first].severity,
+		cause:       &cause,
+		effects:     slices.Concat(effects...),
+		deadBrokers: deadBrokers,
+	}
+
+	report = slices.DeleteFunc(report, (*paragraph).isAboutDeadBroker)
+	return slices.Insert(report, first, merged)
 }
 
-// maxStages is how many lines a text has for the order in which to start brokers.
+// maxStages limits the number of lines that list the order in which to start brokers. A stage is a
+// group of brokers that are started together.
 const maxStages = 30
 
 // withStagesJoined returns a copy of r that takes fewer lines to print. If r starts brokers in very
 // many stages, the copy lists several stages per line.
 func withStagesJoined(r model.Remedy) *model.Remedy {
+	// Find the first run of consecutive stages.
 	isStart := func(a model.Action) bool { return a.Kind == model.ActionStart }
 	first := max(slices.IndexFunc(r.Order, isStart), 0)
-	last := first // it keeps its line, because it may wait for something else
+	last := first
 	for last+1 < len(r.Order) && isStart(r.Order[last+1]) {
 		last++
 	}
-	if last-first < maxStages {
+
+	// The last stage keeps its own line, because it may wait for something other than its brokers.
+	joinable := r.Order[first:last]
+	if len(joinable) < maxStages {
 		return &r
 	}
+
 	var joined []model.Action
-	for stages := range slices.Chunk(r.Order[first:last], (last-first)/maxStages+1) {
-		var names []string
+	stagesPerLine := len(joinable)/maxStages + 1
+	for stages := range slices.Chunk(joinable, stagesPerLine) {
+		var groups []string
 		for _, stage := range stages {
-			names = append(names, brokers(stage.Brokers))
+			groups = append(groups, brokers(stage.Brokers))
 		}
-		joined = append(joined, model.Action{Do: "start " + strings.Join(names, ", then ") + ", waiting for each group to come up"})
+		text := "start " + strings.Join(groups, ", then ") + ", waiting for each group to come up"
+		joined = append(joined, model.Action{Do: text})
 	}
 	r.Order = slices.Concat(r.Order[:first], joined, r.Order[last:])
 	return &r
 }
 
-// maxRemedyLines leaves room for the findings, so that the text of an outage fits on one page.
+// maxRemedyLines leaves room for the findings, so that the report of an outage fits on one page.
 const maxRemedyLines = 42
 
 // withoutLostDiskSteps shortens a remedy for starting dead brokers if it is longer than maxRemedyLines.
-// It removes the steps for recovering from lost disks and substitutes a command that prints them.
+// It removes the steps for recovering from lost disks, which are in r.Else, and substitutes a command
+// that prints them.
 func withoutLostDiskSteps(r *model.Remedy) *model.Remedy {
 	lines := new(model.RemedyWriter).Lines(r.Label(), r)
 	if r.Else == nil || len(lines) <= maxRemedyLines {
 		return r
 	}
-	folded := *r
-	folded.Else = new(look("don't start any brokers yet; run kstate audit --limit 0 for the steps to recover from lost disks").Remedy(Target{}))
-	return &folded
+
+	seeFullAudit := look("don't start any brokers yet; run kstate audit --limit 0 for the steps to recover from lost disks")
+	shortened := *r
+	shortened.Else = new(seeFullAudit.Remedy(Target{}))
+	return &shortened
 }
