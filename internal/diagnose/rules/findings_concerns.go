@@ -9,87 +9,117 @@ import (
 	"kstate/model"
 )
 
+// This file builds the dashboard's "Needs attention" list, in which each line is a concern. Findings
+// are grouped as in a text report: a paragraph holds a root cause and its effects, and a bundle holds
+// the findings that share a line. Each bundle becomes one concern.
+
+// namesInConcern is the number of subjects that a concern's text lists by name.
 const namesInConcern = 3
 
 // Concerns groups findings into the entries that the dashboard shows. Like WriteFindings, it puts the most
 // severe first and nests effects under their causes. Each entry takes its Since time from its findings.
 func Concerns(list []model.Finding) []model.Concern {
-	var out []model.Concern
+	// The dashboard is short of space, so even two findings of one kind share a line.
+	const maxLinesPerKind = 1
+
+	var concerns []model.Concern
 	for _, p := range asOneOutage(paragraphs(list)) {
 		var lines []model.Concern
-		for _, b := range p.bundles(1) {
+		for _, b := range p.bundles(maxLinesPerKind) {
 			lines = append(lines, b.concern())
 		}
+
 		if p.cause == nil {
-			out = append(out, lines...)
-			continue
+			concerns = append(concerns, lines...)
+		} else {
+			concerns = append(concerns, p.rootConcern(lines))
 		}
-		c := bundle{[]*model.Finding{p.cause}, Of(p.cause)}.concern()
-		if p.deadBrokers != nil {
-			c.Key, c.Others = c.Kind, nil
-			for _, id := range p.deadBrokers {
-				c.Others = append(c.Others, fmt.Sprint(id))
-			}
-		}
-		for i := range lines {
-			lines[i].Key += " by " + c.Key
-		}
-		slices.SortStableFunc(lines, func(x, y model.Concern) int { return cmp.Compare(worst[x.Severity], worst[y.Severity]) })
-		c.Severity, c.Effects, c.Fix = p.severity, lines, alternatives(append([]*model.Finding{p.cause}, p.effects...))
-		out = append(out, c)
 	}
-	slices.SortStableFunc(out, func(x, y model.Concern) int { return cmp.Or(worst[x.Severity]-worst[y.Severity], harm(&y)-harm(&x)) })
-	return out
+
+	slices.SortStableFunc(concerns, func(a, b model.Concern) int {
+		return cmp.Or(mostSevereFirst(a.Severity, b.Severity), concernUrgency(&b)-concernUrgency(&a))
+	})
+	return concerns
 }
 
-// urgent are the kinds of concerns that come before all others of their severity.
-var urgent = append([]Kind{ControllerCannotStart, ControllerRival, ControllerReplaced, ControllerPaused, KRaftController, ControllerNotReacting,
-	StateFromNewerEpoch, StateEpochAbove, LabFailure}, ControllerOutOfAction...)
+// rootConcern returns the concern for the paragraph's root cause, with the given effects nested under it.
+func (p *paragraph) rootConcern(effects []model.Concern) model.Concern {
+	root := singleBundle(p.cause).concern()
 
-// harm returns a score for sorting dashboard entries of equal severity, highest first. CopySkipped
-// ranks highest because it is time-critical. Next come controller problems, since nothing recovers
-// without a controller, along with faults injected in the lab. For any other entry, the score is
-// the number of findings that have the entry's severity.
-func harm(c *model.Concern) int {
-	if Kind(c.Kind) == CopySkipped { // there are only seconds
+	// A large outage is about all the dead brokers, and keeps its key as they come and go.
+	if p.isMergedOutage() {
+		root.Key = root.Kind
+		root.Others = nil
+		for _, id := range p.deadBrokers {
+			root.Others = append(root.Others, fmt.Sprint(id))
+		}
+	}
+
+	// The same kind of effect can appear under several causes, and each needs a distinct key.
+	for i := range effects {
+		effects[i].Key += " by " + root.Key
+	}
+	slices.SortStableFunc(effects, func(a, b model.Concern) int { return mostSevereFirst(a.Severity, b.Severity) })
+
+	root.Severity = p.severity
+	root.Effects = effects
+	root.Fix = distinctFixes(append([]*model.Finding{p.cause}, p.effects...))
+	return root
+}
+
+// urgentConcernKinds lists the kinds of concerns that come before ordinary ones of the same severity.
+var urgentConcernKinds = append([]Kind{
+	ControllerCannotStart,
+	ControllerRival,
+	ControllerReplaced,
+	ControllerPaused,
+	KRaftController,
+	ControllerNotReacting,
+	StateFromNewerEpoch,
+	StateEpochAbove,
+	LabFailure,
+}, ControllerOutOfAction...)
+
+// concernUrgency returns a score for sorting dashboard entries of equal severity, highest first.
+// CopySkipped ranks highest because there are only seconds to react. Next come controller problems,
+// since nothing recovers without a controller, along with faults injected in the lab. For any other
+// entry, the score is the number of findings that have the entry's severity.
+func concernUrgency(c *model.Concern) int {
+	if Kind(c.Kind) == CopySkipped {
 		return math.MaxInt32
 	}
-	if slices.Contains(urgent, Kind(c.Kind)) {
+	if slices.Contains(urgentConcernKinds, Kind(c.Kind)) {
 		return math.MaxInt32 - 1
 	}
-	n := c.Count
+
+	findings := c.Count
 	for i := range c.Effects {
 		if c.Effects[i].Severity == c.Severity {
-			n += c.Effects[i].Count
+			findings += c.Effects[i].Count
 		}
 	}
-	return n
+	return findings
 }
 
+// concern returns the dashboard entry for the bundle.
 func (b bundle) concern() model.Concern {
 	first := b.findings[0]
-	c := model.Concern{Key: first.Kind, Kind: first.Kind, Severity: first.Severity, Text: b.text(namesInConcern), Count: len(b.findings), Since: b.since(), About: first.About(), Fix: alternatives(b.findings)}
-	if b.rule.Many == "" || rootName(first) != "" { // these never share a line
-		c.Key += " " + subjectOf(first)
+	c := model.Concern{
+		Key:      b.concernKey(),
+		Kind:     first.Kind,
+		Severity: first.Severity,
+		Text:     b.text(namesInConcern),
+		Headline: b.headline(),
+		Count:    len(b.findings),
+		About:    first.About(),
+		Since:    b.since(),
+		Fix:      distinctFixes(b.findings),
 	}
-	if first.Severity != b.rule.Severity { // those of the usual one have a line of their own
-		c.Key += " " + string(first.Severity)
-	}
-	if b.rule == workInProgress {
-		c.Key = b.rule.Label
-		moves := slices.DeleteFunc(slices.Clone(b.findings), awaitsController)
-		c.Fix = alternatives(moves)
-		if len(c.Fix) > 0 { // the explanation must have the fix that the line names
-			c.About = c.Fix[0].Helps[0]
-		} else if len(moves) > 0 {
-			c.About = moves[0].About()
-		}
-	}
-	c.Headline = b.headline()
 	if len(b.findings) > 1 {
 		c.Label = cmp.Or(b.rule.Label, b.pluralPhrase())
 		c.First = model.Printable(first.Text)
 	}
+
 	for _, f := range b.findings {
 		if f.LeftOut && f.Fix == nil {
 			c.LeftOut++
@@ -104,31 +134,65 @@ func (b bundle) concern() model.Concern {
 		}
 	}
 	slices.SortFunc(c.Partitions, model.TopicPartition.Compare)
-	if b.rule == workInProgress { // a move and its throttle are two findings
-		c.Partitions = slices.Compact(c.Partitions)
-	}
 	slices.Sort(c.Topics)
+
+	if b.rule == workInProgress {
+		// A reassignment and its throttle are two findings about the same partition.
+		c.Partitions = slices.Compact(c.Partitions)
+
+		// Offer fixes only for reassignments, since the controller is about to finish the other work.
+		// c.About must lead to an explanation that includes the fix shown on the line.
+		reassignments := slices.DeleteFunc(slices.Clone(b.findings), awaitsController)
+		c.Fix = distinctFixes(reassignments)
+		if len(c.Fix) > 0 {
+			c.About = c.Fix[0].Helps[0]
+		} else if len(reassignments) > 0 {
+			c.About = reassignments[0].About()
+		}
+	}
 	return c
 }
 
-// alternatives returns the distinct remedies for the given findings, least harmful first. It omits
-// remedies that retire a broker.
-func alternatives(list []*model.Finding) []model.Fix {
-	var out []model.Fix
-	at := map[model.RemedyKey]int{}
-	for _, f := range list {
-		for _, a := range f.Advice {
-			if isRetirement(a) { // the explanation of the broker has it
+// concernKey returns the key by which the dashboard recognizes the bundle's concern after an update.
+func (b bundle) concernKey() string {
+	if b.rule == workInProgress {
+		return b.rule.Label
+	}
+
+	first := b.findings[0]
+	key := first.Kind
+
+	// Root causes, and kinds that have no plural wording, get one line for each subject.
+	if b.rule.Many == "" || rootName(first) != "" {
+		key += " " + subjectOf(first)
+	}
+	// Findings with an unusual severity don't share a line with the others of their kind.
+	if first.Severity != b.rule.Severity {
+		key += " " + string(first.Severity)
+	}
+	return key
+}
+
+// distinctFixes returns the distinct remedies for the given findings, least harmful first. It omits
+// remedies that retire a broker, which the broker's own explanation offers.
+func distinctFixes(findings []*model.Finding) []model.Fix {
+	var fixes []model.Fix
+	indexOf := map[model.RemedyKey]int{}
+	for _, f := range findings {
+		for _, advice := range f.Advice {
+			if isRetirement(advice) {
 				continue
 			}
-			j, known := at[a.ID()]
-			if !known {
-				j, at[a.ID()] = len(out), len(out)
-				out = append(out, model.Fix{Remedy: a.Remedy, Tried: a.Tried})
+			i, ok := indexOf[advice.ID()]
+			if !ok {
+				i = len(fixes)
+				indexOf[advice.ID()] = i
+				fixes = append(fixes, model.Fix{Remedy: advice.Remedy, Tried: advice.Tried})
 			}
-			out[j].Helps = append(out[j].Helps, f.About())
+			fixes[i].Helps = append(fixes[i].Helps, f.About())
 		}
 	}
-	slices.SortStableFunc(out, func(x, y model.Fix) int { return model.LeastHarmFirst(x.Remedy, y.Remedy) })
-	return out
+
+	slices.SortStableFunc(fixes, func(a, b model.Fix) int { return model.LeastHarmFirst(a.Remedy, b.Remedy) })
+	return fixes
 }

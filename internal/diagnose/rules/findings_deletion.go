@@ -8,23 +8,35 @@ import (
 	"kstate/model"
 )
 
-// addBlockedDeletion adds and returns a finding that describes what is blocking the named topic's
-// deletion. The first blocker is treated as the root cause.
-func (r *finder) addBlockedDeletion(name string, blockers []blocker) *model.Finding {
+// This file words the finding about a blocked topic deletion. A blocker is one thing that the
+// deletion is waiting for, such as a dead broker or a reassignment; see known_blockers.go.
+
+// addBlockedDeletion adds and returns a finding that describes what is blocking the topic's deletion.
+// The first blocker is treated as the root cause.
+func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *model.Finding {
 	first := blockers[0]
-	ids, others := r.splitBlockers(blockers)
-	f := model.Finding{Topic: name, Because: first.root(), Waits: &model.Blockers{Brokers: ids, Other: model.FirstOf(others, 1, "")}}
-	f.Waits.Doubted = first.doubted
+	brokerIDs, others := r.splitBlockers(blockers)
+	f := model.Finding{
+		Topic:   topic,
+		Because: first.root(),
+		Waits: &model.Blockers{
+			Brokers: brokerIDs,
+			Other:   model.FirstOf(others, 1, ""),
+			Doubted: first.doubted,
+		},
+	}
+
 	switch {
 	case first.kind == disabledDeletion:
 		_, setting := r.znodes.DeletionSwitch()
-		return r.add(f, "%s will not be deleted: %s is false", name, setting)
+		return r.add(f, "%s will not be deleted: %s is false", topic, setting)
 	case first.isStall():
-		return detailed(r.add(f, "the deletion of %s is stuck", name), ": %s", first.stallText())
+		added := r.add(f, "the deletion of %s is stuck", topic)
+		return detailed(added, ": %s", first.stallText())
 	case first.doubted:
-		return r.add(f, "the deletion of %s is probably waiting for %s", name, r.blockersText(blockers))
+		return r.add(f, "the deletion of %s is probably waiting for %s", topic, r.blockersText(blockers))
 	}
-	return r.add(f, "the deletion of %s is waiting for %s", name, r.blockersText(blockers))
+	return r.add(f, "the deletion of %s is waiting for %s", topic, r.blockersText(blockers))
 }
 
 // root returns the Finding.Because value that identifies b's underlying problem, such as a dead
@@ -43,10 +55,13 @@ func (b blocker) root() string {
 	return ""
 }
 
+// stallText says why the controller is idle although the deletion is unfinished. The blocker must
+// satisfy isStall.
 func (b blocker) stallText() string {
 	switch b.kind {
 	case unconfirmedReplica:
-		return fmt.Sprintf("broker %d responded but did not confirm that it deleted replica %s", b.broker, model.Replica{TopicPartition: b.partition, Broker: b.broker})
+		replica := model.Replica{TopicPartition: b.partition, Broker: b.broker}
+		return fmt.Sprintf("broker %d responded but did not confirm that it deleted replica %s", b.broker, replica)
 	case missingState:
 		return "the controller needs the state znode for " + b.partition.String() + ", which is gone"
 	case leftoverMark:
@@ -57,32 +72,33 @@ func (b blocker) stallText() string {
 
 // blockersText returns a list of the blockers, worded to follow "is waiting for".
 func (c *knownCluster) blockersText(blockers []blocker) string {
-	ids, words := c.splitBlockers(blockers)
-	if ids != nil {
-		words = slices.Insert(words, 0, state.NameFirstBrokers(ids, numbersShown))
+	brokerIDs, phrases := c.splitBlockers(blockers)
+	if brokerIDs != nil {
+		phrases = slices.Insert(phrases, 0, state.NameFirstBrokers(brokerIDs, numbersShown))
 	}
-	return model.FirstOf(words, numbersShown, ", ")
+	return model.FirstOf(phrases, numbersShown, ", ")
 }
 
 // splitBlockers divides a deletion's blockers into two groups. It returns the IDs of the
 // unavailable or slow brokers, and descriptions of all other blockers.
-func (c *knownCluster) splitBlockers(blockers []blocker) (ids []int32, others []string) {
-	named := map[int32]bool{}
+func (c *knownCluster) splitBlockers(blockers []blocker) (brokerIDs []int32, others []string) {
+	mentioned := map[int32]bool{}
 	for _, b := range blockers {
 		switch b.kind {
 		case downHost, stoppingHost, unreachableHost, slowHost, silentHost:
-			ids = append(ids, b.broker)
-			named[b.broker] = true
+			brokerIDs = append(brokerIDs, b.broker)
+			mentioned[b.broker] = true
 		case disabledDeletion:
 			_, setting := c.znodes.DeletionSwitch()
 			others = append(others, setting+", which is false")
 		case failedHostDir:
-			others = append(others, logDirOf(b.broker))
-			named[b.broker] = true
+			others = append(others, logDirPhrase(b.broker))
+			mentioned[b.broker] = true
 		case movingPartition:
 			others = append(others, "the reassignment of "+b.partition.String())
 		case failedReplica, unconfirmedReplica:
-			if !named[b.broker] {
+			// If the replica's broker has already been named, the replica adds nothing.
+			if !mentioned[b.broker] {
 				others = append(others, heldByWords[model.ReplicaDeletionFailed])
 			}
 		case unseenResponse:
@@ -95,8 +111,9 @@ func (c *knownCluster) splitBlockers(blockers []blocker) (ids []int32, others []
 			others = append(others, "a new controller (after an error)")
 		}
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids), slices.Compact(others)
+
+	slices.Sort(brokerIDs)
+	return slices.Compact(brokerIDs), slices.Compact(others)
 }
 
-func logDirOf(id int32) string { return fmt.Sprintf("a log directory on broker %d", id) }
+func logDirPhrase(id int32) string { return fmt.Sprintf("a log directory on broker %d", id) }

@@ -22,43 +22,49 @@ func NamePartitions(list []model.TopicPartition) string {
 	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, FewLines))
 }
 
-// countByTopic summarizes list as partition counts per topic, naming at most n topics.
-func countByTopic(list []model.TopicPartition, n int) string {
+// countByTopic summarizes list as partition counts per topic, naming at most maxTopics topics. For
+// example: "5 in orders, clicks-0, and 2 more in 2 other topics".
+func countByTopic(list []model.TopicPartition, maxTopics int) string {
 	counts := map[string]int{}
-	var firsts []model.TopicPartition // of each topic
+	var firstOfTopic []model.TopicPartition
 	for _, tp := range list {
 		if counts[tp.Topic] == 0 {
-			firsts = append(firsts, tp)
+			firstOfTopic = append(firstOfTopic, tp)
 		}
 		counts[tp.Topic]++
 	}
-	slices.SortStableFunc(firsts, func(a, b model.TopicPartition) int {
+
+	// Name the most affected topics first, and Kafka's internal topics last.
+	slices.SortStableFunc(firstOfTopic, func(a, b model.TopicPartition) int {
 		return cmp.Or(model.InternalLast(a.Topic, b.Topic), counts[b.Topic]-counts[a.Topic])
 	})
-	var shares []string
-	left := len(list)
-	for _, tp := range term.First(firsts, n) {
-		share := tp.String()
-		if counts[tp.Topic] > 1 {
-			share = fmt.Sprintf("%d in %s", counts[tp.Topic], tp.Topic)
+
+	var phrases []string
+	remaining := len(list)
+	for _, tp := range term.First(firstOfTopic, maxTopics) {
+		count := counts[tp.Topic]
+		if count == 1 {
+			phrases = append(phrases, tp.String())
+		} else {
+			phrases = append(phrases, fmt.Sprintf("%d in %s", count, tp.Topic))
 		}
-		shares = append(shares, share)
-		left -= counts[tp.Topic]
+		remaining -= count
 	}
-	if left > 0 {
-		shares = append(shares, fmt.Sprintf("and %d more in %s", left, model.Plural(len(firsts)-n, "other topic")))
+	if remaining > 0 {
+		otherTopics := model.Plural(len(firstOfTopic)-maxTopics, "other topic")
+		phrases = append(phrases, fmt.Sprintf("and %d more in %s", remaining, otherTopics))
 	}
-	return strings.Join(shares, ", ")
+	return strings.Join(phrases, ", ")
 }
 
 // groupByTopic groups partitions by topic, in order of first appearance.
 func groupByTopic(list []model.TopicPartition) (groups [][]model.TopicPartition) {
-	at := map[string]int{}
+	indexOf := map[string]int{}
 	for _, tp := range list {
-		i, seen := at[tp.Topic]
-		if !seen {
+		i, ok := indexOf[tp.Topic]
+		if !ok {
 			i = len(groups)
-			at[tp.Topic] = i
+			indexOf[tp.Topic] = i
 			groups = append(groups, nil)
 		}
 		groups[i] = append(groups[i], tp)

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// seen is a set of previously reported findings, used to detect new ones. Findings are matched by
-// kind and subject, so a change in text or cause doesn't make a finding new.
-type seen map[findingID]bool
+// A reportedSet is a set of previously reported findings, used to detect new ones. Findings are
+// matched by kind and subject, so a change in text or cause doesn't make a finding new.
+type reportedSet map[findingID]bool
 
 type findingID struct {
 	kind    string
@@ -17,48 +17,59 @@ type findingID struct {
 }
 
 // DescribeNewFindings compares two lists of findings and returns a few lines describing those that
-// appear only in the second. It covers errors, warnings and unfinished reassignments. The last
-// argument limits the number of subjects listed per line.
-func DescribeNewFindings(before, after []model.Finding, names int) []string {
-	had := make(seen, len(before))
+// appear only in the second. It covers errors, warnings and unfinished reassignments. Each line lists
+// at most maxNames subjects.
+func DescribeNewFindings(before, after []model.Finding, maxNames int) []string {
+	reported := make(reportedSet, len(before))
 	for i := range before {
-		had[findingID{before[i].Kind, subjectOf(&before[i])}] = true
+		f := &before[i]
+		reported[findingID{f.Kind, subjectOf(f)}] = true
 	}
-	var fresh []model.Finding
+
+	var added []model.Finding
 	for i := range after {
 		f := &after[i]
-		if (f.Severity != model.SeverityInfo || KindOf(f) == ReassignmentInProgress) && !had[findingID{f.Kind, subjectOf(f)}] {
-			fresh = append(fresh, *f)
-			fresh[len(fresh)-1].InProgress = false // it has not begun
+		worthMentioning := f.Severity != model.SeverityInfo || f.Is(ReassignmentInProgress)
+		if !worthMentioning || reported[findingID{f.Kind, subjectOf(f)}] {
+			continue
 		}
+
+		// The second list is a prediction, so none of its work has begun.
+		predicted := *f
+		predicted.InProgress = false
+		added = append(added, predicted)
 	}
-	var out []string
-	for _, p := range paragraphs(fresh) {
+
+	var lines []string
+	for _, p := range paragraphs(added) {
 		if p.cause != nil {
-			out = append(out, model.Printable(p.cause.Text))
+			lines = append(lines, model.Printable(p.cause.Text))
 		}
-		out = append(out, p.effectLines(names)...)
+		lines = append(lines, p.effectLines(maxNames)...)
 	}
-	return out
+	return lines
 }
 
 // NewConcerns compares two sets of dashboard entries and returns an iterator over the entries in
 // the second set that have new findings. Each entry lists only its new subjects.
 func NewConcerns(before, after *model.Attention) iter.Seq[*model.Concern] {
 	return func(yield func(*model.Concern) bool) {
-		had := seen{}
+		reported := reportedSet{}
 		for c := range before.All {
-			had.add(c)
+			reported.add(c)
 		}
+
 		for c := range after.All {
-			if fresh := had.without(c); fresh != nil && !yield(fresh) {
+			unreported := reported.unreportedPart(c)
+			if unreported != nil && !yield(unreported) {
 				return
 			}
 		}
 	}
 }
 
-func (s seen) add(c *model.Concern) {
+// add records a finding for each of c's subjects.
+func (s reportedSet) add(c *model.Concern) {
 	for _, tp := range c.Partitions {
 		s[findingID{c.Kind, tp.String()}] = true
 	}
@@ -67,18 +78,22 @@ func (s seen) add(c *model.Concern) {
 	}
 }
 
-// without returns a copy of c with the subjects in s removed, or nil if no subjects remain.
-func (s seen) without(c *model.Concern) *model.Concern {
-	known := func(subject string) bool { return s[findingID{c.Kind, subject}] }
-	fresh := *c
-	fresh.Partitions = slices.DeleteFunc(slices.Clone(c.Partitions), func(tp model.TopicPartition) bool { return known(tp.String()) })
-	fresh.Topics = slices.DeleteFunc(slices.Clone(c.Topics), known)
-	fresh.Others = slices.DeleteFunc(slices.Clone(c.Others), known)
-	if len(fresh.Partitions)+len(fresh.Topics)+len(fresh.Others) == 0 {
+// unreportedPart returns a copy of c with the subjects in s removed, or nil if no subjects remain.
+func (s reportedSet) unreportedPart(c *model.Concern) *model.Concern {
+	isReported := func(subject string) bool { return s[findingID{c.Kind, subject}] }
+	isReportedPartition := func(tp model.TopicPartition) bool { return isReported(tp.String()) }
+
+	part := *c
+	part.Partitions = slices.DeleteFunc(slices.Clone(c.Partitions), isReportedPartition)
+	part.Topics = slices.DeleteFunc(slices.Clone(c.Topics), isReported)
+	part.Others = slices.DeleteFunc(slices.Clone(c.Others), isReported)
+	if len(part.Partitions)+len(part.Topics)+len(part.Others) == 0 {
 		return nil
 	}
-	if len(c.Others) > 0 && known(c.Others[0]) { // About names the first
-		fresh.About = model.Subject{}
+
+	// About refers to the first subject, so it no longer applies if that one was removed.
+	if len(c.Others) > 0 && isReported(c.Others[0]) {
+		part.About = model.Subject{}
 	}
-	return &fresh
+	return &part
 }

@@ -10,46 +10,64 @@ import (
 
 // progressNote returns a one-line summary of findings about work in progress. It groups them by
 // type of work and formats each group with the given function.
-func progressNote(list []*model.Finding, word func(bundle) string) string {
-	var sorts []bundle
-	moving := slices.ContainsFunc(list, func(f *model.Finding) bool { return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR) })
-	electing := slices.ContainsFunc(list, func(f *model.Finding) bool { return f.Is(ElectionPending) })
-	said := map[string]bool{}
-	for _, f := range list {
-		implied := moving && f.Is(ReassignmentZnodePresent, ReassignmentEntryStale) || electing && f.Is(LeaderNotPreferred)
-		if implied || said[f.Text] {
-			continue
-		}
-		said[f.Text] = true
-		many := Of(f).ManyInProgress
-		i := slices.IndexFunc(sorts, func(b bundle) bool { return many != "" && b.rule.Many == many })
-		if i < 0 {
-			i = len(sorts)
-			sorts = append(sorts, bundle{rule: &Rule{Many: many}})
-		}
-		sorts[i].findings = append(sorts[i].findings, f)
-	}
-	var parts, throttles []string
-	for _, b := range sorts {
-		if b.findings[0].Is(ReassignmentThrottled, LeftoverThrottle) {
-			throttles = append(throttles, word(b))
+func progressNote(findings []*model.Finding, format func(bundle) string) string {
+	// Throttles come last, after the work that they slow down.
+	var work, throttles []string
+	for _, group := range groupByTypeOfWork(findings) {
+		if group.findings[0].Is(ReassignmentThrottled, LeftoverThrottle) {
+			throttles = append(throttles, format(group))
 		} else {
-			parts = append(parts, word(b))
+			work = append(work, format(group))
 		}
 	}
-	return strings.Join(append(parts, throttles...), "; ")
+	return strings.Join(append(work, throttles...), "; ")
 }
 
-// totalCopiedSuffix returns the findings' combined replication progress as a suffix of the form " (X of Y
-// copied)". It returns "" if there is only one finding or the progress of any is unknown.
-func totalCopiedSuffix(list []*model.Finding) string {
-	var copied, total int64
-	for _, f := range list {
-		if len(list) == 1 || f.Reported == nil || f.CopyProgress == nil {
+// groupByTypeOfWork groups findings whose rules have the same ManyInProgress wording, in order of
+// first appearance. A finding without such wording gets its own group. Findings that repeat or
+// follow from another one are dropped.
+func groupByTypeOfWork(findings []*model.Finding) []bundle {
+	reassigning := slices.ContainsFunc(findings, func(f *model.Finding) bool {
+		return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR)
+	})
+	electing := slices.ContainsFunc(findings, func(f *model.Finding) bool { return f.Is(ElectionPending) })
+
+	var groups []bundle
+	seenTexts := map[string]bool{}
+	for _, f := range findings {
+		partOfReassignment := reassigning && f.Is(ReassignmentZnodePresent, ReassignmentEntryStale)
+		partOfElection := electing && f.Is(LeaderNotPreferred)
+		if partOfReassignment || partOfElection || seenTexts[f.Text] {
+			continue
+		}
+		seenTexts[f.Text] = true
+
+		wording := Of(f).ManyInProgress
+		i := slices.IndexFunc(groups, func(b bundle) bool { return wording != "" && b.rule.Many == wording })
+		if i < 0 {
+			// A group may mix kinds, so it gets a stand-in rule that has only the wording.
+			i = len(groups)
+			groups = append(groups, bundle{rule: &Rule{Many: wording}})
+		}
+		groups[i].findings = append(groups[i].findings, f)
+	}
+	return groups
+}
+
+// totalCopiedSuffix returns the findings' combined replication progress as a suffix of the form " (X
+// of Y copied)". It returns "" if there is only one finding or the progress of any is unknown.
+func totalCopiedSuffix(findings []*model.Finding) string {
+	if len(findings) == 1 {
+		return ""
+	}
+
+	var copiedBytes, totalBytes int64
+	for _, f := range findings {
+		if f.Reported == nil || f.CopyProgress == nil {
 			return ""
 		}
-		copied += f.BytesCopied
-		total += f.BytesTotal
+		copiedBytes += f.BytesCopied
+		totalBytes += f.BytesTotal
 	}
-	return fmt.Sprintf(" (%s of %s copied)", model.ByteSize(copied), model.ByteSize(total))
+	return fmt.Sprintf(" (%s of %s copied)", model.ByteSize(copiedBytes), model.ByteSize(totalBytes))
 }

@@ -9,51 +9,67 @@ import (
 	"kstate/model"
 )
 
-// Limits of a summary, which must fit into the status line of a monitor.
+// A summary must fit into the status line of a monitoring system.
 const (
-	summaryLength    = 200 // the worst finding is named even if it is longer
-	brokersInSummary = 8
+	summaryLength    = 200 // in bytes; the most severe kind of finding is included even if it doesn't fit
+	brokersInSummary = 8   // the number of dead brokers that are named
 )
 
 // Summary returns a one-line summary that names the dead brokers and counts the most severe kinds
-// of findings. It ignores findings below the given severity, except those about dead brokers. The
-// second result is the number of findings left out for lack of space.
-func Summary(list []model.Finding, least model.Severity) (text string, more int) {
-	var down []int32
-	var kinds []bundle // worst first, as the list is
-	at := map[string]int{}
+// of findings, such as "broker 2 is down; 5 partitions are offline". The list must be sorted by
+// severity. Summary ignores findings below minSeverity, except those about dead brokers. The second
+// result is the number of findings left out for lack of space.
+func Summary(list []model.Finding, minSeverity model.Severity) (text string, omitted int) {
+	deadBrokers, groups := groupForSummary(list, minSeverity)
+	if len(deadBrokers) > 0 {
+		text = state.NameFirstBrokers(deadBrokers, brokersInSummary) + " " + is(len(deadBrokers)) + " down"
+	}
+
+	for i, group := range groups {
+		switch {
+		case text == "" && len(group.findings) == 1:
+			// No dead broker explains this finding, so keep its details.
+			text = group.findings[0].Text
+		case text == "":
+			text = group.headline()
+		case i == 0, omitted == 0 && len(text)+len(group.headline()) <= summaryLength:
+			text += "; " + group.headline()
+		default:
+			// Once one group doesn't fit, all later ones are omitted too.
+			omitted += len(group.findings)
+		}
+	}
+	return text, omitted
+}
+
+// groupForSummary returns the sorted IDs of the dead brokers. It groups the other findings that are
+// worth a mention by kind, in order of first appearance.
+func groupForSummary(list []model.Finding, minSeverity model.Severity) (deadBrokers []int32, groups []bundle) {
+	indexOfKind := map[string]int{}
 	for i := range list {
 		f := &list[i]
-		if KindOf(f) == BrokerDown {
-			down = append(down, *f.Broker)
+		if f.Is(BrokerDown) {
+			deadBrokers = append(deadBrokers, *f.Broker)
 			continue
 		}
-		if worst[f.Severity] > worst[least] || KindOf(f) == ReplicaOnMissingBroker && f.Because != "" {
+
+		tooMinor := mostSevereFirst(minSeverity, f.Severity) < 0
+		impliedByBroker := f.Is(ReplicaOnMissingBroker) && f.Because != ""
+		if tooMinor || impliedByBroker {
 			continue
 		}
-		if j, ok := at[f.Kind]; ok && kinds[j].rule.Many != "" {
-			kinds[j].findings = append(kinds[j].findings, f)
+
+		// Findings can be counted together only if their rule has a plural wording.
+		if j, ok := indexOfKind[f.Kind]; ok && groups[j].rule.Many != "" {
+			groups[j].findings = append(groups[j].findings, f)
 		} else {
-			at[f.Kind], kinds = len(kinds), append(kinds, bundle{[]*model.Finding{f}, Of(f)})
+			indexOfKind[f.Kind] = len(groups)
+			groups = append(groups, singleBundle(f))
 		}
 	}
-	slices.Sort(down)
-	if len(down) > 0 {
-		text = state.NameFirstBrokers(down, brokersInSummary) + " " + is(len(down)) + " down"
-	}
-	for i, b := range kinds {
-		switch {
-		case text == "" && len(b.findings) == 1: // nothing else says why
-			text = b.findings[0].Text
-		case text == "":
-			text = b.headline()
-		case i == 0 || more == 0 && len(text)+len(b.headline()) <= summaryLength:
-			text += "; " + b.headline()
-		default:
-			more += len(b.findings)
-		}
-	}
-	return text, more
+
+	slices.Sort(deadBrokers)
+	return deadBrokers, groups
 }
 
 // headline returns the bundle's text without details, such as "5 partitions are offline".
@@ -64,14 +80,22 @@ func (b bundle) headline() string {
 	if len(b.findings) > 1 {
 		return fmt.Sprintf("%d %s", len(b.findings), b.pluralPhrase())
 	}
-	return model.Printable(cmp.Or(b.findings[0].Headline, b.findings[0].Text))
+
+	f := b.findings[0]
+	return model.Printable(cmp.Or(f.Headline, f.Text))
 }
 
-// pluralPhrase returns the phrase that follows the count in the bundle's headline, such as "partitions are offline".
+// pluralPhrase returns the phrase that follows the count in the bundle's headline, such as "partitions
+// are offline". A rule may have a stronger phrase for when all the findings are more severe than usual.
 func (b bundle) pluralPhrase() string {
-	usual := func(f *model.Finding) bool { return worst[f.Severity] >= worst[b.rule.Severity] }
-	if b.rule.ManyIfWorse == "" || slices.ContainsFunc(b.findings, usual) {
+	if b.rule.ManyIfWorse == "" {
 		return b.rule.Many
+	}
+	for _, f := range b.findings {
+		worseThanUsual := mostSevereFirst(f.Severity, b.rule.Severity) < 0
+		if !worseThanUsual {
+			return b.rule.Many
+		}
 	}
 	return b.rule.ManyIfWorse
 }
