@@ -7,35 +7,57 @@ import (
 	"kstate/model"
 )
 
+// This file turns findings into the causes of an explanation. A finding is a one-sentence report
+// from a rule. A cause adds evidence, and is worded for the subject that the user asked about. If
+// the explainer has already found a cause that covers a finding, the finding adds nothing.
+
 // About returns the findings that concern the subject s. For a topic, these include findings about
 // its partitions. For the controller, they include findings that affect several brokers or the
 // whole cluster.
 func About(list []model.Finding, s model.Subject) []model.Finding {
-	out := []model.Finding{}
+	relevant := []model.Finding{}
 	for i := range list {
 		if isAbout(&list[i], s) {
-			out = append(out, list[i])
+			relevant = append(relevant, list[i])
 		}
 	}
-	return out
+	return relevant
 }
 
+// isAbout reports whether f concerns the subject s.
 func isAbout(f *model.Finding, s model.Subject) bool {
-	about, itsBroker := f.About(), f.Broker != nil && *f.Broker == s.Broker
+	about := f.About()
+	sameBroker := f.Broker != nil && *f.Broker == s.Broker
+
 	switch s.Kind {
 	case model.TopicSubject:
 		return about.Topic == s.Topic || slices.Contains(f.Topics, s.Topic)
+
 	case model.PartitionSubject:
-		ofItsPartitions := f.Broker == nil || f.Is(FollowerNotFetching, LogNotReplicating, ISRNotExpanding)
-		return about == s || ofItsPartitions && f.Reported != nil && slices.Contains(f.Partitions, s.Name())
+		if about == s {
+			return true
+		}
+		// A finding about a broker concerns the partitions that it lists only if they fail to replicate.
+		concernsListed := f.Broker == nil || f.Is(FollowerNotFetching, LogNotReplicating, ISRNotExpanding)
+		return concernsListed && f.Reported != nil && slices.Contains(f.Partitions, s.Name())
+
 	case model.ReplicaSubject:
-		return about.Kind == model.PartitionSubject && about.Topic == s.Topic && about.Partition == s.Partition && itsBroker
+		samePartition := about.Topic == s.Topic && about.Partition == s.Partition
+		return about.Kind == model.PartitionSubject && samePartition && sameBroker
+
 	case model.BrokerSubject:
-		return f.Partition == "" && itsBroker || f.Broker == nil && slices.Contains(f.Brokers, s.Broker)
+		if f.Broker == nil {
+			return slices.Contains(f.Brokers, s.Broker)
+		}
+		return sameBroker && f.Partition == ""
+
 	case model.LeadershipSubject:
 		return f.Is(LeaderNotPreferred, PreferredReplicasUneven)
 	}
-	return about.Kind == model.ControllerSubject || f.Broker == nil && len(f.Brokers) > 0 || f.Is(ControllerCannotStart, VendorRegistration)
+
+	// The subject is the controller.
+	aboutBrokerGroup := f.Broker == nil && len(f.Brokers) > 0
+	return about.Kind == model.ControllerSubject || aboutBrokerGroup || f.Is(ControllerCannotStart, VendorRegistration)
 }
 
 // addCauses adds a cause for each finding about the subject, skipping findings that are already
@@ -44,76 +66,99 @@ func (e *explainer) addCauses(kinds ...Kind) {
 	e.addCausesOf(e.Problems, kinds...)
 }
 
+// addCausesOf is like addCauses but takes the findings from list.
 func (e *explainer) addCausesOf(list []model.Finding, kinds ...Kind) {
-	problems := make([]*model.Finding, len(list))
-	for i := range problems {
-		problems[i] = &list[i]
+	findings := make([]*model.Finding, len(list))
+	for i := range list {
+		findings[i] = &list[i]
 	}
-	for _, same := range GroupByKind(problems) {
-		rule := Of(same[0])
-		if kinds != nil && !slices.Contains(kinds, rule.Kind) || slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return rule.standsFor(&x) }) {
+
+	for _, group := range GroupByKind(findings) {
+		rule := Of(group[0])
+		if kinds != nil && !slices.Contains(kinds, rule.Kind) {
 			continue
 		}
-		if same[0].Partition != "" && e.Subject.Kind == model.TopicSubject {
-			e.Causes = append(e.Causes, e.partitionCauses(same)...)
+		if slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return rule.standsFor(&c) }) {
 			continue
 		}
-		if same[0].Partition != "" && e.Subject.Kind != model.PartitionSubject {
-			e.Causes = append(e.Causes, e.summaryCause(same))
-			continue
-		}
-		for _, f := range same {
-			x := e.causeOf(f)
-			if x.Subject == f.Text {
-				x.Subject = withPronoun(f.Text, e.Explanation)
+
+		// Findings about partitions can be numerous, so summarize them unless the subject is a partition.
+		aboutPartitions := group[0].Partition != ""
+		switch {
+		case aboutPartitions && e.Subject.Kind == model.TopicSubject:
+			e.Causes = append(e.Causes, e.partitionCauses(group)...)
+		case aboutPartitions && e.Subject.Kind != model.PartitionSubject:
+			e.Causes = append(e.Causes, e.summaryCause(group))
+		default:
+			for _, f := range group {
+				e.addCauseOfFinding(f)
 			}
-			if x.Subject != "" && !slices.ContainsFunc(e.Causes, func(y model.Cause) bool { return y.What == x.What && y.Subject == x.Subject }) {
-				e.Causes = append(e.Causes, x)
-			}
 		}
 	}
 }
 
-// standsFor reports whether the cause x represents findings of the rule's kind.
-func (r *Rule) standsFor(x *model.Cause) bool {
-	return x.What == string(r.Kind) || r.Behind != nil && r.Behind(x)
-}
-
-// Explains reports whether the cause x accounts for the finding f.
-func Explains(x *model.Cause, f *model.Finding) bool {
-	if x.What == f.Kind {
-		return f.Path == "" || len(x.Evidence) > 0 && x.Evidence[0].Path == f.Path
+// addCauseOfFinding adds the cause for f, unless it is a duplicate or f's rule has left it without text.
+func (e *explainer) addCauseOfFinding(f *model.Finding) {
+	cause := e.causeOf(f)
+	if cause.Subject == f.Text {
+		cause.Subject = withPronoun(f.Text, e.Explanation)
 	}
-	return Of(f).standsFor(x)
+
+	isDuplicate := slices.ContainsFunc(e.Causes, func(other model.Cause) bool {
+		return other.What == cause.What && other.Subject == cause.Subject
+	})
+	if cause.Subject != "" && !isDuplicate {
+		e.Causes = append(e.Causes, cause)
+	}
 }
 
-// anyHolding reports whether x blocks the subject. It serves as the Rule.Behind function for general
-// findings, such as a blocked deletion, where any blocking cause counts as a more detailed explanation.
-func anyHolding(x *model.Cause) bool { return x.Holds }
+// standsFor reports whether the cause represents findings of the rule's kind.
+func (r *Rule) standsFor(cause *model.Cause) bool {
+	return cause.What == string(r.Kind) || (r.Behind != nil && r.Behind(cause))
+}
+
+// Explains reports whether the cause accounts for the finding f.
+func Explains(cause *model.Cause, f *model.Finding) bool {
+	if cause.What != f.Kind {
+		return Of(f).standsFor(cause)
+	}
+
+	// Findings of one kind may be about different znodes, so the cause must cite the right one.
+	citesZnode := len(cause.Evidence) > 0 && cause.Evidence[0].Path == f.Path
+	return f.Path == "" || citesZnode
+}
+
+// anyHolding reports whether the cause blocks the subject. It serves as the Rule.Behind function for
+// general findings, such as a blocked deletion, where any blocking cause counts as a more detailed
+// explanation.
+func anyHolding(cause *model.Cause) bool { return cause.Holds }
 
 // causeWords returns a Rule.Behind function that accepts a cause if its What field matches one of
 // the given keywords. Use it when the cause's keyword differs from the finding's kind.
-func causeWords(words ...string) func(*model.Cause) bool {
-	return func(x *model.Cause) bool { return slices.Contains(words, x.What) }
+func causeWords(keywords ...string) func(*model.Cause) bool {
+	return func(cause *model.Cause) bool { return slices.Contains(keywords, cause.What) }
 }
 
 // GroupByKind groups findings by kind, in order of first appearance. Findings that the controller
 // is about to resolve are grouped separately from others of the same kind.
-func GroupByKind(list []*model.Finding) (out [][]*model.Finding) {
-	type group struct {
-		kind   Kind
-		awaits bool
+func GroupByKind(list []*model.Finding) (groups [][]*model.Finding) {
+	type groupKey struct {
+		kind             Kind
+		awaitsController bool
 	}
-	at := map[group]int{}
+
+	indexOf := map[groupKey]int{}
 	for _, f := range list {
-		key := group{KindOf(f), awaitsController(f)}
-		if _, seen := at[key]; !seen {
-			at[key] = len(out)
-			out = append(out, nil)
+		key := groupKey{KindOf(f), awaitsController(f)}
+		i, ok := indexOf[key]
+		if !ok {
+			i = len(groups)
+			indexOf[key] = i
+			groups = append(groups, nil)
 		}
-		out[at[key]] = append(out[at[key]], f)
+		groups[i] = append(groups[i], f)
 	}
-	return out
+	return groups
 }
 
 // withPronoun replaces the subject's name with "it" at the start of the given text, since the
@@ -131,43 +176,55 @@ func withPronoun(text string, e *model.Explanation) string {
 
 // causeOf converts a finding into a cause with evidence.
 func (e *explainer) causeOf(f *model.Finding) model.Cause {
-	rule := Of(f)
-	x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: e.evidenceOf(f)}
-	byState := e.pasted() || e.view.KRaft && f.Partition != "" // Explain is for a controller in ZooKeeper
-	if rule.Explain != nil && f.Try == nil && !byState && (!awaitsController(f) || f.Is(DeletionNotBlocked)) {
-		rule.Explain(e, f, &x)
+	cause := model.Cause{What: f.Kind, Subject: f.Text, Evidence: e.evidenceOf(f)}
+
+	// The rule can refine the cause, but it reasons about a ZooKeeper-mode controller. That doesn't
+	// suit pasted tool output or a partition under KRaft. Nor is it needed if the finding brings its
+	// own remedies (f.Try) or is about to be resolved anyway.
+	explain := Of(f).Explain
+	stateOnly := e.pasted() || (e.view.KRaft && f.Partition != "")
+	resolvesSoon := awaitsController(f) && !f.Is(DeletionNotBlocked)
+	if explain != nil && f.Try == nil && !stateOnly && !resolvesSoon {
+		explain(e, f, &cause)
 	}
-	return x
+	return cause
 }
 
-// summaryCause returns a single cause that summarizes partition findings of the same kind. It refers to
-// the first partition's own explanation for details.
-func (e *explainer) summaryCause(same []*model.Finding) model.Cause {
-	b := bundle{same, Of(same[0])}
-	if awaitsController(same[0]) {
-		b.rule = workInProgress
+// summaryCause returns a single cause that summarizes partition findings of the same kind. It refers
+// to the first partition's own explanation for details.
+func (e *explainer) summaryCause(group []*model.Finding) model.Cause {
+	first := group[0]
+	line := bundle{findings: group, rule: Of(first)}
+	if awaitsController(first) {
+		line.rule = workInProgress
 	}
-	clause := strings.TrimPrefix(b.text(numbersShown), workInProgress.Label+": ")
-	x := model.Cause{What: same[0].Kind, Subject: clause, Resumes: seePartition(partitionOf(same[0]))}
-	for _, f := range same[:min(len(same), FewLines)] {
-		x.Evidence = append(x.Evidence, e.evidenceOf(f)[0])
+
+	cause := model.Cause{
+		What:    first.Kind,
+		Subject: strings.TrimPrefix(line.text(numbersShown), workInProgress.Label+": "),
+		Resumes: seePartition(partitionOf(first)),
 	}
-	return x
+	for _, f := range group[:min(len(group), FewLines)] {
+		cause.Evidence = append(cause.Evidence, e.evidenceOf(f)[0])
+	}
+	return cause
 }
 
-// evidenceOf returns the znodes that serve as evidence for f.
+// evidenceOf returns the znodes that serve as evidence for f. There is at least one.
 func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
-	switch s := f.About(); {
-	case model.ParsePath(f.Path).Kind == model.TopicPartitionZnode: // it has no content
+	s := f.About()
+	switch {
+	case model.ParsePath(f.Path).Kind == model.TopicPartitionZnode:
+		// A partition's own znode has no content, so cite its topic instead.
 		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
 	case f.Path != "":
 		return []model.Evidence{e.znodeEvidence(f.Path)}
 	case len(f.Topics) > 0:
-		var all []model.Evidence
+		var evidence []model.Evidence
 		for _, topic := range f.Topics {
-			all = append(all, e.znodeEvidence(model.TopicPath(topic)))
+			evidence = append(evidence, e.znodeEvidence(model.TopicPath(topic)))
 		}
-		return all
+		return evidence
 	case s.Kind == model.PartitionSubject:
 		tp := model.TP(s.Topic, s.Partition)
 		if p := e.view.Partition(tp); p != nil && p.Assignment != nil {
@@ -184,19 +241,20 @@ func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
 
 // znodeEvidence returns evidence that briefly describes the znode at path, which may be of any kind.
 func (e *explainer) znodeEvidence(path string) model.Evidence {
-	says := "it exists"
+	description := "it exists"
 	switch ref := model.ParsePath(path); ref.Kind {
 	case model.TopicZnode:
 		if t := e.view.Topic(ref.Topic); t != nil {
-			says = model.Plural(t.PartitionCount(), "partition")
+			description = model.Plural(t.PartitionCount(), "partition")
 		}
 	case model.ConfigEntityZnode:
-		says = "the configuration for " + model.ChildName(path)
+		description = "the configuration for " + model.ChildName(path)
 	case model.PartitionStateZnode:
 		return e.stateEvidence(ref.TopicPartition())
 	}
-	if bad, ok := e.znodes.ZnodeError(path); ok {
-		says = bad.Short()
+
+	if znodeErr, ok := e.znodes.ZnodeError(path); ok {
+		description = znodeErr.Short()
 	}
-	return e.at(path, says, "no such znode")
+	return e.at(path, description, "no such znode")
 }

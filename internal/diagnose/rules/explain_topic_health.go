@@ -12,178 +12,231 @@ import (
 	"kstate/model"
 )
 
-// This file explains a topic that nobody deletes. Partitions that have the same trouble for the same reason share
-// a cause.
+// This file explains a topic that isn't being deleted. A topic may have thousands of partitions, so
+// those that have the same problem for the same reason share one cause, as in "2 of 6 partitions in
+// orders (0,3) are under-replicated, because broker 2 is down".
 
 // topicHealth explains the health of a topic that isn't being deleted.
 func (e *explainer) topicHealth(name string) opening {
 	e.State = NotDeleting
 	e.addTopicFact(name)
-	afterword := e.noteCreation(name)
+	recreationHint := e.addCreationTime(name)
+
+	// The user may have tried to delete the topic, so show anything that would have stopped the request.
 	if e.flaggedOff() {
 		e.Facts = append(e.Facts, e.deletionFlagEvidence())
 	}
-	for _, x := range e.markerAccessCauses() { // somebody may wonder why the request is not there
-		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, x.Subject+"; "+x.Evidence[0].Says, ""))
+	for _, cause := range e.markerAccessCauses() {
+		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, cause.Subject+"; "+cause.Evidence[0].Says, ""))
 	}
+
 	if why := e.unreadableTopic(name); why != "" {
 		return e.brokenTopic(name, why)
 	}
-	o := e.leadersOf(name)
-	o.afterword = afterword
+	statement := e.topicAvailability(name)
+	statement.afterword = recreationHint
+
+	// Also warn of anything that would hinder a future deletion.
 	e.Causes = append(e.Causes, e.droppedRequestCauses(name)...)
 	if e.view.TopicsIneligibleForDeletion.Has(name) {
-		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted right away: the controller still remembers failing to delete an earlier topic with this name",
-			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: e.hints(moveController())})
+		e.Causes = append(e.Causes, model.Cause{
+			What: TopicMarkedIneligible,
+			Subject: "it cannot be deleted right away: " +
+				"the controller still remembers failing to delete an earlier topic with this name",
+			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)},
+			Resumes:  e.hints(moveController()),
+		})
 	}
-	return o
+	return statement
 }
 
-// leadersOf returns an opening statement that says whether all of a topic's partitions have
+// topicAvailability returns an opening statement that says whether all of a topic's partitions have
 // leaders. It adds causes for the partitions that don't.
-func (e *explainer) leadersOf(name string) opening {
-	var offline, unseen []int32
+func (e *explainer) topicAvailability(name string) opening {
 	t := e.view.Topic(name)
+	var offline, unread []int32
 	for n, p := range t.Partitions() {
 		switch {
 		case e.stateReadError(model.TP(name, n), p) != "":
-			unseen = append(unseen, n)
+			unread = append(unread, n)
 		case p.State != model.OnlinePartition:
 			offline = append(offline, n)
 		}
 	}
+
 	switch {
 	case len(offline) > 0:
-		causes := e.causesByReason(t, offline, e.offlineTrouble())
+		causes := e.causesByReason(t, offline, e.offlineProblem())
 		e.Causes = append(e.Causes, causes...)
 		return unwell("%s", causes[0].Subject)
-	case len(unseen) > 0:
-		return undecided("Cannot tell whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
-			e.stateReadError(model.TP(name, unseen[0]), t.Partition(unseen[0])))
+	case len(unread) > 0:
+		readErr := e.stateReadError(model.TP(name, unread[0]), t.Partition(unread[0]))
+		return undecided("Cannot tell whether %s has a leader for %d of %s: %s",
+			name, len(unread), model.Plural(t.PartitionCount(), "partition"), readErr)
 	case t == nil || t.PartitionCount() == 0:
 		return well("%s is not being deleted", name)
 	}
-	o := well("%s has a leader for every partition", name)
-	o.flawless = name + " is healthy"
-	return o
+
+	statement := well("%s has a leader for every partition", name)
+	statement.flawless = name + " is healthy"
+	return statement
 }
 
-// A trouble describes how to report one kind of problem that can affect many partitions of a topic.
-type trouble struct {
+// A partitionProblem describes how to report one kind of problem that can affect many partitions of a topic.
+type partitionProblem struct {
 	kind Kind
-	// one and several are formats for the partitions and their reason. rest is for those with various reasons.
-	one, several, rest string
-	reason             func(model.TopicPartition, *model.Partition) string
-	// explain gives a cause the evidence of its first partition, and what blocks that.
+
+	formatOne   string // takes one partition and its reason
+	formatMany  string // takes several partitions and their common reason
+	formatMixed string // takes only the partitions, whose reasons differ
+
+	// reason returns the text by which partitions are grouped.
+	reason func(model.TopicPartition, *model.Partition) string
+	// explain fills in a group's cause with the evidence and blockers of its first partition.
 	explain func(model.TopicPartition, *model.Partition, *model.Cause)
 }
 
-func (e *explainer) offlineTrouble() trouble {
-	return trouble{
-		kind: OfflinePartition, one: "%s is offline: %s", several: "%s are offline. In each case, %s", rest: "%s are offline",
-		reason: func(tp model.TopicPartition, p *model.Partition) string {
-			if e.knownByState() {
-				return e.leaderless(tp, p).Subject
-			}
-			word := e.rootWord(tp)
-			return e.withOutages(word, e.whyNotOnline(tp, p, word), tp, p)
-		},
-		explain: func(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			*x = e.explainNotOnline(tp, p, e.rootWord(tp))
+func (e *explainer) offlineProblem() partitionProblem {
+	return partitionProblem{
+		kind:        OfflinePartition,
+		formatOne:   "%s is offline: %s",
+		formatMany:  "%s are offline. In each case, %s",
+		formatMixed: "%s are offline",
+		reason:      e.offlinePartitionReason,
+		explain: func(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+			*cause = e.explainNotOnline(tp, p, e.rootWord(tp))
 		},
 	}
+}
+
+// offlinePartitionReason describes the most fundamental reason why a partition is offline.
+func (e *explainer) offlinePartitionReason(tp model.TopicPartition, p *model.Partition) string {
+	if e.knownByState() {
+		return e.leaderless(tp, p).Subject
+	}
+	keyword := e.rootWord(tp)
+	return e.withOutages(keyword, e.whyNotOnline(tp, p, keyword), tp, p)
 }
 
 // knownByState reports whether partitions have to be explained from their state alone. This is the case for
 // pasted tool output and KRaft clusters, where kstate can't reason about a ZooKeeper-mode controller.
 func (e *explainer) knownByState() bool { return e.pasted() || e.view.KRaft }
 
-func (e *explainer) refusalTrouble() trouble {
-	return trouble{
-		kind: UnderMinISR, one: "%s is rejecting acks=all writes: it %s", several: "%s are rejecting acks=all writes: each %s",
-		rest: "%s are rejecting acks=all writes", reason: e.tooFewInSync, explain: e.explainUnderMinISR,
+func (e *explainer) underMinISRProblem() partitionProblem {
+	return partitionProblem{
+		kind:        UnderMinISR,
+		formatOne:   "%s is rejecting acks=all writes: it %s",
+		formatMany:  "%s are rejecting acks=all writes: each %s",
+		formatMixed: "%s are rejecting acks=all writes",
+		reason:      e.tooFewInSync,
+		explain:     e.explainUnderMinISR,
 	}
 }
 
-func (e *explainer) replicationTrouble() trouble {
-	return trouble{
-		kind: UnderReplicated, one: "%s is under-replicated%s", several: "%s are under-replicated%s", rest: "%s are under-replicated",
-		reason: func(tp model.TopicPartition, p *model.Partition) string {
-			reasons, _ := e.outOfSyncReasons(tp, p)
-			if e.mayBeMoving(tp, p) {
-				return becauseClause(reasons) + ". It has more replicas than usual, so this may be a reassignment"
-			}
-			return becauseClause(reasons)
-		},
-		explain: e.explainUnderReplicated,
+func (e *explainer) underReplicatedProblem() partitionProblem {
+	return partitionProblem{
+		kind:        UnderReplicated,
+		formatOne:   "%s is under-replicated%s",
+		formatMany:  "%s are under-replicated%s",
+		formatMixed: "%s are under-replicated",
+		reason:      e.underReplicatedReason,
+		explain:     e.explainUnderReplicated,
 	}
 }
 
-// isOutageOfTopic reports whether x says that some of a topic's partitions are under-replicated or rejecting
-// writes. Such a cause names the topic, so its text can replace the explanation's opening statement.
-func isOutageOfTopic(x *model.Cause) bool {
-	return x.Partitions != nil && slices.Contains([]Kind{UnderMinISR, UnderReplicated}, Kind(x.What))
+// underReplicatedReason returns a ", because ..." clause that says why a partition is under-replicated.
+func (e *explainer) underReplicatedReason(tp model.TopicPartition, p *model.Partition) string {
+	reasons, _ := e.outOfSyncReasons(tp, p)
+	clause := becauseClause(reasons)
+	if e.mayBeMoving(tp, p) {
+		clause += ". It has more replicas than usual, so this may be a reassignment"
+	}
+	return clause
+}
+
+// isOutageOfTopic reports whether the cause says that some of a topic's partitions are under-replicated or
+// rejecting writes. Such a cause names the topic, so its text can replace the explanation's opening statement.
+func isOutageOfTopic(cause *model.Cause) bool {
+	kind := Kind(cause.What)
+	return cause.Partitions != nil && (kind == UnderMinISR || kind == UnderReplicated)
 }
 
 // partitionCauses summarizes partition findings as one or more causes. The findings must all be of
 // the same kind and belong to the topic being explained.
-func (e *explainer) partitionCauses(same []*model.Finding) []model.Cause {
+func (e *explainer) partitionCauses(findings []*model.Finding) []model.Cause {
 	var numbers []int32
-	for _, f := range same {
+	for _, f := range findings {
 		numbers = append(numbers, partitionOf(f).Partition)
 	}
 	slices.Sort(numbers)
+
+	// Three kinds of problem are broken down by reason, unless the controller is about to resolve them.
 	t := e.view.Topic(e.Subject.Topic)
-	switch first := same[0]; {
-	case awaitsController(first):
-	case first.Is(OfflinePartition): // of a paste: leadersOf has those of other sources
-		return e.causesByReason(t, numbers, e.offlineTrouble())
-	case first.Is(UnderMinISR):
-		return e.causesByReason(t, numbers, e.refusalTrouble())
-	case first.Is(UnderReplicated):
-		causes := e.causesByReason(t, numbers, e.replicationTrouble())
-		for i := range causes {
-			causes[i].Implied = e.allRefuse(t, causes[i].Partitions)
+	first := findings[0]
+	if !awaitsController(first) {
+		switch KindOf(first) {
+		case OfflinePartition:
+			// This is for pasted tool output. For other sources, topicAvailability has added these causes.
+			return e.causesByReason(t, numbers, e.offlineProblem())
+		case UnderMinISR:
+			return e.causesByReason(t, numbers, e.underMinISRProblem())
+		case UnderReplicated:
+			causes := e.causesByReason(t, numbers, e.underReplicatedProblem())
+			for i := range causes {
+				causes[i].Implied = e.allUnderMinISR(t, causes[i].Partitions)
+			}
+			return causes
 		}
-		return causes
 	}
-	x := e.summaryCause(same)
-	x.Partitions, x.Resumes = numbers, nil // the findings have the remedies
-	root := same[0].Because
-	isDown := slices.ContainsFunc(e.downBrokers(), func(id int32) bool { return because(id) == root })
-	if isDown && !e.knownByState() && !slices.ContainsFunc(same, func(f *model.Finding) bool { return f.Because != root }) {
-		x.BlockedBy = []string{root}
+
+	cause := e.summaryCause(findings)
+	cause.Partitions = numbers
+	cause.Resumes = nil // the findings supply the remedies
+
+	// If all the findings are due to the same dead broker, name it as the blocker.
+	root := first.Because
+	rootIsDeadBroker := slices.ContainsFunc(e.downBrokers(), func(id int32) bool { return because(id) == root })
+	hasOtherRoot := func(f *model.Finding) bool { return f.Because != root }
+	if rootIsDeadBroker && !e.knownByState() && !slices.ContainsFunc(findings, hasOtherRoot) {
+		cause.BlockedBy = []string{root}
 	}
-	return []model.Cause{x}
+	return []model.Cause{cause}
 }
 
-// allRefuse reports whether all the given partitions have too few in-sync replicas to accept
+// allUnderMinISR reports whether all the given partitions have too few in-sync replicas to accept
 // acks=all writes.
-func (e *explainer) allRefuse(t *model.Topic, numbers []int32) bool {
-	return !slices.ContainsFunc(numbers, func(n int32) bool {
-		return e.obstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync
-	})
+func (e *explainer) allUnderMinISR(t *model.Topic, numbers []int32) bool {
+	for _, n := range numbers {
+		if e.obstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync {
+			return false
+		}
+	}
+	return true
 }
 
-// A sharedReason is a group of partitions in one topic that have the same problem for the same reason.
-type sharedReason struct {
+// A reasonGroup is a group of partitions in one topic that have the same problem for the same reason.
+type reasonGroup struct {
 	reason  string
 	numbers []int32
 }
 
 // causesByReason groups the given partitions by the reason for their problem. It returns one cause
 // for each of the largest groups. Any remaining partitions share a final cause.
-func (e *explainer) causesByReason(t *model.Topic, numbers []int32, what trouble) (causes []model.Cause) {
-	groups := groupByReason(t, numbers, what)
+func (e *explainer) causesByReason(t *model.Topic, numbers []int32, problem partitionProblem) (causes []model.Cause) {
+	groups := groupByReason(t, numbers, problem)
+
+	// A single remaining group takes no more space than a summary of it would.
 	shown := len(groups)
 	if shown > FewLines+1 {
 		shown = FewLines
 	}
 	for _, g := range groups[:shown] {
-		x := e.causeOfPartitions(t, g.numbers, what)
-		x.Subject = fmt.Sprintf(byNumber(g.numbers, what.one, what.several), someOf(t, g.numbers), g.reason)
-		causes = append(causes, x)
+		cause := e.causeOfPartitions(t, g.numbers, problem)
+		format := byNumber(g.numbers, problem.formatOne, problem.formatMany)
+		cause.Subject = fmt.Sprintf(format, topicPartitionsPhrase(t, g.numbers), g.reason)
+		causes = append(causes, cause)
 	}
+
 	var rest []int32
 	for _, g := range groups[shown:] {
 		rest = append(rest, g.numbers...)
@@ -192,86 +245,106 @@ func (e *explainer) causesByReason(t *model.Topic, numbers []int32, what trouble
 		return causes
 	}
 	slices.Sort(rest)
-	x := e.causeOfPartitions(t, rest, what)
-	x.Subject = fmt.Sprintf(what.rest, someOf(t, rest)) + fmt.Sprintf(" for %d other reasons", len(groups)-shown)
-	x.BlockedBy, x.Resumes = nil, seePartition(model.TP(t.Name, rest[0]))
-	return append(causes, x)
+
+	cause := e.causeOfPartitions(t, rest, problem)
+	cause.Subject = fmt.Sprintf(problem.formatMixed, topicPartitionsPhrase(t, rest))
+	cause.Subject += fmt.Sprintf(" for %d other reasons", len(groups)-shown)
+	cause.BlockedBy = nil // the first partition's blockers don't apply to the others
+	cause.Resumes = seePartition(model.TP(t.Name, rest[0]))
+	return append(causes, cause)
 }
 
 // groupByReason groups the given partitions by the reason for their problem, largest group first.
-func groupByReason(t *model.Topic, numbers []int32, what trouble) (groups []sharedReason) {
-	at := map[string]int{}
+func groupByReason(t *model.Topic, numbers []int32, problem partitionProblem) (groups []reasonGroup) {
+	indexOf := map[string]int{}
 	for _, n := range numbers {
-		reason := what.reason(model.TP(t.Name, n), t.Partition(n))
-		if _, seen := at[reason]; !seen {
-			at[reason] = len(groups)
-			groups = append(groups, sharedReason{reason: reason})
+		reason := problem.reason(model.TP(t.Name, n), t.Partition(n))
+		i, ok := indexOf[reason]
+		if !ok {
+			i = len(groups)
+			indexOf[reason] = i
+			groups = append(groups, reasonGroup{reason: reason})
 		}
-		groups[at[reason]].numbers = append(groups[at[reason]].numbers, n)
+		groups[i].numbers = append(groups[i].numbers, n)
 	}
-	slices.SortStableFunc(groups, func(a, b sharedReason) int { return cmp.Compare(len(b.numbers), len(a.numbers)) })
+
+	slices.SortStableFunc(groups, func(a, b reasonGroup) int { return cmp.Compare(len(b.numbers), len(a.numbers)) })
 	return groups
 }
 
 // causeOfPartitions returns a cause with evidence for the given partitions of t. The caller must
 // set its Subject text.
-func (e *explainer) causeOfPartitions(t *model.Topic, numbers []int32, what trouble) (x model.Cause) {
-	if first := model.TP(t.Name, numbers[0]); e.knownByState() {
-		x.Evidence = []model.Evidence{e.stateEvidence(first)}
+func (e *explainer) causeOfPartitions(t *model.Topic, numbers []int32, problem partitionProblem) model.Cause {
+	var cause model.Cause
+	first := model.TP(t.Name, numbers[0])
+	if e.knownByState() {
+		cause.Evidence = []model.Evidence{e.stateEvidence(first)}
 	} else {
-		what.explain(first, t.Partition(first.Partition), &x)
+		problem.explain(first, t.Partition(first.Partition), &cause)
 	}
-	x.What, x.Partitions, x.Holds = string(what.kind), numbers, what.kind == OfflinePartition
+
+	cause.What = string(problem.kind)
+	cause.Holds = problem.kind == OfflinePartition
+	cause.Partitions = numbers
+
+	// For the next few partitions, cite only the state znode.
 	for _, n := range term.First(numbers, FewLines)[1:] {
-		x.Evidence = append(x.Evidence, e.stateEvidence(model.TP(t.Name, n)))
+		cause.Evidence = append(cause.Evidence, e.stateEvidence(model.TP(t.Name, n)))
 	}
-	return x
+	return cause
 }
 
-// someOf returns a noun phrase for the given partitions of t, such as "orders-0" or "2 of 6
-// partitions in orders (0,3)".
-func someOf(t *model.Topic, numbers []int32) string {
-	switch len(numbers) {
-	case 1:
+// topicPartitionsPhrase returns a noun phrase for the given partitions of t, such as "orders-0" or
+// "2 of 6 partitions in orders (0,3)".
+func topicPartitionsPhrase(t *model.Topic, numbers []int32) string {
+	if len(numbers) == 1 {
 		return model.TP(t.Name, numbers[0]).String()
-	case t.PartitionCount():
-		return fmt.Sprintf("%d of %[1]d partitions in %s", len(numbers), t.Name)
 	}
-	return fmt.Sprintf("%d of %d partitions in %s (%s)", len(numbers), t.PartitionCount(), t.Name, model.FirstOf(numbers, numbersShown, ","))
+
+	phrase := fmt.Sprintf("%d of %d partitions in %s", len(numbers), t.PartitionCount(), t.Name)
+	if len(numbers) == t.PartitionCount() {
+		return phrase
+	}
+	return phrase + " (" + model.FirstOf(numbers, numbersShown, ",") + ")"
 }
 
-// youngTopic is the age up to which a topic's creation may be news to whoever asks about it.
-const youngTopic = 10 * time.Minute
+// recentTopicAge is the age up to which a topic's creation may be news to the user.
+const recentTopicAge = 10 * time.Minute
 
-// noteCreation adds the topic's creation time to the explanation. This helps a user who deleted the
+// addCreationTime adds the topic's creation time to the explanation. This helps a user who deleted the
 // topic but finds that it still exists. In a single snapshot, the creation time is the only sign
-// that the topic was recreated. If the topic is recent, noteCreation returns text to append to the
+// that the topic was recreated. If the topic is recent, addCreationTime returns text to append to the
 // answer. Otherwise it returns "".
-func (e *explainer) noteCreation(name string) (afterword string) {
+func (e *explainer) addCreationTime(name string) (recreationHint string) {
 	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil || e.znodes.DeletionWasDropped(name) {
 		return ""
 	}
-	at := e.facts.Created(model.TopicPath(name))
-	if at <= 0 {
+	path := model.TopicPath(name)
+	createdMillis := e.facts.Created(path)
+	if createdMillis <= 0 {
 		return ""
 	}
-	created := "created " + time.UnixMilli(at).Format(time.DateTime)
-	age, known := e.znodes.Age(at)
-	if !known || age > youngTopic {
-		e.addBackground(e.at(model.TopicPath(name), created+"; if you deleted it before that, "+e.whoRecreates(), ""))
+
+	created := "created " + time.UnixMilli(createdMillis).Format(time.DateTime)
+	age, ageKnown := e.znodes.Age(createdMillis)
+	if !ageKnown || age > recentTopicAge {
+		e.addBackground(e.at(path, created+"; if you deleted it before that, "+e.whoRecreates(), ""))
 		return ""
 	}
-	e.addBackground(e.at(model.TopicPath(name), created, ""))
-	return fmt.Sprintf(". It was created %s ago. If you deleted it before that, %s", age.Round(time.Second), e.whoRecreates())
+	e.addBackground(e.at(path, created, ""))
+	return fmt.Sprintf(". It was created %s ago. If you deleted it before that, %s",
+		age.Round(time.Second), e.whoRecreates())
 }
 
 // whoRecreates returns a clause that says what probably recreated a deleted topic and how to
 // prevent that, depending on auto.create.topics.enable.
 func (e *explainer) whoRecreates() string {
-	switch on, known := e.given().Switch(config.AutoCreateTopics); {
+	autoCreate, known := e.given().Switch(config.AutoCreateTopics)
+	switch {
 	case !known:
-		return "it was recreated. With " + config.AutoCreateTopics + ", any client that uses the topic recreates it, so stop its clients first"
-	case on:
+		return "it was recreated. With " + config.AutoCreateTopics +
+			", any client that uses the topic recreates it, so stop its clients first"
+	case autoCreate:
 		return "a client probably recreated it (" + config.AutoCreateTopics + " is true), so stop its clients first"
 	}
 	return "some program recreated it (" + config.AutoCreateTopics + " is false), so stop that program first"
@@ -280,24 +353,35 @@ func (e *explainer) whoRecreates() string {
 // coordinatorCauses returns a cause naming the clients that have no coordinator while tp is offline.
 // It returns nil unless tp belongs to one of Kafka's internal topics.
 func (e *explainer) coordinatorCauses(tp model.TopicPartition) []model.Cause {
-	own, internal := internalTopics[tp.Topic]
-	if !internal {
+	internal, ok := internalTopics[tp.Topic]
+	if !ok {
 		return nil
 	}
-	return []model.Cause{{What: string(CoordinatorUnavailable), Evidence: []model.Evidence{e.stateEvidence(tp)},
-		Subject: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s", own.client, own.stalled)}}
+	return []model.Cause{{
+		What: string(CoordinatorUnavailable),
+		Subject: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s",
+			internal.client, internal.stalled),
+		Evidence: []model.Evidence{e.stateEvidence(tp)},
+	}}
 }
 
 // absentInternalTopic explains why one of Kafka's internal topics doesn't exist.
 // Kafka: DefaultAutoTopicCreationManager.creatableTopic.
 func (e *explainer) absentInternalTopic(name string) opening {
-	own, up := internalTopics[name], len(e.view.Live())
 	e.State = NotDeleting
-	words := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
 	e.addTopicFact(name)
-	if need, known := e.internalFactor(name); !known && up < need {
-		e.NotKnown = append(e.NotKnown, own.factor+": pass --properties or --override "+own.factor+"=N")
-		return undecided("%s, unless %s is greater than the number of live brokers (%d). With the default of %d, no %s can start", words, own.factor, up, need, own.client)
+
+	internal := internalTopics[name]
+	text := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, internal.client)
+
+	// Kafka won't create the topic while there are fewer live brokers than its replication factor.
+	liveBrokers := len(e.view.Live())
+	factor, factorKnown := e.internalFactor(name)
+	if !factorKnown && liveBrokers < factor {
+		setting := internal.factor
+		e.NotKnown = append(e.NotKnown, setting+": pass --properties or --override "+setting+"=N")
+		return undecided("%s, unless %s is greater than the number of live brokers (%d). "+
+			"With the default of %d, no %s can start", text, setting, liveBrokers, factor, internal.client)
 	}
-	return well("%s", words)
+	return well("%s", text)
 }
