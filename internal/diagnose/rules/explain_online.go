@@ -10,29 +10,43 @@ import (
 	"kstate/model"
 )
 
+// This file explains the problems that a partition can have while it is online, such as replicas
+// that are out of sync. The methods named explain* refine the cause that was made from a finding;
+// see Rule.Explain.
+
 // addOnlinePartitionCauses adds causes for any problems with a partition that is still available.
 func (e *explainer) addOnlinePartitionCauses(tp model.TopicPartition, p *model.Partition) {
-	if e.view.IsQueued(tp.Topic) {
+	deleting := e.view.IsQueued(tp.Topic)
+	if deleting {
 		e.Causes = append(e.Causes, e.topicDeletingCause(tp.Topic))
 	}
 	if leader := p.Leader(); !e.view.IsReplicaOnline(leader, tp, false) {
-		e.Causes = append(e.Causes, model.Cause{What: state.LeaderNotLive, Evidence: e.offlineReplicas(tp, []int32{leader}),
-			Subject: fmt.Sprintf("its leader, broker %d, is offline, and the controller has not replaced it yet", leader)})
+		e.Causes = append(e.Causes, model.Cause{
+			What: state.LeaderNotLive,
+			Subject: fmt.Sprintf("its leader, broker %d, is offline, and the controller has not replaced it yet",
+				leader),
+			Evidence: e.offlineReplicas(tp, []int32{leader}),
+		})
 	}
-	found := e.Problems
-	if e.view.IsQueued(tp.Topic) { // audit says nothing of it, but whoever asks wants to know
-		found = e.ofDoomed(tp, p)
+
+	// An audit ignores a partition that is being deleted, but this user has asked about it.
+	findings := e.Problems
+	if deleting {
+		findings = e.ofDoomed(tp, p)
 	}
-	e.addCausesOf(found, UnderMinISR, LeaderRecovering) // refused and lost records come first
-	e.addCausesOf(found)
+
+	// Rejected writes and lost records come before all other findings.
+	e.addCausesOf(findings, UnderMinISR, LeaderRecovering)
+	e.addCausesOf(findings)
 }
 
-// whyBehind returns the blockers and evidence that explain why a partition's replicas are out of sync.
-func (e *explainer) whyBehind(tp model.TopicPartition, p *model.Partition) (blockedBy []string, evidence []model.Evidence) {
-	blockedBy, evidence = e.outages(tp, outOfSync(p))
+// outOfSyncEvidence returns the blockers and evidence that explain why a partition's replicas are out of sync.
+func (e *explainer) outOfSyncEvidence(tp model.TopicPartition, p *model.Partition) ([]string, []model.Evidence) {
+	blockedBy, evidence := e.outages(tp, outOfSync(p))
 	for _, id := range e.catchingUp(tp, p) {
-		if why, _ := e.lagCause(tp, p, id); why != nil {
-			blockedBy, evidence = append(blockedBy, why.BlockedBy...), append(evidence, why.Evidence...)
+		if lag, _ := e.lagCause(tp, p, id); lag != nil {
+			blockedBy = append(blockedBy, lag.BlockedBy...)
+			evidence = append(evidence, lag.Evidence...)
 		}
 	}
 	return blockedBy, evidence
@@ -41,24 +55,29 @@ func (e *explainer) whyBehind(tp model.TopicPartition, p *model.Partition) (bloc
 // outageReasons describes why tp's replicas on the given brokers are offline. It skips replicas
 // that are online.
 func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons []string) {
-	var absent []int32
+	var unregistered []int32
 	for _, id := range slices.Sorted(slices.Values(model.Distinct(ids))) {
-		switch outage := e.outage(id, tp); {
-		case outage == "", id < 0:
-		case outage == BrokerNotRegistered && !e.hasUnparsableRegistration(id):
-			absent = append(absent, id)
-		default:
+		outage := e.outage(id, tp)
+		if outage == "" || id < 0 {
+			continue
+		}
+		if outage == BrokerNotRegistered && !e.hasUnparsableRegistration(id) {
+			unregistered = append(unregistered, id)
+		} else {
 			reasons = append(reasons, e.offline(outage, id).Subject)
 		}
 	}
-	if absent == nil {
+	if unregistered == nil {
 		return reasons
 	}
-	absence := e.absence(absent...)
+
+	// The unregistered brokers share one reason, which comes first.
+	condition := e.absence(unregistered...)
 	if !e.view.ShowsWhoIsDown() {
-		absence = "out of sync and may be down"
+		condition = "out of sync and may be down"
 	}
-	return slices.Insert(reasons, 0, fmt.Sprintf("%s %s %s", brokers(absent), is(len(absent)), absence))
+	shared := fmt.Sprintf("%s %s %s", brokers(unregistered), is(len(unregistered)), condition)
+	return slices.Insert(reasons, 0, shared)
 }
 
 // outOfSyncReasons describes why a partition's replicas are out of sync. Replicas that lag for no
@@ -66,21 +85,25 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 // one specific reason was found.
 func (e *explainer) outOfSyncReasons(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
 	reasons = e.outageReasons(tp, outOfSync(p))
-	var lagging []int32
+
+	var unexplained []int32
 	for _, id := range outOfSync(p) {
 		if e.outage(id, tp) != "" {
-			continue
+			continue // outageReasons has covered it
 		}
-		if why, _ := e.lagCause(tp, p, id); why == nil {
-			lagging = append(lagging, id)
-		} else if !slices.Contains(reasons, why.Subject) {
-			reasons = append(reasons, why.Subject)
+		lag, _ := e.lagCause(tp, p, id)
+		if lag == nil {
+			unexplained = append(unexplained, id)
+		} else if !slices.Contains(reasons, lag.Subject) {
+			reasons = append(reasons, lag.Subject)
 		}
 	}
 	explained = reasons != nil
-	if lagging != nil {
-		slices.Sort(lagging)
-		reasons = append(reasons, fmt.Sprintf("%s %s not caught up", brokers(lagging), byNumber(lagging, "has", "have")))
+
+	if unexplained != nil {
+		slices.Sort(unexplained)
+		verb := byNumber(unexplained, "has", "have")
+		reasons = append(reasons, fmt.Sprintf("%s %s not caught up", brokers(unexplained), verb))
 	}
 	return reasons, explained
 }
@@ -97,27 +120,34 @@ func becauseClause(reasons []string) string {
 // reasons, for a partition that is rejecting acks=all writes.
 func (e *explainer) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
 	reasons, _ := e.outOfSyncReasons(tp, p)
-	return fmt.Sprintf("has %s in sync but needs %d", model.Plural(len(p.ISR()), "replica"), e.minISR.Effective(tp.Topic, p)) + becauseClause(reasons)
+	inSync := model.Plural(len(p.ISR()), "replica")
+	return fmt.Sprintf("has %s in sync but needs %d", inSync, e.minISR.Effective(tp.Topic, p)) + becauseClause(reasons)
 }
 
-func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-	x.Subject = "acks=all writes are being rejected: it " + e.tooFewInSync(tp, p)
-	var outages []model.Evidence
-	x.BlockedBy, outages = e.whyBehind(tp, p)
-	x.Evidence = append([]model.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}, outages...)
+// explainUnderMinISR fills in the cause for a partition whose ISR is smaller than min.insync.replicas.
+func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+	cause.Subject = "acks=all writes are being rejected: it " + e.tooFewInSync(tp, p)
+
+	blockedBy, evidence := e.outOfSyncEvidence(tp, p)
+	cause.BlockedBy = blockedBy
+	cause.Evidence = []model.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}
+	cause.Evidence = append(cause.Evidence, evidence...)
 }
 
-func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-	var outages []model.Evidence
-	x.BlockedBy, outages = e.whyBehind(tp, p)
-	x.Evidence = append([]model.Evidence{e.stateEvidence(tp)}, outages...)
+// explainUnderReplicated fills in the cause for a partition with replicas outside its ISR.
+func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+	blockedBy, evidence := e.outOfSyncEvidence(tp, p)
+	cause.BlockedBy = blockedBy
+	cause.Evidence = append([]model.Evidence{e.stateEvidence(tp)}, evidence...)
+
+	// Keep the finding's text if no reason is known, or if explainUnderMinISR already gives the reasons.
 	reasons, explained := e.outOfSyncReasons(tp, p)
-	if !explained || e.obstacle(tp, p) == state.TooFewInSync { // the refusal has the reasons
+	if !explained || e.obstacle(tp, p) == state.TooFewInSync {
 		return
 	}
-	x.Subject = "it " + someInSync(p) + becauseClause(reasons)
+	cause.Subject = "it " + someInSync(p) + becauseClause(reasons)
 	if progress := e.Progress(tp, outOfSync(p)); progress != nil {
-		x.Subject += " (" + progress.String() + ")"
+		cause.Subject += " (" + progress.String() + ")"
 	}
 }
 
@@ -127,62 +157,77 @@ func someInSync(p *model.Partition) string {
 	return fmt.Sprintf("has only %d of %s in sync", len(inSync), model.Plural(len(p.SyncReplicas()), "replica"))
 }
 
-func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-	head := p.Assignment.Replicas[0]
-	x.Subject = fmt.Sprintf("broker %d is preferred", head)
+// explainNotPreferred fills in the cause for a partition that isn't led by its preferred replica.
+func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+	preferredLeader := p.Assignment.Replicas[0]
+	cause.Subject = fmt.Sprintf("broker %d is preferred", preferredLeader)
+
 	if why := e.notElectable(tp); why != "" {
-		x.Subject += " but cannot be elected: " + why
-		x.Resumes = advise(fmt.Sprintf("run a preferred election once broker %d is in sync", head))
-		if e.brokerFault(head) != "" || e.flapRoot(tp, head) != "" {
-			x.Resumes = e.hints(seeBroker(head))
+		cause.Subject += " but cannot be elected: " + why
+		if e.brokerFault(preferredLeader) != "" || e.flapRoot(tp, preferredLeader) != "" {
+			// The broker is faulty or unstable, so waiting for it to catch up isn't enough.
+			cause.Resumes = e.hints(seeBroker(preferredLeader))
+		} else {
+			cause.Resumes = advise(fmt.Sprintf("run a preferred election once broker %d is in sync", preferredLeader))
 		}
-	} else {
-		switch auto := e.balancer(); {
-		case e.electionSkews(), e.concentratedTopics()[tp.Topic]:
-			x.Subject += butElectionSkews
-		case auto.paused || auto.perhapsPaused:
-			x.Subject += "; " + e.pausedBalancer(auto).Subject
-		case auto.on:
-			x.Resumes = e.hints(wait("wait for automatic balancing"))
-		}
+		return
+	}
+
+	// The replica can be elected. Say whether that would help, and whether Kafka will do it by itself.
+	auto := e.balancer()
+	switch {
+	case e.electionSkews(), e.concentratedTopics()[tp.Topic]:
+		cause.Subject += butElectionSkews
+	case auto.paused || auto.perhapsPaused:
+		cause.Subject += "; " + e.pausedBalancer(auto).Subject
+	case auto.on:
+		cause.Resumes = e.hints(wait("wait for automatic balancing"))
 	}
 }
 
-// addLagCause adds evidence to x showing why the broker is lagging. It examines only the first few
-// of the given partitions and uses the first reason it finds.
-func (e *explainer) addLagCause(x *model.Cause, id int32, lagging []model.TopicPartition) {
-	if first, _, _ := e.firstLagCause(id, lagging); first != nil {
-		x.Evidence = append(x.Evidence, first.Evidence...)
+// addLagCause adds evidence to the cause, showing why the broker is lagging. It examines only the
+// first few of the given partitions and uses the first reason it finds.
+func (e *explainer) addLagCause(cause *model.Cause, id int32, lagging []model.TopicPartition) {
+	if lag, _, _ := e.firstLagCause(id, lagging); lag != nil {
+		cause.Evidence = append(cause.Evidence, lag.Evidence...)
 	}
 }
 
-// explainMove fills in x with a description of tp's reassignment. The description depends only on
-// the reassignment's stage, so all findings about that reassignment share the same cause.
-func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-	x.What, x.Subject = string(ReassignmentInProgress), "its reassignment to "+brokers(p.Assignment.Target())
-	x.Evidence = []model.Evidence{e.assignmentEvidence(tp, p), e.stateEvidence(tp)}
-	switch m := e.moveOf(tp, p); m.stage {
+// explainMove fills in the cause with a description of tp's reassignment. The description depends
+// only on the reassignment's stage, so all findings about that reassignment share the same cause.
+func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+	cause.What = string(ReassignmentInProgress)
+	cause.Evidence = []model.Evidence{e.assignmentEvidence(tp, p), e.stateEvidence(tp)}
+
+	itsReassignment := "its reassignment to " + brokers(p.Assignment.Target())
+	reassignment := e.moveOf(tp, p)
+	switch reassignment.stage {
 	case toNobody:
-		x.Subject = "it is being removed from all its brokers"
+		cause.Subject = "it is being removed from all its brokers"
+
 	case withoutLeader:
-		x.Subject += " is waiting for the partition to get a leader"
+		cause.Subject = itsReassignment + " is waiting for the partition to get a leader"
+
 	case targetsOffline:
-		blockedBy, outages := e.outages(tp, m.offline)
-		x.What, x.BlockedBy = string(ReassignmentTargetMissing), blockedBy
-		x.Subject += " is blocked by " + brokers(m.offline)
-		x.Evidence = append(x.Evidence, outages...)
+		blockedBy, evidence := e.outages(tp, reassignment.offline)
+		cause.What = string(ReassignmentTargetMissing)
+		cause.Subject = itsReassignment + " is blocked by " + brokers(reassignment.offline)
+		cause.BlockedBy = blockedBy
+		cause.Evidence = append(cause.Evidence, evidence...)
+
 	case copying:
-		x.Subject += " is waiting for " + brokers(m.lagging) + " to catch up"
-		if progress := e.Progress(tp, m.lagging); progress != nil {
-			x.Subject += " (" + progress.String() + ")"
+		cause.Subject = itsReassignment + " is waiting for " + brokers(reassignment.lagging) + " to catch up"
+		if progress := e.Progress(tp, reassignment.lagging); progress != nil {
+			cause.Subject += " (" + progress.String() + ")"
 		}
-		if limits := e.throttle(tp, p); limits != nil {
-			x.What = string(ReassignmentThrottled)
-			x.Subject += ", and replication is throttled"
-			x.Evidence = append(x.Evidence, limits...)
+		if throttles := e.throttle(tp, p); throttles != nil {
+			cause.What = string(ReassignmentThrottled)
+			cause.Subject += ", and replication is throttled"
+			cause.Evidence = append(cause.Evidence, throttles...)
 		}
+
 	case copied:
-		x.What = string(ReassignmentCompleteInISR)
-		x.Subject = "the controller has not noticed that " + x.Subject + " is done"
+		cause.What = string(ReassignmentCompleteInISR)
+		cause.Subject = "the controller has not noticed that " + itsReassignment + " is done"
 	}
 }

@@ -8,15 +8,25 @@ import (
 	"kstate/model"
 )
 
-// Words of availability and leadership.
+// This file explains a single partition, and in particular why it has no leader. Each reason for
+// that has a keyword, such as state.NoLiveIsrMember, and several usually apply at once. Each keyword
+// becomes a cause. The most fundamental one comes first and is quoted in the opening statement.
+
+// Values of Explanation.Availability.
 const (
-	available    = "available"
-	unavailable  = "unavailable"
+	available   = "available"
+	unavailable = "unavailable"
+)
+
+// Values of Explanation.Leadership.
+const (
 	preferred    = "preferred"
 	notPreferred = "not-preferred"
 	noLeader     = "none"
-	notKnown     = "unknown"
 )
+
+// notKnown is the value of Explanation.State, Availability or Leadership if kstate can't tell.
+const notKnown = "unknown"
 
 // partition explains why a partition is unavailable or, if it is available, what other problems it has.
 func (e *explainer) partition(tp model.TopicPartition) opening {
@@ -24,77 +34,101 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	if p == nil || p.Assignment == nil {
 		return e.unassignedPartition(tp)
 	}
+
 	e.State = state.PartitionStateName(p)
-	e.Availability, e.Leadership = e.availabilityAndLeadership(p)
+	e.Availability = notKnown
+	e.Leadership = notKnown
 	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
 	e.addBackground(e.epochEvidence(), e.controllerEvidence())
-	if why := e.stateReadError(tp, p); why != "" {
-		e.Availability, e.Leadership = notKnown, notKnown
-		return undecided("Cannot tell whether %s is online: %s", tp, why)
+	if readErr := e.stateReadError(tp, p); readErr != "" {
+		return undecided("Cannot tell whether %s is online: %s", tp, readErr)
 	}
 	e.Replicas = e.replicaVerdicts(tp, p)
-	if p.State != model.OnlinePartition && len(e.why(tp)) == 0 { // a takeover or a new topic, between two steps
-		e.Availability, e.Leadership = notKnown, notKnown
+
+	// Between two steps of a controller failover or a topic creation, a partition may not be online
+	// yet although nothing is wrong with it.
+	if p.State != model.OnlinePartition && len(e.why(tp)) == 0 {
 		return undecided("Cannot tell yet whether %s is online: the controller has not determined its state", tp)
 	}
+
 	if !e.knows(state.ControllerMemory) {
-		e.NotKnown = append(e.NotKnown, "whether a broker is shutting down (ZooKeeper doesn't show this)")
-		e.unlessAsked("whether its brokers are serving it, and whether a replica is in a failed log directory")
-		if p.State == model.NewPartition {
-			e.NotKnown = append(e.NotKnown, "whether the controller is still trying to create the state znode (it won't if it thinks the partition is online)")
-		}
+		e.addPartitionUnknowns(p)
 	}
+	e.Availability, e.Leadership = e.availabilityAndLeadership(p)
 	if e.Availability != available {
-		return e.unavailable(tp, p)
+		return e.unavailablePartition(tp, p)
 	}
+
 	e.addOnlinePartitionCauses(tp, p)
-	for _, x := range e.blockersIn(tp.Topic) {
-		x.Holds = false // here: the partition itself is available
-		e.Causes = append(e.Causes, x)
+	for _, cause := range e.blockersIn(tp.Topic) {
+		cause.Holds = false // it would block a new controller, but this partition is available
+		e.Causes = append(e.Causes, cause)
 	}
 	return well("%s is online, led by broker %d", tp, p.Leader())
 }
 
-// withOutages appends the reasons why tp's replicas are offline to the description of a cause. It
-// returns the description unchanged if the cause's keyword (word) is already specific enough.
-func (e *explainer) withOutages(word, cause string, tp model.TopicPartition, p *model.Partition) string {
-	vague := word == state.NoLiveReplica || word == state.LeaderNotLive || word == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR())
-	if !vague {
-		return cause
+// addPartitionUnknowns lists what kstate can't tell about p without the controller's in-memory state.
+func (e *explainer) addPartitionUnknowns(p *model.Partition) {
+	e.NotKnown = append(e.NotKnown, "whether a broker is shutting down (ZooKeeper doesn't show this)")
+	e.unlessAsked("whether its brokers are serving it, and whether a replica is in a failed log directory")
+	if p.State == model.NewPartition {
+		e.NotKnown = append(e.NotKnown, "whether the controller is still trying to create the state znode "+
+			"(it won't if it thinks the partition is online)")
 	}
-	return cause + becauseClause(e.outageReasons(tp, e.returning(p)))
 }
 
-func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) opening {
+// withOutages appends the reasons why tp's replicas are offline to the text of a cause. It returns
+// the text unchanged if the cause's keyword is already specific enough.
+func (e *explainer) withOutages(keyword, text string, tp model.TopicPartition, p *model.Partition) string {
+	vague := keyword == state.NoLiveReplica ||
+		keyword == state.LeaderNotLive ||
+		(keyword == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR()))
+	if !vague {
+		return text
+	}
+	return text + becauseClause(e.outageReasons(tp, e.returning(p)))
+}
+
+// unavailablePartition explains why a partition has no leader.
+func (e *explainer) unavailablePartition(tp model.TopicPartition, p *model.Partition) opening {
 	e.Why = e.why(tp)
-	for _, word := range rootFirst {
-		if slices.Contains(e.Why, word) {
-			x := e.explainNotOnline(tp, p, word)
-			x.Implied = len(e.Causes) > 0 && implied(word, p, e.Why)
-			e.Causes = append(e.Causes, x)
+	for _, keyword := range rootFirst {
+		if slices.Contains(e.Why, keyword) {
+			cause := e.explainNotOnline(tp, p, keyword)
+			cause.Implied = len(e.Causes) > 0 && isImpliedKeyword(keyword, p, e.Why)
+			e.Causes = append(e.Causes, cause)
 		}
 	}
-	if p.State == model.OnlinePartition { // but without a leader, or it would be available
+
+	// An online partition can be unavailable only because it has no leader and ISR at all.
+	if p.State == model.OnlinePartition {
 		e.Why = append(e.Why, state.NoStateZnode)
-		e.Causes = append(e.Causes, e.rememberedOnline(tp))
+		e.Causes = append(e.Causes, e.rememberedOnlineCause(tp))
 	}
+
+	// A warning that records are about to be lost comes right after the main cause.
 	if f := First(e.Problems, UncleanElectionImminent); f != nil {
 		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(f))
 	}
 	e.Causes = slices.Concat(e.Causes, e.coordinatorCauses(tp), e.controllerCauses())
-	e.Causes[0].Subject = e.withOutages(e.Causes[0].What, e.Causes[0].Subject, tp, p)
+
+	mainCause := &e.Causes[0]
+	mainCause.Subject = e.withOutages(mainCause.What, mainCause.Subject, tp, p)
 	if p.State == model.NewPartition {
-		return unwell("%s has no leader: %s", tp, e.Causes[0].Subject)
+		return unwell("%s has no leader: %s", tp, mainCause.Subject)
 	}
-	return unwell("%s is offline: %s", tp, e.Causes[0].Subject)
+	return unwell("%s is offline: %s", tp, mainCause.Subject)
 }
 
 // unassignedPartition explains a partition that isn't in its topic's assignment.
 func (e *explainer) unassignedPartition(tp model.TopicPartition) opening {
 	if why := e.unreadableTopic(tp.Topic); why != "" {
-		e.State, e.Availability, e.Leadership = notKnown, notKnown, notKnown
+		e.State = notKnown
+		e.Availability = notKnown
+		e.Leadership = notKnown
 		return e.brokenTopic(tp.Topic, why)
 	}
+
 	path := model.TopicPartitionStatePath(tp)
 	if missing := e.znodes.CheckZnode(path); missing != nil {
 		return e.unread(missing)
@@ -102,19 +136,29 @@ func (e *explainer) unassignedPartition(tp model.TopicPartition) opening {
 	if !e.znodes.Lookup(path).Exists {
 		return noSuchSubject
 	}
-	e.State, e.Availability, e.Leadership = "orphan", unavailable, noLeader
+
+	e.State = "orphan"
+	e.Availability = unavailable
+	e.Leadership = noLeader
 	e.Causes = append(e.Causes, e.orphan(tp, path))
 	return unwell("%s has a znode, but no broker serves it: %s", tp, e.Causes[0].Subject)
 }
 
 // orphan returns the cause for a partition that has a znode at path but isn't in its topic's assignment.
 func (e *explainer) orphan(tp model.TopicPartition, path string) model.Cause {
-	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
-		Evidence: []model.Evidence{e.at(path, "the partition's znode", ""), e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
+	return model.Cause{
+		What:    string(OrphanPartitionZnode),
+		Subject: "its topic does not list it",
+		Holds:   true,
+		Evidence: []model.Evidence{
+			e.at(path, "the partition's znode", ""),
+			e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic"),
+		},
+	}
 }
 
-// availabilityAndLeadership returns the keywords that describe a partition's availability and leadership, such as
-// "available" and "not-preferred".
+// availabilityAndLeadership returns the keywords that describe a partition's availability and
+// leadership, such as "available" and "not-preferred".
 func (e *explainer) availabilityAndLeadership(p *model.Partition) (availability, leadership string) {
 	switch {
 	case p.State != model.OnlinePartition && p.Leadership == nil && p.Unreadable != "":
@@ -127,66 +171,91 @@ func (e *explainer) availabilityAndLeadership(p *model.Partition) (availability,
 	return available, notPreferred
 }
 
-// replicaVerdicts returns a verdict for each of a partition's replicas on whether it could be elected leader now.
+// replicaVerdicts reports, for each of a partition's replicas, whether it could be elected leader now.
 func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
-	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) })
-	out := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
-	for _, x := range e.preview(tp, model.OfflineStrategy).Verdict.Candidates {
-		r, _ := p.Replica(x.Broker)
-		v := model.ReplicaVerdict{Broker: x.Broker, Live: e.view.IsLive(x.Broker), InISR: x.InISR && p.Leadership != nil, Clean: x.Electable(), Unclean: x.Online && !inSync,
-			Leader: p.Leader() == x.Broker, Adding: slices.Contains(p.Assignment.Adding, x.Broker),
-			Removing: slices.Contains(p.Assignment.Removing, x.Broker), Observer: p.IsObserver(x.Broker), State: r.State.String()}
-		if e.knows(state.ControllerMemory) {
-			v.ShuttingDown, v.OfflineDir = new(x.ShuttingDown), new(x.OfflineDir)
-		} else if !v.Live {
-			v.ShuttingDown = new(false) // it has gone
-		} else if x.OfflineDir || e.answers().Knows(x.Broker, state.AboutLeaders) {
-			v.OfflineDir = new(x.OfflineDir)
+	isOnline := func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) }
+	hasOnlineISR := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, isOnline)
+
+	verdicts := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
+	for _, candidate := range e.preview(tp, model.OfflineStrategy).Verdict.Candidates {
+		id := candidate.Broker
+		replica, _ := p.Replica(id)
+		verdict := model.ReplicaVerdict{
+			Broker:   id,
+			Live:     e.view.IsLive(id),
+			InISR:    candidate.InISR && p.Leadership != nil,
+			Clean:    candidate.Electable(),
+			Unclean:  candidate.Online && !hasOnlineISR,
+			Leader:   p.Leader() == id,
+			Adding:   slices.Contains(p.Assignment.Adding, id),
+			Removing: slices.Contains(p.Assignment.Removing, id),
+			Observer: p.IsObserver(id),
+			State:    replica.State.String(),
 		}
-		if !x.Registered && !x.OfflineDir { // nobody has seen its disks
-			v.OfflineDir = nil
+
+		// ShuttingDown and OfflineDir are nil if unknown. The znodes alone show neither.
+		switch {
+		case e.knows(state.ControllerMemory):
+			verdict.ShuttingDown = new(candidate.ShuttingDown)
+			verdict.OfflineDir = new(candidate.OfflineDir)
+		case !verdict.Live:
+			verdict.ShuttingDown = new(false) // the broker is already gone
+		case candidate.OfflineDir || e.answers().Knows(id, state.AboutLeaders):
+			verdict.OfflineDir = new(candidate.OfflineDir)
 		}
-		out = append(out, v)
+		if !candidate.Registered && !candidate.OfflineDir {
+			verdict.OfflineDir = nil // nobody can tell whether a dead broker's disks are healthy
+		}
+		verdicts = append(verdicts, verdict)
 	}
-	return out
+	return verdicts
 }
 
 // explainNotOnline is like notOnline but also adds advice if the partition's topic is being deleted.
-func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
-	x := e.notOnline(tp, p, word)
-	if word == state.TopicDeleting {
-		x.Resumes = seeTopic(tp.Topic)
+func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition, keyword string) model.Cause {
+	cause := e.notOnline(tp, p, keyword)
+	if keyword == state.TopicDeleting {
+		cause.Resumes = seeTopic(tp.Topic)
 	}
-	return x
+	return cause
 }
 
-// rememberedOnline returns the cause for a partition whose topic was deleted without the
+// rememberedOnlineCause returns the cause for a partition whose topic was deleted without the
 // controller's knowledge and then recreated. The controller still considers the partition online,
 // so it won't elect a leader.
-func (e *explainer) rememberedOnline(tp model.TopicPartition) model.Cause {
-	return model.Cause{What: state.NoStateZnode, Subject: "the controller still thinks it is online, because an earlier topic with this " +
-		"name was deleted without its knowledge; " + earlierTopicHarm, Holds: true,
-		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)), e.stateEvidence(tp)}}
+func (e *explainer) rememberedOnlineCause(tp model.TopicPartition) model.Cause {
+	return model.Cause{
+		What: state.NoStateZnode,
+		Subject: "the controller still thinks it is online, because an earlier topic with this " +
+			"name was deleted without its knowledge; " + earlierTopicHarm,
+		Holds: true,
+		Evidence: []model.Evidence{
+			remembers("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)),
+			e.stateEvidence(tp),
+		},
+	}
 }
 
 // loss returns a clause describing the records that an unclean election of tp would lose, or "" if
 // no replica could be elected.
 func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
-	v := e.elected(tp, model.OfflineUncleanStrategy)
+	elected := e.elected(tp, model.OfflineUncleanStrategy)
 	switch {
-	case v == nil:
+	case elected == nil:
 		return ""
 	case len(p.Leadership.ISR) == 0:
-		return fmt.Sprintf(": broker %d would become the leader, and any records it is missing would be lost", v.Leader)
+		return fmt.Sprintf(": broker %d would become the leader, and any records it is missing would be lost",
+			elected.Leader)
 	}
-	return fmt.Sprintf(": broker %d would become the leader, and records that exist only on %s would be lost", v.Leader, brokers(p.Leadership.ISR))
+	return fmt.Sprintf(": broker %d would become the leader, and records that exist only on %s would be lost",
+		elected.Leader, brokers(p.Leadership.ISR))
 }
 
-// implied reports whether the given keyword is redundant in a list of keywords that explain why p is offline.
-// A keyword is redundant if it follows from a more fundamental one. See rootFirst for their order.
-func implied(word string, p *model.Partition, why []string) bool {
-	isrDown := slices.Contains(why, state.NoLiveIsrMember)
-	switch word {
+// isImpliedKeyword reports whether keyword is redundant among the keywords that explain why p is
+// offline. A keyword is redundant if it follows from a more fundamental one. See rootFirst for their order.
+func isImpliedKeyword(keyword string, p *model.Partition, keywords []string) bool {
+	isrDown := slices.Contains(keywords, state.NoLiveIsrMember)
+	switch keyword {
 	case state.LeaderNone:
 		return true
 	case state.LeaderNotLive:
@@ -202,16 +271,18 @@ func (e *explainer) stateReadError(tp model.TopicPartition, p *model.Partition) 
 	if p.State != model.NoPartitionState {
 		return ""
 	}
-	if see := e.lookup(model.TopicPartitionStatePath(tp)); see.Version == nil {
-		return see.Err
+	if znode := e.lookup(model.TopicPartitionStatePath(tp)); znode.Version == nil {
+		return znode.Err
 	}
 	return ""
 }
 
 // ofItsPartition adapts a function that needs the finding's partition for use as a Rule.Explain.
-func ofItsPartition(explain func(*explainer, model.TopicPartition, *model.Partition, *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
-	return func(e *explainer, f *model.Finding, x *model.Cause) {
+func ofItsPartition(
+	explain func(*explainer, model.TopicPartition, *model.Partition, *model.Cause),
+) func(*explainer, *model.Finding, *model.Cause) {
+	return func(e *explainer, f *model.Finding, cause *model.Cause) {
 		tp := partitionOf(f)
-		explain(e, tp, e.view.Partition(tp), x)
+		explain(e, tp, e.view.Partition(tp), cause)
 	}
 }

@@ -8,32 +8,38 @@ import (
 	"kstate/model"
 )
 
-// replica explains why a replica is offline or out of sync. If the broker doesn't host the
-// partition, the explanation says so instead of failing.
+// replica explains why a replica is offline or out of sync. It adds a cause for each problem, and
+// returns an opening statement that quotes the first one. If the broker doesn't host the partition,
+// the explanation says so instead of failing.
 func (e *explainer) replica(r model.Replica) opening {
 	tp := r.TopicPartition
 	p := e.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
 		return e.unassignedPartition(tp)
 	}
-	e.Facts = append(e.Facts, e.brokerEvidence(r.Broker), e.stateEvidence(tp), e.assignmentEvidence(tp, p))
+
 	status, _ := p.Replica(r.Broker)
 	e.State = status.State.String()
+	e.Facts = append(e.Facts, e.brokerEvidence(r.Broker), e.stateEvidence(tp), e.assignmentEvidence(tp, p))
+
 	if !slices.Contains(p.Assignment.Replicas, r.Broker) {
-		e.Causes = append(e.Causes, e.notAssigned(r, p))
+		e.Causes = append(e.Causes, e.notAssignedCause(r, p))
 		return unwell("%s", sentence(e.Causes[0].Subject))
 	}
-	if why := e.stateReadError(tp, p); why != "" {
-		return e.unseenReplica(r, p, why)
+	if readErr := e.stateReadError(tp, p); readErr != "" {
+		return e.replicaWithUnreadState(r, p, readErr)
 	}
-	for _, v := range e.replicaVerdicts(tp, p) {
-		if v.Broker == r.Broker {
-			e.Replicas = []model.ReplicaVerdict{v}
+
+	// The table of election candidates shows only this replica.
+	for _, verdict := range e.replicaVerdicts(tp, p) {
+		if verdict.Broker == r.Broker {
+			e.Replicas = []model.ReplicaVerdict{verdict}
 			break
 		}
 	}
-	e.replicaOffline(r)
-	e.replicaOutOfSync(r, p)
+
+	e.addCauseIfOffline(r)
+	e.addCauseIfOutOfSync(r, p)
 	if status.DeletionError != model.ErrNone {
 		e.Causes = append(e.Causes, e.failedReplicaCause(tp, status))
 	}
@@ -43,39 +49,52 @@ func (e *explainer) replica(r model.Replica) opening {
 	return e.replicaOpening(r, p)
 }
 
-func (e *explainer) notAssigned(r model.Replica, p *model.Partition) model.Cause {
-	x := model.Cause{What: NotAssigned, Subject: fmt.Sprintf("broker %d has no replica of %s", r.Broker, r.TopicPartition), Holds: true,
+// notAssignedCause returns the cause for a broker that isn't in the partition's assignment.
+func (e *explainer) notAssignedCause(r model.Replica, p *model.Partition) model.Cause {
+	cause := model.Cause{
+		What:     NotAssigned,
+		Subject:  fmt.Sprintf("broker %d has no replica of %s", r.Broker, r.TopicPartition),
+		Holds:    true,
 		Evidence: []model.Evidence{e.assignmentEvidence(r.TopicPartition, p)},
-		Resumes:  advise("reassign the partition to brokers that include this one")}
-	if e.view.IsQueued(r.Topic) { // Kafka refuses to reassign it
-		x.Subject += ", and " + topicIsMarked
-		x.Resumes = seeTopic(r.Topic)
+		Resumes:  advise("reassign the partition to brokers that include this one"),
 	}
-	return x
+
+	// Kafka refuses to reassign the partitions of a topic that is marked for deletion.
+	if e.view.IsQueued(r.Topic) {
+		cause.Subject += ", and " + topicIsMarked
+		cause.Resumes = seeTopic(r.Topic)
+	}
+	return cause
 }
 
-// unseenReplica explains a replica whose partition state couldn't be read. The result is undecided
-// unless the replica is offline.
-func (e *explainer) unseenReplica(r model.Replica, p *model.Partition, why string) opening {
-	e.replicaOffline(r)
+// replicaWithUnreadState explains a replica whose partition state couldn't be read. The result is
+// undecided unless the replica is offline.
+func (e *explainer) replicaWithUnreadState(r model.Replica, p *model.Partition, readErr string) opening {
+	e.addCauseIfOffline(r)
 	if len(e.Causes) > 0 {
 		return e.replicaOpening(r, p)
 	}
+
 	e.State = notKnown
-	return undecided("Cannot tell whether the %s replica on broker %d is in sync: %s", r.TopicPartition, r.Broker, why)
+	return undecided("Cannot tell whether the %s replica on broker %d is in sync: %s",
+		r.TopicPartition, r.Broker, readErr)
 }
 
+// replicaOpening records what is unknown about a replica and returns the opening statement. It must
+// be called after the causes have been added.
 func (e *explainer) replicaOpening(r model.Replica, p *model.Partition) opening {
-	if !e.knows(state.ControllerMemory) {
-		e.unlessAsked("how far it lags behind its leader, and whether it is in a failed log directory")
-	} else {
+	if e.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "how far it lags behind its leader (only the leader knows)")
+	} else {
+		e.unlessAsked("how far it lags behind its leader, and whether it is in a failed log directory")
 	}
+
 	name := fmt.Sprintf("The %s replica on broker %d", r.TopicPartition, r.Broker)
+	hasBlockingCause := e.held()
 	switch {
-	case e.held() && e.Causes[0].What == NotInISR:
+	case hasBlockingCause && e.Causes[0].What == NotInISR:
 		return unwell("%s is not in sync: %s", name, e.Causes[0].Subject)
-	case e.held():
+	case hasBlockingCause:
 		return unwell("%s is offline: %s", name, e.Causes[0].Subject)
 	case p.IsObserver(r.Broker) && !slices.Contains(p.ISR(), r.Broker):
 		return well("%s is an observer, so it stays out of the ISR by design", name)
@@ -87,58 +106,74 @@ func (e *explainer) replicaOpening(r model.Replica, p *model.Partition) opening 
 	return well("%s is online and in sync", name)
 }
 
-func (e *explainer) replicaOffline(r model.Replica) {
-	id := r.Broker
-	what := e.outage(id, r.TopicPartition)
-	if what == "" {
-		return
+// addCauseIfOffline adds a cause if the replica is offline, for example because its broker is down.
+func (e *explainer) addCauseIfOffline(r model.Replica) {
+	if outage := e.outage(r.Broker, r.TopicPartition); outage != "" {
+		e.Causes = append(e.Causes, e.explainOutage(outage, r.Broker))
 	}
-	e.Causes = append(e.Causes, e.explainOutage(what, id))
 }
 
 // explainOutage returns the cause for a broker's offline replicas, with advice to start the broker
 // again if it is shutting down.
 func (e *explainer) explainOutage(outage string, id int32) model.Cause {
-	x := e.offline(outage, id)
+	cause := e.offline(outage, id)
 	if outage == BrokerShuttingDown {
-		x.Resumes = e.startAgain(id)
+		cause.Resumes = e.startAgain(id)
 	}
-	return x
+	return cause
 }
 
-func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {
-	x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{e.stateEvidence(r.TopicPartition)}}
-	switch l := p.Leadership; {
-	case l == nil && p.Unreadable != "":
-		x.Subject = "the partition's state is invalid"
-		x.Resumes = seePartition(r.TopicPartition)
-	case l == nil:
-		x.Subject = "the partition has no leader yet"
-		x.Resumes = seePartition(r.TopicPartition)
-	case slices.Contains(l.ISR, r.Broker):
+// addCauseIfOutOfSync adds a cause if the replica isn't in the ISR. An observer isn't expected to be
+// in the ISR, so it gets a fact instead.
+func (e *explainer) addCauseIfOutOfSync(r model.Replica, p *model.Partition) {
+	tp := r.TopicPartition
+	cause := model.Cause{What: NotInISR, Holds: true, Evidence: []model.Evidence{e.stateEvidence(tp)}}
+
+	switch {
+	case p.Leadership == nil && p.Unreadable != "":
+		cause.Subject = "the partition's state is invalid"
+		cause.Resumes = seePartition(tp)
+	case p.Leadership == nil:
+		cause.Subject = "the partition has no leader yet"
+		cause.Resumes = seePartition(tp)
+	case slices.Contains(p.Leadership.ISR, r.Broker):
 		return
 	case p.IsObserver(r.Broker):
 		e.Facts = append(e.Facts, e.observerEvidence(r.Topic))
 		return
-	case !e.view.IsReplicaOnline(r.Broker, r.TopicPartition, false):
-		x.Subject = "it is not in sync"
-		x.BlockedBy, _ = e.outages(r.TopicPartition, []int32{r.Broker})
+	case !e.view.IsReplicaOnline(r.Broker, tp, false):
+		cause.Subject = "it is not in sync"
+		cause.BlockedBy, _ = e.outages(tp, []int32{r.Broker})
 	case p.State != model.OnlinePartition:
-		x.Subject = "the partition has no leader to copy from"
-		x.Resumes = seePartition(r.TopicPartition)
+		cause.Subject = "the partition has no leader to copy from"
+		cause.Resumes = seePartition(tp)
 	default:
-		if why, _ := e.lagCause(r.TopicPartition, p, r.Broker); why != nil {
-			x.Subject, x.BlockedBy = why.Subject, why.BlockedBy
-			x.Evidence = append(x.Evidence, why.Evidence...)
-		} else if slices.Contains(p.Assignment.Adding, r.Broker) {
-			x.Subject = "it is new and has not caught up with its leader"
-		} else if other, ok := e.copies(r.Broker, l.Leader); ok {
-			x.Subject = fmt.Sprintf("it is not replicating from its leader, "+
-				"although broker %d is replicating %s from the same leader", r.Broker, other)
-			x.Evidence = append(x.Evidence, e.stateEvidence(other))
-		}
+		e.explainLaggingReplica(r, p, &cause)
 	}
-	e.Causes = append(e.Causes, x)
+	e.Causes = append(e.Causes, cause)
+}
+
+// explainLaggingReplica fills in the cause for an online replica that is behind its online leader.
+func (e *explainer) explainLaggingReplica(r model.Replica, p *model.Partition, cause *model.Cause) {
+	if lag, _ := e.lagCause(r.TopicPartition, p, r.Broker); lag != nil {
+		cause.Subject = lag.Subject
+		cause.BlockedBy = lag.BlockedBy
+		cause.Evidence = append(cause.Evidence, lag.Evidence...)
+		return
+	}
+	if slices.Contains(p.Assignment.Adding, r.Broker) {
+		cause.Subject = "it is new and has not caught up with its leader"
+		return
+	}
+
+	// If the broker keeps up with the same leader elsewhere, the problem is specific to this replica.
+	if other, ok := e.findInSyncPartition(r.Broker, p.Leadership.Leader); ok {
+		cause.Subject = fmt.Sprintf("it is not replicating from its leader, "+
+			"although broker %d is replicating %s from the same leader", r.Broker, other)
+		cause.Evidence = append(cause.Evidence, e.stateEvidence(other))
+		return
+	}
+	cause.Subject = "it has not caught up with its leader"
 }
 
 // observerEvidence returns evidence pointing to the znode that defines the topic's observer replicas.
@@ -149,12 +184,16 @@ func (e *explainer) observerEvidence(topic string) model.Evidence {
 	return e.at(model.TopicConfigPath(topic), state.PlacementSetting+" specifies observers", "")
 }
 
-// copies returns an online partition led by leader for which broker is an in-sync follower, and
+// findInSyncPartition returns an online partition with the given leader and in-sync follower, and
 // reports whether there is one.
-func (e *explainer) copies(broker, leader int32) (model.TopicPartition, bool) {
+func (e *explainer) findInSyncPartition(follower, leader int32) (model.TopicPartition, bool) {
+	if follower == leader {
+		return model.TopicPartition{}, false
+	}
+
 	for t := range e.view.Topics() {
 		for n, p := range t.Partitions() {
-			if p.Leader() == leader && p.State == model.OnlinePartition && broker != leader && slices.Contains(p.Leadership.ISR, broker) {
+			if p.Leader() == leader && p.State == model.OnlinePartition && slices.Contains(p.Leadership.ISR, follower) {
 				return model.TP(t.Name, n), true
 			}
 		}
