@@ -11,10 +11,29 @@ import (
 	"kstate/model"
 )
 
-// A balance summarizes the partitions that have a particular broker as their preferred leader.
-type balance struct {
-	total     int
-	elsewhere []model.TopicPartition // those that it does not lead
+// This file explains how leaders are spread across the brokers. They can be uneven in two ways:
+//
+//   - Imbalance: partitions aren't led by their preferred replicas. A preferred election fixes this.
+//     Kafka's automatic balancing runs one once a broker's imbalance exceeds a threshold.
+//   - Skew: the preferred replicas themselves are unevenly spread. No election can fix this, so the
+//     replicas must be reordered or moved.
+
+// A preferredShare summarizes the partitions that have a particular broker as their preferred leader.
+type preferredShare struct {
+	total        int
+	ledElsewhere []model.TopicPartition // the partitions that the broker doesn't lead
+}
+
+// A leadershipTally counts the cluster's actual and preferred leaders.
+type leadershipTally struct {
+	leads      map[int32]int             // number of partitions that each broker leads
+	shares     map[int32]*preferredShare // by preferred leader
+	partitions int                       // number of partitions in all shares
+
+	// The shares leave these out.
+	deletingTopics  int
+	withoutReplicas []model.TopicPartition
+	unreadable      uncounted
 }
 
 // leadership explains how leaders are distributed across the brokers and what automatic balancing
@@ -23,137 +42,209 @@ func (e *explainer) leadership() opening {
 	auto := e.balancer()
 	e.BalancingOff = !auto.on
 	if !auto.known && auto.on {
-		e.NotKnown = append(e.NotKnown, fmt.Sprintf("whether automatic balancing is enabled, and its threshold (assuming %d%%); see "+
-			"auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties", auto.percentage))
+		e.NotKnown = append(e.NotKnown, fmt.Sprintf(
+			"whether automatic balancing is enabled, and its threshold (assuming %d%%); see "+
+				"auto.leader.rebalance.enable and leader.imbalance.per.broker.percentage in the brokers' server.properties",
+			auto.percentage))
 	}
-	preferring := map[int32]*balance{}
-	leads := map[int32]int{}
-	var unassigned []model.TopicPartition
-	var left uncounted
-	queued, total := 0, 0
+
+	tally := e.tallyLeadership()
+	e.addBalanceTable(tally, auto)
+	if len(tally.withoutReplicas) > 0 {
+		e.Causes = append(e.Causes, e.emptyAssignmentsCause(tally.withoutReplicas))
+	}
+	e.Causes = append(e.Causes, e.controllerCauses()...)
+
+	// The opening quotes the first cause and treats skew separately, so add skew only afterwards.
+	skew := e.skewCause()
+	statement := e.leadershipOpening(tally, skew)
+	if skew != nil {
+		e.Causes = append(e.Causes, *skew)
+	}
+	return statement
+}
+
+// tallyLeadership counts the leaders of all topics that aren't being deleted.
+func (e *explainer) tallyLeadership() *leadershipTally {
+	tally := &leadershipTally{leads: map[int32]int{}, shares: map[int32]*preferredShare{}}
+
+	// Every registered broker has a share, even if no partition prefers it.
+	for _, b := range e.view.Brokers() {
+		tally.shares[b.ID] = &preferredShare{}
+	}
+
 	for t := range e.view.Topics() {
 		if e.view.IsQueued(t.Name) && e.deleteEnabled() {
-			queued++
+			tally.deletingTopics++
 			continue
 		}
-		left.addTopic(e.knownCluster, t)
+		tally.unreadable.addTopic(e.knownCluster, t)
 		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			if l := p.Leader(); l >= 0 {
-				leads[l]++
-			}
-			if len(p.Assignment.Replicas) == 0 {
-				unassigned = append(unassigned, tp)
-				continue
-			}
-			if left.addState(p) {
-				continue
-			}
-			total++
-			head := p.Assignment.Replicas[0]
-			b := preferring[head]
-			if b == nil {
-				b = &balance{}
-				preferring[head] = b
-			}
-			b.total++
-			if p.Leadership != nil && p.Leadership.Leader != head {
-				b.elsewhere = append(b.elsewhere, tp)
-			}
+			tally.addPartition(model.TP(t.Name, n), p)
 		}
 	}
-	for _, b := range e.view.Brokers() {
-		if preferring[b.ID] == nil {
-			preferring[b.ID] = &balance{}
-		}
+	return tally
+}
+
+func (t *leadershipTally) addPartition(tp model.TopicPartition, p *model.Partition) {
+	if leader := p.Leader(); leader >= 0 {
+		t.leads[leader]++
 	}
-	electable := false
-	for _, id := range slices.Sorted(maps.Keys(preferring)) {
-		row := e.balanceOf(id, preferring[id], leads[id], auto.percentage)
-		if row.Acts && e.known.Unread().CheckFacts(state.States|state.Deletions) == nil { // a share of some partitions says nothing
-			e.Causes = append(e.Causes, e.imbalance(&row, preferring[id], auto))
+
+	if len(p.Assignment.Replicas) == 0 {
+		t.withoutReplicas = append(t.withoutReplicas, tp)
+		return
+	}
+	stateUnreadable := t.unreadable.addState(p)
+	if stateUnreadable {
+		return
+	}
+
+	preferredLeader := p.Assignment.Replicas[0]
+	share := t.shares[preferredLeader]
+	if share == nil {
+		share = &preferredShare{}
+		t.shares[preferredLeader] = share
+	}
+	t.partitions++
+	share.total++
+	if p.Leadership != nil && p.Leadership.Leader != preferredLeader {
+		share.ledElsewhere = append(share.ledElsewhere, tp)
+	}
+}
+
+// addBalanceTable adds a row to e.Balance for each broker. It also adds a cause for each broker that
+// is over the imbalance threshold, and one more if a reassignment may be holding up automatic balancing.
+func (e *explainer) addBalanceTable(tally *leadershipTally, auto balancer) {
+	// An imbalance means nothing if it was computed from only some of the partitions.
+	countedAll := e.known.Unread().CheckFacts(state.States|state.Deletions) == nil
+
+	anyElectable := false
+	for _, id := range slices.Sorted(maps.Keys(tally.shares)) {
+		share := tally.shares[id]
+		row := e.balanceRow(id, share, tally.leads[id], auto.percentage)
+		if row.Acts && countedAll {
+			e.Causes = append(e.Causes, e.imbalanceCause(&row, share, auto))
 		}
-		if electable = electable || len(row.Elects) > 0; auto.paused {
+
+		if len(row.Elects) > 0 {
+			anyElectable = true
+		}
+		if auto.paused {
 			row.Elects = []string{}
 		}
 		e.Balance = append(e.Balance, row)
 	}
-	if electable && !e.electionSkews() && (auto.paused || auto.perhapsPaused) {
+
+	if anyElectable && !e.electionSkews() && (auto.paused || auto.perhapsPaused) {
 		e.Causes = append(e.Causes, e.pausedBalancer(auto))
 	}
-	if len(unassigned) > 0 {
-		e.Causes = append(e.Causes, model.Cause{What: string(AssignmentEmpty), Subject: "automatic balancing can't run because these partitions have no replicas: " + model.FirstOf(unassigned, numbersShown, ", "), Holds: true,
-			Evidence: []model.Evidence{e.atTopic(unassigned[0].Topic, fmt.Sprintf("partition %d has no replicas", unassigned[0].Partition), "")},
-			Resumes:  seePartition(unassigned[0])})
+}
+
+// emptyAssignmentsCause returns the cause for partitions that stop automatic balancing because they
+// have no replicas.
+func (e *explainer) emptyAssignmentsCause(partitions []model.TopicPartition) model.Cause {
+	first := partitions[0]
+	return model.Cause{
+		What: string(AssignmentEmpty),
+		Subject: "automatic balancing can't run because these partitions have no replicas: " +
+			model.FirstOf(partitions, numbersShown, ", "),
+		Holds: true,
+		Evidence: []model.Evidence{
+			e.atTopic(first.Topic, fmt.Sprintf("partition %d has no replicas", first.Partition), ""),
+		},
+		Resumes: seePartition(first),
 	}
-	e.Causes = append(e.Causes, e.controllerCauses()...)
-	skew := e.skewCause()
-	o := e.leadershipOpening(total, queued, &left, skew)
-	if skew != nil {
-		e.Causes = append(e.Causes, *skew)
-	}
-	return o
 }
 
 // lopsided reports whether the live brokers' leader counts differ too much to be called balanced,
 // even if the difference is too small for a finding.
-func lopsided(brokers []model.BrokerBalance) bool {
-	least, most := math.MaxInt32, 0
-	for i := range brokers {
-		if b := &brokers[i]; b.Live {
-			least, most = min(least, b.Leads), max(most, b.Leads)
+func lopsided(rows []model.BrokerBalance) bool {
+	fewest := math.MaxInt32
+	most := 0
+	for i := range rows {
+		if row := &rows[i]; row.Live {
+			fewest = min(fewest, row.Leads)
+			most = max(most, row.Leads)
 		}
 	}
-	return most > 2*least+1
+	return most > 2*fewest+1
 }
 
-func (e *explainer) leadershipOpening(total, queued int, left *uncounted, skew *model.Cause) opening {
-	e.State = "balanced"
-	elsewhere, acts := 0, len(e.Causes) > 0 && e.Causes[0].What == LeaderImbalance
-	for i := range e.Balance {
-		elsewhere += e.Balance[i].Elsewhere
-	}
-	if acts {
-		e.State = "imbalanced"
-	} else if skew != nil {
-		e.State = "uneven"
-	}
-	words := fmt.Sprintf("The preferred replica is not the leader for %d of %s", elsewhere, model.Plural(total, "partition"))
-	switch {
-	case left.refused && !e.held():
+// leadershipOpening sets e.State and returns the opening statement. The skew argument is the result
+// of skewCause, and may be nil.
+func (e *explainer) leadershipOpening(tally *leadershipTally, skew *model.Cause) opening {
+	blocked := e.held()
+	if tally.unreadable.refused && !blocked {
 		e.State = notKnown
-		return undecided("The leader distribution is unknown: %s cannot be read", left)
-	case elsewhere == 0 && skew != nil && !e.held():
-		words = sentence(skew.Subject)
-	case elsewhere == 0 && (skew != nil || lopsided(e.Balance)):
-		words = "Every partition is led by its preferred replica"
-	case elsewhere == 0:
-		words = "Leaders are balanced"
+		return undecided("The leader distribution is unknown: %s cannot be read", &tally.unreadable)
 	}
-	if queued > 0 {
-		words += fmt.Sprintf(", not counting %s marked for deletion", model.Plural(queued, "topic"))
-	}
-	words += left.remark()
+
+	overThreshold := len(e.Causes) > 0 && e.Causes[0].What == LeaderImbalance
 	switch {
-	case acts:
-		words += ": " + e.Causes[0].Subject
-	case e.held():
-		words += ", but " + e.Causes[0].Subject
-	case skew != nil && elsewhere > 0:
-		words += ". Besides, " + skew.Subject
+	case overThreshold:
+		e.State = "imbalanced"
+	case skew != nil:
+		e.State = "uneven"
+	default:
+		e.State = "balanced"
 	}
+
+	ledElsewhere := 0
+	for i := range e.Balance {
+		ledElsewhere += e.Balance[i].Elsewhere
+	}
+
+	// Describe the distribution, and say what it leaves out.
+	var text string
+	switch {
+	case ledElsewhere > 0:
+		text = fmt.Sprintf("The preferred replica is not the leader for %d of %s",
+			ledElsewhere, model.Plural(tally.partitions, "partition"))
+	case skew != nil && !blocked:
+		text = sentence(skew.Subject)
+	case skew != nil || lopsided(e.Balance):
+		text = "Every partition is led by its preferred replica"
+	default:
+		text = "Leaders are balanced"
+	}
+	if tally.deletingTopics > 0 {
+		text += fmt.Sprintf(", not counting %s marked for deletion", model.Plural(tally.deletingTopics, "topic"))
+	}
+	text += tally.unreadable.remark()
+
+	// End with the most important cause.
+	switch {
+	case overThreshold:
+		text += ": " + e.Causes[0].Subject
+	case blocked:
+		text += ", but " + e.Causes[0].Subject
+	case skew != nil && ledElsewhere > 0:
+		text += ". Besides, " + skew.Subject
+	}
+
 	e.addBackground(e.controllerEvidence())
-	return e.byCauses(words)
+	return e.byCauses(text)
 }
 
-func (e *explainer) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {
-	row := model.BrokerBalance{Broker: id, Live: e.view.IsLive(id), Unknown: !e.view.ShowsWhoIsDown() && !e.view.IsLive(id), Leads: leads, Preferring: b.total, Elsewhere: len(b.elsewhere),
-		Elects: []string{}, CannotBe: []model.NotElectable{}}
-	if b.total > 0 {
-		row.Percent = 100 * float64(len(b.elsewhere)) / float64(b.total)
-		row.Acts = float64(len(b.elsewhere))/float64(b.total) > float64(limit)/100
+// balanceRow returns a broker's row in the balance table.
+func (e *explainer) balanceRow(id int32, share *preferredShare, leads, thresholdPercent int) model.BrokerBalance {
+	row := model.BrokerBalance{
+		Broker:     id,
+		Live:       e.view.IsLive(id),
+		Unknown:    !e.view.ShowsWhoIsDown() && !e.view.IsLive(id),
+		Leads:      leads,
+		Preferring: share.total,
+		Elsewhere:  len(share.ledElsewhere),
+		Elects:     []string{},
+		CannotBe:   []model.NotElectable{},
 	}
-	for _, tp := range b.elsewhere {
+	if share.total > 0 {
+		row.Percent = 100 * float64(row.Elsewhere) / float64(share.total)
+		row.Acts = float64(row.Elsewhere)/float64(share.total) > float64(thresholdPercent)/100
+	}
+
+	for _, tp := range share.ledElsewhere {
 		if why := e.electionObstacle(tp); why != "" {
 			row.CannotBe = append(row.CannotBe, model.NotElectable{Partition: tp.String(), Why: why})
 		} else if row.Acts {
@@ -163,74 +254,97 @@ func (e *explainer) balanceOf(id int32, b *balance, leads, limit int) model.Brok
 	return row
 }
 
+// butElectionSkews ends the text of a cause that a preferred election would only seem to fix.
 const butElectionSkews = "; however, a manual or automatic preferred election would make leadership less balanced"
 
-// imbalance returns the cause for a broker whose leader imbalance exceeds the threshold for
+// imbalanceCause returns the cause for a broker whose leader imbalance exceeds the threshold for
 // automatic balancing.
-func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
-	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: e.someStates(b.elsewhere),
-		Subject: fmt.Sprintf("broker %d should lead %s (imbalance %.1f%%, "+
-			"threshold %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
-	waiting, unopposed := map[string][]string{}, 0
-	for _, tp := range b.elsewhere {
+func (e *explainer) imbalanceCause(row *model.BrokerBalance, share *preferredShare, auto balancer) model.Cause {
+	cause := model.Cause{
+		What: LeaderImbalance,
+		Subject: fmt.Sprintf("broker %d should lead %s (imbalance %.1f%%, threshold %d%%)",
+			row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage),
+		Holds:    true,
+		Evidence: e.someStates(share.ledElsewhere),
+	}
+
+	electable := 0
+	partitionsByObstacle := map[string][]string{}
+	for _, tp := range share.ledElsewhere {
 		if why := e.notElectable(tp); why != "" {
-			waiting[why] = append(waiting[why], tp.String())
+			partitionsByObstacle[why] = append(partitionsByObstacle[why], tp.String())
 		} else {
-			unopposed++
+			electable++
 		}
 	}
-	isConcentrated := func(tp model.TopicPartition) bool { return e.concentratedTopics()[tp.Topic] }
-	if e.electionSkews() || slices.ContainsFunc(b.elsewhere, isConcentrated) {
-		x.Subject += butElectionSkews
-	} else if promise := auto.promise(); unopposed > 0 && promise != "" {
-		x.Resumes = e.hints(wait("wait for " + promise))
+
+	// Advise waiting for automatic balancing only if it would be an improvement.
+	inConcentratedTopic := func(tp model.TopicPartition) bool { return e.concentratedTopics()[tp.Topic] }
+	if e.electionSkews() || slices.ContainsFunc(share.ledElsewhere, inConcentratedTopic) {
+		cause.Subject += butElectionSkews
+	} else if nextRun := auto.promise(); electable > 0 && nextRun != "" {
+		cause.Resumes = e.hints(wait("wait for " + nextRun))
 	}
-	for _, why := range slices.Sorted(maps.Keys(waiting)) {
-		partitions := model.FirstOf(waiting[why], numbersShown, ", ")
-		x.Resumes = append(x.Resumes, advise("first fix what is blocking "+partitions+" ("+why+")")...)
+	for _, why := range slices.Sorted(maps.Keys(partitionsByObstacle)) {
+		partitions := model.FirstOf(partitionsByObstacle[why], numbersShown, ", ")
+		cause.Resumes = append(cause.Resumes, advise("first fix what is blocking "+partitions+" ("+why+")")...)
 	}
+
 	if !row.Live && !row.Unknown {
-		x.BlockedBy = []string{because(row.Broker)}
+		cause.BlockedBy = []string{because(row.Broker)}
 	}
 	if e.knows(state.ControllerMemory) && !auto.on {
-		x.Evidence = append(x.Evidence, remembers("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
+		cause.Evidence = append(cause.Evidence,
+			remembers("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
 	}
-	return x
+	return cause
 }
 
-// ReplicasUneven is the word for a cause: no order of the replicas gives each broker its share of the leaders.
+// ReplicasUneven is the Cause.What value used if no order of the replicas would give each broker its
+// share of the leaders.
 const ReplicasUneven = "replicas-uneven"
 
 // skewCause returns a cause if leadership would remain uneven even with every partition led by its
 // preferred replica. Otherwise it returns nil.
 func (e *explainer) skewCause() *model.Cause {
 	skew := e.skew()
-	misplaced := skew.Placement && !e.pasted() // other topics may make up for those of a paste
+	// Pasted tool output may omit topics that make up for an uneven placement.
+	misplaced := skew.Placement && !e.pasted()
 	if e.view.KRaft || (!skew.Reordering && !misplaced) {
 		return nil
 	}
-	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are unevenly spread, so elections alone " +
-		"won't balance the leaders: " + e.skewText()}
+
+	cause := &model.Cause{}
 	most, fewest := e.skewExtremes()
-	if !skew.Reordering {
-		x.What, x.Subject = ReplicasUneven, "the replicas are unevenly spread, so neither elections nor reordering will balance the leaders: "+e.skewText()
-		x.Resumes = advise(fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
+	if skew.Reordering {
+		cause.What = string(PreferredReplicasUneven)
+		cause.Subject = "the preferred replicas are unevenly spread, so elections alone won't balance the leaders: "
+	} else {
+		cause.What = ReplicasUneven
+		cause.Subject = "the replicas are unevenly spread, so neither elections nor reordering will balance the leaders: "
+		cause.Resumes = advise(
+			fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
 	}
-	if e.pasted() { // it has no finding that would bring the remedy
-		x.Resumes = e.hints(e.balanceLeaders().withoutTrial())
+	cause.Subject += e.skewText()
+
+	// A finding normally supplies the remedy for skew, but pasted output has no such finding.
+	if e.pasted() {
+		cause.Resumes = e.hints(e.balanceLeaders().withoutTrial())
 	}
+
+	// Cite the first few topics that prefer the most overloaded broker.
 	for t := range e.topicsPreferring() {
 		if e.pasted() && e.view.TopicCount == 1 {
-			x.Resumes = e.hints(balanceTopic(t.Name))
+			cause.Resumes = e.hints(balanceTopic(t.Name))
 		}
-		says := fmt.Sprintf("broker %d is the preferred "+
-			"replica for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
-		x.Evidence = append(x.Evidence, e.atTopic(t.Name, says, ""))
-		if len(x.Evidence) == FewLines {
+		description := fmt.Sprintf("broker %d is the preferred replica for %d of %s",
+			most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
+		cause.Evidence = append(cause.Evidence, e.atTopic(t.Name, description, ""))
+		if len(cause.Evidence) == FewLines {
 			break
 		}
 	}
-	return x
+	return cause
 }
 
 // topicSkewCause returns a cause if one broker is the preferred leader for all of a topic's
@@ -240,19 +354,26 @@ func (e *explainer) topicSkewCause(topic string) *model.Cause {
 	if !found || e.view.KRaft || e.znodes.CheckTopicFacts(topic, state.Assignments) != nil {
 		return nil
 	}
-	return &model.Cause{What: string(PreferredReplicasUneven), Resumes: e.hints(balanceTopic(topic)),
-		Subject:  fmt.Sprintf("broker %d is first in every replica list for %s, so an election won't spread its leaders", id, topic),
-		Evidence: []model.Evidence{e.znodeEvidence(model.TopicPath(topic))}}
+	return &model.Cause{
+		What: string(PreferredReplicasUneven),
+		Subject: fmt.Sprintf("broker %d is first in every replica list for %s, so an election won't spread its leaders",
+			id, topic),
+		Evidence: []model.Evidence{e.znodeEvidence(model.TopicPath(topic))},
+		Resumes:  e.hints(balanceTopic(topic)),
+	}
 }
 
-func showRequestedMoves(e *explainer, _ *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a reassignment request", "")}
+// showRequestedMoves is a Rule.Explain that cites the reassignment request as the only evidence.
+func showRequestedMoves(e *explainer, _ *model.Finding, cause *model.Cause) {
+	cause.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a reassignment request", "")}
 }
 
-func (e *explainer) explainPendingElection(f *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{e.at(f.Path, "a preferred election request", "")}
+// explainPendingElection is the Rule.Explain for a preferred election that hasn't been carried out.
+func (e *explainer) explainPendingElection(f *model.Finding, cause *model.Cause) {
+	cause.Evidence = []model.Evidence{e.at(f.Path, "a preferred election request", "")}
 	if tp, found := e.neverLedInElection(); found {
-		x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-		x.Holds, x.Evidence = true, append(x.Evidence, e.stateEvidence(tp))
+		cause.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
+		cause.Holds = true
+		cause.Evidence = append(cause.Evidence, e.stateEvidence(tp))
 	}
 }
