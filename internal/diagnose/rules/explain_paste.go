@@ -8,53 +8,86 @@ import (
 	"kstate/model"
 )
 
-// ofPaste explains the subject using only pasted tool output, such as that of kafka-topics.sh --describe.
+// This file explains a paste, which is the output of a tool such as kafka-topics.sh --describe that
+// the user supplied instead of a connection to ZooKeeper. A paste shows leaders, ISRs and
+// assignments, but it may cover only some topics and often doesn't say which brokers are up.
+
+// ofPaste explains the subject using only what the paste shows.
 func (e *explainer) ofPaste() opening {
-	e.State, e.NotKnown = notKnown, e.znodes.NotKnown()
+	e.State = notKnown
+	e.NotKnown = e.znodes.NotKnown()
+
 	s := e.Subject
 	tp := model.TP(s.Topic, s.Partition)
 	p := e.view.Partition(tp)
-	switch {
-	case s.Kind == model.PartitionSubject && p != nil:
-		return e.partitionByState(tp, p)
-	case s.Kind == model.ReplicaSubject && p != nil && slices.Contains(p.Assignment.Replicas, s.Broker):
-		return e.replicaByState(tp, p)
-	case s.Kind == model.TopicSubject && e.view.KnowsTopic(s.Topic):
-		return e.topicOfPaste(e.view.Topic(s.Topic))
-	case s.Kind == model.BrokerSubject && (e.view.Hosts(s.Broker) > 0 || e.view.IsLive(s.Broker)):
-		return e.brokerOfPaste(s.Broker)
-	case s.Kind == model.LeadershipSubject && e.znodes.Config().Paste.Partitions:
-		o := e.leadership()
-		o.words = "In the pasted topics: " + o.words
-		return o
-	case s.Kind == model.LeadershipSubject:
-		return undecided("The leader distribution is unknown: the paste covers only some partitions")
-	case s.Kind == model.ControllerSubject && e.status().ID >= 0:
+
+	switch s.Kind {
+	case model.PartitionSubject:
+		if p != nil {
+			return e.partitionByState(tp, p)
+		}
+	case model.ReplicaSubject:
+		if p != nil && slices.Contains(p.Assignment.Replicas, s.Broker) {
+			return e.replicaByState(tp, p)
+		}
+	case model.TopicSubject:
+		if e.view.KnowsTopic(s.Topic) {
+			return e.topicOfPaste(e.view.Topic(s.Topic))
+		}
+	case model.BrokerSubject:
+		if e.view.Hosts(s.Broker) > 0 || e.view.IsLive(s.Broker) {
+			return e.brokerOfPaste(s.Broker)
+		}
+	case model.LeadershipSubject:
+		if !e.znodes.Config().Paste.Partitions {
+			return undecided("The leader distribution is unknown: the paste covers only some partitions")
+		}
+		statement := e.leadership()
+		statement.words = "In the pasted topics: " + statement.words
+		return statement
+	case model.ControllerSubject:
+		if e.status().ID < 0 {
+			return undecided("The controller is unknown: the paste does not show it")
+		}
 		e.State = string(e.status().Status)
 		return well("The paste names broker %d as the controller", e.status().ID)
-	case s.Kind == model.ControllerSubject:
-		return undecided("The controller is unknown: the paste does not show it")
 	}
-	o := undecided("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
-	if s.Kind == model.TopicSubject { // it may have the name, with an error
-		o = undecided("The paste shows no partitions for topic %s", model.Printable(s.Name()))
-	}
-	if near := e.nearInPaste(s); len(near) > 0 {
-		o.words += "; it includes " + model.Printable(model.FirstOf(near, nearShown, ", "))
-	}
-	return o
+	return e.missingFromPaste(s)
 }
 
+// missingFromPaste says that the paste doesn't show s, and suggests names that it does show.
+func (e *explainer) missingFromPaste(s model.Subject) opening {
+	name := model.Printable(s.Name())
+	statement := undecided("The paste does not show %s %s", s.Kind, name)
+	if s.Kind == model.TopicSubject {
+		// The paste may still mention the topic, with an error in place of its partitions.
+		statement = undecided("The paste shows no partitions for topic %s", name)
+	}
+
+	if suggestions := e.nearInPaste(s); len(suggestions) > 0 {
+		statement.words += "; it includes " + model.Printable(model.FirstOf(suggestions, nearShown, ", "))
+	}
+	return statement
+}
+
+// topicOfPaste explains a topic that the paste shows.
 func (e *explainer) topicOfPaste(t *model.Topic) opening {
-	if e.view.IsQueued(t.Name) {
-		e.State = deletionQueued
-		x := model.Cause{What: string(DeletionMarked), Subject: e.pastedDeletionWait(t), Holds: true, Evidence: []model.Evidence{inPaste("%s is marked for deletion", t.Name)}}
-		e.Causes = append(e.Causes, x)
-		return undecided("%s is marked for deletion: %s", t.Name, x.Subject)
+	if !e.view.IsQueued(t.Name) {
+		return well("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name).then(and)
 	}
-	return well("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name).then(and)
+
+	e.State = deletionQueued
+	cause := model.Cause{
+		What:     string(DeletionMarked),
+		Subject:  e.pastedDeletionWait(t),
+		Holds:    true,
+		Evidence: []model.Evidence{inPaste("%s is marked for deletion", t.Name)},
+	}
+	e.Causes = append(e.Causes, cause)
+	return undecided("%s is marked for deletion: %s", t.Name, cause.Subject)
 }
 
+// hasReplicaOn reports whether any partition of t is assigned to the broker.
 func hasReplicaOn(t *model.Topic, id int32) bool {
 	for _, p := range t.Partitions() {
 		if slices.Contains(p.Assignment.Replicas, id) {
@@ -64,31 +97,48 @@ func hasReplicaOn(t *model.Topic, id int32) bool {
 	return false
 }
 
+// brokerOfPaste explains whether a broker is up, and which of the pasted partitions are waiting for it.
 func (e *explainer) brokerOfPaste(id int32) opening {
-	w, st := e.work(id), e.view.BrokerStatus(id).State
-	e.State = string(st)
-	var o opening
+	load := e.work(id)
+	brokerState := e.view.BrokerStatus(id).State
+	e.State = string(brokerState)
+
+	var statement opening
 	switch {
-	case st == model.BrokerDead:
-		o = unwell("Broker %d is down: it is missing from the broker list", id)
-	case st == model.BrokerUnknown:
-		o = undecided("Cannot tell whether broker %d is up: it is not in the ISR of any partition with a leader", id)
+	case brokerState == model.BrokerDead:
+		statement = unwell("Broker %d is down: it is missing from the broker list", id)
+	case brokerState == model.BrokerUnknown:
+		statement = undecided("Cannot tell whether broker %d is up: it is not in the ISR of any partition with a leader", id)
 	case e.view.Unlisted:
-		o = well("Broker %d seems to be up", id)
+		// The paste has no list of live brokers, so the state was inferred from the partitions.
+		statement = well("Broker %d seems to be up", id)
 	default:
-		o = well("Broker %d is up", id)
+		statement = well("Broker %d is up", id)
 	}
-	o.words += fmt.Sprintf(". In the paste, it hosts %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
-	cause := func(kind Kind, list []model.TopicPartition, format string) {
-		if len(list) > 0 {
-			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: e.someStates(list), Resumes: e.hints(e.lookAt([]int32{id})...),
-				Subject: fmt.Sprintf(format, model.Plural(len(list), "partition"), model.FirstOf(list, numbersShown, ", "))})
-		}
+	statement.words += fmt.Sprintf(". In the paste, it hosts %s and leads %d",
+		model.Plural(load.hosts, "replica"), load.leads)
+
+	if len(load.offline) > 0 {
+		statement.well = state.No
+		e.addPastedBrokerCause(id, OfflinePartition, load.offline,
+			"it was the last in-sync replica for %s with no leader: %s")
 	}
-	cause(OfflinePartition, w.offline, "it was the last in-sync replica for %s with no leader: %s")
-	cause(UnderReplicated, w.lagging, "it is out of sync for %s: %s")
-	if len(w.offline) > 0 {
-		o.well = state.No
+	if len(load.lagging) > 0 {
+		e.addPastedBrokerCause(id, UnderReplicated, load.lagging, "it is out of sync for %s: %s")
 	}
-	return o
+	return statement
+}
+
+// addPastedBrokerCause adds a blocking cause for partitions that are waiting for a broker. The format
+// receives the number of partitions and their names.
+func (e *explainer) addPastedBrokerCause(id int32, kind Kind, partitions []model.TopicPartition, format string) {
+	count := model.Plural(len(partitions), "partition")
+	names := model.FirstOf(partitions, numbersShown, ", ")
+	e.Causes = append(e.Causes, model.Cause{
+		What:     string(kind),
+		Subject:  fmt.Sprintf(format, count, names),
+		Holds:    true,
+		Evidence: e.someStates(partitions),
+		Resumes:  e.hints(e.lookAt([]int32{id})...),
+	})
 }

@@ -13,61 +13,77 @@ import (
 // rows in each table. A limit of 0 shows everything.
 func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 	p := term.NewPrinter(w)
-	for lines := e.Lines(limit); len(lines) > 0; {
-		n := leading(lines, isRow)
-		if n > 0 {
-			printTable(p, lines[:n])
-			lines = lines[n:]
+	shortenEvidence := p.OnTerminal() && limit > 0
+
+	lines := e.Lines(limit)
+	for len(lines) > 0 {
+		// A table's rows are printed together, so that their columns line up.
+		if rows := countLeadingLines(lines, isTableRow); rows > 0 {
+			printTable(p, lines[:rows])
+			lines = lines[rows:]
 			continue
 		}
-		first := &lines[0]
-		printLine(p, first, e)
+
+		line := &lines[0]
 		lines = lines[1:]
-		n = leading(lines, func(l *model.ExplanationLine) bool { return l.Kind == model.EvidenceLine })
-		if p.OnTerminal() && limit > 0 && first.Kind == model.HeadingLine && n > evidenceShown+1 {
+		printLine(p, line, e)
+
+		// Cut a long list of evidence below a heading, unless that would hide only one line.
+		evidence := countLeadingLines(lines, isEvidenceLine)
+		if shortenEvidence && line.Kind == model.HeadingLine && evidence > evidenceShown+1 {
 			for i := range evidenceShown {
 				printLine(p, &lines[i], e)
 			}
-			p.More(n - evidenceShown)
-			lines = lines[n:]
+			p.More(evidence - evidenceShown)
+			lines = lines[evidence:]
 		}
 	}
 	return p.Flush()
 }
 
-// evidenceShown is how much evidence a terminal gets, so that the answer stays in sight.
+// evidenceShown is the number of lines to which a long list of evidence is cut on a terminal, so that
+// the answer above it doesn't scroll out of sight.
 const evidenceShown = 8
 
-// leading returns the length of the longest prefix of lines in which every line satisfies the predicate.
-func leading(lines []model.ExplanationLine, is func(*model.ExplanationLine) bool) (n int) {
-	for n < len(lines) && is(&lines[n]) {
+// countLeadingLines returns the number of consecutive lines at the start of lines that match.
+func countLeadingLines(lines []model.ExplanationLine, matches func(*model.ExplanationLine) bool) int {
+	n := 0
+	for n < len(lines) && matches(&lines[n]) {
 		n++
 	}
 	return n
 }
 
-func isRow(l *model.ExplanationLine) bool { return l.Parts != nil && l.Parts.Cells != nil }
+func isTableRow(line *model.ExplanationLine) bool {
+	return line.Parts != nil && line.Parts.Cells != nil
+}
+
+func isEvidenceLine(line *model.ExplanationLine) bool { return line.Kind == model.EvidenceLine }
 
 // printTable prints lines as a table, using the first line as the header. To save space on a terminal, it
 // omits columns whose values are all unknown, since the explanation lists its unknowns separately.
 func printTable(p *term.Printer, lines []model.ExplanationLine) {
-	known := make([]bool, len(lines[0].Parts.Cells))
-	for _, l := range lines[1:] {
-		for i, cell := range l.Parts.Cells {
-			known[i] = known[i] || cell != model.UnknownCell
+	hasKnownValue := make([]bool, len(lines[0].Parts.Cells))
+	for _, line := range lines[1:] {
+		for column, cell := range line.Parts.Cells {
+			if cell != model.UnknownCell {
+				hasKnownValue[column] = true
+			}
 		}
 	}
+
 	table := term.NewTable()
-	for y, l := range lines {
+	for i, line := range lines {
 		style := term.Plain
-		if y == 0 {
+		if i == 0 {
 			style = term.Faint
-		} else if l.Parts.Down {
+		} else if line.Parts.Down {
 			style = term.Removed
 		}
+
 		var row []term.Span
-		for i, cell := range l.Parts.Cells {
-			if known[i] || !p.OnTerminal() {
+		for column, cell := range line.Parts.Cells {
+			if hasKnownValue[column] || !p.OnTerminal() {
 				row = append(row, style.Of(cell))
 			}
 		}
@@ -76,35 +92,39 @@ func printTable(p *term.Printer, lines []model.ExplanationLine) {
 	p.Table(table)
 }
 
-func printLine(p *term.Printer, l *model.ExplanationLine, e *model.Explanation) {
-	switch l.Kind {
+// printLine prints one line of e that isn't part of a table, in the style for its kind.
+func printLine(p *term.Printer, line *model.ExplanationLine, e *model.Explanation) {
+	switch line.Kind {
 	case model.AnswerLine:
 		style := answerStyle(e)
-		p.Verdict(style, style.Of(l.Text))
-	case model.HoldsLine:
-		printCause(p, l, term.Bad)
-	case model.RemarkLine:
-		printCause(p, l, term.Warn)
-	case model.ResumesLine:
-		p.Item(labelStyle(l.Parts.Case).Of(l.Text[:l.Indent]), remedySpans(l.Parts.Remedy)...)
+		p.Verdict(style, style.Of(line.Text))
+	case model.HoldsLine: // a blocking cause
+		printCause(p, line, term.Bad)
+	case model.RemarkLine: // any other cause
+		printCause(p, line, term.Warn)
+	case model.ResumesLine: // a remedy
+		label := line.Text[:line.Indent]
+		p.Item(labelStyle(line.Parts.Case).Of(label), remedySpans(line.Parts.Remedy)...)
 	case model.HeadingLine:
-		if l.Parts != nil {
-			p.More(l.Parts.More)
+		if line.Parts != nil {
+			// The line stands for the entries that were omitted from a list.
+			p.More(line.Parts.More)
 		} else {
-			p.Line(term.Heading.Of(l.Text))
+			p.Line(term.Heading.Of(line.Text))
 		}
 	default:
-		p.Line(term.Faint.Of(l.Text))
+		p.Line(term.Faint.Of(line.Text))
 	}
 }
 
 // printCause prints a line that describes a cause, prefixed with the given style's symbol. If the
 // line describes an effect, it is indented and has no symbol.
-func printCause(p *term.Printer, l *model.ExplanationLine, style term.Style) {
-	if strings.HasPrefix(l.Text, " ") {
-		p.Item(style.Of(l.Text[:l.Indent]), term.Plain.Of(l.Text[l.Indent:]))
+func printCause(p *term.Printer, line *model.ExplanationLine, style term.Style) {
+	isEffect := strings.HasPrefix(line.Text, " ")
+	if isEffect {
+		p.Item(style.Of(line.Text[:line.Indent]), term.Plain.Of(line.Text[line.Indent:]))
 	} else {
-		p.Verdict(style, term.Strong.Of(l.Text))
+		p.Verdict(style, term.Strong.Of(line.Text))
 	}
 }
 
