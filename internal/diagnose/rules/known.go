@@ -41,10 +41,10 @@ type knownCluster struct {
 	kept               func() *keptZnodes
 	clusterFindings    func() []model.Finding // each explanation needs them
 	topics             func() []state.TopicStatus
-	replication        func() *replicationSeen
+	replication        func() *replicationSummary
 	controllerTrouble  func() Kind
 	failing            func() (model.TopicPartition, error) // see failingElection
-	backlogs           func() map[throttledSide][]int64
+	throttleBacklogs   func() map[throttleID][]int64
 	electing           func() map[model.TopicPartition]bool
 	movesRequested     func() map[model.TopicPartition]bool
 	runningThrottles   func() []int64
@@ -62,8 +62,8 @@ type knownCluster struct {
 	rolledBack         func() []state.ReportedPartition
 	lastCopies         func() map[model.TopicPartition][]int32
 	halfDeleted        func() map[string]state.Verdict
-	subjects           map[Kind]map[string]bool // of findings; see Reached
-	diverged           map[string]bool          // by topic; see atTopic
+	findingKeys        map[Kind]map[string]bool // of findings; see Reached
+	assignmentDiffers  map[string]bool          // by topic; see atTopic
 	lastSettings       struct {
 		topic  string
 		data   []byte
@@ -107,9 +107,9 @@ func (c *knownCluster) prepare() {
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.halfDeleted = sync.OnceValue(c.findHalfDeleted)
 	c.protocol = sync.OnceValue(c.parseProtocol)
-	c.subjects = map[Kind]map[string]bool{}
-	c.diverged = map[string]bool{}
-	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
+	c.findingKeys = map[Kind]map[string]bool{}
+	c.assignmentDiffers = map[string]bool{}
+	c.throttleBacklogs, c.orphanedSettings = sync.OnceValue(c.measureThrottleBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
 	c.isolatedLeaders = sync.OnceValue(c.findIsolatedLeaders)
 	c.usualReplicas = sync.OnceValue(c.countUsualReplicas)

@@ -61,10 +61,10 @@ func (c *knownCluster) othersCanTakeOver(id int32) bool {
 	return len(successors) > 0 && !slices.ContainsFunc(sorted(successors), c.znodes.IsStale)
 }
 
-// staleRoot returns the ID of the broker under which the given broker's stale metadata is reported.
+// staleReportedUnder returns the ID of the broker under which the given broker's stale metadata is reported.
 // This is normally the same broker. However, if all brokers disagree with ZooKeeper about the
 // controller, a single broker's finding covers them all.
-func (c *knownCluster) staleRoot(id int32) int32 {
+func (c *knownCluster) staleReportedUnder(id int32) int32 {
 	all := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
 	switch {
 	case !slices.Contains(all, id):

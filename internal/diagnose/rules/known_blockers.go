@@ -44,7 +44,7 @@ type blocker struct {
 // isStall reports whether b is a kind of blocker that can be detected only while the controller is idle.
 func (b blocker) isStall() bool { return b.kind >= unconfirmedReplica }
 
-func (b blocker) isOfBroker() bool {
+func (b blocker) namesBroker() bool {
 	return b.kind >= downHost && b.kind <= unconfirmedReplica && b.kind != movingPartition && b.kind != unseenResponse
 }
 

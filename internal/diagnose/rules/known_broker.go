@@ -72,7 +72,7 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 
 // holdsDeletion reports whether the topic's pending deletion is waiting for the broker.
 func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
-	return slices.ContainsFunc(c.deletionBlockers(topic), func(b blocker) bool { return b.isOfBroker() && b.broker == id })
+	return slices.ContainsFunc(c.deletionBlockers(topic), func(b blocker) bool { return b.namesBroker() && b.broker == id })
 }
 
 func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
@@ -260,16 +260,16 @@ func (c *knownCluster) idleBrokers() []int32 {
 	return slices.DeleteFunc(model.BrokerIDs(c.view.Brokers()), func(id int32) bool { return c.view.Hosts(id) > 0 || c.view.TopicCount == 0 })
 }
 
-// replicationSeen summarizes the health of replication between brokers, judging by the ISRs of the
+// replicationSummary summarizes the health of replication between brokers, judging by the ISRs of the
 // online partitions.
-type replicationSeen struct {
+type replicationSummary struct {
 	synced       map[int32]bool // with any other broker
 	behind       map[int32]int  // replicas that are not in sync, although their directory and both brokers work
 	nobodyInSync bool
 }
 
-func (c *knownCluster) measureReplication() *replicationSeen {
-	seen := &replicationSeen{synced: map[int32]bool{}, behind: map[int32]int{}}
+func (c *knownCluster) measureReplication() *replicationSummary {
+	seen := &replicationSummary{synced: map[int32]bool{}, behind: map[int32]int{}}
 	brokerFault := map[int32]bool{}
 	for _, id := range c.view.Live() {
 		brokerFault[id] = c.brokerFault(id) != ""
@@ -296,7 +296,7 @@ func (c *knownCluster) measureReplication() *replicationSeen {
 
 // root returns the Finding.Because value that blames a replica's lag on a cluster-wide replication
 // failure. It returns "" unless all brokers are out of sync.
-func (s *replicationSeen) root() string {
+func (s *replicationSummary) root() string {
 	if s.nobodyInSync {
 		return replicationRoot
 	}

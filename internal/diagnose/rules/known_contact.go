@@ -44,9 +44,9 @@ func (c *knownCluster) interBrokerListener() string {
 	return c.znodes.Config().Listener()
 }
 
-// outOfReach reports whether other brokers can't connect to the broker because it advertises a
+// localInterBrokerAddress reports whether other brokers can't connect to the broker because it advertises a
 // local-only inter-broker address. If so, it also returns the address.
-func (c *knownCluster) outOfReach(id int32) (localAddress, bool) {
+func (c *knownCluster) localInterBrokerAddress(id int32) (localAddress, bool) {
 	a := c.localAddresses()[id]
 	return a, a.interBroker
 }
@@ -59,7 +59,7 @@ func (c *knownCluster) unreachableHosts(topic string) (out []localAddress) {
 		return nil
 	}
 	for _, id := range c.hosts(topic) {
-		if a, cut := c.outOfReach(id); cut && id != c.status().ID {
+		if a, cut := c.localInterBrokerAddress(id); cut && id != c.status().ID {
 			out = append(out, a)
 		}
 	}
@@ -187,7 +187,7 @@ func (c *knownCluster) firstOutOfAction(ids ...int32) string {
 		switch kind := c.brokerFault(id); kind {
 		case "":
 		case BrokerMetadataStale:
-			return cmp.Or(c.missedReturnRoot(id), rootOf(kind, c.staleRoot(id)))
+			return cmp.Or(c.missedReturnRoot(id), rootOf(kind, c.staleReportedUnder(id)))
 		default:
 			return rootOf(kind, id)
 		}

@@ -185,13 +185,13 @@ func (c *knownCluster) Reached(f *model.Finding) bool {
 		return rule.Goal(c, f)
 	}
 	identity := func(f *model.Finding) string { return subjectOf(f) + " " + f.Path }
-	if c.subjects[rule.Kind] == nil {
-		c.subjects[rule.Kind] = map[string]bool{}
+	if c.findingKeys[rule.Kind] == nil {
+		c.findingKeys[rule.Kind] = map[string]bool{}
 		for _, other := range c.FindingsOf(rule.Kind) {
-			c.subjects[rule.Kind][identity(&other)] = true
+			c.findingKeys[rule.Kind][identity(&other)] = true
 		}
 	}
-	return !c.subjects[rule.Kind][identity(f)]
+	return !c.findingKeys[rule.Kind][identity(f)]
 }
 
 // firstOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.

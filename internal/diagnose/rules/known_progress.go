@@ -85,7 +85,7 @@ func (c *knownCluster) secondsLeft(r model.Replica, leader, follower state.Log) 
 		return 0
 	}
 	rate := float64(follower.Growth)
-	if limits := c.rateLimits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker); len(limits) > 0 && !limits[0].doubtful {
+	if limits := c.rateLimits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker); len(limits) > 0 && !limits[0].mayBeIgnored {
 		rate = math.Inf(1)
 		for _, l := range limits {
 			rate = min(rate, float64(l.rate)*c.shareOfThrottle(l, missing))
@@ -97,8 +97,8 @@ func (c *knownCluster) secondsLeft(r model.Replica, leader, follower state.Log) 
 	return float64(missing) / rate
 }
 
-// A throttledSide identifies a broker's leader or follower throttle.
-type throttledSide struct {
+// A throttleID identifies a broker's leader or follower throttle.
+type throttleID struct {
 	side   throttleSide
 	broker int32
 }
@@ -108,22 +108,22 @@ type throttledSide struct {
 // the replicas that are still catching up.
 func (c *knownCluster) shareOfThrottle(l rateLimit, missing int64) float64 {
 	var all int64
-	for _, other := range c.backlogs()[throttledSide{l.side, l.broker}] {
+	for _, other := range c.throttleBacklogs()[throttleID{l.side, l.broker}] {
 		all += min(other, missing)
 	}
 	return float64(missing) / float64(max(all, missing))
 }
 
-// measureBacklogs returns, for each throttle, the number of bytes that each replica subject to it
+// measureThrottleBacklogs returns, for each throttle, the number of bytes that each replica subject to it
 // still has to fetch.
-func (c *knownCluster) measureBacklogs() map[throttledSide][]int64 {
-	out := map[throttledSide][]int64{}
+func (c *knownCluster) measureThrottleBacklogs() map[throttleID][]int64 {
+	out := map[throttleID][]int64{}
 	for tp, p := range neededPartitions(c.view) {
 		for _, id := range c.catchingUp(tp, p) {
 			leader, _ := c.sizedLog(p.Leader(), tp)
 			follower, _ := c.sizedLog(id, tp)
 			for _, l := range c.rateLimits(tp, p.Leader(), id) {
-				key := throttledSide{l.side, l.broker}
+				key := throttleID{l.side, l.broker}
 				out[key] = append(out[key], leader.Bytes-copiedBytes(leader, follower))
 			}
 		}

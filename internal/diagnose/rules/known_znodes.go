@@ -35,10 +35,10 @@ func (c *knownCluster) at(path, says, missing string) model.Evidence {
 // controller's in-memory assignment differs from the znode, which can happen after a manual edit or
 // at the end of a deletion.
 func (c *knownCluster) atTopic(topic, says, missing string) model.Evidence {
-	diverged, compared := c.diverged[topic]
+	diverged, compared := c.assignmentDiffers[topic]
 	if !compared {
 		diverged = c.knows(state.ControllerMemory) && c.assignmentsDiverge(topic)
-		c.diverged[topic] = diverged
+		c.assignmentDiffers[topic] = diverged
 	}
 	if diverged {
 		says = "differs from the controller's memory; in memory: " + says
