@@ -12,11 +12,11 @@ type Memory struct {
 	View       *model.View
 	Controller model.ControllerStatus
 	Config     engine.Config
-	Settings   *config.Broker // of the brokers; may be nil
+	Settings   *config.Broker // the brokers' configs; may be nil
 	Channels   []model.Channel
-	Now        int64                         // ms since 1970
-	Queued     int                           // events not finished, the running one included
-	Peek       func(path string) model.Znode // reads a znode; nil if none can be read
+	Now        int64                         // in Unix milliseconds
+	Queued     int                           // the number of unfinished events, including the running one
+	Peek       func(path string) model.Znode // reads a znode; nil if znodes can't be read
 }
 
 // input holds the data that a Checker reads. OfCluster and OfMemory fill in the same fields, and
@@ -27,10 +27,12 @@ type input struct {
 	settings state.Settings
 	known    state.Coverage
 	reader   znodeReader
-	// znodes has the config, and what only a whole tree or the brokers show. It is empty if nobody has read one.
+
+	// znodes holds the broker configs, and the facts that come from reading all of ZooKeeper or from
+	// querying the brokers. In a Checker from OfMemory, it holds only the configs.
 	znodes *state.Cluster
 
-	// These are zero without state.ControllerMemory.
+	// These are copied from Memory. They are zero in a Checker from OfCluster.
 	channels []model.Channel
 	now      int64
 	queued   int
@@ -40,22 +42,30 @@ type input struct {
 // missing for individual topics.
 func (in *input) knows(facts state.Facts) bool { return in.known.Missing("")&facts == 0 }
 
+// status returns the controller's ID and status.
 func (in *input) status() model.ControllerStatus { return in.role }
 
 // given returns the known broker configs.
 func (in *input) given() *config.Broker { return in.znodes.Config().Settings }
 
+// release returns the range of Kafka releases that the brokers may be running.
 func (in *input) release() model.Release { return in.znodes.Release() }
 
+func (in *input) brokerTraits() engine.BrokerTraits { return in.given().Traits(in.release()) }
+
+// predates24 reports whether the controller is known to be older than Kafka 2.4.
 func (in *input) predates24() bool { return in.znodes.Predates24() }
 
+// unclean reports whether the topic allows unclean leader election.
 func (in *input) unclean(topic string) bool { return in.settings.AllowsUnclean(topic, in.role.ID) }
 
+// deleteEnabled reports whether topic deletion is enabled.
 func (in *input) deleteEnabled() bool {
-	on, _ := in.znodes.DeletionSwitch()
-	return on
+	enabled, _ := in.znodes.DeletionSwitch()
+	return enabled
 }
 
+// parseProtocol returns the inter-broker protocol version, or that of Kafka 3.9 if the config is invalid.
 func (in *input) parseProtocol() model.InterBrokerProtocol {
 	if ibp, err := in.znodes.Config().Protocol(); err == nil {
 		return ibp
@@ -65,11 +75,14 @@ func (in *input) parseProtocol() model.InterBrokerProtocol {
 
 // A znodeReader reads individual znodes.
 type znodeReader interface {
+	// Lookup returns whether a znode exists and, if so, its version.
 	Lookup(path string) state.ZnodeInfo
+	// Znode returns a znode with its data, or false if the reader has none. A failed read sets Znode.Err.
 	Znode(path string) (model.Znode, bool)
 	childCount(path string) int
 }
 
+// A treeReader is a znodeReader for a cluster whose znodes have already been read.
 type treeReader struct {
 	*state.Cluster
 	kept func() *keptZnodes
@@ -79,16 +92,17 @@ func (r treeReader) childCount(path string) int { return len(r.kept().below[path
 
 // A peekReader is a znodeReader that reads znodes on demand through a callback and caches the results.
 type peekReader struct {
-	peek func(path string) model.Znode // may be nil
-	seen map[string]model.Znode
+	peek func(path string) model.Znode // nil if znodes can't be read
+	seen map[string]model.Znode        // the znodes read so far, by path
 }
 
 func (r peekReader) Znode(path string) (model.Znode, bool) {
 	if r.peek == nil {
 		return model.Znode{Path: path, Err: "it was not read"}, true
 	}
-	z, ok := r.seen[path]
-	if !ok {
+
+	z, cached := r.seen[path]
+	if !cached {
 		z = r.peek(path)
 		r.seen[path] = z
 	}

@@ -7,18 +7,22 @@ import (
 	"kstate/model"
 )
 
+// nearShown is the most brokers that near suggests.
 const nearShown = 5
 
-// near returns existing names to suggest when the subject s doesn't exist.
+// near returns existing names to suggest when the user asks about a subject that doesn't exist,
+// such as a misspelled topic.
 func (c *knownCluster) near(s model.Subject) []string {
 	switch s.Kind {
 	case model.TopicSubject:
 		return spell.Near(s.Topic, c.topicNames())
+
 	case model.PartitionSubject, model.ReplicaSubject:
 		if t := c.view.Topic(s.Topic); t != nil && t.PartitionCount() > 0 {
-			return partitionsOf(t)
+			return []string{describePartitionRange(t)}
 		}
 		return spell.Near(s.Topic, c.topicNames())
+
 	case model.BrokerSubject:
 		var names []string
 		for _, b := range c.view.Brokers() {
@@ -29,21 +33,22 @@ func (c *knownCluster) near(s model.Subject) []string {
 	return nil
 }
 
-// partitionsOf returns a one-element slice that describes a topic's range of partitions, such as
-// "orders-0 to orders-5".
-func partitionsOf(t *model.Topic) []string {
+// describePartitionRange describes a topic's partitions, as in "orders-0 to orders-5".
+func describePartitionRange(t *model.Topic) string {
 	var first, last int32
-	n := 0
-	for i := range t.Partitions() {
-		if n == 0 {
-			first = i
+	count := 0
+	for n := range t.Partitions() {
+		if count == 0 {
+			first = n
 		}
-		last, n = i, n+1
+		last = n
+		count++
 	}
-	if n == 1 {
-		return []string{model.TP(t.Name, first).String()}
+
+	if count == 1 {
+		return model.TP(t.Name, first).String()
 	}
-	return []string{model.TP(t.Name, first).String() + " to " + model.TP(t.Name, last).String()}
+	return model.TP(t.Name, first).String() + " to " + model.TP(t.Name, last).String()
 }
 
 // topicNames returns the sorted names of all topics, including any that exist only as a deletion request.

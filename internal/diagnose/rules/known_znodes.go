@@ -10,42 +10,62 @@ import (
 	"kstate/model"
 )
 
+// This file reads individual znodes and cites them as evidence. A model.Evidence is one line of
+// support for a diagnosis, usually a znode's path and version with a summary of its contents.
+
 // lookup reports whether the znode at path exists and, if so, its version.
 func (c *knownCluster) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
 
-// at returns evidence that cites the znode at path. The evidence shows the first message (says) if
-// the znode exists, the second (missing) if it doesn't, and the error if the lookup fails. For
-// pasted input, it cites the paste and always shows the first message.
-func (c *knownCluster) at(path, says, missing string) model.Evidence {
+// isKnownToBeAbsent reports whether there is no znode at path. It returns false if the lookup fails.
+func (c *knownCluster) isKnownToBeAbsent(path string) bool {
+	info := c.lookup(path)
+	return !info.Exists && info.Err == ""
+}
+
+// isUnparsableZnode reports whether the znode at path was read but couldn't be decoded.
+func (c *knownCluster) isUnparsableZnode(path string) bool {
+	znodeErr, ok := c.znodes.ZnodeError(path)
+	return ok && !znodeErr.Refused
+}
+
+// at returns evidence that cites the znode at path. The evidence shows ifExists or ifMissing, or
+// the error if the lookup fails. For pasted tool output, it cites the paste and shows ifExists.
+func (c *knownCluster) at(path, ifExists, ifMissing string) model.Evidence {
 	if c.pasted() {
-		return inPaste("%s", says)
+		return inPaste("%s", ifExists)
 	}
-	see := c.lookup(path)
-	e := model.Evidence{Path: path, Version: see.Version, Says: says}
+
+	info := c.lookup(path)
+	wasRead := info.Exists && info.Version != nil
+	evidence := model.Evidence{Path: path, Version: info.Version, Says: ifExists}
 	switch {
-	case see.Exists && see.Err != "" && see.Version == nil, !see.Exists && see.Err != "":
-		e.Says = "unknown: " + see.Err
-	case !see.Exists:
-		e.Missing, e.Says = true, missing
+	case info.Err != "" && !wasRead:
+		evidence.Says = "unknown: " + info.Err
+	case !info.Exists:
+		evidence.Missing = true
+		evidence.Says = ifMissing
 	}
-	return e
+	return evidence
 }
 
 // atTopic is like knownCluster.at, but cites a topic's assignment. The evidence notes if the
 // controller's in-memory assignment differs from the znode, which can happen after a manual edit or
 // at the end of a deletion.
-func (c *knownCluster) atTopic(topic, says, missing string) model.Evidence {
-	diverged, compared := c.assignmentDiffers[topic]
-	if !compared {
-		diverged = c.knows(state.ControllerMemory) && c.assignmentsDiverge(topic)
-		c.assignmentDiffers[topic] = diverged
+func (c *knownCluster) atTopic(topic, ifExists, ifMissing string) model.Evidence {
+	differs, cached := c.assignmentDiffers[topic]
+	if !cached {
+		differs = c.knows(state.ControllerMemory) && c.assignmentsDiverge(topic)
+		c.assignmentDiffers[topic] = differs
 	}
-	if diverged {
-		says = "differs from the controller's memory; in memory: " + says
+
+	if differs {
+		ifExists = "differs from the controller's memory; in memory: " + ifExists
 	}
-	return c.at(model.TopicPath(topic), says, missing)
+	return c.at(model.TopicPath(topic), ifExists, ifMissing)
 }
 
+// assignmentsDiverge reports whether the topic's znode disagrees with the controller's in-memory
+// assignment or is invalid. It returns false if the znode is missing or unreadable.
 func (c *knownCluster) assignmentsDiverge(topic string) bool {
 	z, ok := c.data(model.TopicPath(topic))
 	if !ok {
@@ -55,14 +75,15 @@ func (c *knownCluster) assignmentsDiverge(topic string) bool {
 	if err != nil {
 		return true
 	}
-	remembered := 0
+
+	partitionsInMemory := 0
 	for n, p := range c.view.Topic(topic).Partitions() {
-		if a, ok := stored.Assignment(n); !ok || !a.Equal(*p.Assignment) {
+		if assignment, ok := stored.Assignment(n); !ok || !assignment.Equal(*p.Assignment) {
 			return true
 		}
-		remembered++
+		partitionsInMemory++
 	}
-	return remembered != len(stored.Partitions)
+	return partitionsInMemory != len(stored.Partitions)
 }
 
 // remembers returns evidence taken from the controller's in-memory state.
@@ -73,17 +94,24 @@ func remembers(format string, args ...any) model.Evidence {
 // settingEvidence returns evidence showing the effective value of a config for a topic and where
 // that value comes from.
 func (c *knownCluster) settingEvidence(topic string, broker int32, key string) model.Evidence {
-	s := c.settings.Find(key, topic, broker)
-	says := fmt.Sprintf("%s is not set on the topic, so it defaults to %s (from %s)", key, s.Value, s.Source)
-	switch {
-	case s.Path != "":
-		return c.at(s.Path, key+"="+s.Value, "")
-	case s.Missing != nil && s.Missing.Path != "":
-		says = fmt.Sprintf("%s is not set on the topic, and kstate cannot see %s; assuming %s", key, s.Missing.Path, s.Value)
-	case s.Missing != nil:
-		says = key + " is not set on the topic, and kstate cannot see server.properties; assuming " + s.Value
+	setting := c.settings.Find(key, topic, broker)
+	if setting.Path != "" {
+		return c.at(setting.Path, key+"="+setting.Value, "")
 	}
-	return c.at(model.TopicConfigPath(topic), says, says)
+
+	// No znode sets the config, so cite the topic's config znode whether or not it exists.
+	var text string
+	switch {
+	case setting.Missing == nil:
+		text = fmt.Sprintf("%s is not set on the topic, so it defaults to %s (from %s)",
+			key, setting.Value, setting.Source)
+	case setting.Missing.Path != "":
+		text = fmt.Sprintf("%s is not set on the topic, and kstate cannot see %s; assuming %s",
+			key, setting.Missing.Path, setting.Value)
+	default:
+		text = key + " is not set on the topic, and kstate cannot see server.properties; assuming " + setting.Value
+	}
+	return c.at(model.TopicConfigPath(topic), text, text)
 }
 
 // data returns the znode at path, including its contents. It returns false if the znode is missing
@@ -91,7 +119,8 @@ func (c *knownCluster) settingEvidence(topic string, broker int32, key string) m
 func (c *knownCluster) data(path string) (model.Znode, bool) {
 	z, ok := c.reader.Znode(path)
 	if !ok || z.Err != "" {
-		return model.Znode{Path: path}, false // kstate's error must not pass for one of the controller
+		// Leave out z.Err, so that kstate's own error isn't mistaken for one that the controller gets.
+		return model.Znode{Path: path}, false
 	}
 	return z, true
 }
@@ -114,41 +143,49 @@ func (c *knownCluster) content(path string) []byte {
 // list is sorted by path. The index is empty when checking a controller's in-memory state.
 type keptZnodes struct {
 	byKind map[model.ZnodeKind][]*model.Znode
-	below  map[string][]*model.Znode // by the path of their parent
-	errors []state.ZnodeError        // of all znodes
+	below  map[string][]*model.Znode // keyed by the parent's path
+	errors []state.ZnodeError        // for all znodes, including those that aren't indexed
 }
 
 func (c *knownCluster) indexZnodes() *keptZnodes {
-	k := &keptZnodes{byKind: map[model.ZnodeKind][]*model.Znode{}, below: map[string][]*model.Znode{}}
-	for _, z := range c.znodes.Znodes() {
-		kind, parent := model.ParsePath(z.Path).Kind, model.ParentPath(z.Path)
-		k.byKind[kind], k.below[parent] = append(k.byKind[kind], z), append(k.below[parent], z)
+	index := &keptZnodes{
+		byKind: map[model.ZnodeKind][]*model.Znode{},
+		below:  map[string][]*model.Znode{},
 	}
-	k.errors = c.znodes.ZnodeErrors()
-	return k
+	for _, z := range c.znodes.Znodes() {
+		kind := model.ParsePath(z.Path).Kind
+		index.byKind[kind] = append(index.byKind[kind], z)
+
+		parent := model.ParentPath(z.Path)
+		index.below[parent] = append(index.below[parent], z)
+	}
+	index.errors = c.znodes.ZnodeErrors()
+	return index
 }
 
+// znodesOf returns the indexed znodes of the given kind, sorted by path.
 func (c *knownCluster) znodesOf(kind model.ZnodeKind) []*model.Znode { return c.kept().byKind[kind] }
 
 // undecodable returns the errors for znodes of the given kind that were read but couldn't be decoded.
-func (c *knownCluster) undecodable(kind model.ZnodeKind) (out []state.ZnodeError) {
-	for _, bad := range c.kept().errors {
-		if !bad.Refused && model.ParsePath(bad.Path).Kind == kind {
-			out = append(out, bad)
+func (c *knownCluster) undecodable(kind model.ZnodeKind) (errs []state.ZnodeError) {
+	for _, znodeErr := range c.kept().errors {
+		if !znodeErr.Refused && model.ParsePath(znodeErr.Path).Kind == kind {
+			errs = append(errs, znodeErr)
 		}
 	}
-	return out
+	return errs
 }
 
 // listTopics returns all topics in name order, including any that exist only as a deletion request.
 // The result is empty when checking a controller's in-memory state.
 func (c *knownCluster) listTopics() []state.TopicStatus {
-	return slices.AppendSeq(make([]state.TopicStatus, 0, c.view.TopicCount), c.znodes.Topics())
+	topics := make([]state.TopicStatus, 0, c.view.TopicCount)
+	return slices.AppendSeq(topics, c.znodes.Topics())
 }
 
 // correctionOf returns an instruction to correct the given invalid configs of a topic.
-func (c *knownCluster) correctionOf(topic string, broken []string) string {
-	return fmt.Sprintf("correct %s in %s", strings.Join(broken, " and "), model.TopicConfigPath(topic))
+func (c *knownCluster) correctionOf(topic string, invalidKeys []string) string {
+	return fmt.Sprintf("correct %s in %s", strings.Join(invalidKeys, " and "), model.TopicConfigPath(topic))
 }
 
 // isEmpty reports whether the znodes contain no brokers and no topics.
@@ -159,7 +196,7 @@ func (c *knownCluster) isEmpty() bool {
 // findOrphanedSettings returns the topics that have a config znode but don't exist.
 func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	for topic := range c.znodes.SettingsWithoutTopic() {
-		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
+		if c.isKnownToBeAbsent(model.TopicPath(topic)) {
 			topics = append(topics, topic)
 		}
 	}
@@ -174,19 +211,23 @@ type fatalSettings struct {
 	certainty engine.Certainty
 }
 
-func (c *knownCluster) fatalSettings(topic string) (out fatalSettings) {
+func (c *knownCluster) fatalSettings(topic string) fatalSettings {
 	settings := c.topicSettings(topic)
 	if len(settings) == 0 {
-		return out
+		return fatalSettings{}
 	}
-	out.problems = engine.TopicConfigProblems(settings, c.traits())
-	for _, p := range out.problems {
-		out.certainty = max(out.certainty, p.StopsBrokers)
+
+	problems := engine.TopicConfigProblems(settings, c.brokerTraits())
+	var highest engine.Certainty
+	for _, p := range problems {
+		highest = max(highest, p.StopsBrokers)
 	}
-	out.problems = slices.DeleteFunc(out.problems, func(p engine.TopicConfigProblem) bool { return p.StopsBrokers < out.certainty })
-	return out
+
+	problems = slices.DeleteFunc(problems, func(p engine.TopicConfigProblem) bool { return p.StopsBrokers < highest })
+	return fatalSettings{problems: problems, certainty: highest}
 }
 
+// names returns the names of the invalid configs.
 func (f fatalSettings) names() (names []string) {
 	for _, p := range f.problems {
 		names = append(names, p.Setting)
@@ -197,6 +238,6 @@ func (f fatalSettings) names() (names []string) {
 // flaggedOff reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
 // LinkedIn's Kafka fork. kstate's own controller ignores this znode.
 func (c *knownCluster) flaggedOff() bool {
-	on, name := c.znodes.DeletionSwitch()
-	return !on && name == model.TopicDeletionFlagPath
+	enabled, switchName := c.znodes.DeletionSwitch()
+	return !enabled && switchName == model.TopicDeletionFlagPath
 }
