@@ -1,10 +1,138 @@
 package rules
 
 import (
+	"cmp"
+	"fmt"
+	"math"
 	"slices"
+	"strconv"
+	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
+
+// A replication throttle takes two configs: the topic's config lists the throttled replicas, and a
+// broker's config sets the rate. Both exist once for leaders and once for followers. For example:
+//
+//	topic orders: follower.replication.throttled.replicas=0:3
+//	broker 3:     follower.replication.throttled.rate=1000000
+
+// A throttleSide says whether a throttle applies to the leader or the follower. Its value is the
+// prefix of the throttle's config names.
+type throttleSide string
+
+const (
+	leaderSide   throttleSide = "leader"
+	followerSide throttleSide = "follower"
+)
+
+// listKey returns the name of the topic config that lists the throttled replicas.
+func (s throttleSide) listKey() string { return string(s) + ".replication.throttled.replicas" }
+
+// A rateLimit is a replication throttle on one broker. Kafka: ReplicationQuotaManager.
+type rateLimit struct {
+	side   throttleSide
+	broker int32
+	rate   int64  // in bytes per second
+	path   string // of the config znode that sets the rate
+
+	// mayBeIgnored is set if the rate is the cluster-wide default and the brokers may be too old to
+	// honour such a default.
+	mayBeIgnored bool
+}
+
+// key returns the name of the broker config that sets the rate.
+func (l rateLimit) key() string { return string(l.side) + ".replication.throttled.rate" }
+
+func (l rateLimit) String() string {
+	verb := "copies"
+	if l.side == leaderSide {
+		verb = "sends"
+	}
+
+	text := fmt.Sprintf("broker %d %s at most %d bytes per second (%s)", l.broker, verb, l.rate, l.key())
+	if l.mayBeIgnored {
+		text += " if it honours a cluster-wide rate, as Kafka 3.9 and later do"
+	}
+	return text
+}
+
+// rateLimits returns the throttles that limit replication of tp from leader to followers, lowest
+// rate first. Throttles apply to any out-of-sync replica, not just one that a reassignment is
+// adding. Kafka: ReplicaManager.shouldLeaderThrottle, ReplicaFetcherThread.shouldFollowerThrottle.
+func (c *knownCluster) rateLimits(tp model.TopicPartition, leader int32, followers ...int32) []rateLimit {
+	if len(c.topicSettings(tp.Topic)) == 0 {
+		return nil
+	}
+
+	var limits []rateLimit
+	if limit, ok := c.rateLimitOn(tp, leaderSide, leader); ok {
+		limits = append(limits, limit)
+	}
+	for _, id := range followers {
+		if limit, ok := c.rateLimitOn(tp, followerSide, id); ok {
+			limits = append(limits, limit)
+		}
+	}
+
+	slices.SortStableFunc(limits, func(a, b rateLimit) int { return cmp.Compare(a.rate, b.rate) })
+	return limits
+}
+
+// rateLimitOn returns the throttle that applies to a broker's replica of tp on the given side, and
+// reports whether there is one.
+func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttleSide, broker int32) (rateLimit, bool) {
+	throttledReplicas := c.topicSettings(tp.Topic)[side.listKey()]
+	if !listsReplica(throttledReplicas, tp.Partition, broker) {
+		return rateLimit{}, false
+	}
+
+	const unlimited = math.MaxInt64
+	limit := rateLimit{side: side, broker: broker}
+	setting := c.settings.Find(limit.key(), "", broker)
+	rate, err := strconv.ParseInt(strings.TrimSpace(setting.Value), 10, 64)
+	if setting.Path == "" || err != nil || rate == unlimited {
+		return rateLimit{}, false
+	}
+
+	limit.rate = rate
+	limit.path = setting.Path
+	limit.mayBeIgnored = setting.Path == model.BrokerDefaultConfigPath() && !c.release().Has(model.IBP_3_9_IV0)
+	return limit, true
+}
+
+// listsReplica reports whether a list of throttled replicas, such as "0:1,1:2" or "*", includes the
+// given replica.
+func listsReplica(list string, partition, broker int32) bool {
+	if list == "" {
+		return false
+	}
+
+	wanted := fmt.Sprintf("%d:%d", partition, broker)
+	for entry := range strings.SplitSeq(list, ",") {
+		entry = strings.TrimSpace(entry)
+		if entry == "*" || entry == wanted {
+			return true
+		}
+	}
+	return false
+}
+
+// rateLimitEvidence returns evidence for each throttle rate in limits, followed by the topic config
+// that applies the throttles to tp.
+func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateLimit) []model.Evidence {
+	var evidence []model.Evidence
+	var listKeys []string
+	for _, limit := range limits {
+		evidence = append(evidence, c.at(limit.path, limit.String(), ""))
+		listKeys = append(listKeys, limit.side.listKey())
+	}
+
+	slices.Sort(listKeys)
+	text := tp.String() + " is in " + strings.Join(slices.Compact(listKeys), " and ")
+	return append(evidence, c.at(model.TopicConfigPath(tp.Topic), text, ""))
+}
 
 // Throttle describes the lowest throttle that would limit replication of tp to the given followers,
 // or returns "" if there is none.
@@ -23,20 +151,29 @@ func (c *knownCluster) Throttle(tp model.TopicPartition, followers []int32) stri
 // rates, which are broker configs.
 func (c *knownCluster) HasThrottle(topic string) bool {
 	settings := c.topicSettings(topic)
-	return len(settings) > 0 && settings[leaderSide.listKey()]+settings[followerSide.listKey()] != ""
+	if len(settings) == 0 {
+		return false
+	}
+	return settings[leaderSide.listKey()] != "" || settings[followerSide.listKey()] != ""
+}
+
+// mayHaveUnseenThrottle reports whether the topic may be throttled by a config that kstate couldn't read.
+func (c *knownCluster) mayHaveUnseenThrottle(topic string) bool {
+	ratesUnknown := c.HasThrottle(topic) && c.znodes.CheckFacts(state.BrokerSettings) != nil
+	return ratesUnknown || c.znodes.CheckTopicFacts(topic, state.TopicSettings) != nil
 }
 
 // rateLimitsInSync returns the throttles that can slow down a follower even while it is in the ISR.
 // Only follower-side throttles can do so. A follower throttles itself until it sees that it has no
 // lag, and starts again at every new leader epoch, such as when a reassignment ends.
 // Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
-func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (own []rateLimit) {
-	for _, l := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
-		if l.side == followerSide {
-			own = append(own, l)
+func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (limits []rateLimit) {
+	for _, limit := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
+		if limit.side == followerSide {
+			limits = append(limits, limit)
 		}
 	}
-	return own
+	return limits
 }
 
 // findRunningThrottles finds the topics that are both throttled and being reassigned. It returns

@@ -1,0 +1,332 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file decides who is to blame when followers stay out of the ISR for no evident reason.
+//
+// kstate measures the logs of out-of-sync followers twice, and records a state.StalledFollower for
+// each replica that makes no progress toward the ISR. One bad connection can stall thousands of
+// replicas, so findStalls groups them by their likely cause, and each group becomes one finding:
+//
+//   - FollowerNotFetching: the follower gets too few records, or none, from a leader.
+//   - LogNotReplicating: the follower fetches some of a leader's partitions, but not these.
+//   - ISRNotExpanding: the follower has caught up, but the leader doesn't add it to the ISR.
+//
+// A follower that is slow, or that stalls behind several leaders, is itself the likely cause. Its
+// replicas then form a single FollowerNotFetching group.
+
+// A replicationStall is a group of replicas that are staying out of sync for the same reason.
+type replicationStall struct {
+	kind Kind // FollowerNotFetching, LogNotReplicating or ISRNotExpanding
+
+	// ends lists the brokers at the ends of the suspect connection, starting with the one that opens
+	// it. For ISRNotExpanding, these are the leader and, if it sends its ISR updates to another
+	// broker, the controller. For the other kinds, they are the follower and its leaders.
+	ends []int32
+
+	leader     int32 // the first leader, if there are several
+	followers  []int32
+	partitions []model.TopicPartition
+
+	// These describe a stall from findSlowFollowers. At most one of them is set.
+	copies bool // one of the follower's logs is growing, so the follower is merely slow
+	idle   bool // the follower has all records, so leaders that can't update an ISR would look the same
+}
+
+// leaders returns the leaders of the stalled partitions.
+func (s *replicationStall) leaders() []int32 {
+	if s.kind == FollowerNotFetching {
+		return s.ends[1:]
+	}
+	return []int32{s.leader}
+}
+
+// root returns the Finding.Because value for findings that s causes, or "" if s is nil.
+func (s *replicationStall) root() string {
+	if s == nil {
+		return ""
+	}
+	return stallRoot(s.kind, s.ends)
+}
+
+// stallRoot returns the Finding.Because value for a replication stall of the given kind between the
+// given brokers. The value ends with the ID of the broker that the finding is about, as other
+// Finding.Because values do.
+func stallRoot(kind Kind, ends []int32) string {
+	if kind == ISRNotExpanding {
+		return rootOf(kind, ends[0])
+	}
+	follower, leader := ends[0], ends[1]
+	return fmt.Sprintf("%s:%d:%d", kind, leader, follower)
+}
+
+// replicationStalls holds a cluster's stalls and two indexes of them.
+type replicationStalls struct {
+	list      []*replicationStall
+	byRoot    map[string]*replicationStall // keyed by replicationStall.root
+	byReplica map[model.Replica]*replicationStall
+}
+
+// add records that a replica is affected by the given stall. If an earlier stall has the same
+// cause, the replica joins that one instead.
+func (s *replicationStalls) add(replica model.Replica, stall *replicationStall) {
+	root := stall.root()
+	if earlier := s.byRoot[root]; earlier != nil {
+		stall = earlier
+	} else {
+		s.byRoot[root] = stall
+		s.list = append(s.list, stall)
+	}
+
+	stall.followers = model.Distinct(append(stall.followers, replica.Broker))
+	stall.partitions = append(stall.partitions, replica.TopicPartition)
+	s.byReplica[replica] = stall
+}
+
+// findStalls groups the stalled replicas by their likely cause.
+func (c *knownCluster) findStalls() replicationStalls {
+	stalls := replicationStalls{
+		byRoot:    map[string]*replicationStall{},
+		byReplica: map[model.Replica]*replicationStall{},
+	}
+	slowFollowers := c.findSlowFollowers()
+
+	for _, stalled := range c.answers().Symptoms.StalledFollowers {
+		stall := c.classifyStall(stalled)
+		if stall == nil {
+			continue
+		}
+
+		// A slow follower takes the blame, except where a leader is suspected of keeping it out
+		// of the ISR. findSlowFollowers leaves such a leader out of the follower's stall.
+		if slow := slowFollowers[stalled.Follower]; slow != nil {
+			leaderIsToBlame := stall.kind == ISRNotExpanding && !slices.Contains(slow.leaders(), stall.leader)
+			if !leaderIsToBlame {
+				stall = slow
+			}
+		}
+		stalls.add(model.Replica{TopicPartition: stalled.TopicPartition(), Broker: stalled.Follower}, stall)
+	}
+
+	for _, stall := range stalls.list {
+		slices.SortFunc(stall.partitions, model.TopicPartition.Compare)
+		stall.partitions = slices.Compact(stall.partitions)
+	}
+	return stalls
+}
+
+// followerSymptoms sums up the observations of one follower's stalled replicas.
+type followerSymptoms struct {
+	leaders       []int32 // of the stalled partitions, with duplicates
+	lacksRecords  bool    // it is behind on some stalled partition
+	fetchesOthers bool    // it keeps fetching other partitions from one of the leaders
+	isGrowing     bool    // a log that is falling behind is still growing
+}
+
+// findSlowFollowers returns the followers that appear too slow to keep up. It maps each one to a
+// single replicationStall that covers all the leaders involved.
+//
+// A follower counts as slow if it is replicating but still falling behind. It also counts if it is
+// making no progress fetching from several leaders, because a slow follower receives records in
+// bursts and can appear to have stopped.
+func (c *knownCluster) findSlowFollowers() map[int32]*replicationStall {
+	slow := map[int32]*replicationStall{}
+	for follower, symptoms := range c.symptomsByFollower() {
+		leaders := slices.Compact(slices.Sorted(slices.Values(symptoms.leaders)))
+		seemsStopped := len(leaders) > 1 && !symptoms.fetchesOthers
+		if symptoms.isGrowing || seemsStopped {
+			slow[follower] = &replicationStall{
+				kind:   FollowerNotFetching,
+				ends:   append([]int32{follower}, leaders...),
+				leader: leaders[0],
+				copies: symptoms.isGrowing,
+				idle:   !symptoms.lacksRecords,
+			}
+		}
+	}
+	return slow
+}
+
+// symptomsByFollower returns the symptoms of each stalled follower. It ignores the replicas that a
+// suspect leader is keeping out of the ISR, because they say nothing about the follower.
+func (c *knownCluster) symptomsByFollower() map[int32]followerSymptoms {
+	suspectLeaders := c.findSuspectLeaders()
+	byFollower := map[int32]followerSymptoms{}
+
+	for _, stalled := range c.answers().Symptoms.StalledFollowers {
+		stall := c.classifyStall(stalled)
+		if stall == nil || (stall.kind == ISRNotExpanding && suspectLeaders[stall.leader]) {
+			continue
+		}
+
+		symptoms := byFollower[stalled.Follower]
+		symptoms.leaders = append(symptoms.leaders, stall.leader)
+		switch stall.kind {
+		case LogNotReplicating:
+			symptoms.lacksRecords = true
+			symptoms.fetchesOthers = true
+		case FollowerNotFetching:
+			symptoms.lacksRecords = true
+			if c.isLogGrowing(stalled) {
+				symptoms.isGrowing = true
+			}
+		}
+		byFollower[stalled.Follower] = symptoms
+	}
+	return byFollower
+}
+
+// findSuspectLeaders returns the leaders that appear to be keeping caught-up followers out of the
+// ISR. A leader qualifies if it has several such followers, or one that is known to be fetching. A
+// single matching offset proves nothing, because a follower of an idle partition looks caught up
+// even if it has stopped fetching.
+func (c *knownCluster) findSuspectLeaders() map[int32]bool {
+	suspects := map[int32]bool{}
+	previousFollower := map[int32]int32{} // by leader
+
+	for _, stalled := range c.answers().Symptoms.StalledFollowers {
+		stall := c.classifyStall(stalled)
+		if stall == nil || stall.kind != ISRNotExpanding {
+			continue
+		}
+
+		previous, found := previousFollower[stall.leader]
+		keepsSeveralOut := found && previous != stalled.Follower
+		if c.isLogGrowing(stalled) || keepsSeveralOut {
+			suspects[stall.leader] = true
+		}
+		previousFollower[stall.leader] = stalled.Follower
+	}
+	return suspects
+}
+
+func (c *knownCluster) isLogGrowing(stalled state.StalledFollower) bool {
+	log, _ := c.answers().Log(stalled.Follower, stalled.TopicPartition())
+	return log.Growth > 0
+}
+
+// classifyStall returns a new stall that accounts for a follower's lack of progress, without any
+// followers or partitions yet. It returns nil if the observation is out of date or something else
+// may explain it.
+func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replicationStall {
+	tp, follower := stalled.TopicPartition(), stalled.Follower
+	if !c.znodes.Holds(stalled.Observed) || c.znodes.IsDisputed(tp) {
+		return nil
+	}
+	p := c.view.Partition(tp)
+	if c.mayLagForOtherReason(tp, p, follower) {
+		return nil
+	}
+
+	leader := p.Leader()
+	if stalled.Kind == state.FetchesOthers {
+		return &replicationStall{kind: LogNotReplicating, ends: []int32{follower, leader}, leader: leader}
+	}
+	if stalled.Kind != state.CaughtUp {
+		return &replicationStall{kind: FollowerNotFetching, ends: []int32{follower, leader}, leader: leader}
+	}
+
+	// The follower has caught up, so what is missing is the leader's update of the ISR.
+	if c.controllerMayDelayISRUpdates() {
+		return nil
+	}
+	ends := []int32{leader}
+	controller := c.status().ID
+	if leader != controller && c.view.IsLive(controller) && c.protocol().AlterPartition() {
+		ends = append(ends, controller)
+	}
+	return &replicationStall{kind: ISRNotExpanding, ends: ends, leader: leader}
+}
+
+// mayLagForOtherReason reports whether the follower's lag has a known cause, or may have one that
+// kstate lacks the information to rule out.
+func (c *knownCluster) mayLagForOtherReason(tp model.TopicPartition, p *model.Partition, follower int32) bool {
+	leader := p.Leader()
+	return c.evidentLagCause(tp, p, follower) != "" ||
+		c.answer(follower) == nil ||
+		c.answer(leader) == nil ||
+		c.brokerFault(leader) != "" ||
+		c.awaitsRole(follower, tp) ||
+		c.mayHaveUnseenThrottle(tp.Topic)
+}
+
+// controllerMayDelayISRUpdates reports whether the controller is in trouble, or is busy with work
+// behind which a leader's request would have to wait.
+func (c *knownCluster) controllerMayDelayISRUpdates() bool {
+	if c.controllerTrouble() != "" || c.brokerFault(c.status().ID) != "" {
+		return true
+	}
+	occupiesController := func(task state.Task) bool { return !task.AwaitsBrokers }
+	return slices.ContainsFunc(c.tasks(state.InProgress), occupiesController)
+}
+
+// stallOf returns the replication stall that affects one of the given followers on tp, checking
+// them in order. It returns nil if none is stalled.
+func (c *knownCluster) stallOf(tp model.TopicPartition, followers ...int32) *replicationStall {
+	for _, id := range followers {
+		if stall := c.stalls().byReplica[model.Replica{TopicPartition: tp, Broker: id}]; stall != nil {
+			return stall
+		}
+	}
+	return nil
+}
+
+// firstStall returns the first stall that affects the follower on any partition, or nil.
+func (c *knownCluster) firstStall(follower int32) *replicationStall {
+	for _, stall := range c.stalls().list {
+		if slices.Contains(stall.followers, follower) {
+			return stall
+		}
+	}
+	return nil
+}
+
+// describeStall returns the two parts of the text of a stall's finding.
+func (c *knownCluster) describeStall(stall *replicationStall) (headline, details string) {
+	followers := brokers(stall.followers)
+	leaders := brokers(stall.leaders())
+	partitions := NamePartitions(stall.partitions)
+
+	switch {
+	case stall.idle:
+		headline = fmt.Sprintf("%s is not rejoining the ISRs led by %s", followers, leaders)
+		details = fmt.Sprintf("it has caught up on %s, so either it has stopped fetching or those leaders cannot reach %s",
+			partitions, c.isrWriter())
+
+	case stall.copies:
+		headline = fmt.Sprintf("%s is fetching too slowly from %s", followers, leaders)
+		details = "it is falling further behind on " + partitions
+
+	case stall.kind == FollowerNotFetching:
+		headline = fmt.Sprintf("%s is fetching from %s too slowly or not at all", followers, leaders)
+		details = "it is making no progress on " + partitions
+
+	case stall.kind == LogNotReplicating:
+		headline = fmt.Sprintf("%s is replicating %s too slowly or not at all", followers, partitions)
+		details = fmt.Sprintf("it is fetching other partitions from broker %d", stall.leader)
+
+	default: // ISRNotExpanding
+		headline = fmt.Sprintf("broker %d is not adding %s to the ISR", stall.leader, followers)
+		details = fmt.Sprintf("%s %s caught up on %s", followers, byNumber(stall.followers, "has", "have"), partitions)
+		if stall.leader != c.status().ID {
+			details += ", so the leader may be cut off from " + c.isrWriter()
+		}
+		details += "; with no writes, a follower that isn't fetching would look the same"
+	}
+	return headline, details
+}
+
+// isrWriter describes where leaders send ISR updates, which is either the controller or ZooKeeper,
+// depending on the inter-broker protocol. Kafka: AlterPartitionManager.
+func (c *knownCluster) isrWriter() string {
+	if c.protocol().AlterPartition() {
+		return fmt.Sprintf("the controller (broker %d)", c.status().ID)
+	}
+	return "ZooKeeper"
+}
