@@ -9,47 +9,78 @@ import (
 	"kstate/model"
 )
 
-// This file alone decides what blocks a deletion. Findings and explanations put its list into words.
+// This file alone decides what blocks a topic deletion. Findings and explanations put its list of
+// blockers into words.
+//
+// The controller keeps a deletion's progress in memory, so the answer depends on what kstate can see:
+//
+//   - If kstate is the controller, blockersInMemory reads that state directly.
+//   - If kstate observes another controller, the same function reads the state that kstate has
+//     inferred from changes to the znodes. Some blockers are then uncertain.
+//   - Otherwise blockersInZnodes finds the few blockers that ZooKeeper shows.
+//
+// The dashboard calls BlockersOf for each model.Frame (the state that it draws), and passes the
+// result to the rules in Facts.Blockers. The rules call deletionBlockers.
 
 type blockerKind uint8
 
-// The kinds of blockers, in the order in which they are listed.
+// The kinds of blockers, in the order in which they are listed. A host is a broker that has a
+// replica of the topic.
 const (
-	disabledDeletion   blockerKind = iota
-	downHost                       // a broker with a replica is not registered
-	failedHostDir                  // holds a replica
-	stoppingHost                   // is in controlled shutdown
-	unreachableHost                // the controller cannot connect to its address
-	movingPartition                // is being reassigned
-	slowHost                       // still lists logs of the topic
-	failedReplica                  // its broker responded with an error
-	silentHost                     // has not responded to StopReplica
-	unseenResponse                 // an observer cannot tell whose is missing
-	unconfirmedReplica             // its broker's response left it out
-	missingState                   // without its state znode, a partition's replicas cannot go offline
-	leftoverMark                   // the topic is still ineligible, although the cause is gone
-	failedEvent                    // an error, such as a rejected write, ended the controller's work on it
+	disabledDeletion   blockerKind = iota // topic deletion is turned off
+	downHost                              // a host is not registered
+	failedHostDir                         // a replica is in a failed log directory
+	stoppingHost                          // a host is in controlled shutdown
+	unreachableHost                       // the controller can't connect to a host's address
+	movingPartition                       // a partition is being reassigned
+	slowHost                              // a host still lists logs of the topic
+	failedReplica                         // a host responded to StopReplica with an error
+	silentHost                            // a host has not responded to StopReplica
+	unseenResponse                        // a response is missing, but an observer can't tell whose
+	unconfirmedReplica                    // a host's response left out a replica
+	missingState                          // a partition has no state znode, so its replicas can't go offline
+	leftoverMark                          // the topic is still marked ineligible, although the cause is gone
+	failedEvent                           // an error, such as a rejected write, ended the controller's work on it
 )
 
 // A blocker is one thing that a topic deletion is waiting for.
 type blocker struct {
-	kind       blockerKind
-	broker     int32
-	partition  model.TopicPartition
-	reason     model.IneligibleReason // of leftoverMark
-	remembered bool                   // only the controller's memory shows it, so a copy of the znodes lacks it
-	doubted    bool                   // the controller may be past it, for example if the broker responded before it died
+	kind blockerKind
+
+	// Each of these is set only for the kinds that it applies to.
+	broker    int32
+	partition model.TopicPartition
+	reason    model.IneligibleReason // for leftoverMark
+
+	remembered bool // only the controller's in-memory state shows it, so a copy of the znodes lacks it
+	doubted    bool // it may no longer apply, for example if the broker responded before it died
 }
 
 // isStall reports whether b is a kind of blocker that can be detected only while the controller is idle.
-func (b blocker) isStall() bool { return b.kind >= unconfirmedReplica }
+func (b blocker) isStall() bool {
+	switch b.kind {
+	case unconfirmedReplica, missingState, leftoverMark, failedEvent:
+		return true
+	}
+	return false
+}
 
+// namesBroker reports whether b.broker is set.
 func (b blocker) namesBroker() bool {
-	return b.kind >= downHost && b.kind <= unconfirmedReplica && b.kind != movingPartition && b.kind != unseenResponse
+	switch b.kind {
+	case downHost, failedHostDir, stoppingHost, unreachableHost,
+		slowHost, failedReplica, silentHost, unconfirmedReplica:
+		return true
+	}
+	return false
 }
 
 func (b blocker) compare(other blocker) int {
-	return cmp.Or(cmp.Compare(b.kind, other.kind), cmp.Compare(b.broker, other.broker), b.partition.Compare(other.partition))
+	return cmp.Or(
+		cmp.Compare(b.kind, other.kind),
+		cmp.Compare(b.broker, other.broker),
+		b.partition.Compare(other.partition),
+	)
 }
 
 // deletionBlockers returns the blockers that keep the current controller from deleting a topic. It
@@ -57,33 +88,41 @@ func (b blocker) compare(other blocker) int {
 // controller, and finally the znodes. For the blockers that a new controller would face, see
 // state.Cluster.Blockers.
 func (c *knownCluster) deletionBlockers(topic string) (list []blocker) {
-	switch known, ok := c.facts.Blockers[topic]; {
-	case !c.deleteEnabled():
+	if !c.deleteEnabled() {
 		return []blocker{{kind: disabledDeletion}}
-	case ok:
-		list = slices.Clone(known.list)
-	case c.knows(state.ControllerMemory):
+	}
+
+	if fromFrame, ok := c.facts.Blockers[topic]; ok {
+		list = slices.Clone(fromFrame.list)
+	} else if c.knows(state.ControllerMemory) {
 		memory := deletionMemory{View: c.view, channels: c.channels, now: c.now, isIdle: c.queued == 0, isQuiet: true}
 		list = c.blockersInMemory(&memory, topic)
-	default:
+	} else {
 		list = c.blockersInZnodes(topic)
 	}
-	for _, a := range c.unreachableHosts(topic) {
-		list = append(list, blocker{kind: unreachableHost, broker: a.broker})
+
+	for _, address := range c.unreachableHosts(topic) {
+		list = append(list, blocker{kind: unreachableHost, broker: address.broker})
 	}
+
+	// If nothing else explains a blocked deletion, blame the brokers that still have its logs.
 	if task := c.deletionTask(topic); len(list) == 0 && task.Status == state.Blocked {
 		for _, id := range task.Undeleted {
 			list = append(list, blocker{kind: slowHost, broker: id})
 		}
 	}
+
 	slices.SortFunc(list, blocker.compare)
 	return list
 }
 
+// blockersInZnodes returns the reassignments, failed log directories and dead brokers that block a
+// topic's deletion according to state.Cluster.Blockers.
 func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
 	for _, b := range c.znodes.Blockers(topic) {
 		switch {
 		case b.Kind == state.DisabledDeletion:
+			// deletionBlockers checks for this itself.
 		case b.Kind == state.MovingPartition:
 			list = append(list, blocker{kind: movingPartition, partition: b.Partition})
 		case c.view.IsLive(b.Broker):
@@ -99,127 +138,133 @@ func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
 // only if a model.Frame provides information about the deletion that isn't in the znodes.
 type Blockers map[string]topicBlockers
 
+// topicBlockers holds what one frame shows about the deletion of one topic.
 type topicBlockers struct {
 	list     []blocker
-	isQueued bool         // in the controller's memory, with or without a request in ZooKeeper
-	topic    *model.Topic // that the list was made from
-	begunIn  int32        // the epoch of the controller that was seen to begin the deletion, or 0
-	awaited  []int32      // the dead brokers for which that controller was seen to wait
+	isQueued bool // the controller has queued the deletion, whether or not ZooKeeper still has the request
+
+	// These carry information over to the next frame.
+	topic          *model.Topic // the immutable version of the topic that list was computed from
+	begunIn        int32        // the epoch of the controller that was seen to begin the deletion, or 0
+	awaitedBrokers []int32      // the dead brokers for which that controller was seen to wait
 }
 
 // Equal reports whether the two sets of blockers would produce the same findings.
 func (all Blockers) Equal(other Blockers) bool {
-	return maps.EqualFunc(all, other, func(a, b topicBlockers) bool { return a.isQueued == b.isQueued && slices.Equal(a.list, b.list) })
+	return maps.EqualFunc(all, other, func(a, b topicBlockers) bool {
+		return a.isQueued == b.isQueued && slices.Equal(a.list, b.list)
+	})
 }
-
-// responseMillis is how long a response may be on its way from a broker's channel to the event queue.
-const responseMillis = 1000
 
 // BlockersOf computes the deletion blockers for the frame f, whose znodes are in s. The caller
 // passes in the previous frame's result, or nil if there is none.
 func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
-	v := f.Cluster()
-	quietFor := quietTime(f)
-	memory := deletionMemory{View: v, channels: f.Channels, now: f.Now, isQuiet: quietFor >= responseMillis}
-	topics := v.InferredDeletions.Slice()
-	if f.Controller.Self {
-		memory.isIdle = !hasWork(f)
-		memory.confirmed = confirmedInQueue(f)
-		topics = slices.Concat(v.TopicsToBeDeleted.Slice(), unreadRequests(s, f))
-	} else {
-		memory.isIdle = quietFor >= model.SilentAfter && f.Past == nil // the inferred steps lag behind the znodes
-	}
-
 	c := OfCluster(s)
-	all := Blockers{}
-	for _, name := range topics {
-		x := topicBlockers{list: c.blockersInMemory(&memory, name), isQueued: v.IsQueued(name), topic: v.Topic(name)}
-		if v.DoubtedDeletions.Has(name) {
-			x.list = inDoubt(x.list)
-		}
-		if v.TopicsWithDeletionStarted.Has(name) {
-			x.begunIn = f.Controller.Epoch
-		}
+	memory := deletionMemoryOf(f)
 
-		was := last[name]
-		if !f.Controller.Self {
-			c.keepAwaitedBrokers(&x, was)
-		}
-
-		isUntouched := was.topic == x.topic && slices.ContainsFunc(was.list, blocker.isStall)
-		switch {
-		case len(x.list) > 0:
-		case isUntouched && !(memory.isIdle && memory.isQuiet): // other work does not end a stall
-			x.list = slices.DeleteFunc(slices.Clone(was.list), func(b blocker) bool { return !b.isStall() })
-		case !f.Controller.Self: // a dead broker's response was only assumed, which is too little for an all-clear
-			x.list = c.blockersOnceBegun(name, f.Now)
-		}
-		all[name] = x
+	topics := memory.InferredDeletions.Slice()
+	if f.Controller.Self {
+		topics = slices.Concat(memory.TopicsToBeDeleted.Slice(), unreadRequests(s, f))
 	}
-	for name, was := range last { // an observer may lose track of a deletion, but still knows that it has begun
-		_, isKnown := all[name]
-		if !isKnown && was.begunIn == f.Controller.Epoch && v.IsQueued(name) && v.KnowsTopic(name) {
-			all[name] = topicBlockers{list: c.blockersOnceBegun(name, f.Now), begunIn: was.begunIn}
+
+	byTopic := Blockers{}
+	for _, topic := range topics {
+		byTopic[topic] = c.blockersInFrame(f, &memory, topic, last[topic])
+	}
+
+	// An observer may lose track of a deletion, but it still knows that the deletion has begun.
+	for topic, previous := range last {
+		if _, isTracked := byTopic[topic]; isTracked {
+			continue
+		}
+		if previous.begunIn == f.Controller.Epoch && memory.IsQueued(topic) && memory.KnowsTopic(topic) {
+			byTopic[topic] = topicBlockers{list: c.blockersOnceBegun(topic, f.Now), begunIn: previous.begunIn}
 		}
 	}
-	return all
+	return byTopic
 }
 
-// keepAwaitedBrokers remembers in x for which dead brokers another controller is waiting. An observer follows the
-// replica lists in ZooKeeper, but that controller doesn't watch them. If somebody takes the brokers out of the lists,
-// the deletion therefore stays blocked. Kafka retries only after a broker's return, a reassignment or a failover.
-func (c *knownCluster) keepAwaitedBrokers(x *topicBlockers, was topicBlockers) {
-	if x.begunIn == 0 || x.topic == nil || x.topic.Reassigning > 0 {
+// blockersInFrame returns one topic's entry in the result of BlockersOf, given its previous entry.
+func (c *knownCluster) blockersInFrame(
+	f *model.Frame, m *deletionMemory, topic string, previous topicBlockers,
+) topicBlockers {
+	isObserver := !f.Controller.Self
+
+	current := topicBlockers{
+		list:     c.blockersInMemory(m, topic),
+		isQueued: m.IsQueued(topic),
+		topic:    m.Topic(topic),
+	}
+	if m.DoubtedDeletions.Has(topic) {
+		current.list = inDoubt(current.list)
+	}
+	if m.TopicsWithDeletionStarted.Has(topic) {
+		current.begunIn = f.Controller.Epoch
+	}
+	if isObserver {
+		c.keepAwaitedBrokers(&current, previous)
+	}
+	if len(current.list) > 0 {
+		return current
+	}
+
+	// No blocker is visible in this frame, but that doesn't prove that there is none.
+	stalledAndUnchanged := previous.topic == current.topic && slices.ContainsFunc(previous.list, blocker.isStall)
+	canDetectStalls := m.isIdle && m.isQuiet
+	switch {
+	case stalledAndUnchanged && !canDetectStalls:
+		// The controller's other work hides a stall but doesn't end it.
+		current.list = slices.DeleteFunc(slices.Clone(previous.list), func(b blocker) bool { return !b.isStall() })
+	case isObserver:
+		// An observer only assumes that a dead broker had responded, so check the znodes as well.
+		current.list = c.blockersOnceBegun(topic, f.Now)
+	}
+	return current
+}
+
+// keepAwaitedBrokers records in current the dead brokers for which an observed controller is
+// waiting. An observer follows the replica lists in ZooKeeper, but that controller doesn't watch
+// them. If somebody takes the brokers out of the lists, the deletion therefore stays blocked. Kafka
+// retries only after a broker's return, a reassignment or a failover.
+func (c *knownCluster) keepAwaitedBrokers(current *topicBlockers, previous topicBlockers) {
+	if current.begunIn == 0 || current.topic == nil || current.topic.Reassigning > 0 {
 		return
 	}
 
-	if was.begunIn == x.begunIn {
-		x.awaited = c.downOf(was.awaited)
+	if previous.begunIn == current.begunIn {
+		current.awaitedBrokers = c.downOf(previous.awaitedBrokers)
 	}
-	for _, b := range x.list {
-		if b.kind == downHost && !b.doubted && !slices.Contains(x.awaited, b.broker) {
-			x.awaited = append(x.awaited, b.broker)
+	for _, b := range current.list {
+		if b.kind == downHost && !b.doubted && !slices.Contains(current.awaitedBrokers, b.broker) {
+			current.awaitedBrokers = append(current.awaitedBrokers, b.broker)
 		}
 	}
 
-	hasOtherCause := slices.ContainsFunc(x.list, func(b blocker) bool { return b.kind != failedEvent })
-	if len(x.awaited) > 0 && !hasOtherCause {
-		x.list = []blocker{{kind: leftoverMark, reason: model.OfflineReplicas, remembered: true}}
+	hasOtherCause := slices.ContainsFunc(current.list, func(b blocker) bool { return b.kind != failedEvent })
+	if len(current.awaitedBrokers) > 0 && !hasOtherCause {
+		current.list = []blocker{{kind: leftoverMark, reason: model.OfflineReplicas, remembered: true}}
 	}
-}
-
-// quietTime returns the number of milliseconds for which the controller had been inactive as of
-// frame f, measured from the previous history record. It returns 0 if f is a past frame in which a
-// broker's response is just arriving.
-func quietTime(f *model.Frame) int64 {
-	h := f.History
-	n := f.Moment()
-	if n <= h.First || n > h.End() {
-		return f.Now
-	}
-	if n < h.End() {
-		if _, arrives := h.Record(n).Input.(*model.Responded); arrives {
-			return 0
-		}
-	}
-	return f.Now - h.Record(n-1).At
 }
 
 // blockersOnceBegun returns the blockers of a deletion that has already begun, based on the znodes.
 // It omits reassignments, because the controller began the deletion without waiting for them.
 func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
-	all := c.blockersInZnodes(topic)
-	list := slices.DeleteFunc(all, func(b blocker) bool { return b.kind == movingPartition })
+	inZnodes := c.blockersInZnodes(topic)
+	list := slices.DeleteFunc(inZnodes, func(b blocker) bool { return b.kind == movingPartition })
+	onlyReassignments := len(inZnodes) > 0 && len(list) == 0
+
+	// state.Backlog considers such a deletion blocked and so never reports it as overdue. Report it here.
 	request, _ := c.data(model.DeleteTopicPath(topic))
-	isOld := request.Stat.Ctime > 0 && now-request.Stat.Ctime > state.DefaultTimeouts.StuckAfter.Milliseconds()
-	if len(list) == 0 && len(all) > 0 && isOld { // the backlog takes it for blocked, and so never calls it overdue
+	requestedAt := request.Stat.Ctime
+	isOld := requestedAt > 0 && now-requestedAt > state.DefaultTimeouts.StuckAfter.Milliseconds()
+	if onlyReassignments && isOld {
 		return []blocker{{kind: unseenResponse, remembered: true}}
 	}
 	return inDoubt(list)
 }
 
-// inDoubt marks every blocker in list as unconfirmed and returns list. It is used when kstate is
-// only observing the controller and can't prove that the blockers still apply.
+// inDoubt marks every blocker in list as doubted and returns list. It is used when kstate is only
+// observing the controller and can't prove that the blockers still apply.
 func inDoubt(list []blocker) []blocker {
 	for i := range list {
 		list[i].doubted = true
@@ -239,84 +284,147 @@ func unreadRequests(s *state.Cluster, f *model.Frame) []string {
 	})
 }
 
+// responseMillis is how long a response may take to get from a broker's channel to the event queue.
+const responseMillis = 1000
+
 // deletionMemory holds the parts of a controller's in-memory state that affect topic deletion.
 type deletionMemory struct {
 	*model.View
 	channels  []model.Channel
-	confirmed map[model.Replica]bool // by responses in its event queue
-	now       int64
-	isIdle    bool // it has no event
-	isQuiet   bool // nothing has happened for responseMillis
+	confirmed map[model.Replica]bool // deleted according to responses that are still in the event queue
+
+	now     int64
+	isIdle  bool // the controller has no event to process
+	isQuiet bool // nothing has happened for responseMillis
+}
+
+// deletionMemoryOf returns the state of the controller in frame f, which is inferred unless that
+// controller is kstate's own.
+func deletionMemoryOf(f *model.Frame) deletionMemory {
+	quietMillis := quietTime(f)
+	m := deletionMemory{
+		View:     f.Cluster(),
+		channels: f.Channels,
+		now:      f.Now,
+		isQuiet:  quietMillis >= responseMillis,
+	}
+
+	if f.Controller.Self {
+		m.isIdle = !hasWork(f)
+		m.confirmed = confirmedInQueue(f)
+	} else {
+		// The inferred steps lag behind the znodes, so it takes a long silence to show idleness.
+		m.isIdle = quietMillis >= model.SilentAfter && f.Past == nil
+	}
+	return m
+}
+
+// channelTo returns the controller's channel to a broker, or the zero Channel if there is none.
+func (m *deletionMemory) channelTo(broker int32) model.Channel {
+	for _, channel := range m.channels {
+		if channel.Broker == broker {
+			return channel
+		}
+	}
+	return model.Channel{}
+}
+
+// quietTime returns the number of milliseconds for which the controller had been inactive as of
+// frame f, measured from the previous history record. It returns 0 if f is a past frame in which a
+// broker's response is just arriving.
+func quietTime(f *model.Frame) int64 {
+	history := f.History
+	position := f.Moment()
+	if position <= history.First || position > history.End() {
+		return f.Now // there is no previous record
+	}
+
+	if position < history.End() {
+		if _, isResponse := history.Record(position).Input.(*model.Responded); isResponse {
+			return 0
+		}
+	}
+	return f.Now - history.Record(position-1).At
 }
 
 // blockersInMemory returns the blockers of a topic's deletion according to the in-memory state m.
 // It mirrors the conditions under which the controller completes or retries a deletion.
 // Kafka: TopicDeletionManager.resumeDeletions.
 func (c *knownCluster) blockersInMemory(m *deletionMemory, topic string) []blocker {
-	found := map[blocker]bool{}
 	t := m.Topic(topic)
-	needsRestart := false // otherwise responses complete it, even if it is ineligible
-	hostIsBack := false   // and the controller has yet to hear of it
+	found := map[blocker]bool{}
+	needsRetry := false // if false, the pending responses complete the deletion even if the topic is ineligible
+	hostIsBack := false // a host has registered, and the controller has yet to notice
+
 	for n, p := range t.Partitions() {
 		for _, id := range p.Assignment.Replicas {
 			r, _ := p.Replica(id)
-			needsRestart = needsRestart || (r.State != model.ReplicaDeletionStarted && r.State != model.ReplicaDeletionSuccessful)
-			hostIsBack = hostIsBack || (c.view.IsLive(id) && !m.IsLiveOrShuttingDown(id))
+			if r.State != model.ReplicaDeletionStarted && r.State != model.ReplicaDeletionSuccessful {
+				needsRetry = true
+			}
+			if c.view.IsLive(id) && !m.IsLiveOrShuttingDown(id) {
+				hostIsBack = true
+			}
 			for _, b := range c.blockersOfReplica(m, model.TP(topic, n), r) {
 				found[b] = true
 			}
 		}
 	}
-	isHalted := m.IsQueued(topic) && m.TopicsIneligibleForDeletion.Has(topic) && needsRestart
+
+	isHalted := m.IsQueued(topic) && m.TopicsIneligibleForDeletion.Has(topic) && needsRetry
 	if isHalted && m.IneligibleReason(topic) == model.ReassignmentInProgress {
 		for n, p := range t.Partitions() {
-			if p.Reassigning && c.view.IsBeingReassigned(model.TP(topic, n)) { // Kafka keeps the mark of an earlier topic
-				found[blocker{kind: movingPartition, partition: model.TP(topic, n)}] = true
+			// Check the znodes too, because Kafka keeps the reassignment mark of an earlier topic.
+			tp := model.TP(topic, n)
+			if p.Reassigning && c.view.IsBeingReassigned(tp) {
+				found[blocker{kind: movingPartition, partition: tp}] = true
 			}
 		}
 	}
-	switch {
-	case len(found) > 0, !m.isIdle, hostIsBack, t == nil:
-	case isHalted:
-		found[blocker{kind: leftoverMark, reason: m.IneligibleReason(topic), remembered: true}] = true
-	case m.TopicsWithDeletionStarted.Has(topic) && t.ReplicaCounts[model.ReplicaDeletionStarted] == 0: // Kafka schedules no retry
-		found[blocker{kind: failedEvent, remembered: true}] = true
+
+	// If nothing is in the way and yet the controller has nothing to do, the deletion has stalled.
+	if len(found) == 0 && m.isIdle && !hostIsBack && t != nil {
+		switch {
+		case isHalted:
+			found[blocker{kind: leftoverMark, reason: m.IneligibleReason(topic), remembered: true}] = true
+		case m.TopicsWithDeletionStarted.Has(topic) && t.ReplicaCounts[model.ReplicaDeletionStarted] == 0:
+			// No response is pending, and Kafka schedules no retry.
+			found[blocker{kind: failedEvent, remembered: true}] = true
+		}
 	}
 	return slices.SortedFunc(maps.Keys(found), blocker.compare)
 }
 
-func (c *knownCluster) blockersOfReplica(m *deletionMemory, tp model.TopicPartition, r model.ReplicaStatus) (list []blocker) {
+// blockersOfReplica returns the blockers that keep the controller from deleting one replica of tp.
+func (c *knownCluster) blockersOfReplica(m *deletionMemory, tp model.TopicPartition, r model.ReplicaStatus) []blocker {
 	id := r.Broker
-	isAsked := r.State == model.ReplicaDeletionStarted
-	if r.State == model.ReplicaDeletionSuccessful || (isAsked && m.confirmed[model.Replica{TopicPartition: tp, Broker: id}]) {
+	awaitsResponse := r.State == model.ReplicaDeletionStarted
+	isConfirmed := awaitsResponse && m.confirmed[model.Replica{TopicPartition: tp, Broker: id}]
+	if r.State == model.ReplicaDeletionSuccessful || isConfirmed {
 		return nil
 	}
+
+	var list []blocker
 	if r.DeletionError != model.ErrNone {
 		list = append(list, blocker{kind: failedReplica, broker: id, partition: tp, remembered: true})
 	}
-	var channel model.Channel
-	if i := slices.IndexFunc(m.channels, func(ch model.Channel) bool { return ch.Broker == id }); i >= 0 {
-		channel = m.channels[i]
-	}
+
+	channel := m.channelTo(id)
+	nothingInFlight := m.isIdle && m.isQuiet && channel.Connected && channel.Depth == 0
 	staysOnline := r.State == model.OnlineReplica && m.isIdle && m.TopicsWithDeletionStarted.Has(tp.Topic)
 	switch {
 	case !c.view.IsLiveOrShuttingDown(id) && c.view.ShowsWhoIsDown():
 		return append(list, blocker{kind: downHost, broker: id})
-	case r.OfflineDir, c.view.OnOfflineDir(id, tp):
+	case r.OfflineDir || c.view.OnOfflineDir(id, tp):
 		return append(list, blocker{kind: failedHostDir, broker: id, remembered: !c.view.OnOfflineDir(id, tp)})
-	case !isAsked && slices.Contains(m.ShuttingDown(), id):
+	case !awaitsResponse && slices.Contains(m.ShuttingDown(), id):
 		return append(list, blocker{kind: stoppingHost, broker: id, remembered: true})
-	case isAsked && channel.Silent(m.now) > 0:
+	case awaitsResponse && channel.Silent(m.now) > 0:
 		return append(list, blocker{kind: silentHost, broker: id, remembered: true})
-	case isAsked && m.isIdle && m.isQuiet && channel.Connected && channel.Depth == 0:
+	case awaitsResponse && nothingInFlight:
 		return append(list, blocker{kind: unconfirmedReplica, broker: id, partition: tp, remembered: true})
-	case staysOnline && c.lacksState(tp):
+	case staysOnline && c.isKnownToBeAbsent(model.TopicPartitionStatePath(tp)):
 		return append(list, blocker{kind: missingState, partition: tp, remembered: true})
 	}
 	return list
-}
-
-func (c *knownCluster) lacksState(tp model.TopicPartition) bool {
-	z := c.lookup(model.TopicPartitionStatePath(tp))
-	return !z.Exists && z.Err == ""
 }

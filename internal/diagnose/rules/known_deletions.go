@@ -15,10 +15,12 @@ func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 	if f.Event != nil {
 		events = append([]model.QueuedEvent{*f.Event}, events...)
 	}
+
 	confirmed := map[model.Replica]bool{}
 	for _, queued := range events {
 		switch event := queued.Event.(type) {
-		case *model.BrokerChange: // it fails the deletion on dead brokers, whose later responses do not count
+		case *model.BrokerChange:
+			// This event fails the deletion on dead brokers, so their later responses won't count.
 			return confirmed
 		case *model.TopicDeletionStopReplicaResponseReceived:
 			for _, p := range event.Partitions {
@@ -30,27 +32,34 @@ func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
 	return confirmed
 }
 
-// findHalfDeleted returns the topics that are, or may be, partly deleted. It refines the result of
-// state.Cluster.HalfDeleted in two ways. It removes uncertain cases if something else explains why the topic
-// has no leaders. It also adds fully offline topics that the controller still has queued for deletion.
+// findHalfDeleted returns the topics that are (state.Yes) or may be (state.Undecided) partly deleted.
+// This happens if somebody removes a deletion request after the controller has begun: the topic
+// still exists, but it has no leaders and some of its logs are gone.
 func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	if c.pasted() || c.view.OfflinePartitionCount == 0 {
 		return nil
 	}
-	found := c.znodes.HalfDeleted()
-	maps.DeleteFunc(found, func(topic string, verdict state.Verdict) bool {
+	verdicts := c.znodes.HalfDeleted()
+
+	// Drop the uncertain cases in which something else explains why the topic has no leaders.
+	maps.DeleteFunc(verdicts, func(topic string, verdict state.Verdict) bool {
 		return verdict != state.Yes && c.cannotElect(model.TP(topic, 0))
 	})
-	for _, topic := range c.queuedWithoutRequest() { // the brokers' answers may be missing, or older than the removal
-		if t := c.view.Topic(topic); found[topic] != state.Yes && t.PartitionCounts[model.OfflinePartition] == t.PartitionCount() {
-			found[topic] = state.Undecided
+
+	// Add the fully offline topics that the controller still has queued for deletion. The brokers'
+	// responses may be missing, or may be older than the removal of the logs.
+	for _, topic := range c.queuedWithoutRequest() {
+		t := c.view.Topic(topic)
+		if verdicts[topic] != state.Yes && t.PartitionCounts[model.OfflinePartition] == t.PartitionCount() {
+			verdicts[topic] = state.Undecided
 		}
 	}
-	return found
+	return verdicts
 }
 
-// suspectsDeletion returns the topic's entry in halfDeleted, for use in findings. It withholds the entry while the
-// controller may still elect the topic's leaders, unless kstate has seen the deletion. Warnings on plans don't wait.
+// suspectsDeletion returns the topic's entry in halfDeleted, for use in findings. It withholds the
+// entry while the controller may still elect the topic's leaders, unless kstate has seen the
+// deletion. Warnings on plans don't wait, so they use halfDeleted directly.
 func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, listed bool) {
 	verdict, listed = c.halfDeleted()[topic]
 	if listed && c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.queuedWithoutRequest(), topic) {
@@ -62,36 +71,44 @@ func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, li
 // queuedWithoutRequest returns the topics that the controller will delete even though their
 // deletion requests have been removed.
 func (c *knownCluster) queuedWithoutRequest() (topics []string) {
-	for topic, x := range c.facts.Blockers {
-		if x.isQueued && c.view.KnowsTopic(topic) && !c.view.IsQueued(topic) {
+	for topic, deletion := range c.facts.Blockers {
+		hasRequest := c.view.IsQueued(topic)
+		if deletion.isQueued && c.view.KnowsTopic(topic) && !hasRequest {
 			topics = append(topics, topic)
 		}
 	}
-	for _, l := range c.facts.Losses { // an observer may have lost track of the controller's steps
-		if l.Deletion == state.StillQueued {
-			topics = append(topics, l.Topic)
+
+	// Blockers misses a topic if kstate only observes the controller and has lost track of its steps.
+	for _, loss := range c.facts.Losses {
+		if loss.Deletion == state.StillQueued {
+			topics = append(topics, loss.Topic)
 		}
 	}
+
 	slices.Sort(topics)
 	return slices.Compact(topics)
 }
 
+// cannotElect reports whether something may be keeping the controller from electing any leader for tp.
 func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
-	_, failure := c.failing()
+	_, electionErr := c.failing()
+	mayLackPermission := c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil
+	controllerIsWorking := c.status().Status == model.ControllerActive && !c.facts.Hold.Paused
+
 	p := c.view.Partition(tp)
-	isDenied := c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil
-	isWorking := c.status().Status == model.ControllerActive && !c.facts.Hold.Paused
-	return failure != nil || isDenied || !isWorking || (p != nil && c.fromLaterEpoch(p))
+	return electionErr != nil || mayLackPermission || !controllerIsWorking || (p != nil && c.fromLaterEpoch(p))
 }
 
-// blameHalfDeletion updates x, the cause for the offline partition tp, if the topic is or may be
-// partly deleted.
-func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition) {
-	switch verdict, listed := c.suspectsDeletion(tp.Topic); {
+// blameHalfDeletion updates the cause for the offline partition tp if the topic is or may be partly
+// deleted.
+func (c *knownCluster) blameHalfDeletion(cause *model.Cause, tp model.TopicPartition) {
+	verdict, listed := c.suspectsDeletion(tp.Topic)
+	switch {
 	case verdict == state.Yes:
-		x.Subject = "the live brokers no longer have its records, probably because the topic was being deleted and the request was removed by hand"
+		cause.Subject = "the live brokers no longer have its records, " +
+			"probably because the topic was being deleted and the request was removed by hand"
 	case listed:
-		x.Subject += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
+		cause.Subject += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
 	}
 }
 
@@ -102,11 +119,17 @@ func (c *knownCluster) blameHalfDeletion(x *model.Cause, tp model.TopicPartition
 // A real controller wouldn't wait for the remaining dead brokers, because they responded before
 // they died. The simulated controller does wait, because it never saw those responses.
 func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
-	isCause := func(id int32) bool { return f.Because == because(id) }
-	if f.Waits == nil || f.Waits.Other != "" || !slices.ContainsFunc(f.Waits.Brokers, isCause) || model.IsInternalTopic(f.Topic) {
+	if f.Waits == nil || f.Waits.Other != "" || model.IsInternalTopic(f.Topic) {
 		return false
 	}
-	left := c.blockersInZnodes(f.Topic)
+
+	// The finding must blame one of the awaited brokers, and all of them must be back.
+	isBlamed := func(id int32) bool { return f.Because == because(id) }
 	isDown := func(id int32) bool { return !c.view.IsLive(id) }
-	return len(left) > 0 && left[0].kind == downHost && !slices.ContainsFunc(f.Waits.Brokers, isDown)
+	if !slices.ContainsFunc(f.Waits.Brokers, isBlamed) || slices.ContainsFunc(f.Waits.Brokers, isDown) {
+		return false
+	}
+
+	remaining := c.blockersInZnodes(f.Topic)
+	return len(remaining) > 0 && remaining[0].kind == downHost
 }
