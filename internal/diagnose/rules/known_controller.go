@@ -14,7 +14,9 @@ func (c *knownCluster) classifyController() Kind {
 	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
 		return ""
 	}
-	if bad, ok := c.znodes.ZnodeError(model.ControllerEpochPath); ok && !bad.Refused {
+
+	// First check whether the znodes name a usable controller.
+	if c.isUnparsableZnode(model.ControllerEpochPath) {
 		return ControllerEpochUnparsable
 	}
 	switch c.znodes.Role().Status {
@@ -22,7 +24,7 @@ func (c *knownCluster) classifyController() Kind {
 		return ControllerNotAnswering
 	case model.ControllerAbsent:
 		if c.Patience() == state.ForVacancy {
-			return ""
+			return "" // the brokers still have time to elect one
 		}
 		return NoController
 	case model.ControllerNotRegistered:
@@ -34,7 +36,10 @@ func (c *knownCluster) classifyController() Kind {
 	case model.ControllerUnparsable:
 		return ControllerZnodeUnparsable
 	}
-	switch backlog := c.znodes.Backlog(); {
+
+	// Then check whether it keeps up with its backlog, which is its pending work according to ZooKeeper.
+	backlog := c.znodes.Backlog()
+	switch {
 	case backlog.ControllerEdited() == state.RoleEdited:
 		return ControllerZnodeEdited
 	case c.znodes.LostWatch() != "":
@@ -49,8 +54,8 @@ func (c *knownCluster) classifyController() Kind {
 	return ""
 }
 
-// Patience returns the work that the controller is being given time to finish. It gets none if no broker can
-// complete a takeover, because each new controller would then get the time anew.
+// Patience returns the work that the controller is being given time to finish. It gets none if no
+// broker can complete a takeover, because each new controller would then get the time anew.
 func (c *knownCluster) Patience() state.Patience {
 	if len(c.facts.StartupBlockers) > 0 {
 		return state.NoPatience
@@ -58,8 +63,8 @@ func (c *knownCluster) Patience() state.Patience {
 	return c.znodes.Backlog().Patience()
 }
 
-// idleControllerRoot returns the Finding.Because value for work that the controller has left
-// undone, or "" if no finding blames the controller.
+// idleControllerRoot returns the Finding.Because value (the root cause) for work that the controller
+// has left undone, or "" if no finding blames the controller.
 func (c *knownCluster) idleControllerRoot() string {
 	switch kind := c.controllerTrouble(); kind {
 	case ControllerNotDraining, ControllerNotReacting, ControllerZnodeEdited:
@@ -82,17 +87,19 @@ func (c *knownCluster) missedReturnRoot(id int32) string {
 // still considers itself active. It compares epochs as well as IDs, because the cached znodes may
 // lag and still name the previous controller.
 func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
-	role, there := c.data(model.ControllerPath)
-	z, _ := c.data(model.ControllerEpochPath)
-	if !own.Self || !there {
+	controllerZnode, exists := c.data(model.ControllerPath)
+	epochZnode, _ := c.data(model.ControllerEpochPath)
+	if !own.Self || !exists {
 		return 0, false
 	}
-	id, present, err := model.DecodeController(role.Path, role.Data)
-	epoch, epochErr := model.DecodeControllerEpoch(z.Path, z.Data)
-	return id, present && err == nil && epochErr == nil && id != own.ID && epoch > own.Epoch
+
+	id, namesBroker, idErr := model.DecodeController(controllerZnode.Path, controllerZnode.Data)
+	epoch, epochErr := model.DecodeControllerEpoch(epochZnode.Path, epochZnode.Data)
+	isValid := namesBroker && idErr == nil && epochErr == nil
+	return id, isValid && id != own.ID && epoch > own.Epoch
 }
 
-// missedWithout says what a controller does not notice if it has lost its watch on a znode.
+// missedWithout maps the path of a znode to what a controller misses if it loses its watch on it.
 var missedWithout = map[string]string{
 	model.DeleteTopicsPath:            "topic deletion requests",
 	model.TopicsPath:                  "new topics",
@@ -103,7 +110,9 @@ var missedWithout = map[string]string{
 
 // brokerEvidence returns evidence showing whether a broker is registered.
 func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
-	return c.at(model.BrokerIDPath(id), fmt.Sprintf("broker %d is registered", id), fmt.Sprintf("broker %d is not registered", id))
+	ifExists := fmt.Sprintf("broker %d is registered", id)
+	ifMissing := fmt.Sprintf("broker %d is not registered", id)
+	return c.at(model.BrokerIDPath(id), ifExists, ifMissing)
 }
 
 // down describes why the controller can't reach a broker that isn't live.
@@ -117,54 +126,61 @@ func (c *knownCluster) down(id int32) string {
 // hasUnparsableRegistration reports whether a broker's registration znode exists but can't be
 // parsed by kstate or a current Kafka controller. Older controllers may still be able to parse it.
 func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
-	t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id))
-	return ok && !t.Refused
+	return c.isUnparsableZnode(model.BrokerIDPath(id))
 }
 
+// correctRegistration returns the remedy for a broker with an unparsable registration.
 func correctRegistration(id int32) Plan {
-	return startByHand([]int32{id}, "restart broker %d with a security protocol for every listener (listener.security.protocol.map); until then, no newer controller can start", id)
+	return startByHand([]int32{id},
+		"restart broker %d with a security protocol for every listener (listener.security.protocol.map); "+
+			"until then, no newer controller can start", id)
 }
 
-// holder returns a phrase that describes who the controller is according to st.
-func holder(st model.ControllerStatus) string {
-	switch {
-	case st.Status == model.ControllerUnparsable:
+// holder returns a phrase that describes who the controller is.
+func holder(controller model.ControllerStatus) string {
+	switch controller.Status {
+	case model.ControllerUnparsable:
 		return "not a JSON object with brokerid"
-	case st.Status == model.ControllerKRaft:
-		return fmt.Sprintf("%d is a KRaft controller", st.ID)
-	case st.Status == model.ControllerPersistent:
-		return fmt.Sprintf("it names broker %d, but the znode is not tied to a session and will never expire", st.ID)
-	case st.Status == model.ControllerUnknown:
+	case model.ControllerKRaft:
+		return fmt.Sprintf("%d is a KRaft controller", controller.ID)
+	case model.ControllerPersistent:
+		return fmt.Sprintf("it names broker %d, but the znode is not tied to a session and will never expire",
+			controller.ID)
+	case model.ControllerUnknown:
 		return "no controller is named"
-	case st.ID < 0:
+	}
+
+	if controller.ID < 0 {
 		return "there is no controller"
 	}
-	return fmt.Sprintf("broker %d is the controller", st.ID)
+	return fmt.Sprintf("broker %d is the controller", controller.ID)
 }
 
 // controllerEvidence returns evidence of who the controller is according to /controller. If the
 // in-memory state disagrees, the evidence mentions both.
 func (c *knownCluster) controllerEvidence() model.Evidence {
-	st := c.status()
-	ev := c.at(model.ControllerPath, holder(st), "there is no controller")
+	controller := c.status()
+	evidence := c.at(model.ControllerPath, holder(controller), "there is no controller")
 	z, ok := c.data(model.ControllerPath)
 	if !c.knows(state.ControllerMemory) || !ok {
-		return ev
+		return evidence
 	}
-	switch id, present, err := model.DecodeController(z.Path, z.Data); {
-	case err != nil || !present:
-		ev.Says = "cannot be read; in memory " + holder(st)
-	case id != st.ID:
-		ev.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, holder(st))
+
+	id, namesBroker, err := model.DecodeController(z.Path, z.Data)
+	switch {
+	case err != nil || !namesBroker:
+		evidence.Says = "cannot be read; in memory " + holder(controller)
+	case id != controller.ID:
+		evidence.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, holder(controller))
 	}
-	return ev
+	return evidence
 }
 
 // noEpoch reports whether /controller_epoch is unreadable or invalid. If so, it is unknown which
 // partition states the controller may change.
 func (c *knownCluster) noEpoch() bool {
-	_, ok := c.znodes.ZnodeError(model.ControllerEpochPath)
-	return ok
+	_, hasError := c.znodes.ZnodeError(model.ControllerEpochPath)
+	return hasError
 }
 
 // dualWrite reports whether a KRaft controller is in charge and is keeping the znodes up to date.
@@ -176,62 +192,82 @@ func (c *knownCluster) dualWrite() bool {
 // controller's state. It assumes that the controller will elect a leader as soon as an in-sync
 // replica is up.
 func (c *knownCluster) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
-	x := model.Cause{What: state.LeaderNone, Subject: "it has no leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
+	text := "it has no leader"
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
-		isr := brokers(p.Leadership.ISR)
-		x.Subject = "it has no leader, and only " + isr + " could lead it without losing records"
+		text = "it has no leader, and only " + brokers(p.Leadership.ISR) + " could lead it without losing records"
 	}
-	return x
+
+	return model.Cause{
+		What:     state.LeaderNone,
+		Subject:  text,
+		Holds:    true,
+		Evidence: []model.Evidence{c.stateEvidence(tp)},
+	}
 }
 
 // EpochMissing reports whether /controller_epoch is known not to exist.
 func (c *knownCluster) EpochMissing() bool {
-	see := c.lookup(model.ControllerEpochPath)
-	return !see.Exists && see.Err == ""
+	return c.isKnownToBeAbsent(model.ControllerEpochPath)
 }
 
 // leftBehind reports whether /migration is left over from an earlier migration. This is the case if
 // the znode says that the metadata was copied to KRaft, but no KRaft controller owns the cluster.
 func (c *knownCluster) leftBehind() bool {
 	z, ok := c.data(model.MigrationPath)
-	m, err := model.DecodeMigration(z.Path, z.Data)
+	if !ok {
+		return false
+	}
+	migration, err := model.DecodeMigration(z.Path, z.Data)
+	if err != nil {
+		return false
+	}
+
 	status := c.status().Status
-	return ok && err == nil && SkipsCopy(&m) && status != model.ControllerKRaft && status != model.ControllerUnparsable
+	mayBeKRaft := status == model.ControllerKRaft || status == model.ControllerUnparsable
+	return SkipsCopy(&migration) && !mayBeKRaft
 }
 
 // A migrationStage classifies the contents of /migration into the cases that need different advice.
 type migrationStage uint8
 
 const (
-	otherStage migrationStage = iota
-	emptyMigrationZnode
-	awaitingBrokers
+	otherStage          migrationStage = iota // needs no special advice
+	emptyMigrationZnode                       // the znode has no data, which prevents any migration
+	awaitingBrokers                           // the KRaft controllers are waiting for the brokers to register
 )
 
 // migrationState returns the stage of a KRaft migration according to /migration, along with a description.
 func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 	z, ok := c.data(model.MigrationPath)
+	if !ok {
+		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
+	}
+	if len(z.Data) == 0 {
+		return emptyMigrationZnode, "/migration exists with no data: " +
+			"no migration has begun, and none can begin until it is removed"
+	}
+
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	switch {
-	case !ok:
-		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
-	case len(z.Data) == 0:
-		return emptyMigrationZnode, "/migration exists with no data: no migration has begun, and none can begin until it is removed"
 	case err != nil:
+		// Nothing more specific is known.
 	case c.dualWrite():
 		return otherStage, "/migration exists, because a migration to KRaft is under way"
 	case c.leftBehind():
 		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
-		return awaitingBrokers, "/migration contains only -1: KRaft controllers are running, but none will take over until every broker has registered with them"
+		return awaitingBrokers, "/migration contains only -1: " +
+			"KRaft controllers are running, but none will take over until every broker has registered with them"
 	}
 	return otherStage, "/migration exists: a migration to KRaft has begun"
 }
 
-func (c *knownCluster) blockerText(t *state.ZnodeError) string {
-	at := "broker can become the controller: startup fails on " + cmp.Or(t.Path, "this: "+t.Err)
+// blockerText describes a znode that keeps any new controller from starting.
+func (c *knownCluster) blockerText(bad *state.ZnodeError) string {
+	culprit := cmp.Or(bad.Path, "this: "+bad.Err)
 	if c.status().Status != model.ControllerActive {
-		return "no " + at
+		return "no broker can become the controller: startup fails on " + culprit
 	}
-	return "no other " + at + ". If the current controller is working, don't restart it until you have fixed this"
+	return "no other broker can become the controller: startup fails on " + culprit +
+		". If the current controller is working, don't restart it until you have fixed this"
 }

@@ -20,44 +20,60 @@ func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *mod
 	if progress == nil {
 		return nil
 	}
-	if p := c.view.Partition(tp); !p.Reassigning && c.rateLimits(tp, p.Leader(), followers...) == nil {
-		progress.SecondsLeft, progress.Untimed = nil, true
+
+	p := c.view.Partition(tp)
+	if !p.Reassigning && c.rateLimits(tp, p.Leader(), followers...) == nil {
+		progress.SecondsLeft = nil
+		progress.Untimed = true
 	}
 	return progress
 }
 
+// measureProgress is like Progress, but estimates the time remaining for any partition. The bytes
+// are totals for all followers. The records behind and the time left are those of the worst one.
 func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
 	p := c.view.Partition(tp)
 	if p == nil || !p.IsOnline() || len(followers) == 0 {
 		return nil
 	}
-	leader, known := c.sizedLog(p.Leader(), tp)
+	leaderLog, known := c.sizedLog(p.Leader(), tp)
 	if !known {
 		return nil
 	}
-	out, seconds := &model.CopyProgress{}, 0.0
+
+	progress := &model.CopyProgress{}
+	var recordsBehind int64
+	var secondsLeft float64
 	for _, id := range followers {
-		log, known := c.sizedLog(id, tp)
+		followerLog, known := c.sizedLog(id, tp)
 		if !known {
 			return nil
 		}
-		out.BytesTotal, out.BytesCopied = out.BytesTotal+leader.Bytes, out.BytesCopied+copiedBytes(leader, log)
-		if behind := leader.End - log.End; log.End != state.Unknown && behind > 0 && (out.RecordsBehind == nil || behind > *out.RecordsBehind) {
-			out.RecordsBehind = &behind
+
+		progress.BytesTotal += leaderLog.Bytes
+		progress.BytesCopied += copiedBytes(leaderLog, followerLog)
+		if followerLog.End != state.Unknown {
+			recordsBehind = max(recordsBehind, leaderLog.End-followerLog.End)
 		}
-		seconds = max(seconds, c.secondsLeft(model.Replica{TopicPartition: tp, Broker: id}, leader, log))
+		replica := model.Replica{TopicPartition: tp, Broker: id}
+		secondsLeft = max(secondsLeft, c.secondsToCatchUp(replica, leaderLog, followerLog))
 	}
-	if seconds > 0 && !math.IsInf(seconds, 1) {
-		out.SecondsLeft = new(int64(math.Ceil(seconds)))
+
+	if recordsBehind > 0 {
+		progress.RecordsBehind = new(recordsBehind)
 	}
-	return out
+	if secondsLeft > 0 && !math.IsInf(secondsLeft, 1) {
+		progress.SecondsLeft = new(int64(math.Ceil(secondsLeft)))
+	}
+	return progress
 }
 
 // copiedBytes returns how many bytes of the leader's log the follower has replicated. If the
 // follower's log is less compacted, it can be larger than the leader's and still be behind. In that
 // case the result is estimated from the end offsets.
 func copiedBytes(leader, follower state.Log) int64 {
-	if follower.Bytes >= leader.Bytes && follower.End != state.Unknown && follower.End < leader.End {
+	isBehind := follower.End != state.Unknown && follower.End < leader.End
+	if isBehind && follower.Bytes >= leader.Bytes {
 		return int64(float64(leader.Bytes) * float64(follower.End) / float64(leader.End))
 	}
 	return min(follower.Bytes, leader.Bytes)
@@ -67,8 +83,9 @@ func copiedBytes(leader, follower state.Log) int64 {
 // has no log yet counts as empty.
 func (c *knownCluster) sizedLog(id int32, tp model.TopicPartition) (log state.Log, known bool) {
 	if c.answer(id) == nil || !c.answers().Knows(id, state.AboutLogs) || c.view.OnOfflineDir(id, tp) {
-		return log, false
+		return state.Log{}, false
 	}
+
 	log, found := c.answers().Log(id, tp)
 	if !found {
 		log.End = state.Unknown
@@ -76,25 +93,31 @@ func (c *knownCluster) sizedLog(id int32, tp model.TopicPartition) (log state.Lo
 	return log, log.Bytes != state.Unknown && !log.Unserved
 }
 
-// secondsLeft estimates how long the follower needs to catch up, returning +Inf if it isn't gaining
-// on the leader. For a throttled replica it uses the throttle rate instead of the measured growth,
-// because a throttled log grows in bursts that are seconds apart.
-func (c *knownCluster) secondsLeft(r model.Replica, leader, follower state.Log) float64 {
-	missing := leader.Bytes - copiedBytes(leader, follower)
-	if missing <= 0 {
+// secondsToCatchUp estimates how long the follower needs to catch up, returning +Inf if it isn't
+// gaining on the leader. For a throttled replica it uses the throttle rate instead of the measured
+// growth, because a throttled log grows in bursts that are seconds apart.
+func (c *knownCluster) secondsToCatchUp(r model.Replica, leader, follower state.Log) float64 {
+	missingBytes := leader.Bytes - copiedBytes(leader, follower)
+	if missingBytes <= 0 {
 		return 0
 	}
-	rate := float64(follower.Growth)
-	if limits := c.rateLimits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker); len(limits) > 0 && !limits[0].mayBeIgnored {
-		rate = math.Inf(1)
-		for _, l := range limits {
-			rate = min(rate, float64(l.rate)*c.shareOfThrottle(l, missing))
+
+	// The rates are in bytes per second.
+	fetchRate := float64(follower.Growth)
+	limits := c.rateLimits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker)
+	if len(limits) > 0 && !limits[0].mayBeIgnored {
+		fetchRate = math.Inf(1)
+		for _, limit := range limits {
+			fetchRate = min(fetchRate, float64(limit.rate)*c.shareOfThrottle(limit, missingBytes))
 		}
 	}
-	if rate -= float64(max(leader.Growth, 0)); rate <= 0 {
+
+	produceRate := float64(max(leader.Growth, 0))
+	catchUpRate := fetchRate - produceRate
+	if catchUpRate <= 0 {
 		return math.Inf(1)
 	}
-	return float64(missing) / rate
+	return float64(missingBytes) / catchUpRate
 }
 
 // A throttleID identifies a broker's leader or follower throttle.
@@ -106,29 +129,32 @@ type throttleID struct {
 // shareOfThrottle returns the average fraction of a throttle's bandwidth that a replica will get
 // while fetching the given number of bytes. It assumes that the bandwidth is divided equally among
 // the replicas that are still catching up.
-func (c *knownCluster) shareOfThrottle(l rateLimit, missing int64) float64 {
-	var all int64
-	for _, other := range c.throttleBacklogs()[throttleID{l.side, l.broker}] {
-		all += min(other, missing)
+func (c *knownCluster) shareOfThrottle(limit rateLimit, missingBytes int64) float64 {
+	// By the time this replica has finished, every other one has fetched as much or has finished too.
+	var totalBytes int64
+	for _, backlog := range c.throttleBacklogs()[throttleID{limit.side, limit.broker}] {
+		totalBytes += min(backlog, missingBytes)
 	}
-	return float64(missing) / float64(max(all, missing))
+	return float64(missingBytes) / float64(max(totalBytes, missingBytes))
 }
 
-// measureThrottleBacklogs returns, for each throttle, the number of bytes that each replica subject to it
-// still has to fetch.
+// measureThrottleBacklogs returns, for each throttle, the number of bytes that each replica subject
+// to it still has to fetch.
 func (c *knownCluster) measureThrottleBacklogs() map[throttleID][]int64 {
-	out := map[throttleID][]int64{}
+	backlogs := map[throttleID][]int64{}
 	for tp, p := range neededPartitions(c.view) {
 		for _, id := range c.catchingUp(tp, p) {
-			leader, _ := c.sizedLog(p.Leader(), tp)
-			follower, _ := c.sizedLog(id, tp)
-			for _, l := range c.rateLimits(tp, p.Leader(), id) {
-				key := throttleID{l.side, l.broker}
-				out[key] = append(out[key], leader.Bytes-copiedBytes(leader, follower))
+			leaderLog, _ := c.sizedLog(p.Leader(), tp)
+			followerLog, _ := c.sizedLog(id, tp)
+			missingBytes := leaderLog.Bytes - copiedBytes(leaderLog, followerLog)
+
+			for _, limit := range c.rateLimits(tp, p.Leader(), id) {
+				throttle := throttleID{limit.side, limit.broker}
+				backlogs[throttle] = append(backlogs[throttle], missingBytes)
 			}
 		}
 	}
-	return out
+	return backlogs
 }
 
 // catchingUp returns the replicas of an online partition that are online but out of sync, excluding
@@ -138,10 +164,13 @@ func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) [
 		return nil
 	}
 	outOfSync := slices.Clone(model.Without(p.Assignment.Replicas, p.ISR()))
-	return slices.DeleteFunc(outOfSync, func(id int32) bool { return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false) })
+	return slices.DeleteFunc(outOfSync, func(id int32) bool {
+		return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false)
+	})
 }
 
-// taskOf returns the result of Rule.Task for f, or zero values if its rule has no Task.
+// taskOf returns the pending controller task that f is about, as given by Rule.Task. It returns zero
+// values if f's rule has no Task.
 func (c *knownCluster) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
 	if task := Of(f).Task; task != nil {
 		return task(c, f)
@@ -149,23 +178,32 @@ func (c *knownCluster) taskOf(f *model.Finding) (id state.TaskID, inProgress str
 	return state.TaskID{}, ""
 }
 
+// statusOf returns the status of a task in the backlog, which is the controller's pending work
+// according to ZooKeeper.
 func (c *knownCluster) statusOf(id state.TaskID) state.TaskStatus {
 	return c.znodes.Backlog().Status(id)
 }
 
+// tasks returns the tasks in the backlog that have one of the given statuses.
 func (c *knownCluster) tasks(status ...state.TaskStatus) []state.Task {
 	return c.znodes.Backlog().Tasks(status...)
 }
 
+// whyOverdue describes the possible reasons that a task is overdue.
 func (c *knownCluster) whyOverdue(task state.Task) string {
 	if !task.AwaitsBrokers {
 		return "the controller is doing other work, so it is either far behind or has missed this"
 	}
-	suspects := ""
-	seen := c.replication()
-	inNoISR := slices.DeleteFunc(c.hosts(task.Topic), func(id int32) bool { return seen.synced[id] || seen.behind[id] == 0 })
-	if len(inNoISR) > 0 {
-		suspects = fmt.Sprintf(" (%s %s not in sync with any other broker)", brokers(inNoISR), is(len(inNoISR)))
+
+	// The task is a deletion. A host that is in sync with no other broker may be the one it waits for.
+	replication := c.replication()
+	suspects := slices.DeleteFunc(c.hosts(task.Topic), func(id int32) bool {
+		return replication.synced[id] || replication.behind[id] == 0
+	})
+	remark := ""
+	if len(suspects) > 0 {
+		remark = fmt.Sprintf(" (%s %s not in sync with any other broker)", brokers(suspects), is(len(suspects)))
 	}
-	return "it has started and is waiting either for a broker to delete its replicas" + suspects + " or for the controller"
+	return "it has started and is waiting either for a broker to delete its replicas" + remark +
+		" or for the controller"
 }
