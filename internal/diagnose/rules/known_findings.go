@@ -8,28 +8,38 @@ import (
 	"kstate/model"
 )
 
+// This file runs the rules. The table named all holds one Rule for each kind of finding. A rule may
+// check the whole cluster, each topic, each partition, or a frame of the dashboard. Its checks add
+// their findings to a finder, whose field running holds the index of the current rule in the table.
+
 // Findings returns the cluster's problems and informational findings, most severe first.
 func (c *knownCluster) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
 // FindingsExcept is like Findings but skips topics that are known to have no findings. The map
 // argument identifies those topics and is updated for each topic that is checked. Progress is
 // reported to the task as a count of partitions. Both the map and the task may be nil.
-func (c *knownCluster) FindingsExcept(sound map[string]bool, detail Detail, task *progress.Task) []model.Finding {
+func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, task *progress.Task) []model.Finding {
 	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()
+
+	// With ByBroker, a dead broker's finding stands for the findings of its replicas.
 	r.summedUp = map[int32]bool{}
-	for i := range r.list {
-		if f := &r.list[i]; detail == ByBroker && f.Is(BrokerDown) {
-			r.summedUp[*f.Broker] = true
+	if detail == ByBroker {
+		for i := range r.list {
+			if f := &r.list[i]; f.Is(BrokerDown) {
+				r.summedUp[*f.Broker] = true
+			}
 		}
 	}
+
 	r.list = slices.Grow(r.list, c.expectedFindings(detail))
-	rules := c.topicChecks()
+	checks := c.topicChecks()
 	for t := range c.view.Topics() {
-		if before := len(r.list); !sound[t.Name] {
-			r.checkTopic(t, rules)
-			if sound != nil {
-				sound[t.Name] = len(r.list) == before
+		if !healthy[t.Name] {
+			countBefore := len(r.list)
+			r.checkTopic(t, checks)
+			if healthy != nil {
+				healthy[t.Name] = len(r.list) == countBefore
 			}
 		}
 		task.Add(t.PartitionCount())
@@ -39,20 +49,23 @@ func (c *knownCluster) FindingsExcept(sound map[string]bool, detail Detail, task
 
 // expectedFindings estimates the number of findings so that a long list can be allocated up front.
 func (c *knownCluster) expectedFindings(detail Detail) int {
-	n := c.view.PreferredReplicaImbalanceCount
+	count := c.view.PreferredReplicaImbalanceCount
 	if detail == ByReplica {
-		n += c.view.ReplicaCounts[model.OfflineReplica]
+		count += c.view.ReplicaCounts[model.OfflineReplica]
 	}
+
 	for tp, p := range neededPartitions(c.view) {
-		switch {
-		case p.IsOnline() && !p.IsUnderReplicated():
-		case c.obstacle(tp, p) == state.TooFewInSync:
-			n += 2
-		default:
-			n++
+		if p.IsOnline() && !p.IsUnderReplicated() {
+			continue
+		}
+		count++
+		if c.obstacle(tp, p) == state.TooFewInSync {
+			count++ // it is also below min.insync.replicas
 		}
 	}
-	return n + n/32 // for rarer kinds
+
+	roomForRarerKinds := count / 32
+	return count + roomForRarerKinds
 }
 
 // FindingsAbout returns the findings about s. It runs the per-topic checks only on s's topic, if
@@ -61,6 +74,7 @@ func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
 	if s.Kind == model.LeadershipSubject {
 		return About(c.Findings(), s)
 	}
+
 	r := c.checkCluster()
 	if t := c.view.Topic(s.Topic); s.Topic != "" && t != nil && t.Known {
 		r.checkTopic(t, c.topicChecks())
@@ -74,19 +88,17 @@ func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
 func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
 	r := &finder{knownCluster: c}
 	for _, kind := range kinds {
-		r.running = slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
-		rule := &all[r.running]
+		i := slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
+		rule := &all[i]
+
+		r.running = i
 		if rule.Cluster != nil {
 			rule.Cluster(r)
 		}
-		var checks topicChecks
-		if rule.Topic != nil {
-			checks.ofTopic = []int{r.running}
-		}
-		if rule.Partition != nil {
-			checks.ofPartition = []int{r.running}
-		}
+
 		if rule.Topic != nil || rule.Partition != nil {
+			var checks topicChecks
+			checks.addRule(i)
 			for t := range c.view.Topics() {
 				r.checkTopic(t, checks)
 			}
@@ -98,8 +110,9 @@ func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
 // ofDoomed returns the findings that a partition would have if its topic weren't being deleted.
 func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.Finding {
 	r := &finder{knownCluster: c, evenIfDoomed: true}
-	for _, r.running = range c.topicChecks().ofPartition {
-		all[r.running].Partition(r, tp, p)
+	for _, i := range c.topicChecks().ofPartition {
+		r.running = i
+		all[i].Partition(r, tp, p)
 	}
 	return r.result()
 }
@@ -121,40 +134,56 @@ func (c *knownCluster) checkCluster() *finder {
 	return &finder{knownCluster: c, list: slices.Clone(c.clusterFindings())}
 }
 
+// runClusterRules runs the Cluster check of each rule that applies.
 func (c *knownCluster) runClusterRules() []model.Finding {
 	r := &finder{knownCluster: c}
-	for r.running = range all {
-		if rule := &all[r.running]; rule.Cluster != nil && c.applies(rule) {
+	for i := range all {
+		if rule := &all[i]; rule.Cluster != nil && c.applies(rule) {
+			r.running = i
 			rule.Cluster(r)
 		}
 	}
+
+	// If kstate is looking in the wrong place, the other findings mean nothing.
 	if f := First(r.list, WrongChroot); f != nil {
-		return []model.Finding{*f} // there is nothing else to say
+		return []model.Finding{*f}
 	}
-	return slices.DeleteFunc(r.list, func(f model.Finding) bool { return checkFacts(c.known, f.About(), Of(&f).needs()) != nil })
+
+	// A rule's facts may be known for the cluster but missing for the subject of one of its findings.
+	return slices.DeleteFunc(r.list, func(f model.Finding) bool {
+		return checkFacts(c.known, f.About(), Of(&f).needs()) != nil
+	})
 }
 
 // topicChecks holds the indexes in the rule table of the rules that check individual topics and partitions.
 type topicChecks struct{ ofTopic, ofPartition []int }
 
-func (c *knownCluster) topicChecks() (out topicChecks) {
+// addRule adds the topic and partition checks of the rule with index i, if it has any.
+func (t *topicChecks) addRule(i int) {
+	if all[i].Topic != nil {
+		t.ofTopic = append(t.ofTopic, i)
+	}
+	if all[i].Partition != nil {
+		t.ofPartition = append(t.ofPartition, i)
+	}
+}
+
+// topicChecks returns the topic and partition checks of all the rules that apply.
+func (c *knownCluster) topicChecks() (checks topicChecks) {
 	for i := range all {
-		rule := &all[i]
-		if rule.Topic != nil && c.applies(rule) {
-			out.ofTopic = append(out.ofTopic, i)
-		}
-		if rule.Partition != nil && c.applies(rule) {
-			out.ofPartition = append(out.ofPartition, i)
+		if c.applies(&all[i]) {
+			checks.addRule(i)
 		}
 	}
-	return out
+	return checks
 }
 
 // runFrameRules runs each rule's Frame check, which detects problems that the znodes alone don't reveal.
 func (c *knownCluster) runFrameRules(f *model.Frame) []model.Finding {
 	r := &finder{knownCluster: c}
-	for r.running = range all {
-		if rule := &all[r.running]; rule.Frame != nil {
+	for i := range all {
+		if rule := &all[i]; rule.Frame != nil {
+			r.running = i
 			rule.Frame(r, f)
 		}
 	}
@@ -184,14 +213,16 @@ func (c *knownCluster) Reached(f *model.Finding) bool {
 	if rule.Goal != nil {
 		return rule.Goal(c, f)
 	}
-	identity := func(f *model.Finding) string { return subjectOf(f) + " " + f.Path }
+
+	// Run the rule only once, however many of its findings the caller asks about.
+	keyOf := func(f *model.Finding) string { return subjectOf(f) + " " + f.Path }
 	if c.findingKeys[rule.Kind] == nil {
 		c.findingKeys[rule.Kind] = map[string]bool{}
-		for _, other := range c.FindingsOf(rule.Kind) {
-			c.findingKeys[rule.Kind][identity(&other)] = true
+		for _, current := range c.FindingsOf(rule.Kind) {
+			c.findingKeys[rule.Kind][keyOf(&current)] = true
 		}
 	}
-	return !c.findingKeys[rule.Kind][identity(f)]
+	return !c.findingKeys[rule.Kind][keyOf(f)]
 }
 
 // firstOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.

@@ -6,25 +6,29 @@ import (
 	"kstate/model"
 )
 
+// This file answers questions about partition reassignments ("moves") and about the requests for
+// reassignments and elections under /admin.
+
 // A moveStage identifies what a reassignment is waiting for.
 type moveStage uint8
 
 const (
-	toNobody       moveStage = iota // its target has no replicas
-	withoutLeader                   // nobody can copy the partition
-	targetsOffline                  // see move.offline
-	copying                         // see move.lagging
-	copied                          // only the controller has to notice
+	toNobody       moveStage = iota // the target assignment has no replicas
+	withoutLeader                   // there is no leader to replicate from
+	targetsOffline                  // the replicas in move.offline must come back
+	copying                         // the replicas in move.lagging must catch up
+	copied                          // all targets are in sync, and the controller has yet to notice
 )
 
 // A move describes the progress of a partition's reassignment.
 type move struct {
 	stage     moveStage
-	offline   []int32 // targets that are not in sync, and offline
-	lagging   []int32 // targets that are not in sync, and online
-	addedDown []int32 // new replicas whose brokers are not up
+	offline   []int32 // target replicas that are out of sync and offline
+	lagging   []int32 // target replicas that are out of sync but online
+	addedDown []int32 // new replicas whose brokers are not live
 }
 
+// moveOf returns the progress of p's reassignment.
 func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
 	m.addedDown = slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)
 	for _, id := range model.Without(p.Assignment.Target(), p.ISR()) {
@@ -34,6 +38,7 @@ func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m mo
 			m.offline = append(m.offline, id)
 		}
 	}
+
 	switch {
 	case len(p.Assignment.Target()) == 0:
 		m.stage = toNobody
@@ -63,41 +68,59 @@ func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []m
 // if the reassignment is recent or its progress is unknown.
 func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
 	progress := c.Progress(tp, lagging)
-	switch {
-	case progress != nil && (progress.SecondsLeft != nil || progress.BytesCopied == progress.BytesTotal):
+	progressUnknown := progress == nil
+	if !progressUnknown && (progress.SecondsLeft != nil || progress.BytesCopied == progress.BytesTotal) {
 		return true
-	case c.facts.Written == nil:
+	}
+
+	// Starting a reassignment rewrites the topic's znode, so that znode's age stands for its own.
+	if c.facts.Written == nil {
 		return false
 	}
-	age, known := c.znodes.Age(c.facts.Written(model.TopicPath(tp.Topic)))
-	return known && (age < c.znodes.Timing().StuckAfter || progress == nil)
+	age, ageKnown := c.znodes.Age(c.facts.Written(model.TopicPath(tp.Topic)))
+	return ageKnown && (age < c.znodes.Timing().StuckAfter || progressUnknown)
 }
 
 // throttledTooHard reports whether a throttle is slowing the followers so much that waiting for them is poor
 // advice. It returns true if catching up will take over a day, or over an hour with a throttle below 1 MB/s.
 // The limits are generous because a large reassignment may be meant to take hours.
 func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partition, followers ...int32) bool {
-	const hour, lowRate = 3600, 1_000_000 // seconds; bytes a second
+	const (
+		secondsPerHour    = 3600
+		secondsPerDay     = 24 * secondsPerHour
+		lowBytesPerSecond = 1_000_000
+	)
+
 	progress := c.Progress(tp, followers)
-	if progress == nil || progress.SecondsLeft == nil || *progress.SecondsLeft <= hour {
+	if progress == nil || progress.SecondsLeft == nil || *progress.SecondsLeft <= secondsPerHour {
 		return false
 	}
-	return slices.ContainsFunc(c.rateLimits(tp, p.Leader(), followers...), func(l rateLimit) bool { return l.rate < lowRate || *progress.SecondsLeft > 24*hour })
+
+	takesOverADay := *progress.SecondsLeft > secondsPerDay
+	for _, limit := range c.rateLimits(tp, p.Leader(), followers...) {
+		if takesOverADay || limit.rate < lowBytesPerSecond {
+			return true
+		}
+	}
+	return false
 }
 
 // onlyTargetOf returns the partitions that are being reassigned to a dead broker, provided that the
 // broker has no other replicas. Otherwise it returns nil. A non-nil result suggests that the broker
 // may never have been started.
 func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
-	if c.view.Hosts(id) > c.view.ReassigningCount() {
+	// Skip the scan if there are too few reassignments to account for all the broker's replicas.
+	replicaCount := c.view.Hosts(id)
+	if replicaCount > c.view.ReassigningCount() {
 		return nil
 	}
+
 	for tp, p := range neededPartitions(c.view) {
 		if p.Reassigning && slices.Contains(p.Assignment.Adding, id) && !slices.Contains(p.ISR(), id) {
 			moves = append(moves, tp)
 		}
 	}
-	if len(moves) < c.view.Hosts(id) {
+	if len(moves) < replicaCount {
 		return nil
 	}
 	return moves
@@ -110,45 +133,48 @@ func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
 }
 
 // requestedElection returns the partitions listed in /admin/preferred_replica_election and reports
-// whether the znode could be read.
-func (c *knownCluster) requestedElection() (list []model.TopicPartition, there bool, err error) {
-	z, there := c.data(model.PreferredReplicaElectionPath)
-	if !there {
+// whether the znode could be read. It returns an error if the znode's data is invalid.
+func (c *knownCluster) requestedElection() (partitions []model.TopicPartition, found bool, err error) {
+	z, found := c.data(model.PreferredReplicaElectionPath)
+	if !found {
 		return nil, false, nil
 	}
-	if list, err = model.DecodePreferredReplicaElection(z.Path, z.Data); err == nil {
+
+	partitions, err = model.DecodePreferredReplicaElection(z.Path, z.Data)
+	if err == nil {
+		// Like Kafka, the decoder treats data that isn't JSON as an empty request.
 		err = model.WhyNotJSON(z.Path, z.Data)
 	}
-	return list, true, err
+	return partitions, true, err
 }
 
 // findElecting returns the set of partitions with a pending preferred leader election request.
 func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
-	list, _, _ := c.requestedElection()
-	electing := make(map[model.TopicPartition]bool, len(list))
-	for _, tp := range list {
+	partitions, _, _ := c.requestedElection()
+	electing := make(map[model.TopicPartition]bool, len(partitions))
+	for _, tp := range partitions {
 		electing[tp] = true
 	}
 	return electing
 }
 
 // requestedMoves returns the reassignments listed in /admin/reassign_partitions and reports whether
-// the znode could be read.
-func (c *knownCluster) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
-	z, there := c.data(model.ReassignPartitionsPath)
-	if !there {
+// the znode could be read. It returns an error if the znode's data is invalid.
+func (c *knownCluster) requestedMoves() (moves []model.PartitionReassignment, found bool, err error) {
+	z, found := c.data(model.ReassignPartitionsPath)
+	if !found {
 		return nil, false, nil
 	}
-	list, err = model.DecodeReassignPartitions(z.Path, z.Data)
-	return list, true, err
+	moves, err = model.DecodeReassignPartitions(z.Path, z.Data)
+	return moves, true, err
 }
 
 // findMovesRequested returns the set of partitions listed in /admin/reassign_partitions.
 func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
-	list, _, _ := c.requestedMoves()
-	requested := make(map[model.TopicPartition]bool, len(list))
-	for _, move := range list {
-		requested[move.TopicPartition] = true
+	moves, _, _ := c.requestedMoves()
+	requested := make(map[model.TopicPartition]bool, len(moves))
+	for _, m := range moves {
+		requested[m.TopicPartition] = true
 	}
 	return requested
 }

@@ -7,14 +7,17 @@ import (
 	"kstate/model"
 )
 
+// onlineReplicas returns tp's replicas that are online, without duplicates.
 func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
-	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
+	replicas := model.Distinct(c.view.Assignment(tp).Replicas)
+	return slices.DeleteFunc(replicas, func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
 }
 
 // inSyncIsUp reports whether tp has an online replica that could lead without losing records. If it
 // does, kstate never advises an unclean election.
 func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
-	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
+	candidates := c.returning(c.view.Partition(tp))
+	return slices.ContainsFunc(candidates, func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
 }
 
 // mayBeUnclean reports whether unclean election is enabled for the topic or its setting is unknown.
@@ -25,7 +28,9 @@ func (c *knownCluster) mayBeUnclean(topic string) bool {
 
 // downOf returns the brokers in ids that are down, sorted and without duplicates.
 func (c *knownCluster) downOf(ids []int32) []int32 {
-	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
+	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool {
+		return id < 0 || c.view.IsLiveOrShuttingDown(id)
+	})
 	slices.Sort(down)
 	return down
 }
@@ -47,31 +52,43 @@ func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 // offline returns the cause for a broker's offline replicas, given the kind of outage. The last
 // item in its evidence shows the outage itself.
 func (c *knownCluster) offline(outage string, id int32) model.Cause {
-	x := model.Cause{What: outage, Subject: c.down(id), Holds: true,
-		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}}
+	cause := model.Cause{
+		What:      outage,
+		Subject:   c.down(id),
+		Holds:     true,
+		BlockedBy: []string{because(id)},
+		Evidence:  []model.Evidence{c.brokerEvidence(id)},
+	}
+
 	switch outage {
 	case BrokerNotRegistered:
 		if c.hasUnparsableRegistration(id) {
-			x.Evidence = []model.Evidence{c.registration(id, nil)}
+			cause.Evidence = []model.Evidence{c.registration(id, nil)}
 		}
 	case OfflineLogDir:
-		x.Subject, x.BlockedBy = fmt.Sprintf("broker %d has a failed log directory", id), []string{logDirRoot(id)}
-		x.Evidence = append(x.Evidence, c.logDirEvidence(id))
+		cause.Subject = fmt.Sprintf("broker %d has a failed log directory", id)
+		cause.BlockedBy = []string{logDirRoot(id)}
+		cause.Evidence = append(cause.Evidence, c.logDirEvidence(id))
 	case BrokerShuttingDown:
-		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
-		x.Evidence = append(x.Evidence, remembers("broker %d requested a controlled shutdown", id))
+		cause.Subject = fmt.Sprintf("broker %d is shutting down", id)
+		cause.Evidence = append(cause.Evidence, remembers("broker %d requested a controlled shutdown", id))
 	}
-	return x
+	return cause
 }
 
 // outages returns the blockers and evidence for tp's offline replicas on the given brokers. It
 // skips replicas that are online.
-func (c *knownCluster) outages(tp model.TopicPartition, list []int32) (blockedBy []string, evidence []model.Evidence) {
-	for i, id := range list {
-		if what := c.outage(id, tp); what != "" && !slices.Contains(list[:i], id) {
-			x := c.offline(what, id)
-			blockedBy, evidence = append(blockedBy, x.BlockedBy...), append(evidence, x.Evidence[len(x.Evidence)-1])
+func (c *knownCluster) outages(tp model.TopicPartition, ids []int32) (blockedBy []string, evidence []model.Evidence) {
+	for i, id := range ids {
+		outage := c.outage(id, tp)
+		isDuplicate := slices.Contains(ids[:i], id)
+		if outage == "" || isDuplicate {
+			continue
 		}
+
+		cause := c.offline(outage, id)
+		blockedBy = append(blockedBy, cause.BlockedBy...)
+		evidence = append(evidence, cause.Evidence[len(cause.Evidence)-1])
 	}
 	return blockedBy, evidence
 }
