@@ -12,15 +12,18 @@ import (
 	"kstate/model"
 )
 
-func (c *knownCluster) hosts(name string) []int32 {
-	var out []int32
-	for _, p := range c.view.Topic(name).Partitions() {
-		out = append(out, p.Assignment.Replicas...)
+// hosts returns the sorted IDs of the brokers that have a replica of the topic.
+func (c *knownCluster) hosts(topic string) []int32 {
+	var ids []int32
+	for _, p := range c.view.Topic(topic).Partitions() {
+		ids = append(ids, p.Assignment.Replicas...)
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
+// pasted reports whether the cluster was reconstructed from pasted kafka-topics.sh --describe
+// output, which shows less than the znodes do.
 func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
 
 // findTopicsWithoutISRs returns the topics for which pasted tool output shows no leader and an
@@ -30,20 +33,31 @@ func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	if !c.pasted() {
 		return nil
 	}
+
 	topics := map[string]bool{}
 	for t := range c.view.Topics() {
-		bare := t.PartitionCount() > 0 && !c.view.IsQueued(t.Name)
-		for _, p := range t.Partitions() {
-			bare = bare && p.Leader() == model.NoLeader && len(p.ISR()) == 0
-		}
-		if !bare {
+		if t.PartitionCount() == 0 || c.view.IsQueued(t.Name) || hasAnyLeaderOrISR(t) {
 			continue
 		}
-		if absent := c.downOf(c.hosts(t.Name)); len(absent) == 0 || len(absent) > 1 && c.view.Unlisted {
+
+		// If the paste doesn't list the live brokers, a host may only seem to be down. Assume that a
+		// single such host is dead, but not that several are.
+		down := c.downOf(c.hosts(t.Name))
+		deathsAreUnlikely := len(down) > 1 && c.view.Unlisted
+		if len(down) == 0 || deathsAreUnlikely {
 			topics[t.Name] = true
 		}
 	}
 	return topics
+}
+
+func hasAnyLeaderOrISR(t *model.Topic) bool {
+	for _, p := range t.Partitions() {
+		if p.Leader() != model.NoLeader || len(p.ISR()) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // mayBeMoving reports whether a partition that looks under-replicated in pasted tool output may
@@ -59,16 +73,17 @@ func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) 
 }
 
 // countUsualReplicas estimates each topic's normal replication factor, not counting replicas added
-// by a reassignment.
+// by a reassignment. The estimate is the length of the shortest replica list, up to usualFactor.
 func (c *knownCluster) countUsualReplicas() map[string]int {
-	usual := map[string]int{}
+	factors := map[string]int{}
 	for t := range c.view.Topics() {
-		usual[t.Name] = usualFactor
+		factor := usualFactor
 		for _, p := range t.Partitions() {
-			usual[t.Name] = min(usual[t.Name], len(p.Assignment.Replicas))
+			factor = min(factor, len(p.Assignment.Replicas))
 		}
+		factors[t.Name] = factor
 	}
-	return usual
+	return factors
 }
 
 // nearInPaste returns existing names to suggest when s isn't found in pasted tool output. Unlike
@@ -83,12 +98,13 @@ func (c *knownCluster) nearInPaste(s model.Subject) (names []string) {
 	return names
 }
 
+// deletionTask returns the entry for the topic's deletion in the controller's pending work.
 func (c *knownCluster) deletionTask(topic string) state.Task {
 	return c.znodes.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic})
 }
 
-// MarkerHasChildren reports whether the topic's deletion request znode has children. Kafka doesn't
-// delete them, so it can't remove the request.
+// MarkerHasChildren reports whether the topic's deletion request znode (its marker) has children.
+// Kafka doesn't delete them, so it can't remove the request.
 func (c *knownCluster) MarkerHasChildren(topic string) bool {
 	return c.children(model.DeleteTopicPath(topic)) > 0
 }
@@ -96,85 +112,112 @@ func (c *knownCluster) MarkerHasChildren(topic string) bool {
 // markerAccess describes the operations that the ACL on /admin/delete_topics denies to the brokers,
 // or returns "" if it denies none. The boolean result reports whether the denial is certain. It is
 // false if access depends on the brokers' identity, which is unknown.
-func (c *knownCluster) markerAccess() (text string, sure bool) {
-	m := c.znodes.MarkerAccess()
+func (c *knownCluster) markerAccess() (text string, certain bool) {
+	access := c.znodes.MarkerAccess()
+
+	var consequence string
 	switch {
-	case m.NoCreate && m.NoDelete:
-		text = "they cannot request or finish a topic deletion"
-	case m.NoCreate:
-		text = "they cannot request a topic deletion"
-	case m.NoDelete:
-		text = "the controller cannot finish a topic deletion"
+	case access.NoCreate && access.NoDelete:
+		consequence = "they cannot request or finish a topic deletion"
+	case access.NoCreate:
+		consequence = "they cannot request a topic deletion"
+	case access.NoDelete:
+		consequence = "the controller cannot finish a topic deletion"
 	default:
 		return "", false
 	}
-	if m.Sure {
-		return "the brokers have no permission to write to " + model.DeleteTopicsPath + ", so " + text, true
+
+	if access.Sure {
+		return "the brokers have no permission to write to " + model.DeleteTopicsPath + ", so " + consequence, true
 	}
-	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write to " + model.DeleteTopicsPath + "; unless the brokers authenticate as that identity, " + text, false
+	owners := model.Printable(strings.Join(access.Owners, ", "))
+	text = "only " + owners + " may write to " + model.DeleteTopicsPath +
+		"; unless the brokers authenticate as that identity, " + consequence
+	return text, false
+}
+
+// markerEvidence returns evidence showing whether the topic has a deletion request.
+func (c *knownCluster) markerEvidence(topic string) model.Evidence {
+	ifMissing := "no deletion is pending"
+	if c.view.IsQueued(topic) {
+		ifMissing = "the request is gone, but the controller will still delete the topic"
+	} else if !c.deleteEnabled() {
+		ifMissing = "if there was a request, the controller has removed it"
+	}
+	return c.at(model.DeleteTopicPath(topic), "the deletion request", ifMissing)
 }
 
 // An internalTopic describes how clients depend on one of Kafka's internal topics. Each client's ID
 // hashes to a partition, whose leader is that client's coordinator.
 type internalTopic struct {
-	client   string // in the singular
-	factor   string // the setting for its number of replicas
-	stalled  string // what clients do without a coordinator
-	deleted  string // what follows from its deletion
-	damaged  string // what follows if it loses records
-	optional bool   // many clusters never need it
+	factor   string // the name of the broker config that sets the topic's replication factor
+	optional bool   // many clusters never need the topic
+
+	// Phrases for findings.
+	client  string // the kind of client, in the singular
+	stalled string // what happens to clients that have no coordinator
+	deleted string // what happens if the topic is deleted
+	damaged string // what happens if the topic loses records
 }
 
 var internalTopics = map[string]internalTopic{
 	model.GroupMetadataTopic: {
-		client: "consumer group", factor: config.OffsetsFactor,
+		factor:  config.OffsetsFactor,
+		client:  "consumer group",
 		stalled: "cannot make progress on any topic",
 		deleted: "every consumer group will lose its committed offsets",
 		damaged: "consumer groups will lose committed offsets",
 	},
 	model.TransactionStateTopic: {
-		client: "transactional producer", factor: config.TransactionsFactor, optional: true,
-		stalled: "cannot begin or end transactions, which also blocks read_committed consumers",
-		deleted: "open transactions will never end, blocking read_committed consumers",
-		damaged: "transactions may hang",
+		factor:   config.TransactionsFactor,
+		optional: true,
+		client:   "transactional producer",
+		stalled:  "cannot begin or end transactions, which also blocks read_committed consumers",
+		deleted:  "open transactions will never end, blocking read_committed consumers",
+		damaged:  "transactions may hang",
 	},
 }
 
-// defaultInternalFactor is Kafka's default for both topics.
+// defaultInternalFactor is Kafka's default replication factor for both internal topics.
 const defaultInternalFactor = 3
 
-// share describes the proportion of clients that n partitions of t serve, such as "about 20% of the
-// consumer groups".
-func (own internalTopic) share(n int, t *model.Topic) string {
-	if n == t.PartitionCount() {
-		return "all " + own.client + "s"
+// share describes the proportion of clients that a number of t's partitions serve, such as "about
+// 20% of the consumer groups".
+func (it internalTopic) share(partitions int, t *model.Topic) string {
+	if partitions == t.PartitionCount() {
+		return "all " + it.client + "s"
 	}
-	return fmt.Sprintf("about %d%% of the %ss", max(100*n/t.PartitionCount(), 1), own.client)
+	percent := max(100*partitions/t.PartitionCount(), 1)
+	return fmt.Sprintf("about %d%% of the %ss", percent, it.client)
 }
 
 // withoutCoordinator returns the partitions of an internal topic that can't accept writes because
-// they have no leader or too few in-sync replicas.
-func (c *knownCluster) withoutCoordinator(topic string) (list []int32) {
+// they have no leader or too few in-sync replicas. Other obstacles have findings of their own.
+func (c *knownCluster) withoutCoordinator(topic string) (partitions []int32) {
 	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
 		return nil
 	}
+
 	for n, p := range c.view.Topic(topic).Partitions() {
-		if o := c.obstacle(model.TP(topic, n), p); o == state.Leaderless || o == state.TooFewInSync { // the others have findings of their own
-			list = append(list, n)
+		obstacle := c.obstacle(model.TP(topic, n), p)
+		if obstacle == state.Leaderless || obstacle == state.TooFewInSync {
+			partitions = append(partitions, n)
 		}
 	}
-	return list
+	return partitions
 }
 
 // internalFactor returns the replication factor that the brokers use to create an internal topic,
 // and reports whether it is known.
-func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
-	v, given := c.given().Lookup(internalTopics[topic].factor)
-	if !given {
+func (c *knownCluster) internalFactor(topic string) (factor int, known bool) {
+	setting, isSet := c.given().Lookup(internalTopics[topic].factor)
+	if !isSet {
+		// The default is certain only if kstate has seen the brokers' whole config.
 		return defaultInternalFactor, c.given().Complete()
 	}
-	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
-	return n, err == nil
+
+	factor, err := strconv.Atoi(strings.TrimSpace(setting.Text))
+	return factor, err == nil
 }
 
 // skewExtremes returns the two brokers most affected by uneven preferred leadership. The first
@@ -182,68 +225,60 @@ func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
 // gain the most. If reordering wouldn't help, it returns the brokers that currently have the most
 // and the fewest.
 func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
+	skew := c.skew()
 	byExcess := func(a, b model.BrokerLeaders) int {
-		if c.skew().Reordering {
+		if skew.Reordering {
 			return cmp.Compare(a.Before-a.After, b.Before-b.After)
 		}
 		return cmp.Compare(a.Before, b.Before)
 	}
-	return slices.MaxFunc(c.skew().Brokers, byExcess), slices.MinFunc(c.skew().Brokers, byExcess)
+	return slices.MaxFunc(skew.Brokers, byExcess), slices.MinFunc(skew.Brokers, byExcess)
 }
 
+// skewText describes the two brokers from skewExtremes.
 func (c *knownCluster) skewText() string {
 	most, fewest := c.skewExtremes()
-	return fmt.Sprintf("broker %d is preferred for %s "+
-		"and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
+	return fmt.Sprintf("broker %d is preferred for %s and broker %d for %d",
+		most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
 // TopicsWithoutID returns the sorted names of the readable topics that have no topic ID. It also
 // reports whether any topic does have one.
-func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
+func (c *knownCluster) TopicsWithoutID() (names []string, othersHaveID bool) {
 	for t := range c.view.Topics() {
-		switch {
-		case t.Unreadable != "":
-		case t.ID.IsZero():
+		if t.Unreadable != "" {
+			continue
+		}
+		if t.ID.IsZero() {
 			names = append(names, t.Name)
-		default:
-			others = true
+		} else {
+			othersHaveID = true
 		}
 	}
-	return names, others
-}
-
-// markerEvidence returns evidence showing whether the named topic has a deletion request.
-func (c *knownCluster) markerEvidence(name string) model.Evidence {
-	missing := "no deletion is pending"
-	if c.view.IsQueued(name) {
-		missing = "the request is gone, but the controller will still delete the topic"
-	} else if !c.deleteEnabled() {
-		missing = "if there was a request, the controller has removed it"
-	}
-	return c.at(model.DeleteTopicPath(name), "the deletion request", missing)
+	return names, othersHaveID
 }
 
 // unreadable describes what is wrong with the znode at path. It returns the decoding error, without the path,
 // if there is one. Otherwise it returns the given reason, which callers take from the model.View.
-func (c *knownCluster) unreadable(path, why string) string {
-	if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
-		return bad.Short()
+func (c *knownCluster) unreadable(path, reason string) string {
+	if znodeErr, ok := c.znodes.ZnodeError(path); ok && !znodeErr.Refused {
+		return znodeErr.Short()
 	}
-	return model.Printable(why)
+	return model.Printable(reason)
 }
 
 // A dirFailure is a log directory failure notification that the controller hasn't read yet.
 type dirFailure struct {
-	path   string
+	path   string // of the notification's znode
 	broker int32
 }
 
-func (c *knownCluster) dirFailures() []dirFailure {
-	var out []dirFailure
+// dirFailures returns the pending notifications that can be decoded.
+func (c *knownCluster) dirFailures() (failures []dirFailure) {
 	for _, z := range c.znodesOf(model.LogDirEventZnode) {
 		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
-			out = append(out, dirFailure{z.Path, id})
+			failures = append(failures, dirFailure{path: z.Path, broker: id})
 		}
 	}
-	return out
+	return failures
 }
