@@ -41,14 +41,14 @@ func (a *action) key() string {
 	switch {
 	case a.verb == model.ActionRun && a.command.program != noProgram && !a.command.hasBlank():
 		return fmt.Sprintf("%s %q %q", a.verb, a.command.args, a.addition)
-	case a.brokers != nil && slices.Contains(plainVerbs, a.verb):
+	case a.brokers != nil && slices.Contains(selfContainedVerbs, a.verb):
 		return fmt.Sprintf("%s %v %q", a.verb, a.brokers, a.addition)
 	}
 	return fmt.Sprintf("%s %q", a.verb, a.words)
 }
 
-// plainVerbs say all about an action, together with its brokers.
-var plainVerbs = []model.ActionKind{model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait}
+// selfContainedVerbs say all about an action, together with its brokers.
+var selfContainedVerbs = []model.ActionKind{model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait}
 
 // continues reports whether the first remedy extends the second. Both must have the same condition,
 // and the first must begin with all of the second's actions.

@@ -55,7 +55,7 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 	// can cut off the brokers that still hear this one.
 	if adv.knowsNoPartition(id) {
 		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d since that broker last started", id)
-		return append(plans, moveController().when(missedRestart).noting(needsNewConnections).withoutTrial())
+		return append(plans, moveController().when(missedRestart).noting(newConnectionsCaveat).withoutTrial())
 	}
 	if adv.othersCanTakeOver(id) {
 		plans = append(plans, stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
@@ -63,7 +63,7 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 	return plans
 }
 
-const needsNewConnections = "if it shows failed connections, don't move the controller: a new one may reach no broker at all"
+const newConnectionsCaveat = "if it shows failed connections, don't move the controller: a new one may reach no broker at all"
 
 // reachListener returns plans for a registered broker whose listener is unreachable. They usually
 // start by checking the process, because a crashed broker stays registered until its ZooKeeper

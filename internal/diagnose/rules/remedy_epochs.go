@@ -14,8 +14,8 @@ import (
 // safeLeaderEpoch is above that of any log, which only the brokers' disks show, and far below the highest one.
 const safeLeaderEpoch = 1_000_000
 
-// stateFollowsWithin is how long a controller may take to give a new partition its state.
-const stateFollowsWithin = 10 * time.Second
+// maxStateCreationDelay is how long a controller may take to give a new partition its state.
+const maxStateCreationDelay = 10 * time.Second
 
 // mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch
 // 0. The evidence is that the znode was created long after the topic's assignment was written. It
@@ -27,7 +27,7 @@ func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
 	}
 	assigned := adv.facts.Snapshot.Znodes.Znode(model.TopicPath(tp.Topic)).Stat.Mtime
 	created := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Ctime
-	return assigned > 0 && created-assigned > stateFollowsWithin.Milliseconds()
+	return assigned > 0 && created-assigned > maxStateCreationDelay.Milliseconds()
 }
 
 // raiseLeaderEpochs returns a plan that raises any leader epochs that may be too low among the

@@ -24,13 +24,13 @@ func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
 // DisableUncleanFirst prepends steps to p that disable unclean election for the given partitions'
 // topics. It ignores partitions for which p deliberately accepts data loss.
 func (adv *adviser) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
-	return then(adv.disableUnclean(adv.toProtect(p, exposed)), p)
+	return then(adv.disableUnclean(adv.topicsToProtect(p, exposed)), p)
 }
 
-// toProtect returns the topics for which unclean election should be disabled before p runs. These
+// topicsToProtect returns the topics for which unclean election should be disabled before p runs. These
 // are the topics of the given partitions, unless unclean election is known to be disabled already.
 // It ignores partitions for which p deliberately accepts data loss.
-func (adv *adviser) toProtect(p Plan, exposed []model.TopicPartition) []string {
+func (adv *adviser) topicsToProtect(p Plan, exposed []model.TopicPartition) []string {
 	intended := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
 		intended[tp] = true

@@ -21,11 +21,11 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 			down = append(down, adv.downHosts(topic)...)
 		}
 	}
-	return then(adv.keepWhatIsLeft(topics), adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
+	return then(adv.cancelToKeepLogs(topics), adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
 }
 
-// keepWhatIsLeft returns the step that must precede the start of any broker that hosts the given half-deleted topics.
-func (adv *adviser) keepWhatIsLeft(topics []string) Plan {
+// cancelToKeepLogs returns the step that must precede the start of any broker that hosts the given half-deleted topics.
+func (adv *adviser) cancelToKeepLogs(topics []string) Plan {
 	plan := adv.cancelDeletion(topics...).adding(" to keep what is left")
 	plan.actions[0].command.args = append(plan.actions[0].command.args, "--ask-brokers") // it is refused without
 	return plan
@@ -70,7 +70,7 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	}
 	toCancel := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !needsCancelStep(topic) })
 	if len(toCancel) > 0 {
-		p = adv.withCostOfElections(then(adv.keepWhatIsLeft(toCancel), p))
+		p = adv.withCostOfElections(then(adv.cancelToKeepLogs(toCancel), p))
 	}
 
 	topics = slices.DeleteFunc(topics, needsCancelStep)

@@ -146,8 +146,8 @@ var repairs = map[model.Behavior]string{
 	model.Denying:       "restore client ACLs on broker %d",
 }
 
-// repairOf describes how to undo c, a lab command that injected a fault into the given broker.
-func repairOf(id int32, c model.Command) string {
+// describeLabRepair describes how to undo c, a lab command that injected a fault into the given broker.
+func describeLabRepair(id int32, c model.Command) string {
 	switch c := c.(type) {
 	case model.SetBehavior:
 		return fmt.Sprintf(repairs[c.Behavior], id)
@@ -169,7 +169,7 @@ func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
 	var fixes []string
 	for _, fault := range b.BrokenBy {
 		if model.Symptom(fault) != "" {
-			fixes = append(fixes, repairOf(b.ID, fault))
+			fixes = append(fixes, describeLabRepair(b.ID, fault))
 		}
 	}
 	return onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})

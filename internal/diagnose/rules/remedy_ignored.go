@@ -43,7 +43,7 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	repair := then(find, repairNetwork(words, adv.view.Live()...))
 
 	const unsent = "if the controller's log shows no attempt to send its requests"
-	move := moveController().when(unsent).noting(needsNewConnections).withoutTrial()
+	move := moveController().when(unsent).noting(newConnectionsCaveat).withoutTrial()
 
 	if adv.epochWasReset() {
 		raise := adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")

@@ -53,14 +53,14 @@ func (adv *adviser) repairByCause(tp model.TopicPartition) []Plan {
 		own = []model.TopicPartition{tp}
 	}
 	if adv.leftover(tp) == state.LostState {
-		return []Plan{adv.ifStatesWereLost(adv.restoreStates()), adv.ifSameID(adv.withUnknownISR(adv.writeStateBack(own...), own...), own[0])}
+		return []Plan{adv.ifStatesWereLost(adv.restoreStates()), adv.ifSameTopicID(adv.withUnknownISR(adv.writeStateBack(own...), own...), own[0])}
 	}
 	plans := []Plan{then(adv.removeLogs(own), moveController())}
 	if !model.IsInternalTopic(tp.Topic) { // kstate does not delete those
 		plans = append(plans, then(moveController(), adv.recreate(tp.Topic)))
 	}
 	for i, plan := range plans {
-		plans[i] = firstCase(adv.ifOtherID(plan, own), adv.ifSameID(adv.restoreStates(), own[0]).withoutTrial())
+		plans[i] = firstCase(adv.ifOtherTopicID(plan, own), adv.ifSameTopicID(adv.restoreStates(), own[0]).withoutTrial())
 	}
 	return plans
 }
@@ -103,20 +103,20 @@ func (adv *adviser) ifStatesWereLost(p Plan) Plan {
 		return adv.ifItHasLogs(p, adv.stateless()...)
 	}
 	own := adv.statelessOf(topics[0])
-	p = adv.ifSameID(p, own[0])
+	p = adv.ifSameTopicID(p, own[0])
 	if len(topics) > 1 {
 		p.condition += ", and likewise for " + model.FirstOf(topics[1:], FewLines, ", ")
 	}
-	p.Else = cmp.Or(p.Else, new(adv.ifOtherID(then(adv.removeLogs(own), moveController()), own).withoutTrial()))
+	p.Else = cmp.Or(p.Else, new(adv.ifOtherTopicID(then(adv.removeLogs(own), moveController()), own).withoutTrial()))
 	return p
 }
 
-func (adv *adviser) ifSameID(p Plan, tp model.TopicPartition) Plan {
+func (adv *adviser) ifSameTopicID(p Plan, tp model.TopicPartition) Plan {
 	id := adv.view.Topic(tp.Topic).ID
 	if id.IsZero() { // before Kafka 2.8, brokers can't tell the topics apart either
 		return adv.ifItHasLogs(p, tp)
 	}
-	return p.when(fmt.Sprintf("if %s has topic id %s (only the state was lost)", adv.idFile(tp), id))
+	return p.when(fmt.Sprintf("if %s has topic id %s (only the state was lost)", adv.topicIDFile(tp), id))
 }
 
 // ifItHasLogs makes p apply only if the brokers have logs for the listed partitions. These
@@ -129,14 +129,14 @@ func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
 	return p.when("if the brokers have logs for " + model.FirstOf(topicsOf(list), FewLines, ", "))
 }
 
-func (adv *adviser) ifOtherID(p Plan, list []model.TopicPartition) Plan {
+func (adv *adviser) ifOtherTopicID(p Plan, list []model.TopicPartition) Plan {
 	topic := adv.view.Topic(list[0].Topic)
 	p.loses = list
 	return p.costing(model.LosesAll, "all records in "+topic.Name+" will be lost, including any written since it was recreated").
-		when(fmt.Sprintf("if %s has a topic id other than %s (the topic was removed by hand and recreated)", adv.idFile(list[0]), topic.ID))
+		when(fmt.Sprintf("if %s has a topic id other than %s (the topic was removed by hand and recreated)", adv.topicIDFile(list[0]), topic.ID))
 }
 
-func (adv *adviser) idFile(tp model.TopicPartition) string {
+func (adv *adviser) topicIDFile(tp model.TopicPartition) string {
 	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(adv.liveReplicas(tp)))
 }
 

@@ -18,7 +18,7 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	case targetsOffline:
 		plans = adv.replaceMove(tp, p)
 	case copying:
-		plans = adv.letCopy(tp, p, m.lagging)
+		plans = adv.letMoveReplicate(tp, p, m.lagging)
 	}
 	switch {
 	case adv.view.IsQueued(tp.Topic):
@@ -29,9 +29,9 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	return append(plans, adv.cancelMove(tp))
 }
 
-// letCopy returns the plans for a reassignment that is still replicating to the given brokers. It
+// letMoveReplicate returns the plans for a reassignment that is still replicating to the given brokers. It
 // proposes waiting, along with remedies for any throttle or other known cause of their lag.
-func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging []int32) (plans []Plan) {
+func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition, lagging []int32) (plans []Plan) {
 	waiting := awaitSync(AwaitMove, slices.Sorted(slices.Values(lagging))...)
 	if adv.view.IsQueued(tp.Topic) { // no replica of such a topic catches up on a copy
 		waiting = waiting.withoutTrial()
@@ -70,7 +70,7 @@ func (adv *adviser) replaceMove(tp model.TopicPartition, p *model.Partition) []P
 	}
 	minISR, _ := adv.minISR.Setting(tp.Topic, p.Leader())
 	if needed := min(minISR, len(p.Assignment.Target())); len(target) < needed {
-		target = adv.filledUp(target, needed)
+		target = adv.withSpareBrokers(target, needed)
 	}
 	return []Plan{adv.retarget(fmt.Sprintf("change the reassignment of %s to target %s", tp, brokers(target)), tp, target)}
 }
@@ -146,7 +146,7 @@ func (adv *adviser) ifNeverRan(ids []int32) *Plan {
 	}
 	for _, tp := range moves {
 		p := adv.view.Partition(tp)
-		target := adv.filledUp(adv.usableTarget(tp, p), len(p.Assignment.Target()))
+		target := adv.withSpareBrokers(adv.usableTarget(tp, p), len(p.Assignment.Target()))
 		plan = then(plan, adv.retarget(fmt.Sprintf("reassign %s to brokers that exist, such as %s", tp, model.JoinIDs(target)), tp, target))
 	}
 	return new(plan.when("if " + brokers(doubtful) + byNumber(doubtful, " does not exist", " do not exist")))

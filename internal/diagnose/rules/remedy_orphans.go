@@ -16,7 +16,7 @@ func (adv *adviser) settleOrphan(f *model.Finding) []Plan {
 	tp := partitionOf(f)
 	unasked := func(id int32) bool { return !adv.answers().Knows(id, state.AboutLogs) }
 	switch {
-	case adv.withLogOf(tp) != nil:
+	case adv.brokersWithLogOf(tp) != nil:
 		return []Plan{adv.addOrphansBack(tp)}
 	case adv.answers().Asked() && !slices.ContainsFunc(slices.Concat(adv.view.Live(), adv.orphanReplicas(tp)), unasked):
 		return []Plan{adv.remove(f.Path)}
@@ -26,8 +26,8 @@ func (adv *adviser) settleOrphan(f *model.Finding) []Plan {
 		adv.addOrphansBack(tp).when("if a broker has a log for it"))}
 }
 
-// withLogOf returns the brokers that reported having a log for tp.
-func (adv *adviser) withLogOf(tp model.TopicPartition) (ids []int32) {
+// brokersWithLogOf returns the brokers that reported having a log for tp.
+func (adv *adviser) brokersWithLogOf(tp model.TopicPartition) (ids []int32) {
 	for _, id := range adv.answers().IDs() {
 		if _, found := adv.answers().Log(id, tp); found {
 			ids = append(ids, id)
@@ -48,7 +48,7 @@ func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
 	if !ok || err != nil {
 		return nil
 	}
-	return model.Distinct(slices.Concat(l.ISR, adv.withLogOf(tp)))
+	return model.Distinct(slices.Concat(l.ISR, adv.brokersWithLogOf(tp)))
 }
 
 // addOrphansBack returns a plan that adds an orphaned partition back to its topic's assignment. The

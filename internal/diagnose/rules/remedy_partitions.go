@@ -121,9 +121,9 @@ func (adv *adviser) assignReplicas(tp model.TopicPartition) Plan {
 	return adv.thenReread(adv.write(fmt.Sprintf("write replicas for partition %d to %s", tp.Partition, path), path, nil))
 }
 
-// unseenElections is more than a cluster has without writing a state. It is less than electionsSinceBackup, by which
+// controllerEpochMargin is more than a cluster has without writing a state. It is less than electionsSinceBackup, by which
 // rolledForward recognises its own repair.
-const unseenElections = electionsSinceBackup / 2
+const controllerEpochMargin = electionsSinceBackup / 2
 
 // raiseEpoch returns a plan that raises /controller_epoch so that the next controller can update
 // partition states written in a later epoch. It adds a wide margin, because brokers may remember a
@@ -131,7 +131,7 @@ const unseenElections = electionsSinceBackup / 2
 // highest it has seen. Kafka: ReplicaManager.becomeLeaderOrFollower.
 func (adv *adviser) raiseEpoch() Plan {
 	epoch := max(HighestEpoch(adv.view), adv.view.Epoch, 0)
-	epoch += min(unseenElections, (math.MaxInt32-epoch)/2)
+	epoch += min(controllerEpochMargin, (math.MaxInt32-epoch)/2)
 	plan := adv.write(fmt.Sprintf("write %d (safely above any epoch the brokers remember) to %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
 	return adv.thenReread(plan)
 }
@@ -279,9 +279,9 @@ func (adv *adviser) addReplicas(topic string, wanted int) Plan {
 	return planOf(a)
 }
 
-// filledUp returns replicas extended to length n with healthy live brokers, preferring those that
+// withSpareBrokers returns replicas extended to length n with healthy live brokers, preferring those that
 // host the fewest replicas. The result is shorter if there aren't enough brokers.
-func (adv *adviser) filledUp(replicas []int32, n int) []int32 {
+func (adv *adviser) withSpareBrokers(replicas []int32, n int) []int32 {
 	spare := slices.DeleteFunc(slices.Clone(adv.view.Live()), func(id int32) bool { return slices.Contains(replicas, id) || adv.unfit(id) })
 	slices.SortStableFunc(spare, func(a, b int32) int { return adv.view.Hosts(a) - adv.view.Hosts(b) })
 	all := slices.Concat(replicas, spare)

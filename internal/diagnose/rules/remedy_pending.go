@@ -16,25 +16,25 @@ import (
 type delayKind uint8
 
 const (
-	noDelay            delayKind = iota
-	passedOver                   // the controller does other work, and not this
-	causeUnclear                 // a deletion has begun, and waits for a broker or for the controller
-	markerRemoved                // a deletion has lost its marker, and left partitions offline
-	markerMayBeRemoved           // only the brokers' logs can show that
-	onFailedDir                  // a partition is offline, and its broker has reported a failure that no copy has
-	heldByBroker                 // a deletion waits for brokers that still have its logs
+	noDelay                 delayKind = iota
+	delaySkippedWork                  // the controller does other work, and not this
+	delayCauseUnclear                 // a deletion has begun, and waits for a broker or for the controller
+	delayMarkerRemoved                // a deletion has lost its marker, and left partitions offline
+	delayMarkerMayBeRemoved           // only the brokers' logs can show that
+	delayOnFailedDir                  // a partition is offline, and its broker has reported a failure that no copy has
+	delayHeldByBroker                 // a deletion waits for brokers that still have its logs
 )
 
 func delayOfTask(task state.Task) delayKind {
 	switch {
 	case task.Status == state.Blocked:
-		return heldByBroker
+		return delayHeldByBroker
 	case task.Status != state.Overdue:
 		return noDelay
 	case task.AwaitsBrokers:
-		return causeUnclear
+		return delayCauseUnclear
 	}
-	return passedOver
+	return delaySkippedWork
 }
 
 // delayOf classifies the stalled work that underlies f. It returns noDelay if f should get its
@@ -44,11 +44,11 @@ func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	if f.Is(OfflinePartition) {
 		switch verdict, listed := adv.suspectsDeletion(partitionOf(f).Topic); {
 		case verdict == state.Yes:
-			return markerRemoved
+			return delayMarkerRemoved
 		case adv.inSyncWithDirFailure(partitionOf(f)) != nil:
-			return onFailedDir
+			return delayOnFailedDir
 		case listed:
-			return markerMayBeRemoved
+			return delayMarkerMayBeRemoved
 		}
 	}
 	if f.Severity != model.SeverityWarning {
@@ -65,7 +65,7 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Find
 	if adv.tasks(state.Blocked, state.Overdue) == nil && len(adv.halfDeleted()) == 0 && !anyDirFailed {
 		return GroupByKind(list)
 	}
-	var parts [heldByBroker + 1][]*model.Finding
+	var parts [delayHeldByBroker + 1][]*model.Finding
 	for _, f := range list {
 		kind := adv.delayOf(f)
 		parts[kind] = append(parts[kind], f)
@@ -79,19 +79,19 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Find
 // adviseOnDelay returns the proposals for findings that all have the same delayKind.
 func (adv *adviser) adviseOnDelay(same []*model.Finding) (out []Proposal) {
 	switch adv.delayOf(same[0]) {
-	case heldByBroker:
+	case delayHeldByBroker:
 		return each(func(adv *adviser, f *model.Finding) []Plan {
-			return adv.reachDeleter(adv.deletionTask(f.Topic).Undeleted[0])
+			return adv.reachDeletingBroker(adv.deletionTask(f.Topic).Undeleted[0])
 		})(adv, same)
-	case onFailedDir:
+	case delayOnFailedDir:
 		return each(func(adv *adviser, f *model.Finding) []Plan {
 			return []Plan{adv.repairLogDir(adv.inSyncWithDirFailure(partitionOf(f))[0])}
 		})(adv, same)
-	case markerRemoved:
+	case delayMarkerRemoved:
 		return []Proposal{{Plan: adv.cancelHalfDeletions(), Proven: true}}
-	case markerMayBeRemoved:
+	case delayMarkerMayBeRemoved:
 		return adv.lookForLogs(same)
-	case causeUnclear:
+	case delayCauseUnclear:
 		for _, plan := range adv.findDeleter() {
 			out = append(out, Proposal{Plan: plan})
 		}
@@ -100,9 +100,9 @@ func (adv *adviser) adviseOnDelay(same []*model.Finding) (out []Proposal) {
 	return []Proposal{{Plan: adv.moveUnlessBehind(), Proven: true}}
 }
 
-// reachDeleter returns the plans for a broker that responds to kstate but hasn't carried out the
+// reachDeletingBroker returns the plans for a broker that responds to kstate but hasn't carried out the
 // controller's request to delete a log.
-func (adv *adviser) reachDeleter(id int32) []Plan {
+func (adv *adviser) reachDeletingBroker(id int32) []Plan {
 	controller := adv.status().ID
 	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d", controller, id)
 	return []Plan{
@@ -120,7 +120,7 @@ func (adv *adviser) findDeleter() []Plan {
 	}
 	move := then(Plan{condition: "if no broker is blocking the deletion"}, moveController()).withoutTrial()
 	if adv.isOwnController(adv.status().ID) {
-		move = move.noting(mayBePaused)
+		move = move.noting(mayBePausedCaveat)
 	}
 	return []Plan{first, move}
 }
@@ -171,7 +171,7 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 	case same[0].Is(LeaderNotPreferred) && adv.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
 		return p, false
 	case len(stuck) > 0 && adv.isOwnController(adv.status().ID):
-		return p.noting(mayBePaused), true
+		return p.noting(mayBePausedCaveat), true
 	case len(stuck) > 0:
 		return p, true
 	case same[0].Is(ControllerNotDraining): // the source has no times
@@ -182,7 +182,7 @@ func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok boo
 	return p, !every(state.InProgress)
 }
 
-const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"
+const mayBePausedCaveat = "the controller is kstate; if it is only paused, let it continue instead"
 
 // awaitController is the Proposer for findings that the controller is about to resolve. It proposes
 // waiting. For a topic deletion in progress, it also proposes cancelling the deletion.

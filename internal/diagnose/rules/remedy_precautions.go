@@ -19,7 +19,7 @@ func (adv *adviser) WithPrecautions(p Plan) Plan {
 	p = adv.withoutUncleanElections(p)
 	p = adv.withCostOfFailover(p)
 	p = then(adv.beforeNextController(p), p)
-	return adv.WithPrerequisites(adv.unlessEmpty(p))
+	return adv.WithPrerequisites(adv.unlessDiskIsLost(p))
 }
 
 // stoppedBy returns the running brokers that p stops or restarts.
@@ -86,7 +86,7 @@ func (adv *adviser) withoutUncleanElections(p Plan) Plan {
 	}
 	slices.SortFunc(exposed, model.TopicPartition.Compare)
 	protected := uncleanDisabledBy(adv.WithPrerequisites(p))
-	topics := slices.DeleteFunc(adv.toProtect(p, exposed), func(topic string) bool { return protected[topic] })
+	topics := slices.DeleteFunc(adv.topicsToProtect(p, exposed), func(topic string) bool { return protected[topic] })
 	return then(adv.ruleOutUnclean(topics), p)
 }
 
@@ -140,10 +140,10 @@ func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartit
 	return exposed
 }
 
-// unlessEmpty keeps p from starting a partition's last in-sync replica with an empty disk. If p
-// starts such a replica's broker, unlessEmpty adds the condition that the broker still has its
+// unlessDiskIsLost keeps p from starting a partition's last in-sync replica with an empty disk. If p
+// starts such a replica's broker, unlessDiskIsLost adds the condition that the broker still has its
 // data. It skips brokers that p's conditions already cover.
-func (adv *adviser) unlessEmpty(p Plan) Plan {
+func (adv *adviser) unlessDiskIsLost(p Plan) Plan {
 	holders := slices.DeleteFunc(adv.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
 		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })
 		return considered || adv.hasUnparsableRegistration(id) || !adv.holdsLastCopy(id)
