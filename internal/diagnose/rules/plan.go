@@ -9,30 +9,44 @@ import (
 	"kstate/model"
 )
 
+// A Plan is advice for an operator. Plans are built from one-step plans, which then joins and the
+// methods when, adding, noting and costing annotate. For example,
+//
+//	then(stop(2), byHand("replace its disk"), start(2)).when("if the disk has failed")
+//
+// has three actions and one condition. Package audit tests a plan by applying its Changes to a
+// simulated copy of the cluster, which is called a trial. Plan.Remedy converts it for display.
+
 // An action is a single step for the operator to take. It has four representations: a description,
 // a command line, dashboard commands and simulated changes. The constructors in action_*.go derive
 // all four from the same arguments, so that the simulation tests exactly what is printed.
 type action struct {
-	kind  model.RemedyKind // empty if there are only words
-	verb  model.ActionKind
-	words string
-	// addition is the end of the words that says more than the other fields do; see Plan.adding.
+	kind    model.RemedyKind // empty if the action is only a description
+	verb    model.ActionKind
+	brokers []int32 // the brokers that it acts on
+	path    string  // the znode that it edits
+
+	words string // the description
+	// addition is the part of the description that the command and the brokers don't imply.
+	// See Plan.adding.
 	addition string
-	brokers  []int32
-	path     string // of the znode that it edits
-	command  command
-	screen   []model.Command // nil if the dashboard can't do it
-	changes  []model.Change  // the same way as the command, by a znode or a request; nil if no copy can try it
-	series   []action        // for which it stands; see Plan.asOneStep
-	// preparatory tells that it belongs to the next action, so that the plan's one sentence leaves it out.
-	preparatory  bool
-	startsByHand bool // see startByHand
-	readsLogs    bool // see readLogs
+
+	command command
+	screen  []model.Command // the dashboard commands; nil if the dashboard can't do it
+	changes []model.Change  // the command's znode writes or requests; nil if it can't be simulated
+
+	// series holds the actions that this one summarizes; see Plan.asOneStep.
+	series []action
+
+	preparatory  bool // it only prepares for the next action, so Plan.Words omits it
+	startsByHand bool // it is a manual step that starts a broker; see startByHand
+	readsLogs    bool // it reads a broker's log files; see readLogs
 }
 
 // startsBrokers reports whether the action starts or restarts a broker.
 func (a *action) startsBrokers() bool {
-	return a.startsByHand || slices.Contains([]model.RemedyKind{StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs}, a.kind)
+	startingKinds := []model.RemedyKind{StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs}
+	return a.startsByHand || slices.Contains(startingKinds, a.kind)
 }
 
 // isReadOnly reports whether the action only inspects the cluster without changing it.
@@ -43,19 +57,21 @@ func (a *action) isReadOnly() bool { return a.verb == model.ActionLook && a.chan
 type Plan struct {
 	actions []action
 
-	condition string // in words, beginning with "if"
-	trailing  string // a shorter form that follows the words, as long as there is only one action
-	facts     []model.Condition
-	Else      *Plan // for the cases in which the condition does not hold
+	// When the plan applies.
+	condition string            // a clause that begins with "if"
+	trailing  string            // a shorter clause that goes last instead; see endsInCondition
+	facts     []model.Condition // the condition in machine-readable form
+	Else      *Plan             // the plan to follow if the condition doesn't hold
 
-	// What it costs whatever a copy shows. The judge adds to that.
-	loses  []model.TopicPartition
-	harm   model.Harm
-	price  string
-	caveat string
+	// The side effects that are known without a simulation. Package audit adds those that it finds.
+	loses  []model.TopicPartition // the partitions that may lose records
+	harm   model.Harm             // the severity of the side effects
+	price  string                 // their description
+	caveat string                 // limitations that a simulation can't check, separated by "; "
 
-	retreat, implied bool // see model.Remedy
-	untriable        bool // a copy would carry it out, and prove nothing
+	retreat   bool // it undoes the operator's work or reduces durability
+	implied   bool // it is an alternative that the preceding plan already covers
+	untriable bool // a simulation could carry it out, but would prove nothing
 }
 
 func planOf(a action) Plan { return Plan{actions: []action{a}} }
@@ -65,38 +81,48 @@ func byHand(format string, args ...any) Plan {
 	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...)})
 }
 
+// look returns a plan for a step that only inspects the cluster.
 func look(format string, args ...any) Plan {
 	return planOf(action{verb: model.ActionLook, words: fmt.Sprintf(format, args...)})
 }
 
+// wait returns a plan for a step in which the operator only waits.
 func wait(words string) Plan { return planOf(action{verb: model.ActionWait, words: words}) }
 
 // then returns a plan that carries out the given plans in order, combining their conditions, side
 // effects and caveats.
-func then(parts ...Plan) (out Plan) {
+func then(parts ...Plan) Plan {
+	var whole Plan
 	for i := range parts {
 		p := &parts[i]
-		out.actions = append(out.actions, p.actions...)
-		out.condition = joinDistinct(out.condition, ", and ", p.condition)
-		out.trailing = cmp.Or(out.trailing, p.trailing)
-		out.facts = append(out.facts, p.facts...)
-		out.Else = cmp.Or(out.Else, p.Else)
-		out.loses = append(out.loses, p.loses...)
-		out.harm = max(out.harm, p.harm)
-		out.price = joinDistinct(out.price, "; ", p.price)
+		whole.actions = append(whole.actions, p.actions...)
+
+		whole.condition = joinDistinct(whole.condition, ", and ", p.condition)
+		whole.trailing = cmp.Or(whole.trailing, p.trailing)
+		whole.facts = append(whole.facts, p.facts...)
+		whole.Else = cmp.Or(whole.Else, p.Else)
+
+		whole.loses = append(whole.loses, p.loses...)
+		whole.harm = max(whole.harm, p.harm)
+		whole.price = joinDistinct(whole.price, "; ", p.price)
 		for clause := range strings.SplitSeq(p.caveat, "; ") {
-			out.caveat = joinDistinct(out.caveat, "; ", clause)
+			whole.caveat = joinDistinct(whole.caveat, "; ", clause)
 		}
-		out.retreat = out.retreat || p.retreat
-		out.implied = out.implied || p.implied
-		out.untriable = out.untriable || p.untriable
+
+		whole.retreat = whole.retreat || p.retreat
+		whole.implied = whole.implied || p.implied
+		whole.untriable = whole.untriable || p.untriable
 	}
-	return out
+	return whole
 }
 
+// joinDistinct appends separator and more to text, unless text already contains more.
 func joinDistinct(text, separator, more string) string {
-	if text == "" || strings.Contains(text, more) {
-		return cmp.Or(text, more)
+	if text == "" {
+		return more
+	}
+	if strings.Contains(text, more) {
+		return text
 	}
 	return text + separator + more
 }
@@ -110,6 +136,7 @@ func (p Plan) when(condition string, facts ...model.Condition) Plan {
 	return then(Plan{condition: condition, facts: facts}, p)
 }
 
+// factsAbout returns the conditions that fact holds for each of the given brokers.
 func factsAbout(fact model.ConditionFact, ids ...int32) (list []model.Condition) {
 	for _, id := range ids {
 		list = append(list, model.Condition{Fact: fact, Broker: &id})
@@ -129,34 +156,41 @@ func firstCase(cases ...Plan) Plan {
 
 // adding returns a copy of p with the formatted text appended to the description of its last action.
 func (p Plan) adding(format string, args ...any) Plan {
+	text := fmt.Sprintf(format, args...)
+
 	p.actions = slices.Clone(p.actions)
-	last, text := &p.actions[len(p.actions)-1], fmt.Sprintf(format, args...)
+	last := &p.actions[len(p.actions)-1]
 	last.words += text
 	last.addition += text
 	return p
 }
 
+// noting returns a copy of p with another caveat.
 func (p Plan) noting(caveat string) Plan { return then(p, Plan{caveat: caveat}) }
 
+// costing returns a copy of p with another side effect, which price describes.
 func (p Plan) costing(harm model.Harm, price string) Plan {
 	return then(p, Plan{harm: harm, price: price})
 }
 
+// asRetreat returns a copy of p that is ranked after the plans that fix the problem outright.
 func (p Plan) asRetreat() Plan { return then(p, Plan{retreat: true}) }
 
+// withoutTrial returns a copy of p that won't be simulated.
 func (p Plan) withoutTrial() Plan { return then(p, Plan{untriable: true}) }
 
 // Triable reports whether the entire plan can be tested on a simulated cluster.
 func (p Plan) Triable() bool {
-	triable := false
+	hasChanges := false
 	for i := range p.actions {
 		a := &p.actions[i]
-		if a.changes == nil && !a.isReadOnly() {
+		if a.changes != nil {
+			hasChanges = true
+		} else if !a.isReadOnly() {
 			return false
 		}
-		triable = triable || a.changes != nil
 	}
-	return triable && !p.untriable
+	return hasChanges && !p.untriable
 }
 
 // Changes returns the changes that the plan makes to a simulated cluster.
@@ -172,9 +206,11 @@ func (p Plan) Has(kinds ...model.RemedyKind) bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return slices.Contains(kinds, a.kind) })
 }
 
+// edits reports whether the plan edits the znode at path, directly or within a series.
 func (p Plan) edits(path string) bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool {
-		return a.kind == EditZnode && a.path == path || Plan{actions: a.series}.edits(path)
+		editsDirectly := a.kind == EditZnode && a.path == path
+		return editsDirectly || Plan{actions: a.series}.edits(path)
 	})
 }
 
@@ -217,6 +253,7 @@ func (p Plan) Words() string {
 		}
 	}
 	words := strings.Join(steps, ", then ")
+
 	switch {
 	case p.endsInCondition():
 		return words + " " + p.trailing
@@ -226,22 +263,39 @@ func (p Plan) Words() string {
 	return words
 }
 
+// endsInCondition reports whether the plan's sentence puts the condition last, as in "start broker
+// 2 if it still has its data".
 func (p Plan) endsInCondition() bool { return p.trailing != "" && len(p.actions) == 1 }
 
 // Remedy converts the plan into a model.Remedy whose commands address the given Target. Fields that
 // depend on a simulation are left unset.
 func (p Plan) Remedy(to Target) model.Remedy {
-	r := model.Remedy{Key: p.Key(), Kind: p.Kind(), Do: p.Words(), If: p.condition, When: p.facts, Act: p.screenCommands(),
-		Harm: p.harm, Price: p.price, Caveat: p.caveat, Retreat: p.retreat, Implied: p.implied}
+	r := model.Remedy{
+		Key:     p.Key(),
+		Kind:    p.Kind(),
+		Do:      p.Words(),
+		If:      p.condition,
+		When:    p.facts,
+		Act:     p.screenCommands(),
+		Harm:    p.harm,
+		Price:   p.price,
+		Caveat:  p.caveat,
+		Retreat: p.retreat,
+		Implied: p.implied,
+	}
 	for i := range p.actions {
 		r.Order = append(r.Order, p.actions[i].step(to))
 	}
+
+	// A trailing condition becomes part of the only step's description.
 	if p.endsInCondition() {
-		r.If, r.Order[0].Do = "", r.Do
+		r.If = ""
+		r.Order[0].Do = r.Do
 	}
-	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory && !a.readsLogs })
-	if first >= 0 && p.actions[first].command.program == kstateProgram {
-		r.Command = r.Order[first].Command
+
+	firstMain := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory && !a.readsLogs })
+	if firstMain >= 0 && p.actions[firstMain].command.program == kstateProgram {
+		r.Command = r.Order[firstMain].Command
 	}
 	return r
 }
@@ -259,8 +313,14 @@ func (p Plan) screenCommands() (list []model.Command) {
 	return list
 }
 
+// step converts the action into a model.Action whose command addresses the given Target.
 func (a *action) step(to Target) model.Action {
-	step := model.Action{Do: a.words, Kind: a.verb, Abandons: a.kind == AbandonRequest, Command: a.command.line(to)}
+	step := model.Action{
+		Do:       a.words,
+		Kind:     a.verb,
+		Abandons: a.kind == AbandonRequest,
+		Command:  a.command.line(to),
+	}
 	if a.brokers != nil {
 		step.Operands = &model.Operands{Brokers: a.brokers}
 	}
@@ -273,6 +333,8 @@ func (a *action) step(to Target) model.Action {
 	if a.verb != model.ActionRun {
 		return step
 	}
+
+	// A command that the operator has to complete counts as a manual step.
 	if argv, complete := a.command.argv(to); complete {
 		step.Operands = &model.Operands{Argv: argv}
 	} else {

@@ -8,28 +8,38 @@ import (
 	"kstate/model"
 )
 
-// This file says when two plans or remedies are the same. Their keys decide that, so that rewording one changes
-// no advice.
+// Two plans or remedies are the same if their keys are equal. A key is based on commands and broker
+// IDs where possible, so that rewording a step doesn't change which advice is given. It has one line
+// for the condition and one for each action:
+//
+//	"if the disk has failed"
+//	stop [2] ""
+//	other "replace its disk"
 
-// keySeparator ends each part of a key. The parts quote their texts, so they can't contain it.
+// keySeparator ends each line of a key. The texts in a key are quoted, so they can't contain it.
 const keySeparator = "\n"
 
 // Key returns a key that identifies the plan by its condition and actions. It omits preparatory
 // actions, which the other actions imply.
 func (p Plan) Key() model.RemedyKey {
 	var key strings.Builder
+
+	// A trailing condition goes on its action's line, which leaves the first line empty.
 	if !p.endsInCondition() {
 		fmt.Fprintf(&key, "%q", p.condition)
 	}
 	key.WriteString(keySeparator)
+
 	for i := range p.actions {
-		if a := &p.actions[i]; !a.preparatory {
-			key.WriteString(a.key())
-			if p.endsInCondition() {
-				fmt.Fprintf(&key, " %q", p.trailing)
-			}
-			key.WriteString(keySeparator)
+		a := &p.actions[i]
+		if a.preparatory {
+			continue
 		}
+		key.WriteString(a.key())
+		if p.endsInCondition() {
+			fmt.Fprintf(&key, " %q", p.trailing)
+		}
+		key.WriteString(keySeparator)
 	}
 	return model.RemedyKey(key.String())
 }
@@ -47,8 +57,10 @@ func (a *action) key() string {
 	return fmt.Sprintf("%s %q", a.verb, a.words)
 }
 
-// selfContainedVerbs say all about an action, together with its brokers.
-var selfContainedVerbs = []model.ActionKind{model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait}
+// selfContainedVerbs are the kinds of actions that are fully identified by their brokers.
+var selfContainedVerbs = []model.ActionKind{
+	model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait,
+}
 
 // continues reports whether the first remedy extends the second. Both must have the same condition,
 // and the first must begin with all of the second's actions.

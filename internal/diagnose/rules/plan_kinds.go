@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Kinds of remedies. They are in the JSON of findings, so they never change.
+// Kinds of remedies. They appear in the JSON output of findings, so their values must not change.
 const (
 	StartBroker      model.RemedyKind = "start-broker"
 	StartEmptyBroker model.RemedyKind = "start-empty-broker"
@@ -33,7 +33,7 @@ const (
 	RecreateTopic    model.RemedyKind = "recreate-topic"
 	EditZnode        model.RemedyKind = "edit-znode"
 
-	// Only the dashboard has these.
+	// These are available only on the dashboard.
 	AbandonRequest model.RemedyKind = "abandon-request"
 	EndPause       model.RemedyKind = "end-pause"
 )
@@ -44,11 +44,13 @@ func InOrder(kinds ...model.RemedyKind) model.RemedyKind {
 	if slices.Contains(kinds, "") {
 		return ""
 	}
-	var words []string
+
+	// A kind may itself have several steps. Consecutive steps of one kind count once.
+	var steps []string
 	for _, kind := range kinds {
-		words = append(words, strings.Split(string(kind), "+")...)
+		steps = append(steps, strings.Split(string(kind), "+")...)
 	}
-	return model.RemedyKind(strings.Join(slices.Compact(words), "+"))
+	return model.RemedyKind(strings.Join(slices.Compact(steps), "+"))
 }
 
 // TestedKinds are the kinds of remedies that TestRealRemediesHold carries out on real brokers.
@@ -71,7 +73,13 @@ var TestedKinds = []model.RemedyKind{
 //   - elect the longest log for several partitions
 func IsTested(kind model.RemedyKind) bool {
 	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+"+")
-	parts := strings.Split(strings.TrimPrefix(rest, string(DisableUnclean)+"+"), "+")
-	parts = slices.DeleteFunc(parts, func(part string) bool { return part == string(ReorderReplicas) })
-	return slices.Contains(TestedKinds, model.RemedyKind(strings.Join(slices.Compact(parts), "+")))
+	rest = strings.TrimPrefix(rest, string(DisableUnclean)+"+")
+
+	// Electing the longest log is a reorder followed by an unclean election. Without the reorders,
+	// any number of these reduces to one election.
+	steps := strings.Split(rest, "+")
+	steps = slices.DeleteFunc(steps, func(step string) bool { return step == string(ReorderReplicas) })
+	steps = slices.Compact(steps)
+
+	return slices.Contains(TestedKinds, model.RemedyKind(strings.Join(steps, "+")))
 }

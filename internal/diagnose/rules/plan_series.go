@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// maxCommands is how many commands of one sort a remedy lists as steps of their own.
+// maxCommands is the number of similar commands, such as one per partition, that a remedy lists as
+// separate steps.
 const maxCommands = 8
 
 // series combines plans that do the same thing for different subjects. If there are more than
@@ -22,14 +23,22 @@ func series(parts []Plan, format string, args ...any) Plan {
 // asOneStep collapses the plan into a single step with the given description, to keep it readable.
 // Machine-readable output and untruncated text still list every command.
 func (p Plan) asOneStep(words string) Plan {
-	a := action{kind: p.Kind(), verb: model.ActionOther, words: words, screen: p.screenCommands(), series: p.actions}
-	if p.Triable() {
-		a.changes = p.Changes()
+	summary := action{
+		kind:   p.Kind(),
+		verb:   model.ActionOther,
+		words:  words,
+		screen: p.screenCommands(),
+		series: p.actions,
 	}
-	p.actions = []action{a}
+	if p.Triable() {
+		summary.changes = p.Changes()
+	}
+
+	p.actions = []action{summary}
 	return p
 }
 
+// hasSeries reports whether any of the plan's steps was produced by asOneStep.
 func (p Plan) hasSeries() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
 }
@@ -39,9 +48,9 @@ func (p Plan) hasSeries() bool {
 // change. If p wasn't collapsed into a single step by asOneStep, triedAtOnce returns it unchanged.
 func (p Plan) triedAtOnce(changes ...model.Change) Plan {
 	if len(p.actions) == 1 && p.hasSeries() {
-		a := p.actions[0]
-		a.changes = changes
-		p.actions = []action{a}
+		summary := p.actions[0] // a copy, because other plans may share p.actions
+		summary.changes = changes
+		p.actions = []action{summary}
 	}
 	return p
 }
