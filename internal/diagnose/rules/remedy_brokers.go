@@ -8,61 +8,93 @@ import (
 	"kstate/model"
 )
 
+// This file has the remedies for brokers that are running but unhealthy. Each is a Plan, a list of
+// steps for the operator. Plans are normally tested on a simulated cluster, and withoutTrial marks
+// those for which a simulation would prove nothing.
+
 // reclaimForeignBrokers returns steps that stop brokers that have joined another cluster and correct their
 // zookeeper.connect. The steps cover only the brokers that p starts, and must run before p.
-func (adv *adviser) reclaimForeignBrokers(p Plan) (first Plan) {
+func (adv *adviser) reclaimForeignBrokers(p Plan) Plan {
+	var steps Plan
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
-			first = then(first, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).
+			steps = then(steps, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).
 				noting("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
 		}
 	}
-	return first
+	return steps
 }
 
+// addressCause returns the cause to report for a broker that advertises a local-only address.
 func (adv *adviser) addressCause(a localAddress) model.Cause {
-	return model.Cause{What: string(AddressNotRoutable), Subject: a.String(), Holds: true, BlockedBy: []string{because(a.broker)},
-		Evidence: []model.Evidence{adv.registration(a.broker, adv.view.Broker(a.broker))},
-		Resumes:  adv.hints(correctAddress(a.broker))}
+	return model.Cause{
+		What:      string(AddressNotRoutable),
+		Subject:   a.String(),
+		Holds:     true,
+		BlockedBy: []string{because(a.broker)},
+		Evidence:  []model.Evidence{adv.registration(a.broker, adv.view.Broker(a.broker))},
+		Resumes:   adv.hints(correctAddress(a.broker)),
+	}
 }
 
+// updateStale returns the plans for a broker whose metadata is stale because it is missing the
+// controller's updates.
 func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
-	controller, id := adv.status().ID, *f.Broker
+	id := *f.Broker
 	switch {
-	case adv.protocolTooNewFor(controller, id):
+	case adv.protocolTooNewFor(adv.status().ID, id):
 		return adv.matchProtocols(id)
+
 	case adv.missedReturnRoot(id) != "":
+		// The controller missed the broker's restart.
 		return []Plan{moveController().withoutTrial()}
+
 	case adv.ignoredByAll() != nil && !adv.mayBeBusy(id):
+		// No broker hears the controller. Simulated brokers remember no controller epoch, so they
+		// can't reproduce that.
 		for _, p := range adv.makeControllerHeard() {
-			plans = append(plans, p.withoutTrial()) // a copy's brokers remember no epoch
+			plans = append(plans, p.withoutTrial())
 		}
 		return plans
-	case adv.epochIsTooLow() || adv.epochWasReset(): // brokers that have restarted since accept any epoch
-		plans = append(plans, then(adv.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults), adv.raiseEpoch()).withoutTrial())
+
+	case adv.epochIsTooLow() || adv.epochWasReset():
+		// A low epoch may affect only some brokers, because a restarted broker accepts any epoch.
+		find := adv.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults)
+		plans = append(plans, then(find, adv.raiseEpoch()).withoutTrial())
 	}
-	repair := repairNetwork(fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d, which will then catch up "+
-		"on its own", controller, id), controller, id)
-	noElection := fmt.Sprintf("until then, don't elect broker %d as a leader", id)
+	return append(plans, adv.reconnectStaleBroker(id)...)
+}
+
+// reconnectStaleBroker returns the plans for a broker that the controller may be unable to reach.
+func (adv *adviser) reconnectStaleBroker(id int32) []Plan {
+	controller := adv.status().ID
+	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d, "+
+		"which will then catch up on its own", controller, id)
+	repair := repairNetwork(words, controller, id)
+	find := adv.findCauseAtController(id, connectionFaults)
+	caveat := fmt.Sprintf("until then, don't elect broker %d as a leader", id)
+
 	if adv.mayBeBusy(id) {
 		pause := wait(fmt.Sprintf("wait 30 seconds, because broker %d may only be busy", id))
-		find := adv.findCauseAtController(id, connectionFaults).adding(" if it is still behind")
-		return append(plans, then(pause, find, repair).noting(noElection))
+		return []Plan{then(pause, find.adding(" if it is still behind"), repair).noting(caveat)}
 	}
-	plans = append(plans, then(adv.findCauseAtController(id, connectionFaults), repair).noting(noElection))
 
-	// Open connections outlive an expired certificate or a revoked login. A new controller needs new ones, so a move
-	// can cut off the brokers that still hear this one.
+	plans := []Plan{then(find, repair).noting(caveat)}
 	if adv.knowsNoPartition(id) {
-		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d since that broker last started", id)
+		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d "+
+			"since that broker last started", id)
 		return append(plans, moveController().when(missedRestart).noting(newConnectionsCaveat).withoutTrial())
 	}
 	if adv.othersCanTakeOver(id) {
-		plans = append(plans, stop(id).adding(" if that will take a while, so that other replicas can take over").asRetreat())
+		handOver := stop(id).adding(" if that will take a while, so that other replicas can take over")
+		plans = append(plans, handOver.asRetreat())
 	}
 	return plans
 }
 
+// newConnectionsCaveat warns against moving a controller whose connections fail. Open connections
+// outlive an expired certificate or a revoked login. A new controller needs new ones, so a move can
+// cut off the brokers that still hear the current one.
 const newConnectionsCaveat = "if it shows failed connections, don't move the controller: a new one may reach no broker at all"
 
 // reachListener returns plans for a registered broker whose listener is unreachable. They usually
@@ -74,36 +106,49 @@ func (adv *adviser) reachListener(f *model.Finding) []Plan {
 	case adv.stopped(id):
 		check := byHand("check broker %d's process at %s; if it is dead, the controller will elect new leaders when its ZooKeeper session expires", id, f.Address)
 		return []Plan{then(check, readLogs("check its server.log to see why it stopped", serverLog))}
+
 	case adv.hungOrFirewalled(id):
-		check := look("run ss -ltn on broker %d's host; if Recv-Q has reached Send-Q for the port in %s, the listen backlog is full and "+
-			"the broker is hung", id, f.Address)
-		hung := readLogs("if it is hung, find the cause in its server.log (a long GC pause, a stalled disk, or running out of heap or file descriptors)", serverLog)
-		return []Plan{then(check, hung, repairNetwork(fmt.Sprintf("otherwise, or if its host does not respond, repair the network path "+
-			"to broker %d", id), id))}
+		check := look("run ss -ltn on broker %d's host; if Recv-Q has reached Send-Q for the port in %s, "+
+			"the listen backlog is full and the broker is hung", id, f.Address)
+		ifHung := readLogs("if it is hung, find the cause in its server.log "+
+			"(a long GC pause, a stalled disk, or running out of heap or file descriptors)", serverLog)
+		otherwise := fmt.Sprintf("otherwise, or if its host does not respond, repair the network path to broker %d", id)
+		return []Plan{then(check, ifHung, repairNetwork(otherwise, id))}
+
 	case adv.answer(id).Contact == state.Rejected:
 		causes := "the certificate, authentication or connection limits on listener " + f.Listener
-		return []Plan{then(findCause(id, causes, serverLog), byHand("fix the cause (other brokers accept the same client configuration)"))}
+		fix := byHand("fix the cause (other brokers accept the same client configuration)")
+		return []Plan{then(findCause(id, causes, serverLog), fix)}
 	}
-	check := readLogs(fmt.Sprintf("check broker %d's process; if it has died, its server.log may say why", id), serverLog)
-	repair := repairNetwork(fmt.Sprintf("if it is running, restore network access to broker %d or correct %s in its "+
-		"advertised.listeners", id, f.Listener), id)
+
+	check := fmt.Sprintf("check broker %d's process; if it has died, its server.log may say why", id)
+	ifRunning := fmt.Sprintf("if it is running, restore network access to broker %d "+
+		"or correct %s in its advertised.listeners", id, f.Listener)
 	return []Plan{
-		then(check, repair),
+		then(readLogs(check, serverLog), repairNetwork(ifRunning, id)),
 		wait(fmt.Sprintf("if broker %d has just died, wait for its ZooKeeper session to expire; the controller will then elect new leaders", id)),
 	}
 }
 
+// finishShutdown returns the plans for a broker that is in a controlled shutdown: wait for it, or
+// restart it forcibly.
 func (adv *adviser) finishShutdown(f *model.Finding) []Plan {
 	id := *f.Broker
-	waiting := planOf(action{verb: model.ActionWait, words: fmt.Sprintf("wait until broker %d has stopped, "+
-		"then start it again", id), startsByHand: true})
-	if kept := adv.cannotHandOver(id); kept != nil {
-		waiting = waiting.noting("it will stop after controlled.shutdown.max.retries; unless a follower has caught up by then, this will take " +
-			NamePartitions(kept) + " offline")
+	await := planOf(action{
+		verb:         model.ActionWait,
+		words:        fmt.Sprintf("wait until broker %d has stopped, then start it again", id),
+		startsByHand: true,
+	})
+	if blocking := adv.cannotHandOver(id); blocking != nil {
+		await = await.noting("it will stop after controlled.shutdown.max.retries; " +
+			"unless a follower has caught up by then, this will take " + NamePartitions(blocking) + " offline")
 	}
-	progress := readLogs(fmt.Sprintf("check its progress in broker %d's server.log", id), serverLog)
+
+	checkProgress := readLogs(fmt.Sprintf("check its progress in broker %d's server.log", id), serverLog)
 	force := adv.restart(id).adding(" forcibly if the log shows no progress; it will then have to recover its logs")
-	plans := []Plan{waiting, then(progress, force).withoutTrial()}
+	plans := []Plan{await, then(checkProgress, force).withoutTrial()}
+
+	// A failed log directory can look the same as a shutdown.
 	if adv.znodes.ShuttingDown(id) == state.Undecided {
 		find := findCause(id, "a failed log directory or another fatal error", serverLog)
 		plans = append(plans, then(find, byHand("fix the cause first")).when("if it wasn't stopped on purpose"))
@@ -111,13 +156,18 @@ func (adv *adviser) finishShutdown(f *model.Finding) []Plan {
 	return plans
 }
 
+// steadyReplicas returns the plan for a broker whose replicas keep dropping out of their ISRs. If
+// other followers have the same problem with the same leader, the plan examines that leader.
 func (adv *adviser) steadyReplicas(f *model.Finding) Plan {
 	const caution = "do not elect these replicas until they stay in sync"
-	switch leader, others := adv.droppedBy(*f.Broker, adv.flappingReplicas()); {
-	case len(others) > 0:
+
+	leader, otherFollowers := adv.droppedBy(*f.Broker, adv.flappingReplicas())
+	switch {
+	case len(otherFollowers) > 0:
 		return then(examineLeader(leader), byHand("fix the cause; "+caution))
 	case leader != model.NoLeader:
-		return byHand("check broker %d's disks and network, and the load on the leader, broker %d; "+caution, *f.Broker, leader)
+		return byHand("check broker %d's disks and network, and the load on the leader, broker %d; "+caution,
+			*f.Broker, leader)
 	}
 	return byHand("check its disks and network, and the load on its leaders; " + caution)
 }
@@ -142,25 +192,31 @@ func waitForStart(id int32) Plan {
 	return wait(fmt.Sprintf("wait a minute; broker %d has only just registered and may still be starting", id))
 }
 
+// matchProtocols returns the plans for a broker whose Kafka release is too old for the inter-broker
+// protocol of others: upgrade it, or lower their protocol.
 func (adv *adviser) matchProtocols(old int32) []Plan {
 	newer := adv.tooNewFor(old)
-	return []Plan{
-		startByHand([]int32{old}, "upgrade broker %d to the same release as %s and restart it", old, brokers(newer)),
-		startByHand(newer, "restart %s with the same %s as broker %d", inTurn(newer), config.Protocol, old).asRetreat().
-			noting("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids"),
-	}
+	upgrade := startByHand([]int32{old},
+		"upgrade broker %d to the same release as %s and restart it", old, brokers(newer))
+	downgrade := startByHand(newer, "restart %s with the same %s as broker %d", inTurn(newer), config.Protocol, old).
+		asRetreat().
+		noting("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
+	return []Plan{upgrade, downgrade}
 }
 
 // stopZombies returns steps that stop brokers that are running but unregistered, and restore their
 // access to ZooKeeper. The steps cover only the brokers that p starts, and must run before p. A
 // simulation wouldn't show the need for them, because it treats unregistered brokers as down.
-func (adv *adviser) stopZombies(p Plan) (first Plan) {
+func (adv *adviser) stopZombies(p Plan) Plan {
+	var steps Plan
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
-		if adv.isZombie(id) {
-			find := findCause(id, "its ZooKeeper connection or login, or long GC pauses", serverLog)
-			first = then(first, stop(id), find, repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)).
-				noting("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")
+		if !adv.isZombie(id) {
+			continue
 		}
+		find := findCause(id, "its ZooKeeper connection or login, or long GC pauses", serverLog)
+		repair := repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)
+		steps = then(steps, stop(id), find, repair).
+			noting("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")
 	}
-	return first
+	return steps
 }

@@ -6,25 +6,33 @@ import (
 	"kstate/model"
 )
 
+// This file has the remedies for a cluster that has no controller, or in which a new one would fail
+// to start. A new controller reads the brokers, topics and pending requests from ZooKeeper, so one
+// bad znode can stop it. Such a znode is called a startup blocker.
+
 // unblock returns plans that repair or remove the znode at f.Path, which prevents a controller from starting.
-func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
+func (adv *adviser) unblock(f *model.Finding) []Plan {
 	ref := model.ParsePath(f.Path)
 	switch ref.Kind {
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
 		return adv.withdrawRequest(f)
 	case model.BrokerZnode:
 		return []Plan{correctRegistration(ref.Broker)}
-	case model.TopicZnode, model.PartitionStateZnode:
-		plans = adv.unblockTopic(ref.Topic)
+	case model.TopicZnode:
+		return adv.unblockTopic(ref.Topic)
+	case model.PartitionStateZnode:
+		return append(adv.unblockTopic(ref.Topic), adv.unblockPartitionState(ref.TopicPartition())...)
 	}
-	if ref.Kind != model.PartitionStateZnode {
-		return plans
+	return nil
+}
+
+// unblockPartitionState returns plans that rewrite or remove tp's state znode, which is a startup blocker.
+func (adv *adviser) unblockPartitionState(tp model.TopicPartition) []Plan {
+	// The controller must not be moved until all the blockers are repaired.
+	if len(adv.facts.StartupBlockers) > 1 {
+		return []Plan{adv.removeState(tp)}
 	}
-	tp := ref.TopicPartition()
-	if len(adv.facts.StartupBlockers) > 1 { // the controller must stay until all are repaired
-		return append(plans, adv.removeState(tp))
-	}
-	return append(plans, adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp)))
+	return []Plan{adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp))}
 }
 
 // withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. An
@@ -32,30 +40,35 @@ func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
 // renews its watch on a deleted request znode only if it performed the deletion.
 // Kafka: PreferredReplicaElectionHandler, PartitionReassignmentHandler.
 func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
-	plan := adv.remove(f.Path)
+	remove := adv.remove(f.Path)
 	if adv.status().Status != model.ControllerActive {
-		return []Plan{plan}
+		return []Plan{remove}
 	}
-	whole := then(plan, moveController().adding(", or it will miss the next request"))
-	if adv.beforeNextController(whole).actions != nil {
-		return []Plan{plan.noting("the controller will miss further requests there until you move it, but fix the other findings first")}
+
+	removeAndMove := then(remove, moveController().adding(", or it will miss the next request"))
+	needsOtherRepair := adv.beforeNextController(removeAndMove).actions != nil
+	if needsOtherRepair {
+		return []Plan{remove.noting("the controller will miss further requests there until you move it, " +
+			"but fix the other findings first")}
 	}
-	return []Plan{whole}
+	return []Plan{removeAndMove}
 }
 
 // correctBlockers is a Proposer for znodes that prevent a controller from starting. As a last
 // resort, it proposes correcting each znode by hand. It skips znodes for which adviser.unblock
 // already returns a manual plan.
-func correctBlockers(adv *adviser, same []*model.Finding) (out []Proposal) {
-	for _, f := range same {
-		byHand := slices.ContainsFunc(adv.unblock(f), func(p Plan) bool { return !p.Triable() })
-		if f.Path != "" && !byHand {
-			out = append(out, Proposal{Plan: adv.write("correct "+f.Path, f.Path, nil), For: f, LastResort: true})
+func correctBlockers(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+	for _, f := range findings {
+		hasManualPlan := slices.ContainsFunc(adv.unblock(f), func(p Plan) bool { return !p.Triable() })
+		if f.Path != "" && !hasManualPlan {
+			correct := adv.write("correct "+f.Path, f.Path, nil)
+			proposals = append(proposals, Proposal{Plan: correct, For: f, LastResort: true})
 		}
 	}
-	return out
+	return proposals
 }
 
+// unblockTopic returns the plans for a topic whose znodes prevent a controller from starting.
 func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 	if adv.unreadableTopic(name) != "" {
 		plans = append(plans, adv.repairTopic(name))
@@ -63,12 +76,17 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 	if t := adv.view.Topic(name); t != nil && t.Reassigning > 0 {
 		plans = append(plans, adv.withoutAnyMove(name))
 	}
+
+	// If the topic is being deleted anyway, remove what remains of it or let kstate take over.
 	if adv.view.IsQueued(name) && adv.deleteEnabled() {
-		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},
-			func(path string) bool { return !adv.lookup(path).Exists })
-		control := action{verb: model.ActionOther, words: "make kstate the controller, " +
-			"since it can skip this topic", command: kstate("control --fix half-deleted-topics")}
-		plans = append(plans, adv.remove(rest...), planOf(control))
+		paths := []string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)}
+		remaining := slices.DeleteFunc(paths, func(path string) bool { return !adv.lookup(path).Exists })
+		takeControl := planOf(action{
+			verb:    model.ActionOther,
+			words:   "make kstate the controller, since it can skip this topic",
+			command: kstate("control --fix half-deleted-topics"),
+		})
+		plans = append(plans, adv.remove(remaining...), takeControl)
 	}
 	return plans
 }
@@ -84,14 +102,14 @@ func (adv *adviser) MayMoveController() bool {
 // startController is a Proposer for a cluster without a controller. It proposes starting or
 // restarting a broker, because every broker tries to become the controller at startup.
 func (adv *adviser) startController([]*model.Finding) []Proposal {
-	out := slices.Clone(adv.starts())
+	proposals := slices.Clone(adv.starts())
 	for _, restart := range adv.restartAny("which will then become the controller") {
-		out = append(out, Proposal{Plan: restart, LastResort: true})
+		proposals = append(proposals, Proposal{Plan: restart, LastResort: true})
 	}
-	if out == nil {
+	if proposals == nil {
 		return []Proposal{{Plan: adv.startFirstBroker()}}
 	}
-	return out
+	return proposals
 }
 
 // startFirstBroker returns a plan that starts any broker. If ZooKeeper is empty, it may have lost
@@ -99,28 +117,39 @@ func (adv *adviser) startController([]*model.Finding) []Proposal {
 // data would then exit with a cluster ID mismatch before it could become the controller.
 // Kafka: KafkaServer.startup.
 func (adv *adviser) startFirstBroker() Plan {
-	plan := startByHand(nil, "start a broker")
+	startAny := startByHand(nil, "start a broker")
 	if !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
-		return plan
+		return startAny
 	}
+
+	// The first broker that connects writes the cluster ID, so an ID shows that one has been here.
 	restore := byHand("correct zookeeper.connect or restore ZooKeeper's data")
-	z, _ := adv.znodes.Znode(model.ClusterIDPath)
-	if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
-		restore = then(look("compare cluster.id in their meta.properties with %s; they will exit if it differs", id), restore).
-			noting("a broker has connected before, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one")
+	znode, _ := adv.znodes.Znode(model.ClusterIDPath)
+	if clusterID, err := model.DecodeClusterID(znode.Path, znode.Data); err == nil {
+		compare := look("compare cluster.id in their meta.properties with %s; they will exit if it differs", clusterID)
+		restore = then(compare, restore).
+			noting("a broker has connected before, but none became the controller, " +
+				"so this ZooKeeper may have lost its data or be the wrong one")
 	} else {
-		restore = restore.adding(" before any broker restarts").noting("this ZooKeeper may have lost its data or be the wrong one")
+		restore = restore.adding(" before any broker restarts").
+			noting("this ZooKeeper may have lost its data or be the wrong one")
 	}
 	restore = restore.noting("do not delete meta.properties, or the brokers will start without their topics")
-	return firstCase(restore.when("if the brokers have data"), plan.when("if the cluster is new"))
+
+	return firstCase(restore.when("if the brokers have data"), startAny.when("if the cluster is new"))
 }
 
+// continueMigration returns the next step of a migration to KRaft.
 func continueMigration(adv *adviser, _ *model.Finding) Plan {
-	switch stage, _ := adv.migrationState(); stage {
+	stage, _ := adv.migrationState()
+	switch stage {
 	case emptyMigrationZnode:
-		return adv.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check lists any other blockers")
+		return adv.remove(model.MigrationPath).
+			adding(" before you begin a migration to KRaft").
+			noting("kstate migrate check lists any other blockers")
 	case awaitingBrokers:
-		return startByHand(adv.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+		return startByHand(adv.view.Live(),
+			"restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}
 	return seeMigration()
 }

@@ -17,31 +17,43 @@ func (adv *adviser) repairLogDir(id int32) Plan {
 	if adv.hasUnlocatedDirFailure(id) && !adv.answers().Asked() {
 		find = then(askBrokers("query the brokers to find out which directory has failed"), find)
 	}
-	repair := func(how string) Plan {
-		return then(find, repairDir(id, how), adv.restart(id)).noting("if the broker has only run out of disk space or open files, the " +
-			"directory is intact, so add space or raise the limit")
+	fixAndRestart := func(how string) Plan {
+		return then(find, repairDir(id, how), adv.restart(id)).
+			noting("if the broker has only run out of disk space or open files, " +
+				"the directory is intact, so add space or raise the limit")
 	}
-	kept := repair("repair").when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
+	ifDataSaved := fixAndRestart("repair").
+		when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
+
+	// Without the partition states, there is no telling whether the data can be given up.
 	if missing := adv.known.Unread().CheckFacts(state.States); missing != nil {
-		return kept.noting("do not restart it without that data, which may be the last in-sync copy: " + missing.Error())
+		return ifDataSaved.noting("do not restart it without that data, which may be the last in-sync copy: " +
+			missing.Error())
 	}
-	last := adv.lastInSyncOnFailedDir(id)
-	if last == nil {
-		return repair("repair or replace")
+
+	atRisk := adv.lastInSyncOnFailedDir(id)
+	if atRisk == nil {
+		return fixAndRestart("repair or replace")
 	}
-	return firstCase(kept, adv.giveUpLogDir(id, last).when("if its data is lost", factsAbout(model.FactDirLost, id)...))
+	ifDataLost := adv.giveUpLogDir(id, atRisk).when("if its data is lost", factsAbout(model.FactDirLost, id)...)
+	return firstCase(ifDataSaved, ifDataLost)
 }
 
+// repairItsLogDir calls repairLogDir for the finding's broker.
 func repairItsLogDir(adv *adviser, f *model.Finding) Plan { return adv.repairLogDir(*f.Broker) }
 
 // lastInSyncOnFailedDir returns the replicated partitions whose last in-sync replica is in the
 // broker's failed log directory. If it is unknown which replicas were in that directory, all of the
 // broker's replicas are considered.
 func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) {
+	contentsUnknown := adv.view.OnOfflineDirs(id) == 0
 	for tp, p := range neededPartitions(adv.view) {
-		other := slices.ContainsFunc(p.ISR(), func(o int32) bool { return o != id && adv.view.IsReplicaOnline(o, tp, false) })
-		failed := adv.view.OnOfflineDir(id, tp) || adv.view.OnOfflineDirs(id) == 0
-		if slices.Contains(p.ISR(), id) && !other && failed && len(model.Distinct(p.Assignment.Replicas)) > 1 {
+		otherIsOnline := slices.ContainsFunc(p.ISR(), func(other int32) bool {
+			return other != id && adv.view.IsReplicaOnline(other, tp, false)
+		})
+		isLastInSync := slices.Contains(p.ISR(), id) && !otherIsOnline
+		mayHaveFailed := adv.view.OnOfflineDir(id, tp) || contentsUnknown
+		if isLastInSync && mayHaveFailed && len(model.Distinct(p.Assignment.Replicas)) > 1 {
 			list = append(list, tp)
 		}
 	}
@@ -50,43 +62,60 @@ func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition
 
 // giveUpLogDir returns a plan that restarts the broker without its failed log directory. The broker is the
 // last in-sync replica of the given partitions, so the plan elects other leaders for them first.
-func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
-	names := NamePartitions(last)
-	first := byHand("bring up other replicas of %s, and run an unclean election for any partition with no leader", names)
-	if !slices.ContainsFunc(last, func(tp model.TopicPartition) bool {
+func (adv *adviser) giveUpLogDir(id int32, atRisk []model.TopicPartition) Plan {
+	names := NamePartitions(atRisk)
+
+	// kstate can give a command for the elections only if every partition is known to be in the
+	// failed directory and has another replica online.
+	needsManualElection := func(tp model.TopicPartition) bool {
 		return !adv.view.OnOfflineDir(id, tp) || len(adv.onlineReplicas(tp)) == 0
-	}) {
-		first = adv.electBest(last, len(last) == adv.view.OfflinePartitionCount)
 	}
-	first.loses = last
-	return then(first, dropDir(id), adv.restart(id)).
+	var elect Plan
+	if slices.ContainsFunc(atRisk, needsManualElection) {
+		elect = byHand("bring up other replicas of %s, and run an unclean election for any partition with no leader", names)
+	} else {
+		noOthersOffline := len(atRisk) == adv.view.OfflinePartitionCount
+		elect = adv.electBest(atRisk, noOthersOffline)
+	}
+	elect.loses = atRisk
+
+	return then(elect, dropDir(id), adv.restart(id)).
 		costing(model.LosesRecords, fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
-		noting(fmt.Sprintf("follow this order: if broker %d is restarted first, it will lead with an empty log and ALL records will be lost", id))
+		noting(fmt.Sprintf("follow this order: if broker %d is restarted first, "+
+			"it will lead with an empty log and ALL records will be lost", id))
 }
 
 // hiddenLogDir returns a caveat that p may be offline because of a failed log directory. That is
 // the usual reason why a partition has no leader even though a broker in its ISR is live. It
 // returns "" if p isn't in that state or the brokers have already been queried.
 func (adv *adviser) hiddenLogDir(p *model.Partition) string {
-	if adv.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), adv.view.IsLive) {
+	if adv.answers().Asked() || p.Leadership == nil {
 		return ""
 	}
-	return "this won't help if a log directory has failed (pass --ask-brokers)"
+	if p.Leader() == model.NoLeader && slices.ContainsFunc(p.ISR(), adv.view.IsLive) {
+		return "this won't help if a log directory has failed (pass --ask-brokers)"
+	}
+	return ""
 }
 
-// settleStray returns the plans for a stray log. It proposes removing the log unless it may be the
-// only copy or its broker may just have the wrong ID.
+// settleStray returns the plans for a stray log, one that isn't assigned to the broker that has it.
+// It proposes removing the log unless it may be the only copy or its broker may just have the wrong ID.
 func (adv *adviser) settleStray(f *model.Finding) []Plan {
 	id := *f.Broker
-	p := adv.view.Partition(partitionOf(f))
-	switch {
-	case p == nil:
-	case adv.view.Hosts(id) == 0 && overlap(adv.downBefore(id), adv.view.Assignment(partitionOf(f)).Replicas):
-		return adv.restoreID(id)
-	case !p.IsOnline():
-		return []Plan{byHand("keep this log until its partition has a leader again, because it may be the only copy")}
+	tp := partitionOf(f)
+
+	if p := adv.view.Partition(tp); p != nil {
+		mayHaveWrongID := adv.view.Hosts(id) == 0 && overlap(adv.downBefore(id), adv.view.Assignment(tp).Replicas)
+		if mayHaveWrongID {
+			return adv.restoreID(id)
+		}
+		if !p.IsOnline() {
+			return []Plan{byHand("keep this log until its partition has a leader again, because it may be the only copy")}
+		}
 	}
-	remove := startByHand([]int32{id}, "stop broker %d, remove %s, and start it again", id, path.Join(f.Dir, f.Partition))
+
+	logDir := path.Join(f.Dir, f.Partition)
+	remove := startByHand([]int32{id}, "stop broker %d, remove %s, and start it again", id, logDir)
 	return []Plan{remove.when("if nobody needs its records")}
 }
 

@@ -8,64 +8,79 @@ import (
 	"kstate/model"
 )
 
-// A state znode that was lost and created again begins at leader epoch 0. A follower whose log has a higher epoch then
-// can't fetch, and no restart changes that. Kafka: Partition.readRecords.
+// This file has the remedy for a leader epoch that is too low. A state znode that was lost and
+// recreated starts again at leader epoch 0. A follower whose log has a higher epoch then can't fetch,
+// even after a restart, so the epoch must be raised by hand. Kafka: Partition.readRecords.
 
-// safeLeaderEpoch is above that of any log, which only the brokers' disks show, and far below the highest one.
+// safeLeaderEpoch is the epoch to write. The logs' real epochs are only on the brokers' disks, so it
+// is chosen to be above any of them, yet far below the largest possible epoch.
 const safeLeaderEpoch = 1_000_000
 
-// maxStateCreationDelay is how long a controller may take to give a new partition its state.
+// maxStateCreationDelay is how long a controller may take to create a new partition's state znode.
 const maxStateCreationDelay = 10 * time.Second
 
 // mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch
 // 0. The evidence is that the znode was created long after the topic's assignment was written. It
 // returns false if the snapshot has no znode timestamps.
 func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
-	l := adv.view.Leadership(tp)
-	if l == nil || l.LeaderEpoch >= safeLeaderEpoch || adv.facts.Snapshot == nil || adv.znodes.IsDisputed(tp) {
+	leadership := adv.view.Leadership(tp)
+	if leadership == nil || leadership.LeaderEpoch >= safeLeaderEpoch {
 		return false
 	}
-	assigned := adv.facts.Snapshot.Znodes.Znode(model.TopicPath(tp.Topic)).Stat.Mtime
-	created := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Ctime
-	return assigned > 0 && created-assigned > maxStateCreationDelay.Milliseconds()
+	if adv.facts.Snapshot == nil || adv.znodes.IsDisputed(tp) {
+		return false
+	}
+
+	assignedAt := adv.facts.Snapshot.Znodes.Znode(model.TopicPath(tp.Topic)).Stat.Mtime
+	stateCreatedAt := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Ctime
+	return assignedAt > 0 && stateCreatedAt-assignedAt > maxStateCreationDelay.Milliseconds()
 }
 
 // raiseLeaderEpochs returns a plan that raises any leader epochs that may be too low among the
 // listed partitions. It returns nil if there are none. Leaders and ISRs don't change. The plan
 // isn't simulated, because simulated followers have no logs with a higher epoch.
 func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
-	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return !adv.mayHaveLowEpoch(tp) })
-	if len(list) == 0 {
+	suspects := slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
+		return !adv.mayHaveLowEpoch(tp)
+	})
+	if len(suspects) == 0 {
 		return nil
 	}
-	const words = "raise the leader epoch for %s"
-	var steps []Plan
-	for _, tp := range list {
-		l := *adv.view.Leadership(tp)
-		l.LeaderEpoch = safeLeaderEpoch
-		steps = append(steps, adv.write(fmt.Sprintf(words, tp), model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
+
+	const format = "raise the leader epoch for %s"
+	var writes []Plan
+	for _, tp := range suspects {
+		raised := *adv.view.Leadership(tp)
+		raised.LeaderEpoch = safeLeaderEpoch
+		path := model.TopicPartitionStatePath(tp)
+		writes = append(writes, adv.write(fmt.Sprintf(format, tp), path, model.EncodePartitionState(raised)))
 	}
-	plan := adv.thenReread(series(steps, words, NamePartitions(list)))
-	return []Plan{plan.noting("the state znode seems to have been recreated, and followers cannot fetch while their logs have a higher leader epoch").withoutTrial()}
+
+	plan := adv.thenReread(series(writes, format, NamePartitions(suspects))).
+		noting("the state znode seems to have been recreated, " +
+			"and followers cannot fetch while their logs have a higher leader epoch")
+	return []Plan{plan.withoutTrial()}
 }
 
 // raiseLowEpochs is a Proposer for partitions whose followers may be stuck because the leader epoch
 // is too low. It proposes a single plan for all of them.
-func raiseLowEpochs(adv *adviser, same []*model.Finding) (out []Proposal) {
-	var stuck []*model.Finding
-	var list []model.TopicPartition
-	for _, f := range same {
+func raiseLowEpochs(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+	var stuckFindings []*model.Finding
+	var stuckPartitions []model.TopicPartition
+	for _, f := range findings {
 		tp := partitionOf(f)
-		if len(adv.laggards(tp, adv.view.Partition(tp))) > 0 && adv.mayHaveLowEpoch(tp) {
-			stuck = append(stuck, f)
-			list = append(list, tp)
+		hasUnexplainedLag := len(adv.laggards(tp, adv.view.Partition(tp))) > 0
+		if hasUnexplainedLag && adv.mayHaveLowEpoch(tp) {
+			stuckFindings = append(stuckFindings, f)
+			stuckPartitions = append(stuckPartitions, tp)
 		}
 	}
-	for _, plan := range adv.raiseLeaderEpochs(list) {
+
+	for _, plan := range adv.raiseLeaderEpochs(stuckPartitions) {
 		plan = then(Plan{condition: "if the followers are not catching up"}, plan)
-		for _, f := range stuck {
-			out = append(out, Proposal{Plan: plan, For: f})
+		for _, f := range stuckFindings {
+			proposals = append(proposals, Proposal{Plan: plan, For: f})
 		}
 	}
-	return out
+	return proposals
 }
