@@ -9,8 +9,9 @@ import (
 	"kstate/model"
 )
 
-// This file has what must be done before or after a plan, so that it does less harm. The judge asks for a guard when it
-// has seen the harm on a copy, and keeps it if that is less then. Each returns the plan unchanged if it can't help.
+// This file has the guards: steps that go before or after a plan so that it does less harm. Package
+// audit simulates each plan. If it sees harm, it asks for a matching guard, and keeps the guard if
+// the harm is then smaller. A guard that can't help returns the plan unchanged.
 
 // CancelFirst prepends steps that cancel the deletion of the given topics, so that p doesn't resume
 // it. It returns p unchanged if topics is empty or a new controller would fail to start.
@@ -31,33 +32,41 @@ func (adv *adviser) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) 
 // are the topics of the given partitions, unless unclean election is known to be disabled already.
 // It ignores partitions for which p deliberately accepts data loss.
 func (adv *adviser) topicsToProtect(p Plan, exposed []model.TopicPartition) []string {
-	intended := map[model.TopicPartition]bool{}
+	lossAccepted := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
-		intended[tp] = true
+		lossAccepted[tp] = true
 	}
-	topics := topicsOf(slices.DeleteFunc(slices.Clone(exposed), func(tp model.TopicPartition) bool { return intended[tp] }))
-	return slices.DeleteFunc(topics, func(topic string) bool { return !adv.mayBeUnclean(topic) })
+
+	atRisk := slices.DeleteFunc(slices.Clone(exposed), func(tp model.TopicPartition) bool { return lossAccepted[tp] })
+	return slices.DeleteFunc(topicsOf(atRisk), func(topic string) bool { return !adv.mayBeUnclean(topic) })
 }
 
 // CatchUpFirst prefixes p with steps that bring the replicas of the listed partitions back in sync.
 // It skips offline partitions, and returns p unchanged if p already starts a broker.
 func (adv *adviser) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
-	behind := map[int32]bool{}
-	for _, tp := range list {
-		if partition := adv.view.Partition(tp); partition != nil && partition.Assignment != nil && partition.IsOnline() {
-			for _, id := range model.Without(outOfSync(partition), partition.Assignment.Adding) {
-				behind[id] = true
-			}
-		}
-	}
 	if p.Has(StartBroker, StartEmptyBroker) {
 		return p
 	}
-	if up := model.Without(sorted(behind), adv.downOf(sorted(behind))); len(up) > 0 {
+
+	isBehind := map[int32]bool{}
+	for _, tp := range list {
+		partition := adv.view.Partition(tp)
+		if partition == nil || partition.Assignment == nil || !partition.IsOnline() {
+			continue
+		}
+		for _, id := range model.Without(outOfSync(partition), partition.Assignment.Adding) {
+			isBehind[id] = true
+		}
+	}
+
+	// Both steps are prepended, so the dead brokers are started before the wait for the live ones.
+	behind := sorted(isBehind)
+	if up := model.Without(behind, adv.downOf(behind)); len(up) > 0 {
 		p = then(awaitSync(AwaitReplica, up...), p)
 	}
-	if down := adv.startGroup(sorted(behind)); len(down) > 0 {
-		p = then(adv.bringBack(down).adding(" and wait until %s in sync", byNumber(down, "it is", "they are")), p)
+	if down := adv.startGroup(behind); len(down) > 0 {
+		startAndWait := adv.bringBack(down).adding(" and wait until %s in sync", byNumber(down, "it is", "they are"))
+		p = then(startAndWait, p)
 	}
 	return p
 }
@@ -71,16 +80,20 @@ func (adv *adviser) RestartAfter(p Plan, ids []int32) Plan {
 	return adv.ifStatesWereLost(then(p, adv.clearEpochs(ids)))
 }
 
+// clearEpochs returns a plan that restarts the given brokers so that they accept a recreated state
+// znode, whose leader epoch starts again at 0.
 func (adv *adviser) clearEpochs(ids []int32) Plan {
-	plan := adv.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(" to clear the old leader epoch")
-	return adv.withUnknownISR(plan, adv.stateless()...).
+	distinct := slices.Compact(slices.Sorted(slices.Values(ids)))
+	restart := adv.restart(distinct...).adding(" to clear the old leader epoch")
+	return adv.withUnknownISR(restart, adv.stateless()...).
 		noting("if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
 }
 
 // QueryFirst prefixes p with a step that queries the brokers. Use it when their responses would
 // show whether p loses records.
 func QueryFirst(p Plan) Plan {
-	return then(askBrokers("query the brokers to see which logs they have, and follow the advice that you get then"), p)
+	query := askBrokers("query the brokers to see which logs they have, and follow the advice that you get then")
+	return then(query, p)
 }
 
 // WithPrerequisites prepends steps to fix any topic configs that would prevent a broker from
@@ -90,15 +103,18 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	if !p.StartsBrokers() {
 		return p
 	}
+
 	var steps []Plan
 	for _, f := range adv.stoppingBrokers() {
 		steps = append(steps, adv.removeFatalSettings(&f))
 	}
-	first := then(steps...)
+
+	fixConfigs := then(steps...)
 	if len(steps) > FewLines {
-		first = first.asOneStep(fmt.Sprintf("fix the configuration of %d topics, which prevents brokers from starting", len(steps)))
+		summary := fmt.Sprintf("fix the configuration of %d topics, which prevents brokers from starting", len(steps))
+		fixConfigs = fixConfigs.asOneStep(summary)
 	}
-	return then(first, p)
+	return then(fixConfigs, p)
 }
 
 // WithFirstAid prepends preparatory steps to p, such as backing up logs or stopping a broker that
@@ -107,19 +123,27 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 // still does that first, since reading changes nothing and identifies the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
 	diagnosis, remedy := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
-	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.reclaimForeignBrokers(p), remedy)
+	return then(
+		diagnosis,
+		adv.abandonFirst(p),
+		adv.saveLastCopies(p),
+		adv.stopZombies(p),
+		adv.reclaimForeignBrokers(p),
+		remedy,
+	)
 }
 
 // Postponed returns a plan that tells the operator to fix the other findings first. Use it to
 // replace a branch of a conditional plan that has failed in simulation. The result keeps the
 // condition of that branch (p), so that every case is still covered.
 func Postponed(p Plan) Plan {
-	other := look("fix the other findings first, then run kstate audit again")
-	if empty := p.Brokers(model.ActionStartEmpty); empty != nil {
-		other = look("do not start %s yet, or other replicas may delete their records. Fix the other findings, then run kstate audit again", brokers(empty))
+	postponed := look("fix the other findings first, then run kstate audit again")
+	if emptyBrokers := p.Brokers(model.ActionStartEmpty); emptyBrokers != nil {
+		postponed = look("do not start %s yet, or other replicas may delete their records. "+
+			"Fix the other findings, then run kstate audit again", brokers(emptyBrokers))
 	}
-	other.Else = p.Else
-	return other.when(p.condition, p.facts...)
+	postponed.Else = p.Else
+	return postponed.when(p.condition, p.facts...)
 }
 
 // PrerequisiteTopics returns the topics whose configs WithPrerequisites may change. A simulated
@@ -131,25 +155,30 @@ func (adv *adviser) PrerequisiteTopics() (topics []string) {
 	return topics
 }
 
-// HarmByNextController are the kinds of findings that a change of the controller makes worse.
+// HarmByNextController lists the kinds of findings that a controller failover makes worse.
 var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
 
 // EndsController reports whether p makes the current controller lose its role.
 func (adv *adviser) EndsController(p Plan) bool {
-	return slices.ContainsFunc(p.Changes(), func(s model.Change) bool { return s.EndsController(adv.status().ID) })
+	return slices.ContainsFunc(p.Changes(), func(c model.Change) bool { return c.EndsController(adv.status().ID) })
 }
 
 // Forbids returns an error if p must not be recommended for this cluster. It catches problems that
 // a simulation of a few topics might miss.
 func (adv *adviser) Forbids(p Plan) error {
-	ends := adv.EndsController(p)
-	answer := adv.answer(adv.status().ID)
-	switch {
-	case !ends && answer != nil && answer.Contact == state.Silent:
+	endsController := adv.EndsController(p)
+	response := adv.answer(adv.status().ID)
+	controllerIsSilent := response != nil && response.Contact == state.Silent
+	if !endsController && controllerIsSilent {
 		return errors.New("the controller does not answer, unlike its copy")
-	case ends && adv.harmByController() != nil:
+	}
+	if endsController && adv.harmByController() != nil {
 		return fmt.Errorf("another controller would do harm: %s", adv.harmByController().Text)
-	case p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode) && (adv.EpochMissing() || adv.status().Status == model.ControllerPersistent):
+	}
+
+	// Cancelling a deletion also moves the controller.
+	movesWithoutRepair := p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode)
+	if movesWithoutRepair && (adv.EpochMissing() || adv.status().Status == model.ControllerPersistent) {
 		return errors.New("kstate refuses to move such a controller")
 	}
 	return nil

@@ -8,7 +8,13 @@ import (
 	"kstate/model"
 )
 
-// This file has the advice for a deletion whose marker was removed by hand; see state.Cluster.HalfDeleted.
+// This file has the remedies for half-deleted topics. A topic is half-deleted if its marker in
+// /admin/delete_topics was removed by hand after the brokers had been told to delete its logs. The
+// only remaining logs may then be on brokers that were down, and each obvious fix can destroy them:
+//   - If those brokers start, the current controller finishes the deletion, which it still has queued.
+//   - If the controller moves, the new one elects an emptied replica, and the others truncate to match.
+//
+// See state.Cluster.HalfDeleted, whose verdict for a topic is either Yes or Undecided.
 
 // cancelHalfDeletions returns a plan that cancels the deletion of half-deleted topics, saving the logs that
 // remain on dead brokers. Cancelling moves the controller, so one plan covers all the topics.
@@ -21,16 +27,22 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 			down = append(down, adv.downHosts(topic)...)
 		}
 	}
-	return then(adv.cancelToKeepLogs(topics), adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
+
+	cancel := adv.cancelToKeepLogs(topics)
+	return then(cancel, adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
 }
 
 // cancelToKeepLogs returns the step that must precede the start of any broker that hosts the given half-deleted topics.
 func (adv *adviser) cancelToKeepLogs(topics []string) Plan {
 	plan := adv.cancelDeletion(topics...).adding(" to keep what is left")
-	plan.actions[0].command.args = append(plan.actions[0].command.args, "--ask-brokers") // it is refused without
+
+	// kstate refuses to cancel such a deletion without querying the brokers.
+	cmd := &plan.actions[0].command
+	cmd.args = append(cmd.args, "--ask-brokers")
 	return plan
 }
 
+// downHosts returns the dead brokers that have replicas of topic.
 func (adv *adviser) downHosts(topic string) []int32 {
 	var hosts []int32
 	for _, p := range adv.view.Topic(topic).Partitions() {
@@ -41,12 +53,12 @@ func (adv *adviser) downHosts(topic string) []int32 {
 
 // lookForLogs proposes checking whether a possibly half-deleted topic still has its logs, and then
 // moving the controller. Moving the controller is the right fix only if the logs still exist.
-func (adv *adviser) lookForLogs(same []*model.Finding) []Proposal {
-	first := askBrokers("query the brokers to see whether they still have the logs")
+func (adv *adviser) lookForLogs(findings []*model.Finding) []Proposal {
+	check := askBrokers("query the brokers to see whether they still have the logs")
 	if adv.answers().Asked() {
-		first = look("check the brokers' disks to see whether the in-sync replicas still have their logs")
+		check = look("check the brokers' disks to see whether the in-sync replicas still have their logs")
 	}
-	return append([]Proposal{{Plan: first}}, anotherController(adv, same)...)
+	return append([]Proposal{{Plan: check}}, anotherController(adv, findings)...)
 }
 
 // withCostOfQueuedDeletions adds a data loss warning to p if it starts brokers that a topic
@@ -61,30 +73,41 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 		return p
 	}
 	slices.Sort(topics)
-	started := p.Brokers(model.ActionStart, model.ActionStartEmpty)
-	topics = slices.DeleteFunc(slices.Compact(topics), func(topic string) bool { return !overlap(started, adv.downHosts(topic)) })
+	topics = slices.Compact(topics)
 
-	// The finding about such a topic has its own steps, but with a second broker down, that broker gets the blame.
-	needsCancelStep := func(topic string) bool {
-		return adv.halfDeleted()[topic] == state.Yes && len(adv.downHosts(topic)) > 1
+	// Find the deletions that are waiting for a broker that p starts. A half-deleted topic's own
+	// finding has a step to cancel the deletion. But with a second broker down, that broker is
+	// reported as the cause, so its plan needs the step too.
+	started := p.Brokers(model.ActionStart, model.ActionStartEmpty)
+	var toCancel, toWarnAbout []string
+	for _, topic := range topics {
+		down := adv.downHosts(topic)
+		if !overlap(started, down) {
+			continue
+		}
+		if adv.halfDeleted()[topic] == state.Yes && len(down) > 1 {
+			toCancel = append(toCancel, topic)
+		} else {
+			toWarnAbout = append(toWarnAbout, topic)
+		}
 	}
-	toCancel := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !needsCancelStep(topic) })
+
 	if len(toCancel) > 0 {
 		p = adv.withCostOfElections(then(adv.cancelToKeepLogs(toCancel), p))
 	}
-
-	topics = slices.DeleteFunc(topics, needsCancelStep)
-	if len(topics) == 0 {
+	if len(toWarnAbout) == 0 {
 		return p
 	}
-	price := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first", model.FirstOf(topics, FewLines, ", "))
+
+	warning := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first",
+		model.FirstOf(toWarnAbout, FewLines, ", "))
 	isCertain := func(topic string) bool {
 		return adv.halfDeleted()[topic] == state.Yes || slices.Contains(queued, topic)
 	}
-	if !slices.ContainsFunc(topics, isCertain) {
-		price = "if a deletion request was removed by hand, " + price
+	if !slices.ContainsFunc(toWarnAbout, isCertain) {
+		warning = "if a deletion request was removed by hand, " + warning
 	}
-	return p.costing(model.LosesRecords, price)
+	return p.costing(model.LosesRecords, warning)
 }
 
 // withCostOfFailover adds a data loss warning to p if p replaces the controller. The warning names
@@ -101,26 +124,28 @@ func (adv *adviser) withCostOfFailover(p Plan) Plan {
 // lose records.
 func (adv *adviser) withCostOfElections(p Plan) Plan {
 	risks := adv.znodes.ElectionRisks()
-	var possible state.PossibleLosses
-	var lost []model.TopicPartition
+	var conditions state.PossibleLosses
+	var atRisk []model.TopicPartition
 	for tp, partition := range neededPartitions(adv.view) {
 		if partition.IsOnline() {
 			continue
 		}
-		next := model.NoLeader
+		nextLeader := model.NoLeader
 		if isr := partition.ISR(); len(isr) > 0 {
-			next = isr[0]
+			nextLeader = isr[0]
 		}
-		if condition := risks.LossIfElected(tp, next); condition != state.NoLossCondition {
-			possible.Add(condition, tp.Topic)
-			lost = append(lost, tp)
+		if condition := risks.LossIfElected(tp, nextLeader); condition != state.NoLossCondition {
+			conditions.Add(condition, tp.Topic)
+			atRisk = append(atRisk, tp)
 		}
 	}
-	if lost == nil {
+	if atRisk == nil {
 		return p
 	}
+
 	if !adv.answers().Asked() {
 		p = QueryFirst(p)
 	}
-	return then(p, Plan{loses: lost}).costing(model.LosesRecords, "records from "+NamePartitions(lost)+" will be lost "+possible.Text())
+	warning := "records from " + NamePartitions(atRisk) + " will be lost " + conditions.Text()
+	return then(p, Plan{loses: atRisk}).costing(model.LosesRecords, warning)
 }

@@ -8,38 +8,64 @@ import (
 	"kstate/model"
 )
 
-// This file has what advice must know while the operator holds kstate's own controller. Such a controller is not
-// stuck, and it has a step in hand that no copy of the znodes knows of.
+// kstate can act as a cluster's controller, and the operator can then pause it from the dashboard.
+// This file adapts the advice to such a pause. A paused controller looks stuck but isn't, and it may
+// be in the middle of a request that a simulation based on the znodes knows nothing about. The file
+// ends with other remedies that depend on a model.Frame, the dashboard's state at one moment.
 
 // A Hold describes whether kstate's own controller is paused, with the details needed to plan
 // remedies. The zero value means that the controller isn't paused.
 type Hold struct {
 	Paused bool
-	// Untried is the held request if a trial leaves it out: only the controller's memory has it, or it can lose
-	// records before a remedy takes effect.
+
+	// Untried describes the request that the controller is working on, if simulations omit it. They
+	// omit a request that exists only in the controller's memory, or that can lose records before a
+	// remedy takes effect.
 	Untried string
 }
 
 // HoldOf returns the Hold that describes the controller's pause in frame f.
 func HoldOf(f *model.Frame) Hold {
-	h := Hold{Paused: isPausedWithWork(f)}
-	if r := f.Request; h.Paused && r != nil && r.TooLate == "" && (r.InMemory || r.LosesRecords) {
-		h.Untried = r.What
+	if !isPausedWithWork(f) {
+		return Hold{}
 	}
-	return h
+
+	hold := Hold{Paused: true}
+	if request := f.Request; canAbandonRequest(request) && (request.InMemory || request.LosesRecords) {
+		hold.Untried = request.What
+	}
+	return hold
 }
 
+// canAbandonRequest reports whether there is a request and it isn't too late to cancel it.
+func canAbandonRequest(request *model.HeldRequest) bool {
+	return request != nil && request.TooLate == ""
+}
+
+// hasWork reports whether kstate runs the controller, rather than only observing it, and the
+// controller has an event in progress or in its queue.
 func hasWork(f *model.Frame) bool {
 	return !f.Mode.Beside() && (f.Event != nil || f.At != nil || f.QueueLen > 0)
 }
 
+// isPausedWithWork reports whether f shows the present, with kstate's controller paused although it has work.
 func isPausedWithWork(f *model.Frame) bool {
 	return hasWork(f) && f.Past == nil && f.Run == model.Paused
 }
 
+// abandon returns a plan that cancels the request that the paused controller is working on.
 func abandon(request string) Plan {
-	return planOf(action{kind: AbandonRequest, verb: model.ActionOther, words: "abandon " + request,
-		screen: []model.Command{model.DropStep{Abandon: true, Prevent: true}}})
+	return planOf(action{
+		kind:   AbandonRequest,
+		verb:   model.ActionOther,
+		words:  "abandon " + request,
+		screen: []model.Command{model.DropStep{Abandon: true, Prevent: true}},
+	})
+}
+
+// endPauseWith returns a plan that ends the pause with the given dashboard command.
+func endPauseWith(words string, cmd model.Command) Plan {
+	return planOf(action{kind: EndPause, verb: model.ActionOther, words: words, screen: []model.Command{cmd}})
 }
 
 // abandonFirst returns a step to run before p that discards the paused controller's pending
@@ -47,34 +73,42 @@ func abandon(request string) Plan {
 // requests (see Hold.Untried), so the real controller must discard them too for p to have the
 // predicted result.
 func (adv *adviser) abandonFirst(p Plan) Plan {
-	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
-	if adv.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
+	changesCluster := slices.ContainsFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
+	if adv.facts.Hold.Untried == "" || !changesCluster || p.Has(AbandonRequest, EndPause) {
 		return Plan{}
 	}
 	return abandon(adv.facts.Hold.Untried)
 }
 
 // waysOutOfPause returns the plans that end a pause of kstate's own controller, least harmful first.
-func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) (plans []Plan) {
+func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) []Plan {
 	if !isPausedWithWork(f) {
 		return nil
 	}
-	end := func(words string, act model.Command) Plan {
-		return planOf(action{kind: EndPause, verb: model.ActionOther, words: words, screen: []model.Command{act}})
+
+	proceed := endPauseWith("let the controller continue", model.Continue{})
+	var abandonIfPossible []Plan
+	if canAbandonRequest(f.Request) {
+		abandonIfPossible = []Plan{abandon(f.Request.What)}
 	}
-	proceed, request := end("let the controller continue", model.Continue{}), f.Request
-	if request != nil && request.TooLate == "" {
-		plans = []Plan{abandon(request.What)}
-	}
-	switch o := f.Outdated; {
-	case o != nil && f.Mode == model.ControlMode:
-		return []Plan{end("drop the outdated step", model.DropStep{})}
-	case o != nil:
-		return append(plans, proceed.costing(model.HarmsWrites, "the step would now "+o.Cost))
+
+	switch {
+	case f.Outdated != nil:
+		// The cluster has changed during the pause, so the pending step has become harmful.
+		if f.Mode == model.ControlMode {
+			return []Plan{endPauseWith("drop the outdated step", model.DropStep{})}
+		}
+		return append(abandonIfPossible, proceed.costing(model.HarmsWrites, "the step would now "+f.Outdated.Cost))
+
 	case f.Stepped != nil:
-		return []Plan{end("abandon "+f.Stepped.What, model.DropStep{}), proceed.costing(model.LosesRecords, "this will complete "+f.Stepped.What)}
-	case request != nil && request.LosesRecords:
-		return append(plans, proceed.costing(model.LosesRecords, "the election can lose records"))
+		// The operator is stepping through a topic deletion, which dropping any step cancels.
+		return []Plan{
+			endPauseWith("abandon "+f.Stepped.What, model.DropStep{}),
+			proceed.costing(model.LosesRecords, "this will complete "+f.Stepped.What),
+		}
+
+	case f.Request != nil && f.Request.LosesRecords:
+		return append(abandonIfPossible, proceed.costing(model.LosesRecords, "the election can lose records"))
 	}
 	return []Plan{proceed}
 }
@@ -86,58 +120,96 @@ func BehindPause(list []model.Finding) []model.Finding {
 	if First(list, ControllerPaused) == nil {
 		return list
 	}
-	out, waiting := slices.Clone(list), false
-	for i := range out {
-		f := &out[i]
-		switch kind := KindOf(f); {
-		case kind == PartitionNotInitialized && f.Because == "":
-			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new and has no leader yet", ""
-		case kind == ElectionPending:
-			f.Severity = model.SeverityInfo
-		case kind == DeletionNotBlocked:
-			f.Text, f.Headline = f.Topic+" is being deleted", ""
-		case kind == NoController && f.Because == "": // kstate claims the vacant role when it continues
-		case !slices.ContainsFunc(f.Fix, onlyMovesController):
-			continue
+
+	list = slices.Clone(list)
+	anyWaiting := false
+	for i := range list {
+		if f := &list[i]; waitsForPausedController(f) {
+			markAsEffectOfPause(f)
+			anyWaiting = true
 		}
-		f.Because, waiting = string(ControllerPaused), true
-		f.Fix, f.Try, f.Advice = nil, nil, nil
 	}
-	if !waiting {
-		out = slices.DeleteFunc(out, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
+
+	if !anyWaiting {
+		list = slices.DeleteFunc(list, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
 	}
-	return out
+	return list
+}
+
+// waitsForPausedController reports whether the paused controller is expected to resolve f once it continues.
+func waitsForPausedController(f *model.Finding) bool {
+	switch KindOf(f) {
+	case ElectionPending, DeletionNotBlocked:
+		return true
+	case PartitionNotInitialized, NoController: // kstate claims a vacant controller role when it continues
+		if f.Because == "" {
+			return true
+		}
+	}
+	return slices.ContainsFunc(f.Fix, onlyMovesController)
+}
+
+// markAsEffectOfPause makes the pause f's cause and removes f's remedies. It also tones down findings
+// about routine work, which would otherwise suggest a stuck controller.
+func markAsEffectOfPause(f *model.Finding) {
+	switch kind := KindOf(f); {
+	case kind == PartitionNotInitialized && f.Because == "":
+		f.Severity = model.SeverityInfo
+		f.Text = f.Partition + " is new and has no leader yet"
+		f.Headline = ""
+	case kind == ElectionPending:
+		f.Severity = model.SeverityInfo
+	case kind == DeletionNotBlocked:
+		f.Text = f.Topic + " is being deleted"
+		f.Headline = ""
+	}
+
+	f.Because = string(ControllerPaused)
+	f.Fix = nil
+	f.Try = nil
+	f.Advice = nil
 }
 
 func onlyMovesController(r model.Remedy) bool {
 	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
 }
 
-// BlamePause adds the controller's pause to e as its first cause, if any finding that e is based on
-// is waiting for the paused controller. The second argument lists those findings, which must
-// already have their remedies. BlamePause returns that list after applying BehindPause to it.
-func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.Finding {
-	pause := First(ofFrame, ControllerPaused)
+// BlamePause adds the controller's pause to e as its first cause, if any of the findings that e is
+// based on is waiting for the paused controller. Those findings must already have their remedies.
+// BlamePause looks for the pause in frameFindings, and returns findings after applying BehindPause.
+func BlamePause(e *model.Explanation, findings, frameFindings []model.Finding) []model.Finding {
+	pause := First(frameFindings, ControllerPaused)
 	if pause == nil || pause.Try == nil {
-		return behind
+		return findings
 	}
-	list := behind
-	if First(list, ControllerPaused) == nil {
-		list = append(slices.Clip(list), *pause)
+
+	// BehindPause needs the pause in its list, and removes it if nothing is waiting.
+	marked := findings
+	if First(marked, ControllerPaused) == nil {
+		marked = append(slices.Clip(marked), *pause)
 	}
-	list = BehindPause(list)
-	if First(list, ControllerPaused) == nil { // nothing waits
-		return behind
+	marked = BehindPause(marked)
+	if First(marked, ControllerPaused) == nil {
+		return findings
 	}
+
+	// The explanation's answer is about its worst problem, which is the first finding.
+	causesWorstProblem := len(e.Problems) > 0 && marked[0].Because == pause.Kind
 	e.Causes = slices.DeleteFunc(e.Causes, func(c model.Cause) bool { return c.What == pause.Kind })
-	cause := model.Cause{What: pause.Kind, Subject: pause.Text, Holds: true, BlockedBy: []string{}, Evidence: []model.Evidence{}}
-	cause.Underlying = len(e.Problems) > 0 && list[0].Because == pause.Kind // the answer is about the worst problem
-	e.Causes = slices.Insert(e.Causes, 0, cause)
-	return list
+	e.Causes = slices.Insert(e.Causes, 0, model.Cause{
+		What:       pause.Kind,
+		Subject:    pause.Text,
+		Holds:      true,
+		Underlying: causesWorstProblem,
+		BlockedBy:  []string{},
+		Evidence:   []model.Evidence{},
+	})
+	return marked
 }
 
-// repairs are what an operator would do about a real broker that behaves like this.
-var repairs = map[model.Behavior]string{
+// labRepairFormats describes, for each fault of a simulated broker in kstate's lab, what an operator
+// would do about a real broker with that fault.
+var labRepairFormats = map[model.Behavior]string{
 	model.Silent:        "get broker %d responding to the controller again",
 	model.Refusing:      "reopen broker %d's port",
 	model.Lagging:       "get broker %d replicating again",
@@ -150,7 +222,7 @@ var repairs = map[model.Behavior]string{
 func describeLabRepair(id int32, c model.Command) string {
 	switch c := c.(type) {
 	case model.SetBehavior:
-		return fmt.Sprintf(repairs[c.Behavior], id)
+		return fmt.Sprintf(labRepairFormats[c.Behavior], id)
 	case model.CutBroker:
 		if c.From == model.ZooKeeperSide {
 			return fmt.Sprintf("reconnect broker %d to ZooKeeper", id)
@@ -162,24 +234,27 @@ func describeLabRepair(id int32, c model.Command) string {
 
 // repairLab returns the remedy for a lab broker that was killed or has injected faults.
 func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
-	b := &frame.Brokers[slices.IndexFunc(frame.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })]
-	if adv.wasKilled(b) {
-		return []Plan{start(b.ID)}
+	i := slices.IndexFunc(frame.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })
+	broker := &frame.Brokers[i]
+	if adv.wasKilled(broker) {
+		return []Plan{start(broker.ID)}
 	}
+
 	var fixes []string
-	for _, fault := range b.BrokenBy {
+	for _, fault := range broker.BrokenBy {
 		if model.Symptom(fault) != "" {
-			fixes = append(fixes, describeLabRepair(b.ID, fault))
+			fixes = append(fixes, describeLabRepair(broker.ID, fault))
 		}
 	}
-	return onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
+	return onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: broker.ID})
 }
 
+// restoreDrained returns the remedy that moves leadership back to a broker that kstate has drained.
 func restoreDrained(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
 	id := *f.Broker
-	restore := fmt.Sprintf("restore broker %d's leaders when you are done", id)
-	if later := adv.facts.Drained[id].Later; later != "" {
-		restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", later, id)
+	words := fmt.Sprintf("restore broker %d's leaders when you are done", id)
+	if laterChange := adv.facts.Drained[id].Later; laterChange != "" {
+		words = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", laterChange, id)
 	}
-	return onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
+	return onScreen(words, model.MoveLeaders{Goal: model.RestoreLeaders})
 }

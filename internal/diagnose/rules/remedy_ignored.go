@@ -6,13 +6,15 @@ import (
 	"kstate/model"
 )
 
-// Brokers ignore a controller whose epoch is below the highest that they have heard. No znode need show that epoch,
-// and no request tells it. Kafka: ReplicaManager.maybeUpdateMetadataCache.
+// This file has the remedies for a controller whose work doesn't reach the brokers. One cause is its
+// epoch: a broker ignores a controller whose epoch is below the highest that it has seen. That epoch
+// may not appear in any znode, and no request reveals it, so kstate has to go by indirect evidence.
+// Kafka: ReplicaManager.maybeUpdateMetadataCache.
 
 // epochIsTooLow reports whether /controller_epoch is missing or is lower than the controller epoch
 // in some partition's state znode.
 func (adv *adviser) epochIsTooLow() bool {
-	return adv.EpochMissing() || !adv.noEpoch() && HighestEpoch(adv.view) > adv.view.Epoch
+	return adv.EpochMissing() || (!adv.noEpoch() && HighestEpoch(adv.view) > adv.view.Epoch)
 }
 
 // epochWasReset reports whether /controller_epoch was created after some topic's partitions znode,
@@ -21,10 +23,12 @@ func (adv *adviser) epochWasReset() bool {
 	if adv.facts.Snapshot == nil {
 		return false
 	}
-	created := func(path string) int64 { return adv.facts.Snapshot.Znodes.Znode(path).Stat.Czxid }
-	epoch := created(model.ControllerEpochPath)
+
+	czxidOf := func(path string) int64 { return adv.facts.Snapshot.Znodes.Znode(path).Stat.Czxid }
+	epochCzxid := czxidOf(model.ControllerEpochPath)
 	for t := range adv.view.Topics() {
-		if first := created(model.TopicPartitionsPath(t.Name)); first > 0 && first < epoch {
+		partitionsCzxid := czxidOf(model.TopicPartitionsPath(t.Name))
+		if partitionsCzxid > 0 && partitionsCzxid < epochCzxid {
 			return true
 		}
 	}
@@ -37,16 +41,20 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	if adv.epochIsTooLow() {
 		return []Plan{adv.raiseEpoch()}
 	}
+
 	const causes = "unsent requests, brokers that remember a higher controller epoch, or else " + connectionFaults
 	find := adv.findCauseAtController(adv.anyAnswering(), causes)
-	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers", adv.status().ID)
+	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers",
+		adv.status().ID)
 	repair := then(find, repairNetwork(words, adv.view.Live()...))
 
 	const unsent = "if the controller's log shows no attempt to send its requests"
 	move := moveController().when(unsent).noting(newConnectionsCaveat).withoutTrial()
 
+	// Raising the epoch comes first only if there is evidence that it is the cause.
 	if adv.epochWasReset() {
-		raise := adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
+		raise := adv.raiseEpoch().
+			noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
 		return []Plan{raise, repair, move}
 	}
 
@@ -61,6 +69,9 @@ func (adv *adviser) forgetEarlierDeletion(topic string) []Plan {
 	if !adv.release().Lacks(model.IBP_2_7_IV0) || adv.epochIsTooLow() {
 		return nil
 	}
-	move := moveController().when("if an earlier " + topic + " was removed by hand during its deletion")
-	return []Plan{move.noting("before Kafka 2.7, the controller keeps the name queued, hides the new topic, and can delete it unasked").withoutTrial()}
+
+	move := moveController().
+		when("if an earlier " + topic + " was removed by hand during its deletion").
+		noting("before Kafka 2.7, the controller keeps the name queued, hides the new topic, and can delete it unasked")
+	return []Plan{move.withoutTrial()}
 }

@@ -14,12 +14,17 @@ func (adv *adviser) WithPrecautions(p Plan) Plan {
 	if !p.StartsBrokers() && adv.stoppedBy(p) == nil && !adv.replacesController(p) {
 		return p
 	}
-	p = adv.WithCostOfStops(adv.afterHarmlessStarts(p))
+
+	// The order matters. Each call sees the steps that the earlier ones have added, and any steps
+	// that it prepends will run before them.
+	p = adv.afterHarmlessStarts(p)
+	p = adv.WithCostOfStops(p)
 	p = adv.keepingInternalTopics(p)
 	p = adv.withoutUncleanElections(p)
 	p = adv.withCostOfFailover(p)
 	p = then(adv.beforeNextController(p), p)
-	return adv.WithPrerequisites(adv.unlessDiskIsLost(p))
+	p = adv.unlessDiskIsLost(p)
+	return adv.WithPrerequisites(p)
 }
 
 // stoppedBy returns the running brokers that p stops or restarts.
@@ -35,22 +40,28 @@ func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
 // replacesController reports whether p causes a controller failover. Unlike EndsController, it also
 // considers actions that can't be simulated.
 func (adv *adviser) replacesController(p Plan) bool {
-	return !adv.view.KRaft && (adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.status().ID))
+	if adv.view.KRaft {
+		return false
+	}
+	return adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.status().ID)
 }
 
 // keepingInternalTopics prepends steps to p that cancel any pending deletion of Kafka's internal
 // topics. Otherwise, starting a broker or moving the controller would resume the deletion.
 func (adv *adviser) keepingInternalTopics(p Plan) Plan {
-	doomed := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool {
+	beingDeleted := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool {
 		return !adv.view.IsQueued(topic) || !adv.view.KnowsTopic(topic)
 	})
-	switch {
-	case len(doomed) == 0 || !adv.deleteEnabled() || adv.view.KRaft:
+	if len(beingDeleted) == 0 || !adv.deleteEnabled() || adv.view.KRaft {
 		return p
-	case adv.pasted():
-		return then(byHand("%s (pass --zookeeper to see how)", adv.cancelDeletion(doomed...).Words()), p)
 	}
-	return then(adv.cancelDeletion(doomed...), p)
+
+	// With only pasted kafka-topics.sh output to go by, kstate can't give the command.
+	cancel := adv.cancelDeletion(beingDeleted...)
+	if adv.pasted() {
+		cancel = byHand("%s (pass --zookeeper to see how)", cancel.Words())
+	}
+	return then(cancel, p)
 }
 
 // beforeNextController returns the repair that must be done before p can safely replace the
@@ -59,6 +70,9 @@ func (adv *adviser) beforeNextController(p Plan) Plan {
 	if !adv.replacesController(p) {
 		return Plan{}
 	}
+
+	// A znode that stops a new controller from starting must be repaired, unless p already does that.
+	// Restarting a broker replaces its registration.
 	for _, blocker := range adv.facts.StartupBlockers {
 		ref := model.ParsePath(blocker.Path)
 		registersAgain := ref.Kind == model.BrokerZnode && slices.Contains(adv.stoppedBy(p), ref.Broker)
@@ -66,6 +80,8 @@ func (adv *adviser) beforeNextController(p Plan) Plan {
 			return byHand("no other broker can become the controller now, so fix that first (see kstate why controller)")
 		}
 	}
+
+	// A new controller could start, but it may make another problem worse.
 	switch f := adv.harmByController(); {
 	case f == nil:
 		return Plan{}
@@ -85,8 +101,10 @@ func (adv *adviser) withoutUncleanElections(p Plan) Plan {
 		exposed = append(exposed, adv.exposedByStops(stopped)...)
 	}
 	slices.SortFunc(exposed, model.TopicPartition.Compare)
-	protected := uncleanDisabledBy(adv.WithPrerequisites(p))
-	topics := slices.DeleteFunc(adv.topicsToProtect(p, exposed), func(topic string) bool { return protected[topic] })
+
+	alreadyDisabled := uncleanDisabledBy(adv.WithPrerequisites(p))
+	topics := adv.topicsToProtect(p, exposed)
+	topics = slices.DeleteFunc(topics, func(topic string) bool { return alreadyDisabled[topic] })
 	return then(adv.ruleOutUnclean(topics), p)
 }
 
@@ -94,21 +112,37 @@ func (adv *adviser) withoutUncleanElections(p Plan) Plan {
 // another broker before any of their in-sync replicas.
 func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 	starts := slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return !a.startsBrokers() })
-	for _, x := range adv.leaderlessPartitions() {
-		for i := 0; i < len(starts) && !x.overdue; i++ {
-			ids := starts[i].brokers
-			startsHolder := overlap(ids, x.holders)
-			// The controller looks for leaders whenever any broker starts, also one that it has never seen.
-			if overlap(ids, x.rivals) || !startsHolder && x.anyUp {
-				exposed = append(exposed, x.TopicPartition)
-				break
-			}
-			if startsHolder {
-				break
-			}
+	for _, partition := range adv.leaderlessPartitions() {
+		if startsRiskUncleanElection(starts, partition) {
+			exposed = append(exposed, partition.TopicPartition)
 		}
 	}
 	return exposed
+}
+
+// startsRiskUncleanElection reports whether starting brokers in the given order could elect an
+// out-of-sync replica of an offline partition. The partition's holders are its dead in-sync
+// replicas, and its rivals are the brokers whose start may cause such an election.
+func startsRiskUncleanElection(starts []action, partition leaderless) bool {
+	if partition.overdue { // an in-sync replica is already up
+		return false
+	}
+
+	for i := range starts {
+		ids := starts[i].brokers
+		if overlap(ids, partition.rivals) {
+			return true
+		}
+		if overlap(ids, partition.holders) {
+			return false
+		}
+		// The controller looks for leaders whenever any broker starts, even one that it has never
+		// seen. It would then find the out-of-sync replica that is already up.
+		if partition.anyUp {
+			return true
+		}
+	}
+	return false
 }
 
 // uncleanDisabledBy returns the set of topics for which p already disables unclean election.
@@ -116,7 +150,7 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 	topics := map[string]bool{}
 	for _, change := range p.Changes() {
 		if ref := model.ParsePath(change.Path); ref.Kind == model.ConfigEntityZnode {
-			settings, _ := model.DecodeConfig(change.Path, change.Content()) // a deleted znode has none
+			settings, _ := model.DecodeConfig(change.Path, change.Content()) // a deleted znode has no settings
 			topics[ref.Topic] = settings[model.UncleanSetting] == "false"
 		}
 	}
@@ -128,12 +162,21 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 // but no live in-sync one. This includes partitions that are already in that state.
 func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
 	for tp, p := range neededPartitions(adv.view) {
-		online := func(id int32) bool { return adv.view.IsReplicaOnline(id, tp, false) }
-		first := slices.IndexFunc(p.ISR(), online)
-		if p.Leadership == nil || first >= 0 && (!slices.Contains(stopped, p.ISR()[first]) || slices.ContainsFunc(p.ISR()[first+1:], online)) {
+		if p.Leadership == nil {
 			continue
 		}
-		if slices.ContainsFunc(model.Without(p.Assignment.Replicas, p.ISR()), online) {
+		isOnline := func(id int32) bool { return adv.view.IsReplicaOnline(id, tp, false) }
+
+		// The brokers stop one at a time, so either of two online in-sync replicas covers for the other.
+		isr := p.ISR()
+		if first := slices.IndexFunc(isr, isOnline); first >= 0 {
+			keepsInSyncReplica := !slices.Contains(stopped, isr[first]) || slices.ContainsFunc(isr[first+1:], isOnline)
+			if keepsInSyncReplica {
+				continue
+			}
+		}
+
+		if slices.ContainsFunc(model.Without(p.Assignment.Replicas, isr), isOnline) {
 			exposed = append(exposed, tp)
 		}
 	}
@@ -141,29 +184,35 @@ func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartit
 }
 
 // unlessDiskIsLost keeps p from starting a partition's last in-sync replica with an empty disk. If p
-// starts such a replica's broker, unlessDiskIsLost adds the condition that the broker still has its
-// data. It skips brokers that p's conditions already cover.
+// starts such a replica's broker, it adds the condition that the broker still has its data. It skips
+// brokers that p's conditions already cover.
 func (adv *adviser) unlessDiskIsLost(p Plan) Plan {
-	holders := slices.DeleteFunc(adv.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
-		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })
-		return considered || adv.hasUnparsableRegistration(id) || !adv.holdsLastCopy(id)
+	started := adv.downOf(p.Brokers(model.ActionStart, model.ActionOther))
+	holders := slices.DeleteFunc(started, func(id int32) bool {
+		hasCondition := slices.ContainsFunc(p.facts, func(c model.Condition) bool {
+			return c.Broker != nil && *c.Broker == id
+		})
+		return hasCondition || adv.hasUnparsableRegistration(id) || !adv.holdsLastCopy(id)
 	})
 	if len(holders) == 0 {
 		return p
 	}
-	first := "run kstate audit to see what to do first"
+
+	// Add an alternative for the case that a disk is lost, unless p already has one.
+	nextStep := "run kstate audit to see what to do first"
 	switch {
 	case adv.pasted():
-		first = "pass --zookeeper to see what to do first"
+		nextStep = "pass --zookeeper to see what to do first"
 	case adv.view.KRaft:
-		first = "elect other leaders first (kafka-leader-election.sh)"
+		nextStep = "elect other leaders first (kafka-leader-election.sh)"
 	}
-	postpone := look("do not start it yet, or the other replicas will delete their records: %s", first)
+	postpone := look("do not start it yet, or the other replicas will delete their records: %s", nextStep)
 	if len(holders) == 1 {
 		postpone = ifDisks(postpone, nil, holders)
 	} else {
 		postpone = postpone.when("if one of them has lost its disk")
 	}
 	p.Else = cmp.Or(p.Else, &postpone)
+
 	return ifDisks(p, holders, nil)
 }
