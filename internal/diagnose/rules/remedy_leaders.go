@@ -11,15 +11,17 @@ import (
 // notElectable returns the reason why tp's preferred replica can't or shouldn't be elected, or ""
 // if there is none.
 func (adv *adviser) notElectable(tp model.TopicPartition) string {
-	id := adv.view.Assignment(tp).Replicas[0]
-	if adv.view.KRaft && !adv.view.IsLive(id) {
+	preferred := adv.view.Assignment(tp).Replicas[0]
+	if adv.view.KRaft && !adv.view.IsLive(preferred) {
 		return adv.electionObstacle(tp)
 	}
-	if why := adv.objection(tp, id); why != "" {
+
+	// kstate's own safety checks come before Kafka's conditions.
+	if why := adv.objection(tp, preferred); why != "" {
 		return why
 	}
-	if adv.flapRoot(tp, id) != "" {
-		return fmt.Sprintf("broker %d is flapping", id)
+	if adv.flapRoot(tp, preferred) != "" {
+		return fmt.Sprintf("broker %d is flapping", preferred)
 	}
 	return adv.electionObstacle(tp)
 }
@@ -28,12 +30,15 @@ func (adv *adviser) notElectable(tp model.TopicPartition) string {
 // replica, or "" if it would. Unlike notElectable, it ignores kstate's own safety checks, which
 // Kafka doesn't apply.
 func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
-	if id := adv.view.Assignment(tp).Replicas[0]; adv.view.KRaft && !adv.view.IsLive(id) {
-		return fmt.Sprintf("broker %d is not in sync", id)
+	preferred := adv.view.Assignment(tp).Replicas[0]
+	if adv.view.KRaft && !adv.view.IsLive(preferred) {
+		return fmt.Sprintf("broker %d is not in sync", preferred)
 	}
 	return adv.preview(tp, model.PreferredStrategy).Why
 }
 
+// evenOut returns the plans for leadership that is unevenly spread over the brokers. It proposes
+// nothing while a broker is flapping, because that broker might become a leader.
 func (adv *adviser) evenOut(*model.Finding) []Plan {
 	if adv.anyFlaps() {
 		return nil
@@ -44,6 +49,8 @@ func (adv *adviser) evenOut(*model.Finding) []Plan {
 	return []Plan{adv.balanceLeaders()}
 }
 
+// balanceUnlessDrained returns a plan that balances the leaders. If some brokers appear to have been
+// drained of their leaders on purpose, the plan applies only if they weren't.
 func (adv *adviser) balanceUnlessDrained() Plan {
 	if drained := leaders.LookDrained(adv.view); drained != nil {
 		return adv.balanceLeaders().when("if you have not drained " + brokers(drained))
@@ -54,21 +61,27 @@ func (adv *adviser) balanceUnlessDrained() Plan {
 // restoreOrder returns a manual plan that restores the replica order saved when the brokers were
 // drained. It can't be simulated, because the order is stored only in the operator's file.
 func restoreOrder(drained []int32) Plan {
-	return byHand("restore the saved order when you are done (kstate elect restore FILE)").when("if you have drained " + brokers(drained))
+	return byHand("restore the saved order when you are done (kstate elect restore FILE)").
+		when("if you have drained " + brokers(drained))
 }
 
 // SkewSample returns a few topics to include in a simulation so that it reproduces the uneven
 // distribution of preferred replicas. It returns nil if the distribution is even. It skips large
 // topics, because a simulated reorder takes as long as a real one.
 func (adv *adviser) SkewSample() (topics []string) {
-	const enough, tooLarge = 200, 1000 // partitions
+	const (
+		enoughPartitions     = 200
+		largeTopicPartitions = 1000
+	)
 	if !adv.skew().Reordering {
 		return nil
 	}
-	left := enough
+
+	sampled := 0
 	for t := range adv.topicsPreferring() {
-		if left > 0 && t.PartitionCount() < tooLarge {
-			topics, left = append(topics, t.Name), left-t.PartitionCount()
+		if sampled < enoughPartitions && t.PartitionCount() < largeTopicPartitions {
+			topics = append(topics, t.Name)
+			sampled += t.PartitionCount()
 		}
 	}
 	return topics
@@ -77,10 +90,13 @@ func (adv *adviser) SkewSample() (topics []string) {
 // topicsPreferring yields the topics in which the most overloaded broker is the preferred replica
 // of some partition. It skips topics that are being deleted.
 func (adv *adviser) topicsPreferring() iter.Seq[*model.Topic] {
-	most, _ := adv.skewExtremes()
+	overloaded, _ := adv.skewExtremes()
 	return func(yield func(*model.Topic) bool) {
 		for t := range adv.view.Topics() {
-			if adv.firstIn(t, most.Broker) > 0 && !adv.view.IsQueued(t.Name) && !yield(t) {
+			if adv.firstIn(t, overloaded.Broker) == 0 || adv.view.IsQueued(t.Name) {
+				continue
+			}
+			if !yield(t) {
 				return
 			}
 		}
@@ -100,5 +116,6 @@ func (adv *adviser) firstIn(t *model.Topic, broker int32) (n int) {
 // keepUncleanOff returns a plan that disables unclean election for topic. The plan must run before
 // a broker starts or stops or the controller changes, since any of these could trigger an election.
 func (adv *adviser) keepUncleanOff(topic string) Plan {
-	return adv.disableUnclean([]string{topic}).adding(" before any other broker starts or stops, and before the controller changes")
+	return adv.disableUnclean([]string{topic}).
+		adding(" before any other broker starts or stops, and before the controller changes")
 }
