@@ -9,19 +9,26 @@ import (
 	"kstate/model"
 )
 
+// This file has the remedies for admin requests that aren't finishing: reassignments (called "moves"
+// in names), topic deletions and preferred elections. Each remedy is a Plan, a list of steps for the
+// operator. Plans are normally tested on a simulated cluster, and withoutTrial marks those for which
+// a simulation would prove nothing.
+
 // finishMove returns plans that let tp's reassignment complete, usually followed by one that
 // cancels it. Plans that start brokers are proposed separately.
 func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	switch m := adv.moveOf(tp, p); m.stage {
-	case toNobody:
+	m := adv.moveOf(tp, p)
+	switch m.stage {
+	case toNobody: // the target has no replicas
 		return []Plan{adv.withoutMove(tp)}
 	case targetsOffline:
 		plans = adv.replaceMove(tp, p)
 	case copying:
 		plans = adv.letMoveReplicate(tp, p, m.lagging)
 	}
+
 	switch {
-	case adv.view.IsQueued(tp.Topic):
+	case adv.view.IsQueued(tp.Topic): // the topic is being deleted
 		return plans
 	case adv.predates24():
 		return append(plans, adv.abandonMoves())
@@ -31,32 +38,40 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 
 // letMoveReplicate returns the plans for a reassignment that is still replicating to the given brokers. It
 // proposes waiting, along with remedies for any throttle or other known cause of their lag.
-func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition, lagging []int32) (plans []Plan) {
-	waiting := awaitSync(AwaitMove, slices.Sorted(slices.Values(lagging))...)
-	if adv.view.IsQueued(tp.Topic) { // no replica of such a topic catches up on a copy
-		waiting = waiting.withoutTrial()
+func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition, lagging []int32) []Plan {
+	// In a simulation, the replicas of a topic that is being deleted don't catch up.
+	await := awaitSync(AwaitMove, slices.Sorted(slices.Values(lagging))...)
+	if adv.view.IsQueued(tp.Topic) {
+		await = await.withoutTrial()
 	}
+
+	// With a throttle, the better option depends on whether the reassignment will finish in good time.
 	if limits := adv.rateLimits(tp, p.Leader(), lagging...); len(limits) > 0 {
-		if adv.throttledTooHard(tp, p, lagging...) {
-			return []Plan{adv.removeRateLimits(limits, lagging...).noting("on a busy cluster, raise the limit instead, because copying at " +
-				"full speed slows clients down"), waiting}
+		unthrottle := adv.removeRateLimits(limits, lagging...)
+		switch {
+		case adv.throttledTooHard(tp, p, lagging...):
+			const caveat = "on a busy cluster, raise the limit instead, because copying at full speed slows clients down"
+			return []Plan{unthrottle.noting(caveat), await}
+		case adv.mayEndThrottled(tp, lagging):
+			return []Plan{await, unthrottle}
 		}
-		if adv.mayEndThrottled(tp, lagging) {
-			return []Plan{waiting, adv.removeRateLimits(limits, lagging...)}
-		}
-		return []Plan{adv.removeRateLimits(limits, lagging...), waiting.withoutTrial()}
+		return []Plan{unthrottle, await.withoutTrial()}
 	}
+
+	var lagRemedies []Plan
 	for _, id := range lagging {
-		_, remedy := adv.lagCause(tp, p, id)
-		plans = append(plans, remedy...)
+		_, remedies := adv.lagCause(tp, p, id)
+		lagRemedies = append(lagRemedies, remedies...)
 	}
-	switch {
-	case plans != nil:
-		return plans
-	case adv.Progress(tp, lagging) != nil && !adv.isCatchingUp(tp, lagging...):
-		return []Plan{waiting.withoutTrial()}
+	if lagRemedies != nil {
+		return lagRemedies
 	}
-	return []Plan{waiting}
+
+	// Simulated followers catch up even if the brokers' responses don't show the real ones doing so.
+	if adv.Progress(tp, lagging) != nil && !adv.isCatchingUp(tp, lagging...) {
+		return []Plan{await.withoutTrial()}
+	}
+	return []Plan{await}
 }
 
 // replaceMove returns a plan that gives a reassignment a new target because its target replicas are
@@ -65,39 +80,55 @@ func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition
 // 2.4, the topic is being deleted, or the change would amount to cancelling the reassignment.
 func (adv *adviser) replaceMove(tp model.TopicPartition, p *model.Partition) []Plan {
 	target := adv.usableTarget(tp, p)
-	if adv.predates24() || adv.view.IsQueued(tp.Topic) || len(model.Without(target, p.Assignment.Origin())) == 0 {
+	amountsToCancelling := len(model.Without(target, p.Assignment.Origin())) == 0
+	if adv.predates24() || adv.view.IsQueued(tp.Topic) || amountsToCancelling {
 		return nil
 	}
+
 	minISR, _ := adv.minISR.Setting(tp.Topic, p.Leader())
 	if needed := min(minISR, len(p.Assignment.Target())); len(target) < needed {
 		target = adv.withSpareBrokers(target, needed)
 	}
-	return []Plan{adv.retarget(fmt.Sprintf("change the reassignment of %s to target %s", tp, brokers(target)), tp, target)}
+
+	words := fmt.Sprintf("change the reassignment of %s to target %s", tp, brokers(target))
+	return []Plan{adv.retarget(words, tp, target)}
 }
 
+// retarget returns a plan that replaces the target of tp's running reassignment. It adds warnings
+// if the new target has too few replicas.
 func (adv *adviser) retarget(words string, tp model.TopicPartition, target []int32) Plan {
 	plan := adv.reassign(ReplaceMove, words, tp, target).asRetreat()
-	if wanted := len(adv.view.Assignment(tp).Target()); len(target) < wanted {
-		plan = plan.costing(model.HarmsWrites, fmt.Sprintf("%s will then have only %d of its intended %d replicas", tp, len(target), wanted))
+
+	if intended := len(adv.view.Assignment(tp).Target()); len(target) < intended {
+		warning := fmt.Sprintf("%s will then have only %d of its intended %d replicas", tp, len(target), intended)
+		plan = plan.costing(model.HarmsWrites, warning)
 	}
-	if minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader()); len(target) < minISR {
-		plan = plan.costing(model.HarmsWrites, "before Kafka 3.7, acks=all writes will be rejected until you add replicas")
+
+	minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader())
+	if len(target) < minISR {
+		const warning = "before Kafka 3.7, acks=all writes will be rejected until you add replicas"
+		plan = plan.costing(model.HarmsWrites, warning)
 	}
 	return plan
 }
 
+// usableTarget returns tp's healthy replicas, up to the size of its reassignment's target. It prefers
+// the target's own members, and then in-sync replicas.
 func (adv *adviser) usableTarget(tp model.TopicPartition, p *model.Partition) []int32 {
-	target := slices.DeleteFunc(model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas)), func(id int32) bool {
+	candidates := model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas))
+	usable := slices.DeleteFunc(candidates, func(id int32) bool {
 		return !adv.view.IsReplicaOnline(id, tp, false) || adv.unfit(id)
 	})
-	return target[:min(len(target), len(p.Assignment.Target()))]
+	return usable[:min(len(usable), len(p.Assignment.Target()))]
 }
 
 // abandonMoves returns a plan that abandons all running reassignments. Before Kafka 2.4, this is
 // the only way to stop one.
 func (adv *adviser) abandonMoves() Plan {
-	return then(adv.remove(model.ReassignPartitionsPath), moveController()).asRetreat().
-		noting("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. Their partitions will keep both the old and new replicas")
+	return then(adv.remove(model.ReassignPartitionsPath), moveController()).
+		asRetreat().
+		noting("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. " +
+			"Their partitions will keep both the old and new replicas")
 }
 
 // withoutMove returns a plan that edits the topic's znode so that the next controller won't know
@@ -106,17 +137,23 @@ func (adv *adviser) withoutMove(tp model.TopicPartition) Plan {
 	if adv.view.Topic(tp.Topic).Reassigning == 1 {
 		return adv.withoutAnyMove(tp.Topic)
 	}
-	return adv.withoutMoves(tp.Topic, fmt.Sprintf(" for partition %d", tp.Partition), func(n int32) bool { return n == tp.Partition })
+	scope := fmt.Sprintf(" for partition %d", tp.Partition)
+	return adv.withoutMoves(tp.Topic, scope, func(n int32) bool { return n == tp.Partition })
 }
 
+// withoutAnyMove is like withoutMove, but for all of topic's partitions.
 func (adv *adviser) withoutAnyMove(topic string) Plan {
 	return adv.withoutMoves(topic, "", func(int32) bool { return true })
 }
 
-func (adv *adviser) withoutMoves(topic, which string, chosen func(partition int32) bool) Plan {
-	return adv.rewrite("remove adding_replicas and removing_replicas"+which+" from "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
-		if chosen(n) {
-			a.Adding, a.Removing = nil, nil
+// withoutMoves returns a plan that removes the reassignments of the chosen partitions from topic's
+// znode. The scope describes those partitions, and is empty if all are chosen.
+func (adv *adviser) withoutMoves(topic, scope string, chosen func(partition int32) bool) Plan {
+	words := "remove adding_replicas and removing_replicas" + scope + " from " + model.TopicPath(topic)
+	return adv.rewrite(words, topic, func(partition int32, a *model.ReplicaAssignment) {
+		if chosen(partition) {
+			a.Adding = nil
+			a.Removing = nil
 		}
 	})
 }
@@ -125,145 +162,198 @@ func (adv *adviser) withoutMoves(topic, which string, chosen func(partition int3
 // named in reassignments by mistake. The plan reassigns the affected partitions to brokers that do
 // exist. It returns nil if all the brokers are known to have run before.
 func (adv *adviser) ifNeverRan(ids []int32) *Plan {
-	var doubtful []int32
-	var moves []model.TopicPartition
+	var mayNotExist []int32
+	var affected []model.TopicPartition
 	for _, id := range ids {
-		if own := adv.onlyTargetOf(id); own != nil {
-			doubtful, moves = append(doubtful, id), append(moves, own...)
+		if partitions := adv.onlyTargetOf(id); partitions != nil {
+			mayNotExist = append(mayNotExist, id)
+			affected = append(affected, partitions...)
 		}
 	}
-	if moves == nil {
+	if affected == nil {
 		return nil
 	}
-	slices.SortFunc(moves, model.TopicPartition.Compare)
-	moves = slices.Compact(moves)
+	slices.SortFunc(affected, model.TopicPartition.Compare)
+	affected = slices.Compact(affected)
+
+	// Before Kafka 2.4, a running reassignment can't be given a new target.
 	var plan Plan
 	if adv.predates24() {
 		plan = adv.abandonMoves()
 	}
-	if len(moves) > FewLines {
-		plan, moves = then(plan, byHand("reassign %s to brokers that exist (kstate reassign)", NamePartitions(moves))), nil
+
+	if len(affected) > FewLines {
+		plan = then(plan, byHand("reassign %s to brokers that exist (kstate reassign)", NamePartitions(affected)))
+	} else {
+		for _, tp := range affected {
+			p := adv.view.Partition(tp)
+			target := adv.withSpareBrokers(adv.usableTarget(tp, p), len(p.Assignment.Target()))
+			words := fmt.Sprintf("reassign %s to brokers that exist, such as %s", tp, model.JoinIDs(target))
+			plan = then(plan, adv.retarget(words, tp, target))
+		}
 	}
-	for _, tp := range moves {
-		p := adv.view.Partition(tp)
-		target := adv.withSpareBrokers(adv.usableTarget(tp, p), len(p.Assignment.Target()))
-		plan = then(plan, adv.retarget(fmt.Sprintf("reassign %s to brokers that exist, such as %s", tp, model.JoinIDs(target)), tp, target))
-	}
-	return new(plan.when("if " + brokers(doubtful) + byNumber(doubtful, " does not exist", " do not exist")))
+
+	condition := "if " + brokers(mayNotExist) + byNumber(mayNotExist, " does not exist", " do not exist")
+	return new(plan.when(condition))
 }
 
 // unblockDeletion returns the plans that finish a blocked deletion by some means other than simply
 // starting the dead brokers.
 func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
+	if !adv.deleteEnabled() {
+		return []Plan{adv.enableDeletion(f)}
+	}
+
+	// Nobody wants the deletion of one of Kafka's internal topics to finish.
 	name := f.Topic
 	t := adv.view.Topic(name)
-	switch {
-	case !adv.deleteEnabled():
-		return []Plan{adv.enableDeletion(f)}
-	case model.IsInternalTopic(name) || t == nil: // the deletion of Kafka's own is nobody's goal
+	if model.IsInternalTopic(name) || t == nil {
 		return nil
 	}
-	if down := slices.DeleteFunc(adv.downOf(adv.hosts(name)), adv.hasUnparsableRegistration); len(down) > 0 {
-		if !slices.ContainsFunc(adv.startGroup(down), adv.holdsLastCopy) { // otherwise bringBack has this case
+
+	// A broker with an unparsable registration only appears to be down.
+	down := slices.DeleteFunc(adv.downOf(adv.hosts(name)), adv.hasUnparsableRegistration)
+	if len(down) > 0 {
+		// If one of them holds a partition's last copy, bringBack already covers a lost disk.
+		if !slices.ContainsFunc(adv.startGroup(down), adv.holdsLastCopy) {
 			plans = append(plans, ifDisks(adv.replaceDisks(down, down), nil, down))
 		}
-		plans = append(plans, adv.editOut(down, name).when(fmt.Sprintf("if %s %s gone for good", brokers(down), is(len(down)))))
+		goneForGood := fmt.Sprintf("if %s %s gone for good", brokers(down), is(len(down)))
+		plans = append(plans, adv.editOut(down, name).when(goneForGood))
 	}
-	if !slices.ContainsFunc(adv.deletionBlockers(name), func(b blocker) bool { return b.kind == movingPartition }) {
-		return plans
+
+	isReassignment := func(b blocker) bool { return b.kind == movingPartition }
+	if slices.ContainsFunc(adv.deletionBlockers(name), isReassignment) {
+		plans = append(plans, adv.endMovesBlockingDeletion(t)...)
 	}
-	var copiers []int32
+	return plans
+}
+
+// endMovesBlockingDeletion returns the plans for a deletion that is waiting for t's reassignments:
+// let them finish, or abandon them.
+func (adv *adviser) endMovesBlockingDeletion(t *model.Topic) (plans []Plan) {
+	var replicating []int32
 	for n, p := range t.Partitions() {
-		if m := adv.moveOf(model.TP(name, n), p); p.Reassigning && m.stage == copying {
-			copiers = append(copiers, model.Without(m.lagging, copiers)...)
+		if m := adv.moveOf(model.TP(t.Name, n), p); p.Reassigning && m.stage == copying {
+			replicating = append(replicating, model.Without(m.lagging, replicating)...)
 		}
 	}
-	if copiers != nil {
-		plans = append(plans, waitFor(copiers...))
+	if replicating != nil {
+		plans = append(plans, waitFor(replicating...))
 	}
+
 	if adv.predates24() {
 		return append(plans, adv.abandonMoves())
 	}
-	return append(plans, then(adv.withoutAnyMove(name), moveController()))
+	return append(plans, then(adv.withoutAnyMove(t.Name), moveController()))
 }
 
 // restartDeletion returns a plan that moves the controller so that the next one resumes a stalled
 // deletion. The new controller will know only what is in ZooKeeper, so a missing deletion request
 // must be recreated first.
 func (adv *adviser) restartDeletion(topic string) Plan {
-	znodes := cmp.Or(adv.guard, adv)
+	// Without the request, the next controller would bring the topic back without its logs.
 	plan := moveController()
-	if !adv.lookup(model.DeleteTopicPath(topic)).Exists { // it would bring the topic back without its logs
+	if !adv.lookup(model.DeleteTopicPath(topic)).Exists {
 		plan = then(byHand("request the deletion of %s again", topic), plan)
 	}
-	if next := znodes.blockersInZnodes(topic); next != nil {
-		plan = plan.noting("the new controller will then wait for " + znodes.blockersText(next))
+
+	// adv may know only the controller's memory, in which case adv.guard has the znodes.
+	withZnodes := cmp.Or(adv.guard, adv)
+	if blockers := withZnodes.blockersInZnodes(topic); blockers != nil {
+		plan = plan.noting("the new controller will then wait for " + withZnodes.blockersText(blockers))
 	}
 	return plan
 }
 
+// enableDeletion returns a plan that turns topic deletion on and then deletes the topic again.
 func (adv *adviser) enableDeletion(*model.Finding) Plan {
-	if adv.flaggedOff() {
+	if adv.flaggedOff() { // by /topic_deletion_flag, which only LinkedIn's Kafka reads
 		return then(adv.raiseFlag(), byHand("delete the topic again"))
 	}
-	controller := slices.DeleteFunc([]int32{adv.status().ID}, func(id int32) bool { return !adv.view.IsLive(id) })
-	return startByHand(controller, "set delete.topic.enable=true in the controller's server.properties, restart it, and delete the topic again")
+
+	toRestart := []int32{}
+	if controller := adv.status().ID; adv.view.IsLive(controller) {
+		toRestart = append(toRestart, controller)
+	}
+	return startByHand(toRestart,
+		"set delete.topic.enable=true in the controller's server.properties, restart it, and delete the topic again")
 }
 
-// maxMoveTrials bounds the moves in progress, times the partitions of their topics, for which remedies are tried.
-// Each trial is a takeover of all these partitions, and only shows that a move ends once it has been copied.
+// maxMoveTrials limits the cost of simulating remedies for reassignments. The cost is the number of
+// reassignments times the number of partitions in their topics, because each simulation starts a
+// controller on all those partitions. It only shows that a reassignment ends once it has caught up.
 const maxMoveTrials = 500
 
 // finishMoves is the Proposer for running reassignments. If there are too many to simulate, it
 // skips the simulation for reassignments that are making progress.
-func finishMoves(adv *adviser, same []*model.Finding) []Proposal {
-	partitions := 0
+func finishMoves(adv *adviser, findings []*model.Finding) []Proposal {
+	proposals := eachPartition((*adviser).finishMove)(adv, findings)
+
+	partitionCount := 0
 	for t := range adv.view.Topics() {
 		if t.Reassigning > 0 {
-			partitions += t.PartitionCount()
+			partitionCount += t.PartitionCount()
 		}
 	}
-	out := eachPartition((*adviser).finishMove)(adv, same)
-	if adv.view.ReassigningCount()*partitions <= maxMoveTrials {
-		return out
+	if adv.view.ReassigningCount()*partitionCount <= maxMoveTrials {
+		return proposals
 	}
-	served := map[*model.Finding]bool{}
-	for i := range out {
-		if p := &out[i]; p.For.InProgress {
-			served[p.For] = true
+
+	hasProposal := map[*model.Finding]bool{}
+	for i := range proposals {
+		if p := &proposals[i]; p.For.InProgress {
+			hasProposal[p.For] = true
 			p.Plan = p.withoutTrial()
 		}
 	}
-	for _, f := range same {
-		if tp := partitionOf(f); f.InProgress && !served[f] {
+
+	// eachPartition covers only the first findings. For the rest that are making progress, advise waiting.
+	for _, f := range findings {
+		if f.InProgress && !hasProposal[f] {
+			tp := partitionOf(f)
 			lagging := slices.Sorted(slices.Values(adv.moveOf(tp, adv.view.Partition(tp)).lagging))
-			out = append(out, Proposal{For: f, Plan: awaitSync(AwaitMove, lagging...).withoutTrial()})
+			proposals = append(proposals, Proposal{For: f, Plan: awaitSync(AwaitMove, lagging...).withoutTrial()})
 		}
 	}
-	return out
+	return proposals
 }
 
 // dropStaleEntries is a Proposer for ineffective entries in the reassignment request znode. It
 // normally proposes moving the controller, because a new controller rereads the request and removes
 // the entries it rejects.
-func dropStaleEntries(adv *adviser, same []*model.Finding) []Proposal {
-	list, _, _ := adv.requestedMoves()
-	switch {
-	case !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool { return adv.znodes.OutlivedByMoveRequest(e.TopicPartition) }):
-		return anotherController(adv, same)
-	case adv.predates24() && adv.view.ReassigningCount() > 0:
+func dropStaleEntries(adv *adviser, findings []*model.Finding) []Proposal {
+	entries, _, _ := adv.requestedMoves()
+	isForEarlierTopic := func(e model.PartitionReassignment) bool {
+		return adv.znodes.OutlivedByMoveRequest(e.TopicPartition)
+	}
+	if !slices.ContainsFunc(entries, isForEarlierTopic) {
+		return anotherController(adv, findings)
+	}
+
+	// A new controller would apply such an entry to the topic that now has the name, so the request
+	// must be removed first.
+	if adv.predates24() && adv.view.ReassigningCount() > 0 {
 		return []Proposal{{Plan: adv.abandonMoves()}}
 	}
-	return []Proposal{{Plan: adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})[0]}}
+	withdraw := adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})
+	return []Proposal{{Plan: withdraw[0]}}
 }
 
 // neverLedInElection returns a partition in the pending preferred election that has never had a
 // leader, and reports whether there is one. Such a partition makes the election fail and prevents a
 // new controller from starting.
 func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
-	list, _, _ := adv.requestedElection()
-	for _, tp := range list {
-		if p := adv.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(adv.view.IsQueued(tp.Topic) && adv.knows(state.ControllerMemory)) {
+	requested, _, _ := adv.requestedElection()
+	for _, tp := range requested {
+		p := adv.view.Partition(tp)
+		if p == nil || p.Assignment == nil || len(p.Assignment.Replicas) == 0 {
+			continue
+		}
+
+		neverLed := p.Leadership == nil && !p.IsUnseen()
+		controllerIsDeletingIt := adv.view.IsQueued(tp.Topic) && adv.knows(state.ControllerMemory)
+		if neverLed && !controllerIsDeletingIt {
 			return tp, true
 		}
 	}

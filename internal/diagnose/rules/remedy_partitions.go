@@ -11,6 +11,11 @@ import (
 	"kstate/model"
 )
 
+// This file has the remedies for partitions that are offline, under-replicated, below
+// min.insync.replicas or not led by their preferred replica, in that order. Each remedy is a Plan, a
+// list of steps for the operator. Plans are normally tested on a simulated cluster, and withoutTrial
+// marks those for which a simulation would prove nothing.
+
 // repairState returns the plans for a partition whose problem lies in its znodes, such as an empty
 // assignment or an unreadable state. It returns nil if the znodes are intact.
 func (adv *adviser) repairState(tp model.TopicPartition, p *model.Partition) []Plan {
@@ -19,7 +24,7 @@ func (adv *adviser) repairState(tp model.TopicPartition, p *model.Partition) []P
 		return []Plan{adv.assignReplicas(tp)}
 	case p.Unreadable != "":
 		return []Plan{adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp))}
-	case adv.leftover(tp) != state.NoLeftover:
+	case adv.leftover(tp) != state.NoLeftover: // it has logs but no state znode
 		return adv.repairLeftover(tp)
 	case adv.fromLaterEpoch(p):
 		return []Plan{adv.raiseEpoch()}
@@ -29,15 +34,23 @@ func (adv *adviser) repairState(tp model.TopicPartition, p *model.Partition) []P
 
 // forceElection returns last-resort plans for electing a leader of a partition whose znodes are intact.
 func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
-	switch {
-	case adv.leftover(tp) != state.NoLeftover, adv.znodes.IsAdded(tp):
-	case adv.inSyncIsUp(tp):
+	// A partition without a state znode needs repairLeftover or createState instead.
+	if adv.leftover(tp) != state.NoLeftover || adv.znodes.IsAdded(tp) {
+		return nil
+	}
+	if adv.inSyncIsUp(tp) {
 		return adv.letElect(tp)
-	case p.Leadership != nil && len(adv.returning(p)) == 0 && len(p.Assignment.Replicas) > 1:
+	}
+
+	// If starting a broker can't lead to a clean election either, the operator must choose the ISR.
+	noCleanCandidate := p.Leadership != nil && len(adv.returning(p)) == 0
+	if noCleanCandidate && len(p.Assignment.Replicas) > 1 {
 		path := model.TopicPartitionStatePath(tp)
-		plan := then(adv.write("make the replica with the most records the only ISR member in "+path, path, nil), moveController())
+		setISR := adv.write("make the replica with the most records the only ISR member in "+path, path, nil)
+		plan := then(setISR, moveController())
 		plan.loses = []model.TopicPartition{tp}
-		return []Plan{plan.costing(model.LosesRecords, fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp))}
+		warning := fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp)
+		return []Plan{plan.costing(model.LosesRecords, warning)}
 	}
 	return nil
 }
@@ -48,64 +61,84 @@ func (adv *adviser) createState(tp model.TopicPartition, _ *model.Partition) []P
 	if adv.leftover(tp) != state.NoLeftover || !adv.inSyncIsUp(tp) {
 		return nil
 	}
+
+	// Without timestamps, the partition may have been added only a moment ago.
 	plan := moveController()
-	if adv.statusOf(state.TaskID{Kind: state.CreateTopic, Topic: tp.Topic}) == state.AgeUnknown && adv.znodes.IsAdded(tp) {
+	creation := state.TaskID{Kind: state.CreateTopic, Topic: tp.Topic}
+	if adv.statusOf(creation) == state.AgeUnknown && adv.znodes.IsAdded(tp) {
 		plan = ifItLasts(plan)
 	}
+
 	if adv.znodes.MayHaveLostState(tp) {
-		plan = plan.noting("if it had records and its znodes were removed by hand, this may lose them, so check with --ask-brokers first")
+		plan = plan.noting("if it had records and its znodes were removed by hand, this may lose them, " +
+			"so check with --ask-brokers first")
 	}
 	return []Plan{plan}
 }
 
 // letElect returns plans that get the controller to elect a leader for tp, which has a live in-sync replica.
 func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
-	if adv.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || adv.doubtfulWriters(tp) != nil {
-		return []Plan{then(adv.openToBrokers(model.TopicPartitionStatePath(tp)), moveController())}
+	// An ACL may be keeping the controller from writing the state znode.
+	path := model.TopicPartitionStatePath(tp)
+	if adv.znodes.Writers(path) != nil || adv.doubtfulWriters(tp) != nil {
+		return []Plan{then(adv.openToBrokers(path), moveController())}
 	}
-	other, err := adv.failing()
-	if err == nil {
+
+	// One topic's invalid config can make the controller's elections fail for other topics too.
+	culprit, configErr := adv.failing()
+	if configErr == nil {
 		return adv.restartAny("so that the controller elects leaders")
 	}
-	corrected := then(adv.correctInvalidSettings(other.Topic), moveController())
+	fixConfig := then(adv.correctInvalidSettings(culprit.Topic), moveController())
 	if adv.mayPredate24() {
-		return []Plan{corrected}
+		return []Plan{fixConfig}
 	}
-	return []Plan{adv.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), corrected}
+	return []Plan{adv.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
 }
 
 // electUncleanly is a Proposer for offline partitions that need an unclean election. If there are
 // many, it proposes a single election for all of them.
-func electUncleanly(adv *adviser, same []*model.Finding) (out []Proposal) {
-	same = slices.DeleteFunc(slices.Clone(same), func(f *model.Finding) bool { return !adv.needsUnclean(partitionOf(f)) })
-	var list []model.TopicPartition
-	for _, f := range same {
-		list = append(list, partitionOf(f))
+func electUncleanly(adv *adviser, findings []*model.Finding) []Proposal {
+	var eligible []*model.Finding
+	var partitions []model.TopicPartition
+	for _, f := range findings {
+		if tp := partitionOf(f); adv.needsUnclean(tp) {
+			eligible = append(eligible, f)
+			partitions = append(partitions, tp)
+		}
 	}
-	if len(list) > maxOneByOne {
-		return []Proposal{{Plan: adv.electBest(list, len(list) == adv.view.OfflinePartitionCount), LastResort: true}}
+
+	if len(partitions) > maxOneByOne {
+		noOthersOffline := len(partitions) == adv.view.OfflinePartitionCount
+		return []Proposal{{Plan: adv.electBest(partitions, noOthersOffline), LastResort: true}}
 	}
-	return eachPartition((*adviser).uncleanElections)(adv, same)
+	return eachPartition((*adviser).uncleanElections)(adv, eligible)
 }
 
+// needsUnclean reports whether tp is offline and has online replicas, none of which is in sync.
 func (adv *adviser) needsUnclean(tp model.TopicPartition) bool {
-	return adv.view.PartitionState(tp) == model.OfflinePartition && !adv.inSyncIsUp(tp) && len(adv.onlineReplicas(tp)) > 0
+	return adv.view.PartitionState(tp) == model.OfflinePartition &&
+		!adv.inSyncIsUp(tp) &&
+		len(adv.onlineReplicas(tp)) > 0
 }
 
 // uncleanElections returns the plans that make an out-of-sync replica the leader of tp, best first.
 func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
+	// Kafka's unclean election picks the first online replica, however short its log is.
 	leader := adv.onlineReplicas(tp)[0]
-	plain := adv.electUnclean([]model.TopicPartition{tp}, false)
-	if plain.Has(ElectUnclean) {
-		plain = plain.adding(" to make broker %d the leader", leader)
+	electFirst := adv.electUnclean([]model.TopicPartition{tp}, false)
+	if electFirst.Has(ElectUnclean) {
+		electFirst = electFirst.adding(" to make broker %d the leader", leader)
 	}
-	if plain.loses == nil {
-		plain = plain.noting(fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp))
+	if electFirst.loses == nil {
+		note := fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp)
+		electFirst = electFirst.noting(note)
 	}
-	if longest, order := adv.electLongestLog(tp); order != nil {
-		return []Plan{longest, plain}
+
+	if electLongest, newOrder := adv.electLongestLog(tp); newOrder != nil {
+		return []Plan{electLongest, electFirst}
 	}
-	return []Plan{plain}
+	return []Plan{electFirst}
 }
 
 // removeState returns a plan that deletes tp's state znode. The next controller will treat the
@@ -113,16 +146,20 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 func (adv *adviser) removeState(tp model.TopicPartition) Plan {
 	plan := adv.remove(model.TopicPartitionStatePath(tp))
 	plan.loses = []model.TopicPartition{tp}
-	return plan.costing(model.LosesRecords, fmt.Sprintf("the first live replica will then lead %s, and any records it is missing will be lost", tp))
+	warning := fmt.Sprintf("the first live replica will then lead %s, and any records it is missing will be lost", tp)
+	return plan.costing(model.LosesRecords, warning)
 }
 
+// assignReplicas returns a manual plan for a partition whose assignment is empty.
 func (adv *adviser) assignReplicas(tp model.TopicPartition) Plan {
 	path := model.TopicPath(tp.Topic)
-	return adv.thenReread(adv.write(fmt.Sprintf("write replicas for partition %d to %s", tp.Partition, path), path, nil))
+	words := fmt.Sprintf("write replicas for partition %d to %s", tp.Partition, path)
+	return adv.thenReread(adv.write(words, path, nil))
 }
 
-// controllerEpochMargin is more than a cluster has without writing a state. It is less than electionsSinceBackup, by which
-// rolledForward recognises its own repair.
+// controllerEpochMargin exceeds the number of controller elections that a cluster has without any
+// state znode being written. It must stay below electionsSinceBackup, the larger jump by which
+// rolledForward recognizes the repair of a ZooKeeper rollback.
 const controllerEpochMargin = electionsSinceBackup / 2
 
 // raiseEpoch returns a plan that raises /controller_epoch so that the next controller can update
@@ -130,10 +167,13 @@ const controllerEpochMargin = electionsSinceBackup / 2
 // higher epoch than any znode shows. A broker ignores any controller whose epoch is below the
 // highest it has seen. Kafka: ReplicaManager.becomeLeaderOrFollower.
 func (adv *adviser) raiseEpoch() Plan {
-	epoch := max(HighestEpoch(adv.view), adv.view.Epoch, 0)
-	epoch += min(controllerEpochMargin, (math.MaxInt32-epoch)/2)
-	plan := adv.write(fmt.Sprintf("write %d (safely above any epoch the brokers remember) to %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
-	return adv.thenReread(plan)
+	highest := max(HighestEpoch(adv.view), adv.view.Epoch, 0)
+	margin := min(controllerEpochMargin, (math.MaxInt32-highest)/2) // leave room for later elections
+	epoch := highest + margin
+
+	const path = model.ControllerEpochPath
+	words := fmt.Sprintf("write %d (safely above any epoch the brokers remember) to %s", epoch, path)
+	return adv.thenReread(adv.write(words, path, model.EncodeControllerEpoch(epoch)))
 }
 
 // thenReread appends a step that moves the controller to the given plan. Use it when the plan
@@ -146,6 +186,7 @@ func (adv *adviser) thenReread(edit Plan) Plan {
 	return then(edit, moveController())
 }
 
+// raiseToHighestEpoch is the Proposer for raiseEpoch.
 func raiseToHighestEpoch(adv *adviser, _ []*model.Finding) []Proposal {
 	return []Proposal{{Plan: adv.raiseEpoch(), Proven: true}}
 }
@@ -154,21 +195,22 @@ func raiseToHighestEpoch(adv *adviser, _ []*model.Finding) []Proposal {
 // the replicas that are catching up or are lagging for an unknown reason. The remedies for any
 // known causes of lag follow.
 func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
-	lagging := adv.catchingUp(tp, p)
-	var waiting []int32
+	var toAwait []int32
 	var remedies []Plan
-	for _, id := range lagging {
-		why, remedy := adv.lagCause(tp, p, id)
-		if why == nil || (adv.isCatchingUp(tp, id) && !adv.throttledTooHard(tp, p, id)) {
-			waiting = append(waiting, id)
+	for _, id := range adv.catchingUp(tp, p) {
+		cause, plans := adv.lagCause(tp, p, id)
+		worthWaiting := cause == nil || (adv.isCatchingUp(tp, id) && !adv.throttledTooHard(tp, p, id))
+		if worthWaiting {
+			toAwait = append(toAwait, id)
 		}
-		remedies = append(remedies, remedy...)
+		remedies = append(remedies, plans...)
 	}
-	if waiting == nil {
+	if toAwait == nil {
 		return remedies
 	}
-	slices.Sort(waiting)
-	return slices.Concat(adv.suspectLeader(tp, p), []Plan{adv.awaitFollowers(tp, waiting...)}, remedies)
+
+	slices.Sort(toAwait)
+	return slices.Concat(adv.suspectLeader(tp, p), []Plan{adv.awaitFollowers(tp, toAwait...)}, remedies)
 }
 
 // awaitFollowers returns a plan that waits for the given followers to catch up. If they are lagging
@@ -177,31 +219,40 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	_, isRecreated := adv.znodes.RecreatedTopic(tp.Topic)
 	if isRecreated && !adv.answers().Asked() {
-		ask := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, which was deleted and recreated", tp.Topic))
-		return then(ask, waitFor(ids...).adding(" if they are")).withoutTrial()
+		query := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, "+
+			"which was deleted and recreated", tp.Topic))
+		return then(query, waitFor(ids...).adding(" if they are")).withoutTrial()
 	}
-	unexplained := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
+
+	var unexplained []int32
+	for _, id := range ids {
 		progress := adv.Progress(tp, []int32{id})
-		return progress == nil || !progress.Untimed || progress.RecordsBehind == nil || adv.justStarted(id, tp)
-	})
+		lagsWithoutEstimate := progress != nil && progress.Untimed && progress.RecordsBehind != nil
+		if lagsWithoutEstimate && !adv.justStarted(id, tp) {
+			unexplained = append(unexplained, id)
+		}
+	}
 	if len(unexplained) == 0 {
 		return waitFor(ids...)
 	}
-	compare := look("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; remove the bottleneck or reduce "+
-		"the write load", brokers(unexplained), slowness)
-	return then(compare, waitFor(ids...))
+
+	measureAgain := look("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; "+
+		"remove the bottleneck or reduce the write load", brokers(unexplained), slowness)
+	return then(measureAgain, waitFor(ids...))
 }
 
 // laggards returns the live followers of tp that are staying out of sync for no known reason.
 func (adv *adviser) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	for _, id := range model.Without(adv.catchingUp(tp, p), p.Assignment.Adding) {
-		if why, _ := adv.lagCause(tp, p, id); why == nil && !adv.isCatchingUp(tp, id) && !adv.justStarted(id, tp) {
+		cause, _ := adv.lagCause(tp, p, id)
+		if cause == nil && !adv.isCatchingUp(tp, id) && !adv.justStarted(id, tp) {
 			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
+// restartLaggards returns a restartStalled plan for each of tp's laggards.
 func (adv *adviser) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	for _, id := range adv.laggards(tp, p) {
 		plans = append(plans, adv.restartStalled(id))
@@ -223,8 +274,10 @@ func (adv *adviser) restartStalled(id int32) Plan {
 // after an error. In any other case, a restart would needlessly drop it from more ISRs.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
 func (adv *adviser) restartAfterError(id int32) Plan {
-	return adv.restart(id).adding(" only if its server.log shows that replication stopped after an error (a restart puts a slow " +
-		"follower further behind)").withoutTrial()
+	return adv.restart(id).
+		adding(" only if its server.log shows that replication stopped after an error " +
+			"(a restart puts a slow follower further behind)").
+		withoutTrial()
 }
 
 // isCatchingUp reports whether broker responses show that the given followers are catching up on tp.
@@ -236,43 +289,57 @@ func (adv *adviser) isCatchingUp(tp model.TopicPartition, followers ...int32) bo
 // meetMinISR returns plans that satisfy min.insync.replicas for tp's topic, either by adding
 // replicas or by lowering the setting.
 func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	wanted, _ := adv.minISR.Setting(tp.Topic, p.Leader())
-	have := len(p.Assignment.Replicas)
-	switch live := len(adv.view.Live()); {
-	case have >= wanted:
-	case live >= wanted:
-		plans = append(plans, adv.addReplicas(tp.Topic, wanted))
-	case live+len(adv.downBrokers()) >= wanted:
-		plans = append(plans, adv.addReplicas(tp.Topic, wanted).adding(" as soon as %d brokers are up", wanted))
+	minISR, _ := adv.minISR.Setting(tp.Topic, p.Leader())
+	if len(p.Assignment.Replicas) < minISR {
+		liveBrokers := len(adv.view.Live())
+		switch {
+		case liveBrokers >= minISR:
+			plans = append(plans, adv.addReplicas(tp.Topic, minISR))
+		case liveBrokers+len(adv.downBrokers()) >= minISR:
+			plans = append(plans, adv.addReplicas(tp.Topic, minISR).adding(" as soon as %d brokers are up", minISR))
+		}
 	}
+
+	achievable := len(p.Assignment.Replicas)
 	if adv.obstacle(tp, p) == state.TooFewInSync {
-		have = len(p.ISR())
+		achievable = len(p.ISR())
 	}
-	return append(plans, adv.lowerMinISR(tp.Topic, max(have, 1)))
+	return append(plans, adv.lowerMinISR(tp.Topic, max(achievable, 1)))
 }
 
 // addReplicas returns a plan that raises topic's replication factor to at least the given number.
 // If some partitions can't be reassigned until something else is repaired, the plan is manual and
 // can't be simulated.
-func (adv *adviser) addReplicas(topic string, wanted int) Plan {
-	a := action{kind: AddReplicas, verb: model.ActionOther,
-		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, wanted),
-		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(wanted)))}
-	placed := placement.Plan(adv.view, placement.Goal{Topic: topic, Factor: wanted}, adv.unfit)
+func (adv *adviser) addReplicas(topic string, factor int) Plan {
+	a := action{
+		kind:    AddReplicas,
+		verb:    model.ActionOther,
+		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, factor),
+		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(factor))),
+	}
+	placed := placement.Plan(adv.view, placement.Goal{Topic: topic, Factor: factor}, adv.unfit)
 	if len(placed.LeftOut) > 0 {
 		return planOf(a)
 	}
 	a.verb = model.ActionRun
-	targets := map[string][]int32{}
-	for _, move := range placed.Moves {
-		targets[move.TopicPartition.String()] = move.Replicas
-		if len(placed.Moves) <= FewLines { // the dashboard confirms each
+
+	// The dashboard asks for confirmation of each reassignment, so it offers only a few.
+	if len(placed.Moves) <= FewLines {
+		for _, move := range placed.Moves {
 			a.screen = append(a.screen, model.Reassign{TopicPartition: move.TopicPartition, Target: move.Replicas})
 		}
 	}
+
+	// Before Kafka 2.4, a reassignment can be requested only through a znode.
 	if adv.mayPredate24() {
-		a.changes = []model.Change{writing(znodeCreated, model.ReassignPartitionsPath, model.EncodeReassignPartitions(placed.Moves))}
+		request := model.EncodeReassignPartitions(placed.Moves)
+		a.changes = []model.Change{writing(znodeCreated, model.ReassignPartitionsPath, request)}
 		return planOf(a)
+	}
+
+	targets := map[string][]int32{}
+	for _, move := range placed.Moves {
+		targets[move.TopicPartition.String()] = move.Replicas
 	}
 	a.command.args = append(a.command.args, adv.bootstrapOption()...)
 	a.changes = []model.Change{reassignRequests(targets)}
@@ -282,8 +349,11 @@ func (adv *adviser) addReplicas(topic string, wanted int) Plan {
 // withSpareBrokers returns replicas extended to length n with healthy live brokers, preferring those that
 // host the fewest replicas. The result is shorter if there aren't enough brokers.
 func (adv *adviser) withSpareBrokers(replicas []int32, n int) []int32 {
-	spare := slices.DeleteFunc(slices.Clone(adv.view.Live()), func(id int32) bool { return slices.Contains(replicas, id) || adv.unfit(id) })
+	spare := slices.DeleteFunc(slices.Clone(adv.view.Live()), func(id int32) bool {
+		return slices.Contains(replicas, id) || adv.unfit(id)
+	})
 	slices.SortStableFunc(spare, func(a, b int32) int { return adv.view.Hosts(a) - adv.view.Hosts(b) })
+
 	all := slices.Concat(replicas, spare)
 	return all[:min(n, len(all))]
 }
@@ -292,33 +362,37 @@ func (adv *adviser) withSpareBrokers(replicas []int32, n int) []int32 {
 // would leave leadership unbalanced, it suggests rebalancing instead, after which every leader is
 // also the preferred replica. If a single broker would end up leading all of a topic's partitions,
 // the plan reorders that topic's replicas first.
-func electAllPreferred(adv *adviser, same []*model.Finding) []Proposal {
+func electAllPreferred(adv *adviser, findings []*model.Finding) []Proposal {
 	if adv.anyFlaps() {
 		return nil
 	}
 	if adv.electionSkews() {
 		return []Proposal{{Plan: adv.balanceUnlessDrained()}}
 	}
-	reorder := map[string]bool{}
-	othersRemain := false
-	for _, f := range same {
+
+	toReorder := map[string]bool{}
+	othersNeedElection := false
+	for _, f := range findings {
 		if topic := f.About().Topic; adv.concentratedTopics()[topic] {
-			reorder[topic] = true
+			toReorder[topic] = true
 		} else {
-			othersRemain = true
+			othersNeedElection = true
 		}
 	}
-	if len(reorder) == 0 {
+	if len(toReorder) == 0 {
 		return []Proposal{{Plan: adv.electAllPreferred()}}
 	}
+
+	topics := sorted(toReorder)
 	var steps []Plan
-	for _, topic := range sorted(reorder) {
+	for _, topic := range topics {
 		steps = append(steps, balanceTopic(topic))
 	}
-	if othersRemain {
+	if othersNeedElection {
 		steps = append(steps, adv.electAllPreferred())
 	}
-	plan := then(steps...).noting("an election alone would give one broker every partition of " + model.FirstOf(sorted(reorder), FewLines, ", "))
+	plan := then(steps...).
+		noting("an election alone would give one broker every partition of " + model.FirstOf(topics, FewLines, ", "))
 	return []Proposal{{Plan: plan.withoutTrial()}}
 }
 
@@ -330,20 +404,23 @@ func (c *knownCluster) findConcentratedTopics() map[string]bool {
 		if _, found := leaders.FirstInEveryList(c.view, t.Name); !found {
 			continue
 		}
-		present := map[int32]bool{}
+		currentLeaders := map[int32]bool{}
 		for _, p := range t.Partitions() {
-			present[p.Leader()] = true
+			currentLeaders[p.Leader()] = true
 		}
-		topics[t.Name] = len(present) > 1
+		topics[t.Name] = len(currentLeaders) > 1
 	}
 	return topics
 }
 
+// restorePreferred returns a plan that elects tp's preferred replica. It returns nil if that replica
+// can't or shouldn't lead, or if preferred elections would leave the leadership unbalanced.
 func (adv *adviser) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
-	if !adv.view.IsLive(adv.view.Assignment(tp).Replicas[0]) || adv.notElectable(tp) != "" || adv.electionSkews() {
+	preferred := adv.view.Assignment(tp).Replicas[0]
+	if !adv.view.IsLive(preferred) || adv.notElectable(tp) != "" {
 		return nil
 	}
-	if adv.concentratedTopics()[tp.Topic] {
+	if adv.electionSkews() || adv.concentratedTopics()[tp.Topic] {
 		return nil
 	}
 	return []Plan{adv.electPreferred(tp)}

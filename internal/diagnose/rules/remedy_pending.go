@@ -8,23 +8,28 @@ import (
 	"kstate/model"
 )
 
-// This file words work that stands still without proof against the controller. Its remedies replace those of the
-// finding's rule: on a copy every broker answers, so moving the controller would always seem to help.
+// This file has the remedies for controller work that isn't finishing, such as a topic deletion.
+// The usual remedy is to move the controller. But simulated brokers are all healthy, so in a simulation
+// that would seem to help even if the controller isn't at fault. Without proof against the controller,
+// delayOf therefore classifies the delay, and adviseOnDelay replaces the remedies of the finding's rule.
 
 // A delayKind classifies stalled work that can't be blamed on the controller with certainty. Each
-// kind gets different advice.
+// kind gets different advice. A marker is the znode that requests a topic's deletion.
 type delayKind uint8
 
 const (
 	noDelay                 delayKind = iota
-	delaySkippedWork                  // the controller does other work, and not this
-	delayCauseUnclear                 // a deletion has begun, and waits for a broker or for the controller
-	delayMarkerRemoved                // a deletion has lost its marker, and left partitions offline
-	delayMarkerMayBeRemoved           // only the brokers' logs can show that
-	delayOnFailedDir                  // a partition is offline, and its broker has reported a failure that no copy has
-	delayHeldByBroker                 // a deletion waits for brokers that still have its logs
+	delaySkippedWork                  // the controller is doing other work, but not this
+	delayCauseUnclear                 // a deletion has begun, and is waiting for a broker or the controller
+	delayMarkerRemoved                // a deletion has lost its marker and left partitions offline
+	delayMarkerMayBeRemoved           // the same is suspected, but only the brokers' logs can confirm it
+	delayOnFailedDir                  // a partition is offline, and its broker has reported a failed log directory
+	delayHeldByBroker                 // a deletion is waiting for brokers that still have its logs
+
+	delayKindCount
 )
 
+// delayOfTask classifies a task in the controller's backlog.
 func delayOfTask(task state.Task) delayKind {
 	switch {
 	case task.Status == state.Blocked:
@@ -42,62 +47,77 @@ func delayOfTask(task state.Task) delayKind {
 // that is offline because of a partial deletion or a failed log directory.
 func (adv *adviser) delayOf(f *model.Finding) delayKind {
 	if f.Is(OfflinePartition) {
-		switch verdict, listed := adv.suspectsDeletion(partitionOf(f).Topic); {
-		case verdict == state.Yes:
+		tp := partitionOf(f)
+		halfDeleted, suspected := adv.suspectsDeletion(tp.Topic)
+		switch {
+		case halfDeleted == state.Yes:
 			return delayMarkerRemoved
-		case adv.inSyncWithDirFailure(partitionOf(f)) != nil:
+		case adv.inSyncWithDirFailure(tp) != nil:
 			return delayOnFailedDir
-		case listed:
+		case suspected:
 			return delayMarkerMayBeRemoved
 		}
 	}
+
 	if f.Severity != model.SeverityWarning {
 		return noDelay
 	}
-	id, _ := adv.taskOf(f)
-	return delayOfTask(adv.znodes.Backlog().Task(id))
+	taskID, _ := adv.taskOf(f)
+	return delayOfTask(adv.znodes.Backlog().Task(taskID))
 }
 
 // GroupForRemedies is like GroupByKind but puts findings about stalled work in separate groups,
 // because they get different remedies.
-func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Finding) {
+func (adv *adviser) GroupForRemedies(list []*model.Finding) (groups [][]*model.Finding) {
+	// Usually nothing is delayed, and the findings needn't be classified one by one.
 	anyDirFailed := slices.ContainsFunc(adv.view.Live(), adv.hasUnlocatedDirFailure)
 	if adv.tasks(state.Blocked, state.Overdue) == nil && len(adv.halfDeleted()) == 0 && !anyDirFailed {
 		return GroupByKind(list)
 	}
-	var parts [delayHeldByBroker + 1][]*model.Finding
+
+	var byDelay [delayKindCount][]*model.Finding
 	for _, f := range list {
 		kind := adv.delayOf(f)
-		parts[kind] = append(parts[kind], f)
+		byDelay[kind] = append(byDelay[kind], f)
 	}
-	for _, part := range parts {
-		out = append(out, GroupByKind(part)...)
+	for _, findings := range byDelay {
+		groups = append(groups, GroupByKind(findings)...)
 	}
-	return out
+	return groups
 }
 
 // adviseOnDelay returns the proposals for findings that all have the same delayKind.
-func (adv *adviser) adviseOnDelay(same []*model.Finding) (out []Proposal) {
-	switch adv.delayOf(same[0]) {
+func (adv *adviser) adviseOnDelay(findings []*model.Finding) (proposals []Proposal) {
+	switch adv.delayOf(findings[0]) {
 	case delayHeldByBroker:
-		return each(func(adv *adviser, f *model.Finding) []Plan {
-			return adv.reachDeletingBroker(adv.deletionTask(f.Topic).Undeleted[0])
-		})(adv, same)
+		propose := each(func(adv *adviser, f *model.Finding) []Plan {
+			broker := adv.deletionTask(f.Topic).Undeleted[0]
+			return adv.reachDeletingBroker(broker)
+		})
+		return propose(adv, findings)
+
 	case delayOnFailedDir:
-		return each(func(adv *adviser, f *model.Finding) []Plan {
-			return []Plan{adv.repairLogDir(adv.inSyncWithDirFailure(partitionOf(f))[0])}
-		})(adv, same)
+		propose := each(func(adv *adviser, f *model.Finding) []Plan {
+			broker := adv.inSyncWithDirFailure(partitionOf(f))[0]
+			return []Plan{adv.repairLogDir(broker)}
+		})
+		return propose(adv, findings)
+
 	case delayMarkerRemoved:
 		return []Proposal{{Plan: adv.cancelHalfDeletions(), Proven: true}}
+
 	case delayMarkerMayBeRemoved:
-		return adv.lookForLogs(same)
+		return adv.lookForLogs(findings)
+
 	case delayCauseUnclear:
 		for _, plan := range adv.findDeleter() {
-			out = append(out, Proposal{Plan: plan})
+			proposals = append(proposals, Proposal{Plan: plan})
 		}
-		return out
+		return proposals
+
+	default: // delaySkippedWork
+		return []Proposal{{Plan: adv.moveUnlessBehind(), Proven: true}}
 	}
-	return []Proposal{{Plan: adv.moveUnlessBehind(), Proven: true}}
 }
 
 // reachDeletingBroker returns the plans for a broker that responds to kstate but hasn't carried out the
@@ -105,44 +125,51 @@ func (adv *adviser) adviseOnDelay(same []*model.Finding) (out []Proposal) {
 func (adv *adviser) reachDeletingBroker(id int32) []Plan {
 	controller := adv.status().ID
 	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d", controller, id)
-	return []Plan{
-		then(adv.findCauseAtController(id, connectionFaults), repairNetwork(words, controller, id)),
-		adv.restart(id).adding(" if it is hung or failed to delete the logs, so that the controller resends its request").withoutTrial(),
-	}
+	reconnect := then(adv.findCauseAtController(id, connectionFaults), repairNetwork(words, controller, id))
+	restart := adv.restart(id).
+		adding(" if it is hung or failed to delete the logs, so that the controller resends its request")
+	return []Plan{reconnect, restart.withoutTrial()}
 }
 
 // findDeleter returns the plans for an overdue deletion whose cause is unclear. The first plan
 // determines whether a broker or the controller is at fault.
 func (adv *adviser) findDeleter() []Plan {
-	first := askBrokers("query the brokers to see which one still has logs to delete")
+	diagnose := askBrokers("query the brokers to see which one still has logs to delete")
 	if adv.answers().Asked() {
-		first = adv.findCauseAtController(adv.anyAnswering(), "requests to a broker are failing, or the controller has stopped")
+		const causes = "requests to a broker are failing, or the controller has stopped"
+		diagnose = adv.findCauseAtController(adv.anyAnswering(), causes)
 	}
+
 	move := then(Plan{condition: "if no broker is blocking the deletion"}, moveController()).withoutTrial()
 	if adv.isOwnController(adv.status().ID) {
 		move = move.noting(mayBePausedCaveat)
 	}
-	return []Plan{first, move}
+	return []Plan{diagnose, move}
 }
 
 // moveUnlessBehind returns a plan that moves the controller, provided that it isn't just working through a
 // long event queue. This condition appears only in the plan's text and has no model.Condition. Ignoring it is
 // harmless, because a new controller would complete the queued work anyway.
 func (adv *adviser) moveUnlessBehind() Plan {
-	return then(Plan{condition: "if the controller is not just behind (its EventQueueSize metric is near 0)"}, moveController())
+	const condition = "if the controller is not just behind (its EventQueueSize metric is near 0)"
+	return then(Plan{condition: condition}, moveController())
 }
 
+// workStatus returns the status of the controller task that f is waiting for.
 func (adv *adviser) workStatus(f *model.Finding) state.TaskStatus {
-	id, _ := adv.taskOf(f)
-	return adv.statusOf(id)
+	taskID, _ := adv.taskOf(f)
+	return adv.statusOf(taskID)
 }
 
 // StuckSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
 // needs none.
 func (adv *adviser) StuckSample() []string {
 	for _, task := range adv.tasks(state.Stuck, state.Neglected) {
-		if led := adv.znodes.LedBy(task.Broker); task.Kind == state.HandleReturn && led != nil {
-			return []string{led[0].Topic}
+		// A missed broker restart has no topic of its own, but shows in any that the broker leads.
+		if task.Kind == state.HandleReturn {
+			if led := adv.znodes.LedBy(task.Broker); led != nil {
+				return []string{led[0].Topic}
+			}
 		}
 		if task.Topic != "" && !task.AwaitsBrokers {
 			return []string{task.Topic}
@@ -160,38 +187,49 @@ func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted fo
 // the status of the controller's pending work. It returns p, the plan for the move, with any
 // necessary condition or caveat added. It also reports whether to move the controller, which is
 // usually unnecessary if the work is in progress.
-func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
-	every := func(status state.TaskStatus) bool {
-		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != status })
+func (adv *adviser) movingForWork(p Plan, findings []*model.Finding) (_ Plan, shouldMove bool) {
+	first := findings[0] // they are all of one kind
+
+	// A new controller elects the preferred leaders. That is harmful while a broker is flapping, and
+	// pointless while an election is running.
+	if first.Is(LeaderNotPreferred) {
+		election := state.TaskID{Kind: state.HandleElection}
+		if adv.anyFlaps() || adv.statusOf(election) == state.InProgress {
+			return p, false
+		}
 	}
-	stuck := adv.tasks(state.Stuck, state.Neglected)
-	switch {
-	case same[0].Is(LeaderNotPreferred) && adv.anyFlaps(): // a new controller balances the leaders
-		return p, false
-	case same[0].Is(LeaderNotPreferred) && adv.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
-		return p, false
-	case len(stuck) > 0 && adv.isOwnController(adv.status().ID):
-		return p.noting(mayBePausedCaveat), true
-	case len(stuck) > 0:
+
+	if len(adv.tasks(state.Stuck, state.Neglected)) > 0 {
+		if adv.isOwnController(adv.status().ID) {
+			p = p.noting(mayBePausedCaveat)
+		}
 		return p, true
-	case same[0].Is(ControllerNotDraining): // the source has no times
-		return ifItLasts(p), true
-	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
+	}
+
+	allHaveStatus := func(status state.TaskStatus) bool {
+		return !slices.ContainsFunc(findings, func(f *model.Finding) bool { return adv.workStatus(f) != status })
+	}
+
+	// Without timestamps, only the operator can tell how long the work has been waiting. That is
+	// also the case for ControllerNotDraining if no task is known to be stuck.
+	if first.Is(ControllerNotDraining) || (allHaveStatus(state.AgeUnknown) && !first.Is(OfflinePartition)) {
 		return ifItLasts(p), true
 	}
-	return p, !every(state.InProgress)
+	return p, !allHaveStatus(state.InProgress)
 }
 
+// mayBePausedCaveat goes with advice to move kstate's own controller, which the operator can pause.
 const mayBePausedCaveat = "the controller is kstate; if it is only paused, let it continue instead"
 
 // awaitController is the Proposer for findings that the controller is about to resolve. It proposes
 // waiting. For a topic deletion in progress, it also proposes cancelling the deletion.
-func awaitController(adv *adviser, same []*model.Finding) []Proposal {
-	out := []Proposal{{Plan: wait("wait for the controller to finish")}}
-	for _, f := range same[:min(len(same), maxOneByOne)] {
+func awaitController(adv *adviser, findings []*model.Finding) []Proposal {
+	proposals := []Proposal{{Plan: wait("wait for the controller to finish")}}
+	for _, f := range findings[:min(len(findings), maxOneByOne)] {
 		if f.Is(DeletionNotBlocked) {
-			out = append(out, Proposal{For: f, Plan: adv.cancelDeletion(f.Topic).adding(" to keep what is left of it").asRetreat().withoutTrial()})
+			cancel := adv.cancelDeletion(f.Topic).adding(" to keep what is left of it").asRetreat().withoutTrial()
+			proposals = append(proposals, Proposal{For: f, Plan: cancel})
 		}
 	}
-	return out
+	return proposals
 }

@@ -11,27 +11,40 @@ import (
 // replicas. The intended number is unknown, so one plan adds replicas and another drops them. The
 // first plan is the one that favours the most common number.
 func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
-	counts := replicaCountsOf(adv.view.Topic(f.Topic))
-	numbers := sorted(counts)
-	high := slices.Max(numbers)
-	lower := min(counts.mostCommon(), numbers[len(numbers)-2])
-	add := planOf(action{verb: model.ActionOther, words: "add the missing replicas, which copies their data",
-		command: kstate("reassign", option("--topic", f.Topic), option("--replication-factor", fmt.Sprint(high)))}).
-		when(fmt.Sprintf("if %s is meant to have %d replicas", f.Topic, high))
-	if lower == 0 {
+	byCount := replicaCountsOf(adv.view.Topic(f.Topic))
+	counts := sorted(byCount) // at least two, in ascending order
+
+	// One plan raises all partitions to the highest count.
+	highest := slices.Max(counts)
+	add := planOf(action{
+		verb:    model.ActionOther,
+		words:   "add the missing replicas, which copies their data",
+		command: kstate("reassign", option("--topic", f.Topic), option("--replication-factor", fmt.Sprint(highest))),
+	}).when(fmt.Sprintf("if %s is meant to have %d replicas", f.Topic, highest))
+
+	// The other reduces them to the most common count, or to the next one down if that is the highest.
+	secondHighest := counts[len(counts)-2]
+	reduced := min(byCount.mostCommon(), secondHighest)
+	if reduced == 0 {
 		return []Plan{add}
 	}
-	var longer []model.TopicPartition
-	for _, count := range numbers[slices.Index(numbers, lower)+1:] {
-		longer = append(longer, counts[count]...)
+	var toReduce []model.TopicPartition
+	for _, count := range counts[slices.Index(counts, reduced)+1:] {
+		toReduce = append(toReduce, byCount[count]...)
 	}
+
+	// Any replica of an offline partition may be the last one that has the records.
 	isOffline := func(tp model.TopicPartition) bool { return !adv.view.Partition(tp).IsOnline() }
-	if slices.ContainsFunc(longer, isOffline) { // any of its replicas may be the last one with the records
+	if slices.ContainsFunc(toReduce, isOffline) {
 		return nil
 	}
-	drop := byHand("reassign %s to drop the extra replicas, keeping the in-sync ones", model.FirstOf(longer, numbersShown, ", ")).
-		when(fmt.Sprintf("if %s is meant to have %s and no reassignment is running", f.Topic, model.Plural(lower, "replica")))
-	if counts.mostCommon() == high {
+
+	names := model.FirstOf(toReduce, numbersShown, ", ")
+	condition := fmt.Sprintf("if %s is meant to have %s and no reassignment is running",
+		f.Topic, model.Plural(reduced, "replica"))
+	drop := byHand("reassign %s to drop the extra replicas, keeping the in-sync ones", names).when(condition)
+
+	if byCount.mostCommon() == highest {
 		return []Plan{add, drop}
 	}
 	return []Plan{drop, add}
@@ -45,13 +58,17 @@ func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (su
 	if !adv.mayPredate24() {
 		return nil
 	}
-	usual := map[string]int{} // 0 if all partitions of the topic have the same number
+
+	// usualCount caches each topic's most common number of replicas. It holds 0 for a topic whose
+	// partitions all have the same number, so that none of them counts as having extra replicas.
+	usualCount := map[string]int{}
 	for _, tp := range list {
-		if _, counted := usual[tp.Topic]; !counted {
-			usual[tp.Topic] = replicaCountsOf(adv.view.Topic(tp.Topic)).mostCommon()
+		if _, cached := usualCount[tp.Topic]; !cached {
+			usualCount[tp.Topic] = replicaCountsOf(adv.view.Topic(tp.Topic)).mostCommon()
 		}
+
 		p := adv.view.Partition(tp)
-		wanted := usual[tp.Topic]
+		wanted := usualCount[tp.Topic]
 		if p.Reassigning && adv.predates24() {
 			wanted = len(p.Assignment.Target())
 		}
@@ -69,12 +86,16 @@ func (adv *adviser) mayRememberMove(tp model.TopicPartition) bool {
 	return adv.view.Leadership(tp).ControllerEpoch == adv.view.Epoch
 }
 
+// dropSurplus returns a plan that removes the given brokers from the listed partitions without
+// replacing them. See withSurplusOn.
 func (adv *adviser) dropSurplus(gone []int32, list []model.TopicPartition) Plan {
 	var steps []Plan
 	for _, tp := range list {
 		target := model.Without(adv.view.Assignment(tp).Replicas, gone)
-		steps = append(steps, adv.reassign(RetireBroker, fmt.Sprintf("reassign %s to its other replicas, %s", tp, model.JoinIDs(target)), tp, target))
+		words := fmt.Sprintf("reassign %s to its other replicas, %s", tp, model.JoinIDs(target))
+		steps = append(steps, adv.reassign(RetireBroker, words, tp, target))
 	}
+
 	return series(steps, "reassign %s to their other replicas", NamePartitions(list)).
 		noting("this leaves the usual number of replicas; if you want more, add them with kstate reassign --replication-factor")
 }
