@@ -14,66 +14,79 @@ type Kind = model.FindingKind
 // KindOf returns f's kind.
 func KindOf(f *model.Finding) Kind { return Kind(f.Kind) }
 
-// A Rule defines how to detect, explain and fix one kind of finding. Every rule needs a Kind, a Severity, a
-// description in Means and at least one check, unless another package reports its findings.
+// A Rule defines how to detect, explain and fix one kind of finding. Every rule needs a Kind, a
+// Severity, a description in Means and at least one check, unless another package reports its findings.
+//
+// The checks (Cluster to Logged) report findings by calling finder.add. "kstate why" turns a finding
+// into a cause, which Explain can refine. Remedies then proposes fixes, and package audit tests them
+// on a simulated copy of the cluster.
 type Rule struct {
 	Kind     Kind
-	Severity model.Severity // unless the check changes it
-	Means    string         // for docs/findings.md
-	Many     string         // for "5 ...", if there are too many for a line each; empty if there can't be many
-	// ManyIfWorse replaces Many for findings that are worse than the rule's Severity; it may be empty.
+	Severity model.Severity // the default, which a check may change for each finding
+	Means    string         // the description in docs/findings.md
+
+	// Many follows the count when there are too many findings for a line each, as in "5 partitions
+	// are offline". It is empty if there can't be many.
+	Many string
+	// ManyIfWorse, if set, replaces Many for findings that are more severe than Severity.
 	ManyIfWorse string
-	Label       string // names the list of its partitions on the screen, if Many is too long for that
-	ByPath      bool   // that line lists the paths, not the topics or partitions
-	// Needs are the facts without which a finding might be false; state.AllFacts if none are named. A finding about a
-	// topic needs them only of that topic, any other of all topics.
+	// Label names the list of affected partitions on the dashboard, if Many is too long for that.
+	Label string
+	// ByPath makes the shared line list the findings' znode paths instead of topics or partitions.
+	ByPath bool
+
+	// Needs lists the facts without which a finding might be false. The default is state.AllFacts.
+	// A finding about a topic needs them only for that topic. Other findings need them for all topics.
 	Needs state.Facts
 
-	// The checks. Cluster runs once, Topic for each topic whose partitions can be read, and Partition
-	// for each of these. A Topic or Partition check must not depend on other topics: the screen
-	// runs it again only when its topic has changed, or something outside all topics.
-	Cluster   func(r *finder)
-	Topic     func(r *finder, t *model.Topic)
-	Partition func(r *finder, tp model.TopicPartition, p *model.Partition)
-	Frame     func(r *finder, f *model.Frame) // for what only a running kstate sees
-	Logged    func(r *finder, f *model.Frame) // for a past that is known only from Kafka's logs
+	// These are the checks. A Topic or Partition check must not depend on other topics, because the
+	// dashboard reruns it only when its own topic changes, or something that belongs to no topic.
+	Cluster   func(r *finder)                                              // runs once
+	Topic     func(r *finder, t *model.Topic)                              // runs for each readable topic
+	Partition func(r *finder, tp model.TopicPartition, p *model.Partition) // runs for each partition of such a topic
+	Frame     func(r *finder, f *model.Frame)                              // checks what only a running kstate sees
+	Logged    func(r *finder, f *model.Frame)                              // checks a state rebuilt from Kafka's logs
 
-	// Root names a finding that others follow from, as their field Because does.
+	// Root returns the name that other findings store in their Because field if f is their cause.
 	Root func(f *model.Finding) string
-	// Since lists the znodes that alone make up a finding. It is there since the last of them was written.
+	// Since returns the znodes on which f depends entirely. The latest write to them dates the finding.
 	Since func(c *knownCluster, f *model.Finding) (paths []string)
 
-	// Task is the step of the controller that would end a finding, or the zero value; state.Backlog judges it. While
-	// that is in progress, the finding is a note with the text inProgress. That is empty for what clients meet now,
-	// which is reported at any age.
+	// Task returns the controller task that would resolve f, or the zero value. While state.Backlog
+	// considers the task in progress, f is only a note with the text inProgress. That text is empty
+	// for a problem that already affects clients, which is reported however recent it is.
 	Task func(c *knownCluster, f *model.Finding) (id state.TaskID, inProgress string)
-	// ManyInProgress is Many for such notes. Kinds with the same words are counted together.
+	// ManyInProgress replaces Many for such notes. Kinds with the same text are counted together.
 	ManyInProgress string
-	// MayBeTorn tells that a finding may come only from znodes that kept changing, and so were read at different
-	// times. It is then left out.
+	// MayBeTorn reports whether f may only be the result of reading changing znodes at different
+	// times. If so, f is dropped.
 	MayBeTorn func(c *knownCluster, f *model.Finding) bool
 
-	// Advice is a last remedy that has only words, and needs a person.
+	// Advice is a text-only remedy for the operator to carry out. It is proposed after Remedies.
 	Advice string
-	// Explain improves the cause that kstate why shows for a finding. It gets one with the finding's
-	// text, and its znode as evidence. Without a Subject, the cause is left out.
+
+	// Explain refines the cause that "kstate why" shows for f. The cause starts out with f's text as
+	// its Subject and f's znode as its evidence. It is omitted if Explain clears the Subject.
 	Explain func(e *explainer, f *model.Finding, x *model.Cause)
-	// Behind recognises a more exact cause in the answer of kstate why, which then stands for the finding.
+	// Behind reports whether x, a cause that "kstate why" has already found, describes the finding
+	// more precisely. If so, x is shown in place of the finding.
 	Behind func(x *model.Cause) bool
 
-	// Remedies may help. Each that a copy can try is shown only if the Goal is reached there. Without a goal,
-	// the finding has to be gone; mind that it also goes if its topic is deleted.
+	// Remedies propose plans that may help. A plan that can be simulated is shown only if it reaches Goal.
 	Remedies []Proposer
-	Goal     func(after *knownCluster, f *model.Finding) bool
-	// FrameRemedies are for the findings of the check Frame. No copy can try them.
+	// Goal reports whether a simulated plan has fixed f. If Goal is nil, the finding must be gone.
+	// Beware that deleting a topic also makes its findings go away.
+	Goal func(after *knownCluster, f *model.Finding) bool
+	// FrameRemedies returns plans for the findings of the Frame check. They can't be simulated.
 	FrameRemedies func(adv *adviser, frame *model.Frame, f *model.Finding) []Plan
-	// BeyondCopies tells that a copy lacks what the finding is about. Its field Fix then has all its remedies, as
-	// not tested.
+	// BeyondCopies is set if a simulated copy can't reproduce the problem. Finding.Fix then lists all
+	// the remedies, marked as untested.
 	BeyondCopies bool
 }
 
 func (r *Rule) needs() state.Facts { return cmp.Or(r.Needs, state.AllFacts) }
 
+// The rule table, as a list and as an index into that list.
 var (
 	all    []Rule
 	byKind = map[Kind]*Rule{}
@@ -82,8 +95,14 @@ var (
 // init builds the rule table. It can't be initialized in its declaration, because the rules refer
 // to functions that read it.
 func init() {
-	all = slices.Concat(probeRules, bounceRules, controllerRules, migrationRules, brokerRules, pasteRules, addressRules, protocolRules, contactRules, lifecycleRules, diskRules, vendorRules,
-		topicRules, recreatedTopicRules, partitionRules, stalledFollowerRules, servingRules, recordRules, rackRules, leadershipRules, internalRules, deletionRules, deletionACLRules, requestRules, settingRules, accessRules, ensembleRules, unstableRules, screenRules)
+	all = slices.Concat(
+		probeRules, bounceRules, controllerRules, migrationRules,
+		brokerRules, pasteRules, addressRules, protocolRules, contactRules, lifecycleRules, diskRules, vendorRules,
+		topicRules, recreatedTopicRules,
+		partitionRules, stalledFollowerRules, servingRules, recordRules, rackRules, leadershipRules,
+		internalRules, deletionRules, deletionACLRules, requestRules, settingRules,
+		accessRules, ensembleRules, unstableRules, screenRules,
+	)
 	for i := range all {
 		byKind[all[i].Kind] = &all[i]
 	}

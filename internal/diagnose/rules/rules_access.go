@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// Kinds of findings about what kstate could see.
+// Kinds of findings about znodes that kstate couldn't read or didn't find.
 const (
 	ReadFailed   Kind = "read-failed"
 	NoPermission Kind = "no-permission"
@@ -15,6 +15,7 @@ const (
 	WrongChroot  Kind = "wrong-chroot"
 )
 
+// These phrases are shared with the explanations of "kstate why".
 const (
 	noPermissionFor = "kstate has no permission to read "
 	logIn           = "authenticate to ZooKeeper as the brokers do, by passing their files with --properties and --jaas"
@@ -22,78 +23,116 @@ const (
 
 var accessRules = []Rule{
 	{
-		Kind: ReadFailed, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
-		Means: "ZooKeeper returned an error for a znode when the tree was exported, so its contents are unknown", Many: "znodes could not be read",
-		Cluster: func(r *finder) {
-			for _, bad := range r.kept().errors {
-				if bad.Failed {
-					r.add(ofZnode(bad.Path), "%s", bad.Err)
-				}
-			}
-		},
-		Advice: "export the tree again",
+		Kind:     ReadFailed,
+		Severity: model.SeverityWarning,
+		Means:    "ZooKeeper returned an error for a znode when the tree was exported, so its contents are unknown",
+		Many:     "znodes could not be read",
+		ByPath:   true,
+		Needs:    state.Znodes,
+		Cluster:  findReadFailed,
+		Advice:   "export the tree again",
 	},
 	{
-		Kind: NoPermission, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
-		Means:  "kstate has no permission to read a znode, so its contents are unknown (info for `/config/brokers` and `/config/users`, which Kafka hides from all but the brokers, and for znodes that no rule needs)",
-		Many:   "znodes cannot be read without permission",
-		Advice: logIn,
-		Cluster: func(r *finder) {
-			for _, bad := range r.kept().errors {
-				if !bad.Refused || bad.Failed {
-					continue
-				}
-				f := r.add(ofZnode(bad.Path), "%s", noPermissionFor+bad.Path)
-				if bad.HiddenByKafka() {
-					f.Severity = model.SeverityInfo
-				}
-			}
-		},
+		Kind:     NoPermission,
+		Severity: model.SeverityWarning,
+		Means: "kstate has no permission to read a znode, so its contents are unknown " +
+			"(info for `/config/brokers` and `/config/users`, which Kafka hides from all but the brokers, " +
+			"and for znodes that no rule needs)",
+		Many:    "znodes cannot be read without permission",
+		ByPath:  true,
+		Needs:   state.Znodes,
+		Cluster: findNoPermission,
+		Advice:  logIn,
 	},
 	{
-		Kind: EmptyCluster, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.TopicNames,
-		Means: "there are no brokers or topics",
-		Cluster: func(r *finder) {
-			if r.isEmpty() && !r.knows(state.ControllerMemory) { // the memory is also empty during a failover
-				r.add(model.Finding{}, "there are no brokers or topics")
-			}
-		},
+		Kind:     EmptyCluster,
+		Severity: model.SeverityWarning,
+		Means:    "there are no brokers or topics",
+		Needs:    state.LiveBrokers | state.TopicNames,
+		Cluster:  findEmptyCluster,
 	},
 	{
-		Kind: WrongChroot, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
-		Means: "there are no brokers or topics here, but other chroots have some",
-		Cluster: func(r *finder) {
-			if others := r.facts.Chroots; r.isEmpty() && len(others) > 0 {
-				r.add(model.Finding{Candidates: others}, "there are no brokers or topics here. Is the chroot wrong? There are clusters under %s", model.FirstOf(others, numbersShown, ", "))
-			}
-		},
-		Advice: "append your cluster's chroot to --zookeeper",
+		Kind:     WrongChroot,
+		Severity: model.SeverityError,
+		Means:    "there are no brokers or topics here, but other chroots have some",
+		Needs:    state.LiveBrokers | state.TopicNames,
+		Cluster:  findWrongChroot,
+		Advice:   "append your cluster's chroot to --zookeeper",
 	},
+}
+
+func findReadFailed(r *finder) {
+	for _, bad := range r.kept().errors {
+		if bad.Failed {
+			r.add(ofZnode(bad.Path), "%s", bad.Err)
+		}
+	}
+}
+
+func findNoPermission(r *finder) {
+	for _, bad := range r.kept().errors {
+		// Refused covers every unsuccessful read. Failed marks those that had another cause than an ACL.
+		denied := bad.Refused && !bad.Failed
+		if !denied {
+			continue
+		}
+
+		f := r.add(ofZnode(bad.Path), "%s", noPermissionFor+bad.Path)
+		if bad.HiddenByKafka() {
+			f.Severity = model.SeverityInfo
+		}
+	}
+}
+
+func findEmptyCluster(r *finder) {
+	// A controller's in-memory state proves nothing here, because it is also empty during a failover.
+	if r.isEmpty() && !r.knows(state.ControllerMemory) {
+		r.add(model.Finding{}, "there are no brokers or topics")
+	}
+}
+
+func findWrongChroot(r *finder) {
+	chroots := r.facts.Chroots
+	if r.isEmpty() && len(chroots) > 0 {
+		r.add(model.Finding{Candidates: chroots},
+			"there are no brokers or topics here. Is the chroot wrong? There are clusters under %s",
+			model.FirstOf(chroots, numbersShown, ", "))
+	}
 }
 
 // An uncounted records how many topics and partitions were left out of a cluster-wide total because
 // their znodes can't be read.
 type uncounted struct {
-	topics  int  // whose own znodes cannot be read
-	states  int  // that ZooKeeper has not shown
-	refused bool // some of it may be in order
+	topics int // topics whose own znode is unreadable
+	states int // partitions whose state znode ZooKeeper didn't return
+
+	// refused is set if ZooKeeper withheld any of those znodes. Unlike a znode that can't be decoded,
+	// a withheld one may be perfectly valid.
+	refused bool
 }
 
+// addTopic tallies t if its znode couldn't be read.
 func (u *uncounted) addTopic(c *knownCluster, t *model.Topic) {
-	if t.Unreadable != "" {
-		u.topics++
-		u.refused = u.refused || c.lookup(model.TopicPath(t.Name)).Version == nil
+	if t.Unreadable == "" {
+		return
 	}
+	u.topics++
+
+	// The version is known only for a znode that ZooKeeper has returned.
+	u.refused = u.refused || c.lookup(model.TopicPath(t.Name)).Version == nil
 }
 
 // addState tallies p if its state znode couldn't be read, and reports whether it did so.
 func (u *uncounted) addState(p *model.Partition) bool {
-	if p.IsUnseen() {
-		u.states, u.refused = u.states+1, true
+	if !p.IsUnseen() {
+		return false
 	}
-	return p.IsUnseen()
+	u.states++
+	u.refused = true
+	return true
 }
 
+// String describes what was left out, as in "2 topics and the state of 1 partition".
 func (u *uncounted) String() string {
 	var parts []string
 	if u.topics > 0 {

@@ -12,49 +12,62 @@ const AddressNotRoutable Kind = "address-not-routable"
 
 var addressRules = []Rule{
 	{
-		Kind: AddressNotRoutable, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations,
-		Means: "a broker advertises a loopback, wildcard or link-local address while other brokers do not (a warning if only clients use " +
-			"that listener; info while it is in sync and no deletion is waiting for it)",
-		Many: "brokers advertise an address that no other machine can reach",
-		Cluster: func(r *finder) {
-			for _, id := range sorted(r.localAddresses()) {
-				bad := r.localAddresses()[id]
-				switch f := r.add(model.Finding{Broker: &id, Endpoint: addressOf(bad.Endpoint)}, "%s", bad); {
-				case !bad.interBroker:
-					f.Severity = model.SeverityWarning
-				case r.seemsReached(id):
-					f.Severity = model.SeverityInfo
-				}
-			}
-		},
-		Root:  kindAndBrokerAsRoot,
-		Since: func(_ *knownCluster, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			*x = e.addressCause(e.localAddresses()[*f.Broker])
-			x.Holds = f.Severity == model.SeverityError
-		},
-		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return correctAddress(*f.Broker)
-		}),
+		Kind:     AddressNotRoutable,
+		Severity: model.SeverityError,
+		Means: "a broker advertises a loopback, wildcard or link-local address while other brokers do not " +
+			"(a warning if only clients use that listener; info while it is in sync and no deletion is waiting for it)",
+		Many:     "brokers advertise an address that no other machine can reach",
+		Needs:    state.LiveBrokers | state.Registrations,
+		Cluster:  findAddressNotRoutable,
+		Root:     kindAndBrokerAsRoot,
+		Since:    func(_ *knownCluster, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
+		Explain:  explainAddressNotRoutable,
+		Remedies: only(func(_ *adviser, f *model.Finding) Plan { return correctAddress(*f.Broker) }),
 	},
+}
+
+func findAddressNotRoutable(r *finder) {
+	addresses := r.localAddresses()
+	for _, id := range sorted(addresses) {
+		address := addresses[id]
+		f := r.add(model.Finding{Broker: &id, Endpoint: addressOf(address.Endpoint)}, "%s", address)
+
+		switch {
+		case !address.interBroker:
+			// The controller and the followers use another listener, so only clients are affected.
+			f.Severity = model.SeverityWarning
+		case r.seemsReachable(id):
+			f.Severity = model.SeverityInfo
+		}
+	}
+}
+
+func explainAddressNotRoutable(e *explainer, f *model.Finding, cause *model.Cause) {
+	*cause = e.addressCause(e.localAddresses()[*f.Broker])
+
+	// Only at this severity does the address cut the broker off from the rest of the cluster.
+	cause.Holds = f.Severity == model.SeverityError
 }
 
 // IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
 // state.IsLocalHost.
 func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
 
-// seemsReached reports whether a broker seems reachable despite advertising a local-only address,
+// seemsReachable reports whether a broker seems reachable despite advertising a local-only address,
 // as happens when all brokers share a machine. Its replicas must be in sync, and it must not host a
 // topic that is being deleted.
-func (r *finder) seemsReached(id int32) bool {
+func (r *finder) seemsReachable(id int32) bool {
 	for topic := range r.view.TopicsToBeDeleted.All() {
 		if slices.Contains(r.hosts(topic), id) {
 			return false
 		}
 	}
-	return r.replication().synced[id] && r.replication().behind[id] == 0
+
+	replication := r.replication()
+	return replication.synced[id] && replication.behind[id] == 0
 }
 
 func correctAddress(id int32) Plan {
-	return startByHand([]int32{id}, "set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
+	return startByHand([]int32{id},
+		"set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
 }
