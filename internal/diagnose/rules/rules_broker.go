@@ -25,247 +25,374 @@ const (
 	LogDirFailureNotified Kind = "log-dir-failure-notification"
 )
 
+// brokerRules report brokers that are down, badly registered, out of sync or without replicas.
+// Their checks, explanations and longer remedies follow the table, in the same order.
 var brokerRules = []Rule{
 	{
-		Kind: BrokerDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
-		Means: "a broker that hosts replicas is not registered",
-		Cluster: func(r *finder) {
-			newIDs := r.newIDs()
-			for _, id := range slices.DeleteFunc(r.downBrokers(), r.isZombie) {
-				if where := r.runsElsewhere(id); where != "" {
-					r.add(ofBroker(id), "%s", where)
-					continue
-				}
-				f := r.add(ofBroker(id), "broker %d is down", id)
-				if moves := r.onlyTargetOf(id); moves != nil {
-					detailed(f, " or has never run: it appears only as the target in the reassignment of %s", NamePartitions(moves))
-				} else if others := newIDs[id]; others != nil {
-					detailed(f, " or came back with another id: its logs are on %s (see kstate why broker %d)", brokers(others), others[0])
-				} else {
-					detailed(f, "; it hosts %s", model.Plural(r.view.Hosts(id), "replica"))
-				}
-			}
-		},
-		Logged: func(r *finder, f *model.Frame) {
-			for _, b := range f.Brokers {
-				if b.State == model.BrokerDead {
-					r.add(ofBroker(b.ID), "broker %d is down", b.ID)
-				}
-			}
-		},
-		Root: brokerAsRoot, Behind: anyHolding,
+		Kind:     BrokerDown,
+		Severity: model.SeverityWarning,
+		Means:    "a broker that hosts replicas is not registered",
+		Needs:    state.LiveBrokers,
+		Cluster:  findBrokerDown,
+		Logged:   findBrokerDownInLogs,
+		Root:     brokerAsRoot,
+		Behind:   anyHolding,
 		Remedies: []Proposer{startItself, each((*adviser).awaitOwnController), replacedBroker, retireBrokers},
 		Goal:     func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{
-		Kind: BrokerZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "a broker's registration can't be read", Many: "registrations cannot be read",
-		Cluster: func(r *finder) {
-			for _, bad := range r.undecodable(model.BrokerZnode) {
-				id := model.ParsePath(bad.Path).Broker
-				r.add(model.Finding{Path: bad.Path, Broker: &id}, "broker %d's registration cannot be read; the broker is registered and may be running", id)
-			}
-		},
-		Root: brokerAsRoot, Since: sinceItsZnode,
-		Explain: func(_ *explainer, _ *model.Finding, x *model.Cause) {
-			x.Subject = "its registration cannot be read, and no other broker can become the controller while it is there"
-			x.Holds = true
-		},
+		Kind:     BrokerZnodeUnparsable,
+		Severity: model.SeverityError,
+		Means:    "a broker's registration can't be read",
+		Many:     "registrations cannot be read",
+		Needs:    state.Znodes,
+		Cluster:  findBrokerZnodeUnparsable,
+		Root:     brokerAsRoot,
+		Since:    sinceItsZnode,
+		Explain:  explainBrokerZnodeUnparsable,
 		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
 			return []Plan{correctRegistration(*f.Broker), adv.remove(f.Path)}
 		})},
 	},
 	{
-		Kind: BrokerIDNotInteger, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "a znode below `/brokers/ids` is not a broker id", Many: "registrations have no broker id",
-		Cluster: func(r *finder) {
-			for _, z := range r.kept().below[model.BrokerIDsPath] {
-				if _, ok := model.ParseID(model.ChildName(z.Path)); !ok {
-					r.add(ofZnode(z.Path), "%s is not a broker id: no controller can start until you delete it", z.Path)
-				}
-			}
-		},
+		Kind:     BrokerIDNotInteger,
+		Severity: model.SeverityError,
+		Means:    "a znode below `/brokers/ids` is not a broker id",
+		Many:     "registrations have no broker id",
+		Needs:    state.Znodes,
+		Cluster:  findBrokerIDNotInteger,
 		Since:    sinceItsZnode,
 		Remedies: []Proposer{removeItsZnode},
 	},
 	{
-		Kind: BrokerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "a registration is not tied to a session, so it will remain after the broker stops", Many: "registrations are not tied to a session",
-		Cluster: func(r *finder) {
-			for _, z := range r.znodesOf(model.BrokerZnode) {
-				if id := model.ParsePath(z.Path).Broker; z.Err == "" && z.Stat.EphemeralOwner == 0 {
-					r.add(model.Finding{Path: z.Path, Broker: &id}, "broker %d's registration is not tied to a session and won't "+
-						"expire", id)
-				}
-			}
-		},
-		Since: sinceItsZnode,
+		Kind:     BrokerZnodePersistent,
+		Severity: model.SeverityError,
+		Means:    "a registration is not tied to a session, so it will remain after the broker stops",
+		Many:     "registrations are not tied to a session",
+		Needs:    state.Znodes,
+		Cluster:  findBrokerZnodePersistent,
+		Since:    sinceItsZnode,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			return then(stop(*f.Broker), adv.remove(f.Path), start(*f.Broker))
 		}),
 	},
 	{
-		Kind: DuplicateEndpoint, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "two brokers have the same address", Many: "addresses are shared by several brokers",
-		Cluster: func(r *finder) {
-			at := map[string][]int32{}
-			for _, b := range r.view.Brokers() {
-				for _, e := range b.Endpoints {
-					if address := fmt.Sprintf("%s:%d", e.Host, e.Port); !slices.Contains(at[address], b.ID) {
-						at[address] = append(at[address], b.ID)
-					}
-				}
-			}
-			for _, address := range sorted(at) {
-				if ids := at[address]; len(ids) > 1 {
-					r.add(model.Finding{Brokers: ids, Endpoint: address}, "%s have the same address, %s", brokers(ids), address)
-				}
-			}
-		},
-		Advice: "give each of them its own address (advertised.listeners)",
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject, x.Holds, x.Evidence = f.Text+", so requests for one reach the other", true, nil
-			for _, id := range f.Brokers {
-				x.Evidence = append(x.Evidence, e.registration(id, e.view.Broker(id)))
-			}
-		},
+		Kind:     DuplicateEndpoint,
+		Severity: model.SeverityError,
+		Means:    "two brokers have the same address",
+		Many:     "addresses are shared by several brokers",
+		Needs:    state.Znodes | state.LiveBrokers,
+		Cluster:  findDuplicateEndpoint,
+		Explain:  explainDuplicateEndpoint,
+		Advice:   "give each of them its own address (advertised.listeners)",
 	},
 	{
-		Kind: ListenerMismatch, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations,
-		Means: "a broker is missing a listener that all the others have", Many: "brokers are missing a listener",
-		Cluster: func(r *finder) {
-			live, have := r.view.Brokers(), map[string][]int32{}
-			for _, b := range live {
-				for _, e := range b.Endpoints {
-					if !slices.Contains(have[e.Listener], b.ID) {
-						have[e.Listener] = append(have[e.Listener], b.ID)
-					}
-				}
-			}
-			for _, name := range sorted(have) {
-				for _, b := range live {
-					if len(have[name]) == len(live)-1 && len(b.Endpoints) > 0 && !slices.Contains(have[name], b.ID) {
-						r.add(ofBroker(b.ID), "broker %d is missing listener %s, which all other brokers have", b.ID, name)
-					}
-				}
-			}
-		},
-		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return startByHand([]int32{*f.Broker}, "add the listener to broker %d's server.properties and restart it", *f.Broker)
-		}),
+		Kind:     ListenerMismatch,
+		Severity: model.SeverityError,
+		Means:    "a broker is missing a listener that all the others have",
+		Many:     "brokers are missing a listener",
+		Needs:    state.LiveBrokers | state.Registrations,
+		Cluster:  findListenerMismatch,
+		Remedies: only(fixListenerMismatch),
 	},
 	{
-		Kind: NoFollowerInSync, Severity: model.SeverityError, Needs: state.LiveBrokers | state.Registrations | state.States,
-		Means: "no broker is in sync with any other, so all of them have the same problem",
-		Cluster: func(r *finder) {
-			if r.replication().nobodyInSync {
-				r.add(model.Finding{Brokers: r.view.Live()}, "no broker is in sync with any other")
-			}
-		},
-		Root: func(*model.Finding) string { return replicationRoot },
-		Remedies: []Proposer{fixed(then(
-			readLogs("look in a follower's server.log for a common cause: "+connectionFaults+" between all brokers", serverLog),
-			byHand("if the log shows no cause, compare topic_id in ZooKeeper with partition.metadata in the log directories; the topics "+
-				"may be newer than the brokers' data")))},
-		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{e.at(model.TopicsPath, "in every partition, only the leader is in sync", "")}
-		},
+		Kind:     NoFollowerInSync,
+		Severity: model.SeverityError,
+		Means:    "no broker is in sync with any other, so all of them have the same problem",
+		Needs:    state.LiveBrokers | state.Registrations | state.States,
+		Cluster:  findNoFollowerInSync,
+		Root:     func(*model.Finding) string { return replicationRoot },
+		Explain:  explainNoFollowerInSync,
+		Remedies: []Proposer{fixed(fixNoFollowerInSync())},
 	},
 	{
-		Kind: BrokerInNoISR, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.Registrations | state.States,
-		Means: "a broker is up but out of sync with every leader on other brokers", Many: "brokers are not in sync with any other broker",
-		Cluster: func(r *finder) {
-			for _, id := range r.view.Live() {
-				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
-					n := seen.behind[id]
-					how := "is up, but none of its follower replicas is in sync"
-					if r.isStarting(id) && r.firstStall(id) == nil {
-						how = "has just started and has not caught up yet"
-					}
-					detailed(r.add(ofBroker(id), "broker %d %s", id, how), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = cmp.Or(seen.root(), r.firstStall(id).root())
-				}
-			}
-		},
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject, x.Holds = "it is not in sync with any other broker", true
-			x.Evidence = append(x.Evidence, e.someStates(e.work(*f.Broker).lagging)...)
-			e.addLagCause(x, *f.Broker, e.work(*f.Broker).lagging)
-		},
-		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
-			_, remedies, all := adv.firstLagCause(*f.Broker, adv.work(*f.Broker).lagging)
-			if all {
-				return remedies
-			}
-			if adv.isStarting(*f.Broker) {
-				return append(remedies, waitFor(*f.Broker))
-			}
-			await := waitFor(*f.Broker)
-			if lagging := adv.work(*f.Broker).lagging; len(lagging) > 0 {
-				await = adv.awaitFollowers(lagging[0], *f.Broker)
-			}
-			return slices.Concat(remedies, adv.suspectLeaderOf(*f.Broker), []Plan{await, adv.restartStalled(*f.Broker)})
-		})},
+		Kind:     BrokerInNoISR,
+		Severity: model.SeverityWarning,
+		Means:    "a broker is up but out of sync with every leader on other brokers",
+		Many:     "brokers are not in sync with any other broker",
+		Needs:    state.LiveBrokers | state.Registrations | state.States,
+		Cluster:  findBrokerInNoISR,
+		Explain:  explainBrokerInNoISR,
+		Remedies: []Proposer{each(fixBrokerInNoISR)},
 	},
 	{
-		Kind: BrokerWithoutReplicas, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
-		Means: "a broker has no replicas while brokers with replicas are down; it may have come back with another id",
-		Many:  "brokers have no replicas while brokers with replicas are down",
-		Cluster: func(r *finder) {
-			for _, id := range r.idleBrokers() {
-				if down := r.downBefore(id); len(down) > 0 {
-					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: an old broker may have restarted with another id "+
-						"(check meta.properties)", id, brokers(down), is(len(down)))
-				}
-			}
-		},
+		Kind:     BrokerWithoutReplicas,
+		Severity: model.SeverityInfo,
+		Means:    "a broker has no replicas while brokers with replicas are down; it may have come back with another id",
+		Many:     "brokers have no replicas while brokers with replicas are down",
+		Needs:    state.LiveBrokers | state.TopicNames | state.Assignments,
+		Cluster:  findBrokerWithoutReplicas,
 		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return adv.restoreID(*f.Broker) })},
 	},
 	{
-		Kind: BrokerIdle, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
-		Means: "a broker has no replicas", Many: "brokers have no replicas",
-		Cluster: func(r *finder) {
-			for _, id := range r.idleBrokers() {
-				if len(r.downBefore(id)) == 0 {
-					r.add(ofBroker(id), "broker %d has no replicas: Kafka won't move existing partitions to it automatically", id)
-				}
-			}
-		},
-		Advice: "reassign partitions to it (kstate reassign)",
+		Kind:     BrokerIdle,
+		Severity: model.SeverityInfo,
+		Means:    "a broker has no replicas",
+		Many:     "brokers have no replicas",
+		Needs:    state.LiveBrokers | state.TopicNames | state.Assignments,
+		Cluster:  findBrokerIdle,
+		Advice:   "reassign partitions to it (kstate reassign)",
 	},
 	{
-		Kind: RackMissing, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.Registrations,
-		Means: "a broker has no rack but others do, so Kafka can't assign replicas for new topics", Many: "brokers have no rack, but others do",
-		Cluster: func(r *finder) {
-			live := r.view.Brokers()
-			racks := slices.ContainsFunc(live, func(b model.Broker) bool { return b.Rack != "" })
-			for _, b := range live {
-				if racks && b.Rack == "" && !r.hasUnparsableRegistration(b.ID) {
-					r.add(ofBroker(b.ID), "broker %d has no rack while other brokers do: Kafka won't create topics or partitions "+
-						"unless you assign the replicas yourself", b.ID)
-				}
-			}
-		},
-		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return startByHand([]int32{*f.Broker}, "set broker.rack on broker %d and restart it", *f.Broker)
-		}),
+		Kind:     RackMissing,
+		Severity: model.SeverityInfo,
+		Means:    "a broker has no rack but others do, so Kafka can't assign replicas for new topics",
+		Many:     "brokers have no rack, but others do",
+		Needs:    state.LiveBrokers | state.Registrations,
+		Cluster:  findRackMissing,
+		Remedies: only(fixRackMissing),
 	},
 	{
-		Kind: LogDirFailureNotified, Severity: model.SeverityWarning, Needs: state.Znodes,
-		Means: "a broker reported a failed log directory, but the controller has not read the notification yet",
-		Many:  "failed log directories were reported, but the controller has not read the notifications yet",
-		Cluster: func(r *finder) {
-			for _, n := range r.dirFailures() {
-				r.add(model.Finding{Broker: &n.broker, Path: n.path, Because: logDirRoot(n.broker)}, "broker %d reported a failed log "+
-					"directory, but the controller has not read the notification yet", n.broker)
-			}
-		},
-		Since: sinceItsZnode,
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject = "it reported a failed log directory; the affected replicas are unknown"
-			x.Evidence = []model.Evidence{e.at(f.Path, "an unread notification", "")}
-		},
+		Kind:     LogDirFailureNotified,
+		Severity: model.SeverityWarning,
+		Means:    "a broker reported a failed log directory, but the controller has not read the notification yet",
+		Many:     "failed log directories were reported, but the controller has not read the notifications yet",
+		Needs:    state.Znodes,
+		Cluster:  findLogDirFailureNotified,
+		Since:    sinceItsZnode,
+		Explain:  explainLogDirFailureNotified,
 		Remedies: only(repairItsLogDir),
 	},
 }
 
+func findBrokerDown(r *finder) {
+	newIDs := r.newIDs()
+
+	// A zombie is unregistered but still responds, and has a rule of its own.
+	for _, id := range slices.DeleteFunc(r.downBrokers(), r.isZombie) {
+		if message := r.runsElsewhere(id); message != "" {
+			r.add(ofBroker(id), "%s", message)
+			continue
+		}
+
+		f := r.add(ofBroker(id), "broker %d is down", id)
+		if reassigned := r.onlyTargetOf(id); reassigned != nil {
+			detailed(f, " or has never run: it appears only as the target in the reassignment of %s",
+				NamePartitions(reassigned))
+		} else if candidates := newIDs[id]; candidates != nil {
+			detailed(f, " or came back with another id: its logs are on %s (see kstate why broker %d)",
+				brokers(candidates), candidates[0])
+		} else {
+			detailed(f, "; it hosts %s", model.Plural(r.view.Hosts(id), "replica"))
+		}
+	}
+}
+
+func findBrokerDownInLogs(r *finder, frame *model.Frame) {
+	for _, b := range frame.Brokers {
+		if b.State == model.BrokerDead {
+			r.add(ofBroker(b.ID), "broker %d is down", b.ID)
+		}
+	}
+}
+
+// brokerAsRoot is a Rule.Root that makes f the cause of the findings that are due to its broker being down.
 func brokerAsRoot(f *model.Finding) string { return because(*f.Broker) }
+
+func findBrokerZnodeUnparsable(r *finder) {
+	for _, bad := range r.undecodable(model.BrokerZnode) {
+		id := model.ParsePath(bad.Path).Broker
+		r.add(model.Finding{Path: bad.Path, Broker: &id},
+			"broker %d's registration cannot be read; the broker is registered and may be running", id)
+	}
+}
+
+func explainBrokerZnodeUnparsable(_ *explainer, _ *model.Finding, cause *model.Cause) {
+	cause.Subject = "its registration cannot be read, and no other broker can become the controller while it is there"
+	cause.Holds = true
+}
+
+func findBrokerIDNotInteger(r *finder) {
+	for _, z := range r.kept().below[model.BrokerIDsPath] {
+		if _, ok := model.ParseID(model.ChildName(z.Path)); !ok {
+			r.add(ofZnode(z.Path), "%s is not a broker id: no controller can start until you delete it", z.Path)
+		}
+	}
+}
+
+func findBrokerZnodePersistent(r *finder) {
+	for _, z := range r.znodesOf(model.BrokerZnode) {
+		if z.Err == "" && z.Stat.EphemeralOwner == 0 {
+			id := model.ParsePath(z.Path).Broker
+			r.add(model.Finding{Path: z.Path, Broker: &id},
+				"broker %d's registration is not tied to a session and won't expire", id)
+		}
+	}
+}
+
+func findDuplicateEndpoint(r *finder) {
+	brokersAt := map[string][]int32{}
+	for _, b := range r.view.Brokers() {
+		for _, endpoint := range b.Endpoints {
+			address := fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port)
+			if !slices.Contains(brokersAt[address], b.ID) {
+				brokersAt[address] = append(brokersAt[address], b.ID)
+			}
+		}
+	}
+
+	for _, address := range sorted(brokersAt) {
+		if ids := brokersAt[address]; len(ids) > 1 {
+			r.add(model.Finding{Brokers: ids, Endpoint: address}, "%s have the same address, %s", brokers(ids), address)
+		}
+	}
+}
+
+func explainDuplicateEndpoint(e *explainer, f *model.Finding, cause *model.Cause) {
+	cause.Subject = f.Text + ", so requests for one reach the other"
+	cause.Holds = true
+
+	cause.Evidence = nil
+	for _, id := range f.Brokers {
+		cause.Evidence = append(cause.Evidence, e.registration(id, e.view.Broker(id)))
+	}
+}
+
+func findListenerMismatch(r *finder) {
+	live := r.view.Brokers()
+	brokersWith := map[string][]int32{} // by listener name
+	for _, b := range live {
+		for _, endpoint := range b.Endpoints {
+			if !slices.Contains(brokersWith[endpoint.Listener], b.ID) {
+				brokersWith[endpoint.Listener] = append(brokersWith[endpoint.Listener], b.ID)
+			}
+		}
+	}
+
+	// Report a listener only if exactly one broker lacks it.
+	for _, listener := range sorted(brokersWith) {
+		ids := brokersWith[listener]
+		if len(ids) != len(live)-1 {
+			continue
+		}
+		for _, b := range live {
+			if len(b.Endpoints) > 0 && !slices.Contains(ids, b.ID) {
+				r.add(ofBroker(b.ID), "broker %d is missing listener %s, which all other brokers have", b.ID, listener)
+			}
+		}
+	}
+}
+
+func fixListenerMismatch(_ *adviser, f *model.Finding) Plan {
+	id := *f.Broker
+	return startByHand([]int32{id}, "add the listener to broker %d's server.properties and restart it", id)
+}
+
+func findNoFollowerInSync(r *finder) {
+	if r.replication().nobodyInSync {
+		r.add(model.Finding{Brokers: r.view.Live()}, "no broker is in sync with any other")
+	}
+}
+
+func explainNoFollowerInSync(e *explainer, _ *model.Finding, cause *model.Cause) {
+	cause.Evidence = []model.Evidence{e.at(model.TopicsPath, "in every partition, only the leader is in sync", "")}
+}
+
+func fixNoFollowerInSync() Plan {
+	return then(
+		readLogs("look in a follower's server.log for a common cause: "+connectionFaults+" between all brokers", serverLog),
+		byHand("if the log shows no cause, compare topic_id in ZooKeeper with partition.metadata in the log directories; "+
+			"the topics may be newer than the brokers' data"),
+	)
+}
+
+func findBrokerInNoISR(r *finder) {
+	for _, id := range r.view.Live() {
+		replication := r.replication()
+		behind := replication.behind[id]
+		if behind == 0 || replication.synced[id] {
+			continue
+		}
+
+		problem := "is up, but none of its follower replicas is in sync"
+		if r.isStarting(id) && r.firstStall(id) == nil {
+			problem = "has just started and has not caught up yet"
+		}
+		f := r.add(ofBroker(id), "broker %d %s", id, problem)
+		detailed(f, "; %s %s behind", model.Plural(behind, "replica"), is(behind))
+
+		// Blame a cluster-wide replication failure if there is one, or else this broker's first stall.
+		f.Because = cmp.Or(replication.root(), r.firstStall(id).root())
+	}
+}
+
+func explainBrokerInNoISR(e *explainer, f *model.Finding, cause *model.Cause) {
+	lagging := e.work(*f.Broker).lagging
+	cause.Subject = "it is not in sync with any other broker"
+	cause.Holds = true
+	cause.Evidence = append(cause.Evidence, e.someStates(lagging)...)
+	e.addLagCause(cause, *f.Broker, lagging)
+}
+
+func fixBrokerInNoISR(adv *adviser, f *model.Finding) []Plan {
+	id := *f.Broker
+	lagging := adv.work(id).lagging
+
+	_, remedies, fullyExplained := adv.firstLagCause(id, lagging)
+	if fullyExplained {
+		return remedies
+	}
+	if adv.isStarting(id) {
+		return append(remedies, waitFor(id))
+	}
+
+	// Some of the lag has no known cause. Suggest examining the leader, waiting, and finally a restart.
+	await := waitFor(id)
+	if len(lagging) > 0 {
+		await = adv.awaitFollowers(lagging[0], id)
+	}
+	return slices.Concat(remedies, adv.suspectLeaderOf(id), []Plan{await, adv.restartStalled(id)})
+}
+
+// findBrokerWithoutReplicas reports each broker without replicas that may be a dead broker under a
+// new ID, because it may have registered after that broker died. findBrokerIdle reports the others.
+func findBrokerWithoutReplicas(r *finder) {
+	for _, id := range r.idleBrokers() {
+		if down := r.downBefore(id); len(down) > 0 {
+			r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: "+
+				"an old broker may have restarted with another id (check meta.properties)",
+				id, brokers(down), is(len(down)))
+		}
+	}
+}
+
+func findBrokerIdle(r *finder) {
+	for _, id := range r.idleBrokers() {
+		if len(r.downBefore(id)) == 0 {
+			r.add(ofBroker(id), "broker %d has no replicas: Kafka won't move existing partitions to it automatically", id)
+		}
+	}
+}
+
+func findRackMissing(r *finder) {
+	live := r.view.Brokers()
+	usesRacks := slices.ContainsFunc(live, func(b model.Broker) bool { return b.Rack != "" })
+	if !usesRacks {
+		return
+	}
+
+	for _, b := range live {
+		if b.Rack == "" && !r.hasUnparsableRegistration(b.ID) {
+			r.add(ofBroker(b.ID), "broker %d has no rack while other brokers do: "+
+				"Kafka won't create topics or partitions unless you assign the replicas yourself", b.ID)
+		}
+	}
+}
+
+func fixRackMissing(_ *adviser, f *model.Finding) Plan {
+	id := *f.Broker
+	return startByHand([]int32{id}, "set broker.rack on broker %d and restart it", id)
+}
+
+func findLogDirFailureNotified(r *finder) {
+	for _, failure := range r.dirFailures() {
+		r.add(model.Finding{Broker: &failure.broker, Path: failure.path, Because: logDirRoot(failure.broker)},
+			"broker %d reported a failed log directory, but the controller has not read the notification yet",
+			failure.broker)
+	}
+}
+
+func explainLogDirFailureNotified(e *explainer, f *model.Finding, cause *model.Cause) {
+	cause.Subject = "it reported a failed log directory; the affected replicas are unknown"
+	cause.Evidence = []model.Evidence{e.at(f.Path, "an unread notification", "")}
+}

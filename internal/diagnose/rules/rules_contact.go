@@ -8,138 +8,212 @@ import (
 	"kstate/model"
 )
 
-// Kinds of findings about brokers that are up for ZooKeeper, and not for their clients or the controller.
+// Kinds of findings about brokers that are registered in ZooKeeper but out of contact with their
+// clients or the controller.
 const (
 	BrokerSilent        Kind = BrokerNotAnswering
 	ListenerUnreachable Kind = "listener-unreachable"
 	BrokerMetadataStale Kind = "broker-metadata-stale"
 )
 
-// BrokerOutOfAction are the kinds of findings about a broker that can't take over from another one.
+// BrokerOutOfAction lists the kinds of findings that mean that a broker can't take over from another one.
 var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadataStale, BrokerStopping}
 
+// contactRules work mainly from the brokers' responses to kstate's queries. knownCluster.brokerFault
+// decides whether a broker counts as silent or as unreachable.
 var contactRules = []Rule{
 	{
-		Kind: BrokerSilent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a registered broker accepts connections but doesn't respond to client requests. The dashboard " +
-			"also warns when a broker has not responded to kstate's own controller for 10 s",
-		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			if r.brokerFault(id) != BrokerSilent {
-				return
-			}
-			f := r.add(ofListener(id, b), "broker %d accepts connections but is not responding", id)
-			detailed(f, "; it leads %s%s", model.Plural(r.view.Leads(id), "partition"), r.ifController(id, ", and it is the controller, so no leader or ISR can change"))
-		}),
-		Frame: func(r *finder, f *model.Frame) {
-			for i := range f.Channels {
-				if id := f.Channels[i].Broker; f.Controller.Self && f.Channels[i].Silent(f.Now) > 0 {
-					r.add(ofBroker(id), "broker %d is up but is not responding to the controller", id).Severity = model.SeverityWarning
-				}
-			}
-		},
-		Root: kindAndBrokerAsRoot,
-		Explain: ofItsAnswer(func(_ *explainer, id int32, b *state.BrokerAnswer, x *model.Cause) {
-			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "%s at %s", b.Err, b.Address))
-		}),
-		Remedies: []Proposer{each((*adviser).awaitStart), each(func(adv *adviser, f *model.Finding) []Plan {
-			return []Plan{then(findCause(*f.Broker, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog),
-				adv.restart(*f.Broker).adding(" if it stays unresponsive, forcibly if necessary")).withoutTrial()}
-		})},
-		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
-			return []Plan{adv.restart(*f.Broker).adding(" if it is hung")}
-		},
+		Kind:     BrokerSilent,
+		Severity: model.SeverityError,
+		Means: "with `--ask-brokers`: a registered broker accepts connections but doesn't respond to client requests. " +
+			"The dashboard also warns when a broker has not responded to kstate's own controller for 10 s",
+		Needs:         state.Znodes | state.LiveBrokers,
+		Cluster:       eachAnswer(findBrokerSilent),
+		Frame:         findBrokerSilentInFrame,
+		Root:          kindAndBrokerAsRoot,
+		Explain:       ofItsAnswer(explainBrokerSilent),
+		Remedies:      []Proposer{each((*adviser).awaitStart), each(fixBrokerSilent)},
+		FrameRemedies: fixBrokerSilentInFrame,
 	},
 	{
-		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a registered broker's advertised address refuses connections, times out while other brokers " +
-			"respond, can't be resolved or routed, leads to another broker, or is the only one to fail TLS or authentication. This " +
-			"is the view from kstate's machine; others may still reach it",
-		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session expires")
-			switch {
-			case r.brokerFault(id) != ListenerUnreachable:
-			case r.stopped(id):
-				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it previously responded at %s%s", b.Address, role)
-			case r.hungOrFirewalled(id):
-				f := r.add(ofListener(id, b), "broker %d is hung or behind a firewall", id)
-				detailed(f, ": connections to %s time out while other brokers respond; it leads %s%s", b.Address,
-					model.Plural(r.view.Leads(id), "partition"), r.ifController(id, ", and it is the controller"))
-			default:
-				detailed(r.add(ofListener(id, b), "%s", r.mayLead(id).Why), ", which it advertises for listener %s: %s%s", b.Listener, b.Err, role)
-			}
-		}),
-		Root: kindAndBrokerAsRoot,
-		Explain: ofItsAnswer(func(_ *explainer, id int32, b *state.BrokerAnswer, x *model.Cause) {
-			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
-		}),
+		Kind:     ListenerUnreachable,
+		Severity: model.SeverityWarning,
+		Means: "with `--ask-brokers`: a registered broker's advertised address refuses connections, " +
+			"times out while other brokers respond, can't be resolved or routed, leads to another broker, " +
+			"or is the only one to fail TLS or authentication. " +
+			"This is the view from kstate's machine; others may still reach it",
+		Needs:    state.Znodes | state.LiveBrokers,
+		Cluster:  eachAnswer(findListenerUnreachable),
+		Root:     kindAndBrokerAsRoot,
+		Explain:  ofItsAnswer(explainListenerUnreachable),
 		Remedies: []Proposer{each((*adviser).awaitStart), each((*adviser).reachListener)},
 	},
 	{
-		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a broker is giving clients stale metadata or naming the wrong controller. Either the " +
-			"controller's requests aren't reaching it or it is ignoring them (a warning during the first 30 seconds, when it may only be busy)",
-		Many:    "brokers are not hearing from the controller",
-		Cluster: eachAnswer(checkStale),
-		Root: func(f *model.Finding) string {
-			if f.Because != "" {
-				return ""
-			}
-			return kindAndBrokerAsRoot(f)
-		},
-		Explain: ofItsAnswer(func(e *explainer, id int32, _ *state.BrokerAnswer, x *model.Cause) {
-			x.Holds, x.Evidence = true, nil
-			if named, other := e.znodes.OtherController(id); other {
-				x.Evidence = append(x.Evidence, says(id, "the controller is broker %d", named), e.controllerEvidence())
-			}
-			stale := e.znodes.StaleOn(id)
-			for i := range stale[:min(len(stale), FewLines)] {
-				x.Evidence = append(x.Evidence, says(id, "%s", describeReported(&stale[i])), e.stateEvidence(stale[i].TopicPartition()))
-			}
-		}),
+		Kind:     BrokerMetadataStale,
+		Severity: model.SeverityError,
+		Means: "with `--ask-brokers`: a broker is giving clients stale metadata or naming the wrong controller. " +
+			"Either the controller's requests aren't reaching it or it is ignoring them " +
+			"(a warning during the first 30 seconds, when it may only be busy)",
+		Many:     "brokers are not hearing from the controller",
+		Needs:    state.Znodes | state.LiveBrokers,
+		Cluster:  eachAnswer(findBrokerMetadataStale),
+		Root:     brokerMetadataStaleRoot,
+		Explain:  ofItsAnswer(explainBrokerMetadataStale),
 		Remedies: []Proposer{each((*adviser).updateStale)},
 	},
 }
 
-func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
+func findBrokerSilent(r *finder, id int32, response *state.BrokerAnswer) {
+	if r.brokerFault(id) != BrokerSilent {
+		return
+	}
+
+	controllerNote := r.ifController(id, ", and it is the controller, so no leader or ISR can change")
+	f := r.add(ofListener(id, response), "broker %d accepts connections but is not responding", id)
+	detailed(f, "; it leads %s%s", model.Plural(r.view.Leads(id), "partition"), controllerNote)
+}
+
+// findBrokerSilentInFrame reports the brokers that aren't responding to kstate while it is the controller.
+func findBrokerSilentInFrame(r *finder, frame *model.Frame) {
+	if !frame.Controller.Self {
+		return
+	}
+
+	for i := range frame.Channels {
+		channel := &frame.Channels[i]
+		if channel.Silent(frame.Now) > 0 {
+			id := channel.Broker
+			f := r.add(ofBroker(id), "broker %d is up but is not responding to the controller", id)
+			f.Severity = model.SeverityWarning
+		}
+	}
+}
+
+func explainBrokerSilent(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
+	cause.Holds = true
+	cause.Evidence = append(cause.Evidence, says(id, "%s at %s", response.Err, response.Address))
+}
+
+func fixBrokerSilent(adv *adviser, f *model.Finding) []Plan {
+	id := *f.Broker
+	diagnose := findCause(id, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog)
+	restart := adv.restart(id).adding(" if it stays unresponsive, forcibly if necessary")
+	return []Plan{then(diagnose, restart).withoutTrial()}
+}
+
+func fixBrokerSilentInFrame(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
+	return []Plan{adv.restart(*f.Broker).adding(" if it is hung")}
+}
+
+func findListenerUnreachable(r *finder, id int32, response *state.BrokerAnswer) {
+	if r.brokerFault(id) != ListenerUnreachable {
+		return
+	}
+
+	about := ofListener(id, response)
+	controllerNote := r.ifController(id,
+		"; it is the controller, so if it has died, no leader or ISR can change until its session expires")
+
+	switch {
+	case r.stopped(id):
+		f := r.add(about, "%s", stoppedText(id))
+		detailed(f, ": it previously responded at %s%s", response.Address, controllerNote)
+	case r.hungOrFirewalled(id):
+		f := r.add(about, "broker %d is hung or behind a firewall", id)
+		detailed(f, ": connections to %s time out while other brokers respond; it leads %s%s",
+			response.Address,
+			model.Plural(r.view.Leads(id), "partition"),
+			r.ifController(id, ", and it is the controller"))
+	default:
+		f := r.add(about, "%s", r.mayLead(id).Why)
+		detailed(f, ", which it advertises for listener %s: %s%s", response.Listener, response.Err, controllerNote)
+	}
+}
+
+func explainListenerUnreachable(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
+	cause.Holds = true
+	cause.Evidence = append(cause.Evidence, says(id, "no connection to %s: %s", response.Address, response.Err))
+}
+
+func findBrokerMetadataStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	if !r.isStale(id) {
 		return
 	}
-	names := partitionNames(partitionsOfReports(r.znodes.StaleOn(id)))
+	stalePartitions := partitionNames(partitionsOfReports(r.znodes.StaleOn(id)))
 	controller := r.status().ID
-	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d is not hearing from the controller", id)
+
+	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: stalePartitions}},
+		"broker %d is not hearing from the controller", id)
 	if controller != id && r.view.IsLive(controller) {
 		f.Brokers = []int32{id, controller}
 	}
-	var signs []string
-	if named, other := r.znodes.OtherController(id); other {
-		signs = append(signs, fmt.Sprintf("it thinks broker %d is the controller, but ZooKeeper says broker %d", named, controller))
-	}
-	if len(names) > 0 {
-		count := model.Plural(len(names), "partition")
-		if r.answers().Sampled {
-			count = "at least " + count
-		}
-		signs = append(signs, fmt.Sprintf("it is giving clients stale metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", ")))
-	}
-	detailed(f, ": %s", strings.Join(signs, "; "))
+	detailed(f, ": %s", r.describeStaleMetadata(id, stalePartitions))
+
+	// Add the likely reason, if there is one.
 	if r.protocolTooNewFor(controller, id) {
 		f.Text += ", because " + r.protocolText(id)
 	} else if r.mayBeBusy(id) {
 		f.Text += "; it is only seconds behind and may just be busy"
 		f.Severity = model.SeverityWarning
 	}
+
+	// Link the finding to its cause, unless that would be the finding itself.
 	if root := r.firstOutOfAction(id); root != rootOf(BrokerMetadataStale, id) {
 		f.Because = root
 	}
 }
 
+// describeStaleMetadata lists the signs that broker id isn't hearing from the controller.
+func (r *finder) describeStaleMetadata(id int32, stalePartitions []string) string {
+	var signs []string
+	if believed, differs := r.znodes.OtherController(id); differs {
+		signs = append(signs, fmt.Sprintf("it thinks broker %d is the controller, but ZooKeeper says broker %d",
+			believed, r.status().ID))
+	}
+
+	if len(stalePartitions) > 0 {
+		count := model.Plural(len(stalePartitions), "partition")
+		if r.answers().Sampled {
+			count = "at least " + count
+		}
+		signs = append(signs, fmt.Sprintf("it is giving clients stale metadata for %s (%s)",
+			count, model.FirstOf(stalePartitions, FewLines, ", ")))
+	}
+	return strings.Join(signs, "; ")
+}
+
+// brokerMetadataStaleRoot is a Rule.Root that makes f a root cause only if it has no cause itself.
+func brokerMetadataStaleRoot(f *model.Finding) string {
+	if f.Because != "" {
+		return ""
+	}
+	return kindAndBrokerAsRoot(f)
+}
+
+// explainBrokerMetadataStale pairs the broker's outdated claims with the znodes that contradict them.
+func explainBrokerMetadataStale(e *explainer, id int32, _ *state.BrokerAnswer, cause *model.Cause) {
+	cause.Holds = true
+	cause.Evidence = nil
+
+	if believed, differs := e.znodes.OtherController(id); differs {
+		claim := says(id, "the controller is broker %d", believed)
+		cause.Evidence = append(cause.Evidence, claim, e.controllerEvidence())
+	}
+
+	stale := e.znodes.StaleOn(id)
+	for i := range min(len(stale), FewLines) {
+		claim := says(id, "%s", describeReported(&stale[i]))
+		cause.Evidence = append(cause.Evidence, claim, e.stateEvidence(stale[i].TopicPartition()))
+	}
+}
+
 // eachAnswer returns a Rule.Cluster function that calls check for each broker that was queried and
 // hasn't restarted since.
-func eachAnswer(check func(r *finder, id int32, b *state.BrokerAnswer)) func(*finder) {
+func eachAnswer(check func(r *finder, id int32, response *state.BrokerAnswer)) func(*finder) {
 	return func(r *finder) {
 		for _, id := range r.answers().IDs() {
-			if b := r.answer(id); b != nil {
-				check(r, id, b)
+			if response := r.answer(id); response != nil {
+				check(r, id, response)
 			}
 		}
 	}
@@ -149,8 +223,9 @@ func stoppedText(id int32) string {
 	return fmt.Sprintf("broker %d has stopped responding and is probably dead", id)
 }
 
-func ofListener(id int32, b *state.BrokerAnswer) model.Finding {
-	return model.Finding{Broker: &id, Reported: &model.Reported{Listener: b.Listener, Address: b.Address}}
+// ofListener returns a finding about the listener on which kstate queried broker id.
+func ofListener(id int32, response *state.BrokerAnswer) model.Finding {
+	return model.Finding{Broker: &id, Reported: &model.Reported{Listener: response.Listener, Address: response.Address}}
 }
 
 // says returns evidence attributed to a broker's response.
@@ -158,18 +233,20 @@ func says(broker int32, format string, args ...any) model.Evidence {
 	return model.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
 }
 
-func describeReported(b *state.ReportedPartition) string {
-	if b.Missing {
-		return "it does not know about " + b.TopicPartition().String()
+// describeReported describes a broker's metadata for one partition, leaving out what is unknown.
+func describeReported(reported *state.ReportedPartition) string {
+	if reported.Missing {
+		return "it does not know about " + reported.TopicPartition().String()
 	}
-	text := fmt.Sprintf("%s has leader %d", b.TopicPartition(), b.Leader)
-	if b.Epoch != state.Unknown {
-		text += fmt.Sprintf(", leader epoch %d", b.Epoch)
+
+	text := fmt.Sprintf("%s has leader %d", reported.TopicPartition(), reported.Leader)
+	if reported.Epoch != state.Unknown {
+		text += fmt.Sprintf(", leader epoch %d", reported.Epoch)
 	}
-	if !b.HidesISR() {
-		text += ", ISR " + model.IDsOrNone(b.ISR)
+	if !reported.HidesISR() {
+		text += ", ISR " + model.IDsOrNone(reported.ISR)
 	}
-	return text + ", replicas " + model.IDsOrNone(b.Replicas)
+	return text + ", replicas " + model.IDsOrNone(reported.Replicas)
 }
 
 // ifController returns text if broker id is the controller, and "" otherwise.
