@@ -8,27 +8,38 @@ import (
 	"kstate/model"
 )
 
-// This file brings back brokers that are down. Two things can lose records then, and the ISRs show both: a replica
-// that is not in sync is elected before one that is has started; or one in sync returns with an empty disk and leads.
+// This file plans how to start dead brokers without losing records. There are two dangers, and the
+// ISRs of the offline partitions show both:
+//
+//   - An out-of-sync replica may be elected before an in-sync one has started. startOrder avoids this.
+//     For example, if a partition allows unclean election and has replicas 1 and 2 but only 2 in its
+//     ISR, then broker 2 must be up before broker 1 starts.
+//   - An in-sync replica may return with an empty disk and become the leader, so that the others
+//     truncate their logs. kstate can't see a dead broker's disk, so bringBack covers each case.
 
 // A leaderless describes an offline partition and the dead brokers whose start order affects its
 // next election.
 type leaderless struct {
 	model.TopicPartition
 	replicas []int32
-	holders  []int32 // in sync, and down
-	overdue  bool    // another one in sync is up, and the controller has not elected it
-	anyUp    bool    // a replica is up, in sync or not
-	// rivals are the brokers whose start may cause an unclean election, as long as no holder is up.
+
+	// holders are the dead brokers in the ISR, which hold all the records unless they lost their disks.
+	holders []int32
+	// rivals are the dead brokers whose start may cause an unclean election, as long as no holder is up.
 	rivals []int32
+
+	overdue bool // an in-sync replica is up, but the controller hasn't elected it
+	anyUp   bool // some replica is up, whether or not it is in sync
 }
 
 // needsUncleanElection reports whether the partition has several replicas but can't get a leader
 // from its ISR, no matter which brokers start.
-func (x leaderless) needsUncleanElection() bool {
-	return len(x.holders) == 0 && !x.overdue && len(x.replicas) > 1
+func (p leaderless) needsUncleanElection() bool {
+	return len(p.holders) == 0 && !p.overdue && len(p.replicas) > 1
 }
 
+// findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
+// Use adv.leaderlessPartitions, which caches the result.
 func (adv *adviser) findLeaderless() []leaderless {
 	list := make([]leaderless, 0, adv.view.OfflinePartitionCount)
 	down := adv.downBrokers()
@@ -36,29 +47,42 @@ func (adv *adviser) findLeaderless() []leaderless {
 		if t.PartitionCounts[model.OfflinePartition] == 0 || adv.view.IsQueued(t.Name) {
 			continue
 		}
-		unclean := adv.mayBeUnclean(t.Name)
+		mayBeUnclean := adv.mayBeUnclean(t.Name)
+
 		for n, p := range t.Partitions() {
 			if p.Leadership == nil || p.State != model.OfflinePartition {
 				continue
 			}
 			tp := model.TP(t.Name, n)
-			x := leaderless{TopicPartition: tp, replicas: p.Assignment.Replicas, holders: adv.downOf(adv.returning(p)), overdue: adv.inSyncIsUp(tp)}
-			x.anyUp = len(adv.onlineReplicas(tp)) > 0
-			switch {
-			case !unclean || x.overdue || len(x.replicas) < 2:
-			case x.anyUp: // the controller looks for leaders whenever any broker starts
-				x.rivals = model.Without(down, x.holders)
-			case !adv.view.ShowsWhoIsDown() && len(x.holders) < len(x.replicas): // one of the others may be up
-				x.rivals = model.Without(down, x.holders)
-			default:
-				x.rivals = adv.downOf(model.Without(x.replicas, x.holders))
+			offline := leaderless{
+				TopicPartition: tp,
+				replicas:       p.Assignment.Replicas,
+				holders:        adv.downOf(adv.returning(p)),
+				overdue:        adv.inSyncIsUp(tp),
+				anyUp:          len(adv.onlineReplicas(tp)) > 0,
 			}
-			list = append(list, x)
+			if mayBeUnclean && !offline.overdue && len(offline.replicas) > 1 {
+				offline.rivals = adv.rivalsOf(&offline, down)
+			}
+			list = append(list, offline)
 		}
 	}
 	return list
 }
 
+// rivalsOf returns the dead brokers whose start may cause an unclean election for a partition that
+// allows one. The argument down lists all dead brokers.
+func (adv *adviser) rivalsOf(p *leaderless, down []int32) []int32 {
+	// The controller looks for leaders whenever any broker starts. So if an out-of-sync replica is up,
+	// or may be, even a broker that doesn't host the partition can set off its election.
+	outOfSyncMayBeUp := !adv.view.ShowsWhoIsDown() && len(p.holders) < len(p.replicas)
+	if p.anyUp || outOfSyncMayBeUp {
+		return model.Without(down, p.holders)
+	}
+	return adv.downOf(model.Without(p.replicas, p.holders))
+}
+
+// overlap reports whether a and b have a broker in common.
 func overlap(a, b []int32) bool {
 	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
 }
@@ -68,16 +92,24 @@ func overlap(a, b []int32) bool {
 // or if one must start before the other.
 func (adv *adviser) startGroup(ids []int32) []int32 {
 	group := adv.downOf(ids)
-	for size := 0; size < len(group); {
-		size = len(group)
-		lacks := func(id int32) bool { return !slices.Contains(group, id) && !adv.view.IsLiveOrShuttingDown(id) }
-		for _, x := range adv.leaderlessPartitions() {
-			linked := overlap(x.replicas, group) || overlap(x.rivals, group)
-			if linked && len(x.holders) > 0 && (slices.ContainsFunc(x.replicas, lacks) || slices.ContainsFunc(x.rivals, lacks)) {
-				group = adv.downOf(slices.Concat(group, x.replicas, x.rivals))
+	isLeftOut := func(id int32) bool { return !slices.Contains(group, id) && !adv.view.IsLiveOrShuttingDown(id) }
+
+	// A new member may link the group to further partitions, so repeat until it stops growing.
+	previousSize := 0
+	for len(group) > previousSize {
+		previousSize = len(group)
+		for _, p := range adv.leaderlessPartitions() {
+			linked := overlap(p.replicas, group) || overlap(p.rivals, group)
+			if !linked || len(p.holders) == 0 {
+				continue
+			}
+			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.rivals, isLeftOut) {
+				group = adv.downOf(slices.Concat(group, p.replicas, p.rivals))
 			}
 		}
 	}
+
+	// A broker with an unparsable registration looks dead, but may be running.
 	return slices.DeleteFunc(group, adv.hasUnparsableRegistration)
 }
 
@@ -86,51 +118,66 @@ func (adv *adviser) startGroup(ids []int32) []int32 {
 // could trigger such an election. It always finds a safe order if one exists, because starting one
 // broker never makes another unsafe. If none exists, the second result lists the partitions for
 // which unclean election must be disabled.
-func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []model.TopicPartition) {
-	var guarded []*leaderless
-	for i := range waiting {
-		switch x := &waiting[i]; {
-		case !overlap(x.rivals, ids):
-		case overlap(x.holders, ids):
-			guarded = append(guarded, x)
-		default:
-			exposed = append(exposed, x.TopicPartition)
+func startOrder(ids []int32, offline []leaderless) (stages [][]int32, exposed []model.TopicPartition) {
+	// The order matters to a partition if one of its rivals is to start. It can protect the partition
+	// only if one of its holders is to start too.
+	var awaitingHolder []*leaderless
+	for i := range offline {
+		p := &offline[i]
+		if !overlap(p.rivals, ids) {
+			continue
+		}
+		if overlap(p.holders, ids) {
+			awaitingHolder = append(awaitingHolder, p)
+		} else {
+			exposed = append(exposed, p.TopicPartition)
 		}
 	}
-	for len(ids) > 0 {
-		stage := slices.Clone(ids)
-		for _, x := range guarded {
-			stage = slices.DeleteFunc(stage, func(id int32) bool { return slices.Contains(x.rivals, id) })
+
+	for remaining := ids; len(remaining) > 0; {
+		// The next stage has every broker that isn't a rival in a partition that still awaits a holder.
+		stage := slices.Clone(remaining)
+		for _, p := range awaitingHolder {
+			stage = slices.DeleteFunc(stage, func(id int32) bool { return slices.Contains(p.rivals, id) })
 		}
+
+		// If no broker is safe to start, give up on those partitions and start all the rest together.
 		if len(stage) == 0 {
-			for _, x := range guarded {
-				exposed = append(exposed, x.TopicPartition)
+			for _, p := range awaitingHolder {
+				exposed = append(exposed, p.TopicPartition)
 			}
-			stage = ids
+			stage = remaining
 		}
+
 		stages = append(stages, stage)
-		ids = model.Without(ids, stage)
-		guarded = slices.DeleteFunc(guarded, func(x *leaderless) bool { return overlap(x.holders, stage) })
+		remaining = model.Without(remaining, stage)
+		awaitingHolder = slices.DeleteFunc(awaitingHolder, func(p *leaderless) bool {
+			return overlap(p.holders, stage)
+		})
 	}
 	return stages, exposed
 }
 
 // startInOrder returns a plan that starts the given brokers in an order that avoids unclean
 // elections in the given offline partitions. It assumes that the brokers still have their data.
-func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
-	stages, exposed := startOrder(ids, waiting)
+func (adv *adviser) startInOrder(ids []int32, offline []leaderless) Plan {
+	stages, exposed := startOrder(ids, offline)
 	plan := adv.disableUnclean(topicsOf(exposed))
+
+	// A stage reads, at its longest, "start broker 2 if it is down, and wait until it is up".
 	for i, stage := range stages {
 		plan = then(plan, start(stage...))
-		pronoun, and := byNumber(stage, "it is", "they are"), " and"
+		theyAre := byNumber(stage, "it is", "they are")
+		conjunction := " and"
 		if !adv.view.ShowsWhoIsDown() {
-			plan = plan.adding(" if %s down", pronoun)
-			and = ", and"
+			plan = plan.adding(" if %s down", theyAre)
+			conjunction = ", and"
 		}
 		if i < len(stages)-1 {
-			plan = plan.adding("%s wait until %s up", and, pronoun)
+			plan = plan.adding("%s wait until %s up", conjunction, theyAre)
 		}
 	}
+
 	if len(stages) > FewLines {
 		return plan.noting("the order matters only if unclean election is enabled for the brokers or a topic")
 	}
@@ -143,44 +190,58 @@ func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 func (adv *adviser) bringBack(group []int32) Plan {
 	plan := adv.startInOrder(group, adv.leaderlessPartitions())
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !adv.holdsLastCopy(id) })
+
+	// If no broker holds the last copy of a partition, the state of the disks doesn't matter.
 	if len(holders) == 0 {
 		plan.Else = adv.ifNeverRan(group)
 		if slices.Contains(group, lastStaticID) {
-			plan = plan.noting(fmt.Sprintf("only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
+			plan = plan.noting(fmt.Sprintf(
+				"only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
 		}
 		return plan
 	}
+
+	// In the first case, all holders still have their data.
 	plan = ifDisks(plan, holders, nil)
 	if len(holders) == len(group) {
 		plan.trailing = byNumber(group, "if it still has its data", "if they still have their data")
 	}
-	group = slices.DeleteFunc(slices.Clone(group), adv.canStayDown)
 	cases := []Plan{plan}
-	switch len(holders) {
-	case 1:
-	case 2:
+
+	// In the next cases, only some of them do.
+	needed := slices.DeleteFunc(slices.Clone(group), adv.canStayDown)
+	if len(holders) == 2 {
 		first, second := holders[:1], holders[1:]
-		cases = append(cases, ifDisks(adv.replaceDisks(group, first), second, first), ifDisks(adv.replaceDisks(group, second), first, second))
-	default:
+		firstLost := ifDisks(adv.replaceDisks(needed, first), second, first)
+		secondLost := ifDisks(adv.replaceDisks(needed, second), first, second)
+		cases = append(cases, firstLost, secondLost)
+	} else if len(holders) > 2 {
 		cases = append(cases, adv.startSurvivors(holders)...)
 	}
-	return firstCase(append(cases, ifDisks(adv.replaceDisks(group, holders), nil, holders))...)
+
+	// In the last case, none does.
+	cases = append(cases, ifDisks(adv.replaceDisks(needed, holders), nil, holders))
+	return firstCase(cases...)
 }
 
 // canStayDown reports whether a recovery can go ahead without the broker. That is the case if the
 // broker may never have run and hosts no offline partition.
 func (adv *adviser) canStayDown(id int32) bool {
-	needs := func(x leaderless) bool { return slices.Contains(x.replicas, id) }
-	return adv.onlyTargetOf(id) != nil && !slices.ContainsFunc(adv.leaderlessPartitions(), needs)
+	isOnBroker := func(p leaderless) bool { return slices.Contains(p.replicas, id) }
+	return adv.onlyTargetOf(id) != nil && !slices.ContainsFunc(adv.leaderlessPartitions(), isOnBroker)
 }
 
 // holdsLastCopy reports whether a dead broker is in the ISR of a replicated offline partition, so
 // that it could become the leader with whatever is on its disk. If the disk is empty, the other
 // replicas would truncate all their records.
 func (adv *adviser) holdsLastCopy(id int32) bool {
-	return slices.ContainsFunc(adv.leaderlessPartitions(), func(x leaderless) bool { return len(x.replicas) > 1 && slices.Contains(x.holders, id) })
+	return slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
+		return len(p.replicas) > 1 && slices.Contains(p.holders, id)
+	})
 }
 
+// ifDisks returns a copy of p that applies only if the brokers in kept still have their data and
+// the brokers in lost don't.
 func ifDisks(p Plan, kept, lost []int32) Plan {
 	var words []string
 	if len(lost) > 0 {
@@ -189,7 +250,9 @@ func ifDisks(p Plan, kept, lost []int32) Plan {
 	if len(kept) > 0 {
 		words = append(words, brokers(kept)+byNumber(kept, " still has its data", " still have their data"))
 	}
-	return p.when("if "+strings.Join(words, " and "), append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)...)
+
+	facts := append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)
+	return p.when("if "+strings.Join(words, " and "), facts...)
 }
 
 // startSurvivors returns plans to use if some, but not all, of the given brokers have lost their
@@ -197,117 +260,183 @@ func ifDisks(p Plan, kept, lost []int32) Plan {
 // have their data. The next audit will cover the rest. The first plan is for human readers, and the
 // others are its machine-readable equivalent.
 func (adv *adviser) startSurvivors(holders []int32) []Plan {
+	// Any of the brokers may start without the others, so no order can prevent an unclean election.
 	var exposed []model.TopicPartition
-	for _, x := range adv.leaderlessPartitions() {
-		if overlap(x.rivals, holders) {
-			exposed = append(exposed, x.TopicPartition)
+	for _, p := range adv.leaderlessPartitions() {
+		if overlap(p.rivals, holders) {
+			exposed = append(exposed, p.TopicPartition)
 		}
 	}
-	guard := adv.disableUnclean(topicsOf(exposed))
-	cases := []Plan{then(adv.saveLastCopies(start(holders...)), guard, startByHand(nil, "start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
-	if guard.hasSeries() { // it is too long to repeat in each case, and the next audit no longer needs it
-		return append(cases, then(guard, auditAgain(), Plan{implied: true}).withoutTrial())
+	disableUnclean := adv.disableUnclean(topicsOf(exposed))
+
+	forHumans := then(
+		adv.saveLastCopies(start(holders...)),
+		disableUnclean,
+		startByHand(nil, "start only those that still have their data"),
+		auditAgain(),
+	)
+	cases := []Plan{forHumans.when("if some of them have lost their disks")}
+
+	// A series of many commands is too long to repeat for each broker. Give it once and leave the
+	// starts to the next audit, which will no longer need it.
+	if disableUnclean.hasSeries() {
+		return append(cases, then(disableUnclean, auditAgain(), Plan{implied: true}).withoutTrial())
 	}
+
 	for _, id := range holders {
-		one := ifDisks(then(guard, start(id)), []int32{id}, nil).withoutTrial()
-		one.implied = true
-		cases = append(cases, one)
+		startOne := ifDisks(then(disableUnclean, start(id)), []int32{id}, nil).withoutTrial()
+		startOne.implied = true
+		cases = append(cases, startOne)
 	}
 	return cases
 }
 
 func auditAgain() Plan { return look("run kstate audit again with --ask-brokers") }
 
+// A diskLossImpact describes what the offline partitions need if some brokers of a group have lost
+// their disks.
+type diskLossImpact struct {
+	intact  []leaderless           // have a holder in the group that still has its data
+	unclean []model.TopicPartition // have lost a holder, and need another replica to be elected
+	emptied []model.TopicPartition // have lost a holder, and have no other replica to elect
+	exposed []model.TopicPartition // have no holder in the group, and risk an unclean election when it starts
+
+	othersStayOffline bool // some partition has no holder in the group
+	needsFailover     bool // the controller must elect a live in-sync replica before an empty one starts
+	electionMayFail   bool // the controller may lack the permission to do so
+	mustCompareLogs   bool // the replica to elect can't be chosen until the brokers with data are up
+}
+
+// assessDiskLoss works out the impact of starting group, which is divided into the brokers that
+// have kept their data and those that have lost it. If it sets electionMayFail, it stops early.
+func (adv *adviser) assessDiskLoss(group, kept, lost []int32) (impact diskLossImpact) {
+	for _, p := range adv.leaderlessPartitions() {
+		lostHolder := overlap(p.holders, lost)
+		switch {
+		case p.overdue:
+			if !lostHolder {
+				continue
+			}
+			impact.needsFailover = true
+
+			// A simulation wouldn't reveal this, because its controller can write the state znode.
+			if adv.doubtfulWriters(p.TopicPartition) != nil {
+				impact.electionMayFail = true
+				return impact
+			}
+
+		case overlap(p.holders, kept):
+			// A starting controller shrinks an ISR that is all down to one replica, which may be the
+			// lost one. So if no broker is up, a holder has to start first. Kafka: ReplicaStateMachine.startup.
+			if len(adv.view.Live()) == 0 && lostHolder {
+				p.rivals = model.Without(kept, p.holders)
+			}
+			impact.intact = append(impact.intact, p)
+
+		case !lostHolder:
+			impact.othersStayOffline = true
+			if overlap(p.rivals, group) {
+				impact.exposed = append(impact.exposed, p.TopicPartition)
+			}
+
+		case overlap(p.replicas, kept) || p.anyUp:
+			impact.unclean = append(impact.unclean, p.TopicPartition)
+			if overlap(p.replicas, kept) && len(model.Without(p.replicas, lost)) > 1 {
+				impact.mustCompareLogs = true
+			}
+
+		default:
+			impact.emptied = append(impact.emptied, p.TopicPartition)
+		}
+	}
+	return impact
+}
+
 // replaceDisks returns a plan that starts a group of brokers, some of which (lost) have empty
 // disks. The brokers with empty disks start last, after other replicas have become leaders.
 func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	kept := model.Without(group, lost)
-	var waiting []leaderless
-	var unclean, emptied, exposed []model.TopicPartition
-	overdue, last := false, true
-	later := len(adv.view.Live()) == 0 // no broker has an address yet at which to ask for an election
-	for _, x := range adv.leaderlessPartitions() {
-		switch {
-		case x.overdue:
-			overdue = overdue || overlap(x.holders, lost)
-			if overlap(x.holders, lost) && adv.doubtfulWriters(x.TopicPartition) != nil { // unlike its copy, no controller may elect
-				return Postponed(startEmpty(lost...))
-			}
-		case overlap(x.holders, kept):
-			// A starting controller shrinks an ISR that is all down to one replica, which may be the lost one.
-			// Kafka: ReplicaStateMachine.startup.
-			if len(adv.view.Live()) == 0 && overlap(x.holders, lost) {
-				x.rivals = model.Without(kept, x.holders)
-			}
-			waiting = append(waiting, x)
-		case !overlap(x.holders, lost):
-			last = false
-			if overlap(x.rivals, group) {
-				exposed = append(exposed, x.TopicPartition)
-			}
-		case overlap(x.replicas, kept) || x.anyUp:
-			unclean = append(unclean, x.TopicPartition)
-			later = later || overlap(x.replicas, kept) && len(model.Without(x.replicas, lost)) > 1 // their logs can be compared only when they are up
-		default:
-			emptied = append(emptied, x.TopicPartition)
-		}
+	impact := adv.assessDiskLoss(group, kept, lost)
+	if impact.electionMayFail {
+		return Postponed(startEmpty(lost...))
 	}
-	if unclean != nil && later {
-		return then(adv.startInOrder(kept, adv.leaderlessPartitions()), auditAgain().adding(" before you start %s", brokers(lost)))
+
+	// Leave the unclean elections to the next audit if they can't be planned yet. While all brokers
+	// are down, there is no address to which to send the request.
+	allDown := len(adv.view.Live()) == 0
+	if impact.unclean != nil && (allDown || impact.mustCompareLogs) {
+		startKept := adv.startInOrder(kept, adv.leaderlessPartitions())
+		return then(startKept, auditAgain().adding(" before you start %s", brokers(lost)))
 	}
-	plan := then(Plan{loses: emptied}, adv.disableUnclean(topicsOf(exposed)))
+
+	// Get the clean elections done, either by starting brokers or by moving the controller.
+	plan := then(Plan{loses: impact.emptied}, adv.disableUnclean(topicsOf(impact.exposed)))
 	switch {
 	case len(kept) > 0:
-		stages, _ := startOrder(kept, waiting)
-		last := stages[len(stages)-1] // startInOrder has waited for the others
-		plan = then(plan, adv.startInOrder(kept, waiting)).adding(" and wait until %s up", byNumber(last, "it is", "they are"))
-	case overdue:
+		// startInOrder waits for every stage but the last.
+		stages, _ := startOrder(kept, impact.intact)
+		lastStage := stages[len(stages)-1]
+		plan = then(plan, adv.startInOrder(kept, impact.intact)).
+			adding(" and wait until %s up", byNumber(lastStage, "it is", "they are"))
+	case impact.needsFailover:
 		plan = then(plan, moveController())
 	}
-	return then(plan, adv.electBest(unclean, last), startEmpty(lost...))
+
+	return then(plan, adv.electBest(impact.unclean, !impact.othersStayOffline), startEmpty(lost...))
 }
 
 // startBrokers is a Proposer that starts the dead brokers. If only a few are down, they may have
 // failed for unrelated reasons, so it also proposes starting each independent group separately.
 func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.starts() }
 
-func (adv *adviser) proposeStarts() (out []Proposal) {
+// proposeStarts computes the proposals for startBrokers. Use adv.starts, which caches the result.
+func (adv *adviser) proposeStarts() (proposals []Proposal) {
 	down := slices.DeleteFunc(adv.downBrokers(), adv.isOwnController)
-	for left := down; len(left) > 0 && len(down) <= FewLines; {
-		group := adv.startGroup(left[:1])
-		out = append(out, Proposal{Plan: adv.bringBack(group)})
-		left = model.Without(left, group)
+	if len(down) == 0 {
+		return nil
 	}
-	if len(down) > 0 && len(out) != 1 {
-		out = append(out, Proposal{Plan: adv.bringBack(down), LastResort: true})
+
+	if len(down) <= FewLines {
+		for remaining := down; len(remaining) > 0; {
+			group := adv.startGroup(remaining[:1])
+			proposals = append(proposals, Proposal{Plan: adv.bringBack(group)})
+			remaining = model.Without(remaining, group)
+		}
 	}
-	return out
+
+	// Add a plan for all the brokers, unless they already form a single group.
+	if len(proposals) != 1 {
+		proposals = append(proposals, Proposal{Plan: adv.bringBack(down), LastResort: true})
+	}
+	return proposals
 }
 
 // gatherReplicas is a Proposer for partitions with no in-sync replica. It proposes starting all
 // their replicas before electing one, because any of them may have the most records. The plan isn't
 // simulated, because starting the replicas doesn't by itself produce a leader.
-func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
-	var down []int32
-	incomplete := map[model.TopicPartition]bool{}
-	for _, x := range adv.leaderlessPartitions() {
-		if !x.needsUncleanElection() {
+func gatherReplicas(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+	var toStart []int32
+	hasDeadReplica := map[model.TopicPartition]bool{}
+	for _, p := range adv.leaderlessPartitions() {
+		if !p.needsUncleanElection() {
 			continue
 		}
-		absent := slices.DeleteFunc(adv.downOf(x.replicas), adv.hasUnparsableRegistration)
-		incomplete[x.TopicPartition] = len(absent) > 0
-		down = append(down, model.Without(absent, down)...)
+		dead := slices.DeleteFunc(adv.downOf(p.replicas), adv.hasUnparsableRegistration)
+		hasDeadReplica[p.TopicPartition] = len(dead) > 0
+		toStart = append(toStart, model.Without(dead, toStart)...)
 	}
-	if len(down) == 0 {
+	if len(toStart) == 0 {
 		return nil
 	}
-	plan := then(adv.bringBack(adv.startGroup(down)), adv.compareLogs()).withoutTrial()
-	for _, f := range same {
-		if incomplete[partitionOf(f)] {
-			out = append(out, Proposal{Plan: plan, For: f})
+
+	// One plan serves all of those partitions.
+	plan := then(adv.bringBack(adv.startGroup(toStart)), adv.compareLogs()).withoutTrial()
+	for _, f := range findings {
+		if hasDeadReplica[partitionOf(f)] {
+			proposals = append(proposals, Proposal{Plan: plan, For: f})
 		}
 	}
-	return out
+	return proposals
 }
 
 // compareLogs returns a step that reruns the audit to find the replica with the most records. It
@@ -322,14 +451,15 @@ func (adv *adviser) compareLogs() Plan {
 
 // startItself is like startBrokers but is for findings about the dead brokers themselves. Its plans
 // are offered even if they can't be simulated, because the ISRs prove that the start order is safe.
-func startItself(adv *adviser, same []*model.Finding) (out []Proposal) {
-	for _, p := range adv.starts() {
-		for _, f := range same {
-			if slices.Contains(p.Brokers(model.ActionStart), *f.Broker) {
-				p.For, p.Proven = f, true
-				out = append(out, p)
+func startItself(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+	for _, proposal := range adv.starts() {
+		for _, f := range findings {
+			if slices.Contains(proposal.Brokers(model.ActionStart), *f.Broker) {
+				proposal.For = f
+				proposal.Proven = true
+				proposals = append(proposals, proposal)
 			}
 		}
 	}
-	return out
+	return proposals
 }

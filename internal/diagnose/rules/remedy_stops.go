@@ -9,19 +9,22 @@ import (
 	"kstate/model"
 )
 
-// A remedy that stops a broker is held against what kstate check --if-down asks. Either a harmless start comes
-// first, or the remedy names what clients meet while the broker is down.
+// This file checks what clients would suffer while a remedy has a broker stopped, as
+// "kstate check --if-down" does. If starting dead brokers first would soften that, the remedy begins
+// with those starts (afterHarmlessStarts). It warns about the effects that remain (WithCostOfStops).
 
 // A downtime describes how clients are affected while some brokers are stopped one at a time.
 type downtime struct {
-	stopped  []int32
-	offline  []model.TopicPartition
-	refusing []model.TopicPartition // take writes with acks=all now, and not then
-	alone    []model.TopicPartition // keep one replica in sync, and nobody knows how many they need
+	stopped []int32
+
+	offline   []model.TopicPartition // will have no in-sync replica left
+	rejecting []model.TopicPartition // accept acks=all writes now, but will reject them
+	atRisk    []model.TopicPartition // will have one in-sync replica, and their min.insync.replicas is unknown
 }
 
-func (d *downtime) partitions() []model.TopicPartition {
-	return slices.Concat(d.offline, d.refusing, d.alone)
+// affected returns all the partitions that the downtime will or may affect.
+func (d *downtime) affected() []model.TopicPartition {
+	return slices.Concat(d.offline, d.rejecting, d.atRisk)
 }
 
 // period returns a phrase that describes the downtime, such as "while broker 3 is stopped". If only one
@@ -34,66 +37,78 @@ func (d *downtime) period() string {
 }
 
 // costs describes the certain effects of the downtime on clients, worst first.
-func (d *downtime) costs() (list []string) {
+func (d *downtime) costs() (costs []string) {
 	if d.offline != nil {
-		list = append(list, NamePartitions(d.offline)+" will be offline "+d.period())
+		costs = append(costs, NamePartitions(d.offline)+" will be offline "+d.period())
 	}
-	if d.refusing != nil {
-		list = append(list, "acks=all writes to "+NamePartitions(d.refusing)+" will be rejected "+d.period())
+	if d.rejecting != nil {
+		costs = append(costs, "acks=all writes to "+NamePartitions(d.rejecting)+" will be rejected "+d.period())
 	}
-	return list
+	return costs
 }
 
-// doubts returns a warning about partitions that will have only one in-sync replica during the
+// caveats returns a warning about partitions that will have only one in-sync replica during the
 // downtime, or nil if there are none. Whether this affects clients depends on min.insync.replicas,
 // which is unknown for these partitions.
-func (d *downtime) doubts() []string {
-	if d.alone == nil {
+func (d *downtime) caveats() []string {
+	if d.atRisk == nil {
 		return nil
 	}
-	return []string{d.period() + ", " + NamePartitions(d.alone) + " will have only one in-sync replica, " +
+	return []string{d.period() + ", " + NamePartitions(d.atRisk) + " will have only one in-sync replica, " +
 		"which is too few if min.insync.replicas is 2"}
 }
 
-func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }
+// warnings describes both the certain and the possible effects of the downtime.
+func (d *downtime) warnings() []string { return append(d.costs(), d.caveats()...) }
 
 // downtimeOf returns how clients would be affected when p stops brokers. If p waits for a broker to
 // catch up, that broker counts as in sync.
-func (adv *adviser) downtimeOf(p Plan) (d downtime) {
-	stopped, awaited := adv.stoppedBy(p), p.Brokers(model.ActionWait)
-	d.stopped = stopped
+func (adv *adviser) downtimeOf(p Plan) downtime {
+	d := downtime{stopped: adv.stoppedBy(p)}
+	awaited := p.Brokers(model.ActionWait)
+
 	for tp, partition := range neededPartitions(adv.view) {
-		if !partition.IsOnline() || !overlap(partition.ISR(), stopped) {
+		if !partition.IsOnline() || !overlap(partition.ISR(), d.stopped) {
 			continue
 		}
-		inSync := slices.DeleteFunc(slices.Clone(partition.ISR()), func(id int32) bool { return !adv.view.IsReplicaOnline(id, tp, false) })
-		for _, id := range outOfSync(partition) {
-			if slices.Contains(awaited, id) {
-				inSync = append(inSync, id)
-			}
-		}
-		i := slices.IndexFunc(inSync, func(id int32) bool { return slices.Contains(stopped, id) })
+
+		// The brokers stop one at a time, so the ISR loses only one member.
+		isr := adv.isrAfterCatchUp(tp, partition, awaited)
+		i := slices.IndexFunc(isr, func(id int32) bool { return slices.Contains(d.stopped, id) })
 		if i < 0 {
 			continue
 		}
-		switch left := slices.Delete(inSync, i, i+1); {
-		case len(left) == 0:
+		remaining := slices.Delete(isr, i, i+1)
+
+		switch {
+		case len(remaining) == 0:
 			d.offline = append(d.offline, tp)
-		case adv.obstacle(tp, partition) != state.NoObstacle: // nothing gets worse
+		case adv.obstacle(tp, partition) != state.NoObstacle:
+			// The partition can't accept acks=all writes anyway, so the stop makes nothing worse.
 		default:
-			d.note(tp, adv.minISR.TakesWritesWith(adv.view, tp, left), len(left))
+			writable := adv.minISR.TakesWritesWith(adv.view, tp, remaining)
+			minISRUnknown := writable.Missing != nil
+			if writable.Obstacle == state.TooFewInSync {
+				d.rejecting = append(d.rejecting, tp)
+			} else if minISRUnknown && len(remaining) == 1 {
+				d.atRisk = append(d.atRisk, tp)
+			}
 		}
 	}
 	return d
 }
 
-func (d *downtime) note(tp model.TopicPartition, w state.Writable, inSync int) {
-	switch {
-	case w.Obstacle == state.TooFewInSync:
-		d.refusing = append(d.refusing, tp)
-	case w.Missing != nil && inSync == 1:
-		d.alone = append(d.alone, tp)
+// isrAfterCatchUp returns the online members of p's ISR, plus its out-of-sync replicas on the awaited
+// brokers. The caller may modify the result.
+func (adv *adviser) isrAfterCatchUp(tp model.TopicPartition, p *model.Partition, awaited []int32) []int32 {
+	isOffline := func(id int32) bool { return !adv.view.IsReplicaOnline(id, tp, false) }
+	isr := slices.DeleteFunc(slices.Clone(p.ISR()), isOffline)
+	for _, id := range outOfSync(p) {
+		if slices.Contains(awaited, id) {
+			isr = append(isr, id)
+		}
 	}
+	return isr
 }
 
 // WithCostOfStops adds warnings to p about how clients will be affected while the brokers it stops
@@ -102,31 +117,37 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	if adv.stoppedBy(p) == nil {
 		return p
 	}
+
 	d := adv.downtimeOf(p)
 	for _, cost := range d.costs() {
 		p = p.costing(model.HarmsWrites, cost)
 	}
-	for _, doubt := range d.doubts() {
-		p = p.noting(doubt)
+	for _, caveat := range d.caveats() {
+		p = p.noting(caveat)
 	}
-	if id, objection := adv.objectionToStop(p); objection != "" && p.harm == model.Harmless {
-		headline, _, _ := strings.Cut(objection, ": ")
-		headline, _, _ = strings.Cut(headline, ". ")
-		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d warns "+
-			"that %s)", id, headline))
+
+	// A plan that still looks harmless must not contradict "kstate check --if-down". Quote the first
+	// clause of any objection that the command would raise.
+	id, objection := adv.objectionToStop(p)
+	if objection == "" || p.harm != model.Harmless {
+		return p
 	}
-	return p
+	headline, _, _ := strings.Cut(objection, ": ")
+	headline, _, _ = strings.Cut(headline, ". ")
+	return p.costing(model.HarmsWrites, fmt.Sprintf(
+		"writes may fail until broker %d is back (kstate check --if-down %[1]d warns that %s)", id, headline))
 }
 
 // objectionToStop checks whether p's first change stops a broker that isn't safe to stop. If so, it
 // returns the broker and the reason given by Facts.ObjectionToStop. Otherwise the reason is "". It
 // doesn't check later steps, because an earlier change may have made them safe.
 func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
-	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
-	if first < 0 || adv.facts.ObjectionToStop == nil {
+	firstChange := slices.IndexFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
+	if firstChange < 0 || adv.facts.ObjectionToStop == nil {
 		return 0, ""
 	}
-	for _, id := range adv.stoppedBy(planOf(p.actions[first])) {
+
+	for _, id := range adv.stoppedBy(planOf(p.actions[firstChange])) {
 		if objection := adv.facts.ObjectionToStop(id); objection != "" {
 			return id, objection
 		}
@@ -140,39 +161,56 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	if !adv.canWaitForStarts(p) {
 		return p
 	}
-	now := adv.downtimeOf(p)
-	var absent []int32
-	for _, tp := range now.partitions() {
-		absent = append(absent, model.Without(adv.downOf(adv.view.Assignment(tp).Origin()), absent)...)
+
+	// Find the dead brokers that host the affected partitions.
+	withoutStarts := adv.downtimeOf(p)
+	var dead []int32
+	for _, tp := range withoutStarts.affected() {
+		deadReplicas := adv.downOf(adv.view.Assignment(tp).Origin())
+		dead = append(dead, model.Without(deadReplicas, dead)...)
 	}
-	group := adv.startGroup(slices.DeleteFunc(absent, adv.isOwnController))
+	group := adv.startGroup(slices.DeleteFunc(dead, adv.isOwnController))
 	if len(group) == 0 {
 		return p
 	}
-	if slices.ContainsFunc(group, adv.holdsLastCopy) { // that start has a case for each disk
-		return p.noting(fmt.Sprintf("if you can, bring back %s first (see kstate why broker %d)", brokers(group), group[0]))
+
+	// Starting a partition's last in-sync replica isn't harmless, because its disk may be empty. Refer
+	// to the broker's own remedy, which has a case for each lost disk.
+	if slices.ContainsFunc(group, adv.holdsLastCopy) {
+		return p.noting(fmt.Sprintf("if you can, bring back %s first (see kstate why broker %d)",
+			brokers(group), group[0]))
 	}
-	guarded := then(adv.startInOrder(group, adv.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
-	later := adv.downtimeOf(guarded)
-	if slices.Equal(later.clauses(), now.clauses()) {
+
+	extended := then(adv.startInOrder(group, adv.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
+	withStarts := adv.downtimeOf(extended)
+	if slices.Equal(withStarts.warnings(), withoutStarts.warnings()) {
 		return p
 	}
-	for _, clause := range now.clauses() {
-		if !slices.Contains(later.clauses(), clause) {
-			guarded = guarded.noting(fmt.Sprintf("without %s, %s", brokers(group), clause))
+
+	// Tell the operator what the starts prevent.
+	for _, warning := range withoutStarts.warnings() {
+		if !slices.Contains(withStarts.warnings(), warning) {
+			extended = extended.noting(fmt.Sprintf("without %s, %s", brokers(group), warning))
 		}
 	}
-	return guarded
+	return extended
 }
 
 // canWaitForStarts reports whether p can delay stopping brokers until the dead brokers have started and
 // caught up. It returns false if a stop is urgent or if the dead brokers couldn't catch up beforehand.
 func (adv *adviser) canWaitForStarts(p Plan) bool {
 	stopped := adv.stoppedBy(p)
-	if stopped == nil || !adv.view.ShowsWhoIsDown() || p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {
+	if stopped == nil || !adv.view.ShowsWhoIsDown() {
 		return false
 	}
-	return !slices.ContainsFunc(stopped, func(id int32) bool {
-		return adv.unfit(id) || adv.facts.ObjectionToStop != nil && adv.facts.ObjectionToStop(id) != ""
-	})
+
+	// Leave a plan alone if it has its own starts, or stops a broker instead of restarting it.
+	if p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {
+		return false
+	}
+
+	hasProblem := func(id int32) bool {
+		return adv.unfit(id) || (adv.facts.ObjectionToStop != nil && adv.facts.ObjectionToStop(id) != "")
+	}
+	return !slices.ContainsFunc(stopped, hasProblem)
 }
