@@ -8,15 +8,21 @@ import (
 	"kstate/model"
 )
 
-// This file brings a ZooKeeper that was restored from a backup up to what the brokers know.
+// This file plans the repair of a ZooKeeper that was restored from a backup. The znodes are then
+// older than the brokers' in-memory state, so the repair "rolls them forward" in two stages:
+//
+//  1. rollForward writes the brokers' leaders, ISRs and replica lists to the znodes, fences the
+//     controller, and asks the operator to run the audit again.
+//  2. That audit recognizes the repaired znodes (see rolledForward). finishRollForward then moves the
+//     controller and, if necessary, restarts the brokers.
 
 // fenceController returns a plan that raises the controller epoch so that the current controller
 // can't write to ZooKeeper. This keeps it from acting on a partial repair before it is moved.
 // Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
 func (adv *adviser) fenceController() Plan {
 	epoch := model.EncodeControllerEpoch(adv.view.Epoch + electionsSinceBackup)
-	return adv.write("raise the controller epoch, "+
-		"which blocks all leader elections until another controller takes over", model.ControllerEpochPath, epoch)
+	return adv.write("raise the controller epoch, which blocks all leader elections until another controller takes over",
+		model.ControllerEpochPath, epoch)
 }
 
 // createMissingTopics returns a plan that recreates the znodes of topics that exist only on the
@@ -26,6 +32,7 @@ func (adv *adviser) createMissingTopics() Plan {
 	if len(topics) == 0 {
 		return Plan{}
 	}
+
 	var steps []Plan
 	for _, topic := range topics {
 		steps = append(steps, adv.createZnodesOf(topic)...)
@@ -38,18 +45,21 @@ func (adv *adviser) createMissingTopics() Plan {
 // createZnodesOf returns the steps that recreate a topic's znodes, covering partition 0 and every
 // partition for which a broker reported a log.
 func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
+	// The data is nil because the operator has to supply it.
 	create := func(path string) Plan { return adv.write("create "+path, path, nil) }
+
 	if !adv.lookup(model.TopicConfigPath(topic)).Exists {
 		steps = append(steps, create(model.TopicConfigPath(topic)))
 	}
 	steps = append(steps, create(model.TopicPath(topic)), createParent(model.TopicPartitionsPath(topic)))
-	numbers := map[int32]bool{0: true}
-	for _, b := range adv.answers().Brokers {
-		for _, log := range b.Logs[topic] {
-			numbers[log.Partition] = true
+
+	partitions := map[int32]bool{0: true}
+	for _, response := range adv.answers().Brokers {
+		for _, log := range response.Logs[topic] {
+			partitions[log.Partition] = true
 		}
 	}
-	for _, n := range sorted(numbers) {
+	for _, n := range sorted(partitions) {
 		tp := model.TP(topic, n)
 		steps = append(steps, createParent(model.TopicPartitionPath(tp)), create(model.TopicPartitionStatePath(tp)))
 	}
@@ -60,19 +70,25 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 // state. Restarting all brokers wouldn't be enough, because the restored ISRs may include replicas
 // that are missing records.
 func (adv *adviser) rollForward(*model.Finding) Plan {
-	plan := look("leave all brokers and the controller running, because the current state exists only in their memory")
-	var states []Plan
-	for _, told := range adv.toRollForward() {
-		if adv.isCredible(&told) {
-			states = append(states, adv.writeReported(&told))
+	var writes []Plan
+	for _, reported := range adv.toRollForward() {
+		if adv.isCredible(&reported) {
+			writes = append(writes, adv.writeReported(&reported))
 		} else {
-			states = append(states, adv.writeLargestLog(&told))
+			writes = append(writes, adv.writeLargestLog(&reported))
 		}
 	}
-	plan = then(plan, series(states, "write the brokers' view of the leader and ISR to the state znodes for %d partitions", len(states)), adv.writeMovedReplicas())
-	return then(plan, adv.fenceController(), adv.createMissingTopics(), auditAgain().adding(", and follow its advice immediately")).
-		noting("any state the controller has changed since the restore has the backup's ISR, so compare that partition's logs with " +
-			"kstate why partition")
+
+	plan := then(
+		look("leave all brokers and the controller running, because the current state exists only in their memory"),
+		series(writes, "write the brokers' view of the leader and ISR to the state znodes for %d partitions", len(writes)),
+		adv.writeMovedReplicas(),
+		adv.fenceController(),
+		adv.createMissingTopics(),
+		auditAgain().adding(", and follow its advice immediately"),
+	)
+	return plan.noting("any state the controller has changed since the restore has the backup's ISR, " +
+		"so compare that partition's logs with kstate why partition")
 }
 
 // toRollForward returns the partitions whose znodes must be updated after ZooKeeper was restored
@@ -80,13 +96,19 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 // detects. It also includes those in which only the ISR has changed since the backup, since an ISR
 // change doesn't raise the leader epoch.
 func (adv *adviser) toRollForward() []state.ReportedPartition {
-	list := slices.Clone(adv.rolledBack())
-	for _, told := range adv.znodes.Disputes() {
-		if !told.Missing && told.Epoch == adv.view.Leadership(told.TopicPartition()).LeaderEpoch && adv.isCredible(&told) {
-			list = append(list, told)
+	partitions := slices.Clone(adv.rolledBack())
+
+	// Disputes lists the partitions on which all brokers disagree with ZooKeeper.
+	for _, reported := range adv.znodes.Disputes() {
+		if reported.Missing {
+			continue
+		}
+		sameEpoch := reported.Epoch == adv.view.Leadership(reported.TopicPartition()).LeaderEpoch
+		if sameEpoch && adv.isCredible(&reported) {
+			partitions = append(partitions, reported)
 		}
 	}
-	return list
+	return partitions
 }
 
 // rolledForward returns the partitions whose state znodes were repaired after a restore, but whose
@@ -96,15 +118,22 @@ func (adv *adviser) toRollForward() []state.ReportedPartition {
 // It also recognizes a repair by the raised controller epoch (see fenceController), whatever the
 // znode version. In that case, the current epoch must exceed the one in the state znode by at least
 // electionsSinceBackup.
-func (adv *adviser) rolledForward() (list []model.TopicPartition) {
-	for _, told := range adv.znodes.Disputes() {
-		l := adv.view.Leadership(told.TopicPartition())
-		restored := l.PartitionEpoch < told.Epoch%safeLeaderEpoch || adv.view.Epoch-l.ControllerEpoch >= electionsSinceBackup
-		if told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch && restored {
-			list = append(list, told.TopicPartition())
+func (adv *adviser) rolledForward() (partitions []model.TopicPartition) {
+	for _, reported := range adv.znodes.Disputes() {
+		tp := reported.TopicPartition()
+		stored := adv.view.Leadership(tp)
+		leaderEpochRaised := reported.Epoch != state.Unknown && stored.LeaderEpoch > reported.Epoch
+
+		// PartitionEpoch is the znode's version. Some remedies add safeLeaderEpoch to an epoch, so
+		// the remainder is the part that Kafka counted itself.
+		versionTooLow := stored.PartitionEpoch < reported.Epoch%safeLeaderEpoch
+		controllerFenced := adv.view.Epoch-stored.ControllerEpoch >= electionsSinceBackup
+
+		if leaderEpochRaised && (versionTooLow || controllerFenced) {
+			partitions = append(partitions, tp)
 		}
 	}
-	return list
+	return partitions
 }
 
 // finishRollForward returns a plan that makes the brokers accept repaired znodes. Brokers ignore a
@@ -112,43 +141,62 @@ func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 // plan restarts them. Brokers before version 2.4 compare only the leader epoch and usually need no
 // restart. Kafka: Partition.makeLeader.
 func (adv *adviser) finishRollForward() Plan {
-	if adv.predates24() && len(adv.missingTopics()) == 0 {
+	hasMissingTopics := len(adv.missingTopics()) > 0
+	if adv.predates24() && !hasMissingTopics {
 		return then(moveController(), auditAgain()).withoutTrial()
 	}
-	restart := adv.restart(adv.view.Live()...).adding(" without waiting for them to be in sync, so that they accept the restored znodes")
+
+	restart := adv.restart(adv.view.Live()...).
+		adding(" without waiting for them to be in sync, so that they accept the restored znodes")
 	plan := then(moveController(), restart).withoutTrial()
-	if list := adv.rolledForward(); list != nil {
-		plan = plan.costing(model.HarmsWrites, "unavailable until their brokers have restarted: "+NamePartitions(list))
+	if repaired := adv.rolledForward(); repaired != nil {
+		warning := "unavailable until their brokers have restarted: " + NamePartitions(repaired)
+		plan = plan.costing(model.HarmsWrites, warning)
 	}
-	if len(adv.missingTopics()) > 0 {
+
+	if hasMissingTopics {
 		plan = then(adv.fenceController(), adv.createMissingTopics(), plan).
 			costing(model.HarmsWrites, "the restored topics will be unavailable until their brokers have restarted")
 	}
 	return plan
 }
 
-// electionsSinceBackup is more than any cluster has had. Only the brokers' logs show the real number.
+// electionsSinceBackup is an upper bound on the number of controller elections since the backup. It is
+// more than any cluster has had. Only the brokers' logs show the real number.
 const electionsSinceBackup = 100_000
 
 // writeLargestLog returns a plan for a partition whose real ISR is no longer known. The plan makes
 // the replica with the largest log the leader and the only ISR member.
-func (adv *adviser) writeLargestLog(told *state.ReportedPartition) Plan {
-	tp := told.TopicPartition()
+func (adv *adviser) writeLargestLog(reported *state.ReportedPartition) Plan {
+	tp := reported.TopicPartition()
 	path := model.TopicPartitionStatePath(tp)
-	leader, largest := model.NoLeader, int64(state.Unknown)
-	for _, id := range told.Replicas {
-		if log, found := adv.answers().Log(id, tp); found && log.Bytes > largest {
-			leader, largest = id, log.Bytes
+
+	leader := model.NoLeader
+	largestBytes := int64(state.Unknown)
+	for _, id := range reported.Replicas {
+		if log, found := adv.answers().Log(id, tp); found && log.Bytes > largestBytes {
+			leader = id
+			largestBytes = log.Bytes
 		}
 	}
-	plan := adv.write("make the replica with the most records the leader and only ISR member, with a higher leader epoch, in "+path, path, nil)
-	if leader != model.NoLeader {
-		l := *adv.view.Leadership(tp)
-		l.Leader, l.ISR = leader, []int32{leader}
-		l.LeaderEpoch += safeLeaderEpoch
-		plan = adv.write(fmt.Sprintf("set broker %d, which has the largest log kstate can see, as the leader in %s", leader, path), path, model.EncodePartitionState(l))
+
+	var plan Plan
+	if leader == model.NoLeader {
+		// No broker reported a size, so the operator has to choose the leader and supply the data.
+		words := "make the replica with the most records the leader and only ISR member, with a higher leader epoch, in "
+		plan = adv.write(words+path, path, nil)
+	} else {
+		repaired := *adv.view.Leadership(tp)
+		repaired.Leader = leader
+		repaired.ISR = []int32{leader}
+		repaired.LeaderEpoch += safeLeaderEpoch
+		words := fmt.Sprintf("set broker %d, which has the largest log kstate can see, as the leader in %s",
+			leader, path)
+		plan = adv.write(words, path, model.EncodePartitionState(repaired))
 	}
-	if len(told.Replicas) > 1 {
+
+	// Another replica may have records that the new leader lacks.
+	if len(reported.Replicas) > 1 {
 		plan.loses = []model.TopicPartition{tp}
 	}
 	return plan
@@ -157,23 +205,26 @@ func (adv *adviser) writeLargestLog(told *state.ReportedPartition) Plan {
 // writeMovedReplicas returns a plan that writes the brokers' replica lists to ZooKeeper for the
 // partitions that were reassigned after the backup.
 func (adv *adviser) writeMovedReplicas() Plan {
-	moved := map[string]map[int32][]int32{}
-	for _, told := range adv.toRollForward() {
-		if slices.Equal(told.Replicas, adv.view.Assignment(told.TopicPartition()).Replicas) {
+	moved := map[string]map[int32][]int32{} // replica lists, by topic and partition
+	for _, reported := range adv.toRollForward() {
+		if slices.Equal(reported.Replicas, adv.view.Assignment(reported.TopicPartition()).Replicas) {
 			continue
 		}
-		if moved[told.Topic] == nil {
-			moved[told.Topic] = map[int32][]int32{}
+		if moved[reported.Topic] == nil {
+			moved[reported.Topic] = map[int32][]int32{}
 		}
-		moved[told.Topic][told.Partition] = told.Replicas
+		moved[reported.Topic][reported.Partition] = reported.Replicas
 	}
+
 	var steps []Plan
 	for _, topic := range sorted(moved) {
-		steps = append(steps, adv.rewrite("write the brokers' replica lists to "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
+		words := "write the brokers' replica lists to " + model.TopicPath(topic)
+		step := adv.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas := moved[topic][n]; replicas != nil {
 				*a = model.ReplicaAssignment{Replicas: replicas}
 			}
-		}))
+		})
+		steps = append(steps, step)
 	}
 	return series(steps, "write the brokers' replica lists to the znodes for %d topics", len(steps))
 }
