@@ -8,68 +8,116 @@ import (
 	"kstate/model"
 )
 
+// This file has the remedies for problems that only the brokers' responses reveal. In each case,
+// ZooKeeper may show a healthy partition while clients can't use it as they should.
+
 // settleOverrun returns the plans for a consumer group whose committed offset is beyond the log end. They are
 // manual, because the operator must decide whether the group should reread records or skip some.
 func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
-	tp, list := partitionOf(f), adv.answers().Symptoms.Overruns
-	o := list[slices.IndexFunc(list, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
-	group, save := model.Printable(o.Group), adv.saveLogs(adv.lastCopies()[tp])
-	reset := action{verb: model.ActionOther, words: fmt.Sprintf("stop group %s and reset its offset for %s", group, tp),
-		command: command{consumerGroups, append(adv.bootstrapOption(), "--group="+o.Group, "--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
-			"--reset-offsets", "--to-earliest", "--execute")}}
-	return []Plan{
-		then(save, byHand("let group %s consume; it will fall back to its auto.offset.reset", group)).
-			noting("if that is latest, or if the log reaches the committed offset first, the group will skip the records up to that point"),
-		then(save, planOf(reset)).noting("the group will then reread the whole partition unless you pass --to-datetime instead"),
-	}
+	tp := partitionOf(f)
+	overruns := adv.answers().Symptoms.Overruns
+	overrun := overruns[slices.IndexFunc(overruns, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
+	group := model.Printable(overrun.Group)
+
+	// Both plans begin by saving any log that may hold the last copy of the missing records.
+	save := adv.saveLogs(adv.lastCopies()[tp])
+
+	consume := then(save, byHand("let group %s consume; it will fall back to its auto.offset.reset", group)).
+		noting("if that is latest, or if the log reaches the committed offset first, " +
+			"the group will skip the records up to that point")
+
+	args := append(adv.bootstrapOption(),
+		"--group="+overrun.Group,
+		"--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
+		"--reset-offsets", "--to-earliest", "--execute")
+	reset := planOf(action{
+		verb:    model.ActionOther,
+		words:   fmt.Sprintf("stop group %s and reset its offset for %s", group, tp),
+		command: command{consumerGroups, args},
+	})
+	reread := then(save, reset).
+		noting("the group will then reread the whole partition unless you pass --to-datetime instead")
+
+	return []Plan{consume, reread}
 }
 
+// abortTransaction returns a plan that aborts the hanging transaction in f's partition.
 func (adv *adviser) abortTransaction(f *model.Finding) Plan {
-	tp, list := partitionOf(f), adv.answers().Symptoms.Hanging
-	t := list[slices.IndexFunc(list, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
-	tool := func(verb string, more ...string) command {
-		return command{transactions, slices.Concat(adv.bootstrapOption(), []string{verb}, partitionOptions(tp), more)}
+	tp := partitionOf(f)
+	hanging := adv.answers().Symptoms.Hanging
+	txn := hanging[slices.IndexFunc(hanging, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
+
+	transactionsTool := func(subcommand string, options ...string) command {
+		args := slices.Concat(adv.bootstrapOption(), []string{subcommand}, partitionOptions(tp), options)
+		return command{transactions, args}
 	}
-	// An ACL that denies kstate single transactional ids hides their transactions without a trace.
-	confirm := action{verb: model.ActionLook, words: "confirm this as a user with permission to " +
-		"describe all transactional ids", command: tool("find-hanging"), preparatory: true}
-	abort := action{verb: model.ActionRun, words: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", t.Start, tp),
-		command: tool("abort", "--start-offset", fmt.Sprint(t.Start))}
-	return then(planOf(confirm), planOf(abort)).noting("read_committed consumers will never see that transaction's records")
+
+	// The operator must confirm the finding first. If an ACL denies kstate access to individual
+	// transactional IDs, their transactions are hidden from it without any error.
+	confirm := planOf(action{
+		verb:        model.ActionLook,
+		words:       "confirm this as a user with permission to describe all transactional ids",
+		command:     transactionsTool("find-hanging"),
+		preparatory: true,
+	})
+	abort := planOf(action{
+		verb:    model.ActionRun,
+		words:   fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", txn.Start, tp),
+		command: transactionsTool("abort", "--start-offset", fmt.Sprint(txn.Start)),
+	})
+	return then(confirm, abort).noting("read_committed consumers will never see that transaction's records")
 }
 
+// endStall returns the plans for a follower that has stopped fetching but is still in the ISR.
 func (adv *adviser) endStall(f *model.Finding) []Plan {
-	follower, leader := *f.Broker, adv.view.Partition(partitionOf(f)).Leader()
-	if adv.brokerFault(follower) != "" { // that is the cause, and has its own remedies
+	tp := partitionOf(f)
+	follower := *f.Broker
+	leader := adv.view.Partition(tp).Leader()
+
+	// A known fault of the broker explains the stall, and has its own finding and remedies.
+	if adv.brokerFault(follower) != "" {
 		return nil
 	}
 	repair := repairFetching(follower, leader)
-	if !adv.answers().HasAnswered(follower) { // it may be healthy, so it must not be stopped
+
+	// A follower that kstate hasn't heard from may be healthy, so it must not be stopped.
+	if !adv.answers().HasAnswered(follower) {
 		return []Plan{repair}
 	}
-	if limits := adv.rateLimitsInSync(partitionOf(f), follower); limits != nil {
+
+	if throttles := adv.rateLimitsInSync(tp, follower); throttles != nil {
 		return []Plan{
 			wait(fmt.Sprintf("wait until the throttle lets broker %d fetch again", follower)),
-			adv.removeRateLimits(limits, follower).withoutTrial(),
+			adv.removeRateLimits(throttles, follower).withoutTrial(),
 			repair.when("if that does not help"),
 		}
 	}
 
-	plans := []Plan{repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader is failing to take it out of the ISR")}
+	plans := []Plan{
+		repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader is failing to take it out of the ISR"),
+	}
 	if adv.othersCanTakeOver(follower) {
-		plans = append(plans, stop(follower).adding(" if that will take a while, so that it leaves the ISR").asRetreat())
+		leaveISR := stop(follower).adding(" if that will take a while, so that it leaves the ISR")
+		plans = append(plans, leaveISR.asRetreat())
 	}
 	return plans
 }
 
+// refusalOf returns the error that f's broker gave for f's partition. There must be one.
 func (adv *adviser) refusalOf(f *model.Finding) *state.Refusal {
+	tp := partitionOf(f)
 	refusals := adv.answer(*f.Broker).Refusals
-	return &refusals[slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == partitionOf(f) })]
+	i := slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == tp })
+	return &refusals[i]
 }
 
+// endRefusal returns the plans for a broker that rejects requests for a partition that it should be leading.
 func (adv *adviser) endRefusal(f *model.Finding) []Plan {
-	id, tp := *f.Broker, partitionOf(f)
-	switch reason, _ := adv.whyRefused(id, adv.refusalOf(f)); reason {
+	id := *f.Broker
+	tp := partitionOf(f)
+
+	reason, _ := adv.whyRefused(id, adv.refusalOf(f))
+	switch reason {
 	case electionNotHeard:
 		return adv.updateStale(&model.Finding{Broker: &id})
 	case outdatedISR:
@@ -85,17 +133,19 @@ func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 		return []Plan{seeBroker(id)}
 	case higherLeaderEpoch:
 		return []Plan{adv.restart(adv.hostsOfFenced(tp.Topic)...).withoutTrial()}
+	default:
+		return []Plan{adv.fixIgnoredRequest(id, tp)}
 	}
-	return []Plan{adv.applyRequest(id, tp)}
 }
 
 // hostsOfFenced returns the live brokers that host a fenced partition of topic. A partition is
 // fenced if its leader has a higher leader epoch than its state znode.
 func (adv *adviser) hostsOfFenced(topic string) []int32 {
 	hosts := map[int32]bool{}
-	for _, b := range adv.answers().Brokers {
-		for _, refusal := range b.Refusals {
-			if refusal.Topic != topic || refusal.Code != model.ErrFencedLeaderEpoch || !adv.znodes.Holds(refusal.Observed) {
+	for _, response := range adv.answers().Brokers {
+		for _, refusal := range response.Refusals {
+			fenced := refusal.Topic == topic && refusal.Code == model.ErrFencedLeaderEpoch
+			if !fenced || !adv.znodes.Holds(refusal.Observed) {
 				continue
 			}
 			for _, id := range adv.liveReplicas(refusal.TopicPartition()) {
@@ -115,36 +165,48 @@ func waitForBusyBrokers() Plan {
 // and its leader has all the records. Otherwise the brokers' view is written to ZooKeeper first,
 // where possible.
 func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
-	told, l := adv.disputeOf(tp), *p.Leadership
-	if adv.mayAwaitState(told) {
+	reported := adv.disputeOf(tp)
+	stored := *p.Leadership
+
+	// The brokers may simply not have applied the latest state yet.
+	if adv.mayAwaitState(reported) {
 		return []Plan{waitForBusyBrokers()}
 	}
-	if told.Missing {
+	if reported.Missing {
 		return append(adv.forgetEarlierDeletion(tp.Topic), adv.makeControllerHeard()...)
 	}
-	retell := moveController()
+
+	resend := moveController()
 	if adv.epochIsTooLow() {
-		retell = adv.raiseEpoch()
+		resend = adv.raiseEpoch()
 	}
-	if told.HidesISR() { // so their state cannot be written back
-		return []Plan{retell.when("if the state znode's ISR members have all the records in " + tp.String()).withoutTrial()}
+
+	// Without their ISR, the brokers' view can't be written to ZooKeeper.
+	if reported.HidesISR() {
+		condition := "if the state znode's ISR members have all the records in " + tp.String()
+		return []Plan{resend.when(condition).withoutTrial()}
 	}
-	sameLeader := l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
-	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
-	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)
-	if !adv.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
-		return []Plan{retell}
+
+	sameLeader := stored.Leader == reported.Leader && stored.LeaderEpoch >= reported.Epoch
+	higherEpoch := reported.Epoch != state.Unknown && stored.LeaderEpoch > reported.Epoch
+	hasAllRecords := len(model.Without(stored.ISR, reported.ISR)) == 0 && slices.Contains(reported.ISR, stored.Leader)
+	safeToResend := hasAllRecords && (sameLeader || higherEpoch)
+	if !adv.isCredible(reported) || safeToResend {
+		return []Plan{resend}
 	}
-	return []Plan{then(adv.writeReported(told), retell)}
+	return []Plan{then(adv.writeReported(reported), resend)}
 }
 
 // writeReported returns a plan that writes the leader and ISR reported by the brokers to the state znode. It
 // also raises the leader epoch so that the brokers will accept the state from the next controller.
-func (adv *adviser) writeReported(told *state.ReportedPartition) Plan {
-	tp := told.TopicPartition()
-	l := *adv.view.Leadership(tp)
-	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1
+func (adv *adviser) writeReported(reported *state.ReportedPartition) Plan {
+	tp := reported.TopicPartition()
+	repaired := *adv.view.Leadership(tp)
+	repaired.Leader = reported.Leader
+	repaired.ISR = reported.ISR
+	repaired.LeaderEpoch = max(repaired.LeaderEpoch, reported.Epoch) + 1
+
 	path := model.TopicPartitionStatePath(tp)
-	data := model.EncodePartitionState(l)
+	data := model.EncodePartitionState(repaired)
 	return adv.write("write the brokers' view of the leader and ISR to "+path, path, data)
 }

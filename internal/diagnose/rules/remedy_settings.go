@@ -10,50 +10,76 @@ import (
 	"kstate/model"
 )
 
-// Only the operator knows what an invalid value of a topic's setting should have been. Removing it is no way out: a
-// running broker keeps the last valid value, takes its default at the next start, and may then delete or refuse
-// records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
+// This file has the remedies for invalid topic configs. Only the operator knows what an invalid value
+// should have been, so the plans leave a placeholder to fill in.
+//
+// Removing the config would not be safe. A running broker keeps the last valid value and switches to
+// its default at the next start, so it may delete or reject records long after the repair.
+// Kafka: LogManager.fetchTopicConfigOverrides.
 
 // correctSettings returns a plan that corrects a topic's invalid configs. It edits the znode directly,
 // because a broker would fail on the invalid values. If the topic has offline partitions, the plan may also
 // disable unclean election, because correcting the values could otherwise trigger one.
-func (adv *adviser) correctSettings(topic string, broken []string) Plan {
-	path, words, fixed := model.TopicConfigPath(topic), adv.correctionOf(topic, broken), map[string]string{}
-	if t := adv.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (adv.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
-		fixed[model.UncleanSetting] = "false"
-		broken = slices.DeleteFunc(slices.Clone(broken), func(key string) bool { return key == model.UncleanSetting })
-		if len(broken) == 0 {
-			return adv.write("set "+model.UncleanSetting+"=false in "+path, path, adv.changedSettings(topic, nil, fixed))
+func (adv *adviser) correctSettings(topic string, invalidKeys []string) Plan {
+	path := model.TopicConfigPath(topic)
+	words := adv.correctionOf(topic, invalidKeys)
+	overrides := map[string]string{} // the values that the plan chooses itself
+
+	t := adv.view.Topic(topic)
+	hasOffline := t != nil && t.PartitionCounts[model.OfflinePartition] > 0
+	if hasOffline && (adv.mayBeUnclean(topic) || slices.Contains(invalidKeys, model.UncleanSetting)) {
+		overrides[model.UncleanSetting] = "false"
+
+		// The operator no longer has to supply that value, and there may be no other.
+		isUncleanSetting := func(key string) bool { return key == model.UncleanSetting }
+		invalidKeys = slices.DeleteFunc(slices.Clone(invalidKeys), isUncleanSetting)
+		if len(invalidKeys) == 0 {
+			data := adv.changedSettings(topic, nil, overrides)
+			return adv.write("set "+model.UncleanSetting+"=false in "+path, path, data)
 		}
-		words = adv.correctionOf(topic, broken) + ", and set " + model.UncleanSetting + "=false there"
+		words = adv.correctionOf(topic, invalidKeys) + ", and set " + model.UncleanSetting + "=false there"
 	}
-	standIn := adv.changedSettings(topic, broken, fixed) // to a copy, any valid value is as good as the default
-	return adv.writeWithGaps(words, path, adv.settingsWithGaps(topic, broken, fixed), standIn).
+
+	// A simulation can do without the invalid keys, because the default is as good as any valid value there.
+	simulated := adv.changedSettings(topic, invalidKeys, overrides)
+	shown := adv.settingsWithPlaceholders(topic, invalidKeys, overrides)
+	return adv.writeWithGaps(words, path, shown, simulated).
 		noting("replace " + blankValue + " with the intended value, in single quotes").
 		noting("do not remove a setting, or brokers will use their default on the next start and may delete or reject records")
 }
 
-// settingsWithGaps is like changedSettings but sets each of the given keys to a placeholder for the
-// operator to fill in.
-func (adv *adviser) settingsWithGaps(topic string, keys []string, set map[string]string) string {
-	set = maps.Clone(set)
+// settingsWithPlaceholders returns the contents of a topic's config znode with the overrides applied,
+// and with a placeholder for the operator to fill in as the value of each of the given keys.
+func (adv *adviser) settingsWithPlaceholders(topic string, keys []string, overrides map[string]string) string {
+	// The placeholder, gap, is a NUL byte that the JSON encoder would escape. So encode empty values
+	// first, and replace them afterwards.
+	overrides = maps.Clone(overrides)
 	for _, key := range keys {
-		set[key] = ""
+		overrides[key] = ""
 	}
-	data := adv.changedSettings(topic, nil, set)
+	data := adv.changedSettings(topic, nil, overrides)
+
 	for _, key := range keys {
-		data = bytes.Replace(data, fmt.Appendf(nil, `"%s":""`, key), fmt.Appendf(nil, `"%s":"%s"`, key, gap), 1)
+		empty := fmt.Appendf(nil, `"%s":""`, key)
+		placeholder := fmt.Appendf(nil, `"%s":"%s"`, key, gap)
+		data = bytes.Replace(data, empty, placeholder, 1)
 	}
 	return string(data)
 }
 
+// removeFatalSettings returns a plan for topic configs that would keep a broker from starting. It
+// corrects them, or deletes the config znode if the topic exists neither in ZooKeeper nor on the brokers.
 func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
-	if !adv.lookup(model.TopicPath(f.Topic)).Exists && !slices.Contains(adv.missingTopics(), f.Topic) {
+	topicExists := adv.lookup(model.TopicPath(f.Topic)).Exists || slices.Contains(adv.missingTopics(), f.Topic)
+	if !topicExists {
 		return adv.remove(f.Path)
 	}
-	names := adv.fatalSettings(f.Topic).names()
-	plan := adv.correctSettings(f.Topic, names)
-	if slices.Contains(names, "remote.storage.enable") { // records in the remote tier would be out of reach
+
+	keys := adv.fatalSettings(f.Topic).names()
+	plan := adv.correctSettings(f.Topic, keys)
+
+	// Turning tiered storage off would make any records in the remote tier unreachable.
+	if slices.Contains(keys, "remote.storage.enable") {
 		return plan.when("if " + f.Topic + " has never used tiered storage (otherwise enable tiered storage again)")
 	}
 	return plan
@@ -61,17 +87,26 @@ func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
 
 // correctInvalidSettings returns a plan that corrects the topic configs that the controller fails to parse.
 func (adv *adviser) correctInvalidSettings(topic string) Plan {
-	path, settings := model.TopicConfigPath(topic), adv.topicSettings(topic)
-	invalid := slices.DeleteFunc(sorted(settings), func(key string) bool {
-		_, err := engine.UncleanAllowed(nil, model.Znode{Data: model.EncodeConfig(map[string]string{key: settings[key]})})
+	settings := adv.topicSettings(topic)
+
+	// The controller parses a topic's configs to see whether unclean election is allowed. Put each
+	// config through that code on its own.
+	isValid := func(key string) bool {
+		data := model.EncodeConfig(map[string]string{key: settings[key]})
+		_, err := engine.UncleanAllowed(nil, model.Znode{Data: data})
 		return err == nil
-	})
-	if len(invalid) == 0 {
+	}
+	invalidKeys := slices.DeleteFunc(sorted(settings), isValid)
+
+	// If no single value is at fault, the operator has to rewrite the whole znode.
+	if len(invalidKeys) == 0 {
+		path := model.TopicConfigPath(topic)
 		return adv.write("write the configuration to "+path+" again", path, nil)
 	}
-	return adv.correctSettings(topic, invalid)
+	return adv.correctSettings(topic, invalidKeys)
 }
 
+// raiseFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.
 func (adv *adviser) raiseFlag() Plan {
 	return adv.write("write true to "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
 }

@@ -7,9 +7,10 @@ import (
 	"kstate/model"
 )
 
-// Several followers hardly fail by themselves at the same leader, and at no other. So the leader is examined first.
+// If several followers lag behind one leader and behind no other, they are unlikely to have failed
+// independently. The plans in this file therefore ask the operator to examine the leader first.
 
-// leaderFaults are why a leader loses all its followers.
+// leaderFaults lists the usual reasons why a leader loses all its followers.
 const leaderFaults = "a damaged log, slow disks, long GC pauses, or a listener that its followers cannot use"
 
 // suspectLeader returns a plan to examine tp's leader if it is the likely cause of unexplained follower lag.
@@ -20,10 +21,15 @@ func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) [
 	if len(p.ISR()) > 1 {
 		return nil
 	}
-	behind := adv.laggards(tp, p)
-	syncedNowhere := func(id int32) bool { return !adv.replication().synced[id] }
-	allOfPartition := len(behind) > 1 && !slices.ContainsFunc(behind, syncedNowhere)
-	if len(behind) == 0 || !allOfPartition && !adv.isolatedLeaders()[p.Leader()] {
+	lagging := adv.laggards(tp, p)
+	if len(lagging) == 0 {
+		return nil
+	}
+
+	inSyncNowhere := func(id int32) bool { return !adv.replication().synced[id] }
+	followersWorkElsewhere := len(lagging) > 1 && !slices.ContainsFunc(lagging, inSyncNowhere)
+	suspected := followersWorkElsewhere || adv.isolatedLeaders()[p.Leader()]
+	if !suspected {
 		return nil
 	}
 	return []Plan{then(examineLeader(p.Leader()), wait("fix what you find and let its followers catch up"))}
@@ -40,21 +46,27 @@ func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
 // suspectLeadersLog returns a plan that examines the leader's log if a partition has several
 // followers and all of them are stalled. A leader sends records without validating them, so only
 // the followers log errors about corruption.
-func (adv *adviser) suspectLeadersLog(b *replicationStall) []Plan {
-	for _, tp := range b.partitions {
-		followers := model.Without(adv.view.Assignment(tp).Replicas, []int32{b.leader})
-		copies := func(id int32) bool { return adv.stallOf(tp, id) == nil }
-		if len(followers) < 2 || slices.ContainsFunc(followers, copies) {
+func (adv *adviser) suspectLeadersLog(stall *replicationStall) []Plan {
+	for _, tp := range stall.partitions {
+		followers := model.Without(adv.view.Assignment(tp).Replicas, []int32{stall.leader})
+		notStalled := func(id int32) bool { return adv.stallOf(tp, id) == nil }
+		if len(followers) < 2 || slices.ContainsFunc(followers, notStalled) {
 			continue
 		}
-		words := fmt.Sprintf("examine the leader, broker %d. No follower can replicate its log for %s, which may be "+
-			"damaged or have a different topic id. The error is in broker %d's server.log", b.leader, tp, followers[0])
-		return []Plan{then(readLogs(words, serverLog), byHand("fix the cause, and keep the followers' logs until then"))}
+
+		words := fmt.Sprintf("examine the leader, broker %d. "+
+			"No follower can replicate its log for %s, which may be damaged or have a different topic id. "+
+			"The error is in broker %d's server.log",
+			stall.leader, tp, followers[0])
+		fix := byHand("fix the cause, and keep the followers' logs until then")
+		return []Plan{then(readLogs(words, serverLog), fix)}
 	}
 	return nil
 }
 
+// examineLeader returns a step that searches the leader's server.log for the leaderFaults.
 func examineLeader(id int32) Plan {
-	return readLogs(fmt.Sprintf("examine the leader, broker %d, since all the lagging followers fetch from it. Its "+
-		"server.log may show %s", id, leaderFaults), serverLog)
+	words := fmt.Sprintf("examine the leader, broker %d, since all the lagging followers fetch from it. "+
+		"Its server.log may show %s", id, leaderFaults)
+	return readLogs(words, serverLog)
 }

@@ -8,15 +8,18 @@ import (
 	"kstate/model"
 )
 
-// A broker refuses a partition if its log has another topic id than the controller's request. Either the log is of an
-// earlier topic with that name, or the id in ZooKeeper has changed. No request shows the id on a broker's disk.
+// This file has the remedies for a broker that may be rejecting a partition because its log has a
+// different topic ID than the controller's request. Either the log belongs to an earlier topic with the
+// same name, or the ID in ZooKeeper has changed. No request reveals the ID on a broker's disk, so
+// the plans ask the operator to compare the IDs and offer an alternative (Plan.Else) for each result.
 // Kafka: ReplicaManager.hasConsistentTopicId.
 
 // compareTopicIDs returns a step that compares the topic ID in ZooKeeper with the IDs on the brokers' disks.
 // This distinguishes a log left by an earlier topic from an ID that has changed in ZooKeeper.
 func (adv *adviser) compareTopicIDs(tp model.TopicPartition) Plan {
+	replicas := slices.Sorted(slices.Values(adv.view.Assignment(tp).Replicas))
 	return look("compare the topic id in ZooKeeper, %s, with %s/partition.metadata on %s",
-		adv.view.Topic(tp.Topic).ID, tp, brokers(slices.Sorted(slices.Values(adv.view.Assignment(tp).Replicas))))
+		adv.view.Topic(tp.Topic).ID, tp, brokers(replicas))
 }
 
 // orRestoreTopicID adds an alternative to p that restores the topic ID in ZooKeeper, in case
@@ -27,15 +30,19 @@ func (adv *adviser) orRestoreTopicID(p Plan, topic string) Plan {
 	return p
 }
 
-// applyRequest returns the plan for a leader that received the controller's request for tp but
+// fixIgnoredRequest returns the plan for a leader that received the controller's request for tp but
 // didn't act on it.
-func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
+func (adv *adviser) fixIgnoredRequest(id int32, tp model.TopicPartition) Plan {
 	if !adv.hasTopicID(tp.Topic) {
 		restart := adv.restart(id).adding(" if it has logged either of those")
 		return then(findCause(id, "an outdated epoch or a log error", stateChangeLog), restart).withoutTrial()
 	}
-	plan := then(findCause(id, "a changed topic id, an outdated epoch or a log error", stateChangeLog),
-		adv.compareTopicIDs(adv.firstRefused(id, tp)), adv.restart(id).adding(" if the ids are the same"))
+
+	plan := then(
+		findCause(id, "a changed topic id, an outdated epoch or a log error", stateChangeLog),
+		adv.compareTopicIDs(adv.firstRefused(id, tp)),
+		adv.restart(id).adding(" if the ids are the same"),
+	)
 	return adv.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
 }
 
@@ -45,22 +52,31 @@ func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
 	folders := adv.logPath(id, tp, log)
 	theLogIs := "that log is"
-	if all := adv.unservedLogs(id, tp.Topic); len(all) > 1 {
-		folders = fmt.Sprintf("%d folders (%s)", len(all), folderNames(all))
-		tp = all[0]
+	if unserved := adv.unservedLogs(id, tp.Topic); len(unserved) > 1 {
+		folders = fmt.Sprintf("%d folders (%s)", len(unserved), folderNames(unserved))
 		theLogIs = "those logs are"
+		tp = unserved[0] // so that all of these partitions get the same plan
 	}
-	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, folders)
+	moveLogs := startByHand([]int32{id},
+		"stop broker %d, move %s out of its log directory, and start it again", id, folders)
+
 	var plan Plan
 	if adv.hasTopicID(tp.Topic) {
-		plan = then(findCause(id, "an old log or a changed topic id", stateChangeLog), adv.compareTopicIDs(tp),
-			move.adding(", if %s from an earlier topic", theLogIs))
+		// The comparison has three possible results: the log is old, ZooKeeper is wrong, or the IDs match.
+		plan = then(
+			findCause(id, "an old log or a changed topic id", stateChangeLog),
+			adv.compareTopicIDs(tp),
+			moveLogs.adding(", if %s from an earlier topic", theLogIs),
+		)
 		plan = adv.orRestoreTopicID(plan, tp.Topic)
 		plan.Else.Else = new(forgetEarlierTopic().when("if all topic ids are the same"))
 	} else {
-		plan = then(findCause(id, "an old log or an error loading it", stateChangeLog), move)
-		plan.Else = new(forgetEarlierTopic().when("if the controller's state-change.log shows the replica in ReplicaDeletionSuccessful"))
+		plan = then(findCause(id, "an old log or an error loading it", stateChangeLog), moveLogs)
+		plan.Else = new(forgetEarlierTopic().
+			when("if the controller's state-change.log shows the replica in ReplicaDeletionSuccessful"))
 	}
+
+	// As a fallback, offer to recreate the topic, unless it is one of Kafka's own.
 	if model.IsInternalTopic(tp.Topic) {
 		return []Plan{plan}
 	}
@@ -74,30 +90,32 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 // replica that it considers deleted. The plan isn't simulated, because a simulated controller
 // doesn't have that in-memory state. Kafka: ZkReplicaStateMachine.doHandleStateChanges.
 func forgetEarlierTopic() Plan {
-	return moveController().adding(", because this one may consider the replica deleted").withoutTrial().
-		noting("if a topic was removed by hand, its brokers may ignore the new controller and reject writes until they restart, so run kstate audit --ask-brokers afterwards")
+	plan := moveController().adding(", because this one may consider the replica deleted").withoutTrial()
+	return plan.noting("if a topic was removed by hand, its brokers may ignore the new controller and reject writes " +
+		"until they restart, so run kstate audit --ask-brokers afterwards")
 }
 
 // unservedLogs returns the partitions of topic for which the broker has a log that it isn't
 // serving. It includes only partitions that are assigned to the broker.
-func (adv *adviser) unservedLogs(id int32, topic string) (list []model.TopicPartition) {
+func (adv *adviser) unservedLogs(id int32, topic string) (partitions []model.TopicPartition) {
 	for n, p := range adv.view.Topic(topic).Partitions() {
 		tp := model.TP(topic, n)
-		if log, found := adv.answers().Log(id, tp); found && log.Unserved && slices.Contains(p.Assignment.Replicas, id) {
-			list = append(list, tp)
+		log, found := adv.answers().Log(id, tp)
+		if found && log.Unserved && slices.Contains(p.Assignment.Replicas, id) {
+			partitions = append(partitions, tp)
 		}
 	}
-	return list
+	return partitions
 }
 
-// firstRefused returns the first partition in the given partition's topic for which the broker
-// rejects requests. If there is none, it returns the given partition. Choosing one partition per
-// topic makes the plans for all of the topic's partitions identical.
-func (adv *adviser) firstRefused(id int32, like model.TopicPartition) model.TopicPartition {
+// firstRefused returns the first partition of tp's topic for which the broker rejects requests, or tp
+// if there is none. Choosing one partition per topic makes the plans for all of the topic's
+// partitions identical.
+func (adv *adviser) firstRefused(id int32, tp model.TopicPartition) model.TopicPartition {
 	for _, refusal := range adv.answer(id).Refusals {
-		if refusal.Topic == like.Topic && adv.znodes.Holds(refusal.Observed) {
+		if refusal.Topic == tp.Topic && adv.znodes.Holds(refusal.Observed) {
 			return refusal.TopicPartition()
 		}
 	}
-	return like
+	return tp
 }

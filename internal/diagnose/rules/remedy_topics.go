@@ -6,115 +6,156 @@ import (
 	"kstate/model"
 )
 
-func lookForMoves() Plan {
-	return planOf(action{verb: model.ActionLook, words: "check whether a reassignment is running; if so, " +
-		"wait for it", command: kstate("reassign --list")})
+// This file has two groups of remedies. The first needs only the partitions' leaders and ISRs, and
+// serves sources such as pasted "kafka-topics.sh --describe" output. The second, from openMarkers on,
+// is for topics that can't be deleted, created or read.
+
+func lookForReassignments() Plan {
+	return planOf(action{
+		verb:    model.ActionLook,
+		words:   "check whether a reassignment is running; if so, wait for it",
+		command: kstate("reassign --list"),
+	})
 }
 
 // adviseByState returns plans for f based only on partition states. It replaces Rule.Remedies for pasted
 // output and KRaft clusters, because those remedies need the znodes and a ZooKeeper-mode controller.
 func (adv *adviser) adviseByState(f *model.Finding) []Plan {
-	if f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic] {
-		return []Plan{look("pass --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
-	}
-	if f.Is(BrokerSuspect) && adv.pasteNeedsElection() {
-		return adv.lookAt([]int32{*f.Broker})
-	}
-	if f.Is(DeletionMarked) {
-		return append(adv.lookAt(adv.downOf(adv.hosts(f.Topic))), look("pass --zookeeper to see what is blocking the deletion, or read "+
-			"controller.log"))
-	}
-	if f.Is(ReassignmentInProgress) && adv.pasted() {
-		return adv.lookAt(adv.downOf(adv.view.Assignment(partitionOf(f)).Target()))
-	}
-	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent, LeaderNotPreferred) {
-		return nil
-	}
-	tp := partitionOf(f)
-	p := adv.view.Partition(tp)
 	switch {
-	case f.Is(LeaderNotPreferred) && adv.pasted() && slices.Contains(p.ISR(), p.Assignment.Replicas[0]):
-		if adv.electionSkews() {
-			return []Plan{adv.balanceLeaders().withoutTrial()}
+	case f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic]:
+		return []Plan{
+			look("pass --zookeeper to see whether the brokers are registered and the states exist, and read controller.log"),
 		}
-		return []Plan{adv.electAllPreferred().withoutTrial()}
-	case f.Is(LeaderNotPreferred):
-		return nil
-	case f.Is(UncleanElectionImminent):
-		return append(adv.regain(tp, p, missing(p)...), adv.keepUncleanOff(tp.Topic).withoutTrial())
+
+	case f.Is(BrokerSuspect) && adv.pasteNeedsElection():
+		return adv.lookAt([]int32{*f.Broker})
+
+	case f.Is(DeletionMarked):
+		plans := adv.lookAt(adv.downOf(adv.hosts(f.Topic)))
+		return append(plans, look("pass --zookeeper to see what is blocking the deletion, or read controller.log"))
+
+	case f.Is(ReassignmentInProgress) && adv.pasted():
+		target := adv.view.Assignment(partitionOf(f)).Target()
+		return adv.lookAt(adv.downOf(target))
+
+	case f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent):
+		tp := partitionOf(f)
+		p := adv.view.Partition(tp)
+		plans := adv.regain(tp, p, missing(p)...)
+		if f.Is(UncleanElectionImminent) {
+			plans = append(plans, adv.keepUncleanOff(tp.Topic).withoutTrial())
+		}
+		return plans
+
+	case f.Is(LeaderNotPreferred) && adv.pasted():
+		return adv.restorePreferredLeader(adv.view.Partition(partitionOf(f)))
 	}
-	return adv.regain(tp, p, missing(p)...)
+	return nil
+}
+
+// restorePreferredLeader returns the plan for a pasted partition that isn't led by its preferred
+// replica. It returns nil if that replica is out of sync, because it can't be elected then.
+func (adv *adviser) restorePreferredLeader(p *model.Partition) []Plan {
+	preferred := p.Assignment.Replicas[0]
+	if !slices.Contains(p.ISR(), preferred) {
+		return nil
+	}
+
+	if adv.electionSkews() {
+		return []Plan{adv.balanceLeaders().withoutTrial()}
+	}
+	return []Plan{adv.electAllPreferred().withoutTrial()}
 }
 
 // regain returns plans that bring back tp's missing replicas on the given brokers. In addition to
 // the plans from adviser.lookAt, it gives advice specific to the partition, such as waiting for
 // live followers to catch up.
 func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
-	if !p.IsOnline() && len(p.ISR()) == 0 && len(adv.downOf(ids)) == 0 && adv.pasteNeedsElection() {
+	down := adv.downOf(ids)
+
+	// With no in-sync replica and no broker left to start, only an unclean election can help.
+	if !p.IsOnline() && len(p.ISR()) == 0 && len(down) == 0 && adv.pasteNeedsElection() {
 		return []Plan{adv.compareLogs()}
 	}
-	list := append(adv.suspectLeader(tp, p), adv.lookAt(ids)...)
+
+	plans := append(adv.suspectLeader(tp, p), adv.lookAt(ids)...)
 	if adv.mayBeMoving(tp, p) {
-		list = slices.Insert(list, 0, lookForMoves())
+		plans = slices.Insert(plans, 0, lookForReassignments())
 	}
-	if up := model.Without(ids, adv.downOf(ids)); len(up) > 0 && p.IsOnline() {
-		list = append(list, waitFor(up...))
+	if up := model.Without(ids, down); len(up) > 0 && p.IsOnline() {
+		plans = append(plans, waitFor(up...))
 	}
-	return list
+	return plans
 }
 
 // lookAt returns the plans for brokers whose replicas are missing from an ISR. It proposes starting
 // the dead brokers and checking the live ones.
-func (adv *adviser) lookAt(ids []int32) (list []Plan) {
+func (adv *adviser) lookAt(ids []int32) (plans []Plan) {
 	if group := adv.startGroup(ids); len(group) > 0 {
-		plan := adv.startInOrder(group, adv.leaderlessPartitions())
+		var plan Plan
 		if adv.pasteNeedsElection() {
 			plan = then(adv.startInOrder(adv.downBrokers(), adv.leaderlessPartitions()), adv.compareLogs())
+		} else {
+			plan = adv.startInOrder(group, adv.leaderlessPartitions())
 		}
-		list = append(list, plan.withoutTrial())
+		plans = append(plans, plan.withoutTrial())
 	}
+
 	for _, id := range ids {
 		if adv.view.IsLive(id) {
-			list = append(list, byHand("check the log and disks on broker %d, which seems to be up", id))
+			plans = append(plans, byHand("check the log and disks on broker %d, which seems to be up", id))
 		}
 	}
-	return list
+	return plans
 }
 
 // pasteNeedsElection reports whether pasted output shows a partition that needs an unclean
 // election. In that case, a single plan starts all dead brokers, as in gatherReplicas.
 func (adv *adviser) pasteNeedsElection() bool {
-	return adv.pasted() && slices.ContainsFunc(adv.leaderlessPartitions(), func(x leaderless) bool {
-		return x.needsUncleanElection() && !adv.topicsWithoutISRs()[x.Topic]
+	return adv.pasted() && slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
+		return p.needsUncleanElection() && !adv.topicsWithoutISRs()[p.Topic]
 	})
 }
 
+// openMarkers returns a plan that repairs the ACL on /admin/delete_topics, which holds the deletion markers.
 func (adv *adviser) openMarkers() Plan {
-	return then(showACL("read the ACL on "+model.TopicsPath, model.TopicsPath),
-		adv.setACL("give "+model.DeleteTopicsPath+" the same ACL as "+model.TopicsPath, model.DeleteTopicsPath, model.DeleteTopicsPath),
-		moveController().adding(" if a deletion is waiting"))
+	topics := model.TopicsPath
+	markers := model.DeleteTopicsPath
+	return then(
+		showACL("read the ACL on "+topics, topics),
+		adv.setACL("give "+markers+" the same ACL as "+topics, markers, markers),
+		moveController().adding(" if a deletion is waiting"),
+	)
 }
 
+// letCreate returns the plans for an internal topic that can't be created because its replication
+// factor exceeds the number of live brokers.
 func (adv *adviser) letCreate(f *model.Finding) []Plan {
-	if f.Because != "" { // the cluster has enough brokers
+	// If the finding has a cause, the cluster has enough brokers and that cause is the thing to fix.
+	if f.Because != "" {
 		return nil
 	}
-	return []Plan{
-		startByHand(nil, "start more brokers"),
-		startByHand(adv.view.Live(), "set %s=%d in server.properties and restart the brokers", internalTopics[f.Topic].factor, len(adv.view.Live())).asRetreat(),
-	}
+
+	live := adv.view.Live()
+	factorSetting := internalTopics[f.Topic].factor
+	lowerFactor := startByHand(live, "set %s=%d in server.properties and restart the brokers", factorSetting, len(live))
+	return []Plan{startByHand(nil, "start more brokers"), lowerFactor.asRetreat()}
 }
 
-func cancelDeletions(adv *adviser, same []*model.Finding) (out []Proposal) {
+// cancelDeletions is a Proposer that cancels the deletion of each finding's topic. It proposes nothing
+// if no other controller could take over.
+func cancelDeletions(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
 	if !adv.hasSuccessor() {
 		return nil
 	}
-	for _, f := range same {
-		out = append(out, Proposal{Plan: adv.cancelDeletion(f.Topic)})
+	for _, f := range findings {
+		proposals = append(proposals, Proposal{Plan: adv.cancelDeletion(f.Topic)})
 	}
-	return out
+	return proposals
 }
 
+// unreadableTopic returns the reason why a topic's znode can't be read, or "" if it can be read or
+// there is no such topic.
 func (adv *adviser) unreadableTopic(name string) string {
 	if t := adv.view.Topic(name); t != nil {
 		return t.Unreadable
@@ -127,6 +168,7 @@ func (adv *adviser) hasMalformedID(topic string) bool {
 	return bad.Field == "topic_id"
 }
 
+// idOnDisk tells the operator where to find a topic's original ID.
 const idOnDisk = "each replica's partition.metadata file"
 
 // restoreTopicID returns a plan that writes the topic's original ID back to its znode, because
@@ -136,10 +178,14 @@ func (adv *adviser) restoreTopicID(topic string) Plan {
 	return adv.write("write "+path+" again with its topic_id, which brokers keep in "+idOnDisk, path, nil)
 }
 
+// repairTopic returns a plan in which the operator rewrites a topic znode that can't be decoded.
 func (adv *adviser) repairTopic(topic string) Plan {
 	if adv.hasMalformedID(topic) {
 		return adv.restoreTopicID(topic)
 	}
+
 	path := model.TopicPath(topic)
-	return adv.write("write "+path+" again with each partition's replicas and the topic_id from "+idOnDisk+", if there is one", path, nil)
+	words := "write " + path + " again with each partition's replicas and the topic_id from " + idOnDisk +
+		", if there is one"
+	return adv.write(words, path, nil)
 }
