@@ -19,173 +19,98 @@ const (
 	DeleteMarkerNotRemovable Kind = "delete-marker-not-removable"
 )
 
+// deletionRules check topic deletions. A deletion is requested by a marker, which is a znode below
+// /admin/delete_topics. A blocker is something that keeps the controller from finishing the
+// deletion, such as a broker that is down. A "remembered" blocker shows only in the controller's
+// in-memory state, so the Frame check reports it rather than the checks that read znodes.
 var deletionRules = []Rule{
 	{
-		Kind: DeletionBlocked, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
-		Means: "a topic is marked for deletion, but something is blocking it", Many: "deletions are blocked",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
-			if len(blockers) == 0 || blockers[0].remembered {
-				return
-			}
-			f := r.addBlockedDeletion(name, blockers)
-			if kind := blockers[0].kind; kind != disabledDeletion && kind != unreachableHost {
-				r.addLogsOnDisk(f)
-			}
-		}),
-		Frame: checkHeldDeletions,
-		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
-			switch first := adv.deletionBlockers(f.Topic)[0]; {
-			case first.kind == unseenResponse:
-				return []Plan{findUndeleted(f.Topic)}
-			case first.isStall(), first.kind == failedReplica:
-				return []Plan{adv.restartDeletion(f.Topic)}
-			}
-			return nil
-		},
-		Logged: func(r *finder, _ *model.Frame) {
-			for t := range r.view.Topics() {
-				if r.view.TopicsIneligibleForDeletion.Has(t.Name) {
-					r.add(model.Finding{Topic: t.Name, Waits: heldBy(r.view, t.Name)}, "the deletion of %s is stuck: %s", t.Name, r.view.IneligibleReason(t.Name).Text())
-				}
-			}
-		},
-		Since: sinceRequested, Behind: anyHolding,
-		Goal: func(after *knownCluster, f *model.Finding) bool { // a copy ignores the flag, and its brokers answer at any address
-			isSettled := deletionSettled(after, f) || after.awaitsOnlyFinishedHosts(f)
-			return isSettled && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
-		},
-		Remedies: []Proposer{startBrokers, anotherController, each((*adviser).unblockDeletion)},
-		Task: func(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
-			return topicTask(state.DeleteTopic, f), ""
-		},
+		Kind:          DeletionBlocked,
+		Severity:      model.SeverityWarning,
+		Needs:         state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
+		Means:         "a topic is marked for deletion, but something is blocking it",
+		Many:          "deletions are blocked",
+		Cluster:       eachDeletion(findDeletionBlocked),
+		Frame:         findDeletionBlockedInMemory,
+		Logged:        findDeletionBlockedInLogs,
+		Since:         sinceDeletionRequested,
+		Task:          deletionBlockedTask,
+		Behind:        anyHolding,
+		Remedies:      []Proposer{startBrokers, anotherController, each((*adviser).unblockDeletion)},
+		Goal:          deletionBlockedResolved,
+		FrameRemedies: fixDeletionBlockedInMemory,
 	},
 	{
-		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
-		Means: "a topic is being deleted (a warning if the deletion is overdue for no visible reason)",
-		Many:  "topics are being deleted", ManyIfWorse: "deletions are overdue",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
-			if len(blockers) == 0 || blockers[0].remembered { // Join drops the latter, after Deletions has taken its age
-				r.addLogsOnDisk(r.addRunningDeletion(name))
-			}
-		}),
-		Since: sinceRequested,
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
-			switch {
-			case f.InProgress:
-				x.Subject = "nothing in ZooKeeper is blocking it"
-			case e.workStatus(f) == state.Overdue:
-				x.Subject = e.whyOverdue(e.deletionTask(f.Topic))
-			case e.workStatus(f) == state.AgeUnknown && e.controllerTrouble() == "":
-				x.Subject = "kstate can't tell how long it has been waiting for the controller"
-			default:
-				x.Subject = "" // the answer says so
-			}
-		},
-		Remedies: []Proposer{func(adv *adviser, same []*model.Finding) []Proposal {
-			if !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != state.NotPending }) {
-				return nil
-			}
-			return anotherController(adv, same)
-		}},
-		Task: awaitsDeletion, ManyInProgress: "topics are being deleted",
+		Kind:           DeletionNotBlocked,
+		Severity:       model.SeverityInfo,
+		Needs:          state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
+		Means:          "a topic is being deleted (a warning if the deletion is overdue for no visible reason)",
+		Many:           "topics are being deleted",
+		ManyIfWorse:    "deletions are overdue",
+		ManyInProgress: "topics are being deleted",
+		Cluster:        eachDeletion(findDeletionNotBlocked),
+		Since:          sinceDeletionRequested,
+		Task:           awaitsDeletion,
+		Explain:        explainDeletionNotBlocked,
+		Remedies:       []Proposer{fixDeletionNotBlocked},
 	},
 	{
-		Kind: DeletionDisabled, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
-		Means: "a topic is marked for deletion but will be kept because " +
-			"`delete.topic.enable` is false", Many: "topics marked for deletion will be kept: deletion is disabled",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
-			if len(blockers) > 0 && blockers[0].kind == disabledDeletion {
-				_, setting := r.znodes.DeletionSwitch()
-				r.add(model.Finding{Topic: name}, "the request to delete %s will be dropped: %s is false", name, setting)
-			}
-		}),
-		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),
+		Kind:     DeletionDisabled,
+		Severity: model.SeverityWarning,
+		Needs:    state.ZooKeeperMode | state.TopicNames | state.Deletions,
+		Means:    "a topic is marked for deletion but will be kept because `delete.topic.enable` is false",
+		Many:     "topics marked for deletion will be kept: deletion is disabled",
+		Cluster:  eachDeletion(findDeletionDisabled),
+		Since:    sinceDeletionRequested,
+		Behind:   causeWords(string(model.DeleteTopicDisabled)),
 		Remedies: only((*adviser).enableDeletion),
 	},
 	{
-		Kind: DeletionDropped, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "dashboard only: a request to delete a topic vanished at once, and the topic is still there",
-		Many:  "topics were not deleted: their requests were dropped",
-		Topic: func(r *finder, t *model.Topic) {
-			if r.znodes.DeletionWasDropped(t.Name) {
-				f := r.add(model.Finding{Topic: t.Name}, "the request to delete %s was dropped", t.Name)
-				detailed(f, ": delete.topic.enable is probably false on the controller, unless somebody removed the request")
-			}
-		},
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
+		Kind:     DeletionDropped,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.ZooKeeperMode,
+		Means:    "dashboard only: a request to delete a topic vanished at once, and the topic is still there",
+		Many:     "topics were not deleted: their requests were dropped",
+		Topic:    findDeletionDropped,
+		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
+			cause.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
 		},
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			return adv.enableDeletion(f).when("if you still want to delete it").withoutTrial()
 		}),
 	},
 	{
-		Kind: StaleDeleteMarker, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
-		Means: "a topic is gone, but its deletion request was left behind", Many: "topic deletion requests were left behind",
-		Cluster: func(r *finder) {
-			for _, t := range r.topics() {
-				if t.Deleting && !t.Exists {
-					f := r.add(ofZnode(model.DeleteTopicPath(t.Name)), "%s is gone, but its deletion request was left behind", t.Name)
-					if r.logsMayRemain(t.Name) != "" { // its remedy may be printed under another finding, without that caveat
-						detailed(f, "; the brokers may still have its logs")
-					}
-				}
-			}
+		Kind:           StaleDeleteMarker,
+		Severity:       model.SeverityWarning,
+		Needs:          state.ZooKeeperMode | state.TopicNames | state.Deletions,
+		Means:          "a topic is gone, but its deletion request was left behind",
+		Many:           "topic deletion requests were left behind",
+		ManyInProgress: "topics are being deleted",
+		Cluster:        findStaleDeleteMarker,
+		Task:           awaitsDeletion,
+		MayBeTorn:      tornWithItsTopic,
+		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
+			*cause = e.staleMarkerCause(f.Topic)
 		},
-		Explain:  func(e *explainer, f *model.Finding, x *model.Cause) { *x = e.staleMarkerCause(f.Topic) },
-		Remedies: usualRemedies, Goal: znodeGone,
-		Task: awaitsDeletion, ManyInProgress: "topics are being deleted",
-		MayBeTorn: tornWithItsTopic,
+		Remedies: usualRemedies,
+		Goal:     znodeGone,
 	},
 	{
-		Kind: DeleteMarkerNotRemovable, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "the controller can't remove a deletion request because its znode has children", Many: "topic deletion requests cannot be removed",
-		Cluster: func(r *finder) {
-			for name := range r.view.TopicsToBeDeleted.All() {
-				if path := model.DeleteTopicPath(name); r.MarkerHasChildren(name) {
-					r.add(ofZnode(path), "the controller cannot remove the request to delete %s, because there are znodes below it", name)
-				}
-			}
-		},
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject, x.Holds = "the controller cannot remove its deletion request because that znode has children", true
-			x.Evidence = []model.Evidence{e.at(f.Path, model.Plural(e.children(f.Path), "znode")+" below it", "")}
-			for _, z := range e.kept().below[f.Path] {
-				x.Evidence = append(x.Evidence, e.at(z.Path, "it must be deleted first", ""))
-			}
-		},
+		Kind:     DeleteMarkerNotRemovable,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.ZooKeeperMode,
+		Means:    "the controller can't remove a deletion request because its znode has children",
+		Many:     "topic deletion requests cannot be removed",
+		Cluster:  findDeleteMarkerNotRemovable,
+		Explain:  explainDeleteMarkerNotRemovable,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
-			var below []string
+			var children []string
 			for _, z := range adv.kept().below[f.Path] {
-				below = append(below, z.Path)
+				children = append(children, z.Path)
 			}
-			return adv.remove(below...)
+			return adv.remove(children...)
 		}),
 	},
-}
-
-// addRunningDeletion adds a finding for a topic deletion that isn't blocked by anything in
-// ZooKeeper. It returns the new finding.
-func (r *finder) addRunningDeletion(name string) *model.Finding {
-	f := model.Finding{Topic: name}
-	if ids := r.znodes.DeletionWaitsFor(name); len(ids) > 0 {
-		id := ids[0]
-		f.Because = r.firstOutOfAction(id)
-		if r.answer(id).HasFailedDir() {
-			f.Because = logDirRoot(id)
-		}
-		return r.add(f, "%s is being deleted and may be waiting for broker %d", name, id)
-	}
-	switch r.deletionTask(name).Status {
-	case state.Overdue:
-		return r.add(f, "the deletion of %s is overdue", name)
-	case state.InProgress:
-		return r.add(f, "%s is being deleted", name)
-	case state.Stuck:
-		return r.add(f, "the deletion of %s is waiting for the controller", name)
-	}
-	return r.add(f, "%s is being deleted; if this takes more than a few seconds, check the controller", name)
 }
 
 // eachDeletion returns a Rule.Cluster function that calls check for each existing topic that is
@@ -200,6 +125,40 @@ func eachDeletion(check func(r *finder, topic string, blockers []blocker)) func(
 	}
 }
 
+func findDeletionBlocked(r *finder, topic string, blockers []blocker) {
+	if len(blockers) == 0 || blockers[0].remembered {
+		return
+	}
+
+	f := r.addBlockedDeletion(topic, blockers)
+	if kind := blockers[0].kind; kind != disabledDeletion && kind != unreachableHost {
+		r.addLogsOnDisk(f)
+	}
+}
+
+const stillQueued = "its request was removed, but the controller still has it queued"
+
+// findDeletionBlockedInMemory adds findings for blocked deletions that the znodes don't reveal. In
+// these cases, either the request or the obstacle exists only in the controller's in-memory state.
+func findDeletionBlockedInMemory(r *finder, _ *model.Frame) {
+	for _, topic := range sorted(r.facts.Blockers) {
+		blockers := r.deletionBlockers(topic)
+		if len(blockers) == 0 {
+			continue
+		}
+
+		markerRemoved := r.view.KnowsTopic(topic) && !r.view.IsQueued(topic)
+		switch {
+		case markerRemoved:
+			f := r.addBlockedDeletion(topic, blockers)
+			f.Text += "; " + stillQueued
+		case blockers[0].remembered:
+			r.addBlockedDeletion(topic, blockers)
+		}
+	}
+}
+
+// heldByWords names what a deletion is waiting for, by the reason that the controller has recorded.
 var heldByWords = map[model.IneligibleReason]string{
 	model.OfflineReplicas:        "an offline replica",
 	model.ReassignmentInProgress: "a reassignment",
@@ -207,50 +166,181 @@ var heldByWords = map[model.IneligibleReason]string{
 	model.DeleteTopicDisabled:    "delete.topic.enable, which is false",
 }
 
-// heldBy returns the controller's recorded reason why topic is ineligible for deletion.
-func heldBy(v *model.View, topic string) *model.Blockers {
-	return &model.Blockers{Other: heldByWords[v.IneligibleReason(topic)]}
+func findDeletionBlockedInLogs(r *finder, _ *model.Frame) {
+	for t := range r.view.Topics() {
+		if !r.view.TopicsIneligibleForDeletion.Has(t.Name) {
+			continue
+		}
+		reason := r.view.IneligibleReason(t.Name)
+		subject := model.Finding{Topic: t.Name, Waits: &model.Blockers{Other: heldByWords[reason]}}
+		r.add(subject, "the deletion of %s is stuck: %s", t.Name, reason.Text())
+	}
+}
+
+// deletionBlockedTask is like awaitsDeletion, but has no text for work in progress. The finding
+// therefore stays a warning however recent the request is.
+func deletionBlockedTask(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
+	return topicTask(state.DeleteTopic, f), ""
+}
+
+// deletionBlockedResolved reports whether a simulated remedy has unblocked the deletion.
+func deletionBlockedResolved(after *knownCluster, f *model.Finding) bool {
+	settled := deletionSettled(after, f) || after.awaitsOnlyFinishedHosts(f)
+
+	// The simulation gets past two obstacles that a real cluster doesn't. Its controller ignores
+	// /topic_deletion_flag, and its brokers respond at any address.
+	return settled && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
+}
+
+func fixDeletionBlockedInMemory(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
+	first := adv.deletionBlockers(f.Topic)[0]
+	switch {
+	case first.kind == unseenResponse:
+		return []Plan{findUndeleted(f.Topic)}
+	case first.isStall(), first.kind == failedReplica:
+		return []Plan{adv.restartDeletion(f.Topic)}
+	}
+	return nil
+}
+
+// findDeletionNotBlocked reports a deletion for which the znodes show no blocker. That includes a
+// deletion with a remembered blocker: Deletions takes the start time from this finding, and Join
+// then drops it in favor of DeletionBlocked.
+func findDeletionNotBlocked(r *finder, topic string, blockers []blocker) {
+	if len(blockers) == 0 || blockers[0].remembered {
+		f := r.addRunningDeletion(topic)
+		r.addLogsOnDisk(f)
+	}
+}
+
+// addRunningDeletion adds a finding for a topic deletion that isn't blocked by anything in
+// ZooKeeper. It returns the new finding.
+func (r *finder) addRunningDeletion(topic string) *model.Finding {
+	subject := model.Finding{Topic: topic}
+
+	if awaited := r.znodes.DeletionWaitsFor(topic); len(awaited) > 0 {
+		id := awaited[0]
+		subject.Because = r.firstOutOfAction(id)
+		if r.answer(id).HasFailedDir() {
+			subject.Because = logDirRoot(id)
+		}
+		return r.add(subject, "%s is being deleted and may be waiting for broker %d", topic, id)
+	}
+
+	switch r.deletionTask(topic).Status {
+	case state.Overdue:
+		return r.add(subject, "the deletion of %s is overdue", topic)
+	case state.InProgress:
+		return r.add(subject, "%s is being deleted", topic)
+	case state.Stuck:
+		return r.add(subject, "the deletion of %s is waiting for the controller", topic)
+	}
+	return r.add(subject, "%s is being deleted; if this takes more than a few seconds, check the controller", topic)
+}
+
+func explainDeletionNotBlocked(e *explainer, f *model.Finding, cause *model.Cause) {
+	cause.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
+
+	switch {
+	case f.InProgress:
+		cause.Subject = "nothing in ZooKeeper is blocking it"
+	case e.workStatus(f) == state.Overdue:
+		cause.Subject = e.whyOverdue(e.deletionTask(f.Topic))
+	case e.workStatus(f) == state.AgeUnknown && e.controllerTrouble() == "":
+		cause.Subject = "kstate can't tell how long it has been waiting for the controller"
+	default:
+		// Leave the cause out, because the explanation's summary already covers it.
+		cause.Subject = ""
+	}
+}
+
+// fixDeletionNotBlocked proposes another controller if any of the deletions is pending work for
+// the current one.
+func fixDeletionNotBlocked(adv *adviser, findings []*model.Finding) []Proposal {
+	isPending := func(f *model.Finding) bool { return adv.workStatus(f) != state.NotPending }
+	if !slices.ContainsFunc(findings, isPending) {
+		return nil
+	}
+	return anotherController(adv, findings)
+}
+
+func findDeletionDisabled(r *finder, topic string, blockers []blocker) {
+	if len(blockers) > 0 && blockers[0].kind == disabledDeletion {
+		_, setting := r.znodes.DeletionSwitch()
+		r.add(model.Finding{Topic: topic}, "the request to delete %s will be dropped: %s is false", topic, setting)
+	}
+}
+
+func findDeletionDropped(r *finder, t *model.Topic) {
+	if r.znodes.DeletionWasDropped(t.Name) {
+		f := r.add(model.Finding{Topic: t.Name}, "the request to delete %s was dropped", t.Name)
+		detailed(f, ": delete.topic.enable is probably false on the controller, unless somebody removed the request")
+	}
+}
+
+func findStaleDeleteMarker(r *finder) {
+	for _, t := range r.topics() {
+		if !t.Deleting || t.Exists {
+			continue
+		}
+		marker := model.DeleteTopicPath(t.Name)
+		f := r.add(ofZnode(marker), "%s is gone, but its deletion request was left behind", t.Name)
+
+		// The remedy has this caveat too, but may be printed under another finding without it.
+		if r.logsMayRemain(t.Name) != "" {
+			detailed(f, "; the brokers may still have its logs")
+		}
+	}
+}
+
+func findDeleteMarkerNotRemovable(r *finder) {
+	for topic := range r.view.TopicsToBeDeleted.All() {
+		if r.MarkerHasChildren(topic) {
+			r.add(ofZnode(model.DeleteTopicPath(topic)),
+				"the controller cannot remove the request to delete %s, because there are znodes below it", topic)
+		}
+	}
+}
+
+func explainDeleteMarkerNotRemovable(e *explainer, f *model.Finding, cause *model.Cause) {
+	cause.Subject = "the controller cannot remove its deletion request because that znode has children"
+	cause.Holds = true
+
+	cause.Evidence = []model.Evidence{e.at(f.Path, model.Plural(e.children(f.Path), "znode")+" below it", "")}
+	for _, child := range e.kept().below[f.Path] {
+		cause.Evidence = append(cause.Evidence, e.at(child.Path, "it must be deleted first", ""))
+	}
+}
+
+// sinceDeletionRequested is a Rule.Since that dates a finding by its topic's deletion marker.
+func sinceDeletionRequested(_ *knownCluster, f *model.Finding) []string {
+	return []string{model.DeleteTopicPath(f.Topic)}
+}
+
+// awaitsDeletion is the Rule.Task for findings that end when the controller finishes deleting their topic.
+func awaitsDeletion(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
+	return topicTask(state.DeleteTopic, f), f.Topic + " is being deleted"
 }
 
 // Deletions returns the status of each topic that is marked for deletion, as described by the given
 // findings. The map is keyed by topic name.
 func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
-	out := map[string]model.Deletion{}
+	byTopic := map[string]model.Deletion{}
 	for _, list := range lists {
 		for i := range list {
-			switch f := &list[i]; {
+			f := &list[i]
+			switch {
 			case f.Is(DeletionBlocked, DeletionNotBlocked):
-				was := out[f.Topic]
-				out[f.Topic] = model.Deletion{Since: cmp.Or(was.Since, f.Since), Waits: cmp.Or(was.Waits, f.Waits)}
+				// A topic can have both findings. For each field, the first one that sets it wins.
+				earlier := byTopic[f.Topic]
+				byTopic[f.Topic] = model.Deletion{
+					Since: cmp.Or(earlier.Since, f.Since),
+					Waits: cmp.Or(earlier.Waits, f.Waits),
+				}
 			case f.Is(StaleDeleteMarker) && !f.InProgress:
-				out[model.ChildName(f.Path)] = model.Deletion{Since: f.Since, LeftBehind: true}
+				byTopic[model.ChildName(f.Path)] = model.Deletion{Since: f.Since, LeftBehind: true}
 			}
 		}
 	}
-	return out
-}
-
-func sinceRequested(_ *knownCluster, f *model.Finding) []string {
-	return []string{model.DeleteTopicPath(f.Topic)}
-}
-
-// checkHeldDeletions adds findings for blocked deletions that the znodes don't reveal. In these
-// cases, either the request or the obstacle exists only in the controller's in-memory state.
-func checkHeldDeletions(r *finder, _ *model.Frame) {
-	for _, name := range sorted(r.facts.Blockers) {
-		switch blockers := r.deletionBlockers(name); {
-		case len(blockers) == 0:
-		case r.view.KnowsTopic(name) && !r.view.IsQueued(name):
-			r.addBlockedDeletion(name, blockers).Text += "; " + stillQueued
-		case blockers[0].remembered:
-			r.addBlockedDeletion(name, blockers)
-		}
-	}
-}
-
-const stillQueued = "its request was removed, but the controller still has it queued"
-
-// awaitsDeletion is the Rule.Task for findings that end when the controller finishes deleting their topic.
-func awaitsDeletion(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
-	return topicTask(state.DeleteTopic, f), f.Topic + " is being deleted"
+	return byTopic
 }

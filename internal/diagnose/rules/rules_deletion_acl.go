@@ -8,18 +8,33 @@ import (
 // DeleteTopicsNotWritable is the kind of finding about the access control list of /admin/delete_topics.
 const DeleteTopicsNotWritable Kind = "delete-topics-not-writable"
 
+// deletionACLRules check that the brokers may create and remove deletion markers, the znodes below
+// /admin/delete_topics that request a topic's deletion.
 var deletionACLRules = []Rule{
 	{
-		Kind: DeleteTopicsNotWritable, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "the brokers have no permission to create or remove requests below `/admin/delete_topics` (a warning if ZooKeeper does not show their identity)",
-		Cluster: func(r *finder) {
-			if text, sure := r.markerAccess(); text != "" {
-				if f := r.add(ofZnode(model.DeleteTopicsPath), "%s", text); !sure {
-					f.Severity = model.SeverityWarning
-				}
-			}
+		Kind:     DeleteTopicsNotWritable,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.ZooKeeperMode,
+		Means: "the brokers have no permission to create or remove requests below `/admin/delete_topics` " +
+			"(a warning if ZooKeeper does not show their identity)",
+		Cluster: findDeleteTopicsNotWritable,
+		Explain: func(e *explainer, _ *model.Finding, cause *model.Cause) {
+			*cause = e.markerAccessCauses()[0]
 		},
-		Explain:  func(e *explainer, _ *model.Finding, x *model.Cause) { *x = e.markerAccessCauses()[0] },
-		Remedies: only(func(adv *adviser, _ *model.Finding) Plan { return adv.openMarkers() }),
+		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
+			return adv.openMarkers()
+		}),
 	},
+}
+
+func findDeleteTopicsNotWritable(r *finder) {
+	denial, certain := r.markerAccess()
+	if denial == "" {
+		return
+	}
+
+	f := r.add(ofZnode(model.DeleteTopicsPath), "%s", denial)
+	if !certain {
+		f.Severity = model.SeverityWarning
+	}
 }

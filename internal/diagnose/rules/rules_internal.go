@@ -28,145 +28,84 @@ func IfDamaged(topic string) string { return internalTopics[topic].damaged }
 // IfUnwritable describes how clients would be affected if n partitions of the internal topic t
 // stopped accepting writes.
 func IfUnwritable(t *model.Topic, n int) string {
-	own := internalTopics[t.Name]
-	return fmt.Sprintf("%s will then be without a working coordinator and %s", own.share(n, t), own.stalled)
+	info := internalTopics[t.Name]
+	return fmt.Sprintf("%s will then be without a working coordinator and %s", info.share(n, t), info.stalled)
 }
 
 // usualFactor is the replication factor of most topics, and the default for Kafka's own.
 const usualFactor = 3
 
+// internalRules check __consumer_offsets and __transaction_state. The leader of each of their
+// partitions is the coordinator for a share of the consumer groups or transactional producers, so
+// a problem here affects the clients of other topics. The wording for each of the two topics comes
+// from internalTopics.
 var internalRules = []Rule{
 	{
-		Kind: InternalTopicDeleting, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.Deletions,
-		Means: "`__consumer_offsets` or `__transaction_state` is marked for deletion",
-		Cluster: eachDeletion(func(r *finder, name string, blockers []blocker) {
-			if !model.IsInternalTopic(name) || !r.deleteEnabled() {
-				return
-			}
-			f := detailed(r.add(model.Finding{Topic: name}, "%s is marked for deletion", name), ": if it is deleted, %s", IfDeleted(name))
-			if len(blockers) > 0 && blockers[0].kind == downHost {
-				f.Because = blockers[0].root()
-			}
-		}),
-		Since: sinceRequested,
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Subject, x.Holds = "it is one of Kafka's internal topics: if it is deleted, "+IfDeleted(f.Topic), true
-			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
-		},
-		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
+		Kind:     InternalTopicDeleting,
+		Severity: model.SeverityError,
+		Needs:    state.ZooKeeperMode | state.Deletions,
+		Means:    "`__consumer_offsets` or `__transaction_state` is marked for deletion",
+		Cluster:  eachDeletion(findInternalTopicDeleting),
+		Since:    sinceDeletionRequested,
+		Explain:  explainInternalTopicDeleting,
+		Remedies: []Proposer{cancelDeletions, startBrokers},
+		Goal:     deletionSettled,
 	},
 	{
-		Kind: CoordinatorUnavailable, Severity: model.SeverityError, Needs: state.Assignments | state.States,
-		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or rejecting writes, so the consumer groups or transactions that use them stall",
-		Topic: func(r *finder, t *model.Topic) {
-			list := r.withoutCoordinator(t.Name)
-			if list == nil {
-				return
-			}
-			own, p := internalTopics[t.Name], t.Partition(list[0])
-			f := r.add(model.Finding{Topic: t.Name}, "%s are without a working coordinator", own.share(len(list), t))
-			detailed(f, " and %s: %s is not accepting "+
-				"writes to %s %s", own.stalled, t.Name, partitionsWord(list), model.FirstOf(list, numbersShown, ","))
-			f.Reported = &model.Reported{}
-			for _, n := range list {
-				f.Partitions = append(f.Partitions, model.TP(t.Name, n).String())
-			}
-			f.Because = r.firstDown(slices.Concat(p.ISR(), p.Assignment.Replicas))
-		},
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			tp := model.TP(f.Topic, e.withoutCoordinator(f.Topic)[0])
-			p := e.view.Partition(tp)
-			missing := outOfSync(p)
-			if p.State != model.OnlinePartition {
-				missing = e.returning(p)
-			}
-			x.Holds, x.Evidence = true, []model.Evidence{e.stateEvidence(tp)}
-			if down, _ := e.outages(tp, missing); down == nil {
-				x.Resumes = seePartition(tp)
-			}
-		},
-		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
-			existed := func(n int32) bool { return !c.znodes.IsBeingCreated(model.TP(f.Topic, n)) }
-			if !c.view.KnowsTopic(f.Topic) || slices.ContainsFunc(c.withoutCoordinator(f.Topic), existed) {
-				return state.TaskID{}, ""
-			}
-			return topicTask(state.CreateTopic, f), f.Topic + " is being created"
-		},
+		Kind:     CoordinatorUnavailable,
+		Severity: model.SeverityError,
+		Needs:    state.Assignments | state.States,
+		Means: "partitions of `__consumer_offsets` or `__transaction_state` are offline or rejecting writes, " +
+			"so the consumer groups or transactions that use them stall",
+		Topic:    findCoordinatorUnavailable,
+		Task:     coordinatorUnavailableTask,
+		Explain:  explainCoordinatorUnavailable,
+		Remedies: []Proposer{startBrokers, anotherController, each(fixCoordinatorUnavailable)},
 		Goal: func(after *knownCluster, f *model.Finding) bool {
 			return after.view.KnowsTopic(f.Topic) && after.withoutCoordinator(f.Topic) == nil
 		},
-		Remedies: []Proposer{startBrokers, anotherController, each(func(adv *adviser, f *model.Finding) []Plan {
-			tp := model.TP(f.Topic, adv.withoutCoordinator(f.Topic)[0])
-			if p := adv.view.Partition(tp); p.IsOnline() {
-				return append(adv.letCatchUp(tp, p), adv.meetMinISR(tp, p)...)
-			}
-			return nil
-		})},
 	},
 	{
-		Kind: InternalTopicNotCreatable, Severity: model.SeverityError, Needs: state.LiveBrokers | state.TopicNames,
-		Means: "`__consumer_offsets` does not exist, and there are fewer live brokers than its replication factor, so no consumer group " +
-			"can start (info for `__transaction_state`)",
-		Cluster: func(r *finder) {
-			for _, name := range sorted(internalTopics) {
-				own, up := internalTopics[name], len(r.view.Live())
-				if need, known := r.internalFactor(name); known && 0 < up && up < need && r.isAbsent(name) {
-					f := r.add(model.Finding{Topic: name}, "no %s can start", own.client)
-					factor := strconv.Itoa(need)
-					if _, given := r.given().Lookup(own.factor); !given { // an image may bring a value of its own
-						factor += " (Kafka's default, since your settings don't specify it)"
-					}
-					detailed(f, ": %s cannot be created, because %s is %s and only %s %s up", name, own.factor, factor, model.Plural(up, "broker"), is(up))
-					if down := r.downBrokers(); up+len(down) >= need {
-						f.Because = r.firstDown(down)
-					} else {
-						f.Text += "; add a broker or lower the setting"
-					}
-					if own.optional {
-						f.Severity = model.SeverityInfo
-					}
-				}
-			}
-		},
+		Kind:     InternalTopicNotCreatable,
+		Severity: model.SeverityError,
+		Needs:    state.LiveBrokers | state.TopicNames,
+		Means: "`__consumer_offsets` does not exist, and there are fewer live brokers than its replication factor, " +
+			"so no consumer group can start (info for `__transaction_state`)",
+		Cluster:  findInternalTopicNotCreatable,
 		Explain:  holding,
 		Remedies: []Proposer{startBrokers, each((*adviser).letCreate)},
 		Goal: func(after *knownCluster, f *model.Finding) bool {
-			need, _ := after.internalFactor(f.Topic)
-			return len(after.view.Live()) >= need
+			factor, _ := after.internalFactor(f.Topic)
+			return len(after.view.Live()) >= factor
 		},
 	},
 	{
-		Kind: InternalTopicSingleReplica, Severity: model.SeverityInfo, Needs: state.Assignments | state.States,
-		Means: "`__consumer_offsets` or `__transaction_state` has partitions with only one replica in a multi-broker cluster. It is a warning while one of them is offline",
-		Topic: func(r *finder, t *model.Topic) {
-			own, internal := internalTopics[t.Name]
-			if !internal || r.view.IsQueued(t.Name) || len(r.view.Live())+len(r.downBrokers()) < 2 {
-				return
-			}
-			for _, p := range t.Partitions() {
-				if len(p.Assignment.Replicas) == 1 {
-					f := r.add(model.Finding{Topic: t.Name}, "%s has only one replica", t.Name)
-					detailed(f, ", so %ss lose their coordinator whenever a broker stops; add replicas once all brokers are up (kstate reassign --replication-factor)", own.client)
-					if t.PartitionCounts[model.OfflinePartition] > 0 {
-						f.Severity = model.SeverityWarning
-					}
-					return
-				}
-			}
-		},
-		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
-			plan := adv.addReplicas(f.Topic, min(usualFactor, len(adv.view.Live())+len(adv.downBrokers())))
-			if len(adv.downBrokers()) > 0 {
-				plan = then(wait("wait until all brokers are up"), plan)
-			}
-			return plan.withoutTrial().noting("the broker setting applies only when the topic is created")
-		}),
+		Kind:     InternalTopicSingleReplica,
+		Severity: model.SeverityInfo,
+		Needs:    state.Assignments | state.States,
+		Means: "`__consumer_offsets` or `__transaction_state` has partitions with only one replica " +
+			"in a multi-broker cluster. It is a warning while one of them is offline",
+		Topic:    findInternalTopicSingleReplica,
+		Remedies: only(fixInternalTopicSingleReplica),
 	},
 }
 
-func (r *finder) isAbsent(topic string) bool {
-	see := r.lookup(model.TopicPath(topic))
-	return !see.Exists && see.Err == "" && !r.view.KnowsTopic(topic)
+func findInternalTopicDeleting(r *finder, topic string, blockers []blocker) {
+	if !model.IsInternalTopic(topic) || !r.deleteEnabled() {
+		return
+	}
+
+	f := r.add(model.Finding{Topic: topic}, "%s is marked for deletion", topic)
+	detailed(f, ": if it is deleted, %s", IfDeleted(topic))
+	if len(blockers) > 0 && blockers[0].kind == downHost {
+		f.Because = blockers[0].root()
+	}
+}
+
+func explainInternalTopicDeleting(e *explainer, f *model.Finding, cause *model.Cause) {
+	cause.Subject = "it is one of Kafka's internal topics: if it is deleted, " + IfDeleted(f.Topic)
+	cause.Holds = true
+	cause.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
 }
 
 // deletionSettled is a Rule.Goal that reports whether f's topic is gone. For an internal topic, it
@@ -176,4 +115,144 @@ func deletionSettled(after *knownCluster, f *model.Finding) bool {
 		return after.view.KnowsTopic(f.Topic) && !after.view.IsQueued(f.Topic)
 	}
 	return !after.view.KnowsTopic(f.Topic)
+}
+
+// findCoordinatorUnavailable adds one finding for all of t's partitions that can't accept writes.
+// The first of them stands for the rest when it comes to the cause, the evidence and the remedies.
+func findCoordinatorUnavailable(r *finder, t *model.Topic) {
+	unwritable := r.withoutCoordinator(t.Name)
+	if unwritable == nil {
+		return
+	}
+
+	info := internalTopics[t.Name]
+	f := r.add(model.Finding{Topic: t.Name}, "%s are without a working coordinator", info.share(len(unwritable), t))
+	detailed(f, " and %s: %s is not accepting writes to %s %s",
+		info.stalled, t.Name, partitionsWord(unwritable), model.FirstOf(unwritable, numbersShown, ","))
+
+	f.Reported = &model.Reported{}
+	for _, n := range unwritable {
+		f.Reported.Partitions = append(f.Reported.Partitions, model.TP(t.Name, n).String())
+	}
+
+	first := t.Partition(unwritable[0])
+	f.Because = r.firstDown(slices.Concat(first.ISR(), first.Assignment.Replicas))
+}
+
+// coordinatorUnavailableTask returns the task of creating the topic, provided that all of the
+// unwritable partitions are still being created.
+func coordinatorUnavailableTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+	if !c.view.KnowsTopic(f.Topic) {
+		return state.TaskID{}, ""
+	}
+	for _, n := range c.withoutCoordinator(f.Topic) {
+		if !c.znodes.IsBeingCreated(model.TP(f.Topic, n)) {
+			return state.TaskID{}, ""
+		}
+	}
+	return topicTask(state.CreateTopic, f), f.Topic + " is being created"
+}
+
+func explainCoordinatorUnavailable(e *explainer, f *model.Finding, cause *model.Cause) {
+	tp := model.TP(f.Topic, e.withoutCoordinator(f.Topic)[0])
+	p := e.view.Partition(tp)
+	cause.Holds = true
+	cause.Evidence = []model.Evidence{e.stateEvidence(tp)}
+
+	// If none of the replicas that the partition needs is offline, the cause lies elsewhere. Refer
+	// the operator to the partition's own explanation.
+	needed := outOfSync(p)
+	if p.State != model.OnlinePartition {
+		needed = e.returning(p)
+	}
+	if offline, _ := e.outages(tp, needed); offline == nil {
+		cause.Resumes = seePartition(tp)
+	}
+}
+
+// fixCoordinatorUnavailable returns the plans for a partition that has a leader but too few in-sync replicas.
+func fixCoordinatorUnavailable(adv *adviser, f *model.Finding) []Plan {
+	tp := model.TP(f.Topic, adv.withoutCoordinator(f.Topic)[0])
+	p := adv.view.Partition(tp)
+	if !p.IsOnline() {
+		return nil
+	}
+	return append(adv.letCatchUp(tp, p), adv.meetMinISR(tp, p)...)
+}
+
+func findInternalTopicNotCreatable(r *finder) {
+	live := len(r.view.Live())
+	for _, topic := range sorted(internalTopics) {
+		factor, known := r.internalFactor(topic)
+		tooFewBrokers := known && 0 < live && live < factor
+		if tooFewBrokers && r.isTopicKnownAbsent(topic) {
+			r.addInternalTopicNotCreatable(topic, factor, live)
+		}
+	}
+}
+
+// addInternalTopicNotCreatable adds a finding for a topic whose replication factor exceeds the
+// number of live brokers.
+func (r *finder) addInternalTopicNotCreatable(topic string, factor, live int) {
+	info := internalTopics[topic]
+	f := r.add(model.Finding{Topic: topic}, "no %s can start", info.client)
+	if info.optional {
+		f.Severity = model.SeverityInfo
+	}
+
+	// Say so if the factor is only assumed, because a container image may set a value of its own.
+	factorText := strconv.Itoa(factor)
+	if _, given := r.given().Lookup(info.factor); !given {
+		factorText += " (Kafka's default, since your settings don't specify it)"
+	}
+	detailed(f, ": %s cannot be created, because %s is %s and only %s %s up",
+		topic, info.factor, factorText, model.Plural(live, "broker"), is(live))
+
+	// Blame the brokers that are down only if starting them would be enough.
+	if down := r.downBrokers(); live+len(down) >= factor {
+		f.Because = r.firstDown(down)
+	} else {
+		f.Text += "; add a broker or lower the setting"
+	}
+}
+
+// isTopicKnownAbsent reports whether the topic doesn't exist. It returns false if its znode couldn't be read.
+func (r *finder) isTopicKnownAbsent(topic string) bool {
+	znode := r.lookup(model.TopicPath(topic))
+	return !znode.Exists && znode.Err == "" && !r.view.KnowsTopic(topic)
+}
+
+func findInternalTopicSingleReplica(r *finder, t *model.Topic) {
+	info, isInternal := internalTopics[t.Name]
+	if !isInternal || r.view.IsQueued(t.Name) {
+		return
+	}
+	if clusterSize := len(r.view.Live()) + len(r.downBrokers()); clusterSize < 2 {
+		return
+	}
+
+	for _, p := range t.Partitions() {
+		if len(p.Assignment.Replicas) != 1 {
+			continue
+		}
+
+		f := r.add(model.Finding{Topic: t.Name}, "%s has only one replica", t.Name)
+		detailed(f, ", so %ss lose their coordinator whenever a broker stops; "+
+			"add replicas once all brokers are up (kstate reassign --replication-factor)", info.client)
+		if t.PartitionCounts[model.OfflinePartition] > 0 {
+			f.Severity = model.SeverityWarning
+		}
+		return // one finding covers the whole topic
+	}
+}
+
+func fixInternalTopicSingleReplica(adv *adviser, f *model.Finding) Plan {
+	down := adv.downBrokers()
+	clusterSize := len(adv.view.Live()) + len(down)
+
+	plan := adv.addReplicas(f.Topic, min(usualFactor, clusterSize))
+	if len(down) > 0 {
+		plan = then(wait("wait until all brokers are up"), plan)
+	}
+	return plan.withoutTrial().noting("the broker setting applies only when the topic is created")
 }
