@@ -236,7 +236,7 @@ var partitionRules = []Rule{
 			"where Kafka never clears the flag)", Many: "partitions have lost records in an unclean election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
-				f := detailed(r.add(ofLoss(tp), "%s has lost records in an unclean election", tp), "%s", r.whoMayHave(tp))
+				f := detailed(r.add(ofLoss(tp), "%s has lost records in an unclean election", tp), "%s", r.survivingCopiesClause(tp))
 				if len(p.Assignment.Origin()) == 1 { // only a change of the ISR clears the mark, so the warning would never end
 					f.Severity = model.SeverityInfo
 				}
