@@ -1,0 +1,287 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// Kinds of findings about a partition's in-sync replicas.
+const (
+	UnderMinISR          Kind = model.FindingUnderMinISR
+	UnderReplicated      Kind = model.FindingUnderReplicated
+	MinISRAboveReplicas  Kind = "min-isr-above-replicas"
+	LeaderRecovering     Kind = "leader-recovering"
+	LeaderNotInISR       Kind = "leader-not-in-isr"
+	ISREmpty             Kind = "isr-empty"
+	ISRMemberDown        Kind = "isr-member-down"
+	ISRMemberNotAssigned Kind = "isr-member-not-assigned"
+)
+
+// partitionISRRules check that each partition's ISR is large enough, and that it is consistent with
+// the leader, the assignment and the live brokers.
+var partitionISRRules = []Rule{
+	{
+		Kind:      UnderMinISR,
+		Severity:  model.SeverityError,
+		Needs:     state.States,
+		Means:     "fewer replicas are in sync than `min.insync.replicas` requires, so acks=all writes are rejected",
+		Many:      "partitions are rejecting acks=all writes",
+		Label:     "under min ISR",
+		Partition: findUnderMinISR,
+		Since:     underMinISRSince,
+		MayBeTorn: tornWithItsTopic,
+		Explain:   ofItsPartition((*explainer).explainUnderMinISR),
+		Remedies: []Proposer{
+			startBrokers,
+			anotherController,
+			eachPartition((*adviser).letCatchUp),
+			raiseLowEpochs,
+			eachPartition((*adviser).restartLaggards),
+			eachPartition((*adviser).meetMinISR),
+		},
+		Goal: whenOnline(func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool {
+			return after.obstacle(tp, p) != state.TooFewInSync
+		}),
+	},
+	{
+		Kind:           UnderReplicated,
+		Severity:       model.SeverityWarning,
+		Needs:          state.States,
+		Means:          "not all replicas are in sync",
+		Many:           "partitions are under-replicated",
+		ManyInProgress: beingReassigned,
+		Label:          "under-replicated",
+		Partition:      findUnderReplicated,
+		Logged:         findUnderReplicatedInLogs,
+		Since:          sinceItsState,
+		Task:           underReplicatedTask,
+		MayBeTorn:      tornUnlessExplained,
+		Explain:        ofItsPartition((*explainer).explainUnderReplicated),
+		Remedies: []Proposer{
+			startBrokers,
+			anotherController,
+			eachPartition((*adviser).letCatchUp),
+			raiseLowEpochs,
+			eachPartition((*adviser).restartLaggards),
+		},
+		Goal: whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool {
+			return !p.IsUnderReplicated()
+		}),
+	},
+	{
+		Kind:     MinISRAboveReplicas,
+		Severity: model.SeverityWarning,
+		Needs:    state.States | state.Deletions,
+		Means: "`min.insync.replicas` is greater than the number of replicas. " +
+			"Before Kafka 3.7, acks=all writes are rejected (info if the brokers are known to be newer)",
+		Many:      "partitions have fewer replicas than min.insync.replicas",
+		Partition: findMinISRAboveReplicas,
+		Remedies:  []Proposer{eachPartition((*adviser).meetMinISR)},
+	},
+	{
+		Kind:     LeaderRecovering,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.LiveBrokers | state.States,
+		Means: "an unclean election has lost records " +
+			"(info for a single-replica partition, where Kafka never clears the flag)",
+		Many:      "partitions have lost records in an unclean election",
+		Partition: findLeaderRecovering,
+		Since:     sinceItsState,
+		Remedies:  only((*adviser).salvage),
+	},
+	{
+		Kind:      LeaderNotInISR,
+		Severity:  model.SeverityError,
+		Needs:     state.ZooKeeperMode | state.States,
+		Means:     "the leader is not among the in-sync replicas",
+		Many:      "partitions have a leader that is not in sync",
+		Partition: findLeaderNotInISR,
+		Since:     sinceItsState,
+		Advice:    "elect another leader",
+	},
+	{
+		Kind:      ISREmpty,
+		Severity:  model.SeverityError,
+		Needs:     state.Znodes | state.LiveBrokers | state.States,
+		Means:     "no replica is in sync",
+		Many:      "partitions have no in-sync replica",
+		Partition: findISREmpty,
+		Since:     sinceItsState,
+		MayBeTorn: tornWithItsTopic,
+		Remedies:  []Proposer{startBrokers, anotherController, gatherReplicas, electUncleanly},
+		Goal: whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool {
+			return len(p.ISR()) > 0
+		}),
+	},
+	{
+		Kind:      ISRMemberDown,
+		Severity:  model.SeverityWarning,
+		Needs:     state.LiveBrokers | state.States,
+		Means:     "a replica is still in the ISR although its broker is down",
+		Many:      "partitions have a dead broker in the ISR, stalling acks=all writes",
+		Partition: findISRMemberDown,
+		MayBeTorn: tornWithItsPartition,
+		Remedies:  usualRemedies,
+		Goal:      whenOnline(allISRMembersLive),
+	},
+	{
+		Kind:      ISRMemberNotAssigned,
+		Severity:  model.SeverityError,
+		Needs:     state.ZooKeeperMode | state.States,
+		Means:     "an in-sync replica does not belong to the partition",
+		Many:      "in-sync replicas do not belong to their partition",
+		Partition: findISRMemberNotAssigned,
+		Since:     sinceItsState,
+		MayBeTorn: tornWithItsPartition,
+	},
+}
+
+// outOfSync returns the replicas that should be in p's ISR but aren't.
+func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }
+
+func findUnderMinISR(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if !r.isCheckedInState(tp, p, model.OnlinePartition) || r.obstacle(tp, p) != state.TooFewInSync {
+		return
+	}
+
+	f := r.add(ofPartition(tp), "%s is rejecting acks=all writes", tp)
+	detailed(f, ": it has %s in sync but needs %d",
+		model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p))
+
+	// Blame a replica that is offline, or else a follower whose replication has stalled.
+	absent := outOfSync(p)
+	f.Because = cmp.Or(r.firstOffline(tp, absent), r.stallOf(tp, absent...).root())
+}
+
+// underMinISRSince returns the znodes that date the finding. There are none unless the setting
+// comes from ZooKeeper, because server.properties may have changed at any time.
+func underMinISRSince(c *knownCluster, f *model.Finding) []string {
+	tp := partitionOf(f)
+	setting := c.settings.Find(config.MinISR, tp.Topic, c.view.Partition(tp).Leader())
+	if setting.Path == "" {
+		return nil
+	}
+	return append(sinceItsState(c, f), setting.Path)
+}
+
+func findUnderReplicated(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if !r.isCheckedInState(tp, p, model.OnlinePartition) || !p.IsUnderReplicated() {
+		return
+	}
+
+	absent := outOfSync(p)
+	absentText := ""
+	if len(absent) > 0 {
+		absentText = ", missing " + brokers(absent)
+	}
+	f := r.add(ofPartition(tp), "%s %s%s", tp, someInSync(p), absentText)
+
+	// Blame the most specific cause: an offline replica, a known reason for the followers' lag, or
+	// a problem with replication in the cluster as a whole.
+	f.Because = cmp.Or(r.firstOffline(tp, absent), r.lagCauseRoot(tp, p, absent), r.replication().root())
+
+	r.addProgress(f, tp, absent)
+	if r.mayBeMoving(tp, p) {
+		detailed(f, ". It has more replicas than usual, so a reassignment may still be copying it")
+	}
+}
+
+func findUnderReplicatedInLogs(r *finder, _ *model.Frame) {
+	for tp, p := range neededPartitions(r.view) {
+		if p.State != model.OfflinePartition && p.IsUnderReplicated() {
+			r.add(ofPartition(tp), "%s was last logged with only %s in sync", tp, model.JoinIDs(p.ISR()))
+		}
+	}
+}
+
+// underReplicatedTask returns the task of finishing the partition's reassignment, if that explains
+// the finding. The controller removes the old replicas from the ISR before it ends a reassignment,
+// so the partition briefly looks under-replicated.
+func underReplicatedTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+	tp := partitionOf(f)
+	p := c.view.Partition(tp)
+
+	finishing := p.Reassigning && c.moveOf(tp, p).stage == copied
+	if !finishing || c.firstOffline(tp, outOfSync(p)) != "" {
+		return state.TaskID{}, ""
+	}
+	return awaitsEndOfMove(c, f)
+}
+
+func findMinISRAboveReplicas(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if !r.isCheckedInState(tp, p, model.OnlinePartition) {
+		return
+	}
+	replicas := len(p.Assignment.Replicas)
+	minISR, _ := r.minISR.Setting(tp.Topic, p.Leader())
+	if replicas == 0 || minISR <= replicas {
+		return
+	}
+
+	f := r.add(ofPartition(tp),
+		"%s has only %s, fewer than min.insync.replicas=%d: before Kafka 3.7, acks=all writes are rejected",
+		tp, model.Plural(replicas, "replica"), minISR)
+	if r.release().Has(model.IBP_3_7_IV0) {
+		f.Severity = model.SeverityInfo
+	}
+}
+
+func findLeaderRecovering(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if p.Leadership == nil || p.Leadership.Recovery != model.Recovering {
+		return
+	}
+
+	f := r.add(ofLoss(tp), "%s has lost records in an unclean election", tp)
+	detailed(f, "%s", r.survivingCopiesClause(tp))
+
+	// Only an ISR change clears the recovery flag, so with one replica a warning would never end.
+	if len(p.Assignment.Origin()) == 1 {
+		f.Severity = model.SeverityInfo
+	}
+}
+
+func findLeaderNotInISR(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if len(p.ISR()) > 0 && p.Leader() >= 0 && !slices.Contains(p.ISR(), p.Leader()) {
+		r.add(ofPartition(tp), "the leader of %s, broker %d, is not in the ISR", tp, p.Leader())
+	}
+}
+
+func findISREmpty(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if p.Leadership != nil && len(p.ISR()) == 0 {
+		r.add(ofPartition(tp), "no replica of %s is in sync", tp)
+	}
+}
+
+func findISRMemberDown(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if p.State != model.OnlinePartition {
+		return
+	}
+
+	for _, id := range p.ISR() {
+		isDeadFollower := id != p.Leader() && !r.view.IsLiveOrShuttingDown(id)
+		if isDeadFollower && slices.Contains(p.Assignment.Replicas, id) {
+			f := r.add(ofReplica(tp, id), "broker %d is %s and still in the ISR for %s", id, r.absence(id), tp)
+			detailed(f, ": the controller has not removed it")
+			f.Because = because(id)
+		}
+	}
+}
+
+func allISRMembersLive(c *knownCluster, _ model.TopicPartition, p *model.Partition) bool {
+	for _, id := range p.ISR() {
+		if !c.view.IsLive(id) {
+			return false
+		}
+	}
+	return true
+}
+
+func findISRMemberNotAssigned(r *finder, tp model.TopicPartition, p *model.Partition) {
+	for _, id := range model.Without(p.ISR(), p.Assignment.Replicas) {
+		r.add(ofReplica(tp, id), "broker %d is in the ISR for %s but is not one of its replicas", id, tp)
+	}
+}

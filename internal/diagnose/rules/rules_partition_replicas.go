@@ -1,0 +1,180 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about a partition's list of replicas, and about an unreadable state znode.
+const (
+	StateZnodeUnparsable   Kind = model.FindingStateZnodeUnparsable
+	ReplicaOnMissingBroker Kind = "replica-on-missing-broker"
+	AssignmentEmpty        Kind = "assignment-empty"
+	InvalidReplicaID       Kind = "invalid-replica-id"
+	DuplicateReplica       Kind = "duplicate-replica"
+	LeaderNotPreferred     Kind = model.FindingLeaderNotPreferred
+)
+
+var partitionReplicaRules = []Rule{
+	{
+		Kind:     StateZnodeUnparsable,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes,
+		Means:    "a partition's state can't be read",
+		Many:     "partitions have a state that cannot be read",
+		Cluster:  findStateZnodeUnparsable,
+		Since:    sinceItsZnode,
+		Remedies: []Proposer{eachPartition((*adviser).repairState)},
+	},
+	{
+		Kind:      ReplicaOnMissingBroker,
+		Severity:  model.SeverityWarning,
+		Needs:     state.LiveBrokers,
+		Means:     "a replica is on a broker that is down",
+		Many:      "replicas are on brokers that are down",
+		Partition: findReplicaOnMissingBroker,
+
+		// In an explanation, any of these more specific causes replaces the finding.
+		Behind: causeWords(
+			string(UnderReplicated),
+			string(ISRMemberDown),
+			string(OfflinePartition),
+			string(ReassignmentTargetMissing),
+			string(model.OfflineReplicas),
+			BrokerNotRegistered,
+			state.NoLiveReplica,
+			state.NoLiveIsrMember,
+			state.LeaderNotLive,
+		),
+	},
+	{
+		Kind:      AssignmentEmpty,
+		Severity:  model.SeverityError,
+		Needs:     state.Znodes | state.ZooKeeperMode,
+		Means:     "a partition has no replicas",
+		Many:      "partitions have no replicas",
+		Partition: findAssignmentEmpty,
+		Remedies:  []Proposer{eachPartition((*adviser).repairState)},
+	},
+	{
+		Kind:      InvalidReplicaID,
+		Severity:  model.SeverityError,
+		Needs:     state.Znodes | state.ZooKeeperMode,
+		Means:     "a replica has a negative broker id",
+		Many:      "replicas have a negative broker id",
+		Partition: findInvalidReplicaID,
+		Advice:    "reassign the partition to brokers that exist",
+	},
+	{
+		Kind:      DuplicateReplica,
+		Severity:  model.SeverityError,
+		Needs:     state.ZooKeeperMode,
+		Means:     "a partition has two replicas on one broker",
+		Many:      "partitions have two replicas on one broker",
+		Partition: findDuplicateReplica,
+		Advice:    "reassign the partition to different brokers",
+	},
+	{
+		Kind:           LeaderNotPreferred,
+		Severity:       model.SeverityInfo,
+		Needs:          state.States,
+		Means:          "the leader is not the first replica in the list",
+		Many:           "partitions are not led by their preferred broker",
+		ManyInProgress: "partitions are part of a running preferred election",
+		Label:          "not preferred",
+		Partition:      findLeaderNotPreferred,
+		Since:          sinceItsState,
+		Task:           leaderNotPreferredTask,
+		MayBeTorn:      tornWithItsPartition,
+		Explain:        ofItsPartition((*explainer).explainNotPreferred),
+		Remedies: []Proposer{
+			startBrokers,
+			electAllPreferred,
+			eachPartition((*adviser).restorePreferred),
+			anotherController,
+		},
+		Goal: whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool {
+			return isLedByPreferredReplica(p)
+		}),
+	},
+}
+
+func findStateZnodeUnparsable(r *finder) {
+	for _, bad := range r.undecodable(model.PartitionStateZnode) {
+		subject := ofZnode(bad.Path)
+		r.add(subject, "the state of %s cannot be read", subject.Partition)
+	}
+}
+
+func findReplicaOnMissingBroker(r *finder, tp model.TopicPartition, p *model.Partition) {
+	for i, id := range p.Assignment.Replicas {
+		isDown := id >= 0 && !r.view.IsLiveOrShuttingDown(id)
+
+		// In a summary, one finding about the broker stands for all of its replicas.
+		if !isDown || r.summedUp[id] || repeatsEarlierReplica(p, i) {
+			continue
+		}
+		f := r.add(ofReplica(tp, id), "%s has a replica on broker %d, which is %s", tp, id, r.absence(id))
+		f.Because = because(id)
+	}
+}
+
+func findAssignmentEmpty(r *finder, tp model.TopicPartition, p *model.Partition) {
+	if len(p.Assignment.Replicas) == 0 {
+		r.add(ofPartition(tp), "%s has no replicas", tp)
+	}
+}
+
+func findInvalidReplicaID(r *finder, tp model.TopicPartition, p *model.Partition) {
+	for i, id := range p.Assignment.Replicas {
+		if id < 0 && !repeatsEarlierReplica(p, i) {
+			r.add(ofReplica(tp, id), "%s has a replica on broker %d, which cannot exist", tp, id)
+		}
+	}
+}
+
+func findDuplicateReplica(r *finder, tp model.TopicPartition, p *model.Partition) {
+	for i, id := range p.Assignment.Replicas {
+		if repeatsEarlierReplica(p, i) {
+			r.add(ofPartition(tp), "%s has two replicas on broker %d", tp, id)
+		}
+	}
+}
+
+// repeatsEarlierReplica reports whether the broker at index i of p's replicas also occurs before it.
+func repeatsEarlierReplica(p *model.Partition, i int) bool {
+	replicas := p.Assignment.Replicas
+	return slices.Contains(replicas[:i], replicas[i])
+}
+
+func findLeaderNotPreferred(r *finder, tp model.TopicPartition, p *model.Partition) {
+	replicas := p.Assignment.Replicas
+	if !r.isCheckedInState(tp, p, model.OnlinePartition) || len(replicas) == 0 || isLedByPreferredReplica(p) {
+		return
+	}
+
+	preferred := replicas[0]
+	f := r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), preferred)
+
+	// Blame the preferred replica if it is offline or flapping.
+	f.Because = cmp.Or(r.firstOffline(tp, replicas[:1]), r.flapRoot(tp, preferred))
+}
+
+// isLedByPreferredReplica reports whether p's leader is its first replica. It also returns true
+// if that replica can't lead yet because a reassignment is still adding it. The partition must have
+// at least one replica.
+func isLedByPreferredReplica(p *model.Partition) bool {
+	return p.Leader() == p.Assignment.Replicas[0] || model.HasPreferredLeader(p.Assignment, p.Leadership)
+}
+
+// leaderNotPreferredTask returns the task of a requested preferred election that includes the
+// partition. It returns no task if the finding has a known cause, such as an offline preferred replica.
+func leaderNotPreferredTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+	if f.Because != "" || !c.electing()[partitionOf(f)] {
+		return state.TaskID{}, ""
+	}
+	return state.TaskID{Kind: state.HandleElection}, f.Partition + " is part of a running preferred election"
+}
