@@ -15,129 +15,186 @@ const (
 	DiskNearlyFull Kind = "disk-nearly-full"
 )
 
-// With less of a disk free, in percent, there is a warning, and an error.
+// DiskNearlyFull is a warning or an error if a disk's free space falls below these limits.
 const (
-	nearlyFull = 5
-	full       = 1
+	diskWarningPercentFree = 5
+	diskErrorPercentFree   = 1
 )
 
+// diskRules check the brokers' log directories. ZooKeeper shows little about those, so the rules
+// rely mostly on the brokers' responses to kstate's queries (state.BrokerAnswer).
 var diskRules = []Rule{
 	{
-		Kind: LogDirOffline, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "a broker is up, but one of its log directories has failed. Detected by querying the brokers, from a ZooKeeper notification (unread, or seen by the dashboard), or by kstate's own controller",
-		Cluster: func(r *finder) {
-			for _, id := range r.view.Live() {
-				checkLogDirs(r, id)
-			}
-		},
-		Frame: func(r *finder, f *model.Frame) {
-			if !f.Controller.Self {
-				return
-			}
-			for _, id := range f.View.LiveOrShuttingDown() {
-				if n := f.View.OnOfflineDirs(id); n > 0 {
-					detailed(r.add(ofBroker(id), "a log directory on broker %d has failed", id), "; it holds %s", model.Plural(n, "replica"))
-				}
-			}
-		},
-		Root:   func(f *model.Finding) string { return logDirRoot(*f.Broker) },
-		Behind: causeWords(string(LogDirFailureNotified)),
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Holds = true
-			if f.Reported != nil {
-				x.Evidence = append(x.Evidence, e.logDirEvidence(*f.Broker))
-			}
-		},
-		Remedies: only(repairItsLogDir),
-		FrameRemedies: func(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
-			repair := adv.repairLogDir(*f.Broker)
-			if frame.Mode == model.LabMode {
-				repair = repair.withoutLogs()
-			}
-			return []Plan{repair}
-		},
+		Kind:     LogDirOffline,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "a broker is up, but one of its log directories has failed. Detected by querying the brokers, " +
+			"from a ZooKeeper notification (unread, or seen by the dashboard), or by kstate's own controller",
+		Cluster:       findLogDirOffline,
+		Frame:         findLogDirOfflineInMemory,
+		Root:          func(f *model.Finding) string { return logDirRoot(*f.Broker) },
+		Explain:       explainLogDirOffline,
+		Behind:        causeWords(string(LogDirFailureNotified)),
+		Remedies:      only(repairItsLogDir),
+		FrameRemedies: fixLogDirOfflineInMemory,
 	},
 	{
-		Kind: DiskNearlyFull, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a log directory's disk has less than 5% free (an error below 1%). Brokers report this in Kafka 3.3 " +
-			"and later", Many: "disks are nearly full",
-		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			for _, dir := range b.Dirs {
-				if dir.Failed || dir.Total <= 0 || percentFree(dir) >= nearlyFull {
-					continue
-				}
-				f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir.Path, Bytes: &dir.Usable}}, "a disk on broker %d is nearly full", id)
-				if detailed(f, ": %s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total)); percentFree(dir) < full {
-					f.Severity = model.SeverityError
-				}
-			}
-		}),
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, e.largestTopics(*f.Broker, f.Dir))}
-		},
-		Advice: "enlarge the disk, reduce retention for its largest topics, or reassign partitions to other brokers. If the directory " +
-			"fills up, it will fail and its replicas will go offline",
+		Kind:     DiskNearlyFull,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "with `--ask-brokers`: a log directory's disk has less than 5% free (an error below 1%). " +
+			"Brokers report this in Kafka 3.3 and later",
+		Many:    "disks are nearly full",
+		Cluster: eachAnswer(findDiskNearlyFull),
+		Explain: explainDiskNearlyFull,
+		Advice: "enlarge the disk, reduce retention for its largest topics, or reassign partitions to other brokers. " +
+			"If the directory fills up, it will fail and its replicas will go offline",
 	},
 	{
-		Kind: StrayReplica, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.Assignments,
-		Means: "with `--ask-brokers`: a broker has a log for a partition that is not assigned to it. The log takes up space and will " +
-			"break any later topic with that name", Many: "logs don't belong to any replica",
-		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
-			for _, tp := range listPartitions(b.Strays) {
-				if log, found := b.FindLog(tp); found && r.znodes.IsStray(id, tp) && !r.mayBeServed(tp, log) {
-					f := ofReplica(tp, id)
-					f.Reported = &model.Reported{Dir: dirOf(b, log), Bytes: &log.Bytes}
-					detailed(r.add(f, "broker %d has a stray log for %s", id, tp), ", which is not assigned to it: %s", r.describeLog(id, log))
-				}
-			}
-		}),
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			id, tp := *f.Broker, partitionOf(f)
-			log, _ := e.answers().Log(id, tp)
-			x.Evidence = append(x.Evidence, says(id, "it has a log for %s: %s", tp, e.describeLog(id, log)))
-		},
+		Kind:     StrayReplica,
+		Severity: model.SeverityInfo,
+		Needs:    state.LiveBrokers | state.TopicNames | state.Assignments,
+		Means: "with `--ask-brokers`: a broker has a log for a partition that is not assigned to it. " +
+			"The log takes up space and will break any later topic with that name",
+		Many:     "logs don't belong to any replica",
+		Cluster:  eachAnswer(findStrayReplica),
+		Explain:  explainStrayReplica,
 		Remedies: []Proposer{each((*adviser).settleStray)},
 	},
 }
 
-// checkLogDirs adds a finding for each failed log directory on a live broker.
-func checkLogDirs(r *finder, id int32) {
-	b := r.answer(id)
-	var failed, offline []string
-	if b != nil {
-		for _, dir := range b.Dirs {
+func findLogDirOffline(r *finder) {
+	for _, id := range r.view.Live() {
+		r.addFailedLogDirs(id)
+	}
+}
+
+// addFailedLogDirs adds a finding for each failed log directory on a live broker. It uses the most
+// precise evidence that there is: the directory's path, the replicas that are offline, or just the
+// broker's notification that some directory has failed.
+func (r *finder) addFailedLogDirs(id int32) {
+	var failedDirs, offline []string
+	if response := r.answer(id); response != nil {
+		for _, dir := range response.Dirs {
 			if dir.Failed {
-				failed = append(failed, dir.Path)
+				failedDirs = append(failedDirs, dir.Path)
 			}
 		}
-		for _, tp := range listPartitions(b.Offline) {
+		for _, tp := range listPartitions(response.Offline) {
 			offline = append(offline, tp.String())
 		}
 	}
-	report := func(dir, name string) {
-		f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir, Partitions: offline}}, "%s on broker %d has failed", name, id)
-		if n := len(offline); n > 0 {
-			detailed(f, "; %s on the broker %s offline: %s", model.Plural(n, "replica"), is(n), model.FirstOf(offline, FewLines, ", "))
+
+	switch {
+	case failedDirs != nil:
+		for _, dir := range failedDirs {
+			r.addFailedLogDir(id, dir, "log directory "+dir, offline)
+		}
+	case offline != nil && r.znodes.ShuttingDown(id) == state.No:
+		// A controlled shutdown takes replicas offline too, so it has to be ruled out.
+		r.addFailedLogDir(id, "", "a log directory", offline)
+	case r.hasUnlocatedDirFailure(id) || r.hasUncheckedDirNotification(id):
+		f := r.add(ofBroker(id), "a log directory on broker %d has failed", id)
+		detailed(f, "; ZooKeeper does not show which replicas are affected")
+	}
+}
+
+// addFailedLogDir adds a finding about the directory at path, which is "" if unknown. The text
+// refers to the directory by label and lists the broker's offline partitions.
+func (r *finder) addFailedLogDir(id int32, path, label string, offline []string) {
+	subject := model.Finding{Broker: &id, Reported: &model.Reported{Dir: path, Partitions: offline}}
+	f := r.add(subject, "%s on broker %d has failed", label, id)
+	if n := len(offline); n > 0 {
+		detailed(f, "; %s on the broker %s offline: %s",
+			model.Plural(n, "replica"), is(n), model.FirstOf(offline, FewLines, ", "))
+	}
+}
+
+// hasUncheckedDirNotification reports whether ZooKeeper holds a notification of a failed log
+// directory on the broker, and there is no response about its logs to check that against.
+func (r *finder) hasUncheckedDirNotification(id int32) bool {
+	if r.answers().Knows(id, state.AboutLogs) {
+		return false
+	}
+	return slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id })
+}
+
+// findLogDirOfflineInMemory reports the failed log directories that kstate's own controller knows about.
+func findLogDirOfflineInMemory(r *finder, frame *model.Frame) {
+	if !frame.Controller.Self {
+		return
+	}
+	for _, id := range frame.View.LiveOrShuttingDown() {
+		if replicas := frame.View.OnOfflineDirs(id); replicas > 0 {
+			f := r.add(ofBroker(id), "a log directory on broker %d has failed", id)
+			detailed(f, "; it holds %s", model.Plural(replicas, "replica"))
 		}
 	}
-	for _, dir := range failed {
-		report(dir, "log directory "+dir)
+}
+
+func explainLogDirOffline(e *explainer, f *model.Finding, cause *model.Cause) {
+	cause.Holds = true
+	if f.Reported != nil {
+		cause.Evidence = append(cause.Evidence, e.logDirEvidence(*f.Broker))
 	}
-	switch {
-	case failed != nil:
-	case offline != nil && r.znodes.ShuttingDown(id) == state.No:
-		report("", "a log directory")
-	case r.hasUnlocatedDirFailure(id),
-		!r.answers().Knows(id, state.AboutLogs) && slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id }):
-		detailed(r.add(ofBroker(id), "a log directory on broker %d has failed", id), "; ZooKeeper does not show which replicas are affected")
+}
+
+func fixLogDirOfflineInMemory(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
+	repair := adv.repairLogDir(*f.Broker)
+	if frame.Mode == model.LabMode {
+		repair = repair.withoutLogs()
 	}
+	return []Plan{repair}
 }
 
 // logDirRoot returns the Finding.Because value for findings caused by a failed log directory on broker.
 func logDirRoot(broker int32) string { return fmt.Sprintf("log-dir:%d", broker) }
 
-func percentFree(dir state.LogDir) float64 { return 100 * float64(dir.Usable) / float64(dir.Total) }
+func findDiskNearlyFull(r *finder, id int32, response *state.BrokerAnswer) {
+	for _, dir := range response.Dirs {
+		if dir.Failed || dir.Total <= 0 {
+			continue
+		}
+		percentFree := 100 * float64(dir.Usable) / float64(dir.Total)
+		if percentFree >= diskWarningPercentFree {
+			continue
+		}
 
+		subject := model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir.Path, Bytes: &dir.Usable}}
+		f := r.add(subject, "a disk on broker %d is nearly full", id)
+		detailed(f, ": %s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total))
+		if percentFree < diskErrorPercentFree {
+			f.Severity = model.SeverityError
+		}
+	}
+}
+
+func explainDiskNearlyFull(e *explainer, f *model.Finding, cause *model.Cause) {
+	largest := e.largestTopics(*f.Broker, f.Dir)
+	cause.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, largest)}
+}
+
+func findStrayReplica(r *finder, id int32, response *state.BrokerAnswer) {
+	for _, tp := range listPartitions(response.Strays) {
+		log, found := response.FindLog(tp)
+		if !found || !r.znodes.IsStray(id, tp) || r.mayBeServed(tp, log) {
+			continue
+		}
+
+		f := r.add(ofReplica(tp, id), "broker %d has a stray log for %s", id, tp)
+		f.Reported = &model.Reported{Dir: dirOf(response, log), Bytes: &log.Bytes}
+		detailed(f, ", which is not assigned to it: %s", r.describeLog(id, log))
+	}
+}
+
+func explainStrayReplica(e *explainer, f *model.Finding, cause *model.Cause) {
+	id := *f.Broker
+	tp := partitionOf(f)
+	log, _ := e.answers().Log(id, tp)
+	cause.Evidence = append(cause.Evidence, says(id, "it has a log for %s: %s", tp, e.describeLog(id, log)))
+}
+
+// listPartitions flattens a map from topic names to partition numbers into a list, ordered by topic.
 func listPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
 	for _, topic := range sorted(byTopic) {
 		for _, n := range byTopic[topic] {
@@ -149,15 +206,19 @@ func listPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
 
 // addLogsOnDisk extends f, a finding about a topic deletion, with the logs that remain on live brokers.
 func (r *finder) addLogsOnDisk(f *model.Finding) {
-	list := r.logsOnDisk(f.Topic)
-	if list == nil || r.askedBeforeDeletion(f.Topic) {
+	logs := r.logsOnDisk(f.Topic)
+	if logs == nil || r.askedBeforeDeletion(f.Topic) {
 		return
 	}
-	var ids []int32
-	var bytes int64
-	for _, log := range list {
-		ids, bytes = append(ids, log.Broker), bytes+log.Bytes
+
+	var hosts []int32
+	var totalBytes int64
+	for _, log := range logs {
+		hosts = append(hosts, log.Broker)
+		totalBytes += log.Bytes
 	}
-	f.Reported = &model.Reported{OnDisk: list}
-	detailed(f, "; %s (%s) %s still on %s", model.Plural(len(list), "log"), model.ByteSize(bytes), is(len(list)), brokers(slices.Compact(ids)))
+
+	f.Reported = &model.Reported{OnDisk: logs}
+	detailed(f, "; %s (%s) %s still on %s",
+		model.Plural(len(logs), "log"), model.ByteSize(totalBytes), is(len(logs)), brokers(slices.Compact(hosts)))
 }

@@ -10,27 +10,42 @@ import (
 // ZooKeeperServerOut is the kind of finding about ZooKeeper's own servers.
 const ZooKeeperServerOut Kind = "zookeeper-server-out"
 
-var ensembleRules = []Rule{{
-	Kind: ZooKeeperServerOut, Severity: model.SeverityWarning, Needs: state.Znodes,
-	Means: "a ZooKeeper server in the connection string refuses connections or reports that it is not part of a quorum. If none of " +
-		"them is serving, this is one error. If all of them refuse, kstate just reports that it can't connect",
-	Cluster:  func(r *finder) { r.serversOut(r.znodes.Ensemble()) },
-	Frame:    func(r *finder, f *model.Frame) { r.serversOut(f.Connection.Ensemble) },
-	Remedies: only(func(adv *adviser, _ *model.Finding) Plan { return restoreEnsemble(adv.znodes.Ensemble()) }),
-	FrameRemedies: func(_ *adviser, f *model.Frame, _ *model.Finding) []Plan {
-		return []Plan{restoreEnsemble(f.Connection.Ensemble)}
+// ensembleRules check the servers of the ZooKeeper ensemble. Their status comes either with the
+// znodes (the Cluster check) or from the dashboard's connection (the Frame check).
+var ensembleRules = []Rule{
+	{
+		Kind:     ZooKeeperServerOut,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes,
+		Means: "a ZooKeeper server in the connection string refuses connections " +
+			"or reports that it is not part of a quorum. " +
+			"If none of them is serving, this is one error. " +
+			"If all of them refuse, kstate just reports that it can't connect",
+		Cluster: func(r *finder) {
+			findZooKeeperServerOut(r, r.znodes.Ensemble())
+		},
+		Frame: func(r *finder, frame *model.Frame) {
+			findZooKeeperServerOut(r, frame.Connection.Ensemble)
+		},
+		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
+			return restoreEnsemble(adv.znodes.Ensemble())
+		}),
+		FrameRemedies: func(_ *adviser, frame *model.Frame, _ *model.Finding) []Plan {
+			return []Plan{restoreEnsemble(frame.Connection.Ensemble)}
+		},
 	},
-}}
+}
 
-func (r *finder) serversOut(e *model.Ensemble) {
-	if e == nil || e.Count(model.ServerRefusing) == len(e.Servers) { // a closed tunnel refuses connections, too
+func findZooKeeperServerOut(r *finder, ensemble *model.Ensemble) {
+	// If every server refuses connections, the cause may just be a closed tunnel.
+	if ensemble == nil || ensemble.Count(model.ServerRefusing) == len(ensemble.Servers) {
 		return
 	}
 
-	// Without a quorum, the servers that run are out only because of those that don't.
-	if e.LacksQuorum() {
+	// Without a quorum, even the running servers stop serving. Report one error and blame none of them.
+	if ensemble.LacksQuorum() {
 		var states []string
-		for _, s := range e.Servers {
+		for _, s := range ensemble.Servers {
 			states = append(states, s.Address+" "+s.State.String())
 		}
 		f := r.add(model.Finding{}, "ZooKeeper has no quorum")
@@ -39,23 +54,24 @@ func (r *finder) serversOut(e *model.Ensemble) {
 		return
 	}
 
-	for _, s := range e.Servers {
+	for _, s := range ensemble.Servers {
 		if s.State.Out() {
-			x := r.add(model.Finding{Endpoint: s.Address}, "ZooKeeper server %s %s", s.Address, s.State)
-			detailed(x, "; known to be serving: %d of %d", e.Count(model.ServerServing), len(e.Servers))
+			f := r.add(model.Finding{Endpoint: s.Address}, "ZooKeeper server %s %s", s.Address, s.State)
+			detailed(f, "; known to be serving: %d of %d", ensemble.Count(model.ServerServing), len(ensemble.Servers))
 		}
 	}
 }
 
 // restoreEnsemble returns the plan for an ensemble in which some servers are not serving.
-func restoreEnsemble(e *model.Ensemble) Plan {
-	if !e.LacksQuorum() {
-		return byHand("start that ZooKeeper server; if it is already running, check its log and its connections to the other " +
-			"servers. Don't stop any other ZooKeeper server until it is back")
+func restoreEnsemble(ensemble *model.Ensemble) Plan {
+	if !ensemble.LacksQuorum() {
+		return byHand("start that ZooKeeper server; " +
+			"if it is already running, check its log and its connections to the other servers. " +
+			"Don't stop any other ZooKeeper server until it is back")
 	}
 
 	var refusing []string
-	for _, s := range e.Servers {
+	for _, s := range ensemble.Servers {
 		if s.State == model.ServerRefusing {
 			refusing = append(refusing, s.Address)
 		}

@@ -11,19 +11,32 @@ const PreferredReplicasUneven Kind = model.FindingPreferredReplicasUneven
 
 var leadershipRules = []Rule{
 	{
-		Kind: PreferredReplicasUneven, Severity: model.SeverityInfo, Needs: state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
-		Means: "some brokers are the preferred replica for far more partitions than others, so elections can't balance the leaders; reordering the replicas can",
-		Cluster: func(r *finder) {
-			if !r.skew().Reordering {
-				return
-			}
-			helps := "only reordering will help (kstate elect balance)"
-			if drained := leaders.LookDrained(r.view); drained != nil {
-				helps = "this looks like a drain of " + brokers(drained)
-			}
-			detailed(r.add(model.Finding{}, "the preferred replicas are unevenly spread"), ": %s; %s", r.skewText(), helps)
-		},
-		Goal:     func(after *knownCluster, _ *model.Finding) bool { return !after.skew().Reordering },
+		Kind:     PreferredReplicasUneven,
+		Severity: model.SeverityInfo,
+		Needs:    state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
+		Means: "some brokers are the preferred replica for far more partitions than others, " +
+			"so elections can't balance the leaders; reordering the replicas can",
+		Cluster:  findPreferredReplicasUneven,
 		Remedies: []Proposer{each((*adviser).evenOut)},
+		Goal: func(after *knownCluster, _ *model.Finding) bool {
+			return !after.skew().Reordering
+		},
 	},
+}
+
+// findPreferredReplicasUneven reports an uneven spread of preferred replicas, but only if another
+// order of the same replicas would improve it.
+func findPreferredReplicasUneven(r *finder) {
+	if !r.skew().Reordering {
+		return
+	}
+
+	// The imbalance may be deliberate, if an operator has moved the leaders off some brokers.
+	hint := "only reordering will help (kstate elect balance)"
+	if drained := leaders.LookDrained(r.view); drained != nil {
+		hint = "this looks like a drain of " + brokers(drained)
+	}
+
+	f := r.add(model.Finding{}, "the preferred replicas are unevenly spread")
+	detailed(f, ": %s; %s", r.skewText(), hint)
 }

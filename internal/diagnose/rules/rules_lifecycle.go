@@ -16,79 +16,117 @@ const (
 
 var lifecycleRules = []Rule{
 	{
-		Kind: BrokerStopping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a registered broker is, or may be, shutting down. Its replicas are offline with no sign of " +
-			"a failed disk. This is an error if it is still a leader but has stopped responding",
-		Cluster: eachAnswer(checkShutdown), Root: kindAndBrokerAsRoot, BeyondCopies: true,
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Holds = true
-			x.Evidence = append(x.Evidence, says(e.anyAnswering(), "broker %d is registered but has offline replicas", *f.Broker))
-		},
-		Remedies: []Proposer{each((*adviser).finishShutdown)},
+		Kind:     BrokerStopping,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "with `--ask-brokers`: a registered broker is, or may be, shutting down. " +
+			"Its replicas are offline with no sign of a failed disk. " +
+			"This is an error if it is still a leader but has stopped responding",
+		Cluster:      eachAnswer(findBrokerStopping),
+		Root:         kindAndBrokerAsRoot,
+		Explain:      explainBrokerStopping,
+		Remedies:     []Proposer{each((*adviser).finishShutdown)},
+		BeyondCopies: true,
 	},
 	{
-		Kind: BrokerFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "dashboard only: a broker has registered three times or more within ten minutes, not counting restarts after a controlled shutdown that kstate has seen",
-		Cluster: func(r *finder) {
-			counts := r.znodes.Flaps().Registrations
-			for _, id := range sorted(counts) {
-				if !r.view.IsLiveOrShuttingDown(id) && r.view.Hosts(id) == 0 { // it has been retired
-					continue
-				}
-				f := r.add(ofBroker(id), "broker %d is flapping", id)
-				detailed(f, ": it has registered %d times within %.0f minutes", counts[id], state.FlapWindow.Minutes())
-			}
-		},
-		Root: kindAndBrokerAsRoot,
-		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return then(findCause(*f.Broker, "expired ZooKeeper sessions, long GC pauses or crashes", serverLog),
-				byHand("fix the cause, and don't move leaders to it until it is stable"))
-		}),
+		Kind:     BrokerFlapping,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "dashboard only: a broker has registered three times or more within ten minutes, " +
+			"not counting restarts after a controlled shutdown that kstate has seen",
+		Cluster:  findBrokerFlapping,
+		Root:     kindAndBrokerAsRoot,
+		Remedies: only(fixBrokerFlapping),
 	},
 	{
-		Kind: ReplicaFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means:   "dashboard only: a broker's replicas have dropped out of the ISR three times or more within ten minutes",
-		Cluster: checkISRExits, Root: kindAndBrokerAsRoot,
+		Kind:     ReplicaFlapping,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means:    "dashboard only: a broker's replicas have dropped out of the ISR three times or more within ten minutes",
+		Cluster:  findReplicaFlapping,
+		Root:     kindAndBrokerAsRoot,
 		Remedies: only((*adviser).steadyReplicas),
 	},
 }
 
-func checkShutdown(r *finder, id int32, b *state.BrokerAnswer) {
+// findBrokerStopping reports a broker that seems to be in a controlled shutdown, and says how far
+// the shutdown has got.
+func findBrokerStopping(r *finder, id int32, response *state.BrokerAnswer) {
 	if r.brokerFault(id) != BrokerStopping {
 		return
 	}
 	f := r.add(ofBroker(id), "%s", r.mayLead(id).Why)
-	switch kept := r.cannotHandOver(id); {
-	case b.Contact != state.Answered && r.view.Leads(id) > 0:
+
+	responding := response.Contact == state.Answered
+	withoutSuccessor := r.cannotHandOver(id)
+	switch {
+	case !responding && r.view.Leads(id) > 0:
 		f.Severity = model.SeverityError
-		detailed(f, ": it has stopped responding but is still registered and leads %s", model.Plural(r.view.Leads(id), "partition"))
-	case b.Contact != state.Answered:
+		detailed(f, ": it has stopped responding but is still registered and leads %s",
+			model.Plural(r.view.Leads(id), "partition"))
+	case !responding:
 		detailed(f, ": it has handed off its partitions and stopped responding, but is still registered")
-	case kept != nil:
-		f.Reported = naming(kept)
-		detailed(f, ", but the controller won't approve it: no other replica of %s is in sync", NamePartitions(kept))
+	case withoutSuccessor != nil:
+		f.Reported = naming(withoutSuccessor)
+		detailed(f, ", but the controller won't approve it: no other replica of %s is in sync",
+			NamePartitions(withoutSuccessor))
 	default:
 		detailed(f, ": its replicas are offline, but it is still responding")
 	}
 }
 
-func checkISRExits(r *finder) {
-	flapping := r.flappingReplicas()
-	for _, id := range sorted(flapping) {
-		list, most := flapping[id], 0
-		for _, tp := range list {
-			most = max(most, r.znodes.Flaps().ISRExits[model.Replica{TopicPartition: tp, Broker: id}])
+func explainBrokerStopping(e *explainer, f *model.Finding, cause *model.Cause) {
+	evidence := says(e.anyAnswering(), "broker %d is registered but has offline replicas", *f.Broker)
+	cause.Holds = true
+	cause.Evidence = append(cause.Evidence, evidence)
+}
+
+func findBrokerFlapping(r *finder) {
+	registrations := r.znodes.Flaps().Registrations
+	for _, id := range sorted(registrations) {
+		retired := !r.view.IsLiveOrShuttingDown(id) && r.view.Hosts(id) == 0
+		if retired {
+			continue
 		}
-		subject := model.Finding{Broker: &id, Reported: naming(list)}
-		how := fmt.Sprintf("%d times within %.0f minutes", most, state.FlapWindow.Minutes())
-		switch leader, others := r.droppedBy(id, flapping); {
-		case len(others) > 0:
-			f := r.add(subject, "the leader, broker %d, keeps dropping broker %d", leader, id)
-			detailed(f, " from the ISR of %s: %s. It is also dropping %s", NamePartitions(list), how, brokers(others))
+		f := r.add(ofBroker(id), "broker %d is flapping", id)
+		detailed(f, ": it has registered %d times within %.0f minutes", registrations[id], state.FlapWindow.Minutes())
+	}
+}
+
+func fixBrokerFlapping(_ *adviser, f *model.Finding) Plan {
+	return then(
+		findCause(*f.Broker, "expired ZooKeeper sessions, long GC pauses or crashes", serverLog),
+		byHand("fix the cause, and don't move leaders to it until it is stable"),
+	)
+}
+
+// findReplicaFlapping adds one finding for each follower that keeps dropping out of ISRs. If
+// several followers have that problem with the same single leader, the text blames the leader.
+func findReplicaFlapping(r *finder) {
+	flapping := r.flappingReplicas()
+	for _, follower := range sorted(flapping) {
+		partitions := flapping[follower]
+
+		mostExits := 0
+		for _, tp := range partitions {
+			replica := model.Replica{TopicPartition: tp, Broker: follower}
+			mostExits = max(mostExits, r.znodes.Flaps().ISRExits[replica])
+		}
+		howOften := fmt.Sprintf("%d times within %.0f minutes", mostExits, state.FlapWindow.Minutes())
+
+		subject := model.Finding{Broker: &follower, Reported: naming(partitions)}
+		names := NamePartitions(partitions)
+		leader, otherFollowers := r.droppedBy(follower, flapping)
+		switch {
+		case len(otherFollowers) > 0:
+			f := r.add(subject, "the leader, broker %d, keeps dropping broker %d", leader, follower)
+			detailed(f, " from the ISR of %s: %s. It is also dropping %s", names, howOften, brokers(otherFollowers))
 		case leader != model.NoLeader:
-			detailed(r.add(subject, "broker %d keeps dropping out of the ISR", id), " of %s, led by broker %d: %s", NamePartitions(list), leader, how)
+			f := r.add(subject, "broker %d keeps dropping out of the ISR", follower)
+			detailed(f, " of %s, led by broker %d: %s", names, leader, howOften)
 		default:
-			detailed(r.add(subject, "broker %d keeps dropping out of the ISR", id), " of %s: %s", NamePartitions(list), how)
+			f := r.add(subject, "broker %d keeps dropping out of the ISR", follower)
+			detailed(f, " of %s: %s", names, howOften)
 		}
 	}
 }

@@ -8,15 +8,26 @@ import (
 // ProtocolUnsupported is the kind of finding about a broker that was left behind in an upgrade.
 const ProtocolUnsupported Kind = "protocol-unsupported"
 
-var protocolRules = []Rule{{
-	Kind: ProtocolUnsupported, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-	Means: "with `--ask-brokers`: a broker's release is older than the `inter.broker.protocol.version` on other brokers, so it may not " +
-		"understand their requests",
-	Cluster: eachAnswer(func(r *finder, id int32, _ *state.BrokerAnswer) {
-		if r.tooNewFor(id) != nil {
-			r.add(ofBroker(id), "%s", r.protocolText(id))
-		}
-	}),
-	Root:     kindAndBrokerAsRoot,
-	Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return adv.matchProtocols(*f.Broker) })},
-}}
+var protocolRules = []Rule{
+	{
+		Kind:     ProtocolUnsupported,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "with `--ask-brokers`: a broker's release is older than the `inter.broker.protocol.version` " +
+			"on other brokers, so it may not understand their requests",
+		Cluster:  eachAnswer(findProtocolUnsupported),
+		Root:     kindAndBrokerAsRoot,
+		Remedies: []Proposer{each(fixProtocolUnsupported)},
+	},
+}
+
+// findProtocolUnsupported reports broker id if other brokers use a protocol version that is too new for it.
+func findProtocolUnsupported(r *finder, id int32, _ *state.BrokerAnswer) {
+	if newerBrokers := r.tooNewFor(id); newerBrokers != nil {
+		r.add(ofBroker(id), "%s", r.protocolText(id))
+	}
+}
+
+func fixProtocolUnsupported(adv *adviser, f *model.Finding) []Plan {
+	return adv.matchProtocols(*f.Broker)
+}
