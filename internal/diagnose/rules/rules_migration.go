@@ -5,8 +5,8 @@ import (
 	"kstate/model"
 )
 
-// Kinds of findings about a migration to KRaft. Package migrate reports all but the first on the screen,
-// where it can also ask the brokers.
+// Kinds of findings about a migration to KRaft. On the dashboard, package migrate reports all but
+// the first, because it can also query the brokers there.
 const (
 	MigrationStatePresent Kind = "migration-state-present"
 	MigrationLeftBehind   Kind = "migration-left-behind"
@@ -21,76 +21,122 @@ const (
 
 var migrationRules = []Rule{
 	{
-		Kind: MigrationLeftBehind, Severity: model.SeverityError, Needs: state.Znodes | state.ControllerID,
-		Means: "`/migration` was left behind by an earlier [migration](migration.md). The next one would delete all topics",
-		Cluster: func(r *finder) {
-			if r.leftBehind() {
-				r.add(ofZnode(model.MigrationPath), "/migration was left behind by an earlier migration: the next one would copy nothing and delete all topics")
-			}
-		},
-		Remedies: []Proposer{fixed(then(byHand("stop all KRaft controllers of this cluster"), migrateBack("remove /migration", "--clean")))},
+		Kind:     MigrationLeftBehind,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.ControllerID,
+		Means: "`/migration` was left behind by an earlier [migration](migration.md). " +
+			"The next one would delete all topics",
+		Cluster: findMigrationLeftBehind,
+		Remedies: []Proposer{fixed(then(
+			byHand("stop all KRaft controllers of this cluster"),
+			migrateBack("remove /migration", "--clean"),
+		))},
 	},
 	{
-		Kind: MigrationStatePresent, Severity: model.SeverityWarning, Needs: state.Znodes,
-		Means: "`/migration` exists: a migration to KRaft may have begun (info while a KRaft controller keeps ZooKeeper up to date)",
-		Cluster: func(r *finder) {
-			if !r.lookup(model.MigrationPath).Exists {
-				return
-			}
-			_, text := r.migrationState()
-			if f := r.add(ofZnode(model.MigrationPath), "%s", text); r.dualWrite() {
-				f.Severity = model.SeverityInfo // a migration that goes well
-			}
-		},
-		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{e.at(model.MigrationPath, "the state of a migration", "")}
+		Kind:     MigrationStatePresent,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes,
+		Means: "`/migration` exists: a migration to KRaft may have begun " +
+			"(info while a KRaft controller keeps ZooKeeper up to date)",
+		Cluster: findMigrationStatePresent,
+		Explain: func(e *explainer, _ *model.Finding, cause *model.Cause) {
+			cause.Evidence = []model.Evidence{e.at(model.MigrationPath, "the state of a migration", "")}
 		},
 		Remedies: only(continueMigration),
 	},
 	{
-		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: state.ControllerID | state.ControllerEpoch,
-		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; info before the rollback)",
-		Cluster: func(r *finder) {
-			switch f := ofZnode(model.MigrationPath); {
-			case !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes):
-			case r.dualWrite():
-				r.add(f, "if you roll the migration back by deleting znodes, the controller won't be able to change some partitions "+
-					"(KAFKA-20488)").Severity = model.SeverityInfo
-			case !r.view.KRaft: // else the migration may be finalized, and then it does not matter
-				r.add(f, "the controller can't change some partitions because a migration was rolled back (KAFKA-20488)")
-			}
-		},
-		Remedies: []Proposer{each(func(adv *adviser, _ *model.Finding) []Plan {
-			if adv.dualWrite() { // nothing is wrong yet, and the remedy would be the rollback
-				return nil
-			}
-			return []Plan{migrateBack("raise the controller's epoch")}
-		})},
+		Kind:     StateEpochAbove,
+		Severity: model.SeverityError,
+		Needs:    state.ControllerID | state.ControllerEpoch,
+		Means: "after rolling back a migration, the controller can't change some partitions " +
+			"(KAFKA-20488; info before the rollback)",
+		Cluster:  findStateEpochAbove,
+		Remedies: []Proposer{each(fixStateEpochAbove)},
+	},
+
+	// The remaining rules have no checks, because only package migrate reports their findings.
+	{
+		Kind:     CopySkipped,
+		Severity: model.SeverityError,
+		Means: "dashboard only, with `--bootstrap-server`: " +
+			"a migration has copied nothing and is about to delete all topics",
 	},
 	{
-		Kind: CopySkipped, Severity: model.SeverityError,
-		Means: "dashboard only, with `--bootstrap-server`: a migration has copied nothing and is about to delete all topics",
+		Kind:     BrokerCutOff,
+		Severity: model.SeverityError,
+		Means: "dashboard only, with `--bootstrap-server`: " +
+			"a migration was finalized while a broker was still in ZooKeeper mode",
 	},
 	{
-		Kind: BrokerCutOff, Severity: model.SeverityError,
-		Means: "dashboard only, with `--bootstrap-server`: a migration was finalized while a broker was still in ZooKeeper mode",
+		Kind:     KRaftQuorumLost,
+		Severity: model.SeverityError,
+		Means: "dashboard only, with `--bootstrap-server`: " +
+			"a migration's KRaft controllers have no leader",
 	},
 	{
-		Kind: KRaftQuorumLost, Severity: model.SeverityError,
-		Means: "dashboard only, with `--bootstrap-server`: a migration's KRaft controllers have no leader",
+		Kind:     KRaftFlagMissing,
+		Severity: model.SeverityError,
+		Means: "dashboard only, with `--bootstrap-server`: " +
+			"the next failover may finalize a migration while a broker is still in ZooKeeper mode",
 	},
 	{
-		Kind: KRaftFlagMissing, Severity: model.SeverityError,
-		Means: "dashboard only, with `--bootstrap-server`: the next failover may finalize a migration while a broker is still in ZooKeeper mode",
+		Kind:     KRaftNotHeard,
+		Severity: model.SeverityError,
+		Means: "dashboard only, with `--bootstrap-server`: " +
+			"a broker in ZooKeeper mode is not hearing from the KRaft controller that has taken over",
 	},
 	{
-		Kind: KRaftNotHeard, Severity: model.SeverityError,
-		Means: "dashboard only, with `--bootstrap-server`: a broker in ZooKeeper mode is not hearing from the KRaft controller that has taken over",
+		Kind:     MigrationStalled,
+		Severity: model.SeverityError,
+		Means: "dashboard only, with `--bootstrap-server`: " +
+			"the KRaft controllers are not starting the migration or not writing to ZooKeeper",
 	},
-	{
-		Kind: MigrationStalled, Severity: model.SeverityError,
-		Means: "dashboard only, with `--bootstrap-server`: the KRaft controllers are not starting the migration or not writing to ZooKeeper",
-	},
+}
+
+func findMigrationLeftBehind(r *finder) {
+	if r.leftBehind() {
+		r.add(ofZnode(model.MigrationPath),
+			"/migration was left behind by an earlier migration: the next one would copy nothing and delete all topics")
+	}
+}
+
+func findMigrationStatePresent(r *finder) {
+	if !r.lookup(model.MigrationPath).Exists {
+		return
+	}
+
+	_, description := r.migrationState()
+	f := r.add(ofZnode(model.MigrationPath), "%s", description)
+	if r.dualWrite() {
+		f.Severity = model.SeverityInfo // the migration is going as planned
+	}
+}
+
+// findStateEpochAbove reports state znodes with a higher controller epoch than the ZooKeeper-mode
+// controller has, or would have after a rollback. It reports nothing if KRaft owns the cluster but
+// isn't writing to ZooKeeper: the migration may then be finalized, so that the epochs don't matter.
+func findStateEpochAbove(r *finder) {
+	if !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes) {
+		return
+	}
+
+	subject := ofZnode(model.MigrationPath)
+	switch {
+	case r.dualWrite():
+		f := r.add(subject, "if you roll the migration back by deleting znodes, "+
+			"the controller won't be able to change some partitions (KAFKA-20488)")
+		f.Severity = model.SeverityInfo
+	case !r.view.KRaft:
+		r.add(subject, "the controller can't change some partitions because a migration was rolled back (KAFKA-20488)")
+	}
+}
+
+func fixStateEpochAbove(adv *adviser, _ *model.Finding) []Plan {
+	// During dual writes nothing is wrong yet, and the remedy would roll the migration back.
+	if adv.dualWrite() {
+		return nil
+	}
+	return []Plan{migrateBack("raise the controller's epoch")}
 }
 
 // SkipsCopy reports whether new KRaft controllers would skip copying the metadata from ZooKeeper if
@@ -103,6 +149,7 @@ func SkipsCopy(m *model.MigrationState) bool { return m.KRaftMetadataOffset > 0 
 func EpochAboveController(s *state.Cluster) bool {
 	epoch := max(0, s.Controller().Epoch)
 	if s.View().KRaft {
+		// The next controller gets epoch+1. Subtracting on the other side can't overflow.
 		return HighestEpoch(s.View())-1 > epoch
 	}
 	return HighestEpoch(s.View()) > epoch

@@ -8,119 +8,74 @@ import (
 	"kstate/model"
 )
 
-// This file judges a cluster that is known only from a paste. The other rules take a missing znode for a
-// fact, and their advice rests on a controller of which a paste says nothing.
-
-// The kinds of findings that only a paste has.
+// Kinds of findings that occur only for a paste.
 const (
 	BrokerSuspect    Kind = "broker-suspect" // stands in for BrokerDown
 	TopicWithoutISRs Kind = "topic-without-isrs"
 	DeletionMarked   Kind = "deletion-marked" // stands in for DeletionBlocked and DeletionNotBlocked
 )
 
-var pasteRules = []Rule{{
-	Kind: BrokerSuspect, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.States,
-	Means: "in pasted output, a broker is not in the ISR of any partition with a leader, so it may be down",
-	Cluster: func(r *finder) {
-		for _, id := range r.suspects() {
-			details := ": in the paste, it is not in the ISR of any partition with a leader. Its status is unknown"
-			if r.mayBeAdded(id) {
-				details += ". Before Kafka 2.4, this can also mean that partitions are being reassigned to it"
-			}
-			detailed(r.add(ofBroker(id), "look at broker %d", id), "%s", details)
-		}
+// pasteRules check a cluster that is known only from a paste, such as the output of
+// kafka-topics --describe. The usual rules don't fit there. They treat a missing znode as a fact,
+// and their advice depends on the controller, about which a paste says nothing.
+var pasteRules = []Rule{
+	{
+		Kind:     BrokerSuspect,
+		Severity: model.SeverityWarning,
+		Needs:    state.ZooKeeperMode | state.States,
+		Means:    "in pasted output, a broker is not in the ISR of any partition with a leader, so it may be down",
+		Cluster:  findBrokerSuspect,
+		Root:     brokerAsRoot,
+		Behind:   anyHolding,
 	},
-	Root: brokerAsRoot, Behind: anyHolding,
-}, {
-	Kind: TopicWithoutISRs, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
-	Means: "in pasted output, none of a topic's partitions has a leader or an in-sync replica, so their state znodes may never have been written",
-	Cluster: func(r *finder) {
-		for _, topic := range sorted(r.topicsWithoutISRs()) {
-			f := r.add(model.Finding{Topic: topic}, "no partition of %s has a leader or an in-sync replica in the pasted output", topic)
-			detailed(f, ". Its state znodes may never have been written. The paste does not suggest that a particular broker is at fault")
-		}
+	{
+		Kind:     TopicWithoutISRs,
+		Severity: model.SeverityError,
+		Needs:    state.ZooKeeperMode | state.States,
+		Means: "in pasted output, none of a topic's partitions has a leader or an in-sync replica, " +
+			"so their state znodes may never have been written",
+		Cluster: findTopicWithoutISRs,
+		Root:    func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
 	},
-	Root: func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
-}, {
-	Kind: DeletionMarked, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.Deletions,
-	Means: "a topic in pasted output is marked for deletion, which may be blocked", Many: "topics are marked for deletion",
-	Cluster: func(r *finder) {
-		if !r.pasted() {
-			return
-		}
-		for t := range r.view.Topics() {
-			if r.view.IsQueued(t.Name) {
-				f := r.add(model.Finding{Topic: t.Name, Because: r.firstDown(r.hosts(t.Name))}, "%s is marked for deletion", t.Name)
-				detailed(f, ": %s", r.pastedDeletionWait(t))
-			}
-		}
+	{
+		Kind:     DeletionMarked,
+		Severity: model.SeverityWarning,
+		Needs:    state.ZooKeeperMode | state.Deletions,
+		Means:    "a topic in pasted output is marked for deletion, which may be blocked",
+		Many:     "topics are marked for deletion",
+		Cluster:  findDeletionMarked,
 	},
-}}
-
-// pastedDeletionWait describes what the deletion of t is waiting for, as far as the pasted output shows.
-func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
-	if t.PartitionCount() == 0 {
-		return "deletion needs all of its brokers, which the paste does not show; add the output of kafka-topics --describe"
-	}
-	if absent := c.downOf(c.hosts(t.Name)); len(absent) > 0 {
-		return "it " + waitsIfDown(absent)
-	}
-	for n, p := range t.Partitions() {
-		if p.Reassigning {
-			return "it is waiting for the reassignment of " + model.TP(t.Name, n).String()
-		}
-	}
-	return "its brokers seem to be up, and the paste does not show what is blocking it. It needs " + brokers(c.hosts(t.Name))
 }
 
-func waitsIfDown(ids []int32) string {
-	return "is waiting for " + byNumber(ids, brokers(ids)+" if that broker is down", "any of "+brokers(ids)+" that is down")
+func findBrokerSuspect(r *finder) {
+	for _, id := range r.suspects() {
+		details := ": in the paste, it is not in the ISR of any partition with a leader. Its status is unknown"
+		if r.mayBeReassignmentTarget(id) {
+			details += ". Before Kafka 2.4, this can also mean that partitions are being reassigned to it"
+		}
+
+		f := r.add(ofBroker(id), "look at broker %d", id)
+		detailed(f, "%s", details)
+	}
 }
 
 // suspects returns the brokers that may be down according to pasted output. A broker qualifies if
 // it isn't known to be live and some partition is waiting for its replica.
 func (r *finder) suspects() []int32 {
+	// There is nothing to guess if the live brokers are listed.
 	if !r.view.Unlisted || !r.pasted() {
 		return nil
 	}
-	missed := map[int32]bool{}
+
+	suspected := map[int32]bool{}
 	for tp, p := range neededPartitions(r.view) {
 		for _, id := range missing(p) {
 			if id >= 0 && !r.topicsWithoutISRs()[tp.Topic] && !r.view.IsLive(id) {
-				missed[id] = true
+				suspected[id] = true
 			}
 		}
 	}
-	return sorted(missed)
-}
-
-func withoutISRsRoot(topic string) string { return string(TopicWithoutISRs) + ":" + topic }
-
-// offlineRoot returns the Finding.Because value for an offline partition when only its state is
-// known, as in pasted output or a KRaft cluster.
-func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string {
-	if r.topicsWithoutISRs()[tp.Topic] {
-		return withoutISRsRoot(tp.Topic)
-	}
-	return r.firstDown(missing(p))
-}
-
-// mayBeAdded reports whether a broker that seems to be down might just be receiving reassigned
-// replicas on an old Kafka release. It returns true if all of the broker's replicas look newly
-// added. A replica looks that way if it is listed before an in-sync replica, or if the replica list
-// is unusually long. Kafka 2.3: KafkaController.onPartitionReassignment.
-func (r *finder) mayBeAdded(id int32) bool {
-	for tp, p := range neededPartitions(r.view) {
-		replicas := p.Assignment.Replicas
-		at := slices.Index(replicas, id)
-		if at < 0 {
-			continue
-		}
-		if !p.IsOnline() || !r.view.Topic(tp.Topic).ID.IsZero() || len(replicas) <= usualFactor && !overlap(replicas[at:], p.ISR()) {
-			return false
-		}
-	}
-	return true
+	return sorted(suspected)
 }
 
 // missing returns the replicas that p is waiting for. These are the out-of-sync replicas if p is
@@ -137,6 +92,96 @@ func missing(p *model.Partition) []int32 {
 	return p.Assignment.Replicas
 }
 
+// mayBeReassignmentTarget reports whether a broker that seems to be down might just be receiving
+// reassigned replicas on an old Kafka release. It returns true if all of the broker's replicas look
+// newly added. A replica looks that way if it is listed before an in-sync replica, or if the replica
+// list is unusually long. Kafka 2.3: KafkaController.onPartitionReassignment.
+func (r *finder) mayBeReassignmentTarget(id int32) bool {
+	for tp, p := range neededPartitions(r.view) {
+		replicas := p.Assignment.Replicas
+		position := slices.Index(replicas, id)
+		if position < 0 {
+			continue
+		}
+		if !p.IsOnline() {
+			return false
+		}
+
+		// A release that has topic IDs is new enough to show reassignments in its output.
+		if !r.view.Topic(tp.Topic).ID.IsZero() {
+			return false
+		}
+
+		looksAdded := len(replicas) > usualFactor || overlap(replicas[position:], p.ISR())
+		if !looksAdded {
+			return false
+		}
+	}
+	return true
+}
+
+func findTopicWithoutISRs(r *finder) {
+	for _, topic := range sorted(r.topicsWithoutISRs()) {
+		f := r.add(model.Finding{Topic: topic},
+			"no partition of %s has a leader or an in-sync replica in the pasted output", topic)
+		detailed(f, ". Its state znodes may never have been written. "+
+			"The paste does not suggest that a particular broker is at fault")
+	}
+}
+
+// withoutISRsRoot returns the Finding.Because value that refers to a topic's TopicWithoutISRs finding.
+func withoutISRsRoot(topic string) string { return string(TopicWithoutISRs) + ":" + topic }
+
+// offlineRoot returns the Finding.Because value for an offline partition when only its state is
+// known, as in pasted output or a KRaft cluster.
+func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string {
+	if r.topicsWithoutISRs()[tp.Topic] {
+		return withoutISRsRoot(tp.Topic)
+	}
+	return r.firstDown(missing(p))
+}
+
+func findDeletionMarked(r *finder) {
+	if !r.pasted() {
+		return
+	}
+	for t := range r.view.Topics() {
+		if r.view.IsQueued(t.Name) {
+			f := r.add(model.Finding{Topic: t.Name}, "%s is marked for deletion", t.Name)
+			f.Because = r.firstDown(r.hosts(t.Name))
+			detailed(f, ": %s", r.pastedDeletionWait(t))
+		}
+	}
+}
+
+// pastedDeletionWait describes what the deletion of t is waiting for, as far as the pasted output shows.
+func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
+	if t.PartitionCount() == 0 {
+		return "deletion needs all of its brokers, which the paste does not show; " +
+			"add the output of kafka-topics --describe"
+	}
+
+	hosts := c.hosts(t.Name)
+	if suspected := c.downOf(hosts); len(suspected) > 0 {
+		return "it " + waitsIfDown(suspected)
+	}
+	for n, p := range t.Partitions() {
+		if p.Reassigning {
+			return "it is waiting for the reassignment of " + model.TP(t.Name, n).String()
+		}
+	}
+	return "its brokers seem to be up, and the paste does not show what is blocking it. It needs " + brokers(hosts)
+}
+
+// waitsIfDown returns a phrase such as "is waiting for broker 2 if that broker is down". It hedges
+// because a paste can't prove that a broker is down.
+func waitsIfDown(ids []int32) string {
+	singular := brokers(ids) + " if that broker is down"
+	plural := "any of " + brokers(ids) + " that is down"
+	return "is waiting for " + byNumber(ids, singular, plural)
+}
+
+// inPaste returns evidence that cites the pasted output.
 func inPaste(format string, args ...any) model.Evidence {
 	return model.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
 }

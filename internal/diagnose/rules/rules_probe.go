@@ -15,70 +15,62 @@ const (
 	ZombieBroker        Kind = "zombie-broker"
 )
 
+// rollbackRoot is the Finding.Because value for findings caused by a rollback of ZooKeeper's data.
 const rollbackRoot = "zookeeper"
 
+// probeRules compare the znodes with the brokers' responses to kstate's queries. They set
+// BeyondCopies, because the simulated copy on which remedies are tested is built from the znodes
+// and so lacks these problems.
 var probeRules = []Rule{
 	{
-		Kind: ZooKeeperRolledBack, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: the brokers have higher leader epochs than the znodes, which can happen after a restore from " +
-			"a backup. They would ignore a new controller, so fix this before anything else",
-		Cluster: func(r *finder) {
-			if list := partitionsOfReports(r.rolledBack()); list != nil {
-				f := r.add(model.Finding{Reported: &model.Reported{Partitions: partitionNames(list)}}, "ZooKeeper's data is older than what the brokers know")
-				detailed(f, ", as if restored from a backup: they have higher leader epochs for %s, and a new controller would stop writes to them", NamePartitions(list))
-			}
-		},
-		Root: func(*model.Finding) string { return rollbackRoot },
-		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = true, nil
-			for _, told := range term.First(e.rolledBack(), FewLines) {
-				x.Evidence = append(x.Evidence, says(e.anyAnswering(), "%s", describeReported(&told)), e.stateEvidence(told.TopicPartition()))
-			}
-		},
-		Remedies: only((*adviser).rollForward), BeyondCopies: true,
-	},
-	{
-		Kind: TopicOnlyOnBrokers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.TopicNames,
-		Means: "with `--ask-brokers`: the brokers are serving a topic that is missing from ZooKeeper, so no controller " +
-			"will elect leaders for it", Many: "topics are being " +
-			"served but are missing from ZooKeeper",
-		Cluster: func(r *finder) {
-			for _, topic := range r.missingTopics() {
-				f := r.add(model.Finding{Topic: topic, Because: r.ifRolledBack()}, "the brokers are serving %s, which is missing "+
-					"from ZooKeeper", topic)
-				detailed(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
-			}
-		},
-		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
-			return adv.finishRollForward().noting("a broker that restarts before the znodes exist will stop serving the topic; if nobody " +
-				"needs the topic, delete it afterwards")
-		}),
+		Kind:     ZooKeeperRolledBack,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "with `--ask-brokers`: the brokers have higher leader epochs than the znodes, " +
+			"which can happen after a restore from a backup. " +
+			"They would ignore a new controller, so fix this before anything else",
+		Cluster:      findZooKeeperRolledBack,
+		Root:         func(*model.Finding) string { return rollbackRoot },
+		Explain:      explainZooKeeperRolledBack,
+		Remedies:     only((*adviser).rollForward),
 		BeyondCopies: true,
 	},
 	{
-		Kind: ZombieBroker, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: an unregistered broker is responding and may still accept writes. kstate needs its address, from " +
-			"`--bootstrap-server` or an earlier response",
-		Cluster: func(r *finder) {
-			for _, z := range r.answers().Symptoms.Zombies {
-				if !r.isZombie(z.Broker) {
-					continue
-				}
-				leads := listPartitions(z.Leads)
-				f := r.add(model.Finding{Broker: &z.Broker, Reported: &model.Reported{Address: z.Address, Partitions: partitionNames(leads)}},
-					"broker %d is running but not registered in ZooKeeper", z.Broker)
-				if leads != nil {
-					detailed(f, ": it is still acting as the leader for %s, and any acks=1 writes it accepts may be lost", NamePartitions(leads))
-				}
-			}
-		},
-		Root: brokerAsRoot,
-		Explain: func(_ *explainer, f *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = true, append(x.Evidence, says(*f.Broker, "responding at %s", f.Address))
-		},
-		Remedies: []Proposer{startItself}, BeyondCopies: true, // see stopZombies
-		Goal: func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
+		Kind:     TopicOnlyOnBrokers,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.LiveBrokers | state.TopicNames,
+		Means: "with `--ask-brokers`: the brokers are serving a topic that is missing from ZooKeeper, " +
+			"so no controller will elect leaders for it",
+		Many:         "topics are being served but are missing from ZooKeeper",
+		Cluster:      findTopicOnlyOnBrokers,
+		Remedies:     only(fixTopicOnlyOnBrokers),
+		BeyondCopies: true,
 	},
+	{
+		Kind:     ZombieBroker,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "with `--ask-brokers`: an unregistered broker is responding and may still accept writes. " +
+			"kstate needs its address, from `--bootstrap-server` or an earlier response",
+		Cluster:      findZombieBroker,
+		Root:         brokerAsRoot,
+		Explain:      explainZombieBroker,
+		Remedies:     []Proposer{startItself}, // stopZombies adds the step that stops the broker first
+		Goal:         func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
+		BeyondCopies: true,
+	},
+}
+
+func findZooKeeperRolledBack(r *finder) {
+	partitions := partitionsOfReports(r.rolledBack())
+	if partitions == nil {
+		return
+	}
+
+	f := r.add(model.Finding{}, "ZooKeeper's data is older than what the brokers know")
+	f.Reported = &model.Reported{Partitions: partitionNames(partitions)}
+	detailed(f, ", as if restored from a backup: they have higher leader epochs for %s, "+
+		"and a new controller would stop writes to them", NamePartitions(partitions))
 }
 
 func partitionsOfReports(reports []state.ReportedPartition) (list []model.TopicPartition) {
@@ -86,6 +78,17 @@ func partitionsOfReports(reports []state.ReportedPartition) (list []model.TopicP
 		list = append(list, reports[i].TopicPartition())
 	}
 	return list
+}
+
+// explainZooKeeperRolledBack shows the brokers' and ZooKeeper's versions of the first few partitions.
+func explainZooKeeperRolledBack(e *explainer, _ *model.Finding, cause *model.Cause) {
+	cause.Holds = true
+	cause.Evidence = nil
+	for _, reported := range term.First(e.rolledBack(), FewLines) {
+		onBrokers := says(e.anyAnswering(), "%s", describeReported(&reported))
+		inZooKeeper := e.stateEvidence(reported.TopicPartition())
+		cause.Evidence = append(cause.Evidence, onBrokers, inZooKeeper)
+	}
 }
 
 // ifRolledBack returns the Finding.Because value for findings caused by a ZooKeeper rollback, or ""
@@ -97,8 +100,54 @@ func (r *finder) ifRolledBack() string {
 	return rollbackRoot
 }
 
+func findTopicOnlyOnBrokers(r *finder) {
+	for _, topic := range r.missingTopics() {
+		f := r.add(model.Finding{Topic: topic}, "the brokers are serving %s, which is missing from ZooKeeper", topic)
+		f.Because = r.ifRolledBack()
+		detailed(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
+	}
+}
+
+func fixTopicOnlyOnBrokers(adv *adviser, _ *model.Finding) Plan {
+	const caveat = "a broker that restarts before the znodes exist will stop serving the topic; " +
+		"if nobody needs the topic, delete it afterwards"
+	return adv.finishRollForward().noting(caveat)
+}
+
+func findZombieBroker(r *finder) {
+	for _, zombie := range r.answers().Symptoms.Zombies {
+		if !r.isZombie(zombie.Broker) {
+			continue
+		}
+
+		led := listPartitions(zombie.Leads)
+		f := r.add(ofBroker(zombie.Broker), "broker %d is running but not registered in ZooKeeper", zombie.Broker)
+		f.Reported = &model.Reported{Address: zombie.Address, Partitions: partitionNames(led)}
+		if led != nil {
+			detailed(f, ": it is still acting as the leader for %s, and any acks=1 writes it accepts may be lost",
+				NamePartitions(led))
+		}
+	}
+}
+
+func explainZombieBroker(_ *explainer, f *model.Finding, cause *model.Cause) {
+	cause.Holds = true
+	cause.Evidence = append(cause.Evidence, says(*f.Broker, "responding at %s", f.Address))
+}
+
 // mayBeServed reports whether a log may be in use even though ZooKeeper doesn't assign it to its broker.
 func (r *finder) mayBeServed(tp model.TopicPartition, log state.Log) bool {
-	orphan := r.facts.Snapshot != nil && r.view.Partition(tp) == nil && r.facts.Snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil
-	return orphan || slices.Contains(r.answers().Symptoms.MissingTopics, tp.Topic) || len(r.rolledBack()) > 0 && !log.Unserved
+	// The partition is missing from its topic's assignment, but its own znode is still there.
+	snapshot := r.facts.Snapshot
+	if snapshot != nil && r.view.Partition(tp) == nil && snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil {
+		return true
+	}
+
+	// The brokers are serving the topic, although ZooKeeper has lost it.
+	if slices.Contains(r.answers().Symptoms.MissingTopics, tp.Topic) {
+		return true
+	}
+
+	// After a rollback, ZooKeeper's assignments may be out of date.
+	return len(r.rolledBack()) > 0 && !log.Unserved
 }
