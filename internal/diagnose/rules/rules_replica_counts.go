@@ -14,16 +14,18 @@ type replicaCounts map[int][]model.TopicPartition
 // replicaCountsOf groups t's partitions by their number of replicas. It returns nil if they all
 // have the same number.
 func replicaCountsOf(t *model.Topic) replicaCounts {
-	low := math.MaxInt
-	high := 0
+	// Most topics are uniform, so check for that before allocating anything.
+	fewest := math.MaxInt
+	most := 0
 	for _, p := range t.Partitions() {
 		count := len(p.Assignment.Target())
-		low = min(low, count)
-		high = max(high, count)
+		fewest = min(fewest, count)
+		most = max(most, count)
 	}
-	if low >= high {
+	if fewest >= most {
 		return nil
 	}
+
 	counts := replicaCounts{}
 	for n, p := range t.Partitions() {
 		count := len(p.Assignment.Target())
@@ -43,28 +45,39 @@ func (c replicaCounts) mostCommon() (usual int) {
 	return usual
 }
 
-// checkReplicaCounts reports a topic whose partitions have different numbers of replicas. The intended number
-// is unknown, so the finding lists the partitions that differ from the most common one.
-func checkReplicaCounts(r *finder, t *model.Topic) {
+// findReplicaCountsDiffer reports a topic whose partitions have different numbers of replicas. The
+// intended number is unknown, so the finding lists the partitions that differ from the most common one.
+func findReplicaCountsDiffer(r *finder, t *model.Topic) {
 	counts := replicaCountsOf(t)
 	if counts == nil || r.view.IsQueued(t.Name) {
 		return
 	}
+
+	// Describe each unusual group in a clause such as "t-1, t-4 have 2 replicas".
 	usual := counts.mostCommon()
 	var unusual []model.TopicPartition
-	var texts []string
+	var clauses []string
 	for _, count := range sorted(counts) {
-		if list := counts[count]; count != usual {
-			unusual = append(unusual, list...)
-			texts = append(texts, model.FirstOf(list, numbersShown, ", ")+byNumber(list, " has ", " have ")+model.Plural(count, "replica"))
+		if count == usual {
+			continue
 		}
+		partitions := counts[count]
+		unusual = append(unusual, partitions...)
+
+		names := model.FirstOf(partitions, numbersShown, ", ")
+		verb := byNumber(partitions, " has ", " have ")
+		clauses = append(clauses, names+verb+model.Plural(count, "replica"))
 	}
 	slices.SortFunc(unusual, model.TopicPartition.Compare)
-	f := r.add(model.Finding{Topic: t.Name, Reported: naming(unusual)}, "%s while the other "+
-		"partitions in %s have %d", strings.Join(texts, ", "), t.Name, usual)
-	move := "an abandoned reassignment"
-	if r.pasted() && t.ID.IsZero() { // before Kafka 2.4, a description does not show that one runs
-		move = "a running or abandoned reassignment"
+
+	// Pasted kafka-topics output without topic IDs may come from a release before Kafka 2.4, which
+	// doesn't show that a reassignment is running.
+	reassignment := "an abandoned reassignment"
+	if r.pasted() && t.ID.IsZero() {
+		reassignment = "a running or abandoned reassignment"
 	}
-	detailed(f, ": the cause may be %s or an unfinished replication factor change", move)
+
+	subject := model.Finding{Topic: t.Name, Reported: naming(unusual)}
+	f := r.add(subject, "%s while the other partitions in %s have %d", strings.Join(clauses, ", "), t.Name, usual)
+	detailed(f, ": the cause may be %s or an unfinished replication factor change", reassignment)
 }

@@ -5,26 +5,34 @@ import (
 	"kstate/model"
 )
 
-// StillChanging is the kind of finding about znodes that did not hold still for a consistent reading.
+// kstate can't read all znodes at the same instant. If some keep changing, it may combine an old
+// version of one with a new version of another, and see a problem that never existed. Such a finding
+// is called torn. Findings that may be torn are dropped, and StillChanging tells the user so.
+
+// StillChanging is the kind of finding about znodes that changed too often to be read consistently.
 const StillChanging Kind = "still-changing"
 
 var unstableRules = []Rule{
 	{
-		Kind: StillChanging, Severity: model.SeverityInfo, Needs: state.Znodes,
-		Means: "some topics or partitions changed every time kstate read them, so only outages are reported for them",
-		Cluster: func(r *finder) {
-			if unstable := r.znodes.UnstablePaths(); unstable != nil {
-				r.add(model.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
-			}
-		},
+		Kind:     StillChanging,
+		Severity: model.SeverityInfo,
+		Needs:    state.Znodes,
+		Means:    "some topics or partitions changed every time kstate read them, so only outages are reported for them",
+		Cluster:  findStillChanging,
 	},
+}
+
+func findStillChanging(r *finder) {
+	if unstable := r.znodes.UnstablePaths(); unstable != nil {
+		r.add(model.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
+	}
 }
 
 // mayBeTorn reports whether f may be an artifact of reading znodes while they were changing,
 // according to its rule's MayBeTorn function.
 func (r *finder) mayBeTorn(f *model.Finding) bool {
-	torn := Of(f).MayBeTorn
-	return torn != nil && torn(r.knownCluster, f)
+	check := Of(f).MayBeTorn
+	return check != nil && check(r.knownCluster, f)
 }
 
 // tornWithItsTopic is a Rule.MayBeTorn function. It reports whether f has no known cause and is

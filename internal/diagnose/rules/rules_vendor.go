@@ -5,7 +5,7 @@ import (
 	"kstate/model"
 )
 
-// Kinds of findings about what other distributions of Kafka write.
+// Kinds of findings about znodes that other distributions of Kafka write.
 const (
 	VendorRegistration Kind = "broker-registration-of-vendor"
 	DeletionFlagOff    Kind = "deletion-flag-off"
@@ -13,37 +13,62 @@ const (
 
 var vendorRules = []Rule{
 	{
-		Kind: VendorRegistration, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a broker is registered with a vendor-specific security protocol, such as PLAINTEXTSASL. Until that changes, neither " +
-			"Apache Kafka's controller nor kstate's can start",
-		Many: "brokers are registered with a protocol that only a vendor's release can read",
-		Cluster: func(r *finder) {
-			for _, b := range r.view.Brokers() {
-				if protocol := state.VendorProtocol(&b); protocol != "" {
-					r.add(model.Finding{Broker: &b.ID, Path: model.BrokerIDPath(b.ID)}, "broker %d is registered with protocol %s, which only a vendor's release can read; no Apache Kafka controller could start", b.ID, model.Printable(protocol))
-				}
-			}
-		},
-		Since: sinceItsZnode,
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{e.registration(*f.Broker, e.view.Broker(*f.Broker))}
-		},
-		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
-			return startByHand([]int32{*f.Broker}, "before you upgrade to another release, restart broker %d with a standard Apache "+
-				"Kafka protocol in its listeners, such as SASL_PLAINTEXT", *f.Broker)
-		}),
+		Kind:     VendorRegistration,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.ZooKeeperMode,
+		Means: "a broker is registered with a vendor-specific security protocol, such as PLAINTEXTSASL. " +
+			"Until that changes, neither Apache Kafka's controller nor kstate's can start",
+		Many:     "brokers are registered with a protocol that only a vendor's release can read",
+		Cluster:  findVendorRegistration,
+		Since:    sinceItsZnode,
+		Explain:  explainVendorRegistration,
+		Remedies: only(fixVendorRegistration),
 	},
 	{
-		Kind: DeletionFlagOff, Severity: model.SeverityInfo, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "`/topic_deletion_flag` is false. LinkedIn's Kafka then drops topic deletion requests regardless of `delete.topic.enable`",
-		Cluster: func(r *finder) {
-			if r.flaggedOff() {
-				r.add(ofZnode(model.TopicDeletionFlagPath), "%s is false, so LinkedIn's Kafka won't delete topics", model.TopicDeletionFlagPath)
-			}
-		},
-		Since: sinceItsZnode,
-		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
-			return adv.raiseFlag().withoutTrial()
-		}),
+		Kind:     DeletionFlagOff,
+		Severity: model.SeverityInfo,
+		Needs:    state.Znodes | state.ZooKeeperMode,
+		Means: "`/topic_deletion_flag` is false. " +
+			"LinkedIn's Kafka then drops topic deletion requests regardless of `delete.topic.enable`",
+		Cluster:  findDeletionFlagOff,
+		Since:    sinceItsZnode,
+		Remedies: only(fixDeletionFlagOff),
 	},
+}
+
+func findVendorRegistration(r *finder) {
+	for _, b := range r.view.Brokers() {
+		protocol := state.VendorProtocol(&b)
+		if protocol == "" {
+			continue
+		}
+
+		subject := model.Finding{Broker: &b.ID, Path: model.BrokerIDPath(b.ID)}
+		r.add(subject, "broker %d is registered with protocol %s, which only a vendor's release can read; "+
+			"no Apache Kafka controller could start", b.ID, model.Printable(protocol))
+	}
+}
+
+func explainVendorRegistration(e *explainer, f *model.Finding, cause *model.Cause) {
+	id := *f.Broker
+	cause.Evidence = []model.Evidence{e.registration(id, e.view.Broker(id))}
+}
+
+func fixVendorRegistration(_ *adviser, f *model.Finding) Plan {
+	id := *f.Broker
+	return startByHand([]int32{id}, "before you upgrade to another release, "+
+		"restart broker %d with a standard Apache Kafka protocol in its listeners, such as SASL_PLAINTEXT", id)
+}
+
+func findDeletionFlagOff(r *finder) {
+	if r.flaggedOff() {
+		path := model.TopicDeletionFlagPath
+		r.add(ofZnode(path), "%s is false, so LinkedIn's Kafka won't delete topics", path)
+	}
+}
+
+// fixDeletionFlagOff returns a plan that turns the flag back on. A simulation can't test it, because
+// the simulated controller ignores the flag.
+func fixDeletionFlagOff(adv *adviser, _ *model.Finding) Plan {
+	return adv.raiseFlag().withoutTrial()
 }
