@@ -21,153 +21,174 @@ const (
 	ConfigChangesPending  Kind = "config-changes-pending"
 )
 
+// settingRules check the znodes below /config. A setting is "fatal" if a broker that reads it at
+// startup fails to start. A config is "orphaned" if its topic doesn't exist or its broker is down.
 var settingRules = []Rule{
 	{
-		Kind: TopicSettingInvalid, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a topic has an invalid setting. While any of its partitions has no live in-sync replica, the controller can't elect a " +
-			"leader for any partition",
-		Many: "topics have an invalid setting",
-		Topic: func(r *finder, t *model.Topic) {
-			if len(r.topicSettings(t.Name)) == 0 {
-				return
-			}
-			z, _ := r.data(model.TopicConfigPath(t.Name))
-			if _, err := engine.UncleanAllowed(nil, z); err != nil {
-				r.add(ofZnode(z.Path), "a setting on %s is invalid: %v", t.Name, err)
-			}
-		},
+		Kind:     TopicSettingInvalid,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.ZooKeeperMode,
+		Means: "a topic has an invalid setting. While any of its partitions has no live in-sync replica, " +
+			"the controller can't elect a leader for any partition",
+		Many:  "topics have an invalid setting",
+		Topic: findTopicSettingInvalid,
 		Since: sinceItsZnode,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			return adv.correctInvalidSettings(f.Topic)
 		}),
 	},
 	{
-		Kind: SettingStopsBrokers, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a topic setting prevents all brokers from starting, even those that don't host the topic. Running brokers are not affected",
-		Many:  "topics have a setting that keeps brokers from starting",
-		Topic: func(r *finder, t *model.Topic) {
-			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
-				r.add(ofZnode(model.TopicConfigPath(t.Name)), "no broker can start because of a setting on %s: %s", t.Name, fatal.problems[0].Text)
-			}
-		},
-		Cluster: func(r *finder) {
-			for _, topic := range r.orphanedSettings() {
-				if fatal, path := r.fatalLeftovers(topic), model.TopicConfigPath(topic); fatal.certainty == engine.Certainly {
-					r.add(ofZnode(path), "no broker can start until you delete %s, which belongs to no topic: %s", path, fatal.problems[0].Text)
-				}
-			}
-		},
+		Kind:     SettingStopsBrokers,
+		Severity: model.SeverityError,
+		Needs:    state.Znodes | state.ZooKeeperMode,
+		Means: "a topic setting prevents all brokers from starting, even those that don't host the topic. " +
+			"Running brokers are not affected",
+		Many:     "topics have a setting that keeps brokers from starting",
+		Topic:    findSettingStopsBrokers,
+		Cluster:  findOrphanedSettingStopsBrokers,
 		Since:    sinceItsZnode,
 		Remedies: only((*adviser).removeFatalSettings),
 	},
 	{
-		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
-		Means: "a topic setting will keep brokers from starting if their release or `server.properties` doesn't allow it (pass " +
-			"`--properties` to check). This is a warning while a broker is down",
-		Many: "topics have a setting that may keep brokers from starting",
-		Topic: func(r *finder, t *model.Topic) {
-			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {
-				path := model.TopicConfigPath(t.Name)
-				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting on %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, r.correctionOf(t.Name, fatal.names())))
-			}
-		},
-		Cluster: func(r *finder) {
-			for _, topic := range r.orphanedSettings() {
-				if fatal, path := r.fatalLeftovers(topic), model.TopicConfigPath(topic); fatal.certainty == engine.Perhaps {
-					r.warnIfABrokerIsDown(r.add(ofZnode(path), "brokers may fail to start until you delete %s, which belongs to no topic: %s", path, fatal.problems[0].Text))
-				}
-			}
-		},
-		Since: sinceItsZnode,
+		Kind:     SettingMayStopBrokers,
+		Severity: model.SeverityInfo,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means: "a topic setting will keep brokers from starting if their release or `server.properties` " +
+			"doesn't allow it (pass `--properties` to check). This is a warning while a broker is down",
+		Many:    "topics have a setting that may keep brokers from starting",
+		Topic:   findSettingMayStopBrokers,
+		Cluster: findOrphanedSettingMayStopBrokers,
+		Since:   sinceItsZnode,
 	},
 	{
-		Kind: ConfigUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes, ByPath: true,
-		Means: "a configuration can't be read", Many: "configurations cannot be read",
-		Cluster: func(r *finder) {
-			for _, bad := range r.undecodable(model.ConfigEntityZnode) {
-				r.add(ofZnode(bad.Path), "the configuration in %s cannot be read", bad.Path)
-			}
-		},
-		Since: sinceItsZnode,
+		Kind:     ConfigUnparsable,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes,
+		Means:    "a configuration can't be read",
+		Many:     "configurations cannot be read",
+		ByPath:   true,
+		Cluster:  findConfigUnparsable,
+		Since:    sinceItsZnode,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			return adv.write("write the configuration to "+f.Path+" again", f.Path, nil)
 		}),
 	},
 	{
-		Kind: OrphanTopicConfig, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
+		Kind:     OrphanTopicConfig,
+		Severity: model.SeverityWarning,
+		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "there is a configuration for a topic that does not exist; " +
-			"the next topic with that name will inherit it", Many: "configurations belong to topics that do not exist",
-		Cluster: func(r *finder) {
-			for _, topic := range r.orphanedSettings() {
-				r.add(ofZnode(model.TopicConfigPath(topic)), "there is a configuration for %s, but no such topic", topic)
-			}
-		},
+			"the next topic with that name will inherit it",
+		Many:      "configurations belong to topics that do not exist",
+		Cluster:   findOrphanTopicConfig,
+		Task:      orphanTopicConfigTask,
+		MayBeTorn: tornWithItsTopic,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
-			if slices.Contains(adv.missingTopics(), f.Topic) { // without its configuration, it would get the default retention
+			// Without its config, a topic that is still in use would get the default retention.
+			if slices.Contains(adv.missingTopics(), f.Topic) {
 				return look("keep the configuration for %s, because the brokers are still serving that topic", f.Topic)
 			}
-			return adv.remove(f.Path).when("if the topic is not being created right now").noting(adv.logsMayRemain(f.Topic))
+			return adv.remove(f.Path).
+				when("if the topic is not being created right now").
+				noting(adv.logsMayRemain(f.Topic))
 		}),
-		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
-			if c.view.IsQueued(f.Topic) {
-				return awaitsDeletion(c, f)
-			}
-			return topicTask(state.CreateTopic, f), f.Topic + " is being created"
-		},
-		MayBeTorn: tornWithItsTopic,
 	},
 	{
-		Kind: OrphanBrokerConfig, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
-		Means: "there is a configuration for a broker that is down", Many: "configurations belong to brokers that are down",
-		Cluster: func(r *finder) {
-			for _, z := range r.kept().below[model.ConfigBrokersPath] {
-				if id, ok := model.ParseID(model.ChildName(z.Path)); ok && !r.view.IsLiveOrShuttingDown(id) {
-					r.add(model.Finding{Path: z.Path, Broker: &id}, "there is a configuration for broker %d, which is %s", id, r.absence(id))
-				}
-			}
-		},
+		Kind:     OrphanBrokerConfig,
+		Severity: model.SeverityInfo,
+		Needs:    state.Znodes | state.LiveBrokers,
+		Means:    "there is a configuration for a broker that is down",
+		Many:     "configurations belong to brokers that are down",
+		Cluster:  findOrphanBrokerConfig,
 	},
 	{
-		Kind: LeftoverThrottle, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
-		Means: "a topic's replication is throttled, but it is not being reassigned", Many: "topics are throttled without being reassigned",
-		Topic: checkLeftoverThrottle,
-		Root: func(f *model.Finding) string {
-			if f.InProgress {
-				return ""
-			}
-			return throttleRoot(f.Topic)
-		},
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{e.znodeEvidence(model.TopicConfigPath(f.Topic))}
+		Kind:           LeftoverThrottle,
+		Severity:       model.SeverityWarning,
+		Needs:          state.Znodes | state.ZooKeeperMode,
+		Means:          "a topic's replication is throttled, but it is not being reassigned",
+		Many:           "topics are throttled without being reassigned",
+		ManyInProgress: "topics will stay throttled until the others have moved",
+		Topic:          findLeftoverThrottle,
+		Root:           leftoverThrottleRoot,
+		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
+			cause.Evidence = []model.Evidence{e.znodeEvidence(model.TopicConfigPath(f.Topic))}
 		},
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			if f.InProgress {
 				return wait("when all partitions have moved, remove the throttle with kafka-reassign-partitions --verify")
 			}
-			keys := slices.DeleteFunc([]string{leaderSide.listKey(), followerSide.listKey()}, func(key string) bool { return adv.topicSettings(f.Topic)[key] == "" })
-			return adv.unconfigure(RemoveThrottle, f.Topic, keys...)
+			return adv.unconfigure(RemoveThrottle, f.Topic, adv.throttledReplicaKeysOf(f.Topic)...)
 		}),
-		ManyInProgress: "topics will stay throttled until the others have moved",
 	},
 	{
-		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: state.Znodes,
-		Means: "there are many configuration change notifications",
-		Cluster: func(r *finder) {
-			if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= state.ManyNotifications {
-				r.add(model.Finding{Path: model.ConfigChangesPath, Count: n}, "there are %d configuration change notifications", n)
-			}
-		},
+		Kind:     ConfigChangesPending,
+		Severity: model.SeverityInfo,
+		Needs:    state.Znodes,
+		Means:    "there are many configuration change notifications",
+		Cluster:  findConfigChangesPending,
 	},
 }
 
-// fatalLeftovers is like fatalSettings but for the leftover config of a topic that doesn't exist.
+// findTopicSettingInvalid reports a config that makes the controller fail when it looks up whether
+// the topic allows unclean elections.
+func findTopicSettingInvalid(r *finder, t *model.Topic) {
+	if len(r.topicSettings(t.Name)) == 0 {
+		return
+	}
+	znode, _ := r.data(model.TopicConfigPath(t.Name))
+	if _, err := engine.UncleanAllowed(nil, znode); err != nil {
+		r.add(ofZnode(znode.Path), "a setting on %s is invalid: %v", t.Name, err)
+	}
+}
+
+func findSettingStopsBrokers(r *finder, t *model.Topic) {
+	if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
+		path := model.TopicConfigPath(t.Name)
+		r.add(ofZnode(path), "no broker can start because of a setting on %s: %s", t.Name, fatal.problems[0].Text)
+	}
+}
+
+func findOrphanedSettingStopsBrokers(r *finder) {
+	for _, topic := range r.orphanedSettings() {
+		if fatal := r.fatalOrphanedSettings(topic); fatal.certainty == engine.Certainly {
+			path := model.TopicConfigPath(topic)
+			r.add(ofZnode(path), "no broker can start until you delete %s, which belongs to no topic: %s",
+				path, fatal.problems[0].Text)
+		}
+	}
+}
+
+func findSettingMayStopBrokers(r *finder, t *model.Topic) {
+	if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {
+		path := model.TopicConfigPath(t.Name)
+		f := r.add(ofZnode(path), "a setting on %s may keep brokers from starting: %s; if a broker fails on it, %s",
+			t.Name, fatal.problems[0].Text, r.correctionOf(t.Name, fatal.names()))
+		r.warnIfABrokerIsDown(f)
+	}
+}
+
+func findOrphanedSettingMayStopBrokers(r *finder) {
+	for _, topic := range r.orphanedSettings() {
+		if fatal := r.fatalOrphanedSettings(topic); fatal.certainty == engine.Perhaps {
+			path := model.TopicConfigPath(topic)
+			f := r.add(ofZnode(path), "brokers may fail to start until you delete %s, which belongs to no topic: %s",
+				path, fatal.problems[0].Text)
+			r.warnIfABrokerIsDown(f)
+		}
+	}
+}
+
+// fatalOrphanedSettings is like fatalSettings but for the config of a topic that doesn't exist.
 // Brokers read such configs only in Kafka 3.6 and later. Kafka: LogManager.updateTopicConfig.
-func (r *finder) fatalLeftovers(topic string) fatalSettings {
+func (r *finder) fatalOrphanedSettings(topic string) fatalSettings {
 	fatal := r.fatalSettings(topic)
-	switch release := r.release(); {
-	case release.Lacks(model.IBP_3_6_IV0):
+	release := r.release()
+	if release.Lacks(model.IBP_3_6_IV0) {
 		return fatalSettings{}
-	case !release.Has(model.IBP_3_6_IV0):
+	}
+
+	// If the release isn't known to be older or newer, the failure is only a possibility.
+	if !release.Has(model.IBP_3_6_IV0) {
 		fatal.certainty = min(fatal.certainty, engine.Perhaps)
 	}
 	return fatal
@@ -181,34 +202,99 @@ func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
 	}
 }
 
-func checkLeftoverThrottle(r *finder, t *model.Topic) {
-	switch {
-	case t.Reassigning > 0 || !r.HasThrottle(t.Name):
-	case r.awaitsRestOfPlan(t):
-		f := r.add(model.Finding{Topic: t.Name}, "%s will stay throttled until the other topics have moved", t.Name)
-		f.InProgress = true
-		f.Severity = model.SeverityInfo
-	default:
-		r.add(model.Finding{Topic: t.Name}, "replication for %s is throttled, although it is not being reassigned", t.Name)
+func findConfigUnparsable(r *finder) {
+	for _, bad := range r.undecodable(model.ConfigEntityZnode) {
+		r.add(ofZnode(bad.Path), "the configuration in %s cannot be read", bad.Path)
 	}
 }
 
-// samePlanWithin bounds the time between the throttles of one plan's topics, which are set in one request.
-const samePlanWithin = 10 * time.Second
+func findOrphanTopicConfig(r *finder) {
+	for _, topic := range r.orphanedSettings() {
+		r.add(ofZnode(model.TopicConfigPath(topic)), "there is a configuration for %s, but no such topic", topic)
+	}
+}
 
-// awaitsRestOfPlan reports whether t's throttle is probably just waiting for other reassignments in
+// orphanTopicConfigTask returns the task that may explain a config without a topic. Kafka writes
+// the config before it creates a topic, and removes the config after it deletes one.
+func orphanTopicConfigTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+	if c.view.IsQueued(f.Topic) {
+		return awaitsDeletion(c, f)
+	}
+	return topicTask(state.CreateTopic, f), f.Topic + " is being created"
+}
+
+func findOrphanBrokerConfig(r *finder) {
+	for _, znode := range r.kept().below[model.ConfigBrokersPath] {
+		id, isBrokerID := model.ParseID(model.ChildName(znode.Path))
+		if isBrokerID && !r.view.IsLiveOrShuttingDown(id) {
+			subject := model.Finding{Path: znode.Path, Broker: &id}
+			r.add(subject, "there is a configuration for broker %d, which is %s", id, r.absence(id))
+		}
+	}
+}
+
+func findLeftoverThrottle(r *finder, t *model.Topic) {
+	if t.Reassigning > 0 || !r.HasThrottle(t.Name) {
+		return
+	}
+
+	subject := model.Finding{Topic: t.Name}
+	if r.awaitsRestOfBatch(t) {
+		f := r.add(subject, "%s will stay throttled until the other topics have moved", t.Name)
+		f.InProgress = true
+		f.Severity = model.SeverityInfo
+		return
+	}
+	r.add(subject, "replication for %s is throttled, although it is not being reassigned", t.Name)
+}
+
+// sameBatchWindow bounds the time between the throttles of the topics in one batch of
+// reassignments. They are set in a single request.
+const sameBatchWindow = 10 * time.Second
+
+// awaitsRestOfBatch reports whether t's throttle is probably just waiting for other reassignments in
 // the same batch to finish. It returns true if t was throttled at the same time as a topic that is
 // still being reassigned, and t has no under-replicated partitions.
 // Kafka: ReassignPartitionsCommand.verifyAssignment removes throttles only after all reassignments
 // have finished.
-func (r *finder) awaitsRestOfPlan(t *model.Topic) bool {
+func (r *finder) awaitsRestOfBatch(t *model.Topic) bool {
 	for _, p := range t.Partitions() {
 		if p.IsUnderReplicated() {
 			return false
 		}
 	}
-	at := r.configuredAt(t.Name)
-	running := r.runningThrottles()
-	i, _ := slices.BinarySearch(running, at-samePlanWithin.Milliseconds())
-	return at > 0 && i < len(running) && running[i] <= at+samePlanWithin.Milliseconds()
+	throttledAt := r.configuredAt(t.Name)
+	if throttledAt <= 0 {
+		return false
+	}
+
+	// Search the sorted times at which the running reassignments were throttled for one in the window.
+	earliest := throttledAt - sameBatchWindow.Milliseconds()
+	latest := throttledAt + sameBatchWindow.Milliseconds()
+	times := r.runningThrottles()
+	i, _ := slices.BinarySearch(times, earliest)
+	return i < len(times) && times[i] <= latest
+}
+
+// leftoverThrottleRoot returns the Finding.Because value for findings caused by the throttle. It
+// returns "" for a throttle that is just waiting for the rest of its batch.
+func leftoverThrottleRoot(f *model.Finding) string {
+	if f.InProgress {
+		return ""
+	}
+	return throttleRoot(f.Topic)
+}
+
+// throttledReplicaKeysOf returns the config keys for throttled leader and follower replicas that
+// are set on the topic.
+func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
+	keys := []string{leaderSide.listKey(), followerSide.listKey()}
+	return slices.DeleteFunc(keys, func(key string) bool { return c.topicSettings(topic)[key] == "" })
+}
+
+func findConfigChangesPending(r *finder) {
+	if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= state.ManyNotifications {
+		subject := model.Finding{Path: model.ConfigChangesPath, Count: n}
+		r.add(subject, "there are %d configuration change notifications", n)
+	}
 }

@@ -12,55 +12,82 @@ const (
 	ISRNotExpanding     Kind = "isr-not-expanding"
 )
 
+// stalledFollowerRules report followers that are not getting back into the ISR. The detection is in
+// knownCluster.stalls, which groups the affected partitions into stalls and gives each stall a kind.
+// Each rule just reports the stalls of its own kind.
 var stalledFollowerRules = []Rule{
-	stalledFollowerRule(FollowerNotFetching, "with `--ask-brokers`: a follower is out of sync and did not reduce its lag between "+
-		"two checks. If it received records, it is too slow. If it received none, also check the network, TLS, authentication "+
-		"and ACLs"),
-	stalledFollowerRule(LogNotReplicating, "with `--ask-brokers`: some of a follower's logs are stalled while it fetches others from the "+
-		"same leader. Either it is slow, or its log or the leader's is damaged"),
-	stalledFollowerRule(ISRNotExpanding, "with `--ask-brokers`: a follower has caught up, but the leader is not adding it to the ISR. "+
-		"Usually the leader can't reach the controller"),
+	stalledFollowerRule(FollowerNotFetching,
+		"with `--ask-brokers`: a follower is out of sync and did not reduce its lag between two checks. "+
+			"If it received records, it is too slow. "+
+			"If it received none, also check the network, TLS, authentication and ACLs"),
+	stalledFollowerRule(LogNotReplicating,
+		"with `--ask-brokers`: some of a follower's logs are stalled while it fetches others from the same leader. "+
+			"Either it is slow, or its log or the leader's is damaged"),
+	stalledFollowerRule(ISRNotExpanding,
+		"with `--ask-brokers`: a follower has caught up, but the leader is not adding it to the ISR. "+
+			"Usually the leader can't reach the controller"),
 }
 
 func stalledFollowerRule(kind Kind, means string) Rule {
 	return Rule{
-		Kind: kind, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: means, BeyondCopies: true,
-		Cluster: func(r *finder) {
-			for _, b := range r.stalls().list {
-				if b.kind == kind {
-					f := model.Finding{Broker: &b.ends[0], Brokers: b.ends, Reported: &model.Reported{Partitions: partitionNames(b.partitions)}}
-					headline, details := r.describeStall(b)
-					detailed(r.add(f, "%s", headline), ": %s", details)
-				}
-			}
-		},
-		Root: func(f *model.Finding) string { return stallRoot(kind, f.Brokers) },
-		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
-			b := e.stalls().byRoot[rootName(f)]
-			x.Evidence = e.logEndEvidence(b.partitions[0])
-		},
-		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
-			return adv.stallRemedies(adv.stalls().byRoot[rootName(f)])
-		})},
+		Kind:         kind,
+		Severity:     model.SeverityWarning,
+		Needs:        state.Znodes | state.LiveBrokers | state.States,
+		Means:        means,
+		Cluster:      func(r *finder) { findStalledFollowers(r, kind) },
+		Root:         func(f *model.Finding) string { return stallRoot(kind, f.Brokers) },
+		Explain:      explainStalledFollower,
+		Remedies:     []Proposer{each(fixStalledFollower)},
+		BeyondCopies: true,
 	}
 }
 
-// lagCauseRoot returns the Finding.Because value for a finding about tp's out-of-sync replicas, or
-// "" if the cause of their lag is unknown.
-func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
-	for _, id := range out {
-		if a, cut := r.cutOff(p, id); cut {
-			return rootOf(AddressNotRoutable, a.broker)
+func findStalledFollowers(r *finder, kind Kind) {
+	for _, stall := range r.stalls().list {
+		if stall.kind != kind {
+			continue
 		}
-		if old, found := r.tooOldToCopy(p, id); found {
-			return rootOf(ProtocolUnsupported, old)
+
+		// The finding is about the first end of the stalled connection, the broker that opens it.
+		subject := model.Finding{
+			Broker:   &stall.ends[0],
+			Brokers:  stall.ends,
+			Reported: &model.Reported{Partitions: partitionNames(stall.partitions)},
+		}
+		headline, details := r.describeStall(stall)
+		f := r.add(subject, "%s", headline)
+		detailed(f, ": %s", details)
+	}
+}
+
+// explainStalledFollower shows the log ends of the stall's first partition, as an example.
+func explainStalledFollower(e *explainer, f *model.Finding, cause *model.Cause) {
+	stall := e.stalls().byRoot[rootName(f)]
+	cause.Evidence = e.logEndEvidence(stall.partitions[0])
+}
+
+func fixStalledFollower(adv *adviser, f *model.Finding) []Plan {
+	stall := adv.stalls().byRoot[rootName(f)]
+	return adv.stallRemedies(stall)
+}
+
+// lagCauseRoot returns the Finding.Because value for a finding about tp's out-of-sync followers, or
+// "" if the cause of their lag is unknown. An unroutable address, an outdated release or a throttle
+// takes precedence over a stall.
+func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, followers []int32) string {
+	for _, id := range followers {
+		if address, unroutable := r.cutOff(p, id); unroutable {
+			return rootOf(AddressNotRoutable, address.broker)
+		}
+		if oldBroker, found := r.tooOldToCopy(p, id); found {
+			return rootOf(ProtocolUnsupported, oldBroker)
 		}
 		if len(r.rateLimits(tp, p.Leader(), id)) > 0 {
 			return throttleRoot(tp.Topic)
 		}
 	}
-	return r.stallOf(tp, out...).root()
+	return r.stallOf(tp, followers...).root()
 }
 
+// throttleRoot returns the Finding.Because value for findings caused by a topic's replication throttle.
 func throttleRoot(topic string) string { return "throttle:" + topic }
