@@ -28,8 +28,8 @@ func (a ACL) identity() string {
 // write, create, delete and admin.
 const permLetters = "rwcda"
 
-// permissions converts ACL entries to the form used by package znodes.
-func permissions(list []ACL) (out []znodes.Permission) {
+// toZnodePermissions converts ACL entries to the form used by package znodes.
+func toZnodePermissions(list []ACL) (out []znodes.Permission) {
 	for _, a := range list {
 		p := znodes.Permission{Scheme: a.Scheme, ID: a.ID}
 		for bit, letter := range permLetters {
@@ -42,9 +42,9 @@ func permissions(list []ACL) (out []znodes.Permission) {
 	return out
 }
 
-// entries converts a znode's access control list to ACL entries. It returns nil if the list is
+// toACLEntries converts a znode's access control list to ACL entries. It returns nil if the list is
 // unknown or unrestricted.
-func entries(list *znodes.ACL) (out []ACL) {
+func toACLEntries(list *znodes.ACL) (out []ACL) {
 	if list == nil || list.Open {
 		return nil
 	}
@@ -65,7 +65,7 @@ func entries(list *znodes.ACL) (out []ACL) {
 // exist or its list is unknown or unrestricted.
 func (s *Snapshot) ACL(path string) []ACL {
 	if n := s.Znodes.Find(path); n != nil {
-		return entries(cmp.Or(n.ACL, s.defaultACL))
+		return toACLEntries(cmp.Or(n.ACL, s.defaultACL))
 	}
 	return nil
 }
@@ -90,7 +90,7 @@ func (s *Snapshot) Granted(path, perm string) (identities []string) {
 // such znode.
 func (s *Snapshot) SetACL(path string, list []ACL) {
 	if n := s.Znodes.Edit(path); n != nil {
-		n.ACL = &znodes.ACL{Entries: permissions(list)}
+		n.ACL = &znodes.ACL{Entries: toZnodePermissions(list)}
 	}
 }
 
@@ -132,7 +132,7 @@ func (s *Snapshot) ACLs() *ACLs {
 // has no known restrictions.
 func (r *ACLs) acl(path string) []ACL {
 	if n := r.tree.Find(path); n != nil {
-		return entries(n.ACL)
+		return toACLEntries(n.ACL)
 	}
 	return nil
 }

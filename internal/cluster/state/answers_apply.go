@@ -34,7 +34,7 @@ func (a BrokerAnswers) settings(controller int32) map[string]string {
 	for _, id := range append(a.IDs(), controller) {
 		if b := a.Brokers[id]; b != nil {
 			maps.Copy(merged, b.Settings)
-			minISR = max(minISR, positive(b.Settings[config.MinISR]))
+			minISR = max(minISR, parsePositiveInt(b.Settings[config.MinISR]))
 		}
 	}
 
@@ -75,7 +75,7 @@ func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	for id := range previous.Brokers {
 		if s.cluster.OnOfflineDirs(id) > 0 {
 			s.cluster.ClearOfflineDirs(id)
-			s.resettle(id)
+			s.updateBrokerPartitions(id)
 		}
 	}
 
@@ -103,7 +103,7 @@ func (s *Cluster) markOnFailedDir(id int32, offline map[string][]int32) {
 			}
 		}
 	}
-	s.resettle(id)
+	s.updateBrokerPartitions(id)
 }
 
 // BrokerAnswers returns all the broker responses. They may be older than the znodes, so use
@@ -167,9 +167,9 @@ func (s *Cluster) OtherController(id int32) (named int32, other bool) {
 	return *b.OtherController, true
 }
 
-// nameOtherController reports whether any broker disagrees with ZooKeeper about which broker is the
+// anyNamesOtherController reports whether any broker disagrees with ZooKeeper about which broker is the
 // controller.
-func (a BrokerAnswers) nameOtherController() bool {
+func (a BrokerAnswers) anyNamesOtherController() bool {
 	return slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].OtherController != nil })
 }
 

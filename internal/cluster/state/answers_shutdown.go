@@ -46,10 +46,10 @@ func (s *Cluster) inSyncWithOthers(id int32) bool {
 	return false
 }
 
-// showShutdown reports whether the responses show a broker in controlled shutdown. Such responses
+// anyShuttingDown reports whether the responses show a broker in controlled shutdown. Such responses
 // need a newer version of the tree file format, because older readers would mistake the shutdown
 // for a failed disk.
-func (a BrokerAnswers) showShutdown() bool {
+func (a BrokerAnswers) anyShuttingDown() bool {
 	for _, b := range a.Brokers {
 		if len(b.Offline) > 0 && b.Dirs != nil && !b.HasFailedDir() {
 			return true

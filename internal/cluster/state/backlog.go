@@ -10,7 +10,7 @@ import (
 
 // A controller can stop working while it still holds /controller, and ZooKeeper doesn't record that.
 // kstate detects it from the work that is left waiting, such as a deletion request or a dead leader.
-// Cluster.listBacklog finds those tasks in the znodes. Backlog.judged then gives each one a status,
+// Cluster.listBacklog finds those tasks in the znodes. Backlog.withStatuses then gives each one a status,
 // based on how long it has waited and whether the controller has done anything else meanwhile.
 
 // A TaskKind is a type of work that the controller has to do.
@@ -124,8 +124,8 @@ type Task struct {
 	Undeleted []int32
 
 	// These times are Unix milliseconds by ZooKeeper's clock, or 0 if unknown.
-	ready    int64 // when the task became possible
-	advanced int64 // when the controller last wrote a znode for it
+	readyAt    int64 // when the task became possible
+	advancedAt int64 // when the controller last wrote a znode for it
 
 	// These fields apply to deletions.
 	znodesLeft    int  // partition znodes yet to be removed; removals leave no timestamp to measure progress by
@@ -151,23 +151,23 @@ type Backlog struct {
 	index map[TaskID]int // positions in tasks; see wasListed
 
 	// These times are Unix milliseconds by ZooKeeper's clock.
-	wrote         int64 // the controller's last write
-	elected       int64 // the controller's election
+	lastWriteAt   int64 // the controller's last write
+	electedAt     int64 // the controller's election
 	roleWrittenAt int64 // the last write to /controller
 
 	// Other evidence that listBacklog found in the znodes.
-	takeover      time.Duration // extra time that a new controller gets because of the cluster's size
-	leaderless    bool          // brokers are up, but there is no controller
-	piledUp       bool          // more work is waiting than a working controller would leave
-	deadFollower  bool          // a dead broker is still in the ISR of a partition that has a leader
-	live          []int32       // the live brokers
-	suspectedEdit RoleEdit      // the result of Cluster.detectRoleEdit
+	takeoverAllowance time.Duration // extra time that a new controller gets because of the cluster's size
+	lacksController   bool          // brokers are up, but there is no controller
+	piledUp           bool          // more work is waiting than a working controller would leave
+	deadFollower      bool          // a dead broker is still in the ISR of a partition that has a leader
+	live              []int32       // the live brokers
+	suspectedEdit     RoleEdit      // the result of Cluster.detectRoleEdit
 
 	// The conclusions that judged draws.
 	confirmedEdit RoleEdit // see ControllerEdited
 	patience      Patience // see Patience
 	stopped       bool     // see ControllerStopped
-	doubt         TaskID   // see ControllerInDoubt
+	doubtfulTask  TaskID   // see ControllerInDoubt
 }
 
 // wasListed reports whether listBacklog looked for tasks at all. It doesn't when no controller can
@@ -210,7 +210,9 @@ func (b *Backlog) ControllerEdited() RoleEdit { return b.confirmedEdit }
 // ControllerInDoubt returns a task that suggests, but doesn't prove, that the controller has
 // stopped working. It returns false if the controller has shown signs of working or no timestamps
 // are available.
-func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) { return b.doubt, b.doubt.Kind != 0 }
+func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) {
+	return b.doubtfulTask, b.doubtfulTask.Kind != 0
+}
 
 // Idle returns how long the controller has had pending work without making any progress. Tasks that
 // are waiting for brokers don't count.
@@ -236,7 +238,7 @@ func (b *Backlog) Agrees(other *Backlog) bool {
 // NeedsRecheck reports whether rereading the znodes after a few seconds would help to distinguish
 // work in progress from a real problem.
 func (b *Backlog) NeedsRecheck() bool {
-	if b.leaderless || b.suspectedEdit != RoleUnedited || b.HasNewSuspicion() {
+	if b.lacksController || b.suspectedEdit != RoleUnedited || b.HasNewSuspicion() {
 		return true
 	}
 	return slices.ContainsFunc(b.tasks, func(t Task) bool {

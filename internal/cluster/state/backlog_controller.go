@@ -26,13 +26,13 @@ func (l *taskLister) addMissedReturns() {
 
 	// A broker that registers while a new controller is still listing the brokers keeps its
 	// partitions. So require a sign that the controller had finished starting up by then.
-	electedAt := l.result.elected
-	startupEndsAt := electedAt + (DefaultTimeouts.StuckAfter + l.result.takeover).Milliseconds()
+	electedAt := l.result.electedAt
+	startupEndsAt := electedAt + (DefaultTimeouts.StuckAfter + l.result.takeoverAllowance).Milliseconds()
 	for _, id := range l.ReturnedLeaders() {
 		wroteBefore := l.hasStateWrittenBetween(l.controllerCzxid(), l.registered[id].Epoch) && l.hasWrittenAState()
 		cameMuchLater := electedAt > 0 && l.RegisteredAt(id) > startupEndsAt
 		if wroteBefore || cameMuchLater {
-			l.add(Task{TaskID: TaskID{Kind: HandleReturn, Broker: id}, ready: l.RegisteredAt(id)})
+			l.add(Task{TaskID: TaskID{Kind: HandleReturn, Broker: id}, readyAt: l.RegisteredAt(id)})
 		}
 	}
 }

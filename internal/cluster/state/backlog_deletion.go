@@ -8,14 +8,14 @@ import (
 
 // addDeletion adds a task for a topic's deletion. It adds nothing if the deletion is blocked by a
 // known problem that won't resolve itself. t is nil if the topic no longer exists.
-func (l *taskLister) addDeletion(entry *topic, t *model.Topic) {
+func (l *taskLister) addDeletion(entry *topicEntry, t *model.Topic) {
 	if !entry.exists {
 		t = nil
 	}
 	hosts := hostsOf(t)
 
 	switch {
-	case len(l.ineligible(entry)) > 0:
+	case len(l.ineligibleReasons(entry)) > 0:
 		return // Kafka itself holds the deletion back
 	case l.MarkerAccess().NoDelete, l.undeletableMarkers()[entry.name]:
 		return // the controller can't remove the request from /admin/delete_topics
@@ -26,8 +26,8 @@ func (l *taskLister) addDeletion(entry *topic, t *model.Topic) {
 	marker, _ := l.Znode(model.DeleteTopicPath(entry.name))
 	task := Task{
 		TaskID:     TaskID{Kind: DeleteTopic, Topic: entry.name},
-		ready:      max(marker.Stat.Ctime, l.RegisteredAt(hosts...)),
-		znodesLeft: len(entry.znodes),
+		readyAt:    max(marker.Stat.Ctime, l.RegisteredAt(hosts...)),
+		znodesLeft: len(entry.partitionZnodes),
 		obsolete:   t == nil,
 		stranded:   t == nil && l.IsStranded(entry.name),
 	}
@@ -35,7 +35,7 @@ func (l *taskLister) addDeletion(entry *topic, t *model.Topic) {
 	// While all partitions are online, writes to their states may come from their leaders, so they
 	// don't count as the controller's progress.
 	if t != nil && t.PartitionCounts[model.OnlinePartition] < t.PartitionCount() {
-		task.advanced = entry.writtenBelow
+		task.advancedAt = entry.writtenBelowAt
 	}
 	if t != nil && hasBegunDeletion(t) {
 		l.checkRemainingLogs(&task, hosts, marker.Stat.Mtime)
@@ -47,7 +47,7 @@ func (l *taskLister) addDeletion(entry *topic, t *model.Topic) {
 // task.AwaitsBrokers unless all the given brokers are known to have deleted their logs.
 func (l *taskLister) checkRemainingLogs(task *Task, hosts []int32, requestedAt int64) {
 	// The dashboard reuses responses for a while, so they may predate the deletion request.
-	answersOutdated := l.answers.At != 0 && l.answers.At < l.timing.local(requestedAt)
+	answersOutdated := l.answers.At != 0 && l.answers.At < l.timing.toLocalTime(requestedAt)
 	isOnDisk := func(log Log) bool { return log.Dir != Unknown }
 
 	for _, id := range hosts {

@@ -15,13 +15,13 @@ import (
 // Stuck if the controller has been idle for as long, and Overdue if the controller keeps doing
 // other work but never gets to it.
 //
-// Znode timestamps are by ZooKeeper's clock. Timing.local converts them to kstate's clock.
+// Znode timestamps are by ZooKeeper's clock. Timing.toLocalTime converts them to kstate's clock.
 
-// judged returns a copy of the backlog with every task's status filled in. The copy also holds the
+// withStatuses returns a copy of the backlog with every task's status filled in. The copy also holds the
 // conclusions about the controller's health.
-func (b Backlog) judged(t *Timing) Backlog {
+func (b Backlog) withStatuses(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
-	b.doubt = TaskID{}
+	b.doubtfulTask = TaskID{}
 
 	// Without timestamps, the amount of waiting work is the only evidence.
 	b.stopped = b.piledUp && t.Now == 0
@@ -29,7 +29,7 @@ func (b Backlog) judged(t *Timing) Backlog {
 	// Just after a write to /controller, the broker registration that it was compared with may
 	// still be an earlier one.
 	b.confirmedEdit = b.suspectedEdit
-	if t.isYoungerThan(t.local(b.roleWrittenAt), t.RecheckAfter) {
+	if t.isYoungerThan(t.toLocalTime(b.roleWrittenAt), t.RecheckAfter) {
 		b.confirmedEdit = RoleUnedited
 	}
 
@@ -53,7 +53,7 @@ func (b Backlog) judged(t *Timing) Backlog {
 			task.Status = Stuck
 		}
 		if _, inDoubt := b.ControllerInDoubt(); !inDoubt && castsDoubt(task, t) {
-			b.doubt = task.TaskID
+			b.doubtfulTask = task.TaskID
 		}
 	}
 
@@ -68,16 +68,16 @@ func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus 
 	task.Idle = 0
 
 	// A broker that goes down leaves no timestamp, so use the time at which kstate saw it go.
-	readyAt := t.local(task.ready)
+	readyAt := t.toLocalTime(task.readyAt)
 	if task.Kind == ReplaceBroker {
 		readyAt = t.Departed[task.Broker]
 	}
-	age, ageKnown := t.since(readyAt)
+	age, ageKnown := t.ageOf(readyAt)
 
 	// The election of a new controller restarts the wait.
-	waitingSince := max(readyAt, t.local(task.advanced), t.local(b.elected))
-	waited, _ := t.since(waitingSince)
-	idle, idleKnown := t.since(max(waitingSince, t.local(b.wrote), t.Advanced))
+	waitingSince := max(readyAt, t.toLocalTime(task.advancedAt), t.toLocalTime(b.electedAt))
+	waited, _ := t.ageOf(waitingSince)
+	idle, idleKnown := t.ageOf(max(waitingSince, t.toLocalTime(b.lastWriteAt), t.Advanced))
 
 	// Handle the tasks that are not judged by these measurements.
 	switch {
@@ -101,8 +101,8 @@ func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus 
 
 	task.Waited = waited
 	task.Idle = idle
-	controllerAge, _ := t.since(t.local(b.elected))
-	if waited < t.StuckAfter || controllerAge < t.StuckAfter+b.takeover {
+	controllerAge, _ := t.ageOf(t.toLocalTime(b.electedAt))
+	if waited < t.StuckAfter || controllerAge < t.StuckAfter+b.takeoverAllowance {
 		return InProgress
 	}
 
@@ -158,7 +158,7 @@ const failoverTime = 10 * time.Second
 func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 	switch task.Kind {
 	case ReplaceBroker:
-		return t.Watched && task.Idle >= failoverTime+b.takeover && !b.isTakingOver(t)
+		return t.Watched && task.Idle >= failoverTime+b.takeoverAllowance && !b.isTakingOver(t)
 	case HandleReturn:
 		return t.Watched && task.Idle >= t.RecheckAfter
 	}
@@ -192,13 +192,13 @@ func (b *Backlog) queueFront(t *Timing) int64 {
 	// t.Served covers the progress that left no timestamp, including tasks that are finished.
 	for _, served := range t.Served {
 		if t.isYoungerThan(served.At, t.StuckAfter) {
-			front = min(front, t.local(served.Ready))
+			front = min(front, t.toLocalTime(served.Ready))
 		}
 	}
 	for i := range b.tasks {
 		task := &b.tasks[i]
-		if t.isYoungerThan(t.local(task.advanced), t.StuckAfter) {
-			front = min(front, t.local(task.ready))
+		if t.isYoungerThan(t.toLocalTime(task.advancedAt), t.StuckAfter) {
+			front = min(front, t.toLocalTime(task.readyAt))
 		}
 	}
 	return front
@@ -210,22 +210,22 @@ func (b *Backlog) servedSince(earlier *Backlog) (oldestReady int64, served bool)
 	for i := range earlier.tasks {
 		old := &earlier.tasks[i]
 		j, stillListed := b.index[old.TaskID]
-		unchanged := stillListed && b.tasks[j].ready == old.ready && b.tasks[j].znodesLeft >= old.znodesLeft
+		unchanged := stillListed && b.tasks[j].readyAt == old.readyAt && b.tasks[j].znodesLeft >= old.znodesLeft
 		if old.momentary || unchanged {
 			continue
 		}
 
 		served = true
-		if oldestReady == 0 || (old.ready != 0 && old.ready < oldestReady) {
-			oldestReady = old.ready
+		if oldestReady == 0 || (old.readyAt != 0 && old.readyAt < oldestReady) {
+			oldestReady = old.readyAt
 		}
 	}
 	return oldestReady, served
 }
 
-// noteServed records that the controller has just made progress on a task that became ready at the
+// recordServed records that the controller has just made progress on a task that became ready at the
 // given time. It also discards the entries in t.Served that can no longer affect queueFront.
-func (t *Timing) noteServed(ready int64) {
+func (t *Timing) recordServed(ready int64) {
 	if ready == 0 {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 func TestJudge(t *testing.T) {
 	const old, veryOld, lately = 2 * time.Minute, 19 * time.Minute, 30 * time.Second
 	deletion := func(age time.Duration) Task {
-		return Task{TaskID: TaskID{Kind: DeleteTopic, Topic: "t"}, ready: ago(age)}
+		return Task{TaskID: TaskID{Kind: DeleteTopic, Topic: "t"}, readyAt: ago(age)}
 	}
 	with := func(task Task, change func(*Task)) Task {
 		change(&task)
@@ -19,7 +19,7 @@ func TestJudge(t *testing.T) {
 	}
 	begun := func(age time.Duration, undeleted ...int32) Task {
 		return with(deletion(age), func(x *Task) {
-			x.advanced = x.ready
+			x.advancedAt = x.readyAt
 			x.AwaitsBrokers = true
 			x.Undeleted = undeleted
 		})
@@ -31,13 +31,13 @@ func TestJudge(t *testing.T) {
 	deadLeader := Task{TaskID: TaskID{Kind: ReplaceBroker, Broker: 3}}
 
 	type scene func(b *Backlog, t *Timing)
-	busy := func(b *Backlog, _ *Timing) { b.wrote = ago(lately) }
+	busy := func(b *Backlog, _ *Timing) { b.lastWriteAt = ago(lately) }
 	firstLook := func(_ *Backlog, t *Timing) { t.Watched = false }
 	beside := func(other Task) scene {
 		return func(b *Backlog, _ *Timing) {
 			other.Topic = "other"
 			b.tasks = append(b.tasks, other)
-			b.wrote = max(b.wrote, other.advanced)
+			b.lastWriteAt = max(b.lastWriteAt, other.advancedAt)
 		}
 	}
 	served := func(ready time.Duration) scene {
@@ -46,7 +46,7 @@ func TestJudge(t *testing.T) {
 			t.Served = []Served{{At: ago(lately), Ready: ago(ready)}}
 		}
 	}
-	advancing := func(x *Task) { x.advanced = ago(lately) }
+	advancing := func(x *Task) { x.advancedAt = ago(lately) }
 
 	for name, c := range map[string]struct {
 		task  Task
@@ -59,10 +59,10 @@ func TestJudge(t *testing.T) {
 		"old, at the first look":    {task: deletion(old), scene: firstLook, want: AgeUnknown},
 		"old, the controller wrote": {task: deletion(old), scene: busy, want: InProgress},
 		"old, a request went":       {task: deletion(old), scene: served(time.Minute), want: InProgress},
-		"old, a new controller":     {task: deletion(old), scene: func(b *Backlog, _ *Timing) { b.elected = ago(time.Minute) }, want: InProgress},
+		"old, a new controller":     {task: deletion(old), scene: func(b *Backlog, _ *Timing) { b.electedAt = ago(time.Minute) }, want: InProgress},
 		"old, a long takeover": {task: deletion(veryOld), want: InProgress, scene: func(b *Backlog, _ *Timing) {
-			b.elected = ago(old)
-			b.takeover = time.Minute
+			b.electedAt = ago(old)
+			b.takeoverAllowance = time.Minute
 		}},
 		"supervised":    {task: deletion(old), scene: func(_ *Backlog, t *Timing) { t.Supervised = true }, want: NotPending},
 		"without times": {task: deletion(old), scene: func(_ *Backlog, t *Timing) { *t = Timing{} }, want: AgeUnknown},
@@ -71,7 +71,7 @@ func TestJudge(t *testing.T) {
 			scene: func(_ *Backlog, t *Timing) { t.Advanced = t.Now }},
 		"in the future, the controller worked": {task: deletion(-time.Hour), scene: served(old), want: AgeUnknown},
 		"old, the last write is in the future": {task: deletion(old), want: AgeUnknown,
-			scene: func(b *Backlog, _ *Timing) { b.wrote = ago(-time.Hour) }},
+			scene: func(b *Backlog, _ *Timing) { b.lastWriteAt = ago(-time.Hour) }},
 		"young, other work is stuck": {task: deletion(time.Minute), scene: beside(deletion(old)), want: InProgress},
 
 		"very old, the controller wrote":       {task: deletion(veryOld), scene: busy, want: Overdue},
@@ -87,7 +87,7 @@ func TestJudge(t *testing.T) {
 		}},
 		"very old, a recent controller wrote": {task: deletion(veryOld), want: InProgress, scene: func(b *Backlog, t *Timing) {
 			busy(b, t)
-			b.elected = ago(old)
+			b.electedAt = ago(old)
 		}},
 
 		"begun, young":                        {task: begun(time.Minute), want: InProgress},
@@ -107,7 +107,7 @@ func TestJudge(t *testing.T) {
 		"obsolete":                       {task: with(deletion(old), obsolete), want: LeftOver, doubt: true},
 		"obsolete, the controller wrote": {task: with(deletion(old), obsolete), scene: busy, want: LeftOver},
 		"obsolete, its queue ends":       {task: with(deletion(old), obsolete), scene: served(old), want: InProgress},
-		"obsolete move":                  {task: Task{TaskID: TaskID{Kind: DropMoves}, ready: ago(old), obsolete: true}, want: LeftOver},
+		"obsolete move":                  {task: Task{TaskID: TaskID{Kind: DropMoves}, readyAt: ago(old), obsolete: true}, want: LeftOver},
 
 		"momentary":                 {task: with(deletion(time.Second), momentary), want: InProgress},
 		"momentary, and it lasts":   {task: with(deletion(lately), momentary), want: NotPending},
@@ -115,8 +115,8 @@ func TestJudge(t *testing.T) {
 		"may be recreated, in turn": {task: with(deletion(old), recreated), scene: busy, want: InProgress},
 		"may be recreated":          {task: with(deletion(old), recreated), want: NotPending},
 
-		"creation, old":      {task: Task{TaskID: TaskID{Kind: CreateTopic}, ready: ago(old)}, want: Stuck},
-		"creation, very old": {task: Task{TaskID: TaskID{Kind: CreateTopic}, ready: ago(veryOld)}, scene: busy, want: NotPending},
+		"creation, old":      {task: Task{TaskID: TaskID{Kind: CreateTopic}, readyAt: ago(old)}, want: Stuck},
+		"creation, very old": {task: Task{TaskID: TaskID{Kind: CreateTopic}, readyAt: ago(veryOld)}, scene: busy, want: NotPending},
 
 		"dead leader, at the first look":  {task: deadLeader, scene: firstLook, want: AgeUnknown},
 		"dead leader, at the second look": {task: deadLeader, want: AgeUnknown, doubt: true},
@@ -124,12 +124,12 @@ func TestJudge(t *testing.T) {
 		"dead leader, seen to go long ago": {task: deadLeader, want: Stuck, doubt: true,
 			scene: func(_ *Backlog, t *Timing) { t.Departed = map[int32]int64{3: ago(old)} }},
 	} {
-		b := Backlog{tasks: []Task{c.task}, elected: ago(24 * time.Hour), wrote: max(ago(24*time.Hour), c.task.advanced)}
+		b := Backlog{tasks: []Task{c.task}, electedAt: ago(24 * time.Hour), lastWriteAt: max(ago(24*time.Hour), c.task.advancedAt)}
 		timing := Timing{Timeouts: DefaultTimeouts, Now: backlogNow, Watched: true}
 		if c.scene != nil {
 			c.scene(&b, &timing)
 		}
-		b = b.judged(&timing)
+		b = b.withStatuses(&timing)
 		_, doubt := b.ControllerInDoubt()
 		if got := b.tasks[0].Status; got != c.want || doubt != c.doubt || b.ControllerStopped() != (b.Tasks(Stuck) != nil) {
 			t.Errorf("%s: status %d, want %d; in doubt: %v; stopped: %v", name, got, c.want, doubt, b.ControllerStopped())
@@ -209,7 +209,7 @@ func TestWhatNeedsASecondLook(t *testing.T) {
 		backlog Backlog
 		want    bool
 	}{
-		"no controller":           {Backlog{leaderless: true}, true},
+		"no controller":           {Backlog{lacksController: true}, true},
 		"work of unknown age":     {Backlog{tasks: []Task{{Status: AgeUnknown}}}, true},
 		"work that may be damage": {Backlog{tasks: []Task{{Status: InProgress, momentary: true}}}, true},
 		"other work in progress":  {Backlog{tasks: []Task{{Status: InProgress}}}, false},

@@ -56,7 +56,7 @@ func (b *Backlog) judgePatience(t *Timing) Patience {
 	hasLeaderless := b.hasTask(ElectLeader, InProgress)
 	hasDeadLeader := b.hasTask(ReplaceBroker, InProgress, AgeUnknown)
 	switch {
-	case b.leaderless && t.isYoungerThan(t.Vacated, t.RecheckAfter):
+	case b.lacksController && t.isYoungerThan(t.Vacated, t.RecheckAfter):
 		return ForVacancy
 	case !b.wasListed():
 		return NoPatience // no controller is at work
@@ -79,13 +79,13 @@ func (b *Backlog) hasTask(kind TaskKind, status ...TaskStatus) bool {
 // isTakingOver reports whether the controller is so new that it may not have finished its failover.
 // Kafka: KafkaController.onControllerFailover.
 func (b *Backlog) isTakingOver(t *Timing) bool {
-	return t.TakeoverTime > 0 && t.isYoungerThan(t.local(b.elected), t.TakeoverTime+b.takeover)
+	return t.TakeoverTime > 0 && t.isYoungerThan(t.toLocalTime(b.electedAt), t.TakeoverTime+b.takeoverAllowance)
 }
 
 // judgeElection returns the status of an ElectLeader task. Once its time is up, the task no longer counts as the
 // controller's work, because a failed log directory or an interrupted deletion leaves the same znodes.
 func (b *Backlog) judgeElection(task *Task, t *Timing) TaskStatus {
-	hasJustReturned := t.ReturnTime > 0 && t.isYoungerThan(t.local(task.ready), t.ReturnTime+b.takeover)
+	hasJustReturned := t.ReturnTime > 0 && t.isYoungerThan(t.toLocalTime(task.readyAt), t.ReturnTime+b.takeoverAllowance)
 	if hasJustReturned || (task.inherited && b.isTakingOver(t)) {
 		return InProgress
 	}

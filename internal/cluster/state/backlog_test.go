@@ -118,7 +118,7 @@ func (b *backlogTree) hide(path string) {
 func TestListBacklog(t *testing.T) {
 	hourAgo := ago(time.Hour)
 	task := func(kind TaskKind, topic string, change func(*Task)) []Task {
-		task := Task{TaskID: TaskID{Kind: kind, Topic: topic}, ready: hourAgo}
+		task := Task{TaskID: TaskID{Kind: kind, Topic: topic}, readyAt: hourAgo}
 		if kind == DeleteTopic {
 			task.znodesLeft = 1
 		}
@@ -129,7 +129,7 @@ func TestListBacklog(t *testing.T) {
 	}
 	begun := func(awaits, partly bool, undeleted ...int32) []Task {
 		return task(DeleteTopic, "t", func(x *Task) {
-			x.advanced = hourAgo
+			x.advancedAt = hourAgo
 			x.AwaitsBrokers = awaits
 			x.partlyDeleted = partly
 			x.Undeleted = undeleted
@@ -164,7 +164,7 @@ func TestListBacklog(t *testing.T) {
 			b.mark("t")
 			b.at = ago(time.Minute)
 			b.register(3, "a")
-		}, task(DeleteTopic, "t", func(x *Task) { x.ready = ago(time.Minute) })},
+		}, task(DeleteTopic, "t", func(x *Task) { x.readyAt = ago(time.Minute) })},
 		"deletion, a host is down": {func(b *backlogTree) {
 			b.mark("t")
 			b.Znodes.Remove(model.BrokerIDPath(3))

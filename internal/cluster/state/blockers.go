@@ -53,8 +53,8 @@ func (b Blocker) Code() string {
 // Blockers returns the conditions that are blocking a topic's pending deletion. Brokers that are
 // down come first, sorted by ID.
 func (s *Cluster) Blockers(topic string) []Blocker {
-	entry := s.entry(topic)
-	if entry == nil || len(s.ineligible(entry)) == 0 {
+	entry := s.findTopic(topic)
+	if entry == nil || len(s.ineligibleReasons(entry)) == 0 {
 		return nil
 	}
 	if on, name := s.DeletionSwitch(); !on {

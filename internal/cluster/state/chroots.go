@@ -34,11 +34,11 @@ func appendChroots(found []string, path string, n *znodes.Node) []string {
 
 // isClusterRoot reports whether n has the znodes that mark the root of a Kafka cluster.
 func isClusterRoot(n *znodes.Node) bool {
-	return hasChild(n, "brokers", "ids") || hasChild(n, "brokers", "topics")
+	return hasGrandchild(n, "brokers", "ids") || hasGrandchild(n, "brokers", "topics")
 }
 
-// hasChild reports whether n has a descendant at child/grandchild.
-func hasChild(n *znodes.Node, child, grandchild string) bool {
+// hasGrandchild reports whether n has a descendant at child/grandchild.
+func hasGrandchild(n *znodes.Node, child, grandchild string) bool {
 	c := n.Child(child)
 	return c != nil && c.Child(grandchild) != nil
 }

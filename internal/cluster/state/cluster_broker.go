@@ -49,14 +49,14 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 		s.cluster.ClearOfflineDirs(id)
 	}
 
-	livenessChanged := s.updateBroker(id)
+	livenessChanged := s.updateLiveness(id)
 	if livenessChanged || failedDirsOutdated {
-		s.resettle(id)
+		s.updateBrokerPartitions(id)
 	}
 
 	// Confluent's observers are inferred from the brokers' racks, which may have changed.
 	for name := range s.placements {
-		if entry := s.entry(name); entry != nil && entry.exists && s.cluster.Hosts(id) > 0 {
+		if entry := s.findTopic(name); entry != nil && entry.exists && s.cluster.Hosts(id) > 0 {
 			s.markObservers(s.editTopic(name))
 		}
 	}
@@ -98,7 +98,7 @@ func (s *Cluster) setUnparsable(id int32, unparsable bool) {
 	if unparsable {
 		s.unparsable = append(s.unparsable, id)
 	}
-	s.settleAll()
+	s.recomputeAll()
 }
 
 // applyBrokerList applies a change to /brokers/ids or one of its ancestors. While one of these
@@ -107,19 +107,19 @@ func (s *Cluster) applyBrokerList() {
 	unlisted := s.CheckZnode(model.BrokerIDsPath) != nil
 	if unlisted != s.cluster.Unlisted && !s.Pasted() {
 		s.cluster.Unlisted = unlisted
-		s.settleAll()
+		s.recomputeAll()
 	}
 }
 
-// updateBroker recomputes whether broker id counts as live and reports whether the result changed.
-func (s *Cluster) updateBroker(id int32) bool {
+// updateLiveness recomputes whether broker id counts as live and reports whether the result changed.
+func (s *Cluster) updateLiveness(id int32) bool {
 	wasLive := s.cluster.IsLive(id)
 	broker, isRegistered := s.registered[id]
 	isLive := isRegistered && id != s.outsider()
 
 	// If the registration can't show whether the broker is up, infer that from the partition states.
 	// The broker counts as live while they name it as a leader or an in-sync follower.
-	inferFromStates := !isLive && (s.upByStates() || slices.Contains(s.unparsable, id))
+	inferFromStates := !isLive && (s.infersLivenessFromStates() || slices.Contains(s.unparsable, id))
 	if inferFromStates && s.serving[id] > 0 {
 		broker = model.Broker{ID: id}
 		isLive = true
@@ -133,10 +133,10 @@ func (s *Cluster) updateBroker(id int32) bool {
 	return wasLive != isLive
 }
 
-// resettle updates the partitions of a broker that has come up or gone down. It finds them by
+// updateBrokerPartitions updates the partitions of a broker that has come up or gone down. It finds them by
 // scanning all partitions. The scan is cheaper than the updates themselves, and much cheaper than
 // maintaining an index by broker.
-func (s *Cluster) resettle(id int32) {
+func (s *Cluster) updateBrokerPartitions(id int32) {
 	if s.cluster.Hosts(id) == 0 && s.cluster.Leads(id) == 0 {
 		return
 	}
@@ -145,12 +145,12 @@ func (s *Cluster) resettle(id int32) {
 		topicAffected := false
 		for n, p := range t.Partitions() {
 			if membersOf(p).involves(id) {
-				s.settle(model.TP(t.Name, n))
+				s.updatePartitionStates(model.TP(t.Name, n))
 				topicAffected = true
 			}
 		}
 		if topicAffected {
-			s.judge(s.entry(t.Name))
+			s.updateDeletionEligibility(s.findTopic(t.Name))
 		}
 	}
 }
@@ -191,16 +191,16 @@ func (s *Cluster) IsRegistered(id int32) bool {
 func (s *Cluster) applyController(z *model.Znode) {
 	previousOutsider := s.outsider()
 	s.storeController(z)
-	s.ownedByKRaft(s.Controller().Status == model.ControllerKRaft)
+	s.setKRaftOwned(s.Controller().Status == model.ControllerKRaft)
 
 	// An ID doesn't count as a live broker while kstate holds it as the controller (see outsider).
 	for _, id := range []int32{previousOutsider, s.outsider()} {
 		if id < 0 {
 			continue
 		}
-		livenessChanged := s.updateBroker(id)
+		livenessChanged := s.updateLiveness(id)
 		if livenessChanged {
-			s.resettle(id)
+			s.updateBrokerPartitions(id)
 		}
 	}
 }

@@ -37,6 +37,6 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	s.timing = snap.Timing
 
 	// The controller's pending work depends on all of the above, so it comes last.
-	s.backlog = s.listBacklog().judged(&s.timing)
+	s.backlog = s.listBacklog().withStatuses(&s.timing)
 	return s
 }

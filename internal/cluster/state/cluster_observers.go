@@ -66,7 +66,7 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 	} else {
 		s.placements[name] = p
 	}
-	if entry := s.entry(name); entry != nil && entry.exists {
+	if entry := s.findTopic(name); entry != nil && entry.exists {
 		s.markObservers(s.editTopic(name))
 	}
 }
@@ -74,7 +74,7 @@ func (s *Cluster) applyPlacement(name string, z *model.Znode) {
 // markObservers determines which of a topic's replicas are Confluent observers. It uses the list in
 // the topic's znode if there is one. Otherwise it infers the observers from the placement
 // constraints and the brokers' racks.
-func (s *Cluster) markObservers(entry *topic) {
+func (s *Cluster) markObservers(entry *topicEntry) {
 	constraints := s.placements[entry.name]
 	listedInZnode := len(entry.observers) > 0
 

@@ -34,7 +34,7 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	for tp := range affected {
 		if p := s.cluster.Partition(tp); p != nil && p.Assignment != nil {
 			s.markOldMove(tp)
-			s.judge(s.entry(tp.Topic))
+			s.updateDeletionEligibility(s.findTopic(tp.Topic))
 		}
 	}
 }
@@ -43,7 +43,7 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 // release before Kafka 2.4. Those releases don't record the original assignment. A target replica
 // is therefore treated as newly added only while it is out of sync.
 func (s *Cluster) markOldMove(tp model.TopicPartition) {
-	if !s.entry(tp.Topic).oldFormat {
+	if !s.findTopic(tp.Topic).oldFormat {
 		return
 	}
 
@@ -81,7 +81,7 @@ func isOldFormat(t *model.TopicAssignment) bool {
 // requests to cancel a reassignment or to run an unclean election.
 func (s *Cluster) Predates24() bool {
 	for tp := range s.moveTargets {
-		if s.cluster.IsBeingReassigned(tp) && s.entry(tp.Topic).oldFormat {
+		if s.cluster.IsBeingReassigned(tp) && s.findTopic(tp.Topic).oldFormat {
 			return true
 		}
 	}

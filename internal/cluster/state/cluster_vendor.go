@@ -104,7 +104,7 @@ func DeletionFlag(data []byte) (on, set bool) {
 // DeletionSwitch reports whether topic deletion is enabled and returns the name of the setting or
 // znode that controls it.
 func (s *Cluster) DeletionSwitch() (on bool, name string) {
-	if on, set := DeletionFlag(s.data(model.TopicDeletionFlagPath)); set {
+	if on, set := DeletionFlag(s.znodeData(model.TopicDeletionFlagPath)); set {
 		return on, model.TopicDeletionFlagPath
 	}
 	return s.config.DeleteTopicEnable(), config.DeleteTopicEnable
@@ -114,6 +114,6 @@ func (s *Cluster) DeletionSwitch() (on bool, name string) {
 func (s *Cluster) applyDeletionFlag(z *model.Znode) {
 	s.storeRaw(z)
 	for _, name := range s.cluster.TopicsToBeDeleted.Slice() {
-		s.judge(s.entry(name))
+		s.updateDeletionEligibility(s.findTopic(name))
 	}
 }

@@ -33,7 +33,7 @@ func (s *Cluster) Coverage() Coverage {
 	}
 	if s.cluster.KRaft {
 		missing := &MissingFacts{Facts: ZooKeeperMode | LiveBrokers, Reason: OwnedByKRaft}
-		if s.outdated() {
+		if s.znodesMayBeStale() {
 			missing.Facts |= States
 		}
 		add(clusterWide, missing)
@@ -150,7 +150,7 @@ func (e ZnodeError) missingFacts() *MissingFacts {
 // CheckZnode returns the reason why the znode at path is unknown, or nil. A znode is unknown if it
 // could not be read or one of its ancestors could not be listed.
 func (s *Cluster) CheckZnode(path string) *MissingFacts {
-	if s.refused <= 0 { // no read has failed
+	if s.unreadableCount <= 0 { // no read has failed
 		return nil
 	}
 

@@ -351,7 +351,7 @@ func (l *loader) finish() (*Snapshot, error) {
 	if err != nil {
 		return nil, fmt.Errorf("field broker_settings: %w", err)
 	}
-	if err := l.file.Brokers.check(); err != nil {
+	if err := l.file.Brokers.validate(); err != nil {
 		return nil, fmt.Errorf("field broker_answers: %w", err)
 	}
 

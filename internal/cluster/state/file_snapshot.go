@@ -42,7 +42,7 @@ func (b *treeBuilder) add(z *Znode) error {
 	n.Czxid = z.Czxid
 	n.ACL = b.defaultACL
 	if z.ACL != nil {
-		n.ACL = &znodes.ACL{Entries: permissions(z.ACL)}
+		n.ACL = &znodes.ACL{Entries: toZnodePermissions(z.ACL)}
 	}
 	if z.Ephemeral {
 		n.Owner = fileSession
@@ -56,7 +56,7 @@ func (b *treeBuilder) add(z *Znode) error {
 
 // snapshot returns the finished snapshot, taking everything except the znodes from f.
 func (b *treeBuilder) snapshot(f *File) *Snapshot {
-	b.defaultACL.Entries = permissions(f.DefaultACL)
+	b.defaultACL.Entries = toZnodePermissions(f.DefaultACL)
 
 	s := SnapshotAt(b.tree, f.Chroot)
 	s.Config = f.completeConfig(s.Config.Inferred)
@@ -106,7 +106,7 @@ func (s *Snapshot) File() *File {
 		Config:        s.Config,
 		Brokers:       s.Brokers,
 		UnstablePaths: s.UnstablePaths,
-		DefaultACL:    entries(s.defaultACL),
+		DefaultACL:    toACLEntries(s.defaultACL),
 		Znodes:        make([]Znode, 0, s.Znodes.Len()),
 	}
 
@@ -130,7 +130,7 @@ func (s *Snapshot) appendFileZnodes(list []Znode, chroot string, t *znodes.Tree)
 			Error:     s.znode(chroot, path, n).Err,
 		}
 		if n.ACL != s.defaultACL {
-			z.ACL = entries(n.ACL)
+			z.ACL = toACLEntries(n.ACL)
 		}
 		list = append(list, z)
 		return true

@@ -56,9 +56,9 @@ func Write(w io.Writer, f *File) error {
 // can read the file if possible. hasSettings says whether the file has the field broker_settings.
 func (f *File) lowestFormat(hasSettings bool) int {
 	switch {
-	case f.Brokers.nameOtherController():
+	case f.Brokers.anyNamesOtherController():
 		return otherControllerFormat
-	case f.UnstablePaths != nil, f.Brokers.Symptoms.ForeignBrokers != nil, f.Brokers.showShutdown():
+	case f.UnstablePaths != nil, f.Brokers.Symptoms.ForeignBrokers != nil, f.Brokers.anyShuttingDown():
 		return changingFormat
 	case !f.Brokers.Symptoms.IsZero():
 		return symptomsFormat

@@ -22,42 +22,42 @@ const maxEnded = 1000
 // that has the cluster's history can also use it to add earlier deletions.
 func (s *Cluster) NoteEnded(old Incarnation) {
 	isSame := func(other Incarnation) bool { return other.Czxid == old.Czxid }
-	if old.Czxid == 0 || slices.ContainsFunc(s.ended[old.Topic], isSame) {
+	if old.Czxid == 0 || slices.ContainsFunc(s.deletedTopics[old.Topic], isSame) {
 		return
 	}
 
-	if s.ended == nil {
-		s.ended = map[string][]Incarnation{}
+	if s.deletedTopics == nil {
+		s.deletedTopics = map[string][]Incarnation{}
 	}
-	s.ended[old.Topic] = append(s.ended[old.Topic], old)
-	s.endedOrder = append(s.endedOrder, old.Topic)
+	s.deletedTopics[old.Topic] = append(s.deletedTopics[old.Topic], old)
+	s.deletedTopicOrder = append(s.deletedTopicOrder, old.Topic)
 
-	if len(s.endedOrder) > maxEnded {
+	if len(s.deletedTopicOrder) > maxEnded {
 		s.forgetOldestIncarnation()
 	}
 }
 
 // forgetOldestIncarnation removes the incarnation that NoteEnded recorded first.
 func (s *Cluster) forgetOldestIncarnation() {
-	name := s.endedOrder[0]
-	s.endedOrder = s.endedOrder[1:]
+	name := s.deletedTopicOrder[0]
+	s.deletedTopicOrder = s.deletedTopicOrder[1:]
 
-	s.ended[name] = s.ended[name][1:]
-	if len(s.ended[name]) == 0 {
-		delete(s.ended, name)
+	s.deletedTopics[name] = s.deletedTopics[name][1:]
+	if len(s.deletedTopics[name]) == 0 {
+		delete(s.deletedTopics, name)
 	}
 }
 
-// noteEnding records the end of a topic if z deletes or replaces its znode. It must be called
+// rememberIfEnded records the end of a topic if z deletes or replaces its znode. It must be called
 // before z is applied. A deletion and recreation may arrive as a single change.
-func (s *Cluster) noteEnding(entry *topic, z *model.Znode) {
+func (s *Cluster) rememberIfEnded(entry *topicEntry, z *model.Znode) {
 	if entry.exists && (z.Missing || z.Stat.Czxid != entry.czxid) {
 		s.NoteEnded(s.incarnation(entry))
 	}
 }
 
 // incarnation returns the current incarnation of an existing topic.
-func (s *Cluster) incarnation(entry *topic) Incarnation {
+func (s *Cluster) incarnation(entry *topicEntry) Incarnation {
 	return Incarnation{Topic: entry.name, ID: s.cluster.Topic(entry.name).ID, Czxid: entry.czxid}
 }
 
@@ -69,9 +69,9 @@ type RecreatedTopic struct{ Old, New Incarnation }
 // zxid rather than by when they were seen, because a Cluster can be rewound.
 func (s *Cluster) RecreatedTopic(name string) (recreated RecreatedTopic, found bool) {
 	// Find the newest incarnation that is older than the current one.
-	for _, old := range s.ended[name] {
+	for _, old := range s.deletedTopics[name] {
 		if old.Czxid < s.TopicCzxid(name) && old.Czxid > recreated.Old.Czxid {
-			recreated = RecreatedTopic{Old: old, New: s.incarnation(s.entry(name))}
+			recreated = RecreatedTopic{Old: old, New: s.incarnation(s.findTopic(name))}
 			found = true
 		}
 	}

@@ -44,7 +44,7 @@ func TestOnlySoManyDeletedTopicsAreRemembered(t *testing.T) {
 		s.Apply(topicNumber(fmt.Sprint("t", i), 2))
 	}
 	_, first := s.RecreatedTopic("t0")
-	if _, second := s.RecreatedTopic("t1"); first || !second || len(s.ended) != maxEnded {
-		t.Errorf("first %v, second %v, %d in all", first, second, len(s.ended))
+	if _, second := s.RecreatedTopic("t1"); first || !second || len(s.deletedTopics) != maxEnded {
+		t.Errorf("first %v, second %v, %d in all", first, second, len(s.deletedTopics))
 	}
 }

@@ -45,8 +45,8 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 
 	// The brokers probably have logs. These belong to this very topic if a controller has already created
 	// znodes below it. Without a topic ID, the brokers can't tell it from an earlier topic anyway.
-	entry := s.entry(tp.Topic)
-	wasInitialized := len(entry.znodes) > 0 || entry.hadPartitions
+	entry := s.findTopic(tp.Topic)
+	wasInitialized := len(entry.partitionZnodes) > 0 || entry.hasPartitionsZnode
 	if wasInitialized || v.Topic(tp.Topic).ID.IsZero() {
 		return LostState
 	}
@@ -71,7 +71,7 @@ func (s *Cluster) IsNew(tp model.TopicPartition) bool {
 // IsAdded reports whether tp was added to an existing topic and has never had a state znode, as far
 // as kstate can tell.
 func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
-	entry := s.entry(tp.Topic)
+	entry := s.findTopic(tp.Topic)
 	p := s.cluster.Partition(tp)
 	if p == nil || p.Assignment == nil || p.Leadership != nil || !entry.looksAdded(tp.Partition) {
 		return false
@@ -93,10 +93,10 @@ func (s *Cluster) MayHaveLostState(tp model.TopicPartition) bool {
 
 // looksAdded reports whether partition n appears to have been added after the topic was created. The signs
 // are that the topic's znode was rewritten and that only lower-numbered partitions have znodes.
-func (te *topic) looksAdded(n int32) bool {
+func (te *topicEntry) looksAdded(n int32) bool {
 	// A source without zxids may lack versions too, so a rewrite can't be ruled out there.
 	mayBeRewritten := te.version > 0 || te.czxid == 0
-	return mayBeRewritten && len(te.znodes) > 0 && te.znodes[len(te.znodes)-1] < n
+	return mayBeRewritten && len(te.partitionZnodes) > 0 && te.partitionZnodes[len(te.partitionZnodes)-1] < n
 }
 
 // hasLogs reports whether a live broker has a log for tp, a partition with no state znode. If the
@@ -104,7 +104,7 @@ func (te *topic) looksAdded(n int32) bool {
 // the missing znode.
 func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
 	reported := s.brokersHaveLogs(tp, p)
-	return reported == Yes || (reported == Undecided && s.createsStates(tp.Topic))
+	return reported == Yes || (reported == Undecided && s.canCreateStates(tp.Topic))
 }
 
 // brokersHaveLogs reports whether any live replica of tp has a log, based only on the brokers' responses.
@@ -124,9 +124,9 @@ func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) V
 	return verdict
 }
 
-// createsStates reports whether the controller should be able to create the topic's partition state
+// canCreateStates reports whether the controller should be able to create the topic's partition state
 // znodes. It returns false if a known problem would prevent that.
-func (s *Cluster) createsStates(topic string) bool {
+func (s *Cluster) canCreateStates(topic string) bool {
 	// There must be a stable controller, and the topic's ACL must let it write.
 	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
 		return false

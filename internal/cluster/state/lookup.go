@@ -42,14 +42,14 @@ func (s *Cluster) Lookup(path string) ZnodeInfo {
 // lookup is like Lookup but ignores the recorded read and decode errors.
 func (s *Cluster) lookup(path string) ZnodeInfo {
 	ref := model.ParsePath(path)
-	entry := s.entry(ref.Topic)
+	entry := s.findTopic(ref.Topic)
 
 	// The Cluster keeps the znodes of topics and partitions only in decoded form.
 	switch {
 	case ref.Kind == model.TopicZnode && entry != nil && entry.exists:
 		return ZnodeInfo{Exists: true, Version: new(entry.version)}
 	case ref.Kind == model.TopicPartitionZnode && entry != nil:
-		return ZnodeInfo{Exists: slices.Contains(entry.znodes, ref.Partition)}
+		return ZnodeInfo{Exists: slices.Contains(entry.partitionZnodes, ref.Partition)}
 	case ref.Kind == model.PartitionStateZnode && entry != nil:
 		leadership := s.cluster.Leadership(ref.TopicPartition())
 		if leadership == nil {

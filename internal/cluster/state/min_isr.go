@@ -42,7 +42,7 @@ func minISROf(s Setting) minISR {
 	if isDefault {
 		return minISR{missing: s.Missing}
 	}
-	return minISR{n: positive(s.Value), missing: s.Missing}
+	return minISR{n: parsePositiveInt(s.Value), missing: s.Missing}
 }
 
 // MinISR returns a MinISR for repeated lookups of min.insync.replicas.
@@ -88,7 +88,7 @@ func (m *MinISR) topicValue(topic string) minISR {
 
 	topicConfig, _ := model.DecodeConfig("", data)
 	m.lastConfig = data
-	m.lastValue = minISR{n: positive(topicConfig[config.MinISR]), missing: m.settings.checkTopicConfig(topic)}
+	m.lastValue = minISR{n: parsePositiveInt(topicConfig[config.MinISR]), missing: m.settings.checkTopicConfig(topic)}
 	return m.lastValue
 }
 
@@ -128,8 +128,8 @@ func (m *MinISR) Effective(topic string, p *model.Partition) int {
 	return n
 }
 
-// positive parses text as a positive integer and returns 0 if it isn't one.
-func positive(text string) int {
+// parsePositiveInt parses text as a positive integer and returns 0 if it isn't one.
+func parsePositiveInt(text string) int {
 	n, err := strconv.Atoi(strings.TrimSpace(text))
 	if err != nil {
 		return 0

@@ -53,14 +53,14 @@ func (r *ChangeRecorder) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 
 // noteTopicRemoved records the removal of a topic's znode if the controller can't have done it.
 func (r *ChangeRecorder) noteTopicRemoved(s *Cluster, topic string) {
-	entry := s.entry(topic)
+	entry := s.findTopic(topic)
 	if entry == nil || !entry.exists {
 		return
 	}
 
 	// The controller removes a topic only if its deletion was requested and nothing blocks it.
 	switch {
-	case !entry.marked:
+	case !entry.hasDeletionMarker:
 		r.RemovedTopics = appendRecent(r.RemovedTopics, entry.czxid)
 	case len(s.BlockedBy(topic)) > 0:
 		marker, _ := s.Znode(model.DeleteTopicPath(topic))

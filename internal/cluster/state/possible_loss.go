@@ -127,7 +127,7 @@ func (s *Cluster) MayReplaceEarlierTopic(tp model.TopicPartition) bool {
 	isExplained := s.IsAdded(tp) ||
 		s.unstable.Partition(tp) ||
 		!slices.ContainsFunc(p.Assignment.Replicas, s.View().IsLive)
-	return !isExplained && s.createsStates(tp.Topic) && s.anyMayHaveLog(tp)
+	return !isExplained && s.canCreateStates(tp.Topic) && s.anyMayHaveLog(tp)
 }
 
 // anyMayHaveLog reports whether any broker may have a log for tp. It also checks brokers that are

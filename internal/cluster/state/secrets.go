@@ -88,9 +88,9 @@ func beginsCluster(path string, n *znodes.Node) bool {
 // are mostly gone.
 func mayHaveSecrets(n *znodes.Node) bool {
 	return isClusterRoot(n) ||
-		hasChild(n, "config", "users") ||
-		hasChild(n, "config", "brokers") ||
-		hasChild(n, "delegation_token", "tokens")
+		hasGrandchild(n, "config", "users") ||
+		hasGrandchild(n, "config", "brokers") ||
+		hasGrandchild(n, "delegation_token", "tokens")
 }
 
 // below reports whether path is a descendant of root.

@@ -33,7 +33,7 @@ type Settings struct {
 
 // Settings returns a Settings that reads the cluster's current znodes.
 func (s *Cluster) Settings() Settings {
-	return Settings{cluster: s, read: s.data, readTopicConfig: s.SettingsData}
+	return Settings{cluster: s, read: s.znodeData, readTopicConfig: s.SettingsData}
 }
 
 // ReadWith returns a copy of s that uses the given function to read config znodes. The function
@@ -108,7 +108,7 @@ func (s Settings) Own(topic string) []byte { return s.readTopicConfig(topic) }
 
 // checkTopicConfig returns the reason why a topic's config znode is unknown, or nil.
 func (s Settings) checkTopicConfig(topic string) *MissingFacts {
-	if topic == "" || s.cluster.refused == 0 {
+	if topic == "" || s.cluster.unreadableCount == 0 {
 		return nil
 	}
 	return s.cluster.CheckZnode(model.TopicConfigPath(topic))

@@ -86,19 +86,19 @@ type Served struct {
 	Ready int64 // when the task became ready for the controller, by ZooKeeper's clock
 }
 
-// local converts a znode timestamp to kstate's clock. It returns 0 if the timestamp or the current
+// toLocalTime converts a znode timestamp to kstate's clock. It returns 0 if the timestamp or the current
 // time is unknown.
-func (t *Timing) local(at int64) int64 {
+func (t *Timing) toLocalTime(at int64) int64 {
 	if at <= 0 || t.Now == 0 {
 		return 0
 	}
 	return at - t.Skew
 }
 
-// since returns the time elapsed since the given timestamp. It returns false if the timestamp or
+// ageOf returns the time elapsed since the given timestamp. It returns false if the timestamp or
 // the current time is unknown. It also returns false if the timestamp is too far in the future to
 // be explained by clock skew.
-func (t *Timing) since(at int64) (age time.Duration, known bool) {
+func (t *Timing) ageOf(at int64) (age time.Duration, known bool) {
 	const tolerance = 2 * time.Second
 
 	age = time.Duration(t.Now-at) * time.Millisecond
@@ -108,20 +108,20 @@ func (t *Timing) since(at int64) (age time.Duration, known bool) {
 
 // isYoungerThan reports whether the given timestamp is known to be less than limit ago.
 func (t *Timing) isYoungerThan(at int64, limit time.Duration) bool {
-	age, known := t.since(at)
+	age, known := t.ageOf(at)
 	return known && age < limit
 }
 
 // Age returns the time elapsed since the given znode timestamp, and whether that age is known.
 func (s *Cluster) Age(at int64) (age time.Duration, known bool) {
-	return s.timing.since(s.timing.local(at))
+	return s.timing.ageOf(s.timing.toLocalTime(at))
 }
 
 // StateWrittenAt returns the time of the last write to any of a topic's partition znodes or states,
 // or 0 if it is unknown.
 func (s *Cluster) StateWrittenAt(topic string) int64 {
-	if entry := s.entry(topic); entry != nil {
-		return entry.writtenBelow
+	if entry := s.findTopic(topic); entry != nil {
+		return entry.writtenBelowAt
 	}
 	return 0
 }
@@ -147,37 +147,37 @@ func (s *Cluster) CompareWith(first *Backlog) {
 	t.Watched = true
 
 	// A write between the two reads happened a moment ago, so its timestamp reveals the skew.
-	controllerWrote := s.backlog.wrote > first.wrote
-	if controllerWrote && first.wrote > 0 {
-		t.Skew = max(s.backlog.wrote, s.lastRegistration()) - t.Now
+	controllerWrote := s.backlog.lastWriteAt > first.lastWriteAt
+	if controllerWrote && first.lastWriteAt > 0 {
+		t.Skew = max(s.backlog.lastWriteAt, s.lastRegistration()) - t.Now
 	}
 
 	readyAt, served := s.backlog.servedSince(first)
 	if controllerWrote || served {
 		t.Advanced = t.Now
 	}
-	t.noteServed(readyAt)
+	t.recordServed(readyAt)
 
 	t.Departed = map[int32]int64{}
 	for _, id := range model.Without(first.live, s.cluster.Live()) {
 		t.Departed[id] = t.Now
 	}
 
-	s.backlog = s.backlog.judged(t)
+	s.backlog = s.backlog.withStatuses(t)
 }
 
 // lastRegistration returns the time of the latest registration of a broker or a controller. A skew
 // that ignored it could put that time in the future, where its age is unknown.
 func (s *Cluster) lastRegistration() int64 {
-	last := s.backlog.elected
+	last := s.backlog.electedAt
 	for _, id := range s.cluster.Live() {
 		last = max(last, s.RegisteredAt(id))
 	}
 	return last
 }
 
-// A ticker accumulates the changes that a Cluster sees between calls to Tick.
-type ticker struct {
+// A tickChanges accumulates the changes that a Cluster sees between calls to Tick.
+type tickChanges struct {
 	// These two fields carry over from one Tick to the next.
 	firstTickAt int64 // 0 before the first Tick, and again after Interrupt
 	newestMtime int64 // the latest modification time of any znode, by ZooKeeper's clock
@@ -189,7 +189,7 @@ type ticker struct {
 }
 
 // note records a change to z, a znode of the given kind.
-func (t *ticker) note(kind model.ZnodeKind, z *model.Znode) {
+func (t *tickChanges) note(kind model.ZnodeKind, z *model.Znode) {
 	t.changed = true
 	if z.Stat.Mtime > t.newestMtime {
 		t.newestMtime = z.Stat.Mtime
@@ -211,7 +211,7 @@ func (s *Cluster) Tick(now int64, timeouts Timeouts, supervised bool) {
 	// Take the changes since the previous tick, and start collecting anew.
 	seen := s.ticker
 	isFirstTick := seen.firstTickAt == 0
-	s.ticker = ticker{firstTickAt: cmp.Or(seen.firstTickAt, now), newestMtime: seen.newestMtime}
+	s.ticker = tickChanges{firstTickAt: cmp.Or(seen.firstTickAt, now), newestMtime: seen.newestMtime}
 
 	t := &s.timing
 	t.Timeouts = timeouts
@@ -237,16 +237,16 @@ func (s *Cluster) Tick(now int64, timeouts Timeouts, supervised bool) {
 	}
 
 	// The tasks' statuses depend on the time, so they can change even if nothing else has.
-	s.backlog = s.backlog.judged(t)
+	s.backlog = s.backlog.withStatuses(t)
 }
 
 // noteProgressSince records which tasks the controller has served since the earlier backlog, and
 // whether the cluster has lost its controller since then.
 func (s *Cluster) noteProgressSince(earlier *Backlog) {
 	readyAt, _ := s.backlog.servedSince(earlier)
-	s.timing.noteServed(readyAt)
+	s.timing.recordServed(readyAt)
 
-	if s.backlog.leaderless && !earlier.leaderless {
+	if s.backlog.lacksController && !earlier.lacksController {
 		s.timing.Vacated = s.timing.Now
 	}
 }

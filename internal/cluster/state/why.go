@@ -121,8 +121,8 @@ func (s *Cluster) UncleanElectionEnabled(topic string) bool {
 	return s.Settings().AllowsUnclean(topic, s.Controller().ID)
 }
 
-// data returns the content of the znode at path, or nil if the Cluster doesn't store it.
-func (s *Cluster) data(path string) []byte {
+// znodeData returns the content of the znode at path, or nil if the Cluster doesn't store it.
+func (s *Cluster) znodeData(path string) []byte {
 	z, _ := s.Znode(path)
 	return z.Data
 }
@@ -130,15 +130,15 @@ func (s *Cluster) data(path string) []byte {
 // IneligibleReasons returns the reasons why a marked topic can't be deleted yet, as far as the
 // znodes show them. The znodes alone don't reveal failed log directories.
 func (s *Cluster) IneligibleReasons(topic string) []model.IneligibleReason {
-	if entry := s.entry(topic); entry != nil {
-		return s.ineligible(entry)
+	if entry := s.findTopic(topic); entry != nil {
+		return s.ineligibleReasons(entry)
 	}
 	return nil
 }
 
-// ineligible is like IneligibleReasons but takes the Cluster's entry for the topic.
-func (s *Cluster) ineligible(entry *topic) []model.IneligibleReason {
-	if !entry.marked || !entry.exists {
+// ineligibleReasons is like IneligibleReasons but takes the Cluster's entry for the topic.
+func (s *Cluster) ineligibleReasons(entry *topicEntry) []model.IneligibleReason {
+	if !entry.hasDeletionMarker || !entry.exists {
 		return nil
 	}
 
