@@ -33,9 +33,9 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 	verify := showACL("check the new ACL, because a rejected setAcl may still exit with 0", locked)
 
 	return then(save, set, verify).
-		noting("setAcl needs the ADMIN permission, so run it as " + who).
-		noting("for a digest login, start the shell without a command and type addauth digest USER:PASSWORD before running setAcl").
-		noting("replace " + blankACL + " with an ACL such as sasl:kafka:cdrwa,world:anyone:r")
+		withCaveat("setAcl needs the ADMIN permission, so run it as " + who).
+		withCaveat("for a digest login, start the shell without a command and type addauth digest USER:PASSWORD before running setAcl").
+		withCaveat("replace " + blankACL + " with an ACL such as sasl:kafka:cdrwa,world:anyone:r")
 }
 
 // openToBrokers returns a plan that gives the brokers write access to the given znode and all other

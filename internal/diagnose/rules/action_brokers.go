@@ -37,12 +37,12 @@ func start(ids ...int32) Plan {
 	a := action{
 		kind:    StartBroker,
 		verb:    model.ActionStart,
-		words:   "start " + brokers(ids),
+		words:   "start " + nameBrokers(ids),
 		brokers: ids,
 		changes: changesOnBrokers(ids, brokerUp),
 	}
 	for _, id := range ids {
-		a.screen = append(a.screen, model.StartBroker{Broker: id})
+		a.dashboardCommands = append(a.dashboardCommands, model.StartBroker{Broker: id})
 	}
 	return planOf(a)
 }
@@ -51,9 +51,9 @@ func start(ids ...int32) Plan {
 // looks like a normal start. If one of the brokers was a partition's last in-sync replica, it will
 // therefore become the leader with an empty log.
 func startEmpty(ids ...int32) Plan {
-	words := byNumber(ids,
+	words := singularOrPlural(ids,
 		fmt.Sprintf("start an empty broker with id %d", ids[0]),
-		"start "+brokers(ids)+" with empty disks")
+		"start "+nameBrokers(ids)+" with empty disks")
 	plan := planOf(action{
 		kind:    StartEmptyBroker,
 		verb:    model.ActionStartEmpty,
@@ -64,7 +64,7 @@ func startEmpty(ids ...int32) Plan {
 
 	hasGeneratedID := slices.Max(ids) > lastStaticID
 	if hasGeneratedID {
-		return plan.noting("a generated id is kept in meta.properties. If that file is missing, set broker.id to that id and " +
+		return plan.withCaveat("a generated id is kept in meta.properties. If that file is missing, set broker.id to that id and " +
 			"set broker.id.generation.enable=false")
 	}
 	return plan
@@ -75,16 +75,16 @@ func (pl *planner) restart(ids ...int32) Plan {
 	a := action{
 		kind:    RestartBroker,
 		verb:    model.ActionRestart,
-		words:   "restart " + inTurn(ids),
+		words:   "restart " + brokersInTurn(ids),
 		brokers: ids,
 		changes: changesOnBrokers(ids, brokerDown, brokerUp),
 	}
 	for _, id := range ids {
-		a.screen = append(a.screen, model.RestartBroker{Broker: id})
+		a.dashboardCommands = append(a.dashboardCommands, model.RestartBroker{Broker: id})
 	}
 
 	// Restarting the controller's broker also causes a controller failover.
-	controller := pl.status().ID
+	controller := pl.controllerStatus().ID
 	if slices.Contains(ids, controller) {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
@@ -109,12 +109,12 @@ func stop(id int32) Plan {
 // moveController returns a plan that forces a controller election by deleting /controller.
 func moveController() Plan {
 	return planOf(action{
-		kind:    MoveController,
-		verb:    model.ActionRun,
-		words:   "move the controller to another broker",
-		command: kstate("controller move"),
-		screen:  []model.Command{model.MoveController{}},
-		changes: []model.Change{{Do: znodeDeleted, Path: model.ControllerPath}},
+		kind:              MoveController,
+		verb:              model.ActionRun,
+		words:             "move the controller to another broker",
+		command:           kstate("controller move"),
+		dashboardCommands: []model.Command{model.MoveController{}},
+		changes:           []model.Change{{Do: znodeDeleted, Path: model.ControllerPath}},
 	})
 }
 
@@ -124,7 +124,7 @@ func awaitSync(kind model.RemedyKind, ids ...int32) Plan {
 	return planOf(action{
 		kind:    kind,
 		verb:    model.ActionWait,
-		words:   "wait for " + brokers(ids) + " to catch up",
+		words:   "wait for " + nameBrokers(ids) + " to catch up",
 		brokers: ids,
 		changes: changesOnBrokers(ids, replicasCatchUp),
 	})
@@ -144,10 +144,10 @@ func repairNetwork(words string, ids ...int32) Plan {
 // The plan can't be simulated, because a simulated broker can't lose just one directory.
 func repairDir(id int32, how string) Plan {
 	return planOf(action{
-		verb:    model.ActionRepairDir,
-		words:   fmt.Sprintf("%s broker %d's failed log directory", how, id),
-		brokers: []int32{id},
-		screen:  []model.Command{model.RepairLogDirs{Broker: id}},
+		verb:              model.ActionRepairDir,
+		words:             fmt.Sprintf("%s broker %d's failed log directory", how, id),
+		brokers:           []int32{id},
+		dashboardCommands: []model.Command{model.RepairLogDirs{Broker: id}},
 	})
 }
 
@@ -176,12 +176,12 @@ func folderNames(list []model.TopicPartition) string {
 // topic, from each broker that hosts the topic.
 func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
 	topic := list[0].Topic
-	hosts := pl.hosts(topic)
+	hosts := pl.topicHosts(topic)
 	a := action{
 		kind: RemoveLogs,
 		verb: model.ActionOther,
 		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again",
-			inTurn(hosts), folderNames(list)),
+			brokersInTurn(hosts), folderNames(list)),
 		brokers: hosts,
 	}
 
@@ -196,11 +196,13 @@ func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
 	return planOf(a)
 }
 
-// inTurn names the brokers, followed by "one at a time" if there are several.
-func inTurn(ids []int32) string { return brokers(ids) + byNumber(ids, "", " one at a time") }
+// brokersInTurn names the brokers, followed by "one at a time" if there are several.
+func brokersInTurn(ids []int32) string {
+	return nameBrokers(ids) + singularOrPlural(ids, "", " one at a time")
+}
 
-// byNumber chooses the singular or the plural wording according to the length of list.
-func byNumber[T any](list []T, one, several string) string {
+// singularOrPlural chooses the singular or the plural wording according to the length of list.
+func singularOrPlural[T any](list []T, one, several string) string {
 	if len(list) == 1 {
 		return one
 	}

@@ -174,7 +174,7 @@ func (pl *planner) findBootstrap() string {
 	}
 
 	for _, b := range pl.view.Brokers() {
-		if pl.unfit(b.ID) {
+		if pl.unfitToLead(b.ID) {
 			continue
 		}
 
@@ -196,8 +196,8 @@ func (pl *planner) findBootstrap() string {
 	return best
 }
 
-// unfit reports whether there is a known reason not to make the broker a leader.
-func (pl *planner) unfit(id int32) bool { return pl.mayLead(id).Objection() != "" }
+// unfitToLead reports whether there is a known reason not to make the broker a leader.
+func (pl *planner) unfitToLead(id int32) bool { return pl.mayLead(id).Objection() != "" }
 
 // seeWhy returns a plan that tells the operator to run "kstate why" on the subject s.
 func seeWhy(s model.Subject) Plan {

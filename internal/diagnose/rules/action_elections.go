@@ -29,24 +29,24 @@ func dashboardElection(s model.Strategy, subject model.Subject) []model.Command 
 func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
 	return planOf(action{
-		kind:    ElectPreferred,
-		verb:    model.ActionRun,
-		words:   "elect the preferred leader for " + tp.String(),
-		command: kstate("elect run --strategy preferred", partitionOptions(tp)),
-		screen:  dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
-		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)},
-	}).noting(pl.reachabilityCaveat())
+		kind:              ElectPreferred,
+		verb:              model.ActionRun,
+		words:             "elect the preferred leader for " + tp.String(),
+		command:           kstate("elect run --strategy preferred", partitionOptions(tp)),
+		dashboardCommands: dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
+		changes:           []model.Change{writeChange(znodeCreated, model.PreferredReplicaElectionPath, request)},
+	}).withCaveat(pl.reachabilityCaveat())
 }
 
 func (pl *planner) electAllPreferred() Plan {
 	return planOf(action{
-		kind:    ElectPreferred,
-		verb:    model.ActionRun,
-		words:   "elect the preferred leaders",
-		command: kstate("elect run --strategy preferred --all"),
-		screen:  dashboardElection(model.PreferredStrategy, model.Subject{}),
-		changes: []model.Change{{Do: "elect_all_preferred"}},
-	}).noting(pl.reachabilityCaveat())
+		kind:              ElectPreferred,
+		verb:              model.ActionRun,
+		words:             "elect the preferred leaders",
+		command:           kstate("elect run --strategy preferred --all"),
+		dashboardCommands: dashboardElection(model.PreferredStrategy, model.Subject{}),
+		changes:           []model.Change{{Do: "elect_all_preferred"}},
+	}).withCaveat(pl.reachabilityCaveat())
 }
 
 func balanceTopic(topic string) Plan {
@@ -60,13 +60,13 @@ func balanceTopic(topic string) Plan {
 
 func (pl *planner) balanceLeaders() Plan {
 	return planOf(action{
-		kind:    BalanceLeaders,
-		verb:    model.ActionRun,
-		words:   "balance the leaders (no data is copied)",
-		command: kstate("elect balance"),
-		screen:  []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
-		changes: []model.Change{{Do: "balance"}},
-	}).noting(pl.reachabilityCaveat())
+		kind:              BalanceLeaders,
+		verb:              model.ActionRun,
+		words:             "balance the leaders (no data is copied)",
+		command:           kstate("elect balance"),
+		dashboardCommands: []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
+		changes:           []model.Change{{Do: "balance"}},
+	}).withCaveat(pl.reachabilityCaveat())
 }
 
 // reachabilityCaveat returns a caveat for an election that replaces working leaders. The caveat warns
@@ -101,7 +101,7 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 
 	if len(list) == 1 {
 		tp := list[0]
-		a.screen = dashboardElection(model.OfflineUncleanStrategy, model.PartitionAsSubject(tp))
+		a.dashboardCommands = dashboardElection(model.OfflineUncleanStrategy, model.PartitionAsSubject(tp))
 
 		// Kafka picks an in-sync replica if there is one, so the election is then unclean in name only.
 		if pl.inSyncIsUp(tp) {
@@ -110,7 +110,7 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 	}
 
 	if !pl.release().Has(model.IBP_2_4_IV0) {
-		return planOf(a).noting("before Kafka 2.4, enable unclean election for the topic and move the controller instead")
+		return planOf(a).withCaveat("before Kafka 2.4, enable unclean election for the topic and move the controller instead")
 	}
 	return planOf(a)
 }
@@ -122,14 +122,14 @@ func (pl *planner) electUnclean(list []model.TopicPartition, noOthersOffline boo
 	const wideScopeCaveat = "the election will also cover partitions that go offline before you run it, so check its plan"
 
 	warnings := pl.riskingRecords(list)
-	warnings = then(warnings, pl.compareLogs(warnings.loses)).noting(pl.shorterLogCaveat(list))
+	warnings = then(warnings, pl.compareLogs(warnings.loses)).withCaveat(pl.shorterLogCaveat(list))
 	if pl.mayPredate24() {
 		return then(warnings, pl.putBestFirst(topicsOf(list)), pl.allowUncleanOnce(topicsOf(list)))
 	}
 
 	byTopic := groupByTopic(list)
 	if len(byTopic) > maxCommands && noOthersOffline {
-		return then(warnings, pl.requestUnclean(list, []string{"--all"})).noting(wideScopeCaveat)
+		return then(warnings, pl.requestUnclean(list, []string{"--all"})).withCaveat(wideScopeCaveat)
 	}
 
 	// Use one command for each topic.
@@ -139,13 +139,13 @@ func (pl *planner) electUnclean(list []model.TopicPartition, noOthersOffline boo
 		selectsTopic := len(partitions) > maxCommands &&
 			(noOthersOffline || len(partitions) == topic.PartitionCounts[model.OfflinePartition])
 		if selectsTopic {
-			steps = append(steps, pl.requestUnclean(partitions, option("--topic", topic.Name)).noting(wideScopeCaveat))
+			steps = append(steps, pl.requestUnclean(partitions, option("--topic", topic.Name)).withCaveat(wideScopeCaveat))
 		} else {
 			steps = append(steps, pl.requestUnclean(partitions, partitionOptions(partitions...)))
 		}
 	}
 	elections := series(steps, "run an unclean election for %s", NamePartitions(list))
-	return then(warnings, elections.triedAtOnce(uncleanRequest(list...)))
+	return then(warnings, elections.withBatchedChanges(uncleanRequest(list...)))
 }
 
 // compareLogs returns a step that suggests querying the brokers to find the longest log before an
@@ -187,7 +187,7 @@ func (pl *planner) riskingRecords(list []model.TopicPartition) (plan Plan) {
 // to the config change. Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
 func (pl *planner) allowUncleanOnce(topics []string) Plan {
 	// Leave alone the topics that already allow unclean election.
-	topics = slices.DeleteFunc(topics, pl.unclean)
+	topics = slices.DeleteFunc(topics, pl.allowsUnclean)
 	enable := pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "true")
 	disable := pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "false")
 
@@ -197,7 +197,7 @@ func (pl *planner) allowUncleanOnce(topics []string) Plan {
 			disable.actions[i].changes[j].Do = znodeSet
 		}
 	}
-	return then(enable, moveController().adding(" and wait until it has elected leaders"), disable)
+	return then(enable, moveController().withTextAppended(" and wait until it has elected leaders"), disable)
 }
 
 // unknownLogsCaveat returns a caveat for an unclean election of tp if several replicas are online and
@@ -211,7 +211,7 @@ func (pl *planner) unknownLogsCaveat(tp model.TopicPartition) string {
 	if len(live) < 2 || !slices.ContainsFunc(live, unknown) {
 		return ""
 	}
-	return "kstate can't tell which of " + brokers(live) + " has the most records"
+	return "kstate can't tell which of " + nameBrokers(live) + " has the most records"
 }
 
 // bestOrder returns a replica order that makes an unclean election choose tp's best replica. The
@@ -284,7 +284,7 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 	}
 	return then(
 		series(edits, "reorder the replicas for %d topics, or Kafka will elect shorter logs", len(edits)),
-		moveController().adding(" so that it reads the new order"))
+		moveController().withTextAppended(" so that it reads the new order"))
 }
 
 // shorterLogCaveat returns a caveat that an unclean election won't choose the best replica for some
@@ -330,12 +330,12 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 	}
 	plan = pl.riskingRecords([]model.TopicPartition{tp})
 	plan.actions = []action{{
-		kind:    InOrder(ReorderReplicas, ElectUnclean),
-		verb:    model.ActionRun,
-		words:   words,
-		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), pl.bootstrapOption()),
-		screen:  []model.Command{moveLeader},
-		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)},
+		kind:              InOrder(ReorderReplicas, ElectUnclean),
+		verb:              model.ActionRun,
+		words:             words,
+		command:           kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), pl.bootstrapOption()),
+		dashboardCommands: []model.Command{moveLeader},
+		changes:           []model.Change{reassignRequest(tp, order), uncleanRequest(tp)},
 	}}
 	return plan, order
 }
@@ -359,7 +359,7 @@ func (pl *planner) electBest(list []model.TopicPartition, noOthersOffline bool) 
 
 	plan := series(steps, "run an unclean election that picks the replica with the most records for %s",
 		NamePartitions(reordered))
-	plan = plan.triedAtOnce(reassignRequests(orders), uncleanRequest(reordered...))
+	plan = plan.withBatchedChanges(reassignRequests(orders), uncleanRequest(reordered...))
 	if rest == nil {
 		return plan
 	}

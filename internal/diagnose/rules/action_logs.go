@@ -62,7 +62,7 @@ func findCause(id int32, causes string, files ...logFile) Plan {
 // receiving broker's files instead if the controller isn't a live broker. The same applies if
 // kstate itself is the controller, since it writes no log files.
 func (pl *planner) findCauseAtController(receiver int32, causes string) Plan {
-	controller := pl.status().ID
+	controller := pl.controllerStatus().ID
 	if !pl.view.IsLive(controller) || pl.isOwnController(controller) {
 		return findCause(receiver, causes, serverLog, stateChangeLog)
 	}

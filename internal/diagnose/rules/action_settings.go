@@ -45,7 +45,7 @@ func (pl *planner) alterConfig(a action, path string, change ...string) Plan {
 	}
 	a.command = command{configsByBroker, append(pl.bootstrapOption(), args...)}
 	if mayPredate25 {
-		return planOf(a).noting("before Kafka 2.5, pass --zookeeper to kafka-configs.sh instead of --bootstrap-server")
+		return planOf(a).withCaveat("before Kafka 2.5, pass --zookeeper to kafka-configs.sh instead of --bootstrap-server")
 	}
 	return planOf(a)
 }
@@ -79,10 +79,10 @@ func (pl *planner) configure(kind model.RemedyKind, topic, key, value string) Pl
 	}
 
 	a := action{
-		kind:    kind,
-		words:   words,
-		screen:  []model.Command{model.WriteZnode{Path: path, Data: data}},
-		changes: []model.Change{pl.upsertChange(path, data)},
+		kind:              kind,
+		words:             words,
+		dashboardCommands: []model.Command{model.WriteZnode{Path: path, Data: data}},
+		changes:           []model.Change{pl.upsertChange(path, data)},
 	}
 	return pl.alterConfig(a, path, "--add-config", key+"="+value)
 }
@@ -93,10 +93,10 @@ func (pl *planner) unconfigure(kind model.RemedyKind, topic string, keys ...stri
 	path := model.TopicConfigPath(topic)
 	data := pl.changedSettings(topic, keys, nil)
 	a := action{
-		kind:    kind,
-		words:   fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
-		screen:  []model.Command{model.WriteZnode{Path: path, Data: data}},
-		changes: []model.Change{writing(znodeSet, path, data)},
+		kind:              kind,
+		words:             fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
+		dashboardCommands: []model.Command{model.WriteZnode{Path: path, Data: data}},
+		changes:           []model.Change{writeChange(znodeSet, path, data)},
 	}
 	return pl.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
 }
@@ -133,10 +133,10 @@ func (pl *planner) disableUnclean(topics []string) Plan {
 // re-enable it later is left to the operator.
 func (pl *planner) switchUncleanOff(topics []string) Plan {
 	plan := pl.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
-	if !slices.ContainsFunc(topics, pl.unclean) {
+	if !slices.ContainsFunc(topics, pl.allowsUnclean) {
 		return plan
 	}
-	return plan.noting("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
+	return plan.withCaveat("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
 }
 
 // ruleOutUnclean returns a plan that disables unclean election on those topics where it is known to
@@ -144,7 +144,7 @@ func (pl *planner) switchUncleanOff(topics []string) Plan {
 func (pl *planner) ruleOutUnclean(topics []string) Plan {
 	var enabled, unconfirmed []string
 	for _, topic := range topics {
-		if pl.unclean(topic) {
+		if pl.allowsUnclean(topic) {
 			enabled = append(enabled, topic)
 		} else {
 			unconfirmed = append(unconfirmed, topic)
@@ -155,7 +155,7 @@ func (pl *planner) ruleOutUnclean(topics []string) Plan {
 	// While all brokers are down, changing their default is easier than editing many topics.
 	hasOverride := func(topic string) bool { return pl.topicSettings(topic)[model.UncleanSetting] != "" }
 	if len(enabled) > FewLines && len(pl.view.Live()) == 0 && !slices.ContainsFunc(enabled, hasOverride) {
-		plan = plan.noting("these topics inherit the unclean election setting, so you can disable it in every broker's configuration instead")
+		plan = plan.withCaveat("these topics inherit the unclean election setting, so you can disable it in every broker's configuration instead")
 	}
 	if len(unconfirmed) == 0 {
 		return plan
@@ -176,7 +176,7 @@ func (pl *planner) ruleOutUnclean(topics []string) Plan {
 // writes with its remaining in-sync replicas.
 func (pl *planner) lowerMinISR(topic string, n int) Plan {
 	return pl.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).
-		costing(model.HarmsWrites, "new records will be protected by fewer copies").
+		withSideEffect(model.HarmsWrites, "new records will be protected by fewer copies").
 		asRetreat()
 }
 

@@ -17,18 +17,18 @@ import (
 // the reassignment znode for a controller that may predate Kafka 2.4.
 func (pl *planner) reassign(kind model.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
 	a := action{
-		kind:    kind,
-		verb:    model.ActionRun,
-		words:   words,
-		command: kstate("reassign", partitionOptions(tp), option("--replicas", model.JoinIDs(target))),
-		screen:  []model.Command{model.Reassign{TopicPartition: tp, Target: target}},
+		kind:              kind,
+		verb:              model.ActionRun,
+		words:             words,
+		command:           kstate("reassign", partitionOptions(tp), option("--replicas", model.JoinIDs(target))),
+		dashboardCommands: []model.Command{model.Reassign{TopicPartition: tp, Target: target}},
 	}
 
 	// If the release is uncertain, replacing a running reassignment still uses the admin request.
 	byZnode := pl.predates24() || (pl.mayPredate24() && !pl.view.Partition(tp).Reassigning)
 	if byZnode {
 		request := model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
-		a.changes = []model.Change{writing(znodeCreated, model.ReassignPartitionsPath, request)}
+		a.changes = []model.Change{writeChange(znodeCreated, model.ReassignPartitionsPath, request)}
 		return planOf(a)
 	}
 
@@ -59,16 +59,16 @@ func reassignRequests(byPartition map[string][]int32) model.Change {
 	return model.Change{Do: "reassign", Partitions: targets}
 }
 
-// cancelMove returns a plan that cancels tp's running reassignment.
-func (pl *planner) cancelMove(tp model.TopicPartition) Plan {
+// cancelReassignment returns a plan that cancels tp's running reassignment.
+func (pl *planner) cancelReassignment(tp model.TopicPartition) Plan {
 	original := pl.view.Assignment(tp).Origin()
 	return planOf(action{
-		kind:    CancelMove,
-		verb:    model.ActionRun,
-		words:   fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, brokers(original)),
-		command: kstate("reassign --cancel", partitionOptions(tp), pl.bootstrapOption()),
-		screen:  []model.Command{model.Reassign{TopicPartition: tp, Cancel: true}},
-		changes: []model.Change{reassignRequest(tp, nil)},
+		kind:              CancelMove,
+		verb:              model.ActionRun,
+		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, nameBrokers(original)),
+		command:           kstate("reassign --cancel", partitionOptions(tp), pl.bootstrapOption()),
+		dashboardCommands: []model.Command{model.Reassign{TopicPartition: tp, Cancel: true}},
+		changes:           []model.Change{reassignRequest(tp, nil)},
 	}).asRetreat()
 }
 
@@ -88,7 +88,7 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	severalAreDown := false
 	for _, topic := range topics {
 		a.command.args = append(a.command.args, "--topic", topic)
-		a.screen = append(a.screen, model.CancelDeletion{Topic: topic})
+		a.dashboardCommands = append(a.dashboardCommands, model.CancelDeletion{Topic: topic})
 
 		for n, p := range pl.view.Topic(topic).Partitions() {
 			if p.Leadership == nil {
@@ -108,7 +108,7 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 
 			leadership.ISR = isr
 			data := model.EncodePartitionState(leadership)
-			a.changes = append(a.changes, writing(znodeSet, model.TopicPartitionStatePath(tp), data))
+			a.changes = append(a.changes, writeChange(znodeSet, model.TopicPartitionStatePath(tp), data))
 			plan.caveat = "the deletion has started, so only brokers that are down may still have the records"
 			if down := model.Without(p.Assignment.Replicas, pl.view.Live()); len(down) > 1 {
 				severalAreDown = true
@@ -122,13 +122,13 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	}
 
 	// A running controller keeps the deletion in memory, so it has to be replaced.
-	if pl.status().Status != model.ControllerAbsent {
+	if pl.controllerStatus().Status != model.ControllerAbsent {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
 
 	plan.actions = []action{a}
 	if severalAreDown {
-		return plan.noting("any of them may be empty, so save a copy of their logs before you start one")
+		return plan.withCaveat("any of them may be empty, so save a copy of their logs before you start one")
 	}
 	return plan
 }
@@ -151,7 +151,7 @@ func (pl *planner) recreate(topic string) Plan {
 
 	settings := pl.topicSettings(topic)
 	var configFlags []string
-	for _, key := range sorted(settings) {
+	for _, key := range sortedKeys(settings) {
 		configFlags = append(configFlags, "--config", key+"="+settings[key])
 	}
 
@@ -168,8 +168,8 @@ func (pl *planner) recreate(topic string) Plan {
 		words:   "recreate it",
 		command: kstate("topics create", option("--topic", topic), assignmentFlag, configFlags),
 		changes: []model.Change{
-			writing(znodeCreated, model.TopicConfigPath(topic), model.EncodeConfig(settings)),
-			writing(znodeCreated, model.TopicPath(topic), model.EncodeTopic(assignment)),
+			writeChange(znodeCreated, model.TopicConfigPath(topic), model.EncodeConfig(settings)),
+			writeChange(znodeCreated, model.TopicPath(topic), model.EncodeTopic(assignment)),
 		},
 	}
 	return Plan{actions: []action{deleteTopic, createTopic}}

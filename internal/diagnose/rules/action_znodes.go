@@ -29,17 +29,17 @@ const (
 	maxArgumentBytes = 130_000
 )
 
-// writing returns a simulated change that writes data to a znode. The step is znodeCreated or znodeSet.
-func writing(step, path string, data []byte) model.Change {
+// writeChange returns a simulated change that writes data to a znode. The step is znodeCreated or znodeSet.
+func writeChange(step, path string, data []byte) model.Change {
 	return model.Change{Do: step, Path: path, Data: new(string(data))}
 }
 
 // upsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
 func (pl *planner) upsertChange(path string, data []byte) model.Change {
 	if pl.lookup(path).Exists {
-		return writing(znodeSet, path, data)
+		return writeChange(znodeSet, path, data)
 	}
-	return writing(znodeCreated, path, data)
+	return writeChange(znodeCreated, path, data)
 }
 
 // versionedCommand returns a zookeeper-shell.sh command that fails if the znode has changed since kstate read it.
@@ -85,7 +85,7 @@ func saveValue(path string) Plan {
 func (pl *planner) write(words, path string, data []byte) Plan {
 	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path}
 	if data != nil {
-		a.screen = []model.Command{model.WriteZnode{Path: path, Data: data}}
+		a.dashboardCommands = []model.Command{model.WriteZnode{Path: path, Data: data}}
 		a.changes = []model.Change{pl.upsertChange(path, data)}
 	}
 
@@ -97,8 +97,8 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 	plan := pl.editZnode(a, shown)
 	if shown == blankValue {
 		return plan.
-			noting("replace " + blankValue + " with the znode's full value, in single quotes").
-			noting(pl.znodeFormatHint(path))
+			withCaveat("replace " + blankValue + " with the znode's full value, in single quotes").
+			withCaveat(pl.znodeFormatHint(path))
 	}
 	if len(shown) > maxShownBytes {
 		return plan.asOneStep(words)
@@ -136,7 +136,7 @@ func (pl *planner) editZnode(a action, value string) Plan {
 		return planOf(a)
 	}
 	a.command = pl.versionedCommand("set", a.path, value)
-	return then(saveValue(a.path), planOf(a)).noting(pl.shellCaveat())
+	return then(saveValue(a.path), planOf(a)).withCaveat(pl.shellCaveat())
 }
 
 // znodeFormatHint describes the expected format of the znode at path. It returns "" unless the znode holds a
@@ -179,7 +179,7 @@ func (pl *planner) remove(paths ...string) Plan {
 
 		// The dashboard deletes one znode at a time, so children must go before their parents.
 		for _, znode := range slices.Backward(subtree) {
-			a.screen = append(a.screen, model.WriteZnode{Path: znode, Delete: true})
+			a.dashboardCommands = append(a.dashboardCommands, model.WriteZnode{Path: znode, Delete: true})
 		}
 
 		// A partition's znode is empty. The value worth saving is in its child, the state znode.
@@ -187,7 +187,7 @@ func (pl *planner) remove(paths ...string) Plan {
 		if model.ParsePath(path).Kind == model.TopicPartitionZnode && hasChildren {
 			toSave = subtree[1]
 		}
-		steps = append(steps, saveValue(toSave), planOf(a).noting(caveat))
+		steps = append(steps, saveValue(toSave), planOf(a).withCaveat(caveat))
 	}
 	return then(steps...)
 }

@@ -31,25 +31,25 @@ type adviser struct {
 
 	// Several remedies need the following results, so each is computed on first use and cached.
 	harmByController     func() *model.Finding         // the first finding that a controller move would worsen, or nil
-	stoppingBrokers      func() []model.Finding        // the findings about configs that stop brokers
+	fatalSettingFindings func() []model.Finding        // the findings about configs that stop brokers
 	leaderlessPartitions func() []leaderless           // offline partitions, and the brokers that they wait for
-	stateless            func() []model.TopicPartition // partitions that seem to have logs but no state znode
-	starts               func() []Proposal             // proposals to start the brokers that are down
-	remedies             map[*replicationStall][]Plan  // the plans for each cause of follower lag
+	statelessPartitions  func() []model.TopicPartition // partitions that seem to have logs but no state znode
+	startProposals       func() []Proposal             // proposals to start the brokers that are down
+	plansByStall         map[*replicationStall][]Plan  // the plans for each cause of follower lag
 }
 
 func newAdviser(c *knownCluster) *adviser {
 	adv := &adviser{
-		planner:  &planner{knownCluster: c},
-		remedies: map[*replicationStall][]Plan{},
+		planner:      &planner{knownCluster: c},
+		plansByStall: map[*replicationStall][]Plan{},
 	}
 	adv.guard = adv
 
 	adv.bootstrap = sync.OnceValue(adv.findBootstrap)
 	adv.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
-	adv.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
+	adv.fatalSettingFindings = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	adv.leaderlessPartitions = sync.OnceValue(adv.findLeaderless)
-	adv.stateless = sync.OnceValue(adv.findStateless)
-	adv.starts = sync.OnceValue(adv.proposeStarts)
+	adv.statelessPartitions = sync.OnceValue(adv.findStateless)
+	adv.startProposals = sync.OnceValue(adv.proposeStarts)
 	return adv
 }

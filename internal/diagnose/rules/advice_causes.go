@@ -49,7 +49,7 @@ func (adv *adviser) guarded(p Plan) model.Remedy {
 
 	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
 	if p.loses != nil && p.harm < model.LosesRecords {
-		warning := Plan{}.costing(model.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost")
+		warning := Plan{}.withSideEffect(model.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost")
 		p = then(warning, p)
 	}
 
@@ -149,7 +149,7 @@ func isBlockerOfCause(f *model.Finding, cause *model.Cause) bool {
 	if slices.Contains(cause.BlockedBy, rootName(f)) {
 		return true
 	}
-	return f.Is(LogDirOffline) && slices.Contains(cause.BlockedBy, because(*f.Broker))
+	return f.Is(LogDirOffline) && slices.Contains(cause.BlockedBy, downBrokerRoot(*f.Broker))
 }
 
 // isCause reports whether the cause directly represents the finding f, rather than being a more

@@ -40,10 +40,10 @@ func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 	return tried
 }
 
-// includes reports whether r makes other redundant. For example, r may be identical to other, begin
+// makesRedundant reports whether r makes other redundant. For example, r may be identical to other, begin
 // with all of its actions, or start all of the same brokers.
-func includes(r, other *model.Remedy) bool {
-	if r.ID() == other.ID() || (isFullRemedy(r) && continues(r, other)) {
+func makesRedundant(r, other *model.Remedy) bool {
+	if r.ID() == other.ID() || (isFullRemedy(r) && extendsRemedy(r, other)) {
 		return true
 	}
 
@@ -123,7 +123,7 @@ func fewestRemedies(findings []*model.Finding) (picked []model.Advice, uncovered
 		}
 
 		// The new remedy may replace earlier picks, as well as covering findings.
-		isRedundant := func(a model.Advice) bool { return includes(&best.Remedy, &a.Remedy) }
+		isRedundant := func(a model.Advice) bool { return makesRedundant(&best.Remedy, &a.Remedy) }
 		picked = slices.DeleteFunc(picked, isRedundant)
 		picked = append(picked, *best)
 		uncovered = slices.DeleteFunc(uncovered, func(f *model.Finding) bool {
@@ -163,14 +163,14 @@ func mostHelpful(findings []*model.Finding) (best *model.Advice) {
 
 // A choice holds the remedies selected for one paragraph of an audit report.
 type choice struct {
-	needed       []model.Advice // all are needed, because each fixes only some of the findings
-	alternatives []model.Advice // may be used instead of the one needed remedy
-	retirement   *model.Remedy  // removes the paragraph's broker for good; set in at most one paragraph
-	more         int            // the number of findings that need yet another remedy
+	needed         []model.Advice // all are needed, because each fixes only some of the findings
+	alternatives   []model.Advice // may be used instead of the one needed remedy
+	retirement     *model.Remedy  // removes the paragraph's broker for good; set in at most one paragraph
+	uncoveredCount int            // the number of findings that need yet another remedy
 
-	// sameAs is an earlier paragraph that shows a remedy that is needed here too, or nil.
-	sameAs *paragraph
-	// justAbove is set if no other remedy is shown between sameAs and this paragraph.
+	// shownEarlierIn is an earlier paragraph that shows a remedy that is needed here too, or nil.
+	shownEarlierIn *paragraph
+	// justAbove is set if no other remedy is shown between shownEarlierIn and this paragraph.
 	justAbove bool
 }
 
@@ -178,8 +178,8 @@ type choice struct {
 func (c choice) covers(a model.Advice) bool {
 	covering := func(shown model.Advice) bool {
 		// The command for a znode edit can run only once, so a must not repeat it as its first step.
-		repeatsEdit := shown.Kind == EditZnode && continues(&a.Remedy, &shown.Remedy)
-		return repeatsEdit || includes(&shown.Remedy, &a.Remedy)
+		repeatsEdit := shown.Kind == EditZnode && extendsRemedy(&a.Remedy, &shown.Remedy)
+		return repeatsEdit || makesRedundant(&shown.Remedy, &a.Remedy)
 	}
 	return slices.ContainsFunc(c.needed, covering) || slices.ContainsFunc(c.alternatives, covering)
 }
@@ -224,7 +224,7 @@ func (p *paragraph) choose() (c choice) {
 			return f != p.cause && (!isFullRemedy(&first.Remedy) || !first.Tried)
 		})
 	}
-	c.needed, c.more = fewestRemedies(toFix)
+	c.needed, c.uncoveredCount = fewestRemedies(toFix)
 	if len(c.needed) != 1 {
 		return c
 	}
@@ -245,7 +245,7 @@ func (p *paragraph) choose() (c choice) {
 		if len(c.alternatives) >= limit {
 			continue
 		}
-		if !includes(&chosen.Remedy, &a.Remedy) && !isReadOnly(&a.Remedy) && !isRetirement(a) {
+		if !makesRedundant(&chosen.Remedy, &a.Remedy) && !isReadOnly(&a.Remedy) && !isRetirement(a) {
 			c.alternatives = append(c.alternatives, a)
 		}
 	}
@@ -301,11 +301,11 @@ func (c *choice) omitRepeated(earlier []choice, paragraphs []*paragraph) {
 
 	if first := slices.IndexFunc(c.needed, isShown); first >= 0 {
 		at := shownAt(c.needed[first])
-		c.sameAs = paragraphs[at]
+		c.shownEarlierIn = paragraphs[at]
 
 		// Paragraphs in between don't count if they only refer back to an earlier one.
 		c.justAbove = !slices.ContainsFunc(earlier[at+1:], func(between choice) bool {
-			return between.sameAs == nil || len(between.needed) > 0
+			return between.shownEarlierIn == nil || len(between.needed) > 0
 		})
 	}
 

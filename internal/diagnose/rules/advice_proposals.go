@@ -57,7 +57,7 @@ func (adv *adviser) propose(findings []*model.Finding) (proposals []Proposal) {
 	case isRolledBack && !first.Is(ZooKeeperRolledBack):
 		// The usual remedies would rely on znodes that are out of date.
 		seeController := seeWhy(model.Subject{Kind: model.ControllerSubject})
-		proposers = []Proposer{fixed(seeController.adding(" first, because ZooKeeper's data has been rolled back"))}
+		proposers = []Proposer{fixed(seeController.withTextAppended(" first, because ZooKeeper's data has been rolled back"))}
 	case !isRolledBack && len(adv.rolledForward()) > 0:
 		// The repair of a rollback is half done. A new controller alone would stop its partitions.
 		proposers = []Proposer{fixed(adv.finishRollForward())}
@@ -164,7 +164,7 @@ var removeItsZnode = each(func(adv *adviser, f *model.Finding) []Plan { return [
 // anotherController is a Proposer that suggests moving the controller to another broker. It doesn't
 // suggest a move if no other broker could take over.
 func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
-	if !adv.hasSuccessor() || adv.status().ID < 0 {
+	if !adv.hasSuccessor() || adv.controllerStatus().ID < 0 {
 		return nil
 	}
 
@@ -173,7 +173,7 @@ func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
 		return nil
 	}
 
-	plan, ok := adv.movingForWork(moveController(), findings)
+	plan, ok := adv.decideControllerMove(moveController(), findings)
 	if !ok {
 		return nil
 	}
@@ -185,10 +185,10 @@ func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
 		}
 
 		if f.Is(StaleDeleteMarker) {
-			plan = plan.noting(adv.logsMayRemain(f.Topic))
+			plan = plan.withCaveat(adv.logsMayRemain(f.Topic))
 		}
 		if f.Is(OfflinePartition) {
-			plan.caveat = cmp.Or(plan.caveat, adv.hiddenLogDir(adv.view.Partition(partitionOf(f))))
+			plan.caveat = cmp.Or(plan.caveat, adv.failedDirCaveat(adv.view.Partition(partitionOf(f))))
 		}
 	}
 	return []Proposal{{Plan: plan}}
@@ -202,8 +202,8 @@ func (adv *adviser) restartAny(effect string) []Plan {
 		return nil
 	}
 	for _, id := range adv.view.Live() {
-		if id != adv.status().ID {
-			return []Plan{adv.restart(id).adding(", %s", effect)}
+		if id != adv.controllerStatus().ID {
+			return []Plan{adv.restart(id).withTextAppended(", %s", effect)}
 		}
 	}
 	return nil

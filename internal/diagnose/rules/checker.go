@@ -15,7 +15,7 @@ func OfCluster(s *state.Cluster) *Checker {
 	c := &knownCluster{}
 
 	// newChecker hasn't set c.kept yet, so the reader must look it up on each call.
-	kept := func() *keptZnodes { return c.kept() }
+	kept := func() *znodeIndex { return c.indexedZnodes() }
 	c.input = input{
 		view:     s.View(),
 		role:     s.Controller(),

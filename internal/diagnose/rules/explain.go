@@ -83,17 +83,17 @@ func (c *Checker) ExplainWith(
 
 	if opening == noSuchSubject {
 		if len(e.Problems) == 0 {
-			return nil, &UnknownError{Subject: s, Near: c.near(s)}
+			return nil, &UnknownError{Subject: s, Near: c.similarNames(s)}
 		}
 		// The subject doesn't exist, but findings show that it has left traces or is referred to.
 		e.State = notKnown
-		opening = unwell("There is no %s %s", s.Kind, model.Printable(s.Name())).then(but)
+		opening = unwell("There is no %s %s", s.Kind, model.Printable(s.Name())).linkedBy(but)
 	}
 
 	e.addRemainingCauses()
 	responses := e.addBrokerResponses()
 	if e.waitsForStuckController() {
-		opening.well = state.No
+		opening.healthy = state.No
 	}
 	e.warnOfLastController()
 
@@ -147,12 +147,12 @@ func (e *explainer) explainState() opening {
 	case s.Kind == model.ControllerSubject:
 		return e.controller()
 	case missing != nil:
-		return e.unread(missing)
-	case e.Memory && !e.status().Self:
+		return e.unreadOpening(missing)
+	case e.Memory && !e.controllerStatus().Self:
 		// The in-memory state is that of kstate's own controller, which is inactive.
 		e.State = notKnown
 		e.Causes = e.inactiveControllerCauses()
-		return undecided("%s", sentence(e.Causes[0].Subject))
+		return undecided("%s", capitalizeFirst(e.Causes[0].Subject))
 	}
 
 	// These two special cases return noSuchSubject if they don't apply.
@@ -178,10 +178,10 @@ func (e *explainer) explainState() opening {
 	return e.leadership()
 }
 
-// unread returns an opening statement that says the subject's state is unknown because required
+// unreadOpening returns an opening statement that says the subject's state is unknown because required
 // data couldn't be read. Relying on the incomplete data would make brokers appear down or
 // partitions appear absent.
-func (e *explainer) unread(missing *state.MissingFacts) opening {
+func (e *explainer) unreadOpening(missing *state.MissingFacts) opening {
 	e.State = notKnown
 	if e.Subject.Kind == model.PartitionSubject {
 		e.Availability = notKnown

@@ -14,8 +14,8 @@ import (
 // kstate has queried the brokers, as with --ask-brokers. They can show problems that ZooKeeper
 // doesn't, such as a leader that is registered but not responding.
 
-// unlessAsked adds an item to the explanation's list of unknowns, unless the brokers have been queried.
-func (e *explainer) unlessAsked(what string) {
+// addUnknownUnlessAsked adds an item to the explanation's list of unknowns, unless the brokers have been queried.
+func (e *explainer) addUnknownUnlessAsked(what string) {
 	if !e.answers().Asked() {
 		e.NotKnown = append(e.NotKnown, what+": "+state.WhyNotAsked(e.view))
 	}
@@ -48,7 +48,7 @@ func (e *explainer) addBrokerResponses() (effects responseEffects) {
 	case model.BrokerSubject:
 		e.addBrokerFacts(s.Broker)
 	case model.ControllerSubject:
-		if cause, faulty := e.outOfActionCause(e.status().ID); faulty {
+		if cause, faulty := e.outOfActionCause(e.controllerStatus().ID); faulty {
 			e.addFault(&effects, cause)
 		}
 	}
@@ -81,7 +81,7 @@ func (e *explainer) outOfActionCause(id int32) (cause model.Cause, faulty bool) 
 func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	for _, id := range model.Distinct(ids) {
 		if log, found := e.answers().Log(id, tp); found && e.answer(id) != nil {
-			e.Facts = append(e.Facts, says(id, "log for %s: %s", tp, e.describeLog(id, log)))
+			e.Facts = append(e.Facts, brokerSays(id, "log for %s: %s", tp, e.describeLog(id, log)))
 		}
 	}
 }
@@ -168,7 +168,7 @@ func (e *explainer) addTopicAnswers(effects *responseEffects, topic string) {
 	}
 
 	// Responses from before the deletion may list logs that are gone by now.
-	if e.askedBeforeDeletion(topic) {
+	if e.queriedBeforeDeletion(topic) {
 		return
 	}
 	for _, id := range e.answers().IDs() {
@@ -190,12 +190,12 @@ func (e *explainer) addRemainingLogFacts(id int32, topic string) {
 	}
 
 	if len(partitionsByDir) == 0 {
-		e.Facts = append(e.Facts, says(id, "no logs for %s", topic))
+		e.Facts = append(e.Facts, brokerSays(id, "no logs for %s", topic))
 		return
 	}
-	for _, dir := range sorted(partitionsByDir) {
-		partitions := model.FirstOf(partitionsByDir[dir], numbersShown, ", ")
-		e.Facts = append(e.Facts, says(id, "%s still has %s (%s)", dir, partitions, model.ByteSize(bytesByDir[dir])))
+	for _, dir := range sortedKeys(partitionsByDir) {
+		partitions := model.FirstOf(partitionsByDir[dir], maxItemsShown, ", ")
+		e.Facts = append(e.Facts, brokerSays(id, "%s still has %s (%s)", dir, partitions, model.ByteSize(bytesByDir[dir])))
 	}
 }
 
@@ -228,18 +228,18 @@ func (e *explainer) addBrokerFacts(id int32) {
 		return
 	}
 
-	e.Facts = append(e.Facts, says(id, "responding at %s, running Kafka %s", response.Address, response.ReleaseText()))
+	e.Facts = append(e.Facts, brokerSays(id, "responding at %s, running Kafka %s", response.Address, response.ReleaseText()))
 	for _, dir := range response.Dirs {
 		if !dir.Failed && dir.Total != state.Unknown {
 			free, total := model.ByteSize(dir.Usable), model.ByteSize(dir.Total)
-			e.Facts = append(e.Facts, says(id, "%s has %s of %s free", dir.Path, free, total))
+			e.Facts = append(e.Facts, brokerSays(id, "%s has %s of %s free", dir.Path, free, total))
 		}
 	}
 }
 
-// ofItsAnswer adapts a callback that needs a broker's response for use as a Rule.Explain. The
+// withBrokerResponse adapts a callback that needs a broker's response for use as a Rule.Explain. The
 // callback receives the response from the finding's broker and isn't called if there is none.
-func ofItsAnswer(
+func withBrokerResponse(
 	explain func(e *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause),
 ) func(*explainer, *model.Finding, *model.Cause) {
 	return func(e *explainer, f *model.Finding, cause *model.Cause) {
@@ -261,7 +261,7 @@ func (e *explainer) largestTopics(id int32, dir string) string {
 		}
 	}
 
-	topics := sorted(bytesByTopic)
+	topics := sortedKeys(bytesByTopic)
 	slices.SortStableFunc(topics, func(a, b string) int { return cmp.Compare(bytesByTopic[b], bytesByTopic[a]) })
 
 	var entries []string
@@ -274,7 +274,7 @@ func (e *explainer) largestTopics(id int32, dir string) string {
 // registeredSince returns a phrase such as " since 2024-05-01 12:00:00" to follow the word
 // "registered". It returns "" if the broker's registration time is unknown.
 func (e *explainer) registeredSince(id int32) string {
-	registration, _ := e.data(model.BrokerIDPath(id))
+	registration, _ := e.readZnode(model.BrokerIDPath(id))
 	createdMillis := registration.Stat.Ctime
 	if createdMillis <= 0 {
 		return ""
@@ -299,11 +299,11 @@ func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, 
 	cause.Holds = reported.Leader == model.NoLeader
 
 	// Attribute the report to the controller's broker, unless that broker isn't working.
-	source := e.status().ID
+	source := e.controllerStatus().ID
 	if e.brokerFault(source) != "" {
-		source = e.anyAnswering()
+		source = e.firstResponder()
 	}
-	cause.Evidence = append(cause.Evidence, says(source, "%s", describeReported(reported)))
+	cause.Evidence = append(cause.Evidence, brokerSays(source, "%s", describeReported(reported)))
 }
 
 // explainStall completes the cause for a follower that holds back a partition's high watermark, by
@@ -315,7 +315,7 @@ func (e *explainer) explainStall(f *model.Finding, cause *model.Cause) {
 	for _, leader := range e.answers().IDs() {
 		for _, stall := range e.answers().Brokers[leader].Stalls {
 			if stall.TopicPartition() == tp {
-				evidence := says(leader, "its log ends at offset %d, and the high watermark is stuck at %d",
+				evidence := brokerSays(leader, "its log ends at offset %d, and the high watermark is stuck at %d",
 					stall.End, stall.HighWatermark)
 				cause.Evidence = append(cause.Evidence, evidence)
 			}
@@ -324,6 +324,6 @@ func (e *explainer) explainStall(f *model.Finding, cause *model.Cause) {
 
 	follower := *f.Broker
 	if end, known := e.znodes.LogEnd(follower, tp); known {
-		cause.Evidence = append(cause.Evidence, says(follower, "its log ends at offset %d", end))
+		cause.Evidence = append(cause.Evidence, brokerSays(follower, "its log ends at offset %d", end))
 	}
 }

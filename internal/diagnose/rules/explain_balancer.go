@@ -33,19 +33,19 @@ func (e *explainer) balancer() balancer {
 	defaults := engine.DefaultConfig(0)
 	defaultSeconds := int(defaults.ImbalanceCheckInterval / 1000) // from milliseconds
 
-	on, onKnown := e.given().Switch(config.AutoRebalance)
+	on, onKnown := e.brokerConfigs().Switch(config.AutoRebalance)
 	percentage, percentageKnown := e.readIntConfig(config.ImbalancePercentage, defaults.ImbalancePercentage)
 	intervalSeconds, _ := e.readIntConfig(config.ImbalanceInterval, defaultSeconds)
 	b := balancer{
 		on:              on || !onKnown,
 		percentage:      percentage,
 		intervalSeconds: intervalSeconds,
-		known:           e.given().Complete() || (onKnown && percentageKnown),
+		known:           e.brokerConfigs().Complete() || (onKnown && percentageKnown),
 	}
 
 	// If kstate itself is the controller, the brokers' release doesn't matter.
 	release := e.release()
-	mayBeOldController := !e.status().Self && !release.Has(model.IBP_3_4_IV0)
+	mayBeOldController := !e.controllerStatus().Self && !release.Has(model.IBP_3_4_IV0)
 	if b.on && mayBeOldController && e.view.ReassigningCount() > 0 {
 		b.paused = release.Lacks(model.IBP_3_4_IV0)
 		b.perhapsPaused = !b.paused
@@ -56,7 +56,7 @@ func (e *explainer) balancer() balancer {
 // readIntConfig returns the value of an integer broker config. If the value is unknown, it returns
 // fallback and false.
 func (e *explainer) readIntConfig(name string, fallback int) (value int, known bool) {
-	setting, _ := e.given().Lookup(name)
+	setting, _ := e.brokerConfigs().Lookup(name)
 	value, err := strconv.Atoi(strings.TrimSpace(setting.Text))
 	if err != nil {
 		return fallback, false
@@ -64,9 +64,9 @@ func (e *explainer) readIntConfig(name string, fallback int) (value int, known b
 	return value, true
 }
 
-// promise returns a phrase that describes when automatic balancing runs, for use after "wait for".
+// scheduleText returns a phrase that describes when automatic balancing runs, for use after "wait for".
 // It returns "" if balancing is disabled or paused.
-func (b balancer) promise() string {
+func (b balancer) scheduleText() string {
 	if !b.on || b.paused {
 		return ""
 	}
@@ -81,9 +81,9 @@ func (b balancer) promise() string {
 	return text
 }
 
-// pausedBalancer returns a cause stating that automatic balancing is, or may be, suspended by
+// pausedBalancerCause returns a cause stating that automatic balancing is, or may be, suspended by
 // running reassignments.
-func (e *explainer) pausedBalancer(b balancer) model.Cause {
+func (e *explainer) pausedBalancerCause(b balancer) model.Cause {
 	cause := model.Cause{What: BalancerWaitsForMoves, Holds: b.paused}
 
 	// Collect the running reassignments, and cite the first few as evidence.
@@ -102,7 +102,7 @@ func (e *explainer) pausedBalancer(b balancer) model.Cause {
 		}
 	}
 
-	while := fmt.Sprintf("while %s %s being reassigned", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
+	while := fmt.Sprintf("while %s %s being reassigned", model.FirstOf(moves, FewLines, ", "), isOrAre(len(moves)))
 	if b.paused {
 		cause.Subject = fmt.Sprintf("automatic balancing is suspended %s, as in all Kafka releases before 3.4", while)
 	} else {

@@ -32,12 +32,12 @@ func (e *explainer) broker(id int32) opening {
 	b := e.view.Broker(id)
 	registered := b != nil
 	hasZnode := e.lookup(model.BrokerIDPath(id)).Exists // also true of a registration that can't be parsed
-	w := e.work(id)
+	w := e.workloadOf(id)
 
 	if !registered && !hasZnode && w.hosts+w.leads == 0 {
 		// The broker may just be down, and have replicas in topics that couldn't be read.
 		if missing := e.known.CheckFacts(state.Assignments); missing != nil {
-			return e.unread(missing)
+			return e.unreadOpening(missing)
 		}
 		return noSuchSubject
 	}
@@ -53,8 +53,8 @@ func (e *explainer) broker(id int32) opening {
 		e.State = string(model.BrokerDead)
 	}
 
-	e.Facts = append(e.Facts, e.datedRegistration(id, b, e.registeredSince(id)))
-	if e.status().ID == id {
+	e.Facts = append(e.Facts, e.datedRegistrationEvidence(id, b, e.registeredSince(id)))
+	if e.controllerStatus().ID == id {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 	}
 
@@ -76,9 +76,9 @@ func (e *explainer) addBrokerUnknowns(id int32, hasZnode bool) {
 	}
 
 	if e.hasUnlocatedDirFailure(id) {
-		e.unlessAsked("whether the broker is responding, and which log directory has failed")
+		e.addUnknownUnlessAsked("whether the broker is responding, and which log directory has failed")
 	} else {
-		e.unlessAsked("whether the broker is responding, and whether a log directory has failed")
+		e.addUnknownUnlessAsked("whether the broker is responding, and whether a log directory has failed")
 	}
 
 	if !hasZnode && !e.isZombie(id) {
@@ -88,28 +88,28 @@ func (e *explainer) addBrokerUnknowns(id int32, hasZnode bool) {
 }
 
 // brokerOpening returns the first sentence of a broker's explanation. The causes must have been added.
-func (e *explainer) brokerOpening(id int32, w *work) opening {
+func (e *explainer) brokerOpening(id int32, w *brokerWorkload) opening {
 	idle := w.hosts+w.leads == 0
 	switch {
 	case len(e.Causes) > 0 && e.Causes[0].What == BrokerNotRegistered:
-		return unwell("%s", sentence(e.Causes[0].Subject))
+		return unwell("%s", capitalizeFirst(e.Causes[0].Subject))
 	case idle && len(e.Causes) == 0 && !w.uncounted.refused:
-		return well("Broker %d is up and has no replicas%s", id, w.uncounted.remark())
-	case idle && !e.held():
+		return well("Broker %d is up and has no replicas%s", id, w.uncounted.exclusionNote())
+	case idle && !e.hasBlockingCause():
 		return well("Broker %d is up", id)
 	}
 
 	words := fmt.Sprintf("Broker %d hosts %s (%d as leader, %d in sync)",
-		id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.alone)
+		id, model.Plural(w.hosts, "replica"), w.leads, w.inSync+w.aloneInISR)
 	if w.observes > 0 {
 		words += fmt.Sprintf("; it is an observer for %d", w.observes)
 	}
-	return e.byCauses(words + w.uncounted.remark()).then(however)
+	return e.openingFromCauses(words + w.uncounted.exclusionNote()).linkedBy(however)
 }
 
 // addBrokerCauses adds the broker's own problems first, then the work that they hold up, and finally
 // any other findings about the broker.
-func (e *explainer) addBrokerCauses(id int32, w *work) {
+func (e *explainer) addBrokerCauses(id int32, w *brokerWorkload) {
 	e.addRegistrationCause(id, w)
 	e.addCauses(append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
 
@@ -128,10 +128,10 @@ func (e *explainer) addBrokerCauses(id int32, w *work) {
 
 // addRegistrationCause adds a cause if the broker's registration is invalid or missing, or if the
 // broker is shutting down.
-func (e *explainer) addRegistrationCause(id int32, w *work) {
+func (e *explainer) addRegistrationCause(id int32, w *brokerWorkload) {
 	b := e.view.Broker(id)
 	startupAdvice := e.hints(
-		checkStart(id).noting("that log will also reveal a wrong chroot or cluster id, or a duplicate broker id"))
+		checkStart(id).withCaveat("that log will also reveal a wrong chroot or cluster id, or a duplicate broker id"))
 
 	switch {
 	case e.hasUnparsableRegistration(id), b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
@@ -147,8 +147,8 @@ func (e *explainer) addRegistrationCause(id int32, w *work) {
 			Subject: "it is shutting down",
 			Holds:   true,
 			Evidence: []model.Evidence{
-				e.registration(id, b),
-				remembers("broker %d requested a controlled shutdown", id),
+				e.registrationEvidence(id, b),
+				memoryEvidence("broker %d requested a controlled shutdown", id),
 			},
 			Resumes: e.startAgain(id),
 		})
@@ -157,13 +157,13 @@ func (e *explainer) addRegistrationCause(id int32, w *work) {
 
 // notRegisteredCause returns the cause for a broker that appears to be down. The cause carries
 // startupAdvice, unless the broker may never have run or kstate has to log in first.
-func (e *explainer) notRegisteredCause(id int32, w *work, startupAdvice []model.Advice) model.Cause {
+func (e *explainer) notRegisteredCause(id int32, w *brokerWorkload, startupAdvice []model.Advice) model.Cause {
 	cause := model.Cause{
 		What:      BrokerNotRegistered,
 		Subject:   fmt.Sprintf("broker %d is down and hosts %s", id, model.Plural(w.hosts, "replica")),
 		Holds:     true,
-		BlockedBy: []string{because(id)},
-		Evidence:  []model.Evidence{e.registration(id, nil)},
+		BlockedBy: []string{downBrokerRoot(id)},
+		Evidence:  []model.Evidence{e.registrationEvidence(id, nil)},
 	}
 
 	switch {
@@ -171,7 +171,7 @@ func (e *explainer) notRegisteredCause(id int32, w *work, startupAdvice []model.
 		cause.Subject = fmt.Sprintf("broker %d is down or has never run; it appears only in a reassignment", id)
 	case w.uncounted.refused:
 		// ZooKeeper denied access to some partitions, which may be offline and need other remedies.
-		cause.Resumes = advise("to see possible fixes, " + logIn)
+		cause.Resumes = advise("to see possible fixes, " + logInAdvice)
 	default:
 		cause.Resumes = startupAdvice
 	}
@@ -184,18 +184,18 @@ func (e *explainer) notRegisteredCause(id int32, w *work, startupAdvice []model.
 
 // addWaitingWorkCauses adds a cause for each kind of work that depends on the broker: topic
 // deletions, offline partitions, acks=all writes, reassignments and replication.
-func (e *explainer) addWaitingWorkCauses(id int32, w *work) {
+func (e *explainer) addWaitingWorkCauses(id int32, w *brokerWorkload) {
 	registered := e.view.Broker(id) != nil
-	blockedBy := []string{because(id)}
+	blockedBy := []string{downBrokerRoot(id)}
 
 	// A broker that is down or has a failed directory gets its remedies from its finding instead.
 	var restartAdvice, waitAdvice []model.Advice
 	if registered && e.view.OnOfflineDirs(id) == 0 {
-		restartAdvice = e.hints(e.restart(id).adding(" if it is hung or failed to delete the logs"))
+		restartAdvice = e.hints(e.restart(id).withTextAppended(" if it is hung or failed to delete the logs"))
 		waitAdvice = e.hints(waitFor(id))
 	}
 
-	if topics := w.waiting; len(topics) > 0 {
+	if topics := w.blockedDeletions; len(topics) > 0 {
 		cause := model.Cause{
 			What:      WaitsForBroker,
 			Subject:   deletionWaits(topics),
@@ -203,7 +203,7 @@ func (e *explainer) addWaitingWorkCauses(id int32, w *work) {
 			BlockedBy: blockedBy,
 			Resumes:   restartAdvice,
 		}
-		for _, topic := range topics[:min(len(topics), numbersShown)] {
+		for _, topic := range topics[:min(len(topics), maxItemsShown)] {
 			cause.Evidence = append(cause.Evidence, e.markerEvidence(topic))
 		}
 		e.Causes = append(e.Causes, cause)
@@ -213,10 +213,10 @@ func (e *explainer) addWaitingWorkCauses(id int32, w *work) {
 		cause := model.Cause{
 			What: string(OfflinePartition),
 			Subject: fmt.Sprintf("%s that it could lead %s offline: %s",
-				model.Plural(n, "partition"), is(n), Examples(w.offline)),
+				model.Plural(n, "partition"), isOrAre(n), Examples(w.offline)),
 			Holds:     true,
 			BlockedBy: blockedBy,
-			Evidence:  e.someStates(w.offline),
+			Evidence:  e.stateEvidenceOfFirstFew(w.offline),
 		}
 		if registered {
 			cause.Resumes = seePartition(w.offline[0])
@@ -229,7 +229,7 @@ func (e *explainer) addWaitingWorkCauses(id int32, w *work) {
 			What:      string(UnderMinISR),
 			Subject:   "acks=all writes are being rejected without it: " + NamePartitions(rejecting),
 			BlockedBy: blockedBy,
-			Evidence:  e.someStates(rejecting[:1]),
+			Evidence:  e.stateEvidenceOfFirstFew(rejecting[:1]),
 		})
 	}
 
@@ -238,7 +238,7 @@ func (e *explainer) addWaitingWorkCauses(id int32, w *work) {
 			What:     string(ReassignmentInProgress),
 			Subject:  fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), Examples(w.moves)),
 			Holds:    !registered,
-			Evidence: e.someStates(w.moves),
+			Evidence: e.stateEvidenceOfFirstFew(w.moves),
 			Resumes:  waitAdvice,
 		})
 	}
@@ -247,9 +247,9 @@ func (e *explainer) addWaitingWorkCauses(id int32, w *work) {
 		cause := model.Cause{
 			What:     string(UnderReplicated),
 			Subject:  fmt.Sprintf("it is out of sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
-			Evidence: e.someStates(w.lagging),
+			Evidence: e.stateEvidenceOfFirstFew(w.lagging),
 		}
-		e.addLagCause(&cause, id, w.lagging)
+		e.addLagEvidence(&cause, id, w.lagging)
 		e.Causes = append(e.Causes, cause)
 	}
 }
@@ -273,7 +273,7 @@ func (e *explainer) addStartCheck() {
 	for i := range e.Causes {
 		cause := &e.Causes[i]
 		for _, id := range e.downBrokers() {
-			if !slices.Contains(cause.BlockedBy, because(id)) {
+			if !slices.Contains(cause.BlockedBy, downBrokerRoot(id)) {
 				continue
 			}
 			// Skip a broker that is known to be running, or that may never have existed.
@@ -297,7 +297,7 @@ func (e *explainer) addChangedIDCauses() {
 		cause := e.causeOf(&f)
 		for _, oldID := range e.downBefore(*f.Broker) {
 			if e.subjectDependsOn(oldID) {
-				cause.BlockedBy = append(cause.BlockedBy, because(oldID))
+				cause.BlockedBy = append(cause.BlockedBy, downBrokerRoot(oldID))
 			}
 		}
 		if cause.BlockedBy != nil {
@@ -312,13 +312,13 @@ func (e *explainer) subjectDependsOn(id int32) bool {
 	if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {
 		return true
 	}
-	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return slices.Contains(c.BlockedBy, because(id)) })
+	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return slices.Contains(c.BlockedBy, downBrokerRoot(id)) })
 }
 
 // withTooFewInSync returns the partitions in list that are below min.insync.replicas.
 func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicPartition {
 	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
-		return e.obstacle(tp, e.view.Partition(tp)) != state.TooFewInSync
+		return e.writeObstacle(tp, e.view.Partition(tp)) != state.TooFewInSync
 	})
 }
 
@@ -327,7 +327,7 @@ func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicP
 func (e *explainer) addSilenceCauses(id int32) {
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Broker == id && ch.Silent(e.now) > 0 {
-			cause := e.silence(ch)
+			cause := e.silentBrokerCause(ch)
 			if topics := e.topicsDeletingOn(id); len(topics) > 0 {
 				cause.Subject += "; " + deletionWaits(topics)
 			}
@@ -337,13 +337,13 @@ func (e *explainer) addSilenceCauses(id int32) {
 }
 
 func deletionWaits(topics []string) string {
-	return "the deletion of " + model.FirstOf(topics, numbersShown, ", ") + " is waiting for it"
+	return "the deletion of " + model.FirstOf(topics, maxItemsShown, ", ") + " is waiting for it"
 }
 
-// someStates returns the state znodes of the first few partitions in list as evidence.
-func (e *explainer) someStates(list []model.TopicPartition) []model.Evidence {
+// stateEvidenceOfFirstFew returns the state znodes of the first few partitions in list as evidence.
+func (e *explainer) stateEvidenceOfFirstFew(list []model.TopicPartition) []model.Evidence {
 	var out []model.Evidence
-	for _, tp := range list[:min(len(list), numbersShown)] {
+	for _, tp := range list[:min(len(list), maxItemsShown)] {
 		out = append(out, e.stateEvidence(tp))
 	}
 	return out
@@ -351,5 +351,5 @@ func (e *explainer) someStates(list []model.TopicPartition) []model.Evidence {
 
 // startAgain returns the advice for a broker that is shutting down.
 func (e *explainer) startAgain(id int32) []model.Advice {
-	return e.hints(start(id).adding(" again once it has stopped"))
+	return e.hints(start(id).withTextAppended(" again once it has stopped"))
 }

@@ -17,12 +17,12 @@ import (
 //	link:         ". However, "
 //	first cause:  "it is shutting down"
 type opening struct {
-	well  state.Verdict // whether the subject is healthy
-	words string
-	link  link // empty if the first cause isn't to be appended, as when words already names it
+	healthy state.Verdict // whether the subject is healthy
+	words   string
+	link    link // empty if the first cause isn't to be appended, as when words already names it
 
-	// flawless, if set, replaces words when there are no causes or findings at all.
-	flawless string
+	// wordsIfFlawless, if set, replaces words when there are no causes or findings at all.
+	wordsIfFlawless string
 	// afterword is appended to the answer unless a problem was found.
 	afterword string
 }
@@ -43,37 +43,37 @@ var noSuchSubject opening
 
 // well returns the opening for a healthy subject. Any cause will follow it after "but".
 func well(format string, args ...any) opening {
-	return opening{well: state.Yes, words: fmt.Sprintf(format, args...), link: but}
+	return opening{healthy: state.Yes, words: fmt.Sprintf(format, args...), link: but}
 }
 
 // unwell returns the opening for a subject that has a problem.
 func unwell(format string, args ...any) opening {
-	return opening{well: state.No, words: fmt.Sprintf(format, args...)}
+	return opening{healthy: state.No, words: fmt.Sprintf(format, args...)}
 }
 
 // undecided returns the opening for a subject whose health can't be determined.
 func undecided(format string, args ...any) opening {
-	return opening{well: state.Undecided, words: fmt.Sprintf(format, args...)}
+	return opening{healthy: state.Undecided, words: fmt.Sprintf(format, args...)}
 }
 
-// then returns a copy of o that is joined to the first cause by l.
-func (o opening) then(l link) opening {
+// linkedBy returns a copy of o that is joined to the first cause by l.
+func (o opening) linkedBy(l link) opening {
 	o.link = l
 	return o
 }
 
-// byCauses returns an opening statement with the given text. The statement marks the subject as
+// openingFromCauses returns an opening statement with the given text. The statement marks the subject as
 // unhealthy if any blocking cause has been found so far, and as healthy otherwise.
-func (e *explainer) byCauses(words string) opening {
-	if e.held() {
-		return opening{well: state.No, words: words}
+func (e *explainer) openingFromCauses(words string) opening {
+	if e.hasBlockingCause() {
+		return opening{healthy: state.No, words: words}
 	}
-	return opening{well: state.Yes, words: words}
+	return opening{healthy: state.Yes, words: words}
 }
 
-// held reports whether any cause found so far is blocking, meaning that it is enough by itself to
+// hasBlockingCause reports whether any cause found so far is blocking, meaning that it is enough by itself to
 // make the subject unavailable or stuck.
-func (e *explainer) held() bool {
+func (e *explainer) hasBlockingCause() bool {
 	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return c.Holds })
 }
 
@@ -86,19 +86,19 @@ func (e *explainer) conclude(o opening, responses responseEffects, missing *stat
 
 	// The findings in e.Problems are sorted by severity.
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
-	e.Found = o.well == state.No || hasError || responses.faults != nil
-	e.Undecided = !e.Found && (o.well == state.Undecided || missing != nil)
+	e.Found = o.healthy == state.No || hasError || responses.faults != nil
+	e.Undecided = !e.Found && (o.healthy == state.Undecided || missing != nil)
 
 	nothingToReport := !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0
-	if nothingToReport && o.flawless != "" {
-		o.words = o.flawless
+	if nothingToReport && o.wordsIfFlawless != "" {
+		o.words = o.wordsIfFlawless
 		if !e.answers().Asked() || len(e.NotKnown) > 0 {
 			o.words += " as far as kstate can tell"
 		}
 	}
 
 	// Name a definite error even if the subject's state is unknown.
-	if hasError && o.well == state.Undecided {
+	if hasError && o.healthy == state.Undecided {
 		o.link = besides
 	}
 	e.Answer = e.composeAnswer(o, responses, missing)
@@ -115,7 +115,7 @@ func (e *explainer) composeAnswer(o opening, responses responseEffects, missing 
 	firstCause := ""
 	if o.link != "" && len(e.Causes) > 0 && Kind(e.Causes[0].What) != NoPermission {
 		firstCause = e.Causes[0].Subject
-		if isOutageOfTopic(&e.Causes[0]) && o.well == state.Yes {
+		if isTopicReplicationCause(&e.Causes[0]) && o.healthy == state.Yes {
 			// A reassuring opening would distract from the outage, so state the outage alone.
 			answer = firstCause
 			o.afterword = ""
@@ -129,7 +129,7 @@ func (e *explainer) composeAnswer(o opening, responses responseEffects, missing 
 		}
 	}
 
-	if e.Undecided && o.well == state.Yes {
+	if e.Undecided && o.healthy == state.Yes {
 		answer += ". There may be other problems: " + missing.Why()
 	}
 	if !e.Found {
@@ -159,7 +159,7 @@ func (e *explainer) noteUnread(missing *state.MissingFacts) {
 			What:     string(NoPermission),
 			Subject:  noPermissionFor + missing.Path,
 			Evidence: []model.Evidence{e.znodeEvidence(missing.Path)},
-			Resumes:  advise(logIn),
+			Resumes:  advise(logInAdvice),
 		})
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 // controller explains which broker is the controller and what work is pending for it.
 func (e *explainer) controller() opening {
-	role := e.status()
+	role := e.controllerStatus()
 	e.State = string(role.Status)
 	e.Facts = append(e.Facts, e.controllerEvidence(), e.epochEvidence())
 
@@ -44,21 +44,21 @@ func (e *explainer) controller() opening {
 // controllerOpening returns the first sentence of the controller's explanation. The causes must have
 // been added, and trouble holds those from controllerCauses.
 func (e *explainer) controllerOpening(trouble []model.Cause) opening {
-	role := e.status()
+	role := e.controllerStatus()
 	_, mayBeStuck := e.znodes.Backlog().ControllerInDoubt()
 	switch {
 	case role.Status == model.ControllerUnknown:
 		return undecided("The controller is unknown")
 	case len(trouble) > 0:
-		return e.byCauses(sentence(trouble[0].Subject))
+		return e.openingFromCauses(capitalizeFirst(trouble[0].Subject))
 	case role.Self && e.controllerEvidence().Missing:
-		return e.byCauses("kstate has lost the controller role").then(and)
+		return e.openingFromCauses("kstate has lost the controller role").linkedBy(and)
 	case role.ID < 0:
-		return e.byCauses(sentence(holder(role))).then(and)
-	case mayBeStuck && !e.held():
-		return undecided("%s", sentence(holder(role))).then(but)
+		return e.openingFromCauses(capitalizeFirst(describeController(role))).linkedBy(and)
+	case mayBeStuck && !e.hasBlockingCause():
+		return undecided("%s", capitalizeFirst(describeController(role))).linkedBy(but)
 	}
-	return e.byCauses(sentence(holder(role))).then(but)
+	return e.openingFromCauses(capitalizeFirst(describeController(role))).linkedBy(but)
 }
 
 // addQueueFacts adds facts about the controller's queued events and unanswered requests, or notes that
@@ -69,10 +69,10 @@ func (e *explainer) addQueueFacts() {
 		return
 	}
 
-	e.Facts = append(e.Facts, remembers("%s queued or running", model.Plural(e.queued, "event")))
+	e.Facts = append(e.Facts, memoryEvidence("%s queued or running", model.Plural(e.queued, "event")))
 	for i := range e.channels {
 		if ch := &e.channels[i]; ch.Depth > 0 {
-			e.Facts = append(e.Facts, unanswered(ch))
+			e.Facts = append(e.Facts, unansweredEvidence(ch))
 		}
 	}
 }
@@ -95,9 +95,9 @@ func (e *explainer) addLaterEpochCause() {
 	e.Causes = append(e.Causes, model.Cause{
 		What: string(StateFromNewerEpoch),
 		Subject: fmt.Sprintf("it cannot change %s written in a later controller epoch: %s",
-			model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")),
+			model.Plural(len(newer), "partition"), model.FirstOf(newer, maxItemsShown, ", ")),
 		Holds:    true,
-		Evidence: append([]model.Evidence{e.epochEvidence()}, e.someStates(newer)...),
+		Evidence: append([]model.Evidence{e.epochEvidence()}, e.stateEvidenceOfFirstFew(newer)...),
 	})
 }
 
@@ -116,12 +116,12 @@ func (e *explainer) addPendingFacts() {
 	}
 	if len(moving) > 0 {
 		text := fmt.Sprintf("%s running: %s",
-			model.Plural(len(moving), "reassignment"), model.FirstOf(moving, numbersShown, ", "))
-		e.Facts = append(e.Facts, e.atTopic(moving[0].Topic, text, ""))
+			model.Plural(len(moving), "reassignment"), model.FirstOf(moving, maxItemsShown, ", "))
+		e.Facts = append(e.Facts, e.citeTopic(moving[0].Topic, text, ""))
 	}
 
-	if n := e.children(model.DeleteTopicsPath); n > 0 {
-		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, model.Plural(n, "topic")+" to be deleted", ""))
+	if n := e.countChildren(model.DeleteTopicsPath); n > 0 {
+		e.Facts = append(e.Facts, e.citeZnode(model.DeleteTopicsPath, model.Plural(n, "topic")+" to be deleted", ""))
 	}
 
 	notifications := []struct{ path, noun string }{
@@ -130,8 +130,8 @@ func (e *explainer) addPendingFacts() {
 		{model.ConfigChangesPath, "config change"},
 	}
 	for _, parent := range notifications {
-		if n := e.children(parent.path); n > 0 {
-			e.Facts = append(e.Facts, e.at(parent.path, model.Plural(n, parent.noun), ""))
+		if n := e.countChildren(parent.path); n > 0 {
+			e.Facts = append(e.Facts, e.citeZnode(parent.path, model.Plural(n, parent.noun), ""))
 		}
 	}
 }
@@ -151,7 +151,7 @@ func (e *explainer) controllerCauses() []model.Cause {
 // inactiveControllerCauses returns a cause if kstate's own controller is inactive or has been replaced, in
 // which case its in-memory state can't be relied on. Otherwise it returns nil.
 func (e *explainer) inactiveControllerCauses() []model.Cause {
-	role := e.status()
+	role := e.controllerStatus()
 	if id, replaced := e.successor(role); replaced {
 		return []model.Cause{{
 			What:     string(ControllerReplaced),
@@ -167,9 +167,9 @@ func (e *explainer) inactiveControllerCauses() []model.Cause {
 
 	cause := model.Cause{
 		What:     string(NoController),
-		Subject:  holder(role) + "; kstate has no data until it takes over",
+		Subject:  describeController(role) + "; kstate has no data until it takes over",
 		Holds:    true,
-		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(role), "there is no controller")},
+		Evidence: []model.Evidence{e.citeZnode(model.ControllerPath, describeController(role), "there is no controller")},
 	}
 	// The --take-over flag is needed only to displace another controller.
 	if role.ID >= 0 {
@@ -193,7 +193,7 @@ func (e *explainer) stuckEvidence() (evidence []model.Evidence) {
 			task.Idle.Round(time.Second), task)
 
 		// The text is the same whether or not the task's znode exists.
-		evidence = append(evidence, e.at(task.Path(), text, text))
+		evidence = append(evidence, e.citeZnode(task.Path(), text, text))
 	}
 	return evidence
 }
@@ -256,12 +256,12 @@ func (e *explainer) explainInFlux() opening {
 	// These sentences say it all, so their empty link keeps the first cause from being appended.
 	if s.Kind == model.TopicSubject {
 		e.State = NotDeleting
-		return well("%s has new partitions that are about to get leaders", s.Topic).then("")
+		return well("%s has new partitions that are about to get leaders", s.Topic).linkedBy("")
 	}
 	e.State = model.NewPartition.String()
 	e.Availability = unavailable
 	e.Leadership = noLeader
-	return well("%s is new and about to get a leader", s.Name()).then("")
+	return well("%s is new and about to get a leader", s.Name()).linkedBy("")
 }
 
 // waitsForStuckController reports whether a stuck controller is the root cause of any of the
@@ -290,7 +290,7 @@ func (e *explainer) delayCauses() (causes []model.Cause) {
 		cause := model.Cause{What: workPending, Evidence: []model.Evidence{e.znodeEvidence(task.Path())}}
 		if task.AwaitsBrokers {
 			cause.Subject = fmt.Sprintf("the deletion of %s is overdue: %s", model.Printable(task.Topic), e.whyOverdue(task))
-			cause.Resumes = e.hints(e.findDeleter()...)
+			cause.Resumes = e.hints(e.diagnoseOverdueDeletion()...)
 		} else {
 			cause.Subject = "it " + state.Undone(overdue[:1]) + ", which is overdue: " + e.whyOverdue(task)
 			cause.Resumes = e.hints(e.moveUnlessBehind())
@@ -317,12 +317,12 @@ func showControllerZnode(e *explainer, _ *model.Finding, cause *model.Cause) {
 	cause.Evidence = []model.Evidence{e.controllerEvidence()}
 }
 
-// holding is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
-func holding(_ *explainer, _ *model.Finding, cause *model.Cause) { cause.Holds = true }
+// markBlocking is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
+func markBlocking(_ *explainer, _ *model.Finding, cause *model.Cause) { cause.Holds = true }
 
-// blockersIn returns a cause for each of the topic's znodes that would prevent a new controller
+// startupBlockerCauses returns a cause for each of the topic's znodes that would prevent a new controller
 // from starting.
-func (e *explainer) blockersIn(topic string) (causes []model.Cause) {
+func (e *explainer) startupBlockerCauses(topic string) (causes []model.Cause) {
 	for i := range e.facts.StartupBlockers {
 		if blocker := &e.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
 			causes = append(causes, e.blockerCause(blocker))
@@ -347,9 +347,9 @@ func (e *explainer) warnOfLastController() {
 
 // blockerCause returns the cause for a znode that would keep a new controller from starting.
 func (e *explainer) blockerCause(blocker *state.ZnodeError) model.Cause {
-	cause := model.Cause{What: string(ControllerCannotStart), Subject: e.blockerText(blocker), Holds: true}
+	cause := model.Cause{What: string(ControllerCannotStart), Subject: e.startupBlockerText(blocker), Holds: true}
 	if blocker.Path != "" {
-		cause.Evidence = []model.Evidence{e.at(blocker.Path, blocker.Short(), "")}
+		cause.Evidence = []model.Evidence{e.citeZnode(blocker.Path, blocker.Short(), "")}
 	}
 	return cause
 }

@@ -18,7 +18,7 @@ import (
 // retryDeletionAdvice returns advice on making the controller retry a failed topic deletion, since
 // it doesn't retry on a timer.
 func (e *explainer) retryDeletionAdvice(topic string) []model.Advice {
-	hosts := e.hosts(topic)
+	hosts := e.topicHosts(topic)
 	return e.hints(
 		startByHand(hosts, "restart a broker that hosts one of its replicas: %s", model.IDsOrNone(hosts)),
 		byHand("complete a reassignment of one of its partitions"),
@@ -35,9 +35,9 @@ func (e *explainer) failedReplicaCause(tp model.TopicPartition, status model.Rep
 		What:      string(model.ReplicaDeletionFailed),
 		Subject:   fmt.Sprintf("broker %d failed to delete replica %s: %s", id, replica, status.DeletionError),
 		Holds:     true,
-		BlockedBy: []string{because(id)},
+		BlockedBy: []string{downBrokerRoot(id)},
 		Evidence: []model.Evidence{
-			remembers("replica %s is %s; broker %d returned %s", replica, status.State, id, status.DeletionError),
+			memoryEvidence("replica %s is %s; broker %d returned %s", replica, status.State, id, status.DeletionError),
 			e.brokerEvidence(id),
 		},
 		Resumes: e.retryDeletionAdvice(tp.Topic),
@@ -74,8 +74,8 @@ func (e *explainer) deletionCause(topic string, b blocker) model.Cause {
 			What:      ReplicaDeletionUnanswered,
 			Subject:   fmt.Sprintf("broker %d has not deleted its logs", id),
 			Holds:     true,
-			BlockedBy: []string{because(id)},
-			Evidence:  []model.Evidence{says(id, "it still lists logs for %s", topic)},
+			BlockedBy: []string{downBrokerRoot(id)},
+			Evidence:  []model.Evidence{brokerSays(id, "it still lists logs for %s", topic)},
 		}
 	case failedReplica:
 		status, _ := e.rememberedTopic(topic).Partition(b.partition.Partition).Replica(id)
@@ -116,7 +116,7 @@ func (e *explainer) stalledDeletionCause(topic string, b blocker) model.Cause {
 		replica := model.Replica{TopicPartition: tp, Broker: b.broker}
 		cause.What = ReplicaDeletionUnanswered
 		cause.Evidence = []model.Evidence{
-			remembers("replica %s is ReplicaDeletionStarted, though no request or event is waiting; "+
+			memoryEvidence("replica %s is ReplicaDeletionStarted, though no request or event is waiting; "+
 				"broker %d probably rejected the request because of a stale epoch", replica, b.broker),
 		}
 		cause.Resumes = e.hints(e.restart(b.broker), e.restartDeletion(topic))
@@ -124,17 +124,17 @@ func (e *explainer) stalledDeletionCause(topic string, b blocker) model.Cause {
 		p := e.rememberedTopic(topic).Partition(tp.Partition)
 		cause.What = state.NoStateZnode
 		cause.Evidence = []model.Evidence{
-			e.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"),
-			remembers("replicas of %s: %s", tp, replicaStatesText(p)),
+			e.citeZnode(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"),
+			memoryEvidence("replicas of %s: %s", tp, replicaStatesText(p)),
 		}
 	case leftoverMark:
 		cause.What = cmp.Or(string(b.reason), TopicMarkedIneligible)
-		cause.Evidence = []model.Evidence{remembers("%s is in topicsIneligibleForDeletion: %s", topic, b.reason)}
+		cause.Evidence = []model.Evidence{memoryEvidence("%s is in topicsIneligibleForDeletion: %s", topic, b.reason)}
 		cause.Resumes = e.retryDeletionAdvice(topic)
 	default:
 		cause.What = DeletionInterrupted
 		cause.Evidence = []model.Evidence{
-			remembers("the deletion has started, but no event is queued and no replica is awaiting a response"),
+			memoryEvidence("the deletion has started, but no event is queued and no replica is awaiting a response"),
 		}
 	}
 	return cause
@@ -154,41 +154,41 @@ func (e *explainer) unansweredDeletionCause(topic string, id int32) model.Cause 
 		What:      BrokerNotAnswering,
 		Subject:   fmt.Sprintf("broker %d is not responding", id),
 		Holds:     true,
-		BlockedBy: []string{because(id)},
+		BlockedBy: []string{downBrokerRoot(id)},
 	}
 	// The controller's channel to the broker has more details, if kstate can see it.
 	if i := slices.IndexFunc(e.channels, func(ch model.Channel) bool { return ch.Broker == id }); i >= 0 {
-		cause = e.silence(&e.channels[i])
+		cause = e.silentBrokerCause(&e.channels[i])
 	}
 
 	replicas := model.Plural(started, "replica")
 	cause.Subject += "; it still has to delete " + replicas
-	cause.Evidence = append(cause.Evidence, remembers("%s on broker %d in ReplicaDeletionStarted", replicas, id))
+	cause.Evidence = append(cause.Evidence, memoryEvidence("%s on broker %d in ReplicaDeletionStarted", replicas, id))
 	return cause
 }
 
-// silence returns the cause for a broker that isn't responding to the controller's requests on ch.
-func (e *explainer) silence(ch *model.Channel) model.Cause {
+// silentBrokerCause returns the cause for a broker that isn't responding to the controller's requests on ch.
+func (e *explainer) silentBrokerCause(ch *model.Channel) model.Cause {
 	id := ch.Broker
 	silentSeconds := ch.Silent(e.now) / 1000
-	restart := e.restart(id).adding(" if it doesn't respond soon; until then, the controller will keep retrying")
+	restart := e.restart(id).withTextAppended(" if it doesn't respond soon; until then, the controller will keep retrying")
 	return model.Cause{
 		What:      BrokerNotAnswering,
 		Subject:   fmt.Sprintf("broker %d has not responded to %s for %d s", id, ch.Head, silentSeconds),
 		Holds:     true,
-		BlockedBy: []string{because(id)},
-		Evidence:  []model.Evidence{unanswered(ch), e.brokerEvidence(id)},
+		BlockedBy: []string{downBrokerRoot(id)},
+		Evidence:  []model.Evidence{unansweredEvidence(ch), e.brokerEvidence(id)},
 		Resumes:   e.hints(restart),
 	}
 }
 
-// unanswered returns evidence that describes the requests waiting in ch.
-func unanswered(ch *model.Channel) model.Evidence {
+// unansweredEvidence returns evidence that describes the requests waiting in ch.
+func unansweredEvidence(ch *model.Channel) model.Evidence {
 	connection := "connected"
 	if !ch.Connected {
 		connection = "not connected"
 	}
-	return remembers("broker %d has not responded to %s (%s), starting with %s",
+	return memoryEvidence("broker %d has not responded to %s (%s), starting with %s",
 		ch.Broker, model.Plural(ch.Depth, "request"), connection, ch.Head)
 }
 
@@ -226,7 +226,7 @@ func (e *explainer) addEligibilityFacts(topic string) {
 
 	checkMark := map[bool]string{true: "✓", false: "✗"}
 	markedIneligible := e.view.TopicsIneligibleForDeletion.Has(topic)
-	e.Facts = append(e.Facts, remembers("the deletion starts when all three are true: %s queued; "+
+	e.Facts = append(e.Facts, memoryEvidence("the deletion starts when all three are true: %s queued; "+
 		"%s no replica in ReplicaDeletionStarted (now %d); %s not in topicsIneligibleForDeletion",
 		checkMark[true], checkMark[started == 0], started, checkMark[!markedIneligible]))
 
@@ -235,7 +235,7 @@ func (e *explainer) addEligibilityFacts(topic string) {
 		if started > 0 {
 			when = "when no replica is in ReplicaDeletionStarted"
 		}
-		e.Facts = append(e.Facts, remembers("%s in ReplicaDeletionIneligible, back to OfflineReplica %s",
+		e.Facts = append(e.Facts, memoryEvidence("%s in ReplicaDeletionIneligible, back to OfflineReplica %s",
 			model.Plural(ineligible, "replica"), when))
 	}
 }
@@ -248,7 +248,7 @@ func (e *explainer) addDeletionMemoryFacts(topic string) {
 		if isMember {
 			relation = "is in"
 		}
-		e.Facts = append(e.Facts, remembers("%s %s %s", topic, relation, set))
+		e.Facts = append(e.Facts, memoryEvidence("%s %s %s", topic, relation, set))
 	}
 	addMembership(model.ToBeDeleted, e.view.TopicsToBeDeleted.Has(topic))
 	addMembership(model.DeletionStarted, e.view.TopicsWithDeletionStarted.Has(topic))
@@ -266,7 +266,7 @@ func (e *explainer) addDeletionMemoryFacts(topic string) {
 		}
 	}
 	if len(counts) > 0 {
-		e.Facts = append(e.Facts, remembers("replicas: %s", strings.Join(counts, ", ")))
+		e.Facts = append(e.Facts, memoryEvidence("replicas: %s", strings.Join(counts, ", ")))
 	}
 	e.addEligibilityFacts(topic)
 }
@@ -275,8 +275,8 @@ func (e *explainer) addDeletionMemoryFacts(topic string) {
 // delete.topic.enable is false. This explains why a request has vanished. It returns nil otherwise.
 // Kafka: KafkaController.processTopicDeletion.
 func (e *explainer) droppedRequestCauses(topic string) []model.Cause {
-	controller := e.status().ID
-	if e.deleteEnabled() || e.flaggedOff() || controller < 0 {
+	controller := e.controllerStatus().ID
+	if e.deleteEnabled() || e.deletionFlaggedOff() || controller < 0 {
 		return nil
 	}
 
@@ -292,7 +292,7 @@ func (e *explainer) droppedRequestCauses(topic string) []model.Cause {
 		return !model.IsOn(e.answers().Brokers[id].Settings[config.DeleteTopicEnable])
 	})
 	if len(enabledOn) > 0 {
-		cause.Subject += " there, but true on " + brokers(enabledOn)
+		cause.Subject += " there, but true on " + nameBrokers(enabledOn)
 		cause.Resumes = e.hints(e.enableDeletion(nil).when("if you want to delete the topic"))
 	}
 	return []model.Cause{cause}
@@ -315,13 +315,13 @@ func (e *explainer) markerAccessCauses() []model.Cause {
 		What:     string(DeleteTopicsNotWritable),
 		Subject:  denial,
 		Holds:    certain && access.NoDelete,
-		Evidence: []model.Evidence{e.at(model.DeleteTopicsPath, "its ACL lets "+owners+" do that", "")},
+		Evidence: []model.Evidence{e.citeZnode(model.DeleteTopicsPath, "its ACL lets "+owners+" do that", "")},
 		Resumes:  e.hints(e.openMarkers()),
 	}}
 }
 
 // deletionFlagEvidence cites the znode with which LinkedIn's fork of Kafka disables topic deletion.
 func (e *explainer) deletionFlagEvidence() model.Evidence {
-	return e.at(model.TopicDeletionFlagPath,
+	return e.citeZnode(model.TopicDeletionFlagPath,
 		"false, so LinkedIn's Kafka drops topic deletion requests regardless of server.properties", "")
 }

@@ -128,14 +128,14 @@ func Explains(cause *model.Cause, f *model.Finding) bool {
 	return f.Path == "" || citesZnode
 }
 
-// anyHolding reports whether the cause blocks the subject. It serves as the Rule.Behind function for
+// anyBlockingCause reports whether the cause blocks the subject. It serves as the Rule.Behind function for
 // general findings, such as a blocked deletion, where any blocking cause counts as a more detailed
 // explanation.
-func anyHolding(cause *model.Cause) bool { return cause.Holds }
+func anyBlockingCause(cause *model.Cause) bool { return cause.Holds }
 
-// causeWords returns a Rule.Behind function that accepts a cause if its What field matches one of
+// causeWithKeyword returns a Rule.Behind function that accepts a cause if its What field matches one of
 // the given keywords. Use it when the cause's keyword differs from the finding's kind.
-func causeWords(keywords ...string) func(*model.Cause) bool {
+func causeWithKeyword(keywords ...string) func(*model.Cause) bool {
 	return func(cause *model.Cause) bool { return slices.Contains(keywords, cause.What) }
 }
 
@@ -201,7 +201,7 @@ func (e *explainer) summaryCause(group []*model.Finding) model.Cause {
 
 	cause := model.Cause{
 		What:    first.Kind,
-		Subject: strings.TrimPrefix(line.text(numbersShown), workInProgress.Label+": "),
+		Subject: strings.TrimPrefix(line.text(maxItemsShown), workInProgress.Label+": "),
 		Resumes: seePartition(partitionOf(first)),
 	}
 	for _, f := range group[:min(len(group), FewLines)] {
@@ -234,7 +234,7 @@ func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
 	case s.Kind == model.TopicSubject:
 		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
 	case s.Kind == model.BrokerSubject:
-		return []model.Evidence{e.registration(s.Broker, e.view.Broker(s.Broker))}
+		return []model.Evidence{e.registrationEvidence(s.Broker, e.view.Broker(s.Broker))}
 	}
 	return []model.Evidence{e.controllerEvidence()}
 }
@@ -256,5 +256,5 @@ func (e *explainer) znodeEvidence(path string) model.Evidence {
 	if znodeErr, ok := e.znodes.ZnodeError(path); ok {
 		description = znodeErr.Short()
 	}
-	return e.at(path, description, "no such znode")
+	return e.citeZnode(path, description, "no such znode")
 }

@@ -81,8 +81,8 @@ func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition
 		e.Leadership = notKnown
 		return e.outdatedOpening("whether " + tp.String() + " is online")
 	case !online:
-		cause := e.leaderless(tp, p)
-		e.Why = e.why(tp)
+		cause := e.leaderlessCause(tp, p)
+		e.Why = e.offlineKeywords(tp)
 		e.Causes = append(e.Causes, cause)
 		return unwell("%s is offline: %s", tp, cause.Subject)
 	}
@@ -105,16 +105,16 @@ func (e *explainer) replicaByState(tp model.TopicPartition, p *model.Partition) 
 	case !upToDate:
 		return e.outdatedOpening("what state " + name + " is in")
 	case p.State != model.OnlinePartition:
-		cause := e.leaderless(tp, p)
+		cause := e.leaderlessCause(tp, p)
 		cause.Resumes = seePartition(tp)
 		e.Causes = append(e.Causes, cause)
-		return unwell("%s cannot be used: %s", sentence(name), cause.Subject)
+		return unwell("%s cannot be used: %s", capitalizeFirst(name), cause.Subject)
 	case p.Leader() == id:
-		return well("%s is online and is the leader", sentence(name))
+		return well("%s is online and is the leader", capitalizeFirst(name))
 	case slices.Contains(p.Leadership.ISR, id):
-		return well("%s is online and in sync", sentence(name))
+		return well("%s is online and in sync", capitalizeFirst(name))
 	case p.IsObserver(id):
-		return well("%s is an observer and doesn't need to be in sync", sentence(name))
+		return well("%s is an observer and doesn't need to be in sync", capitalizeFirst(name))
 	}
 
 	cause := model.Cause{
@@ -122,10 +122,10 @@ func (e *explainer) replicaByState(tp model.TopicPartition, p *model.Partition) 
 		Subject:  "it has not caught up with its leader",
 		Holds:    true,
 		Evidence: []model.Evidence{e.stateEvidence(tp)},
-		Resumes:  e.hints(e.regain(tp, p, id)...),
+		Resumes:  e.hints(e.plansForMissingReplicas(tp, p, id)...),
 	}
 	e.Causes = append(e.Causes, cause)
-	return unwell("%s is not in sync: %s", sentence(name), cause.Subject)
+	return unwell("%s is not in sync: %s", capitalizeFirst(name), cause.Subject)
 }
 
 // brokerUnderKRaft explains whether a broker is up, and whether it runs in ZooKeeper or KRaft mode.
@@ -133,9 +133,9 @@ func (e *explainer) brokerUnderKRaft(id int32) opening {
 	brokerState := e.view.BrokerStatus(id).State
 	e.State = string(brokerState)
 
-	load := e.work(id)
+	load := e.workloadOf(id)
 	loadText := fmt.Sprintf("It hosts %s (%d as leader, %d in sync)",
-		model.Plural(load.hosts, "replica"), load.leads, load.inSync+load.alone)
+		model.Plural(load.hosts, "replica"), load.leads, load.inSync+load.aloneInISR)
 
 	registered := e.lookup(model.BrokerIDPath(id)).Exists
 	switch {

@@ -95,7 +95,7 @@ func (t *leadershipTally) addPartition(tp model.TopicPartition, p *model.Partiti
 		t.withoutReplicas = append(t.withoutReplicas, tp)
 		return
 	}
-	stateUnreadable := t.unreadable.addState(p)
+	stateUnreadable := t.unreadable.addIfUnreadable(p)
 	if stateUnreadable {
 		return
 	}
@@ -136,8 +136,8 @@ func (e *explainer) addBalanceTable(tally *leadershipTally, auto balancer) {
 		e.Balance = append(e.Balance, row)
 	}
 
-	if anyElectable && !e.electionSkews() && (auto.paused || auto.perhapsPaused) {
-		e.Causes = append(e.Causes, e.pausedBalancer(auto))
+	if anyElectable && !e.electionWorsensSkew() && (auto.paused || auto.perhapsPaused) {
+		e.Causes = append(e.Causes, e.pausedBalancerCause(auto))
 	}
 }
 
@@ -148,10 +148,10 @@ func (e *explainer) emptyAssignmentsCause(partitions []model.TopicPartition) mod
 	return model.Cause{
 		What: string(AssignmentEmpty),
 		Subject: "automatic balancing can't run because these partitions have no replicas: " +
-			model.FirstOf(partitions, numbersShown, ", "),
+			model.FirstOf(partitions, maxItemsShown, ", "),
 		Holds: true,
 		Evidence: []model.Evidence{
-			e.atTopic(first.Topic, fmt.Sprintf("partition %d has no replicas", first.Partition), ""),
+			e.citeTopic(first.Topic, fmt.Sprintf("partition %d has no replicas", first.Partition), ""),
 		},
 		Resumes: seePartition(first),
 	}
@@ -174,7 +174,7 @@ func lopsided(rows []model.BrokerBalance) bool {
 // leadershipOpening sets e.State and returns the opening statement. The skew argument is the result
 // of skewCause, and may be nil.
 func (e *explainer) leadershipOpening(tally *leadershipTally, skew *model.Cause) opening {
-	blocked := e.held()
+	blocked := e.hasBlockingCause()
 	if tally.unreadable.refused && !blocked {
 		e.State = notKnown
 		return undecided("The leader distribution is unknown: %s cannot be read", &tally.unreadable)
@@ -202,7 +202,7 @@ func (e *explainer) leadershipOpening(tally *leadershipTally, skew *model.Cause)
 		text = fmt.Sprintf("The preferred replica is not the leader for %d of %s",
 			ledElsewhere, model.Plural(tally.partitions, "partition"))
 	case skew != nil && !blocked:
-		text = sentence(skew.Subject)
+		text = capitalizeFirst(skew.Subject)
 	case skew != nil || lopsided(e.Balance):
 		text = "Every partition is led by its preferred replica"
 	default:
@@ -211,7 +211,7 @@ func (e *explainer) leadershipOpening(tally *leadershipTally, skew *model.Cause)
 	if tally.deletingTopics > 0 {
 		text += fmt.Sprintf(", not counting %s marked for deletion", model.Plural(tally.deletingTopics, "topic"))
 	}
-	text += tally.unreadable.remark()
+	text += tally.unreadable.exclusionNote()
 
 	// End with the most important cause.
 	switch {
@@ -224,7 +224,7 @@ func (e *explainer) leadershipOpening(tally *leadershipTally, skew *model.Cause)
 	}
 
 	e.addBackground(e.controllerEvidence())
-	return e.byCauses(text)
+	return e.openingFromCauses(text)
 }
 
 // balanceRow returns a broker's row in the balance table.
@@ -265,13 +265,13 @@ func (e *explainer) imbalanceCause(row *model.BrokerBalance, share *preferredSha
 		Subject: fmt.Sprintf("broker %d should lead %s (imbalance %.1f%%, threshold %d%%)",
 			row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage),
 		Holds:    true,
-		Evidence: e.someStates(share.ledElsewhere),
+		Evidence: e.stateEvidenceOfFirstFew(share.ledElsewhere),
 	}
 
 	electable := 0
 	partitionsByObstacle := map[string][]string{}
 	for _, tp := range share.ledElsewhere {
-		if why := e.notElectable(tp); why != "" {
+		if why := e.whyNotElectable(tp); why != "" {
 			partitionsByObstacle[why] = append(partitionsByObstacle[why], tp.String())
 		} else {
 			electable++
@@ -280,22 +280,22 @@ func (e *explainer) imbalanceCause(row *model.BrokerBalance, share *preferredSha
 
 	// Advise waiting for automatic balancing only if it would be an improvement.
 	inConcentratedTopic := func(tp model.TopicPartition) bool { return e.concentratedTopics()[tp.Topic] }
-	if e.electionSkews() || slices.ContainsFunc(share.ledElsewhere, inConcentratedTopic) {
+	if e.electionWorsensSkew() || slices.ContainsFunc(share.ledElsewhere, inConcentratedTopic) {
 		cause.Subject += butElectionSkews
-	} else if nextRun := auto.promise(); electable > 0 && nextRun != "" {
+	} else if nextRun := auto.scheduleText(); electable > 0 && nextRun != "" {
 		cause.Resumes = e.hints(wait("wait for " + nextRun))
 	}
 	for _, why := range slices.Sorted(maps.Keys(partitionsByObstacle)) {
-		partitions := model.FirstOf(partitionsByObstacle[why], numbersShown, ", ")
+		partitions := model.FirstOf(partitionsByObstacle[why], maxItemsShown, ", ")
 		cause.Resumes = append(cause.Resumes, advise("first fix what is blocking "+partitions+" ("+why+")")...)
 	}
 
 	if !row.Live && !row.Unknown {
-		cause.BlockedBy = []string{because(row.Broker)}
+		cause.BlockedBy = []string{downBrokerRoot(row.Broker)}
 	}
 	if e.knows(state.ControllerMemory) && !auto.on {
 		cause.Evidence = append(cause.Evidence,
-			remembers("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
+			memoryEvidence("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
 	}
 	return cause
 }
@@ -333,13 +333,13 @@ func (e *explainer) skewCause() *model.Cause {
 	}
 
 	// Cite the first few topics that prefer the most overloaded broker.
-	for t := range e.topicsPreferring() {
+	for t := range e.topicsOfOverloadedBroker() {
 		if e.pasted() && e.view.TopicCount == 1 {
 			cause.Resumes = e.hints(balanceTopic(t.Name))
 		}
 		description := fmt.Sprintf("broker %d is the preferred replica for %d of %s",
-			most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
-		cause.Evidence = append(cause.Evidence, e.atTopic(t.Name, description, ""))
+			most.Broker, e.preferredCountIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
+		cause.Evidence = append(cause.Evidence, e.citeTopic(t.Name, description, ""))
 		if len(cause.Evidence) == FewLines {
 			break
 		}
@@ -363,14 +363,14 @@ func (e *explainer) topicSkewCause(topic string) *model.Cause {
 	}
 }
 
-// showRequestedMoves is a Rule.Explain that cites the reassignment request as the only evidence.
-func showRequestedMoves(e *explainer, _ *model.Finding, cause *model.Cause) {
-	cause.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a reassignment request", "")}
+// citeReassignmentRequest is a Rule.Explain that cites the reassignment request as the only evidence.
+func citeReassignmentRequest(e *explainer, _ *model.Finding, cause *model.Cause) {
+	cause.Evidence = []model.Evidence{e.citeZnode(model.ReassignPartitionsPath, "a reassignment request", "")}
 }
 
 // explainPendingElection is the Rule.Explain for a preferred election that hasn't been carried out.
 func (e *explainer) explainPendingElection(f *model.Finding, cause *model.Cause) {
-	cause.Evidence = []model.Evidence{e.at(f.Path, "a preferred election request", "")}
+	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, "a preferred election request", "")}
 	if tp, found := e.neverLedInElection(); found {
 		cause.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
 		cause.Holds = true

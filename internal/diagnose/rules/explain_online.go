@@ -25,14 +25,14 @@ func (e *explainer) addOnlinePartitionCauses(tp model.TopicPartition, p *model.P
 			What: state.LeaderNotLive,
 			Subject: fmt.Sprintf("its leader, broker %d, is offline, and the controller has not replaced it yet",
 				leader),
-			Evidence: e.offlineReplicas(tp, []int32{leader}),
+			Evidence: e.offlineReplicaEvidence(tp, []int32{leader}),
 		})
 	}
 
 	// An audit ignores a partition that is being deleted, but this user has asked about it.
 	findings := e.Problems
 	if deleting {
-		findings = e.ofDoomed(tp, p)
+		findings = e.findingsIgnoringDeletion(tp, p)
 	}
 
 	// Rejected writes and lost records come before all other findings.
@@ -64,7 +64,7 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 		if outage == BrokerNotRegistered && !e.hasUnparsableRegistration(id) {
 			unregistered = append(unregistered, id)
 		} else {
-			reasons = append(reasons, e.offline(outage, id).Subject)
+			reasons = append(reasons, e.outageCause(outage, id).Subject)
 		}
 	}
 	if unregistered == nil {
@@ -72,11 +72,11 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 	}
 
 	// The unregistered brokers share one reason, which comes first.
-	condition := e.absence(unregistered...)
+	condition := e.describeAbsence(unregistered...)
 	if !e.view.ShowsWhoIsDown() {
 		condition = "out of sync and may be down"
 	}
-	shared := fmt.Sprintf("%s %s %s", brokers(unregistered), is(len(unregistered)), condition)
+	shared := fmt.Sprintf("%s %s %s", nameBrokers(unregistered), isOrAre(len(unregistered)), condition)
 	return slices.Insert(reasons, 0, shared)
 }
 
@@ -102,8 +102,8 @@ func (e *explainer) outOfSyncReasons(tp model.TopicPartition, p *model.Partition
 
 	if unexplained != nil {
 		slices.Sort(unexplained)
-		verb := byNumber(unexplained, "has", "have")
-		reasons = append(reasons, fmt.Sprintf("%s %s not caught up", brokers(unexplained), verb))
+		verb := singularOrPlural(unexplained, "has", "have")
+		reasons = append(reasons, fmt.Sprintf("%s %s not caught up", nameBrokers(unexplained), verb))
 	}
 	return reasons, explained
 }
@@ -142,17 +142,17 @@ func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Par
 
 	// Keep the finding's text if no reason is known, or if explainUnderMinISR already gives the reasons.
 	reasons, explained := e.outOfSyncReasons(tp, p)
-	if !explained || e.obstacle(tp, p) == state.TooFewInSync {
+	if !explained || e.writeObstacle(tp, p) == state.TooFewInSync {
 		return
 	}
-	cause.Subject = "it " + someInSync(p) + becauseClause(reasons)
+	cause.Subject = "it " + inSyncCountPhrase(p) + becauseClause(reasons)
 	if progress := e.Progress(tp, outOfSync(p)); progress != nil {
 		cause.Subject += " (" + progress.String() + ")"
 	}
 }
 
-// someInSync returns a phrase such as "has only 2 of 3 replicas in sync" for an under-replicated partition.
-func someInSync(p *model.Partition) string {
+// inSyncCountPhrase returns a phrase such as "has only 2 of 3 replicas in sync" for an under-replicated partition.
+func inSyncCountPhrase(p *model.Partition) string {
 	inSync := slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)
 	return fmt.Sprintf("has only %d of %s in sync", len(inSync), model.Plural(len(p.SyncReplicas()), "replica"))
 }
@@ -162,7 +162,7 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	preferredLeader := p.Assignment.Replicas[0]
 	cause.Subject = fmt.Sprintf("broker %d is preferred", preferredLeader)
 
-	if why := e.notElectable(tp); why != "" {
+	if why := e.whyNotElectable(tp); why != "" {
 		cause.Subject += " but cannot be elected: " + why
 		if e.brokerFault(preferredLeader) != "" || e.flapRoot(tp, preferredLeader) != "" {
 			// The broker is faulty or unstable, so waiting for it to catch up isn't enough.
@@ -176,18 +176,18 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	// The replica can be elected. Say whether that would help, and whether Kafka will do it by itself.
 	auto := e.balancer()
 	switch {
-	case e.electionSkews(), e.concentratedTopics()[tp.Topic]:
+	case e.electionWorsensSkew(), e.concentratedTopics()[tp.Topic]:
 		cause.Subject += butElectionSkews
 	case auto.paused || auto.perhapsPaused:
-		cause.Subject += "; " + e.pausedBalancer(auto).Subject
+		cause.Subject += "; " + e.pausedBalancerCause(auto).Subject
 	case auto.on:
 		cause.Resumes = e.hints(wait("wait for automatic balancing"))
 	}
 }
 
-// addLagCause adds evidence to the cause, showing why the broker is lagging. It examines only the
+// addLagEvidence adds evidence to the cause, showing why the broker is lagging. It examines only the
 // first few of the given partitions and uses the first reason it finds.
-func (e *explainer) addLagCause(cause *model.Cause, id int32, lagging []model.TopicPartition) {
+func (e *explainer) addLagEvidence(cause *model.Cause, id int32, lagging []model.TopicPartition) {
 	if lag, _, _ := e.firstLagCause(id, lagging); lag != nil {
 		cause.Evidence = append(cause.Evidence, lag.Evidence...)
 	}
@@ -199,10 +199,10 @@ func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, cau
 	cause.What = string(ReassignmentInProgress)
 	cause.Evidence = []model.Evidence{e.assignmentEvidence(tp, p), e.stateEvidence(tp)}
 
-	itsReassignment := "its reassignment to " + brokers(p.Assignment.Target())
+	itsReassignment := "its reassignment to " + nameBrokers(p.Assignment.Target())
 	reassignment := e.moveOf(tp, p)
 	switch reassignment.stage {
-	case toNobody:
+	case emptyTarget:
 		cause.Subject = "it is being removed from all its brokers"
 
 	case withoutLeader:
@@ -211,22 +211,22 @@ func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, cau
 	case targetsOffline:
 		blockedBy, evidence := e.outages(tp, reassignment.offline)
 		cause.What = string(ReassignmentTargetMissing)
-		cause.Subject = itsReassignment + " is blocked by " + brokers(reassignment.offline)
+		cause.Subject = itsReassignment + " is blocked by " + nameBrokers(reassignment.offline)
 		cause.BlockedBy = blockedBy
 		cause.Evidence = append(cause.Evidence, evidence...)
 
-	case copying:
-		cause.Subject = itsReassignment + " is waiting for " + brokers(reassignment.lagging) + " to catch up"
+	case targetsLagging:
+		cause.Subject = itsReassignment + " is waiting for " + nameBrokers(reassignment.lagging) + " to catch up"
 		if progress := e.Progress(tp, reassignment.lagging); progress != nil {
 			cause.Subject += " (" + progress.String() + ")"
 		}
-		if throttles := e.throttle(tp, p); throttles != nil {
+		if throttles := e.throttleEvidence(tp, p); throttles != nil {
 			cause.What = string(ReassignmentThrottled)
 			cause.Subject += ", and replication is throttled"
 			cause.Evidence = append(cause.Evidence, throttles...)
 		}
 
-	case copied:
+	case targetsInSync:
 		cause.What = string(ReassignmentCompleteInISR)
 		cause.Subject = "the controller has not noticed that " + itsReassignment + " is done"
 	}

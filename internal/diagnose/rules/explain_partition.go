@@ -47,7 +47,7 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 
 	// Between two steps of a controller failover or a topic creation, a partition may not be online
 	// yet although nothing is wrong with it.
-	if p.State != model.OnlinePartition && len(e.why(tp)) == 0 {
+	if p.State != model.OnlinePartition && len(e.offlineKeywords(tp)) == 0 {
 		return undecided("Cannot tell yet whether %s is online: the controller has not determined its state", tp)
 	}
 
@@ -60,7 +60,7 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	}
 
 	e.addOnlinePartitionCauses(tp, p)
-	for _, cause := range e.blockersIn(tp.Topic) {
+	for _, cause := range e.startupBlockerCauses(tp.Topic) {
 		cause.Holds = false // it would block a new controller, but this partition is available
 		e.Causes = append(e.Causes, cause)
 	}
@@ -70,7 +70,7 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 // addPartitionUnknowns lists what kstate can't tell about p without the controller's in-memory state.
 func (e *explainer) addPartitionUnknowns(p *model.Partition) {
 	e.NotKnown = append(e.NotKnown, "whether a broker is shutting down (ZooKeeper doesn't show this)")
-	e.unlessAsked("whether its brokers are serving it, and whether a replica is in a failed log directory")
+	e.addUnknownUnlessAsked("whether its brokers are serving it, and whether a replica is in a failed log directory")
 	if p.State == model.NewPartition {
 		e.NotKnown = append(e.NotKnown, "whether the controller is still trying to create the state znode "+
 			"(it won't if it thinks the partition is online)")
@@ -86,12 +86,12 @@ func (e *explainer) withOutages(keyword, text string, tp model.TopicPartition, p
 	if !vague {
 		return text
 	}
-	return text + becauseClause(e.outageReasons(tp, e.returning(p)))
+	return text + becauseClause(e.outageReasons(tp, e.cleanCandidates(p)))
 }
 
 // unavailablePartition explains why a partition has no leader.
 func (e *explainer) unavailablePartition(tp model.TopicPartition, p *model.Partition) opening {
-	e.Why = e.why(tp)
+	e.Why = e.offlineKeywords(tp)
 	for _, keyword := range rootFirst {
 		if slices.Contains(e.Why, keyword) {
 			cause := e.explainNotOnline(tp, p, keyword)
@@ -131,7 +131,7 @@ func (e *explainer) unassignedPartition(tp model.TopicPartition) opening {
 
 	path := model.TopicPartitionStatePath(tp)
 	if missing := e.znodes.CheckZnode(path); missing != nil {
-		return e.unread(missing)
+		return e.unreadOpening(missing)
 	}
 	if !e.znodes.Lookup(path).Exists {
 		return noSuchSubject
@@ -140,19 +140,19 @@ func (e *explainer) unassignedPartition(tp model.TopicPartition) opening {
 	e.State = "orphan"
 	e.Availability = unavailable
 	e.Leadership = noLeader
-	e.Causes = append(e.Causes, e.orphan(tp, path))
+	e.Causes = append(e.Causes, e.orphanPartitionCause(tp, path))
 	return unwell("%s has a znode, but no broker serves it: %s", tp, e.Causes[0].Subject)
 }
 
-// orphan returns the cause for a partition that has a znode at path but isn't in its topic's assignment.
-func (e *explainer) orphan(tp model.TopicPartition, path string) model.Cause {
+// orphanPartitionCause returns the cause for a partition that has a znode at path but isn't in its topic's assignment.
+func (e *explainer) orphanPartitionCause(tp model.TopicPartition, path string) model.Cause {
 	return model.Cause{
 		What:    string(OrphanPartitionZnode),
 		Subject: "its topic does not list it",
 		Holds:   true,
 		Evidence: []model.Evidence{
-			e.at(path, "the partition's znode", ""),
-			e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic"),
+			e.citeZnode(path, "the partition's znode", ""),
+			e.citeZnode(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic"),
 		},
 	}
 }
@@ -211,9 +211,9 @@ func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition)
 	return verdicts
 }
 
-// explainNotOnline is like notOnline but also adds advice if the partition's topic is being deleted.
+// explainNotOnline is like notOnlineCause but also adds advice if the partition's topic is being deleted.
 func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition, keyword string) model.Cause {
-	cause := e.notOnline(tp, p, keyword)
+	cause := e.notOnlineCause(tp, p, keyword)
 	if keyword == state.TopicDeleting {
 		cause.Resumes = seeTopic(tp.Topic)
 	}
@@ -230,15 +230,15 @@ func (e *explainer) rememberedOnlineCause(tp model.TopicPartition) model.Cause {
 			"name was deleted without its knowledge; " + earlierTopicHarm,
 		Holds: true,
 		Evidence: []model.Evidence{
-			remembers("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)),
+			memoryEvidence("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)),
 			e.stateEvidence(tp),
 		},
 	}
 }
 
-// loss returns a clause describing the records that an unclean election of tp would lose, or "" if
+// uncleanLossClause returns a clause describing the records that an unclean election of tp would lose, or "" if
 // no replica could be elected.
-func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
+func (e *explainer) uncleanLossClause(tp model.TopicPartition, p *model.Partition) string {
 	elected := e.elected(tp, model.OfflineUncleanStrategy)
 	switch {
 	case elected == nil:
@@ -248,7 +248,7 @@ func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
 			elected.Leader)
 	}
 	return fmt.Sprintf(": broker %d would become the leader, and records that exist only on %s would be lost",
-		elected.Leader, brokers(p.Leadership.ISR))
+		elected.Leader, nameBrokers(p.Leadership.ISR))
 }
 
 // isImpliedKeyword reports whether keyword is redundant among the keywords that explain why p is
@@ -277,8 +277,8 @@ func (e *explainer) stateReadError(tp model.TopicPartition, p *model.Partition) 
 	return ""
 }
 
-// ofItsPartition adapts a function that needs the finding's partition for use as a Rule.Explain.
-func ofItsPartition(
+// explainByPartition adapts a function that needs the finding's partition for use as a Rule.Explain.
+func explainByPartition(
 	explain func(*explainer, model.TopicPartition, *model.Partition, *model.Cause),
 ) func(*explainer, *model.Finding, *model.Cause) {
 	return func(e *explainer, f *model.Finding, cause *model.Cause) {

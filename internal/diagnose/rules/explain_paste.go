@@ -46,11 +46,11 @@ func (e *explainer) ofPaste() opening {
 		statement.words = "In the pasted topics: " + statement.words
 		return statement
 	case model.ControllerSubject:
-		if e.status().ID < 0 {
+		if e.controllerStatus().ID < 0 {
 			return undecided("The controller is unknown: the paste does not show it")
 		}
-		e.State = string(e.status().Status)
-		return well("The paste names broker %d as the controller", e.status().ID)
+		e.State = string(e.controllerStatus().Status)
+		return well("The paste names broker %d as the controller", e.controllerStatus().ID)
 	}
 	return e.missingFromPaste(s)
 }
@@ -64,7 +64,7 @@ func (e *explainer) missingFromPaste(s model.Subject) opening {
 		statement = undecided("The paste shows no partitions for topic %s", name)
 	}
 
-	if suggestions := e.nearInPaste(s); len(suggestions) > 0 {
+	if suggestions := e.similarNamesInPaste(s); len(suggestions) > 0 {
 		statement.words += "; it includes " + model.Printable(model.FirstOf(suggestions, nearShown, ", "))
 	}
 	return statement
@@ -73,7 +73,7 @@ func (e *explainer) missingFromPaste(s model.Subject) opening {
 // topicOfPaste explains a topic that the paste shows.
 func (e *explainer) topicOfPaste(t *model.Topic) opening {
 	if !e.view.IsQueued(t.Name) {
-		return well("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name).then(and)
+		return well("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name).linkedBy(and)
 	}
 
 	e.State = deletionQueued
@@ -81,7 +81,7 @@ func (e *explainer) topicOfPaste(t *model.Topic) opening {
 		What:     string(DeletionMarked),
 		Subject:  e.pastedDeletionWait(t),
 		Holds:    true,
-		Evidence: []model.Evidence{inPaste("%s is marked for deletion", t.Name)},
+		Evidence: []model.Evidence{pasteEvidence("%s is marked for deletion", t.Name)},
 	}
 	e.Causes = append(e.Causes, cause)
 	return undecided("%s is marked for deletion: %s", t.Name, cause.Subject)
@@ -99,7 +99,7 @@ func hasReplicaOn(t *model.Topic, id int32) bool {
 
 // brokerOfPaste explains whether a broker is up, and which of the pasted partitions are waiting for it.
 func (e *explainer) brokerOfPaste(id int32) opening {
-	load := e.work(id)
+	load := e.workloadOf(id)
 	brokerState := e.view.BrokerStatus(id).State
 	e.State = string(brokerState)
 
@@ -119,7 +119,7 @@ func (e *explainer) brokerOfPaste(id int32) opening {
 		model.Plural(load.hosts, "replica"), load.leads)
 
 	if len(load.offline) > 0 {
-		statement.well = state.No
+		statement.healthy = state.No
 		e.addPastedBrokerCause(id, OfflinePartition, load.offline,
 			"it was the last in-sync replica for %s with no leader: %s")
 	}
@@ -133,12 +133,12 @@ func (e *explainer) brokerOfPaste(id int32) opening {
 // receives the number of partitions and their names.
 func (e *explainer) addPastedBrokerCause(id int32, kind Kind, partitions []model.TopicPartition, format string) {
 	count := model.Plural(len(partitions), "partition")
-	names := model.FirstOf(partitions, numbersShown, ", ")
+	names := model.FirstOf(partitions, maxItemsShown, ", ")
 	e.Causes = append(e.Causes, model.Cause{
 		What:     string(kind),
 		Subject:  fmt.Sprintf(format, count, names),
 		Holds:    true,
-		Evidence: e.someStates(partitions),
-		Resumes:  e.hints(e.lookAt([]int32{id})...),
+		Evidence: e.stateEvidenceOfFirstFew(partitions),
+		Resumes:  e.hints(e.plansForMissingBrokers([]int32{id})...),
 	})
 }

@@ -24,7 +24,7 @@ func (e *explainer) replica(r model.Replica) opening {
 
 	if !slices.Contains(p.Assignment.Replicas, r.Broker) {
 		e.Causes = append(e.Causes, e.notAssignedCause(r, p))
-		return unwell("%s", sentence(e.Causes[0].Subject))
+		return unwell("%s", capitalizeFirst(e.Causes[0].Subject))
 	}
 	if readErr := e.stateReadError(tp, p); readErr != "" {
 		return e.replicaWithUnreadState(r, p, readErr)
@@ -86,11 +86,11 @@ func (e *explainer) replicaOpening(r model.Replica, p *model.Partition) opening 
 	if e.knows(state.ControllerMemory) {
 		e.NotKnown = append(e.NotKnown, "how far it lags behind its leader (only the leader knows)")
 	} else {
-		e.unlessAsked("how far it lags behind its leader, and whether it is in a failed log directory")
+		e.addUnknownUnlessAsked("how far it lags behind its leader, and whether it is in a failed log directory")
 	}
 
 	name := fmt.Sprintf("The %s replica on broker %d", r.TopicPartition, r.Broker)
-	hasBlockingCause := e.held()
+	hasBlockingCause := e.hasBlockingCause()
 	switch {
 	case hasBlockingCause && e.Causes[0].What == NotInISR:
 		return unwell("%s is not in sync: %s", name, e.Causes[0].Subject)
@@ -116,7 +116,7 @@ func (e *explainer) addCauseIfOffline(r model.Replica) {
 // explainOutage returns the cause for a broker's offline replicas, with advice to start the broker
 // again if it is shutting down.
 func (e *explainer) explainOutage(outage string, id int32) model.Cause {
-	cause := e.offline(outage, id)
+	cause := e.outageCause(outage, id)
 	if outage == BrokerShuttingDown {
 		cause.Resumes = e.startAgain(id)
 	}
@@ -179,9 +179,9 @@ func (e *explainer) explainLaggingReplica(r model.Replica, p *model.Partition, c
 // observerEvidence returns evidence pointing to the znode that defines the topic's observer replicas.
 func (e *explainer) observerEvidence(topic string) model.Evidence {
 	if e.topicSettings(topic)[state.PlacementSetting] == "" {
-		return e.at(model.TopicPath(topic), "it lists observers", "")
+		return e.citeZnode(model.TopicPath(topic), "it lists observers", "")
 	}
-	return e.at(model.TopicConfigPath(topic), state.PlacementSetting+" specifies observers", "")
+	return e.citeZnode(model.TopicConfigPath(topic), state.PlacementSetting+" specifies observers", "")
 }
 
 // findInSyncPartition returns an online partition with the given leader and in-sync follower, and

@@ -47,7 +47,7 @@ func (e *explainer) topic(name string) opening {
 	markerFact := e.markerEvidence(name)
 	markerFact.Background = markerFact.Missing && !queuedInMemory
 	if markerFact.Missing && queuedInMemory {
-		markerFact.Says = stillQueued
+		markerFact.Says = stillQueuedText
 	}
 	e.Facts = append(e.Facts, markerFact)
 
@@ -83,24 +83,24 @@ func (e *explainer) addTopicFact(name string) {
 	if t := e.view.Topic(name); t != nil {
 		partitions = t.PartitionCount()
 	}
-	e.addBackground(e.atTopic(name, model.Plural(partitions, "partition"), "there is no such topic"))
+	e.addBackground(e.citeTopic(name, model.Plural(partitions, "partition"), "there is no such topic"))
 }
 
 // brokenTopic explains a topic whose znode can't be decoded, or one of that topic's partitions.
 func (e *explainer) brokenTopic(name, why string) opening {
-	e.Causes = append(e.Causes, e.unparsable(name, why))
-	e.Causes = append(e.Causes, e.blockersIn(name)...)
+	e.Causes = append(e.Causes, e.unparsableTopicCause(name, why))
+	e.Causes = append(e.Causes, e.startupBlockerCauses(name)...)
 	return unwell("Topic %s is broken: %s", name, e.Causes[0].Subject)
 }
 
-// unparsable returns the cause for a topic whose znode can't be decoded for the given reason.
-func (e *explainer) unparsable(name, why string) model.Cause {
+// unparsableTopicCause returns the cause for a topic whose znode can't be decoded for the given reason.
+func (e *explainer) unparsableTopicCause(name, why string) model.Cause {
 	path := model.TopicPath(name)
 	cause := model.Cause{
 		What:     string(TopicZnodeUnparsable),
 		Subject:  "its partitions cannot be read from " + path,
 		Holds:    true,
-		Evidence: []model.Evidence{e.at(path, e.unreadable(path, why), "")},
+		Evidence: []model.Evidence{e.citeZnode(path, e.describeUnreadable(path, why), "")},
 	}
 	if e.hasMalformedID(name) {
 		cause.Subject += ", because its topic_id is malformed"
@@ -114,19 +114,19 @@ func (e *explainer) topicWithStaleMarker(name string) opening {
 
 	// The controller removes the marker last, so it may simply not have got there yet.
 	if f := First(e.Problems, StaleDeleteMarker); f != nil && f.InProgress {
-		return well("Deletion of %s is nearly done", name).then("")
+		return well("Deletion of %s is nearly done", name).linkedBy("")
 	}
 
 	e.Causes = append(e.Causes, e.staleMarkerCause(name))
 	if configPath := model.TopicConfigPath(name); e.lookup(configPath).Exists {
-		e.Facts = append(e.Facts, e.at(configPath, "its config was left behind too", ""))
+		e.Facts = append(e.Facts, e.citeZnode(configPath, "its config was left behind too", ""))
 	}
 
 	// Add whatever keeps the controller from removing the marker.
 	e.addCauses(DeleteMarkerNotRemovable)
 	e.Causes = append(e.Causes, e.markerAccessCauses()...)
 	e.Causes = append(e.Causes, e.controllerCauses()...)
-	return unwell("%s is gone", name).then(but)
+	return unwell("%s is gone", name).linkedBy(but)
 }
 
 func (e *explainer) staleMarkerCause(name string) model.Cause {
@@ -134,7 +134,7 @@ func (e *explainer) staleMarkerCause(name string) model.Cause {
 		What:     string(StaleDeleteMarker),
 		Subject:  "its deletion request was left behind",
 		Holds:    true,
-		Evidence: []model.Evidence{e.markerEvidence(name), e.at(model.TopicPath(name), "", "there is no such topic")},
+		Evidence: []model.Evidence{e.markerEvidence(name), e.citeZnode(model.TopicPath(name), "", "there is no such topic")},
 		Resumes:  e.hints(wait("wait until another topic is deleted; the controller will then drop this request too")),
 	}
 }
@@ -145,7 +145,7 @@ func (e *explainer) topicBeingDeleted(name string) opening {
 	e.addBackground(e.controllerEvidence())
 
 	if why := e.unreadableTopic(name); why != "" {
-		e.Causes = append(e.Causes, e.unparsable(name, why))
+		e.Causes = append(e.Causes, e.unparsableTopicCause(name, why))
 	}
 	blockers := e.deletionBlockers(name)
 	for _, b := range blockers {
@@ -165,11 +165,11 @@ func (e *explainer) topicBeingDeleted(name string) opening {
 		e.addCauses(DeleteMarkerNotRemovable)
 		e.Causes = append(e.Causes, e.markerAccessCauses()...)
 	}
-	e.Causes = append(e.Causes, e.blockersIn(name)...)
+	e.Causes = append(e.Causes, e.startupBlockerCauses(name)...)
 	e.Causes = append(e.Causes, e.controllerCauses()...)
 
 	// If nothing is certain to block the deletion, lead with the brokers that may be delaying it.
-	if !e.held() {
+	if !e.hasBlockingCause() {
 		e.Causes = slices.Concat(e.slowBrokerCauses(name), e.Causes)
 	}
 	e.addIneligibleReasons(name)
@@ -187,9 +187,9 @@ func (e *explainer) addDeletionUnknowns(name string) {
 		e.NotKnown = append(e.NotKnown, "how far the deletion has progressed, "+
 			"and whether a broker failed to delete a replica (only the controller knows)")
 	}
-	e.unlessAsked("which replicas are still on disk, and whether any is in a failed log directory")
+	e.addUnknownUnlessAsked("which replicas are still on disk, and whether any is in a failed log directory")
 
-	observed := inferred.isQueued || inferred.begunIn != 0
+	observed := inferred.isQueued || inferred.startedInEpoch != 0
 	if t := e.view.Topic(name); t != nil && t.Reassigning > 0 && !observed {
 		e.NotKnown = append(e.NotKnown, "whether the controller is waiting for the reassignment "+
 			"(it waits only if it was elected after the deletion was requested)")
@@ -260,11 +260,11 @@ func (e *explainer) deletionOpening(name string) opening {
 	case len(e.znodes.DeletionWaitsFor(name)) > 0:
 		return unwell("Deletion of %s may be stuck: %s", name, e.Causes[0].Subject)
 	case e.State == deletionRunning:
-		return well("Deletion of %s is running: some brokers have not responded yet", name).then(besides)
+		return well("Deletion of %s is running: some brokers have not responded yet", name).linkedBy(besides)
 	case e.view.TopicsWithDeletionStarted.Has(name):
-		return well("Deletion of %s has started, and nothing is blocking it", name).then(besides)
+		return well("Deletion of %s has started, and nothing is blocking it", name).linkedBy(besides)
 	case e.knows(state.ControllerMemory):
-		return well("Deletion of %s is queued, and nothing is blocking it", name).then(besides)
+		return well("Deletion of %s is queued, and nothing is blocking it", name).linkedBy(besides)
 	}
 
 	// The znodes show no blocker, so go by how long the deletion has been waiting.
@@ -275,14 +275,14 @@ func (e *explainer) deletionOpening(name string) opening {
 	case state.InProgress:
 		statement := well("Deletion of %s is in progress", name)
 		if len(e.Causes) == 0 && len(e.Problems) == 1 {
-			return statement.then(and)
+			return statement.linkedBy(and)
 		}
-		return statement.then(besides)
+		return statement.linkedBy(besides)
 	case state.AgeUnknown:
-		return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it", name).then(however)
+		return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it", name).linkedBy(however)
 	}
 	return well("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it. "+
-		"If it takes more than a few seconds, see kstate why controller", name).then(besides)
+		"If it takes more than a few seconds, see kstate why controller", name).linkedBy(besides)
 }
 
 // deletionState returns the Explanation.State for a topic that is being deleted, given the causes found.
@@ -298,7 +298,7 @@ func (e *explainer) deletionState(name string) string {
 		return deletionRefused
 	case deletingReplicas && !brokerSilent:
 		return deletionRunning
-	case e.held():
+	case e.hasBlockingCause():
 		return deletionWaiting
 	}
 	return deletionQueued
@@ -314,7 +314,7 @@ func (e *explainer) deletionDisabledCause(name string) model.Cause {
 		BlockedBy: []string{"config:delete.topic.enable"},
 		Evidence:  []model.Evidence{e.markerEvidence(name)},
 	}
-	if e.flaggedOff() {
+	if e.deletionFlaggedOff() {
 		cause.Subject = model.TopicDeletionFlagPath + " is false"
 		cause.Evidence = append(cause.Evidence, e.deletionFlagEvidence())
 	}
@@ -339,13 +339,13 @@ func (e *explainer) offlineHostCause(name, outage string, id int32) model.Cause 
 	cause.Subject += " and still hosts " + model.Plural(len(partitions), "replica")
 
 	hosted := fmt.Sprintf("broker %d hosts a replica of %s %s",
-		id, partitionsWord(partitions), model.FirstOf(partitions, numbersShown, ","))
-	cause.Evidence = append(cause.Evidence, e.atTopic(name, hosted, ""))
+		id, partitionsWord(partitions), model.FirstOf(partitions, maxItemsShown, ","))
+	cause.Evidence = append(cause.Evidence, e.citeTopic(name, hosted, ""))
 	cause.Evidence = append(cause.Evidence, e.replicaStateEvidence(name, id, partitions)...)
 
 	// Offer cancellation as a fallback. For an internal topic it is no fallback, since nobody means to delete one.
 	if outage == BrokerNotRegistered && !model.IsInternalTopic(name) {
-		cause.Resumes = e.hints(e.cancelDeletion(name).adding(" to keep what is left of it").asRetreat())
+		cause.Resumes = e.hints(e.cancelDeletion(name).withTextAppended(" to keep what is left of it").asRetreat())
 	}
 	return cause
 }
@@ -359,11 +359,11 @@ func (e *explainer) replicaStateEvidence(name string, id int32, partitions []int
 	}
 
 	var evidence []model.Evidence
-	for _, n := range partitions[:min(len(partitions), numbersShown)] {
+	for _, n := range partitions[:min(len(partitions), maxItemsShown)] {
 		replica := model.Replica{TopicPartition: model.TP(name, n), Broker: id}
 		// During a failover, the new controller may not have given the replica a state yet.
 		if replicaState := e.view.ReplicaState(replica); replicaState != model.NoReplicaState {
-			evidence = append(evidence, remembers("replica %s is %s", replica, replicaState))
+			evidence = append(evidence, memoryEvidence("replica %s is %s", replica, replicaState))
 		}
 	}
 	return evidence
@@ -379,7 +379,7 @@ func (e *explainer) blockingReassignmentCause(tp model.TopicPartition) model.Cau
 		Subject:   tp.String() + " is being reassigned",
 		Holds:     true,
 		BlockedBy: []string{"reassignment:" + tp.String()},
-		Evidence:  []model.Evidence{e.atTopic(tp.Topic, changes, "")},
+		Evidence:  []model.Evidence{e.citeTopic(tp.Topic, changes, "")},
 	}
 }
 
@@ -398,7 +398,7 @@ func (e *explainer) ignoredReassignmentCauses(name string, blockers []blocker) (
 		cause := e.blockingReassignmentCause(model.TP(name, n))
 		cause.Holds = false
 		cause.BlockedBy = nil
-		cause.Evidence = append(cause.Evidence, remembers("the deletion is not waiting for the reassignment"))
+		cause.Evidence = append(cause.Evidence, memoryEvidence("the deletion is not waiting for the reassignment"))
 		causes = append(causes, cause)
 	}
 	return causes
@@ -420,7 +420,7 @@ func (e *explainer) missingStateCauses(name string) []model.Cause {
 	return []model.Cause{{
 		What: state.NoStateZnode,
 		Subject: "the state znode was already deleted or never created for " +
-			partitionsWord(partitions) + " " + model.FirstOf(partitions, numbersShown, ","),
+			partitionsWord(partitions) + " " + model.FirstOf(partitions, maxItemsShown, ","),
 		Evidence: []model.Evidence{e.stateEvidence(model.TP(name, partitions[0]))},
 	}}
 }
@@ -442,7 +442,7 @@ func (e *explainer) logDirNotificationCauses(name string) []model.Cause {
 			continue
 		}
 		text := fmt.Sprintf("broker %d reported a failed log directory, which may hold one of the topic's replicas", id)
-		znode := e.at(notification.path, fmt.Sprintf("an unread notification from broker %d", id), "")
+		znode := e.citeZnode(notification.path, fmt.Sprintf("an unread notification from broker %d", id), "")
 		causes = append(causes, model.Cause{
 			What:     string(LogDirFailureNotified),
 			Subject:  text,

@@ -23,11 +23,11 @@ func (e *explainer) topicHealth(name string) opening {
 	recreationHint := e.addCreationTime(name)
 
 	// The user may have tried to delete the topic, so show anything that would have stopped the request.
-	if e.flaggedOff() {
+	if e.deletionFlaggedOff() {
 		e.Facts = append(e.Facts, e.deletionFlagEvidence())
 	}
 	for _, cause := range e.markerAccessCauses() {
-		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, cause.Subject+"; "+cause.Evidence[0].Says, ""))
+		e.Facts = append(e.Facts, e.citeZnode(model.DeleteTopicsPath, cause.Subject+"; "+cause.Evidence[0].Says, ""))
 	}
 
 	if why := e.unreadableTopic(name); why != "" {
@@ -43,7 +43,7 @@ func (e *explainer) topicHealth(name string) opening {
 			What: TopicMarkedIneligible,
 			Subject: "it cannot be deleted right away: " +
 				"the controller still remembers failing to delete an earlier topic with this name",
-			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)},
+			Evidence: []model.Evidence{memoryEvidence("%s is in topicsIneligibleForDeletion", name)},
 			Resumes:  e.hints(moveController()),
 		})
 	}
@@ -78,7 +78,7 @@ func (e *explainer) topicAvailability(name string) opening {
 	}
 
 	statement := well("%s has a leader for every partition", name)
-	statement.flawless = name + " is healthy"
+	statement.wordsIfFlawless = name + " is healthy"
 	return statement
 }
 
@@ -104,7 +104,7 @@ func (e *explainer) offlineProblem() partitionProblem {
 		formatMixed: "%s are offline",
 		reason:      e.offlinePartitionReason,
 		explain: func(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
-			*cause = e.explainNotOnline(tp, p, e.rootWord(tp))
+			*cause = e.explainNotOnline(tp, p, e.rootKeyword(tp))
 		},
 	}
 }
@@ -112,9 +112,9 @@ func (e *explainer) offlineProblem() partitionProblem {
 // offlinePartitionReason describes the most fundamental reason why a partition is offline.
 func (e *explainer) offlinePartitionReason(tp model.TopicPartition, p *model.Partition) string {
 	if e.knownByState() {
-		return e.leaderless(tp, p).Subject
+		return e.leaderlessCause(tp, p).Subject
 	}
-	keyword := e.rootWord(tp)
+	keyword := e.rootKeyword(tp)
 	return e.withOutages(keyword, e.whyNotOnline(tp, p, keyword), tp, p)
 }
 
@@ -154,9 +154,9 @@ func (e *explainer) underReplicatedReason(tp model.TopicPartition, p *model.Part
 	return clause
 }
 
-// isOutageOfTopic reports whether the cause says that some of a topic's partitions are under-replicated or
+// isTopicReplicationCause reports whether the cause says that some of a topic's partitions are under-replicated or
 // rejecting writes. Such a cause names the topic, so its text can replace the explanation's opening statement.
-func isOutageOfTopic(cause *model.Cause) bool {
+func isTopicReplicationCause(cause *model.Cause) bool {
 	kind := Kind(cause.What)
 	return cause.Partitions != nil && (kind == UnderMinISR || kind == UnderReplicated)
 }
@@ -195,7 +195,7 @@ func (e *explainer) partitionCauses(findings []*model.Finding) []model.Cause {
 
 	// If all the findings are due to the same dead broker, name it as the blocker.
 	root := first.Because
-	rootIsDeadBroker := slices.ContainsFunc(e.downBrokers(), func(id int32) bool { return because(id) == root })
+	rootIsDeadBroker := slices.ContainsFunc(e.downBrokers(), func(id int32) bool { return downBrokerRoot(id) == root })
 	hasOtherRoot := func(f *model.Finding) bool { return f.Because != root }
 	if rootIsDeadBroker && !e.knownByState() && !slices.ContainsFunc(findings, hasOtherRoot) {
 		cause.BlockedBy = []string{root}
@@ -207,7 +207,7 @@ func (e *explainer) partitionCauses(findings []*model.Finding) []model.Cause {
 // acks=all writes.
 func (e *explainer) allUnderMinISR(t *model.Topic, numbers []int32) bool {
 	for _, n := range numbers {
-		if e.obstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync {
+		if e.writeObstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync {
 			return false
 		}
 	}
@@ -232,7 +232,7 @@ func (e *explainer) causesByReason(t *model.Topic, numbers []int32, problem part
 	}
 	for _, g := range groups[:shown] {
 		cause := e.causeOfPartitions(t, g.numbers, problem)
-		format := byNumber(g.numbers, problem.formatOne, problem.formatMany)
+		format := singularOrPlural(g.numbers, problem.formatOne, problem.formatMany)
 		cause.Subject = fmt.Sprintf(format, topicPartitionsPhrase(t, g.numbers), g.reason)
 		causes = append(causes, cause)
 	}
@@ -305,7 +305,7 @@ func topicPartitionsPhrase(t *model.Topic, numbers []int32) string {
 	if len(numbers) == t.PartitionCount() {
 		return phrase
 	}
-	return phrase + " (" + model.FirstOf(numbers, numbersShown, ",") + ")"
+	return phrase + " (" + model.FirstOf(numbers, maxItemsShown, ",") + ")"
 }
 
 // recentTopicAge is the age up to which a topic's creation may be news to the user.
@@ -328,10 +328,10 @@ func (e *explainer) addCreationTime(name string) (recreationHint string) {
 	created := "created " + time.UnixMilli(createdMillis).Format(time.DateTime)
 	age, ageKnown := e.znodes.Age(createdMillis)
 	if !ageKnown || age > recentTopicAge {
-		e.addBackground(e.at(path, created+"; if you deleted it before that, "+e.whoRecreates(), ""))
+		e.addBackground(e.citeZnode(path, created+"; if you deleted it before that, "+e.whoRecreates(), ""))
 		return ""
 	}
-	e.addBackground(e.at(path, created, ""))
+	e.addBackground(e.citeZnode(path, created, ""))
 	return fmt.Sprintf(". It was created %s ago. If you deleted it before that, %s",
 		age.Round(time.Second), e.whoRecreates())
 }
@@ -339,7 +339,7 @@ func (e *explainer) addCreationTime(name string) (recreationHint string) {
 // whoRecreates returns a clause that says what probably recreated a deleted topic and how to
 // prevent that, depending on auto.create.topics.enable.
 func (e *explainer) whoRecreates() string {
-	autoCreate, known := e.given().Switch(config.AutoCreateTopics)
+	autoCreate, known := e.brokerConfigs().Switch(config.AutoCreateTopics)
 	switch {
 	case !known:
 		return "it was recreated. With " + config.AutoCreateTopics +

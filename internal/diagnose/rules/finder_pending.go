@@ -78,23 +78,23 @@ func (r *finder) requestPaths(f *model.Finding) []string {
 	return nil
 }
 
-// checkStuck adds a finding if the controller has stopped processing its work.
-func checkStuck(r *finder) {
+// findControllerNotDraining adds a finding if the controller has stopped processing its work.
+func findControllerNotDraining(r *finder) {
 	if r.controllerTrouble() != ControllerNotDraining {
 		return
 	}
-	id := r.status().ID
+	id := r.controllerStatus().ID
 	f := r.add(ofBroker(id), "the controller, broker %d, has stopped working", id)
-	r.addUndone(f, r.tasks(state.Stuck))
+	r.addUnfinishedTasks(f, r.tasks(state.Stuck))
 }
 
-// addUndone appends the controller's unfinished tasks to f's text and sets f.Since from the task
+// addUnfinishedTasks appends the controller's unfinished tasks to f's text and sets f.Since from the task
 // that has been idle longest.
-func (r *finder) addUndone(f *model.Finding, tasks []state.Task) {
+func (r *finder) addUnfinishedTasks(f *model.Finding, tasks []state.Task) {
 	if len(tasks) == 0 {
 		return
 	}
-	detailed(f, ": it %s", state.Undone(tasks))
+	appendDetails(f, ": it %s", state.Undone(tasks))
 
 	longest := slices.MaxFunc(tasks, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
 	f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
@@ -120,7 +120,7 @@ func (r *finder) markOverdue(f *model.Finding, task state.Task) {
 	if hasDetails {
 		f.Text += "; " + r.whyOverdue(task)
 	} else {
-		detailed(f, ": %s", r.whyOverdue(task))
+		appendDetails(f, ": %s", r.whyOverdue(task))
 	}
 }
 
@@ -128,6 +128,6 @@ func (r *finder) markOverdue(f *model.Finding, task state.Task) {
 func (r *finder) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
 	if progress := r.Progress(tp, followers); progress != nil {
 		f.Reported = &model.Reported{CopyProgress: progress}
-		detailed(f, ": %s", progress)
+		appendDetails(f, ": %s", progress)
 	}
 }

@@ -22,7 +22,7 @@ func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *model.Fin
 		Waits: &model.Blockers{
 			Brokers: brokerIDs,
 			Other:   model.FirstOf(others, 1, ""),
-			Doubted: first.doubted,
+			Doubted: first.uncertain,
 		},
 	}
 
@@ -32,8 +32,8 @@ func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *model.Fin
 		return r.add(f, "%s will not be deleted: %s is false", topic, setting)
 	case first.isStall():
 		added := r.add(f, "the deletion of %s is stuck", topic)
-		return detailed(added, ": %s", first.stallText())
-	case first.doubted:
+		return appendDetails(added, ": %s", first.stallText())
+	case first.uncertain:
 		return r.add(f, "the deletion of %s is probably waiting for %s", topic, r.blockersText(blockers))
 	}
 	return r.add(f, "the deletion of %s is waiting for %s", topic, r.blockersText(blockers))
@@ -44,7 +44,7 @@ func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *model.Fin
 func (b blocker) root() string {
 	switch b.kind {
 	case downHost:
-		return because(b.broker)
+		return downBrokerRoot(b.broker)
 	case failedHostDir:
 		return logDirRoot(b.broker)
 	case unreachableHost:
@@ -74,9 +74,9 @@ func (b blocker) stallText() string {
 func (c *knownCluster) blockersText(blockers []blocker) string {
 	brokerIDs, phrases := c.splitBlockers(blockers)
 	if brokerIDs != nil {
-		phrases = slices.Insert(phrases, 0, state.NameFirstBrokers(brokerIDs, numbersShown))
+		phrases = slices.Insert(phrases, 0, state.NameFirstBrokers(brokerIDs, maxItemsShown))
 	}
-	return model.FirstOf(phrases, numbersShown, ", ")
+	return model.FirstOf(phrases, maxItemsShown, ", ")
 }
 
 // splitBlockers divides a deletion's blockers into two groups. It returns the IDs of the
@@ -99,7 +99,7 @@ func (c *knownCluster) splitBlockers(blockers []blocker) (brokerIDs []int32, oth
 		case failedReplica, unconfirmedReplica:
 			// If the replica's broker has already been named, the replica adds nothing.
 			if !mentioned[b.broker] {
-				others = append(others, heldByWords[model.ReplicaDeletionFailed])
+				others = append(others, ineligibleReasonText[model.ReplicaDeletionFailed])
 			}
 		case unseenResponse:
 			others = append(others, "a broker's response (probably)")

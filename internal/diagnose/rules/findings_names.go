@@ -78,7 +78,7 @@ func topicsOf(list []model.TopicPartition) []string {
 	for _, tp := range list {
 		topics[tp.Topic] = true
 	}
-	return sorted(topics)
+	return sortedKeys(topics)
 }
 
 func partitionNames(list []model.TopicPartition) []string {
@@ -89,16 +89,16 @@ func partitionNames(list []model.TopicPartition) []string {
 	return names
 }
 
-// naming returns the Finding.Reported value for a finding about the given partitions.
-func naming(list []model.TopicPartition) *model.Reported {
+// reportedPartitions returns the Finding.Reported value for a finding about the given partitions.
+func reportedPartitions(list []model.TopicPartition) *model.Reported {
 	return &model.Reported{Partitions: partitionNames(list)}
 }
 
 // Examples lists the given partitions by name, or summarizes them by topic if there are more than
-// numbersShown.
+// maxItemsShown.
 func Examples(list []model.TopicPartition) string {
-	if len(list) <= numbersShown {
-		return model.FirstOf(list, numbersShown, ", ")
+	if len(list) <= maxItemsShown {
+		return model.FirstOf(list, maxItemsShown, ", ")
 	}
 	return countByTopic(list, FewLines)
 }

@@ -32,7 +32,7 @@ func asOneOutage(report []*paragraph) []*paragraph {
 	first := slices.IndexFunc(report, (*paragraph).isAboutDeadBroker)
 	cause := *report[first].cause
 	cause.Text = fmt.Sprintf("%d brokers are down", len(deadBrokers))
-	detailed(&cause, ": %s", model.FirstOf(deadBrokers, len(deadBrokers), ", "))
+	appendDetails(&cause, ": %s", model.FirstOf(deadBrokers, len(deadBrokers), ", "))
 	merged := &paragraph{
 		severity:    report[first].severity,
 		cause:       &cause,
@@ -70,7 +70,7 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 	for stages := range slices.Chunk(joinable, stagesPerLine) {
 		var groups []string
 		for _, stage := range stages {
-			groups = append(groups, brokers(stage.Brokers))
+			groups = append(groups, nameBrokers(stage.Brokers))
 		}
 		text := "start " + strings.Join(groups, ", then ") + ", waiting for each group to come up"
 		joined = append(joined, model.Action{Do: text})

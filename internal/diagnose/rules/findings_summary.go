@@ -22,7 +22,7 @@ const (
 func Summary(list []model.Finding, minSeverity model.Severity) (text string, omitted int) {
 	deadBrokers, groups := groupForSummary(list, minSeverity)
 	if len(deadBrokers) > 0 {
-		text = state.NameFirstBrokers(deadBrokers, brokersInSummary) + " " + is(len(deadBrokers)) + " down"
+		text = state.NameFirstBrokers(deadBrokers, brokersInSummary) + " " + isOrAre(len(deadBrokers)) + " down"
 	}
 
 	for i, group := range groups {

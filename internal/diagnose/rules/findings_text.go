@@ -225,7 +225,7 @@ func printAuditFooter(out *term.Printer, s *state.Cluster, noFindings bool) {
 		out.Line()
 	case !askedBrokers && len(s.View().Brokers()) > 0:
 		out.Line()
-		out.Line(term.Faint.Of(sentence(state.WhyNotAsked(s.View())) + "."))
+		out.Line(term.Faint.Of(capitalizeFirst(state.WhyNotAsked(s.View())) + "."))
 	}
 
 	for _, unknown := range s.NotKnown() {
@@ -280,8 +280,8 @@ func (p *paragraph) remedyNotes(chosen *choice, w *model.RemedyWriter) (notes []
 	switch {
 	case chosen.justAbove:
 		addText(term.Faint, model.SeeAbove)
-	case chosen.sameAs != nil:
-		addText(term.Faint, "(see the remedy above for: "+chosen.sameAs.headline()+")")
+	case chosen.shownEarlierIn != nil:
+		addText(term.Faint, "(see the remedy above for: "+chosen.shownEarlierIn.headline()+")")
 	}
 
 	for i := range chosen.needed {
@@ -304,12 +304,12 @@ func (p *paragraph) remedyNotes(chosen *choice, w *model.RemedyWriter) (notes []
 		if w.Whole || *p.cause.Broker == lastStaticID {
 			addRemedy(retirement.Label(), retirement)
 		} else {
-			addText(term.Plain, sentence(briefRetirement(retirement, *p.cause.Broker)))
+			addText(term.Plain, capitalizeFirst(briefRetirement(retirement, *p.cause.Broker)))
 		}
 	}
 
-	if chosen.more > 0 {
-		addText(term.Faint, fmt.Sprintf("(see --json for the remedies for %d more)", chosen.more))
+	if chosen.uncoveredCount > 0 {
+		addText(term.Faint, fmt.Sprintf("(see --json for the remedies for %d more)", chosen.uncoveredCount))
 	}
 	if notes == nil && p.severity != model.SeverityInfo {
 		askWhy := seeWhy(p.first().About()).Remedy(Target{})
@@ -465,7 +465,7 @@ func subjectOf(f *model.Finding) string {
 	case f.Broker != nil:
 		return strconv.Itoa(int(*f.Broker))
 	case len(f.Topics) > 0:
-		return model.FirstOf(f.Topics, numbersShown, " and ")
+		return model.FirstOf(f.Topics, maxItemsShown, " and ")
 	}
 	return cmp.Or(f.Path, f.Endpoint)
 }

@@ -40,7 +40,7 @@ type knownCluster struct {
 	minISR *state.MinISR
 
 	// The cluster as a whole.
-	kept              func() *keptZnodes
+	indexedZnodes     func() *znodeIndex
 	clusterFindings   func() []model.Finding
 	controllerTrouble func() Kind
 	protocol          func() model.InterBrokerProtocol
@@ -55,11 +55,11 @@ type knownCluster struct {
 	halfDeleted       func() map[string]state.Verdict
 
 	// Leaders and elections.
-	failing            func() (model.TopicPartition, error)
-	electing           func() map[model.TopicPartition]bool
-	skew               func() leaders.Skew
-	electionSkews      func() bool // a preferred election would make leadership clearly less even
-	concentratedTopics func() map[string]bool
+	electionFailure     func() (model.TopicPartition, error)
+	electionsRequested  func() map[model.TopicPartition]bool
+	skew                func() leaders.Skew
+	electionWorsensSkew func() bool // a preferred election would make leadership clearly less even
+	concentratedTopics  func() map[string]bool
 
 	// Replication and reassignments.
 	replication      func() *replicationSummary
@@ -75,7 +75,7 @@ type knownCluster struct {
 
 	// Caches that are filled one entry at a time.
 	findingKeys       map[Kind]map[string]bool // see Reached
-	assignmentDiffers map[string]bool          // by topic; see atTopic
+	assignmentDiffers map[string]bool          // by topic; see citeTopic
 	lastSettings      decodedTopicSettings     // see topicSettings
 }
 
@@ -115,7 +115,7 @@ type Facts struct {
 func (c *knownCluster) prepare() {
 	c.minISR = c.settings.MinISR()
 
-	c.kept = sync.OnceValue(c.indexZnodes)
+	c.indexedZnodes = sync.OnceValue(c.indexZnodes)
 	c.clusterFindings = sync.OnceValue(c.runClusterRules)
 	c.controllerTrouble = sync.OnceValue(c.classifyController)
 	c.protocol = sync.OnceValue(c.parseProtocol)
@@ -128,10 +128,10 @@ func (c *knownCluster) prepare() {
 	c.usualReplicas = sync.OnceValue(c.countUsualReplicas)
 	c.halfDeleted = sync.OnceValue(c.findHalfDeleted)
 
-	c.failing = sync.OnceValues(c.failingElection)
-	c.electing = sync.OnceValue(c.findElecting)
+	c.electionFailure = sync.OnceValues(c.failingElection)
+	c.electionsRequested = sync.OnceValue(c.findElecting)
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
-	c.electionSkews = sync.OnceValue(func() bool { return leaders.PreferredIsLessEven(c.view) })
+	c.electionWorsensSkew = sync.OnceValue(func() bool { return leaders.PreferredIsLessEven(c.view) })
 	c.concentratedTopics = sync.OnceValue(c.findConcentratedTopics)
 
 	c.replication = sync.OnceValue(c.measureReplication)
@@ -165,23 +165,23 @@ func (c *knownCluster) topicSettings(topic string) map[string]string {
 	return last.values
 }
 
-// sorted returns the keys of m in ascending order.
-func sorted[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
+// sortedKeys returns the keys of m in ascending order.
+func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
 
-// is returns the form of "to be" that agrees with a subject of n items.
-func is(n int) string {
+// isOrAre returns the form of "to be" that agrees with a subject of n items.
+func isOrAre(n int) string {
 	if n == 1 {
 		return "is"
 	}
 	return "are"
 }
 
-// sentence capitalizes the first letter of the given text. The text must not begin with a
+// capitalizeFirst capitalizes the first letter of the given text. The text must not begin with a
 // case-sensitive name.
-func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+func capitalizeFirst(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
-// brokers returns a phrase that names the given brokers, such as "broker 2".
-func brokers(ids []int32) string { return state.NameBrokers(ids) }
+// nameBrokers returns a phrase that names the given brokers, such as "broker 2".
+func nameBrokers(ids []int32) string { return state.NameBrokers(ids) }
 
-// numbersShown is the most items that a message lists before it abbreviates the rest.
-const numbersShown = 12
+// maxItemsShown is the most items that a message lists before it abbreviates the rest.
+const maxItemsShown = 12

@@ -11,11 +11,11 @@ import (
 // says (c.view and c.znodes). A broker is "stale" if its metadata differs from the znodes, and a
 // partition is "disputed" if every broker's metadata does.
 
-// ignoredByAll returns the IDs of the responding brokers if none of them has heard from the
+// brokersIfAllIgnoreController returns the IDs of the responding brokers if none of them has heard from the
 // controller. Otherwise it returns nil. At least two must name another controller, unless the
 // controller itself does. A broker that has heard nothing since it started names no controller, so
 // it is included but not counted.
-func (c *knownCluster) ignoredByAll() (ids []int32) {
+func (c *knownCluster) brokersIfAllIgnoreController() (ids []int32) {
 	var namingAnother []int32
 	for _, id := range c.answers().IDs() {
 		_, namesAnother := c.znodes.OtherController(id)
@@ -31,7 +31,7 @@ func (c *knownCluster) ignoredByAll() (ids []int32) {
 	}
 
 	// A single broker that names another controller may simply be cut off.
-	if len(namingAnother) < 2 && !slices.Contains(namingAnother, c.status().ID) {
+	if len(namingAnother) < 2 && !slices.Contains(namingAnother, c.controllerStatus().ID) {
 		return nil
 	}
 	return ids
@@ -56,12 +56,12 @@ func (c *knownCluster) knowsNoPartition(id int32) bool {
 // over. It also returns false for the controller, whose successor would need new connections to all
 // brokers.
 func (c *knownCluster) othersCanTakeOver(id int32) bool {
-	if id == c.status().ID {
+	if id == c.controllerStatus().ID {
 		return false
 	}
 
 	successors := map[int32]bool{}
-	for _, p := range neededPartitions(c.view) {
+	for _, p := range partitionsNotBeingDeleted(c.view) {
 		if p.IsOnline() && slices.Contains(p.ISR(), id) {
 			for _, member := range p.ISR() {
 				successors[member] = true
@@ -70,18 +70,18 @@ func (c *knownCluster) othersCanTakeOver(id int32) bool {
 	}
 	delete(successors, id)
 
-	return len(successors) > 0 && !slices.ContainsFunc(sorted(successors), c.znodes.IsStale)
+	return len(successors) > 0 && !slices.ContainsFunc(sortedKeys(successors), c.znodes.IsStale)
 }
 
 // staleReportedUnder returns the ID of the broker under which the given broker's stale metadata is
 // reported. This is normally the same broker. However, if all brokers disagree with ZooKeeper about
 // the controller, a single broker's finding covers them all.
 func (c *knownCluster) staleReportedUnder(id int32) int32 {
-	group := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
+	group := slices.DeleteFunc(c.brokersIfAllIgnoreController(), func(id int32) bool { return !c.isStale(id) })
 	if !slices.Contains(group, id) {
 		return id
 	}
-	if controller := c.status().ID; slices.Contains(group, controller) {
+	if controller := c.controllerStatus().ID; slices.Contains(group, controller) {
 		return controller
 	}
 	return group[0]
@@ -107,7 +107,7 @@ const (
 func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refusalReason, cause model.Cause) {
 	tp := refusal.TopicPartition()
 	log, hasLog := c.answers().Log(id, tp)
-	cause.Evidence = []model.Evidence{says(id, "a consumer of %s gets %s", tp, refusal.Code)}
+	cause.Evidence = []model.Evidence{brokerSays(id, "a consumer of %s gets %s", tp, refusal.Code)}
 
 	switch {
 	case c.znodes.IsStale(id):
@@ -155,8 +155,8 @@ func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.ReportedPartiti
 	return &disputes[i]
 }
 
-// anyAnswering returns the first broker that responded or, if none did, the first one queried.
-func (c *knownCluster) anyAnswering() int32 {
+// firstResponder returns the first broker that responded or, if none did, the first one queried.
+func (c *knownCluster) firstResponder() int32 {
 	ids := c.answers().IDs()
 	for _, id := range ids {
 		if c.answers().Brokers[id].Contact == state.Answered {
@@ -229,9 +229,9 @@ func (c *knownCluster) missingTopics() []string {
 // isZombie reports whether a broker responded although it isn't registered.
 func (c *knownCluster) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
 
-// absence returns a phrase for the state of brokers that have no usable registration, such as
+// describeAbsence returns a phrase for the state of brokers that have no usable registration, such as
 // "down" or "not registered".
-func (c *knownCluster) absence(ids ...int32) string {
+func (c *knownCluster) describeAbsence(ids ...int32) string {
 	if slices.ContainsFunc(ids, c.runsUnregistered) {
 		return "not registered"
 	}

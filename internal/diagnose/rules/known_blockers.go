@@ -52,8 +52,8 @@ type blocker struct {
 	partition model.TopicPartition
 	reason    model.IneligibleReason // for leftoverMark
 
-	remembered bool // only the controller's in-memory state shows it, so a copy of the znodes lacks it
-	doubted    bool // it may no longer apply, for example if the broker responded before it died
+	onlyInMemory bool // only the controller's in-memory state shows it, so a copy of the znodes lacks it
+	uncertain    bool // it may no longer apply, for example if the broker responded before it died
 }
 
 // isStall reports whether b is a kind of blocker that can be detected only while the controller is idle.
@@ -145,7 +145,7 @@ type topicBlockers struct {
 
 	// These carry information over to the next frame.
 	topic          *model.Topic // the immutable version of the topic that list was computed from
-	begunIn        int32        // the epoch of the controller that was seen to begin the deletion, or 0
+	startedInEpoch int32        // the epoch of the controller that was seen to begin the deletion, or 0
 	awaitedBrokers []int32      // the dead brokers for which that controller was seen to wait
 }
 
@@ -177,8 +177,8 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 		if _, isTracked := byTopic[topic]; isTracked {
 			continue
 		}
-		if previous.begunIn == f.Controller.Epoch && memory.IsQueued(topic) && memory.KnowsTopic(topic) {
-			byTopic[topic] = topicBlockers{list: c.blockersOnceBegun(topic, f.Now), begunIn: previous.begunIn}
+		if previous.startedInEpoch == f.Controller.Epoch && memory.IsQueued(topic) && memory.KnowsTopic(topic) {
+			byTopic[topic] = topicBlockers{list: c.blockersOnceBegun(topic, f.Now), startedInEpoch: previous.startedInEpoch}
 		}
 	}
 	return byTopic
@@ -199,7 +199,7 @@ func (c *knownCluster) blockersInFrame(
 		current.list = inDoubt(current.list)
 	}
 	if m.TopicsWithDeletionStarted.Has(topic) {
-		current.begunIn = f.Controller.Epoch
+		current.startedInEpoch = f.Controller.Epoch
 	}
 	if isObserver {
 		c.keepAwaitedBrokers(&current, previous)
@@ -227,22 +227,22 @@ func (c *knownCluster) blockersInFrame(
 // them. If somebody takes the brokers out of the lists, the deletion therefore stays blocked. Kafka
 // retries only after a broker's return, a reassignment or a failover.
 func (c *knownCluster) keepAwaitedBrokers(current *topicBlockers, previous topicBlockers) {
-	if current.begunIn == 0 || current.topic == nil || current.topic.Reassigning > 0 {
+	if current.startedInEpoch == 0 || current.topic == nil || current.topic.Reassigning > 0 {
 		return
 	}
 
-	if previous.begunIn == current.begunIn {
+	if previous.startedInEpoch == current.startedInEpoch {
 		current.awaitedBrokers = c.downOf(previous.awaitedBrokers)
 	}
 	for _, b := range current.list {
-		if b.kind == downHost && !b.doubted && !slices.Contains(current.awaitedBrokers, b.broker) {
+		if b.kind == downHost && !b.uncertain && !slices.Contains(current.awaitedBrokers, b.broker) {
 			current.awaitedBrokers = append(current.awaitedBrokers, b.broker)
 		}
 	}
 
 	hasOtherCause := slices.ContainsFunc(current.list, func(b blocker) bool { return b.kind != failedEvent })
 	if len(current.awaitedBrokers) > 0 && !hasOtherCause {
-		current.list = []blocker{{kind: leftoverMark, reason: model.OfflineReplicas, remembered: true}}
+		current.list = []blocker{{kind: leftoverMark, reason: model.OfflineReplicas, onlyInMemory: true}}
 	}
 }
 
@@ -254,11 +254,11 @@ func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	onlyReassignments := len(inZnodes) > 0 && len(list) == 0
 
 	// state.Backlog considers such a deletion blocked and so never reports it as overdue. Report it here.
-	request, _ := c.data(model.DeleteTopicPath(topic))
+	request, _ := c.readZnode(model.DeleteTopicPath(topic))
 	requestedAt := request.Stat.Ctime
 	isOld := requestedAt > 0 && now-requestedAt > state.DefaultTimeouts.StuckAfter.Milliseconds()
 	if onlyReassignments && isOld {
-		return []blocker{{kind: unseenResponse, remembered: true}}
+		return []blocker{{kind: unseenResponse, onlyInMemory: true}}
 	}
 	return inDoubt(list)
 }
@@ -267,7 +267,7 @@ func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 // observing the controller and can't prove that the blockers still apply.
 func inDoubt(list []blocker) []blocker {
 	for i := range list {
-		list[i].doubted = true
+		list[i].uncertain = true
 	}
 	return list
 }
@@ -386,10 +386,10 @@ func (c *knownCluster) blockersInMemory(m *deletionMemory, topic string) []block
 	if len(found) == 0 && m.isIdle && !hostIsBack && t != nil {
 		switch {
 		case isHalted:
-			found[blocker{kind: leftoverMark, reason: m.IneligibleReason(topic), remembered: true}] = true
+			found[blocker{kind: leftoverMark, reason: m.IneligibleReason(topic), onlyInMemory: true}] = true
 		case m.TopicsWithDeletionStarted.Has(topic) && t.ReplicaCounts[model.ReplicaDeletionStarted] == 0:
 			// No response is pending, and Kafka schedules no retry.
-			found[blocker{kind: failedEvent, remembered: true}] = true
+			found[blocker{kind: failedEvent, onlyInMemory: true}] = true
 		}
 	}
 	return slices.SortedFunc(maps.Keys(found), blocker.compare)
@@ -406,7 +406,7 @@ func (c *knownCluster) blockersOfReplica(m *deletionMemory, tp model.TopicPartit
 
 	var list []blocker
 	if r.DeletionError != model.ErrNone {
-		list = append(list, blocker{kind: failedReplica, broker: id, partition: tp, remembered: true})
+		list = append(list, blocker{kind: failedReplica, broker: id, partition: tp, onlyInMemory: true})
 	}
 
 	channel := m.channelTo(id)
@@ -416,15 +416,15 @@ func (c *knownCluster) blockersOfReplica(m *deletionMemory, tp model.TopicPartit
 	case !c.view.IsLiveOrShuttingDown(id) && c.view.ShowsWhoIsDown():
 		return append(list, blocker{kind: downHost, broker: id})
 	case r.OfflineDir || c.view.OnOfflineDir(id, tp):
-		return append(list, blocker{kind: failedHostDir, broker: id, remembered: !c.view.OnOfflineDir(id, tp)})
+		return append(list, blocker{kind: failedHostDir, broker: id, onlyInMemory: !c.view.OnOfflineDir(id, tp)})
 	case !awaitsResponse && slices.Contains(m.ShuttingDown(), id):
-		return append(list, blocker{kind: stoppingHost, broker: id, remembered: true})
+		return append(list, blocker{kind: stoppingHost, broker: id, onlyInMemory: true})
 	case awaitsResponse && channel.Silent(m.now) > 0:
-		return append(list, blocker{kind: silentHost, broker: id, remembered: true})
+		return append(list, blocker{kind: silentHost, broker: id, onlyInMemory: true})
 	case awaitsResponse && nothingInFlight:
-		return append(list, blocker{kind: unconfirmedReplica, broker: id, partition: tp, remembered: true})
+		return append(list, blocker{kind: unconfirmedReplica, broker: id, partition: tp, onlyInMemory: true})
 	case staysOnline && c.isKnownToBeAbsent(model.TopicPartitionStatePath(tp)):
-		return append(list, blocker{kind: missingState, partition: tp, remembered: true})
+		return append(list, blocker{kind: missingState, partition: tp, onlyInMemory: true})
 	}
 	return list
 }

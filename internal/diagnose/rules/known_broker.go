@@ -9,27 +9,27 @@ import (
 	"kstate/model"
 )
 
-// work summarizes one broker's replicas and the operations that depend on the broker, across all topics.
-type work struct {
+// brokerWorkload summarizes one broker's replicas and the operations that depend on the broker, across all topics.
+type brokerWorkload struct {
 	// The numbers of partitions in which the broker has each role.
-	hosts    int // it has a replica
-	leads    int
-	inSync   int // it is in the ISR together with other brokers
-	alone    int // it is the only member of the ISR
-	observes int // it has an observer replica
+	hosts      int // it has a replica
+	leads      int
+	inSync     int // it is in the ISR together with other brokers
+	aloneInISR int // it is the only member of the ISR
+	observes   int // it has an observer replica
 
 	uncounted uncounted // what these numbers miss because znodes can't be read
 
 	// The things that are waiting for the broker.
-	waiting []string               // topics that are being deleted
-	moves   []model.TopicPartition // reassignments in which it is a target that isn't in sync yet
-	offline []model.TopicPartition // unavailable partitions that it could lead
-	lagging []model.TopicPartition // available partitions on which it is out of sync
+	blockedDeletions []string               // topics that are being deleted
+	moves            []model.TopicPartition // reassignments in which it is a target that isn't in sync yet
+	offline          []model.TopicPartition // unavailable partitions that it could lead
+	lagging          []model.TopicPartition // available partitions on which it is out of sync
 }
 
-// work returns the summary for a broker. It examines every partition in the cluster.
-func (c *knownCluster) work(id int32) work {
-	var w work
+// workloadOf returns the summary for a broker. It examines every partition in the cluster.
+func (c *knownCluster) workloadOf(id int32) brokerWorkload {
+	var w brokerWorkload
 	for t := range c.view.Topics() {
 		w.uncounted.addTopic(c, t)
 		beingDeleted := c.view.IsQueued(t.Name)
@@ -45,25 +45,25 @@ func (c *knownCluster) work(id int32) work {
 
 			hostsTopic = true
 			w.hosts++
-			stateUnknown := w.uncounted.addState(p)
+			stateUnknown := w.uncounted.addIfUnreadable(p)
 			if !stateUnknown {
 				w.addReplica(model.TP(t.Name, n), p, id, beingDeleted)
 			}
 		}
 
 		if hostsTopic && beingDeleted && c.deleteEnabled() && c.blocksDeletion(t.Name, id) {
-			w.waiting = append(w.waiting, t.Name)
+			w.blockedDeletions = append(w.blockedDeletions, t.Name)
 		}
 	}
 	return w
 }
 
 // addReplica records the role and the health of broker id's replica of p.
-func (w *work) addReplica(tp model.TopicPartition, p *model.Partition, id int32, beingDeleted bool) {
+func (w *brokerWorkload) addReplica(tp model.TopicPartition, p *model.Partition, id int32, beingDeleted bool) {
 	inISR := p.Leadership != nil && slices.Contains(p.Leadership.ISR, id)
 	switch {
 	case inISR && len(p.Leadership.ISR) == 1:
-		w.alone++
+		w.aloneInISR++
 	case inISR:
 		w.inSync++
 	case p.IsObserver(id):
@@ -94,14 +94,14 @@ func (c *knownCluster) blocksDeletion(topic string, id int32) bool {
 	})
 }
 
-// registration returns evidence for a broker's registration. b is the decoded registration, or nil.
-func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
-	return c.datedRegistration(id, b, "")
+// registrationEvidence returns evidence for a broker's registration. b is the decoded registration, or nil.
+func (c *knownCluster) registrationEvidence(id int32, b *model.Broker) model.Evidence {
+	return c.datedRegistrationEvidence(id, b, "")
 }
 
-// datedRegistration is like registration, but includes the registration time. The last argument is
+// datedRegistrationEvidence is like registration, but includes the registration time. The last argument is
 // a phrase from registeredSince, or "" to omit the time.
-func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string) model.Evidence {
+func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, since string) model.Evidence {
 	text := "registered"
 	if b != nil {
 		text = fmt.Sprintf("registered%s, broker epoch %d", since, b.Epoch)
@@ -116,7 +116,7 @@ func (c *knownCluster) datedRegistration(id int32, b *model.Broker, since string
 	}
 
 	path := model.BrokerIDPath(id)
-	evidence := c.at(path, text, fmt.Sprintf("broker %d is not registered", id))
+	evidence := c.citeZnode(path, text, fmt.Sprintf("broker %d is not registered", id))
 	if b == nil || c.hasUnparsableRegistration(id) {
 		if znodeErr, ok := c.znodes.ZnodeError(path); ok {
 			evidence.Says = znodeErr.Short()
@@ -146,36 +146,36 @@ func (c *knownCluster) runsUnregistered(id int32) bool {
 // isOwnController reports whether id is kstate's own controller, which is the only controller that
 // can be active without being a broker.
 func (c *knownCluster) isOwnController(id int32) bool {
-	controller := c.status()
+	controller := c.controllerStatus()
 	return controller.Status == model.ControllerActive && controller.ID == id && !c.view.IsLiveOrShuttingDown(id)
 }
 
-// because returns the Finding.Because value for findings caused by the broker being down. That
+// downBrokerRoot returns the Finding.Because value for findings caused by the broker being down. That
 // field links a finding to its root cause, which is why its values are also called roots.
-func because(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
+func downBrokerRoot(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
 
 // replicationRoot is the Finding.Because value for findings caused by all brokers being out of sync.
 const replicationRoot = "replication"
 
-// firstDown returns the Finding.Because value for the first broker in ids that is down, or "" if
+// firstDownRoot returns the Finding.Because value for the first broker in ids that is down, or "" if
 // none is known to be down.
-func (c *knownCluster) firstDown(ids []int32) string {
+func (c *knownCluster) firstDownRoot(ids []int32) string {
 	if c.view.KRaft {
 		return "" // brokers in KRaft mode don't register in ZooKeeper
 	}
 
 	for _, id := range ids {
 		if id >= 0 && !c.view.IsLiveOrShuttingDown(id) {
-			return because(id)
+			return downBrokerRoot(id)
 		}
 	}
 	return ""
 }
 
-// firstOffline is like firstDown for tp's replicas on the given brokers. It also considers failed
+// firstOfflineRoot is like firstDownRoot for tp's replicas on the given brokers. It also considers failed
 // log directories and brokers that are registered but not working.
-func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string {
-	if root := c.firstDown(ids); root != "" {
+func (c *knownCluster) firstOfflineRoot(tp model.TopicPartition, ids []int32) string {
+	if root := c.firstDownRoot(ids); root != "" {
 		return root
 	}
 	for _, id := range ids {
@@ -183,7 +183,7 @@ func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string
 			return logDirRoot(id)
 		}
 	}
-	return c.firstOutOfAction(ids...)
+	return c.firstFaultRoot(ids...)
 }
 
 // Unregistered returns the IDs of brokers that have replicas but no znode under /brokers/ids. They
@@ -229,7 +229,7 @@ func (c *knownCluster) measureReplication() *replicationSummary {
 	}
 
 	summary := &replicationSummary{synced: map[int32]bool{}, behind: map[int32]int{}}
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Leadership == nil || p.State != model.OnlinePartition {
 			continue
 		}

@@ -84,7 +84,7 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 
 	mayHaveDiedEarlier := map[int32]bool{}
 	hasUsableTimestamp := map[int32]bool{}
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		for _, id := range p.Assignment.Replicas {
 			if !slices.Contains(down, id) || mayHaveDiedEarlier[id] {
 				continue

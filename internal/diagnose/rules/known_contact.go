@@ -62,8 +62,8 @@ func (c *knownCluster) unreachableHosts(topic string) (addresses []localAddress)
 		return nil
 	}
 
-	for _, id := range c.hosts(topic) {
-		if address, isLocal := c.localInterBrokerAddress(id); isLocal && id != c.status().ID {
+	for _, id := range c.topicHosts(topic) {
+		if address, isLocal := c.localInterBrokerAddress(id); isLocal && id != c.controllerStatus().ID {
 			addresses = append(addresses, address)
 		}
 	}
@@ -153,8 +153,8 @@ func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
 	return c.znodes.Answer(id)
 }
 
-// stopped reports whether a broker was seen to stop but is still registered.
-func (c *knownCluster) stopped(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
+// wasSeenToStop reports whether a broker was seen to stop but is still registered.
+func (c *knownCluster) wasSeenToStop(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
 
 // brokerFault returns the kind of finding that explains why a registered broker isn't working, or
 // "" if there is none.
@@ -201,9 +201,9 @@ func (c *knownCluster) objection(tp model.TopicPartition, id int32) string {
 	return c.znodes.ReplicaMayLead(tp, id).Objection()
 }
 
-// firstOutOfAction returns the Finding.Because value (the root cause) for the first broker in ids
+// firstFaultRoot returns the Finding.Because value (the root cause) for the first broker in ids
 // that is registered but not working, or "" if there is none.
-func (c *knownCluster) firstOutOfAction(ids ...int32) string {
+func (c *knownCluster) firstFaultRoot(ids ...int32) string {
 	for _, id := range ids {
 		fault := c.brokerFault(id)
 		if fault == BrokerMetadataStale {
@@ -220,7 +220,7 @@ func (c *knownCluster) firstOutOfAction(ids ...int32) string {
 // cannotHandOver returns the partitions that would block a broker's controlled shutdown because it
 // leads them and no other replica is in sync. Kafka: KafkaController.doControlledShutdown.
 func (c *knownCluster) cannotHandOver(id int32) (partitions []model.TopicPartition) {
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
 			partitions = append(partitions, tp)
 		}
@@ -256,7 +256,7 @@ func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.Topi
 		return model.NoLeader, nil
 	}
 
-	others = slices.DeleteFunc(sorted(flapping), func(id int32) bool {
+	others = slices.DeleteFunc(sortedKeys(flapping), func(id int32) bool {
 		return id == follower || id == leader || c.sharedLeader(flapping[id]) != leader
 	})
 	return leader, others
@@ -302,7 +302,7 @@ func (c *knownCluster) isStarting(id int32) bool {
 	if !c.znodes.IsNewlyRegistered(id) || c.replication().synced[id] {
 		return false
 	}
-	return slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool {
+	return slices.ContainsFunc(c.workloadOf(id).lagging, func(tp model.TopicPartition) bool {
 		return c.justStarted(id, tp)
 	})
 }
@@ -336,14 +336,14 @@ func (c *knownCluster) tooNewFor(oldBroker int32) (ids []int32) {
 	return ids
 }
 
-// tooOldToCopy checks whether the follower is out of sync because some broker runs too old a Kafka
+// tooOldToReplicate checks whether the follower is out of sync because some broker runs too old a Kafka
 // release. If so, it returns that broker and true. Either the leader can't parse the follower's
 // fetch requests, or the follower can't parse the controller's requests.
-func (c *knownCluster) tooOldToCopy(p *model.Partition, follower int32) (oldBroker int32, found bool) {
+func (c *knownCluster) tooOldToReplicate(p *model.Partition, follower int32) (oldBroker int32, found bool) {
 	if c.protocolTooNewFor(follower, p.Leader()) {
 		return p.Leader(), true
 	}
-	return follower, c.protocolTooNewFor(c.status().ID, follower)
+	return follower, c.protocolTooNewFor(c.controllerStatus().ID, follower)
 }
 
 // protocolText describes the mismatch between oldBroker's release and the other brokers' protocol.
@@ -355,5 +355,5 @@ func (c *knownCluster) protocolText(oldBroker int32) string {
 	newer := c.tooNewFor(oldBroker)
 	protocol := c.answer(newer[0]).Settings[config.Protocol]
 	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s",
-		oldBroker, release, config.Protocol, protocol, brokers(newer))
+		oldBroker, release, config.Protocol, protocol, nameBrokers(newer))
 }

@@ -68,7 +68,7 @@ func (c *knownCluster) Patience() state.Patience {
 func (c *knownCluster) idleControllerRoot() string {
 	switch kind := c.controllerTrouble(); kind {
 	case ControllerNotDraining, ControllerNotReacting, ControllerZnodeEdited:
-		return rootOf(kind, c.status().ID)
+		return rootOf(kind, c.controllerStatus().ID)
 	}
 	return ""
 }
@@ -87,8 +87,8 @@ func (c *knownCluster) missedReturnRoot(id int32) string {
 // still considers itself active. It compares epochs as well as IDs, because the cached znodes may
 // lag and still name the previous controller.
 func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
-	controllerZnode, exists := c.data(model.ControllerPath)
-	epochZnode, _ := c.data(model.ControllerEpochPath)
+	controllerZnode, exists := c.readZnode(model.ControllerPath)
+	epochZnode, _ := c.readZnode(model.ControllerEpochPath)
 	if !own.Self || !exists {
 		return 0, false
 	}
@@ -112,15 +112,15 @@ var missedWithout = map[string]string{
 func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
 	ifExists := fmt.Sprintf("broker %d is registered", id)
 	ifMissing := fmt.Sprintf("broker %d is not registered", id)
-	return c.at(model.BrokerIDPath(id), ifExists, ifMissing)
+	return c.citeZnode(model.BrokerIDPath(id), ifExists, ifMissing)
 }
 
-// down describes why the controller can't reach a broker that isn't live.
-func (c *knownCluster) down(id int32) string {
+// describeDown describes why the controller can't reach a broker that isn't live.
+func (c *knownCluster) describeDown(id int32) string {
 	if c.hasUnparsableRegistration(id) {
 		return fmt.Sprintf("broker %d's registration cannot be read", id)
 	}
-	return fmt.Sprintf("broker %d is %s", id, c.absence(id))
+	return fmt.Sprintf("broker %d is %s", id, c.describeAbsence(id))
 }
 
 // hasUnparsableRegistration reports whether a broker's registration znode exists but can't be
@@ -136,8 +136,8 @@ func correctRegistration(id int32) Plan {
 			"until then, no newer controller can start", id)
 }
 
-// holder returns a phrase that describes who the controller is.
-func holder(controller model.ControllerStatus) string {
+// describeController returns a phrase that describes who the controller is.
+func describeController(controller model.ControllerStatus) string {
 	switch controller.Status {
 	case model.ControllerUnparsable:
 		return "not a JSON object with brokerid"
@@ -159,9 +159,9 @@ func holder(controller model.ControllerStatus) string {
 // controllerEvidence returns evidence of who the controller is according to /controller. If the
 // in-memory state disagrees, the evidence mentions both.
 func (c *knownCluster) controllerEvidence() model.Evidence {
-	controller := c.status()
-	evidence := c.at(model.ControllerPath, holder(controller), "there is no controller")
-	z, ok := c.data(model.ControllerPath)
+	controller := c.controllerStatus()
+	evidence := c.citeZnode(model.ControllerPath, describeController(controller), "there is no controller")
+	z, ok := c.readZnode(model.ControllerPath)
 	if !c.knows(state.ControllerMemory) || !ok {
 		return evidence
 	}
@@ -169,16 +169,16 @@ func (c *knownCluster) controllerEvidence() model.Evidence {
 	id, namesBroker, err := model.DecodeController(z.Path, z.Data)
 	switch {
 	case err != nil || !namesBroker:
-		evidence.Says = "cannot be read; in memory " + holder(controller)
+		evidence.Says = "cannot be read; in memory " + describeController(controller)
 	case id != controller.ID:
-		evidence.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, holder(controller))
+		evidence.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, describeController(controller))
 	}
 	return evidence
 }
 
-// noEpoch reports whether /controller_epoch is unreadable or invalid. If so, it is unknown which
+// epochUnknown reports whether /controller_epoch is unreadable or invalid. If so, it is unknown which
 // partition states the controller may change.
-func (c *knownCluster) noEpoch() bool {
+func (c *knownCluster) epochUnknown() bool {
 	_, hasError := c.znodes.ZnodeError(model.ControllerEpochPath)
 	return hasError
 }
@@ -188,13 +188,13 @@ func (c *knownCluster) dualWrite() bool {
 	return c.view.KRaft && c.znodes.Config().DualWrite
 }
 
-// leaderless returns the cause for an offline partition when nothing is known about the
+// leaderlessCause returns the cause for an offline partition when nothing is known about the
 // controller's state. It assumes that the controller will elect a leader as soon as an in-sync
 // replica is up.
-func (c *knownCluster) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
+func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) model.Cause {
 	text := "it has no leader"
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
-		text = "it has no leader, and only " + brokers(p.Leadership.ISR) + " could lead it without losing records"
+		text = "it has no leader, and only " + nameBrokers(p.Leadership.ISR) + " could lead it without losing records"
 	}
 
 	return model.Cause{
@@ -210,10 +210,10 @@ func (c *knownCluster) EpochMissing() bool {
 	return c.isKnownToBeAbsent(model.ControllerEpochPath)
 }
 
-// leftBehind reports whether /migration is left over from an earlier migration. This is the case if
+// hasLeftoverMigration reports whether /migration is left over from an earlier migration. This is the case if
 // the znode says that the metadata was copied to KRaft, but no KRaft controller owns the cluster.
-func (c *knownCluster) leftBehind() bool {
-	z, ok := c.data(model.MigrationPath)
+func (c *knownCluster) hasLeftoverMigration() bool {
+	z, ok := c.readZnode(model.MigrationPath)
 	if !ok {
 		return false
 	}
@@ -222,7 +222,7 @@ func (c *knownCluster) leftBehind() bool {
 		return false
 	}
 
-	status := c.status().Status
+	status := c.controllerStatus().Status
 	mayBeKRaft := status == model.ControllerKRaft || status == model.ControllerUnparsable
 	return SkipsCopy(&migration) && !mayBeKRaft
 }
@@ -238,7 +238,7 @@ const (
 
 // migrationState returns the stage of a KRaft migration according to /migration, along with a description.
 func (c *knownCluster) migrationState() (stage migrationStage, text string) {
-	z, ok := c.data(model.MigrationPath)
+	z, ok := c.readZnode(model.MigrationPath)
 	if !ok {
 		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
 	}
@@ -253,7 +253,7 @@ func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 		// Nothing more specific is known.
 	case c.dualWrite():
 		return otherStage, "/migration exists, because a migration to KRaft is under way"
-	case c.leftBehind():
+	case c.hasLeftoverMigration():
 		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
 		return awaitingBrokers, "/migration contains only -1: " +
@@ -262,10 +262,10 @@ func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 	return otherStage, "/migration exists: a migration to KRaft has begun"
 }
 
-// blockerText describes a znode that keeps any new controller from starting.
-func (c *knownCluster) blockerText(bad *state.ZnodeError) string {
+// startupBlockerText describes a znode that keeps any new controller from starting.
+func (c *knownCluster) startupBlockerText(bad *state.ZnodeError) string {
 	culprit := cmp.Or(bad.Path, "this: "+bad.Err)
-	if c.status().Status != model.ControllerActive {
+	if c.controllerStatus().Status != model.ControllerActive {
 		return "no broker can become the controller: startup fails on " + culprit
 	}
 	return "no other broker can become the controller: startup fails on " + culprit +

@@ -91,9 +91,9 @@ func (c *knownCluster) queuedWithoutRequest() (topics []string) {
 
 // cannotElect reports whether something may be keeping the controller from electing any leader for tp.
 func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
-	_, electionErr := c.failing()
+	_, electionErr := c.electionFailure()
 	mayLackPermission := c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil
-	controllerIsWorking := c.status().Status == model.ControllerActive && !c.facts.Hold.Paused
+	controllerIsWorking := c.controllerStatus().Status == model.ControllerActive && !c.facts.Hold.Paused
 
 	p := c.view.Partition(tp)
 	return electionErr != nil || mayLackPermission || !controllerIsWorking || (p != nil && c.fromLaterEpoch(p))
@@ -124,7 +124,7 @@ func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
 	}
 
 	// The finding must blame one of the awaited brokers, and all of them must be back.
-	isBlamed := func(id int32) bool { return f.Because == because(id) }
+	isBlamed := func(id int32) bool { return f.Because == downBrokerRoot(id) }
 	isDown := func(id int32) bool { return !c.view.IsLive(id) }
 	if !slices.ContainsFunc(f.Waits.Brokers, isBlamed) || slices.ContainsFunc(f.Waits.Brokers, isDown) {
 		return false

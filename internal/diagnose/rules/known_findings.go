@@ -23,23 +23,23 @@ func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, ta
 	r := c.checkCluster()
 
 	// With ByBroker, a dead broker's finding stands for the findings of its replicas.
-	r.summedUp = map[int32]bool{}
+	r.summarizedBrokers = map[int32]bool{}
 	if detail == ByBroker {
-		for i := range r.list {
-			if f := &r.list[i]; f.Is(BrokerDown) {
-				r.summedUp[*f.Broker] = true
+		for i := range r.findings {
+			if f := &r.findings[i]; f.Is(BrokerDown) {
+				r.summarizedBrokers[*f.Broker] = true
 			}
 		}
 	}
 
-	r.list = slices.Grow(r.list, c.expectedFindings(detail))
+	r.findings = slices.Grow(r.findings, c.expectedFindings(detail))
 	checks := c.topicChecks()
 	for t := range c.view.Topics() {
 		if !healthy[t.Name] {
-			countBefore := len(r.list)
+			countBefore := len(r.findings)
 			r.checkTopic(t, checks)
 			if healthy != nil {
-				healthy[t.Name] = len(r.list) == countBefore
+				healthy[t.Name] = len(r.findings) == countBefore
 			}
 		}
 		task.Add(t.PartitionCount())
@@ -54,12 +54,12 @@ func (c *knownCluster) expectedFindings(detail Detail) int {
 		count += c.view.ReplicaCounts[model.OfflineReplica]
 	}
 
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.IsOnline() && !p.IsUnderReplicated() {
 			continue
 		}
 		count++
-		if c.obstacle(tp, p) == state.TooFewInSync {
+		if c.writeObstacle(tp, p) == state.TooFewInSync {
 			count++ // it is also below min.insync.replicas
 		}
 	}
@@ -91,7 +91,7 @@ func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
 		i := slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
 		rule := &all[i]
 
-		r.running = i
+		r.ruleIndex = i
 		if rule.Cluster != nil {
 			rule.Cluster(r)
 		}
@@ -104,14 +104,14 @@ func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
 			}
 		}
 	}
-	return r.list
+	return r.findings
 }
 
-// ofDoomed returns the findings that a partition would have if its topic weren't being deleted.
-func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.Finding {
-	r := &finder{knownCluster: c, evenIfDoomed: true}
+// findingsIgnoringDeletion returns the findings that a partition would have if its topic weren't being deleted.
+func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *model.Partition) []model.Finding {
+	r := &finder{knownCluster: c, includeDeleting: true}
 	for _, i := range c.topicChecks().ofPartition {
-		r.running = i
+		r.ruleIndex = i
 		all[i].Partition(r, tp, p)
 	}
 	return r.result()
@@ -131,7 +131,7 @@ func checkFacts(known state.Coverage, s model.Subject, facts state.Facts) *state
 
 // checkCluster returns a new finder that already contains the cluster-wide findings.
 func (c *knownCluster) checkCluster() *finder {
-	return &finder{knownCluster: c, list: slices.Clone(c.clusterFindings())}
+	return &finder{knownCluster: c, findings: slices.Clone(c.clusterFindings())}
 }
 
 // runClusterRules runs the Cluster check of each rule that applies.
@@ -139,18 +139,18 @@ func (c *knownCluster) runClusterRules() []model.Finding {
 	r := &finder{knownCluster: c}
 	for i := range all {
 		if rule := &all[i]; rule.Cluster != nil && c.applies(rule) {
-			r.running = i
+			r.ruleIndex = i
 			rule.Cluster(r)
 		}
 	}
 
 	// If kstate is looking in the wrong place, the other findings mean nothing.
-	if f := First(r.list, WrongChroot); f != nil {
+	if f := First(r.findings, WrongChroot); f != nil {
 		return []model.Finding{*f}
 	}
 
 	// A rule's facts may be known for the cluster but missing for the subject of one of its findings.
-	return slices.DeleteFunc(r.list, func(f model.Finding) bool {
+	return slices.DeleteFunc(r.findings, func(f model.Finding) bool {
 		return checkFacts(c.known, f.About(), Of(&f).needs()) != nil
 	})
 }
@@ -183,15 +183,15 @@ func (c *knownCluster) runFrameRules(f *model.Frame) []model.Finding {
 	r := &finder{knownCluster: c}
 	for i := range all {
 		if rule := &all[i]; rule.Frame != nil {
-			r.running = i
+			r.ruleIndex = i
 			rule.Frame(r, f)
 		}
 	}
-	return r.list
+	return r.findings
 }
 
-// neededPartitions returns an iterator over the partitions of all topics that aren't being deleted.
-func neededPartitions(v *model.View) func(yield func(model.TopicPartition, *model.Partition) bool) {
+// partitionsNotBeingDeleted returns an iterator over the partitions of all topics that aren't being deleted.
+func partitionsNotBeingDeleted(v *model.View) func(yield func(model.TopicPartition, *model.Partition) bool) {
 	return func(yield func(model.TopicPartition, *model.Partition) bool) {
 		for t := range v.Topics() {
 			if v.IsQueued(t.Name) {

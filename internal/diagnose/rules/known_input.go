@@ -42,22 +42,24 @@ type input struct {
 // missing for individual topics.
 func (in *input) knows(facts state.Facts) bool { return in.known.Missing("")&facts == 0 }
 
-// status returns the controller's ID and status.
-func (in *input) status() model.ControllerStatus { return in.role }
+// controllerStatus returns the controller's ID and status.
+func (in *input) controllerStatus() model.ControllerStatus { return in.role }
 
-// given returns the known broker configs.
-func (in *input) given() *config.Broker { return in.znodes.Config().Settings }
+// brokerConfigs returns the known broker configs.
+func (in *input) brokerConfigs() *config.Broker { return in.znodes.Config().Settings }
 
 // release returns the range of Kafka releases that the brokers may be running.
 func (in *input) release() model.Release { return in.znodes.Release() }
 
-func (in *input) brokerTraits() engine.BrokerTraits { return in.given().Traits(in.release()) }
+func (in *input) brokerTraits() engine.BrokerTraits { return in.brokerConfigs().Traits(in.release()) }
 
 // predates24 reports whether the controller is known to be older than Kafka 2.4.
 func (in *input) predates24() bool { return in.znodes.Predates24() }
 
-// unclean reports whether the topic allows unclean leader election.
-func (in *input) unclean(topic string) bool { return in.settings.AllowsUnclean(topic, in.role.ID) }
+// allowsUnclean reports whether the topic allows unclean leader election.
+func (in *input) allowsUnclean(topic string) bool {
+	return in.settings.AllowsUnclean(topic, in.role.ID)
+}
 
 // deleteEnabled reports whether topic deletion is enabled.
 func (in *input) deleteEnabled() bool {
@@ -85,10 +87,10 @@ type znodeReader interface {
 // A treeReader is a znodeReader for a cluster whose znodes have already been read.
 type treeReader struct {
 	*state.Cluster
-	kept func() *keptZnodes
+	indexedZnodes func() *znodeIndex
 }
 
-func (r treeReader) childCount(path string) int { return len(r.kept().below[path]) }
+func (r treeReader) childCount(path string) int { return len(r.indexedZnodes().byParent[path]) }
 
 // A peekReader is a znodeReader that reads znodes on demand through a callback and caches the results.
 type peekReader struct {

@@ -38,7 +38,7 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	}
 
 	// The leader is recovering from an unclean election.
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
 			addHolders(tp, model.Without(p.Assignment.Replicas, p.ISR()))
 		}
@@ -131,7 +131,7 @@ func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.
 	return model.Cause{
 		What:     string(StrayReplica),
 		Subject:  text + ", or the controller has not told the broker about this replica",
-		Evidence: []model.Evidence{says(id, "it is not serving its log: %s", c.describeLog(id, log))},
+		Evidence: []model.Evidence{brokerSays(id, "it is not serving its log: %s", c.describeLog(id, log))},
 	}
 }
 
@@ -167,15 +167,15 @@ func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int3
 func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
 	answer := c.answer(id)
 	if answer == nil {
-		return remembers("broker %d reported a failed log directory", id)
+		return memoryEvidence("broker %d reported a failed log directory", id)
 	}
 
 	for _, dir := range answer.Dirs {
 		if dir.Failed {
-			return says(id, "its log directory %s has failed", dir.Path)
+			return brokerSays(id, "its log directory %s has failed", dir.Path)
 		}
 	}
-	return says(c.anyAnswering(), "broker %d is up but has offline replicas", id)
+	return brokerSays(c.firstResponder(), "broker %d is up but has offline replicas", id)
 }
 
 // dirOf returns the path of the log directory that holds log, or "" if it is unknown.
@@ -220,10 +220,10 @@ func (c *knownCluster) logsOnDisk(topic string) (logs []model.LogOnDisk) {
 	return logs
 }
 
-// askedBeforeDeletion reports whether the brokers were queried before the topic's deletion was
+// queriedBeforeDeletion reports whether the brokers were queried before the topic's deletion was
 // requested. If so, their responses can't show which logs remain. This can happen because the
 // dashboard reuses responses for a while.
-func (c *knownCluster) askedBeforeDeletion(topic string) bool {
+func (c *knownCluster) queriedBeforeDeletion(topic string) bool {
 	queriedAt := c.answers().At
 	if c.facts.Snapshot == nil || queriedAt == 0 {
 		return false

@@ -13,11 +13,11 @@ import (
 type moveStage uint8
 
 const (
-	toNobody       moveStage = iota // the target assignment has no replicas
+	emptyTarget    moveStage = iota // the target assignment has no replicas
 	withoutLeader                   // there is no leader to replicate from
 	targetsOffline                  // the replicas in move.offline must come back
-	copying                         // the replicas in move.lagging must catch up
-	copied                          // all targets are in sync, and the controller has yet to notice
+	targetsLagging                  // the replicas in move.lagging must catch up
+	targetsInSync                   // all targets are in sync, and the controller has yet to notice
 )
 
 // A move describes the progress of a partition's reassignment.
@@ -41,21 +41,21 @@ func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m mo
 
 	switch {
 	case len(p.Assignment.Target()) == 0:
-		m.stage = toNobody
+		m.stage = emptyTarget
 	case p.State != model.OnlinePartition || p.Leadership == nil:
 		m.stage = withoutLeader
 	case len(m.offline) > 0:
 		m.stage = targetsOffline
 	case len(m.lagging) > 0:
-		m.stage = copying
+		m.stage = targetsLagging
 	default:
-		m.stage = copied
+		m.stage = targetsInSync
 	}
 	return m
 }
 
-// throttle returns evidence that replication to a partition's new replicas is throttled, or nil if it isn't.
-func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
+// throttleEvidence returns evidence that replication to a partition's new replicas is throttled, or nil if it isn't.
+func (c *knownCluster) throttleEvidence(tp model.TopicPartition, p *model.Partition) []model.Evidence {
 	limits := c.rateLimits(tp, p.Leader(), p.Assignment.Adding...)
 	if p.Leadership == nil || len(limits) == 0 {
 		return nil
@@ -115,7 +115,7 @@ func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
 		return nil
 	}
 
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Reassigning && slices.Contains(p.Assignment.Adding, id) && !slices.Contains(p.ISR(), id) {
 			moves = append(moves, tp)
 		}
@@ -135,7 +135,7 @@ func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
 // requestedElection returns the partitions listed in /admin/preferred_replica_election and reports
 // whether the znode could be read. It returns an error if the znode's data is invalid.
 func (c *knownCluster) requestedElection() (partitions []model.TopicPartition, found bool, err error) {
-	z, found := c.data(model.PreferredReplicaElectionPath)
+	z, found := c.readZnode(model.PreferredReplicaElectionPath)
 	if !found {
 		return nil, false, nil
 	}
@@ -161,7 +161,7 @@ func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
 // requestedMoves returns the reassignments listed in /admin/reassign_partitions and reports whether
 // the znode could be read. It returns an error if the znode's data is invalid.
 func (c *knownCluster) requestedMoves() (moves []model.PartitionReassignment, found bool, err error) {
-	z, found := c.data(model.ReassignPartitionsPath)
+	z, found := c.readZnode(model.ReassignPartitionsPath)
 	if !found {
 		return nil, false, nil
 	}

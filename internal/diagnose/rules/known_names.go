@@ -10,9 +10,9 @@ import (
 // nearShown is the most brokers that near suggests.
 const nearShown = 5
 
-// near returns existing names to suggest when the user asks about a subject that doesn't exist,
+// similarNames returns existing names to suggest when the user asks about a subject that doesn't exist,
 // such as a misspelled topic.
-func (c *knownCluster) near(s model.Subject) []string {
+func (c *knownCluster) similarNames(s model.Subject) []string {
 	switch s.Kind {
 	case model.TopicSubject:
 		return spell.Near(s.Topic, c.topicNames())

@@ -11,8 +11,8 @@ import (
 )
 
 // This file explains why a partition isn't online. state.Why returns a keyword, such as
-// state.NoLiveIsrMember, for each reason that applies. rootWord picks the most fundamental one, and
-// notOnline turns a keyword into a model.Cause, which is a sentence (Subject) with its evidence.
+// state.NoLiveIsrMember, for each reason that applies. rootKeyword picks the most fundamental one, and
+// notOnlineCause turns a keyword into a model.Cause, which is a sentence (Subject) with its evidence.
 
 // rootFirst orders the keywords of state.Why so that causes come before their consequences.
 var rootFirst = []string{
@@ -31,19 +31,19 @@ var rootFirst = []string{
 	state.LeaderNotLive,
 }
 
-// why returns keywords that explain why tp isn't online, as computed by state.Why. It omits any
+// offlineKeywords returns keywords that explain why tp isn't online, as computed by state.Why. It omits any
 // keyword that may just be the result of an unreadable znode.
-func (c *knownCluster) why(tp model.TopicPartition) []string {
-	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(keyword string) bool {
-		needsUnknownEpoch := keyword == state.NewerControllerEpoch && c.noEpoch()
+func (c *knownCluster) offlineKeywords(tp model.TopicPartition) []string {
+	return slices.DeleteFunc(state.Why(c.view, tp, c.allowsUnclean), func(keyword string) bool {
+		needsUnknownEpoch := keyword == state.NewerControllerEpoch && c.epochUnknown()
 		return needsUnknownEpoch || c.znodes.CannotTell(keyword, tp.Topic)
 	})
 }
 
-// rootWord returns the keyword for the most fundamental reason that tp isn't online. It returns ""
+// rootKeyword returns the keyword for the most fundamental reason that tp isn't online. It returns ""
 // if there is none, which can happen between two controller steps.
-func (c *knownCluster) rootWord(tp model.TopicPartition) string {
-	keywords := c.why(tp)
+func (c *knownCluster) rootKeyword(tp model.TopicPartition) string {
+	keywords := c.offlineKeywords(tp)
 	for _, keyword := range rootFirst {
 		if slices.Contains(keywords, keyword) {
 			return keyword
@@ -53,7 +53,7 @@ func (c *knownCluster) rootWord(tp model.TopicPartition) string {
 }
 
 // whyNotOnline briefly describes the main reason that a partition isn't online, given the keyword
-// that rootWord returned for it.
+// that rootKeyword returned for it.
 func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition, keyword string) string {
 	// These reasons can affect all partitions at once, so avoid the cost of collecting their evidence.
 	switch keyword {
@@ -66,7 +66,7 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition,
 			return c.describeLostISR(p.Leadership.ISR)
 		}
 	}
-	return c.notOnline(tp, p, keyword).Subject
+	return c.notOnlineCause(tp, p, keyword).Subject
 }
 
 // stateEvidence returns evidence of tp's leader and ISR, taken from its state znode or from the
@@ -77,14 +77,14 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 	if p == nil || p.Leadership == nil {
 		text := "the partition's state"
 		if p != nil && p.Unreadable != "" {
-			text = c.unreadable(path, p.Unreadable)
+			text = c.describeUnreadable(path, p.Unreadable)
 		}
-		return c.at(path, text, "the partition never had a leader, or its state was deleted")
+		return c.citeZnode(path, text, "the partition never had a leader, or its state was deleted")
 	}
 
 	l := p.Leadership
 	if c.pasted() {
-		return inPaste("%s has leader %s, ISR %s", tp, model.LeaderName(l.Leader), model.IDsOrNone(l.ISR))
+		return pasteEvidence("%s has leader %s, ISR %s", tp, model.LeaderName(l.Leader), model.IDsOrNone(l.ISR))
 	}
 	text := fmt.Sprintf("leader %d, leader epoch %d, ISR %s, controller epoch %d",
 		l.Leader, l.LeaderEpoch, model.IDsOrNone(l.ISR), l.ControllerEpoch)
@@ -93,7 +93,7 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 	}
 
 	// The partition epoch is the version of the state znode that the controller last saw.
-	evidence := c.at(path, text, "in memory "+text)
+	evidence := c.citeZnode(path, text, "in memory "+text)
 	if evidence.Version != nil && *evidence.Version != l.PartitionEpoch {
 		evidence.Says = fmt.Sprintf("changed since the controller read version %d: %s", l.PartitionEpoch, text)
 	}
@@ -107,14 +107,14 @@ func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Part
 	if a.IsBeingReassigned() {
 		text += fmt.Sprintf(", adding %s, removing %s", model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing))
 	}
-	return c.atTopic(tp.Topic, text, "there is no such topic, but the controller remembers it")
+	return c.citeTopic(tp.Topic, text, "there is no such topic, but the controller remembers it")
 }
 
 // epochEvidence returns evidence of the controller epoch in /controller_epoch. It also mentions the
 // in-memory epoch if that differs, as it does once another broker has become the controller.
 func (c *knownCluster) epochEvidence() model.Evidence {
-	evidence := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "treated as 0")
-	z, ok := c.data(model.ControllerEpochPath)
+	evidence := c.citeZnode(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "treated as 0")
+	z, ok := c.readZnode(model.ControllerEpochPath)
 	if !c.knows(state.ControllerMemory) || !ok {
 		return evidence
 	}
@@ -131,7 +131,7 @@ func (c *knownCluster) epochEvidence() model.Evidence {
 
 // preview returns the result that an election with the given strategy would have for tp.
 func (c *knownCluster) preview(tp model.TopicPartition, strategy model.Strategy) *model.PreviewResult {
-	allowsUnclean := func(topic string) (bool, error) { return c.unclean(topic), nil }
+	allowsUnclean := func(topic string) (bool, error) { return c.allowsUnclean(topic), nil }
 	results := engine.Preview(c.view, c.protocol(), strategy, []model.TopicPartition{tp}, allowsUnclean)
 	return &results[0]
 }
@@ -144,16 +144,16 @@ func (c *knownCluster) elected(tp model.TopicPartition, strategy model.Strategy)
 	return nil
 }
 
-// notOnline returns a cause, with evidence, that explains why a partition isn't online. The keyword
+// notOnlineCause returns a cause, with evidence, that explains why a partition isn't online. The keyword
 // selects the reason and is one of those from state.Why.
-func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, keyword string) model.Cause {
+func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partition, keyword string) model.Cause {
 	cause := model.Cause{What: keyword, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 
 	switch keyword {
 	case state.NoStateZnode:
 		cause.Subject = c.whyNotCreated(tp)
 		if c.overlooksStateZnode(tp) {
-			inMemory := remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp))
+			inMemory := memoryEvidence("partition %s is %s, without a leader", tp, c.view.PartitionState(tp))
 			cause.Evidence = append(cause.Evidence, inMemory)
 		}
 
@@ -167,15 +167,15 @@ func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, ke
 	case state.NoLiveReplica:
 		cause.Subject = "all its replicas are offline"
 		cause.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
-		cause.Evidence = append(cause.Evidence, c.offlineReplicas(tp, p.Assignment.Replicas)...)
-		cause.BlockedBy, _ = c.outages(tp, c.returning(p))
+		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Assignment.Replicas)...)
+		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
 
 	case state.LeaderNone:
 		cause.Subject = "it has no leader"
 
 	case state.LeaderNotLive:
 		cause.Subject = fmt.Sprintf("its last leader, broker %d, is offline", p.Leadership.Leader)
-		cause.Evidence = append(cause.Evidence, c.offlineReplicas(tp, []int32{p.Leadership.Leader})...)
+		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, []int32{p.Leadership.Leader})...)
 
 	case state.IsrEmpty:
 		cause.Subject = "no replica is in sync"
@@ -183,19 +183,19 @@ func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, ke
 	case state.NoLiveIsrMember:
 		cause.Subject = c.describeLostISR(p.Leadership.ISR)
 		c.blameHalfDeletion(&cause, tp)
-		cause.Evidence = append(cause.Evidence, c.offlineReplicas(tp, p.Leadership.ISR)...)
-		cause.BlockedBy, _ = c.outages(tp, c.returning(p))
+		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Leadership.ISR)...)
+		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
 
 	case state.LiveIsrNotAssigned:
 		cause.Subject = "its ISR lists only brokers that are not in its assignment"
 		cause.Evidence = append(cause.Evidence, c.assignmentEvidence(tp, p))
-		cause.BlockedBy, _ = c.outages(tp, c.returning(p))
+		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
 
 	case state.NewerControllerEpoch:
-		c.newerEpoch(&cause, p)
+		c.blameNewerEpoch(&cause, p)
 
 	case state.ElectableNow:
-		c.electable(&cause, tp)
+		c.blameMissingElection(&cause, tp)
 		c.blameHalfDeletion(&cause, tp)
 
 	case state.UncleanElectionDisabled:
@@ -217,13 +217,13 @@ func (c *knownCluster) describeLostISR(isr []int32) string {
 	case onlyOffline && len(isr) == 1:
 		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
 	case onlyOffline:
-		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", brokers(isr))
+		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", nameBrokers(isr))
 	case slices.ContainsFunc(isr, c.hasUnparsableRegistration):
-		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", brokers(isr))
+		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", nameBrokers(isr))
 	case len(isr) == 1:
-		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.absence(isr[0]))
+		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.describeAbsence(isr[0]))
 	}
-	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", brokers(isr), c.absence(isr...))
+	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", nameBrokers(isr), c.describeAbsence(isr...))
 }
 
 // isrIsOnlyOffline reports whether at least one broker in isr is registered and none has an unparsable
@@ -271,15 +271,15 @@ func (c *knownCluster) overlooksStateZnode(tp model.TopicPartition) bool {
 		c.lookup(model.TopicPartitionStatePath(tp)).Exists
 }
 
-// offlineReplicas returns evidence of why tp's replicas on the given brokers are offline.
-func (c *knownCluster) offlineReplicas(tp model.TopicPartition, ids []int32) []model.Evidence {
+// offlineReplicaEvidence returns evidence of why tp's replicas on the given brokers are offline.
+func (c *knownCluster) offlineReplicaEvidence(tp model.TopicPartition, ids []int32) []model.Evidence {
 	_, evidence := c.outages(tp, ids)
 	return evidence
 }
 
-// returning returns the brokers that could lead p after a clean election if they were up. These are
+// cleanCandidates returns the brokers that could lead p after a clean election if they were up. These are
 // its in-sync replicas, or all its replicas if it has never had a leader.
-func (c *knownCluster) returning(p *model.Partition) (ids []int32) {
+func (c *knownCluster) cleanCandidates(p *model.Partition) (ids []int32) {
 	for _, id := range p.Assignment.Replicas {
 		isEligible := p.Leadership == nil || slices.Contains(p.Leadership.ISR, id)
 		if isEligible && !slices.Contains(ids, id) {
@@ -289,16 +289,16 @@ func (c *knownCluster) returning(p *model.Partition) (ids []int32) {
 	return ids
 }
 
-// newerEpoch fills in the cause for a partition whose state was written in a later controller epoch.
-func (c *knownCluster) newerEpoch(cause *model.Cause, p *model.Partition) {
+// blameNewerEpoch fills in the cause for a partition whose state was written in a later controller epoch.
+func (c *knownCluster) blameNewerEpoch(cause *model.Cause, p *model.Partition) {
 	cause.Subject = fmt.Sprintf("its state was written in controller epoch %d, so a controller in epoch %d cannot change it",
 		p.Leadership.ControllerEpoch, c.view.Epoch)
 	cause.Evidence = append(cause.Evidence, c.epochEvidence())
 }
 
-// electable fills in the cause for a partition that could have a leader but doesn't. It names the
+// blameMissingElection fills in the cause for a partition that could have a leader but doesn't. It names the
 // obstacle to the election if one is known.
-func (c *knownCluster) electable(cause *model.Cause, tp model.TopicPartition) {
+func (c *knownCluster) blameMissingElection(cause *model.Cause, tp model.TopicPartition) {
 	cause.Subject = "a leader could be elected, but the controller has not elected one"
 	cause.Evidence = append(cause.Evidence, c.controllerEvidence())
 	if verdict := c.elected(tp, model.OfflineStrategy); verdict != nil {
@@ -310,21 +310,21 @@ func (c *knownCluster) electable(cause *model.Cause, tp model.TopicPartition) {
 	if identities := c.znodes.Writers(path); identities != nil {
 		writers := strings.Join(identities, ", ")
 		cause.Subject = fmt.Sprintf("the controller has no permission to write its state (only %s can)", writers)
-		cause.Evidence = append(cause.Evidence, c.at(path, "its ACL lets only "+writers+" write", ""))
+		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
 		return
 	}
 	if writers := model.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
 		cause.Subject = "only " + writers + " may write its state; " +
 			"unless the brokers authenticate as that identity, the controller cannot elect a leader"
-		cause.Evidence = append(cause.Evidence, c.at(path, "its ACL lets only "+writers+" write", ""))
+		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
 		return
 	}
 
 	// An invalid config, possibly on another topic, makes the election fail.
-	if culprit, err := c.failing(); err != nil {
+	if culprit, err := c.electionFailure(); err != nil {
 		cause.Subject = "the controller elects leaders for all offline partitions in one batch, " +
 			"which fails because of a setting on " + culprit.Topic
-		configEvidence := c.at(model.TopicConfigPath(culprit.Topic), err.Error(), "")
+		configEvidence := c.citeZnode(model.TopicConfigPath(culprit.Topic), err.Error(), "")
 		cause.Evidence = append(cause.Evidence, configEvidence, c.stateEvidence(culprit))
 	}
 }
@@ -332,12 +332,12 @@ func (c *knownCluster) electable(cause *model.Cause, tp model.TopicPartition) {
 // failingElection returns a partition whose topic config makes the election of all offline
 // partitions fail, and the resulting error. The error is nil if there is no such partition.
 func (c *knownCluster) failingElection() (model.TopicPartition, error) {
-	return state.FailingElection(c.view, c.data)
+	return state.FailingElection(c.view, c.readZnode)
 }
 
 // blameUncleanSetting fills in the cause for a partition that only an unclean election could bring online.
 func (c *knownCluster) blameUncleanSetting(cause *model.Cause, tp model.TopicPartition) {
-	cause.Evidence = append(cause.Evidence, c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting))
+	cause.Evidence = append(cause.Evidence, c.settingEvidence(tp.Topic, c.controllerStatus().ID, model.UncleanSetting))
 	cause.Subject = "its other replicas are not in sync, and unclean election is off"
 	if c.mayBeUnclean(tp.Topic) {
 		cause.Subject += " by default (kstate can't see the actual setting)"
@@ -388,13 +388,13 @@ func (c *knownCluster) liveReplicas(tp model.TopicPartition) []int32 {
 	return slices.DeleteFunc(replicas, func(id int32) bool { return !c.view.IsLive(id) })
 }
 
-// obstacle returns the reason, if any, that a partition can't accept acks=all writes.
-func (c *knownCluster) obstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
+// writeObstacle returns the reason, if any, that a partition can't accept acks=all writes.
+func (c *knownCluster) writeObstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
 	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
 }
 
 // fromLaterEpoch reports whether p's state was written in a later controller epoch, which prevents
 // the current controller from changing it.
 func (c *knownCluster) fromLaterEpoch(p *model.Partition) bool {
-	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.noEpoch()
+	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.epochUnknown()
 }

@@ -142,7 +142,7 @@ func (c *knownCluster) shareOfThrottle(limit rateLimit, missingBytes int64) floa
 // to it still has to fetch.
 func (c *knownCluster) measureThrottleBacklogs() map[throttleID][]int64 {
 	backlogs := map[throttleID][]int64{}
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		for _, id := range c.catchingUp(tp, p) {
 			leaderLog, _ := c.sizedLog(p.Leader(), tp)
 			followerLog, _ := c.sizedLog(id, tp)
@@ -197,12 +197,12 @@ func (c *knownCluster) whyOverdue(task state.Task) string {
 
 	// The task is a deletion. A host that is in sync with no other broker may be the one it waits for.
 	replication := c.replication()
-	suspects := slices.DeleteFunc(c.hosts(task.Topic), func(id int32) bool {
+	suspects := slices.DeleteFunc(c.topicHosts(task.Topic), func(id int32) bool {
 		return replication.synced[id] || replication.behind[id] == 0
 	})
 	remark := ""
 	if len(suspects) > 0 {
-		remark = fmt.Sprintf(" (%s %s not in sync with any other broker)", brokers(suspects), is(len(suspects)))
+		remark = fmt.Sprintf(" (%s %s not in sync with any other broker)", nameBrokers(suspects), isOrAre(len(suspects)))
 	}
 	return "it has started and is waiting either for a broker to delete its replicas" + remark +
 		" or for the controller"

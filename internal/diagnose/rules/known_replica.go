@@ -16,13 +16,13 @@ func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
 // inSyncIsUp reports whether tp has an online replica that could lead without losing records. If it
 // does, kstate never advises an unclean election.
 func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
-	candidates := c.returning(c.view.Partition(tp))
+	candidates := c.cleanCandidates(c.view.Partition(tp))
 	return slices.ContainsFunc(candidates, func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
 }
 
 // mayBeUnclean reports whether unclean election is enabled for the topic or its setting is unknown.
 func (c *knownCluster) mayBeUnclean(topic string) bool {
-	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
+	setting := c.znodes.Setting(model.UncleanSetting, topic, c.controllerStatus().ID)
 	return model.IsOn(setting.Value) || setting.Missing != nil
 }
 
@@ -49,21 +49,21 @@ func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 	return ""
 }
 
-// offline returns the cause for a broker's offline replicas, given the kind of outage. The last
+// outageCause returns the cause for a broker's offline replicas, given the kind of outage. The last
 // item in its evidence shows the outage itself.
-func (c *knownCluster) offline(outage string, id int32) model.Cause {
+func (c *knownCluster) outageCause(outage string, id int32) model.Cause {
 	cause := model.Cause{
 		What:      outage,
-		Subject:   c.down(id),
+		Subject:   c.describeDown(id),
 		Holds:     true,
-		BlockedBy: []string{because(id)},
+		BlockedBy: []string{downBrokerRoot(id)},
 		Evidence:  []model.Evidence{c.brokerEvidence(id)},
 	}
 
 	switch outage {
 	case BrokerNotRegistered:
 		if c.hasUnparsableRegistration(id) {
-			cause.Evidence = []model.Evidence{c.registration(id, nil)}
+			cause.Evidence = []model.Evidence{c.registrationEvidence(id, nil)}
 		}
 	case OfflineLogDir:
 		cause.Subject = fmt.Sprintf("broker %d has a failed log directory", id)
@@ -71,7 +71,7 @@ func (c *knownCluster) offline(outage string, id int32) model.Cause {
 		cause.Evidence = append(cause.Evidence, c.logDirEvidence(id))
 	case BrokerShuttingDown:
 		cause.Subject = fmt.Sprintf("broker %d is shutting down", id)
-		cause.Evidence = append(cause.Evidence, remembers("broker %d requested a controlled shutdown", id))
+		cause.Evidence = append(cause.Evidence, memoryEvidence("broker %d requested a controlled shutdown", id))
 	}
 	return cause
 }
@@ -86,7 +86,7 @@ func (c *knownCluster) outages(tp model.TopicPartition, ids []int32) (blockedBy 
 			continue
 		}
 
-		cause := c.offline(outage, id)
+		cause := c.outageCause(outage, id)
 		blockedBy = append(blockedBy, cause.BlockedBy...)
 		evidence = append(evidence, cause.Evidence[len(cause.Evidence)-1])
 	}

@@ -25,24 +25,24 @@ import (
 type replicationStall struct {
 	kind Kind // FollowerNotFetching, LogNotReplicating or ISRNotExpanding
 
-	// ends lists the brokers at the ends of the suspect connection, starting with the one that opens
+	// connectionEnds lists the brokers at the ends of the suspect connection, starting with the one that opens
 	// it. For ISRNotExpanding, these are the leader and, if it sends its ISR updates to another
 	// broker, the controller. For the other kinds, they are the follower and its leaders.
-	ends []int32
+	connectionEnds []int32
 
 	leader     int32 // the first leader, if there are several
 	followers  []int32
 	partitions []model.TopicPartition
 
 	// These describe a stall from findSlowFollowers. At most one of them is set.
-	copies bool // one of the follower's logs is growing, so the follower is merely slow
-	idle   bool // the follower has all records, so leaders that can't update an ISR would look the same
+	merelySlow bool // one of the follower's logs is growing, so the follower is merely slow
+	caughtUp   bool // the follower has all records, so leaders that can't update an ISR would look the same
 }
 
 // leaders returns the leaders of the stalled partitions.
 func (s *replicationStall) leaders() []int32 {
 	if s.kind == FollowerNotFetching {
-		return s.ends[1:]
+		return s.connectionEnds[1:]
 	}
 	return []int32{s.leader}
 }
@@ -52,7 +52,7 @@ func (s *replicationStall) root() string {
 	if s == nil {
 		return ""
 	}
-	return stallRoot(s.kind, s.ends)
+	return stallRoot(s.kind, s.connectionEnds)
 }
 
 // stallRoot returns the Finding.Because value for a replication stall of the given kind between the
@@ -142,11 +142,11 @@ func (c *knownCluster) findSlowFollowers() map[int32]*replicationStall {
 		seemsStopped := len(leaders) > 1 && !symptoms.fetchesOthers
 		if symptoms.isGrowing || seemsStopped {
 			slow[follower] = &replicationStall{
-				kind:   FollowerNotFetching,
-				ends:   append([]int32{follower}, leaders...),
-				leader: leaders[0],
-				copies: symptoms.isGrowing,
-				idle:   !symptoms.lacksRecords,
+				kind:           FollowerNotFetching,
+				connectionEnds: append([]int32{follower}, leaders...),
+				leader:         leaders[0],
+				merelySlow:     symptoms.isGrowing,
+				caughtUp:       !symptoms.lacksRecords,
 			}
 		}
 	}
@@ -226,10 +226,10 @@ func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replication
 
 	leader := p.Leader()
 	if stalled.Kind == state.FetchesOthers {
-		return &replicationStall{kind: LogNotReplicating, ends: []int32{follower, leader}, leader: leader}
+		return &replicationStall{kind: LogNotReplicating, connectionEnds: []int32{follower, leader}, leader: leader}
 	}
 	if stalled.Kind != state.CaughtUp {
-		return &replicationStall{kind: FollowerNotFetching, ends: []int32{follower, leader}, leader: leader}
+		return &replicationStall{kind: FollowerNotFetching, connectionEnds: []int32{follower, leader}, leader: leader}
 	}
 
 	// The follower has caught up, so what is missing is the leader's update of the ISR.
@@ -237,11 +237,11 @@ func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replication
 		return nil
 	}
 	ends := []int32{leader}
-	controller := c.status().ID
+	controller := c.controllerStatus().ID
 	if leader != controller && c.view.IsLive(controller) && c.protocol().AlterPartition() {
 		ends = append(ends, controller)
 	}
-	return &replicationStall{kind: ISRNotExpanding, ends: ends, leader: leader}
+	return &replicationStall{kind: ISRNotExpanding, connectionEnds: ends, leader: leader}
 }
 
 // mayLagForOtherReason reports whether the follower's lag has a known cause, or may have one that
@@ -259,7 +259,7 @@ func (c *knownCluster) mayLagForOtherReason(tp model.TopicPartition, p *model.Pa
 // controllerMayDelayISRUpdates reports whether the controller is in trouble, or is busy with work
 // behind which a leader's request would have to wait.
 func (c *knownCluster) controllerMayDelayISRUpdates() bool {
-	if c.controllerTrouble() != "" || c.brokerFault(c.status().ID) != "" {
+	if c.controllerTrouble() != "" || c.brokerFault(c.controllerStatus().ID) != "" {
 		return true
 	}
 	occupiesController := func(task state.Task) bool { return !task.AwaitsBrokers }
@@ -289,17 +289,17 @@ func (c *knownCluster) firstStall(follower int32) *replicationStall {
 
 // describeStall returns the two parts of the text of a stall's finding.
 func (c *knownCluster) describeStall(stall *replicationStall) (headline, details string) {
-	followers := brokers(stall.followers)
-	leaders := brokers(stall.leaders())
+	followers := nameBrokers(stall.followers)
+	leaders := nameBrokers(stall.leaders())
 	partitions := NamePartitions(stall.partitions)
 
 	switch {
-	case stall.idle:
+	case stall.caughtUp:
 		headline = fmt.Sprintf("%s is not rejoining the ISRs led by %s", followers, leaders)
 		details = fmt.Sprintf("it has caught up on %s, so either it has stopped fetching or those leaders cannot reach %s",
 			partitions, c.isrWriter())
 
-	case stall.copies:
+	case stall.merelySlow:
 		headline = fmt.Sprintf("%s is fetching too slowly from %s", followers, leaders)
 		details = "it is falling further behind on " + partitions
 
@@ -313,8 +313,8 @@ func (c *knownCluster) describeStall(stall *replicationStall) (headline, details
 
 	default: // ISRNotExpanding
 		headline = fmt.Sprintf("broker %d is not adding %s to the ISR", stall.leader, followers)
-		details = fmt.Sprintf("%s %s caught up on %s", followers, byNumber(stall.followers, "has", "have"), partitions)
-		if stall.leader != c.status().ID {
+		details = fmt.Sprintf("%s %s caught up on %s", followers, singularOrPlural(stall.followers, "has", "have"), partitions)
+		if stall.leader != c.controllerStatus().ID {
 			details += ", so the leader may be cut off from " + c.isrWriter()
 		}
 		details += "; with no writes, a follower that isn't fetching would look the same"
@@ -326,7 +326,7 @@ func (c *knownCluster) describeStall(stall *replicationStall) (headline, details
 // depending on the inter-broker protocol. Kafka: AlterPartitionManager.
 func (c *knownCluster) isrWriter() string {
 	if c.protocol().AlterPartition() {
-		return fmt.Sprintf("the controller (broker %d)", c.status().ID)
+		return fmt.Sprintf("the controller (broker %d)", c.controllerStatus().ID)
 	}
 	return "ZooKeeper"
 }

@@ -125,13 +125,13 @@ func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateL
 	var evidence []model.Evidence
 	var listKeys []string
 	for _, limit := range limits {
-		evidence = append(evidence, c.at(limit.path, limit.String(), ""))
+		evidence = append(evidence, c.citeZnode(limit.path, limit.String(), ""))
 		listKeys = append(listKeys, limit.side.listKey())
 	}
 
 	slices.Sort(listKeys)
 	text := tp.String() + " is in " + strings.Join(slices.Compact(listKeys), " and ")
-	return append(evidence, c.at(model.TopicConfigPath(tp.Topic), text, ""))
+	return append(evidence, c.citeZnode(model.TopicConfigPath(tp.Topic), text, ""))
 }
 
 // Throttle describes the lowest throttle that would limit replication of tp to the given followers,

@@ -12,8 +12,8 @@ import (
 	"kstate/model"
 )
 
-// hosts returns the sorted IDs of the brokers that have a replica of the topic.
-func (c *knownCluster) hosts(topic string) []int32 {
+// topicHosts returns the sorted IDs of the brokers that have a replica of the topic.
+func (c *knownCluster) topicHosts(topic string) []int32 {
 	var ids []int32
 	for _, p := range c.view.Topic(topic).Partitions() {
 		ids = append(ids, p.Assignment.Replicas...)
@@ -42,7 +42,7 @@ func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 
 		// If the paste doesn't list the live brokers, a host may only seem to be down. Assume that a
 		// single such host is dead, but not that several are.
-		down := c.downOf(c.hosts(t.Name))
+		down := c.downOf(c.topicHosts(t.Name))
 		deathsAreUnlikely := len(down) > 1 && c.view.Unlisted
 		if len(down) == 0 || deathsAreUnlikely {
 			topics[t.Name] = true
@@ -73,11 +73,11 @@ func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) 
 }
 
 // countUsualReplicas estimates each topic's normal replication factor, not counting replicas added
-// by a reassignment. The estimate is the length of the shortest replica list, up to usualFactor.
+// by a reassignment. The estimate is the length of the shortest replica list, up to usualReplicationFactor.
 func (c *knownCluster) countUsualReplicas() map[string]int {
 	factors := map[string]int{}
 	for t := range c.view.Topics() {
-		factor := usualFactor
+		factor := usualReplicationFactor
 		for _, p := range t.Partitions() {
 			factor = min(factor, len(p.Assignment.Replicas))
 		}
@@ -86,11 +86,11 @@ func (c *knownCluster) countUsualReplicas() map[string]int {
 	return factors
 }
 
-// nearInPaste returns existing names to suggest when s isn't found in pasted tool output. Unlike
-// knownCluster.near, it suggests brokers even if they aren't known to be up.
-func (c *knownCluster) nearInPaste(s model.Subject) (names []string) {
+// similarNamesInPaste returns existing names to suggest when s isn't found in pasted tool output. Unlike
+// knownCluster.similarNames, it suggests brokers even if they aren't known to be up.
+func (c *knownCluster) similarNamesInPaste(s model.Subject) (names []string) {
 	if s.Kind != model.BrokerSubject {
-		return c.near(s)
+		return c.similarNames(s)
 	}
 	for _, b := range c.znodes.Brokers() {
 		names = append(names, fmt.Sprint(b.ID))
@@ -106,7 +106,7 @@ func (c *knownCluster) deletionTask(topic string) state.Task {
 // MarkerHasChildren reports whether the topic's deletion request znode (its marker) has children.
 // Kafka doesn't delete them, so it can't remove the request.
 func (c *knownCluster) MarkerHasChildren(topic string) bool {
-	return c.children(model.DeleteTopicPath(topic)) > 0
+	return c.countChildren(model.DeleteTopicPath(topic)) > 0
 }
 
 // markerAccess describes the operations that the ACL on /admin/delete_topics denies to the brokers,
@@ -144,7 +144,7 @@ func (c *knownCluster) markerEvidence(topic string) model.Evidence {
 	} else if !c.deleteEnabled() {
 		ifMissing = "if there was a request, the controller has removed it"
 	}
-	return c.at(model.DeleteTopicPath(topic), "the deletion request", ifMissing)
+	return c.citeZnode(model.DeleteTopicPath(topic), "the deletion request", ifMissing)
 }
 
 // An internalTopic describes how clients depend on one of Kafka's internal topics. Each client's ID
@@ -199,7 +199,7 @@ func (c *knownCluster) withoutCoordinator(topic string) (partitions []int32) {
 	}
 
 	for n, p := range c.view.Topic(topic).Partitions() {
-		obstacle := c.obstacle(model.TP(topic, n), p)
+		obstacle := c.writeObstacle(model.TP(topic, n), p)
 		if obstacle == state.Leaderless || obstacle == state.TooFewInSync {
 			partitions = append(partitions, n)
 		}
@@ -210,10 +210,10 @@ func (c *knownCluster) withoutCoordinator(topic string) (partitions []int32) {
 // internalFactor returns the replication factor that the brokers use to create an internal topic,
 // and reports whether it is known.
 func (c *knownCluster) internalFactor(topic string) (factor int, known bool) {
-	setting, isSet := c.given().Lookup(internalTopics[topic].factor)
+	setting, isSet := c.brokerConfigs().Lookup(internalTopics[topic].factor)
 	if !isSet {
 		// The default is certain only if kstate has seen the brokers' whole config.
-		return defaultInternalFactor, c.given().Complete()
+		return defaultInternalFactor, c.brokerConfigs().Complete()
 	}
 
 	factor, err := strconv.Atoi(strings.TrimSpace(setting.Text))
@@ -258,9 +258,9 @@ func (c *knownCluster) TopicsWithoutID() (names []string, othersHaveID bool) {
 	return names, othersHaveID
 }
 
-// unreadable describes what is wrong with the znode at path. It returns the decoding error, without the path,
+// describeUnreadable describes what is wrong with the znode at path. It returns the decoding error, without the path,
 // if there is one. Otherwise it returns the given reason, which callers take from the model.View.
-func (c *knownCluster) unreadable(path, reason string) string {
+func (c *knownCluster) describeUnreadable(path, reason string) string {
 	if znodeErr, ok := c.znodes.ZnodeError(path); ok && !znodeErr.Refused {
 		return znodeErr.Short()
 	}

@@ -28,11 +28,11 @@ func (c *knownCluster) isUnparsableZnode(path string) bool {
 	return ok && !znodeErr.Refused
 }
 
-// at returns evidence that cites the znode at path. The evidence shows ifExists or ifMissing, or
+// citeZnode returns evidence that cites the znode at path. The evidence shows ifExists or ifMissing, or
 // the error if the lookup fails. For pasted tool output, it cites the paste and shows ifExists.
-func (c *knownCluster) at(path, ifExists, ifMissing string) model.Evidence {
+func (c *knownCluster) citeZnode(path, ifExists, ifMissing string) model.Evidence {
 	if c.pasted() {
-		return inPaste("%s", ifExists)
+		return pasteEvidence("%s", ifExists)
 	}
 
 	info := c.lookup(path)
@@ -48,10 +48,10 @@ func (c *knownCluster) at(path, ifExists, ifMissing string) model.Evidence {
 	return evidence
 }
 
-// atTopic is like knownCluster.at, but cites a topic's assignment. The evidence notes if the
+// citeTopic is like knownCluster.citeZnode, but cites a topic's assignment. The evidence notes if the
 // controller's in-memory assignment differs from the znode, which can happen after a manual edit or
 // at the end of a deletion.
-func (c *knownCluster) atTopic(topic, ifExists, ifMissing string) model.Evidence {
+func (c *knownCluster) citeTopic(topic, ifExists, ifMissing string) model.Evidence {
 	differs, cached := c.assignmentDiffers[topic]
 	if !cached {
 		differs = c.knows(state.ControllerMemory) && c.assignmentsDiverge(topic)
@@ -61,13 +61,13 @@ func (c *knownCluster) atTopic(topic, ifExists, ifMissing string) model.Evidence
 	if differs {
 		ifExists = "differs from the controller's memory; in memory: " + ifExists
 	}
-	return c.at(model.TopicPath(topic), ifExists, ifMissing)
+	return c.citeZnode(model.TopicPath(topic), ifExists, ifMissing)
 }
 
 // assignmentsDiverge reports whether the topic's znode disagrees with the controller's in-memory
 // assignment or is invalid. It returns false if the znode is missing or unreadable.
 func (c *knownCluster) assignmentsDiverge(topic string) bool {
-	z, ok := c.data(model.TopicPath(topic))
+	z, ok := c.readZnode(model.TopicPath(topic))
 	if !ok {
 		return false
 	}
@@ -86,8 +86,8 @@ func (c *knownCluster) assignmentsDiverge(topic string) bool {
 	return partitionsInMemory != len(stored.Partitions)
 }
 
-// remembers returns evidence taken from the controller's in-memory state.
-func remembers(format string, args ...any) model.Evidence {
+// memoryEvidence returns evidence taken from the controller's in-memory state.
+func memoryEvidence(format string, args ...any) model.Evidence {
 	return model.Evidence{Says: fmt.Sprintf(format, args...)}
 }
 
@@ -96,7 +96,7 @@ func remembers(format string, args ...any) model.Evidence {
 func (c *knownCluster) settingEvidence(topic string, broker int32, key string) model.Evidence {
 	setting := c.settings.Find(key, topic, broker)
 	if setting.Path != "" {
-		return c.at(setting.Path, key+"="+setting.Value, "")
+		return c.citeZnode(setting.Path, key+"="+setting.Value, "")
 	}
 
 	// No znode sets the config, so cite the topic's config znode whether or not it exists.
@@ -111,12 +111,12 @@ func (c *knownCluster) settingEvidence(topic string, broker int32, key string) m
 	default:
 		text = key + " is not set on the topic, and kstate cannot see server.properties; assuming " + setting.Value
 	}
-	return c.at(model.TopicConfigPath(topic), text, text)
+	return c.citeZnode(model.TopicConfigPath(topic), text, text)
 }
 
-// data returns the znode at path, including its contents. It returns false if the znode is missing
+// readZnode returns the znode at path, including its contents. It returns false if the znode is missing
 // or unreadable.
-func (c *knownCluster) data(path string) (model.Znode, bool) {
+func (c *knownCluster) readZnode(path string) (model.Znode, bool) {
 	z, ok := c.reader.Znode(path)
 	if !ok || z.Err != "" {
 		// Leave out z.Err, so that kstate's own error isn't mistaken for one that the controller gets.
@@ -125,8 +125,8 @@ func (c *knownCluster) data(path string) (model.Znode, bool) {
 	return z, true
 }
 
-// children returns the number of children of the znode at path, or -1 if it is unknown.
-func (c *knownCluster) children(path string) int {
+// countChildren returns the number of children of the znode at path, or -1 if it is unknown.
+func (c *knownCluster) countChildren(path string) int {
 	if c.lookup(path).Err != "" {
 		return -1
 	}
@@ -135,40 +135,42 @@ func (c *knownCluster) children(path string) int {
 
 // content returns the data in the znode at path, or nil if the znode is missing or unreadable.
 func (c *knownCluster) content(path string) []byte {
-	z, _ := c.data(path)
+	z, _ := c.readZnode(path)
 	return z.Data
 }
 
-// keptZnodes indexes all znodes other than those for topics, topic configs and partitions. Each
+// znodeIndex indexes all znodes other than those for topics, topic configs and partitions. Each
 // list is sorted by path. The index is empty when checking a controller's in-memory state.
-type keptZnodes struct {
-	byKind map[model.ZnodeKind][]*model.Znode
-	below  map[string][]*model.Znode // keyed by the parent's path
-	errors []state.ZnodeError        // for all znodes, including those that aren't indexed
+type znodeIndex struct {
+	byKind   map[model.ZnodeKind][]*model.Znode
+	byParent map[string][]*model.Znode // keyed by the parent's path
+	errors   []state.ZnodeError        // for all znodes, including those that aren't indexed
 }
 
-func (c *knownCluster) indexZnodes() *keptZnodes {
-	index := &keptZnodes{
-		byKind: map[model.ZnodeKind][]*model.Znode{},
-		below:  map[string][]*model.Znode{},
+func (c *knownCluster) indexZnodes() *znodeIndex {
+	index := &znodeIndex{
+		byKind:   map[model.ZnodeKind][]*model.Znode{},
+		byParent: map[string][]*model.Znode{},
 	}
 	for _, z := range c.znodes.Znodes() {
 		kind := model.ParsePath(z.Path).Kind
 		index.byKind[kind] = append(index.byKind[kind], z)
 
 		parent := model.ParentPath(z.Path)
-		index.below[parent] = append(index.below[parent], z)
+		index.byParent[parent] = append(index.byParent[parent], z)
 	}
 	index.errors = c.znodes.ZnodeErrors()
 	return index
 }
 
 // znodesOf returns the indexed znodes of the given kind, sorted by path.
-func (c *knownCluster) znodesOf(kind model.ZnodeKind) []*model.Znode { return c.kept().byKind[kind] }
+func (c *knownCluster) znodesOf(kind model.ZnodeKind) []*model.Znode {
+	return c.indexedZnodes().byKind[kind]
+}
 
 // undecodable returns the errors for znodes of the given kind that were read but couldn't be decoded.
 func (c *knownCluster) undecodable(kind model.ZnodeKind) (errs []state.ZnodeError) {
-	for _, znodeErr := range c.kept().errors {
+	for _, znodeErr := range c.indexedZnodes().errors {
 		if !znodeErr.Refused && model.ParsePath(znodeErr.Path).Kind == kind {
 			errs = append(errs, znodeErr)
 		}
@@ -235,9 +237,9 @@ func (f fatalSettings) names() (names []string) {
 	return names
 }
 
-// flaggedOff reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
+// deletionFlaggedOff reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
 // LinkedIn's Kafka fork. kstate's own controller ignores this znode.
-func (c *knownCluster) flaggedOff() bool {
+func (c *knownCluster) deletionFlaggedOff() bool {
 	enabled, switchName := c.znodes.DeletionSwitch()
 	return !enabled && switchName == model.TopicDeletionFlagPath
 }

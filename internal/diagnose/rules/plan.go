@@ -28,12 +28,12 @@ type action struct {
 
 	words string // the description
 	// addition is the part of the description that the command and the brokers don't imply.
-	// See Plan.adding.
+	// See Plan.withTextAppended.
 	addition string
 
-	command command
-	screen  []model.Command // the dashboard commands; nil if the dashboard can't do it
-	changes []model.Change  // the command's znode writes or requests; nil if it can't be simulated
+	command           command
+	dashboardCommands []model.Command // the dashboard commands; nil if the dashboard can't do it
+	changes           []model.Change  // the command's znode writes or requests; nil if it can't be simulated
 
 	// series holds the actions that this one summarizes; see Plan.asOneStep.
 	series []action
@@ -58,10 +58,10 @@ type Plan struct {
 	actions []action
 
 	// When the plan applies.
-	condition string            // a clause that begins with "if"
-	trailing  string            // a shorter clause that goes last instead; see endsInCondition
-	facts     []model.Condition // the condition in machine-readable form
-	Else      *Plan             // the plan to follow if the condition doesn't hold
+	condition         string            // a clause that begins with "if"
+	trailingCondition string            // a shorter clause that goes last instead; see endsInCondition
+	facts             []model.Condition // the condition in machine-readable form
+	Else              *Plan             // the plan to follow if the condition doesn't hold
 
 	// The side effects that are known without a simulation. Package audit adds those that it finds.
 	loses  []model.TopicPartition // the partitions that may lose records
@@ -98,7 +98,7 @@ func then(parts ...Plan) Plan {
 		whole.actions = append(whole.actions, p.actions...)
 
 		whole.condition = joinDistinct(whole.condition, ", and ", p.condition)
-		whole.trailing = cmp.Or(whole.trailing, p.trailing)
+		whole.trailingCondition = cmp.Or(whole.trailingCondition, p.trailingCondition)
 		whole.facts = append(whole.facts, p.facts...)
 		whole.Else = cmp.Or(whole.Else, p.Else)
 
@@ -154,8 +154,8 @@ func firstCase(cases ...Plan) Plan {
 	return first
 }
 
-// adding returns a copy of p with the formatted text appended to the description of its last action.
-func (p Plan) adding(format string, args ...any) Plan {
+// withTextAppended returns a copy of p with the formatted text appended to the description of its last action.
+func (p Plan) withTextAppended(format string, args ...any) Plan {
 	text := fmt.Sprintf(format, args...)
 
 	p.actions = slices.Clone(p.actions)
@@ -165,11 +165,11 @@ func (p Plan) adding(format string, args ...any) Plan {
 	return p
 }
 
-// noting returns a copy of p with another caveat.
-func (p Plan) noting(caveat string) Plan { return then(p, Plan{caveat: caveat}) }
+// withCaveat returns a copy of p with another caveat.
+func (p Plan) withCaveat(caveat string) Plan { return then(p, Plan{caveat: caveat}) }
 
-// costing returns a copy of p with another side effect, which price describes.
-func (p Plan) costing(harm model.Harm, price string) Plan {
+// withSideEffect returns a copy of p with another side effect, which price describes.
+func (p Plan) withSideEffect(harm model.Harm, price string) Plan {
 	return then(p, Plan{harm: harm, price: price})
 }
 
@@ -256,7 +256,7 @@ func (p Plan) Words() string {
 
 	switch {
 	case p.endsInCondition():
-		return words + " " + p.trailing
+		return words + " " + p.trailingCondition
 	case p.condition != "":
 		return p.condition + ", " + words
 	}
@@ -265,7 +265,7 @@ func (p Plan) Words() string {
 
 // endsInCondition reports whether the plan's sentence puts the condition last, as in "start broker
 // 2 if it still has its data".
-func (p Plan) endsInCondition() bool { return p.trailing != "" && len(p.actions) == 1 }
+func (p Plan) endsInCondition() bool { return p.trailingCondition != "" && len(p.actions) == 1 }
 
 // Remedy converts the plan into a model.Remedy whose commands address the given Target. Fields that
 // depend on a simulation are left unset.
@@ -305,10 +305,10 @@ func (p Plan) Remedy(to Target) model.Remedy {
 func (p Plan) screenCommands() (list []model.Command) {
 	for i := range p.actions {
 		a := &p.actions[i]
-		if a.screen == nil && !a.isReadOnly() {
+		if a.dashboardCommands == nil && !a.isReadOnly() {
 			return nil
 		}
-		list = append(list, a.screen...)
+		list = append(list, a.dashboardCommands...)
 	}
 	return list
 }

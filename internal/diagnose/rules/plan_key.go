@@ -37,7 +37,7 @@ func (p Plan) Key() model.RemedyKey {
 		}
 		key.WriteString(a.key())
 		if p.endsInCondition() {
-			fmt.Fprintf(&key, " %q", p.trailing)
+			fmt.Fprintf(&key, " %q", p.trailingCondition)
 		}
 		key.WriteString(keySeparator)
 	}
@@ -62,9 +62,9 @@ var selfContainedVerbs = []model.ActionKind{
 	model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait,
 }
 
-// continues reports whether the first remedy extends the second. Both must have the same condition,
+// extendsRemedy reports whether the first remedy extends the second. Both must have the same condition,
 // and the first must begin with all of the second's actions.
-func continues(r, other *model.Remedy) bool {
+func extendsRemedy(r, other *model.Remedy) bool {
 	return r.Key != "" && other.Key != "" && strings.HasPrefix(string(r.Key), string(other.Key))
 }
 

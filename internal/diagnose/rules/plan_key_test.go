@@ -29,11 +29,11 @@ func TestRemediesAreComparedByTheirActions(t *testing.T) {
 		"another broker":      {start(12), start(1), false, false},
 		"another case":        {both.when(kept), start(1), false, false},
 		"the same case":       {both.when(kept), reworded(start(1)).when(kept), false, true},
-		"more to observe":     {moveController().adding(" at night"), moveController(), false, false},
+		"more to observe":     {moveController().withTextAppended(" at night"), moveController(), false, false},
 		"other work for hand": {byHand("free disk space"), byHand("add a disk"), false, false},
 	} {
 		r, other := c.plan.Remedy(Target{}), c.other.Remedy(Target{})
-		if same, has := r.ID() == other.ID(), includes(&r, &other); same != c.same || has != c.includes {
+		if same, has := r.ID() == other.ID(), makesRedundant(&r, &other); same != c.same || has != c.includes {
 			t.Errorf("%s: the same: %t, included: %t", name, same, has)
 		}
 	}
@@ -41,7 +41,7 @@ func TestRemediesAreComparedByTheirActions(t *testing.T) {
 
 func TestARemedyWithoutActionsIsOnlyItself(t *testing.T) {
 	planned, worded := start(1).Remedy(Target{}), model.Remedy{Do: "start broker 1"}
-	if includes(&planned, &worded) || includes(&worded, &planned) || !includes(&worded, &worded) {
+	if makesRedundant(&planned, &worded) || makesRedundant(&worded, &planned) || !makesRedundant(&worded, &worded) {
 		t.Error("a remedy that has only words is taken for another one")
 	}
 }

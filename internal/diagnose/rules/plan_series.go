@@ -24,11 +24,11 @@ func series(parts []Plan, format string, args ...any) Plan {
 // Machine-readable output and untruncated text still list every command.
 func (p Plan) asOneStep(words string) Plan {
 	summary := action{
-		kind:   p.Kind(),
-		verb:   model.ActionOther,
-		words:  words,
-		screen: p.screenCommands(),
-		series: p.actions,
+		kind:              p.Kind(),
+		verb:              model.ActionOther,
+		words:             words,
+		dashboardCommands: p.screenCommands(),
+		series:            p.actions,
 	}
 	if p.Triable() {
 		summary.changes = p.Changes()
@@ -43,10 +43,10 @@ func (p Plan) hasSeries() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
 }
 
-// triedAtOnce returns a copy of p whose simulation applies the given batched changes instead of one
+// withBatchedChanges returns a copy of p whose simulation applies the given batched changes instead of one
 // change per partition. Batching is faster because the simulation scans every partition after each
-// change. If p wasn't collapsed into a single step by asOneStep, triedAtOnce returns it unchanged.
-func (p Plan) triedAtOnce(changes ...model.Change) Plan {
+// change. If p wasn't collapsed into a single step by asOneStep, withBatchedChanges returns it unchanged.
+func (p Plan) withBatchedChanges(changes ...model.Change) Plan {
 	if len(p.actions) == 1 && p.hasSeries() {
 		summary := p.actions[0] // a copy, because other plans may share p.actions
 		summary.changes = changes

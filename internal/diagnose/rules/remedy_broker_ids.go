@@ -20,14 +20,14 @@ func setBrokerID(id int32) Plan {
 	// Kafka rejects a configured ID in the generated range unless ID generation is off. With
 	// generation off, it requires broker.id to be set.
 	if id > lastStaticID {
-		return plan.adding(", and set broker.id.generation.enable=false in server.properties")
+		return plan.withTextAppended(", and set broker.id.generation.enable=false in server.properties")
 	}
 	return plan
 }
 
 // takeOverID returns a plan that gives a dead broker's ID to a new broker with an empty disk.
 func (adv *adviser) takeOverID(newcomer, old int32) Plan {
-	plan := then(stop(newcomer), setBrokerID(old), adv.replaceDisks([]int32{old}, []int32{old}))
+	plan := then(stop(newcomer), setBrokerID(old), adv.startWithLostDisks([]int32{old}, []int32{old}))
 	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
 }
 
@@ -54,13 +54,13 @@ func (adv *adviser) restoreID(newcomer int32) []Plan {
 	find := look("find each new broker's old id in its older server.log files")
 	restore := startByHand(adv.downBefore(newcomer),
 		"stop each one, put its old id into server.properties and every meta.properties, and start it again").
-		noting("if Kafka generated that id, also set broker.id.generation.enable=false")
+		withCaveat("if Kafka generated that id, also set broker.id.generation.enable=false")
 	return []Plan{then(find, restore).when("if the brokers came back with new ids")}
 }
 
-// replacedBroker is a Proposer for dead brokers that may have come back under another ID. It
+// restoreBrokerIDs is a Proposer for dead brokers that may have come back under another ID. It
 // considers brokers without replicas that have either a dead broker's logs or a generated ID.
-func replacedBroker(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+func restoreBrokerIDs(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
 	for _, newcomer := range adv.idleBrokers() {
 		formerIDs, hasLogs := adv.formerIDs(newcomer)
 		hasGeneratedID := newcomer > lastStaticID

@@ -19,7 +19,7 @@ func (adv *adviser) reclaimForeignBrokers(p Plan) Plan {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
 			steps = then(steps, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).
-				noting("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
+				withCaveat("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
 		}
 	}
 	return steps
@@ -31,25 +31,25 @@ func (adv *adviser) addressCause(a localAddress) model.Cause {
 		What:      string(AddressNotRoutable),
 		Subject:   a.String(),
 		Holds:     true,
-		BlockedBy: []string{because(a.broker)},
-		Evidence:  []model.Evidence{adv.registration(a.broker, adv.view.Broker(a.broker))},
+		BlockedBy: []string{downBrokerRoot(a.broker)},
+		Evidence:  []model.Evidence{adv.registrationEvidence(a.broker, adv.view.Broker(a.broker))},
 		Resumes:   adv.hints(correctAddress(a.broker)),
 	}
 }
 
-// updateStale returns the plans for a broker whose metadata is stale because it is missing the
+// refreshStaleMetadata returns the plans for a broker whose metadata is stale because it is missing the
 // controller's updates.
-func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
+func (adv *adviser) refreshStaleMetadata(f *model.Finding) (plans []Plan) {
 	id := *f.Broker
 	switch {
-	case adv.protocolTooNewFor(adv.status().ID, id):
+	case adv.protocolTooNewFor(adv.controllerStatus().ID, id):
 		return adv.matchProtocols(id)
 
 	case adv.missedReturnRoot(id) != "":
 		// The controller missed the broker's restart.
 		return []Plan{moveController().withoutTrial()}
 
-	case adv.ignoredByAll() != nil && !adv.mayBeBusy(id):
+	case adv.brokersIfAllIgnoreController() != nil && !adv.mayBeBusy(id):
 		// No broker hears the controller. Simulated brokers remember no controller epoch, so they
 		// can't reproduce that.
 		for _, p := range adv.makeControllerHeard() {
@@ -67,7 +67,7 @@ func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
 
 // reconnectStaleBroker returns the plans for a broker that the controller may be unable to reach.
 func (adv *adviser) reconnectStaleBroker(id int32) []Plan {
-	controller := adv.status().ID
+	controller := adv.controllerStatus().ID
 	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d, "+
 		"which will then catch up on its own", controller, id)
 	repair := repairNetwork(words, controller, id)
@@ -76,17 +76,17 @@ func (adv *adviser) reconnectStaleBroker(id int32) []Plan {
 
 	if adv.mayBeBusy(id) {
 		pause := wait(fmt.Sprintf("wait 30 seconds, because broker %d may only be busy", id))
-		return []Plan{then(pause, find.adding(" if it is still behind"), repair).noting(caveat)}
+		return []Plan{then(pause, find.withTextAppended(" if it is still behind"), repair).withCaveat(caveat)}
 	}
 
-	plans := []Plan{then(find, repair).noting(caveat)}
+	plans := []Plan{then(find, repair).withCaveat(caveat)}
 	if adv.knowsNoPartition(id) {
 		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d "+
 			"since that broker last started", id)
-		return append(plans, moveController().when(missedRestart).noting(newConnectionsCaveat).withoutTrial())
+		return append(plans, moveController().when(missedRestart).withCaveat(newConnectionsCaveat).withoutTrial())
 	}
 	if adv.othersCanTakeOver(id) {
-		handOver := stop(id).adding(" if that will take a while, so that other replicas can take over")
+		handOver := stop(id).withTextAppended(" if that will take a while, so that other replicas can take over")
 		plans = append(plans, handOver.asRetreat())
 	}
 	return plans
@@ -103,7 +103,7 @@ const newConnectionsCaveat = "if it shows failed connections, don't move the con
 func (adv *adviser) reachListener(f *model.Finding) []Plan {
 	id := *f.Broker
 	switch {
-	case adv.stopped(id):
+	case adv.wasSeenToStop(id):
 		check := byHand("check broker %d's process at %s; if it is dead, the controller will elect new leaders when its ZooKeeper session expires", id, f.Address)
 		return []Plan{then(check, readLogs("check its server.log to see why it stopped", serverLog))}
 
@@ -140,12 +140,12 @@ func (adv *adviser) finishShutdown(f *model.Finding) []Plan {
 		startsByHand: true,
 	})
 	if blocking := adv.cannotHandOver(id); blocking != nil {
-		await = await.noting("it will stop after controlled.shutdown.max.retries; " +
+		await = await.withCaveat("it will stop after controlled.shutdown.max.retries; " +
 			"unless a follower has caught up by then, this will take " + NamePartitions(blocking) + " offline")
 	}
 
 	checkProgress := readLogs(fmt.Sprintf("check its progress in broker %d's server.log", id), serverLog)
-	force := adv.restart(id).adding(" forcibly if the log shows no progress; it will then have to recover its logs")
+	force := adv.restart(id).withTextAppended(" forcibly if the log shows no progress; it will then have to recover its logs")
 	plans := []Plan{await, then(checkProgress, force).withoutTrial()}
 
 	// A failed log directory can look the same as a shutdown.
@@ -156,9 +156,9 @@ func (adv *adviser) finishShutdown(f *model.Finding) []Plan {
 	return plans
 }
 
-// steadyReplicas returns the plan for a broker whose replicas keep dropping out of their ISRs. If
+// stabilizeReplicas returns the plan for a broker whose replicas keep dropping out of their ISRs. If
 // other followers have the same problem with the same leader, the plan examines that leader.
-func (adv *adviser) steadyReplicas(f *model.Finding) Plan {
+func (adv *adviser) stabilizeReplicas(f *model.Finding) Plan {
 	const caution = "do not elect these replicas until they stay in sync"
 
 	leader, otherFollowers := adv.droppedBy(*f.Broker, adv.flappingReplicas())
@@ -172,9 +172,9 @@ func (adv *adviser) steadyReplicas(f *model.Finding) Plan {
 	return byHand("check its disks and network, and the load on its leaders; " + caution)
 }
 
-// anyFlaps reports whether any broker or replica is flapping, in which case a cluster-wide election
+// anyFlapping reports whether any broker or replica is flapping, in which case a cluster-wide election
 // might make it a leader.
-func (adv *adviser) anyFlaps() bool {
+func (adv *adviser) anyFlapping() bool {
 	flaps := adv.znodes.Flaps()
 	return len(flaps.Registrations)+len(flaps.ISRExits) > 0
 }
@@ -197,10 +197,10 @@ func waitForStart(id int32) Plan {
 func (adv *adviser) matchProtocols(old int32) []Plan {
 	newer := adv.tooNewFor(old)
 	upgrade := startByHand([]int32{old},
-		"upgrade broker %d to the same release as %s and restart it", old, brokers(newer))
-	downgrade := startByHand(newer, "restart %s with the same %s as broker %d", inTurn(newer), config.Protocol, old).
+		"upgrade broker %d to the same release as %s and restart it", old, nameBrokers(newer))
+	downgrade := startByHand(newer, "restart %s with the same %s as broker %d", brokersInTurn(newer), config.Protocol, old).
 		asRetreat().
-		noting("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
+		withCaveat("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
 	return []Plan{upgrade, downgrade}
 }
 
@@ -216,7 +216,7 @@ func (adv *adviser) stopZombies(p Plan) Plan {
 		find := findCause(id, "its ZooKeeper connection or login, or long GC pauses", serverLog)
 		repair := repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)
 		steps = then(steps, stop(id), find, repair).
-			noting("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")
+			withCaveat("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")
 	}
 	return steps
 }

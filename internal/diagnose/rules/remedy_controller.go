@@ -32,7 +32,7 @@ func (adv *adviser) unblockPartitionState(tp model.TopicPartition) []Plan {
 	if len(adv.facts.StartupBlockers) > 1 {
 		return []Plan{adv.removeState(tp)}
 	}
-	return []Plan{adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp))}
+	return []Plan{adv.writeStateBack(tp), adv.thenMoveController(adv.removeState(tp))}
 }
 
 // withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. An
@@ -41,14 +41,14 @@ func (adv *adviser) unblockPartitionState(tp model.TopicPartition) []Plan {
 // Kafka: PreferredReplicaElectionHandler, PartitionReassignmentHandler.
 func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	remove := adv.remove(f.Path)
-	if adv.status().Status != model.ControllerActive {
+	if adv.controllerStatus().Status != model.ControllerActive {
 		return []Plan{remove}
 	}
 
-	removeAndMove := then(remove, moveController().adding(", or it will miss the next request"))
+	removeAndMove := then(remove, moveController().withTextAppended(", or it will miss the next request"))
 	needsOtherRepair := adv.beforeNextController(removeAndMove).actions != nil
 	if needsOtherRepair {
-		return []Plan{remove.noting("the controller will miss further requests there until you move it, " +
+		return []Plan{remove.withCaveat("the controller will miss further requests there until you move it, " +
 			"but fix the other findings first")}
 	}
 	return []Plan{removeAndMove}
@@ -102,7 +102,7 @@ func (adv *adviser) MayMoveController() bool {
 // startController is a Proposer for a cluster without a controller. It proposes starting or
 // restarting a broker, because every broker tries to become the controller at startup.
 func (adv *adviser) startController([]*model.Finding) []Proposal {
-	proposals := slices.Clone(adv.starts())
+	proposals := slices.Clone(adv.startProposals())
 	for _, restart := range adv.restartAny("which will then become the controller") {
 		proposals = append(proposals, Proposal{Plan: restart, LastResort: true})
 	}
@@ -128,13 +128,13 @@ func (adv *adviser) startFirstBroker() Plan {
 	if clusterID, err := model.DecodeClusterID(znode.Path, znode.Data); err == nil {
 		compare := look("compare cluster.id in their meta.properties with %s; they will exit if it differs", clusterID)
 		restore = then(compare, restore).
-			noting("a broker has connected before, but none became the controller, " +
+			withCaveat("a broker has connected before, but none became the controller, " +
 				"so this ZooKeeper may have lost its data or be the wrong one")
 	} else {
-		restore = restore.adding(" before any broker restarts").
-			noting("this ZooKeeper may have lost its data or be the wrong one")
+		restore = restore.withTextAppended(" before any broker restarts").
+			withCaveat("this ZooKeeper may have lost its data or be the wrong one")
 	}
-	restore = restore.noting("do not delete meta.properties, or the brokers will start without their topics")
+	restore = restore.withCaveat("do not delete meta.properties, or the brokers will start without their topics")
 
 	return firstCase(restore.when("if the brokers have data"), startAny.when("if the cluster is new"))
 }
@@ -145,8 +145,8 @@ func continueMigration(adv *adviser, _ *model.Finding) Plan {
 	switch stage {
 	case emptyMigrationZnode:
 		return adv.remove(model.MigrationPath).
-			adding(" before you begin a migration to KRaft").
-			noting("kstate migrate check lists any other blockers")
+			withTextAppended(" before you begin a migration to KRaft").
+			withCaveat("kstate migrate check lists any other blockers")
 	case awaitingBrokers:
 		return startByHand(adv.view.Live(),
 			"restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")

@@ -19,7 +19,7 @@ func (adv *adviser) repairLogDir(id int32) Plan {
 	}
 	fixAndRestart := func(how string) Plan {
 		return then(find, repairDir(id, how), adv.restart(id)).
-			noting("if the broker has only run out of disk space or open files, " +
+			withCaveat("if the broker has only run out of disk space or open files, " +
 				"the directory is intact, so add space or raise the limit")
 	}
 	ifDataSaved := fixAndRestart("repair").
@@ -27,7 +27,7 @@ func (adv *adviser) repairLogDir(id int32) Plan {
 
 	// Without the partition states, there is no telling whether the data can be given up.
 	if missing := adv.known.Unread().CheckFacts(state.States); missing != nil {
-		return ifDataSaved.noting("do not restart it without that data, which may be the last in-sync copy: " +
+		return ifDataSaved.withCaveat("do not restart it without that data, which may be the last in-sync copy: " +
 			missing.Error())
 	}
 
@@ -47,7 +47,7 @@ func repairItsLogDir(adv *adviser, f *model.Finding) Plan { return adv.repairLog
 // broker's replicas are considered.
 func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) {
 	contentsUnknown := adv.view.OnOfflineDirs(id) == 0
-	for tp, p := range neededPartitions(adv.view) {
+	for tp, p := range partitionsNotBeingDeleted(adv.view) {
 		otherIsOnline := slices.ContainsFunc(p.ISR(), func(other int32) bool {
 			return other != id && adv.view.IsReplicaOnline(other, tp, false)
 		})
@@ -80,15 +80,15 @@ func (adv *adviser) giveUpLogDir(id int32, atRisk []model.TopicPartition) Plan {
 	elect.loses = atRisk
 
 	return then(elect, dropDir(id), adv.restart(id)).
-		costing(model.LosesRecords, fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
-		noting(fmt.Sprintf("follow this order: if broker %d is restarted first, "+
+		withSideEffect(model.LosesRecords, fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
+		withCaveat(fmt.Sprintf("follow this order: if broker %d is restarted first, "+
 			"it will lead with an empty log and ALL records will be lost", id))
 }
 
-// hiddenLogDir returns a caveat that p may be offline because of a failed log directory. That is
+// failedDirCaveat returns a caveat that p may be offline because of a failed log directory. That is
 // the usual reason why a partition has no leader even though a broker in its ISR is live. It
 // returns "" if p isn't in that state or the brokers have already been queried.
-func (adv *adviser) hiddenLogDir(p *model.Partition) string {
+func (adv *adviser) failedDirCaveat(p *model.Partition) string {
 	if adv.answers().Asked() || p.Leadership == nil {
 		return ""
 	}
@@ -98,9 +98,9 @@ func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 	return ""
 }
 
-// settleStray returns the plans for a stray log, one that isn't assigned to the broker that has it.
+// strayLogRemedies returns the plans for a stray log, one that isn't assigned to the broker that has it.
 // It proposes removing the log unless it may be the only copy or its broker may just have the wrong ID.
-func (adv *adviser) settleStray(f *model.Finding) []Plan {
+func (adv *adviser) strayLogRemedies(f *model.Finding) []Plan {
 	id := *f.Broker
 	tp := partitionOf(f)
 

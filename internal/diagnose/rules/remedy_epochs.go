@@ -56,8 +56,8 @@ func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 		writes = append(writes, adv.write(fmt.Sprintf(format, tp), path, model.EncodePartitionState(raised)))
 	}
 
-	plan := adv.thenReread(series(writes, format, NamePartitions(suspects))).
-		noting("the state znode seems to have been recreated, " +
+	plan := adv.thenMoveController(series(writes, format, NamePartitions(suspects))).
+		withCaveat("the state znode seems to have been recreated, " +
 			"and followers cannot fetch while their logs have a higher leader epoch")
 	return []Plan{plan.withoutTrial()}
 }

@@ -60,12 +60,12 @@ func (adv *adviser) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
 	}
 
 	// Both steps are prepended, so the dead brokers are started before the wait for the live ones.
-	behind := sorted(isBehind)
+	behind := sortedKeys(isBehind)
 	if up := model.Without(behind, adv.downOf(behind)); len(up) > 0 {
 		p = then(awaitSync(AwaitReplica, up...), p)
 	}
 	if down := adv.startGroup(behind); len(down) > 0 {
-		startAndWait := adv.bringBack(down).adding(" and wait until %s in sync", byNumber(down, "it is", "they are"))
+		startAndWait := adv.bringBack(down).withTextAppended(" and wait until %s in sync", singularOrPlural(down, "it is", "they are"))
 		p = then(startAndWait, p)
 	}
 	return p
@@ -84,9 +84,9 @@ func (adv *adviser) RestartAfter(p Plan, ids []int32) Plan {
 // znode, whose leader epoch starts again at 0.
 func (adv *adviser) clearEpochs(ids []int32) Plan {
 	distinct := slices.Compact(slices.Sorted(slices.Values(ids)))
-	restart := adv.restart(distinct...).adding(" to clear the old leader epoch")
-	return adv.withUnknownISR(restart, adv.stateless()...).
-		noting("if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
+	restart := adv.restart(distinct...).withTextAppended(" to clear the old leader epoch")
+	return adv.withUnknownISR(restart, adv.statelessPartitions()...).
+		withCaveat("if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
 }
 
 // QueryFirst prefixes p with a step that queries the brokers. Use it when their responses would
@@ -105,7 +105,7 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	}
 
 	var steps []Plan
-	for _, f := range adv.stoppingBrokers() {
+	for _, f := range adv.fatalSettingFindings() {
 		steps = append(steps, adv.removeFatalSettings(&f))
 	}
 
@@ -140,7 +140,7 @@ func Postponed(p Plan) Plan {
 	postponed := look("fix the other findings first, then run kstate audit again")
 	if emptyBrokers := p.Brokers(model.ActionStartEmpty); emptyBrokers != nil {
 		postponed = look("do not start %s yet, or other replicas may delete their records. "+
-			"Fix the other findings, then run kstate audit again", brokers(emptyBrokers))
+			"Fix the other findings, then run kstate audit again", nameBrokers(emptyBrokers))
 	}
 	postponed.Else = p.Else
 	return postponed.when(p.condition, p.facts...)
@@ -149,7 +149,7 @@ func Postponed(p Plan) Plan {
 // PrerequisiteTopics returns the topics whose configs WithPrerequisites may change. A simulated
 // cluster must include them, or every plan that starts a broker would fail on it.
 func (adv *adviser) PrerequisiteTopics() (topics []string) {
-	for _, f := range adv.stoppingBrokers() {
+	for _, f := range adv.fatalSettingFindings() {
 		topics = append(topics, f.Topic)
 	}
 	return topics
@@ -160,14 +160,14 @@ var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnod
 
 // EndsController reports whether p makes the current controller lose its role.
 func (adv *adviser) EndsController(p Plan) bool {
-	return slices.ContainsFunc(p.Changes(), func(c model.Change) bool { return c.EndsController(adv.status().ID) })
+	return slices.ContainsFunc(p.Changes(), func(c model.Change) bool { return c.EndsController(adv.controllerStatus().ID) })
 }
 
 // Forbids returns an error if p must not be recommended for this cluster. It catches problems that
 // a simulation of a few topics might miss.
 func (adv *adviser) Forbids(p Plan) error {
 	endsController := adv.EndsController(p)
-	response := adv.answer(adv.status().ID)
+	response := adv.answer(adv.controllerStatus().ID)
 	controllerIsSilent := response != nil && response.Contact == state.Silent
 	if !endsController && controllerIsSilent {
 		return errors.New("the controller does not answer, unlike its copy")
@@ -178,7 +178,7 @@ func (adv *adviser) Forbids(p Plan) error {
 
 	// Cancelling a deletion also moves the controller.
 	movesWithoutRepair := p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode)
-	if movesWithoutRepair && (adv.EpochMissing() || adv.status().Status == model.ControllerPersistent) {
+	if movesWithoutRepair && (adv.EpochMissing() || adv.controllerStatus().Status == model.ControllerPersistent) {
 		return errors.New("kstate refuses to move such a controller")
 	}
 	return nil

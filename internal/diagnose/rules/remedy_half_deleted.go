@@ -21,7 +21,7 @@ import (
 func (adv *adviser) cancelHalfDeletions() Plan {
 	var topics []string
 	var down []int32
-	for _, topic := range sorted(adv.halfDeleted()) {
+	for _, topic := range sortedKeys(adv.halfDeleted()) {
 		if adv.halfDeleted()[topic] == state.Yes {
 			topics = append(topics, topic)
 			down = append(down, adv.downHosts(topic)...)
@@ -34,7 +34,7 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 
 // cancelToKeepLogs returns the step that must precede the start of any broker that hosts the given half-deleted topics.
 func (adv *adviser) cancelToKeepLogs(topics []string) Plan {
-	plan := adv.cancelDeletion(topics...).adding(" to keep what is left")
+	plan := adv.cancelDeletion(topics...).withTextAppended(" to keep what is left")
 
 	// kstate refuses to cancel such a deletion without querying the brokers.
 	cmd := &plan.actions[0].command
@@ -68,7 +68,7 @@ func (adv *adviser) lookForLogs(findings []*model.Finding) []Proposal {
 // cancelled first instead.
 func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
-	topics := slices.Concat(sorted(adv.halfDeleted()), queued)
+	topics := slices.Concat(sortedKeys(adv.halfDeleted()), queued)
 	if len(topics) == 0 || adv.replacesController(p) {
 		return p
 	}
@@ -107,7 +107,7 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	if !slices.ContainsFunc(toWarnAbout, isCertain) {
 		warning = "if a deletion request was removed by hand, " + warning
 	}
-	return p.costing(model.LosesRecords, warning)
+	return p.withSideEffect(model.LosesRecords, warning)
 }
 
 // withCostOfFailover adds a data loss warning to p if p replaces the controller. The warning names
@@ -126,7 +126,7 @@ func (adv *adviser) withCostOfElections(p Plan) Plan {
 	risks := adv.znodes.ElectionRisks()
 	var conditions state.PossibleLosses
 	var atRisk []model.TopicPartition
-	for tp, partition := range neededPartitions(adv.view) {
+	for tp, partition := range partitionsNotBeingDeleted(adv.view) {
 		if partition.IsOnline() {
 			continue
 		}
@@ -147,5 +147,5 @@ func (adv *adviser) withCostOfElections(p Plan) Plan {
 		p = QueryFirst(p)
 	}
 	warning := "records from " + NamePartitions(atRisk) + " will be lost " + conditions.Text()
-	return then(p, Plan{loses: atRisk}).costing(model.LosesRecords, warning)
+	return then(p, Plan{loses: atRisk}).withSideEffect(model.LosesRecords, warning)
 }

@@ -56,16 +56,16 @@ func isPausedWithWork(f *model.Frame) bool {
 // abandon returns a plan that cancels the request that the paused controller is working on.
 func abandon(request string) Plan {
 	return planOf(action{
-		kind:   AbandonRequest,
-		verb:   model.ActionOther,
-		words:  "abandon " + request,
-		screen: []model.Command{model.DropStep{Abandon: true, Prevent: true}},
+		kind:              AbandonRequest,
+		verb:              model.ActionOther,
+		words:             "abandon " + request,
+		dashboardCommands: []model.Command{model.DropStep{Abandon: true, Prevent: true}},
 	})
 }
 
 // endPauseWith returns a plan that ends the pause with the given dashboard command.
 func endPauseWith(words string, cmd model.Command) Plan {
-	return planOf(action{kind: EndPause, verb: model.ActionOther, words: words, screen: []model.Command{cmd}})
+	return planOf(action{kind: EndPause, verb: model.ActionOther, words: words, dashboardCommands: []model.Command{cmd}})
 }
 
 // abandonFirst returns a step to run before p that discards the paused controller's pending
@@ -98,17 +98,17 @@ func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) []Plan {
 		if f.Mode == model.ControlMode {
 			return []Plan{endPauseWith("drop the outdated step", model.DropStep{})}
 		}
-		return append(abandonIfPossible, proceed.costing(model.HarmsWrites, "the step would now "+f.Outdated.Cost))
+		return append(abandonIfPossible, proceed.withSideEffect(model.HarmsWrites, "the step would now "+f.Outdated.Cost))
 
 	case f.Stepped != nil:
 		// The operator is stepping through a topic deletion, which dropping any step cancels.
 		return []Plan{
 			endPauseWith("abandon "+f.Stepped.What, model.DropStep{}),
-			proceed.costing(model.LosesRecords, "this will complete "+f.Stepped.What),
+			proceed.withSideEffect(model.LosesRecords, "this will complete "+f.Stepped.What),
 		}
 
 	case f.Request != nil && f.Request.LosesRecords:
-		return append(abandonIfPossible, proceed.costing(model.LosesRecords, "the election can lose records"))
+		return append(abandonIfPossible, proceed.withSideEffect(model.LosesRecords, "the election can lose records"))
 	}
 	return []Plan{proceed}
 }
@@ -246,7 +246,7 @@ func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
 			fixes = append(fixes, describeLabRepair(broker.ID, fault))
 		}
 	}
-	return onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: broker.ID})
+	return dashboardOnlyPlan(strings.Join(fixes, ", and "), model.HealBroker{Broker: broker.ID})
 }
 
 // restoreDrained returns the remedy that moves leadership back to a broker that kstate has drained.
@@ -256,5 +256,5 @@ func restoreDrained(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
 	if laterChange := adv.facts.Drained[id].Later; laterChange != "" {
 		words = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", laterChange, id)
 	}
-	return onScreen(words, model.MoveLeaders{Goal: model.RestoreLeaders})
+	return dashboardOnlyPlan(words, model.MoveLeaders{Goal: model.RestoreLeaders})
 }

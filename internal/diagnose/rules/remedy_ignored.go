@@ -14,7 +14,7 @@ import (
 // epochIsTooLow reports whether /controller_epoch is missing or is lower than the controller epoch
 // in some partition's state znode.
 func (adv *adviser) epochIsTooLow() bool {
-	return adv.EpochMissing() || (!adv.noEpoch() && HighestEpoch(adv.view) > adv.view.Epoch)
+	return adv.EpochMissing() || (!adv.epochUnknown() && HighestEpoch(adv.view) > adv.view.Epoch)
 }
 
 // epochWasReset reports whether /controller_epoch was created after some topic's partitions znode,
@@ -43,18 +43,18 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	}
 
 	const causes = "unsent requests, brokers that remember a higher controller epoch, or else " + connectionFaults
-	find := adv.findCauseAtController(adv.anyAnswering(), causes)
+	find := adv.findCauseAtController(adv.firstResponder(), causes)
 	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers",
-		adv.status().ID)
+		adv.controllerStatus().ID)
 	repair := then(find, repairNetwork(words, adv.view.Live()...))
 
 	const unsent = "if the controller's log shows no attempt to send its requests"
-	move := moveController().when(unsent).noting(newConnectionsCaveat).withoutTrial()
+	move := moveController().when(unsent).withCaveat(newConnectionsCaveat).withoutTrial()
 
 	// Raising the epoch comes first only if there is evidence that it is the cause.
 	if adv.epochWasReset() {
 		raise := adv.raiseEpoch().
-			noting(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
+			withCaveat(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
 		return []Plan{raise, repair, move}
 	}
 
@@ -72,6 +72,6 @@ func (adv *adviser) forgetEarlierDeletion(topic string) []Plan {
 
 	move := moveController().
 		when("if an earlier " + topic + " was removed by hand during its deletion").
-		noting("before Kafka 2.7, the controller keeps the name queued, hides the new topic, and can delete it unasked")
+		withCaveat("before Kafka 2.7, the controller keeps the name queued, hides the new topic, and can delete it unasked")
 	return []Plan{move.withoutTrial()}
 }

@@ -11,9 +11,9 @@ import (
 // records, that may destroy their last copy, so the plans in this file back up such logs first.
 // Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
 
-// salvage returns the plan for a partition whose leader has lost records. It saves the logs of
+// salvageLostRecords returns the plan for a partition whose leader has lost records. It saves the logs of
 // replicas that may still have the records, or else advises resending them.
-func (adv *adviser) salvage(f *model.Finding) Plan {
+func (adv *adviser) salvageLostRecords(f *model.Finding) Plan {
 	if holders := adv.lastCopies()[partitionOf(f)]; holders != nil {
 		return adv.saveLogs(holders)
 	}
@@ -37,14 +37,14 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 		return Plan{}
 	}
 	slices.SortFunc(partitions, model.TopicPartition.Compare)
-	sources := slices.DeleteFunc(sorted(hasLastCopy), func(id int32) bool { return !slices.Contains(ids, id) })
+	sources := slices.DeleteFunc(sortedKeys(hasLastCopy), func(id int32) bool { return !slices.Contains(ids, id) })
 
-	words := fmt.Sprintf("save a copy of the logs for %s on %s", NamePartitions(partitions), brokers(sources))
+	words := fmt.Sprintf("save a copy of the logs for %s on %s", NamePartitions(partitions), nameBrokers(sources))
 	if len(partitions) > FewLines+1 { // NamePartitions has shortened the list
 		words += " (kstate audit --limit 0 lists them all)"
 	}
 	return planOf(action{verb: model.ActionSaveLogs, brokers: sources, words: words}).
-		noting("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
+		withCaveat("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
 }
 
 // saveLastCopies returns a step to run before p that backs up any logs that may hold the last copy
@@ -61,7 +61,7 @@ func (adv *adviser) saveLastCopies(p Plan) Plan {
 	// The dashboard can start only simulated brokers, which have no files to save. An empty list of
 	// commands lets it skip this step, whereas nil would keep it from running the plan at all.
 	if save.actions != nil && p.StartsBrokers() {
-		save.actions[0].screen = []model.Command{}
+		save.actions[0].dashboardCommands = []model.Command{}
 	}
 	return save
 }

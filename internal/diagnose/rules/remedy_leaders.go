@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// notElectable returns the reason why tp's preferred replica can't or shouldn't be elected, or ""
+// whyNotElectable returns the reason why tp's preferred replica can't or shouldn't be elected, or ""
 // if there is none.
-func (adv *adviser) notElectable(tp model.TopicPartition) string {
+func (adv *adviser) whyNotElectable(tp model.TopicPartition) string {
 	preferred := adv.view.Assignment(tp).Replicas[0]
 	if adv.view.KRaft && !adv.view.IsLive(preferred) {
 		return adv.electionObstacle(tp)
@@ -27,7 +27,7 @@ func (adv *adviser) notElectable(tp model.TopicPartition) string {
 }
 
 // electionObstacle returns the reason why Kafka's preferred election wouldn't elect tp's preferred
-// replica, or "" if it would. Unlike notElectable, it ignores kstate's own safety checks, which
+// replica, or "" if it would. Unlike whyNotElectable, it ignores kstate's own safety checks, which
 // Kafka doesn't apply.
 func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
 	preferred := adv.view.Assignment(tp).Replicas[0]
@@ -37,10 +37,10 @@ func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
 	return adv.preview(tp, model.PreferredStrategy).Why
 }
 
-// evenOut returns the plans for leadership that is unevenly spread over the brokers. It proposes
+// evenOutLeaders returns the plans for leadership that is unevenly spread over the brokers. It proposes
 // nothing while a broker is flapping, because that broker might become a leader.
-func (adv *adviser) evenOut(*model.Finding) []Plan {
-	if adv.anyFlaps() {
+func (adv *adviser) evenOutLeaders(*model.Finding) []Plan {
+	if adv.anyFlapping() {
 		return nil
 	}
 	if drained := leaders.LookDrained(adv.view); drained != nil {
@@ -53,7 +53,7 @@ func (adv *adviser) evenOut(*model.Finding) []Plan {
 // drained of their leaders on purpose, the plan applies only if they weren't.
 func (adv *adviser) balanceUnlessDrained() Plan {
 	if drained := leaders.LookDrained(adv.view); drained != nil {
-		return adv.balanceLeaders().when("if you have not drained " + brokers(drained))
+		return adv.balanceLeaders().when("if you have not drained " + nameBrokers(drained))
 	}
 	return adv.balanceLeaders()
 }
@@ -62,7 +62,7 @@ func (adv *adviser) balanceUnlessDrained() Plan {
 // drained. It can't be simulated, because the order is stored only in the operator's file.
 func restoreOrder(drained []int32) Plan {
 	return byHand("restore the saved order when you are done (kstate elect restore FILE)").
-		when("if you have drained " + brokers(drained))
+		when("if you have drained " + nameBrokers(drained))
 }
 
 // SkewSample returns a few topics to include in a simulation so that it reproduces the uneven
@@ -78,7 +78,7 @@ func (adv *adviser) SkewSample() (topics []string) {
 	}
 
 	sampled := 0
-	for t := range adv.topicsPreferring() {
+	for t := range adv.topicsOfOverloadedBroker() {
 		if sampled < enoughPartitions && t.PartitionCount() < largeTopicPartitions {
 			topics = append(topics, t.Name)
 			sampled += t.PartitionCount()
@@ -87,13 +87,13 @@ func (adv *adviser) SkewSample() (topics []string) {
 	return topics
 }
 
-// topicsPreferring yields the topics in which the most overloaded broker is the preferred replica
+// topicsOfOverloadedBroker yields the topics in which the most overloaded broker is the preferred replica
 // of some partition. It skips topics that are being deleted.
-func (adv *adviser) topicsPreferring() iter.Seq[*model.Topic] {
+func (adv *adviser) topicsOfOverloadedBroker() iter.Seq[*model.Topic] {
 	overloaded, _ := adv.skewExtremes()
 	return func(yield func(*model.Topic) bool) {
 		for t := range adv.view.Topics() {
-			if adv.firstIn(t, overloaded.Broker) == 0 || adv.view.IsQueued(t.Name) {
+			if adv.preferredCountIn(t, overloaded.Broker) == 0 || adv.view.IsQueued(t.Name) {
 				continue
 			}
 			if !yield(t) {
@@ -103,8 +103,8 @@ func (adv *adviser) topicsPreferring() iter.Seq[*model.Topic] {
 	}
 }
 
-// firstIn returns the number of partitions in t whose preferred replica is broker.
-func (adv *adviser) firstIn(t *model.Topic, broker int32) (n int) {
+// preferredCountIn returns the number of partitions in t whose preferred replica is broker.
+func (adv *adviser) preferredCountIn(t *model.Topic, broker int32) (n int) {
 	for _, p := range t.Partitions() {
 		if replicas := p.Assignment.Replicas; len(replicas) > 0 && replicas[0] == broker {
 			n++
@@ -117,5 +117,5 @@ func (adv *adviser) firstIn(t *model.Topic, broker int32) (n int) {
 // a broker starts or stops or the controller changes, since any of these could trigger an election.
 func (adv *adviser) keepUncleanOff(topic string) Plan {
 	return adv.disableUnclean([]string{topic}).
-		adding(" before any other broker starts or stops, and before the controller changes")
+		withTextAppended(" before any other broker starts or stops, and before the controller changes")
 }

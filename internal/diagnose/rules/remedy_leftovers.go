@@ -20,7 +20,7 @@ import (
 
 // findStateless returns the partitions that appear to have logs on the brokers but have no state znode.
 func (adv *adviser) findStateless() (list []model.TopicPartition) {
-	for tp, p := range neededPartitions(adv.view) {
+	for tp, p := range partitionsNotBeingDeleted(adv.view) {
 		if p.Leadership == nil && p.Unreadable == "" && adv.leftover(tp) != state.NoLeftover {
 			list = append(list, tp)
 		}
@@ -38,14 +38,14 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 
 	if _, isRecreated := adv.znodes.RecreatedTopic(tp.Topic); isRecreated && !adv.answers().Asked() {
 		query := askBrokers("query the brokers to see whether they still have the earlier topic " + tp.Topic).
-			noting("if they do, waiting will not help, " +
+			withCaveat("if they do, waiting will not help, " +
 				"and moving the controller without restarting them can stop all writes to it")
 		return []Plan{query}
 	}
 
 	// The plan for a recreated topic already has a condition that involves checking the logs.
 	if adv.leftover(tp) == state.EarlierTopic {
-		plans[0] = plans[0].noting("if there are no such logs, controller.log will show why the states were not written")
+		plans[0] = plans[0].withCaveat("if there are no such logs, controller.log will show why the states were not written")
 		return plans
 	}
 
@@ -87,7 +87,7 @@ func (adv *adviser) repairByCause(tp model.TopicPartition) []Plan {
 
 // statelessOf returns topic's partitions that have logs but no state znode.
 func (adv *adviser) statelessOf(topic string) []model.TopicPartition {
-	return slices.DeleteFunc(slices.Clone(adv.stateless()), func(tp model.TopicPartition) bool {
+	return slices.DeleteFunc(slices.Clone(adv.statelessPartitions()), func(tp model.TopicPartition) bool {
 		return tp.Topic != topic
 	})
 }
@@ -96,12 +96,12 @@ func (adv *adviser) statelessOf(topic string) []model.TopicPartition {
 // state znodes, and then restarts the affected brokers.
 func (adv *adviser) restoreStates() Plan {
 	toRestart := map[int32]bool{}
-	for _, tp := range adv.stateless() {
+	for _, tp := range adv.statelessPartitions() {
 		for _, id := range adv.liveReplicas(tp) {
 			toRestart[id] = true
 		}
 	}
-	return then(moveController(), adv.clearEpochs(sorted(toRestart)))
+	return then(moveController(), adv.clearEpochs(sortedKeys(toRestart)))
 }
 
 // withUnknownISR marks p as losing records in the listed partitions and adds a warning to it. Their
@@ -117,18 +117,18 @@ func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 
 	warning := "records from " + NamePartitions(replicated) + " will be lost if any of its replicas was not in sync " +
 		"(ZooKeeper no longer shows which were)"
-	return then(p, Plan{loses: replicated}).costing(model.LosesRecords, warning)
+	return then(p, Plan{loses: replicated}).withSideEffect(model.LosesRecords, warning)
 }
 
 // ifStatesWereLost adds a condition to p, a plan that restores missing state znodes. The operator must
 // confirm that the znodes were lost and that the topics weren't recreated. This matters because p restarts
 // brokers, and any broker that is still serving the earlier topic would stop serving it.
 func (adv *adviser) ifStatesWereLost(p Plan) Plan {
-	topicsWithID := slices.DeleteFunc(topicsOf(adv.stateless()), func(topic string) bool {
+	topicsWithID := slices.DeleteFunc(topicsOf(adv.statelessPartitions()), func(topic string) bool {
 		return adv.view.Topic(topic).ID.IsZero()
 	})
 	if len(topicsWithID) == 0 {
-		return adv.ifItHasLogs(p, adv.stateless()...)
+		return adv.ifItHasLogs(p, adv.statelessPartitions()...)
 	}
 
 	// Spell out the check for the first topic, and only name the others.
@@ -173,12 +173,12 @@ func (adv *adviser) ifOtherTopicID(p Plan, list []model.TopicPartition) Plan {
 		adv.topicIDFile(list[0]), topic.ID)
 
 	p.loses = list
-	return p.costing(model.LosesAll, warning).when(condition)
+	return p.withSideEffect(model.LosesAll, warning).when(condition)
 }
 
 // topicIDFile tells the operator where the brokers store the topic ID of tp's logs.
 func (adv *adviser) topicIDFile(tp model.TopicPartition) string {
-	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(adv.liveReplicas(tp)))
+	return fmt.Sprintf("%s/partition.metadata on %s", tp, nameBrokers(adv.liveReplicas(tp)))
 }
 
 // writeStateBack returns a plan that rewrites the state znodes of the listed partitions, which must belong to
@@ -205,8 +205,8 @@ func (adv *adviser) writeStateBack(list ...model.TopicPartition) Plan {
 		series(writeStates, "write the last leader and ISR to %d state znodes for %s, "+
 			"each with a higher leader epoch than the brokers have", len(writeStates), topic),
 	)
-	return adv.thenReread(plan).
-		noting("its brokers may still be serving it. Get the leader and ISR from kafka-topics.sh --describe, " +
+	return adv.thenMoveController(plan).
+		withCaveat("its brokers may still be serving it. Get the leader and ISR from kafka-topics.sh --describe, " +
 			"and the leader epoch from their state-change.log")
 }
 

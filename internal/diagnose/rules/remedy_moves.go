@@ -19,11 +19,11 @@ import (
 func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	m := adv.moveOf(tp, p)
 	switch m.stage {
-	case toNobody: // the target has no replicas
+	case emptyTarget: // the target has no replicas
 		return []Plan{adv.withoutMove(tp)}
 	case targetsOffline:
 		plans = adv.replaceMove(tp, p)
-	case copying:
+	case targetsLagging:
 		plans = adv.letMoveReplicate(tp, p, m.lagging)
 	}
 
@@ -33,7 +33,7 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	case adv.predates24():
 		return append(plans, adv.abandonMoves())
 	}
-	return append(plans, adv.cancelMove(tp))
+	return append(plans, adv.cancelReassignment(tp))
 }
 
 // letMoveReplicate returns the plans for a reassignment that is still replicating to the given brokers. It
@@ -51,7 +51,7 @@ func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition
 		switch {
 		case adv.throttledTooHard(tp, p, lagging...):
 			const caveat = "on a busy cluster, raise the limit instead, because copying at full speed slows clients down"
-			return []Plan{unthrottle.noting(caveat), await}
+			return []Plan{unthrottle.withCaveat(caveat), await}
 		case adv.mayEndThrottled(tp, lagging):
 			return []Plan{await, unthrottle}
 		}
@@ -90,7 +90,7 @@ func (adv *adviser) replaceMove(tp model.TopicPartition, p *model.Partition) []P
 		target = adv.withSpareBrokers(target, needed)
 	}
 
-	words := fmt.Sprintf("change the reassignment of %s to target %s", tp, brokers(target))
+	words := fmt.Sprintf("change the reassignment of %s to target %s", tp, nameBrokers(target))
 	return []Plan{adv.retarget(words, tp, target)}
 }
 
@@ -101,13 +101,13 @@ func (adv *adviser) retarget(words string, tp model.TopicPartition, target []int
 
 	if intended := len(adv.view.Assignment(tp).Target()); len(target) < intended {
 		warning := fmt.Sprintf("%s will then have only %d of its intended %d replicas", tp, len(target), intended)
-		plan = plan.costing(model.HarmsWrites, warning)
+		plan = plan.withSideEffect(model.HarmsWrites, warning)
 	}
 
 	minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader())
 	if len(target) < minISR {
 		const warning = "before Kafka 3.7, acks=all writes will be rejected until you add replicas"
-		plan = plan.costing(model.HarmsWrites, warning)
+		plan = plan.withSideEffect(model.HarmsWrites, warning)
 	}
 	return plan
 }
@@ -117,7 +117,7 @@ func (adv *adviser) retarget(words string, tp model.TopicPartition, target []int
 func (adv *adviser) usableTarget(tp model.TopicPartition, p *model.Partition) []int32 {
 	candidates := model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas))
 	usable := slices.DeleteFunc(candidates, func(id int32) bool {
-		return !adv.view.IsReplicaOnline(id, tp, false) || adv.unfit(id)
+		return !adv.view.IsReplicaOnline(id, tp, false) || adv.unfitToLead(id)
 	})
 	return usable[:min(len(usable), len(p.Assignment.Target()))]
 }
@@ -127,7 +127,7 @@ func (adv *adviser) usableTarget(tp model.TopicPartition, p *model.Partition) []
 func (adv *adviser) abandonMoves() Plan {
 	return then(adv.remove(model.ReassignPartitionsPath), moveController()).
 		asRetreat().
-		noting("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. " +
+		withCaveat("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. " +
 			"Their partitions will keep both the old and new replicas")
 }
 
@@ -158,10 +158,10 @@ func (adv *adviser) withoutMoves(topic, scope string, chosen func(partition int3
 	})
 }
 
-// ifNeverRan returns an alternative plan in case some of the given brokers don't exist and were
+// ifBrokersDoNotExist returns an alternative plan in case some of the given brokers don't exist and were
 // named in reassignments by mistake. The plan reassigns the affected partitions to brokers that do
 // exist. It returns nil if all the brokers are known to have run before.
-func (adv *adviser) ifNeverRan(ids []int32) *Plan {
+func (adv *adviser) ifBrokersDoNotExist(ids []int32) *Plan {
 	var mayNotExist []int32
 	var affected []model.TopicPartition
 	for _, id := range ids {
@@ -193,7 +193,7 @@ func (adv *adviser) ifNeverRan(ids []int32) *Plan {
 		}
 	}
 
-	condition := "if " + brokers(mayNotExist) + byNumber(mayNotExist, " does not exist", " do not exist")
+	condition := "if " + nameBrokers(mayNotExist) + singularOrPlural(mayNotExist, " does not exist", " do not exist")
 	return new(plan.when(condition))
 }
 
@@ -212,13 +212,13 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 	}
 
 	// A broker with an unparsable registration only appears to be down.
-	down := slices.DeleteFunc(adv.downOf(adv.hosts(name)), adv.hasUnparsableRegistration)
+	down := slices.DeleteFunc(adv.downOf(adv.topicHosts(name)), adv.hasUnparsableRegistration)
 	if len(down) > 0 {
 		// If one of them holds a partition's last copy, bringBack already covers a lost disk.
 		if !slices.ContainsFunc(adv.startGroup(down), adv.holdsLastCopy) {
-			plans = append(plans, ifDisks(adv.replaceDisks(down, down), nil, down))
+			plans = append(plans, ifDisks(adv.startWithLostDisks(down, down), nil, down))
 		}
-		goneForGood := fmt.Sprintf("if %s %s gone for good", brokers(down), is(len(down)))
+		goneForGood := fmt.Sprintf("if %s %s gone for good", nameBrokers(down), isOrAre(len(down)))
 		plans = append(plans, adv.editOut(down, name).when(goneForGood))
 	}
 
@@ -234,7 +234,7 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 func (adv *adviser) endMovesBlockingDeletion(t *model.Topic) (plans []Plan) {
 	var replicating []int32
 	for n, p := range t.Partitions() {
-		if m := adv.moveOf(model.TP(t.Name, n), p); p.Reassigning && m.stage == copying {
+		if m := adv.moveOf(model.TP(t.Name, n), p); p.Reassigning && m.stage == targetsLagging {
 			replicating = append(replicating, model.Without(m.lagging, replicating)...)
 		}
 	}
@@ -261,19 +261,19 @@ func (adv *adviser) restartDeletion(topic string) Plan {
 	// adv may know only the controller's memory, in which case adv.guard has the znodes.
 	withZnodes := cmp.Or(adv.guard, adv)
 	if blockers := withZnodes.blockersInZnodes(topic); blockers != nil {
-		plan = plan.noting("the new controller will then wait for " + withZnodes.blockersText(blockers))
+		plan = plan.withCaveat("the new controller will then wait for " + withZnodes.blockersText(blockers))
 	}
 	return plan
 }
 
 // enableDeletion returns a plan that turns topic deletion on and then deletes the topic again.
 func (adv *adviser) enableDeletion(*model.Finding) Plan {
-	if adv.flaggedOff() { // by /topic_deletion_flag, which only LinkedIn's Kafka reads
+	if adv.deletionFlaggedOff() { // by /topic_deletion_flag, which only LinkedIn's Kafka reads
 		return then(adv.raiseFlag(), byHand("delete the topic again"))
 	}
 
 	toRestart := []int32{}
-	if controller := adv.status().ID; adv.view.IsLive(controller) {
+	if controller := adv.controllerStatus().ID; adv.view.IsLive(controller) {
 		toRestart = append(toRestart, controller)
 	}
 	return startByHand(toRestart,

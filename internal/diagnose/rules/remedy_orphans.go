@@ -69,7 +69,7 @@ func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
 
 	// If the replicas are unknown, the operator has to supply the new assignment.
 	if len(adv.orphanReplicas(orphan)) == 0 {
-		return adv.thenReread(adv.write("add "+orphan.String()+" back to "+path, path, nil))
+		return adv.thenMoveController(adv.write("add "+orphan.String()+" back to "+path, path, nil))
 	}
 
 	var restored []model.TopicPartition
@@ -87,8 +87,8 @@ func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
 
 	words := "add " + NamePartitions(restored) + " back to " + path
 	keepExisting := func(int32, *model.ReplicaAssignment) {}
-	return adv.thenReread(adv.rewrite(words, orphan.Topic, keepExisting, assignments...)).
+	return adv.thenMoveController(adv.rewrite(words, orphan.Topic, keepExisting, assignments...)).
 		withoutTrial().
-		noting("this lists the replicas in the ISR and those known to have a log. " +
+		withCaveat("this lists the replicas in the ISR and those known to have a log. " +
 			"Add any others that kafka-topics.sh --describe shows")
 }

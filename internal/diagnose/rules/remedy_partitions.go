@@ -23,7 +23,7 @@ func (adv *adviser) repairState(tp model.TopicPartition, p *model.Partition) []P
 	case len(p.Assignment.Replicas) == 0:
 		return []Plan{adv.assignReplicas(tp)}
 	case p.Unreadable != "":
-		return []Plan{adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp))}
+		return []Plan{adv.writeStateBack(tp), adv.thenMoveController(adv.removeState(tp))}
 	case adv.leftover(tp) != state.NoLeftover: // it has logs but no state znode
 		return adv.repairLeftover(tp)
 	case adv.fromLaterEpoch(p):
@@ -43,14 +43,14 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 	}
 
 	// If starting a broker can't lead to a clean election either, the operator must choose the ISR.
-	noCleanCandidate := p.Leadership != nil && len(adv.returning(p)) == 0
+	noCleanCandidate := p.Leadership != nil && len(adv.cleanCandidates(p)) == 0
 	if noCleanCandidate && len(p.Assignment.Replicas) > 1 {
 		path := model.TopicPartitionStatePath(tp)
 		setISR := adv.write("make the replica with the most records the only ISR member in "+path, path, nil)
 		plan := then(setISR, moveController())
 		plan.loses = []model.TopicPartition{tp}
 		warning := fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp)
-		return []Plan{plan.costing(model.LosesRecords, warning)}
+		return []Plan{plan.withSideEffect(model.LosesRecords, warning)}
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (adv *adviser) createState(tp model.TopicPartition, _ *model.Partition) []P
 	}
 
 	if adv.znodes.MayHaveLostState(tp) {
-		plan = plan.noting("if it had records and its znodes were removed by hand, this may lose them, " +
+		plan = plan.withCaveat("if it had records and its znodes were removed by hand, this may lose them, " +
 			"so check with --ask-brokers first")
 	}
 	return []Plan{plan}
@@ -85,7 +85,7 @@ func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
 	}
 
 	// One topic's invalid config can make the controller's elections fail for other topics too.
-	culprit, configErr := adv.failing()
+	culprit, configErr := adv.electionFailure()
 	if configErr == nil {
 		return adv.restartAny("so that the controller elects leaders")
 	}
@@ -128,11 +128,11 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 	leader := adv.onlineReplicas(tp)[0]
 	electFirst := adv.electUnclean([]model.TopicPartition{tp}, false)
 	if electFirst.Has(ElectUnclean) {
-		electFirst = electFirst.adding(" to make broker %d the leader", leader)
+		electFirst = electFirst.withTextAppended(" to make broker %d the leader", leader)
 	}
 	if electFirst.loses == nil {
 		note := fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp)
-		electFirst = electFirst.noting(note)
+		electFirst = electFirst.withCaveat(note)
 	}
 
 	if electLongest, newOrder := adv.electLongestLog(tp); newOrder != nil {
@@ -147,14 +147,14 @@ func (adv *adviser) removeState(tp model.TopicPartition) Plan {
 	plan := adv.remove(model.TopicPartitionStatePath(tp))
 	plan.loses = []model.TopicPartition{tp}
 	warning := fmt.Sprintf("the first live replica will then lead %s, and any records it is missing will be lost", tp)
-	return plan.costing(model.LosesRecords, warning)
+	return plan.withSideEffect(model.LosesRecords, warning)
 }
 
 // assignReplicas returns a manual plan for a partition whose assignment is empty.
 func (adv *adviser) assignReplicas(tp model.TopicPartition) Plan {
 	path := model.TopicPath(tp.Topic)
 	words := fmt.Sprintf("write replicas for partition %d to %s", tp.Partition, path)
-	return adv.thenReread(adv.write(words, path, nil))
+	return adv.thenMoveController(adv.write(words, path, nil))
 }
 
 // controllerEpochMargin exceeds the number of controller elections that a cluster has without any
@@ -173,14 +173,14 @@ func (adv *adviser) raiseEpoch() Plan {
 
 	const path = model.ControllerEpochPath
 	words := fmt.Sprintf("write %d (safely above any epoch the brokers remember) to %s", epoch, path)
-	return adv.thenReread(adv.write(words, path, model.EncodeControllerEpoch(epoch)))
+	return adv.thenMoveController(adv.write(words, path, model.EncodeControllerEpoch(epoch)))
 }
 
-// thenReread appends a step that moves the controller to the given plan. Use it when the plan
+// thenMoveController appends a step that moves the controller to the given plan. Use it when the plan
 // changes a znode that the controller reads only at startup. It returns the plan unchanged if there
 // is no controller.
-func (adv *adviser) thenReread(edit Plan) Plan {
-	if adv.status().ID < 0 {
+func (adv *adviser) thenMoveController(edit Plan) Plan {
+	if adv.controllerStatus().ID < 0 {
 		return edit
 	}
 	return then(edit, moveController())
@@ -221,7 +221,7 @@ func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	if isRecreated && !adv.answers().Asked() {
 		query := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, "+
 			"which was deleted and recreated", tp.Topic))
-		return then(query, waitFor(ids...).adding(" if they are")).withoutTrial()
+		return then(query, waitFor(ids...).withTextAppended(" if they are")).withoutTrial()
 	}
 
 	var unexplained []int32
@@ -237,7 +237,7 @@ func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	}
 
 	measureAgain := look("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; "+
-		"remove the bottleneck or reduce the write load", brokers(unexplained), slowness)
+		"remove the bottleneck or reduce the write load", nameBrokers(unexplained), slowness)
 	return then(measureAgain, waitFor(ids...))
 }
 
@@ -275,7 +275,7 @@ func (adv *adviser) restartStalled(id int32) Plan {
 // Kafka: AbstractFetcherThread.markPartitionFailed.
 func (adv *adviser) restartAfterError(id int32) Plan {
 	return adv.restart(id).
-		adding(" only if its server.log shows that replication stopped after an error " +
+		withTextAppended(" only if its server.log shows that replication stopped after an error " +
 			"(a restart puts a slow follower further behind)").
 		withoutTrial()
 }
@@ -296,12 +296,12 @@ func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (pla
 		case liveBrokers >= minISR:
 			plans = append(plans, adv.addReplicas(tp.Topic, minISR))
 		case liveBrokers+len(adv.downBrokers()) >= minISR:
-			plans = append(plans, adv.addReplicas(tp.Topic, minISR).adding(" as soon as %d brokers are up", minISR))
+			plans = append(plans, adv.addReplicas(tp.Topic, minISR).withTextAppended(" as soon as %d brokers are up", minISR))
 		}
 	}
 
 	achievable := len(p.Assignment.Replicas)
-	if adv.obstacle(tp, p) == state.TooFewInSync {
+	if adv.writeObstacle(tp, p) == state.TooFewInSync {
 		achievable = len(p.ISR())
 	}
 	return append(plans, adv.lowerMinISR(tp.Topic, max(achievable, 1)))
@@ -317,7 +317,7 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, factor),
 		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(factor))),
 	}
-	placed := placement.Plan(adv.view, placement.Goal{Topic: topic, Factor: factor}, adv.unfit)
+	placed := placement.Plan(adv.view, placement.Goal{Topic: topic, Factor: factor}, adv.unfitToLead)
 	if len(placed.LeftOut) > 0 {
 		return planOf(a)
 	}
@@ -326,14 +326,14 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 	// The dashboard asks for confirmation of each reassignment, so it offers only a few.
 	if len(placed.Moves) <= FewLines {
 		for _, move := range placed.Moves {
-			a.screen = append(a.screen, model.Reassign{TopicPartition: move.TopicPartition, Target: move.Replicas})
+			a.dashboardCommands = append(a.dashboardCommands, model.Reassign{TopicPartition: move.TopicPartition, Target: move.Replicas})
 		}
 	}
 
 	// Before Kafka 2.4, a reassignment can be requested only through a znode.
 	if adv.mayPredate24() {
 		request := model.EncodeReassignPartitions(placed.Moves)
-		a.changes = []model.Change{writing(znodeCreated, model.ReassignPartitionsPath, request)}
+		a.changes = []model.Change{writeChange(znodeCreated, model.ReassignPartitionsPath, request)}
 		return planOf(a)
 	}
 
@@ -350,7 +350,7 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 // host the fewest replicas. The result is shorter if there aren't enough brokers.
 func (adv *adviser) withSpareBrokers(replicas []int32, n int) []int32 {
 	spare := slices.DeleteFunc(slices.Clone(adv.view.Live()), func(id int32) bool {
-		return slices.Contains(replicas, id) || adv.unfit(id)
+		return slices.Contains(replicas, id) || adv.unfitToLead(id)
 	})
 	slices.SortStableFunc(spare, func(a, b int32) int { return adv.view.Hosts(a) - adv.view.Hosts(b) })
 
@@ -363,10 +363,10 @@ func (adv *adviser) withSpareBrokers(replicas []int32, n int) []int32 {
 // also the preferred replica. If a single broker would end up leading all of a topic's partitions,
 // the plan reorders that topic's replicas first.
 func electAllPreferred(adv *adviser, findings []*model.Finding) []Proposal {
-	if adv.anyFlaps() {
+	if adv.anyFlapping() {
 		return nil
 	}
-	if adv.electionSkews() {
+	if adv.electionWorsensSkew() {
 		return []Proposal{{Plan: adv.balanceUnlessDrained()}}
 	}
 
@@ -383,7 +383,7 @@ func electAllPreferred(adv *adviser, findings []*model.Finding) []Proposal {
 		return []Proposal{{Plan: adv.electAllPreferred()}}
 	}
 
-	topics := sorted(toReorder)
+	topics := sortedKeys(toReorder)
 	var steps []Plan
 	for _, topic := range topics {
 		steps = append(steps, balanceTopic(topic))
@@ -392,7 +392,7 @@ func electAllPreferred(adv *adviser, findings []*model.Finding) []Proposal {
 		steps = append(steps, adv.electAllPreferred())
 	}
 	plan := then(steps...).
-		noting("an election alone would give one broker every partition of " + model.FirstOf(topics, FewLines, ", "))
+		withCaveat("an election alone would give one broker every partition of " + model.FirstOf(topics, FewLines, ", "))
 	return []Proposal{{Plan: plan.withoutTrial()}}
 }
 
@@ -417,10 +417,10 @@ func (c *knownCluster) findConcentratedTopics() map[string]bool {
 // can't or shouldn't lead, or if preferred elections would leave the leadership unbalanced.
 func (adv *adviser) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
 	preferred := adv.view.Assignment(tp).Replicas[0]
-	if !adv.view.IsLive(preferred) || adv.notElectable(tp) != "" {
+	if !adv.view.IsLive(preferred) || adv.whyNotElectable(tp) != "" {
 		return nil
 	}
-	if adv.electionSkews() || adv.concentratedTopics()[tp.Topic] {
+	if adv.electionWorsensSkew() || adv.concentratedTopics()[tp.Topic] {
 		return nil
 	}
 	return []Plan{adv.electPreferred(tp)}

@@ -110,7 +110,7 @@ func (adv *adviser) adviseOnDelay(findings []*model.Finding) (proposals []Propos
 		return adv.lookForLogs(findings)
 
 	case delayCauseUnclear:
-		for _, plan := range adv.findDeleter() {
+		for _, plan := range adv.diagnoseOverdueDeletion() {
 			proposals = append(proposals, Proposal{Plan: plan})
 		}
 		return proposals
@@ -123,26 +123,26 @@ func (adv *adviser) adviseOnDelay(findings []*model.Finding) (proposals []Propos
 // reachDeletingBroker returns the plans for a broker that responds to kstate but hasn't carried out the
 // controller's request to delete a log.
 func (adv *adviser) reachDeletingBroker(id int32) []Plan {
-	controller := adv.status().ID
+	controller := adv.controllerStatus().ID
 	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d", controller, id)
 	reconnect := then(adv.findCauseAtController(id, connectionFaults), repairNetwork(words, controller, id))
 	restart := adv.restart(id).
-		adding(" if it is hung or failed to delete the logs, so that the controller resends its request")
+		withTextAppended(" if it is hung or failed to delete the logs, so that the controller resends its request")
 	return []Plan{reconnect, restart.withoutTrial()}
 }
 
-// findDeleter returns the plans for an overdue deletion whose cause is unclear. The first plan
+// diagnoseOverdueDeletion returns the plans for an overdue deletion whose cause is unclear. The first plan
 // determines whether a broker or the controller is at fault.
-func (adv *adviser) findDeleter() []Plan {
+func (adv *adviser) diagnoseOverdueDeletion() []Plan {
 	diagnose := askBrokers("query the brokers to see which one still has logs to delete")
 	if adv.answers().Asked() {
 		const causes = "requests to a broker are failing, or the controller has stopped"
-		diagnose = adv.findCauseAtController(adv.anyAnswering(), causes)
+		diagnose = adv.findCauseAtController(adv.firstResponder(), causes)
 	}
 
 	move := then(Plan{condition: "if no broker is blocking the deletion"}, moveController()).withoutTrial()
-	if adv.isOwnController(adv.status().ID) {
-		move = move.noting(mayBePausedCaveat)
+	if adv.isOwnController(adv.controllerStatus().ID) {
+		move = move.withCaveat(mayBePausedCaveat)
 	}
 	return []Plan{diagnose, move}
 }
@@ -183,25 +183,25 @@ func (adv *adviser) StuckSample() []string {
 // harmless even if the work is recent.
 func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted for two minutes"}, p) }
 
-// movingForWork decides whether moving the controller would help with the given findings, based on
+// decideControllerMove decides whether moving the controller would help with the given findings, based on
 // the status of the controller's pending work. It returns p, the plan for the move, with any
 // necessary condition or caveat added. It also reports whether to move the controller, which is
 // usually unnecessary if the work is in progress.
-func (adv *adviser) movingForWork(p Plan, findings []*model.Finding) (_ Plan, shouldMove bool) {
+func (adv *adviser) decideControllerMove(p Plan, findings []*model.Finding) (_ Plan, shouldMove bool) {
 	first := findings[0] // they are all of one kind
 
 	// A new controller elects the preferred leaders. That is harmful while a broker is flapping, and
 	// pointless while an election is running.
 	if first.Is(LeaderNotPreferred) {
 		election := state.TaskID{Kind: state.HandleElection}
-		if adv.anyFlaps() || adv.statusOf(election) == state.InProgress {
+		if adv.anyFlapping() || adv.statusOf(election) == state.InProgress {
 			return p, false
 		}
 	}
 
 	if len(adv.tasks(state.Stuck, state.Neglected)) > 0 {
-		if adv.isOwnController(adv.status().ID) {
-			p = p.noting(mayBePausedCaveat)
+		if adv.isOwnController(adv.controllerStatus().ID) {
+			p = p.withCaveat(mayBePausedCaveat)
 		}
 		return p, true
 	}
@@ -227,7 +227,7 @@ func awaitController(adv *adviser, findings []*model.Finding) []Proposal {
 	proposals := []Proposal{{Plan: wait("wait for the controller to finish")}}
 	for _, f := range findings[:min(len(findings), maxOneByOne)] {
 		if f.Is(DeletionNotBlocked) {
-			cancel := adv.cancelDeletion(f.Topic).adding(" to keep what is left of it").asRetreat().withoutTrial()
+			cancel := adv.cancelDeletion(f.Topic).withTextAppended(" to keep what is left of it").asRetreat().withoutTrial()
 			proposals = append(proposals, Proposal{For: f, Plan: cancel})
 		}
 	}

@@ -43,13 +43,13 @@ func (adv *adviser) replacesController(p Plan) bool {
 	if adv.view.KRaft {
 		return false
 	}
-	return adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.status().ID)
+	return adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.controllerStatus().ID)
 }
 
 // keepingInternalTopics prepends steps to p that cancel any pending deletion of Kafka's internal
 // topics. Otherwise, starting a broker or moving the controller would resume the deletion.
 func (adv *adviser) keepingInternalTopics(p Plan) Plan {
-	beingDeleted := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool {
+	beingDeleted := slices.DeleteFunc(sortedKeys(internalTopics), func(topic string) bool {
 		return !adv.view.IsQueued(topic) || !adv.view.KnowsTopic(topic)
 	})
 	if len(beingDeleted) == 0 || !adv.deleteEnabled() || adv.view.KRaft {
@@ -124,7 +124,7 @@ func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 // out-of-sync replica of an offline partition. The partition's holders are its dead in-sync
 // replicas, and its rivals are the brokers whose start may cause such an election.
 func startsRiskUncleanElection(starts []action, partition leaderless) bool {
-	if partition.overdue { // an in-sync replica is already up
+	if partition.awaitsElection { // an in-sync replica is already up
 		return false
 	}
 
@@ -161,7 +161,7 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 // stopped one at a time. A partition is at risk if it would be left with a live out-of-sync replica
 // but no live in-sync one. This includes partitions that are already in that state.
 func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
-	for tp, p := range neededPartitions(adv.view) {
+	for tp, p := range partitionsNotBeingDeleted(adv.view) {
 		if p.Leadership == nil {
 			continue
 		}

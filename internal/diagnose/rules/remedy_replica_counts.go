@@ -12,7 +12,7 @@ import (
 // first plan is the one that favours the most common number.
 func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	byCount := replicaCountsOf(adv.view.Topic(f.Topic))
-	counts := sorted(byCount) // at least two, in ascending order
+	counts := sortedKeys(byCount) // at least two, in ascending order
 
 	// One plan raises all partitions to the highest count.
 	highest := slices.Max(counts)
@@ -39,7 +39,7 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 		return nil
 	}
 
-	names := model.FirstOf(toReduce, numbersShown, ", ")
+	names := model.FirstOf(toReduce, maxItemsShown, ", ")
 	condition := fmt.Sprintf("if %s is meant to have %s and no reassignment is running",
 		f.Topic, model.Plural(reduced, "replica"))
 	drop := byHand("reassign %s to drop the extra replicas, keeping the in-sync ones", names).when(condition)
@@ -97,5 +97,5 @@ func (adv *adviser) dropSurplus(gone []int32, list []model.TopicPartition) Plan 
 	}
 
 	return series(steps, "reassign %s to their other replicas", NamePartitions(list)).
-		noting("this leaves the usual number of replicas; if you want more, add them with kstate reassign --replication-factor")
+		withCaveat("this leaves the usual number of replicas; if you want more, add them with kstate reassign --replication-factor")
 }

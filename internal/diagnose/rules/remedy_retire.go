@@ -38,12 +38,12 @@ func (adv *adviser) retirable() []int32 {
 		return nil
 	}
 
-	isRunning := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.status().ID }
+	isRunning := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.controllerStatus().ID }
 	if adv.countFitBrokers() == 0 || slices.ContainsFunc(down, isRunning) {
 		return nil
 	}
 
-	// Brokers that may never have run have their own remedy, ifNeverRan.
+	// Brokers that may never have run have their own remedy, ifBrokersDoNotExist.
 	hasEverRun := func(id int32) bool { return adv.onlyTargetOf(id) == nil }
 	if !slices.ContainsFunc(down, hasEverRun) {
 		return nil
@@ -53,7 +53,7 @@ func (adv *adviser) retirable() []int32 {
 
 // countFitBrokers returns the number of live brokers that have no known reason not to lead.
 func (adv *adviser) countFitBrokers() int {
-	return len(slices.DeleteFunc(slices.Clone(adv.view.Live()), adv.unfit))
+	return len(slices.DeleteFunc(slices.Clone(adv.view.Live()), adv.unfitToLead))
 }
 
 // awaitOwnController returns a plan to wait if f's dead broker is really kstate's own controller.
@@ -62,12 +62,12 @@ func (adv *adviser) awaitOwnController(f *model.Finding) []Plan {
 		return nil
 	}
 	words := fmt.Sprintf("%d is kstate's own controller; let it continue and it will move these replicas", *f.Broker)
-	return []Plan{wait(words).noting("if it has crashed, try again once a broker has become the controller")}
+	return []Plan{wait(words).withCaveat("if it has crashed, try again once a broker has become the controller")}
 }
 
 // ifGoneForGood returns the condition under which the given brokers should be retired.
 func ifGoneForGood(ids []int32) string {
-	condition := fmt.Sprintf("if %s %s gone for good", brokers(ids), is(len(ids)))
+	condition := fmt.Sprintf("if %s %s gone for good", nameBrokers(ids), isOrAre(len(ids)))
 	if slices.Equal(ids, []int32{lastStaticID}) {
 		condition += ", or was kstate's own controller"
 	}
@@ -158,7 +158,7 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 	}
 
 	editedTopics := topicsOf(r.toEdit)
-	edits := then(ruleOutStart(gone), r.priceOfEmptied(), adv.editOut(gone, editedTopics...))
+	edits := then(ruleOutStart(gone), r.dataLossWarning(), adv.editOut(gone, editedTopics...))
 
 	coversAllOffline := len(r.unclean) == adv.view.OfflinePartitionCount
 	afterEdits := then(adv.electBest(r.unclean, coversAllOffline), adv.reassignRetiredReplicas(r))
@@ -172,7 +172,7 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 
 	plan := then(edits, afterEdits, adv.warnOfFewerReplicas(r.fewerReplicas))
 	if len(gone) > 1 {
-		plan = plan.noting("if any of them is coming back, start it first and check again")
+		plan = plan.withCaveat("if any of them is coming back, start it first and check again")
 	}
 	plan = plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial()
 	return []Proposal{{Plan: plan, Named: RetireBroker}}
@@ -182,19 +182,19 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 // retirement, because a broker that is recovering its logs after a crash looks the same as a dead one.
 func ruleOutStart(gone []int32) Plan {
 	words := fmt.Sprintf("make sure that %s %s not starting up (a broker registers only after recovering its logs)",
-		brokers(gone), is(len(gone)))
+		nameBrokers(gone), isOrAre(len(gone)))
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
 }
 
-// priceOfEmptied returns a plan with no actions, only a warning about partitions that would lose
+// dataLossWarning returns a plan with no actions, only a warning about partitions that would lose
 // all their records. The plan is empty if there are no such partitions. Because this warning
 // replaces the automatically generated ones, it also covers partitions that would lose only their
 // newest records.
-func (r *retirement) priceOfEmptied() Plan {
+func (r *retirement) dataLossWarning() Plan {
 	if r.emptied == nil {
 		return Plan{}
 	}
-	plan := Plan{loses: r.emptied}.costing(model.LosesAll, "all records in "+NamePartitions(r.emptied)+" will be lost")
+	plan := Plan{loses: r.emptied}.withSideEffect(model.LosesAll, "all records in "+NamePartitions(r.emptied)+" will be lost")
 
 	isEmptied := func(tp model.TopicPartition) bool {
 		_, found := slices.BinarySearchFunc(r.emptied, tp, model.TopicPartition.Compare)
@@ -204,7 +204,7 @@ func (r *retirement) priceOfEmptied() Plan {
 	if len(truncated) == 0 {
 		return plan
 	}
-	return plan.costing(model.LosesRecords, "the newest records in "+NamePartitions(truncated)+" will be lost")
+	return plan.withSideEffect(model.LosesRecords, "the newest records in "+NamePartitions(truncated)+" will be lost")
 }
 
 // warnOfFewerReplicas returns a plan with no actions, only a warning that the replication factor of
@@ -217,13 +217,13 @@ func (adv *adviser) warnOfFewerReplicas(partitions []model.TopicPartition) Plan 
 	warning := fmt.Sprintf(
 		"too few brokers remain, so the replication factor of %s will drop to %d unless you add a broker first",
 		NamePartitions(partitions), brokersLeft)
-	plan := Plan{}.costing(model.HarmsWrites, warning)
+	plan := Plan{}.withSideEffect(model.HarmsWrites, warning)
 
 	// Name the first topic that could no longer accept acks=all writes.
 	for _, tp := range partitions {
 		minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader())
 		if minISR > brokersLeft {
-			return plan.costing(model.HarmsWrites, "that is below min.insync.replicas for "+tp.Topic)
+			return plan.withSideEffect(model.HarmsWrites, "that is below min.insync.replicas for "+tp.Topic)
 		}
 	}
 	return plan
@@ -246,7 +246,7 @@ func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 			}
 		}
 	}
-	newReplicas := placement.Anew(adv.view, stranded, adv.unfit)
+	newReplicas := placement.Anew(adv.view, stranded, adv.unfitToLead)
 
 	var edits []Plan
 	for _, topic := range topics {
@@ -254,7 +254,7 @@ func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 		beingDeleted := adv.view.IsQueued(topic)
 		words := fmt.Sprintf("edit %s to assign other brokers to the partitions with no replicas left", path)
 		if beingDeleted {
-			words = fmt.Sprintf("remove %s from %s", brokers(gone), path)
+			words = fmt.Sprintf("remove %s from %s", nameBrokers(gone), path)
 		}
 
 		edit := adv.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
@@ -268,7 +268,7 @@ func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 	}
 
 	// It takes a new controller to load the edited assignments.
-	return then(series(edits, "remove %s from the znodes for %d topics", brokers(gone), len(topics)), moveController())
+	return then(series(edits, "remove %s from the znodes for %d topics", nameBrokers(gone), len(topics)), moveController())
 }
 
 // reassignRetiredReplicas returns a plan that moves the partitions in r.toReassign off the lost brokers.
@@ -293,7 +293,7 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 	// An abandoned reassignment leaves surplus replicas behind, which need no replacement.
 	if surplus := adv.withSurplusOn(r.gone, r.toReassign); surplus != nil {
 		if !r.alreadyReassigning && slices.ContainsFunc(surplus, adv.mayRememberMove) {
-			plan = moveController().adding(", because this one may still hold an abandoned reassignment")
+			plan = moveController().withTextAppended(", because this one may still hold an abandoned reassignment")
 		}
 		plan = then(plan, adv.dropSurplus(r.gone, surplus))
 		if len(surplus) == len(r.toReassign) {
@@ -301,7 +301,7 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 		}
 	}
 
-	words := "reassign " + byNumber(r.gone, "its", "their") + " replicas"
+	words := "reassign " + singularOrPlural(r.gone, "its", "their") + " replicas"
 	if len(r.fewerReplicas) < len(r.toReassign) {
 		words += ", which copies data"
 	}
@@ -348,7 +348,7 @@ func (adv *adviser) MentionRetirement(e *model.Explanation) {
 
 		// The summary goes to the first of these causes that is waiting for a dead broker.
 		down := adv.downBrokers()
-		awaited := slices.IndexFunc(down, func(id int32) bool { return slices.Contains(cause.BlockedBy, because(id)) })
+		awaited := slices.IndexFunc(down, func(id int32) bool { return slices.Contains(cause.BlockedBy, downBrokerRoot(id)) })
 		if needsSummary && awaited >= 0 {
 			summary := byHand("%s", briefRetirement(&fullPlan, down[awaited])).asRetreat()
 			cause.Resumes = append(cause.Resumes, model.Advice{Remedy: summary.Remedy(Target{})})

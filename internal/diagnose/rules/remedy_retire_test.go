@@ -16,18 +16,18 @@ func TestThePriceOfARetirementNamesEveryLoss(t *testing.T) {
 	}
 	r := &retirement{gone: []int32{9}}
 	r.add(empty, partition(nil, 9), false, 3)
-	if plan := r.priceOfEmptied(); plan.price != "" || plan.harm != model.Harmless {
+	if plan := r.dataLossWarning(); plan.price != "" || plan.harm != model.Harmless {
 		t.Errorf("a partition that never had a record costs %q", plan.price)
 	}
 
 	r.add(alone, partition(&model.LeaderIsrAndControllerEpoch{}, 9), false, 3)
-	plan := r.priceOfEmptied()
+	plan := r.dataLossWarning()
 	if plan.price != "all records in alone-0 will be lost" || plan.harm != model.LosesAll || !slices.Contains(plan.loses, alone) {
 		t.Errorf("an only replica costs %q, harm %d, and loses %v", plan.price, plan.harm, plan.loses)
 	}
 
 	r.add(behind, partition(&model.LeaderIsrAndControllerEpoch{}, 9, 1), true, 3)
-	if plan = r.priceOfEmptied(); plan.price != "all records in alone-0 will be lost; the newest records in behind-0 will be lost" {
+	if plan = r.dataLossWarning(); plan.price != "all records in alone-0 will be lost; the newest records in behind-0 will be lost" {
 		t.Errorf("with an unclean election, it costs %q", plan.price)
 	}
 }

@@ -38,8 +38,8 @@ func (adv *adviser) createMissingTopics() Plan {
 		steps = append(steps, adv.createZnodesOf(topic)...)
 	}
 	return series(steps, "recreate the znodes for %s", model.FirstOf(topics, FewLines, ", ")).
-		noting("get the configuration, topic id, replicas, leaders and ISRs from kafka-topics.sh --describe or the brokers' logs").
-		noting(fmt.Sprintf("set the leader epoch to %d in each state", safeLeaderEpoch))
+		withCaveat("get the configuration, topic id, replicas, leaders and ISRs from kafka-topics.sh --describe or the brokers' logs").
+		withCaveat(fmt.Sprintf("set the leader epoch to %d in each state", safeLeaderEpoch))
 }
 
 // createZnodesOf returns the steps that recreate a topic's znodes, covering partition 0 and every
@@ -59,7 +59,7 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 			partitions[log.Partition] = true
 		}
 	}
-	for _, n := range sorted(partitions) {
+	for _, n := range sortedKeys(partitions) {
 		tp := model.TP(topic, n)
 		steps = append(steps, createParent(model.TopicPartitionPath(tp)), create(model.TopicPartitionStatePath(tp)))
 	}
@@ -85,9 +85,9 @@ func (adv *adviser) rollForward(*model.Finding) Plan {
 		adv.writeMovedReplicas(),
 		adv.fenceController(),
 		adv.createMissingTopics(),
-		auditAgain().adding(", and follow its advice immediately"),
+		auditAgain().withTextAppended(", and follow its advice immediately"),
 	)
-	return plan.noting("any state the controller has changed since the restore has the backup's ISR, " +
+	return plan.withCaveat("any state the controller has changed since the restore has the backup's ISR, " +
 		"so compare that partition's logs with kstate why partition")
 }
 
@@ -147,16 +147,16 @@ func (adv *adviser) finishRollForward() Plan {
 	}
 
 	restart := adv.restart(adv.view.Live()...).
-		adding(" without waiting for them to be in sync, so that they accept the restored znodes")
+		withTextAppended(" without waiting for them to be in sync, so that they accept the restored znodes")
 	plan := then(moveController(), restart).withoutTrial()
 	if repaired := adv.rolledForward(); repaired != nil {
 		warning := "unavailable until their brokers have restarted: " + NamePartitions(repaired)
-		plan = plan.costing(model.HarmsWrites, warning)
+		plan = plan.withSideEffect(model.HarmsWrites, warning)
 	}
 
 	if hasMissingTopics {
 		plan = then(adv.fenceController(), adv.createMissingTopics(), plan).
-			costing(model.HarmsWrites, "the restored topics will be unavailable until their brokers have restarted")
+			withSideEffect(model.HarmsWrites, "the restored topics will be unavailable until their brokers have restarted")
 	}
 	return plan
 }
@@ -217,7 +217,7 @@ func (adv *adviser) writeMovedReplicas() Plan {
 	}
 
 	var steps []Plan
-	for _, topic := range sorted(moved) {
+	for _, topic := range sortedKeys(moved) {
 		words := "write the brokers' replica lists to " + model.TopicPath(topic)
 		step := adv.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas := moved[topic][n]; replicas != nil {

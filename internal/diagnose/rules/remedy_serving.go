@@ -23,7 +23,7 @@ func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
 	save := adv.saveLogs(adv.lastCopies()[tp])
 
 	consume := then(save, byHand("let group %s consume; it will fall back to its auto.offset.reset", group)).
-		noting("if that is latest, or if the log reaches the committed offset first, " +
+		withCaveat("if that is latest, or if the log reaches the committed offset first, " +
 			"the group will skip the records up to that point")
 
 	args := append(adv.bootstrapOption(),
@@ -36,7 +36,7 @@ func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
 		command: command{consumerGroups, args},
 	})
 	reread := then(save, reset).
-		noting("the group will then reread the whole partition unless you pass --to-datetime instead")
+		withCaveat("the group will then reread the whole partition unless you pass --to-datetime instead")
 
 	return []Plan{consume, reread}
 }
@@ -65,7 +65,7 @@ func (adv *adviser) abortTransaction(f *model.Finding) Plan {
 		words:   fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", txn.Start, tp),
 		command: transactionsTool("abort", "--start-offset", fmt.Sprint(txn.Start)),
 	})
-	return then(confirm, abort).noting("read_committed consumers will never see that transaction's records")
+	return then(confirm, abort).withCaveat("read_committed consumers will never see that transaction's records")
 }
 
 // endStall returns the plans for a follower that has stopped fetching but is still in the ISR.
@@ -94,10 +94,10 @@ func (adv *adviser) endStall(f *model.Finding) []Plan {
 	}
 
 	plans := []Plan{
-		repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader is failing to take it out of the ISR"),
+		repair.withCaveat("if this lasts longer than replica.lag.time.max.ms, the leader is failing to take it out of the ISR"),
 	}
 	if adv.othersCanTakeOver(follower) {
-		leaveISR := stop(follower).adding(" if that will take a while, so that it leaves the ISR")
+		leaveISR := stop(follower).withTextAppended(" if that will take a while, so that it leaves the ISR")
 		plans = append(plans, leaveISR.asRetreat())
 	}
 	return plans
@@ -119,7 +119,7 @@ func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 	reason, _ := adv.whyRefused(id, adv.refusalOf(f))
 	switch reason {
 	case electionNotHeard:
-		return adv.updateStale(&model.Finding{Broker: &id})
+		return adv.refreshStaleMetadata(&model.Finding{Broker: &id})
 	case outdatedISR:
 		return []Plan{moveController().withoutTrial()}
 	case stillStarting:
@@ -153,7 +153,7 @@ func (adv *adviser) hostsOfFenced(topic string) []int32 {
 			}
 		}
 	}
-	return sorted(hosts)
+	return sortedKeys(hosts)
 }
 
 func waitForBusyBrokers() Plan {

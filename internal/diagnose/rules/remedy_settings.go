@@ -44,8 +44,8 @@ func (adv *adviser) correctSettings(topic string, invalidKeys []string) Plan {
 	simulated := adv.changedSettings(topic, invalidKeys, overrides)
 	shown := adv.settingsWithPlaceholders(topic, invalidKeys, overrides)
 	return adv.writeWithGaps(words, path, shown, simulated).
-		noting("replace " + blankValue + " with the intended value, in single quotes").
-		noting("do not remove a setting, or brokers will use their default on the next start and may delete or reject records")
+		withCaveat("replace " + blankValue + " with the intended value, in single quotes").
+		withCaveat("do not remove a setting, or brokers will use their default on the next start and may delete or reject records")
 }
 
 // settingsWithPlaceholders returns the contents of a topic's config znode with the overrides applied,
@@ -96,7 +96,7 @@ func (adv *adviser) correctInvalidSettings(topic string) Plan {
 		_, err := engine.UncleanAllowed(nil, model.Znode{Data: data})
 		return err == nil
 	}
-	invalidKeys := slices.DeleteFunc(sorted(settings), isValid)
+	invalidKeys := slices.DeleteFunc(sortedKeys(settings), isValid)
 
 	// If no single value is at fault, the operator has to rewrite the whole znode.
 	if len(invalidKeys) == 0 {

@@ -28,14 +28,14 @@ type leaderless struct {
 	// rivals are the dead brokers whose start may cause an unclean election, as long as no holder is up.
 	rivals []int32
 
-	overdue bool // an in-sync replica is up, but the controller hasn't elected it
-	anyUp   bool // some replica is up, whether or not it is in sync
+	awaitsElection bool // an in-sync replica is up, but the controller hasn't elected it
+	anyUp          bool // some replica is up, whether or not it is in sync
 }
 
 // needsUncleanElection reports whether the partition has several replicas but can't get a leader
 // from its ISR, no matter which brokers start.
 func (p leaderless) needsUncleanElection() bool {
-	return len(p.holders) == 0 && !p.overdue && len(p.replicas) > 1
+	return len(p.holders) == 0 && !p.awaitsElection && len(p.replicas) > 1
 }
 
 // findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
@@ -57,11 +57,11 @@ func (adv *adviser) findLeaderless() []leaderless {
 			offline := leaderless{
 				TopicPartition: tp,
 				replicas:       p.Assignment.Replicas,
-				holders:        adv.downOf(adv.returning(p)),
-				overdue:        adv.inSyncIsUp(tp),
+				holders:        adv.downOf(adv.cleanCandidates(p)),
+				awaitsElection: adv.inSyncIsUp(tp),
 				anyUp:          len(adv.onlineReplicas(tp)) > 0,
 			}
-			if mayBeUnclean && !offline.overdue && len(offline.replicas) > 1 {
+			if mayBeUnclean && !offline.awaitsElection && len(offline.replicas) > 1 {
 				offline.rivals = adv.rivalsOf(&offline, down)
 			}
 			list = append(list, offline)
@@ -167,19 +167,19 @@ func (adv *adviser) startInOrder(ids []int32, offline []leaderless) Plan {
 	// A stage reads, at its longest, "start broker 2 if it is down, and wait until it is up".
 	for i, stage := range stages {
 		plan = then(plan, start(stage...))
-		theyAre := byNumber(stage, "it is", "they are")
+		theyAre := singularOrPlural(stage, "it is", "they are")
 		conjunction := " and"
 		if !adv.view.ShowsWhoIsDown() {
-			plan = plan.adding(" if %s down", theyAre)
+			plan = plan.withTextAppended(" if %s down", theyAre)
 			conjunction = ", and"
 		}
 		if i < len(stages)-1 {
-			plan = plan.adding("%s wait until %s up", conjunction, theyAre)
+			plan = plan.withTextAppended("%s wait until %s up", conjunction, theyAre)
 		}
 	}
 
 	if len(stages) > FewLines {
-		return plan.noting("the order matters only if unclean election is enabled for the brokers or a topic")
+		return plan.withCaveat("the order matters only if unclean election is enabled for the brokers or a topic")
 	}
 	return plan
 }
@@ -193,9 +193,9 @@ func (adv *adviser) bringBack(group []int32) Plan {
 
 	// If no broker holds the last copy of a partition, the state of the disks doesn't matter.
 	if len(holders) == 0 {
-		plan.Else = adv.ifNeverRan(group)
+		plan.Else = adv.ifBrokersDoNotExist(group)
 		if slices.Contains(group, lastStaticID) {
-			plan = plan.noting(fmt.Sprintf(
+			plan = plan.withCaveat(fmt.Sprintf(
 				"only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
 		}
 		return plan
@@ -204,7 +204,7 @@ func (adv *adviser) bringBack(group []int32) Plan {
 	// In the first case, all holders still have their data.
 	plan = ifDisks(plan, holders, nil)
 	if len(holders) == len(group) {
-		plan.trailing = byNumber(group, "if it still has its data", "if they still have their data")
+		plan.trailingCondition = singularOrPlural(group, "if it still has its data", "if they still have their data")
 	}
 	cases := []Plan{plan}
 
@@ -212,15 +212,15 @@ func (adv *adviser) bringBack(group []int32) Plan {
 	needed := slices.DeleteFunc(slices.Clone(group), adv.canStayDown)
 	if len(holders) == 2 {
 		first, second := holders[:1], holders[1:]
-		firstLost := ifDisks(adv.replaceDisks(needed, first), second, first)
-		secondLost := ifDisks(adv.replaceDisks(needed, second), first, second)
+		firstLost := ifDisks(adv.startWithLostDisks(needed, first), second, first)
+		secondLost := ifDisks(adv.startWithLostDisks(needed, second), first, second)
 		cases = append(cases, firstLost, secondLost)
 	} else if len(holders) > 2 {
 		cases = append(cases, adv.startSurvivors(holders)...)
 	}
 
 	// In the last case, none does.
-	cases = append(cases, ifDisks(adv.replaceDisks(needed, holders), nil, holders))
+	cases = append(cases, ifDisks(adv.startWithLostDisks(needed, holders), nil, holders))
 	return firstCase(cases...)
 }
 
@@ -245,10 +245,10 @@ func (adv *adviser) holdsLastCopy(id int32) bool {
 func ifDisks(p Plan, kept, lost []int32) Plan {
 	var words []string
 	if len(lost) > 0 {
-		words = append(words, brokers(lost)+byNumber(lost, " has lost its disk", " have lost their disks"))
+		words = append(words, nameBrokers(lost)+singularOrPlural(lost, " has lost its disk", " have lost their disks"))
 	}
 	if len(kept) > 0 {
-		words = append(words, brokers(kept)+byNumber(kept, " still has its data", " still have their data"))
+		words = append(words, nameBrokers(kept)+singularOrPlural(kept, " still has its data", " still have their data"))
 	}
 
 	facts := append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)
@@ -313,7 +313,7 @@ func (adv *adviser) assessDiskLoss(group, kept, lost []int32) (impact diskLossIm
 	for _, p := range adv.leaderlessPartitions() {
 		lostHolder := overlap(p.holders, lost)
 		switch {
-		case p.overdue:
+		case p.awaitsElection:
 			if !lostHolder {
 				continue
 			}
@@ -352,9 +352,9 @@ func (adv *adviser) assessDiskLoss(group, kept, lost []int32) (impact diskLossIm
 	return impact
 }
 
-// replaceDisks returns a plan that starts a group of brokers, some of which (lost) have empty
+// startWithLostDisks returns a plan that starts a group of brokers, some of which (lost) have empty
 // disks. The brokers with empty disks start last, after other replicas have become leaders.
-func (adv *adviser) replaceDisks(group, lost []int32) Plan {
+func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
 	kept := model.Without(group, lost)
 	impact := adv.assessDiskLoss(group, kept, lost)
 	if impact.electionMayFail {
@@ -366,7 +366,7 @@ func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	allDown := len(adv.view.Live()) == 0
 	if impact.unclean != nil && (allDown || impact.mustCompareLogs) {
 		startKept := adv.startInOrder(kept, adv.leaderlessPartitions())
-		return then(startKept, auditAgain().adding(" before you start %s", brokers(lost)))
+		return then(startKept, auditAgain().withTextAppended(" before you start %s", nameBrokers(lost)))
 	}
 
 	// Get the clean elections done, either by starting brokers or by moving the controller.
@@ -377,7 +377,7 @@ func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 		stages, _ := startOrder(kept, impact.intact)
 		lastStage := stages[len(stages)-1]
 		plan = then(plan, adv.startInOrder(kept, impact.intact)).
-			adding(" and wait until %s up", byNumber(lastStage, "it is", "they are"))
+			withTextAppended(" and wait until %s up", singularOrPlural(lastStage, "it is", "they are"))
 	case impact.needsFailover:
 		plan = then(plan, moveController())
 	}
@@ -387,7 +387,7 @@ func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 
 // startBrokers is a Proposer that starts the dead brokers. If only a few are down, they may have
 // failed for unrelated reasons, so it also proposes starting each independent group separately.
-func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.starts() }
+func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.startProposals() }
 
 // proposeStarts computes the proposals for startBrokers. Use adv.starts, which caches the result.
 func (adv *adviser) proposeStarts() (proposals []Proposal) {
@@ -444,15 +444,15 @@ func gatherReplicas(adv *adviser, findings []*model.Finding) (proposals []Propos
 func (adv *adviser) compareLogs() Plan {
 	audit := auditAgain()
 	if adv.pasted() {
-		audit = audit.adding(" and --zookeeper")
+		audit = audit.withTextAppended(" and --zookeeper")
 	}
-	return audit.adding(" to elect the replica with the most records")
+	return audit.withTextAppended(" to elect the replica with the most records")
 }
 
 // startItself is like startBrokers but is for findings about the dead brokers themselves. Its plans
 // are offered even if they can't be simulated, because the ISRs prove that the start order is safe.
 func startItself(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
-	for _, proposal := range adv.starts() {
+	for _, proposal := range adv.startProposals() {
 		for _, f := range findings {
 			if slices.Contains(proposal.Brokers(model.ActionStart), *f.Broker) {
 				proposal.For = f

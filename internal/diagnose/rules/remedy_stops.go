@@ -31,7 +31,7 @@ func (d *downtime) affected() []model.TopicPartition {
 // broker is stopped, the phrase names it to avoid confusion with any dead broker that the plan starts.
 func (d *downtime) period() string {
 	if len(d.stopped) == 1 {
-		return "while " + brokers(d.stopped) + " is stopped"
+		return "while " + nameBrokers(d.stopped) + " is stopped"
 	}
 	return "while a broker is stopped"
 }
@@ -67,7 +67,7 @@ func (adv *adviser) downtimeOf(p Plan) downtime {
 	d := downtime{stopped: adv.stoppedBy(p)}
 	awaited := p.Brokers(model.ActionWait)
 
-	for tp, partition := range neededPartitions(adv.view) {
+	for tp, partition := range partitionsNotBeingDeleted(adv.view) {
 		if !partition.IsOnline() || !overlap(partition.ISR(), d.stopped) {
 			continue
 		}
@@ -83,7 +83,7 @@ func (adv *adviser) downtimeOf(p Plan) downtime {
 		switch {
 		case len(remaining) == 0:
 			d.offline = append(d.offline, tp)
-		case adv.obstacle(tp, partition) != state.NoObstacle:
+		case adv.writeObstacle(tp, partition) != state.NoObstacle:
 			// The partition can't accept acks=all writes anyway, so the stop makes nothing worse.
 		default:
 			writable := adv.minISR.TakesWritesWith(adv.view, tp, remaining)
@@ -120,10 +120,10 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 
 	d := adv.downtimeOf(p)
 	for _, cost := range d.costs() {
-		p = p.costing(model.HarmsWrites, cost)
+		p = p.withSideEffect(model.HarmsWrites, cost)
 	}
 	for _, caveat := range d.caveats() {
-		p = p.noting(caveat)
+		p = p.withCaveat(caveat)
 	}
 
 	// A plan that still looks harmless must not contradict "kstate check --if-down". Quote the first
@@ -134,7 +134,7 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	}
 	headline, _, _ := strings.Cut(objection, ": ")
 	headline, _, _ = strings.Cut(headline, ". ")
-	return p.costing(model.HarmsWrites, fmt.Sprintf(
+	return p.withSideEffect(model.HarmsWrites, fmt.Sprintf(
 		"writes may fail until broker %d is back (kstate check --if-down %[1]d warns that %s)", id, headline))
 }
 
@@ -177,8 +177,8 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	// Starting a partition's last in-sync replica isn't harmless, because its disk may be empty. Refer
 	// to the broker's own remedy, which has a case for each lost disk.
 	if slices.ContainsFunc(group, adv.holdsLastCopy) {
-		return p.noting(fmt.Sprintf("if you can, bring back %s first (see kstate why broker %d)",
-			brokers(group), group[0]))
+		return p.withCaveat(fmt.Sprintf("if you can, bring back %s first (see kstate why broker %d)",
+			nameBrokers(group), group[0]))
 	}
 
 	extended := then(adv.startInOrder(group, adv.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
@@ -190,7 +190,7 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 	// Tell the operator what the starts prevent.
 	for _, warning := range withoutStarts.warnings() {
 		if !slices.Contains(withStarts.warnings(), warning) {
-			extended = extended.noting(fmt.Sprintf("without %s, %s", brokers(group), warning))
+			extended = extended.withCaveat(fmt.Sprintf("without %s, %s", nameBrokers(group), warning))
 		}
 	}
 	return extended
@@ -210,7 +210,7 @@ func (adv *adviser) canWaitForStarts(p Plan) bool {
 	}
 
 	hasProblem := func(id int32) bool {
-		return adv.unfit(id) || (adv.facts.ObjectionToStop != nil && adv.facts.ObjectionToStop(id) != "")
+		return adv.unfitToLead(id) || (adv.facts.ObjectionToStop != nil && adv.facts.ObjectionToStop(id) != "")
 	}
 	return !slices.ContainsFunc(stopped, hasProblem)
 }

@@ -37,7 +37,7 @@ func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) [
 
 // suspectLeaderOf calls suspectLeader for the first partition on which the given follower is lagging.
 func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
-	if lagging := adv.work(follower).lagging; len(lagging) > 0 {
+	if lagging := adv.workloadOf(follower).lagging; len(lagging) > 0 {
 		return adv.suspectLeader(lagging[0], adv.view.Partition(lagging[0]))
 	}
 	return nil

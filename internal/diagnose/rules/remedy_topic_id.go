@@ -19,13 +19,13 @@ import (
 func (adv *adviser) compareTopicIDs(tp model.TopicPartition) Plan {
 	replicas := slices.Sorted(slices.Values(adv.view.Assignment(tp).Replicas))
 	return look("compare the topic id in ZooKeeper, %s, with %s/partition.metadata on %s",
-		adv.view.Topic(tp.Topic).ID, tp, brokers(replicas))
+		adv.view.Topic(tp.Topic).ID, tp, nameBrokers(replicas))
 }
 
 // orRestoreTopicID adds an alternative to p that restores the topic ID in ZooKeeper, in case
 // ZooKeeper is wrong and the logs are right.
 func (adv *adviser) orRestoreTopicID(p Plan, topic string) Plan {
-	restore := adv.thenReread(adv.restoreTopicID(topic)).withoutTrial()
+	restore := adv.thenMoveController(adv.restoreTopicID(topic)).withoutTrial()
 	p.Else = new(restore.when("if all replicas agree on a different topic id and you want to keep their records"))
 	return p
 }
@@ -34,14 +34,14 @@ func (adv *adviser) orRestoreTopicID(p Plan, topic string) Plan {
 // didn't act on it.
 func (adv *adviser) fixIgnoredRequest(id int32, tp model.TopicPartition) Plan {
 	if !adv.hasTopicID(tp.Topic) {
-		restart := adv.restart(id).adding(" if it has logged either of those")
+		restart := adv.restart(id).withTextAppended(" if it has logged either of those")
 		return then(findCause(id, "an outdated epoch or a log error", stateChangeLog), restart).withoutTrial()
 	}
 
 	plan := then(
 		findCause(id, "a changed topic id, an outdated epoch or a log error", stateChangeLog),
 		adv.compareTopicIDs(adv.firstRefused(id, tp)),
-		adv.restart(id).adding(" if the ids are the same"),
+		adv.restart(id).withTextAppended(" if the ids are the same"),
 	)
 	return adv.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
 }
@@ -66,7 +66,7 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 		plan = then(
 			findCause(id, "an old log or a changed topic id", stateChangeLog),
 			adv.compareTopicIDs(tp),
-			moveLogs.adding(", if %s from an earlier topic", theLogIs),
+			moveLogs.withTextAppended(", if %s from an earlier topic", theLogIs),
 		)
 		plan = adv.orRestoreTopicID(plan, tp.Topic)
 		plan.Else.Else = new(forgetEarlierTopic().when("if all topic ids are the same"))
@@ -90,8 +90,8 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 // replica that it considers deleted. The plan isn't simulated, because a simulated controller
 // doesn't have that in-memory state. Kafka: ZkReplicaStateMachine.doHandleStateChanges.
 func forgetEarlierTopic() Plan {
-	plan := moveController().adding(", because this one may consider the replica deleted").withoutTrial()
-	return plan.noting("if a topic was removed by hand, its brokers may ignore the new controller and reject writes " +
+	plan := moveController().withTextAppended(", because this one may consider the replica deleted").withoutTrial()
+	return plan.withCaveat("if a topic was removed by hand, its brokers may ignore the new controller and reject writes " +
 		"until they restart, so run kstate audit --ask-brokers afterwards")
 }
 

@@ -28,20 +28,20 @@ func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 		}
 
 	case f.Is(BrokerSuspect) && adv.pasteNeedsElection():
-		return adv.lookAt([]int32{*f.Broker})
+		return adv.plansForMissingBrokers([]int32{*f.Broker})
 
 	case f.Is(DeletionMarked):
-		plans := adv.lookAt(adv.downOf(adv.hosts(f.Topic)))
+		plans := adv.plansForMissingBrokers(adv.downOf(adv.topicHosts(f.Topic)))
 		return append(plans, look("pass --zookeeper to see what is blocking the deletion, or read controller.log"))
 
 	case f.Is(ReassignmentInProgress) && adv.pasted():
 		target := adv.view.Assignment(partitionOf(f)).Target()
-		return adv.lookAt(adv.downOf(target))
+		return adv.plansForMissingBrokers(adv.downOf(target))
 
 	case f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent):
 		tp := partitionOf(f)
 		p := adv.view.Partition(tp)
-		plans := adv.regain(tp, p, missing(p)...)
+		plans := adv.plansForMissingReplicas(tp, p, awaitedReplicas(p)...)
 		if f.Is(UncleanElectionImminent) {
 			plans = append(plans, adv.keepUncleanOff(tp.Topic).withoutTrial())
 		}
@@ -61,16 +61,16 @@ func (adv *adviser) restorePreferredLeader(p *model.Partition) []Plan {
 		return nil
 	}
 
-	if adv.electionSkews() {
+	if adv.electionWorsensSkew() {
 		return []Plan{adv.balanceLeaders().withoutTrial()}
 	}
 	return []Plan{adv.electAllPreferred().withoutTrial()}
 }
 
-// regain returns plans that bring back tp's missing replicas on the given brokers. In addition to
-// the plans from adviser.lookAt, it gives advice specific to the partition, such as waiting for
+// plansForMissingReplicas returns plans that bring back tp's missing replicas on the given brokers. In addition to
+// the plans from adviser.plansForMissingBrokers, it gives advice specific to the partition, such as waiting for
 // live followers to catch up.
-func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
+func (adv *adviser) plansForMissingReplicas(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	down := adv.downOf(ids)
 
 	// With no in-sync replica and no broker left to start, only an unclean election can help.
@@ -78,7 +78,7 @@ func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...i
 		return []Plan{adv.compareLogs()}
 	}
 
-	plans := append(adv.suspectLeader(tp, p), adv.lookAt(ids)...)
+	plans := append(adv.suspectLeader(tp, p), adv.plansForMissingBrokers(ids)...)
 	if adv.mayBeMoving(tp, p) {
 		plans = slices.Insert(plans, 0, lookForReassignments())
 	}
@@ -88,9 +88,9 @@ func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...i
 	return plans
 }
 
-// lookAt returns the plans for brokers whose replicas are missing from an ISR. It proposes starting
+// plansForMissingBrokers returns the plans for brokers whose replicas are missing from an ISR. It proposes starting
 // the dead brokers and checking the live ones.
-func (adv *adviser) lookAt(ids []int32) (plans []Plan) {
+func (adv *adviser) plansForMissingBrokers(ids []int32) (plans []Plan) {
 	if group := adv.startGroup(ids); len(group) > 0 {
 		var plan Plan
 		if adv.pasteNeedsElection() {
@@ -124,13 +124,13 @@ func (adv *adviser) openMarkers() Plan {
 	return then(
 		showACL("read the ACL on "+topics, topics),
 		adv.setACL("give "+markers+" the same ACL as "+topics, markers, markers),
-		moveController().adding(" if a deletion is waiting"),
+		moveController().withTextAppended(" if a deletion is waiting"),
 	)
 }
 
-// letCreate returns the plans for an internal topic that can't be created because its replication
+// fixTooFewBrokers returns the plans for an internal topic that can't be created because its replication
 // factor exceeds the number of live brokers.
-func (adv *adviser) letCreate(f *model.Finding) []Plan {
+func (adv *adviser) fixTooFewBrokers(f *model.Finding) []Plan {
 	// If the finding has a cause, the cluster has enough brokers and that cause is the thing to fix.
 	if f.Because != "" {
 		return nil

@@ -126,7 +126,7 @@ func First(list []model.Finding, kinds ...Kind) *model.Finding {
 
 // Kinds returns the sorted names of all kinds of findings.
 func Kinds() (names []string) {
-	for _, kind := range sorted(byKind) {
+	for _, kind := range sortedKeys(byKind) {
 		names = append(names, string(kind))
 	}
 	return names

@@ -18,7 +18,7 @@ const (
 // These phrases are shared with the explanations of "kstate why".
 const (
 	noPermissionFor = "kstate has no permission to read "
-	logIn           = "authenticate to ZooKeeper as the brokers do, by passing their files with --properties and --jaas"
+	logInAdvice     = "authenticate to ZooKeeper as the brokers do, by passing their files with --properties and --jaas"
 )
 
 var accessRules = []Rule{
@@ -42,7 +42,7 @@ var accessRules = []Rule{
 		ByPath:  true,
 		Needs:   state.Znodes,
 		Cluster: findNoPermission,
-		Advice:  logIn,
+		Advice:  logInAdvice,
 	},
 	{
 		Kind:     EmptyCluster,
@@ -62,7 +62,7 @@ var accessRules = []Rule{
 }
 
 func findReadFailed(r *finder) {
-	for _, bad := range r.kept().errors {
+	for _, bad := range r.indexedZnodes().errors {
 		if bad.Failed {
 			r.add(ofZnode(bad.Path), "%s", bad.Err)
 		}
@@ -70,7 +70,7 @@ func findReadFailed(r *finder) {
 }
 
 func findNoPermission(r *finder) {
-	for _, bad := range r.kept().errors {
+	for _, bad := range r.indexedZnodes().errors {
 		// Refused covers every unsuccessful read. Failed marks those that had another cause than an ACL.
 		denied := bad.Refused && !bad.Failed
 		if !denied {
@@ -96,7 +96,7 @@ func findWrongChroot(r *finder) {
 	if r.isEmpty() && len(chroots) > 0 {
 		r.add(model.Finding{Candidates: chroots},
 			"there are no brokers or topics here. Is the chroot wrong? There are clusters under %s",
-			model.FirstOf(chroots, numbersShown, ", "))
+			model.FirstOf(chroots, maxItemsShown, ", "))
 	}
 }
 
@@ -122,8 +122,8 @@ func (u *uncounted) addTopic(c *knownCluster, t *model.Topic) {
 	u.refused = u.refused || c.lookup(model.TopicPath(t.Name)).Version == nil
 }
 
-// addState tallies p if its state znode couldn't be read, and reports whether it did so.
-func (u *uncounted) addState(p *model.Partition) bool {
+// addIfUnreadable tallies p if its state znode couldn't be read, and reports whether it did so.
+func (u *uncounted) addIfUnreadable(p *model.Partition) bool {
 	if !p.IsUnseen() {
 		return false
 	}
@@ -144,9 +144,9 @@ func (u *uncounted) String() string {
 	return strings.Join(parts, " and ")
 }
 
-// remark returns a note to append to the count, such as " (excluding 2 topics that cannot be
+// exclusionNote returns a note to append to the count, such as " (excluding 2 topics that cannot be
 // read)", or "" if nothing was left out.
-func (u *uncounted) remark() string {
+func (u *uncounted) exclusionNote() string {
 	if u.topics+u.states == 0 {
 		return ""
 	}

@@ -28,7 +28,7 @@ var addressRules = []Rule{
 
 func findAddressNotRoutable(r *finder) {
 	addresses := r.localAddresses()
-	for _, id := range sorted(addresses) {
+	for _, id := range sortedKeys(addresses) {
 		address := addresses[id]
 		f := r.add(model.Finding{Broker: &id, Endpoint: addressOf(address.Endpoint)}, "%s", address)
 
@@ -58,7 +58,7 @@ func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
 // topic that is being deleted.
 func (r *finder) seemsReachable(id int32) bool {
 	for topic := range r.view.TopicsToBeDeleted.All() {
-		if slices.Contains(r.hosts(topic), id) {
+		if slices.Contains(r.topicHosts(topic), id) {
 			return false
 		}
 	}

@@ -23,7 +23,7 @@ var bounceRules = []Rule{
 		Needs:        state.Znodes | state.LiveBrokers | state.States,
 		Cluster:      eachAnswer(findLeaderWithoutLog),
 		Root:         kindAndBrokerAsRoot,
-		Explain:      holding,
+		Explain:      markBlocking,
 		Remedies:     only(fixLeaderWithoutLog),
 		BeyondCopies: true,
 	},
@@ -35,23 +35,23 @@ func findLeaderWithoutLog(r *finder, id int32, response *state.BrokerAnswer) {
 		return
 	}
 
-	f := r.add(model.Finding{Broker: &id, Reported: naming(partitions)},
+	f := r.add(model.Finding{Broker: &id, Reported: reportedPartitions(partitions)},
 		"broker %d has lost its data but is still listed as a leader", id)
-	detailed(f, ": once a controller tells it to lead %s, the other replicas will delete their records",
+	appendDetails(f, ": once a controller tells it to lead %s, the other replicas will delete their records",
 		NamePartitions(partitions))
 }
 
 // fixLeaderWithoutLog returns a plan that keeps the empty broker down until it has left the ISRs.
 func fixLeaderWithoutLog(adv *adviser, f *model.Finding) Plan {
 	id := *f.Broker
-	plan := stop(id).adding(" before anything else")
+	plan := stop(id).withTextAppended(" before anything else")
 
 	// Move the controller instead of restarting its broker. A restart could leave the empty broker as
 	// the last member of an ISR.
-	if controller := adv.status().ID; controller >= 0 && controller != id {
+	if controller := adv.controllerStatus().ID; controller >= 0 && controller != id {
 		plan = then(plan, moveController())
 	}
-	return plan.noting(fmt.Sprintf("keep broker %d down until a controller has taken it out of the ISRs", id))
+	return plan.withCaveat(fmt.Sprintf("keep broker %d down until a controller has taken it out of the ISRs", id))
 }
 
 // ledWithoutLog returns the partitions that the broker should be leading but has no log for. It

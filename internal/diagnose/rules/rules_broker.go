@@ -36,8 +36,8 @@ var brokerRules = []Rule{
 		Cluster:  findBrokerDown,
 		Logged:   findBrokerDownInLogs,
 		Root:     brokerAsRoot,
-		Behind:   anyHolding,
-		Remedies: []Proposer{startItself, each((*adviser).awaitOwnController), replacedBroker, retireBrokers},
+		Behind:   anyBlockingCause,
+		Remedies: []Proposer{startItself, each((*adviser).awaitOwnController), restoreBrokerIDs, retireBrokers},
 		Goal:     func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{
@@ -167,13 +167,13 @@ func findBrokerDown(r *finder) {
 
 		f := r.add(ofBroker(id), "broker %d is down", id)
 		if reassigned := r.onlyTargetOf(id); reassigned != nil {
-			detailed(f, " or has never run: it appears only as the target in the reassignment of %s",
+			appendDetails(f, " or has never run: it appears only as the target in the reassignment of %s",
 				NamePartitions(reassigned))
 		} else if candidates := newIDs[id]; candidates != nil {
-			detailed(f, " or came back with another id: its logs are on %s (see kstate why broker %d)",
-				brokers(candidates), candidates[0])
+			appendDetails(f, " or came back with another id: its logs are on %s (see kstate why broker %d)",
+				nameBrokers(candidates), candidates[0])
 		} else {
-			detailed(f, "; it hosts %s", model.Plural(r.view.Hosts(id), "replica"))
+			appendDetails(f, "; it hosts %s", model.Plural(r.view.Hosts(id), "replica"))
 		}
 	}
 }
@@ -187,7 +187,7 @@ func findBrokerDownInLogs(r *finder, frame *model.Frame) {
 }
 
 // brokerAsRoot is a Rule.Root that makes f the cause of the findings that are due to its broker being down.
-func brokerAsRoot(f *model.Finding) string { return because(*f.Broker) }
+func brokerAsRoot(f *model.Finding) string { return downBrokerRoot(*f.Broker) }
 
 func findBrokerZnodeUnparsable(r *finder) {
 	for _, bad := range r.undecodable(model.BrokerZnode) {
@@ -203,7 +203,7 @@ func explainBrokerZnodeUnparsable(_ *explainer, _ *model.Finding, cause *model.C
 }
 
 func findBrokerIDNotInteger(r *finder) {
-	for _, z := range r.kept().below[model.BrokerIDsPath] {
+	for _, z := range r.indexedZnodes().byParent[model.BrokerIDsPath] {
 		if _, ok := model.ParseID(model.ChildName(z.Path)); !ok {
 			r.add(ofZnode(z.Path), "%s is not a broker id: no controller can start until you delete it", z.Path)
 		}
@@ -231,9 +231,9 @@ func findDuplicateEndpoint(r *finder) {
 		}
 	}
 
-	for _, address := range sorted(brokersAt) {
+	for _, address := range sortedKeys(brokersAt) {
 		if ids := brokersAt[address]; len(ids) > 1 {
-			r.add(model.Finding{Brokers: ids, Endpoint: address}, "%s have the same address, %s", brokers(ids), address)
+			r.add(model.Finding{Brokers: ids, Endpoint: address}, "%s have the same address, %s", nameBrokers(ids), address)
 		}
 	}
 }
@@ -244,7 +244,7 @@ func explainDuplicateEndpoint(e *explainer, f *model.Finding, cause *model.Cause
 
 	cause.Evidence = nil
 	for _, id := range f.Brokers {
-		cause.Evidence = append(cause.Evidence, e.registration(id, e.view.Broker(id)))
+		cause.Evidence = append(cause.Evidence, e.registrationEvidence(id, e.view.Broker(id)))
 	}
 }
 
@@ -260,7 +260,7 @@ func findListenerMismatch(r *finder) {
 	}
 
 	// Report a listener only if exactly one broker lacks it.
-	for _, listener := range sorted(brokersWith) {
+	for _, listener := range sortedKeys(brokersWith) {
 		ids := brokersWith[listener]
 		if len(ids) != len(live)-1 {
 			continue
@@ -285,7 +285,7 @@ func findNoFollowerInSync(r *finder) {
 }
 
 func explainNoFollowerInSync(e *explainer, _ *model.Finding, cause *model.Cause) {
-	cause.Evidence = []model.Evidence{e.at(model.TopicsPath, "in every partition, only the leader is in sync", "")}
+	cause.Evidence = []model.Evidence{e.citeZnode(model.TopicsPath, "in every partition, only the leader is in sync", "")}
 }
 
 func fixNoFollowerInSync() Plan {
@@ -309,7 +309,7 @@ func findBrokerInNoISR(r *finder) {
 			problem = "has just started and has not caught up yet"
 		}
 		f := r.add(ofBroker(id), "broker %d %s", id, problem)
-		detailed(f, "; %s %s behind", model.Plural(behind, "replica"), is(behind))
+		appendDetails(f, "; %s %s behind", model.Plural(behind, "replica"), isOrAre(behind))
 
 		// Blame a cluster-wide replication failure if there is one, or else this broker's first stall.
 		f.Because = cmp.Or(replication.root(), r.firstStall(id).root())
@@ -317,16 +317,16 @@ func findBrokerInNoISR(r *finder) {
 }
 
 func explainBrokerInNoISR(e *explainer, f *model.Finding, cause *model.Cause) {
-	lagging := e.work(*f.Broker).lagging
+	lagging := e.workloadOf(*f.Broker).lagging
 	cause.Subject = "it is not in sync with any other broker"
 	cause.Holds = true
-	cause.Evidence = append(cause.Evidence, e.someStates(lagging)...)
-	e.addLagCause(cause, *f.Broker, lagging)
+	cause.Evidence = append(cause.Evidence, e.stateEvidenceOfFirstFew(lagging)...)
+	e.addLagEvidence(cause, *f.Broker, lagging)
 }
 
 func fixBrokerInNoISR(adv *adviser, f *model.Finding) []Plan {
 	id := *f.Broker
-	lagging := adv.work(id).lagging
+	lagging := adv.workloadOf(id).lagging
 
 	_, remedies, fullyExplained := adv.firstLagCause(id, lagging)
 	if fullyExplained {
@@ -351,7 +351,7 @@ func findBrokerWithoutReplicas(r *finder) {
 		if down := r.downBefore(id); len(down) > 0 {
 			r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: "+
 				"an old broker may have restarted with another id (check meta.properties)",
-				id, brokers(down), is(len(down)))
+				id, nameBrokers(down), isOrAre(len(down)))
 		}
 	}
 }
@@ -394,5 +394,5 @@ func findLogDirFailureNotified(r *finder) {
 
 func explainLogDirFailureNotified(e *explainer, f *model.Finding, cause *model.Cause) {
 	cause.Subject = "it reported a failed log directory; the affected replicas are unknown"
-	cause.Evidence = []model.Evidence{e.at(f.Path, "an unread notification", "")}
+	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, "an unread notification", "")}
 }

@@ -31,7 +31,7 @@ var contactRules = []Rule{
 		Cluster:       eachAnswer(findBrokerSilent),
 		Frame:         findBrokerSilentInFrame,
 		Root:          kindAndBrokerAsRoot,
-		Explain:       ofItsAnswer(explainBrokerSilent),
+		Explain:       withBrokerResponse(explainBrokerSilent),
 		Remedies:      []Proposer{each((*adviser).awaitStart), each(fixBrokerSilent)},
 		FrameRemedies: fixBrokerSilentInFrame,
 	},
@@ -45,7 +45,7 @@ var contactRules = []Rule{
 		Needs:    state.Znodes | state.LiveBrokers,
 		Cluster:  eachAnswer(findListenerUnreachable),
 		Root:     kindAndBrokerAsRoot,
-		Explain:  ofItsAnswer(explainListenerUnreachable),
+		Explain:  withBrokerResponse(explainListenerUnreachable),
 		Remedies: []Proposer{each((*adviser).awaitStart), each((*adviser).reachListener)},
 	},
 	{
@@ -58,8 +58,8 @@ var contactRules = []Rule{
 		Needs:    state.Znodes | state.LiveBrokers,
 		Cluster:  eachAnswer(findBrokerMetadataStale),
 		Root:     brokerMetadataStaleRoot,
-		Explain:  ofItsAnswer(explainBrokerMetadataStale),
-		Remedies: []Proposer{each((*adviser).updateStale)},
+		Explain:  withBrokerResponse(explainBrokerMetadataStale),
+		Remedies: []Proposer{each((*adviser).refreshStaleMetadata)},
 	},
 }
 
@@ -70,7 +70,7 @@ func findBrokerSilent(r *finder, id int32, response *state.BrokerAnswer) {
 
 	controllerNote := r.ifController(id, ", and it is the controller, so no leader or ISR can change")
 	f := r.add(ofListener(id, response), "broker %d accepts connections but is not responding", id)
-	detailed(f, "; it leads %s%s", model.Plural(r.view.Leads(id), "partition"), controllerNote)
+	appendDetails(f, "; it leads %s%s", model.Plural(r.view.Leads(id), "partition"), controllerNote)
 }
 
 // findBrokerSilentInFrame reports the brokers that aren't responding to kstate while it is the controller.
@@ -91,18 +91,18 @@ func findBrokerSilentInFrame(r *finder, frame *model.Frame) {
 
 func explainBrokerSilent(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
 	cause.Holds = true
-	cause.Evidence = append(cause.Evidence, says(id, "%s at %s", response.Err, response.Address))
+	cause.Evidence = append(cause.Evidence, brokerSays(id, "%s at %s", response.Err, response.Address))
 }
 
 func fixBrokerSilent(adv *adviser, f *model.Finding) []Plan {
 	id := *f.Broker
 	diagnose := findCause(id, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog)
-	restart := adv.restart(id).adding(" if it stays unresponsive, forcibly if necessary")
+	restart := adv.restart(id).withTextAppended(" if it stays unresponsive, forcibly if necessary")
 	return []Plan{then(diagnose, restart).withoutTrial()}
 }
 
 func fixBrokerSilentInFrame(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
-	return []Plan{adv.restart(*f.Broker).adding(" if it is hung")}
+	return []Plan{adv.restart(*f.Broker).withTextAppended(" if it is hung")}
 }
 
 func findListenerUnreachable(r *finder, id int32, response *state.BrokerAnswer) {
@@ -115,24 +115,24 @@ func findListenerUnreachable(r *finder, id int32, response *state.BrokerAnswer) 
 		"; it is the controller, so if it has died, no leader or ISR can change until its session expires")
 
 	switch {
-	case r.stopped(id):
+	case r.wasSeenToStop(id):
 		f := r.add(about, "%s", stoppedText(id))
-		detailed(f, ": it previously responded at %s%s", response.Address, controllerNote)
+		appendDetails(f, ": it previously responded at %s%s", response.Address, controllerNote)
 	case r.hungOrFirewalled(id):
 		f := r.add(about, "broker %d is hung or behind a firewall", id)
-		detailed(f, ": connections to %s time out while other brokers respond; it leads %s%s",
+		appendDetails(f, ": connections to %s time out while other brokers respond; it leads %s%s",
 			response.Address,
 			model.Plural(r.view.Leads(id), "partition"),
 			r.ifController(id, ", and it is the controller"))
 	default:
 		f := r.add(about, "%s", r.mayLead(id).Why)
-		detailed(f, ", which it advertises for listener %s: %s%s", response.Listener, response.Err, controllerNote)
+		appendDetails(f, ", which it advertises for listener %s: %s%s", response.Listener, response.Err, controllerNote)
 	}
 }
 
 func explainListenerUnreachable(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
 	cause.Holds = true
-	cause.Evidence = append(cause.Evidence, says(id, "no connection to %s: %s", response.Address, response.Err))
+	cause.Evidence = append(cause.Evidence, brokerSays(id, "no connection to %s: %s", response.Address, response.Err))
 }
 
 func findBrokerMetadataStale(r *finder, id int32, _ *state.BrokerAnswer) {
@@ -140,14 +140,14 @@ func findBrokerMetadataStale(r *finder, id int32, _ *state.BrokerAnswer) {
 		return
 	}
 	stalePartitions := partitionNames(partitionsOfReports(r.znodes.StaleOn(id)))
-	controller := r.status().ID
+	controller := r.controllerStatus().ID
 
 	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: stalePartitions}},
 		"broker %d is not hearing from the controller", id)
 	if controller != id && r.view.IsLive(controller) {
 		f.Brokers = []int32{id, controller}
 	}
-	detailed(f, ": %s", r.describeStaleMetadata(id, stalePartitions))
+	appendDetails(f, ": %s", r.describeStaleMetadata(id, stalePartitions))
 
 	// Add the likely reason, if there is one.
 	if r.protocolTooNewFor(controller, id) {
@@ -158,7 +158,7 @@ func findBrokerMetadataStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	}
 
 	// Link the finding to its cause, unless that would be the finding itself.
-	if root := r.firstOutOfAction(id); root != rootOf(BrokerMetadataStale, id) {
+	if root := r.firstFaultRoot(id); root != rootOf(BrokerMetadataStale, id) {
 		f.Because = root
 	}
 }
@@ -168,7 +168,7 @@ func (r *finder) describeStaleMetadata(id int32, stalePartitions []string) strin
 	var signs []string
 	if believed, differs := r.znodes.OtherController(id); differs {
 		signs = append(signs, fmt.Sprintf("it thinks broker %d is the controller, but ZooKeeper says broker %d",
-			believed, r.status().ID))
+			believed, r.controllerStatus().ID))
 	}
 
 	if len(stalePartitions) > 0 {
@@ -196,13 +196,13 @@ func explainBrokerMetadataStale(e *explainer, id int32, _ *state.BrokerAnswer, c
 	cause.Evidence = nil
 
 	if believed, differs := e.znodes.OtherController(id); differs {
-		claim := says(id, "the controller is broker %d", believed)
+		claim := brokerSays(id, "the controller is broker %d", believed)
 		cause.Evidence = append(cause.Evidence, claim, e.controllerEvidence())
 	}
 
 	stale := e.znodes.StaleOn(id)
 	for i := range min(len(stale), FewLines) {
-		claim := says(id, "%s", describeReported(&stale[i]))
+		claim := brokerSays(id, "%s", describeReported(&stale[i]))
 		cause.Evidence = append(cause.Evidence, claim, e.stateEvidence(stale[i].TopicPartition()))
 	}
 }
@@ -228,8 +228,8 @@ func ofListener(id int32, response *state.BrokerAnswer) model.Finding {
 	return model.Finding{Broker: &id, Reported: &model.Reported{Listener: response.Listener, Address: response.Address}}
 }
 
-// says returns evidence attributed to a broker's response.
-func says(broker int32, format string, args ...any) model.Evidence {
+// brokerSays returns evidence attributed to a broker's response.
+func brokerSays(broker int32, format string, args ...any) model.Evidence {
 	return model.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
 }
 
@@ -251,7 +251,7 @@ func describeReported(reported *state.ReportedPartition) string {
 
 // ifController returns text if broker id is the controller, and "" otherwise.
 func (r *finder) ifController(id int32, text string) string {
-	if r.status().ID != id {
+	if r.controllerStatus().ID != id {
 		return ""
 	}
 	return text

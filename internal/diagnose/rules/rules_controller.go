@@ -53,7 +53,7 @@ var controllerRules = []Rule{
 		Means:    "no broker is the controller",
 		Needs:    state.Znodes,
 		Cluster:  findNoController,
-		Explain:  holding,
+		Explain:  markBlocking,
 		Remedies: []Proposer{(*adviser).startController},
 	},
 	{
@@ -101,7 +101,7 @@ var controllerRules = []Rule{
 		Means: "the controller has pending work but has made no progress for 90 seconds. " +
 			"Without timestamps, this is reported when the backlog is too large for a working controller",
 		Needs:    state.Znodes | state.LiveBrokers | state.ControllerID,
-		Cluster:  checkStuck,
+		Cluster:  findControllerNotDraining,
 		Root:     kindAndBrokerAsRoot,
 		Explain:  explainControllerNotDraining,
 		Remedies: []Proposer{anotherController},
@@ -161,7 +161,7 @@ var controllerRules = []Rule{
 		Needs:    state.Znodes,
 		Cluster:  findControllerEpochUnparsable,
 		Since:    sinceItsZnode,
-		Explain:  holding,
+		Explain:  markBlocking,
 		Remedies: []Proposer{raiseToHighestEpoch},
 	},
 	{
@@ -202,7 +202,7 @@ var controllerRules = []Rule{
 		Needs:    state.Znodes,
 		Cluster:  findISRNotificationsPending,
 		Task:     isrNotificationsTask,
-		Behind:   causeWords(string(ControllerNotDraining)),
+		Behind:   causeWithKeyword(string(ControllerNotDraining)),
 		Remedies: usualRemedies,
 		Goal:     isrNotificationsDrained,
 	},
@@ -219,7 +219,7 @@ func findControllerNotRegistered(r *finder) {
 		return
 	}
 
-	id := r.status().ID
+	id := r.controllerStatus().ID
 	if r.hasUnparsableRegistration(id) {
 		r.add(ofBroker(id), "the controller, broker %d, has a registration that cannot be read", id)
 	} else {
@@ -240,7 +240,7 @@ func fixControllerNotRegistered(adv *adviser, f *model.Finding) []Plan {
 
 	// Kafka never rewrites /controller, so a version above 0 shows that somebody else has.
 	if version := adv.lookup(model.ControllerPath).Version; version != nil && *version > 0 {
-		return []Plan{moveController().noting("somebody has edited /controller").withoutTrial()}
+		return []Plan{moveController().withCaveat("somebody has edited /controller").withoutTrial()}
 	}
 	return nil
 }
@@ -280,12 +280,12 @@ func explainControllerNotDraining(e *explainer, _ *model.Finding, cause *model.C
 	}
 
 	// Without evidence of a particular stuck task, show the work that is waiting in ZooKeeper.
-	if n := e.children(model.IsrChangeNotificationPath); n > 0 {
-		unread := e.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), "")
+	if n := e.countChildren(model.IsrChangeNotificationPath); n > 0 {
+		unread := e.citeZnode(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), "")
 		cause.Evidence = append(cause.Evidence, unread)
 	}
 	if e.lookup(model.PreferredReplicaElectionPath).Exists {
-		request := e.at(model.PreferredReplicaElectionPath, "a preferred election request", "")
+		request := e.citeZnode(model.PreferredReplicaElectionPath, "a preferred election request", "")
 		cause.Evidence = append(cause.Evidence, request)
 	}
 }
@@ -300,9 +300,9 @@ func findControllerNotReacting(r *finder) {
 		return
 	}
 
-	id := r.status().ID
+	id := r.controllerStatus().ID
 	f := r.add(ofBroker(id), "the controller, broker %d, may have stopped working", id)
-	r.addUndone(f, r.tasks(state.Neglected))
+	r.addUnfinishedTasks(f, r.tasks(state.Neglected))
 }
 
 func explainControllerNotReacting(e *explainer, _ *model.Finding, cause *model.Cause) {
@@ -322,11 +322,11 @@ func findBrokerReturnMissed(r *finder) {
 		about := model.Finding{
 			Brokers:  []int32{task.Broker},
 			Topics:   topicsOf(led),
-			Reported: naming(led),
+			Reported: reportedPartitions(led),
 			Because:  r.idleControllerRoot(),
 		}
 		f := r.add(about, "broker %d has registered again, unnoticed by the controller", task.Broker)
-		detailed(f, ": if it has restarted, it is not serving %s or replicating any partition", NamePartitions(led))
+		appendDetails(f, ": if it has restarted, it is not serving %s or replicating any partition", NamePartitions(led))
 	}
 }
 
@@ -334,7 +334,7 @@ func explainBrokerReturnMissed(e *explainer, f *model.Finding, cause *model.Caus
 	registration := model.BrokerIDPath(f.Brokers[0])
 	cause.Holds = true
 	cause.Evidence = []model.Evidence{
-		e.at(registration, "no partition's state has been written since it was created", ""),
+		e.citeZnode(registration, "no partition's state has been written since it was created", ""),
 	}
 }
 
@@ -344,11 +344,11 @@ func findControllerZnodeEdited(r *finder) {
 	if r.controllerTrouble() != ControllerZnodeEdited {
 		return
 	}
-	id := r.status().ID
+	id := r.controllerStatus().ID
 
 	if r.znodes.Backlog().ControllerEdited() == state.RoleEdited {
 		f := r.add(ofBroker(id), "there is no working controller")
-		detailed(f, ": /controller names broker %d, but another session has written it, "+
+		appendDetails(f, ": /controller names broker %d, but another session has written it, "+
 			"and no broker can take over while it exists", id)
 		return
 	}
@@ -356,14 +356,14 @@ func findControllerZnodeEdited(r *finder) {
 	// The znode was written, but it is unknown whether the write changed the ID.
 	f := r.add(ofBroker(id), "there may be no working controller")
 	f.Severity = model.SeverityWarning
-	detailed(f, ": somebody has edited /controller. "+
+	appendDetails(f, ": somebody has edited /controller. "+
 		"If that changed the id, the controller has resigned, and broker %d has not taken over", id)
 }
 
 func explainControllerZnodeEdited(e *explainer, f *model.Finding, cause *model.Cause) {
 	text := fmt.Sprintf("it names broker %d, and has been written by hand", *f.Broker)
 	cause.Holds = true
-	cause.Evidence = []model.Evidence{e.at(model.ControllerPath, text, "")}
+	cause.Evidence = []model.Evidence{e.citeZnode(model.ControllerPath, text, "")}
 }
 
 func findControllerWatchLost(r *finder) {
@@ -373,17 +373,17 @@ func findControllerWatchLost(r *finder) {
 
 	path := r.znodes.LostWatch()
 	r.add(ofZnode(path), "the controller, broker %d, won't notice %s because %s was deleted and recreated",
-		r.status().ID, missedWithout[path], path)
+		r.controllerStatus().ID, missedWithout[path], path)
 }
 
 func explainControllerWatchLost(e *explainer, f *model.Finding, cause *model.Cause) {
-	controller, _ := e.data(model.ControllerPath)
-	recreated, _ := e.data(f.Path)
+	controller, _ := e.readZnode(model.ControllerPath)
+	recreated, _ := e.readZnode(f.Path)
 	text := fmt.Sprintf("created by transaction 0x%x, after the controller took over (0x%x)",
 		recreated.Stat.Czxid, controller.Stat.Czxid)
 
 	cause.Holds = true
-	cause.Evidence = []model.Evidence{e.at(f.Path, text, "")}
+	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, text, "")}
 }
 
 func findControllerEpochUnparsable(r *finder) {
@@ -399,7 +399,7 @@ func findKRaftController(r *finder) {
 	}
 
 	about := ofZnode(model.ControllerPath)
-	id := r.status().ID
+	id := r.controllerStatus().ID
 	if r.dualWrite() {
 		f := r.add(about, "a migration to KRaft is under way: "+
 			"KRaft controller %d is in charge and is keeping ZooKeeper up to date", id)
@@ -431,7 +431,7 @@ func findControllerCannotStart(r *finder) {
 	for _, blocker := range r.facts.StartupBlockers {
 		// The rule ControllerEpochUnparsable reports a bad /controller_epoch.
 		if blocker.Path != model.ControllerEpochPath {
-			r.add(model.Finding{Path: blocker.Path}, "%s", r.blockerText(&blocker))
+			r.add(model.Finding{Path: blocker.Path}, "%s", r.startupBlockerText(&blocker))
 		}
 	}
 }
@@ -456,5 +456,5 @@ func isrNotificationsTask(*knownCluster, *model.Finding) (id state.TaskID, inPro
 // isrNotificationsDrained is a Rule.Goal that reports whether a large backlog of notifications is
 // gone. A remedy gets no credit for a few notifications, because they go away by themselves.
 func isrNotificationsDrained(after *knownCluster, f *model.Finding) bool {
-	return f.Count >= state.ManyNotifications && after.children(f.Path) == 0
+	return f.Count >= state.ManyNotifications && after.countChildren(f.Path) == 0
 }

@@ -35,7 +35,7 @@ var deletionRules = []Rule{
 		Logged:        findDeletionBlockedInLogs,
 		Since:         sinceDeletionRequested,
 		Task:          deletionBlockedTask,
-		Behind:        anyHolding,
+		Behind:        anyBlockingCause,
 		Remedies:      []Proposer{startBrokers, anotherController, each((*adviser).unblockDeletion)},
 		Goal:          deletionBlockedResolved,
 		FrameRemedies: fixDeletionBlockedInMemory,
@@ -62,7 +62,7 @@ var deletionRules = []Rule{
 		Many:     "topics marked for deletion will be kept: deletion is disabled",
 		Cluster:  eachDeletion(findDeletionDisabled),
 		Since:    sinceDeletionRequested,
-		Behind:   causeWords(string(model.DeleteTopicDisabled)),
+		Behind:   causeWithKeyword(string(model.DeleteTopicDisabled)),
 		Remedies: only((*adviser).enableDeletion),
 	},
 	{
@@ -105,7 +105,7 @@ var deletionRules = []Rule{
 		Explain:  explainDeleteMarkerNotRemovable,
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			var children []string
-			for _, z := range adv.kept().below[f.Path] {
+			for _, z := range adv.indexedZnodes().byParent[f.Path] {
 				children = append(children, z.Path)
 			}
 			return adv.remove(children...)
@@ -126,7 +126,7 @@ func eachDeletion(check func(r *finder, topic string, blockers []blocker)) func(
 }
 
 func findDeletionBlocked(r *finder, topic string, blockers []blocker) {
-	if len(blockers) == 0 || blockers[0].remembered {
+	if len(blockers) == 0 || blockers[0].onlyInMemory {
 		return
 	}
 
@@ -136,12 +136,12 @@ func findDeletionBlocked(r *finder, topic string, blockers []blocker) {
 	}
 }
 
-const stillQueued = "its request was removed, but the controller still has it queued"
+const stillQueuedText = "its request was removed, but the controller still has it queued"
 
 // findDeletionBlockedInMemory adds findings for blocked deletions that the znodes don't reveal. In
 // these cases, either the request or the obstacle exists only in the controller's in-memory state.
 func findDeletionBlockedInMemory(r *finder, _ *model.Frame) {
-	for _, topic := range sorted(r.facts.Blockers) {
+	for _, topic := range sortedKeys(r.facts.Blockers) {
 		blockers := r.deletionBlockers(topic)
 		if len(blockers) == 0 {
 			continue
@@ -151,15 +151,15 @@ func findDeletionBlockedInMemory(r *finder, _ *model.Frame) {
 		switch {
 		case markerRemoved:
 			f := r.addBlockedDeletion(topic, blockers)
-			f.Text += "; " + stillQueued
-		case blockers[0].remembered:
+			f.Text += "; " + stillQueuedText
+		case blockers[0].onlyInMemory:
 			r.addBlockedDeletion(topic, blockers)
 		}
 	}
 }
 
-// heldByWords names what a deletion is waiting for, by the reason that the controller has recorded.
-var heldByWords = map[model.IneligibleReason]string{
+// ineligibleReasonText names what a deletion is waiting for, by the reason that the controller has recorded.
+var ineligibleReasonText = map[model.IneligibleReason]string{
 	model.OfflineReplicas:        "an offline replica",
 	model.ReassignmentInProgress: "a reassignment",
 	model.ReplicaDeletionFailed:  "a replica that could not be deleted",
@@ -172,7 +172,7 @@ func findDeletionBlockedInLogs(r *finder, _ *model.Frame) {
 			continue
 		}
 		reason := r.view.IneligibleReason(t.Name)
-		subject := model.Finding{Topic: t.Name, Waits: &model.Blockers{Other: heldByWords[reason]}}
+		subject := model.Finding{Topic: t.Name, Waits: &model.Blockers{Other: ineligibleReasonText[reason]}}
 		r.add(subject, "the deletion of %s is stuck: %s", t.Name, reason.Text())
 	}
 }
@@ -189,7 +189,7 @@ func deletionBlockedResolved(after *knownCluster, f *model.Finding) bool {
 
 	// The simulation gets past two obstacles that a real cluster doesn't. Its controller ignores
 	// /topic_deletion_flag, and its brokers respond at any address.
-	return settled && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
+	return settled && !after.deletionFlaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 }
 
 func fixDeletionBlockedInMemory(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
@@ -207,7 +207,7 @@ func fixDeletionBlockedInMemory(adv *adviser, _ *model.Frame, f *model.Finding) 
 // deletion with a remembered blocker: Deletions takes the start time from this finding, and Join
 // then drops it in favor of DeletionBlocked.
 func findDeletionNotBlocked(r *finder, topic string, blockers []blocker) {
-	if len(blockers) == 0 || blockers[0].remembered {
+	if len(blockers) == 0 || blockers[0].onlyInMemory {
 		f := r.addRunningDeletion(topic)
 		r.addLogsOnDisk(f)
 	}
@@ -220,7 +220,7 @@ func (r *finder) addRunningDeletion(topic string) *model.Finding {
 
 	if awaited := r.znodes.DeletionWaitsFor(topic); len(awaited) > 0 {
 		id := awaited[0]
-		subject.Because = r.firstOutOfAction(id)
+		subject.Because = r.firstFaultRoot(id)
 		if r.answer(id).HasFailedDir() {
 			subject.Because = logDirRoot(id)
 		}
@@ -274,7 +274,7 @@ func findDeletionDisabled(r *finder, topic string, blockers []blocker) {
 func findDeletionDropped(r *finder, t *model.Topic) {
 	if r.znodes.DeletionWasDropped(t.Name) {
 		f := r.add(model.Finding{Topic: t.Name}, "the request to delete %s was dropped", t.Name)
-		detailed(f, ": delete.topic.enable is probably false on the controller, unless somebody removed the request")
+		appendDetails(f, ": delete.topic.enable is probably false on the controller, unless somebody removed the request")
 	}
 }
 
@@ -288,7 +288,7 @@ func findStaleDeleteMarker(r *finder) {
 
 		// The remedy has this caveat too, but may be printed under another finding without it.
 		if r.logsMayRemain(t.Name) != "" {
-			detailed(f, "; the brokers may still have its logs")
+			appendDetails(f, "; the brokers may still have its logs")
 		}
 	}
 }
@@ -306,9 +306,9 @@ func explainDeleteMarkerNotRemovable(e *explainer, f *model.Finding, cause *mode
 	cause.Subject = "the controller cannot remove its deletion request because that znode has children"
 	cause.Holds = true
 
-	cause.Evidence = []model.Evidence{e.at(f.Path, model.Plural(e.children(f.Path), "znode")+" below it", "")}
-	for _, child := range e.kept().below[f.Path] {
-		cause.Evidence = append(cause.Evidence, e.at(child.Path, "it must be deleted first", ""))
+	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, model.Plural(e.countChildren(f.Path), "znode")+" below it", "")}
+	for _, child := range e.indexedZnodes().byParent[f.Path] {
+		cause.Evidence = append(cause.Evidence, e.citeZnode(child.Path, "it must be deleted first", ""))
 	}
 }
 

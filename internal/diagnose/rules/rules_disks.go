@@ -34,7 +34,7 @@ var diskRules = []Rule{
 		Frame:         findLogDirOfflineInMemory,
 		Root:          func(f *model.Finding) string { return logDirRoot(*f.Broker) },
 		Explain:       explainLogDirOffline,
-		Behind:        causeWords(string(LogDirFailureNotified)),
+		Behind:        causeWithKeyword(string(LogDirFailureNotified)),
 		Remedies:      only(repairItsLogDir),
 		FrameRemedies: fixLogDirOfflineInMemory,
 	},
@@ -59,7 +59,7 @@ var diskRules = []Rule{
 		Many:     "logs don't belong to any replica",
 		Cluster:  eachAnswer(findStrayReplica),
 		Explain:  explainStrayReplica,
-		Remedies: []Proposer{each((*adviser).settleStray)},
+		Remedies: []Proposer{each((*adviser).strayLogRemedies)},
 	},
 }
 
@@ -95,7 +95,7 @@ func (r *finder) addFailedLogDirs(id int32) {
 		r.addFailedLogDir(id, "", "a log directory", offline)
 	case r.hasUnlocatedDirFailure(id) || r.hasUncheckedDirNotification(id):
 		f := r.add(ofBroker(id), "a log directory on broker %d has failed", id)
-		detailed(f, "; ZooKeeper does not show which replicas are affected")
+		appendDetails(f, "; ZooKeeper does not show which replicas are affected")
 	}
 }
 
@@ -105,8 +105,8 @@ func (r *finder) addFailedLogDir(id int32, path, label string, offline []string)
 	subject := model.Finding{Broker: &id, Reported: &model.Reported{Dir: path, Partitions: offline}}
 	f := r.add(subject, "%s on broker %d has failed", label, id)
 	if n := len(offline); n > 0 {
-		detailed(f, "; %s on the broker %s offline: %s",
-			model.Plural(n, "replica"), is(n), model.FirstOf(offline, FewLines, ", "))
+		appendDetails(f, "; %s on the broker %s offline: %s",
+			model.Plural(n, "replica"), isOrAre(n), model.FirstOf(offline, FewLines, ", "))
 	}
 }
 
@@ -127,7 +127,7 @@ func findLogDirOfflineInMemory(r *finder, frame *model.Frame) {
 	for _, id := range frame.View.LiveOrShuttingDown() {
 		if replicas := frame.View.OnOfflineDirs(id); replicas > 0 {
 			f := r.add(ofBroker(id), "a log directory on broker %d has failed", id)
-			detailed(f, "; it holds %s", model.Plural(replicas, "replica"))
+			appendDetails(f, "; it holds %s", model.Plural(replicas, "replica"))
 		}
 	}
 }
@@ -162,7 +162,7 @@ func findDiskNearlyFull(r *finder, id int32, response *state.BrokerAnswer) {
 
 		subject := model.Finding{Broker: &id, Reported: &model.Reported{Dir: dir.Path, Bytes: &dir.Usable}}
 		f := r.add(subject, "a disk on broker %d is nearly full", id)
-		detailed(f, ": %s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total))
+		appendDetails(f, ": %s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total))
 		if percentFree < diskErrorPercentFree {
 			f.Severity = model.SeverityError
 		}
@@ -171,7 +171,7 @@ func findDiskNearlyFull(r *finder, id int32, response *state.BrokerAnswer) {
 
 func explainDiskNearlyFull(e *explainer, f *model.Finding, cause *model.Cause) {
 	largest := e.largestTopics(*f.Broker, f.Dir)
-	cause.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, largest)}
+	cause.Evidence = []model.Evidence{brokerSays(*f.Broker, "the largest topics in %s: %s", f.Dir, largest)}
 }
 
 func findStrayReplica(r *finder, id int32, response *state.BrokerAnswer) {
@@ -183,7 +183,7 @@ func findStrayReplica(r *finder, id int32, response *state.BrokerAnswer) {
 
 		f := r.add(ofReplica(tp, id), "broker %d has a stray log for %s", id, tp)
 		f.Reported = &model.Reported{Dir: dirOf(response, log), Bytes: &log.Bytes}
-		detailed(f, ", which is not assigned to it: %s", r.describeLog(id, log))
+		appendDetails(f, ", which is not assigned to it: %s", r.describeLog(id, log))
 	}
 }
 
@@ -191,12 +191,12 @@ func explainStrayReplica(e *explainer, f *model.Finding, cause *model.Cause) {
 	id := *f.Broker
 	tp := partitionOf(f)
 	log, _ := e.answers().Log(id, tp)
-	cause.Evidence = append(cause.Evidence, says(id, "it has a log for %s: %s", tp, e.describeLog(id, log)))
+	cause.Evidence = append(cause.Evidence, brokerSays(id, "it has a log for %s: %s", tp, e.describeLog(id, log)))
 }
 
 // listPartitions flattens a map from topic names to partition numbers into a list, ordered by topic.
 func listPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
-	for _, topic := range sorted(byTopic) {
+	for _, topic := range sortedKeys(byTopic) {
 		for _, n := range byTopic[topic] {
 			list = append(list, model.TP(topic, n))
 		}
@@ -207,7 +207,7 @@ func listPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
 // addLogsOnDisk extends f, a finding about a topic deletion, with the logs that remain on live brokers.
 func (r *finder) addLogsOnDisk(f *model.Finding) {
 	logs := r.logsOnDisk(f.Topic)
-	if logs == nil || r.askedBeforeDeletion(f.Topic) {
+	if logs == nil || r.queriedBeforeDeletion(f.Topic) {
 		return
 	}
 
@@ -219,6 +219,6 @@ func (r *finder) addLogsOnDisk(f *model.Finding) {
 	}
 
 	f.Reported = &model.Reported{OnDisk: logs}
-	detailed(f, "; %s (%s) %s still on %s",
-		model.Plural(len(logs), "log"), model.ByteSize(totalBytes), is(len(logs)), brokers(slices.Compact(hosts)))
+	appendDetails(f, "; %s (%s) %s still on %s",
+		model.Plural(len(logs), "log"), model.ByteSize(totalBytes), isOrAre(len(logs)), nameBrokers(slices.Compact(hosts)))
 }

@@ -50,14 +50,14 @@ func findZooKeeperServerOut(r *finder, ensemble *model.Ensemble) {
 		}
 		f := r.add(model.Finding{}, "ZooKeeper has no quorum")
 		f.Severity = model.SeverityError
-		detailed(f, ", as far as these servers show: %s", strings.Join(states, "; "))
+		appendDetails(f, ", as far as these servers show: %s", strings.Join(states, "; "))
 		return
 	}
 
 	for _, s := range ensemble.Servers {
 		if s.State.Out() {
 			f := r.add(model.Finding{Endpoint: s.Address}, "ZooKeeper server %s %s", s.Address, s.State)
-			detailed(f, "; known to be serving: %d of %d", ensemble.Count(model.ServerServing), len(ensemble.Servers))
+			appendDetails(f, "; known to be serving: %d of %d", ensemble.Count(model.ServerServing), len(ensemble.Servers))
 		}
 	}
 }

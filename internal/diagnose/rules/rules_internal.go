@@ -32,8 +32,8 @@ func IfUnwritable(t *model.Topic, n int) string {
 	return fmt.Sprintf("%s will then be without a working coordinator and %s", info.share(n, t), info.stalled)
 }
 
-// usualFactor is the replication factor of most topics, and the default for Kafka's own.
-const usualFactor = 3
+// usualReplicationFactor is the replication factor of most topics, and the default for Kafka's own.
+const usualReplicationFactor = 3
 
 // internalRules check __consumer_offsets and __transaction_state. The leader of each of their
 // partitions is the coordinator for a share of the consumer groups or transactional producers, so
@@ -72,8 +72,8 @@ var internalRules = []Rule{
 		Means: "`__consumer_offsets` does not exist, and there are fewer live brokers than its replication factor, " +
 			"so no consumer group can start (info for `__transaction_state`)",
 		Cluster:  findInternalTopicNotCreatable,
-		Explain:  holding,
-		Remedies: []Proposer{startBrokers, each((*adviser).letCreate)},
+		Explain:  markBlocking,
+		Remedies: []Proposer{startBrokers, each((*adviser).fixTooFewBrokers)},
 		Goal: func(after *knownCluster, f *model.Finding) bool {
 			factor, _ := after.internalFactor(f.Topic)
 			return len(after.view.Live()) >= factor
@@ -96,7 +96,7 @@ func findInternalTopicDeleting(r *finder, topic string, blockers []blocker) {
 	}
 
 	f := r.add(model.Finding{Topic: topic}, "%s is marked for deletion", topic)
-	detailed(f, ": if it is deleted, %s", IfDeleted(topic))
+	appendDetails(f, ": if it is deleted, %s", IfDeleted(topic))
 	if len(blockers) > 0 && blockers[0].kind == downHost {
 		f.Because = blockers[0].root()
 	}
@@ -127,8 +127,8 @@ func findCoordinatorUnavailable(r *finder, t *model.Topic) {
 
 	info := internalTopics[t.Name]
 	f := r.add(model.Finding{Topic: t.Name}, "%s are without a working coordinator", info.share(len(unwritable), t))
-	detailed(f, " and %s: %s is not accepting writes to %s %s",
-		info.stalled, t.Name, partitionsWord(unwritable), model.FirstOf(unwritable, numbersShown, ","))
+	appendDetails(f, " and %s: %s is not accepting writes to %s %s",
+		info.stalled, t.Name, partitionsWord(unwritable), model.FirstOf(unwritable, maxItemsShown, ","))
 
 	f.Reported = &model.Reported{}
 	for _, n := range unwritable {
@@ -136,7 +136,7 @@ func findCoordinatorUnavailable(r *finder, t *model.Topic) {
 	}
 
 	first := t.Partition(unwritable[0])
-	f.Because = r.firstDown(slices.Concat(first.ISR(), first.Assignment.Replicas))
+	f.Because = r.firstDownRoot(slices.Concat(first.ISR(), first.Assignment.Replicas))
 }
 
 // coordinatorUnavailableTask returns the task of creating the topic, provided that all of the
@@ -163,7 +163,7 @@ func explainCoordinatorUnavailable(e *explainer, f *model.Finding, cause *model.
 	// the operator to the partition's own explanation.
 	needed := outOfSync(p)
 	if p.State != model.OnlinePartition {
-		needed = e.returning(p)
+		needed = e.cleanCandidates(p)
 	}
 	if offline, _ := e.outages(tp, needed); offline == nil {
 		cause.Resumes = seePartition(tp)
@@ -182,7 +182,7 @@ func fixCoordinatorUnavailable(adv *adviser, f *model.Finding) []Plan {
 
 func findInternalTopicNotCreatable(r *finder) {
 	live := len(r.view.Live())
-	for _, topic := range sorted(internalTopics) {
+	for _, topic := range sortedKeys(internalTopics) {
 		factor, known := r.internalFactor(topic)
 		tooFewBrokers := known && 0 < live && live < factor
 		if tooFewBrokers && r.isTopicKnownAbsent(topic) {
@@ -202,15 +202,15 @@ func (r *finder) addInternalTopicNotCreatable(topic string, factor, live int) {
 
 	// Say so if the factor is only assumed, because a container image may set a value of its own.
 	factorText := strconv.Itoa(factor)
-	if _, given := r.given().Lookup(info.factor); !given {
+	if _, given := r.brokerConfigs().Lookup(info.factor); !given {
 		factorText += " (Kafka's default, since your settings don't specify it)"
 	}
-	detailed(f, ": %s cannot be created, because %s is %s and only %s %s up",
-		topic, info.factor, factorText, model.Plural(live, "broker"), is(live))
+	appendDetails(f, ": %s cannot be created, because %s is %s and only %s %s up",
+		topic, info.factor, factorText, model.Plural(live, "broker"), isOrAre(live))
 
 	// Blame the brokers that are down only if starting them would be enough.
 	if down := r.downBrokers(); live+len(down) >= factor {
-		f.Because = r.firstDown(down)
+		f.Because = r.firstDownRoot(down)
 	} else {
 		f.Text += "; add a broker or lower the setting"
 	}
@@ -237,7 +237,7 @@ func findInternalTopicSingleReplica(r *finder, t *model.Topic) {
 		}
 
 		f := r.add(model.Finding{Topic: t.Name}, "%s has only one replica", t.Name)
-		detailed(f, ", so %ss lose their coordinator whenever a broker stops; "+
+		appendDetails(f, ", so %ss lose their coordinator whenever a broker stops; "+
 			"add replicas once all brokers are up (kstate reassign --replication-factor)", info.client)
 		if t.PartitionCounts[model.OfflinePartition] > 0 {
 			f.Severity = model.SeverityWarning
@@ -250,9 +250,9 @@ func fixInternalTopicSingleReplica(adv *adviser, f *model.Finding) Plan {
 	down := adv.downBrokers()
 	clusterSize := len(adv.view.Live()) + len(down)
 
-	plan := adv.addReplicas(f.Topic, min(usualFactor, clusterSize))
+	plan := adv.addReplicas(f.Topic, min(usualReplicationFactor, clusterSize))
 	if len(down) > 0 {
 		plan = then(wait("wait until all brokers are up"), plan)
 	}
-	return plan.withoutTrial().noting("the broker setting applies only when the topic is created")
+	return plan.withoutTrial().withCaveat("the broker setting applies only when the topic is created")
 }

@@ -17,7 +17,7 @@ var leadershipRules = []Rule{
 		Means: "some brokers are the preferred replica for far more partitions than others, " +
 			"so elections can't balance the leaders; reordering the replicas can",
 		Cluster:  findPreferredReplicasUneven,
-		Remedies: []Proposer{each((*adviser).evenOut)},
+		Remedies: []Proposer{each((*adviser).evenOutLeaders)},
 		Goal: func(after *knownCluster, _ *model.Finding) bool {
 			return !after.skew().Reordering
 		},
@@ -34,9 +34,9 @@ func findPreferredReplicasUneven(r *finder) {
 	// The imbalance may be deliberate, if an operator has moved the leaders off some brokers.
 	hint := "only reordering will help (kstate elect balance)"
 	if drained := leaders.LookDrained(r.view); drained != nil {
-		hint = "this looks like a drain of " + brokers(drained)
+		hint = "this looks like a drain of " + nameBrokers(drained)
 	}
 
 	f := r.add(model.Finding{}, "the preferred replicas are unevenly spread")
-	detailed(f, ": %s; %s", r.skewText(), hint)
+	appendDetails(f, ": %s; %s", r.skewText(), hint)
 }

@@ -45,7 +45,7 @@ var lifecycleRules = []Rule{
 		Means:    "dashboard only: a broker's replicas have dropped out of the ISR three times or more within ten minutes",
 		Cluster:  findReplicaFlapping,
 		Root:     kindAndBrokerAsRoot,
-		Remedies: only((*adviser).steadyReplicas),
+		Remedies: only((*adviser).stabilizeReplicas),
 	},
 }
 
@@ -62,34 +62,34 @@ func findBrokerStopping(r *finder, id int32, response *state.BrokerAnswer) {
 	switch {
 	case !responding && r.view.Leads(id) > 0:
 		f.Severity = model.SeverityError
-		detailed(f, ": it has stopped responding but is still registered and leads %s",
+		appendDetails(f, ": it has stopped responding but is still registered and leads %s",
 			model.Plural(r.view.Leads(id), "partition"))
 	case !responding:
-		detailed(f, ": it has handed off its partitions and stopped responding, but is still registered")
+		appendDetails(f, ": it has handed off its partitions and stopped responding, but is still registered")
 	case withoutSuccessor != nil:
-		f.Reported = naming(withoutSuccessor)
-		detailed(f, ", but the controller won't approve it: no other replica of %s is in sync",
+		f.Reported = reportedPartitions(withoutSuccessor)
+		appendDetails(f, ", but the controller won't approve it: no other replica of %s is in sync",
 			NamePartitions(withoutSuccessor))
 	default:
-		detailed(f, ": its replicas are offline, but it is still responding")
+		appendDetails(f, ": its replicas are offline, but it is still responding")
 	}
 }
 
 func explainBrokerStopping(e *explainer, f *model.Finding, cause *model.Cause) {
-	evidence := says(e.anyAnswering(), "broker %d is registered but has offline replicas", *f.Broker)
+	evidence := brokerSays(e.firstResponder(), "broker %d is registered but has offline replicas", *f.Broker)
 	cause.Holds = true
 	cause.Evidence = append(cause.Evidence, evidence)
 }
 
 func findBrokerFlapping(r *finder) {
 	registrations := r.znodes.Flaps().Registrations
-	for _, id := range sorted(registrations) {
+	for _, id := range sortedKeys(registrations) {
 		retired := !r.view.IsLiveOrShuttingDown(id) && r.view.Hosts(id) == 0
 		if retired {
 			continue
 		}
 		f := r.add(ofBroker(id), "broker %d is flapping", id)
-		detailed(f, ": it has registered %d times within %.0f minutes", registrations[id], state.FlapWindow.Minutes())
+		appendDetails(f, ": it has registered %d times within %.0f minutes", registrations[id], state.FlapWindow.Minutes())
 	}
 }
 
@@ -104,7 +104,7 @@ func fixBrokerFlapping(_ *adviser, f *model.Finding) Plan {
 // several followers have that problem with the same single leader, the text blames the leader.
 func findReplicaFlapping(r *finder) {
 	flapping := r.flappingReplicas()
-	for _, follower := range sorted(flapping) {
+	for _, follower := range sortedKeys(flapping) {
 		partitions := flapping[follower]
 
 		mostExits := 0
@@ -114,19 +114,19 @@ func findReplicaFlapping(r *finder) {
 		}
 		howOften := fmt.Sprintf("%d times within %.0f minutes", mostExits, state.FlapWindow.Minutes())
 
-		subject := model.Finding{Broker: &follower, Reported: naming(partitions)}
+		subject := model.Finding{Broker: &follower, Reported: reportedPartitions(partitions)}
 		names := NamePartitions(partitions)
 		leader, otherFollowers := r.droppedBy(follower, flapping)
 		switch {
 		case len(otherFollowers) > 0:
 			f := r.add(subject, "the leader, broker %d, keeps dropping broker %d", leader, follower)
-			detailed(f, " from the ISR of %s: %s. It is also dropping %s", names, howOften, brokers(otherFollowers))
+			appendDetails(f, " from the ISR of %s: %s. It is also dropping %s", names, howOften, nameBrokers(otherFollowers))
 		case leader != model.NoLeader:
 			f := r.add(subject, "broker %d keeps dropping out of the ISR", follower)
-			detailed(f, " of %s, led by broker %d: %s", names, leader, howOften)
+			appendDetails(f, " of %s, led by broker %d: %s", names, leader, howOften)
 		default:
 			f := r.add(subject, "broker %d keeps dropping out of the ISR", follower)
-			detailed(f, " of %s: %s", names, howOften)
+			appendDetails(f, " of %s: %s", names, howOften)
 		}
 	}
 }

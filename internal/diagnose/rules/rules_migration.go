@@ -40,7 +40,7 @@ var migrationRules = []Rule{
 			"(info while a KRaft controller keeps ZooKeeper up to date)",
 		Cluster: findMigrationStatePresent,
 		Explain: func(e *explainer, _ *model.Finding, cause *model.Cause) {
-			cause.Evidence = []model.Evidence{e.at(model.MigrationPath, "the state of a migration", "")}
+			cause.Evidence = []model.Evidence{e.citeZnode(model.MigrationPath, "the state of a migration", "")}
 		},
 		Remedies: only(continueMigration),
 	},
@@ -94,7 +94,7 @@ var migrationRules = []Rule{
 }
 
 func findMigrationLeftBehind(r *finder) {
-	if r.leftBehind() {
+	if r.hasLeftoverMigration() {
 		r.add(ofZnode(model.MigrationPath),
 			"/migration was left behind by an earlier migration: the next one would copy nothing and delete all topics")
 	}

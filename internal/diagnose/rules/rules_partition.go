@@ -32,7 +32,7 @@ var partitionLeaderRules = []Rule{
 		Since:     offlinePartitionSince,
 		Task:      offlinePartitionTask,
 		MayBeTorn: offlinePartitionMayBeTorn,
-		Behind:    anyHolding,
+		Behind:    anyBlockingCause,
 		Remedies: []Proposer{
 			eachPartition((*adviser).repairState),
 			startBrokers,
@@ -54,7 +54,7 @@ var partitionLeaderRules = []Rule{
 		Frame:          findPartitionNotInitializedInMemory,
 		Task:           partitionNotInitializedTask,
 		MayBeTorn:      tornUnlessExplained,
-		Behind:         anyHolding,
+		Behind:         anyBlockingCause,
 		Remedies: []Proposer{
 			eachPartition((*adviser).repairState),
 			startBrokers,
@@ -74,7 +74,7 @@ var partitionLeaderRules = []Rule{
 			"because only out-of-sync replicas are up and unclean election is enabled",
 		Many:      "partitions will lose records in the next election",
 		Partition: findUncleanElectionImminent,
-		Explain:   ofItsPartition(explainUncleanElectionImminent),
+		Explain:   explainByPartition(explainUncleanElectionImminent),
 		Remedies:  []Proposer{startBrokers, each(fixUncleanElectionImminent)},
 	},
 	{
@@ -85,16 +85,16 @@ var partitionLeaderRules = []Rule{
 		Many:      "partitions were changed in a later controller epoch, so the controller cannot change them",
 		Partition: findStateFromNewerEpoch,
 		MayBeTorn: tornWithItsPartition,
-		Explain: ofItsPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, cause *model.Cause) {
-			e.newerEpoch(cause, p)
+		Explain: explainByPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, cause *model.Cause) {
+			e.blameNewerEpoch(cause, p)
 		}),
-		Behind:   causeWords(state.NewerControllerEpoch),
+		Behind:   causeWithKeyword(state.NewerControllerEpoch),
 		Remedies: []Proposer{raiseToHighestEpoch},
 	},
 }
 
 // isCheckedInState reports whether p is in the given state and should be checked by the rules. It
-// returns false if the topic is being deleted, unless r.evenIfDoomed is set. It also returns false
+// returns false if the topic is being deleted, unless r.includeDeleting is set. It also returns false
 // for an online or offline partition that has no leader and ISR in memory, which can happen briefly
 // between two controller steps.
 func (r *finder) isCheckedInState(tp model.TopicPartition, p *model.Partition, want model.PartitionState) bool {
@@ -104,7 +104,7 @@ func (r *finder) isCheckedInState(tp model.TopicPartition, p *model.Partition, w
 	if p.Leadership == nil && want != model.NewPartition {
 		return false
 	}
-	return r.evenIfDoomed || !r.view.IsQueued(tp.Topic)
+	return r.includeDeleting || !r.view.IsQueued(tp.Topic)
 }
 
 func findOfflinePartition(r *finder, tp model.TopicPartition, p *model.Partition) {
@@ -115,23 +115,23 @@ func findOfflinePartition(r *finder, tp model.TopicPartition, p *model.Partition
 
 	// Under KRaft, or in pasted kafka-topics output, there is only the partition's state to go by.
 	if r.view.KRaft || r.pasted() {
-		detailed(f, ": %s", r.leaderless(tp, p).Subject)
+		appendDetails(f, ": %s", r.leaderlessCause(tp, p).Subject)
 		f.Because = r.offlineRoot(tp, p)
 		return
 	}
 
-	detailed(f, ": %s", r.whyNotOnline(tp, p, r.rootWord(tp)))
+	appendDetails(f, ": %s", r.whyNotOnline(tp, p, r.rootKeyword(tp)))
 	f.Because = r.lastLeaderOffline(tp, p)
 }
 
 // lastLeaderOffline returns the Finding.Because value for an offline partition. It blames the first
 // offline replica among the leader and the ISR.
 func (r *finder) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) string {
-	return r.firstOffline(tp, append([]int32{p.Leader()}, p.ISR()...))
+	return r.firstOfflineRoot(tp, append([]int32{p.Leader()}, p.ISR()...))
 }
 
 func findOfflinePartitionInLogs(r *finder, _ *model.Frame) {
-	for tp, p := range neededPartitions(r.view) {
+	for tp, p := range partitionsNotBeingDeleted(r.view) {
 		if p.State == model.OfflinePartition {
 			r.add(ofPartition(tp), "%s is offline", tp)
 		}
@@ -179,12 +179,12 @@ func findPartitionNotInitialized(r *finder, tp model.TopicPartition, p *model.Pa
 	}
 
 	f := r.add(ofPartition(tp), "%s has no leader", tp)
-	detailed(f, ": %s", r.whyNotOnline(tp, p, r.rootWord(tp)))
+	appendDetails(f, ": %s", r.whyNotOnline(tp, p, r.rootKeyword(tp)))
 
 	// Blame an offline replica only if the znodes aren't at fault, as they are if the state znode
 	// was removed or damaged.
 	if r.leftover(tp) == state.NoLeftover {
-		f.Because = r.firstOffline(tp, p.Assignment.Replicas)
+		f.Because = r.firstOfflineRoot(tp, p.Assignment.Replicas)
 	}
 }
 
@@ -198,7 +198,7 @@ func findPartitionNotInitializedInMemory(r *finder, frame *model.Frame) {
 		return
 	}
 
-	for tp, p := range neededPartitions(frame.View) {
+	for tp, p := range partitionsNotBeingDeleted(frame.View) {
 		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
 			r.add(ofPartition(tp),
 				"%s has a leader in ZooKeeper, but the controller missed this and has not notified any broker", tp)
@@ -226,17 +226,17 @@ func findUncleanElectionImminent(r *finder, tp model.TopicPartition, p *model.Pa
 		election.New.Leader, tp)
 	f.Because = r.lastLeaderOffline(tp, p)
 	if r.pasted() {
-		detailed(f, ": unclean election is enabled but doesn't seem to be in effect. "+
+		appendDetails(f, ": unclean election is enabled but doesn't seem to be in effect. "+
 			"The controller may not have been restarted since it was enabled")
 	}
 }
 
 func explainUncleanElectionImminent(e *explainer, tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
-	cause.Subject = "the next election will lose records" + e.loss(tp, p)
+	cause.Subject = "the next election will lose records" + e.uncleanLossClause(tp, p)
 	cause.Holds = true
 	cause.Evidence = []model.Evidence{
 		e.stateEvidence(tp),
-		e.settingEvidence(tp.Topic, e.status().ID, model.UncleanSetting),
+		e.settingEvidence(tp.Topic, e.controllerStatus().ID, model.UncleanSetting),
 	}
 }
 

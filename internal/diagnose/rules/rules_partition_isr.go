@@ -34,7 +34,7 @@ var partitionISRRules = []Rule{
 		Partition: findUnderMinISR,
 		Since:     underMinISRSince,
 		MayBeTorn: tornWithItsTopic,
-		Explain:   ofItsPartition((*explainer).explainUnderMinISR),
+		Explain:   explainByPartition((*explainer).explainUnderMinISR),
 		Remedies: []Proposer{
 			startBrokers,
 			anotherController,
@@ -44,7 +44,7 @@ var partitionISRRules = []Rule{
 			eachPartition((*adviser).meetMinISR),
 		},
 		Goal: whenOnline(func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool {
-			return after.obstacle(tp, p) != state.TooFewInSync
+			return after.writeObstacle(tp, p) != state.TooFewInSync
 		}),
 	},
 	{
@@ -60,7 +60,7 @@ var partitionISRRules = []Rule{
 		Since:          sinceItsState,
 		Task:           underReplicatedTask,
 		MayBeTorn:      tornUnlessExplained,
-		Explain:        ofItsPartition((*explainer).explainUnderReplicated),
+		Explain:        explainByPartition((*explainer).explainUnderReplicated),
 		Remedies: []Proposer{
 			startBrokers,
 			anotherController,
@@ -91,7 +91,7 @@ var partitionISRRules = []Rule{
 		Many:      "partitions have lost records in an unclean election",
 		Partition: findLeaderRecovering,
 		Since:     sinceItsState,
-		Remedies:  only((*adviser).salvage),
+		Remedies:  only((*adviser).salvageLostRecords),
 	},
 	{
 		Kind:      LeaderNotInISR,
@@ -144,17 +144,17 @@ var partitionISRRules = []Rule{
 func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }
 
 func findUnderMinISR(r *finder, tp model.TopicPartition, p *model.Partition) {
-	if !r.isCheckedInState(tp, p, model.OnlinePartition) || r.obstacle(tp, p) != state.TooFewInSync {
+	if !r.isCheckedInState(tp, p, model.OnlinePartition) || r.writeObstacle(tp, p) != state.TooFewInSync {
 		return
 	}
 
 	f := r.add(ofPartition(tp), "%s is rejecting acks=all writes", tp)
-	detailed(f, ": it has %s in sync but needs %d",
+	appendDetails(f, ": it has %s in sync but needs %d",
 		model.Plural(len(p.ISR()), "replica"), r.minISR.Effective(tp.Topic, p))
 
 	// Blame a replica that is offline, or else a follower whose replication has stalled.
 	absent := outOfSync(p)
-	f.Because = cmp.Or(r.firstOffline(tp, absent), r.stallOf(tp, absent...).root())
+	f.Because = cmp.Or(r.firstOfflineRoot(tp, absent), r.stallOf(tp, absent...).root())
 }
 
 // underMinISRSince returns the znodes that date the finding. There are none unless the setting
@@ -176,22 +176,22 @@ func findUnderReplicated(r *finder, tp model.TopicPartition, p *model.Partition)
 	absent := outOfSync(p)
 	absentText := ""
 	if len(absent) > 0 {
-		absentText = ", missing " + brokers(absent)
+		absentText = ", missing " + nameBrokers(absent)
 	}
-	f := r.add(ofPartition(tp), "%s %s%s", tp, someInSync(p), absentText)
+	f := r.add(ofPartition(tp), "%s %s%s", tp, inSyncCountPhrase(p), absentText)
 
 	// Blame the most specific cause: an offline replica, a known reason for the followers' lag, or
 	// a problem with replication in the cluster as a whole.
-	f.Because = cmp.Or(r.firstOffline(tp, absent), r.lagCauseRoot(tp, p, absent), r.replication().root())
+	f.Because = cmp.Or(r.firstOfflineRoot(tp, absent), r.lagCauseRoot(tp, p, absent), r.replication().root())
 
 	r.addProgress(f, tp, absent)
 	if r.mayBeMoving(tp, p) {
-		detailed(f, ". It has more replicas than usual, so a reassignment may still be copying it")
+		appendDetails(f, ". It has more replicas than usual, so a reassignment may still be copying it")
 	}
 }
 
 func findUnderReplicatedInLogs(r *finder, _ *model.Frame) {
-	for tp, p := range neededPartitions(r.view) {
+	for tp, p := range partitionsNotBeingDeleted(r.view) {
 		if p.State != model.OfflinePartition && p.IsUnderReplicated() {
 			r.add(ofPartition(tp), "%s was last logged with only %s in sync", tp, model.JoinIDs(p.ISR()))
 		}
@@ -205,8 +205,8 @@ func underReplicatedTask(c *knownCluster, f *model.Finding) (state.TaskID, strin
 	tp := partitionOf(f)
 	p := c.view.Partition(tp)
 
-	finishing := p.Reassigning && c.moveOf(tp, p).stage == copied
-	if !finishing || c.firstOffline(tp, outOfSync(p)) != "" {
+	finishing := p.Reassigning && c.moveOf(tp, p).stage == targetsInSync
+	if !finishing || c.firstOfflineRoot(tp, outOfSync(p)) != "" {
 		return state.TaskID{}, ""
 	}
 	return awaitsEndOfMove(c, f)
@@ -236,7 +236,7 @@ func findLeaderRecovering(r *finder, tp model.TopicPartition, p *model.Partition
 	}
 
 	f := r.add(ofLoss(tp), "%s has lost records in an unclean election", tp)
-	detailed(f, "%s", r.survivingCopiesClause(tp))
+	appendDetails(f, "%s", r.survivingCopiesClause(tp))
 
 	// Only an ISR change clears the recovery flag, so with one replica a warning would never end.
 	if len(p.Assignment.Origin()) == 1 {
@@ -264,9 +264,9 @@ func findISRMemberDown(r *finder, tp model.TopicPartition, p *model.Partition) {
 	for _, id := range p.ISR() {
 		isDeadFollower := id != p.Leader() && !r.view.IsLiveOrShuttingDown(id)
 		if isDeadFollower && slices.Contains(p.Assignment.Replicas, id) {
-			f := r.add(ofReplica(tp, id), "broker %d is %s and still in the ISR for %s", id, r.absence(id), tp)
-			detailed(f, ": the controller has not removed it")
-			f.Because = because(id)
+			f := r.add(ofReplica(tp, id), "broker %d is %s and still in the ISR for %s", id, r.describeAbsence(id), tp)
+			appendDetails(f, ": the controller has not removed it")
+			f.Because = downBrokerRoot(id)
 		}
 	}
 }

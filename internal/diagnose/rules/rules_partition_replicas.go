@@ -38,7 +38,7 @@ var partitionReplicaRules = []Rule{
 		Partition: findReplicaOnMissingBroker,
 
 		// In an explanation, any of these more specific causes replaces the finding.
-		Behind: causeWords(
+		Behind: causeWithKeyword(
 			string(UnderReplicated),
 			string(ISRMemberDown),
 			string(OfflinePartition),
@@ -89,7 +89,7 @@ var partitionReplicaRules = []Rule{
 		Since:          sinceItsState,
 		Task:           leaderNotPreferredTask,
 		MayBeTorn:      tornWithItsPartition,
-		Explain:        ofItsPartition((*explainer).explainNotPreferred),
+		Explain:        explainByPartition((*explainer).explainNotPreferred),
 		Remedies: []Proposer{
 			startBrokers,
 			electAllPreferred,
@@ -114,11 +114,11 @@ func findReplicaOnMissingBroker(r *finder, tp model.TopicPartition, p *model.Par
 		isDown := id >= 0 && !r.view.IsLiveOrShuttingDown(id)
 
 		// In a summary, one finding about the broker stands for all of its replicas.
-		if !isDown || r.summedUp[id] || repeatsEarlierReplica(p, i) {
+		if !isDown || r.summarizedBrokers[id] || repeatsEarlierReplica(p, i) {
 			continue
 		}
-		f := r.add(ofReplica(tp, id), "%s has a replica on broker %d, which is %s", tp, id, r.absence(id))
-		f.Because = because(id)
+		f := r.add(ofReplica(tp, id), "%s has a replica on broker %d, which is %s", tp, id, r.describeAbsence(id))
+		f.Because = downBrokerRoot(id)
 	}
 }
 
@@ -160,7 +160,7 @@ func findLeaderNotPreferred(r *finder, tp model.TopicPartition, p *model.Partiti
 	f := r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), preferred)
 
 	// Blame the preferred replica if it is offline or flapping.
-	f.Because = cmp.Or(r.firstOffline(tp, replicas[:1]), r.flapRoot(tp, preferred))
+	f.Because = cmp.Or(r.firstOfflineRoot(tp, replicas[:1]), r.flapRoot(tp, preferred))
 }
 
 // isLedByPreferredReplica reports whether p's leader is its first replica. It also returns true
@@ -173,7 +173,7 @@ func isLedByPreferredReplica(p *model.Partition) bool {
 // leaderNotPreferredTask returns the task of a requested preferred election that includes the
 // partition. It returns no task if the finding has a known cause, such as an offline preferred replica.
 func leaderNotPreferredTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
-	if f.Because != "" || !c.electing()[partitionOf(f)] {
+	if f.Because != "" || !c.electionsRequested()[partitionOf(f)] {
 		return state.TaskID{}, ""
 	}
 	return state.TaskID{Kind: state.HandleElection}, f.Partition + " is part of a running preferred election"

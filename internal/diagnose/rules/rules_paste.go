@@ -26,7 +26,7 @@ var pasteRules = []Rule{
 		Means:    "in pasted output, a broker is not in the ISR of any partition with a leader, so it may be down",
 		Cluster:  findBrokerSuspect,
 		Root:     brokerAsRoot,
-		Behind:   anyHolding,
+		Behind:   anyBlockingCause,
 	},
 	{
 		Kind:     TopicWithoutISRs,
@@ -55,7 +55,7 @@ func findBrokerSuspect(r *finder) {
 		}
 
 		f := r.add(ofBroker(id), "look at broker %d", id)
-		detailed(f, "%s", details)
+		appendDetails(f, "%s", details)
 	}
 }
 
@@ -68,19 +68,19 @@ func (r *finder) suspects() []int32 {
 	}
 
 	suspected := map[int32]bool{}
-	for tp, p := range neededPartitions(r.view) {
-		for _, id := range missing(p) {
+	for tp, p := range partitionsNotBeingDeleted(r.view) {
+		for _, id := range awaitedReplicas(p) {
 			if id >= 0 && !r.topicsWithoutISRs()[tp.Topic] && !r.view.IsLive(id) {
 				suspected[id] = true
 			}
 		}
 	}
-	return sorted(suspected)
+	return sortedKeys(suspected)
 }
 
-// missing returns the replicas that p is waiting for. These are the out-of-sync replicas if p is
+// awaitedReplicas returns the replicas that p is waiting for. These are the out-of-sync replicas if p is
 // under-replicated, or the possible leaders if it is offline.
-func missing(p *model.Partition) []int32 {
+func awaitedReplicas(p *model.Partition) []int32 {
 	switch {
 	case p.IsUnderReplicated():
 		return outOfSync(p)
@@ -97,7 +97,7 @@ func missing(p *model.Partition) []int32 {
 // newly added. A replica looks that way if it is listed before an in-sync replica, or if the replica
 // list is unusually long. Kafka 2.3: KafkaController.onPartitionReassignment.
 func (r *finder) mayBeReassignmentTarget(id int32) bool {
-	for tp, p := range neededPartitions(r.view) {
+	for tp, p := range partitionsNotBeingDeleted(r.view) {
 		replicas := p.Assignment.Replicas
 		position := slices.Index(replicas, id)
 		if position < 0 {
@@ -112,7 +112,7 @@ func (r *finder) mayBeReassignmentTarget(id int32) bool {
 			return false
 		}
 
-		looksAdded := len(replicas) > usualFactor || overlap(replicas[position:], p.ISR())
+		looksAdded := len(replicas) > usualReplicationFactor || overlap(replicas[position:], p.ISR())
 		if !looksAdded {
 			return false
 		}
@@ -121,10 +121,10 @@ func (r *finder) mayBeReassignmentTarget(id int32) bool {
 }
 
 func findTopicWithoutISRs(r *finder) {
-	for _, topic := range sorted(r.topicsWithoutISRs()) {
+	for _, topic := range sortedKeys(r.topicsWithoutISRs()) {
 		f := r.add(model.Finding{Topic: topic},
 			"no partition of %s has a leader or an in-sync replica in the pasted output", topic)
-		detailed(f, ". Its state znodes may never have been written. "+
+		appendDetails(f, ". Its state znodes may never have been written. "+
 			"The paste does not suggest that a particular broker is at fault")
 	}
 }
@@ -138,7 +138,7 @@ func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string
 	if r.topicsWithoutISRs()[tp.Topic] {
 		return withoutISRsRoot(tp.Topic)
 	}
-	return r.firstDown(missing(p))
+	return r.firstDownRoot(awaitedReplicas(p))
 }
 
 func findDeletionMarked(r *finder) {
@@ -148,8 +148,8 @@ func findDeletionMarked(r *finder) {
 	for t := range r.view.Topics() {
 		if r.view.IsQueued(t.Name) {
 			f := r.add(model.Finding{Topic: t.Name}, "%s is marked for deletion", t.Name)
-			f.Because = r.firstDown(r.hosts(t.Name))
-			detailed(f, ": %s", r.pastedDeletionWait(t))
+			f.Because = r.firstDownRoot(r.topicHosts(t.Name))
+			appendDetails(f, ": %s", r.pastedDeletionWait(t))
 		}
 	}
 }
@@ -161,7 +161,7 @@ func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
 			"add the output of kafka-topics --describe"
 	}
 
-	hosts := c.hosts(t.Name)
+	hosts := c.topicHosts(t.Name)
 	if suspected := c.downOf(hosts); len(suspected) > 0 {
 		return "it " + waitsIfDown(suspected)
 	}
@@ -170,18 +170,18 @@ func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
 			return "it is waiting for the reassignment of " + model.TP(t.Name, n).String()
 		}
 	}
-	return "its brokers seem to be up, and the paste does not show what is blocking it. It needs " + brokers(hosts)
+	return "its brokers seem to be up, and the paste does not show what is blocking it. It needs " + nameBrokers(hosts)
 }
 
 // waitsIfDown returns a phrase such as "is waiting for broker 2 if that broker is down". It hedges
 // because a paste can't prove that a broker is down.
 func waitsIfDown(ids []int32) string {
-	singular := brokers(ids) + " if that broker is down"
-	plural := "any of " + brokers(ids) + " that is down"
-	return "is waiting for " + byNumber(ids, singular, plural)
+	singular := nameBrokers(ids) + " if that broker is down"
+	plural := "any of " + nameBrokers(ids) + " that is down"
+	return "is waiting for " + singularOrPlural(ids, singular, plural)
 }
 
-// inPaste returns evidence that cites the pasted output.
-func inPaste(format string, args ...any) model.Evidence {
+// pasteEvidence returns evidence that cites the pasted output.
+func pasteEvidence(format string, args ...any) model.Evidence {
 	return model.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
 }

@@ -69,7 +69,7 @@ func findZooKeeperRolledBack(r *finder) {
 
 	f := r.add(model.Finding{}, "ZooKeeper's data is older than what the brokers know")
 	f.Reported = &model.Reported{Partitions: partitionNames(partitions)}
-	detailed(f, ", as if restored from a backup: they have higher leader epochs for %s, "+
+	appendDetails(f, ", as if restored from a backup: they have higher leader epochs for %s, "+
 		"and a new controller would stop writes to them", NamePartitions(partitions))
 }
 
@@ -85,7 +85,7 @@ func explainZooKeeperRolledBack(e *explainer, _ *model.Finding, cause *model.Cau
 	cause.Holds = true
 	cause.Evidence = nil
 	for _, reported := range term.First(e.rolledBack(), FewLines) {
-		onBrokers := says(e.anyAnswering(), "%s", describeReported(&reported))
+		onBrokers := brokerSays(e.firstResponder(), "%s", describeReported(&reported))
 		inZooKeeper := e.stateEvidence(reported.TopicPartition())
 		cause.Evidence = append(cause.Evidence, onBrokers, inZooKeeper)
 	}
@@ -104,14 +104,14 @@ func findTopicOnlyOnBrokers(r *finder) {
 	for _, topic := range r.missingTopics() {
 		f := r.add(model.Finding{Topic: topic}, "the brokers are serving %s, which is missing from ZooKeeper", topic)
 		f.Because = r.ifRolledBack()
-		detailed(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
+		appendDetails(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
 	}
 }
 
 func fixTopicOnlyOnBrokers(adv *adviser, _ *model.Finding) Plan {
 	const caveat = "a broker that restarts before the znodes exist will stop serving the topic; " +
 		"if nobody needs the topic, delete it afterwards"
-	return adv.finishRollForward().noting(caveat)
+	return adv.finishRollForward().withCaveat(caveat)
 }
 
 func findZombieBroker(r *finder) {
@@ -124,7 +124,7 @@ func findZombieBroker(r *finder) {
 		f := r.add(ofBroker(zombie.Broker), "broker %d is running but not registered in ZooKeeper", zombie.Broker)
 		f.Reported = &model.Reported{Address: zombie.Address, Partitions: partitionNames(led)}
 		if led != nil {
-			detailed(f, ": it is still acting as the leader for %s, and any acks=1 writes it accepts may be lost",
+			appendDetails(f, ": it is still acting as the leader for %s, and any acks=1 writes it accepts may be lost",
 				NamePartitions(led))
 		}
 	}
@@ -132,7 +132,7 @@ func findZombieBroker(r *finder) {
 
 func explainZombieBroker(_ *explainer, f *model.Finding, cause *model.Cause) {
 	cause.Holds = true
-	cause.Evidence = append(cause.Evidence, says(*f.Broker, "responding at %s", f.Address))
+	cause.Evidence = append(cause.Evidence, brokerSays(*f.Broker, "responding at %s", f.Address))
 }
 
 // mayBeServed reports whether a log may be in use even though ZooKeeper doesn't assign it to its broker.

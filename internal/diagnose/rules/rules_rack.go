@@ -18,7 +18,7 @@ var rackRules = []Rule{
 			"a better spread would prevent this",
 		Many:      "partitions have too many replicas in one rack",
 		Partition: findRackNotRedundant,
-		Explain:   ofItsPartition(explainRackNotRedundant),
+		Explain:   explainByPartition(explainRackNotRedundant),
 		Remedies:  only(fixRackNotRedundant),
 	},
 }
@@ -62,7 +62,7 @@ func explainRackNotRedundant(e *explainer, tp model.TopicPartition, p *model.Par
 	cause.Evidence = []model.Evidence{e.assignmentEvidence(tp, p)}
 	for _, id := range model.Distinct(p.Assignment.Target()) {
 		rack := model.Printable(e.view.Broker(id).Rack)
-		cause.Evidence = append(cause.Evidence, e.at(model.BrokerIDPath(id), "rack "+rack, ""))
+		cause.Evidence = append(cause.Evidence, e.citeZnode(model.BrokerIDPath(id), "rack "+rack, ""))
 	}
 }
 

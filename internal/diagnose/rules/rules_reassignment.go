@@ -31,7 +31,7 @@ var runningReassignmentRules = []Rule{
 		ManyIfWorse:    "reassignments cannot finish under their throttle",
 		ManyInProgress: "reassignments are throttled",
 		Partition:      eachMove(findReassignmentThrottled),
-		Explain:        ofItsPartition((*explainer).explainMove),
+		Explain:        explainByPartition((*explainer).explainMove),
 		Remedies:       []Proposer{finishMoves},
 	},
 	{
@@ -43,7 +43,7 @@ var runningReassignmentRules = []Rule{
 		ManyInProgress: beingReassigned,
 		Partition:      eachMove(findReassignmentInProgress),
 		Since:          sinceAssigned,
-		Explain:        ofItsPartition((*explainer).explainMove),
+		Explain:        explainByPartition((*explainer).explainMove),
 		Remedies:       []Proposer{startBrokers, finishMoves},
 		Goal:           moveEnded,
 	},
@@ -54,7 +54,7 @@ var runningReassignmentRules = []Rule{
 		Means:     "a partition is being reassigned to a broker that is down",
 		Many:      "partitions cannot be reassigned to a broker that is down",
 		Partition: eachMove(findReassignmentTargetMissing),
-		Explain:   ofItsPartition((*explainer).explainMove),
+		Explain:   explainByPartition((*explainer).explainMove),
 		Remedies:  []Proposer{startBrokers, anotherController, eachPartition((*adviser).finishMove)},
 		Goal:      moveEnded,
 	},
@@ -69,7 +69,7 @@ var runningReassignmentRules = []Rule{
 		Since:          sinceItsState,
 		Task:           awaitsEndOfMove,
 		MayBeTorn:      tornWithItsPartition,
-		Explain:        ofItsPartition((*explainer).explainMove),
+		Explain:        explainByPartition((*explainer).explainMove),
 		Remedies:       []Proposer{anotherController},
 		Goal:           moveEnded,
 	},
@@ -87,8 +87,8 @@ func eachMove(
 }
 
 func findReassignmentThrottled(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
-	throttles := r.throttle(tp, p)
-	if m.stage != copying || len(throttles) == 0 {
+	throttles := r.throttleEvidence(tp, p)
+	if m.stage != targetsLagging || len(throttles) == 0 {
 		return
 	}
 	description := throttles[0].Says
@@ -96,7 +96,7 @@ func findReassignmentThrottled(r *finder, tp model.TopicPartition, p *model.Part
 	if r.cannotFinishUnderThrottle(tp, p, m.lagging) {
 		f := r.add(ofPartition(tp), "the reassignment of %s cannot finish under its throttle", tp)
 		f.Severity = model.SeverityWarning
-		detailed(f, ": replication is not catching up with the producers; %s", description)
+		appendDetails(f, ": replication is not catching up with the producers; %s", description)
 		return
 	}
 
@@ -113,21 +113,21 @@ func findReassignmentInProgress(r *finder, tp model.TopicPartition, p *model.Par
 		return // ReassignmentTargetMissing reports it
 	}
 
-	targets := brokers(p.Assignment.Target())
+	targets := nameBrokers(p.Assignment.Target())
 	switch m.stage {
-	case toNobody:
+	case emptyTarget:
 		r.add(ofPartition(tp), "%s is being removed from all its brokers", tp)
 	case withoutLeader:
 		r.add(ofPartition(tp), "%s is being reassigned to %s but needs a leader first", tp, targets)
 	case targetsOffline:
 		f := r.add(ofPartition(tp), "%s is being reassigned to %s and is waiting for %s, which %s %s",
-			tp, targets, brokers(m.offline), is(len(m.offline)), r.absence(m.offline...))
-		f.Because = r.firstOffline(tp, m.offline)
-	case copying:
+			tp, targets, nameBrokers(m.offline), isOrAre(len(m.offline)), r.describeAbsence(m.offline...))
+		f.Because = r.firstOfflineRoot(tp, m.offline)
+	case targetsLagging:
 		f := r.add(ofPartition(tp), "%s is being reassigned to %s", tp, targets)
 		f.InProgress = r.isReplicatingFreely(tp, p, m)
 		r.addProgress(f, tp, m.lagging)
-	case copied:
+	case targetsInSync:
 		// ReassignmentCompleteInISR reports it.
 	}
 }
@@ -136,27 +136,27 @@ func findReassignmentInProgress(r *finder, tp model.TopicPartition, p *model.Par
 // kafka-topics output. That output can suggest that a target is down, but can't prove it.
 func (r *finder) addPastedReassignment(tp model.TopicPartition, p *model.Partition) {
 	targets := p.Assignment.Target()
-	if r.firstDown(targets) == "" {
-		r.add(ofPartition(tp), "%s is being reassigned to %s", tp, brokers(targets))
+	if r.firstDownRoot(targets) == "" {
+		r.add(ofPartition(tp), "%s is being reassigned to %s", tp, nameBrokers(targets))
 		return
 	}
 
 	suspected := r.downOf(targets)
-	f := r.add(ofPartition(tp), "%s is being reassigned to %s and %s", tp, brokers(targets), waitsIfDown(suspected))
-	f.Because = because(suspected[0])
+	f := r.add(ofPartition(tp), "%s is being reassigned to %s and %s", tp, nameBrokers(targets), waitsIfDown(suspected))
+	f.Because = downBrokerRoot(suspected[0])
 }
 
 func findReassignmentTargetMissing(r *finder, tp model.TopicPartition, _ *model.Partition, m move) {
 	for _, id := range m.addedDown {
-		f := r.add(ofReplica(tp, id), "%s cannot be reassigned to broker %d, which is %s", tp, id, r.absence(id))
-		f.Because = because(id)
+		f := r.add(ofReplica(tp, id), "%s cannot be reassigned to broker %d, which is %s", tp, id, r.describeAbsence(id))
+		f.Because = downBrokerRoot(id)
 	}
 }
 
 func findReassignmentCompleteInISR(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
-	if m.stage == copied && len(m.addedDown) == 0 {
+	if m.stage == targetsInSync && len(m.addedDown) == 0 {
 		r.add(ofPartition(tp), "%s has been reassigned to %s, but the controller has not noticed",
-			tp, brokers(p.Assignment.Target()))
+			tp, nameBrokers(p.Assignment.Target()))
 	}
 }
 
@@ -178,11 +178,11 @@ func sinceAssigned(_ *knownCluster, f *model.Finding) []string {
 // isReplicatingFreely reports whether a reassignment is replicating data with no known obstacle, so
 // that it only needs time.
 func (r *finder) isReplicatingFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
-	if m.stage != copying || r.cannotFinishUnderThrottle(tp, p, m.lagging) {
+	if m.stage != targetsLagging || r.cannotFinishUnderThrottle(tp, p, m.lagging) {
 		return false
 	}
 	for _, id := range m.lagging {
-		_, unroutable := r.cutOff(p, id)
+		_, unroutable := r.blockingAddress(p, id)
 		if unroutable || r.brokerFault(id) != "" || r.stallOf(tp, id) != nil {
 			return false
 		}

@@ -39,7 +39,7 @@ var recordRules = []Rule{
 			"(an error if there are other signs of data loss)",
 		Many:         "partitions end before a group's committed offset",
 		Cluster:      findOffsetBeyondLogEnd,
-		Explain:      ofItsPartition(explainByLogEnds),
+		Explain:      explainByPartition(explainByLogEnds),
 		Remedies:     []Proposer{each((*adviser).settleOverrun)},
 		BeyondCopies: true,
 	},
@@ -51,8 +51,8 @@ var recordRules = []Rule{
 			"An out-of-sync replica may still have some, but will delete them when it follows the leader",
 		Many:         "partitions were empty when their leader restarted",
 		Cluster:      findLeaderStartedEmpty,
-		Explain:      ofItsPartition(explainByLogEnds),
-		Remedies:     only((*adviser).salvage),
+		Explain:      explainByPartition(explainByLogEnds),
+		Remedies:     only((*adviser).salvageLostRecords),
 		BeyondCopies: true,
 	},
 	{
@@ -86,7 +86,7 @@ var recordRules = []Rule{
 			"and no coordinator will end it. Compaction and read_committed consumers can't get past it",
 		Many:         "partitions have a hanging transaction",
 		Cluster:      findHangingTransaction,
-		Explain:      ofItsPartition(explainByLogEnds),
+		Explain:      explainByPartition(explainByLogEnds),
 		Remedies:     only((*adviser).abortTransaction),
 		BeyondCopies: true,
 	},
@@ -109,7 +109,7 @@ func (r *finder) addOverrun(overrun *state.Overrun) {
 	if sign := r.signOfLoss(overrun); sign != "" {
 		f := r.add(ofLoss(tp), "%s has probably lost records", tp)
 		f.Severity = model.SeverityError
-		detailed(f, ": its log ends at offset %d, group %s has committed offset %d, and %s%s",
+		appendDetails(f, ": its log ends at offset %d, group %s has committed offset %d, and %s%s",
 			overrun.End, group, overrun.Committed, sign, r.survivingCopiesClause(tp))
 		return
 	}
@@ -120,7 +120,7 @@ func (r *finder) addOverrun(overrun *state.Overrun) {
 		f.Past = true
 		causes += ", or the log was truncated during a leader change" + r.survivingCopiesClause(tp)
 	}
-	detailed(f, ": it committed %d, but the log ends at %d. Either %s", overrun.Committed, overrun.End, causes)
+	appendDetails(f, ": it committed %d, but the log ends at %d. Either %s", overrun.Committed, overrun.End, causes)
 }
 
 // signOfLoss describes evidence other than the committed offset that the overrun's partition has
@@ -165,8 +165,8 @@ func findLeaderStartedEmpty(r *finder) {
 		}
 
 		f := r.add(ofPartition(tp), format, tp, leader)
-		f.Because = r.firstOffline(tp, holders)
-		detailed(f, ": if it had records before, only %s may still have them on disk", brokers(holders))
+		f.Because = r.firstOfflineRoot(tp, holders)
+		appendDetails(f, ": if it had records before, only %s may still have them on disk", nameBrokers(holders))
 	}
 }
 
@@ -209,7 +209,7 @@ func findUnfinishedDeletion(r *finder, frame *model.Frame) {
 func (r *finder) addLoss(loss *state.Loss, nowMillis int64, headline, details string) {
 	tp := loss.TopicPartition
 	f := r.add(ofLoss(tp), "%s %s", tp, headline)
-	detailed(f, ": %s%s", details, r.survivingCopiesClause(tp))
+	appendDetails(f, ": %s%s", details, r.survivingCopiesClause(tp))
 
 	f.Since = loss.At
 	if nowMillis-loss.At >= lossAlertPeriod.Milliseconds() {
@@ -229,7 +229,7 @@ func (r *finder) survivingCopiesClause(tp model.TopicPartition) string {
 	if len(holders) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; %s may still have the records on disk", brokers(holders))
+	return fmt.Sprintf("; %s may still have the records on disk", nameBrokers(holders))
 }
 
 func findHangingTransaction(r *finder) {
@@ -240,7 +240,7 @@ func findHangingTransaction(r *finder) {
 
 		tp := txn.TopicPartition()
 		f := r.add(ofPartition(tp), "%s has a hanging transaction", tp)
-		detailed(f, ": read_committed consumers are stuck at offset %d; producer %d last wrote at %s",
+		appendDetails(f, ": read_committed consumers are stuck at offset %d; producer %d last wrote at %s",
 			txn.Start, txn.Producer, time.UnixMilli(txn.LastWrite).Format(time.DateTime))
 	}
 }

@@ -40,14 +40,14 @@ func explainTopicRecreated(e *explainer, f *model.Finding, cause *model.Cause) {
 	recreation, _ := e.znodes.RecreatedTopic(f.Topic)
 	text := fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x",
 		recreation.New.Czxid, recreation.Old.Czxid)
-	cause.Evidence = []model.Evidence{e.at(model.TopicPath(f.Topic), text, "")}
+	cause.Evidence = []model.Evidence{e.citeZnode(model.TopicPath(f.Topic), text, "")}
 }
 
 // fixTopicRecreated advises stopping whatever recreates the topic. It assumes that this is a client
 // triggering automatic topic creation, unless that is known to be disabled.
 func fixTopicRecreated(adv *adviser, f *model.Finding) Plan {
 	var plan Plan
-	if autoCreate, known := adv.given().Switch(config.AutoCreateTopics); known && !autoCreate {
+	if autoCreate, known := adv.brokerConfigs().Switch(config.AutoCreateTopics); known && !autoCreate {
 		plan = byHand("find and stop the program that creates it (%s is false), then delete %s again",
 			config.AutoCreateTopics, f.Topic)
 	} else {

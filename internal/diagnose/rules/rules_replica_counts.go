@@ -37,7 +37,7 @@ func replicaCountsOf(t *model.Topic) replicaCounts {
 // mostCommon returns the most common number of replicas, choosing the higher number in a tie.
 // Advice to drop a replica must use this rather than usualReplicas, which is only a lower bound.
 func (c replicaCounts) mostCommon() (usual int) {
-	for _, count := range sorted(c) {
+	for _, count := range sortedKeys(c) {
 		if len(c[count]) >= len(c[usual]) {
 			usual = count
 		}
@@ -57,15 +57,15 @@ func findReplicaCountsDiffer(r *finder, t *model.Topic) {
 	usual := counts.mostCommon()
 	var unusual []model.TopicPartition
 	var clauses []string
-	for _, count := range sorted(counts) {
+	for _, count := range sortedKeys(counts) {
 		if count == usual {
 			continue
 		}
 		partitions := counts[count]
 		unusual = append(unusual, partitions...)
 
-		names := model.FirstOf(partitions, numbersShown, ", ")
-		verb := byNumber(partitions, " has ", " have ")
+		names := model.FirstOf(partitions, maxItemsShown, ", ")
+		verb := singularOrPlural(partitions, " has ", " have ")
 		clauses = append(clauses, names+verb+model.Plural(count, "replica"))
 	}
 	slices.SortFunc(unusual, model.TopicPartition.Compare)
@@ -77,7 +77,7 @@ func findReplicaCountsDiffer(r *finder, t *model.Topic) {
 		reassignment = "a running or abandoned reassignment"
 	}
 
-	subject := model.Finding{Topic: t.Name, Reported: naming(unusual)}
+	subject := model.Finding{Topic: t.Name, Reported: reportedPartitions(unusual)}
 	f := r.add(subject, "%s while the other partitions in %s have %d", strings.Join(clauses, ", "), t.Name, usual)
-	detailed(f, ": the cause may be %s or an unfinished replication factor change", reassignment)
+	appendDetails(f, ": the cause may be %s or an unfinished replication factor change", reassignment)
 }

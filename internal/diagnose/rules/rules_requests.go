@@ -60,7 +60,7 @@ func findElectionPending(r *finder) {
 
 	f := r.add(ofZnode(model.PreferredReplicaElectionPath),
 		"a preferred election for %s is pending and blocking any others", model.Plural(len(partitions), "partition"))
-	f.Reported = naming(partitions)
+	f.Reported = reportedPartitions(partitions)
 }
 
 func electionPendingTask(c *knownCluster, _ *model.Finding) (state.TaskID, string) {
@@ -111,7 +111,7 @@ var reassignmentRequestRules = []Rule{
 		Cluster:   findReassignmentEntryStale,
 		Task:      reassignmentEntryStaleTask,
 		MayBeTorn: tornWithItsPartition,
-		Explain:   showRequestedMoves,
+		Explain:   citeReassignmentRequest,
 		Remedies:  []Proposer{dropStaleEntries},
 	},
 	{
@@ -121,7 +121,7 @@ var reassignmentRequestRules = []Rule{
 		Means:    "a requested reassignment lists a broker twice",
 		Many:     "requested reassignments list a broker twice",
 		Cluster:  findReassignmentDuplicateReplicas,
-		Explain:  showRequestedMoves,
+		Explain:  citeReassignmentRequest,
 	},
 }
 
@@ -171,7 +171,7 @@ func (r *finder) allMovesOnlyNeedTime(entries []model.PartitionReassignment) boo
 		m := r.moveOf(tp, p)
 
 		finishTask := state.TaskID{Kind: state.FinishMove, Topic: tp.Topic}
-		finishing := m.stage == copied && r.statusOf(finishTask) == state.InProgress
+		finishing := m.stage == targetsInSync && r.statusOf(finishTask) == state.InProgress
 		if !finishing && !r.isReplicatingFreely(tp, p, m) {
 			return false
 		}
@@ -188,7 +188,7 @@ func findReassignmentUnparsable(r *finder) {
 
 func explainReassignmentUnparsable(e *explainer, f *model.Finding, cause *model.Cause) {
 	_, _, err := e.requestedMoves()
-	cause.Evidence = []model.Evidence{e.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}
+	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}
 }
 
 func findReassignmentEntryStale(r *finder) {

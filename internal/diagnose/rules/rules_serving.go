@@ -39,7 +39,7 @@ var servingRules = []Rule{
 			"For 30 seconds after the controller's write, the brokers may only be busy",
 		Many:     "partitions differ between ZooKeeper and the brokers",
 		Cluster:  findStateDiffers,
-		Explain:  ofItsPartition((*explainer).explainDispute),
+		Explain:  explainByPartition((*explainer).explainDispute),
 		Remedies: []Proposer{eachPartition((*adviser).settleDispute)},
 	},
 	{
@@ -64,8 +64,8 @@ func findLeaderNotServing(r *finder, leader int32, response *state.BrokerAnswer)
 		tp := refusal.TopicPartition()
 		f := r.add(ofReplica(tp, leader), "%s is not being served by its leader, broker %d", tp, leader)
 		_, reason := r.whyRefused(leader, &refusal)
-		detailed(f, ": %s", reason.Subject)
-		f.Because = r.firstOutOfAction(leader)
+		appendDetails(f, ": %s", reason.Subject)
+		f.Because = r.firstFaultRoot(leader)
 	}
 }
 
@@ -86,12 +86,12 @@ func findStateDiffers(r *finder) {
 
 		p := r.view.Partition(tp)
 		f := r.add(ofPartition(tp), "the brokers disagree with the znodes for %s", tp)
-		detailed(f, ": %s", describeStateDifference(p, &reported))
+		appendDetails(f, ": %s", describeStateDifference(p, &reported))
 		f.Reported = &model.Reported{ZooKeeperLeader: new(p.Leader()), BrokersLeader: &reported.Leader}
 
 		// Blame a rollback of ZooKeeper's data, or else a controller whose broker isn't working.
-		controller := r.status().ID
-		f.Because = cmp.Or(r.ifRolledBack(), r.firstOutOfAction(controller))
+		controller := r.controllerStatus().ID
+		f.Because = cmp.Or(r.ifRolledBack(), r.firstFaultRoot(controller))
 
 		switch {
 		case r.mayAwaitState(&reported):
@@ -141,12 +141,12 @@ func findHighWatermarkStuck(r *finder, leader int32, response *state.BrokerAnswe
 		for _, follower := range stall.Followers {
 			f := r.add(ofReplica(tp, follower), "acks=all writes to %s have been waiting%s", tp, howLong)
 			f.Brokers = []int32{follower, leader}
-			detailed(f, ": broker %d is in the ISR but is %s behind", follower, lag)
+			appendDetails(f, ": broker %d is in the ISR but is %s behind", follower, lag)
 
 			// Blame the follower or the controller if its broker isn't working. Otherwise the cause
 			// is unknown, so describe the symptom.
-			controller := r.status().ID
-			f.Because = r.firstOutOfAction(follower, controller)
+			controller := r.controllerStatus().ID
+			f.Because = r.firstFaultRoot(follower, controller)
 			if f.Because == "" {
 				f.Text += ", and is fetching too slowly or not at all"
 			}

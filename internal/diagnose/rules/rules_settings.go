@@ -90,7 +90,7 @@ var settingRules = []Rule{
 			}
 			return adv.remove(f.Path).
 				when("if the topic is not being created right now").
-				noting(adv.logsMayRemain(f.Topic))
+				withCaveat(adv.logsMayRemain(f.Topic))
 		}),
 	},
 	{
@@ -135,7 +135,7 @@ func findTopicSettingInvalid(r *finder, t *model.Topic) {
 	if len(r.topicSettings(t.Name)) == 0 {
 		return
 	}
-	znode, _ := r.data(model.TopicConfigPath(t.Name))
+	znode, _ := r.readZnode(model.TopicConfigPath(t.Name))
 	if _, err := engine.UncleanAllowed(nil, znode); err != nil {
 		r.add(ofZnode(znode.Path), "a setting on %s is invalid: %v", t.Name, err)
 	}
@@ -197,7 +197,7 @@ func (r *finder) fatalOrphanedSettings(topic string) fatalSettings {
 // warnIfABrokerIsDown raises f's severity to a warning if any broker with replicas is down, because
 // the problem in f may be why it is down.
 func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
-	if r.firstDown(r.view.Assigned()) != "" {
+	if r.firstDownRoot(r.view.Assigned()) != "" {
 		f.Severity = model.SeverityWarning
 	}
 }
@@ -224,11 +224,11 @@ func orphanTopicConfigTask(c *knownCluster, f *model.Finding) (state.TaskID, str
 }
 
 func findOrphanBrokerConfig(r *finder) {
-	for _, znode := range r.kept().below[model.ConfigBrokersPath] {
+	for _, znode := range r.indexedZnodes().byParent[model.ConfigBrokersPath] {
 		id, isBrokerID := model.ParseID(model.ChildName(znode.Path))
 		if isBrokerID && !r.view.IsLiveOrShuttingDown(id) {
 			subject := model.Finding{Path: znode.Path, Broker: &id}
-			r.add(subject, "there is a configuration for broker %d, which is %s", id, r.absence(id))
+			r.add(subject, "there is a configuration for broker %d, which is %s", id, r.describeAbsence(id))
 		}
 	}
 }

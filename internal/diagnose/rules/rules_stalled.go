@@ -50,13 +50,13 @@ func findStalledFollowers(r *finder, kind Kind) {
 
 		// The finding is about the first end of the stalled connection, the broker that opens it.
 		subject := model.Finding{
-			Broker:   &stall.ends[0],
-			Brokers:  stall.ends,
+			Broker:   &stall.connectionEnds[0],
+			Brokers:  stall.connectionEnds,
 			Reported: &model.Reported{Partitions: partitionNames(stall.partitions)},
 		}
 		headline, details := r.describeStall(stall)
 		f := r.add(subject, "%s", headline)
-		detailed(f, ": %s", details)
+		appendDetails(f, ": %s", details)
 	}
 }
 
@@ -76,10 +76,10 @@ func fixStalledFollower(adv *adviser, f *model.Finding) []Plan {
 // takes precedence over a stall.
 func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, followers []int32) string {
 	for _, id := range followers {
-		if address, unroutable := r.cutOff(p, id); unroutable {
+		if address, unroutable := r.blockingAddress(p, id); unroutable {
 			return rootOf(AddressNotRoutable, address.broker)
 		}
-		if oldBroker, found := r.tooOldToCopy(p, id); found {
+		if oldBroker, found := r.tooOldToReplicate(p, id); found {
 			return rootOf(ProtocolUnsupported, oldBroker)
 		}
 		if len(r.rateLimits(tp, p.Leader(), id)) > 0 {

@@ -33,7 +33,7 @@ var topicRules = []Rule{
 		Cluster:  findTopicZnodeUnparsable,
 		Since:    sinceItsZnode,
 		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
-			*cause = e.unparsable(f.Topic, e.unreadableTopic(f.Topic))
+			*cause = e.unparsableTopicCause(f.Topic, e.unreadableTopic(f.Topic))
 		},
 		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			return adv.repairTopic(f.Topic)
@@ -123,7 +123,7 @@ var topicRules = []Rule{
 		Topic:     findOrphanPartitionZnode,
 		MayBeTorn: tornWithItsPartition,
 		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
-			*cause = e.orphan(partitionOf(f), f.Path)
+			*cause = e.orphanPartitionCause(partitionOf(f), f.Path)
 		},
 		Remedies: []Proposer{each((*adviser).settleOrphan)},
 	},
@@ -170,7 +170,7 @@ func findPartitionNumberMissing(r *finder, t *model.Topic) {
 	var skipped []int32
 	expected := int32(0)
 	for n := range t.Partitions() {
-		for gap := expected; gap < n && len(skipped) < numbersShown; gap++ {
+		for gap := expected; gap < n && len(skipped) < maxItemsShown; gap++ {
 			skipped = append(skipped, gap)
 		}
 		expected = n + 1
@@ -227,7 +227,7 @@ func findTopicNameCollision(r *finder) {
 		}
 	}
 
-	for _, metric := range sorted(topicsByMetric) {
+	for _, metric := range sortedKeys(topicsByMetric) {
 		if topics := topicsByMetric[metric]; len(topics) > 1 {
 			r.add(model.Finding{Topics: topics},
 				"these topics have colliding metric names: %s", strings.Join(topics, ", "))

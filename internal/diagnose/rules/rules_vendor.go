@@ -51,7 +51,7 @@ func findVendorRegistration(r *finder) {
 
 func explainVendorRegistration(e *explainer, f *model.Finding, cause *model.Cause) {
 	id := *f.Broker
-	cause.Evidence = []model.Evidence{e.registration(id, e.view.Broker(id))}
+	cause.Evidence = []model.Evidence{e.registrationEvidence(id, e.view.Broker(id))}
 }
 
 func fixVendorRegistration(_ *adviser, f *model.Finding) Plan {
@@ -61,7 +61,7 @@ func fixVendorRegistration(_ *adviser, f *model.Finding) Plan {
 }
 
 func findDeletionFlagOff(r *finder) {
-	if r.flaggedOff() {
+	if r.deletionFlaggedOff() {
 		path := model.TopicDeletionFlagPath
 		r.add(ofZnode(path), "%s is false, so LinkedIn's Kafka won't delete topics", path)
 	}
