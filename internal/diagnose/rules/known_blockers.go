@@ -9,15 +9,14 @@ import (
 	"kstate/model"
 )
 
-// This file alone decides what blocks a topic deletion. Findings and explanations put its list of
-// blockers into words.
+// This file lists what blocks a topic deletion. Findings and explanations put that list into words.
 //
 // The controller keeps a deletion's progress in memory, so the answer depends on what kstate can see:
 //
 //   - If kstate is the controller, blockersInMemory reads that state directly.
 //   - If kstate observes another controller, the same function reads the state that kstate has
 //     inferred from changes to the znodes. Some blockers are then uncertain.
-//   - Otherwise blockersInZnodes finds the few blockers that ZooKeeper shows.
+//   - Otherwise blockersInZnodes takes the few blockers that ZooKeeper shows from state.Cluster.Blockers.
 //
 // The dashboard calls BlockersOf for each model.Frame (the state that it draws), and passes the
 // result to the rules in Facts.Blockers. The rules call deletionBlockers.
