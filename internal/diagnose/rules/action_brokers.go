@@ -7,9 +7,7 @@ import (
 	"kstate/model"
 )
 
-// This file builds the plans that start, stop and repair brokers. Each action in a plan has words
-// for the operator to read. Where possible, it also has the equivalent dashboard commands (screen)
-// and the changes that imitate it on a simulated cluster (changes).
+// This file builds the plans that start, stop and repair brokers.
 
 // Values of model.Change.Do that act on a simulated broker.
 const (

@@ -9,9 +9,7 @@ import (
 	"kstate/model"
 )
 
-// This file builds the plans that elect leaders. Each action in a plan has words for the operator to
-// read and usually a command line. Where possible, it also has the equivalent dashboard commands
-// (screen) and the changes that imitate it on a simulated cluster (changes).
+// This file builds the plans that elect leaders.
 //
 // Most of the code is about unclean elections. Kafka elects the first live replica, whatever its log
 // contains. So if the brokers have reported their log ends, the plans move the best replica to the

@@ -9,9 +9,7 @@ import (
 	"kstate/model"
 )
 
-// This file builds the plans that reassign partitions, cancel deletions and recreate topics. Each
-// action in a plan has words for the operator to read, a command line and the changes that imitate
-// it on a simulated cluster. Most also have the equivalent dashboard commands (screen).
+// This file builds the plans that reassign partitions, cancel deletions and recreate topics.
 
 // reassign returns a plan that reassigns tp to the target replicas. It uses an admin request, or
 // the reassignment znode for a controller that may predate Kafka 2.4.

@@ -8,9 +8,7 @@ import (
 	"kstate/model"
 )
 
-// This file builds the plans that edit znodes with zookeeper-shell.sh. Each action in a plan has
-// words for the operator to read and a command line. Where possible, it also has the equivalent
-// dashboard commands (screen) and the changes that imitate it on a simulated cluster (changes).
+// This file builds the plans that edit znodes with zookeeper-shell.sh.
 
 // Values of model.Change.Do that act on a simulated znode.
 const (
@@ -62,7 +60,7 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) command {
 }
 
 // shellCaveat returns a warning that the shell may skip the version check in a command built by
-// versioned. It returns "" if the Kafka release is known well enough to choose the right syntax.
+// versionedCommand. It returns "" if the Kafka release is known well enough to choose the right syntax.
 func (pl *planner) shellCaveat() string {
 	if pl.release().Has(model.IBP_2_4_IV0) || pl.predates24() {
 		return ""

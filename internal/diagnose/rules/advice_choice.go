@@ -204,7 +204,7 @@ func (p *paragraph) worthFixing() []*model.Finding {
 func hasHarmlessFix(f *model.Finding) bool {
 	first := &f.Advice[0]
 
-	// Nothing is simulated for pasted kafka-topics.sh output, so these kinds count as useful anyway.
+	// Nothing is simulated for pasted tool output, so these kinds count as useful anyway.
 	isRoutine := first.Kind == ElectPreferred || first.Kind == BalanceLeaders || first.Kind == StartBroker
 	isUseful := f.Fix != nil || isRoutine
 	return isUseful && !first.Retreat && first.Worst() <= model.Harmless

@@ -10,7 +10,7 @@ import (
 // Until it has elected leaders, the znodes look like those of a stuck controller or a half-deleted
 // topic, and acting on them could do harm. A state.Patience names the work in progress, and
 // state.Backlog decides how long it may take. Some kinds of work also "suspend judgement", which
-// means that it is too early to tell why a partition is offline.
+// means that it is too early to call any change safe or harmful.
 
 // withholdPremature replaces the premature proposals with the advice to wait. It returns the list
 // unchanged if none is premature.

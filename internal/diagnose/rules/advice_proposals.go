@@ -66,7 +66,7 @@ func (adv *adviser) propose(findings []*model.Finding) (proposals []Proposal) {
 	case adv.delayOf(first) != noDelay:
 		return adv.adviseOnDelay(findings)
 	case adv.pasted(), adv.view.KRaft && first.Partition != "":
-		// Neither pasted kafka-topics.sh output nor a KRaft cluster can be simulated.
+		// Neither pasted tool output nor a KRaft cluster can be simulated.
 		proposers = []Proposer{each((*adviser).adviseByState)}
 	}
 

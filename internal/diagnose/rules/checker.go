@@ -14,7 +14,7 @@ type Checker struct{ *adviser }
 func OfCluster(s *state.Cluster) *Checker {
 	c := &knownCluster{}
 
-	// newChecker hasn't set c.kept yet, so the reader must look it up on each call.
+	// newChecker hasn't set c.indexedZnodes yet, so the reader must look it up on each call.
 	kept := func() *znodeIndex { return c.indexedZnodes() }
 	c.input = input{
 		view:     s.View(),

@@ -30,6 +30,9 @@ func (e *UnknownError) Error() string {
 // It works in three stages. First it examines the subject's state, which yields an opening: a first
 // sentence and a provisional verdict. Then it adds causes from the findings and from the brokers'
 // responses. Finally, conclude combines all of these into the verdict and the answer's text.
+//
+// In each model.Cause, Subject is the sentence to show and Resumes is the advice. Holds marks a
+// blocking cause, which by itself makes the explanation's subject unavailable or stuck.
 type explainer struct {
 	*adviser
 	*model.Explanation
@@ -142,7 +145,7 @@ func (e *explainer) explainState() opening {
 	missing := e.known.Unread().CheckTopicFacts(s.Topic, state.LiveBrokers|state.Assignments)
 	switch {
 	case e.pasted():
-		// Pasted kafka-topics.sh output shows so little that it has explanations of its own.
+		// Pasted tool output shows so little that it has explanations of its own.
 		return e.ofPaste()
 	case s.Kind == model.ControllerSubject:
 		return e.controller()

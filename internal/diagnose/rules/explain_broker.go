@@ -8,9 +8,7 @@ import (
 	"kstate/model"
 )
 
-// This file implements "kstate why broker". The explanation is a list of causes. In each one,
-// Subject is the sentence to show and Resumes is the advice. Holds marks a cause that by itself
-// makes the broker count as unhealthy.
+// This file implements "kstate why broker".
 
 // topicsDeletingOn returns the topics for which the broker has been told to delete replicas but hasn't
 // yet confirmed doing so.

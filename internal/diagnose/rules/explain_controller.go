@@ -10,9 +10,7 @@ import (
 )
 
 // This file implements "kstate why controller", and supplies the controller's problems to the
-// explanations of other subjects. An explanation is a list of causes. In each one, Subject is the
-// sentence to show and Resumes is the advice. Holds marks a cause that by itself makes the subject
-// unavailable or stuck.
+// explanations of other subjects.
 
 // controller explains which broker is the controller and what work is pending for it.
 func (e *explainer) controller() opening {

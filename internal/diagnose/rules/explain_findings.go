@@ -179,8 +179,8 @@ func (e *explainer) causeOf(f *model.Finding) model.Cause {
 	cause := model.Cause{What: f.Kind, Subject: f.Text, Evidence: e.evidenceOf(f)}
 
 	// The rule can refine the cause, but it reasons about a ZooKeeper-mode controller. That doesn't
-	// suit pasted tool output or a partition under KRaft. Nor is it needed if the finding brings its
-	// own remedies (f.Try) or is about to be resolved anyway.
+	// suit pasted tool output or a partition under KRaft. Nor is it used if the finding comes from a
+	// frame with its own remedies (f.Try), or is about to be resolved anyway.
 	explain := Of(f).Explain
 	stateOnly := e.pasted() || (e.view.KRaft && f.Partition != "")
 	resolvesSoon := awaitsController(f) && !f.Is(DeletionNotBlocked)

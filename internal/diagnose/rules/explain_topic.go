@@ -76,7 +76,7 @@ func (e *explainer) topicDeletingCause(name string) model.Cause {
 // addTopicFact adds the topic's znode and number of partitions as background information.
 func (e *explainer) addTopicFact(name string) {
 	if e.unreadableTopic(name) != "" {
-		return // the cause from unparsable describes the znode instead
+		return // unparsableTopicCause describes the znode instead
 	}
 
 	partitions := 0
@@ -343,7 +343,8 @@ func (e *explainer) offlineHostCause(name, outage string, id int32) model.Cause 
 	cause.Evidence = append(cause.Evidence, e.citeTopic(name, hosted, ""))
 	cause.Evidence = append(cause.Evidence, e.replicaStateEvidence(name, id, partitions)...)
 
-	// Offer cancellation as a fallback. For an internal topic it is no fallback, since nobody means to delete one.
+	// Offer cancellation as a fallback for when the operator gives up on the deletion. That wording
+	// doesn't suit an internal topic, which nobody means to delete.
 	if outage == BrokerNotRegistered && !model.IsInternalTopic(name) {
 		cause.Resumes = e.hints(e.cancelDeletion(name).withTextAppended(" to keep what is left of it").asRetreat())
 	}

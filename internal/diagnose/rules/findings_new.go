@@ -18,7 +18,7 @@ type findingID struct {
 
 // DescribeNewFindings compares two lists of findings and returns a few lines describing those that
 // appear only in the second. It covers errors, warnings and unfinished reassignments. Each line lists
-// at most maxNames subjects.
+// at most maxNames subjects. The second list is taken to be a prediction of what a change would cause.
 func DescribeNewFindings(before, after []model.Finding, maxNames int) []string {
 	reported := make(reportedSet, len(before))
 	for i := range before {
@@ -34,7 +34,7 @@ func DescribeNewFindings(before, after []model.Finding, maxNames int) []string {
 			continue
 		}
 
-		// The second list is a prediction, so none of its work has begun.
+		// None of the predicted work has begun.
 		predicted := *f
 		predicted.InProgress = false
 		added = append(added, predicted)

@@ -262,7 +262,7 @@ func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	return inDoubt(list)
 }
 
-// inDoubt marks every blocker in list as doubted and returns list. It is used when kstate is only
+// inDoubt marks every blocker in list as uncertain and returns list. It is used when kstate is only
 // observing the controller and can't prove that the blockers still apply.
 func inDoubt(list []blocker) []blocker {
 	for i := range list {

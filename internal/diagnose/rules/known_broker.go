@@ -99,8 +99,8 @@ func (c *knownCluster) registrationEvidence(id int32, b *model.Broker) model.Evi
 	return c.datedRegistrationEvidence(id, b, "")
 }
 
-// datedRegistrationEvidence is like registration, but includes the registration time. The last argument is
-// a phrase from registeredSince, or "" to omit the time.
+// datedRegistrationEvidence is like registrationEvidence, but includes the registration time. The last
+// argument is a phrase from registeredSince, or "" to omit the time.
 func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, since string) model.Evidence {
 	text := "registered"
 	if b != nil {

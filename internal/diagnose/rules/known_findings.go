@@ -10,7 +10,7 @@ import (
 
 // This file runs the rules. The table named all holds one Rule for each kind of finding. A rule may
 // check the whole cluster, each topic, each partition, or a frame of the dashboard. Its checks add
-// their findings to a finder, whose field running holds the index of the current rule in the table.
+// their findings to a finder, which labels them with the rule that it is running.
 
 // Findings returns the cluster's problems and informational findings, most severe first.
 func (c *knownCluster) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }

@@ -73,7 +73,7 @@ func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32)
 		return true
 	}
 
-	// Starting a reassignment rewrites the topic's znode, so that znode's age stands for its own.
+	// Starting a reassignment rewrites the topic's znode, so use that znode's age as the reassignment's.
 	if c.facts.Written == nil {
 		return false
 	}

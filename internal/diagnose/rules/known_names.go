@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// nearShown is the most brokers that near suggests.
+// nearShown limits the brokers that similarNames suggests, and the names suggested from a paste.
 const nearShown = 5
 
 // similarNames returns existing names to suggest when the user asks about a subject that doesn't exist,

@@ -18,8 +18,8 @@ import (
 //   - LogNotReplicating: the follower fetches some of a leader's partitions, but not these.
 //   - ISRNotExpanding: the follower has caught up, but the leader doesn't add it to the ISR.
 //
-// A follower that is slow, or that stalls behind several leaders, is itself the likely cause. Its
-// replicas then form a single FollowerNotFetching group.
+// A follower that is slow, or that seems to get nothing from several leaders, is itself the likely
+// cause. Its replicas then form a single FollowerNotFetching group; see findSlowFollowers.
 
 // A replicationStall is a group of replicas that are staying out of sync for the same reason.
 type replicationStall struct {

@@ -22,8 +22,8 @@ func (c *knownCluster) topicHosts(topic string) []int32 {
 	return slices.Compact(ids)
 }
 
-// pasted reports whether the cluster was reconstructed from pasted kafka-topics.sh --describe
-// output, which shows less than the znodes do.
+// pasted reports whether the cluster was reconstructed from the pasted output of a tool such as
+// kafka-topics.sh --describe or kcat -L, which shows less than the znodes do.
 func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
 
 // findTopicsWithoutISRs returns the topics for which pasted tool output shows no leader and an
