@@ -12,52 +12,52 @@ import (
 // brokers simulates the brokers of a Copy. It responds to controller requests immediately and
 // tracks any data loss.
 type brokers struct {
-	past  *state.Cluster             // as it was at first
-	risks func() state.ElectionRisks // of past
+	original *state.Cluster             // as it was at first
+	risks    func() state.ElectionRisks // of past
 	// changed has the partitions that are no longer as they were. Forks share their replicas, so they are
 	// replaced, never written.
-	changed   map[model.TopicPartition]partition
-	restarted map[int32]bool
-	emptied   map[int32]bool
-	unfit     map[int32]bool         // they don't take the controller's requests
-	behind    map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
+	changed        map[model.TopicPartition]replicaSet
+	restarted      map[int32]bool
+	lostDisk       map[int32]bool
+	unresponsive   map[int32]bool         // they don't take the controller's requests
+	stuckOutOfSync map[model.Replica]bool // up, but out of sync for a reason that is not known: they don't catch up
 
 	omitted []omittedPartition // that are still at risk; forks share the list
 
-	isRequested bool                          // an operator has written to ZooKeeper or requested an election
-	doubted     map[model.TopicPartition]bool // already checked for a conditional loss, so that it is recorded only once
+	operatorActed  bool                          // an operator has written to ZooKeeper or requested an election
+	checkedForLoss map[model.TopicPartition]bool // already checked for a conditional loss, so that it is recorded only once
 
-	losses []Loss
-	erased []string // topics
+	losses       []Loss
+	erasedTopics []string // topics
 }
 
 func newBrokers(past *state.Cluster) *brokers {
-	b := &brokers{past: past, changed: map[model.TopicPartition]partition{}, restarted: map[int32]bool{}, emptied: map[int32]bool{},
-		unfit: map[int32]bool{}, behind: map[model.Replica]bool{}, doubted: map[model.TopicPartition]bool{}}
+	b := &brokers{original: past, changed: map[model.TopicPartition]replicaSet{}, restarted: map[int32]bool{}, lostDisk: map[int32]bool{},
+		unresponsive: map[int32]bool{}, stuckOutOfSync: map[model.Replica]bool{}, checkedForLoss: map[model.TopicPartition]bool{}}
 	b.risks = sync.OnceValue(past.ElectionRisks)
 	for _, id := range past.BrokerAnswers().IDs() {
-		b.unfit[id] = past.MayLead(id).Verdict == state.No
+		b.unresponsive[id] = past.MayLead(id).Verdict == state.No
 	}
 	return b
 }
 
 func (b *brokers) fork() *brokers {
-	return &brokers{past: b.past, risks: b.risks, changed: maps.Clone(b.changed), restarted: maps.Clone(b.restarted), emptied: maps.Clone(b.emptied),
-		unfit: maps.Clone(b.unfit), behind: maps.Clone(b.behind), omitted: b.omitted, isRequested: b.isRequested,
-		doubted: maps.Clone(b.doubted), losses: slices.Clone(b.losses), erased: slices.Clone(b.erased)}
+	return &brokers{original: b.original, risks: b.risks, changed: maps.Clone(b.changed), restarted: maps.Clone(b.restarted), lostDisk: maps.Clone(b.lostDisk),
+		unresponsive: maps.Clone(b.unresponsive), stuckOutOfSync: maps.Clone(b.stuckOutOfSync), omitted: b.omitted, operatorActed: b.operatorActed,
+		checkedForLoss: maps.Clone(b.checkedForLoss), losses: slices.Clone(b.losses), erasedTopics: slices.Clone(b.erasedTopics)}
 }
 
-// partition returns a copy of the simulated state of tp's replicas. The caller may modify it and
+// replicasOf returns a copy of the simulated state of tp's replicas. The caller may modify it and
 // must store it in b.changed for the changes to take effect.
-func (b *brokers) partition(tp model.TopicPartition) partition {
+func (b *brokers) replicasOf(tp model.TopicPartition) replicaSet {
 	if p, ok := b.changed[tp]; ok {
 		p.replicas = slices.Clone(p.replicas)
 		return p
 	}
-	p := initialReplicas(b.past, tp)
+	p := initialReplicas(b.original, tp)
 	for i := range p.replicas {
 		switch r := &p.replicas[i]; {
-		case b.emptied[r.broker]:
+		case b.lostDisk[r.broker]:
 			r.wipe()
 		case b.restarted[r.broker]:
 			r.restart()
@@ -66,28 +66,28 @@ func (b *brokers) partition(tp model.TopicPartition) partition {
 	return p
 }
 
-// change applies a step that affects a single broker, such as a restart or a disk failure. It does
+// applyStep applies a step that affects a single broker, such as a restart or a disk failure. It does
 // nothing if b is nil, as it is in a Copy without simulated brokers.
-func (b *brokers) change(s *model.Change) {
+func (b *brokers) applyStep(s *model.Change) {
 	if b == nil {
 		return
 	}
 	switch s.Do {
 	case "broker_up":
-		b.restarted[s.Broker], b.unfit[s.Broker] = true, false
+		b.restarted[s.Broker], b.unresponsive[s.Broker] = true, false
 		b.each(s.Broker, b.changedOn(s.Broker), (*replica).restart)
 	case "lose_disk":
-		b.emptied[s.Broker] = true
+		b.lostDisk[s.Broker] = true
 		b.each(s.Broker, b.changedOn(s.Broker), (*replica).wipe)
 	case "remove_logs":
 		var list []model.TopicPartition
 		topic := model.ParsePath(s.Path).Topic
-		for n := range b.past.View().Topic(topic).Partitions() {
+		for n := range b.original.View().Topic(topic).Partitions() {
 			list = append(list, model.TP(topic, n))
 		}
 		b.each(s.Broker, list, (*replica).wipe)
 	}
-	maps.DeleteFunc(b.behind, func(r model.Replica, _ bool) bool { return r.Broker == s.Broker })
+	maps.DeleteFunc(b.stuckOutOfSync, func(r model.Replica, _ bool) bool { return r.Broker == s.Broker })
 }
 
 // changedOn returns the partitions in b.changed that have a replica on broker.
@@ -102,8 +102,8 @@ func (b *brokers) changedOn(broker int32) (list []model.TopicPartition) {
 
 func (b *brokers) each(broker int32, list []model.TopicPartition, change func(*replica)) {
 	for _, tp := range list {
-		p := b.partition(tp)
-		change(p.on(broker))
+		p := b.replicasOf(tp)
+		change(p.findOrAdd(broker))
 		b.changed[tp] = p
 	}
 }
@@ -112,7 +112,7 @@ func (b *brokers) each(broker int32, list []model.TopicPartition, change func(*r
 // respond. It is used as world.Options.Respond.
 func (b *brokers) respond(broker int32, request model.ControlRequest) (out model.ControlResponse, answers bool) {
 	b.noteLeaders(broker, request)
-	if b.unfit[broker] {
+	if b.unresponsive[broker] {
 		b.noteQueuedDeletions(broker, request)
 		return out, false
 	}
@@ -121,7 +121,7 @@ func (b *brokers) respond(broker int32, request model.ControlRequest) (out model
 	}
 	answer := func(tp model.TopicPartition, take func() model.KafkaError) {
 		code := model.ErrKafkaStorageError
-		if b.restarted[broker] || !b.past.View().OnOfflineDir(broker, tp) {
+		if b.restarted[broker] || !b.original.View().OnOfflineDir(broker, tp) {
 			code = take()
 		}
 		out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: tp, Error: code})
@@ -149,25 +149,25 @@ func (b *brokers) noteLeaders(broker int32, request model.ControlRequest) {
 	}
 	for i := range r.Entries {
 		if e := &r.Entries[i]; e.Leadership.Leader == broker {
-			b.notePossibleLoss(e.TopicPartition, broker, r.ControllerEpoch)
+			b.recordPossibleLoss(e.TopicPartition, broker, r.ControllerEpoch)
 		}
 	}
 }
 
-// notePossibleLoss records a conditional Loss if electing the given leader might lose records in
+// recordPossibleLoss records a conditional Loss if electing the given leader might lose records in
 // tp. Conditional and definite losses share one list so that callers can't overlook either kind.
 // It records nothing if the loss is definite or the real controller may skip the election.
-func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
+func (b *brokers) recordPossibleLoss(tp model.TopicPartition, leader, controllerEpoch int32) {
 	if b.maySkipElection(tp, leader, controllerEpoch) {
 		return
 	}
 	condition := b.risks().LossIfElected(tp, leader)
-	if condition == state.NoLossCondition || b.doubted[tp] {
+	if condition == state.NoLossCondition || b.checkedForLoss[tp] {
 		return
 	}
-	b.doubted[tp] = true
-	p := b.partition(tp)
-	if _, isCertain := p.lossBy(p.on(leader)); !isCertain {
+	b.checkedForLoss[tp] = true
+	p := b.replicasOf(tp)
+	if _, isCertain := p.lossIfLedBy(p.findOrAdd(leader)); !isCertain {
 		b.losses = append(b.losses, Loss{TopicPartition: tp, If: condition})
 	}
 }
@@ -176,7 +176,7 @@ func (b *brokers) notePossibleLoss(tp model.TopicPartition, leader, controllerEp
 // performs in the given epoch. It may still remember a deletion of tp's topic whose request was
 // removed. That doubt ends with a failover or an operator's request.
 func (b *brokers) maySkipElection(tp model.TopicPartition, leader, controllerEpoch int32) bool {
-	if b.isRequested || controllerEpoch > b.past.View().Epoch {
+	if b.operatorActed || controllerEpoch > b.original.View().Epoch {
 		return false
 	}
 	return b.risks().LossIfElected(tp, leader) != state.NoLossCondition
@@ -191,35 +191,35 @@ func (b *brokers) noteQueuedDeletions(broker int32, request model.ControlRequest
 		return
 	}
 	for _, e := range stop.Entries {
-		p := b.partition(e.TopicPartition)
-		b.noteErased(p.on(broker), e)
+		p := b.replicasOf(e.TopicPartition)
+		b.noteErased(p.findOrAdd(broker), e)
 	}
 }
 
 // noteErased records in b.erased that a topic deletion has destroyed data. It does nothing if
 // replica r is empty or entry e isn't part of a topic deletion.
 func (b *brokers) noteErased(r *replica, e model.StopReplicaEntry) {
-	if e.Delete && e.LeaderEpoch == model.EpochDuringDelete && r.has != nothing && !slices.Contains(b.erased, e.Topic) {
-		b.erased = append(b.erased, e.Topic)
+	if e.Delete && e.LeaderEpoch == model.EpochDuringDelete && r.holds != noRecords && !slices.Contains(b.erasedTopics, e.Topic) {
+		b.erasedTopics = append(b.erasedTopics, e.Topic)
 	}
 }
 
 func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry, controllerEpoch int32) model.KafkaError {
-	p, l := b.partition(e.TopicPartition), e.Leadership
-	r := p.on(broker)
-	if code := r.check(e.TopicID, l.LeaderEpoch); code != model.ErrNone || r.epoch == l.LeaderEpoch && r.leader == l.Leader {
+	p, l := b.replicasOf(e.TopicPartition), e.Leadership
+	r := p.findOrAdd(broker)
+	if code := r.checkLeaderAndIsr(e.TopicID, l.LeaderEpoch); code != model.ErrNone || r.leaderEpoch == l.LeaderEpoch && r.leader == l.Leader {
 		return code
 	}
-	r.topicID, r.epoch, r.leader = e.TopicID, l.LeaderEpoch, l.Leader
+	r.topicID, r.leaderEpoch, r.leader = e.TopicID, l.LeaderEpoch, l.Leader
 	switch {
 	case l.Leader == broker:
-		if loss, lost := p.lossBy(r); lost && !b.maySkipElection(e.TopicPartition, broker, controllerEpoch) {
+		if loss, lost := p.lossIfLedBy(r); lost && !b.maySkipElection(e.TopicPartition, broker, controllerEpoch) {
 			loss.TopicPartition = e.TopicPartition
 			b.losses = append(b.losses, loss)
 		}
-		p.ledBy(r, l.ISR)
+		p.setLeader(r, l.ISR)
 	case e.IsNew && slices.Contains(l.ISR, broker): // there is nothing to copy yet
-		r.has, r.end = all, state.Unknown
+		r.holds, r.logEnd = allRecords, state.Unknown
 	}
 	b.changed[e.TopicPartition] = p
 	return model.ErrNone
@@ -228,9 +228,9 @@ func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry, control
 // stop handles one entry of a StopReplica request. A topic deletion is never rejected for having a
 // stale leader epoch. Kafka: ReplicaManager.stopReplicas.
 func (b *brokers) stop(broker int32, e model.StopReplicaEntry) model.KafkaError {
-	p := b.partition(e.TopicPartition)
-	r := p.on(broker)
-	if e.LeaderEpoch >= 0 && e.LeaderEpoch < r.epoch {
+	p := b.replicasOf(e.TopicPartition)
+	r := p.findOrAdd(broker)
+	if e.LeaderEpoch >= 0 && e.LeaderEpoch < r.leaderEpoch {
 		return model.ErrFencedLeaderEpoch
 	}
 	r.leader = model.NoLeader
@@ -238,7 +238,7 @@ func (b *brokers) stop(broker int32, e model.StopReplicaEntry) model.KafkaError 
 		ofTopic := e.LeaderEpoch == model.EpochDuringDelete
 		b.noteErased(r, e)
 		*r = emptyReplica(broker)
-		p.written = p.written && (!ofTopic || slices.ContainsFunc(p.replicas, func(r replica) bool { return r.has != nothing }))
+		p.hasRecords = p.hasRecords && (!ofTopic || slices.ContainsFunc(p.replicas, func(r replica) bool { return r.holds != noRecords }))
 	}
 	b.changed[e.TopicPartition] = p
 	return model.ErrNone
@@ -246,27 +246,27 @@ func (b *brokers) stop(broker int32, e model.StopReplicaEntry) model.KafkaError 
 
 // leads reports whether broker considers itself the leader of tp.
 func (b *brokers) leads(tp model.TopicPartition, broker int32) bool {
-	p := b.partition(tp)
-	return p.on(broker).leader == broker
+	p := b.replicasOf(tp)
+	return p.findOrAdd(broker).leader == broker
 }
 
 // fetch simulates a follower catching up with its leader and reports whether it succeeded.
 func (b *brokers) fetch(follower model.Replica, leader int32) bool {
-	p := b.partition(follower.TopicPartition)
-	led := p.on(leader).leader == leader
-	r := p.on(follower.Broker)
-	if !led || b.behind[follower] || r.leader != leader || r.stranded() {
+	p := b.replicasOf(follower.TopicPartition)
+	led := p.findOrAdd(leader).leader == leader
+	r := p.findOrAdd(follower.Broker)
+	if !led || b.stuckOutOfSync[follower] || r.leader != leader || r.stranded() {
 		return false
 	}
-	r.has, r.end = all, state.Unknown
+	r.holds, r.logEnd = allRecords, state.Unknown
 	b.changed[follower.TopicPartition] = p
 	return true
 }
 
-// strands reports whether any follower of tp is unable to fetch because its log has a higher epoch
+// hasStrandedFollower reports whether any follower of tp is unable to fetch because its log has a higher epoch
 // than the current leader epoch.
-func (b *brokers) strands(tp model.TopicPartition) bool {
-	return slices.ContainsFunc(b.partition(tp).replicas, func(r replica) bool { return r.stranded() })
+func (b *brokers) hasStrandedFollower(tp model.TopicPartition) bool {
+	return slices.ContainsFunc(b.replicasOf(tp).replicas, func(r replica) bool { return r.stranded() })
 }
 
 // A RejectingReplica is a replica whose broker rejects or ignores the controller's requests.
@@ -280,15 +280,15 @@ type RejectingReplica struct {
 // rejectingReplicas returns the live replicas of tp that would reject the next leader change. It
 // includes the current leader if that broker has rejected or ignored its own election.
 func (b *brokers) rejectingReplicas(v *model.View, tp model.TopicPartition, now *model.Partition) (out []RejectingReplica) {
-	p := b.partition(tp)
+	p := b.replicasOf(tp)
 	for _, id := range now.Assignment.Replicas {
-		r, epoch := p.on(id), now.Leadership.LeaderEpoch
+		r, epoch := p.findOrAdd(id), now.Leadership.LeaderEpoch
 		idle := id == now.Leader() && r.leader != id
 		if !idle {
 			epoch++
 		}
-		code := r.check(v.Topic(tp.Topic).ID, epoch)
-		if idle && b.unfit[id] {
+		code := r.checkLeaderAndIsr(v.Topic(tp.Topic).ID, epoch)
+		if idle && b.unresponsive[id] {
 			code = model.ErrRequestTimedOut
 		}
 		if code != model.ErrNone && v.IsLive(id) {

@@ -32,19 +32,19 @@ func InTopics(topics map[string]bool) PartitionFilter {
 // Everything is a PartitionFilter that matches all partitions.
 func Everything(model.TopicPartition, *model.Partition) bool { return true }
 
-// touched returns a filter that matches the partitions that have changed during the simulation. It
+// affectedPartitions returns a filter that matches the partitions that have changed during the simulation. It
 // also matches those that may still change, for example because a replica has yet to catch up.
-func (b *brokers) touched(now *model.View) PartitionFilter {
+func (b *brokers) affectedPartitions(now *model.View) PartitionFilter {
 	return func(tp model.TopicPartition, p *model.Partition) bool {
-		was := b.past.View().Partition(tp)
-		if _, changed := b.changed[tp]; changed || was == nil || !p.IsOnline() || !atRest(b.past.View(), tp, was) {
+		was := b.original.View().Partition(tp)
+		if _, changed := b.changed[tp]; changed || was == nil || !p.IsOnline() || !atRest(b.original.View(), tp, was) {
 			return true
 		}
 		if !was.Assignment.Equal(*p.Assignment) || !sameLeadership(was.Leadership, p.Leadership) {
 			return true
 		}
 		return slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool {
-			return b.restarted[id] || b.emptied[id] || now.IsLive(id) && !slices.Contains(p.ISR(), id)
+			return b.restarted[id] || b.lostDisk[id] || now.IsLive(id) && !slices.Contains(p.ISR(), id)
 		})
 	}
 }

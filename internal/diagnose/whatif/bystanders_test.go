@@ -187,7 +187,7 @@ func TestAnElectionIsThatOfTheWholeClusterOneByOne(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if got := elected(part, takeover, electedTogether); got != want {
+		if got := elected(part, takeover, electionBatchSize); got != want {
 			t.Fatalf("seed %d, %s election of %q:\n got %s\nwant %s", seed, s, topic, got, want)
 		}
 	}
@@ -218,7 +218,7 @@ func TestBystandersDontChangeWhatTheNextControllerDoes(t *testing.T) {
 			if c.Active() {
 				_ = c.Change(steps[i]) // a step that is not possible changes nothing
 			} else if steps[i].Path != "" {
-				_ = c.do(&steps[i], &After{})
+				_ = c.applyStep(&steps[i], &After{})
 			}
 		}
 		described := func(next *Copy, err error) string {

@@ -47,18 +47,18 @@ func Compare(before, after *Copy) *Difference {
 // Since returns the changes made to c since it was copied from the given cluster. It requires c to
 // have a controller.
 func (c *Copy) Since(part *state.Cluster) *Difference {
-	return compare(part.View(), newBrokers(c.brokers.past), c)
+	return compare(part.View(), newBrokers(c.brokers.original), c)
 }
 
 func compare(was *model.View, before *brokers, after *Copy) *Difference {
 	is := after.engine.View()
-	d := &Difference{Losses: after.brokers.losses[len(before.losses):], Erased: after.brokers.erased[len(before.erased):]}
+	d := &Difference{Losses: after.brokers.losses[len(before.losses):], Erased: after.brokers.erasedTopics[len(before.erasedTopics):]}
 	d.Lost = partitionsOf(d.Losses)
 	if !after.engine.IsActive() {
-		d.NoController = cmp.Or(after.engine.TakeoverError(), after.failed, errors.New("no broker becomes the controller"))
+		d.NoController = cmp.Or(after.engine.TakeoverError(), after.firstEventErr, errors.New("no broker becomes the controller"))
 		return d
 	}
-	minISR := before.past.MinISR()
+	minISR := before.original.MinISR()
 	diff := model.DiffViews(was, is)
 	for _, t := range diff.Topics {
 		if t.After == nil {
@@ -68,13 +68,13 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 	for _, x := range diff.Partitions {
 		tp, p, q := x.TopicPartition, x.Before, x.After
 		wasLed, isLed := led(was, p) && before.leads(tp, p.Leader()), led(is, q) && after.brokers.leads(tp, q.Leader())
-		if isLed && !wasLed && after.brokers.strands(tp) {
+		if isLed && !wasLed && after.brokers.hasStrandedFollower(tp) {
 			d.Stranded = append(d.Stranded, tp)
 		}
 		if led(is, q) && !is.IsQueued(tp.Topic) {
 			d.Rejecting = append(d.Rejecting, after.brokers.rejectingReplicas(is, tp, q)...)
 		}
-		if led(is, q) && !wasLed && hasLostISR(before.past, tp) {
+		if led(is, q) && !wasLed && hasLostISR(before.original, tp) {
 			d.Guessed = append(d.Guessed, tp)
 		}
 		switch {

@@ -18,19 +18,19 @@ import (
 
 // A Copy is a simulated cluster, made up of an in-memory znode tree and a controller that runs against it.
 type Copy struct {
-	origin *state.Snapshot
-	store  *server.Store
-	owner  int64 // the session of all brokers
-	world  *world.World
-	engine *engine.Engine
+	origin        *state.Snapshot
+	store         *server.Store
+	brokerSession int64 // the session of all brokers
+	world         *world.World
+	engine        *engine.Engine
 
-	refused []string // znodes that kstate may not read, and that the controller finds empty
-	asked   uint64
-	failed  error // the first error of an event
-	elected bool  // the controller has got the role, for however short
-	drawn   map[model.Uuid]bool
+	unreadable    []string // znodes that kstate may not read, and that the controller finds empty
+	lastRequestID uint64
+	firstEventErr error // the first error of an event
+	wasElected    bool  // the controller has got the role, for however short
+	generatedIDs  map[model.Uuid]bool
 
-	steps         *progress.Task // may be nil
+	stepCounter   *progress.Task // may be nil
 	trace         *stopTrace     // may be nil
 	keepsRequests bool           // for the report of TakeOver and Do; they are larger than the controller's memory
 
@@ -57,7 +57,7 @@ const ControllerReads = state.AllFacts &^ (state.TopicSettings | state.OtherZnod
 
 // load returns a Copy of snap that has no engine yet, along with the config for its controller.
 func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, error) {
-	c := &Copy{origin: snap, drawn: map[model.Uuid]bool{}}
+	c := &Copy{origin: snap, generatedIDs: map[model.Uuid]bool{}}
 	t := snap.Fork().Znodes
 	role := t.Znode(model.ControllerPath)
 	controller := model.NoLeader
@@ -67,13 +67,13 @@ func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, erro
 	if role.Stat.EphemeralOwner != 0 && !withController {
 		t.Remove(model.ControllerPath)
 	}
-	c.refused = refusedBelow(t.Find("/"))
-	for _, path := range c.refused {
+	c.unreadable = unreadableBelow(t.Find("/"))
+	for _, path := range c.unreadable {
 		if facts := state.FactsAt(path); facts&ControllerReads != 0 {
 			return nil, engine.Config{}, &state.MissingFacts{Facts: facts, Reason: state.PermissionDenied, Path: path}
 		}
 	}
-	c.store, c.owner = server.NewStoreOf(t, server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
+	c.store, c.brokerSession = server.NewStoreOf(t, server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	cfg, err := c.config(controller)
 	if err != nil {
 		return nil, cfg, err
@@ -82,14 +82,14 @@ func load(snap *state.Snapshot, withController bool) (*Copy, engine.Config, erro
 	return c, cfg, nil
 }
 
-// refusedBelow returns the paths, relative to parent, of the descendants that could not be read.
+// unreadableBelow returns the paths, relative to parent, of the descendants that could not be read.
 // Unlike a tree walk, it avoids building a path for every znode.
-func refusedBelow(parent *znodes.Node) (paths []string) {
+func unreadableBelow(parent *znodes.Node) (paths []string) {
 	for name, n := range parent.Children() {
 		if n.Code != model.CodeOK {
 			paths = append(paths, "/"+name)
 		}
-		for _, below := range refusedBelow(n) {
+		for _, below := range unreadableBelow(n) {
 			paths = append(paths, "/"+name+below)
 		}
 	}
@@ -99,8 +99,8 @@ func refusedBelow(parent *znodes.Node) (paths []string) {
 // CountSteps starts a progress task with the given label. The task counts the controller's steps
 // until the caller ends it.
 func (c *Copy) CountSteps(ctx context.Context, what string) *progress.Task {
-	c.steps = progress.Begin(ctx, what, progress.Steps)
-	return c.steps
+	c.stepCounter = progress.Begin(ctx, what, progress.Steps)
+	return c.stepCounter
 }
 
 // Close stops the simulated controller, if there is one.
@@ -149,12 +149,12 @@ const stepLimit = 1_000_000_000
 
 var errRestless = errors.New("the controller never becomes idle on this cluster")
 
-// run steps the controller until it is idle or resigns after a failed takeover. Continuing after
+// runController steps the controller until it is idle or resigns after a failed takeover. Continuing after
 // such a failure would loop forever, because every broker would fail in the same way.
-func (c *Copy) run() error {
+func (c *Copy) runController() error {
 	for range stepLimit {
 		s, r := c.world.TakeStep(c.engine)
-		c.steps.Add(1)
+		c.stepCounter.Add(1)
 		switch s := s.(type) {
 		case nil:
 			return nil
@@ -163,18 +163,18 @@ func (c *Copy) run() error {
 				c.world.Sent = nil
 			}
 		case *model.Elect:
-			c.trace.note(s)
+			c.trace.record(s)
 		case *model.Draw:
-			c.drawn[r.ID] = true
+			c.generatedIDs[r.ID] = true
 		case *model.Call:
-			c.elected = c.elected || s.Atomic && !slices.ContainsFunc(r.Ops, func(o model.OpResult) bool { return o.Code != model.CodeOK })
+			c.wasElected = c.wasElected || s.Atomic && !slices.ContainsFunc(r.Ops, func(o model.OpResult) bool { return o.Code != model.CodeOK })
 			resigns := slices.ContainsFunc(s.Ops, func(op model.Op) bool { return op.Kind == model.OpDelete && op.Path == model.ControllerPath })
 			if resigns && c.engine.TakeoverError() != nil {
 				return nil
 			}
 		case *model.End:
-			if s.Err != nil && c.failed == nil {
-				c.failed = s.Err
+			if s.Err != nil && c.firstEventErr == nil {
+				c.firstEventErr = s.Err
 			}
 		}
 	}
@@ -195,15 +195,15 @@ func (e *WriteError) Conflict() bool {
 	return e.Code == model.CodeNodeExists || e.Code == model.CodeNoNode || e.Code == model.CodeBadVersion
 }
 
-// apply performs op on behalf of a ZooKeeper client other than the controller. For a create, it
+// applyOp performs op on behalf of a ZooKeeper client other than the controller. For a create, it
 // first adds any missing parents, which a partial copy may have left out.
-func (c *Copy) apply(op server.Op) error {
+func (c *Copy) applyOp(op server.Op) error {
 	for i := 1; op.Kind == server.OpCreate && i < len(op.Path); i++ {
 		if op.Path[i] == '/' {
 			c.store.Apply(0, server.Create(op.Path[:i], nil, server.Persistent))
 		}
 	}
-	r, _ := c.store.Apply(c.owner, op)
+	r, _ := c.store.Apply(c.brokerSession, op)
 	if r.Code != server.OK {
 		return &WriteError{op.Path, r.Code}
 	}
@@ -215,7 +215,7 @@ func (c *Copy) Snapshot() *state.Snapshot {
 	snap := c.origin.Fork()
 	snap.Znodes, snap.Elections = c.store.Znodes(), 0
 	if snap.Znodes.Znode(model.ControllerPath).Stat.EphemeralOwner != 0 { // a real controller uses its broker's session
-		snap.Znodes.Edit(model.ControllerPath).Owner = c.owner
+		snap.Znodes.Edit(model.ControllerPath).Owner = c.brokerSession
 	}
 	if acl := c.origin.ACL(model.ControllerPath); acl != nil { // the next controller has the identity of the last
 		snap.SetACL(model.ControllerPath, acl)
@@ -223,31 +223,31 @@ func (c *Copy) Snapshot() *state.Snapshot {
 	return snap
 }
 
-// path strips the cluster's chroot from p, if present. Steps may give paths with or without it.
-func (c *Copy) path(p string) string {
+// stripChroot strips the cluster's chroot from p, if present. Steps may give paths with or without it.
+func (c *Copy) stripChroot(p string) string {
 	if path, ok := model.StripChroot(c.origin.Chroot, p); ok {
 		return path
 	}
 	return p
 }
 
-// ask sends a request to the controller and returns the response. The response is nil if the
+// sendRequest sends a request to the controller and returns the response. The response is nil if the
 // controller sent none, as happens when the request's event fails.
-func (c *Copy) ask(a model.Request) (model.Response, error) {
+func (c *Copy) sendRequest(a model.Request) (model.Response, error) {
 	if election, ok := a.(*model.OperatorElects); ok {
 		c.world.Push(election)
-		return nil, c.run()
+		return nil, c.runController()
 	}
-	c.asked++
-	c.world.Push(&model.Asked{ID: c.asked, From: "kstate", Request: a})
-	if err := c.run(); err != nil {
+	c.lastRequestID++
+	c.world.Push(&model.Asked{ID: c.lastRequestID, From: "kstate", Request: a})
+	if err := c.runController(); err != nil {
 		return nil, err
 	}
 	c.requestOmittedElection(a)
 	replies := c.world.Replies
 	c.world.Replies = nil
 	for _, r := range replies {
-		if r.RequestID == c.asked {
+		if r.RequestID == c.lastRequestID {
 			return r.Response, nil
 		}
 	}

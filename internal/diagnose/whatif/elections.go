@@ -134,8 +134,8 @@ func (c *Copy) Partitions(topic string) []model.TopicPartition {
 	return out
 }
 
-// electedTogether is how many partitions a request names. The controller decides for each on its own.
-const electedTogether = 2000
+// electionBatchSize is how many partitions a request names. The controller decides for each on its own.
+const electionBatchSize = 2000
 
 // requestFor has the strategies that a client can ask for.
 var requestFor = map[model.Strategy]model.ElectionType{model.PreferredStrategy: model.PreferredElection, model.OfflineUncleanStrategy: model.UncleanElection}
@@ -148,10 +148,10 @@ func (c *Copy) Elect(ctx context.Context, s model.Strategy, tps []model.TopicPar
 	task := progress.Begin(ctx, "electing on a copy", progress.Partitions)
 	defer task.End()
 	before, out := c.engine.View(), make([]Election, 0, len(tps))
-	for some := range slices.Chunk(tps, electedTogether) {
+	for some := range slices.Chunk(tps, electionBatchSize) {
 		task.Set(len(out), len(tps))
 		for _, p := range engine.Preview(before, c.engine.Config().IBP, s, some, c.uncleanEnabled) {
-			out = append(out, show(&p))
+			out = append(out, electionOf(&p))
 		}
 		if kind, ok := requestFor[s]; ok {
 			if err := c.answer(out[len(out)-len(some):], kind); err != nil {
@@ -170,12 +170,12 @@ func ElectInPaste(now *state.Cluster, s model.Strategy, tps []model.TopicPartiti
 		if p.Error == model.ErrEligibleLeadersNotAvailable && slices.ContainsFunc(p.Verdict.Candidates, func(c model.Candidate) bool { return c.Unknown }) {
 			p.Why = "no eligible replica is known to be up"
 		}
-		out = append(out, show(&p))
+		out = append(out, electionOf(&p))
 	}
 	return out
 }
 
-func show(p *model.PreviewResult) Election {
+func electionOf(p *model.PreviewResult) Election {
 	e := Election{Partition: p.TopicPartition, Candidates: candidatesOf(&p.Verdict), Unclean: p.Verdict.Unclean, Why: p.Why}
 	if p.OldLeader != model.NoLeader {
 		e.OldLeader = new(p.OldLeader)
@@ -205,7 +205,7 @@ func (c *Copy) answer(elections []Election, kind model.ElectionType) error {
 		e := &elections[i]
 		request.Partitions, at[e.Partition] = append(request.Partitions, e.Partition), e
 	}
-	answer, err := c.ask(request)
+	answer, err := c.sendRequest(request)
 	if err != nil {
 		return err
 	}

@@ -86,7 +86,7 @@ func NoteAnswers(elections []Election, now *state.Cluster, s model.Strategy) {
 // controller hasn't heard from any broker and may have elected that replica.
 func electWithFailedDir(now *state.Cluster, s model.Strategy, tp model.TopicPartition, pending *PendingElection) Election {
 	protocol, _ := now.Config().Protocol() // the copy could not have started without one
-	e := show(&previewIn(now, protocol, s, []model.TopicPartition{tp})[0])
+	e := electionOf(&previewIn(now, protocol, s, []model.TopicPartition{tp})[0])
 	e.Pending = pending
 	return e
 }

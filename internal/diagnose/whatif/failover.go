@@ -30,7 +30,7 @@ func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...mode
 	if err != nil {
 		return nil, err
 	}
-	c.connect(b)
+	c.setBrokers(b)
 	n := beforeTakeover(steps)
 	if err = c.prepareAndTakeOver(steps[:n], inputs); err == nil {
 		err = c.Change(steps[n:]...)
@@ -56,7 +56,7 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 		if _, code := c.store.Exists(model.ControllerPath); steps[i].Path == model.ControllerPath && code != model.CodeOK {
 			continue // this copy has left it out
 		}
-		if err := c.do(&steps[i], &After{}); err != nil {
+		if err := c.applyStep(&steps[i], &After{}); err != nil {
 			return err
 		}
 	}
@@ -64,7 +64,7 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 	for _, in := range inputs {
 		c.world.Push(in)
 	}
-	if err := c.run(); err != nil {
+	if err := c.runController(); err != nil {
 		return err
 	}
 	if !c.engine.IsActive() || c.engine.TakeoverError() != nil {
@@ -78,7 +78,7 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 // or might fail on, and it omits their unaffected partitions. The given cluster must have been
 // decoded from c.Snapshot().
 func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
-	return c.nextController(c.brokers.touched(now.View()), now)
+	return c.nextController(c.brokers.affectedPartitions(now.View()), now)
 }
 
 func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy, error) {
@@ -97,12 +97,12 @@ func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (
 	if err != nil {
 		return nil, err
 	}
-	c.connect(brokersOf(f, whole))
+	c.setBrokers(brokersOf(f, whole))
 	for i := 0; err == nil && i < len(steps); i++ {
 		if steps[i].Path == "" {
 			return nil, errors.New("nobody would do that")
 		}
-		err = c.do(&steps[i], &After{})
+		err = c.applyStep(&steps[i], &After{})
 	}
 	return c, err
 }

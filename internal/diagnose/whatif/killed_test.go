@@ -50,12 +50,12 @@ func Killed(t *testing.T, r *rand.Rand) *state.Snapshot {
 		if r.IntN(3) > 0 {
 			from := int32(r.IntN(4))
 			target, _ := json.Marshal(map[string][]int32{topic + "-0": {1 + from, 1 + (from+1)%4}, topic + "-1": {1 + (from+2)%4}})
-			if err := c.do(&model.Change{Do: "reassign", Partitions: target}, &After{}); err != nil {
+			if err := c.applyStep(&model.Change{Do: "reassign", Partitions: target}, &After{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if r.IntN(3) > 0 {
-			if err := c.do(&model.Change{Do: "create", Path: model.DeleteTopicPath(topic)}, &After{}); err != nil {
+			if err := c.applyStep(&model.Change{Do: "create", Path: model.DeleteTopicPath(topic)}, &After{}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -88,10 +88,10 @@ func (c *Copy) noteForgottenDeletions(controllerEpoch int32) {
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(b.risks().HalfDeleted())) {
-		topic := cmp.Or(c.engine.View().Topic(name), b.past.View().Topic(name)) // the copy may omit it
+		topic := cmp.Or(c.engine.View().Topic(name), b.original.View().Topic(name)) // the copy may omit it
 		for n, p := range topic.Partitions() {
 			if !p.IsOnline() && len(p.ISR()) == 1 {
-				b.notePossibleLoss(model.TP(name, n), p.ISR()[0], controllerEpoch)
+				b.recordPossibleLoss(model.TP(name, n), p.ISR()[0], controllerEpoch)
 			}
 		}
 	}
@@ -116,10 +116,10 @@ func (c *Copy) allowsUnclean(topic string) bool {
 		if data, _, code := c.store.Get(path); code == model.CodeOK {
 			return data
 		}
-		z, _ := c.brokers.past.Znode(path)
+		z, _ := c.brokers.original.Znode(path)
 		return z.Data
 	}
-	return c.brokers.past.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
+	return c.brokers.original.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
 }
 
 // electOmitted simulates elections for the omitted partitions that match the filter and records any data
@@ -137,9 +137,9 @@ func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bo
 		if !elected || !which(o.TopicPartition, o.was) || b.maySkipElection(o.TopicPartition, leader, epoch) {
 			return false
 		}
-		b.notePossibleLoss(o.TopicPartition, leader, epoch)
-		p := b.partition(o.TopicPartition)
-		if loss, lost := p.lossBy(p.on(leader)); lost {
+		b.recordPossibleLoss(o.TopicPartition, leader, epoch)
+		p := b.replicasOf(o.TopicPartition)
+		if loss, lost := p.lossIfLedBy(p.findOrAdd(leader)); lost {
 			loss.TopicPartition = o.TopicPartition
 			b.losses = append(b.losses, loss)
 		}
@@ -151,7 +151,7 @@ func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bo
 // previous leader, if it has come back. Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
 func (c *Copy) nextLeader(o omittedPartition, unclean func(topic string) bool) (leader int32, elected bool) {
 	online := func(id int32) bool {
-		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.past.View().OnOfflineDir(id, o.TopicPartition))
+		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.original.View().OnOfflineDir(id, o.TopicPartition))
 	}
 	if online(o.was.Leader()) { // if it comes back before it was replaced, it leads again without an election
 		return o.was.Leader(), !o.was.IsOnline()

@@ -33,7 +33,7 @@ func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy
 		}
 	}
 	readable := c.store.Znodes()
-	for _, path := range c.refused {
+	for _, path := range c.unreadable {
 		readable.Edit(path).Code = model.CodeOK
 	}
 	a, err := shadow.Adopt(readable, cfg, steps)
@@ -43,10 +43,10 @@ func adopt(f *state.Snapshot, whole *state.Cluster, steps *progress.Task) (*Copy
 	c.engine = a.Engine
 	c.engine.CoalesceWrites()
 	c.world.Adopt(a.Watches, a.Gen)
-	c.connect(brokersOf(f, whole))
+	c.setBrokers(brokersOf(f, whole))
 	c.membership = membershipOf(c.engine.View())
 	for r := range c.outOfSync() {
-		c.brokers.behind[r] = true
+		c.brokers.stuckOutOfSync[r] = true
 	}
 	for _, s := range a.Unanswered {
 		if endsMove(s.Request, whole.View()) {
@@ -68,17 +68,17 @@ func endsMove(request model.ControlRequest, v *model.View) bool {
 	return ok && !slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return v.IsQueued(e.Topic) })
 }
 
-// connect makes the simulated brokers b respond to the controller's requests.
-func (c *Copy) connect(b *brokers) { c.brokers, c.world.Respond = b, b.respond }
+// setBrokers makes the simulated brokers b respond to the controller's requests.
+func (c *Copy) setBrokers(b *brokers) { c.brokers, c.world.Respond = b, b.respond }
 
 // Fork returns an independent Copy in the same state as c. It is very cheap. Call it only while c
 // is idle, such as after Adopt, Change or another Fork.
 func (c *Copy) Fork() *Copy {
 	f := *c
-	f.world, f.engine, f.drawn = c.world.Fork(), c.engine.Fork(), maps.Clone(c.drawn)
+	f.world, f.engine, f.generatedIDs = c.world.Fork(), c.engine.Fork(), maps.Clone(c.generatedIDs)
 	f.store = f.world.Store
 	if c.brokers != nil {
-		f.connect(c.brokers.fork())
+		f.setBrokers(c.brokers.fork())
 	}
 	return &f
 }
@@ -88,7 +88,7 @@ func (c *Copy) Fork() *Copy {
 func (c *Copy) Change(steps ...model.Change) error {
 	for i := range steps {
 		s := &steps[i]
-		if err := c.do(s, &After{}); err != nil {
+		if err := c.applyStep(s, &After{}); err != nil {
 			return fmt.Errorf("step %s: %w", s.Do, err)
 		}
 		if model.ParsePath(s.Path).Kind == model.ConfigEntityZnode && i < len(steps)-1 {
@@ -104,9 +104,9 @@ func (c *Copy) Change(steps ...model.Change) error {
 // Write applies ops as if an external client had written them to ZooKeeper, then runs the
 // simulation until it is idle. Paths must not include the chroot.
 func (c *Copy) Write(ops []model.Op) error {
-	c.brokers.isRequested = true
+	c.brokers.operatorActed = true
 	for i := range ops {
-		if err := c.apply(server.OpOf(&ops[i])); err != nil {
+		if err := c.applyOp(server.OpOf(&ops[i])); err != nil {
 			return err
 		}
 	}
@@ -117,7 +117,7 @@ func (c *Copy) Write(ops []model.Op) error {
 func Written(f *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
 	c, _, err := load(f, true)
 	for i := 0; err == nil && i < len(ops); i++ {
-		err = c.apply(server.OpOf(&ops[i]))
+		err = c.applyOp(server.OpOf(&ops[i]))
 	}
 	if err != nil {
 		return nil, err
@@ -130,9 +130,9 @@ func Written(f *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
 func (c *Copy) Ask(r model.Request) (model.Response, error) {
 	switch r.(type) {
 	case *model.ElectLeaders, *model.OperatorElects:
-		c.brokers.isRequested = true
+		c.brokers.operatorActed = true
 	}
-	response, err := c.ask(r)
+	response, err := c.sendRequest(r)
 	if err == nil {
 		err = c.runUntilIdle()
 	}
@@ -142,7 +142,7 @@ func (c *Copy) Ask(r model.Request) (model.Response, error) {
 // runUntilIdle runs the simulation until the controller is idle and no more replicas can catch up.
 func (c *Copy) runUntilIdle() error {
 	for tried := map[model.Replica]bool{}; ; {
-		if err := c.run(); err != nil {
+		if err := c.runController(); err != nil {
 			return err
 		}
 		c.updateOmitted()
@@ -188,7 +188,7 @@ func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 			continue
 		}
 		tried[r] = true
-		if was := c.brokers.past.View().Partition(r.TopicPartition); was != nil && was.IsObserver(r.Broker) {
+		if was := c.brokers.original.View().Partition(r.TopicPartition); was != nil && was.IsObserver(r.Broker) {
 			continue // it copies, and stays out of the ISR
 		}
 		l := p.Leadership
@@ -201,8 +201,8 @@ func (c *Copy) catchUp(tried map[model.Replica]bool) bool {
 			LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch})
 	}
 	for _, leader := range slices.Sorted(maps.Keys(joined)) {
-		c.asked++
-		c.world.Push(&model.Asked{ID: c.asked, From: "a leader", Request: &model.AlterPartition{Version: 1, BrokerID: leader, BrokerEpoch: c.brokerEpoch(leader), Partitions: joined[leader]}})
+		c.lastRequestID++
+		c.world.Push(&model.Asked{ID: c.lastRequestID, From: "a leader", Request: &model.AlterPartition{Version: 1, BrokerID: leader, BrokerEpoch: c.brokerEpoch(leader), Partitions: joined[leader]}})
 	}
 	return len(joined) > 0
 }

@@ -55,7 +55,7 @@ func TestNowIsWhatTheTreeShows(t *testing.T) {
 				}
 			}
 		}
-		if z := c.differences(); len(z.Created)+len(z.Deleted)+len(z.Changed) > 0 {
+		if z := c.changedZnodes(); len(z.Created)+len(z.Deleted)+len(z.Changed) > 0 {
 			t.Errorf("%s: changed %+v", filepath.Base(file), z)
 		}
 		c.Close()

@@ -8,13 +8,13 @@ import (
 	"kstate/model"
 )
 
-// A share says whether a log holds all, some or none of a partition's acknowledged records.
-type share uint8
+// A recordShare says whether a log holds all, some or none of a partition's acknowledged records.
+type recordShare uint8
 
 const (
-	nothing share = iota
-	some
-	all
+	noRecords recordShare = iota
+	someRecords
+	allRecords
 )
 
 const (
@@ -31,38 +31,38 @@ type replica struct {
 	broker int32
 
 	// In memory, so a restart forgets them.
-	epoch   int32
-	leader  int32
-	stalled bool // it counts as in sync, and does not fetch
+	leaderEpoch int32
+	leader      int32
+	stalled     bool // it counts as in sync, and does not fetch
 
 	// On disk.
 	topicID  model.Uuid // zero without a log, and before Kafka 2.8
 	logEpoch int32      // the leader epoch of its last record, if that may be above the controller's
-	has      share
-	end      int64 // the real offset, or state.Unknown
+	holds    recordShare
+	logEnd   int64 // the real offset, or state.Unknown
 	wiped    bool  // it had all records on a disk that is lost
 }
 
 func emptyReplica(broker int32) replica {
-	return replica{broker: broker, epoch: noEpoch, leader: model.NoLeader}
+	return replica{broker: broker, leaderEpoch: noEpoch, leader: model.NoLeader}
 }
 
-func (r *replica) restart() { r.epoch, r.leader, r.stalled = noEpoch, model.NoLeader, false }
+func (r *replica) restart() { r.leaderEpoch, r.leader, r.stalled = noEpoch, model.NoLeader, false }
 
 func (r *replica) wipe() {
-	wiped := r.wiped || r.has == all
+	wiped := r.wiped || r.holds == allRecords
 	*r = emptyReplica(r.broker)
 	r.wiped = wiped
 }
 
-// check returns the error code with which the replica's broker would respond to a LeaderAndIsr
+// checkLeaderAndIsr returns the error code with which the replica's broker would respond to a LeaderAndIsr
 // request that has the given topic ID and leader epoch.
 // Kafka: ReplicaManager.becomeLeaderOrFollower.
-func (r *replica) check(topicID model.Uuid, epoch int32) model.KafkaError {
+func (r *replica) checkLeaderAndIsr(topicID model.Uuid, epoch int32) model.KafkaError {
 	switch {
 	case !r.topicID.IsZero() && !topicID.IsZero() && r.topicID != topicID:
 		return model.ErrInconsistentTopicID
-	case epoch < r.epoch:
+	case epoch < r.leaderEpoch:
 		return model.ErrStaleControllerEpoch
 	}
 	return model.ErrNone
@@ -70,35 +70,35 @@ func (r *replica) check(topicID model.Uuid, epoch int32) model.KafkaError {
 
 // stranded reports whether a follower is unable to fetch because its log has a higher epoch than
 // the current leader epoch. Kafka: Partition.readRecords.
-func (r *replica) stranded() bool { return r.leader != model.NoLeader && r.logEpoch > r.epoch }
+func (r *replica) stranded() bool { return r.leader != model.NoLeader && r.logEpoch > r.leaderEpoch }
 
 // ahead returns how far r's log end offset is ahead of the other replica's. It returns 0 if either
 // offset is unknown.
 func (r *replica) ahead(other *replica) int64 {
-	if r.end == state.Unknown || other.end == state.Unknown {
+	if r.logEnd == state.Unknown || other.logEnd == state.Unknown {
 		return 0
 	}
-	return r.end - other.end
+	return r.logEnd - other.logEnd
 }
 
 // longer reports whether r's log is known to contain records that the other replica lacks.
 func (r *replica) longer(other *replica) bool {
-	if r.end == state.Unknown || other.end == state.Unknown {
-		return r.has > other.has
+	if r.logEnd == state.Unknown || other.logEnd == state.Unknown {
+		return r.holds > other.holds
 	}
-	return r.end > other.end
+	return r.logEnd > other.logEnd
 }
 
-// A partition holds the simulated state of all replicas of one partition.
-type partition struct {
-	replicas []replica
-	written  bool              // it has had a leader, and so records
-	diverged state.Divergences // until it has a leader again
+// A replicaSet holds the simulated state of all replicas of one partition.
+type replicaSet struct {
+	replicas   []replica
+	hasRecords bool              // it has had a leader, and so records
+	diverged   state.Divergences // until it has a leader again
 }
 
-// on returns the replica on broker, adding an empty one if necessary. The pointer is valid only
+// findOrAdd returns the replica on broker, adding an empty one if necessary. The pointer is valid only
 // until the next call.
-func (p *partition) on(broker int32) *replica {
+func (p *replicaSet) findOrAdd(broker int32) *replica {
 	i := slices.IndexFunc(p.replicas, func(r replica) bool { return r.broker == broker })
 	if i < 0 {
 		i, p.replicas = len(p.replicas), append(p.replicas, emptyReplica(broker))
@@ -107,12 +107,12 @@ func (p *partition) on(broker int32) *replica {
 }
 
 // initialReplicas infers the initial state of tp's replicas from the znodes and the brokers' responses.
-func initialReplicas(s *state.Cluster, tp model.TopicPartition) (out partition) {
+func initialReplicas(s *state.Cluster, tp model.TopicPartition) (out replicaSet) {
 	p, leftover := s.View().Partition(tp), s.Leftover(tp)
 	if p == nil || p.Assignment == nil || p.Leadership == nil && leftover == state.NoLeftover {
 		return out
 	}
-	out.written = leftover != state.EarlierTopic
+	out.hasRecords = leftover != state.EarlierTopic
 	out.diverged = s.Divergences(tp)
 	out.replicas = make([]replica, 0, len(p.Assignment.Replicas))
 	isr, erased := p.ISR(), false
@@ -120,22 +120,22 @@ func initialReplicas(s *state.Cluster, tp model.TopicPartition) (out partition) 
 		isr, erased = state.KeptISR(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, s.View().Live())
 	}
 	for _, id := range append(slices.Clip(p.Assignment.Replicas), model.Without(isr, p.Assignment.Replicas)...) {
-		r := out.on(id)
-		r.topicID, r.has, r.end = s.View().Topic(tp.Topic).ID, some, state.Unknown
+		r := out.findOrAdd(id)
+		r.topicID, r.holds, r.logEnd = s.View().Topic(tp.Topic).ID, someRecords, state.Unknown
 		log, found := s.BrokerAnswers().Log(id, tp)
 		if found {
-			r.end = log.End
+			r.logEnd = log.End
 		}
 		switch {
 		case slices.Contains(isr, id), p.IsOnline() && id == p.Leader():
-			r.has, r.stalled = all, s.ReplicaMayLead(tp, id).Defect == state.NotFetching
+			r.holds, r.stalled = allRecords, s.ReplicaMayLead(tp, id).Defect == state.NotFetching
 		case !found && s.BrokerAnswers().Knows(id, state.AboutLogs), erased && s.View().IsLive(id):
 			*r = emptyReplica(id)
 			continue
 		case leftover == state.EarlierTopic:
-			r.topicID, r.has, r.end = earlierID, nothing, 0
+			r.topicID, r.holds, r.logEnd = earlierID, noRecords, 0
 		case leftover == state.LostState:
-			r.has = all // nobody knows who was in sync, and the remedies say so
+			r.holds = allRecords // nobody knows who was in sync, and the remedies say so
 		}
 		if p.Leadership == nil {
 			r.logEpoch = highEpoch
@@ -146,9 +146,9 @@ func initialReplicas(s *state.Cluster, tp model.TopicPartition) (out partition) 
 		switch {
 		case !s.View().IsLiveOrShuttingDown(id):
 		case p.Leadership != nil:
-			r.epoch, r.leader = p.Leadership.LeaderEpoch, p.Leadership.Leader
+			r.leaderEpoch, r.leader = p.Leadership.LeaderEpoch, p.Leadership.Leader
 		default:
-			r.epoch = r.logEpoch
+			r.leaderEpoch = r.logEpoch
 		}
 	}
 	return out
@@ -187,24 +187,24 @@ func QuerySettles(losses []Loss, s *state.Cluster) bool {
 	return !s.BrokerAnswers().Asked() && slices.ContainsFunc(losses, dependsOnLiveBrokers)
 }
 
-// lossBy returns the data loss that would occur if the given replica became the leader and the
+// lossIfLedBy returns the data loss that would occur if the given replica became the leader and the
 // others truncated their logs to match. Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
-func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
-	if !p.written || leader.has == all && !leader.stalled {
+func (p *replicaSet) lossIfLedBy(leader *replica) (loss Loss, lost bool) {
+	if !p.hasRecords || leader.holds == allRecords && !leader.stalled {
 		return loss, false
 	}
-	loss = Loss{All: leader.has == nothing}
+	loss = Loss{All: leader.holds == noRecords}
 	var maybe []int32
 	for i := range p.replicas {
 		r := &p.replicas[i]
 		switch from, diverged := p.diverged.Between(r.broker, leader.broker); {
-		case diverged && r.has != nothing:
+		case diverged && r.holds != noRecords:
 			loss.On = append(loss.On, r.broker)
-			loss.AtLeast = max(loss.AtLeast, r.end-from)
+			loss.AtLeast = max(loss.AtLeast, r.logEnd-from)
 		case r.wiped || r.longer(leader):
 			loss.On = append(loss.On, r.broker)
 			loss.AtLeast = max(loss.AtLeast, r.ahead(leader))
-		case r != leader && r.has != nothing && (r.end == state.Unknown || leader.end == state.Unknown):
+		case r != leader && r.holds != noRecords && (r.logEnd == state.Unknown || leader.logEnd == state.Unknown):
 			maybe = append(maybe, r.broker)
 		}
 	}
@@ -215,19 +215,19 @@ func (p *partition) lossBy(leader *replica) (loss Loss, lost bool) {
 	return loss, loss.All || loss.On != nil || leader.stalled
 }
 
-// ledBy updates p for a new leader, whose log becomes authoritative. Producers are assumed to keep
+// setLeader updates p for a new leader, whose log becomes authoritative. Producers are assumed to keep
 // writing, so replicas outside isr fall behind.
-func (p *partition) ledBy(leader *replica, isr []int32) {
-	p.written, leader.logEpoch, leader.stalled = true, leader.epoch, false
+func (p *replicaSet) setLeader(leader *replica, isr []int32) {
+	p.hasRecords, leader.logEpoch, leader.stalled = true, leader.leaderEpoch, false
 	p.diverged = nil
 	for i := range p.replicas {
 		r := &p.replicas[i]
 		r.wiped = false
 		switch {
 		case r == leader || slices.Contains(isr, r.broker):
-			r.has, r.end = all, state.Unknown
-		case r.has != nothing:
-			r.has, r.end = some, state.Unknown
+			r.holds, r.logEnd = allRecords, state.Unknown
+		case r.holds != noRecords:
+			r.holds, r.logEnd = someRecords, state.Unknown
 		}
 	}
 }

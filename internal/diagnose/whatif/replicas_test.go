@@ -10,9 +10,9 @@ import (
 )
 
 func TestWhatANewLeaderLoses(t *testing.T) {
-	log := func(has share, end int64) replica { return replica{has: has, end: end} }
-	stalled := replica{has: all, end: 5, stalled: true}
-	wipedTwice := log(all, 9)
+	log := func(has recordShare, end int64) replica { return replica{holds: has, logEnd: end} }
+	stalled := replica{holds: allRecords, logEnd: 5, stalled: true}
+	wipedTwice := log(allRecords, 9)
 	wipedTwice.wipe()
 	wipedTwice.wipe()
 	onOther := &Loss{On: []int32{2}}
@@ -21,22 +21,22 @@ func TestWhatANewLeaderLoses(t *testing.T) {
 		diverged      state.Divergences
 		want          *Loss
 	}{
-		"it is in sync":              {leader: log(all, 5), other: log(all, 9)},
-		"it has the longer log":      {leader: log(some, 9), other: log(some, 5)},
-		"it has the shorter log":     {leader: log(some, 5), other: log(some, 9), want: &Loss{On: []int32{2}, AtLeast: 4}},
-		"its end is not known":       {leader: log(some, state.Unknown), other: log(some, 9), want: onOther},
-		"the other end is not known": {leader: log(some, 5), other: log(some, state.Unknown), want: onOther},
-		"the other log is empty":     {leader: log(some, state.Unknown), other: log(nothing, 0)},
-		"both logs are empty":        {leader: log(nothing, 0), other: log(nothing, 0), want: &Loss{All: true}},
-		"the other disk is lost":     {leader: log(some, 5), other: wipedTwice, want: onOther},
-		"it is in sync, but stalled": {leader: stalled, other: log(all, 5), want: &Loss{}},
-		"it is longer, but has diverged": {leader: log(some, 9), other: log(some, 5),
+		"it is in sync":              {leader: log(allRecords, 5), other: log(allRecords, 9)},
+		"it has the longer log":      {leader: log(someRecords, 9), other: log(someRecords, 5)},
+		"it has the shorter log":     {leader: log(someRecords, 5), other: log(someRecords, 9), want: &Loss{On: []int32{2}, AtLeast: 4}},
+		"its end is not known":       {leader: log(someRecords, state.Unknown), other: log(someRecords, 9), want: onOther},
+		"the other end is not known": {leader: log(someRecords, 5), other: log(someRecords, state.Unknown), want: onOther},
+		"the other log is empty":     {leader: log(someRecords, state.Unknown), other: log(noRecords, 0)},
+		"both logs are empty":        {leader: log(noRecords, 0), other: log(noRecords, 0), want: &Loss{All: true}},
+		"the other disk is lost":     {leader: log(someRecords, 5), other: wipedTwice, want: onOther},
+		"it is in sync, but stalled": {leader: stalled, other: log(allRecords, 5), want: &Loss{}},
+		"it is longer, but has diverged": {leader: log(someRecords, 9), other: log(someRecords, 5),
 			diverged: state.Divergences{{Newer: 2, Older: 1, Offset: 3}}, want: &Loss{On: []int32{2}, AtLeast: 2}},
 	} {
 		c.leader.broker = 1
 		c.other.broker = 2
-		p := partition{replicas: []replica{c.leader, c.other}, written: true, diverged: c.diverged}
-		if loss, lost := p.lossBy(p.on(1)); lost != (c.want != nil) || lost && !reflect.DeepEqual(&loss, c.want) {
+		p := replicaSet{replicas: []replica{c.leader, c.other}, hasRecords: true, diverged: c.diverged}
+		if loss, lost := p.lossIfLedBy(p.findOrAdd(1)); lost != (c.want != nil) || lost && !reflect.DeepEqual(&loss, c.want) {
 			t.Errorf("%s: lost: %t, %+v, want %+v", name, lost, loss, c.want)
 		}
 	}
@@ -45,16 +45,16 @@ func TestWhatANewLeaderLoses(t *testing.T) {
 func TestWhatTheReplicasHaveAtFirst(t *testing.T) {
 	for name, c := range map[string]struct {
 		snap *state.Snapshot
-		want []share // on the brokers 3, 1 and 2
+		want []recordShare // on the brokers 3, 1 and 2
 	}{
-		"two are out of sync":  {ledBy(model.NoLeader, "3"), []share{all, some, some}},
-		"one reports no log":   {answered(ledBy(model.NoLeader, "3"), func(b *state.BrokerAnswer) { b.Logs = nil }), []share{all, some, nothing}},
-		"a deletion has begun": {withZnode(ledBy(model.NoLeader, "3"), model.DeleteTopicPath("t"), ""), []share{all, nothing, nothing}},
-		"the state is lost":    {lostState(), []share{all, all, all}},
+		"two are out of sync":  {ledBy(model.NoLeader, "3"), []recordShare{allRecords, someRecords, someRecords}},
+		"one reports no log":   {answered(ledBy(model.NoLeader, "3"), func(b *state.BrokerAnswer) { b.Logs = nil }), []recordShare{allRecords, someRecords, noRecords}},
+		"a deletion has begun": {withZnode(ledBy(model.NoLeader, "3"), model.DeleteTopicPath("t"), ""), []recordShare{allRecords, noRecords, noRecords}},
+		"the state is lost":    {lostState(), []recordShare{allRecords, allRecords, allRecords}},
 	} {
-		var have []share
+		var have []recordShare
 		for _, r := range initialReplicas(state.ClusterOf(c.snap), onlyPartition).replicas {
-			have = append(have, r.has)
+			have = append(have, r.holds)
 		}
 		if !slices.Equal(have, c.want) {
 			t.Errorf("%s: %v, want %v", name, have, c.want)
@@ -65,17 +65,17 @@ func TestWhatTheReplicasHaveAtFirst(t *testing.T) {
 func TestWhenAFollowerCatchesUp(t *testing.T) {
 	follower := model.Replica{TopicPartition: onlyPartition, Broker: 2}
 	for name, c := range map[string]struct {
-		change func(*brokers, *partition)
+		change func(*brokers, *replicaSet)
 		want   bool
 	}{
-		"nothing is in the way":             {func(*brokers, *partition) {}, true},
-		"the leader does not lead":          {func(_ *brokers, p *partition) { p.on(1).restart() }, false},
-		"it does not know the leader":       {func(_ *brokers, p *partition) { p.on(2).restart() }, false},
-		"its log has a later epoch":         {func(_ *brokers, p *partition) { p.on(2).logEpoch = highEpoch }, false},
-		"it is behind for an unknown cause": {func(b *brokers, _ *partition) { b.behind[follower] = true }, false},
+		"nothing is in the way":             {func(*brokers, *replicaSet) {}, true},
+		"the leader does not lead":          {func(_ *brokers, p *replicaSet) { p.findOrAdd(1).restart() }, false},
+		"it does not know the leader":       {func(_ *brokers, p *replicaSet) { p.findOrAdd(2).restart() }, false},
+		"its log has a later epoch":         {func(_ *brokers, p *replicaSet) { p.findOrAdd(2).logEpoch = highEpoch }, false},
+		"it is behind for an unknown cause": {func(b *brokers, _ *replicaSet) { b.stuckOutOfSync[follower] = true }, false},
 	} {
 		b := newBrokers(state.ClusterOf(ledBy(1, "1")))
-		p := b.partition(onlyPartition)
+		p := b.replicasOf(onlyPartition)
 		c.change(b, &p)
 		b.changed[onlyPartition] = p
 		if got := b.fetch(follower, 1); got != c.want {

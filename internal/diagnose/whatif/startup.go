@@ -81,12 +81,12 @@ func (l *bisector) try(n int) (why, err error) {
 		return nil, err
 	}
 	defer c.Close()
-	c.steps = l.steps
+	c.stepCounter = l.steps
 	t, err := c.Start()
 	if err != nil || t.Starts {
 		return nil, err
 	}
-	return cmp.Or(c.engine.TakeoverError(), c.failed), nil
+	return cmp.Or(c.engine.TakeoverError(), c.firstEventErr), nil
 }
 
 // blame returns the path of the znode that makes the takeover fail with the given error. It returns

@@ -47,10 +47,10 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 // TakeOver first.
 func (c *Copy) Do(s model.Change) (*After, error) {
 	a := &After{}
-	if err := c.do(&s, a); err != nil {
+	if err := c.applyStep(&s, a); err != nil {
 		return nil, fmt.Errorf("step %s: %w", s.Do, err)
 	}
-	if err := c.run(); err != nil {
+	if err := c.runController(); err != nil {
 		return nil, err
 	}
 	a.Active, a.Requests = c.engine.IsActive(), c.requests()
@@ -60,17 +60,17 @@ func (c *Copy) Do(s model.Change) (*After, error) {
 	return a, nil
 }
 
-func (c *Copy) do(s *model.Change, a *After) error {
+func (c *Copy) applyStep(s *model.Change, a *After) error {
 	switch s.Do {
 	case "stop_replica_response", "leader_and_isr_response":
 		return c.respond(s)
 	case "broker_down":
-		return c.apply(server.Delete(c.path(model.BrokerIDPath(s.Broker)), server.AnyVersion))
+		return c.applyOp(server.Delete(c.stripChroot(model.BrokerIDPath(s.Broker)), server.AnyVersion))
 	case "broker_up":
-		c.brokers.change(s)
+		c.brokers.applyStep(s)
 		return c.startBroker(s.Broker)
 	case "catch_up", "lose_disk", "remove_logs":
-		c.brokers.change(s)
+		c.brokers.applyStep(s)
 		return nil
 	case "elect":
 		return c.elect(s)
@@ -79,11 +79,11 @@ func (c *Copy) do(s *model.Change, a *After) error {
 	case "balance":
 		return c.balance()
 	case "create":
-		return c.apply(server.Create(c.path(s.Path), s.Content(), server.Persistent))
+		return c.applyOp(server.Create(c.stripChroot(s.Path), s.Content(), server.Persistent))
 	case "set":
-		return c.apply(server.Set(c.path(s.Path), s.Content(), server.AnyVersion))
+		return c.applyOp(server.Set(c.stripChroot(s.Path), s.Content(), server.AnyVersion))
 	case "delete":
-		return c.deleteTree(c.path(s.Path))
+		return c.deleteTree(c.stripChroot(s.Path))
 	case "alter_partition":
 		return c.alterPartition(s, a)
 	case "reassign":
@@ -105,7 +105,7 @@ func (c *Copy) deleteTree(path string) error {
 			return err
 		}
 	}
-	return c.apply(server.Delete(path, server.AnyVersion))
+	return c.applyOp(server.Delete(path, server.AnyVersion))
 }
 
 // respond queues the broker response that s describes as an input for the controller.
@@ -139,8 +139,8 @@ func (c *Copy) respond(s *model.Change) error {
 func (c *Copy) startBroker(id int32) error {
 	listener := c.origin.Config.Listener()
 	b := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: "PLAINTEXT", Host: fmt.Sprintf("broker-%d.invalid", id), Port: 9092}}}
-	path := c.path(model.BrokerIDPath(id))
-	return c.apply(server.Create(path, model.EncodeBroker(b, 5, -1, 1), server.Ephemeral))
+	path := c.stripChroot(model.BrokerIDPath(id))
+	return c.applyOp(server.Create(path, model.EncodeBroker(b, 5, -1, 1), server.Ephemeral))
 }
 
 func (c *Copy) elect(s *model.Change) error {
@@ -161,7 +161,7 @@ func (c *Copy) elect(s *model.Change) error {
 	if s.Strategy == model.OfflineUncleanStrategy.String() {
 		ask.Type = model.UncleanElection
 	}
-	_, err := c.ask(ask)
+	_, err := c.sendRequest(ask)
 	return err
 }
 
@@ -173,12 +173,12 @@ func (c *Copy) electAllPreferred() error {
 	var list []model.TopicPartition
 	for i := range needed {
 		tp := needed[i].TopicPartition
-		unfit := c.brokers != nil && c.brokers.past.ReplicaMayLead(tp, v.Assignment(tp).Replicas[0]).Objection() != ""
+		unfit := c.brokers != nil && c.brokers.original.ReplicaMayLead(tp, v.Assignment(tp).Replicas[0]).Objection() != ""
 		if !unfit && !v.IsQueued(tp.Topic) && !leaders.IsMoving(v.Partition(tp)) {
 			list = append(list, tp)
 		}
 	}
-	return c.apply(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list), server.Persistent))
+	return c.applyOp(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list), server.Persistent))
 }
 
 // balance simulates "kstate elect balance" for the topics in c. It uses the largest possible
@@ -187,15 +187,15 @@ func (c *Copy) balance() error {
 	now := func() leaders.Cluster { return leaders.OfEngine(c.engine.View()) }
 	cluster := now()
 	if c.brokers != nil {
-		cluster.Asked, cluster.Release = c.brokers.past, c.brokers.past.Release()
+		cluster.Asked, cluster.Release = c.brokers.original, c.brokers.original.Release()
 	}
 	plan := leaders.Plan(cluster, model.MoveLeaders{Goal: model.BalanceLeaders})
 	for r := leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, len(plan.Changes))); r.Batch() != nil; r.EndBatch(now().View) {
-		if _, err := c.ask(leaders.ReorderRequest(r.ToReorder(now()))); err != nil {
+		if _, err := c.sendRequest(leaders.ReorderRequest(r.ToReorder(now()))); err != nil {
 			return err
 		}
 		if list := r.ToElect(now().View, model.PreferredStrategy); len(list) > 0 {
-			if _, err := c.ask(&model.ElectLeaders{Type: model.PreferredElection, Partitions: list}); err != nil {
+			if _, err := c.sendRequest(&model.ElectLeaders{Type: model.PreferredElection, Partitions: list}); err != nil {
 				return err
 			}
 		}
@@ -232,7 +232,7 @@ func (c *Copy) alterPartition(s *model.Change, a *After) error {
 		entry.TopicID = t.ID // version 3 of the request has only the id, not the name
 	}
 	ask.Partitions = []model.AlterPartitionEntry{entry}
-	answer, err := c.ask(ask)
+	answer, err := c.sendRequest(ask)
 	if answer, ok := answer.(*model.AlterPartitionResponse); ok {
 		a.AlterPartitionError = answer.Error.String()
 		if answer.Error == model.ErrNone && len(answer.Partitions) > 0 {
@@ -255,7 +255,7 @@ func (c *Copy) reassign(s *model.Change, a *After) error {
 		}
 		ask.Partitions = append(ask.Partitions, model.ReassignmentTarget{TopicPartition: tp, Target: targets[name], Cancel: targets[name] == nil})
 	}
-	answer, err := c.ask(ask)
+	answer, err := c.sendRequest(ask)
 	if answer, ok := answer.(*model.AlterPartitionReassignmentsResponse); ok {
 		a.ReassignResult = map[string]string{}
 		for _, p := range answer.Partitions {
@@ -269,7 +269,7 @@ func (c *Copy) reassign(s *model.Change, a *After) error {
 }
 
 func (c *Copy) shutDown(s *model.Change, a *After) error {
-	answer, err := c.ask(&model.ControlledShutdown{BrokerID: s.Broker, BrokerEpoch: c.brokerEpoch(s.Broker)})
+	answer, err := c.sendRequest(&model.ControlledShutdown{BrokerID: s.Broker, BrokerEpoch: c.brokerEpoch(s.Broker)})
 	if answer, ok := answer.(*model.ControlledShutdownResponse); ok {
 		if answer.Error != model.ErrNone {
 			a.Error = answer.Error.String()

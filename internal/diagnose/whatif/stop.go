@@ -14,8 +14,8 @@ type stopTrace struct {
 	held     []model.TopicPartition                  // still led by the broker after its controlled shutdown
 }
 
-// note records an election's verdict. It does nothing if t is nil.
-func (t *stopTrace) note(e *model.Elect) {
+// record records an election's verdict. It does nothing if t is nil.
+func (t *stopTrace) record(e *model.Elect) {
 	if t != nil && (e.Verdict.New != nil || t.verdicts[e.TopicPartition] == nil) {
 		t.verdicts[e.TopicPartition] = new(e.Verdict)
 	}

@@ -102,7 +102,7 @@ func (t *Takeover) notePossibleLosses(before *state.Cluster) {
 // any topic config was unreadable.
 func (t *Takeover) undecidedTopics(f *state.Snapshot) *state.Snapshot {
 	topics := map[string]bool{}
-	for _, path := range refusedBelow(f.Znodes.Find("/")) {
+	for _, path := range unreadableBelow(f.Znodes.Find("/")) {
 		if state.FactsAt(path)&state.TopicSettings != 0 {
 			return f
 		}
