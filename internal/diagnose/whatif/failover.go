@@ -93,7 +93,7 @@ func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy
 // Unattended applies the given steps to a Copy of f that has no controller, and returns the Copy.
 // Each step must be a znode change.
 func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
-	c, _, err := load(f, true)
+	c, _, err := load(f, controllerStays)
 	if err != nil {
 		return nil, err
 	}

@@ -284,3 +284,11 @@ func (c *Copy) shutDown(s *model.Change, a *After) error {
 	}
 	return err
 }
+
+// stripChroot strips the cluster's chroot from path, if present. Steps may give paths with or without it.
+func (c *Copy) stripChroot(path string) string {
+	if stripped, ok := model.StripChroot(c.origin.Chroot, path); ok {
+		return stripped
+	}
+	return path
+}
