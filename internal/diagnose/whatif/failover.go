@@ -2,107 +2,135 @@ package whatif
 
 import (
 	"cmp"
-	"errors"
+	"context"
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// Successor simulates the given steps and a controller failover on a Copy of f, which it returns.
-// The new controller takes over as soon as a step makes that possible, or else after the last step.
-// The snapshot f may hold just some of the cluster's topics.
-func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
-	return succeed(f, brokersOf(f, whole), steps)
+// maxNamed is how many partitions an assumption names.
+const maxNamed = 12
+
+// Failover simulates a new controller taking over the cluster in f and then applies the given
+// steps. If any configs are unknown, it repeats the simulation with their other possible values.
+// The result's Assumed field lists the assumptions that affect which leaders are elected.
+func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
+	t, err := takeOverAndDo(ctx, f, steps)
+	if err != nil || !t.Starts {
+		return t, err
+	}
+	now := state.Decode(ctx, f)
+	t.notePossibleLosses(now)
+
+	filter := PartitionFilter(Everything)
+	if len(steps) == 0 {
+		f, filter = t.undecidedTopics(f), InTopics(nil)
+		now = state.Decode(ctx, f)
+	}
+	if now.Health().Offline == 0 && len(steps) == 0 {
+		return t, nil // there is no election
+	}
+	if paths := now.Coverage().Paths(state.TopicSettings); paths != nil {
+		t.Assumed = append(t.Assumed, "nothing is set in "+model.FirstOf(paths, maxNamed, ", ")+", which could not be read")
+	}
+	for _, alt := range state.Alternatives(f, now) {
+		other, err := takeOverAndDo(ctx, withoutBystanders(filter, alt.Snapshot, alt.Cluster), steps)
+		if err != nil {
+			return nil, err
+		}
+		if names := otherLeaders(t.lastPartitions(), other.lastPartitions()); names != nil {
+			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election will "+
+				"lose records from %s", alt.Assumption, model.FirstOf(names, maxNamed, ", ")))
+		}
+	}
+	return t, nil
 }
 
-// NewTerm returns a Copy of f in which kstate's own controller has taken over again, as it does
-// after the operator discards a pending step. The controller first undoes the changes listed in w.
-// The snapshot f may hold just some of the cluster's topics.
-func NewTerm(f *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
-	return succeed(f, brokersOf(f, whole), nil, &model.StepDropped{Withdraw: w})
-}
-
-// succeed implements Successor and NewTerm. It queues the given inputs before the new controller
-// takes its first step.
-func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...model.Input) (*Copy, error) {
+func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
 	c, err := NewFailover(f)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot tell what a new controller would do: %w", err)
 	}
-	c.setBrokers(b)
-	n := beforeTakeover(steps)
-	if err = c.prepareAndTakeOver(steps[:n], inputs); err == nil {
-		err = c.Change(steps[n:]...)
+	defer c.Close()
+	defer c.CountSteps(ctx, TakingOver).End()
+	t, err := c.TakeOver()
+	if err != nil || !t.Starts {
+		return t, err
 	}
-	if err != nil {
-		c.Close()
-		return nil, err
-	}
-	return c, nil
-}
-
-// beforeTakeover returns the number of steps to apply before a new controller takes over. The
-// takeover follows the first step that changes /controller. Failing that, it follows the first step
-// that starts a broker, or else the last step.
-func beforeTakeover(steps []model.Change) int {
-	frees := slices.IndexFunc(steps, func(s model.Change) bool { return s.Path == model.ControllerPath })
-	starts := slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })
-	return cmp.Or(frees+1, starts+1, len(steps))
-}
-
-func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) error {
-	for i := range steps {
-		if _, code := c.store.Exists(model.ControllerPath); steps[i].Path == model.ControllerPath && code != model.CodeOK {
-			continue // this copy has left it out
+	for _, s := range steps {
+		after, err := c.Do(s)
+		if err != nil {
+			return nil, err
 		}
-		if err := c.applyStep(&steps[i], &After{}); err != nil {
-			return err
+		t.Steps = append(t.Steps, after)
+	}
+	return t, nil
+}
+
+// notePossibleLosses fills t.PossibleLosses. It checks each partition that was not online before the
+// takeover and gets a leader, either then or in a later step.
+func (t *Takeover) notePossibleLosses(before *state.Cluster) {
+	memories := []*Memory{t.Memory}
+	for _, after := range t.Steps {
+		if after.Memory != nil {
+			memories = append(memories, after.Memory)
 		}
 	}
-	c.world.Push(&model.Started{Session: c.world.Session})
-	for _, in := range inputs {
-		c.world.Push(in)
-	}
-	if err := c.runController(); err != nil {
-		return err
-	}
-	if !c.engine.IsActive() || c.engine.TakeoverError() != nil {
-		return errors.New("no controller starts")
-	}
-	return c.runUntilIdle()
-}
 
-// NextController simulates a controller failover in c and returns the result as a new Copy. The
-// brokers keep their state. The new Copy holds only the topics that a new controller would act on
-// or might fail on, and it omits their unaffected partitions. The given cluster must have been
-// decoded from c.Snapshot().
-func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
-	return c.nextController(c.brokers.affectedPartitions(now.View()), now)
-}
-
-func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy, error) {
-	topics := Unsettled(now)
-	for _, name := range Doubtful(now) {
-		topics[name] = true
-	}
-	unsettled := onlyTopics(c.Snapshot(), topics, c.brokers.omitted)
-	return copyFor(filter, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
-}
-
-// Unattended applies the given steps to a Copy of f that has no controller, and returns the Copy.
-// Each step must be a znode change.
-func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
-	c, _, err := load(f, controllerStays)
-	if err != nil {
-		return nil, err
-	}
-	c.setBrokers(brokersOf(f, whole))
-	for i := 0; err == nil && i < len(steps); i++ {
-		if steps[i].Path == "" {
-			return nil, errors.New("nobody would do that")
+	possibleLoss := PossibleLoss(before)
+	t.PossibleLosses = map[string]string{}
+	for _, memory := range memories {
+		for name, p := range memory.Partitions {
+			if p.Leader == nil || *p.Leader == model.NoLeader || t.PossibleLosses[name] != "" {
+				continue
+			}
+			tp, _ := model.ParseTopicPartition(name)
+			if was := before.View().Partition(tp); was == nil || was.IsOnline() {
+				continue
+			}
+			if reason := possibleLoss(tp, *p.Leader); reason != "" {
+				t.PossibleLosses[name] = reason
+			}
 		}
-		err = c.applyStep(&steps[i], &After{})
 	}
-	return c, err
+}
+
+// undecidedTopics returns f restricted to the topics whose outcome could change under a different
+// config. These are the topics with a partition that stayed offline in t. It returns all of f if
+// any topic config was unreadable.
+func (t *Takeover) undecidedTopics(f *state.Snapshot) *state.Snapshot {
+	topics := map[string]bool{}
+	for _, path := range unreadableBelow(f.Znodes.Find("/")) {
+		if state.FactsAt(path)&state.TopicSettings != 0 {
+			return f
+		}
+	}
+	for name, p := range t.Partitions {
+		if p.State == model.OfflinePartition.String() {
+			tp, _ := model.ParseTopicPartition(name)
+			topics[tp.Topic] = true
+		}
+	}
+	return f.OnlyTopics(func(topic string) bool { return topics[topic] })
+}
+
+// lastPartitions returns the partitions from the most recent controller state recorded in t.
+func (t *Takeover) lastPartitions() map[string]Partition {
+	last := cmp.Or(t.Memory, &Memory{})
+	for _, after := range t.Steps {
+		last = cmp.Or(after.Memory, last)
+	}
+	return last.Partitions
+}
+
+func otherLeaders(a, b map[string]Partition) (names []string) {
+	for name, p := range a {
+		if q := b[name]; p.Leader != nil && q.Leader != nil && *p.Leader != *q.Leader {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
