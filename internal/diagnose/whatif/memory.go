@@ -90,7 +90,7 @@ func (c *Copy) TakeOver() (*Takeover, error) {
 	if err != nil {
 		return nil, err
 	}
-	if out.Requests = c.requests(); out.Starts {
+	if out.Requests = c.takeRequests(); out.Starts {
 		out.Memory = c.memory()
 	}
 	return out, nil
@@ -121,8 +121,8 @@ func (c *Copy) Start() (*Takeover, error) {
 	return out, nil
 }
 
-// requests returns the requests that the controller has sent to brokers since the last call.
-func (c *Copy) requests() []Request {
+// takeRequests returns the requests that the controller has sent to brokers since the last call.
+func (c *Copy) takeRequests() []Request {
 	var out []Request
 	metadata := map[uint64][]string{} // by round: all brokers get the same
 	for _, s := range c.world.Sent {

@@ -2,30 +2,35 @@ package whatif
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 
-	"kstate/engine"
-	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/userfile"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
+// A step (model.Change) is something that happens to the cluster from outside the controller. Tree
+// files, which are saved clusters, list their steps as JSON:
+//
+//	{"steps": [
+//		{"do": "broker_down", "broker": 2},
+//		{"do": "elect", "partition": "orders-0", "strategy": "unclean"}
+//	]}
+
 // After describes the controller's state and responses after one simulated step.
 type After struct {
-	Active bool `json:"active"` // false: the controller has resigned
-	*Memory
+	Active  bool `json:"active"` // false if the controller has resigned
+	*Memory      // nil unless Active
+
+	// The controller's response, if the step was a request of that kind.
 	AlterPartitionError string            `json:"alter_partition_error,omitempty"`
-	ReassignResult      map[string]string `json:"reassign_result,omitempty"`
-	RemainingLeaders    *[]string         `json:"remaining_leaders,omitempty"`
-	Error               string            `json:"error,omitempty"` // of a controlled shutdown
-	Requests            []Request         `json:"requests,omitempty"`
+	ReassignResult      map[string]string `json:"reassign_result,omitempty"`   // error names, by partition
+	RemainingLeaders    *[]string         `json:"remaining_leaders,omitempty"` // after a controlled shutdown
+	Error               string            `json:"error,omitempty"`             // of a shutdown or reassignment
+
+	Requests []Request `json:"requests,omitempty"` // sent to the brokers, in order
 }
 
 // ReadSteps decodes the "steps" field of the JSON document in r and ignores all other fields.
@@ -33,8 +38,10 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 	var file struct {
 		Steps []model.Change `json:"steps"`
 	}
-	var text bytes.Buffer
-	switch err := userfile.NewJSONDecoder(io.TeeReader(r, &text)).Decode(&file); {
+	var text bytes.Buffer // what was read so far, to locate an error in
+
+	err := userfile.NewJSONDecoder(io.TeeReader(r, &text)).Decode(&file)
+	switch {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, errors.New("steps: the file is empty or cut off")
 	case err != nil:
@@ -45,244 +52,97 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 
 // Do applies one step, runs the controller until it is idle and returns the resulting state. Call
 // TakeOver first.
-func (c *Copy) Do(s model.Change) (*After, error) {
-	a := &After{}
-	if err := c.applyStep(&s, a); err != nil {
-		return nil, fmt.Errorf("step %s: %w", s.Do, err)
+func (c *Copy) Do(step model.Change) (*After, error) {
+	after := &After{}
+	if err := c.applyStep(&step, after); err != nil {
+		return nil, fmt.Errorf("step %s: %w", step.Do, err)
 	}
 	if err := c.runController(); err != nil {
 		return nil, err
 	}
-	a.Active, a.Requests = c.engine.IsActive(), c.requests()
-	if a.Active {
-		a.Memory = c.memory()
+
+	after.Active = c.engine.IsActive()
+	after.Requests = c.takeRequests()
+	if after.Active {
+		after.Memory = c.memory()
 	}
-	return a, nil
+	return after, nil
 }
 
-func (c *Copy) applyStep(s *model.Change, a *After) error {
-	switch s.Do {
-	case "stop_replica_response", "leader_and_isr_response":
-		return c.respond(s)
+// applyStep applies step to c. For some requests, it records the controller's response in after.
+// The caller must run the controller afterwards, because it may not have reacted yet.
+func (c *Copy) applyStep(step *model.Change, after *After) error {
+	switch step.Do {
+	// Something happens to a broker.
 	case "broker_down":
-		return c.applyOp(server.Delete(c.stripChroot(model.BrokerIDPath(s.Broker)), server.AnyVersion))
+		return c.applyOp(server.Delete(c.stripChroot(model.BrokerIDPath(step.Broker)), server.AnyVersion))
 	case "broker_up":
-		c.brokers.applyStep(s)
-		return c.startBroker(s.Broker)
+		c.brokers.applyStep(step)
+		return c.registerBroker(step.Broker)
 	case "catch_up", "lose_disk", "remove_logs":
-		c.brokers.applyStep(s)
+		c.brokers.applyStep(step)
 		return nil
+
+	// A broker contacts the controller.
+	case "stop_replica_response", "leader_and_isr_response":
+		return c.queueBrokerResponse(step)
+	case "alter_partition":
+		return c.alterPartition(step, after)
+	case "controlled_shutdown":
+		return c.controlledShutdown(step, after)
+
+	// A client writes to ZooKeeper.
+	case "create":
+		return c.applyOp(server.Create(c.stripChroot(step.Path), step.Content(), server.Persistent))
+	case "set":
+		return c.applyOp(server.Set(c.stripChroot(step.Path), step.Content(), server.AnyVersion))
+	case "delete":
+		return c.deleteTree(c.stripChroot(step.Path))
+
+	// An operator or a timer moves leaders or replicas.
 	case "elect":
-		return c.elect(s)
+		return c.electLeaders(step)
 	case "elect_all_preferred":
 		return c.electAllPreferred()
 	case "balance":
-		return c.balance()
-	case "create":
-		return c.applyOp(server.Create(c.stripChroot(s.Path), s.Content(), server.Persistent))
-	case "set":
-		return c.applyOp(server.Set(c.stripChroot(s.Path), s.Content(), server.AnyVersion))
-	case "delete":
-		return c.deleteTree(c.stripChroot(s.Path))
-	case "alter_partition":
-		return c.alterPartition(s, a)
+		return c.balanceLeaders()
 	case "reassign":
-		return c.reassign(s, a)
-	case "controlled_shutdown":
-		return c.shutDown(s, a)
+		return c.reassign(step, after)
 	case "auto_rebalance":
 		c.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		return nil
 	}
-	return fmt.Errorf("no such step")
+	return errors.New("no such step")
 }
 
 // deleteTree deletes a znode and everything below it.
 func (c *Copy) deleteTree(path string) error {
-	names, _, _ := c.store.Children(path)
-	for _, n := range names {
-		if err := c.deleteTree(path + "/" + n); err != nil {
+	children, _, _ := c.store.Children(path)
+	for _, name := range children {
+		if err := c.deleteTree(path + "/" + name); err != nil {
 			return err
 		}
 	}
 	return c.applyOp(server.Delete(path, server.AnyVersion))
 }
 
-// respond queues the broker response that s describes as an input for the controller.
-func (c *Copy) respond(s *model.Change) error {
-	var errors map[string]string
-	if err := json.Unmarshal(s.Partitions, &errors); err != nil {
-		return err
+// registerBroker creates the ephemeral znode of a starting broker, with a made-up address.
+func (c *Copy) registerBroker(id int32) error {
+	const (
+		formatVersion   = 5
+		noJMXPort       = -1
+		timestampMillis = 1
+	)
+	endpoint := model.Endpoint{
+		Listener: c.origin.Config.Listener(),
+		Protocol: "PLAINTEXT",
+		Host:     fmt.Sprintf("broker-%d.invalid", id),
+		Port:     9092,
 	}
-	answer := &model.Responded{Broker: s.Broker, Request: &model.LeaderAndIsrRequest{}}
-	stop := &model.StopReplicaRequest{Callback: true}
-	for _, name := range slices.Sorted(maps.Keys(errors)) {
-		tp, err := model.ParseTopicPartition(name)
-		if err != nil {
-			return err
-		}
-		code, err := model.ParseKafkaError(errors[name])
-		if err != nil {
-			return err
-		}
-		answer.Response.Partitions = append(answer.Response.Partitions, model.PartitionError{TopicPartition: tp, Error: code})
-		stop.Entries = append(stop.Entries, model.StopReplicaEntry{TopicPartition: tp, LeaderEpoch: model.EpochDuringDelete, Delete: true})
-	}
-	if s.Do == "stop_replica_response" {
-		slices.SortFunc(stop.Entries, func(a, b model.StopReplicaEntry) int { return a.Compare(b.TopicPartition) })
-		answer.Request = stop
-	}
-	c.world.Push(answer)
-	return nil
-}
+	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}
 
-func (c *Copy) startBroker(id int32) error {
-	listener := c.origin.Config.Listener()
-	b := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: "PLAINTEXT", Host: fmt.Sprintf("broker-%d.invalid", id), Port: 9092}}}
-	path := c.stripChroot(model.BrokerIDPath(id))
-	return c.applyOp(server.Create(path, model.EncodeBroker(b, 5, -1, 1), server.Ephemeral))
-}
-
-func (c *Copy) elect(s *model.Change) error {
-	names := []string{s.Partition}
-	if s.Partitions != nil {
-		if err := json.Unmarshal(s.Partitions, &names); err != nil {
-			return err
-		}
-	}
-	ask := &model.ElectLeaders{Type: model.PreferredElection}
-	for _, name := range names {
-		tp, err := model.ParseTopicPartition(name)
-		if err != nil {
-			return err
-		}
-		ask.Partitions = append(ask.Partitions, tp)
-	}
-	if s.Strategy == model.OfflineUncleanStrategy.String() {
-		ask.Type = model.UncleanElection
-	}
-	_, err := c.sendRequest(ask)
-	return err
-}
-
-// electAllPreferred requests preferred elections for the topics in c by writing the same znode as
-// "kstate elect run --strategy preferred --all".
-func (c *Copy) electAllPreferred() error {
-	v := c.engine.View()
-	needed, _ := state.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
-	var list []model.TopicPartition
-	for i := range needed {
-		tp := needed[i].TopicPartition
-		unfit := c.brokers != nil && c.brokers.original.ReplicaMayLead(tp, v.Assignment(tp).Replicas[0]).Objection() != ""
-		if !unfit && !v.IsQueued(tp.Topic) && !leaders.IsMoving(v.Partition(tp)) {
-			list = append(list, tp)
-		}
-	}
-	return c.applyOp(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list), server.Persistent))
-}
-
-// balance simulates "kstate elect balance" for the topics in c. It uses the largest possible
-// batches, because small ones serve only to limit the load on real brokers.
-func (c *Copy) balance() error {
-	now := func() leaders.Cluster { return leaders.OfEngine(c.engine.View()) }
-	cluster := now()
-	if c.brokers != nil {
-		cluster.Asked, cluster.Release = c.brokers.original, c.brokers.original.Release()
-	}
-	plan := leaders.Plan(cluster, model.MoveLeaders{Goal: model.BalanceLeaders})
-	for r := leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, len(plan.Changes))); r.Batch() != nil; r.EndBatch(now().View) {
-		if _, err := c.sendRequest(leaders.ReorderRequest(r.ToReorder(now()))); err != nil {
-			return err
-		}
-		if list := r.ToElect(now().View, model.PreferredStrategy); len(list) > 0 {
-			if _, err := c.sendRequest(&model.ElectLeaders{Type: model.PreferredElection, Partitions: list}); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// brokerEpoch returns the epoch that the controller has recorded for a broker, or -1 if it doesn't
-// know the broker.
-func (c *Copy) brokerEpoch(id int32) int64 {
-	if b := c.engine.View().Broker(id); b != nil {
-		return b.Epoch
-	}
-	return -1
-}
-
-// alterPartition simulates a leader proposing a new ISR. The request carries the current epochs,
-// unless s overrides the partition epoch.
-func (c *Copy) alterPartition(s *model.Change, a *After) error {
-	tp, err := model.ParseTopicPartition(s.Partition)
-	if err != nil {
-		return err
-	}
-	v := c.engine.View()
-	entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: s.ISR}
-	if l := v.Leadership(tp); l != nil {
-		entry.LeaderEpoch, entry.PartitionEpoch = l.LeaderEpoch, l.PartitionEpoch
-	}
-	if s.PartitionEpoch != nil {
-		entry.PartitionEpoch = *s.PartitionEpoch
-	}
-	ask := &model.AlterPartition{Version: 3, BrokerID: s.Broker, BrokerEpoch: c.brokerEpoch(s.Broker)}
-	if t := v.Topic(tp.Topic); t != nil {
-		entry.TopicID = t.ID // version 3 of the request has only the id, not the name
-	}
-	ask.Partitions = []model.AlterPartitionEntry{entry}
-	answer, err := c.sendRequest(ask)
-	if answer, ok := answer.(*model.AlterPartitionResponse); ok {
-		a.AlterPartitionError = answer.Error.String()
-		if answer.Error == model.ErrNone && len(answer.Partitions) > 0 {
-			a.AlterPartitionError = answer.Partitions[0].Error.String()
-		}
-	}
-	return err
-}
-
-func (c *Copy) reassign(s *model.Change, a *After) error {
-	var targets map[string][]int32
-	if err := json.Unmarshal(s.Partitions, &targets); err != nil {
-		return err
-	}
-	ask := &model.AlterPartitionReassignments{}
-	for _, name := range slices.Sorted(maps.Keys(targets)) {
-		tp, err := model.ParseTopicPartition(name)
-		if err != nil {
-			return err
-		}
-		ask.Partitions = append(ask.Partitions, model.ReassignmentTarget{TopicPartition: tp, Target: targets[name], Cancel: targets[name] == nil})
-	}
-	answer, err := c.sendRequest(ask)
-	if answer, ok := answer.(*model.AlterPartitionReassignmentsResponse); ok {
-		a.ReassignResult = map[string]string{}
-		for _, p := range answer.Partitions {
-			a.ReassignResult[p.TopicPartition.String()] = p.Error.String()
-		}
-		if answer.Error != model.ErrNone {
-			a.Error = answer.Error.String()
-		}
-	}
-	return err
-}
-
-func (c *Copy) shutDown(s *model.Change, a *After) error {
-	answer, err := c.sendRequest(&model.ControlledShutdown{BrokerID: s.Broker, BrokerEpoch: c.brokerEpoch(s.Broker)})
-	if answer, ok := answer.(*model.ControlledShutdownResponse); ok {
-		if answer.Error != model.ErrNone {
-			a.Error = answer.Error.String()
-			return err
-		}
-		left := []string{}
-		for _, tp := range answer.Remaining {
-			left = append(left, tp.String())
-		}
-		slices.Sort(left)
-		a.RemainingLeaders = &left
-	}
-	return err
+	data := model.EncodeBroker(broker, formatVersion, noJMXPort, timestampMillis)
+	return c.applyOp(server.Create(c.stripChroot(model.BrokerIDPath(id)), data, server.Ephemeral))
 }
 
 // stripChroot strips the cluster's chroot from path, if present. Steps may give paths with or without it.
