@@ -10,57 +10,71 @@ import (
 	"kstate/model"
 )
 
-// maxNamed is how many partitions an assumption names.
-const maxNamed = 12
+// maxNamesInAssumption is the most partitions or paths that one entry of Takeover.Assumed names.
+const maxNamesInAssumption = 12
 
-// Failover simulates a new controller taking over the cluster in f and then applies the given
+// Failover simulates a new controller taking over the cluster in snap and then applies the given
 // steps. If any configs are unknown, it repeats the simulation with their other possible values.
 // The result's Assumed field lists the assumptions that affect which leaders are elected.
-func Failover(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
-	t, err := takeOverAndDo(ctx, f, steps)
+func Failover(ctx context.Context, snap *state.Snapshot, steps []model.Change) (*Takeover, error) {
+	t, err := takeOverAndDo(ctx, snap, steps)
 	if err != nil || !t.Starts {
 		return t, err
 	}
-	now := state.Decode(ctx, f)
-	t.notePossibleLosses(now)
 
-	filter := PartitionFilter(Everything)
+	cluster := state.Decode(ctx, snap)
+	t.recordPossibleLosses(cluster)
+
+	// Decide what to simulate again. Steps can cause an election anywhere. Without steps, another
+	// config could matter only for the partitions that the takeover left offline.
+	mustKeep := PartitionFilter(Everything)
 	if len(steps) == 0 {
-		f, filter = t.undecidedTopics(f), InTopics(nil)
-		now = state.Decode(ctx, f)
+		mustKeep = InTopics(nil)
+		snap = t.undecidedTopics(snap)
+		cluster = state.Decode(ctx, snap)
+		if cluster.Health().Offline == 0 {
+			return t, nil
+		}
 	}
-	if now.Health().Offline == 0 && len(steps) == 0 {
-		return t, nil // there is no election
+
+	if unreadable := cluster.Coverage().Paths(state.TopicSettings); unreadable != nil {
+		paths := model.FirstOf(unreadable, maxNamesInAssumption, ", ")
+		t.Assumed = append(t.Assumed, "nothing is set in "+paths+", which could not be read")
 	}
-	if paths := now.Coverage().Paths(state.TopicSettings); paths != nil {
-		t.Assumed = append(t.Assumed, "nothing is set in "+model.FirstOf(paths, maxNamed, ", ")+", which could not be read")
-	}
-	for _, alt := range state.Alternatives(f, now) {
-		other, err := takeOverAndDo(ctx, withoutBystanders(filter, alt.Snapshot, alt.Cluster), steps)
+
+	// Each alternative is the cluster as it would be if one assumption were wrong. The assumption
+	// matters if the alternative ends up with other leaders.
+	for _, alt := range state.Alternatives(snap, cluster) {
+		other, err := takeOverAndDo(ctx, withoutBystanders(mustKeep, alt.Snapshot, alt.Cluster), steps)
 		if err != nil {
 			return nil, err
 		}
-		if names := otherLeaders(t.lastPartitions(), other.lastPartitions()); names != nil {
-			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election will "+
-				"lose records from %s", alt.Assumption, model.FirstOf(names, maxNamed, ", ")))
+		if affected := differentLeaders(t.finalPartitions(), other.finalPartitions()); affected != nil {
+			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election will lose records from %s",
+				alt.Assumption, model.FirstOf(affected, maxNamesInAssumption, ", ")))
 		}
 	}
 	return t, nil
 }
 
-func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change) (*Takeover, error) {
-	c, err := NewFailover(f)
+// takeOverAndDo simulates one takeover of snap and, if a controller starts, applies steps.
+func takeOverAndDo(ctx context.Context, snap *state.Snapshot, steps []model.Change) (*Takeover, error) {
+	c, err := NewFailover(snap)
 	if err != nil {
 		return nil, fmt.Errorf("cannot tell what a new controller would do: %w", err)
 	}
 	defer c.Close()
-	defer c.CountSteps(ctx, TakingOver).End()
+
+	task := c.CountSteps(ctx, TakingOver)
+	defer task.End()
+
 	t, err := c.TakeOver()
 	if err != nil || !t.Starts {
 		return t, err
 	}
-	for _, s := range steps {
-		after, err := c.Do(s)
+
+	for _, step := range steps {
+		after, err := c.Do(step)
 		if err != nil {
 			return nil, err
 		}
@@ -69,9 +83,9 @@ func takeOverAndDo(ctx context.Context, f *state.Snapshot, steps []model.Change)
 	return t, nil
 }
 
-// notePossibleLosses fills t.PossibleLosses. It checks each partition that was not online before the
-// takeover and gets a leader, either then or in a later step.
-func (t *Takeover) notePossibleLosses(before *state.Cluster) {
+// recordPossibleLosses fills t.PossibleLosses. It checks each partition that was not online before
+// the takeover and gets a leader, either then or in a later step.
+func (t *Takeover) recordPossibleLosses(before *state.Cluster) {
 	memories := []*Memory{t.Memory}
 	for _, after := range t.Steps {
 		if after.Memory != nil {
@@ -83,13 +97,17 @@ func (t *Takeover) notePossibleLosses(before *state.Cluster) {
 	t.PossibleLosses = map[string]string{}
 	for _, memory := range memories {
 		for name, p := range memory.Partitions {
-			if p.Leader == nil || *p.Leader == model.NoLeader || t.PossibleLosses[name] != "" {
+			hasLeader := p.Leader != nil && *p.Leader != model.NoLeader
+			if !hasLeader || t.PossibleLosses[name] != "" {
 				continue
 			}
+
 			tp, _ := model.ParseTopicPartition(name)
-			if was := before.View().Partition(tp); was == nil || was.IsOnline() {
+			original := before.View().Partition(tp)
+			if original == nil || original.IsOnline() {
 				continue
 			}
+
 			if reason := possibleLoss(tp, *p.Leader); reason != "" {
 				t.PossibleLosses[name] = reason
 			}
@@ -97,37 +115,43 @@ func (t *Takeover) notePossibleLosses(before *state.Cluster) {
 	}
 }
 
-// undecidedTopics returns f restricted to the topics whose outcome could change under a different
-// config. These are the topics with a partition that stayed offline in t. It returns all of f if
-// any topic config was unreadable.
-func (t *Takeover) undecidedTopics(f *state.Snapshot) *state.Snapshot {
-	topics := map[string]bool{}
-	for _, path := range unreadableBelow(f.Znodes.Find("/")) {
+// undecidedTopics returns snap restricted to the topics whose outcome could change under a
+// different config. These are the topics with a partition that stayed offline in t. It returns all
+// of snap if any topic config was unreadable.
+func (t *Takeover) undecidedTopics(snap *state.Snapshot) *state.Snapshot {
+	for _, path := range unreadableBelow(snap.Znodes.Find("/")) {
 		if state.FactsAt(path)&state.TopicSettings != 0 {
-			return f
+			return snap
 		}
 	}
+
+	undecided := map[string]bool{}
 	for name, p := range t.Partitions {
 		if p.State == model.OfflinePartition.String() {
 			tp, _ := model.ParseTopicPartition(name)
-			topics[tp.Topic] = true
+			undecided[tp.Topic] = true
 		}
 	}
-	return f.OnlyTopics(func(topic string) bool { return topics[topic] })
+	return snap.OnlyTopics(func(topic string) bool { return undecided[topic] })
 }
 
-// lastPartitions returns the partitions from the most recent controller state recorded in t.
-func (t *Takeover) lastPartitions() map[string]Partition {
+// finalPartitions returns the partitions from the most recent controller state recorded in t.
+func (t *Takeover) finalPartitions() map[string]Partition {
 	last := cmp.Or(t.Memory, &Memory{})
 	for _, after := range t.Steps {
-		last = cmp.Or(after.Memory, last)
+		if after.Memory != nil {
+			last = after.Memory
+		}
 	}
 	return last.Partitions
 }
 
-func otherLeaders(a, b map[string]Partition) (names []string) {
-	for name, p := range a {
-		if q := b[name]; p.Leader != nil && q.Leader != nil && *p.Leader != *q.Leader {
+// differentLeaders returns the sorted names of the partitions whose leaders are known in both a and
+// b, and differ.
+func differentLeaders(a, b map[string]Partition) (names []string) {
+	for name, inA := range a {
+		inB := b[name]
+		if inA.Leader != nil && inB.Leader != nil && *inA.Leader != *inB.Leader {
 			names = append(names, name)
 		}
 	}

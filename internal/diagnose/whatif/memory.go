@@ -7,44 +7,31 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/engine"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-// A Takeover describes the outcome of a new controller taking over a cluster. Memory is nil if
-// Starts is false.
-type Takeover struct {
-	Starts bool `json:"starts"`
-	// CrashLoop is set if no controller starts. It is true if one broker after the other
-	// is elected and fails, and false if none is elected.
-	CrashLoop  *bool  `json:"crash_loop,omitempty"`
-	ErrorClass string `json:"error_class,omitempty"` // name of Kafka's exception
-	Error      string `json:"error,omitempty"`
-	// Assumed is what the outcome rests on, and kstate was not told.
-	Assumed []string `json:"assumed,omitempty"`
-	// PossibleLosses maps each partition that may lose records in a seemingly clean election to the reason.
-	PossibleLosses map[string]string `json:"possible_losses,omitempty"`
-	*Memory
-	Requests []Request `json:"requests,omitempty"` // sent to the brokers, in order
-	Steps    []*After  `json:"steps,omitempty"`
-}
-
 // Memory describes a controller's in-memory state and the changes that it has made in ZooKeeper.
+// It is the form in which "kstate failover" prints its results as JSON. Partitions appear by name,
+// such as "orders-0".
 type Memory struct {
-	Epoch                 int32                              `json:"epoch"`
-	LiveBrokers           []int32                            `json:"live_brokers"`
-	ShuttingDown          []int32                            `json:"shutting_down"`
-	OfflineDirs           map[string][]string                `json:"offline_dirs"` // by broker
-	TopicsToBeDeleted     []string                           `json:"topics_to_be_deleted"`
-	TopicsDeletionStarted []string                           `json:"topics_deletion_started"`
-	TopicsIneligible      []string                           `json:"topics_ineligible"`
-	Reassigning           []string                           `json:"reassigning"`
-	OfflinePartitionCount int                                `json:"offline_partition_count"`
-	PreferredImbalance    int                                `json:"preferred_imbalance_count"`
-	Partitions            map[string]Partition               `json:"partitions"`
-	Replicas              map[string]map[string]ReplicaState `json:"replicas"` // by partition, then by broker
-	Znodes                Znodes                             `json:"znodes"`
+	Epoch int32 `json:"epoch"`
+
+	LiveBrokers  []int32             `json:"live_brokers"`
+	ShuttingDown []int32             `json:"shutting_down"`
+	OfflineDirs  map[string][]string `json:"offline_dirs"` // partitions in failed log directories, by broker
+
+	TopicsToBeDeleted     []string `json:"topics_to_be_deleted"`
+	TopicsDeletionStarted []string `json:"topics_deletion_started"`
+	TopicsIneligible      []string `json:"topics_ineligible"`
+
+	Reassigning           []string `json:"reassigning"`
+	OfflinePartitionCount int      `json:"offline_partition_count"`
+	PreferredImbalance    int      `json:"preferred_imbalance_count"`
+
+	Partitions map[string]Partition               `json:"partitions"`
+	Replicas   map[string]map[string]ReplicaState `json:"replicas"` // by partition, then by broker
+	Znodes     Znodes                             `json:"znodes"`
 }
 
 // A ReplicaState is Kafka's name for the state of a replica, such as "OnlineReplica".
@@ -72,180 +59,136 @@ type Znodes struct {
 	Changed map[string]json.RawMessage `json:"changed,omitempty"`
 }
 
-// A Request summarizes a request that the controller sent to a broker.
-type Request struct {
-	Broker     int32    `json:"broker"`
-	Request    string   `json:"request"`
-	Partitions []string `json:"partitions"`
-}
-
-// controllerMoved is the exception of a process that finds another controller.
-const controllerMoved = "ControllerMovedException"
-
-// TakeOver is like Start, but its result also includes the controller's in-memory state and the
-// requests that it sent.
-func (c *Copy) TakeOver() (*Takeover, error) {
-	c.keepsRequests = true
-	out, err := c.Start()
-	if err != nil {
-		return nil, err
-	}
-	if out.Requests = c.takeRequests(); out.Starts {
-		out.Memory = c.memory()
-	}
-	return out, nil
-}
-
-// Start runs the controller's election and takeover. The result says only whether the takeover
-// succeeded and, if not, why.
-func (c *Copy) Start() (*Takeover, error) {
-	c.world.Push(&model.Started{Session: c.world.Session})
-	if err := c.runController(); err != nil {
-		return nil, err
-	}
-	out := &Takeover{Starts: c.engine.IsActive() && c.engine.TakeoverError() == nil}
-	if out.Starts {
-		return out, nil
-	}
-	err := c.engine.TakeoverError()
-	class := engine.ExceptionClass(err)
-	loop := err != nil && class != controllerMoved && c.wasElected
-	out.CrashLoop = &loop
-	if !loop { // it was not elected, and waits
-		err = c.firstEventErr
-		class = engine.ExceptionClass(err)
-	}
-	if err != nil {
-		out.ErrorClass, out.Error = class, err.Error()
-	}
-	return out, nil
-}
-
-// takeRequests returns the requests that the controller has sent to brokers since the last call.
-func (c *Copy) takeRequests() []Request {
-	var out []Request
-	metadata := map[uint64][]string{} // by round: all brokers get the same
-	for _, s := range c.world.Sent {
-		r := Request{Broker: s.Broker, Request: s.Request.Kind().String()}
-		switch q := s.Request.(type) {
-		case *model.LeaderAndIsrRequest:
-			r.Partitions = namesOf(q.Entries, func(e *model.LeaderAndIsrEntry) model.TopicPartition { return e.TopicPartition })
-		case *model.UpdateMetadataRequest:
-			if metadata[q.Round] == nil {
-				metadata[q.Round] = namesOf(q.Entries, func(e *model.UpdateMetadataEntry) model.TopicPartition { return e.TopicPartition })
-			}
-			r.Partitions = metadata[q.Round]
-		case *model.StopReplicaRequest:
-			r.Partitions = namesOf(q.Entries, func(e *model.StopReplicaEntry) model.TopicPartition { return e.TopicPartition })
-		}
-		out = append(out, r)
-	}
-	c.world.Sent = nil
-	return out
-}
-
-func namesOf[E any](entries []E, partition func(*E) model.TopicPartition) []string {
-	names := make([]string, len(entries))
-	for i := range entries {
-		names[i] = partition(&entries[i]).String()
-	}
-	return names
-}
-
-func list(ids []int32) []int32 { return append([]int32{}, ids...) }
-
+// memory describes the current state of c's controller.
 func (c *Copy) memory() *Memory {
 	v := c.engine.View()
-	m := &Memory{Epoch: v.Epoch, LiveBrokers: list(v.Live()), ShuttingDown: list(v.ShuttingDown()), OfflineDirs: map[string][]string{},
-		TopicsToBeDeleted: v.TopicsToBeDeleted.Slice(), TopicsDeletionStarted: v.TopicsWithDeletionStarted.Slice(),
-		TopicsIneligible: v.TopicsIneligibleForDeletion.Slice(), Reassigning: []string{},
-		OfflinePartitionCount: v.OfflinePartitionCount, PreferredImbalance: v.PreferredReplicaImbalanceCount,
-		Partitions: make(map[string]Partition, v.PartitionCount()), Replicas: make(map[string]map[string]ReplicaState, v.PartitionCount()),
-		Znodes: c.changedZnodes()}
+	m := &Memory{
+		Epoch:                 v.Epoch,
+		LiveBrokers:           cloneNonNil(v.Live()),
+		ShuttingDown:          cloneNonNil(v.ShuttingDown()),
+		OfflineDirs:           map[string][]string{},
+		TopicsToBeDeleted:     v.TopicsToBeDeleted.Slice(),
+		TopicsDeletionStarted: v.TopicsWithDeletionStarted.Slice(),
+		TopicsIneligible:      v.TopicsIneligibleForDeletion.Slice(),
+		Reassigning:           []string{},
+		OfflinePartitionCount: v.OfflinePartitionCount,
+		PreferredImbalance:    v.PreferredReplicaImbalanceCount,
+		Partitions:            make(map[string]Partition, v.PartitionCount()),
+		Replicas:              make(map[string]map[string]ReplicaState, v.PartitionCount()),
+		Znodes:                c.changedZnodes(),
+	}
+
 	for t := range v.Entries() {
 		for n, p := range t.Entries() {
-			name := model.TP(t.Name, n).String()
-			if p.Reassigning {
-				m.Reassigning = append(m.Reassigning, name)
-			}
-			for _, r := range p.Replicas {
-				if r.OfflineDir {
-					id := strconv.Itoa(int(r.Broker))
-					m.OfflineDirs[id] = append(m.OfflineDirs[id], name)
-				}
-			}
-			if p.Assignment != nil {
-				m.Partitions[name] = partitionInMemory(p)
-				m.Replicas[name] = replicas(p)
-			}
+			m.addPartition(model.TP(t.Name, n).String(), p)
 		}
 	}
 	return m
 }
 
-func partitionInMemory(p *model.Partition) Partition {
-	out := Partition{State: p.State.String(), Replicas: list(p.Assignment.Replicas), Adding: p.Assignment.Adding, Removing: p.Assignment.Removing}
-	if l := p.Leadership; l != nil {
-		out.Leader, out.ISR, out.RecoveryState = &l.Leader, list(l.ISR), int8(l.Recovery)
-		if p.State != model.NonExistentPartition || l.Leader != model.NoLeader { // otherwise the epoch depends on an order that Kafka does not specify
-			out.LeaderEpoch = &l.LeaderEpoch
+func (m *Memory) addPartition(name string, p *model.Partition) {
+	if p.Reassigning {
+		m.Reassigning = append(m.Reassigning, name)
+	}
+	for _, r := range p.Replicas {
+		if r.OfflineDir {
+			broker := strconv.Itoa(int(r.Broker))
+			m.OfflineDirs[broker] = append(m.OfflineDirs[broker], name)
 		}
+	}
+	if p.Assignment != nil {
+		m.Partitions[name] = describePartition(p)
+		m.Replicas[name] = replicaStates(p)
+	}
+}
+
+func describePartition(p *model.Partition) Partition {
+	out := Partition{
+		State:    p.State.String(),
+		Replicas: cloneNonNil(p.Assignment.Replicas),
+		Adding:   p.Assignment.Adding,
+		Removing: p.Assignment.Removing,
+	}
+	leadership := p.Leadership
+	if leadership == nil {
+		return out
+	}
+
+	out.Leader = &leadership.Leader
+	out.ISR = cloneNonNil(leadership.ISR)
+	out.RecoveryState = int8(leadership.Recovery)
+
+	// For a partition that is being deleted, the epoch depends on an order that Kafka doesn't specify.
+	epochIsArbitrary := p.State == model.NonExistentPartition && leadership.Leader == model.NoLeader
+	if !epochIsArbitrary {
+		out.LeaderEpoch = &leadership.LeaderEpoch
 	}
 	return out
 }
 
-func replicas(p *model.Partition) map[string]ReplicaState {
-	out := map[string]ReplicaState{}
+// replicaStates returns the states of p's replicas, by broker ID.
+func replicaStates(p *model.Partition) map[string]ReplicaState {
+	states := map[string]ReplicaState{}
 	for _, r := range p.Replicas {
 		if r.State != model.NoReplicaState {
-			out[strconv.Itoa(int(r.Broker))] = r.State.String()
+			states[strconv.Itoa(int(r.Broker))] = r.State.String()
 		}
 	}
-	return out
+	return states
 }
 
-// isControllerOrBrokerZnode reports whether path is a controller or broker znode, which should be left out of the
-// reported znode changes.
-func isControllerOrBrokerZnode(path string) bool {
-	switch path {
-	case model.ControllerPath, model.ControllerEpochPath, model.FeaturePath:
-		return true
-	}
-	return path == model.BrokerIDsPath || strings.HasPrefix(path, model.BrokerIDsPath+"/")
-}
+// cloneNonNil returns a copy of ids that JSON encodes as [] rather than null if it is empty.
+func cloneNonNil(ids []int32) []int32 { return append([]int32{}, ids...) }
 
 // changedZnodes returns the znodes that have changed since c was created.
 func (c *Copy) changedZnodes() Znodes {
-	var z Znodes
-	znodes.Diff(&c.origin.Znodes, new(c.store.Znodes()), func(now model.Znode) {
-		switch was := c.origin.Znodes.Find(now.Path); {
-		case isControllerOrBrokerZnode(now.Path):
-		case now.Missing:
-			z.Deleted = append(z.Deleted, now.Path)
-		case was == nil:
-			z.Created = append(z.Created, now.Path)
-		case bytes.Equal(was.Data, now.Data) || model.ParsePath(now.Path).Kind == model.PartitionStateZnode:
-		default:
-			if z.Changed == nil {
-				z.Changed = map[string]json.RawMessage{}
+	before := &c.origin.Znodes
+	after := c.store.Znodes()
+
+	var diff Znodes
+	znodes.Diff(before, &after, func(z model.Znode) {
+		if isControllerOrBrokerZnode(z.Path) {
+			return
+		}
+
+		old := before.Find(z.Path)
+		switch {
+		case z.Missing:
+			diff.Deleted = append(diff.Deleted, z.Path)
+		case old == nil:
+			diff.Created = append(diff.Created, z.Path)
+		case !bytes.Equal(old.Data, z.Data) && model.ParsePath(z.Path).Kind != model.PartitionStateZnode:
+			if diff.Changed == nil {
+				diff.Changed = map[string]json.RawMessage{}
 			}
-			z.Changed[now.Path] = c.shown(now.Data)
+			diff.Changed[z.Path] = c.formatData(z.Data)
 		}
 	})
-	slices.Sort(z.Created)
-	slices.Sort(z.Deleted)
-	return z
+
+	slices.Sort(diff.Created)
+	slices.Sort(diff.Deleted)
+	return diff
 }
 
-// shown formats znode data for output. Valid JSON is kept, and anything else is encoded as a JSON
-// string. A topic ID generated by the controller is replaced with "*".
-func (c *Copy) shown(data []byte) json.RawMessage {
-	if topic, ok, err := model.DecodeTopic("", data); ok && err == nil && c.generatedIDs[topic.ID] {
+func isControllerOrBrokerZnode(path string) bool {
+	switch path {
+	case model.ControllerPath, model.ControllerEpochPath, model.FeaturePath, model.BrokerIDsPath:
+		return true
+	}
+	return strings.HasPrefix(path, model.BrokerIDsPath+"/")
+}
+
+// formatData formats znode data for output. Valid JSON is kept, and anything else is encoded as a
+// JSON string. A topic ID generated by the controller is replaced with "*".
+func (c *Copy) formatData(data []byte) json.RawMessage {
+	topic, ok, err := model.DecodeTopic("", data)
+	if ok && err == nil && c.generatedIDs[topic.ID] {
 		data = bytes.Replace(data, []byte(`"`+topic.ID.String()+`"`), []byte(`"*"`), 1)
 	}
+
 	if json.Valid(data) {
 		return slices.Clone(data)
 	}
-	text, _ := json.Marshal(string(data)) // a string always encodes
+	text, _ := json.Marshal(string(data)) // encoding a string can't fail
 	return text
 }

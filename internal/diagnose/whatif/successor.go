@@ -1,7 +1,6 @@
 package whatif
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -9,60 +8,77 @@ import (
 	"kstate/model"
 )
 
-// Successor simulates the given steps and a controller failover on a Copy of f, which it returns.
+// This file makes the Copies that simulate brokers but don't continue with the current controller.
+// Either a new controller takes over, or there is none.
+
+// Successor simulates the given steps and a controller failover on a Copy of snap, which it returns.
 // The new controller takes over as soon as a step makes that possible, or else after the last step.
-// The snapshot f may hold just some of the cluster's topics.
-func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
-	return succeed(f, brokersOf(f, whole), steps)
+// The snapshot may hold just some of the cluster's topics.
+func Successor(snap *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
+	return startSuccessor(snap, brokersOf(snap, whole), steps)
 }
 
-// NewTerm returns a Copy of f in which kstate's own controller has taken over again, as it does
+// NewTerm returns a Copy of snap in which kstate's own controller has taken over again, as it does
 // after the operator discards a pending step. The controller first undoes the changes listed in w.
-// The snapshot f may hold just some of the cluster's topics.
-func NewTerm(f *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
-	return succeed(f, brokersOf(f, whole), nil, &model.StepDropped{Withdraw: w})
+// The snapshot may hold just some of the cluster's topics.
+func NewTerm(snap *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
+	return startSuccessor(snap, brokersOf(snap, whole), nil, &model.StepDropped{Withdraw: w})
 }
 
-// succeed implements Successor and NewTerm. It queues the given inputs before the new controller
-// takes its first step.
-func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...model.Input) (*Copy, error) {
-	c, err := NewFailover(f)
+// startSuccessor is like Successor, but uses the brokers b. It queues the given inputs before the
+// new controller starts to run.
+func startSuccessor(snap *state.Snapshot, b *brokers, steps []model.Change, inputs ...model.Input) (*Copy, error) {
+	c, err := NewFailover(snap)
 	if err != nil {
 		return nil, err
 	}
 	c.setBrokers(b)
-	n := beforeTakeover(steps)
-	if err = c.prepareAndTakeOver(steps[:n], inputs); err == nil {
-		err = c.Change(steps[n:]...)
+
+	n := stepsBeforeTakeover(steps)
+	if err := c.takeOverAfter(steps[:n], inputs); err != nil {
+		c.Close()
+		return nil, err
 	}
-	if err != nil {
+	if err := c.Change(steps[n:]...); err != nil {
 		c.Close()
 		return nil, err
 	}
 	return c, nil
 }
 
-// beforeTakeover returns the number of steps to apply before a new controller takes over. The
+// stepsBeforeTakeover returns the number of steps to apply before a new controller takes over. The
 // takeover follows the first step that changes /controller. Failing that, it follows the first step
 // that starts a broker, or else the last step.
-func beforeTakeover(steps []model.Change) int {
-	frees := slices.IndexFunc(steps, func(s model.Change) bool { return s.Path == model.ControllerPath })
-	starts := slices.IndexFunc(steps, func(s model.Change) bool { return s.Do == "broker_up" })
-	return cmp.Or(frees+1, starts+1, len(steps))
+func stepsBeforeTakeover(steps []model.Change) int {
+	if i := slices.IndexFunc(steps, changesControllerZnode); i >= 0 {
+		return i + 1
+	}
+	if i := slices.IndexFunc(steps, startsBroker); i >= 0 {
+		return i + 1
+	}
+	return len(steps)
 }
 
-func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) error {
+func changesControllerZnode(step model.Change) bool { return step.Path == model.ControllerPath }
+
+func startsBroker(step model.Change) bool { return step.Do == "broker_up" }
+
+// takeOverAfter applies steps, then starts the controller with inputs in its queue and runs the
+// simulation until it is idle. It returns an error if the takeover fails.
+func (c *Copy) takeOverAfter(steps []model.Change, inputs []model.Input) error {
 	for i := range steps {
-		if _, code := c.store.Exists(model.ControllerPath); steps[i].Path == model.ControllerPath && code != model.CodeOK {
-			continue // this copy has left it out
+		// NewFailover has usually removed /controller already, in which case the step would fail.
+		if changesControllerZnode(steps[i]) && !c.znodeExists(model.ControllerPath) {
+			continue
 		}
 		if err := c.applyStep(&steps[i], &After{}); err != nil {
 			return err
 		}
 	}
+
 	c.world.Push(&model.Started{Session: c.world.Session})
-	for _, in := range inputs {
-		c.world.Push(in)
+	for _, input := range inputs {
+		c.world.Push(input)
 	}
 	if err := c.runController(); err != nil {
 		return err
@@ -70,6 +86,7 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 	if !c.engine.IsActive() || c.engine.TakeoverError() != nil {
 		return errors.New("no controller starts")
 	}
+
 	return c.runUntilIdle()
 }
 
@@ -77,32 +94,39 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) er
 // brokers keep their state. The new Copy holds only the topics that a new controller would act on
 // or might fail on, and it omits their unaffected partitions. The given cluster must have been
 // decoded from c.Snapshot().
-func (c *Copy) NextController(now *state.Cluster) (*Copy, error) {
-	return c.nextController(c.brokers.affectedPartitions(now.View()), now)
+func (c *Copy) NextController(cluster *state.Cluster) (*Copy, error) {
+	return c.nextController(c.brokers.affectedPartitions(cluster.View()), cluster)
 }
 
-func (c *Copy) nextController(filter PartitionFilter, now *state.Cluster) (*Copy, error) {
-	topics := Unsettled(now)
-	for _, name := range Doubtful(now) {
+// nextController implements NextController. It keeps the partitions that match filter.
+func (c *Copy) nextController(filter PartitionFilter, cluster *state.Cluster) (*Copy, error) {
+	topics := Unsettled(cluster)
+	for _, name := range Doubtful(cluster) {
 		topics[name] = true
 	}
-	unsettled := onlyTopics(c.Snapshot(), topics, c.brokers.omitted)
-	return copyFor(filter, unsettled, now, func(part *state.Snapshot) (*Copy, error) { return succeed(part, c.brokers.fork(), nil) })
+	snap := onlyTopics(c.Snapshot(), topics, c.brokers.omitted)
+
+	return copyFor(filter, snap, cluster, func(part *state.Snapshot) (*Copy, error) {
+		return startSuccessor(part, c.brokers.fork(), nil)
+	})
 }
 
-// Unattended applies the given steps to a Copy of f that has no controller, and returns the Copy.
-// Each step must be a znode change.
-func Unattended(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
-	c, _, err := load(f, controllerStays)
+// Unattended applies the given steps to a Copy of snap that has no controller, and returns the
+// Copy. Each step must be a znode change.
+func Unattended(snap *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
+	c, _, err := load(snap, controllerStays)
 	if err != nil {
 		return nil, err
 	}
-	c.setBrokers(brokersOf(f, whole))
-	for i := 0; err == nil && i < len(steps); i++ {
+	c.setBrokers(brokersOf(snap, whole))
+
+	for i := range steps {
 		if steps[i].Path == "" {
 			return nil, errors.New("nobody would do that")
 		}
-		err = c.applyStep(&steps[i], &After{})
+		if err := c.applyStep(&steps[i], &After{}); err != nil {
+			return c, err
+		}
 	}
-	return c, err
+	return c, nil
 }
