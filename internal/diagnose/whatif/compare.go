@@ -12,86 +12,131 @@ import (
 // A Difference describes what changed between two states of a cluster. It includes any data lost
 // along the way, which the final state alone doesn't reveal.
 type Difference struct {
-	Offline  []model.TopicPartition // were online; one whose new leader does not lead is offline
-	Online   []model.TopicPartition // were not online
-	Refusing []model.TopicPartition // refuse producers with acks=all, or let them wait for a broker that is down
-	Lost     []model.TopicPartition // have lost records, or may have
-	Losses   []Loss                 // the same in detail
-	Gone     []string               // topics that have been deleted
-	Erased   []string               // topics of which a broker has deleted records, also if the deletion is stuck
-	// Rejecting are replicas of changed partitions that don't follow the controller: ZooKeeper looks well, but
-	// the partition is dead, or will be after the next change of its leader.
+	// Changes in availability. A partition counts as online only if its leader really acts as one.
+	Offline  []model.TopicPartition // have gone offline
+	Online   []model.TopicPartition // have come online
+	Refusing []model.TopicPartition // now reject acks=all writes, or make them wait for a broker that is down
+
+	// Lost data.
+	Lost   []model.TopicPartition // have lost records, or may have
+	Losses []Loss                 // the details for Lost
+	Gone   []string               // topics that have been deleted
+	Erased []string               // topics whose records a broker has deleted, even if the deletion is stuck
+
+	// Rejecting lists the replicas of changed partitions that don't obey the controller. Such a
+	// partition looks healthy in ZooKeeper, but is dead or will be after its next leader change.
 	Rejecting []RejectingReplica
-	// Stranded partitions have a follower that stays out of sync until the leader epoch reaches that of its log.
+	// Stranded partitions have a follower that stays out of sync until the leader epoch reaches the
+	// epoch of its log.
 	Stranded []model.TopicPartition
-	// Guessed partitions had lost their state, and have got a leader of which nobody knows whether it was in sync.
+	// Guessed partitions had lost their state znode, so their new leader may not have been in sync.
 	Guessed []model.TopicPartition
-	// Unsure partitions have fewer replicas in sync than before, and nobody knows how many they need.
+	// Unsure partitions have a smaller ISR than before, and their min.insync.replicas is unknown.
 	Unsure []Shrunk
-	// NoController says why no controller works any more. It is nil if one does.
+
+	// NoController says why the cluster no longer has a working controller. It is nil if it has one.
 	NoController error
 }
 
 // Shrunk describes a partition whose ISR has shrunk and whose min.insync.replicas is unknown.
 type Shrunk struct {
 	model.TopicPartition
-	InSync  int
-	Missing *state.MissingFacts // why min.insync.replicas is not known
+	InSync  int                 // the new size of the ISR
+	Missing *state.MissingFacts // why min.insync.replicas is unknown
 }
 
 // Compare returns the differences between two Copies. The second must be a fork of the first.
 func Compare(before, after *Copy) *Difference {
-	return compare(before.engine.View(), before.brokers, after)
+	return compare(clusterState{view: before.engine.View(), brokers: before.brokers}, after)
 }
 
 // Since returns the changes made to c since it was copied from the given cluster. It requires c to
 // have a controller.
 func (c *Copy) Since(part *state.Cluster) *Difference {
-	return compare(part.View(), newBrokers(c.brokers.original), c)
+	return compare(clusterState{view: part.View(), brokers: newBrokers(c.brokers.original)}, c)
 }
 
-func compare(was *model.View, before *brokers, after *Copy) *Difference {
-	is := after.engine.View()
-	d := &Difference{Losses: after.brokers.losses[len(before.losses):], Erased: after.brokers.erasedTopics[len(before.erasedTopics):]}
+// A clusterState is one side of a comparison.
+type clusterState struct {
+	view    *model.View // the controller's in-memory state
+	brokers *brokers
+}
+
+// hasLiveLeader reports whether p is online and its leader is up. The partition's state alone is
+// not enough, because it stays OnlinePartition when its leader replica is removed.
+func (s clusterState) hasLiveLeader(p *model.Partition) bool {
+	return p.State == model.OnlinePartition && s.view.IsLiveOrShuttingDown(p.Leader())
+}
+
+// isServed reports whether p has a live leader, and that broker has accepted the role.
+func (s clusterState) isServed(tp model.TopicPartition, p *model.Partition) bool {
+	return s.hasLiveLeader(p) && s.brokers.leads(tp, p.Leader())
+}
+
+func compare(before clusterState, c *Copy) *Difference {
+	after := clusterState{view: c.engine.View(), brokers: c.brokers}
+
+	// The brokers only append to these lists, so the entries after the earlier ones are new.
+	d := &Difference{
+		Losses: after.brokers.losses[len(before.brokers.losses):],
+		Erased: after.brokers.erasedTopics[len(before.brokers.erasedTopics):],
+	}
 	d.Lost = partitionsOf(d.Losses)
-	if !after.engine.IsActive() {
-		d.NoController = cmp.Or(after.engine.TakeoverError(), after.firstEventErr, errors.New("no broker becomes the controller"))
+
+	if !c.engine.IsActive() {
+		notElected := errors.New("no broker becomes the controller")
+		d.NoController = cmp.Or(c.engine.TakeoverError(), c.firstEventErr, notElected)
 		return d
 	}
-	minISR := before.original.MinISR()
-	diff := model.DiffViews(was, is)
-	for _, t := range diff.Topics {
-		if t.After == nil {
-			d.Gone = append(d.Gone, t.Name)
+
+	changes := model.DiffViews(before.view, after.view)
+	for _, topic := range changes.Topics {
+		if topic.After == nil {
+			d.Gone = append(d.Gone, topic.Name)
 		}
 	}
-	for _, x := range diff.Partitions {
-		tp, p, q := x.TopicPartition, x.Before, x.After
-		wasLed, isLed := led(was, p) && before.leads(tp, p.Leader()), led(is, q) && after.brokers.leads(tp, q.Leader())
-		if isLed && !wasLed && after.brokers.hasStrandedFollower(tp) {
-			d.Stranded = append(d.Stranded, tp)
-		}
-		if led(is, q) && !is.IsQueued(tp.Topic) {
-			d.Rejecting = append(d.Rejecting, after.brokers.rejectingReplicas(is, tp, q)...)
-		}
-		if led(is, q) && !wasLed && hasLostISR(before.original, tp) {
-			d.Guessed = append(d.Guessed, tp)
-		}
+
+	minISR := before.brokers.original.MinISR()
+	for _, change := range changes.Partitions {
+		tp := change.TopicPartition
+		wasServed := before.isServed(tp, change.Before)
+		isServed := after.isServed(tp, change.After)
+
+		// Has the partition's availability changed?
 		switch {
-		case wasLed && !isLed:
+		case wasServed && !isServed:
 			d.Offline = append(d.Offline, tp)
-		case isLed && !wasLed:
+		case isServed && !wasServed:
 			d.Online = append(d.Online, tp)
+			if after.brokers.hasStrandedFollower(tp) {
+				d.Stranded = append(d.Stranded, tp)
+			}
 		}
-		if !isLed {
+
+		// Does the leader that ZooKeeper shows hide a problem?
+		if after.hasLiveLeader(change.After) {
+			if !after.view.IsQueued(tp.Topic) {
+				d.Rejecting = append(d.Rejecting, after.brokers.rejectingReplicas(after.view, tp, change.After)...)
+			}
+			if !wasServed && hasLostISR(before.brokers.original, tp) {
+				d.Guessed = append(d.Guessed, tp)
+			}
+		}
+
+		// Does the partition still accept acks=all writes?
+		if !isServed {
 			continue
 		}
-		writes := minISR.TakesWrites(is, tp, q)
-		if writes.Verdict == state.No && !(wasLed && minISR.TakesWrites(was, tp, p).Verdict == state.No) {
-			d.Refusing = append(d.Refusing, tp)
+		writes := minISR.TakesWrites(after.view, tp, change.After)
+		if writes.Verdict == state.No {
+			alreadyRefused := wasServed && minISR.TakesWrites(before.view, tp, change.Before).Verdict == state.No
+			if !alreadyRefused {
+				d.Refusing = append(d.Refusing, tp)
+			}
 		}
-		if wasLed && writes.Missing != nil && len(q.ISR()) < len(p.ISR()) {
-			d.Unsure = append(d.Unsure, Shrunk{tp, len(q.ISR()), writes.Missing})
+		inSync := len(change.After.ISR())
+		if wasServed && writes.Missing != nil && inSync < len(change.Before.ISR()) {
+			d.Unsure = append(d.Unsure, Shrunk{TopicPartition: tp, InSync: inSync, Missing: writes.Missing})
 		}
 	}
 	return d
@@ -100,21 +145,16 @@ func compare(was *model.View, before *brokers, after *Copy) *Difference {
 // Dismiss removes the conditional losses in topics for which isRuledOut returns true. Definite
 // losses are kept.
 func (d *Difference) Dismiss(isRuledOut func(topic string) bool) {
-	d.Losses = slices.DeleteFunc(slices.Clone(d.Losses), func(l Loss) bool { return !l.IsCertain() && isRuledOut(l.Topic) })
+	dismissed := func(l Loss) bool { return !l.IsCertain() && isRuledOut(l.Topic) }
+	d.Losses = slices.DeleteFunc(slices.Clone(d.Losses), dismissed)
 	d.Lost = partitionsOf(d.Losses)
 }
 
-// led reports whether p is online and its leader is up. The state alone is not enough, because a
-// partition stays in OnlinePartition when its leader replica is removed.
-func led(v *model.View, p *model.Partition) bool {
-	return p.State == model.OnlinePartition && v.IsLiveOrShuttingDown(p.Leader())
-}
-
 // Names returns the names of the given partitions, such as "orders-0".
-func Names(list []model.TopicPartition) []string {
-	var out []string
-	for _, tp := range list {
-		out = append(out, tp.String())
+func Names(partitions []model.TopicPartition) []string {
+	var names []string
+	for _, tp := range partitions {
+		names = append(names, tp.String())
 	}
-	return out
+	return names
 }

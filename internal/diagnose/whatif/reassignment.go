@@ -20,75 +20,100 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, err
 		return "", err
 	}
 	defer c.Close()
+
 	target := model.ReassignmentTarget(move)
-	response, err := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
+	reply, err := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	if err != nil {
 		return "", err
 	}
-	answer, ok := response.(*model.AlterPartitionReassignmentsResponse)
-	switch {
-	case !ok || len(answer.Partitions) == 0:
+	response, ok := reply.(*model.AlterPartitionReassignmentsResponse)
+	if !ok || len(response.Partitions) == 0 {
 		return "The controller will reject this request.", nil
-	case answer.Partitions[0].Error == model.ErrInvalidReplicaAssignment:
-		return "The controller will reject this request: brokers receiving a replica must be up.", nil
-	case answer.Partitions[0].Error != model.ErrNone:
-		return "The controller will reject this request with " + answer.Partitions[0].Error.String() + ".", nil
 	}
-	return DescribeLeaders(before.View(), c.engine.View(), []model.TopicPartition{move.TopicPartition}), nil
+
+	switch code := response.Partitions[0].Error; code {
+	case model.ErrNone:
+		return DescribeLeaders(before.View(), c.engine.View(), []model.TopicPartition{move.TopicPartition}), nil
+	case model.ErrInvalidReplicaAssignment:
+		return "The controller will reject this request: brokers receiving a replica must be up.", nil
+	default:
+		return "The controller will reject this request with " + code.String() + ".", nil
+	}
+}
+
+// leaderOutcomes groups reassigned partitions by what happens to their leaders.
+type leaderOutcomes struct {
+	changed      []string               // as in "orders-0 (1 -> 2)"
+	undecided    []model.TopicPartition // get their next leader only when the reassignment finishes
+	notPreferred []model.TopicPartition // end up with a leader that isn't the first target replica
 }
 
 // DescribeLeaders returns a message saying which leaders will change when the given partitions are
 // reassigned. The two views hold the controller's state before and after the simulated reassignment.
 func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) string {
-	const named = 3
-	var changes []string
-	var undecided, notPreferred []model.TopicPartition
+	var outcomes leaderOutcomes
 	for _, tp := range moved {
 		from := before.Partition(tp).Leader()
 		to := after.Partition(tp).Leader()
 		assignment := after.Assignment(tp)
-		if slices.Index(assignment.Target(), to) > 0 {
-			notPreferred = append(notPreferred, tp)
+		target := assignment.Target()
+
+		if slices.Index(target, to) > 0 {
+			outcomes.notPreferred = append(outcomes.notPreferred, tp)
 		}
 
 		switch {
-		case assignment.IsBeingReassigned() && !slices.Contains(assignment.Target(), to):
-			undecided = append(undecided, tp) // Kafka elects its leader only when the reassignment finishes
+		case assignment.IsBeingReassigned() && !slices.Contains(target, to):
+			outcomes.undecided = append(outcomes.undecided, tp)
 		case len(moved) == 1:
-			return describeLeader(from, to, assignment.Target())
+			return describeSingleLeader(from, to, target)
 		case from != to:
-			changes = append(changes, fmt.Sprintf("%s (%s -> %s)", tp, model.LeaderName(from), model.LeaderName(to)))
+			change := fmt.Sprintf("%s (%s -> %s)", tp, model.LeaderName(from), model.LeaderName(to))
+			outcomes.changed = append(outcomes.changed, change)
 		}
 	}
+	return outcomes.describe()
+}
 
+func (o leaderOutcomes) describe() string {
+	const maxNames = 3 // per sentence
 	var sentences []string
+
 	switch {
-	case changes != nil:
-		sentences = append(sentences, model.Plural(len(changes), "leader")+" will change: "+model.FirstOf(changes, named, ", ")+".")
-	case undecided == nil && notPreferred != nil:
+	case o.changed != nil:
+		names := model.FirstOf(o.changed, maxNames, ", ")
+		sentences = append(sentences, model.Plural(len(o.changed), "leader")+" will change: "+names+".")
+	case o.undecided != nil:
+		// Some leaders may still change, so promise nothing. The last sentence covers them.
+	case o.notPreferred != nil:
 		sentences = append(sentences, "No leaders will change yet.")
-	case undecided == nil:
+	default:
 		sentences = append(sentences, "No leaders will change.")
 	}
-	if notPreferred != nil {
-		sentences = append(sentences, "The next preferred election, which Kafka's balancer may run, will pick another leader for "+
-			model.FirstOf(notPreferred, named, ", ")+".")
+
+	if o.notPreferred != nil {
+		names := model.FirstOf(o.notPreferred, maxNames, ", ")
+		sentences = append(sentences,
+			"The next preferred election, which Kafka's balancer may run, will pick another leader for "+names+".")
 	}
-	if undecided != nil {
-		sentences = append(sentences, "The next leader of "+model.FirstOf(undecided, named, ", ")+" is unknown. "+
+	if o.undecided != nil {
+		names := model.FirstOf(o.undecided, maxNames, ", ")
+		sentences = append(sentences,
+			"The next leader of "+names+" is unknown.",
 			"A reassignment can't finish while its partition is offline, or a target replica is down or lagging.")
 	}
 	return strings.Join(sentences, " ")
 }
 
-func describeLeader(from, to int32, replicas []int32) string {
+// describeSingleLeader describes the leader change when only one partition is reassigned.
+func describeSingleLeader(from, to int32, target []int32) string {
 	switch {
 	case to == model.NoLeader && from == model.NoLeader:
 		return "The partition will still have no leader."
 	case to == model.NoLeader:
 		return fmt.Sprintf("WARNING: the partition will go offline, because no remaining replica can take over from broker %d.", from)
-	case from == to && slices.Index(replicas, to) > 0:
-		return fmt.Sprintf("Broker %d will remain the leader until a preferred election picks broker %d.", to, replicas[0])
+	case from == to && slices.Index(target, to) > 0:
+		return fmt.Sprintf("Broker %d will remain the leader until a preferred election picks broker %d.", to, target[0])
 	case from == to:
 		return fmt.Sprintf("Broker %d will remain the leader.", to)
 	case from == model.NoLeader:
