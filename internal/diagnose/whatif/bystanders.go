@@ -10,8 +10,10 @@ import (
 	"kstate/model"
 )
 
-// Most partitions of a large cluster are bystanders: the question is not about them, and a controller neither
-// changes them nor fails at them. A copy without them gives the same answer for a fraction of the cost.
+// Most partitions of a large cluster are bystanders: the caller isn't interested in them, and a
+// controller neither changes them nor fails on them. A Copy without them gives the same result at a
+// fraction of the cost. For example, a healthy partition on brokers 1, 2 and 3 is a bystander when
+// broker 4 stops.
 
 // A PartitionFilter reports whether a partition is relevant to a simulation.
 type PartitionFilter func(model.TopicPartition, *model.Partition) bool
@@ -32,90 +34,130 @@ func InTopics(topics map[string]bool) PartitionFilter {
 // Everything is a PartitionFilter that matches all partitions.
 func Everything(model.TopicPartition, *model.Partition) bool { return true }
 
-// affectedPartitions returns a filter that matches the partitions that have changed during the simulation. It
-// also matches those that may still change, for example because a replica has yet to catch up.
-func (b *brokers) affectedPartitions(now *model.View) PartitionFilter {
+// affectedPartitions returns a filter that matches the partitions that have changed during the
+// simulation. It also matches those that may still change, for example because a replica has yet to
+// catch up. The given view is the controller's current state.
+func (b *brokers) affectedPartitions(current *model.View) PartitionFilter {
+	original := b.original.View()
 	return func(tp model.TopicPartition, p *model.Partition) bool {
-		was := b.original.View().Partition(tp)
-		if _, changed := b.changed[tp]; changed || was == nil || !p.IsOnline() || !atRest(b.original.View(), tp, was) {
+		old := original.Partition(tp)
+		_, replicasChanged := b.changed[tp]
+		if replicasChanged || old == nil || !p.IsOnline() || !isStable(original, tp, old) {
 			return true
 		}
-		if !was.Assignment.Equal(*p.Assignment) || !sameLeadership(was.Leadership, p.Leadership) {
+		if !old.Assignment.Equal(*p.Assignment) || !sameLeadership(old.Leadership, p.Leadership) {
 			return true
 		}
-		return slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool {
-			return b.restarted[id] || b.lostDisk[id] || now.IsLive(id) && !slices.Contains(p.ISR(), id)
-		})
+
+		for _, id := range p.Assignment.Replicas {
+			isLagging := current.IsLive(id) && !slices.Contains(p.ISR(), id)
+			if b.restarted[id] || b.lostDisk[id] || isLagging {
+				return true
+			}
+		}
+		return false
 	}
 }
 
 // AdoptFor is like Adopt but omits irrelevant partitions. It keeps those that match the filter and
-// those that the controller might change. The cluster must have been decoded from f.
-func AdoptFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (*Copy, error) {
-	steps := progress.Begin(ctx, "copying the controller", progress.Steps)
-	defer steps.End()
-	return copyFor(filter, f, whole, func(part *state.Snapshot) (*Copy, error) { return adopt(part, whole, steps) })
+// those that the controller might change. The cluster must have been decoded from snap.
+func AdoptFor(ctx context.Context, filter PartitionFilter, snap *state.Snapshot, whole *state.Cluster) (*Copy, error) {
+	task := progress.Begin(ctx, "copying the controller", progress.Steps)
+	defer task.End()
+
+	return copyFor(filter, snap, whole, func(part *state.Snapshot) (*Copy, error) {
+		return adopt(part, whole, task)
+	})
 }
 
-// TakingOver is for CountSteps.
+// TakingOver is the progress label of a simulated takeover, for use with CountSteps.
 const TakingOver = "simulating a controller takeover"
 
 // StartFor is like NewFailover followed by Start, but omits irrelevant partitions. It keeps those
 // that match the filter and those that the controller might change. The cluster must have been
-// decoded from f.
-func StartFor(ctx context.Context, filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) (c *Copy, t *Takeover, err error) {
-	c, err = copyFor(filter, f, whole, func(part *state.Snapshot) (*Copy, error) {
+// decoded from snap.
+func StartFor(
+	ctx context.Context, filter PartitionFilter, snap *state.Snapshot, whole *state.Cluster,
+) (*Copy, *Takeover, error) {
+	var takeover *Takeover
+	start := func(part *state.Snapshot) (*Copy, error) {
 		c, err := NewFailover(part)
 		if err != nil {
 			return nil, err
 		}
-		defer c.CountSteps(ctx, TakingOver).End()
-		if t, err = c.Start(); err != nil {
+		task := c.CountSteps(ctx, TakingOver)
+		defer task.End()
+
+		takeover, err = c.Start()
+		if err != nil {
 			c.Close()
 			return nil, err
 		}
 		return c, nil
-	})
-	return c, t, err
+	}
+
+	c, err := copyFor(filter, snap, whole, start)
+	return c, takeover, err
 }
 
-func copyFor(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster, start func(*state.Snapshot) (*Copy, error)) (*Copy, error) {
-	c, err := start(withoutBystanders(filter, f, whole))
-	if err != nil || !c.Active() || slices.Equal(c.engine.View().Live(), whole.View().Live()) {
+// A copyMaker makes a Copy of a snapshot and brings up its controller.
+type copyMaker func(*state.Snapshot) (*Copy, error)
+
+// copyFor returns a Copy of snap without its bystanders, or a complete one if it turns out that
+// they can't be left out.
+func copyFor(filter PartitionFilter, snap *state.Snapshot, whole *state.Cluster, makeCopy copyMaker) (*Copy, error) {
+	c, err := makeCopy(withoutBystanders(filter, snap, whole))
+	if err != nil || !c.Active() {
 		return c, err
 	}
-	c.Close() // the controller ignores a broker that is registered, so it may change any partition
-	return start(f)
+
+	// The bystanders were chosen on the assumption that the controller sees the same live brokers as
+	// kstate. If it ignores a registered broker, it may change any partition.
+	if !slices.Equal(c.engine.View().Live(), whole.View().Live()) {
+		c.Close()
+		return makeCopy(snap)
+	}
+	return c, nil
 }
 
-// withoutBystanders returns f without its irrelevant partitions. It keeps those that match filter
-// and those that the controller might change. This can leave gaps in a topic's partition numbers,
-// which the controller tolerates.
-func withoutBystanders(filter PartitionFilter, f *state.Snapshot, whole *state.Cluster) *state.Snapshot {
-	v, indivisible := whole.View(), indivisibleTopics(whole)
-	left := map[string][]model.PartitionAssignment{} // of the topics that have bystanders
-	var matter []model.PartitionAssignment
+// withoutBystanders returns snap without its irrelevant partitions. It keeps those that match
+// filter and those that the controller might change. This can leave gaps in a topic's partition
+// numbers, which the controller tolerates.
+func withoutBystanders(filter PartitionFilter, snap *state.Snapshot, whole *state.Cluster) *state.Snapshot {
+	v := whole.View()
+	indivisible := indivisibleTopics(whole)
+
+	// Find the topics that have bystanders, and the partitions that remain of each.
+	reduced := map[string][]model.PartitionAssignment{}
+	var kept []model.PartitionAssignment // reused for each topic
 	for t := range v.Topics() {
-		if indivisible[t.Name] || f.Znodes.Find(model.TopicPath(t.Name)) == nil {
+		if indivisible[t.Name] || snap.Znodes.Find(model.TopicPath(t.Name)) == nil {
 			continue
 		}
-		matter = matter[:0]
+
+		kept = kept[:0]
 		for n, p := range t.Partitions() {
-			if tp := model.TP(t.Name, n); filter(tp, p) || !atRest(v, tp, p) {
-				matter = append(matter, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
+			tp := model.TP(t.Name, n)
+			if filter(tp, p) || !isStable(v, tp, p) {
+				kept = append(kept, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 			}
 		}
-		if len(matter) < t.PartitionCount() {
-			left[t.Name] = slices.Clone(matter)
+		if len(kept) < t.PartitionCount() {
+			reduced[t.Name] = slices.Clone(kept)
 		}
 	}
-	if len(left) == 0 {
-		return f
+	if len(reduced) == 0 {
+		return snap
 	}
-	part := f.OnlyTopics(func(topic string) bool { _, divided := left[topic]; return !divided })
+
+	// Remove those topics, then add back their remaining partitions.
+	part := snap.OnlyTopics(func(topic string) bool {
+		_, isReduced := reduced[topic]
+		return !isReduced
+	})
 	for t := range v.Topics() {
-		if list := left[t.Name]; len(list) > 0 {
-			copyPartitions(&part.Znodes, &f.Znodes, t, list)
+		if remaining := reduced[t.Name]; len(remaining) > 0 {
+			copyPartitions(&part.Znodes, &snap.Znodes, t, remaining)
 		}
 	}
 	return part
@@ -123,26 +165,27 @@ func withoutBystanders(filter PartitionFilter, f *state.Snapshot, whole *state.C
 
 // indivisibleTopics returns the topics that must be copied with all their partitions, because the
 // controller may fail on them or rewrite their topic znode.
-func indivisibleTopics(s *state.Cluster) map[string]bool {
-	out := map[string]bool{}
-	for _, name := range Doubtful(s) {
-		out[name] = true
+func indivisibleTopics(cluster *state.Cluster) map[string]bool {
+	topics := map[string]bool{}
+	for _, name := range Doubtful(cluster) {
+		topics[name] = true
 	}
-	for _, bad := range s.ZnodeErrors() {
-		out[model.ParsePath(bad.Path).Topic] = true
+	for _, damaged := range cluster.ZnodeErrors() {
+		topics[model.ParsePath(damaged.Path).Topic] = true
 	}
-	protocol, _ := s.Config().Protocol() // without one, there is no copy
-	for t := range s.View().Topics() {
-		if t.Reassigning > 0 || t.ID.IsZero() && protocol.TopicIDs() {
-			out[t.Name] = true
+
+	protocol, _ := cluster.Config().Protocol() // if this fails, so does making the Copy
+	for t := range cluster.View().Topics() {
+		needsTopicID := t.ID.IsZero() && protocol.TopicIDs()
+		if t.Reassigning > 0 || needsTopicID {
+			topics[t.Name] = true
 		}
 	}
-	return out
+	return topics
 }
 
-// atRest reports whether a partition is stable, meaning that neither the current controller nor a
-// new one has any reason to change it.
-func atRest(v *model.View, tp model.TopicPartition, p *model.Partition) bool {
+// isStable reports whether neither the current controller nor a new one has any reason to change a partition.
+func isStable(v *model.View, tp model.TopicPartition, p *model.Partition) bool {
 	if !p.IsOnline() || !slices.Contains(p.ISR(), p.Leader()) {
 		return false
 	}
@@ -151,28 +194,34 @@ func atRest(v *model.View, tp model.TopicPartition, p *model.Partition) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return v.OnOfflineDir(id, tp) })
+	return !hasReplicaInFailedDir(v, tp, p.Assignment.Replicas)
+}
+
+func hasReplicaInFailedDir(v *model.View, tp model.TopicPartition, replicas []int32) bool {
+	return slices.ContainsFunc(replicas, func(id int32) bool { return v.OnOfflineDir(id, tp) })
 }
 
 func sameLeadership(a, b *model.LeaderIsrAndControllerEpoch) bool {
 	return a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch && slices.Equal(a.ISR, b.ISR)
 }
 
-// copyPartitions copies topic t from one tree to another, including only the partitions in list.
-// The znodes keep their versions and ACLs.
-func copyPartitions(to, from *znodes.Tree, t *model.Topic, list []model.PartitionAssignment) {
-	add := func(path string) {
-		if n := from.Find(path); n != nil {
-			to.Add(path, new(*n))
+// copyPartitions copies topic t from one tree to another, including only the given partitions. The
+// znodes keep their versions and ACLs.
+func copyPartitions(to, from *znodes.Tree, t *model.Topic, partitions []model.PartitionAssignment) {
+	copyZnode := func(path string) {
+		if node := from.Find(path); node != nil {
+			to.Add(path, new(*node))
 		}
 	}
-	add(model.TopicConfigPath(t.Name))
-	add(model.TopicPath(t.Name))
-	to.Edit(model.TopicPath(t.Name)).Data = model.EncodeTopic(model.TopicAssignment{ID: t.ID, Partitions: list})
-	add(model.TopicPartitionsPath(t.Name))
-	for i := range list {
-		tp := model.TP(t.Name, list[i].Partition)
-		add(model.TopicPartitionPath(tp))
-		add(model.TopicPartitionStatePath(tp))
+
+	copyZnode(model.TopicConfigPath(t.Name))
+	copyZnode(model.TopicPath(t.Name))
+	to.Edit(model.TopicPath(t.Name)).Data = model.EncodeTopic(model.TopicAssignment{ID: t.ID, Partitions: partitions})
+
+	copyZnode(model.TopicPartitionsPath(t.Name))
+	for i := range partitions {
+		tp := model.TP(t.Name, partitions[i].Partition)
+		copyZnode(model.TopicPartitionPath(tp))
+		copyZnode(model.TopicPartitionStatePath(tp))
 	}
 }

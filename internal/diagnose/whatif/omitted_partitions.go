@@ -13,37 +13,44 @@ import (
 // election. That election is computed without a controller, from the replicas, ISR, config and live
 // brokers. A small Copy can thus predict the data loss in a cluster of any size when brokers start
 // in a given order.
+//
+// The elections are held at the same points as a controller would hold them: after a failover or a
+// change in the live brokers (updateOmitted), and on request (requestOmittedElection).
 type omittedPartition struct {
 	model.TopicPartition
-	was *model.Partition
+	original *model.Partition // its state before the simulation
 }
 
-func omittedPartitions(whole *state.Cluster, held func(topic string) bool) (list []omittedPartition) {
+// omittedPartitions returns the partitions at risk in the topics that aren't copied.
+func omittedPartitions(whole *state.Cluster, isCopied func(topic string) bool) (omitted []omittedPartition) {
 	v := whole.View()
 	for t := range v.Topics() {
-		if v.IsQueued(t.Name) || held(t.Name) {
+		if v.IsQueued(t.Name) || isCopied(t.Name) {
 			continue
 		}
 		for n, p := range t.Partitions() {
-			if p.Leadership != nil && (!atRest(v, model.TP(t.Name, n), p) || onlyLaggardsFollow(v, p)) {
-				list = append(list, omittedPartition{model.TP(t.Name, n), p})
+			tp := model.TP(t.Name, n)
+			if p.Leadership != nil && (!isStable(v, tp, p) || allLiveFollowersLag(v, p)) {
+				omitted = append(omitted, omittedPartition{TopicPartition: tp, original: p})
 			}
 		}
 	}
-	return list
+	return omitted
 }
 
-// onlyLaggardsFollow reports whether p has live followers but none of them is in the ISR.
-func onlyLaggardsFollow(v *model.View, p *model.Partition) bool {
-	follows := func(id int32) bool { return id != p.Leader() && v.IsLive(id) }
-	return !slices.ContainsFunc(p.ISR(), follows) && slices.ContainsFunc(p.Assignment.Replicas, follows)
+// allLiveFollowersLag reports whether p has live followers but none of them is in the ISR.
+func allLiveFollowersLag(v *model.View, p *model.Partition) bool {
+	isLiveFollower := func(id int32) bool { return id != p.Leader() && v.IsLive(id) }
+	return !slices.ContainsFunc(p.ISR(), isLiveFollower) && slices.ContainsFunc(p.Assignment.Replicas, isLiveFollower)
 }
 
 // brokersOf returns the simulated brokers for a Copy of the given snapshot. The snapshot may hold
 // just some of the cluster's topics.
 func brokersOf(part *state.Snapshot, whole *state.Cluster) *brokers {
+	isCopied := func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil }
+
 	b := newBrokers(whole)
-	b.omitted = omittedPartitions(whole, func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil })
+	b.omitted = omittedPartitions(whole, isCopied)
 	return b
 }
 
@@ -55,40 +62,48 @@ type membership struct {
 	live            []int32
 }
 
-func membershipOf(v *model.View) membership { return membership{v.Epoch, v.Live()} }
+func membershipOf(v *model.View) membership {
+	return membership{controllerEpoch: v.Epoch, live: v.Live()}
+}
 
 // updateOmitted simulates elections for the omitted partitions if the controller epoch or the set
 // of live brokers has changed since the last call.
 func (c *Copy) updateOmitted() {
-	now := membershipOf(c.engine.View())
-	if now.controllerEpoch == c.membership.controllerEpoch && slices.Equal(now.live, c.membership.live) {
+	previous := c.membership
+	current := membershipOf(c.engine.View())
+	if current.controllerEpoch == previous.controllerEpoch && slices.Equal(current.live, previous.live) {
 		return
 	}
-	if now.controllerEpoch > c.membership.controllerEpoch {
-		c.noteForgottenDeletions(now.controllerEpoch)
-	}
-	c.membership = now
+	c.membership = current
 
-	allowed := map[string]bool{}
-	c.electOmitted(Everything, func(topic string) bool {
-		if _, known := allowed[topic]; !known {
-			allowed[topic] = c.allowsUnclean(topic)
+	if current.controllerEpoch > previous.controllerEpoch {
+		c.recordForgottenDeletions(current.controllerEpoch)
+	}
+
+	// Read each topic's config at most once.
+	cache := map[string]bool{}
+	allowsUnclean := func(topic string) bool {
+		if _, cached := cache[topic]; !cached {
+			cache[topic] = c.omittedTopicAllowsUnclean(topic)
 		}
-		return allowed[topic]
-	})
+		return cache[topic]
+	}
+	c.electOmitted(Everything, allowsUnclean)
 }
 
-// noteForgottenDeletions records a possible loss for each half-deleted partition that a new controller leaves
-// offline. That controller will elect the last ISR member as soon as it returns, even if its log is gone, and
-// the brokers will no longer show that there was a deletion.
-func (c *Copy) noteForgottenDeletions(controllerEpoch int32) {
-	b := c.brokers
-	if b == nil {
+// recordForgottenDeletions records a possible loss for each half-deleted partition that a new
+// controller leaves offline. A topic is half deleted if its deletion request was removed after the
+// brokers were told to delete their logs. The new controller will elect the last ISR member as soon
+// as it returns, even if its log is gone, and the brokers will no longer show that there was a deletion.
+func (c *Copy) recordForgottenDeletions(controllerEpoch int32) {
+	if !c.simulatesBrokers() {
 		return
 	}
+	b := c.brokers
 
 	for _, name := range slices.Sorted(maps.Keys(b.risks().HalfDeleted())) {
-		topic := cmp.Or(c.engine.View().Topic(name), b.original.View().Topic(name)) // the copy may omit it
+		// Fall back on the topic's original state if the Copy omits it.
+		topic := cmp.Or(c.engine.View().Topic(name), b.original.View().Topic(name))
 		for n, p := range topic.Partitions() {
 			if !p.IsOnline() && len(p.ISR()) == 1 {
 				b.recordPossibleLoss(model.TP(name, n), p.ISR()[0], controllerEpoch)
@@ -104,64 +119,83 @@ func (c *Copy) requestOmittedElection(request model.Request) {
 	if !ok || election.Type != model.UncleanElection {
 		return
 	}
-	named := map[model.TopicPartition]bool{}
+
+	requested := map[model.TopicPartition]bool{}
 	for _, tp := range election.Partitions {
-		named[tp] = true
+		requested[tp] = true
 	}
-	c.electOmitted(func(tp model.TopicPartition, _ *model.Partition) bool { return named[tp] }, func(string) bool { return true })
+	isRequested := func(tp model.TopicPartition, _ *model.Partition) bool { return requested[tp] }
+	alwaysUnclean := func(string) bool { return true }
+	c.electOmitted(isRequested, alwaysUnclean)
 }
 
-func (c *Copy) allowsUnclean(topic string) bool {
+// omittedTopicAllowsUnclean reports whether topic allows unclean elections. It reads each config
+// znode from the Copy, where a step may have changed it, or else from the original cluster.
+func (c *Copy) omittedTopicAllowsUnclean(topic string) bool {
+	original := c.brokers.original
 	read := func(path string) []byte {
 		if data, _, code := c.store.Get(path); code == model.CodeOK {
 			return data
 		}
-		z, _ := c.brokers.original.Znode(path)
-		return z.Data
+		znode, _ := original.Znode(path)
+		return znode.Data
 	}
-	return c.brokers.original.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
+	return original.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
 }
 
-// electOmitted simulates elections for the omitted partitions that match the filter and records any data
-// loss. A partition that gets a leader is no longer tracked, because its other replicas will catch up.
-// It does stay tracked if the current controller may skip the election, so that a later failover
-// records the loss.
-func (c *Copy) electOmitted(which PartitionFilter, unclean func(topic string) bool) {
-	b := c.brokers
-	if b == nil || !c.Active() {
+// electOmitted simulates elections for the omitted partitions that match the filter and records any
+// data loss. A partition that gets a leader is no longer tracked, because its other replicas will
+// catch up. It does stay tracked if the current controller may skip the election, so that a later
+// failover records the loss.
+func (c *Copy) electOmitted(filter PartitionFilter, allowsUnclean func(topic string) bool) {
+	if !c.simulatesBrokers() || !c.Active() {
 		return
 	}
-	epoch := c.engine.View().Epoch
-	b.omitted = slices.DeleteFunc(slices.Clone(b.omitted), func(o omittedPartition) bool {
-		leader, elected := c.nextLeader(o, unclean)
-		if !elected || !which(o.TopicPartition, o.was) || b.maySkipElection(o.TopicPartition, leader, epoch) {
-			return false
+	b := c.brokers
+	controllerEpoch := c.engine.View().Epoch
+
+	stillAtRisk := make([]omittedPartition, 0, len(b.omitted))
+	for _, o := range b.omitted {
+		tp := o.TopicPartition
+		leader, elected := c.nextLeader(o, allowsUnclean)
+		if !elected || !filter(tp, o.original) || b.maySkipElection(tp, leader, controllerEpoch) {
+			stillAtRisk = append(stillAtRisk, o)
+			continue
 		}
-		b.recordPossibleLoss(o.TopicPartition, leader, epoch)
-		p := b.replicasOf(o.TopicPartition)
-		if loss, lost := p.lossIfLedBy(p.findOrAdd(leader)); lost {
-			loss.TopicPartition = o.TopicPartition
-			b.losses = append(b.losses, loss)
+
+		b.recordPossibleLoss(tp, leader, controllerEpoch)
+		set := b.replicasOf(tp)
+		if loss, lost := set.lossIfLedBy(set.findOrAdd(leader)); lost {
+			b.recordLoss(tp, loss)
 		}
-		return true
-	})
+	}
+	b.omitted = stillAtRisk
 }
 
 // nextLeader returns the broker that would start leading o, or false if none would. That may be the
 // previous leader, if it has come back. Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (c *Copy) nextLeader(o omittedPartition, unclean func(topic string) bool) (leader int32, elected bool) {
-	online := func(id int32) bool {
-		return c.engine.View().IsLive(id) && (c.brokers.restarted[id] || !c.brokers.original.View().OnOfflineDir(id, o.TopicPartition))
+func (c *Copy) nextLeader(o omittedPartition, allowsUnclean func(topic string) bool) (leader int32, elected bool) {
+	p := o.original
+	isOnline := func(id int32) bool {
+		return c.engine.View().IsLive(id) && !c.brokers.inFailedDir(id, o.TopicPartition)
 	}
-	if online(o.was.Leader()) { // if it comes back before it was replaced, it leads again without an election
-		return o.was.Leader(), !o.was.IsOnline()
+
+	// A leader that comes back before it is replaced leads again. One that never left changes nothing.
+	if isOnline(p.Leader()) {
+		return p.Leader(), !p.IsOnline()
 	}
-	replicas := o.was.Assignment.Replicas
-	if i := slices.IndexFunc(replicas, func(id int32) bool { return slices.Contains(o.was.ISR(), id) && online(id) }); i >= 0 {
-		return replicas[i], true
+
+	// A clean election picks the first online replica in the ISR.
+	for _, id := range p.Assignment.Replicas {
+		if slices.Contains(p.ISR(), id) && isOnline(id) {
+			return id, true
+		}
 	}
-	if i := slices.IndexFunc(replicas, online); i >= 0 && !slices.ContainsFunc(o.was.ISR(), online) && unclean(o.Topic) {
-		return replicas[i], true
+
+	// An unclean election picks the first online replica, provided that the whole ISR is offline.
+	first := slices.IndexFunc(p.Assignment.Replicas, isOnline)
+	if first >= 0 && !slices.ContainsFunc(p.ISR(), isOnline) && allowsUnclean(o.Topic) {
+		return p.Assignment.Replicas[first], true
 	}
 	return model.NoLeader, false
 }
