@@ -3,11 +3,13 @@ package whatif
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
+
+// The controller elects leaders from what ZooKeeper shows. If kstate has queried the brokers, it
+// knows more, such as the length of each log. This file adds those details to an election preview.
 
 // A Candidate is a replica considered in an election, along with details reported by its broker.
 // The pointer fields are nil if unknown.
@@ -15,7 +17,7 @@ type Candidate struct {
 	model.Candidate
 	LogEnd        *int64 `json:"log_end_offset,omitempty"`
 	MetadataStale *bool  `json:"metadata_stale,omitempty"`
-	Unfit         string `json:"unfit,omitempty"` // why it must not be elected, whatever ZooKeeper shows
+	Unfit         string `json:"unfit,omitempty"` // why it is unable to lead, whatever ZooKeeper shows
 }
 
 func (c *Candidate) String() string {
@@ -29,27 +31,28 @@ func (c *Candidate) String() string {
 	return text
 }
 
-func candidatesOf(v *model.Verdict) (list []Candidate) {
-	for _, c := range v.Candidates {
-		list = append(list, Candidate{Candidate: c})
+// candidatesOf returns the verdict's candidates, without any details from the brokers yet.
+func candidatesOf(verdict *model.Verdict) (candidates []Candidate) {
+	for _, c := range verdict.Candidates {
+		candidates = append(candidates, Candidate{Candidate: c})
 	}
-	return list
+	return candidates
 }
 
 // A Prospect describes the risks of electing a particular leader, based on the brokers' responses.
 type Prospect struct {
-	NotAdvised string `json:"not_advised,omitempty"` // why
-	// LongestLog and Lost are those of state.LongestLog, for an unclean election.
-	LongestLog *int32 `json:"furthest,omitempty"`
-	Lost       *int64 `json:"records_lost_at_least,omitempty"`
+	NotAdvised string `json:"not_advised,omitempty"` // the reason not to elect this leader, if any
 
-	loss string
+	// These fields are set for an unclean election if the logs' lengths are known.
+	LongestLog *int32 `json:"furthest,omitempty"`              // the broker with the longest log
+	Lost       *int64 `json:"records_lost_at_least,omitempty"` // a lower bound on the records lost
+	lossText   string // the same in words
 }
 
 // Text returns p's warnings as clauses to append to a sentence about the election, or "" if there are none.
 func (p *Prospect) Text() (text string) {
-	if p.loss != "" {
-		text += "; " + p.loss
+	if p.lossText != "" {
+		text += "; " + p.lossText
 	}
 	if p.NotAdvised != "" {
 		text += "; NOT ADVISED: " + p.NotAdvised
@@ -59,78 +62,80 @@ func (p *Prospect) Text() (text string) {
 
 // NoteAnswers annotates elections with details from the brokers' responses, such as log end
 // offsets. It does nothing if the brokers were not queried. Call NotePending first.
-func NoteAnswers(elections []Election, now *state.Cluster, s model.Strategy) {
-	if !now.BrokerAnswers().Asked() {
+func NoteAnswers(elections []Election, cluster *state.Cluster, strategy model.Strategy) {
+	if !cluster.BrokerAnswers().Asked() {
 		return
 	}
+
+	v := cluster.View()
 	for i := range elections {
-		e, tp := &elections[i], elections[i].Partition
-		if slices.ContainsFunc(now.View().Assignment(tp).Replicas, func(id int32) bool { return now.View().OnOfflineDir(id, tp) }) {
-			*e = electWithFailedDir(now, s, tp, e.Pending)
+		e := &elections[i]
+		tp := e.Partition
+		if hasReplicaInFailedDir(v, tp, v.Assignment(tp).Replicas) {
+			e.recompute(cluster, strategy)
 		}
-		noteCandidates(e.Candidates, now, tp)
+
+		annotateCandidates(e.Candidates, cluster, tp)
 		if e.Leader != nil {
-			e.Prospect = prospectOf(now, tp, *e.Leader, e.Unclean)
+			e.Prospect = prospectOf(cluster, tp, *e.Leader, e.Unclean)
 		}
-		if p := e.Pending; p != nil {
-			noteCandidates(p.Candidates, now, tp)
-			possibleLoss := p.NotAdvised
-			p.Prospect = prospectOf(now, tp, p.Leader, p.LosesRecords)
-			p.NotAdvised = cmp.Or(p.NotAdvised, possibleLoss)
+
+		if pending := e.Pending; pending != nil {
+			annotateCandidates(pending.Candidates, cluster, tp)
+
+			// Keep NotePending's warning unless the brokers' responses give another.
+			earlierWarning := pending.NotAdvised
+			pending.Prospect = prospectOf(cluster, tp, pending.Leader, pending.LosesRecords)
+			pending.NotAdvised = cmp.Or(pending.NotAdvised, earlierWarning)
 		}
 	}
 }
 
-// electWithFailedDir recomputes the election for a partition that has a replica in a failed log
-// directory, using the real cluster's state. The simulated result is unreliable because its
-// controller hasn't heard from any broker and may have elected that replica.
-func electWithFailedDir(now *state.Cluster, s model.Strategy, tp model.TopicPartition, pending *PendingElection) Election {
-	protocol, _ := now.Config().Protocol() // the copy could not have started without one
-	e := electionOf(&previewIn(now, protocol, s, []model.TopicPartition{tp})[0])
+// recompute replaces e's result with one computed from the real cluster's state. That is necessary
+// if the partition has a replica in a failed log directory. The simulated controller hasn't heard
+// from any broker, so it may have elected that replica.
+func (e *Election) recompute(cluster *state.Cluster, strategy model.Strategy) {
+	protocol, _ := cluster.Config().Protocol() // if this failed, there would have been no simulation
+	previews := previewIn(cluster, protocol, strategy, []model.TopicPartition{e.Partition})
+
+	pending := e.Pending
+	*e = electionOf(&previews[0])
 	e.Pending = pending
-	return e
 }
 
-func noteCandidates(list []Candidate, now *state.Cluster, tp model.TopicPartition) {
-	for i := range list {
-		c := &list[i]
-		if end, known := now.LogEnd(c.Broker, tp); known {
+// annotateCandidates fills in what each candidate's broker has reported.
+func annotateCandidates(candidates []Candidate, cluster *state.Cluster, tp model.TopicPartition) {
+	for i := range candidates {
+		c := &candidates[i]
+		if end, known := cluster.LogEnd(c.Broker, tp); known {
 			c.LogEnd = &end
 		}
-		if stale := now.IsStale(c.Broker); stale || now.BrokerAnswers().Knows(c.Broker, state.AboutLeaders) {
+
+		// Metadata counts as up to date only if the broker has reported it.
+		stale := cluster.IsStale(c.Broker)
+		if stale || cluster.BrokerAnswers().Knows(c.Broker, state.AboutLeaders) {
 			c.MetadataStale = &stale
 		}
-		c.Unfit = now.ReplicaMayLead(tp, c.Broker).Objection()
+
+		c.Unfit = cluster.ReplicaMayLead(tp, c.Broker).Objection()
 	}
 }
 
-// PossibleLoss returns a function that checks whether a seemingly clean election may lose records.
-// The function returns the reason, or "" if there is no risk. It lets previews, which don't
-// simulate brokers, report the same risks as Difference.Losses and Difference.Guessed.
-func PossibleLoss(now *state.Cluster) func(tp model.TopicPartition, leader int32) string {
-	risks := now.ElectionRisks()
-	return func(tp model.TopicPartition, leader int32) string {
-		if condition := risks.LossIfElected(tp, leader); condition != state.NoLossCondition {
-			return "records will be lost " + condition.Text(tp.Topic)
-		}
-		if hasLostISR(now, tp) {
-			return "ZooKeeper no longer shows which replicas were in sync"
-		}
-		return ""
+// prospectOf returns the risks of electing leader for tp in a clean or unclean election.
+func prospectOf(cluster *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) Prospect {
+	p := Prospect{NotAdvised: cluster.ReplicaMayLead(tp, leader).Objection()}
+
+	longest, known := cluster.LongestLog(tp, leader)
+	if !known || !unclean {
+		return p
 	}
-}
+	p.LongestLog = &longest.Broker
+	p.Lost = &longest.Lost
+	p.lossText = longest.String()
 
-func hasLostISR(s *state.Cluster, tp model.TopicPartition) bool {
-	return s.Leftover(tp) == state.LostState && len(s.View().Assignment(tp).Replicas) > 1
-}
-
-func prospectOf(now *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) Prospect {
-	p := Prospect{NotAdvised: now.ReplicaMayLead(tp, leader).Objection()}
-	if f, known := now.LongestLog(tp, leader); known && unclean {
-		p.LongestLog, p.Lost, p.loss = &f.Broker, &f.Lost, f.String()
-		if f.Lost == 0 && f.Diverged == nil { // the sentence that Text ends has the loss already
-			p.loss = state.NoLongerLog
-		}
+	// The sentence to which Text is appended already warns of a loss, so the short form is enough.
+	if longest.Lost == 0 && longest.Diverged == nil {
+		p.lossText = state.NoLongerLog
 	}
 	return p
 }
