@@ -7,8 +7,8 @@ type Controller interface {
 	Accept(model.TimedInput)
 	Asides() []model.Aside
 	SettleAside(id uint64, r model.Result)
-	At() model.Step
-	Settle(model.Result)
+	At() model.Step      // returns the next step, or nil
+	Settle(model.Result) // completes that step with its result
 }
 
 // TakeStep delivers all queued inputs to c, then executes c's next step and returns it with its
@@ -17,17 +17,21 @@ func (w *World) TakeStep(c Controller) (model.Step, model.Result) {
 	for in, ok := w.Next(); ok; in, ok = w.Next() {
 		c.Accept(in)
 	}
-	if asides := c.Asides(); len(asides) > 0 { // requests for topics run beside the events
-		a := asides[0]
-		r := w.Perform(a.Step)
-		c.SettleAside(a.ID, r)
-		return a.Step, r
+
+	// An aside is an admin request, such as CreateTopics, that runs outside the controller's event
+	// queue. Its steps go first.
+	if asides := c.Asides(); len(asides) > 0 {
+		aside := asides[0]
+		result := w.Perform(aside.Step)
+		c.SettleAside(aside.ID, result)
+		return aside.Step, result
 	}
-	s := c.At()
-	if s == nil {
+
+	step := c.At()
+	if step == nil {
 		return nil, model.Result{}
 	}
-	r := w.Perform(s)
-	c.Settle(r)
-	return s, r
+	result := w.Perform(step)
+	c.Settle(result)
+	return step, result
 }

@@ -14,14 +14,16 @@ import (
 // Options configures a World. Store is required.
 type Options struct {
 	Store *server.Store
-	// Respond answers a request to a broker. If it returns false, there is no answer for
-	// now.
+
+	// Respond returns a broker's response to a request, or false if there is none for now. If Respond
+	// is nil, brokers never respond.
 	Respond func(broker int32, r model.ControlRequest) (model.ControlResponse, bool)
-	// May tells whether the controller has the permission for a write. Nil means that it has
-	// every one.
+
+	// May reports whether the controller has permission for a write. If May is nil, all are allowed.
 	May func(op *model.Op) bool
-	// Fault may answer a call instead of ZooKeeper, or return nil. If it answers an op
-	// with CONNECTIONLOSS, the op is carried out afterwards.
+
+	// Fault injects failures. It returns a result to use instead of ZooKeeper's, or nil to let the
+	// call proceed. Any op that it fails with CONNECTIONLOSS is then retried against the store.
 	Fault func(c *model.Call) *model.Result
 }
 
@@ -47,20 +49,24 @@ type Sent struct {
 }
 
 // A World executes a controller's steps against an in-memory ZooKeeper and queues the resulting inputs.
+// A step is one action of the controller, such as a ZooKeeper call or a request to a broker. An input
+// is a notification to the controller, such as a fired watch or a broker's response.
 type World struct {
 	Options
-	Session  int64  // session of the controller
-	Now      int64  // ms since 1970; rises by one with each step
-	Sent     []Sent // requests, oldest first
-	Replies  []*model.Reply
-	Alarms   map[string]int64 // when each one rings, in the same time as Now
-	Links    map[int32]bool
-	Repeated []int // indexes of the ops whose answers were lost in the last such call
+	Session int64 // the controller's ZooKeeper session
+	Now     int64 // the clock, in Unix milliseconds; each step advances it by one
 
-	inputs  []model.TimedInput
-	drawn   uint64
-	watches znodes.Watches
-	gen     uint64 // see znodes.Watches
+	// What the controller's steps have produced.
+	Sent     []Sent           // requests to brokers, oldest first
+	Replies  []*model.Reply   // responses to clients, oldest first
+	Alarms   map[string]int64 // when each timer is due, by name, on the same clock as Now
+	Links    map[int32]bool   // whether the controller has a channel to each broker
+	Repeated []int            // indexes of the ops that were retried after the latest connection loss
+
+	inputs       []model.TimedInput // not yet delivered to the controller
+	generatedIDs uint64             // the number of "random" IDs handed out
+	watches      znodes.Watches     // the controller's ZooKeeper watches
+	watchesGen   uint64             // their copy-on-write generation (see znodes.Watches)
 }
 
 // New returns a World with a new ZooKeeper session.
@@ -80,24 +86,33 @@ func (w *World) connect() {
 // Adopt prepares w for a controller that is already running and has set the given watches. gen is
 // the watches' copy-on-write generation (see znodes.Watches).
 func (w *World) Adopt(watches znodes.Watches, gen uint64) {
-	w.gen = max(w.gen, gen) + 1
+	w.watchesGen = max(w.watchesGen, gen) + 1
 	w.watches = watches
 }
 
 // Fork returns an independent World in the same state, backed by a fork of the store. The callbacks
 // in Options are shared, so replace any that refer to the original.
 func (w *World) Fork() *World {
-	w.gen++
-	f := *w
-	f.Store = w.Store.Fork()
-	f.Sent, f.Replies, f.Repeated, f.inputs = slices.Clone(w.Sent), slices.Clone(w.Replies), slices.Clone(w.Repeated), slices.Clone(w.inputs)
-	f.Alarms, f.Links = maps.Clone(w.Alarms), maps.Clone(w.Links)
-	f.Store.Watch(&f, "/")
-	return &f
+	// A new generation keeps either World from modifying the watches that they now share.
+	w.watchesGen++
+
+	fork := *w
+	fork.Store = w.Store.Fork()
+	fork.Sent = slices.Clone(w.Sent)
+	fork.Replies = slices.Clone(w.Replies)
+	fork.Alarms = maps.Clone(w.Alarms)
+	fork.Links = maps.Clone(w.Links)
+	fork.Repeated = slices.Clone(w.Repeated)
+	fork.inputs = slices.Clone(w.inputs)
+
+	fork.Store.Watch(&fork, "/")
+	return &fork
 }
 
 // Push queues an input for the controller.
-func (w *World) Push(s model.Input) { w.inputs = append(w.inputs, model.TimedInput{At: w.Now, Of: s}) }
+func (w *World) Push(in model.Input) {
+	w.inputs = append(w.inputs, model.TimedInput{At: w.Now, Of: in})
+}
 
 // Next removes and returns the oldest queued input. It returns false if the queue is empty.
 func (w *World) Next() (model.TimedInput, bool) {
@@ -112,14 +127,17 @@ func (w *World) Next() (model.TimedInput, bool) {
 // Notify queues an input for each of the controller's watches that e triggers. It implements
 // server.Watcher.
 func (w *World) Notify(e server.Event) {
-	w.fire(e.Path, e.Type)
+	w.fireWatch(e.Path, e.Type)
+
+	// Creating or deleting a znode also changes its parent's children.
 	if e.Type != model.NodeDataChanged {
-		w.fire(model.ParentPath(e.Path), model.NodeChildrenChanged)
+		w.fireWatch(model.ParentPath(e.Path), model.NodeChildrenChanged)
 	}
 }
 
-func (w *World) fire(path string, event model.WatchKind) {
-	if w.watches.Fire(w.gen, path, event) {
+func (w *World) fireWatch(path string, event model.WatchKind) {
+	wasWatched := w.watches.Fire(w.watchesGen, path, event)
+	if wasWatched {
 		w.Push(&model.WatchFired{Path: path, Kind: event})
 	}
 }
@@ -139,139 +157,43 @@ func (w *World) Renew() {
 }
 
 // Perform executes a step and returns its result.
-func (w *World) Perform(s model.Step) model.Result {
+func (w *World) Perform(step model.Step) model.Result {
 	w.Now++
-	r := model.Result{At: w.Now}
-	switch s := s.(type) {
+
+	result := model.Result{At: w.Now}
+	switch step := step.(type) {
 	case *model.Call:
-		if w.Fault != nil {
-			if f := w.Fault(s); f != nil {
-				w.repeat(s, f)
-				f.At = w.Now
-				return *f
-			}
+		if injected := w.injectFault(step); injected != nil {
+			return *injected
 		}
-		r.Ops = w.call(s)
+		result.Ops = w.execute(step)
 	case *model.Send:
-		w.send(s)
+		w.sendToBroker(step)
 	case *model.Link:
-		w.Links[s.Broker.ID] = s.Up
+		w.Links[step.Broker.ID] = step.Up
 	case *model.Reply:
-		w.Replies = append(w.Replies, s)
+		w.Replies = append(w.Replies, step)
 	case *model.Alarm:
-		if s.Cancel {
-			delete(w.Alarms, s.Name)
+		if step.Cancel {
+			delete(w.Alarms, step.Name)
 		} else {
-			w.Alarms[s.Name] = w.Now + s.AfterMillis
+			w.Alarms[step.Name] = w.Now + step.AfterMillis
 		}
 	case *model.Draw:
-		w.drawn++
-		binary.BigEndian.PutUint64(r.ID[8:], w.drawn)
+		// A counter stands in for random bytes, so that runs are repeatable.
+		w.generatedIDs++
+		binary.BigEndian.PutUint64(result.ID[8:], w.generatedIDs)
 	}
-	return r
+	return result
 }
 
-// repeat retries the ops in c that failed with a connection loss and stores their results in f, as
-// Kafka's ZooKeeper client does after reconnecting.
-func (w *World) repeat(c *model.Call, f *model.Result) {
-	var lost []int
-	again := *c
-	again.Ops = nil
-	for i, r := range f.Ops {
-		if r.Code == model.CodeConnectionLoss {
-			lost = append(lost, i)
-			again.Ops = append(again.Ops, c.Ops[i])
-		}
-	}
-	if lost == nil {
-		return
-	}
-	w.Repeated = lost
-	for i, r := range w.call(&again) {
-		f.Ops[lost[i]] = r
-	}
-}
-
-func (w *World) send(s *model.Send) {
-	w.Sent = append(w.Sent, Sent{s.Broker, s.Request})
+// sendToBroker records a request and queues the broker's response, if there is one.
+func (w *World) sendToBroker(send *model.Send) {
+	w.Sent = append(w.Sent, Sent{Broker: send.Broker, Request: send.Request})
 	if w.Respond == nil {
 		return
 	}
-	if answer, ok := w.Respond(s.Broker, s.Request); ok {
-		w.Push(&model.Responded{Broker: s.Broker, Request: s.Request, Response: answer})
+	if response, ok := w.Respond(send.Broker, send.Request); ok {
+		w.Push(&model.Responded{Broker: send.Broker, Request: send.Request, Response: response})
 	}
-}
-
-func (w *World) call(c *model.Call) []model.OpResult {
-	if c.Atomic {
-		return w.atomic(c)
-	}
-	out := make([]model.OpResult, len(c.Ops))
-	for i := range c.Ops {
-		op := &c.Ops[i]
-		switch {
-		case !op.Kind.Writes():
-			out[i] = w.read(op)
-		case c.Fenced:
-			rs := w.multi(server.Check(model.ControllerEpochPath, c.Epoch), op)
-			if rs[0].Code != server.OK {
-				out[i] = model.OpResult{Code: model.CodeRuntimeInconsistency, Check: rs[0].Code}
-			} else {
-				out[i] = rs[1].Model()
-			}
-		case !w.may(op):
-			out[i] = model.OpResult{Code: model.CodeNoAuth}
-		default:
-			r, _ := w.Store.Apply(w.Session, server.OpOf(op))
-			out[i] = r.Model()
-		}
-	}
-	return out
-}
-
-func (w *World) may(op *model.Op) bool { return w.May == nil || w.May(op) }
-
-// multi executes a check operation and op in one transaction, so that op takes effect only if the
-// check succeeds.
-func (w *World) multi(check server.Op, op *model.Op) []server.OpResult {
-	if w.may(op) {
-		rs, _ := w.Store.Multi(w.Session, []server.Op{check, server.OpOf(op)})
-		return rs
-	}
-	rs, _ := w.Store.Multi(w.Session, []server.Op{check})
-	return append(rs, server.OpResult{Code: model.CodeNoAuth})
-}
-
-func (w *World) atomic(c *model.Call) []model.OpResult {
-	ops := make([]server.Op, len(c.Ops))
-	out := make([]model.OpResult, len(c.Ops))
-	for i := range c.Ops {
-		if ops[i] = server.OpOf(&c.Ops[i]); !w.may(&c.Ops[i]) {
-			out[i].Code = model.CodeNoAuth
-			return out
-		}
-	}
-	rs, _ := w.Store.Multi(w.Session, ops)
-	for i, r := range rs {
-		out[i] = r.Model()
-	}
-	return out
-}
-
-func (w *World) read(op *model.Op) model.OpResult {
-	var r model.OpResult
-	var stat server.Stat
-	switch op.Kind {
-	case model.OpGet:
-		r.Data, stat, r.Code = w.Store.Get(op.Path)
-	case model.OpExists:
-		stat, r.Code = w.Store.Exists(op.Path)
-	default:
-		r.Children, stat, r.Code = w.Store.Children(op.Path)
-	}
-	if op.Watch && (r.Code == model.CodeOK || r.Code == model.CodeNoNode && op.Kind == model.OpExists) {
-		w.watches.Add(w.gen, op.Path, op.Kind)
-	}
-	r.Stat = stat.Stat
-	return r
 }
