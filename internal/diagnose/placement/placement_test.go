@@ -86,12 +86,12 @@ func TestWhatBecomesOfAPartition(t *testing.T) {
 		"another is down":   {replace, []int32{0, 8, 9}, nil, ReplicaDown},
 		"being deleted":     {replace, []int32{0, 9}, nil, Deleting},
 		"no fit broker":     {replace, []int32{9, 0, 1, 2}, nil, TooFewBrokers},
-		"fewer allowed":     {Goal{Replace: []int32{8, 9}, AllowFewer: true}, []int32{9, 0, 8, 1}, []int32{2, 0, 1}, none},
+		"fewer allowed":     {Goal{Replace: []int32{8, 9}, AllowFewer: true}, []int32{9, 0, 8, 1}, []int32{2, 0, 1}, noObstacle},
 		"none would remain": {Goal{Replace: []int32{0, 1, 2}, AllowFewer: true}, []int32{0}, nil, TooFewBrokers},
-		"a live broker":     {Goal{Replace: []int32{0}}, []int32{0, 1}, []int32{2, 1}, none},
-		"two more":          {Goal{Factor: 3}, []int32{2}, []int32{2, 1, 0}, none},
-		"enough already":    {Goal{Factor: 1}, []int32{0, 1}, nil, none},
-		"another topic":     {Goal{Topic: "u", Factor: 3}, []int32{0}, nil, none},
+		"a live broker":     {Goal{Replace: []int32{0}}, []int32{0, 1}, []int32{2, 1}, noObstacle},
+		"two more":          {Goal{Factor: 3}, []int32{2}, []int32{2, 1, 0}, noObstacle},
+		"enough already":    {Goal{Factor: 1}, []int32{0, 1}, nil, noObstacle},
+		"another topic":     {Goal{Topic: "u", Factor: 3}, []int32{0}, nil, noObstacle},
 	} {
 		s := clusterOf(4, 2, [][]int32{c.from})
 		if c.obstacle == Deleting {
@@ -102,7 +102,7 @@ func TestWhatBecomesOfAPartition(t *testing.T) {
 		for _, move := range result.Moves {
 			to = move.Replicas
 		}
-		obstacle := none
+		obstacle := noObstacle
 		for found := range result.LeftOut {
 			obstacle = found
 		}
