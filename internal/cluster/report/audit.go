@@ -23,43 +23,43 @@ type auditTopic struct {
 // brokers, the topics and partitions keyed by name, the findings and the advice.
 func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice []model.Remedy) error {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
-	o.text("{")
+	o.raw("{")
 	o.field("controller", describeController(s.Controller()))
-	o.text(",\n ")
+	o.raw(",\n ")
 	o.field("live_brokers", append([]int32{}, s.View().Live()...))
-	o.text(",\n ")
+	o.raw(",\n ")
 	o.field("brokers_asked", s.BrokerAnswers().Asked())
-	o.text(",\n ")
+	o.raw(",\n ")
 	o.field("not_known", append([]string{}, s.NotKnown()...))
-	o.object("topics", func(next func(name string)) {
+	o.objectField("topics", func(next func(name string)) {
 		for status := range s.Topics() {
 			next(status.Name)
-			o.bytes(jsonText(auditTopicOf(s, status)))
+			o.rawBytes(encodeJSON(auditTopicOf(s, status)))
 		}
 	})
-	o.object("partitions", func(next func(name string)) {
+	o.objectField("partitions", func(next func(name string)) {
 		for t := range s.View().Topics() {
 			for n, p := range t.Partitions() {
 				tp := model.TP(t.Name, n)
 				next(tp.String())
-				o.text("{")
+				o.raw("{")
 				o.partitionFields(p, s.Why(tp), s.Pasted())
 			}
 		}
 	})
-	o.list("problems", func(next func()) {
+	o.arrayField("problems", func(next func()) {
 		for i := range findings {
 			next()
-			o.bytes(jsonText(briefFinding(findings[i])))
+			o.rawBytes(encodeJSON(briefFinding(findings[i])))
 		}
 	})
-	o.list("advice", func(next func()) {
+	o.arrayField("advice", func(next func()) {
 		for i := range advice {
 			next()
-			o.bytes(jsonText(&advice[i]))
+			o.rawBytes(encodeJSON(&advice[i]))
 		}
 	})
-	o.text("}\n")
+	o.raw("}\n")
 	return o.flush()
 }
 
@@ -102,19 +102,19 @@ func auditTopicOf(s *state.Cluster, status state.TopicStatus) auditTopic {
 	return t
 }
 
-// object writes a field whose value is a JSON object. The callback must call next with each
+// objectField writes a field whose value is a JSON object. The callback must call next with each
 // member's name and then write the member's value.
-func (o *jsonStream) object(name string, each func(next func(name string))) {
-	o.text(",\n \"" + name + `": {`)
+func (o *jsonStream) objectField(name string, each func(next func(name string))) {
+	o.raw(",\n \"" + name + `": {`)
 	first := true
 	each(func(member string) {
 		if !first {
-			o.text(",")
+			o.raw(",")
 		}
 		first = false
-		o.text("\n  ")
-		o.bytes(jsonText(member))
-		o.text(": ")
+		o.raw("\n  ")
+		o.rawBytes(encodeJSON(member))
+		o.raw(": ")
 	})
-	o.text("}")
+	o.raw("}")
 }

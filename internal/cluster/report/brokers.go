@@ -51,9 +51,9 @@ func describeAnswer(b *state.BrokerAnswer) *BrokerAnswer {
 	return out
 }
 
-// answersText prints a table of broker responses with one row per log directory. A broker that
+// printAnswers prints a table of broker responses with one row per log directory. A broker that
 // reported no directories gets a single row.
-func (st *State) answersText(p *term.Printer) {
+func (st *State) printAnswers(p *term.Printer) {
 	answers := st.cluster.BrokerAnswers()
 	if !answers.Asked() {
 		return

@@ -198,34 +198,34 @@ func topicDeletion(s *state.Cluster, topic string) TopicDeletion {
 // WriteJSON writes the state to w as a JSON object, with one line per partition and replica.
 func (st *State) WriteJSON(w io.Writer) error {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
-	o.text("{")
+	o.raw("{")
 	o.field("mode", st.Mode)
-	o.text(", ")
+	o.raw(", ")
 	o.field("source", st.Source)
 	for _, f := range []struct {
 		name string
 		v    any
 	}{{"controller", st.Controller}, {"brokers", st.Brokers}, {"counts", st.Counts}, {"health", st.Health}} {
-		o.text(",\n ")
+		o.raw(",\n ")
 		o.field(f.name, f.v)
 	}
-	o.list("partitions", func(next func()) { st.partitions(o, next) })
-	o.list("replicas", func(next func()) { st.replicas(o, next) })
-	o.text(",\n ")
+	o.arrayField("partitions", func(next func()) { st.partitions(o, next) })
+	o.arrayField("replicas", func(next func()) { st.replicas(o, next) })
+	o.raw(",\n ")
 	o.field("deletion", st.Deletion)
-	o.text(",\n ")
+	o.raw(",\n ")
 	o.field("unreadable", st.Unreadable)
 	if st.cluster.Pasted() {
-		o.text(",\n ")
+		o.raw(",\n ")
 		o.field("not_known", st.cluster.NotKnown())
 	}
-	o.text("}\n")
+	o.raw("}\n")
 	return o.flush()
 }
 
 func (st *State) partitions(o *jsonStream, next func()) {
 	for t := range st.cluster.View().Topics() {
-		topic := jsonText(t.Name)
+		topic := encodeJSON(t.Name)
 		for n, p := range t.Partitions() {
 			next()
 			o.partition(topic, n, p, st.cluster.Why(model.TP(t.Name, n)), st.cluster.Pasted())
@@ -238,20 +238,20 @@ func (st *State) partitions(o *jsonStream, next func()) {
 // The epochs and version are also null if the cluster was parsed from pasted output.
 func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []string, pasted bool) {
 	o.head(topic, n)
-	o.text(", ")
+	o.raw(", ")
 	o.partitionFields(p, why, pasted)
 }
 
 // partitionFields writes the remaining fields of a partition's JSON object and the closing brace.
 func (o *jsonStream) partitionFields(p *model.Partition, why []string, pasted bool) {
-	o.text(`"state": "` + state.PartitionStateName(p) + `"`)
+	o.raw(`"state": "` + state.PartitionStateName(p) + `"`)
 	l := p.Leadership
 	if l == nil {
-		o.text(`, "leader": null, "leader_epoch": null, "isr": null`)
+		o.raw(`, "leader": null, "leader_epoch": null, "isr": null`)
 	} else {
 		o.int(`, "leader": `, l.Leader)
 		if pasted {
-			o.text(`, "leader_epoch": null`)
+			o.raw(`, "leader_epoch": null`)
 		} else {
 			o.int(`, "leader_epoch": `, l.LeaderEpoch)
 		}
@@ -261,16 +261,16 @@ func (o *jsonStream) partitionFields(p *model.Partition, why []string, pasted bo
 	o.ints(`, "adding": `, p.Assignment.Adding)
 	o.ints(`, "removing": `, p.Assignment.Removing)
 	if l == nil || pasted {
-		o.text(`, "controller_epoch": null, "version": null`)
+		o.raw(`, "controller_epoch": null, "version": null`)
 	} else {
 		o.int(`, "controller_epoch": `, l.ControllerEpoch)
 		o.int(`, "version": `, l.PartitionEpoch)
 	}
 	if len(why) > 0 {
-		o.text(", ")
+		o.raw(", ")
 		o.field("why", why)
 	}
-	o.text("}")
+	o.raw("}")
 }
 
 func (st *State) replicas(o *jsonStream, next func()) {
@@ -279,25 +279,25 @@ func (st *State) replicas(o *jsonStream, next func()) {
 		evidence = "inferred"
 	}
 	for t := range st.cluster.View().Topics() {
-		topic := jsonText(t.Name)
+		topic := encodeJSON(t.Name)
 		for n, p := range t.Partitions() {
 			for _, r := range p.Replicas {
 				next()
 				o.head(topic, n)
 				o.int(`, "broker": `, r.Broker)
 				if r.State == model.NoReplicaState {
-					o.text(`, "state": "` + state.UnknownState + `"}`)
+					o.raw(`, "state": "` + state.UnknownState + `"}`)
 					continue
 				}
-				o.text(`, "state": "` + r.State.String() + `", "evidence": "` + evidence + `"}`)
+				o.raw(`, "state": "` + r.State.String() + `", "evidence": "` + evidence + `"}`)
 			}
 		}
 	}
 }
 
 func (o *jsonStream) head(topic []byte, n int32) {
-	o.text(`{"topic": `)
-	o.bytes(topic)
+	o.raw(`{"topic": `)
+	o.rawBytes(topic)
 	o.int(`, "partition": `, n)
 }
 
@@ -308,26 +308,26 @@ type jsonStream struct {
 	err error
 }
 
-func (o *jsonStream) bytes(b []byte) {
+func (o *jsonStream) rawBytes(b []byte) {
 	if o.err == nil {
 		_, o.err = o.w.Write(b)
 	}
 }
 
-func (o *jsonStream) text(s string) {
+func (o *jsonStream) raw(s string) {
 	if o.err == nil {
 		_, o.err = o.w.WriteString(s)
 	}
 }
 
 func (o *jsonStream) int(name string, n int32) {
-	o.text(name)
+	o.raw(name)
 	o.num = strconv.AppendInt(o.num[:0], int64(n), 10)
-	o.bytes(o.num)
+	o.rawBytes(o.num)
 }
 
 func (o *jsonStream) ints(name string, list []int32) {
-	o.text(name)
+	o.raw(name)
 	b := append(o.num[:0], '[')
 	for i, n := range list {
 		if i > 0 {
@@ -336,26 +336,26 @@ func (o *jsonStream) ints(name string, list []int32) {
 		b = strconv.AppendInt(b, int64(n), 10)
 	}
 	o.num = append(b, ']')
-	o.bytes(o.num)
+	o.rawBytes(o.num)
 }
 
 func (o *jsonStream) field(name string, v any) {
-	o.text(`"` + name + `": `)
-	o.bytes(jsonText(v))
+	o.raw(`"` + name + `": `)
+	o.rawBytes(encodeJSON(v))
 }
 
-// list writes a field whose value is a JSON array. The callback must call next before writing each element.
-func (o *jsonStream) list(name string, each func(next func())) {
-	o.text(",\n \"" + name + `": [`)
+// arrayField writes a field whose value is a JSON array. The callback must call next before writing each element.
+func (o *jsonStream) arrayField(name string, each func(next func())) {
+	o.raw(",\n \"" + name + `": [`)
 	first := true
 	each(func() {
 		if !first {
-			o.text(",")
+			o.raw(",")
 		}
 		first = false
-		o.text("\n  ")
+		o.raw("\n  ")
 	})
-	o.text("]")
+	o.raw("]")
 }
 
 func (o *jsonStream) flush() error {
@@ -365,9 +365,9 @@ func (o *jsonStream) flush() error {
 	return o.err
 }
 
-// jsonText returns v encoded as a single line of JSON. It panics on error, because this package's
+// encodeJSON returns v encoded as a single line of JSON. It panics on error, because this package's
 // types can always be encoded.
-func jsonText(v any) []byte {
+func encodeJSON(v any) []byte {
 	var b bytes.Buffer
 	if err := jsonout.NewEncoder(&b, jsonout.Compact).Encode(v); err != nil {
 		panic("report: a value of its own does not encode: " + err.Error())

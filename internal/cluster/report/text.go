@@ -37,7 +37,7 @@ func (st *State) WriteText(w io.Writer, limit int) error {
 	lists.list("partitions online but under-replicated", term.Warn, (*model.Partition).IsUnderReplicated)
 	lists.list("partitions whose state ZooKeeper does not show", term.Warn, (*model.Partition).IsUnknown)
 	st.brokersText(p, limit)
-	st.answersText(p)
+	st.printAnswers(p)
 	st.countsText(p)
 	title := "partitions online"
 	if lists.shown > 0 {

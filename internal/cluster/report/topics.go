@@ -115,15 +115,15 @@ func configsOf(s *state.Cluster, topic string) map[string]string {
 // WriteTopicListJSON writes list to w in the form {"topics": [...]}.
 func WriteTopicListJSON(w io.Writer, list []TopicSummary) error {
 	o := &jsonStream{w: bufio.NewWriter(w)}
-	o.text(`{"topics": [`)
+	o.raw(`{"topics": [`)
 	for i := range list {
 		if i > 0 {
-			o.text(",")
+			o.raw(",")
 		}
-		o.text("\n  ")
-		o.bytes(jsonText(list[i]))
+		o.raw("\n  ")
+		o.rawBytes(encodeJSON(list[i]))
 	}
-	o.text("]}\n")
+	o.raw("]}\n")
 	return o.flush()
 }
 
@@ -174,17 +174,17 @@ func (f TopicFilter) anyPartition(status state.TopicStatus, t *model.Topic) bool
 // partitions, which use the same format as State.
 func DescribeTopicsJSON(w io.Writer, s *state.Cluster, f TopicFilter) (int, error) {
 	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
-	o.text(`{"topics": [`)
+	o.raw(`{"topics": [`)
 	written, least := 0, s.MinISR()
 	f.chosen(s, func(status state.TopicStatus, t *model.Topic) bool {
 		if written++; written > 1 {
-			o.text(",")
+			o.raw(",")
 		}
 		o.topicHead(s, status)
-		o.text(", ")
+		o.raw(", ")
 		o.field("health", s.TopicHealth(t, least))
-		topic := jsonText(t.Name)
-		o.list("partitions", func(next func()) {
+		topic := encodeJSON(t.Name)
+		o.arrayField("partitions", func(next func()) {
 			for n, p := range t.Partitions() {
 				if f.partition(status, n, p) {
 					next()
@@ -192,19 +192,19 @@ func DescribeTopicsJSON(w io.Writer, s *state.Cluster, f TopicFilter) (int, erro
 				}
 			}
 		})
-		o.text("}")
+		o.raw("}")
 		return o.err == nil
 	})
-	o.text("]}\n")
+	o.raw("]}\n")
 	return written, o.flush()
 }
 
 func (o *jsonStream) topicHead(s *state.Cluster, status state.TopicStatus) {
 	sum := topicSummary(s, status)
-	o.text("\n {")
+	o.raw("\n {")
 	o.field("topic", sum.Topic)
 	if sum.TopicID != "" {
-		o.text(", ")
+		o.raw(", ")
 		o.field("topic_id", sum.TopicID)
 	}
 	for _, f := range []struct {
@@ -212,18 +212,18 @@ func (o *jsonStream) topicHead(s *state.Cluster, status state.TopicStatus) {
 		v    any
 	}{{"readable", sum.Readable}, {"partition_count", sum.Partitions}, {"replication_factor", sum.ReplicationFactor},
 		{"internal", sum.Internal}, {"configs", configsOf(s, status.Name)}, {"deleting", sum.Deleting}} {
-		o.text(", ")
+		o.raw(", ")
 		o.field(f.name, f.v)
 	}
 	if status.Why != "" {
-		o.text(", ")
+		o.raw(", ")
 		o.field("error", status.Why)
 	}
 	if status.Deleting {
 		td := topicDeletion(s, status.Name)
-		o.text(", ")
+		o.raw(", ")
 		o.field("ineligible_reasons", td.IneligibleReasons)
-		o.text(", ")
+		o.raw(", ")
 		o.field("blocked_by", td.BlockedBy)
 	}
 }

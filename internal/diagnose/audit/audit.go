@@ -18,9 +18,9 @@ type Audit struct {
 	Target   rules.Target   // for the commands of remedies
 	Ignore   IgnoreList     // for Verdict and IfDown
 
-	blockers []state.ZnodeError
-	checker  *rules.Checker
-	tries    *progress.Task // may be nil
+	startupBlockers []state.ZnodeError
+	checker         *rules.Checker
+	tries           *progress.Task // may be nil
 
 	maxPartitions int // of a copy; see whatif.PartFor
 }
@@ -73,7 +73,7 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 		return 0
 	}
 	facts := rules.Facts{Snapshot: snap, Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written, Stopped: stopped}
-	a := &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, maxPartitions: maxTried}
+	a := &Audit{Snapshot: snap, Cluster: cluster, startupBlockers: blockers, maxPartitions: maxSimulatedPartitions}
 	facts.ObjectionToStop = a.objectionToStop(facts)
 	a.checker = rules.OfCluster(cluster).With(facts)
 	return a

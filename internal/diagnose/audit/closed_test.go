@@ -117,7 +117,7 @@ func TestWithAZnodeClosedKstateSaysTheSameOrLess(t *testing.T) {
 func TestWhyFindsSomethingWhereAuditHasAnError(t *testing.T) {
 	for name, snap := range brokenClusters(t) {
 		a := auditOf(t, snap)
-		for _, f := range keep(a.Check(), func(f model.Finding) bool { return f.Severity == model.SeverityError }) {
+		for _, f := range filter(a.Check(), func(f model.Finding) bool { return f.Severity == model.SeverityError }) {
 			about := []model.Subject{f.About()}
 			if f.About().Kind == model.PartitionSubject {
 				about = append(about, model.Subject{Kind: model.TopicSubject, Topic: f.About().Topic})

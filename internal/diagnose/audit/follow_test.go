@@ -44,7 +44,7 @@ func randomAccident(seed uint64, name func(i int) string) *accident {
 	if up == 0 {
 		c.Znodes.Remove(model.ControllerPath)
 	}
-	x.lost = keep(down, func(int32) bool { return r.IntN(3) == 0 })
+	x.lost = filter(down, func(int32) bool { return r.IntN(3) == 0 })
 	for i := range 2 + r.IntN(5) {
 		var replicas []int32
 		for _, n := range r.Perm(brokers)[:1+r.IntN(3)] {
@@ -262,10 +262,10 @@ func TestRenamingTopicsChangesNoOrderOrPrice(t *testing.T) {
 	eachSeed(t, 20, 1000, func(t *testing.T, seed uint64) {
 		outline := func(name func(int) string) (text string) {
 			_, list := randomAccident(seed, name).audit(t)
-			for _, f := range keep(list, func(f model.Finding) bool { return f.Is(rules.BrokerDown) }) {
+			for _, f := range filter(list, func(f model.Finding) bool { return f.Is(rules.BrokerDown) }) {
 				for r := &f.Advice[0].Remedy; r != nil; r = r.Else {
 					text += fmt.Sprintln(r.If, r.Kind, r.Tested, r.Worst(), len(r.AllLosses))
-					for _, a := range keep(r.Order, func(a model.Action) bool { return a.Kind == model.ActionStart }) {
+					for _, a := range filter(r.Order, func(a model.Action) bool { return a.Kind == model.ActionStart }) {
 						text += fmt.Sprintln(a.Brokers)
 					}
 				}

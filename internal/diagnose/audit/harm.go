@@ -16,29 +16,29 @@ const maxNamed = 10 // partitions in Remedy.Loses
 // A harm is the damage that a plan does to the cluster, either immediately or after the next
 // controller failover.
 type harm struct {
-	erased   []string // Kafka's own topics that are deleted
-	losses   []whatif.Loss
-	hidden   []whatif.RejectingReplica // ZooKeeper looks well, and these replicas don't follow it
-	stranded []model.TopicPartition    // have a follower that can't catch up
-	refusing []model.TopicPartition    // refuse producers with acks=all
-	alone    []model.TopicPartition    // are left with one replica in sync, and nobody knows how many they need
+	erasedTopics []string // Kafka's own topics that are deleted
+	losses       []whatif.Loss
+	rejecting    []whatif.RejectingReplica // ZooKeeper looks well, and these replicas don't follow it
+	stranded     []model.TopicPartition    // have a follower that can't catch up
+	refusing     []model.TopicPartition    // refuse producers with acks=all
+	singleInSync []model.TopicPartition    // are left with one replica in sync, and nobody knows how many they need
 
-	perhaps    []whatif.Loss // further losses, unless the assumption is right
-	assumption state.Assumption
+	lossesUnlessAssumed []whatif.Loss // further losses, unless the assumption is right
+	assumption          state.Assumption
 }
 
 func harmOf(d *whatif.Difference, before *model.View) harm {
-	h := harm{erased: keep(d.Erased, model.IsInternalTopic), losses: d.Losses, hidden: d.Rejecting, stranded: d.Stranded, refusing: d.Refusing}
+	h := harm{erasedTopics: filter(d.Erased, model.IsInternalTopic), losses: d.Losses, rejecting: d.Rejecting, stranded: d.Stranded, refusing: d.Refusing}
 	for _, p := range d.Unsure {
-		if p.InSync == 1 && len(keep(before.Partition(p.TopicPartition).ISR(), before.IsLive)) > 1 {
-			h.alone = append(h.alone, p.TopicPartition)
+		if p.InSync == 1 && len(filter(before.Partition(p.TopicPartition).ISR(), before.IsLive)) > 1 {
+			h.singleInSync = append(h.singleInSync, p.TopicPartition)
 		}
 	}
 	return h
 }
 
-// keep returns a new slice of the items in list that satisfy the given predicate.
-func keep[T any](list []T, wanted func(T) bool) (out []T) {
+// filter returns a new slice of the items in list that satisfy the given predicate.
+func filter[T any](list []T, wanted func(T) bool) (out []T) {
 	for _, x := range list {
 		if wanted(x) {
 			out = append(out, x)
@@ -51,26 +51,26 @@ func keep[T any](list []T, wanted func(T) bool) (out []T) {
 func (h *harm) less(other *harm) bool { return slices.Compare(h.counts(), other.counts()) < 0 }
 
 func (h *harm) counts() []int {
-	emptied := keep(h.losses, func(l whatif.Loss) bool { return l.All })
-	return []int{len(h.erased), len(emptied), len(h.losses), len(h.perhaps), len(h.hidden), len(h.refusing), len(h.alone)}
+	emptied := filter(h.losses, func(l whatif.Loss) bool { return l.All })
+	return []int{len(h.erasedTopics), len(emptied), len(h.losses), len(h.lossesUnlessAssumed), len(h.rejecting), len(h.refusing), len(h.singleInSync)}
 }
 
 // possibleLosses returns the losses that aren't certain because they depend on a condition.
 func (h *harm) possibleLosses() []whatif.Loss {
-	return keep(h.losses, func(l whatif.Loss) bool { return !l.IsCertain() })
+	return filter(h.losses, func(l whatif.Loss) bool { return !l.IsCertain() })
 }
 
-// addPerhaps records losses that will occur only if the given assumption is wrong. It skips
+// addLossesUnlessAssumed records losses that will occur only if the given assumption is wrong. It skips
 // partitions that already have a loss in h.
-func (h *harm) addPerhaps(losses []whatif.Loss, assumption state.Assumption) {
-	if more := lossesWithout(losses, partitionsOf(h.losses)); more != nil {
-		h.perhaps, h.assumption = append(h.perhaps, more...), assumption
+func (h *harm) addLossesUnlessAssumed(losses []whatif.Loss, assumption state.Assumption) {
+	if more := lossesExcept(losses, partitionsOf(h.losses)); more != nil {
+		h.lossesUnlessAssumed, h.assumption = append(h.lossesUnlessAssumed, more...), assumption
 	}
 }
 
-// needless returns an error if p causes avoidable data loss. This happens when p starts a broker with an
+// checkAvoidableLoss returns an error if p causes avoidable data loss. This happens when p starts a broker with an
 // empty disk and that broker becomes a leader, so that the other replicas delete their records.
-func (h *harm) needless(p rules.Plan) error {
+func (h *harm) checkAvoidableLoss(p rules.Plan) error {
 	empty, intended := p.Brokers(model.ActionStartEmpty), setOf(p.Loses())
 	for _, loss := range h.losses {
 		if empty != nil && loss.All && (!intended[loss.TopicPartition] || len(model.Without(loss.On, empty)) > 0) {
@@ -80,9 +80,9 @@ func (h *harm) needless(p rules.Plan) error {
 	return nil
 }
 
-// price fills in r's Price, Harm and loss fields with a description of h, worst harm first. The
+// describeIn fills in r's Price, Harm and loss fields with a description of h, worst harm first. The
 // given partitions are those in which the plan deliberately accepts data loss.
-func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
+func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
 	var words []string
 	own, ownHarm := r.Price, r.Harm
 	say := func(level model.Harm, text string) { r.Harm, words = max(r.Harm, level), append(words, text) }
@@ -91,25 +91,25 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 			say(level, before+rules.NamePartitions(list)+after)
 		}
 	}
-	for _, topic := range h.erased {
+	for _, topic := range h.erasedTopics {
 		say(model.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
 	}
-	unseen := without(intended, partitionsOf(h.losses))
+	unseen := distinctExcept(intended, partitionsOf(h.losses))
 	if ownHarm >= model.LosesRecords {
 		say(ownHarm, own)
 		own, unseen = "", nil
 	}
-	emptied := keep(h.losses, func(l whatif.Loss) bool { return l.All })
-	cut := keep(h.losses, func(l whatif.Loss) bool { return !l.All && l.IsCertain() })
+	emptied := filter(h.losses, func(l whatif.Loss) bool { return l.All })
+	cut := filter(h.losses, func(l whatif.Loss) bool { return !l.All && l.IsCertain() })
 	sayOf(partitionsOf(emptied), model.LosesAll, "all records in ", " will be lost"+whereLost(emptied))
 	sayOf(partitionsOf(cut), model.LosesRecords, "the newest records in ", " will be lost"+whereLost(cut))
-	possible := lossesWithout(h.possibleLosses(), intended)
+	possible := lossesExcept(h.possibleLosses(), intended)
 	sayOf(partitionsOf(possible), model.LosesRecords, "records from ", " will be lost"+whatif.Condition(possible))
 	sayOf(unseen, model.LosesRecords, "records from ", " may be lost")
-	if perhaps := without(partitionsOf(h.perhaps), intended); perhaps != nil {
+	if perhaps := distinctExcept(partitionsOf(h.lossesUnlessAssumed), intended); perhaps != nil {
 		sayOf(perhaps, model.LosesRecords, "records from ", " will be lost unless "+h.assumption.String())
 	}
-	lost := without(slices.Concat(partitionsOf(h.losses), intended, partitionsOf(h.perhaps)), nil)
+	lost := distinctExcept(slices.Concat(partitionsOf(h.losses), intended, partitionsOf(h.lossesUnlessAssumed)), nil)
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
 		if slices.ContainsFunc(lost, func(tp model.TopicPartition) bool { return tp.Topic == topic }) {
 			say(model.LosesOffsets, rules.IfDamaged(topic))
@@ -119,13 +119,13 @@ func (h *harm) price(r *model.Remedy, intended []model.TopicPartition) {
 		say(ownHarm, own)
 	}
 	var hidden []model.TopicPartition
-	for _, d := range h.hidden {
+	for _, d := range h.rejecting {
 		hidden = append(hidden, d.TopicPartition)
 	}
 	sayOf(slices.Compact(hidden), model.HarmsWrites, "brokers will reject the controller's requests for ", ", and ZooKeeper will no "+
 		"longer show the problem")
 	sayOf(h.refusing, model.HarmsWrites, "acks=all writes to ", " will then be rejected")
-	sayOf(h.alone, model.HarmsWrites, "", " will then have only one in-sync replica, which is too few if min.insync.replicas is 2")
+	sayOf(h.singleInSync, model.HarmsWrites, "", " will then have only one in-sync replica, which is too few if min.insync.replicas is 2")
 	// These had no leader before, so nothing gets worse.
 	sayOf(h.stranded, model.Harmless, "the followers of ", " will stay out of sync until you raise the leader epoch")
 	r.Price, r.AllLosses = strings.Join(words, "; "), whatif.Names(lost)
@@ -156,14 +156,14 @@ func partitionsOf(losses []whatif.Loss) (list []model.TopicPartition) {
 	for i := range losses {
 		list = append(list, losses[i].TopicPartition)
 	}
-	list = without(list, nil)
+	list = distinctExcept(list, nil)
 	slices.SortFunc(list, model.TopicPartition.Compare)
 	return list
 }
 
-func lossesWithout(losses []whatif.Loss, others []model.TopicPartition) []whatif.Loss {
+func lossesExcept(losses []whatif.Loss, others []model.TopicPartition) []whatif.Loss {
 	known := setOf(others)
-	return keep(losses, func(l whatif.Loss) bool { return !known[l.TopicPartition] })
+	return filter(losses, func(l whatif.Loss) bool { return !known[l.TopicPartition] })
 }
 
 func setOf[T comparable](list []T) map[T]bool {
@@ -174,10 +174,10 @@ func setOf[T comparable](list []T) map[T]bool {
 	return set
 }
 
-// without returns the distinct elements of the first slice that aren't in the second.
-func without[T comparable](names, others []T) []T {
+// distinctExcept returns the distinct elements of the first slice that aren't in the second.
+func distinctExcept[T comparable](names, others []T) []T {
 	seen := setOf(others)
-	return keep(names, func(name T) bool {
+	return filter(names, func(name T) bool {
 		first := !seen[name]
 		seen[name] = true
 		return first

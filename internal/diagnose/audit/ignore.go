@@ -74,9 +74,9 @@ func (a *Result) Counted() []model.Finding {
 	return slices.DeleteFunc(slices.Clone(a.Findings), func(f model.Finding) bool { return a.Ignore.covers(&f) })
 }
 
-// ignores reports whether the operator has chosen to ignore findings of the given kind for tp. If
+// recordIfIgnored reports whether the operator has chosen to ignore findings of the given kind for tp. If
 // so, it adds tp to o.Ignored.
-func (a *Result) ignores(o *Outage, kind rules.Kind, tp model.TopicPartition) bool {
+func (a *Result) recordIfIgnored(o *Outage, kind rules.Kind, tp model.TopicPartition) bool {
 	if !a.Ignore.has(kind, tp.Topic) {
 		return false
 	}
@@ -87,7 +87,7 @@ func (a *Result) ignores(o *Outage, kind rules.Kind, tp model.TopicPartition) bo
 // dropIgnored removes from d any problems that the operator has chosen to ignore, and lists their
 // partitions in o.Ignored. Data loss can't be ignored.
 func (a *Result) dropIgnored(o *Outage, d *whatif.Difference) {
-	d.Offline = slices.DeleteFunc(d.Offline, func(tp model.TopicPartition) bool { return a.ignores(o, rules.OfflinePartition, tp) })
-	d.Refusing = slices.DeleteFunc(d.Refusing, func(tp model.TopicPartition) bool { return a.ignores(o, rules.UnderMinISR, tp) })
-	d.Unsure = slices.DeleteFunc(d.Unsure, func(p whatif.Shrunk) bool { return a.ignores(o, rules.UnderMinISR, p.TopicPartition) })
+	d.Offline = slices.DeleteFunc(d.Offline, func(tp model.TopicPartition) bool { return a.recordIfIgnored(o, rules.OfflinePartition, tp) })
+	d.Refusing = slices.DeleteFunc(d.Refusing, func(tp model.TopicPartition) bool { return a.recordIfIgnored(o, rules.UnderMinISR, tp) })
+	d.Unsure = slices.DeleteFunc(d.Unsure, func(p whatif.Shrunk) bool { return a.recordIfIgnored(o, rules.UnderMinISR, p.TopicPartition) })
 }

@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-const maxTried = 2000 // partitions on which remedies are tried
+const maxSimulatedPartitions = 2000 // partitions on which remedies are tried
 
 // A judge simulates plans to decide whether to recommend them, which safeguards they need and what
 // harm they do. Every remedy for a finding in the snapshot goes through it.
@@ -47,16 +47,16 @@ func (j *judge) close() {
 // kept if p edits a znode and starts no broker, since p may be repairing them.
 func (j *judge) sandboxFor(p rules.Plan) *sandbox {
 	repairs := p.Has(rules.EditZnode) && !p.StartsBrokers()
-	repaired := len(j.blockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
+	repaired := len(j.startupBlockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
 	if j.sandboxes[repaired] == nil {
 		part := whatif.PartFor(j.questionOf(j.findings, repaired), j.Snapshot, j.Cluster, j.maxPartitions)
-		j.sandboxes[repaired] = newSandbox(part, j.Cluster, j.blockers)
+		j.sandboxes[repaired] = newSandbox(part, j.Cluster, j.startupBlockers)
 	}
 	return j.sandboxes[repaired]
 }
 
-// rule simulates p and adds any safeguards that reduce its harm. The result is cached.
-func (j *judge) rule(p rules.Plan) *ruling {
+// ruleOn simulates p and adds any safeguards that reduce its harm. The result is cached.
+func (j *judge) ruleOn(p rules.Plan) *ruling {
 	changes, _ := json.Marshal(p.Changes())
 	key := string(p.Key()) + string(changes)
 	if j.rulings[key] != nil {
@@ -73,11 +73,11 @@ func (j *judge) rule(p rules.Plan) *ruling {
 		if guarded.Key() == p.Key() {
 			continue
 		}
-		if o, err := j.try(b, guarded); err == nil && (o.harm.less(&r.harm) || len(o.dead) < len(r.dead) && len(o.harm.losses) <= len(r.harm.losses)) {
+		if o, err := j.try(b, guarded); err == nil && (o.harm.less(&r.harm) || len(o.rejected) < len(r.rejected) && len(o.harm.losses) <= len(r.harm.losses)) {
 			p, r.outcome = guarded, o
 		}
 	}
-	r.err = r.harm.needless(p)
+	r.err = r.harm.checkAvoidableLoss(p)
 	r.advice = sync.OnceValue(func() model.Advice { return j.approve(p, &r.harm, &b.part) })
 	return r
 }
@@ -99,7 +99,7 @@ func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 		if err != nil {
 			return nil, err
 		}
-		o.harm.addPerhaps(otherwise.harm.losses, other.assumption)
+		o.harm.addLossesUnlessAssumed(otherwise.harm.losses, other.assumption)
 	}
 	return o, nil
 }
@@ -108,7 +108,7 @@ func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 // tested if the simulation left out partitions that may be at risk.
 func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
-	if whatif.QuerySettles(lossesWithout(h.losses, p.Loses()), j.Cluster) {
+	if whatif.QuerySettles(lossesExcept(h.losses, p.Loses()), j.Cluster) {
 		p = rules.QueryFirst(p)
 	}
 	a := j.word(p, h)
@@ -125,8 +125,8 @@ func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 	return a
 }
 
-// untried returns the advice for a plan that hasn't been simulated, with precautions added.
-func (j *judge) untried(p rules.Plan) model.Advice {
+// untriedAdvice returns the advice for a plan that hasn't been simulated, with precautions added.
+func (j *judge) untriedAdvice(p rules.Plan) model.Advice {
 	key := p.Key()
 	if _, known := j.hints[key]; !known {
 		j.hints[key] = j.word(j.checker.WithPrecautions(p), &harm{})
@@ -140,7 +140,7 @@ func (j *judge) word(p rules.Plan, h *harm) model.Advice {
 	if p.Triable() {
 		a.Steps = p.Changes()
 	}
-	h.price(&a.Remedy, aided.Loses())
+	h.describeIn(&a.Remedy, aided.Loses())
 	if p.Else != nil {
 		a.Else = new(j.otherCase(*p.Else).Remedy)
 	}
@@ -152,10 +152,10 @@ func (j *judge) word(p rules.Plan, h *harm) model.Advice {
 // that the operator still has guidance for that case.
 func (j *judge) otherCase(p rules.Plan) model.Advice {
 	if !p.Triable() {
-		return j.untried(p)
+		return j.untriedAdvice(p)
 	}
-	if r := j.rule(p); r.err == nil {
+	if r := j.ruleOn(p); r.err == nil {
 		return r.advice()
 	}
-	return j.untried(rules.Postponed(p))
+	return j.untriedAdvice(rules.Postponed(p))
 }

@@ -72,7 +72,7 @@ func TestTheJudge(t *testing.T) {
 func rulingOn(a *Audit, p rules.Plan) string {
 	j := a.newJudge(a.Check())
 	defer j.close()
-	r := j.rule(p)
+	r := j.ruleOn(p)
 	if r.err != nil {
 		return r.err.Error()
 	}
@@ -86,7 +86,7 @@ func TestAPlanIsTriedWithItsPrerequisites(t *testing.T) {
 	a := auditOf(t, c.Snapshot)
 	j := a.newJudge(a.Check())
 	defer j.close()
-	r := j.rule(startOfBroker3(t, rules.StartBroker))
+	r := j.ruleOn(startOfBroker3(t, rules.StartBroker))
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
@@ -141,8 +141,8 @@ func TestAPlanThatFailsOnAnAlternativeIsNotAdvised(t *testing.T) {
 	defer j.close()
 	// This cluster stands in for another value of a setting. No controller starts in it.
 	other := damaged(rules.BrokerIDNotInteger)
-	j.sandboxFor(restart).others = []*sandbox{newSandbox(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}
-	if j.rule(restart).err == nil {
+	j.sandboxFor(restart).cachedAlternatives = []*sandbox{newSandbox(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}
+	if j.ruleOn(restart).err == nil {
 		t.Error("the plan is advised")
 	}
 }

@@ -25,31 +25,31 @@ type Monitor struct {
 	// Timeouts is state.DefaultTimeouts if it is not set.
 	Timeouts state.Timeouts
 
-	migration *model.Migration
-	snap      *state.Snapshot
-	cluster   *state.Cluster
-	audit     *Audit          // from the last Check
-	sound     map[string]bool // topics without findings that have not changed since
-	list      []model.Finding // of the znodes, until their remedies were tried
-	ofFrame   []model.Finding
-	tracker   state.LossTracker
-	flaps     state.FlapTracker
-	losses    []state.Loss
-	resets    int // of the last frame
-	minISR    *model.MinISR
-	sizes     map[string]model.TopicSize
-	brokers   brokerMemory
-	stopped   []int32
-	longStale []int32
-	busy      []int32 // see rules.Checker.BusyBrokers
-	hold      rules.Hold
-	blockers  rules.Blockers
-	order     *model.SavedOrder // of the last frame
-	drained   map[int32]model.Drain
-	failed    error // of a copy
-	last      *model.Attention
-	forkedAt  *model.Attention // the last one of the monitor that this is a fork of
-	now       int64            // time of the last Check
+	migration     *model.Migration
+	snap          *state.Snapshot
+	cluster       *state.Cluster
+	audit         *Audit          // from the last Check
+	sound         map[string]bool // topics without findings that have not changed since
+	znodeFindings []model.Finding // of the znodes, until their remedies were tried
+	frameFindings []model.Finding
+	tracker       state.LossTracker
+	flaps         state.FlapTracker
+	losses        []state.Loss
+	resets        int // of the last frame
+	minISR        *model.MinISR
+	sizes         map[string]model.TopicSize
+	brokers       brokerMemory
+	stopped       []int32
+	longStale     []int32
+	busy          []int32 // see rules.Checker.BusyBrokers
+	hold          rules.Hold
+	blockers      rules.Blockers
+	order         *model.SavedOrder // of the last frame
+	drained       map[int32]model.Drain
+	failed        error // of a copy
+	last          *model.Attention
+	forkedAt      *model.Attention // the last one of the monitor that this is a fork of
+	now           int64            // time of the last Check
 }
 
 // Check updates the findings from snap and f, which should be from about the same time. It returns
@@ -62,7 +62,7 @@ func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	changed := m.update(snap, f.Now)
 	changed = m.tick(f) || changed
 	if changed || m.last == nil {
-		m.brokers.note(m.cluster, f.Now)
+		m.brokers.update(m.cluster, f.Now)
 	}
 	if changed || f.SavedOrder != m.order {
 		m.order, m.drained = f.SavedOrder, drains(snap, m.cluster.View(), f.SavedOrder)
@@ -101,15 +101,15 @@ func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 		ofFrame = append(ofFrame, m.migration.Dangers...)
 	}
 	rules.MarkOfFrame(ofFrame)
-	if !changed && m.last != nil && m.migration == was && reflect.DeepEqual(ofFrame, m.ofFrame) {
+	if !changed && m.last != nil && m.migration == was && reflect.DeepEqual(ofFrame, m.frameFindings) {
 		return nil
 	}
-	m.ofFrame = ofFrame
+	m.frameFindings = ofFrame
 	if !outdated {
 		m.prepareAudit(f)
 	}
-	m.list = m.audit.checker.FindingsExcept(m.sound, rules.ByBroker, nil)
-	demoteKRaftController(m.list, m.migration)
+	m.znodeFindings = m.audit.checker.FindingsExcept(m.sound, rules.ByBroker, nil)
+	demoteKRaftController(m.znodeFindings, m.migration)
 	m.now = f.Now
 	return m.attention(true)
 }
@@ -161,9 +161,9 @@ func (m *Monitor) Explain(subject model.Subject, try bool) (*model.Explanation, 
 // ExplainBy is like Explain but takes the subject's state from c. For example, c may reflect a
 // controller's in-memory state instead of the znodes.
 func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (*model.Explanation, error) {
-	e, err := c.WithBlockers(m.blockers).ExplainWith(subject, m.audit.checker, m.ofFrame, m.audit.Target)
+	e, err := c.WithBlockers(m.blockers).ExplainWith(subject, m.audit.checker, m.frameFindings, m.audit.Target)
 	if err == nil && try {
-		m.audit.addRemediesTo(e, m.ofFrame)
+		m.audit.addRemediesTo(e, m.frameFindings)
 	}
 	return e, err
 }
@@ -211,9 +211,9 @@ func isSupervised(f *model.Frame) bool {
 // Try simulates the remedies for the current findings and returns the updated result. Call it once
 // after each Check that returns a non-nil result.
 func (m *Monitor) Try() *model.Attention {
-	m.audit.AddRemedies(m.list)
+	m.audit.AddRemedies(m.znodeFindings)
 	a := m.attention(false)
-	m.list = nil
+	m.znodeFindings = nil
 	return a
 }
 
@@ -264,12 +264,12 @@ func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
 }
 
 func (m *Monitor) attention(trying bool) *model.Attention {
-	list := rules.BehindPause(rules.Join(m.list, m.ofFrame))
+	list := rules.BehindPause(rules.Join(m.znodeFindings, m.frameFindings))
 	if !trying {
-		rules.ShareRemedies(list, m.ofFrame)
+		rules.ShareRemedies(list, m.frameFindings)
 	}
 	a := &model.Attention{Health: m.cluster.Health(), Unknown: m.cluster.Outdated(), Concerns: rules.Concerns(list), View: m.cluster.Freeze(), Trying: trying, Migration: m.migration}
-	a.Deletions = rules.Deletions(m.list, m.ofFrame)
+	a.Deletions = rules.Deletions(m.znodeFindings, m.frameFindings)
 	if trying || m.last == nil {
 		a.Services, a.Assumed = services(m.cluster, list), m.cluster.Assumed()
 	} else {
@@ -293,7 +293,7 @@ func (m *Monitor) attention(trying bool) *model.Attention {
 		case rules.DeletionBlocked:
 			a.DeletionsWaiting += c.Count
 		}
-		switch was := m.before(c); {
+		switch was := m.previousConcern(c); {
 		case was != nil:
 			c.Since, c.Earlier = was.Since, was.Earlier
 			if trying && c.Text == was.Text {
@@ -341,9 +341,9 @@ func alignAges(cause *model.Concern) {
 	}
 }
 
-// before returns the entry in the previous Check's result that corresponds to c, or nil if there is
+// previousConcern returns the entry in the previous Check's result that corresponds to c, or nil if there is
 // none. That entry may have been listed under a different cause.
-func (m *Monitor) before(c *model.Concern) *model.Concern {
+func (m *Monitor) previousConcern(c *model.Concern) *model.Concern {
 	for was := range m.last.All {
 		if was.Text == c.Text {
 			return was

@@ -13,7 +13,7 @@ func (m *Monitor) Fork() *Monitor {
 	f := *m
 	if m.audit != nil {
 		f.snap, f.cluster = m.snap.Fork(), m.cluster.Fork()
-		f.audit = newAudit(f.snap, f.cluster, m.audit.blockers, m.stopped...)
+		f.audit = newAudit(f.snap, f.cluster, m.audit.startupBlockers, m.stopped...)
 		f.audit.Target = m.audit.Target
 		f.audit.checker.WithLongStale(m.longStale).WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
 	}
@@ -28,7 +28,7 @@ func (m *Monitor) Adopt(fork *Monitor) *model.Attention {
 	switch {
 	case m.last == nil, m.hold.Untried != fork.hold.Untried:
 	case m.last == fork.forkedAt:
-		m.last, m.list = fork.last, nil
+		m.last, m.znodeFindings = fork.last, nil
 	default:
 		a := *m.last // frames hold the original
 		a.Concerns = fork.withRemedies(a.Concerns)
@@ -43,7 +43,7 @@ func (m *Monitor) withRemedies(concerns []model.Concern) []model.Concern {
 	concerns = slices.Clone(concerns)
 	for i := range concerns {
 		c := &concerns[i]
-		if was := m.before(c); was != nil && was.Text == c.Text {
+		if was := m.previousConcern(c); was != nil && was.Text == c.Text {
 			c.Fix = was.Fix
 		}
 		c.Effects = m.withRemedies(c.Effects)

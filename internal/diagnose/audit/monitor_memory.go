@@ -28,7 +28,7 @@ type contact struct {
 	address string
 }
 
-func (m *brokerMemory) note(c *state.Cluster, now int64) {
+func (m *brokerMemory) update(c *state.Cluster, now int64) {
 	v := c.View()
 	departed := map[int32]model.Departure{}
 	maps.Copy(departed, m.departed)

@@ -450,7 +450,7 @@ func TestARetiredBrokerDoesNotFlap(t *testing.T) {
 			now += time.Second
 			m.Check(c.Snapshot, observedAt(now))
 			c.Snapshot = c.Fork()
-			return rules.First(m.list, rules.BrokerFlapping) != nil
+			return rules.First(m.znodeFindings, rules.BrokerFlapping) != nil
 		}
 		for times := range 4 {
 			z := c.Znodes.Edit(path)

@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-const outageNames = 12 // partitions that a reason names
+const maxNamedInReason = 12 // partitions that a reason names
 
 // An Outage describes what would happen to a cluster if some of its brokers stopped together.
 type Outage struct {
@@ -55,7 +55,7 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	if a.Cluster.View().KRaft && a.Cluster.Config().DualWrite {
 		return a.ifDownInDualWrite(o)
 	}
-	up, err := a.upOf(brokers)
+	up, err := a.liveAmong(brokers)
 	switch {
 	case err != nil:
 		return nil, err
@@ -79,7 +79,7 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 	}
 	a.dropIgnored(o, d)
 	unstable := a.dropUnstable(d, brokers)
-	o.judge(d)
+	o.setVerdict(d)
 	if whatif.QuerySettles(d.Losses, a.Cluster) {
 		o.Reason += " (see kstate audit --ask-brokers)"
 	}
@@ -113,7 +113,7 @@ func (a *Result) judgeOutage(ctx context.Context, brokers []int32, stop func(up 
 // These are the partitions that are ignored or already below min.insync.replicas.
 func (a *Result) noteExceptions(o *Outage) {
 	if len(o.Ignored) > 0 {
-		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
+		o.Reason = "apart from " + model.FirstOf(o.Ignored, maxNamedInReason, ", ") + ", " + o.Reason
 	}
 	if n := a.Cluster.Health().UnderMinISR; n > 0 {
 		o.Reason += fmt.Sprintf(", except for %s already below the minimum", model.Plural(n, "partition"))
@@ -188,7 +188,7 @@ func (a *Result) lossIfAssumedWrong(o *Outage, stopOn func(state.Alternative) (*
 		}
 		if len(d.Lost) > 0 {
 			return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would lose records unless %s",
-				state.NameBrokers(o.Brokers), model.FirstOf(d.Lost, outageNames, ", "), alt.Assumption)
+				state.NameBrokers(o.Brokers), model.FirstOf(d.Lost, maxNamedInReason, ", "), alt.Assumption)
 		}
 	}
 	return nil
@@ -199,7 +199,7 @@ func (a *Result) lossIfAssumedWrong(o *Outage, stopOn func(state.Alternative) (*
 func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
 		inTopic := func(tp model.TopicPartition) bool { return tp.Topic == topic }
-		if n := len(keep(slices.Concat(d.Offline, d.Refusing), inTopic)); n > 0 {
+		if n := len(filter(slices.Concat(d.Offline, d.Refusing), inTopic)); n > 0 {
 			o.Clients = append(o.Clients, rules.IfUnwritable(a.Cluster.View().Topic(topic), n))
 		}
 		if slices.ContainsFunc(d.Lost, inTopic) {
@@ -216,7 +216,7 @@ func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
 func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	d := stopByISR(a.Cluster, o.Brokers)
 	a.dropIgnored(o, d)
-	if o.judge(d); o.Safe {
+	if o.setVerdict(d); o.Safe {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether it is safe to stop %s: the paste shows no obstacle, but it omits the controller and any other topics. Pass --zookeeper", state.NameBrokers(o.Brokers)))
 	}
 	if a.Cluster.CheckFacts(state.Assignments) == nil {
@@ -231,9 +231,9 @@ func (a *Result) tooFew(minISR *state.MinISR, tp model.TopicPartition, isr []int
 	return minISR.TakesWritesWith(a.Cluster.View(), tp, isr).Obstacle == state.TooFewInSync
 }
 
-// upOf returns the subset of brokers that are up. It returns an error if a broker doesn't exist or
+// liveAmong returns the subset of brokers that are up. It returns an error if a broker doesn't exist or
 // its status is unknown.
-func (a *Result) upOf(brokers []int32) (up []int32, err error) {
+func (a *Result) liveAmong(brokers []int32) (up []int32, err error) {
 	if missing := a.Cluster.CheckFacts(state.ZooKeeperMode); missing != nil {
 		return nil, source.Unknown(missing)
 	}
@@ -269,10 +269,10 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 	o.Never = append(alone, few...)
 	switch {
 	case len(alone) > 0:
-		o.Reason += ". Waiting will not help: no other broker has a replica of " + model.FirstOf(alone, outageNames, ", ")
+		o.Reason += ". Waiting will not help: no other broker has a replica of " + model.FirstOf(alone, maxNamedInReason, ", ")
 	case len(few) > 0:
 		o.Reason += fmt.Sprintf(". Waiting will not help: "+
-			"the other brokers have fewer replicas than %s for %s", config.MinISR, model.FirstOf(few, outageNames, ", "))
+			"the other brokers have fewer replicas than %s for %s", config.MinISR, model.FirstOf(few, maxNamedInReason, ", "))
 	}
 }
 
@@ -304,7 +304,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 		}
 	}
 	return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would be left with one replica in sync (%s), and %s --override %s=N",
-		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), why, config.MinISR)
+		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, maxNamedInReason, ", "), why, config.MinISR)
 }
 
 // onlyCandidate marks o as unsafe if its brokers are the only live in-sync replicas of some offline
@@ -320,13 +320,13 @@ func (a *Result) onlyCandidate(o *Outage) {
 				continue
 			}
 			live := slices.DeleteFunc(slices.Clone(p.Leadership.ISR), func(id int32) bool { return !v.IsLive(id) })
-			if len(live) > 0 && len(model.Without(live, o.Brokers)) == 0 && !a.ignores(o, rules.OfflinePartition, model.TP(t.Name, n)) {
+			if len(live) > 0 && len(model.Without(live, o.Brokers)) == 0 && !a.recordIfIgnored(o, rules.OfflinePartition, model.TP(t.Name, n)) {
 				o.Offline = append(o.Offline, model.TP(t.Name, n).String())
 			}
 		}
 	}
 	if len(o.Offline) > 0 {
-		o.Safe, o.Reason = false, "only "+state.NameBrokers(o.Brokers)+" can lead these leaderless partitions: "+model.FirstOf(o.Offline, outageNames, ", ")
+		o.Safe, o.Reason = false, "only "+state.NameBrokers(o.Brokers)+" can lead these leaderless partitions: "+model.FirstOf(o.Offline, maxNamedInReason, ", ")
 	}
 }
 
@@ -433,10 +433,10 @@ func connectionRemains(ends, stopped []int32) bool {
 	return slices.Contains(left, ends[0]) && len(left) >= min(len(ends), 2)
 }
 
-func (o *Outage) judge(d *whatif.Difference) {
+func (o *Outage) setVerdict(d *whatif.Difference) {
 	o.Offline, o.Refusing, o.Lost = append(o.Offline, whatif.Names(d.Offline)...), append(o.Refusing, whatif.Names(d.Refusing)...), append(o.Lost, whatif.Names(d.Lost)...)
 	some := func(list []string, would string) string {
-		return fmt.Sprintf("%s would %s: %s", model.Plural(len(list), "partition"), would, model.FirstOf(list, outageNames, ", "))
+		return fmt.Sprintf("%s would %s: %s", model.Plural(len(list), "partition"), would, model.FirstOf(list, maxNamedInReason, ", "))
 	}
 	switch {
 	case d.NoController != nil:
@@ -445,7 +445,7 @@ func (o *Outage) judge(d *whatif.Difference) {
 		o.Reason = some(o.Lost, "lose records") + whatif.Condition(d.Losses)
 	case len(d.Guessed) > 0:
 		o.Reason = fmt.Sprintf("%s could get a leader that is missing records, because ZooKeeper has lost the ISR for %s. See kstate audit",
-			model.Plural(len(d.Guessed), "partition"), model.FirstOf(d.Guessed, outageNames, ", "))
+			model.Plural(len(d.Guessed), "partition"), model.FirstOf(d.Guessed, maxNamedInReason, ", "))
 	case len(d.Offline) > 0:
 		o.Reason = some(o.Offline, "go offline")
 	case len(d.Refusing) > 0:

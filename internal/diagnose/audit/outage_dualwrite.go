@@ -25,7 +25,7 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 	d := stopByISR(a.Cluster, o.Brokers)
 	a.dropIgnored(o, d)
 	unstable := a.dropUnstable(d, o.Brokers)
-	if o.judge(d); !o.Safe {
+	if o.setVerdict(d); !o.Safe {
 		a.noteClients(o, d)
 		a.noteHopeless(o, d)
 		return o, nil

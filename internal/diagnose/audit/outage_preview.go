@@ -46,8 +46,8 @@ func (m *Monitor) unsettled(f *model.Frame, broker int32) string {
 			return fmt.Sprintf("broker %d is down but has not been replaced as leader", b.ID)
 		}
 	}
-	for i := range m.ofFrame {
-		if x := &m.ofFrame[i]; x.Severity == model.SeverityError {
+	for i := range m.frameFindings {
+		if x := &m.frameFindings[i]; x.Severity == model.SeverityError {
 			return x.Text
 		}
 	}
@@ -101,7 +101,7 @@ func crashStall(c *state.Cluster, broker int32) string {
 // previewOnCopy simulates stopping brokers, stores the resulting elections in p and returns the
 // effect on the cluster.
 func (a *Result) previewOnCopy(ctx context.Context, p *model.ElectionPreview, brokers []int32) (*whatif.Difference, error) {
-	if up, err := a.upOf(brokers); len(up) == 0 {
+	if up, err := a.liveAmong(brokers); len(up) == 0 {
 		return nil, cmp.Or(err, errors.New(state.NameBrokers(brokers)+" is not registered"))
 	}
 	now, err := copyForStop(ctx, a.Snapshot, a.Cluster, brokers)

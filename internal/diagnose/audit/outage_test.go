@@ -108,7 +108,7 @@ func TestAStopOnACopyFailsOverOnlyForTheController(t *testing.T) {
 
 func TestAnOutageThatLeavesNoControllerIsNotSafe(t *testing.T) {
 	var o Outage
-	o.judge(&whatif.Difference{NoController: errors.New("its start fails")})
+	o.setVerdict(&whatif.Difference{NoController: errors.New("its start fails")})
 	if o.Safe || !strings.Contains(o.Reason, "its start fails") {
 		t.Errorf("%+v", o)
 	}

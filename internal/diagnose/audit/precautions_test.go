@@ -156,7 +156,7 @@ func randomISRs(seed uint64) (c *cluster, chosen int32) {
 		for _, n := range r.Perm(4)[:1+r.IntN(4)] {
 			replicas = append(replicas, int32(n+1))
 		}
-		isr := keep(replicas, func(id int32) bool { return id <= up && r.IntN(5) > 0 })
+		isr := filter(replicas, func(id int32) bool { return id <= up && r.IntN(5) > 0 })
 		c.assign(ascending(i), byte(i+1), `"0":[`+model.JoinIDs(replicas)+"]")
 		if isr == nil {
 			c.lead(ascending(i), model.NoLeader, 1, fmt.Sprint(replicas[0]))
@@ -182,10 +182,10 @@ func TestARemedyThatStopsABrokerAgreesWithCheck(t *testing.T) {
 		}
 		r := a.checker.WithPrecautions(restartOf(t, id)).Remedy(rules.Target{})
 		warnings := r.Price + r.Caveat
-		online := keep(slices.Concat(o.Offline, o.Refusing), func(name string) bool {
+		online := filter(slices.Concat(o.Offline, o.Refusing), func(name string) bool {
 			return a.Cluster.View().Partition(model.TP(strings.TrimSuffix(name, "-0"), 0)).IsOnline()
 		})
-		unnamed := keep(online, func(name string) bool { return !strings.Contains(warnings, name) })
+		unnamed := filter(online, func(name string) bool { return !strings.Contains(warnings, name) })
 		// A partition that has no leader now loses nothing by the restart, even if check names it, unless it may be half deleted.
 		refuses := !o.Safe && (online != nil || len(o.Offline)+len(o.Refusing) == 0 || r.Harm == model.LosesRecords)
 		if unnamed != nil || refuses != (warnings != "") {

@@ -25,13 +25,13 @@ func TestEveryHarmHasAPrice(t *testing.T) {
 		{losing(whatif.Loss{TopicPartition: offsets}), model.LosesOffsets, rules.IfDamaged(offsets.Topic)},
 		{losing(whatif.Loss{TopicPartition: t0, All: true}), model.LosesAll, "all records in t-0 will be lost"},
 		{losing(whatif.Loss{TopicPartition: t0}), model.LosesRecords, "the newest records in t-0 will be lost"},
-		{harm{perhaps: []whatif.Loss{{TopicPartition: t0}}, assumption: unproven}, model.LosesRecords, "records from t-0 will be lost unless"},
+		{harm{lossesUnlessAssumed: []whatif.Loss{{TopicPartition: t0}}, assumption: unproven}, model.LosesRecords, "records from t-0 will be lost unless"},
 		{of(whatif.Difference{Rejecting: []whatif.RejectingReplica{{Replica: model.Replica{TopicPartition: t0}}}}), model.HarmsWrites, "will reject the controller's requests for t-0"},
 		{of(whatif.Difference{Refusing: []model.TopicPartition{t0}}), model.HarmsWrites, "acks=all writes to t-0 will then be rejected"},
 		{of(whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: t0, InSync: 1}}}), model.HarmsWrites, "t-0 will then have only one in-sync replica"},
 	} {
 		var r model.Remedy
-		row.harm.price(&r, nil)
+		row.harm.describeIn(&r, nil)
 		if r.Harm != row.level || !strings.Contains(r.Price, row.price) {
 			t.Errorf("harm %d: %q, want %d: %q", r.Harm, r.Price, row.level, row.price)
 		}
@@ -53,7 +53,7 @@ func TestAnEmptyBrokerMayLoseOnlyItsOwnRecordsAndMustSaySo(t *testing.T) {
 		"a loss that the plan does not name": {"u", []int32{3}, true},
 	} {
 		h := harm{losses: []whatif.Loss{{TopicPartition: model.TP(row.topic, 0), All: true, On: row.on}}}
-		if err := h.needless(*start.Else); (err != nil) != row.needless {
+		if err := h.checkAvoidableLoss(*start.Else); (err != nil) != row.needless {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -20,7 +20,7 @@ func (a *Audit) questionOf(list []model.Finding, repaired bool) whatif.Question 
 			q.About = append(q.About, subject.Topic)
 		}
 	}
-	for _, blocker := range a.blockers {
+	for _, blocker := range a.startupBlockers {
 		if repaired {
 			q.Repaired = append(q.Repaired, blocker.Path)
 		} else {

@@ -43,9 +43,9 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	if p.For != nil {
 		findings = []*model.Finding{p.For}
 	}
-	ruled := sync.OnceValue(func() *ruling { return j.rule(p.Plan) })
+	ruled := sync.OnceValue(func() *ruling { return j.ruleOn(p.Plan) })
 	untried := sync.OnceValue(func() model.Advice {
-		a := j.untried(p.Plan)
+		a := j.untriedAdvice(p.Plan)
 		a.Kind = cmp.Or(p.Named, a.Kind)
 		return a
 	})

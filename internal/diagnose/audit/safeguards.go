@@ -15,21 +15,21 @@ var safeguards = []func(c *rules.Checker, p rules.Plan, h *harm) rules.Plan{
 }
 
 func catchUpBeforeShrinking(c *rules.Checker, p rules.Plan, h *harm) rules.Plan {
-	return c.CatchUpFirst(p, slices.Concat(h.refusing, h.alone))
+	return c.CatchUpFirst(p, slices.Concat(h.refusing, h.singleInSync))
 }
 
 func restartForLeaderEpoch(c *rules.Checker, p rules.Plan, h *harm) rules.Plan {
 	var ids []int32
-	for _, d := range keep(h.hidden, func(d whatif.RejectingReplica) bool { return d.Answer == model.ErrStaleControllerEpoch }) {
+	for _, d := range filter(h.rejecting, func(d whatif.RejectingReplica) bool { return d.Answer == model.ErrStaleControllerEpoch }) {
 		ids = append(ids, d.Broker)
 	}
 	return c.RestartAfter(p, ids)
 }
 
 func keepInternalTopics(c *rules.Checker, p rules.Plan, h *harm) rules.Plan {
-	return c.CancelFirst(p, h.erased)
+	return c.CancelFirst(p, h.erasedTopics)
 }
 
 func preventUncleanElections(c *rules.Checker, p rules.Plan, h *harm) rules.Plan {
-	return c.DisableUncleanFirst(p, partitionsOf(slices.Concat(h.losses, h.perhaps)))
+	return c.DisableUncleanFirst(p, partitionsOf(slices.Concat(h.losses, h.lossesUnlessAssumed)))
 }

@@ -27,18 +27,18 @@ type sandbox struct {
 	// anyway is what the next controller does if nobody does anything; nil if none starts.
 	anyway func() *whatif.Difference
 
-	others     []*sandbox       // see alternatives
-	assumption state.Assumption // that is wrong on one of those
-	last       simulatedState
+	cachedAlternatives []*sandbox       // see alternatives
+	assumption         state.Assumption // that is wrong on one of those
+	last               simulatedState
 }
 
 // An outcome is the result of simulating a plan.
 type outcome struct {
 	after *state.Snapshot
 	harm  harm
-	// dead partitions have a broker that refuses the controller, now or after the next change of their leader
+	// rejected partitions have a broker that refuses the controller, now or after the next change of their leader
 	// or of the controller. Whatever ZooKeeper shows, the plan has not helped them.
-	dead map[model.TopicPartition]bool
+	rejected map[model.TopicPartition]bool
 }
 
 // A simulatedState holds the decoded state of the cluster after a simulated plan, and a checker for it.
@@ -65,7 +65,7 @@ func (b *sandbox) close() {
 	if b.present != nil {
 		b.present.Close()
 	}
-	for _, other := range b.others {
+	for _, other := range b.cachedAlternatives {
 		other.close()
 	}
 }
@@ -73,16 +73,16 @@ func (b *sandbox) close() {
 // alternatives returns sandboxes for the same part of the cluster, with unknown settings switched
 // to their other values.
 func (b *sandbox) alternatives() []*sandbox {
-	if b.others != nil {
-		return b.others
+	if b.cachedAlternatives != nil {
+		return b.cachedAlternatives
 	}
-	b.others = []*sandbox{}
+	b.cachedAlternatives = []*sandbox{}
 	for _, alt := range state.Alternatives(b.part.Snapshot, b.whole) {
 		other := newSandbox(whatif.Part{Snapshot: alt.Snapshot}, alt.Cluster, b.blockers)
 		other.assumption = alt.Assumption
-		b.others = append(b.others, other)
+		b.cachedAlternatives = append(b.cachedAlternatives, other)
 	}
-	return b.others
+	return b.cachedAlternatives
 }
 
 // helps reports whether r's plan resolved f when it was simulated.
@@ -94,9 +94,9 @@ func (b *sandbox) helps(r *ruling, f *model.Finding) bool {
 // which is a topic or partition. If so, s may look healthy even though it isn't.
 func (o *outcome) leavesDead(s model.Subject) bool {
 	if s.Kind == model.PartitionSubject {
-		return o.dead[model.TP(s.Topic, s.Partition)]
+		return o.rejected[model.TP(s.Topic, s.Partition)]
 	}
-	for tp := range o.dead {
+	for tp := range o.rejected {
 		if s.Kind == model.TopicSubject && tp.Topic == s.Topic {
 			return true
 		}
@@ -135,7 +135,7 @@ func (b *sandbox) try(p rules.Plan) (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := &outcome{after: c.Snapshot(), dead: map[model.TopicPartition]bool{}}
+	o := &outcome{after: c.Snapshot(), rejected: map[model.TopicPartition]bool{}}
 	now, later := &whatif.Difference{}, b.difference(c.NextController(b.after(o).cluster))
 	if later == nil && b.anyway() == nil {
 		later = b.onceUnblocked(c, o, p.Changes())
@@ -152,7 +152,7 @@ func (b *sandbox) try(p rules.Plan) (*outcome, error) {
 		return nil, err
 	}
 	if b.present != nil && !b.checker.EndsController(p) {
-		o.harm.hidden = nil // unlike its copy, the present controller leaves a partition alone that it remembers
+		o.harm.rejecting = nil // unlike its copy, the present controller leaves a partition alone that it remembers
 	}
 	return o, nil
 }
@@ -213,19 +213,19 @@ func (b *sandbox) weigh(o *outcome, now, later *whatif.Difference) error {
 	}
 	o.harm, later = harmOf(now, b.before.View()), cmp.Or(later, now)
 	for _, d := range slices.Concat(now.Rejecting, later.Rejecting) {
-		o.dead[d.TopicPartition] = true
+		o.rejected[d.TopicPartition] = true
 	}
-	offline := keep(slices.Concat(now.Offline, later.Offline), func(tp model.TopicPartition) bool { return !b.before.View().IsQueued(tp.Topic) })
+	offline := filter(slices.Concat(now.Offline, later.Offline), func(tp model.TopicPartition) bool { return !b.before.View().IsQueued(tp.Topic) })
 	losses := later.Losses[min(len(now.Losses), len(later.Losses)):] // it begins with those of now
-	erased := without(keep(later.Erased, model.IsInternalTopic), o.harm.erased)
+	erased := distinctExcept(filter(later.Erased, model.IsInternalTopic), o.harm.erasedTopics)
 	if len(offline)+len(losses)+len(erased) == 0 { // that spares a takeover
 		return nil
 	}
 	anyway := cmp.Or(b.anyway(), &whatif.Difference{})
-	if caused := without(offline, anyway.Offline); caused != nil {
+	if caused := distinctExcept(offline, anyway.Offline); caused != nil {
 		return fmt.Errorf("%s would go offline", caused[0])
 	}
-	o.harm.losses = slices.Concat(o.harm.losses, lossesWithout(losses, anyway.Lost))
-	o.harm.erased = append(o.harm.erased, without(erased, anyway.Erased)...)
+	o.harm.losses = slices.Concat(o.harm.losses, lossesExcept(losses, anyway.Lost))
+	o.harm.erasedTopics = append(o.harm.erasedTopics, distinctExcept(erased, anyway.Erased)...)
 	return nil
 }

@@ -19,7 +19,7 @@ func stepsByHand(t *testing.T, snap *state.Snapshot) (steps []model.Action) {
 	a.AddRemedies(list)
 	for _, first := range rules.Advice(list) {
 		for r := &first; r != nil; r = r.Else {
-			steps = append(steps, keep(r.Order, func(a model.Action) bool { return a.Kind == model.ActionOther })...)
+			steps = append(steps, filter(r.Order, func(a model.Action) bool { return a.Kind == model.ActionOther })...)
 		}
 	}
 	return steps

@@ -51,7 +51,7 @@ func untestedAdvice(a *Audit, list []model.Finding) (all []model.Advice) {
 			all = append(all, e.Causes[i].Resumes...)
 		}
 	}
-	return keep(all, func(a model.Advice) bool { return !a.Tried })
+	return filter(all, func(a model.Advice) bool { return !a.Tried })
 }
 
 var disablesUnclean = regexp.MustCompile(`(?:--entity-name |/config/topics/)(\S+) .*unclean.leader.election.enable(?:=|":")false`)

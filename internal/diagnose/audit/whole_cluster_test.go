@@ -47,10 +47,10 @@ func allAdvice(t *testing.T, snap *state.Snapshot, r *rand.Rand) (all []model.Ad
 	var m Monitor
 	m.Check(snap, &model.Frame{})
 	m.audit.maxPartitions = 1
-	monitored := m.list
+	monitored := m.znodeFindings
 	m.Try()
 	for _, f := range slices.Concat(list, monitored) {
-		all = append(all, keep(f.Advice, func(a model.Advice) bool { return a.Tried })...)
+		all = append(all, filter(f.Advice, func(a model.Advice) bool { return a.Tried })...)
 	}
 	return all
 }
