@@ -123,7 +123,7 @@ func TestTheJudgeKeepsOnlyASafeguardThatHelps(t *testing.T) {
 		restart := func(c *rules.Checker, p rules.Plan, _ *harm) rules.Plan {
 			return c.RestartAfter(p, []int32{row.restarts})
 		}
-		safeguards = []func(*rules.Checker, rules.Plan, *harm) rules.Plan{restart}
+		safeguards = []safeguard{restart}
 		c := healthy()
 		c.withoutBroker3()
 		row.change(c)

@@ -1,0 +1,140 @@
+package audit
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// maxNamedLosses is the number of partitions that Remedy.Loses lists at most.
+const maxNamedLosses = 10
+
+// A price collects the side effects of a remedy for the operator, one clause for each. For example:
+//
+//	the newest records in t-0 will be lost (stored on broker 2); acks=all writes to t-1 will then be rejected
+type price struct {
+	clauses []string
+	worst   model.Harm
+}
+
+func (p *price) add(level model.Harm, clause string) {
+	p.clauses = append(p.clauses, clause)
+	p.worst = max(p.worst, level)
+}
+
+// addAbout adds a clause that names the partitions between a prefix and a suffix. It does nothing
+// if there are no partitions.
+func (p *price) addAbout(level model.Harm, prefix string, partitions []model.TopicPartition, suffix string) {
+	if len(partitions) > 0 {
+		p.add(level, prefix+rules.NamePartitions(partitions)+suffix)
+	}
+}
+
+// describeIn fills in r's Price, Harm and loss fields with a description of h, worst harm first.
+// The plan behind r deliberately accepts data loss in the intended partitions. If the plan has
+// already stated a price in r, that becomes one of the clauses.
+func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
+	p := &price{worst: r.Harm}
+	for _, topic := range h.erasedTopics {
+		p.add(model.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
+	}
+
+	// An intended loss needs a warning even if the simulation didn't show it, unless the plan's own
+	// price is already about lost data.
+	planStatesLoss := r.Harm >= model.LosesRecords
+	var unconfirmed []model.TopicPartition
+	if planStatesLoss {
+		p.add(r.Harm, r.Price)
+	} else {
+		unconfirmed = distinctExcept(intended, partitionsOf(h.losses))
+	}
+	p.addLosses(h, intended, unconfirmed)
+
+	lost := distinct(slices.Concat(partitionsOf(h.losses), intended, partitionsOf(h.lossesUnlessAssumed)))
+	p.addDamagedInternalTopics(lost)
+
+	if !planStatesLoss && r.Price != "" {
+		p.add(r.Harm, r.Price)
+	}
+	p.addReplicationProblems(h)
+
+	r.Price = strings.Join(p.clauses, "; ")
+	r.Harm = p.worst
+	r.AllLosses = whatif.Names(lost)
+	r.Loses = r.AllLosses[:min(len(lost), maxNamedLosses)]
+	r.More = len(lost) - len(r.Loses)
+}
+
+// addLosses describes the records that will or may be lost. The unconfirmed partitions are intended
+// losses that the simulation didn't show.
+func (p *price) addLosses(h *harm, intended, unconfirmed []model.TopicPartition) {
+	total := h.totalLosses()
+	p.addAbout(model.LosesAll, "all records in ", partitionsOf(total), " will be lost"+whereLost(total))
+
+	newest := h.truncations()
+	p.addAbout(model.LosesRecords, "the newest records in ", partitionsOf(newest), " will be lost"+whereLost(newest))
+
+	conditional := lossesExcept(h.conditionalLosses(), intended)
+	condition := whatif.Condition(conditional)
+	p.addAbout(model.LosesRecords, "records from ", partitionsOf(conditional), " will be lost"+condition)
+
+	p.addAbout(model.LosesRecords, "records from ", unconfirmed, " may be lost")
+
+	if atRisk := distinctExcept(partitionsOf(h.lossesUnlessAssumed), intended); atRisk != nil {
+		p.addAbout(model.LosesRecords, "records from ", atRisk, " will be lost unless "+h.assumption.String())
+	}
+}
+
+// addDamagedInternalTopics describes what happens to consumer groups and transactions if their
+// topics are among the partitions that lose records.
+func (p *price) addDamagedInternalTopics(lost []model.TopicPartition) {
+	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
+		if slices.ContainsFunc(lost, func(tp model.TopicPartition) bool { return tp.Topic == topic }) {
+			p.add(model.LosesOffsets, rules.IfDamaged(topic))
+		}
+	}
+}
+
+// addReplicationProblems describes the kinds of harm in h that lose no data.
+func (p *price) addReplicationProblems(h *harm) {
+	var rejected []model.TopicPartition
+	for _, replica := range h.rejecting {
+		rejected = append(rejected, replica.TopicPartition)
+	}
+	p.addAbout(model.HarmsWrites, "brokers will reject the controller's requests for ", slices.Compact(rejected),
+		", and ZooKeeper will no longer show the problem")
+
+	p.addAbout(model.HarmsWrites, "acks=all writes to ", h.refusing, " will then be rejected")
+	p.addAbout(model.HarmsWrites, "", h.singleInSync,
+		" will then have only one in-sync replica, which is too few if min.insync.replicas is 2")
+
+	// These partitions had no leader before, so nothing gets worse.
+	p.addAbout(model.Harmless, "the followers of ", h.stranded,
+		" will stay out of sync until you raise the leader epoch")
+}
+
+// whereLost returns a parenthetical note on which brokers stored the lost records and, if known,
+// the minimum number of offsets lost. It returns "" if the brokers are unknown.
+func whereLost(losses []whatif.Loss) string {
+	var brokers []int32
+	var minOffsets int64
+	for i := range losses {
+		brokers = append(brokers, losses[i].On...)
+		minOffsets += losses[i].AtLeast
+	}
+	if len(brokers) == 0 {
+		return ""
+	}
+
+	slices.Sort(brokers)
+	where := "stored on " + state.NameBrokers(slices.Compact(brokers))
+	if minOffsets > 0 {
+		return fmt.Sprintf(" (at least %d offsets, %s)", minOffsets, where)
+	}
+	return fmt.Sprintf(" (%s)", where)
+}
