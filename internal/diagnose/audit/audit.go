@@ -14,16 +14,19 @@ import (
 // An Audit checks one cluster snapshot for problems and finds remedies for them.
 type Audit struct {
 	Snapshot *state.Snapshot
-	Cluster  *state.Cluster // what follows from it
-	Target   rules.Target   // for the commands of remedies
-	Ignore   IgnoreList     // for Verdict and IfDown
+	Cluster  *state.Cluster // Snapshot, decoded
+	Target   rules.Target   // how the commands in remedies address the cluster
+	Ignore   IgnoreList     // the findings that Verdict and IfDown accept
 
-	startupBlockers []state.ZnodeError
 	checker         *rules.Checker
-	tries           *progress.Task // may be nil
+	startupBlockers []state.ZnodeError // the znodes that would keep a new controller from starting
 
-	maxPartitions int // of a copy; see whatif.PartFor
+	maxPartitions int            // limits the size of a simulation; see whatif.PartFor
+	tries         *progress.Task // counts the simulations; nil unless CountTries was called
 }
+
+// maxSimulatedPartitions is the default for Audit.maxPartitions.
+const maxSimulatedPartitions = 2000
 
 // New returns an Audit of snap. It simulates a controller startup on the parts of the cluster that
 // look suspect, to find any znodes that would block one.
@@ -31,7 +34,7 @@ func New(snap *state.Snapshot) (*Audit, error) { return Prepare(context.Backgrou
 
 // Prepare is like New but takes a context, which is used to report progress.
 func Prepare(ctx context.Context, snap *state.Snapshot) (*Audit, error) {
-	return ofCluster(ctx, snap, state.Decode(ctx, snap))
+	return prepareDecoded(ctx, snap, state.Decode(ctx, snap))
 }
 
 // Of is like Prepare but for a snapshot that was just read from the given source. It may read the
@@ -41,7 +44,7 @@ func Of(ctx context.Context, from source.Source, snap *state.Snapshot) (*Audit, 
 	if err != nil {
 		return nil, err
 	}
-	return ofCluster(ctx, snap, cluster)
+	return prepareDecoded(ctx, snap, cluster)
 }
 
 // CountTries starts a progress task that counts the simulated remedies. The caller must end the task.
@@ -50,8 +53,8 @@ func (a *Audit) CountTries(ctx context.Context) *progress.Task {
 	return a.tries
 }
 
-// ofCluster is like Prepare but for a snapshot that has already been decoded into cluster.
-func ofCluster(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster) (*Audit, error) {
+// prepareDecoded is like Prepare but for a snapshot that has already been decoded into cluster.
+func prepareDecoded(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster) (*Audit, error) {
 	blockers, err := whatif.StartupBlockers(ctx, snap, cluster)
 	if err != nil {
 		return nil, err
@@ -59,22 +62,36 @@ func ofCluster(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster
 	return newAudit(snap, cluster, blockers), nil
 }
 
+// newAudit returns an Audit of a cluster whose startup blockers are already known. The stopped
+// brokers are those that are still registered but were seen to stop.
 func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.ZnodeError, stopped ...int32) *Audit {
-	written := func(path string) int64 {
-		if n := snap.Znodes.Find(path); n != nil {
-			return n.Mtime
-		}
-		return 0
+	a := &Audit{
+		Snapshot:        snap,
+		Cluster:         cluster,
+		startupBlockers: blockers,
+		maxPartitions:   maxSimulatedPartitions,
 	}
-	created := func(path string) int64 {
-		if n := snap.Znodes.Find(path); n != nil {
-			return n.Ctime
-		}
-		return 0
+
+	facts := rules.Facts{
+		Snapshot:        snap,
+		StartupBlockers: blockers,
+		Chroots:         snap.OtherChroots(),
+		Stopped:         stopped,
+		Created: func(path string) int64 {
+			if znode := snap.Znodes.Find(path); znode != nil {
+				return znode.Ctime
+			}
+			return 0
+		},
+		Written: func(path string) int64 {
+			if znode := snap.Znodes.Find(path); znode != nil {
+				return znode.Mtime
+			}
+			return 0
+		},
 	}
-	facts := rules.Facts{Snapshot: snap, Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written, Stopped: stopped}
-	a := &Audit{Snapshot: snap, Cluster: cluster, startupBlockers: blockers, maxPartitions: maxSimulatedPartitions}
 	facts.ObjectionToStop = a.objectionToStop(facts)
+
 	a.checker = rules.OfCluster(cluster).With(facts)
 	return a
 }
@@ -104,7 +121,9 @@ func RunWith(ctx context.Context, from source.Source, detail rules.Detail) (*Res
 	if err != nil {
 		return nil, err
 	}
+
 	task := progress.Begin(ctx, "checking the cluster", progress.Partitions)
 	defer task.End()
-	return &Result{a, a.checker.FindingsExcept(nil, detail, task)}, nil
+	findings := a.checker.FindingsExcept(nil, detail, task)
+	return &Result{Audit: a, Findings: findings}, nil
 }

@@ -17,11 +17,17 @@ func (a *Audit) Explain(subject model.Subject) (*model.Explanation, error) {
 	return e, err
 }
 
-func (a *Audit) addRemediesTo(e *model.Explanation, ofFrame []model.Finding) {
-	list := slices.Concat(e.Problems, a.checker.Related(e, ofFrame))
-	a.AddRemedies(list)
-	list = rules.BlamePause(e, list, ofFrame)
-	own := copy(e.Problems, list)
-	rules.ShowRemedies(e, list[own:])
+// addRemediesTo adds remedies to e, both for its own problems and for related findings, such as the
+// dead broker behind an offline partition. frameFindings are the findings that the dashboard has
+// derived from its current frame instead of the znodes. Other callers pass nil.
+func (a *Audit) addRemediesTo(e *model.Explanation, frameFindings []model.Finding) {
+	findings := slices.Concat(e.Problems, a.checker.Related(e, frameFindings))
+	a.AddRemedies(findings)
+	findings = rules.BlamePause(e, findings, frameFindings)
+
+	// The list starts with copies of e's own problems, which now have their remedies.
+	ownCount := copy(e.Problems, findings)
+	related := findings[ownCount:]
+	rules.ShowRemedies(e, related)
 	a.checker.MentionRetirement(e)
 }

@@ -10,29 +10,39 @@ import (
 	"kstate/model"
 )
 
-const maxSimulatedPartitions = 2000 // partitions on which remedies are tried
-
-// A judge simulates plans to decide whether to recommend them, which safeguards they need and what
-// harm they do. Every remedy for a finding in the snapshot goes through it.
+// A judge decides whether to recommend a plan, which is the list of actions behind a remedy. Every
+// remedy for a finding in the snapshot goes through it.
+//
+// The judge simulates the plan in a sandbox. If the plan does harm, it tries adding safeguards, such
+// as disabling unclean election first, and keeps those that help. Finally it turns the plan into
+// advice for the operator, which states the harm that remains.
 type judge struct {
 	*Audit
-	findings  []model.Finding
-	sandboxes map[bool]*sandbox  // by whether the znodes that stop a controller are left out
-	rulings   map[string]*ruling // so that a plan is tried once
-	hints     map[model.RemedyKey]model.Advice
+	findings []model.Finding // determine which part of the cluster the sandboxes hold
+
+	// These are caches, filled on first use.
+	sandboxes map[blockerMode]*sandbox
+	rulings   map[string]*ruling               // for plans that were simulated
+	untried   map[model.RemedyKey]model.Advice // for plans that were not
 }
 
 // A ruling is the result of judging one plan.
 type ruling struct {
-	err      error // why it can't be followed, or must not be advised
-	*outcome       // with its safeguards
-	advice   func() model.Advice
+	err      error               // why the plan fails or must not be advised
+	*outcome                     // the simulation of the plan with its safeguards
+	advice   func() model.Advice // describes the plan; call it only if err is nil
 }
 
 // newJudge returns a judge for the given findings. It doesn't copy the cluster until there is a
 // plan to simulate. The caller must close it.
 func (a *Audit) newJudge(findings []model.Finding) *judge {
-	return &judge{Audit: a, findings: findings, sandboxes: map[bool]*sandbox{}, rulings: map[string]*ruling{}, hints: map[model.RemedyKey]model.Advice{}}
+	return &judge{
+		Audit:     a,
+		findings:  findings,
+		sandboxes: map[blockerMode]*sandbox{},
+		rulings:   map[string]*ruling{},
+		untried:   map[model.RemedyKey]model.Advice{},
+	}
 }
 
 func (j *judge) close() {
@@ -41,45 +51,68 @@ func (j *judge) close() {
 	}
 }
 
-// sandboxFor returns the sandbox in which to simulate p, creating it if necessary. If p relies on
-// the running controller, the sandbox omits any znodes that would block a controller's startup. The
-// real controller has already started, but a simulated one couldn't start with them. The znodes are
-// kept if p edits a znode and starts no broker, since p may be repairing them.
+// sandboxFor returns the sandbox in which to simulate p, creating it if necessary.
 func (j *judge) sandboxFor(p rules.Plan) *sandbox {
-	repairs := p.Has(rules.EditZnode) && !p.StartsBrokers()
-	repaired := len(j.startupBlockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive && !repairs && !j.checker.EndsController(p)
-	if j.sandboxes[repaired] == nil {
-		part := whatif.PartFor(j.questionOf(j.findings, repaired), j.Snapshot, j.Cluster, j.maxPartitions)
-		j.sandboxes[repaired] = newSandbox(part, j.Cluster, j.startupBlockers)
+	mode := j.blockerModeFor(p)
+	if j.sandboxes[mode] == nil {
+		question := j.questionOf(j.findings, mode)
+		part := whatif.PartFor(question, j.Snapshot, j.Cluster, j.maxPartitions)
+		j.sandboxes[mode] = newSandbox(part, j.Cluster, j.startupBlockers)
 	}
-	return j.sandboxes[repaired]
+	return j.sandboxes[mode]
+}
+
+// blockerModeFor decides whether p's simulation omits the znodes that block a controller's startup.
+// It omits them if p relies on the running controller: the real one has already started, but a
+// simulated one couldn't start with them. It keeps them if p may be repairing them.
+func (j *judge) blockerModeFor(p rules.Plan) blockerMode {
+	runsDespiteBlockers := len(j.startupBlockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive
+	mayRepairBlockers := p.Has(rules.EditZnode) && !p.StartsBrokers()
+	if runsDespiteBlockers && !mayRepairBlockers && !j.checker.EndsController(p) {
+		return omitBlockers
+	}
+	return keepBlockers
 }
 
 // ruleOn simulates p and adds any safeguards that reduce its harm. The result is cached.
 func (j *judge) ruleOn(p rules.Plan) *ruling {
 	changes, _ := json.Marshal(p.Changes())
 	key := string(p.Key()) + string(changes)
-	if j.rulings[key] != nil {
-		return j.rulings[key]
+	if cached := j.rulings[key]; cached != nil {
+		return cached
 	}
-	r, b := &ruling{}, j.sandboxFor(p)
+	r := &ruling{}
 	j.rulings[key] = r
+
+	b := j.sandboxFor(p)
 	r.outcome, r.err = j.try(b, p)
 	if r.err != nil {
 		return r
 	}
-	for _, guard := range safeguards {
-		guarded := guard(j.checker, p, &r.harm)
+
+	for _, addSafeguard := range safeguards {
+		guarded := addSafeguard(j.checker, p, &r.harm)
 		if guarded.Key() == p.Key() {
-			continue
+			continue // this safeguard doesn't apply
 		}
-		if o, err := j.try(b, guarded); err == nil && (o.harm.less(&r.harm) || len(o.rejected) < len(r.rejected) && len(o.harm.losses) <= len(r.harm.losses)) {
-			p, r.outcome = guarded, o
+		if o, err := j.try(b, guarded); err == nil && isImprovement(o, r.outcome) {
+			p = guarded
+			r.outcome = o
 		}
 	}
+
 	r.err = r.harm.checkAvoidableLoss(p)
-	r.advice = sync.OnceValue(func() model.Advice { return j.approve(p, &r.harm, &b.part) })
+	r.advice = sync.OnceValue(func() model.Advice { return j.triedAdvice(p, &r.harm, &b.part) })
 	return r
+}
+
+// isImprovement reports whether a plan has a better outcome with a safeguard than without. It must
+// do less harm, or leave fewer partitions with a broker that rejects the controller's requests
+// without adding to the losses.
+func isImprovement(guarded, unguarded *outcome) bool {
+	fewerRejected := len(guarded.rejected) < len(unguarded.rejected)
+	noMoreLosses := len(guarded.harm.losses) <= len(unguarded.harm.losses)
+	return guarded.harm.less(&unguarded.harm) || (fewerRejected && noMoreLosses)
 }
 
 // try simulates p in b. If an unknown setting could make p harmful, it also simulates p with the
@@ -89,68 +122,82 @@ func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 	if err := j.checker.Forbids(p); err != nil {
 		return nil, err
 	}
+
 	j.tries.Add(1)
 	o, err := b.try(p)
-	if err != nil || j.Cluster.View().OfflinePartitionCount == 0 && !p.Has(rules.RestartBroker, rules.RemoveLogs) {
-		return o, err // no partition is ever without a leader, so there is no unclean election
+	if err != nil {
+		return nil, err
 	}
-	for _, other := range b.alternatives() {
-		otherwise, err := other.try(p)
+
+	// If every partition keeps a leader throughout, there is no unclean election, whatever the
+	// unknown settings are.
+	if j.Cluster.View().OfflinePartitionCount == 0 && !p.Has(rules.RestartBroker, rules.RemoveLogs) {
+		return o, nil
+	}
+	for _, alternative := range b.alternatives() {
+		otherwise, err := alternative.try(p)
 		if err != nil {
 			return nil, err
 		}
-		o.harm.addLossesUnlessAssumed(otherwise.harm.losses, other.assumption)
+		o.harm.addLossesUnlessAssumed(otherwise.harm.losses, alternative.assumption)
 	}
 	return o, nil
 }
 
-// approve returns the advice for a plan that succeeded in simulation. The advice is marked as not
-// tested if the simulation left out partitions that may be at risk.
-func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
+// triedAdvice returns the advice for a plan that succeeded in simulation. The advice is marked as
+// not tested if the simulated part left out partitions that may be at risk.
+func (j *judge) triedAdvice(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
 	if whatif.QuerySettles(lossesExcept(h.losses, p.Loses()), j.Cluster) {
 		p = rules.QueryFirst(p)
 	}
-	a := j.word(p, h)
-	a.Tried, a.Tested = true, rules.IsTested(a.Kind) && !p.SeeksCause()
-	untested := func(why string) {
-		a.Tested, a.Caveat = false, strings.TrimPrefix(a.Caveat+"; not tested on "+why, "; ")
-	}
+
+	advice := j.describe(p, h)
+	advice.Tried = true
+	advice.Tested = rules.IsTested(advice.Kind) && !p.SeeksCause()
 	if part.Unchecked > 0 {
-		untested(model.Plural(part.Unchecked, "partition") + " at risk: the copy would be too large")
+		markNotTestedOn(&advice, model.Plural(part.Unchecked, "partition")+" at risk: the copy would be too large")
 	}
 	if part.Missing != nil {
-		untested("all topics: " + part.Missing.Why())
+		markNotTestedOn(&advice, "all topics: "+part.Missing.Why())
 	}
-	return a
+	return advice
+}
+
+// markNotTestedOn clears advice.Tested, and adds a caveat that says what the simulation omitted.
+func markNotTestedOn(advice *model.Advice, omitted string) {
+	advice.Tested = false
+	advice.Caveat = strings.TrimPrefix(advice.Caveat+"; not tested on "+omitted, "; ")
 }
 
 // untriedAdvice returns the advice for a plan that hasn't been simulated, with precautions added.
 func (j *judge) untriedAdvice(p rules.Plan) model.Advice {
 	key := p.Key()
-	if _, known := j.hints[key]; !known {
-		j.hints[key] = j.word(j.checker.WithPrecautions(p), &harm{})
+	if _, cached := j.untried[key]; !cached {
+		j.untried[key] = j.describe(j.checker.WithPrecautions(p), &harm{})
 	}
-	return j.hints[key]
+	return j.untried[key]
 }
 
-func (j *judge) word(p rules.Plan, h *harm) model.Advice {
-	aided := j.checker.WithFirstAid(p)
-	a := model.Advice{Remedy: aided.Remedy(j.Target)}
+// describe turns a plan and its harm into advice.
+func (j *judge) describe(p rules.Plan, h *harm) model.Advice {
+	withFirstAid := j.checker.WithFirstAid(p)
+	advice := model.Advice{Remedy: withFirstAid.Remedy(j.Target)}
 	if p.Triable() {
-		a.Steps = p.Changes()
+		advice.Steps = p.Changes()
 	}
-	h.describeIn(&a.Remedy, aided.Loses())
+
+	h.describeIn(&advice.Remedy, withFirstAid.Loses())
 	if p.Else != nil {
-		a.Else = new(j.otherCase(*p.Else).Remedy)
+		advice.Else = new(j.fallbackAdvice(*p.Else).Remedy)
 	}
-	return a
+	return advice
 }
 
-// otherCase returns the advice for the fallback plan p, which applies when the main plan's
+// fallbackAdvice returns the advice for the fallback plan p, which applies when the main plan's
 // condition doesn't hold. If p fails in simulation, it advises fixing the other findings first, so
 // that the operator still has guidance for that case.
-func (j *judge) otherCase(p rules.Plan) model.Advice {
+func (j *judge) fallbackAdvice(p rules.Plan) model.Advice {
 	if !p.Triable() {
 		return j.untriedAdvice(p)
 	}

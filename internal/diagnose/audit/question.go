@@ -7,21 +7,34 @@ import (
 	"kstate/model"
 )
 
+// A blockerMode says what a simulation does with the znodes that keep a new controller from starting.
+type blockerMode uint8
+
+const (
+	keepBlockers blockerMode = iota
+	omitBlockers             // leave them out, as if they had been repaired
+)
+
 // questionOf describes the part of the cluster needed to simulate remedies for the given findings,
-// which must be sorted most severe first. The boolean argument says whether to omit the znodes that
-// prevent a controller from starting, as if they had been repaired.
-func (a *Audit) questionOf(list []model.Finding, repaired bool) whatif.Question {
-	q := whatif.Question{Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample(), a.checker.StuckSample())}
-	for i := range list {
-		switch subject := list[i].About(); {
+// which must be sorted most severe first.
+func (a *Audit) questionOf(findings []model.Finding, mode blockerMode) whatif.Question {
+	q := whatif.Question{
+		Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample(), a.checker.StuckSample()),
+	}
+
+	for i := range findings {
+		subject := findings[i].About()
+		repeatsTopic := len(q.About) > 0 && q.About[len(q.About)-1] == subject.Topic
+		switch {
 		case subject.Kind == model.BrokerSubject:
 			q.Brokers = append(q.Brokers, subject.Broker)
-		case len(q.About) == 0 || q.About[len(q.About)-1] != subject.Topic:
+		case !repeatsTopic:
 			q.About = append(q.About, subject.Topic)
 		}
 	}
+
 	for _, blocker := range a.startupBlockers {
-		if repaired {
+		if mode == omitBlockers {
 			q.Repaired = append(q.Repaired, blocker.Path)
 		} else {
 			q.Required = append(q.Required, model.ParsePath(blocker.Path).Topic)

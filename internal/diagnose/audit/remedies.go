@@ -13,27 +13,38 @@ import (
 // simulated on a partial copy of the cluster. If a finding's partition isn't in that copy, the
 // finding gets only remedies that need no simulation.
 func (a *Audit) AddRemedies(list []model.Finding) {
-	open := make([]*model.Finding, 0, len(list))
+	// Findings that the dashboard derived from its frame bring their own remedies.
+	findings := make([]*model.Finding, 0, len(list))
 	for i := range list {
 		if f := &list[i]; !f.OfFrame {
 			f.Advice = nil
-			open = append(open, f)
+			findings = append(findings, f)
 		}
 	}
+
 	j := a.newJudge(list)
 	defer j.close()
-	for _, same := range a.checker.GroupForRemedies(open) {
-		for _, p := range a.checker.Proposals(same) {
-			j.offer(&p, same)
+	for _, group := range a.checker.GroupForRemedies(findings) {
+		for _, proposal := range a.checker.Proposals(group) {
+			j.offer(&proposal, group)
 		}
 	}
-	for _, f := range open {
-		f.Fix = rules.SortAdvice(f.Advice)
-		untriedMove := f.InProgress && f.Fix == nil && f.Is(rules.ReassignmentInProgress, rules.ReassignmentThrottled)
-		for _, a := range f.Advice {
-			if !a.Tried && (rules.Of(f).BeyondCopies || untriedMove) {
-				f.Fix = append(f.Fix, a.Remedy)
-			}
+
+	for _, f := range findings {
+		chooseFixes(f)
+	}
+}
+
+// chooseFixes fills in f.Fix from f.Advice. Advice that wasn't simulated is appended in two cases:
+// if a simulation lacks what f is about, or if f is a running reassignment with no other fix.
+func chooseFixes(f *model.Finding) {
+	f.Fix = rules.SortAdvice(f.Advice)
+
+	reassignmentWithoutFix := f.InProgress && f.Fix == nil &&
+		f.Is(rules.ReassignmentInProgress, rules.ReassignmentThrottled)
+	for _, advice := range f.Advice {
+		if !advice.Tried && (rules.Of(f).BeyondCopies || reassignmentWithoutFix) {
+			f.Fix = append(f.Fix, advice.Remedy)
 		}
 	}
 }
@@ -43,44 +54,62 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	if p.For != nil {
 		findings = []*model.Finding{p.For}
 	}
-	ruled := sync.OnceValue(func() *ruling { return j.ruleOn(p.Plan) })
-	untried := sync.OnceValue(func() model.Advice {
-		a := j.untriedAdvice(p.Plan)
-		a.Kind = cmp.Or(p.Named, a.Kind)
-		return a
+
+	// Both results are the same for every finding, and are computed only if some finding needs them.
+	simulate := sync.OnceValue(func() *ruling { return j.ruleOn(p.Plan) })
+	untriedAdvice := sync.OnceValue(func() model.Advice {
+		advice := j.untriedAdvice(p.Plan)
+		advice.Kind = cmp.Or(p.Named, advice.Kind)
+		return advice
 	})
+
 	if !p.Triable() {
 		for _, f := range findings {
-			if !p.LastResort || !hasFullRemedy(f) {
-				give(f, untried())
+			if !isRedundant(p, f) {
+				addAdvice(f, untriedAdvice())
 			}
 		}
 		return
 	}
+
 	b := j.sandboxFor(p.Plan)
 	for _, f := range findings {
-		topic := f.About().Topic
-		f.LeftOut = f.Partition != "" && b.before.View().Topic(topic) == nil && b.whole.View().Topic(topic) != nil
+		f.LeftOut = b.omits(f)
+		if isRedundant(p, f) {
+			continue
+		}
+
+		// A simulation proves nothing unless the sandbox has the problem to begin with.
+		reproduced := !f.LeftOut && !b.checker.Reached(f)
 		switch {
-		case p.LastResort && hasFullRemedy(f):
-		case !f.LeftOut && !b.checker.Reached(f) && b.helps(ruled(), f):
-			give(f, ruled().advice())
-		case p.Proven:
-			give(f, untried())
+		case reproduced && b.resolves(simulate(), f):
+			addAdvice(f, simulate().advice())
+		case p.Proven: // safe by construction, so it needs no simulation
+			addAdvice(f, untriedAdvice())
 		}
 	}
 }
 
-func hasFullRemedy(f *model.Finding) bool {
-	return slices.ContainsFunc(f.Advice, func(a model.Advice) bool { return a.Tried && a.Worst() == model.Harmless })
+// isRedundant reports whether p is a last resort, and f already has a harmless remedy that worked
+// in a simulation.
+func isRedundant(p *rules.Proposal, f *model.Finding) bool {
+	isFullRemedy := func(a model.Advice) bool { return a.Tried && a.Worst() == model.Harmless }
+	return p.LastResort && slices.ContainsFunc(f.Advice, isFullRemedy)
 }
 
-// give appends the given advice to f unless f already has it. If f's severity is SeverityInfo, it
-// skips advice that would do disproportionate harm.
-func give(f *model.Finding, a model.Advice) {
-	known := slices.ContainsFunc(f.Advice, func(other model.Advice) bool { return other.ID() == a.ID() })
-	onlyWarns := !a.Tried && a.Worst() == model.HarmsWrites // as of every restart beside a topic with one replica
-	if !known && (f.Severity != model.SeverityInfo || a.Retreat || a.Worst() == model.Harmless || onlyWarns) {
-		f.Advice = append(f.Advice, a)
+// addAdvice appends the given advice to f, unless f already has it or it is disproportionate.
+func addAdvice(f *model.Finding, advice model.Advice) {
+	isDuplicate := slices.ContainsFunc(f.Advice, func(other model.Advice) bool { return other.ID() == advice.ID() })
+	if !isDuplicate && isProportionate(advice, f.Severity) {
+		f.Advice = append(f.Advice, advice)
 	}
+}
+
+// isProportionate reports whether a finding of the given severity justifies the advice's harm. Only
+// informational findings limit the harm.
+func isProportionate(advice model.Advice, severity model.Severity) bool {
+	// Advice that wasn't simulated often warns about writes as a precaution. For example, every
+	// restart does so if the broker hosts a topic with a single replica.
+	onlyWarns := !advice.Tried && advice.Worst() == model.HarmsWrites
+	return severity != model.SeverityInfo || advice.Retreat || advice.Worst() == model.Harmless || onlyWarns
 }
