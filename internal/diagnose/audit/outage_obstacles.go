@@ -1,0 +1,92 @@
+package audit
+
+import (
+	"slices"
+	"sync"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// failoverObstacle returns the reason why the cluster wouldn't fail over properly if the given live
+// brokers stopped, regardless of their partitions. It returns "" if there is none.
+func (a *Result) failoverObstacle(brokers []int32) string {
+	wouldStop := func(id int32) bool { return slices.Contains(brokers, id) }
+
+	// The controller must be working, and must notice that the brokers are gone.
+	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
+		return "no new leaders would be elected, because " + f.Text + a.nextStepForController(f)
+	}
+	for _, f := range a.Findings {
+		if rules.KindOf(&f) == rules.BrokerZnodePersistent && wouldStop(*f.Broker) {
+			return "the controller wouldn't notice, because " + f.Text
+		}
+	}
+
+	// The remaining brokers must be able to take over.
+	for _, f := range a.Findings {
+		if f.Is(rules.BrokerOutOfAction...) && !wouldStop(*f.Broker) {
+			return "another broker is already in trouble: " + f.Text
+		}
+		if f.Is(rules.FollowerNotFetching, rules.ISRNotExpanding) && connectionRemains(f.Brokers, brokers) {
+			return "the brokers that would take over are not replicating properly: " + f.Text
+		}
+	}
+	for _, f := range a.Findings {
+		isrIsUnreliable := f.Is(rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing)
+		if isrIsUnreliable && (f.Broker == nil || !wouldStop(*f.Broker)) {
+			return "ZooKeeper does not show which replicas are in sync: " + f.Text
+		}
+	}
+	if len(model.Without(a.Cluster.View().LiveOrShuttingDown(), brokers)) == 0 {
+		return "no other broker is up"
+	}
+
+	// If the controller stops too, its successor must not make things worse.
+	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && wouldStop(a.Cluster.Controller().ID) {
+		return "the resulting controller failover would do harm: " + f.Text
+	}
+	return ""
+}
+
+// nextStepForController returns a sentence to append to f, a finding that the controller is out of
+// action. It returns "" unless f is of a kind that calls for moving the controller.
+func (a *Result) nextStepForController(f *model.Finding) string {
+	switch {
+	case !f.Is(rules.ControllerNotDraining, rules.ControllerZnodeEdited):
+		return ""
+	case a.checker.MayMoveController():
+		return ". Run kstate controller move first"
+	default:
+		return ". See kstate why controller"
+	}
+}
+
+// connectionRemains reports whether a connection between the given endpoints would remain after the
+// stopped brokers shut down. The first endpoint must keep running, and so must at least one of the
+// others, if there are any.
+func connectionRemains(endpoints, stopped []int32) bool {
+	running := model.Without(endpoints, stopped)
+	firstRuns := slices.Contains(running, endpoints[0])
+	return firstRuns && (len(endpoints) == 1 || len(running) > 1)
+}
+
+// objectionToStop returns the function for rules.Facts.ObjectionToStop, which lets the rules ask
+// for the failoverObstacle of a single broker.
+func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
+	// The audit's own checker may call the function while it is running its rules. So the findings
+	// that the answer depends on come from a separate checker with the same facts.
+	separateResult := sync.OnceValue(func() *Result {
+		separate := *a
+		separate.checker = rules.OfCluster(a.Cluster).With(facts)
+		return &Result{Audit: &separate, Findings: separate.checker.ClusterFindings()}
+	})
+
+	return func(id int32) string {
+		if a.Cluster.Pasted() || a.Cluster.CheckFacts(state.ZooKeeperMode) != nil {
+			return ""
+		}
+		return separateResult().failoverObstacle([]int32{id})
+	}
+}

@@ -1,0 +1,153 @@
+package audit
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// This file turns the predicted effects of stopping brokers into the verdict of an Outage, and
+// words its Reason.
+
+// maxNamedInReason is the number of partitions that a list in a reason names at most.
+const maxNamedInReason = 12
+
+// shortList joins the first few partitions with commas, for use in a reason.
+func shortList(partitions []string) string { return model.FirstOf(partitions, maxNamedInReason, ", ") }
+
+// setAlreadyDown marks o as safe because none of its brokers is running.
+func (o *Outage) setAlreadyDown() {
+	o.Safe = true
+	if len(o.Brokers) == 1 {
+		o.Reason = fmt.Sprintf("broker %d is already down", o.Brokers[0])
+	} else {
+		o.Reason = "they are already down"
+	}
+}
+
+// setVerdict lists the affected partitions in o, and sets o.Reason to the worst of the effects. It
+// marks o as safe if there is no harmful effect.
+func (o *Outage) setVerdict(effects *whatif.Difference) {
+	o.Offline = append(o.Offline, whatif.Names(effects.Offline)...)
+	o.Refusing = append(o.Refusing, whatif.Names(effects.Refusing)...)
+	o.Lost = append(o.Lost, whatif.Names(effects.Lost)...)
+
+	switch {
+	case effects.NoController != nil:
+		o.Reason = "no other broker could become the controller: " + effects.NoController.Error()
+	case len(effects.Lost) > 0:
+		o.Reason = partitionsWould("lose records", o.Lost) + whatif.Condition(effects.Losses)
+	case len(effects.Guessed) > 0:
+		o.Reason = fmt.Sprintf(
+			"%s could get a leader that is missing records, because ZooKeeper has lost the ISR for %s. See kstate audit",
+			model.Plural(len(effects.Guessed), "partition"), model.FirstOf(effects.Guessed, maxNamedInReason, ", "))
+	case len(effects.Offline) > 0:
+		o.Reason = partitionsWould("go offline", o.Offline)
+	case len(effects.Refusing) > 0:
+		o.Reason = partitionsWould("reject acks=all writes", o.Refusing)
+	default:
+		o.Safe = true
+		o.Reason = "every online partition will keep a leader and enough in-sync replicas"
+	}
+}
+
+// partitionsWould returns a reason such as "2 partitions would go offline: t-0, t-1".
+func partitionsWould(effect string, partitions []string) string {
+	return fmt.Sprintf("%s would %s: %s", model.Plural(len(partitions), "partition"), effect, shortList(partitions))
+}
+
+// markUnsafeIfLastCandidates marks o as unsafe if its brokers are the only live in-sync replicas of
+// a partition that is already offline. Once they stop, no other replica could become its leader.
+func (a *Result) markUnsafeIfLastCandidates(o *Outage) {
+	v := a.Cluster.View()
+	for t := range v.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if p.State != model.OfflinePartition {
+				continue
+			}
+			tp := model.TP(t.Name, n)
+			candidates := filter(p.Leadership.ISR, v.IsLive)
+			allWouldStop := len(candidates) > 0 && len(model.Without(candidates, o.Brokers)) == 0
+			if allWouldStop && !a.recordIfIgnored(o, rules.OfflinePartition, tp) {
+				o.Offline = append(o.Offline, tp.String())
+			}
+		}
+	}
+
+	if len(o.Offline) > 0 {
+		o.Safe = false
+		o.Reason = "only " + state.NameBrokers(o.Brokers) +
+			" can lead these leaderless partitions: " + shortList(o.Offline)
+	}
+}
+
+// explainClientEffects adds to o how consumer groups and transactions would be affected if the
+// outage hits partitions of Kafka's internal topics.
+func (a *Result) explainClientEffects(o *Outage, effects *whatif.Difference) {
+	unwritable := slices.Concat(effects.Offline, effects.Refusing)
+	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
+		inTopic := func(tp model.TopicPartition) bool { return tp.Topic == topic }
+		if n := len(filter(unwritable, inTopic)); n > 0 {
+			o.Clients = append(o.Clients, rules.IfUnwritable(a.Cluster.View().Topic(topic), n))
+		}
+		if slices.ContainsFunc(effects.Lost, inTopic) {
+			o.Clients = append(o.Clients, rules.IfDamaged(topic))
+		}
+	}
+
+	for _, effect := range o.Clients {
+		o.Reason += "; " + effect
+	}
+}
+
+// explainIfWaitingWontHelp records in o the partitions for which stopping the brokers will never be
+// safe, even with all replicas in sync. Without this warning, a script might wait forever for a
+// safe verdict.
+func (a *Result) explainIfWaitingWontHelp(o *Outage, effects *whatif.Difference) {
+	v := a.Cluster.View()
+	minISR := a.Cluster.MinISR()
+
+	var noneLeft, tooFewLeft []string
+	for _, tp := range slices.Concat(effects.Offline, effects.Refusing) {
+		remaining := model.Without(v.Assignment(tp).Target(), o.Brokers)
+		switch {
+		case len(remaining) == 0:
+			noneLeft = append(noneLeft, tp.String())
+		case minISR.TakesWritesWith(v, tp, remaining).Obstacle == state.TooFewInSync:
+			tooFewLeft = append(tooFewLeft, tp.String())
+		}
+	}
+	o.Never = append(noneLeft, tooFewLeft...)
+
+	switch {
+	case len(noneLeft) > 0:
+		o.Reason += ". Waiting will not help: no other broker has a replica of " + shortList(noneLeft)
+	case len(tooFewLeft) > 0:
+		o.Reason += fmt.Sprintf(". Waiting will not help: the other brokers have fewer replicas than %s for %s",
+			config.MinISR, shortList(tooFewLeft))
+	}
+}
+
+// qualifySafeVerdict extends o.Reason with the limits of a verdict of "safe": the partitions that it
+// doesn't cover, and what it assumes about an unknown min.insync.replicas.
+func (a *Result) qualifySafeVerdict(o *Outage, effects *whatif.Difference) {
+	if len(o.Ignored) > 0 {
+		o.Reason = "apart from " + shortList(o.Ignored) + ", " + o.Reason
+	}
+	if n := a.Cluster.Health().UnderMinISR; n > 0 {
+		o.Reason += fmt.Sprintf(", except for %s already below the minimum", model.Plural(n, "partition"))
+	}
+	if len(effects.Unsure) > 0 {
+		smallest := smallestISR(effects.Unsure)
+		o.Assumed = state.EnoughInSync(smallest.InSync, smallest.Missing).String()
+		o.Reason += ", assuming " + o.Assumed
+	}
+}
