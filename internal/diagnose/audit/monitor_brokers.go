@@ -1,11 +1,17 @@
 package audit
 
 import (
+	"math"
 	"slices"
+	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
+
+// This file computes the fields about brokers and their logs in model.Attention, the result that a
+// Monitor gives to the dashboard.
 
 // brokerReports summarizes each broker's responses for model.Attention.Brokers. It returns nil if
 // the brokers weren't queried.
@@ -13,27 +19,35 @@ func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerRepo
 	if !c.BrokerAnswers().Asked() {
 		return nil
 	}
+
 	reports := map[int32]model.BrokerReport{}
 	for id := range c.BrokerAnswers().Brokers {
-		b := c.Answer(id)
-		if b == nil {
-			continue
+		answer := c.Answer(id)
+		if answer == nil {
+			continue // the broker has stopped or restarted since it was queried
 		}
-		r := model.BrokerReport{Answers: string(b.Contact), Unfit: c.MayLead(id).Objection(), UnfitFor: map[model.TopicPartition]string{}}
+
+		report := model.BrokerReport{
+			Answers:  string(answer.Contact),
+			Stopped:  slices.Contains(stopped, id),
+			Unfit:    c.MayLead(id).Objection(),
+			UnfitFor: map[model.TopicPartition]string{},
+		}
 		switch {
 		case c.IsStale(id):
-			r.Answers = "stale"
-		case b.Contact == state.Answered:
-			r.Answers = "yes"
+			report.Answers = "stale"
+		case answer.Contact == state.Answered:
+			report.Answers = "yes"
 		}
-		for _, d := range b.Dirs {
-			r.Disks = append(r.Disks, model.Disk{Failed: d.Failed, Total: d.Total, Usable: d.Usable})
+		for _, dir := range answer.Dirs {
+			report.Disks = append(report.Disks, model.Disk{Failed: dir.Failed, Total: dir.Total, Usable: dir.Usable})
 		}
-		r.Stopped = slices.Contains(stopped, id)
-		reports[id] = r
+		reports[id] = report
 	}
-	for r, why := range c.UnfitReplicas() {
-		reports[r.Broker].UnfitFor[r.TopicPartition] = why
+
+	// A broker that can lead in general may still be unable to lead particular partitions.
+	for replica, why := range c.UnfitReplicas() {
+		reports[replica.Broker].UnfitFor[replica.TopicPartition] = why
 	}
 	return reports
 }
@@ -43,6 +57,7 @@ func topicSizes(c *state.Cluster) map[string]model.TopicSize {
 	if !c.BrokerAnswers().Asked() {
 		return nil
 	}
+
 	sizes := map[string]model.TopicSize{}
 	for t := range c.View().Topics() {
 		if size, known := c.TopicSize(t.Name); known {
@@ -59,6 +74,7 @@ func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	if len(flaps.Registrations)+len(flaps.ISRExits) == 0 {
 		return nil
 	}
+
 	flapping := map[model.Replica]bool{}
 	for t := range c.View().Topics() {
 		for n, p := range t.Partitions() {
@@ -73,10 +89,58 @@ func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	return flapping
 }
 
-// gaps describes what information the brokers didn't provide and why, for model.Attention.Gaps.
-func gaps(a state.BrokerAnswers) []string {
-	if why := a.Unasked(); why != "" {
-		return append(a.NotKnown(), why)
+// describeGaps describes what information the brokers didn't provide and why, for model.Attention.Gaps.
+func describeGaps(answers state.BrokerAnswers) []string {
+	if why := answers.Unasked(); why != "" {
+		return append(answers.NotKnown(), why)
 	}
-	return a.NotKnown()
+	return answers.NotKnown()
+}
+
+// drainedBrokers returns the brokers that kstate has drained and not yet restored, for
+// model.Attention.Drained. A drain moves leadership off a broker by reordering replicas, and saves
+// the previous order. The saved order may be nil.
+func drainedBrokers(snap *state.Snapshot, v *model.View, order *model.SavedOrder) map[int32]model.Drain {
+	drains := leaders.Drains(v, order)
+	if drains == nil {
+		return nil
+	}
+	soleInSync := countSoleInSync(v)
+	restoreFirst := leaders.ToRestore(v, order)
+
+	drained := map[int32]model.Drain{}
+	for _, drain := range drains {
+		// The drain rewrote its topics' znodes, so the oldest of those tells when it began.
+		sinceMillis := int64(math.MaxInt64)
+		for _, topic := range drain.Topics {
+			sinceMillis = min(sinceMillis, snap.Znodes.Znode(model.TopicPath(topic)).Stat.Mtime)
+		}
+
+		laterChange := ""
+		if drain.Order != restoreFirst {
+			laterChange = restoreFirst.What
+		}
+
+		// The drains are listed newest first, and a broker's newest drain is the one to show.
+		for _, id := range drain.Brokers {
+			if _, seen := drained[id]; !seen {
+				drained[id] = model.Drain{Since: time.UnixMilli(sinceMillis), Sole: soleInSync[id], Later: laterChange}
+			}
+		}
+	}
+	return drained
+}
+
+// countSoleInSync counts, for each broker, the partitions that it leads with no follower in sync.
+// It skips topics that are queued for deletion.
+func countSoleInSync(v *model.View) map[int32]int {
+	counts := map[int32]int{}
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			if p.IsOnline() && len(p.ISR()) == 1 && !v.IsQueued(t.Name) {
+				counts[p.Leader()]++
+			}
+		}
+	}
+	return counts
 }

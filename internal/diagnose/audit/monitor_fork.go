@@ -10,15 +10,15 @@ import (
 // Explain and ExplainBy methods while m keeps checking. If several forks are made after the same
 // Check, only one of them may call Try.
 func (m *Monitor) Fork() *Monitor {
-	f := *m
+	fork := *m
+	fork.lastAtFork = m.last
 	if m.audit != nil {
-		f.snap, f.cluster = m.snap.Fork(), m.cluster.Fork()
-		f.audit = newAudit(f.snap, f.cluster, m.audit.startupBlockers, m.stopped...)
-		f.audit.Target = m.audit.Target
-		f.audit.checker.WithLongStale(m.longStale).WithLosses(m.losses).WithHold(m.hold).WithBlockers(m.blockers)
+		fork.snap = m.snap.Fork()
+		fork.cluster = m.cluster.Fork()
+		fork.audit = m.auditWith(fork.snap, fork.cluster, m.audit.startupBlockers)
+		fork.audit.Target = m.audit.Target
 	}
-	f.forkedAt = m.last
-	return &f
+	return &fork
 }
 
 // Adopt copies simulated remedies into m from a Monitor returned by Fork. It returns the updated
@@ -26,15 +26,30 @@ func (m *Monitor) Fork() *Monitor {
 // it doesn't receive remedies until the next call to Monitor.Try.
 func (m *Monitor) Adopt(fork *Monitor) *model.Attention {
 	switch {
-	case m.last == nil, m.hold.Untried != fork.hold.Untried:
-	case m.last == fork.forkedAt:
-		m.last, m.znodeFindings = fork.last, nil
+	case m.last == nil:
+		// There is no result to add the remedies to.
+
+	case m.hold.Untried != fork.hold.Untried:
+		// Simulations leave out the request in Hold.Untried, at which kstate's own controller is
+		// paused. That request has changed, so the fork's remedies would promise too much.
+
+	case m.last == fork.lastAtFork:
+		// m has had no new result since the fork, so the fork's result replaces its own.
+		m.last = fork.last
+		m.znodeFindings = nil
+
 	default:
-		a := *m.last // frames hold the original
-		a.Concerns = fork.withRemedies(a.Concerns)
-		m.last = &a
+		m.last = withConcerns(m.last, fork.withRemedies(m.last.Concerns))
 	}
 	return m.last
+}
+
+// withConcerns returns a copy of a that has the given concerns. A result can't be changed in place,
+// because the dashboard's frames share it.
+func withConcerns(a *model.Attention, concerns []model.Concern) *model.Attention {
+	updated := *a
+	updated.Concerns = concerns
+	return &updated
 }
 
 // withRemedies returns a copy of the given list with remedies filled in from m's last result. An
@@ -43,18 +58,21 @@ func (m *Monitor) withRemedies(concerns []model.Concern) []model.Concern {
 	concerns = slices.Clone(concerns)
 	for i := range concerns {
 		c := &concerns[i]
-		if was := m.previousConcern(c); was != nil && was.Text == c.Text {
-			c.Fix = was.Fix
+		if previous := m.previousConcern(c); previous != nil && previous.Text == c.Text {
+			c.Fix = previous.Fix
 		}
 		c.Effects = m.withRemedies(c.Effects)
 	}
 	return concerns
 }
 
+// withoutRemedies returns a copy of the given list in which no concern or effect has remedies.
 func withoutRemedies(concerns []model.Concern) []model.Concern {
 	concerns = slices.Clone(concerns)
 	for i := range concerns {
-		concerns[i].Fix, concerns[i].Effects = nil, withoutRemedies(concerns[i].Effects)
+		c := &concerns[i]
+		c.Fix = nil
+		c.Effects = withoutRemedies(c.Effects)
 	}
 	return concerns
 }

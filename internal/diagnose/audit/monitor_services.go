@@ -2,7 +2,6 @@ package audit
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -11,91 +10,160 @@ import (
 	"kstate/model"
 )
 
-var servicesByObstacle = map[state.Obstacle]model.Service{state.Leaderless: model.ServiceOffline, state.LeaderRefuses: model.ServiceRefused}
+// A partition's service (model.Service) says how well it serves clients. For example, it may be
+// offline, or it may reject acks=all writes.
 
+// summarizeServices summarizes which partitions can serve clients and which topics are in trouble,
+// for model.Attention.Services.
+func summarizeServices(c *state.Cluster, findings []model.Finding) *model.Services {
+	v := c.View()
+	minISR := c.MinISR()
+	overrides := servicesFromOwnController(findings)
+
+	summary := &model.Services{Topics: map[string]model.TopicService{}}
+	for t := range v.Topics() {
+		if v.IsQueued(t.Name) || t.Unreadable != "" {
+			summary.Troubled = append(summary.Troubled, t.Name)
+			continue
+		}
+
+		topic := topicService(c, t, minISR, overrides)
+		for service, count := range topic.Counts {
+			summary.Counts[service] += count
+		}
+		if topic.Partitions != nil || topic.UnderReplicated > 0 {
+			summary.Topics[t.Name] = topic
+		}
+
+		// A partition that is assumed to accept writes doesn't make its topic troubled.
+		hasImpairedPartition := len(topic.Partitions) > topic.Counts[model.ServiceAssumed]
+		if hasImpairedPartition || topic.UnderReplicated > 0 {
+			summary.Troubled = append(summary.Troubled, t.Name)
+		}
+	}
+
+	rankTroubledTopics(summary)
+	return summary
+}
+
+// topicService lists and counts the partitions of t whose service is not model.ServiceOK, and counts
+// those that are under-replicated. An entry in overrides takes precedence over the znodes.
+func topicService(
+	c *state.Cluster, t *model.Topic, minISR *state.MinISR, overrides map[model.TopicPartition]model.Service,
+) model.TopicService {
+	v := c.View()
+	var topic model.TopicService
+	for n, p := range t.Partitions() {
+		tp := model.TP(t.Name, n)
+		service, isOverridden := overrides[tp]
+		if !isOverridden {
+			if p.Leadership == nil && c.IsNew(tp) {
+				continue // a finding already says that its creation is in progress
+			}
+			service = serviceOf(minISR.TakesWrites(v, tp, p))
+		}
+
+		if service != model.ServiceOK {
+			topic.Partitions = append(topic.Partitions, model.PartitionService{Partition: n, Service: service})
+			topic.Counts[service]++
+		}
+		if p.IsUnderReplicated() {
+			topic.UnderReplicated++
+			if topic.FewestInSync == 0 || len(p.ISR()) < topic.FewestInSync {
+				topic.FewestInSync = len(p.ISR())
+			}
+		}
+	}
+	return topic
+}
+
+// serviceOf returns a partition's service, given whether it accepts acks=all writes.
 func serviceOf(w state.Writable) model.Service {
 	switch {
 	case w.Verdict == state.Yes:
 		return model.ServiceOK
+	case w.Verdict == state.No && w.Obstacle == state.Leaderless:
+		return model.ServiceOffline
+	case w.Verdict == state.No && w.Obstacle == state.LeaderRefuses:
+		return model.ServiceRefused
 	case w.Verdict == state.No:
-		return cmp.Or(servicesByObstacle[w.Obstacle], model.ServiceNoAcksAll)
+		return model.ServiceNoAcksAll
 	case w.Missing != nil:
 		return model.ServiceAssumed
+	default:
+		return model.ServiceUnknown
 	}
-	return model.ServiceUnknown
 }
 
-// services summarizes which partitions can serve clients and which topics are in trouble, for
-// model.Attention.Services.
-func services(c *state.Cluster, findings []model.Finding) *model.Services {
-	v, minISR, own := c.View(), c.MinISR(), ofOwnController(findings)
-	all := &model.Services{Topics: map[string]model.TopicService{}}
-	for t := range v.Topics() {
-		if v.IsQueued(t.Name) || t.Unreadable != "" {
-			all.Troubled = append(all.Troubled, t.Name)
-			continue
-		}
-		var s model.TopicService
-		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			if _, special := own[tp]; p.Leadership == nil && !special && c.IsNew(tp) { // its finding says that it is in progress
-				continue
-			}
-			if service := cmp.Or(own[tp], serviceOf(minISR.TakesWrites(v, tp, p))); service != model.ServiceOK {
-				s.Partitions = append(s.Partitions, model.PartitionService{Partition: n, Service: service})
-				s.Counts[service]++
-				all.Counts[service]++
-			}
-			if p.IsUnderReplicated() {
-				s.UnderReplicated++
-				s.FewestInSync = min(len(p.ISR()), cmp.Or(s.FewestInSync, math.MaxInt))
-			}
-		}
-		if s.Partitions != nil || s.UnderReplicated > 0 {
-			all.Topics[t.Name] = s
-		}
-		if len(s.Partitions) > s.Counts[model.ServiceAssumed] || s.UnderReplicated > 0 {
-			all.Troubled = append(all.Troubled, t.Name)
-		}
-	}
-	rank(all)
-	return all
-}
-
-// ofOwnController returns partition statuses that are known to kstate's own controller but not visible in the
-// znodes. It covers partitions that the controller hasn't initialized. Either the controller missed that the
-// partition already has a leader, or it is paused before the first election.
-func ofOwnController(findings []model.Finding) map[model.TopicPartition]model.Service {
-	own := map[model.TopicPartition]model.Service{}
+// servicesFromOwnController returns the services that are known to kstate's own controller but not
+// visible in the znodes. It covers partitions that the controller hasn't initialized.
+func servicesFromOwnController(findings []model.Finding) map[model.TopicPartition]model.Service {
+	services := map[model.TopicPartition]model.Service{}
 	for i := range findings {
 		f := &findings[i]
 		if !f.Is(rules.PartitionNotInitialized) {
 			continue
 		}
-		if s := f.About(); f.Because == string(rules.ControllerPaused) && f.Severity == model.SeverityInfo {
-			own[model.TP(s.Topic, s.Partition)] = model.ServiceUnknown
-		} else if f.OfFrame {
-			own[model.TP(s.Topic, s.Partition)] = model.ServiceOffline
+
+		subject := f.About()
+		tp := model.TP(subject.Topic, subject.Partition)
+		switch {
+		case f.Because == string(rules.ControllerPaused) && f.Severity == model.SeverityInfo:
+			// The controller is paused before the partition's first election.
+			services[tp] = model.ServiceUnknown
+		case f.OfFrame:
+			// The controller missed that the partition already has a leader.
+			services[tp] = model.ServiceOffline
 		}
 	}
-	return own
+	return services
 }
 
-// rank sorts the topics in Services.Troubled by their worst kind of problem and sets each topic's Rank. It
-// ignores how many partitions are affected, because that changes constantly during a recovery.
-func rank(all *model.Services) {
-	harms := make(map[string]int, len(all.Troubled))
-	for _, name := range all.Troubled {
-		s := all.Topics[name]
-		harms[name] = slices.Index([]bool{s.Counts[model.ServiceOffline] > 0, s.Counts.Refusing() > 0, s.Counts[model.ServiceUnknown] > 0,
-			s.FewestInSync == 1, s.UnderReplicated == 0, true}, true) // the fifth are unreadable, or being deleted
+// A trouble is a kind of problem that a topic has. The constants are listed worst first.
+type trouble int
+
+const (
+	troubleOffline trouble = iota
+	troubleRejectsWrites
+	troubleUnknownService
+	troubleSingleInSync
+	troubleUnreadableOrDeleting
+	troubleUnderReplicated
+)
+
+// worstTrouble returns the worst kind of problem that a troubled topic has.
+func worstTrouble(topic model.TopicService) trouble {
+	switch {
+	case topic.Counts[model.ServiceOffline] > 0:
+		return troubleOffline
+	case topic.Counts.Refusing() > 0:
+		return troubleRejectsWrites
+	case topic.Counts[model.ServiceUnknown] > 0:
+		return troubleUnknownService
+	case topic.FewestInSync == 1:
+		return troubleSingleInSync
+	case topic.UnderReplicated > 0:
+		return troubleUnderReplicated
+	default:
+		return troubleUnreadableOrDeleting
 	}
-	slices.SortFunc(all.Troubled, func(a, b string) int {
-		return cmp.Or(harms[a]-harms[b], model.InternalLast(a, b), strings.Compare(a, b))
+}
+
+// rankTroubledTopics sorts summary.Troubled by each topic's worst kind of problem and sets the
+// topics' Rank. It ignores how many partitions are affected, because that changes constantly during
+// a recovery.
+func rankTroubledTopics(summary *model.Services) {
+	worst := make(map[string]trouble, len(summary.Troubled))
+	for _, name := range summary.Troubled {
+		worst[name] = worstTrouble(summary.Topics[name])
+	}
+	slices.SortFunc(summary.Troubled, func(a, b string) int {
+		return cmp.Or(cmp.Compare(worst[a], worst[b]), model.InternalLast(a, b), strings.Compare(a, b))
 	})
-	for i, name := range all.Troubled {
-		s := all.Topics[name]
-		s.Rank = i + 1
-		all.Topics[name] = s
+
+	for i, name := range summary.Troubled {
+		topic := summary.Topics[name]
+		topic.Rank = i + 1
+		summary.Topics[name] = topic
 	}
 }
