@@ -3,6 +3,9 @@
 // cluster. Based on the results, this package decides which remedies to show, which precautions
 // they need and what harm they can do.
 //
+// A finding is one problem. A remedy is advice on how to fix it, and a plan (rules.Plan) is the list
+// of actions behind a remedy.
+//
 // The entry points are:
 //   - Audit.Check and Audit.AddRemedies, for kstate audit.
 //   - Audit.Explain, for kstate why. It shows the same remedies as an audit.

@@ -14,21 +14,23 @@ import (
 // An Ignore identifies a kind of finding that the operator has chosen to accept, for one topic or for all.
 type Ignore struct {
 	Kind  rules.Kind
-	Topic string // empty for all
+	Topic string // empty for all topics
 }
 
 // ParseIgnore parses an Ignore of the form KIND[:TOPIC].
 func ParseIgnore(text string) (Ignore, error) {
 	kind, topic, hasTopic := strings.Cut(text, ":")
-	if hasTopic && topic == "" { // an unset shell variable must not ignore all topics
+	if hasTopic && topic == "" {
+		// This may come from an unset shell variable, which must not ignore all topics.
 		return Ignore{}, fmt.Errorf("%s: the topic is missing after the colon", text)
 	}
+
 	kinds := rules.Kinds()
 	if slices.Contains(kinds, kind) {
-		return Ignore{rules.Kind(kind), topic}, nil
+		return Ignore{Kind: rules.Kind(kind), Topic: topic}, nil
 	}
-	if meant := spell.Meant(kind, kinds); meant != "" {
-		return Ignore{}, fmt.Errorf("%s: no such kind of finding; did you mean %s?", text, meant)
+	if suggestion := spell.Meant(kind, kinds); suggestion != "" {
+		return Ignore{}, fmt.Errorf("%s: no such kind of finding; did you mean %s?", text, suggestion)
 	}
 	return Ignore{}, fmt.Errorf("%s: no such kind of finding; kstate help findings lists them", text)
 }
@@ -36,25 +38,46 @@ func ParseIgnore(text string) (Ignore, error) {
 // An IgnoreList lists the kinds of findings that the operator has chosen to accept.
 type IgnoreList []Ignore
 
+// hasForAllTopics reports whether l ignores the given kind everywhere.
+func (l IgnoreList) hasForAllTopics(kind rules.Kind) bool {
+	return slices.Contains(l, Ignore{Kind: kind})
+}
+
+// has reports whether l ignores the given kind in topic.
 func (l IgnoreList) has(kind rules.Kind, topic string) bool {
-	return slices.Contains(l, Ignore{kind, ""}) || slices.Contains(l, Ignore{kind, topic})
+	return l.hasForAllTopics(kind) || slices.Contains(l, Ignore{Kind: kind, Topic: topic})
 }
 
 // covers reports whether l ignores f. A finding about several topics must be ignored for every one of them.
 func (l IgnoreList) covers(f *model.Finding) bool {
 	kind := rules.KindOf(f)
-	if l.has(kind, "") || kind == rules.ReplicaOnMissingBroker && l.has(rules.BrokerDown, "") { // the same fact, by replica
+	if l.hasForAllTopics(kind) {
 		return true
 	}
+
+	// ReplicaOnMissingBroker reports the same fact as BrokerDown, once for each replica.
+	if kind == rules.ReplicaOnMissingBroker && l.hasForAllTopics(rules.BrokerDown) {
+		return true
+	}
+
 	topics := topicsNamedBy(f)
-	return len(topics) > 0 && !slices.ContainsFunc(topics, func(topic string) bool { return !l.has(kind, topic) })
+	for _, topic := range topics {
+		if !l.has(kind, topic) {
+			return false
+		}
+	}
+	return len(topics) > 0
 }
 
+// topicsNamedBy returns the topics that f names, directly or through their partitions. A topic may
+// appear more than once.
 func topicsNamedBy(f *model.Finding) []string {
-	topics, partitions := slices.Clone(f.Topics), []string{f.Partition}
+	topics := slices.Clone(f.Topics)
 	if f.Topic != "" {
 		topics = append(topics, f.Topic)
 	}
+
+	partitions := []string{f.Partition}
 	if f.Reported != nil {
 		partitions = append(partitions, f.Partitions...)
 	}
@@ -74,8 +97,8 @@ func (a *Result) Counted() []model.Finding {
 	return slices.DeleteFunc(slices.Clone(a.Findings), func(f model.Finding) bool { return a.Ignore.covers(&f) })
 }
 
-// recordIfIgnored reports whether the operator has chosen to ignore findings of the given kind for tp. If
-// so, it adds tp to o.Ignored.
+// recordIfIgnored adds tp to o.Ignored if the operator has chosen to ignore findings of the given
+// kind for it, and reports whether it did.
 func (a *Result) recordIfIgnored(o *Outage, kind rules.Kind, tp model.TopicPartition) bool {
 	if !a.Ignore.has(kind, tp.Topic) {
 		return false
@@ -87,7 +110,13 @@ func (a *Result) recordIfIgnored(o *Outage, kind rules.Kind, tp model.TopicParti
 // dropIgnored removes from d any problems that the operator has chosen to ignore, and lists their
 // partitions in o.Ignored. Data loss can't be ignored.
 func (a *Result) dropIgnored(o *Outage, d *whatif.Difference) {
-	d.Offline = slices.DeleteFunc(d.Offline, func(tp model.TopicPartition) bool { return a.recordIfIgnored(o, rules.OfflinePartition, tp) })
-	d.Refusing = slices.DeleteFunc(d.Refusing, func(tp model.TopicPartition) bool { return a.recordIfIgnored(o, rules.UnderMinISR, tp) })
-	d.Unsure = slices.DeleteFunc(d.Unsure, func(p whatif.Shrunk) bool { return a.recordIfIgnored(o, rules.UnderMinISR, p.TopicPartition) })
+	d.Offline = slices.DeleteFunc(d.Offline, func(tp model.TopicPartition) bool {
+		return a.recordIfIgnored(o, rules.OfflinePartition, tp)
+	})
+	d.Refusing = slices.DeleteFunc(d.Refusing, func(tp model.TopicPartition) bool {
+		return a.recordIfIgnored(o, rules.UnderMinISR, tp)
+	})
+	d.Unsure = slices.DeleteFunc(d.Unsure, func(p whatif.Shrunk) bool {
+		return a.recordIfIgnored(o, rules.UnderMinISR, p.TopicPartition)
+	})
 }
