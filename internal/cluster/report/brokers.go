@@ -15,7 +15,7 @@ type BrokerAnswer struct {
 	Address string        `json:"address,omitempty"`
 	Error   string        `json:"error,omitempty"`
 	Release string        `json:"release,omitempty"`
-	Dirs    []LogDir      `json:"log_dirs"` // null if they are not known
+	Dirs    []LogDir      `json:"log_dirs"` // null if unknown
 }
 
 // A LogDir describes one of a broker's log directories. Fields are null if unknown.
@@ -23,71 +23,93 @@ type LogDir struct {
 	Path   string `json:"path"`
 	Failed bool   `json:"failed"`
 	Logs   int    `json:"logs"`
-	Bytes  int64  `json:"bytes"` // of these logs
+	Bytes  int64  `json:"bytes"` // the combined size of the logs
 	Total  *int64 `json:"total_bytes"`
 	Usable *int64 `json:"usable_bytes"`
 }
 
-func describeAnswer(b *state.BrokerAnswer) *BrokerAnswer {
-	if b == nil {
+// describeAnswer summarizes a broker's responses. It returns nil if answer is nil.
+func describeAnswer(answer *state.BrokerAnswer) *BrokerAnswer {
+	if answer == nil {
 		return nil
 	}
-	out := &BrokerAnswer{Contact: b.Contact, Address: b.Address, Error: b.Err, Release: b.ReleaseText()}
-	for _, d := range b.Dirs {
-		dir := LogDir{Path: d.Path, Failed: d.Failed}
-		if d.Total != state.Unknown {
-			dir.Total, dir.Usable = &d.Total, &d.Usable
-		}
-		out.Dirs = append(out.Dirs, dir)
+	summary := &BrokerAnswer{
+		Contact: answer.Contact,
+		Address: answer.Address,
+		Error:   answer.Err,
+		Release: answer.ReleaseText(),
 	}
-	for _, logs := range b.Logs {
-		for _, log := range logs {
+
+	for _, reported := range answer.Dirs {
+		dir := LogDir{Path: reported.Path, Failed: reported.Failed}
+		if reported.Total != state.Unknown {
+			dir.Total = &reported.Total
+			dir.Usable = &reported.Usable
+		}
+		summary.Dirs = append(summary.Dirs, dir)
+	}
+
+	// Add up the logs in each directory. A log's Dir is an index into the list of directories.
+	for _, topicLogs := range answer.Logs {
+		for _, log := range topicLogs {
 			if log.Dir != state.Unknown {
-				out.Dirs[log.Dir].Logs++
-				out.Dirs[log.Dir].Bytes += log.Bytes
+				summary.Dirs[log.Dir].Logs++
+				summary.Dirs[log.Dir].Bytes += log.Bytes
 			}
 		}
 	}
-	return out
+	return summary
 }
 
-// printAnswers prints a table of broker responses with one row per log directory. A broker that
-// reported no directories gets a single row.
+// printAnswers prints a table of broker responses, followed by what the brokers didn't report. It
+// prints nothing if they weren't queried.
 func (st *State) printAnswers(p *term.Printer) {
 	answers := st.cluster.BrokerAnswers()
 	if !answers.Asked() {
 		return
 	}
+
 	p.Section("broker responses:")
 	table := term.NewTable("id", "contact", "release", "log directory")
 	for _, b := range st.Brokers {
-		a := b.Answer
-		if a == nil {
-			continue
-		}
-		head := term.Plain.Each(fmt.Sprint(b.ID), fmt.Sprint(a.Contact), cmp.Or(a.Release, "-"))
-		if a.Dirs == nil {
-			table.Row(append(head, term.Warn.Of(cmp.Or(a.Error, "unknown")))...)
-		}
-		for _, d := range a.Dirs {
-			style := term.Plain
-			if d.Failed {
-				style = term.Bad
-			}
-			table.Row(append(head, style.Of(d.text()))...)
-			head = make([]term.Span, len(head))
+		if b.Answer != nil {
+			addAnswerRows(table, b.ID, b.Answer)
 		}
 	}
 	p.Table(table)
+
 	for _, line := range answers.NotKnown() {
 		p.Item(term.Warn.Of("  unknown: "), term.Plain.Of(line))
 	}
 }
 
+// addAnswerRows adds a row for each of a broker's log directories. A broker that reported no
+// directories gets a single row.
+func addAnswerRows(table *term.Table, broker int32, answer *BrokerAnswer) {
+	brokerCells := term.Plain.Each(fmt.Sprint(broker), fmt.Sprint(answer.Contact), cmp.Or(answer.Release, "-"))
+	if answer.Dirs == nil {
+		table.Row(append(brokerCells, term.Warn.Of(cmp.Or(answer.Error, "unknown")))...)
+		return
+	}
+
+	for _, dir := range answer.Dirs {
+		style := term.Plain
+		if dir.Failed {
+			style = term.Bad
+		}
+		table.Row(append(brokerCells, style.Of(dir.text()))...)
+
+		// Only the first row names the broker.
+		brokerCells = make([]term.Span, len(brokerCells))
+	}
+}
+
+// text describes the directory's contents and free space, or says that it has failed.
 func (d *LogDir) text() string {
 	if d.Failed {
 		return d.Path + " has FAILED"
 	}
+
 	text := fmt.Sprintf("%s: %s, %s", d.Path, model.Plural(d.Logs, "log"), model.ByteSize(d.Bytes))
 	if d.Total != nil {
 		text += fmt.Sprintf("; %s of %s free", model.ByteSize(*d.Usable), model.ByteSize(*d.Total))

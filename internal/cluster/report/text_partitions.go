@@ -15,111 +15,152 @@ import (
 type partitionLists struct {
 	*term.Printer
 	cluster *state.Cluster
-	limit   int // 0 for all
-	shown   int
-	cut     bool // a list has ended with the number that it leaves out
+	limit   int // the maximum number of rows in all lists together; 0 for no limit
+
+	shown     int  // the number of rows printed so far
+	truncated bool // a list didn't fit within the limit
 }
 
-// topicOrder compares topics by name in natural order, placing those queued for deletion last.
-func (l *partitionLists) topicOrder(a, b *model.Topic) int {
-	v := l.cluster.View()
-	return cmp.Or(term.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
-}
-
-// A listedPartition is one row in a list of partitions.
-type listedPartition struct {
+// A partitionRow is one row in a list of partitions.
+type partitionRow struct {
 	name model.TopicPartition
 	*model.Partition
-	why string
+	why string // why the partition is not online
 }
 
-// list prints the partitions that match the predicate under the given title, or nothing if none
+// print prints the partitions that match the predicate under the given title, or nothing if none
 // match. Once one list has been truncated, later calls print nothing, so their partitions appear
 // only in the counts.
-func (l *partitionLists) list(title string, style term.Style, choose func(*model.Partition) bool) {
-	if l.cut {
+func (l *partitionLists) print(title string, style term.Style, matches func(*model.Partition) bool) {
+	if l.truncated {
 		return
 	}
-	topics, total, deleting := l.count(choose)
+	topics, total, deleting := l.count(matches)
 	if total == 0 {
 		return
 	}
-	var rows []listedPartition
-	for _, topic := range term.Least(topics, l.limit, l.topicOrder) {
-		for n, p := range topic.Partitions() {
-			if choose(p) && (l.limit == 0 || l.shown < l.limit) {
-				tp := model.TP(topic.Name, n)
-				rows = append(rows, listedPartition{tp, p, whyText(l.cluster.Why(tp))})
-				l.shown++
-			}
-		}
-	}
+
 	if deleting > 0 {
 		l.Section("%s: %d, including %d in topics marked for deletion", title, total, deleting)
 	} else {
 		l.Section("%s: %d", title, total)
 	}
+
+	rows := l.rowsWithinLimit(topics, matches)
 	if len(rows) > 0 {
 		l.Table(l.table(rows, style))
 	}
 	l.More(total - len(rows))
-	l.cut = len(rows) < total
+
+	l.shown += len(rows)
+	l.truncated = len(rows) < total
 }
 
 // count counts the partitions that match the predicate. It returns their topics, their total number
 // and how many of them belong to topics queued for deletion.
-func (l *partitionLists) count(choose func(*model.Partition) bool) (topics []*model.Topic, total, deleting int) {
+func (l *partitionLists) count(matches func(*model.Partition) bool) (topics []*model.Topic, total, deleting int) {
 	v := l.cluster.View()
 	for topic := range v.Topics() {
-		chosen := 0
+		matching := 0
 		for _, p := range topic.Partitions() {
-			if choose(p) {
-				chosen++
+			if matches(p) {
+				matching++
 			}
 		}
-		if chosen == 0 {
+		if matching == 0 {
 			continue
 		}
-		topics, total = append(topics, topic), total+chosen
+
+		topics = append(topics, topic)
+		total += matching
 		if v.IsQueued(topic.Name) {
-			deleting += chosen
+			deleting += matching
 		}
 	}
 	return topics, total, deleting
 }
 
+// rowsWithinLimit returns rows for the topics' matching partitions, as many as the limit still
+// allows. It overwrites the contents of topics.
+func (l *partitionLists) rowsWithinLimit(topics []*model.Topic, matches func(*model.Partition) bool) []partitionRow {
+	var rows []partitionRow
+
+	// Each topic has a matching partition, so there is no need to sort more topics than the limit.
+	for _, topic := range term.Least(topics, l.limit, l.compareTopics) {
+		for n, p := range topic.Partitions() {
+			hasRoom := l.limit == 0 || l.shown+len(rows) < l.limit
+			if hasRoom && matches(p) {
+				tp := model.TP(topic.Name, n)
+				rows = append(rows, partitionRow{name: tp, Partition: p, why: whyText(l.cluster.Why(tp))})
+			}
+		}
+	}
+	return rows
+}
+
+// compareTopics compares topics by name in natural order, placing those queued for deletion last.
+func (l *partitionLists) compareTopics(a, b *model.Topic) int {
+	v := l.cluster.View()
+	return cmp.Or(term.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
+}
+
 // table formats rows as a table, with a column that says why each partition is not online. On a
 // terminal, where that column wouldn't fit, the rows are grouped by reason instead.
-func (l *partitionLists) table(rows []listedPartition, style term.Style) *term.Table {
+func (l *partitionLists) table(rows []partitionRow, stateStyle term.Style) *term.Table {
 	titles := []string{"partition", "state", "leader", "isr", "replicas"}
 	if l.OnTerminal() {
-		first := map[string]int{}
-		for i, r := range slices.Backward(rows) {
-			first[r.why] = i
-		}
-		slices.SortStableFunc(rows, func(a, b listedPartition) int { return first[a.why] - first[b.why] })
-	} else if rows[0].why != "" {
+		return tableGroupedByReason(titles, rows, stateStyle)
+	}
+
+	if rows[0].why != "" {
 		titles = append(titles, "why")
 	}
-	table, said := term.NewTable(titles...), ""
-	for _, r := range rows {
-		leader, isr := "-", "-"
-		if r.Leadership != nil {
-			leader, isr = strconv.Itoa(int(r.Leader())), "["+model.JoinIDs(r.ISR())+"]"
-		}
-		cells := term.Plain.Each(r.name.String(), state.PartitionStateName(r.Partition), leader, isr, "["+model.JoinIDs(r.Assignment.Replicas)+"]")
-		cells[1].Style = style
-		if !l.OnTerminal() {
-			cells = append(cells, term.Plain.Of(r.why))
-		} else if r.why != said {
-			table.Caption(term.Strong.Of(r.why + ":"))
-			said = r.why
-		}
-		table.Row(cells...)
+	table := term.NewTable(titles...)
+	for _, row := range rows {
+		table.Row(append(row.cells(stateStyle), term.Plain.Of(row.why))...)
 	}
 	return table
 }
 
+// tableGroupedByReason returns a table with a caption above each group of rows that have the same
+// reason. It sorts rows into those groups, in the order in which the reasons first appear.
+func tableGroupedByReason(titles []string, rows []partitionRow, stateStyle term.Style) *term.Table {
+	firstIndex := map[string]int{}
+	for i, row := range slices.Backward(rows) {
+		firstIndex[row.why] = i
+	}
+	slices.SortStableFunc(rows, func(a, b partitionRow) int { return firstIndex[a.why] - firstIndex[b.why] })
+
+	table := term.NewTable(titles...)
+	currentReason := ""
+	for _, row := range rows {
+		if row.why != currentReason {
+			table.Caption(term.Strong.Of(row.why + ":"))
+			currentReason = row.why
+		}
+		table.Row(row.cells(stateStyle)...)
+	}
+	return table
+}
+
+// cells returns the row's partition, state, leader, ISR and replicas.
+func (r partitionRow) cells(stateStyle term.Style) []term.Span {
+	leader := "-"
+	isr := "-"
+	if r.Leadership != nil {
+		leader = strconv.Itoa(int(r.Leader()))
+		isr = "[" + model.JoinIDs(r.ISR()) + "]"
+	}
+	return []term.Span{
+		term.Plain.Of(r.name.String()),
+		stateStyle.Of(state.PartitionStateName(r.Partition)),
+		term.Plain.Of(leader),
+		term.Plain.Of(isr),
+		term.Plain.Of("[" + model.JoinIDs(r.Assignment.Replicas) + "]"),
+	}
+}
+
+// whyTexts has the wording for each reason code that state.Cluster.Why returns.
 var whyTexts = map[string]string{
 	state.NoStateZnode:            "its state znode does not exist",
 	state.StateZnodeUnparsable:    "its state znode cannot be read",
@@ -139,8 +180,8 @@ var whyTexts = map[string]string{
 // whyText converts the reasons returned by state.Cluster.Why to human-readable text.
 func whyText(why []string) string {
 	texts := make([]string, len(why))
-	for i, word := range why {
-		texts[i] = whyTexts[word]
+	for i, code := range why {
+		texts[i] = whyTexts[code]
 	}
 	return strings.Join(texts, "; ")
 }

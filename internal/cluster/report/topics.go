@@ -281,8 +281,8 @@ func describeHead(s *state.Cluster, status state.TopicStatus) []term.Span {
 func healthFields(h model.Health) (fields []term.Span) {
 	for _, c := range []namedCount{{"Offline", h.Offline, term.Bad}, {"UnderReplicated", h.UnderReplicated, term.Warn},
 		{"UnderMinIsr", h.UnderMinISR, term.Bad}, {"NotPreferred", h.NotPreferred, term.Plain}} {
-		if c.n > 0 {
-			fields = append(fields, c.style.Sprintf("%s: %d", c.name, c.n))
+		if c.count > 0 {
+			fields = append(fields, c.style.Sprintf("%s: %d", c.name, c.count))
 		}
 	}
 	return fields
