@@ -1,7 +1,6 @@
 package report
 
 import (
-	"bufio"
 	"io"
 	"slices"
 
@@ -11,54 +10,61 @@ import (
 
 // An auditTopic describes a topic in the output of `kstate audit --json`.
 type auditTopic struct {
-	Exists     bool                     `json:"exists"`
-	Deleting   bool                     `json:"deleting"`
-	Readable   *bool                    `json:"readable,omitempty"`
-	Partitions *int                     `json:"partitions"`
-	Reasons    []model.IneligibleReason `json:"ineligible_reasons,omitempty"`
-	BlockedBy  []string                 `json:"blocked_by,omitempty"`
+	Exists     bool  `json:"exists"`
+	Deleting   bool  `json:"deleting"`
+	Readable   *bool `json:"readable,omitempty"` // omitted if the topic doesn't exist
+	Partitions *int  `json:"partitions"`         // null if the number is unknown
+
+	// These say why the topic's deletion is blocked.
+	Reasons   []model.IneligibleReason `json:"ineligible_reasons,omitempty"`
+	BlockedBy []string                 `json:"blocked_by,omitempty"`
 }
 
 // WriteAudit writes the output of `kstate audit --json` to w. It includes the controller, the live
 // brokers, the topics and partitions keyed by name, the findings and the advice.
 func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice []model.Remedy) error {
-	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
+	// Appending to an empty slice makes a nil list appear as [] instead of null.
+	liveBrokers := append([]int32{}, s.View().Live()...)
+	notKnown := append([]string{}, s.NotKnown()...)
+
+	o := newJSONStream(w)
 	o.raw("{")
 	o.field("controller", describeController(s.Controller()))
-	o.raw(",\n ")
-	o.field("live_brokers", append([]int32{}, s.View().Live()...))
-	o.raw(",\n ")
-	o.field("brokers_asked", s.BrokerAnswers().Asked())
-	o.raw(",\n ")
-	o.field("not_known", append([]string{}, s.NotKnown()...))
-	o.objectField("topics", func(next func(name string)) {
+	o.fieldOnNewLine("live_brokers", liveBrokers)
+	o.fieldOnNewLine("brokers_asked", s.BrokerAnswers().Asked())
+	o.fieldOnNewLine("not_known", notKnown)
+
+	o.objectField("topics", func(next func(key string)) {
 		for status := range s.Topics() {
 			next(status.Name)
-			o.rawBytes(encodeJSON(auditTopicOf(s, status)))
+			o.value(auditTopicOf(s, status))
 		}
 	})
-	o.objectField("partitions", func(next func(name string)) {
+	o.objectField("partitions", func(next func(key string)) {
 		for t := range s.View().Topics() {
 			for n, p := range t.Partitions() {
 				tp := model.TP(t.Name, n)
 				next(tp.String())
 				o.raw("{")
-				o.partitionFields(p, s.Why(tp), s.Pasted())
+				writePartitionState(o, s, tp, p)
+				o.raw("}")
 			}
 		}
 	})
+
 	o.arrayField("problems", func(next func()) {
 		for i := range findings {
 			next()
-			o.rawBytes(encodeJSON(briefFinding(findings[i])))
+			o.value(briefFinding(findings[i]))
 		}
 	})
 	o.arrayField("advice", func(next func()) {
 		for i := range advice {
 			next()
-			o.rawBytes(encodeJSON(&advice[i]))
+			o.value(&advice[i])
 		}
 	})
+
 	o.raw("}\n")
 	return o.flush()
 }
@@ -74,6 +80,8 @@ func briefFinding(f model.Finding) *model.Finding {
 	return &f
 }
 
+// withoutImplied returns a copy of the chain of fallbacks that starts at r and is linked by Else,
+// without the remedies that are marked as Implied.
 func withoutImplied(r *model.Remedy) *model.Remedy {
 	for r != nil && r.Implied {
 		r = r.Else
@@ -81,40 +89,24 @@ func withoutImplied(r *model.Remedy) *model.Remedy {
 	if r == nil {
 		return nil
 	}
+
 	kept := *r
 	kept.Else = withoutImplied(r.Else)
 	return &kept
 }
 
 func auditTopicOf(s *state.Cluster, status state.TopicStatus) auditTopic {
-	t := auditTopic{Exists: status.Exists, Deleting: status.Deleting}
+	topic := auditTopic{Exists: status.Exists, Deleting: status.Deleting}
 	if status.Exists {
 		readable := status.Why == ""
-		t.Readable = &readable
+		topic.Readable = &readable
 		if readable && hasAllPartitions(s) {
-			n := s.View().Topic(status.Name).PartitionCount()
-			t.Partitions = &n
+			topic.Partitions = new(s.View().Topic(status.Name).PartitionCount())
 		}
 	}
 	if status.Deleting {
-		t.Reasons, t.BlockedBy = s.IneligibleReasons(status.Name), s.BlockedBy(status.Name)
+		topic.Reasons = s.IneligibleReasons(status.Name)
+		topic.BlockedBy = s.BlockedBy(status.Name)
 	}
-	return t
-}
-
-// objectField writes a field whose value is a JSON object. The callback must call next with each
-// member's name and then write the member's value.
-func (o *jsonStream) objectField(name string, each func(next func(name string))) {
-	o.raw(",\n \"" + name + `": {`)
-	first := true
-	each(func(member string) {
-		if !first {
-			o.raw(",")
-		}
-		first = false
-		o.raw("\n  ")
-		o.rawBytes(encodeJSON(member))
-		o.raw(": ")
-	})
-	o.raw("}")
+	return topic
 }

@@ -138,12 +138,12 @@ func checkTopics(t *testing.T, s *state.Cluster, want map[string]topicWanted) {
 		if !w.Exists {
 			continue
 		}
-		sum := topicSummary(s, status)
+		sum := summarizeTopic(s, status)
 		equal(t, name+" readable", sum.Readable, *w.Readable)
 		equal(t, name+" partitions", sum.Partitions, w.Partitions)
 		equal(t, name+" queued", s.View().IsQueued(name), w.Deleting)
 		if w.Reasons != nil {
-			td := topicDeletion(s, name)
+			td := describeTopicDeletion(s, name)
 			reasons := []string{}
 			for _, r := range td.IneligibleReasons {
 				reasons = append(reasons, string(r))
@@ -207,7 +207,7 @@ func checkSummary(t *testing.T, s *state.Cluster, w *summaryWanted) {
 			if p.State == model.OnlinePartition && p.Leader() != p.Assignment.Replicas[0] {
 				have.LeaderNotPreferred++
 			}
-			if p.State == model.OnlinePartition && underReplicated(p) {
+			if p.State == model.OnlinePartition && isUnderReplicated(p) {
 				have.UnderReplicated++
 			}
 			if slices.Contains(s.Why(model.TP(topic.Name, n)), state.ElectableNow) {

@@ -1,21 +1,15 @@
 package report
 
 import (
-	"bufio"
-	"bytes"
-	"io"
-	"strconv"
-
 	"kstate/internal/cluster/state"
-	"kstate/internal/util/jsonout"
 	"kstate/model"
 )
 
 // A State is the cluster summary that `kstate state` prints. It doesn't hold the long partition and
 // replica lists, which WriteJSON and WriteText read directly from the cluster.
 type State struct {
-	Mode       string // observe for a live cluster, tree for a file
-	Source     string // the address with the chroot, or the file
+	Mode       string // "observe" for a live cluster, "tree" for a snapshot file
+	Source     string // the ZooKeeper address with its chroot, or the file's name
 	Controller Controller
 	Brokers    []Broker
 	Counts     Counts
@@ -39,9 +33,9 @@ type Broker struct {
 	Epoch     *int64            `json:"epoch"`
 	State     model.BrokerState `json:"state"`
 	Endpoints []string          `json:"endpoints"`
-	Replicas  int               `json:"replicas"`         // assigned to it
-	Leads     int               `json:"leads"`            // partitions whose state znode says that it leads
-	Answer    *BrokerAnswer     `json:"answer,omitempty"` // if it was asked
+	Replicas  int               `json:"replicas"`         // the number of replicas assigned to it
+	Leads     int               `json:"leads"`            // the number of state znodes that name it as leader
+	Answer    *BrokerAnswer     `json:"answer,omitempty"` // nil unless it was queried
 }
 
 // Counts holds the number of partitions and replicas in each state.
@@ -69,7 +63,7 @@ type ReplicaCounts struct {
 	DeletionSuccessful int `json:"ReplicaDeletionSuccessful"`
 	DeletionIneligible int `json:"ReplicaDeletionIneligible"`
 	NonExistent        int `json:"NonExistentReplica"`
-	Unknown            int `json:"unknown,omitempty"` // on brokers of which the source says nothing
+	Unknown            int `json:"unknown,omitempty"` // on brokers whose state is unknown
 }
 
 // Deletion describes the topic deletion queue. Started is always empty, because only a running
@@ -89,12 +83,12 @@ type TopicDeletion struct {
 	State             string                   `json:"state"`
 	IneligibleReasons []model.IneligibleReason `json:"ineligible_reasons"`
 	BlockedBy         []string                 `json:"blocked_by"`
-	Replicas          map[string]int           `json:"replicas"` // by state, without zeros
+	Replicas          map[string]int           `json:"replicas"` // counts by state, omitting zeros
 
-	blockers []state.Blocker // BlockedBy has their codes
+	blockers []state.Blocker // the details behind BlockedBy
 }
 
-// States of a deletion, as far as a tree shows them.
+// These are the values of TopicDeletion.State. The znodes show no others.
 const (
 	DeletionQueued  = "queued"
 	DeletionWaiting = "waiting"
@@ -108,269 +102,152 @@ type Unreadable struct {
 
 // BuildState returns a summary of s. The caller must not modify s until the State has been written.
 func BuildState(s *state.Cluster, mode, source string) *State {
-	st := &State{Mode: mode, Source: source, Controller: describeController(s.Role()), Counts: countsOf(s.View()), Health: s.Health(),
-		Deletion: deletionOf(s), Brokers: []Broker{}, Unreadable: []Unreadable{}, cluster: s}
+	// Lists start out empty instead of nil, so that JSON shows them as [] and not null.
+	st := &State{
+		Mode:       mode,
+		Source:     source,
+		Controller: describeController(s.Role()),
+		Brokers:    []Broker{},
+		Counts:     Counts{Partitions: countPartitions(s.View()), Replicas: countReplicas(s.View())},
+		Health:     s.Health(),
+		Deletion:   describeDeletionQueue(s),
+		Unreadable: []Unreadable{},
+		cluster:    s,
+	}
+
 	for _, b := range s.Brokers() {
-		entry := Broker{ID: b.ID, State: b.State, Endpoints: b.Endpoints, Replicas: b.Replicas, Leads: b.Leads, Answer: describeAnswer(s.Answer(b.ID))}
-		if s.IsRegistered(b.ID) && !s.Pasted() {
-			entry.Epoch = &b.Epoch
-		}
-		bad, failed := s.ZnodeError(model.BrokerIDPath(b.ID))
-		unparsable := failed && !bad.Refused // its replicas have a state all the same
+		st.Brokers = append(st.Brokers, describeBroker(s, b))
+
+		// If a broker's registration was read but can't be parsed, its replicas still have a state.
+		znodeErr, failed := s.ZnodeError(model.BrokerIDPath(b.ID))
+		unparsable := failed && !znodeErr.Refused
 		if b.State == model.BrokerUnknown && !unparsable {
 			st.Counts.Replicas.Unknown += b.Replicas
 		}
-		if entry.Endpoints == nil {
-			entry.Endpoints = []string{}
-		}
-		st.Brokers = append(st.Brokers, entry)
 	}
-	for _, t := range s.ZnodeErrors() {
-		st.Unreadable = append(st.Unreadable, Unreadable{t.Path, t.Err})
+
+	for _, znodeErr := range s.ZnodeErrors() {
+		st.Unreadable = append(st.Unreadable, Unreadable{Path: znodeErr.Path, Error: znodeErr.Err})
 	}
 	return st
 }
 
+func describeBroker(s *state.Cluster, b model.BrokerStatus) Broker {
+	broker := Broker{
+		ID:        b.ID,
+		State:     b.State,
+		Endpoints: b.Endpoints,
+		Replicas:  b.Replicas,
+		Leads:     b.Leads,
+		Answer:    describeAnswer(s.Answer(b.ID)),
+	}
+	if s.IsRegistered(b.ID) && !s.Pasted() {
+		broker.Epoch = &b.Epoch
+	}
+	if broker.Endpoints == nil {
+		broker.Endpoints = []string{}
+	}
+	return broker
+}
+
 func describeController(c model.ControllerStatus) Controller {
-	out := Controller{Status: c.Status}
-	if c.Status != model.ControllerAbsent && c.Status != model.ControllerUnparsable && c.Status != model.ControllerUnstable && c.Status != model.ControllerUnknown {
-		out.ID = &c.ID
+	controller := Controller{Status: c.Status}
+	switch c.Status {
+	case model.ControllerAbsent, model.ControllerUnparsable, model.ControllerUnstable, model.ControllerUnknown:
+		// There is no ID, or none that can be trusted.
+	default:
+		controller.ID = &c.ID
 	}
 	if c.Epoch >= 0 {
-		out.Epoch = &c.Epoch
+		controller.Epoch = &c.Epoch
 	}
-	return out
+	return controller
 }
 
-func countsOf(v *model.View) Counts {
-	p, r := &v.PartitionCounts, &v.ReplicaCounts
-	unknown := unknownPartitions(v)
-	return Counts{
-		PartitionCounts{p[model.OnlinePartition], p[model.OfflinePartition], p[model.NewPartition], p[model.NonExistentPartition], p[model.NoPartitionState] - unknown, unknown},
-		ReplicaCounts{r[model.NewReplica], r[model.OnlineReplica], r[model.OfflineReplica], r[model.ReplicaDeletionStarted],
-			r[model.ReplicaDeletionSuccessful], r[model.ReplicaDeletionIneligible], r[model.NonExistentReplica], 0},
+func countPartitions(v *model.View) PartitionCounts {
+	// A partition without a state is either unknown or unreadable.
+	byState := &v.PartitionCounts
+	unknown := countUnknownPartitions(v)
+	return PartitionCounts{
+		Online:      byState[model.OnlinePartition],
+		Offline:     byState[model.OfflinePartition],
+		New:         byState[model.NewPartition],
+		NonExistent: byState[model.NonExistentPartition],
+		Unreadable:  byState[model.NoPartitionState] - unknown,
+		Unknown:     unknown,
 	}
 }
 
-func unknownPartitions(v *model.View) (n int) {
+// countUnknownPartitions counts the partitions whose state ZooKeeper doesn't show, which happens
+// only under a KRaft controller.
+func countUnknownPartitions(v *model.View) int {
 	if !v.KRaft {
 		return 0
 	}
+
+	count := 0
 	for t := range v.Topics() {
 		for _, p := range t.Partitions() {
 			if p.IsUnknown() {
-				n++
+				count++
 			}
 		}
 	}
-	return n
+	return count
 }
 
-func deletionOf(s *state.Cluster) Deletion {
+// countReplicas counts the replicas that have a state. It leaves the Unknown count at zero.
+func countReplicas(v *model.View) ReplicaCounts {
+	byState := &v.ReplicaCounts
+	return ReplicaCounts{
+		New:                byState[model.NewReplica],
+		Online:             byState[model.OnlineReplica],
+		Offline:            byState[model.OfflineReplica],
+		DeletionStarted:    byState[model.ReplicaDeletionStarted],
+		DeletionSuccessful: byState[model.ReplicaDeletionSuccessful],
+		DeletionIneligible: byState[model.ReplicaDeletionIneligible],
+		NonExistent:        byState[model.NonExistentReplica],
+	}
+}
+
+func describeDeletionQueue(s *state.Cluster) Deletion {
 	v := s.View()
 	enabled, _ := s.DeletionSwitch()
-	d := Deletion{Enabled: enabled, Queued: v.TopicsToBeDeleted.Slice(), Started: v.TopicsWithDeletionStarted.Slice(),
-		Ineligible: v.TopicsIneligibleForDeletion.Slice(), Topics: []TopicDeletion{}}
-	for _, topic := range d.Queued {
-		d.Topics = append(d.Topics, topicDeletion(s, topic))
+	queue := Deletion{
+		Enabled:    enabled,
+		Queued:     v.TopicsToBeDeleted.Slice(),
+		Started:    v.TopicsWithDeletionStarted.Slice(),
+		Ineligible: v.TopicsIneligibleForDeletion.Slice(),
+		Topics:     []TopicDeletion{},
 	}
-	return d
+	for _, topic := range queue.Queued {
+		queue.Topics = append(queue.Topics, describeTopicDeletion(s, topic))
+	}
+	return queue
 }
 
-func topicDeletion(s *state.Cluster, topic string) TopicDeletion {
-	td := TopicDeletion{Topic: topic, State: DeletionQueued, IneligibleReasons: s.IneligibleReasons(topic),
-		BlockedBy: s.BlockedBy(topic), blockers: s.Blockers(topic), Replicas: map[string]int{}}
-	if len(td.IneligibleReasons) > 0 {
-		td.State = DeletionWaiting
-	} else {
-		td.IneligibleReasons, td.BlockedBy = []model.IneligibleReason{}, []string{}
+func describeTopicDeletion(s *state.Cluster, topic string) TopicDeletion {
+	deletion := TopicDeletion{
+		Topic:             topic,
+		State:             DeletionQueued,
+		IneligibleReasons: []model.IneligibleReason{},
+		BlockedBy:         []string{},
+		Replicas:          map[string]int{},
+		blockers:          s.Blockers(topic),
 	}
+
+	if reasons := s.IneligibleReasons(topic); len(reasons) > 0 {
+		deletion.State = DeletionWaiting
+		deletion.IneligibleReasons = reasons
+		deletion.BlockedBy = s.BlockedBy(topic)
+	}
+
 	if t := s.View().Topic(topic); t != nil {
-		for state, n := range t.ReplicaCounts {
-			if n > 0 {
-				td.Replicas[model.ReplicaState(state).String()] = n
+		for replicaState, count := range t.ReplicaCounts {
+			if count > 0 {
+				deletion.Replicas[model.ReplicaState(replicaState).String()] = count
 			}
 		}
 	}
-	return td
-}
-
-// WriteJSON writes the state to w as a JSON object, with one line per partition and replica.
-func (st *State) WriteJSON(w io.Writer) error {
-	o := &jsonStream{w: bufio.NewWriterSize(w, 1<<16)}
-	o.raw("{")
-	o.field("mode", st.Mode)
-	o.raw(", ")
-	o.field("source", st.Source)
-	for _, f := range []struct {
-		name string
-		v    any
-	}{{"controller", st.Controller}, {"brokers", st.Brokers}, {"counts", st.Counts}, {"health", st.Health}} {
-		o.raw(",\n ")
-		o.field(f.name, f.v)
-	}
-	o.arrayField("partitions", func(next func()) { st.partitions(o, next) })
-	o.arrayField("replicas", func(next func()) { st.replicas(o, next) })
-	o.raw(",\n ")
-	o.field("deletion", st.Deletion)
-	o.raw(",\n ")
-	o.field("unreadable", st.Unreadable)
-	if st.cluster.Pasted() {
-		o.raw(",\n ")
-		o.field("not_known", st.cluster.NotKnown())
-	}
-	o.raw("}\n")
-	return o.flush()
-}
-
-func (st *State) partitions(o *jsonStream, next func()) {
-	for t := range st.cluster.View().Topics() {
-		topic := encodeJSON(t.Name)
-		for n, p := range t.Partitions() {
-			next()
-			o.partition(topic, n, p, st.cluster.Why(model.TP(t.Name, n)), st.cluster.Pasted())
-		}
-	}
-}
-
-// partition writes one element of the "partitions" array. The topic name must already be
-// JSON-encoded. Fields that come from the state znode are null if that znode is missing or invalid.
-// The epochs and version are also null if the cluster was parsed from pasted output.
-func (o *jsonStream) partition(topic []byte, n int32, p *model.Partition, why []string, pasted bool) {
-	o.head(topic, n)
-	o.raw(", ")
-	o.partitionFields(p, why, pasted)
-}
-
-// partitionFields writes the remaining fields of a partition's JSON object and the closing brace.
-func (o *jsonStream) partitionFields(p *model.Partition, why []string, pasted bool) {
-	o.raw(`"state": "` + state.PartitionStateName(p) + `"`)
-	l := p.Leadership
-	if l == nil {
-		o.raw(`, "leader": null, "leader_epoch": null, "isr": null`)
-	} else {
-		o.int(`, "leader": `, l.Leader)
-		if pasted {
-			o.raw(`, "leader_epoch": null`)
-		} else {
-			o.int(`, "leader_epoch": `, l.LeaderEpoch)
-		}
-		o.ints(`, "isr": `, l.ISR)
-	}
-	o.ints(`, "replicas": `, p.Assignment.Replicas)
-	o.ints(`, "adding": `, p.Assignment.Adding)
-	o.ints(`, "removing": `, p.Assignment.Removing)
-	if l == nil || pasted {
-		o.raw(`, "controller_epoch": null, "version": null`)
-	} else {
-		o.int(`, "controller_epoch": `, l.ControllerEpoch)
-		o.int(`, "version": `, l.PartitionEpoch)
-	}
-	if len(why) > 0 {
-		o.raw(", ")
-		o.field("why", why)
-	}
-	o.raw("}")
-}
-
-func (st *State) replicas(o *jsonStream, next func()) {
-	evidence := "observed"
-	if st.cluster.View().Unlisted {
-		evidence = "inferred"
-	}
-	for t := range st.cluster.View().Topics() {
-		topic := encodeJSON(t.Name)
-		for n, p := range t.Partitions() {
-			for _, r := range p.Replicas {
-				next()
-				o.head(topic, n)
-				o.int(`, "broker": `, r.Broker)
-				if r.State == model.NoReplicaState {
-					o.raw(`, "state": "` + state.UnknownState + `"}`)
-					continue
-				}
-				o.raw(`, "state": "` + r.State.String() + `", "evidence": "` + evidence + `"}`)
-			}
-		}
-	}
-}
-
-func (o *jsonStream) head(topic []byte, n int32) {
-	o.raw(`{"topic": `)
-	o.rawBytes(topic)
-	o.int(`, "partition": `, n)
-}
-
-// A jsonStream writes JSON incrementally and remembers its first error.
-type jsonStream struct {
-	w   *bufio.Writer
-	num []byte
-	err error
-}
-
-func (o *jsonStream) rawBytes(b []byte) {
-	if o.err == nil {
-		_, o.err = o.w.Write(b)
-	}
-}
-
-func (o *jsonStream) raw(s string) {
-	if o.err == nil {
-		_, o.err = o.w.WriteString(s)
-	}
-}
-
-func (o *jsonStream) int(name string, n int32) {
-	o.raw(name)
-	o.num = strconv.AppendInt(o.num[:0], int64(n), 10)
-	o.rawBytes(o.num)
-}
-
-func (o *jsonStream) ints(name string, list []int32) {
-	o.raw(name)
-	b := append(o.num[:0], '[')
-	for i, n := range list {
-		if i > 0 {
-			b = append(b, ", "...)
-		}
-		b = strconv.AppendInt(b, int64(n), 10)
-	}
-	o.num = append(b, ']')
-	o.rawBytes(o.num)
-}
-
-func (o *jsonStream) field(name string, v any) {
-	o.raw(`"` + name + `": `)
-	o.rawBytes(encodeJSON(v))
-}
-
-// arrayField writes a field whose value is a JSON array. The callback must call next before writing each element.
-func (o *jsonStream) arrayField(name string, each func(next func())) {
-	o.raw(",\n \"" + name + `": [`)
-	first := true
-	each(func() {
-		if !first {
-			o.raw(",")
-		}
-		first = false
-		o.raw("\n  ")
-	})
-	o.raw("]")
-}
-
-func (o *jsonStream) flush() error {
-	if o.err == nil {
-		o.err = o.w.Flush()
-	}
-	return o.err
-}
-
-// encodeJSON returns v encoded as a single line of JSON. It panics on error, because this package's
-// types can always be encoded.
-func encodeJSON(v any) []byte {
-	var b bytes.Buffer
-	if err := jsonout.NewEncoder(&b, jsonout.Compact).Encode(v); err != nil {
-		panic("report: a value of its own does not encode: " + err.Error())
-	}
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
+	return deletion
 }
