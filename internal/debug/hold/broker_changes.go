@@ -26,13 +26,13 @@ type brokerChanges map[int32]brokerChange
 // controller's in-memory state and returns the differences. It returns nil if there are no polled
 // registrations.
 func (h *Hold) brokerChanges() brokerChanges {
-	if h.pollState.registered == nil {
+	if h.polls.brokerEpochs == nil {
 		return nil
 	}
 	memory := h.engine.View()
 	changes := brokerChanges{}
 	for _, b := range memory.Brokers() {
-		epoch, registered := h.pollState.registered[b.ID]
+		epoch, registered := h.polls.brokerEpochs[b.ID]
 		switch {
 		case !registered:
 			changes[b.ID] = wentDown
@@ -40,7 +40,7 @@ func (h *Hold) brokerChanges() brokerChanges {
 			changes[b.ID] = restarted
 		}
 	}
-	for id := range h.pollState.registered {
+	for id := range h.polls.brokerEpochs {
 		if memory.Broker(id) == nil {
 			changes[id] = cameBack
 		}

@@ -12,12 +12,12 @@ import (
 
 // A deletion records the progress of a topic that is queued for deletion.
 type deletion struct {
-	inherited  bool   // an earlier controller may have begun it
-	forgotten  bool   // a broker has been told to forget it
-	stopped    bool   // a broker has been told to stop its replicas
-	logsGone   bool   // a broker has, or may have, been told to delete its logs
-	accepted   bool   // a client has been told that it is deleted
-	workedOnIn uint64 // the last event that has listed it in work.deleting
+	inherited    bool   // an earlier controller may have begun it
+	forgotten    bool   // a broker has been told to forget it
+	stopped      bool   // a broker has been told to stop its replicas
+	logsGone     bool   // a broker has, or may have, been told to delete its logs
+	accepted     bool   // a client has been told that it is deleted
+	lastEventSeq uint64 // the last event that has listed it in work.deletingTopics
 }
 
 func (h *Hold) trackDeletion(mark *model.Mark) {
@@ -34,12 +34,12 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 		h.deletions[mark.Topic] = d
 	}
 	isHalted := mark.Set == model.IneligibleForDeletion && mark.On
-	if isHalted || h.IsDropping() || d.workedOnIn == event.Seq {
+	if isHalted || h.IsDropping() || d.lastEventSeq == event.Seq {
 		return
 	}
-	d.workedOnIn = event.Seq
-	h.work.deleting = append(h.work.deleting, mark.Topic)
-	h.last = &request{kind: deletionRequest, event: event.Seq, topics: h.work.deleting}
+	d.lastEventSeq = event.Seq
+	h.work.deletingTopics = append(h.work.deletingTopics, mark.Topic)
+	h.lastRequest = &request{kind: deletionRequest, eventSeq: event.Seq, topics: h.work.deletingTopics}
 	if !d.logsGone {
 		h.addPrecondition(model.DeleteTopicPath(mark.Topic))
 	}
@@ -70,11 +70,11 @@ func (h *Hold) trackReplacedStates(call *model.Call, result model.Result) {
 		if op.Kind != model.OpSet || ref.Kind != model.PartitionStateZnode || h.deletions[ref.Topic] == nil {
 			continue
 		}
-		if w.replaced == nil {
-			w.replaced = map[model.TopicPartition]*model.LeaderAndIsr{}
+		if w.replacedStates == nil {
+			w.replacedStates = map[model.TopicPartition]*model.LeaderAndIsr{}
 		}
-		if tp := ref.TopicPartition(); result.Ops[i].Code == model.CodeOK && w.replaced[tp] == nil {
-			w.replaced[tp] = w.read.replacedBy(op)
+		if tp := ref.TopicPartition(); result.Ops[i].Code == model.CodeOK && w.replacedStates[tp] == nil {
+			w.replacedStates[tp] = w.lastStateRead.replacedBy(op)
 		}
 	}
 }
@@ -137,12 +137,12 @@ func (h *Hold) describeDeletions(topics []string) *description {
 		}
 		return tooLate(h.deletionRequestOf(erased), "the deletion of "+nameFew(erased, "topic"), why)
 	}
-	return h.describeKept(kept)
+	return h.describeIntact(kept)
 }
 
-// describeKept describes the deletion of topics whose logs are still intact, including how the
+// describeIntact describes the deletion of topics whose logs are still intact, including how the
 // operator can withdraw it.
-func (h *Hold) describeKept(kept []string) *description {
+func (h *Hold) describeIntact(kept []string) *description {
 	memory := h.engine.View()
 	r := newDescription(h.deletionRequestOf(kept))
 	r.What = "the deletion of " + nameFew(kept, "topic")
@@ -156,14 +156,14 @@ func (h *Hold) describeKept(kept []string) *description {
 		for n := range memory.Topic(topic).Partitions() {
 			tp := model.TP(topic, n)
 			r.partitions = append(r.partitions, tp)
-			if was := h.work.replaced[tp]; was != nil {
+			if was := h.work.replacedStates[tp]; was != nil {
 				r.Withdrawal.Leaders = append(r.Withdrawal.Leaders, model.FormerLeader{TopicPartition: tp, Leader: was.Leader, ISR: was.ISR})
 			}
 		}
 	}
-	h.describeRescue(r)
+	h.describeLosses(r)
 	if slices.ContainsFunc(kept, func(topic string) bool { return h.deletionOf(topic).accepted }) {
-		r.noteAccepted()
+		r.markAccepted()
 	}
 	return r
 }
@@ -172,11 +172,11 @@ func (h *Hold) describeKept(kept []string) *description {
 // tracked. It never returns nil.
 func (h *Hold) deletionOf(topic string) *deletion { return cmp.Or(h.deletions[topic], &deletion{}) }
 
-// describeRescue adds warnings to r about the losses that will remain even if a topic deletion is
+// describeLosses adds warnings to r about the losses that will remain even if a topic deletion is
 // withdrawn. For example, committed offsets are lost as soon as the brokers are notified of the
 // deletion. Kafka: GroupCoordinator.onPartitionsDeleted,
 // TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue, RemoteLogManager.stopPartitions.
-func (h *Hold) describeRescue(r *description) {
+func (h *Hold) describeLosses(r *description) {
 	isInherited := func(topic string) bool { return h.deletionOf(topic).inherited }
 	isUntold := func(topic string) bool { return !h.deletionOf(topic).forgotten }
 	isIntact := func(topic string) bool { return isUntold(topic) && !isInherited(topic) }

@@ -11,8 +11,8 @@ import (
 // or a failover, even if they have since come back. It keeps them in the order in which they went down,
 // because neither a BrokerChange event nor a new controller can determine that order.
 type departures struct {
-	linked map[int32]int64 // the epochs of the brokers to which the controller has a channel, unless they have gone
-	gone   []departure
+	connected map[int32]int64 // the epochs of the brokers to which the controller has a channel, unless they have gone
+	gone      []departure
 }
 
 // A departure records that a broker's registration with a given epoch has ended.
@@ -22,13 +22,13 @@ type departure struct {
 	duringHold bool // which has not ended yet
 }
 
-func (d *departures) link(b model.Broker) { d.linked[b.ID] = b.Epoch }
-func (d *departures) unlink(broker int32) { delete(d.linked, broker) }
+func (d *departures) link(b model.Broker) { d.connected[b.ID] = b.Epoch }
+func (d *departures) unlink(broker int32) { delete(d.connected, broker) }
 
 // add records that broker has gone down. It does nothing if the controller has no channel to the
 // broker or the departure is already recorded.
 func (d *departures) add(broker int32, duringHold bool) {
-	if epoch, linked := d.linked[broker]; linked {
+	if epoch, linked := d.connected[broker]; linked {
 		d.gone = append(d.gone, departure{broker, epoch, duringHold})
 		d.unlink(broker)
 	}
@@ -38,8 +38,8 @@ func (d *departures) add(broker int32, duringHold bool) {
 // broker that is missing or has a different epoch. Watches alone could miss these departures, because the
 // controller watches a new broker only after it has finished handling the broker's startup.
 func (d *departures) compare(registered map[int32]int64, duringHold bool) {
-	for _, broker := range slices.Sorted(maps.Keys(d.linked)) {
-		if registered[broker] != d.linked[broker] {
+	for _, broker := range slices.Sorted(maps.Keys(d.connected)) {
+		if registered[broker] != d.connected[broker] {
 			d.add(broker, duringHold)
 		}
 	}
@@ -92,5 +92,5 @@ func (h *Hold) DeadBroker() int32 {
 // even if the broker had lost the end of its log.
 func (h *Hold) MustNotHold() bool {
 	_, links := h.engine.At().(*model.Link)
-	return h.opt.Protects && h.isFailingOver() && (links || !h.work.linked)
+	return h.opt.Protects && h.isFailingOver() && (links || !h.work.openedChannel)
 }

@@ -17,14 +17,14 @@ const toldYes = "A client has already been told that its request succeeded."
 // operator can withdraw it. It extends model.HeldRequest with fields that the UI doesn't need.
 type description struct {
 	model.HeldRequest
-	of         *request
+	request    *request
 	partitions []model.TopicPartition // for which abandoning it refuses the waiting clients
 	accepted   bool                   // a client has already been told yes
 	unrestored []string               // Lost, in a few words each
 }
 
 func newDescription(r *request) *description {
-	return &description{of: r, HeldRequest: model.HeldRequest{Own: r.origin == fromOperator}}
+	return &description{request: r, HeldRequest: model.HeldRequest{Own: r.origin == fromOperator}}
 }
 
 func tooLate(r *request, what, why string) *description {
@@ -42,23 +42,23 @@ func (d *description) shown() *model.HeldRequest {
 	return &d.HeldRequest
 }
 
-func (d *description) noteAccepted() {
+func (d *description) markAccepted() {
 	d.accepted = true
 	d.Done += " " + toldYes
 }
 
-// described caches the result of the last call to describe.
-type described struct {
-	basis   descriptionBasis
-	held    *description           // may be nil
-	stepped *description           // may be nil
-	lossy   []model.TopicPartition // see findLossyElections
-	delayed string                 // see DelayedRequest
+// requestSummary caches the result of the last call to describe.
+type requestSummary struct {
+	key             summaryKey
+	held            *description           // may be nil
+	stepped         *description           // may be nil
+	lossyPartitions []model.TopicPartition // see findLossyElections
+	delayedRequest  string                 // see DelayedRequest
 }
 
-// A descriptionBasis is the cache key for Hold.describe. It includes the state of the request
+// A summaryKey is the cache key for Hold.summary. It includes the state of the request
 // znodes because they may lag slightly behind the controller.
-type descriptionBasis struct {
+type summaryKey struct {
 	revision  int
 	markers   int
 	elects    bool
@@ -67,28 +67,28 @@ type descriptionBasis struct {
 
 // Request returns the election, deletion or reassignment that the controller is working on or about
 // to start, or nil if there is none.
-func (h *Hold) Request() *model.HeldRequest { return h.describe().held.shown() }
+func (h *Hold) Request() *model.HeldRequest { return h.summary().held.shown() }
 
 // Requests returns the results of both Request and Stepped. They come from the same snapshot, so
 // the caller can compare them.
 func (h *Hold) Requests() (held, stepped *model.HeldRequest) {
-	found := h.describe()
+	found := h.summary()
 	return found.held.shown(), found.stepped.shown()
 }
 
-func (h *Hold) describe() *described {
-	basis := descriptionBasis{
+func (h *Hold) summary() *requestSummary {
+	basis := summaryKey{
 		revision:  h.revision,
 		markers:   h.Children(model.DeleteTopicsPath).Len(),
 		elects:    !h.znode(model.PreferredReplicaElectionPath).Missing,
 		reassigns: !h.znode(model.ReassignPartitionsPath).Missing,
 	}
-	if basis != h.described.basis {
-		h.described = described{basis: basis, stepped: h.describeStepped(), lossy: h.findLossyElections()}
-		h.described.held = cmp.Or(h.describeHeld(), h.described.stepped)
-		h.described.delayed = h.findDelayedRequest()
+	if basis != h.lastSummary.key {
+		h.lastSummary = requestSummary{key: basis, stepped: h.describeStepped(), lossyPartitions: h.findLossyElections()}
+		h.lastSummary.held = cmp.Or(h.describeHeld(), h.lastSummary.stepped)
+		h.lastSummary.delayedRequest = h.findDelayedRequest()
 	}
-	return &h.described
+	return &h.lastSummary
 }
 
 // describeHeld describes the request that the controller is working on or about to start, or
@@ -96,8 +96,8 @@ func (h *Hold) describe() *described {
 // operator requested during a pause (see describeStepped).
 func (h *Hold) describeHeld() *description {
 	w := &h.work
-	if w.deleting != nil && w.choices == nil { // an event resumes deletions after its elections
-		return h.describeDeletions(h.unfinished(w.deleting))
+	if w.deletingTopics != nil && w.unwrittenChoices == nil { // an event resumes deletions after its elections
+		return h.describeDeletions(h.unfinished(w.deletingTopics))
 	}
 	for _, q := range h.Events() {
 		if d := h.describeEvent(q); d != nil {
@@ -108,10 +108,10 @@ func (h *Hold) describeHeld() *description {
 		}
 	}
 	switch {
-	case h.last.is(deletionRequest):
-		return h.describeDeletions(h.unfinished(h.last.topics))
-	case h.last.is(reassignmentRequest):
-		return h.describeMoves(h.last)
+	case h.lastRequest.is(deletionRequest):
+		return h.describeDeletions(h.unfinished(h.lastRequest.topics))
+	case h.lastRequest.is(reassignmentRequest):
+		return h.describeMoves(h.lastRequest)
 	}
 	return nil
 }
@@ -131,9 +131,9 @@ func (h *Hold) describeEvent(q model.QueuedEvent) *description {
 		}
 	}
 	switch {
-	case isCurrent && h.work.choices != nil:
+	case isCurrent && h.work.unwrittenChoices != nil:
 		return h.describeChoices(r)
-	case isCurrent && h.work.elected:
+	case isCurrent && h.work.electionWritten:
 		return tooLate(electionFor(r), "the election", "the new leaders are already in ZooKeeper")
 	case r.is(deletionRequest):
 		return h.describeDeletions(r.topics)

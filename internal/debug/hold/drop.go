@@ -30,11 +30,11 @@ type Drop struct {
 	// out of the ISRs. It is empty if there are none.
 	Unprotected string
 
-	exit      Exit
-	command   model.DropStep // if the exit is ByKeypress
-	request   *description   // may be nil
-	abandoned []*description // the held request if the operator abandons it, and the stepped deletions
-	marked    []string       // the topics of Input.Withdraw whose markers are not known to be gone
+	exit            Exit
+	command         model.DropStep // if the exit is ByKeypress
+	held            *description   // may be nil
+	abandoned       []*description // the held request if the operator abandons it, and the stepped deletions
+	leftoverMarkers []string       // the topics of Input.Withdraw whose markers are not known to be gone
 }
 
 // IsAbandonment reports whether the drop also withdraws a request, such as a topic deletion.
@@ -43,7 +43,7 @@ func (d *Drop) IsAbandonment() bool { return d.abandoned != nil }
 // AbandonsOnlyDeletions reports whether every request that d withdraws is a topic deletion. It also
 // returns true if d withdraws no requests.
 func (d *Drop) AbandonsOnlyDeletions() bool {
-	return !d.command.Abandon || d.request.of.is(deletionRequest)
+	return !d.command.Abandon || d.held.request.is(deletionRequest)
 }
 
 // IsByKeypress reports whether the operator requested the drop and is therefore present to see its outcome.
@@ -61,7 +61,7 @@ func (h *Hold) Release(by Exit) {
 	}
 	h.unreviewed = true
 	h.pausesNext = false
-	h.pollState.expire()
+	h.polls.expire()
 	if by != ByKeypress && h.HasStepped() {
 		h.due = &Drop{exit: by}
 		return
@@ -81,7 +81,7 @@ func (h *Hold) awaitsLossyElection() bool {
 	if h.opt.ElectsUncleanly != nil && h.opt.ElectsUncleanly() {
 		return true
 	}
-	return h.describe().lossy != nil
+	return h.summary().lossyPartitions != nil
 }
 
 // DropsUnattended reports whether the pending step will be dropped if the pause ends automatically.
@@ -108,7 +108,7 @@ func (h *Hold) Judge() Verdict {
 		return Wait
 	case !h.opt.Protects || !h.isWatching() || h.IsDropping():
 		return Proceed
-	case !h.pollState.isFresh():
+	case !h.polls.isFresh():
 		return Wait
 	}
 	sc := nextStep
@@ -116,7 +116,7 @@ func (h *Hold) Judge() Verdict {
 		sc = allWork
 	}
 	switch {
-	case h.outdated(sc) == nil:
+	case h.reviewPendingWork(sc) == nil:
 		h.unreviewed = false
 		return Proceed
 	case h.exit == Unattended && !h.opt.IsHeld():
@@ -155,22 +155,22 @@ func (h *Hold) IsDropping() bool { return h.dropped != nil }
 // BeginDrop starts the scheduled drop and returns it. The Drop's Input, which the caller must pass
 // to the engine, lists everything that the new controller epoch has to undo.
 func (h *Hold) BeginDrop() *Drop {
-	d := h.prepare(*h.due)
+	d := h.prepareDrop(*h.due)
 	h.revision++
 	clear(h.stepped)
 	h.due = nil
 	h.dropped = d
 	h.pausesNext = d.Input.Pauses
-	h.pollState.ofBrokers = false
-	h.pollState.registered = nil
-	h.pollState.expire()
+	h.polls.watchesBrokers = false
+	h.polls.brokerEpochs = nil
+	h.polls.expire()
 	return d
 }
 
-// prepare returns a fully populated copy of d, which must have only its exit and command fields set.
-func (h *Hold) prepare(d Drop) *Drop {
-	found := h.describe()
-	d.request = found.held
+// prepareDrop returns a fully populated copy of d, which must have only its exit and command fields set.
+func (h *Hold) prepareDrop(d Drop) *Drop {
+	found := h.summary()
+	d.held = found.held
 	d.Request = found.held.shown()
 	d.Unprotected = h.describeUnprotected()
 	if d.command.Abandon && found.held != found.stepped {
@@ -193,16 +193,16 @@ func (h *Hold) prepare(d Drop) *Drop {
 	in.Pauses = d.IsByKeypress()
 	in.Withdraw = d.Request.Withdrawn(d.command).WithStepped(found.stepped.shown())
 	in.Withdraw.Gone = h.Gone()
-	h.withdrawTakenBack(in)
+	h.withdrawRemovedDeletions(in)
 	var lossy []model.TopicPartition
 	if d.exit == Unattended {
-		lossy = found.lossy
+		lossy = found.lossyPartitions
 	}
 	in.Refuse = append(in.Refuse, lossy...)
 	if in.Refuse != nil {
 		in.Spare = h.findSpared(d.abandoned, lossy)
 	}
-	d.marked = slices.Clone(in.Withdraw.Deletions)
+	d.leftoverMarkers = slices.Clone(in.Withdraw.Deletions)
 	return &d
 }
 
@@ -218,7 +218,7 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 			continue
 		}
 		r := h.requestOf(q)
-		isRepeated := func(x *description) bool { return r.is(x.of.kind) && r.concerns(x.partitions) }
+		isRepeated := func(x *description) bool { return r.is(x.request.kind) && r.concerns(x.partitions) }
 		if !r.concerns(lossy) && !slices.ContainsFunc(abandoned, isRepeated) {
 			ids = append(ids, id)
 		}
@@ -226,12 +226,12 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 	return ids
 }
 
-// withdrawTakenBack finds the topic deletions whose /admin/delete_topics znodes were removed by
+// withdrawRemovedDeletions finds the topic deletions whose /admin/delete_topics znodes were removed by
 // another process, and marks them for withdrawal in the given input. The clients that requested
 // those deletions will then get an error instead of being left waiting.
-func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
+func (h *Hold) withdrawRemovedDeletions(in *model.StepDropped) {
 	revoked := h.brokenPreconditions()
-	for _, topic := range h.work.deleting {
+	for _, topic := range h.work.deletingTopics {
 		if slices.Contains(revoked, model.DeleteTopicPath(topic)) && !slices.Contains(in.Withdraw.Deletions, topic) {
 			in.Withdraw.Deletions = append(slices.Clip(in.Withdraw.Deletions), topic)
 			in.Refuse = slices.Concat(in.Refuse, engine.PartitionsOf(h.engine.View(), model.Subject{Kind: model.TopicSubject, Topic: topic}))

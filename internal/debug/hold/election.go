@@ -10,8 +10,8 @@ import (
 // isUndecidedElection reports whether r is an election that has not chosen any leaders yet. r may be nil.
 func (h *Hold) isUndecidedElection(r *request) bool {
 	_, isOver := h.engine.At().(*model.End)
-	isDecided := h.work.choices != nil || h.work.elected || isOver
-	return r.is(electionRequest) && (r.event != h.engine.EventSeq() || !isDecided)
+	isDecided := h.work.unwrittenChoices != nil || h.work.electionWritten || isOver
+	return r.is(electionRequest) && (r.eventSeq != h.engine.EventSeq() || !isDecided)
 }
 
 // electionFor returns a copy of the given request if it is an election request. Otherwise it
@@ -49,7 +49,7 @@ func (h *Hold) findLossyElections() (partitions []model.TopicPartition) {
 }
 
 func (h *Hold) uncleanChoices() (partitions []model.TopicPartition) {
-	for _, choice := range h.work.choices {
+	for _, choice := range h.work.unwrittenChoices {
 		if choice.Verdict.Unclean {
 			partitions = append(partitions, choice.TopicPartition)
 		}
@@ -75,9 +75,9 @@ func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 func (h *Hold) describeChoices(asked *request) *description {
 	e := electionFor(asked)
 	requested := e.origin != fromController
-	e.strategy = h.work.choices[0].Verdict.Strategy
+	e.strategy = h.work.unwrittenChoices[0].Verdict.Strategy
 	e.partitions = nil
-	for _, choice := range h.work.choices {
+	for _, choice := range h.work.unwrittenChoices {
 		e.partitions = append(e.partitions, choice.TopicPartition)
 	}
 	r := h.describeElection(e, h.uncleanChoices())

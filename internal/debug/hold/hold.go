@@ -31,12 +31,12 @@ type Hold struct {
 	engine *engine.Engine
 
 	// What the controller has done.
-	work      work
-	lastEnded uint64               // the number of the last event that has ended
-	deletions map[string]*deletion // by topic
-	// last is the deletion or the reassignment that it has last worked on, or nil. That outlasts its event while the
+	work           work
+	lastEndedEvent uint64               // the number of the last event that has ended
+	deletions      map[string]*deletion // by topic
+	// lastRequest is the deletion or the reassignment that it has last worked on, or nil. That outlasts its event while the
 	// controller is held, because such a request takes several events.
-	last *request
+	lastRequest *request
 
 	// What the operator has asked for.
 	ownZnodes     map[string]bool // the paths of the requests in ZooKeeper
@@ -45,7 +45,7 @@ type Hold struct {
 
 	// What has changed meanwhile.
 	departures departures
-	pollState  pollState
+	polls      pollState
 
 	// How the last hold has ended.
 	exit       Exit
@@ -56,9 +56,9 @@ type Hold struct {
 	pausesNext bool   // the operator has dropped a step, and the controller is not paused again yet
 
 	// A review and a description take as long as the request is large, and each frame needs them.
-	revision  int // counts the changes that they depend on
-	reviewed  reviewed
-	described described
+	revision    int // counts the changes that they depend on
+	lastReview  cachedReview
+	lastSummary requestSummary
 }
 
 // New returns a Hold for a controller that has not started yet.
@@ -69,7 +69,7 @@ func New(opt Options) *Hold {
 		deletions:  map[string]*deletion{},
 		ownZnodes:  map[string]bool{},
 		stepped:    map[string]bool{},
-		departures: departures{linked: map[int32]int64{}},
+		departures: departures{connected: map[int32]int64{}},
 	}
 }
 
@@ -79,12 +79,12 @@ func New(opt Options) *Hold {
 func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
 	h.revision++
 	if current := h.engine.Current(); current != nil {
-		h.work.begun = begun
+		h.work.viewAtStart = begun
 		if r := h.requestOf(*current); r.is(reassignmentRequest) && begun != nil {
 			for i := range r.moves {
-				r.moves[i].replaces = begun.Assignment(r.moves[i].TopicPartition)
+				r.moves[i].previous = begun.Assignment(r.moves[i].TopicPartition)
 			}
-			h.last = r
+			h.lastRequest = r
 		}
 	}
 	for _, b := range linked {
@@ -94,7 +94,7 @@ func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
 
 // Begun returns the controller's in-memory state as of the start of the current event, or nil
 // between events.
-func (h *Hold) Begun() *model.View { return h.work.begun }
+func (h *Hold) Begun() *model.View { return h.work.viewAtStart }
 
 // Input updates h for a controller input. It must be called before the input is passed to the engine.
 func (h *Hold) Input(in model.Input) {
@@ -105,7 +105,7 @@ func (h *Hold) Input(in model.Input) {
 	case *model.Asked:
 		h.operatorAsked = h.operatorAsked || originOfID(in.ID) == fromOperator
 	case *model.UncleanDisabled:
-		h.pollState.expire()
+		h.polls.expire()
 	case *model.WatchFired:
 		ref := model.ParsePath(in.Path)
 		died := in.Kind == model.NodeDeleted && ref.Kind == model.BrokerZnode
@@ -113,8 +113,8 @@ func (h *Hold) Input(in model.Input) {
 			h.departures.add(ref.Broker, h.opt.IsHeld())
 		}
 		changesBrokers := died || in.Path == model.BrokerIDsPath
-		if changesBrokers && (h.opt.IsHeld() || h.pollState.ofBrokers) {
-			h.pollState.watchBrokers()
+		if changesBrokers && (h.opt.IsHeld() || h.polls.watchesBrokers) {
+			h.polls.watchBrokers()
 		}
 	}
 }
@@ -124,7 +124,7 @@ func (h *Hold) Input(in model.Input) {
 func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
 	defer h.forgetLostTerm()
 	h.revision++
-	wasActive := h.work.begun != nil && h.work.begun.Epoch > 0
+	wasActive := h.work.viewAtStart != nil && h.work.viewAtStart.Epoch > 0
 	h.trackWork(step, result)
 	h.trackBrokers(step)
 	h.engine.Settle(result)
@@ -134,7 +134,7 @@ func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
 		return nil
 	}
 	h.work = work{}
-	h.lastEnded = end.Event.Seq
+	h.lastEndedEvent = end.Event.Seq
 	if errors.Is(end.Err, engine.ErrDropped) {
 		return nil
 	}
@@ -148,10 +148,10 @@ func (h *Hold) trackBrokers(step model.Step) {
 	switch step := step.(type) {
 	case *model.Call:
 		if step.Ops[0].Path == model.BrokerIDsPath {
-			h.pollState.expire()
+			h.polls.expire()
 		}
 	case *model.Link:
-		h.pollState.expire()
+		h.polls.expire()
 		switch {
 		case step.Up:
 			h.departures.link(step.Broker)
@@ -173,7 +173,7 @@ func (h *Hold) eventEnded(event model.Event) {
 		h.stopWatchingBrokers()
 	}
 	if !h.opt.IsHeld() && !h.pausesNext {
-		h.last = nil
+		h.lastRequest = nil
 		h.operatorAsked = h.operatorAsked && h.engine.At() != nil
 	}
 }

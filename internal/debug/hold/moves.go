@@ -14,9 +14,9 @@ import (
 type move struct {
 	model.TopicPartition
 	target []int32
-	// replaces is the assignment before the request. It has the order of the original replicas, which a reassignment
+	// previous is the assignment before the request. It has the order of the original replicas, which a reassignment
 	// loses: Kafka's own cancellation can change the preferred leader.
-	replaces model.ReplicaAssignment
+	previous model.ReplicaAssignment
 }
 
 // moveOf returns r's reassignment of tp, or nil if r is nil or does not reassign tp.
@@ -51,14 +51,14 @@ func (h *Hold) withMoves(r request, targets []model.ReassignmentTarget) *request
 // had the same target, as when a client retries, m is treated as a continuation of that request. In
 // that case, m takes the partition's original assignment from the previous request.
 func (h *Hold) addMove(r *request, m move) {
-	if len(m.replaces.Origin()) == 0 {
+	if len(m.previous.Origin()) == 0 {
 		return
 	}
-	earlier := h.last.moveOf(m.TopicPartition)
-	if earlier != nil && slices.Equal(earlier.target, m.target) && slices.Equal(m.replaces.Target(), m.target) {
-		m.replaces = earlier.replaces
-		r.accepted = h.last.accepted
-		r.origin = cmp.Or(r.origin, h.last.origin)
+	earlier := h.lastRequest.moveOf(m.TopicPartition)
+	if earlier != nil && slices.Equal(earlier.target, m.target) && slices.Equal(m.previous.Target(), m.target) {
+		m.previous = earlier.previous
+		r.accepted = h.lastRequest.accepted
+		r.origin = cmp.Or(r.origin, h.lastRequest.origin)
 	}
 	r.kind = reassignmentRequest
 	r.moves = append(r.moves, m)
@@ -69,11 +69,11 @@ func (h *Hold) addMove(r *request, m move) {
 // completing. If there are none, the request's kind is zero.
 func (h *Hold) completedMoves() *request {
 	r := &request{}
-	if h.work.begun == nil {
+	if h.work.viewAtStart == nil {
 		return r
 	}
 	memory := h.engine.View()
-	for t := range h.work.begun.Topics() {
+	for t := range h.work.viewAtStart.Topics() {
 		if t.Reassigning == 0 {
 			continue
 		}
@@ -92,8 +92,8 @@ func (h *Hold) completedMoves() *request {
 // it. It returns nil if none of the request's reassignments is pending or in progress.
 func (h *Hold) describeMoves(asked *request) *description {
 	memory := h.engine.View()
-	begun := cmp.Or(h.work.begun, memory)
-	isPending := asked.event > h.lastEnded
+	begun := cmp.Or(h.work.viewAtStart, memory)
+	isPending := asked.eventSeq > h.lastEndedEvent
 	stored := h.reassignmentIn(h.znode(model.ReassignPartitionsPath).Data)
 	r := newDescription(asked)
 	var late []model.TopicPartition
@@ -106,15 +106,15 @@ func (h *Hold) describeMoves(asked *request) *description {
 			continue
 		}
 		was := begun.Assignment(tp)
-		hasChanged := !p.Assignment.Equal(m.replaces)
-		isComplete := hasChanged && !was.Equal(m.replaces) && !was.IsBeingReassigned()
+		hasChanged := !p.Assignment.Equal(m.previous)
+		isComplete := hasChanged && !was.Equal(m.previous) && !was.IsBeingReassigned()
 		isStored := stored.moveOf(tp) != nil
 		isUnderWay := p.Reassigning && (!isPending || isStored)
 		written := hasChanged || isUnderWay
 		if !isPending && (isComplete || !written) {
 			continue
 		}
-		if why := h.pastCancelling(m, isComplete); written && why != "" {
+		if why := h.whyTooLate(m, isComplete); written && why != "" {
 			late = append(late, tp)
 			whyLate = why
 			continue
@@ -122,7 +122,7 @@ func (h *Hold) describeMoves(asked *request) *description {
 		r.partitions = append(r.partitions, tp)
 		anyWritten = anyWritten || written
 		if written || isStored {
-			back := model.ReassignmentTarget{TopicPartition: tp, Target: m.replaces.Origin()}
+			back := model.ReassignmentTarget{TopicPartition: tp, Target: m.previous.Origin()}
 			r.Withdrawal.Reassignments = append(r.Withdrawal.Reassignments, back)
 		} else {
 			r.InMemory = true
@@ -140,7 +140,7 @@ func (h *Hold) describeMoves(asked *request) *description {
 		r.Done += fmt.Sprintf(" It is too late for %s: %s.", nameFew(late, "partition"), whyLate)
 	}
 	if asked.accepted {
-		r.noteAccepted()
+		r.markAccepted()
 	}
 	return r
 }
@@ -177,9 +177,9 @@ func describeMoves(r *description, written bool) {
 	}
 }
 
-// pastCancelling returns the reason why m's partition can no longer revert to its original replicas, or "" if
+// whyTooLate returns the reason why m's partition can no longer revert to its original replicas, or "" if
 // it still can. isComplete indicates that an earlier event finished the reassignment.
-func (h *Hold) pastCancelling(m move, isComplete bool) string {
+func (h *Hold) whyTooLate(m move, isComplete bool) string {
 	tp := m.TopicPartition
 	memory := h.engine.View()
 	isr := memory.Partition(tp).ISR()
@@ -187,9 +187,9 @@ func (h *Hold) pastCancelling(m move, isComplete bool) string {
 	switch {
 	case isComplete:
 		return "it is complete"
-	case h.work.emptied[tp]:
+	case h.work.replicaDeleted[tp]:
 		return "the brokers have been told to delete the old replicas"
-	case !slices.ContainsFunc(m.replaces.Origin(), mayLead) && slices.ContainsFunc(isr, mayLead):
+	case !slices.ContainsFunc(m.previous.Origin(), mayLead) && slices.ContainsFunc(isr, mayLead):
 		return "none of the original replicas is in sync"
 	}
 	return ""

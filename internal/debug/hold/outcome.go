@@ -35,12 +35,12 @@ func (d *Drop) String() string {
 // describeLostRequest returns a message if dropping the step will lose a request that exists only in the
 // controller's memory. It returns "" if no request is lost or the operator chose to withdraw it.
 func (d *Drop) describeLostRequest() string {
-	r := d.request
+	r := d.held
 	if r == nil || !r.InMemory || d.command.Abandon {
 		return ""
 	}
 	hasNextTerm := d.exit == ByKeypress || d.exit == Unattended
-	if hasNextTerm && slices.Contains(d.Input.Spare, r.of.id) {
+	if hasNextTerm && slices.Contains(d.Input.Spare, r.request.id) {
 		return ""
 	}
 	return "The request for " + r.What + " was discarded"
@@ -53,7 +53,7 @@ func (h *Hold) Unfinished(why error) *Outcome {
 	case h.dropped != nil:
 		return h.dropped.outcome(why)
 	case h.due != nil:
-		return h.prepare(*h.due).outcome(why)
+		return h.prepareDrop(*h.due).outcome(why)
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 		return d.outcome(errRoleLost)
 	}
 	if end.Err == nil && d.command.Abandon {
-		h.last = nil
+		h.lastRequest = nil
 	}
 	return d.outcome(end.Err)
 }
@@ -92,7 +92,7 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 // Otherwise it is the reason why they may not have been applied.
 func (d *Drop) outcome(failure error) *Outcome {
 	o := &Outcome{Drop: d, Err: failure, Level: model.Warn}
-	onlyRestorationFailed := d.AbandonsOnlyDeletions() && len(d.marked) == 0
+	onlyRestorationFailed := d.AbandonsOnlyDeletions() && len(d.leftoverMarkers) == 0
 	o.Abandoned = d.IsAbandonment() && (failure == nil || onlyRestorationFailed)
 	withdrawn := d.Input.Withdraw
 	switch {
@@ -108,7 +108,7 @@ func (d *Drop) outcome(failure error) *Outcome {
 		o.Level, o.Text = d.describeAbandonment()
 	case withdrawn.Deletions != nil:
 		o.Text = sentences(d.String(), "All records in "+nameFew(withdrawn.Deletions, "topic")+" were kept",
-			d.request.describeLeftovers(), describeRemoval(withdrawn.Gone))
+			d.held.describeLeftovers(), describeRemoval(withdrawn.Gone))
 	default:
 		o.Text = sentences(d.String(), describeRemoval(withdrawn.Gone))
 	}
@@ -139,12 +139,12 @@ func (d *Drop) describeFailure(o *Outcome) string {
 	if o.Abandoned {
 		parts[0] = fmt.Sprintf("%s is abandoned, but an error followed: %v", d.Input.Abandons, o.Err)
 	}
-	if len(d.marked) > 0 {
-		parts = append(parts, "Any controller will carry out a leftover request, so "+model.FirstOf(d.marked, topicsListed, ", ")+" may be deleted")
+	if len(d.leftoverMarkers) > 0 {
+		parts = append(parts, "Any controller will carry out a leftover request, so "+model.FirstOf(d.leftoverMarkers, topicsListed, ", ")+" may be deleted")
 	}
 	var shrunken []model.TopicPartition
 	for _, l := range d.Input.Withdraw.Leaders {
-		if slices.Contains(d.Input.Withdraw.Deletions, l.Topic) && !slices.Contains(d.marked, l.Topic) {
+		if slices.Contains(d.Input.Withdraw.Deletions, l.Topic) && !slices.Contains(d.leftoverMarkers, l.Topic) {
 			shrunken = append(shrunken, l.TopicPartition)
 		}
 	}

@@ -18,12 +18,12 @@ import (
 // Treating a broker that has come back as still down is harmless, because it may have lost the end
 // of its log.
 
-// A cost is a kind of harm that taking an outdated step would cause. The values are ordered from
+// A harm is a kind of harm that taking an outdated step would cause. The values are ordered from
 // most to least severe.
-type cost uint8
+type harm uint8
 
 const (
-	deletesAnyway cost = iota
+	deletesAnyway harm = iota
 	losesRecords
 	trustsStaleReplica
 	removesPartitions
@@ -36,8 +36,8 @@ const (
 	proceedsAnyway
 )
 
-// costWords holds a format string for each cost. Each one completes the phrase "taking the step would".
-var costWords = [...]string{
+// harmFormats holds a format string for each cost. Each one completes the phrase "taking the step would".
+var harmFormats = [...]string{
 	deletesAnyway:      "delete %s anyway",
 	losesRecords:       "lose records from %s",
 	trustsStaleReplica: "leave %s relying on a replica that may be missing records",
@@ -58,13 +58,13 @@ type review struct {
 	gone     []int32
 	isUp     func(broker int32) bool
 	causes   map[string]bool
-	affected [len(costWords)][]string // partitions or topics
+	affected [len(harmFormats)][]string // partitions or topics
 }
 
 // flag records that a pending decision would do harm of kind c. The subject is the affected
 // partition or topic, and the cause describes what changed. If the cause is empty, flag does
 // nothing. It reports whether it recorded anything.
-func (r *review) flag(c cost, subject, cause string) bool {
+func (r *review) flag(c harm, subject, cause string) bool {
 	if cause == "" {
 		return false
 	}
@@ -73,9 +73,9 @@ func (r *review) flag(c cost, subject, cause string) bool {
 	return true
 }
 
-// concerns reports whether tp has a replica on a broker that has stopped, started or restarted. It returns
+// isAffected reports whether tp has a replica on a broker that has stopped, started or restarted. It returns
 // false for topics queued for deletion. Most partitions are unaffected and need no further checks.
-func (r *review) concerns(tp model.TopicPartition) bool {
+func (r *review) isAffected(tp model.TopicPartition) bool {
 	p := r.view.Partition(tp)
 	changed := func(x model.ReplicaStatus) bool {
 		return r.changes[x.Broker] != unchanged || slices.Contains(r.gone, x.Broker)
@@ -139,7 +139,7 @@ func (r *review) checkWrite(call *model.Call, read *stateRead) {
 		op := &call.Ops[i]
 		ref := model.ParsePath(op.Path)
 		tp := ref.TopicPartition()
-		if op.Data == nil || ref.Kind != model.PartitionStateZnode || !r.concerns(tp) {
+		if op.Data == nil || ref.Kind != model.PartitionStateZnode || !r.isAffected(tp) {
 			continue
 		}
 		next, present, err := model.DecodePartitionState(op.Path, op.Data)
@@ -166,7 +166,7 @@ func (r *review) remembered(tp model.TopicPartition) *model.LeaderAndIsr {
 // checkElection checks an election that has not chosen its leaders yet. It predicts the result from
 // the controller's in-memory state and passes it to checkState.
 func (r *review) checkElection(e *request, ibp model.InterBrokerProtocol) {
-	concerned := slices.DeleteFunc(slices.Clone(e.partitions), func(tp model.TopicPartition) bool { return !r.concerns(tp) })
+	concerned := slices.DeleteFunc(slices.Clone(e.partitions), func(tp model.TopicPartition) bool { return !r.isAffected(tp) })
 	clean := func(string) (bool, error) { return false, nil } // an election by the topic's setting is judged at its write
 	for _, result := range engine.Preview(r.view, ibp, e.strategy, concerned, clean) {
 		if result.Verdict.New != nil {
@@ -222,72 +222,72 @@ func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 
 const takenBack = "the request was withdrawn"
 
-// verdict summarizes the review, or returns nil if nothing was flagged. The summary lists the
+// result summarizes the review, or returns nil if nothing was flagged. The summary lists the
 // changes that were found and names the worst harm that would result.
-func (r *review) verdict() *model.Outdated {
+func (r *review) result() *model.Outdated {
 	worst := slices.IndexFunc(r.affected[:], func(subjects []string) bool { return subjects != nil })
 	if worst < 0 {
 		return nil
 	}
 	thing := "partition"
-	if cost(worst) == deletesAnyway || cost(worst) == deletesInPart {
+	if harm(worst) == deletesAnyway || harm(worst) == deletesInPart {
 		thing = "topic"
 	}
 	return &model.Outdated{
 		Change: strings.Join(slices.Sorted(maps.Keys(r.causes)), ", and "),
-		Cost:   fmt.Sprintf(costWords[worst], nameFew(slices.Compact(r.affected[worst]), thing)),
+		Cost:   fmt.Sprintf(harmFormats[worst], nameFew(slices.Compact(r.affected[worst]), thing)),
 	}
 }
 
-// A scope selects how much of the controller's pending work a review checks.
-type scope uint8
+// A reviewScope selects how much of the controller's pending work a review checks.
+type reviewScope uint8
 
 const (
-	nextStep scope = iota + 1
-	allWork        // also what is known of the steps that come before the controller handles the change
+	nextStep reviewScope = iota + 1
+	allWork              // also what is known of the steps that come before the controller handles the change
 )
 
-// reviewed caches the result of the most recent review.
-type reviewed struct {
+// cachedReview caches the result of the most recent review.
+type cachedReview struct {
 	revision int
-	scope    scope
+	scope    reviewScope
 	outdated *model.Outdated
 }
 
 // Outdated returns the reason why changes in the cluster have made the pending step harmful. It
 // returns nil if the step is still safe or no such change has been detected yet.
-func (h *Hold) Outdated() *model.Outdated { return h.outdated(allWork) }
+func (h *Hold) Outdated() *model.Outdated { return h.reviewPendingWork(allWork) }
 
-func (h *Hold) outdated(sc scope) *model.Outdated {
+func (h *Hold) reviewPendingWork(sc reviewScope) *model.Outdated {
 	step := h.engine.At()
 	call, isCall := step.(*model.Call)
 	writes := isCall && call.Writes()
-	checksBrokers := h.pollState.registered != nil && (writes || sc == allWork)
+	checksBrokers := h.polls.brokerEpochs != nil && (writes || sc == allWork)
 	revoked := h.brokenPreconditions()
 	if step == nil || (!checksBrokers && revoked == nil) {
 		return nil
 	}
-	if h.reviewed.revision == h.revision && h.reviewed.scope == sc {
-		return h.reviewed.outdated
+	if h.lastReview.revision == h.revision && h.lastReview.scope == sc {
+		return h.lastReview.outdated
 	}
 	r := &review{view: h.engine.View(), changes: h.brokerChanges(), gone: h.Gone(), isUp: h.isRegistered, causes: map[string]bool{}}
 	for _, path := range revoked {
-		r.checkPrecondition(path, h.work.choices)
+		r.checkPrecondition(path, h.work.unwrittenChoices)
 	}
 	if checksBrokers && writes {
-		r.checkWrite(call, &h.work.read)
+		r.checkWrite(call, &h.work.lastStateRead)
 	}
 	if checksBrokers && sc == allWork {
 		h.lookAhead(r, writes)
 	}
-	h.reviewed = reviewed{h.revision, sc, r.verdict()}
-	return h.reviewed.outdated
+	h.lastReview = cachedReview{h.revision, sc, r.result()}
+	return h.lastReview.outdated
 }
 
 // brokenPreconditions returns the paths of the znodes that no longer meet the current event's
 // preconditions, according to the last ZooKeeper poll.
 func (h *Hold) brokenPreconditions() (paths []string) {
-	for _, path := range h.pollState.broken {
+	for _, path := range h.polls.brokenPaths {
 		if h.work.preconditions[path] {
 			paths = append(paths, path)
 		}
@@ -298,12 +298,12 @@ func (h *Hold) brokenPreconditions() (paths []string) {
 // lookAhead checks whether the controller's upcoming work is outdated, looking as far ahead as the next
 // BrokerChange event. Work that can't be predicted is checked later, just before it is written to ZooKeeper.
 func (h *Hold) lookAhead(r *review, atWrite bool) {
-	for _, choice := range h.work.choices {
-		if !atWrite && choice.Verdict.New != nil && r.concerns(choice.TopicPartition) {
+	for _, choice := range h.work.unwrittenChoices {
+		if !atWrite && choice.Verdict.New != nil && r.isAffected(choice.TopicPartition) {
 			r.checkState(choice.TopicPartition, choice.Was, choice.Verdict.New)
 		}
 	}
-	for _, topic := range h.work.deleting {
+	for _, topic := range h.work.deletingTopics {
 		if d := h.deletions[topic]; d != nil && !d.logsGone {
 			r.checkDeletion(r.view.Topic(topic))
 		}

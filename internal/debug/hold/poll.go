@@ -4,22 +4,22 @@ import "kstate/model"
 
 // A Poll is a single read of the znodes that a pending step depends on. It sets no watches.
 type Poll struct {
-	demand    int  // see pollState.wanted
-	ofBrokers bool // it reads their registrations
-	paths     []string
+	generation   int  // see pollState.generation
+	readsBrokers bool // it reads their registrations
+	paths        []string
 
-	succeeded  bool
-	registered map[int32]int64 // broker epochs by id
-	brokers    []model.Broker  // those whose registration is valid
-	znodes     []model.Znode   // in the order of paths
+	succeeded    bool
+	brokerEpochs map[int32]int64 // broker epochs by id
+	brokers      []model.Broker  // those whose registration is valid
+	znodes       []model.Znode   // in the order of paths
 }
 
 // Read runs the poll, using the given function to make the ZooKeeper calls. It may be called from
 // any goroutine.
 func (l *Poll) Read(perform func(model.Step) model.Result) {
-	if l.ofBrokers {
-		l.registered, l.brokers = registrations(perform)
-		if l.registered == nil {
+	if l.readsBrokers {
+		l.brokerEpochs, l.brokers = readRegistrations(perform)
+		if l.brokerEpochs == nil {
 			return
 		}
 	}
@@ -28,9 +28,9 @@ func (l *Poll) Read(perform func(model.Step) model.Result) {
 
 const pollPurpose = "look"
 
-// registrations reads the broker registrations from ZooKeeper. It returns the epoch of every registered
+// readRegistrations reads the broker registrations from ZooKeeper. It returns the epoch of every registered
 // broker and the brokers whose registrations could be decoded. Both results are nil if a read fails.
-func registrations(perform func(model.Step) model.Result) (epochs map[int32]int64, brokers []model.Broker) {
+func readRegistrations(perform func(model.Step) model.Result) (epochs map[int32]int64, brokers []model.Broker) {
 	listed := perform(&model.Call{Purpose: pollPurpose, Ops: []model.Op{{Kind: model.OpChildren, Path: model.BrokerIDsPath}}})
 	if listed.Failure() != "" {
 		return nil, nil

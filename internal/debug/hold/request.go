@@ -34,7 +34,7 @@ const (
 type request struct {
 	kind     requestKind
 	origin   origin
-	event    uint64 // that brings it
+	eventSeq uint64 // that brings it
 	id       uint64 // of the admin request; 0 if there is none
 	byZnode  bool
 	accepted bool // a client has been told yes
@@ -75,8 +75,8 @@ func requestID(event model.Event) uint64 {
 // requestOf returns the election, deletion or reassignment that q requests, or nil if there is
 // none. It ignores requests to cancel a reassignment, because the operator can't withdraw those.
 func (h *Hold) requestOf(q model.QueuedEvent) *request {
-	if h.last.is(reassignmentRequest) && h.last.event == q.Seq { // the controller's memory no longer has what it replaces
-		return h.last
+	if h.lastRequest.is(reassignmentRequest) && h.lastRequest.eventSeq == q.Seq { // the controller's memory no longer has what it replaces
+		return h.lastRequest
 	}
 	var r *request
 	switch event := q.Event.(type) {
@@ -98,7 +98,7 @@ func (h *Hold) requestOf(q model.QueuedEvent) *request {
 		r = h.reassignmentIn(h.znode(model.ReassignPartitionsPath).Data)
 	}
 	if r != nil {
-		r.event = q.Seq
+		r.eventSeq = q.Seq
 	}
 	return r
 }

@@ -52,14 +52,14 @@ func (h *Hold) Stepped() *model.HeldRequest {
 	if !h.HasStepped() {
 		return nil
 	}
-	return h.describe().stepped.shown()
+	return h.summary().stepped.shown()
 }
 
 func (h *Hold) describeStepped() *description {
 	if !h.HasStepped() {
 		return nil
 	}
-	return h.describeKept(slices.Sorted(maps.Keys(h.stepped)))
+	return h.describeIntact(slices.Sorted(maps.Keys(h.stepped)))
 }
 
 // CarryOutStepped stops requiring keypresses for the topic deletions that the operator requested
@@ -75,11 +75,11 @@ func (h *Hold) CarryOutStepped() *model.HeldRequest {
 	return deletions
 }
 
-// erased identifies the kind of data that brokers erase in one phase of a topic deletion.
-type erased uint8
+// erasedData identifies the kind of data that brokers erase in one phase of a topic deletion.
+type erasedData uint8
 
 const (
-	committedOffsets erased = iota + 1
+	committedOffsets erasedData = iota + 1
 	replicaLogs
 )
 
@@ -87,7 +87,7 @@ const (
 // the phase's first state transition and ends once every topic in the phase has been included in a
 // request to a broker.
 type erasure struct {
-	of        erased
+	data      erasedData
 	topics    map[string]bool
 	permitted bool // the operator has pressed a key at one of its steps
 }
@@ -103,7 +103,7 @@ func (h *Hold) trackErasure(next model.Step) {
 // erasureOf returns the kind of data that the state transition s erases as part of a topic
 // deletion, along with the topic. It returns zero values for any other step.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion.
-func erasureOf(s model.Step) (what erased, topic string) {
+func erasureOf(s model.Step) (what erasedData, topic string) {
 	switch s := s.(type) {
 	case *model.MovePartition:
 		if s.To == model.NonExistentPartition {
@@ -124,15 +124,15 @@ func ErasedTopic(s model.Step) string {
 	return topic
 }
 
-func (e *erasure) add(what erased, topic string) {
-	if e.of != what || len(e.topics) == 0 {
-		*e = erasure{of: what, topics: map[string]bool{}}
+func (e *erasure) add(what erasedData, topic string) {
+	if e.data != what || len(e.topics) == 0 {
+		*e = erasure{data: what, topics: map[string]bool{}}
 	}
 	e.topics[topic] = true
 }
 
-func (e *erasure) sent(what erased, topic string) {
-	if e.of == what {
+func (e *erasure) sent(what erasedData, topic string) {
+	if e.data == what {
 		delete(e.topics, topic)
 	}
 }
@@ -144,7 +144,7 @@ func (h *Hold) Erases() bool {
 }
 
 // ErasesLogs is like Erases, but reports true only for the phase that deletes the logs.
-func (h *Hold) ErasesLogs() bool { return h.Erases() && h.work.erasure.of == replicaLogs }
+func (h *Hold) ErasesLogs() bool { return h.Erases() && h.work.erasure.data == replicaLogs }
 
 // PermitErasure records that the operator has confirmed the displayed step with a keypress. The
 // permission covers only the deletion phase to which that step belongs.

@@ -16,14 +16,14 @@ func (h *Hold) IsForOperator() bool { return h.operatorAsked || h.HasStepped() }
 
 // DelayedRequest returns a phrase describing what a client other than the operator is waiting for,
 // such as "to delete orders". It returns "" if no client is waiting for the controller.
-func (h *Hold) DelayedRequest() string { return h.describe().delayed }
+func (h *Hold) DelayedRequest() string { return h.summary().delayedRequest }
 
 func (h *Hold) findDelayedRequest() string {
-	if r := h.deletionRequestOf(h.unfinished(h.work.deleting)); r.isClients() {
+	if r := h.deletionRequestOf(h.unfinished(h.work.deletingTopics)); r.isFromClient() {
 		return r.purpose()
 	}
 	for _, q := range h.Events() {
-		if r := h.requestOf(q); r.isClients() {
+		if r := h.requestOf(q); r.isFromClient() {
 			return r.purpose()
 		}
 	}
@@ -37,7 +37,7 @@ func (h *Hold) findDelayedRequest() string {
 	return ""
 }
 
-func (r *request) isClients() bool { return r != nil && r.origin == fromClient }
+func (r *request) isFromClient() bool { return r != nil && r.origin == fromClient }
 
 func (r *request) purpose() string {
 	switch r.kind {

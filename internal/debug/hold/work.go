@@ -13,16 +13,16 @@ import (
 
 // work records what the controller has done so far in its current event.
 type work struct {
-	begun    *model.View                                  // the controller's memory when the event began; nil between events
-	read     stateRead                                    // its last read of partitions' states
-	linked   bool                                         // it has opened a channel to a broker
-	wrote    bool                                         // it has written to ZooKeeper
-	choices  []*model.Elect                               // of an election that has not been written yet
-	elected  bool                                         // an election has been written
-	emptied  map[model.TopicPartition]bool                // partitions of which a broker has been told to delete a replica
-	deleting []string                                     // the topics whose deletion it works on
-	replaced map[model.TopicPartition]*model.LeaderAndIsr // by its first write for a partition of such a topic
-	erasure  erasure
+	viewAtStart      *model.View                                  // the controller's memory when the event began; nil between events
+	lastStateRead    stateRead                                    // its last read of partitions' states
+	openedChannel    bool                                         // it has opened a channel to a broker
+	hasWritten       bool                                         // it has written to ZooKeeper
+	unwrittenChoices []*model.Elect                               // of an election that has not been written yet
+	electionWritten  bool                                         // an election has been written
+	replicaDeleted   map[model.TopicPartition]bool                // partitions of which a broker has been told to delete a replica
+	deletingTopics   []string                                     // the topics whose deletion it works on
+	replacedStates   map[model.TopicPartition]*model.LeaderAndIsr // by its first write for a partition of such a topic
+	erasure          erasure
 
 	// preconditions are the paths of the znodes that it has acted on, and can still do without: requests, the settings
 	// that allow an unclean election, and a topic that it is about to overwrite.
@@ -62,7 +62,7 @@ func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
 // isFailingOver reports whether a failover is in progress, meaning that the controller epoch has
 // changed during the current event.
 func (h *Hold) isFailingOver() bool {
-	return h.work.begun != nil && h.work.begun.Epoch != h.engine.Epoch()
+	return h.work.viewAtStart != nil && h.work.viewAtStart.Epoch != h.engine.Epoch()
 }
 
 // trackWork updates h.work for a step that has just been performed. It must be called before the
@@ -71,12 +71,12 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 	w := &h.work
 	switch step := step.(type) {
 	case *model.Begin:
-		w.begun = h.engine.View()
+		w.viewAtStart = h.engine.View()
 		if _, moves := step.Event.Event.(*model.ApiPartitionReassignment); moves {
-			h.last = cmp.Or(h.requestOf(step.Event), h.last)
+			h.lastRequest = cmp.Or(h.requestOf(step.Event), h.lastRequest)
 		}
 	case *model.Elect:
-		w.choices = append(w.choices, step)
+		w.unwrittenChoices = append(w.unwrittenChoices, step)
 		if step.Verdict.Unclean && step.Verdict.Strategy == model.OfflineStrategy {
 			h.addWritePrecondition(model.TopicConfigPath(step.Topic))
 		}
@@ -87,14 +87,14 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 			h.trackRead(step, result)
 		}
 	case *model.Link:
-		w.linked = w.linked || step.Up
-		w.read = stateRead{} // a failover has read all states, and writes none of them from that
+		w.openedChannel = w.openedChannel || step.Up
+		w.lastStateRead = stateRead{} // a failover has read all states, and writes none of them from that
 	case *model.CloseBatch:
-		w.choices = nil // none had a candidate
+		w.unwrittenChoices = nil // none had a candidate
 	case *model.Mark:
 		h.trackDeletion(step)
 	case *model.Send:
-		h.trackRequest(step.Request)
+		h.trackBrokerRequest(step.Request)
 	}
 }
 
@@ -124,8 +124,8 @@ func (h *Hold) addPrecondition(path string) {
 		h.work.preconditions = map[string]bool{}
 	}
 	h.work.preconditions[path] = true
-	h.pollState.broken = slices.DeleteFunc(h.pollState.broken, func(old string) bool { return old == path })
-	h.pollState.expire()
+	h.polls.brokenPaths = slices.DeleteFunc(h.polls.brokenPaths, func(old string) bool { return old == path })
+	h.polls.expire()
 }
 
 func (h *Hold) addWritePrecondition(path string) {
@@ -140,9 +140,9 @@ func (h *Hold) trackRead(call *model.Call, result model.Result) {
 	}
 	switch model.ParsePath(first.Path).Kind {
 	case model.PartitionStateZnode:
-		h.work.read = stateRead{ops: call.Ops, results: result.Ops}
+		h.work.lastStateRead = stateRead{ops: call.Ops, results: result.Ops}
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-		if result.Ops[0].Code == model.CodeOK && !h.work.wrote && isRequestByZnode(h.engine.Current().Event) {
+		if result.Ops[0].Code == model.CodeOK && !h.work.hasWritten && isRequestByZnode(h.engine.Current().Event) {
 			h.addWritePrecondition(first.Path)
 			h.trackRequestZnode(first.Path, result.Ops[0].Data)
 		}
@@ -156,8 +156,8 @@ func (h *Hold) trackRequestZnode(path string, data []byte) {
 		return
 	}
 	if r := h.reassignmentIn(data); r != nil {
-		r.event = h.engine.EventSeq()
-		h.last = r
+		r.eventSeq = h.engine.EventSeq()
+		h.lastRequest = r
 	}
 }
 
@@ -171,21 +171,21 @@ func isRequestByZnode(event model.Event) bool {
 
 func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 	w := &h.work
-	w.wrote = true
-	if w.choices != nil {
-		w.choices = nil
-		w.elected = true
+	w.hasWritten = true
+	if w.unwrittenChoices != nil {
+		w.unwrittenChoices = nil
+		w.electionWritten = true
 	}
 	// What is written stands. Only a deletion can still be taken back, until the controller removes its marker itself.
 	for _, path := range w.untilWrite {
 		delete(w.preconditions, path)
 	}
 	delete(w.preconditions, call.Ops[0].Path)
-	if w.deleting != nil {
+	if w.deletingTopics != nil {
 		h.trackReplacedStates(call, result)
 	}
 	w.untilWrite = nil
-	w.read = stateRead{}
+	w.lastStateRead = stateRead{}
 	for i := range result.Ops {
 		if call.Ops[i].Kind == model.OpDelete && isRemoved(&result.Ops[i]) {
 			h.trackRemoval(call.Ops[i].Path)
@@ -202,13 +202,13 @@ func isRemoved(r *model.OpResult) bool {
 func (h *Hold) trackRemoval(path string) {
 	h.Disown(path)
 	if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && h.IsDropping() {
-		h.dropped.marked = slices.DeleteFunc(h.dropped.marked, func(topic string) bool { return topic == ref.Topic })
+		h.dropped.leftoverMarkers = slices.DeleteFunc(h.dropped.leftoverMarkers, func(topic string) bool { return topic == ref.Topic })
 	}
 }
 
-// trackRequest records which topics and replicas a broker is told to forget, stop or delete in the
+// trackBrokerRequest records which topics and replicas a broker is told to forget, stop or delete in the
 // given request.
-func (h *Hold) trackRequest(request model.ControlRequest) {
+func (h *Hold) trackBrokerRequest(request model.ControlRequest) {
 	switch r := request.(type) {
 	case *model.UpdateMetadataRequest:
 		h.trackForgottenTopics(r)
@@ -217,17 +217,17 @@ func (h *Hold) trackRequest(request model.ControlRequest) {
 			if x.LeaderEpoch == model.EpochDuringDelete && h.deletions[x.Topic] != nil {
 				h.trackStoppedReplica(x)
 			} else if x.Delete {
-				h.work.markEmptied(x.TopicPartition)
+				h.work.markReplicaDeleted(x.TopicPartition)
 			}
 		}
 	}
 }
 
-func (w *work) markEmptied(tp model.TopicPartition) {
-	if w.emptied == nil {
-		w.emptied = map[model.TopicPartition]bool{}
+func (w *work) markReplicaDeleted(tp model.TopicPartition) {
+	if w.replicaDeleted == nil {
+		w.replicaDeleted = map[model.TopicPartition]bool{}
 	}
-	w.emptied[tp] = true
+	w.replicaDeleted[tp] = true
 }
 
 // Replied updates h if the given reply tells a client that its reassignment or deletion was accepted. The
@@ -237,8 +237,8 @@ func (h *Hold) Replied(reply *model.Reply) {
 	switch r := reply.Response.(type) {
 	case *model.AlterPartitionReassignmentsResponse:
 		isAccepted := func(p model.PartitionError) bool { return p.Error == model.ErrNone }
-		if h.last != nil && h.last.id == reply.RequestID && slices.ContainsFunc(r.Partitions, isAccepted) {
-			h.last.accepted = true
+		if h.lastRequest != nil && h.lastRequest.id == reply.RequestID && slices.ContainsFunc(r.Partitions, isAccepted) {
+			h.lastRequest.accepted = true
 		}
 	case *model.DeleteTopicsResponse:
 		for _, t := range r.Topics {
