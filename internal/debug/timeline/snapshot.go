@@ -16,16 +16,19 @@ import (
 // Znodes returns a fork of the znode tree for f, which must be a frame from the history. It returns
 // nil if the znodes are unknown.
 func Znodes(f *model.Frame) *znodes.Tree {
-	h, n := f.History, f.Past.Record
-	m, _ := h.Moment(n)
-	t, ok := znodes.Of(m)
+	record := f.Past.Record
+	moment, _ := f.History.Moment(record)
+	tree, ok := znodes.Of(moment)
 	if !ok {
 		return nil
 	}
+
+	// A local mirror of ZooKeeper may not have had the controller's latest writes yet.
 	if analysis.IsMirrored(f) {
-		analysis.CatchUp(&t, h, n, f.Now, 0)
+		const unknownSession = 0
+		analysis.CatchUp(&tree, f.History, record, f.Now, unknownSession)
 	}
-	return &t
+	return &tree
 }
 
 // snapshot returns the cluster state for frame f. It is safe for concurrent use.
@@ -34,31 +37,43 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	if f.Past == nil {
 		return present
 	}
-	s := analysis.Snapshot{Snapshot: state.Snapshot{Config: cmp.Or(present.Config, state.DefaultConfig())}, Err: analysis.ErrNoZnodes, Decode: present.Decode}
-	if t := Znodes(f); t != nil {
-		s.Znodes, s.Err = *t, nil
+
+	past := analysis.Snapshot{Decode: present.Decode}
+	past.Config = cmp.Or(present.Config, state.DefaultConfig())
+	if tree := Znodes(f); tree != nil {
+		past.Znodes = *tree
+	} else {
+		past.Err = analysis.ErrNoZnodes
 	}
-	if f.Mode.Replays() && f.Past.Record >= f.History.End()-1 { // a bundle has the answers of its last moment
-		s.Brokers = present.Brokers
+
+	// The history has no broker responses, but a replayed bundle has those of its last moment.
+	if f.Mode.Replays() && f.Past.Record >= f.History.End()-1 {
+		past.Brokers = present.Brokers
 	}
+
+	// If kstate only observed the controller, it has no settings of its own to restore.
 	if f.Mode.Beside() {
-		return s
+		return past
 	}
+
+	controller := present.Controller
 	if f.Mode.Replays() {
-		present.Controller = engine.DefaultConfig(f.Controller.ID)
+		controller = engine.DefaultConfig(f.Controller.ID)
 	}
-	s.Controller = controllerAt(f, present.Controller)
-	s.Config = s.Config.With(config.OfShown(f.Settings))
-	return s
+	past.Controller = controllerConfigAt(f, controller)
+	past.Config = past.Config.With(config.OfShown(f.Settings))
+	return past
 }
 
-// controllerAt returns the controller's config as it was at frame f. It starts from a copy of the
-// present config and reverts the settings that have changed since f.
-func controllerAt(f *model.Frame, present engine.Config) engine.Config {
-	now := config.Shown(present)
-	changed := slices.DeleteFunc(slices.Clone(f.Settings), func(v model.SettingValue) bool { return slices.Contains(now, v) })
-	then := present
-	then.BrokerConfig = maps.Clone(present.BrokerConfig)
-	config.Restore(&then, changed)
-	return then
+// controllerConfigAt returns the controller's config as it was at frame f. It starts from a copy of
+// the present config and reverts the settings that have changed since f.
+func controllerConfigAt(f *model.Frame, present engine.Config) engine.Config {
+	presentValues := config.Shown(present)
+	isUnchanged := func(v model.SettingValue) bool { return slices.Contains(presentValues, v) }
+	oldValues := slices.DeleteFunc(slices.Clone(f.Settings), isUnchanged)
+
+	past := present
+	past.BrokerConfig = maps.Clone(present.BrokerConfig)
+	config.Restore(&past, oldValues)
+	return past
 }
