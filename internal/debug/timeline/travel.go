@@ -1,211 +1,168 @@
 package timeline
 
 import (
-	"cmp"
-	"iter"
 	"slices"
 	"time"
 
-	"kstate/internal/diagnose/rules"
-	"kstate/internal/query"
 	"kstate/model"
 )
 
-// searchTimeout is how long a search may keep the screen waiting. The next key goes on from there.
+// This file steps through the history and plays it back. Both search record by record, starting next
+// to the dashboard's position, and move the dashboard to the first record that is a stop.
+
+// searchTimeout is how long a search may keep the screen waiting. A search that takes longer stops
+// at whichever record it has reached, and the next keypress continues from there.
 const searchTimeout = 2 * time.Second
 
-// stepped is the reason of a stop that needs no words: the operator has just pressed the key.
-const stepped = "stepped"
-
-// seek moves through the history to the nearest record for which the callback returns a reason to
-// stop. It reports whether it moved. A backward search goes no further than the record number given
-// as the second argument. If the search takes longer than searchTimeout, seek stops at whichever
-// record it has reached.
-func (t *timeline) seek(back bool, earliest int, stops func(n int) string) bool {
-	by, first, began := 1, t.history.First, time.Now()
-	if back {
-		by, first = -1, max(first, earliest)
-	}
-	for n := t.at() + by; n >= first && n < t.history.End(); n += by {
-		why := stops(n)
-		if why == "" && time.Since(began) > searchTimeout {
-			why = "no stop found yet; press the key again to keep searching"
-			t.say(model.Info, why)
-		}
-		if why == stepped {
-			t.goTo(n, "")
-			return true
-		}
-		if why != "" {
-			t.goTo(n, why)
-			return true
-		}
-	}
-	return false
+// A stop says whether and why a search ends at a record.
+type stop struct {
+	kind   stopKind
+	reason string // shown in the frame; empty after a plain step, which needs no explanation
 }
 
-func (t *timeline) travel(c model.Travel) {
-	armed := slices.ContainsFunc(t.Breakpoints.List(), model.Breakpoint.Stops)
-	broke := ""
-	found := t.seek(c.Back, c.Earliest, func(n int) string {
-		switch {
-		case c.Grain != model.StopGrain:
-			if t.stopsAt(c, n) {
-				return stepped
-			}
-		case armed:
-			broke = t.breakpointAt(n)
-		case t.causeEndsAt(n) >= 0:
-			return "end of the event"
+type stopKind uint8
+
+const (
+	noStop         stopKind = iota
+	regularStop             // the record is what the search was looking for
+	breakpointStop          // a breakpoint matches the record
+	timeoutStop             // the search has taken too long
+)
+
+// A direction is the amount by which a search changes the record number.
+type direction int
+
+const (
+	forward  direction = 1
+	backward direction = -1
+)
+
+// search returns the nearest record for which stopAt returns a stop, along with that stop. The stop's
+// kind is noStop if the search leaves the history or passes the record numbered earliest.
+func (t *timeline) search(dir direction, earliest int, stopAt func(n int) stop) (int, stop) {
+	began := time.Now()
+	first := max(t.history.First, earliest)
+
+	for n := t.position() + int(dir); first <= n && n < t.history.End(); n += int(dir) {
+		if s := stopAt(n); s.kind != noStop {
+			return n, s
 		}
-		if c.Grain == model.StopGrain && t.history.Record(n).Stop {
-			return cmp.Or(broke, "the controller paused here")
+		if time.Since(began) > searchTimeout {
+			return n, stop{timeoutStop, "no stop found yet; press the key again to keep searching"}
 		}
-		return broke
-	})
-	switch {
-	case broke != "":
-		t.say(model.Info, "stopped at "+broke)
-	case found:
-	case !c.Back:
-		t.arrive()
-	case c.Earliest > t.history.First:
-		t.say(model.Info, "the deletion of "+c.Topic+" begins here; press esc to go further back")
-	case t.history.First > 0:
-		t.say(model.Info, "there is no earlier "+c.Grain.String()+" in memory; raise --history-size to keep more")
-	default:
-		t.say(model.Info, "there is no earlier "+c.Grain.String())
+	}
+	return 0, stop{kind: noStop}
+}
+
+// goToStop moves the dashboard to record n, where a search has ended with s.
+func (t *timeline) goToStop(n int, s stop) {
+	if s.kind == timeoutStop {
+		t.notify(model.Info, s.reason)
+	}
+	t.goTo(n, s.reason)
+	if s.kind == breakpointStop {
+		t.notify(model.Info, "stopped at "+s.reason)
 	}
 }
 
-// arrive handles a forward search that found no match. It moves the timeline to the present, or to
+// goToEnd handles a forward search that found no stop. It moves the dashboard to the present, or to
 // the end of a replay.
-func (t *timeline) arrive() {
-	if t.goTo(model.Now, ""); t.past == nil {
-		t.say(model.Info, "already at the present")
+func (t *timeline) goToEnd() {
+	t.goTo(model.Now, "")
+	if t.showsPresent() {
+		t.notify(model.Info, "already at the present")
 	} else {
-		t.say(model.Info, "end of the replay; press [ to go back")
+		t.notify(model.Info, "end of the replay; press [ to go back")
 	}
 }
 
-// play advances playback to the next transition or breakpoint. At full speed it stops only at breakpoints.
-func (t *timeline) play() {
-	t.playing = nil
-	broke := ""
-	found := t.seek(false, 0, func(n int) string {
-		if broke = t.breakpointAt(n); broke == "" && t.pace > 0 && t.history.Record(n).IsTransition() {
-			t.playing = time.After(time.Second / time.Duration(t.pace))
-			return "paused on request"
+// travel moves the dashboard one step backward or forward. c.Grain is the size of the step.
+func (t *timeline) travel(c model.Travel) {
+	useBreakpoints := slices.ContainsFunc(t.Breakpoints.List(), model.Breakpoint.Stops)
+	stopAt := func(n int) stop {
+		if c.Grain == model.StopGrain {
+			return t.jumpStopAt(n, useBreakpoints)
 		}
-		return broke
-	})
-	if !found {
-		t.arrive()
-	} else if broke != "" {
-		t.say(model.Info, "stopped at "+broke)
+		if t.isStepBoundary(c, n) {
+			return stop{kind: regularStop}
+		}
+		return stop{kind: noStop}
+	}
+
+	dir := forward
+	earliest := t.history.First
+	if c.Back {
+		dir = backward
+		earliest = c.Earliest
+	}
+	n, s := t.search(dir, earliest, stopAt)
+
+	switch {
+	case s.kind != noStop:
+		t.goToStop(n, s)
+	case c.Back:
+		t.notify(model.Info, t.whyNothingEarlier(c))
+	default:
+		t.goToEnd()
 	}
 }
 
-// stopsAt reports whether the command c, which steps through the history, should stop at record n. It is like
-// Grain.StopsAt, but also stops at observed changes if kstate is only observing the controller.
-func (t *timeline) stopsAt(c model.Travel, n int) bool {
-	h, g := t.history, c.Grain
-	r := h.Record(n)
-	if g == model.EffectGrain {
-		return beginsPhaseOf(h, n, c.Topic)
-	}
-	followed := func(r *model.Record) bool { return c.Topic == "" || (query.Record{Record: r}).Parts().Topic == c.Topic }
-	if (g == model.PhaseGrain || g == model.TransitionGrain) && !followed(r) {
-		return false
-	}
-	if mark, ok := r.Step.(*model.Mark); ok && g == model.PhaseGrain && c.Topic != "" {
-		return mark.Set == model.ToBeDeleted && mark.On // a deletion begins before its first transition
-	}
-	if t.present.Mode.Beside() {
-		if i := h.Episodes.Search(n); g == model.IOGrain || g <= model.BatchGrain && i < h.Episodes.Len() && h.Episodes.At(i).First == n {
-			return true
+// jumpStopAt returns the stop at record n for the largest step size, model.StopGrain. That jumps to
+// the next breakpoint or, without breakpoints, to the end of an event. It also stops wherever the
+// controller paused.
+func (t *timeline) jumpStopAt(n int, useBreakpoints bool) stop {
+	if useBreakpoints {
+		if breakpoint := t.breakpointAt(n); breakpoint != "" {
+			return stop{breakpointStop, breakpoint}
 		}
+	} else if _, ok := episodeEndingAt(t.history.Episodes, n); ok {
+		return stop{regularStop, "end of the event"}
 	}
-	for i := n - 1; g == model.PhaseGrain && r.IsTransition() && i >= h.First; i-- {
-		if h.Record(i).IsTransition() && followed(h.Record(i)) {
-			return g.StopsAt(r, h.Record(i).Phase())
-		}
+
+	if t.history.Record(n).Stop {
+		return stop{regularStop, "the controller paused here"}
 	}
-	return g.StopsAt(r, model.Phase{})
+	return stop{kind: noStop}
 }
 
-// beginsPhaseOf reports whether record n begins a phase that involves the given topic. If the topic
-// is empty, any phase qualifies.
-func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
-	first := h.Record(n)
-	if topic == "" {
-		return first.BeginsPhase && !first.Passed
+// whyNothingEarlier explains why the backward step c found no stop.
+func (t *timeline) whyNothingEarlier(c model.Travel) string {
+	switch {
+	case c.Earliest > t.history.First:
+		return "the deletion of " + c.Topic + " begins here; press esc to go further back"
+	case t.history.First > 0:
+		return "there is no earlier " + c.Grain.String() + " in memory; raise --history-size to keep more"
 	}
-	if mark, ok := first.Step.(*model.Mark); ok { // a deletion begins before its first effect
-		return mark.Set == model.ToBeDeleted && mark.On && mark.Topic == topic
-	}
-	if !first.BeginsPhase {
-		return false
-	}
-	if call, ok := first.Step.(*model.Call); ok && call.DeletedTopic() == topic {
-		return true
-	}
-	for i := n; i < h.End() && (i == n || !h.Record(i).BeginsPhase); i++ {
-		if r := h.Record(i); r.IsTransition() && (query.Record{Record: r}).Parts().Topic == topic {
-			return true
-		}
-	}
-	return false
+	return "there is no earlier " + c.Grain.String()
 }
 
-// causeEndsAt returns the index of the model.Episode that completes at record n (see Episode.Done),
-// or -1 if there is none.
-func (t *timeline) causeEndsAt(n int) int {
-	all := t.history.Episodes
-	i := all.Search(n) - 1
-	for k := i; k >= 0 && i-k < 8; k-- { // remarks that were made during an event follow it
-		if all.At(k).Done() == n {
-			return k
-		}
+// advancePlayback moves the dashboard to the next state transition and schedules the move after
+// that. A breakpoint ends the playback.
+func (t *timeline) advancePlayback() {
+	t.playTimer.stop()
+
+	n, s := t.search(forward, t.history.First, t.playbackStopAt)
+	if s.kind == noStop {
+		t.goToEnd()
+		return
 	}
-	return -1
+
+	if s.kind == regularStop {
+		t.playTimer.start(time.Second / time.Duration(t.pace))
+	}
+	t.goToStop(n, s)
 }
 
-// breakpointAt returns a description of a breakpoint that matches record n, or "" if none does. If a
-// model.Episode ends at n, the findings that it introduced are also checked against the breakpoints.
-func (t *timeline) breakpointAt(n int) string {
-	h := t.history
-	stop := t.Breakpoints.Match(query.RecordAt(&h, n))
-	if stop != "" || !t.Breakpoints.OnFindings() {
-		return stop
+// playbackStopAt returns the stop at record n for playback. At full speed, only breakpoints are stops.
+func (t *timeline) playbackStopAt(n int) stop {
+	if breakpoint := t.breakpointAt(n); breakpoint != "" {
+		return stop{breakpointStop, breakpoint}
 	}
-	i, before := t.causeEndsAt(n), h.First
-	if i < 0 {
-		return ""
-	} else if i > 0 {
-		before = max(before, min(n, h.Episodes.At(i-1).Done()))
-	}
-	findingsAt := func(n int) *model.Attention {
-		f := FrameAt(&t.present, h, n)
-		if f == nil {
-			return nil
-		}
-		return t.searching.At(f, t.snapshot(f))
-	}
-	for r := range appeared(findingsAt(before), findingsAt(n)) {
-		stop = cmp.Or(stop, t.Breakpoints.Match(r))
-	}
-	return stop
-}
 
-// appeared yields the findings that are in the second set but not in the first. Each is wrapped in
-// a record so that breakpoints can match it.
-func appeared(before, after *model.Attention) iter.Seq[query.Record] {
-	return func(yield func(query.Record) bool) {
-		for c := range rules.NewConcerns(before, after) {
-			if !yield(query.Record{Record: &model.Record{}, Finding: c}) {
-				return
-			}
-		}
+	isSlowed := t.pace > 0
+	if isSlowed && t.history.Record(n).IsTransition() {
+		// This is the reason to show if the operator pauses the playback here.
+		return stop{regularStop, "paused on request"}
 	}
+	return stop{kind: noStop}
 }

@@ -1,0 +1,129 @@
+package timeline
+
+import (
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// This file finds the records at which a step through the history ends. That depends on the step's
+// size, which is called its grain. Two grains step by phases:
+//
+//   - For model.PhaseGrain, a phase is a run of transitions to the same state within one event.
+//   - For model.EffectGrain, the history marks the first record of each phase.
+//
+// The operator may be following one topic's deletion. Steps by phase or by transition then skip the
+// other topics, and the record that queues the deletion counts as the start of a phase.
+
+// isStepBoundary reports whether the step c should stop at record n. It is like Grain.StopsAt, but
+// also stops at observed changes if kstate is only observing the controller.
+func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
+	h := t.history
+	record := h.Record(n)
+
+	switch c.Grain {
+	case model.EffectGrain:
+		return beginsEffectPhase(h, n, c.Topic)
+	case model.PhaseGrain:
+		return beginsTransitionPhase(h, n, c.Topic)
+	case model.TransitionGrain:
+		if !involvesTopic(record, c.Topic) {
+			return false
+		}
+	}
+
+	if t.present.Mode.Beside() {
+		isCoarse := c.Grain <= model.BatchGrain
+		if c.Grain == model.IOGrain || (isCoarse && beginsEpisode(h.Episodes, n)) {
+			return true
+		}
+	}
+	return c.Grain.StopsAt(record, model.Phase{})
+}
+
+// beginsTransitionPhase reports whether record n begins a phase of model.PhaseGrain that involves the
+// given topic. If the topic is empty, any phase qualifies.
+func beginsTransitionPhase(h model.HistoryView, n int, topic string) bool {
+	record := h.Record(n)
+	if !involvesTopic(record, topic) {
+		return false
+	}
+	if mark, ok := record.Step.(*model.Mark); ok && topic != "" {
+		return queuesDeletion(mark)
+	}
+
+	var previous model.Phase
+	if record.IsTransition() {
+		previous = phaseBefore(h, n, topic)
+	}
+	return model.PhaseGrain.StopsAt(record, previous)
+}
+
+// phaseBefore returns the phase of the last transition before record n that involves the given
+// topic, or the zero Phase if there is none.
+func phaseBefore(h model.HistoryView, n int, topic string) model.Phase {
+	for i := n - 1; i >= h.First; i-- {
+		if r := h.Record(i); r.IsTransition() && involvesTopic(r, topic) {
+			return r.Phase()
+		}
+	}
+	return model.Phase{}
+}
+
+// beginsEffectPhase reports whether record n begins a phase of model.EffectGrain that involves the
+// given topic. If the topic is empty, it accepts any phase that the debugger didn't skip.
+func beginsEffectPhase(h model.HistoryView, n int, topic string) bool {
+	first := h.Record(n)
+	if topic == "" {
+		return first.BeginsPhase && !first.Passed
+	}
+	if mark, ok := first.Step.(*model.Mark); ok {
+		return queuesDeletion(mark) && mark.Topic == topic
+	}
+	if !first.BeginsPhase {
+		return false
+	}
+
+	// The phase involves the topic if it deletes the topic's znodes or has one of its transitions.
+	if call, ok := first.Step.(*model.Call); ok && call.DeletedTopic() == topic {
+		return true
+	}
+	for i := n; i < h.End(); i++ {
+		r := h.Record(i)
+		if i > n && r.BeginsPhase {
+			break
+		}
+		if r.IsTransition() && involvesTopic(r, topic) {
+			return true
+		}
+	}
+	return false
+}
+
+// involvesTopic reports whether r is about the given topic. The empty topic matches every record.
+func involvesTopic(r *model.Record, topic string) bool {
+	return topic == "" || query.Record{Record: r}.Parts().Topic == topic
+}
+
+func queuesDeletion(mark *model.Mark) bool { return mark.Set == model.ToBeDeleted && mark.On }
+
+// beginsEpisode reports whether n is the first record of an episode, which consists of the records of
+// one event or other cause.
+func beginsEpisode(episodes model.Episodes, n int) bool {
+	i := episodes.Search(n)
+	return i < episodes.Len() && episodes.At(i).First == n
+}
+
+// episodeLookBack is how many episodes episodeEndingAt examines. The last one to begin isn't enough,
+// because notes that were made during an event are listed as episodes after that event.
+const episodeLookBack = 8
+
+// episodeEndingAt returns the index of the episode that completes at record n (see Episode.Done).
+func episodeEndingAt(episodes model.Episodes, n int) (index int, ok bool) {
+	lastBegun := episodes.Search(n) - 1
+	for i := lastBegun; i >= 0 && lastBegun-i < episodeLookBack; i-- {
+		if episodes.At(i).Done() == n {
+			return i, true
+		}
+	}
+	return 0, false
+}

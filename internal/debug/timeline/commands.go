@@ -1,0 +1,108 @@
+package timeline
+
+import (
+	"kstate/internal/debug/analysis"
+	"kstate/model"
+)
+
+// handleCommand carries out the operator's command c, or returns true if the caller should forward c
+// to the live session. The timeline handles navigation, breakpoints and analysis itself. Commands
+// that could change the cluster are forwarded only while the dashboard shows the present.
+func (t *timeline) handleCommand(c model.Command) (forSession bool) {
+	switch c := c.(type) {
+	// Navigation.
+	case model.Travel:
+		t.playTimer.stop()
+		t.travel(c)
+	case model.LookAt:
+		t.playTimer.stop()
+		t.lookAt(c)
+	case model.Continue:
+		if t.showsPresent() {
+			// The screen may lag behind. A key that was meant to play back the past must not resume
+			// the controller.
+			operatorSawPast := c.Seen != nil && c.Seen.Past != nil
+			return !operatorSawPast
+		}
+		t.advancePlayback()
+
+	// Settings.
+	case model.SetBreakpoint:
+		t.setBreakpoint(c)
+	case model.AskBrokers:
+		t.switchBrokerQueries(c.On)
+
+	// Analysis.
+	case model.Inspect:
+		t.subjects.Inspect = c
+		t.reanalyse()
+	case model.Explain:
+		t.subjects.Explain = c.Subject
+		t.reanalyse()
+	case model.PreviewElection:
+		t.preview(func(w *analysis.Worker) { w.Preview(c) })
+	case model.PreviewLeaders:
+		t.preview(func(w *analysis.Worker) { w.PreviewLeaders(c) })
+	case model.PreviewStep:
+		t.presentWorker.PreviewStep(c)
+	case model.PreviewDrop:
+		t.presentWorker.PreviewDrop(c)
+
+	// Commands for the live session.
+	case model.KeepPaused:
+		return true
+	default:
+		if t.showsPresent() {
+			return true
+		}
+		t.handleInPast(c)
+	}
+	return false
+}
+
+// handleInPast handles a command for the live session while the dashboard shows the past. The
+// commands that pause, step and slow down a controller apply to the playback. Others are rejected.
+func (t *timeline) handleInPast(c model.Command) {
+	switch c := c.(type) {
+	case model.Pause:
+		t.playTimer.stop()
+	case model.StepBy:
+		// The screen still showed the present when the operator pressed the key.
+		t.handleCommand(model.Travel{Grain: c.Grain})
+	case model.ChangePace:
+		t.pace = t.pace.Changed(c)
+		t.notify(model.Info, "replay speed: "+t.pace.String())
+	default:
+		t.notify(model.Warn,
+			"nothing was done because you are viewing the history; press L to continue from here on a copy")
+	}
+}
+
+// switchBrokerQueries turns the polling of brokers on or off.
+func (t *timeline) switchBrokerQueries(on bool) {
+	if t.Brokers == nil {
+		t.notify(model.Warn, "brokers can't be queried here")
+		return
+	}
+
+	if on {
+		t.notify(model.Info, "now querying brokers (read-only)")
+	} else {
+		t.notify(model.Info, "stopped querying brokers")
+	}
+	t.Brokers.Switch(on)
+}
+
+// preview calls start with the analysis worker for the displayed point in time. If no znodes were
+// recorded for that time, it shows a warning instead.
+func (t *timeline) preview(start func(*analysis.Worker)) {
+	switch {
+	case t.showsPresent():
+		start(t.presentWorker)
+	case t.past.Past.NoZnodes:
+		t.notify(model.Warn, "there is no preview: "+analysis.ErrNoZnodes.Error())
+	default:
+		t.playTimer.stop()
+		start(t.pastWorker)
+	}
+}
