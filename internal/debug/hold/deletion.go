@@ -29,7 +29,7 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	d := h.deletions[mark.Topic]
 	if d == nil {
 		_, byWatch := event.Event.(*model.TopicDeletion)
-		isNew := (byWatch && mark.Set == model.ToBeDeleted) || h.stepped[mark.Topic]
+		isNew := (byWatch && mark.Set == model.ToBeDeleted) || h.operator.steppedTopics[mark.Topic]
 		d = &deletion{inherited: !isNew, logsGone: !isNew && mayHaveBegun(h.engine.View().Topic(mark.Topic))}
 		h.deletions[mark.Topic] = d
 	}
@@ -87,7 +87,7 @@ func (h *Hold) trackForgottenTopics(r *model.UpdateMetadataRequest) {
 		x := &r.Entries[i]
 		if x.Leadership.Leader == model.LeaderDuringDelete && h.deletions[x.Topic] != nil {
 			h.deletions[x.Topic].forgotten = true
-			h.work.erasure.sent(committedOffsets, x.Topic)
+			h.work.erasure.markSent(committedOffsets, x.Topic)
 		}
 	}
 }
@@ -96,19 +96,19 @@ func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 	d := h.deletions[x.Topic]
 	d.stopped = true
 	if x.Delete {
-		h.work.erasure.sent(replicaLogs, x.Topic)
+		h.work.erasure.markSent(replicaLogs, x.Topic)
 		d.logsGone = true
-		delete(h.stepped, x.Topic)
-		delete(h.work.preconditions, model.DeleteTopicPath(x.Topic))
+		delete(h.operator.steppedTopics, x.Topic)
+		delete(h.work.preconditions.paths, model.DeleteTopicPath(x.Topic))
 	}
 }
 
-// topicsListed is how many topics the question before an abandonment names.
-const topicsListed = 12
+// maxTopicsListed is how many topics the question before an abandonment names.
+const maxTopicsListed = 12
 
-// unfinished returns the subset of topics whose deletion is still in progress. Once a deletion is
+// unfinishedDeletions returns the subset of topics whose deletion is still in progress. Once a deletion is
 // complete, a topic with the same name is a different topic.
-func (h *Hold) unfinished(topics []string) []string {
+func (h *Hold) unfinishedDeletions(topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return h.deletions[topic] == nil })
 }
 
@@ -120,7 +120,7 @@ func (h *Hold) describeDeletions(topics []string) *description {
 	var kept, erased []string
 	for _, topic := range topics {
 		switch {
-		case !memory.KnowsTopic(topic), h.stepped[topic]:
+		case !memory.KnowsTopic(topic), h.operator.steppedTopics[topic]:
 		case h.deletionOf(topic).logsGone:
 			erased = append(erased, topic)
 		default:
@@ -135,7 +135,7 @@ func (h *Hold) describeDeletions(topics []string) *description {
 		if slices.ContainsFunc(erased, func(topic string) bool { return !h.deletionOf(topic).stopped }) { // see mayHaveBegun
 			why = "an earlier controller may have deleted the logs"
 		}
-		return tooLate(h.deletionRequestOf(erased), "the deletion of "+nameFew(erased, "topic"), why)
+		return describeTooLate(h.deletionRequestOf(erased), "the deletion of "+nameFew(erased, "topic"), why)
 	}
 	return h.describeIntact(kept)
 }
@@ -148,8 +148,8 @@ func (h *Hold) describeIntact(kept []string) *description {
 	r.What = "the deletion of " + nameFew(kept, "topic")
 	r.Done = "No log has been deleted, and the brokers have not been notified."
 	r.Returns = "Abandoning removes the request, and the logs stay intact."
-	if len(kept) > namesShown {
-		r.Returns = "Abandoning removes the requests, and the logs stay intact: " + model.FirstOf(kept, topicsListed, ", ") + "."
+	if len(kept) > maxNamesInPhrase {
+		r.Returns = "Abandoning removes the requests, and the logs stay intact: " + model.FirstOf(kept, maxTopicsListed, ", ") + "."
 	}
 	r.Withdrawal.Deletions = kept
 	for _, topic := range kept {

@@ -11,7 +11,7 @@ import (
 
 const nothingDone = "Nothing has been written or sent yet."
 
-const toldYes = "A client has already been told that its request succeeded."
+const alreadyAccepted = "A client has already been told that its request succeeded."
 
 // A description records how far an election, deletion or reassignment has progressed and how the
 // operator can withdraw it. It extends model.HeldRequest with fields that the UI doesn't need.
@@ -27,7 +27,7 @@ func newDescription(r *request) *description {
 	return &description{request: r, HeldRequest: model.HeldRequest{Own: r.origin == fromOperator}}
 }
 
-func tooLate(r *request, what, why string) *description {
+func describeTooLate(r *request, what, why string) *description {
 	d := newDescription(r)
 	d.What = what
 	d.TooLate = why
@@ -44,7 +44,7 @@ func (d *description) shown() *model.HeldRequest {
 
 func (d *description) markAccepted() {
 	d.accepted = true
-	d.Done += " " + toldYes
+	d.Done += " " + alreadyAccepted
 }
 
 // requestSummary caches the result of the last call to describe.
@@ -97,7 +97,7 @@ func (h *Hold) summary() *requestSummary {
 func (h *Hold) describeHeld() *description {
 	w := &h.work
 	if w.deletingTopics != nil && w.unwrittenChoices == nil { // an event resumes deletions after its elections
-		return h.describeDeletions(h.unfinished(w.deletingTopics))
+		return h.describeDeletions(h.unfinishedDeletions(w.deletingTopics))
 	}
 	for _, q := range h.Events() {
 		if d := h.describeEvent(q); d != nil {
@@ -109,9 +109,9 @@ func (h *Hold) describeHeld() *description {
 	}
 	switch {
 	case h.lastRequest.is(deletionRequest):
-		return h.describeDeletions(h.unfinished(h.lastRequest.topics))
+		return h.describeDeletions(h.unfinishedDeletions(h.lastRequest.topics))
 	case h.lastRequest.is(reassignmentRequest):
-		return h.describeMoves(h.lastRequest)
+		return h.describeReassignment(h.lastRequest)
 	}
 	return nil
 }
@@ -126,7 +126,7 @@ func (h *Hold) describeEvent(q model.QueuedEvent) *description {
 		moves = h.completedMoves()
 	}
 	if moves.is(reassignmentRequest) {
-		if d := h.describeMoves(moves); d != nil { // any election is a part of it
+		if d := h.describeReassignment(moves); d != nil { // any election is a part of it
 			return d
 		}
 	}
@@ -134,7 +134,7 @@ func (h *Hold) describeEvent(q model.QueuedEvent) *description {
 	case isCurrent && h.work.unwrittenChoices != nil:
 		return h.describeChoices(r)
 	case isCurrent && h.work.electionWritten:
-		return tooLate(electionFor(r), "the election", "the new leaders are already in ZooKeeper")
+		return describeTooLate(electionFor(r), "the election", "the new leaders are already in ZooKeeper")
 	case r.is(deletionRequest):
 		return h.describeDeletions(r.topics)
 	case !h.isUndecidedElection(r):

@@ -55,15 +55,15 @@ func (d *Drop) IsByKeypress() bool { return d.exit == ByKeypress }
 func (h *Hold) Release(by Exit) {
 	isBehind := h.opt.IsHeld() || h.isWatching()
 	h.revision++ // a topic's setting changes without an input
-	h.exit = by
+	h.lastRelease.exit = by
 	for _, q := range h.Events() {
-		h.lastHeld = max(h.lastHeld, q.Seq)
+		h.lastRelease.lastDelayedEvent = max(h.lastRelease.lastDelayedEvent, q.Seq)
 	}
-	h.unreviewed = true
-	h.pausesNext = false
+	h.lastRelease.needsFullReview = true
+	h.drops.pausesAfterwards = false
 	h.polls.expire()
 	if by != ByKeypress && h.HasStepped() {
-		h.due = &Drop{exit: by}
+		h.drops.scheduled = &Drop{exit: by}
 		return
 	}
 	if !h.opt.Protects || h.engine.At() == nil || !isBehind || h.IsDropping() {
@@ -71,7 +71,7 @@ func (h *Hold) Release(by Exit) {
 	}
 	endsTerm := by == ByResigning || by == ByLosingRole
 	if endsTerm || (by == Unattended && h.awaitsLossyElection()) {
-		h.due = &Drop{exit: by}
+		h.drops.scheduled = &Drop{exit: by}
 	}
 }
 
@@ -104,7 +104,7 @@ const (
 // These checks continue until the controller has caught up with the change.
 func (h *Hold) Judge() Verdict {
 	switch {
-	case h.due != nil:
+	case h.drops.scheduled != nil:
 		return Wait
 	case !h.opt.Protects || !h.isWatching() || h.IsDropping():
 		return Proceed
@@ -112,15 +112,15 @@ func (h *Hold) Judge() Verdict {
 		return Wait
 	}
 	sc := nextStep
-	if h.unreviewed {
+	if h.lastRelease.needsFullReview {
 		sc = allWork
 	}
 	switch {
 	case h.reviewPendingWork(sc) == nil:
-		h.unreviewed = false
+		h.lastRelease.needsFullReview = false
 		return Proceed
-	case h.exit == Unattended && !h.opt.IsHeld():
-		h.due = &Drop{exit: Unattended}
+	case h.lastRelease.exit == Unattended && !h.opt.IsHeld():
+		h.drops.scheduled = &Drop{exit: Unattended}
 		return Wait
 	}
 	return Stop
@@ -140,27 +140,27 @@ func (h *Hold) Ask(c model.DropStep) error {
 	case c.Abandon && r.TooLate != "":
 		return errors.New("too late to abandon " + r.What + ": " + r.TooLate)
 	}
-	h.due = &Drop{exit: ByKeypress, command: c}
+	h.drops.scheduled = &Drop{exit: ByKeypress, command: c}
 	return nil
 }
 
 // IsDropDue reports whether a drop is scheduled. If so, the caller must call BeginDrop as soon as
 // no step is in flight.
-func (h *Hold) IsDropDue() bool { return h.due != nil }
+func (h *Hold) IsDropDue() bool { return h.drops.scheduled != nil }
 
 // IsDropping reports whether a drop is in progress, meaning that a step has been dropped but the
 // next controller epoch has not yet started.
-func (h *Hold) IsDropping() bool { return h.dropped != nil }
+func (h *Hold) IsDropping() bool { return h.drops.inProgress != nil }
 
 // BeginDrop starts the scheduled drop and returns it. The Drop's Input, which the caller must pass
 // to the engine, lists everything that the new controller epoch has to undo.
 func (h *Hold) BeginDrop() *Drop {
-	d := h.prepareDrop(*h.due)
+	d := h.prepareDrop(*h.drops.scheduled)
 	h.revision++
-	clear(h.stepped)
-	h.due = nil
-	h.dropped = d
-	h.pausesNext = d.Input.Pauses
+	clear(h.operator.steppedTopics)
+	h.drops.scheduled = nil
+	h.drops.inProgress = d
+	h.drops.pausesAfterwards = d.Input.Pauses
 	h.polls.watchesBrokers = false
 	h.polls.brokerEpochs = nil
 	h.polls.expire()
@@ -218,8 +218,8 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 			continue
 		}
 		r := h.requestOf(q)
-		isRepeated := func(x *description) bool { return r.is(x.request.kind) && r.concerns(x.partitions) }
-		if !r.concerns(lossy) && !slices.ContainsFunc(abandoned, isRepeated) {
+		isRepeated := func(x *description) bool { return r.is(x.request.kind) && r.involves(x.partitions) }
+		if !r.involves(lossy) && !slices.ContainsFunc(abandoned, isRepeated) {
 			ids = append(ids, id)
 		}
 	}
@@ -258,3 +258,29 @@ func (h *Hold) reasonFor(d *Drop) string {
 
 // Explain returns the reason why a step is outdated, phrased as a clause for use in a longer message.
 func Explain(o *model.Outdated) string { return o.Change + ", and taking the step would " + o.Cost }
+
+// This file decides whether the controller's pending step is taken or dropped when a hold (a pause or
+// slow motion) ends. To drop a step is to end the controller epoch without taking it. The table in
+// doc.go lists the decisions. A drop goes through these states:
+//
+//	none          Release, Judge or Ask may schedule a drop.
+//	scheduled     The caller waits for any step in flight and then calls BeginDrop.
+//	in progress   The engine aborts its event, undoes any withdrawn work and starts a new epoch.
+//	              Take returns the Outcome when that has ended.
+
+// dropState tracks a drop through the states above.
+type dropState struct {
+	scheduled  *Drop // may be nil; only its exit and command are set
+	inProgress *Drop // may be nil
+
+	// pausesAfterwards is set from the start of a drop that the operator asked for until the next
+	// Release. The controller pauses again after such a drop.
+	pausesAfterwards bool
+}
+
+// A release records the last call to Release.
+type release struct {
+	exit             Exit
+	lastDelayedEvent uint64 // the sequence number of the last event that a hold kept waiting
+	needsFullReview  bool   // no review has found a step safe since the release
+}

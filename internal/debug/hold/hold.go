@@ -25,38 +25,34 @@ type Options struct {
 }
 
 // A Hold tracks one controller's work and decides whether its pending step is still safe to take
-// after a pause. See the package documentation for the caller's responsibilities.
+// after a pause. If it isn't, the step is dropped: the controller starts a new epoch without taking
+// it. See the package documentation for the caller's responsibilities.
 type Hold struct {
 	opt    Options
 	engine *engine.Engine
 
 	// What the controller has done.
-	work           work
-	lastEndedEvent uint64               // the number of the last event that has ended
-	deletions      map[string]*deletion // by topic
-	// lastRequest is the deletion or the reassignment that it has last worked on, or nil. That outlasts its event while the
-	// controller is held, because such a request takes several events.
+	work           work                 // in the current event
+	lastEndedEvent uint64               // the sequence number of the last event that ended
+	deletions      map[string]*deletion // the progress of each queued topic deletion
+	// lastRequest is the deletion or reassignment that the controller last worked on, or nil. Such a
+	// request takes several events, so it is kept from one to the next while the controller is held.
 	lastRequest *request
 
 	// What the operator has asked for.
-	ownZnodes     map[string]bool // the paths of the requests in ZooKeeper
-	stepped       map[string]bool // the topics of the stepped deletions
-	operatorAsked bool            // since the controller was last idle without a hold
+	operator operatorRequests
 
-	// What has changed meanwhile.
+	// What has changed in the cluster meanwhile.
 	departures departures
 	polls      pollState
 
-	// How the last hold has ended.
-	exit       Exit
-	lastHeld   uint64 // the number of the last event that has waited for that
-	unreviewed bool   // no step has been found current since
-	due        *Drop  // waits for the step in flight; may be nil
-	dropped    *Drop  // waits for the end of its term; may be nil
-	pausesNext bool   // the operator has dropped a step, and the controller is not paused again yet
+	// How the last hold ended.
+	lastRelease release
+	drops       dropState
 
-	// A review and a description take as long as the request is large, and each frame needs them.
-	revision    int // counts the changes that they depend on
+	// Reviews and summaries are cached, because every frame needs them and a large request makes them
+	// expensive. Incrementing revision invalidates both.
+	revision    int
 	lastReview  cachedReview
 	lastSummary requestSummary
 }
@@ -67,8 +63,7 @@ func New(opt Options) *Hold {
 		opt:        opt,
 		engine:     opt.Engine,
 		deletions:  map[string]*deletion{},
-		ownZnodes:  map[string]bool{},
-		stepped:    map[string]bool{},
+		operator:   operatorRequests{znodes: map[string]bool{}, steppedTopics: map[string]bool{}},
 		departures: departures{connected: map[int32]int64{}},
 	}
 }
@@ -101,9 +96,9 @@ func (h *Hold) Input(in model.Input) {
 	h.revision++
 	switch in := in.(type) {
 	case *model.OperatorElects:
-		h.operatorAsked = true
+		h.operator.hasAsked = true
 	case *model.Asked:
-		h.operatorAsked = h.operatorAsked || originOfID(in.ID) == fromOperator
+		h.operator.hasAsked = h.operator.hasAsked || originOfID(in.ID) == fromOperator
 	case *model.UncleanDisabled:
 		h.polls.expire()
 	case *model.WatchFired:
@@ -172,9 +167,9 @@ func (h *Hold) eventEnded(event model.Event) {
 	if readBrokers || event.State() == model.StateControllerChange {
 		h.stopWatchingBrokers()
 	}
-	if !h.opt.IsHeld() && !h.pausesNext {
+	if !h.opt.IsHeld() && !h.drops.pausesAfterwards {
 		h.lastRequest = nil
-		h.operatorAsked = h.operatorAsked && h.engine.At() != nil
+		h.operator.hasAsked = h.operator.hasAsked && h.engine.At() != nil
 	}
 }
 
@@ -186,8 +181,8 @@ func (h *Hold) eventEnded(event model.Event) {
 func (h *Hold) forgetLostTerm() {
 	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)
-		clear(h.stepped)
-		clear(h.ownZnodes)
+		clear(h.operator.steppedTopics)
+		clear(h.operator.znodes)
 	}
 }
 
@@ -224,14 +219,21 @@ func (h *Hold) Children(path string) *znodes.Node {
 	return cmp.Or(h.tree().Find(path), &znodes.Node{})
 }
 
-// namesShown is how many partitions or topics a message names.
-const namesShown = 2
+// maxNamesInPhrase is how many partitions or topics a message names.
+const maxNamesInPhrase = 2
 
 // nameFew formats a list for use in a message. It spells out up to two items. For a longer list, it
 // returns a count followed by the given noun, such as "5 topics".
 func nameFew[T any](list []T, thing string) string {
-	if len(list) > namesShown {
+	if len(list) > maxNamesInPhrase {
 		return model.Plural(len(list), thing)
 	}
-	return model.FirstOf(list, namesShown, " and ")
+	return model.FirstOf(list, maxNamesInPhrase, " and ")
+}
+
+// operatorRequests tells the operator's own requests apart from those of other clients.
+type operatorRequests struct {
+	znodes        map[string]bool // the paths of the request znodes that the operator created
+	steppedTopics map[string]bool // the topics whose deletion the operator requested during a pause
+	hasAsked      bool            // the operator has made a request since the controller was last idle and not held
 }

@@ -88,9 +88,9 @@ func (h *Hold) completedMoves() *request {
 	return r
 }
 
-// describeMoves describes the progress of a reassignment request and how the operator can withdraw
+// describeReassignment describes the progress of a reassignment request and how the operator can withdraw
 // it. It returns nil if none of the request's reassignments is pending or in progress.
-func (h *Hold) describeMoves(asked *request) *description {
+func (h *Hold) describeReassignment(asked *request) *description {
 	memory := h.engine.View()
 	begun := cmp.Or(h.work.viewAtStart, memory)
 	isPending := asked.eventSeq > h.lastEndedEvent
@@ -132,7 +132,7 @@ func (h *Hold) describeMoves(asked *request) *description {
 	case r.partitions == nil && late == nil:
 		return nil
 	case r.partitions == nil:
-		return tooLate(asked, "the reassignment of "+nameFew(late, "partition"), whyLate)
+		return describeTooLate(asked, "the reassignment of "+nameFew(late, "partition"), whyLate)
 	}
 	describeMoves(r, anyWritten)
 	h.offerToForbidUnclean(r, h.offlineAmong(r.Withdrawal.Reassignments))

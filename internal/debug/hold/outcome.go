@@ -50,10 +50,10 @@ func (d *Drop) describeLostRequest() string {
 // ZooKeeper, or nil if there is none. The given error becomes the outcome's Err.
 func (h *Hold) Unfinished(why error) *Outcome {
 	switch {
-	case h.dropped != nil:
-		return h.dropped.outcome(why)
-	case h.due != nil:
-		return h.prepareDrop(*h.due).outcome(why)
+	case h.drops.inProgress != nil:
+		return h.drops.inProgress.outcome(why)
+	case h.drops.scheduled != nil:
+		return h.prepareDrop(*h.drops.scheduled).outcome(why)
 	}
 	return nil
 }
@@ -62,7 +62,7 @@ func (h *Hold) Unfinished(why error) *Outcome {
 // returns the outcome. Otherwise it returns nil. wasActive indicates whether kstate was the
 // controller when the event started.
 func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
-	d := h.dropped
+	d := h.drops.inProgress
 	if d == nil {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	default:
 		return nil
 	}
-	h.dropped = nil
+	h.drops.inProgress = nil
 	memory := h.engine.View()
 	maps.DeleteFunc(h.deletions, func(topic string, _ *deletion) bool { return !memory.IsQueued(topic) })
 	if !hadRole {
@@ -140,7 +140,7 @@ func (d *Drop) describeFailure(o *Outcome) string {
 		parts[0] = fmt.Sprintf("%s is abandoned, but an error followed: %v", d.Input.Abandons, o.Err)
 	}
 	if len(d.leftoverMarkers) > 0 {
-		parts = append(parts, "Any controller will carry out a leftover request, so "+model.FirstOf(d.leftoverMarkers, topicsListed, ", ")+" may be deleted")
+		parts = append(parts, "Any controller will carry out a leftover request, so "+model.FirstOf(d.leftoverMarkers, maxTopicsListed, ", ")+" may be deleted")
 	}
 	var shrunken []model.TopicPartition
 	for _, l := range d.Input.Withdraw.Leaders {
@@ -149,7 +149,7 @@ func (d *Drop) describeFailure(o *Outcome) string {
 		}
 	}
 	if shrunken != nil {
-		parts = append(parts, "The ISRs for "+model.FirstOf(topicsOf(shrunken), topicsListed, ", ")+" may be missing replicas until the "+
+		parts = append(parts, "The ISRs for "+model.FirstOf(topicsOf(shrunken), maxTopicsListed, ", ")+" may be missing replicas until the "+
 			"followers catch up")
 	}
 	for _, r := range d.abandoned {
@@ -171,7 +171,7 @@ func (r *description) describeLeftovers() string {
 		parts = append(parts, "Not restored: "+strings.Join(r.unrestored, "; "))
 	}
 	if r.accepted {
-		parts = append(parts, toldYes)
+		parts = append(parts, alreadyAccepted)
 	}
 	return sentences(parts...)
 }
@@ -198,8 +198,8 @@ func describeRemoval(gone []int32) string {
 	return "Meanwhile, " + state.NameBrokers(gone) + " went down and left every ISR that had another member"
 }
 
-// partitionsListed is how many partitions the warning about brokers that have gone names.
-const partitionsListed = 8
+// maxPartitionsListed is how many partitions the warning about brokers that have gone names.
+const maxPartitionsListed = 8
 
 // describeUnprotected returns a warning about brokers that went down but are still in ISRs. The
 // warning lists the partitions that could lose records if those brokers' logs were truncated. If no
@@ -224,7 +224,7 @@ func (h *Hold) describeUnprotected() string {
 	slices.SortStableFunc(exposed, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
 	return fmt.Sprintf("The next controller can't detect a restart of %s, which went down in the meantime. If that truncated a log, "+
 		"records can be lost in %s. To check, run kstate replay on the followers' server.log*",
-		state.NameBrokers(gone), model.FirstOf(exposed, partitionsListed, ", "))
+		state.NameBrokers(gone), model.FirstOf(exposed, maxPartitionsListed, ", "))
 }
 
 // sentences joins the non-empty texts as sentences. It omits the final period, following the

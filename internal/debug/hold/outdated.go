@@ -288,7 +288,7 @@ func (h *Hold) reviewPendingWork(sc reviewScope) *model.Outdated {
 // preconditions, according to the last ZooKeeper poll.
 func (h *Hold) brokenPreconditions() (paths []string) {
 	for _, path := range h.polls.brokenPaths {
-		if h.work.preconditions[path] {
+		if h.work.preconditions.paths[path] {
 			paths = append(paths, path)
 		}
 	}

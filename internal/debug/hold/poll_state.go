@@ -60,7 +60,7 @@ func (h *Hold) awaitsBrokerChange() bool { return slices.ContainsFunc(h.Events()
 // for changes. Polling is needed while the controller is paused or slowed, and for events that an
 // earlier pause delayed.
 func (h *Hold) watchesPreconditions() bool {
-	return len(h.work.preconditions) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastHeld)
+	return len(h.work.preconditions.paths) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastRelease.lastDelayedEvent)
 }
 
 // isWatching reports whether ZooKeeper needs polling. Polls detect changes that the controller may
@@ -85,7 +85,7 @@ func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 	n.attempted = n.generation
 	poll := &Poll{generation: n.generation, readsBrokers: n.watchesBrokers}
 	if h.watchesPreconditions() {
-		poll.paths = slices.Sorted(maps.Keys(h.work.preconditions))
+		poll.paths = slices.Sorted(maps.Keys(h.work.preconditions.paths))
 	}
 	return poll, 0
 }
@@ -99,7 +99,7 @@ func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 	if poll.generation != n.generation {
 		return
 	}
-	revoked := h.findBrokenPreconditions(poll.znodes)
+	revoked := h.checkPolledPreconditions(poll.znodes)
 	if !maps.Equal(poll.brokerEpochs, n.brokerEpochs) || !slices.Equal(revoked, n.brokenPaths) {
 		h.revision++
 	}
@@ -117,9 +117,9 @@ func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 	}
 }
 
-// findBrokenPreconditions checks the polled precondition znodes and returns the paths of those whose condition
+// checkPolledPreconditions checks the polled precondition znodes and returns the paths of those whose condition
 // no longer holds.
-func (h *Hold) findBrokenPreconditions(preconditions []model.Znode) (paths []string) {
+func (h *Hold) checkPolledPreconditions(preconditions []model.Znode) (paths []string) {
 	for _, z := range preconditions {
 		var holds bool
 		switch model.ParsePath(z.Path).Kind {

@@ -48,8 +48,8 @@ type request struct {
 // is reports whether r is a non-nil request of the given kind.
 func (r *request) is(kind requestKind) bool { return r != nil && r.kind == kind }
 
-// concerns reports whether r involves any of the given partitions. r may be nil.
-func (r *request) concerns(partitions []model.TopicPartition) bool {
+// involves reports whether r involves any of the given partitions. r may be nil.
+func (r *request) involves(partitions []model.TopicPartition) bool {
 	if r == nil {
 		return false
 	}
@@ -165,7 +165,7 @@ func originOfID(id uint64) origin {
 }
 
 func (h *Hold) originOfZnode(path string) origin {
-	if h.ownZnodes[path] {
+	if h.operator.znodes[path] {
 		return fromOperator
 	}
 	return fromClient

@@ -17,16 +17,16 @@ import (
 // wait for a keypress before erasing data (see HasStepped).
 func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
 	h.revision++
-	h.operatorAsked = true
+	h.operator.hasAsked = true
 	for _, path := range paths {
 		ref := model.ParsePath(path)
 		switch ref.Kind {
 		case model.DeleteTopicZnode, model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-			h.ownZnodes[path] = true
+			h.operator.znodes[path] = true
 		}
 		isTooLate := h.deletionOf(ref.Topic).logsGone // somebody has removed the marker of a deletion that is still queued
 		if ref.Kind == model.DeleteTopicZnode && isPaused && !isTooLate {
-			h.stepped[ref.Topic] = true
+			h.operator.steppedTopics[ref.Topic] = true
 		}
 	}
 }
@@ -35,16 +35,16 @@ func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
 // deletion, HasStepped no longer counts that deletion. Call Disown when the znode has been deleted
 // or was never created, since any later znode at that path belongs to another client.
 func (h *Hold) Disown(path string) {
-	if h.ownZnodes[path] {
+	if h.operator.znodes[path] {
 		h.revision++
-		delete(h.ownZnodes, path)
-		delete(h.stepped, model.ParsePath(path).Topic)
+		delete(h.operator.znodes, path)
+		delete(h.operator.steppedTopics, model.ParsePath(path).Topic)
 	}
 }
 
 // HasStepped reports whether there are any stepped deletions, which are topic deletions that the
 // operator requested during a pause.
-func (h *Hold) HasStepped() bool { return len(h.stepped) > 0 }
+func (h *Hold) HasStepped() bool { return len(h.operator.steppedTopics) > 0 }
 
 // Stepped returns a description of the stepped deletions (topic deletions that the operator
 // requested during a pause), or nil if there are none.
@@ -59,7 +59,7 @@ func (h *Hold) describeStepped() *description {
 	if !h.HasStepped() {
 		return nil
 	}
-	return h.describeIntact(slices.Sorted(maps.Keys(h.stepped)))
+	return h.describeIntact(slices.Sorted(maps.Keys(h.operator.steppedTopics)))
 }
 
 // CarryOutStepped stops requiring keypresses for the topic deletions that the operator requested
@@ -71,7 +71,7 @@ func (h *Hold) CarryOutStepped() *model.HeldRequest {
 	}
 	deletions := h.Stepped()
 	h.revision++
-	clear(h.stepped)
+	clear(h.operator.steppedTopics)
 	return deletions
 }
 
@@ -131,7 +131,7 @@ func (e *erasure) add(what erasedData, topic string) {
 	e.topics[topic] = true
 }
 
-func (e *erasure) sent(what erasedData, topic string) {
+func (e *erasure) markSent(what erasedData, topic string) {
 	if e.data == what {
 		delete(e.topics, topic)
 	}
@@ -157,7 +157,7 @@ func (h *Hold) NeedsKeypress(isStepping bool) bool {
 	if !h.Erases() || h.work.erasure.permitted {
 		return false
 	}
-	for topic := range h.stepped {
+	for topic := range h.operator.steppedTopics {
 		if h.work.erasure.topics[topic] {
 			return true
 		}

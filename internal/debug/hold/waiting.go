@@ -12,14 +12,14 @@ import (
 
 // IsForOperator reports whether the current pause involves one of the operator's own requests. The
 // request may have been sent during the pause or may have led to it.
-func (h *Hold) IsForOperator() bool { return h.operatorAsked || h.HasStepped() }
+func (h *Hold) IsForOperator() bool { return h.operator.hasAsked || h.HasStepped() }
 
 // DelayedRequest returns a phrase describing what a client other than the operator is waiting for,
 // such as "to delete orders". It returns "" if no client is waiting for the controller.
 func (h *Hold) DelayedRequest() string { return h.summary().delayedRequest }
 
 func (h *Hold) findDelayedRequest() string {
-	if r := h.deletionRequestOf(h.unfinished(h.work.deletingTopics)); r.isFromClient() {
+	if r := h.deletionRequestOf(h.unfinishedDeletions(h.work.deletingTopics)); r.isFromClient() {
 		return r.purpose()
 	}
 	for _, q := range h.Events() {

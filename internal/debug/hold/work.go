@@ -7,27 +7,29 @@ import (
 	"kstate/model"
 )
 
-// This file follows the controller's steps, to know which request it is working on and how far that has come. The
-// controller's memory does not show that: a decision is on the stack of its event, and a request to a broker is gone
-// once it is sent.
+// This file follows the controller's steps to learn which request it is working on and how far it has
+// got. The controller's in-memory state doesn't show that: a decision lives on the stack of its event,
+// and a request to a broker is forgotten once it has been sent.
 
 // work records what the controller has done so far in its current event.
 type work struct {
-	viewAtStart      *model.View                                  // the controller's memory when the event began; nil between events
-	lastStateRead    stateRead                                    // its last read of partitions' states
-	openedChannel    bool                                         // it has opened a channel to a broker
-	hasWritten       bool                                         // it has written to ZooKeeper
-	unwrittenChoices []*model.Elect                               // of an election that has not been written yet
-	electionWritten  bool                                         // an election has been written
-	replicaDeleted   map[model.TopicPartition]bool                // partitions of which a broker has been told to delete a replica
-	deletingTopics   []string                                     // the topics whose deletion it works on
-	replacedStates   map[model.TopicPartition]*model.LeaderAndIsr // by its first write for a partition of such a topic
-	erasure          erasure
+	viewAtStart   *model.View // the in-memory state when the event began; nil between events
+	openedChannel bool        // the event has connected to a broker
+	hasWritten    bool        // the event has written to ZooKeeper
+	lastStateRead stateRead   // the partition states that the next write is probably based on
+	preconditions preconditions
 
-	// preconditions are the paths of the znodes that it has acted on, and can still do without: requests, the settings
-	// that allow an unclean election, and a topic that it is about to overwrite.
-	preconditions map[string]bool
-	untilWrite    []string // those of them that its next write settles
+	// Elections.
+	unwrittenChoices []*model.Elect // the leaders that have been chosen but are not in ZooKeeper yet
+	electionWritten  bool
+
+	// Reassignments. A partition is in this set once a broker has been told to delete a replica of it.
+	replicaDeleted map[model.TopicPartition]bool
+
+	// Topic deletions.
+	deletingTopics []string
+	replacedStates map[model.TopicPartition]*model.LeaderAndIsr // as they were before the event first wrote them
+	erasure        erasure
 }
 
 // A stateRead holds the operations and results of a ZooKeeper call that read partition states.
@@ -120,17 +122,17 @@ func (h *Hold) nextTopicWrite() *model.Op {
 }
 
 func (h *Hold) addPrecondition(path string) {
-	if h.work.preconditions == nil {
-		h.work.preconditions = map[string]bool{}
+	if h.work.preconditions.paths == nil {
+		h.work.preconditions.paths = map[string]bool{}
 	}
-	h.work.preconditions[path] = true
+	h.work.preconditions.paths[path] = true
 	h.polls.brokenPaths = slices.DeleteFunc(h.polls.brokenPaths, func(old string) bool { return old == path })
 	h.polls.expire()
 }
 
 func (h *Hold) addWritePrecondition(path string) {
 	h.addPrecondition(path)
-	h.work.untilWrite = append(h.work.untilWrite, path)
+	h.work.preconditions.untilWrite = append(h.work.preconditions.untilWrite, path)
 }
 
 func (h *Hold) trackRead(call *model.Call, result model.Result) {
@@ -177,14 +179,14 @@ func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 		w.electionWritten = true
 	}
 	// What is written stands. Only a deletion can still be taken back, until the controller removes its marker itself.
-	for _, path := range w.untilWrite {
-		delete(w.preconditions, path)
+	for _, path := range w.preconditions.untilWrite {
+		delete(w.preconditions.paths, path)
 	}
-	delete(w.preconditions, call.Ops[0].Path)
+	delete(w.preconditions.paths, call.Ops[0].Path)
 	if w.deletingTopics != nil {
 		h.trackReplacedStates(call, result)
 	}
-	w.untilWrite = nil
+	w.preconditions.untilWrite = nil
 	w.lastStateRead = stateRead{}
 	for i := range result.Ops {
 		if call.Ops[i].Kind == model.OpDelete && isRemoved(&result.Ops[i]) {
@@ -202,7 +204,7 @@ func isRemoved(r *model.OpResult) bool {
 func (h *Hold) trackRemoval(path string) {
 	h.Disown(path)
 	if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && h.IsDropping() {
-		h.dropped.leftoverMarkers = slices.DeleteFunc(h.dropped.leftoverMarkers, func(topic string) bool { return topic == ref.Topic })
+		h.drops.inProgress.leftoverMarkers = slices.DeleteFunc(h.drops.inProgress.leftoverMarkers, func(topic string) bool { return topic == ref.Topic })
 	}
 }
 
@@ -247,4 +249,23 @@ func (h *Hold) Replied(reply *model.Reply) {
 			}
 		}
 	}
+}
+
+// The controller reads a znode once and relies on it for the rest of the event. During a pause,
+// somebody may change that znode. A precondition is such a znode, for as long as the controller's
+// decision can still be taken back:
+//
+//	znode                                  is broken if                      matters until
+//	an election or reassignment request    it is gone                        the next write
+//	a topic's config                       it forbids the unclean election   the next write
+//	a topic that is about to be written    it has gained partitions          the next write
+//	a topic deletion request               it is gone                        a broker is told to delete logs, or
+//	                                                                         the controller removes the request
+//
+// The preconditions are polled during a pause. A broken one makes the pending step outdated.
+
+// preconditions holds the paths of the current event's preconditions.
+type preconditions struct {
+	paths      map[string]bool
+	untilWrite []string // the paths that matter only until the next write
 }
