@@ -103,9 +103,6 @@ func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 	}
 }
 
-// maxTopicsListed is how many topics the question before an abandonment names.
-const maxTopicsListed = 12
-
 // unfinishedDeletions returns the subset of topics whose deletion is still in progress. Once a deletion is
 // complete, a topic with the same name is a different topic.
 func (h *Hold) unfinishedDeletions(topics []string) []string {
@@ -206,10 +203,4 @@ func (h *Hold) describeLosses(r *description) {
 		r.Lost += " Uploads from " + nameFew(tiered, "topic") + " to tiered storage won't resume until the leaders change."
 		r.unrestored = append(r.unrestored, "uploads to tiered storage (until the leaders change)")
 	}
-}
-
-func (h *Hold) isTiered(topic string) bool {
-	z := h.znode(model.TopicConfigPath(topic))
-	config, _ := model.DecodeConfig(z.Path, z.Data) // the brokers would not follow an invalid one
-	return model.IsOn(config["remote.storage.enable"])
 }

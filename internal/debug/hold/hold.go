@@ -1,13 +1,11 @@
 package hold
 
 import (
-	"cmp"
 	"errors"
 	"math"
 	"slices"
 
 	"kstate/engine"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -198,37 +196,6 @@ func (h *Hold) Events() []model.QueuedEvent {
 func isBrokerChange(q model.QueuedEvent) bool {
 	_, ok := q.Event.(*model.BrokerChange)
 	return ok
-}
-
-// tree returns the cluster's znodes. It returns an empty tree if they are unknown, for example when
-// kstate runs without the dashboard.
-func (h *Hold) tree() *znodes.Tree {
-	if h.opt.Znodes != nil {
-		if t, ok := h.opt.Znodes().(*znodes.Tree); ok {
-			return t
-		}
-	}
-	return new(znodes.New())
-}
-
-func (h *Hold) znode(path string) model.Znode { return h.tree().Znode(path) }
-
-// Children returns the znode at path so that the caller can list or count its children. It returns
-// an empty node if the znode is missing or unknown.
-func (h *Hold) Children(path string) *znodes.Node {
-	return cmp.Or(h.tree().Find(path), &znodes.Node{})
-}
-
-// maxNamesInPhrase is how many partitions or topics a message names.
-const maxNamesInPhrase = 2
-
-// nameFew formats a list for use in a message. It spells out up to two items. For a longer list, it
-// returns a count followed by the given noun, such as "5 topics".
-func nameFew[T any](list []T, thing string) string {
-	if len(list) > maxNamesInPhrase {
-		return model.Plural(len(list), thing)
-	}
-	return model.FirstOf(list, maxNamesInPhrase, " and ")
 }
 
 // operatorRequests tells the operator's own requests apart from those of other clients.

@@ -198,9 +198,6 @@ func describeRemoval(gone []int32) string {
 	return "Meanwhile, " + state.NameBrokers(gone) + " went down and left every ISR that had another member"
 }
 
-// maxPartitionsListed is how many partitions the warning about brokers that have gone names.
-const maxPartitionsListed = 8
-
 // describeUnprotected returns a warning about brokers that went down but are still in ISRs. The
 // warning lists the partitions that could lose records if those brokers' logs were truncated. If no
 // partition is at risk, describeUnprotected returns "".
@@ -225,16 +222,4 @@ func (h *Hold) describeUnprotected() string {
 	return fmt.Sprintf("The next controller can't detect a restart of %s, which went down in the meantime. If that truncated a log, "+
 		"records can be lost in %s. To check, run kstate replay on the followers' server.log*",
 		state.NameBrokers(gone), model.FirstOf(exposed, maxPartitionsListed, ", "))
-}
-
-// sentences joins the non-empty texts as sentences. It omits the final period, following the
-// convention for notices.
-func sentences(texts ...string) string {
-	var kept []string
-	for _, text := range texts {
-		if text != "" {
-			kept = append(kept, strings.TrimSuffix(text, "."))
-		}
-	}
-	return strings.Join(kept, ". ")
 }

@@ -284,17 +284,6 @@ func (h *Hold) reviewPendingWork(sc reviewScope) *model.Outdated {
 	return h.lastReview.outdated
 }
 
-// brokenPreconditions returns the paths of the znodes that no longer meet the current event's
-// preconditions, according to the last ZooKeeper poll.
-func (h *Hold) brokenPreconditions() (paths []string) {
-	for _, path := range h.polls.brokenPaths {
-		if h.work.preconditions.paths[path] {
-			paths = append(paths, path)
-		}
-	}
-	return paths
-}
-
 // lookAhead checks whether the controller's upcoming work is outdated, looking as far ahead as the next
 // BrokerChange event. Work that can't be predicted is checked later, just before it is written to ZooKeeper.
 func (h *Hold) lookAhead(r *review, atWrite bool) {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"kstate/engine"
 	"kstate/model"
 )
 
@@ -55,13 +54,6 @@ func (h *Hold) stopWatchingBrokers() {
 }
 
 func (h *Hold) awaitsBrokerChange() bool { return slices.ContainsFunc(h.Events(), isBrokerChange) }
-
-// watchesPreconditions reports whether the znodes that the current event relies on must be polled
-// for changes. Polling is needed while the controller is paused or slowed, and for events that an
-// earlier pause delayed.
-func (h *Hold) watchesPreconditions() bool {
-	return len(h.work.preconditions.paths) > 0 && (h.opt.IsHeld() || h.engine.EventSeq() <= h.lastRelease.lastDelayedEvent)
-}
 
 // isWatching reports whether ZooKeeper needs polling. Polls detect changes that the controller may
 // not have noticed, either to broker registrations or to the current event's preconditions.
@@ -115,43 +107,6 @@ func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
 		n.expire()
 		n.attempted = n.generation // so that the next attempt waits
 	}
-}
-
-// checkPolledPreconditions checks the polled precondition znodes and returns the paths of those whose condition
-// no longer holds.
-func (h *Hold) checkPolledPreconditions(preconditions []model.Znode) (paths []string) {
-	for _, z := range preconditions {
-		var holds bool
-		switch model.ParsePath(z.Path).Kind {
-		case model.ConfigEntityZnode:
-			holds = h.allowsUnclean(z)
-		case model.TopicZnode:
-			holds = !h.wouldShrink(z)
-		default: // a request
-			holds = !z.Missing
-		}
-		if !holds {
-			paths = append(paths, z.Path)
-		}
-	}
-	return paths
-}
-
-// wouldShrink reports whether the next step would overwrite the given topic znode with an
-// assignment that has fewer partitions.
-func (h *Hold) wouldShrink(topic model.Znode) bool {
-	write := h.nextTopicWrite()
-	if write == nil {
-		return false
-	}
-	now, _, _ := model.DecodeTopic(topic.Path, topic.Data) // an invalid one has no partition to lose
-	next, _, _ := model.DecodeTopic(write.Path, write.Data)
-	return len(next.Partitions) < len(now.Partitions)
-}
-
-func (h *Hold) allowsUnclean(topicConfig model.Znode) bool {
-	allowed, _ := engine.UncleanAllowed(h.engine.Config().BrokerConfig, topicConfig) // no controller elects by an invalid one
-	return allowed
 }
 
 // Registered returns the broker epochs last read from ZooKeeper, keyed by broker ID. They are

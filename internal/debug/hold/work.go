@@ -109,32 +109,6 @@ func (h *Hold) trackNextStep() {
 	}
 }
 
-// nextTopicWrite returns the next step's ZooKeeper operation if that step overwrites a topic's
-// assignment with the controller's in-memory copy. Otherwise it returns nil. Kafka doesn't check
-// the znode version for this write, so it would remove any partitions that the controller doesn't
-// know about yet.
-func (h *Hold) nextTopicWrite() *model.Op {
-	call, ok := h.engine.At().(*model.Call)
-	if !ok || call.Intent == nil || call.Intent.Is == nil {
-		return nil
-	}
-	return &call.Ops[0]
-}
-
-func (h *Hold) addPrecondition(path string) {
-	if h.work.preconditions.paths == nil {
-		h.work.preconditions.paths = map[string]bool{}
-	}
-	h.work.preconditions.paths[path] = true
-	h.polls.brokenPaths = slices.DeleteFunc(h.polls.brokenPaths, func(old string) bool { return old == path })
-	h.polls.expire()
-}
-
-func (h *Hold) addWritePrecondition(path string) {
-	h.addPrecondition(path)
-	h.work.preconditions.untilWrite = append(h.work.preconditions.untilWrite, path)
-}
-
 func (h *Hold) trackRead(call *model.Call, result model.Result) {
 	first := &call.Ops[0]
 	if first.Kind != model.OpGet || len(result.Ops) != len(call.Ops) {
@@ -249,23 +223,4 @@ func (h *Hold) Replied(reply *model.Reply) {
 			}
 		}
 	}
-}
-
-// The controller reads a znode once and relies on it for the rest of the event. During a pause,
-// somebody may change that znode. A precondition is such a znode, for as long as the controller's
-// decision can still be taken back:
-//
-//	znode                                  is broken if                      matters until
-//	an election or reassignment request    it is gone                        the next write
-//	a topic's config                       it forbids the unclean election   the next write
-//	a topic that is about to be written    it has gained partitions          the next write
-//	a topic deletion request               it is gone                        a broker is told to delete logs, or
-//	                                                                         the controller removes the request
-//
-// The preconditions are polled during a pause. A broken one makes the pending step outdated.
-
-// preconditions holds the paths of the current event's preconditions.
-type preconditions struct {
-	paths      map[string]bool
-	untilWrite []string // the paths that matter only until the next write
 }

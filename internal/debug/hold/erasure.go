@@ -1,0 +1,107 @@
+package hold
+
+import "kstate/model"
+
+// This file keeps a topic deletion from erasing data before the operator has seen the warning. Two
+// phases of a deletion erase data. Each begins with state transitions, which are still harmless, and
+// ends with a request that makes the brokers erase something:
+//
+//	transition                           request          erases
+//	partition to NonExistentPartition    UpdateMetadata   the consumers' committed offsets
+//	replica to ReplicaDeletionStarted    StopReplica      the logs
+//
+// An operator who is stepping through the deletion confirms each phase with a keypress.
+
+// erasedData identifies the kind of data that brokers erase in one phase of a topic deletion.
+type erasedData uint8
+
+const (
+	nothingErased erasedData = iota
+	committedOffsets
+	replicaLogs
+)
+
+// An erasure tracks one of the two phases. It begins with the phase's first state transition and ends
+// once every topic in the phase has been included in a request to a broker.
+type erasure struct {
+	data      erasedData
+	topics    map[string]bool // the topics whose request has not been sent yet
+	permitted bool            // the operator has pressed a key at one of the phase's steps
+}
+
+// add includes topic in the phase that erases the given data. If that phase isn't in progress, add
+// starts it, and the operator's earlier permission lapses.
+func (e *erasure) add(data erasedData, topic string) {
+	if e.data != data || len(e.topics) == 0 {
+		*e = erasure{data: data, topics: map[string]bool{}}
+	}
+	e.topics[topic] = true
+}
+
+// markSent records that a broker has been told to erase the given data for topic.
+func (e *erasure) markSent(data erasedData, topic string) {
+	if e.data == data {
+		delete(e.topics, topic)
+	}
+}
+
+// trackErasure checks whether the step that the engine has just proposed will lead to a topic's
+// offsets or logs being erased. If so, it adds the topic to h.work.erasure.
+func (h *Hold) trackErasure(next model.Step) {
+	if data, topic := erasureOf(next); h.deletions[topic] != nil {
+		h.work.erasure.add(data, topic)
+	}
+}
+
+// erasureOf returns the kind of data that the state transition s erases as part of a topic
+// deletion, along with the topic. It returns zero values for any other step.
+// Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion.
+func erasureOf(s model.Step) (data erasedData, topic string) {
+	switch s := s.(type) {
+	case *model.MovePartition:
+		if s.To == model.NonExistentPartition {
+			return committedOffsets, s.Topic
+		}
+	case *model.MoveReplica:
+		if s.To == model.ReplicaDeletionStarted {
+			return replicaLogs, s.Topic
+		}
+	}
+	return nothingErased, ""
+}
+
+// ErasedTopic returns the topic whose committed offsets or logs are erased by the state transition
+// s, or "" for any other step. The caller must check that the topic is actually being deleted.
+func ErasedTopic(s model.Step) string {
+	_, topic := erasureOf(s)
+	return topic
+}
+
+// Erases reports whether the next step is part of a topic deletion phase that erases committed
+// offsets or logs on real brokers.
+func (h *Hold) Erases() bool {
+	return h.opt.Protects && len(h.work.erasure.topics) > 0 && !h.IsDropping()
+}
+
+// ErasesLogs is like Erases, but reports true only for the phase that deletes the logs.
+func (h *Hold) ErasesLogs() bool { return h.Erases() && h.work.erasure.data == replicaLogs }
+
+// PermitErasure records that the operator has confirmed the displayed step with a keypress. The
+// permission covers only the deletion phase to which that step belongs.
+func (h *Hold) PermitErasure() { h.work.erasure.permitted = true }
+
+// NeedsKeypress reports whether the controller must pause for confirmation because the next step
+// erases committed offsets or logs. If isStepping is false, only deletions that the operator
+// requested during a pause need confirmation.
+func (h *Hold) NeedsKeypress(isStepping bool) bool {
+	if !h.Erases() || h.work.erasure.permitted {
+		return false
+	}
+
+	for topic := range h.operator.steppedTopics {
+		if h.work.erasure.topics[topic] {
+			return true
+		}
+	}
+	return isStepping
+}
