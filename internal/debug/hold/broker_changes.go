@@ -4,7 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"kstate/model"
 )
+
+// A paused controller doesn't notice brokers stopping or starting, so the Hold polls their
+// registrations (see poll_state.go). This file compares those with what the controller believes.
 
 // A brokerChange describes how a broker's registration in ZooKeeper differs from the controller's
 // in-memory state.
@@ -12,9 +17,9 @@ type brokerChange uint8
 
 const (
 	unchanged brokerChange = iota
-	wentDown
-	restarted
-	cameBack
+	wentDown               // the controller considers it live, but it isn't registered
+	restarted              // it is registered with a different epoch
+	cameBack               // it is registered, but the controller doesn't consider it live
 )
 
 var brokerChangeWords = [...]string{wentDown: "is down", restarted: "has restarted", cameBack: "is back"}
@@ -29,9 +34,10 @@ func (h *Hold) brokerChanges() brokerChanges {
 	if h.polls.brokerEpochs == nil {
 		return nil
 	}
-	memory := h.engine.View()
+	view := h.engine.View()
 	changes := brokerChanges{}
-	for _, b := range memory.Brokers() {
+
+	for _, b := range view.Brokers() {
 		epoch, registered := h.polls.brokerEpochs[b.ID]
 		switch {
 		case !registered:
@@ -40,8 +46,9 @@ func (h *Hold) brokerChanges() brokerChanges {
 			changes[b.ID] = restarted
 		}
 	}
+
 	for id := range h.polls.brokerEpochs {
-		if memory.Broker(id) == nil {
+		if view.Broker(id) == nil {
 			changes[id] = cameBack
 		}
 	}
@@ -67,12 +74,56 @@ func (c brokerChanges) findLost(brokers ...int32) string { return c.find(brokers
 // message if it finds no change.
 func (h *Hold) DescribeBrokerChange() string {
 	changes := h.brokerChanges()
-	isEmpty := func(id int32) bool { return h.engine.View().Hosts(id) == 0 }
-	brokers := slices.DeleteFunc(slices.Sorted(maps.Keys(changes)), isEmpty)
-	for _, way := range []brokerChange{wentDown, restarted, cameBack} {
-		if text := changes.find(brokers, way); text != "" {
+	hostsNothing := func(id int32) bool { return h.engine.View().Hosts(id) == 0 }
+	brokers := slices.DeleteFunc(slices.Sorted(maps.Keys(changes)), hostsNothing)
+
+	mostUrgentFirst := []brokerChange{wentDown, restarted, cameBack}
+	for _, change := range mostUrgentFirst {
+		if text := changes.find(brokers, change); text != "" {
 			return text
 		}
 	}
 	return "a broker has stopped or started"
+}
+
+// Registered returns the broker epochs last read from ZooKeeper, keyed by broker ID. They are
+// available only while the controller has an unhandled broker change. It returns nil at other
+// times, or if the epochs are unknown.
+func (h *Hold) Registered() map[int32]int64 { return h.polls.brokerEpochs }
+
+// Registrations is like Registered, but returns the full registrations, including endpoints. If
+// ZooKeeper isn't responding, it returns the last known ones.
+func (h *Hold) Registrations() []model.Broker { return h.polls.brokers }
+
+// isRegistered reports whether broker is registered in ZooKeeper. It uses the polled registrations
+// if available, and the controller's in-memory state otherwise.
+func (h *Hold) isRegistered(broker int32) bool {
+	if h.polls.brokerEpochs == nil {
+		return h.engine.View().IsLiveOrShuttingDown(broker)
+	}
+	_, registered := h.polls.brokerEpochs[broker]
+	return registered
+}
+
+// Correct updates the given brokers' states and epochs to match the registrations polled from
+// ZooKeeper. These may be newer than the controller's in-memory state. Correct does nothing if
+// there are no polled registrations.
+func (h *Hold) Correct(brokers []model.BrokerStatus) {
+	if h.polls.brokerEpochs == nil {
+		return
+	}
+
+	for i := range brokers {
+		b := &brokers[i]
+		epoch, registered := h.polls.brokerEpochs[b.ID]
+		switch {
+		case registered && (b.State == model.BrokerDead || b.State == model.BrokerRunning):
+			b.State = model.BrokerLive
+		case !registered && (b.State == model.BrokerLive || b.State == model.BrokerShuttingDown):
+			b.State = model.BrokerDead
+		case !registered && b.State == model.BrokerKilled:
+			b.State = model.BrokerDown
+		}
+		b.Epoch = epoch
+	}
 }

@@ -11,25 +11,28 @@ import (
 // or a failover, even if they have since come back. It keeps them in the order in which they went down,
 // because neither a BrokerChange event nor a new controller can determine that order.
 type departures struct {
-	connected map[int32]int64 // the epochs of the brokers to which the controller has a channel, unless they have gone
-	gone      []departure
+	connected map[int32]int64 // the epochs of the brokers that the controller has a channel to, until they go down
+	gone      []departure     // oldest first
 }
 
 // A departure records that a broker's registration with a given epoch has ended.
 type departure struct {
 	broker     int32
 	epoch      int64
-	duringHold bool // which has not ended yet
+	duringHold bool // it happened during the current pause or slow motion; see DeadBroker
 }
 
+// link records that the controller has opened a channel to b.
 func (d *departures) link(b model.Broker) { d.connected[b.ID] = b.Epoch }
+
+// unlink stops tracking broker without recording a departure.
 func (d *departures) unlink(broker int32) { delete(d.connected, broker) }
 
 // add records that broker has gone down. It does nothing if the controller has no channel to the
 // broker or the departure is already recorded.
 func (d *departures) add(broker int32, duringHold bool) {
-	if epoch, linked := d.connected[broker]; linked {
-		d.gone = append(d.gone, departure{broker, epoch, duringHold})
+	if epoch, ok := d.connected[broker]; ok {
+		d.gone = append(d.gone, departure{broker: broker, epoch: epoch, duringHold: duringHold})
 		d.unlink(broker)
 	}
 }
@@ -37,9 +40,9 @@ func (d *departures) add(broker int32, duringHold bool) {
 // compare checks the connected brokers against the given registrations and records a departure for each
 // broker that is missing or has a different epoch. Watches alone could miss these departures, because the
 // controller watches a new broker only after it has finished handling the broker's startup.
-func (d *departures) compare(registered map[int32]int64, duringHold bool) {
+func (d *departures) compare(registeredEpochs map[int32]int64, duringHold bool) {
 	for _, broker := range slices.Sorted(maps.Keys(d.connected)) {
-		if registered[broker] != d.connected[broker] {
+		if registeredEpochs[broker] != d.connected[broker] {
 			d.add(broker, duringHold)
 		}
 	}
@@ -48,20 +51,27 @@ func (d *departures) compare(registered map[int32]int64, duringHold bool) {
 // forgetHandled removes the departures that the controller has handled. A departure counts as
 // handled once the controller's in-memory state no longer has that broker with the same epoch.
 // forgetHandled is called after each completed event.
-func (d *departures) forgetHandled(memory *model.View) {
-	d.gone = slices.DeleteFunc(d.gone, func(x departure) bool {
-		known := memory.Broker(x.broker)
-		return known == nil || known.Epoch != x.epoch
+func (d *departures) forgetHandled(view *model.View) {
+	d.gone = slices.DeleteFunc(d.gone, func(gone departure) bool {
+		known := view.Broker(gone.broker)
+		return known == nil || known.Epoch != gone.epoch
 	})
+}
+
+// endHold keeps the recorded departures from being attributed to a later hold.
+func (d *departures) endHold() {
+	for i := range d.gone {
+		d.gone[i].duringHold = false
+	}
 }
 
 // Gone returns the brokers that have gone down and whose departure the controller hasn't handled
 // yet. They are listed in the order in which they first went down. Discarding the pending step
 // would remove them from the ISRs.
 func (h *Hold) Gone() (brokers []int32) {
-	for _, x := range h.departures.gone {
-		if !slices.Contains(brokers, x.broker) {
-			brokers = append(brokers, x.broker)
+	for _, gone := range h.departures.gone {
+		if !slices.Contains(brokers, gone.broker) {
+			brokers = append(brokers, gone.broker)
 		}
 	}
 	return brokers
@@ -69,18 +79,23 @@ func (h *Hold) Gone() (brokers []int32) {
 
 // DeadBroker returns a broker that hosts replicas and has died during the current pause or slow motion. It
 // returns model.NoBroker if there is none. Replicas assigned to the broker after it died also count.
+//
+// A call while the controller is running freely records that the last pause has ended.
 func (h *Hold) DeadBroker() int32 {
-	for i := range h.departures.gone {
-		x := &h.departures.gone[i]
-		x.duringHold = x.duringHold && h.opt.IsHeld()
-		if !x.duringHold {
+	if !h.opt.IsHeld() {
+		h.departures.endHold()
+		return model.NoBroker
+	}
+
+	for _, gone := range h.departures.gone {
+		if !gone.duringHold {
 			continue
 		}
-		memory := h.engine.View()
-		known := memory.Broker(x.broker)
-		isReplaced := known != nil && known.Epoch != x.epoch
-		if memory.Hosts(x.broker) > 0 && !isReplaced {
-			return x.broker
+		view := h.engine.View()
+		known := view.Broker(gone.broker)
+		restartIsKnown := known != nil && known.Epoch != gone.epoch
+		if view.Hosts(gone.broker) > 0 && !restartIsKnown {
+			return gone.broker
 		}
 	}
 	return model.NoBroker
@@ -91,6 +106,7 @@ func (h *Hold) DeadBroker() int32 {
 // wouldn't notice a broker restarting during such a pause. It would keep the broker in the ISRs
 // even if the broker had lost the end of its log.
 func (h *Hold) MustNotHold() bool {
-	_, links := h.engine.At().(*model.Link)
-	return h.opt.Protects && h.isFailingOver() && (links || !h.work.openedChannel)
+	_, isConnecting := h.engine.At().(*model.Link)
+	isNotConnectedYet := isConnecting || !h.work.openedChannel
+	return h.opt.Protects && h.isFailingOver() && isNotConnectedYet
 }

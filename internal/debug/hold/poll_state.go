@@ -8,49 +8,68 @@ import (
 	"kstate/model"
 )
 
-// This file finds out what has changed while the controller was held. The controller itself learns of brokers only from
-// a BrokerChange event, which waits behind the held step. It never reads a setting or a request again within an event.
-// So these znodes are read beside it.
+// This file finds out what has changed while the controller was held, that is, paused or slowed. The
+// controller learns about brokers only from a BrokerChange event, which is queued behind the pending
+// step. It also never rereads a config or a request within an event. The Hold therefore polls those
+// znodes itself.
+//
+// A step may be taken only on the strength of a fresh poll. Whatever could make the last poll's results
+// stale calls expire, which starts a new generation. A poll belongs to the generation in which it
+// started, and its results count only if that generation is still the current one when it finishes.
 
-// pollInterval is how often they are read during a hold.
+// pollInterval is the time between the polls of one generation.
 const pollInterval = 200 * time.Millisecond
 
 // pollState holds the results of the last ZooKeeper poll and tracks when the next one is needed.
 type pollState struct {
-	watchesBrokers bool            // from the first change of the brokers during a hold until the controller has handled the last
-	brokerEpochs   map[int32]int64 // broker epochs by id; nil while they are not known. Replaced, never changed
-	brokers        []model.Broker  // their valid registrations; kept if a poll fails
-	brokenPaths    []string        // the paths of the event's preconditions that no longer hold
+	// watchesBrokers is set from the first broker change during a hold until the controller has
+	// handled the last one.
+	watchesBrokers bool
 
-	generation int // counts the requests for a fresh poll
-	succeeded  int // the value of wanted for the last successful poll
-	attempted  int // the value of wanted for the last attempted poll
+	// The results.
+	brokerEpochs map[int32]int64 // by broker ID; nil while unknown. The map is replaced, never modified
+	brokers      []model.Broker  // the valid registrations; kept if a poll fails
+	brokenPaths  []string        // the event's preconditions that no longer hold
+
+	// The schedule.
+	generation int // the current generation
+	attempted  int // the generation of the last attempt
+	succeeded  int // the generation of the last successful poll
 	inFlight   bool
-	finishedAt time.Time
+	finishedAt time.Time // when the last poll finished
 }
 
 // isFresh reports whether a poll that started after the last call to expire has succeeded.
-func (n *pollState) isFresh() bool { return n.succeeded == n.generation }
+func (p *pollState) isFresh() bool { return p.succeeded == p.generation }
 
 // expire marks the poll results as stale, so that the next step must wait for a new poll. The
 // result of any poll in progress will be ignored.
-func (n *pollState) expire() { n.generation++ }
+func (p *pollState) expire() { p.generation++ }
 
-func (n *pollState) watchBrokers() {
-	n.watchesBrokers = true
-	n.expire()
+// watchBrokers includes the broker registrations in the polls, starting with a fresh one.
+func (p *pollState) watchBrokers() {
+	p.watchesBrokers = true
+	p.expire()
+}
+
+// unwatchBrokers stops polling the broker registrations and forgets their epochs.
+func (p *pollState) unwatchBrokers() {
+	p.watchesBrokers = false
+	p.brokerEpochs = nil
+	p.expire()
 }
 
 // stopWatchingBrokers stops polling the broker registrations, unless the controller is active and
 // has another BrokerChange event to handle.
 func (h *Hold) stopWatchingBrokers() {
-	if !h.polls.watchesBrokers || (h.engine.IsActive() && h.awaitsBrokerChange()) {
+	if !h.polls.watchesBrokers {
 		return
 	}
-	h.polls.watchesBrokers = false
-	h.polls.brokerEpochs = nil
+	if h.engine.IsActive() && h.awaitsBrokerChange() {
+		return
+	}
+	h.polls.unwatchBrokers()
 	h.polls.brokers = nil
-	h.polls.expire()
 }
 
 func (h *Hold) awaitsBrokerChange() bool { return slices.ContainsFunc(h.Events(), isBrokerChange) }
@@ -62,20 +81,29 @@ func (h *Hold) isWatching() bool { return h.polls.watchesBrokers || h.watchesPre
 // NextPoll returns a Poll if one is due. The caller must run it and pass it to FinishPoll, even if it fails.
 // If none is due, NextPoll returns nil and the time until the next poll, or 0 if none is scheduled.
 func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
-	n := &h.polls
+	p := &h.polls
 	held := h.opt.IsHeld()
-	if held && !n.watchesBrokers && h.awaitsBrokerChange() { // it was there before the hold
-		n.watchBrokers()
+
+	// A broker change may have been queued before the hold began.
+	if held && !p.watchesBrokers && h.awaitsBrokerChange() {
+		p.watchBrokers()
 	}
-	if n.inFlight || !h.isWatching() || (n.isFresh() && !held) {
+
+	// During a hold, polling goes on at intervals. Afterwards, one fresh poll is enough.
+	hasEnough := p.isFresh() && !held
+	if p.inFlight || !h.isWatching() || hasEnough {
 		return nil, 0
 	}
-	if wait := pollInterval - now.Sub(n.finishedAt); wait > 0 && n.attempted == n.generation {
+
+	// The first poll of a generation starts at once.
+	isRepeat := p.attempted == p.generation
+	if wait := pollInterval - now.Sub(p.finishedAt); isRepeat && wait > 0 {
 		return nil, wait
 	}
-	n.inFlight = true
-	n.attempted = n.generation
-	poll := &Poll{generation: n.generation, readsBrokers: n.watchesBrokers}
+
+	p.inFlight = true
+	p.attempted = p.generation
+	poll := &Poll{generation: p.generation, readsBrokers: p.watchesBrokers}
 	if h.watchesPreconditions() {
 		poll.paths = slices.Sorted(maps.Keys(h.work.preconditions.paths))
 	}
@@ -85,67 +113,31 @@ func (h *Hold) NextPoll(now time.Time) (*Poll, time.Duration) {
 // FinishPoll records the result of a poll returned by NextPoll. If the poll failed, the cluster's
 // state is treated as unknown until a later one succeeds.
 func (h *Hold) FinishPoll(poll *Poll, now time.Time) {
-	n := &h.polls
-	n.inFlight = false
-	n.finishedAt = now
-	if poll.generation != n.generation {
+	p := &h.polls
+	p.inFlight = false
+	p.finishedAt = now
+	if poll.generation != p.generation {
 		return
 	}
-	revoked := h.checkPolledPreconditions(poll.znodes)
-	if !maps.Equal(poll.brokerEpochs, n.brokerEpochs) || !slices.Equal(revoked, n.brokenPaths) {
+
+	broken := h.checkPolledPreconditions(poll.znodes)
+	hasChanged := !maps.Equal(poll.brokerEpochs, p.brokerEpochs) || !slices.Equal(broken, p.brokenPaths)
+	if hasChanged {
 		h.revision++
 	}
-	n.brokerEpochs = poll.brokerEpochs
-	n.brokenPaths = revoked
+
+	p.brokerEpochs = poll.brokerEpochs
+	p.brokenPaths = broken
 	if poll.brokerEpochs != nil {
-		n.brokers = poll.brokers
+		p.brokers = poll.brokers
 		h.departures.compare(poll.brokerEpochs, h.opt.IsHeld())
 	}
+
 	if poll.succeeded {
-		n.succeeded = poll.generation
+		p.succeeded = poll.generation
 	} else {
-		n.expire()
-		n.attempted = n.generation // so that the next attempt waits
-	}
-}
-
-// Registered returns the broker epochs last read from ZooKeeper, keyed by broker ID. They are
-// available only while the controller has an unhandled broker change. It returns nil at other
-// times, or if the epochs are unknown.
-func (h *Hold) Registered() map[int32]int64 { return h.polls.brokerEpochs }
-
-// Registrations is like Registered, but returns the full registrations, including endpoints. If
-// ZooKeeper isn't responding, it returns the last known ones.
-func (h *Hold) Registrations() []model.Broker { return h.polls.brokers }
-
-// isRegistered reports whether broker is registered in ZooKeeper. It uses the polled registrations
-// if available, and the controller's in-memory state otherwise.
-func (h *Hold) isRegistered(broker int32) bool {
-	if h.polls.brokerEpochs == nil {
-		return h.engine.View().IsLiveOrShuttingDown(broker)
-	}
-	_, registered := h.polls.brokerEpochs[broker]
-	return registered
-}
-
-// Correct updates the given brokers' states and epochs to match the registrations polled from
-// ZooKeeper. These may be newer than the controller's in-memory state. Correct does nothing if
-// there are no polled registrations.
-func (h *Hold) Correct(brokers []model.BrokerStatus) {
-	if h.polls.brokerEpochs == nil {
-		return
-	}
-	for i := range brokers {
-		b := &brokers[i]
-		epoch, registered := h.polls.brokerEpochs[b.ID]
-		switch {
-		case registered && (b.State == model.BrokerDead || b.State == model.BrokerRunning):
-			b.State = model.BrokerLive
-		case !registered && (b.State == model.BrokerLive || b.State == model.BrokerShuttingDown):
-			b.State = model.BrokerDead
-		case !registered && b.State == model.BrokerKilled:
-			b.State = model.BrokerDown
-		}
-		b.Epoch = epoch
+		// Count the failure as the new generation's first attempt, so that the retry waits.
+		p.expire()
+		p.attempted = p.generation
 	}
 }
