@@ -256,9 +256,6 @@ func (h *Hold) reasonFor(d *Drop) string {
 	return "an election that can lose records needs your confirmation"
 }
 
-// Explain returns the reason why a step is outdated, phrased as a clause for use in a longer message.
-func Explain(o *model.Outdated) string { return o.Change + ", and taking the step would " + o.Cost }
-
 // This file decides whether the controller's pending step is taken or dropped when a hold (a pause or
 // slow motion) ends. To drop a step is to end the controller epoch without taking it. The table in
 // doc.go lists the decisions. A drop goes through these states:
