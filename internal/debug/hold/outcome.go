@@ -11,48 +11,30 @@ import (
 	"kstate/model"
 )
 
-// This file tells the operator the result of a drop: what the cluster has returned to, and what could not be put back.
+// This file tells the operator the result of a drop, which discards the controller's pending step and
+// may also abandon (withdraw) a request. The message says what state the cluster has returned to and
+// what could not be restored.
 
 // An Outcome describes the result of dropping a step, including the message to show to the operator.
 type Outcome struct {
-	Drop *Drop
-	Err  error // why the drop's writes may not have been made; nil if they have
-	// Abandoned says that ZooKeeper has confirmed the withdrawal of all that the drop abandons.
-	Abandoned bool
+	Drop      *Drop
+	Err       error // why the drop's ZooKeeper writes may not have been applied; nil if they were
+	Abandoned bool  // ZooKeeper has confirmed the withdrawal of every request that the drop abandons
 
+	// The message for the operator.
 	Level model.Level
-	Text  string // for the operator
+	Text  string
 }
 
 var errRoleLost = errors.New("kstate has lost the controller role")
-
-// String returns a message that explains why the step was dropped and mentions any request that was
-// discarded with it.
-func (d *Drop) String() string {
-	return sentences("the step was dropped: "+d.Input.Why, d.describeLostRequest())
-}
-
-// describeLostRequest returns a message if dropping the step will lose a request that exists only in the
-// controller's memory. It returns "" if no request is lost or the operator chose to withdraw it.
-func (d *Drop) describeLostRequest() string {
-	r := d.held
-	if r == nil || !r.InMemory || d.command.Abandon {
-		return ""
-	}
-	hasNextTerm := d.exit == ByKeypress || d.exit == Unattended
-	if hasNextTerm && slices.Contains(d.Input.Spare, r.request.id) {
-		return ""
-	}
-	return "The request for " + r.What + " was discarded"
-}
 
 // Unfinished returns a provisional outcome for a Drop that is still scheduled or waiting for
 // ZooKeeper, or nil if there is none. The given error becomes the outcome's Err.
 func (h *Hold) Unfinished(why error) *Outcome {
 	switch {
-	case h.drops.inProgress != nil:
+	case h.IsDropping():
 		return h.drops.inProgress.outcome(why)
-	case h.drops.scheduled != nil:
+	case h.IsDropDue():
 		return h.prepareDrop(*h.drops.scheduled).outcome(why)
 	}
 	return nil
@@ -66,19 +48,26 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	if d == nil {
 		return nil
 	}
-	hadRole := false
+
+	// A drop ends with a new epoch, a shutdown or the loss of the ZooKeeper session. Its writes can have
+	// succeeded only if kstate had the controller role.
+	var hadRole bool
 	switch end.Event.Event.(type) {
 	case *model.NewTerm:
 		hadRole = h.engine.IsActive()
 	case *model.ShutdownEventThread:
 		hadRole = wasActive
 	case *model.Expire:
+		hadRole = false
 	default:
 		return nil
 	}
+
+	// Forget the drop and the deletions that are no longer queued.
 	h.drops.inProgress = nil
-	memory := h.engine.View()
-	maps.DeleteFunc(h.deletions, func(topic string, _ *deletion) bool { return !memory.IsQueued(topic) })
+	view := h.engine.View()
+	maps.DeleteFunc(h.deletions, func(topic string, _ *deletion) bool { return !view.IsQueued(topic) })
+
 	if !hadRole {
 		return d.outcome(errRoleLost)
 	}
@@ -88,89 +77,134 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	return d.outcome(end.Err)
 }
 
-// outcome builds the Outcome for d. Its argument is nil if d's ZooKeeper writes succeeded.
-// Otherwise it is the reason why they may not have been applied.
+// outcome builds the Outcome for d. failure is nil if d's ZooKeeper writes succeeded. Otherwise it is
+// the reason why they may not have been applied.
 func (d *Drop) outcome(failure error) *Outcome {
 	o := &Outcome{Drop: d, Err: failure, Level: model.Warn}
-	onlyRestorationFailed := d.AbandonsOnlyDeletions() && len(d.leftoverMarkers) == 0
-	o.Abandoned = d.IsAbandonment() && (failure == nil || onlyRestorationFailed)
+
+	// A deletion is abandoned once its znode is gone, even if restoring the ISRs then fails.
+	deletionsAreWithdrawn := d.AbandonsOnlyDeletions() && len(d.leftoverMarkers) == 0
+	o.Abandoned = d.IsAbandonment() && (failure == nil || deletionsAreWithdrawn)
+
 	withdrawn := d.Input.Withdraw
 	switch {
 	case failure != nil && d.IsAbandonment():
 		o.Level = model.Error
 		o.Text = sentences(d.describeFailure(o), d.describeLostRequest(), d.Unprotected)
+
 	case failure != nil && d.Unprotected != "":
 		o.Level = model.Error
 		o.Text = sentences(d.String(), d.Unprotected)
+
 	case failure != nil:
 		o.Text = d.String()
+
 	case d.IsAbandonment():
 		o.Level, o.Text = d.describeAbandonment()
+
 	case withdrawn.Deletions != nil:
-		o.Text = sentences(d.String(), "All records in "+nameFew(withdrawn.Deletions, "topic")+" were kept",
-			d.held.describeLeftovers(), describeRemoval(withdrawn.Gone))
+		// Another process withdrew these deletions by removing their znodes.
+		kept := "All records in " + nameFew(withdrawn.Deletions, "topic") + " were kept"
+		o.Text = sentences(d.String(), kept, d.held.describeLeftovers(), describeISRRemoval(withdrawn.Gone))
+
 	default:
-		o.Text = sentences(d.String(), describeRemoval(withdrawn.Gone))
+		o.Text = sentences(d.String(), describeISRRemoval(withdrawn.Gone))
 	}
 	return o
 }
 
+// String returns a message that explains why the step was dropped and mentions any request that was
+// discarded with it.
+func (d *Drop) String() string {
+	return sentences("the step was dropped: "+d.Input.Why, d.describeLostRequest())
+}
+
+// describeLostRequest returns a message if dropping the step will lose a request that exists only in the
+// controller's memory. It returns "" if no request is lost or the operator chose to withdraw it.
+func (d *Drop) describeLostRequest() string {
+	if d.held == nil || !d.held.InMemory || d.command.Abandon {
+		return ""
+	}
+
+	// A spared request is handled in kstate's next epoch, if there is one.
+	hasNextEpoch := d.exit == ByKeypress || d.exit == Unattended
+	if hasNextEpoch && slices.Contains(d.Input.Spare, d.held.request.id) {
+		return ""
+	}
+	return "The request for " + d.held.What + " was discarded"
+}
+
+// describeAbandonment returns the message to show when d has withdrawn its requests. That is a warning
+// if the operator didn't ask for it, or if something could not be restored.
 func (d *Drop) describeAbandonment() (model.Level, string) {
 	level := model.Info
-	parts := []string{d.Input.Abandons + " is abandoned" + describePrevention(d.Input.Withdraw)}
+	headline := d.Input.Abandons + " is abandoned" + describePrevention(d.Input.Withdraw)
 	if !d.IsByKeypress() {
 		level = model.Warn
-		parts[0] += " because " + d.Input.Why
+		headline += " because " + d.Input.Why
 	}
-	for _, r := range d.abandoned {
-		parts = append(parts, r.Returns, r.describeLeftovers())
-		if r.describeLeftovers() != "" {
+
+	parts := []string{headline}
+	for _, abandoned := range d.abandoned {
+		leftovers := abandoned.describeLeftovers()
+		if leftovers != "" {
 			level = model.Warn
 		}
+		parts = append(parts, abandoned.Returns, leftovers)
 	}
-	parts = append(parts, d.describeLostRequest(), describeRemoval(d.Input.Withdraw.Gone))
+	parts = append(parts, d.describeLostRequest(), describeISRRemoval(d.Input.Withdraw.Gone))
 	return level, sentences(parts...)
 }
 
 // describeFailure returns the message to show when an error occurs while withdrawing a request. The message
 // lists the topics that may still get deleted and the topics whose ISRs may be missing replicas.
 func (d *Drop) describeFailure(o *Outcome) string {
-	parts := []string{fmt.Sprintf("ZooKeeper has not confirmed the withdrawal of %s: %v", d.Input.Abandons, o.Err)}
+	headline := fmt.Sprintf("ZooKeeper has not confirmed the withdrawal of %s: %v", d.Input.Abandons, o.Err)
 	if o.Abandoned {
-		parts[0] = fmt.Sprintf("%s is abandoned, but an error followed: %v", d.Input.Abandons, o.Err)
+		headline = fmt.Sprintf("%s is abandoned, but an error followed: %v", d.Input.Abandons, o.Err)
 	}
+	parts := []string{headline}
+
 	if len(d.leftoverMarkers) > 0 {
-		parts = append(parts, "Any controller will carry out a leftover request, so "+model.FirstOf(d.leftoverMarkers, maxTopicsListed, ", ")+" may be deleted")
+		topics := listTopics(d.leftoverMarkers)
+		parts = append(parts, "Any controller will carry out a leftover request, so "+topics+" may be deleted")
 	}
-	var shrunken []model.TopicPartition
-	for _, l := range d.Input.Withdraw.Leaders {
-		if slices.Contains(d.Input.Withdraw.Deletions, l.Topic) && !slices.Contains(d.leftoverMarkers, l.Topic) {
-			shrunken = append(shrunken, l.TopicPartition)
-		}
+	if partitions := d.isrsToRestore(); partitions != nil {
+		topics := listTopics(topicsOf(partitions))
+		parts = append(parts, "The ISRs for "+topics+" may be missing replicas until the followers catch up")
 	}
-	if shrunken != nil {
-		parts = append(parts, "The ISRs for "+model.FirstOf(topicsOf(shrunken), maxTopicsListed, ", ")+" may be missing replicas until the "+
-			"followers catch up")
-	}
-	for _, r := range d.abandoned {
-		if o.Abandoned {
-			parts = append(parts, r.describeLeftovers())
+	if o.Abandoned {
+		for _, abandoned := range d.abandoned {
+			parts = append(parts, abandoned.describeLeftovers())
 		}
 	}
 	return sentences(parts...)
 }
 
+// isrsToRestore returns the partitions whose ISRs were shrunk by a deletion that d has withdrawn.
+func (d *Drop) isrsToRestore() (partitions []model.TopicPartition) {
+	withdrawal := d.Input.Withdraw
+	for _, l := range withdrawal.Leaders {
+		isWithdrawn := slices.Contains(withdrawal.Deletions, l.Topic) && !slices.Contains(d.leftoverMarkers, l.Topic)
+		if isWithdrawn {
+			partitions = append(partitions, l.TopicPartition)
+		}
+	}
+	return partitions
+}
+
 // describeLeftovers returns a message about the effects that remain after the request is withdrawn,
-// or "" if there are none or r is nil.
-func (r *description) describeLeftovers() string {
-	if r == nil {
+// or "" if there are none or d is nil.
+func (d *description) describeLeftovers() string {
+	if d == nil {
 		return ""
 	}
+
 	var parts []string
-	if r.unrestored != nil {
-		parts = append(parts, "Not restored: "+strings.Join(r.unrestored, "; "))
+	if d.unrestored != nil {
+		parts = append(parts, "Not restored: "+strings.Join(d.unrestored, "; "))
 	}
-	if r.accepted {
+	if d.accepted {
 		parts = append(parts, alreadyAccepted)
 	}
 	return sentences(parts...)
@@ -189,37 +223,11 @@ func describePrevention(w model.Withdrawal) string {
 	return ""
 }
 
-// describeRemoval returns a message saying that the given brokers were removed from the ISRs, or ""
+// describeISRRemoval returns a message saying that the given brokers were removed from the ISRs, or ""
 // if the list is nil.
-func describeRemoval(gone []int32) string {
+func describeISRRemoval(gone []int32) string {
 	if gone == nil {
 		return ""
 	}
 	return "Meanwhile, " + state.NameBrokers(gone) + " went down and left every ISR that had another member"
-}
-
-// describeUnprotected returns a warning about brokers that went down but are still in ISRs. The
-// warning lists the partitions that could lose records if those brokers' logs were truncated. If no
-// partition is at risk, describeUnprotected returns "".
-func (h *Hold) describeUnprotected() string {
-	gone := h.Gone()
-	if gone == nil {
-		return ""
-	}
-	var exposed []model.TopicPartition
-	for t := range h.engine.View().Topics() {
-		for n, p := range t.Partitions() {
-			hasGone := slices.ContainsFunc(p.ISR(), func(id int32) bool { return slices.Contains(gone, id) })
-			if hasGone && len(p.ISR()) > 1 {
-				exposed = append(exposed, model.TP(t.Name, n))
-			}
-		}
-	}
-	if exposed == nil {
-		return ""
-	}
-	slices.SortStableFunc(exposed, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
-	return fmt.Sprintf("The next controller can't detect a restart of %s, which went down in the meantime. If that truncated a log, "+
-		"records can be lost in %s. To check, run kstate replay on the followers' server.log*",
-		state.NameBrokers(gone), model.FirstOf(exposed, maxPartitionsListed, ", "))
 }
