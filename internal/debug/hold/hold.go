@@ -12,13 +12,18 @@ import (
 // Options configures a Hold. Engine and IsHeld are required.
 type Options struct {
 	Engine *engine.Engine
-	// Protects says that the brokers are real, so that no outdated step may be taken.
+
+	// Protects is set if the brokers are real, so that no outdated step may be taken.
 	Protects bool
-	// IsHeld reports whether the operator has paused the active controller or slowed it down, whether it has work or not.
+
+	// IsHeld reports whether the operator has paused the active controller or slowed it down, even if
+	// it has no work.
 	IsHeld func() bool
-	// Znodes returns the cluster's znodes, which may be a moment behind the controller, or nil.
+
+	// Znodes returns the cluster's znodes, which may lag slightly behind the controller, or nil.
 	Znodes func() model.Znodes
-	// ElectsUncleanly reports whether a change is under way that will go on to ask for an unclean election.
+
+	// ElectsUncleanly reports whether a change is under way that will go on to request an unclean election.
 	ElectsUncleanly func() bool
 }
 
@@ -55,6 +60,13 @@ type Hold struct {
 	lastSummary requestSummary
 }
 
+// operatorRequests tells the operator's own requests apart from those of other clients.
+type operatorRequests struct {
+	znodes        map[string]bool // the paths of the request znodes that the operator created
+	steppedTopics map[string]bool // the topics whose deletion the operator requested during a pause
+	hasAsked      bool            // the operator has made a request since the controller was last idle and not held
+}
+
 // New returns a Hold for a controller that has not started yet.
 func New(opt Options) *Hold {
 	return &Hold{
@@ -69,18 +81,22 @@ func New(opt Options) *Hold {
 // Adopt initializes h for a copy of a running controller, which may be in the middle of an event.
 // The arguments are the controller's in-memory state at the start of that event and the brokers
 // that the controller is connected to.
-func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
+func (h *Hold) Adopt(viewAtStart *model.View, connected []model.Broker) {
 	h.revision++
+
 	if current := h.engine.Current(); current != nil {
-		h.work.viewAtStart = begun
-		if r := h.requestOf(*current); r.is(reassignmentRequest) && begun != nil {
+		h.work.viewAtStart = viewAtStart
+
+		// The event may already have changed the assignments that withdrawing its request would restore.
+		if r := h.requestOf(*current); r.is(reassignmentRequest) && viewAtStart != nil {
 			for i := range r.moves {
-				r.moves[i].previous = begun.Assignment(r.moves[i].TopicPartition)
+				r.moves[i].previous = viewAtStart.Assignment(r.moves[i].TopicPartition)
 			}
 			h.lastRequest = r
 		}
 	}
-	for _, b := range linked {
+
+	for _, b := range connected {
 		h.departures.link(b)
 	}
 }
@@ -92,47 +108,56 @@ func (h *Hold) Begun() *model.View { return h.work.viewAtStart }
 // Input updates h for a controller input. It must be called before the input is passed to the engine.
 func (h *Hold) Input(in model.Input) {
 	h.revision++
+
 	switch in := in.(type) {
 	case *model.OperatorElects:
 		h.operator.hasAsked = true
 	case *model.Asked:
-		h.operator.hasAsked = h.operator.hasAsked || originOfID(in.ID) == fromOperator
+		if originOfID(in.ID) == fromOperator {
+			h.operator.hasAsked = true
+		}
 	case *model.UncleanDisabled:
 		h.polls.expire()
 	case *model.WatchFired:
-		ref := model.ParsePath(in.Path)
-		died := in.Kind == model.NodeDeleted && ref.Kind == model.BrokerZnode
-		if died {
-			h.departures.add(ref.Broker, h.opt.IsHeld())
-		}
-		changesBrokers := died || in.Path == model.BrokerIDsPath
-		if changesBrokers && (h.opt.IsHeld() || h.polls.watchesBrokers) {
-			h.polls.watchBrokers()
-		}
+		h.trackBrokerWatch(in)
+	}
+}
+
+// trackBrokerWatch updates h if the watch reports that a broker has stopped or started. A held
+// controller won't handle that change for a while, so h starts polling the brokers itself.
+func (h *Hold) trackBrokerWatch(watch *model.WatchFired) {
+	ref := model.ParsePath(watch.Path)
+	died := watch.Kind == model.NodeDeleted && ref.Kind == model.BrokerZnode
+	if died {
+		h.departures.add(ref.Broker, h.opt.IsHeld())
+	}
+
+	brokersChanged := died || watch.Path == model.BrokerIDsPath
+	if brokersChanged && (h.opt.IsHeld() || h.polls.watchesBrokers) {
+		h.polls.watchBrokers()
 	}
 }
 
 // Take records a step of the current event and passes its result to the engine. If the step
 // completes a drop, Take returns the outcome to show to the operator. Otherwise it returns nil.
 func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
-	defer h.forgetLostTerm()
 	h.revision++
 	wasActive := h.work.viewAtStart != nil && h.work.viewAtStart.Epoch > 0
+
 	h.trackWork(step, result)
 	h.trackBrokers(step)
 	h.engine.Settle(result)
-	end, endsEvent := step.(*model.End)
-	if !endsEvent {
+
+	var outcome *Outcome
+	if end, ok := step.(*model.End); ok {
+		outcome = h.endEvent(end, wasActive)
+	} else {
 		h.trackNextStep()
-		return nil
 	}
-	h.work = work{}
-	h.lastEndedEvent = end.Event.Seq
-	if errors.Is(end.Err, engine.ErrDropped) {
-		return nil
-	}
-	h.eventEnded(end.Event.Event)
-	return h.finishDrop(end, wasActive)
+
+	// This follows every step, because kstate can resign and be reelected within one event.
+	h.forgetRequestsIfRoleLost()
+	return outcome
 }
 
 // trackBrokers updates h if step reads the broker list or opens or closes a broker channel. Such a step
@@ -143,40 +168,59 @@ func (h *Hold) trackBrokers(step model.Step) {
 		if step.Ops[0].Path == model.BrokerIDsPath {
 			h.polls.expire()
 		}
+
 	case *model.Link:
 		h.polls.expire()
 		switch {
 		case step.Up:
 			h.departures.link(step.Broker)
 		case isBrokerChange(*h.engine.Current()):
-			h.departures.add(step.Broker.ID, false)
+			// The controller closes the channel because it has found the broker dead or restarted.
+			const duringHold = false
+			h.departures.add(step.Broker.ID, duringHold)
 		default:
 			h.departures.unlink(step.Broker.ID)
 		}
 	}
 }
 
-// eventEnded discards the tracking state that is no longer needed once the controller has completed event.
-func (h *Hold) eventEnded(event model.Event) {
+// endEvent updates h for the end of an event. If the event completes a drop, endEvent returns the
+// outcome. wasActive indicates whether kstate was the controller when the event started.
+func (h *Hold) endEvent(end *model.End, wasActive bool) *Outcome {
+	h.work = work{}
+	h.lastEndedEvent = end.Event.Seq
+
+	// An event that a drop has aborted hasn't done its work. A later event completes the drop.
+	if errors.Is(end.Err, engine.ErrDropped) {
+		return nil
+	}
+	h.forgetHandledChanges(end.Event.Event)
+	return h.finishDrop(end, wasActive)
+}
+
+// forgetHandledChanges discards the state that is no longer needed once the controller has completed event.
+func (h *Hold) forgetHandledChanges(event model.Event) {
 	if len(h.departures.gone) > 0 {
 		h.departures.forgetHandled(h.engine.View())
 	}
+
 	_, readBrokers := event.(*model.BrokerChange)
 	if readBrokers || event.State() == model.StateControllerChange {
 		h.stopWatchingBrokers()
 	}
-	if !h.opt.IsHeld() && !h.drops.pausesAfterwards {
+
+	runsFreely := !h.opt.IsHeld() && !h.drops.pausesAfterwards
+	if runsFreely {
 		h.lastRequest = nil
-		h.operator.hasAsked = h.operator.hasAsked && h.engine.At() != nil
+		hasWork := h.engine.At() != nil
+		h.operator.hasAsked = h.operator.hasAsked && hasWork
 	}
 }
 
-// forgetLostTerm discards the tracked deletions and operator requests if kstate is no longer the
-// controller, since another controller may continue them. A drop (see IsDropping) doesn't count,
+// forgetRequestsIfRoleLost discards the tracked deletions and operator requests if kstate is no longer
+// the controller, since another controller may continue them. A drop (see IsDropping) doesn't count,
 // because kstate remains the controller throughout.
-//
-// It must run after every step, because kstate can resign and be reelected within one event.
-func (h *Hold) forgetLostTerm() {
+func (h *Hold) forgetRequestsIfRoleLost() {
 	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)
 		clear(h.operator.steppedTopics)
@@ -196,11 +240,4 @@ func (h *Hold) Events() []model.QueuedEvent {
 func isBrokerChange(q model.QueuedEvent) bool {
 	_, ok := q.Event.(*model.BrokerChange)
 	return ok
-}
-
-// operatorRequests tells the operator's own requests apart from those of other clients.
-type operatorRequests struct {
-	znodes        map[string]bool // the paths of the request znodes that the operator created
-	steppedTopics map[string]bool // the topics whose deletion the operator requested during a pause
-	hasAsked      bool            // the operator has made a request since the controller was last idle and not held
 }

@@ -36,29 +36,30 @@ type work struct {
 // These states may be newer than the controller's in-memory ones. Before inter-broker protocol 2.7,
 // leaders write ISR changes themselves, and it takes seconds for the controller to find out.
 type stateRead struct {
-	ops     []model.Op
-	results []model.OpResult
-	index   map[string]int // by path; nil until it is needed
+	ops         []model.Op
+	results     []model.OpResult
+	indexByPath map[string]int // built on first use
 }
 
 // replacedBy returns the partition state that the given write will replace if it succeeds. It
 // returns nil if r doesn't contain that version of the znode.
 func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
-	if r.index == nil {
-		r.index = make(map[string]int, len(r.results))
+	if r.indexByPath == nil {
+		r.indexByPath = make(map[string]int, len(r.results))
 		for i := range r.results {
-			r.index[r.ops[i].Path] = i
+			r.indexByPath[r.ops[i].Path] = i
 		}
 	}
-	i, found := r.index[write.Path]
+
+	i, found := r.indexByPath[write.Path]
 	if !found || r.results[i].Stat.Version != write.Version {
 		return nil
 	}
-	l, present, err := model.DecodePartitionState(write.Path, r.results[i].Data)
+	state, present, err := model.DecodePartitionState(write.Path, r.results[i].Data)
 	if !present || err != nil {
 		return nil
 	}
-	return &l.LeaderAndIsr
+	return &state.LeaderAndIsr
 }
 
 // isFailingOver reports whether a failover is in progress, meaning that the controller epoch has
@@ -74,27 +75,38 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 	switch step := step.(type) {
 	case *model.Begin:
 		w.viewAtStart = h.engine.View()
-		if _, moves := step.Event.Event.(*model.ApiPartitionReassignment); moves {
+		if _, reassigns := step.Event.Event.(*model.ApiPartitionReassignment); reassigns {
 			h.lastRequest = cmp.Or(h.requestOf(step.Event), h.lastRequest)
 		}
+
 	case *model.Elect:
 		w.unwrittenChoices = append(w.unwrittenChoices, step)
+		// With this strategy, an unclean election is allowed only by the topic's config.
 		if step.Verdict.Unclean && step.Verdict.Strategy == model.OfflineStrategy {
 			h.addWritePrecondition(model.TopicConfigPath(step.Topic))
 		}
+
 	case *model.Call:
 		if step.Writes() {
 			h.trackWrite(step, result)
 		} else {
 			h.trackRead(step, result)
 		}
+
 	case *model.Link:
-		w.openedChannel = w.openedChannel || step.Up
-		w.lastStateRead = stateRead{} // a failover has read all states, and writes none of them from that
+		if step.Up {
+			w.openedChannel = true
+		}
+		// A failover has read every partition's state by now, but bases no write on that read.
+		w.lastStateRead = stateRead{}
+
 	case *model.CloseBatch:
-		w.unwrittenChoices = nil // none had a candidate
+		// Any election that is still unwritten found no candidate.
+		w.unwrittenChoices = nil
+
 	case *model.Mark:
 		h.trackDeletion(step)
+
 	case *model.Send:
 		h.trackBrokerRequest(step.Request)
 	}
@@ -109,34 +121,38 @@ func (h *Hold) trackNextStep() {
 	}
 }
 
+// trackRead records a ZooKeeper read of partition states or of a request znode.
 func (h *Hold) trackRead(call *model.Call, result model.Result) {
 	first := &call.Ops[0]
 	if first.Kind != model.OpGet || len(result.Ops) != len(call.Ops) {
 		return
 	}
+
 	switch model.ParsePath(first.Path).Kind {
 	case model.PartitionStateZnode:
 		h.work.lastStateRead = stateRead{ops: call.Ops, results: result.Ops}
+
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-		if result.Ops[0].Code == model.CodeOK && !h.work.hasWritten && isRequestByZnode(h.engine.Current().Event) {
+		exists := result.Ops[0].Code == model.CodeOK
+		if exists && !h.work.hasWritten && isRequestByZnode(h.engine.Current().Event) {
 			h.addWritePrecondition(first.Path)
-			h.trackRequestZnode(first.Path, result.Ops[0].Data)
+			if first.Path == model.ReassignPartitionsPath {
+				h.trackReassignmentZnode(result.Ops[0].Data)
+			}
 		}
 	}
 }
 
-// trackRequestZnode records the reassignment request that the controller has just read from the znode at
-// path. It uses the controller's copy of the data because Options.Znodes may not include it yet.
-func (h *Hold) trackRequestZnode(path string, data []byte) {
-	if path != model.ReassignPartitionsPath {
-		return
-	}
+// trackReassignmentZnode records the reassignment request that the controller has just read from
+// ZooKeeper. It uses the controller's copy of the data because Options.Znodes may not include it yet.
+func (h *Hold) trackReassignmentZnode(data []byte) {
 	if r := h.reassignmentIn(data); r != nil {
 		r.eventSeq = h.engine.EventSeq()
 		h.lastRequest = r
 	}
 }
 
+// isRequestByZnode reports whether event is of a type that can take its request from a znode.
 func isRequestByZnode(event model.Event) bool {
 	switch event.(type) {
 	case *model.ReplicaLeaderElection, *model.ZkPartitionReassignment:
@@ -145,6 +161,7 @@ func isRequestByZnode(event model.Event) bool {
 	return false
 }
 
+// trackWrite records a ZooKeeper write.
 func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 	w := &h.work
 	w.hasWritten = true
@@ -152,16 +169,13 @@ func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 		w.unwrittenChoices = nil
 		w.electionWritten = true
 	}
-	// What is written stands. Only a deletion can still be taken back, until the controller removes its marker itself.
-	for _, path := range w.preconditions.untilWrite {
-		delete(w.preconditions.paths, path)
-	}
-	delete(w.preconditions.paths, call.Ops[0].Path)
+	w.preconditions.endAtWrite(call.Ops[0].Path)
+
 	if w.deletingTopics != nil {
 		h.trackReplacedStates(call, result)
 	}
-	w.preconditions.untilWrite = nil
 	w.lastStateRead = stateRead{}
+
 	for i := range result.Ops {
 		if call.Ops[i].Kind == model.OpDelete && isRemoved(&result.Ops[i]) {
 			h.trackRemoval(call.Ops[i].Path)
@@ -175,25 +189,31 @@ func isRemoved(r *model.OpResult) bool {
 	return r.Check == model.CodeOK && (r.Code == model.CodeOK || r.Code == model.CodeNoNode)
 }
 
+// trackRemoval records that the controller has deleted the znode at path. During a drop, that is how
+// the withdrawal of a topic's deletion is confirmed.
 func (h *Hold) trackRemoval(path string) {
 	h.Disown(path)
+
 	if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && h.IsDropping() {
-		h.drops.inProgress.leftoverMarkers = slices.DeleteFunc(h.drops.inProgress.leftoverMarkers, func(topic string) bool { return topic == ref.Topic })
+		d := h.drops.inProgress
+		d.leftoverMarkers = slices.DeleteFunc(d.leftoverMarkers, func(topic string) bool { return topic == ref.Topic })
 	}
 }
 
-// trackBrokerRequest records which topics and replicas a broker is told to forget, stop or delete in the
-// given request.
+// trackBrokerRequest records which topics and replicas a broker is told to forget, stop or delete in
+// the given request.
 func (h *Hold) trackBrokerRequest(request model.ControlRequest) {
 	switch r := request.(type) {
 	case *model.UpdateMetadataRequest:
 		h.trackForgottenTopics(r)
+
 	case *model.StopReplicaRequest:
-		for _, x := range r.Entries {
-			if x.LeaderEpoch == model.EpochDuringDelete && h.deletions[x.Topic] != nil {
-				h.trackStoppedReplica(x)
-			} else if x.Delete {
-				h.work.markReplicaDeleted(x.TopicPartition)
+		for _, entry := range r.Entries {
+			isTopicDeletion := entry.LeaderEpoch == model.EpochDuringDelete && h.deletions[entry.Topic] != nil
+			if isTopicDeletion {
+				h.trackStoppedReplica(entry)
+			} else if entry.Delete {
+				h.work.markReplicaDeleted(entry.TopicPartition)
 			}
 		}
 	}
@@ -210,12 +230,15 @@ func (w *work) markReplicaDeleted(tp model.TopicPartition) {
 // reply may come from an event or from an admin request that runs outside the event queue.
 func (h *Hold) Replied(reply *model.Reply) {
 	h.revision++
+
 	switch r := reply.Response.(type) {
 	case *model.AlterPartitionReassignmentsResponse:
+		isForLastRequest := h.lastRequest != nil && h.lastRequest.id == reply.RequestID
 		isAccepted := func(p model.PartitionError) bool { return p.Error == model.ErrNone }
-		if h.lastRequest != nil && h.lastRequest.id == reply.RequestID && slices.ContainsFunc(r.Partitions, isAccepted) {
+		if isForLastRequest && slices.ContainsFunc(r.Partitions, isAccepted) {
 			h.lastRequest.accepted = true
 		}
+
 	case *model.DeleteTopicsResponse:
 		for _, t := range r.Topics {
 			if d := h.deletions[t.Topic]; d != nil && t.Error == model.ErrNone {
