@@ -7,20 +7,32 @@ import (
 	"kstate/model"
 )
 
+// This file describes the election that a paused controller is working on, and how the operator can
+// withdraw it. An election has three stages:
+//
+//	undecided   It has been requested, but the controller has chosen no leaders.
+//	chosen      The leaders are in work.unwrittenChoices, but not in ZooKeeper.
+//	written     It is too late to withdraw it.
+
 // isUndecidedElection reports whether r is an election that has not chosen any leaders yet. r may be nil.
 func (h *Hold) isUndecidedElection(r *request) bool {
-	_, isOver := h.engine.At().(*model.End)
-	isDecided := h.work.unwrittenChoices != nil || h.work.electionWritten || isOver
-	return r.is(electionRequest) && (r.eventSeq != h.engine.EventSeq() || !isDecided)
+	if !r.is(electionRequest) {
+		return false
+	}
+
+	isStillQueued := r.eventSeq != h.engine.EventSeq()
+	_, eventIsEnding := h.engine.At().(*model.End)
+	eventHasDecided := h.work.unwrittenChoices != nil || h.work.electionWritten || eventIsEnding
+	return isStillQueued || !eventHasDecided
 }
 
-// electionFor returns a copy of the given request if it is an election request. Otherwise it
-// returns a new request that represents an election started by the controller itself.
-func electionFor(asked *request) *request {
-	if asked.is(electionRequest) {
-		return new(*asked)
+// electionFor returns a copy of r if it is an election request. Otherwise it returns a new request
+// that represents an election started by the controller itself.
+func electionFor(r *request) *request {
+	if r.is(electionRequest) {
+		return new(*r)
 	}
-	return &request{kind: electionRequest}
+	return &request{kind: electionRequest, origin: fromController}
 }
 
 // findLossyElections returns the partitions that could lose records in a requested election. This
@@ -35,19 +47,19 @@ func (h *Hold) findLossyElections() (partitions []model.TopicPartition) {
 		if r.is(electionRequest) && q.Seq == h.engine.EventSeq() {
 			partitions = append(partitions, h.uncleanChoices()...)
 		}
-		asked, ok := q.Event.(*model.ApiPartitionReassignment)
-		if !ok {
-			continue
-		}
-		for _, to := range asked.Request.Partitions {
-			if h.invitesUncleanElection(to) {
-				partitions = append(partitions, to.TopicPartition)
+
+		if reassignment, ok := q.Event.(*model.ApiPartitionReassignment); ok {
+			for _, target := range reassignment.Request.Partitions {
+				if h.invitesUncleanElection(target) {
+					partitions = append(partitions, target.TopicPartition)
+				}
 			}
 		}
 	}
 	return partitions
 }
 
+// uncleanChoices returns the partitions whose chosen but unwritten leader is not in the ISR.
 func (h *Hold) uncleanChoices() (partitions []model.TopicPartition) {
 	for _, choice := range h.work.unwrittenChoices {
 		if choice.Verdict.Unclean {
@@ -62,78 +74,102 @@ func (h *Hold) uncleanChoices() (partitions []model.TopicPartition) {
 // topic allows unclean elections.
 func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 	p := h.engine.View().Partition(to.TopicPartition)
-	if p == nil || p.Assignment == nil { // a client can ask for any partition
-		return false
+	if p == nil || p.Assignment == nil {
+		return false // A client can name a partition that doesn't exist.
 	}
-	adds := len(model.Without(to.Target, p.Assignment.Replicas)) > 0
+
+	addsReplica := len(model.Without(to.Target, p.Assignment.Replicas)) > 0
 	hasReplicaInSync := slices.ContainsFunc(p.ISR(), h.isRegistered)
-	return adds && !hasReplicaInSync && h.allowsUnclean(h.znode(model.TopicConfigPath(to.Topic)))
+	return addsReplica && !hasReplicaInSync && h.allowsUnclean(h.znode(model.TopicConfigPath(to.Topic)))
 }
 
-// describeChoices describes an election whose leaders have been chosen but not yet written. Its
-// argument is the current event's request, which may be nil or something other than an election.
-func (h *Hold) describeChoices(asked *request) *description {
-	e := electionFor(asked)
-	requested := e.origin != fromController
-	e.strategy = h.work.unwrittenChoices[0].Verdict.Strategy
-	e.partitions = nil
-	for _, choice := range h.work.unwrittenChoices {
-		e.partitions = append(e.partitions, choice.TopicPartition)
+// describeUndecided describes an election that has not chosen its leaders yet. If it is an unclean
+// election, any of its partitions could lose records.
+func (h *Hold) describeUndecided(election *request) *description {
+	var unclean []model.TopicPartition
+	if election.strategy == model.OfflineUncleanStrategy {
+		unclean = election.partitions
 	}
-	r := h.describeElection(e, h.uncleanChoices())
-	r.InMemory = r.InMemory && requested
-	switch {
-	case requested, r.Repeats != "":
-	case e.strategy == model.ControlledShutdownStrategy:
-		r.Repeats = "The broker that is shutting down will retry its request in a few seconds."
-	case e.strategy == model.OfflineStrategy:
-		r.Repeats = "Like any controller, kstate will elect leaders for leaderless partitions as soon as the new epoch starts."
-		r.Returns = "kstate will choose the leaders again in the new controller epoch."
-	}
-	return r
+	return h.describeElection(election, unclean)
 }
 
-// describeElection describes an election that has not yet been written to ZooKeeper. The second
-// argument lists the partitions that could lose records.
-func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *description {
-	r := newDescription(e)
-	r.partitions = e.partitions
-	r.Done = nothingDone
-	r.Returns = "This election won't change any leaders."
-	r.InMemory = !e.byZnode
-	r.Withdrawal.PreferredElection = e.byZnode
-	strategy := e.strategy
-	if unclean != nil {
-		strategy = model.OfflineUncleanStrategy
-		r.LosesRecords = true
-		r.Returns = "A leaderless partition will stay offline until an in-sync replica returns."
+// describeChoices describes an election whose leaders have been chosen but not yet written.
+// eventRequest is the current event's request, which may be nil or something other than an election.
+func (h *Hold) describeChoices(eventRequest *request) *description {
+	choices := h.work.unwrittenChoices
+	election := electionFor(eventRequest)
+	election.strategy = choices[0].Verdict.Strategy
+	election.partitions = nil
+	for _, choice := range choices {
+		election.partitions = append(election.partitions, choice.TopicPartition)
 	}
-	r.What = fmt.Sprintf("the %s election of %s", strategy, nameFew(e.partitions, "partition"))
 
-	h.offerToForbidUnclean(r, unclean)
-	if strategy == model.PreferredStrategy && h.engine.Config().AutoRebalance {
-		r.Repeats = "The balancer may repeat this election 5 seconds into the new controller epoch."
-		r.Prevention = "turn the balancer off while kstate is the controller"
-		r.Withdrawal.StopBalancer = true
+	d := h.describeElection(election, h.uncleanChoices())
+	if election.origin != fromController {
+		return d
 	}
-	return r
-}
 
-// offerToForbidUnclean adds an option to r that lets the operator disable unclean elections for the
-// given partitions' topics. If they stay enabled, an unclean election will run as soon as the next
-// controller epoch starts. Topics that already disallow unclean elections are skipped.
-func (h *Hold) offerToForbidUnclean(r *description, partitions []model.TopicPartition) {
-	for _, topic := range topicsOf(partitions) {
-		if h.allowsUnclean(h.znode(model.TopicConfigPath(topic))) {
-			r.Withdrawal.ForbidUnclean = append(r.Withdrawal.ForbidUnclean, topic)
+	// Nobody requested this election, so there is no request to lose. Its cause remains, however, and
+	// may lead to the same election again.
+	d.InMemory = false
+	if d.Repeats == "" {
+		switch election.strategy {
+		case model.ControlledShutdownStrategy:
+			d.Repeats = "The broker that is shutting down will retry its request in a few seconds."
+		case model.OfflineStrategy:
+			d.Repeats = "Like any controller, kstate will elect leaders for leaderless partitions as soon as the new epoch starts."
+			d.Returns = "kstate will choose the leaders again in the new controller epoch."
 		}
 	}
-	if topics := r.Withdrawal.ForbidUnclean; topics != nil {
-		r.Repeats = "kstate would run an unclean election as soon as the new controller epoch starts, because " + model.UncleanSetting + " is on."
-		r.Prevention = "set " + model.UncleanSetting + "=false for " + nameFew(topics, "topic")
+	return d
+}
+
+// describeElection describes an election that has not yet been written to ZooKeeper. unclean lists the
+// partitions that could lose records.
+func (h *Hold) describeElection(election *request, unclean []model.TopicPartition) *description {
+	d := newDescription(election)
+	d.partitions = election.partitions
+	d.Done = nothingDone
+	d.Returns = "This election won't change any leaders."
+	d.InMemory = !election.byZnode
+	d.Withdrawal.PreferredElection = election.byZnode
+
+	strategy := election.strategy
+	if unclean != nil {
+		strategy = model.OfflineUncleanStrategy
+		d.LosesRecords = true
+		d.Returns = "A leaderless partition will stay offline until an in-sync replica returns."
+	}
+	d.What = fmt.Sprintf("the %s election of %s", strategy, nameFew(election.partitions, "partition"))
+
+	// Offer to keep the next controller epoch from repeating the election.
+	h.offerToForbidUnclean(d, unclean)
+	if strategy == model.PreferredStrategy && h.engine.Config().AutoRebalance {
+		d.Repeats = "The balancer may repeat this election 5 seconds into the new controller epoch."
+		d.Prevention = "turn the balancer off while kstate is the controller"
+		d.Withdrawal.StopBalancer = true
+	}
+	return d
+}
+
+// offerToForbidUnclean adds an option to d that lets the operator disable unclean elections for the
+// given partitions' topics. If they stay enabled, an unclean election will run as soon as the next
+// controller epoch starts. Topics that already disallow unclean elections are skipped.
+func (h *Hold) offerToForbidUnclean(d *description, partitions []model.TopicPartition) {
+	for _, topic := range topicsOf(partitions) {
+		if h.allowsUnclean(h.znode(model.TopicConfigPath(topic))) {
+			d.Withdrawal.ForbidUnclean = append(d.Withdrawal.ForbidUnclean, topic)
+		}
+	}
+
+	if topics := d.Withdrawal.ForbidUnclean; topics != nil {
+		d.Repeats = "kstate would run an unclean election as soon as the new controller epoch starts, because " +
+			model.UncleanSetting + " is on."
+		d.Prevention = "set " + model.UncleanSetting + "=false for " + nameFew(topics, "topic")
 	}
 }
 
+// topicsOf returns the given partitions' topics, sorted and without duplicates.
 func topicsOf(partitions []model.TopicPartition) (topics []string) {
 	for _, tp := range partitions {
 		topics = append(topics, tp.Topic)

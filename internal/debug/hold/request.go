@@ -7,10 +7,11 @@ import (
 	"kstate/model"
 )
 
-// This file reads what an event asks of the controller, and who has asked for it.
+// This file works out what a controller event asks for, and who asked for it. A request arrives either
+// through the admin API or as a znode under /admin.
 
-// OperatorRequestBit is set in the ID of every admin request that the operator makes. The IDs of requests from the
-// network never get so high.
+// OperatorRequestBit is set in the ID of every admin request that the operator makes. The IDs of
+// requests from the network never get that high.
 const OperatorRequestBit = 1 << 63
 
 type requestKind uint8
@@ -25,24 +26,25 @@ const (
 type origin uint8
 
 const (
-	fromController origin = iota // nobody: it is a reaction to the cluster, or work that was found in ZooKeeper
-	fromOperator
-	fromClient
+	fromController origin = iota // the controller is reacting to the cluster, or resuming work found in ZooKeeper
+	fromOperator                 // the person who is running kstate
+	fromClient                   // any other Kafka or ZooKeeper client
 )
 
 // A request is a leader election, topic deletion or partition reassignment for the controller to carry out.
 type request struct {
 	kind     requestKind
 	origin   origin
-	eventSeq uint64 // that brings it
-	id       uint64 // of the admin request; 0 if there is none
-	byZnode  bool
-	accepted bool // a client has been told yes
+	eventSeq uint64 // the sequence number of the event that handles it
+	id       uint64 // the admin request's ID; 0 if there is none
+	byZnode  bool   // it was made by creating a znode
+	accepted bool   // a client has been told that it succeeded
 
-	strategy   model.Strategy         // of an election
-	partitions []model.TopicPartition // of an election or a reassignment
-	moves      []move                 // of a reassignment, sorted
-	topics     []string               // of a deletion
+	// Which of these fields are set depends on the kind.
+	strategy   model.Strategy         // elections
+	partitions []model.TopicPartition // elections and reassignments
+	moves      []move                 // reassignments; sorted by partition
+	topics     []string               // deletions
 }
 
 // is reports whether r is a non-nil request of the given kind.
@@ -53,6 +55,7 @@ func (r *request) involves(partitions []model.TopicPartition) bool {
 	if r == nil {
 		return false
 	}
+
 	listed := make(map[model.TopicPartition]bool, len(partitions))
 	for _, tp := range partitions {
 		listed[tp] = true
@@ -75,59 +78,92 @@ func requestID(event model.Event) uint64 {
 // requestOf returns the election, deletion or reassignment that q requests, or nil if there is
 // none. It ignores requests to cancel a reassignment, because the operator can't withdraw those.
 func (h *Hold) requestOf(q model.QueuedEvent) *request {
-	if h.lastRequest.is(reassignmentRequest) && h.lastRequest.eventSeq == q.Seq { // the controller's memory no longer has what it replaces
+	// Once a reassignment has begun, only the saved request still has the previous assignments.
+	if h.lastRequest.is(reassignmentRequest) && h.lastRequest.eventSeq == q.Seq {
 		return h.lastRequest
 	}
+
 	var r *request
 	switch event := q.Event.(type) {
 	case *model.OperatorElection:
-		r = &request{kind: electionRequest, origin: fromOperator, strategy: event.Strategy, partitions: event.Partitions}
-	case *model.ReplicaLeaderElection:
-		r = h.electionOf(event)
-	case *model.TopicDeletion:
-		if h.isFailingOver() {
-			return nil // until this failover has queued them, an earlier controller's deletions look like new ones
+		r = &request{
+			kind:       electionRequest,
+			origin:     fromOperator,
+			strategy:   event.Strategy,
+			partitions: event.Partitions,
 		}
-		memory := h.engine.View()
-		isIgnored := func(topic string) bool { return memory.IsQueued(topic) || !memory.KnowsTopic(topic) }
-		unread := slices.DeleteFunc(h.Children(model.DeleteTopicsPath).Names(), isIgnored)
-		r = h.deletionRequestOf(unread)
+	case *model.ReplicaLeaderElection:
+		if event.Request == nil {
+			r = h.electionInZnode()
+		} else {
+			r = h.electionByAPI(event)
+		}
+	case *model.TopicDeletion:
+		r = h.newDeletions()
 	case *model.ApiPartitionReassignment:
-		r = h.withMoves(request{origin: originOfID(event.RequestID), id: event.RequestID}, event.Request.Partitions)
+		byAPI := request{origin: originOfID(event.RequestID), id: event.RequestID}
+		r = h.withMoves(byAPI, event.Request.Partitions)
 	case *model.ZkPartitionReassignment:
 		r = h.reassignmentIn(h.znode(model.ReassignPartitionsPath).Data)
 	}
+
 	if r != nil {
 		r.eventSeq = q.Seq
 	}
 	return r
 }
 
-// electionOf returns the election requested by event, which comes from either an admin request or
-// the preferred replica election znode. It returns nil if the znode lists no partitions, for
-// example because it has just been deleted.
-func (h *Hold) electionOf(event *model.ReplicaLeaderElection) *request {
-	r := &request{kind: electionRequest, strategy: model.PreferredStrategy}
-	if event.Request == nil {
-		z := h.znode(model.PreferredReplicaElectionPath)
-		r.partitions, _ = model.DecodePreferredReplicaElection(z.Path, z.Data) // the controller reports an invalid one
-		if r.partitions == nil {
-			return nil
-		}
-		r.origin = h.originOfZnode(z.Path)
-		r.byZnode = true
-		return r
+// electionInZnode returns the election that the preferred replica election znode requests. It returns
+// nil if the znode lists no partitions, for example because it has just been deleted.
+func (h *Hold) electionInZnode() *request {
+	// The error is ignored, because the controller itself reports an invalid znode.
+	z := h.znode(model.PreferredReplicaElectionPath)
+	partitions, _ := model.DecodePreferredReplicaElection(z.Path, z.Data)
+	if partitions == nil {
+		return nil
 	}
-	r.origin = originOfID(event.RequestID)
-	r.id = event.RequestID
+
+	return &request{
+		kind:       electionRequest,
+		origin:     h.originOfZnode(z.Path),
+		byZnode:    true,
+		strategy:   model.PreferredStrategy,
+		partitions: partitions,
+	}
+}
+
+// electionByAPI returns the election that event's admin request asks for.
+func (h *Hold) electionByAPI(event *model.ReplicaLeaderElection) *request {
+	r := &request{
+		kind:       electionRequest,
+		origin:     originOfID(event.RequestID),
+		id:         event.RequestID,
+		strategy:   model.PreferredStrategy,
+		partitions: event.Request.Partitions,
+	}
 	if event.Request.Type == model.UncleanElection {
 		r.strategy = model.OfflineUncleanStrategy
 	}
-	r.partitions = event.Request.Partitions
+
+	// A request without a list of partitions applies to the whole cluster.
 	if r.partitions == nil {
 		r.partitions = engine.PartitionsOf(h.engine.View(), model.Subject{})
 	}
 	return r
+}
+
+// newDeletions returns a request for the known topics that are listed under /admin/delete_topics but
+// that the controller hasn't queued for deletion yet. It returns nil if there are none.
+func (h *Hold) newDeletions() *request {
+	// Until a failover has queued an earlier controller's deletions, they look like new ones.
+	if h.isFailingOver() {
+		return nil
+	}
+
+	view := h.engine.View()
+	isIgnored := func(topic string) bool { return view.IsQueued(topic) || !view.KnowsTopic(topic) }
+	topics := slices.DeleteFunc(h.Children(model.DeleteTopicsPath).Names(), isIgnored)
+	return h.deletionRequestOf(topics)
 }
 
 // deletionRequestOf returns a request to delete the given topics, or nil if there are none. The
@@ -137,6 +173,7 @@ func (h *Hold) deletionRequestOf(topics []string) *request {
 	if len(topics) == 0 {
 		return nil
 	}
+
 	r := &request{kind: deletionRequest, origin: fromOperator, byZnode: true, topics: topics}
 	for _, topic := range topics {
 		if h.originOfZnode(model.DeleteTopicPath(topic)) == fromClient {
@@ -149,10 +186,12 @@ func (h *Hold) deletionRequestOf(topics []string) *request {
 // reassignmentIn decodes data, the contents of the model.ReassignPartitionsPath znode, into a
 // request. It returns nil if data reassigns no known partitions.
 func (h *Hold) reassignmentIn(data []byte) *request {
-	listed, _ := model.DecodeReassignPartitions(model.ReassignPartitionsPath, data) // the controller reports an invalid one
+	// The error is ignored, because the controller itself reports an invalid znode.
+	entries, _ := model.DecodeReassignPartitions(model.ReassignPartitionsPath, data)
+
 	var targets []model.ReassignmentTarget
-	for _, x := range listed {
-		targets = append(targets, model.ReassignmentTarget{TopicPartition: x.TopicPartition, Target: x.Replicas})
+	for _, e := range entries {
+		targets = append(targets, model.ReassignmentTarget{TopicPartition: e.TopicPartition, Target: e.Replicas})
 	}
 	return h.withMoves(request{origin: h.originOfZnode(model.ReassignPartitionsPath), byZnode: true}, targets)
 }
