@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// An answer holds the return values of Session.Ask.
-type answer struct {
+// An askResult holds the return values of Session.Ask.
+type askResult struct {
 	response model.Response
 	err      error
 }
@@ -17,8 +17,8 @@ type answer struct {
 // only once it has been stepped far enough. An OperatorElects request has no response, so Ask returns nil
 // when the election finishes. A non-nil error is either ctx.Err() or wraps ErrDropped.
 func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, error) {
-	answered := make(chan answer, 1)
-	s.inLoop(func() {
+	answered := make(chan askResult, 1)
+	s.runInLoop(func() {
 		if election, ok := r.(*model.OperatorElects); ok {
 			s.acceptNow(election)
 			s.electionWaiter = answered
@@ -35,11 +35,11 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 	}
 }
 
-// answerListing responds directly to a client's ListPartitionReassignments request during a pause,
+// interceptListReassignments responds directly to a client's ListPartitionReassignments request during a pause,
 // and reports whether it did. This keeps kafka-topics --describe, which sends the request, from
 // hanging or shortening the pause. The listener has already authorized the request. Because the
 // request bypasses the engine, it appears in neither the history nor the journal.
-func (s *Session) answerListing(in model.Input) bool {
+func (s *Session) interceptListReassignments(in model.Input) bool {
 	asked, ok := in.(*model.Asked)
 	if !ok || !s.hasEngine() {
 		return false
@@ -60,11 +60,11 @@ func (s *Session) answerListing(in model.Input) bool {
 // the controller sends later.
 func (s *Session) failWaiters(err error) {
 	for _, waiter := range s.replyWaiters {
-		waiter <- answer{err: err}
+		waiter <- askResult{err: err}
 	}
 	clear(s.replyWaiters)
 	if s.electionWaiter != nil {
-		s.electionWaiter <- answer{err: err}
+		s.electionWaiter <- askResult{err: err}
 		s.electionWaiter = nil
 	}
 }
@@ -96,15 +96,15 @@ func replyToOperator(step model.Step) (*model.Reply, bool) {
 func (s *Session) handleReply(r *model.Reply) {
 	if waiter, ok := s.replyWaiters[r.RequestID]; ok {
 		delete(s.replyWaiters, r.RequestID)
-		waiter <- answer{response: r.Response}
+		waiter <- askResult{response: r.Response}
 		return
 	}
 	a, ok := r.Response.(*model.AlterPartitionReassignmentsResponse)
-	if !ok || r.RequestID == s.leaders.request || s.hold.IsDropping() { // a leader move or a drop reports that
+	if !ok || r.RequestID == s.leaderMoves.reorderRequestID || s.hold.IsDropping() { // a leader move or a drop reports that
 		return
 	}
 	if a.Error != model.ErrNone {
-		s.notice(model.Error, "the reassignment was rejected: "+a.Error.String())
+		s.notify(model.Error, "the reassignment was rejected: "+a.Error.String())
 	}
 	for _, p := range a.Partitions {
 		what := "reassignment of " + p.TopicPartition.String()
@@ -113,11 +113,11 @@ func (s *Session) handleReply(r *model.Reply) {
 		}
 		switch p.Error {
 		case model.ErrNone:
-			s.notice(model.Info, what+" was accepted")
+			s.notify(model.Info, what+" was accepted")
 		case model.ErrInvalidReplicaAssignment: // Kafka's answer gives no reason
-			s.notice(model.Error, what+" was rejected: "+p.Error.String()+": brokers receiving a replica must be up")
+			s.notify(model.Error, what+" was rejected: "+p.Error.String()+": brokers receiving a replica must be up")
 		default:
-			s.notice(model.Error, what+" was rejected: "+p.Error.String())
+			s.notify(model.Error, what+" was rejected: "+p.Error.String())
 		}
 	}
 }

@@ -32,16 +32,16 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 		s.opt.Journal.Command(s.opt.Clock(), cmd.command)
 	}
 	if s.resigning {
-		cmd.answer("", errors.New("kstate is shutting down"))
+		cmd.complete("", errors.New("kstate is shutting down"))
 		return
 	}
 	lastNotice := s.notices.Seq()
 	if _, isReset := cmd.command.(model.ResetLab); s.stopped && !isReset {
-		s.notice(model.Error, "the lab could not be restarted: reset it")
+		s.notify(model.Error, "the lab could not be restarted: reset it")
 	} else if s.applyCommand(ctx, cmd) {
 		return // the command is answered when it has finished
 	}
-	cmd.answer("", s.refusalSince(lastNotice))
+	cmd.complete("", s.refusalSince(lastNotice))
 }
 
 // applyCommand executes cmd. It returns true if the work continues in the background and will send
@@ -51,20 +51,20 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 // the operator reviews first.
 func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async bool) {
 	if s.opt.Mode.Plans() && model.IsPlanned(cmd.command) {
-		s.notice(model.Warn, "nothing was done: changing a real cluster requires a plan")
+		s.notify(model.Warn, "nothing was done: changing a real cluster requires a plan")
 		return false
 	}
 	if s.opt.Refuses != nil {
 		if why := s.opt.Refuses(cmd.command); why != nil {
-			s.notice(model.Warn, "nothing was done: "+why.Error())
+			s.notify(model.Warn, "nothing was done: "+why.Error())
 			return false
 		}
 	}
 	switch c := cmd.command.(type) {
 	case model.Pause:
-		s.notePause(c)
+		s.setPausePurpose(c)
 		if s.stepper.is(seeking) {
-			s.notice(model.Info, "no longer running until a step contains: "+s.stepper.soughtText())
+			s.notify(model.Info, "no longer running until a step contains: "+s.stepper.soughtText())
 		}
 		if !s.stepper.is(paused) {
 			s.pause(cmp.Or(c.Why, "paused on request"))
@@ -76,13 +76,13 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		s.continueFrom(c.Seen)
 	case model.KeepPaused:
 	case model.Consent: // the plan has been handed to whoever writes it
-		s.noteConsent(c)
+		s.addPlanToPurpose(c)
 	case model.ChangePace:
-		s.release(hold.ByKeypress)
+		s.releaseHold(hold.ByKeypress)
 		s.pace = s.pace.Changed(c)
-		s.notice(model.Info, "pace: "+s.pace.String())
+		s.notify(model.Info, "pace: "+s.pace.String())
 	case model.SetPace:
-		s.release(hold.ByKeypress)
+		s.releaseHold(hold.ByKeypress)
 		s.pace = c.Pace
 	case model.StepBy:
 		s.stepBy(ctx, c)
@@ -95,7 +95,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	case model.ClearFault:
 		s.clearFault(c)
 	case model.ReleaseAnswers:
-		s.releaseAnswers(c)
+		s.releaseResponses(c)
 	case model.ForceMove:
 		s.forceMove(c)
 	case model.RunElection:
@@ -125,16 +125,16 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 // screen, or nil. If that frame has outdated information about topic deletions requested during the
 // pause, continueFrom warns the operator instead of resuming.
 func (s *Session) continueFrom(seen *model.Frame) {
-	if seen != nil && !s.hasShownStepped(seen) {
-		s.notice(model.Warn, "can't continue: the screen was out of date")
+	if seen != nil && !s.showsSteppedDeletions(seen) {
+		s.notify(model.Warn, "can't continue: the screen was out of date")
 		return
 	}
 	if seen != nil && s.stepper.isManual() { // the marker of a deletion that was confirmed with s may be on its way
 		s.pauseEndedAt = time.Now()
 	}
-	s.releaseByKeypress()
+	s.releaseHoldByKeypress()
 	if seen == nil || !seen.StopsToErase() {
-		s.carryOutStepped()
+		s.permitSteppedDeletions()
 	}
 	s.resume()
 	s.role.cancelPause()
@@ -147,18 +147,18 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {
 	case s.isLateStep():
-		s.notice(model.Warn, "can't step: "+model.RequestEnded+", and the controller is running")
+		s.notify(model.Warn, "can't step: "+model.RequestEnded+", and the controller is running")
 	case s.inFlight.hasEventStep():
-		s.notice(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
+		s.notify(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
 	case step == nil:
 		s.stepper.stepBy(c.Grain, nil, 0)
-		s.notice(model.Info, "nothing to step: the controller is idle")
+		s.notify(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.position():
-		s.notice(model.Warn, fmt.Sprintf("can't step: the controller has moved on to step %d (you saw step %d)", s.position(), c.Position))
+		s.notify(model.Warn, fmt.Sprintf("can't step: the controller has moved on to step %d (you saw step %d)", s.position(), c.Position))
 	default:
-		s.releaseByKeypress()
+		s.releaseHoldByKeypress()
 		s.stepper.stepBy(c.Grain, step, s.position())
-		if s.mayTake() {
+		if s.approveStep() {
 			s.perform(ctx, step)
 		}
 	}
@@ -169,12 +169,12 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 func (s *Session) forceMove(c model.ForceMove) {
 	switch v := s.opt.Engine.View(); {
 	case s.opt.Mode != model.LabMode:
-		s.notice(model.Warn, "this works only in the lab")
+		s.notify(model.Warn, "this works only in the lab")
 	case !c.Illegal(v):
-		s.notice(model.Warn, c.Transition.String()+" is legal, or its partition or replica does not exist; you can try only illegal transitions")
+		s.notify(model.Warn, c.Transition.String()+" is legal, or its partition or replica does not exist; you can try only illegal transitions")
 	default:
 		s.acceptNow(&model.OperatorMoves{Transition: c.Transition})
-		s.notice(model.Info, c.Transition.String()+" is queued; the controller will reject it as illegal")
+		s.notify(model.Info, c.Transition.String()+" is queued; the controller will reject it as illegal")
 	}
 }
 
@@ -182,15 +182,15 @@ func (s *Session) forceMove(c model.ForceMove) {
 func (s *Session) runElection(c model.RunElection, scripted bool) {
 	tps := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
 	if len(tps) == 0 {
-		s.notice(model.Warn, "there are no such partitions")
+		s.notify(model.Warn, "there are no such partitions")
 		return
 	}
 	if plan := largeElection(s.opt.Engine.View(), c.Strategy, tps); plan != nil {
-		s.startLeaders(plan, scripted)
+		s.startLeaderMove(plan, scripted)
 		return
 	}
-	s.elect(c.Strategy, tps, scripted)
-	s.notice(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, model.Plural(len(tps), "partition")))
+	s.queueElection(c.Strategy, tps, scripted)
+	s.notify(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, model.Plural(len(tps), "partition")))
 }
 
 // changeSetting changes a config in the lab. If Kafka reads the config only at startup, it also
@@ -200,7 +200,7 @@ func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model
 	atStart, err := config.Change(&cfg, c)
 	switch {
 	case err != nil:
-		s.notice(model.Error, err.Error())
+		s.notify(model.Error, err.Error())
 		return false
 	case atStart:
 		return s.restartController(ctx, cmd)
@@ -213,28 +213,28 @@ func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model
 func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
-		s.notice(model.Warn, "this works only in the lab")
+		s.notify(model.Warn, "this works only in the lab")
 		return false
 	}
 	generation := s.generation
 	go func() {
 		text, err := lab.Operate(ctx, cmd.command)
-		s.inLoop(func() {
+		s.runInLoop(func() {
 			switch {
 			case s.generation != generation: // the controller has been replaced: answer, but show nothing
 			case err != nil && text != "": // the command was carried out, but not as intended
-				s.notice(model.Warn, err.Error())
+				s.notify(model.Warn, err.Error())
 				s.acceptNow(&model.Remarked{Text: err.Error()})
 			case err != nil:
-				s.notice(model.Error, err.Error())
+				s.notify(model.Error, err.Error())
 			case text != "":
-				s.notice(model.Info, text)
+				s.notify(model.Info, text)
 				if s.opt.NotesAllCommands || !s.eventWillReport(cmd.command) {
 					_, produces := cmd.command.(model.Produce)
 					s.acceptNow(&model.Remarked{Text: text, Routine: produces})
 				}
 			}
-			cmd.answer(text, err)
+			cmd.complete(text, err)
 		})
 	}()
 	return true
@@ -264,12 +264,12 @@ func (s *Session) eventWillReport(c model.Command) bool {
 // step at which it is currently paused is not considered a match.
 func (s *Session) runUntil(c model.RunUntil) {
 	if c.Step == "" {
-		s.notice(model.Warn, "enter the step text to stop at")
+		s.notify(model.Warn, "enter the step text to stop at")
 		return
 	}
-	s.releaseByKeypress()
+	s.releaseHoldByKeypress()
 	s.stepper.seek(c.Step)
-	s.notice(model.Info, "running until a step contains: "+string(c.Step))
+	s.notify(model.Info, "running until a step contains: "+string(c.Step))
 }
 
 // refusalSince returns, as an error, the first warning or error notice with a sequence number above

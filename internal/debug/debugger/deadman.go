@@ -77,7 +77,7 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
 		text += "; breakpoints and slow motion are off"
 	}
-	s.notice(model.Warn, text)
+	s.notify(model.Warn, text)
 	s.autoResume("")
 	return 0
 }
@@ -102,14 +102,14 @@ func (s *Session) resumeIfBrokerDied() {
 	if s.pace > 0 {
 		text += "; slow motion is off"
 	}
-	s.notice(model.Warn, text)
+	s.notify(model.Warn, text)
 	s.autoResume(cause)
 }
 
 // autoResume ends a pause and slow motion without operator input. The given cause is shown in the
 // UI. An empty cause means that the time limit expired.
 func (s *Session) autoResume(cause string) {
-	s.release(hold.Unattended)
+	s.releaseHold(hold.Unattended)
 	s.resume()
 	s.pace = 0
 	s.pauseTimer.stop()

@@ -19,9 +19,9 @@ func (s *Session) isPausedOrSlowed() bool {
 	return (s.stepper.isManual() || s.pace > 0) && s.hasEngine() && s.opt.Engine.IsActive() && !s.onStandby()
 }
 
-// release notifies s.hold that a pause or slow motion is ending, and discards the pending step if
+// releaseHold notifies s.hold that a pause or slow motion is ending, and discards the pending step if
 // s.hold requires it. The caller must then resume the controller.
-func (s *Session) release(by hold.Exit) {
+func (s *Session) releaseHold(by hold.Exit) {
 	if by != hold.ByKeypress {
 		s.pauseEndedAt = time.Now()
 	}
@@ -31,19 +31,19 @@ func (s *Session) release(by hold.Exit) {
 	}
 }
 
-// releaseByKeypress is like release, but is called when the operator presses a key to take the
+// releaseHoldByKeypress is like release, but is called when the operator presses a key to take the
 // displayed step. If the controller is paused in a phase of topic deletion that erases offsets or
 // logs, the keypress also permits the erasure.
-func (s *Session) releaseByKeypress() {
+func (s *Session) releaseHoldByKeypress() {
 	if s.stepper.is(paused) {
 		s.hold.PermitErasure()
 	}
-	s.release(hold.ByKeypress)
+	s.releaseHold(hold.ByKeypress)
 }
 
-// mayTake reports whether the next step may be taken now. If changes in the cluster have made the
-// step outdated, mayTake either pauses the controller or discards the step (see hold.Hold.Judge).
-func (s *Session) mayTake() bool {
+// approveStep reports whether the next step may be taken now. If changes in the cluster have made the
+// step outdated, approveStep either pauses the controller or discards the step (see hold.Hold.Judge).
+func (s *Session) approveStep() bool {
 	if s.onStandby() || s.resigning {
 		return !s.hold.IsDropDue()
 	}
@@ -52,7 +52,7 @@ func (s *Session) mayTake() bool {
 		return true
 	case hold.Stop:
 		s.pause("the step is outdated")
-		s.notice(model.Warn, "the step was not taken: "+hold.Explain(s.hold.Outdated()))
+		s.notify(model.Warn, "the step was not taken: "+hold.Explain(s.hold.Outdated()))
 	case hold.Wait:
 		s.dropIfDue()
 	}
@@ -68,7 +68,7 @@ func (s *Session) startPoll() time.Duration {
 	poll, wait := s.hold.NextPoll(time.Now())
 	if poll != nil {
 		perform := s.opt.Env.Perform
-		s.inBackground(func() { poll.Read(perform) }, func() { s.hold.FinishPoll(poll, time.Now()) })
+		s.runInBackground(func() { poll.Read(perform) }, func() { s.hold.FinishPoll(poll, time.Now()) })
 	}
 	return wait
 }
@@ -101,7 +101,7 @@ func (s *Session) dropStep(c model.DropStep) {
 		refusal = s.hold.Ask(c)
 	}
 	if refusal != nil {
-		s.notice(model.Warn, "nothing was dropped: "+refusal.Error())
+		s.notify(model.Warn, "nothing was dropped: "+refusal.Error())
 		return
 	}
 	s.dropIfDue()
@@ -121,8 +121,8 @@ func (s *Session) dropIfDue() {
 		s.opt.Dropping(d)
 	}
 	s.failWaiters(fmt.Errorf("%w: %s", ErrDropped, d.Input.Why))
-	if s.leaders.run != nil {
-		s.stopLeaders(d.Input.Why)
+	if s.leaderMoves.current != nil {
+		s.abortLeaderMove(d.Input.Why)
 	}
 	s.acceptNow(&d.Input)
 }
@@ -132,7 +132,7 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 	if !s.opt.Engine.IsActive() {
 		s.role.cancelPause()
 	}
-	s.notice(o.Level, o.Text)
+	s.notify(o.Level, o.Text)
 	if o.Drop.IsAbandonment() { // the event of the new term shows only the attempt
 		s.acceptNow(&model.Remarked{Text: o.Text})
 	}
@@ -143,10 +143,10 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 	}
 }
 
-// shownDrop returns the notice to display about the most recently discarded step, or nil if there
+// dropNoticeToShow returns the notice to display about the most recently discarded step, or nil if there
 // is none. If the ZooKeeper connection is lost while a request is being withdrawn, it instead
 // returns a warning that the withdrawal is unconfirmed.
-func (s *Session) shownDrop() *model.Notice {
+func (s *Session) dropNoticeToShow() *model.Notice {
 	if s.opt.Env.Connection().Connected {
 		return s.dropNotice
 	}

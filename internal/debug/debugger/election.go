@@ -13,10 +13,10 @@ import (
 // electionsNamed is how many partitions the result of an election names.
 const electionsNamed = 3
 
-// elect queues a leader election in the lab. A preferred election is sent as an ElectLeaders
+// queueElection queues a leader election in the lab. A preferred election is sent as an ElectLeaders
 // request so that it follows Kafka's code path. Scripted elections use kstate's own event instead,
 // because a scenario's steps must stay the same across releases.
-func (s *Session) elect(strategy model.Strategy, tps []model.TopicPartition, scripted bool) {
+func (s *Session) queueElection(strategy model.Strategy, tps []model.TopicPartition, scripted bool) {
 	var accepted []model.TopicPartition
 	if strategy == model.PreferredStrategy && !scripted {
 		// One partition without a readable state would fail the whole request. Whether the others need or find a leader
@@ -51,7 +51,7 @@ func (s *Session) reportElection(end *model.End) {
 	if failed != nil {
 		level = model.Warn
 	}
-	s.notice(level, electionResult(e, failed, s.hold.Begun(), s.opt.Engine.View()))
+	s.notify(level, electionResult(e, failed, s.hold.Begun(), s.opt.Engine.View()))
 	if s.electionWaiter != nil {
 		close(s.electionWaiter)
 		s.electionWaiter = nil

@@ -23,8 +23,8 @@ type commandResult struct {
 	err  error
 }
 
-// answer sends the command's result to the waiting Execute call, if any. It must be called only once.
-func (cmd pendingCommand) answer(text string, err error) {
+// complete sends the command's result to the waiting Execute call, if any. It must be called only once.
+func (cmd pendingCommand) complete(text string, err error) {
 	if cmd.done != nil {
 		cmd.done <- commandResult{text, err}
 	}
@@ -38,7 +38,7 @@ func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) 
 }
 
 // A ScenarioStage wraps a Session for use by a scenario. It differs only in how it runs elections
-// (see Session.elect).
+// (see Session.queueElection).
 type ScenarioStage struct{ *Session }
 
 // Execute is like Session.Execute, but marks c as coming from a scenario.
@@ -65,14 +65,14 @@ func (s *Session) executeSequence(ctx context.Context, cmd pendingCommand, list 
 	for i := 0; err == nil && i < len(list); i++ {
 		_, err = s.Execute(ctx, list[i])
 	}
-	cmd.answer("", err)
+	cmd.complete("", err)
 }
 
 // Frame returns a snapshot of everything that the screen shows. It reflects all inputs that were queued
 // before the call.
 func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 	seen := make(chan model.Frame, 1)
-	s.inLoop(func() {
+	s.runInLoop(func() {
 		if !s.hasEngine() {
 			close(seen)
 			return
@@ -95,12 +95,12 @@ func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 func (s *Session) Remark(text string) { s.Input(&model.Remarked{Text: text}) }
 
 // Notify shows the operator a message and records it in the journal. It may be called from any goroutine.
-func (s *Session) Notify(l model.Level, text string) { s.inLoop(func() { s.notice(l, text) }) }
+func (s *Session) Notify(l model.Level, text string) { s.runInLoop(func() { s.notify(l, text) }) }
 
 // RecordCommand journals a command that is executed outside the session. It may be called from any goroutine.
 func (s *Session) RecordCommand(c model.Command) {
-	s.inLoop(func() { s.opt.Journal.Command(s.opt.Clock(), c) })
+	s.runInLoop(func() { s.opt.Journal.Command(s.opt.Clock(), c) })
 }
 
 // Redraw makes the session publish a new frame. It may be called from any goroutine.
-func (s *Session) Redraw() { s.inLoop(func() {}) }
+func (s *Session) Redraw() { s.runInLoop(func() {}) }

@@ -28,10 +28,10 @@ type heldAnswer struct {
 	inherited bool          // copied from another session: the answer has yet to arrive in this one
 }
 
-// An opHit is a fault that has fired on the operation at index op of a ZooKeeper call.
-type opHit struct {
-	op    int
-	fault model.Fault
+// An firedFault is a fault that has fired on the operation at index op of a ZooKeeper call.
+type firedFault struct {
+	opIndex int
+	fault   model.Fault
 }
 
 // recount rebuilds t.points. The caller must hold t.mu.
@@ -136,7 +136,7 @@ func (t *faultTable) count(a *model.ArmedFault) bool {
 
 // onCall returns the faults that fire on the ZooKeeper call c, in operation order. The boolean indicates
 // whether the controller has a batch of unsent broker requests. Some faults fire only in that case.
-func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
+func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []firedFault) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.points[model.AtOp] == 0 {
@@ -145,7 +145,7 @@ func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
 	for i := range c.Ops {
 		for _, a := range t.armed {
 			if !a.Spent && a.Fault.OpIs(c, &c.Ops[i], unsent) && t.count(a) {
-				hits = append(hits, opHit{i, a.Fault})
+				hits = append(hits, firedFault{i, a.Fault})
 			}
 		}
 	}
@@ -167,9 +167,9 @@ func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
 	return hits
 }
 
-// onAnswer returns the faults that fire on the given broker's response to r. If it also returns a
+// onResponse returns the faults that fire on the given broker's response to r. If it also returns a
 // non-nil channel, the response must not be delivered until the channel is closed.
-func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
+func (t *faultTable) onResponse(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, h := range t.held {

@@ -25,7 +25,7 @@ type Interference struct {
 // altered. r is the request and a is the response. Call Answered once per response, before the
 // controller receives it. It may be called from any goroutine.
 func (s *Session) Answered(broker int32, r model.ControlRequest, a *model.ControlResponse) Interference {
-	hits, hold := s.faults.onAnswer(broker, r, s.clock())
+	hits, hold := s.faults.onResponse(broker, r, s.clock())
 	out := Interference{Hold: hold}
 	for i := range hits {
 		f := &hits[i]
@@ -86,7 +86,7 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 	}
 	lab := labOf(s.opt.Env)
 	s.inFlight.startEventStep(waitsForFault)
-	s.inBackground(func() {
+	s.runInBackground(func() {
 		for i := range hits {
 			s.runFaultCommand(ctx, lab, hits[i].Effect.Do)
 		}
@@ -104,7 +104,7 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 // operation's result, the operation is not sent to ZooKeeper. performCall runs outside the
 // session's loop.
 func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
-	if len(job.hits) == 0 {
+	if len(job.faults) == 0 {
 		return job.env.Perform(job.call)
 	}
 	if job.call.Atomic {
@@ -129,16 +129,16 @@ func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 		out.Ops = append(out.Ops, r.Ops...)
 		done = hi
 	}
-	for _, h := range job.hits {
-		if h.op < done { // another fault has answered it
+	for _, h := range job.faults {
+		if h.opIndex < done { // another fault has answered it
 			continue
 		}
-		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &c.Ops[h.op]))
-		performUpTo(h.op) // the earlier operations must not be affected by the fault
+		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &c.Ops[h.opIndex]))
+		performUpTo(h.opIndex) // the earlier operations must not be affected by the fault
 		if r, answered := s.injectInto(ctx, job, h); answered {
 			out.Ops = append(out.Ops, r)
 			out.At = s.clock()
-			done = h.op + 1
+			done = h.opIndex + 1
 		}
 	}
 	performUpTo(len(c.Ops))
@@ -147,19 +147,19 @@ func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 
 // performAtomic is like performCall, but for a transaction, where one failed operation fails all the others.
 func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
-	for _, h := range job.hits {
-		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &job.call.Ops[h.op]))
+	for _, h := range job.faults {
+		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &job.call.Ops[h.opIndex]))
 		r, answered := s.injectInto(ctx, job, h)
 		if !answered {
 			continue
 		}
 		out := model.Result{At: s.clock(), Ops: make([]model.OpResult, len(job.call.Ops))}
 		for i := range out.Ops {
-			if i > h.op {
+			if i > h.opIndex {
 				out.Ops[i].Code = model.CodeRuntimeInconsistency
 			}
 		}
-		out.Ops[h.op] = r
+		out.Ops[h.opIndex] = r
 		return out
 	}
 	return job.env.Perform(job.call)
@@ -167,8 +167,8 @@ func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 
 // injectInto applies a fault to one ZooKeeper operation. If it returns true, r replaces ZooKeeper's
 // result. Otherwise the caller must still perform the operation.
-func (s *Session) injectInto(ctx context.Context, job callJob, h opHit) (r model.OpResult, answered bool) {
-	op := job.call.Ops[h.op]
+func (s *Session) injectInto(ctx context.Context, job callJob, h firedFault) (r model.OpResult, answered bool) {
+	op := job.call.Ops[h.opIndex]
 	var err error
 	switch e := &h.fault.Effect; e.Kind {
 	case model.AnswerCode:
@@ -206,28 +206,28 @@ func (s *Session) armFault(c model.InjectFault) {
 		refusal = err.Error()
 	}
 	if refusal != "" {
-		s.notice(model.Warn, "no fault injected: "+refusal)
+		s.notify(model.Warn, "no fault injected: "+refusal)
 		return
 	}
 	id := s.faults.arm(c.Fault)
-	s.notice(model.Info, fmt.Sprintf("fault %d is armed: %s", id, &c.Fault))
+	s.notify(model.Info, fmt.Sprintf("fault %d is armed: %s", id, &c.Fault))
 }
 
 func (s *Session) clearFault(c model.ClearFault) {
 	if !s.faults.clear(c.ID) {
-		s.notice(model.Warn, fmt.Sprintf("there is no fault %d", c.ID))
+		s.notify(model.Warn, fmt.Sprintf("there is no fault %d", c.ID))
 		return
 	}
 	if c.ID != 0 {
-		s.notice(model.Info, fmt.Sprintf("fault %d cleared", c.ID))
+		s.notify(model.Info, fmt.Sprintf("fault %d cleared", c.ID))
 	}
 }
 
-func (s *Session) releaseAnswers(c model.ReleaseAnswers) {
+func (s *Session) releaseResponses(c model.ReleaseAnswers) {
 	n := s.faults.release(c.Broker)
 	if n == 0 {
-		s.notice(model.Warn, "no responses are held back")
+		s.notify(model.Warn, "no responses are held back")
 		return
 	}
-	s.notice(model.Info, "released "+model.Plural(n, "answer"))
+	s.notify(model.Info, "released "+model.Plural(n, "answer"))
 }

@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	forecastDetail = 1000      // records after which a forecast counts the transitions that repeat
-	forecastSteps  = 5_000_000 // ends the forecast of a controller in an endless loop
-	forecastCalls  = 50_000    // the same for calls and requests, which take memory
+	detailedForecastRecords = 1000      // records after which a forecast counts the transitions that repeat
+	forecastSteps           = 5_000_000 // ends the forecast of a controller in an endless loop
+	forecastCalls           = 50_000    // the same for calls and requests, which take memory
 )
 
 // Forecast predicts what the paused controller in frame f would do if the operator stepped once
@@ -77,7 +77,7 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 				return nil
 			}
 		}
-		if n == forecastSteps || kept.calls == forecastCalls {
+		if n == forecastSteps || kept.externalSteps == forecastCalls {
 			return errors.New("the step is too long")
 		}
 		result := outside.Perform(r.Step)

@@ -6,9 +6,9 @@ import "kstate/model"
 // repeated transitions instead of storing each one.
 type forecastRecorder struct {
 	*model.Forecast
-	calls   int                    // and requests
-	first   map[transitionKind]int // index in Records, for the current phase
-	unclean bool                   // the current phase has a record of an unclean decision
+	externalSteps int                    // and requests
+	first         map[transitionKind]int // index in Records, for the current phase
+	unclean       bool                   // the current phase has a record of an unclean decision
 }
 
 // A transitionKind is the key for grouping similar state transitions, so that a single record can
@@ -44,8 +44,8 @@ func (k *forecastRecorder) add(r *model.Record) {
 	decision, decides := r.Step.(*model.Elect)
 	switch {
 	case Performed(r.Step):
-		k.calls++
-	case len(k.Records) < forecastDetail, marks, r.BeginsPhase:
+		k.externalSteps++
+	case len(k.Records) < detailedForecastRecords, marks, r.BeginsPhase:
 	case decides && decision.Verdict.Unclean && !k.unclean:
 		k.unclean = true
 	case r.IsTransition():

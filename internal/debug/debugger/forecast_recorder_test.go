@@ -8,7 +8,7 @@ import (
 )
 
 func TestForecastRecorderKeepsTheCountsAndLossesOfALongStep(t *testing.T) {
-	const partitions = 5 * forecastDetail
+	const partitions = 5 * detailedForecastRecords
 	kept := forecastRecorder{Forecast: &model.Forecast{Repeats: map[int]int{}}}
 	for n := range int32(partitions) {
 		for _, topic := range []string{"clicks", "orders"} {
@@ -28,7 +28,7 @@ func TestForecastRecorderKeepsTheCountsAndLossesOfALongStep(t *testing.T) {
 			counts[move.Topic] += 1 + kept.Repeats[i]
 		}
 	}
-	if counts["clicks"] != partitions || counts["orders"] != partitions || len(kept.Records) > forecastDetail+4 {
+	if counts["clicks"] != partitions || counts["orders"] != partitions || len(kept.Records) > detailedForecastRecords+4 {
 		t.Errorf("%d records count %v", len(kept.Records), counts)
 	}
 }

@@ -22,11 +22,11 @@ type checkpoint struct {
 	external *ExternalState
 }
 
-// An inherited value takes the place of a forked controller's first checkpoint. Instead of holding
+// An inheritedCheckpoint value takes the place of a forked controller's first checkpoint. Instead of holding
 // a copy of the engine, it refers to a record in the original controller's history. Later forks of
 // the forked controller are suitable only for a Forecast. Their ExternalState lacks the watches and
 // other state that the original had set up.
-type inherited struct {
+type inheritedCheckpoint struct {
 	history model.HistoryView
 	record  int
 }
@@ -36,7 +36,7 @@ func forkOf(m *model.Moment) (*Fork, error) {
 	switch c := m.Checkpoint.(type) {
 	case *NoCheckpoint:
 		return nil, c.Why
-	case *inherited:
+	case *inheritedCheckpoint:
 		return ForkAt(c.history, c.record)
 	}
 	c := m.Checkpoint.(*checkpoint)
@@ -47,14 +47,14 @@ func forkOf(m *model.Moment) (*Fork, error) {
 
 // Checkpoint sets m.Checkpoint to a copy of e and t if a checkpoint is due and the engine can be forked.
 func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
-	if t.untilCheckpoint > 0 {
+	if t.recordsUntilCheckpoint > 0 {
 		return
 	}
-	first := t.first
-	t.first = nil
+	first := t.inherited
+	t.inherited = nil
 	if fork := e.Fork(); fork != nil {
 		m.Checkpoint = &checkpoint{engine: fork, external: t.fork()}
-		t.untilCheckpoint = checkpointRecords + m.QueueLen // the queue is copied
+		t.recordsUntilCheckpoint = checkpointRecords + m.QueueLen // the queue is copied
 	} else if first != nil {
 		m.Checkpoint = first
 	}
@@ -121,7 +121,7 @@ func (f *Fork) run(h model.HistoryView) error {
 	due := map[int][]*model.Record{} // steps, by the record after which they were settled
 	for n := f.From; n < f.Record; n++ {
 		r := h.Record(n)
-		if e.Digest() != r.Digest || r.Step != nil && reflect.TypeOf(nextStep(e, r.Aside)) != reflect.TypeOf(r.Step) {
+		if e.Digest() != r.Digest || r.Step != nil && reflect.TypeOf(pendingStep(e, r.Aside)) != reflect.TypeOf(r.Step) {
 			return fmt.Errorf("the controller does not take the same steps again (record %d)", r.Position)
 		}
 		f.Take(r, e)
@@ -140,9 +140,9 @@ func (f *Fork) run(h model.HistoryView) error {
 	return nil
 }
 
-// nextStep returns e's pending step for the admin request with the given ID, or for the current
+// pendingStep returns e's pending step for the admin request with the given ID, or for the current
 // event if the ID is 0. It returns nil if there is no such step.
-func nextStep(e *engine.Engine, aside uint64) model.Step {
+func pendingStep(e *engine.Engine, aside uint64) model.Step {
 	if aside == 0 {
 		return e.At()
 	}

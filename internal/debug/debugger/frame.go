@@ -24,7 +24,7 @@ const (
 // once per second otherwise.
 func (s *Session) publishFrame() time.Duration {
 	const period = time.Second / framesPerSec
-	since := time.Since(s.lastFrame)
+	since := time.Since(s.lastFrameAt)
 	if s.replacing {
 		return time.Second
 	}
@@ -36,7 +36,7 @@ func (s *Session) publishFrame() time.Duration {
 	}
 	s.shareConfig()
 	f := s.frame()
-	s.dirty, s.lastFrame = false, time.Now()
+	s.dirty, s.lastFrameAt = false, time.Now()
 	select { // the newest replaces one that nobody took
 	case <-s.frames:
 	default:
@@ -99,13 +99,13 @@ func (s *Session) frame() model.Frame {
 		f.DropsStep = f.ContinuesAt > 0 && s.hold.DropsUnattended()
 	}
 	f.Registered = s.hold.Registered()
-	f.Dropped = s.shownDrop()
+	f.Dropped = s.dropNoticeToShow()
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.lastPartitionMove})
 	f.Edges.Take(&model.Record{Step: s.lastReplicaMove})
 	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
 	f.Controller = controllerStatus(e)
-	f.Journal = s.journalStatus()
+	f.Journal = s.checkJournal()
 	if s.external != nil {
 		f.Znodes = s.opt.Znodes()
 	}
@@ -113,7 +113,7 @@ func (s *Session) frame() model.Frame {
 	f.Channels, f.Alert = channels, alert
 	f.Settings = config.Shown(e.Config())
 	f.Faults, f.Held = s.faults.snapshot()
-	f.Batches, f.SavedOrder = s.leaders.progress, s.leaders.saved
+	f.Batches, f.SavedOrder = s.leaderMoves.progress, s.leaderMoves.savedOrder
 	f.NoFaults, f.Scenarios = s.opt.NoFaults, s.opt.Scenarios
 	if lab := labOf(s.opt.Env); lab != nil {
 		f.Scenario = lab.Scenario(&f)

@@ -40,12 +40,12 @@ func TestAPostponedPauseWaitsForQueuedInputs(t *testing.T) {
 	s := idleSession(t)
 	s.role.postponePause(afterTakeover)
 	s.Remark("queued")
-	s.deferPause()
+	s.updatePostponedPause()
 	if s.stepper.is(paused) {
 		t.Error("paused while an input is queued")
 	}
 	s.drainInbox(t.Context())
-	s.deferPause()
+	s.updatePostponedPause()
 	if !s.stepper.is(paused) {
 		t.Error("not paused after the input was handled")
 	}

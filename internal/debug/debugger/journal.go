@@ -30,8 +30,8 @@ func Settings(cfg engine.Config) []byte {
 	return text
 }
 
-// engineOf returns a new engine configured with the settings recorded in a journal.
-func engineOf(settings []byte) (*engine.Engine, error) {
+// engineFromSettings returns a new engine configured with the settings recorded in a journal.
+func engineFromSettings(settings []byte) (*engine.Engine, error) {
 	var cfg recordedConfig
 	if err := json.Unmarshal(settings, &cfg); err != nil {
 		return nil, fmt.Errorf("read the controller's configuration in the journal: %w", err)
@@ -42,22 +42,22 @@ func engineOf(settings []byte) (*engine.Engine, error) {
 	return engine.New(cfg.Config), nil
 }
 
-// journalStatus returns the journal's status for display, or nil if there is no journal. It also
+// checkJournal returns the journal's status for display, or nil if there is no journal. It also
 // notifies the operator when writes start failing and when they recover.
-func (s *Session) journalStatus() *model.JournalStatus {
+func (s *Session) checkJournal() *model.JournalStatus {
 	st, ok := s.opt.Journal.Status()
 	if !ok {
 		return nil
 	}
 	changed := s.reported.updateJournal(st.Err != "")
 	if changed && st.Err != "" {
-		s.notice(model.Error, fmt.Sprintf("the journal %s cannot be written: %s. The controller continues, but records may be missing", st.Path, st.Err))
+		s.notify(model.Error, fmt.Sprintf("the journal %s cannot be written: %s. The controller continues, but records may be missing", st.Path, st.Err))
 	} else if changed {
 		missing := "no records are missing"
 		if st.Lost > 0 {
 			missing = "missing: " + model.Plural(int(st.Lost), "record")
 		}
-		s.notice(model.Warn, fmt.Sprintf("the journal %s can be written again; %s", st.Path, missing))
+		s.notify(model.Warn, fmt.Sprintf("the journal %s can be written again; %s", st.Path, missing))
 	}
 	return s.opt.Journal.Shown()
 }

@@ -19,11 +19,11 @@ import (
 
 // leaderMoves holds the state of the operator's batched leader moves. Only one move runs at a time.
 type leaderMoves struct {
-	run         *leaderRun           // nil if no move is under way
-	progress    *model.BatchProgress // of the current or last move, for the screen
-	saved       *model.SavedOrder    // the order of the replicas before a move, so that it can be restored
-	interrupted bool                 // the move that set saved has not reached its goal
-	request     uint64               // the ID of the last request to reorder replicas
+	current          *leaderRun           // nil if no move is under way
+	progress         *model.BatchProgress // of the current or last move, for the screen
+	savedOrder       *model.SavedOrder    // the order of the replicas before a move, so that it can be restored
+	interrupted      bool                 // the move that set saved has not reached its goal
+	reorderRequestID uint64               // the ID of the last request to reorder replicas
 }
 
 // A leaderRun tracks an operation that moves partition leaders in batches. It submits one request at a time,
@@ -42,8 +42,8 @@ type leaderRun struct {
 
 // moveLeaders plans a leader move and starts it.
 func (s *Session) moveLeaders(c model.MoveLeaders) {
-	c.Order = cmp.Or(c.Order, s.leaders.saved)
-	s.startLeaders(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c), false) // scenarios have no word for it
+	c.Order = cmp.Or(c.Order, s.leaderMoves.savedOrder)
+	s.startLeaderMove(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c), false) // scenarios have no word for it
 }
 
 // largeElection returns a batched plan for a preferred or unclean election that is too large for
@@ -63,30 +63,30 @@ func largeElection(v *model.View, strategy model.Strategy, tps []model.TopicPart
 	return plan
 }
 
-// startLeaders starts executing a leader plan, or tells the operator why it can't.
-func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
-	m, v := &s.leaders, s.opt.Engine.View()
+// startLeaderMove starts executing a leader plan, or tells the operator why it can't.
+func (s *Session) startLeaderMove(plan *model.LeaderPlan, scripted bool) {
+	m, v := &s.leaderMoves, s.opt.Engine.View()
 	switch {
-	case m.run != nil:
-		s.notice(model.Warn, "leaders are already being moved; wait for that to finish or stop it")
+	case m.current != nil:
+		s.notify(model.Warn, "leaders are already being moved; wait for that to finish or stop it")
 		return
 	case !s.opt.Engine.IsActive():
-		s.notice(model.Warn, "kstate is not the controller at the moment")
+		s.notify(model.Warn, "kstate is not the controller at the moment")
 		return
 	case plan.Refused != "":
-		s.notice(model.Warn, model.Printable("cannot "+plan.What+": "+plan.Refused))
+		s.notify(model.Warn, model.Printable("cannot "+plan.What+": "+plan.Refused))
 		return
 	case len(plan.Changes) == 0:
-		s.notice(model.Info, model.Printable("nothing to do: "+plan.Outcome))
+		s.notify(model.Info, model.Printable("nothing to do: "+plan.Outcome))
 		return
 	}
 	run := &leaderRun{plan: plan, rollout: leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)), before: v, scripted: scripted}
 	if leaders.Saves(plan.Command) {
 		s.saveOrder(run, v)
 	}
-	m.run, m.progress = run, run.rollout.Progress()
+	m.current, m.progress = run, run.rollout.Progress()
 	s.markHistory(model.Begins, plan.What)
-	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
+	s.notify(model.Info, model.Printable(plan.What+": "+plan.Outcome))
 }
 
 // saveOrder saves the partitions' replica order before a leader move so that the operator can
@@ -94,40 +94,40 @@ func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
 // builds on the order saved by the first attempt. If an earlier move drained some brokers and they
 // are still drained, the order saved for that move is kept too.
 func (s *Session) saveOrder(run *leaderRun, v *model.View) {
-	m := &s.leaders
+	m := &s.leaderMoves
 	var interrupted *model.SavedOrder
-	if m.interrupted && m.saved.What == run.plan.What && leaders.InEffect(v, m.saved) {
-		interrupted = m.saved
+	if m.interrupted && m.savedOrder.What == run.plan.What && leaders.InEffect(v, m.savedOrder) {
+		interrupted = m.savedOrder
 	}
 	order := leaders.Remember(v, run.plan, interrupted)
-	if leaders.Drains(v, m.saved) != nil {
-		order.Earlier = m.saved
+	if leaders.Drains(v, m.savedOrder) != nil {
+		order.Earlier = m.savedOrder
 	}
-	m.saved, m.interrupted = order, true
+	m.savedOrder, m.interrupted = order, true
 }
 
 // stopBatches stops the running leader move once its current batch has finished.
 func (s *Session) stopBatches() {
-	if s.leaders.run == nil {
-		s.notice(model.Warn, "no leaders are being moved")
+	if s.leaderMoves.current == nil {
+		s.notify(model.Warn, "no leaders are being moved")
 		return
 	}
-	s.leaders.run.stop = true
-	s.notice(model.Info, "stopping after the current batch")
+	s.leaderMoves.current.stop = true
+	s.notify(model.Info, "stopping after the current batch")
 }
 
 // advanceLeaderMove advances the current leader move for as long as the engine is idle. It returns
 // the time until the next batch is due, or 0 if it isn't waiting between batches.
 func (s *Session) advanceLeaderMove() time.Duration {
-	for s.leaders.run != nil && s.hasEngine() && !s.inFlight.hasEventStep() && s.opt.Engine.At() == nil {
-		run, v := s.leaders.run, s.opt.Engine.View()
+	for s.leaderMoves.current != nil && s.hasEngine() && !s.inFlight.hasEventStep() && s.opt.Engine.At() == nil {
+		run, v := s.leaderMoves.current, s.opt.Engine.View()
 		switch left := run.resume.Sub(s.opt.LabClock.Now()); {
 		case !s.opt.Engine.IsActive() || s.resigning:
-			s.stopLeaders("kstate is no longer the controller")
+			s.abortLeaderMove("kstate is no longer the controller")
 		case run.step > 0:
 			s.electBatch(run, v)
 		case run.stop:
-			s.endLeaders(model.Warn, run.rollout.Interrupted())
+			s.endLeaderMove(model.Warn, run.rollout.Interrupted())
 		case left > 0:
 			return left
 		default:
@@ -141,13 +141,13 @@ func (s *Session) advanceLeaderMove() time.Duration {
 // cluster has become less healthy since the move started or a target broker isn't responding.
 func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	if why := cmp.Or(leaders.Worse(run.before, v), s.unreachableTarget(run.rollout.Batch())); why != "" {
-		s.stopLeaders(why)
+		s.abortLeaderMove(why)
 		return
 	}
 	run.step++
 	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
 		s.sendRequest(leaders.ReorderRequest(list))
-		s.leaders.request = hold.OperatorRequestBit | s.lastRequestID
+		s.leaderMoves.reorderRequestID = hold.OperatorRequestBit | s.lastRequestID
 	}
 }
 
@@ -169,13 +169,13 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 		strategy := leaders.Elections[run.step-1]
 		run.step++
 		if list := run.rollout.ToElect(v, strategy); len(list) > 0 {
-			s.elect(strategy, list, run.scripted)
+			s.queueElection(strategy, list, run.scripted)
 		}
 		return
 	}
 	run.rollout.EndBatch(v)
 	run.step, run.resume = 0, s.opt.LabClock.Now().Add(leaders.DefaultPause)
-	s.leaders.progress, s.dirty = run.rollout.Progress(), true
+	s.leaderMoves.progress, s.dirty = run.rollout.Progress(), true
 	if run.rollout.Batch() == nil {
 		s.finishLeaders(run)
 	}
@@ -195,9 +195,9 @@ func (s *Session) finishLeaders(run *leaderRun) {
 	}
 	whole := len(run.rollout.Misses()) == 0 && run.plan.Unmet() == nil
 	if whole && leaders.Saves(run.plan.Command) {
-		s.leaders.interrupted = false
+		s.leaderMoves.interrupted = false
 	}
-	s.endLeaders(level, text)
+	s.endLeaderMove(level, text)
 }
 
 // gainedMeanwhile returns a message if a drained broker leads more partitions than planned, which
@@ -212,18 +212,18 @@ func gainedMeanwhile(plan *model.LeaderPlan, v *model.View) string {
 	return ""
 }
 
-// stopLeaders aborts the current leader move for the given reason.
-func (s *Session) stopLeaders(why string) {
-	s.endLeaders(model.Warn, s.leaders.run.rollout.Stopped(why))
+// abortLeaderMove aborts the current leader move for the given reason.
+func (s *Session) abortLeaderMove(why string) {
+	s.endLeaderMove(model.Warn, s.leaderMoves.current.rollout.Stopped(why))
 }
 
-// endLeaders reports the result of the current leader move and clears it so that another can start.
-func (s *Session) endLeaders(level model.Level, text string) {
-	p := s.leaders.run.rollout.Progress()
+// endLeaderMove reports the result of the current leader move and clears it so that another can start.
+func (s *Session) endLeaderMove(level model.Level, text string) {
+	p := s.leaderMoves.current.rollout.Progress()
 	p.Over, p.Result, p.Level = true, model.Printable(text), level
-	s.markHistory(model.Ends, s.leaders.run.plan.Result(p))
-	s.leaders.run, s.leaders.progress, s.dirty = nil, p, true
-	s.notice(level, model.Printable(p.What)+": "+p.Result)
+	s.markHistory(model.Ends, s.leaderMoves.current.plan.Result(p))
+	s.leaderMoves.current, s.leaderMoves.progress, s.dirty = nil, p, true
+	s.notify(level, model.Printable(p.What)+": "+p.Result)
 }
 
 // markHistory adds a note to the history that marks the start or end of a leader move.

@@ -24,7 +24,7 @@ func (s *Session) resetState() {
 		s.stepper.startPaused()
 	}
 	s.faults.clear(0) // 0 means all
-	s.leaders = leaderMoves{}
+	s.leaderMoves = leaderMoves{}
 	s.attachEngine()
 }
 
@@ -61,7 +61,7 @@ func (s *Session) adoptFork(f *Fork) {
 	s.opt.Paused = false
 	s.opt.Fork = nil
 	if s.external != nil { // it may be inside an event, where no checkpoint can be made
-		s.external.first = &inherited{f.history, f.Record}
+		s.external.inherited = &inheritedCheckpoint{f.history, f.Record}
 	}
 	var linked []model.Broker
 	for _, link := range f.Links {
@@ -69,7 +69,7 @@ func (s *Session) adoptFork(f *Fork) {
 			linked = append(linked, link.Broker)
 		}
 	}
-	s.hold.Adopt(f.begun, linked)
+	s.hold.Adopt(f.viewAtEventStart, linked)
 	s.stepper.setPauseReason("copied here")
 	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs, with or without the operator's flag
 		s.lastRequestID = max(s.lastRequestID, id&^hold.OperatorRequestBit)
@@ -83,17 +83,17 @@ func (s *Session) adoptFork(f *Fork) {
 func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
-		s.notice(model.Warn, "only the lab can be reset")
+		s.notify(model.Warn, "only the lab can be reset")
 		return false
 	}
 	s.replaceEngine(ctx, lab, cmd, func(err error) {
 		if err != nil {
-			s.notice(model.Error, "the lab could not be reset: "+err.Error())
+			s.notify(model.Error, "the lab could not be reset: "+err.Error())
 			return
 		}
 		s.resets++
 		s.resetState()
-		s.notice(model.Info, "the lab was reset")
+		s.notify(model.Info, "the lab was reset")
 	})
 	return true
 }
@@ -104,13 +104,13 @@ func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool)
 func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
-		s.notice(model.Warn, "only the lab's controller can be restarted")
+		s.notify(model.Warn, "only the lab's controller can be restarted")
 		return false
 	}
 	s.stepper.controllerRestarted()
 	s.replaceEngine(ctx, lab, cmd, func(err error) {
 		if err != nil {
-			s.notice(model.Error, "the controller could not be restarted: "+err.Error())
+			s.notify(model.Error, "the controller could not be restarted: "+err.Error())
 			return
 		}
 		text := "the controller was restarted"
@@ -119,7 +119,7 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 		}
 		s.attachEngine()
 		s.acceptNow(&model.Remarked{Text: text})
-		s.notice(model.Info, text)
+		s.notify(model.Info, text)
 	})
 	return true
 }
@@ -134,7 +134,7 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 	var fresh *engine.Engine
 	var env Environment
 	var err error
-	s.inBackground(func() { fresh, env, err = lab.Restart(ctx, cmd.command) }, func() {
+	s.runInBackground(func() { fresh, env, err = lab.Restart(ctx, cmd.command) }, func() {
 		s.replacing = false
 		s.stopped = err != nil
 		if err == nil {
@@ -142,7 +142,7 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 			s.inbox.dropInputs() // they are from the old environment
 		}
 		onDone(err)
-		cmd.answer("", err)
+		cmd.complete("", err)
 	})
 }
 
@@ -150,8 +150,8 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 // paused controller's pending step is discarded instead of taken. Resign returns ctx.Err() if ctx
 // is done first.
 func (s *Session) Resign(ctx context.Context) error {
-	s.inLoop(func() {
-		s.release(hold.ByResigning)
+	s.runInLoop(func() {
+		s.releaseHold(hold.ByResigning)
 		s.resume()
 		s.resigning = true
 		s.acceptNow(&model.Stopping{})
@@ -169,7 +169,7 @@ func (s *Session) Resign(ctx context.Context) error {
 // pending step is still waiting for ZooKeeper.
 func (s *Session) reportUnfinishedDrop() {
 	reported := make(chan struct{})
-	s.inLoop(func() {
+	s.runInLoop(func() {
 		defer close(reported)
 		if o := s.hold.Unfinished(errors.New("ZooKeeper did not respond in time")); o != nil {
 			s.finishDrop(o)
@@ -189,8 +189,8 @@ func (s *Session) reportTakeoverFailure() {
 	switch {
 	case !isNew:
 	case errors.Is(err, engine.ErrControllerMoved): // normal when several brokers try at once
-		s.notice(model.Warn, "another broker became the controller first")
+		s.notify(model.Warn, "another broker became the controller first")
 	default:
-		s.notice(model.Error, "this process was elected as the controller, but could not start and resigned: "+err.Error())
+		s.notify(model.Error, "this process was elected as the controller, but could not start and resigned: "+err.Error())
 	}
 }

@@ -44,7 +44,7 @@ func (s *Session) reportLostLines() {
 	}
 	if lost, why := s.logSpool.Lost(); lost > 0 {
 		s.reported.lostLines = true
-		s.notice(model.Error, fmt.Sprintf("the state-change log leaves out lines: %v. The controller continues, and the log will say how many", why))
+		s.notify(model.Error, fmt.Sprintf("the state-change log leaves out lines: %v. The controller continues, and the log will say how many", why))
 	}
 }
 

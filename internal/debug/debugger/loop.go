@@ -44,7 +44,7 @@ func (s *Session) Run(ctx context.Context) {
 
 		s.resumeIfBrokerDied()
 		s.resumeIfDone()
-		s.deferPause() // on standby, a pause waits until kstate is the controller
+		s.updatePostponedPause() // on standby, a pause waits until kstate is the controller
 		// Each of these calls does what is due, and returns when it must be called again, or 0.
 		pauseLeft := s.enforcePauseLimit()
 		nextRead := s.startPoll()
@@ -55,7 +55,7 @@ func (s *Session) Run(ctx context.Context) {
 				wait = min(wait, due)
 			}
 		}
-		if moreAdminSteps || s.runnableStep() != nil || s.hasQueuedWork() {
+		if moreAdminSteps || s.checkNextStep() != nil || s.hasQueuedWork() {
 			continue
 		}
 		if !s.inFlight.hasOrdinaryCall() { // waiting for ZooKeeper counts as work
@@ -94,7 +94,7 @@ func (s *Session) drainInbox(ctx context.Context) {
 	inputs, jobs, commands := s.inbox.take(!s.replacing)
 	s.dirty = s.dirty || len(inputs)+len(jobs)+len(commands) > 0
 	for _, in := range inputs {
-		if !s.answerListing(in.Of) {
+		if !s.interceptListReassignments(in.Of) {
 			s.accept(in)
 		}
 	}
@@ -137,17 +137,17 @@ func (s *Session) accept(in model.TimedInput) {
 // acceptNow calls accept with the current time, for inputs that originate in the session's loop.
 func (s *Session) acceptNow(in model.Input) { s.accept(model.TimedInput{At: s.opt.Clock(), Of: in}) }
 
-// inLoop queues f to run on the loop's goroutine and returns without waiting. It may be called from
+// runInLoop queues f to run on the loop's goroutine and returns without waiting. It may be called from
 // any goroutine.
-func (s *Session) inLoop(f func()) { s.inbox.addJob(f) }
+func (s *Session) runInLoop(f func()) { s.inbox.addJob(f) }
 
-// inBackground runs work on a new goroutine and then calls done on the loop's goroutine, unless the
+// runInBackground runs work on a new goroutine and then calls done on the loop's goroutine, unless the
 // engine has been replaced in the meantime. It must be called from the loop.
-func (s *Session) inBackground(work, done func()) {
+func (s *Session) runInBackground(work, done func()) {
 	generation := s.generation
 	go func() {
 		work()
-		s.inLoop(func() {
+		s.runInLoop(func() {
 			if s.generation == generation {
 				done()
 			}

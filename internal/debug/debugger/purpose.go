@@ -17,9 +17,9 @@ type pausePurpose struct {
 	plans      []uint64 // the numbers of the plans that were confirmed during the pause
 }
 
-// notePause must be called before a Pause command takes effect. Only a pause that stops a controller at full speed
+// setPausePurpose must be called before a Pause command takes effect. Only a pause that stops a controller at full speed
 // gets a purpose.
-func (s *Session) notePause(c model.Pause) {
+func (s *Session) setPausePurpose(c model.Pause) {
 	if !c.ForPlan {
 		return
 	}
@@ -29,8 +29,8 @@ func (s *Session) notePause(c model.Pause) {
 	s.purpose.awaitsPlan = s.purpose.isSet
 }
 
-// noteConsent adds a confirmed plan to the purpose of the pause, if it has one.
-func (s *Session) noteConsent(c model.Consent) {
+// addPlanToPurpose adds a confirmed plan to the purpose of the pause, if it has one.
+func (s *Session) addPlanToPurpose(c model.Consent) {
 	if s.purpose.isSet {
 		s.purpose.plans = append(s.purpose.plans, c.Number)
 		s.purpose.awaitsPlan = false
@@ -45,13 +45,13 @@ func (s *Session) resumeIfDone() {
 	}
 
 	isIdle := s.hasEngine() && s.opt.Engine.At() == nil && !s.inFlight.hasEventStep() && !s.hasQueuedWork()
-	if isIdle && !s.hold.HasStepped() && !s.stopsAgain() {
+	if isIdle && !s.hold.HasStepped() && !s.isOperatorWatching() {
 		s.autoResume(model.RequestEnded)
 	}
 }
 
-// stopsAgain reports whether slow motion or a breakpoint is on, which shows that the operator still wants to watch.
-func (s *Session) stopsAgain() bool {
+// isOperatorWatching reports whether slow motion or a breakpoint is on, which shows that the operator still wants to watch.
+func (s *Session) isOperatorWatching() bool {
 	stops := func(b model.Breakpoint) bool { return b.Stops() }
 	return s.pace > 0 || slices.ContainsFunc(s.opt.Breakpoints.List(), stops)
 }

@@ -9,13 +9,13 @@ import "kstate/model"
 // recordStep adds a step that is about to be performed to the history. It also tracks the latest
 // state transition, which stepping, slow motion and the UI depend on.
 func (s *Session) recordStep(step model.Step) {
-	passed := s.next.Passed && !s.next.Stop // a breakpoint may have stopped there
-	r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Passed: passed, Origin: s.opt.Engine.Origin(0)})
+	passed := s.nextRecord.Passed && !s.nextRecord.Stop // a breakpoint may have stopped there
+	r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.nextRecord.Stop, Passed: passed, Origin: s.opt.Engine.Origin(0)})
 	if r.IsTransition() {
 		s.lastPhase, s.lastTransitionAt = r.Phase(), r.At
 	}
 	s.lastOrigin = r.Origin
-	s.next = model.Record{}
+	s.nextRecord = model.Record{}
 	switch step.(type) {
 	case *model.MovePartition, *model.RefusePartition:
 		s.lastPartitionMove = step

@@ -83,7 +83,7 @@ func (p *Replay) feed(rec *journal.Record) error {
 	case journal.Gap:
 		return errors.New(rec.Text + ": the rest cannot be replayed")
 	case journal.Engine:
-		e, err := engineOf(rec.Settings)
+		e, err := engineFromSettings(rec.Settings)
 		if err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func (p *Replay) tell(rec *journal.Record, s model.Step) {
 
 // take replays the ith step in rec, returning an error if the engine proposes a different step.
 func (p *Replay) take(rec *journal.Record, i int) error {
-	at := nextStep(p.Engine, rec.Aside)
+	at := pendingStep(p.Engine, rec.Aside)
 	if err := rec.Matches(at, i); err != nil {
 		return fmt.Errorf("the engine takes another step than the journal has: %w", err)
 	}
@@ -141,7 +141,7 @@ func (p *Replay) take(rec *journal.Record, i int) error {
 }
 
 func (p *Replay) settle(aside uint64, r model.Result) {
-	if s := nextStep(p.Engine, aside); hasResult(s) && p.Settled != nil {
+	if s := pendingStep(p.Engine, aside); hasResult(s) && p.Settled != nil {
 		p.Settled(s, r)
 	}
 	settleStep(p.Engine, aside, r)

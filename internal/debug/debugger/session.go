@@ -106,7 +106,7 @@ type Session struct {
 	role       roleTracker   // whether it has lost the role of controller, and so must not stay paused
 	inFlight   inFlightSteps // the steps whose results it waits for
 	pace       model.Pace    // slow motion, in transitions a second; 0 for full speed
-	next       model.Record  // the next step, once it has been checked against the breakpoints
+	nextRecord model.Record  // the next step, once it has been checked against the breakpoints
 	stepsTaken uint64        // by all engines, so that a late command cannot match a step of a new one
 	workDone   func()        // lets the lab's time run again once the controller rests; may be nil
 
@@ -132,11 +132,11 @@ type Session struct {
 	lastAdminOrigins map[uint64]*model.Origin // the same for each admin request, while any has steps
 
 	// What the operator has asked the controller to do.
-	lastRequestID  uint64                   // numbers the operator's requests
-	cancelRequest  uint64                   // the last of them that cancels a reassignment
-	replyWaiters   map[uint64]chan<- answer // the callers of Ask, by request ID
-	electionWaiter chan<- answer            // the one that waits for the end of the operator's election; may be nil
-	leaders        leaderMoves              // a change of partition leaders in batches
+	lastRequestID  uint64                      // numbers the operator's requests
+	cancelRequest  uint64                      // the last of them that cancels a reassignment
+	replyWaiters   map[uint64]chan<- askResult // the callers of Ask, by request ID
+	electionWaiter chan<- askResult            // the one that waits for the end of the operator's election; may be nil
+	leaderMoves    leaderMoves                 // a change of partition leaders in batches
 
 	// What the screen is told.
 	notices       model.Notices    // messages for the operator
@@ -144,7 +144,7 @@ type Session struct {
 	autoResumed   resumption       // when and why a pause ended without the operator
 	newTopicEvent uint64           // the number of the last event that was seen to add a topic
 	dirty         bool             // something has changed since the last frame
-	lastFrame     time.Time        // when that frame was published
+	lastFrameAt   time.Time        // when that frame was published
 }
 
 // NewSession returns a new Session. Call Run to start it.
@@ -155,7 +155,7 @@ func NewSession(opt Options) *Session {
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1),
 		calls: make(chan callJob, 1), resigned: make(chan struct{}), ended: make(chan struct{})}
-	s.replyWaiters = map[uint64]chan<- answer{}
+	s.replyWaiters = map[uint64]chan<- askResult{}
 	s.inbox = inbox{wake: s.wake}
 	if opt.StateChangeLog != nil {
 		s.logSpool = newLogSpool(opt.StateChangeLog)
@@ -180,8 +180,8 @@ func (s *Session) Do(c model.Command) { s.inbox.addCommand(pendingCommand{comman
 // engine before that call's result. Input may be called from any goroutine and never blocks.
 func (s *Session) Input(in model.Input) { s.inbox.addInput(model.TimedInput{At: s.clock(), Of: in}) }
 
-// notice shows the operator a message and writes it to the journal.
-func (s *Session) notice(l model.Level, text string) {
+// notify shows the operator a message and writes it to the journal.
+func (s *Session) notify(l model.Level, text string) {
 	s.opt.Journal.Notice(s.opt.Clock(), l, text)
 	s.notices.Add(s.opt.Clock(), l, text)
 	s.dirty = true

@@ -25,13 +25,13 @@ func (s *Session) checkChannels() (all []model.Channel, alert string) {
 			alert = text
 		}
 		if !s.reported.wasSilent(c.Broker) {
-			s.notice(model.Warn, text+describeSilence(c))
+			s.notify(model.Warn, text+describeSilence(c))
 			s.Remark(text) // otherwise a replay would end before the silence shows
 		}
 	}
 	for i := range all {
 		if id := all[i].Broker; s.reported.wasSilent(id) && !silent[id] {
-			s.notice(model.Info, fmt.Sprintf("broker %d is responding again", id))
+			s.notify(model.Info, fmt.Sprintf("broker %d is responding again", id))
 		}
 	}
 	s.reported.updateSilent(silent)

@@ -27,7 +27,7 @@ func (s *Session) onStandby() bool {
 // be away by the time kstate regains the role.
 func (s *Session) loseRole() {
 	if s.opt.Mode == model.ControlMode && !s.onStandby() {
-		s.release(hold.ByLosingRole)
+		s.releaseHold(hold.ByLosingRole)
 		s.resume()
 		s.role.cancelPause()
 		s.pace = 0
@@ -35,10 +35,10 @@ func (s *Session) loseRole() {
 	s.role.depose()
 }
 
-// deferPause postpones a pause while kstate is on standby. Once kstate has become the controller,
-// deferPause waits for the first broker requests to complete or time out, and then restores the
+// updatePostponedPause postpones a pause while kstate is on standby. Once kstate has become the controller,
+// updatePostponedPause waits for the first broker requests to complete or time out, and then restores the
 // pause. The session's loop calls it on every iteration.
-func (s *Session) deferPause() {
+func (s *Session) updatePostponedPause() {
 	if s.onStandby() {
 		s.role.standBy()
 		if s.stepper.isManual() {

@@ -27,7 +27,7 @@ var (
 // discard a step. The write will then either fail or have happened in time to be withdrawn.
 func (s *Session) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
 	verdict := make(chan error, 1)
-	s.inLoop(func() { verdict <- s.admitWrite(created, planned) })
+	s.runInLoop(func() { verdict <- s.admitWrite(created, planned) })
 	select {
 	case err := <-verdict:
 		return err
@@ -52,17 +52,17 @@ func (s *Session) admitWrite(created []string, planned time.Time) error {
 
 // RetractWrite undoes AnnounceWrite. Call it only if the write definitely did not happen. It never blocks.
 func (s *Session) RetractWrite(created []string) {
-	s.inLoop(func() {
+	s.runInLoop(func() {
 		for _, path := range created {
 			s.hold.Disown(path)
 		}
 	})
 }
 
-// hasShownStepped reports whether the given frame correctly shows which topic deletions the
+// showsSteppedDeletions reports whether the given frame correctly shows which topic deletions the
 // operator requested during a pause. If there are any such deletions, the frame must also show the
 // current pending step.
-func (s *Session) hasShownStepped(seen *model.Frame) bool {
+func (s *Session) showsSteppedDeletions(seen *model.Frame) bool {
 	stepped := s.hold.Stepped()
 	if stepped == nil {
 		return seen.Stepped == nil
@@ -70,14 +70,14 @@ func (s *Session) hasShownStepped(seen *model.Frame) bool {
 	return seen.Position == s.position() && slices.Equal(seen.SteppedTopics(), stepped.Withdrawal.Deletions)
 }
 
-// carryOutStepped lets the topic deletions requested during a pause finish without further confirmation. It
+// permitSteppedDeletions lets the topic deletions requested during a pause finish without further confirmation. It
 // is called when the operator resumes the controller. It does nothing if slow motion is on or any breakpoint
 // can pause the controller, since the operator evidently still wants to watch.
-func (s *Session) carryOutStepped() {
-	if s.stopsAgain() {
+func (s *Session) permitSteppedDeletions() {
+	if s.isOperatorWatching() {
 		return
 	}
 	if deletions := s.hold.CarryOutStepped(); deletions != nil {
-		s.notice(model.Info, deletions.What+" will finish without asking you again, even if it has to wait")
+		s.notify(model.Info, deletions.What+" will finish without asking you again, even if it has to wait")
 	}
 }

@@ -17,7 +17,7 @@ import (
 // takeStep takes the current event's next step if it is allowed to run. It reports whether the step
 // has completed, so that another can follow immediately.
 func (s *Session) takeStep(ctx context.Context) bool {
-	step := s.runnableStep()
+	step := s.checkNextStep()
 	if step == nil {
 		return false
 	}
@@ -123,9 +123,9 @@ func (s *Session) settle(step model.Step, r model.Result) {
 type callJob struct {
 	call       *model.Call
 	env        Environment
-	generation int     // Session.generation at the start; the result is dropped if that has changed
-	hits       []opHit // the injected faults that apply to the call
-	journalSeq uint64  // the number of the call's entry in the journal
+	generation int          // Session.generation at the start; the result is dropped if that has changed
+	faults     []firedFault // the injected faults that apply to the call
+	journalSeq uint64       // the number of the call's entry in the journal
 }
 
 // callWorker performs the ZooKeeper calls made by events, one at a time, and passes each result
@@ -137,7 +137,7 @@ func (s *Session) callWorker(ctx context.Context) {
 			return
 		case job := <-s.calls:
 			r := s.performCall(ctx, job)
-			s.inLoop(func() {
+			s.runInLoop(func() {
 				if s.generation == job.generation {
 					s.inFlight.finishEventStep()
 					s.recordResult(job.journalSeq, job.call, r)
@@ -186,7 +186,7 @@ func (s *Session) startAdminCall(ctx context.Context, id uint64, call *model.Cal
 	job := callJob{call, s.opt.Env, s.generation, hits, seq}
 	go func() {
 		r := s.performCall(ctx, job)
-		s.inLoop(func() {
+		s.runInLoop(func() {
 			if s.generation == job.generation {
 				s.inFlight.finishAdminStep(id)
 				s.recordResult(seq, call, r)

@@ -10,9 +10,9 @@ import (
 // This file decides whether the engine, the controller's state machine, may take its next step, such as a
 // ZooKeeper call or a state transition. A pause, a breakpoint or slow motion can hold the step back.
 
-// runnableStep returns the step that may be taken now, or nil if there is none. It pauses the
+// checkNextStep returns the step that may be taken now, or nil if there is none. It pauses the
 // controller if the step hits a breakpoint or is where the operator asked to stop.
-func (s *Session) runnableStep() model.Step {
+func (s *Session) checkNextStep() model.Step {
 	if s.inFlight.hasEventStep() || !s.hasEngine() {
 		return nil
 	}
@@ -20,24 +20,24 @@ func (s *Session) runnableStep() model.Step {
 	if step == nil || s.resigning { // nothing may hold up a shutdown
 		return step
 	}
-	if s.next.Step != step { // check each step only once, because breakpoints count their hits
-		s.next = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
-		s.next.Passed = s.stepper.passes(&s.next)
-		s.next.Origin = s.opt.Engine.Origin(0)
-		s.checkBreakpoints(&s.next, s.lastOrigin)
+	if s.nextRecord.Step != step { // check each step only once, because breakpoints count their hits
+		s.nextRecord = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
+		s.nextRecord.Passed = s.stepper.passes(&s.nextRecord)
+		s.nextRecord.Origin = s.opt.Engine.Origin(0)
+		s.checkBreakpoints(&s.nextRecord, s.lastOrigin)
 	}
 	s.pauseBeforeRequest(step)
-	if reason, stop := s.stepper.stopsBefore(&s.next, s.position(), s.lastPhase); stop {
+	if reason, stop := s.stepper.stopsBefore(&s.nextRecord, s.position(), s.lastPhase); stop {
 		s.pause(reason)
 	}
 	if !s.stepper.is(paused) && s.hold.NeedsKeypress(s.stepper.is(stepping)) {
 		s.pause("this cannot be undone")
 	}
 	if s.stepper.is(paused) && !s.hold.MustNotHold() {
-		s.next.Stop = true // the history marks where the controller has paused
+		s.nextRecord.Stop = true // the history marks where the controller has paused
 		return nil
 	}
-	if s.paceWait() > 0 || !s.mayTake() {
+	if s.paceWait() > 0 || !s.approveStep() {
 		return nil
 	}
 	return step
@@ -54,7 +54,7 @@ func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
 	if stop != "" && !s.stepper.is(paused) {
 		s.pause(stop)
 		s.stepper.markBreakpoint()
-		s.notice(model.Info, "stopped at "+stop)
+		s.notify(model.Info, "stopped at "+stop)
 	}
 }
 
@@ -62,7 +62,7 @@ func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
 // transitions per second. Slow motion doesn't apply while the operator is stepping manually or
 // kstate is on standby.
 func (s *Session) paceWait() time.Duration {
-	if s.pace == 0 || s.stepper.isManual() || !s.next.IsTransition() || s.onStandby() {
+	if s.pace == 0 || s.stepper.isManual() || !s.nextRecord.IsTransition() || s.onStandby() {
 		return 0
 	}
 	return time.Duration(max(0, s.lastTransitionAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
