@@ -7,6 +7,19 @@ import (
 	"kstate/model"
 )
 
+// This file sends admin requests, such as AlterPartitionReassignments, to the controller on the
+// operator's behalf and routes the replies. The controller handles them like any client's requests. Their
+// IDs have hold.OperatorRequestBit set, so that the replies come here instead of going to the network.
+
+// operatorRequests tracks the operator's admin requests and the calls to Ask that are waiting for them.
+type operatorRequests struct {
+	lastNumber   uint64 // the last request's ID, without hold.OperatorRequestBit
+	lastCancelID uint64 // the ID of the last request that cancels a reassignment
+
+	replyWaiters   map[uint64]chan<- askResult // by request ID
+	electionWaiter chan<- askResult            // waits for an OperatorElects to finish; may be nil
+}
+
 // An askResult holds the return values of Session.Ask.
 type askResult struct {
 	response model.Response
@@ -17,27 +30,28 @@ type askResult struct {
 // only once it has been stepped far enough. An OperatorElects request has no response, so Ask returns nil
 // when the election finishes. A non-nil error is either ctx.Err() or wraps ErrDropped.
 func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, error) {
-	answered := make(chan askResult, 1)
+	done := make(chan askResult, 1)
 	s.runInLoop(func() {
 		if election, ok := r.(*model.OperatorElects); ok {
 			s.acceptNow(election)
-			s.electionWaiter = answered
+			s.requests.electionWaiter = done
 			return
 		}
-		s.sendRequest(r)
-		s.replyWaiters[hold.OperatorRequestBit|s.lastRequestID] = answered
+		id := s.sendRequest(r)
+		s.requests.replyWaiters[id] = done
 	})
+
 	select {
-	case a := <-answered:
-		return a.response, a.err
+	case result := <-done:
+		return result.response, result.err
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
-// interceptListReassignments responds directly to a client's ListPartitionReassignments request during a pause,
-// and reports whether it did. This keeps kafka-topics --describe, which sends the request, from
-// hanging or shortening the pause. The listener has already authorized the request. Because the
+// interceptListReassignments responds directly to a client's ListPartitionReassignments request during
+// a pause, and reports whether it did. This keeps kafka-topics --describe, which sends the request,
+// from hanging or shortening the pause. The listener has already authorized the request. Because the
 // request bypasses the engine, it appears in neither the history nor the journal.
 func (s *Session) interceptListReassignments(in model.Input) bool {
 	asked, ok := in.(*model.Asked)
@@ -45,9 +59,15 @@ func (s *Session) interceptListReassignments(in model.Input) bool {
 		return false
 	}
 	request, ok := asked.Request.(*model.ListPartitionReassignments)
-	if !ok || !s.opt.Env.Connection().Connected { // without ZooKeeper, a failover would go unnoticed
+	if !ok {
 		return false
 	}
+
+	// Without ZooKeeper, kstate wouldn't notice that another controller has taken over.
+	if !s.opt.Env.Connection().Connected {
+		return false
+	}
+
 	response := s.hold.ListReassignments(request)
 	if response == nil {
 		return false
@@ -59,62 +79,75 @@ func (s *Session) interceptListReassignments(in model.Input) bool {
 // failWaiters makes all pending calls to Ask return err. Those callers won't see any response that
 // the controller sends later.
 func (s *Session) failWaiters(err error) {
-	for _, waiter := range s.replyWaiters {
+	for _, waiter := range s.requests.replyWaiters {
 		waiter <- askResult{err: err}
 	}
-	clear(s.replyWaiters)
-	if s.electionWaiter != nil {
-		s.electionWaiter <- askResult{err: err}
-		s.electionWaiter = nil
+	clear(s.requests.replyWaiters)
+
+	if s.requests.electionWaiter != nil {
+		s.requests.electionWaiter <- askResult{err: err}
+		s.requests.electionWaiter = nil
 	}
 }
 
-// sendRequest submits a request to the controller on the operator's behalf, using the next unused request ID.
-func (s *Session) sendRequest(a model.Request) {
-	s.lastRequestID++
-	s.acceptNow(&model.Asked{ID: hold.OperatorRequestBit | s.lastRequestID, From: "operator", Request: a})
+// sendRequest submits a request to the controller on the operator's behalf and returns its ID.
+func (s *Session) sendRequest(request model.Request) (id uint64) {
+	s.requests.lastNumber++
+	id = hold.OperatorRequestBit | s.requests.lastNumber
+	s.acceptNow(&model.Asked{ID: id, From: "operator", Request: request})
+	return id
 }
+
+// isOperatorRequest reports whether the request with the given ID came from the operator.
+func isOperatorRequest(id uint64) bool { return id&hold.OperatorRequestBit != 0 }
 
 // reassign sends the controller an AlterPartitionReassignments request that starts or cancels the
 // reassignment in c.
 func (s *Session) reassign(c model.Reassign) {
-	s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}})
+	target := model.ReassignmentTarget{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}
+	id := s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	if c.Cancel {
-		s.cancelRequest = hold.OperatorRequestBit | s.lastRequestID
+		s.requests.lastCancelID = id
 	}
 }
 
-// replyToOperator returns step as a *model.Reply, or nil if it is another kind of step. The boolean
-// reports whether the reply is to one of the operator's requests.
-func replyToOperator(step model.Step) (*model.Reply, bool) {
-	r, ok := step.(*model.Reply)
-	return r, ok && r.RequestID&hold.OperatorRequestBit != 0
+// handleReply delivers a reply to the Ask call that is waiting for it. If there is none and the reply
+// is to a reassignment, the result is shown to the operator instead.
+func (s *Session) handleReply(reply *model.Reply) {
+	if waiter, ok := s.requests.replyWaiters[reply.RequestID]; ok {
+		delete(s.requests.replyWaiters, reply.RequestID)
+		waiter <- askResult{response: reply.Response}
+		return
+	}
+
+	response, ok := reply.Response.(*model.AlterPartitionReassignmentsResponse)
+	if !ok {
+		return
+	}
+
+	// Batched leader moves and dropped steps report their own results.
+	if reply.RequestID == s.leaderMoves.reorderRequestID || s.hold.IsDropping() {
+		return
+	}
+	s.reportReassignment(reply.RequestID, response)
 }
 
-// handleReply delivers r to the Ask call that is waiting for it. If there is none and r is a
-// reassignment response, the result is shown to the operator instead.
-func (s *Session) handleReply(r *model.Reply) {
-	if waiter, ok := s.replyWaiters[r.RequestID]; ok {
-		delete(s.replyWaiters, r.RequestID)
-		waiter <- askResult{response: r.Response}
-		return
+// reportReassignment tells the operator whether the controller accepted each partition's reassignment.
+func (s *Session) reportReassignment(requestID uint64, response *model.AlterPartitionReassignmentsResponse) {
+	if response.Error != model.ErrNone {
+		s.notify(model.Error, "the reassignment was rejected: "+response.Error.String())
 	}
-	a, ok := r.Response.(*model.AlterPartitionReassignmentsResponse)
-	if !ok || r.RequestID == s.leaderMoves.reorderRequestID || s.hold.IsDropping() { // a leader move or a drop reports that
-		return
-	}
-	if a.Error != model.ErrNone {
-		s.notify(model.Error, "the reassignment was rejected: "+a.Error.String())
-	}
-	for _, p := range a.Partitions {
+
+	for _, p := range response.Partitions {
 		what := "reassignment of " + p.TopicPartition.String()
-		if r.RequestID == s.cancelRequest {
+		if requestID == s.requests.lastCancelID {
 			what = "request to cancel the " + what
 		}
+
 		switch p.Error {
 		case model.ErrNone:
 			s.notify(model.Info, what+" was accepted")
-		case model.ErrInvalidReplicaAssignment: // Kafka's answer gives no reason
+		case model.ErrInvalidReplicaAssignment: // Kafka's response gives no reason
 			s.notify(model.Error, what+" was rejected: "+p.Error.String()+": brokers receiving a replica must be up")
 		default:
 			s.notify(model.Error, what+" was rejected: "+p.Error.String())

@@ -36,7 +36,7 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 		return
 	}
 	lastNotice := s.notices.Seq()
-	if _, isReset := cmd.command.(model.ResetLab); s.stopped && !isReset {
+	if _, isReset := cmd.command.(model.ResetLab); s.engineState == engineStopped && !isReset {
 		s.notify(model.Error, "the lab could not be restarted: reset it")
 	} else if s.applyCommand(ctx, cmd) {
 		return // the command is answered when it has finished
@@ -159,7 +159,7 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 		s.releaseHoldByKeypress()
 		s.stepper.stepBy(c.Grain, step, s.position())
 		if s.approveStep() {
-			s.perform(ctx, step)
+			s.startStep(ctx, step)
 		}
 	}
 }
@@ -243,7 +243,7 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 // eventWillReport reports whether the controller event that a lab command causes says the same as the command's own
 // note would. The history then gets no note, so that one action is one entry.
 func (s *Session) eventWillReport(c model.Command) bool {
-	if s.replacing || !s.opt.Engine.IsActive() {
+	if s.isReplacingEngine() || !s.opt.Engine.IsActive() {
 		return false
 	}
 

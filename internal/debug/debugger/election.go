@@ -52,9 +52,9 @@ func (s *Session) reportElection(end *model.End) {
 		level = model.Warn
 	}
 	s.notify(level, electionResult(e, failed, s.hold.Begun(), s.opt.Engine.View()))
-	if s.electionWaiter != nil {
-		close(s.electionWaiter)
-		s.electionWaiter = nil
+	if s.requests.electionWaiter != nil {
+		close(s.requests.electionWaiter)
+		s.requests.electionWaiter = nil
 	}
 }
 

@@ -93,7 +93,7 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 	}, func() {
 		s.inFlight.finishEventStep()
 		if !hasResult(step) { // a rerun of the history must know which inputs arrived during the wait
-			s.history.SetResult(step, model.Result{At: s.recordedAt})
+			s.history.SetResult(step, model.Result{At: s.latest.recordAt})
 		}
 		s.dispatch(step)
 	})

@@ -25,7 +25,7 @@ const (
 func (s *Session) publishFrame() time.Duration {
 	const period = time.Second / framesPerSec
 	since := time.Since(s.lastFrameAt)
-	if s.replacing {
+	if s.isReplacingEngine() {
 		return time.Second
 	}
 	if !s.dirty && since < time.Second { // connection and ages change by themselves
@@ -101,8 +101,8 @@ func (s *Session) frame() model.Frame {
 	f.Registered = s.hold.Registered()
 	f.Dropped = s.dropNoticeToShow()
 	f.Queue, f.QueueLen = e.Queue(queueShown)
-	f.Edges.Take(&model.Record{Step: s.lastPartitionMove})
-	f.Edges.Take(&model.Record{Step: s.lastReplicaMove})
+	f.Edges.Take(&model.Record{Step: s.latest.partitionMove})
+	f.Edges.Take(&model.Record{Step: s.latest.replicaMove})
 	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
 	f.Controller = controllerStatus(e)
 	f.Journal = s.checkJournal()

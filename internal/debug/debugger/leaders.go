@@ -147,7 +147,7 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	run.step++
 	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
 		s.sendRequest(leaders.ReorderRequest(list))
-		s.leaderMoves.reorderRequestID = hold.OperatorRequestBit | s.lastRequestID
+		s.leaderMoves.reorderRequestID = hold.OperatorRequestBit | s.requests.lastNumber
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 // attaches the engine.
 func (s *Session) resetState() {
 	s.history, s.recordCount = model.NewHistory(s.opt.HistoryBytes), 0
-	s.lastPartitionMove, s.lastReplicaMove = nil, nil
+	s.latest.partitionMove, s.latest.replicaMove = nil, nil
 	s.pace = 0
 	s.stepper.run()
 	if s.opt.Paused {
@@ -31,8 +31,8 @@ func (s *Session) resetState() {
 // attachEngine prepares the session for the new engine in s.opt.Engine and starts the engine unless
 // it is already running.
 func (s *Session) attachEngine() {
-	s.lastOrigin = s.opt.Engine.Origin(0) // a copy can begin in the middle of an event
-	s.lastAdminOrigins = map[uint64]*model.Origin{}
+	s.latest.origin = s.opt.Engine.Origin(0) // a copy can begin in the middle of an event
+	s.latest.adminOrigins = map[uint64]*model.Origin{}
 	s.dirty = true
 	s.hold = hold.New(hold.Options{
 		Engine:          s.opt.Engine,
@@ -72,7 +72,7 @@ func (s *Session) adoptFork(f *Fork) {
 	s.hold.Adopt(f.viewAtEventStart, linked)
 	s.stepper.setPauseReason("copied here")
 	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs, with or without the operator's flag
-		s.lastRequestID = max(s.lastRequestID, id&^hold.OperatorRequestBit)
+		s.requests.lastNumber = max(s.requests.lastNumber, id&^hold.OperatorRequestBit)
 	}
 	s.faults.inherit(f.Faults, f.Held)
 	s.acceptNow(&model.Remarked{Text: "the copy begins here"}) // a checkpoint needs a record
@@ -128,16 +128,16 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 // is done, the loop calls onDone with the lab's error and completes cmd.
 func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, onDone func(error)) {
 	s.generation++
-	s.replacing = true
+	s.engineState = engineReplacing
 	s.inFlight = inFlightSteps{}
 	s.opt.Engine.Close()
 	var fresh *engine.Engine
 	var env Environment
 	var err error
 	s.runInBackground(func() { fresh, env, err = lab.Restart(ctx, cmd.command) }, func() {
-		s.replacing = false
-		s.stopped = err != nil
+		s.engineState = engineStopped
 		if err == nil {
+			s.engineState = engineReady
 			s.opt.Engine, s.opt.Env = fresh, env
 			s.inbox.dropInputs() // they are from the old environment
 		}

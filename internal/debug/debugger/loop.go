@@ -7,58 +7,48 @@ import (
 	"kstate/model"
 )
 
-// This file has the session's loop: the one goroutine that may touch the engine, which is the controller's
-// state machine. The loop gives the engine its inputs, such as ZooKeeper notifications, and takes the steps
-// that it offers, such as ZooKeeper calls and state transitions.
+// This file has the session's loop: the one goroutine that may touch the engine, which is the
+// controller's state machine. The loop gives the engine its inputs, such as ZooKeeper notifications,
+// and takes the steps that it proposes, such as ZooKeeper calls and state transitions.
 
-// stepsAtOnce is how many steps the loop takes before it looks for new inputs and commands.
-const stepsAtOnce = 256
+// maxStepsPerTurn is how many steps the loop takes before it looks for new inputs and commands.
+const maxStepsPerTurn = 256
 
 // Run runs the session's loop until ctx is done, and then closes the engine.
 func (s *Session) Run(ctx context.Context) {
 	defer close(s.ended)
-	defer func() { s.opt.Engine.Close() }()
+	defer func() { s.opt.Engine.Close() }() // the engine may have been replaced by then
 	defer s.endWork()
+
 	go s.callWorker(ctx)
-	timer := time.NewTimer(time.Hour)
+	timer := time.NewTimer(time.Hour) // reset before each use
 	defer timer.Stop()
+
 	for ctx.Err() == nil {
 		if s.workDone == nil {
 			s.beginWork()
 		}
+
+		// React to what has happened since the last turn.
 		s.drainInbox(ctx)
 		s.serveNewcomers()
 		s.dropIfDue()
 		s.resumeIfBrokerDied()
-		moreAdminSteps := false
-		for range stepsAtOnce {
-			if moreAdminSteps = s.takeAdminSteps(ctx); !moreAdminSteps {
-				break
-			}
-		}
-		for range stepsAtOnce {
-			if !s.takeStep(ctx) {
-				break
-			}
-		}
 
+		moreAdminSteps := s.takeSteps(ctx)
+
+		// The steps may have changed whether the controller should be paused.
 		s.resumeIfBrokerDied()
 		s.resumeIfDone()
-		s.updatePostponedPause() // on standby, a pause waits until kstate is the controller
-		// Each of these calls does what is due, and returns when it must be called again, or 0.
-		pauseLeft := s.enforcePauseLimit()
-		nextRead := s.startPoll()
-		nextBatch := s.advanceLeaderMove()
-		wait := s.publishFrame()
-		for _, due := range [...]time.Duration{pauseLeft, nextRead, nextBatch, s.paceWait()} {
-			if due > 0 {
-				wait = min(wait, due)
-			}
-		}
+		s.updatePostponedPause()
+
+		wait := s.runTimedTasks()
 		if moreAdminSteps || s.checkNextStep() != nil || s.hasQueuedWork() {
 			continue
 		}
-		if !s.inFlight.hasOrdinaryCall() { // waiting for ZooKeeper counts as work
+
+		// Sleep until there is more to do. For the lab's clock, waiting for ZooKeeper counts as work.
+		if !s.inFlight.hasOrdinaryCall() {
 			s.endWork()
 		}
 		timer.Reset(wait)
@@ -70,13 +60,47 @@ func (s *Session) Run(ctx context.Context) {
 	}
 }
 
-// beginWork tells the lab's clock that the controller is busy. The clock waits for unfinished work
-// so that a slow machine doesn't cause timeouts. Each call also ends the previous unit of work, so
-// that a controller stuck in an endless loop can't stop the clock forever.
+// takeSteps advances the admin requests and then the controller's events, each at most
+// maxStepsPerTurn times. It reports whether the admin requests may have more steps ready.
+func (s *Session) takeSteps(ctx context.Context) (moreAdminSteps bool) {
+	for range maxStepsPerTurn {
+		moreAdminSteps = s.takeAdminSteps(ctx)
+		if !moreAdminSteps {
+			break
+		}
+	}
+	for range maxStepsPerTurn {
+		if !s.takeStep(ctx) {
+			break
+		}
+	}
+	return moreAdminSteps
+}
+
+// runTimedTasks does the time-based work that is due, and returns how long the loop may sleep.
+func (s *Session) runTimedTasks() time.Duration {
+	// Each task returns the time until it must run again, or 0 if it has nothing scheduled.
+	untilPauseEnds := s.enforcePauseLimit()
+	untilPoll := s.startPoll()
+	untilBatch := s.advanceLeaderMove()
+	untilFrame := s.publishFrame()
+
+	wait := untilFrame
+	for _, due := range [...]time.Duration{untilPauseEnds, untilPoll, untilBatch, s.paceWait()} {
+		if due > 0 {
+			wait = min(wait, due)
+		}
+	}
+	return wait
+}
+
+// beginWork tells the lab's clock that the controller is busy. In the lab, a simulated cluster, the
+// clock waits for unfinished work so that a slow machine doesn't cause timeouts. Each call also ends
+// the previous unit of work, so that a controller in an endless loop can't stop the clock forever.
 func (s *Session) beginWork() {
-	next := s.opt.LabClock.Work()
+	done := s.opt.LabClock.Work()
 	s.endWork()
-	s.workDone = next
+	s.workDone = done
 }
 
 // endWork ends the unit of work started by beginWork, if any.
@@ -91,22 +115,26 @@ func (s *Session) endWork() {
 // carry call results, because ZooKeeper delivers a watch notification before any response that
 // reflects the change. Commands stay queued while the engine is being replaced.
 func (s *Session) drainInbox(ctx context.Context) {
-	inputs, jobs, commands := s.inbox.take(!s.replacing)
-	s.dirty = s.dirty || len(inputs)+len(jobs)+len(commands) > 0
+	withCommands := !s.isReplacingEngine()
+	inputs, jobs, commands := s.inbox.take(withCommands)
+	if len(inputs)+len(jobs)+len(commands) > 0 {
+		s.dirty = true
+	}
+
 	for _, in := range inputs {
 		if !s.interceptListReassignments(in.Of) {
 			s.accept(in)
 		}
 	}
-	for _, f := range jobs {
-		f()
+	for _, job := range jobs {
+		job()
 	}
-	for i, c := range commands {
-		if s.replacing {
+	for i, cmd := range commands {
+		if s.isReplacingEngine() { // the previous command has started a replacement
 			s.inbox.requeue(commands[i:])
 			break
 		}
-		s.handleCommand(ctx, c)
+		s.handleCommand(ctx, cmd)
 	}
 }
 
@@ -116,20 +144,23 @@ func (s *Session) accept(in model.TimedInput) {
 	if !s.hasEngine() {
 		return
 	}
+
 	s.opt.Journal.Input(in)
 	r := s.record(model.Record{At: in.At, Input: in.Of})
-	if _, remark := in.Of.(*model.Remarked); remark {
+	if _, isRemark := in.Of.(*model.Remarked); isRemark {
 		return // a remark only annotates the history
 	}
+
 	s.hold.Input(in.Of)
 	s.opt.Engine.Accept(in)
 	if endsRole(in.Of) && s.opt.Engine.IsActive() {
 		s.loseRole()
 	}
 	s.checkBreakpoints(&r, nil)
+
+	// An expired session empties the engine's event queue. If that dropped the shutdown, the engine
+	// would become the controller again while kstate quits.
 	if _, expired := in.Of.(*model.SessionExpired); expired && s.resigning {
-		// An expired session empties the engine's event queue. If that dropped the shutdown, the engine would
-		// become the controller again while kstate quits.
 		s.acceptNow(&model.Stopping{})
 	}
 }
@@ -137,12 +168,12 @@ func (s *Session) accept(in model.TimedInput) {
 // acceptNow calls accept with the current time, for inputs that originate in the session's loop.
 func (s *Session) acceptNow(in model.Input) { s.accept(model.TimedInput{At: s.opt.Clock(), Of: in}) }
 
-// runInLoop queues f to run on the loop's goroutine and returns without waiting. It may be called from
-// any goroutine.
+// runInLoop queues f to run on the loop's goroutine and returns without waiting. It may be called
+// from any goroutine.
 func (s *Session) runInLoop(f func()) { s.inbox.addJob(f) }
 
-// runInBackground runs work on a new goroutine and then calls done on the loop's goroutine, unless the
-// engine has been replaced in the meantime. It must be called from the loop.
+// runInBackground runs work on a new goroutine and then calls done on the loop's goroutine, unless
+// the engine has been replaced in the meantime. It must be called from the loop.
 func (s *Session) runInBackground(work, done func()) {
 	generation := s.generation
 	go func() {
@@ -156,4 +187,7 @@ func (s *Session) runInBackground(work, done func()) {
 }
 
 // hasQueuedWork reports whether drainInbox has anything to do.
-func (s *Session) hasQueuedWork() bool { return s.inbox.hasWork(!s.replacing) }
+func (s *Session) hasQueuedWork() bool {
+	withCommands := !s.isReplacingEngine()
+	return s.inbox.hasWork(withCommands)
+}

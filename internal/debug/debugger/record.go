@@ -2,37 +2,68 @@ package debugger
 
 import "kstate/model"
 
-// This file writes the history, in which the operator can look back. A record is one entry of it: an input to
-// the engine (the controller's state machine), or a step that the engine took. The journal is a file with the
-// same entries, from which the session can be replayed.
+// This file writes the history, in which the operator can look back. A record is one entry of it: an
+// input to the engine (the controller's state machine), or a step that the engine took. The journal is
+// a file with the same entries, from which the session can be replayed.
 
-// recordStep adds a step that is about to be performed to the history. It also tracks the latest
-// state transition, which stepping, slow motion and the UI depend on.
-func (s *Session) recordStep(step model.Step) {
-	passed := s.nextRecord.Passed && !s.nextRecord.Stop // a breakpoint may have stopped there
-	r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.nextRecord.Stop, Passed: passed, Origin: s.opt.Engine.Origin(0)})
+// latestRecords holds what a session needs to know about its newest records. Times are in Unix
+// milliseconds.
+type latestRecords struct {
+	recordAt int64 // the time of the newest record of any kind
+
+	// Slow motion and stepping depend on the newest state transition.
+	transitionAt int64
+	phase        model.Phase // the group of transitions to which it belongs
+
+	// The screen highlights the newest transition of a partition and of a replica.
+	partitionMove model.Step
+	replicaMove   model.Step
+
+	// Breakpoints on methods compare each step's call stack with that of the step before it.
+	origin       *model.Origin            // of the newest step of an event
+	adminOrigins map[uint64]*model.Origin // of the newest step of each admin request, by request ID
+}
+
+// addStep updates l for r, the record of an event's step.
+func (l *latestRecords) addStep(r *model.Record) {
+	l.origin = r.Origin
 	if r.IsTransition() {
-		s.lastPhase, s.lastTransitionAt = r.Phase(), r.At
+		l.phase = r.Phase()
+		l.transitionAt = r.At
 	}
-	s.lastOrigin = r.Origin
-	s.nextRecord = model.Record{}
-	switch step.(type) {
+
+	switch r.Step.(type) {
 	case *model.MovePartition, *model.RefusePartition:
-		s.lastPartitionMove = step
+		l.partitionMove = r.Step
 	case *model.MoveReplica, *model.RefuseReplica:
-		s.lastReplicaMove = step
+		l.replicaMove = r.Step
 	}
+}
+
+// recordStep adds an event's step to the history, just before the step is performed.
+func (s *Session) recordStep(step model.Step) {
+	// A step that stepping would have passed over doesn't count as passed if a breakpoint stopped there.
+	passed := s.nextRecord.Passed && !s.nextRecord.Stop
+	r := s.record(model.Record{
+		At:     s.opt.Clock(),
+		Step:   step,
+		Stop:   s.nextRecord.Stop,
+		Passed: passed,
+		Origin: s.opt.Engine.Origin(0),
+	})
+	s.latest.addStep(&r)
+	s.nextRecord = model.Record{}
 }
 
 // recordResult records a step's result in the journal and history. journalSeq is the sequence
 // number of the step's journal entry.
-func (s *Session) recordResult(journalSeq uint64, step model.Step, r model.Result) {
-	s.opt.Journal.Settled(journalSeq, step, r)
+func (s *Session) recordResult(journalSeq uint64, step model.Step, result model.Result) {
+	s.opt.Journal.Settled(journalSeq, step, result)
 	if hasResult(step) {
-		s.history.SetResult(step, r)
+		s.history.SetResult(step, result)
 	}
 	if s.external != nil {
-		s.external.Settled(step, &r)
+		s.external.Settled(step, &result)
 	}
 }
 
@@ -43,15 +74,15 @@ func (s *Session) recordResult(journalSeq uint64, step model.Step, r model.Resul
 // include a checkpoint, a copy of the engine from which a second controller can be forked.
 func (s *Session) record(r model.Record) model.Record {
 	s.recordCount++
-	r.Position, r.EventSeq = s.recordCount, s.opt.Engine.EventSeq()
-	s.recordedAt = r.At
+	r.Position = s.recordCount
+	r.EventSeq = s.opt.Engine.EventSeq()
+	s.latest.recordAt = r.At
+
 	stored := r
 	if s.opt.HistoryBytes > 0 {
 		stored.Digest = s.opt.Engine.Digest()
 		if s.history.NeedsMoment(&r) {
-			m := MomentOf(s.opt.Engine)
-			m.Znodes, m.Brokers, m.Channels = s.opt.Znodes(), s.opt.Env.Brokers(m.View), s.opt.Env.Channels()
-			stored.Before = m
+			stored.Before = s.currentMoment()
 		}
 	}
 	if s.external != nil {
@@ -61,6 +92,7 @@ func (s *Session) record(r model.Record) model.Record {
 		s.external.Take(&r, s.opt.Engine)
 	}
 	s.history.Append(stored)
+
 	if s.log != nil {
 		s.log.Record(s.opt.Engine.Config().ID, s.opt.Engine.Epoch(), r)
 	}
@@ -68,4 +100,13 @@ func (s *Session) record(r model.Record) model.Record {
 		callback(r)
 	}
 	return r
+}
+
+// currentMoment returns a snapshot of the controller and the cluster for the history.
+func (s *Session) currentMoment() *model.Moment {
+	m := MomentOf(s.opt.Engine)
+	m.Znodes = s.opt.Znodes()
+	m.Brokers = s.opt.Env.Brokers(m.View)
+	m.Channels = s.opt.Env.Channels()
+	return m
 }

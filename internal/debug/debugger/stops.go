@@ -24,10 +24,10 @@ func (s *Session) checkNextStep() model.Step {
 		s.nextRecord = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
 		s.nextRecord.Passed = s.stepper.passes(&s.nextRecord)
 		s.nextRecord.Origin = s.opt.Engine.Origin(0)
-		s.checkBreakpoints(&s.nextRecord, s.lastOrigin)
+		s.checkBreakpoints(&s.nextRecord, s.latest.origin)
 	}
 	s.pauseBeforeRequest(step)
-	if reason, stop := s.stepper.stopsBefore(&s.nextRecord, s.position(), s.lastPhase); stop {
+	if reason, stop := s.stepper.stopsBefore(&s.nextRecord, s.position(), s.latest.phase); stop {
 		s.pause(reason)
 	}
 	if !s.stepper.is(paused) && s.hold.NeedsKeypress(s.stepper.is(stepping)) {
@@ -65,7 +65,7 @@ func (s *Session) paceWait() time.Duration {
 	if s.pace == 0 || s.stepper.isManual() || !s.nextRecord.IsTransition() || s.onStandby() {
 		return 0
 	}
-	return time.Duration(max(0, s.lastTransitionAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
+	return time.Duration(max(0, s.latest.transitionAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
 }
 
 // resume ends any pause or stepping and lets the controller run.
