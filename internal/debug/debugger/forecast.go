@@ -71,7 +71,7 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 		r := model.Record{Step: e.At(), EventSeq: e.EventSeq(), Origin: e.Origin(0), Inferred: hasRead, Before: before}
 		r.BeginsPhase = beginsPhase(&r)
 		if n > 0 {
-			r.Passed = stops.passes(&r)
+			stops.markIfPassed(&r)
 			_, ends := stops.stopsBefore(&r, n, model.Phase{})
 			if ends || (f.Mode == model.ControlMode && beginsErasure(e, &r)) {
 				return nil

@@ -72,7 +72,7 @@ func (s *Session) frame() model.Frame {
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		Notices: s.notices}
 	switch {
-	case s.inFlight.hasEventStep(), s.stepper.is(stepping) && s.stepper.from == s.position(), s.role.postponed == afterDrop:
+	case s.inFlight.hasEventStep(), s.stepper.isSteppingFrom(s.position()), s.role.postponed == afterDrop:
 		f.Run = model.Waiting
 	case s.stepper.is(stepping) && e.At() == nil:
 		f.Run = model.Paused

@@ -2,27 +2,45 @@ package debugger
 
 import "kstate/model"
 
-// An isrReport tracks the progress of an event that handles ISR changes reported by a leader. The
-// zero value means that no such event is in progress.
+// An isrReport tracks the progress of a controller event that handles ISR changes reported by a
+// leader, so that the debugger can step over the event's routine work.
+//
+// Such an event may write the new ISRs to ZooKeeper, send them to the brokers in UpdateMetadata
+// requests, and delete the ISR change notification znodes. If a new ISR completes a reassignment, the
+// event goes on to finish that reassignment, which is not routine.
+//
+// The zero value means that no such event is in progress.
 type isrReport struct {
-	underWay bool
-	told     bool // the brokers have been sent the ISRs
+	inProgress    bool
+	sentToBrokers bool // the event has sent a request to a broker
 }
 
-// includes updates x for the given record's step. It reports whether that step only writes or
-// broadcasts ISR changes received from a leader. It returns false for steps that complete a
-// reassignment, even if they are part of the same event.
-func (x *isrReport) includes(next *model.Record) bool {
-	switch step := next.Step.(type) {
+// track updates r for the controller's next step.
+func (r *isrReport) track(step model.Step) {
+	switch step := step.(type) {
 	case *model.Begin:
-		*x = isrReport{underWay: step.Event.Event.State() == model.StateIsrChange}
+		*r = isrReport{inProgress: step.Event.Event.State() == model.StateIsrChange}
 	case *model.Send:
-		x.told = true
-		return x.underWay && step.Request.Kind() == model.UpdateMetadataKind
+		r.sentToBrokers = true
+	}
+}
+
+// includes reports whether step only writes or broadcasts ISR changes received from a leader. It
+// returns false for steps that complete a reassignment, even if they are part of the same event.
+func (r *isrReport) includes(step model.Step) bool {
+	if !r.inProgress {
+		return false
+	}
+
+	switch step := step.(type) {
+	case *model.Send:
+		return step.Request.Kind() == model.UpdateMetadataKind
 	case *model.Call:
-		if x.underWay && step.Writes() {
-			return !x.told || model.ParsePath(step.Ops[0].Path).Kind == model.IsrChangeZnode
+		if !step.Writes() {
+			return false
 		}
+		// After the broadcast, the only routine write is the one that deletes the notifications.
+		return !r.sentToBrokers || model.ParsePath(step.Ops[0].Path).Kind == model.IsrChangeZnode
 	}
 	return false
 }

@@ -46,9 +46,9 @@ func (s *Session) moveLeaders(c model.MoveLeaders) {
 	s.startLeaderMove(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c), false) // scenarios have no word for it
 }
 
-// largeElection returns a batched plan for a preferred or unclean election that is too large for
+// planLargeElection returns a batched plan for a preferred or unclean election that is too large for
 // one batch. It returns nil for any other election.
-func largeElection(v *model.View, strategy model.Strategy, tps []model.TopicPartition) *model.LeaderPlan {
+func planLargeElection(v *model.View, strategy model.Strategy, tps []model.TopicPartition) *model.LeaderPlan {
 	if len(tps) <= leaders.ElectionBatch || !slices.Contains(leaders.Elections, strategy) {
 		return nil
 	}

@@ -1,0 +1,104 @@
+package debugger
+
+import (
+	"context"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// This file carries out the commands that work only in the lab, a simulated cluster that kstate owns.
+// A method that returns async == true continues in the background and completes the command itself.
+
+// forceMove queues an illegal state transition so that the operator can watch the controller reject it.
+func (s *Session) forceMove(c model.ForceMove) {
+	view := s.opt.Engine.View()
+	switch {
+	case s.opt.Mode != model.LabMode:
+		s.notify(model.Warn, "this works only in the lab")
+	case !c.Illegal(view):
+		s.notify(model.Warn, c.Transition.String()+
+			" is legal, or its partition or replica does not exist; you can try only illegal transitions")
+	default:
+		s.acceptNow(&model.OperatorMoves{Transition: c.Transition})
+		s.notify(model.Info, c.Transition.String()+" is queued; the controller will reject it as illegal")
+	}
+}
+
+// changeSetting changes a config in the lab. If Kafka reads the config only at startup, it also
+// restarts the controller.
+func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model.ChangeSetting) (async bool) {
+	// Try the change on a copy. The lab makes the real change.
+	cfg := s.opt.Engine.Config()
+	needsRestart, err := config.Change(&cfg, c)
+	if err != nil {
+		s.notify(model.Error, err.Error())
+		return false
+	}
+
+	if needsRestart {
+		return s.restartController(ctx, cmd)
+	}
+	return s.forwardToLab(ctx, cmd)
+}
+
+// forwardToLab runs a lab command, such as killing a broker, in the background. If the cluster is
+// not a lab, it rejects the command and returns false.
+func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async bool) {
+	lab := labOf(s.opt.Env)
+	if lab == nil {
+		s.notify(model.Warn, "this works only in the lab")
+		return false
+	}
+
+	generation := s.generation
+	go func() {
+		text, err := lab.Operate(ctx, cmd.command)
+		s.runInLoop(func() {
+			// If the controller has been replaced meanwhile, only the command's caller gets the result.
+			if s.generation == generation {
+				s.reportLabResult(cmd.command, text, err)
+			}
+			cmd.complete(text, err)
+		})
+	}()
+	return true
+}
+
+// reportLabResult tells the operator what Lab.Operate returned for c, and notes in the history what
+// was done.
+func (s *Session) reportLabResult(c model.Command, text string, err error) {
+	switch {
+	case err != nil && text != "": // the command was carried out, but not as intended
+		s.notify(model.Warn, err.Error())
+		s.acceptNow(&model.Remarked{Text: err.Error()})
+	case err != nil:
+		s.notify(model.Error, err.Error())
+	case text != "":
+		s.notify(model.Info, text)
+		if s.opt.NotesAllCommands || !s.eventWillReport(c) {
+			_, isProduce := c.(model.Produce)
+			s.acceptNow(&model.Remarked{Text: text, Routine: isProduce})
+		}
+	}
+}
+
+// eventWillReport reports whether the controller event that a lab command causes says the same as the
+// command's own note would. The history then gets no note, so that one action is one entry.
+func (s *Session) eventWillReport(c model.Command) bool {
+	if s.isReplacingEngine() || !s.opt.Engine.IsActive() {
+		return false
+	}
+
+	switch c := c.(type) {
+	case model.CreateTopic, model.AddPartitions:
+		return true
+	case model.DeleteTopic:
+		// If deletion is disabled, the event only removes the marker and does not name the topic.
+		return s.opt.Engine.Config().DeleteTopicEnable
+	case model.ExpireSession:
+		isController := c.Broker < 0
+		return isController
+	}
+	return false
+}
