@@ -9,17 +9,24 @@ import (
 	"kstate/model"
 )
 
-// This file carries out what the session's hold.Hold decides about a step that a pause or slow motion has held back.
+// While the controller is paused or in slow motion (a "hold"), the cluster keeps changing, so the
+// controller's pending step can become outdated and harmful. Such a step is dropped: the controller ends
+// its epoch without taking the step and starts a new epoch, as if it had crashed. A drop can also abandon
+// the request that the controller was working on, which means withdrawing it.
+//
+// The session's hold.Hold makes these decisions, and this file carries them out. Once the Hold has
+// scheduled a drop, dropIfDue starts it, and finishDrop later reports the outcome.
 
-// ErrDropped is wrapped by the error of Ask if the request has ended with a dropped step.
+// ErrDropped is wrapped by the error that Ask returns if its request ended with a dropped step.
 var ErrDropped = errors.New("the request was dropped")
 
 // isPausedOrSlowed reports whether the operator has paused or slowed the active controller, even if it is idle.
 func (s *Session) isPausedOrSlowed() bool {
-	return (s.stepper.isManual() || s.pace > 0) && s.hasEngine() && s.opt.Engine.IsActive() && !s.onStandby()
+	isRestrained := s.stepper.isManual() || s.inSlowMotion()
+	return isRestrained && s.hasEngine() && s.opt.Engine.IsActive() && !s.onStandby()
 }
 
-// releaseHold notifies s.hold that a pause or slow motion is ending, and discards the pending step if
+// releaseHold notifies s.hold that a pause or slow motion is ending, and drops the pending step if
 // s.hold requires it. The caller must then resume the controller.
 func (s *Session) releaseHold(by hold.Exit) {
 	if by != hold.ByKeypress {
@@ -31,7 +38,7 @@ func (s *Session) releaseHold(by hold.Exit) {
 	}
 }
 
-// releaseHoldByKeypress is like release, but is called when the operator presses a key to take the
+// releaseHoldByKeypress is like releaseHold, but is called when the operator presses a key to take the
 // displayed step. If the controller is paused in a phase of topic deletion that erases offsets or
 // logs, the keypress also permits the erasure.
 func (s *Session) releaseHoldByKeypress() {
@@ -41,12 +48,13 @@ func (s *Session) releaseHoldByKeypress() {
 	s.releaseHold(hold.ByKeypress)
 }
 
-// approveStep reports whether the next step may be taken now. If changes in the cluster have made the
-// step outdated, approveStep either pauses the controller or discards the step (see hold.Hold.Judge).
-func (s *Session) approveStep() bool {
+// approveStep decides whether the next step may be taken now. If changes in the cluster have made the
+// step outdated, approveStep either pauses the controller or drops the step (see hold.Hold.Judge).
+func (s *Session) approveStep() (approved bool) {
 	if s.onStandby() || s.resigning {
 		return !s.hold.IsDropDue()
 	}
+
 	switch s.hold.Judge() {
 	case hold.Proceed:
 		return true
@@ -59,16 +67,21 @@ func (s *Session) approveStep() bool {
 	return false
 }
 
-// startPoll starts a background ZooKeeper poll for s.hold if one is due. It returns the time until
-// it should be called again, or 0 if no poll is scheduled.
+// startPoll starts a background ZooKeeper poll if one is due. s.hold uses these polls to learn how the
+// cluster changes during a pause. startPoll returns the time until it should be called again, or 0 if
+// no poll is scheduled.
 func (s *Session) startPoll() time.Duration {
 	if !s.hasEngine() {
 		return 0
 	}
+
 	poll, wait := s.hold.NextPoll(time.Now())
 	if poll != nil {
-		perform := s.opt.Env.Perform
-		s.runInBackground(func() { poll.Read(perform) }, func() { s.hold.FinishPoll(poll, time.Now()) })
+		perform := s.opt.Env.Perform // only the loop may read s.opt
+		s.runInBackground(
+			func() { poll.Read(perform) },
+			func() { s.hold.FinishPoll(poll, time.Now()) },
+		)
 	}
 	return wait
 }
@@ -80,78 +93,93 @@ func (s *Session) serveNewcomers() {
 	if s.opt.ServeNewcomers == nil {
 		return
 	}
-	for _, id := range s.opt.ServeNewcomers(s.hold.Registrations()) {
+
+	served := s.opt.ServeNewcomers(s.hold.Registrations())
+	for _, id := range served {
 		text := fmt.Sprintf("broker %d registered during the pause; sending it the same metadata as the other brokers", id)
 		s.acceptNow(&model.Remarked{Text: text})
 	}
 }
 
-// dropStep handles the operator's command to discard the pending step by starting a new controller
-// epoch. If c.Abandon is set, the request that the controller is working on is also withdrawn.
+// dropStep handles the operator's command to drop the pending step. If c.Abandon is set, the request
+// that the controller is working on is also withdrawn.
 func (s *Session) dropStep(c model.DropStep) {
-	var refusal error
-	switch {
-	case !s.isPausedOrSlowed() || !s.stepper.isManual():
-		refusal = errors.New("the controller is not paused")
-	case s.inFlight.hasEventStep():
-		refusal = errors.New("the last step is still waiting for ZooKeeper")
-	case c.Position != 0 && c.Position != s.position():
-		refusal = fmt.Errorf("the controller has moved on to step %d (you saw step %d)", s.position(), c.Position)
-	default:
-		refusal = s.hold.Ask(c)
-	}
-	if refusal != nil {
-		s.notify(model.Warn, "nothing was dropped: "+refusal.Error())
+	if err := s.scheduleDrop(c); err != nil {
+		s.notify(model.Warn, "nothing was dropped: "+err.Error())
 		return
 	}
 	s.dropIfDue()
+
+	// The controller must run to start its new epoch. It is paused again afterwards.
 	s.role.postponePause(afterDrop)
 	s.resume()
 }
 
-// dropIfDue discards the pending step if s.hold has scheduled a drop. It does so by ending the
-// controller epoch. If the previous step is still waiting for ZooKeeper, dropIfDue does nothing and
-// must be called again later.
+// scheduleDrop asks s.hold to schedule the drop that c requests, or returns the reason why it can't.
+func (s *Session) scheduleDrop(c model.DropStep) error {
+	switch {
+	case !s.isPausedOrSlowed() || !s.stepper.isManual():
+		return errors.New("the controller is not paused")
+	case s.inFlight.hasEventStep():
+		return errors.New("the last step is still waiting for ZooKeeper")
+	case c.Position != noPosition && c.Position != s.position():
+		return errors.New(s.describeMovedOn(c.Position))
+	}
+	return s.hold.Ask(c)
+}
+
+// dropIfDue drops the pending step if s.hold has scheduled a drop. If the previous step is still
+// waiting for ZooKeeper, dropIfDue does nothing and must be called again later.
 func (s *Session) dropIfDue() {
 	if !s.hold.IsDropDue() || s.inFlight.hasEventStep() {
 		return
 	}
-	d := s.hold.BeginDrop()
+
+	drop := s.hold.BeginDrop()
 	if s.opt.Dropping != nil {
-		s.opt.Dropping(d)
+		s.opt.Dropping(drop)
 	}
-	s.failWaiters(fmt.Errorf("%w: %s", ErrDropped, d.Input.Why))
-	if s.leaderMoves.current != nil {
-		s.abortLeaderMove(d.Input.Why)
+
+	// The operator's requests end with the controller epoch.
+	s.failWaiters(fmt.Errorf("%w: %s", ErrDropped, drop.Input.Why))
+	if s.leaderMoves.isRunning() {
+		s.abortLeaderMove(drop.Input.Why)
 	}
-	s.acceptNow(&d.Input)
+
+	s.acceptNow(&drop.Input)
 }
 
 // finishDrop reports the outcome of a dropped step to the operator and to Options.Dropped.
-func (s *Session) finishDrop(o *hold.Outcome) {
+func (s *Session) finishDrop(outcome *hold.Outcome) {
 	if !s.opt.Engine.IsActive() {
 		s.role.cancelPause()
 	}
-	s.notify(o.Level, o.Text)
-	if o.Drop.IsAbandonment() { // the event of the new term shows only the attempt
-		s.acceptNow(&model.Remarked{Text: o.Text})
+	s.notify(outcome.Level, outcome.Text)
+
+	// In the history, the new epoch's event shows only the attempt to abandon a request, not the outcome.
+	if outcome.Drop.IsAbandonment() {
+		s.acceptNow(&model.Remarked{Text: outcome.Text})
 	}
-	// The screen keeps this one: the notices of the requests that end with a drop may follow at once.
-	s.dropNotice = &model.Notice{At: s.opt.Clock(), Level: o.Level, Text: o.Text}
+
+	// Keep a copy on the screen, because notices about the requests that ended may follow at once.
+	s.dropNotice = &model.Notice{At: s.opt.Clock(), Level: outcome.Level, Text: outcome.Text}
+
 	if s.opt.Dropped != nil {
-		s.opt.Dropped(o)
+		s.opt.Dropped(outcome)
 	}
 }
 
-// dropNoticeToShow returns the notice to display about the most recently discarded step, or nil if there
+// dropNoticeToShow returns the notice to display about the most recently dropped step, or nil if there
 // is none. If the ZooKeeper connection is lost while a request is being withdrawn, it instead
 // returns a warning that the withdrawal is unconfirmed.
 func (s *Session) dropNoticeToShow() *model.Notice {
 	if s.opt.Env.Connection().Connected {
 		return s.dropNotice
 	}
-	if o := s.hold.Unfinished(errors.New("the connection was lost")); o != nil && o.Drop.IsAbandonment() {
-		return &model.Notice{At: s.opt.Clock(), Level: o.Level, Text: o.Text}
+
+	outcome := s.hold.Unfinished(errors.New("the connection was lost"))
+	if outcome != nil && outcome.Drop.IsAbandonment() {
+		return &model.Notice{At: s.opt.Clock(), Level: outcome.Level, Text: outcome.Text}
 	}
 	return s.dropNotice
 }

@@ -147,3 +147,8 @@ func (s *Session) hasEngine() bool { return s.engineState == engineReady }
 
 // isReplacingEngine reports whether the session is waiting for the lab to provide a new engine.
 func (s *Session) isReplacingEngine() bool { return s.engineState == engineReplacing }
+
+// isEngineIdle reports whether there is an engine and it has no event to work on.
+func (s *Session) isEngineIdle() bool {
+	return s.hasEngine() && !s.inFlight.hasEventStep() && s.opt.Engine.At() == nil
+}
