@@ -7,6 +7,9 @@ import (
 	"kstate/model"
 )
 
+// allFaults stands for every fault where a fault ID is expected.
+const allFaults = 0
+
 // A faultTable holds the faults that the operator has injected. Each fault has a condition and
 // fires either on the nth match or on every match. The table also tracks the broker responses that
 // faults are withholding from the controller.

@@ -9,21 +9,25 @@ import (
 	"kstate/model"
 )
 
-// This file starts, replaces and stops the session's engine, the controller's state machine. Only a lab, a
-// simulated cluster that kstate owns, can replace the engine: a restart keeps the cluster, and a reset builds
-// a new one.
+// This file starts, replaces and stops the session's engine, the controller's state machine. Only a lab,
+// a simulated cluster that kstate owns, can replace the engine: a restart keeps the cluster, and a reset
+// builds a new one.
 
 // resetState clears the history and injected faults, resets the pause and slow motion settings, and
 // attaches the engine.
 func (s *Session) resetState() {
-	s.history, s.recordCount = model.NewHistory(s.opt.HistoryBytes), 0
-	s.latest.partitionMove, s.latest.replicaMove = nil, nil
+	s.history = model.NewHistory(s.opt.HistoryBytes)
+	s.recordCount = 0
+	s.latest.partitionMove = nil
+	s.latest.replicaMove = nil
+
 	s.pace = 0
 	s.stepper.run()
 	if s.opt.Paused {
 		s.stepper.startPaused()
 	}
-	s.faults.clear(0) // 0 means all
+
+	s.faults.clear(allFaults)
 	s.leaderMoves = leaderMoves{}
 	s.attachEngine()
 }
@@ -31,9 +35,10 @@ func (s *Session) resetState() {
 // attachEngine prepares the session for the new engine in s.opt.Engine and starts the engine unless
 // it is already running.
 func (s *Session) attachEngine() {
-	s.latest.origin = s.opt.Engine.Origin(0) // a copy can begin in the middle of an event
+	s.latest.origin = s.opt.Engine.Origin(0) // a forked engine may be in the middle of an event
 	s.latest.adminOrigins = map[uint64]*model.Origin{}
 	s.dirty = true
+
 	s.hold = hold.New(hold.Options{
 		Engine:          s.opt.Engine,
 		Protects:        s.opt.Mode == model.ControlMode,
@@ -46,36 +51,43 @@ func (s *Session) attachEngine() {
 		s.opt.Engine.TraceOrigins()
 		s.external = NewExternalState()
 	}
+
 	s.opt.Journal.Engine(s.opt.Clock(), Settings(s.opt.Engine.Config()))
-	if s.opt.Begun {
-		return
+	if !s.opt.Begun {
+		s.acceptNow(&model.Started{Session: s.opt.Env.Connection().Session})
 	}
-	s.acceptNow(&model.Started{Session: s.opt.Env.Connection().Session})
 }
 
-// adoptFork initializes the session from f, a copy of another session's controller at some point in
+// adoptFork initializes the session from fork, a copy of another session's controller at some point in
 // its history.
-func (s *Session) adoptFork(f *Fork) {
+func (s *Session) adoptFork(fork *Fork) {
 	// The fork's engine was already running and paused. An engine that replaces it later starts as usual.
 	s.opt.Begun = false
 	s.opt.Paused = false
 	s.opt.Fork = nil
-	if s.external != nil { // it may be inside an event, where no checkpoint can be made
-		s.external.inherited = &inheritedCheckpoint{f.history, f.Record}
+
+	// The engine may be in the middle of an event, where it can't be copied for a checkpoint.
+	if s.external != nil {
+		s.external.inherited = &inheritedCheckpoint{history: fork.history, record: fork.Record}
 	}
-	var linked []model.Broker
-	for _, link := range f.Links {
+
+	var connected []model.Broker
+	for _, link := range fork.Links {
 		if link.Up {
-			linked = append(linked, link.Broker)
+			connected = append(connected, link.Broker)
 		}
 	}
-	s.hold.Adopt(f.viewAtEventStart, linked)
+	s.hold.Adopt(fork.viewAtEventStart, connected)
 	s.stepper.setPauseReason("copied here")
-	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs, with or without the operator's flag
+
+	// New requests must not reuse the IDs of unanswered ones, with or without the operator's bit.
+	for id := range fork.Engine.Unanswered() {
 		s.requests.lastNumber = max(s.requests.lastNumber, id&^hold.OperatorRequestBit)
 	}
-	s.faults.inherit(f.Faults, f.Held)
-	s.acceptNow(&model.Remarked{Text: "the copy begins here"}) // a checkpoint needs a record
+	s.faults.inherit(fork.Faults, fork.Held)
+
+	// Checkpoints are attached to records, so the history needs a first one.
+	s.acceptNow(&model.Remarked{Text: "the copy begins here"})
 }
 
 // resetLab replaces the lab's controller and cluster with new ones. It reports whether the reset
@@ -86,6 +98,7 @@ func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool)
 		s.notify(model.Warn, "only the lab can be reset")
 		return false
 	}
+
 	s.replaceEngine(ctx, lab, cmd, func(err error) {
 		if err != nil {
 			s.notify(model.Error, "the lab could not be reset: "+err.Error())
@@ -107,21 +120,27 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 		s.notify(model.Warn, "only the lab's controller can be restarted")
 		return false
 	}
+
 	s.stepper.controllerRestarted()
 	s.replaceEngine(ctx, lab, cmd, func(err error) {
 		if err != nil {
 			s.notify(model.Error, "the controller could not be restarted: "+err.Error())
 			return
 		}
-		text := "the controller was restarted"
-		if c, ok := cmd.command.(model.ChangeSetting); ok {
-			text = "the controller was restarted because Kafka reads this config only at startup: " + model.CommandText(c)
-		}
+		text := describeRestart(cmd.command)
 		s.attachEngine()
 		s.acceptNow(&model.Remarked{Text: text})
 		s.notify(model.Info, text)
 	})
 	return true
+}
+
+// describeRestart returns the message for a controller restart that was caused by c.
+func describeRestart(c model.Command) string {
+	if _, ok := c.(model.ChangeSetting); ok {
+		return "the controller was restarted because Kafka reads this config only at startup: " + model.CommandText(c)
+	}
+	return "the controller was restarted"
 }
 
 // replaceEngine closes the engine and requests a new one from lab in the background. When the lab
@@ -131,19 +150,26 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 	s.engineState = engineReplacing
 	s.inFlight = inFlightSteps{}
 	s.opt.Engine.Close()
-	var fresh *engine.Engine
-	var env Environment
-	var err error
-	s.runInBackground(func() { fresh, env, err = lab.Restart(ctx, cmd.command) }, func() {
-		s.engineState = engineStopped
-		if err == nil {
+
+	var (
+		newEngine *engine.Engine
+		newEnv    Environment
+		err       error
+	)
+	restart := func() { newEngine, newEnv, err = lab.Restart(ctx, cmd.command) }
+	install := func() {
+		if err != nil {
+			s.engineState = engineStopped
+		} else {
 			s.engineState = engineReady
-			s.opt.Engine, s.opt.Env = fresh, env
+			s.opt.Engine = newEngine
+			s.opt.Env = newEnv
 			s.inbox.dropInputs() // they are from the old environment
 		}
 		onDone(err)
 		cmd.complete("", err)
-	})
+	}
+	s.runInBackground(restart, install)
 }
 
 // Resign shuts the controller down and waits until it has given up its role. In control mode, a
@@ -156,6 +182,7 @@ func (s *Session) Resign(ctx context.Context) error {
 		s.resigning = true
 		s.acceptNow(&model.Stopping{})
 	})
+
 	select {
 	case <-s.resigned:
 		return nil
@@ -171,10 +198,12 @@ func (s *Session) reportUnfinishedDrop() {
 	reported := make(chan struct{})
 	s.runInLoop(func() {
 		defer close(reported)
-		if o := s.hold.Unfinished(errors.New("ZooKeeper did not respond in time")); o != nil {
-			s.finishDrop(o)
+		outcome := s.hold.Unfinished(errors.New("ZooKeeper did not respond in time"))
+		if outcome != nil {
+			s.finishDrop(outcome)
 		}
 	})
+
 	select {
 	case <-reported:
 	case <-s.ended:
@@ -185,12 +214,14 @@ func (s *Session) reportUnfinishedDrop() {
 // repeated error is reported only once because kstate may be elected and fail hundreds of times per second.
 func (s *Session) reportTakeoverFailure() {
 	err := s.opt.Engine.TakeoverError()
-	isNew := s.reported.updateTakeover(err)
-	switch {
-	case !isNew:
-	case errors.Is(err, engine.ErrControllerMoved): // normal when several brokers try at once
-		s.notify(model.Warn, "another broker became the controller first")
-	default:
-		s.notify(model.Error, "this process was elected as the controller, but could not start and resigned: "+err.Error())
+	isNewFailure := s.reported.updateTakeover(err)
+	if !isNewFailure {
+		return
 	}
+
+	if errors.Is(err, engine.ErrControllerMoved) { // normal when several brokers try at once
+		s.notify(model.Warn, "another broker became the controller first")
+		return
+	}
+	s.notify(model.Error, "this process was elected as the controller, but could not start and resigned: "+err.Error())
 }

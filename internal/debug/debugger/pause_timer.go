@@ -9,11 +9,15 @@ import (
 // failures, so the pause must end automatically if the operator walks away. The timer only computes the
 // deadline. The caller supplies the time, in Unix milliseconds, and ends the pause.
 //
+// There is a long limit and a short one. Suppose that they are 120 s and 30 s, and a pause starts at
+// second 0. It normally ends at second 120. If the cluster starts needing the controller at second 10,
+// it ends at second 40. If that happens at second 100, it still ends at second 120.
+//
 // The zero value is a stopped timer.
 type pauseTimer struct {
 	startedAt  int64 // when the pause began; 0 while the timer is stopped
 	extendedAt int64 // when the operator last asked for more time
-	neededAt   int64 // since when the short limit applies; 0 if it does not
+	neededAt   int64 // when the short limit began to apply; 0 if it doesn't apply
 }
 
 // start starts the timer, unless it is already running.
@@ -41,10 +45,13 @@ func (t *pauseTimer) deadline(short, long time.Duration) int64 {
 	if t.startedAt == 0 {
 		return 0
 	}
-	since := max(t.startedAt, t.extendedAt)
-	end := since + long.Milliseconds()
+
+	countdownStart := max(t.startedAt, t.extendedAt)
+	longDeadline := countdownStart + long.Milliseconds()
 	if t.neededAt == 0 {
-		return end
+		return longDeadline
 	}
-	return min(end, max(since, t.neededAt)+short.Milliseconds())
+
+	shortDeadline := max(countdownStart, t.neededAt) + short.Milliseconds()
+	return min(longDeadline, shortDeadline)
 }

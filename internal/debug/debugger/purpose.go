@@ -6,58 +6,68 @@ import (
 	"kstate/model"
 )
 
-// This file ends a pause that has served its purpose. An operator who steps through a request has not asked to hold
-// the controller afterwards, and other clients would wait for the timer.
+// This file ends a pause that has served its purpose. A change to a real cluster is described by a plan,
+// and the operator can choose to step through it:
+//
+//  1. A Pause command with ForPlan set stops the controller (setPausePurpose).
+//  2. A Consent command says that the plan is confirmed and under way (addPlanToPurpose).
+//  3. Once the plan has been carried out, the controller resumes by itself (resumeIfDone).
+//
+// The operator has not asked to hold the controller any longer than that, and other clients would
+// otherwise have to wait for the pause to time out.
 
-// A pausePurpose holds the requests for which the operator has paused a real cluster's controller. The zero value
-// means that the controller is running, or was paused for some other reason.
+// A pausePurpose holds the plans for which the operator has paused a real cluster's controller. The zero
+// value means that the controller is running, or was paused for some other reason.
 type pausePurpose struct {
-	isSet      bool
-	awaitsPlan bool     // the operator has chosen to step through a plan, whose confirmation has yet to arrive
-	plans      []uint64 // the numbers of the plans that were confirmed during the pause
+	isSet         bool
+	awaitsConsent bool     // the operator has chosen to step through a plan, whose Consent has yet to arrive
+	plans         []uint64 // the numbers of the plans that were confirmed during the pause
 }
 
-// setPausePurpose must be called before a Pause command takes effect. Only a pause that stops a controller at full speed
-// gets a purpose.
+// setPausePurpose records that c pauses the controller for a plan, if it does. It must be called before
+// c takes effect, because only a pause that stops a controller at full speed gets a purpose.
 func (s *Session) setPausePurpose(c model.Pause) {
 	if !c.ForPlan {
 		return
 	}
 
-	wasRunning := s.stepper.is(running) && s.pace == 0 && !s.role.hasPostponedPause()
-	s.purpose.isSet = s.purpose.isSet || (wasRunning && s.opt.IsUnderWay != nil)
-	s.purpose.awaitsPlan = s.purpose.isSet
+	wasRunning := s.isAtFullSpeed() && !s.role.hasPostponedPause()
+	canFollowPlans := s.opt.IsUnderWay != nil
+	if wasRunning && canFollowPlans {
+		s.purpose.isSet = true
+	}
+	s.purpose.awaitsConsent = s.purpose.isSet
 }
 
 // addPlanToPurpose adds a confirmed plan to the purpose of the pause, if it has one.
 func (s *Session) addPlanToPurpose(c model.Consent) {
 	if s.purpose.isSet {
 		s.purpose.plans = append(s.purpose.plans, c.Number)
-		s.purpose.awaitsPlan = false
+		s.purpose.awaitsConsent = false
 	}
 }
 
-// resumeIfDone lets the controller run if all of the requests for which it was paused have ended, and the operator
-// has nothing else to watch.
+// resumeIfDone lets the controller run if all the plans for which it was paused have ended, and the
+// operator has nothing else to watch.
 func (s *Session) resumeIfDone() {
-	if !s.purpose.isSet || s.purpose.awaitsPlan || slices.ContainsFunc(s.purpose.plans, s.opt.IsUnderWay) {
+	if !s.purpose.isSet || s.purpose.awaitsConsent || slices.ContainsFunc(s.purpose.plans, s.opt.IsUnderWay) {
 		return
 	}
 
-	isIdle := s.hasEngine() && s.opt.Engine.At() == nil && !s.inFlight.hasEventStep() && !s.hasQueuedWork()
-	if isIdle && !s.hold.HasStepped() && !s.isOperatorWatching() {
+	hasWorkLeft := !s.isEngineIdle() || s.hasQueuedWork() || s.hold.HasStepped()
+	if !hasWorkLeft && !s.isOperatorWatching() {
 		s.autoResume(model.RequestEnded)
 	}
 }
 
-// isOperatorWatching reports whether slow motion or a breakpoint is on, which shows that the operator still wants to watch.
+// isOperatorWatching reports whether slow motion or a breakpoint is on, which shows that the operator
+// still wants to watch the controller.
 func (s *Session) isOperatorWatching() bool {
-	stops := func(b model.Breakpoint) bool { return b.Stops() }
-	return s.pace > 0 || slices.ContainsFunc(s.opt.Breakpoints.List(), stops)
+	return s.inSlowMotion() || slices.ContainsFunc(s.opt.Breakpoints.List(), model.Breakpoint.Stops)
 }
 
-// isLateStep reports whether a step command was meant for a pause that has ended with its requests. Obeying it would
-// begin a new pause.
+// isLateStep reports whether a step command was meant for a pause that resumeIfDone has already ended.
+// Obeying it would begin a new pause.
 func (s *Session) isLateStep() bool {
-	return s.autoResumed.cause == model.RequestEnded && s.stepper.is(running) && s.pace == 0
+	return s.autoResumed.cause == model.RequestEnded && s.isAtFullSpeed()
 }

@@ -17,7 +17,7 @@ import (
 // The zero value has seen no loss and has no postponed pause.
 type roleTracker struct {
 	deposed     bool         // ZooKeeper has reported a loss of the role that the engine has not handled yet
-	postponed   postponement // of a pause, until after the next takeover
+	postponed   postponement // the pause to restore after the next takeover, if any
 	activeSince int64        // when the takeover was first seen complete, in Unix milliseconds; 0 before that
 }
 
@@ -27,8 +27,8 @@ type postponement string
 
 const (
 	notPostponed  postponement = ""
-	afterTakeover postponement = "paused after the takeover"
-	afterDrop     postponement = "paused again"
+	afterTakeover postponement = "paused after the takeover" // kstate was not the controller yet
+	afterDrop     postponement = "paused again"              // the operator ended the epoch to discard a step
 )
 
 func (r *roleTracker) isDeposed() bool                  { return r.deposed }
@@ -57,12 +57,14 @@ func (r *roleTracker) eventEnded(event model.Event) {
 	}
 }
 
-// standBy records that kstate is not the controller, which resets the timer used by sinceTakeover.
+// standBy records that kstate is not the controller, which resets the time of the takeover.
 func (r *roleTracker) standBy() { r.activeSince = 0 }
 
-// sinceTakeover returns the time since kstate finished taking over as controller. The first call
-// after standBy starts the timer.
+// markTakeoverComplete records when kstate finished taking over as controller. Only the first call
+// after standBy has an effect.
+func (r *roleTracker) markTakeoverComplete(now int64) { r.activeSince = cmp.Or(r.activeSince, now) }
+
+// sinceTakeover returns the time that has passed since the takeover was marked complete.
 func (r *roleTracker) sinceTakeover(now int64) time.Duration {
-	r.activeSince = cmp.Or(r.activeSince, now)
 	return time.Duration(now-r.activeSince) * time.Millisecond
 }

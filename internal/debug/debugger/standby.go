@@ -14,6 +14,9 @@ import (
 // from learning who the controller is, and a pause during a takeover would leave the cluster without one. So
 // the session postpones such a pause until the takeover is complete.
 
+// takeoverResponseTimeout is how long a postponed pause waits for brokers that do not respond.
+const takeoverResponseTimeout = 3 * time.Second
+
 // onStandby reports whether kstate is waiting to become the controller. In control mode, this is
 // true whenever it isn't the controller. In every mode, it is also true while kstate is starting a
 // new controller epoch in order to discard a step.
@@ -35,25 +38,35 @@ func (s *Session) loseRole() {
 	s.role.depose()
 }
 
-// updatePostponedPause postpones a pause while kstate is on standby. Once kstate has become the controller,
-// updatePostponedPause waits for the first broker requests to complete or time out, and then restores the
-// pause. The session's loop calls it on every iteration.
+// updatePostponedPause postpones a pause while kstate is on standby, and restores it after the
+// takeover. The session's loop calls it on every iteration.
 func (s *Session) updatePostponedPause() {
-	if s.onStandby() {
-		s.role.standBy()
-		if s.stepper.isManual() {
-			s.role.postponePause(cmp.Or(s.role.postponed, afterTakeover))
-			s.resume()
-		}
+	if !s.onStandby() {
+		s.restorePauseAfterTakeover()
 		return
 	}
-	if !s.role.hasPostponedPause() || s.inFlight.hasEventStep() || s.opt.Engine.At() != nil {
-		return // no pause is due, or the controller still has steps to take
+
+	s.role.standBy()
+	if s.stepper.isManual() {
+		// A pause that is already postponed keeps its reason.
+		s.role.postponePause(cmp.Or(s.role.postponed, afterTakeover))
+		s.resume()
 	}
-	waited := s.role.sinceTakeover(s.opt.Clock())
+}
+
+// restorePauseAfterTakeover restores a postponed pause once the new controller has no more steps to
+// take and its first broker requests have completed or timed out.
+func (s *Session) restorePauseAfterTakeover() {
+	if !s.role.hasPostponedPause() || s.inFlight.hasEventStep() || s.opt.Engine.At() != nil {
+		return
+	}
+
+	now := s.opt.Clock()
+	s.role.markTakeoverComplete(now)
+
 	hasRequests := func(c model.Channel) bool { return c.Depth > 0 }
-	awaitsAnswer := slices.ContainsFunc(s.opt.Env.Channels(), hasRequests) || s.hasQueuedWork()
-	if !awaitsAnswer || waited >= takeoverAnswerTimeout {
+	awaitsResponse := slices.ContainsFunc(s.opt.Env.Channels(), hasRequests) || s.hasQueuedWork()
+	if !awaitsResponse || s.role.sinceTakeover(now) >= takeoverResponseTimeout {
 		s.pause(string(s.role.postponed))
 	}
 }
@@ -66,6 +79,3 @@ func (s *Session) pauseBeforeRequest(step model.Step) {
 		s.pause(string(s.role.postponed))
 	}
 }
-
-// takeoverAnswerTimeout is how long a postponed pause waits for brokers that do not answer.
-const takeoverAnswerTimeout = 3 * time.Second
