@@ -20,21 +20,25 @@ import (
 	"kstate/model"
 )
 
-// Breakpoints is a list of breakpoints shared by a controller and its UI. The zero value is an
-// empty list. It is safe for concurrent use.
+// Breakpoints is a list of breakpoints shared by a controller and its UI. A breakpoint's condition,
+// such as "state=OfflinePartition", applies either to records (the controller's inputs and steps) or
+// to findings (the problems that kstate diagnoses).
+//
+// The zero value is an empty list. It is safe for concurrent use.
 type Breakpoints struct {
 	mu     sync.Mutex
 	list   []breakpoint
 	lastID int
-	file   string // where the list is kept; empty if nowhere
 
-	noStacks bool // see RefuseMethods
+	file     string // where the list is saved; empty if it isn't
+	noStacks bool   // see RefuseMethods
 }
 
+// A breakpoint is a model.Breakpoint with its compiled condition.
 type breakpoint struct {
 	model.Breakpoint
-	matches   func(query.Record) bool
-	onFinding bool
+	condition func(query.Record) bool
+	onFinding bool // the condition applies to findings rather than records
 }
 
 var engineMethods = sync.OnceValue(engine.Methods)
@@ -69,125 +73,174 @@ func (t *Breakpoints) compile(condition string) (func(query.Record) bool, error)
 	return fields.Compile(condition)
 }
 
-var namesFinding = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
+// findingField matches a condition that tests the field "finding".
+var findingField = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 
 // Keep loads the breakpoints saved in file, if it exists, and arranges for each later Set to save
 // the list there.
 func (t *Breakpoints) Keep(file string) error {
-	var saved []model.Breakpoint
-	data, err := userfile.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
-	} else if err == nil && data != "" {
-		err = json.Unmarshal([]byte(data), &saved)
-	}
+	// Set as many breakpoints as possible, and report the first error.
+	saved, err := readBreakpoints(file)
 	for _, b := range saved {
-		err = cmp.Or(err, t.Set(model.SetBreakpoint{Breakpoint: b}))
+		setErr := t.Set(model.SetBreakpoint{Breakpoint: b})
+		err = cmp.Or(err, setErr)
 	}
 	if err != nil {
 		return fmt.Errorf("read the breakpoints in %s: %w", file, err)
 	}
+
 	t.file = file
 	return nil
+}
+
+// readBreakpoints returns the breakpoints saved in file. A missing or empty file has none.
+func readBreakpoints(file string) ([]model.Breakpoint, error) {
+	data, err := userfile.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil || data == "" {
+		return nil, err
+	}
+
+	var saved []model.Breakpoint
+	err = json.Unmarshal([]byte(data), &saved)
+	return saved, err
 }
 
 // Set adds, replaces or removes a breakpoint. A new breakpoint replaces any existing one with the
 // same condition. Set returns an error if the condition is invalid or the list can't be saved.
 func (t *Breakpoints) Set(c model.SetBreakpoint) error {
-	matches, err := t.compile(c.When)
+	condition, err := t.compile(c.When)
 	isInvalid := err != nil || strings.TrimSpace(c.When) == ""
-	removesListed := c.Remove && c.ID != 0
-	if isInvalid && !removesListed {
+	removesByID := c.Remove && c.ID != 0
+	if isInvalid && !removesByID {
 		return cmp.Or(err, errors.New("a breakpoint needs a condition, such as state=OfflinePartition"))
 	}
+
+	t.update(c, condition)
+	return t.save()
+}
+
+// update applies c to the list in memory.
+func (t *Breakpoints) update(c model.SetBreakpoint, condition func(query.Record) bool) {
 	t.mu.Lock()
-	b := breakpoint{c.Breakpoint, matches, namesFinding.MatchString(c.When)}
-	switch i := slices.IndexFunc(t.list, func(x breakpoint) bool { return x.ID == c.ID || c.ID == 0 && x.When == c.When }); {
-	case i >= 0 && c.Remove:
+	defer t.mu.Unlock()
+
+	// A command without an ID identifies the breakpoint by its condition.
+	hasID := c.ID != 0
+	i := slices.IndexFunc(t.list, func(listed breakpoint) bool {
+		return listed.ID == c.ID || (!hasID && listed.When == c.When)
+	})
+	found := i >= 0
+
+	b := breakpoint{Breakpoint: c.Breakpoint, condition: condition, onFinding: findingField.MatchString(c.When)}
+	switch {
+	case found && c.Remove:
 		t.list = slices.Delete(t.list, i, i+1)
-	case i >= 0:
+	case found:
 		b.ID = t.list[i].ID
 		t.list[i] = b
-	case c.ID == 0:
+	case !hasID:
 		t.lastID++
 		b.ID = t.lastID
 		t.list = append(t.list, b)
 	}
-	t.mu.Unlock() // the controller must not wait for the disk
-	return t.save()
 }
 
+// save writes the list to t.file, if there is one. It doesn't hold t.mu while writing, because the
+// controller must not wait for the disk.
 func (t *Breakpoints) save() error {
 	if t.file == "" {
 		return nil
 	}
-	data, _ := json.MarshalIndent(append([]model.Breakpoint{}, t.List()...), "", "  ") // can't fail
-	if err := cmp.Or(os.MkdirAll(filepath.Dir(t.file), 0o700), userfile.WriteFile(t.file, append(data, '\n'))); err != nil {
+
+	list := append([]model.Breakpoint{}, t.List()...) // not nil, so that an empty list is saved as []
+	data, _ := json.MarshalIndent(list, "", "  ")     // can't fail
+
+	mkdirErr := os.MkdirAll(filepath.Dir(t.file), 0o700)
+	writeErr := userfile.WriteFile(t.file, append(data, '\n'))
+	if err := cmp.Or(mkdirErr, writeErr); err != nil {
 		return fmt.Errorf("the breakpoints were changed but not saved: %s: %w", t.file, err)
 	}
 	return nil
 }
 
-func (t *Breakpoints) each(visit func(*breakpoint)) {
+// List returns a copy of the breakpoints.
+func (t *Breakpoints) List() []model.Breakpoint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for i := range t.list {
-		visit(&t.list[i])
-	}
-}
 
-// List returns a copy of the breakpoints.
-func (t *Breakpoints) List() (list []model.Breakpoint) {
-	t.each(func(b *breakpoint) { list = append(list, b.Breakpoint) })
+	var list []model.Breakpoint
+	for _, b := range t.list {
+		list = append(list, b.Breakpoint)
+	}
 	return list
 }
 
 // OnFindings reports whether any enabled breakpoint stops on findings.
-func (t *Breakpoints) OnFindings() (any bool) {
-	t.each(func(b *breakpoint) { any = any || b.onFinding && b.Stops() })
-	return any
+func (t *Breakpoints) OnFindings() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.ContainsFunc(t.list, func(b breakpoint) bool { return b.onFinding && b.Stops() })
 }
 
-func (b *breakpoint) fits(r query.Record) bool {
-	return !b.Off && b.onFinding == (r.Finding != nil) && b.matches(r)
+// matches reports whether b is enabled and its condition applies to r and is true.
+func (b *breakpoint) matches(r query.Record) bool {
+	isFinding := r.Finding != nil
+	return !b.Off && b.onFinding == isFinding && b.condition(r)
 }
 
 // Hit checks a new record or finding against the breakpoints and increments the hit count of each
 // match. It returns a description of the first breakpoint that stops at r, or "" if none does. It
 // also returns a message for each log-only breakpoint that fired.
 func (t *Breakpoints) Hit(r query.Record) (stop string, logged []string) {
-	t.each(func(b *breakpoint) {
-		if !b.fits(r) {
-			return
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	for i := range t.list {
+		b := &t.list[i]
+		if !b.matches(r) {
+			continue
 		}
-		switch b.Hits++; {
+
+		b.Hits++
+		switch {
 		case b.Hits < b.Count:
+			// The breakpoint takes effect only from a later hit.
 		case b.LogOnly:
 			logged = append(logged, fmt.Sprintf("breakpoint %d, hit %d: %s", b.ID, b.Hits, r.Text()))
 		case stop == "":
 			stop = b.String()
 		}
-	})
+	}
 	return stop, logged
 }
 
 // Match returns a description of the first breakpoint that would stop at the past record r, or ""
 // if there is none. Unlike Hit, it neither checks nor updates hit counts.
 func (t *Breakpoints) Match(r query.Record) (stop string) {
-	t.each(func(b *breakpoint) {
-		if stop == "" && b.Stops() && b.fits(r) {
-			stop = b.String()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	for i := range t.list {
+		if b := &t.list[i]; b.Stops() && b.matches(r) {
+			return b.String()
 		}
-	})
-	return stop
+	}
+	return ""
 }
 
 // disarm disables every breakpoint that can stop the controller and reports whether there were any.
-func (t *Breakpoints) disarm() (any bool) {
-	t.each(func(b *breakpoint) {
-		if b.Stops() {
-			b.Off, any = true, true
+func (t *Breakpoints) disarm() (changed bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	for i := range t.list {
+		if b := &t.list[i]; b.Stops() {
+			b.Off = true
+			changed = true
 		}
-	})
-	return any
+	}
+	return changed
 }

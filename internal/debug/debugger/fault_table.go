@@ -1,6 +1,7 @@
 package debugger
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -11,38 +12,42 @@ import (
 const allFaults = 0
 
 // A faultTable holds the faults that the operator has injected. Each fault has a condition and
-// fires either on the nth match or on every match. The table also tracks the broker responses that
-// faults are withholding from the controller.
+// fires either on the nth match or on every match. A fault that can't fire again is called spent. The
+// table also tracks the broker responses that faults are withholding from the controller.
+//
+// The methods onCall, onStep and onResponse count matches, so call them once per call, step or response.
 //
 // The zero value is an empty table. It is safe for concurrent use.
 type faultTable struct {
 	mu     sync.Mutex
 	lastID uint64
 	armed  []*model.ArmedFault
-	held   []*heldAnswer
-	points map[model.FaultPoint]int // how many faults can still strike at each point, to skip the search
-	lab    Lab                      // the simulated cluster on which faults run commands; nil for a real one
+	held   []*heldResponse
+	lab    Lab // the simulated cluster on which faults run commands; nil for a real one
+
+	// unspent counts the faults that can still fire at each point, so that the search can usually be skipped.
+	unspent map[model.FaultPoint]int
 }
 
-// A heldAnswer is a broker response that a fault is withholding from the controller.
-type heldAnswer struct {
+// A heldResponse is a broker response that a fault is withholding from the controller.
+type heldResponse struct {
 	model.HeldAnswer
-	free      chan struct{} // is closed to let the answer through
-	inherited bool          // copied from another session: the answer has yet to arrive in this one
+	released  chan struct{} // closed to let the response through
+	inherited bool          // copied from another session: the response has yet to arrive in this one
 }
 
-// An firedFault is a fault that has fired on the operation at index op of a ZooKeeper call.
+// A firedFault is a fault that has fired on one operation of a ZooKeeper call.
 type firedFault struct {
 	opIndex int
 	fault   model.Fault
 }
 
-// recount rebuilds t.points. The caller must hold t.mu.
+// recount rebuilds t.unspent. The caller must hold t.mu.
 func (t *faultTable) recount() {
-	t.points = map[model.FaultPoint]int{}
+	t.unspent = map[model.FaultPoint]int{}
 	for _, a := range t.armed {
 		if !a.Spent {
-			t.points[a.Fault.Match.At]++
+			t.unspent[a.Fault.Match.At]++
 		}
 	}
 }
@@ -51,6 +56,7 @@ func (t *faultTable) recount() {
 func (t *faultTable) arm(f model.Fault) uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	t.lastID++
 	t.armed = append(t.armed, &model.ArmedFault{ID: t.lastID, Fault: f})
 	t.recount()
@@ -61,29 +67,34 @@ func (t *faultTable) arm(f model.Fault) uint64 {
 func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	for _, a := range armed {
-		t.armed, t.lastID = append(t.armed, &a), a.ID
+		t.armed = append(t.armed, &a)
+		t.lastID = a.ID
 	}
 	for _, h := range held {
-		t.held = append(t.held, &heldAnswer{h, make(chan struct{}), true})
+		t.held = append(t.held, &heldResponse{HeldAnswer: h, released: make(chan struct{}), inherited: true})
 	}
 	t.recount()
 }
 
-// clear removes the fault with the given ID, or all faults if id is 0. It returns false if the ID
+// clear removes the fault with the given ID, which may be allFaults. It returns false if the ID
 // is unknown. If no remaining fault withholds responses, all withheld responses are released.
-func (t *faultTable) clear(id uint64) bool {
+func (t *faultTable) clear(id uint64) (found bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	n := len(t.armed)
-	t.armed = slices.DeleteFunc(t.armed, func(a *model.ArmedFault) bool { return id == 0 || a.ID == id })
+
+	countBefore := len(t.armed)
+	t.armed = slices.DeleteFunc(t.armed, func(a *model.ArmedFault) bool { return id == allFaults || a.ID == id })
 	t.recount()
-	holds := slices.ContainsFunc(t.armed, func(a *model.ArmedFault) bool { return a.Fault.Effect.Kind == model.HoldAnswer })
-	if !holds {
+
+	if !slices.ContainsFunc(t.armed, withholdsResponses) {
 		t.releaseLocked(model.AnyBroker)
 	}
-	return id == 0 || len(t.armed) < n
+	return id == allFaults || len(t.armed) < countBefore
 }
+
+func withholdsResponses(a *model.ArmedFault) bool { return a.Fault.Effect.Kind == model.HoldAnswer }
 
 // attach prepares the table for a new controller in lab, which may be nil. Faults stay armed, but
 // any responses withheld from the previous controller are released.
@@ -110,103 +121,130 @@ func (t *faultTable) release(broker int32) int {
 }
 
 // releaseLocked is like release, but the caller must hold t.mu.
-func (t *faultTable) releaseLocked(broker int32) (n int) {
-	t.held = slices.DeleteFunc(t.held, func(h *heldAnswer) bool {
-		if broker != model.AnyBroker && broker != h.Broker {
-			return false
+func (t *faultTable) releaseLocked(broker int32) int {
+	var stillHeld []*heldResponse
+	for _, h := range t.held {
+		if broker == model.AnyBroker || broker == h.Broker {
+			close(h.released)
+		} else {
+			stillHeld = append(stillHeld, h)
 		}
-		close(h.free)
-		n++
-		return true
-	})
-	return n
+	}
+
+	count := len(t.held) - len(stillHeld)
+	t.held = stillHeld
+	return count
 }
 
-// count records that a's condition has matched and reports whether the fault fires this time. The
-// caller must hold t.mu.
-func (t *faultTable) count(a *model.ArmedFault) bool {
+// countMatch records that a's condition has matched and reports whether the fault fires this time.
+// The caller must hold t.mu.
+func (t *faultTable) countMatch(a *model.ArmedFault) (fires bool) {
 	a.Seen++
-	hit := a.Fault.Match.Hits(a.Seen)
-	if hit {
+	fires = a.Fault.Match.Hits(a.Seen)
+	if fires {
 		a.Hit++
 	}
+
 	if a.Fault.Match.Spent(a.Seen) && !a.Spent {
 		a.Spent = true
-		t.points[a.Fault.Match.At]--
+		t.unspent[a.Fault.Match.At]--
 	}
-	return hit
+	return fires
 }
 
-// onCall returns the faults that fire on the ZooKeeper call c, in operation order. The boolean indicates
-// whether the controller has a batch of unsent broker requests. Some faults fire only in that case.
-func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []firedFault) {
+// onCall returns the faults that fire on a ZooKeeper call, in operation order. Some faults fire only if
+// the controller has a batch of unsent broker requests.
+func (t *faultTable) onCall(call *model.Call, hasUnsentRequests bool) (fired []firedFault) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.points[model.AtOp] == 0 {
+	if t.unspent[model.AtOp] == 0 {
 		return nil
 	}
-	for i := range c.Ops {
+
+	for i := range call.Ops {
 		for _, a := range t.armed {
-			if !a.Spent && a.Fault.OpIs(c, &c.Ops[i], unsent) && t.count(a) {
-				hits = append(hits, firedFault{i, a.Fault})
+			matches := !a.Spent && a.Fault.OpIs(call, &call.Ops[i], hasUnsentRequests)
+			if !matches {
+				continue
+			}
+			if t.countMatch(a) {
+				fired = append(fired, firedFault{opIndex: i, fault: a.Fault})
 			}
 		}
 	}
-	return hits
+	return fired
 }
 
-// onStep returns the faults that fire just before the controller takes step s.
-func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
+// onStep returns the faults that fire just before the controller takes step.
+func (t *faultTable) onStep(step model.Step) (fired []model.Fault) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.points[model.AtSend]+t.points[model.AtStep] == 0 {
+	if t.unspent[model.AtSend]+t.unspent[model.AtStep] == 0 {
 		return nil
 	}
+
 	for _, a := range t.armed {
-		if !a.Spent && a.Fault.Match.StepIs(s) && t.count(a) {
-			hits = append(hits, a.Fault)
+		matches := !a.Spent && a.Fault.Match.StepIs(step)
+		if !matches {
+			continue
+		}
+		if t.countMatch(a) {
+			fired = append(fired, a.Fault)
 		}
 	}
-	return hits
+	return fired
 }
 
-// onResponse returns the faults that fire on the given broker's response to r. If it also returns a
-// non-nil channel, the response must not be delivered until the channel is closed.
-func (t *faultTable) onResponse(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
+// onResponse returns the faults that fire on the given broker's response to request. If it also returns
+// a non-nil channel, the response must not be delivered until the channel is closed.
+func (t *faultTable) onResponse(broker int32, request model.ControlRequest, now int64) (fired []model.Fault, released chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
+	// A response that was withheld in the session from which this one was forked is withheld again.
 	for _, h := range t.held {
 		if h.inherited && h.Broker == broker {
 			h.inherited = false
-			return nil, h.free
+			return nil, h.released
 		}
 	}
-	if t.points[model.AtAnswer] == 0 {
+	if t.unspent[model.AtAnswer] == 0 {
 		return nil, nil
 	}
+
+	withhold := false
 	for _, a := range t.armed {
-		if a.Spent || !a.Fault.Match.AnswerIs(broker, r.Kind()) || !t.count(a) {
+		matches := !a.Spent && a.Fault.Match.AnswerIs(broker, request.Kind())
+		if !matches {
 			continue
 		}
-		hits = append(hits, a.Fault)
-		if a.Fault.Effect.Kind == model.HoldAnswer && hold == nil {
-			hold = make(chan struct{})
-			t.held = append(t.held, &heldAnswer{model.HeldAnswer{Broker: broker, Request: r.String(), Since: now}, hold, false})
+		if t.countMatch(a) {
+			fired = append(fired, a.Fault)
+			withhold = withhold || withholdsResponses(a)
 		}
 	}
-	return hits, hold
+
+	if withhold {
+		released = make(chan struct{})
+		t.held = append(t.held, &heldResponse{
+			HeldAnswer: model.HeldAnswer{Broker: broker, Request: request.String(), Since: now},
+			released:   released,
+		})
+	}
+	return fired, released
 }
 
 // snapshot returns copies of the faults and withheld responses for display.
 func (t *faultTable) snapshot() (armed []model.ArmedFault, held []model.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	for _, a := range t.armed {
 		armed = append(armed, *a)
 	}
 	for _, h := range t.held {
 		held = append(held, h.HeldAnswer)
 	}
-	slices.SortStableFunc(held, func(a, b model.HeldAnswer) int { return int(a.Broker) - int(b.Broker) })
+	slices.SortStableFunc(held, func(a, b model.HeldAnswer) int { return cmp.Compare(a.Broker, b.Broker) })
 	return armed, held
 }

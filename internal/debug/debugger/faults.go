@@ -2,69 +2,54 @@ package debugger
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"kstate/model"
 )
 
-// This file applies faults: failures that the operator injects to see how the controller reacts. A fault is
-// armed until its condition matches, and then strikes a ZooKeeper operation, a step of the controller or a
-// broker's answer. Some faults need a lab, a simulated cluster that kstate owns.
+// This file applies faults: failures that the operator injects to see how the controller reacts. A fault
+// is armed until its condition matches, and then fires on a step of the controller, a ZooKeeper operation
+// or a broker's response (for those, see fault_responses.go). Some faults need a lab, a simulated cluster
+// that kstate owns.
 
-// Interference describes how injected faults affect a broker's response. The response is first delayed by
-// Millis milliseconds, and then waits until Hold is closed. After that, if Drop is set, the connection is
-// lost and the request is resent. Otherwise a non-nil Answer replaces the response.
-type Interference struct {
-	Millis int64
-	Hold   <-chan struct{} // nil if it is not held
-	Drop   bool
-	Answer *model.ControlResponse
+// armFault adds the fault in c to the fault table, or tells the operator why it can't be injected.
+func (s *Session) armFault(c model.InjectFault) {
+	if err := s.checkFault(c); err != nil {
+		s.notify(model.Warn, "no fault injected: "+err.Error())
+		return
+	}
+	id := s.faults.arm(c.Fault)
+	s.notify(model.Info, fmt.Sprintf("fault %d is armed: %s", id, &c.Fault))
 }
 
-// Answered applies the injected faults to a broker's response and returns how its delivery must be
-// altered. r is the request and a is the response. Call Answered once per response, before the
-// controller receives it. It may be called from any goroutine.
-func (s *Session) Answered(broker int32, r model.ControlRequest, a *model.ControlResponse) Interference {
-	hits, hold := s.faults.onResponse(broker, r, s.clock())
-	out := Interference{Hold: hold}
-	for i := range hits {
-		f := &hits[i]
-		s.Remark(fmt.Sprintf("fault: %s: %s of broker %d", f, r.Kind(), broker))
-		switch e := &f.Effect; e.Kind {
-		case model.DelayAnswer:
-			out.Millis += e.Millis
-		case model.DropAnswer:
-			out.Drop = true
-		case model.ErrorAnswer:
-			out.Answer = withError(r, a, e.Error)
-		case model.DoFirst:
-			s.runFaultCommand(context.Background(), s.faults.currentLab(), e.Do)
-		}
+// checkFault returns the reason why the fault in c can't be injected, or nil.
+func (s *Session) checkFault(c model.InjectFault) error {
+	kind := c.Fault.Effect.Kind
+	inLab := labOf(s.opt.Env) != nil
+	switch {
+	case s.opt.NoFaults != "":
+		return errors.New(s.opt.NoFaults)
+	case (kind == model.LostBefore || kind == model.LostAfter) && !inLab:
+		return errors.New("only the lab's ZooKeeper can lose a request")
+	case kind == model.DoFirst && !inLab:
+		return errors.New("this works only in the lab")
+	case c.Position != noPosition && c.Position != s.position():
+		return errors.New(s.describeMovedOn(c.Position))
 	}
-	return out
+	return c.Fault.Check()
 }
 
-// withError returns a response to r that reports error e for every partition. If the response has
-// no per-partition results, e is reported as its top-level error.
-func withError(r model.ControlRequest, a *model.ControlResponse, e model.KafkaError) *model.ControlResponse {
-	out := &model.ControlResponse{Error: a.Error}
-	add := func(tp model.TopicPartition) {
-		out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: tp, Error: e})
+// clearFault handles the operator's command to remove one fault or all of them.
+func (s *Session) clearFault(c model.ClearFault) {
+	found := s.faults.clear(c.ID)
+	if !found {
+		s.notify(model.Warn, fmt.Sprintf("there is no fault %d", c.ID))
+		return
 	}
-	switch r := r.(type) {
-	case *model.LeaderAndIsrRequest:
-		for i := range r.Entries {
-			add(r.Entries[i].TopicPartition)
-		}
-	case *model.StopReplicaRequest:
-		for i := range r.Entries {
-			add(r.Entries[i].TopicPartition)
-		}
+	if c.ID != allFaults {
+		s.notify(model.Info, fmt.Sprintf("fault %d cleared", c.ID))
 	}
-	if out.Partitions == nil {
-		out.Error = e
-	}
-	return out
 }
 
 // runFaultCommand executes a fault's command in lab and adds the result to the history. It runs
@@ -77,26 +62,34 @@ func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c model.Command)
 	s.Remark("fault: " + model.CommandText(c) + ": " + text)
 }
 
-// injectBeforeStep reports whether any faults fire before step. If so, it runs their commands in
-// the background and performs the step once they finish.
-func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
-	hits := s.faults.onStep(step)
-	if len(hits) == 0 {
+// injectBeforeStep runs the commands of any faults that fire before step, in the background, and
+// performs the step once they finish. If no fault fires, it returns false and the caller must perform
+// the step.
+func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) (injected bool) {
+	faults := s.faults.onStep(step)
+	if len(faults) == 0 {
 		return false
 	}
+
 	lab := labOf(s.opt.Env)
-	s.inFlight.startEventStep(waitsForFault)
-	s.runInBackground(func() {
-		for i := range hits {
-			s.runFaultCommand(ctx, lab, hits[i].Effect.Do)
+	runCommands := func() {
+		for i := range faults {
+			s.runFaultCommand(ctx, lab, faults[i].Effect.Do)
 		}
-	}, func() {
+	}
+	performStep := func() {
 		s.inFlight.finishEventStep()
-		if !hasResult(step) { // a rerun of the history must know which inputs arrived during the wait
+
+		// A rerun of the history must know which inputs arrived during the wait. The history notes
+		// that along with a result, so give the step one if it won't get its own.
+		if !hasResult(step) {
 			s.history.SetResult(step, model.Result{At: s.latest.recordAt})
 		}
 		s.dispatch(step)
-	})
+	}
+
+	s.inFlight.startEventStep(waitsForFault)
+	s.runInBackground(runCommands, performStep)
 	return true
 }
 
@@ -104,130 +97,105 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 // operation's result, the operation is not sent to ZooKeeper. performCall runs outside the
 // session's loop.
 func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
-	if len(job.faults) == 0 {
+	switch {
+	case len(job.faults) == 0:
 		return job.env.Perform(job.call)
-	}
-	if job.call.Atomic {
+	case job.call.Atomic:
 		return s.performAtomic(ctx, job)
+	default:
+		return s.performInParts(ctx, job)
 	}
-	c := job.call
-	out := model.Result{Ops: make([]model.OpResult, 0, len(c.Ops))}
-	done := 0 // operations that have a result
-	performUpTo := func(hi int) {
-		if hi <= done {
-			return
-		}
-		part := *c
-		part.Ops = c.Ops[done:hi]
-		r := job.env.Perform(&part)
-		out.At = r.At
-		if len(r.Ops) == 0 { // the call failed as a whole: give each operation its code
-			for range part.Ops {
-				r.Ops = append(r.Ops, model.OpResult{Code: r.Code})
-			}
-		}
-		out.Ops = append(out.Ops, r.Ops...)
-		done = hi
-	}
-	for _, h := range job.faults {
-		if h.opIndex < done { // another fault has answered it
-			continue
-		}
-		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &c.Ops[h.opIndex]))
-		performUpTo(h.opIndex) // the earlier operations must not be affected by the fault
-		if r, answered := s.injectInto(ctx, job, h); answered {
-			out.Ops = append(out.Ops, r)
-			out.At = s.clock()
-			done = h.opIndex + 1
-		}
-	}
-	performUpTo(len(c.Ops))
-	return out
 }
 
-// performAtomic is like performCall, but for a transaction, where one failed operation fails all the others.
+// performInParts performs a call whose operations are independent. It splits the call at each fault, so
+// that the operations before the fault aren't affected by it.
+func (s *Session) performInParts(ctx context.Context, job callJob) model.Result {
+	ops := job.call.Ops
+	result := model.Result{Ops: make([]model.OpResult, 0, len(ops))}
+	done := 0 // the number of operations that have a result
+
+	// performUpTo sends the remaining operations before index end to ZooKeeper.
+	performUpTo := func(end int) {
+		if end > done {
+			part := job.performPart(ops[done:end])
+			result.At = part.At
+			result.Ops = append(result.Ops, part.Ops...)
+			done = end
+		}
+	}
+
+	for _, fired := range job.faults {
+		if fired.opIndex < done {
+			continue // another fault has already supplied this operation's result
+		}
+		s.Remark(fmt.Sprintf("fault: %s: %s", &fired.fault, &ops[fired.opIndex]))
+		performUpTo(fired.opIndex)
+
+		opResult, replaced := s.injectInto(ctx, job, fired)
+		if replaced {
+			result.Ops = append(result.Ops, opResult)
+			result.At = s.clock()
+			done = fired.opIndex + 1
+		}
+	}
+	performUpTo(len(ops))
+	return result
+}
+
+// performPart performs some of the call's operations and returns a result for each.
+func (job callJob) performPart(ops []model.Op) model.Result {
+	part := *job.call
+	part.Ops = ops
+	result := job.env.Perform(&part)
+
+	// If the call failed as a whole, give each operation its error code.
+	if len(result.Ops) == 0 {
+		for range ops {
+			result.Ops = append(result.Ops, model.OpResult{Code: result.Code})
+		}
+	}
+	return result
+}
+
+// performAtomic performs a transaction, where one failed operation fails all the others.
 func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
-	for _, h := range job.faults {
-		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &job.call.Ops[h.opIndex]))
-		r, answered := s.injectInto(ctx, job, h)
-		if !answered {
+	ops := job.call.Ops
+	for _, fired := range job.faults {
+		s.Remark(fmt.Sprintf("fault: %s: %s", &fired.fault, &ops[fired.opIndex]))
+		opResult, replaced := s.injectInto(ctx, job, fired)
+		if !replaced {
 			continue
 		}
-		out := model.Result{At: s.clock(), Ops: make([]model.OpResult, len(job.call.Ops))}
-		for i := range out.Ops {
-			if i > h.opIndex {
-				out.Ops[i].Code = model.CodeRuntimeInconsistency
-			}
+
+		// As in ZooKeeper, the operations after the failed one report RuntimeInconsistency.
+		result := model.Result{At: s.clock(), Ops: make([]model.OpResult, len(ops))}
+		result.Ops[fired.opIndex] = opResult
+		for i := fired.opIndex + 1; i < len(ops); i++ {
+			result.Ops[i].Code = model.CodeRuntimeInconsistency
 		}
-		out.Ops[h.opIndex] = r
-		return out
+		return result
 	}
 	return job.env.Perform(job.call)
 }
 
-// injectInto applies a fault to one ZooKeeper operation. If it returns true, r replaces ZooKeeper's
-// result. Otherwise the caller must still perform the operation.
-func (s *Session) injectInto(ctx context.Context, job callJob, h firedFault) (r model.OpResult, answered bool) {
-	op := job.call.Ops[h.opIndex]
-	var err error
-	switch e := &h.fault.Effect; e.Kind {
+// injectInto applies a fault to one ZooKeeper operation. If replaced is true, result takes the place of
+// ZooKeeper's result. Otherwise the caller must still perform the operation.
+func (s *Session) injectInto(ctx context.Context, job callJob, fired firedFault) (result model.OpResult, replaced bool) {
+	effect := &fired.fault.Effect
+	switch effect.Kind {
 	case model.AnswerCode:
-		return model.OpResult{Code: e.Code}, true
+		return model.OpResult{Code: effect.Code}, true
 	case model.FenceFails, model.LeavesDirty:
+		// Fail the check of the controller epoch that guards the write.
 		return model.OpResult{Check: model.CodeBadVersion, Code: model.CodeRuntimeInconsistency}, true
 	case model.LostBefore, model.LostAfter:
-		labOf(job.env).LoseConnection(op, e.Kind == model.LostAfter)
+		labOf(job.env).LoseConnection(job.call.Ops[fired.opIndex], effect.Kind == model.LostAfter)
 	case model.ExpiresSession:
-		err = job.env.ExpireSession()
+		if err := job.env.ExpireSession(); err != nil {
+			s.Remark(fmt.Sprintf("fault: %s: failed: %v", &fired.fault, err))
+		}
 	case model.DoFirst:
-		s.runFaultCommand(ctx, labOf(job.env), e.Do)
+		s.runFaultCommand(ctx, labOf(job.env), effect.Do)
 	}
-	if err != nil {
-		s.Remark(fmt.Sprintf("fault: %s: failed: %v", &h.fault, err))
-	}
-	return r, false
-}
-
-// armFault adds the fault in c to the fault table, or tells the operator why it can't be injected.
-func (s *Session) armFault(c model.InjectFault) {
-	refusal := ""
-	inLab := labOf(s.opt.Env) != nil
-	switch k := c.Fault.Effect.Kind; {
-	case s.opt.NoFaults != "":
-		refusal = s.opt.NoFaults
-	case (k == model.LostBefore || k == model.LostAfter) && !inLab:
-		refusal = "only the lab's ZooKeeper can lose a request"
-	case k == model.DoFirst && !inLab:
-		refusal = "this works only in the lab"
-	case c.Position != 0 && c.Position != s.position():
-		refusal = fmt.Sprintf("the controller has moved on to step %d (you saw step %d)", s.position(), c.Position)
-	}
-	if err := c.Fault.Check(); err != nil && refusal == "" {
-		refusal = err.Error()
-	}
-	if refusal != "" {
-		s.notify(model.Warn, "no fault injected: "+refusal)
-		return
-	}
-	id := s.faults.arm(c.Fault)
-	s.notify(model.Info, fmt.Sprintf("fault %d is armed: %s", id, &c.Fault))
-}
-
-func (s *Session) clearFault(c model.ClearFault) {
-	if !s.faults.clear(c.ID) {
-		s.notify(model.Warn, fmt.Sprintf("there is no fault %d", c.ID))
-		return
-	}
-	if c.ID != 0 {
-		s.notify(model.Info, fmt.Sprintf("fault %d cleared", c.ID))
-	}
-}
-
-func (s *Session) releaseResponses(c model.ReleaseAnswers) {
-	n := s.faults.release(c.Broker)
-	if n == 0 {
-		s.notify(model.Warn, "no responses are held back")
-		return
-	}
-	s.notify(model.Info, "released "+model.Plural(n, "answer"))
+	return model.OpResult{}, false
 }
