@@ -6,166 +6,150 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"sync"
 
 	"kstate/engine"
 	"kstate/model"
 )
 
-// checkpointRecords is how many records lie between two checkpoints at least.
-const checkpointRecords = 256
-
-// A checkpoint is a copy of a controller taken between two events. It is stored in a model.Moment.
-type checkpoint struct {
-	mu       sync.Mutex // forking changes both
-	engine   *engine.Engine
-	external *ExternalState
-}
-
-// An inheritedCheckpoint value takes the place of a forked controller's first checkpoint. Instead of holding
-// a copy of the engine, it refers to a record in the original controller's history. Later forks of
-// the forked controller are suitable only for a Forecast. Their ExternalState lacks the watches and
-// other state that the original had set up.
-type inheritedCheckpoint struct {
-	history model.HistoryView
-	record  int
-}
-
-// forkOf returns a new Fork created from m's checkpoint.
-func forkOf(m *model.Moment) (*Fork, error) {
-	switch c := m.Checkpoint.(type) {
-	case *NoCheckpoint:
-		return nil, c.Why
-	case *inheritedCheckpoint:
-		return ForkAt(c.history, c.record)
-	}
-	c := m.Checkpoint.(*checkpoint)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return &Fork{Engine: c.engine.Fork(), ExternalState: c.external.fork()}, nil
-}
-
-// Checkpoint sets m.Checkpoint to a copy of e and t if a checkpoint is due and the engine can be forked.
-func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
-	if t.recordsUntilCheckpoint > 0 {
-		return
-	}
-	first := t.inherited
-	t.inherited = nil
-	if fork := e.Fork(); fork != nil {
-		m.Checkpoint = &checkpoint{engine: fork, external: t.fork()}
-		t.recordsUntilCheckpoint = checkpointRecords + m.QueueLen // the queue is copied
-	} else if first != nil {
-		m.Checkpoint = first
-	}
-}
-
-// NoCheckpoint is stored in a Moment's Checkpoint field to explain why the controller can't be
-// rerun from that point.
-type NoCheckpoint struct{ Why error }
-
 // A Fork is a copy of a controller as it was at some point in its history, possibly in the middle
 // of an event. The caller must either close its engine or pass the Fork to a Session.
+//
+// A history is a list of records, each an input to the controller or a step that it took. Every so
+// often, a record has a checkpoint, which is a copy of the controller. Because the engine is
+// deterministic, a Fork can start from the nearest checkpoint and replay the records after it.
 type Fork struct {
 	Engine *engine.Engine
 	*ExternalState
-	From, Record int               // it has taken the records from the one up to before the other
-	history      model.HistoryView // that has them
 
-	// The caller may set these. A Session begins with them.
+	// The fork was made by replaying the records of history in the range [From, Record).
+	From, Record int
+	history      model.HistoryView
+
+	// The caller may set the injected faults and withheld responses that a Session starts with.
 	Faults []model.ArmedFault
 	Held   []model.HeldAnswer
 }
 
-// ErrNoCheckpoint means that a history does not have the controller as it was before a record.
+// ErrNoCheckpoint means that a history has no checkpoint at or before the requested record.
 var ErrNoCheckpoint = errors.New("the history has no earlier state of the controller")
 
-// ForkAt returns a copy of the controller as it was just before record n of h, where n may be
-// h.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
+// ForkAt returns a copy of the controller as it was just before record n of history, where n may be
+// history.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
 // the call had taken effect. In that case, the fork stops before the call.
-func ForkAt(h model.HistoryView, n int) (*Fork, error) {
-	if n < h.End() {
-		if _, first := h.Record(n).Input.(*model.Started); first {
-			n++
+func ForkAt(history model.HistoryView, n int) (*Fork, error) {
+	// A fork must be a running controller, so it includes the input that starts one.
+	end := n
+	if end < history.End() {
+		if _, starts := history.Record(end).Input.(*model.Started); starts {
+			end++
 		}
 	}
-	for from := min(n, h.End()-1); from >= h.First; from-- {
-		r := h.Record(from)
-		if hasResult(r.Step) && r.Result == nil || from+r.Overtaken >= n {
-			n = from
+
+	// Search backward for a checkpoint. On the way, move end before any step that was unfinished there.
+	for i := min(end, history.End()-1); i >= history.First; i-- {
+		r := history.Record(i)
+		lacksResult := hasResult(r.Step) && r.Result == nil
+		finishedAfter := i + r.Overtaken // Overtaken counts the records added while the step was waiting
+		if lacksResult || finishedAfter >= end {
+			end = i
 		}
-		if r.Before == nil || r.Before.Checkpoint == nil {
-			continue
+
+		if r.Before != nil && r.Before.Checkpoint != nil {
+			return forkFromCheckpoint(history, i, end)
 		}
-		f, err := forkOf(r.Before)
-		if err != nil {
-			return nil, err
-		}
-		f.From = from
-		f.Record = n
-		f.history = h
-		if err := f.run(h); err != nil {
-			f.Engine.Close()
-			return nil, err
-		}
-		return f, nil
 	}
 	return nil, ErrNoCheckpoint
 }
 
-// run advances the fork's engine from record f.From to f.Record by replaying the recorded inputs
+// forkFromCheckpoint restores the checkpoint at record start and replays the records before end.
+func forkFromCheckpoint(history model.HistoryView, start, end int) (*Fork, error) {
+	f, err := restoreCheckpoint(history.Record(start).Before)
+	if err != nil {
+		return nil, err
+	}
+	f.From = start
+	f.Record = end
+	f.history = history
+
+	if err := f.replay(); err != nil {
+		f.Engine.Close()
+		return nil, err
+	}
+	return f, nil
+}
+
+// replay advances the fork's engine from record f.From to f.Record by replaying the recorded inputs
 // and results in their original order.
-func (f *Fork) run(h model.HistoryView) error {
-	e := f.Engine
-	e.TraceOrigins()
-	due := map[int][]*model.Record{} // steps, by the record after which they were settled
+func (f *Fork) replay() error {
+	f.Engine.TraceOrigins()
+
+	// Other records may come between a step and its result. finishedAfter holds the unfinished steps,
+	// by the index of the last record before their result.
+	finishedAfter := map[int][]*model.Record{}
+
 	for n := f.From; n < f.Record; n++ {
-		r := h.Record(n)
-		if e.Digest() != r.Digest || r.Step != nil && reflect.TypeOf(pendingStep(e, r.Aside)) != reflect.TypeOf(r.Step) {
+		r := f.history.Record(n)
+		if !f.agreesWith(r) {
 			return fmt.Errorf("the controller does not take the same steps again (record %d)", r.Position)
 		}
-		f.Take(r, e)
-		if r.Step != nil {
-			due[n+r.Overtaken] = append(due[n+r.Overtaken], r)
-		} else if _, remark := r.Input.(*model.Remarked); !remark {
-			e.Accept(model.TimedInput{At: r.At, Of: r.Input})
+		f.Take(r, f.Engine)
+
+		_, isRemark := r.Input.(*model.Remarked)
+		switch {
+		case r.Step != nil:
+			last := n + r.Overtaken
+			finishedAfter[last] = append(finishedAfter[last], r)
+		case !isRemark:
+			f.Engine.Accept(model.TimedInput{At: r.At, Of: r.Input})
 		}
-		for _, r := range slices.Backward(due[n]) { // a step that needs no waiting is first
-			result := cmp.Or(r.Result, &model.Result{At: r.At})
-			f.Settled(r.Step, result)
-			settleStep(e, r.Aside, *result)
+
+		// Go backward, because a step that didn't have to wait finished before those that did.
+		for _, finished := range slices.Backward(finishedAfter[n]) {
+			result := cmp.Or(finished.Result, &model.Result{At: finished.At})
+			f.Settled(finished.Step, result)
+			settleStep(f.Engine, finished.Aside, *result)
 		}
-		delete(due, n)
+		delete(finishedAfter, n)
 	}
 	return nil
+}
+
+// agreesWith reports whether the fork's engine is in the state that was recorded in r and, if r is a
+// step, proposes the same type of step.
+func (f *Fork) agreesWith(r *model.Record) bool {
+	if f.Engine.Digest() != r.Digest {
+		return false
+	}
+	return r.Step == nil || reflect.TypeOf(pendingStep(f.Engine, r.Aside)) == reflect.TypeOf(r.Step)
 }
 
 // pendingStep returns e's pending step for the admin request with the given ID, or for the current
 // event if the ID is 0. It returns nil if there is no such step.
-func pendingStep(e *engine.Engine, aside uint64) model.Step {
-	if aside == 0 {
+func pendingStep(e *engine.Engine, requestID uint64) model.Step {
+	if requestID == 0 {
 		return e.At()
 	}
-	for _, a := range e.Asides() {
-		if a.ID == aside {
-			return a.Step
+	for _, request := range e.Asides() {
+		if request.ID == requestID {
+			return request.Step
 		}
 	}
 	return nil
 }
 
-func settleStep(e *engine.Engine, aside uint64, r model.Result) {
-	if aside == 0 {
-		e.Settle(r)
+// settleStep gives e the result of the step that pendingStep returns for the same ID.
+func settleStep(e *engine.Engine, requestID uint64, result model.Result) {
+	if requestID == 0 {
+		e.Settle(result)
 	} else {
-		e.SettleAside(aside, r)
+		e.SettleAside(requestID, result)
 	}
 }
 
-// hasResult reports whether s produces data that the engine needs, such as a ZooKeeper response or
+// hasResult reports whether step produces data that the engine needs, such as a ZooKeeper response or
 // random bytes.
-func hasResult(s model.Step) bool {
-	switch s.(type) {
+func hasResult(step model.Step) bool {
+	switch step.(type) {
 	case *model.Call, *model.Draw:
 		return true
 	}
