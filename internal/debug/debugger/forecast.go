@@ -12,98 +12,132 @@ import (
 	"kstate/model"
 )
 
+// These limits end the forecast of a controller that is in an endless loop. ZooKeeper calls and broker
+// requests have a lower limit because they take memory.
 const (
-	detailedForecastRecords = 1000      // records after which a forecast counts the transitions that repeat
-	forecastSteps           = 5_000_000 // ends the forecast of a controller in an endless loop
-	forecastCalls           = 50_000    // the same for calls and requests, which take memory
+	maxForecastSteps         = 5_000_000
+	maxForecastExternalSteps = 50_000
 )
 
 // Forecast predicts what the paused controller in frame f would do if the operator stepped once
-// with the given step size. It runs a simulation on copies of the controller and the znode tree.
+// with the given step size (grain). It runs a simulation on copies of the controller and the znode tree.
 // The tree may be nil if the znodes are unknown. The simulation stops where the session would,
 // except that it ignores breakpoints and injected faults.
 func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forecast {
-	out := &model.Forecast{Step: model.StepBy{Grain: grain, Position: f.Position}, Repeats: map[int]int{}}
-	if err := fillForecast(out, f, tree); err != nil {
-		out.Unknown = err.Error()
+	forecast := &model.Forecast{
+		Step:    model.StepBy{Grain: grain, Position: f.Position},
+		Repeats: map[int]int{},
 	}
-	if out.Records == nil {
-		held := model.Record{Step: f.At, Origin: f.Origin}
+	if err := fillForecast(forecast, f, tree); err != nil {
+		forecast.Unknown = err.Error()
+	}
+
+	// Even without a simulation, the pending step is known.
+	if forecast.Records == nil {
+		pending := model.Record{Step: f.At, Origin: f.Origin}
 		if tree != nil {
-			held.Before = &model.Moment{Znodes: tree}
+			pending.Before = &model.Moment{Znodes: tree}
 		}
-		out.Records = []model.Record{held}
+		forecast.Records = []model.Record{pending}
 	}
-	return out
+	return forecast
 }
 
-func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error {
+// fillForecast runs the simulation and adds its steps to forecast. An error explains why the forecast
+// is incomplete.
+func fillForecast(forecast *model.Forecast, f *model.Frame, tree *znodes.Tree) error {
 	if tree == nil {
 		return errors.New("the znodes are out of date")
 	}
-	fork, err := ForkAt(f.History, f.History.End())
-	if errors.Is(err, ErrNoCheckpoint) {
-		return errors.New("the event is larger than --history-size")
-	} else if err != nil {
+	e, err := copyPausedEngine(f)
+	if err != nil {
 		return err
 	}
-	e := fork.Engine
 	defer e.Close()
-	if fork.Record != f.History.End() {
-		return errors.New("a request is waiting for ZooKeeper")
-	}
-	store, session := server.NewStoreOf(*tree, server.Options{})
-	outside := world.New(world.Options{Store: store})
-	outside.Session = session
-	outside.Now = f.Now
-	if hasLostSession(f) {
-		outside.Fault = rejectAsExpired
-	}
-	e.UseSession(session)
+	cluster := simulatedCluster(f, tree)
+	e.UseSession(cluster.Session)
 
+	// Count positions from 0, and use a stepper to stop where the session's own would.
 	var stops stepper
-	stops.stepBy(out.Step.Grain, e.At(), 0)
+	stops.stepBy(forecast.Step.Grain, e.At(), 0)
 	beginsPhase := f.History.PhaseTracker()
+	recorder := forecastRecorder{Forecast: forecast}
 	before := &model.Moment{Znodes: tree}
-	hasRead := false
-	kept := forecastRecorder{Forecast: out}
-	for n := uint64(0); e.At() != nil; n++ {
+	hasRead := false // steps after a simulated read are uncertain, since the real read may differ
+
+	for position := uint64(0); e.At() != nil; position++ {
 		r := model.Record{Step: e.At(), EventSeq: e.EventSeq(), Origin: e.Origin(0), Inferred: hasRead, Before: before}
 		r.BeginsPhase = beginsPhase(&r)
-		if n > 0 {
+
+		// The keypress itself takes the first step, so only later ones can be stopping points.
+		if position > 0 {
 			stops.markIfPassed(&r)
-			_, ends := stops.stopsBefore(&r, n, model.Phase{})
-			if ends || (f.Mode == model.ControlMode && beginsErasure(e, &r)) {
+			_, stop := stops.stopsBefore(&r, position, model.Phase{})
+			if stop || (f.Mode == model.ControlMode && beginsErasure(e, &r)) {
 				return nil
 			}
 		}
-		if n == forecastSteps || kept.externalSteps == forecastCalls {
+		if position == maxForecastSteps || recorder.externalSteps == maxForecastExternalSteps {
 			return errors.New("the step is too long")
 		}
-		result := outside.Perform(r.Step)
-		if call, ok := r.Step.(*model.Call); ok && call.Writes() {
-			r.Result = new(result)
-		} else if ok {
-			hasRead = true
+
+		result := cluster.Perform(r.Step)
+		if call, ok := r.Step.(*model.Call); ok {
+			if call.Writes() {
+				r.Result = new(result)
+			} else {
+				hasRead = true
+			}
 		}
-		kept.add(&r)
+		recorder.add(&r)
 		e.Settle(result)
 	}
 	return nil
 }
 
-// hasLostSession reports whether the controller's session has expired during the running event. The controller
-// notices that only afterwards, and until then ZooKeeper rejects all of its calls.
+// copyPausedEngine returns a copy of the controller in f, at the same pending step. The caller must close it.
+func copyPausedEngine(f *model.Frame) (*engine.Engine, error) {
+	fork, err := ForkAt(f.History, f.History.End())
+	if errors.Is(err, ErrNoCheckpoint) {
+		return nil, errors.New("the event is larger than --history-size")
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	// ForkAt stops early if a call is still in flight.
+	if fork.Record != f.History.End() {
+		fork.Engine.Close()
+		return nil, errors.New("a request is waiting for ZooKeeper")
+	}
+	return fork.Engine, nil
+}
+
+// simulatedCluster returns an in-memory cluster whose ZooKeeper starts with a copy of tree.
+func simulatedCluster(f *model.Frame, tree *znodes.Tree) *world.World {
+	store, session := server.NewStoreOf(*tree, server.Options{})
+	cluster := world.New(world.Options{Store: store})
+	cluster.Session = session
+	cluster.Now = f.Now
+	if hasLostSession(f) {
+		cluster.Fault = rejectAsExpired
+	}
+	return cluster
+}
+
+// hasLostSession reports whether the controller's session has expired during the running event. The
+// controller notices that only afterwards, and until then ZooKeeper rejects all of its calls.
 func hasLostSession(f *model.Frame) bool {
 	return slices.ContainsFunc(f.Queue, func(queued model.QueuedEvent) bool {
-		_, expires := queued.Event.(*model.Expire)
-		return expires
+		_, isExpire := queued.Event.(*model.Expire)
+		return isExpire
 	})
 }
 
+// rejectAsExpired returns ZooKeeper's result for a call that is made in an expired session.
 func rejectAsExpired(call *model.Call) *model.Result {
 	failure := model.OpResult{Code: model.CodeSessionExpired}
-	if call.Fenced {
+	if call.Fenced { // the check of the controller epoch fails too
 		failure.Check = model.CodeSessionExpired
 	}
 	return &model.Result{Ops: slices.Repeat([]model.OpResult{failure}, len(call.Ops))}

@@ -8,41 +8,49 @@ import (
 	"kstate/model"
 )
 
-// This file builds frames. A frame is an immutable snapshot of everything that the screen shows: the state of
-// the engine (the controller's state machine), of the cluster and of the debugger.
+// This file builds frames. A frame is an immutable snapshot of everything that the screen shows: the
+// state of the engine (the controller's state machine), of the cluster and of the debugger.
 
-// These limits keep the cost of frames independent of the size of the cluster.
+// These limits keep the cost of a snapshot independent of the size of the cluster.
 const (
-	momentShown  = 12  // queued events, and entries of unsent requests, in a model.Moment
-	queueShown   = 200 // queued events in a frame
-	batchShown   = 200 // entries of unsent requests to brokers in a frame
-	framesPerSec = 30
+	maxFrameEvents   = 200 // queued events in a frame
+	maxFrameUnsent   = 200 // entries of unsent broker requests in a frame
+	maxMomentEntries = 12  // each of the two in a model.Moment, the history's smaller snapshot
 )
 
-// publishFrame publishes a new frame if one is due and returns the time until it should be called
-// again. Frames are published up to framesPerSec times per second while the state is changing, and
-// once per second otherwise.
+const (
+	// minFrameInterval limits the frame rate while the state is changing.
+	minFrameInterval = time.Second / 30
+	// idleFrameInterval applies otherwise, since ages and the connection's status change by themselves.
+	idleFrameInterval = time.Second
+)
+
+// publishFrame publishes a new frame if one is due and returns the time until it should be called again.
 func (s *Session) publishFrame() time.Duration {
-	const period = time.Second / framesPerSec
-	since := time.Since(s.lastFrameAt)
 	if s.isReplacingEngine() {
-		return time.Second
+		return idleFrameInterval
 	}
-	if !s.dirty && since < time.Second { // connection and ages change by themselves
-		return time.Second - since
+
+	interval := idleFrameInterval
+	if s.dirty {
+		interval = minFrameInterval
 	}
-	if since < period {
-		return period - since
+	if age := time.Since(s.lastFrameAt); age < interval {
+		return interval - age
 	}
+
 	s.shareConfig()
 	f := s.frame()
-	s.dirty, s.lastFrameAt = false, time.Now()
-	select { // the newest replaces one that nobody took
+	s.dirty = false
+	s.lastFrameAt = time.Now()
+
+	// Discard the previous frame if nobody has received it, so that the send can't block.
+	select {
 	case <-s.frames:
 	default:
 	}
 	s.frames <- f
-	return time.Second
+	return idleFrameInterval
 }
 
 // Config returns the controller's config as of the latest frame. The config is not included in
@@ -64,80 +72,146 @@ func (s *Session) shareConfig() {
 // operator of new problems with the brokers, the journal and the state-change log.
 func (s *Session) frame() model.Frame {
 	e := s.opt.Engine
-	v := e.View()
+	view := e.View()
 	channels, alert := s.checkChannels()
 	s.reportLostLines()
-	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Context: s.opt.Context, ForkOf: s.opt.ForkOf, Address: s.opt.Address, Now: s.opt.Clock(),
-		Position: s.position(), View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
-		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
-		Notices: s.notices}
-	switch {
-	case s.inFlight.hasEventStep(), s.stepper.isSteppingFrom(s.position()), s.role.postponed == afterDrop:
-		f.Run = model.Waiting
-	case s.stepper.is(stepping) && e.At() == nil:
-		f.Run = model.Paused
-	case s.stepper.is(paused):
-		f.Run, f.StopReason = model.Paused, s.stepper.pauseReason()
-	default:
-		f.Run = model.Running
+
+	f := model.Frame{
+		Mode:    s.opt.Mode,
+		Source:  s.opt.Source,
+		Context: s.opt.Context,
+		ForkOf:  s.opt.ForkOf,
+		Address: s.opt.Address,
+		Now:     s.opt.Clock(),
+
+		Position: s.position(),
+		View:     view,
+		Event:    e.Current(),
+		At:       e.At(),
+		Origin:   e.Origin(0),
+		Pace:     s.pace,
+		History:  s.history.Snapshot(),
+		Resets:   s.resets,
+		Open:     e.OpenRequests(maxFrameUnsent),
+		Term:     e.Term(),
+		Notices:  s.notices,
 	}
+	f.Run, f.StopReason = s.runState()
+	s.addPauseLimit(&f)
+	s.addHeldWork(&f)
+
+	// The controller.
+	f.Queue, f.QueueLen = e.Queue(maxFrameEvents)
+	f.Edges = s.highlightedEdges(f.At)
+	f.Controller = controllerStatus(e)
+	f.Settings = config.Shown(e.Config())
+	f.Journal = s.checkJournal()
+
+	// The cluster.
+	if s.external != nil {
+		f.Znodes = s.opt.Znodes()
+	}
+	f.Connection = s.opt.Env.Connection()
+	f.Brokers = s.opt.Env.Brokers(view)
+	f.Channels = channels
+	f.Alert = alert
+
+	// The operator's faults, leader moves and exercises.
+	f.Faults, f.Held = s.faults.snapshot()
+	f.NoFaults = s.opt.NoFaults
+	f.Batches = s.leaderMoves.progress
+	f.SavedOrder = s.leaderMoves.savedOrder
+	f.Scenarios = s.opt.Scenarios
+	if lab := labOf(s.opt.Env); lab != nil {
+		f.Scenario = lab.Scenario(&f)
+	}
+
+	// During a pause, the registrations polled from ZooKeeper may be newer than what the controller knows.
+	s.hold.Correct(f.Brokers)
+	return f
+}
+
+// runState returns whether the controller is shown as running, paused or waiting, and the reason for a pause.
+func (s *Session) runState() (state model.RunState, stopReason string) {
+	keypressPending := s.stepper.isSteppingFrom(s.position())
+	droppingStep := s.role.postponed == afterDrop
+	switch {
+	case s.inFlight.hasEventStep(), keypressPending, droppingStep:
+		return model.Waiting, ""
+	case s.stepper.is(stepping) && s.opt.Engine.At() == nil:
+		return model.Paused, "" // stepping has run out of events
+	case s.stepper.is(paused):
+		return model.Paused, s.stepper.pauseReason()
+	default:
+		return model.Running, ""
+	}
+}
+
+// addPauseLimit fills in when and why a pause will end, or has ended, without the operator.
+func (s *Session) addPauseLimit(f *model.Frame) {
 	f.ContinuesAt = s.pauseDeadline()
 	f.PauseLimit = s.longestPause().Milliseconds()
-	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
+	f.ContinuedAt = s.autoResumed.at
+	f.ContinuedBecause = s.autoResumed.cause
+
 	f.Urgent = s.urgentReason()
 	f.ClientWaits = f.ContinuesAt > 0 && s.delaysClient()
 	if f.ClientWaits {
 		f.ClientRequest = s.hold.DelayedRequest()
 	}
+}
+
+// addHeldWork fills in the work that a pause is holding back, and how the cluster has changed meanwhile.
+// f.Run and f.ContinuesAt must already be set.
+func (s *Session) addHeldWork(f *model.Frame) {
 	f.Stepped = s.hold.Stepped()
 	f.Erases = s.hold.Erases()
 	f.ErasesLogs = s.hold.ErasesLogs()
+
 	if f.Run == model.Paused && s.isPausedOrSlowed() {
 		f.Outdated = s.hold.Outdated()
 		f.Request, f.Stepped = s.hold.Requests()
 		f.Gone = s.hold.Gone()
 		f.DropsStep = f.ContinuesAt > 0 && s.hold.DropsUnattended()
 	}
+
 	f.Registered = s.hold.Registered()
 	f.Dropped = s.dropNoticeToShow()
-	f.Queue, f.QueueLen = e.Queue(queueShown)
-	f.Edges.Take(&model.Record{Step: s.latest.partitionMove})
-	f.Edges.Take(&model.Record{Step: s.latest.replicaMove})
-	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
-	f.Controller = controllerStatus(e)
-	f.Journal = s.checkJournal()
-	if s.external != nil {
-		f.Znodes = s.opt.Znodes()
-	}
-	f.Connection, f.Brokers = s.opt.Env.Connection(), s.opt.Env.Brokers(v)
-	f.Channels, f.Alert = channels, alert
-	f.Settings = config.Shown(e.Config())
-	f.Faults, f.Held = s.faults.snapshot()
-	f.Batches, f.SavedOrder = s.leaderMoves.progress, s.leaderMoves.savedOrder
-	f.NoFaults, f.Scenarios = s.opt.NoFaults, s.opt.Scenarios
-	if lab := labOf(s.opt.Env); lab != nil {
-		f.Scenario = lab.Scenario(&f)
-	}
-	s.hold.Correct(f.Brokers)
-	return f
+}
+
+// highlightedEdges returns the transitions to highlight in the state graphs: the latest one of a
+// partition and of a replica, and the one that the pending step would make.
+func (s *Session) highlightedEdges(pending model.Step) model.Edges {
+	var edges model.Edges
+	edges.Take(&model.Record{Step: s.latest.partitionMove})
+	edges.Take(&model.Record{Step: s.latest.replicaMove})
+	return edges.Before(&model.Record{Step: pending})
 }
 
 // MomentOf returns a snapshot of e for the history. It fills in only the fields that the engine
 // knows, so the caller must add the znodes, brokers and channels.
 func MomentOf(e *engine.Engine) *model.Moment {
-	m := &model.Moment{View: e.View(), Controller: controllerStatus(e), Event: e.Current(), Open: e.OpenRequests(momentShown), Settings: config.Shown(e.Config())}
-	m.Queue, m.QueueLen = e.Queue(momentShown)
+	m := &model.Moment{
+		View:       e.View(),
+		Controller: controllerStatus(e),
+		Event:      e.Current(),
+		Open:       e.OpenRequests(maxMomentEntries),
+		Settings:   config.Shown(e.Config()),
+	}
+	m.Queue, m.QueueLen = e.Queue(maxMomentEntries)
 	return m
 }
 
-// controllerStatus returns the identity and status of the active controller, as known to e.
+// controllerStatus returns the identity and status of the active controller, as known to e. The epoch
+// is -1 unless e itself is that controller.
 func controllerStatus(e *engine.Engine) model.ControllerStatus {
-	st := model.ControllerStatus{Status: model.ControllerAbsent, ID: e.ActiveController(), Epoch: -1}
-	if st.ID >= 0 {
-		st.Status = model.ControllerActive
+	status := model.ControllerStatus{Status: model.ControllerAbsent, ID: e.ActiveController(), Epoch: -1}
+	if status.ID >= 0 {
+		status.Status = model.ControllerActive
 	}
 	if e.IsActive() {
-		st.Self, st.Epoch = true, e.Epoch()
+		status.Self = true
+		status.Epoch = e.Epoch()
 	}
-	return st
+	return status
 }
