@@ -9,15 +9,19 @@ import (
 
 // An Environment gives a controller access to ZooKeeper and the brokers.
 type Environment interface {
-	// Perform carries out a step for which something outside is done (see Performed). A Call
-	// may take as long as ZooKeeper needs; all other steps are only queued.
+	// Perform carries out a step that has an effect outside the controller (see Performed). A
+	// ZooKeeper call may block for as long as ZooKeeper needs. All other steps are only queued.
 	Perform(s model.Step) model.Result
-	// EventEnded is called after each event, with what the controller remembers then. After
-	// an Expire event the next ZooKeeper session may begin.
+
+	// EventEnded is called after each event, with the controller's in-memory state and whether it is
+	// the active controller. After an Expire event, the next ZooKeeper session may begin.
 	EventEnded(e model.Event, v *model.View, active bool)
-	// ExpireSession ends the controller's ZooKeeper session, as a fault.
+
+	// ExpireSession ends the controller's ZooKeeper session, to simulate a failure.
 	ExpireSession() error
-	// Connection, Channels and Brokers describe the present state. They must not block.
+
+	// Connection, Channels and Brokers return the current status of the ZooKeeper connection, of the
+	// controller's request queues and of the brokers. They must not block.
 	Connection() model.Connection
 	Channels() []model.Channel
 	Brokers(v *model.View) []model.BrokerStatus
@@ -27,18 +31,22 @@ type Environment interface {
 // real clusters, such as broker failures.
 type Lab interface {
 	Environment
-	// Operate carries out a command on the cluster, such as killing a broker. It may take
-	// long. The text says what was done; with an error, it was done, but not as it should be.
+
+	// Operate carries out a command on the cluster, such as killing a broker, and returns a description
+	// of what was done. It may take a long time. If it returns both a description and an error, the
+	// command was carried out, but not as intended.
 	Operate(ctx context.Context, c model.Command) (string, error)
-	// Restart ends the controller and returns a new one with its environment: on a new
-	// cluster for a ResetLab, else on the same one. With a ChangeSetting it changes the
-	// setting first.
+
+	// Restart stops the controller and returns a new one with its environment. A ResetLab command also
+	// replaces the cluster, and a ChangeSetting command changes the setting first.
 	Restart(ctx context.Context, c model.Command) (*engine.Engine, Environment, error)
-	// LoseConnection breaks the controller's connection to ZooKeeper at its next request
-	// with that operation, before or after ZooKeeper has done it.
+
+	// LoseConnection breaks the controller's ZooKeeper connection at its next request that contains op,
+	// either before or after ZooKeeper has applied the request.
 	LoseConnection(op model.Op, after bool)
-	// Scenario is how far the exercise is, judged by the frame that is about to be shown;
-	// nil if there is none. It must not block.
+
+	// Scenario returns the progress of the current exercise, or nil if there is none. It judges by f,
+	// the frame that is about to be shown. It must not block.
 	Scenario(f *model.Frame) *model.Scenario
 }
 

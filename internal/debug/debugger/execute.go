@@ -14,7 +14,7 @@ import (
 type pendingCommand struct {
 	command  model.Command
 	done     chan<- commandResult // nil if nobody waits
-	scripted bool                 // it is a line of a scenario
+	scripted bool                 // the command comes from a scenario, a scripted exercise
 }
 
 // A commandResult holds the return values of Session.Execute.
@@ -26,7 +26,7 @@ type commandResult struct {
 // complete sends the command's result to the waiting Execute call, if any. It must be called only once.
 func (cmd pendingCommand) complete(text string, err error) {
 	if cmd.done != nil {
-		cmd.done <- commandResult{text, err}
+		cmd.done <- commandResult{text: text, err: err}
 	}
 }
 
@@ -46,10 +46,12 @@ func (s ScenarioStage) Execute(ctx context.Context, c model.Command) (string, er
 	return s.execute(ctx, pendingCommand{command: c, scripted: true})
 }
 
+// execute queues cmd and waits for its result.
 func (s *Session) execute(ctx context.Context, cmd pendingCommand) (string, error) {
 	done := make(chan commandResult, 1)
 	cmd.done = done
 	s.inbox.addCommand(cmd)
+
 	select {
 	case r := <-done:
 		return r.text, r.err
@@ -58,29 +60,32 @@ func (s *Session) execute(ctx context.Context, cmd pendingCommand) (string, erro
 	}
 }
 
-// executeSequence executes the commands in list in order, stopping at the first error, and then
-// completes cmd.
-func (s *Session) executeSequence(ctx context.Context, cmd pendingCommand, list []model.Command) {
-	var err error
-	for i := 0; err == nil && i < len(list); i++ {
-		_, err = s.Execute(ctx, list[i])
+// executeSequence executes commands in order, stopping at the first error, and then completes sequence.
+// It waits for the loop, so it must run on another goroutine.
+func (s *Session) executeSequence(ctx context.Context, sequence pendingCommand, commands []model.Command) {
+	for _, c := range commands {
+		if _, err := s.Execute(ctx, c); err != nil {
+			sequence.complete("", err)
+			return
+		}
 	}
-	cmd.complete("", err)
+	sequence.complete("", nil)
 }
 
 // Frame returns a snapshot of everything that the screen shows. It reflects all inputs that were queued
 // before the call.
 func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
-	seen := make(chan model.Frame, 1)
+	result := make(chan model.Frame, 1) // closed if there is no frame to return
 	s.runInLoop(func() {
 		if !s.hasEngine() {
-			close(seen)
+			close(result)
 			return
 		}
-		seen <- s.frame()
+		result <- s.frame()
 	})
+
 	select {
-	case f, ok := <-seen:
+	case f, ok := <-result:
 		if !ok {
 			return f, errors.New("there is no controller at the moment")
 		}
@@ -103,4 +108,6 @@ func (s *Session) RecordCommand(c model.Command) {
 }
 
 // Redraw makes the session publish a new frame. It may be called from any goroutine.
-func (s *Session) Redraw() { s.runInLoop(func() {}) }
+func (s *Session) Redraw() {
+	s.runInLoop(func() {}) // any job makes the loop publish a frame
+}

@@ -13,7 +13,7 @@ import (
 //
 // The zero value is an empty inbox with no wake channel.
 type inbox struct {
-	wake chan<- struct{} // is signalled after each addition; needs a buffer of one
+	wake chan<- struct{} // signaled after each addition; must have a buffer of one
 
 	mu       sync.Mutex
 	inputs   []model.TimedInput
@@ -30,6 +30,7 @@ func enqueue[T any](b *inbox, queue *[]T, item T) {
 	b.mu.Lock()
 	*queue = append(*queue, item)
 	b.mu.Unlock()
+
 	select {
 	case b.wake <- struct{}{}:
 	default: // a signal is already waiting
@@ -42,6 +43,7 @@ func enqueue[T any](b *inbox, queue *[]T, item T) {
 func (b *inbox) take(withCommands bool) (inputs []model.TimedInput, jobs []func(), commands []pendingCommand) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	inputs, b.inputs = b.inputs, nil
 	jobs, b.jobs = b.jobs, nil
 	if withCommands {
@@ -54,7 +56,7 @@ func (b *inbox) take(withCommands bool) (inputs []model.TimedInput, jobs []func(
 func (b *inbox) hasWork(withCommands bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return len(b.inputs)+len(b.jobs) > 0 || withCommands && len(b.commands) > 0
+	return len(b.inputs)+len(b.jobs) > 0 || (withCommands && len(b.commands) > 0)
 }
 
 // requeue puts unhandled commands back at the front of the command queue. It doesn't signal b.wake

@@ -23,7 +23,7 @@ type recordedConfig struct {
 // Settings encodes cfg as JSON for a journal, with secrets masked.
 func Settings(cfg engine.Config) []byte {
 	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
-	text, err := json.Marshal(recordedConfig{cfg, &cfg.Fix})
+	text, err := json.Marshal(recordedConfig{Config: cfg, Mend: &cfg.Fix})
 	if err != nil { // a Config always has a JSON form
 		return []byte("null")
 	}
@@ -45,19 +45,24 @@ func engineFromSettings(settings []byte) (*engine.Engine, error) {
 // checkJournal returns the journal's status for display, or nil if there is no journal. It also
 // notifies the operator when writes start failing and when they recover.
 func (s *Session) checkJournal() *model.JournalStatus {
-	st, ok := s.opt.Journal.Status()
+	status, ok := s.opt.Journal.Status()
 	if !ok {
 		return nil
 	}
-	changed := s.reported.updateJournal(st.Err != "")
-	if changed && st.Err != "" {
-		s.notify(model.Error, fmt.Sprintf("the journal %s cannot be written: %s. The controller continues, but records may be missing", st.Path, st.Err))
-	} else if changed {
+
+	failing := status.Err != ""
+	changed := s.reported.updateJournal(failing)
+	switch {
+	case changed && failing:
+		s.notify(model.Error, fmt.Sprintf(
+			"the journal %s cannot be written: %s. The controller continues, but records may be missing",
+			status.Path, status.Err))
+	case changed:
 		missing := "no records are missing"
-		if st.Lost > 0 {
-			missing = "missing: " + model.Plural(int(st.Lost), "record")
+		if status.Lost > 0 {
+			missing = "missing: " + model.Plural(int(status.Lost), "record")
 		}
-		s.notify(model.Warn, fmt.Sprintf("the journal %s can be written again; %s", st.Path, missing))
+		s.notify(model.Warn, fmt.Sprintf("the journal %s can be written again; %s", status.Path, missing))
 	}
 	return s.opt.Journal.Shown()
 }

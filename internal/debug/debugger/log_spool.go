@@ -9,10 +9,12 @@ import (
 	"kstate/model"
 )
 
-// This file keeps the state-change log from holding the controller, which writes it between two steps.
+// The controller writes the state-change log between its steps, so a slow or blocked file would stall it.
+// This file buffers the log in memory and writes it in the background. If the buffer fills up, lines are
+// left out, and the log says how many.
 
 const (
-	logSpoolBytes   = 64 << 20 // a failover at 100,000 partitions has about as much
+	logSpoolBytes   = 64 << 20 // about as much as a failover of 100,000 partitions logs
 	logFlushTimeout = 5 * time.Second
 )
 
@@ -20,20 +22,22 @@ const (
 // and never blocks or fails.
 type logSpool struct{ *spool.Spool }
 
-func newLogSpool(to io.Writer) *logSpool {
+// newLogSpool returns a logSpool that writes to w.
+func newLogSpool(w io.Writer) *logSpool {
 	write := func(lines []byte) error {
-		_, err := to.Write(lines)
+		_, err := w.Write(lines)
 		return err
 	}
-	gap := func(lines int) []byte {
+	describeGap := func(lostLines int) []byte {
 		return fmt.Appendf(nil, "[%s] WARN kstate could not write %s here (state.change.logger)\n",
-			time.Now().Format(logTimeLayout), model.Plural(lines, "line"))
+			time.Now().Format(logTimeLayout), model.Plural(lostLines, "line"))
 	}
-	return &logSpool{spool.New(spool.Options{Write: write, MaxBytes: logSpoolBytes, Gap: gap})}
+	return &logSpool{spool.New(spool.Options{Write: write, MaxBytes: logSpoolBytes, Gap: describeGap})}
 }
 
+// Write implements io.Writer.
 func (l *logSpool) Write(line []byte) (int, error) {
-	_, _ = l.Add(line) // the spool counts a line that does not fit
+	_, _ = l.Add(line) // a line that doesn't fit is counted, and reportLostLines reports it
 	return len(line), nil
 }
 
@@ -42,9 +46,11 @@ func (s *Session) reportLostLines() {
 	if s.logSpool == nil || s.reported.lostLines {
 		return
 	}
-	if lost, why := s.logSpool.Lost(); lost > 0 {
+
+	if lost, cause := s.logSpool.Lost(); lost > 0 {
 		s.reported.lostLines = true
-		s.notify(model.Error, fmt.Sprintf("the state-change log leaves out lines: %v. The controller continues, and the log will say how many", why))
+		s.notify(model.Error, fmt.Sprintf(
+			"the state-change log leaves out lines: %v. The controller continues, and the log will say how many", cause))
 	}
 }
 

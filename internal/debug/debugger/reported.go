@@ -6,9 +6,9 @@ package debugger
 // The zero value is ready to use.
 type reportedProblems struct {
 	journalFailing bool           // the journal file cannot be written
-	lostLines      bool           // the state-change log has left out some
+	lostLines      bool           // the state-change log has left out lines
 	takeoverError  string         // why kstate could not start as the controller; empty if it could
-	silentBrokers  map[int32]bool // the brokers that do not answer the controller's requests
+	silentBrokers  map[int32]bool // the brokers that are not responding to the controller's requests
 }
 
 // updateJournal records whether journal writes are failing and reports whether that has changed.

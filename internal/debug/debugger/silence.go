@@ -9,33 +9,40 @@ import (
 // checkChannels returns the controller's broker channels and an alert about the first unresponsive
 // broker, if any. It also notifies the operator when a broker stops or resumes responding, because
 // the controller itself waits silently for as long as the broker is registered.
-func (s *Session) checkChannels() (all []model.Channel, alert string) {
-	all = s.opt.Env.Channels()
+func (s *Session) checkChannels() (channels []model.Channel, alert string) {
+	channels = s.opt.Env.Channels()
 	now := s.opt.Clock()
-	silent := map[int32]bool{}
-	for i := range all {
-		c := &all[i]
-		ms := c.Silent(now)
-		if ms == 0 {
+
+	isSilent := map[int32]bool{}
+	for i := range channels {
+		c := &channels[i]
+		silentMillis := c.Silent(now)
+		if silentMillis == 0 {
 			continue
 		}
-		silent[c.Broker] = true
-		text := fmt.Sprintf("broker %d has not responded for %d s: %s", c.Broker, ms/1000, c.Head)
+		isSilent[c.Broker] = true
+
+		// Head is the oldest request that the broker hasn't responded to.
+		text := fmt.Sprintf("broker %d has not responded for %d s: %s", c.Broker, silentMillis/1000, c.Head)
 		if alert == "" {
 			alert = text
 		}
 		if !s.reported.wasSilent(c.Broker) {
 			s.notify(model.Warn, text+describeSilence(c))
-			s.Remark(text) // otherwise a replay would end before the silence shows
+
+			// Add a note to the history too. Otherwise a replay would end before the silence shows.
+			s.Remark(text)
 		}
 	}
-	for i := range all {
-		if id := all[i].Broker; s.reported.wasSilent(id) && !silent[id] {
-			s.notify(model.Info, fmt.Sprintf("broker %d is responding again", id))
+
+	for _, c := range channels {
+		if s.reported.wasSilent(c.Broker) && !isSilent[c.Broker] {
+			s.notify(model.Info, fmt.Sprintf("broker %d is responding again", c.Broker))
 		}
 	}
-	s.reported.updateSilent(silent)
-	return all, alert
+
+	s.reported.updateSilent(isSilent)
+	return channels, alert
 }
 
 // describeSilence returns details about an unresponsive broker's channel, to be appended to the

@@ -9,6 +9,7 @@ import (
 	"kstate/model"
 )
 
+// logTimeLayout is the format of the timestamps in Kafka's logs.
 const logTimeLayout = "2006-01-02 15:04:05,000"
 
 // A StateChangeLog writes state transitions in the format of Kafka's state-change.log. It includes
@@ -24,38 +25,46 @@ type StateChangeLog struct {
 // After a write error, it writes nothing more (see Err).
 func (l *StateChangeLog) Record(controller, epoch int32, r model.Record) {
 	write := func(level model.Level, format string, args ...any) {
+		if l.err != nil {
+			return
+		}
 		text := fmt.Sprintf(format, args...)
-		if r.Inferred {
+		if r.Inferred { // kstate deduced the transition by observing another controller
 			text += " (inferred)"
 		}
-		if l.err == nil {
-			_, l.err = fmt.Fprintf(l.W, "[%s] %s [Controller id=%d epoch=%d] %s (state.change.logger)\n",
-				time.UnixMilli(r.At).Format(logTimeLayout), level, controller, epoch, model.Printable(text))
-		}
+		_, l.err = fmt.Fprintf(l.W, "[%s] %s [Controller id=%d epoch=%d] %s (state.change.logger)\n",
+			time.UnixMilli(r.At).Format(logTimeLayout), level, controller, epoch, model.Printable(text))
 	}
-	switch m := r.Step.(type) {
+
+	switch move := r.Step.(type) {
 	case *model.MovePartition:
 		switch {
-		case m.To == model.NewPartition && m.Assignment != nil:
-			write(model.Info, "Changed partition %s state from %s to %s with assigned replicas %s", m.TopicPartition, m.From, m.To, model.JoinIDs(m.Assignment.Replicas))
-		case m.To == model.OnlinePartition && m.Leadership != nil:
-			write(model.Info, "Changed partition %s from %s to %s with state %s", m.TopicPartition, m.From, m.To, leaderAndIsr(&m.Leadership.LeaderAndIsr))
+		case move.To == model.NewPartition && move.Assignment != nil:
+			write(model.Info, "Changed partition %s state from %s to %s with assigned replicas %s",
+				move.TopicPartition, move.From, move.To, model.JoinIDs(move.Assignment.Replicas))
+		case move.To == model.OnlinePartition && move.Leadership != nil:
+			write(model.Info, "Changed partition %s from %s to %s with state %s",
+				move.TopicPartition, move.From, move.To, leaderAndIsr(&move.Leadership.LeaderAndIsr))
 		default:
-			write(model.Trace, "Changed partition %s state from %s to %s", m.TopicPartition, m.From, m.To)
+			write(model.Trace, "Changed partition %s state from %s to %s", move.TopicPartition, move.From, move.To)
 		}
+
 	case *model.MoveReplica:
-		if m.Leadership != nil {
-			write(model.Info, "Partition %s state changed to %s after removing replica %d from the ISR", m.TopicPartition, m.Leadership, m.Broker)
+		if move.Leadership != nil {
+			write(model.Info, "Partition %s state changed to %s after removing replica %d from the ISR",
+				move.TopicPartition, move.Leadership, move.Broker)
 		}
-		write(model.Trace, "Changed state of replica %d for partition %s from %s to %s", m.Broker, m.TopicPartition, m.From, m.To)
+		write(model.Trace, "Changed state of replica %d for partition %s from %s to %s",
+			move.Broker, move.TopicPartition, move.From, move.To)
 	}
 }
 
 // leaderAndIsr formats l with the field names used by Kafka 3.2 to 3.4. Older releases call the
 // last field zkVersion, and newer ones include broker epochs in the ISR.
 func leaderAndIsr(l *model.LeaderAndIsr) string {
+	isr := strings.ReplaceAll(model.JoinIDs(l.ISR), ",", ", ")
 	return fmt.Sprintf("LeaderAndIsr(leader=%d, leaderEpoch=%d, isr=List(%s), leaderRecoveryState=%s, partitionEpoch=%d)",
-		l.Leader, l.LeaderEpoch, strings.ReplaceAll(model.JoinIDs(l.ISR), ",", ", "), l.Recovery, l.PartitionEpoch)
+		l.Leader, l.LeaderEpoch, isr, l.Recovery, l.PartitionEpoch)
 }
 
 // Err returns the write error that stopped the log, or nil if there has been none.
