@@ -226,7 +226,8 @@ func (s *Session) runElection(c model.RunElection, scripted bool) {
 	}
 
 	s.queueElection(c.Strategy, partitions, scripted)
-	s.notify(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, model.Plural(len(partitions), "partition")))
+	count := model.Plural(len(partitions), "partition")
+	s.notify(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, count))
 }
 
 // runUntil runs the controller until it reaches a step whose text contains the pattern c.Step. The

@@ -47,7 +47,9 @@ func (s *Session) Answered(broker int32, request model.ControlRequest, response 
 
 // withError returns a replacement for response that reports code for every partition in request. If
 // there are no per-partition results, code is reported as the top-level error.
-func withError(request model.ControlRequest, response *model.ControlResponse, code model.KafkaError) *model.ControlResponse {
+func withError(
+	request model.ControlRequest, response *model.ControlResponse, code model.KafkaError,
+) *model.ControlResponse {
 	failed := &model.ControlResponse{Error: response.Error}
 	failPartition := func(tp model.TopicPartition) {
 		failed.Partitions = append(failed.Partitions, model.PartitionError{TopicPartition: tp, Error: code})

@@ -197,7 +197,9 @@ func (t *faultTable) onStep(step model.Step) (fired []model.Fault) {
 
 // onResponse returns the faults that fire on the given broker's response to request. If it also returns
 // a non-nil channel, the response must not be delivered until the channel is closed.
-func (t *faultTable) onResponse(broker int32, request model.ControlRequest, now int64) (fired []model.Fault, released chan struct{}) {
+func (t *faultTable) onResponse(
+	broker int32, request model.ControlRequest, now int64,
+) (fired []model.Fault, released chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 

@@ -178,9 +178,9 @@ func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 	return job.env.Perform(job.call)
 }
 
-// injectInto applies a fault to one ZooKeeper operation. If replaced is true, result takes the place of
-// ZooKeeper's result. Otherwise the caller must still perform the operation.
-func (s *Session) injectInto(ctx context.Context, job callJob, fired firedFault) (result model.OpResult, replaced bool) {
+// injectInto applies a fault to one ZooKeeper operation. If replaced is true, the returned result takes
+// the place of ZooKeeper's. Otherwise the caller must still perform the operation.
+func (s *Session) injectInto(ctx context.Context, job callJob, fired firedFault) (_ model.OpResult, replaced bool) {
 	effect := &fired.fault.Effect
 	switch effect.Kind {
 	case model.AnswerCode:

@@ -253,7 +253,8 @@ func describeGainedLeaders(plan *model.LeaderPlan, view *model.View) string {
 	for _, b := range plan.Brokers {
 		gained := view.Leads(b.Broker) - b.After
 		if gained > 0 && coversAllPartitions && slices.Contains(plan.Command.Brokers, b.Broker) {
-			return fmt.Sprintf("broker %d has gained %s in the meantime", b.Broker, model.Plural(gained, "other leader"))
+			count := model.Plural(gained, "other leader")
+			return fmt.Sprintf("broker %d has gained %s in the meantime", b.Broker, count)
 		}
 	}
 	return ""

@@ -12,7 +12,7 @@ const (
 	seeking                 // up to a step whose text matches a pattern
 )
 
-// noPosition takes the place of the pending step's position when no step is pending.
+// noPosition takes the place of a step's position when there is no step to refer to.
 const noPosition = 0
 
 // A stepper tracks how far the operator has told the controller to run and decides where it must stop.

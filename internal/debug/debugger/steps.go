@@ -89,7 +89,7 @@ func (s *Session) performNow(step model.Step, eventSeq, requestID uint64) model.
 // Performed reports whether a step acts on the world outside the engine. The journal has separate
 // entries for such a step and for its result.
 func Performed(step model.Step) bool {
-	_, isWatch := step.(*model.Watch) // handled within the engine
+	_, isWatch := step.(*model.Watch) // it only registers a handler; a read sets the watch
 	return step.Grain() == model.IOGrain && !isWatch
 }
 
