@@ -210,7 +210,7 @@ func (s *Cluster) MarkerAccess() MarkerAccess {
 		if ownsCreate || ownsDelete {
 			access.Owners = append(access.Owners, a.identity())
 
-			// This owner could be a broker if their identity is unknown or it is just an IP address.
+			// The owner may be a broker if it is just an IP address or the brokers' identity is unknown.
 			differsFromBrokers := s.acls != nil && a.Scheme != "ip"
 			access.Sure = access.Sure && differsFromBrokers
 		}

@@ -266,7 +266,8 @@ func (a BrokerAnswers) HasAnswered(id int32) bool {
 	return b != nil && b.Contact == Answered
 }
 
-// validate validates responses loaded from a file, because the other methods assume that they are well formed.
+// validate checks responses loaded from a file, because the other methods assume that they are
+// well formed.
 func (a BrokerAnswers) validate() error {
 	validContacts := []Contact{Answered, Silent, Unreachable, Rejected, NoListener, Left}
 	byPartition := func(x, y Log) int { return cmp.Compare(x.Partition, y.Partition) }

@@ -167,8 +167,8 @@ func (s *Cluster) OtherController(id int32) (named int32, other bool) {
 	return *b.OtherController, true
 }
 
-// anyNamesOtherController reports whether any broker disagrees with ZooKeeper about which broker is the
-// controller.
+// anyNamesOtherController reports whether any broker disagrees with ZooKeeper about which broker is
+// the controller.
 func (a BrokerAnswers) anyNamesOtherController() bool {
 	return slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].OtherController != nil })
 }

@@ -21,7 +21,7 @@ const (
 	DeleteTopic      TaskKind = iota + 1 // delete a topic that is marked for deletion
 	CreateTopic                          // create the state znodes of a topic's new partitions
 	FinishMove                           // finish a topic's reassignments whose new replicas are in sync
-	ElectLeader                          // elect leaders for a topic's partitions that have a live in-sync replica
+	ElectLeader                          // elect a live in-sync replica for a topic's leaderless partitions
 	ReplaceBroker                        // move leadership off a broker that is down
 	HandleReturn                         // move leadership off a broker that has reregistered
 	HandleMoves                          // start the reassignments in /admin/reassign_partitions
@@ -163,7 +163,7 @@ type Backlog struct {
 	live              []int32       // the live brokers
 	suspectedEdit     RoleEdit      // the result of Cluster.detectRoleEdit
 
-	// The conclusions that judged draws.
+	// The conclusions that withStatuses draws.
 	confirmedEdit RoleEdit // see ControllerEdited
 	patience      Patience // see Patience
 	stopped       bool     // see ControllerStopped

@@ -43,8 +43,8 @@ func (l *taskLister) addDeletion(entry *topicEntry, t *model.Topic) {
 	l.add(task)
 }
 
-// checkRemainingLogs updates a deletion task with the brokers that still have the topic's logs. It sets
-// task.AwaitsBrokers unless all the given brokers are known to have deleted their logs.
+// checkRemainingLogs updates a deletion task with the brokers that still have the topic's logs. It
+// sets task.AwaitsBrokers unless all the given brokers are known to have deleted their logs.
 func (l *taskLister) checkRemainingLogs(task *Task, hosts []int32, requestedAt int64) {
 	// The dashboard reuses responses for a while, so they may predate the deletion request.
 	answersOutdated := l.answers.At != 0 && l.answers.At < l.timing.toLocalTime(requestedAt)

@@ -14,11 +14,9 @@ import (
 // A task is InProgress until it has waited for Timeouts.StuckAfter. After that, it is typically
 // Stuck if the controller has been idle for as long, and Overdue if the controller keeps doing
 // other work but never gets to it.
-//
-// Znode timestamps are by ZooKeeper's clock. Timing.toLocalTime converts them to kstate's clock.
 
-// withStatuses returns a copy of the backlog with every task's status filled in. The copy also holds the
-// conclusions about the controller's health.
+// withStatuses returns a copy of the backlog with every task's status filled in. The copy also
+// holds the conclusions about the controller's health.
 func (b Backlog) withStatuses(t *Timing) Backlog {
 	b.tasks = slices.Clone(b.tasks)
 	b.doubtfulTask = TaskID{}
@@ -86,7 +84,7 @@ func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus 
 	case task.Kind == ElectLeader:
 		return b.judgeElection(task, t)
 	case task.momentary && (!ageKnown || age >= t.RecheckAfter):
-		return NotPending // a state that should be brief has lasted, so it counts as damage
+		return NotPending // a state that should be brief counts as damage unless it is known to be recent
 	case task.momentary:
 		return InProgress
 	case task.stranded:

@@ -133,9 +133,9 @@ func (s *Cluster) updateLiveness(id int32) bool {
 	return wasLive != isLive
 }
 
-// updateBrokerPartitions updates the partitions of a broker that has come up or gone down. It finds them by
-// scanning all partitions. The scan is cheaper than the updates themselves, and much cheaper than
-// maintaining an index by broker.
+// updateBrokerPartitions updates the partitions of a broker that has come up or gone down. It finds
+// them by scanning all partitions. The scan is cheaper than the updates themselves, and much
+// cheaper than maintaining an index by broker.
 func (s *Cluster) updateBrokerPartitions(id int32) {
 	if s.cluster.Hosts(id) == 0 && s.cluster.Leads(id) == 0 {
 		return

@@ -15,7 +15,7 @@ type Config struct {
 	Inferred Inferred
 
 	// ControllerID is the broker that becomes the controller when the cluster is simulated. It is -1
-	// unless a tree file names one.
+	// unless a tree file or the caller names one.
 	ControllerID int32
 
 	// DualWrite reports whether a KRaft controller was seen keeping the znodes up to date. A single

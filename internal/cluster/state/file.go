@@ -25,7 +25,7 @@ const (
 	pasteFormat           = 4 // adds paste
 	symptomsFormat        = 5 // adds broker_answers.symptoms
 	changingFormat        = 6 // adds changing, foreign brokers, and the offline replicas of a broker in shutdown
-	otherControllerFormat = 7 // adds brokers that name another controller than ZooKeeper does
+	otherControllerFormat = 7 // adds brokers that disagree with ZooKeeper about the controller
 	newestFormat          = otherControllerFormat
 )
 

@@ -33,8 +33,9 @@ type begunDeletion struct {
 	leaderWrites    int32 // leaderWriteCount when the deletion was first seen
 }
 
-// leaderWriteCount returns the number of writes to a partition's state that did not come from a controller. Every
-// write raises the partition epoch, but only a controller's write raises the leader epoch.
+// leaderWriteCount returns the number of writes to a partition's state that did not come from a
+// controller. Every write raises the partition epoch, but only a controller's write raises the
+// leader epoch.
 func leaderWriteCount(l *model.LeaderIsrAndControllerEpoch) int32 {
 	return l.PartitionEpoch - l.LeaderEpoch
 }

@@ -76,7 +76,7 @@ func (r ElectionRisks) LossIfElected(tp model.TopicPartition, leader int32) Loss
 	case r.cluster.MayReplaceEarlierTopic(tp):
 		return IfRecreated
 	case len(holders) == 0, slices.Equal(holders, []int32{leader}):
-		// No log has survived a deletion, or only that of the new leader itself.
+		// There is no sign of a deletion, no log has survived it, or only the new leader's has.
 		return NoLossCondition
 	case r.cluster.View().IsLive(leader):
 		return IfRequestRemoved

@@ -86,8 +86,8 @@ type Served struct {
 	Ready int64 // when the task became ready for the controller, by ZooKeeper's clock
 }
 
-// toLocalTime converts a znode timestamp to kstate's clock. It returns 0 if the timestamp or the current
-// time is unknown.
+// toLocalTime converts a znode timestamp to kstate's clock. It returns 0 if the timestamp or the
+// current time is unknown.
 func (t *Timing) toLocalTime(at int64) int64 {
 	if at <= 0 || t.Now == 0 {
 		return 0
@@ -176,7 +176,7 @@ func (s *Cluster) lastRegistration() int64 {
 	return last
 }
 
-// A tickChanges accumulates the changes that a Cluster sees between calls to Tick.
+// tickChanges accumulates the changes that a Cluster sees between calls to Tick.
 type tickChanges struct {
 	// These two fields carry over from one Tick to the next.
 	firstTickAt int64 // 0 before the first Tick, and again after Interrupt
