@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// A Plan is advice for an operator. Plans are built from one-step plans, which then joins and the
-// methods when, adding, noting and costing annotate. For example,
+// A Plan is advice for an operator. The function then joins short plans into a longer one, and
+// methods such as when, withCaveat and withSideEffect annotate it. For example,
 //
 //	then(stop(2), byHand("replace its disk"), start(2)).when("if the disk has failed")
 //
@@ -32,7 +32,7 @@ type action struct {
 	addition string
 
 	command           command
-	dashboardCommands []model.Command // the dashboard commands; nil if the dashboard can't do it
+	dashboardCommands []model.Command // nil if the dashboard can't do it
 	changes           []model.Change  // the command's znode writes or requests; nil if it can't be simulated
 
 	// series holds the actions that this one summarizes; see Plan.asOneStep.

@@ -8,9 +8,7 @@ import (
 	"kstate/model"
 )
 
-// This file has the remedies for brokers that are running but unhealthy. Each is a Plan, a list of
-// steps for the operator. Plans are normally tested on a simulated cluster, and withoutTrial marks
-// those for which a simulation would prove nothing.
+// This file has the remedies for brokers that are running but unhealthy.
 
 // reclaimForeignBrokers returns steps that stop brokers that have joined another cluster and correct their
 // zookeeper.connect. The steps cover only the brokers that p starts, and must run before p.

@@ -114,8 +114,8 @@ func (adv *adviser) strayLogRemedies(f *model.Finding) []Plan {
 		}
 	}
 
-	logDir := path.Join(f.Dir, f.Partition)
-	remove := startByHand([]int32{id}, "stop broker %d, remove %s, and start it again", id, logDir)
+	logPath := path.Join(f.Dir, f.Partition)
+	remove := startByHand([]int32{id}, "stop broker %d, remove %s, and start it again", id, logPath)
 	return []Plan{remove.when("if nobody needs its records")}
 }
 

@@ -38,7 +38,7 @@ func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
 }
 
 // evenOutLeaders returns the plans for leadership that is unevenly spread over the brokers. It proposes
-// nothing while a broker is flapping, because that broker might become a leader.
+// nothing while a broker or replica is flapping, because it might become a leader.
 func (adv *adviser) evenOutLeaders(*model.Finding) []Plan {
 	if adv.anyFlapping() {
 		return nil

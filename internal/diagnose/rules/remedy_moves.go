@@ -10,16 +10,14 @@ import (
 )
 
 // This file has the remedies for admin requests that aren't finishing: reassignments (called "moves"
-// in names), topic deletions and preferred elections. Each remedy is a Plan, a list of steps for the
-// operator. Plans are normally tested on a simulated cluster, and withoutTrial marks those for which
-// a simulation would prove nothing.
+// in names), topic deletions and preferred elections.
 
 // finishMove returns plans that let tp's reassignment complete, usually followed by one that
 // cancels it. Plans that start brokers are proposed separately.
 func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	m := adv.moveOf(tp, p)
 	switch m.stage {
-	case emptyTarget: // the target has no replicas
+	case emptyTarget:
 		return []Plan{adv.withoutMove(tp)}
 	case targetsOffline:
 		plans = adv.replaceMove(tp, p)
@@ -211,7 +209,7 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 		return nil
 	}
 
-	// A broker with an unparsable registration only appears to be down.
+	// A broker with an unparsable registration looks dead, but may be running.
 	down := slices.DeleteFunc(adv.downOf(adv.topicHosts(name)), adv.hasUnparsableRegistration)
 	if len(down) > 0 {
 		// If one of them holds a partition's last copy, bringBack already covers a lost disk.

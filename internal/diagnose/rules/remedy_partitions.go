@@ -12,9 +12,7 @@ import (
 )
 
 // This file has the remedies for partitions that are offline, under-replicated, below
-// min.insync.replicas or not led by their preferred replica, in that order. Each remedy is a Plan, a
-// list of steps for the operator. Plans are normally tested on a simulated cluster, and withoutTrial
-// marks those for which a simulation would prove nothing.
+// min.insync.replicas or not led by their preferred replica, in that order.
 
 // repairState returns the plans for a partition whose problem lies in its znodes, such as an empty
 // assignment or an unreadable state. It returns nil if the znodes are intact.

@@ -190,8 +190,8 @@ func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted fo
 func (adv *adviser) decideControllerMove(p Plan, findings []*model.Finding) (_ Plan, shouldMove bool) {
 	first := findings[0] // they are all of one kind
 
-	// A new controller elects the preferred leaders. That is harmful while a broker is flapping, and
-	// pointless while an election is running.
+	// A new controller elects the preferred leaders. That is harmful while a broker or replica is
+	// flapping, and pointless while an election is running.
 	if first.Is(LeaderNotPreferred) {
 		election := state.TaskID{Kind: state.HandleElection}
 		if adv.anyFlapping() || adv.statusOf(election) == state.InProgress {

@@ -121,8 +121,7 @@ func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 }
 
 // startsRiskUncleanElection reports whether starting brokers in the given order could elect an
-// out-of-sync replica of an offline partition. The partition's holders are its dead in-sync
-// replicas, and its rivals are the brokers whose start may cause such an election.
+// out-of-sync replica of an offline partition.
 func startsRiskUncleanElection(starts []action, partition leaderless) bool {
 	if partition.awaitsElection { // an in-sync replica is already up
 		return false

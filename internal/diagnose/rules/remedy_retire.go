@@ -219,7 +219,7 @@ func (adv *adviser) warnOfFewerReplicas(partitions []model.TopicPartition) Plan 
 		NamePartitions(partitions), brokersLeft)
 	plan := Plan{}.withSideEffect(model.HarmsWrites, warning)
 
-	// Name the first topic that could no longer accept acks=all writes.
+	// Name the first topic that would fall below its min.insync.replicas.
 	for _, tp := range partitions {
 		minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader())
 		if minISR > brokersLeft {

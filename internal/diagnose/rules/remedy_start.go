@@ -389,7 +389,7 @@ func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
 // failed for unrelated reasons, so it also proposes starting each independent group separately.
 func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.startProposals() }
 
-// proposeStarts computes the proposals for startBrokers. Use adv.starts, which caches the result.
+// proposeStarts computes the proposals for startBrokers. Use adv.startProposals, which caches them.
 func (adv *adviser) proposeStarts() (proposals []Proposal) {
 	down := slices.DeleteFunc(adv.downBrokers(), adv.isOwnController)
 	if len(down) == 0 {

@@ -67,9 +67,9 @@ func (adv *adviser) restorePreferredLeader(p *model.Partition) []Plan {
 	return []Plan{adv.electAllPreferred().withoutTrial()}
 }
 
-// plansForMissingReplicas returns plans that bring back tp's missing replicas on the given brokers. In addition to
-// the plans from adviser.plansForMissingBrokers, it gives advice specific to the partition, such as waiting for
-// live followers to catch up.
+// plansForMissingReplicas returns plans that bring back tp's missing replicas on the given brokers.
+// In addition to the plans from plansForMissingBrokers, it gives advice specific to the partition,
+// such as waiting for live followers to catch up.
 func (adv *adviser) plansForMissingReplicas(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	down := adv.downOf(ids)
 

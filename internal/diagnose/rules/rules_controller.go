@@ -45,7 +45,8 @@ var ControllerOutOfAction = []Kind{
 //
 // Most of these problems exclude each other. knownCluster.controllerTrouble picks the one kind that
 // best describes the controller's state, and the check for that kind only has to word the finding.
-// The checks and explanations follow the table, in the same order.
+// The checks and explanations follow the table in the same order, except for
+// findControllerNotDraining, which is in finder_pending.go.
 var controllerRules = []Rule{
 	{
 		Kind:     NoController,

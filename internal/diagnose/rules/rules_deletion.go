@@ -21,8 +21,8 @@ const (
 
 // deletionRules check topic deletions. A deletion is requested by a marker, which is a znode below
 // /admin/delete_topics. A blocker is something that keeps the controller from finishing the
-// deletion, such as a broker that is down. A "remembered" blocker shows only in the controller's
-// in-memory state, so the Frame check reports it rather than the checks that read znodes.
+// deletion, such as a broker that is down. If only the controller's in-memory state shows the
+// blocker (onlyInMemory), the Frame check reports it rather than the checks that read znodes.
 var deletionRules = []Rule{
 	{
 		Kind:          DeletionBlocked,
@@ -204,8 +204,8 @@ func fixDeletionBlockedInMemory(adv *adviser, _ *model.Frame, f *model.Finding) 
 }
 
 // findDeletionNotBlocked reports a deletion for which the znodes show no blocker. That includes a
-// deletion with a remembered blocker: Deletions takes the start time from this finding, and Join
-// then drops it in favor of DeletionBlocked.
+// deletion whose blocker is only in memory: Deletions takes the start time from this finding, and
+// Join then drops it in favor of DeletionBlocked.
 func findDeletionNotBlocked(r *finder, topic string, blockers []blocker) {
 	if len(blockers) == 0 || blockers[0].onlyInMemory {
 		f := r.addRunningDeletion(topic)

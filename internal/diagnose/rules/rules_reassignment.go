@@ -18,8 +18,8 @@ const (
 const beingReassigned = "partitions are being reassigned"
 
 // runningReassignmentRules check each partition that is being reassigned. A move describes one such
-// reassignment, and its stage says what it is waiting for. Normally that is "copying" while the new
-// replicas catch up, and then "copied" until the controller notices and removes the old ones.
+// reassignment, and its stage says what it is waiting for. Normally the stage is targetsLagging while
+// the new replicas catch up, and then targetsInSync until the controller notices and removes the old ones.
 var runningReassignmentRules = []Rule{
 	{
 		Kind:     ReassignmentThrottled,

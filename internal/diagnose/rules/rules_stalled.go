@@ -13,7 +13,7 @@ const (
 )
 
 // stalledFollowerRules report followers that are not getting back into the ISR. The detection is in
-// knownCluster.stalls, which groups the affected partitions into stalls and gives each stall a kind.
+// findStalls, which groups the affected replicas into stalls and gives each stall a kind.
 // Each rule just reports the stalls of its own kind.
 var stalledFollowerRules = []Rule{
 	stalledFollowerRule(FollowerNotFetching,
