@@ -11,7 +11,7 @@ import (
 )
 
 // A harm is the damage that a plan does to the cluster, either immediately or after the next
-// controller failover. A plan is the list of actions behind a remedy.
+// controller failover.
 type harm struct {
 	// Data that is lost.
 	erasedTopics []string // Kafka's internal topics that are deleted

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// A judge decides whether to recommend a plan, which is the list of actions behind a remedy. Every
-// remedy for a finding in the snapshot goes through it.
+// A judge decides whether to recommend a plan. Every remedy for a finding in the snapshot goes
+// through it.
 //
 // The judge simulates the plan in a sandbox. If the plan does harm, it tries adding safeguards, such
 // as disabling unclean election first, and keeps those that help. Finally it turns the plan into

@@ -93,7 +93,8 @@ func (a *Result) assessOutage(ctx context.Context, brokers []int32, simulate sto
 		return o, nil
 	}
 
-	// While the controller is still electing leaders, the znodes are about to change.
+	// The znodes are about to change during a controller failover, or if partitions are waiting to
+	// elect a broker that has just returned.
 	if patience := a.checker.Patience(); patience.SuspendsJudgement() {
 		const undecided = "cannot tell whether it is safe to stop %s: %s; try again in a few seconds"
 		return nil, source.Unknown(fmt.Errorf(undecided, state.NameBrokers(brokers), patience))
@@ -148,8 +149,8 @@ func (a *Result) assessEffects(
 	return o, nil
 }
 
-// ifDownInPaste implements IfDown for pasted output of kafka-topics.sh, using only the ISRs. Pasted
-// output can prove that stopping brokers is unsafe, but never that it is safe.
+// ifDownInPaste implements IfDown for a tool's pasted output, using only the ISRs. Pasted output can
+// prove that stopping brokers is unsafe, but never that it is safe.
 func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	effects := stopByISR(a.Cluster, o.Brokers)
 	a.dropIgnored(o, effects)

@@ -36,7 +36,8 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 }
 
 // chooseFixes fills in f.Fix from f.Advice. Advice that wasn't simulated is appended in two cases:
-// if a simulation lacks what f is about, or if f is a running reassignment with no other fix.
+// if no simulation can reproduce f's kind of problem, or if f is a running reassignment with no
+// other fix.
 func chooseFixes(f *model.Finding) {
 	f.Fix = rules.SortAdvice(f.Advice)
 

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// A sandbox holds the part of a cluster on which plans are simulated. A plan is the list of actions
-// that make up a remedy. Each simulation runs on a fresh copy of the part (see sandbox.try).
+// A sandbox holds the part of a cluster on which plans are simulated. Each simulation runs on a
+// fresh copy of the part (see sandbox.try).
 type sandbox struct {
 	// The real cluster.
 	whole           *state.Cluster
@@ -22,7 +22,7 @@ type sandbox struct {
 	before  *state.Cluster // part, decoded
 	checker *rules.Checker // runs the rules on before
 
-	// controller simulates the running controller. It is set only if canCopyController is true.
+	// controller simulates the running controller. It is nil if there is none that can be copied.
 	controller *whatif.Copy
 	// baseline returns the effects of a controller failover with no plan applied, or nil if no
 	// controller could start. Plans are not blamed for these effects.

@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// A plan, the list of actions behind a remedy, is tried on a copy of the cluster in three steps:
+// A plan is tried on a copy of the cluster in three steps:
 //
 //  1. Apply the plan, and record its immediate effects.
 //  2. Simulate a controller failover. Some harm shows only then, because a new controller rereads
