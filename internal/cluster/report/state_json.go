@@ -87,7 +87,7 @@ func writePartitionName(o *jsonStream, encodedTopic []byte, partition int32) {
 
 // writePartitionState writes the fields that describe a partition. Those that come from the state
 // znode are null if that znode is missing or invalid. The epochs and version are also null if s was
-// parsed from pasted output of kafka-topics.sh, which doesn't show them.
+// parsed from pasted output, which doesn't show them.
 func writePartitionState(o *jsonStream, s *state.Cluster, tp model.TopicPartition, p *model.Partition) {
 	leadership := p.Leadership
 	hasEpochs := leadership != nil && !s.Pasted()

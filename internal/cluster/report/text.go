@@ -76,7 +76,7 @@ func (st *State) controllerText() string {
 		text += fmt.Sprintf(": broker %d", *c.ID)
 	}
 
-	// Pasted output of kafka-topics.sh isn't expected to have an epoch.
+	// Pasted output isn't expected to have an epoch.
 	if c.Epoch != nil {
 		text += fmt.Sprintf(", epoch %d", *c.Epoch)
 	} else if !st.cluster.Pasted() {

@@ -33,7 +33,7 @@ func (st *State) printSummary(p *term.Printer) {
 func (st *State) summaryWithoutProblems() term.Span {
 	online := model.Plural(st.Counts.Partitions.Online, "partition")
 
-	// Pasted output of kafka-topics.sh doesn't list the live brokers.
+	// Pasted output may not list the live brokers.
 	if st.cluster.Pasted() {
 		return term.Strong.Sprintf("%s online in the paste", online)
 	}

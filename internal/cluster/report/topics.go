@@ -59,8 +59,8 @@ func summarizeTopic(s *state.Cluster, status state.TopicStatus) TopicSummary {
 	return summary
 }
 
-// hasAllPartitions reports whether s has every partition of its topics. Pasted output of
-// kafka-topics.sh may show only some.
+// hasAllPartitions reports whether s has every partition of its topics. Pasted output may show
+// only some.
 func hasAllPartitions(s *state.Cluster) bool { return !s.Pasted() || s.Config().Paste.Partitions }
 
 // WriteTopicListJSON writes list to w in the form {"topics": [...]}.
