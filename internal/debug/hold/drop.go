@@ -119,7 +119,8 @@ func (h *Hold) Judge() Verdict {
 		return Wait
 	}
 
-	// After a release, all the pending work is reviewed. Once that has passed, each step is enough.
+	// After a release, review all the pending work. Once that has been found safe, it is enough to
+	// review each step as it comes.
 	scope := nextStep
 	if h.lastRelease.needsFullReview {
 		scope = allWork

@@ -38,7 +38,7 @@ func (h *Hold) reviewPendingWork(scope reviewScope) *model.Outdated {
 	isWrite := isCall && call.Writes()
 
 	// Two kinds of change matter: those to brokers, and those to other znodes that the event relies on.
-	// A single step can do harm after a broker change only if it is a write.
+	// In the scope nextStep, only a write is checked against broker changes.
 	checksBrokers := h.polls.brokerEpochs != nil && (isWrite || scope == allWork)
 	brokenPaths := h.brokenPreconditions()
 	if step == nil || (!checksBrokers && brokenPaths == nil) {

@@ -13,9 +13,10 @@ import (
 // step. It also never rereads a config or a request within an event. The Hold therefore polls those
 // znodes itself.
 //
-// A step may be taken only on the strength of a fresh poll. Whatever could make the last poll's results
-// stale calls expire, which starts a new generation. A poll belongs to the generation in which it
-// started, and its results count only if that generation is still the current one when it finishes.
+// While there is something to poll (see isWatching), a step on a real cluster waits for a fresh poll.
+// Whatever could make the last poll's results stale calls expire, which starts a new generation. A poll
+// belongs to the generation in which it started, and its results count only if that generation is still
+// the current one when it finishes.
 
 // pollInterval is the time between the polls of one generation.
 const pollInterval = 200 * time.Millisecond

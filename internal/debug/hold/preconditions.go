@@ -17,7 +17,8 @@ import (
 //	a topic deletion request               it is gone                        a broker is told to delete logs, or
 //	                                                                         the controller removes the request
 //
-// The preconditions are polled during a pause. A broken one makes the pending step outdated.
+// The preconditions are polled during a pause or slow motion, and afterwards in the events that it
+// delayed. A broken one makes the pending step outdated.
 
 // preconditions holds the paths of the current event's preconditions.
 type preconditions struct {

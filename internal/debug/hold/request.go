@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// This file works out what a controller event asks for, and who asked for it. A request arrives either
-// through the admin API or as a znode under /admin.
+// This file works out what a controller event asks for, and who asked for it. A request arrives
+// through the admin API, as a znode under /admin, or as kstate's own OperatorElects input.
 
 // OperatorRequestBit is set in the ID of every admin request that the operator makes. The IDs of
 // requests from the network never get that high.

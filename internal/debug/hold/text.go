@@ -22,7 +22,7 @@ func nameFew[T any](list []T, noun string) string {
 	return model.FirstOf(list, maxNamesInPhrase, " and ")
 }
 
-// listTopics joins the first maxTopicsListed topics with commas.
+// listTopics joins the first maxTopicsListed topics with commas, and counts any others.
 func listTopics(topics []string) string { return model.FirstOf(topics, maxTopicsListed, ", ") }
 
 // sentences joins the non-empty texts as sentences. It omits the final period, following the
