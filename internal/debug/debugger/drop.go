@@ -10,9 +10,9 @@ import (
 )
 
 // While the controller is paused or in slow motion (a "hold"), the cluster keeps changing, so the
-// controller's pending step can become outdated and harmful. Such a step is dropped: the controller ends
-// its epoch without taking the step and starts a new epoch, as if it had crashed. A drop can also abandon
-// the request that the controller was working on, which means withdrawing it.
+// controller's pending step can become outdated and harmful. Such a step can be dropped: the controller
+// ends its epoch without taking the step and starts a new epoch, as if it had crashed. A drop can also
+// abandon the request that the controller was working on, which means withdrawing it.
 //
 // The session's hold.Hold makes these decisions, and this file carries them out. Once the Hold has
 // scheduled a drop, dropIfDue starts it, and finishDrop later reports the outcome.

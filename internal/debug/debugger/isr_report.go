@@ -26,7 +26,8 @@ func (r *isrReport) track(step model.Step) {
 }
 
 // includes reports whether step only writes or broadcasts ISR changes received from a leader. It
-// returns false for steps that complete a reassignment, even if they are part of the same event.
+// returns false for steps that complete a reassignment, even if they are part of the same event. The
+// step must have been passed to track first.
 func (r *isrReport) includes(step model.Step) bool {
 	if !r.inProgress {
 		return false

@@ -20,7 +20,7 @@ type Options struct {
 	Env    Environment    // ZooKeeper and the brokers; a Lab, if the operator can manipulate them
 	Mode   model.Mode
 
-	// These fields are only displayed.
+	// These fields are copied into each frame, for the screen.
 	Source  string            // the cluster's name
 	Context string            // the name of the saved connection settings in use
 	ForkOf  *model.ForkOrigin // what this lab is a copy of; may be nil
