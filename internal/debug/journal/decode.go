@@ -19,15 +19,15 @@ type rawLine struct {
 	Aside uint64 `json:"aside"`
 	Text  string `json:"text"`
 
-	Input   string          `json:"input"`
-	Of      json.RawMessage `json:"of"`
-	ID      json.RawMessage `json:"id"`
-	From    json.RawMessage `json:"from"`
-	Ask     json.RawMessage `json:"ask"`
-	Broker  int32           `json:"broker"`
-	Send    uint64          `json:"send"`
-	Error   int16           `json:"error"`
-	Answers [][]any         `json:"partitions"`
+	Input      string          `json:"input"`
+	Of         json.RawMessage `json:"of"`
+	ID         json.RawMessage `json:"id"`
+	From       json.RawMessage `json:"from"`
+	Ask        json.RawMessage `json:"ask"`
+	Broker     int32           `json:"broker"`
+	Send       uint64          `json:"send"`
+	Error      int16           `json:"error"`
+	Partitions [][]any         `json:"partitions"`
 
 	Step     string     `json:"step"`
 	Moves    int        `json:"moves"`
@@ -279,16 +279,16 @@ func (rec *Record) addResults(list []rawOpResult) error {
 	return nil
 }
 
-// stimuli and asks are all types of inputs and requests, by name.
+// inputTypes and asks are all types of inputs and requests, by name.
 var (
-	stimuli = byName[model.Input](&model.Started{}, &model.Stopping{}, &model.WatchFired{}, &model.SessionExpired{}, &model.SessionRenewed{},
+	inputTypes = typesByName[model.Input](&model.Started{}, &model.Stopping{}, &model.WatchFired{}, &model.SessionExpired{}, &model.SessionRenewed{},
 		&model.Responded{}, &model.AlarmRang{}, &model.Asked{}, &model.ClientLeft{}, &model.ZnodeSeen{}, &model.UncleanEnabled{}, &model.UncleanDisabled{}, &model.ProtocolLearned{}, &model.OperatorElects{}, &model.OperatorMoves{}, &model.Remarked{},
 		&model.SettingsLearned{}, &model.OperatorTakesOver{}, &model.StepDropped{})
-	asks = byName[model.Request](&model.AlterPartition{}, &model.ControlledShutdown{}, &model.ElectLeaders{}, &model.AlterPartitionReassignments{},
+	requestTypes = typesByName[model.Request](&model.AlterPartition{}, &model.ControlledShutdown{}, &model.ElectLeaders{}, &model.AlterPartitionReassignments{},
 		&model.ListPartitionReassignments{}, &model.AllocateProducerIDs{}, &model.CreateTopics{}, &model.DeleteTopics{}, &model.CreatePartitions{}, &model.UpdateFeatures{})
 )
 
-func byName[T any](values ...T) map[string]reflect.Type {
+func typesByName[T any](values ...T) map[string]reflect.Type {
 	out := map[string]reflect.Type{}
 	for _, v := range values {
 		name := TypeName(v)
@@ -301,7 +301,7 @@ func byName[T any](values ...T) map[string]reflect.Type {
 }
 
 func (rec *Record) fillInput(x *rawLine) error {
-	t, ok := stimuli[x.Input]
+	t, ok := inputTypes[x.Input]
 	if !ok {
 		return fmt.Errorf("the input %q is not known to this kstate", x.Input)
 	}
@@ -310,7 +310,7 @@ func (rec *Record) fillInput(x *rawLine) error {
 	case *model.Responded:
 		rec.Of, s.Request = x.Send, &Request{Of: requestKind(x.Request)}
 		s.Broker, s.Response.Error = x.Broker, model.KafkaError(x.Error)
-		if err := fillPartitions(&s.Response, x.Answers); err != nil {
+		if err := fillPartitions(&s.Response, x.Partitions); err != nil {
 			return err
 		}
 	case *model.Asked:
@@ -336,7 +336,7 @@ func fillAsk(s *model.Asked, x *rawLine) error {
 			return err
 		}
 	}
-	t, ok := asks[name]
+	t, ok := requestTypes[name]
 	if !ok {
 		return fmt.Errorf("the request %q is not known to this kstate", name)
 	}

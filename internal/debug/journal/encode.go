@@ -10,25 +10,25 @@ import (
 
 // An entry is a journal record that is waiting to be encoded.
 type entry struct {
-	n        uint64
-	at       int64
-	kind     Kind
-	local    bool // Taken: the engine did it alone; at is the time of its result
-	inferred bool // Taken: concluded, not seen
-	event    uint64
-	aside    uint64
-	of       uint64 // Result: the number of its step
-	step     model.Step
-	input    model.Input
-	result   *model.Result // nil if only the time matters
-	text     string
-	lost     *Lost
+	number     uint64
+	at         int64
+	kind       Kind
+	settled    bool // Taken: the engine did it alone; at is the time of its result
+	inferred   bool // Taken: concluded, not seen
+	event      uint64
+	aside      uint64
+	stepNumber uint64 // Result: the number of its step
+	step       model.Step
+	input      model.Input
+	result     *model.Result // nil if only the time matters
+	text       string
+	gap        *Lost
 }
 
 // An encoder converts entries to JSON lines. It may buffer the most recent entries in order to
 // merge them with the next one. Call flush to encode them.
 type encoder struct {
-	line
+	jsonBuffer
 	run     run
 	pending *entry                          // a step that waits for its result
 	sent    map[model.ControlRequest]uint64 // numbers of the Sends without an answer yet
@@ -44,7 +44,7 @@ func newEncoder(full func()) *encoder {
 func (e *encoder) add(x *entry) {
 	if p := e.pending; p != nil {
 		e.pending = nil
-		if x.kind == Result && x.of == p.n && x.n == p.n+1 {
+		if x.kind == Result && x.stepNumber == p.number && x.number == p.number+1 {
 			e.stepLine(p, x)
 			return
 		}
@@ -60,7 +60,7 @@ func (e *encoder) add(x *entry) {
 	case Taken:
 		switch {
 		case e.run.begin(x):
-		case x.local:
+		case x.settled:
 			e.stepLine(x, nil)
 		default:
 			held := *x
@@ -70,17 +70,17 @@ func (e *encoder) add(x *entry) {
 		e.resultLine(x)
 	case Command, Notice:
 		e.begin(x)
-		e.str(map[Kind]string{Command: "command", Notice: "notice"}[x.kind], x.text)
+		e.stringField(map[Kind]string{Command: "command", Notice: "notice"}[x.kind], x.text)
 		e.end()
 	case Gap:
 		e.begin(x)
-		e.raw("gap", encodeMasked(x.lost))
+		e.rawField("gap", encodeMasked(x.gap))
 		e.end()
 	case Engine:
 		clear(e.sent)
 		clear(e.queues)
 		e.begin(x)
-		e.raw("engine", []byte(x.text))
+		e.rawField("engine", []byte(x.text))
 		e.end()
 	}
 }
@@ -95,15 +95,15 @@ func (e *encoder) flush() {
 }
 
 func (e *encoder) begin(x *entry) {
-	e.open()
-	e.count("n", x.n)
-	e.num("at", x.at)
+	e.openObject()
+	e.uintField("n", x.number)
+	e.intField("at", x.at)
 }
 
 func (e *encoder) end() {
-	e.close()
-	e.b = append(e.b, '\n')
-	if len(e.b) >= blockBytes {
+	e.closeObject()
+	e.buf = append(e.buf, '\n')
+	if len(e.buf) >= blockBytes {
 		e.full()
 	}
 }
@@ -120,52 +120,52 @@ func TypeName(v any) string {
 
 func (e *encoder) inputLine(x *entry) {
 	e.begin(x)
-	e.str("input", TypeName(x.input))
+	e.stringField("input", TypeName(x.input))
 	switch s := x.input.(type) {
 	case *model.Responded:
 		e.responded(s)
 	case *model.Asked:
-		e.count("id", s.ID)
-		e.str("from", s.From)
-		e.str("ask", s.Request.RequestName())
-		e.raw("of", encodeMasked(s.Request))
+		e.uintField("id", s.ID)
+		e.stringField("from", s.From)
+		e.stringField("ask", s.Request.RequestName())
+		e.rawField("of", encodeMasked(s.Request))
 	default:
-		e.raw("of", encodeMasked(s))
+		e.rawField("of", encodeMasked(s))
 	}
-	e.str("text", x.input.String())
+	e.stringField("text", x.input.String())
 	e.end()
 }
 
 // responded encodes a broker's response. Instead of repeating the request, it refers to the Send
 // step by number. Adjacent partitions with the same topic and error are grouped together.
 func (e *encoder) responded(s *model.Responded) {
-	e.num("broker", int64(s.Broker))
+	e.intField("broker", int64(s.Broker))
 	if n := e.sent[s.Request]; n > 0 {
-		e.count("send", n)
+		e.uintField("send", n)
 	}
 	e.answered(s.Broker, s.Request)
-	e.str("request", s.Request.Kind().String())
-	e.num("error", int64(s.Response.Error))
+	e.stringField("request", s.Request.Kind().String())
+	e.intField("error", int64(s.Response.Error))
 	if s.Response.Partitions == nil {
 		return
 	}
 	e.key("partitions")
-	e.b = append(e.b, '[')
+	e.buf = append(e.buf, '[')
 	list := s.Response.Partitions
 	for i := 0; i < len(list); {
 		e.comma()
-		e.b = append(e.b, '[')
-		e.b = appendString(e.b, list[i].Topic)
-		e.b = append(e.b, ',')
-		e.b = strconv.AppendInt(e.b, int64(list[i].Error), 10)
+		e.buf = append(e.buf, '[')
+		e.buf = appendString(e.buf, list[i].Topic)
+		e.buf = append(e.buf, ',')
+		e.buf = strconv.AppendInt(e.buf, int64(list[i].Error), 10)
 		from := i
 		for ; i < len(list) && list[i].Topic == list[from].Topic && list[i].Error == list[from].Error; i++ {
-			e.b = append(e.b, ',')
-			e.b = strconv.AppendInt(e.b, int64(list[i].Partition), 10)
+			e.buf = append(e.buf, ',')
+			e.buf = strconv.AppendInt(e.buf, int64(list[i].Partition), 10)
 		}
-		e.b = append(e.b, ']')
+		e.buf = append(e.buf, ']')
 	}
-	e.b = append(e.b, ']')
+	e.buf = append(e.buf, ']')
 }
 
 // answered stops tracking request r and all earlier requests to the same broker.
@@ -186,20 +186,20 @@ func (e *encoder) answered(broker int32, r model.ControlRequest) {
 // the step needs several lines.
 func (e *encoder) stepLine(x, result *entry) {
 	c, _ := x.step.(*model.Call)
-	inline := result != nil && (c == nil || len(c.Ops) <= chunk)
-	e.open()
-	e.count("n", x.n)
+	inline := result != nil && (c == nil || len(c.Ops) <= maxOpsPerLine)
+	e.openObject()
+	e.uintField("n", x.number)
 	if inline {
-		e.count("to", result.n)
+		e.uintField("to", result.number)
 	}
-	e.num("at", x.at)
+	e.intField("at", x.at)
 	if x.event > 0 {
-		e.count("event", x.event)
+		e.uintField("event", x.event)
 	}
 	if x.aside > 0 {
-		e.count("aside", x.aside)
+		e.uintField("aside", x.aside)
 	}
-	e.str("step", TypeName(x.step))
+	e.stringField("step", TypeName(x.step))
 	if c != nil {
 		e.call(c)
 	} else {
@@ -208,15 +208,15 @@ func (e *encoder) stepLine(x, result *entry) {
 	e.local(x)
 	if inline {
 		e.key("result")
-		e.open()
-		e.num("at", result.at)
+		e.openObject()
+		e.intField("at", result.at)
 		e.result(result)
-		e.close()
+		e.closeObject()
 	}
 	e.end()
-	for from := chunk; c != nil && from < len(c.Ops); from += chunk {
-		e.more(x.n, "ops", from)
-		e.ops(c.Ops[from:min(len(c.Ops), from+chunk)])
+	for from := maxOpsPerLine; c != nil && from < len(c.Ops); from += maxOpsPerLine {
+		e.more(x.number, "ops", from)
+		e.ops(c.Ops[from:min(len(c.Ops), from+maxOpsPerLine)])
 		e.end()
 	}
 	if result != nil && !inline {
@@ -225,17 +225,17 @@ func (e *encoder) stepLine(x, result *entry) {
 }
 
 func (e *encoder) local(x *entry) {
-	if x.local {
-		e.yes("settled")
+	if x.settled {
+		e.trueField("settled")
 	}
 	if x.inferred {
-		e.yes("inferred")
+		e.trueField("inferred")
 	}
 }
 
 func (e *encoder) resultLine(x *entry) {
 	e.begin(x)
-	e.count("result_of", x.of)
+	e.uintField("result_of", x.stepNumber)
 	e.result(x)
 	e.end()
 }
@@ -243,52 +243,52 @@ func (e *encoder) resultLine(x *entry) {
 // more begins a continuation line for record n. Continuation lines are used when one of a record's
 // lists is too long for a single line.
 func (e *encoder) more(n uint64, list string, from int) {
-	e.open()
-	e.count("n", n)
-	e.str("more", list)
-	e.num("first", int64(from))
+	e.openObject()
+	e.uintField("n", n)
+	e.stringField("more", list)
+	e.intField("first", int64(from))
 }
 
 // call encodes a ZooKeeper call with as many of its operations as fit on the first line.
 func (e *encoder) call(c *model.Call) {
-	e.str("purpose", c.Purpose)
+	e.stringField("purpose", c.Purpose)
 	if c.Fenced {
-		e.num("fence", int64(c.Epoch))
+		e.intField("fence", int64(c.Epoch))
 	}
 	if c.Atomic {
-		e.yes("atomic")
+		e.trueField("atomic")
 	}
-	if len(c.Ops) > chunk {
-		e.num("total", int64(len(c.Ops)))
+	if len(c.Ops) > maxOpsPerLine {
+		e.intField("total", int64(len(c.Ops)))
 	}
-	e.ops(c.Ops[:min(chunk, len(c.Ops))])
+	e.ops(c.Ops[:min(maxOpsPerLine, len(c.Ops))])
 }
 
 func (e *encoder) ops(ops []model.Op) {
 	e.key("ops")
-	e.b = append(e.b, '[')
+	e.buf = append(e.buf, '[')
 	for i := range ops {
 		op := &ops[i]
 		e.comma()
-		e.open()
-		e.str("op", op.Kind.String())
-		e.str("path", op.Path)
+		e.openObject()
+		e.stringField("op", op.Kind.String())
+		e.stringField("path", op.Path)
 		if op.Watch {
-			e.yes("watch")
+			e.trueField("watch")
 		}
 		if op.Ephemeral {
-			e.yes("ephemeral")
+			e.trueField("ephemeral")
 		}
 		if op.Sequential {
-			e.yes("sequential")
+			e.trueField("sequential")
 		}
 		if op.Kind > model.OpCreate {
-			e.num("version", int64(op.Version))
+			e.intField("version", int64(op.Version))
 		}
-		e.data(maskData(op.Path, op.Data))
-		e.close()
+		e.dataField(maskData(op.Path, op.Data))
+		e.closeObject()
 	}
-	e.b = append(e.b, ']')
+	e.buf = append(e.buf, ']')
 }
 
 // result encodes a step's result. If the result has too many operations for one line, it uses
@@ -299,10 +299,10 @@ func (e *encoder) result(x *entry) {
 		return
 	}
 	if r.Code != model.CodeOK {
-		e.str("code", codeText(r.Code))
+		e.stringField("code", codeText(r.Code))
 	}
 	if !r.ID.IsZero() {
-		e.str("id", r.ID.String())
+		e.stringField("id", r.ID.String())
 	}
 	if r.Ops == nil {
 		return
@@ -311,13 +311,13 @@ func (e *encoder) result(x *entry) {
 	if c, ok := x.step.(*model.Call); ok && len(c.Ops) == len(r.Ops) {
 		ops = c.Ops
 	}
-	if len(r.Ops) > chunk {
-		e.num("total", int64(len(r.Ops)))
+	if len(r.Ops) > maxOpsPerLine {
+		e.intField("total", int64(len(r.Ops)))
 	}
 	e.results(ops, r.Ops, 0)
-	for from := chunk; from < len(r.Ops); from += chunk {
+	for from := maxOpsPerLine; from < len(r.Ops); from += maxOpsPerLine {
 		e.end()
-		e.more(x.n, "results", from)
+		e.more(x.number, "results", from)
 		e.results(ops, r.Ops, from)
 	}
 }
@@ -334,36 +334,36 @@ func codeText(c model.Code) string {
 // data is masked unless its path is known to hold no secrets.
 func (e *encoder) results(ops []model.Op, list []model.OpResult, from int) {
 	e.key("results")
-	e.b = append(e.b, '[')
-	for i := from; i < min(len(list), from+chunk); i++ {
+	e.buf = append(e.buf, '[')
+	for i := from; i < min(len(list), from+maxOpsPerLine); i++ {
 		r, path := &list[i], ""
 		if ops != nil {
 			path = ops[i].Path
 		}
 		e.comma()
-		e.open()
+		e.openObject()
 		if r.Code != model.CodeOK {
-			e.str("code", codeText(r.Code))
+			e.stringField("code", codeText(r.Code))
 		}
 		if r.Check != model.CodeOK {
-			e.str("check", codeText(r.Check))
+			e.stringField("check", codeText(r.Check))
 		}
-		e.data(maskData(path, r.Data))
+		e.dataField(maskData(path, r.Data))
 		if r.Stat != (model.Stat{}) {
 			e.stat(&r.Stat)
 		}
 		if r.Children != nil {
 			e.key("children")
-			e.b = append(e.b, '[')
+			e.buf = append(e.buf, '[')
 			for _, c := range r.Children {
 				e.comma()
-				e.b = appendString(e.b, c)
+				e.buf = appendString(e.buf, c)
 			}
-			e.b = append(e.b, ']')
+			e.buf = append(e.buf, ']')
 		}
-		e.close()
+		e.closeObject()
 	}
-	e.b = append(e.b, ']')
+	e.buf = append(e.buf, ']')
 }
 
 // stat encodes s as an array of numbers in ZooKeeper's field order.
@@ -371,9 +371,9 @@ func (e *encoder) stat(s *model.Stat) {
 	e.key("stat")
 	sep := byte('[')
 	for _, v := range [...]int64{s.Czxid, s.Mzxid, s.Ctime, s.Mtime, int64(s.Version), int64(s.CVersion), int64(s.AVersion), s.EphemeralOwner, int64(s.NumChildren), s.Pzxid} {
-		e.b = append(e.b, sep)
-		e.b = strconv.AppendInt(e.b, v, 10)
+		e.buf = append(e.buf, sep)
+		e.buf = strconv.AppendInt(e.buf, v, 10)
 		sep = ','
 	}
-	e.b = append(e.b, ']')
+	e.buf = append(e.buf, ']')
 }

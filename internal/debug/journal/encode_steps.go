@@ -14,31 +14,31 @@ const entriesShown = 100
 func (e *encoder) fields(x *entry) {
 	switch s := x.step.(type) {
 	case *model.Begin:
-		e.str("cause", s.Event.Cause)
-		e.num("enqueued_at", s.Event.EnqueuedAt)
+		e.stringField("cause", s.Event.Cause)
+		e.intField("enqueued_at", s.Event.EnqueuedAt)
 	case *model.Send:
-		e.send(x.n, s)
+		e.send(x.number, s)
 	case *model.Link:
 		for _, r := range e.queues[s.Broker.ID] {
 			delete(e.sent, r)
 		}
 		delete(e.queues, s.Broker.ID)
-		e.raw("of", encodeMasked(s))
+		e.rawField("of", encodeMasked(s))
 	case *model.Reply:
-		e.count("ask", s.RequestID)
-		e.raw("of", encodeMasked(s.Response))
+		e.uintField("ask", s.RequestID)
+		e.rawField("of", encodeMasked(s.Response))
 	case *model.Alarm, *model.Draw, *model.Probe:
-		e.raw("of", encodeMasked(s))
+		e.rawField("of", encodeMasked(s))
 	}
-	e.str("text", x.step.String())
+	e.stringField("text", x.step.String())
 }
 
 // send encodes a request to a broker, including the text of its first entriesShown partitions.
 func (e *encoder) send(n uint64, s *model.Send) {
 	e.sent[s.Request] = n
 	e.queues[s.Broker] = append(e.queues[s.Broker], s.Request)
-	e.num("broker", int64(s.Broker))
-	e.str("request", s.Request.Kind().String())
+	e.intField("broker", int64(s.Broker))
+	e.stringField("request", s.Request.Kind().String())
 	var h model.RequestHeader
 	var text func(i int) string
 	switch r := s.Request.(type) {
@@ -49,17 +49,17 @@ func (e *encoder) send(n uint64, s *model.Send) {
 	case *model.StopReplicaRequest:
 		h, text = r.RequestHeader, func(i int) string { return r.Entries[i].String() }
 	}
-	e.num("version", int64(h.Version))
-	e.num("controller_epoch", int64(h.ControllerEpoch))
-	e.num("broker_epoch", h.BrokerEpoch)
-	e.num("total", int64(s.Request.Size()))
+	e.intField("version", int64(h.Version))
+	e.intField("controller_epoch", int64(h.ControllerEpoch))
+	e.intField("broker_epoch", h.BrokerEpoch)
+	e.intField("total", int64(s.Request.Size()))
 	e.key("entries")
-	e.b = append(e.b, '[')
+	e.buf = append(e.buf, '[')
 	for i := range min(entriesShown, s.Request.Size()) {
 		e.comma()
-		e.b = appendString(e.b, text(i))
+		e.buf = appendString(e.buf, text(i))
 	}
-	e.b = append(e.b, ']')
+	e.buf = append(e.buf, ']')
 }
 
 // A run is a sequence of state transitions that differ only in their partition or replica. It is
@@ -81,7 +81,7 @@ const runMax = 10_000
 // A move is a partition or replica state transition, reduced to the fields that a run needs.
 type move struct {
 	step, from, to, reason string
-	tp                     model.TopicPartition
+	partition              model.TopicPartition
 	broker                 int32 // -1 for a partition
 }
 
@@ -92,14 +92,14 @@ func moveOf(s model.Step) (m move, ok bool) {
 	case *model.MoveReplica:
 		return move{"MoveReplica", s.From.String(), s.To.String(), s.Reason, s.TopicPartition, s.Broker}, true
 	case *model.RefusePartition:
-		return move{refusal(s.Invalid) + "Partition", s.From.String(), s.To.String(), s.Reason, s.TopicPartition, -1}, true
+		return move{refusalPrefix(s.Invalid) + "Partition", s.From.String(), s.To.String(), s.Reason, s.TopicPartition, -1}, true
 	case *model.RefuseReplica:
-		return move{refusal(s.Invalid) + "Replica", s.From.String(), s.To.String(), s.Reason, s.TopicPartition, s.Broker}, true
+		return move{refusalPrefix(s.Invalid) + "Replica", s.From.String(), s.To.String(), s.Reason, s.TopicPartition, s.Broker}, true
 	}
 	return move{}, false
 }
 
-func refusal(invalid bool) string {
+func refusalPrefix(invalid bool) string {
 	if invalid {
 		return "Refuse"
 	}
@@ -109,10 +109,10 @@ func refusal(invalid bool) string {
 // begin starts a new run with x. It returns false if x is not a state transition.
 func (r *run) begin(x *entry) bool {
 	m, ok := moveOf(x.step)
-	if !ok || !x.local {
+	if !ok || !x.settled {
 		return false
 	}
-	r.first, r.last, r.n = *x, x.n, 0
+	r.first, r.last, r.n = *x, x.number, 0
 	r.step, r.from, r.to, r.reason, r.topic = m.step, m.from, m.to, m.reason, ""
 	r.subjects = r.subjects[:0]
 	r.subject(&m)
@@ -121,31 +121,31 @@ func (r *run) begin(x *entry) bool {
 
 // takes appends x to the run if it can share the run's line, and reports whether it did.
 func (r *run) takes(x *entry) bool {
-	if r.n == 0 || r.n == runMax || !x.local || x.n != r.last+1 || x.at != r.first.at || x.event != r.first.event || x.aside != r.first.aside || x.inferred != r.first.inferred {
+	if r.n == 0 || r.n == runMax || !x.settled || x.number != r.last+1 || x.at != r.first.at || x.event != r.first.event || x.aside != r.first.aside || x.inferred != r.first.inferred {
 		return false
 	}
 	m, ok := moveOf(x.step)
 	if !ok || m.step != r.step || m.from != r.from || m.to != r.to || m.reason != r.reason {
 		return false
 	}
-	r.last = x.n
+	r.last = x.number
 	r.subject(&m)
 	return true
 }
 
 func (r *run) subject(m *move) {
-	if r.n == 0 || m.tp.Topic != r.topic {
+	if r.n == 0 || m.partition.Topic != r.topic {
 		if r.n > 0 {
 			r.subjects = append(r.subjects, '"', ',')
 		}
-		r.subjects = appendString(r.subjects, m.tp.Topic)
+		r.subjects = appendString(r.subjects, m.partition.Topic)
 		r.subjects = append(r.subjects, ',', '"')
-		r.topic = m.tp.Topic
+		r.topic = m.partition.Topic
 	} else {
 		r.subjects = append(r.subjects, ' ')
 	}
 	r.n++
-	r.subjects = strconv.AppendInt(r.subjects, int64(m.tp.Partition), 10)
+	r.subjects = strconv.AppendInt(r.subjects, int64(m.partition.Partition), 10)
 	if m.broker >= 0 {
 		r.subjects = append(r.subjects, '@')
 		r.subjects = strconv.AppendInt(r.subjects, int64(m.broker), 10)
@@ -158,29 +158,29 @@ func (e *encoder) flushRun() {
 	if r.n == 0 {
 		return
 	}
-	e.open()
-	e.count("n", r.first.n)
-	if r.last > r.first.n {
-		e.count("to", r.last)
+	e.openObject()
+	e.uintField("n", r.first.number)
+	if r.last > r.first.number {
+		e.uintField("to", r.last)
 	}
-	e.num("at", r.first.at)
+	e.intField("at", r.first.at)
 	if r.first.event > 0 {
-		e.count("event", r.first.event)
+		e.uintField("event", r.first.event)
 	}
 	if r.first.aside > 0 {
-		e.count("aside", r.first.aside)
+		e.uintField("aside", r.first.aside)
 	}
-	e.str("step", r.step)
-	e.str("from", r.from)
-	e.str("into", r.to)
+	e.stringField("step", r.step)
+	e.stringField("from", r.from)
+	e.stringField("into", r.to)
 	if r.reason != "" {
-		e.str("reason", r.reason)
+		e.stringField("reason", r.reason)
 	}
-	e.num("moves", int64(r.n))
+	e.intField("moves", int64(r.n))
 	e.key("subjects")
-	e.b = append(e.b, '[')
-	e.b = append(e.b, r.subjects...)
-	e.b = append(e.b, '"', ']')
+	e.buf = append(e.buf, '[')
+	e.buf = append(e.buf, r.subjects...)
+	e.buf = append(e.buf, '"', ']')
 	e.local(&r.first)
 	e.end()
 	r.n = 0

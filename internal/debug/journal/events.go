@@ -11,11 +11,11 @@ import (
 func ParseEvent(text string) model.Event {
 	name, subject, _ := strings.Cut(strings.TrimSuffix(text, ")"), "(")
 	tp, _ := model.ParseTopicPartition(subject)
-	whole := named[model.Event](text, &model.Startup{}, &model.ControllerChange{}, &model.Reelect{}, &model.RegisterBrokerAndReelect{},
+	whole := findByString[model.Event](text, &model.Startup{}, &model.ControllerChange{}, &model.Reelect{}, &model.RegisterBrokerAndReelect{},
 		&model.Expire{}, &model.ShutdownEventThread{}, &model.BrokerChange{}, &model.TopicChange{}, &model.TopicDeletion{},
 		&model.ZkPartitionReassignment{}, &model.AutoPreferredReplicaLeaderElection{}, &model.UncleanLeaderElectionEnable{},
 		&model.LogDirEventNotification{}, &model.IsrChangeNotification{}, &model.NewTerm{},
-		&model.BrokerModifications{Broker: int32(number(subject))}, &model.PartitionModifications{Topic: subject},
+		&model.BrokerModifications{Broker: int32(intOrZero(subject))}, &model.PartitionModifications{Topic: subject},
 		&model.PartitionReassignmentIsrChange{TopicPartition: tp}, &model.TopicUncleanLeaderElectionEnable{Topic: subject})
 	if whole != nil {
 		return whole

@@ -23,8 +23,8 @@ import (
 // renamed to the next number, and the oldest is deleted.
 const keptFiles = 4
 
-// A file is a Sink that writes to a file on disk and rotates it, keeping a few older files.
-type file struct {
+// A fileSink is a Sink that writes to a file on disk and rotates it, keeping a few older files.
+type fileSink struct {
 	path  string
 	max   int64 // of all files together
 	f     *os.File
@@ -35,12 +35,12 @@ type file struct {
 }
 
 // openFile creates a new recording at path, renaming any existing recording out of the way.
-func openFile(path string, max int64, h Header) (*file, error) {
+func openFile(path string, max int64, h Header) (*fileSink, error) {
 	target, err := userfile.Target(path) // or the rotation would move a link away
 	if err != nil {
 		return nil, unwritable(path, err)
 	}
-	s := &file{path: target, max: max}
+	s := &fileSink{path: target, max: max}
 	if err := s.Rotate(h); err != nil {
 		return nil, unwritable(path, err)
 	}
@@ -99,37 +99,37 @@ func lock(f *os.File) error {
 }
 
 // shift renames the locked current file to FILE.1. It closes the file even on error.
-func (s *file) shift(current *os.File) error {
+func (s *fileSink) shift(current *os.File) error {
 	if err := s.vacate(1); err != nil {
 		filelock.Close(current)
 		return err
 	}
-	if err := filelock.Rename(current, s.older(1)); !errors.Is(err, os.ErrNotExist) {
+	if err := filelock.Rename(current, s.olderPath(1)); !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	return nil
 }
 
-func (s *file) older(number int) string { return fmt.Sprintf("%s.%d", s.path, number) }
+func (s *fileSink) olderPath(number int) string { return fmt.Sprintf("%s.%d", s.path, number) }
 
 // vacate makes the name FILE.number available. It renames older files to make room and deletes the
 // oldest if necessary. It touches only files that are in the way, so retrying a failed rotation
 // deletes nothing more. On Windows, it fails as long as any program has one of those files open.
-func (s *file) vacate(number int) error {
-	if _, err := os.Lstat(s.older(number)); errors.Is(err, os.ErrNotExist) {
+func (s *fileSink) vacate(number int) error {
+	if _, err := os.Lstat(s.olderPath(number)); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	if number == keptFiles-1 {
-		return os.Remove(s.older(number))
+		return os.Remove(s.olderPath(number))
 	}
 	if err := s.vacate(number + 1); err != nil {
 		return err
 	}
-	return os.Rename(s.older(number), s.older(number+1))
+	return os.Rename(s.olderPath(number), s.olderPath(number+1))
 }
 
 // begin creates the file and writes its header.
-func (s *file) begin(h Header) error {
+func (s *fileSink) begin(h Header) error {
 	f, err := os.OpenFile(s.path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
@@ -165,7 +165,7 @@ func headerBlock(h Header) []byte {
 
 // Append writes block to the file. On error, any partly written data is removed before the next
 // block is written.
-func (s *file) Append(block []byte) error {
+func (s *fileSink) Append(block []byte) error {
 	if s.f == nil {
 		return errors.New("no file is open")
 	}
@@ -188,13 +188,13 @@ func (s *file) Append(block []byte) error {
 }
 
 // Sync commits the current file to stable storage.
-func (s *file) Sync() error { return s.f.Sync() }
+func (s *fileSink) Sync() error { return s.f.Sync() }
 
 // Size returns the length of the current file in bytes.
-func (s *file) Size() int64 { return s.size }
+func (s *fileSink) Size() int64 { return s.size }
 
 // Rotate starts a new file if the current one has reached its size limit or if no file is open.
-func (s *file) Rotate(h Header) error {
+func (s *fileSink) Rotate(h Header) error {
 	if s.f != nil {
 		if s.size < s.max/keptFiles {
 			return nil
@@ -215,7 +215,7 @@ func (s *file) Rotate(h Header) error {
 }
 
 // Close closes the file.
-func (s *file) Close() error {
+func (s *fileSink) Close() error {
 	if s.f == nil {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // fullRecording returns a recording whose files have the parts 4, 3, 2 and 1, and that is due for a rotation.
-func fullRecording(t *testing.T) *file {
+func fullRecording(t *testing.T) *fileSink {
 	t.Helper()
 	s, err := openFile(filepath.Join(t.TempDir(), "journal"), 1, Header{Format: FormatVersion})
 	if err != nil {
@@ -22,17 +22,17 @@ func fullRecording(t *testing.T) *file {
 	return s
 }
 
-func rotate(t *testing.T, s *file) {
+func rotate(t *testing.T, s *fileSink) {
 	t.Helper()
 	if err := s.Rotate(Header{Format: FormatVersion}); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func checkParts(t *testing.T, s *file, want ...int) {
+func checkParts(t *testing.T, s *fileSink, want ...int) {
 	t.Helper()
 	var got []int
-	for _, path := range []string{s.path, s.older(1), s.older(2), s.older(3)} {
+	for _, path := range []string{s.path, s.olderPath(1), s.olderPath(2), s.olderPath(3)} {
 		f, err := os.Open(path)
 		if err != nil {
 			t.Fatal(err)
@@ -79,8 +79,8 @@ func TestRotationOutlastsAReader(t *testing.T) {
 
 func TestRotationIsRetriedAfterAFailure(t *testing.T) {
 	s := fullRecording(t)
-	obstacle := filepath.Join(s.older(3), "obstacle")
-	if err := errors.Join(os.Remove(s.older(3)), os.MkdirAll(obstacle, 0o700)); err != nil {
+	obstacle := filepath.Join(s.olderPath(3), "obstacle")
+	if err := errors.Join(os.Remove(s.olderPath(3)), os.MkdirAll(obstacle, 0o700)); err != nil {
 		t.Fatal(err)
 	}
 	if s.Rotate(Header{Format: FormatVersion}) == nil {

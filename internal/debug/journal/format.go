@@ -87,5 +87,5 @@ type Lost struct {
 	Why  string `json:"why"`
 }
 
-// chunk is the largest number of ops or results on one line.
-const chunk = 1000
+// maxOpsPerLine is the largest number of ops or results on one line.
+const maxOpsPerLine = 1000

@@ -107,7 +107,7 @@ func readAll(t *testing.T, path string, only bool) ([]*Record, error) {
 
 // headerAt reads a file's header. It is empty if the file is just being renamed.
 func headerAt(path string) Header {
-	f, h, err := openWhole(path, userfile.Path(path).Beside)
+	f, h, err := openWithHeader(path, userfile.Path(path).Beside)
 	if err == nil {
 		f.Close()
 	}
@@ -242,7 +242,7 @@ func TestATornFileIsReadUpToTheTear(t *testing.T) {
 func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
 	t.Parallel()
 	d := &disk{full: true}
-	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxHeld: 1, Open: func(Header) (Sink, error) { return d, nil }})
+	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxOutputBytes: 1, Open: func(Header) (Sink, error) { return d, nil }})
 	w.Input(fired(0))
 	wait.For(t, "the failure", func() bool { s, _ := w.Status(); return s.Err != "" })
 	for i := 1; i < 1000; i++ {
@@ -283,7 +283,7 @@ func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
 	d := &disk{hold: make(chan struct{}), begun: make(chan struct{}, 1)}
 	var stopped atomic.Pointer[time.Time]
 	clock := func() time.Time { return *cmp.Or(stopped.Load(), new(time.Now())) }
-	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxHeld: 1, Clock: clock, Open: func(Header) (Sink, error) { return d, nil }})
+	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxOutputBytes: 1, Clock: clock, Open: func(Header) (Sink, error) { return d, nil }})
 	w.Input(fired(0))
 	<-d.begun
 	stopped.Store(new(time.Now()))
@@ -433,7 +433,7 @@ func TestEveryInputIsKnown(t *testing.T) {
 	for file, known := range map[string]struct {
 		method string
 		types  map[string]reflect.Type
-	}{"input.go": {"String", stimuli}, "admin_request.go": {"RequestName", asks}} {
+	}{"input.go": {"String", inputTypes}, "admin_request.go": {"RequestName", requestTypes}} {
 		f, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", "..", "..", "model", file), nil, 0)
 		if err != nil {
 			t.Fatal(err)

@@ -8,66 +8,66 @@ import (
 	"kstate/model"
 )
 
-// A line builds a JSON object by appending to a buffer. It is faster than encoding/json, which
+// A jsonBuffer builds a JSON object by appending to a buffer. It is faster than encoding/json, which
 // matters when recording a read of 100,000 znodes.
-type line struct{ b []byte }
+type jsonBuffer struct{ buf []byte }
 
-func (l *line) key(name string) {
-	if n := len(l.b); n > 0 && l.b[n-1] != '{' && l.b[n-1] != '[' {
-		l.b = append(l.b, ',')
+func (l *jsonBuffer) key(name string) {
+	if n := len(l.buf); n > 0 && l.buf[n-1] != '{' && l.buf[n-1] != '[' {
+		l.buf = append(l.buf, ',')
 	}
-	l.b = append(l.b, '"')
-	l.b = append(l.b, name...)
-	l.b = append(l.b, '"', ':')
+	l.buf = append(l.buf, '"')
+	l.buf = append(l.buf, name...)
+	l.buf = append(l.buf, '"', ':')
 }
 
-func (l *line) open()  { l.b = append(l.b, '{') }
-func (l *line) close() { l.b = append(l.b, '}') }
+func (l *jsonBuffer) openObject()  { l.buf = append(l.buf, '{') }
+func (l *jsonBuffer) closeObject() { l.buf = append(l.buf, '}') }
 
-func (l *line) num(name string, v int64) {
+func (l *jsonBuffer) intField(name string, v int64) {
 	l.key(name)
-	l.b = strconv.AppendInt(l.b, v, 10)
+	l.buf = strconv.AppendInt(l.buf, v, 10)
 }
 
-func (l *line) count(name string, v uint64) {
+func (l *jsonBuffer) uintField(name string, v uint64) {
 	l.key(name)
-	l.b = strconv.AppendUint(l.b, v, 10)
+	l.buf = strconv.AppendUint(l.buf, v, 10)
 }
 
-func (l *line) str(name, v string) {
+func (l *jsonBuffer) stringField(name, v string) {
 	l.key(name)
-	l.b = appendString(l.b, v)
+	l.buf = appendString(l.buf, v)
 }
 
-func (l *line) yes(name string) {
+func (l *jsonBuffer) trueField(name string) {
 	l.key(name)
-	l.b = append(l.b, "true"...)
+	l.buf = append(l.buf, "true"...)
 }
 
-func (l *line) raw(name string, v []byte) {
+func (l *jsonBuffer) rawField(name string, v []byte) {
 	l.key(name)
-	l.b = append(l.b, v...)
+	l.buf = append(l.buf, v...)
 }
 
 // comma writes a comma unless the next element is the first in its array.
-func (l *line) comma() {
-	if n := len(l.b); n > 0 && l.b[n-1] != '[' {
-		l.b = append(l.b, ',')
+func (l *jsonBuffer) comma() {
+	if n := len(l.buf); n > 0 && l.buf[n-1] != '[' {
+		l.buf = append(l.buf, ',')
 	}
 }
 
-// data writes a znode's data as a string if it is valid UTF-8 and as base64 otherwise. Nil data is omitted.
-func (l *line) data(v []byte) {
+// dataField writes a znode's data as a string if it is valid UTF-8 and as base64 otherwise. Nil data is omitted.
+func (l *jsonBuffer) dataField(v []byte) {
 	switch {
 	case v == nil:
 	case utf8.Valid(v):
 		l.key("data")
-		l.b = appendString(l.b, v)
+		l.buf = appendString(l.buf, v)
 	default:
 		l.key("data_b64")
-		l.b = append(l.b, '"')
-		l.b = base64.StdEncoding.AppendEncode(l.b, v)
-		l.b = append(l.b, '"')
+		l.buf = append(l.buf, '"')
+		l.buf = base64.StdEncoding.AppendEncode(l.buf, v)
+		l.buf = append(l.buf, '"')
 	}
 }
 

@@ -14,9 +14,9 @@ func (rec *Record) Matches(s model.Step, i int) error {
 		return fmt.Errorf("recorded is %s, and there is no step", rec.Step)
 	}
 	if m, ok := moveOf(s); ok {
-		name := m.tp.String()
+		name := m.partition.String()
 		if m.broker >= 0 {
-			name = model.Replica{TopicPartition: m.tp, Broker: m.broker}.String()
+			name = model.Replica{TopicPartition: m.partition, Broker: m.broker}.String()
 		}
 		if m.step != rec.Step || i >= len(rec.Subjects) || rec.Subjects[i] != name || m.from != rec.From || m.to != rec.Into || m.reason != rec.Text {
 			return fmt.Errorf("recorded is %s of %v from %s to %s (%s), the step is %s", rec.Step, rec.Subjects, rec.From, rec.Into, rec.Text, s)

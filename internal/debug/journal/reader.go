@@ -91,14 +91,14 @@ type Files func(name string) (s userfile.Source, ok bool)
 // OpenFiles is like Open, but uses the given function to look up the recording's files. This allows
 // them to come from an archive.
 func OpenFiles(path string, files Files) (*Reader, error) {
-	f, h, err := openWhole(path, files)
+	f, h, err := openWithHeader(path, files)
 	if err != nil {
 		return nil, err
 	}
 	r := &Reader{Header: h, paths: []string{path}, files: []*userfile.Content{f}}
 	for i := 1; i < keptFiles && r.Header.Part > 1; i++ {
 		older := fmt.Sprintf("%s.%d", path, i)
-		f, x, err := openWhole(older, files)
+		f, x, err := openWithHeader(older, files)
 		if err != nil {
 			break // Complete then tells that the beginning is missing
 		}
@@ -118,8 +118,8 @@ func OpenFiles(path string, files Files) (*Reader, error) {
 	return r, nil
 }
 
-// openWhole opens one file of a recording and returns it along with its validated header.
-func openWhole(path string, files Files) (*userfile.Content, Header, error) {
+// openWithHeader opens one file of a recording and returns it along with its validated header.
+func openWithHeader(path string, files Files) (*userfile.Content, Header, error) {
 	source, ok := files(path)
 	if !ok {
 		return nil, Header{}, os.ErrNotExist

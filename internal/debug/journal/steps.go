@@ -87,7 +87,7 @@ func (rec *Record) transition(subject string) model.Step {
 	if strings.HasPrefix(rec.Step, "Move") {
 		return step
 	}
-	invalid := strings.HasPrefix(rec.Step, refusal(true))
+	invalid := strings.HasPrefix(rec.Step, refusalPrefix(true))
 	switch s := step.(type) {
 	case *model.MovePartition:
 		refusal := &model.RefusePartition{TopicPartition: s.TopicPartition, From: s.From, To: s.To, Invalid: invalid, Reason: s.Reason}
@@ -132,7 +132,7 @@ func (rec *Record) fromFields() model.Step {
 
 // wholeSteps are recorded with all their fields. responses are by the name of their request.
 var (
-	wholeSteps = byName[model.Step](&model.Link{}, &model.Alarm{}, &model.Draw{}, &model.Probe{})
+	wholeSteps = typesByName[model.Step](&model.Link{}, &model.Alarm{}, &model.Draw{}, &model.Probe{})
 	responses  = map[string]reflect.Type{
 		"AlterPartition":              reflect.TypeFor[model.AlterPartitionResponse](),
 		"ControlledShutdown":          reflect.TypeFor[model.ControlledShutdownResponse](),
@@ -161,12 +161,12 @@ func (rec *Record) reply() model.Step {
 }
 
 func requestKind(name string) model.RequestKind {
-	return named(name, model.LeaderAndIsrKind, model.UpdateMetadataKind, model.StopReplicaKind)
+	return findByString(name, model.LeaderAndIsrKind, model.UpdateMetadataKind, model.StopReplicaKind)
 }
 
-// named returns the first of the values whose String method returns the given name. It returns the
+// findByString returns the first of the values whose String method returns the given name. It returns the
 // zero value if none does.
-func named[T fmt.Stringer](name string, values ...T) (found T) {
+func findByString[T fmt.Stringer](name string, values ...T) (found T) {
 	if i := slices.IndexFunc(values, func(v T) bool { return v.String() == name }); i >= 0 {
 		return values[i]
 	}
@@ -207,15 +207,15 @@ func (rec *Record) fromText() model.Step {
 		}
 		return s
 	case "OpenBatch":
-		return &model.OpenBatch{Machine: machine(m[1]), Target: m[2], Subjects: number(m[3])}
+		return &model.OpenBatch{Machine: machine(m[1]), Target: m[2], Subjects: intOrZero(m[3])}
 	case "CloseBatch":
-		return &model.CloseBatch{Machine: machine(m[1]), LeaderAndIsr: number(m[2]), UpdateMetadata: number(m[3]), StopReplica: number(m[4])}
+		return &model.CloseBatch{Machine: machine(m[1]), LeaderAndIsr: intOrZero(m[2]), UpdateMetadata: intOrZero(m[3]), StopReplica: intOrZero(m[4])}
 	case "Elect":
 		return election(m)
 	case "Mark":
-		return &model.Mark{Topic: m[1], On: m[2] == "+", Set: named(m[3], model.ToBeDeleted, model.DeletionStarted, model.IneligibleForDeletion), Reason: m[4]}
+		return &model.Mark{Topic: m[1], On: m[2] == "+", Set: findByString(m[3], model.ToBeDeleted, model.DeletionStarted, model.IneligibleForDeletion), Reason: m[4]}
 	case "Log":
-		return &model.Log{Logger: m[1], Level: named(m[2], model.Trace, model.Debug, model.Info, model.Warn, model.Error), Text: m[3]}
+		return &model.Log{Logger: m[1], Level: findByString(m[2], model.Trace, model.Debug, model.Info, model.Warn, model.Error), Text: m[3]}
 	}
 	return &model.Watch{On: m[1] == "", Child: m[2] == "children", Path: m[3]}
 }
@@ -225,25 +225,25 @@ func election(m []string) model.Step {
 	if err != nil {
 		return nil
 	}
-	v := model.Verdict{Strategy: named(m[2], model.Strategies...), Leader: model.NoLeader, Unclean: m[4] != "", Why: m[7]}
+	v := model.Verdict{Strategy: findByString(m[2], model.Strategies...), Leader: model.NoLeader, Unclean: m[4] != "", Why: m[7]}
 	if m[3] != "" {
-		v.Leader = int32(number(m[3]))
+		v.Leader = int32(intOrZero(m[3]))
 	}
 	if m[6] != "" {
-		v.New = &model.LeaderAndIsr{Leader: v.Leader, LeaderEpoch: int32(number(m[6]))}
+		v.New = &model.LeaderAndIsr{Leader: v.Leader, LeaderEpoch: int32(intOrZero(m[6]))}
 		for id := range strings.SplitSeq(m[5], ",") {
-			v.New.ISR = append(v.New.ISR, int32(number(id)))
+			v.New.ISR = append(v.New.ISR, int32(intOrZero(id)))
 		}
 	}
 	return &model.Elect{TopicPartition: tp, Verdict: v}
 }
 
 func machine(name string) model.Machine {
-	return named(name, model.PartitionStateMachine, model.ReplicaStateMachine, model.ControllerItself)
+	return findByString(name, model.PartitionStateMachine, model.ReplicaStateMachine, model.ControllerItself)
 }
 
-// number parses text as a decimal integer, returning 0 if it isn't one.
-func number(text string) int {
+// intOrZero parses text as a decimal integer, returning 0 if it isn't one.
+func intOrZero(text string) int {
 	n, _ := strconv.Atoi(text)
 	return n
 }

@@ -36,7 +36,7 @@ func (w *Writer) store() {
 			timer.Reset(w.untilDue(w.retryAt))
 		}
 		select {
-		case <-w.spilled:
+		case <-w.wakeStore:
 		case <-timer.C:
 		}
 	}
@@ -93,7 +93,7 @@ func (w *Writer) forgetOldest() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.diskIsBehind() {
-		signal(w.wake)
+		signal(w.wakeEncoder)
 	}
 	w.heldBytes -= w.held[0].bytes()
 	w.held[0] = output{}

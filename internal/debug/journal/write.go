@@ -13,17 +13,17 @@ func (w *Writer) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
-		batch, closing := w.take()
+		batch, closing := w.takeBatch()
 		for i := range batch {
 			w.enc.add(&batch[i])
-			w.next = batch[i].n + 1
-			if g := batch[i].lost; g != nil {
+			w.next = batch[i].number + 1
+			if g := batch[i].gap; g != nil {
 				w.next = g.To + 1
 			}
 		}
-		w.release(batch)
+		w.releaseBatch(batch)
 		now := w.opt.Clock()
-		if w.flushAt.IsZero() && (len(batch) > 0 || len(w.enc.b) > 0) {
+		if w.flushAt.IsZero() && (len(batch) > 0 || len(w.enc.buf) > 0) {
 			w.flushAt = now.Add(w.opt.flushAfter)
 		}
 		if !w.flushAt.IsZero() && (closing || !now.Before(w.flushAt)) {
@@ -36,7 +36,7 @@ func (w *Writer) run() {
 			w.mu.Lock()
 			w.encoded = true
 			w.mu.Unlock()
-			signal(w.spilled)
+			signal(w.wakeStore)
 			return
 		}
 		if w.mayTake() {
@@ -44,7 +44,7 @@ func (w *Writer) run() {
 		}
 		timer.Reset(w.untilDue(w.flushAt))
 		select {
-		case <-w.wake:
+		case <-w.wakeEncoder:
 			w.settle(timer)
 		case <-timer.C:
 		}
@@ -69,7 +69,7 @@ func (w *Writer) settle(timer *time.Timer) {
 	}
 	timer.Reset(pause)
 	select {
-	case <-w.wake:
+	case <-w.wakeEncoder:
 	case <-timer.C:
 	}
 }
@@ -87,9 +87,9 @@ func (w *Writer) untilDue(times ...time.Time) time.Duration {
 	return due
 }
 
-// take removes and returns the queued entries. It returns none while the disk is behind, unless the
+// takeBatch removes and returns the queued entries. It returns none while the disk is behind, unless the
 // Writer is closing.
-func (w *Writer) take() (batch []entry, closing bool) {
+func (w *Writer) takeBatch() (batch []entry, closing bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.closing && w.diskIsBehind() {
@@ -103,9 +103,9 @@ func (w *Writer) take() (batch []entry, closing bool) {
 	return batch, w.closing
 }
 
-// release frees the queue space used by an encoded batch and keeps the slice for reuse unless it is
+// releaseBatch frees the queue space used by an encoded batch and keeps the slice for reuse unless it is
 // very large.
-func (w *Writer) release(batch []entry) {
+func (w *Writer) releaseBatch(batch []entry) {
 	if batch == nil {
 		return
 	}
@@ -126,9 +126,9 @@ func (w *Writer) release(batch []entry) {
 
 // spill compresses the lines encoded so far into a block and queues it for writing.
 func (w *Writer) spill() {
-	if len(w.enc.b) > 0 {
-		w.hand(output{block: w.zip.block(w.enc.b)})
-		w.enc.b = w.enc.b[:0]
+	if len(w.enc.buf) > 0 {
+		w.hand(output{block: w.zip.block(w.enc.buf)})
+		w.enc.buf = w.enc.buf[:0]
 	}
 }
 
@@ -139,7 +139,7 @@ func (w *Writer) hand(o output) {
 	w.held = append(w.held, o)
 	w.heldBytes += o.bytes()
 	w.room.Broadcast()
-	signal(w.spilled)
+	signal(w.wakeStore)
 }
 
 // A compressor compresses lines into blocks. Each block is a complete gzip member with its own checksum.

@@ -22,9 +22,9 @@ type Options struct {
 	// Open replaces the file at Path, for tests with a failing disk.
 	Open func(h Header) (Sink, error)
 
-	maxHeld    int64         // 0 for maxHeld
-	flushAfter time.Duration // how long a line may wait until it is written; 0 for half a second
-	closeAfter time.Duration // how long Close may take; 0 for closeAfter
+	maxOutputBytes int64         // 0 for maxHeld
+	flushAfter     time.Duration // how long a line may wait until it is written; 0 for half a second
+	closeAfter     time.Duration // how long Close may take; 0 for closeAfter
 }
 
 // A Sink is the destination for a Writer's compressed blocks. If Append fails, it must either leave
@@ -67,23 +67,23 @@ type Writer struct {
 	opt  Options
 	sink Sink
 
-	mu        sync.Mutex
-	room      sync.Cond // signals that the queue got shorter, or that the disk is behind
-	queue     []entry
-	waiting   int64 // memory of the queue and of what is being encoded
-	n         uint64
-	lost      *Lost // the gap that is not recorded yet, or nil
-	lostN     uint64
-	err       error
-	busy      time.Time // when the current write began, or zero
-	bytes     int64
-	held      []output // what is encoded, and not on the disk yet
-	heldBytes int64
-	closing   bool
-	encoded   bool          // after closing: held is all that is left
-	wake      chan struct{} // for run
-	spilled   chan struct{} // for store
-	done      chan struct{}
+	mu          sync.Mutex
+	room        sync.Cond // signals that the queue got shorter, or that the disk is behind
+	queue       []entry
+	waiting     int64 // memory of the queue and of what is being encoded
+	n           uint64
+	lost        *Lost // the gap that is not recorded yet, or nil
+	lostN       uint64
+	err         error
+	busy        time.Time // when the current write began, or zero
+	bytes       int64
+	held        []output // what is encoded, and not on the disk yet
+	heldBytes   int64
+	closing     bool
+	encoded     bool          // after closing: held is all that is left
+	wakeEncoder chan struct{} // for run
+	wakeStore   chan struct{} // for store
+	done        chan struct{}
 
 	// Only for the goroutine of run.
 	enc      *encoder
@@ -128,7 +128,7 @@ func Create(opt Options) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Writer{opt: opt, sink: sink, wake: make(chan struct{}, 1), spilled: make(chan struct{}, 1), done: make(chan struct{}), zip: newCompressor(), next: 1}
+	w := &Writer{opt: opt, sink: sink, wakeEncoder: make(chan struct{}, 1), wakeStore: make(chan struct{}, 1), done: make(chan struct{}), zip: newCompressor(), next: 1}
 	w.enc = newEncoder(w.spill)
 	w.room.L = &w.mu
 	w.bytes = sink.Size()
@@ -160,7 +160,7 @@ func (w *Writer) Settled(of uint64, s model.Step, r model.Result) {
 	if w == nil {
 		return
 	}
-	x := entry{kind: Result, at: r.At, of: of, step: s}
+	x := entry{kind: Result, at: r.At, stepNumber: of, step: s}
 	if r.Ops != nil || r.Code != model.CodeOK || !r.ID.IsZero() {
 		x.result = &r
 	}
@@ -171,7 +171,7 @@ func (w *Writer) Settled(of uint64, s model.Step, r model.Result) {
 // argument is the time of the step's result.
 func (w *Writer) Taken(at int64, event, aside uint64, s model.Step) {
 	if w != nil {
-		w.put(entry{kind: Taken, local: true, at: at, event: event, aside: aside, step: s})
+		w.put(entry{kind: Taken, settled: true, at: at, event: event, aside: aside, step: s})
 	}
 }
 
@@ -182,7 +182,7 @@ func (w *Writer) Seen(r model.Record) {
 	case r.Input != nil:
 		w.put(entry{kind: Input, at: r.At, input: r.Input})
 	case r.Step != nil:
-		w.put(entry{kind: Taken, local: true, at: r.At, event: r.EventSeq, step: r.Step, inferred: r.Inferred})
+		w.put(entry{kind: Taken, settled: true, at: r.At, event: r.EventSeq, step: r.Step, inferred: r.Inferred})
 	}
 }
 
@@ -251,21 +251,21 @@ func (w *Writer) put(x entry) uint64 {
 		return 0
 	}
 	w.n++
-	x.n = w.n
+	x.number = w.n
 	if w.full() {
 		w.await()
 	}
 	if w.full() || w.lost != nil && w.waiting > w.opt.QueueBytes/2 {
-		w.lose(x.n)
-		return x.n
+		w.lose(x.number)
+		return x.number
 	}
 	w.endGap(x.at)
 	w.queue = append(w.queue, x)
 	w.waiting += size
 	if len(w.queue) == 1 || w.waiting > w.opt.QueueBytes/4 {
-		signal(w.wake)
+		signal(w.wakeEncoder)
 	}
-	return x.n
+	return x.number
 }
 
 // bytes estimates how much memory x uses.
@@ -282,11 +282,11 @@ func (x *entry) bytes() int64 {
 func (w *Writer) full() bool { return w.waiting >= w.opt.QueueBytes }
 
 // diskIsBehind reports whether the blocks waiting to be written have reached their memory limit.
-func (w *Writer) diskIsBehind() bool { return w.heldBytes >= cmp.Or(w.opt.maxHeld, maxHeld) }
+func (w *Writer) diskIsBehind() bool { return w.heldBytes >= cmp.Or(w.opt.maxOutputBytes, maxHeld) }
 
 // await blocks until the queue has room. It gives up if the disk is behind or the Writer is closing.
 func (w *Writer) await() {
-	signal(w.wake)
+	signal(w.wakeEncoder)
 	for w.full() && !w.diskIsBehind() && !w.closing {
 		w.room.Wait()
 	}
@@ -310,7 +310,7 @@ func (w *Writer) endGap(at int64) {
 	if w.lost == nil {
 		return
 	}
-	w.queue = append(w.queue, entry{kind: Gap, n: w.lost.From, at: at, lost: w.lost})
+	w.queue = append(w.queue, entry{kind: Gap, number: w.lost.From, at: at, gap: w.lost})
 	w.waiting += entryBytes
 	w.lost = nil
 }
@@ -332,7 +332,7 @@ func (w *Writer) Close() error {
 	w.closing = true
 	w.room.Broadcast()
 	w.mu.Unlock()
-	signal(w.wake)
+	signal(w.wakeEncoder)
 	select {
 	case <-w.done:
 		return w.closeErr
