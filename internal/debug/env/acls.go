@@ -16,45 +16,45 @@ type Authorizer struct {
 	EveryoneIfNone bool     // allow.everyone.if.no.acl.found
 }
 
-// acls keeps an up-to-date copy of the Kafka ACLs stored in ZooKeeper. Until they have been read,
+// aclFollower keeps an up-to-date copy of the Kafka ACLs stored in ZooKeeper. Until they have been read,
 // only super users are authorized. Kafka: AclAuthorizer, ZkAclChangeStore.
-type acls struct {
+type aclFollower struct {
 	how  Authorizer
 	do   func(*model.Call) model.Result
 	fail func(error)
 	// ready is called once, when the lists have been read for the first time, or could not be.
 	ready func()
 	notifier
-	set atomic.Pointer[security.Rules]
+	rules atomic.Pointer[security.Rules]
 }
 
-func newACLs(how Authorizer, do func(*model.Call) model.Result, fail func(error), ready func()) *acls {
-	a := &acls{how: how, do: do, fail: fail, ready: ready, notifier: newNotifier()}
-	a.set.Store(security.NewRules(nil, how.SuperUsers, false))
+func newACLFollower(how Authorizer, do func(*model.Call) model.Result, fail func(error), ready func()) *aclFollower {
+	a := &aclFollower{how: how, do: do, fail: fail, ready: ready, notifier: newNotifier()}
+	a.rules.Store(security.NewRules(nil, how.SuperUsers, false))
 	return a
 }
 
 // run loads the ACLs and keeps them up to date until ctx is done. It reloads them whenever a watch
 // fires or a new ZooKeeper session starts.
-func (a *acls) run(ctx context.Context) {
+func (a *aclFollower) run(ctx context.Context) {
 	a.reload()
 	a.ready()
-	a.each(ctx, a.reload)
+	a.onEach(ctx, a.reload)
 }
 
 // watches reports whether path is one of the znodes watched for ACL changes.
-func (a *acls) watches(path string) bool {
+func (a *aclFollower) watches(path string) bool {
 	return path == model.ACLChangesPath || path == model.ExtendedACLChangesPath
 }
 
 // reload reloads the ACLs. It sets the watches first so that no change is missed. If reading fails,
 // the old ACLs remain in effect.
-func (a *acls) reload() {
+func (a *aclFollower) reload() {
 	for _, path := range []string{model.ACLChangesPath, model.ExtendedACLChangesPath} {
 		r := a.do(&model.Call{Purpose: "get_acl_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: path, Watch: true}}})
-		if codeOf(r) == model.CodeNoNode {
+		if firstErrorCode(r) == model.CodeNoNode {
 			r = a.do(&model.Call{Purpose: "await_acl_changes", Ops: []model.Op{{Kind: model.OpExists, Path: path, Watch: true}}})
-			if codeOf(r) == model.CodeOK {
+			if firstErrorCode(r) == model.CodeOK {
 				a.notify() // created meanwhile
 			}
 		}
@@ -64,17 +64,17 @@ func (a *acls) reload() {
 		a.fail(fmt.Errorf("read the access control lists: %w", err))
 		return
 	}
-	a.set.Store(security.NewRules(rules, a.how.SuperUsers, a.how.EveryoneIfNone))
+	a.rules.Store(security.NewRules(rules, a.how.SuperUsers, a.how.EveryoneIfNone))
 }
 
-func (a *acls) read() ([]security.Rule, error) {
+func (a *aclFollower) read() ([]security.Rule, error) {
 	var out []security.Rule
 	var failed []error
 	for _, pattern := range []string{model.LiteralPattern, model.PrefixedPattern} {
 		for _, kind := range security.ResourceTypes {
 			parent := model.ACLTypePath(pattern, string(kind))
 			r := a.do(&model.Call{Purpose: "get_acl_resources", Ops: []model.Op{{Kind: model.OpChildren, Path: parent}}})
-			switch code := codeOf(r); {
+			switch code := firstErrorCode(r); {
 			case code == model.CodeNoNode:
 				continue
 			case code != model.CodeOK || len(r.Ops) != 1:

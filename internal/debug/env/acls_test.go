@@ -18,11 +18,11 @@ func TestUnreadListsAreNoEmptyLists(t *testing.T) {
 		return model.Result{Code: model.CodeConnectionLoss}
 	}
 	var failed error
-	a := newACLs(Authorizer{EveryoneIfNone: true}, do, func(err error) { failed = err }, nil)
-	before := a.set.Load()
+	a := newACLFollower(Authorizer{EveryoneIfNone: true}, do, func(err error) { failed = err }, nil)
+	before := a.rules.Load()
 	a.reload()
-	if failed == nil || a.set.Load() != before {
-		t.Errorf("error %v, the lists were replaced: %t", failed, a.set.Load() != before)
+	if failed == nil || a.rules.Load() != before {
+		t.Errorf("error %v, the lists were replaced: %t", failed, a.rules.Load() != before)
 	}
 }
 
@@ -32,10 +32,10 @@ func TestNobodyIsServedBeforeTheListsAreRead(t *testing.T) {
 		return model.Result{Ops: []model.OpResult{{Code: model.CodeNoNode}}}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	var a *acls
+	var a *aclFollower
 	var before, then *security.Rules
-	a = newACLs(Authorizer{EveryoneIfNone: true}, do, func(err error) { t.Error(err) }, func() { then = a.set.Load(); cancel() })
-	before = a.set.Load()
+	a = newACLFollower(Authorizer{EveryoneIfNone: true}, do, func(err error) { t.Error(err) }, func() { then = a.rules.Load(); cancel() })
+	before = a.rules.Load()
 	a.run(ctx)
 	if then == nil || then == before {
 		t.Error("clients are served before the lists have been read")

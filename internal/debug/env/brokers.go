@@ -48,9 +48,9 @@ func (b *brokers) close() {
 	b.done.Wait()
 }
 
-// linked handles the controller connecting to or disconnecting from a broker. It starts querying a
+// updateLink handles the controller connecting to or disconnecting from a broker. It starts querying a
 // new broker for its API versions, and forgets a broker that has gone away.
-func (b *brokers) linked(s *model.Link) {
+func (b *brokers) updateLink(s *model.Link) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if k := b.known[s.Broker.ID]; k != nil {
@@ -89,8 +89,8 @@ func (b *brokers) versions() map[int16]model.VersionRange {
 	return wire.AllTake(of)
 }
 
-// answering returns the brokers that have reported their API versions, sorted by ID.
-func (b *brokers) answering() (list []model.Broker) {
+// responsive returns the brokers that have reported their API versions, sorted by ID.
+func (b *brokers) responsive() (list []model.Broker) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(b.known)) {
@@ -103,7 +103,7 @@ func (b *brokers) answering() (list []model.Broker) {
 
 // dialAny connects to a broker chosen in round-robin order and returns the connection and the broker's ID.
 func (b *brokers) dialAny(ctx context.Context) (net.Conn, int32, error) {
-	choices := b.answering()
+	choices := b.responsive()
 	if len(choices) == 0 {
 		return nil, model.NoBroker, fmt.Errorf("no registered broker has answered on listener %s", b.listener)
 	}
@@ -113,10 +113,10 @@ func (b *brokers) dialAny(ctx context.Context) (net.Conn, int32, error) {
 	return conn, chosen.ID, err
 }
 
-// ask queries the brokers at the given endpoints in the background. It passes the newest
+// probeProtocol queries the brokers at the given endpoints in the background. It passes the newest
 // inter-broker protocol that they all support to the callback. Any previous query that is still
 // running is cancelled.
-func (b *brokers) ask(endpoints []model.Endpoint, tell func(model.InterBrokerProtocol)) {
+func (b *brokers) probeProtocol(endpoints []model.Endpoint, tell func(model.InterBrokerProtocol)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.probing()

@@ -10,10 +10,10 @@ import (
 	"kstate/model"
 )
 
-// settings watches the config change notifications under /config/changes, because the controller
+// configFollower watches the config change notifications under /config/changes, because the controller
 // must know when unclean leader election is enabled for a topic or for all brokers.
 // Kafka: ZkConfigManager, TopicConfigHandler, DynamicLogConfig.
-type settings struct {
+type configFollower struct {
 	do         func(*model.Call) model.Result
 	tell       func(model.Input)
 	controller int32
@@ -27,8 +27,8 @@ type settings struct {
 	static  bool // its default if ZooKeeper has none
 }
 
-func newSettings(do func(*model.Call) model.Result, opt *Options) *settings {
-	c := &settings{do: do, tell: opt.OnInput, controller: opt.ControllerID, notifier: newNotifier(), last: -1, unclean: opt.Unclean, static: opt.UncleanStatic}
+func newConfigFollower(do func(*model.Call) model.Result, opt *Options) *configFollower {
+	c := &configFollower{do: do, tell: opt.OnInput, controller: opt.ControllerID, notifier: newNotifier(), last: -1, unclean: opt.Unclean, static: opt.UncleanStatic}
 	c.wantStatic.Store(c.static)
 	c.notify()
 	return c
@@ -36,12 +36,12 @@ func newSettings(do func(*model.Call) model.Result, opt *Options) *settings {
 
 // run checks for config changes until ctx is done. It checks whenever the watch fires or a new
 // ZooKeeper session starts.
-func (c *settings) run(ctx context.Context) { c.each(ctx, c.reload) }
+func (c *configFollower) run(ctx context.Context) { c.onEach(ctx, c.reload) }
 
-func (c *settings) watches(path string) bool { return path == model.ConfigChangesPath }
+func (c *configFollower) watches(path string) bool { return path == model.ConfigChangesPath }
 
 // reload processes any new config change notifications and sets the watch again.
-func (c *settings) reload() {
+func (c *configFollower) reload() {
 	if was, want := c.static, c.wantStatic.Load(); was != want {
 		c.static = want
 		if !c.reread(model.ParsePath(model.BrokerDefaultConfigPath())) {
@@ -85,7 +85,7 @@ func (c *settings) reload() {
 
 // changed processes the config change notification at path. It returns false if a read failed and
 // should be retried.
-func (c *settings) changed(path string) (read bool) {
+func (c *configFollower) changed(path string) (read bool) {
 	data, read := c.get(path)
 	change, present, err := model.DecodeConfigChange(path, data)
 	if err != nil || !present {
@@ -94,7 +94,7 @@ func (c *settings) changed(path string) (read bool) {
 	return c.reread(model.ParsePath(model.ConfigPath + "/" + change.EntityPath))
 }
 
-func (c *settings) get(path string) (data []byte, read bool) {
+func (c *configFollower) get(path string) (data []byte, read bool) {
 	r := c.do(&model.Call{Purpose: "get_config", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
 	if len(r.Ops) != 1 || !slices.Contains([]model.Code{model.CodeOK, model.CodeNoNode, model.CodeNoAuth}, r.Ops[0].Code) {
 		return nil, false
@@ -104,7 +104,7 @@ func (c *settings) get(path string) (data []byte, read bool) {
 
 // reread reads the given topic or broker config and notifies the controller of any relevant change
 // to unclean leader election. It returns false if a read failed and should be retried.
-func (c *settings) reread(of model.ZnodeRef) (read bool) {
+func (c *configFollower) reread(of model.ZnodeRef) (read bool) {
 	read = true
 	get := func(path string) []byte {
 		data, ok := c.get(path)
@@ -125,6 +125,6 @@ func (c *settings) reread(of model.ZnodeRef) (read bool) {
 // SetStaticUnclean changes the value given in Options.UncleanStatic. It may be called only if
 // Options.Configs was set.
 func (o *Live) SetStaticUnclean(on bool) {
-	o.settings.wantStatic.Store(on)
-	o.settings.notify()
+	o.configs.wantStatic.Store(on)
+	o.configs.notify()
 }

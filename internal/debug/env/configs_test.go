@@ -25,7 +25,7 @@ func TestTheControllerLearnsOfItsDefault(t *testing.T) {
 		return model.Result{Ops: []model.OpResult{{Data: data}}}
 	}
 	var told []model.Input
-	c := newSettings(do, &Options{ControllerID: 7, UncleanStatic: true, Unclean: true, OnInput: func(in model.Input) { told = append(told, in) }})
+	c := newConfigFollower(do, &Options{ControllerID: 7, UncleanStatic: true, Unclean: true, OnInput: func(in model.Input) { told = append(told, in) }})
 	c.reload()
 	for i, step := range []struct {
 		entity, value string // no value: it is deleted
@@ -72,7 +72,7 @@ func TestAFailedReadIsNoSetting(t *testing.T) {
 		return model.Result{Ops: []model.OpResult{{Data: model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})}}}
 	}
 	var told []model.Input
-	c := newSettings(do, &Options{OnInput: func(in model.Input) { told = append(told, in) }})
+	c := newConfigFollower(do, &Options{OnInput: func(in model.Input) { told = append(told, in) }})
 	c.reload()
 	changes = []string{"config_change_0000000000"}
 	c.reload()

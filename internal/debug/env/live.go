@@ -70,8 +70,8 @@ type Live struct {
 	clusterID atomic.Pointer[string]
 	brokers   *brokers
 	scram     scramUsers
-	settings  *settings  // nil without Configs
-	followers []follower // of settings and access control lists, if these matter
+	configs   *configFollower // nil without Configs
+	followers []follower      // of settings and access control lists, if these matter
 
 	mu     sync.Mutex
 	alarms map[string]func() bool // each stops its timer
@@ -109,8 +109,8 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 	}
 	switch {
 	case opt.Authorizer != nil:
-		acls := newACLs(*opt.Authorizer, do, func(err error) { failed("authorizer", err) }, func() { o.Server.Start() })
-		server.Rules = acls.set.Load
+		acls := newACLFollower(*opt.Authorizer, do, func(err error) { failed("authorizer", err) }, func() { o.Server.Start() })
+		server.Rules = acls.rules.Load
 		o.followers = append(o.followers, acls)
 	case opt.Rules != nil:
 		server.Rules = func() *security.Rules { return opt.Rules }
@@ -129,8 +129,8 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 	zk := opt.ZooKeeper
 	zk.OnInput = o.onZooKeeperInput
 	if opt.Configs {
-		o.settings = newSettings(do, &opt)
-		o.followers = append(o.followers, o.settings)
+		o.configs = newConfigFollower(do, &opt)
+		o.followers = append(o.followers, o.configs)
 	}
 	var err error
 	if o.Conn, err = dialZooKeeper(ctx, zk, opt.Clock); err != nil {
@@ -231,7 +231,7 @@ func (o *Live) cluster() wire.Cluster {
 	c := wire.Cluster{ControllerID: o.opt.ControllerID, ClusterID: *o.clusterID.Load(), Self: &o.self}
 	switch {
 	case o.Conn.State().Phase != zkwatch.Connected: // the term may be over
-	case o.opt.Relay && len(o.brokers.answering()) == 0: // a client would conclude that its requests are unsupported
+	case o.opt.Relay && len(o.brokers.responsive()) == 0: // a client would conclude that its requests are unsupported
 	default:
 		c.View = o.view.Load()
 	}
@@ -305,7 +305,7 @@ func (o *Live) Perform(s model.Step) model.Result {
 // is still unknown.
 func (o *Live) linked(s *model.Link) {
 	if o.opt.Relay {
-		o.brokers.linked(s)
+		o.brokers.updateLink(s)
 	}
 	if s.Up && *o.clusterID.Load() == "" {
 		o.brokers.inBackground(func(context.Context) {
@@ -325,7 +325,7 @@ func (o *Live) probe(s *model.Probe) {
 			endpoints = append(endpoints, e)
 		}
 	}
-	o.brokers.ask(endpoints, func(v model.InterBrokerProtocol) { o.opt.OnInput(&model.ProtocolLearned{IBP: v}) })
+	o.brokers.probeProtocol(endpoints, func(v model.InterBrokerProtocol) { o.opt.OnInput(&model.ProtocolLearned{IBP: v}) })
 }
 
 // drawID returns a random topic ID that isn't reserved by Kafka and whose string form doesn't begin

@@ -16,8 +16,8 @@ func (b notifier) notify() {
 	}
 }
 
-// each runs the callback after every notification until ctx is done.
-func (b notifier) each(ctx context.Context, look func()) {
+// onEach runs the callback after every notification until ctx is done.
+func (b notifier) onEach(ctx context.Context, look func()) {
 	for {
 		select {
 		case <-ctx.Done():

@@ -10,7 +10,7 @@ const mutationRateKey = "controller_mutation_rate"
 
 // A quotaLevel is one of the levels at which a client quota can be set. It holds the path of the
 // znode that may define the quota, and the name under which requests are counted.
-type quotaLevel struct{ path, from string }
+type quotaLevel struct{ path, countedAs string }
 
 // quotaLevels returns the levels at which a quota can be set for the given user and client ID,
 // highest precedence first. Kafka: ClientQuotaManager, DefaultQuotaCallback.quotaLimit.
@@ -45,7 +45,7 @@ func (o *Live) quota(user, clientID string) (from string, rate float64) {
 			continue
 		}
 		if n, err := strconv.ParseFloat(config[mutationRateKey], 64); err == nil && n > 0 {
-			return levels[i].from, n
+			return levels[i].countedAs, n
 		}
 	}
 	return "", 0

@@ -72,7 +72,7 @@ func (s scramUsers) alter(user string, credentials map[security.Mechanism]string
 	announce := model.Op{Kind: model.OpCreate, Sequential: true, Path: model.ConfigChangePath(""),
 		Data: model.EncodeConfigChange(model.ConfigTypeUsers + "/" + sanitize(user))}
 	r := s.do(&model.Call{Purpose: "set_credentials", Atomic: true, Ops: []model.Op{write, announce}})
-	if code := codeOf(r); code != model.CodeOK {
+	if code := firstErrorCode(r); code != model.CodeOK {
 		return model.ErrUnknownServerError, fmt.Sprintf("write %s: ZooKeeper answered %s", write.Path, code)
 	}
 	return model.ErrNone, ""

@@ -54,8 +54,8 @@ func (c *dialer) channel(e model.Endpoint) (*security.Channel, error) {
 	return &channel, nil
 }
 
-// codeOf returns the code of the first failed operation in r, or r.Code if no operation failed.
-func codeOf(r model.Result) model.Code {
+// firstErrorCode returns the code of the first failed operation in r, or r.Code if no operation failed.
+func firstErrorCode(r model.Result) model.Code {
 	for i := range r.Ops {
 		if r.Ops[i].Code != model.CodeOK {
 			return r.Ops[i].Code
