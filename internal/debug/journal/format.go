@@ -7,24 +7,33 @@ import (
 	"kstate/model"
 )
 
-// FormatVersion is the version that this program writes, and the newest that it can read. Version 2 adds the
-// inputs SettingsLearned and OperatorTakesOver, and the field Leaders of Remarked. Version 3 adds the input
-// StepDropped. Version 4 adds its fields for the brokers that have gone and the clients that are refused. Version 5
-// adds its field Spare, and a resignation after it removes the markers of abandoned deletions.
+// FormatVersion is the version that this program writes, and the newest that it can read.
+//
+//   - Version 2 adds the inputs SettingsLearned and OperatorTakesOver, and Remarked.Leaders.
+//   - Version 3 adds the input StepDropped.
+//   - Version 4 adds StepDropped's fields for brokers that have gone and clients that are refused.
+//   - Version 5 adds StepDropped.Spare. Also, a resignation that follows a StepDropped removes the
+//     markers of abandoned deletions.
 const FormatVersion = 5
+
+// maxOpsPerLine is the largest number of ZooKeeper operations, or of their results, on one line.
+// The rest of a longer list goes on continuation lines.
+const maxOpsPerLine = 1000
 
 // A Header is the first line of each file in a recording.
 type Header struct {
-	Format    int        `json:"kstate_journal"`
-	Kstate    string     `json:"kstate"`               // version of the program
-	Recording string     `json:"recording"`            // the same in all files of a recording
-	Part      int        `json:"part"`                 // number of the file, from 1
-	From      uint64     `json:"from"`                 // number of the first record in the file
-	Oldest    uint64     `json:"oldest"`               // number of the oldest record that was still there when this file began
+	Format int    `json:"kstate_journal"`
+	Kstate string `json:"kstate"` // version of the program that wrote the file
+
+	Recording string `json:"recording"` // an ID that all files of a recording share
+	Part      int    `json:"part"`      // number of this file, starting at 1
+	From      uint64 `json:"from"`      // number of the first record in this file
+	Oldest    uint64 `json:"oldest"`    // number of the oldest record still on disk when this file began
+
 	Mode      model.Mode `json:"mode"`                 // kstate's mode
 	Source    string     `json:"source"`               // the ZooKeeper address with chroot
 	ClusterID string     `json:"cluster_id,omitempty"` // /cluster/id, if known
-	Began     int64      `json:"began"`                // when the recording began, ms since 1970
+	Began     int64      `json:"began"`                // when the recording began, in Unix milliseconds
 }
 
 // check returns an error if h is not a journal header or its format is too new for this program.
@@ -33,7 +42,9 @@ func (h *Header) check(path string) error {
 	case h.Format == 0:
 		return fmt.Errorf("%s is not a kstate journal: its first line has no kstate_journal", path)
 	case h.Format > FormatVersion:
-		return fmt.Errorf("%s has format %d, written by kstate %s; this program reads up to format %d: use that kstate or a newer one", path, h.Format, h.Kstate, FormatVersion)
+		return fmt.Errorf(
+			"%s has format %d, written by kstate %s; this program reads up to format %d: use that kstate or a newer one",
+			path, h.Format, h.Kstate, FormatVersion)
 	}
 	return nil
 }
@@ -42,42 +53,54 @@ func (h *Header) check(path string) error {
 type Kind uint8
 
 const (
-	Input   Kind = iota + 1 // something happened outside
-	Taken                   // the controller takes a step
+	Input   Kind = iota + 1 // the controller was notified of something, such as a znode change
+	Taken                   // the controller took a step, such as a ZooKeeper call
 	Result                  // the result of an earlier step
 	Command                 // the operator gave a command
 	Notice                  // the operator got a message
 	Gap                     // records are missing
-	Engine                  // a new engine starts and replaces the old one
+	Engine                  // a new engine (controller) started and replaced the old one
 )
 
 // A Record is one decoded journal record. Its Kind determines which fields are set.
 type Record struct {
-	Kind  Kind
-	N, To uint64 // its number; a run of transitions, and a step with its result, have several
-	At    int64  // ms since 1970
-	Event uint64 // the current event, or 0
-	Aside uint64 // number of the client's request that this step belongs to, or 0
-	Text  string // one line
+	Kind Kind
 
-	Input model.Input // of the request that a Responded answers, it has only the kind; see Of
-	Of    uint64      // number of the step that a Result belongs to, or of the Send that a Responded answers
+	// N and To are the first and last record numbers that the Record covers. They can differ for a
+	// run of state transitions, for a step that includes its result, and for a gap.
+	N, To uint64
 
-	Step     string     // the name of the step
-	Moves    int        // number of steps: more than 1 for a run of transitions
-	From     string     // of transitions
-	Into     string     // of transitions
-	Subjects []string   // of transitions: topic-partition or topic-partition@broker; Text is their reason
-	Purpose  string     // of a call
-	Ops      []model.Op // of a call
-	Settled  bool       // Result is set; otherwise a Result record follows
-	Inferred bool       // the step was concluded, not seen
-	Result   model.Result
+	At    int64  // Unix milliseconds
+	Event uint64 // number of the controller event in progress, or 0
+	Aside uint64 // number of the admin request that the step belongs to, or 0
+	Text  string // a one-line description
 
-	Gap      *Lost
-	Settings json.RawMessage // Engine: its configuration, without secrets
+	// Input is set for Kind Input. In a Responded, the original request has only its kind.
+	Input model.Input
+	// Of is the number of the step that a Result belongs to, or of the Send that a Responded answers.
+	Of uint64
 
-	raw *rawLine // its first line
+	// These are set for Kind Taken.
+	Step  string // the name of the step
+	Moves int    // number of steps, which exceeds 1 only for a run of transitions
+
+	// These describe a run of state transitions. Text holds the reason for the transitions.
+	From     string   // the old state
+	Into     string   // the new state
+	Subjects []string // the partitions, as in "orders-0", or replicas, as in "orders-0@3"
+
+	// These describe a ZooKeeper call.
+	Purpose string
+	Ops     []model.Op
+
+	Settled  bool         // the step includes its result; otherwise a Result record follows
+	Inferred bool         // kstate deduced the step instead of seeing it
+	Result   model.Result // set for Kind Result and for a settled step
+
+	Gap      *Lost           // set for Kind Gap
+	Settings json.RawMessage // for Kind Engine, the engine's config without secrets
+
+	raw *rawLine // the record's first line, which has the details that StepAt needs
 }
 
 // Lost describes a range of records that are missing from a journal, and the reason.
@@ -86,6 +109,3 @@ type Lost struct {
 	To   uint64 `json:"to"`
 	Why  string `json:"why"`
 }
-
-// maxOpsPerLine is the largest number of ops or results on one line.
-const maxOpsPerLine = 1000

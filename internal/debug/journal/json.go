@@ -8,99 +8,134 @@ import (
 	"kstate/model"
 )
 
-// A jsonBuffer builds a JSON object by appending to a buffer. It is faster than encoding/json, which
+// A jsonBuffer builds JSON by appending to a byte slice. It is faster than encoding/json, which
 // matters when recording a read of 100,000 znodes.
-type jsonBuffer struct{ buf []byte }
-
-func (l *jsonBuffer) key(name string) {
-	if n := len(l.buf); n > 0 && l.buf[n-1] != '{' && l.buf[n-1] != '[' {
-		l.buf = append(l.buf, ',')
-	}
-	l.buf = append(l.buf, '"')
-	l.buf = append(l.buf, name...)
-	l.buf = append(l.buf, '"', ':')
+//
+// Its methods for fields and elements insert commas where they are needed. Field names are not
+// escaped, and the caller must close each object and array that it opens.
+type jsonBuffer struct {
+	buf []byte
 }
 
-func (l *jsonBuffer) openObject()  { l.buf = append(l.buf, '{') }
-func (l *jsonBuffer) closeObject() { l.buf = append(l.buf, '}') }
+func (j *jsonBuffer) openObject()  { j.buf = append(j.buf, '{') }
+func (j *jsonBuffer) closeObject() { j.buf = append(j.buf, '}') }
+func (j *jsonBuffer) openArray()   { j.buf = append(j.buf, '[') }
+func (j *jsonBuffer) closeArray()  { j.buf = append(j.buf, ']') }
 
-func (l *jsonBuffer) intField(name string, v int64) {
-	l.key(name)
-	l.buf = strconv.AppendInt(l.buf, v, 10)
-}
-
-func (l *jsonBuffer) uintField(name string, v uint64) {
-	l.key(name)
-	l.buf = strconv.AppendUint(l.buf, v, 10)
-}
-
-func (l *jsonBuffer) stringField(name, v string) {
-	l.key(name)
-	l.buf = appendString(l.buf, v)
-}
-
-func (l *jsonBuffer) trueField(name string) {
-	l.key(name)
-	l.buf = append(l.buf, "true"...)
-}
-
-func (l *jsonBuffer) rawField(name string, v []byte) {
-	l.key(name)
-	l.buf = append(l.buf, v...)
-}
-
-// comma writes a comma unless the next element is the first in its array.
-func (l *jsonBuffer) comma() {
-	if n := len(l.buf); n > 0 && l.buf[n-1] != '[' {
-		l.buf = append(l.buf, ',')
+// comma writes a comma unless the next field or element is the first in its object or array.
+func (j *jsonBuffer) comma() {
+	if n := len(j.buf); n > 0 && j.buf[n-1] != '{' && j.buf[n-1] != '[' {
+		j.buf = append(j.buf, ',')
 	}
 }
 
-// dataField writes a znode's data as a string if it is valid UTF-8 and as base64 otherwise. Nil data is omitted.
-func (l *jsonBuffer) dataField(v []byte) {
-	switch {
-	case v == nil:
-	case utf8.Valid(v):
-		l.key("data")
-		l.buf = appendString(l.buf, v)
-	default:
-		l.key("data_b64")
-		l.buf = append(l.buf, '"')
-		l.buf = base64.StdEncoding.AppendEncode(l.buf, v)
-		l.buf = append(l.buf, '"')
+// key starts a field. The caller must write its value next.
+func (j *jsonBuffer) key(name string) {
+	j.comma()
+	j.buf = append(j.buf, '"')
+	j.buf = append(j.buf, name...)
+	j.buf = append(j.buf, '"', ':')
+}
+
+func (j *jsonBuffer) intField(name string, v int64) {
+	j.key(name)
+	j.buf = strconv.AppendInt(j.buf, v, 10)
+}
+
+func (j *jsonBuffer) uintField(name string, v uint64) {
+	j.key(name)
+	j.buf = strconv.AppendUint(j.buf, v, 10)
+}
+
+func (j *jsonBuffer) stringField(name, v string) {
+	j.key(name)
+	j.buf = appendString(j.buf, v)
+}
+
+// flagField writes a boolean field if it is true, and omits it otherwise.
+func (j *jsonBuffer) flagField(name string, v bool) {
+	if v {
+		j.key(name)
+		j.buf = append(j.buf, "true"...)
 	}
 }
 
-const hexDigits = "0123456789abcdef"
+// rawField writes a field whose value is already encoded as JSON.
+func (j *jsonBuffer) rawField(name string, v []byte) {
+	j.key(name)
+	j.buf = append(j.buf, v...)
+}
 
-// appendString appends s to b as a JSON string, replacing invalid UTF-8 with U+FFFD.
-func appendString[T string | []byte](b []byte, s T) []byte {
-	b = append(b, '"')
-	from := 0
+// dataField writes a znode's data as a string if it is valid UTF-8 and as base64 otherwise. Nil
+// data is omitted.
+func (j *jsonBuffer) dataField(data []byte) {
+	if data == nil {
+		return
+	}
+	if utf8.Valid(data) {
+		j.key("data")
+		j.buf = appendString(j.buf, data)
+		return
+	}
+
+	j.key("data_b64")
+	j.buf = append(j.buf, '"')
+	j.buf = base64.StdEncoding.AppendEncode(j.buf, data)
+	j.buf = append(j.buf, '"')
+}
+
+func (j *jsonBuffer) intElement(v int64) {
+	j.comma()
+	j.buf = strconv.AppendInt(j.buf, v, 10)
+}
+
+func (j *jsonBuffer) stringElement(v string) {
+	j.comma()
+	j.buf = appendString(j.buf, v)
+}
+
+const (
+	hexDigits   = "0123456789abcdef"
+	asciiDelete = 0x7f
+)
+
+// appendString appends s to buf as a JSON string. It replaces invalid UTF-8 with U+FFFD, and it
+// escapes unprintable characters so that a terminal can display the result safely.
+func appendString[T string | []byte](buf []byte, s T) []byte {
+	buf = append(buf, '"')
+
+	// Characters that need no escaping are copied in bulk. The output for s[:copied] is in buf.
+	copied := 0
 	for i := 0; i < len(s); {
 		c := s[i]
+		size := 1
 		switch {
 		case c >= utf8.RuneSelf:
-			r, n := utf8.DecodeRuneInString(string(s[i:min(len(s), i+utf8.UTFMax)]))
-			switch {
-			case r == utf8.RuneError && n == 1:
-				b = append(append(b, s[from:i]...), "\ufffd"...)
-				from = i + 1
-			case !strconv.IsPrint(r):
-				b = append(append(b, s[from:i]...), model.PrintableJSON([]byte(string(r)))...)
-				from = i + n
+			var r rune
+			r, size = utf8.DecodeRuneInString(string(s[i:min(len(s), i+utf8.UTFMax)]))
+			if r == utf8.RuneError && size == 1 {
+				buf = append(buf, s[copied:i]...)
+				buf = append(buf, "\ufffd"...)
+				copied = i + size
+			} else if !strconv.IsPrint(r) {
+				buf = append(buf, s[copied:i]...)
+				buf = append(buf, model.PrintableJSON([]byte(string(r)))...)
+				copied = i + size
 			}
-			i += n
-			continue
+
 		case c == '"' || c == '\\':
-			b = append(append(b, s[from:i]...), '\\', c)
-			from = i + 1
-		case c < ' ' || c == 0x7f:
-			b = append(append(b, s[from:i]...), '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
-			from = i + 1
+			buf = append(buf, s[copied:i]...)
+			buf = append(buf, '\\', c)
+			copied = i + size
+
+		case c < ' ' || c == asciiDelete:
+			buf = append(buf, s[copied:i]...)
+			buf = append(buf, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&0xf])
+			copied = i + size
 		}
-		i++
+		i += size
 	}
-	b = append(b, s[from:]...)
-	return append(b, '"')
+
+	buf = append(buf, s[copied:]...)
+	return append(buf, '"')
 }

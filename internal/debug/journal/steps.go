@@ -87,7 +87,7 @@ func (rec *Record) transition(subject string) model.Step {
 	if strings.HasPrefix(rec.Step, "Move") {
 		return step
 	}
-	invalid := strings.HasPrefix(rec.Step, refusalPrefix(true))
+	invalid := strings.HasPrefix(rec.Step, invalidMovePrefix)
 	switch s := step.(type) {
 	case *model.MovePartition:
 		refusal := &model.RefusePartition{TopicPartition: s.TopicPartition, From: s.From, To: s.To, Invalid: invalid, Reason: s.Reason}
