@@ -100,54 +100,13 @@ type rawOpResult struct {
 	Children []string `json:"children"`
 }
 
-// take converts line x into a record. It returns a nil record if the record continues on later lines.
-func (r *Reader) take(x *rawLine) (*Record, error) {
-	if x.More != "" {
-		return r.goOn(x)
-	}
-	if r.open != nil {
-		return nil, fmt.Errorf("%s: record %d has %d of its %d parts", r.paths[r.at], r.open.N, max(len(r.open.Ops), len(r.open.Result.Ops)), r.want)
-	}
-	if r.next > 0 && x.N != r.next {
-		return nil, fmt.Errorf("%s: record %d follows where %d should: records are missing, and no gap record says why", r.paths[r.at], x.N, r.next)
-	}
+// decodeRecord decodes the first line of a record.
+func decodeRecord(x *rawLine) (*Record, error) {
 	rec := &Record{N: x.N, To: max(x.N, x.To), At: x.At, Event: x.Event, Aside: x.Aside, Text: x.Text, raw: x}
 	if x.Gap != nil {
 		rec.To = x.Gap.To
 	}
-	r.next = rec.To + 1
-	if err := rec.fill(x); err != nil {
-		return nil, fmt.Errorf("%s: record %d: %w", r.paths[r.at], x.N, err)
-	}
-	if r.want = x.Total; len(rec.Ops) < x.Total && rec.Kind == Taken && rec.Ops != nil || len(rec.Result.Ops) < x.Total && rec.Kind == Result {
-		r.open = rec
-		return nil, nil
-	}
-	return rec, nil
-}
-
-// goOn adds continuation line x to the current record. It returns the record if it is now complete,
-// and nil otherwise. It ignores x if the record began in a file that no longer exists.
-func (r *Reader) goOn(x *rawLine) (*Record, error) {
-	rec := r.open
-	if rec == nil && r.next == 0 {
-		return nil, nil
-	}
-	if rec == nil || x.N != rec.N {
-		return nil, fmt.Errorf("%s: a part of record %d follows record %d", r.paths[r.at], x.N, r.last())
-	}
-	err := rec.addOps(x.Ops)
-	if err == nil {
-		err = rec.addResults(x.Results)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: record %d: %w", r.paths[r.at], x.N, err)
-	}
-	if len(rec.Ops) < r.want && rec.Kind == Taken || len(rec.Result.Ops) < r.want && rec.Kind == Result {
-		return nil, nil
-	}
-	r.open = nil
-	return rec, nil
+	return rec, rec.fill(x)
 }
 
 func (rec *Record) fill(x *rawLine) error {
@@ -223,7 +182,7 @@ func (rec *Record) fillResult(x *rawAnswer, id string) error {
 	if x.Results != nil {
 		rec.Result.Ops = make([]model.OpResult, 0, len(x.Results))
 	}
-	return rec.addResults(x.Results)
+	return rec.addOpResults(x.Results)
 }
 
 func parseCode(name string) (model.Code, error) {
@@ -257,7 +216,7 @@ func (rec *Record) addOps(list []rawOp) error {
 	return nil
 }
 
-func (rec *Record) addResults(list []rawOpResult) error {
+func (rec *Record) addOpResults(list []rawOpResult) error {
 	for i := range list {
 		x := &list[i]
 		out := model.OpResult{Data: payload(x.Data, x.Base64), Children: x.Children}
