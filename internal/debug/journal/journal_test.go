@@ -455,7 +455,7 @@ func TestEveryInputIsKnown(t *testing.T) {
 				has = has || k.Name() == name
 			}
 			if !has {
-				t.Errorf("model.%s is not in the tables of decode.go: a recording that has it could not be read", name)
+				t.Errorf("model.%s is not in the tables of decode_input.go: a recording that has it could not be read", name)
 			}
 		}
 		if found != len(known.types) {
