@@ -9,13 +9,24 @@ import (
 	"kstate/model"
 )
 
-// masked replaces a secret. It is valid base64, so it also works for fields with bytes.
+// masked replaces a secret. It is valid base64, so it also works for fields of type []byte.
 const masked = "/masked/"
 
-// plainRoots are the parts of Kafka's tree in which Kafka keeps no secrets. Data outside them
-// and /config is masked completely.
-var plainRoots = []string{model.BrokersPath, model.AdminPath, model.ControllerPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath,
-	model.ClusterPath, model.ProducerIDBlockPath, model.FeaturePath, model.ConsumersPath, model.ConfigChangesPath, model.MigrationPath, model.ACLPath}
+// secretFreeRoots are the parts of ZooKeeper's tree in which Kafka keeps no secrets.
+var secretFreeRoots = []string{
+	model.BrokersPath,
+	model.AdminPath,
+	model.ControllerPath,
+	model.IsrChangeNotificationPath,
+	model.LogDirEventNotificationPath,
+	model.ClusterPath,
+	model.ProducerIDBlockPath,
+	model.FeaturePath,
+	model.ConsumersPath,
+	model.ConfigChangesPath,
+	model.MigrationPath,
+	model.ACLPath,
+}
 
 // maskData returns the data of the znode at path with its secrets masked. In a config, only the
 // values of secret settings are replaced. Data at an unrecognized path is masked entirely.
@@ -23,95 +34,121 @@ func maskData(path string, data []byte) []byte {
 	if len(data) == 0 {
 		return data
 	}
-	isPlain := slices.ContainsFunc(plainRoots, func(root string) bool { return strings.HasPrefix(path, root) })
-	if !isPlain && !strings.HasPrefix(path, model.ConfigPath+"/") {
+	if !isRecognizedPath(path) {
 		return []byte(masked)
 	}
-	config, secret, readable := model.SecretSettings(path, data)
-	switch {
-	case !readable:
+
+	config, secretNames, readable := model.SecretSettings(path, data)
+	if !readable {
 		return []byte(masked)
-	case secret == nil:
+	}
+	if secretNames == nil {
 		return data
 	}
-	for _, name := range secret {
+
+	for _, name := range secretNames {
 		config[name] = masked
 	}
 	return model.EncodeConfig(config)
 }
 
-// maskJSON returns the JSON document data with its secrets masked. It returns false if data is not
-// valid JSON.
-func maskJSON(data []byte) ([]byte, bool) {
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.UseNumber()
-	var v any
-	if d.Decode(&v) != nil || d.More() {
-		return nil, false
-	}
-	if !maskValue(v) {
-		return data, true // the same bytes as before
-	}
-	out, err := json.Marshal(v)
-	return out, err == nil
-}
-
-// maskValue masks the secrets in v, a decoded JSON value, and reports whether it found any. It
-// modifies v in place. A secret is recognized by its name, which may be an object key or the name
-// in a name/value pair.
-func maskValue(v any) bool {
-	found := false
-	switch v := v.(type) {
-	case []any:
-		for _, x := range v {
-			found = maskValue(x) || found
-		}
-	case map[string]any:
-		for _, name := range []string{"Name", "name", "Key", "key"} {
-			if s, ok := v[name].(string); ok && model.IsSecret(s) {
-				for _, value := range []string{"Value", "value"} {
-					found = maskText(v, value) || found
-				}
-			}
-		}
-		for k, x := range v {
-			if model.IsSecret(k) {
-				found = maskText(v, k) || found
-			}
-			found = maskValue(x) || found
-		}
-	}
-	return found
-}
-
-// maskText masks v[key] if it is a non-empty string and reports whether the value changed.
-func maskText(v map[string]any, key string) bool {
-	if text, ok := v[key].(string); !ok || text == "" || text == masked {
-		return false
-	}
-	v[key] = masked
-	return true
+// isRecognizedPath reports whether path begins with one of secretFreeRoots or is under /config.
+func isRecognizedPath(path string) bool {
+	startsPath := func(root string) bool { return strings.HasPrefix(path, root) }
+	return slices.ContainsFunc(secretFreeRoots, startsPath) || strings.HasPrefix(path, model.ConfigPath+"/")
 }
 
 // MaskSettings returns a copy of a broker's settings with the secret values masked.
 func MaskSettings(settings map[string]string) map[string]string {
-	out := make(map[string]string, len(settings))
-	for k, v := range settings {
-		if model.IsSecretBrokerSetting(k) && v != "" {
-			v = masked
+	result := make(map[string]string, len(settings))
+	for name, value := range settings {
+		if model.IsSecretBrokerSetting(name) && value != "" {
+			value = masked
 		}
-		out[k] = v
+		result[name] = value
 	}
-	return out
+	return result
 }
 
 // encodeMasked returns the JSON encoding of v with its secrets masked, or "null" if v can't be encoded.
 func encodeMasked(v any) []byte {
-	out, err := json.Marshal(v)
-	if err == nil {
-		if m, ok := maskJSON(out); ok {
-			return m
+	encoded, err := json.Marshal(v)
+	if err != nil {
+		return []byte("null")
+	}
+	result, ok := maskJSON(encoded)
+	if !ok {
+		return []byte("null")
+	}
+	return result
+}
+
+// maskJSON returns the JSON document data with its secrets masked. A document without secrets is
+// returned unchanged. maskJSON returns false if data is not valid JSON.
+func maskJSON(data []byte) ([]byte, bool) {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber() // a float64 would round large IDs
+	var document any
+	if err := decoder.Decode(&document); err != nil || decoder.More() {
+		return nil, false
+	}
+
+	changed := maskValue(document)
+	if !changed {
+		return data, true
+	}
+	result, err := json.Marshal(document)
+	return result, err == nil
+}
+
+// maskValue masks the secrets in a decoded JSON value, in place, and reports whether it changed anything.
+func maskValue(value any) (changed bool) {
+	switch value := value.(type) {
+	case []any:
+		for _, element := range value {
+			changed = maskValue(element) || changed
+		}
+	case map[string]any:
+		changed = maskObject(value)
+	}
+	return changed
+}
+
+// maskObject implements maskValue for an object. It recognizes a secret by its name, in two forms:
+//
+//	{"name": "ssl.key.password", "value": "hunter2"}
+//	{"ssl.key.password": "hunter2"}
+func maskObject(object map[string]any) (changed bool) {
+	if isSecretPair(object) {
+		changed = maskString(object, "Value") || changed
+		changed = maskString(object, "value") || changed
+	}
+
+	for key, value := range object {
+		if model.IsSecret(key) {
+			changed = maskString(object, key) || changed
+		}
+		changed = maskValue(value) || changed
+	}
+	return changed
+}
+
+// isSecretPair reports whether object is a name/value pair whose name is that of a secret.
+func isSecretPair(object map[string]any) bool {
+	for _, key := range []string{"Name", "name", "Key", "key"} {
+		if name, ok := object[key].(string); ok && model.IsSecret(name) {
+			return true
 		}
 	}
-	return []byte("null")
+	return false
+}
+
+// maskString masks object[key] if it is a non-empty string, and reports whether the value changed.
+func maskString(object map[string]any, key string) bool {
+	text, ok := object[key].(string)
+	if !ok || text == "" || text == masked {
+		return false
+	}
+	object[key] = masked
+	return true
 }
