@@ -12,25 +12,34 @@ import (
 
 // Authorizer holds the settings of Kafka's AclAuthorizer, which stores its ACLs in ZooKeeper.
 type Authorizer struct {
-	SuperUsers     []string // User:NAME
+	SuperUsers     []string // each has the form User:NAME
 	EveryoneIfNone bool     // allow.everyone.if.no.acl.found
 }
 
-// aclFollower keeps an up-to-date copy of the Kafka ACLs stored in ZooKeeper. Until they have been read,
-// only super users are authorized. Kafka: AclAuthorizer, ZkAclChangeStore.
+// An aclFollower keeps an up-to-date copy of the Kafka ACLs stored in ZooKeeper. Until they have been
+// read, only super users are authorized. Kafka: AclAuthorizer, ZkAclChangeStore.
 type aclFollower struct {
-	how  Authorizer
-	do   func(*model.Call) model.Result
-	fail func(error)
-	// ready is called once, when the lists have been read for the first time, or could not be.
-	ready func()
 	notifier
-	rules atomic.Pointer[security.Rules]
+	authorizer Authorizer
+	do         zkCaller
+
+	onFailure func(error)
+	onReady   func() // called once, after the first attempt to read the ACLs, even if it failed
+
+	rules atomic.Pointer[security.Rules] // the ACLs in effect
 }
 
-func newACLFollower(how Authorizer, do func(*model.Call) model.Result, fail func(error), ready func()) *aclFollower {
-	a := &aclFollower{how: how, do: do, fail: fail, ready: ready, notifier: newNotifier()}
-	a.rules.Store(security.NewRules(nil, how.SuperUsers, false))
+func newACLFollower(authorizer Authorizer, do zkCaller, onFailure func(error), onReady func()) *aclFollower {
+	a := &aclFollower{
+		notifier:   newNotifier(),
+		authorizer: authorizer,
+		do:         do,
+		onFailure:  onFailure,
+		onReady:    onReady,
+	}
+
+	// EveryoneIfNone must not apply yet, or it would admit everybody until the ACLs are read.
+	a.rules.Store(security.NewRules(nil, authorizer.SuperUsers, false))
 	return a
 }
 
@@ -38,7 +47,7 @@ func newACLFollower(how Authorizer, do func(*model.Call) model.Result, fail func
 // fires or a new ZooKeeper session starts.
 func (a *aclFollower) run(ctx context.Context) {
 	a.reload()
-	a.ready()
+	a.onReady()
 	a.onEach(ctx, a.reload)
 }
 
@@ -50,55 +59,76 @@ func (a *aclFollower) watches(path string) bool {
 // reload reloads the ACLs. It sets the watches first so that no change is missed. If reading fails,
 // the old ACLs remain in effect.
 func (a *aclFollower) reload() {
-	for _, path := range []string{model.ACLChangesPath, model.ExtendedACLChangesPath} {
-		r := a.do(&model.Call{Purpose: "get_acl_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: path, Watch: true}}})
-		if firstErrorCode(r) == model.CodeNoNode {
-			r = a.do(&model.Call{Purpose: "await_acl_changes", Ops: []model.Op{{Kind: model.OpExists, Path: path, Watch: true}}})
-			if firstErrorCode(r) == model.CodeOK {
-				a.notify() // created meanwhile
-			}
-		}
-	}
-	rules, err := a.read()
+	a.watchChanges(model.ACLChangesPath)
+	a.watchChanges(model.ExtendedACLChangesPath)
+
+	rules, err := a.readRules()
 	if err != nil {
-		a.fail(fmt.Errorf("read the access control lists: %w", err))
+		a.onFailure(fmt.Errorf("read the access control lists: %w", err))
 		return
 	}
-	a.rules.Store(security.NewRules(rules, a.how.SuperUsers, a.how.EveryoneIfNone))
+	a.rules.Store(security.NewRules(rules, a.authorizer.SuperUsers, a.authorizer.EveryoneIfNone))
 }
 
-func (a *aclFollower) read() ([]security.Rule, error) {
-	var out []security.Rule
-	var failed []error
+// watchChanges sets a watch for new change notifications under path. If path doesn't exist, it
+// watches for its creation instead.
+func (a *aclFollower) watchChanges(path string) {
+	result := a.do.single("get_acl_changes", model.Op{Kind: model.OpChildren, Path: path, Watch: true})
+	if firstErrorCode(result) != model.CodeNoNode {
+		return
+	}
+
+	result = a.do.single("await_acl_changes", model.Op{Kind: model.OpExists, Path: path, Watch: true})
+	if firstErrorCode(result) == model.CodeOK {
+		a.notify() // path was created between the two calls, so try again
+	}
+}
+
+// readRules reads the ACLs of all resources. It stops at the first ZooKeeper error, but it reports
+// all znodes that can't be decoded.
+func (a *aclFollower) readRules() ([]security.Rule, error) {
+	var all []security.Rule
+	var decodeErrors []error
 	for _, pattern := range []string{model.LiteralPattern, model.PrefixedPattern} {
-		for _, kind := range security.ResourceTypes {
-			parent := model.ACLTypePath(pattern, string(kind))
-			r := a.do(&model.Call{Purpose: "get_acl_resources", Ops: []model.Op{{Kind: model.OpChildren, Path: parent}}})
-			switch code := firstErrorCode(r); {
-			case code == model.CodeNoNode:
-				continue
-			case code != model.CodeOK || len(r.Ops) != 1:
-				return nil, fmt.Errorf("children of %s: ZooKeeper answered %s", parent, code)
-			}
-			paths := make([]string, len(r.Ops[0].Children))
-			for i, name := range r.Ops[0].Children {
-				paths[i] = parent + "/" + name
-			}
-			lists, err := model.ReadZnodes(a.do, "get_acls", paths...)
+		isPrefixed := pattern == model.PrefixedPattern
+		for _, resourceType := range security.ResourceTypes {
+			names, znodes, err := a.readChildren(model.ACLTypePath(pattern, string(resourceType)))
 			if err != nil {
 				return nil, err
 			}
-			for i, z := range lists {
-				if z.Missing {
-					continue // deleted meanwhile, which comes with a notification of its own
+
+			for i, znode := range znodes {
+				if znode.Missing {
+					continue // it was just deleted, which causes another notification
 				}
-				rules, err := security.DecodeRules(z.Data, kind, pattern == model.PrefixedPattern, r.Ops[0].Children[i])
+				rules, err := security.DecodeRules(znode.Data, resourceType, isPrefixed, names[i])
 				if err != nil {
-					failed = append(failed, fmt.Errorf("%s: %w", z.Path, err))
+					decodeErrors = append(decodeErrors, fmt.Errorf("%s: %w", znode.Path, err))
 				}
-				out = append(out, rules...)
+				all = append(all, rules...)
 			}
 		}
 	}
-	return out, errors.Join(failed...)
+	return all, errors.Join(decodeErrors...)
+}
+
+// readChildren returns the names of the resources under parent, and their znodes in the same order.
+// If parent doesn't exist, there are none.
+func (a *aclFollower) readChildren(parent string) (names []string, znodes []model.Znode, err error) {
+	result := a.do.single("get_acl_resources", model.Op{Kind: model.OpChildren, Path: parent})
+	code := firstErrorCode(result)
+	if code == model.CodeNoNode {
+		return nil, nil, nil
+	}
+	if code != model.CodeOK || len(result.Ops) != 1 {
+		return nil, nil, fmt.Errorf("children of %s: ZooKeeper answered %s", parent, code)
+	}
+
+	names = result.Ops[0].Children
+	paths := make([]string, len(names))
+	for i, name := range names {
+		paths[i] = parent + "/" + name
+	}
+	znodes, err = model.ReadZnodes(a.do, "get_acls", paths...)
+	return names, znodes, err
 }

@@ -10,27 +10,43 @@ import (
 	"kstate/model"
 )
 
-// configFollower watches the config change notifications under /config/changes, because the controller
-// must know when unclean leader election is enabled for a topic or for all brokers.
+// A configFollower watches the config change notifications under /config/changes, because the
+// controller must know when unclean leader election is enabled for a topic or for all brokers.
 // Kafka: ZkConfigManager, TopicConfigHandler, DynamicLogConfig.
+//
+// Each notification is a sequential znode, such as config_change_0000000042, that names the topic or
+// broker whose config has changed. The follower then rereads that config.
 type configFollower struct {
-	do         func(*model.Call) model.Result
-	tell       func(model.Input)
-	controller int32
 	notifier
-	wantStatic atomic.Bool // see Live.SetStaticUnclean
+	do           zkCaller
+	onInput      func(model.Input)
+	controllerID int32
 
-	// only for the goroutine
-	last    int64 // the newest announcement that was read; -1 if none
-	started bool
-	unclean bool // the controller's default, as last read
-	static  bool // its default if ZooKeeper has none
+	// requestedStatic is set by Live.SetStaticUnclean. The next reload applies it to staticUnclean.
+	requestedStatic atomic.Bool
+
+	// The remaining fields are used only by the follower's goroutine.
+	hasListed      bool  // the notifications that existed at the start have been skipped
+	lastSequence   int64 // sequence number of the newest notification that was handled or skipped
+	defaultUnclean bool  // the default that is in effect for the controller
+	staticUnclean  bool  // the default that applies if no dynamic broker config overrides it
 }
 
-func newConfigFollower(do func(*model.Call) model.Result, opt *Options) *configFollower {
-	c := &configFollower{do: do, tell: opt.OnInput, controller: opt.ControllerID, notifier: newNotifier(), last: -1, unclean: opt.Unclean, static: opt.UncleanStatic}
-	c.wantStatic.Store(c.static)
-	c.notify()
+// noSequence is lower than the sequence number of any notification.
+const noSequence = -1
+
+func newConfigFollower(do zkCaller, opt *Options) *configFollower {
+	c := &configFollower{
+		notifier:       newNotifier(),
+		do:             do,
+		onInput:        opt.OnInput,
+		controllerID:   opt.ControllerID,
+		lastSequence:   noSequence,
+		defaultUnclean: opt.Unclean,
+		staticUnclean:  opt.UncleanStatic,
+	}
+	c.requestedStatic.Store(opt.UncleanStatic)
+	c.notify() // so that run sets the first watch
 	return c
 }
 
@@ -42,89 +58,137 @@ func (c *configFollower) watches(path string) bool { return path == model.Config
 
 // reload processes any new config change notifications and sets the watch again.
 func (c *configFollower) reload() {
-	if was, want := c.static, c.wantStatic.Load(); was != want {
-		c.static = want
-		if !c.reread(model.ParsePath(model.BrokerDefaultConfigPath())) {
-			c.static = was // the next check retries
-		}
+	c.applyRequestedStatic()
+
+	listChanges := model.Op{Kind: model.OpChildren, Path: model.ConfigChangesPath, Watch: true}
+	result := c.do.single("get_config_changes", listChanges)
+	switch {
+	case hasCode(result, model.CodeOK):
+		c.handleNotifications(result.Ops[0].Children)
+	case hasCode(result, model.CodeNoNode):
+		c.hasListed = true // there are no old notifications to skip
+		c.watchForCreation()
+	default:
+		// ZooKeeper is unavailable. The next session causes another reload.
 	}
-	r := c.do(&model.Call{Purpose: "get_config_changes", Ops: []model.Op{{Kind: model.OpChildren, Path: model.ConfigChangesPath, Watch: true}}})
-	if len(r.Ops) == 1 && r.Ops[0].Code == model.CodeNoNode {
-		c.started = true // there were no announcements before
-		r = c.do(&model.Call{Purpose: "await_config_changes", Ops: []model.Op{{Kind: model.OpExists, Path: model.ConfigChangesPath, Watch: true}}})
-		if len(r.Ops) == 1 && r.Ops[0].Code == model.CodeOK {
-			c.notify() // created meanwhile
-		}
+}
+
+// applyRequestedStatic applies a change of the static default. If a read fails, it leaves the change
+// for the next reload.
+func (c *configFollower) applyRequestedStatic() {
+	previous := c.staticUnclean
+	c.staticUnclean = c.requestedStatic.Load()
+	if c.staticUnclean == previous {
 		return
 	}
-	if len(r.Ops) != 1 || r.Ops[0].Code != model.CodeOK {
-		return // the next session checks again
+
+	ok := c.rereadConfig(model.ParsePath(model.BrokerDefaultConfigPath()))
+	if !ok {
+		c.staticUnclean = previous
 	}
-	newest := c.last
-	var changed []string
-	for _, name := range r.Ops[0].Children {
-		seq, err := strconv.ParseInt(name[strings.LastIndexByte(name, '_')+1:], 10, 64)
-		if err != nil || seq <= c.last {
+}
+
+// watchForCreation sets a watch that fires when /config/changes is created.
+func (c *configFollower) watchForCreation() {
+	exists := model.Op{Kind: model.OpExists, Path: model.ConfigChangesPath, Watch: true}
+	result := c.do.single("await_config_changes", exists)
+	if hasCode(result, model.CodeOK) {
+		c.notify() // it has just been created, so list it again
+	}
+}
+
+// handleNotifications processes the new notifications among the named children of /config/changes.
+// If a read fails, the next reload processes all of them again.
+func (c *configFollower) handleNotifications(names []string) {
+	newest := c.lastSequence
+	var newPaths []string
+	for _, name := range names {
+		digits := name[strings.LastIndexByte(name, '_')+1:]
+		sequence, err := strconv.ParseInt(digits, 10, 64)
+		if err != nil || sequence <= c.lastSequence {
 			continue
 		}
-		newest = max(newest, seq)
-		changed = append(changed, model.ConfigChangesPath+"/"+name)
+		newest = max(newest, sequence)
+		newPaths = append(newPaths, model.ConfigChangesPath+"/"+name)
 	}
-	if !c.started { // earlier changes are in the settings, which are read anyway
-		c.last, c.started = newest, true
+
+	// Skip the notifications from before the start. The controller reads those configs anyway.
+	if !c.hasListed {
+		c.hasListed = true
+		c.lastSequence = newest
 		return
 	}
-	slices.Sort(changed)
-	for _, path := range changed {
-		if !c.changed(path) {
-			return // the next check reads these notifications again
+
+	slices.Sort(newPaths)
+	for _, path := range newPaths {
+		if ok := c.handleNotification(path); !ok {
+			return
 		}
 	}
-	c.last = newest
+	c.lastSequence = newest
 }
 
-// changed processes the config change notification at path. It returns false if a read failed and
+// handleNotification processes the notification at path. It returns false if a read failed and
 // should be retried.
-func (c *configFollower) changed(path string) (read bool) {
-	data, read := c.get(path)
+func (c *configFollower) handleNotification(path string) (ok bool) {
+	data, ok := c.readZnode(path)
+	if !ok {
+		return false
+	}
+
+	// Brokers delete old notifications, so it is normal for one to be missing.
 	change, present, err := model.DecodeConfigChange(path, data)
 	if err != nil || !present {
-		return read // brokers delete old announcements
+		return true
 	}
-	return c.reread(model.ParsePath(model.ConfigPath + "/" + change.EntityPath))
+	return c.rereadConfig(model.ParsePath(model.ConfigPath + "/" + change.EntityPath))
 }
 
-func (c *configFollower) get(path string) (data []byte, read bool) {
-	r := c.do(&model.Call{Purpose: "get_config", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
-	if len(r.Ops) != 1 || !slices.Contains([]model.Code{model.CodeOK, model.CodeNoNode, model.CodeNoAuth}, r.Ops[0].Code) {
-		return nil, false
-	}
-	return r.Ops[0].Data, true
-}
-
-// reread reads the given topic or broker config and notifies the controller of any relevant change
-// to unclean leader election. It returns false if a read failed and should be retried.
-func (c *configFollower) reread(of model.ZnodeRef) (read bool) {
-	read = true
-	get := func(path string) []byte {
-		data, ok := c.get(path)
-		read = read && ok
+// rereadConfig reads the given topic or broker config and notifies the controller of any relevant
+// change to unclean leader election. It returns false if a read failed and should be retried.
+func (c *configFollower) rereadConfig(config model.ZnodeRef) (ok bool) {
+	readFailed := false
+	read := func(path string) []byte {
+		data, ok := c.readZnode(path)
+		if !ok {
+			readFailed = true
+		}
 		return data
 	}
-	news := model.UncleanChange(of, c.controller, c.unclean, c.static, get)
-	if news == nil || !read {
-		return read
+	input := model.UncleanChange(config, c.controllerID, c.defaultUnclean, c.staticUnclean, read)
+	if readFailed {
+		return false
 	}
-	c.tell(news)
-	if of.Entity == model.ConfigTypeBrokers {
-		c.unclean = !c.unclean
+	if input == nil {
+		return true
+	}
+
+	c.onInput(input)
+	// A broker config produces an input only if it has flipped the default.
+	if config.Entity == model.ConfigTypeBrokers {
+		c.defaultUnclean = !c.defaultUnclean
 	}
 	return true
+}
+
+// readZnode returns the data at path, which is nil if the znode is missing or access is denied. For
+// any other error, it returns false.
+func (c *configFollower) readZnode(path string) (data []byte, ok bool) {
+	result := c.do.single("get_config", model.Op{Kind: model.OpGet, Path: path})
+	if !hasCode(result, model.CodeOK, model.CodeNoNode, model.CodeNoAuth) {
+		return nil, false
+	}
+	return result.Ops[0].Data, true
+}
+
+// hasCode reports whether a call's single operation has a result with one of the given codes.
+func hasCode(result model.Result, codes ...model.Code) bool {
+	return len(result.Ops) == 1 && slices.Contains(codes, result.Ops[0].Code)
 }
 
 // SetStaticUnclean changes the value given in Options.UncleanStatic. It may be called only if
 // Options.Configs was set.
 func (o *Live) SetStaticUnclean(on bool) {
-	o.configs.wantStatic.Store(on)
+	o.configs.requestedStatic.Store(on)
 	o.configs.notify()
 }

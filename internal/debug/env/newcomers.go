@@ -18,15 +18,20 @@ import (
 // A Newcomers must be used only from the goroutine that performs Send steps.
 type Newcomers struct {
 	channels aheadChannels
+	served   map[int32]model.Broker // the new brokers that are being served, by ID
 
-	view      *model.View                   // the controller's memory after its last event; nil without the role
-	updates   [][]model.UpdateMetadataEntry // sent since then; the memory itself may have changes that are still held
-	last      model.UpdateMetadataRequest   // the newest that was sent, without its entries
-	addressed map[int32]int64               // by broker id, the epoch in the controller's last UpdateMetadata
-	served    map[int32]model.Broker
+	// The other brokers have the metadata in view, changed by updatesSinceView. The controller's
+	// current state can't be used instead, because it may have changes that are not sent yet.
+	view             *model.View // the controller's state after its last event; nil if it isn't active
+	updatesSinceView [][]model.UpdateMetadataEntry
+
+	// These describe the UpdateMetadata requests that the controller has sent.
+	lastUpdate      model.UpdateMetadataRequest // the latest one, without its entries
+	addressedEpochs map[int32]int64             // the broker epoch in the latest one to each broker
 }
 
-// aheadChannels is the subset of wire.Channels that Newcomers uses.
+// aheadChannels is the subset of wire.Channels that Newcomers uses. It sends requests to a broker
+// ahead of the controller, which has no channel to that broker yet.
 type aheadChannels interface {
 	SendAhead(model.Broker, model.ControlRequest) error
 	DropAhead(model.Broker)
@@ -36,112 +41,147 @@ type aheadChannels interface {
 func (o *Live) NewNewcomers() *Newcomers { return newNewcomers(o.channels) }
 
 func newNewcomers(channels aheadChannels) *Newcomers {
-	return &Newcomers{channels: channels, addressed: map[int32]int64{}, served: map[int32]model.Broker{}}
+	return &Newcomers{
+		channels:        channels,
+		served:          map[int32]model.Broker{},
+		addressedEpochs: map[int32]int64{},
+	}
 }
 
 // Serve queues the current metadata for each new broker in the given list of registered brokers. It
 // returns the IDs of the brokers that it has just started serving, and stops serving those that are
 // no longer listed. Pass nil if the controller already knows all registered brokers.
 func (n *Newcomers) Serve(registered []model.Broker) (begun []int32) {
-	if n.view == nil || len(n.view.Brokers()) == 0 || len(n.addressed) == 0 { // no broker has metadata to copy
-		registered = nil
+	if !n.hasMetadataToCopy() {
+		n.stopServingExcept(nil)
+		return nil
 	}
-	for id, b := range n.served {
-		isSame := func(other model.Broker) bool { return other.ID == id && other.Epoch == b.Epoch }
-		if !slices.ContainsFunc(registered, isSame) {
-			n.channels.DropAhead(b)
-			delete(n.served, id)
-		}
-	}
-	for _, b := range registered {
-		if _, isServed := n.served[b.ID]; isServed || !n.isNew(b) {
+	n.stopServingExcept(registered)
+
+	for _, broker := range registered {
+		if _, isServed := n.served[broker.ID]; isServed || !n.isNew(broker) {
 			continue
 		}
-		n.served[b.ID] = b
-		if n.send(b, n.sentEntries()) {
-			begun = append(begun, b.ID)
+		n.served[broker.ID] = broker
+		if err := n.send(broker, n.currentMetadata()); err == nil {
+			begun = append(begun, broker.ID)
 		}
 	}
 	return begun
 }
 
-// isNew reports whether b is still waiting for its first UpdateMetadata request from the controller
-// since it registered. It returns false for kstate itself, which registers as a broker for
-// compatibility with old brokers.
-func (n *Newcomers) isNew(b model.Broker) bool {
-	return b.ID != n.last.ControllerID && b.Epoch > n.addressed[b.ID]
+// hasMetadataToCopy reports whether the controller is active, knows some brokers and has sent metadata.
+func (n *Newcomers) hasMetadataToCopy() bool {
+	return n.view != nil && len(n.view.Brokers()) > 0 && len(n.addressedEpochs) > 0
+}
+
+// stopServingExcept stops serving each broker that isn't in registered with the same broker epoch.
+func (n *Newcomers) stopServingExcept(registered []model.Broker) {
+	for id, broker := range n.served {
+		isSame := func(other model.Broker) bool { return other.ID == id && other.Epoch == broker.Epoch }
+		if !slices.ContainsFunc(registered, isSame) {
+			n.channels.DropAhead(broker)
+			delete(n.served, id)
+		}
+	}
+}
+
+// isNew reports whether broker is still waiting for its first UpdateMetadata request from the
+// controller since it registered. It returns false for kstate itself, which registers as a broker
+// for compatibility with old brokers.
+func (n *Newcomers) isNew(broker model.Broker) bool {
+	return broker.ID != n.lastUpdate.ControllerID && broker.Epoch > n.addressedEpochs[broker.ID]
 }
 
 // Sent must be called for each request that the controller sends to a broker. It copies
 // UpdateMetadata requests to the new brokers.
 func (n *Newcomers) Sent(s *model.Send) {
-	r, ok := s.Request.(*model.UpdateMetadataRequest)
+	update, ok := s.Request.(*model.UpdateMetadataRequest)
 	if !ok {
 		return
 	}
-	n.addressed[s.Broker] = r.BrokerEpoch
-	if r.Round == n.last.Round {
+	n.addressedEpochs[s.Broker] = update.BrokerEpoch
+
+	// Each broker gets the same update, so only the first request of a round needs to be copied.
+	if update.Round == n.lastUpdate.Round {
 		return
 	}
-	n.last = *r
-	n.last.Entries = nil
+	n.lastUpdate = *update
+	n.lastUpdate.Entries = nil
 	if n.view != nil {
-		n.updates = append(n.updates, r.Entries)
+		n.updatesSinceView = append(n.updatesSinceView, update.Entries)
 	}
-	// Without these copies, a newcomer would keep a deleted topic: the controller assumes that it never knew it.
-	for _, b := range n.served {
-		if n.isNew(b) {
-			n.send(b, r.Entries)
+
+	// Without these copies, a new broker would keep a deleted topic in its metadata. The controller
+	// assumes that the broker never knew the topic, and so doesn't tell it about the deletion.
+	for _, broker := range n.served {
+		if n.isNew(broker) {
+			n.send(broker, update.Entries)
 		}
 	}
 }
 
 // EventEnded records the controller's in-memory state v. It must be called after each event.
 func (n *Newcomers) EventEnded(v *model.View, active bool) {
-	n.view = v
-	n.updates = nil
-	if !active {
-		n.view = nil
-		clear(n.addressed)
-		n.Serve(nil)
+	n.updatesSinceView = nil
+	if active {
+		n.view = v
+		return
 	}
+
+	n.view = nil
+	clear(n.addressedEpochs)
+	n.stopServingExcept(nil)
 }
 
-// send queues an UpdateMetadata request with the given entries for b and reports whether it
-// succeeded. It fails if b doesn't have the listener that the controller uses. The controller will
-// report that error itself when it handles b's registration.
-func (n *Newcomers) send(b model.Broker, entries []model.UpdateMetadataEntry) (queued bool) {
-	r := n.last
-	r.BrokerEpoch = b.Epoch
-	r.Entries = entries
-	return n.channels.SendAhead(b, &r) == nil
+// send queues an UpdateMetadata request with the given entries for broker. It fails if the broker
+// doesn't have the listener that the controller uses. That error needn't be reported, because the
+// controller reports it when it handles the broker's registration.
+func (n *Newcomers) send(broker model.Broker, entries []model.UpdateMetadataEntry) error {
+	request := n.lastUpdate
+	request.BrokerEpoch = broker.Epoch
+	request.Entries = entries
+	return n.channels.SendAhead(broker, &request)
 }
 
-// sentEntries returns the partition metadata that the other brokers have been sent, sorted by partition.
-func (n *Newcomers) sentEntries() []model.UpdateMetadataEntry {
-	entries := map[model.TopicPartition]model.UpdateMetadataEntry{}
-	for t := range n.view.Topics() {
-		for number, p := range t.Partitions() {
-			if p.Leadership == nil || n.view.IsQueued(t.Name) {
-				continue
-			}
-			tp := model.TP(t.Name, number)
-			isOnline := func(broker int32) bool { return n.view.IsReplicaOnline(broker, tp, false) }
-			entries[tp] = model.UpdateMetadataEntry{
-				TopicPartition: tp,
-				TopicID:        t.ID,
-				Leadership:     p.Leadership,
-				Replicas:       p.Assignment.Replicas,
-				Offline:        slices.DeleteFunc(slices.Clone(p.Assignment.Replicas), isOnline),
-			}
+// currentMetadata returns the partition metadata that the other brokers have been sent, sorted by partition.
+func (n *Newcomers) currentMetadata() []model.UpdateMetadataEntry {
+	entries := metadataEntries(n.view)
+	for _, update := range n.updatesSinceView {
+		for _, entry := range update {
+			entries[entry.TopicPartition] = entry
 		}
 	}
-	for _, update := range n.updates {
-		for _, e := range update {
-			entries[e.TopicPartition] = e
-		}
-	}
+
 	return slices.SortedFunc(maps.Values(entries), func(a, b model.UpdateMetadataEntry) int {
 		return a.TopicPartition.Compare(b.TopicPartition)
 	})
+}
+
+// metadataEntries returns the metadata of the partitions in view. It leaves out topics that are
+// queued for deletion and partitions that have no leader and ISR state.
+func metadataEntries(view *model.View) map[model.TopicPartition]model.UpdateMetadataEntry {
+	entries := map[model.TopicPartition]model.UpdateMetadataEntry{}
+	for topic := range view.Topics() {
+		if view.IsQueued(topic.Name) {
+			continue
+		}
+		for number, partition := range topic.Partitions() {
+			if partition.Leadership == nil {
+				continue
+			}
+
+			tp := model.TP(topic.Name, number)
+			replicas := partition.Assignment.Replicas
+			isOnline := func(broker int32) bool { return view.IsReplicaOnline(broker, tp, false) }
+			entries[tp] = model.UpdateMetadataEntry{
+				TopicPartition: tp,
+				TopicID:        topic.ID,
+				Leadership:     partition.Leadership,
+				Replicas:       replicas,
+				Offline:        slices.DeleteFunc(slices.Clone(replicas), isOnline),
+			}
+		}
+	}
+	return entries
 }

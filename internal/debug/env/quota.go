@@ -8,44 +8,63 @@ import (
 
 const mutationRateKey = "controller_mutation_rate"
 
-// A quotaLevel is one of the levels at which a client quota can be set. It holds the path of the
-// znode that may define the quota, and the name under which requests are counted.
-type quotaLevel struct{ path, countedAs string }
+// A quotaLevel is one of the levels at which a client quota can be set.
+type quotaLevel struct {
+	path      string // the config znode that may define the quota
+	countedAs string // requests that are counted under the same name share the quota
+}
 
 // quotaLevels returns the levels at which a quota can be set for the given user and client ID,
 // highest precedence first. Kafka: ClientQuotaManager, DefaultQuotaCallback.quotaLimit.
 func quotaLevels(user, client string) []quotaLevel {
-	path := func(kind, name string) string { return model.ConfigEntityPath(kind, name) }
-	both, all, byClient := "user "+user+", client "+client, "user "+user, "client "+client
-	const users, clients, byDefault = model.ConfigTypeUsers, model.ConfigTypeClients, model.DefaultEntity
+	const byDefault = model.DefaultEntity
+	perUser := "user " + user
+	perClient := "client " + client
+	perUserAndClient := perUser + ", " + perClient
+
 	return []quotaLevel{
-		{path(users, user+"/clients/"+client), both},
-		{path(users, user+"/clients/"+byDefault), both},
-		{path(users, user), all},
-		{path(users, byDefault+"/clients/"+client), both},
-		{path(users, byDefault+"/clients/"+byDefault), both},
-		{path(users, byDefault), all},
-		{path(clients, client), byClient},
-		{path(clients, byDefault), byClient},
+		{userClientConfigPath(user, client), perUserAndClient},
+		{userClientConfigPath(user, byDefault), perUserAndClient},
+		{userConfigPath(user), perUser},
+		{userClientConfigPath(byDefault, client), perUserAndClient},
+		{userClientConfigPath(byDefault, byDefault), perUserAndClient},
+		{userConfigPath(byDefault), perUser},
+		{clientConfigPath(client), perClient},
+		{clientConfigPath(byDefault), perClient},
 	}
+}
+
+func userConfigPath(user string) string {
+	return model.ConfigEntityPath(model.ConfigTypeUsers, user)
+}
+
+func clientConfigPath(client string) string {
+	return model.ConfigEntityPath(model.ConfigTypeClients, client)
+}
+
+func userClientConfigPath(user, client string) string {
+	return userConfigPath(user + "/clients/" + client)
 }
 
 // quota returns a client's controller_mutation_rate and the name under which its requests are
 // counted. A rate of 0 means no limit. Configs that can't be read are ignored.
-func (o *Live) quota(user, clientID string) (from string, rate float64) {
+func (o *Live) quota(user, clientID string) (countedAs string, rate float64) {
 	levels := quotaLevels(sanitize(user), sanitize(clientID))
 	paths := make([]string, len(levels))
 	for i := range levels {
 		paths[i] = levels[i].path
 	}
 	znodes, _ := model.ReadZnodes(o.Conn.Do, "get_quotas", paths...)
-	for i, z := range znodes {
-		config, err := model.DecodeConfig(z.Path, z.Data)
+
+	// The first level that has a valid rate wins.
+	for i, znode := range znodes {
+		config, err := model.DecodeConfig(znode.Path, znode.Data)
 		if err != nil {
 			continue
 		}
-		if n, err := strconv.ParseFloat(config[mutationRateKey], 64); err == nil && n > 0 {
-			return levels[i].countedAs, n
+		rate, err := strconv.ParseFloat(config[mutationRateKey], 64)
+		if err == nil && rate > 0 {
+			return levels[i].countedAs, rate
 		}
 	}
 	return "", 0
@@ -54,16 +73,17 @@ func (o *Live) quota(user, clientID string) (from string, rate float64) {
 // sanitize escapes name for use in a znode path by percent-encoding every byte other than ASCII
 // letters, digits, dots, dashes and underscores. Kafka: Sanitizer.sanitize.
 func sanitize(name string) string {
-	const hex = "0123456789ABCDEF"
-	var out []byte
-	for i := range len(name) {
-		c := name[i]
-		switch {
-		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '.', c == '-', c == '_':
-			out = append(out, c)
-		default:
-			out = append(out, '%', hex[c>>4], hex[c&15])
+	const hexDigits = "0123456789ABCDEF"
+
+	var escaped []byte
+	for _, c := range []byte(name) {
+		isLetter := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z')
+		isDigit := '0' <= c && c <= '9'
+		if isLetter || isDigit || c == '.' || c == '-' || c == '_' {
+			escaped = append(escaped, c)
+		} else {
+			escaped = append(escaped, '%', hexDigits[c>>4], hexDigits[c&0xf])
 		}
 	}
-	return string(out)
+	return string(escaped)
 }
