@@ -6,173 +6,210 @@ import (
 	"kstate/model"
 )
 
-// between checks the invariants that an active controller's in-memory state must satisfy between events.
-func (i *Checker) between(v *model.View) {
+// checkBetweenEvents checks the invariants that an active controller's in-memory state must satisfy
+// between events.
+func (c *Checker) checkBetweenEvents(view *model.View) {
+	for topic := range view.Entries() {
+		c.checkTopic(view, topic)
+	}
+	c.checkMetrics(view)
+	c.checkDeletions(view)
+
+	if c.hadFault() {
+		return
+	}
+	if unsent := c.engine.OpenRequests(1); unsent != nil {
+		c.report(invBatchesAreEmpty, "the batch of %s is not empty", unsent.Machine)
+	}
+	if !c.epochChanged(view) {
+		c.checkFailedReplicas(view)
+	}
+}
+
+// checkTopic checks a topic's state znodes and the states of its partitions and replicas.
+func (c *Checker) checkTopic(view *model.View, topic *model.Topic) {
+	for number, p := range topic.Entries() {
+		if p.Leadership != nil && p.Assignment != nil {
+			c.checkStateZnode(model.TP(topic.Name, number), p.Leadership.PartitionEpoch)
+		}
+	}
+
+	// A topic that was deleted without the controller's involvement leaves stale states behind.
+	if !topic.Known || c.ghostTopics[topic.Name] {
+		return
+	}
+	for number, p := range topic.Partitions() {
+		tp := model.TP(topic.Name, number)
+		c.checkPartition(view, tp, p)
+		if !c.hadFault() {
+			c.checkFaultFreePartition(view, tp, p)
+		}
+	}
+}
+
+// checkPartition checks the invariants of a partition's states that hold even after a fault.
+func (c *Checker) checkPartition(view *model.View, tp model.TopicPartition, p *model.Partition) {
+	if p.State == model.OnlinePartition && p.Leadership == nil {
+		c.report(invOnlineHasLeadership, "%s is online without a leadership record", tp)
+	}
+
+	for _, replica := range p.Replicas {
+		isBeingDeleted := replica.State == model.ReplicaDeletionStarted ||
+			replica.State == model.ReplicaDeletionSuccessful
+		if isBeingDeleted && !view.IsQueued(tp.Topic) {
+			c.report(invDeletedReplicaIsQueued, "replica %d of %s is in %s, its topic is not queued",
+				replica.Broker, tp, replica.State)
+		}
+	}
+}
+
+// checkFaultFreePartition checks the invariants of a partition's states that hold only until a fault.
+func (c *Checker) checkFaultFreePartition(view *model.View, tp model.TopicPartition, p *model.Partition) {
+	if p.State == model.NewPartition {
+		c.checkNewPartition(view, tp, p)
+	}
+	if p.State != model.NonExistentPartition && view.TopicsWithDeletionStarted.Has(tp.Topic) {
+		c.report(invStartedHasNoPartitions, "%s is in %s, the deletion of its topic has started", tp, p.State)
+	}
+
+	// If a reassignment fails because a state znode is missing, the replicas that it adds get no state.
+	for _, broker := range p.Assignment.Replicas {
+		replica, _ := p.Replica(broker)
+		if replica.State == model.NoReplicaState && !slices.Contains(p.Assignment.Adding, broker) {
+			c.report(invReplicaHasState, "replica %d of %s has no state", broker, tp)
+		}
+	}
+
+	if c.epochChanged(view) {
+		c.checkPartitionAfterFailover(view, tp, p)
+	}
+}
+
+// checkNewPartition checks that this controller has not given a new partition a leader yet.
+func (c *Checker) checkNewPartition(view *model.View, tp model.TopicPartition, p *model.Partition) {
+	if p.Leadership != nil {
+		c.report(invNewHasNoLeadership, "%s is new and has a leadership record", tp)
+		return
+	}
+
+	state, _, ok := c.readStateZnode(model.TopicPartitionStatePath(tp))
+	if ok && state.ControllerEpoch == view.Epoch {
+		c.report(invNewHasNoLeadership, "%s is new and has a znode of this controller: %s", tp, state)
+	}
+}
+
+// checkPartitionAfterFailover checks that a partition is online exactly if its leader is.
+func (c *Checker) checkPartitionAfterFailover(view *model.View, tp model.TopicPartition, p *model.Partition) {
+	// A reassignment may leave its partition without a leader, even if it has just ended.
+	if view.IsQueued(tp.Topic) || p.Reassigning || c.event.reassigned[tp] {
+		return
+	}
+
+	leaderIsOnline := p.Leadership != nil && view.IsReplicaOnline(p.Leadership.Leader, tp, false)
+	partitionIsOnline := p.State == model.OnlinePartition
+	if leaderIsOnline != partitionIsOnline {
+		c.report(invOnlineAfterFailover, "%s is in %s after the controller started, its leader is %d",
+			tp, p.State, p.Leader())
+	}
+}
+
+// checkMetrics recounts the offline and imbalanced partitions, and compares the results with the
+// controller's counters.
+func (c *Checker) checkMetrics(view *model.View) {
 	offline, imbalanced := 0, 0
-	for t := range v.Entries() {
-		for n, p := range t.Entries() {
-			tp := model.TP(t.Name, n)
-			if p.State == model.OfflinePartition && !v.TopicsWithDeletionStarted.Has(t.Name) {
+	for topic := range view.Entries() {
+		for _, p := range topic.Entries() {
+			if p.State == model.OfflinePartition && !view.TopicsWithDeletionStarted.Has(topic.Name) {
 				offline++
 			}
-			if p.Leadership == nil || p.Assignment == nil {
-				continue
-			}
-			if !v.IsQueued(t.Name) && len(p.Assignment.Replicas) > 0 && !balanced(p) {
+			if !view.IsQueued(topic.Name) && isImbalanced(p) {
 				imbalanced++
 			}
-			i.znode(v, tp, p)
-		}
-		if t.Known && !i.ghosts[t.Name] {
-			i.topic(v, t)
 		}
 	}
-	if offline != v.OfflinePartitionCount && i.fault == "" {
-		i.breaks(26, "%d partitions are offline, the counter says %d", offline, v.OfflinePartitionCount)
+
+	if offline != view.OfflinePartitionCount && !c.hadFault() {
+		c.report(invOfflineCount, "%d partitions are offline, the counter says %d", offline, view.OfflinePartitionCount)
 	}
-	if imbalanced != v.PreferredReplicaImbalanceCount {
-		i.breaks(27, "%d partitions are not led by their preferred replica, the counter says %d", imbalanced, v.PreferredReplicaImbalanceCount)
+	if imbalanced != view.PreferredReplicaImbalanceCount {
+		c.report(invImbalanceCount, "%d partitions are not led by their preferred replica, the counter says %d",
+			imbalanced, view.PreferredReplicaImbalanceCount)
 	}
-	i.deletion(v)
-	if i.fault != "" {
+}
+
+// isImbalanced reports whether p is not led by its preferred (first) replica. If a reassignment is
+// still adding that replica, p counts as imbalanced once the replica is in the ISR.
+func isImbalanced(p *model.Partition) bool {
+	if p.Leadership == nil || p.Assignment == nil || len(p.Assignment.Replicas) == 0 {
+		return false
+	}
+
+	preferred := p.Assignment.Replicas[0]
+	if slices.Contains(p.Assignment.Adding, preferred) {
+		return slices.Contains(p.Leadership.ISR, preferred)
+	}
+	return p.Leadership.Leader != preferred
+}
+
+// checkDeletions checks that the in-memory state of topic deletions is consistent.
+func (c *Checker) checkDeletions(view *model.View) {
+	for topic := range view.TopicsWithDeletionStarted.All() {
+		if !view.IsQueued(topic) {
+			c.report(invStartedIsQueued, "the deletion of %s has started, it is not queued", topic)
+		}
+	}
+	if c.engine.Config().DeleteTopicEnable {
 		return
 	}
-	if r := i.e.OpenRequests(1); r != nil {
-		i.breaks(13, "the batch of %s is not empty", r.Machine)
+
+	// With deletion disabled, the controller must remove each request in /admin/delete_topics that
+	// it has listed. If it has seen one go, somebody else has created it again.
+	if queued := view.TopicsToBeDeleted.Len(); queued > 0 {
+		c.report(invDeletionDisabled, "%d topics are queued, deletion is disabled", queued)
 	}
-	i.failed(v)
+	for _, topic := range c.event.deleteMarkers {
+		path := model.DeleteTopicPath(topic)
+		if c.znodeExists(path) && !c.event.missingPaths[path] && !c.hadFault() {
+			c.report(invDeletionDisabled, "the marker of %s is still there, deletion is disabled", topic)
+		}
+	}
 }
 
-// balanced reports whether p is led by its preferred (first) replica. If a reassignment is still
-// adding that replica, p counts as balanced as long as the replica is not in the ISR.
-func balanced(p *model.Partition) bool {
-	head := p.Assignment.Replicas[0]
-	if slices.Contains(p.Assignment.Adding, head) {
-		return !slices.Contains(p.Leadership.ISR, head)
-	}
-	return p.Leadership.Leader == head
-}
-
-// topic checks the partition and replica states of t. The caller must skip topics that were deleted
-// without the controller's involvement.
-func (i *Checker) topic(v *model.View, t *model.Topic) {
-	queued := v.IsQueued(t.Name)
-	for n, p := range t.Partitions() {
-		tp := model.TP(t.Name, n)
-		if p.State == model.OnlinePartition && p.Leadership == nil {
-			i.breaks(2, "%s is online without a leadership record", tp)
-		}
-		for _, r := range p.Replicas {
-			if (r.State == model.ReplicaDeletionStarted || r.State == model.ReplicaDeletionSuccessful) && !queued {
-				i.breaks(21, "replica %d of %s is in %s, its topic is not queued", r.Broker, tp, r.State)
-			}
-		}
-		if i.fault != "" {
+// checkFailedReplicas checks that a replica is in the OfflineReplica state if its broker or log
+// directory failed during this event. Topics that are deleted or being deleted are exempt.
+func (c *Checker) checkFailedReplicas(view *model.View) {
+	for topic := range c.before.Topics() {
+		isQueued := c.before.IsQueued(topic.Name) || view.IsQueued(topic.Name)
+		isDeleted := !view.KnowsTopic(topic.Name) || c.ghostTopics[topic.Name]
+		if isQueued || isDeleted {
 			continue
 		}
-		if p.State == model.NewPartition {
-			i.fresh(v, tp, p)
-		}
-		if p.State != model.NonExistentPartition && v.TopicsWithDeletionStarted.Has(t.Name) {
-			i.breaks(20, "%s is in %s, the deletion of its topic has started", tp, p.State)
-		}
-		for _, b := range p.Assignment.Replicas {
-			// If a reassignment fails because a state znode is missing, the replicas that
-			// it adds get no state.
-			if r, _ := p.Replica(b); r.State == model.NoReplicaState && !slices.Contains(p.Assignment.Adding, b) {
-				i.breaks(25, "replica %d of %s has no state", b, tp)
-			}
-		}
-		// A reassignment that has ended may leave its partition without a leader.
-		if v.Epoch != i.before.Epoch && !queued && !p.Reassigning && !i.moving[tp] {
-			online := p.Leadership != nil && v.IsReplicaOnline(p.Leadership.Leader, tp, false)
-			if online != (p.State == model.OnlinePartition) {
-				i.breaks(32, "%s is in %s after the controller started, its leader is %d", tp, p.State, p.Leader())
-			}
-		}
-	}
-}
 
-func (i *Checker) fresh(v *model.View, tp model.TopicPartition, p *model.Partition) {
-	path := model.TopicPartitionStatePath(tp)
-	if p.Leadership != nil {
-		i.breaks(3, "%s is new and has a leadership record", tp)
-	} else if data, _, present := i.read(path); present {
-		if l, ok, err := model.DecodePartitionState(path, data); ok && err == nil && l.ControllerEpoch == v.Epoch {
-			i.breaks(3, "%s is new and has a znode of this controller: %s", tp, l)
-		}
-	}
-}
-
-// znode checks tp's state znode against its earlier contents and the controller's in-memory state.
-func (i *Checker) znode(v *model.View, tp model.TopicPartition, p *model.Partition) {
-	path := model.TopicPartitionStatePath(tp)
-	data, stat, present := i.read(path)
-	if !present {
-		return
-	}
-	l, ok, err := model.DecodePartitionState(path, data)
-	if !ok || err != nil {
-		return
-	}
-	floor, known := i.floors[tp]
-	if known && floor.czxid == stat.Czxid && (l.LeaderEpoch < floor.record.LeaderEpoch || l.ControllerEpoch < floor.record.ControllerEpoch) {
-		i.breaks(5, "%s: %s after %s", path, l, floor.record)
-	}
-	i.floors[tp] = seen{l, stat.Czxid}
-	if epoch, _, there := i.read(model.ControllerEpochPath); there {
-		if now, err := model.DecodeControllerEpoch(model.ControllerEpochPath, epoch); err == nil && l.ControllerEpoch > now {
-			i.breaks(5, "%s: %s, the controller epoch is %d", path, l, now)
-		}
-	}
-	if last := i.last[tp]; last.czxid == stat.Czxid && last.record.PartitionEpoch >= p.Leadership.PartitionEpoch && p.Leadership.PartitionEpoch > stat.Version {
-		i.breaks(28, "%s has version %d, memory says %d", path, stat.Version, p.Leadership.PartitionEpoch)
-	}
-}
-
-// deletion checks that the in-memory state of topic deletions is consistent.
-func (i *Checker) deletion(v *model.View) {
-	for t := range v.TopicsWithDeletionStarted.All() {
-		if !v.IsQueued(t) {
-			i.breaks(19, "the deletion of %s has started, it is not queued", t)
-		}
-	}
-	if i.e.Config().DeleteTopicEnable {
-		return
-	}
-	if n := v.TopicsToBeDeleted.Len(); n > 0 {
-		i.breaks(29, "%d topics are queued, deletion is disabled", n)
-	}
-	for _, t := range i.markers {
-		path := model.DeleteTopicPath(t)
-		if _, _, present := i.read(path); present && !i.told[path] && i.fault == "" {
-			i.breaks(29, "the marker of %s is still there, deletion is disabled", t)
-		}
-	}
-}
-
-// failed checks that a replica is in the OfflineReplica state if its broker or log directory failed
-// during this event.
-func (i *Checker) failed(v *model.View) {
-	if v.Epoch != i.before.Epoch {
-		return
-	}
-	for t := range i.before.Topics() {
-		if i.before.IsQueued(t.Name) || v.IsQueued(t.Name) || !v.KnowsTopic(t.Name) || i.ghosts[t.Name] {
-			continue
-		}
-		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			for _, b := range p.Assignment.Replicas {
-				was := i.before.IsLiveOrShuttingDown(b) && !i.before.OnOfflineDir(b, tp)
-				is := v.IsLiveOrShuttingDown(b) && !v.OnOfflineDir(b, tp)
-				r := model.Replica{TopicPartition: tp, Broker: b}
-				before := i.before.ReplicaState(r)
-				existed := before != model.NoReplicaState && before != model.NonExistentReplica
-				if was && !is && existed && slices.Contains(v.Assignment(tp).Replicas, b) && v.ReplicaState(r) != model.OfflineReplica {
-					i.breaks(33, "replica %s is in %s, its broker or log directory is gone", r, v.ReplicaState(r))
+		for number, p := range topic.Partitions() {
+			for _, broker := range p.Assignment.Replicas {
+				replica := model.Replica{TopicPartition: model.TP(topic.Name, number), Broker: broker}
+				if hasFailed(replica, c.before, view) && view.ReplicaState(replica) != model.OfflineReplica {
+					c.report(invFailedReplicaIsOffline, "replica %s is in %s, its broker or log directory is gone",
+						replica, view.ReplicaState(replica))
 				}
 			}
 		}
 	}
+}
+
+// hasFailed reports whether a replica that existed before an event, and is still assigned after it,
+// has lost its broker or log directory in between.
+func hasFailed(replica model.Replica, before, after *model.View) bool {
+	if !isAvailable(replica, before) || isAvailable(replica, after) {
+		return false
+	}
+
+	oldState := before.ReplicaState(replica)
+	existed := oldState != model.NoReplicaState && oldState != model.NonExistentReplica
+	return existed && slices.Contains(after.Assignment(replica.TopicPartition).Replicas, replica.Broker)
+}
+
+// isAvailable reports whether a replica's broker is registered and its log directory works.
+func isAvailable(replica model.Replica, view *model.View) bool {
+	return view.IsLiveOrShuttingDown(replica.Broker) && !view.OnOfflineDir(replica.Broker, replica.TopicPartition)
 }
