@@ -99,7 +99,8 @@ func (r *transitionRun) accepts(x *entry, m *move) bool {
 
 // add appends entry x, whose step is m, to the run.
 func (r *transitionRun) add(x *entry, m *move) {
-	switch topic := m.partition.Topic; {
+	topic := m.partition.Topic
+	switch {
 	case r.moves == 0:
 		r.beginTopic(topic)
 	case topic != r.lastTopic:

@@ -139,10 +139,11 @@ func (r *Reader) parseLine(text []byte) (*rawLine, error) {
 	// Decode the line again to find out whether it exceeds one of kstate's limits on input, such as
 	// the nesting depth. That makes for a more helpful error.
 	err := userfile.NewJSONDecoder(bytes.NewReader(text)).Decode(line)
+	previous := r.records.lastNumber()
 	if limit.Passed(err) {
-		return nil, fmt.Errorf("%s: the line after record %d: %w", r.currentPath(), r.records.lastNumber(), err)
+		return nil, fmt.Errorf("%s: the line after record %d: %w", r.currentPath(), previous, err)
 	}
-	return nil, fmt.Errorf("%s: the line after record %d is not a journal line", r.currentPath(), r.records.lastNumber())
+	return nil, fmt.Errorf("%s: the line after record %d is not a journal line", r.currentPath(), previous)
 }
 
 // nextBlock points r.lines at the next block, moving on to the next file if necessary. It returns
