@@ -35,7 +35,7 @@ func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, er
 		return nil, errors.New("there is no controller")
 	}
 	tr.startEngineWith(cfg, epoch, true)
-	for tr.run.engine != nil && tr.run.quiet && tr.step() {
+	for tr.run.engine != nil && tr.run.catchingUp && tr.step() {
 		steps.Add(1)
 	}
 	if tr.run.engine == nil {

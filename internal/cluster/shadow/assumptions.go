@@ -21,13 +21,13 @@ type deletionAssumptions struct {
 
 func (a *deletionAssumptions) deletionBeganEarly(topic string) bool { return a.early[topic] }
 
-func (a *deletionAssumptions) isDoubted(topic string) bool { return a.doubted[topic] }
+func (a *deletionAssumptions) isOverdue(topic string) bool { return a.doubted[topic] }
 
 func (a *deletionAssumptions) markDeletionBeganEarly(topic string) {
 	a.early = withTopic(a.early, topic)
 }
 
-func (a *deletionAssumptions) markDoubted(topic string) { a.doubted = withTopic(a.doubted, topic) }
+func (a *deletionAssumptions) markOverdue(topic string) { a.doubted = withTopic(a.doubted, topic) }
 
 // withTopic adds topic to set and returns the set, allocating it if it is nil.
 func withTopic(set map[string]bool, topic string) map[string]bool {
@@ -44,10 +44,10 @@ func (a *deletionAssumptions) forget(topic string) {
 	delete(a.doubted, topic)
 }
 
-// noteEngineStart records which topic deletions were already under way when a new engine started. If the real
+// resetForNewEngine records which topic deletions were already under way when a new engine started. If the real
 // controller was already running (joinsRunning), every requested deletion counts as under way. If it has just
 // been elected, none does, because a new controller starts each deletion from scratch.
-func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
+func (a *deletionAssumptions) resetForNewEngine(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
 	if !joinsRunning {
 		a.early = nil
 		a.doubted = nil
@@ -70,10 +70,10 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || tr.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
 		return
 	}
-	touched := tr.changes.any(func(o *pendingChange) bool {
-		return o.ref.Topic == p.ref.Topic && o.ref.Kind != model.DeleteTopicZnode && byController(o, tr.tree.Find(o.Znode.Path))
+	touched := tr.changes.containsFunc(func(o *pendingChange) bool {
+		return o.ref.Topic == p.ref.Topic && o.ref.Kind != model.DeleteTopicZnode && isControllerWrite(o, tr.tree.Find(o.Znode.Path))
 	})
-	gone := tr.changes.any(func(o *pendingChange) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
+	gone := tr.changes.containsFunc(func(o *pendingChange) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
 	switch {
 	case tr.assumptions.deletionDisabled && touched:
 		tr.assumptions.deletionDisabled = false // the engine starts again once it sees that it was wrong
@@ -82,20 +82,20 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 	}
 }
 
-// noteDeletionRequestGone handles a deletion request that has disappeared while its topic still
+// handleRemovedDeletionRequest handles a deletion request that has disappeared while its topic still
 // exists. It normally assumes that the controller discarded the request because deletion is
 // disabled. However, it does nothing if the request had been pending for a while or a partition has
 // lost its leader. Either sign means that the deletion had begun, so another client must have
 // removed the request. v is the engine's view of the cluster.
-func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string, seenAt int64) {
+func (tr *tracker) handleRemovedDeletionRequest(v *model.View, topic string, seenAt int64) {
 	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return
 	}
-	if d := tr.deletions.topics[topic]; d != nil && seenAt-d.since > awaitMillis {
+	if d := tr.deletions.topics[topic]; d != nil && seenAt-d.trackedSince > awaitMillis {
 		return // a controller that refuses a request does so at once
 	}
 	for n, p := range v.Topic(topic).Partitions() {
-		if p.Leadership != nil && p.Leadership.Leader == model.NoLeader && tr.restarts.uptime(tr.clock.now) > trustMillis {
+		if p.Leadership != nil && p.Leadership.Leader == model.NoLeader && tr.restarts.uptime(tr.clock.now) > deletionOverdueMillis {
 			return // the deletion has begun
 		}
 		if l := tr.tree.Find(model.TopicPartitionStatePath(model.TP(topic, n))); l != nil {
@@ -111,8 +111,8 @@ func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string, seenAt i
 // operator of the assumption.
 func (tr *tracker) assumeDeletionDisabled() {
 	tr.assumptions.deletionDisabled = true
-	tr.loseDeletions(func(string) bool { return true })
-	tr.deletions.forgetQueue()
+	tr.reportLostDeletions(func(string) bool { return true })
+	tr.deletions.unqueueAll()
 	tr.out.notify(tr.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")
 	tr.restartEngine()
 }

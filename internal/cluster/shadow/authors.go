@@ -10,10 +10,10 @@ import (
 
 // ZooKeeper does not record who has changed a znode. The functions of this file tell it from the change itself.
 
-// byController reports whether p is the kind of change that the controller makes, as opposed to a
+// isControllerWrite reports whether p is the kind of change that the controller makes, as opposed to a
 // broker, an administrator or a tool. The second argument is the znode before the change, or nil if
 // it didn't exist.
-func byController(p *pendingChange, before *znodes.Node) bool {
+func isControllerWrite(p *pendingChange, before *znodes.Node) bool {
 	switch p.ref.Kind {
 	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode:
 		return true
@@ -42,9 +42,9 @@ func addsPartitions(path string, before, after []byte) bool {
 	return errOld != nil || errNow != nil || len(now.Partitions) > len(old.Partitions)
 }
 
-// byLeader reports whether a change to a partition's state was made or requested by its leader. A
+// isISRUpdate reports whether a change to a partition's state was made or requested by its leader. A
 // leader's ISR update leaves the leader and leader epoch unchanged.
-func byLeader(path string, before, after []byte) bool {
+func isISRUpdate(path string, before, after []byte) bool {
 	if !strings.HasSuffix(path, "/state") {
 		return false
 	}

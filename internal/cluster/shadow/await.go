@@ -13,8 +13,8 @@ import (
 // awaitMillis is how long a proposed write waits for the real controller's.
 const awaitMillis = 5_000
 
-// silentMillis replaces awaitMillis while the controller seems to hang: it may go on later where it stopped.
-const silentMillis = 60_000
+// awaitUnresponsiveMillis replaces awaitMillis while the controller seems to hang: it may go on later where it stopped.
+const awaitUnresponsiveMillis = 60_000
 
 // maxMissingReported limits how many missing writes of one call are logged. They all have the same cause.
 const maxMissingReported = 20
@@ -24,31 +24,31 @@ const maxMissingReported = 20
 type awaitedCall struct {
 	call         *model.Call
 	results      []model.OpResult
-	left         map[string][]int // indexes of the operations that have no result yet, by path
+	unmatched    map[string][]int // indexes of the operations that have no result yet, by path
 	changedPaths []string         // paths that have changed since the last check
-	since        int64            // when the last result came
-	seen         bool             // the controller made one of the writes
+	waitingSince int64            // when the last result came
+	anyMatched   bool             // the controller made one of the writes
 
 	optional            bool // the cluster's release may not make the writes
 	removesDeadReplicas bool // see the tracker's method of this name
 }
 
-// answerAwaited matches the engine's pending writes against the queued changes, and completes the call once
+// stepAwaitedCall matches the engine's pending writes against the queued changes, and completes the call once
 // all have matched or the deadline has passed. It returns false if the call must keep waiting.
-func (tr *tracker) answerAwaited() bool {
+func (tr *tracker) stepAwaitedCall() bool {
 	if tr.changes.failoverIsNext(&tr.tree) { // the real controller was replaced, and none of its writes is left to match
 		tr.stopEngine()
 		return true
 	}
-	w := tr.run.await
+	w := tr.run.awaited
 	changedPaths := w.changedPaths
 	w.changedPaths = nil
 	for _, path := range changedPaths {
-		if w.removesDeadReplicas && w.left[path] != nil && tr.electionIsNext(path) {
+		if w.removesDeadReplicas && w.unmatched[path] != nil && tr.electionIsNext(path) {
 			w.optional = true // this controller is older than 2.3, even if others in the cluster were newer
 			continue
 		}
-		for list := w.left[path]; len(list) > 0; list = w.left[path] {
+		for list := w.unmatched[path]; len(list) > 0; list = w.unmatched[path] {
 			before := tr.tree.Znode(path)
 			r, ok := tr.match(&w.call.Ops[list[0]])
 			if !ok {
@@ -58,18 +58,18 @@ func (tr *tracker) answerAwaited() bool {
 				record.Keep(before, tr.tree.Znode(path)) // the real controller may have written something else
 			}
 			w.results[list[0]] = r
-			w.since = tr.clock.now
-			w.seen = true
-			w.left[path] = list[1:]
+			w.waitingSince = tr.clock.now
+			w.anyMatched = true
+			w.unmatched[path] = list[1:]
 			if len(list) == 1 {
-				delete(w.left, path)
+				delete(w.unmatched, path)
 			}
 		}
 	}
-	if len(w.left) > 0 && w.optional && tr.maySkip(w) {
-		tr.skip(w)
+	if len(w.unmatched) > 0 && w.optional && tr.maySkip(w) {
+		tr.skipOptionalWrites(w)
 	}
-	if len(w.left) > 0 {
+	if len(w.unmatched) > 0 {
 		if !tr.clock.reached(tr.deadline(w)) {
 			return false
 		}
@@ -79,8 +79,8 @@ func (tr *tracker) answerAwaited() bool {
 		}
 		tr.abandon(w)
 	}
-	tr.run.await = nil
-	if w.seen && !tr.run.event.abandoned {
+	tr.run.awaited = nil
+	if w.anyMatched && !tr.run.event.abandoned {
 		tr.reportEventSoFar()
 	}
 	tr.settle(model.Result{Ops: w.results})
@@ -90,7 +90,7 @@ func (tr *tracker) answerAwaited() bool {
 // recordOf returns the buffered record for call c, or nil if there is none or the UI won't display it.
 func (tr *tracker) recordOf(c *model.Call) *model.Record {
 	records := tr.run.event.records
-	if n := len(records); tr.origins && n > 0 && records[n-1].Step == c {
+	if n := len(records); tr.traceOrigins && n > 0 && records[n-1].Step == c {
 		return &records[n-1]
 	}
 	return nil
@@ -102,21 +102,21 @@ func (tr *tracker) recordOf(c *model.Call) *model.Record {
 func (tr *tracker) deadline(w *awaitedCall) int64 {
 	switch {
 	case tr.changes.failoverChanges > 0: // the old controller's last writes may still be on their way to kstate
-		return max(w.since, tr.changes.failoverAt) + lateChangeMillis
+		return max(w.waitingSince, tr.changes.failoverSeenAt) + lateChangeMillis
 	case tr.inDeletedTopics(w):
-		return w.since + arrivalDelayMillis
+		return w.waitingSince + arrivalDelayMillis
 	case tr.unresponsive:
-		return w.since + silentMillis
+		return w.waitingSince + awaitUnresponsiveMillis
 	}
-	return w.since + awaitMillis
+	return w.waitingSince + awaitMillis
 }
 
 // inDeletedTopics reports whether all of w's unmatched writes are to topics that the real
 // controller is deleting. The controller makes no unrelated writes to such topics.
 func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
-	for path := range w.left {
+	for path := range w.unmatched {
 		topic := model.ParsePath(path).Topic
-		gone := tr.changes.deletes(topic)
+		gone := tr.changes.deletesTopic(topic)
 		// A deletion has begun early if the real controller came to it before the engine did.
 		beingDeleted := tr.assumptions.deletionBeganEarly(topic) && tr.deletionIsUnknownToEngine(topic)
 		if !gone && !beingDeleted {
@@ -140,12 +140,12 @@ func (tr *tracker) abandon(w *awaitedCall) {
 	missing := 0
 	for i := range w.call.Ops {
 		op := &w.call.Ops[i]
-		if !slices.Contains(w.left[op.Path], i) {
+		if !slices.Contains(w.unmatched[op.Path], i) {
 			continue
 		}
 		w.results[i] = model.OpResult{Code: codeNotWritten}
 		ref := model.ParsePath(op.Path)
-		if tr.changes.deletes(ref.Topic) || tr.deletionIsUnknownToEngine(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
+		if tr.changes.deletesTopic(ref.Topic) || tr.deletionIsUnknownToEngine(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
 			tr.assumptions.markDeletionBeganEarly(ref.Topic)
 			continue
 		}
@@ -155,7 +155,7 @@ func (tr *tracker) abandon(w *awaitedCall) {
 			if ref.Kind == model.PartitionStateZnode {
 				subject = ref.TopicPartition().String()
 			}
-			tr.loseTrack(subject, "expected "+describeWrite(op)+", which it did not write")
+			tr.handleMisprediction(subject, "expected "+describeWrite(op)+", which it did not write")
 		}
 	}
 	tr.run.event.abandoned = true

@@ -28,23 +28,23 @@ func (tr *tracker) performCall(c *model.Call) {
 		tr.settle(model.Result{Ops: results})
 		return
 	}
-	if tr.run.quiet {
+	if tr.run.catchingUp {
 		for i := range c.Ops {
-			results[i] = tr.answerQuietWrite(&c.Ops[i])
+			results[i] = tr.simulateWrite(&c.Ops[i])
 		}
 		tr.settle(model.Result{Ops: results})
 		return
 	}
-	w := &awaitedCall{call: c, results: results, since: tr.clock.now, left: map[string][]int{},
+	w := &awaitedCall{call: c, results: results, waitingSince: tr.clock.now, unmatched: map[string][]int{},
 		optional: tr.isOptional(c), removesDeadReplicas: tr.removesDeadReplicas(c)}
 	for i := range c.Ops {
 		path := c.Ops[i].Path
-		w.left[path] = append(w.left[path], i)
-		if len(w.left[path]) == 1 {
+		w.unmatched[path] = append(w.unmatched[path], i)
+		if len(w.unmatched[path]) == 1 {
 			w.changedPaths = append(w.changedPaths, path)
 		}
 	}
-	tr.run.await = w
+	tr.run.awaited = w
 }
 
 // answerElection makes the engine's controller election transaction succeed. The results carry the
@@ -63,11 +63,11 @@ func (tr *tracker) answerElection(c *model.Call, results []model.OpResult) []mod
 // being read, or nil if it doesn't exist. Until the engine wins its election, /controller is hidden
 // and the previous controller epoch is returned. This matches what the real controller saw.
 func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
-	if tr.run.electing && op.Path == model.ControllerPath || tr.run.removed[op.Path] {
+	if tr.run.electing && op.Path == model.ControllerPath || tr.run.hiddenPaths[op.Path] {
 		z = nil
 	}
-	if op.Path == phantomPath {
-		return tr.run.rereader.readPhantom()
+	if op.Path == fakeNotificationPath {
+		return tr.run.rereader.readNotification()
 	}
 	if z == nil {
 		if op.Watch && op.Kind == model.OpExists {
@@ -82,11 +82,11 @@ func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 	switch op.Kind {
 	case model.OpChildren:
 		r.Children = z.Names()
-		if op.Path == model.DeleteTopicsPath && tr.run.quiet {
+		if op.Path == model.DeleteTopicsPath && tr.run.catchingUp {
 			r.Children = tr.deletions.withQueued(r.Children)
 		}
-		if op.Path == model.IsrChangeNotificationPath && tr.run.rereader.hasPhantom() {
-			r.Children = append(r.Children, phantomName)
+		if op.Path == model.IsrChangeNotificationPath && tr.run.rereader.hasNotification() {
+			r.Children = append(r.Children, fakeNotificationName)
 		}
 	case model.OpGet:
 		r.Data = z.Data
@@ -103,11 +103,11 @@ func (tr *tracker) read(op *model.Op, z *znodes.Node) model.OpResult {
 
 func (tr *tracker) watch(op *model.Op) { tr.run.watches.Add(tr.tree.Gen(), op.Path, op.Kind) }
 
-// answerQuietWrite returns a result for one of the engine's writes without waiting for the real
+// simulateWrite returns a result for one of the engine's writes without waiting for the real
 // controller, for example while the engine is catching up. The write normally succeeds but doesn't
 // change the tracker's znodes. A write to a partition state fails if the znode is missing or
 // invalid, or if the write elects a different leader.
-func (tr *tracker) answerQuietWrite(op *model.Op) model.OpResult {
+func (tr *tracker) simulateWrite(op *model.Op) model.OpResult {
 	z := tr.tree.Find(op.Path)
 	ref := model.ParsePath(op.Path)
 	if ref.Kind == model.PartitionStateZnode && op.Kind != model.OpDelete {
@@ -121,23 +121,23 @@ func (tr *tracker) answerQuietWrite(op *model.Op) model.OpResult {
 		}
 		tr.run.rereader.markStale(ref.TopicPartition())
 	}
-	if op.Path == phantomPath {
-		tr.run.rereader.deletePhantom()
+	if op.Path == fakeNotificationPath {
+		tr.run.rereader.deleteNotification()
 	}
 	if z == nil {
 		return model.OpResult{}
 	}
 	if op.Kind == model.OpDelete { // otherwise a request that is still there would be done again and again
-		tr.run.removed[op.Path] = true
+		tr.run.hiddenPaths[op.Path] = true
 	}
 	return model.OpResult{Stat: statOf(z)}
 }
 
-// apply applies c to the tracker's znode tree and fires the engine's watches.
-func (tr *tracker) apply(c Update) {
+// applyToTree applies c to the tracker's znode tree and fires the engine's watches.
+func (tr *tracker) applyToTree(c Update) {
 	path := c.Znode.Path
-	delete(tr.run.removed, path)
-	delete(tr.guessed, path)
+	delete(tr.run.hiddenPaths, path)
+	delete(tr.guessedPaths, path)
 	if c.Znode.Missing {
 		if tr.tree.Remove(path) != nil {
 			tr.fireWatch(path, model.NodeDeleted)

@@ -33,11 +33,11 @@ type Update struct {
 // A pendingChange is an entry in a changeQueue.
 type pendingChange struct {
 	Update
-	ref   model.ZnodeRef
-	key   int64 // a zxid that gives its place in the order, as far as known
-	at    int64 // when it was seen
-	taken bool  // it has been applied to the tree, and stays in the list only until it is the first
-	tried bool  // the tracker has already tried once to make its own controller write the same
+	ref     model.ZnodeRef
+	sortKey int64 // a zxid that gives its place in the order, as far as known
+	seenAt  int64 // when it was seen
+	removed bool  // it has been applied to the tree, and stays in the list only until it is the first
+	tried   bool  // the tracker has already tried once to make its own controller write the same
 }
 
 // removesPartOf reports whether p deletes topic's znode or one of its descendants.
@@ -54,40 +54,40 @@ func (p *pendingChange) removesPartOf(topic string) bool {
 // as soon as its watch fires, whereas other changes are known only once the znode has been read.
 // The zero value is an empty queue.
 type changeQueue struct {
-	list   []*pendingChange
-	byPath map[string][]*pendingChange
-	last   int64 // the highest key so far
+	list       []*pendingChange
+	byPath     map[string][]*pendingChange
+	maxSortKey int64 // the highest key so far
 
 	failoverChanges int   // how many of the changes are of /controller or /controller_epoch
-	failoverAt      int64 // when the last of those was seen
+	failoverSeenAt  int64 // when the last of those was seen
 }
 
 // add inserts c into the queue in zxid order and returns the new entry. knownCzxid is the znode's
 // creation zxid in the tracker's tree, or 0 if the znode isn't there.
 func (q *changeQueue) add(c Update, knownCzxid, at int64) *pendingChange {
-	p := &pendingChange{Update: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
+	p := &pendingChange{Update: c, ref: model.ParsePath(c.Znode.Path), seenAt: at, sortKey: c.Znode.Stat.Mzxid}
 	before := q.byPath[c.Znode.Path]
 	if n := len(before); n > 0 {
 		knownCzxid = before[n-1].Znode.Stat.Czxid // the tree will have that znode when this change is applied
 	}
 	switch {
 	case c.Znode.Missing: // a deletion may come without a zxid, so it goes behind all that was seen before it
-		p.key = max(c.Zxid, q.last)
+		p.sortKey = max(c.Zxid, q.maxSortKey)
 	case c.Znode.Stat.Czxid != knownCzxid: // a new znode is placed by its creation, even if it was written again since
-		p.key = c.Znode.Stat.Czxid
+		p.sortKey = c.Znode.Stat.Czxid
 	}
 	if n := len(before); n > 0 { // the changes of one znode keep their order
-		p.key = max(p.key, before[n-1].key)
+		p.sortKey = max(p.sortKey, before[n-1].sortKey)
 	}
-	q.last = max(q.last, p.key)
+	q.maxSortKey = max(q.maxSortKey, p.sortKey)
 	i := len(q.list)
-	for i > 0 && q.list[i-1].key > p.key {
+	for i > 0 && q.list[i-1].sortKey > p.sortKey {
 		i--
 	}
 	q.insert(i, p)
 	if isControllerZnode(p.ref.Kind) {
 		q.failoverChanges++
-		q.failoverAt = at
+		q.failoverSeenAt = at
 	}
 	return p
 }
@@ -103,7 +103,7 @@ func (q *changeQueue) insert(i int, p *pendingChange) {
 
 // head returns the oldest pending change, or nil if there is none.
 func (q *changeQueue) head() *pendingChange {
-	for len(q.list) > 0 && q.list[0].taken {
+	for len(q.list) > 0 && q.list[0].removed {
 		q.list = q.list[1:]
 	}
 	if len(q.list) == 0 {
@@ -121,9 +121,9 @@ func (q *changeQueue) oldestOf(path string) *pendingChange {
 	return nil
 }
 
-// take removes p from the queue. p must be the oldest change to its path.
-func (q *changeQueue) take(p *pendingChange) {
-	p.taken = true
+// remove removes p from the queue. p must be the oldest change to its path.
+func (q *changeQueue) remove(p *pendingChange) {
+	p.removed = true
 	if isControllerZnode(p.ref.Kind) {
 		q.failoverChanges--
 	}
@@ -135,13 +135,13 @@ func (q *changeQueue) take(p *pendingChange) {
 	}
 }
 
-// any reports whether any pending change satisfies the given predicate.
-func (q *changeQueue) any(holds func(*pendingChange) bool) bool {
-	return slices.ContainsFunc(q.list, func(p *pendingChange) bool { return !p.taken && holds(p) })
+// containsFunc reports whether any pending change satisfies the given predicate.
+func (q *changeQueue) containsFunc(holds func(*pendingChange) bool) bool {
+	return slices.ContainsFunc(q.list, func(p *pendingChange) bool { return !p.removed && holds(p) })
 }
 
-// deletes reports whether a pending change deletes topic's znode itself, not just a descendant.
-func (q *changeQueue) deletes(topic string) bool {
+// deletesTopic reports whether a pending change deletes topic's znode itself, not just a descendant.
+func (q *changeQueue) deletesTopic(topic string) bool {
 	return topic != "" && slices.ContainsFunc(q.byPath[model.TopicPath(topic)], func(p *pendingChange) bool { return p.Znode.Missing })
 }
 
@@ -167,10 +167,10 @@ func (q *changeQueue) failoverIsNext(tree *znodes.Tree) bool {
 	}
 	for _, p := range q.list {
 		switch {
-		case p.taken:
+		case p.removed:
 		case isControllerZnode(p.ref.Kind):
 			return true
-		case byController(p, tree.Find(p.Znode.Path)):
+		case isControllerWrite(p, tree.Find(p.Znode.Path)):
 			return false
 		}
 	}
@@ -179,5 +179,5 @@ func (q *changeQueue) failoverIsNext(tree *znodes.Tree) bool {
 
 // removesPartOf reports whether a pending change deletes topic's znode or one of its descendants.
 func (q *changeQueue) removesPartOf(topic string) bool {
-	return q.any(func(p *pendingChange) bool { return p.removesPartOf(topic) })
+	return q.containsFunc(func(p *pendingChange) bool { return p.removesPartOf(topic) })
 }

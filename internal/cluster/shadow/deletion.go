@@ -34,13 +34,13 @@ const lateRequestMillis = 300_000
 // A deletion records the progress that has been reported for one topic deletion. It is also used
 // for a topic whose znodes are disappearing without a deletion request.
 type deletion struct {
-	czxid      int64          // of the topic's znode
-	assignment []byte         // its last content
-	queued     bool           // the reported steps have left the topic in topicsToBeDeleted
-	requested  bool           // false if no request was seen: then somebody may have removed the znodes by hand
-	since      int64          // when it was first tracked
-	goneAt     int64          // 0 while the topic exists
-	brokers    map[int32]bool // those that were registered at some time during the deletion
+	czxid        int64          // of the topic's znode
+	assignment   []byte         // its last content
+	queued       bool           // the reported steps have left the topic in topicsToBeDeleted
+	requested    bool           // false if no request was seen: then somebody may have removed the znodes by hand
+	trackedSince int64          // when it was first tracked
+	goneAt       int64          // 0 while the topic exists
+	brokers      map[int32]bool // those that were registered at some time during the deletion
 
 	// The last reported states.
 	partitions map[model.TopicPartition]model.PartitionState
@@ -73,9 +73,9 @@ func (l *deletionLedger) resync(tree *znodes.Tree) {
 	}
 }
 
-// forgetQueue marks all tracked topics as no longer queued for deletion, for example because
+// unqueueAll marks all tracked topics as no longer queued for deletion, for example because
 // another controller has taken over.
-func (l *deletionLedger) forgetQueue() {
+func (l *deletionLedger) unqueueAll() {
 	for _, d := range l.topics {
 		d.queued = false
 	}
@@ -103,7 +103,7 @@ func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 		return d
 	}
 	l.finish(e, topic) // of an earlier topic with this name
-	d = &deletion{czxid: z.Czxid, since: e.now, assignment: z.Data, requested: e.tree.Find(model.DeleteTopicPath(topic)) != nil, brokers: map[int32]bool{},
+	d = &deletion{czxid: z.Czxid, trackedSince: e.now, assignment: z.Data, requested: e.tree.Find(model.DeleteTopicPath(topic)) != nil, brokers: map[int32]bool{},
 		partitions: map[model.TopicPartition]model.PartitionState{}, replicas: map[model.Replica]model.ReplicaState{}}
 	if l.topics == nil {
 		l.topics = map[string]*deletion{}
@@ -159,9 +159,9 @@ func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
 	return topics
 }
 
-// noteChange updates the ledger for p. It must be called for every change, before the change is
+// recordChange updates the ledger for p. It must be called for every change, before the change is
 // applied to the tree.
-func (l *deletionLedger) noteChange(e deletionEvidence, p *pendingChange) {
+func (l *deletionLedger) recordChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic
 	d := l.topics[topic]
 	switch {
@@ -321,12 +321,12 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 	return missed
 }
 
-// loseDeletions notes in the history that kstate has lost track of some topic deletions. It adds a
+// reportLostDeletions notes in the history that kstate has lost track of some topic deletions. It adds a
 // record for each queued topic for which isAffected returns true. It is called when the real
 // controller has taken steps that can't be reconstructed.
-func (tr *tracker) loseDeletions(isAffected func(topic string) bool) {
+func (tr *tracker) reportLostDeletions(isAffected func(topic string) bool) {
 	for _, topic := range slices.Sorted(maps.Keys(tr.deletions.topics)) {
-		if tr.deletions.topics[topic].queued && isAffected(topic) && !tr.changes.deletes(topic) { // the end is filled in
+		if tr.deletions.topics[topic].queued && isAffected(topic) && !tr.changes.deletesTopic(topic) { // the end is filled in
 			tr.out.addRecords(model.Record{At: tr.clock.now, Inferred: true, Untraced: topic,
 				Step: &model.Log{Logger: "shadow", Level: model.Info, Text: "kstate has lost track of the deletion of " + topic}})
 		}

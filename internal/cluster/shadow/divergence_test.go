@@ -319,7 +319,7 @@ func TestANewPictureEndsTheWait(t *testing.T) {
 	s.tr.restarts.backoff = maxRestartMillis
 	s.tr.stopFailedEngine()
 	s.tr.feed([]Update{{Mark: Lost}, {Mark: Synced}}, s.now)
-	if st := s.tr.status(); st.Why != catchingUp {
+	if st := s.tr.status(); st.Why != whyCatchingUp {
 		t.Errorf("status %+v", st)
 	}
 	s.pass(2_000)

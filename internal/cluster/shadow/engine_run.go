@@ -22,12 +22,12 @@ type engineRun struct {
 	// electing is true until the engine has won its election. Until then it is shown the znodes as they were before
 	// the real controller won: no /controller, and the previous epoch.
 	electing bool
-	// quiet is true while the engine catches up with a controller that took over long ago. Its steps are not
+	// catchingUp is true while the engine catches up with a controller that took over long ago. Its steps are not
 	// reported then, and its writes are not compared with the real controller's.
-	quiet   bool
-	removed map[string]bool // paths that the engine has deleted while quiet; they stay in the tree, hidden from it
+	catchingUp  bool
+	hiddenPaths map[string]bool // paths that the engine has deleted while quiet; they stay in the tree, hidden from it
 
-	await        *awaitedCall // writes that wait for the real controller's; nil if there are none
+	awaited      *awaitedCall // writes that wait for the real controller's; nil if there are none
 	event        currentEvent
 	stopReplicas stopReplicaRequests
 	rereader     stateRereader
@@ -45,7 +45,7 @@ func (tr *tracker) startEngine(quiet bool) {
 	cfg.InterBrokerListener = tr.listener()
 	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, tr.znodeData)
 	if quiet {
-		tr.loseDeletions(tr.cannotResume)
+		tr.reportLostDeletions(tr.cannotResume)
 	}
 	tr.startEngineWith(cfg, epoch, quiet)
 	tr.run.release = inferred.Release()
@@ -53,7 +53,7 @@ func (tr *tracker) startEngine(quiet bool) {
 
 // startEngineWith starts an engine with the given config as the controller for the given epoch.
 func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
-	tr.run = engineRun{engine: engine.New(cfg), electing: true, quiet: quiet, removed: map[string]bool{}}
+	tr.run = engineRun{engine: engine.New(cfg), electing: true, catchingUp: quiet, hiddenPaths: map[string]bool{}}
 	if !tr.forSimulation { // only a simulation has brokers that get LeaderAndIsr and UpdateMetadata
 		tr.run.engine.OmitStateRequests()
 	}
@@ -62,13 +62,13 @@ func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
 		clear(tr.missed.dropped)
 	}
 	if epoch != tr.epoch {
-		tr.deletions.forgetQueue()
+		tr.deletions.unqueueAll()
 	}
 	tr.epoch = epoch
 	tr.hadEngine = true
 	tr.obstacle = obstacle{}
-	tr.restarts.noteStart(tr.clock.now)
-	tr.assumptions.noteEngineStart(&tr.tree, &tr.changes, quiet)
+	tr.restarts.recordStart(tr.clock.now)
+	tr.assumptions.resetForNewEngine(&tr.tree, &tr.changes, quiet)
 	tr.sendInput(&model.Started{})
 }
 

@@ -19,12 +19,12 @@ import (
 func (tr *tracker) explainWrite(p *pendingChange) {
 	z := tr.tree.Find(p.Znode.Path)
 	if z != nil && !p.Znode.Missing && z.Czxid == p.Znode.Stat.Czxid && z.Mzxid >= p.Znode.Stat.Mzxid {
-		tr.changes.take(p) // older than what the tree has
+		tr.changes.remove(p) // older than what the tree has
 		return
 	}
 	if !p.tried {
 		p.tried = true
-		if answer := tr.failedDirectory(p); answer != nil { // a broker's answer that names its offline replicas
+		if answer := tr.inferLogDirFailure(p); answer != nil { // a broker's answer that names its offline replicas
 			tr.sendInput(answer)
 			return
 		}
@@ -170,7 +170,7 @@ func (tr *tracker) applyUnexplained(p *pendingChange) {
 	v := tr.run.engine.View()
 	switch {
 	case p.Znode.Missing && p.ref.Kind == model.DeleteTopicZnode:
-		tr.noteDeletionRequestGone(v, p.ref.Topic, p.at)
+		tr.handleRemovedDeletionRequest(v, p.ref.Topic, p.seenAt)
 	case p.Znode.Missing, p.ref.Kind != model.PartitionStateZnode, v.IsQueued(p.ref.Topic):
 		// Only the state of a partition is judged, and not while its topic is queued for deletion.
 	default:

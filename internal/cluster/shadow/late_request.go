@@ -16,15 +16,15 @@ func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	if ref.Kind != model.DeleteTopicZnode || tr.tree.Find(path) != nil || tr.changes.oldestOf(path) != nil {
 		return false
 	}
-	first := slices.IndexFunc(tr.changes.list, func(p *pendingChange) bool { return !p.taken && p.removesPartOf(ref.Topic) })
+	first := slices.IndexFunc(tr.changes.list, func(p *pendingChange) bool { return !p.removed && p.removesPartOf(ref.Topic) })
 	if first < 0 {
 		return false
 	}
-	key := tr.changes.list[first].key
+	key := tr.changes.list[first].sortKey
 	if !c.Znode.Missing && c.Znode.Stat.Czxid < key { // its zxid puts it in its place
 		return false
 	}
-	request := &pendingChange{Update: c, ref: ref, key: key, at: tr.clock.now}
+	request := &pendingChange{Update: c, ref: ref, sortKey: key, seenAt: tr.clock.now}
 	if c.Znode.Missing {
 		zxid := max(key, 1)
 		request.Znode = model.Znode{Path: path, Stat: model.Stat{Czxid: zxid, Mzxid: zxid}}
@@ -48,15 +48,15 @@ func (tr *tracker) enqueueLateBrokerReturn(c Update) bool {
 	}
 	waiting := tr.deletions.waitingFor(ref.Broker)
 	first := slices.IndexFunc(tr.changes.list, func(p *pendingChange) bool {
-		return !p.taken && waiting[p.ref.Topic] && p.removesPartOf(p.ref.Topic)
+		return !p.removed && waiting[p.ref.Topic] && p.removesPartOf(p.ref.Topic)
 	})
 	if first < 0 {
 		return false
 	}
-	key := tr.changes.list[first].key
+	key := tr.changes.list[first].sortKey
 	if c.Znode.Stat.Czxid < key { // its zxid puts it in its place
 		return false
 	}
-	tr.changes.insert(first, &pendingChange{Update: c, ref: ref, key: key, at: tr.clock.now})
+	tr.changes.insert(first, &pendingChange{Update: c, ref: ref, sortKey: key, seenAt: tr.clock.now})
 	return true
 }

@@ -30,7 +30,7 @@ func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
 		return false
 	}
 	was, now, ok := tr.stateChange(p)
-	if !ok || tr.guessed[p.Znode.Path] || tr.tree.Find(p.Znode.Path).Czxid != p.Znode.Stat.Czxid {
+	if !ok || tr.guessedPaths[p.Znode.Path] || tr.tree.Find(p.Znode.Path).Czxid != p.Znode.Stat.Czxid {
 		return true // what it had before is not known
 	}
 	writes, epochs := now.PartitionEpoch-was.PartitionEpoch, now.LeaderEpoch-was.LeaderEpoch
@@ -73,15 +73,15 @@ func (tr *tracker) reportUnexpectedState(p *pendingChange, text string) {
 	switch {
 	case tr.assumptions.deletionBeganEarly(tp.Topic): // the engine does not know how far the deletion was when it started
 	case tr.kafkaCouldWrite(p):
-		tr.loseTrack(tp.String(), text)
+		tr.handleMisprediction(tp.String(), text)
 	default:
 		tr.out.addDivergence(tr.clock.now, tp, text)
 	}
 }
 
-// loseTrack logs that the engine has mispredicted the real controller and schedules a restart of
+// handleMisprediction logs that the engine has mispredicted the real controller and schedules a restart of
 // the engine from the znodes.
-func (tr *tracker) loseTrack(subject, text string) {
+func (tr *tracker) handleMisprediction(subject, text string) {
 	tr.run.event.assumed = true
 	tr.out.log(tr.clock.now, model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)
 	tr.restarts.plan(tr.clock.now)

@@ -6,22 +6,22 @@ import (
 	"kstate/model"
 )
 
-// A dirEvent records the most recent notification of a log directory failure.
-type dirEvent struct {
+// A logDirFailure records the most recent notification of a log directory failure.
+type logDirFailure struct {
 	at     int64
 	broker int32 // -1 if the controller has deleted it before it was read
 }
 
-// noteDirEvent records p if it is a change under /log_dir_event_notification, where brokers report
+// recordLogDirFailure records p if it is a change under /log_dir_event_notification, where brokers report
 // failed log directories.
-func (tr *tracker) noteDirEvent(p *pendingChange) {
+func (tr *tracker) recordLogDirFailure(p *pendingChange) {
 	if p.ref.Kind != model.LogDirEventZnode {
 		return
 	}
 	if id, present, err := model.DecodeLogDirEvent(p.Znode.Path, p.Znode.Data); present && err == nil {
-		tr.lastDirEvent = dirEvent{p.at, id}
+		tr.lastLogDirFailure = logDirFailure{p.seenAt, id}
 	} else if tr.changes.oldestOf(p.Znode.Path) == p && tr.tree.Find(p.Znode.Path) == nil {
-		tr.lastDirEvent = dirEvent{p.at, -1}
+		tr.lastLogDirFailure = logDirFailure{p.seenAt, -1}
 	}
 }
 
@@ -32,24 +32,24 @@ func (tr *tracker) takesOffline(p *pendingChange, broker int32) bool {
 		(!slices.Contains(now.ISR, broker) || was.Leader == broker && now.Leader == model.NoLeader)
 }
 
-// failedDirectory checks whether a log directory failure explains the partition state change p. If
+// inferLogDirFailure checks whether a log directory failure explains the partition state change p. If
 // so, it returns a simulated LeaderAndIsr response that lists the broker's offline replicas.
 // Otherwise it returns nil.
-func (tr *tracker) failedDirectory(p *pendingChange) *model.Responded {
+func (tr *tracker) inferLogDirFailure(p *pendingChange) *model.Responded {
 	was, now, ok := tr.stateChange(p)
 	v := tr.run.engine.View()
-	if !ok || v.IsQueued(p.ref.Topic) || tr.deletionIsUnknownToEngine(p.ref.Topic) || tr.changes.deletes(p.ref.Topic) {
+	if !ok || v.IsQueued(p.ref.Topic) || tr.deletionIsUnknownToEngine(p.ref.Topic) || tr.changes.deletesTopic(p.ref.Topic) {
 		return nil
 	}
 	for _, id := range was.ISR {
-		notified := p.at < tr.lastDirEvent.at+awaitMillis && (tr.lastDirEvent.broker == id || tr.lastDirEvent.broker < 0)
+		notified := p.seenAt < tr.lastLogDirFailure.at+awaitMillis && (tr.lastLogDirFailure.broker == id || tr.lastLogDirFailure.broker < 0)
 		leaderless := now.Leader == model.NoLeader && was.Leader == id // a controlled shutdown would have left it the leader
 		if !v.IsLive(id) || !tr.takesOffline(p, id) || !notified && !leaderless {
 			continue
 		}
 		answer := &model.Responded{Broker: id, Request: &model.LeaderAndIsrRequest{}}
 		for _, o := range tr.changes.list {
-			if !o.taken && tr.takesOffline(o, id) {
+			if !o.removed && tr.takesOffline(o, id) {
 				answer.Response.Partitions = append(answer.Response.Partitions, model.PartitionError{TopicPartition: o.ref.TopicPartition(), Error: model.ErrKafkaStorageError})
 			}
 		}

@@ -17,8 +17,8 @@ import (
 // not made the write yet. A write that ZooKeeper would reject fails immediately with the
 // corresponding error.
 func (tr *tracker) match(op *model.Op) (model.OpResult, bool) {
-	if op.Path == phantomPath {
-		tr.run.rereader.deletePhantom()
+	if op.Path == fakeNotificationPath {
+		tr.run.rereader.deleteNotification()
 		return model.OpResult{}, true
 	}
 	z, p := tr.tree.Find(op.Path), tr.changes.oldestOf(op.Path)
@@ -80,7 +80,7 @@ func (tr *tracker) matchSet(op *model.Op, z *znodes.Node, p *pendingChange) (mod
 		tr.confirm(p)
 		return model.OpResult{Stat: p.Znode.Stat}, true
 	case p.Znode.Stat.Version > z.Version+1: // written again before it was read
-	case byLeader(op.Path, z.Data, p.Znode.Data): // a leader wrote first: the engine has to read again
+	case isISRUpdate(op.Path, z.Data, p.Znode.Data): // a leader wrote first: the engine has to read again
 		tr.applyPending(p)
 		return model.OpResult{Code: model.CodeBadVersion}, true
 	default:
@@ -111,9 +111,9 @@ func (tr *tracker) matchDelete(op *model.Op) (model.OpResult, bool) {
 // controller's write was overwritten before kstate could read it.
 func (tr *tracker) applyUnreadWrite(path string, data []byte, st model.Stat) {
 	z := model.Znode{Path: path, Data: data, Stat: st}
-	tr.noteLeaderChange(&z)
-	tr.apply(Update{Znode: z})
-	tr.guessed[path] = true
+	tr.recordLeaderChange(&z)
+	tr.applyToTree(Update{Znode: z})
+	tr.guessedPaths[path] = true
 }
 
 // confirm applies a change that the real controller made exactly as the engine proposed, and marks
@@ -132,7 +132,7 @@ func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) {
 	if p.ref.Kind == model.PartitionStateZnode {
 		tr.reportUnexpectedState(p, "expected "+describeState(op.Path, op.Data)+", but it wrote "+describeState(op.Path, p.Znode.Data))
 	} else {
-		tr.loseTrack(p.Znode.Path, "it wrote something unexpected")
+		tr.handleMisprediction(p.Znode.Path, "it wrote something unexpected")
 	}
 	tr.applyPending(p)
 }

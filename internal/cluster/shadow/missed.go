@@ -18,11 +18,11 @@ type missedMoves struct {
 	dropped map[model.TopicPartition]*model.MovePartition
 }
 
-// noteLeaderChange records the partition transition implied by z, the new contents of a state
+// recordLeaderChange records the partition transition implied by z, the new contents of a state
 // znode. It must be called before the change is applied to the tree.
-func (tr *tracker) noteLeaderChange(z *model.Znode) {
+func (tr *tracker) recordLeaderChange(z *model.Znode) {
 	ref := model.ParsePath(z.Path)
-	if ref.Kind != model.PartitionStateZnode || z.Missing || tr.deleting(ref.Topic) {
+	if ref.Kind != model.PartitionStateZnode || z.Missing || tr.isBeingDeleted(ref.Topic) {
 		return
 	}
 	now, present, err := model.DecodePartitionState(z.Path, z.Data)
@@ -40,7 +40,7 @@ func (tr *tracker) noteLeaderChange(z *model.Znode) {
 	case err != nil || !hadState || now.Leader == was.Leader || now.LeaderEpoch <= was.LeaderEpoch:
 		return
 	case tr.tree.Find(model.BrokerIDPath(was.Leader)) != nil:
-		if tr.guessed[z.Path] || tr.obstacle.reason == reordering { // a ReorderLog sums up the elections of a reorder
+		if tr.guessedPaths[z.Path] || tr.obstacle.reason == whyReordering { // a ReorderLog sums up the elections of a reorder
 			return
 		}
 		move.From = model.OnlinePartition
@@ -63,11 +63,11 @@ func (tr *tracker) dropEvent() {
 			}
 		}
 		move, ok := r.Step.(*model.MovePartition)
-		if ok && move.To != model.OnlinePartition && move.To != move.From && !tr.deleting(move.Topic) {
+		if ok && move.To != model.OnlinePartition && move.To != move.From && !tr.isBeingDeleted(move.Topic) {
 			tr.missed.dropped[move.TopicPartition] = move
 		}
 	}
-	tr.loseDeletions(func(topic string) bool { return tr.run.event.takeover || touched[topic] })
+	tr.reportLostDeletions(func(topic string) bool { return tr.run.event.takeover || touched[topic] })
 	tr.run.event = currentEvent{}
 }
 

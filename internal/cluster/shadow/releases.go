@@ -10,8 +10,8 @@ import (
 // controllers never make. The znodes show only a range of releases. Such a write is therefore awaited like any other,
 // but it is optional: if it does not come, it is skipped, and the event goes on. docs/dev/fidelity.md lists these writes.
 
-// overtakenMillis is how long an optional write is still awaited after the controller has made later ones.
-const overtakenMillis = 1_000
+// optionalWriteGraceMillis is how long an optional write is still awaited after the controller has made later ones.
+const optionalWriteGraceMillis = 1_000
 
 // isOptional reports whether the real controller might skip the writes in c because it runs an
 // older Kafka release.
@@ -59,10 +59,10 @@ func (tr *tracker) electionIsNext(path string) bool {
 func (tr *tracker) laterWrite() *pendingChange {
 	for _, p := range slices.Backward(tr.changes.list) {
 		path := p.Znode.Path
-		if p.taken || (p.ref.Kind != model.PartitionStateZnode && path != model.ReassignPartitionsPath) {
+		if p.removed || (p.ref.Kind != model.PartitionStateZnode && path != model.ReassignPartitionsPath) {
 			continue
 		}
-		if byController(p, tr.tree.Find(path)) && !byLeader(path, tr.znodeData(path), p.Znode.Data) {
+		if isControllerWrite(p, tr.tree.Find(path)) && !isISRUpdate(path, tr.znodeData(path), p.Znode.Data) {
 			return p
 		}
 	}
@@ -75,28 +75,28 @@ func (tr *tracker) maySkip(w *awaitedCall) bool {
 		return true
 	}
 	if p := tr.laterWrite(); p != nil {
-		return tr.clock.reached(min(p.at+overtakenMillis, tr.deadline(w)))
+		return tr.clock.reached(min(p.seenAt+optionalWriteGraceMillis, tr.deadline(w)))
 	}
 	// A takeover may have nothing more to write. In any other event, silence means that the controller hangs.
 	return tr.run.event.takeover && tr.clock.reached(tr.deadline(w))
 }
 
-// skip supplies results for w's unmatched optional writes and removes the call from the records to
+// skipOptionalWrites supplies results for w's unmatched optional writes and removes the call from the records to
 // be reported.
-func (tr *tracker) skip(w *awaitedCall) {
+func (tr *tracker) skipOptionalWrites(w *awaitedCall) {
 	event := &tr.run.event
 	for i := range w.call.Ops {
 		op := &w.call.Ops[i]
 		switch {
-		case !slices.Contains(w.left[op.Path], i):
+		case !slices.Contains(w.unmatched[op.Path], i):
 		case w.removesDeadReplicas: // the replica keeps its state, as it does in the real controller
 			w.results[i] = model.OpResult{Code: codeNotWritten}
 			event.skipped[op.Path] = true
 		default:
-			w.results[i] = tr.answerQuietWrite(op)
+			w.results[i] = tr.simulateWrite(op)
 		}
 	}
-	clear(w.left)
+	clear(w.unmatched)
 	event.records = slices.DeleteFunc(event.records, func(r model.Record) bool { return r.Step == w.call })
 	event.assumed = true // another release may also differ in the steps that leave no trace
 }

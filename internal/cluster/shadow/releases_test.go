@@ -95,7 +95,7 @@ func TestOldTakeoverOnlyElects(t *testing.T) {
 			s.kill(1)
 			s.electByHand()
 			s.plant("a", 2, 1, 2)
-			s.pass(overtakenMillis + 100)
+			s.pass(optionalWriteGraceMillis + 100)
 			s.wantPartitionMoves("a-0 OfflinePartition>OnlinePartition")
 			s.plant("b", 2, 0, 2) // its leader drops the dead follower
 			s.pass(20_000)

@@ -22,7 +22,7 @@ const reorderEndMillis = 3_000
 // returns a message that the caller should log before logging the change. Otherwise it returns nil.
 func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins *model.Remarked) {
 	switch kind := model.ParsePath(path).Kind; {
-	case kind == model.TopicZnode && reorders(path, before, after):
+	case kind == model.TopicZnode && reordersReplicas(path, before, after):
 		if r.last == 0 {
 			r.topics = map[string]bool{}
 			begins = &model.Remarked{Text: "replicas are being reordered", Leaders: model.Begins}

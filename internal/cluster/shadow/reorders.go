@@ -6,12 +6,12 @@ import (
 	"kstate/model"
 )
 
-// calmMillis is how long after the last reorder the controller is followed again. It outlasts the usual
+// resumeAfterReorderMillis is how long after the last reorder the controller is followed again. It outlasts the usual
 // pause between two batches.
-const calmMillis = 2_000
+const resumeAfterReorderMillis = 2_000
 
-// reordering is why the controller is not followed meanwhile.
-const reordering = "it is reordering replicas"
+// whyReordering is why the controller is not followed meanwhile.
+const whyReordering = "it is reordering replicas"
 
 // stopIfReplicasReordered stops the engine if c merely reorders a partition's replicas, as happens
 // when a broker is drained. The engine can't follow these reassignments. The real controller
@@ -28,16 +28,16 @@ func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	} else if z := tr.tree.Find(path); z != nil {
 		before = z.Data
 	}
-	if reorders(path, before, c.Znode.Data) {
+	if reordersReplicas(path, before, c.Znode.Data) {
 		tr.stopEngine()
-		tr.obstacle = obstacle{reason: reordering}
-		tr.restarts.planAt(tr.clock.now + calmMillis)
+		tr.obstacle = obstacle{reason: whyReordering}
+		tr.restarts.planAt(tr.clock.now + resumeAfterReorderMillis)
 	}
 }
 
-// reorders reports whether a change to a topic znode leaves any partition with the same replicas in
+// reordersReplicas reports whether a change to a topic znode leaves any partition with the same replicas in
 // a different order.
-func reorders(path string, before, after []byte) bool {
+func reordersReplicas(path string, before, after []byte) bool {
 	was, _, _ := model.DecodeTopic(path, before) // what can't be read has no partitions
 	now, _, _ := model.DecodeTopic(path, after)
 	return slices.ContainsFunc(now.Partitions, func(p model.PartitionAssignment) bool {

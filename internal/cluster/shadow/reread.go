@@ -9,8 +9,8 @@ import (
 
 // The name and path of an ISR change notification that exists only for the engine, not in ZooKeeper.
 const (
-	phantomName = "isr_change_9999999999"
-	phantomPath = model.IsrChangeNotificationPath + "/" + phantomName
+	fakeNotificationName = "isr_change_9999999999"
+	fakeNotificationPath = model.IsrChangeNotificationPath + "/" + fakeNotificationName
 )
 
 // A stateRereader makes the engine reread partition state znodes after the real controller has
@@ -41,17 +41,17 @@ func (r *stateRereader) createPhantom(verify bool) bool {
 	return true
 }
 
-func (r *stateRereader) hasPhantom() bool { return r.phantom != nil }
+func (r *stateRereader) hasNotification() bool { return r.phantom != nil }
 
-// readPhantom serves the engine's read of the fake ISR change notification at phantomPath.
-func (r *stateRereader) readPhantom() model.OpResult {
+// readNotification serves the engine's read of the fake ISR change notification at fakeNotificationPath.
+func (r *stateRereader) readNotification() model.OpResult {
 	if r.phantom == nil {
 		return model.OpResult{Code: model.CodeNoNode}
 	}
 	return model.OpResult{Data: r.phantom}
 }
 
-func (r *stateRereader) deletePhantom() { r.phantom = nil }
+func (r *stateRereader) deleteNotification() { r.phantom = nil }
 
 // findMismatch reports whether the engine still has an inconsistent state for any partition that it
 // has reread. A partition is inconsistent if it is online without a live leader, or offline with
@@ -78,7 +78,7 @@ func (tr *tracker) rereadStates() bool {
 	if !tr.run.watches.Watching(model.IsrChangeNotificationPath, model.OpChildren) {
 		return false
 	}
-	created := tr.run.rereader.createPhantom(!tr.run.quiet)
+	created := tr.run.rereader.createPhantom(!tr.run.catchingUp)
 	if created {
 		tr.fireWatch(model.IsrChangeNotificationPath, model.NodeChildrenChanged)
 	}

@@ -30,8 +30,8 @@ func (s *restartSchedule) mayStart(c *clock) bool { return c.reached(s.at) }
 // uptime returns the number of milliseconds since the last engine started.
 func (s *restartSchedule) uptime(now int64) int64 { return now - s.startedAt }
 
-// noteStart records that an engine has started and clears any scheduled restart.
-func (s *restartSchedule) noteStart(now int64) {
+// recordStart records that an engine has started and clears any scheduled restart.
+func (s *restartSchedule) recordStart(now int64) {
 	s.at = 0
 	s.startedAt = now
 }

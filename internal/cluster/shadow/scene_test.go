@@ -82,7 +82,7 @@ func (s *scene) attach() {
 	})
 	s.tr.feed(append(list, Update{Mark: Synced, View: s.decoded()}), s.now)
 	s.pass(1_000)
-	if s.tr.run.engine == nil || s.tr.run.quiet {
+	if s.tr.run.engine == nil || s.tr.run.catchingUp {
 		s.t.Fatalf("no engine follows: %s", s.tr.status().Why)
 	}
 	s.did = nil

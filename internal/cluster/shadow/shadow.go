@@ -100,7 +100,7 @@ func (s *Shadow) Take() (Updates, Status) {
 // Run processes the changes passed to Feed until ctx is done.
 func (s *Shadow) Run(ctx context.Context) {
 	tr := newTracker()
-	tr.origins = true
+	tr.traceOrigins = true
 	defer func() { tr.stopEngine() }()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -139,7 +139,7 @@ func (s *Shadow) Run(ctx context.Context) {
 // from the earlier state and handle the change normally.
 func (s *Shadow) awaitTurn(ctx context.Context) bool {
 	s.mu.Lock()
-	s.status.Why = catchingUp
+	s.status.Why = whyCatchingUp
 	s.mu.Unlock()
 	s.opt.Bell()
 	if s.opt.After == nil {
@@ -163,7 +163,7 @@ func (s *Shadow) awaitTurn(ctx context.Context) bool {
 	}
 }
 
-const catchingUp = "kstate is still catching up"
+const whyCatchingUp = "kstate is still catching up"
 
 // publish makes the tracker's output and status available to Take. It calls Options.Bell if there
 // is new output or if Status.Following or Status.Why has changed.
@@ -186,7 +186,7 @@ func (s *Shadow) publish(tr *tracker) {
 // status returns a summary of whether the tracker is following the controller and how far its topic
 // deletions have progressed.
 func (tr *tracker) status() Status {
-	st := Status{Following: tr.run.engine != nil && !tr.run.quiet, Epoch: tr.epoch}
+	st := Status{Following: tr.run.engine != nil && !tr.run.catchingUp, Epoch: tr.epoch}
 	_, _, elected := tr.controller()
 	switch {
 	case !tr.synced:
@@ -195,8 +195,8 @@ func (tr *tracker) status() Status {
 		st.Why = tr.obstacle.reason
 	case tr.run.engine == nil && !elected:
 		st.Why = "no broker is the controller"
-	case tr.run.engine == nil, tr.run.quiet:
-		st.Why = catchingUp
+	case tr.run.engine == nil, tr.run.catchingUp:
+		st.Why = whyCatchingUp
 	}
 	st.Diverged = tr.out.divergences()
 	if !st.Following {
@@ -223,7 +223,7 @@ type Trail struct{ tr *tracker }
 // which doubles the work. The caller must close the Trail.
 func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 	tr := newTracker()
-	tr.origins = origins
+	tr.traceOrigins = origins
 	tr.feed([]Update{{Mark: Synced, Tree: &t}}, at)
 	tr.advance(at)
 	return Trail{tr}

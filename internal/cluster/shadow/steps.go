@@ -21,14 +21,14 @@ import (
 // currentEvent holds the state of the event that the engine is handling. The event's steps are buffered until
 // a write by the real controller confirms them, or until the event ends without a mismatch.
 type currentEvent struct {
-	assumed    bool            // its cause was assumed, not seen in ZooKeeper
-	takeover   bool            // the engine becomes the controller in it
-	standIn    bool            // the tracker made it up, to repeat an election whose cause it has missed
-	abandoned  bool            // the real controller did not make one of its writes, so nothing more of it is reported
-	noteworthy bool            // it has a step to report besides its beginning and end
-	confirmed  map[string]bool // paths that the real controller wrote as the engine proposed
-	skipped    map[string]bool // paths whose optional writes were answered with codeNotWritten
-	records    []model.Record  // steps that are not reported yet
+	assumed         bool            // its cause was assumed, not seen in ZooKeeper
+	takeover        bool            // the engine becomes the controller in it
+	repeatsElection bool            // the tracker made it up, to repeat an election whose cause it has missed
+	abandoned       bool            // the real controller did not make one of its writes, so nothing more of it is reported
+	noteworthy      bool            // it has a step to report besides its beginning and end
+	confirmed       map[string]bool // paths that the real controller wrote as the engine proposed
+	skipped         map[string]bool // paths whose optional writes were answered with codeNotWritten
+	records         []model.Record  // steps that are not reported yet
 }
 
 // perform executes the step that the engine has proposed.
@@ -37,7 +37,7 @@ func (tr *tracker) perform(at model.Step) {
 	case *model.Begin:
 		tr.run.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), takeover: tr.run.electing,
 			confirmed: map[string]bool{}, skipped: map[string]bool{}}
-		_, tr.run.event.standIn = s.Event.Event.(*model.OperatorElection)
+		_, tr.run.event.repeatsElection = s.Event.Event.(*model.OperatorElection)
 	case *model.Call:
 		tr.performCall(s)
 		return
@@ -81,19 +81,19 @@ func hasUnseenInput(e model.Event) bool {
 
 // recordStep adds a step to the current event's records, skipping uninteresting steps such as reads.
 func (tr *tracker) recordStep(at model.Step) {
-	if tr.run.quiet { // the engine is catching up with what the real controller did long ago
+	if tr.run.catchingUp { // the engine is catching up with what the real controller did long ago
 		return
 	}
-	if tr.run.event.standIn {
+	if tr.run.event.repeatsElection {
 		at = withoutOperator(at)
 	}
 	r := model.Record{At: tr.clock.now, EventSeq: tr.run.engine.EventSeq(), Step: at, Origin: tr.run.engine.Origin(0), Inferred: tr.run.event.assumed}
 	switch s := at.(type) {
 	case *model.MovePartition:
-		r.Inferred = tr.isInferred(s.TopicPartition) || tr.deleting(s.Topic)
+		r.Inferred = tr.isInferred(s.TopicPartition) || tr.isBeingDeleted(s.Topic)
 	case *model.MoveReplica:
 		r.Inferred = tr.isInferred(s.TopicPartition) || removesReplica(s.To)
-		if tr.deleting(s.Topic) {
+		if tr.isBeingDeleted(s.Topic) {
 			// In a deletion, only the move to OfflineReplica leaves a trace: the replica is removed from the ISR.
 			r.Inferred = s.To != model.OfflineReplica || !tr.run.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
 		}
@@ -155,9 +155,9 @@ func removesReplica(s model.ReplicaState) bool {
 	return false
 }
 
-// deleting reports whether topic has a deletion request in the tree or is still queued for deletion
+// isBeingDeleted reports whether topic has a deletion request in the tree or is still queued for deletion
 // in the controller's in-memory state.
-func (tr *tracker) deleting(topic string) bool {
+func (tr *tracker) isBeingDeleted(topic string) bool {
 	d := tr.deletions.topics[topic]
 	return tr.tree.Find(model.DeleteTopicPath(topic)) != nil || (d != nil && d.queued && !d.isGone(&tr.tree, topic))
 }

@@ -11,8 +11,8 @@ import (
 // ZooKeeper. So the tracker answers its engine (its copy of the controller) in the brokers' place, and assumes
 // that they succeed.
 
-// trustMillis is how long brokers are assumed to have deleted their replicas although the topic is still there.
-const trustMillis = 15_000
+// deletionOverdueMillis is how long brokers are assumed to have deleted their replicas although the topic is still there.
+const deletionOverdueMillis = 15_000
 
 // A stopReplicaRequest is a request from the engine that tells a broker to delete replicas.
 type stopReplicaRequest struct {
@@ -93,7 +93,7 @@ func (tr *tracker) answerStopReplica() bool {
 			return true
 		case tr.changes.removesPartOf(topic):
 			return true
-		case tr.assumptions.isDoubted(topic):
+		case tr.assumptions.isOverdue(topic):
 			return false
 		case completesDeletion(view, topic, r.broker):
 			tr.doubtIfOverdue(topic, r.sentAt)
@@ -108,18 +108,18 @@ func (tr *tracker) answerStopReplica() bool {
 }
 
 // doubtIfOverdue retracts the simulated StopReplica responses for a topic if its deletion is
-// overdue. A deletion is overdue trustMillis after the request was sent. By then some broker must
+// overdue. A deletion is overdue deletionOverdueMillis after the request was sent. By then some broker must
 // have failed to respond, but ZooKeeper doesn't show which. The tracker therefore schedules a new
 // engine, which will receive none of the responses.
 func (tr *tracker) doubtIfOverdue(topic string, sentAt int64) {
-	if !tr.clock.reached(sentAt + trustMillis) {
+	if !tr.clock.reached(sentAt + deletionOverdueMillis) {
 		return
 	}
-	tr.assumptions.markDoubted(topic)
+	tr.assumptions.markOverdue(topic)
 	tr.out.addRecords(model.Record{At: tr.clock.now, Inferred: true,
 		Step: &model.Mark{Topic: topic, Set: model.DeletionStarted, On: true, Reason: "it is not known which brokers have responded"}})
 	tr.out.notify(tr.clock.now, model.Warn, fmt.Sprintf("nothing is blocking the deletion of %s, but it is not done after %d s; perhaps "+
-		"a broker has not deleted its replica", topic, trustMillis/1000))
+		"a broker has not deleted its replica", topic, deletionOverdueMillis/1000))
 	tr.restarts.plan(tr.clock.now)
 }
 

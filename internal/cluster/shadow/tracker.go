@@ -34,11 +34,11 @@ type tracker struct {
 	clock clock
 
 	// The znodes.
-	tree    znodes.Tree
-	synced  bool            // the tree is complete, and no changes are being missed
-	guessed map[string]bool // paths that have the engine's data, because the real write was overwritten unread
-	changes changeQueue     // seen in ZooKeeper, but not yet applied to the tree
-	decoded *model.View     // the cluster after all those changes, which saves a new engine the decoding; may be nil
+	tree         znodes.Tree
+	synced       bool            // the tree is complete, and no changes are being missed
+	guessedPaths map[string]bool // paths that have the engine's data, because the real write was overwritten unread
+	changes      changeQueue     // seen in ZooKeeper, but not yet applied to the tree
+	decoded      *model.View     // the cluster after all those changes, which saves a new engine the decoding; may be nil
 
 	// The engine, and when the next one starts.
 	run           engineRun
@@ -50,11 +50,11 @@ type tracker struct {
 	lastTopicID   uint64 // numbers the topic ids that the engine asks for
 
 	// What is known or assumed of the real controller. It outlives the engines.
-	deletions    deletionLedger      // which steps of each deletion have been reported
-	assumptions  deletionAssumptions // what ZooKeeper does not show of them
-	missed       missedMoves         // transitions that no engine has reported
-	lastDirEvent dirEvent            // the last report of a failed log directory
-	unresponsive bool                // the controller seems to hang, so its writes are awaited for longer
+	deletions         deletionLedger      // which steps of each deletion have been reported
+	assumptions       deletionAssumptions // what ZooKeeper does not show of them
+	missed            missedMoves         // transitions that no engine has reported
+	lastLogDirFailure logDirFailure       // the last report of a failed log directory
+	unresponsive      bool                // the controller seems to hang, so its writes are awaited for longer
 
 	out outbox
 }
@@ -62,7 +62,7 @@ type tracker struct {
 // trackerOptions holds the settings that must be in place before a tracker is first used.
 type trackerOptions struct {
 	forSimulation     bool // the engine will be handed to a caller, whose simulated brokers answer its requests; see Adopt
-	origins           bool // records name the line of the engine's code that made them
+	traceOrigins      bool // records name the line of the engine's code that made them
 	maxListedReplicas int  // tests lower the constant of this name
 }
 
@@ -77,7 +77,7 @@ func newTracker() *tracker {
 	return &tracker{
 		trackerOptions: trackerOptions{maxListedReplicas: maxListedReplicas},
 		tree:           znodes.New(),
-		guessed:        map[string]bool{},
+		guessedPaths:   map[string]bool{},
 		missed: missedMoves{
 			proven:  map[model.TopicPartition]*model.MovePartition{},
 			dropped: map[model.TopicPartition]*model.MovePartition{},
@@ -110,7 +110,7 @@ func (tr *tracker) feed(list []Update, now int64) {
 			tr.applyAllPending()
 			tr.reportMissedMoves()
 		case !tr.synced:
-			tr.apply(*c)
+			tr.applyToTree(*c)
 		default:
 			tr.stopIfReplicasReordered(c)
 			// The cause of a deletion may be seen after its effects, and goes before them.
@@ -128,11 +128,11 @@ func (tr *tracker) enqueue(c Update) {
 	if z := tr.tree.Find(c.Znode.Path); z != nil {
 		known = z.Czxid
 	}
-	if tr.run.await != nil {
-		tr.run.await.changedPaths = append(tr.run.await.changedPaths, c.Znode.Path)
+	if tr.run.awaited != nil {
+		tr.run.awaited.changedPaths = append(tr.run.awaited.changedPaths, c.Znode.Path)
 	}
 	p := tr.changes.add(c, known, tr.clock.now)
-	tr.noteDirEvent(p)
+	tr.recordLogDirFailure(p)
 }
 
 // applyAllPending applies all queued changes to the tree. It must not be called while an engine is running.
@@ -144,12 +144,12 @@ func (tr *tracker) applyAllPending() {
 
 // applyPending removes p from the queue and applies it to the tree.
 func (tr *tracker) applyPending(p *pendingChange) {
-	tr.deletions.noteChange(tr.deletionEvidence(), p)
-	tr.noteLeaderChange(&p.Znode)
-	tr.changes.take(p)
-	tr.apply(p.Update)
+	tr.deletions.recordChange(tr.deletionEvidence(), p)
+	tr.recordLeaderChange(&p.Znode)
+	tr.changes.remove(p)
+	tr.applyToTree(p.Update)
 	isRemoval := p.Znode.Missing && (p.ref.Kind == model.DeleteTopicZnode || p.ref.Kind == model.TopicZnode)
-	if isRemoval && !tr.deleting(p.ref.Topic) { // the next topic of that name is another one
+	if isRemoval && !tr.isBeingDeleted(p.ref.Topic) { // the next topic of that name is another one
 		tr.assumptions.forget(p.ref.Topic)
 	}
 }
@@ -171,11 +171,11 @@ func (tr *tracker) step() bool {
 		return false
 	case tr.run.engine == nil:
 		return tr.stepWithoutEngine()
-	case tr.run.await != nil && tr.run.engine.TakeoverError() != nil: // the engine wants to resign; the real controller will not make those writes
+	case tr.run.awaited != nil && tr.run.engine.TakeoverError() != nil: // the engine wants to resign; the real controller will not make those writes
 		tr.stopFailedEngine()
 		return true
-	case tr.run.await != nil: // the engine has proposed writes, which wait for the real controller's
-		return tr.answerAwaited()
+	case tr.run.awaited != nil: // the engine has proposed writes, which wait for the real controller's
+		return tr.stepAwaitedCall()
 	}
 	if at := tr.run.engine.At(); at != nil {
 		tr.perform(at)
@@ -197,12 +197,12 @@ func (tr *tracker) stepBetweenEvents() bool {
 		return true
 	case tr.rereadStates(): // of partitions for which the real controller wrote something unexpected
 		return true
-	case tr.run.quiet: // an idle engine has caught up, so its quiet start ends here
+	case tr.run.catchingUp: // an idle engine has caught up, so its quiet start ends here
 		for topic := range tr.run.engine.View().TopicsToBeDeleted.All() {
 			tr.deletions.track(tr.deletionEvidence(), topic)
 		}
-		tr.run.quiet = false
-		if tr.origins {
+		tr.run.catchingUp = false
+		if tr.traceOrigins {
 			tr.run.engine.TraceOrigins()
 		}
 		return true
@@ -231,7 +231,7 @@ func (tr *tracker) stepWithoutEngine() bool {
 	if p == nil {
 		return false
 	}
-	if !tr.clock.reached(p.at + arrivalDelayMillis) {
+	if !tr.clock.reached(p.seenAt + arrivalDelayMillis) {
 		return false
 	}
 	if tr.mustFollow(p) {
@@ -243,7 +243,7 @@ func (tr *tracker) stepWithoutEngine() bool {
 		tr.restarts.bringForward(tr.clock.now) // the znode may have been repaired
 	}
 	if p.ref.Kind == model.BrokerZnode { // that halts or resumes deletions
-		tr.loseDeletions(func(string) bool { return true })
+		tr.reportLostDeletions(func(string) bool { return true })
 	}
 	tr.applyPending(p)
 	return true
@@ -254,7 +254,7 @@ func (tr *tracker) stepWithoutEngine() bool {
 func (tr *tracker) mustFollow(p *pendingChange) bool {
 	_, _, elected := tr.controller()
 	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
-	return requestsDeletion && !p.tried && elected && (tr.obstacle.reason == "" || tr.obstacle.reason == reordering) && !tr.changes.failoverIsNext(&tr.tree)
+	return requestsDeletion && !p.tried && elected && (tr.obstacle.reason == "" || tr.obstacle.reason == whyReordering) && !tr.changes.failoverIsNext(&tr.tree)
 }
 
 // canStartEngine reports whether an engine should start now. For a newly elected controller, the
@@ -296,10 +296,10 @@ func (tr *tracker) applyNextChanges() bool {
 	if p == nil {
 		return false
 	}
-	ready := p.at + arrivalDelayMillis
-	isControllerWrite := byController(p, tr.tree.Find(p.Znode.Path))
-	if isControllerWrite {
-		ready = p.at + lateChangeMillis
+	ready := p.seenAt + arrivalDelayMillis
+	fromController := isControllerWrite(p, tr.tree.Find(p.Znode.Path))
+	if fromController {
+		ready = p.seenAt + lateChangeMillis
 	}
 	if !tr.clock.reached(ready) {
 		return false
@@ -308,11 +308,11 @@ func (tr *tracker) applyNextChanges() bool {
 		tr.stopEngine()
 		return true
 	}
-	if isControllerWrite {
+	if fromController {
 		tr.explainWrite(p)
 		return true
 	}
-	for ; p != nil && !byController(p, tr.tree.Find(p.Znode.Path)); p = tr.changes.head() {
+	for ; p != nil && !isControllerWrite(p, tr.tree.Find(p.Znode.Path)); p = tr.changes.head() {
 		tr.inferDeletionSetting(p)
 		tr.applyPending(p)
 		tr.forwardConfigChange(p)

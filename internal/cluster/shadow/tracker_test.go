@@ -122,11 +122,11 @@ func reorderAndFollow(t *testing.T, partitions int32) {
 		list = append(list, model.PartitionReassignment{TopicPartition: model.TP("t", n), Replicas: []int32{2, 1}})
 	}
 	s.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
-	s.pass(calmMillis / 2)
+	s.pass(resumeAfterReorderMillis / 2)
 	if st := s.tr.status(); st.Following || st.Why != "it is reordering replicas" {
 		t.Errorf("%+v", st)
 	}
-	s.pass(2 * calmMillis)
+	s.pass(2 * resumeAfterReorderMillis)
 	if st := s.tr.status(); !st.Following || len(st.Diverged) > 0 {
 		t.Errorf("%+v", st)
 	}
