@@ -33,6 +33,8 @@ type engineRun struct {
 	rereader     stateRereader
 }
 
+func (r *engineRun) isRunning() bool { return r.engine != nil }
+
 // startEngine starts an engine with the real controller's inferred config. If quiet is true, the
 // engine is catching up with a long-running controller, so its failover steps are not reported.
 func (tr *tracker) startEngine(quiet bool) {

@@ -15,15 +15,15 @@ const maxDivergences = 1_000
 // A Divergence describes a partition state write that Kafka's controller would not have made under
 // any circumstances.
 type Divergence struct {
-	At      int64
+	At      int64 // Unix milliseconds
 	Topic   string
-	Subject string // a partition
+	Subject string // the partition's name, such as "orders-0"
 	Text    string // what was expected, and what the controller did
 }
 
 // A Notice is a message for the operator.
 type Notice struct {
-	At    int64
+	At    int64 // Unix milliseconds
 	Level model.Level
 	Text  string
 }
@@ -37,11 +37,23 @@ type Updates struct {
 	BrokeOff    bool // one of the notices says that the controller cannot be followed
 }
 
+func (u *Updates) isEmpty() bool {
+	return len(u.Records) == 0 && len(u.Notices) == 0 && len(u.Divergences) == 0
+}
+
+// merge appends later updates to u.
+func (u *Updates) merge(later Updates) {
+	u.Records = append(u.Records, later.Records...)
+	u.Notices = append(u.Notices, later.Notices...)
+	u.Divergences = append(u.Divergences, later.Divergences...)
+	u.BrokeOff = u.BrokeOff || later.BrokeOff
+}
+
 // An outbox buffers the tracker's output until the caller takes it. It also tracks which partitions have
 // diverged, because their later transitions are less certain. The zero value is empty and ready to use.
 type outbox struct {
 	updates  Updates
-	diverged map[string]Divergence // the latest of each partition, by Divergence.Subject
+	diverged map[string]Divergence // each partition's latest divergence, by Divergence.Subject
 }
 
 // take returns the buffered updates and clears the buffer.
@@ -69,18 +81,30 @@ func (o *outbox) notifyCannotFollow(now int64, why string) {
 
 // log adds a line to the history without notifying the operator.
 func (o *outbox) log(now int64, level model.Level, text string) {
-	o.addRecords(model.Record{At: now, Inferred: true, Step: &model.Log{Logger: "shadow", Level: level, Text: text}})
+	o.addRecords(logRecord(now, level, text))
+}
+
+// logRecord returns a record for a line that the shadow itself, not the controller, logs.
+func logRecord(now int64, level model.Level, text string) model.Record {
+	return inferredRecord(now, &model.Log{Logger: "shadow", Level: level, Text: text})
+}
+
+// inferredRecord returns a record for a step that rests on an assumption.
+func inferredRecord(now int64, step model.Step) model.Record {
+	return model.Record{At: now, Inferred: true, Step: step}
 }
 
 // addDivergence reports that the real controller wrote a state for tp that Kafka would not write.
 func (o *outbox) addDivergence(now int64, tp model.TopicPartition, text string) {
 	d := Divergence{At: now, Topic: tp.Topic, Subject: tp.String(), Text: text}
+
 	if o.diverged == nil {
 		o.diverged = map[string]Divergence{}
 	}
 	if len(o.diverged) < maxDivergences || o.hasDiverged(tp) {
 		o.diverged[d.Subject] = d
 	}
+
 	o.updates.Divergences = append(o.updates.Divergences, d)
 	o.log(now, model.Warn, fmt.Sprintf("diverged: %s: %s", d.Subject, text))
 }

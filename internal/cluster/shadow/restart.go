@@ -1,23 +1,30 @@
 package shadow
 
-// The limits of a restartSchedule, in ms.
 const (
 	minRestartMillis = 5_000   // the first backoff
 	maxRestartMillis = 300_000 // the longest backoff
-	// restartDelayMillis is how long the tracker stays without an engine after it has stopped one, unless a new controller
-	// is elected sooner.
+
+	// stableIntervals is the number of backoff intervals that an engine must outlast for the
+	// backoff to be reset.
+	stableIntervals = 10
+
+	// restartDelayMillis is how long the tracker stays without an engine after it has stopped one,
+	// unless a new controller is elected sooner.
 	restartDelayMillis = 1_000
 )
 
-// A restartSchedule decides when the tracker replaces its engine, which it does whenever the engine
-// loses track of the real controller. A new engine reads the whole cluster, so frequent restarts
-// back off exponentially. Times are in Unix milliseconds. The zero value has no restart scheduled.
+// A restartSchedule decides when the tracker replaces its engine (its copy of the controller),
+// which it does whenever the engine loses track of the real controller. A new engine reads the
+// whole cluster, so frequent restarts back off exponentially.
+//
+// Times are in Unix milliseconds. The zero value has no restart scheduled.
 type restartSchedule struct {
 	at        int64 // when the next engine may start; 0 if no restart is planned
 	startedAt int64 // when the last engine started
 	backoff   int64 // the least time between two starts; read it through interval
 }
 
+// interval returns the current backoff in milliseconds.
 func (s *restartSchedule) interval() int64 { return max(s.backoff, minRestartMillis) }
 
 func (s *restartSchedule) doubleBackoff() { s.backoff = min(2*s.interval(), maxRestartMillis) }
@@ -41,10 +48,13 @@ func (s *restartSchedule) plan(now int64) {
 	if s.planned() {
 		return
 	}
-	if s.uptime(now) > 10*s.interval() { // restarts are no longer frequent
+
+	if s.uptime(now) > stableIntervals*s.interval() {
 		s.backoff = minRestartMillis
 	}
 	s.at = max(now, s.startedAt+s.interval())
+
+	// A restart that has to wait follows closely on the last one, so the next will wait longer.
 	if s.at > now {
 		s.doubleBackoff()
 	}

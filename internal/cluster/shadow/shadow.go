@@ -4,44 +4,42 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"kstate/internal/zk/znodes"
-	"kstate/model"
 )
 
-// Options configures a Shadow.
+// idleSleep is how long Run sleeps if the tracker has no deadline. Feed wakes it sooner.
+const idleSleep = time.Hour
+
+// Options configures a Shadow. All fields may be nil.
 type Options struct {
-	// Bell is called when there is something to take. It must not block.
-	Bell  func()
-	Clock func() int64 // ms since 1970; nil for the real time
-	// After makes the first takeover, which is much work, wait until it is closed or the cluster changes.
-	// It may be nil.
+	// Bell is called when Take has something new to return. It must not block.
+	Bell func()
+
+	// Clock returns the time in Unix milliseconds. The default is the system clock.
+	Clock func() int64
+
+	// After delays the engine's initial load of the cluster, which is expensive, until the channel
+	// is closed or the cluster changes.
 	After <-chan struct{}
-	// Started is called once, after that takeover or if there is no controller. It may be nil.
+
+	// Started is called once, after the initial load or on finding that there is no controller.
 	Started func()
 }
 
 // A Shadow follows a live cluster's controller in the background and infers the steps that it
-// takes. Feed and Take never wait for that work.
+// takes. Run does that work with a tracker, and Feed and Take never wait for it.
 type Shadow struct {
 	opt  Options
-	wake chan struct{}
+	wake chan struct{} // tells Run that the inbox has updates
 
-	mu      sync.Mutex
-	inbox   []Update
-	suspect bool
+	mu sync.Mutex // guards the fields below
+
+	// Input for Run.
+	inbox        []Update
+	unresponsive bool // see Suspect
+
+	// Output for Take.
 	updates Updates
 	status  Status
-}
-
-// Status describes whether a Shadow is able to follow the controller, and how accurately.
-type Status struct {
-	Following bool   // an engine follows the controller
-	Why       string // why not
-	Epoch     int32  // of the controller that is followed
-	Diverged  []Divergence
-	// Deleting counts the replicas of each topic that is being deleted, by state.
-	Deleting map[string][8]int
 }
 
 // New returns a new Shadow. Call Run to start it.
@@ -55,7 +53,12 @@ func New(opt Options) *Shadow {
 	if opt.Started == nil {
 		opt.Started = func() {}
 	}
-	return &Shadow{opt: opt, wake: make(chan struct{}, 1), status: Status{Why: "the cluster is being read"}}
+
+	return &Shadow{
+		opt:    opt,
+		wake:   make(chan struct{}, 1),
+		status: Status{Why: whyReading},
+	}
 }
 
 // Feed queues znode changes, oldest first, for the shadow to process. The shadow takes ownership of
@@ -64,12 +67,14 @@ func (s *Shadow) Feed(list []Update) {
 	if len(list) == 0 {
 		return
 	}
+
 	s.mu.Lock()
 	if n := len(s.inbox); n > 0 {
-		s.inbox[n-1].View = nil // only the newest is of use
+		s.inbox[n-1].View = nil // only the newest view is used, so release this one
 	}
 	s.inbox = append(s.inbox, list...)
 	s.mu.Unlock()
+
 	s.signal()
 }
 
@@ -77,10 +82,11 @@ func (s *Shadow) Feed(list []Update) {
 // longer for an unresponsive controller's writes.
 func (s *Shadow) Suspect(on bool) {
 	s.mu.Lock()
-	s.suspect = on
-	s.mu.Unlock()
+	defer s.mu.Unlock()
+	s.unresponsive = on
 }
 
+// signal wakes Run without blocking.
 func (s *Shadow) signal() {
 	select {
 	case s.wake <- struct{}{}:
@@ -92,56 +98,78 @@ func (s *Shadow) signal() {
 func (s *Shadow) Take() (Updates, Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	n := s.updates
+
+	updates := s.updates
 	s.updates = Updates{}
-	return n, s.status
+	return updates, s.status
 }
 
 // Run processes the changes passed to Feed until ctx is done.
 func (s *Shadow) Run(ctx context.Context) {
 	tr := newTracker()
 	tr.traceOrigins = true
-	defer func() { tr.stopEngine() }()
-	timer := time.NewTimer(time.Hour)
+	defer tr.stopEngine()
+
+	timer := time.NewTimer(idleSleep)
 	defer timer.Stop()
-	for started := false; ; {
+
+	started := false
+	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.wake:
 		case <-timer.C:
 		}
-		s.mu.Lock()
-		list := s.inbox
-		s.inbox, tr.unresponsive = nil, s.suspect
-		s.mu.Unlock()
-		tr.feed(list, s.opt.Clock())
-		first := tr.synced && !started
-		if first && !s.awaitTurn(ctx) {
-			return
+		s.drainInbox(tr)
+
+		// The first advance on a complete set of znodes makes the engine load the cluster.
+		isInitialLoad := tr.synced && !started
+		if isInitialLoad {
+			if ok := s.delayInitialLoad(ctx); !ok {
+				return
+			}
 		}
-		next := tr.advance(s.opt.Clock())
+
+		wakeAt := tr.advance(s.opt.Clock())
 		s.publish(tr)
-		if first {
+		if isInitialLoad {
 			started = true
 			s.opt.Started()
 		}
-		wait := time.Hour
-		if next != 0 {
-			wait = time.Duration(max(next-s.opt.Clock(), 1)) * time.Millisecond
-		}
-		timer.Reset(wait)
+
+		timer.Reset(s.timeUntil(wakeAt))
 	}
 }
 
-// awaitTurn delays the engine's start until the Options.After channel is closed or a change
-// arrives. It returns false if ctx is done first. The change stays queued, so the engine will start
-// from the earlier state and handle the change normally.
-func (s *Shadow) awaitTurn(ctx context.Context) bool {
+// drainInbox passes the input from Feed and Suspect to the tracker.
+func (s *Shadow) drainInbox(tr *tracker) {
+	s.mu.Lock()
+	updates := s.inbox
+	s.inbox = nil
+	tr.unresponsive = s.unresponsive
+	s.mu.Unlock()
+
+	tr.feed(updates, s.opt.Clock())
+}
+
+// timeUntil returns how long Run should sleep if the tracker must run again at wakeAt.
+func (s *Shadow) timeUntil(wakeAt int64) time.Duration {
+	if wakeAt == noWakeup {
+		return idleSleep
+	}
+	return time.Duration(max(wakeAt-s.opt.Clock(), 1)) * time.Millisecond
+}
+
+// delayInitialLoad blocks until the Options.After channel is closed or a change arrives. It returns
+// false if ctx is done first. The change stays queued, so the engine will start from the earlier
+// state and handle the change normally.
+func (s *Shadow) delayInitialLoad(ctx context.Context) bool {
 	s.mu.Lock()
 	s.status.Why = whyCatchingUp
 	s.mu.Unlock()
 	s.opt.Bell()
+
 	if s.opt.After == nil {
 		return true
 	}
@@ -153,93 +181,30 @@ func (s *Shadow) awaitTurn(ctx context.Context) bool {
 			return true
 		case <-s.wake:
 		}
+
 		s.mu.Lock()
 		changed := len(s.inbox) > 0
 		s.mu.Unlock()
 		if changed {
-			s.signal()
+			s.signal() // put back the wakeup, which was meant for Run's loop
 			return true
 		}
 	}
 }
 
-const whyCatchingUp = "kstate is still catching up"
-
 // publish makes the tracker's output and status available to Take. It calls Options.Bell if there
 // is new output or if Status.Following or Status.Why has changed.
 func (s *Shadow) publish(tr *tracker) {
-	st := tr.status()
+	status := tr.status()
+	output := tr.out.take()
+
 	s.mu.Lock()
-	n := tr.out.take()
-	ring := len(n.Records)+len(n.Notices)+len(n.Divergences) > 0 || st.Following != s.status.Following || st.Why != s.status.Why
-	s.updates.Records = append(s.updates.Records, n.Records...)
-	s.updates.Notices = append(s.updates.Notices, n.Notices...)
-	s.updates.Divergences = append(s.updates.Divergences, n.Divergences...)
-	s.updates.BrokeOff = s.updates.BrokeOff || n.BrokeOff
-	s.status = st
+	statusChanged := status.Following != s.status.Following || status.Why != s.status.Why
+	s.status = status
+	s.updates.merge(output)
 	s.mu.Unlock()
-	if ring {
+
+	if statusChanged || !output.isEmpty() {
 		s.opt.Bell()
 	}
 }
-
-// status returns a summary of whether the tracker is following the controller and how far its topic
-// deletions have progressed.
-func (tr *tracker) status() Status {
-	st := Status{Following: tr.run.engine != nil && !tr.run.catchingUp, Epoch: tr.epoch}
-	_, _, elected := tr.controller()
-	switch {
-	case !tr.synced:
-		st.Why = "the cluster is being read"
-	case tr.obstacle.reason != "":
-		st.Why = tr.obstacle.reason
-	case tr.run.engine == nil && !elected:
-		st.Why = "no broker is the controller"
-	case tr.run.engine == nil, tr.run.catchingUp:
-		st.Why = whyCatchingUp
-	}
-	st.Diverged = tr.out.divergences()
-	if !st.Following {
-		return st
-	}
-	v := tr.run.engine.View()
-	for topic := range v.TopicsToBeDeleted.All() {
-		if t := v.Topic(topic); t != nil {
-			if st.Deleting == nil {
-				st.Deleting = map[string][8]int{}
-			}
-			st.Deleting[topic] = t.ReplicaCounts
-		}
-	}
-	return st
-}
-
-// A Trail infers a controller's steps from recorded znode changes. It is like a Shadow, but runs
-// synchronously on a clock that the caller advances.
-type Trail struct{ tr *tracker }
-
-// NewTrail returns a Trail that starts from the znodes in t at the given time, in Unix
-// milliseconds. It takes ownership of t. If origins is true, records include their call stacks,
-// which doubles the work. The caller must close the Trail.
-func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
-	tr := newTracker()
-	tr.traceOrigins = origins
-	tr.feed([]Update{{Mark: Synced, Tree: &t}}, at)
-	tr.advance(at)
-	return Trail{tr}
-}
-
-// Advance moves the clock forward to the given time and then queues the changes. It returns records
-// of what the controller did before those changes.
-func (t Trail) Advance(at int64, changes []Update) []model.Record {
-	for t.tr.clock.wakeAt != 0 && t.tr.clock.wakeAt < at && t.tr.clock.now < at {
-		t.tr.advance(max(t.tr.clock.wakeAt, t.tr.clock.now+1))
-	}
-	records := t.tr.out.take().Records
-	t.tr.feed(changes, at)
-	t.tr.clock.wakeBy(t.tr.clock.now)
-	return records
-}
-
-// Close stops the Trail's engine.
-func (t Trail) Close() { t.tr.stopEngine() }

@@ -73,6 +73,8 @@ type obstacle struct {
 	path   string // the znode that the engine could not decode, if that is the reason
 }
 
+func (o obstacle) exists() bool { return o.reason != "" }
+
 func newTracker() *tracker {
 	return &tracker{
 		trackerOptions: trackerOptions{maxListedReplicas: maxListedReplicas},
@@ -206,7 +208,7 @@ func (tr *tracker) stepBetweenEvents() bool {
 			tr.run.engine.TraceOrigins()
 		}
 		return true
-	case !tr.restarts.planned() && tr.run.rereader.findMismatch(tr.run.engine): // rereading has not corrected the engine
+	case !tr.restarts.planned() && hasLeaderMismatch(tr.run.engine, tr.run.rereader.takeUnverified()): // rereading has not corrected the engine
 		tr.restarts.plan(tr.clock.now)
 		return true
 	case tr.restarts.planned() && tr.restarts.mayStart(&tr.clock):
