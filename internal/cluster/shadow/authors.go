@@ -8,25 +8,35 @@ import (
 	"kstate/model"
 )
 
-// ZooKeeper does not record who has changed a znode. The functions of this file tell it from the change itself.
+// ZooKeeper does not record who has changed a znode. The functions in this file deduce the author
+// from the kind of znode and from the change itself.
 
-// isControllerWrite reports whether p is the kind of change that the controller makes, as opposed to a
-// broker, an administrator or a tool. The second argument is the znode before the change, or nil if
-// it didn't exist.
+// isControllerWrite reports whether p is the kind of change that the controller makes, as opposed
+// to a broker, an administrator or a tool. before is the znode before the change, or nil if it
+// didn't exist.
 func isControllerWrite(p *pendingChange, before *znodes.Node) bool {
+	deleted := p.Znode.Missing
+	existed := before != nil
+
 	switch p.ref.Kind {
-	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode:
+	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode, model.FeatureZnode:
 		return true
+
 	case model.TopicZnode:
-		return p.Znode.Missing || before != nil && !addsPartitions(p.Znode.Path, before.Data, p.Znode.Data)
+		// Others create topics and add partitions. The controller reassigns and deletes them.
+		return deleted || (existed && !addsPartitions(p.Znode.Path, before.Data, p.Znode.Data))
+
 	case model.DeleteTopicZnode, model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode:
-		return p.Znode.Missing
+		// Others create these requests and notifications, and the controller deletes them.
+		return deleted
+
 	case model.ReassignPartitionsZnode:
-		return p.Znode.Missing || before != nil
-	case model.FeatureZnode:
-		return true
-	case model.ConfigEntityZnode: // a topic's config goes with the topic
-		return p.Znode.Missing && p.ref.Topic != ""
+		// A tool creates the request. The controller removes finished partitions from it.
+		return deleted || existed
+
+	case model.ConfigEntityZnode:
+		// The controller deletes a topic's config together with the topic.
+		return deleted && p.ref.Topic != ""
 	}
 	return false
 }
@@ -37,18 +47,18 @@ func addsPartitions(path string, before, after []byte) bool {
 	if bytes.Equal(before, after) {
 		return false
 	}
-	old, _, errOld := model.DecodeTopic(path, before)
-	now, _, errNow := model.DecodeTopic(path, after)
-	return errOld != nil || errNow != nil || len(now.Partitions) > len(old.Partitions)
+
+	oldTopic, _, oldErr := model.DecodeTopic(path, before)
+	newTopic, _, newErr := model.DecodeTopic(path, after)
+	return oldErr != nil || newErr != nil || len(newTopic.Partitions) > len(oldTopic.Partitions)
 }
 
-// isISRUpdate reports whether a change to a partition's state was made or requested by its leader. A
-// leader's ISR update leaves the leader and leader epoch unchanged.
+// isISRUpdate reports whether a change to a partition's state was made or requested by its leader.
+// A leader's ISR update leaves the leader and leader epoch unchanged.
 func isISRUpdate(path string, before, after []byte) bool {
 	if !strings.HasSuffix(path, "/state") {
 		return false
 	}
-	a, okA, errA := model.DecodePartitionState(path, before)
-	b, okB, errB := model.DecodePartitionState(path, after)
-	return errA == nil && errB == nil && okA && okB && a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch
+	change, ok := decodeStateChange(path, before, after)
+	return ok && change.keepsLeaderAndEpoch()
 }

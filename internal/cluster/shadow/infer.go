@@ -22,8 +22,8 @@ func (tr *tracker) explainWrite(p *pendingChange) {
 		tr.changes.remove(p) // older than what the tree has
 		return
 	}
-	if !p.tried {
-		p.tried = true
+	if !p.causeSought {
+		p.causeSought = true
 		if answer := tr.inferLogDirFailure(p); answer != nil { // a broker's answer that names its offline replicas
 			tr.sendInput(answer)
 			return
@@ -56,7 +56,7 @@ func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
 		if !ok || next.Type != request.Type {
 			return
 		}
-		p.tried = true
+		p.causeSought = true
 		request.Partitions = append(request.Partitions, next.Partitions...)
 	}
 }

@@ -6,47 +6,59 @@ import (
 	"kstate/model"
 )
 
+// reorderEndMillis is how long a reordering must be inactive to count as finished. It is longer
+// than the usual pause between two batches of partitions.
+const reorderEndMillis = 3_000
+
 // A ReorderLog watches ZooKeeper writes for operations that reorder replicas, such as draining a
 // broker or balancing leaders. It produces a start note and an end note so that the log can show
-// the whole operation as one event.
+// the whole operation as one event. The zero value has no reordering in progress.
 type ReorderLog struct {
-	last   int64 // when it was last seen to go on; 0 if there is none
-	topics map[string]bool
-	moved  int // leaders
+	lastActiveAt int64           // the time of the reordering's latest write, in Unix milliseconds
+	topicPaths   map[string]bool // the topic znodes that it has changed
+	movedLeaders int
 }
 
-// reorderEndMillis outlasts the usual pause between two batches.
-const reorderEndMillis = 3_000
+func (r *ReorderLog) inProgress() bool { return r.lastActiveAt != 0 }
 
 // Note records a change to the znode at path. If the change begins a replica reordering, Note
 // returns a message that the caller should log before logging the change. Otherwise it returns nil.
 func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins *model.Remarked) {
-	switch kind := model.ParsePath(path).Kind; {
+	kind := model.ParsePath(path).Kind
+	switch {
 	case kind == model.TopicZnode && reordersReplicas(path, before, after):
-		if r.last == 0 {
-			r.topics = map[string]bool{}
+		if !r.inProgress() {
+			r.topicPaths = map[string]bool{}
 			begins = &model.Remarked{Text: "replicas are being reordered", Leaders: model.Begins}
 		}
-		r.last, r.topics[path] = now, true
-	case kind == model.PartitionStateZnode && r.last != 0 && movesLeader(path, before, after):
-		r.last = now
-		r.moved++
+		r.lastActiveAt = now
+		r.topicPaths[path] = true
+
+	case kind == model.PartitionStateZnode && r.inProgress() && movesLeader(path, before, after):
+		r.lastActiveAt = now
+		r.movedLeaders++
 	}
 	return begins
 }
 
+// movesLeader reports whether a change to a partition state znode makes another broker the leader.
 func movesLeader(path string, before, after []byte) bool {
-	was, hadState, errWas := model.DecodePartitionState(path, before)
-	now, hasState, errNow := model.DecodePartitionState(path, after)
-	return hadState && hasState && errWas == nil && errNow == nil && was.Leader != now.Leader && now.Leader != model.NoLeader
+	change, ok := decodeStateChange(path, before, after)
+	return ok && change.electsNewLeader()
 }
 
-// End returns a summary note if a reordering has finished by the given time, and nil otherwise.
+// End returns a summary note and resets r if a reordering has finished by the given time. Otherwise
+// it returns nil.
 func (r *ReorderLog) End(now int64) *model.Remarked {
-	if r.last == 0 || now-r.last <= reorderEndMillis {
+	if !r.inProgress() || now-r.lastActiveAt <= reorderEndMillis {
 		return nil
 	}
-	text := fmt.Sprintf("replicas of %s reordered: %s moved", model.Plural(len(r.topics), "topic"), model.Plural(r.moved, "leader"))
+
+	topics := model.Plural(len(r.topicPaths), "topic")
+	leaders := model.Plural(r.movedLeaders, "leader")
 	*r = ReorderLog{}
-	return &model.Remarked{Text: text, Leaders: model.Ends}
+	return &model.Remarked{
+		Text:    fmt.Sprintf("replicas of %s reordered: %s moved", topics, leaders),
+		Leaders: model.Ends,
+	}
 }

@@ -6,46 +6,57 @@ import (
 	"kstate/model"
 )
 
-// resumeAfterReorderMillis is how long after the last reorder the controller is followed again. It outlasts the usual
-// pause between two batches.
+// A tool that drains a broker moves leaders by reordering replicas, for example from [1,2,3] to
+// [2,3,1]. The engine (the tracker's copy of the controller) can't follow these reassignments. The
+// real controller completes them immediately, in an unpredictable order, and removes them from the
+// request before kstate can read it. So the tracker stops its engine until the reordering is over.
+
+// resumeAfterReorderMillis is how long after the last reordered partition a new engine starts. It
+// is longer than the usual pause between two batches of partitions.
 const resumeAfterReorderMillis = 2_000
 
-// whyReordering is why the controller is not followed meanwhile.
+// whyReordering is the value of Status.Why in the meantime.
 const whyReordering = "it is reordering replicas"
 
-// stopIfReplicasReordered stops the engine if c merely reorders a partition's replicas, as happens
-// when a broker is drained. The engine can't follow these reassignments. The real controller
-// completes them immediately, in an unpredictable order, and removes them from the request before
-// kstate can read it.
+// stopIfReplicasReordered stops the engine if c merely reorders a partition's replicas. It must be
+// called before c is queued.
 func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	path := c.Znode.Path
 	if c.Znode.Missing || model.ParsePath(path).Kind != model.TopicZnode {
 		return
 	}
-	var before []byte
-	if earlier := tr.changes.byPath[path]; len(earlier) > 0 {
-		before = earlier[len(earlier)-1].Znode.Data
-	} else if z := tr.tree.Find(path); z != nil {
-		before = z.Data
-	}
-	if reordersReplicas(path, before, c.Znode.Data) {
+
+	if reordersReplicas(path, tr.latestData(path), c.Znode.Data) {
 		tr.stopEngine()
 		tr.obstacle = obstacle{reason: whyReordering}
 		tr.restarts.planAt(tr.clock.now + resumeAfterReorderMillis)
 	}
 }
 
-// reordersReplicas reports whether a change to a topic znode leaves any partition with the same replicas in
-// a different order.
+// latestData returns the data that the znode at path will have after all queued changes.
+func (tr *tracker) latestData(path string) []byte {
+	if p := tr.changes.newestOf(path); p != nil {
+		return p.Znode.Data
+	}
+	return tr.znodeData(path)
+}
+
+// reordersReplicas reports whether a change to a topic znode leaves any partition with the same
+// replicas in a different order.
 func reordersReplicas(path string, before, after []byte) bool {
-	was, _, _ := model.DecodeTopic(path, before) // what can't be read has no partitions
-	now, _, _ := model.DecodeTopic(path, after)
-	return slices.ContainsFunc(now.Partitions, func(p model.PartitionAssignment) bool {
-		old, known := was.Assignment(p.Partition)
-		return known && isReorder(old, p.ReplicaAssignment)
+	// The errors can be ignored, because an invalid znode decodes to no partitions.
+	oldTopic, _, _ := model.DecodeTopic(path, before)
+	newTopic, _, _ := model.DecodeTopic(path, after)
+
+	return slices.ContainsFunc(newTopic.Partitions, func(p model.PartitionAssignment) bool {
+		old, existed := oldTopic.Assignment(p.Partition)
+		return existed && isReorder(old, p.ReplicaAssignment)
 	})
 }
 
-func isReorder(was, now model.ReplicaAssignment) bool {
-	return !was.IsBeingReassigned() && !now.IsBeingReassigned() && !slices.Equal(was.Replicas, now.Replicas) && sameIDs(was.Replicas, now.Replicas)
+func isReorder(before, after model.ReplicaAssignment) bool {
+	if before.IsBeingReassigned() || after.IsBeingReassigned() {
+		return false
+	}
+	return !slices.Equal(before.Replicas, after.Replicas) && sameIDs(before.Replicas, after.Replicas)
 }

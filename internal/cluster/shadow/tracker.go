@@ -237,7 +237,7 @@ func (tr *tracker) stepWithoutEngine() bool {
 		return false
 	}
 	if tr.mustFollow(p) {
-		p.tried = true
+		p.startedEngine = true
 		tr.startEngine(true)
 		return true
 	}
@@ -256,7 +256,7 @@ func (tr *tracker) stepWithoutEngine() bool {
 func (tr *tracker) mustFollow(p *pendingChange) bool {
 	_, _, elected := tr.controller()
 	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
-	return requestsDeletion && !p.tried && elected && (tr.obstacle.reason == "" || tr.obstacle.reason == whyReordering) && !tr.changes.failoverIsNext(&tr.tree)
+	return requestsDeletion && !p.startedEngine && elected && (tr.obstacle.reason == "" || tr.obstacle.reason == whyReordering) && !tr.changes.failoverIsNext(&tr.tree)
 }
 
 // canStartEngine reports whether an engine should start now. For a newly elected controller, the
