@@ -6,72 +6,20 @@ import (
 	"kstate/model"
 )
 
-// The engine (the tracker's copy of the controller) lacks much that the real controller knows: requests, answers
-// of brokers, settings, and the order of its event queue. So a write that the engine has not proposed usually means
-// only that it has lost track. The write is reported as a divergence only if Kafka would never make it.
-
-// stateChange decodes a partition's state before and after the pending change p. ok is false unless
-// p updates an existing state znode and both versions are valid.
-func (tr *tracker) stateChange(p *pendingChange) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
-	z := tr.tree.Find(p.Znode.Path)
-	if z == nil || p.Znode.Missing || p.ref.Kind != model.PartitionStateZnode {
-		return was, now, false
-	}
-	was, hadState, errWas := model.DecodePartitionState(p.Znode.Path, z.Data)
-	now, hasState, errNow := model.DecodePartitionState(p.Znode.Path, p.Znode.Data)
-	was.PartitionEpoch, now.PartitionEpoch = z.Version, p.Znode.Stat.Version
-	return was, now, hadState && hasState && errWas == nil && errNow == nil
-}
-
-// kafkaCouldWrite reports whether Kafka could have made the change p to a partition state znode.
-// Kafka: LeaderAndIsr, Election.
-func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
-	if _, present, err := model.DecodePartitionState(p.Znode.Path, p.Znode.Data); err != nil || !present {
-		return false
-	}
-	was, now, ok := tr.stateChange(p)
-	if !ok || tr.guessedPaths[p.Znode.Path] || tr.tree.Find(p.Znode.Path).Czxid != p.Znode.Stat.Czxid {
-		return true // what it had before is not known
-	}
-	writes, epochs := now.PartitionEpoch-was.PartitionEpoch, now.LeaderEpoch-was.LeaderEpoch
-	switch {
-	case epochs < 0 || epochs > writes || now.Leader >= 0 && !slices.Contains(now.ISR, now.Leader):
-		return false
-	case epochs == 0:
-		return now.Leader == was.Leader
-	case writes > 1: // the states in between were not seen
-		return true
-	case len(model.Without(now.ISR, was.ISR)) > 0: // only an unclean election adds to the ISR
-		return slices.Equal(now.ISR, []int32{now.Leader})
-	}
-	return now.Leader == was.Leader || now.Leader == model.NoLeader || tr.isFirstChoice(p.ref.TopicPartition(), &now)
-}
-
-// isFirstChoice reports whether the new leader is the first live, in-sync replica in tp's
-// assignment. Kafka always picks that replica, except during a reassignment. It also returns true
-// if the engine's assignment may be out of date.
-func (tr *tracker) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
-	path := model.TopicPath(tp.Topic)
-	v := tr.run.engine.View()
-	a := v.Assignment(tp)
-	if a.IsBeingReassigned() || tr.changes.oldestOf(path) != nil || tr.restarts.planned() { // the engine's assignment may be outdated
-		return true
-	}
-	for _, id := range a.Replicas {
-		if id == now.Leader || slices.Contains(now.ISR, id) && v.IsReplicaOnline(id, tp, false) {
-			return id == now.Leader
-		}
-	}
-	return false
-}
+// The engine (the tracker's copy of the controller) lacks much that the real controller knows:
+// requests, brokers' responses, settings and the order of its event queue. So a write that the
+// engine has not proposed usually means only that the engine has lost track and must restart. The
+// write is reported as a divergence only if Kafka would never make it.
 
 // reportUnexpectedState reports a partition state change that the engine did not propose. It must
 // be called before the change is applied to the tree.
 func (tr *tracker) reportUnexpectedState(p *pendingChange, text string) {
 	tp := p.ref.TopicPartition()
 	tr.run.rereader.markStale(tp)
+
 	switch {
-	case tr.assumptions.deletionBeganEarly(tp.Topic): // the engine does not know how far the deletion was when it started
+	case tr.assumptions.deletionBeganEarly(tp.Topic):
+		// A difference is to be expected: the engine doesn't know how far the deletion had come.
 	case tr.kafkaCouldWrite(p):
 		tr.handleMisprediction(tp.String(), text)
 	default:
@@ -79,10 +27,71 @@ func (tr *tracker) reportUnexpectedState(p *pendingChange, text string) {
 	}
 }
 
-// handleMisprediction logs that the engine has mispredicted the real controller and schedules a restart of
-// the engine from the znodes.
+// handleMisprediction logs that the engine has mispredicted the real controller and schedules a
+// restart of the engine from the znodes.
 func (tr *tracker) handleMisprediction(subject, text string) {
+	const prefix = "kstate could not follow the controller, and catches up from the znodes: "
+
 	tr.run.event.assumed = true
-	tr.out.log(tr.clock.now, model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)
+	tr.out.log(tr.clock.now, model.Info, prefix+subject+": "+text)
 	tr.restarts.plan(tr.clock.now)
+}
+
+// kafkaCouldWrite reports whether Kafka could have made the change p to a partition state znode.
+// Kafka: LeaderAndIsr, Election.
+func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
+	path := p.Znode.Path
+	if _, valid := decodeState(path, p.Znode.Data); !valid {
+		return false
+	}
+
+	// Any valid state is accepted if the previous one is unknown: it is missing or invalid, kstate
+	// never read it, or it belongs to a znode that has since been recreated.
+	change, ok := tr.stateChangeOf(p)
+	if !ok || tr.guessedPaths[path] || tr.tree.Find(path).Czxid != p.Znode.Stat.Czxid {
+		return true
+	}
+
+	leader := change.after.Leader
+	isr := change.after.ISR
+	switch {
+	case change.leaderEpochs() < 0 || change.leaderEpochs() > change.writes():
+		// Each write keeps the leader epoch or raises it by one.
+		return false
+	case leader >= 0 && !slices.Contains(isr, leader):
+		return false
+	case change.leaderEpochs() == 0:
+		return change.keepsLeader()
+	case change.writes() > 1:
+		// The states in between were not seen, so nothing more can be checked.
+		return true
+	case len(model.Without(isr, change.before.ISR)) > 0:
+		// With a new leader epoch, only an unclean election adds to the ISR.
+		return slices.Equal(isr, []int32{leader})
+	case change.electsNewLeader():
+		return tr.isFirstChoice(p.ref.TopicPartition(), leader, isr)
+	}
+	return true
+}
+
+// isFirstChoice reports whether leader is the first live replica in tp's assignment that is in isr.
+// Kafka always picks that replica, except during a reassignment. It also returns true if the
+// engine's assignment may be out of date.
+func (tr *tracker) isFirstChoice(tp model.TopicPartition, leader int32, isr []int32) bool {
+	view := tr.run.engine.View()
+	assignment := view.Assignment(tp)
+	mayBeOutdated := tr.changes.has(model.TopicPath(tp.Topic)) || tr.restarts.planned()
+	if assignment.IsBeingReassigned() || mayBeOutdated {
+		return true
+	}
+
+	for _, id := range assignment.Replicas {
+		if id == leader {
+			return true
+		}
+		if slices.Contains(isr, id) && view.IsReplicaOnline(id, tp, false) {
+			return false // Kafka would have picked this earlier replica
+		}
+	}
+	return false
 }

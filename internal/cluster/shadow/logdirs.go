@@ -1,59 +1,95 @@
 package shadow
 
-import (
-	"slices"
+import "kstate/model"
 
-	"kstate/model"
-)
+// When a log directory fails, its broker writes a notification to ZooKeeper. The controller then
+// sends that broker a LeaderAndIsr request, and the response names the offline replicas. The tracker
+// can't see that response, so it reconstructs it for the engine (its copy of the controller) from
+// the replicas that the real controller takes offline.
+
+// unknownBroker stands for the sender of a notification that was deleted before kstate read it.
+const unknownBroker = -1
 
 // A logDirFailure records the most recent notification of a log directory failure.
 type logDirFailure struct {
-	at     int64
-	broker int32 // -1 if the controller has deleted it before it was read
+	seenAt int64 // Unix milliseconds
+	broker int32 // may be unknownBroker
 }
 
-// recordLogDirFailure records p if it is a change under /log_dir_event_notification, where brokers report
-// failed log directories.
+// mayExplain reports whether the failure is recent enough to have caused the write p, and may have
+// happened on the given broker.
+func (f logDirFailure) mayExplain(p *pendingChange, broker int32) bool {
+	recent := p.seenAt < f.seenAt+awaitMillis
+	return recent && (f.broker == broker || f.broker <= unknownBroker)
+}
+
+// recordLogDirFailure records the newly queued change p if it is under /log_dir_event_notification.
 func (tr *tracker) recordLogDirFailure(p *pendingChange) {
 	if p.ref.Kind != model.LogDirEventZnode {
 		return
 	}
-	if id, present, err := model.DecodeLogDirEvent(p.Znode.Path, p.Znode.Data); present && err == nil {
-		tr.lastLogDirFailure = logDirFailure{p.seenAt, id}
-	} else if tr.changes.oldestOf(p.Znode.Path) == p && tr.tree.Find(p.Znode.Path) == nil {
-		tr.lastLogDirFailure = logDirFailure{p.seenAt, -1}
+
+	path := p.Znode.Path
+	broker, present, err := model.DecodeLogDirEvent(path, p.Znode.Data)
+	if present && err == nil {
+		tr.lastLogDirFailure = logDirFailure{seenAt: p.seenAt, broker: broker}
+		return
+	}
+
+	// The deletion of a notification counts as a failure only if it is the first sign of it.
+	if tr.changes.oldestOf(path) == p && tr.tree.Find(path) == nil {
+		tr.lastLogDirFailure = logDirFailure{seenAt: p.seenAt, broker: unknownBroker}
 	}
 }
 
-// takesOffline reports whether the state change p takes broker's replica offline.
-func (tr *tracker) takesOffline(p *pendingChange, broker int32) bool {
-	was, now, ok := tr.stateChange(p)
-	return ok && now.LeaderEpoch > was.LeaderEpoch && slices.Contains(was.ISR, broker) &&
-		(!slices.Contains(now.ISR, broker) || was.Leader == broker && now.Leader == model.NoLeader)
-}
-
-// inferLogDirFailure checks whether a log directory failure explains the partition state change p. If
-// so, it returns a simulated LeaderAndIsr response that lists the broker's offline replicas.
+// inferLogDirFailure checks whether a log directory failure explains the partition state change p.
+// If so, it returns a simulated LeaderAndIsr response that lists the broker's offline replicas.
 // Otherwise it returns nil.
 func (tr *tracker) inferLogDirFailure(p *pendingChange) *model.Responded {
-	was, now, ok := tr.stateChange(p)
-	v := tr.run.engine.View()
-	if !ok || v.IsQueued(p.ref.Topic) || tr.deletionIsUnknownToEngine(p.ref.Topic) || tr.changes.deletesTopic(p.ref.Topic) {
+	change, ok := tr.stateChangeOf(p)
+	view := tr.run.engine.View()
+	if !ok {
 		return nil
 	}
-	for _, id := range was.ISR {
-		notified := p.seenAt < tr.lastLogDirFailure.at+awaitMillis && (tr.lastLogDirFailure.broker == id || tr.lastLogDirFailure.broker < 0)
-		leaderless := now.Leader == model.NoLeader && was.Leader == id // a controlled shutdown would have left it the leader
-		if !v.IsLive(id) || !tr.takesOffline(p, id) || !notified && !leaderless {
+
+	// A topic deletion also takes the replicas of live brokers offline.
+	topic := p.ref.Topic
+	if view.IsQueued(topic) || tr.deletionIsUnknownToEngine(topic) || tr.changes.deletesTopic(topic) {
+		return nil
+	}
+
+	for _, broker := range change.before.ISR {
+		if !view.IsLive(broker) || !change.takesOffline(broker) {
 			continue
 		}
-		answer := &model.Responded{Broker: id, Request: &model.LeaderAndIsrRequest{}}
-		for _, o := range tr.changes.list {
-			if !o.removed && tr.takesOffline(o, id) {
-				answer.Response.Partitions = append(answer.Response.Partitions, model.PartitionError{TopicPartition: o.ref.TopicPartition(), Error: model.ErrKafkaStorageError})
-			}
+		// The other possible cause is a controlled shutdown, but that sends no notification and
+		// doesn't leave a partition without a leader.
+		if tr.lastLogDirFailure.mayExplain(p, broker) || change.losesLeader(broker) {
+			return tr.storageErrorResponse(broker)
 		}
-		return answer
 	}
 	return nil
+}
+
+// storageErrorResponse returns a LeaderAndIsr response in which broker reports a storage error for
+// each of its replicas that a queued change takes offline.
+func (tr *tracker) storageErrorResponse(broker int32) *model.Responded {
+	var failed []model.PartitionError
+	for _, p := range tr.changes.list {
+		if p.removed {
+			continue
+		}
+		if change, ok := tr.stateChangeOf(p); ok && change.takesOffline(broker) {
+			failed = append(failed, model.PartitionError{
+				TopicPartition: p.ref.TopicPartition(),
+				Error:          model.ErrKafkaStorageError,
+			})
+		}
+	}
+
+	return &model.Responded{
+		Broker:   broker,
+		Request:  &model.LeaderAndIsrRequest{},
+		Response: model.ControlResponse{Partitions: failed},
+	}
 }

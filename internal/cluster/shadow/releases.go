@@ -49,8 +49,8 @@ func (tr *tracker) electionIsNext(path string) bool {
 	if p == nil {
 		return false
 	}
-	was, now, ok := tr.stateChange(p)
-	return ok && now.LeaderEpoch == was.LeaderEpoch+1 && now.Leader != was.Leader && now.Leader != model.NoLeader
+	change, ok := tr.stateChangeOf(p)
+	return ok && change.leaderEpochs() == 1 && change.electsNewLeader()
 }
 
 // laterWrite returns the real controller's newest queued write to a partition state or the
