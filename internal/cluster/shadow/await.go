@@ -7,78 +7,105 @@ import (
 	"kstate/model"
 )
 
-// The engine (the tracker's copy of the controller) never writes to ZooKeeper. When it proposes writes, the
-// tracker waits until the real controller has made them, and refuses those that do not come. All times are in ms.
+// The engine (the tracker's copy of the controller) never writes to ZooKeeper. When it proposes a
+// call with writes, the tracker keeps it waiting until one of these things happens:
+//
+//   - The real controller makes the writes. The call completes, and its steps are reported.
+//   - The writes are optional (see releases.go) and don't come. They are skipped.
+//   - The deadline passes. The missing writes fail, and the engine's event is abandoned.
+//   - The real controller is replaced. The engine is stopped.
 
-// awaitMillis is how long a proposed write waits for the real controller's.
-const awaitMillis = 5_000
+const (
+	// awaitMillis is how long a proposed write waits for the real controller's.
+	awaitMillis = 5_000
 
-// awaitUnresponsiveMillis replaces awaitMillis while the controller seems to hang: it may go on later where it stopped.
-const awaitUnresponsiveMillis = 60_000
+	// awaitUnresponsiveMillis replaces awaitMillis while the controller seems to hang, because it
+	// may later continue where it stopped.
+	awaitUnresponsiveMillis = 60_000
 
-// maxMissingReported limits how many missing writes of one call are logged. They all have the same cause.
-const maxMissingReported = 20
+	// maxMissingReported limits how many missing writes of one call are logged. They all have the
+	// same cause.
+	maxMissingReported = 20
+)
 
 // An awaitedCall is a ZooKeeper call that the engine has proposed. The call stays pending until the
 // real controller makes the same writes.
 type awaitedCall struct {
-	call         *model.Call
-	results      []model.OpResult
-	unmatched    map[string][]int // indexes of the operations that have no result yet, by path
-	changedPaths []string         // paths that have changed since the last check
-	waitingSince int64            // when the last result came
-	anyMatched   bool             // the controller made one of the writes
+	call    *model.Call
+	results []model.OpResult // parallel to call.Ops
 
-	optional            bool // the cluster's release may not make the writes
-	removesDeadReplicas bool // see the tracker's method of this name
+	unmatched    map[string][]int // indexes of the operations that have no result yet, by path
+	pathsToCheck []string         // paths that may have a match that hasn't been looked for yet
+	anyMatched   bool
+	waitingSince int64 // the time of the proposal or of the latest match, in Unix milliseconds
+
+	optional            bool // the cluster's Kafka release may not make the writes
+	removesDeadReplicas bool // see tracker.removesDeadReplicas
 }
 
-// stepAwaitedCall matches the engine's pending writes against the queued changes, and completes the call once
-// all have matched or the deadline has passed. It returns false if the call must keep waiting.
+func (w *awaitedCall) isComplete() bool { return len(w.unmatched) == 0 }
+
+// isUnmatched reports whether the operation at index i has no result yet.
+func (w *awaitedCall) isUnmatched(i int) bool {
+	return slices.Contains(w.unmatched[w.call.Ops[i].Path], i)
+}
+
+// awaitCall starts waiting for the real controller to make the writes in call. results must have
+// room for one result per operation.
+func (tr *tracker) awaitCall(call *model.Call, results []model.OpResult) {
+	w := &awaitedCall{
+		call:                call,
+		results:             results,
+		unmatched:           map[string][]int{},
+		waitingSince:        tr.clock.now,
+		optional:            tr.isOptional(call),
+		removesDeadReplicas: tr.removesDeadReplicas(call),
+	}
+
+	// The real writes may be queued already, so check each path once to begin with.
+	for i := range call.Ops {
+		path := call.Ops[i].Path
+		if len(w.unmatched[path]) == 0 {
+			w.pathsToCheck = append(w.pathsToCheck, path)
+		}
+		w.unmatched[path] = append(w.unmatched[path], i)
+	}
+	tr.run.awaited = w
+}
+
+// stepAwaitedCall matches the engine's pending writes against the queued changes, and completes the
+// call once all have matched or the deadline has passed. It returns false if the call must keep
+// waiting.
 func (tr *tracker) stepAwaitedCall() bool {
-	if tr.changes.failoverIsNext(&tr.tree) { // the real controller was replaced, and none of its writes is left to match
+	// The real controller has been replaced, and none of its writes is left to match.
+	if tr.changes.failoverIsNext(&tr.tree) {
 		tr.stopEngine()
 		return true
 	}
+
 	w := tr.run.awaited
-	changedPaths := w.changedPaths
-	w.changedPaths = nil
-	for _, path := range changedPaths {
-		if w.removesDeadReplicas && w.unmatched[path] != nil && tr.electionIsNext(path) {
-			w.optional = true // this controller is older than 2.3, even if others in the cluster were newer
-			continue
-		}
-		for list := w.unmatched[path]; len(list) > 0; list = w.unmatched[path] {
-			before := tr.tree.Znode(path)
-			r, ok := tr.match(&w.call.Ops[list[0]])
-			if !ok {
-				break
-			}
-			if record := tr.recordOf(w.call); record != nil && r.Code == model.CodeOK {
-				record.Keep(before, tr.tree.Znode(path)) // the real controller may have written something else
-			}
-			w.results[list[0]] = r
-			w.waitingSince = tr.clock.now
-			w.anyMatched = true
-			w.unmatched[path] = list[1:]
-			if len(list) == 1 {
-				delete(w.unmatched, path)
-			}
-		}
+	paths := w.pathsToCheck
+	w.pathsToCheck = nil
+	for _, path := range paths {
+		tr.matchPath(w, path)
 	}
-	if len(w.unmatched) > 0 && w.optional && tr.maySkip(w) {
+
+	if !w.isComplete() && w.optional && tr.maySkip(w) {
 		tr.skipOptionalWrites(w)
 	}
-	if len(w.unmatched) > 0 {
+
+	if !w.isComplete() {
 		if !tr.clock.reached(tr.deadline(w)) {
 			return false
 		}
-		if tr.changes.failoverChanges > 0 { // it was replaced after other writes, but before these
+		// The real controller made other writes, but was replaced before it came to these.
+		if tr.changes.hasFailover() {
 			tr.stopEngine()
 			return true
 		}
 		tr.abandon(w)
 	}
+
 	tr.run.awaited = nil
 	if w.anyMatched && !tr.run.event.abandoned {
 		tr.reportEventSoFar()
@@ -87,10 +114,40 @@ func (tr *tracker) stepAwaitedCall() bool {
 	return true
 }
 
-// recordOf returns the buffered record for call c, or nil if there is none or the UI won't display it.
-func (tr *tracker) recordOf(c *model.Call) *model.Record {
+// matchPath stores the results of w's writes to path, in order, up to the first one that the real
+// controller has not made yet.
+func (tr *tracker) matchPath(w *awaitedCall, path string) {
+	// A controller that goes straight to the election is older than 2.3, even if earlier
+	// controllers of this cluster were newer.
+	if w.removesDeadReplicas && w.unmatched[path] != nil && tr.electionIsNext(path) {
+		w.optional = true
+		return
+	}
+
+	for _, i := range w.unmatched[path] {
+		before := tr.tree.Znode(path)
+		result, ok := tr.match(&w.call.Ops[i])
+		if !ok {
+			return
+		}
+
+		// The history shows what the real controller wrote, which may differ from the proposal.
+		if record := tr.recordOf(w.call); record != nil && result.Code == model.CodeOK {
+			record.Keep(before, tr.tree.Znode(path))
+		}
+
+		w.results[i] = result
+		w.unmatched[path] = w.unmatched[path][1:]
+		w.anyMatched = true
+		w.waitingSince = tr.clock.now
+	}
+	delete(w.unmatched, path)
+}
+
+// recordOf returns the buffered record for call, or nil if there is none or the UI won't display it.
+func (tr *tracker) recordOf(call *model.Call) *model.Record {
 	records := tr.run.event.records
-	if n := len(records); tr.traceOrigins && n > 0 && records[n-1].Step == c {
+	if n := len(records); tr.traceOrigins && n > 0 && records[n-1].Step == call {
 		return &records[n-1]
 	}
 	return nil
@@ -101,7 +158,8 @@ func (tr *tracker) recordOf(c *model.Call) *model.Record {
 // longer happen.
 func (tr *tracker) deadline(w *awaitedCall) int64 {
 	switch {
-	case tr.changes.failoverChanges > 0: // the old controller's last writes may still be on their way to kstate
+	case tr.changes.hasFailover():
+		// The old controller's last writes may still be on their way to kstate.
 		return max(w.waitingSince, tr.changes.failoverSeenAt) + lateChangeMillis
 	case tr.inDeletedTopics(w):
 		return w.waitingSince + arrivalDelayMillis
@@ -117,9 +175,8 @@ func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
 	for path := range w.unmatched {
 		topic := model.ParsePath(path).Topic
 		gone := tr.changes.deletesTopic(topic)
-		// A deletion has begun early if the real controller came to it before the engine did.
-		beingDeleted := tr.assumptions.deletionBeganEarly(topic) && tr.deletionIsUnknownToEngine(topic)
-		if !gone && !beingDeleted {
+		begunWithoutEngine := tr.assumptions.deletionBeganEarly(topic) && tr.deletionIsUnknownToEngine(topic)
+		if !gone && !begunWithoutEngine {
 			return false
 		}
 	}
@@ -129,8 +186,10 @@ func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
 // deletionIsUnknownToEngine reports whether topic's deletion has been requested but the engine
 // hasn't queued it yet.
 func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
-	request := model.DeleteTopicPath(topic)
-	return topic != "" && !tr.run.engine.View().IsQueued(topic) && (tr.tree.Find(request) != nil || tr.changes.oldestOf(request) != nil)
+	if topic == "" || tr.run.engine.View().IsQueued(topic) {
+		return false
+	}
+	return tr.hasSeen(model.DeleteTopicPath(topic))
 }
 
 // abandon fails the writes in w that the real controller did not make in time. The engine will log
@@ -139,26 +198,34 @@ func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
 func (tr *tracker) abandon(w *awaitedCall) {
 	missing := 0
 	for i := range w.call.Ops {
-		op := &w.call.Ops[i]
-		if !slices.Contains(w.unmatched[op.Path], i) {
+		if !w.isUnmatched(i) {
 			continue
 		}
 		w.results[i] = model.OpResult{Code: codeNotWritten}
-		ref := model.ParsePath(op.Path)
-		if tr.changes.deletesTopic(ref.Topic) || tr.deletionIsUnknownToEngine(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
-			tr.assumptions.markDeletionBeganEarly(ref.Topic)
+
+		// If the real controller saw a request to delete the topic sooner than the engine did,
+		// that explains the missing write.
+		op := &w.call.Ops[i]
+		topic := model.ParsePath(op.Path).Topic
+		if tr.changes.deletesTopic(topic) || tr.deletionIsUnknownToEngine(topic) {
+			tr.assumptions.markDeletionBeganEarly(topic)
 			continue
 		}
+
 		missing++
-		if missing <= maxMissingReported && !tr.assumptions.deletionBeganEarly(ref.Topic) {
-			subject := op.Path
-			if ref.Kind == model.PartitionStateZnode {
-				subject = ref.TopicPartition().String()
-			}
-			tr.handleMisprediction(subject, "expected "+describeWrite(op)+", which it did not write")
+		if missing <= maxMissingReported && !tr.assumptions.deletionBeganEarly(topic) {
+			tr.handleMisprediction(describePath(op.Path), "expected "+describeWrite(op)+", which it did not write")
 		}
 	}
 	tr.run.event.abandoned = true
+}
+
+// describePath returns the partition's name if path is a partition state znode, and otherwise path.
+func describePath(path string) string {
+	if ref := model.ParsePath(path); ref.Kind == model.PartitionStateZnode {
+		return ref.TopicPartition().String()
+	}
+	return path
 }
 
 // describeWrite formats a ZooKeeper write for a log message.
@@ -171,9 +238,9 @@ func describeWrite(op *model.Op) string {
 
 // describeState formats the contents of a partition state znode for a log message.
 func describeState(path string, data []byte) string {
-	l, present, err := model.DecodePartitionState(path, data)
-	if err != nil || !present {
+	state, ok := decodeState(path, data)
+	if !ok {
 		return "no leader"
 	}
-	return fmt.Sprintf("leader %d, ISR %s, leader epoch %d", l.Leader, model.JoinIDs(l.ISR), l.LeaderEpoch)
+	return fmt.Sprintf("leader %d, ISR %s, leader epoch %d", state.Leader, model.JoinIDs(state.ISR), state.LeaderEpoch)
 }

@@ -131,7 +131,7 @@ func (tr *tracker) enqueue(c Update) {
 		known = z.Czxid
 	}
 	if tr.run.awaited != nil {
-		tr.run.awaited.changedPaths = append(tr.run.awaited.changedPaths, c.Znode.Path)
+		tr.run.awaited.pathsToCheck = append(tr.run.awaited.pathsToCheck, c.Znode.Path)
 	}
 	p := tr.changes.add(c, known, tr.clock.now)
 	tr.recordLogDirFailure(p)
