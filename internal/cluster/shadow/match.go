@@ -8,161 +8,199 @@ import (
 	"kstate/model"
 )
 
-// This file pairs a write that the engine (the tracker's copy of the controller) proposes with the change that the
-// real controller has made. Such changes wait in tr.changes until they are applied to tr.tree, the znodes as the
-// engine sees them. kstate reads a znode only after its watch has fired, so of several quick writes it may see only
-// the last.
+// This file pairs a write that the engine (the tracker's copy of the controller) proposes with the
+// change that the real controller has made. Such changes wait in tr.changes until they are applied
+// to tr.tree, which holds the znodes as the engine sees them.
+//
+// The oldest queued change to the znode relates to the proposed write in one of three ways:
+//
+//   - It has the same meaning, which confirms the write.
+//   - It is a later version. kstate reads a znode only after its watch has fired, so of several
+//     quick writes it may see only the last. The unread write is assumed to be the proposed one.
+//   - It is different. The real write is accepted, and the difference is reported.
 
-// match returns the result of a write proposed by the engine, or false if the real controller has
-// not made the write yet. A write that ZooKeeper would reject fails immediately with the
-// corresponding error.
+// match returns the result of a write proposed by the engine and applies the write to the tree. It
+// returns false if the real controller has not made the write yet. A write that ZooKeeper would
+// reject fails immediately with the corresponding error.
 func (tr *tracker) match(op *model.Op) (model.OpResult, bool) {
 	if op.Path == fakeNotificationPath {
 		tr.run.rereader.deleteNotification()
 		return model.OpResult{}, true
 	}
-	z, p := tr.tree.Find(op.Path), tr.changes.oldestOf(op.Path)
+
+	current := tr.tree.Find(op.Path)
+	if code := rejection(op, current); code != model.CodeOK {
+		return model.OpResult{Code: code}, true
+	}
+
+	next := tr.changes.oldestOf(op.Path)
 	switch op.Kind {
 	case model.OpCreate:
-		if z != nil {
-			return model.OpResult{Code: model.CodeNodeExists}, true
+		if next == nil {
+			return model.OpResult{}, false
 		}
-		return tr.matchCreate(op, p)
+		return tr.matchCreate(op, next), true
 	case model.OpSet:
-		if z == nil {
-			return model.OpResult{Code: model.CodeNoNode}, true
+		if next == nil {
+			return model.OpResult{}, false
 		}
-		if op.Version != model.AnyVersion && op.Version != z.Version {
-			return model.OpResult{Code: model.CodeBadVersion}, true
-		}
-		return tr.matchSet(op, z, p)
+		return tr.matchSet(op, current, next), true
 	case model.OpDelete:
-		if z == nil {
-			return model.OpResult{Code: model.CodeNoNode}, true
+		if !tr.changes.deletes(op.Path) {
+			return model.OpResult{}, false
 		}
-		return tr.matchDelete(op)
+		tr.applyThroughDeletion(op.Path)
 	}
 	return model.OpResult{}, true
 }
 
-// matchCreate implements match for creating a znode. p is the oldest queued change to its path, or
-// nil. If the znode was modified or deleted before kstate read it, it is assumed to have been
-// created as proposed.
-func (tr *tracker) matchCreate(op *model.Op, p *pendingChange) (model.OpResult, bool) {
-	if p == nil {
-		return model.OpResult{}, false
-	}
-	st := model.Stat{Czxid: p.Znode.Stat.Czxid, Mzxid: p.Znode.Stat.Czxid}
+// rejection returns the error with which ZooKeeper would reject the write op, or CodeOK. current is
+// the znode at op.Path, or nil.
+func rejection(op *model.Op, current *znodes.Node) model.Code {
+	exists := current != nil
 	switch {
-	case p.Znode.Missing: // created and deleted again
-		tr.applyUnreadWrite(op.Path, op.Data, st)
-		return model.OpResult{Stat: st}, true
-	case sameMeaning(op.Path, op.Data, p.Znode.Data):
-		tr.confirm(p)
-		return model.OpResult{Stat: p.Znode.Stat}, true
-	case p.Znode.Stat.Version > 0:
-		tr.applyUnreadWrite(op.Path, op.Data, st)
-		return model.OpResult{Stat: st}, true
+	case op.Kind == model.OpCreate && exists:
+		return model.CodeNodeExists
+	case (op.Kind == model.OpSet || op.Kind == model.OpDelete) && !exists:
+		return model.CodeNoNode
+	case op.Kind == model.OpSet && op.Version != model.AnyVersion && op.Version != current.Version:
+		return model.CodeBadVersion
 	}
-	tr.applyDifferentWrite(op, p)
-	return model.OpResult{Stat: p.Znode.Stat}, true
+	return model.CodeOK
 }
 
-// matchSet implements match for updating the existing znode z. p is the oldest queued change to its
-// path, or nil.
-func (tr *tracker) matchSet(op *model.Op, z *znodes.Node, p *pendingChange) (model.OpResult, bool) {
-	if p == nil {
-		return model.OpResult{}, false
-	}
+// matchCreate pairs the creation of a znode with next, the oldest queued change to its path.
+func (tr *tracker) matchCreate(op *model.Op, next *pendingChange) model.OpResult {
+	seen := &next.Znode
 	switch {
-	case p.Znode.Missing: // written, then deleted before it was read
-	case sameMeaning(op.Path, op.Data, p.Znode.Data):
-		tr.confirm(p)
-		return model.OpResult{Stat: p.Znode.Stat}, true
-	case p.Znode.Stat.Version > z.Version+1: // written again before it was read
-	case isISRUpdate(op.Path, z.Data, p.Znode.Data): // a leader wrote first: the engine has to read again
-		tr.applyPending(p)
-		return model.OpResult{Code: model.CodeBadVersion}, true
+	case !seen.Missing && sameMeaning(op.Path, op.Data, seen.Data):
+		return tr.confirm(next)
+
+	case seen.Missing || seen.Stat.Version > 0:
+		// The znode was deleted or modified before kstate read it.
+		return tr.applyUnreadWrite(op, model.Stat{Czxid: seen.Stat.Czxid, Mzxid: seen.Stat.Czxid})
+
 	default:
-		tr.applyDifferentWrite(op, p)
-		return model.OpResult{Stat: p.Znode.Stat}, true
+		return tr.applyDifferentWrite(op, next)
 	}
-	st := statOf(z)
-	st.Version++
-	tr.applyUnreadWrite(op.Path, op.Data, st)
-	return model.OpResult{Stat: st}, true
 }
 
-// matchDelete implements match for deleting a znode. It also applies any earlier queued changes to
-// that znode.
-func (tr *tracker) matchDelete(op *model.Op) (model.OpResult, bool) {
-	list := tr.changes.byPath[op.Path]
-	gone := slices.IndexFunc(list, func(p *pendingChange) bool { return p.Znode.Missing })
-	if gone < 0 {
-		return model.OpResult{}, false
+// matchSet pairs an update of the znode current with next, the oldest queued change to its path.
+func (tr *tracker) matchSet(op *model.Op, current *znodes.Node, next *pendingChange) model.OpResult {
+	seen := &next.Znode
+	switch {
+	case !seen.Missing && sameMeaning(op.Path, op.Data, seen.Data):
+		return tr.confirm(next)
+
+	case seen.Missing || seen.Stat.Version > current.Version+1:
+		// The znode was deleted or modified again before kstate read it.
+		stat := statOf(current)
+		stat.Version++
+		return tr.applyUnreadWrite(op, stat)
+
+	case isISRUpdate(op.Path, current.Data, seen.Data):
+		// The partition's leader wrote first, so the engine has to read the znode again.
+		tr.applyPending(next)
+		return model.OpResult{Code: model.CodeBadVersion}
+
+	default:
+		return tr.applyDifferentWrite(op, next)
 	}
-	for _, p := range slices.Clone(list[:gone+1]) {
+}
+
+// applyThroughDeletion applies the queued changes to path up to and including the first deletion,
+// which must exist.
+func (tr *tracker) applyThroughDeletion(path string) {
+	for {
+		p := tr.changes.oldestOf(path)
 		tr.applyPending(p)
+		if p.Znode.Missing {
+			return
+		}
 	}
-	return model.OpResult{}, true
-}
-
-// applyUnreadWrite applies the engine's proposed data to the tree. It is used when the real
-// controller's write was overwritten before kstate could read it.
-func (tr *tracker) applyUnreadWrite(path string, data []byte, st model.Stat) {
-	z := model.Znode{Path: path, Data: data, Stat: st}
-	tr.recordLeaderChange(&z)
-	tr.applyToTree(Update{Znode: z})
-	tr.guessedPaths[path] = true
 }
 
 // confirm applies a change that the real controller made exactly as the engine proposed, and marks
 // the write as confirmed.
-func (tr *tracker) confirm(p *pendingChange) {
+func (tr *tracker) confirm(p *pendingChange) model.OpResult {
 	tr.applyPending(p)
 	tr.run.event.confirmed[p.Znode.Path] = true
 	if p.ref.Kind == model.PartitionStateZnode {
 		tr.out.clearDivergence(p.ref.TopicPartition())
 	}
+	return model.OpResult{Stat: p.Znode.Stat}
+}
+
+// applyUnreadWrite applies the engine's proposed data to the tree, with the given stat. It is used
+// when the real controller's write was overwritten before kstate could read it.
+func (tr *tracker) applyUnreadWrite(op *model.Op, stat model.Stat) model.OpResult {
+	znode := model.Znode{Path: op.Path, Data: op.Data, Stat: stat}
+	tr.recordLeaderChange(&znode)
+	tr.applyToTree(Update{Znode: znode})
+	tr.guessedPaths[op.Path] = true
+	return model.OpResult{Stat: stat}
 }
 
 // applyDifferentWrite reports and applies p, a change that the real controller made instead of the
 // proposed write op.
-func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) {
+func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) model.OpResult {
 	if p.ref.Kind == model.PartitionStateZnode {
-		tr.reportUnexpectedState(p, "expected "+describeState(op.Path, op.Data)+", but it wrote "+describeState(op.Path, p.Znode.Data))
+		proposed := describeState(op.Path, op.Data)
+		actual := describeState(op.Path, p.Znode.Data)
+		tr.reportUnexpectedState(p, "expected "+proposed+", but it wrote "+actual)
 	} else {
 		tr.handleMisprediction(p.Znode.Path, "it wrote something unexpected")
 	}
+
 	tr.applyPending(p)
+	return model.OpResult{Stat: p.Znode.Stat}
 }
 
 // sameMeaning reports whether two values are equivalent as contents of the znode at path. It
 // ignores ISR order, release-specific fields and random topic IDs.
-func sameMeaning(path string, want, have []byte) bool {
-	if bytes.Equal(want, have) {
+func sameMeaning(path string, proposed, actual []byte) bool {
+	if bytes.Equal(proposed, actual) {
 		return true
 	}
+
 	switch model.ParsePath(path).Kind {
 	case model.PartitionStateZnode:
-		a, okA, errA := model.DecodePartitionState(path, want)
-		b, okB, errB := model.DecodePartitionState(path, have)
-		return errA == nil && errB == nil && okA && okB && a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch &&
-			a.ControllerEpoch == b.ControllerEpoch && sameIDs(a.ISR, b.ISR)
+		a, okA := decodeState(path, proposed)
+		b, okB := decodeState(path, actual)
+		return okA && okB &&
+			a.Leader == b.Leader &&
+			a.LeaderEpoch == b.LeaderEpoch &&
+			a.ControllerEpoch == b.ControllerEpoch &&
+			sameIDs(a.ISR, b.ISR)
+
 	case model.TopicZnode:
-		a, okA, errA := model.DecodeTopic(path, want)
-		b, okB, errB := model.DecodeTopic(path, have)
-		return errA == nil && errB == nil && okA && okB && slices.EqualFunc(a.Partitions, b.Partitions, func(x, y model.PartitionAssignment) bool {
-			return x.Partition == y.Partition && x.Equal(y.ReplicaAssignment)
-		})
+		a, okA, errA := model.DecodeTopic(path, proposed)
+		b, okB, errB := model.DecodeTopic(path, actual)
+		valid := errA == nil && errB == nil && okA && okB
+		return valid && slices.EqualFunc(a.Partitions, b.Partitions, sameAssignment)
+
 	case model.ReassignPartitionsZnode:
-		a, errA := model.DecodeReassignPartitions(path, want)
-		b, errB := model.DecodeReassignPartitions(path, have)
+		// Only the number of remaining partitions is compared.
+		a, errA := model.DecodeReassignPartitions(path, proposed)
+		b, errB := model.DecodeReassignPartitions(path, actual)
 		return errA == nil && errB == nil && len(a) == len(b)
 	}
-	return len(want) == 0 && len(have) == 0
+	return false
 }
 
+func sameAssignment(a, b model.PartitionAssignment) bool {
+	return a.Partition == b.Partition && a.Equal(b.ReplicaAssignment)
+}
+
+// sameIDs reports whether a and b list the same brokers, in any order.
 func sameIDs(a, b []int32) bool {
-	return len(a) == len(b) && !slices.ContainsFunc(a, func(id int32) bool { return !slices.Contains(b, id) })
+	if len(a) != len(b) {
+		return false
+	}
+	for _, id := range a {
+		if !slices.Contains(b, id) {
+			return false
+		}
+	}
+	return true
 }
