@@ -12,11 +12,13 @@ import (
 // Adopted is the result of Adopt. Its engine behaves as if it had been the cluster's controller for
 // a long time.
 type Adopted struct {
-	Engine  *engine.Engine
-	Watches znodes.Watches
-	Gen     uint64 // see znodes.Watches
-	// Unanswered are requests to delete replicas. Whether the brokers have carried them out
-	// can't be seen.
+	Engine *engine.Engine
+
+	Watches znodes.Watches // the watches that the engine has set
+	Gen     uint64         // the copy-on-write generation to pass to the methods of Watches
+
+	// Unanswered holds the engine's outstanding requests to delete replicas. ZooKeeper doesn't show
+	// whether the brokers have carried them out.
 	Unanswered []model.Send
 }
 
@@ -29,21 +31,27 @@ type Adopted struct {
 // directories and controlled shutdowns.
 func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, error) {
 	tr := newTracker()
-	tr.tree, tr.synced, tr.forSimulation = t, true, true
+	tr.forSimulation = true
+	tr.tree = t
+	tr.synced = true
+
 	_, epoch, ok := tr.controller()
 	if !ok {
 		return nil, errors.New("there is no controller")
 	}
-	tr.startEngineWith(cfg, epoch, true)
-	for tr.run.engine != nil && tr.run.catchingUp && tr.step() {
+
+	// Run the engine until it has caught up. The tracker stops it if it fails to take over.
+	tr.startEngineWith(cfg, epoch, catchUp)
+	for tr.run.isRunning() && tr.run.catchingUp && tr.step() {
 		steps.Add(1)
 	}
-	if tr.run.engine == nil {
+	if !tr.run.isRunning() {
 		return nil, errors.New(tr.obstacle.reason)
 	}
-	a := &Adopted{Engine: tr.run.engine, Watches: tr.run.watches, Gen: tr.tree.Gen()}
-	for _, h := range tr.run.stopReplicas {
-		a.Unanswered = append(a.Unanswered, model.Send{Broker: h.broker, Request: h.request})
+
+	adopted := &Adopted{Engine: tr.run.engine, Watches: tr.run.watches, Gen: tr.tree.Gen()}
+	for _, pending := range tr.run.stopReplicas {
+		adopted.Unanswered = append(adopted.Unanswered, model.Send{Broker: pending.broker, Request: pending.request})
 	}
-	return a, nil
+	return adopted, nil
 }

@@ -47,8 +47,8 @@ func (a *deletionAssumptions) forget(topic string) {
 // resetForNewEngine records which topic deletions were already under way when a new engine started. If the real
 // controller was already running (joinsRunning), every requested deletion counts as under way. If it has just
 // been elected, none does, because a new controller starts each deletion from scratch.
-func (a *deletionAssumptions) resetForNewEngine(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
-	if !joinsRunning {
+func (a *deletionAssumptions) resetForNewEngine(tree *znodes.Tree, changes *changeQueue, mode startMode) {
+	if mode == reportTakeover {
 		a.early = nil
 		a.doubted = nil
 		return

@@ -321,6 +321,8 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 	return missed
 }
 
+func allTopics(string) bool { return true }
+
 // reportLostDeletions notes in the history that kstate has lost track of some topic deletions. It adds a
 // record for each queued topic for which isAffected returns true. It is called when the real
 // controller has taken steps that can't be reconstructed.

@@ -299,7 +299,7 @@ func TestARepairIsFollowedAtOnce(t *testing.T) {
 	s.pass(1_000)
 	s.tr.stopEngine()
 	s.updates, s.tr.restarts.backoff = Updates{}, maxRestartMillis
-	s.tr.startEngine(false)
+	s.tr.startEngine(reportTakeover)
 	s.pass(1_000)
 	if st := s.tr.status(); st.Following || !strings.Contains(st.Why, "topic_id") {
 		t.Errorf("status %+v", st)

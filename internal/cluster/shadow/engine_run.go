@@ -9,23 +9,28 @@ import (
 	"kstate/model"
 )
 
-// The tracker infers the steps of a cluster's real controller by running a copy of it, the engine, on the same znodes.
+// The tracker infers the steps of a cluster's real controller by running a copy of it, the engine,
+// on the same znodes. This file starts and stops engines.
 
 // An engineRun holds an engine and all the state that is discarded with it. An engine starts from
 // the tracker's znode tree and runs until the cluster elects another controller or the engine loses
 // track of the real one. The zero value means that no engine is running.
 type engineRun struct {
 	engine  *engine.Engine
-	watches znodes.Watches // that the engine has set on the tree
-	release model.Release  // what the znodes showed of the cluster's release when the engine started
+	watches znodes.Watches // the watches that the engine has set on the tree
+	release model.Release  // what the znodes showed of the Kafka release when the engine started
 
-	// electing is true until the engine has won its election. Until then it is shown the znodes as they were before
-	// the real controller won: no /controller, and the previous epoch.
+	// electing is true until the engine has won its election. Until then it is shown the znodes as
+	// they were before the real controller won: no /controller, and the previous epoch.
 	electing bool
-	// catchingUp is true while the engine catches up with a controller that took over long ago. Its steps are not
-	// reported then, and its writes are not compared with the real controller's.
-	catchingUp  bool
-	hiddenPaths map[string]bool // paths that the engine has deleted while quiet; they stay in the tree, hidden from it
+
+	// catchingUp is true while the engine catches up with a controller that took over long ago. Its
+	// steps are not reported then, and its writes are not compared with the real controller's.
+	catchingUp bool
+
+	// hiddenPaths holds the znodes that the engine has deleted with a simulated write. They stay in
+	// the tree, but the engine can't read them.
+	hiddenPaths map[string]bool
 
 	awaited      *awaitedCall // writes that wait for the real controller's; nil if there are none
 	event        currentEvent
@@ -35,73 +40,115 @@ type engineRun struct {
 
 func (r *engineRun) isRunning() bool { return r.engine != nil }
 
-// startEngine starts an engine with the real controller's inferred config. If quiet is true, the
-// engine is catching up with a long-running controller, so its failover steps are not reported.
-func (tr *tracker) startEngine(quiet bool) {
+// A startMode says what a new engine's takeover, its initial controller failover, stands for.
+type startMode uint8
+
+const (
+	// reportTakeover is for a newly elected controller. The engine follows its failover step by step.
+	reportTakeover startMode = iota
+
+	// catchUp is for a controller that was already running. The engine's failover only rebuilds the
+	// in-memory state, so its steps are not reported.
+	catchUp
+)
+
+// startEngine starts an engine with the real controller's inferred config.
+func (tr *tracker) startEngine(mode startMode) {
 	id, epoch, _ := tr.controller()
+	inferred := state.InferTree(&tr.tree)
+
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false // the real timer cannot be seen, so its elections are inferred from their writes
 	cfg.DeleteTopicEnable = !tr.assumptions.deletionDisabled
-	inferred := state.InferTree(&tr.tree)
 	cfg.IBP, _ = inferred.Protocol() // only a configured protocol can be invalid
 	cfg.InterBrokerListener = tr.listener()
 	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, tr.znodeData)
-	if quiet {
+
+	if mode == catchUp {
 		tr.reportLostDeletions(tr.cannotResume)
 	}
-	tr.startEngineWith(cfg, epoch, quiet)
+	tr.startEngineWith(cfg, epoch, mode)
 	tr.run.release = inferred.Release()
 }
 
 // startEngineWith starts an engine with the given config as the controller for the given epoch.
-func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
-	tr.run = engineRun{engine: engine.New(cfg), electing: true, catchingUp: quiet, hiddenPaths: map[string]bool{}}
-	if !tr.forSimulation { // only a simulation has brokers that get LeaderAndIsr and UpdateMetadata
+func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, mode startMode) {
+	tr.run = engineRun{
+		engine:      engine.New(cfg),
+		electing:    true,
+		catchingUp:  mode == catchUp,
+		hiddenPaths: map[string]bool{},
+	}
+	// Only a simulation has brokers that receive LeaderAndIsr and UpdateMetadata requests.
+	if !tr.forSimulation {
 		tr.run.engine.OmitStateRequests()
 	}
-	tr.shortenTakeover(quiet)
-	if epoch != tr.epoch || !tr.hadEngine { // no later write can prove them any more
+	tr.shortenTakeover(mode)
+
+	// After a failover or a lost connection, no later write can prove the dropped transitions.
+	controllerChanged := epoch != tr.epoch
+	if controllerChanged || !tr.hadEngine {
 		clear(tr.missed.dropped)
 	}
-	if epoch != tr.epoch {
+	if controllerChanged {
 		tr.deletions.unqueueAll()
 	}
+
 	tr.epoch = epoch
 	tr.hadEngine = true
 	tr.obstacle = obstacle{}
 	tr.restarts.recordStart(tr.clock.now)
-	tr.assumptions.resetForNewEngine(&tr.tree, &tr.changes, quiet)
+	tr.assumptions.resetForNewEngine(&tr.tree, &tr.changes, mode)
+
 	tr.sendInput(&model.Started{})
 }
 
-// maxListedReplicas is the number of replicas up to which every step of a takeover is reported. The records of
-// those steps take about as much memory as the cluster itself.
+// maxListedReplicas is the number of replicas up to which every step of a takeover is reported. The
+// records of those steps take about as much memory as the cluster itself.
 const maxListedReplicas = 750_000
 
 // shortenTakeover speeds up a new engine's initial failover by letting it reuse znodes that are
-// already decoded. If the failover won't be reported (quiet) or the cluster is large, the engine
-// also skips the transitions of replicas that stay online. It never skips them in a simulation or
-// for a topic with queued changes.
-func (tr *tracker) shortenTakeover(quiet bool) {
-	large := tr.decoded != nil && tr.decoded.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
+// already decoded. If the failover won't be reported or the cluster is large, the engine also skips
+// the transitions of replicas that stay online. It never skips them in a simulation or for a topic
+// with queued changes.
+func (tr *tracker) shortenTakeover(mode startMode) {
+	isLarge := false
 	if tr.decoded != nil {
+		isLarge = tr.decoded.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
 		tr.run.engine.ShareWith(tr.decoded)
 	}
-	if tr.forSimulation || !quiet && !large {
+
+	needsEveryStep := tr.forSimulation || (mode == reportTakeover && !isLarge)
+	if needsEveryStep {
 		return
 	}
-	ahead := tr.changes.topics()
-	tr.run.engine.Resume(func(topic string) bool { return ahead[topic] }) // skips those transitions in all other topics
-	if !quiet {
-		tr.out.notify(tr.clock.now, model.Info, "the cluster is large, so the steps of the new controller leave out the replicas that stay online")
+
+	changedTopics := tr.changes.topics()
+	tr.run.engine.Resume(func(topic string) bool { return changedTopics[topic] })
+	if mode == reportTakeover {
+		tr.out.notify(tr.clock.now, model.Info,
+			"the cluster is large, so the steps of the new controller leave out the replicas that stay online")
+	}
+}
+
+// finishCatchingUp starts reporting the steps of an engine that was started with catchUp.
+func (tr *tracker) finishCatchingUp() {
+	for topic := range tr.run.engine.View().TopicsToBeDeleted.All() {
+		tr.deletions.track(tr.deletionEvidence(), topic)
+	}
+
+	tr.run.catchingUp = false
+	if tr.traceOrigins {
+		tr.run.engine.TraceOrigins()
 	}
 }
 
 // stopEngine stops the running engine, if any, discards its pending work and schedules a restart.
 func (tr *tracker) stopEngine() {
-	if tr.run.engine == nil {
+	if !tr.run.isRunning() {
 		return
 	}
+
 	tr.dropEvent()
 	tr.run.engine.Close()
 	tr.run = engineRun{}
@@ -110,28 +157,36 @@ func (tr *tracker) stopEngine() {
 
 func (tr *tracker) restartEngine() {
 	tr.stopEngine()
-	tr.startEngine(true)
+	tr.startEngine(catchUp)
 }
 
 // stopFailedEngine stops an engine that has resigned or failed to take over, and schedules another
-// attempt. It normally notifies the operator. It stays silent if the engine failed only because the
-// real controller didn't make a proposed write.
+// attempt. It normally notifies the operator.
 func (tr *tracker) stopFailedEngine() {
-	if tr.run.event.abandoned { // it has failed on codeNotWritten, and the next engine will not await that write
+	// Stay silent if the engine failed only because the real controller didn't make a proposed
+	// write. The next engine will not wait for that write.
+	if tr.run.event.abandoned {
 		tr.stopEngine()
 		return
 	}
-	tr.obstacle = obstacle{reason: "the engine resigned"}
-	err := tr.run.engine.TakeoverError()
-	if err != nil {
-		tr.obstacle.reason = err.Error()
-	}
-	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
-		tr.obstacle.path = bad.Path
-	}
+
+	tr.obstacle = obstacleFor(tr.run.engine.TakeoverError())
 	tr.stopEngine()
 	tr.restarts.planAfterFailure(tr.clock.now)
 	tr.out.notifyCannotFollow(tr.clock.now, tr.obstacle.reason)
+}
+
+// obstacleFor describes why an engine has failed. takeoverErr is nil if the engine simply resigned.
+func obstacleFor(takeoverErr error) obstacle {
+	if takeoverErr == nil {
+		return obstacle{reason: "the engine resigned"}
+	}
+
+	o := obstacle{reason: takeoverErr.Error()}
+	if decodeErr, ok := errors.AsType[*model.DecodeError](takeoverErr); ok {
+		o.path = decodeErr.Path
+	}
+	return o
 }
 
 // listener returns the name of the listener that the most brokers have in common. The engine's
@@ -139,9 +194,10 @@ func (tr *tracker) stopFailedEngine() {
 func (tr *tracker) listener() string {
 	var brokers []model.Broker
 	if ids := tr.tree.Find(model.BrokerIDsPath); ids != nil {
-		for name, b := range ids.Children() {
-			if reg, err := model.DecodeBroker(model.BrokerIDsPath+"/"+name, b.Data); err == nil {
-				brokers = append(brokers, reg.Broker)
+		for name, node := range ids.Children() {
+			registration, err := model.DecodeBroker(model.BrokerIDsPath+"/"+name, node.Data)
+			if err == nil {
+				brokers = append(brokers, registration.Broker)
 			}
 		}
 	}
@@ -150,26 +206,20 @@ func (tr *tracker) listener() string {
 
 // forwardConfigChange notifies the engine if the config change p enables or disables unclean leader
 // election. This is necessary because the real controller learns of the change from its broker, not
-// through a watch. The broker's server.properties is unknown, so the setting is assumed to be
-// disabled there.
+// through a watch.
 func (tr *tracker) forwardConfigChange(p *pendingChange) {
 	if p.ref.Kind != model.ConfigEntityZnode {
 		return
 	}
+
+	// The broker's server.properties is unknown, so assume that the setting is disabled there.
+	const onInServerProperties = false
+
 	cfg := tr.run.engine.Config()
 	wasOn := model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
-	const onInServerProperties = false
 	if change := model.UncleanChange(p.ref, cfg.ID, wasOn, onInServerProperties, tr.znodeData); change != nil {
 		tr.sendInput(change)
 	}
-}
-
-// znodeData returns the data of the znode at path in the tracker's tree, or nil if it doesn't exist.
-func (tr *tracker) znodeData(path string) []byte {
-	if z := tr.tree.Find(path); z != nil {
-		return z.Data
-	}
-	return nil
 }
 
 // sendInput passes an input to the engine, stamped with the tracker's current time.

@@ -83,7 +83,7 @@ func (list *stopReplicaRequests) takeAnswer(mayAnswer func(r *stopReplicaRequest
 // one to send. A topic's last response would complete its deletion, so it is withheld until the
 // real controller removes the topic's znodes.
 func (tr *tracker) answerStopReplica() bool {
-	if len(tr.run.stopReplicas) == 0 {
+	if tr.forSimulation || len(tr.run.stopReplicas) == 0 {
 		return false
 	}
 	view := tr.run.engine.View()

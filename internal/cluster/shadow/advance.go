@@ -1,0 +1,207 @@
+package shadow
+
+import "kstate/model"
+
+// This file holds the tracker's main loop. The tracker follows a cluster's real controller with a
+// copy of that controller (the engine), which runs on a delayed copy of the znodes (the tree). Each
+// round of the loop does one unit of work: it lets the engine take a step, starts or stops an
+// engine, or moves queued changes into the tree.
+//
+// The functions whose names start with "step" return false if there is nothing to do right now.
+
+const (
+	// arrivalDelayMillis is how long a change waits in the queue. Changes arrive out of order, and
+	// by then the earlier ones have arrived.
+	arrivalDelayMillis = 120
+
+	// lateChangeMillis is how long a write of the real controller waits if the engine has not
+	// proposed it. The change that caused the write may still be on its way.
+	lateChangeMillis = 400
+)
+
+// advance does all the work that is due at the given time. It returns the time at which it must be
+// called again if no update arrives first, or noWakeup.
+func (tr *tracker) advance(now int64) int64 {
+	tr.clock.set(now)
+	tr.clock.wakeAt = noWakeup // whatever still has to wait will request a new wakeup
+
+	for tr.step() {
+	}
+	return tr.clock.wakeAt
+}
+
+// step performs one unit of work.
+func (tr *tracker) step() bool {
+	if !tr.synced {
+		return false
+	}
+	if !tr.run.isRunning() {
+		return tr.stepWithoutEngine()
+	}
+
+	if tr.run.awaited != nil {
+		// An engine that failed to take over wants to resign. The real controller won't make
+		// those writes, so don't wait for them.
+		if tr.run.engine.TakeoverError() != nil {
+			tr.stopFailedEngine()
+			return true
+		}
+		return tr.stepAwaitedCall()
+	}
+
+	if next := tr.run.engine.At(); next != nil {
+		tr.perform(next)
+		return true
+	}
+	return tr.stepBetweenEvents()
+}
+
+// stepBetweenEvents performs the most urgent unit of work while the engine is idle. New changes
+// have the lowest priority, so that the engine finishes handling earlier ones first.
+func (tr *tracker) stepBetweenEvents() bool {
+	tr.reportMissedSteps()
+	if !tr.run.engine.IsActive() {
+		tr.stopFailedEngine()
+		return true
+	}
+
+	// Send the inputs that the tracker makes up itself, one at a time.
+	sentInput := tr.answerStopReplica() || tr.rereadStates()
+	if sentInput {
+		return true
+	}
+
+	// An engine that has nothing left to do has caught up.
+	if tr.run.catchingUp {
+		tr.finishCatchingUp()
+		return true
+	}
+
+	if !tr.restarts.planned() {
+		// If rereading partition states has not corrected the engine, only a restart will.
+		reread := tr.run.rereader.takeUnverified()
+		if hasLeaderMismatch(tr.run.engine, reread) {
+			tr.restarts.plan(tr.clock.now)
+			return true
+		}
+	} else if tr.restarts.mayStart(&tr.clock) {
+		tr.restartEngine()
+		return true
+	}
+
+	return tr.stepQueuedChanges()
+}
+
+// reportMissedSteps reports the steps that the tree proves but that no engine has reported. It must
+// not be called during an event, which might still report them.
+func (tr *tracker) reportMissedSteps() {
+	tr.reportMissedMoves()
+	tr.deletions.finishDue(tr.deletionEvidence())
+}
+
+// stepQueuedChanges handles the change at the head of the queue once it has waited long enough. If
+// the real controller made the change, the tracker tries to infer its cause, since the engine
+// didn't propose it. Otherwise it applies all the changes up to the controller's next write.
+func (tr *tracker) stepQueuedChanges() bool {
+	p := tr.changes.head()
+	if p == nil {
+		return false
+	}
+
+	byController := isControllerWrite(p, tr.tree.Find(p.Znode.Path))
+	dueAt := p.seenAt + arrivalDelayMillis
+	if byController {
+		dueAt = p.seenAt + lateChangeMillis
+	}
+	if !tr.clock.reached(dueAt) {
+		return false
+	}
+
+	switch {
+	case tr.changes.failoverIsNext(&tr.tree):
+		tr.stopEngine()
+	case byController:
+		tr.explainWrite(p)
+	default:
+		tr.applyUntilControllerWrite()
+	}
+	return true
+}
+
+// applyUntilControllerWrite applies the queued changes that come before the real controller's next write.
+func (tr *tracker) applyUntilControllerWrite() {
+	for p := tr.changes.head(); p != nil; p = tr.changes.head() {
+		if isControllerWrite(p, tr.tree.Find(p.Znode.Path)) {
+			return
+		}
+		tr.inferDeletionSetting(p)
+		tr.applyPending(p)
+		tr.forwardConfigChange(p)
+	}
+}
+
+// stepWithoutEngine starts an engine if one should start now, and otherwise applies the next queued
+// change that is due.
+func (tr *tracker) stepWithoutEngine() bool {
+	tr.reportMissedSteps()
+
+	if tr.canStartEngine() {
+		// A takeover is reported only if the controller has changed since the last engine ran.
+		if _, epoch, _ := tr.controller(); tr.hadEngine && epoch != tr.epoch {
+			tr.startEngine(reportTakeover)
+		} else {
+			tr.startEngine(catchUp)
+		}
+		return true
+	}
+
+	p := tr.changes.head()
+	if p == nil || !tr.clock.reached(p.seenAt+arrivalDelayMillis) {
+		return false
+	}
+	if tr.needsEngine(p) {
+		p.startedEngine = true
+		tr.startEngine(catchUp)
+		return true
+	}
+
+	// If this is the znode that the last engine could not decode, it may have been repaired.
+	if p.Znode.Path == tr.obstacle.path {
+		tr.restarts.bringForward(tr.clock.now)
+	}
+	// A broker that leaves or returns halts or resumes topic deletions, and no engine sees that.
+	if p.ref.Kind == model.BrokerZnode {
+		tr.reportLostDeletions(allTopics)
+	}
+	tr.applyPending(p)
+	return true
+}
+
+// needsEngine reports whether the change p justifies starting an engine ahead of schedule. Only a
+// topic deletion request qualifies, because a blocked deletion would otherwise show no steps until
+// it finished.
+func (tr *tracker) needsEngine(p *pendingChange) bool {
+	if !p.requestsDeletion() || p.startedEngine {
+		return false
+	}
+
+	_, _, hasController := tr.controller()
+	lastEngineFailed := tr.obstacle.exists() && !tr.obstacle.isReordering()
+	return hasController && !lastEngineFailed && !tr.changes.failoverIsNext(&tr.tree)
+}
+
+// canStartEngine reports whether an engine should start now. For a newly elected controller, the
+// engine starts immediately so that it can follow the failover. Otherwise it waits until the queue
+// is empty and the restart schedule allows it.
+func (tr *tracker) canStartEngine() bool {
+	_, epoch, hasController := tr.controller()
+	if !hasController || tr.changes.failoverIsNext(&tr.tree) {
+		return false
+	}
+
+	newlyElected := tr.hadEngine && epoch > tr.epoch
+	if newlyElected {
+		return true
+	}
+	return tr.changes.head() == nil && tr.restarts.mayStart(&tr.clock)
+}
