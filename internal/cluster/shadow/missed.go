@@ -7,87 +7,127 @@ import (
 	"kstate/model"
 )
 
-// missedMoves holds the partition transitions that the engine has not reported. They can be
-// reported even if the engine's event is discarded, because a new leader in a state znode proves
-// that an election took place.
+// missedMoves holds the partition transitions that the engine (the tracker's copy of the
+// controller) has not reported. They can be reported even if the engine's event is discarded,
+// because a new leader in a state znode proves that an election took place.
+//
+// For example, a leader dies, and the engine moves its partition from Online to Offline. Then the
+// event is discarded, and that move goes into dropped. When the state znode shows a new leader, the
+// move from Offline to Online goes into proven, and both moves are reported.
 type missedMoves struct {
-	// proven has a partition's last change of leader in the tree, until it is reported.
+	// proven holds each partition's last change of leader in the tree, until it is reported.
 	proven map[model.TopicPartition]*model.MovePartition
-	// dropped has the moves to NewPartition and OfflinePartition of events that were given up. They write nothing, so
-	// only the partition's next transition proves them.
+
+	// dropped holds the moves to NewPartition and OfflinePartition from discarded events. They
+	// write nothing, so only the partition's next transition proves them.
 	dropped map[model.TopicPartition]*model.MovePartition
 }
 
-// recordLeaderChange records the partition transition implied by z, the new contents of a state
+// recordLeaderChange records the partition transition implied by znode, the new contents of a state
 // znode. It must be called before the change is applied to the tree.
-func (tr *tracker) recordLeaderChange(z *model.Znode) {
-	ref := model.ParsePath(z.Path)
-	if ref.Kind != model.PartitionStateZnode || z.Missing || tr.isBeingDeleted(ref.Topic) {
+func (tr *tracker) recordLeaderChange(znode *model.Znode) {
+	ref := model.ParsePath(znode.Path)
+	if ref.Kind != model.PartitionStateZnode || znode.Missing || tr.isBeingDeleted(ref.Topic) {
 		return
 	}
-	now, present, err := model.DecodePartitionState(z.Path, z.Data)
-	if err != nil || !present || now.ControllerEpoch != tr.epoch {
+	written, ok := decodeState(znode.Path, znode.Data)
+	if !ok || written.ControllerEpoch != tr.epoch {
 		return
 	}
-	was, hadState, err := model.DecodePartitionState(z.Path, tr.znodeData(z.Path))
-	move := &model.MovePartition{TopicPartition: ref.TopicPartition(), From: model.OfflinePartition, To: model.OnlinePartition,
-		Reason: "its state znode has a new leader", Leadership: &now}
-	switch {
-	case now.Leader == model.NoLeader:
-		move.To = model.OfflinePartition
-	case tr.tree.Find(z.Path) == nil:
-		move.From = model.NewPartition
-	case err != nil || !hadState || now.Leader == was.Leader || now.LeaderEpoch <= was.LeaderEpoch:
+
+	from, to, ok := tr.impliedTransition(znode.Path, &written)
+	if !ok {
 		return
-	case tr.tree.Find(model.BrokerIDPath(was.Leader)) != nil:
-		if tr.guessedPaths[z.Path] || tr.obstacle.reason == whyReordering { // a ReorderLog sums up the elections of a reorder
-			return
-		}
-		move.From = model.OnlinePartition
 	}
-	tr.missed.proven[move.TopicPartition] = move
+	tr.missed.proven[ref.TopicPartition()] = &model.MovePartition{
+		TopicPartition: ref.TopicPartition(),
+		From:           from,
+		To:             to,
+		Reason:         "its state znode has a new leader",
+		Leadership:     &written,
+	}
+}
+
+// impliedTransition returns the transition that a partition must have made for its state znode at
+// path to go from its contents in the tree to written. ok is false if there is none to record.
+func (tr *tracker) impliedTransition(
+	path string, written *model.LeaderIsrAndControllerEpoch,
+) (from, to model.PartitionState, ok bool) {
+	if written.Leader == model.NoLeader {
+		return model.OfflinePartition, model.OfflinePartition, true
+	}
+	if tr.tree.Find(path) == nil {
+		return model.NewPartition, model.OnlinePartition, true
+	}
+
+	previous, valid := decodeState(path, tr.znodeData(path))
+	elected := valid && written.Leader != previous.Leader && written.LeaderEpoch > previous.LeaderEpoch
+	if !elected {
+		return 0, 0, false
+	}
+
+	previousLeaderIsDown := tr.tree.Find(model.BrokerIDPath(previous.Leader)) == nil
+	if previousLeaderIsDown {
+		return model.OfflinePartition, model.OnlinePartition, true
+	}
+
+	// A live leader was replaced. Ignore that if the previous leader is only a guess, or if it is
+	// part of a reordering, whose elections a ReorderLog sums up.
+	if tr.guessedPaths[path] || tr.obstacle.isReordering() {
+		return 0, 0, false
+	}
+	return model.OnlinePartition, model.OnlinePartition, true
 }
 
 // dropEvent discards the current event's unreported steps.
 func (tr *tracker) dropEvent() {
-	touched := map[string]bool{}
-	for _, r := range tr.run.event.records {
-		switch s := r.Step.(type) {
+	event := &tr.run.event
+
+	touchedTopics := map[string]bool{}
+	for _, record := range event.records {
+		switch s := record.Step.(type) {
+		case *model.MovePartition:
+			needsProof := s.To != model.OnlinePartition && s.To != s.From
+			if needsProof && !tr.isBeingDeleted(s.Topic) {
+				tr.missed.dropped[s.TopicPartition] = s
+			}
 		case *model.Mark:
-			touched[s.Topic] = true
+			touchedTopics[s.Topic] = true
 		case *model.MoveReplica:
-			touched[s.Topic] = true
+			touchedTopics[s.Topic] = true
 		case *model.Call:
 			for i := range s.Ops {
-				touched[model.ParsePath(s.Ops[i].Path).Topic] = true
+				touchedTopics[model.ParsePath(s.Ops[i].Path).Topic] = true
 			}
 		}
-		move, ok := r.Step.(*model.MovePartition)
-		if ok && move.To != model.OnlinePartition && move.To != move.From && !tr.isBeingDeleted(move.Topic) {
-			tr.missed.dropped[move.TopicPartition] = move
-		}
 	}
-	tr.reportLostDeletions(func(topic string) bool { return tr.run.event.takeover || touched[topic] })
-	tr.run.event = currentEvent{}
+
+	// The discarded steps may have advanced a topic deletion. A takeover affects all deletions.
+	tr.reportLostDeletions(func(topic string) bool { return event.takeover || touchedTopics[topic] })
+	*event = currentEvent{}
 }
 
 // reportDroppedBefore reports the partition transition that preceded the given one, if that earlier
 // transition was discarded by dropEvent.
 func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
-	if before := tr.missed.dropped[move.TopicPartition]; before != nil && before.To == move.From {
-		tr.out.addRecords(model.Record{At: tr.clock.now, Step: before, Inferred: true})
+	if earlier := tr.missed.dropped[move.TopicPartition]; earlier != nil && earlier.To == move.From {
+		tr.out.addRecords(inferredRecord(tr.clock.now, earlier))
 	}
 	delete(tr.missed.dropped, move.TopicPartition)
 }
 
-// reportMissedMoves reports the partition transitions that are evident from the state znodes but that the
-// engine hasn't reported. It must not be called during an event, which might still report them.
+// reportMissedMoves reports the partition transitions that are evident from the state znodes but
+// that the engine hasn't reported. It must not be called during an event, which might still report
+// them.
 func (tr *tracker) reportMissedMoves() {
 	for _, tp := range slices.SortedFunc(maps.Keys(tr.missed.proven), model.TopicPartition.Compare) {
 		move := tr.missed.proven[tp]
 		tr.reportDroppedBefore(move)
-		if move.To == model.OnlinePartition { // a new controller finds a partition offline without any transition
-			tr.out.addRecords(model.Record{At: tr.clock.now, Step: move, Inferred: true})
+
+		// A state without a leader isn't reported itself, because a new controller can find a
+		// partition offline without making any transition.
+		if move.To == model.OnlinePartition {
+			tr.out.addRecords(inferredRecord(tr.clock.now, move))
 		}
 	}
 	clear(tr.missed.proven)
