@@ -8,53 +8,59 @@ import (
 )
 
 // deletionAssumptions holds what the tracker has inferred about the real controller's topic
-// deletions. It is stored outside the engine so that it survives engine restarts. The zero value
-// assumes that deletion is enabled and that every deletion proceeds normally.
+// deletions. It is stored outside the engine (the tracker's copy of the controller) so that it
+// survives engine restarts. The zero value assumes that deletion is enabled and that every deletion
+// proceeds normally.
 type deletionAssumptions struct {
 	deletionDisabled bool // the controller has delete.topic.enable=false
-	// early has the topics whose deletion began before the engine learned of it. The engine does not know how far
-	// they are, so the real controller's writes to them may differ from its own.
-	early map[string]bool
-	// doubted has the topics whose deletion takes so long that the brokers are no longer assumed to have answered.
-	doubted map[string]bool
+
+	// beganEarly holds the topics whose deletion began before the engine learned of it. The engine
+	// doesn't know how far they have come, so the real controller's writes may differ from its own.
+	beganEarly topicSet
+
+	// overdue holds the topics whose deletion is taking so long that the brokers are no longer
+	// assumed to have responded.
+	overdue topicSet
 }
 
-func (a *deletionAssumptions) deletionBeganEarly(topic string) bool { return a.early[topic] }
+// A topicSet is a set of topic names. The zero value is empty and ready to use.
+type topicSet map[string]bool
 
-func (a *deletionAssumptions) isOverdue(topic string) bool { return a.doubted[topic] }
-
-func (a *deletionAssumptions) markDeletionBeganEarly(topic string) {
-	a.early = withTopic(a.early, topic)
-}
-
-func (a *deletionAssumptions) markOverdue(topic string) { a.doubted = withTopic(a.doubted, topic) }
-
-// withTopic adds topic to set and returns the set, allocating it if it is nil.
-func withTopic(set map[string]bool, topic string) map[string]bool {
-	if set == nil {
-		set = map[string]bool{}
+func (s *topicSet) add(topic string) {
+	if *s == nil {
+		*s = topicSet{}
 	}
-	set[topic] = true
-	return set
+	(*s)[topic] = true
 }
+
+func (a *deletionAssumptions) deletionBeganEarly(topic string) bool { return a.beganEarly[topic] }
+func (a *deletionAssumptions) markDeletionBeganEarly(topic string)  { a.beganEarly.add(topic) }
+
+func (a *deletionAssumptions) isOverdue(topic string) bool { return a.overdue[topic] }
+func (a *deletionAssumptions) markOverdue(topic string)    { a.overdue.add(topic) }
 
 // forget discards the assumptions about a topic whose deletion has ended.
 func (a *deletionAssumptions) forget(topic string) {
-	delete(a.early, topic)
-	delete(a.doubted, topic)
+	delete(a.beganEarly, topic)
+	delete(a.overdue, topic)
 }
 
-// resetForNewEngine records which topic deletions were already under way when a new engine started. If the real
-// controller was already running (joinsRunning), every requested deletion counts as under way. If it has just
-// been elected, none does, because a new controller starts each deletion from scratch.
+// resetForNewEngine records which topic deletions are already under way when a new engine starts.
 func (a *deletionAssumptions) resetForNewEngine(tree *znodes.Tree, changes *changeQueue, mode startMode) {
+	// A newly elected controller starts each deletion from scratch, and so does the engine.
 	if mode == reportTakeover {
-		a.early = nil
-		a.doubted = nil
+		a.beganEarly = nil
+		a.overdue = nil
 		return
 	}
-	// A request that is queued, and not yet in the tree, stays early: the new engine has yet to come to it.
-	maps.DeleteFunc(a.early, func(topic string, _ bool) bool { return changes.oldestOf(model.DeleteTopicPath(topic)) == nil })
+
+	// Keep a topic only if a change to its request is still queued, so that the new engine has yet
+	// to see it.
+	maps.DeleteFunc(a.beganEarly, func(topic string, _ bool) bool {
+		return !changes.has(model.DeleteTopicPath(topic))
+	})
+
+	// A controller that was already running has begun every deletion that is requested in the tree.
 	if requests := tree.Find(model.DeleteTopicsPath); requests != nil {
 		for topic := range requests.Children() {
 			a.markDeletionBeganEarly(topic)
@@ -62,57 +68,79 @@ func (a *deletionAssumptions) resetForNewEngine(tree *znodes.Tree, changes *chan
 	}
 }
 
-// inferDeletionSetting guesses the controller's delete.topic.enable setting if p is a topic
-// deletion request. It looks ahead in the change queue to see what happened next. If the request
-// disappears and the topic is untouched, deletion is probably disabled. If the controller modifies
-// the topic, deletion is enabled, regardless of any earlier guess.
+// inferDeletionSetting guesses the controller's delete.topic.enable setting if p is a request to
+// delete an existing topic. It looks ahead in the change queue to see what happened next.
 func (tr *tracker) inferDeletionSetting(p *pendingChange) {
-	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || tr.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
+	topic := p.ref.Topic
+	if !p.requestsDeletion() || tr.tree.Find(model.TopicPath(topic)) == nil {
 		return
 	}
-	touched := tr.changes.containsFunc(func(o *pendingChange) bool {
-		return o.ref.Topic == p.ref.Topic && o.ref.Kind != model.DeleteTopicZnode && isControllerWrite(o, tr.tree.Find(o.Znode.Path))
+
+	controllerChangesTopic := tr.changes.containsFunc(func(later *pendingChange) bool {
+		return later.ref.Topic == topic &&
+			later.ref.Kind != model.DeleteTopicZnode &&
+			isControllerWrite(later, tr.tree.Find(later.Znode.Path))
 	})
-	gone := tr.changes.containsFunc(func(o *pendingChange) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
+	requestDisappears := tr.changes.deletes(p.Znode.Path)
+
 	switch {
-	case tr.assumptions.deletionDisabled && touched:
-		tr.assumptions.deletionDisabled = false // the engine starts again once it sees that it was wrong
-	case !tr.assumptions.deletionDisabled && gone && !touched:
+	case controllerChangesTopic:
+		// Deletion is enabled, regardless of any earlier guess. An engine that was started with
+		// the wrong setting is replaced once it mispredicts the controller.
+		tr.assumptions.deletionDisabled = false
+	case requestDisappears && !tr.assumptions.deletionDisabled:
 		tr.assumeDeletionDisabled()
 	}
 }
 
-// handleRemovedDeletionRequest handles a deletion request that has disappeared while its topic still
-// exists. It normally assumes that the controller discarded the request because deletion is
-// disabled. However, it does nothing if the request had been pending for a while or a partition has
-// lost its leader. Either sign means that the deletion had begun, so another client must have
-// removed the request. v is the engine's view of the cluster.
-func (tr *tracker) handleRemovedDeletionRequest(v *model.View, topic string, seenAt int64) {
-	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
+// handleRemovedDeletionRequest handles a deletion request that has disappeared while its topic
+// still exists. It assumes that the controller discarded the request because deletion is disabled,
+// unless the deletion had begun. In that case another client must have removed the request. view is
+// the engine's in-memory state, and seenAt is when the request was seen to disappear.
+func (tr *tracker) handleRemovedDeletionRequest(view *model.View, topic string, seenAt int64) {
+	if !view.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return
 	}
+
+	// A controller that discards a request does so at once.
 	if d := tr.deletions.topics[topic]; d != nil && seenAt-d.trackedSince > awaitMillis {
-		return // a controller that refuses a request does so at once
+		return
 	}
-	for n, p := range v.Topic(topic).Partitions() {
-		if p.Leadership != nil && p.Leadership.Leader == model.NoLeader && tr.restarts.uptime(tr.clock.now) > deletionOverdueMillis {
-			return // the deletion has begun
+	// A deletion begins by taking the partitions' leaders away.
+	if tr.hasLeaderlessPartition(view, topic) {
+		return
+	}
+	tr.assumeDeletionDisabled()
+}
+
+// hasLeaderlessPartition reports whether a partition of topic has no leader, according to its state
+// znode or to view. The view counts only once the engine has been running for a while.
+func (tr *tracker) hasLeaderlessPartition(view *model.View, topic string) bool {
+	viewCounts := tr.restarts.uptime(tr.clock.now) > deletionOverdueMillis
+
+	for n, p := range view.Topic(topic).Partitions() {
+		if viewCounts && p.Leadership != nil && p.Leadership.Leader == model.NoLeader {
+			return true
 		}
-		if l := tr.tree.Find(model.TopicPartitionStatePath(model.TP(topic, n))); l != nil {
-			if st, ok, err := model.DecodePartitionState("", l.Data); err == nil && ok && st.Leader == model.NoLeader {
-				return
+
+		path := model.TopicPartitionStatePath(model.TP(topic, n))
+		if node := tr.tree.Find(path); node != nil {
+			if state, ok := decodeState(path, node.Data); ok && state.Leader == model.NoLeader {
+				return true
 			}
 		}
 	}
-	tr.assumeDeletionDisabled()
+	return false
 }
 
 // assumeDeletionDisabled restarts the engine with delete.topic.enable=false and notifies the
 // operator of the assumption.
 func (tr *tracker) assumeDeletionDisabled() {
 	tr.assumptions.deletionDisabled = true
-	tr.reportLostDeletions(func(string) bool { return true })
+	tr.reportLostDeletions(allTopics)
 	tr.deletions.unqueueAll()
-	tr.out.notify(tr.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")
+
+	tr.out.notify(tr.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: "+
+		"kstate assumes that the controller's delete.topic.enable is false")
 	tr.restartEngine()
 }
