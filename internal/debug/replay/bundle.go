@@ -193,7 +193,7 @@ func (b bundleFiles) read(name string, parse func(io.Reader) error) error {
 	return cmp.Or(f.damage, err)
 }
 
-func bundleOf(path string, files bundleFiles) *Source {
+func newBundleSource(path string, files bundleFiles) *Source {
 	return &Source{Name: path, Mode: model.TraceMode, Play: func(p *Player) error {
 		if err := playBundle(p, path, files); limit.Passed(err) {
 			return fmt.Errorf("%s: %w", path, err)
@@ -210,11 +210,11 @@ func playBundle(p *Player, path string, files bundleFiles) error {
 	if err != nil || v.Format < firstBundleFormat || v.Format > answersBundleFormat {
 		return cmp.Or(err, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, model.Printable(v.Kstate)))
 	}
-	if p.given, err = v.Given.Broker(bundleSource); err != nil {
+	if p.bundleSettings, err = v.Given.Broker(bundleOrigin); err != nil {
 		return err
 	}
 	if v.Format >= answersBundleFormat {
-		if p.answers, err = readAnswers(files); err != nil {
+		if p.bundleAnswers, err = readAnswers(files); err != nil {
 			p.Doubt("damaged", fmt.Sprintf("%s: the brokers' answers in %s can't be read: %v", path, treeFile, err))
 		}
 	}
@@ -233,7 +233,7 @@ func playBundle(p *Player, path string, files bundleFiles) error {
 func playPast(p *Player, in io.Reader) error {
 	var z *Znodes
 	before := newPartialCluster() // until there are znodes
-	p.stage = before
+	p.cluster = before
 	for lines := userfile.NewJSONDecoder(in); p.err == nil; {
 		var l bundleLine
 		if err := lines.Decode(&l); err == io.EOF {
@@ -253,7 +253,7 @@ func playPast(p *Player, in io.Reader) error {
 			}
 		}
 		if l.What != "" && z == nil {
-			before.take(p, l.entry())
+			before.playAndTrackDeletions(p, l.entry())
 		} else if l.What != "" {
 			p.emit(l.entry())
 		}

@@ -16,7 +16,7 @@ const maskedText = "masked"
 // answers returns the given broker responses as they should appear in a bundle. If masking is on,
 // it replaces names with aliases.
 func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
-	if !m.on() || !a.Asked() {
+	if !m.masksNames() || !a.Asked() {
 		return a
 	}
 	out, dirs := a, aliases{}
@@ -33,7 +33,7 @@ func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 			b.Gaps[i].Why = maskedText
 		}
 		for i := range b.Dirs {
-			b.Dirs[i].Path = dirs.of("dir", b.Dirs[i].Path)
+			b.Dirs[i].Path = dirs.aliasFor("dir", b.Dirs[i].Path)
 		}
 		for i := range b.Refusals {
 			b.Refusals[i].Topic = m.topic(b.Refusals[i].Topic)
@@ -42,7 +42,7 @@ func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
 			b.Stalls[i].Topic = m.topic(b.Stalls[i].Topic)
 		}
 		b.Settings = maps.Clone(b.Settings)
-		maps.DeleteFunc(b.Settings, mayNameSomething)
+		maps.DeleteFunc(b.Settings, mayContainName)
 		b.Stale, b.Logs, b.Offline, b.Strays = m.reportedPartitions(b.Stale), byMaskedTopic(m, b.Logs), byMaskedTopic(m, b.Offline), byMaskedTopic(m, b.Strays)
 		out.Brokers[id] = &b
 	}
@@ -55,14 +55,14 @@ func (m *mask) brokerAddress(address string) string {
 	if err != nil {
 		return address
 	}
-	return net.JoinHostPort(m.hosts.of("host", host), port)
+	return net.JoinHostPort(m.hosts.aliasFor("host", host), port)
 }
 
 func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
 	groups, clusters := aliases{}, aliases{}
 	maskForeignBroker := func(b *state.ForeignBroker) {
 		b.Address = m.brokerAddress(b.Address)
-		b.ClusterID = clusters.of("cluster", b.ClusterID)
+		b.ClusterID = clusters.aliasFor("cluster", b.ClusterID)
 	}
 	return state.Symptoms{
 		Zombies:          editedCopy(s.Zombies, func(z *state.Zombie) { z.Address, z.Leads = m.brokerAddress(z.Address), byMaskedTopic(m, z.Leads) }),
@@ -71,7 +71,7 @@ func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
 		StalledFollowers: editedCopy(s.StalledFollowers, func(x *state.StalledFollower) { x.Topic = m.topic(x.Topic) }),
 		Divergences:      editedCopy(s.Divergences, func(x *state.Divergence) { x.Topic = m.topic(x.Topic) }),
 		EmptyStarts:      editedCopy(s.EmptyStarts, func(x *state.Observed) { x.Topic = m.topic(x.Topic) }),
-		Overruns:         editedCopy(s.Overruns, func(x *state.Overrun) { x.Topic, x.Group = m.topic(x.Topic), groups.of("group", x.Group) }),
+		Overruns:         editedCopy(s.Overruns, func(x *state.Overrun) { x.Topic, x.Group = m.topic(x.Topic), groups.aliasFor("group", x.Group) }),
 		Hanging:          editedCopy(s.Hanging, func(x *state.Transaction) { x.Topic = m.topic(x.Topic) }),
 	}
 }
@@ -84,10 +84,10 @@ func editedCopy[T any](list []T, edit func(*T)) []T {
 	return list
 }
 
-// mayNameSomething reports whether a setting's value could contain a name or an address, in which
+// mayContainName reports whether a setting's value could contain a name or an address, in which
 // case a masked bundle omits it.
-func mayNameSomething(name, text string) bool {
-	return name != config.Protocol && !harmless.MatchString(text)
+func mayContainName(name, text string) bool {
+	return name != config.Protocol && !harmlessValue.MatchString(text)
 }
 
 func (m *mask) reportedPartitions(list []state.ReportedPartition) []state.ReportedPartition {

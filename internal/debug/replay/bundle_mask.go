@@ -34,9 +34,9 @@ func newMask(what []string) *mask {
 	return m
 }
 
-func (m *mask) on() bool { return m.hosts != nil || m.topics != nil }
+func (m *mask) masksNames() bool { return m.hosts != nil || m.topics != nil }
 
-func (a aliases) of(prefix, name string) string {
+func (a aliases) aliasFor(prefix, name string) string {
 	if a == nil || name == "" || name == "__consumer_offsets" || name == "__transaction_state" {
 		return name
 	}
@@ -46,7 +46,7 @@ func (a aliases) of(prefix, name string) string {
 	return a[name]
 }
 
-func (m *mask) topic(name string) string { return m.topics.of("topic", name) }
+func (m *mask) topic(name string) string { return m.topics.aliasFor("topic", name) }
 
 // listener returns the alias for a listener name, because a custom name may identify a site.
 // Standard protocol names such as SASL_SSL are returned unchanged.
@@ -54,7 +54,7 @@ func (m *mask) listener(name string) string {
 	if protocol := strings.TrimPrefix(name, "SASL_"); protocol == "PLAINTEXT" || protocol == "SSL" {
 		return name
 	}
-	return m.listeners.of("LISTENER", name)
+	return m.listeners.aliasFor("LISTENER", name)
 }
 
 // path returns a znode's path as it appears in a bundle, or "" if the znode is omitted. Bundles
@@ -68,7 +68,7 @@ func (m *mask) path(path string) string {
 		if ref.Entity != model.ConfigTypeTopics && ref.Entity != model.ConfigTypeBrokers || strings.Count(path, "/") > 3 {
 			return ""
 		}
-		if _, id := model.ParseID(model.ChildName(path)); m.on() && ref.Topic == "" && !id && path != model.BrokerDefaultConfigPath() {
+		if _, id := model.ParseID(model.ChildName(path)); m.masksNames() && ref.Topic == "" && !id && path != model.BrokerDefaultConfigPath() {
 			return ""
 		}
 	}
@@ -98,8 +98,8 @@ func (m *mask) znode(z model.Znode) (masked bundleZnode, ok bool) {
 	return bundleZnode{path, string(m.data(z.Path, z.Data)), z.Stat, z.Missing, z.Err}, true
 }
 
-// harmless are values of settings that can't be a name or an address.
-var harmless = regexp.MustCompile(`^(?i:true|false|(?:compact|delete|,)+|[-\d:,* ]*|\d\.\d+)$`)
+// harmlessValue are values of settings that can't be a name or an address.
+var harmlessValue = regexp.MustCompile(`^(?i:true|false|(?:compact|delete|,)+|[-\d:,* ]*|\d\.\d+)$`)
 
 // Tools may add fields of their own to a znode. Kafka's have simple names, and nothing but numbers in them.
 var (
@@ -111,20 +111,20 @@ var (
 // it is replaced with a placeholder that is also malformed.
 func (m *mask) data(path string, data []byte) []byte {
 	kind := model.ParsePath(path).Kind
-	if len(data) == 0 || !m.on() && kind != model.ConfigEntityZnode {
+	if len(data) == 0 || !m.masksNames() && kind != model.ConfigEntityZnode {
 		return data
 	}
 	var err error
 	switch kind {
 	case model.ConfigEntityZnode:
 		config, secret, readable := model.SecretSettings(path, data)
-		if readable && secret == nil && !m.on() {
+		if readable && secret == nil && !m.masksNames() {
 			return data
 		} else if config == nil {
 			return []byte("masked")
 		}
 		maps.DeleteFunc(config, func(name, value string) bool {
-			return slices.Contains(secret, name) || m.on() && (!harmless.MatchString(value) || strings.HasPrefix(name, "listener.name."))
+			return slices.Contains(secret, name) || m.masksNames() && (!harmlessValue.MatchString(value) || strings.HasPrefix(name, "listener.name."))
 		})
 		return model.EncodeConfig(config)
 	case model.BrokerZnode:
@@ -132,9 +132,9 @@ func (m *mask) data(path string, data []byte) []byte {
 		b, err = model.DecodeBroker(path, data)
 		for i := range b.Endpoints {
 			e := &b.Endpoints[i]
-			e.Host, e.Listener = m.hosts.of("host", e.Host), m.listener(e.Listener)
+			e.Host, e.Listener = m.hosts.aliasFor("host", e.Host), m.listener(e.Listener)
 		}
-		b.Rack = m.hosts.of("rack", b.Rack)
+		b.Rack = m.hosts.aliasFor("rack", b.Rack)
 		data = model.EncodeBroker(&b.Broker, max(b.Version, 4), b.JMXPort, 0)
 	case model.ReassignPartitionsZnode:
 		var list []model.PartitionReassignment
@@ -192,7 +192,7 @@ func (m *mask) line(e *Entry) bundleLine {
 	switch {
 	case l.Type == "write" && l.Paths == nil:
 		l.Line = Line{At: l.At}
-	case !m.on():
+	case !m.masksNames():
 	case l.Type == "write":
 		l.What = "changed " + model.FirstOf(l.Paths, 3, ", ")
 	case l.Type == "transition":

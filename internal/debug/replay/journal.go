@@ -21,13 +21,13 @@ import (
 // recorded ones, playback can add details that weren't recorded. The controller can also be forked
 // at any of those steps.
 func Journal(path string) (*Source, error) {
-	return journalOf(path, func() (*journal.Reader, error) { return journal.Open(path, false) })
+	return newJournalSource(path, func() (*journal.Reader, error) { return journal.Open(path, false) })
 }
 
 // A journalOpener returns a new reader, positioned at the start of the journal, each time it is called.
 type journalOpener func() (*journal.Reader, error)
 
-func journalOf(name string, open journalOpener) (*Source, error) {
+func newJournalSource(name string, open journalOpener) (*Source, error) {
 	in, err := open()
 	if err != nil {
 		return nil, err
@@ -46,14 +46,14 @@ func playJournal(p *Player, open journalOpener) error {
 		return err
 	}
 	defer in.Close()
-	c := &controller{p: p, states: states{tree: znodes.New()}, queue: queue{open: open}}
+	c := &journalController{p: p, leadershipTree: leadershipTree{tree: znodes.New()}, queue: eventQueue{open: open}}
 	defer c.queue.close()
 	c.restart()
 	if c.replay, _ = debugger.NewReplay(in); c.replay != nil {
 		defer c.replay.Close()
 		c.replay.Before = c.take
 	}
-	if p.stage = c; !in.Complete() {
+	if p.cluster = c; !in.Complete() {
 		p.Doubt("missing", fmt.Sprintf("%s begins with record %d; what was before is not known", in.Paths()[0], in.Header.From))
 	}
 	for p.err == nil {
@@ -74,14 +74,14 @@ func playJournal(p *Player, open journalOpener) error {
 	return nil
 }
 
-// A controller reconstructs the state of the Kafka controller that a journal recorded, including
+// A journalController reconstructs the state of the Kafka controller that a journal recorded, including
 // its knowledge of the cluster.
-type controller struct {
-	states
+type journalController struct {
+	leadershipTree
 	p      *Player
-	memory *memory
+	memory *controllerMemory
 	ties   *debugger.ExternalState
-	queue  queue
+	queue  eventQueue
 
 	replay   *debugger.Replay       // nil if no engine can play this journal
 	agrees   bool                   // its engine has taken all steps so far
@@ -97,12 +97,12 @@ type controller struct {
 }
 
 // restart discards the state that a newly started controller process wouldn't have.
-func (c *controller) restart() {
+func (c *journalController) restart() {
 	c.memory, c.ties, c.informed = newMemory(), debugger.NewExternalState(), false
 	c.open, c.sent = map[uint64]model.Record{}, map[uint64]model.ControlRequest{}
 }
 
-func (c *controller) play(rec *journal.Record) {
+func (c *journalController) play(rec *journal.Record) {
 	c.record, c.taken = rec, 0
 	if c.replay != nil && (c.agrees || rec.Kind == journal.Engine) {
 		c.feed(rec)
@@ -130,14 +130,14 @@ func (c *controller) play(rec *journal.Record) {
 		c.memory.dropsGhosts = c.agrees && c.replay.Engine.Config().Fix.GhostStates
 	case journal.Gap:
 		c.p.Doubt("missing", rec.Text)
-		c.informed, c.memory.whole = false, false
+		c.informed, c.memory.followedSinceElection = false, false
 	case journal.Command:
 		c.command(rec.Text)
 	}
 }
 
 // feed replays rec on the controller engine. Each step that matches the recording is passed to c.take.
-func (c *controller) feed(rec *journal.Record) {
+func (c *journalController) feed(rec *journal.Record) {
 	err := c.replay.Feed(rec)
 	c.agrees, c.lost = err == nil, nil
 	switch {
@@ -153,11 +153,11 @@ func (c *controller) feed(rec *journal.Record) {
 		c.p.settings = c.settings
 	}
 	if err != nil {
-		c.memory.expected = 0 // the next moment can't be rebuilt from one of the engine's
+		c.memory.expectedDigest = 0 // the next moment can't be rebuilt from one of the engine's
 	}
 }
 
-func (c *controller) command(text string) {
+func (c *journalController) command(text string) {
 	switch {
 	case strings.HasPrefix(text, "ResetLab"):
 		c.tree = znodes.New()
@@ -167,21 +167,21 @@ func (c *controller) command(text string) {
 }
 
 // takeRecorded decodes and plays the next step of rec without using an engine.
-func (c *controller) takeRecorded(rec *journal.Record) {
+func (c *journalController) takeRecorded(rec *journal.Record) {
 	r := model.Record{At: rec.At, EventSeq: rec.Event, Aside: rec.Aside, Inferred: rec.Inferred, Step: rec.StepAt(c.taken)}
 	if rec.Aside != 0 {
 		r.EventSeq = c.memory.eventSeq()
 	}
-	c.memory.complete(r.Step)
+	c.memory.fillInStep(r.Step)
 	c.take(r)
 }
 
 // take forwards an input or step to the player and updates the reconstructed state.
-func (c *controller) take(r model.Record) {
+func (c *journalController) take(r model.Record) {
 	c.taken++
 	switch s := r.Step.(type) {
 	case *model.End:
-		c.informed = c.memory.whole
+		c.informed = c.memory.followedSinceElection
 	case *model.Send:
 		c.sent[c.record.N] = s.Request
 	case *model.Call, *model.Draw:
@@ -192,7 +192,7 @@ func (c *controller) take(r model.Record) {
 	} else if !c.agrees && c.memory.event == nil { // it was idle, not paused
 		c.paused = false
 	}
-	if !c.memory.take(c.p, Entry{Record: r}) {
+	if !c.memory.apply(c.p, Entry{Record: r}) {
 		return
 	}
 	c.followSettings(r.Input)
@@ -204,7 +204,7 @@ func (c *controller) take(r model.Record) {
 }
 
 // followSettings updates c.settings if the given input changes the running controller's config.
-func (c *controller) followSettings(in model.Input) {
+func (c *journalController) followSettings(in model.Input) {
 	if learned, ok := in.(*model.SettingsLearned); ok {
 		var cfg engine.Config
 		config.Restore(&cfg, c.settings)
@@ -222,35 +222,35 @@ func (c *controller) followSettings(in model.Input) {
 }
 
 // settle applies the result r of a pending step, which is identified by its record number n.
-func (c *controller) settle(n uint64, r model.Result) {
+func (c *journalController) settle(n uint64, r model.Result) {
 	s, aside := c.open[n].Step, c.open[n].Aside
 	if delete(c.open, n); s == nil || c.p.err != nil {
 		return
 	}
 	call, isCall := s.(*model.Call)
 	if isCall && r.Ops == nil && r.Code == model.CodeOK { // an observer records no results, and only writes that it has seen
-		c.memory.sawWrites(call)
+		c.memory.applyObservedWrites(call)
 		return
 	}
-	if c.p.settled != nil {
-		c.p.settled(s, r)
+	if c.p.onResult != nil {
+		c.p.onResult(s, r)
 	}
 	if c.ties.Settled(s, &r); isCall {
 		c.tree.Learn(call, &r, c.ties.Session)
 	}
 	if isCall && aside == 0 { // the controller hears of an admin request's writes like of anybody's
-		c.memory.settle(call, &r)
+		c.memory.applyCallResult(call, &r)
 	}
 }
 
-func (c *controller) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	if l := c.states.leadership(tp); l != nil || c.replay != nil {
+func (c *journalController) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	if l := c.leadershipTree.leadership(tp); l != nil || c.replay != nil {
 		return l
 	}
 	return c.memory.leadership(tp)
 }
 
-func (c *controller) note(r *model.Record, needed bool) {
+func (c *journalController) annotate(r *model.Record, needed bool) {
 	if c.agrees {
 		c.noteEngine(r, needed)
 	} else {
@@ -261,7 +261,7 @@ func (c *controller) note(r *model.Record, needed bool) {
 	}
 }
 
-func (c *controller) noteEngine(r *model.Record, needed bool) {
+func (c *journalController) noteEngine(r *model.Record, needed bool) {
 	e := c.replay.Engine
 	if r.Digest = e.Digest(); !needed {
 		return
@@ -272,8 +272,8 @@ func (c *controller) noteEngine(r *model.Record, needed bool) {
 	r.Before = m
 }
 
-func (c *controller) noteMemory(r *model.Record, needed bool) {
-	if c.memory.note(r, needed); r.Before == nil || c.replay == nil {
+func (c *journalController) noteMemory(r *model.Record, needed bool) {
+	if c.memory.annotate(r, needed); r.Before == nil || c.replay == nil {
 		return
 	}
 	m := r.Before

@@ -9,45 +9,45 @@ import (
 	"kstate/model"
 )
 
-// A memory reconstructs a recorded controller's in-memory state from the controller's steps and their
+// A controllerMemory reconstructs a recorded controller's in-memory state from the controller's steps and their
 // results. It makes no decisions of its own, so it works with journals from any kstate release.
-type memory struct {
+type controllerMemory struct {
 	*partialCluster
-	event       *model.QueuedEvent // nil between events
-	ended       uint64             // the number of the last event
-	whole       bool               // it has been followed since it became the controller
-	starting    bool               // it has not given partitions and replicas their first states yet
-	dropsGhosts bool               // see engine.Fixes.GhostStates
+	event                 *model.QueuedEvent // nil between events
+	ended                 uint64             // the number of the last event
+	followedSinceElection bool               // it has been followed since it became the controller
+	starting              bool               // it has not given partitions and replicas their first states yet
+	dropsGhosts           bool               // see engine.Fixes.GhostStates
 
-	candidate model.ControllerStatus // what it has tried to become
-	version   int32                  // of /controller_epoch, if that succeeds
+	candidate             model.ControllerStatus // what it has tried to become
+	candidateEpochVersion int32                  // of /controller_epoch, if that succeeds
 
 	answers   []*model.Responded          // to LeaderAndIsr, whose events have not begun yet
 	shutdowns []*model.ControlledShutdown // whose events have not begun yet
 }
 
-func newMemory() *memory { return &memory{partialCluster: newPartialCluster()} }
+func newMemory() *controllerMemory { return &controllerMemory{partialCluster: newPartialCluster()} }
 
 // View implements debugger.Memory.
-func (m *memory) View() *model.View { return m.Freeze() }
+func (m *controllerMemory) View() *model.View { return m.Freeze() }
 
-func (m *memory) eventSeq() uint64 {
+func (m *controllerMemory) eventSeq() uint64 {
 	if m.event == nil {
 		return 0
 	}
 	return m.event.Seq
 }
 
-// take forwards e to p and applies it to the in-memory state. It returns false if e is past the end
+// apply forwards e to p and applies it to the in-memory state. It returns false if e is past the end
 // of the requested time range.
-func (m *memory) take(p *Player, e Entry) bool {
+func (m *controllerMemory) apply(p *Player, e Entry) bool {
 	if _, opens := e.Step.(*model.OpenBatch); opens {
 		m.giveFirstStates()
 	}
 	if m.event != nil && m.event.Seq != e.EventSeq && e.EventSeq != 0 { // events before it were dropped
 		m.event.Seq = e.EventSeq
 	}
-	if !m.pass(p, e) {
+	if !m.playEntry(p, e) {
 		return false
 	}
 	switch x := cmp.Or[any](e.Step, e.Input).(type) {
@@ -79,23 +79,23 @@ func (m *memory) take(p *Player, e Entry) bool {
 }
 
 // setActive resets the in-memory state when the controller is elected (true) or resigns (false).
-func (m *memory) setActive(on bool) {
+func (m *controllerMemory) setActive(on bool) {
 	m.Reset()
-	m.whole, m.starting, m.listed = on, on, true
+	m.followedSinceElection, m.starting, m.brokersKnown = on, on, true
 	if on {
-		m.elected()
+		m.becomeController()
 	} else if m.controller.Self {
-		m.sees(model.NoBroker)
+		m.setController(model.NoBroker)
 	}
 }
 
-func (m *memory) elected() {
-	m.controller, m.Epoch, m.EpochZkVersion = m.candidate, m.candidate.Epoch, m.version
+func (m *controllerMemory) becomeController() {
+	m.controller, m.Epoch, m.EpochZkVersion = m.candidate, m.candidate.Epoch, m.candidateEpochVersion
 }
 
-// sees records that broker id is registered as the controller, or that there is no controller if id
+// setController records that broker id is registered as the controller, or that there is no controller if id
 // is model.NoBroker.
-func (m *memory) sees(id int32) {
+func (m *controllerMemory) setController(id int32) {
 	switch {
 	case m.controller.Self && id == m.controller.ID:
 	case id == model.NoBroker:
@@ -109,7 +109,7 @@ func (m *memory) sees(id int32) {
 // controller sets them without recording a step.
 // Kafka: PartitionStateMachine.initializePartitionState,
 // ReplicaStateMachine.initializeReplicaState.
-func (m *memory) giveFirstStates() {
+func (m *controllerMemory) giveFirstStates() {
 	if !m.starting {
 		return
 	}
@@ -134,7 +134,7 @@ func (m *memory) giveFirstStates() {
 	}
 }
 
-func (m *memory) link(s *model.Link) {
+func (m *controllerMemory) link(s *model.Link) {
 	if id := s.Broker.ID; s.Up {
 		m.PutBroker(s.Broker)
 	} else {
@@ -144,7 +144,7 @@ func (m *memory) link(s *model.Link) {
 	}
 }
 
-func (m *memory) mark(s *model.Mark) {
+func (m *controllerMemory) mark(s *model.Mark) {
 	switch {
 	case s.Set == model.ToBeDeleted && s.On:
 		m.QueueTopicDeletion(s.Topic)
@@ -159,7 +159,7 @@ func (m *memory) mark(s *model.Mark) {
 	}
 }
 
-func (m *memory) answered(a *model.Responded) {
+func (m *controllerMemory) answered(a *model.Responded) {
 	if a.Request.Kind() == model.LeaderAndIsrKind {
 		m.answers = append(m.answers, a)
 		return
@@ -175,10 +175,10 @@ func (m *memory) answered(a *model.Responded) {
 // begin applies the state changes that the controller makes for event e without recording a step.
 // It assumes that events are processed in the order in which their inputs arrived. The exception is
 // a session expiry, which clears the queue.
-func (m *memory) begin(e model.Event) {
+func (m *controllerMemory) begin(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
 		m.setActive(false)
-		m.sees(model.NoBroker)
+		m.setController(model.NoBroker)
 	}
 	switch e.State() {
 	case model.StateLeaderAndIsrResponseReceived:
@@ -207,7 +207,7 @@ func (m *memory) begin(e model.Event) {
 // seesZnode clears the topic deletion state if z shows that the controller has changed or a topic
 // is gone. A real controller clears that state itself, but journals recorded in observe mode don't
 // include those steps.
-func (m *memory) seesZnode(z *model.ZnodeSeen) {
+func (m *controllerMemory) seesZnode(z *model.ZnodeSeen) {
 	ref := model.ParsePath(z.Path)
 	if ref.Kind == model.TopicZnode && z.Gone && z.Missed {
 		m.DropTopic(ref.Topic)
@@ -241,8 +241,8 @@ func next[T any](queue *[]*T, fits func(*T) bool) *T {
 	return found
 }
 
-// complete fills in the step's fields that journals don't store, using the in-memory state.
-func (m *memory) complete(step model.Step) {
+// fillInStep fills in the step's fields that journals don't store, using the in-memory state.
+func (m *controllerMemory) fillInStep(step model.Step) {
 	switch s := step.(type) {
 	case *model.Begin: // a journal has the number only with the next step
 		s.Event.Seq = cmp.Or(s.Event.Seq, m.ended+1)
@@ -269,7 +269,7 @@ func (m *memory) complete(step model.Step) {
 
 // whyIneligible returns the reason why s marks a topic as ineligible for deletion. It has to infer
 // the value because journals store the reason only as text.
-func (m *memory) whyIneligible(s *model.Mark) model.IneligibleReason {
+func (m *controllerMemory) whyIneligible(s *model.Mark) model.IneligibleReason {
 	switch {
 	case strings.Contains(s.Reason, "reassignment"):
 		return model.ReassignmentInProgress

@@ -11,9 +11,9 @@ import (
 // queueShown is how many events of the queue a moment has.
 const queueShown = 12
 
-// A queue reconstructs the controller's event queue. It reads ahead in the journal, because an
+// A eventQueue reconstructs the controller's event queue. It reads ahead in the journal, because an
 // event is recorded only when its processing begins.
-type queue struct {
+type eventQueue struct {
 	open   journalOpener
 	in     *journal.Reader // nil until it is needed
 	ended  bool
@@ -24,7 +24,7 @@ type queue struct {
 // before returns the state of the event queue just before the given record, as its first few events
 // and its total length. It excludes events enqueued in the current millisecond, because they may
 // have arrived after the record.
-func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
+func (q *eventQueue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
 	for len(q.begins) > 0 && q.begins[0] < record {
 		q.begins, q.events = q.begins[1:], q.events[1:]
 	}
@@ -40,7 +40,7 @@ func (q *queue) before(record uint64, now int64) ([]model.QueuedEvent, int) {
 
 // read reads ahead by one record. It ignores errors, because the main journal reader will report
 // the same ones.
-func (q *queue) read(from uint64) {
+func (q *eventQueue) read(from uint64) {
 	var err error
 	if q.in == nil {
 		if q.in, err = q.open(); err != nil {
@@ -63,7 +63,7 @@ func (q *queue) read(from uint64) {
 	}
 }
 
-func (q *queue) close() {
+func (q *eventQueue) close() {
 	if q.in != nil {
 		_ = q.in.Close() // it was only read
 	}

@@ -8,8 +8,8 @@ import (
 
 // What a recorded controller has learned from ZooKeeper.
 
-// settle applies the result of a ZooKeeper call made by the controller's event thread.
-func (m *memory) settle(call *model.Call, r *model.Result) {
+// applyCallResult applies the result of a ZooKeeper call made by the controller's event thread.
+func (m *controllerMemory) applyCallResult(call *model.Call, r *model.Result) {
 	m.noteCandidacy(call)
 	if len(r.Ops) != len(call.Ops) || call.Atomic && r.Failure() != "" {
 		return
@@ -18,10 +18,10 @@ func (m *memory) settle(call *model.Call, r *model.Result) {
 		op, x := &call.Ops[i], &r.Ops[i]
 		switch ref := model.ParsePath(op.Path); {
 		case x.Code == model.CodeNoNode && op.Kind == model.OpGet && ref.Kind == model.ControllerZnode:
-			m.sees(model.NoBroker)
+			m.setController(model.NoBroker)
 		case x.Code != model.CodeOK || x.Check != model.CodeOK:
 		case op.Kind == model.OpSet && ref.Kind == model.ControllerEpochZnode:
-			m.elected()
+			m.becomeController()
 		case op.Kind == model.OpChildren && ref.Kind == model.TopicsZnode:
 			m.listTopics(x.Children)
 		case op.Kind == model.OpGet:
@@ -34,7 +34,7 @@ func (m *memory) settle(call *model.Call, r *model.Result) {
 
 // noteCandidacy records the controller ID and epoch that the given ZooKeeper call tries to claim.
 // They are needed because the call may succeed even if its response is lost.
-func (m *memory) noteCandidacy(call *model.Call) {
+func (m *controllerMemory) noteCandidacy(call *model.Call) {
 	for i := range call.Ops {
 		switch op := &call.Ops[i]; {
 		case op.Path == model.ControllerPath && op.Kind == model.OpCreate:
@@ -42,13 +42,13 @@ func (m *memory) noteCandidacy(call *model.Call) {
 			m.candidate.Status, m.candidate.Self, m.candidate.ID = model.ControllerActive, true, id
 		case op.Path == model.ControllerEpochPath && op.Kind == model.OpSet:
 			m.candidate.Epoch, _ = model.DecodeControllerEpoch(op.Path, op.Data)
-			m.version = op.Version + 1
+			m.candidateEpochVersion = op.Version + 1
 		}
 	}
 }
 
-// sawWrites applies the partition state writes of an observed controller.
-func (m *memory) sawWrites(call *model.Call) {
+// applyObservedWrites applies the partition state writes of an observed controller.
+func (m *controllerMemory) applyObservedWrites(call *model.Call) {
 	for _, op := range call.Ops {
 		if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode {
 			if l, present, err := model.DecodePartitionState(op.Path, op.Data); present && err == nil {
@@ -60,7 +60,7 @@ func (m *memory) sawWrites(call *model.Call) {
 }
 
 // listTopics replaces the set of known topics with the given names, which must be sorted.
-func (m *memory) listTopics(names []string) {
+func (m *controllerMemory) listTopics(names []string) {
 	var gone []string
 	for t := range m.Entries() {
 		if _, there := slices.BinarySearch(names, t.Name); t.Known && !there {
@@ -80,16 +80,16 @@ func (m *memory) listTopics(names []string) {
 
 // learn updates the in-memory state from a znode that the controller read or wrote. Like the
 // controller, it learns nothing from a znode that can't be decoded.
-func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
+func (m *controllerMemory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 	switch ref.Kind {
 	case model.ControllerZnode:
 		if id, present, err := model.DecodeController(z.Path, z.Data); present && err == nil {
-			m.sees(id)
+			m.setController(id)
 		}
 	case model.ControllerEpochZnode: // after a lost response, the controller checks whether it was elected
 		epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
 		if c := m.candidate; err == nil && c.Self && c.Epoch == epoch && c.ID == m.controller.ID {
-			m.elected()
+			m.becomeController()
 		}
 	case model.BrokerZnode:
 		known := m.Broker(ref.Broker)
@@ -103,7 +103,7 @@ func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 		}
 	case model.PartitionStateZnode:
 		if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
-			if l.PartitionEpoch = z.Stat.Version; !m.whole {
+			if l.PartitionEpoch = z.Stat.Version; !m.followedSinceElection {
 				m.ensurePartition(ref.TopicPartition(), l.ISR...)
 			}
 			m.PutLeadership(ref.TopicPartition(), &l)
@@ -115,7 +115,7 @@ func (m *memory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
 // assignment and false if it read it. A read can add partitions but can't change existing ones.
 // Reads are ignored while the topic is being deleted.
 // Kafka: KafkaController.processPartitionModifications.
-func (m *memory) assign(topic string, t *model.TopicAssignment, written bool) {
+func (m *controllerMemory) assign(topic string, t *model.TopicAssignment, written bool) {
 	if !written && m.IsQueued(topic) {
 		return
 	}
@@ -123,7 +123,7 @@ func (m *memory) assign(topic string, t *model.TopicAssignment, written bool) {
 	m.PutTopicID(topic, t.ID)
 	for _, p := range t.Partitions {
 		tp := model.TP(topic, p.Partition)
-		if written || !m.whole || len(m.Assignment(tp).Replicas) == 0 {
+		if written || !m.followedSinceElection || len(m.Assignment(tp).Replicas) == 0 {
 			m.UpdateAssignment(tp, p.ReplicaAssignment)
 			m.SetReassigning(tp, p.IsBeingReassigned())
 		}

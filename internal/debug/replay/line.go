@@ -64,7 +64,7 @@ func (l *Line) lead(x *model.LeaderIsrAndControllerEpoch) {
 	if x != nil && x.Leader != unnamedLeader {
 		l.Leader = &x.Leader
 	}
-	if x != nil && x.LeaderEpoch != unknown {
+	if x != nil && x.LeaderEpoch != notLogged {
 		l.LeaderEpoch = &x.LeaderEpoch
 	}
 }
@@ -111,15 +111,15 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line
 	var was *model.LeaderIsrAndControllerEpoch
 	var cause *Entry // the one before; nil at the beginning
 	p := &Player{to: span.To}
-	failures := newFailureList(tp, print)
+	failures := newFailurePrinter(tp, print)
 	look := func() error {
-		is := p.stage.leadership(tp)
+		is := p.cluster.leadership(tp)
 		if is == was || is != nil && was != nil && is.Leader == was.Leader && is.LeaderEpoch == was.LeaderEpoch && slices.Equal(is.ISR, was.ISR) {
 			return nil
 		}
-		l := &Line{At: cmp.Or(span.From, p.began, p.at), Type: "leadership", Subject: tp.String(), What: leadershipChange(was, is)}
+		l := &Line{At: cmp.Or(span.From, p.firstTreeAt, p.now), Type: "leadership", Subject: tp.String(), What: describeLeadershipChange(was, is)}
 		if cause != nil && cause.announced != nil && is != nil {
-			l.What = cause.announced.text(was, is)
+			l.What = cause.announced.describe(was, is)
 		}
 		if cause == nil {
 			l.What = "at the beginning: " + l.What
@@ -131,7 +131,7 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line
 		was, found = is, true
 		return cmp.Or(failures.flush(), print(l))
 	}
-	p.settled = func(step model.Step, r model.Result) { // other records may have come while it waited
+	p.onResult = func(step model.Step, r model.Result) { // other records may have come while it waited
 		if call, ok := step.(*model.Call); ok && cause != nil && p.err == nil {
 			cause = &Entry{Record: model.Record{At: r.At, Step: step}, Who: map[bool]string{true: "the controller", false: "read by the controller"}[call.Writes()]}
 		}
@@ -156,7 +156,7 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line
 	return found, err
 }
 
-func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
+func describeLeadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if is == nil {
 		return "its state is gone"
 	}
@@ -173,10 +173,10 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 		isr = model.IDsOrNone(was.ISR) + " -> " + isr
 	}
 	text := leader + ", ISR " + isr
-	if is.LeaderEpoch != unknown {
+	if is.LeaderEpoch != notLogged {
 		text += fmt.Sprintf(", leader epoch %d", is.LeaderEpoch)
 	}
-	if was != nil && was.LeaderEpoch != unknown && is.LeaderEpoch > was.LeaderEpoch+1 {
+	if was != nil && was.LeaderEpoch != notLogged && is.LeaderEpoch > was.LeaderEpoch+1 {
 		text += " (epochs are missing, so this may have happened earlier)"
 	} else if was != nil && was.PartitionEpoch >= 0 && is.PartitionEpoch > was.PartitionEpoch+1 {
 		text += " (a write before it is missing, so the ISR may have been different)"

@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// A failureList prints the logged failures of one partition. A broker may log the same failure for
+// A failurePrinter prints the logged failures of one partition. A broker may log the same failure for
 // every request, so repeats are counted rather than printed.
-type failureList struct {
+type failurePrinter struct {
 	tp    model.TopicPartition
 	name  *regexp.Regexp
 	print func(*Line) error
@@ -28,14 +28,14 @@ type repetition struct {
 // maxRepetitions is how many different failures are counted at a time.
 const maxRepetitions = 100
 
-func newFailureList(tp model.TopicPartition, print func(*Line) error) *failureList {
+func newFailurePrinter(tp model.TopicPartition, print func(*Line) error) *failurePrinter {
 	name := fmt.Sprintf(`(?:^|[^\w.-])%s-%d\.?(?:$|[^\w.-])|\[%[1]s,%[2]d\]`, regexp.QuoteMeta(tp.Topic), tp.Partition)
-	return &failureList{tp: tp, name: regexp.MustCompile(name), print: print}
+	return &failurePrinter{tp: tp, name: regexp.MustCompile(name), print: print}
 }
 
 // concerns reports whether e is a failure that involves l's partition. An error counts if it mentions the
 // partition anywhere. A warning counts only if it is specifically about that partition.
-func (l *failureList) concerns(e *Entry) bool {
+func (l *failurePrinter) concerns(e *Entry) bool {
 	f := e.failure
 	switch {
 	case f == nil || !strings.Contains(f.Logged, l.tp.Topic):
@@ -49,7 +49,7 @@ func (l *failureList) concerns(e *Entry) bool {
 // counter is what differs from one repetition to the next.
 var counter = regexp.MustCompile(`(?i)(?:correlation ?id|offset|position|size)[ =:]*\d+`)
 
-func (l *failureList) add(e *Entry) error {
+func (l *failurePrinter) add(e *Entry) error {
 	line := Line{At: e.At, Type: "failure", Subject: l.tp.String(), Who: e.Who, What: e.failure.What}
 	key := e.Who + counter.ReplaceAllString(line.What, "")
 	for _, r := range l.open {
@@ -70,7 +70,7 @@ func (l *failureList) add(e *Entry) error {
 }
 
 // flush prints the repeat count and last occurrence of each repeated failure, then resets the counts.
-func (l *failureList) flush() (err error) {
+func (l *failurePrinter) flush() (err error) {
 	slices.SortStableFunc(l.open, func(a, b *repetition) int { return cmp.Compare(a.last.At, b.last.At) })
 	for _, r := range l.open {
 		if r.count > 0 {

@@ -27,15 +27,15 @@ func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.
 	return r.source(ctx, say), nil
 }
 
-// logsRead holds Kafka logs that have been read and are ready to play.
-type logsRead struct {
+// parsedLogs holds Kafka logs that have been read and are ready to play.
+type parsedLogs struct {
 	*kafkalog.Log
 	name       string
 	confirming map[int32]bool // see noteConfirming
 }
 
-func readLogs(ctx context.Context, logs []userfile.Source, opt kafkalog.Options) (r *logsRead, err error) {
-	r = &logsRead{name: logs[0].Name, confirming: map[int32]bool{}}
+func readLogs(ctx context.Context, logs []userfile.Source, opt kafkalog.Options) (r *parsedLogs, err error) {
+	r = &parsedLogs{name: logs[0].Name, confirming: map[int32]bool{}}
 	if len(logs) > 1 {
 		r.name = model.Plural(len(logs), "log") + " of Kafka"
 	}
@@ -47,14 +47,14 @@ func readLogs(ctx context.Context, logs []userfile.Source, opt kafkalog.Options)
 	return r, err
 }
 
-func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
+func (r *parsedLogs) source(ctx context.Context, say func(string)) *Source {
 	for _, note := range r.Notes {
 		say(note)
 	}
 	var once sync.Once
 	return &Source{Name: r.name, Mode: model.TraceMode, Play: func(p *Player) error {
 		k := newLogCluster(p, r.confirming)
-		p.stage, p.remark = k, strings.Join(r.Notes, "; ")
+		p.cluster, p.remark = k, strings.Join(r.Notes, "; ")
 		first, last := r.Extent()
 		k.extent = triage.Extent{From: max(first, p.from), To: min(last, cmp.Or(p.to, last))}
 		copies, err := r.Play(ctx, func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
@@ -65,7 +65,7 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 		if copies > 0 {
 			once.Do(func() { say("skipped (duplicate): " + model.Plural(copies, "line")) })
 		}
-		if k.settleProposal(); err == nil && p.count == 0 && p.err == nil {
+		if k.applyAssumedChange(); err == nil && p.position == 0 && p.err == nil {
 			if !r.OfBroker() {
 				return fmt.Errorf("%s: no line says what a broker or a controller did; give a broker's server.log, controller.log or state-change.log", r.name)
 			}
@@ -74,12 +74,12 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 		}
 		if err == nil {
 			k.reportUnreached()
-			k.reportUnanswered()
+			k.reportUnconfirmed()
 		}
-		whole := err == nil || errors.Is(err, errEnough) && p.to != 0 && k.line != nil && k.line.At > p.to // else the memory for a screen is full
+		whole := err == nil || errors.Is(err, errStopPlayback) && p.to != 0 && k.line != nil && k.line.At > p.to // else the memory for a screen is full
 		if whole && first != 0 && k.extent.From <= k.extent.To {
-			p.summary = k.triage.Summary(triage.Coverage{Extent: k.extent, Ends: r.Ends(), StateChanges: k.stateChanges,
-				Controller: len(k.controllerLogs) > 0, Damaged: p.doubts > 0, NotGiven: r.NotGiven})
+			p.summary = k.triage.Summary(triage.Coverage{Extent: k.extent, Ends: r.Ends(), StateChanges: k.hasStateChangeLog,
+				Controller: len(k.hasControllerLog) > 0, Damaged: p.doubtCount > 0, NotGiven: r.NotGiven})
 		}
 		return err
 	}}

@@ -103,9 +103,9 @@ func (k *logCluster) deletionsHalted(text string, m []string) {
 	}
 }
 
-// deletionPutOff handles the "Not retrying deletion" log line, which may be the only sign of a
+// deletionPostponed handles the "Not retrying deletion" log line, which may be the only sign of a
 // deletion requested before the log begins. The line doesn't say why the topic is ineligible.
-func (k *logCluster) deletionPutOff(_ string, m []string) {
+func (k *logCluster) deletionPostponed(_ string, m []string) {
 	k.remark("the deletion of "+m[1]+" is put off, because the topic is marked as ineligible: "+
 		"a replica is offline or was not deleted, or a partition is being reassigned", nil)
 	k.queueDeletion(m[1]).Halted = true
@@ -170,7 +170,7 @@ func (k *logCluster) followReplicaDeletion(topic string, broker int32, state str
 	switch {
 	case !k.IsQueued(topic):
 		k.triage.EndDeletion(topic)
-	case k.controllerLogs[k.entry.Who]:
+	case k.hasControllerLog[k.entry.Who]:
 	case state == model.ReplicaDeletionIneligible.String():
 		k.haltDeletion(topic, broker)
 	case state == model.ReplicaDeletionStarted.String():
@@ -186,9 +186,9 @@ func (k *logCluster) deletionDone(text string, m []string) {
 	k.DropTopic(m[1])
 }
 
-// uncached handles the log line about removing a partition from the metadata cache, which is the
+// removedFromCache handles the log line about removing a partition from the metadata cache, which is the
 // only evidence of a topic deletion in a broker's own log.
-func (k *logCluster) uncached(text string, m []string) {
+func (k *logCluster) removedFromCache(text string, m []string) {
 	if topic := logtext.Partition(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
 		k.deletionDone(text, []string{text, topic})
 	}

@@ -85,7 +85,7 @@ func (f *fields) take(kind fieldKind, rest string) {
 func (f *fields) number(kind fieldKind) int32 {
 	rest := f.behind[kind]
 	if rest == "" {
-		return unknown
+		return notLogged
 	}
 	return logtext.Number(rest[:1+len(logtext.Leading(rest[1:], logtext.Digits))])
 }
@@ -100,7 +100,7 @@ func (f *fields) leadership() *model.LeaderIsrAndControllerEpoch {
 	if isr == nil {
 		return nil
 	}
-	return &model.LeaderIsrAndControllerEpoch{ControllerEpoch: unknown, LeaderAndIsr: model.LeaderAndIsr{
+	return &model.LeaderIsrAndControllerEpoch{ControllerEpoch: notLogged, LeaderAndIsr: model.LeaderAndIsr{
 		Leader: f.number(leaderField), LeaderEpoch: f.number(leaderEpochField), PartitionEpoch: f.number(versionField), ISR: isr}}
 }
 

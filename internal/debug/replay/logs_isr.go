@@ -51,8 +51,8 @@ func noteConfirming(confirming map[int32]bool, text string) {
 	}
 }
 
-// unknown stands for an epoch or a version that no line has given.
-const unknown = -1
+// notLogged stands for an epoch or a version that no line has given.
+const notLogged = -1
 
 // unnamedLeader leads a partition of which only the ISR was logged.
 const unnamedLeader = -3
@@ -88,15 +88,15 @@ func announcementIn(from []int32, rest string) *announcement {
 	return s
 }
 
-// text describes an ISR change in the same way as leadershipChange. It adds the lag of each removed
+// describe describes an ISR change in the same way as describeLeadershipChange. It adds the lag of each removed
 // follower if the leader logged it. If the old state is nil, the previous ISR is taken from s.
-func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
+func (s *announcement) describe(was, is *model.LeaderIsrAndControllerEpoch) string {
 	if was == nil {
 		before := *is
 		before.ISR = s.from
 		was = &before
 	}
-	text := leadershipChange(was, is)
+	text := describeLeadershipChange(was, is)
 	for _, id := range model.Without(s.from, is.ISR) {
 		if lag := s.behind[id]; lag > 0 {
 			text += fmt.Sprintf("; broker %d dropped out, %d offsets behind", id, lag)
@@ -113,7 +113,7 @@ func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndCont
 
 func (k *logCluster) isrUpdated(_ string, m []string) {
 	c := &isrChange{entry: k.entry, line: k.line, tp: logtext.Partition(m[1]), leader: unnamedLeader, to: logtext.Numbers(m[2]), version: logtext.Number(m[3])}
-	if p := k.unanswered[c.tp]; p != nil && sameMembers(p.to, c.to) {
+	if p := k.unconfirmed[c.tp]; p != nil && sameMembers(p.to, c.to) {
 		c.announced = p.announced
 	}
 	k.changeISR(c)
@@ -134,7 +134,7 @@ func (k *logCluster) readLeaderLine(text string) bool {
 		return false
 	}
 	text, k.entry.Who = text[len(head[0]):], "broker "+head[2]
-	c := &isrChange{entry: k.entry, line: k.line, tp: logtext.Partition(head[1]), leader: logtext.Number(head[2]), version: unknown}
+	c := &isrChange{entry: k.entry, line: k.line, tp: logtext.Partition(head[1]), leader: logtext.Number(head[2]), version: notLogged}
 	proposed, written := isrProposed.FindStringSubmatch(text), isrWritten.FindStringSubmatch(text)
 	if proposed != nil {
 		c.from, c.to = logtext.Numbers(proposed[1]), logtext.Numbers(proposed[2])
@@ -180,43 +180,43 @@ func (k *logCluster) remarkOnFailure(tp model.TopicPartition, text string) {
 }
 
 func (k *logCluster) propose(c *isrChange) {
-	k.settleProposal()
+	k.applyAssumedChange()
 	if k.confirming[c.leader] {
-		k.unanswered[c.tp] = c
+		k.unconfirmed[c.tp] = c
 	} else {
-		k.proposed = c
+		k.assumed = c
 	}
 }
 
 // takeProposal removes and returns the pending ISR change that has the same partition and leader as
 // the given response. It returns nil if there is none.
 func (k *logCluster) takeProposal(answer *isrChange) (c *isrChange) {
-	if p := k.proposed; p != nil && p.tp == answer.tp && p.leader == answer.leader {
-		c, k.proposed = p, nil
-	} else if p := k.unanswered[answer.tp]; p != nil && p.leader == answer.leader {
+	if p := k.assumed; p != nil && p.tp == answer.tp && p.leader == answer.leader {
+		c, k.assumed = p, nil
+	} else if p := k.unconfirmed[answer.tp]; p != nil && p.leader == answer.leader {
 		c = p
-		delete(k.unanswered, answer.tp)
+		delete(k.unconfirmed, answer.tp)
 	}
-	k.settleProposal()
+	k.applyAssumedChange()
 	return c
 }
 
-// reportUnanswered emits a remark for each proposed ISR change that is still unconfirmed when the logs end.
-func (k *logCluster) reportUnanswered() {
-	for _, tp := range slices.SortedFunc(maps.Keys(k.unanswered), model.TopicPartition.Compare) {
-		c, known := k.unanswered[tp], k.leadership(tp)
+// reportUnconfirmed emits a remark for each proposed ISR change that is still unconfirmed when the logs end.
+func (k *logCluster) reportUnconfirmed() {
+	for _, tp := range slices.SortedFunc(maps.Keys(k.unconfirmed), model.TopicPartition.Compare) {
+		c, known := k.unconfirmed[tp], k.leadership(tp)
 		if !k.isGone(tp.Topic) && (known == nil || (known.Leader == c.leader && sameMembers(known.ISR, c.from))) {
-			k.entry = Entry{Record: model.Record{At: max(k.p.at, c.entry.At)}, Who: c.entry.Who}
+			k.entry = Entry{Record: model.Record{At: max(k.player.now, c.entry.At)}, Who: c.entry.Who}
 			k.remarkOnFailure(tp, c.request()+" at "+k.extent.Clock(c.entry.At)+", and the logs do not show that the controller accepted that")
 		}
 	}
 }
 
-// settleProposal applies the pending ISR change, if any, assuming that it succeeded because no
+// applyAssumedChange applies the pending ISR change, if any, assuming that it succeeded because no
 // failure was logged.
-func (k *logCluster) settleProposal() {
-	if c := k.proposed; c != nil {
-		k.proposed = nil
+func (k *logCluster) applyAssumedChange() {
+	if c := k.assumed; c != nil {
+		k.assumed = nil
 		k.changeISR(c)
 	}
 }
@@ -228,12 +228,12 @@ func (k *logCluster) changeISR(c *isrChange) {
 		return
 	}
 	if known == nil || l.Leader != known.Leader || !sameMembers(l.ISR, known.ISR) {
-		text := leadershipChange(known, l)
+		text := describeLeadershipChange(known, l)
 		if c.announced != nil {
-			text, c.entry.announced = c.announced.text(known, l), c.announced
+			text, c.entry.announced = c.announced.describe(known, l), c.announced
 		}
 		c.entry.Step = &model.Log{Logger: "kafka", Level: model.Info, Text: c.tp.String() + ": " + text}
-		k.take(k.p, c.entry)
+		k.playAndTrackDeletions(k.player, c.entry)
 		if c.announced != nil {
 			k.triage.NoteISRChange(c.line, c.tp, c.announced.from, c.to, c.announced.behind)
 		} else if known != nil && len(model.Without(known.ISR, c.to)) == 0 { // newer leaders announce no expansion
@@ -253,24 +253,24 @@ func (k *logCluster) changeISR(c *isrChange) {
 
 // after returns the result of applying c to the last known partition state. It returns nil if c is outdated.
 func (c *isrChange) after(known *model.LeaderIsrAndControllerEpoch) *model.LeaderIsrAndControllerEpoch {
-	l := &model.LeaderIsrAndControllerEpoch{ControllerEpoch: unknown,
-		LeaderAndIsr: model.LeaderAndIsr{Leader: c.leader, LeaderEpoch: unknown, ISR: c.to, PartitionEpoch: c.version}}
+	l := &model.LeaderIsrAndControllerEpoch{ControllerEpoch: notLogged,
+		LeaderAndIsr: model.LeaderAndIsr{Leader: c.leader, LeaderEpoch: notLogged, ISR: c.to, PartitionEpoch: c.version}}
 	if l.Leader == unnamedLeader && len(c.to) == 1 {
 		l.Leader = c.to[0]
 	}
 	switch {
 	case known == nil:
-	case c.version != unknown && c.version <= known.PartitionEpoch:
+	case c.version != notLogged && c.version <= known.PartitionEpoch:
 		return nil
 	case l.Leader == known.Leader || l.Leader == unnamedLeader && slices.Contains(c.to, known.Leader):
 		l.Leader, l.LeaderEpoch, l.ControllerEpoch = known.Leader, known.LeaderEpoch, known.ControllerEpoch
 		if c.from != nil && sameMembers(c.to, known.ISR) {
 			return nil
 		}
-		if c.from != nil && sameMembers(c.from, known.ISR) && known.PartitionEpoch != unknown {
+		if c.from != nil && sameMembers(c.from, known.ISR) && known.PartitionEpoch != notLogged {
 			l.PartitionEpoch = known.PartitionEpoch + 1
 		}
-	case c.from != nil && known.LeaderEpoch != unknown: // it has lost the lead without knowing, so the write fails
+	case c.from != nil && known.LeaderEpoch != notLogged: // it has lost the lead without knowing, so the write fails
 		return nil
 	}
 	return l

@@ -16,7 +16,7 @@ import (
 // lines about failures and broker lifecycles to a triage.Reader.
 type logCluster struct {
 	*partialCluster
-	p       *Player
+	player  *Player
 	triage  *triage.Reader
 	extent  triage.Extent      // of the logs, as far as they are asked for
 	line    *kafkalog.Line     // that is being read
@@ -24,23 +24,23 @@ type logCluster struct {
 	authors map[string]*author // by the heads of lines
 	deleted map[string]bool    // topics whose leader epochs may begin at 0 again
 
-	unreached      map[link]int64  // since when, in ms since 1970
-	stateChanges   bool            // some line is of state.change.logger
-	controllerLogs map[string]bool // the controllers of whose controller.log there is a line, as Entry.Who
+	unreachedSince    map[link]int64  // since when, in ms since 1970
+	hasStateChangeLog bool            // some line is of state.change.logger
+	hasControllerLog  map[string]bool // the controllers of whose controller.log there is a line, as Entry.Who
 
-	confirming map[int32]bool                      // see noteConfirming
-	unanswered map[model.TopicPartition]*isrChange // what those leaders have proposed
+	confirming  map[int32]bool                      // see noteConfirming
+	unconfirmed map[model.TopicPartition]*isrChange // what those leaders have proposed
 
-	proposed  *isrChange                                                  // see readLeaderLine
+	assumed   *isrChange                                                  // see readLeaderLine
 	isrOnly   map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
 	changedAt map[model.TopicPartition]int64                              // when each state was first logged
 }
 
 func newLogCluster(p *Player, confirming map[int32]bool) *logCluster {
 	k := &logCluster{
-		partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{},
-		unreached: map[link]int64{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
-		controllerLogs: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
+		partialCluster: newPartialCluster(), player: p, authors: map[string]*author{}, deleted: map[string]bool{},
+		unreachedSince: map[link]int64{}, confirming: confirming, unconfirmed: map[model.TopicPartition]*isrChange{},
+		hasControllerLog: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 		changedAt: map[model.TopicPartition]int64{},
 	}
 	k.triage = triage.NewReader(k, p.from)
@@ -68,7 +68,7 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("List of topics ineligible for deletion:", logtext.Expression(`^ ?([\w.,-]*)`), (*logCluster).ineligibleListed),
 	rule("Handling deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsHandled),
 	rule("Halted deletion of topics ", logtext.Expression(`^([\w.,-]+)(?: due to (\w+))?`), (*logCluster).deletionsHalted),
-	rule("Not retrying deletion of topic ", logtext.Expression(`^([\w.-]+)`), (*logCluster).deletionPutOff),
+	rule("Not retrying deletion of topic ", logtext.Expression(`^([\w.-]+)`), (*logCluster).deletionPostponed),
 	rule("Started replica state machine with initial state", logtext.Expression(`^`), (*logCluster).replicaStatesListed),
 	rule("Dead Replicas (", logtext.Expression(`^`), (*logCluster).replicasNotDeleted),
 	rule("Deletion failed for replicas ", logtext.Expression(`^`), (*logCluster).replicasNotDeleted),
@@ -76,30 +76,30 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("Deletion for replicas ", logtext.Expression(`^([\d,]+) for partition \S+ of topic ([\w.-]+) in progress`), (*logCluster).deletionInProgress),
 	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) \(re\)started`), (*logCluster).deletionResumed),
 	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) successfully completed`), (*logCluster).deletionDone),
-	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*logCluster).uncached),
+	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*logCluster).removedFromCache),
 	rule("Shutting down broker ", logtext.Expression(`^\d+`), (*logCluster).shutdownBegun),
 	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *logCluster, _ string, m []string) { k.remark("New topics: "+m[1], nil) }),
 	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*logCluster).remark),
 	rule("updated assignment of partition ", logtext.Expression(`^`+logtext.PartitionName), (*logCluster).reassigned),
-	rule("Handling reassignment of partition ", logtext.Expression(`^`+logtext.PartitionName+` to new replicas ([\d,]+)`), (*logCluster).oldMoveBegun),
-	rule("Waiting for new replicas ", logtext.Expression(`^([\d,]+) for partition `+logtext.PartitionName), (*logCluster).oldMoveWaits),
-	rule("caught up with the leader for partition ", logtext.Expression(`^`+logtext.PartitionName+`.*Replica\(s\) ([\d,]+)`), (*logCluster).oldMoveLags),
-	rule("Partitions being reassigned: ", logtext.Expression(`^\w*Map\((.*)`), (*logCluster).oldMovesInherited),
-	rule(" from the list of reassigned partitions", logtext.Expression(`^`), (*logCluster).oldMovesEnded),
+	rule("Handling reassignment of partition ", logtext.Expression(`^`+logtext.PartitionName+` to new replicas ([\d,]+)`), (*logCluster).oldReassignmentBegun),
+	rule("Waiting for new replicas ", logtext.Expression(`^([\d,]+) for partition `+logtext.PartitionName), (*logCluster).oldReassignmentWaits),
+	rule("caught up with the leader for partition ", logtext.Expression(`^`+logtext.PartitionName+`.*Replica\(s\) ([\d,]+)`), (*logCluster).oldReassignmentLags),
+	rule("Partitions being reassigned: ", logtext.Expression(`^\w*Map\((.*)`), (*logCluster).oldReassignmentsInherited),
+	rule(" from the list of reassigned partitions", logtext.Expression(`^`), (*logCluster).oldReassignmentsEnded),
 	rule("Topics not in preferred replica for broker ", logtext.Expression(`^\d+ \w*\((.+)`), (*logCluster).replicasListed),
 	rule("ISR for partition ", logtext.Expression(`^`+logtext.PartitionName+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*logCluster).isrUpdated),
-	rule(" for sending state change requests", logtext.Expression(`^`), (*logCluster).reached),
+	rule(" for sending state change requests", logtext.Expression(`^`), (*logCluster).brokerReached),
 	rule("esigned", logtext.Expression(`^(?: as the controller)?$`), (*logCluster).resigned),
-	rule("Partition ", logtext.Format("%p state changed to"), (*logCluster).leadershipNamed),
-	rule("for partition ", logtext.Format("%p"), (*logCluster).leadershipNamed),
-	rule("for partition ", logtext.Format("being reassigned %p"), (*logCluster).moveAnnounced),
+	rule("Partition ", logtext.Format("%p state changed to"), (*logCluster).leadershipLogged),
+	rule("for partition ", logtext.Format("%p"), (*logCluster).leadershipLogged),
+	rule("for partition ", logtext.Format("being reassigned %p"), (*logCluster).reassignmentAnnounced),
 })
 
 func (k *logCluster) read(l *kafkalog.Line) {
 	k.line, k.entry = l, Entry{Record: model.Record{At: l.At}}
-	if k.p.to != 0 && l.At > k.p.to {
-		k.settleProposal()
-		k.p.emit(k.entry)
+	if k.player.to != 0 && l.At > k.player.to {
+		k.applyAssumedChange()
+		k.player.emit(k.entry)
 		return
 	}
 	text, inferred := strings.CutSuffix(l.Text, " (inferred)") // kstate's own --state-change-log has that
@@ -110,9 +110,9 @@ func (k *logCluster) read(l *kafkalog.Line) {
 	if a := k.authorOf(text); a != nil {
 		text, k.entry.Who = text[a.length:], a.who
 		if a.controller.Status == model.ControllerActive || strings.HasPrefix(a.who, seenByBroker) {
-			k.stateChanges = true
-		} else if !strings.HasPrefix(text, "targetBrokerId=") && len(k.controllerLogs) < maxAuthors { // that one is in server.log
-			k.controllerLogs[a.who] = true
+			k.hasStateChangeLog = true
+		} else if !strings.HasPrefix(text, "targetBrokerId=") && len(k.hasControllerLog) < maxAuthors { // that one is in server.log
+			k.hasControllerLog[a.who] = true
 		}
 		if a.controller.Status == model.ControllerActive && a.controller.Epoch >= k.controller.Epoch {
 			k.controller = a.controller
@@ -120,12 +120,12 @@ func (k *logCluster) read(l *kafkalog.Line) {
 		}
 	}
 	if reading, taken := k.triage.Read(l, text); taken {
-		k.settleProposal()
+		k.applyAssumedChange()
 		k.list(reading)
 		return
 	}
 	if rule, m := lineRules.Match(text); rule != nil {
-		k.settleProposal()
+		k.applyAssumedChange()
 		rule.Read(k, text, m)
 	}
 }
@@ -146,26 +146,26 @@ func (k *logCluster) list(reading triage.Reading) {
 	}
 	k.noteUnreached(f.Logged)
 	k.entry.failure = f
-	k.step(&model.Log{Logger: "kafka", Level: f.Level, Text: f.What})
+	k.playStep(&model.Log{Logger: "kafka", Level: f.Level, Text: f.What})
 }
 
-func (k *logCluster) step(s model.Step) {
+func (k *logCluster) playStep(s model.Step) {
 	if e := k.entry; s != nil {
 		e.Step = s
-		k.take(k.p, e)
+		k.playAndTrackDeletions(k.player, e)
 	}
 }
 
 func (k *logCluster) remark(text string, _ []string) {
 	e := k.entry
 	e.Input = &model.Remarked{Text: logtext.Shown(text)}
-	k.p.emit(e)
+	k.player.emit(e)
 }
 
 func (k *logCluster) replicaMoved(_ string, m []string) {
 	tp := logtext.Partition(m[2])
 	known := k.KnowsTopic(tp.Topic)
-	if k.step(journal.Transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
+	if k.playStep(journal.Transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
 		k.DropTopic(tp.Topic) // the other log was quicker to say that the deletion is complete
 	}
 	k.followReplicaDeletion(tp.Topic, logtext.Number(m[1]), m[4])
@@ -183,7 +183,7 @@ func (k *logCluster) partitionMoved(text string, m []string) {
 	f := fieldsIn(text)
 	move.Leadership = f.leadership()
 	before := k.Leadership(tp)
-	k.step(move)
+	k.playStep(move)
 	k.assign(tp, f.replicas())
 	k.noteUnclean(tp, before, move.Leadership)
 	switch {
@@ -224,7 +224,7 @@ func (k *logCluster) replicasListed(_ string, m []string) {
 // noteUnclean records an unclean election for tp if its old and new states show that one took
 // place. Either state may be nil.
 func (k *logCluster) noteUnclean(tp model.TopicPartition, was, is *model.LeaderIsrAndControllerEpoch) {
-	if isUnclean(was, is) && was.PartitionEpoch != unknown {
+	if isUnclean(was, is) && was.PartitionEpoch != notLogged {
 		k.triage.NoteUncleanElection(k.line, tp)
 	}
 }
@@ -241,7 +241,7 @@ func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
 	return !slices.Equal(l.ISR, known.ISR)
 }
 
-func (k *logCluster) leadershipNamed(text string, m []string) {
+func (k *logCluster) leadershipLogged(text string, m []string) {
 	tp, f := logtext.Partition(m[1]), fieldsIn(text)
 	l := f.leadership()
 	switch {
@@ -257,14 +257,14 @@ func (k *logCluster) leadershipNamed(text string, m []string) {
 		return
 	}
 	known := k.Leadership(tp)
-	if known != nil && k.beginsAnew(tp, l, known) {
+	if known != nil && k.wasRecreated(tp, l, known) {
 		known = nil
 	}
 	if isNewer(l, known) {
 		if known != nil && l.LeaderEpoch == known.LeaderEpoch && strings.HasPrefix(k.entry.Who, "controller") && !strings.HasPrefix(text, "ISR for") {
 			k.entry.Who = "seen by " + k.entry.Who // the leader may have written it long before
 		}
-		k.step(&model.Log{Logger: "kafka", Level: model.Info, Text: tp.String() + ": " + leadershipChange(known, l)})
+		k.playStep(&model.Log{Logger: "kafka", Level: model.Info, Text: tp.String() + ": " + describeLeadershipChange(known, l)})
 		k.noteUnclean(tp, known, l)
 		k.ensurePartition(tp, l.ISR...)
 		k.PutLeadership(tp, l)
@@ -289,17 +289,17 @@ func (k *logCluster) brokersListed(text string, m []string) {
 	for _, id := range logtext.Numbers(m[1]) {
 		k.PutBroker(model.Broker{ID: id})
 	}
-	k.listed = true
+	k.brokersKnown = true
 	live := k.LiveOrShuttingDown()
 	k.triage.NoteLiveBrokers(k.line, live)
-	k.stopTrying(func(l link) bool { return !slices.Contains(live, l.broker) })
+	k.forgetUnreached(func(l link) bool { return !slices.Contains(live, l.broker) })
 }
 
 func (k *logCluster) elected(text string, m []string) {
 	k.remark(text, nil)
 	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(strings.Fields(text)[0]), Epoch: logtext.Number(m[1])}
 	k.triage.NoteElection(k.line, k.controller.Epoch)
-	k.stopTrying(func(l link) bool { return l.controller != k.controller.ID })
+	k.forgetUnreached(func(l link) bool { return l.controller != k.controller.ID })
 }
 
 func (k *logCluster) shutdownBegun(text string, m []string) {

@@ -13,9 +13,9 @@ import (
 
 var loggedAssignment = regexp.MustCompile(`Assignment\(replicas[=:]([\d, ]*), addingReplicas[=:]([\d, ]*), removingReplicas[=:]([\d, ]*)`)
 
-// pendingMove checks whether a log line shows a reassignment of tp in progress. If so, it records
+// trackReassignment checks whether a log line shows a reassignment of tp in progress. If so, it records
 // and returns the reassignment. Otherwise it returns nil.
-func (k *logCluster) pendingMove(tp model.TopicPartition, text string) *triage.Work {
+func (k *logCluster) trackReassignment(tp model.TopicPartition, text string) *triage.Work {
 	m := loggedAssignment.FindStringSubmatch(text)
 	if m == nil {
 		return nil
@@ -36,46 +36,46 @@ func (k *logCluster) reassigned(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	f := fieldsIn(text)
 	k.assign(tp, f.replicas())
-	if w := k.pendingMove(tp, text); w != nil {
+	if w := k.trackReassignment(tp, text); w != nil {
 		w.Requested = true
 	} else {
 		k.triage.EndMove(tp)
 	}
 }
 
-// moveAnnounced handles a state-change.log line that shows a reassignment in progress. This is the
+// reassignmentAnnounced handles a state-change.log line that shows a reassignment in progress. This is the
 // only line logged for a reassignment that a new controller has inherited. The reassignment is
 // tracked only if controller.log is also available, because state-change.log may not show its end.
-func (k *logCluster) moveAnnounced(text string, m []string) {
-	k.leadershipNamed(text, m)
+func (k *logCluster) reassignmentAnnounced(text string, m []string) {
+	k.leadershipLogged(text, m)
 	if strings.Contains(text, " to leader -1 ") { // if a new request removes the last in-sync replica, no election is tried
 		k.triage.NoteOffline(k.line, logtext.Partition(m[1]))
 	}
-	if k.controllerLogs[k.entry.Who] {
-		k.pendingMove(logtext.Partition(m[1]), text)
+	if k.hasControllerLog[k.entry.Who] {
+		k.trackReassignment(logtext.Partition(m[1]), text)
 	}
 }
 
 // The lines before Kafka 2.4. They are the same for a new request and for one that a new controller resumes.
 
-func (k *logCluster) oldMoveBegun(_ string, m []string) {
+func (k *logCluster) oldReassignmentBegun(_ string, m []string) {
 	k.triage.PendingMove(k.line, logtext.Partition(m[1])).Target = logtext.Numbers(m[2])
 }
 
-func (k *logCluster) oldMoveWaits(_ string, m []string) {
+func (k *logCluster) oldReassignmentWaits(_ string, m []string) {
 	k.triage.PendingMove(k.line, logtext.Partition(m[2])).Target = logtext.Numbers(m[1])
 }
 
-func (k *logCluster) oldMoveLags(_ string, m []string) {
+func (k *logCluster) oldReassignmentLags(_ string, m []string) {
 	k.triage.PendingMove(k.line, logtext.Partition(m[1])).Awaited = logtext.Numbers(m[2])
 }
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
 
-// oldMovesEnded handles the log line that marks reassignments as finished in releases before Kafka
+// oldReassignmentsEnded handles the log line that marks reassignments as finished in releases before Kafka
 // 2.4. It ignores the newer form of the line, which contains a map. That form doesn't prove that a
 // reassignment has ended, because it is also logged when a request is rejected or replaced.
-func (k *logCluster) oldMovesEnded(text string, _ []string) {
+func (k *logCluster) oldReassignmentsEnded(text string, _ []string) {
 	if strings.Contains(text, " -> ") {
 		return
 	}
@@ -84,10 +84,10 @@ func (k *logCluster) oldMovesEnded(text string, _ []string) {
 	}
 }
 
-// oldMovesInherited handles the log line listing the reassignments that a new controller found in
+// oldReassignmentsInherited handles the log line listing the reassignments that a new controller found in
 // /admin/reassign_partitions. Any reassignment not listed was abandoned. Kafka 2.3:
 // KafkaController.initializePartitionReassignment.
-func (k *logCluster) oldMovesInherited(_ string, m []string) {
+func (k *logCluster) oldReassignmentsInherited(_ string, m []string) {
 	if isCut := strings.Count(m[1], ")") <= strings.Count(m[1], "("); isCut {
 		return
 	}

@@ -17,9 +17,9 @@ func (k *logCluster) PutLeadership(tp model.TopicPartition, l *model.LeaderIsrAn
 	k.changedAt[tp] = k.line.At
 }
 
-// beginsAnew reports whether tp must have been recreated, because the newly logged state l is
+// wasRecreated reports whether tp must have been recreated, because the newly logged state l is
 // incompatible with the last known state.
-func (k *logCluster) beginsAnew(tp model.TopicPartition, l, known *model.LeaderIsrAndControllerEpoch) bool {
+func (k *logCluster) wasRecreated(tp model.TopicPartition, l, known *model.LeaderIsrAndControllerEpoch) bool {
 	if l.LeaderEpoch >= 0 && l.LeaderEpoch == known.LeaderEpoch && l.Leader != known.Leader { // an epoch has one leader
 		return true
 	}

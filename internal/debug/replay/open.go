@@ -44,7 +44,7 @@ func OpenSource(from userfile.Source) (*Source, error) {
 }
 
 func plainJournal(from userfile.Source) (*Source, error) {
-	return journalOf(from.Name, func() (*journal.Reader, error) { return journal.OpenFiles(behindLink(from.Name), from.Beside) })
+	return newJournalSource(from.Name, func() (*journal.Reader, error) { return journal.OpenFiles(behindLink(from.Name), from.Beside) })
 }
 
 // openAny opens the given files as a journal, a bundle or a set of Kafka logs, depending on their
@@ -79,7 +79,7 @@ func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options,
 // whyNoLines returns an error explaining why the logs contain no replayable lines, or nil if there
 // is no specific reason. If they contain a known Kafka error message without a timestamp, the
 // result also explains that message.
-func whyNoLines(logs *logsRead) error {
+func whyNoLines(logs *parsedLogs) error {
 	switch explanation := triage.Explain(logs.Untimed); {
 	case logs.Unread() != "":
 		return errors.New(logs.Unread())
@@ -107,7 +107,7 @@ func (c *contents) source(from userfile.Source) (*Source, error) {
 		return nil, fmt.Errorf("%s is not a kstate journal or bundle, or its beginning is lost; nor has it a line of Kafka's logs, with "+
 			"a time and a level. For ZooKeeper's files pass --zookeeper-data", from.Name)
 	case c.bundles[pasts[0]] != nil:
-		return bundleOf(from.Name, c.bundles[pasts[0]]), nil
+		return newBundleSource(from.Name, c.bundles[pasts[0]]), nil
 	default:
 		return c.journal(pasts[0])
 	}
@@ -199,7 +199,7 @@ func (c *contents) pasts() (names []string) {
 }
 
 func (c *contents) journal(newest string) (*Source, error) {
-	s, err := journalOf(newest, func() (*journal.Reader, error) {
+	s, err := newJournalSource(newest, func() (*journal.Reader, error) {
 		return journal.OpenFiles(newest, func(name string) (userfile.Source, bool) {
 			f, ok := c.journals[name]
 			return f.Source, ok

@@ -10,9 +10,9 @@ import (
 // added when it is first mentioned.
 type partialCluster struct {
 	*model.Cluster
-	controller model.ControllerStatus // zero if it is not known
-	listed     bool                   // the live brokers are known
-	expected   uint32                 // the digest, if nothing but the last transition has changed the cluster
+	controller     model.ControllerStatus // zero if it is not known
+	brokersKnown   bool                   // the live brokers are known
+	expectedDigest uint32                 // the digest, if nothing but the last transition has changed the cluster
 }
 
 func newPartialCluster() *partialCluster { return &partialCluster{Cluster: model.NewCluster()} }
@@ -21,13 +21,13 @@ func (s *partialCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAnd
 	return s.Leadership(tp)
 }
 
-func (s *partialCluster) note(r *model.Record, needed bool) {
-	if r.Digest = s.Digest(); !needed && r.Digest == s.expected {
+func (s *partialCluster) annotate(r *model.Record, needed bool) {
+	if r.Digest = s.Digest(); !needed && r.Digest == s.expectedDigest {
 		return
 	}
-	s.Unlisted = !s.listed // then a broker that was never named is not known to be down
+	s.Unlisted = !s.brokersKnown // then a broker that was never named is not known to be down
 	r.Before = &model.Moment{View: s.Freeze(), Controller: s.controller, Brokers: s.BrokerStatuses()}
-	for i := 0; i < len(r.Before.Brokers) && !s.listed; i++ {
+	for i := 0; i < len(r.Before.Brokers) && !s.brokersKnown; i++ {
 		r.Before.Brokers[i].State = model.BrokerUnknown
 	}
 }
@@ -41,10 +41,10 @@ func (s *partialCluster) ensurePartition(tp model.TopicPartition, brokers ...int
 	}
 }
 
-// pass forwards e to p and applies e's state transition, if any. Before forwarding, it puts the
+// playEntry forwards e to p and applies e's state transition, if any. Before forwarding, it puts the
 // partition or replica in the transition's starting state. It returns false if e is past the end of
 // the requested time range.
-func (s *partialCluster) pass(p *Player, e Entry) bool {
+func (s *partialCluster) playEntry(p *Player, e Entry) bool {
 	if p.to != 0 && e.At > p.to {
 		p.emit(e)
 		return false
@@ -62,14 +62,14 @@ func (s *partialCluster) pass(p *Player, e Entry) bool {
 	}
 	p.emit(e)
 	s.Apply(e.Step)
-	s.expected = s.Digest()
+	s.expectedDigest = s.Digest()
 	return true
 }
 
-// take is like pass, but also infers the progress of topic deletions from the transitions, for
+// playAndTrackDeletions is like pass, but also infers the progress of topic deletions from the transitions, for
 // sources that don't record it explicitly.
-func (s *partialCluster) take(p *Player, e Entry) {
-	if !s.pass(p, e) {
+func (s *partialCluster) playAndTrackDeletions(p *Player, e Entry) {
+	if !s.playEntry(p, e) {
 		return
 	}
 	switch m := e.Step.(type) {

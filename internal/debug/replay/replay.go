@@ -38,45 +38,45 @@ type Entry struct {
 
 // A clusterState tracks the state of the cluster while a Source is being played.
 type clusterState interface {
-	// note adds to a record its moment if that is needed, and its digest.
-	note(r *model.Record, needed bool)
+	// annotate adds to a record its moment if that is needed, and its digest.
+	annotate(r *model.Record, needed bool)
 	leadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
 }
 
 // A Player receives the entries of a Source during playback.
 type Player struct {
-	visit   func(*Entry) error             // gets each one before it has changed the stage
-	settled func(model.Step, model.Result) // may be nil
-	to      int64                          // ms since 1970; 0 for no limit
-	from    int64                          // the same; only a summary leaves out what is earlier
-	origins bool                           // steps that are derived say where Kafka's controller would be; only a screen shows that
+	visit        func(*Entry) error             // gets each one before it has changed the stage
+	onResult     func(model.Step, model.Result) // may be nil
+	to           int64                          // ms since 1970; 0 for no limit
+	from         int64                          // the same; only a summary leaves out what is earlier
+	forDashboard bool                           // steps that are derived say where Kafka's controller would be; only a screen shows that
 
-	ctx      context.Context // of the source
-	stage    clusterState
-	settings []model.SettingValue
-	given    *config.Broker      // when a bundle was made
-	answers  state.BrokerAnswers // the same
-	remark   string
-	summary  []model.SummaryEntry // of Kafka's logs, once they are played
-	doubts   int                  // other than a torn end
-	at       int64                // of the last entry
-	began    int64                // the time of the first tree, if there is one
-	count    uint64
-	err      error
+	ctx            context.Context // of the source
+	cluster        clusterState
+	settings       []model.SettingValue
+	bundleSettings *config.Broker      // when a bundle was made
+	bundleAnswers  state.BrokerAnswers // the same
+	remark         string
+	summary        []model.SummaryEntry // of Kafka's logs, once they are played
+	doubtCount     int                  // other than a torn end
+	now            int64                // of the last entry
+	firstTreeAt    int64                // the time of the first tree, if there is one
+	position       uint64
+	err            error
 }
 
-var errEnough = errors.New("the rest is not wanted")
+var errStopPlayback = errors.New("the rest is not wanted")
 
 // Err returns a non-nil error once playback should stop. The source should then return that error.
 func (p *Player) Err() error { return p.err }
 
 func (p *Player) emit(e Entry) {
 	if p.to != 0 && e.At > p.to {
-		p.err = cmp.Or(p.err, errEnough)
+		p.err = cmp.Or(p.err, errStopPlayback)
 	}
 	if p.err == nil {
-		p.count++
-		p.at, e.Position = e.At, p.count
+		p.position++
+		p.now, e.Position = e.At, p.position
 		p.err = p.visit(&e)
 	}
 }
@@ -84,13 +84,13 @@ func (p *Player) emit(e Entry) {
 // Doubt emits a warning that data is damaged or missing at the current point in the history.
 func (p *Player) Doubt(kind, text string) {
 	if kind != string(kafkalog.Torn) {
-		p.doubts++
+		p.doubtCount++
 	}
-	p.emit(Entry{Record: model.Record{At: p.at, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: text}}, Doubt: kind})
+	p.emit(Entry{Record: model.Record{At: p.now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: text}}, Doubt: kind})
 }
 
 func (p *Player) play(s *Source) error {
-	p.stage = newPartialCluster()
+	p.cluster = newPartialCluster()
 	p.ctx = cmp.Or(s.ctx, context.Background())
 	visit, task := p.visit, progress.Begin(p.ctx, "reading the history", progress.Records)
 	defer task.End()
@@ -98,7 +98,7 @@ func (p *Player) play(s *Source) error {
 		task.Add(1)
 		return cmp.Or(p.ctx.Err(), visit(e))
 	}
-	if err := cmp.Or(s.Play(p), p.err); !errors.Is(err, errEnough) {
+	if err := cmp.Or(s.Play(p), p.err); !errors.Is(err, errStopPlayback) {
 		return err
 	}
 	return nil
@@ -111,7 +111,7 @@ type Span struct{ From, To int64 }
 func (s *Source) Ends() (int64, error) {
 	p := &Player{visit: func(*Entry) error { return nil }}
 	err := p.play(s)
-	return p.at, err
+	return p.now, err
 }
 
 // Lines passes each record in the span to the callback. Warnings about damaged or missing data are
@@ -126,7 +126,7 @@ func (s *Source) Lines(span Span, print func(*Line) error) error {
 // nearly as long as analyzing it.
 func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.SummaryEntry, error) {
 	p := &Player{from: span.From, to: span.To}
-	p.settled = func(step model.Step, r model.Result) {
+	p.onResult = func(step model.Step, r model.Result) {
 		if x := (query.Record{Record: &model.Record{At: r.At, Step: step, Result: &r}}); x.Bad() {
 			p.emit(Entry{Record: *x.Record})
 		}
@@ -177,12 +177,12 @@ func (l *Loaded) Answers() state.BrokerAnswers { return l.answers }
 // there is no such entry, it keeps the latest records.
 func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
 	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1, doubts: map[string]string{}}
-	p := &Player{from: span.From, to: span.To, origins: true}
+	p := &Player{from: span.From, to: span.To, forDashboard: true}
 	var n int
 	var limit int64
 	var resigned bool
 	add := func(r model.Record) {
-		p.stage.note(&r, h.NeedsMoment(&r) || n == l.Start)
+		p.cluster.annotate(&r, h.NeedsMoment(&r) || n == l.Start)
 		if _, ends := r.Step.(*model.End); ends && r.Before.Controller.Self && r.Before.View.Epoch > 0 {
 			l.Last, resigned = n, false
 		} else if ends {
@@ -193,7 +193,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 		h.Append(r)
 		n++
 	}
-	p.settled = h.SetResult
+	p.onResult = h.SetResult
 	p.visit = func(e *Entry) error {
 		if e.Doubt != "" {
 			l.Frame.Doubts++
@@ -205,7 +205,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 			return nil
 		case l.Start >= 0 && h.Added() > limit:
 			l.Frame.Notices.Add(e.At, model.Warn, "the end of this recording does not fit in memory; give a later --at, or a larger --history-size")
-			return errEnough
+			return errStopPlayback
 		}
 		if l.Start < 0 && opens(e) {
 			l.Start, limit = n, h.Added()+bytes/2
@@ -219,11 +219,11 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 	if n == 0 {
 		return nil, fmt.Errorf("%s has no records from that time", s.Name)
 	}
-	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.ReplayEnd{}})
-	l.given, l.answers, l.Frame.Summary = p.given, p.answers, p.summary
+	add(model.Record{Position: p.position + 1, At: p.now, Input: &model.ReplayEnd{}})
+	l.given, l.answers, l.Frame.Summary = p.bundleSettings, p.bundleAnswers, p.summary
 	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
 	if _, said := l.doubts[Earlier]; !said && l.Frame.History.First > 0 {
-		l.Frame.Notices.Add(p.at, model.Warn, Earlier)
+		l.Frame.Notices.Add(p.now, model.Warn, Earlier)
 	}
 	if !resigned || l.Last < l.Frame.History.First {
 		l.Last = n - 1

@@ -31,7 +31,7 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 		span.From, r.Span.From = max(1, span.From-1), from.Time.UnixMilli() // the span itself may have no transaction to begin with
 	}
 	r.Play = func(player *Player) error {
-		t := &transactions{replayer: replayer{chroot: chroot, brokers: map[int64]int32{}}, player: player, derive: opt.Derive, only: opt.Only}
+		t := &transactions{describer: describer{chroot: chroot, brokerBySession: map[int64]int32{}}, player: player, derive: opt.Derive, only: opt.Only}
 		return t.play(dir, span, opens, opt.MaxTransactions)
 	}
 	r.At, _, err = source.ParseRange(source.LatestIn(dir), opt.At, "")
@@ -40,7 +40,7 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 
 // transactions feeds one Kafka cluster's ZooKeeper transactions to a Player.
 type transactions struct {
-	replayer
+	describer
 	player *Player
 	derive bool
 	only   string
@@ -111,7 +111,7 @@ func (t *transactions) take(s *datadir.Step) {
 	if w.Paths == nil {
 		return
 	}
-	if x := t.transaction(s); x != nil {
+	if x := t.describe(s); x != nil {
 		w.Who, w.What, w.Zxid, w.Session = x.Who(), x.Text(), x.Zxid, x.Session
 		t.waiting, t.zxid = model.Record{At: x.At, Input: w, Inferred: x.Doubt != ""}, s.Txn.Zxid
 	}

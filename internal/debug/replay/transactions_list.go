@@ -75,12 +75,12 @@ func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*R
 			return err
 		}
 	}
-	r := &replayer{chroot: strings.TrimRight(opt.Chroot, "/"), brokers: map[int64]int32{}}
+	r := &describer{chroot: strings.TrimRight(opt.Chroot, "/"), brokerBySession: map[int64]int32{}}
 	return dir.Replay(span.From, span.To, r.noteBrokerSession, func(s datadir.Step) error {
 		if s.Doubt != nil {
 			return report(nil, doubtOf(s.Doubt))
 		}
-		if x := r.transaction(&s); x != nil {
+		if x := r.describe(&s); x != nil {
 			return report(x, nil)
 		}
 		return nil
@@ -95,15 +95,15 @@ func doubtOf(d *datadir.Anomaly) *ReplayedDoubt {
 	return out
 }
 
-// A replayer describes ZooKeeper transactions and attributes them to brokers.
-type replayer struct {
-	chroot  string
-	brokers map[int64]int32 // by session
+// A describer describes ZooKeeper transactions and attributes them to brokers.
+type describer struct {
+	chroot          string
+	brokerBySession map[int64]int32 // by session
 }
 
 // inCluster strips the chroot from path and reports whether the znode belongs to the Kafka cluster.
 // If no chroot was given, it returns the longest suffix that looks like a Kafka znode's path.
-func (r *replayer) inCluster(path string) (string, bool) {
+func (r *describer) inCluster(path string) (string, bool) {
 	if r.chroot != "" {
 		return model.StripChroot(r.chroot, path)
 	}
@@ -125,7 +125,7 @@ func (r *replayer) inCluster(path string) (string, bool) {
 
 // noteBrokerSession records which broker owns t's session if t is a broker registration. This
 // allows all of the session's transactions, even earlier ones, to be attributed to that broker.
-func (r *replayer) noteBrokerSession(t *datadir.Txn) {
+func (r *describer) noteBrokerSession(t *datadir.Txn) {
 	for i := range t.Ops {
 		if op := &t.Ops[i]; op.Ephemeral && !t.Failed {
 			r.register(t.Session, op.Path)
@@ -133,34 +133,34 @@ func (r *replayer) noteBrokerSession(t *datadir.Txn) {
 	}
 }
 
-func (r *replayer) register(session int64, path string) bool {
+func (r *describer) register(session int64, path string) bool {
 	rest, _ := r.inCluster(path)
 	ref := model.ParsePath(rest)
 	if ref.Kind == model.BrokerZnode {
-		r.brokers[session] = ref.Broker
+		r.brokerBySession[session] = ref.Broker
 	}
 	return ref.Kind == model.BrokerZnode
 }
 
 // broker returns the ID of the broker that owns the session of s, or nil if it is unknown.
-func (r *replayer) broker(s *datadir.Step) *int32 {
+func (r *describer) broker(s *datadir.Step) *int32 {
 	session := s.Txn.Session
-	if _, ok := r.brokers[session]; !ok {
+	if _, ok := r.brokerBySession[session]; !ok {
 		for _, path := range s.Before.Owned(session) { // registered before the logs begin
 			if r.register(session, path) {
 				break
 			}
 		}
 	}
-	if id, ok := r.brokers[session]; ok {
+	if id, ok := r.brokerBySession[session]; ok {
 		return &id
 	}
 	return nil
 }
 
-// transaction returns a description of the transaction in s, or nil if it is unrelated to the
+// describe returns a description of the transaction in s, or nil if it is unrelated to the
 // cluster under r.chroot.
-func (r *replayer) transaction(s *datadir.Step) *Replayed {
+func (r *describer) describe(s *datadir.Step) *Replayed {
 	t := s.Txn
 	x := &Replayed{Zxid: source.Hex(t.Zxid), At: t.Time, Session: source.Hex(t.Session), Broker: r.broker(s), Cxid: t.Cxid, Type: t.Type.String(),
 		Deleted: t.Ephemeral, Failed: t.Failed, Doubt: string(t.Doubt)}
@@ -178,11 +178,11 @@ func (r *replayer) transaction(s *datadir.Step) *Replayed {
 	} else if len(t.Ops) == 1 {
 		x.Path = t.Ops[0].Path
 	}
-	x.What = r.what(s)
+	x.What = r.summarize(s)
 	return x
 }
 
-func (r *replayer) concerns(t *datadir.Txn) bool {
+func (r *describer) concerns(t *datadir.Txn) bool {
 	for i := range t.Ops {
 		if _, ok := r.inCluster(t.Ops[i].Path); ok {
 			return true

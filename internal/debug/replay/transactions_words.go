@@ -21,8 +21,8 @@ type change struct {
 	old           []byte // before it; nil if that is not known
 }
 
-// what returns a human-readable description of the transaction in s.
-func (r *replayer) what(s *datadir.Step) string {
+// summarize returns a human-readable description of the transaction in s.
+func (r *describer) summarize(s *datadir.Step) string {
 	t := s.Txn
 	switch {
 	case t.Type == datadir.CreateSession:
@@ -72,7 +72,7 @@ func refusal(t *datadir.Txn) string {
 
 // changes returns the transaction's effect on each znode. Operations on the same znode are merged
 // into one change, because Kafka often creates a znode and sets its data in a single transaction.
-func (r *replayer) changes(s *datadir.Step) []*change {
+func (r *describer) changes(s *datadir.Step) []*change {
 	var list []*change
 	add := func(path string) *change {
 		if i := slices.IndexFunc(list, func(c *change) bool { return c.path == path }); i >= 0 {

@@ -13,7 +13,7 @@ import (
 
 // Znodes tracks a cluster during playback by following changes to its znodes. Paths don't include the chroot.
 type Znodes struct {
-	states
+	leadershipTree
 	p      *Player
 	survey *state.Cluster // nil until a moment is needed
 	moment *model.Moment  // nil after a change
@@ -22,15 +22,15 @@ type Znodes struct {
 	reorders shadow.ReorderLog
 }
 
-// states wraps a znode tree and caches the most recently decoded partition state, because the same
+// leadershipTree wraps a znode tree and caches the most recently decoded partition state, because the same
 // partition is looked up repeatedly.
-type states struct {
+type leadershipTree struct {
 	tree znodes.Tree
 	data []byte
 	last *model.LeaderIsrAndControllerEpoch // decoded from data
 }
 
-func (s *states) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+func (s *leadershipTree) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
 	z := s.tree.Znode(model.TopicPartitionStatePath(tp))
 	if !bytes.Equal(z.Data, s.data) {
 		s.data, s.last = z.Data, nil
@@ -45,11 +45,11 @@ func (s *states) leadership(tp model.TopicPartition) *model.LeaderIsrAndControll
 // boolean is true, playback also infers the controller's steps from its writes. The caller must
 // close the returned Znodes.
 func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
-	z := &Znodes{states: states{tree: t}, p: p}
+	z := &Znodes{leadershipTree: leadershipTree{tree: t}, p: p}
 	if derive {
-		z.trail = new(shadow.NewTrail(z.tree.Fork(), at, p.origins))
+		z.trail = new(shadow.NewTrail(z.tree.Fork(), at, p.forDashboard))
 	}
-	p.stage, p.at, p.began = z, at, cmp.Or(p.began, at)
+	p.cluster, p.now, p.firstTreeAt = z, at, cmp.Or(p.firstTreeAt, at)
 	return z
 }
 
@@ -61,10 +61,10 @@ func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 		fed = append(fed, shadow.Update{Znode: changes[i], Zxid: zxid})
 	}
 	z.derive(r.At, fed)
-	z.remark(z.reorders.End(r.At), z.p.at)
+	z.remark(z.reorders.End(r.At), z.p.now)
 	for _, c := range changes {
 		old := z.tree.Znode(c.Path)
-		if z.trail != nil && z.p.origins { // only the dashboard folds records into events
+		if z.trail != nil && z.p.forDashboard { // only the dashboard folds records into events
 			z.remark(z.reorders.Note(c.Path, old.Data, c.Data, r.At), r.At)
 		}
 		r.Keep(old, c)
@@ -77,7 +77,7 @@ func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
 // records get the same positions as they do in Source.Lines.
 func (z *Znodes) remark(r *model.Remarked, at int64) {
 	if p := z.p; r != nil && p.err == nil && (p.to == 0 || at <= p.to) {
-		p.err = p.visit(&Entry{Record: model.Record{Position: p.count, At: at, Input: r}})
+		p.err = p.visit(&Entry{Record: model.Record{Position: p.position, At: at, Input: r}})
 	}
 }
 
@@ -95,7 +95,7 @@ func (z *Znodes) derive(until int64, next []shadow.Update) {
 		return
 	}
 	for _, r := range z.trail.Advance(until, next) {
-		r.At = z.p.at // the shadow waits a moment before it concludes; the controller did not
+		r.At = z.p.now // the shadow waits a moment before it concludes; the controller did not
 		z.p.emit(Entry{Record: r})
 	}
 }
@@ -105,13 +105,13 @@ func (z *Znodes) derive(until int64, next []shadow.Update) {
 // missing when the recording had simply ended.
 func (z *Znodes) Close() {
 	if z != nil && z.trail != nil {
-		z.derive(z.p.at+1000, nil)
-		z.remark(z.reorders.End(math.MaxInt64), z.p.at)
+		z.derive(z.p.now+1000, nil)
+		z.remark(z.reorders.End(math.MaxInt64), z.p.now)
 		z.trail.Close()
 	}
 }
 
-func (z *Znodes) note(r *model.Record, needed bool) {
+func (z *Znodes) annotate(r *model.Record, needed bool) {
 	if !needed {
 		return
 	}
