@@ -160,7 +160,7 @@ func (b *Bundle) writePast(out *json.Encoder, m *mask) (err error) {
 	if b.Past != nil {
 		h := b.Past.Frame.History
 		for _, n := range b.Past.Frame.Notices {
-			put(m.line(&Entry{Record: model.Record{At: h.At(0).At, Step: &model.Log{Text: n.Text}}, Doubt: cmp.Or(b.Past.doubts[n.Text], "missing")}), nil)
+			put(m.line(&Entry{Record: model.Record{At: h.At(0).At, Step: &model.Log{Text: n.Text}}, Doubt: cmp.Or(b.Past.doubtKinds[n.Text], "missing")}), nil)
 		}
 		for n := h.First; n < b.Past.Last; n++ {
 			t, _ := cmp.Or(h.Record(n).Before, &model.Moment{}).Znodes.(*znodes.Tree)

@@ -10,89 +10,123 @@ import (
 // added when it is first mentioned.
 type partialCluster struct {
 	*model.Cluster
-	controller     model.ControllerStatus // zero if it is not known
-	brokersKnown   bool                   // the live brokers are known
-	expectedDigest uint32                 // the digest, if nothing but the last transition has changed the cluster
+	controller   model.ControllerStatus // zero if unknown
+	brokersKnown bool                   // the recording has shown which brokers are live
+
+	// expectedDigest is the cluster's digest right after the latest entry was applied. If the
+	// digest differs later, something other than a recorded transition has changed the cluster.
+	expectedDigest uint32
 }
 
 func newPartialCluster() *partialCluster { return &partialCluster{Cluster: model.NewCluster()} }
 
-func (s *partialCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	return s.Leadership(tp)
+// leadership implements clusterState.
+func (c *partialCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	return c.Leadership(tp)
 }
 
-func (s *partialCluster) annotate(r *model.Record, needed bool) {
-	if r.Digest = s.Digest(); !needed && r.Digest == s.expectedDigest {
+// annotate implements clusterState. The history rebuilds a missing moment by applying the recorded
+// transitions to an earlier one, so annotate also stores a moment after any other kind of change.
+func (c *partialCluster) annotate(r *model.Record, needsMoment bool) {
+	r.Digest = c.Digest()
+	if !needsMoment && r.Digest == c.expectedDigest {
 		return
 	}
-	s.Unlisted = !s.brokersKnown // then a broker that was never named is not known to be down
-	r.Before = &model.Moment{View: s.Freeze(), Controller: s.controller, Brokers: s.BrokerStatuses()}
-	for i := 0; i < len(r.Before.Brokers) && !s.brokersKnown; i++ {
-		r.Before.Brokers[i].State = model.BrokerUnknown
+
+	// Without a list of the live brokers, a broker that was never mentioned may well be up.
+	c.Unlisted = !c.brokersKnown
+	r.Before = &model.Moment{View: c.Freeze(), Controller: c.controller, Brokers: c.BrokerStatuses()}
+	if !c.brokersKnown {
+		for i := range r.Before.Brokers {
+			r.Before.Brokers[i].State = model.BrokerUnknown
+		}
 	}
 }
 
 // ensurePartition adds tp to the cluster if necessary and ensures that its assignment includes the given brokers.
-func (s *partialCluster) ensurePartition(tp model.TopicPartition, brokers ...int32) {
-	s.AddTopic(tp.Topic)
-	a := s.Assignment(tp)
-	if p, more := s.Partition(tp), model.Without(brokers, a.Replicas); p == nil || p.Assignment == nil || len(more) > 0 {
-		s.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: slices.Concat(a.Replicas, more)})
+func (c *partialCluster) ensurePartition(tp model.TopicPartition, brokers ...int32) {
+	c.AddTopic(tp.Topic)
+
+	replicas := c.Assignment(tp).Replicas
+	missing := model.Without(brokers, replicas)
+	if p := c.Partition(tp); p == nil || p.Assignment == nil || len(missing) > 0 {
+		c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: slices.Concat(replicas, missing)})
 	}
 }
 
-// playEntry forwards e to p and applies e's state transition, if any. Before forwarding, it puts the
-// partition or replica in the transition's starting state. It returns false if e is past the end of
-// the requested time range.
-func (s *partialCluster) playEntry(p *Player, e Entry) bool {
-	if p.to != 0 && e.At > p.to {
-		p.emit(e)
+// playEntry forwards e to p and applies e's state transition, if any. It returns false if e is past
+// the end of the requested time range.
+func (c *partialCluster) playEntry(p *Player, e Entry) bool {
+	if p.isPastEnd(e.At) {
+		p.emit(e) // stops playback
 		return false
 	}
-	switch m := e.Step.(type) {
-	case *model.MovePartition:
-		if s.ensurePartition(m.TopicPartition); s.PartitionState(m.TopicPartition) != m.From {
-			s.PutPartitionState(m.TopicPartition, m.From)
-		}
-	case *model.MoveReplica:
-		s.ensurePartition(m.TopicPartition, m.Broker)
-		if s.PutReplicaState(m.Replica, m.From); m.To == model.NonExistentReplica {
-			s.Unassign(m.Replica)
-		}
-	}
+
+	c.prepareTransition(e.Step)
 	p.emit(e)
-	s.Apply(e.Step)
-	s.expectedDigest = s.Digest()
+	c.Apply(e.Step)
+	c.expectedDigest = c.Digest()
 	return true
 }
 
-// playAndTrackDeletions is like pass, but also infers the progress of topic deletions from the transitions, for
-// sources that don't record it explicitly.
-func (s *partialCluster) playAndTrackDeletions(p *Player, e Entry) {
-	if !s.playEntry(p, e) {
-		return
-	}
-	switch m := e.Step.(type) {
+// prepareTransition puts a partition or replica in the state from which step moves it, because the
+// recording may lack the earlier transitions. It ignores other kinds of steps.
+func (c *partialCluster) prepareTransition(step model.Step) {
+	switch move := step.(type) {
 	case *model.MovePartition:
-		if m.To == model.NonExistentPartition { // only a deletion does that
-			s.QueueTopicDeletion(m.Topic)
-			s.BeginTopicDeletion(m.Topic)
+		c.ensurePartition(move.TopicPartition)
+		if c.PartitionState(move.TopicPartition) != move.From {
+			c.PutPartitionState(move.TopicPartition, move.From)
 		}
 	case *model.MoveReplica:
-		s.followDeletion(m)
+		c.ensurePartition(move.TopicPartition, move.Broker)
+		c.PutReplicaState(move.Replica, move.From)
+		if move.To == model.NonExistentReplica {
+			c.Unassign(move.Replica)
+		}
 	}
 }
 
-func (s *partialCluster) followDeletion(m *model.MoveReplica) {
-	switch {
-	case !s.IsQueued(m.Topic):
-	case m.To == model.ReplicaDeletionIneligible && m.From == model.OfflineReplica:
-		s.MarkIneligible(m.Topic, model.OfflineReplicas)
-	case m.To == model.ReplicaDeletionIneligible:
-		s.MarkIneligible(m.Topic, model.ReplicaDeletionFailed)
-	case m.To == model.OnlineReplica || m.To == model.NonExistentReplica:
-		if s.ClearIneligible(m.Topic); s.Topic(m.Topic).ReplicaCounts == [8]int{} {
-			s.DropTopic(m.Topic)
+// playAndTrackDeletions is like playEntry, but also infers the progress of topic deletions from the
+// transitions, for sources that don't record it explicitly.
+func (c *partialCluster) playAndTrackDeletions(p *Player, e Entry) {
+	if !c.playEntry(p, e) {
+		return
+	}
+
+	switch move := e.Step.(type) {
+	case *model.MovePartition:
+		// Only a topic deletion moves a partition to this state.
+		if move.To == model.NonExistentPartition {
+			c.QueueTopicDeletion(move.Topic)
+			c.BeginTopicDeletion(move.Topic)
+		}
+	case *model.MoveReplica:
+		if c.IsQueued(move.Topic) {
+			c.trackDeletion(move)
 		}
 	}
+}
+
+// trackDeletion updates a queued topic deletion after a transition of one of the topic's replicas.
+func (c *partialCluster) trackDeletion(move *model.MoveReplica) {
+	switch move.To {
+	case model.ReplicaDeletionIneligible:
+		reason := model.ReplicaDeletionFailed
+		if move.From == model.OfflineReplica {
+			reason = model.OfflineReplicas
+		}
+		c.MarkIneligible(move.Topic, reason)
+	case model.OnlineReplica, model.NonExistentReplica:
+		c.ClearIneligible(move.Topic)
+		if !c.hasReplicaStates(move.Topic) {
+			c.DropTopic(move.Topic)
+		}
+	}
+}
+
+// hasReplicaStates reports whether any replica of a known topic has a state.
+func (c *partialCluster) hasReplicaStates(topic string) bool {
+	var noneInAnyState [8]int
+	return c.Topic(topic).ReplicaCounts != noneInAnyState
 }

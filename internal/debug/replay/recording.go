@@ -12,87 +12,118 @@ import (
 	"kstate/model"
 )
 
-// PastOptions specifies which recording to open and which part of it to use. Set one of File,
-// Files, Logs and Data.
+// PastOptions specifies which recording to open and which part of it to use.
 type PastOptions struct {
+	// The recording. Set one of these four fields.
 	File  userfile.Source   // a journal or a bundle
-	Files []userfile.Source // that, or Kafka's logs: their content tells
-	Logs  []userfile.Source // Kafka's own log files
-	Data  []userfile.Source // ZooKeeper's files
-	source.ReplayOptions
-	Say             func(string)   // gets what was skipped or guessed in Logs, where that is no reason for doubt
-	Given           *config.Broker // the settings that the past does not show; may be nil
-	At              string         // see source.CheckMoment; where a screen opens
-	Derive          bool           // the transitions of Data
-	Only            string         // the one state znode that matters; empty for all
-	MaxTransactions int            // transactions before At that are wanted; 0 for all
+	Files []userfile.Source // a journal, a bundle or Kafka's logs, recognized by their contents
+	Logs  []userfile.Source // Kafka's log files
+	Data  []userfile.Source // ZooKeeper's snapshots and transaction logs
+
+	source.ReplayOptions // the time range and the chroot
+
+	Say   func(string)   // receives notes about minor things that were skipped or guessed in Kafka's logs
+	Given *config.Broker // settings that the recording doesn't show; may be nil
+	At    string         // the moment at which the dashboard opens; see source.CheckMoment
+
+	Derive          bool   // infer the controller's state transitions from Data
+	Only            string // the path of the one partition state znode that matters; empty for all znodes
+	MaxTransactions int    // the most transactions to play before At; 0 for no limit
 }
 
 // A Recording is an opened Source together with the time range and starting point that the user chose.
 type Recording struct {
 	*Source
-	Span Span           // the part that From and To choose
-	At   *source.Moment // where a screen opens; nil for the end
+	Span Span           // the range that the options From and To select
+	At   *source.Moment // the moment at which the dashboard opens; nil for the end
 }
 
 // OpenRecording opens the recording that opt specifies. It returns a source.EmptyRangeError if
 // opt.To is before opt.From.
-func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err error) {
-	r = &Recording{}
-	switch {
-	case opt.Data != nil:
+func OpenRecording(ctx context.Context, opt PastOptions) (*Recording, error) {
+	if opt.Data != nil {
 		return openTransactions(ctx, opt)
-	case opt.Logs != nil:
-		if r.Source, err = Logs(ctx, opt.Logs, model.ParsePath(opt.Only).Topic, time.Local, opt.Say); err != nil {
-			return nil, err
-		}
-	case opt.Files != nil:
-		if r.Source, err = openAny(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: model.ParsePath(opt.Only).Topic}, opt.Say); err != nil {
-			return nil, err
-		}
-	default:
-		if r.Source, err = OpenSource(opt.File); err != nil {
-			return nil, err
-		}
 	}
-	r.ctx = ctx
-	var ends int64
-	for _, text := range []string{opt.From, opt.To, opt.At} {
-		if m, _ := source.ParseMoment(text); m.IsZxid {
-			return nil, fmt.Errorf("%s: only ZooKeeper's data can be searched by zxid; give a time", text)
-		} else if m.Daily && ends == 0 {
-			if ends, err = r.Ends(); err != nil {
-				return nil, err
-			}
-		}
+
+	s, err := openFiles(ctx, opt)
+	if err != nil {
+		return nil, err
 	}
-	last := source.Latest(time.UnixMilli(ends), time.Now())
-	from, to, err := source.ParseRange(last, opt.From, opt.To)
+	s.ctx = ctx
+
+	latest, err := referenceTime(s, opt)
+	if err != nil {
+		return nil, err
+	}
+
+	r := &Recording{Source: s}
+	from, to, err := source.ParseRange(latest, opt.From, opt.To)
 	if from != nil {
 		r.Span.From = from.Time.UnixMilli()
 	}
 	if to != nil {
 		r.Span.To = to.Time.UnixMilli()
 	}
-	if err == nil {
-		r.At, _, err = source.ParseRange(last, opt.At, "")
+	if err != nil {
+		return r, err
 	}
+
+	r.At, _, err = source.ParseRange(latest, opt.At, "")
 	return r, err
+}
+
+// openFiles opens the journal, bundle or Kafka logs that opt specifies.
+func openFiles(ctx context.Context, opt PastOptions) (*Source, error) {
+	topic := model.ParsePath(opt.Only).Topic
+	switch {
+	case opt.Logs != nil:
+		return Logs(ctx, opt.Logs, topic, time.Local, opt.Say)
+	case opt.Files != nil:
+		return openAny(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: topic}, opt.Say)
+	}
+	return OpenSource(opt.File)
+}
+
+// referenceTime returns the time against which the moments in opt are resolved. A time of day, such
+// as "14:30", depends on when the recording ends. Finding that out takes a whole playback, so it is
+// done only for such a moment. It is an error for a moment to be a zxid.
+func referenceTime(s *Source, opt PastOptions) (time.Time, error) {
+	var endMillis int64
+	for _, text := range []string{opt.From, opt.To, opt.At} {
+		moment, _ := source.ParseMoment(text) // ParseRange reports any error later.
+		if moment.IsZxid {
+			return time.Time{}, fmt.Errorf("%s: only ZooKeeper's data can be searched by zxid; give a time", text)
+		}
+
+		if moment.Daily && endMillis == 0 {
+			var err error
+			endMillis, err = s.Ends()
+			if err != nil {
+				return time.Time{}, err
+			}
+		}
+	}
+	return source.Latest(time.UnixMilli(endMillis), time.Now()), nil
 }
 
 // Opens reports whether e comes after r.At, the point in the recording where the dashboard opens.
 // It returns false if r.At is nil.
 func (r *Recording) Opens(e *Entry) bool {
-	if r.At == nil || !r.At.IsZxid {
-		return r.At != nil && e.At > r.At.Time.UnixMilli()
+	if r.At == nil {
+		return false
 	}
-	w, ok := e.Input.(*model.Written)
+	if !r.At.IsZxid {
+		return e.At > r.At.Time.UnixMilli()
+	}
+
+	write, ok := e.Input.(*model.Written)
 	if !ok {
 		return false
 	}
-	m, _ := source.ParseMoment(w.Zxid)
-	return m.Zxid > r.At.Zxid
+	written, _ := source.ParseMoment(write.Zxid)
+	return written.Zxid > r.At.Zxid
 }
 
-// TransactionBytes is about what a transaction takes in a history, with its moment and its transitions.
+// TransactionBytes is roughly the memory that a transaction takes in a history, including its
+// moment and the transitions inferred from it.
 const TransactionBytes = 10_000

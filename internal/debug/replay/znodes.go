@@ -12,115 +12,162 @@ import (
 )
 
 // Znodes tracks a cluster during playback by following changes to its znodes. Paths don't include the chroot.
+//
+// Znodes don't show the controller's state transitions. If those are wanted, the changes are also
+// fed to a shadow, which is a controller engine that follows the writes and infers the steps
+// behind them.
 type Znodes struct {
 	leadershipTree
-	p      *Player
-	survey *state.Cluster // nil until a moment is needed
-	moment *model.Moment  // nil after a change
-	trail  *shadow.Trail  // nil if no transitions are derived
+	player *Player
 
-	reorders shadow.ReorderLog
+	// Caches for annotate.
+	decoded *state.Cluster // the decoded tree; built on first use, and then kept up to date
+	moment  *model.Moment  // the current state; reset to nil by each change
+
+	shadow   *shadow.Trail     // nil unless steps are inferred
+	reorders shadow.ReorderLog // groups the writes that reorder replicas into one event
 }
 
-// leadershipTree wraps a znode tree and caches the most recently decoded partition state, because the same
-// partition is looked up repeatedly.
+// A leadershipTree wraps a znode tree and caches the most recently decoded partition state, because
+// the same partition is looked up repeatedly.
 type leadershipTree struct {
-	tree znodes.Tree
-	data []byte
-	last *model.LeaderIsrAndControllerEpoch // decoded from data
+	tree        znodes.Tree
+	cachedData  []byte
+	cachedState *model.LeaderIsrAndControllerEpoch // decoded from cachedData
 }
 
-func (s *leadershipTree) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	z := s.tree.Znode(model.TopicPartitionStatePath(tp))
-	if !bytes.Equal(z.Data, s.data) {
-		s.data, s.last = z.Data, nil
-		if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
-			l.PartitionEpoch, s.last = z.Stat.Version, &l
-		}
+// leadership returns the contents of tp's state znode, or nil if it is missing or malformed.
+func (t *leadershipTree) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	z := t.tree.Znode(model.TopicPartitionStatePath(tp))
+	if bytes.Equal(z.Data, t.cachedData) {
+		return t.cachedState
 	}
-	return s.last
+
+	t.cachedData = z.Data
+	t.cachedState = nil
+	if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
+		l.PartitionEpoch = z.Stat.Version
+		t.cachedState = &l
+	}
+	return t.cachedState
 }
 
-// Begin starts playback from the znode tree t at the given time, in Unix milliseconds. If the
-// boolean is true, playback also infers the controller's steps from its writes. The caller must
-// close the returned Znodes.
-func (p *Player) Begin(t znodes.Tree, at int64, derive bool) *Znodes {
-	z := &Znodes{leadershipTree: leadershipTree{tree: t}, p: p}
-	if derive {
-		z.trail = new(shadow.NewTrail(z.tree.Fork(), at, p.forDashboard))
+// Begin starts playback from the znode tree t at the given time, in Unix milliseconds. If inferSteps
+// is true, playback also infers the controller's steps from its writes. The caller must close the
+// returned Znodes.
+func (p *Player) Begin(t znodes.Tree, at int64, inferSteps bool) *Znodes {
+	z := &Znodes{leadershipTree: leadershipTree{tree: t}, player: p}
+	if inferSteps {
+		z.shadow = new(shadow.NewTrail(z.tree.Fork(), at, p.forDashboard))
 	}
-	p.cluster, p.now, p.firstTreeAt = z, at, cmp.Or(p.firstTreeAt, at)
+
+	p.cluster = z
+	p.now = at
+	p.firstTreeAt = cmp.Or(p.firstTreeAt, at)
 	return z
 }
+
+func (z *Znodes) infersSteps() bool { return z.shadow != nil }
 
 // Write plays the transaction with the given zxid and emits r as its record. The slice holds the
 // new state of each znode that the transaction changed.
 func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
-	var fed []shadow.Update
-	for i := 0; i < len(changes) && z.trail != nil; i++ {
-		fed = append(fed, shadow.Update{Znode: changes[i], Zxid: zxid})
-	}
-	z.derive(r.At, fed)
-	z.remark(z.reorders.End(r.At), z.p.now)
-	for _, c := range changes {
-		old := z.tree.Znode(c.Path)
-		if z.trail != nil && z.p.forDashboard { // only the dashboard folds records into events
-			z.remark(z.reorders.Note(c.Path, old.Data, c.Data, r.At), r.At)
+	if z.infersSteps() {
+		var updates []shadow.Update
+		for _, changed := range changes {
+			updates = append(updates, shadow.Update{Znode: changed, Zxid: zxid})
 		}
-		r.Keep(old, c)
+		z.emitInferredSteps(r.At, updates)
 	}
-	z.p.emit(Entry{Record: r})
+	z.emitRemark(z.reorders.End(r.At), z.player.now)
+
+	// Only the dashboard folds records into events.
+	groupsReorders := z.infersSteps() && z.player.forDashboard
+	for _, changed := range changes {
+		old := z.tree.Znode(changed.Path)
+		if groupsReorders {
+			z.emitRemark(z.reorders.Note(changed.Path, old.Data, changed.Data, r.At), r.At)
+		}
+		r.Keep(old, changed)
+	}
+
+	z.player.emit(Entry{Record: r})
 	z.apply(changes)
 }
 
-// remark emits r unless it is nil. It doesn't advance the position counter, so that the other
+// emitRemark emits r unless it is nil. It doesn't advance the player's position, so that the other
 // records get the same positions as they do in Source.Lines.
-func (z *Znodes) remark(r *model.Remarked, at int64) {
-	if p := z.p; r != nil && p.err == nil && (p.to == 0 || at <= p.to) {
-		p.err = p.visit(&Entry{Record: model.Record{Position: p.position, At: at, Input: r}})
+func (z *Znodes) emitRemark(r *model.Remarked, at int64) {
+	p := z.player
+	if r == nil || p.err != nil || p.isPastEnd(at) {
+		return
 	}
+	p.err = p.visit(&Entry{Record: model.Record{Position: p.position, At: at, Input: r}})
 }
 
+// apply stores the changed znodes, unless playback has stopped.
 func (z *Znodes) apply(changes []model.Znode) {
-	for i := 0; i < len(changes) && z.p.err == nil; i++ {
+	if z.player.err != nil {
+		return
+	}
+
+	for i := range changes {
 		z.tree.Apply(&changes[i])
-		if z.moment = nil; z.survey != nil {
-			z.survey.Apply(changes[i])
+		z.moment = nil
+		if z.decoded != nil {
+			z.decoded.Apply(changes[i])
 		}
 	}
 }
 
-func (z *Znodes) derive(until int64, next []shadow.Update) {
-	if z.trail == nil {
-		return
-	}
-	for _, r := range z.trail.Advance(until, next) {
-		r.At = z.p.now // the shadow waits a moment before it concludes; the controller did not
-		z.p.emit(Entry{Record: r})
+// emitInferredSteps advances the shadow to the given time, feeds it the next updates, and emits the
+// steps that it has inferred.
+func (z *Znodes) emitInferredSteps(until int64, next []shadow.Update) {
+	for _, r := range z.shadow.Advance(until, next) {
+		// The shadow waits briefly before it infers a step. The real controller didn't wait.
+		r.At = z.player.now
+		z.player.emit(Entry{Record: r})
 	}
 }
 
-// Close emits the controller steps that can be inferred from the last znode changes. To do so, it
-// advances the clock by one second. With a longer delay, kstate might report an expected write as
-// missing when the recording had simply ended.
+// closeDelayMillis is how far Close advances the clock. With a longer delay, kstate might report an
+// expected write as missing when the recording had simply ended.
+const closeDelayMillis = 1000
+
+// Close emits the controller steps that can be inferred from the last znode changes. It does
+// nothing if z is nil.
 func (z *Znodes) Close() {
-	if z != nil && z.trail != nil {
-		z.derive(z.p.now+1000, nil)
-		z.remark(z.reorders.End(math.MaxInt64), z.p.now)
-		z.trail.Close()
-	}
-}
-
-func (z *Znodes) annotate(r *model.Record, needed bool) {
-	if !needed {
+	if z == nil || !z.infersSteps() {
 		return
 	}
-	if z.survey == nil {
-		z.survey = state.NewCluster(state.DefaultConfig())
-		znodes.Diff(new(znodes.New()), &z.tree, z.survey.Apply)
+
+	z.emitInferredSteps(z.player.now+closeDelayMillis, nil)
+	z.emitRemark(z.reorders.End(math.MaxInt64), z.player.now)
+	z.shadow.Close()
+}
+
+// annotate implements clusterState.
+func (z *Znodes) annotate(r *model.Record, needsMoment bool) {
+	if !needsMoment {
+		return
+	}
+
+	if z.decoded == nil {
+		z.decoded = state.NewCluster(state.DefaultConfig())
+		forEachZnode(&z.tree, z.decoded.Apply)
 	}
 	if z.moment == nil {
-		z.moment = &model.Moment{View: z.survey.Freeze(), Znodes: new(z.tree.Fork()), Controller: z.survey.Controller(), Brokers: z.survey.Brokers()}
+		z.moment = &model.Moment{
+			View:       z.decoded.Freeze(),
+			Znodes:     new(z.tree.Fork()),
+			Controller: z.decoded.Controller(),
+			Brokers:    z.decoded.Brokers(),
+		}
 	}
 	r.Before = z.moment
+}
+
+// forEachZnode visits the znodes of t, by comparing it with an empty tree.
+func forEachZnode(t *znodes.Tree, visit func(model.Znode)) {
+	znodes.Diff(new(znodes.New()), t, visit)
 }

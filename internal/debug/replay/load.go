@@ -1,0 +1,176 @@
+package replay
+
+import (
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// Earlier is the notice that the oldest part of a recording was left out to save memory.
+const Earlier = "the beginning of this recording does not fit in memory; give an earlier --at, or a larger --history-size"
+
+// endDoesNotFit is the corresponding notice for the newest part.
+const endDoesNotFit = "the end of this recording does not fit in memory; give a later --at, or a larger --history-size"
+
+// Loaded holds a recorded history that Source.Load has read into memory.
+type Loaded struct {
+	// Frame holds the source's mode, name and history. Its notices warn of damaged or missing data.
+	Frame model.Frame
+	// Start is the index of the record at which to open the history.
+	Start int
+	// Last is the index of the last record at which the cluster's state is known. That may be
+	// before the end, because a controller forgets the cluster when it resigns.
+	Last int
+	// Remark is a note for the operator that doesn't involve missing data. It may be empty.
+	Remark string
+
+	doubtKinds     map[string]string   // each warning's Entry.Doubt, by its text
+	bundleSettings *config.Broker      // the settings given when a bundle was made
+	bundleAnswers  state.BrokerAnswers // the broker responses stored in a bundle
+}
+
+// Snapshot returns the cluster snapshot for frame f of this history, using t as its znodes. The
+// given settings, which may be nil, override those stored in a bundle. They don't override a
+// recorded controller's own settings.
+func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
+	snap := state.SnapshotOf(*t, config.OfShown(f.Settings)).With(l.bundleSettings).With(given)
+	if !f.Mode.Beside() {
+		return snap.With(config.OfShown(f.Settings))
+	}
+	return snap
+}
+
+// Answers returns the broker responses collected when the bundle was created. They apply to the
+// last moment of its history.
+func (l *Loaded) Answers() state.BrokerAnswers { return l.bundleAnswers }
+
+// Load reads the records in the span into memory, using at most about the given number of bytes. If
+// the records don't all fit, it keeps those around the first entry that satisfies the predicate. If
+// there is no such entry, it keeps the latest records.
+func (s *Source) Load(span Span, bytes int64, isStart func(*Entry) bool) (*Loaded, error) {
+	p := &Player{from: span.From, to: span.To, forDashboard: true}
+	l := &loader{
+		player:      p,
+		isStart:     isStart,
+		budgetBytes: bytes,
+		history:     model.NewHistory(bytes),
+		result: &Loaded{
+			Frame:      model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
+			Start:      notFound,
+			Last:       notFound,
+			doubtKinds: map[string]string{},
+		},
+	}
+	p.visit = l.visit
+	p.onResult = l.history.SetResult
+
+	if err := p.play(s); err != nil {
+		return nil, err
+	}
+	if l.count == 0 {
+		return nil, fmt.Errorf("%s has no records from that time", s.Name)
+	}
+	return l.finish(), nil
+}
+
+// notFound is the value of Loaded.Start or Loaded.Last until loading reaches such a record.
+const notFound = -1
+
+// A loader builds the result of Source.Load. The history drops its oldest records when it is full,
+// so the loader stops half a budget after the start record. That leaves the start near the middle.
+type loader struct {
+	player      *Player
+	isStart     func(*Entry) bool
+	budgetBytes int64
+
+	history *model.History
+	result  *Loaded
+
+	count     int   // the number of records appended, and so the index of the next one
+	stopBytes int64 // once the start is found, loading stops when history.Added exceeds this
+	resigned  bool  // the latest event ended without the recorded process being the controller
+}
+
+// visit adds e to the history if it is wanted and there is room for it.
+func (l *loader) visit(e *Entry) error {
+	if e.Doubt != "" {
+		l.addNotice(e)
+	}
+
+	isLeadingDoubt := e.Doubt != "" && l.count == 0
+	if e.At < l.player.from || isLeadingDoubt {
+		return nil
+	}
+
+	foundStart := l.result.Start != notFound
+	if foundStart && l.history.Added() > l.stopBytes {
+		l.result.Frame.Notices.Add(e.At, model.Warn, endDoesNotFit)
+		return errStopPlayback
+	}
+	if !foundStart && l.isStart(e) {
+		l.result.Start = l.count
+		l.stopBytes = l.history.Added() + l.budgetBytes/2
+	}
+
+	l.addRecord(e.Record)
+	return nil
+}
+
+// addNotice records a warning about damaged or missing data.
+func (l *loader) addNotice(doubt *Entry) {
+	text := doubt.Step.(*model.Log).Text
+	l.result.Frame.Doubts++
+	l.result.Frame.Notices.Add(doubt.At, model.Warn, text)
+	l.result.doubtKinds[text] = doubt.Doubt
+}
+
+// addRecord appends r to the history and keeps Loaded.Last up to date.
+func (l *loader) addRecord(r model.Record) {
+	needsMoment := l.history.NeedsMoment(&r) || l.count == l.result.Start
+	l.player.cluster.annotate(&r, needsMoment)
+
+	_, endsEvent := r.Step.(*model.End)
+	_, isRemark := r.Input.(*model.Remarked)
+	switch {
+	case endsEvent && r.Before.Controller.Self && r.Before.View.Epoch > 0:
+		l.result.Last = l.count
+		l.resigned = false
+	case endsEvent:
+		l.resigned = true
+	case isRemark && !l.resigned && r.EventSeq == 0:
+		// A remark between events counts too: by then, a broker may have been silent for a long time.
+		l.result.Last = l.count
+	}
+
+	l.history.Append(r)
+	l.count++
+}
+
+// finish ends the history and returns the result.
+func (l *loader) finish() *Loaded {
+	p, result := l.player, l.result
+	l.addRecord(model.Record{Position: p.position + 1, At: p.now, Input: &model.ReplayEnd{}})
+
+	result.Frame.History = l.history.Snapshot()
+	result.Frame.Settings = p.settings
+	result.Frame.Summary = p.summary
+	result.Remark = p.remark
+	result.bundleSettings = p.bundleSettings
+	result.bundleAnswers = p.bundleAnswers
+
+	firstKept := result.Frame.History.First
+	if _, warned := result.doubtKinds[Earlier]; !warned && firstKept > 0 {
+		result.Frame.Notices.Add(p.now, model.Warn, Earlier)
+	}
+
+	if !l.resigned || result.Last < firstKept {
+		result.Last = l.count - 1
+	}
+	if result.Start == notFound {
+		result.Start = result.Last
+	}
+	return result
+}

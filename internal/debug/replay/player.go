@@ -1,0 +1,111 @@
+package replay
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/logs/kafkalog"
+	"kstate/internal/util/progress"
+	"kstate/model"
+)
+
+// A Player receives the entries of a Source during playback. It connects the source with a
+// consumer, such as Source.Lines or Source.Load. The source emits each entry first and applies it
+// to its cluster state afterwards, so the consumer sees the cluster as it was before the entry.
+type Player struct {
+	// Set by the consumer before playback. Times are Unix milliseconds, and 0 means no limit.
+	visit        func(*Entry) error             // receives each entry
+	onResult     func(model.Step, model.Result) // receives the results of earlier steps; may be nil
+	from         int64                          // limits the summary only; earlier entries are still visited
+	to           int64                          // playback stops at the first later entry
+	forDashboard bool                           // also derive details that only the dashboard shows
+
+	// Set by the source during playback.
+	cluster        clusterState
+	settings       []model.SettingValue // the recorded controller's settings
+	bundleSettings *config.Broker       // the settings given when a bundle was made
+	bundleAnswers  state.BrokerAnswers  // the broker responses stored in a bundle
+	remark         string               // see Loaded.Remark
+	summary        []model.SummaryEntry // of Kafka's logs, once they have been played
+
+	// The progress of playback.
+	ctx         context.Context
+	now         int64  // the time of the latest entry
+	firstTreeAt int64  // the time of the first znode tree; 0 if there has been none
+	position    uint64 // the number of entries emitted
+	doubtCount  int    // the number of calls to Doubt, except those for a torn end
+	err         error  // why playback must stop
+}
+
+// A clusterState tracks the state of the cluster while a Source is being played.
+type clusterState interface {
+	// annotate sets r.Digest, if the source has digests. If needsMoment is true, it also stores
+	// the current state of the cluster in r.Before.
+	annotate(r *model.Record, needsMoment bool)
+
+	// leadership returns a partition's current leader and ISR, or nil if they are unknown.
+	leadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
+}
+
+// errStopPlayback ends playback early because the consumer has all that it wants. It is not a failure.
+var errStopPlayback = errors.New("the rest is not wanted")
+
+// Err returns a non-nil error once playback should stop. The source should then return that error.
+func (p *Player) Err() error { return p.err }
+
+// isPastEnd reports whether the given time is after the requested time range.
+func (p *Player) isPastEnd(at int64) bool { return p.to != 0 && at > p.to }
+
+// emit numbers e and passes it to the consumer. An entry after the requested time range stops
+// playback instead. Once playback has stopped, emit does nothing.
+func (p *Player) emit(e Entry) {
+	if p.err != nil {
+		return
+	}
+	if p.isPastEnd(e.At) {
+		p.err = errStopPlayback
+		return
+	}
+
+	p.now = e.At
+	p.position++
+	e.Position = p.position
+	p.err = p.visit(&e)
+}
+
+// Doubt emits a warning that data is damaged or missing at the current point in the history.
+func (p *Player) Doubt(kind, text string) {
+	if kind != string(kafkalog.Torn) {
+		p.doubtCount++
+	}
+
+	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: text}
+	p.emit(Entry{Record: model.Record{At: p.now, Step: warning}, Doubt: kind})
+}
+
+// play plays s until it ends, fails or is stopped.
+func (p *Player) play(s *Source) error {
+	p.cluster = newPartialCluster() // until the source installs its own
+	p.ctx = cmp.Or(s.ctx, context.Background())
+
+	// Wrap the consumer so that each entry counts as progress and checks for cancellation.
+	task := progress.Begin(p.ctx, "reading the history", progress.Records)
+	defer task.End()
+	consume := p.visit
+	p.visit = func(e *Entry) error {
+		task.Add(1)
+		return cmp.Or(p.ctx.Err(), consume(e))
+	}
+
+	err := s.Play(p)
+	if err == nil {
+		err = p.err
+	}
+	if errors.Is(err, errStopPlayback) {
+		return nil
+	}
+	return err
+}
