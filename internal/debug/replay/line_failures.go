@@ -10,74 +10,88 @@ import (
 	"kstate/model"
 )
 
-// A failurePrinter prints the logged failures of one partition. A broker may log the same failure for
-// every request, so repeats are counted rather than printed.
+// A failurePrinter prints the logged failures of one partition. A broker may log the same failure
+// for every request, so only the first occurrence is printed. Repeats are counted until the next
+// flush, which prints one line for them.
 type failurePrinter struct {
-	tp    model.TopicPartition
-	name  *regexp.Regexp
-	print func(*Line) error
-	open  []*repetition
+	tp      model.TopicPartition
+	mention *regexp.Regexp // matches tp's name in a log message
+	print   func(*Line) error
+	seen    []*seenFailure // the distinct failures since the last flush
 }
 
-type repetition struct {
-	key   string
-	count int
-	last  Line
+// A seenFailure counts the repeats of a failure that has been printed.
+type seenFailure struct {
+	key        string // the failure's author and text, without the numbers that vary
+	repeats    int
+	lastRepeat Line
 }
 
-// maxRepetitions is how many different failures are counted at a time.
-const maxRepetitions = 100
+// maxSeenFailures is how many distinct failures are counted at a time.
+const maxSeenFailures = 100
 
 func newFailurePrinter(tp model.TopicPartition, print func(*Line) error) *failurePrinter {
-	name := fmt.Sprintf(`(?:^|[^\w.-])%s-%d\.?(?:$|[^\w.-])|\[%[1]s,%[2]d\]`, regexp.QuoteMeta(tp.Topic), tp.Partition)
-	return &failurePrinter{tp: tp, name: regexp.MustCompile(name), print: print}
+	// Match "orders-0" unless it is part of a longer name, or "[orders,0]" as old releases write it.
+	const format = `(?:^|[^\w.-])%s-%d\.?(?:$|[^\w.-])|\[%[1]s,%[2]d\]`
+	mention := regexp.MustCompile(fmt.Sprintf(format, regexp.QuoteMeta(tp.Topic), tp.Partition))
+	return &failurePrinter{tp: tp, mention: mention, print: print}
 }
 
-// concerns reports whether e is a failure that involves l's partition. An error counts if it mentions the
+// concerns reports whether e is a failure that involves p's partition. An error counts if it mentions the
 // partition anywhere. A warning counts only if it is specifically about that partition.
-func (l *failurePrinter) concerns(e *Entry) bool {
-	f := e.failure
-	switch {
-	case f == nil || !strings.Contains(f.Logged, l.tp.Topic):
+func (p *failurePrinter) concerns(e *Entry) bool {
+	failure := e.failure
+	if failure == nil || !strings.Contains(failure.Logged, p.tp.Topic) {
 		return false
-	case f.Level == model.Error:
-		return l.name.MatchString(f.Logged)
 	}
-	return f.Partition == l.tp
+	if failure.Level == model.Error {
+		return p.mention.MatchString(failure.Logged)
+	}
+	return failure.Partition == p.tp
 }
 
-// counter is what differs from one repetition to the next.
-var counter = regexp.MustCompile(`(?i)(?:correlation ?id|offset|position|size)[ =:]*\d+`)
+// varyingNumber matches the parts of a message that differ from one repeat to the next.
+var varyingNumber = regexp.MustCompile(`(?i)(?:correlation ?id|offset|position|size)[ =:]*\d+`)
 
-func (l *failurePrinter) add(e *Entry) error {
-	line := Line{At: e.At, Type: "failure", Subject: l.tp.String(), Who: e.Who, What: e.failure.What}
-	key := e.Who + counter.ReplaceAllString(line.What, "")
-	for _, r := range l.open {
-		if r.key == key {
-			r.count++
-			r.last = line
-			r.last.What = cmp.Or(e.failure.Meaning, line.What)
+// add prints e's failure if it is new, and counts it otherwise.
+func (p *failurePrinter) add(e *Entry) error {
+	line := Line{At: e.At, Type: "failure", Subject: p.tp.String(), Who: e.Who, What: e.failure.What}
+	key := e.Who + varyingNumber.ReplaceAllString(line.What, "")
+
+	for _, seen := range p.seen {
+		if seen.key == key {
+			seen.repeats++
+			seen.lastRepeat = line
+			seen.lastRepeat.What = cmp.Or(e.failure.Meaning, line.What)
 			return nil
 		}
 	}
-	if len(l.open) == maxRepetitions {
-		if err := l.flush(); err != nil {
+
+	if len(p.seen) == maxSeenFailures {
+		if err := p.flush(); err != nil {
 			return err
 		}
 	}
-	l.open = append(l.open, &repetition{key: key})
-	return l.print(&line)
+	p.seen = append(p.seen, &seenFailure{key: key})
+	return p.print(&line)
 }
 
 // flush prints the repeat count and last occurrence of each repeated failure, then resets the counts.
-func (l *failurePrinter) flush() (err error) {
-	slices.SortStableFunc(l.open, func(a, b *repetition) int { return cmp.Compare(a.last.At, b.last.At) })
-	for _, r := range l.open {
-		if r.count > 0 {
-			r.last.What = fmt.Sprintf("repeated %s, last at this time: %s", model.Plural(r.count, "time"), r.last.What)
-			err = cmp.Or(err, l.print(&r.last))
+func (p *failurePrinter) flush() error {
+	slices.SortStableFunc(p.seen, func(a, b *seenFailure) int {
+		return cmp.Compare(a.lastRepeat.At, b.lastRepeat.At)
+	})
+
+	var firstErr error
+	for _, seen := range p.seen {
+		if seen.repeats == 0 {
+			continue
 		}
+		line := &seen.lastRepeat
+		line.What = fmt.Sprintf("repeated %s, last at this time: %s", model.Plural(seen.repeats, "time"), line.What)
+		firstErr = cmp.Or(firstErr, p.print(line))
 	}
-	l.open = nil
-	return err
+
+	p.seen = nil
+	return firstErr
 }
