@@ -2,35 +2,45 @@ package replay
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
-	"strings"
 
 	"kstate/model"
 )
 
-// A controllerMemory reconstructs a recorded controller's in-memory state from the controller's steps and their
-// results. It makes no decisions of its own, so it works with journals from any kstate release.
+// A controllerMemory reconstructs a recorded controller's in-memory state from the controller's
+// inputs, its steps and their results. It makes no decisions of its own, so it works with journals
+// from any kstate release.
+//
+// This file applies inputs and steps. The results of ZooKeeper calls are applied in
+// journal_znodes.go, and journal_unrecorded.go infers what a journal leaves out.
 type controllerMemory struct {
 	*partialCluster
-	event                 *model.QueuedEvent // nil between events
-	ended                 uint64             // the number of the last event
-	followedSinceElection bool               // it has been followed since it became the controller
-	starting              bool               // it has not given partitions and replicas their first states yet
-	dropsGhosts           bool               // see engine.Fixes.GhostStates
+	dropsGhosts bool // the controller clears leftover state for a new topic; see engine.Fixes.GhostStates
 
-	candidate             model.ControllerStatus // what it has tried to become
-	candidateEpochVersion int32                  // of /controller_epoch, if that succeeds
+	event        *model.QueuedEvent // the event being processed; nil between events
+	lastEventSeq uint64             // the sequence number of the last event that ended
 
-	answers   []*model.Responded          // to LeaderAndIsr, whose events have not begun yet
-	shutdowns []*model.ControlledShutdown // whose events have not begun yet
+	// The controller's election.
+	candidate             model.ControllerStatus // the ID and epoch that it last tried to claim
+	candidateEpochVersion int32                  // the version of /controller_epoch if that succeeds
+	followedSinceElection bool                   // it is active, and no record since its election is missing
+	needsInitialStates    bool                   // its state machines haven't started yet
+
+	// Inputs that take effect only when their events begin, oldest first.
+	queuedResponses []*model.Responded // to LeaderAndIsr requests
+	queuedShutdowns []*model.ControlledShutdown
 }
+
+// unknownEpoch stands for a controller epoch that the recording doesn't show.
+const unknownEpoch = -1
+
+var noController = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: unknownEpoch}
 
 func newMemory() *controllerMemory { return &controllerMemory{partialCluster: newPartialCluster()} }
 
 // View implements debugger.Memory.
 func (m *controllerMemory) View() *model.View { return m.Freeze() }
 
+// eventSeq returns the sequence number of the current event, or 0 between events.
 func (m *controllerMemory) eventSeq() uint64 {
 	if m.event == nil {
 		return 0
@@ -41,247 +51,131 @@ func (m *controllerMemory) eventSeq() uint64 {
 // apply forwards e to p and applies it to the in-memory state. It returns false if e is past the end
 // of the requested time range.
 func (m *controllerMemory) apply(p *Player, e Entry) bool {
-	if _, opens := e.Step.(*model.OpenBatch); opens {
-		m.giveFirstStates()
+	// A new controller's state machines have started by the time it opens a batch of requests.
+	if _, opensBatch := e.Step.(*model.OpenBatch); opensBatch && m.needsInitialStates {
+		m.setInitialStates()
+		m.needsInitialStates = false
 	}
-	if m.event != nil && m.event.Seq != e.EventSeq && e.EventSeq != 0 { // events before it were dropped
+
+	// The event's number was guessed at its Begin. The guess is too low if events were dropped.
+	if m.event != nil && e.EventSeq != 0 && m.event.Seq != e.EventSeq {
 		m.event.Seq = e.EventSeq
 	}
+
 	if !m.playEntry(p, e) {
 		return false
 	}
-	switch x := cmp.Or[any](e.Step, e.Input).(type) {
+
+	switch item := cmp.Or[any](e.Step, e.Input).(type) {
 	case *model.Started:
-		m.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: -1}
+		m.controller = noController
 	case *model.Asked:
-		if r, ok := x.Request.(*model.ControlledShutdown); ok {
-			m.shutdowns = append(m.shutdowns, r)
+		if request, ok := item.Request.(*model.ControlledShutdown); ok {
+			m.queuedShutdowns = append(m.queuedShutdowns, request)
 		}
 	case *model.Responded:
-		m.answered(x)
+		m.applyResponse(item)
 	case *model.Begin:
-		m.event = &x.Event
-		m.begin(x.Event.Event)
+		m.event = &item.Event
+		m.beginEvent(item.Event.Event)
 	case *model.End:
-		m.event, m.ended = nil, e.EventSeq
+		m.event = nil
+		m.lastEventSeq = e.EventSeq
 	case *model.ZnodeSeen:
-		m.seesZnode(x)
+		m.applyObservedZnode(item)
 	case *model.Mark:
-		m.mark(x)
+		m.applyDeletionMark(item)
 	case *model.Link:
-		m.link(x)
+		m.applyBrokerLink(item)
 	case *model.Watch:
-		if x.Child && x.Path == model.BrokerIDsPath { // only the controller watches the brokers
-			m.setActive(x.On)
+		// Only the active controller watches the list of brokers.
+		if item.Child && item.Path == model.BrokerIDsPath {
+			m.setActive(item.On)
 		}
 	}
 	return true
 }
 
 // setActive resets the in-memory state when the controller is elected (true) or resigns (false).
-func (m *controllerMemory) setActive(on bool) {
+func (m *controllerMemory) setActive(active bool) {
 	m.Reset()
-	m.followedSinceElection, m.starting, m.brokersKnown = on, on, true
-	if on {
+	m.brokersKnown = true
+	m.followedSinceElection = active
+	m.needsInitialStates = active
+
+	if active {
 		m.becomeController()
 	} else if m.controller.Self {
 		m.setController(model.NoBroker)
 	}
 }
 
+// becomeController records that the latest attempt to become the controller has succeeded.
 func (m *controllerMemory) becomeController() {
-	m.controller, m.Epoch, m.EpochZkVersion = m.candidate, m.candidate.Epoch, m.candidateEpochVersion
+	m.controller = m.candidate
+	m.Epoch = m.candidate.Epoch
+	m.EpochZkVersion = m.candidateEpochVersion
 }
 
-// setController records that broker id is registered as the controller, or that there is no controller if id
-// is model.NoBroker.
+// setController records that broker id is registered as the controller, or that there is no
+// controller if id is model.NoBroker.
 func (m *controllerMemory) setController(id int32) {
 	switch {
 	case m.controller.Self && id == m.controller.ID:
+		// The recorded controller has seen its own registration, and already knows its epoch.
 	case id == model.NoBroker:
-		m.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: id, Epoch: -1}
+		m.controller = noController
 	default:
-		m.controller = model.ControllerStatus{Status: model.ControllerActive, ID: id, Epoch: -1}
+		m.controller = model.ControllerStatus{Status: model.ControllerActive, ID: id, Epoch: unknownEpoch}
 	}
 }
 
-// giveFirstStates sets the initial partition and replica states. It is needed because a new
-// controller sets them without recording a step.
-// Kafka: PartitionStateMachine.initializePartitionState,
-// ReplicaStateMachine.initializeReplicaState.
-func (m *controllerMemory) giveFirstStates() {
-	if !m.starting {
+// applyBrokerLink adds or removes a broker when the controller opens or closes its channel to it.
+func (m *controllerMemory) applyBrokerLink(link *model.Link) {
+	if link.Up {
+		m.PutBroker(link.Broker)
 		return
 	}
-	m.starting = false
-	for t := range m.Entries() {
-		for n, p := range t.Partitions() {
-			tp, state := model.TP(t.Name, n), model.OfflinePartition
-			if p.Leadership == nil {
-				state = model.NewPartition
-			} else if m.IsLive(p.Leadership.Leader) {
-				state = model.OnlinePartition
-			}
-			m.PutPartitionState(tp, state)
-			for _, id := range p.Assignment.Replicas {
-				state := model.ReplicaDeletionIneligible
-				if m.IsLive(id) {
-					state = model.OnlineReplica
-				}
-				m.PutReplicaState(model.Replica{TopicPartition: tp, Broker: id}, state)
-			}
+
+	id := link.Broker.ID
+	m.RemoveBroker(id)
+	m.SetShuttingDown(id, false)
+	m.ClearOfflineDirs(id)
+}
+
+// applyDeletionMark adds a topic to one of the sets that track deletions, or removes it from one.
+func (m *controllerMemory) applyDeletionMark(mark *model.Mark) {
+	switch mark.Set {
+	case model.ToBeDeleted:
+		if mark.On {
+			m.QueueTopicDeletion(mark.Topic)
+		} else {
+			m.RemoveTopic(mark.Topic)
+		}
+	case model.DeletionStarted:
+		m.BeginTopicDeletion(mark.Topic)
+	default: // model.IneligibleForDeletion
+		if mark.On {
+			m.MarkIneligible(mark.Topic, mark.Why)
+		} else {
+			m.ClearIneligible(mark.Topic)
 		}
 	}
 }
 
-func (m *controllerMemory) link(s *model.Link) {
-	if id := s.Broker.ID; s.Up {
-		m.PutBroker(s.Broker)
-	} else {
-		m.RemoveBroker(id)
-		m.SetShuttingDown(id, false)
-		m.ClearOfflineDirs(id)
-	}
-}
-
-func (m *controllerMemory) mark(s *model.Mark) {
-	switch {
-	case s.Set == model.ToBeDeleted && s.On:
-		m.QueueTopicDeletion(s.Topic)
-	case s.Set == model.ToBeDeleted:
-		m.RemoveTopic(s.Topic)
-	case s.Set == model.DeletionStarted:
-		m.BeginTopicDeletion(s.Topic)
-	case s.On:
-		m.MarkIneligible(s.Topic, s.Why)
-	default:
-		m.ClearIneligible(s.Topic)
-	}
-}
-
-func (m *controllerMemory) answered(a *model.Responded) {
-	if a.Request.Kind() == model.LeaderAndIsrKind {
-		m.answers = append(m.answers, a)
+// applyResponse queues a broker's response to LeaderAndIsr until its event begins. From any other
+// response, it records the errors for replicas that are being deleted.
+func (m *controllerMemory) applyResponse(r *model.Responded) {
+	if r.Request.Kind() == model.LeaderAndIsrKind {
+		m.queuedResponses = append(m.queuedResponses, r)
 		return
 	}
-	for _, p := range a.Response.Partitions {
-		r := model.Replica{TopicPartition: p.TopicPartition, Broker: a.Broker}
-		if code := cmp.Or(a.Response.Error, p.Error); code != model.ErrNone && m.ReplicaState(r) == model.ReplicaDeletionStarted {
-			m.SetDeletionError(r, code)
-		}
-	}
-}
 
-// begin applies the state changes that the controller makes for event e without recording a step.
-// It assumes that events are processed in the order in which their inputs arrived. The exception is
-// a session expiry, which clears the queue.
-func (m *controllerMemory) begin(e model.Event) {
-	if _, expired := e.(*model.Expire); expired {
-		m.setActive(false)
-		m.setController(model.NoBroker)
-	}
-	switch e.State() {
-	case model.StateLeaderAndIsrResponseReceived:
-		a := next(&m.answers, func(a *model.Responded) bool { return strings.HasSuffix(e.String(), fmt.Sprintf(" %d)", a.Broker)) })
-		if a == nil || a.Response.Error != model.ErrNone || m.Broker(a.Broker) == nil {
-			return
-		}
-		for _, p := range a.Response.Partitions {
-			if p.Error == model.ErrNone || p.Error == model.ErrKafkaStorageError {
-				m.SetOfflineDir(model.Replica{TopicPartition: p.TopicPartition, Broker: a.Broker}, p.Error != model.ErrNone)
-			}
-		}
-	case model.StateControlledShutdown:
-		r := next(&m.shutdowns, func(r *model.ControlledShutdown) bool {
-			return strings.HasSuffix(e.String(), fmt.Sprintf("(%d)", r.BrokerID))
-		})
-		if r == nil {
-			return
-		}
-		if b := m.Broker(r.BrokerID); b != nil && (r.BrokerEpoch == -1 || r.BrokerEpoch >= b.Epoch) {
-			m.SetShuttingDown(b.ID, true)
+	for _, p := range r.Response.Partitions {
+		replica := model.Replica{TopicPartition: p.TopicPartition, Broker: r.Broker}
+		code := cmp.Or(r.Response.Error, p.Error)
+		if code != model.ErrNone && m.ReplicaState(replica) == model.ReplicaDeletionStarted {
+			m.SetDeletionError(replica, code)
 		}
 	}
-}
-
-// seesZnode clears the topic deletion state if z shows that the controller has changed or a topic
-// is gone. A real controller clears that state itself, but journals recorded in observe mode don't
-// include those steps.
-func (m *controllerMemory) seesZnode(z *model.ZnodeSeen) {
-	ref := model.ParsePath(z.Path)
-	if ref.Kind == model.TopicZnode && z.Gone && z.Missed {
-		m.DropTopic(ref.Topic)
-	}
-	if ref.Kind != model.ControllerEpochZnode {
-		return
-	}
-	old := m.Freeze()
-	for topic := range old.TopicsToBeDeleted.All() {
-		m.DropTopic(topic)
-		for n, p := range old.Topic(topic).Partitions() {
-			tp := model.TP(topic, n)
-			m.ensurePartition(tp, p.Assignment.Replicas...)
-			m.PutLeadership(tp, p.Leadership)
-			if p.Leadership != nil && p.Leader() == model.NoLeader { // Kafka: PartitionStateMachine.initializePartitionState
-				m.PutPartitionState(tp, model.OfflinePartition)
-			}
-		}
-	}
-}
-
-// next removes and returns the first element in the queue that satisfies the predicate, discarding
-// all earlier elements. If there is no match, it returns nil and leaves the queue unchanged.
-func next[T any](queue *[]*T, fits func(*T) bool) *T {
-	i := slices.IndexFunc(*queue, fits)
-	if i < 0 {
-		return nil
-	}
-	found := (*queue)[i]
-	*queue = (*queue)[i+1:]
-	return found
-}
-
-// fillInStep fills in the step's fields that journals don't store, using the in-memory state.
-func (m *controllerMemory) fillInStep(step model.Step) {
-	switch s := step.(type) {
-	case *model.Begin: // a journal has the number only with the next step
-		s.Event.Seq = cmp.Or(s.Event.Seq, m.ended+1)
-	case *model.End:
-		if m.event != nil {
-			s.Event.EnqueuedAt, s.Event.Cause = m.event.EnqueuedAt, m.event.Cause
-		}
-	case *model.MovePartition:
-		if p := m.Partition(s.TopicPartition); p != nil && s.To == model.NewPartition {
-			s.Assignment = p.Assignment
-		} else if s.To == model.OnlinePartition {
-			s.Leadership = m.Leadership(s.TopicPartition)
-		}
-	case *model.MoveReplica:
-		if s.To == model.OfflineReplica {
-			s.Leadership = m.Leadership(s.TopicPartition)
-		}
-	case *model.Mark:
-		if s.On && s.Set == model.IneligibleForDeletion {
-			s.Why = m.whyIneligible(s)
-		}
-	}
-}
-
-// whyIneligible returns the reason why s marks a topic as ineligible for deletion. It has to infer
-// the value because journals store the reason only as text.
-func (m *controllerMemory) whyIneligible(s *model.Mark) model.IneligibleReason {
-	switch {
-	case strings.Contains(s.Reason, "reassignment"):
-		return model.ReassignmentInProgress
-	case s.Reason == "offline replicas":
-		return model.OfflineReplicas
-	case m.event == nil || m.event.Event.State() != model.StateControllerChange:
-		return model.ReplicaDeletionFailed
-	}
-	for _, p := range m.Topic(s.Topic).Partitions() {
-		if slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return !m.IsLive(id) }) {
-			return model.OfflineReplicas
-		}
-	}
-	return model.ReassignmentInProgress
 }

@@ -6,29 +6,49 @@ import (
 	"kstate/model"
 )
 
-// What a recorded controller has learned from ZooKeeper.
+// This file updates a recorded controller's in-memory state from its ZooKeeper calls. Whatever the
+// controller successfully read or wrote, it is assumed to have remembered.
+
+// An access says how the controller came to know a znode's data.
+type access int
+
+const (
+	readAccess access = iota
+	writeAccess
+)
 
 // applyCallResult applies the result of a ZooKeeper call made by the controller's event thread.
-func (m *controllerMemory) applyCallResult(call *model.Call, r *model.Result) {
+func (m *controllerMemory) applyCallResult(call *model.Call, result *model.Result) {
 	m.noteCandidacy(call)
-	if len(r.Ops) != len(call.Ops) || call.Atomic && r.Failure() != "" {
+
+	hasAllResults := len(result.Ops) == len(call.Ops)
+	rolledBack := call.Atomic && result.Failure() != ""
+	if !hasAllResults || rolledBack {
 		return
 	}
+
 	for i := range call.Ops {
-		op, x := &call.Ops[i], &r.Ops[i]
-		switch ref := model.ParsePath(op.Path); {
-		case x.Code == model.CodeNoNode && op.Kind == model.OpGet && ref.Kind == model.ControllerZnode:
-			m.setController(model.NoBroker)
-		case x.Code != model.CodeOK || x.Check != model.CodeOK:
-		case op.Kind == model.OpSet && ref.Kind == model.ControllerEpochZnode:
-			m.becomeController()
-		case op.Kind == model.OpChildren && ref.Kind == model.TopicsZnode:
-			m.listTopics(x.Children)
-		case op.Kind == model.OpGet:
-			m.learn(ref, &model.Znode{Path: op.Path, Data: x.Data, Stat: x.Stat}, false)
-		case (op.Kind == model.OpCreate || op.Kind == model.OpSet) && ref.Kind != model.ControllerZnode:
-			m.learn(ref, &model.Znode{Path: op.Path, Data: op.Data, Stat: x.Stat}, true)
-		}
+		m.applyOpResult(&call.Ops[i], &result.Ops[i])
+	}
+}
+
+func (m *controllerMemory) applyOpResult(op *model.Op, result *model.OpResult) {
+	ref := model.ParsePath(op.Path)
+	isWrite := op.Kind == model.OpCreate || op.Kind == model.OpSet
+
+	switch {
+	case op.Kind == model.OpGet && ref.Kind == model.ControllerZnode && result.Code == model.CodeNoNode:
+		m.setController(model.NoBroker)
+	case result.Code != model.CodeOK || result.Check != model.CodeOK:
+		// Any other failure tells the controller nothing.
+	case op.Kind == model.OpSet && ref.Kind == model.ControllerEpochZnode:
+		m.becomeController()
+	case op.Kind == model.OpChildren && ref.Kind == model.TopicsZnode:
+		m.setTopics(result.Children)
+	case op.Kind == model.OpGet:
+		m.learnZnode(ref, &model.Znode{Path: op.Path, Data: result.Data, Stat: result.Stat}, readAccess)
+	case isWrite && ref.Kind != model.ControllerZnode:
+		m.learnZnode(ref, &model.Znode{Path: op.Path, Data: op.Data, Stat: result.Stat}, writeAccess)
 	}
 }
 
@@ -36,11 +56,13 @@ func (m *controllerMemory) applyCallResult(call *model.Call, r *model.Result) {
 // They are needed because the call may succeed even if its response is lost.
 func (m *controllerMemory) noteCandidacy(call *model.Call) {
 	for i := range call.Ops {
-		switch op := &call.Ops[i]; {
-		case op.Path == model.ControllerPath && op.Kind == model.OpCreate:
-			id, _, _ := model.DecodeController(op.Path, op.Data)
-			m.candidate.Status, m.candidate.Self, m.candidate.ID = model.ControllerActive, true, id
-		case op.Path == model.ControllerEpochPath && op.Kind == model.OpSet:
+		op := &call.Ops[i]
+		switch {
+		case op.Kind == model.OpCreate && op.Path == model.ControllerPath:
+			m.candidate.ID, _, _ = model.DecodeController(op.Path, op.Data)
+			m.candidate.Status = model.ControllerActive
+			m.candidate.Self = true
+		case op.Kind == model.OpSet && op.Path == model.ControllerEpochPath:
 			m.candidate.Epoch, _ = model.DecodeControllerEpoch(op.Path, op.Data)
 			m.candidateEpochVersion = op.Version + 1
 		}
@@ -50,27 +72,32 @@ func (m *controllerMemory) noteCandidacy(call *model.Call) {
 // applyObservedWrites applies the partition state writes of an observed controller.
 func (m *controllerMemory) applyObservedWrites(call *model.Call) {
 	for _, op := range call.Ops {
-		if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode {
-			if l, present, err := model.DecodePartitionState(op.Path, op.Data); present && err == nil {
-				m.ensurePartition(ref.TopicPartition(), l.ISR...)
-				m.PutLeadership(ref.TopicPartition(), &l)
-			}
+		ref := model.ParsePath(op.Path)
+		if ref.Kind != model.PartitionStateZnode {
+			continue
+		}
+
+		if state, present, err := model.DecodePartitionState(op.Path, op.Data); present && err == nil {
+			m.ensurePartition(ref.TopicPartition(), state.ISR...)
+			m.PutLeadership(ref.TopicPartition(), &state)
 		}
 	}
 }
 
-// listTopics replaces the set of known topics with the given names, which must be sorted.
-func (m *controllerMemory) listTopics(names []string) {
+// setTopics replaces the set of known topics with the given names, which must be sorted.
+func (m *controllerMemory) setTopics(names []string) {
 	var gone []string
-	for t := range m.Entries() {
-		if _, there := slices.BinarySearch(names, t.Name); t.Known && !there {
-			gone = append(gone, t.Name)
+	for topic := range m.Entries() {
+		if _, listed := slices.BinarySearch(names, topic.Name); topic.Known && !listed {
+			gone = append(gone, topic.Name)
 		}
 	}
 	for _, name := range gone {
 		m.RemoveTopic(name)
 	}
+
 	for _, name := range names {
+		// Ghosts are states left over from an earlier topic with the same name.
 		if m.dropsGhosts && !m.KnowsTopic(name) {
 			m.DropTopic(name)
 		}
@@ -78,52 +105,75 @@ func (m *controllerMemory) listTopics(names []string) {
 	}
 }
 
-// learn updates the in-memory state from a znode that the controller read or wrote. Like the
+// learnZnode updates the in-memory state from a znode that the controller read or wrote. Like the
 // controller, it learns nothing from a znode that can't be decoded.
-func (m *controllerMemory) learn(ref model.ZnodeRef, z *model.Znode, written bool) {
+func (m *controllerMemory) learnZnode(ref model.ZnodeRef, z *model.Znode, how access) {
 	switch ref.Kind {
 	case model.ControllerZnode:
 		if id, present, err := model.DecodeController(z.Path, z.Data); present && err == nil {
 			m.setController(id)
 		}
-	case model.ControllerEpochZnode: // after a lost response, the controller checks whether it was elected
+	case model.ControllerEpochZnode:
+		// After a lost response, the controller reads the epoch to find out whether it was elected.
 		epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
-		if c := m.candidate; err == nil && c.Self && c.Epoch == epoch && c.ID == m.controller.ID {
+		isRegistered := m.candidate.Self && m.candidate.ID == m.controller.ID
+		if err == nil && isRegistered && epoch == m.candidate.Epoch {
 			m.becomeController()
 		}
 	case model.BrokerZnode:
-		known := m.Broker(ref.Broker)
-		if b, err := model.DecodeBroker(z.Path, z.Data); err == nil && known != nil && known.Epoch == z.Stat.Czxid {
-			b.ID, b.Epoch = known.ID, known.Epoch
-			m.PutBroker(b.Broker)
-		}
+		m.learnBroker(ref.Broker, z)
 	case model.TopicZnode:
-		if t, present, err := model.DecodeTopic(z.Path, z.Data); present && err == nil {
-			m.assign(ref.Topic, &t, written)
+		if assignment, present, err := model.DecodeTopic(z.Path, z.Data); present && err == nil {
+			m.learnAssignment(ref.Topic, &assignment, how)
 		}
 	case model.PartitionStateZnode:
-		if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
-			if l.PartitionEpoch = z.Stat.Version; !m.followedSinceElection {
-				m.ensurePartition(ref.TopicPartition(), l.ISR...)
-			}
-			m.PutLeadership(ref.TopicPartition(), &l)
-		}
+		m.learnPartitionState(ref.TopicPartition(), z)
 	}
 }
 
-// assign records a topic's replica assignment. The boolean is true if the controller wrote the
-// assignment and false if it read it. A read can add partitions but can't change existing ones.
-// Reads are ignored while the topic is being deleted.
-// Kafka: KafkaController.processPartitionModifications.
-func (m *controllerMemory) assign(topic string, t *model.TopicAssignment, written bool) {
-	if !written && m.IsQueued(topic) {
+// learnBroker updates a known broker whose registration was modified. New and restarted brokers are
+// added only when the controller opens a channel to them.
+func (m *controllerMemory) learnBroker(id int32, z *model.Znode) {
+	known := m.Broker(id)
+	registration, err := model.DecodeBroker(z.Path, z.Data)
+	if err != nil || known == nil || known.Epoch != z.Stat.Czxid {
 		return
 	}
+
+	registration.ID = known.ID
+	registration.Epoch = known.Epoch
+	m.PutBroker(registration.Broker)
+}
+
+func (m *controllerMemory) learnPartitionState(tp model.TopicPartition, z *model.Znode) {
+	state, present, err := model.DecodePartitionState(z.Path, z.Data)
+	if !present || err != nil {
+		return
+	}
+	state.PartitionEpoch = z.Stat.Version
+
+	// If records are missing, this may be the first mention of the partition.
+	if !m.followedSinceElection {
+		m.ensurePartition(tp, state.ISR...)
+	}
+	m.PutLeadership(tp, &state)
+}
+
+// learnAssignment records a topic's replica assignment. A read can add partitions but can't change
+// existing ones, unless records are missing. Reads are ignored while the topic is being deleted.
+// Kafka: KafkaController.processPartitionModifications.
+func (m *controllerMemory) learnAssignment(topic string, assignment *model.TopicAssignment, how access) {
+	if how == readAccess && m.IsQueued(topic) {
+		return
+	}
+
 	m.AddTopic(topic)
-	m.PutTopicID(topic, t.ID)
-	for _, p := range t.Partitions {
+	m.PutTopicID(topic, assignment.ID)
+
+	overwrite := how == writeAccess || !m.followedSinceElection
+	for _, p := range assignment.Partitions {
 		tp := model.TP(topic, p.Partition)
-		if written || !m.followedSinceElection || len(m.Assignment(tp).Replicas) == 0 {
+		if overwrite || len(m.Assignment(tp).Replicas) == 0 {
 			m.UpdateAssignment(tp, p.ReplicaAssignment)
 			m.SetReassigning(tp, p.IsBeingReassigned())
 		}
