@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"io"
 	"maps"
 	"net"
 	"slices"
@@ -100,16 +99,4 @@ func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {
 		out[m.topic(topic)] = byTopic[topic]
 	}
 	return out
-}
-
-// readAnswers returns the broker responses stored in a bundle's tree file.
-func readAnswers(bundle bundleFiles) (answers state.BrokerAnswers, err error) {
-	err = bundle.read(treeFile, func(in io.Reader) error {
-		snap, err := state.ReadSnapshot(in)
-		if err == nil {
-			answers = snap.Brokers
-		}
-		return err
-	})
-	return answers, err
 }

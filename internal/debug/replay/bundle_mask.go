@@ -80,6 +80,17 @@ func (m *mask) path(path string) string {
 	return strings.Join(parts, "/")
 }
 
+// paths applies path to each element of list, and leaves out the omitted znodes.
+func (m *mask) paths(list []string) []string {
+	var masked []string
+	for _, path := range list {
+		if path = m.path(path); path != "" {
+			masked = append(masked, path)
+		}
+	}
+	return masked
+}
+
 func (m *mask) changes(before, after *znodes.Tree) (out []bundleZnode) {
 	znodes.Diff(before, after, func(z model.Znode) {
 		if masked, ok := m.znode(z); ok {
