@@ -9,44 +9,52 @@ import (
 	"kstate/internal/config"
 )
 
-// maskedText replaces free text, which may have any name in it.
+// This file masks the names in the brokers' responses, which a bundle includes if the brokers were
+// queried. The originals are left unchanged, so each slice and map is copied before it is edited.
+
+// maskedText replaces text that could contain any name.
 const maskedText = "masked"
 
-// answers returns the given broker responses as they should appear in a bundle. If masking is on,
-// it replaces names with aliases.
-func (m *mask) answers(a state.BrokerAnswers) state.BrokerAnswers {
-	if !m.masksNames() || !a.Asked() {
-		return a
+// answers returns the given broker responses as they should appear in a bundle.
+func (m *mask) answers(original state.BrokerAnswers) state.BrokerAnswers {
+	if !m.masksNames() || !original.Asked() {
+		return original
 	}
-	out, dirs := a, aliases{}
-	out.Brokers, out.Disputes = map[int32]*state.BrokerAnswer{}, m.reportedPartitions(a.Disputes)
-	for _, id := range a.IDs() {
-		b := *a.Brokers[id]
-		b.Listener = m.listener(b.Listener)
-		b.Address = m.brokerAddress(b.Address)
-		if b.Err != "" {
-			b.Err = maskedText
-		}
-		b.Gaps, b.Dirs, b.Refusals, b.Stalls = slices.Clone(b.Gaps), slices.Clone(b.Dirs), slices.Clone(b.Refusals), slices.Clone(b.Stalls)
-		for i := range b.Gaps {
-			b.Gaps[i].Why = maskedText
-		}
-		for i := range b.Dirs {
-			b.Dirs[i].Path = dirs.aliasFor("dir", b.Dirs[i].Path)
-		}
-		for i := range b.Refusals {
-			b.Refusals[i].Topic = m.topic(b.Refusals[i].Topic)
-		}
-		for i := range b.Stalls {
-			b.Stalls[i].Topic = m.topic(b.Stalls[i].Topic)
-		}
-		b.Settings = maps.Clone(b.Settings)
-		maps.DeleteFunc(b.Settings, mayContainName)
-		b.Stale, b.Logs, b.Offline, b.Strays = m.reportedPartitions(b.Stale), byMaskedTopic(m, b.Logs), byMaskedTopic(m, b.Offline), byMaskedTopic(m, b.Strays)
-		out.Brokers[id] = &b
+
+	masked := original
+	masked.Disputes = m.reportedPartitions(original.Disputes)
+
+	dirs := aliases{}
+	masked.Brokers = map[int32]*state.BrokerAnswer{}
+	for _, id := range original.IDs() {
+		masked.Brokers[id] = m.brokerAnswer(*original.Brokers[id], dirs)
 	}
-	out.Symptoms = m.symptoms(a.Symptoms)
-	return out
+
+	masked.Symptoms = m.symptoms(original.Symptoms)
+	return masked
+}
+
+// brokerAnswer masks one broker's response. All brokers share dirs, the aliases of log directories.
+func (m *mask) brokerAnswer(b state.BrokerAnswer, dirs aliases) *state.BrokerAnswer {
+	b.Listener = m.listener(b.Listener)
+	b.Address = m.brokerAddress(b.Address)
+	b.Dirs = editedCopy(b.Dirs, func(dir *state.LogDir) { dir.Path = dirs.aliasFor("dir", dir.Path) })
+
+	// Free text can't be masked selectively.
+	if b.Err != "" {
+		b.Err = maskedText
+	}
+	b.Gaps = editedCopy(b.Gaps, func(gap *state.Gap) { gap.Why = maskedText })
+	b.Settings = maps.Clone(b.Settings)
+	maps.DeleteFunc(b.Settings, mayContainName)
+
+	b.Refusals = editedCopy(b.Refusals, func(r *state.Refusal) { r.Topic = m.topic(r.Topic) })
+	b.Stalls = editedCopy(b.Stalls, func(s *state.Stall) { s.Topic = m.topic(s.Topic) })
+	b.Stale = m.reportedPartitions(b.Stale)
+	b.Logs = byMaskedTopic(m, b.Logs)
+	b.Offline = byMaskedTopic(m, b.Offline)
+	b.Strays = byMaskedTopic(m, b.Strays)
+	return &b
 }
 
 func (m *mask) brokerAddress(address string) string {
@@ -57,24 +65,39 @@ func (m *mask) brokerAddress(address string) string {
 	return net.JoinHostPort(m.hosts.aliasFor("host", host), port)
 }
 
+// symptoms masks the problems that the responses revealed. It starts from an empty value, so a kind
+// of symptom that isn't handled here is left out of the bundle.
 func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
+	var masked state.Symptoms
 	groups, clusters := aliases{}, aliases{}
-	maskForeignBroker := func(b *state.ForeignBroker) {
+
+	masked.Zombies = editedCopy(s.Zombies, func(z *state.Zombie) {
+		z.Address = m.brokerAddress(z.Address)
+		z.Leads = byMaskedTopic(m, z.Leads)
+	})
+	masked.ForeignBrokers = editedCopy(s.ForeignBrokers, func(b *state.ForeignBroker) {
 		b.Address = m.brokerAddress(b.Address)
 		b.ClusterID = clusters.aliasFor("cluster", b.ClusterID)
-	}
-	return state.Symptoms{
-		Zombies:          editedCopy(s.Zombies, func(z *state.Zombie) { z.Address, z.Leads = m.brokerAddress(z.Address), byMaskedTopic(m, z.Leads) }),
-		ForeignBrokers:   editedCopy(s.ForeignBrokers, maskForeignBroker),
-		MissingTopics:    editedCopy(s.MissingTopics, func(topic *string) { *topic = m.topic(*topic) }),
-		StalledFollowers: editedCopy(s.StalledFollowers, func(x *state.StalledFollower) { x.Topic = m.topic(x.Topic) }),
-		Divergences:      editedCopy(s.Divergences, func(x *state.Divergence) { x.Topic = m.topic(x.Topic) }),
-		EmptyStarts:      editedCopy(s.EmptyStarts, func(x *state.Observed) { x.Topic = m.topic(x.Topic) }),
-		Overruns:         editedCopy(s.Overruns, func(x *state.Overrun) { x.Topic, x.Group = m.topic(x.Topic), groups.aliasFor("group", x.Group) }),
-		Hanging:          editedCopy(s.Hanging, func(x *state.Transaction) { x.Topic = m.topic(x.Topic) }),
-	}
+	})
+
+	masked.MissingTopics = editedCopy(s.MissingTopics, func(topic *string) { *topic = m.topic(*topic) })
+	masked.StalledFollowers = editedCopy(s.StalledFollowers, func(f *state.StalledFollower) { f.Topic = m.topic(f.Topic) })
+	masked.Divergences = editedCopy(s.Divergences, func(d *state.Divergence) { d.Topic = m.topic(d.Topic) })
+	masked.EmptyStarts = editedCopy(s.EmptyStarts, func(o *state.Observed) { o.Topic = m.topic(o.Topic) })
+
+	masked.Overruns = editedCopy(s.Overruns, func(o *state.Overrun) {
+		o.Topic = m.topic(o.Topic)
+		o.Group = groups.aliasFor("group", o.Group)
+	})
+	masked.Hanging = editedCopy(s.Hanging, func(t *state.Transaction) { t.Topic = m.topic(t.Topic) })
+	return masked
 }
 
+func (m *mask) reportedPartitions(list []state.ReportedPartition) []state.ReportedPartition {
+	return editedCopy(list, func(p *state.ReportedPartition) { p.Topic = m.topic(p.Topic) })
+}
+
+// editedCopy returns a copy of list with edit applied to each element.
 func editedCopy[T any](list []T, edit func(*T)) []T {
 	list = slices.Clone(list)
 	for i := range list {
@@ -83,20 +106,19 @@ func editedCopy[T any](list []T, edit func(*T)) []T {
 	return list
 }
 
+// byMaskedTopic returns a copy of byTopic whose keys are the topics' aliases.
+func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {
+	masked := make(map[string]V, len(byTopic))
+
+	// Sort the topics so that new aliases are numbered in the same order on every run.
+	for _, topic := range slices.Sorted(maps.Keys(byTopic)) {
+		masked[m.topic(topic)] = byTopic[topic]
+	}
+	return masked
+}
+
 // mayContainName reports whether a setting's value could contain a name or an address, in which
 // case a masked bundle omits it.
-func mayContainName(name, text string) bool {
-	return name != config.Protocol && !harmlessValue.MatchString(text)
-}
-
-func (m *mask) reportedPartitions(list []state.ReportedPartition) []state.ReportedPartition {
-	return editedCopy(list, func(b *state.ReportedPartition) { b.Topic = m.topic(b.Topic) })
-}
-
-func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {
-	out := make(map[string]V, len(byTopic))
-	for _, topic := range slices.Sorted(maps.Keys(byTopic)) { // new aliases are numbered in this order
-		out[m.topic(topic)] = byTopic[topic]
-	}
-	return out
+func mayContainName(setting, value string) bool {
+	return setting != config.Protocol && !harmlessValue.MatchString(value)
 }

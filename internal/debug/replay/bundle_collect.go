@@ -17,65 +17,88 @@ import (
 
 // BundleOptions specifies what goes into a bundle. At least one of Cluster and Past must be set.
 type BundleOptions struct {
-	Cluster source.Source // nil for the znodes at the end of the past
-	// Otherwise, if set, is asked for a Cluster if there is none and the past has no znodes.
+	// Cluster supplies the snapshot. If it is nil, the znodes at the end of the history are used.
+	Cluster source.Source
+	// Otherwise, if set, supplies the cluster when Cluster is nil and the history has no znodes.
 	Otherwise func() (source.Source, error)
-	Past      *PastOptions
-	Last      time.Duration // how much of the past
-	Bytes     int64         // of memory for the past
-	Versions  Versions
+
+	Past  *PastOptions  // the recording from which the history is taken
+	Last  time.Duration // how much of the recording's end to include
+	Bytes int64         // the approximate memory limit for the history
+
+	Versions Versions
 }
 
 // CollectBundle reads the cluster snapshot and the history that opt specifies and returns them as a Bundle.
 func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 	defer progress.Begin(ctx, "collecting the bundle", progress.Nothing).End()
-	b := &Bundle{Versions: opt.Versions, At: opt.Versions.Made}
-	b.Audit = func(w io.Writer, f *state.Snapshot) error {
-		a, err := audit.Run(ctx, source.File{Saved: f})
-		if err != nil {
-			return err
-		}
-		trying := a.CountTries(ctx)
-		a.AddRemedies(a.Findings)
-		trying.End()
-		return report.WriteAudit(w, a.Cluster, a.Findings, rules.Advice(a.Findings))
+
+	b := &Bundle{
+		Versions: opt.Versions,
+		At:       opt.Versions.Made,
+		Audit:    func(w io.Writer, snap *state.Snapshot) error { return writeFindings(ctx, w, snap) },
 	}
+
 	var err error
 	if opt.Past != nil {
-		if b.Past, err = lastOf(ctx, *opt.Past, opt.Last, opt.Bytes); err != nil {
+		b.Past, err = loadEnd(ctx, *opt.Past, opt.Last, opt.Bytes)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if opt.Cluster == nil {
+
+	// Without a cluster, take the snapshot from the end of the history if that has znodes.
+	cluster := opt.Cluster
+	if cluster == nil {
 		end := timeline.FrameAt(&b.Past.Frame, b.Past.Frame.History, b.Past.Last)
-		if t := timeline.Znodes(end); t != nil {
-			b.Snapshot, b.At = b.Past.Snapshot(end, t, opt.Past.Given), end.Now
+		if tree := timeline.Znodes(end); tree != nil {
+			b.Snapshot = b.Past.Snapshot(end, tree, opt.Past.Given)
+			b.At = end.Now
 			return b, nil
 		}
+
 		if opt.Otherwise == nil {
 			return nil, fmt.Errorf("%s has no znodes: pass --zookeeper, --context or --tree as well", end.Source)
 		}
-		if opt.Cluster, err = opt.Otherwise(); err != nil {
+		cluster, err = opt.Otherwise()
+		if err != nil {
 			return nil, err
 		}
 	}
-	if b.Snapshot, err = opt.Cluster.Snapshot(ctx, source.ControllerZnodes); err != nil {
+
+	b.Snapshot, err = cluster.Snapshot(ctx, source.ControllerZnodes)
+	if err != nil {
 		return nil, err
 	}
 	return b, nil
 }
 
-// lastOf loads the final part of a recording, covering the given duration. The last argument is the
-// approximate memory limit in bytes.
-func lastOf(ctx context.Context, opt PastOptions, last time.Duration, bytes int64) (*Loaded, error) {
-	opt.Derive, opt.MaxTransactions = true, int(bytes/TransactionBytes)
+// writeFindings audits snap and writes the findings, with their remedies, to w.
+func writeFindings(ctx context.Context, w io.Writer, snap *state.Snapshot) error {
+	result, err := audit.Run(ctx, source.File{Saved: snap})
+	if err != nil {
+		return err
+	}
+
+	task := result.CountTries(ctx)
+	result.AddRemedies(result.Findings)
+	task.End()
+
+	return report.WriteAudit(w, result.Cluster, result.Findings, rules.Advice(result.Findings))
+}
+
+// loadEnd loads the final part of a recording, covering the given duration in about maxBytes of memory.
+func loadEnd(ctx context.Context, opt PastOptions, duration time.Duration, maxBytes int64) (*Loaded, error) {
+	opt.Derive = true
+	opt.MaxTransactions = int(maxBytes / TransactionBytes)
 	r, err := OpenRecording(ctx, opt)
 	if err != nil {
 		return nil, err
 	}
-	ends, err := r.Ends()
+
+	endMillis, err := r.Ends()
 	if err != nil {
 		return nil, err
 	}
-	return r.Load(Span{From: ends - last.Milliseconds()}, bytes, r.Opens)
+	return r.Load(Span{From: endMillis - duration.Milliseconds()}, maxBytes, r.Opens)
 }
