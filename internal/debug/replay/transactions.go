@@ -14,136 +14,231 @@ import (
 
 // openTransactions opens ZooKeeper's snapshots and transaction logs as a Recording.
 func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) {
-	p, err := source.OpenDataDir(opt.Data, opt.Chroot, opt.At)
+	data, err := source.OpenDataDir(opt.Data, opt.Chroot, opt.At)
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(p.Roots, p.Chroot) && (opt.At == "" || len(p.Roots) > 0) {
-		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
+
+	// At an early moment, it is no error that ZooKeeper holds no Kafka cluster yet.
+	beforeAnyCluster := opt.At != "" && len(data.Roots) == 0
+	if !slices.Contains(data.Roots, data.Chroot) && !beforeAnyCluster {
+		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", data, max(data.Chroot, "/"), data.Elsewhere())
 	}
-	span, err := source.SpanOf(p.Dir, opt.From, opt.To)
+
+	dir, chroot, openingZxid := data.Dir, data.Chroot, data.Moment.Zxid
+	span, err := source.SpanOf(dir, opt.From, opt.To)
 	if err != nil {
 		return nil, err
 	}
-	dir, chroot, opens := p.Dir, p.Chroot, p.Moment.Zxid
 	r := &Recording{Source: &Source{Name: dir.String(), Mode: model.TraceMode, ctx: ctx}}
-	if from, _, _ := source.ParseRange(source.LatestIn(dir), opt.From, opt.To); opt.Only != "" && from != nil && !from.IsZxid {
-		span.From, r.Span.From = max(1, span.From-1), from.Time.UnixMilli() // the span itself may have no transaction to begin with
+
+	// A partition's history needs its initial state even if the time range has no transactions. So
+	// start one transaction early, and let r.Span hide that one.
+	from, _, _ := source.ParseRange(source.LatestIn(dir), opt.From, opt.To)
+	if opt.Only != "" && from != nil && !from.IsZxid {
+		span.From = max(1, span.From-1)
+		r.Span.From = from.Time.UnixMilli()
 	}
-	r.Play = func(player *Player) error {
-		t := &transactions{describer: describer{chroot: chroot, brokerBySession: map[int64]int32{}}, player: player, derive: opt.Derive, only: opt.Only}
-		return t.play(dir, span, opens, opt.MaxTransactions)
+
+	r.Play = func(p *Player) error {
+		t := &transactionPlayer{
+			describer:  newDescriber(chroot),
+			player:     p,
+			inferSteps: opt.Derive,
+			onlyPath:   opt.Only,
+			window:     writeWindow{size: opt.MaxTransactions, lastZxid: openingZxid},
+		}
+		return t.play(dir, span)
 	}
 	r.At, _, err = source.ParseRange(source.LatestIn(dir), opt.At, "")
 	return r, err
 }
 
-// transactions feeds one Kafka cluster's ZooKeeper transactions to a Player.
-type transactions struct {
-	describer
-	player *Player
-	derive bool
-	only   string
-	state  *datadir.State // another one after a gap
-	znodes *Znodes
-	// The last transaction waits for the next one: then the state shows what it has done.
-	waiting model.Record
-	zxid    int64
+// A writeWindow limits how much is played before the point at which the dashboard opens. It finds
+// the last successful writes up to that point, and excludes the transactions before them.
+type writeWindow struct {
+	size     int     // the number of writes to keep; 0 for no limit
+	lastZxid int64   // the point at which the dashboard opens
+	zxids    []int64 // the writes to keep, oldest first
 }
 
-// play replays the transactions in span s. The int64 argument is the zxid at which the dashboard
-// will open. The last argument, if positive, limits the number of successful writes played up to
-// that zxid, and play skips the oldest. Transactions after that zxid are always played.
-func (t *transactions) play(dir *datadir.Dir, s source.Span, opens int64, most int) error {
-	var wanted []int64
-	if s.Late {
+// add offers a transaction to the window. It must see all transactions before includes is called.
+func (w *writeWindow) add(txn *datadir.Txn) {
+	isWrite := !txn.Failed && len(txn.Ops) > 0
+	if w.size <= 0 || !isWrite || txn.Zxid > w.lastZxid {
+		return
+	}
+
+	if len(w.zxids) == w.size {
+		w.zxids = w.zxids[1:]
+	}
+	w.zxids = append(w.zxids, txn.Zxid)
+}
+
+// includes reports whether the transaction with the given zxid should be played.
+func (w *writeWindow) includes(zxid int64) bool {
+	return w.size == 0 || len(w.zxids) < w.size || zxid >= w.zxids[0]
+}
+
+// A transactionPlayer feeds one Kafka cluster's ZooKeeper transactions to a Player.
+//
+// Package datadir shows each transaction with the tree as it was before. To see what a transaction
+// did, the transactionPlayer holds it back until the next one arrives, and then reads the znodes
+// that it touched.
+type transactionPlayer struct {
+	*describer
+	player     *Player
+	inferSteps bool   // infer the controller's steps from its writes
+	onlyPath   string // if set, the only znode to play
+	window     writeWindow
+
+	// A gap in the logs replaces both of these.
+	server *datadir.State // all of ZooKeeper's data, which datadir updates in place
+	znodes *Znodes        // the cluster's part of it; nil before the first transaction
+
+	held heldWrite
+}
+
+// A heldWrite is a transaction whose effect on the znodes isn't visible yet.
+type heldWrite struct {
+	record model.Record
+	zxid   int64
+	paths  []string // the znodes that it changes
+}
+
+func (w *heldWrite) isEmpty() bool { return len(w.paths) == 0 }
+
+// play plays the transactions in the span.
+func (t *transactionPlayer) play(dir *datadir.Dir, span source.Span) error {
+	if span.Late {
 		t.player.Doubt(string(datadir.Missing), fmt.Sprintf("the logs begin only at %s", dir.First))
 	}
-	skipped := false
-	err := dir.Replay(s.From, s.To, func(x *datadir.Txn) {
-		if t.noteBrokerSession(x); most > 0 && x.Zxid <= opens && !x.Failed && len(x.Ops) > 0 {
-			wanted = append(wanted[max(0, len(wanted)+1-most):], x.Zxid)
-		}
-	}, func(step datadir.Step) error {
-		switch t.flush(); {
+
+	firstPass := func(txn *datadir.Txn) {
+		t.noteBrokerSession(txn)
+		t.window.add(txn)
+	}
+
+	warnedOfSkip := false
+	secondPass := func(step datadir.Step) error {
+		t.playHeldWrite()
+
+		switch {
 		case step.Doubt != nil:
 			t.player.Doubt(string(step.Doubt.Kind), step.Doubt.String())
-		case most == 0 || len(wanted) < most || step.Txn.Zxid >= wanted[0]:
-			t.take(&step)
-		case !skipped:
-			skipped = true
+		case t.window.includes(step.Txn.Zxid):
+			t.hold(&step)
+		case !warnedOfSkip:
 			t.player.Doubt(string(datadir.Cut), Earlier)
+			warnedOfSkip = true
 		}
 		return t.player.Err()
-	})
-	t.flush()
+	}
+
+	err := dir.Replay(span.From, span.To, firstPass, secondPass)
+	t.playHeldWrite()
 	t.znodes.Close()
 	return err
 }
 
-func (t *transactions) take(s *datadir.Step) {
-	if s.Before != t.state {
-		t.znodes.Close()
-		t.state = s.Before
-		start := znodes.New()
-		t.state.Tree.Walk(max(t.chroot, "/"), func(path string, _ *znodes.Node) bool {
-			if path, ok := t.own(path); ok {
-				start.Apply(new(t.znode(path)))
-			}
-			return true
-		})
-		if t.znodes = t.player.Begin(start, s.Txn.Time, t.derive && s.Whole); !s.Whole {
-			t.player.Doubt(string(datadir.Missing), "no snapshot has the tree before "+source.Hex(s.Txn.Zxid)+", so only what is written from there on is shown")
-		}
+// hold holds back the step's transaction for playing, unless it leaves the cluster's znodes alone.
+func (t *transactionPlayer) hold(step *datadir.Step) {
+	if step.Before != t.server {
+		t.beginTree(step)
 	}
-	paths := slices.Clone(s.Txn.Ephemeral)
-	for _, op := range s.Txn.Ops {
-		if op.Type != datadir.Check && !s.Txn.Failed {
-			paths = append(paths, op.Path)
-		}
-	}
-	w := &model.Written{}
-	for _, path := range paths {
-		if path, ok := t.own(path); ok && !slices.Contains(w.Paths, path) {
-			w.Paths = append(w.Paths, path)
-		}
-	}
-	if w.Paths == nil {
+
+	paths := t.changedPaths(step.Txn)
+	if paths == nil {
 		return
 	}
-	if x := t.describe(s); x != nil {
-		w.Who, w.What, w.Zxid, w.Session = x.Who(), x.Text(), x.Zxid, x.Session
-		t.waiting, t.zxid = model.Record{At: x.At, Input: w, Inferred: x.Doubt != ""}, s.Txn.Zxid
-	}
-}
-
-// own strips the chroot from path and reports whether the path names a Kafka znode that should be
-// replayed. It excludes the znodes of old ZooKeeper-based consumers, which are written so often
-// that they would obscure everything else.
-func (t *transactions) own(path string) (string, bool) {
-	path, ok := model.StripChroot(t.chroot, path)
-	if t.only != "" {
-		return path, ok && path == t.only
-	}
-	kind := model.ParsePath(path).Kind
-	return path, ok && kind != model.ConsumersZnode && (kind > model.RootZnode || strings.HasPrefix(path, model.BrokersPath+"/"))
-}
-
-func (t *transactions) znode(path string) model.Znode {
-	z := t.state.Tree.Znode(t.chroot + path)
-	z.Path, z.Stat.EphemeralOwner = path, datadir.Session(&znodes.Node{Owner: z.Stat.EphemeralOwner})
-	return z
-}
-
-func (t *transactions) flush() {
-	w, ok := t.waiting.Input.(*model.Written)
-	if !ok {
+	txn := t.describe(step)
+	if txn == nil {
 		return
 	}
+
+	write := &model.Written{Who: txn.Who(), What: txn.Text(), Zxid: txn.Zxid, Session: txn.Session, Paths: paths}
+	t.held = heldWrite{
+		record: model.Record{At: txn.At, Input: write, Inferred: txn.Doubt != ""},
+		zxid:   step.Txn.Zxid,
+		paths:  paths,
+	}
+}
+
+// playHeldWrite plays the transaction that was held back, if there is one.
+func (t *transactionPlayer) playHeldWrite() {
+	if t.held.isEmpty() {
+		return
+	}
+
 	var changes []model.Znode
-	for _, path := range w.Paths {
-		changes = append(changes, t.znode(path))
+	for _, path := range t.held.paths {
+		changes = append(changes, t.readZnode(path))
 	}
-	t.znodes.Write(t.waiting, t.zxid, changes)
-	t.waiting = model.Record{}
+	t.znodes.Write(t.held.record, t.held.zxid, changes)
+	t.held = heldWrite{}
+}
+
+// beginTree starts playback afresh from the tree before the step, at the beginning or after a gap.
+func (t *transactionPlayer) beginTree(step *datadir.Step) {
+	t.znodes.Close()
+	t.server = step.Before
+
+	tree := znodes.New()
+	t.server.Tree.Walk(max(t.chroot, "/"), func(fullPath string, _ *znodes.Node) bool {
+		if path, ok := t.playedPath(fullPath); ok {
+			tree.Apply(new(t.readZnode(path)))
+		}
+		return true
+	})
+
+	t.znodes = t.player.Begin(tree, step.Txn.Time, t.inferSteps && step.Whole)
+	if !step.Whole {
+		t.player.Doubt(string(datadir.Missing),
+			"no snapshot has the tree before "+source.Hex(step.Txn.Zxid)+", so only what is written from there on is shown")
+	}
+}
+
+// changedPaths returns the distinct paths of the played znodes that txn changes, without the chroot.
+func (t *transactionPlayer) changedPaths(txn *datadir.Txn) []string {
+	fullPaths := slices.Clone(txn.Ephemeral)
+	for _, op := range txn.Ops {
+		if op.Type != datadir.Check && !txn.Failed {
+			fullPaths = append(fullPaths, op.Path)
+		}
+	}
+
+	var paths []string
+	for _, fullPath := range fullPaths {
+		if path, ok := t.playedPath(fullPath); ok && !slices.Contains(paths, path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// playedPath strips the chroot from fullPath and reports whether it names a Kafka znode that should
+// be played. It excludes the znodes of old ZooKeeper-based consumers, which are written so often
+// that they would obscure everything else.
+func (t *transactionPlayer) playedPath(fullPath string) (string, bool) {
+	path, inChroot := model.StripChroot(t.chroot, fullPath)
+	if !inChroot {
+		return path, false
+	}
+	if t.onlyPath != "" {
+		return path, path == t.onlyPath
+	}
+
+	kind := model.ParsePath(path).Kind
+	belongsToKafka := isKafkaZnode(kind) || strings.HasPrefix(path, model.BrokersPath+"/")
+	return path, belongsToKafka && kind != model.ConsumersZnode
+}
+
+// readZnode returns the current state of the cluster's znode at path, as a client would see it.
+func (t *transactionPlayer) readZnode(path string) model.Znode {
+	z := t.server.Tree.Znode(t.chroot + path)
+	z.Path = path
+
+	// The server also uses the owner field to mark container and TTL znodes.
+	z.Stat.EphemeralOwner = datadir.Session(&znodes.Node{Owner: z.Stat.EphemeralOwner})
+	return z
 }
