@@ -70,7 +70,7 @@ func (r *parsedLogs) source(ctx context.Context, say func(string)) *Source {
 				return fmt.Errorf("%s: no line says what a broker or a controller did; give a broker's server.log, controller.log or state-change.log", r.name)
 			}
 			k.entry = Entry{Record: model.Record{At: k.extent.To}}
-			k.remark("the log has no warning, and says nothing of leaders, a start or a stop", nil)
+			k.remark("the log has no warning, and says nothing of leaders, a start or a stop")
 		}
 		if err == nil {
 			k.reportUnreached()

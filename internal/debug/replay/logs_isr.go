@@ -176,7 +176,7 @@ func (c *isrChange) request() string {
 func (k *logCluster) remarkOnFailure(tp model.TopicPartition, text string) {
 	what := tp.String() + ": " + text
 	k.entry.failure = &triage.Failure{Logged: what, Partition: tp, What: what, Meaning: what}
-	k.remark(what, nil)
+	k.remark(what)
 }
 
 func (k *logCluster) propose(c *isrChange) {

@@ -78,8 +78,8 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) successfully completed`), (*logCluster).deletionDone),
 	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*logCluster).removedFromCache),
 	rule("Shutting down broker ", logtext.Expression(`^\d+`), (*logCluster).shutdownBegun),
-	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *logCluster, _ string, m []string) { k.remark("New topics: "+m[1], nil) }),
-	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*logCluster).remark),
+	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *logCluster, _ string, m []string) { k.remark("New topics: " + m[1]) }),
+	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*logCluster).showLine),
 	rule("updated assignment of partition ", logtext.Expression(`^`+logtext.PartitionName), (*logCluster).reassigned),
 	rule("Handling reassignment of partition ", logtext.Expression(`^`+logtext.PartitionName+` to new replicas ([\d,]+)`), (*logCluster).oldReassignmentBegun),
 	rule("Waiting for new replicas ", logtext.Expression(`^([\d,]+) for partition `+logtext.PartitionName), (*logCluster).oldReassignmentWaits),
@@ -134,7 +134,7 @@ func (k *logCluster) read(l *kafkalog.Line) {
 // the line reports a failure, list emits a record for that too.
 func (k *logCluster) list(reading triage.Reading) {
 	for _, text := range reading.Remarks {
-		k.remark(text, nil)
+		k.remark(text)
 	}
 	f := reading.Failure
 	if f == nil {
@@ -156,7 +156,9 @@ func (k *logCluster) playStep(s model.Step) {
 	}
 }
 
-func (k *logCluster) remark(text string, _ []string) {
+func (k *logCluster) showLine(text string, _ []string) { k.remark(text) }
+
+func (k *logCluster) remark(text string) {
 	e := k.entry
 	e.Input = &model.Remarked{Text: logtext.Shown(text)}
 	k.player.emit(e)
@@ -282,7 +284,7 @@ func (k *logCluster) leadershipLogged(text string, m []string) {
 }
 
 func (k *logCluster) brokersListed(text string, m []string) {
-	k.remark(text, nil)
+	k.remark(text)
 	for _, id := range k.LiveOrShuttingDown() {
 		k.RemoveBroker(id)
 	}
@@ -296,14 +298,14 @@ func (k *logCluster) brokersListed(text string, m []string) {
 }
 
 func (k *logCluster) elected(text string, m []string) {
-	k.remark(text, nil)
+	k.remark(text)
 	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(strings.Fields(text)[0]), Epoch: logtext.Number(m[1])}
 	k.triage.NoteElection(k.line, k.controller.Epoch)
 	k.forgetUnreached(func(l link) bool { return l.controller != k.controller.ID })
 }
 
 func (k *logCluster) shutdownBegun(text string, m []string) {
-	k.remark(text, nil)
+	k.remark(text)
 	k.triage.NoteControlledShutdown(logtext.Number(m[0]))
 }
 
@@ -313,9 +315,9 @@ func (k *logCluster) resigned(text string, _ []string) {
 	k.triage.NoteResignation(k.line)
 	switch id := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller ")); {
 	case k.controller.Status != model.ControllerActive:
-		k.remark(text, nil)
+		k.remark(text)
 	case k.controller.ID == id:
-		k.remark(text, nil)
+		k.remark(text)
 		k.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoLeader, Epoch: k.controller.Epoch}
 	}
 }

@@ -10,55 +10,71 @@ import (
 	"time"
 
 	"kstate/internal/logs/logtext"
+	"kstate/model"
 )
 
-// Whether a controller has reached a broker after it has warned of it. Kafka: RequestSendThread.
+// A controller that can't connect to a broker logs a warning and keeps retrying. This file tracks
+// those warnings, to tell the operator whether the controller got through in the end.
+// Kafka: RequestSendThread.
 
+// A link is a controller's connection to a broker.
 type link struct{ controller, broker int32 }
 
-var linkLine = regexp.MustCompile(`Controller (\d+)(?:'s connection to broker| connected to| epoch \d+ fails to send .* to broker) \S+ \(id: (\d+) `)
+// linkLine matches a line about a failed or a successful connection. It captures the IDs of the
+// controller and the broker.
+var linkLine = regexp.MustCompile(
+	`Controller (\d+)(?:'s connection to broker| connected to| epoch \d+ fails to send .* to broker) \S+ \(id: (\d+) `)
 
-func linkIn(text string) (l link, ok bool) {
+// parseLink returns the connection that a log line is about, if any.
+func parseLink(text string) (link, bool) {
+	// Avoid running the regexp on most lines.
 	if !strings.Contains(text, "(id: ") {
-		return l, false
+		return link{}, false
 	}
+
 	m := linkLine.FindStringSubmatch(text)
 	if m == nil {
-		return l, false
+		return link{}, false
 	}
-	return link{logtext.Number(m[1]), logtext.Number(m[2])}, true
+	return link{controller: logtext.Number(m[1]), broker: logtext.Number(m[2])}, true
 }
 
 // noteUnreached records when a controller first warned that it couldn't reach a broker. It ignores
 // any other warning.
-func (k *logCluster) noteUnreached(text string) {
-	if l, ok := linkIn(text); ok && k.unreachedSince[l] == 0 {
+func (k *logCluster) noteUnreached(warning string) {
+	if l, ok := parseLink(warning); ok && k.unreachedSince[l] == 0 {
 		k.unreachedSince[l] = k.entry.At
 	}
 }
 
+// brokerReached handles the line about a successful connection. It emits a remark if that ends an
+// earlier warning.
 func (k *logCluster) brokerReached(text string, _ []string) {
-	if l, ok := linkIn(text); ok && k.unreachedSince[l] != 0 {
-		took := time.Duration(k.entry.At-k.unreachedSince[l]) * time.Millisecond
-		delete(k.unreachedSince, l)
-		k.triage.NoteReached(k.line, l.broker)
-		k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over", l.controller, l.broker, took), nil)
+	l, ok := parseLink(text)
+	if !ok || k.unreachedSince[l] == 0 {
+		return
 	}
+
+	took := time.Duration(k.entry.At-k.unreachedSince[l]) * time.Millisecond
+	delete(k.unreachedSince, l)
+	k.triage.NoteReached(k.line, l.broker)
+	k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over", l.controller, l.broker, took))
 }
 
-// forgetUnreached stops tracking the failed controller-to-broker connections that satisfy the given predicate.
-func (k *logCluster) forgetUnreached(gone func(link) bool) {
-	maps.DeleteFunc(k.unreachedSince, func(l link, _ int64) bool { return gone(l) })
+// forgetUnreached stops tracking the failed connections that their controller no longer retries.
+func (k *logCluster) forgetUnreached(isAbandoned func(link) bool) {
+	maps.DeleteFunc(k.unreachedSince, func(l link, _ int64) bool { return isAbandoned(l) })
 }
 
 // reportUnreached emits a remark for each broker that a controller still hadn't reached when the logs end.
 func (k *logCluster) reportUnreached() {
-	k.entry = Entry{}
-	k.entry.At = k.player.now
-	byIDs := func(a, b link) int {
-		return cmp.Or(cmp.Compare(a.controller, b.controller), cmp.Compare(a.broker, b.broker))
+	k.entry = Entry{Record: model.Record{At: k.player.now}}
+	for _, l := range slices.SortedFunc(maps.Keys(k.unreachedSince), compareLinks) {
+		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",
+			l.controller, l.broker))
 	}
-	for _, l := range slices.SortedFunc(maps.Keys(k.unreachedSince), byIDs) {
-		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning", l.controller, l.broker), nil)
-	}
+}
+
+func compareLinks(a, b link) int {
+	return cmp.Or(cmp.Compare(a.controller, b.controller), cmp.Compare(a.broker, b.broker))
 }

@@ -9,72 +9,99 @@ import (
 	"kstate/model"
 )
 
-// Reassignments, as the controller logs them. Kafka: KafkaController.onPartitionReassignment.
+// This file follows reassignments through the controller's log lines, so that the summary can list
+// those that never finished. Package triage, which keeps that list, calls them moves. The methods
+// that take a line's text and its submatches are the handlers of lineRules.
+// Kafka: KafkaController.onPartitionReassignment.
 
-var loggedAssignment = regexp.MustCompile(`Assignment\(replicas[=:]([\d, ]*), addingReplicas[=:]([\d, ]*), removingReplicas[=:]([\d, ]*)`)
+// loggedAssignment captures an assignment's replicas, and those that are being added and removed.
+var loggedAssignment = regexp.MustCompile(
+	`Assignment\(replicas[=:]([\d, ]*), addingReplicas[=:]([\d, ]*), removingReplicas[=:]([\d, ]*)`)
 
-// trackReassignment checks whether a log line shows a reassignment of tp in progress. If so, it records
-// and returns the reassignment. Otherwise it returns nil.
-func (k *logCluster) trackReassignment(tp model.TopicPartition, text string) *triage.Work {
+// reassignmentIn returns the assignment in a log line, and reports whether it is that of a
+// reassignment in progress.
+func reassignmentIn(text string) (model.ReplicaAssignment, bool) {
 	m := loggedAssignment.FindStringSubmatch(text)
 	if m == nil {
-		return nil
+		return model.ReplicaAssignment{}, false
 	}
-	a := model.ReplicaAssignment{Replicas: logtext.Numbers(m[1]), Adding: logtext.Numbers(m[2]), Removing: logtext.Numbers(m[3])}
-	if !a.IsBeingReassigned() {
-		return nil
+
+	assignment := model.ReplicaAssignment{
+		Replicas: logtext.Numbers(m[1]),
+		Adding:   logtext.Numbers(m[2]),
+		Removing: logtext.Numbers(m[3]),
 	}
-	w := k.triage.PendingMove(k.line, tp)
-	w.Target = a.Target()
-	w.Awaited = a.Adding
-	return w
+	return assignment, assignment.IsBeingReassigned()
+}
+
+// trackReassignment records that tp is being reassigned, and returns the record.
+func (k *logCluster) trackReassignment(tp model.TopicPartition, assignment model.ReplicaAssignment) *triage.Work {
+	move := k.triage.PendingMove(k.line, tp)
+	move.Target = assignment.Target()
+	move.Awaited = assignment.Adding
+	return move
 }
 
 // reassigned handles the line that Kafka 2.4 and later log at both the start and the end of a reassignment.
 func (k *logCluster) reassigned(text string, m []string) {
-	k.remark(text, nil)
-	tp := logtext.Partition(m[1])
-	f := fieldsIn(text)
-	k.assign(tp, f.replicas())
-	if w := k.trackReassignment(tp, text); w != nil {
-		w.Requested = true
+	tp, fields := logtext.Partition(m[1]), fieldsIn(text)
+	k.remark(text)
+	k.assign(tp, fields.replicas())
+
+	if assignment, inProgress := reassignmentIn(text); inProgress {
+		move := k.trackReassignment(tp, assignment)
+		move.Requested = true
 	} else {
 		k.triage.EndMove(tp)
 	}
 }
 
-// reassignmentAnnounced handles a state-change.log line that shows a reassignment in progress. This is the
-// only line logged for a reassignment that a new controller has inherited. The reassignment is
-// tracked only if controller.log is also available, because state-change.log may not show its end.
+// reassignmentAnnounced handles a state-change.log line that shows a reassignment in progress. This
+// is the only line logged for a reassignment that a new controller has inherited.
 func (k *logCluster) reassignmentAnnounced(text string, m []string) {
+	tp := logtext.Partition(m[1])
 	k.leadershipLogged(text, m)
-	if strings.Contains(text, " to leader -1 ") { // if a new request removes the last in-sync replica, no election is tried
-		k.triage.NoteOffline(k.line, logtext.Partition(m[1]))
+
+	// If a new request removes the last in-sync replica, the controller attempts no election.
+	if strings.Contains(text, " to leader -1 ") {
+		k.triage.NoteOffline(k.line, tp)
 	}
-	if k.hasControllerLog[k.entry.Who] {
-		k.trackReassignment(logtext.Partition(m[1]), text)
+
+	// Without controller.log, the reassignment's end might not show, and it would seem to be stuck.
+	if !k.hasControllerLog[k.entry.Who] {
+		return
+	}
+	if assignment, inProgress := reassignmentIn(text); inProgress {
+		k.trackReassignment(tp, assignment)
 	}
 }
 
-// The lines before Kafka 2.4. They are the same for a new request and for one that a new controller resumes.
+// The remaining handlers are for releases before Kafka 2.4. Those log the same lines for a new
+// request as for one that a new controller resumes.
 
+// oldReassignmentBegun handles "Handling reassignment of partition t-0 to new replicas 1,2".
 func (k *logCluster) oldReassignmentBegun(_ string, m []string) {
-	k.triage.PendingMove(k.line, logtext.Partition(m[1])).Target = logtext.Numbers(m[2])
+	tp, target := logtext.Partition(m[1]), logtext.Numbers(m[2])
+	k.triage.PendingMove(k.line, tp).Target = target
 }
 
+// oldReassignmentWaits handles "Waiting for new replicas 1,2 for partition t-0".
 func (k *logCluster) oldReassignmentWaits(_ string, m []string) {
-	k.triage.PendingMove(k.line, logtext.Partition(m[2])).Target = logtext.Numbers(m[1])
+	target, tp := logtext.Numbers(m[1]), logtext.Partition(m[2])
+	k.triage.PendingMove(k.line, tp).Target = target
 }
 
+// oldReassignmentLags handles the line that lists the replicas that still have to catch up.
 func (k *logCluster) oldReassignmentLags(_ string, m []string) {
-	k.triage.PendingMove(k.line, logtext.Partition(m[1])).Awaited = logtext.Numbers(m[2])
+	tp, lagging := logtext.Partition(m[1]), logtext.Numbers(m[2])
+	k.triage.PendingMove(k.line, tp).Awaited = lagging
 }
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
 
-// oldReassignmentsEnded handles the log line that marks reassignments as finished in releases before Kafka
-// 2.4. It ignores the newer form of the line, which contains a map. That form doesn't prove that a
-// reassignment has ended, because it is also logged when a request is rejected or replaced.
+// oldReassignmentsEnded handles the line that marks reassignments as finished. It ignores the newer
+// form of the line, which contains a map. That form doesn't prove that a reassignment has ended,
+// because it is also logged when a request is rejected or replaced.
 func (k *logCluster) oldReassignmentsEnded(text string, _ []string) {
 	if strings.Contains(text, " -> ") {
 		return
@@ -84,15 +111,19 @@ func (k *logCluster) oldReassignmentsEnded(text string, _ []string) {
 	}
 }
 
-// oldReassignmentsInherited handles the log line listing the reassignments that a new controller found in
+// oldReassignmentsInherited handles the line listing the reassignments that a new controller found in
 // /admin/reassign_partitions. Any reassignment not listed was abandoned. Kafka 2.3:
 // KafkaController.initializePartitionReassignment.
 func (k *logCluster) oldReassignmentsInherited(_ string, m []string) {
-	if isCut := strings.Count(m[1], ")") <= strings.Count(m[1], "("); isCut {
+	// The list is everything after "Map(", so a complete one has an extra closing parenthesis.
+	list := m[1]
+	isTruncated := strings.Count(list, ")") <= strings.Count(list, "(")
+	if isTruncated {
 		return
 	}
+
 	listed := map[model.TopicPartition]bool{}
-	for _, name := range namedPartition.FindAllString(m[1], -1) {
+	for _, name := range namedPartition.FindAllString(list, -1) {
 		listed[logtext.Partition(name)] = true
 	}
 	k.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp] })
