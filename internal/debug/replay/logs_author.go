@@ -10,48 +10,72 @@ import (
 
 // An author identifies who wrote a log line, as parsed from a prefix such as "[Controller id=1 epoch=3] ".
 type author struct {
-	length     int // of the head
-	who        string
-	controller model.ControllerStatus // zero unless it names one with its epoch
+	prefixLength int
+	who          string                 // the value for Entry.Who, such as "controller 1"
+	isBroker     bool                   // the line is from a broker, not from a controller
+	controller   model.ControllerStatus // zero unless the prefix names a controller and its epoch
 }
 
-var authorHead = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) (?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
+func (a *author) hasControllerEpoch() bool { return a.controller.Status == model.ControllerActive }
 
-const seenByBroker = "seen by broker "
+// authorPrefix captures the author's role, its broker ID and, if present, its controller epoch.
+var authorPrefix = regexp.MustCompile(
+	`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) ` +
+		`(?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
 
-// mayHaveAuthor reports whether text could match authorHead. This cheap check avoids running the
+// parseAuthor returns the author named in text's prefix, or nil if there is none.
+func parseAuthor(text string) *author {
+	if !mayHaveAuthor(text) {
+		return nil
+	}
+	m := authorPrefix.FindStringSubmatch(text)
+	if m == nil {
+		return nil
+	}
+
+	prefix, role, id, epoch := m[0], m[1], m[2], m[3]
+	if role == "Broker" {
+		return &author{prefixLength: len(prefix), who: "seen by broker " + id, isBroker: true}
+	}
+
+	a := &author{prefixLength: len(prefix), who: "controller " + id}
+	if epoch != "" {
+		a.controller = activeController(id, epoch)
+	}
+	return a
+}
+
+// activeController returns the status of the controller with the given logged ID and epoch.
+func activeController(id, epoch string) model.ControllerStatus {
+	return model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(id), Epoch: logtext.Number(epoch)}
+}
+
+// mayHaveAuthor reports whether text could match authorPrefix. This cheap check avoids running the
 // regexp on most lines of a server.log.
 func mayHaveAuthor(text string) bool {
 	first, rest, _ := strings.Cut(strings.TrimPrefix(text, "["), " ")
 	return first == "Controller" || first == "Broker" || first == "Topic" || strings.HasPrefix(rest, "state machine ")
 }
 
-// maxAuthors is more than the brokers and epochs of a real log.
+// maxAuthors bounds the maps that have an entry for each author. Real logs have far fewer brokers
+// and controller epochs.
 const maxAuthors = 1000
 
-// authorOf returns the author named in text's prefix, or nil if there is none. It caches the
-// results because a log has few distinct prefixes.
-func (k *logCluster) authorOf(text string) *author {
-	end := strings.Index(text, "] ") + len("] ")
-	head := text[:min(len(text), end+1)] // what follows shows whether it ends there
-	if a := k.authors[head]; a != nil {
+// An authorCache holds parsed authors by their prefix. It pays off because a log has few distinct prefixes.
+type authorCache map[string]*author
+
+// parse is like parseAuthor, but caches the result for prefixes that end with "] ".
+func (cache authorCache) parse(text string) *author {
+	// The key includes one more byte, because a further space would also belong to the prefix.
+	prefixEnd := strings.Index(text, "] ") + len("] ")
+	key := text[:min(len(text), prefixEnd+1)]
+	if a := cache[key]; a != nil {
 		return a
 	}
-	if !mayHaveAuthor(text) {
-		return nil
-	}
-	m := authorHead.FindStringSubmatch(text)
-	if m == nil {
-		return nil
-	}
-	a := &author{length: len(m[0]), who: "controller " + m[2]}
-	if m[1] == "Broker" {
-		a.who = seenByBroker + m[2]
-	} else if m[3] != "" {
-		a.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(m[2]), Epoch: logtext.Number(m[3])}
-	}
-	if a.length == end && len(k.authors) < maxAuthors {
-		k.authors[strings.Clone(head)] = a
+
+	a := parseAuthor(text)
+	if a != nil && a.prefixLength == prefixEnd && len(cache) < maxAuthors {
+		cache[strings.Clone(key)] = a
 	}
 	return a
 }

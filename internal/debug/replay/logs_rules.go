@@ -1,0 +1,107 @@
+package replay
+
+import "kstate/internal/logs/logtext"
+
+// Shorthands for lineRules.
+var (
+	rule  = logtext.NewRule[*logCluster]
+	regex = logtext.Expression
+	scanf = logtext.Format // faster than regex: %d is a number, %w a word and %p a partition
+)
+
+// partitionGroup captures a partition's name, such as orders-0.
+const partitionGroup = logtext.PartitionName
+
+// lineRules lists the log lines that change the reconstructed cluster or are worth showing. A rule
+// has a literal text to find, a pattern for what follows that text, and a handler. The handler gets
+// the whole message and the pattern's submatches.
+//
+// The first matching rule wins. Some literals omit their first letter, because its case depends on
+// the release: "hanged" stands for "Changed" and "changed".
+var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
+	// State transitions.
+	rule("hanged state of replica ", scanf("%d for partition %p from %w to %w"),
+		(*logCluster).replicaMoved),
+	rule("hanged partition ", scanf("%p from %w to %w"),
+		(*logCluster).partitionMoved),
+	rule("hanged partition ", scanf("%p state from %w to %w"),
+		(*logCluster).partitionMoved),
+
+	// The live brokers and the controller's election.
+	rule("all live brokers: ", regex(`^([\d,]*)`),
+		(*logCluster).brokersListed),
+	rule("Currently active brokers in the cluster: ", regex(`^\w*\(([\d, ]*)`),
+		(*logCluster).brokersListed),
+	rule("successfully elected as the controller", regex(`^(?:. Epoch incremented to (\d+))?`),
+		(*logCluster).elected),
+
+	// Topic deletions.
+	rule("Starting topic deletion for topics ", regex(`^([\w.,-]+)`),
+		(*logCluster).deletionsRequested),
+	rule("List of topics to be deleted:", regex(`^ ?([\w.,-]*)`),
+		(*logCluster).deletionsInherited),
+	rule("List of topics ineligible for deletion:", regex(`^ ?([\w.,-]*)`),
+		(*logCluster).ineligibleListed),
+	rule("Handling deletion for topics ", regex(`^([\w.,-]+)`),
+		(*logCluster).deletionsHandled),
+	rule("Halted deletion of topics ", regex(`^([\w.,-]+)(?: due to (\w+))?`),
+		(*logCluster).deletionsHalted),
+	rule("Not retrying deletion of topic ", regex(`^([\w.-]+)`),
+		(*logCluster).deletionPostponed),
+	rule("Started replica state machine with initial state", regex(`^`),
+		(*logCluster).replicaStatesListed),
+	rule("Dead Replicas (", regex(`^`),
+		(*logCluster).replicasNotDeleted),
+	rule("Deletion failed for replicas ", regex(`^`),
+		(*logCluster).replicasNotDeleted),
+	rule("Retrying delet", regex(`^(?:e topic for|ion of) topic`),
+		(*logCluster).deletionRetried),
+	rule("Deletion for replicas ", regex(`^([\d,]+) for partition \S+ of topic ([\w.-]+) in progress`),
+		(*logCluster).deletionInProgress),
+	rule("Deletion of topic ", regex(`^([\w.-]+) \(re\)started`),
+		(*logCluster).deletionResumed),
+	rule("Deletion of topic ", regex(`^([\w.-]+) successfully completed`),
+		(*logCluster).deletionDone),
+	rule("eleted partition ", scanf("%p from metadata cache"),
+		(*logCluster).removedFromCache),
+
+	// Controlled shutdowns, new topics and leader elections.
+	rule("Shutting down broker ", regex(`^\d+`),
+		(*logCluster).shutdownBegun),
+	rule("New topics: ", regex(`^\[\w*\(([^)]+)`),
+		(*logCluster).topicsCreated),
+	rule("replica leader election ", regex(`^(?:\(\w+\) )?for partitions [\w[]`),
+		(*logCluster).leaderElectionBegun),
+
+	// Reassignments. The handlers named "old" are for releases before Kafka 2.4.
+	rule("updated assignment of partition ", regex(`^`+partitionGroup),
+		(*logCluster).reassigned),
+	rule("Handling reassignment of partition ", regex(`^`+partitionGroup+` to new replicas ([\d,]+)`),
+		(*logCluster).oldReassignmentBegun),
+	rule("Waiting for new replicas ", regex(`^([\d,]+) for partition `+partitionGroup),
+		(*logCluster).oldReassignmentWaits),
+	rule("caught up with the leader for partition ", regex(`^`+partitionGroup+`.*Replica\(s\) ([\d,]+)`),
+		(*logCluster).oldReassignmentLags),
+	rule("Partitions being reassigned: ", regex(`^\w*Map\((.*)`),
+		(*logCluster).oldReassignmentsInherited),
+	rule(" from the list of reassigned partitions", regex(`^`),
+		(*logCluster).oldReassignmentsEnded),
+
+	// The controller's other lines.
+	rule("Topics not in preferred replica for broker ", regex(`^\d+ \w*\((.+)`),
+		(*logCluster).replicasListed),
+	rule("ISR for partition ", regex(`^`+partitionGroup+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`),
+		(*logCluster).isrUpdated),
+	rule(" for sending state change requests", regex(`^`),
+		(*logCluster).brokerReached),
+	rule("esigned", regex(`^(?: as the controller)?$`),
+		(*logCluster).resigned),
+
+	// Any other line that names a partition may contain its state. These rules are the most general.
+	rule("Partition ", scanf("%p state changed to"),
+		(*logCluster).leadershipLogged),
+	rule("for partition ", scanf("%p"),
+		(*logCluster).leadershipLogged),
+	rule("for partition ", scanf("being reassigned %p"),
+		(*logCluster).reassignmentAnnounced),
+})
