@@ -53,6 +53,7 @@ type engineRerun struct {
 	failure *debugger.NoCheckpoint // why it is out of sync, if it has been tried
 }
 
+// isPossible reports whether the journal has its beginning and was recorded by kstate's own controller.
 func (r *engineRerun) isPossible() bool { return r.replay != nil }
 
 // newJournalController returns a controller for the records of in. It uses open to read ahead in

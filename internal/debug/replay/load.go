@@ -151,7 +151,8 @@ func (l *loader) addRecord(r model.Record) {
 
 // finish ends the history and returns the result.
 func (l *loader) finish() *Loaded {
-	p, result := l.player, l.result
+	p := l.player
+	result := l.result
 	l.addRecord(model.Record{Position: p.position + 1, At: p.now, Input: &model.ReplayEnd{}})
 
 	result.Frame.History = l.history.Snapshot()

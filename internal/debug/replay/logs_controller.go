@@ -33,7 +33,8 @@ func (k *logCluster) brokersListed(text string, m []string) {
 func (k *logCluster) elected(text string, m []string) {
 	k.remark(text)
 
-	id, epoch := strings.Fields(text)[0], m[1]
+	id := strings.Fields(text)[0]
+	epoch := m[1]
 	k.controller = activeController(id, epoch)
 	k.triage.NoteElection(k.line, k.controller.Epoch)
 	k.forgetUnreached(func(l link) bool { return l.controller != k.controller.ID })
@@ -52,7 +53,11 @@ func (k *logCluster) resigned(text string, _ []string) {
 	authorID := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller "))
 	if authorID == k.controller.ID {
 		k.remark(text)
-		k.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoLeader, Epoch: k.controller.Epoch}
+		k.controller = model.ControllerStatus{
+			Status: model.ControllerAbsent,
+			ID:     model.NoLeader,
+			Epoch:  k.controller.Epoch,
+		}
 	}
 }
 

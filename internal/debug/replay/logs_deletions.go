@@ -113,7 +113,8 @@ var haltReasons = map[string]model.IneligibleReason{
 
 // deletionsHalted handles "Halted deletion of topics a,b due to offline replicas" and the like.
 func (k *logCluster) deletionsHalted(text string, m []string) {
-	topics, reason := topicList(m[1]), haltReasons[m[2]]
+	topics := topicList(m[1])
+	reason := haltReasons[m[2]]
 	k.remark(text)
 
 	for _, topic := range topics.names() {

@@ -100,7 +100,8 @@ func (k *logCluster) readLeaderLine(text string) (consumed bool) {
 		return false
 	}
 
-	message, partition, leader := text[len(prefix[0]):], prefix[1], prefix[2]
+	partition, leader := prefix[1], prefix[2]
+	message := text[len(prefix[0]):]
 	k.entry.Who = "broker " + leader
 	change := k.newISRChange(logtext.Partition(partition), logtext.Number(leader))
 
@@ -183,7 +184,8 @@ func (k *logCluster) applyAssumedChange() {
 // reportUnconfirmed emits a remark for each proposal that is still unconfirmed when the logs end.
 func (k *logCluster) reportUnconfirmed() {
 	for _, tp := range slices.SortedFunc(maps.Keys(k.unconfirmed), model.TopicPartition.Compare) {
-		proposal, known := k.unconfirmed[tp], k.leadership(tp)
+		proposal := k.unconfirmed[tp]
+		known := k.leadership(tp)
 		changedSince := known != nil && (known.Leader != proposal.leader || !sameMembers(known.ISR, proposal.from))
 		if changedSince || k.isGone(tp.Topic) {
 			continue

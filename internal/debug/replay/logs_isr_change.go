@@ -68,8 +68,8 @@ func (c *isrChange) stateAfter(known *model.LeaderIsrAndControllerEpoch) *model.
 	}
 
 	// If the line doesn't name the leader, assume that the known one stays while it is in the ISR.
-	sameLeader := result.Leader == known.Leader || (result.Leader == unnamedLeader && slices.Contains(c.to, known.Leader))
-	if !sameLeader {
+	assumeSameLeader := result.Leader == unnamedLeader && slices.Contains(c.to, known.Leader)
+	if result.Leader != known.Leader && !assumeSameLeader {
 		if c.isProposal() && known.LeaderEpoch != notLogged {
 			// The broker doesn't know yet that it is no longer the leader, so its write will fail.
 			return nil

@@ -44,7 +44,8 @@ func (k *logCluster) trackReassignment(tp model.TopicPartition, assignment model
 
 // reassigned handles the line that Kafka 2.4 and later log at both the start and the end of a reassignment.
 func (k *logCluster) reassigned(text string, m []string) {
-	tp, fields := logtext.Partition(m[1]), fieldsIn(text)
+	tp := logtext.Partition(m[1])
+	fields := fieldsIn(text)
 	k.remark(text)
 	k.assign(tp, fields.replicas())
 

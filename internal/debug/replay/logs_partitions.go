@@ -18,7 +18,9 @@ import (
 
 // replicaMoved handles "Changed state of replica 1 for partition t-0 from NewReplica to OnlineReplica".
 func (k *logCluster) replicaMoved(_ string, m []string) {
-	broker, tp, from, to := m[1], logtext.Partition(m[2]), m[3], m[4]
+	broker := m[1]
+	tp := logtext.Partition(m[2])
+	from, to := m[3], m[4]
 
 	// Another log may have been quicker to say that the deletion is complete. Playing the step
 	// then brings the topic back, so it has to be dropped again.
@@ -34,7 +36,8 @@ func (k *logCluster) replicaMoved(_ string, m []string) {
 // partitionMoved handles "Changed partition t-0 from NewPartition to OnlinePartition", which may go
 // on to give the partition's leader, ISR or replicas.
 func (k *logCluster) partitionMoved(text string, m []string) {
-	tp, from, to := logtext.Partition(m[1]), m[2], m[3]
+	tp := logtext.Partition(m[1])
+	from, to := m[2], m[3]
 	move, ok := journal.Transition(tp.String(), from, to, "").(*model.MovePartition)
 	if !ok {
 		return
@@ -71,7 +74,8 @@ func (k *logCluster) partitionMoved(text string, m []string) {
 // leadershipLogged handles any other line that names a partition and may contain its state, such as
 // one about a LeaderAndIsr or UpdateMetadata request.
 func (k *logCluster) leadershipLogged(text string, m []string) {
-	tp, fields := logtext.Partition(m[1]), fieldsIn(text)
+	tp := logtext.Partition(m[1])
+	fields := fieldsIn(text)
 	logged := fields.leadership()
 	if logged == nil {
 		return

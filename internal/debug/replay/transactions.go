@@ -25,7 +25,11 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", data, max(data.Chroot, "/"), data.Elsewhere())
 	}
 
-	dir, chroot, openingZxid := data.Dir, data.Chroot, data.Moment.Zxid
+	// Copy what playback needs, so that it doesn't keep the tree in data alive.
+	dir := data.Dir
+	chroot := data.Chroot
+	openingZxid := data.Moment.Zxid
+
 	span, err := source.SpanOf(dir, opt.From, opt.To)
 	if err != nil {
 		return nil, err
