@@ -33,12 +33,12 @@ type cluster struct {
 }
 
 type topic struct {
-	id           model.Uuid
-	count        int               // of its partitions; 0 if it is not shown
-	settings     map[string]string // nil if they are not shown
-	lacksSetting bool              // one of them is left out
-	deleting     bool
-	partitions   map[int32]partition
+	id             model.Uuid
+	partitionCount int               // of its partitions; 0 if it is not shown
+	settings       map[string]string // nil if they are not shown
+	lacksSetting   bool              // one of them is left out
+	deleting       bool
+	partitions     map[int32]partition
 }
 
 type partition struct {
@@ -63,9 +63,9 @@ func (c *cluster) skipPartition(line int) {
 	c.skip("line %d is cut off, or has no partition that kstate can read", line)
 }
 
-// topicNamed returns the topic with the given name, adding it if necessary. It returns nil if name
+// ensureTopic returns the topic with the given name, adding it if necessary. It returns nil if name
 // is not a valid znode name or is too long.
-func (c *cluster) topicNamed(name string) *topic {
+func (c *cluster) ensureTopic(name string) *topic {
 	if c.topics[name] == nil && name != "" && len(name) <= longestName && !strings.Contains(name, "/") && model.CheckPath(model.TopicPath(name)) == nil {
 		c.znodes += 2
 		c.topics[strings.Clone(name)] = &topic{partitions: map[int32]partition{}}
@@ -76,9 +76,9 @@ func (c *cluster) topicNamed(name string) *topic {
 // longestName is that of a directory; Kafka allows a little less.
 const longestName = 255
 
-// noteState updates p from the partition state shown by "kstate topics describe". The state is "" in the
+// applyState updates p from the partition state shown by "kstate topics describe". The state is "" in the
 // output of other tools. It returns false if the state means that the leader and ISR are unknown.
-func (p *partition) noteState(word string) bool {
+func (p *partition) applyState(word string) bool {
 	if word == model.OfflinePartition.String() { // the state znode may name one that is down
 		p.leader = model.NoLeader
 	}
@@ -86,7 +86,7 @@ func (p *partition) noteState(word string) bool {
 }
 
 func (c *cluster) putPartition(name string, p partition) bool {
-	if p.Partition < 0 || p.leader < model.NoLeader || c.topicNamed(name) == nil {
+	if p.Partition < 0 || p.leader < model.NoLeader || c.ensureTopic(name) == nil {
 		return false
 	}
 	t := c.topics[name]
@@ -133,7 +133,7 @@ func (c *cluster) result() (*Result, error) {
 		if onlyMarked := t.deleting && len(t.partitions) == 0; !onlyMarked {
 			shown.Settings = shown.Settings && t.settings != nil && !t.lacksSetting
 		}
-		shown.Partitions = shown.Partitions && t.count > 0 && t.count == len(t.partitions)
+		shown.Partitions = shown.Partitions && t.partitionCount > 0 && t.partitionCount == len(t.partitions)
 		for _, n := range slices.Sorted(maps.Keys(t.partitions)) {
 			p := t.partitions[n]
 			if err := limit.Replicas.Check(int64(max(len(p.Replicas), len(p.isr), len(p.Adding), len(p.Removing), len(p.observers)))); err != nil {
@@ -204,7 +204,7 @@ func (c *cluster) writeBrokers(snap *state.Snapshot) {
 				b.Endpoints = []model.Endpoint{{Listener: unnamedListener, Protocol: "PLAINTEXT", Host: host, Port: int32(port)}}
 			}
 		}
-		register(snap, &b)
+		registerBroker(snap, &b)
 	}
 	if _, listed := c.brokers[c.controller]; listed {
 		n := snap.Znodes.Make(model.ControllerPath)
@@ -217,7 +217,7 @@ const (
 	brokerVersion = 4
 )
 
-func register(snap *state.Snapshot, b *model.Broker) {
+func registerBroker(snap *state.Snapshot, b *model.Broker) {
 	n := snap.Znodes.Make(model.BrokerIDPath(b.ID))
 	n.Data, n.Owner = model.EncodeBroker(b, brokerVersion, -1, 0), session
 }

@@ -22,8 +22,8 @@ var (
 	entryStart = regexp.MustCompile(`\bTopic:`)
 	fieldName  = regexp.MustCompile(`(?:^|\s)((?:Adding |Removing )?[A-Z][A-Za-z]*):`)
 
-	// restOfFields is what is left of an entry on the next line, if a terminal or a mail has wrapped it.
-	restOfFields = regexp.MustCompile(`^(?:` + strings.Join(fieldNames, "|") + `)`)
+	// startsWithField is what is left of an entry on the next line, if a terminal or a mail has wrapped it.
+	startsWithField = regexp.MustCompile(`^(?:` + strings.Join(fieldNames, "|") + `)`)
 	// cutMove is the end of an entry that is cut off within the name of a field.
 	cutMove = regexp.MustCompile(`\s(?:Add|Remov)(?:in?|ing(?: R[a-z]*)?)?\s*$`)
 )
@@ -53,15 +53,15 @@ func (e *entry) add(part string) {
 	}
 }
 
-// continues reports whether the given line is a wrapped continuation of e. If so, it appends the line to e.
-func (e *entry) continues(rest string) bool {
-	if e.line == 0 || rest == "" || e.text.Len() > int(limit.PastedLine.Max) || !e.complete && e.lines > maxLines {
+// tryAppend reports whether the given line is a wrapped continuation of e. If so, it appends the line to e.
+func (e *entry) tryAppend(rest string) bool {
+	if e.line == 0 || rest == "" || e.text.Len() > int(limit.PastedLine.Max) || !e.complete && e.lines > maxWrappedLines {
 		return false
 	}
 	switch gap, broken := brokenPhrase(e.text.String(), rest, phrases...); {
 	case broken:
 		e.add(gap + rest)
-	case restOfFields.MatchString(rest):
+	case startsWithField.MatchString(rest):
 		e.add(" " + rest)
 	case !e.complete, e.settings && continuesSettings(e.text.String(), rest), !e.settings && continuesList(e.text.String(), rest):
 		e.add(rest)
@@ -73,22 +73,22 @@ func (e *entry) continues(rest string) bool {
 
 // addDescription parses a line of --describe output and reports whether it recognized the line. The
 // line may contain several entries, because browsers sometimes join lines.
-func (t *text) addDescription(line string) bool {
+func (t *parser) addDescription(line string) bool {
 	var starts [][]int
 	if strings.Contains(line, "Topic:") {
 		starts = entryStart.FindAllStringIndex(line, -1)
 	}
 	if starts == nil {
-		if t.entry.continues(t.margin.rest(line)) {
+		if t.entry.tryAppend(t.margin.content(line)) {
 			return true
 		}
 		t.endEntry()
-		t.noteStray(line)
+		t.skipIfCutOff(line)
 		return false
 	}
-	t.endListing()                                                                // it is earlier, and must not replace what follows
-	if before := line[:starts[0][0]]; !t.entry.continues(t.margin.rest(before)) { // it does if all was joined first, and then wrapped
-		t.noteStray(before)
+	t.endListing()                                                                   // it is earlier, and must not replace what follows
+	if before := line[:starts[0][0]]; !t.entry.tryAppend(t.margin.content(before)) { // it does if all was joined first, and then wrapped
+		t.skipIfCutOff(before)
 		t.margin = margin(before)
 	}
 	for i, start := range starts {
@@ -97,17 +97,17 @@ func (t *text) addDescription(line string) bool {
 			end = starts[i+1][0]
 		}
 		t.endEntry()
-		t.entry.line = t.line
+		t.entry.line = t.lineNumber
 		t.entry.add(line[start[0]:end])
 	}
 	return true
 }
 
-// noteStray reports the current line as skipped if text looks like a partition entry whose
+// skipIfCutOff reports the current line as skipped if text looks like a partition entry whose
 // beginning was cut off.
-func (t *text) noteStray(text string) {
+func (t *parser) skipIfCutOff(text string) {
 	if strings.Contains(text, "Replicas:") && strings.Contains(text, "Isr:") {
-		t.skipPartition(t.line)
+		t.skipPartition(t.lineNumber)
 	}
 }
 
@@ -133,7 +133,7 @@ func (f fields) has(name string) bool {
 	return ok
 }
 
-func (t *text) endEntry() {
+func (t *parser) endEntry() {
 	if t.entry.line == 0 {
 		return
 	}
@@ -146,10 +146,10 @@ func (t *text) endEntry() {
 			t.skipPartition(line)
 			return
 		}
-	case (f.has("PartitionCount") || f.has("Configs")) && t.topicNamed(f["Topic"]) != nil:
-		topic := t.topicNamed(f["Topic"])
-		topic.count, _ = strconv.Atoi(f["PartitionCount"]) // 0: not known
-		topic.id, _ = model.ParseUuid(f["TopicId"])        // zero: not shown
+	case (f.has("PartitionCount") || f.has("Configs")) && t.ensureTopic(f["Topic"]) != nil:
+		topic := t.ensureTopic(f["Topic"])
+		topic.partitionCount, _ = strconv.Atoi(f["PartitionCount"]) // 0: not known
+		topic.id, _ = model.ParseUuid(f["TopicId"])                 // zero: not shown
 		if f.has("Configs") {
 			settings, _ := parseSettings(f["Configs"])
 			t.putSettings(topic, settings, fmt.Sprint("line ", line))
@@ -162,7 +162,7 @@ func (t *text) endEntry() {
 	}
 	t.tool = describeTool
 	if strings.HasPrefix(f["MarkedForDeletion"], "true") {
-		t.topicNamed(f["Topic"]).deleting = true
+		t.ensureTopic(f["Topic"]).deleting = true
 	}
 }
 
@@ -192,5 +192,5 @@ func (f fields) partition() (p partition, ok bool) {
 	if offline, _ := parseIDs(f["Offline"]); slices.Contains(offline, p.leader) { // Confluent's column
 		p.leader = model.NoLeader
 	}
-	return p, p.noteState(firstWord(f["State"]))
+	return p, p.applyState(firstWord(f["State"]))
 }

@@ -79,7 +79,7 @@ func (l *idsJSON) UnmarshalJSON(data []byte) error {
 
 // readJSON reads and parses one JSON document. It ignores any trailing text, which is usually a
 // shell prompt. If that text looks like more tool output, it is reported as skipped.
-func (t *text) readJSON(in io.Reader) error {
+func (t *parser) readJSON(in io.Reader) error {
 	var m metadataJSON
 	decoder := userfile.NewJSONDecoder(in)
 	switch err := decoder.Decode(&m); {
@@ -88,9 +88,9 @@ func (t *text) readJSON(in io.Reader) error {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("it begins like the output of kcat -L -J, but is cut off")
 	case err != nil:
-		return errors.New("it begins like the output of kcat -L -J, but is damaged, or from another tool. " + giveCluster)
+		return errors.New("it begins like the output of kcat -L -J, but is damaged, or from another tool. " + defaultAdvice)
 	case !m.understood():
-		return errors.New("this JSON is neither a tree file nor the output of kcat -L -J. " + giveCluster)
+		return errors.New("this JSON is neither a tree file nor the output of kcat -L -J. " + defaultAdvice)
 	}
 	rest, _ := io.ReadAll(io.LimitReader(io.MultiReader(decoder.Buffered(), in), limit.PastedLine.Max)) // package userfile reports an error itself
 	if strings.Contains(strings.ToLower(string(rest)), "leader") || otherLine(string(rest)) != nil {
@@ -137,5 +137,5 @@ func (j *partitionJSON) partition() (p partition, ok bool) {
 	}
 	p = partition{leader: *j.Leader, isr: append(j.ISR, j.ISRs...), lacksReplica: lacksReplica(j.Error)}
 	p.Partition, p.Replicas, p.Adding, p.Removing = *j.Partition, j.Replicas, j.Adding, j.Removing
-	return p, p.noteState(j.State)
+	return p, p.applyState(j.State)
 }

@@ -22,10 +22,10 @@ var (
 	kcatPartition      = regexp.MustCompile(`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
 )
 
-// A listing collects the partition lines that follow a topic header in kcat -L output. These lines
+// A kcatListing collects the partition lines that follow a topic header in kcat -L output. These lines
 // don't name their topic. If the next header is missing, only the partition numbers can reveal
 // where the next topic begins.
-type listing struct {
+type kcatListing struct {
 	topic      string // "" if the line is lost
 	count      int    // of its partitions
 	partitions []partition
@@ -37,14 +37,14 @@ type listing struct {
 	beyond             bool // the first of them has a number that the topic has not
 }
 
-// A wrappedLine buffers one kcat partition line until all of its continuation lines have been read.
-type wrappedLine struct {
+// A kcatLine buffers one kcat partition line until all of its continuation lines have been read.
+type kcatLine struct {
 	text        string
 	line, lines int // where it begins, 0 if there is none; and how many it has
 }
 
 // addKcat parses a line of kcat -L output and reports whether it recognized the line.
-func (t *text) addKcat(line string) bool {
+func (t *parser) addKcat(line string) bool {
 	find := func(word string, e *regexp.Regexp) []string {
 		if !strings.Contains(line, word) {
 			return nil
@@ -63,30 +63,30 @@ func (t *text) addKcat(line string) bool {
 		t.endListing()
 		n, _ := strconv.Atoi(m[2]) // 0: not known
 		if t.putKcatTopic(m[1], n, strings.TrimSpace(m[3])) != nil {
-			t.listing = listing{topic: m[1], count: n, seen: map[int32]bool{}}
+			t.listing = kcatListing{topic: m[1], count: n, seen: map[int32]bool{}}
 		}
 		if strings.Contains(m[3], ", leader") {
-			t.skipPartition(t.line)
+			t.skipPartition(t.lineNumber)
 		}
 	} else if m := find(", leader", kcatPartitionStart); m != nil {
 		t.endKcatPartition()
 		start := strings.Index(line, m[0])
-		t.margin, t.listed = margin(line[:start]), wrappedLine{line[start:], t.line, 1}
+		t.margin, t.kcatLine = margin(line[:start]), kcatLine{line[start:], t.lineNumber, 1}
 	} else if strings.Contains(line, `topic "`) {
 		t.endListing()
 		return false
-	} else if !t.listed.continues(t.margin.rest(line)) {
+	} else if !t.kcatLine.tryAppend(t.margin.content(line)) {
 		if t.endKcatPartition(); strings.Contains(line, ", isrs:") {
-			t.skipPartition(t.line)
+			t.skipPartition(t.lineNumber)
 		}
 		return false
 	}
 	return true
 }
 
-// continues reports whether the given text is a wrapped continuation of w. If so, it appends the text to w.
-func (w *wrappedLine) continues(rest string) bool {
-	if w.line == 0 || w.lines > maxLines || rest == "" {
+// tryAppend reports whether the given text is a wrapped continuation of w. If so, it appends the text to w.
+func (w *kcatLine) tryAppend(rest string) bool {
+	if w.line == 0 || w.lines > maxWrappedLines || rest == "" {
 		return false
 	}
 	gap, broken := brokenPhrase(w.text, rest, "Broker: "+replicaFailure)
@@ -101,9 +101,9 @@ func (w *wrappedLine) continues(rest string) bool {
 	return true
 }
 
-func (t *text) endKcatPartition() {
-	w := t.listed
-	if t.listed = (wrappedLine{}); w.line == 0 {
+func (t *parser) endKcatPartition() {
+	w := t.kcatLine
+	if t.kcatLine = (kcatLine{}); w.line == 0 {
 		return
 	}
 	if p, ok := parseKcatPartition(w.text); ok {
@@ -125,7 +125,7 @@ func parseKcatPartition(text string) (p partition, ok bool) {
 	return p, replicasOK && isrOK
 }
 
-func (l *listing) add(p partition, line int) {
+func (l *kcatListing) add(p partition, line int) {
 	beyond := int(p.Partition) >= l.count
 	if l.strays == 0 && !beyond && !l.seen[p.Partition] {
 		l.partitions, l.seen[p.Partition] = append(l.partitions, p), true
@@ -141,17 +141,17 @@ func (l *listing) add(p partition, line int) {
 // trusted reports whether l.partitions really belong to l's topic. A complete list may be in any
 // order, because old kcat releases don't sort it. An incomplete list must be sorted, or else it
 // could be a mix of lines from several topics.
-func (l *listing) trusted() bool {
+func (l *kcatListing) trusted() bool {
 	if len(l.partitions) == l.count {
 		return !l.beyond
 	}
 	return l.strays == 0 && slices.IsSortedFunc(l.partitions, func(a, b partition) int { return cmp.Compare(a.Partition, b.Partition) })
 }
 
-func (t *text) endListing() {
+func (t *parser) endListing() {
 	t.endKcatPartition()
 	l := t.listing
-	t.listing = listing{}
+	t.listing = kcatListing{}
 	if l.trusted() {
 		for _, p := range l.partitions {
 			t.putPartition(l.topic, p)
@@ -179,12 +179,12 @@ func (c *cluster) putKcatTopic(name string, partitions int, failure string) *top
 		c.skip("topic %s: %s", model.Printable(name), model.Printable(failure))
 		return nil
 	}
-	t := c.topicNamed(name)
+	t := c.ensureTopic(name)
 	if t == nil {
 		c.skip("%q is not a valid topic name", name)
 		return nil
 	}
-	t.count = partitions
+	t.partitionCount = partitions
 	return t
 }
 

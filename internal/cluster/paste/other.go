@@ -13,25 +13,25 @@ type otherOutput struct {
 	signs  []string // one of its lines has one of them
 }
 
-const giveCluster = "Pass the output of kafka-topics --bootstrap-server HOST:PORT --describe, or a file from kstate export --zookeeper HOST:PORT --out FILE"
+const defaultAdvice = "Pass the output of kafka-topics --bootstrap-server HOST:PORT --describe, or a file from kstate export --zookeeper HOST:PORT --out FILE"
 
 var (
 	planOutput  = &otherOutput{name: "a plan", advice: "kstate reassign reads one with --reassignment-json-file, kstate elect run with --path-to-json-file"}
-	znodeOutput = &otherOutput{"the output of zkCli or zookeeper-shell, with one znode at a time", giveCluster,
+	znodeOutput = &otherOutput{"the output of zkCli or zookeeper-shell, with one znode at a time", defaultAdvice,
 		[]string{"cZxid = ", "WatchedEvent state:", "[zk: ", "Welcome to ZooKeeper!"}}
 	logDirsOutput = &otherOutput{"the output of kafka-log-dirs",
 		"It has no leaders and no ISR. To find failed log directories, run kstate audit --zookeeper HOST:PORT --ask-brokers",
 		[]string{"Querying brokers for log directories", `"logDirs"`}}
 
 	otherOutputs = []*otherOutput{znodeOutput, logDirsOutput,
-		{"the output of kafka-consumer-groups", giveCluster, []string{"CURRENT-OFFSET", "COORDINATOR (ID)"}},
-		{"the output of kafka-configs", giveCluster, []string{"onfigs for topic ", "onfigs for broker", " sensitive=false synonyms="}},
+		{"the output of kafka-consumer-groups", defaultAdvice, []string{"CURRENT-OFFSET", "COORDINATOR (ID)"}},
+		{"the output of kafka-configs", defaultAdvice, []string{"onfigs for topic ", "onfigs for broker", " sensitive=false synonyms="}},
 		{"the output of kafka-reassign-partitions --verify or --list", "To see why a reassignment waits, run kstate reassign --list --zookeeper HOST:PORT",
 			[]string{"Status of partition reassignment", "Current partition reassignments:"}},
 		{"the output of kafka-metadata-quorum", "To follow a migration to KRaft, run kstate migrate status --zookeeper HOST:PORT", []string{"CurrentVoters:", "LastCaughtUpTimestamp"}},
-		{"the output of kafka-broker-api-versions", giveCluster, []string{"[usable: "}},
-		{"the output of kafka-acls", giveCluster, []string{"Current ACLs for resource"}},
-		{"the status of a ZooKeeper server", giveCluster, []string{"Zookeeper version: ", "zk_server_state", "Sessions with Ephemerals"}},
+		{"the output of kafka-broker-api-versions", defaultAdvice, []string{"[usable: "}},
+		{"the output of kafka-acls", defaultAdvice, []string{"Current ACLs for resource"}},
+		{"the status of a ZooKeeper server", defaultAdvice, []string{"Zookeeper version: ", "zk_server_state", "Sessions with Ephemerals"}},
 		{"a Kafka log", "Read it with kstate replay FILE", []string{"(state.change.logger)", "(kafka.controller.", "(kafka.server.", "(kafka.cluster."}},
 	}
 
@@ -74,10 +74,10 @@ func otherLine(line string) *otherOutput {
 // looksForOther reports whether t should keep scanning for unsupported tool output. The scan
 // normally ends at the first match, but continues after a reassignment or election plan. A plan
 // says nothing about the cluster's health, so any other kind of output takes precedence.
-func (t *text) looksForOther() bool { return t.other == nil || t.other == planOutput }
+func (t *parser) looksForOther() bool { return t.other == nil || t.other == planOutput }
 
-func (t *text) noteOther(o *otherOutput) {
+func (t *parser) recordOther(o *otherOutput) {
 	if o != nil && t.looksForOther() {
-		t.other, t.otherAt = o, t.line
+		t.other, t.otherLineNumber = o, t.lineNumber
 	}
 }

@@ -21,8 +21,8 @@ type Result struct {
 	Doubts   []string // what is left out, because it can't be read
 }
 
-// headSize is how much of a JSON document tells what it is.
-const headSize = 512
+// headBytes is how much of a JSON document tells what it is.
+const headBytes = 512
 
 // mailHeadSize is how much of a text is searched for signs of quoted-printable.
 const mailHeadSize = 64 << 10
@@ -42,7 +42,7 @@ var (
 // detecting the format automatically.
 func Read(r io.Reader) (*Result, error) {
 	in := bufio.NewReaderSize(r, mailHeadSize)
-	head, err := in.Peek(headSize)
+	head, err := in.Peek(headBytes)
 	blank := len(bytes.TrimSpace(head)) == 0
 	if blank && err == io.EOF {
 		return nil, errEmpty
@@ -53,7 +53,7 @@ func Read(r io.Reader) (*Result, error) {
 		snap, err := state.ReadSnapshot(in)
 		return &Result{Snapshot: snap}, err
 	}
-	t := text{cluster: newCluster()}
+	t := parser{cluster: newCluster()}
 	if err := t.read(in); err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func Read(r io.Reader) (*Result, error) {
 		return &Result{Snapshot: t.tree}, nil
 	case len(t.topics) > 0 || t.listsBrokers():
 		if !t.looksForOther() {
-			t.skip("line %d begins %s", t.otherAt, t.other.name)
+			t.skip("line %d begins %s", t.otherLineNumber, t.other.name)
 		}
 		return t.result()
 	case len(t.skipped) > 0:
@@ -70,59 +70,59 @@ func Read(r io.Reader) (*Result, error) {
 	case t.other != nil:
 		return nil, t.other.refusal()
 	}
-	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it. " + giveCluster)
+	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it. " + defaultAdvice)
 }
 
-// A text parses pasted output line by line. A single paste may contain the output of several commands.
-type text struct {
+// A parser parses pasted output line by line. A single paste may contain the output of several commands.
+type parser struct {
 	*cluster
-	line    int
-	entry   entry       // of a description, until no more lines can belong to it
-	listed  wrappedLine // the same of kcat
-	listing listing
-	margin  margin          // of the last entry or partition
-	other   *otherOutput    // the first in the text
-	otherAt int             // its line
-	tree    *state.Snapshot // if the text turns out to be around a tree file
+	lineNumber      int
+	entry           entry    // of a description, until no more lines can belong to it
+	kcatLine        kcatLine // the same of kcat
+	listing         kcatListing
+	margin          margin          // of the last entry or partition
+	other           *otherOutput    // the first in the text
+	otherLineNumber int             // its line
+	tree            *state.Snapshot // if the text turns out to be around a tree file
 }
 
-func (t *text) read(in *bufio.Reader) (err error) {
+func (t *parser) read(in *bufio.Reader) (err error) {
 	head, _ := in.Peek(mailHeadSize)
 	encoded := bytes.Contains(head, []byte("=")) && quotedPrintable.Match(head)
 	for {
-		t.line++
+		t.lineNumber++
 		skipJiraFence(in)
-		if head, _ := in.Peek(headSize); opensObject(head) {
+		if head, _ := in.Peek(headBytes); opensObject(head) {
 			switch other := otherJSON(head); {
 			case other != nil:
-				t.noteOther(other)
+				t.recordOther(other)
 			case metadataStart.Match(head):
-				t.end()
+				t.flush()
 				return t.readJSON(in)
 			case treeStart.Match(head) && len(t.topics) == 0 && t.entry.line == 0:
-				t.tree, err = state.ReadSnapshot(&fenced{in: in})
+				t.tree, err = state.ReadSnapshot(&fencedJSONReader{in: in})
 				return err
 			}
 		}
 		line, err := readLine(in, encoded)
 		if err != nil && err != io.EOF {
-			return fmt.Errorf("line %d: %w", t.line, err)
+			return fmt.Errorf("line %d: %w", t.lineNumber, err)
 		}
 		breaks := 0
 		if encoded {
 			breaks, line = bytes.Count(line, softBreak), decoded(line)
 		}
 		t.add(strings.TrimRight(noBreakSpaces.Replace(string(line)), "\n"))
-		t.line += breaks
+		t.lineNumber += breaks
 		if err == io.EOF || t.znodes+int64(len(t.listing.partitions)) > limit.Znodes.Max { // result refuses that
-			t.end()
+			t.flush()
 			return nil
 		}
 	}
 }
 
-// end flushes any entry or listing that was waiting for continuation lines.
-func (t *text) end() {
+// flush flushes any entry or listing that was waiting for continuation lines.
+func (t *parser) flush() {
 	t.endEntry()
 	t.endListing()
 }
@@ -164,12 +164,12 @@ func opensObject(head []byte) bool {
 // noBreakSpaces are what browsers and chat programs make of indentation.
 var noBreakSpaces = strings.NewReplacer("\u00a0", " ", "\u2003", " ", "\u200b", "")
 
-func (t *text) add(line string) {
+func (t *parser) add(line string) {
 	switch {
 	case t.addDeletionMarks(line), t.addDescription(line), t.addKcat(line):
 	case strings.Contains(line, "Error while executing topic command"), strings.HasPrefix(line, "% ERROR"):
-		t.skip("line %d is an error of the tool", t.line)
+		t.skip("line %d is an error of the tool", t.lineNumber)
 	case t.looksForOther():
-		t.noteOther(otherLine(line))
+		t.recordOther(otherLine(line))
 	}
 }

@@ -54,7 +54,7 @@ const lookBack = 200
 // (rest). It returns false if joining the lines would make a valid value invalid.
 func continuesSettings(text, rest string) bool {
 	word, after, _ := strings.Cut(strings.ReplaceAll(rest, "\t", " "), " ")
-	if after = strings.TrimSpace(after); !restOfFields.MatchString(after) && !strings.HasPrefix("MarkedForDeletion", after) { // that field, wrapped again, or nothing
+	if after = strings.TrimSpace(after); !startsWithField.MatchString(after) && !strings.HasPrefix("MarkedForDeletion", after) { // that field, wrapped again, or nothing
 		return false
 	}
 	if word = cmp.Or(firstWord(word), word); !restOfSettings.MatchString(word) {

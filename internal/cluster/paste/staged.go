@@ -19,7 +19,7 @@ func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 		case model.BrokerUnknown:
 			stopped = append(stopped, b.ID)
 		case model.BrokerLive:
-			register(staged, &model.Broker{ID: b.ID})
+			registerBroker(staged, &model.Broker{ID: b.ID})
 		}
 	}
 	for t := range cluster.View().Topics() {

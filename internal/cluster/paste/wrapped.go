@@ -13,8 +13,8 @@ import (
 // This file tells what a tool has printed from what a terminal, a mail or a chat has done to it: line
 // breaks within it, a margin before it, and marks behind it.
 
-// maxLines is how often a line may be wrapped before its last field that matters.
-const maxLines = 4
+// maxWrappedLines is how often a line may be wrapped before its last field that matters.
+const maxWrappedLines = 4
 
 var (
 	// closingMarks end a quotation or a sentence. Several dots are none: they stand for what is left out.
@@ -105,9 +105,9 @@ func (m margin) cut(line string) string {
 	return rest
 }
 
-// rest returns line without its margin, indentation and email quote marks, ready to be joined to
+// content returns line without its margin, indentation and email quote marks, ready to be joined to
 // the previous line.
-func (m margin) rest(line string) string { return strings.TrimLeft(m.cut(line), quoting) }
+func (m margin) content(line string) string { return strings.TrimLeft(m.cut(line), quoting) }
 
 // jiraFence matches a mark that opens or closes a block in Jira, such as {noformat} or {code:json}.
 var jiraFence = regexp.MustCompile(`^\s*\{(?:code|noformat)(?::[^{}\n]*)?\}`)
@@ -115,21 +115,21 @@ var jiraFence = regexp.MustCompile(`^\s*\{(?:code|noformat)(?::[^{}\n]*)?\}`)
 // skipJiraFence discards a Jira fence at the start of in. Unlike a Markdown fence, it can share its
 // line with the pasted text.
 func skipJiraFence(in *bufio.Reader) {
-	head, _ := in.Peek(headSize)
+	head, _ := in.Peek(headBytes)
 	if opensObject(head) {
 		in.Discard(len(jiraFence.Find(head))) // It can't fail, because these bytes are buffered.
 	}
 }
 
-// fenced is an io.Reader for JSON that stops at the closing fence of a Markdown or Jira code block.
+// fencedJSONReader is an io.Reader for JSON that stops at the closing fence of a Markdown or Jira code block.
 // Valid JSON can contain such a fence only in a string.
-type fenced struct {
+type fencedJSONReader struct {
 	in       *bufio.Reader
 	inString bool
 	escaped  bool // the previous byte was a backslash that begins an escape sequence
 }
 
-func (f *fenced) Read(p []byte) (int, error) {
+func (f *fencedJSONReader) Read(p []byte) (int, error) {
 	for n := range p {
 		if !f.inString && f.atFence() {
 			return n, io.EOF
@@ -154,7 +154,7 @@ func (f *fenced) Read(p []byte) (int, error) {
 }
 
 // atFence reports whether the unread input begins with a closing fence.
-func (f *fenced) atFence() bool {
+func (f *fencedJSONReader) atFence() bool {
 	head, _ := f.in.Peek(len("{noformat}"))
 	if len(head) == 0 {
 		return false
