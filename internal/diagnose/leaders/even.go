@@ -58,7 +58,7 @@ func choose(choices []choice, fixed map[int32]int) []int32 {
 		loads[g.brokers[cheapest]]++
 		members[at] = append(members[at], i)
 	}
-	spread(loads, groups)
+	balanceLoads(loads, groups)
 	chosen := make([]int32, len(choices))
 	for at, g := range groups {
 		for i, broker := range g.deal() {

@@ -47,7 +47,7 @@ type network struct {
 	arcs  map[[3]int]*arc
 }
 
-// spread balances leadership across brokers by adjusting each group's counts. It minimizes the sum
+// balanceLoads balances leadership across brokers by adjusting each group's counts. It minimizes the sum
 // of the squared loads, breaking ties by total cost. On entry, the loads must include every
 // partition, and each partition must be assigned to its cheapest candidate.
 //
@@ -55,7 +55,7 @@ type network struct {
 // therefore optimal once two conditions hold:
 //   - No path ends at a broker with at least two fewer partitions than the broker it starts from.
 //   - No negative-cost path ends at a broker with one fewer.
-func spread(loads []int, groups []*group) {
+func balanceLoads(loads []int, groups []*group) {
 	n := &network{loads: loads, out: make([][]*arc, len(loads)), arcs: map[[3]int]*arc{}}
 	// In the order of their names, the last topics would be moved entirely and the first ones not at all.
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(groups)) {

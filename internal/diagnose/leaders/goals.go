@@ -29,15 +29,15 @@ func (s *spreading) add(tp model.TopicPartition, part *model.Partition, candidat
 // balance plans an even distribution of leaders. Each chosen leader also becomes the first replica,
 // because automatic leader rebalancing would otherwise undo the change.
 func (p *planner) balance() {
-	p.plan.What, p.plan.Outcome = "balance the leaders of "+p.useScope(), "the leaders are as balanced as the in-sync replicas allow"
+	p.plan.What, p.plan.Outcome = "balance the leaders of "+p.selectScope(), "the leaders are as balanced as the in-sync replicas allow"
 	s, behind := &spreading{fixed: map[int32]int{}}, map[int32]int{}
 	for tp, part := range p.partitions() {
-		why := p.unmovable(tp, part)
+		why := p.whyUnmovable(tp, part)
 		if why == "" && !p.View.IsLive(part.Assignment.Replicas[0]) { // it gets its leaders back when it returns
 			why = fmt.Sprintf("the first replica is on broker %d, which is down", part.Assignment.Replicas[0])
 		}
 		if why == "" {
-			why = p.obstacle(tp, part, part.Leader())
+			why = p.whyNotElectable(tp, part, part.Leader())
 		}
 		if why != "" {
 			p.skip(tp, why, false)
@@ -51,7 +51,7 @@ func (p *planner) balance() {
 	}
 	for i, leader := range choose(s.choices, s.fixed) {
 		part := p.View.Partition(s.partitions[i])
-		p.change(s.partitions[i], part, withFirst(part.Assignment.Replicas, leader), leader)
+		p.addChange(s.partitions[i], part, withFirst(part.Assignment.Replicas, leader), leader)
 	}
 	if drained := p.drainedTargets(); len(drained) > 0 {
 		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you drained %s, this will undo the drain; to go back to the previous "+
@@ -72,10 +72,10 @@ func (p *planner) balance() {
 // would elect the drained broker.
 func (p *planner) drain() {
 	drained := p.drained()
-	if scope := p.useScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
+	if scope := p.selectScope(); p.plan.Command.Scope.Subject.Kind != model.NoSubject {
 		p.plan.What += ofScope + scope
 	} else {
-		p.plan.Done = drainedBy(p.plan.What) + " drained"
+		p.plan.Done = drainTarget(p.plan.What) + " drained"
 	}
 	p.plan.Outcome = "no other broker can take over the partitions led by " + state.NameBrokers(drained)
 	isDrained := func(id int32) bool { return slices.Contains(drained, id) }
@@ -83,9 +83,9 @@ func (p *planner) drain() {
 		others := model.Without(part.Assignment.Replicas, drained)
 		last := model.Without(part.Assignment.Replicas, others) // a failover takes the first replica in sync
 		if part.Assignment.Replicas[0] == leader {
-			p.change(tp, part, part.Assignment.Replicas, leader)
+			p.addChange(tp, part, part.Assignment.Replicas, leader)
 		} else {
-			p.change(tp, part, slices.Concat(withFirst(others, leader), last), leader)
+			p.addChange(tp, part, slices.Concat(withFirst(others, leader), last), leader)
 		}
 	}
 	s := &spreading{fixed: map[int32]int{}}
@@ -95,7 +95,7 @@ func (p *planner) drain() {
 			s.keep(part)
 			continue
 		}
-		why := p.unmovable(tp, part)
+		why := p.whyUnmovable(tp, part)
 		var candidates []int32
 		if why == "" && leads {
 			if candidates = model.Without(p.electable(tp, part), drained); len(candidates) == 0 {
@@ -223,7 +223,7 @@ func RackUnknown(v *model.View, named []int32) string {
 func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, drained []int32) string {
 	var reasons []string
 	for _, id := range slices.Sorted(slices.Values(model.Without(part.Assignment.Replicas, drained))) {
-		reasons = append(reasons, p.obstacle(tp, part, id))
+		reasons = append(reasons, p.whyNotElectable(tp, part, id))
 	}
 	if len(part.Assignment.Replicas) > 1 && reasons == nil {
 		return "all replicas are on the drained brokers"
@@ -239,18 +239,18 @@ func (p *planner) restore() {
 		p.refuse("no saved replica order was found; to use a saved file, run kstate elect restore")
 		return
 	}
-	if who := drainedBy(order.What); who != "" {
+	if who := drainTarget(order.What); who != "" {
 		p.plan.Done = who + " restored"
 	}
 	if order.What != "" {
 		p.plan.What += " from before: " + order.What
 	}
 	p.plan.Command.Scope, p.plan.Command.Partitions = model.Scope{}, nil
-	p.useScope()
+	p.selectScope()
 	for i := range order.Partitions {
 		saved := &order.Partitions[i]
 		tp, part := saved.TopicPartition, p.View.Partition(saved.TopicPartition)
-		if why := cmp.Or(untouchable(p.View, tp), changedSince(p.View, saved)); why != "" {
+		if why := cmp.Or(whyUntouchable(p.View, tp), changedSince(p.View, saved)); why != "" {
 			p.skip(tp, why, false)
 			continue
 		}
@@ -258,18 +258,18 @@ func (p *planner) restore() {
 		if slices.Equal(part.Assignment.Replicas, saved.Replicas) && part.Leader() == first {
 			continue
 		}
-		if why := p.unmovable(tp, part); why != "" {
+		if why := p.whyUnmovable(tp, part); why != "" {
 			p.skip(tp, why, true)
 			continue
 		}
-		why := p.obstacle(tp, part, first)
+		why := p.whyNotElectable(tp, part, first)
 		switch {
 		case why == "" || part.Leader() == first:
-			p.change(tp, part, saved.Replicas, first)
-		case p.objection(tp, first) != "": // it counts as in sync, so the balancer would elect it
+			p.addChange(tp, part, saved.Replicas, first)
+		case p.whyUnfit(tp, first) != "": // it counts as in sync, so the balancer would elect it
 			p.skip(tp, why, true)
 		default:
-			p.change(tp, part, saved.Replicas, part.Leader())
+			p.addChange(tp, part, saved.Replicas, part.Leader())
 			p.skip(tp, why, true)
 		}
 	}
@@ -309,11 +309,11 @@ func SameReplicas(a, b []int32) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
-// named builds a plan that makes the requested broker the leader of the partitions in scope. It rejects the
+// makeLeader builds a plan that makes the requested broker the leader of the partitions in scope. It rejects the
 // plan if the broker hosts none of the partitions, or if every necessary change is impossible.
-func (p *planner) named() {
+func (p *planner) makeLeader() {
 	id := p.plan.Command.Leader
-	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, p.useScope())
+	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, p.selectScope())
 	p.plan.Outcome = fmt.Sprintf("broker %d is already the leader and the first replica", id)
 	hosted := false
 	for tp, part := range p.partitions() {
@@ -325,7 +325,7 @@ func (p *planner) named() {
 		if hosted = true; part.IsOnline() && part.Leader() == id && replicas[0] == id {
 			continue
 		}
-		why := untouchable(p.View, tp)
+		why := whyUntouchable(p.View, tp)
 		if why == "" && (replicas[0] != id || IsMoving(part) && part.IsOnline()) {
 			why = p.Unorderable(tp)
 		}
@@ -351,11 +351,11 @@ func (p *planner) elect(tp model.TopicPartition, part *model.Partition, id int32
 	c, order := p.candidate(tp, part, id), withFirst(part.Assignment.Replicas, id)
 	inSync := c.InISR
 	c.InISR = true
-	if why := cmp.Or(c.Obstacle(), p.objection(tp, id)); why != "" {
+	if why := cmp.Or(c.Obstacle(), p.whyUnfit(tp, id)); why != "" {
 		return why
 	}
 	if inSync {
-		p.change(tp, part, order, id)
+		p.addChange(tp, part, order, id)
 		return ""
 	}
 	for _, other := range append([]int32{part.Leader()}, part.ISR()...) {

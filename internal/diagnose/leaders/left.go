@@ -13,7 +13,7 @@ func (r *Rollout) Review(v *model.View) {
 	missed := r.missedSet()
 	for _, change := range slices.Concat(r.batches...) {
 		tp := change.TopicPartition
-		if missed[tp] || untouchable(v, tp) != "" || Missed(v, &change) == "" {
+		if missed[tp] || whyUntouchable(v, tp) != "" || Missed(v, &change) == "" {
 			continue
 		}
 		r.done--
@@ -36,7 +36,7 @@ func (r *Rollout) AddLeft(confirmed, now *model.LeaderPlan) {
 	for _, m := range left {
 		if !known[m.TopicPartition] {
 			known[m.TopicPartition] = true
-			r.left = append(r.left, m)
+			r.leftOver = append(r.leftOver, m)
 		}
 	}
 }

@@ -12,9 +12,9 @@ import (
 // BeingMoved is why such partitions are left out.
 const BeingMoved = "being reassigned to other brokers"
 
-// untouchable returns the reason that tp must be left out of all election and reorder requests, or
+// whyUntouchable returns the reason that tp must be left out of all election and reorder requests, or
 // "" if there is none.
-func untouchable(v *model.View, tp model.TopicPartition) string {
+func whyUntouchable(v *model.View, tp model.TopicPartition) string {
 	switch part := v.Partition(tp); {
 	case part == nil || part.Assignment == nil || !v.KnowsTopic(tp.Topic):
 		return "deleted"
@@ -38,7 +38,7 @@ func IsMoving(part *model.Partition) bool {
 // Unorderable returns the reason that tp's replicas can't be reordered now, or "" if they can. For
 // example, a reorder is itself a reassignment, so it would replace one that is in progress.
 func (c Cluster) Unorderable(tp model.TopicPartition) string {
-	if why := untouchable(c.View, tp); why != "" {
+	if why := whyUntouchable(c.View, tp); why != "" {
 		return why
 	}
 	part := c.View.Partition(tp)
@@ -76,8 +76,8 @@ func (c Cluster) Edited(tp model.TopicPartition) string {
 	return ""
 }
 
-// unmovable is like Unorderable but also rejects offline partitions.
-func (p *planner) unmovable(tp model.TopicPartition, part *model.Partition) string {
+// whyUnmovable is like Unorderable but also rejects offline partitions.
+func (p *planner) whyUnmovable(tp model.TopicPartition, part *model.Partition) string {
 	if why := p.Unorderable(tp); why != "" || part.IsOnline() {
 		return why
 	}
@@ -92,27 +92,27 @@ func (c Cluster) candidate(tp model.TopicPartition, part *model.Partition, id in
 		OfflineDir: v.OnOfflineDir(id, tp), InISR: slices.Contains(part.ISR(), id)}
 }
 
-// obstacle returns the reason that broker id can't safely become tp's leader, or "" if it can do so
+// whyNotElectable returns the reason that broker id can't safely become tp's leader, or "" if it can do so
 // without losing records.
-func (p *planner) obstacle(tp model.TopicPartition, part *model.Partition, id int32) string {
+func (p *planner) whyNotElectable(tp model.TopicPartition, part *model.Partition, id int32) string {
 	c := p.candidate(tp, part, id)
 	if why := c.Obstacle(); why != "" {
 		return why
 	}
-	return p.objection(tp, id)
+	return p.whyUnfit(tp, id)
 }
 
-// objection returns the reason that broker id is unfit to lead tp, or "" if there is none. The
+// whyUnfit returns the reason that broker id is unfit to lead tp, or "" if there is none. The
 // reasons come from state.Cluster.ReplicaMayLead. They are stored in the command so that the lab
 // executes the same plan that was previewed.
-func (p *planner) objection(tp model.TopicPartition, id int32) string {
+func (p *planner) whyUnfit(tp model.TopicPartition, id int32) string {
 	c := &p.plan.Command
 	return cmp.Or(c.UnfitReplicas[model.Replica{TopicPartition: tp, Broker: id}], c.Unfit[id])
 }
 
 // electable returns the replicas that can safely become tp's leader, sorted by broker ID.
 func (p *planner) electable(tp model.TopicPartition, part *model.Partition) []int32 {
-	ids := slices.DeleteFunc(slices.Clone(part.Assignment.Replicas), func(id int32) bool { return p.obstacle(tp, part, id) != "" })
+	ids := slices.DeleteFunc(slices.Clone(part.Assignment.Replicas), func(id int32) bool { return p.whyNotElectable(tp, part, id) != "" })
 	slices.Sort(ids)
 	return ids
 }

@@ -33,7 +33,7 @@ func OfEngine(v *model.View) Cluster {
 // Plan computes the reorders and elections that carry out command. A restore command must have its Order set.
 func Plan(c Cluster, command model.MoveLeaders) *model.LeaderPlan {
 	p := &planner{Cluster: c, plan: &model.LeaderPlan{Command: command}, skips: map[string]int{}}
-	p.noteUnfit()
+	p.recordUnfitBrokers()
 	switch command.Goal {
 	case model.BalanceLeaders:
 		p.balance()
@@ -42,7 +42,7 @@ func Plan(c Cluster, command model.MoveLeaders) *model.LeaderPlan {
 	case model.RestoreLeaders:
 		p.restore()
 	case model.NamedLeader:
-		p.named()
+		p.makeLeader()
 	default:
 		p.refuse("it does not say where the leaders should go")
 	}
@@ -65,7 +65,7 @@ type planner struct {
 	skips map[string]int // indexes of plan.Skips, by their reason
 }
 
-func (p *planner) noteUnfit() {
+func (p *planner) recordUnfitBrokers() {
 	if p.Asked == nil || !p.Asked.BrokerAnswers().Asked() {
 		return
 	}
@@ -83,9 +83,9 @@ func (p *planner) refuse(format string, args ...any) {
 	}
 }
 
-// useScope sets p.scope to the partitions that the command selects and returns a phrase describing
+// selectScope sets p.scope to the partitions that the command selects and returns a phrase describing
 // them, such as "topic orders".
-func (p *planner) useScope() string {
+func (p *planner) selectScope() string {
 	s, numbers := p.plan.Command.Scope.Subject, p.plan.Command.Partitions
 	if p.scope = engine.PartitionsOf(p.View, s); len(numbers) > 0 {
 		p.scope = nil
@@ -141,9 +141,9 @@ func (p *planner) skip(tp model.TopicPartition, why string, unmet bool) {
 	p.plan.Skips[i].Partitions = append(p.plan.Skips[i].Partitions, tp)
 }
 
-// change extends the plan to give tp the specified replica order and leader, unless tp already has
+// addChange extends the plan to give tp the specified replica order and leader, unless tp already has
 // both. A new leader must be the first replica in the new order.
-func (p *planner) change(tp model.TopicPartition, part *model.Partition, order []int32, leader int32) {
+func (p *planner) addChange(tp model.TopicPartition, part *model.Partition, order []int32, leader int32) {
 	c := model.LeaderChange{TopicPartition: tp, From: part.Assignment.Replicas, To: order, OldLeader: part.Leader(), Leader: leader}
 	if c.Leader != c.OldLeader {
 		c.Election = model.PreferredStrategy

@@ -93,17 +93,17 @@ func Targets(changes []model.LeaderChange) (ids []int32) {
 type Rollout struct {
 	OnlyElects bool // see model.BatchProgress
 
-	what    string
-	batches [][]model.LeaderChange
-	next    int
-	total   int
-	over    int // partitions of the batches before next
-	done    int // those of them that are as planned
-	moved   int // those of these that have another leader
+	what       string
+	batches    [][]model.LeaderChange
+	batchIndex int
+	total      int
+	processed  int // partitions of the batches before next
+	done       int // those of them that are as planned
+	moved      int // those of these that have another leader
 
-	dropped map[model.TopicPartition]string // of the batch under way
-	missed  []Miss
-	left    []Miss // see AddLeft
+	dropped  map[model.TopicPartition]string // of the batch under way
+	missed   []Miss
+	leftOver []Miss // see AddLeft
 }
 
 // A Miss is a partition that didn't end up as planned, with the reason.
@@ -124,10 +124,10 @@ func NewRollout(what string, batches [][]model.LeaderChange) *Rollout {
 
 // Batch returns the current batch, or nil if all batches are finished.
 func (r *Rollout) Batch() []model.LeaderChange {
-	if r.next == len(r.batches) {
+	if r.batchIndex == len(r.batches) {
 		return nil
 	}
-	return r.batches[r.next]
+	return r.batches[r.batchIndex]
 }
 
 // Dropped returns the reason that tp was dropped from the current batch, or "" if it wasn't.
@@ -189,7 +189,7 @@ func (r *Rollout) ToElect(v *model.View, s model.Strategy) (list []model.TopicPa
 		if change.Election != s || r.dropped[tp] != "" {
 			continue
 		}
-		if why := unlike(v, &change); why != "" {
+		if why := whyNotInPlannedOrder(v, &change); why != "" {
 			r.Drop(tp, why)
 			continue
 		}
@@ -206,9 +206,9 @@ func (r *Rollout) ToElect(v *model.View, s model.Strategy) (list []model.TopicPa
 	return list
 }
 
-// unlike returns the reason that a partition doesn't have the replica order that c planned, or "" if it does.
-func unlike(v *model.View, c *model.LeaderChange) string {
-	switch why, now := untouchable(v, c.TopicPartition), v.Assignment(c.TopicPartition).Replicas; {
+// whyNotInPlannedOrder returns the reason that a partition doesn't have the replica order that c planned, or "" if it does.
+func whyNotInPlannedOrder(v *model.View, c *model.LeaderChange) string {
+	switch why, now := whyUntouchable(v, c.TopicPartition), v.Assignment(c.TopicPartition).Replicas; {
 	case why != "" || slices.Equal(now, c.To):
 		return why
 	case slices.Equal(now, c.From):
@@ -220,7 +220,7 @@ func unlike(v *model.View, c *model.LeaderChange) string {
 
 // Missed returns the reason that change c hasn't taken effect, or "" if it has.
 func Missed(v *model.View, c *model.LeaderChange) string {
-	if why := unlike(v, c); why != "" || c.Election == 0 {
+	if why := whyNotInPlannedOrder(v, c); why != "" || c.Election == 0 {
 		return why
 	}
 	never := func(string) (bool, error) { return false, nil } // neither strategy asks
@@ -246,27 +246,27 @@ func (r *Rollout) EndBatch(v *model.View) {
 				r.moved++
 			}
 		}
-		r.over++
+		r.processed++
 	}
-	r.next++
+	r.batchIndex++
 	clear(r.dropped)
 }
 
 // Misses returns the partitions from finished batches that aren't as planned, followed by those
 // recorded by AddLeft.
-func (r *Rollout) Misses() []Miss { return slices.Concat(r.missed, r.left) }
+func (r *Rollout) Misses() []Miss { return slices.Concat(r.missed, r.leftOver) }
 
 // Done returns the number of partitions that have been changed as planned.
 func (r *Rollout) Done() int { return r.done }
 
 // Progress returns the rollout's current batch and partition counts for display.
 func (r *Rollout) Progress() *model.BatchProgress {
-	return &model.BatchProgress{What: r.what, OnlyElects: r.OnlyElects, Done: r.over, Moved: r.moved, Total: r.total, Batch: r.next, Of: len(r.batches)}
+	return &model.BatchProgress{What: r.what, OnlyElects: r.OnlyElects, Done: r.processed, Moved: r.moved, Total: r.total, Batch: r.batchIndex, Of: len(r.batches)}
 }
 
 // Pending returns the partitions in the current and remaining batches.
 func (r *Rollout) Pending() (list []model.TopicPartition) {
-	for _, change := range slices.Concat(r.batches[r.next:]...) {
+	for _, change := range slices.Concat(r.batches[r.batchIndex:]...) {
 		list = append(list, change.TopicPartition)
 	}
 	return list
@@ -285,8 +285,8 @@ func (r *Rollout) Text() string {
 	if len(r.missed) > 0 {
 		text += "; " + missesText("not %s: %s", r.missed)
 	}
-	if len(r.left) > 0 {
-		text += "; the cluster has changed in the meantime, so run it again for " + missesText("%s (%s)", r.left)
+	if len(r.leftOver) > 0 {
+		text += "; the cluster has changed in the meantime, so run it again for " + missesText("%s (%s)", r.leftOver)
 	}
 	return text
 }
@@ -305,7 +305,7 @@ func (r *Rollout) Stopped(why string) string {
 }
 
 func (r *Rollout) ended(why, advice string) string {
-	return fmt.Sprintf("%s; after %d of %d batches, %s. %s", why, r.next, len(r.batches), r.Text(), advice)
+	return fmt.Sprintf("%s; after %d of %d batches, %s. %s", why, r.batchIndex, len(r.batches), r.Text(), advice)
 }
 
 // Worse compares an earlier view of the cluster with the current one and describes the first sign

@@ -55,9 +55,9 @@ const (
 	ofScope   = " of "
 )
 
-// drainedBy extracts the target from a drain's description, such as "broker 3" from "drain broker
+// drainTarget extracts the target from a drain's description, such as "broker 3" from "drain broker
 // 3". It returns "" for other plans and for drains limited to some partitions.
-func drainedBy(what string) string {
+func drainTarget(what string) string {
 	if who, drains := strings.CutPrefix(what, drainVerb); drains && !strings.Contains(who, ofScope) {
 		return who
 	}
@@ -104,7 +104,7 @@ func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
 				drain.Brokers = append(drain.Brokers, id)
 			}
 		}
-		if drain.Brokers != nil && drainedBy(order.What) != "" {
+		if drain.Brokers != nil && drainTarget(order.What) != "" {
 			drain.Topics = slices.Compact(drain.Topics)
 			drains = append(drains, drain)
 		}

@@ -19,9 +19,9 @@ type Skew struct {
 	Placement bool
 }
 
-// uneven reports whether a broker's partition count is far enough from its fair share to be worth
+// isUneven reports whether a broker's partition count is far enough from its fair share to be worth
 // correcting. Small topics alone can cause a difference of one or two.
-func uneven(has, share int) bool {
+func isUneven(has, share int) bool {
 	const minDifference, tolerance = 3, 0.2
 	difference := max(has-share, share-has)
 	return difference >= minDifference && float64(difference) > tolerance*float64(share)
@@ -40,7 +40,7 @@ func SkewOf(v *model.View) (s Skew) {
 		total++
 	})
 	spreadOut := func(counts map[int32]int) bool {
-		return !slices.ContainsFunc(v.Live(), func(id int32) bool { return uneven(counts[id], (total+len(preferred)/2)/len(preferred)) })
+		return !slices.ContainsFunc(v.Live(), func(id int32) bool { return isUneven(counts[id], (total+len(preferred)/2)/len(preferred)) })
 	}
 	best := preferred
 	if !spreadOut(preferred) {
@@ -48,7 +48,7 @@ func SkewOf(v *model.View) (s Skew) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(preferred)) {
 		s.Brokers = append(s.Brokers, model.BrokerLeaders{Broker: id, Before: preferred[id], After: best[id]})
-		s.Reordering = s.Reordering || uneven(preferred[id], best[id])
+		s.Reordering = s.Reordering || isUneven(preferred[id], best[id])
 	}
 	s.Placement = !spreadOut(best)
 	return s
@@ -71,7 +71,7 @@ func LessEven(v *model.View, counts []model.LeaderCount) string {
 	if broughtOnline > 0 || addedSquares <= 0 {
 		return ""
 	}
-	if !uneven(slices.Max(after), slices.Max(before)) && !uneven(slices.Min(after), slices.Min(before)) {
+	if !isUneven(slices.Max(after), slices.Max(before)) && !isUneven(slices.Min(after), slices.Min(before)) {
 		return ""
 	}
 	return fmt.Sprintf("leadership will be less balanced: %d to %d leaders per broker instead of %d to %d",
