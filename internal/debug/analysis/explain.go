@@ -57,7 +57,7 @@ func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
 		})
 	}
 	inTime := false
-	if d.ofExplanation.running() {
+	if d.explanationTrial.running() {
 		d.explained.untried = d.explained.untried || untried != nil
 	} else {
 		inTime = d.tryExplanation(j, s, publish)
@@ -80,7 +80,7 @@ func (d *diagnosis) tryExplanation(j *job, s *Snapshot, publish func(*model.Expl
 		tried = fork.explain(f, s, j.Explain, true)
 		next = time.Now().Add(max(explainPeriod, explainShare*time.Since(began)))
 	}
-	return d.ofExplanation.start(f, try, func() {
+	return d.explanationTrial.start(f, try, func() {
 		publish(tried)
 		d.explained.next = next
 	})
@@ -96,9 +96,9 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 	case errors.Is(s.Err, ErrNoZnodes):
 		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+". The log (v) shows what the controller wrote about it.")
 	case !f.Mode.Beside() && s.Err != nil:
-		e, err = rules.OfMemory(memory(f, s)).Explain(subject)
+		e, err = rules.OfMemory(controllerMemory(f, s)).Explain(subject)
 	case !f.Mode.Beside() && f.Registered == nil: // otherwise that memory is wrong about which brokers are up
-		e, err = a.monitor.ExplainBy(rules.OfMemory(memory(f, s)), subject, try)
+		e, err = a.monitor.ExplainBy(rules.OfMemory(controllerMemory(f, s)), subject, try)
 	case s.Err != nil:
 		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+".")
 	default:
@@ -111,8 +111,8 @@ func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tr
 	return e
 }
 
-// memory returns the in-memory state of kstate's own controller at frame f.
-func memory(f *model.Frame, s *Snapshot) rules.Memory {
+// controllerMemory returns the in-memory state of kstate's own controller at frame f.
+func controllerMemory(f *model.Frame, s *Snapshot) rules.Memory {
 	m := rules.Memory{View: f.View, Controller: f.Controller, Config: s.Controller, Settings: s.Config.Settings, Channels: f.Channels, Now: f.Now, Queued: f.QueueLen, Peek: s.reader(f)}
 	if f.Event != nil {
 		m.Queued++

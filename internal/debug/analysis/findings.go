@@ -21,12 +21,12 @@ type Auditor struct {
 // order. At doesn't simulate remedies.
 func (a *Auditor) At(f *model.Frame, s Snapshot) *model.Attention {
 	a.monitor.Jump()
-	return a.next(f, &s)
+	return a.check(f, &s)
 }
 
-// next returns the findings for f, which must be a continuation of the previous frame. It returns
+// check returns the findings for f, which must be a continuation of the previous frame. It returns
 // nil if there is nothing new.
-func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
+func (a *Auditor) check(f *model.Frame, s *Snapshot) *model.Attention {
 	switch {
 	case errors.Is(s.Err, ErrLoading):
 		return nil
@@ -47,12 +47,12 @@ func (a *Auditor) next(f *model.Frame, s *Snapshot) *model.Attention {
 // diagnosis holds the state of the Worker goroutine that runs the diagnostic rules.
 type diagnosis struct {
 	Auditor
-	worker    *Worker
-	moment    int // of the last job
-	explained explained
-	untried   time.Time // since when the findings wait for their remedies; zero if they don't
+	worker     *Worker
+	generation int // of the last job
+	explained  explained
+	untried    time.Time // since when the findings wait for their remedies; zero if they don't
 
-	ofFindings, ofExplanation, ofStop trial
+	findingsTrial, explanationTrial, stopTrial trial
 }
 
 // busyTimeout is how long remedies wait for a controller that is at work. Trying them takes long, and
@@ -67,20 +67,20 @@ func (d *diagnosis) update(j *job) {
 	if j.frame.Progress != nil {
 		return
 	}
-	if j.moment != d.moment {
-		d.moment = j.moment
+	if j.generation != d.generation {
+		d.generation = j.generation
 		d.monitor.Jump()
 	}
-	d.ofFindings.collect()
-	d.ofExplanation.collect()
+	d.findingsTrial.collect()
+	d.explanationTrial.collect()
 	s := d.worker.snapshot(j.frame)
-	found := d.next(j.frame, &s)
+	found := d.check(j.frame, &s)
 	d.explained.outdated = d.explained.outdated || found != nil
 	if found != nil || !d.untried.IsZero() {
 		d.publishFindings(j, &s, found)
 	}
 	d.updateStopPreview(j, &s)
-	if d.explained.due(j) && !d.worker.abandoned(j) {
+	if d.explained.due(j) && !d.worker.isSuperseded(j) {
 		d.updateExplanation(j, &s)
 	}
 }
@@ -98,19 +98,19 @@ func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention)
 		since = time.Now()
 	}
 	switch {
-	case s.Err != nil || d.worker.abandoned(j):
+	case s.Err != nil || d.worker.isSuperseded(j):
 		publish(found)
-	case d.ofFindings.running(), isBusy(j.frame) && time.Since(since) < busyTimeout:
+	case d.findingsTrial.running(), isBusy(j.frame) && time.Since(since) < busyTimeout:
 		d.untried = since
 		publish(found)
 	default:
 		fork := d.monitor.Fork()
 		adopt := func() {
-			if d.moment == j.moment {
+			if d.generation == j.generation {
 				publish(d.monitor.Adopt(fork))
 			}
 		}
-		if !d.ofFindings.start(j.frame, func() { fork.Try() }, adopt) {
+		if !d.findingsTrial.start(j.frame, func() { fork.Try() }, adopt) {
 			publish(found)
 		}
 	}

@@ -24,8 +24,8 @@ func (w *Worker) PreviewStep(c model.PreviewStep) {
 	w.wake(true)
 }
 
-// holdsStep reports whether f is a live frame in which kstate's own controller is paused at a pending step.
-func holdsStep(f *model.Frame) bool {
+// isPausedAtStep reports whether f is a live frame in which kstate's own controller is paused at a pending step.
+func isPausedAtStep(f *model.Frame) bool {
 	return f.Past == nil && f.Run == model.Paused && f.At != nil && !f.Mode.Beside()
 }
 

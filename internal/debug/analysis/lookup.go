@@ -12,22 +12,22 @@ import (
 	"kstate/model"
 )
 
-// lookUp computes the previews and forecasts that j requests, except for the broker stop preview,
+// updatePreviews computes the previews and forecasts that j requests, except for the broker stop preview,
 // which needs the diagnostic rules.
-func (w *Worker) lookUp(j *job) {
+func (w *Worker) updatePreviews(j *job) {
 	f := j.frame
 	previews := j.election != nil && !j.previewsStop() && j.answers.Preview == nil
 	hasPreview := j.answers.Preview != nil && !j.previewsStop() && f.Asking != nil
 	plansLeaders := j.leaders != nil && j.answers.Leaders == nil
 	drop, drops := j.wantedDrop()
-	if !holdsStep(f) && !previews && !hasPreview && !plansLeaders && !drops {
+	if !isPausedAtStep(f) && !previews && !hasPreview && !plansLeaders && !drops {
 		return
 	}
 	s := w.snapshot(f)
 	if errors.Is(s.Err, ErrLoading) {
 		return
 	}
-	if previews || hasPreview && j.previewedWith != s.Brokers.At {
+	if previews || hasPreview && j.previewBrokersAt != s.Brokers.At {
 		w.updatePreview(j, &s)
 	}
 	if drops {
@@ -41,7 +41,7 @@ func (w *Worker) lookUp(j *job) {
 			}
 		})
 	}
-	if holdsStep(f) {
+	if isPausedAtStep(f) {
 		w.updateForecast(j, &s)
 	}
 }
@@ -70,7 +70,7 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 	case j.election.Move != nil:
 		p = model.ElectionPreview{Strategy: j.election.Strategy, Scope: j.election.Scope, MoveOutcome: moveOutcome(s, *j.election.Move)}
 	default:
-		p = *preview(j.frame, s, *j.election)
+		p = *previewElection(j.frame, s, *j.election)
 		p.Uneven = j.election.Strategy == 0 && p.Tally.Changes()+p.Tally[model.CannotChange] == 0 && leaders.SkewOf(j.frame.View).Reordering
 		if p.Uneven {
 			p.Drained = leaders.LookDrained(j.frame.View)
@@ -82,7 +82,7 @@ func (w *Worker) updatePreview(j *job, s *Snapshot) {
 	p.PossibleLosses = possibleLosses(j.frame, s, p.Results)
 	w.publish(j, func(newest *job) {
 		if newest.election == j.election {
-			newest.answers.Preview, newest.previewedWith = &p, s.Brokers.At
+			newest.answers.Preview, newest.previewBrokersAt = &p, s.Brokers.At
 		}
 	})
 }
@@ -150,7 +150,7 @@ func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartitio
 	return all
 }
 
-func preview(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {
+func previewElection(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {
 	read := s.reader(f)
 	if !f.Mode.Beside() {
 		view := f.View

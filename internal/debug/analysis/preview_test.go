@@ -24,7 +24,7 @@ func TestAnOfflinePreviewKnowsOfUncleanElections(t *testing.T) {
 	told := plain.WithAnswers(state.BrokerAnswers{At: 1, Brokers: map[int32]*state.BrokerAnswer{2: {Settings: map[string]string{model.UncleanSetting: "true"}}}})
 	f := &model.Frame{Mode: model.ObserveMode, View: state.ClusterOf(plain).Freeze()}
 	for name, snap := range map[string]*state.Snapshot{"the default": plain, "a file": given, "the brokers": told} {
-		p := preview(f, &Snapshot{Snapshot: *snap}, model.PreviewElection{Strategy: model.OfflineStrategy})
+		p := previewElection(f, &Snapshot{Snapshot: *snap}, model.PreviewElection{Strategy: model.OfflineStrategy})
 		if elects := p.Tally[model.ChangesUncleanly] == 1; elects != (snap != plain) {
 			t.Errorf("by %s: %s %v", name, p.Results[0].Verdict.Why, p.Settings)
 		}

@@ -13,8 +13,8 @@ func (j *job) previewsStop() bool { return j.election != nil && j.election.Stops
 // updateStopPreview starts computing the preview of stopping a broker, if j requests one. It runs only one
 // preview at a time, to avoid computing one for every broker that the operator scrolls past.
 func (d *diagnosis) updateStopPreview(j *job, s *Snapshot) {
-	d.ofStop.collect()
-	if !j.previewsStop() || j.answers.Preview != nil || d.ofStop.running() || errors.Is(s.Err, ErrLoading) {
+	d.stopTrial.collect()
+	if !j.previewsStop() || j.answers.Preview != nil || d.stopTrial.running() || errors.Is(s.Err, ErrLoading) {
 		return
 	}
 	c := j.election
@@ -30,5 +30,5 @@ func (d *diagnosis) updateStopPreview(j *job, s *Snapshot) {
 		return
 	}
 	fork := d.monitor.Fork()
-	d.ofStop.start(j.frame, func() { publish(fork.PreviewStop(*c, j.frame)) }, func() {})
+	d.stopTrial.start(j.frame, func() { publish(fork.PreviewStop(*c, j.frame)) }, func() {})
 }

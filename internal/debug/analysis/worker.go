@@ -53,17 +53,17 @@ func (a Answers) Attach(f *model.Frame) {
 // A job holds the current requests to a Worker and the results computed so far.
 type job struct {
 	Subjects
-	frame    *model.Frame
-	moment   int // one more for each frame that does not continue the one before
-	election *model.PreviewElection
-	leaders  *model.PreviewLeaders
-	drop     model.PreviewDrop
-	grain    model.Grain // of the forecast; 0 for the default
-	answers  Answers
+	frame      *model.Frame
+	generation int // one more for each frame that does not continue the one before
+	election   *model.PreviewElection
+	leaders    *model.PreviewLeaders
+	drop       model.PreviewDrop
+	grain      model.Grain // of the forecast; 0 for the default
+	answers    Answers
 
-	forecastBasis forecastBasis // of answers.Forecast
-	dropBasis     dropBasis     // of answers.Drop
-	previewedWith int64         // the time of the brokers' answers in answers.Preview
+	forecastBasis    forecastBasis // of answers.Forecast
+	dropBasis        dropBasis     // of answers.Drop
+	previewBrokersAt int64         // the time of the brokers' answers in answers.Preview
 }
 
 // A Worker analyses a sequence of frames in the background. Its methods never wait for the analysis
@@ -80,7 +80,7 @@ type Worker struct {
 }
 
 const (
-	lookupLane = iota
+	previewLane = iota
 	diagnosisLane
 	inspectionLane
 	laneCount
@@ -120,9 +120,9 @@ func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
 
 func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func(func())) *Worker {
 	w := &Worker{snapshot: snapshot, spawn: spawn, changed: newSignal()}
-	d := &diagnosis{worker: w, ofFindings: trial{worker: w}, ofExplanation: trial{worker: w}, ofStop: trial{worker: w}}
+	d := &diagnosis{worker: w, findingsTrial: trial{worker: w}, explanationTrial: trial{worker: w}, stopTrial: trial{worker: w}}
 	d.monitor.Timeouts = state.TimeoutsFrom(ctx)
-	for i, work := range []func(*job){lookupLane: w.lookUp, diagnosisLane: d.update, inspectionLane: w.updateInspection} {
+	for i, work := range []func(*job){previewLane: w.updatePreviews, diagnosisLane: d.update, inspectionLane: w.updateInspection} {
 		w.lanes[i] = &lane{due: newSignal(), urgent: newSignal(), done: true}
 		go w.run(ctx, w.lanes[i], work)
 	}
@@ -137,9 +137,9 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	j := &w.job
 	urgent := s.Explain != j.Explain
 	if !sameMoment(j.frame, f) {
-		*j, urgent = job{moment: j.moment + 1}, true
+		*j, urgent = job{generation: j.generation + 1}, true
 	} else if hasReconnected(j.frame, f) { // the questions stand, but the answers are about the cluster before the gap
-		j.moment++
+		j.generation++
 		j.answers = Answers{}
 		urgent = true
 	}
@@ -153,8 +153,8 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	if s.Explain != j.Explain {
 		j.answers.Explanation = nil
 	}
-	if holdsStep(f) && f.Position != j.forecastBasis.step.Position {
-		w.lanes[lookupLane].urgent.raise() // the operator waits for the forecast, but not for new findings
+	if isPausedAtStep(f) && f.Position != j.forecastBasis.step.Position {
+		w.lanes[previewLane].urgent.raise() // the operator waits for the forecast, but not for new findings
 	} else if f.Position != j.forecastBasis.step.Position {
 		j.answers.Forecast = nil // it may be large
 	}
@@ -285,15 +285,15 @@ func (w *Worker) finish(l *lane) {
 func (w *Worker) publish(j *job, set func(newest *job)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.job.moment == j.moment {
+	if w.job.generation == j.generation {
 		set(&w.job)
 		w.changed.raise()
 	}
 }
 
-// abandoned reports whether j has been superseded by a job for a different point in the history.
-func (w *Worker) abandoned(j *job) bool {
+// isSuperseded reports whether j has been superseded by a job for a different point in the history.
+func (w *Worker) isSuperseded(j *job) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.job.moment != j.moment
+	return w.job.generation != j.generation
 }
