@@ -5,13 +5,13 @@ import (
 	"io"
 )
 
-// sampleSize is how much of a text Recognizes reads.
-const sampleSize = 64 << 10
+// sampleBytes is how much of the input Recognizes reads.
+const sampleBytes = 64 << 10
 
 // Recognizes reports whether r begins like a tree file or like tool output that [Read] accepts. It
 // reads only the beginning, so Read may still reject the whole text.
 func Recognizes(r io.Reader) (bool, error) {
-	sample, err := io.ReadAll(io.LimitReader(r, sampleSize))
+	sample, err := io.ReadAll(io.LimitReader(r, sampleBytes))
 	if err != nil {
 		return false, err
 	}

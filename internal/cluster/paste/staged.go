@@ -13,6 +13,7 @@ func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 	staged = pasted.Fork()
 	staged.Config.Paste = state.Paste{}
 	staged.Znodes.Make(model.ControllerEpochPath).Data = []byte("0")
+
 	cluster := state.ClusterOf(pasted)
 	for _, b := range cluster.Brokers() {
 		switch b.State {
@@ -22,13 +23,20 @@ func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 			registerBroker(staged, &model.Broker{ID: b.ID})
 		}
 	}
+
 	for t := range cluster.View().Topics() {
+		// The paste may name a topic without showing any of its partitions.
 		if t.PartitionCount() == 0 {
 			staged.Znodes.Remove(model.TopicPath(t.Name))
 		}
+
+		// Rewrite each partition's state with its epochs set to 0.
 		for n, p := range t.Partitions() {
-			l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: p.Leader(), ISR: p.ISR()}}
-			staged.Znodes.Make(model.TopicPartitionStatePath(model.TP(t.Name, n))).Data = model.EncodePartitionState(l)
+			leadership := model.LeaderIsrAndControllerEpoch{
+				LeaderAndIsr: model.LeaderAndIsr{Leader: p.Leader(), ISR: p.ISR()},
+			}
+			path := model.TopicPartitionStatePath(model.TP(t.Name, n))
+			staged.Znodes.Make(path).Data = model.EncodePartitionState(leadership)
 		}
 	}
 	return staged, stopped

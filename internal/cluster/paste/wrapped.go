@@ -1,8 +1,6 @@
 package paste
 
 import (
-	"bufio"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,17 +8,31 @@ import (
 	"kstate/model"
 )
 
-// This file tells what a tool has printed from what a terminal, a mail or a chat has done to it: line
-// breaks within it, a margin before it, and marks behind it.
+// This file separates what a tool printed from what a terminal, mail client or chat program added:
+// line breaks inside the output, a margin in front of each line, and closing marks at the end.
 
-// maxWrappedLines is how often a line may be wrapped before its last field that matters.
+// maxWrappedLines is how many line breaks are accepted within a line of kcat output, or within a
+// --describe entry that hasn't reached its last required field.
 const maxWrappedLines = 4
 
+const (
+	digits       = "0123456789"
+	indentation  = "> \t" // includes the quote mark of an email reply
+	grepDividers = ":-"   // grep prints ':' after the number of a matching line, and '-' for context
+)
+
 var (
-	// closingMarks end a quotation or a sentence. Several dots are none: they stand for what is left out.
+	// closingMarks matches the end of a quotation or sentence, such as `"`, "```", "</pre>", "{code}",
+	// "[/code]" or a final dot. It matches only the last dot of "...", so that an abbreviated value
+	// stays invalid.
 	closingMarks = regexp.MustCompile("(?:[`\"'”’)|*;!?]|</?[a-z]+ ?/?>|\\{[a-z]+\\}|\\[/[a-z]+\\])[^\\d]*$|\\.$")
 
-	restOfList  = regexp.MustCompile(`^([\d,]+)(?:\s*$|\s+[A-Z][A-Za-z ]*:|\s+(?:Adding|Removing)\s*$|[^\w\s.,:-])`)
+	// listRemainder matches a line that begins with a piece of a broker list, and captures that
+	// piece. Only a field name, a closing mark or nothing may follow: it matches "2,3 Isr: 1" and
+	// "2,3", but not "7 brokers are new".
+	listRemainder = regexp.MustCompile(`^([\d,]+)(?:\s*$|\s+[A-Z][A-Za-z ]*:|\s+(?:Adding|Removing)\s*$|[^\w\s.,:-])`)
+
+	// replicaList matches "Replicas: 1,2,3" or "replicas: 1, 2, 3", and captures the list.
 	replicaList = regexp.MustCompile(`[Rr]eplicas: ?(\d+(?:, ?\d+)*)`)
 )
 
@@ -36,130 +48,105 @@ func firstWord(text string) string {
 
 // parseIDs parses a comma-separated list of broker IDs, which may be empty.
 func parseIDs(text string) (ids []int32, ok bool) {
-	if word := firstWord(text); word != "" {
-		ids, err := model.ParseIDs(word, ",")
-		return ids, err == nil
+	word := firstWord(text)
+	if word == "" {
+		return nil, true
 	}
-	return nil, true
+	ids, err := model.ParseIDs(word, ",")
+	return ids, err == nil
 }
 
-// continuesList reports whether text ends in a broker list that wraps onto the next line (rest). If
-// the line break isn't at a comma, the rejoined ID must be one of the partition's replicas. This
-// guards against an unrelated line that happens to begin with a number.
-func continuesList(text, rest string) bool {
-	m := restOfList.FindStringSubmatch(rest)
-	if m == nil || rest[0] == ',' || strings.HasSuffix(strings.TrimSpace(text), ",") {
-		return m != nil
+// continuesList reports whether text ends in a broker list that wraps onto the next line.
+func continuesList(text, next string) bool {
+	match := listRemainder.FindStringSubmatch(next)
+	if match == nil {
+		return false
 	}
-	digits, _, _ := strings.Cut(m[1], ",")
-	id := text[len(strings.TrimRight(text, "0123456789")):] + digits
-	replicas := replicaList.FindStringSubmatch(text)
-	return replicas != nil && slices.Contains(strings.Split(strings.ReplaceAll(replicas[1], " ", ""), ","), id)
+	breaksAtComma := next[0] == ',' || strings.HasSuffix(strings.TrimSpace(text), ",")
+	if breaksAtComma {
+		return true
+	}
+
+	// The break may have split an ID. The rejoined ID must be one of the partition's replicas, which
+	// guards against an unrelated line that happens to begin with a number.
+	digitsBefore := text[len(strings.TrimRight(text, digits)):]
+	digitsAfter, _, _ := strings.Cut(match[1], ",")
+	return slices.Contains(replicasIn(text), digitsBefore+digitsAfter)
 }
 
-// brokenPhrase reports whether one of the phrases is split between the end of one line (text) and the start
-// of the next (rest). The returned gap is " " if the line break replaced a space, and "" otherwise.
-func brokenPhrase(text, rest string, phrases ...string) (gap string, broken bool) {
+// replicasIn returns the IDs in the first replica list in text, or nil if there is none.
+func replicasIn(text string) []string {
+	match := replicaList.FindStringSubmatch(text)
+	if match == nil {
+		return nil
+	}
+	return strings.Split(strings.ReplaceAll(match[1], " ", ""), ",")
+}
+
+// brokenPhrase reports whether one of the phrases is split between the end of text and the start of
+// the next line. The returned gap is " " if the line break replaced a space, and "" otherwise.
+func brokenPhrase(text, next string, phrases ...string) (gap string, isBroken bool) {
 	for _, phrase := range phrases {
 		for i := 1; i < len(phrase); i++ {
-			before, begins := strings.CutSuffix(text, phrase[:i])
-			if !begins || strings.TrimRight(before, " \t") == before {
+			head, tail := phrase[:i], phrase[i:]
+			if !endsWithWord(text, head) {
 				continue
 			}
-			if remainder, spaced := strings.CutPrefix(phrase[i:], " "); spaced && strings.HasPrefix(rest, remainder) {
-				return " ", true
-			} else if strings.HasPrefix(rest, remainder) {
-				return "", true
+
+			tail, brokeAtSpace := strings.CutPrefix(tail, " ")
+			if !strings.HasPrefix(next, tail) {
+				continue
 			}
+			if brokeAtSpace {
+				return " ", true
+			}
+			return "", true
 		}
 	}
 	return "", false
+}
+
+// endsWithWord reports whether text ends with a space or tab followed by suffix.
+func endsWithWord(text, suffix string) bool {
+	before, found := strings.CutSuffix(text, suffix)
+	return found && (strings.HasSuffix(before, " ") || strings.HasSuffix(before, "\t"))
 }
 
 // A margin is a prefix that is repeated on every pasted line, such as a line number, timestamp or
 // container name.
 type margin string
 
-// quoting is the indentation of a line, also in a reply to a mail.
-const quoting = "> \t"
+// content returns line without its margin, indentation and email quote marks, ready to be joined to
+// the previous line.
+func (m margin) content(line string) string {
+	return strings.TrimLeft(m.cut(line), indentation)
+}
 
-// cut removes the margin from line, allowing any numbers in it to differ. It returns line unchanged
-// if the margin doesn't match.
+// cut removes the margin from line, allowing numbers and indentation to differ. For example, the
+// margin "9: " also matches "10: ". It returns line unchanged if the margin doesn't match.
 func (m margin) cut(line string) string {
-	const digits = "0123456789"
-	want, rest := strings.Trim(string(m), quoting), line
+	want := strings.Trim(string(m), indentation)
+	rest := line
 	for want != "" {
-		rest = strings.TrimLeft(rest, quoting)
+		rest = strings.TrimLeft(rest, indentation)
 		switch {
 		case rest == "":
 			return line
-		case strings.Contains(digits, want[:1]) && strings.Contains(digits, rest[:1]):
-			want, rest = strings.TrimLeft(want, digits), strings.TrimLeft(rest, digits)
-		case want[0] == rest[0], strings.Contains(":-", want[:1]) && strings.Contains(":-", rest[:1]): // grep has both
-			want, rest = want[1:], rest[1:]
+		case bothBeginWithAny(want, rest, digits):
+			want = strings.TrimLeft(want, digits)
+			rest = strings.TrimLeft(rest, digits)
+		case want[0] == rest[0] || bothBeginWithAny(want, rest, grepDividers):
+			want = want[1:]
+			rest = rest[1:]
 		default:
 			return line
 		}
-		want = strings.TrimLeft(want, quoting)
+		want = strings.TrimLeft(want, indentation)
 	}
 	return rest
 }
 
-// content returns line without its margin, indentation and email quote marks, ready to be joined to
-// the previous line.
-func (m margin) content(line string) string { return strings.TrimLeft(m.cut(line), quoting) }
-
-// jiraFence matches a mark that opens or closes a block in Jira, such as {noformat} or {code:json}.
-var jiraFence = regexp.MustCompile(`^\s*\{(?:code|noformat)(?::[^{}\n]*)?\}`)
-
-// skipJiraFence discards a Jira fence at the start of in. Unlike a Markdown fence, it can share its
-// line with the pasted text.
-func skipJiraFence(in *bufio.Reader) {
-	head, _ := in.Peek(headBytes)
-	if opensObject(head) {
-		in.Discard(len(jiraFence.Find(head))) // It can't fail, because these bytes are buffered.
-	}
-}
-
-// fencedJSONReader is an io.Reader for JSON that stops at the closing fence of a Markdown or Jira code block.
-// Valid JSON can contain such a fence only in a string.
-type fencedJSONReader struct {
-	in       *bufio.Reader
-	inString bool
-	escaped  bool // the previous byte was a backslash that begins an escape sequence
-}
-
-func (f *fencedJSONReader) Read(p []byte) (int, error) {
-	for n := range p {
-		if !f.inString && f.atFence() {
-			return n, io.EOF
-		}
-
-		b, err := f.in.ReadByte()
-		if err != nil {
-			return n, err
-		}
-		p[n] = b
-
-		switch {
-		case f.escaped:
-			f.escaped = false
-		case b == '"':
-			f.inString = !f.inString
-		case f.inString:
-			f.escaped = b == '\\'
-		}
-	}
-	return len(p), nil
-}
-
-// atFence reports whether the unread input begins with a closing fence.
-func (f *fencedJSONReader) atFence() bool {
-	head, _ := f.in.Peek(len("{noformat}"))
-	if len(head) == 0 {
-		return false
-	}
-
-	isMarkdown := head[0] == '`' || head[0] == '~'
-	return isMarkdown || (head[0] == '{' && jiraFence.Match(head))
+// bothBeginWithAny reports whether a and b each begin with one of chars. Neither may be empty.
+func bothBeginWithAny(a, b, chars string) bool {
+	return strings.Contains(chars, a[:1]) && strings.Contains(chars, b[:1])
 }
