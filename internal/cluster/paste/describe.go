@@ -192,5 +192,9 @@ func (f fields) partition() (p partition, ok bool) {
 	if offline, _ := parseIDs(f["Offline"]); slices.Contains(offline, p.leader) { // Confluent's column
 		p.leader = model.NoLeader
 	}
-	return p, p.applyState(firstWord(f["State"]))
+	stateName := firstWord(f["State"])
+	if isOfflineState(stateName) {
+		p.leader = model.NoLeader
+	}
+	return p, !isUnknownState(stateName)
 }

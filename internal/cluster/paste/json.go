@@ -123,11 +123,11 @@ func (c *cluster) putJSON(m *metadataJSON) {
 	c.beginBrokers(len(*m.Brokers))
 	for _, b := range *m.Brokers {
 		if *b.ID >= 0 {
-			c.brokers[*b.ID] = b.Name
+			c.brokers.addresses[*b.ID] = b.Name
 		}
 	}
 	if m.ControllerID != nil {
-		c.controller = *m.ControllerID
+		c.brokers.controller = *m.ControllerID
 	}
 }
 
@@ -137,5 +137,8 @@ func (j *partitionJSON) partition() (p partition, ok bool) {
 	}
 	p = partition{leader: *j.Leader, isr: append(j.ISR, j.ISRs...), lacksReplica: lacksReplica(j.Error)}
 	p.Partition, p.Replicas, p.Adding, p.Removing = *j.Partition, j.Replicas, j.Adding, j.Removing
-	return p, p.applyState(j.State)
+	if isOfflineState(j.State) {
+		p.leader = model.NoLeader
+	}
+	return p, !isUnknownState(j.State)
 }

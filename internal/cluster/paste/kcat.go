@@ -55,9 +55,9 @@ func (t *parser) addKcat(line string) bool {
 		t.endListing()
 		n, _ := strconv.Atoi(m[1]) // too many: the list is not whole
 		t.beginBrokers(n)
-	} else if m := find(" at ", kcatBroker); m != nil && t.brokers != nil {
-		if t.brokers[number(m[1])] = m[2]; m[3] != "" {
-			t.controller = number(m[1])
+	} else if m := find(" at ", kcatBroker); m != nil && t.brokers.hasBegun() {
+		if t.brokers.addresses[number(m[1])] = m[2]; m[3] != "" {
+			t.brokers.controller = number(m[1])
 		}
 	} else if m := find(" partitions:", kcatTopic); m != nil {
 		t.endListing()

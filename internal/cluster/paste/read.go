@@ -60,7 +60,7 @@ func Read(r io.Reader) (*Result, error) {
 	switch {
 	case t.tree != nil:
 		return &Result{Snapshot: t.tree}, nil
-	case len(t.topics) > 0 || t.listsBrokers():
+	case len(t.topics) > 0 || t.brokers.isComplete():
 		if !t.looksForOther() {
 			t.skip("line %d begins %s", t.otherLineNumber, t.other.name)
 		}
@@ -114,7 +114,7 @@ func (t *parser) read(in *bufio.Reader) (err error) {
 		}
 		t.add(strings.TrimRight(noBreakSpaces.Replace(string(line)), "\n"))
 		t.lineNumber += breaks
-		if err == io.EOF || t.znodes+int64(len(t.listing.partitions)) > limit.Znodes.Max { // result refuses that
+		if err == io.EOF || t.znodeCount+int64(len(t.listing.partitions)) > limit.Znodes.Max { // result refuses that
 			t.flush()
 			return nil
 		}
