@@ -12,61 +12,68 @@ import (
 )
 
 // metadataJSON is the combined JSON schema of kcat -L -J and kstate topics describe --json.
+// Pointers distinguish a missing field from a zero value.
 type metadataJSON struct {
 	ControllerID *int32
-	Brokers      *[]struct {
-		ID   *int32
-		Name string
-	}
-	Topics []struct {
-		Topic, Error   string
-		TopicID        model.Uuid `json:"topic_id"`
-		PartitionCount int        `json:"partition_count"`
-		Configs        map[string]string
-		Deleting       bool
-		Partitions     []partitionJSON
-	}
+	Brokers      *[]brokerJSON
+	Topics       []topicJSON
 }
 
-// understood reports whether m appears to come from a supported tool. Other tools also print JSON
+type brokerJSON struct {
+	ID   *int32
+	Name string // "host:port"
+}
+
+type topicJSON struct {
+	Topic, Error   string
+	TopicID        model.Uuid `json:"topic_id"`
+	PartitionCount int        `json:"partition_count"`
+	Configs        map[string]string
+	Deleting       bool
+	Partitions     []partitionJSON
+}
+
+type partitionJSON struct {
+	Partition, Leader   *int32
+	Replicas, ISR, ISRs idsJSON // kstate writes "isr", and kcat writes "isrs"
+	Adding, Removing    idsJSON
+	State, Error        string
+}
+
+// isFromKcat reports whether m comes from kcat, which lists the brokers, rather than from kstate.
+func (m *metadataJSON) isFromKcat() bool { return m.Brokers != nil }
+
+// isSupported reports whether m appears to come from a supported tool. Other tools also print JSON
 // with "brokers" or "topics" fields.
-func (m *metadataJSON) understood() bool {
-	if m.Brokers != nil {
+func (m *metadataJSON) isSupported() bool {
+	if m.isFromKcat() {
 		for _, b := range *m.Brokers {
 			if b.ID == nil || b.Name == "" {
 				return false
 			}
 		}
 	}
+
 	for _, t := range m.Topics {
 		if t.Partitions != nil || t.Error != "" || t.PartitionCount > 0 {
 			return true
 		}
 	}
+
+	// An explicitly empty list is a cluster without topics.
 	return m.Topics != nil && len(m.Topics) == 0
 }
 
-type partitionJSON struct {
-	Partition, Leader   *int32
-	Replicas, ISR, ISRs idsJSON
-	Adding, Removing    idsJSON
-	State, Error        string
-}
-
 // idsJSON is a list of broker IDs, encoded either as [1,2] or in kcat's form, [{"id":1},{"id":2}].
+// It is nil if the field is missing or null.
 type idsJSON []int32
 
 func (l *idsJSON) UnmarshalJSON(data []byte) error {
-	var ids []*int32
-	var objects []struct{ ID *int32 }
-	if json.Unmarshal(data, &objects) == nil && objects != nil {
-		ids = []*int32{}
-		for _, o := range objects {
-			ids = append(ids, o.ID)
-		}
-	} else if err := json.Unmarshal(data, &ids); err != nil || ids == nil {
+	ids, err := decodeIDs(data)
+	if err != nil || ids == nil {
 		return err
 	}
+
 	*l = idsJSON{}
 	for _, id := range ids {
 		if id == nil {
@@ -77,49 +84,67 @@ func (l *idsJSON) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
+// decodeIDs decodes either form of an idsJSON. An element is nil if it has no ID.
+func decodeIDs(data []byte) (ids []*int32, err error) {
+	var objects []struct{ ID *int32 }
+	if err := json.Unmarshal(data, &objects); err != nil || objects == nil {
+		err = json.Unmarshal(data, &ids)
+		return ids, err
+	}
+
+	ids = make([]*int32, len(objects))
+	for i, object := range objects {
+		ids[i] = object.ID
+	}
+	return ids, nil
+}
+
 // readJSON reads and parses one JSON document. It ignores any trailing text, which is usually a
 // shell prompt. If that text looks like more tool output, it is reported as skipped.
-func (t *parser) readJSON(in io.Reader) error {
+func (p *parser) readJSON(in io.Reader) error {
 	var m metadataJSON
 	decoder := userfile.NewJSONDecoder(in)
-	switch err := decoder.Decode(&m); {
+	err := decoder.Decode(&m)
+	switch {
 	case limit.Passed(err):
 		return err
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("it begins like the output of kcat -L -J, but is cut off")
 	case err != nil:
 		return errors.New("it begins like the output of kcat -L -J, but is damaged, or from another tool. " + defaultAdvice)
-	case !m.understood():
+	case !m.isSupported():
 		return errors.New("this JSON is neither a tree file nor the output of kcat -L -J. " + defaultAdvice)
 	}
-	rest, _ := io.ReadAll(io.LimitReader(io.MultiReader(decoder.Buffered(), in), limit.PastedLine.Max)) // package userfile reports an error itself
-	if strings.Contains(strings.ToLower(string(rest)), "leader") || otherLine(string(rest)) != nil {
-		t.skip("what follows the first JSON document")
+
+	// A read error can be ignored here, because package userfile reports it.
+	unread := io.MultiReader(decoder.Buffered(), in)
+	trailing, _ := io.ReadAll(io.LimitReader(unread, limit.PastedLine.Max))
+	if looksLikeToolOutput(string(trailing)) {
+		p.skip("what follows the first JSON document")
 	}
-	t.putJSON(&m)
+
+	p.putJSON(&m)
 	return nil
 }
 
+func looksLikeToolOutput(text string) bool {
+	return strings.Contains(strings.ToLower(text), "leader") || otherLine(text) != nil
+}
+
+// putJSON adds the topics and brokers of m to c.
 func (c *cluster) putJSON(m *metadataJSON) {
-	for _, j := range m.Topics {
-		if m.Brokers != nil {
-			j.PartitionCount = len(j.Partitions)
+	for _, t := range m.Topics {
+		if m.isFromKcat() { // kcat prints no count, but it lists all partitions.
+			t.PartitionCount = len(t.Partitions)
 		}
-		t := c.putKcatTopic(j.Topic, j.PartitionCount, j.Error)
-		if t == nil {
-			continue
-		}
-		t.id, t.deleting = j.TopicID, j.Deleting
-		c.putSettings(t, j.Configs, "topic "+model.Printable(j.Topic))
-		for i := range j.Partitions {
-			if p, ok := j.Partitions[i].partition(); !ok || !c.putPartition(j.Topic, p) {
-				c.skip("entry %d of topic %s is not a partition that kstate can read", i+1, model.Printable(j.Topic))
-			}
-		}
+		c.putJSONTopic(&t)
 	}
-	if c.tool = "kstate topics describe"; m.Brokers == nil {
+
+	if !m.isFromKcat() {
+		c.tool = "kstate topics describe"
 		return
 	}
+
 	c.beginBrokers(len(*m.Brokers))
 	for _, b := range *m.Brokers {
 		if *b.ID >= 0 {
@@ -131,14 +156,42 @@ func (c *cluster) putJSON(m *metadataJSON) {
 	}
 }
 
-func (j *partitionJSON) partition() (p partition, ok bool) {
-	if j.Partition == nil || j.Leader == nil || j.Replicas == nil || j.ISR == nil && j.ISRs == nil {
-		return p, false
+func (c *cluster) putJSONTopic(j *topicJSON) {
+	t := c.putKcatTopic(j.Topic, j.PartitionCount, j.Error)
+	if t == nil {
+		return
 	}
-	p = partition{leader: *j.Leader, isr: append(j.ISR, j.ISRs...), lacksReplica: lacksReplica(j.Error)}
-	p.Partition, p.Replicas, p.Adding, p.Removing = *j.Partition, j.Replicas, j.Adding, j.Removing
+	t.id = j.TopicID
+	t.deleting = j.Deleting
+	c.putSettings(t, j.Configs, "topic "+model.Printable(j.Topic))
+
+	for i := range j.Partitions {
+		p, ok := j.Partitions[i].partition()
+		added := ok && c.putPartition(j.Topic, p)
+		if !added {
+			c.skip("entry %d of topic %s is not a partition that kstate can read", i+1, model.Printable(j.Topic))
+		}
+	}
+}
+
+// partition converts j. It returns false if a required field is missing or the state is unknown.
+func (j *partitionJSON) partition() (partition, bool) {
+	hasISR := j.ISR != nil || j.ISRs != nil
+	if j.Partition == nil || j.Leader == nil || j.Replicas == nil || !hasISR || isUnknownState(j.State) {
+		return partition{}, false
+	}
+
+	p := partition{
+		leader:       *j.Leader,
+		isr:          append(j.ISR, j.ISRs...),
+		lacksReplica: strings.Contains(j.Error, replicaNotAvailable),
+	}
+	p.Partition = *j.Partition
+	p.Replicas = j.Replicas
+	p.Adding = j.Adding
+	p.Removing = j.Removing
 	if isOfflineState(j.State) {
 		p.leader = model.NoLeader
 	}
-	return p, !isUnknownState(j.State)
+	return p, true
 }

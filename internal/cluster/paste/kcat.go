@@ -1,201 +1,204 @@
 package paste
 
 import (
-	"cmp"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"kstate/model"
 )
 
+// This file parses the output of kcat -L, which looks like this:
+//
+//	2 brokers:
+//	 broker 1 at kafka1:9092 (controller)
+//	 broker 2 at kafka2:9092
+//	1 topics:
+//	 topic "jobs" with 2 partitions:
+//	   partition 0, leader 1, replicas: 1,2, isrs: 1,2
+//	   partition 1, leader -1, replicas: 3, isrs: 3, Broker: Leader not available
+
 const kcatTool = "kcat -L"
 
-var (
-	kcatBrokers = regexp.MustCompile(`(?:^|\s)(\d+) brokers:\s*$`)
-	kcatBroker  = regexp.MustCompile(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
-	kcatTopic   = regexp.MustCompile(`\btopic ["“]([^"”]*)["”] with (\d+) partitions:(.*)`)
+// replicaNotAvailable is the error with which a broker says that a replica is down. In a response to
+// an old client, the broker also leaves that replica out of the list.
+const replicaNotAvailable = "Replica not available"
 
-	// A line break may have replaced any space in the line of a partition.
+var (
+	// kcatBrokers matches "2 brokers:".
+	kcatBrokers = regexp.MustCompile(`(?:^|\s)(\d+) brokers:\s*$`)
+
+	// kcatBroker matches "broker 1 at kafka1:9092", optionally followed by "(controller)".
+	kcatBroker = regexp.MustCompile(`(?:^|\s)broker (\d{1,9}) at (\S+)(\s+\(controller\))?\s*$`)
+
+	// kcatTopic matches `topic "jobs" with 2 partitions:`, and any error after it.
+	kcatTopic = regexp.MustCompile(`\btopic ["“]([^"”]*)["”] with (\d+) partitions:(.*)`)
+
+	// kcatPartitionStart matches "partition 0, leader".
 	kcatPartitionStart = regexp.MustCompile(`\bpartition \d+, leader`)
-	kcatPartition      = regexp.MustCompile(`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
+
+	// kcatPartition matches "partition 0, leader 1, replicas: 1,2, isrs: 1,2", and any error after
+	// it. The spaces after "leader" are optional, because a line break may have replaced one.
+	kcatPartition = regexp.MustCompile(
+		`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
 )
 
-// A kcatListing collects the partition lines that follow a topic header in kcat -L output. These lines
-// don't name their topic. If the next header is missing, only the partition numbers can reveal
-// where the next topic begins.
-type kcatListing struct {
-	topic      string // "" if the line is lost
-	count      int    // of its partitions
-	partitions []partition
-	seen       map[int32]bool
-	from, to   int // the lines of partitions
-
-	strays             int  // partitions that can't be the topic's
-	strayFrom, strayTo int  // their lines
-	beyond             bool // the first of them has a number that the topic has not
-}
-
-// A kcatLine buffers one kcat partition line until all of its continuation lines have been read.
-type kcatLine struct {
-	text        string
-	line, lines int // where it begins, 0 if there is none; and how many it has
-}
-
 // addKcat parses a line of kcat -L output and reports whether it recognized the line.
-func (t *parser) addKcat(line string) bool {
-	find := func(word string, e *regexp.Regexp) []string {
-		if !strings.Contains(line, word) {
+func (p *parser) addKcat(line string) bool {
+	// Searching for a keyword first is much faster than running each expression on each line.
+	match := func(keyword string, re *regexp.Regexp) []string {
+		if !strings.Contains(line, keyword) {
 			return nil
 		}
-		return e.FindStringSubmatch(line)
+		return re.FindStringSubmatch(line)
 	}
-	if m := find(" brokers:", kcatBrokers); m != nil {
-		t.endListing()
-		n, _ := strconv.Atoi(m[1]) // too many: the list is not whole
-		t.beginBrokers(n)
-	} else if m := find(" at ", kcatBroker); m != nil && t.brokers.hasBegun() {
-		if t.brokers.addresses[number(m[1])] = m[2]; m[3] != "" {
-			t.brokers.controller = number(m[1])
-		}
-	} else if m := find(" partitions:", kcatTopic); m != nil {
-		t.endListing()
-		n, _ := strconv.Atoi(m[2]) // 0: not known
-		if t.putKcatTopic(m[1], n, strings.TrimSpace(m[3])) != nil {
-			t.listing = kcatListing{topic: m[1], count: n, seen: map[int32]bool{}}
-		}
-		if strings.Contains(m[3], ", leader") {
-			t.skipPartition(t.lineNumber)
-		}
-	} else if m := find(", leader", kcatPartitionStart); m != nil {
-		t.endKcatPartition()
-		start := strings.Index(line, m[0])
-		t.margin, t.kcatLine = margin(line[:start]), kcatLine{line[start:], t.lineNumber, 1}
-	} else if strings.Contains(line, `topic "`) {
-		t.endListing()
-		return false
-	} else if !t.kcatLine.tryAppend(t.margin.content(line)) {
-		if t.endKcatPartition(); strings.Contains(line, ", isrs:") {
-			t.skipPartition(t.lineNumber)
-		}
-		return false
-	}
-	return true
-}
 
-// tryAppend reports whether the given text is a wrapped continuation of w. If so, it appends the text to w.
-func (w *kcatLine) tryAppend(rest string) bool {
-	if w.line == 0 || w.lines > maxWrappedLines || rest == "" {
+	if m := match(" brokers:", kcatBrokers); m != nil {
+		p.endListing()
+		count, _ := strconv.Atoi(m[1]) // If the count overflows, the list is never complete.
+		p.beginBrokers(count)
+		return true
+	}
+	if m := match(" at ", kcatBroker); m != nil && p.brokers.hasBegun() {
+		id, address, isController := parseMatchedInt(m[1]), m[2], m[3] != ""
+		p.brokers.addresses[id] = address
+		if isController {
+			p.brokers.controller = id
+		}
+		return true
+	}
+	if m := match(" partitions:", kcatTopic); m != nil {
+		count, _ := strconv.Atoi(m[2])
+		p.beginKcatTopic(m[1], count, m[3])
+		return true
+	}
+	if m := match(", leader", kcatPartitionStart); m != nil {
+		p.beginKcatPartition(line, strings.Index(line, m[0]))
+		return true
+	}
+
+	// A damaged topic header still ends the previous topic.
+	if strings.Contains(line, `topic "`) {
+		p.endListing()
 		return false
 	}
-	gap, broken := brokenPhrase(w.text, rest, "Broker: "+replicaFailure)
-	switch {
-	case broken, !strings.Contains(w.text, "isrs:"), rest[0] == ',', continuesList(w.text, rest):
-	case strings.HasSuffix(strings.TrimSpace(w.text), ",") && strings.HasPrefix(rest, "Broker: "):
-	default:
-		return false
+	if p.kcatLine.tryAppend(p.margin.content(line)) {
+		return true
 	}
-	w.text += gap + rest
-	w.lines++
-	return true
+
+	p.endKcatPartition()
+	if strings.Contains(line, ", isrs:") { // This is a partition whose beginning was cut off.
+		p.skipPartition(p.lineNumber)
+	}
+	return false
 }
 
-func (t *parser) endKcatPartition() {
-	w := t.kcatLine
-	if t.kcatLine = (kcatLine{}); w.line == 0 {
-		return
+// beginKcatTopic handles a topic's header. trailing is the text after the header's colon.
+func (p *parser) beginKcatTopic(name string, partitionCount int, trailing string) {
+	p.endListing()
+	t := p.putKcatTopic(name, partitionCount, strings.TrimSpace(trailing))
+	if t != nil {
+		p.listing = newKcatListing(name, partitionCount)
 	}
-	if p, ok := parseKcatPartition(w.text); ok {
-		t.listing.add(p, w.line)
-	} else {
-		t.skipPartition(w.line)
-	}
-}
 
-func parseKcatPartition(text string) (p partition, ok bool) {
-	m := kcatPartition.FindStringSubmatch(text)
-	if m == nil || strings.Count(text, ", leader") > 1 {
-		return p, false
-	}
-	replicas, replicasOK := parseIDs(m[3])
-	isr, isrOK := parseIDs(m[4])
-	p = partition{leader: number(m[2]), isr: isr, lacksReplica: lacksReplica(m[5])}
-	p.Partition, p.Replicas = number(m[1]), replicas
-	return p, replicasOK && isrOK
-}
-
-func (l *kcatListing) add(p partition, line int) {
-	beyond := int(p.Partition) >= l.count
-	if l.strays == 0 && !beyond && !l.seen[p.Partition] {
-		l.partitions, l.seen[p.Partition] = append(l.partitions, p), true
-		l.from, l.to = cmp.Or(l.from, line), line
-		return
-	}
-	if l.strays++; l.strays == 1 {
-		l.strayFrom, l.beyond = line, beyond
-	}
-	l.strayTo = line
-}
-
-// trusted reports whether l.partitions really belong to l's topic. A complete list may be in any
-// order, because old kcat releases don't sort it. An incomplete list must be sorted, or else it
-// could be a mix of lines from several topics.
-func (l *kcatListing) trusted() bool {
-	if len(l.partitions) == l.count {
-		return !l.beyond
-	}
-	return l.strays == 0 && slices.IsSortedFunc(l.partitions, func(a, b partition) int { return cmp.Compare(a.Partition, b.Partition) })
-}
-
-func (t *parser) endListing() {
-	t.endKcatPartition()
-	l := t.listing
-	t.listing = kcatListing{}
-	if l.trusted() {
-		for _, p := range l.partitions {
-			t.putPartition(l.topic, p)
-		}
-	} else {
-		l.strayFrom, l.strayTo = cmp.Or(l.from, l.strayFrom), max(l.to, l.strayTo)
-	}
-	switch {
-	case l.strayFrom == 0:
-	case l.strayFrom == l.strayTo:
-		t.skip("line %d, whose topic is not clear", l.strayFrom)
-	default:
-		t.skip("lines %d to %d, whose topic is not clear", l.strayFrom, l.strayTo)
+	// A partition that was joined to the header's line is not read.
+	if strings.Contains(trailing, ", leader") {
+		p.skipPartition(p.lineNumber)
 	}
 }
 
 // putKcatTopic adds a topic with the given partition count and returns it. It skips the topic and
 // returns nil if the name is invalid or the broker returned an error instead of partitions.
-func (c *cluster) putKcatTopic(name string, partitions int, failure string) *topic {
+func (c *cluster) putKcatTopic(name string, partitionCount int, errorText string) *topic {
 	c.tool = kcatTool
-	if partitions == 0 && failure != "" {
-		if strings.Contains(failure, "Leader not available") { // Kafka: KafkaApis.createTopic
-			failure += ". The broker has no metadata for it yet and has requested its creation; if this persists, pass --zookeeper"
+	if partitionCount == 0 && errorText != "" {
+		if strings.Contains(errorText, "Leader not available") { // Kafka: KafkaApis.createTopic
+			errorText += ". The broker has no metadata for it yet and has requested its creation; if this persists, pass --zookeeper"
 		}
-		c.skip("topic %s: %s", model.Printable(name), model.Printable(failure))
+		c.skip("topic %s: %s", model.Printable(name), model.Printable(errorText))
 		return nil
 	}
+
 	t := c.ensureTopic(name)
 	if t == nil {
 		c.skip("%q is not a valid topic name", name)
 		return nil
 	}
-	t.partitionCount = partitions
+	t.partitionCount = partitionCount
 	return t
 }
 
-// replicaFailure is the error with which a broker says that a replica is down. To old clients it
-// does not name that replica at all.
-const replicaFailure = "Replica not available"
+// A kcatLine buffers one kcat partition line until all of its continuation lines have been read.
+type kcatLine struct {
+	text      string
+	firstLine int // the number of the line on which it begins
+	lineCount int
+}
 
-func lacksReplica(failure string) bool { return strings.Contains(failure, replicaFailure) }
+func (l *kcatLine) isEmpty() bool { return l.lineCount == 0 }
 
-// number parses a decimal number of up to nine digits that a regular expression has already validated.
-func number(digits string) int32 {
+// tryAppend appends the next line to l if it is a wrapped continuation, and reports whether it is.
+func (l *kcatLine) tryAppend(next string) bool {
+	if l.isEmpty() || l.lineCount > maxWrappedLines || next == "" {
+		return false
+	}
+
+	gap, errorIsBroken := brokenPhrase(l.text, next, "Broker: "+replicaNotAvailable)
+	errorFollows := strings.HasSuffix(strings.TrimSpace(l.text), ",") && strings.HasPrefix(next, "Broker: ")
+	isIncomplete := !strings.Contains(l.text, "isrs:")
+	continues := errorIsBroken || errorFollows || isIncomplete || next[0] == ',' || continuesList(l.text, next)
+	if !continues {
+		return false
+	}
+
+	l.text += gap + next
+	l.lineCount++
+	return true
+}
+
+// beginKcatPartition starts to buffer the partition that begins at line[start].
+func (p *parser) beginKcatPartition(line string, start int) {
+	p.endKcatPartition()
+	p.margin = margin(line[:start])
+	p.kcatLine = kcatLine{text: line[start:], firstLine: p.lineNumber, lineCount: 1}
+}
+
+// endKcatPartition adds the buffered partition, if any, to the current topic's listing.
+func (p *parser) endKcatPartition() {
+	if p.kcatLine.isEmpty() {
+		return
+	}
+
+	if part, ok := parseKcatPartition(p.kcatLine.text); ok {
+		p.listing.add(part, p.kcatLine.firstLine)
+	} else {
+		p.skipPartition(p.kcatLine.firstLine)
+	}
+	p.kcatLine = kcatLine{}
+}
+
+// parseKcatPartition returns false if text is malformed or holds more than one partition.
+func parseKcatPartition(text string) (partition, bool) {
+	m := kcatPartition.FindStringSubmatch(text)
+	if m == nil || strings.Count(text, ", leader") > 1 {
+		return partition{}, false
+	}
+	number, leader, replicasText, isrText, errorText := m[1], m[2], m[3], m[4], m[5]
+
+	replicas, replicasOK := parseIDs(replicasText)
+	isr, isrOK := parseIDs(isrText)
+	p := partition{
+		leader:       parseMatchedInt(leader),
+		isr:          isr,
+		lacksReplica: strings.Contains(errorText, replicaNotAvailable),
+	}
+	p.Partition = parseMatchedInt(number)
+	p.Replicas = replicas
+	return p, replicasOK && isrOK
+}
+
+// parseMatchedInt parses a number of up to nine digits that a regular expression has already validated.
+func parseMatchedInt(digits string) int32 {
 	n, _ := strconv.ParseInt(digits, 10, 32)
 	return int32(n)
 }
