@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"mime/quotedprintable"
 	"regexp"
 	"strings"
 
@@ -17,137 +16,152 @@ import (
 // A Result holds the snapshot that Read parsed, along with messages for the user about the input.
 type Result struct {
 	Snapshot *state.Snapshot
-	Notes    []string // how the text was understood, where that is not obvious
-	Doubts   []string // what is left out, because it can't be read
+	Notes    []string // how the text was interpreted, where that is not obvious
+	Doubts   []string // warnings about data that is missing or couldn't be read
 }
 
-// headBytes is how much of a JSON document tells what it is.
+// headBytes is how much of a JSON document is examined to identify its format.
 const headBytes = 512
 
-// mailHeadSize is how much of a text is searched for signs of quoted-printable.
-const mailHeadSize = 64 << 10
-
 var (
-	jsonStart     = regexp.MustCompile(`^\s*\{`)
+	// jsonStart matches the start of any JSON object, such as `{"a": 1}`.
+	jsonStart = regexp.MustCompile(`^\s*\{`)
+
+	// metadataStart matches the start of cluster metadata (see metadataJSON), such as `{"brokers": [`.
 	metadataStart = regexp.MustCompile(`^\s*\{\s*"(originating_broker|query|controllerid|brokers|topics)"\s*:\s*[^\s"]`)
-	treeStart     = regexp.MustCompile(`^\s*\{\s*"(format|znodes|chroot|config|broker_settings|broker_answers)"\s*:`)
 
-	// quotedPrintable finds the encoding of a mail's source, in places where no tool prints it.
-	quotedPrintable = regexp.MustCompile(`(?m)\.[a-z]+=3D|(?:Configs|Isr|isrs):=20$|=09Topic:`)
-
-	errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that command failed or found no such partition")
+	// treeStart matches the start of a tree file, such as `{"format":`.
+	treeStart = regexp.MustCompile(`^\s*\{\s*"(format|znodes|chroot|config|broker_settings|broker_answers)"\s*:`)
 )
+
+var errEmpty = errors.New("it is empty. If it is the output of kafka-topics, that command failed or found no such partition")
 
 // Read parses a cluster from either a tree file (see kstate export) or pasted tool output,
 // detecting the format automatically.
 func Read(r io.Reader) (*Result, error) {
-	in := bufio.NewReaderSize(r, mailHeadSize)
+	in := bufio.NewReaderSize(r, mailHeadBytes)
 	head, err := in.Peek(headBytes)
-	blank := len(bytes.TrimSpace(head)) == 0
-	if blank && err == io.EOF {
+	isBlank := len(bytes.TrimSpace(head)) == 0
+	if isBlank && err == io.EOF {
 		return nil, errEmpty
 	}
 
-	isJSON := jsonStart.Match(head) && !jiraFence.Match(head)
-	if blank || (isJSON && !metadataStart.Match(head) && otherJSON(head) == nil) {
+	if isBlank || mayBeTreeFile(head) {
 		snap, err := state.ReadSnapshot(in)
 		return &Result{Snapshot: snap}, err
 	}
-	t := parser{cluster: newCluster()}
-	if err := t.read(in); err != nil {
+
+	p := parser{cluster: newCluster()}
+	if err := p.read(in); err != nil {
 		return nil, err
 	}
-	switch {
-	case t.tree != nil:
-		return &Result{Snapshot: t.tree}, nil
-	case len(t.topics) > 0 || t.brokers.isComplete():
-		if !t.looksForOther() {
-			t.skip("line %d begins %s", t.otherLineNumber, t.other.name)
-		}
-		return t.result()
-	case len(t.skipped) > 0:
-		return nil, errors.New("no readable partitions: " + t.skipped[0])
-	case t.other != nil:
-		return nil, t.other.refusal()
-	}
-	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it. " + defaultAdvice)
+	return p.finish()
 }
 
-// A parser parses pasted output line by line. A single paste may contain the output of several commands.
+// mayBeTreeFile reports whether head begins a JSON object that isn't known to be something else.
+func mayBeTreeFile(head []byte) bool {
+	isJSON := jsonStart.Match(head) && !jiraFence.Match(head)
+	return isJSON && !metadataStart.Match(head) && otherJSON(head) == nil
+}
+
+// A parser parses pasted output line by line. A single paste may contain the output of several
+// commands, so each line is offered to the parser of each format in turn (see addLine).
 type parser struct {
-	*cluster
-	lineNumber      int
-	entry           entry    // of a description, until no more lines can belong to it
-	kcatLine        kcatLine // the same of kcat
-	listing         kcatListing
-	margin          margin          // of the last entry or partition
-	other           *otherOutput    // the first in the text
-	otherLineNumber int             // its line
-	tree            *state.Snapshot // if the text turns out to be around a tree file
+	*cluster // what has been parsed so far
+
+	lineNumber int    // of the current line, counted from 1
+	margin     margin // the prefix of the line on which the last entry or partition began
+
+	// Input that is held back, because the following lines may still belong to it.
+	entry    entry       // from kafka-topics --describe
+	kcatLine kcatLine    // one partition from kcat -L
+	listing  kcatListing // one topic from kcat -L
+
+	other           *otherOutput // unsupported output that was found in the paste, or nil
+	otherLineNumber int          // where that output begins
+
+	tree *state.Snapshot // a tree file that was found in the paste, or nil
 }
 
-func (t *parser) read(in *bufio.Reader) (err error) {
-	head, _ := in.Peek(mailHeadSize)
-	encoded := bytes.Contains(head, []byte("=")) && quotedPrintable.Match(head)
+// read parses lines until it reaches the end of the input or a JSON document that describes a cluster.
+func (p *parser) read(in *bufio.Reader) error {
+	isEncoded := isQuotedPrintable(in)
 	for {
-		t.lineNumber++
+		p.lineNumber++
 		skipJiraFence(in)
+
 		if head, _ := in.Peek(headBytes); opensObject(head) {
 			switch other := otherJSON(head); {
 			case other != nil:
-				t.recordOther(other)
+				p.recordOther(other)
 			case metadataStart.Match(head):
-				t.flush()
-				return t.readJSON(in)
-			case treeStart.Match(head) && len(t.topics) == 0 && t.entry.line == 0:
-				t.tree, err = state.ReadSnapshot(&fencedJSONReader{in: in})
-				return err
+				p.flush()
+				return p.readJSON(in)
+			case treeStart.Match(head) && len(p.topics) == 0 && p.entry.isEmpty():
+				return p.readTreeFile(in)
 			}
 		}
-		line, err := readLine(in, encoded)
+
+		line, softBreaks, err := readLine(in, isEncoded)
 		if err != nil && err != io.EOF {
-			return fmt.Errorf("line %d: %w", t.lineNumber, err)
+			return fmt.Errorf("line %d: %w", p.lineNumber, err)
 		}
-		breaks := 0
-		if encoded {
-			breaks, line = bytes.Count(line, softBreak), decoded(line)
-		}
-		t.add(strings.TrimRight(noBreakSpaces.Replace(string(line)), "\n"))
-		t.lineNumber += breaks
-		if err == io.EOF || t.znodeCount+int64(len(t.listing.partitions)) > limit.Znodes.Max { // result refuses that
-			t.flush()
+		p.addLine(line)
+		p.lineNumber += softBreaks
+
+		// There is no point in reading past the limit, because cluster.result rejects the paste.
+		isTooLarge := p.znodeCount+int64(len(p.listing.partitions)) > limit.Znodes.Max
+		if err == io.EOF || isTooLarge {
+			p.flush()
 			return nil
 		}
 	}
 }
 
-// flush flushes any entry or listing that was waiting for continuation lines.
-func (t *parser) flush() {
-	t.endEntry()
-	t.endListing()
+// readTreeFile reads a tree file that is embedded in other text, possibly in a code block.
+func (p *parser) readTreeFile(in *bufio.Reader) (err error) {
+	p.tree, err = state.ReadSnapshot(&fencedJSONReader{in: in})
+	return err
 }
 
-// softBreak is where quoted-printable has wrapped a line.
-var softBreak = []byte("=\n")
-
-// decoded decodes a quoted-printable line. It returns line unchanged if decoding fails.
-func decoded(line []byte) []byte {
-	if plain, err := io.ReadAll(quotedprintable.NewReader(bytes.NewReader(line))); err == nil {
-		return bytes.ToValidUTF8(plain, []byte(" ")) // the no-break space of ISO 8859-1
+// addLine parses one line. Lines that it doesn't recognize, such as shell prompts, are ignored.
+func (p *parser) addLine(line string) {
+	recognized := p.addDeletionMarks(line) || p.addDescription(line) || p.addKcat(line)
+	if recognized {
+		return
 	}
-	return line
+
+	if strings.Contains(line, "Error while executing topic command") || strings.HasPrefix(line, "% ERROR") {
+		p.skip("line %d is an error of the tool", p.lineNumber)
+	} else if p.looksForOther() {
+		p.recordOther(otherLine(line))
+	}
 }
 
-func readLine(in *bufio.Reader, encoded bool) (line []byte, err error) {
-	for err = bufio.ErrBufferFull; err == bufio.ErrBufferFull || err == nil && encoded && bytes.HasSuffix(line, softBreak); {
-		var part []byte
-		part, err = in.ReadSlice('\n')
-		line = append(line, part...)
-		if err := limit.PastedLine.Check(int64(len(line))); err != nil {
-			return nil, err
+// flush parses any entry or listing that was waiting for continuation lines.
+func (p *parser) flush() {
+	p.endEntry()
+	p.endListing()
+}
+
+// finish returns the cluster that p has read. If there is none, it returns the most specific error
+// that it can.
+func (p *parser) finish() (*Result, error) {
+	switch {
+	case p.tree != nil:
+		return &Result{Snapshot: p.tree}, nil
+	case len(p.topics) > 0 || p.brokers.isComplete():
+		// Warn about output that was ignored, unless it is a plan, which says nothing about health.
+		if p.other != nil && p.other != planOutput {
+			p.skip("line %d begins %s", p.otherLineNumber, p.other.name)
 		}
+		return p.result()
+	case len(p.skipped) > 0:
+		return nil, errors.New("no readable partitions: " + p.skipped[0])
+	case p.other != nil:
+		return nil, p.other.refusal()
 	}
-	return line, err
+	return nil, errors.New("this is not a tree file from kstate export, nor the output of kafka-topics --describe or kcat -L with a partition in it. " + defaultAdvice)
 }
 
 // opensObject reports whether the first character of head after any indentation is '{'. It avoids a
@@ -159,17 +173,4 @@ func opensObject(head []byte) bool {
 		}
 	}
 	return false
-}
-
-// noBreakSpaces are what browsers and chat programs make of indentation.
-var noBreakSpaces = strings.NewReplacer("\u00a0", " ", "\u2003", " ", "\u200b", "")
-
-func (t *parser) add(line string) {
-	switch {
-	case t.addDeletionMarks(line), t.addDescription(line), t.addKcat(line):
-	case strings.Contains(line, "Error while executing topic command"), strings.HasPrefix(line, "% ERROR"):
-		t.skip("line %d is an error of the tool", t.lineNumber)
-	case t.looksForOther():
-		t.recordOther(otherLine(line))
-	}
 }
