@@ -7,48 +7,58 @@ import (
 	"slices"
 )
 
-// A group is a set of partitions with the same leader candidates and costs. The partitions are
-// interchangeable, so the group tracks only how many are assigned to each broker.
-type group struct {
-	brokers []int // the candidates, as indexes
-	costs   []int // of one partition on each
-	counts  []int // how many partitions each has
+// This file evens out the brokers' loads by solving a minimum-cost flow problem. A broker's load is
+// the number of partitions that it leads.
+//
+// An overloaded broker can't always hand a partition directly to an underloaded one, because they
+// may have no partition in common. But if A can hand one to B, and B can hand another to C, then A
+// loses one and C gains one while B's load stays the same. So the brokers form a graph whose arcs
+// are the possible handovers, and load moves along its cheapest paths.
+//
+// Brokers are identified by their index in a brokerIndex.
+
+// A network is the residual graph of a minimum-cost flow from groups to brokers. Only brokers are
+// nodes, so the cost of a search doesn't depend on the number of partitions.
+type network struct {
+	loads    []int    // by broker
+	outgoing [][]*arc // by broker
+	arcs     map[arcKey]*arc
 }
 
-// An arc is an edge of the flow network. It holds the moves that shift leadership from one broker
-// to another at the same cost.
+// An arc is an edge of the network. It holds the moves that shift leadership from one broker to
+// another at the same cost.
 type arc struct {
-	from, to, cost int
-	moves          []move // also those that are no longer possible; see next
+	arcKey
+	moves []move // may include moves that are no longer possible; see hasMove
+}
+
+type arcKey struct {
+	from, to int // brokers
+	cost     int // negative if the move undoes a more expensive choice
 }
 
 // A move shifts leadership of one of a group's partitions from one candidate to another.
 type move struct {
 	group    *group
-	from, to int
+	from, to int // indexes into group.brokers
 }
 
-// next returns one of the arc's moves that is still possible, or nil if there is none.
-func (a *arc) next() *move {
+// hasMove reports whether any of a's moves is still possible. To keep later calls fast, it discards
+// impossible moves from the end of the list. If it returns true, the last move is a possible one.
+func (a *arc) hasMove() bool {
 	for len(a.moves) > 0 {
-		if m := &a.moves[len(a.moves)-1]; m.group.counts[m.from] > 0 {
-			return m
+		if m := a.lastMove(); m.group.counts[m.from] > 0 {
+			return true
 		}
 		a.moves = a.moves[:len(a.moves)-1]
 	}
-	return nil
+	return false
 }
 
-// A network is the residual graph of a minimum-cost flow from groups to brokers. Only brokers are
-// nodes, so the cost of a search doesn't depend on the number of partitions.
-type network struct {
-	loads []int
-	out   [][]*arc // by broker
-	arcs  map[[3]int]*arc
-}
+func (a *arc) lastMove() move { return a.moves[len(a.moves)-1] }
 
-// balanceLoads balances leadership across brokers by adjusting each group's counts. It minimizes the sum
-// of the squared loads, breaking ties by total cost. On entry, the loads must include every
+// balanceLoads balances leadership across brokers by adjusting each group's counts. It minimizes
+// the sum of the squared loads, breaking ties by total cost. On entry, the loads must include every
 // partition, and each partition must be assigned to its cheapest candidate.
 //
 // Partitions move only along cheapest paths, so the graph never has a negative cycle. The flow is
@@ -56,130 +66,164 @@ type network struct {
 //   - No path ends at a broker with at least two fewer partitions than the broker it starts from.
 //   - No negative-cost path ends at a broker with one fewer.
 func balanceLoads(loads []int, groups []*group) {
-	n := &network{loads: loads, out: make([][]*arc, len(loads)), arcs: map[[3]int]*arc{}}
-	// In the order of their names, the last topics would be moved entirely and the first ones not at all.
-	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(groups)) {
-		for at, count := range groups[i].counts {
-			if count > 0 {
-				n.offer(groups[i], at)
-			}
-		}
-	}
+	n := newNetwork(loads, groups)
+
 	heaviestFirst := make([]int, len(loads))
 	for b := range heaviestFirst {
 		heaviestFirst[b] = b
 	}
+
 	for moved := true; moved; {
 		moved = false
 		slices.SortStableFunc(heaviestFirst, func(a, b int) int { return cmp.Compare(loads[b], loads[a]) })
 		for _, b := range heaviestFirst {
-			moved = n.relieve(b) || moved
+			if n.unload(b) {
+				moved = true
+			}
 		}
 	}
 }
 
-// offer adds moves to the network that lead from one of g's candidates, identified by its index, to
-// each of the others.
-func (n *network) offer(g *group, from int) {
+func newNetwork(loads []int, groups []*group) *network {
+	n := &network{loads: loads, outgoing: make([][]*arc, len(loads)), arcs: map[arcKey]*arc{}}
+
+	// Shuffle the groups, with a fixed seed so that plans are repeatable. In their original order,
+	// the last topics would be moved entirely and the first ones not at all.
+	shuffled := rand.New(rand.NewPCG(1, 1)).Perm(len(groups))
+	for _, i := range shuffled {
+		for candidate, count := range groups[i].counts {
+			if count > 0 {
+				n.addMoves(groups[i], candidate)
+			}
+		}
+	}
+	return n
+}
+
+// addMoves adds a move from one of g's candidates to each of the others.
+func (n *network) addMoves(g *group, from int) {
 	for to := range g.brokers {
 		if to == from {
 			continue
 		}
-		key := [3]int{g.brokers[from], g.brokers[to], g.costs[to] - g.costs[from]}
+
+		key := arcKey{from: g.brokers[from], to: g.brokers[to], cost: g.costs[to] - g.costs[from]}
 		a := n.arcs[key]
 		if a == nil {
-			a = &arc{from: key[0], to: key[1], cost: key[2]}
-			n.arcs[key], n.out[a.from] = a, append(n.out[a.from], a)
+			a = &arc{arcKey: key}
+			n.arcs[key] = a
+			n.outgoing[a.from] = append(n.outgoing[a.from], a)
 		}
-		a.moves = append(a.moves, move{g, from, to})
+		a.moves = append(a.moves, move{group: g, from: from, to: to})
 	}
 }
 
-// relieve shifts load from the source broker to less loaded brokers and reports whether it moved
+// unload shifts load from the source broker to less loaded brokers and reports whether it moved
 // any. One path search is enough, because each path remains the cheapest until it is exhausted.
-func (n *network) relieve(source int) (moved bool) {
+func (n *network) unload(source int) (moved bool) {
 	if n.loads[source] == slices.Min(n.loads) {
 		return false
 	}
-	cost, via := n.cheapestPaths(source)
+
+	paths := n.cheapestPaths(source)
 	for {
-		best := -1
-		for b, last := range via {
-			if last != nil && (best < 0 || cmp.Or(cmp.Compare(n.loads[b], n.loads[best]), cmp.Compare(cost[b], cost[best])) < 0) {
-				best = b
-			}
-		}
-		if best < 0 {
+		target, found := n.lightestReachable(paths)
+		if !found {
 			return moved
 		}
-		switch gap := n.loads[source] - n.loads[best]; {
-		case gap < 1, gap == 1 && cost[best] >= 0:
+
+		// With a gap of 1, the brokers would only trade loads, which helps only if it lowers the cost.
+		gap := n.loads[source] - n.loads[target]
+		helps := gap > 1 || (gap == 1 && paths.cost[target] < 0)
+		if !helps {
 			return moved
-		case n.push(source, best, via):
+		}
+
+		if paths.isOpen(target) {
+			n.push(paths, target)
 			moved = true
-		default:
-			via[best] = nil
+		} else {
+			paths.lastArc[target] = nil // The path is exhausted, so try the next best target.
 		}
 	}
 }
 
-// cheapestPaths finds the cheapest path from the source broker to each other broker using the Bellman-Ford
-// algorithm. It returns each path's cost and last arc. The arc is nil if there is no path.
-func (n *network) cheapestPaths(source int) (cost []int, via []*arc) {
-	cost, via = slices.Repeat([]int{math.MaxInt}, len(n.loads)), make([]*arc, len(n.loads))
-	cost[source] = 0
-	queued := make([]bool, len(n.loads))
+// A pathTree holds the cheapest path from one broker to each of the others.
+type pathTree struct {
+	source  int
+	cost    []int  // by broker: the total cost of the path
+	lastArc []*arc // by broker: the arc on which the path arrives, or nil if there is no path
+}
+
+// cheapestPaths searches the network from the source broker, using the Bellman-Ford algorithm.
+func (n *network) cheapestPaths(source int) *pathTree {
+	paths := &pathTree{
+		source:  source,
+		cost:    slices.Repeat([]int{math.MaxInt}, len(n.loads)),
+		lastArc: make([]*arc, len(n.loads)),
+	}
+	paths.cost[source] = 0
+
+	isQueued := make([]bool, len(n.loads))
 	for queue := []int{source}; len(queue) > 0; queue = queue[1:] {
 		b := queue[0]
-		queued[b] = false
-		for _, a := range n.out[b] {
-			if cost[b]+a.cost >= cost[a.to] || a.next() == nil {
+		isQueued[b] = false
+		for _, a := range n.outgoing[b] {
+			cost := paths.cost[b] + a.cost
+			if cost >= paths.cost[a.to] || !a.hasMove() {
 				continue
 			}
-			cost[a.to], via[a.to] = cost[b]+a.cost, a
-			if !queued[a.to] {
-				queued[a.to], queue = true, append(queue, a.to)
+
+			paths.cost[a.to] = cost
+			paths.lastArc[a.to] = a
+			if !isQueued[a.to] {
+				isQueued[a.to] = true
+				queue = append(queue, a.to)
 			}
 		}
 	}
-	return cost, via
+	return paths
 }
 
-// push moves one partition along each arc of the path from source to target. If any arc is
-// exhausted, it changes nothing and returns false.
-func (n *network) push(source, target int, via []*arc) bool {
-	for b := target; b != source; b = via[b].from {
-		if via[b] == nil || via[b].next() == nil {
+// isOpen reports whether every arc on the path to target still has a possible move.
+func (t *pathTree) isOpen(target int) bool {
+	for b := target; b != t.source; b = t.lastArc[b].from {
+		if t.lastArc[b] == nil || !t.lastArc[b].hasMove() {
 			return false
 		}
 	}
-	for b := target; b != source; b = via[b].from {
-		m := *via[b].next()
-		m.group.counts[m.from]--
-		if m.group.counts[m.to]++; m.group.counts[m.to] == 1 {
-			n.offer(m.group, m.to)
-		}
-	}
-	n.loads[source]--
-	n.loads[target]++
 	return true
 }
 
-// deal assigns a broker to each partition in g according to g.counts. It uses smooth weighted round-robin so
-// that adjacent partitions, which usually belong to the same topic, get different leaders.
-func (g *group) deal() []int {
-	total := 0
-	for _, count := range g.counts {
-		total += count
-	}
-	dealt, credit := make([]int, total), make([]int, len(g.counts))
-	for i := range dealt {
-		for at, count := range g.counts {
-			credit[at] += count
+// lightestReachable returns the least loaded broker that has a path. It breaks ties by cost.
+func (n *network) lightestReachable(paths *pathTree) (best int, found bool) {
+	for b, last := range paths.lastArc {
+		if last == nil {
+			continue
 		}
-		at := slices.Index(credit, slices.Max(credit))
-		credit[at] -= total
-		dealt[i] = g.brokers[at]
+		isLighter := n.loads[b] < n.loads[best]
+		isCheaper := n.loads[b] == n.loads[best] && paths.cost[b] < paths.cost[best]
+		if !found || isLighter || isCheaper {
+			best = b
+			found = true
+		}
 	}
-	return dealt
+	return best, found
+}
+
+// push moves one partition along each arc of the path to target. The caller must just have checked
+// that the path is open.
+func (n *network) push(paths *pathTree, target int) {
+	for b := target; b != paths.source; b = paths.lastArc[b].from {
+		m := paths.lastArc[b].lastMove()
+		m.group.counts[m.from]--
+		m.group.counts[m.to]++
+
+		// A candidate that gets its first partition of a group can now pass it on.
+		if m.group.counts[m.to] == 1 {
+			n.addMoves(m.group, m.to)
+		}
+	}
+	n.loads[paths.source]--
+	n.loads[target]++
 }
