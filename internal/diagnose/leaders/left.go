@@ -7,6 +7,9 @@ import (
 	"kstate/model"
 )
 
+// This file holds the checks that follow a Rollout's last batch. A rollout takes time, and the
+// cluster may have changed while it ran.
+
 // Review rechecks every batch and records a Miss for each partition that is no longer as planned.
 // Call it after the last batch, because another client may have undone earlier changes.
 func (r *Rollout) Review(v *model.View) {
@@ -24,18 +27,21 @@ func (r *Rollout) Review(v *model.View) {
 // AddLeft records a Miss for each partition that still needs work. It compares the plan that the
 // operator approved with a fresh plan for the same goal. It skips partitions already recorded as
 // missed and those that the approved plan listed as unachievable.
-func (r *Rollout) AddLeft(confirmed, now *model.LeaderPlan) {
-	known := r.missedSet()
-	for _, m := range unmet(confirmed) {
-		known[m.TopicPartition] = true
+func (r *Rollout) AddLeft(confirmed, fresh *model.LeaderPlan) {
+	reported := r.missedSet()
+	for _, m := range unmetPartitions(confirmed) {
+		reported[m.TopicPartition] = true
 	}
-	left := unmet(now)
-	for i := range now.Changes {
-		left = append(left, Miss{now.Changes[i].TopicPartition, stillToDo(&now.Changes[i])})
+
+	needWork := unmetPartitions(fresh)
+	for i := range fresh.Changes {
+		change := &fresh.Changes[i]
+		needWork = append(needWork, Miss{change.TopicPartition, whyStillNeeded(change)})
 	}
-	for _, m := range left {
-		if !known[m.TopicPartition] {
-			known[m.TopicPartition] = true
+
+	for _, m := range needWork {
+		if !reported[m.TopicPartition] {
+			reported[m.TopicPartition] = true
 			r.leftOver = append(r.leftOver, m)
 		}
 	}
@@ -49,20 +55,23 @@ func (r *Rollout) missedSet() map[model.TopicPartition]bool {
 	return set
 }
 
-func unmet(p *model.LeaderPlan) (list []Miss) {
+// unmetPartitions returns the partitions for which p can't reach its goal.
+func unmetPartitions(p *model.LeaderPlan) (list []Miss) {
 	for _, skip := range p.Skips {
+		if !skip.Unmet {
+			continue
+		}
 		for _, tp := range skip.Partitions {
-			if skip.Unmet {
-				list = append(list, Miss{tp, skip.Why})
-			}
+			list = append(list, Miss{tp, skip.Why})
 		}
 	}
 	return list
 }
 
-func stillToDo(c *model.LeaderChange) string {
+// whyStillNeeded describes the state of the partition that c would correct.
+func whyStillNeeded(c *model.LeaderChange) string {
 	switch {
-	case c.Election == 0:
+	case c.Election == noElection:
 		return fmt.Sprintf("broker %d is the preferred replica", c.From[0])
 	case c.OldLeader == model.NoLeader:
 		return "offline"

@@ -200,3 +200,6 @@ func summary(changes []model.LeaderChange) string {
 	}
 	return text + ". No data will be copied."
 }
+
+// noElection is the LeaderChange.Election of a change that only reorders replicas.
+const noElection model.Strategy = 0

@@ -1,0 +1,75 @@
+package leaders
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// Misses returns the partitions from finished batches that aren't as planned, followed by those
+// recorded by AddLeft.
+func (r *Rollout) Misses() []Miss { return slices.Concat(r.missed, r.leftOver) }
+
+// Done returns the number of partitions that have been changed as planned.
+func (r *Rollout) Done() int { return r.done }
+
+// Progress returns the rollout's current batch and partition counts for display.
+func (r *Rollout) Progress() *model.BatchProgress {
+	return &model.BatchProgress{
+		What:       r.what,
+		OnlyElects: r.OnlyElects,
+		Done:       r.processed,
+		Moved:      r.moved,
+		Total:      r.total,
+		Batch:      r.batchIndex,
+		Of:         len(r.batches),
+	}
+}
+
+// Pending returns the partitions in the current and remaining batches.
+func (r *Rollout) Pending() (list []model.TopicPartition) {
+	for _, change := range slices.Concat(r.batches[r.batchIndex:]...) {
+		list = append(list, change.TopicPartition)
+	}
+	return list
+}
+
+// Text returns a summary of how many partitions were changed and why the others weren't.
+func (r *Rollout) Text() string {
+	verb := "changed as planned"
+	switch {
+	case !slices.ContainsFunc(r.batches, Reorders):
+		verb = "elected"
+	case !slices.ContainsFunc(r.batches, Elects):
+		verb = "reordered"
+	}
+
+	text := fmt.Sprintf("%d of %s %s", r.done, model.Plural(r.total, "partition"), verb)
+	if len(r.missed) > 0 {
+		text += "; " + missesText("not %s: %s", r.missed)
+	}
+	if len(r.leftOver) > 0 {
+		text += "; the cluster has changed in the meantime, so run it again for " + missesText("%s (%s)", r.leftOver)
+	}
+	return text
+}
+
+// Interrupted returns the summary to show when the operator interrupts the rollout.
+func (r *Rollout) Interrupted() string {
+	return r.earlyEndText("interrupted", "Run it again to continue")
+}
+
+// Abandoned returns the summary to show when the operator withdraws a batch's request.
+func (r *Rollout) Abandoned() string {
+	return r.earlyEndText("you withdrew the request", "The rest is unchanged")
+}
+
+// Stopped returns the summary to show when the rollout can't continue for the given reason.
+func (r *Rollout) Stopped(why string) string {
+	return r.earlyEndText(why, "Check the cluster before you run it again")
+}
+
+func (r *Rollout) earlyEndText(why, advice string) string {
+	return fmt.Sprintf("%s; after %d of %d batches, %s. %s", why, r.batchIndex, len(r.batches), r.Text(), advice)
+}
