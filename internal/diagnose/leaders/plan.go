@@ -11,13 +11,19 @@ import (
 	"kstate/model"
 )
 
+// noElection is the LeaderChange.Election of a change that only reorders replicas.
+const noElection model.Strategy = 0
+
 // A Cluster holds the cluster state that a plan is based on.
 type Cluster struct {
 	View    *model.View
 	Release model.Release
-	Asked   *state.Cluster // has the brokers' answers; may be nil
-	// Confirmed is an earlier plan for the same command, or nil. A drain keeps its leaders as long as they can be
-	// elected, although changes elsewhere may have made others a little more even.
+
+	// Asked is the same cluster with the brokers' responses to kstate's queries. It may be nil.
+	Asked *state.Cluster
+
+	// Confirmed is an earlier plan for the same command, or nil. A drain sticks to that plan's leaders
+	// as long as they can be elected, even if other leaders would now be slightly more balanced.
 	Confirmed *model.LeaderPlan
 }
 
@@ -32,8 +38,11 @@ func OfEngine(v *model.View) Cluster {
 
 // Plan computes the reorders and elections that carry out command. A restore command must have its Order set.
 func Plan(c Cluster, command model.MoveLeaders) *model.LeaderPlan {
-	p := &planner{Cluster: c, plan: &model.LeaderPlan{Command: command}, skips: map[string]int{}}
+	plan := &model.LeaderPlan{Command: command}
+	p := &planner{Cluster: c, plan: plan, skipIndexes: map[skipReason]int{}}
 	p.recordUnfitBrokers()
+
+	// Each goal adds its changes, and sets the Outcome that applies if there are none.
 	switch command.Goal {
 	case model.BalanceLeaders:
 		p.balance()
@@ -46,79 +55,112 @@ func Plan(c Cluster, command model.MoveLeaders) *model.LeaderPlan {
 	default:
 		p.refuse("it does not say where the leaders should go")
 	}
-	if plan := p.plan; plan.Refused != "" {
+	if plan.Refused != "" {
 		return &model.LeaderPlan{Command: plan.Command, What: plan.What, Refused: plan.Refused}
 	}
-	slices.SortFunc(p.plan.Changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
-	p.countLeaders()
-	if len(p.plan.Changes) > 0 {
-		p.plan.Outcome = summary(p.plan.Changes)
+
+	slices.SortFunc(plan.Changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
+	plan.Brokers = p.leaderCounts()
+	if len(plan.Changes) > 0 {
+		plan.Outcome = summarizeChanges(plan.Changes)
 	}
-	return p.plan
+	return plan
 }
 
 // A planner holds a plan while it is being built.
 type planner struct {
 	Cluster
-	plan  *model.LeaderPlan
-	scope []model.TopicPartition
-	skips map[string]int // indexes of plan.Skips, by their reason
+	plan        *model.LeaderPlan
+	scope       []model.TopicPartition // the partitions that the command selects
+	skipIndexes map[skipReason]int     // where each reason is in plan.Skips
 }
 
+// A skipReason identifies one entry of LeaderPlan.Skips.
+type skipReason struct {
+	why   string
+	unmet bool
+}
+
+// recordUnfitBrokers stores in the command which brokers and replicas shouldn't lead, according to
+// the brokers' responses. It does nothing if the brokers weren't queried. See whyUnfit.
 func (p *planner) recordUnfitBrokers() {
 	if p.Asked == nil || !p.Asked.BrokerAnswers().Asked() {
 		return
 	}
-	p.plan.Command.Unfit, p.plan.Command.UnfitReplicas = map[int32]string{}, p.Asked.UnfitReplicas()
+
+	command := &p.plan.Command
+	command.UnfitReplicas = p.Asked.UnfitReplicas()
+	command.Unfit = map[int32]string{}
 	for _, id := range p.View.LiveOrShuttingDown() {
 		if why := p.Asked.MayLead(id).Objection(); why != "" {
-			p.plan.Command.Unfit[id] = why
+			command.Unfit[id] = why
 		}
 	}
 }
 
+// refuse rejects the whole plan. Only the first reason is kept.
 func (p *planner) refuse(format string, args ...any) {
 	if p.plan.Refused == "" {
 		p.plan.Refused = fmt.Sprintf(format, args...)
 	}
 }
 
-// selectScope sets p.scope to the partitions that the command selects and returns a phrase describing
-// them, such as "topic orders".
-func (p *planner) selectScope() string {
-	s, numbers := p.plan.Command.Scope.Subject, p.plan.Command.Partitions
-	if p.scope = engine.PartitionsOf(p.View, s); len(numbers) > 0 {
-		p.scope = nil
-		for _, n := range slices.Compact(slices.Sorted(slices.Values(numbers))) {
-			p.scope = append(p.scope, model.TP(s.Topic, n))
-		}
+func (p *planner) warn(format string, args ...any) {
+	p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf(format, args...))
+}
+
+// selectScope sets p.scope to the partitions that the command selects. It rejects the plan if any
+// of them doesn't exist. The scope of a rejected plan stays empty.
+func (p *planner) selectScope() {
+	command := &p.plan.Command
+	if topic := command.Scope.Subject.Topic; topic != "" && !p.View.KnowsTopic(topic) {
+		p.refuse("there is no topic %s", topic)
 	}
-	if s.Topic != "" && !p.View.KnowsTopic(s.Topic) {
-		p.refuse("there is no topic %s", s.Topic)
-	}
-	for _, tp := range p.scope {
+
+	selected := selectedPartitions(p.View, command)
+	for _, tp := range selected {
 		if part := p.View.Partition(tp); part == nil || part.Assignment == nil {
 			p.refuse("there is no partition %s", tp)
 		}
 	}
-	if p.plan.Refused != "" {
-		p.scope = nil
+	if p.plan.Refused == "" {
+		p.scope = selected
 	}
-	switch {
-	case s.Kind == model.BrokerSubject:
-		return fmt.Sprintf("all partitions on broker %d", s.Broker)
-	case s.Topic == "":
-		return "all partitions"
-	case len(numbers) == 1:
-		return model.TP(s.Topic, numbers[0]).String()
-	case len(numbers) > 1:
-		return fmt.Sprintf("%s of topic %s", model.Plural(len(numbers), "partition"), s.Topic)
-	case s.Kind == model.TopicSubject:
-		return "topic " + s.Topic
-	}
-	return model.TP(s.Topic, s.Partition).String()
 }
 
+// selectedPartitions returns the partitions that command lists by number, or else all those in its scope.
+func selectedPartitions(v *model.View, command *model.MoveLeaders) []model.TopicPartition {
+	subject := command.Scope.Subject
+	if len(command.Partitions) == 0 {
+		return engine.PartitionsOf(v, subject)
+	}
+
+	var selected []model.TopicPartition
+	for _, n := range slices.Compact(slices.Sorted(slices.Values(command.Partitions))) {
+		selected = append(selected, model.TP(subject.Topic, n))
+	}
+	return selected
+}
+
+// describeScope returns a phrase for the partitions that command selects, such as "topic orders".
+func describeScope(command *model.MoveLeaders) string {
+	subject := command.Scope.Subject
+	switch numbers := command.Partitions; {
+	case subject.Kind == model.BrokerSubject:
+		return fmt.Sprintf("all partitions on broker %d", subject.Broker)
+	case subject.Topic == "":
+		return "all partitions"
+	case len(numbers) == 1:
+		return model.TP(subject.Topic, numbers[0]).String()
+	case len(numbers) > 1:
+		return fmt.Sprintf("%s of topic %s", model.Plural(len(numbers), "partition"), subject.Topic)
+	case subject.Kind == model.TopicSubject:
+		return "topic " + subject.Topic
+	}
+	return model.TP(subject.Topic, subject.Partition).String()
+}
+
+// partitions iterates over the partitions in scope.
 func (p *planner) partitions() iter.Seq2[model.TopicPartition, *model.Partition] {
 	return func(yield func(model.TopicPartition, *model.Partition) bool) {
 		for _, tp := range p.scope {
@@ -129,27 +171,41 @@ func (p *planner) partitions() iter.Seq2[model.TopicPartition, *model.Partition]
 	}
 }
 
-// skip records why tp is left out of the plan. The boolean argument says whether this keeps the
-// plan from reaching its goal.
-func (p *planner) skip(tp model.TopicPartition, why string, unmet bool) {
-	key := fmt.Sprint(unmet, why)
-	i, known := p.skips[key]
+// skip records why tp is left out of the plan, where that doesn't keep the plan from reaching its goal.
+func (p *planner) skip(tp model.TopicPartition, why string) {
+	p.addSkip(tp, skipReason{why: why})
+}
+
+// skipUnmet records why the plan can't reach its goal for tp.
+func (p *planner) skipUnmet(tp model.TopicPartition, why string) {
+	p.addSkip(tp, skipReason{why: why, unmet: true})
+}
+
+func (p *planner) addSkip(tp model.TopicPartition, reason skipReason) {
+	i, known := p.skipIndexes[reason]
 	if !known {
-		i, p.skips[key] = len(p.plan.Skips), len(p.plan.Skips)
-		p.plan.Skips = append(p.plan.Skips, model.LeaderSkip{Why: why, Unmet: unmet})
+		i = len(p.plan.Skips)
+		p.skipIndexes[reason] = i
+		p.plan.Skips = append(p.plan.Skips, model.LeaderSkip{Why: reason.why, Unmet: reason.unmet})
 	}
 	p.plan.Skips[i].Partitions = append(p.plan.Skips[i].Partitions, tp)
 }
 
-// addChange extends the plan to give tp the specified replica order and leader, unless tp already has
-// both. A new leader must be the first replica in the new order.
+// addChange extends the plan to give tp the specified replica order and leader, unless tp already
+// has both. A new leader must be the first replica in the new order.
 func (p *planner) addChange(tp model.TopicPartition, part *model.Partition, order []int32, leader int32) {
-	c := model.LeaderChange{TopicPartition: tp, From: part.Assignment.Replicas, To: order, OldLeader: part.Leader(), Leader: leader}
-	if c.Leader != c.OldLeader {
-		c.Election = model.PreferredStrategy
+	change := model.LeaderChange{
+		TopicPartition: tp,
+		From:           part.Assignment.Replicas,
+		To:             order,
+		OldLeader:      part.Leader(),
+		Leader:         leader,
 	}
-	if c.Election != 0 || c.Reorders() {
-		p.plan.Changes = append(p.plan.Changes, c)
+	if change.Leader != change.OldLeader {
+		change.Election = model.PreferredStrategy
+	}
+	if change.Election != noElection || change.Reorders() {
+		p.plan.Changes = append(p.plan.Changes, change)
 	}
 }
 
@@ -161,7 +217,8 @@ func withFirst(replicas []int32, id int32) []int32 {
 	return append([]int32{id}, model.Without(replicas, []int32{id})...)
 }
 
-func (p *planner) countLeaders() {
+// leaderCounts returns how many partitions in scope each broker leads before and after the plan.
+func (p *planner) leaderCounts() []model.BrokerLeaders {
 	before := map[int32]int{}
 	for _, id := range p.View.LiveOrShuttingDown() {
 		before[id] = 0
@@ -169,22 +226,27 @@ func (p *planner) countLeaders() {
 	for _, part := range p.partitions() {
 		before[part.Leader()]++
 	}
+	delete(before, model.NoLeader)
+
 	after := maps.Clone(before)
 	for i := range p.plan.Changes {
 		after[p.plan.Changes[i].OldLeader]--
 		after[p.plan.Changes[i].Leader]++
 	}
-	delete(before, model.NoLeader)
+
+	var counts []model.BrokerLeaders
 	for _, id := range slices.Sorted(maps.Keys(before)) {
-		p.plan.Brokers = append(p.plan.Brokers, model.BrokerLeaders{Broker: id, Before: before[id], After: after[id]})
+		counts = append(counts, model.BrokerLeaders{Broker: id, Before: before[id], After: after[id]})
 	}
+	return counts
 }
 
-func summary(changes []model.LeaderChange) string {
-	elected, reordered, unclean := 0, 0, 0
+// summarizeChanges returns the Outcome of a plan that has changes.
+func summarizeChanges(changes []model.LeaderChange) string {
+	var elected, reordered, unclean int
 	for i := range changes {
 		c := &changes[i]
-		if c.Election != 0 {
+		if c.Election != noElection {
 			elected++
 		}
 		if c.Reorders() {
@@ -194,12 +256,10 @@ func summary(changes []model.LeaderChange) string {
 			unclean++
 		}
 	}
+
 	text := fmt.Sprintf("%s, %s", model.Plural(elected, "new leader"), model.Plural(reordered, "reordered partition"))
 	if unclean > 0 {
 		return fmt.Sprintf("%s. Records will be LOST in %s.", text, model.Plural(unclean, "partition"))
 	}
 	return text + ". No data will be copied."
 }
-
-// noElection is the LeaderChange.Election of a change that only reorders replicas.
-const noElection model.Strategy = 0
