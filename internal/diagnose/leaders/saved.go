@@ -8,6 +8,10 @@ import (
 	"kstate/model"
 )
 
+// A balance or a drain overwrites the replica order, and ZooKeeper keeps no trace of the old one.
+// So kstate first saves it in a model.SavedOrder. Saved orders form a list from the newest to the
+// oldest, linked by their Earlier field.
+
 // Saves reports whether the replica order is saved before c is executed.
 func Saves(c model.MoveLeaders) bool {
 	return c.Goal == model.BalanceLeaders || c.Goal == model.DrainLeaders
@@ -17,28 +21,34 @@ func Saves(c model.MoveLeaders) bool {
 // it can be restored later. If an earlier run of the same command was interrupted, pass that run's
 // SavedOrder as the last argument to preserve the original orders. Otherwise pass nil.
 func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrder) *model.SavedOrder {
-	all := map[model.TopicPartition]model.SavedPartition{}
+	byPartition := map[model.TopicPartition]model.SavedPartition{}
 	if interrupted != nil {
 		for _, saved := range interrupted.Partitions {
-			all[saved.TopicPartition] = saved
+			byPartition[saved.TopicPartition] = saved
 		}
 	}
+
 	for i := range plan.Changes {
 		c := &plan.Changes[i]
 		if !c.Reorders() {
 			continue
 		}
-		saved, known := all[c.TopicPartition]
+
+		// Keep what the interrupted run saved, unless somebody else has changed the partition since.
+		saved, known := byPartition[c.TopicPartition]
 		if !known || changedSince(v, &saved) != "" {
 			saved = model.SavedPartition{TopicPartition: c.TopicPartition, TopicID: v.Topic(c.Topic).ID, Replicas: c.From}
 		}
-		if !slices.ContainsFunc(saved.Reordered, func(order []int32) bool { return slices.Equal(order, c.To) }) {
+		if !wasPlanned(&saved, c.To) {
 			saved.Reordered = append(slices.Clip(saved.Reordered), c.To)
 		}
-		all[c.TopicPartition] = saved
+		byPartition[c.TopicPartition] = saved
 	}
-	list := slices.SortedFunc(maps.Values(all), func(a, b model.SavedPartition) int { return a.Compare(b.TopicPartition) })
-	return &model.SavedOrder{What: plan.What, Partitions: list}
+
+	sorted := slices.SortedFunc(maps.Values(byPartition), func(a, b model.SavedPartition) int {
+		return a.Compare(b.TopicPartition)
+	})
+	return &model.SavedOrder{What: plan.What, Partitions: sorted}
 }
 
 // InEffect reports whether any partition in the SavedOrder is still as kstate reordered it, rather
@@ -49,67 +59,91 @@ func InEffect(v *model.View, order *model.SavedOrder) bool {
 	})
 }
 
-// These are parts of the What of a drain, which is all that a saved order has of its command.
+// A saved order keeps only the description of its command, so drainTarget has to parse that. A
+// drain is described as "drain broker 3" or "drain broker 3 of topic orders".
 const (
 	drainVerb = "drain "
 	ofScope   = " of "
 )
 
-// drainTarget extracts the target from a drain's description, such as "broker 3" from "drain broker
-// 3". It returns "" for other plans and for drains limited to some partitions.
+// drainTarget extracts the target from a drain's description, such as "broker 3". It returns "" for
+// other plans and for drains limited to some partitions.
 func drainTarget(what string) string {
-	if who, drains := strings.CutPrefix(what, drainVerb); drains && !strings.Contains(who, ofScope) {
-		return who
+	target, isDrain := strings.CutPrefix(what, drainVerb)
+	if !isDrain || strings.Contains(target, ofScope) {
+		return ""
 	}
-	return ""
+	return target
 }
 
 // A Drain is an earlier drain operation that is still keeping leadership off some live brokers.
 type Drain struct {
 	Order   *model.SavedOrder
-	Brokers []int32
-	Topics  []string // that it has reordered
+	Brokers []int32  // the brokers that are still drained
+	Topics  []string // the topics in which it replaced a first replica
 }
 
 // Drains returns the drains that are still in effect, newest first. It searches the given
 // SavedOrder, which may be nil, and all earlier ones.
 func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
-	undone := map[model.TopicPartition][]int32{} // the replicas without the later changes
-	first := map[int32]bool{}                    // a later change may have given a drained broker leaders again
+	r := rewinder{view: v, replicas: map[model.TopicPartition][]int32{}, isFirstNow: map[int32]bool{}}
 	for ; order != nil; order = order.Earlier {
-		drain, demoted := Drain{Order: order}, map[int32]bool{}
-		for i := range order.Partitions {
-			saved := &order.Partitions[i]
-			now := v.Assignment(saved.TopicPartition).Replicas
-			if len(now) == 0 {
-				continue
-			}
-			first[now[0]] = true
-			if before, later := undone[saved.TopicPartition]; later {
-				now = before
-			} else if changedSince(v, saved) != "" {
-				continue
-			}
-			if !slices.ContainsFunc(saved.Reordered, func(planned []int32) bool { return slices.Equal(planned, now) }) {
-				continue
-			}
-			undone[saved.TopicPartition] = saved.Replicas
-			if now[0] != saved.Replicas[0] {
-				demoted[saved.Replicas[0]] = true
-				drain.Topics = append(drain.Topics, saved.Topic)
-			}
-		}
+		demoted, topics := r.undo(order)
+
+		// A demoted broker is no longer drained if a later change has made it a first replica again.
+		var stillDrained []int32
 		for _, id := range v.Live() {
-			if demoted[id] && !first[id] {
-				drain.Brokers = append(drain.Brokers, id)
+			if demoted[id] && !r.isFirstNow[id] {
+				stillDrained = append(stillDrained, id)
 			}
 		}
-		if drain.Brokers != nil && drainTarget(order.What) != "" {
-			drain.Topics = slices.Compact(drain.Topics)
-			drains = append(drains, drain)
+
+		if stillDrained != nil && drainTarget(order.What) != "" {
+			drains = append(drains, Drain{Order: order, Brokers: stillDrained, Topics: topics})
 		}
 	}
 	return drains
+}
+
+// A rewinder undoes saved changes in memory, newest first. This shows what an older change did to a
+// partition, even if a newer change has reordered it again.
+type rewinder struct {
+	view       *model.View
+	replicas   map[model.TopicPartition][]int32 // the orders from before the changes undone so far
+	isFirstNow map[int32]bool                   // the brokers that are now first in a partition seen so far
+}
+
+// undo reverts the change before which order was saved. It returns the brokers that the change
+// removed from first place, and the topics in which it did so.
+func (r *rewinder) undo(order *model.SavedOrder) (demoted map[int32]bool, topics []string) {
+	demoted = map[int32]bool{}
+	for i := range order.Partitions {
+		saved := &order.Partitions[i]
+		current := r.view.Assignment(saved.TopicPartition).Replicas
+		if len(current) == 0 {
+			continue
+		}
+		r.isFirstNow[current[0]] = true
+
+		// Find the order that the partition had after this change, and check that the change caused it.
+		after, isRewound := r.replicas[saved.TopicPartition]
+		if !isRewound {
+			if changedSince(r.view, saved) != "" {
+				continue
+			}
+			after = current
+		}
+		if !wasPlanned(saved, after) {
+			continue
+		}
+
+		r.replicas[saved.TopicPartition] = saved.Replicas
+		if oldFirst := saved.Replicas[0]; after[0] != oldFirst {
+			demoted[oldFirst] = true
+			topics = append(topics, saved.Topic)
+		}
+	}
+	return demoted, slices.Compact(topics)
 }
 
 // ToRestore returns the saved order to restore next, which is normally the newest one. If that has
