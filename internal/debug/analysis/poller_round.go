@@ -1,0 +1,144 @@
+package analysis
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"reflect"
+	"time"
+
+	"kstate/internal/cluster/probe"
+	"kstate/internal/cluster/state"
+	"kstate/internal/ops/admin"
+	"kstate/model"
+)
+
+const (
+	// maxBytesPerSecond limits the average traffic to and from one broker.
+	maxBytesPerSecond = 80_000
+
+	// decodeRestFactor limits the CPU load. The rest after a round is at least this many times as long
+	// as decoding the znodes took.
+	decodeRestFactor = 20
+
+	// retryDelay is the rest after a round that couldn't begin, for example because the snapshot is
+	// still loading.
+	retryDelay = 200 * time.Millisecond
+)
+
+// errKRaft explains why a round has no responses during a migration, when the brokers' registrations
+// are incomplete.
+var errKRaft = errors.New("a KRaft controller is in charge")
+
+// A roundDelay holds the two waits before a Poller's next round. They run at the same time.
+type roundDelay struct {
+	throttle time.Duration // enforces the traffic limit, and is mandatory
+	rest     time.Duration // is the normal polling interval, and may be cut short
+}
+
+// runRound queries the brokers once and stores their responses.
+func (p *Poller) runRound(ctx context.Context, snapshot func() (*state.Snapshot, error)) roundDelay {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	p.mu.Lock()
+	p.cancelRound = cancel
+	p.roundUnsettled = p.lastFrame.unsettled
+	mayQuery := p.status.On && !p.lastFrame.stale
+	p.mu.Unlock()
+
+	snap, err := snapshot()
+	if err != nil || !mayQuery {
+		return roundDelay{rest: retryDelay}
+	}
+
+	began := time.Now()
+	cluster := p.Decode.clusterOf(snap)
+	delay := roundDelay{rest: max(p.period, decodeRestFactor*time.Since(began))}
+
+	// The previous responses have the addresses of brokers that have since lost their registration.
+	snap = snap.Fork()
+	snap.Brokers = p.Answers()
+	answers, err := p.asker.Ask(ctx, snap, cluster, readFromLatest(snapshot))
+	if err == nil && cluster.View().KRaft {
+		err = errKRaft
+	}
+
+	for _, b := range answers.Brokers {
+		delay.throttle = max(delay.throttle, time.Duration(b.Traffic)*time.Second/maxBytesPerSecond)
+		b.Traffic = 0 // Otherwise, two rounds with the same content would compare as different.
+	}
+	p.storeRound(ctx, answers, err)
+	return delay
+}
+
+// readFromLatest returns a function with which an Asker rereads znodes. It serves each call from a
+// new snapshot instead of from ZooKeeper.
+func readFromLatest(snapshot func() (*state.Snapshot, error)) probe.Read {
+	return func(c *model.Call) model.Result {
+		latest, err := snapshot()
+		if err != nil {
+			return model.Result{Code: model.CodeConnectionLoss}
+		}
+		return admin.OfSnapshot(latest).Do(c)
+	}
+}
+
+// storeRound stores the result of a round, unless the round was cancelled or couldn't reread the znodes.
+func (p *Poller) storeRound(round context.Context, answers state.BrokerAnswers, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if round.Err() != nil || errors.Is(err, probe.ErrNoSecondRead) {
+		return
+	}
+
+	// Leave the brokers that stopped or restarted during the round to the next one.
+	maps.DeleteFunc(answers.Brokers, func(_ int32, b *state.BrokerAnswer) bool { return b.Contact == state.Left })
+	if p.roundUnsettled {
+		keepComparisons(&answers, p.answers)
+	}
+
+	p.status.At = answers.At
+	p.status.Problem = describeProblem(answers, err)
+	if !equalExceptTime(answers, p.answers) {
+		p.answers = answers
+	}
+	p.changed.raise()
+}
+
+// describeProblem returns why some or all brokers couldn't be queried, or "" if there was no problem.
+func describeProblem(answers state.BrokerAnswers, err error) string {
+	switch {
+	case errors.Is(err, errKRaft):
+		return "the brokers are not queried about partitions: " + err.Error()
+	case err != nil:
+		return "the brokers could not be queried: " + err.Error()
+	case !answers.Asked():
+		return "the brokers could not be queried: none is registered in ZooKeeper"
+	}
+	return answers.Unasked()
+}
+
+func equalExceptTime(a, b state.BrokerAnswers) bool {
+	a.At = b.At
+	return reflect.DeepEqual(a, b)
+}
+
+// keepComparisons replaces the results that come from comparing the brokers with the znodes, which
+// are unreliable in an unsettled round (see isUnsettled). It uses the previous round's results
+// instead. Those apply only as long as the znodes involved are unchanged.
+func keepComparisons(answers *state.BrokerAnswers, previous state.BrokerAnswers) {
+	answers.Disputes = previous.Disputes
+	answers.Symptoms = previous.Symptoms
+
+	for id, b := range answers.Brokers {
+		old := previous.Brokers[id]
+		if old == nil || old.Epoch != b.Epoch { // The broker is new or has restarted.
+			old = &state.BrokerAnswer{}
+		}
+		b.Stale = old.Stale
+		b.Refusals = old.Refusals
+		b.Stalls = old.Stalls
+		b.Strays = old.Strays
+	}
+}
