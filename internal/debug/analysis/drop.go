@@ -14,9 +14,9 @@ import (
 // the pending step and starts a new controller epoch. The simulation is as slow as that of a
 // takeover, so it is repeated only when the inputs change.
 type dropBasis struct {
-	command model.DropStep
-	request *model.HeldRequest
-	znodes  *znodes.Node // the root, which any change replaces
+	command   model.DropStep
+	request   *model.HeldRequest
+	znodeRoot *znodes.Node // any change to the znodes replaces the root
 }
 
 // wantedDrop returns the DropStep command whose effects should be previewed, if any. It prefers the
@@ -25,6 +25,9 @@ type dropBasis struct {
 func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 	f := j.frame
 	asked := model.DropStep(j.drop)
+
+	// A plain drop can be previewed while the operator steps through a topic deletion. One that also
+	// abandons the current request needs a request that can still be abandoned.
 	isPossible := f.Stepped != nil
 	if asked.Abandon {
 		isPossible = f.Request != nil && f.Request.TooLate == ""
@@ -32,33 +35,48 @@ func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 	if isPossible && asked.Position == f.Position {
 		return asked, true
 	}
-	return model.DropStep{Position: f.Position}, f.Outdated != nil && f.Mode == model.ControlMode
+
+	isOutdated := f.Outdated != nil && f.Mode == model.ControlMode
+	return model.DropStep{Position: f.Position}, isOutdated
 }
 
 // updateDrop simulates the new controller epoch that command c would start and publishes the
 // resulting plan. If the plan hasn't changed, it keeps the previous one, because the operator may
 // be about to confirm it.
 func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
-	basis := dropBasis{c, j.frame.Request, s.Znodes.Find("/")}
+	basis := dropBasis{command: c, request: j.frame.Request, znodeRoot: s.Znodes.Find("/")}
 	if j.answers.Drop != nil && basis == j.dropBasis {
 		return
 	}
+
 	drop := &model.DropPlan{Command: c, Plan: planDrop(j.frame, s, c)}
 	if reflect.DeepEqual(drop, j.answers.Drop) {
 		drop = j.answers.Drop
 	}
-	w.publish(j, func(newest *job) { newest.answers.Drop, newest.dropBasis = drop, basis })
+
+	w.publish(j, func(newest *job) {
+		newest.answers.Drop = drop
+		newest.dropBasis = basis
+	})
 }
 
+// planDrop returns the plan for command c. If the znodes are unknown, the plan only warns about that.
 func planDrop(f *model.Frame, s *Snapshot, c model.DropStep) *model.Plan {
 	if s.Err != nil {
 		what := "drop the step"
 		if f.Stepped != nil {
 			what += " and abandon " + f.Stepped.What
 		}
-		return &model.Plan{What: what, Source: f.Source, Confirm: "drop",
-			Warnings: []string{"kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()}}
+		return &model.Plan{
+			What:     what,
+			Source:   f.Source,
+			Confirm:  "drop",
+			Warnings: []string{"kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()},
+		}
 	}
-	snap := s.With(config.OfEngine(s.Controller)) // an earlier abandonment may have turned the balancer off
+
+	// Use the controller's current configs, because abandoning an earlier request may have turned off
+	// automatic leader rebalancing.
+	snap := s.With(config.OfEngine(s.Controller))
 	return admin.PlanDrop(context.Background(), f, c, snap, s.Decode.clusterOf(snap))
 }

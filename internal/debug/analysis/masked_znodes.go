@@ -19,14 +19,17 @@ type maskedZnodes struct{ tree znodes.Tree }
 
 var _ statetree.Znodes = (*maskedZnodes)(nil)
 
+// Copied reports no memory use, because m only wraps a tree.
 func (m *maskedZnodes) Copied() int64 { return 0 }
 
 // find returns the node at path, if any, and the path relative to its cluster's chroot. It finds no
 // nodes below /delegation_token, because a delegation token's name is part of the credential.
 func (m *maskedZnodes) find(path string) (n *znodes.Node, inCluster string) {
+	// Most znodes belong to partitions. These have no secrets, so skip the search for a chroot.
 	if kind := model.ParsePath(path).Kind; kind == model.TopicPartitionZnode || kind == model.PartitionStateZnode {
-		return m.tree.Find(path), path // these are most znodes, and have no secrets
+		return m.tree.Find(path), path
 	}
+
 	inCluster = state.PathInCluster(&m.tree, path)
 	if strings.HasPrefix(inCluster, model.DelegationTokenPath+"/") {
 		return nil, inCluster
@@ -34,18 +37,23 @@ func (m *maskedZnodes) find(path string) (n *znodes.Node, inCluster string) {
 	return m.tree.Find(path), inCluster
 }
 
+// Znode returns the znode at path with its secrets hidden.
 func (m *maskedZnodes) Znode(path string) model.Znode {
 	n, inCluster := m.find(path)
 	if n == nil {
 		return model.Znode{Path: path, Missing: true}
 	}
+
 	z := n.Znode(path)
 	z.Stat.NumChildren = int32(n.Len())
 	if state.IsForeign(inCluster) && len(z.Data) > 0 {
 		z.Data = []byte("*** (not Kafka's)")
 		return z
 	}
+
 	z.Data = model.MaskedData(inCluster, z.Data)
+
+	// The delegation tokens are hidden, so show how many there are instead.
 	if inCluster == model.DelegationTokenPath {
 		tokens := cmp.Or(n.Child("tokens"), &znodes.Node{})
 		z.Data = []byte(model.Plural(tokens.Len(), "token"))
@@ -53,21 +61,26 @@ func (m *maskedZnodes) Znode(path string) model.Znode {
 	return z
 }
 
+// IsMasked reports whether Znode returns other data for path than the znode really has.
 func (m *maskedZnodes) IsMasked(path string) bool {
 	n, _ := m.find(path)
 	return n != nil && !bytes.Equal(n.Data, m.Znode(path).Data)
 }
 
+// Touched returns the paths of the znodes that differ from before, which must also be a maskedZnodes.
 func (m *maskedZnodes) Touched(before statetree.Znodes) (paths []string) {
 	znodes.Diff(&before.(*maskedZnodes).tree, &m.tree, func(z model.Znode) {
 		paths = append(paths, z.Path)
-		if chroot, _, isToken := strings.Cut(z.Path, model.DelegationTokenPath+"/"); isToken { // it shows only in the count
+
+		// A change to a token is visible only in the count that /delegation_token shows.
+		if chroot, _, isToken := strings.Cut(z.Path, model.DelegationTokenPath+"/"); isToken {
 			paths = append(paths, chroot+model.DelegationTokenPath)
 		}
 	})
 	return paths
 }
 
+// Children returns the names of the children of path. /delegation_token appears to have none.
 func (m *maskedZnodes) Children(path string) statetree.Children {
 	n, inCluster := m.find(path)
 	if n == nil || inCluster == model.DelegationTokenPath {
@@ -76,6 +89,7 @@ func (m *maskedZnodes) Children(path string) statetree.Children {
 	return childNames{n}
 }
 
+// childNames adapts a node to statetree.Children.
 type childNames struct{ *znodes.Node }
 
 func (c childNames) Has(name string) bool { return c.Child(name) != nil }

@@ -20,10 +20,10 @@ var (
 // A Snapshot holds the state of the cluster that a frame shows.
 type Snapshot struct {
 	state.Snapshot
-	Err error // why the znodes are not known
+	Err error // why the znodes are unknown; nil if they are known
 
-	Controller engine.Config                     // of kstate's own controller
-	Disk       func(broker int32) []model.LogDir // nil unless this is the present of a lab
+	Controller engine.Config                     // the configs of kstate's own controller
+	Disk       func(broker int32) []model.LogDir // nil unless the frame shows a simulated cluster live
 	Decode     Decoder
 }
 
@@ -44,34 +44,46 @@ func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 		if s.Err != nil {
 			return model.Znode{Path: path, Err: s.Err.Error()}
 		}
-		z := s.Znodes.Znode(path)
-		switch n := s.Znodes.Find(path); {
-		case n != nil:
-			z.Stat.NumChildren = int32(n.Len())
-		case f.Mode == model.ReplayMode && strings.HasPrefix(path, model.ConfigPath):
+
+		// A config that is missing from a replayed journal may still have existed.
+		node := s.Znodes.Find(path)
+		if node == nil && f.Mode == model.ReplayMode && strings.HasPrefix(path, model.ConfigPath) {
 			return model.Znode{Path: path, Err: "it is not in the journal"}
+		}
+
+		z := s.Znodes.Znode(path)
+		if node != nil {
+			z.Stat.NumChildren = int32(node.Len())
 		}
 		return z
 	}
 }
 
-// MirrorLag is how far the mirror of a live cluster may be behind its controller, in ms.
+// MirrorLag is how many milliseconds kstate's local mirror of ZooKeeper may lag behind the controller.
 const MirrorLag = 5000
 
 // IsMirrored reports whether the znodes for f come from a local mirror of ZooKeeper, which may lag
 // behind kstate's own controller.
 func IsMirrored(f *model.Frame) bool {
-	return f.Mode == model.ControlMode || (f.Mode == model.LabMode && strings.Contains(f.Address, model.LabChrootPrefix))
+	isLabInChroot := f.Mode == model.LabMode && strings.Contains(f.Address, model.LabChrootPrefix)
+	return f.Mode == model.ControlMode || isLabInChroot
 }
 
 // CatchUp applies the controller's recent ZooKeeper calls to t, a local copy of the znodes that may
 // lag behind. It applies the writes made shortly before record n, as well as the current event's
-// reads. The last two arguments are the timestamp of record n and the ID of the controller's
+// reads. nowMillis is the timestamp of record n, and session is the ID of the controller's
 // ZooKeeper session.
-func CatchUp(t *znodes.Tree, h model.HistoryView, n int, now, session int64) {
-	for i := h.After(now - MirrorLag); i < n; i++ {
-		if call, ok := h.Record(i).Step.(*model.Call); ok && (call.Writes() || h.Record(i).EventSeq == h.Record(n-1).EventSeq) {
-			t.Learn(call, h.Record(i).Result, session)
+func CatchUp(t *znodes.Tree, h model.HistoryView, n int, nowMillis, session int64) {
+	for i := h.After(nowMillis - MirrorLag); i < n; i++ {
+		record := h.Record(i)
+		call, isCall := record.Step.(*model.Call)
+		if !isCall {
+			continue
+		}
+
+		isInCurrentEvent := record.EventSeq == h.Record(n-1).EventSeq
+		if call.Writes() || isInCurrentEvent {
+			t.Learn(call, record.Result, session)
 		}
 	}
 }

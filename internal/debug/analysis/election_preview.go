@@ -1,0 +1,161 @@
+package analysis
+
+import (
+	"slices"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// updateElectionPreview publishes the preview of j's election. The election itself is computed only
+// once, but the log end offsets and possible data losses are refreshed from the brokers' latest
+// responses.
+func (w *Worker) updateElectionPreview(j *job, s *Snapshot) {
+	request := j.election
+	var preview model.ElectionPreview
+	switch {
+	case j.answers.Preview != nil:
+		preview = *j.answers.Preview
+	case request.Move != nil:
+		preview = model.ElectionPreview{
+			Strategy:    request.Strategy,
+			Scope:       request.Scope,
+			MoveOutcome: moveOutcome(s, *request.Move),
+		}
+	default:
+		preview = *previewElection(j.frame, s, *request)
+		addBalanceAdvice(&preview, j.frame.View, request)
+	}
+	preview.Logs = logEnds(s, preview.Results)
+	preview.PossibleLosses = possibleLosses(j.frame, s, preview.Results)
+
+	w.publish(j, func(newest *job) {
+		if newest.election == request {
+			newest.answers.Preview = &preview
+			newest.previewBrokersAt = s.Brokers.At
+		}
+	})
+}
+
+// previewElection computes what the controller would do if it held election c now.
+func previewElection(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {
+	if f.Mode.Beside() { // kstate only observes the controller.
+		return engine.PreviewScope(f.View, model.NoIBP, c, observedBrokerConfig(f, s), s.reader(f))
+	}
+
+	// kstate's paused controller may not know yet that a broker has started or stopped. It would learn
+	// that before it handled a new request, so use the znodes instead. The exception is a controlled
+	// shutdown, because only the controller knows which brokers are shutting down.
+	view := f.View
+	hasUnhandledBrokerChange := f.Registered != nil
+	if hasUnhandledBrokerChange && s.Err == nil && c.Strategy != model.ControlledShutdownStrategy {
+		view = s.Decode.clusterOf(&s.Snapshot).View()
+	}
+	return engine.PreviewScope(view, s.Controller.IBP, c, s.Controller.BrokerConfig, s.reader(f))
+}
+
+// observedBrokerConfig returns the broker configs that decide whether an observed controller holds
+// unclean elections: the static value, if it is known, and the dynamic configs in ZooKeeper.
+func observedBrokerConfig(f *model.Frame, s *Snapshot) map[string]string {
+	var static map[string]string
+	if setting, known := s.Config.Settings.Lookup(model.UncleanSetting); known {
+		static = engine.WithUnclean(nil, setting.Text)
+	}
+
+	read := s.reader(f)
+	return engine.WithDynamicSettings(static, f.Controller.ID, func(path string) []byte { return read(path).Data })
+}
+
+// addBalanceAdvice sets p.Uneven and p.Drained, which tell the operator that reordering replicas
+// would balance the leaders better than an election.
+func addBalanceAdvice(p *model.ElectionPreview, v *model.View, request *model.PreviewElection) {
+	isAnyStrategy := request.Strategy == 0
+	nothingToElect := p.Tally.Changes()+p.Tally[model.CannotChange] == 0
+	if isAnyStrategy && nothingToElect && leaders.SkewOf(v).Reordering {
+		p.Uneven = true
+		p.Drained = leaders.LookDrained(v)
+		return
+	}
+	p.Uneven = p.Strategy == model.PreferredStrategy && leaders.LessEven(v, p.Leaders) != ""
+}
+
+// moveOutcome describes how the given reassignment would affect the partition's leader. See
+// model.ElectionPreview.MoveOutcome.
+func moveOutcome(s *Snapshot, move model.Reassign) string {
+	const unknown = "The next leader is unknown: "
+	if s.Err != nil {
+		return unknown + s.Err.Error() + "."
+	}
+
+	text, err := whatif.PreviewReassignment(&s.Snapshot, move)
+	if err != nil {
+		return unknown + err.Error() + "."
+	}
+	return text
+}
+
+// possibleLosses returns the reasons why the given elections may lose records, even if they look
+// clean. It considers only leaderless partitions and omits those with no known risk. See
+// model.ElectionPreview.PossibleLosses.
+func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]string {
+	// The check is unnecessary for kstate's own controller, which remembers its deletions.
+	if f.Controller.Self || s.Err != nil {
+		return nil
+	}
+	leaderless := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool {
+		return r.OldLeader != model.NoLeader || r.Effect() != model.ChangesLeader
+	})
+	if len(leaderless) == 0 {
+		return nil
+	}
+
+	possibleLoss := whatif.PossibleLoss(s.Decode.clusterOf(&s.Snapshot))
+	reasons := map[model.TopicPartition]string{}
+	for _, r := range leaderless {
+		if why := possibleLoss(r.TopicPartition, r.Verdict.Leader); why != "" {
+			reasons[r.TopicPartition] = why
+		}
+	}
+	return reasons
+}
+
+// logEnds returns the candidates' log end offsets for each unclean election among the given
+// results. It returns nil if the brokers haven't been queried. See model.ElectionPreview.Logs.
+func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]model.LogEnds {
+	unclean := slices.DeleteFunc(slices.Clone(results), func(r model.PreviewResult) bool { return !r.Verdict.Unclean })
+	if !s.Brokers.Asked() || s.Err != nil || len(unclean) == 0 {
+		return nil
+	}
+
+	// Decode only the affected topics, because decoding a large cluster is slow.
+	topics := map[string]bool{}
+	for i := range unclean {
+		topics[unclean[i].Topic] = true
+	}
+	cluster := state.ClusterOf(s.OnlyTopics(func(topic string) bool { return topics[topic] }))
+
+	byPartition := map[model.TopicPartition]model.LogEnds{}
+	for i := range unclean {
+		byPartition[unclean[i].TopicPartition] = candidateLogEnds(cluster, &unclean[i])
+	}
+	return byPartition
+}
+
+// candidateLogEnds returns the known log end offsets for one election, and what it would lose.
+func candidateLogEnds(cluster *state.Cluster, r *model.PreviewResult) model.LogEnds {
+	ends := model.LogEnds{ByBroker: map[int32]int64{}}
+	for _, c := range r.Verdict.Candidates {
+		if end, known := cluster.LogEnd(c.Broker, r.TopicPartition); known {
+			ends.ByBroker[c.Broker] = end
+		}
+	}
+
+	if longest, known := cluster.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
+		ends.Loss = longest.String()
+		ends.Best = longest.Best()
+	}
+	return ends
+}
