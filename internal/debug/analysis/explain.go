@@ -8,113 +8,151 @@ import (
 	"kstate/model"
 )
 
+// An explanation says what is wrong with the subject that the operator has selected, such as a
+// partition, and suggests remedies. Simulating the remedies can be slow. In that case, a new subject
+// first gets a preliminary explanation without them, and the full one follows.
+
 const (
-	explainPeriod = 500 * time.Millisecond // the shortest time between two explanations of a subject
-	explainShare  = 10                     // that time is at least so many times as long as the last one took
-	// explainMaxAge is in ms. A controller's memory has waiting times, which grow while nothing happens.
-	explainMaxAge = 3000
+	// An explanation isn't refreshed for explainRestFactor times as long as it took to compute, nor
+	// for minExplainRest.
+	explainRestFactor = 10
+	minExplainRest    = 500 * time.Millisecond
+
+	// maxExplanationAgeMillis applies to kstate's own controller. An explanation of its in-memory
+	// state includes waiting times, which grow even while nothing happens.
+	maxExplanationAgeMillis = 3000
 )
 
-// explained records the state on which the last explanation was based, to help decide when to refresh it.
-type explained struct {
-	records  int   // the end of the history
-	now      int64 // of the frame
-	outdated bool  // the znodes or the findings have changed since
-	untried  bool  // it still needs its trial, because another one was running
-	next     time.Time
+// An explanationState describes the last explanation, to help decide when to refresh it.
+type explanationState struct {
+	// The frame that it was based on.
+	historyEnd int
+	nowMillis  int64
+
+	outdated   bool      // the znodes or the findings have changed since
+	needsTrial bool      // it is preliminary, and its simulation couldn't start while another was running
+	restsUntil time.Time // the earliest time for a routine refresh
 }
 
-// due reports whether j needs a new explanation.
-func (e *explained) due(j *job) bool {
+// isDue reports whether j needs a new explanation.
+func (e *explanationState) isDue(j *job) bool {
 	f := j.frame
 	switch {
 	case j.Explain.Kind == model.NoSubject:
 		return false
-	case j.answers.Explanation == nil, e.untried:
+	case j.answers.Explanation == nil || e.needsTrial:
 		return true
-	case f.Past != nil || time.Now().Before(e.next):
+	case f.Past != nil || time.Now().Before(e.restsUntil):
 		return false
-	case f.Mode.Beside():
+	case f.Mode.Beside(): // kstate only observes the controller, so only the znodes matter.
 		return e.outdated
 	}
-	return e.outdated || f.History.End() != e.records || f.Now-e.now >= explainMaxAge
+	return e.outdated || f.History.End() != e.historyEnd || f.Now-e.nowMillis >= maxExplanationAgeMillis
 }
 
+// updateExplanation computes and publishes the explanation that j requests.
 func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
-	f := j.frame
-	if f.Mode.Beside() && errors.Is(s.Err, ErrLoading) {
+	if j.frame.Mode.Beside() && errors.Is(s.Err, ErrLoading) {
 		return
 	}
-	var untried *model.Explanation
-	if j.answers.Explanation == nil {
-		untried = d.explain(f, s, j.Explain, false)
+
+	// If an explanation is already on the screen, it stays there until the new one is complete.
+	var preliminary *model.Explanation
+	isFirst := j.answers.Explanation == nil
+	if isFirst {
+		preliminary = d.explain(j.frame, s, j.Explain, false)
 	}
-	publish := func(e *model.Explanation) {
-		d.worker.publish(j, func(newest *job) {
-			if newest.Explain == j.Explain {
-				newest.answers.Explanation = e
-			}
-		})
-	}
-	inTime := false
+
 	if d.explanationTrial.running() {
-		d.explained.untried = d.explained.untried || untried != nil
-	} else {
-		inTime = d.tryExplanation(j, s, publish)
+		if isFirst {
+			d.explained.needsTrial = true
+			d.publishExplanation(j, preliminary)
+		}
+		return
 	}
-	if !inTime && untried != nil {
-		publish(untried)
+
+	inTime := d.tryExplanation(j, s)
+	if isFirst && !inTime {
+		d.publishExplanation(j, preliminary)
 	}
 }
 
-// tryExplanation computes the explanation that j requests and passes it to the callback. The work
-// includes simulating the suggested remedies and runs in the background. tryExplanation waits
-// briefly for it and reports whether it finished in time (see trial.start).
-func (d *diagnosis) tryExplanation(j *job, s *Snapshot, publish func(*model.Explanation)) (inTime bool) {
-	f, began := j.frame, time.Now()
-	d.explained = explained{records: f.History.End(), now: f.Now}
-	fork := Auditor{*d.monitor.Fork()}
-	var tried *model.Explanation
-	var next time.Time
-	try := func() {
-		tried = fork.explain(f, s, j.Explain, true)
-		next = time.Now().Add(max(explainPeriod, explainShare*time.Since(began)))
+// tryExplanation computes the full explanation in the background, including the simulation of its
+// remedies, and publishes it when that is done. It reports whether that happened in time (see
+// trial.start).
+func (d *diagnosis) tryExplanation(j *job, s *Snapshot) (inTime bool) {
+	f := j.frame
+	began := time.Now()
+	d.explained = explanationState{historyEnd: f.History.End(), nowMillis: f.Now}
+	fork := Auditor{monitor: *d.monitor.Fork()}
+
+	var explanation *model.Explanation
+	var restsUntil time.Time
+	simulate := func() {
+		explanation = fork.explain(f, s, j.Explain, true)
+		restsUntil = time.Now().Add(max(minExplainRest, explainRestFactor*time.Since(began)))
 	}
-	return d.explanationTrial.start(f, try, func() {
-		publish(tried)
-		d.explained.next = next
+	useResult := func() {
+		d.publishExplanation(j, explanation)
+		d.explained.restsUntil = restsUntil
+	}
+	return d.explanationTrial.start(f, simulate, useResult)
+}
+
+// publishExplanation stores e in the Worker's answers, unless the operator has since selected
+// another subject.
+func (d *diagnosis) publishExplanation(j *job, e *model.Explanation) {
+	d.worker.publish(j, func(newest *job) {
+		if newest.Explain == j.Explain {
+			newest.answers.Explanation = e
+		}
 	})
 }
 
 // explain returns an explanation of the given subject. It uses the in-memory state of kstate's own
-// controller if possible, and the znodes otherwise. If the last argument is true, it also simulates
-// the suggested remedies. Unless s.Err is set, a.monitor must already have checked f and s.
-func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, try bool) *model.Explanation {
+// controller if possible, and the znodes otherwise. If tryRemedies is set, it also simulates the
+// suggested remedies. Unless s.Err is set, a.monitor must already have checked f and s.
+func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tryRemedies bool) *model.Explanation {
+	isOwnController := !f.Mode.Beside()
+
+	// f.Registered is set if the controller has yet to learn that a broker has started or stopped.
+	memoryIsCurrent := f.Registered == nil
+
 	var e *model.Explanation
 	var err error
 	switch {
 	case errors.Is(s.Err, ErrNoZnodes):
 		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+". The log (v) shows what the controller wrote about it.")
-	case !f.Mode.Beside() && s.Err != nil:
+	case isOwnController && s.Err != nil:
 		e, err = rules.OfMemory(controllerMemory(f, s)).Explain(subject)
-	case !f.Mode.Beside() && f.Registered == nil: // otherwise that memory is wrong about which brokers are up
-		e, err = a.monitor.ExplainBy(rules.OfMemory(controllerMemory(f, s)), subject, try)
+	case isOwnController && memoryIsCurrent:
+		e, err = a.monitor.ExplainBy(rules.OfMemory(controllerMemory(f, s)), subject, tryRemedies)
 	case s.Err != nil:
 		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+".")
 	default:
-		e, err = a.monitor.Explain(subject, try)
+		e, err = a.monitor.Explain(subject, tryRemedies)
 	}
+
 	if err != nil {
 		e = model.NoExplanation(subject, err.Error())
-		e.Memory = !f.Mode.Beside()
+		e.Memory = isOwnController
 	}
 	return e
 }
 
 // controllerMemory returns the in-memory state of kstate's own controller at frame f.
 func controllerMemory(f *model.Frame, s *Snapshot) rules.Memory {
-	m := rules.Memory{View: f.View, Controller: f.Controller, Config: s.Controller, Settings: s.Config.Settings, Channels: f.Channels, Now: f.Now, Queued: f.QueueLen, Peek: s.reader(f)}
-	if f.Event != nil {
+	m := rules.Memory{
+		View:       f.View,
+		Controller: f.Controller,
+		Config:     s.Controller,
+		Settings:   s.Config.Settings,
+		Channels:   f.Channels,
+		Now:        f.Now,
+		Queued:     f.QueueLen,
+		Peek:       s.reader(f),
+	}
+	if f.Event != nil { // Also count the event that is being processed.
 		m.Queued++
 	}
 	return m

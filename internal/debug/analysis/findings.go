@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/migrate"
@@ -31,40 +32,57 @@ func (a *Auditor) check(f *model.Frame, s *Snapshot) *model.Attention {
 	case errors.Is(s.Err, ErrLoading):
 		return nil
 	case errors.Is(s.Err, ErrNoZnodes):
-		found := rules.OfTransitions(f)
+		// Without znodes, the controller's state transitions are the only evidence.
+		findings := rules.OfTransitions(f)
 		if !f.Mode.Beside() {
-			found.Unknown = s.Err.Error()
+			findings.Unknown = s.Err.Error()
 		}
-		return found
+		return findings
 	case s.Err != nil:
+		// Forget the cluster, so that the next check starts afresh.
 		a.monitor = audit.Monitor{Timeouts: a.monitor.Timeouts}
 		return &model.Attention{Unknown: s.Err.Error()}
 	}
-	a.monitor.Migration, a.monitor.Decode = migrate.SummaryByZnodes, s.Decode
+
+	a.monitor.Migration = migrate.SummaryByZnodes
+	a.monitor.Decode = s.Decode
 	return a.monitor.Check(s.Fork(), f)
 }
 
-// diagnosis holds the state of the Worker goroutine that runs the diagnostic rules.
+// A diagnosis holds the state of the Worker goroutine that runs the diagnostic rules.
+//
+// Findings are published in up to two stages. The rules find them quickly, but each suggested
+// remedy must be simulated on a copy of the cluster, which can take seconds. That happens in the
+// background (see trial). If it takes long or has to wait, the findings are published first, and
+// again when their remedies are ready.
 type diagnosis struct {
 	Auditor
 	worker     *Worker
 	generation int // of the last job
-	explained  explained
-	untried    time.Time // since when the findings wait for their remedies; zero if they don't
 
-	findingsTrial, explanationTrial, stopTrial trial
+	findingsTrial     trial
+	remediesPostponed postponement // active while the findings wait for their trial to start
+
+	explanationTrial trial
+	explained        explanationState
+
+	stopTrial trial // previews stopping a broker
 }
 
-// busyTimeout is how long remedies wait for a controller that is at work. Trying them takes long, and
-// its next steps put an end to most findings.
-const busyTimeout = 2 * time.Second
-
-func isBusy(f *model.Frame) bool {
-	return f.Past == nil && f.Run != model.Paused && f.Pace == 0 && !f.Mode.Beside() && (f.At != nil || f.QueueLen > 0)
+func newDiagnosis(w *Worker, timeouts state.Timeouts) *diagnosis {
+	d := &diagnosis{
+		worker:           w,
+		findingsTrial:    trial{worker: w},
+		explanationTrial: trial{worker: w},
+		stopTrial:        trial{worker: w},
+	}
+	d.monitor.Timeouts = timeouts
+	return d
 }
 
+// update computes the findings for j, and any explanation or broker stop preview that j requests.
 func (d *diagnosis) update(j *job) {
-	if j.frame.Progress != nil {
+	if j.frame.Progress != nil { // Something is still being loaded.
 		return
 	}
 	if j.generation != d.generation {
@@ -73,45 +91,92 @@ func (d *diagnosis) update(j *job) {
 	}
 	d.findingsTrial.collect()
 	d.explanationTrial.collect()
+
 	s := d.worker.snapshot(j.frame)
-	found := d.check(j.frame, &s)
-	d.explained.outdated = d.explained.outdated || found != nil
-	if found != nil || !d.untried.IsZero() {
-		d.publishFindings(j, &s, found)
+	findings := d.check(j.frame, &s)
+	if findings != nil {
+		d.explained.outdated = true
 	}
+	if findings != nil || d.remediesPostponed.active {
+		d.updateFindings(j, &s, findings)
+	}
+
 	d.updateStopPreview(j, &s)
-	if d.explained.due(j) && !d.worker.isSuperseded(j) {
+	if d.explained.isDue(j) && !d.worker.isSuperseded(j) {
 		d.updateExplanation(j, &s)
 	}
 }
 
-// publishFindings publishes the given findings and arranges for their remedies to be simulated.
-// Pass nil if the findings haven't changed but their remedies have yet to be simulated.
-func (d *diagnosis) publishFindings(j *job, s *Snapshot, found *model.Attention) {
-	publish := func(a *model.Attention) {
-		if a != nil {
-			d.worker.publish(j, func(newest *job) { newest.answers.Attention = a })
-		}
-	}
-	since := d.untried
-	if d.untried = (time.Time{}); since.IsZero() {
-		since = time.Now()
-	}
+// busyTimeout is how long the simulation of remedies waits for a busy controller. Simulating is
+// slow, and the controller's next steps resolve most findings anyway.
+const busyTimeout = 2 * time.Second
+
+// updateFindings publishes the given findings and arranges for their remedies to be simulated. Pass
+// nil if the findings haven't changed but their remedies have yet to be simulated.
+func (d *diagnosis) updateFindings(j *job, s *Snapshot, findings *model.Attention) {
+	waitsForController := isControllerBusy(j.frame) && d.remediesPostponed.elapsed() < busyTimeout
 	switch {
 	case s.Err != nil || d.worker.isSuperseded(j):
-		publish(found)
-	case d.findingsTrial.running(), isBusy(j.frame) && time.Since(since) < busyTimeout:
-		d.untried = since
-		publish(found)
+		d.remediesPostponed.end()
+		d.publishFindings(j, findings)
+	case d.findingsTrial.running() || waitsForController:
+		d.remediesPostponed.begin()
+		d.publishFindings(j, findings)
 	default:
-		fork := d.monitor.Fork()
-		adopt := func() {
-			if d.generation == j.generation {
-				publish(d.monitor.Adopt(fork))
-			}
-		}
-		if !d.findingsTrial.start(j.frame, func() { fork.Try() }, adopt) {
-			publish(found)
+		d.remediesPostponed.end()
+		inTime := d.tryRemedies(j)
+		if !inTime {
+			d.publishFindings(j, findings)
 		}
 	}
+}
+
+// tryRemedies starts to simulate the remedies for the current findings, and publishes both together
+// when that is done. It reports whether that happened in time (see trial.start).
+func (d *diagnosis) tryRemedies(j *job) (inTime bool) {
+	fork := d.monitor.Fork()
+	simulate := func() { fork.Try() }
+	useResult := func() {
+		if d.generation == j.generation {
+			d.publishFindings(j, d.monitor.Adopt(fork))
+		}
+	}
+	return d.findingsTrial.start(j.frame, simulate, useResult)
+}
+
+// publishFindings stores findings in the Worker's answers, unless they are nil.
+func (d *diagnosis) publishFindings(j *job, findings *model.Attention) {
+	if findings != nil {
+		d.worker.publish(j, func(newest *job) { newest.answers.Attention = findings })
+	}
+}
+
+// isControllerBusy reports whether kstate's own controller is running at full speed and has work to do.
+func isControllerBusy(f *model.Frame) bool {
+	isOwnAndLive := f.Past == nil && !f.Mode.Beside()
+	isAtFullSpeed := f.Run != model.Paused && f.Pace == 0
+	hasWork := f.At != nil || f.QueueLen > 0
+	return isOwnAndLive && isAtFullSpeed && hasWork
+}
+
+// A postponement tracks whether some work is being put off, and for how long.
+type postponement struct {
+	active bool
+	since  time.Time
+}
+
+// begin starts the postponement, unless it is already active.
+func (p *postponement) begin() {
+	if !p.active {
+		*p = postponement{active: true, since: time.Now()}
+	}
+}
+
+func (p *postponement) end() { p.active = false }
+
+func (p *postponement) elapsed() time.Duration {
+	if !p.active {
+		return 0
+	}
+	return time.Since(p.since)
 }
