@@ -11,9 +11,9 @@ import (
 // A forecastBasis holds the inputs to a forecast. Forecasting reruns the current event, so it is
 // repeated only when these inputs change.
 type forecastBasis struct {
-	step    model.StepBy
-	records int
-	znodes  *znodes.Node // the root, which any change replaces; nil if they are not known
+	step       model.StepBy
+	historyEnd int
+	znodeRoot  *znodes.Node // any change to the znodes replaces the root; nil if they are unknown
 }
 
 // PreviewStep sets the step size that forecasts use.
@@ -21,10 +21,11 @@ func (w *Worker) PreviewStep(c model.PreviewStep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.grain = c.Grain
-	w.wake(true)
+	w.wakeNow()
 }
 
-// isPausedAtStep reports whether f is a live frame in which kstate's own controller is paused at a pending step.
+// isPausedAtStep reports whether f is a live frame in which kstate's own controller is paused at a
+// pending step.
 func isPausedAtStep(f *model.Frame) bool {
 	return f.Past == nil && f.Run == model.Paused && f.At != nil && !f.Mode.Beside()
 }
@@ -33,19 +34,26 @@ func isPausedAtStep(f *model.Frame) bool {
 // publishes the forecast.
 func (w *Worker) updateForecast(j *job, s *Snapshot) {
 	f := j.frame
-	basis := forecastBasis{step: model.StepBy{Grain: cmp.Or(j.grain, model.EffectGrain), Position: f.Position}, records: f.History.End()}
-	var tree *znodes.Tree
+	basis := forecastBasis{
+		step:       model.StepBy{Grain: cmp.Or(j.grain, model.EffectGrain), Position: f.Position},
+		historyEnd: f.History.End(),
+	}
+
+	var tree *znodes.Tree // a private copy of the znodes, if they are known
 	if s.Err == nil {
-		basis.znodes = s.Znodes.Find("/")
+		basis.znodeRoot = s.Znodes.Find("/")
 		tree = new(s.Znodes.Fork())
 	}
 	if basis == j.forecastBasis {
 		return
 	}
+
+	// The forecast must see the controller's own writes, which may not have reached the mirror yet.
 	if tree != nil && IsMirrored(f) {
 		CatchUp(tree, f.History, f.History.End(), f.Now, f.Connection.Session)
 	}
 	forecast := debugger.Forecast(f, basis.step.Grain, tree)
+
 	w.publish(j, func(newest *job) {
 		newest.answers.Forecast = forecast
 		newest.forecastBasis = basis

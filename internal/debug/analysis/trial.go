@@ -6,49 +6,59 @@ import (
 	"kstate/model"
 )
 
-// tryTimeout is how long an answer about the present is held back for its remedies. In a small cluster both then
-// appear together, and the dashboard does not flicker.
-const tryTimeout = 200 * time.Millisecond
+// trialWait is how long a result about the present is held back while its remedies are simulated.
+// In a small cluster, both then appear together, and the dashboard doesn't flicker.
+const trialWait = 200 * time.Millisecond
 
 // A trial runs simulations in the background, one at a time, for a Worker's diagnosis goroutine.
 // Only that goroutine may call its methods.
 type trial struct {
 	worker *Worker
-	ended  chan struct{} // nil if there is no trial to collect
-	use    func()
+
+	// These are set from the start of a simulation until it is collected.
+	ended     chan struct{} // closed when the simulation has finished
+	useResult func()
 }
 
+// running reports whether a simulation has been started and not yet collected.
 func (t *trial) running() bool { return t.ended != nil }
 
-// start runs the first function on a new goroutine and reports whether it finished within
-// tryTimeout. If f is a frame from the history, start returns false without waiting. Once the first
-// function has finished, the second runs on the caller's goroutine, either within start or in a
-// later call to collect.
-func (t *trial) start(f *model.Frame, try, use func()) (inTime bool) {
+// start runs simulate on a new goroutine and reports whether it finished within trialWait. If f is
+// a frame from the history, start returns false without waiting. Once simulate has finished,
+// useResult runs on the caller's goroutine, either within start or in a later call to collect.
+func (t *trial) start(f *model.Frame, simulate, useResult func()) (inTime bool) {
 	ended := make(chan struct{})
-	t.ended, t.use = ended, use
+	t.ended = ended
+	t.useResult = useResult
 	t.worker.spawn(func() {
-		try()
+		simulate()
 		close(ended)
 	})
-	if f.Past == nil { // a moment of the past has nothing else to show meanwhile
-		select {
-		case <-ended:
-			t.collect()
-			return true
-		case <-time.After(tryTimeout):
-		}
+
+	// For a moment of the past, the dashboard has no earlier result to show in the meantime.
+	if f.Past != nil {
+		t.worker.resumeAfter(ended, t.worker.wakeNow)
+		return false
 	}
-	t.worker.resumeAfter(ended, f.Past != nil)
-	return false
+
+	select {
+	case <-ended:
+		t.collect()
+		return true
+	case <-time.After(trialWait):
+		t.worker.resumeAfter(ended, t.worker.wake)
+		return false
+	}
 }
 
-// collect calls t.use if the simulation has finished. It doesn't block.
+// collect calls t.useResult if the simulation has finished. It doesn't block.
 func (t *trial) collect() {
 	select {
 	case <-t.ended:
-		t.use()
-		t.ended, t.use = nil, nil
+		t.useResult()
+		t.ended = nil
+		t.useResult = nil
 	default:
+		// The simulation is still running, or there is none.
 	}
 }
