@@ -37,7 +37,11 @@ func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrd
 		// Keep what the interrupted run saved, unless somebody else has changed the partition since.
 		saved, known := byPartition[c.TopicPartition]
 		if !known || changedSince(v, &saved) != "" {
-			saved = model.SavedPartition{TopicPartition: c.TopicPartition, TopicID: v.Topic(c.Topic).ID, Replicas: c.From}
+			saved = model.SavedPartition{
+				TopicPartition: c.TopicPartition,
+				TopicID:        v.Topic(c.Topic).ID,
+				Replicas:       c.From,
+			}
 		}
 		if !wasPlanned(&saved, c.To) {
 			saved.Reordered = append(slices.Clip(saved.Reordered), c.To)
@@ -55,7 +59,10 @@ func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrd
 // than back in its original order.
 func InEffect(v *model.View, order *model.SavedOrder) bool {
 	return slices.ContainsFunc(order.Partitions, func(saved model.SavedPartition) bool {
-		return changedSince(v, &saved) == "" && !slices.Equal(v.Assignment(saved.TopicPartition).Replicas, saved.Replicas)
+		if changedSince(v, &saved) != "" {
+			return false
+		}
+		return !slices.Equal(v.Assignment(saved.TopicPartition).Replicas, saved.Replicas)
 	})
 }
 
