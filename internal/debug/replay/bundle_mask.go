@@ -103,7 +103,7 @@ func defaultAuthorOfWrite(r query.Record) (author string, isWrite bool) {
 	return "", false
 }
 
-// removeFreeText rebuilds the line's text from parts that are known to contain no real names. If the
+// removeFreeText rebuilds the line's text from parts that can be masked or contain no names. If the
 // line's type has no such parts, it removes the record.
 func (m *mask) removeFreeText(line *bundleLine, record query.Record) {
 	switch line.Type {

@@ -84,7 +84,8 @@ func (m *mask) omitsConfig(path string, ref model.ZnodeRef) bool {
 		return true
 	}
 
-	// Any other child of /config/brokers could be named after anything, and has no alias.
+	// A child of /config/brokers that is neither a broker ID nor the default could have any name,
+	// and there is no alias for it.
 	_, isBrokerID := model.ParseID(model.ChildName(path))
 	hasSafeName := ref.Topic != "" || isBrokerID || path == model.BrokerDefaultConfigPath()
 	return m.masksNames() && !hasSafeName

@@ -74,11 +74,11 @@ func playBundle(p *Player, path string, files bundleFiles) error {
 	if err == nil {
 		return nil
 	}
-
-	// Damage in the history is only a warning, because the part before it has been played.
 	if _, found := files[pastFile]; !found || limit.Passed(err) || p.ctx.Err() != nil {
 		return err
 	}
+
+	// Damage in the history is only a warning, because the part before it has been played.
 	p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))
 	return nil
 }

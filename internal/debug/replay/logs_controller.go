@@ -9,7 +9,6 @@ import (
 )
 
 // This file holds the handlers of lineRules for the controller's own events, such as its election.
-// Each gets the line's text and the submatches of its rule.
 
 // brokersListed handles a line in which the controller lists all live brokers.
 func (k *logCluster) brokersListed(text string, m []string) {

@@ -20,10 +20,10 @@ import (
 //	[Partition orders-0 broker=1] Shrinking ISR from 1,2,3 to 1,2
 //	[Partition orders-0 broker=1] ISR updated to 1,2 and version updated to 7
 //
-// A leader whose log has lines of the second kind is called confirming, and its proposals take
-// effect only once they are confirmed. Other leaders may run Kafka 2.2 or older, which logs nothing
-// more unless the write fails, or their logs may have been filtered. Their proposals are assumed
-// to have succeeded unless the next relevant line says otherwise.
+// A leader whose log has a line of the second kind, or a rejection by the controller, is called
+// confirming. Its proposals take effect only once they are confirmed. Other leaders may run Kafka
+// 2.2 or older, which logs nothing more unless the write fails, or their logs may have been
+// filtered. Their proposals are assumed to have succeeded unless the next relevant line says otherwise.
 
 // isrProposals holds the ISR changes that leaders have proposed, until their outcome is known.
 type isrProposals struct {

@@ -65,8 +65,8 @@ func (k *logCluster) LoggedLeadership(tp model.TopicPartition) *model.LeaderIsrA
 // isGone reports whether topic has been deleted and not created again.
 func (k *logCluster) isGone(topic string) bool { return k.deleted[topic] && !k.KnowsTopic(topic) }
 
-// read processes the next log line. Unless the line is irrelevant or reports the outcome of an ISR
-// change, it shows that no failure followed the latest proposed change, which then takes effect first.
+// read processes the next log line. If an ISR change is assumed to succeed (see isrProposals), read
+// applies it before any relevant line other than that change's own outcome.
 func (k *logCluster) read(line *kafkalog.Line) {
 	k.line = line
 	k.entry = Entry{Record: model.Record{At: line.At}}

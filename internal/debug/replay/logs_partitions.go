@@ -10,8 +10,7 @@ import (
 	"kstate/model"
 )
 
-// This file holds the handlers of lineRules for the states of partitions and replicas. Each gets the
-// line's text and the submatches of its rule.
+// This file holds the handlers of lineRules for the states of partitions and replicas.
 //
 // The controller and every broker log the same state, at slightly different times. So the merged
 // logs contain many repeats and outdated states, some even after their topic has been deleted.

@@ -19,7 +19,7 @@ type Player struct {
 	// Set by the consumer before playback. Times are Unix milliseconds, and 0 means no limit.
 	visit        func(*Entry) error             // receives each entry
 	onResult     func(model.Step, model.Result) // receives the results of earlier steps; may be nil
-	from         int64                          // limits the summary only; earlier entries are still visited
+	from         int64                          // the start of the range; visit also receives earlier entries
 	to           int64                          // playback stops at the first later entry
 	forDashboard bool                           // also derive details that only the dashboard shows
 

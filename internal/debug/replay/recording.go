@@ -28,7 +28,7 @@ type PastOptions struct {
 
 	Derive          bool   // infer the controller's state transitions from Data
 	Only            string // the path of the one partition state znode that matters; empty for all znodes
-	MaxTransactions int    // the most transactions to play before At; 0 for no limit
+	MaxTransactions int    // the most successful writes in Data to play up to At; 0 for no limit
 }
 
 // A Recording is an opened Source together with the time range and starting point that the user chose.
