@@ -163,7 +163,7 @@ func (c *Checker) checkDeletions(view *model.View) {
 	}
 
 	// With deletion disabled, the controller must remove each request in /admin/delete_topics that
-	// it has listed. If it has seen one go, somebody else has created it again.
+	// it has listed. A request that it saw disappear is exempt, because somebody else has recreated it.
 	if queued := view.TopicsToBeDeleted.Len(); queued > 0 {
 		c.report(invDeletionDisabled, "%d topics are queued, deletion is disabled", queued)
 	}

@@ -80,7 +80,7 @@ func (c *Checker) checkDelete(call *model.Call, op *model.Op) {
 }
 
 func (c *Checker) checkTopicIsGone(call *model.Call, topic string) {
-	// If the controller has seen the znode go, somebody else has created it again.
+	// A znode that the controller saw disappear is exempt, because somebody else has recreated it.
 	path := model.TopicPath(topic)
 	if c.znodeExists(path) && !c.event.missingPaths[path] {
 		c.report(invTopicBeforeMarker, "%s while the topic's znode is there", call)

@@ -14,9 +14,10 @@ const (
 	invOnlineHasLeadership invariant = 2
 	// Until a fault, a new partition has no leader and ISR, and no state znode from this controller.
 	invNewHasNoLeadership invariant = 3
-	// Until a fault, every assigned replica has a state.
+	// Until a fault, every assigned replica has a state, unless a reassignment is adding it.
 	invReplicaHasState invariant = 25
 	// Until a fault, after a failover a partition is online exactly if its leader is online.
+	// Partitions that are being deleted or reassigned are exempt.
 	invOnlineAfterFailover invariant = 32
 	// Until a fault, a replica goes offline in the same event as its broker or log directory.
 	invFailedReplicaIsOffline invariant = 33
@@ -76,9 +77,11 @@ const (
 	invDeletedReplicaStaysDeleted invariant = 22
 	// A topic's znodes are deleted only after all its replicas.
 	invReplicasBeforeTopic invariant = 23
-	// A topic's entry in /admin/delete_topics is deleted only after its znode and config.
+	// A topic's entry in /admin/delete_topics is deleted only after its znode and, until a fault,
+	// its config.
 	invTopicBeforeMarker invariant = 24
-	// If deletion is disabled, no topic is queued, and the controller removes the requests that it sees.
+	// If deletion is disabled, no topic is queued. Until a fault, the controller also removes the
+	// requests that it sees.
 	invDeletionDisabled invariant = 29
 )
 
