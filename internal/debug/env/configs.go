@@ -69,7 +69,7 @@ func (c *configFollower) reload() {
 		c.hasListed = true // there are no old notifications to skip
 		c.watchForCreation()
 	default:
-		// ZooKeeper is unavailable. The next session causes another reload.
+		// The listing failed, so no watch is set. The next session causes another reload.
 	}
 }
 

@@ -50,7 +50,7 @@ type Options struct {
 	NextID      func() uint64     // numbers clients' requests; see wire.ServerOptions
 	QueuedBytes int64             // limits the memory for clients' requests; see wire.ServerOptions
 	Clock       *clock.Clock      // a simulated cluster's clock for timeouts and timers; nil for real time
-	OnFailure   func(error)       // receives each failed or broken connection; may be nil
+	OnFailure   func(error)       // receives connection failures and errors in reading ACLs; may be nil
 }
 
 // A Listener describes an address on which to accept connections from brokers and clients. Port 0

@@ -31,7 +31,7 @@ type Newcomers struct {
 }
 
 // aheadChannels is the subset of wire.Channels that Newcomers uses. It sends requests to a broker
-// ahead of the controller, which has no channel to that broker yet.
+// ahead of the controller, which may not have a channel to that broker yet.
 type aheadChannels interface {
 	SendAhead(model.Broker, model.ControlRequest) error
 	DropAhead(model.Broker)
