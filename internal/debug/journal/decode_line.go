@@ -32,8 +32,8 @@ type rawLine struct {
 	From json.RawMessage `json:"from"` // a request's client, or the old state of a transition
 	Ask  json.RawMessage `json:"ask"`  // a client request's name, or in a Reply its number
 
-	// Total is the full length of a list that doesn't fit on the line: the operations of a call,
-	// their results, or the partitions of a request to a broker.
+	// Total is the full length of a list. A request to a broker always has it, for its partitions. A
+	// call or result has it only if its operations don't fit on one line.
 	Total int `json:"total"`
 
 	rawStep
