@@ -33,8 +33,8 @@ type Operation interface {
 }
 
 const (
-	// changePeriod is the interval between polls of the written changes, some of which check many partitions.
-	changePeriod = 200 * time.Millisecond
+	// progressPollPeriod is the interval between polls of the written changes, some of which check many partitions.
+	progressPollPeriod = 200 * time.Millisecond
 	// followTimeout ends the watching of a change: one that waits for a broker may never
 	// finish.
 	followTimeout = time.Hour
@@ -52,23 +52,23 @@ type AdminHost struct {
 // dashboard. It is used in both admin and control mode. It holds the current plan and any changes that are
 // still taking effect. Only the goroutine that runs the host's event loop may use it.
 type Administration struct {
-	host     AdminHost
-	by       Administrator // nil in observe mode
-	results  chan AdminResult
-	busy     string        // what runs beside the loop; empty if nothing does
-	wanted   model.Command // to be planned when that has ended and the cluster is read; nil if there is none
-	planned  model.Command // of plan
-	moving   *model.Plan   // the change of leaders under way, or nil
-	change   Operation     // planned, but neither written nor withdrawn
-	plan     *model.Plan
-	outcome  *model.PlanProgress // of plan
-	followed []*followed
-	polledAt time.Time
-	deleting map[string]bool // topics that are deleted from here: only the change reports on them
+	host          AdminHost
+	administrator Administrator // nil in observe mode
+	results       chan AdminResult
+	busy          string        // what runs beside the loop; empty if nothing does
+	queuedCommand model.Command // to be planned when that has ended and the cluster is read; nil if there is none
+	planCommand   model.Command // of plan
+	leaderMove    *model.Plan   // the change of leaders under way, or nil
+	unconfirmed   Operation     // planned, but neither written nor withdrawn
+	plan          *model.Plan
+	outcome       *model.PlanProgress // of plan
+	followed      []*writtenChange
+	polledAt      time.Time
+	ownDeletions  map[string]bool // topics that are deleted from here: only the change reports on them
 }
 
-// A followed value tracks a cluster change that has been written but is still taking effect.
-type followed struct {
+// A writtenChange value tracks a cluster change that has been written but is still taking effect.
+type writtenChange struct {
 	change   Operation
 	progress *model.PlanProgress // replaced, never changed: frames hold it
 	since    time.Time
@@ -86,7 +86,7 @@ type AdminResult struct {
 // NewAdministration returns an Administration that uses the given Administrator to plan changes. If
 // the Administrator is nil, the result accepts no commands.
 func NewAdministration(by Administrator, host AdminHost) *Administration {
-	return &Administration{host: host, by: by, results: make(chan AdminResult, 4), deleting: map[string]bool{}}
+	return &Administration{host: host, administrator: by, results: make(chan AdminResult, 4), ownDeletions: map[string]bool{}}
 }
 
 // Results returns the channel that delivers the results of background planning and writing. The
@@ -94,13 +94,13 @@ func NewAdministration(by Administrator, host AdminHost) *Administration {
 func (a *Administration) Results() <-chan AdminResult { return a.results }
 
 // isReadOnly reports whether kstate is in observe mode and so can't plan changes.
-func (a *Administration) isReadOnly() bool { return a.by == nil }
+func (a *Administration) isReadOnly() bool { return a.administrator == nil }
 
 // Attach adds the current plan and its progress to f.
 func (a *Administration) Attach(f *model.Frame) {
-	f.Plan, f.Planned, f.Outcome = a.plan, a.planned, a.outcome
-	if a.by != nil {
-		f.Batches, f.SavedOrder = a.by.Batches(), a.by.SavedOrder()
+	f.Plan, f.Planned, f.Outcome = a.plan, a.planCommand, a.outcome
+	if a.administrator != nil {
+		f.Batches, f.SavedOrder = a.administrator.Batches(), a.administrator.SavedOrder()
 	}
 }
 
@@ -119,7 +119,7 @@ func (a *Administration) UnderWay() []uint64 {
 // Command handles a command that plans, confirms, cancels or stops a change. It returns false for
 // any other command or if there is no Administrator.
 func (a *Administration) Command(c model.Command) bool {
-	if a.by == nil {
+	if a.administrator == nil {
 		return false
 	}
 	switch c := c.(type) {
@@ -127,15 +127,15 @@ func (a *Administration) Command(c model.Command) bool {
 		a.consent(c)
 		return true
 	case model.StopBatches:
-		if a.by.StopBatches() {
+		if a.administrator.StopBatches() {
 			a.host.Notice(model.Info, "stopping after the current batch")
 		} else {
 			a.host.Notice(model.Warn, "no leaders are being moved")
 		}
 		return true
 	case model.Withdraw:
-		if a.plan != nil && a.plan.Number == c.Number && a.outcome == nil && a.change != nil {
-			a.change = nil
+		if a.plan != nil && a.plan.Number == c.Number && a.outcome == nil && a.unconfirmed != nil {
+			a.unconfirmed = nil
 			a.host.Notice(model.Info, "cancelled: "+a.plan.What+"; nothing was written")
 		}
 		return true
@@ -145,9 +145,9 @@ func (a *Administration) Command(c model.Command) bool {
 	}
 	switch {
 	case a.busy != "": // a preview may ask for one plan after the other
-		a.wanted = c
+		a.queuedCommand = c
 	case a.host.Survey() == nil:
-		a.wanted = c
+		a.queuedCommand = c
 		a.host.Notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
 	default:
 		a.startPlan(c)
@@ -156,8 +156,8 @@ func (a *Administration) Command(c model.Command) bool {
 }
 
 func (a *Administration) startPlan(c model.Command) {
-	a.busy, a.change, a.wanted = "a plan is being made", nil, nil
-	by, news := a.by, a.results
+	a.busy, a.unconfirmed, a.queuedCommand = "a plan is being made", nil, nil
+	by, news := a.administrator, a.results
 	go func() {
 		change, err := by.Plan(c)
 		news <- AdminResult{change: change, command: c, err: err}
@@ -170,7 +170,7 @@ func (a *Administration) consent(c model.Consent) {
 	switch {
 	case a.busy != "":
 		a.host.Notice(model.Warn, "wait: "+a.busy)
-	case a.change == nil || a.plan == nil || a.plan.Number != c.Number:
+	case a.unconfirmed == nil || a.plan == nil || a.plan.Number != c.Number:
 		a.host.Notice(model.Warn, "nothing was written: there is a newer plan")
 	case a.plan.Refused() != "":
 		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
@@ -179,11 +179,11 @@ func (a *Administration) consent(c model.Consent) {
 	case !a.plan.Accepts(c.Typed):
 		a.host.Notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
 	default:
-		change := a.change
-		a.busy, a.change = "a change is being written", nil
+		change := a.unconfirmed
+		a.busy, a.unconfirmed = "a change is being written", nil
 		a.noteDeletions(a.plan)
 		if a.plan.Leaders != nil {
-			a.moving = a.plan
+			a.leaderMove = a.plan
 			a.host.Remark(&model.Remarked{Text: model.Printable(a.plan.What), Leaders: model.Begins})
 		}
 		a.outcome = a.progress(a.plan.Number, nil, model.PlanWriting, model.PlanLine{Text: "writing"}, false)
@@ -214,36 +214,36 @@ func (a *Administration) Done(n AdminResult) {
 	a.busy = ""
 	a.host.Changed()
 	switch {
-	case !n.wrote && a.wanted != nil: // nobody waits for this plan any more
+	case !n.wrote && a.queuedCommand != nil: // nobody waits for this plan any more
 	case !n.wrote && n.err != nil:
 		a.host.Notice(model.Error, model.Printable(n.err.Error()))
 	case !n.wrote:
-		a.plan, a.outcome, a.change = n.change.Plan(), nil, n.change
-		a.planned = n.command
+		a.plan, a.outcome, a.unconfirmed = n.change.Plan(), nil, n.change
+		a.planCommand = n.command
 		if why := a.plan.Refused(); why != "" {
 			a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
 		}
 	case n.err != nil:
 		a.outcome = a.progress(a.plan.Number, a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: n.err.Error()}, true)
 		a.host.Notice(model.Error, model.Printable(a.plan.What+": "+n.err.Error()))
-		if a.moving == a.plan {
+		if a.leaderMove == a.plan {
 			a.endMoving(a.plan.What + ": " + n.err.Error())
 		}
 	default:
-		f := &followed{change: n.change, since: time.Now()}
+		f := &writtenChange{change: n.change, since: time.Now()}
 		f.progress = a.progress(a.plan.Number, a.outcome, "written", model.PlanLine{Text: n.text}, false)
 		a.followed = append(a.followed, f)
 		a.host.Notice(model.Info, model.Printable(a.plan.What+": "+n.text))
 		a.show(f)
 	}
-	if a.wanted != nil {
-		a.startPlan(a.wanted)
+	if a.queuedCommand != nil {
+		a.startPlan(a.queuedCommand)
 	}
 }
 
 // endMoving marks the end of a leadership change and logs the given summary.
 func (a *Administration) endMoving(text string) {
-	a.moving = nil
+	a.leaderMove = nil
 	a.host.Remark(&model.Remarked{Text: model.Printable(text), Leaders: model.Ends})
 }
 
@@ -252,13 +252,13 @@ func (a *Administration) noteDeletions(p *model.Plan) {
 	for i := range p.Writes {
 		op := &p.Writes[i].Op
 		if ref := model.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
-			a.deleting[ref.Topic] = true
+			a.ownDeletions[ref.Topic] = true
 		}
 	}
 }
 
 // show requests a new dashboard frame. If f belongs to the current plan, the frame will include f's progress.
-func (a *Administration) show(f *followed) {
+func (a *Administration) show(f *writtenChange) {
 	if p := a.plan; p != nil && p.Number == f.progress.Number {
 		a.outcome = f.progress
 	}
@@ -268,8 +268,8 @@ func (a *Administration) show(f *followed) {
 // Follow polls the progress of the changes that have been written. It also starts planning any
 // command that had to wait for the cluster to be read.
 func (a *Administration) Follow() {
-	if a.wanted != nil && a.busy == "" && a.host.Survey() != nil {
-		a.startPlan(a.wanted)
+	if a.queuedCommand != nil && a.busy == "" && a.host.Survey() != nil {
+		a.startPlan(a.queuedCommand)
 	}
 	onlySaysWriting := a.outcome != nil && a.outcome.State == model.PlanWriting && len(a.outcome.Lines) == 1
 	if onlySaysWriting && a.host.Survey() == nil {
@@ -278,15 +278,15 @@ func (a *Administration) Follow() {
 		a.host.Changed()
 	}
 	now := time.Now()
-	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.polledAt) < changePeriod {
+	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.polledAt) < progressPollPeriod {
 		return
 	}
 	a.polledAt = now
-	a.followed = slices.DeleteFunc(a.followed, func(f *followed) bool { return a.followChange(f, now) })
+	a.followed = slices.DeleteFunc(a.followed, func(f *writtenChange) bool { return a.followChange(f, now) })
 }
 
 // followChange polls f and publishes any new progress. It returns true once f no longer needs polling.
-func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
+func (a *Administration) followChange(f *writtenChange, now time.Time) (over bool) {
 	state, l, done := f.change.Poll(a.host.Survey(), now)
 	last := f.progress.Lines[len(f.progress.Lines)-1]
 	what := f.change.Plan().What
@@ -299,8 +299,8 @@ func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	if done || state != f.progress.State {
 		a.host.Notice(l.Level, model.Printable(what+": "+l.Text))
 	}
-	if done && a.moving != nil && a.moving.Number == f.progress.Number {
-		a.endMoving(a.moving.Leaders.Result(a.by.Batches()))
+	if done && a.leaderMove != nil && a.leaderMove.Number == f.progress.Number {
+		a.endMoving(a.leaderMove.Leaders.Result(a.administrator.Batches()))
 	}
 	f.progress = a.progress(f.progress.Number, f.progress, state, l, done)
 	a.show(f)
@@ -311,6 +311,6 @@ func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 // notice if another client later deleted a topic with the same name.
 func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
 	if a.busy == "" && len(a.followed) == 0 {
-		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return !isRunning(topic) })
+		maps.DeleteFunc(a.ownDeletions, func(topic string, _ bool) bool { return !isRunning(topic) })
 	}
 }

@@ -85,44 +85,44 @@ func (d *desk) last() string {
 
 func TestOnlyTheNewestCommandGetsItsPlan(t *testing.T) {
 	d := newDesk(t)
-	d.command(model.DeleteTopic{Topic: "t"})
-	d.command(model.MoveController{}) // while the first is being planned
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.MoveController{}) // while the first is being planned
 	if d.settle(); d.admin.plan != nil {
 		t.Errorf("the first plan is offered: %+v", d.admin.plan)
 	}
-	if d.settle(); d.admin.plan.Number != 2 || d.admin.planned != (model.MoveController{}) {
-		t.Errorf("plan %+v is for %#v", d.admin.plan, d.admin.planned)
+	if d.settle(); d.admin.plan.Number != 2 || d.admin.planCommand != (model.MoveController{}) {
+		t.Errorf("plan %+v is for %#v", d.admin.plan, d.admin.planCommand)
 	}
 }
 
 func TestAChangeNeedsConsent(t *testing.T) {
 	d := newDesk(t)
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
 	if d.admin.plan == nil || d.admin.plan.Number != 1 {
 		t.Fatalf("plan %+v", d.admin.plan)
 	}
 	for _, c := range []model.Consent{{Number: 1, Typed: "T"}, {Number: 1}, {Number: 2, Typed: "t"}} {
-		if d.command(c); !strings.HasPrefix(d.last(), "nothing was written: ") || d.admin.busy != "" {
+		if d.handleCommand(c); !strings.HasPrefix(d.last(), "nothing was written: ") || d.admin.busy != "" {
 			t.Errorf("%+v: %q", c, d.last())
 		}
 	}
-	d.command(model.Consent{Number: 1, Typed: "t"})
-	d.command(model.Consent{Number: 1, Typed: "t"})
+	d.handleCommand(model.Consent{Number: 1, Typed: "t"})
+	d.handleCommand(model.Consent{Number: 1, Typed: "t"})
 	d.settle()
 	if d.clerk.file.wrote != 1 || d.last() != "a change: written" || d.admin.outcome.State != "written" {
 		t.Errorf("written %d times, %q, %+v", d.clerk.file.wrote, d.last(), d.admin.outcome)
 	}
-	if d.command(model.Consent{Number: 1, Typed: "t"}); d.admin.busy != "" {
+	if d.handleCommand(model.Consent{Number: 1, Typed: "t"}); d.admin.busy != "" {
 		t.Error("consent is taken twice")
 	}
 }
 
 func TestAWriteSaysOnceThatItWaitsForTheConnection(t *testing.T) {
 	d := newDesk(t)
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
-	d.command(model.Consent{Number: 1, Typed: "t"})
+	d.handleCommand(model.Consent{Number: 1, Typed: "t"})
 	d.conn.loaded = false
 	d.admin.Follow()
 	d.admin.Follow()
@@ -135,9 +135,9 @@ func TestAWriteSaysOnceThatItWaitsForTheConnection(t *testing.T) {
 
 func TestAWrittenChangeIsFollowed(t *testing.T) {
 	d := newDesk(t)
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
-	d.command(model.Consent{Number: 1, Typed: "t"})
+	d.handleCommand(model.Consent{Number: 1, Typed: "t"})
 	d.settle()
 	first := d.clerk.file
 	look := func(state string, done bool) {
@@ -151,7 +151,7 @@ func TestAWrittenChangeIsFollowed(t *testing.T) {
 		t.Errorf("%q, %+v", d.last(), d.admin.outcome)
 	}
 	before := d.admin.outcome
-	d.command(model.DeleteTopic{Topic: "v"}) // another plan: the first is still followed
+	d.handleCommand(model.DeleteTopic{Topic: "v"}) // another plan: the first is still followed
 	d.settle()
 	look("done", true)
 	if d.last() != "a change: done: seen" || len(d.admin.followed) != 0 || d.admin.outcome != nil {
@@ -169,9 +169,9 @@ func TestADeletionIsToldOfOnce(t *testing.T) {
 	d.clerk.plan.Writes[0].Op = model.Op{Kind: model.OpCreate, Path: model.DeleteTopicPath("t")}
 	var told []string
 	d.out.onEvent = func(e Event) { told = append(told, e.What) }
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
-	d.command(model.Consent{Number: 1, Typed: "t"})
+	d.handleCommand(model.Consent{Number: 1, Typed: "t"})
 	marker := func(topic string, there bool) {
 		d.cluster.Apply(model.Znode{Path: model.DeleteTopicPath(topic), Missing: !there})
 		d.deletions.noteChange(model.ParsePath(model.DeleteTopicPath(topic)), !there, 1)
@@ -222,38 +222,38 @@ func TestADeletionThatIsOverBeforeItsMarkerShows(t *testing.T) {
 func TestChangesThatAreNotMade(t *testing.T) {
 	d := newDesk(t)
 	d.clerk.err = errors.New("read /x: NOAUTH")
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
 	if d.last() != "read /x: NOAUTH" || d.admin.plan != nil {
 		t.Errorf("%q", d.last())
 	}
 	d.clerk.err = nil
 	d.clerk.plan.Checks = []model.PlanCheck{{What: "a", Saw: "b"}}
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
-	if d.command(model.Consent{Number: 1, Typed: "t"}); d.admin.busy != "" || d.last() != "cannot a change: b" {
+	if d.handleCommand(model.Consent{Number: 1, Typed: "t"}); d.admin.busy != "" || d.last() != "cannot a change: b" {
 		t.Errorf("a refused plan: %q", d.last())
 	}
 	d.clerk.plan.Checks = nil
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
-	d.command(model.Withdraw{Number: 2})
-	if d.command(model.Consent{Number: 2, Typed: "t"}); d.admin.busy != "" || d.clerk.file.wrote != 0 {
+	d.handleCommand(model.Withdraw{Number: 2})
+	if d.handleCommand(model.Consent{Number: 2, Typed: "t"}); d.admin.busy != "" || d.clerk.file.wrote != 0 {
 		t.Errorf("a withdrawn plan: %q", d.last())
 	}
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
 	d.clerk.file.err = errors.New("create /x: NODEEXISTS")
-	d.command(model.Consent{Number: 3, Typed: "t"})
+	d.handleCommand(model.Consent{Number: 3, Typed: "t"})
 	d.settle()
 	if d.last() != "a change: create /x: NODEEXISTS" || !d.admin.outcome.Done || len(d.admin.followed) != 0 {
 		t.Errorf("a failed write: %q, %+v", d.last(), d.admin.outcome)
 	}
 	d.conn.outage = &outage{}
-	if d.command(model.DeleteTopic{Topic: "t"}); d.admin.busy != "" || !strings.Contains(d.last(), "kstate has lost the connection") {
+	if d.handleCommand(model.DeleteTopic{Topic: "t"}); d.admin.busy != "" || !strings.Contains(d.last(), "kstate has lost the connection") {
 		t.Errorf("a plan of what is not known: %q", d.last())
 	}
-	if d.command(model.KillBroker{Broker: 1}); !strings.Contains(d.last(), "not possible on a live cluster") {
+	if d.handleCommand(model.KillBroker{Broker: 1}); !strings.Contains(d.last(), "not possible on a live cluster") {
 		t.Errorf("%q", d.last())
 	}
 }
@@ -263,7 +263,7 @@ func TestObserveTakesNoChange(t *testing.T) {
 	o := New(Options{})
 	o.conn.loaded = true
 	for _, c := range []model.Command{model.DeleteTopic{Topic: "t"}, model.MoveController{}, model.Consent{Number: 0}, model.Withdraw{}} {
-		o.command(c)
+		o.handleCommand(c)
 		if n := o.out.notices[len(o.out.notices)-1].Text; !strings.Contains(n, "observe mode is read-only") {
 			t.Errorf("%T: %q", c, n)
 		}
@@ -273,7 +273,7 @@ func TestObserveTakesNoChange(t *testing.T) {
 func TestAPlanWaitsUntilTheClusterIsRead(t *testing.T) {
 	d := newDesk(t)
 	d.conn.loaded = false
-	d.command(model.MoveController{})
+	d.handleCommand(model.MoveController{})
 	d.admin.Follow()
 	if d.admin.busy != "" {
 		t.Fatal("it plans on half a cluster")
@@ -281,8 +281,8 @@ func TestAPlanWaitsUntilTheClusterIsRead(t *testing.T) {
 	d.conn.loaded = true
 	d.admin.Follow()
 	d.settle()
-	if d.admin.planned != (model.MoveController{}) {
-		t.Errorf("the plan is for %#v", d.admin.planned)
+	if d.admin.planCommand != (model.MoveController{}) {
+		t.Errorf("the plan is for %#v", d.admin.planCommand)
 	}
 }
 
@@ -295,10 +295,10 @@ func TestConsentWritesOnlyAPlanThatIsOpen(t *testing.T) {
 		"there is nothing to do": {func(a *Administration) { a.plan.Nothing = "it is gone" }, "there is nothing to do: it is gone"},
 	} {
 		d := newDesk(t)
-		d.command(model.DeleteTopic{Topic: "t"})
+		d.handleCommand(model.DeleteTopic{Topic: "t"})
 		d.settle()
 		c.prepare(d.admin)
-		d.command(model.Consent{Number: 1, Typed: "t"})
+		d.handleCommand(model.Consent{Number: 1, Typed: "t"})
 		if d.admin.outcome != nil || d.last() != c.refusal {
 			t.Errorf("%s: outcome %+v, notice %q", name, d.admin.outcome, d.last())
 		}
@@ -307,12 +307,12 @@ func TestConsentWritesOnlyAPlanThatIsOpen(t *testing.T) {
 
 func TestAPlanIsVoidOnceAnotherWasAskedFor(t *testing.T) {
 	d := newDesk(t)
-	d.command(model.DeleteTopic{Topic: "t"})
+	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
 	d.clerk.err = errors.New("read /x: NOAUTH")
-	d.command(model.MoveController{})
+	d.handleCommand(model.MoveController{})
 	d.settle()
-	d.command(model.Consent{Number: 1, Typed: "t"})
+	d.handleCommand(model.Consent{Number: 1, Typed: "t"})
 	if d.admin.outcome != nil {
 		t.Errorf("the earlier plan is written: %+v", d.admin.outcome)
 	}

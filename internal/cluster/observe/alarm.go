@@ -51,7 +51,7 @@ func (o *Observer) whyClusterIsNotShown() string {
 	if _, there := o.cluster.Znode(model.BrokerIDsPath); !there {
 		return model.BrokerIDsPath + " does not exist: there is no Kafka cluster here, the chroot is wrong, or ZooKeeper has lost its data"
 	}
-	if o.migration.offsetIsStill(time.Now()) {
+	if o.migration.offsetHasStopped(time.Now()) {
 		return o.cluster.Outdated()
 	}
 	return ""

@@ -48,12 +48,12 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 	if len(updates) > 0 && !o.conn.isLost() {
 		updates[len(updates)-1].View = o.cluster.Freeze()
 	}
-	o.following.shadow.Feed(updates)
+	o.shadowLink.shadow.Feed(updates)
 }
 
 // handleSynced is called once all znodes have been read, either at startup or after a reconnect.
 func (o *Observer) handleSynced(now int64) {
-	o.progress.Store(nil)
+	o.loadProgress.Store(nil)
 	first := !o.conn.isLoaded()
 	if first {
 		o.reportInitialZnodeErrors(now)
@@ -137,7 +137,7 @@ func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	old := o.tree.Znode(c.Path)
 	// Moving the leaders off a broker reorders many replica lists. A line of text before the first such change lets the
 	// log show them as one event. If this kstate is moving the leaders itself, it has written that line already.
-	if o.admin.moving == nil && !o.conn.isLost() {
+	if o.admin.leaderMove == nil && !o.conn.isLost() {
 		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
 	}
 	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid, Missed: o.conn.isLost()}}

@@ -39,7 +39,7 @@ func (o *Observer) runPeriodicChecks() {
 		return
 	}
 	now := time.Now().UnixMilli()
-	o.deletions.checkAll(now)
+	o.deletions.pollDue(now)
 	o.admin.forgetDeletions(o.deletions.isFollowed)
 	o.remark(o.reorders.End(now)) // one line in the log for a series of reordered replica lists that has ended
 	o.controller.checkCrashLoop(&o.out, o.cluster, now)
@@ -47,7 +47,7 @@ func (o *Observer) runPeriodicChecks() {
 	const supervised = false // the controller is not kstate's own
 	o.cluster.Tick(now, o.checks.timeouts, supervised)
 	backlog := o.cluster.Backlog()
-	o.following.shadow.Suspect(backlog.Idle() >= suspicionTimeout)
+	o.shadowLink.shadow.Suspect(backlog.Idle() >= suspicionTimeout)
 	o.controller.checkStall(&o.out, backlog, now)
 
 	o.checkFlaps(now)

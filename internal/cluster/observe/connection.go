@@ -16,7 +16,7 @@ import (
 type connectionWatch struct {
 	loaded    bool    // all znodes have been read once
 	outage    *outage // nil unless changes are being missed
-	heard     int64   // when the last data came that left the copy current
+	heardAt   int64   // when the last data came that left the copy current
 	anonymous bool    // the operator was told that the connection is not authenticated
 }
 
@@ -35,7 +35,7 @@ func (w *connectionWatch) isCurrent() bool { return w.loaded && w.outage == nil 
 
 // noteLost records and reports the start of an outage. The error gives the cause and may be nil.
 func (w *connectionWatch) noteLost(out *reporter, now int64, why error) {
-	w.outage = &outage{since: cmp.Or(w.heard, now)}
+	w.outage = &outage{since: cmp.Or(w.heardAt, now)}
 	w.outage.report(out, now, why)
 }
 
@@ -89,7 +89,7 @@ func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
 	state := conn.State()
 	connected := state.Phase == zkwatch.Connected
 	if connected && w.outage == nil {
-		w.heard = conn.Heard()
+		w.heardAt = conn.Heard()
 	}
 	// A computer that has slept notices only some time later that its connection is gone.
 	silent := connected && time.Since(time.UnixMilli(conn.Heard())) > state.Timeout
@@ -102,7 +102,7 @@ func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
 	if isCurrent {
 		return c
 	}
-	c.Since = cmp.Or(w.heard, c.Since)
+	c.Since = cmp.Or(w.heardAt, c.Since)
 	if silent {
 		c.Text = "no response from ZooKeeper since then"
 	} else if connected {

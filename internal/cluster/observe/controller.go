@@ -39,7 +39,7 @@ func (w *controllerWatch) status(cluster *state.Cluster) model.ControllerStatus 
 // alert returns the dashboard's banner about the controller, or "" if there is none.
 func (w *controllerWatch) alert(cluster *state.Cluster) string {
 	if w.crashLoop.unstable {
-		return fmt.Sprintf("NO WORKING CONTROLLER: %d elected within %d s", w.crashLoop.count(cluster.Controller().Epoch), electionPeriod/1000)
+		return fmt.Sprintf("NO WORKING CONTROLLER: %d elected within %d s", w.crashLoop.recentElections(cluster.Controller().Epoch), electionWindowMillis/1000)
 	}
 	return w.stall.alert
 }
@@ -64,12 +64,12 @@ func (w *controllerWatch) reportChange(out *reporter, cluster *state.Cluster, no
 func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, now int64) {
 	wasUnstable := w.crashLoop.unstable
 	epoch := cluster.Controller().Epoch
-	w.crashLoop.note(epoch, now)
+	w.crashLoop.update(epoch, now)
 	if w.crashLoop.unstable == wasUnstable {
 		return
 	}
 	if w.crashLoop.unstable {
-		out.notify(model.Error, fmt.Sprintf("no working controller: %d were elected in a row; run kstate failover to see why", w.crashLoop.count(epoch)))
+		out.notify(model.Error, fmt.Sprintf("no working controller: %d were elected in a row; run kstate failover to see why", w.crashLoop.recentElections(epoch)))
 	} else {
 		out.notify(model.Info, "the controller elections have stopped")
 	}

@@ -29,12 +29,12 @@ func (s DeletionState) Over() bool {
 }
 
 const (
-	// refusalLimit: a controller with delete.topic.enable=false removes every request at once.
+	// refusalMillis: a controller with delete.topic.enable=false removes every request at once.
 	// If one was there for longer, somebody else removed it.
-	refusalLimit = 5_000
-	// retryLimit is how many ms nothing may change and nothing block the deletion,
+	refusalMillis = 5_000
+	// stallMillis is how many ms nothing may change and nothing block the deletion,
 	// until a broker is suspected.
-	retryLimit = 15_000
+	stallMillis = 15_000
 )
 
 // WhyDropped explains a request that went early, without a trace of who removed it.
@@ -176,7 +176,7 @@ func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
 	case d.begun:
 		out.State, out.Why = DeletionRunning, "the replicas are offline; ZooKeeper does not show whether their logs are deleted yet"
 	}
-	if d.existed && !d.gone && d.begun && at-d.lastChangeAt >= retryLimit {
+	if d.existed && !d.gone && d.begun && at-d.lastChangeAt >= stallMillis {
 		out.State, out.Inferred = DeletionWaiting, true
 		out.Why = "a broker has not deleted its replica for a long time; it may not be responding"
 	}
@@ -229,7 +229,7 @@ func (d *Deletion) controllerRuledOut(s *state.Cluster) bool {
 	role, _ := s.Znode(model.ControllerPath)
 	for topic := range s.View().TopicsToBeDeleted.All() {
 		other, ok := s.Znode(model.DeleteTopicPath(topic))
-		if ok && d.request-max(other.Stat.Ctime, role.Stat.Ctime) >= refusalLimit { // it would have removed this one, too
+		if ok && d.request-max(other.Stat.Ctime, role.Stat.Ctime) >= refusalMillis { // it would have removed this one, too
 			return true
 		}
 	}
@@ -258,7 +258,7 @@ func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
 		out.State, out.Why = DeletionRefused, "there is no such topic"
 	case d.status.Reasons != nil && d.status.Reasons[0] == model.DeleteTopicDisabled:
 		out.State, out.Why = DeletionRefused, "the controller's "+name+" is false"
-	case at-d.since < refusalLimit && !d.controllerRuledOut(s):
+	case at-d.since < refusalMillis && !d.controllerRuledOut(s):
 		out.State, out.Inferred, out.Why = DeletionDropped, true, WhyDropped
 	default:
 		out.State, out.Inferred, out.Why = DeletionWithdrawn, true, "somebody removed the request, and the topic is still there"

@@ -15,7 +15,7 @@ type deletionWatch struct {
 	report  func(status DeletionStatus, now int64)
 
 	followed map[string]*Deletion
-	touched  map[string]bool // topics that have changed since the last checkAll
+	touched  map[string]bool // topics that have changed since the last pollDue
 	gone     map[string]goneTopic
 	// enabledEpoch is the last controller epoch in which a deletion was seen to advance, which proves
 	// delete.topic.enable=true for that controller. What one Deletion learns of it is passed to the others.
@@ -68,7 +68,7 @@ func (d *deletionWatch) noteTopicRemoved(topic string, now int64) {
 
 // noteChange updates the tracked deletions after a znode change. It reports the start and end of a
 // deletion immediately. For other changes, which can arrive by the thousand, it only flags the
-// topic so that the next checkAll polls it.
+// topic so that the next pollDue polls it.
 func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) {
 	switch ref.Kind {
 	case model.DeleteTopicZnode:
@@ -77,11 +77,11 @@ func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) 
 			return
 		}
 		if f := d.followed[ref.Topic]; f != nil {
-			d.check(ref.Topic, f, now)
+			d.poll(ref.Topic, f, now)
 		}
 	case model.TopicZnode:
 		if f := d.followed[ref.Topic]; f != nil {
-			d.check(ref.Topic, f, now)
+			d.poll(ref.Topic, f, now)
 		}
 	case model.PartitionStateZnode:
 		if d.followed[ref.Topic] != nil {
@@ -94,19 +94,19 @@ func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) 
 	}
 }
 
-// checkAll polls the deletions whose znodes have changed or whose status may change over time.
-func (d *deletionWatch) checkAll(now int64) {
+// pollDue polls the deletions whose znodes have changed or whose status may change over time.
+func (d *deletionWatch) pollDue(now int64) {
 	for _, topic := range slices.Sorted(maps.Keys(d.followed)) {
 		f := d.followed[topic]
 		if d.touched[topic] || f.Status().State == DeletionRunning || f.Status().State == DeletionRetrying {
-			d.check(topic, f, now)
+			d.poll(topic, f, now)
 		}
 	}
 	clear(d.touched)
 	maps.DeleteFunc(d.gone, func(_ string, g goneTopic) bool { return now-g.at > lateRequestMillis })
 }
 
-func (d *deletionWatch) check(topic string, f *Deletion, now int64) {
+func (d *deletionWatch) poll(topic string, f *Deletion, now int64) {
 	f.enabledEpoch = max(f.enabledEpoch, d.enabledEpoch)
 	st, changed := f.Poll(d.cluster, now)
 	d.enabledEpoch = f.enabledEpoch
@@ -133,7 +133,7 @@ func (o *Observer) reportDeletion(st DeletionStatus, now int64) {
 		mark = "~ "
 	}
 	isLeftToFindings := o.opt.Judged != nil && st.BlockedBy != nil // those of a dashboard know more than the znodes
-	if !o.admin.deleting[st.Topic] && !isLeftToFindings {
+	if !o.admin.ownDeletions[st.Topic] && !isLeftToFindings {
 		o.out.notify(level, mark+st.Text())
 	}
 	o.out.emit(Event{Type: DeletionEvent, At: now, What: st.Text(), Topic: st.Topic, State: string(st.State), Reason: st.Why, BlockedBy: st.BlockedBy, Evidence: evidence(st.Inferred)})

@@ -25,9 +25,9 @@ type migrationWatch struct {
 	vacantSince time.Time
 }
 
-// offsetIsStill reports whether the offset in /migration has been unchanged for long enough to
+// offsetHasStopped reports whether the offset in /migration has been unchanged for long enough to
 // conclude that dual-write has ended.
-func (w *migrationWatch) offsetIsStill(now time.Time) bool {
+func (w *migrationWatch) offsetHasStopped(now time.Time) bool {
 	return !w.lastRise.IsZero() && now.Sub(w.lastRise) > dualWriteTimeout
 }
 
@@ -103,7 +103,7 @@ func (o *Observer) checkDualWrite(now time.Time) {
 	}
 	kraft := o.conn.isLoaded() && o.cluster.View().KRaft
 	o.migration.tick(now, kraft, o.conn.isLost())
-	if !kraft || o.migration.offsetIsStill(now) {
+	if !kraft || o.migration.offsetHasStopped(now) {
 		o.setDualWrite(false)
 	}
 }
@@ -121,7 +121,7 @@ func (o *Observer) applyMigrationZnode(z *model.Znode, now time.Time) bool {
 // checkMigration reports any change in the KRaft migration's state. It does nothing until it is
 // clear whether dual-write is active.
 func (o *Observer) checkMigration(now int64) {
-	undecided := o.cluster.View().KRaft && !o.cluster.Config().DualWrite && !o.migration.offsetIsStill(time.Now())
+	undecided := o.cluster.View().KRaft && !o.cluster.Config().DualWrite && !o.migration.offsetHasStopped(time.Now())
 	if o.opt.Migration != nil && !undecided {
 		o.migration.reportChange(&o.out, o.opt.Migration(o.cluster), now)
 	}

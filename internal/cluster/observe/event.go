@@ -127,13 +127,13 @@ func (o *Observer) emitTransition(r *model.Record) {
 	e := Event{Type: TransitionEvent, At: r.At}
 	switch m := r.Step.(type) {
 	case *model.MovePartition:
-		e.Evidence = o.following.evidenceOf(r, m.TopicPartition)
+		e.Evidence = o.shadowLink.evidenceOf(r, m.TopicPartition)
 		e.What, e.Topic, e.Partition, e.From, e.To, e.Reason = "partition", m.Topic, &m.Partition, m.From.String(), m.To.String(), m.Reason
 		if m.Leadership != nil {
 			e.Leader, e.ISR, e.Epoch = &m.Leadership.Leader, m.Leadership.ISR, &m.Leadership.LeaderEpoch
 		}
 	case *model.MoveReplica:
-		e.Evidence = o.following.evidenceOf(r, m.TopicPartition)
+		e.Evidence = o.shadowLink.evidenceOf(r, m.TopicPartition)
 		e.What, e.Topic, e.Partition, e.Broker, e.From, e.To, e.Reason = "replica", m.Topic, &m.Partition, &m.Broker, m.From.String(), m.To.String(), m.Reason
 	default:
 		return

@@ -16,7 +16,7 @@ import (
 // latest status. The dashboard marks inferred state with "~".
 type shadowLink struct {
 	shadow         *shadow.Shadow
-	bell           chan struct{} // receives a value when the shadow has updates
+	updatesReady   chan struct{} // receives a value when the shadow has updates
 	status         shadow.Status
 	edges          model.Edges // its latest state transitions, which the graphs highlight
 	announcedEpoch int32       // the controller epoch that the operator was last told is followed
@@ -31,9 +31,9 @@ func newShadowLink(opt *Options) shadowLink {
 		}
 	}
 	return shadowLink{
-		shadow: shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: ring}),
-		bell:   bell,
-		status: shadow.Status{Why: "the cluster is being read"},
+		shadow:       shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: ring}),
+		updatesReady: bell,
+		status:       shadow.Status{Why: "the cluster is being read"},
 	}
 }
 
@@ -100,13 +100,13 @@ func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string
 
 // takeShadowUpdates records and reports the pending updates from the shadow controller.
 func (o *Observer) takeShadowUpdates() {
-	news := o.following.takeUpdates(&o.out)
+	news := o.shadowLink.takeUpdates(&o.out)
 	for i := range news.Records {
 		o.record(news.Records[i])
 		o.emitTransition(&news.Records[i])
 	}
 	o.reportDivergences(news.Divergences)
-	o.following.reportNotices(&o.out, &news)
+	o.shadowLink.reportNotices(&o.out, &news)
 }
 
 // reportDivergences reports unexpected writes by the real controller. It emits an event for each

@@ -225,7 +225,7 @@ func TestElectionsAreForgotten(t *testing.T) {
 		epoch int32
 		want  bool
 	}{{0, 3, false}, {60_000, 4, false}, {60_500, 5, false}, {61_000, 9, true}, {69_000, 9, true}, {72_000, 9, false}} {
-		if e.note(c.epoch, c.at); e.unstable != c.want {
+		if e.update(c.epoch, c.at); e.unstable != c.want {
 			t.Errorf("%d: epoch %d at %d: unstable %v", i, c.epoch, c.at, e.unstable)
 		}
 	}
@@ -256,7 +256,7 @@ func TestAChangeStartsAShadowThatWaits(t *testing.T) {
 	l, settled := &listener{}, make(chan struct{})
 	s := newStageWith(t, func(o *Observer) {
 		o.out.onEvent, o.opt.Judged, o.opt.Settled = l.told, make(chan struct{}), func() { close(settled) }
-		o.following = newShadowLink(&o.opt)
+		o.shadowLink = newShadowLink(&o.opt)
 	}, server.Create("/controller", []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral))
 	s.await("the shadow waits", func(f *model.Frame) bool { return strings.Contains(f.Following.Why, "catching up") })
 	s.write(server.Delete("/brokers/ids/2", -1))

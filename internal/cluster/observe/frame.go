@@ -9,7 +9,7 @@ import (
 // A frame is all that the dashboard needs to draw one screen. Nothing in it changes after it is sent.
 
 func (o *Observer) sendFrameIfDue() {
-	readingZnodes := o.progress.Load() != nil
+	readingZnodes := o.loadProgress.Load() != nil
 	if o.out.frameIsDue(readingZnodes) {
 		o.sendFrame()
 	}
@@ -50,15 +50,15 @@ func (o *Observer) frame() model.Frame {
 		Run:        model.Running,
 		Connection: o.conn.status(o.opt.Conn),
 		Controller: o.controller.status(o.cluster),
-		Progress:   o.progress.Load(),
+		Progress:   o.loadProgress.Load(),
 		View:       o.view(),
 		Brokers:    o.brokers,
 		History:    o.recorder.history.Snapshot(),
 		Notices:    o.out.notices,
 		Alert:      o.controller.alert(o.cluster), // what is wrong with the controller now
 		Migration:  o.migration.reported,
-		Following:  o.following.summary(o.deletions.followed), // how well the controller's steps can be inferred
-		Edges:      o.following.edges,                         // the transitions that the graphs highlight
+		Following:  o.shadowLink.summary(o.deletions.followed), // how well the controller's steps can be inferred
+		Edges:      o.shadowLink.edges,                         // the transitions that the graphs highlight
 	}
 	o.admin.Attach(&f)
 	if o.opt.Journal != nil {

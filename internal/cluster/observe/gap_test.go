@@ -26,7 +26,7 @@ func TestAGapIsAppliedAtOnce(t *testing.T) {
 		{Path: stateZnode, Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`), Stat: model.Stat{Czxid: 3}},
 		{Mark: zkwatch.Synced}})
 	heard := time.Now().Add(-time.Minute).UnixMilli()
-	o.conn.heard = heard
+	o.conn.heardAt = heard
 	events = nil
 
 	o.apply([]zkwatch.Change{{Mark: zkwatch.Lost},

@@ -63,10 +63,10 @@ type Observer struct {
 
 	// These fields are shared with other goroutines.
 	frames          chan model.Frame
-	cmds            chan model.Command
-	copies          chan chan clusterCopy                 // requests from Decode
+	commands        chan model.Command
+	copyRequests    chan chan clusterCopy                 // requests from Decode
 	done            chan struct{}                         // closed when Run has ended
-	progress        atomic.Pointer[model.Progress]        // of reading the znodes; nil when all are read
+	loadProgress    atomic.Pointer[model.Progress]        // of reading the znodes; nil when all are read
 	shownTree       atomic.Pointer[znodes.Tree]           // the znodes of the last frame; nil until all are read
 	observedChanges atomic.Pointer[state.ObservedChanges] // as of the last frame
 	dualWrite       atomic.Bool                           // a copy of cluster.Config().DualWrite
@@ -80,7 +80,7 @@ type Observer struct {
 	conn           connectionWatch
 	controller     controllerWatch
 	migration      migrationWatch
-	following      shadowLink
+	shadowLink     shadowLink
 	deletions      deletionWatch
 	reorders       shadow.ReorderLog    // another process reorders replicas, to move their leaders
 	flaps          state.FlapTracker    // brokers and replicas that keep coming and going
@@ -96,18 +96,18 @@ type Observer struct {
 // New returns a new Observer. Call Run to start it.
 func New(opt Options) *Observer {
 	o := &Observer{
-		opt:       opt,
-		frames:    make(chan model.Frame, 1),
-		cmds:      make(chan model.Command, 64),
-		copies:    make(chan chan clusterCopy),
-		done:      make(chan struct{}),
-		tree:      znodes.New(),
-		cluster:   state.NewCluster(opt.Config),
-		following: newShadowLink(&opt),
-		out:       reporter{onEvent: opt.Reported},
-		recorder:  newRecorder(opt.HistoryBytes, opt.Recorded),
+		opt:          opt,
+		frames:       make(chan model.Frame, 1),
+		commands:     make(chan model.Command, 64),
+		copyRequests: make(chan chan clusterCopy),
+		done:         make(chan struct{}),
+		tree:         znodes.New(),
+		cluster:      state.NewCluster(opt.Config),
+		shadowLink:   newShadowLink(&opt),
+		out:          reporter{onEvent: opt.Reported},
+		recorder:     newRecorder(opt.HistoryBytes, opt.Recorded),
 	}
-	o.progress.Store(&model.Progress{What: "connecting"})
+	o.loadProgress.Store(&model.Progress{What: "connecting"})
 	o.observedChanges.Store(&state.ObservedChanges{})
 	o.deletions = newDeletionWatch(o.cluster, o.reportDeletion)
 	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentCluster, Notice: o.out.notify, Remark: o.remark, Changed: o.out.markDirty})
@@ -121,7 +121,7 @@ func (o *Observer) Frames() <-chan model.Frame { return o.frames }
 // Do queues a dashboard command for Run to handle. It may be called from any goroutine.
 func (o *Observer) Do(c model.Command) {
 	select {
-	case o.cmds <- c:
+	case o.commands <- c:
 	case <-o.done:
 	}
 }
@@ -152,7 +152,7 @@ type clusterCopy struct {
 func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	answer := make(chan clusterCopy, 1)
 	select {
-	case o.copies <- answer:
+	case o.copyRequests <- answer:
 	case <-o.done:
 		return state.ClusterOf(snap)
 	}
@@ -168,14 +168,14 @@ func (o *Observer) Run(ctx context.Context) error {
 	o.checks.timeouts = cmp.Or(o.checks.timeouts, state.TimeoutsFrom(ctx))
 	o.sendFrame()
 	onProgress := func(p zkwatch.Progress) {
-		o.progress.Store(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
+		o.loadProgress.Store(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
 	}
 	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: onProgress, Recycle: true})
 	if err != nil {
 		return err
 	}
 	defer mirror.Close()
-	stopShadow := o.following.start(ctx)
+	stopShadow := o.shadowLink.start(ctx)
 	defer stopShadow()
 	tick := time.NewTicker(framePeriod)
 	defer tick.Stop()
@@ -193,11 +193,11 @@ func (o *Observer) Run(ctx context.Context) error {
 				o.apply(part)
 				o.sendFrameIfDue()
 			}
-		case <-o.following.bell:
+		case <-o.shadowLink.updatesReady:
 			o.takeShadowUpdates()
-		case c := <-o.cmds:
-			o.command(c)
-		case answer := <-o.copies:
+		case c := <-o.commands:
+			o.handleCommand(c)
+		case answer := <-o.copyRequests:
 			answer <- clusterCopy{o.cluster.Fork(), o.tree.Fork()}
 		case n := <-o.admin.Results():
 			o.admin.Done(n)
@@ -221,7 +221,7 @@ func (o *Observer) Run(ctx context.Context) error {
 	}
 }
 
-func (o *Observer) command(c model.Command) {
+func (o *Observer) handleCommand(c model.Command) {
 	if !o.admin.Command(c) {
 		o.out.notify(model.Warn, o.refusal(c))
 	}
@@ -249,7 +249,7 @@ func (o *Observer) refusal(c model.Command) string {
 }
 
 func (o *Observer) mode() model.Mode {
-	if o.admin.by != nil {
+	if o.admin.administrator != nil {
 		return model.AdminMode
 	}
 	return model.ObserveMode

@@ -11,23 +11,23 @@ import (
 // sent with the next frame. Events are for kstate watch and are delivered immediately. The zero
 // value keeps notices and drops events.
 type reporter struct {
-	onEvent   func(Event) // nil if nobody wants events
-	zxid      int64       // the newest ZooKeeper transaction seen so far
-	gapSince  int64       // while the changes of a gap are reported: when it began
-	notices   model.Notices
-	dirty     bool // something has changed since the last frame
-	lastFrame time.Time
+	onEvent    func(Event) // nil if nobody wants events
+	latestZxid int64       // the newest ZooKeeper transaction seen so far
+	gapSince   int64       // while the changes of a gap are reported: when it began
+	notices    model.Notices
+	dirty      bool // something has changed since the last frame
+	lastFrame  time.Time
 }
 
 // sawZxid records a ZooKeeper transaction ID. Each event carries the highest one seen so far.
-func (r *reporter) sawZxid(zxid int64) { r.zxid = max(r.zxid, zxid) }
+func (r *reporter) sawZxid(zxid int64) { r.latestZxid = max(r.latestZxid, zxid) }
 
 // wantsEvents reports whether there is an event listener, so that callers can avoid building unused events.
 func (r *reporter) wantsEvents() bool { return r.onEvent != nil }
 
 func (r *reporter) emit(e Event) {
 	if r.onEvent != nil {
-		e.Zxid = r.zxid
+		e.Zxid = r.latestZxid
 		e.Since = cmp.Or(e.Since, r.gapSince)
 		r.onEvent(e)
 	}
