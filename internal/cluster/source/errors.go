@@ -46,8 +46,8 @@ func (e *taggedError) Is(target error) bool { return target == e.cause }
 
 func (e *taggedError) Unwrap() error { return e.error }
 
-// innermost returns the root cause of err, for places that have no room for the full message.
-func innermost(err error) error {
+// rootCause returns the root cause of err, for places that have no room for the full message.
+func rootCause(err error) error {
 	for errors.Unwrap(err) != nil {
 		err = errors.Unwrap(err)
 	}

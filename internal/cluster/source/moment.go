@@ -25,7 +25,7 @@ type Moment struct {
 	IsZxid bool
 	Zxid   int64
 	Time   time.Time
-	Daily  bool // the time has no day yet; see before and after
+	Daily  bool // the time has no day yet; see resolveAtOrBefore and after
 }
 
 func cutHex(text string) (digits string, ok bool) {
@@ -59,9 +59,9 @@ func (m Moment) String() string {
 	return m.Time.In(time.Local).Format("2006-01-02 15:04:05")
 }
 
-// before gives m a date if it is only a time of day. It picks the latest occurrence of that time at
+// resolveAtOrBefore gives m a date if it is only a time of day. It picks the latest occurrence of that time at
 // or before the given limit.
-func (m *Moment) before(limit time.Time) {
+func (m *Moment) resolveAtOrBefore(limit time.Time) {
 	if !m.Daily {
 		return
 	}
@@ -74,13 +74,13 @@ func (m *Moment) before(limit time.Time) {
 	}
 }
 
-// after gives m a date if it is only a time of day. It picks the earliest occurrence of that time
+// resolveAtOrAfter gives m a date if it is only a time of day. It picks the earliest occurrence of that time
 // at or after the given start.
-func (m *Moment) after(start time.Time) {
+func (m *Moment) resolveAtOrAfter(start time.Time) {
 	if !m.Daily {
 		return
 	}
-	if m.before(start); m.Time.Before(start) {
+	if m.resolveAtOrBefore(start); m.Time.Before(start) {
 		m.Time = m.Time.AddDate(0, 0, 1)
 	}
 }
@@ -108,7 +108,7 @@ func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, asked time
 		return datadir.Moment{Zxid: m.Zxid}, asked, err
 	}
 	if m.Daily {
-		m.before(LatestIn(dir))
+		m.resolveAtOrBefore(LatestIn(dir))
 		asked = m.Time
 	}
 	if found, err = dir.Find(m.Time); err != nil {

@@ -32,7 +32,7 @@ func TestTheDayOfATime(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if m.before(Latest(localTime(t, c.end), localTime(t, c.now))); m.String() != c.want {
+		if m.resolveAtOrBefore(Latest(localTime(t, c.end), localTime(t, c.now))); m.String() != c.want {
 			t.Errorf("%s at %s, data until %s: have %s, want %s", c.text, c.now, c.end, m, c.want)
 		}
 	}

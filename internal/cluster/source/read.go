@@ -73,7 +73,7 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 	return snap, nil
 }
 
-func (e Extent) needs(topic string) bool { return e.Topics == nil || e.Topics(topic) }
+func (e Extent) needsTopic(topic string) bool { return e.Topics == nil || e.Topics(topic) }
 
 // reach decides how much to read of the subtree rooted at path. If path is a topic that e doesn't
 // need, reach adds the topic to snap.Unread.
@@ -82,11 +82,11 @@ func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	switch {
 	case e.Scope == ScopeKafka && ref.Kind == model.UnknownZnode && model.ParentPath(path) == "/" && path != model.TopicDeletionFlagPath:
 		return zkwatch.ReachNothing
-	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "" && !e.needs(ref.Topic):
+	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "" && !e.needsTopic(ref.Topic):
 		return zkwatch.ReachNothing
 	case ref.Kind != model.TopicZnode:
 		return zkwatch.ReachSubtree
-	case !e.needs(ref.Topic):
+	case !e.needsTopic(ref.Topic):
 		if snap.Unread = append(snap.Unread, ref.Topic); !e.Outlines && len(snap.Unread) > sampledTopics {
 			return zkwatch.ReachNothing
 		}

@@ -52,8 +52,8 @@ func (d *dirtySet) addPartition(tp model.TopicPartition) {
 	d.addTopicZnode(tp.Topic)
 }
 
-// paths converts d to a sorted state.UnstablePaths.
-func (d *dirtySet) paths() (paths state.UnstablePaths) {
+// unstablePaths converts d to a sorted state.UnstablePaths.
+func (d *dirtySet) unstablePaths() (paths state.UnstablePaths) {
 	if d.members {
 		paths = append(paths, model.BrokerIDsPath)
 	}
@@ -77,9 +77,9 @@ type reader struct {
 	extent Extent
 	snap   *state.Snapshot
 
-	began int64     // the last zxid before this pass
-	dirty *dirtySet // for the next pass
-	reads int
+	passStartZxid int64     // the last zxid before this pass
+	dirty         *dirtySet // for the next pass
+	reads         int
 }
 
 // read walks the cluster's znodes and then rereads those that changed during the walk, for a
@@ -87,14 +87,14 @@ type reader struct {
 func (r *reader) read(ctx context.Context, first zkwatch.WalkOptions) error {
 	r.snap.Pruned = map[string]bool{}
 	r.beginPass()
-	if err := r.conn.Walk(ctx, first, r.visit); err != nil {
+	if err := r.conn.Walk(ctx, first, r.store); err != nil {
 		return err
 	}
 	limit := r.reads + budgetFactor*r.reads + budgetExtra
-	for pass := 0; r.conn.Zxid() != r.began; pass++ {
+	for pass := 0; r.conn.Zxid() != r.passStartZxid; pass++ {
 		if pass > 0 {
 			if r.dirty.empty() || pass == maxPasses || r.reads > limit {
-				r.snap.UnstablePaths = r.dirty.paths()
+				r.snap.UnstablePaths = r.dirty.unstablePaths()
 				break
 			}
 			sleep(ctx, firstBackoff<<(pass-1))
@@ -107,11 +107,11 @@ func (r *reader) read(ctx context.Context, first zkwatch.WalkOptions) error {
 }
 
 func (r *reader) beginPass() {
-	r.began = r.conn.Zxid()
+	r.passStartZxid = r.conn.Zxid()
 	r.dirty = newDirtySet()
 }
 
-func (r *reader) visit(read zkwatch.Znode) {
+func (r *reader) store(read zkwatch.Znode) {
 	z := read.Model()
 	if z.Err != "" && z.Err == model.CodeNoAuth.String() {
 		z.Err = "NoAuth" // tree files spell it this way
@@ -124,14 +124,14 @@ func (r *reader) visit(read zkwatch.Znode) {
 	if z.Stat.CVersion > z.Stat.NumChildren { // it counts creations and deletions
 		r.snap.Pruned[model.ParsePath(z.Path).Topic] = true
 	}
-	if max(z.Stat.Mzxid, z.Stat.Pzxid) <= r.began {
+	if max(z.Stat.Mzxid, z.Stat.Pzxid) <= r.passStartZxid {
 		return
 	}
 	switch ref := model.ParsePath(z.Path); {
 	case ref.Kind == model.PartitionStateZnode, ref.Kind == model.TopicPartitionZnode:
 		r.dirty.addPartition(ref.TopicPartition())
-	case ref.Topic == "" || !r.extent.needs(ref.Topic):
-	case z.Stat.Pzxid > r.began: // it is new, or has gained or lost a child
+	case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
+	case z.Stat.Pzxid > r.passStartZxid: // it is new, or has gained or lost a child
 		r.dirty.topics[ref.Topic] = true
 	default:
 		r.dirty.addTopicZnode(ref.Topic)
@@ -168,7 +168,7 @@ func (r *reader) replace(ctx context.Context, paths []string) error {
 	for _, path := range paths {
 		r.snap.Znodes.Remove(path)
 	}
-	return r.conn.Walk(ctx, zkwatch.WalkOptions{Paths: paths}, r.visit)
+	return r.conn.Walk(ctx, zkwatch.WalkOptions{Paths: paths}, r.store)
 }
 
 // reachable filters out paths whose parent kstate isn't allowed to list, because the first walk
@@ -192,7 +192,7 @@ func (r *reader) readTopics(ctx context.Context, todo *dirtySet) error {
 	reach := func(path string) zkwatch.Reach {
 		topic := model.ChildName(path)
 		_, doubtful := todo.topics[topic]
-		if r.extent.needs(topic) && (doubtful || r.snap.Znodes.Find(path) == nil) {
+		if r.extent.needsTopic(topic) && (doubtful || r.snap.Znodes.Find(path) == nil) {
 			return zkwatch.ReachZnode
 		}
 		exists[path] = true
@@ -200,7 +200,7 @@ func (r *reader) readTopics(ctx context.Context, todo *dirtySet) error {
 	}
 	err := r.conn.Walk(ctx, zkwatch.WalkOptions{Paths: parents, Reach: reach}, func(z zkwatch.Znode) {
 		exists[z.Path] = true
-		r.visit(z)
+		r.store(z)
 	})
 	for _, parent := range parents {
 		r.snap.Znodes.KeepChildren(func(name string) bool { return exists[model.ChildPath(parent, name)] }, parent)
@@ -214,7 +214,7 @@ func (r *reader) readStates(ctx context.Context, todo *dirtySet) error {
 	}
 	var paths []string
 	wanted := func(topic string) bool {
-		return r.extent.needs(topic) && r.snap.Znodes.Find(model.TopicPath(topic)) != nil
+		return r.extent.needsTopic(topic) && r.snap.Znodes.Find(model.TopicPath(topic)) != nil
 	}
 	for _, topic := range slices.Sorted(maps.Keys(todo.topics)) {
 		parent := model.TopicPartitionsPath(topic)
@@ -254,7 +254,7 @@ func (r *reader) addDependents(todo *dirtySet, before *znodes.Tree) {
 			for _, tp := range slices.Concat(requested(was), requested(now)) {
 				todo.addPartition(tp)
 			}
-		case ref.Topic == "" || !r.extent.needs(ref.Topic):
+		case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
 		case was.Missing || now.Missing || was.Stat.Czxid != now.Stat.Czxid:
 			todo.topics[ref.Topic] = true
 			r.dirty.topics[ref.Topic] = true

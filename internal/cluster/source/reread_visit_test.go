@@ -24,9 +24,9 @@ func TestWhatAVisitMarksToBeReadAgain(t *testing.T) {
 		"a state was removed":     {model.TopicPartitionPath(tp), model.Stat{Mzxid: began, Pzxid: later}, partition},
 		"a partition was removed": {model.TopicPartitionsPath("t"), model.Stat{Mzxid: began, Pzxid: later}, topic},
 	} {
-		r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), began: began, dirty: newDirtySet()}
-		r.visit(zkwatch.Znode{Path: c.path, Stat: c.stat})
-		if got := r.dirty.paths(); !slices.Equal(got, c.want) {
+		r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), passStartZxid: began, dirty: newDirtySet()}
+		r.store(zkwatch.Znode{Path: c.path, Stat: c.stat})
+		if got := r.dirty.unstablePaths(); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
 	}
@@ -34,7 +34,7 @@ func TestWhatAVisitMarksToBeReadAgain(t *testing.T) {
 
 func TestAVisitKeepsWhenTheBrokersLastChanged(t *testing.T) {
 	r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), dirty: newDirtySet()}
-	r.visit(zkwatch.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: 60}})
+	r.store(zkwatch.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: 60}})
 	if got := r.snap.Znodes.Find(model.BrokerIDsPath).Pzxid; got != 60 {
 		t.Errorf("Pzxid is %d", got)
 	}

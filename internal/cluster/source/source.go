@@ -159,7 +159,7 @@ func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	defer task.End()
 	opt.OnState = func(s zkwatch.State) {
 		if s.Err != nil { // or a wrong port would look like a slow server until the time is up
-			task.Rename("connecting to ZooKeeper; last attempt: " + model.Printable(innermost(s.Err).Error()))
+			task.Rename("connecting to ZooKeeper; last attempt: " + model.Printable(rootCause(s.Err).Error()))
 		}
 		if onState != nil {
 			onState(s)

@@ -64,16 +64,16 @@ func ParseRange(latest time.Time, first, last string) (from, to *Moment, err err
 		if to != nil && !to.IsZxid && !to.Daily {
 			limit = to.Time
 		}
-		from.before(limit)
+		from.resolveAtOrBefore(limit)
 	}
 	if to != nil {
 		if from != nil && !from.IsZxid {
 			daily := to.Daily
-			if to.after(from.Time); daily && to.Time.After(latest) && to.Time.Sub(from.Time) > 12*time.Hour {
+			if to.resolveAtOrAfter(from.Time); daily && to.Time.After(latest) && to.Time.Sub(from.Time) > 12*time.Hour {
 				to.Time = to.Time.AddDate(0, 0, -1) // the two are swapped; nobody means tomorrow
 			}
 		}
-		to.before(latest)
+		to.resolveAtOrBefore(latest)
 	}
 	if from != nil && to != nil && from.IsZxid == to.IsZxid && (to.Zxid < from.Zxid || to.Time.Before(from.Time)) {
 		return nil, nil, &EmptyRangeError{*from, *to}
