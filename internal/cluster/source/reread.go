@@ -1,5 +1,21 @@
 package source
 
+// This file reads a consistent snapshot from a cluster that keeps changing.
+//
+// A walk of ZooKeeper takes many requests, so it can pair a topic's old assignment with its new
+// partition states. Zxids reveal where that may have happened. A znode that was last written before
+// a pass began had the same content throughout the pass, so it agrees with whatever the pass read
+// before it. A newer znode may not, and is marked as dirty.
+//
+// If ZooKeeper was written to during the first walk, further passes follow. Each one reads:
+//
+//  1. the brokers, the controller and the admin requests, on which all topics depend;
+//  2. the znodes and configs of the new and dirty topics;
+//  3. the states of the dirty partitions.
+//
+// The passes end when nothing is dirty or their budget is spent. Whatever is still dirty then is
+// listed in Snapshot.UnstablePaths.
+
 import (
 	"context"
 	"maps"
@@ -12,98 +28,72 @@ import (
 	"kstate/zkwatch"
 )
 
-// A walk of ZooKeeper is no snapshot. But a znode that was last written before a pass began has had its content
-// during all of that pass, and so agrees with whatever the pass read before it. Each pass therefore reads the brokers
-// and the requests, then the topics in doubt, then their states. What is newer than the pass stays in doubt.
-
 const (
+	// maxPasses limits the number of passes after the first walk.
 	maxPasses = 6
+
+	// If the first walk read n znodes, the passes may read budgetFactor*n + budgetExtra more.
+	// A pass that has begun is finished even if it exceeds that budget.
+	budgetFactor = 2
+	budgetExtra  = 300
+
 	// firstBackoff is the pause after the first pass. It doubles, so that a burst of writes can end.
 	firstBackoff = 25 * time.Millisecond
-	// No pass begins once all of them have read budgetFactor times the znodes of the walk, and budgetExtra more.
-	budgetFactor, budgetExtra = 2, 300
 )
 
 // sharedPaths are the subtrees that all topics depend on.
-var sharedPaths = []string{model.BrokerIDsPath, model.ControllerPath, model.ControllerEpochPath, model.AdminPath,
-	model.IsrChangeNotificationPath, model.LogDirEventNotificationPath, model.ConfigBrokersPath}
-
-// A dirtySet tracks the parts of the tree that must be reread.
-type dirtySet struct {
-	members    bool            // the registrations, or the controller
-	topics     map[string]bool // true for all of a topic, false for its own znode and its settings
-	partitions map[model.TopicPartition]bool
+var sharedPaths = []string{
+	model.BrokerIDsPath,
+	model.ControllerPath,
+	model.ControllerEpochPath,
+	model.AdminPath,
+	model.IsrChangeNotificationPath,
+	model.LogDirEventNotificationPath,
+	model.ConfigBrokersPath,
 }
 
-func newDirtySet() *dirtySet {
-	return &dirtySet{topics: map[string]bool{}, partitions: map[model.TopicPartition]bool{}}
-}
-
-func (d *dirtySet) empty() bool { return !d.members && len(d.topics) == 0 }
-
-func (d *dirtySet) addTopicZnode(topic string) {
-	if !d.topics[topic] {
-		d.topics[topic] = false
-	}
-}
-
-func (d *dirtySet) addPartition(tp model.TopicPartition) {
-	d.partitions[tp] = true
-	d.addTopicZnode(tp.Topic)
-}
-
-// unstablePaths converts d to a sorted state.UnstablePaths.
-func (d *dirtySet) unstablePaths() (paths state.UnstablePaths) {
-	if d.members {
-		paths = append(paths, model.BrokerIDsPath)
-	}
-	for topic, whole := range d.topics {
-		if whole {
-			paths = append(paths, model.TopicPath(topic))
-		}
-	}
-	for tp := range d.partitions {
-		if !d.topics[tp.Topic] {
-			paths = append(paths, model.TopicPartitionPath(tp))
-		}
-	}
-	slices.Sort(paths)
-	return paths
-}
-
-// reader reads the znodes of a live cluster into a snapshot.
+// A reader reads the znodes of a live cluster into a snapshot.
 type reader struct {
 	conn   *zkwatch.Conn
 	extent Extent
 	snap   *state.Snapshot
 
-	passStartZxid int64     // the last zxid before this pass
-	dirty         *dirtySet // for the next pass
-	reads         int
+	passStartZxid int64     // the last zxid before the current pass
+	dirty         *dirtySet // what the next pass must reread
+	znodesRead    int       // by the first walk and all passes so far
 }
 
 // read walks the cluster's znodes and then rereads those that changed during the walk, for a
 // limited number of passes.
-func (r *reader) read(ctx context.Context, first zkwatch.WalkOptions) error {
+func (r *reader) read(ctx context.Context, firstWalk zkwatch.WalkOptions) error {
 	r.snap.Pruned = map[string]bool{}
+
 	r.beginPass()
-	if err := r.conn.Walk(ctx, first, r.store); err != nil {
+	if err := r.conn.Walk(ctx, firstWalk, r.store); err != nil {
 		return err
 	}
-	limit := r.reads + budgetFactor*r.reads + budgetExtra
-	for pass := 0; r.conn.Zxid() != r.passStartZxid; pass++ {
-		if pass > 0 {
-			if r.dirty.empty() || pass == maxPasses || r.reads > limit {
-				r.snap.UnstablePaths = r.dirty.unstablePaths()
-				break
-			}
-			sleep(ctx, firstBackoff<<(pass-1))
-		}
-		if err := r.readAgain(ctx); err != nil {
+	if r.passWasQuiet() {
+		return nil
+	}
+
+	budget := budgetFactor*r.znodesRead + budgetExtra
+	readLimit := r.znodesRead + budget
+	backoff := firstBackoff
+	for pass := 1; ; pass++ {
+		if err := r.runPass(ctx); err != nil {
 			return err
 		}
+		if r.passWasQuiet() || r.dirty.empty() {
+			return nil
+		}
+		if pass == maxPasses || r.znodesRead > readLimit {
+			r.snap.UnstablePaths = r.dirty.unstablePaths()
+			return nil
+		}
+
+		sleep(ctx, backoff)
+		backoff *= 2
 	}
-	return nil
 }
 
 func (r *reader) beginPass() {
@@ -111,60 +101,67 @@ func (r *reader) beginPass() {
 	r.dirty = newDirtySet()
 }
 
+// passWasQuiet reports whether ZooKeeper has shown no new transaction since the pass began.
+func (r *reader) passWasQuiet() bool { return r.conn.Zxid() == r.passStartZxid }
+
+// store adds a znode to the snapshot, and marks it as dirty if it is newer than the pass.
 func (r *reader) store(read zkwatch.Znode) {
+	r.znodesRead++
+
 	z := read.Model()
 	if z.Err != "" && z.Err == model.CodeNoAuth.String() {
 		z.Err = "NoAuth" // tree files spell it this way
 	}
 	r.snap.Apply(z)
-	if z.Path == model.BrokerIDsPath && !z.Missing { // the prober needs to know whether the last broker came or went
+
+	// Package probe uses this Pzxid to tell whether a broker has come or gone.
+	if z.Path == model.BrokerIDsPath && !z.Missing {
 		r.snap.Znodes.Edit(z.Path).Pzxid = z.Stat.Pzxid
 	}
-	r.reads++
-	if z.Stat.CVersion > z.Stat.NumChildren { // it counts creations and deletions
+
+	// CVersion counts both creations and deletions of children.
+	hasLostChild := z.Stat.CVersion > z.Stat.NumChildren
+	if hasLostChild {
 		r.snap.Pruned[model.ParsePath(z.Path).Topic] = true
 	}
-	if max(z.Stat.Mzxid, z.Stat.Pzxid) <= r.passStartZxid {
-		return
-	}
-	switch ref := model.ParsePath(z.Path); {
-	case ref.Kind == model.PartitionStateZnode, ref.Kind == model.TopicPartitionZnode:
-		r.dirty.addPartition(ref.TopicPartition())
-	case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
-	case z.Stat.Pzxid > r.passStartZxid: // it is new, or has gained or lost a child
-		r.dirty.topics[ref.Topic] = true
-	default:
-		r.dirty.addTopicZnode(ref.Topic)
+
+	if max(z.Stat.Mzxid, z.Stat.Pzxid) > r.passStartZxid {
+		r.markNewerZnode(z.Path, z.Stat.Pzxid)
 	}
 }
 
-// readAgain makes one more pass over the znodes that may have changed. It rereads sharedPaths
-// first, then the dirty topics and finally their partition states.
-func (r *reader) readAgain(ctx context.Context) error {
-	if err := r.conn.Sync(ctx); err != nil { // which also tells the newest zxid
+// runPass rereads the dirty znodes. After each of its first two steps, it adds to its own work
+// whatever depends on the changes that the step found.
+func (r *reader) runPass(ctx context.Context) error {
+	// Besides catching up with the leader, Sync tells the connection the newest zxid.
+	if err := r.conn.Sync(ctx); err != nil {
 		return err
 	}
 	todo := r.dirty
-	before := r.snap.Znodes.Fork()
 	r.beginPass()
-	if err := r.replace(ctx, sharedPaths); err != nil {
+
+	beforeShared := r.snap.Znodes.Fork()
+	if err := r.rereadSubtrees(ctx, sharedPaths); err != nil {
 		return err
 	}
-	r.addDependents(todo, &before)
-	before = r.snap.Znodes.Fork()
-	if err := r.readTopics(ctx, todo); err != nil {
+	r.markDependents(todo, &beforeShared)
+
+	beforeTopics := r.snap.Znodes.Fork()
+	if err := r.rereadTopics(ctx, todo); err != nil {
 		return err
 	}
-	r.addDependents(todo, &before)
-	return r.readStates(ctx, todo)
+	r.markDependents(todo, &beforeTopics)
+
+	return r.rereadStates(ctx, todo)
 }
 
-// replace rereads the subtrees at paths, replacing them in the snapshot.
-func (r *reader) replace(ctx context.Context, paths []string) error {
+// rereadSubtrees reads the subtrees at paths again, replacing them in the snapshot.
+func (r *reader) rereadSubtrees(ctx context.Context, paths []string) error {
 	paths = r.reachable(paths...)
-	if paths == nil {
+	if len(paths) == 0 {
 		return nil
 	}
+
 	for _, path := range paths {
 		r.snap.Znodes.Remove(path)
 	}
@@ -173,26 +170,30 @@ func (r *reader) replace(ctx context.Context, paths []string) error {
 
 // reachable filters out paths whose parent kstate isn't allowed to list, because the first walk
 // couldn't have found them either.
-func (r *reader) reachable(paths ...string) (out []string) {
+func (r *reader) reachable(paths ...string) []string {
+	var kept []string
 	for _, path := range paths {
-		if parent := r.snap.Znodes.Find(model.ParentPath(path)); parent == nil || parent.Code == model.CodeOK {
-			out = append(out, path)
+		parent := r.snap.Znodes.Find(model.ParentPath(path))
+		if parent == nil || parent.Code == model.CodeOK {
+			kept = append(kept, path)
 		}
 	}
-	return out
+	return kept
 }
 
-// readTopics refreshes the lists of topics and topic configs, and reads those that are new or in todo.
-func (r *reader) readTopics(ctx context.Context, todo *dirtySet) error {
+// rereadTopics lists the topics and topic configs again. It reads those that are new or in todo,
+// and removes those that are gone from the snapshot.
+func (r *reader) rereadTopics(ctx context.Context, todo *dirtySet) error {
 	parents := r.reachable(model.TopicsPath, model.ConfigTopicsPath)
-	if parents == nil {
+	if len(parents) == 0 {
 		return nil
 	}
+
+	// A path exists if the walk lists it without reading it, or reads it.
 	exists := map[string]bool{}
 	reach := func(path string) zkwatch.Reach {
 		topic := model.ChildName(path)
-		_, doubtful := todo.topics[topic]
-		if r.extent.needsTopic(topic) && (doubtful || r.snap.Znodes.Find(path) == nil) {
+		if r.extent.needsTopic(topic) && (todo.hasTopic(topic) || !r.hasZnode(path)) {
 			return zkwatch.ReachZnode
 		}
 		exists[path] = true
@@ -202,24 +203,46 @@ func (r *reader) readTopics(ctx context.Context, todo *dirtySet) error {
 		exists[z.Path] = true
 		r.store(z)
 	})
+
 	for _, parent := range parents {
-		r.snap.Znodes.KeepChildren(func(name string) bool { return exists[model.ChildPath(parent, name)] }, parent)
+		stillExists := func(name string) bool { return exists[model.ChildPath(parent, name)] }
+		r.snap.Znodes.KeepChildren(stillExists, parent)
 	}
 	return err
 }
 
-func (r *reader) readStates(ctx context.Context, todo *dirtySet) error {
+// rereadStates reads the states of the partitions in todo again.
+func (r *reader) rereadStates(ctx context.Context, todo *dirtySet) error {
 	if r.extent.NoStates {
 		return nil
 	}
-	var paths []string
+
+	paths := r.partitionSubtrees(todo)
+	before := r.snap.Znodes.Fork()
+	err := r.rereadSubtrees(ctx, paths)
+
+	// A deleted znode has no zxid to show when it went, so assume that it was during this pass.
+	znodes.Diff(&before, &r.snap.Znodes, func(z model.Znode) {
+		topic := model.ParsePath(z.Path).Topic
+		if z.Missing && topic != "" {
+			r.dirty.addWholeTopic(topic)
+		}
+	})
+	return err
+}
+
+// partitionSubtrees returns the paths of the subtrees that hold the partition states in todo. It
+// skips topics that are outside the extent or no longer exist.
+func (r *reader) partitionSubtrees(todo *dirtySet) []string {
 	wanted := func(topic string) bool {
-		return r.extent.needsTopic(topic) && r.snap.Znodes.Find(model.TopicPath(topic)) != nil
+		return r.extent.needsTopic(topic) && r.hasZnode(model.TopicPath(topic))
 	}
+
+	var paths []string
 	for _, topic := range slices.Sorted(maps.Keys(todo.topics)) {
-		parent := model.TopicPartitionsPath(topic)
-		if wanted(topic) && (todo.topics[topic] || r.snap.Znodes.Find(parent) == nil) {
-			paths = append(paths, parent)
+		allPartitions := model.TopicPartitionsPath(topic)
+		if wanted(topic) && (todo.hasWholeTopic(topic) || !r.hasZnode(allPartitions)) {
+			paths = append(paths, allPartitions)
 		}
 	}
 	for tp := range todo.partitions {
@@ -227,86 +250,10 @@ func (r *reader) readStates(ctx context.Context, todo *dirtySet) error {
 			paths = append(paths, model.TopicPartitionPath(tp))
 		}
 	}
-	before := r.snap.Znodes.Fork()
-	err := r.replace(ctx, paths)
-	znodes.Diff(&before, &r.snap.Znodes, func(z model.Znode) {
-		if topic := model.ParsePath(z.Path).Topic; z.Missing && topic != "" { // a deletion leaves no zxid
-			r.dirty.topics[topic] = true
-		}
-	})
-	return err
+	return paths
 }
 
-// addDependents finds the znodes that differ from the given earlier tree and adds everything that
-// depends on them to the todo set. Created and deleted znodes are also marked for the next pass,
-// because their parents' child lists were not read atomically.
-func (r *reader) addDependents(todo *dirtySet, before *znodes.Tree) {
-	var brokers []int32
-	znodes.Diff(before, &r.snap.Znodes, func(now model.Znode) {
-		was := before.Znode(now.Path)
-		switch ref := model.ParsePath(now.Path); {
-		case ref.Kind == model.BrokerZnode:
-			brokers = append(brokers, ref.Broker)
-			r.dirty.members = true
-		case ref.Kind == model.ControllerZnode, ref.Kind == model.ControllerEpochZnode:
-			r.dirty.members = true
-		case ref.Kind == model.ReassignPartitionsZnode, ref.Kind == model.PreferredReplicaElectionZnode:
-			for _, tp := range slices.Concat(requested(was), requested(now)) {
-				todo.addPartition(tp)
-			}
-		case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
-		case was.Missing || now.Missing || was.Stat.Czxid != now.Stat.Czxid:
-			todo.topics[ref.Topic] = true
-			r.dirty.topics[ref.Topic] = true
-		case ref.Kind == model.TopicZnode:
-			old := assignments(was)
-			for n, a := range assignments(now) {
-				if !a.Equal(old[n]) {
-					todo.addPartition(model.TP(ref.Topic, n))
-				}
-			}
-		}
-	})
-	r.addHostedBy(todo, brokers)
-}
-
-func (r *reader) addHostedBy(todo *dirtySet, brokers []int32) {
-	topics := r.snap.Znodes.Find(model.TopicsPath)
-	if brokers == nil || topics == nil {
-		return
-	}
-	for topic, node := range topics.Children() {
-		for n, a := range assignments(node.Znode(model.TopicPath(topic))) {
-			if len(model.Without(a.Replicas, brokers)) < len(a.Replicas) {
-				todo.addPartition(model.TP(topic, n))
-			}
-		}
-	}
-}
-
-// assignments decodes a topic znode into replica assignments by partition number. The result is
-// empty if the znode is malformed, which package rules reports separately.
-func assignments(topic model.Znode) map[int32]model.ReplicaAssignment {
-	decoded, _, _ := model.DecodeTopic(topic.Path, topic.Data)
-	byNumber := map[int32]model.ReplicaAssignment{}
-	for _, p := range decoded.Partitions {
-		byNumber[p.Partition] = p.ReplicaAssignment
-	}
-	return byNumber
-}
-
-// requested returns the partitions named in a preferred election or reassignment request znode.
-func requested(z model.Znode) (list []model.TopicPartition) {
-	if z.Path == model.PreferredReplicaElectionPath {
-		list, _ = model.DecodePreferredReplicaElection(z.Path, z.Data)
-		return list
-	}
-	moves, _ := model.DecodeReassignPartitions(z.Path, z.Data)
-	for i := range moves {
-		list = append(list, moves[i].TopicPartition)
-	}
-	return list
-}
+func (r *reader) hasZnode(path string) bool { return r.snap.Znodes.Find(path) != nil }
 
 // sleep waits for d or until ctx is done. Cancellation is reported by the next read.
 func sleep(ctx context.Context, d time.Duration) {

@@ -1,0 +1,177 @@
+package source
+
+// This file decides what a reader must read again when the cluster changes under it. The reader
+// works in passes (see reread.go), and a znode is dirty if it may disagree with the other znodes in
+// the snapshot. For example, if broker 2 deregisters between two passes, the states of its
+// partitions are dirty, because the controller has probably elected new leaders for them.
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// A dirtySet tracks the parts of the tree that must be reread.
+type dirtySet struct {
+	brokersOrController bool
+	topics              map[string]dirtyLevel // includes the topics of the dirty partitions
+	partitions          map[model.TopicPartition]bool
+}
+
+// A dirtyLevel says how much of a topic must be reread. Each level includes the ones before it.
+type dirtyLevel uint8
+
+const (
+	topicClean      dirtyLevel = iota
+	topicZnodeDirty            // the topic's own znode and its config
+	wholeTopicDirty            // also the states of all its partitions
+)
+
+func newDirtySet() *dirtySet {
+	return &dirtySet{
+		topics:     map[string]dirtyLevel{},
+		partitions: map[model.TopicPartition]bool{},
+	}
+}
+
+func (d *dirtySet) empty() bool { return !d.brokersOrController && len(d.topics) == 0 }
+
+func (d *dirtySet) hasTopic(topic string) bool { return d.topics[topic] != topicClean }
+
+func (d *dirtySet) hasWholeTopic(topic string) bool { return d.topics[topic] == wholeTopicDirty }
+
+func (d *dirtySet) addWholeTopic(topic string) { d.topics[topic] = wholeTopicDirty }
+
+func (d *dirtySet) addTopicZnode(topic string) {
+	d.topics[topic] = max(d.topics[topic], topicZnodeDirty)
+}
+
+func (d *dirtySet) addPartition(tp model.TopicPartition) {
+	d.partitions[tp] = true
+	d.addTopicZnode(tp.Topic)
+}
+
+// unstablePaths converts d to a sorted state.UnstablePaths.
+func (d *dirtySet) unstablePaths() state.UnstablePaths {
+	var paths state.UnstablePaths
+	if d.brokersOrController {
+		paths = append(paths, model.BrokerIDsPath)
+	}
+	for topic := range d.topics {
+		if d.hasWholeTopic(topic) {
+			paths = append(paths, model.TopicPath(topic))
+		}
+	}
+	for tp := range d.partitions {
+		if !d.hasWholeTopic(tp.Topic) {
+			paths = append(paths, model.TopicPartitionPath(tp))
+		}
+	}
+
+	slices.Sort(paths)
+	return paths
+}
+
+// markNewerZnode handles a znode that was written after the current pass began. It marks the
+// znode's partition or topic for the next pass.
+func (r *reader) markNewerZnode(path string, pzxid int64) {
+	ref := model.ParsePath(path)
+	switch {
+	case ref.Kind == model.PartitionStateZnode, ref.Kind == model.TopicPartitionZnode:
+		r.dirty.addPartition(ref.TopicPartition())
+	case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
+		// The znode belongs to no topic that the snapshot needs.
+	case pzxid > r.passStartZxid:
+		// The znode is new, or has gained or lost a child.
+		r.dirty.addWholeTopic(ref.Topic)
+	default:
+		r.dirty.addTopicZnode(ref.Topic)
+	}
+}
+
+// markDependents finds the znodes that differ from the tree before, and adds what depends on them
+// to todo, the work of the current pass. Changes to the brokers, the controller and the set of
+// topics are also marked for the next pass, because child lists are not read atomically.
+func (r *reader) markDependents(todo *dirtySet, before *znodes.Tree) {
+	var changedBrokers []int32
+	znodes.Diff(before, &r.snap.Znodes, func(now model.Znode) {
+		was := before.Znode(now.Path)
+		ref := model.ParsePath(now.Path)
+		createdOrDeleted := was.Missing || now.Missing || was.Stat.Czxid != now.Stat.Czxid
+
+		switch {
+		case ref.Kind == model.BrokerZnode:
+			changedBrokers = append(changedBrokers, ref.Broker)
+			r.dirty.brokersOrController = true
+		case ref.Kind == model.ControllerZnode, ref.Kind == model.ControllerEpochZnode:
+			r.dirty.brokersOrController = true
+		case ref.Kind == model.ReassignPartitionsZnode, ref.Kind == model.PreferredReplicaElectionZnode:
+			for _, tp := range slices.Concat(requestedPartitions(was), requestedPartitions(now)) {
+				todo.addPartition(tp)
+			}
+		case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
+			// The znode belongs to no topic that the snapshot needs.
+		case createdOrDeleted:
+			todo.addWholeTopic(ref.Topic)
+			r.dirty.addWholeTopic(ref.Topic)
+		case ref.Kind == model.TopicZnode:
+			todo.addReassigned(ref.Topic, was, now)
+		}
+	})
+	todo.addHostedBy(changedBrokers, &r.snap.Znodes)
+}
+
+// addReassigned adds the partitions whose assignment differs between two versions of a topic's znode.
+func (d *dirtySet) addReassigned(topic string, was, now model.Znode) {
+	old := assignments(was)
+	for partition, assignment := range assignments(now) {
+		if !assignment.Equal(old[partition]) {
+			d.addPartition(model.TP(topic, partition))
+		}
+	}
+}
+
+// addHostedBy adds the partitions in tree that have a replica on any of the brokers.
+func (d *dirtySet) addHostedBy(brokers []int32, tree *znodes.Tree) {
+	topics := tree.Find(model.TopicsPath)
+	if len(brokers) == 0 || topics == nil {
+		return
+	}
+
+	isListed := func(id int32) bool { return slices.Contains(brokers, id) }
+	for topic, node := range topics.Children() {
+		for partition, assignment := range assignments(node.Znode(model.TopicPath(topic))) {
+			if slices.ContainsFunc(assignment.Replicas, isListed) {
+				d.addPartition(model.TP(topic, partition))
+			}
+		}
+	}
+}
+
+// assignments decodes a topic znode into replica assignments by partition number. The result is
+// empty if the znode is malformed, which package rules reports separately.
+func assignments(topic model.Znode) map[int32]model.ReplicaAssignment {
+	decoded, _, _ := model.DecodeTopic(topic.Path, topic.Data)
+	byNumber := map[int32]model.ReplicaAssignment{}
+	for _, p := range decoded.Partitions {
+		byNumber[p.Partition] = p.ReplicaAssignment
+	}
+	return byNumber
+}
+
+// requestedPartitions returns the partitions named in a preferred election or reassignment request.
+func requestedPartitions(request model.Znode) []model.TopicPartition {
+	if request.Path == model.PreferredReplicaElectionPath {
+		partitions, _ := model.DecodePreferredReplicaElection(request.Path, request.Data)
+		return partitions
+	}
+
+	var partitions []model.TopicPartition
+	reassignments, _ := model.DecodeReassignPartitions(request.Path, request.Data)
+	for i := range reassignments {
+		partitions = append(partitions, reassignments[i].TopicPartition)
+	}
+	return partitions
+}
