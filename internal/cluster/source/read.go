@@ -15,57 +15,59 @@ import (
 type Scope uint8
 
 const (
-	ScopeController Scope = iota // those that a controller needs
-	ScopeKafka                   // all of Kafka's
-	ScopeAll                     // also those of other programs
+	ScopeController Scope = iota // the znodes that a controller needs
+	ScopeKafka                   // all of Kafka's znodes
+	ScopeAll                     // also the znodes of other programs
 )
 
 // An Extent specifies the znodes that a snapshot must include. The snapshot may include others.
 type Extent struct {
 	Scope Scope
 
-	// Topics, if set, chooses the topics that are needed. The others may be in Snapshot.Unread.
+	// Topics, if set, selects the topics that are needed. The others may be left out of the
+	// snapshot, and are then listed in Snapshot.Unread.
 	Topics func(name string) bool
-	// Outlines asks for the other topics too, with their names and ids but without partitions.
+	// Outlines keeps the other topics in the snapshot, with their names and IDs but no partitions.
 	Outlines bool
-	// NoStates says that the chosen topics need nothing below their own znodes.
+	// NoStates skips everything below the znodes of the selected topics.
 	NoStates bool
 }
 
+// These extents include every topic.
 var (
 	ControllerZnodes = Extent{Scope: ScopeController}
 	KafkaZnodes      = Extent{Scope: ScopeKafka}
 	AllZnodes        = Extent{Scope: ScopeAll}
 )
 
-// sampledTopics is how many other topics are read to see in which format the cluster writes them.
+// sampledTopics is how many unneeded topics are read anyway, to see which format the cluster writes.
 const sampledTopics = 20
 
 // ReadSnapshot reads the znodes of a live cluster, without their ACLs. The znodes are consistent
 // with each other, except for those in Snapshot.UnstablePaths.
 func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*state.Snapshot, error) {
 	snap := state.NewSnapshot(conn.Address().Chroot)
-	var walk zkwatch.WalkOptions
-	if extent.Scope == ScopeController {
-		walk.Paths = zkwatch.DefaultPaths()
-	}
-	partial := extent.Topics != nil || extent.NoStates
-	if partial || extent.Scope == ScopeKafka {
-		walk.Reach = func(path string) zkwatch.Reach { return extent.reach(snap, path) }
-	}
-	err := (&reader{conn: conn, extent: extent, snap: snap}).read(ctx, walk)
-	if err != nil {
+	r := &reader{conn: conn, extent: extent, snap: snap}
+	if err := r.read(ctx, extent.walkOptions(snap)); err != nil {
 		return nil, Unknown(err)
 	}
 	snap.Timing = state.Timing{Timeouts: state.TimeoutsFrom(ctx), Now: time.Now().UnixMilli()}
-	snap.Source, snap.Config = conn.Address().String(), state.InferTree(&snap.Znodes)
+	snap.Source = conn.Address().String()
+	snap.Config = state.InferTree(&snap.Znodes)
+
+	// Brokers in KRaft mode don't register in ZooKeeper. It takes the states of all partitions to
+	// show which of them are up.
 	controller := controllerOf(snap)
-	if partial && controller.View().KRaft { // then the states of all partitions show which brokers are up
+	if extent.isPartial() && controller.View().KRaft {
 		return ReadSnapshot(ctx, conn, Extent{Scope: extent.Scope})
 	}
-	if snap.Config.DualWrite, err = DetectDualWrite(ctx, conn, controller); err != nil {
+
+	dualWrite, err := DetectDualWrite(ctx, conn, controller)
+	if err != nil {
 		return nil, Unknown(err)
 	}
+	snap.Config.DualWrite = dualWrite
+
 	slices.Sort(snap.Unread)
 	for _, topic := range snap.Unread {
 		extent.leaveOut(snap, topic)
@@ -73,28 +75,50 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 	return snap, nil
 }
 
+// isPartial reports whether e may leave out topics or partition states.
+func (e Extent) isPartial() bool { return e.Topics != nil || e.NoStates }
+
 func (e Extent) needsTopic(topic string) bool { return e.Topics == nil || e.Topics(topic) }
+
+// walkOptions returns the options for a walk that reads e into snap.
+func (e Extent) walkOptions(snap *state.Snapshot) zkwatch.WalkOptions {
+	var walk zkwatch.WalkOptions
+	if e.Scope == ScopeController {
+		walk.Paths = zkwatch.DefaultPaths()
+	}
+	if e.isPartial() || e.Scope == ScopeKafka {
+		walk.Reach = func(path string) zkwatch.Reach { return e.reach(snap, path) }
+	}
+	return walk
+}
 
 // reach decides how much to read of the subtree rooted at path. If path is a topic that e doesn't
 // need, reach adds the topic to snap.Unread.
 func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	ref := model.ParsePath(path)
+	isTopic := ref.Kind == model.TopicZnode
+	isTopicConfig := ref.Kind == model.ConfigEntityZnode && ref.Topic != ""
+
 	switch {
-	case e.Scope == ScopeKafka && ref.Kind == model.UnknownZnode && model.ParentPath(path) == "/" && path != model.TopicDeletionFlagPath:
+	case e.Scope == ScopeKafka && isForeignRoot(path, ref):
 		return zkwatch.ReachNothing
-	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "" && !e.needsTopic(ref.Topic):
+	case isTopicConfig && !e.needsTopic(ref.Topic):
 		return zkwatch.ReachNothing
-	case ref.Kind != model.TopicZnode:
-		return zkwatch.ReachSubtree
-	case !e.needsTopic(ref.Topic):
-		if snap.Unread = append(snap.Unread, ref.Topic); !e.Outlines && len(snap.Unread) > sampledTopics {
-			return zkwatch.ReachNothing
+	case isTopic && !e.needsTopic(ref.Topic):
+		snap.Unread = append(snap.Unread, ref.Topic)
+		if e.Outlines || len(snap.Unread) <= sampledTopics {
+			return zkwatch.ReachZnode
 		}
-		return zkwatch.ReachZnode
-	case e.NoStates:
+		return zkwatch.ReachNothing
+	case isTopic && e.NoStates:
 		return zkwatch.ReachZnode
 	}
 	return zkwatch.ReachSubtree
+}
+
+// isForeignRoot reports whether path is a top-level znode that doesn't belong to Kafka.
+func isForeignRoot(path string, ref model.ZnodeRef) bool {
+	return ref.Kind == model.UnknownZnode && model.ParentPath(path) == "/" && path != model.TopicDeletionFlagPath
 }
 
 // leaveOut removes a topic from snap. It is used when the topic's partition states were not read
@@ -104,10 +128,16 @@ func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
 	path := model.TopicPath(topic)
 	if !e.Outlines {
 		snap.Znodes.Remove(path)
-	} else if n := snap.Znodes.Edit(path); n != nil {
-		if t, present, err := model.DecodeTopic(path, n.Data); present && err == nil {
-			n.Data = model.EncodeTopic(model.TopicAssignment{ID: t.ID})
-		}
+		return
+	}
+
+	node := snap.Znodes.Edit(path)
+	if node == nil {
+		return
+	}
+	assignment, present, err := model.DecodeTopic(path, node.Data)
+	if present && err == nil {
+		node.Data = model.EncodeTopic(model.TopicAssignment{ID: assignment.ID})
 	}
 }
 

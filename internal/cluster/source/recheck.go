@@ -7,33 +7,47 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// Decode decodes snap, which must have been read from the given source with the ControllerZnodes extent. If
-// the controller of a live cluster might be stuck, Decode rereads the cluster a few seconds later and returns
-// the newer state. A single read can't prove that the controller is stuck, because ZooKeeper's clock may
-// differ from kstate's and a deleted znode leaves no timestamp.
+// Decode decodes snap, which must have been read from the given source with the ControllerZnodes
+// extent. If the controller of a live cluster might be stuck, Decode rereads the cluster a few
+// seconds later and returns the newer state. A single read can't prove that the controller is stuck,
+// because ZooKeeper's clock may differ from kstate's and a deleted znode leaves no timestamp.
 func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snapshot, *state.Cluster, error) {
-	first := state.Decode(ctx, snap)
-	if _, live := from.(Live); !live || !first.Backlog().NeedsRecheck() {
-		return snap, first, nil
+	cluster := state.Decode(ctx, snap)
+	_, isLive := from.(Live)
+	if !isLive || !cluster.Backlog().NeedsRecheck() {
+		return snap, cluster, nil
 	}
-	snap, second, err := reread(ctx, from, snap, first)
-	if err == nil && second.Backlog().HasNewSuspicion() { // a broker may have returned between the two reads
-		return reread(ctx, from, snap, second)
+
+	snap, cluster, err := recheck(ctx, from, snap, cluster)
+	if err != nil {
+		return nil, nil, err
 	}
-	return snap, second, err
+
+	// Something that happened between the two reads, such as a broker's restart, is still too
+	// recent to judge. It takes a third read.
+	if cluster.Backlog().HasNewSuspicion() {
+		return recheck(ctx, from, snap, cluster)
+	}
+	return snap, cluster, nil
 }
 
-func reread(ctx context.Context, from Source, snap *state.Snapshot, last *state.Cluster) (*state.Snapshot, *state.Cluster, error) {
-	earlier := last.Backlog()
+// recheck waits, reads the cluster again and compares the controller's backlog, its pending work,
+// with that of the previous read.
+func recheck(
+	ctx context.Context, from Source, prevSnap *state.Snapshot, prevCluster *state.Cluster,
+) (*state.Snapshot, *state.Cluster, error) {
+	prevBacklog := prevCluster.Backlog()
+
 	waiting := progress.Begin(ctx, "waiting to see whether the controller is working", progress.Nothing)
-	sleep(ctx, snap.Timing.RecheckAfter)
+	sleep(ctx, prevSnap.Timing.RecheckAfter)
 	waiting.End()
+
 	snap, err := from.Snapshot(ctx, ControllerZnodes)
 	if err != nil {
 		return nil, nil, err
 	}
-	next := state.Decode(ctx, snap)
-	next.CompareWith(earlier)
-	snap.Timing = next.Timing()
-	return snap, next, nil
+	cluster := state.Decode(ctx, snap)
+	cluster.CompareWith(prevBacklog)
+	snap.Timing = cluster.Timing()
+	return snap, cluster, nil
 }
