@@ -11,67 +11,81 @@ import (
 	"kstate/zkwatch"
 )
 
-// maxGuarded is for how many partitions without a leader the access control lists are read.
-const maxGuarded = 100
+// maxLeaderlessACLs limits the number of leaderless partitions whose ACLs are read.
+const maxLeaderlessACLs = 100
 
-// guardedParents are the znodes below which changes create others, with the same list.
-var guardedParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
+// writtenParents are the znodes under which admin operations create znodes, with the parent's ACL.
+var writtenParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
+
+// openACL allows everybody to do everything.
+var openACL = []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}
 
 // ReadACLs adds to snap the ACLs that could block writes to the cluster. It reads the ACLs of
-// /controller, the paths in guardedParents and the state znodes of leaderless partitions. ACLs that
+// /controller, the paths in writtenParents and the state znodes of leaderless partitions. ACLs that
 // allow everything are omitted.
 func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) error {
-	paths := slices.Concat(guardedParents, []string{model.ControllerPath}, leaderless(snap))
+	paths := slices.Concat(writtenParents, []string{model.ControllerPath}, leaderlessStatePaths(snap))
 	paths = slices.DeleteFunc(paths, func(path string) bool { return snap.Znodes.Find(path) == nil })
-	grants, errs := make([][]zkwatch.Grant, len(paths)), make([]error, len(paths))
-	var reads sync.WaitGroup // all in one round trip
+
+	// Send the requests concurrently, so that they take a single round trip.
+	grants := make([][]zkwatch.Grant, len(paths))
+	errs := make([]error, len(paths))
+	var reads sync.WaitGroup
 	for i, path := range paths {
 		reads.Go(func() { grants[i], errs[i] = conn.Grants(ctx, path) })
 	}
 	reads.Wait()
+
 	for i, path := range paths {
 		if errs[i] != nil {
 			return Unknown(errs[i])
 		}
-		if slices.Equal(grants[i], []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}) {
+		if slices.Equal(grants[i], openACL) {
 			continue
 		}
-		var list []state.ACL
-		for _, g := range grants[i] {
-			list = append(list, state.ACL(g))
+
+		var acl []state.ACL
+		for _, grant := range grants[i] {
+			acl = append(acl, state.ACL(grant))
 		}
-		snap.SetACL(path, list)
+		snap.SetACL(path, acl)
 	}
 	return nil
 }
 
-// leaderless returns the state znode paths of up to maxGuarded partitions that have no registered leader.
-func leaderless(snap *state.Snapshot) (paths []string) {
+// leaderlessStatePaths returns the state znode paths of up to maxLeaderlessACLs partitions that
+// have no registered leader.
+func leaderlessStatePaths(snap *state.Snapshot) []string {
 	registered := map[int32]bool{}
 	for z := range snap.Below(model.BrokerIDsPath) {
 		if ref := model.ParsePath(z.Path); ref.Kind == model.BrokerZnode {
 			registered[ref.Broker] = true
 		}
 	}
-	for tp, n := range snap.States {
-		if id, ok := leaderIn(n.Data); ok && registered[id] {
+
+	var paths []string
+	for tp, node := range snap.States {
+		// Most partitions have a leader, and can be skipped without decoding their state.
+		if leader, ok := scanLeader(node.Data); ok && registered[leader] {
 			continue
 		}
-		l, present, err := model.DecodePartitionState("", n.Data)
-		if !present || err != nil || registered[l.Leader] {
+		decoded, present, err := model.DecodePartitionState("", node.Data)
+		if !present || err != nil || registered[decoded.Leader] {
 			continue
 		}
-		if paths = append(paths, model.TopicPartitionStatePath(tp)); len(paths) == maxGuarded {
+
+		paths = append(paths, model.TopicPartitionStatePath(tp))
+		if len(paths) == maxLeaderlessACLs {
 			break
 		}
 	}
 	return paths
 }
 
-// leaderIn extracts the leader ID from partition state JSON in Kafka's exact format. This is much
+// scanLeader extracts the leader ID from partition state JSON in Kafka's exact format. This is much
 // faster than decoding it.
-func leaderIn(state []byte) (id int32, ok bool) {
-	_, rest, _ := bytes.Cut(state, []byte(`"leader":`))
+func scanLeader(stateJSON []byte) (id int32, ok bool) {
+	_, rest, _ := bytes.Cut(stateJSON, []byte(`"leader":`))
 	number, _, _ := bytes.Cut(rest, []byte(","))
 	return model.ParseZnodeNumber(string(number))
 }

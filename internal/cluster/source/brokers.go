@@ -18,6 +18,7 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	if l.Brokers == nil {
 		return snap, nil
 	}
+
 	cluster := state.Decode(ctx, snap)
 	answers, err := l.Brokers.Ask(ctx, snap, cluster, conn.Do)
 	switch {
@@ -32,6 +33,7 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	if why := answers.Unasked(); why != "" {
 		l.OnUnasked(why)
 	}
+
 	dropNewerLogs(answers, cluster, conn.Do)
 	return snap.WithAnswers(answers), nil
 }
@@ -40,29 +42,34 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 // the brokers were being queried. The snapshot predates those partitions' state znodes, so keeping
 // the logs would wrongly suggest that the znodes had been lost.
 func dropNewerLogs(answers state.BrokerAnswers, cluster *state.Cluster, read probe.Read) {
-	states, _ := model.ReadZnodes(read, "look again", pendingStatePaths(cluster)...) // each has its own error
+	// Each znode carries its own error, which the loop checks.
+	states, _ := model.ReadZnodes(read, "look again", pendingStatePaths(cluster)...)
 	for _, z := range states {
 		if z.Missing || z.Err != "" {
 			continue
 		}
+
 		tp := model.ParsePath(z.Path).TopicPartition()
+		isNewLog := func(log state.Log) bool { return log.Partition == tp.Partition }
 		for _, b := range answers.Brokers {
 			if _, found := b.FindLog(tp); found {
-				b.Logs[tp.Topic] = slices.DeleteFunc(b.Logs[tp.Topic], func(log state.Log) bool { return log.Partition == tp.Partition })
+				b.Logs[tp.Topic] = slices.DeleteFunc(b.Logs[tp.Topic], isNewLog)
 			}
 		}
 	}
 }
 
 // pendingStatePaths returns the paths of the partition state znodes that the controller is about to create.
-func pendingStatePaths(cluster *state.Cluster) (paths []string) {
+func pendingStatePaths(cluster *state.Cluster) []string {
+	var paths []string
 	for _, task := range cluster.Backlog().Tasks(state.InProgress) {
 		topic := cluster.View().Topic(task.Topic)
 		if task.Kind != state.CreateTopic || topic == nil {
 			continue
 		}
-		for n := range topic.Partitions() {
-			if tp := model.TP(task.Topic, n); cluster.IsNew(tp) {
+
+		for partition := range topic.Partitions() {
+			if tp := model.TP(task.Topic, partition); cluster.IsNew(tp) {
 				paths = append(paths, model.TopicPartitionStatePath(tp))
 			}
 		}

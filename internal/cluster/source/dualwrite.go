@@ -10,40 +10,60 @@ import (
 )
 
 const (
-	dualWriteTimeout = 2 * time.Second // the longest pause between two writes of a working controller was 0.8 s
-	dualWritePoll    = 200 * time.Millisecond
+	// dualWriteTimeout is how long to wait for the offset in /migration to rise. The longest pause
+	// that was measured between two writes of a working controller is 0.8 s.
+	dualWriteTimeout    = 2 * time.Second
+	dualWritePollPeriod = 200 * time.Millisecond
 )
 
-// DetectDualWrite reports whether a KRaft controller is keeping ZooKeeper up to date, by watching for new
-// offsets in /migration. It can take up to two seconds if the cluster has a KRaft controller.
-func DetectDualWrite(ctx context.Context, conn *zkwatch.Conn, s *state.Cluster) (bool, error) {
-	if s.Controller().Status != model.ControllerKRaft {
+// noOffset stands for a /migration znode that is missing or invalid.
+const noOffset = -1
+
+// DetectDualWrite reports whether a KRaft controller is keeping ZooKeeper up to date, by watching
+// for new offsets in /migration. It can take up to two seconds if the cluster has a KRaft controller.
+func DetectDualWrite(ctx context.Context, conn *zkwatch.Conn, cluster *state.Cluster) (bool, error) {
+	if cluster.Controller().Status != model.ControllerKRaft {
 		return false, nil
 	}
-	offset := func() (int64, error) {
-		z, err := model.ReadZnodes(conn.Do, "watch the migration", model.MigrationPath)
-		if err != nil {
-			return -1, err
-		}
-		m, err := model.DecodeMigration(model.MigrationPath, z[0].Data)
-		if err != nil {
-			return -1, nil // there is none, or its content is reported elsewhere
-		}
-		return m.KRaftMetadataOffset, nil
-	}
-	first, err := offset()
-	if err != nil || first < 0 {
+
+	firstOffset, err := readMigrationOffset(conn)
+	if err != nil {
 		return false, err
 	}
-	for end := time.Now().Add(dualWriteTimeout); time.Now().Before(end); {
+	// Kafka, too, writes a negative offset, until it has copied the metadata to KRaft.
+	if firstOffset < 0 {
+		return false, nil
+	}
+
+	deadline := time.Now().Add(dualWriteTimeout)
+	for time.Now().Before(deadline) {
 		select {
 		case <-ctx.Done():
 			return false, ctx.Err()
-		case <-time.After(dualWritePoll):
+		case <-time.After(dualWritePollPeriod):
 		}
-		if now, err := offset(); err != nil || now > first {
-			return now > first, err
+
+		offset, err := readMigrationOffset(conn)
+		if err != nil {
+			return false, err
+		}
+		if offset > firstOffset {
+			return true, nil
 		}
 	}
 	return false, nil
+}
+
+// readMigrationOffset returns the KRaft metadata offset in /migration, or noOffset.
+func readMigrationOffset(conn *zkwatch.Conn) (int64, error) {
+	read, err := model.ReadZnodes(conn.Do, "watch the migration", model.MigrationPath)
+	if err != nil {
+		return noOffset, err
+	}
+
+	migration, err := model.DecodeMigration(model.MigrationPath, read[0].Data)
+	if err != nil {
+		return noOffset, nil // invalid content is reported elsewhere
+	}
+	return migration.KRaftMetadataOffset, nil
 }

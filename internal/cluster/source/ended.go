@@ -8,20 +8,28 @@ import (
 
 // EndedTopics returns the deleted topics that once had the given name. It finds them by scanning
 // all the transaction logs up to p.Moment.
-func (p *DataDir) EndedTopics(name string) (ended []state.Incarnation, err error) {
+func (p *DataDir) EndedTopics(name string) ([]state.Incarnation, error) {
 	path := model.JoinChroot(p.Chroot, model.TopicPath(name))
-	err = p.Dir.Replay(p.Dir.First.Zxid, p.Moment.Zxid, nil, func(s datadir.Step) error {
-		if s.Txn == nil || s.Txn.Failed || s.Txn.Doubt != "" {
+
+	var ended []state.Incarnation
+	err := p.Dir.Replay(p.Dir.First.Zxid, p.Moment.Zxid, nil, func(step datadir.Step) error {
+		// Skip failed transactions, and those that may not be part of the cluster's history.
+		txn := step.Txn
+		if txn == nil || txn.Failed || txn.Doubt != "" {
 			return nil
 		}
-		for i := range s.Txn.Ops {
-			if op := &s.Txn.Ops[i]; op.Type != datadir.Delete || op.Path != path {
+
+		for i := range txn.Ops {
+			op := &txn.Ops[i]
+			if op.Type != datadir.Delete || op.Path != path {
 				continue
 			}
-			if n := s.Before.Tree.Find(path); n != nil { // or else it is older than the oldest snapshot
-				topic, _, _ := model.DecodeTopic(path, n.Data)
-				ended = append(ended, state.Incarnation{Topic: name, ID: topic.ID, Czxid: n.Czxid})
+			node := step.Before.Tree.Find(path)
+			if node == nil {
+				continue // the deletion predates the oldest snapshot, so the topic is unknown
 			}
+			topic, _, _ := model.DecodeTopic(path, node.Data)
+			ended = append(ended, state.Incarnation{Topic: name, ID: topic.ID, Czxid: node.Czxid})
 		}
 		return nil
 	})
