@@ -23,16 +23,17 @@ import (
 // and transaction logs.
 type DataDir struct {
 	Dir       *datadir.Dir
-	Moment    datadir.Moment
-	Asked     time.Time         // the day that a time of day was taken for; zero if none was given
+	Moment    datadir.Moment    // the last transaction that the tree includes
+	Asked     time.Time         // the full time, if the operator gave only a time of day; otherwise zero
 	Anomalies []datadir.Anomaly // what is wrong with the data; see Unsure
 
-	Given *config.Broker // may be nil
+	Given *config.Broker // the broker config that the operator supplied; may be nil
 
-	Chroot string
-	named  bool // the operator has named the chroot
-	Roots  []string
-	tree   *datadir.State
+	Chroot      string   // the chroot of the selected cluster; "" for ZooKeeper's root
+	chrootGiven bool     // the operator specified Chroot
+	Roots       []string // the chroots of the Kafka clusters in the tree
+
+	rebuilt *datadir.State // ZooKeeper's state at Moment
 }
 
 // OpenDataDir reads ZooKeeper's data directory (see datadir.Open) and reconstructs the tree as of
@@ -43,40 +44,75 @@ func OpenDataDir(dirs []userfile.Source, chroot, at string) (*DataDir, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &DataDir{Dir: dir, Chroot: strings.TrimRight(chroot, "/"), named: chroot != ""}
-	if at == "" {
-		p.tree, p.Anomalies, err = dir.AtEnd()
-	} else {
-		var m datadir.Moment
-		if m, p.Asked, err = findMoment(dir, at); err != nil {
-			return nil, err
-		}
-		p.tree, p.Anomalies, err = dir.At(m.Zxid)
-	}
-	if limit.Passed(err) {
-		return nil, err
-	} else if err != nil {
-		return nil, Unknown(err)
-	}
-	p.tree.Tree.Walk("/", func(path string, n *znodes.Node) bool {
-		err = cmp.Or(err, state.CheckLimits(path, n.Data))
-		return err == nil
-	})
-	if err != nil {
+
+	p := &DataDir{Dir: dir, Chroot: strings.TrimRight(chroot, "/"), chrootGiven: chroot != ""}
+	if err := p.rebuild(at); err != nil {
 		return nil, err
 	}
-	p.Moment = datadir.Moment{Zxid: p.tree.Zxid, Time: p.tree.Time}
-	p.Roots = state.FindChroots(&p.tree.Tree)
-	if strings.HasPrefix(p.Chroot, model.LabChrootPrefix) && p.tree.Tree.Find(p.Chroot) != nil { // the search skips labs
-		p.Roots = append(p.Roots, p.Chroot)
+	if err := checkLimits(&p.rebuilt.Tree); err != nil {
+		return nil, err
 	}
-	if !p.named && len(p.Roots) == 1 {
-		p.Chroot = p.Roots[0]
-	}
-	if p.named && p.tree.Tree.Find(max(p.Chroot, "/")) == nil {
-		return nil, fmt.Errorf("%s has no znode %s%s", p, p.Chroot, p.Elsewhere())
+	if err := p.selectCluster(); err != nil {
+		return nil, err
 	}
 	return p, nil
+}
+
+// rebuild reconstructs ZooKeeper's state as of the given zxid or time, or its latest state if at is
+// empty.
+func (p *DataDir) rebuild(at string) error {
+	var err error
+	if at == "" {
+		p.rebuilt, p.Anomalies, err = p.Dir.AtEnd()
+	} else {
+		var target datadir.Moment
+		target, p.Asked, err = findMoment(p.Dir, at)
+		if err != nil {
+			return err
+		}
+		p.rebuilt, p.Anomalies, err = p.Dir.At(target.Zxid)
+	}
+
+	// Exceeding one of kstate's limits is a definite error. Any other leaves the state unknown.
+	if limit.Passed(err) {
+		return err
+	}
+	if err != nil {
+		return Unknown(err)
+	}
+
+	p.Moment = datadir.Moment{Zxid: p.rebuilt.Zxid, Time: p.rebuilt.Time}
+	return nil
+}
+
+// checkLimits returns an error for the first znode in tree that exceeds kstate's limits.
+func checkLimits(tree *znodes.Tree) error {
+	var firstErr error
+	tree.Walk("/", func(path string, n *znodes.Node) bool {
+		firstErr = cmp.Or(firstErr, state.CheckLimits(path, n.Data))
+		return firstErr == nil
+	})
+	return firstErr
+}
+
+// selectCluster finds the Kafka clusters in the tree. If the operator specified a chroot, it checks
+// that the znode exists. Otherwise it selects the only cluster, if there is just one.
+func (p *DataDir) selectCluster() error {
+	tree := &p.rebuilt.Tree
+	p.Roots = state.FindChroots(tree)
+
+	// FindChroots skips kstate's own lab clusters, but the operator may ask for one by name.
+	if strings.HasPrefix(p.Chroot, model.LabChrootPrefix) && tree.Find(p.Chroot) != nil {
+		p.Roots = append(p.Roots, p.Chroot)
+	}
+
+	if !p.chrootGiven && len(p.Roots) == 1 {
+		p.Chroot = p.Roots[0]
+	}
+	if p.chrootGiven && tree.Find(chrootPath(p.Chroot)) == nil {
+		return fmt.Errorf("%s has no znode %s%s", p, p.Chroot, p.Elsewhere())
+	}
+	return nil
 }
 
 // OpenData is like datadir.Open but wraps permission errors in an UnknownError.
@@ -91,9 +127,9 @@ func OpenData(dirs []userfile.Source) (*datadir.Dir, error) {
 // Unsure returns the reasons that the reconstructed tree may differ from the cluster's actual state
 // at the time. If there are any, no conclusion drawn from the tree is certain.
 func (p *DataDir) Unsure() (why []string) {
-	for _, d := range p.Anomalies {
-		if d.AboutTree() {
-			why = append(why, d.String())
+	for _, anomaly := range p.Anomalies {
+		if anomaly.AboutTree() {
+			why = append(why, anomaly.String())
 		}
 	}
 	return why
@@ -107,9 +143,10 @@ func (p *DataDir) Elsewhere() string {
 	if len(p.Roots) == 0 {
 		return ""
 	}
+
 	names := make([]string, len(p.Roots))
 	for i, root := range p.Roots {
-		names[i] = max(root, "/")
+		names[i] = chrootPath(root)
 	}
 	return "; there are Kafka trees under " + strings.Join(names, ", ")
 }
@@ -117,14 +154,19 @@ func (p *DataDir) Elsewhere() string {
 // Snapshot implements Source. If the extent is AllZnodes and the operator didn't specify a chroot,
 // the snapshot includes other applications' znodes. ZooKeeper's own znodes are always omitted.
 func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
-	if extent.Scope == ScopeController && !slices.Contains(p.Roots, p.Chroot) && len(p.Roots) > 0 {
-		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, max(p.Chroot, "/"), p.Elsewhere())
+	clusterIsElsewhere := len(p.Roots) > 0 && !slices.Contains(p.Roots, p.Chroot)
+	if extent.Scope == ScopeController && clusterIsElsewhere {
+		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, chrootPath(p.Chroot), p.Elsewhere())
 	}
-	snap := state.SnapshotAt(asClientsSee(&p.tree.Tree), p.Chroot)
-	if snap.Source = p.String(); p.named || extent.Scope != ScopeAll {
+
+	snap := state.SnapshotAt(asClientsSee(&p.rebuilt.Tree), p.Chroot)
+	snap.Source = p.String()
+	if p.chrootGiven || extent.Scope != ScopeAll {
 		snap.Outside = nil
 	}
-	// All these times come from the same clock, and there is no recheck to wait for.
+
+	// Now and the znodes' times both come from ZooKeeper's clock, so the age of pending work is
+	// known without watching the cluster.
 	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: p.Moment.Time, Watched: true}
 	return snap.With(p.Given), nil
 }
@@ -132,20 +174,26 @@ func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, e
 // asClientsSee returns a copy of stored without the data that only the server should see, namely
 // ZooKeeper's own znodes, container markers and the password hashes in ACLs.
 func asClientsSee(stored *znodes.Tree) znodes.Tree {
-	t := stored.Fork()
-	lists := map[*znodes.ACL]*znodes.ACL{}
+	visible := stored.Fork()
+	cleanACLs := map[*znodes.ACL]*znodes.ACL{} // many znodes share one ACL
 	stored.Walk("/", func(path string, n *znodes.Node) bool {
-		if lists[n.ACL] == nil {
-			lists[n.ACL] = withoutHashes(n.ACL)
+		if cleanACLs[n.ACL] == nil {
+			cleanACLs[n.ACL] = withoutHashes(n.ACL)
 		}
-		if owner, acl := datadir.Session(n), lists[n.ACL]; owner != n.Owner || acl != n.ACL {
-			own := t.Edit(path)
-			own.Owner, own.ACL = owner, acl
+		acl := cleanACLs[n.ACL]
+
+		// ZooKeeper also uses the owner field to mark containers. Session leaves that out.
+		owner := datadir.Session(n)
+		if owner != n.Owner || acl != n.ACL {
+			edited := visible.Edit(path)
+			edited.Owner = owner
+			edited.ACL = acl
 		}
 		return true
 	})
-	t.Remove("/zookeeper")
-	return t
+
+	visible.Remove("/zookeeper")
+	return visible
 }
 
 // withoutHashes returns list with the password hashes removed from its digest entries. It returns
@@ -155,10 +203,12 @@ func withoutHashes(list *znodes.ACL) *znodes.ACL {
 	if list == nil || !slices.ContainsFunc(list.Entries, isDigest) {
 		return list
 	}
+
 	clean := &znodes.ACL{Entries: slices.Clone(list.Entries)}
 	for i, p := range clean.Entries {
 		if isDigest(p) {
-			clean.Entries[i].ID, _, _ = strings.Cut(p.ID, ":")
+			user, _, _ := strings.Cut(p.ID, ":") // the ID is "user:hash"
+			clean.Entries[i].ID = user
 		}
 	}
 	return clean

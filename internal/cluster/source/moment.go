@@ -11,7 +11,7 @@ import (
 	"kstate/internal/zk/datadir"
 )
 
-// MomentHelp says what CheckMoment accepts.
+// MomentHelp gives examples of what CheckMoment accepts.
 const MomentHelp = "03:12, 2026-12-17T03:12:00Z or 0x1f"
 
 // CheckMoment returns an error unless text is a hexadecimal zxid or a time that query.ParseTime accepts.
@@ -22,27 +22,26 @@ func CheckMoment(text string) error {
 
 // A Moment is a point in the past that the user has specified as a zxid or a time.
 type Moment struct {
-	IsZxid bool
+	IsZxid bool // selects between Zxid and Time
 	Zxid   int64
 	Time   time.Time
-	Daily  bool // the time has no day yet; see resolveAtOrBefore and after
-}
-
-func cutHex(text string) (digits string, ok bool) {
-	return strings.CutPrefix(strings.ToLower(text), "0x")
+	Daily  bool // Time is only a time of day, whose date has yet to be resolved
 }
 
 // ParseMoment parses a hexadecimal zxid or a time (see CheckMoment). A bare time of day has no date
 // until ParseRange resolves it.
-func ParseMoment(text string) (m Moment, err error) {
-	if digits, ok := cutHex(text); ok {
+func ParseMoment(text string) (Moment, error) {
+	if digits, isHex := strings.CutPrefix(strings.ToLower(text), "0x"); isHex {
 		zxid, err := strconv.ParseInt(digits, 16, 64)
 		if err != nil || zxid < 0 {
-			return m, fmt.Errorf("0x%s: not a zxid; an example: 0x1f", digits)
+			return Moment{}, fmt.Errorf("0x%s: not a zxid; an example: 0x1f", digits)
 		}
 		return Moment{IsZxid: true, Zxid: zxid}, nil
 	}
-	switch m.Time, m.Daily, err = query.ParseTime(text, time.Now()); {
+
+	at, daily, err := query.ParseTime(text, time.Now())
+	m := Moment{Time: at, Daily: daily}
+	switch {
 	case errors.Is(err, query.ErrNoTime):
 		return m, errors.New(text + ": neither a time nor a zxid; examples: " + MomentHelp)
 	case err != nil:
@@ -59,28 +58,33 @@ func (m Moment) String() string {
 	return m.Time.In(time.Local).Format("2006-01-02 15:04:05")
 }
 
-// resolveAtOrBefore gives m a date if it is only a time of day. It picks the latest occurrence of that time at
-// or before the given limit.
+// resolveAtOrBefore gives m a date if it is only a time of day. It picks the latest occurrence of
+// that time at or before limit.
 func (m *Moment) resolveAtOrBefore(limit time.Time) {
 	if !m.Daily {
 		return
 	}
-	limit, clock := limit.In(time.Local), m.Time
-	day := func(d int) time.Time {
-		return time.Date(limit.Year(), limit.Month(), d, clock.Hour(), clock.Minute(), clock.Second(), clock.Nanosecond(), time.Local)
-	}
-	if m.Time, m.Daily = day(limit.Day()), false; m.Time.After(limit) {
-		m.Time = day(limit.Day() - 1)
+
+	year, month, day := limit.In(time.Local).Date()
+	hour, minute, second := m.Time.Clock()
+	nanos := m.Time.Nanosecond()
+
+	m.Daily = false
+	m.Time = time.Date(year, month, day, hour, minute, second, nanos, time.Local)
+	if m.Time.After(limit) {
+		m.Time = time.Date(year, month, day-1, hour, minute, second, nanos, time.Local)
 	}
 }
 
-// resolveAtOrAfter gives m a date if it is only a time of day. It picks the earliest occurrence of that time
-// at or after the given start.
+// resolveAtOrAfter gives m a date if it is only a time of day. It picks the earliest occurrence of
+// that time at or after start.
 func (m *Moment) resolveAtOrAfter(start time.Time) {
 	if !m.Daily {
 		return
 	}
-	if m.resolveAtOrBefore(start); m.Time.Before(start) {
+
+	m.resolveAtOrBefore(start)
+	if m.Time.Before(start) {
 		m.Time = m.Time.AddDate(0, 0, 1)
 	}
 }
@@ -102,19 +106,24 @@ func LatestIn(dir *datadir.Dir) time.Time { return Latest(time.UnixMilli(dir.End
 // findMoment returns the last transaction at or before the zxid or time in text. If text is a time
 // of day without a date, findMoment also returns the full time that it resolved to. Otherwise the
 // returned time is zero.
-func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, asked time.Time, err error) {
+func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, resolved time.Time, err error) {
 	m, err := ParseMoment(text)
-	if err != nil || m.IsZxid {
-		return datadir.Moment{Zxid: m.Zxid}, asked, err
+	if err != nil {
+		return datadir.Moment{}, time.Time{}, err
 	}
+	if m.IsZxid {
+		return datadir.Moment{Zxid: m.Zxid}, time.Time{}, nil
+	}
+
 	if m.Daily {
 		m.resolveAtOrBefore(LatestIn(dir))
-		asked = m.Time
+		resolved = m.Time
 	}
-	if found, err = dir.Find(m.Time); err != nil {
-		err = Unknown(err)
+	found, err = dir.Find(m.Time)
+	if err != nil {
+		return found, resolved, Unknown(err)
 	}
-	return found, asked, err
+	return found, resolved, nil
 }
 
 // Hex formats a zxid or session ID in hexadecimal, as ZooKeeper does.

@@ -18,106 +18,164 @@ func (e *EmptyRangeError) Error() string {
 
 // ReplayOptions selects the part of ZooKeeper's transaction history to replay.
 type ReplayOptions struct {
-	Chroot   string // only what is below it, and who did it; "" for everything
-	From, To string // see CheckMoment; "" for no limit
+	Chroot   string // selects the changes below it and the sessions that made them; "" selects all
+	From, To string // zxids or times (see CheckMoment); "" means no limit
 }
 
 // A Span is a range of transactions in ZooKeeper's transaction logs.
 type Span struct {
 	From, To int64 // zxids, both included
-	Late     bool  // the logs begin only after its beginning
+	Late     bool  // the logs start after From, so the first transactions are missing
 }
 
 // ReplayRange describes the times or zxids that opt selects, such as " from 2026-12-17 23:59:00 to
 // 2026-12-18 00:05:00", including the leading space. It returns "" if neither end is set or the
 // range is invalid.
-func ReplayRange(dir *datadir.Dir, opt ReplayOptions) (text string) {
+func ReplayRange(dir *datadir.Dir, opt ReplayOptions) string {
 	from, to, err := ParseRange(LatestIn(dir), opt.From, opt.To)
-	if err == nil && from != nil {
+	if err != nil {
+		return ""
+	}
+
+	text := ""
+	if from != nil {
 		text = " from " + from.String()
 	}
-	if err == nil && to != nil {
+	if to != nil {
 		text += " to " + to.String()
 	}
 	return text
 }
 
 // ParseRange parses the start and end of a range, returning nil for either one that is empty. A
-// time of day without a date takes its date from the other bound if possible. Otherwise it is
-// resolved relative to the given time (see Latest).
-func ParseRange(latest time.Time, first, last string) (from, to *Moment, err error) {
-	for _, end := range []struct {
-		text string
-		m    **Moment
-	}{{first, &from}, {last, &to}} {
-		if end.text == "" {
-			continue
-		}
-		m, err := ParseMoment(end.text)
-		if err != nil {
-			return nil, nil, err
-		}
-		*end.m = &m
+// time of day without a date takes its date from the other bound if possible, so "23:59" to "00:05"
+// spans one midnight. Otherwise it is resolved relative to the given time (see Latest).
+func ParseRange(latest time.Time, fromText, toText string) (from, to *Moment, err error) {
+	from, err = parseBound(fromText)
+	if err != nil {
+		return nil, nil, err
 	}
-	if from != nil {
-		limit := latest
-		if to != nil && !to.IsZxid && !to.Daily {
-			limit = to.Time
-		}
-		from.resolveAtOrBefore(limit)
+	to, err = parseBound(toText)
+	if err != nil {
+		return nil, nil, err
 	}
-	if to != nil {
-		if from != nil && !from.IsZxid {
-			daily := to.Daily
-			if to.resolveAtOrAfter(from.Time); daily && to.Time.After(latest) && to.Time.Sub(from.Time) > 12*time.Hour {
-				to.Time = to.Time.AddDate(0, 0, -1) // the two are swapped; nobody means tomorrow
-			}
-		}
-		to.resolveAtOrBefore(latest)
+
+	if from != nil && from.Daily {
+		resolveStart(from, to, latest)
 	}
-	if from != nil && to != nil && from.IsZxid == to.IsZxid && (to.Zxid < from.Zxid || to.Time.Before(from.Time)) {
-		return nil, nil, &EmptyRangeError{*from, *to}
+	if to != nil && to.Daily {
+		resolveEnd(from, to, latest)
+	}
+
+	// A zxid can't be compared with a time without the logs. SpanOf checks that case.
+	sameKind := from != nil && to != nil && from.IsZxid == to.IsZxid
+	if sameKind && (to.Zxid < from.Zxid || to.Time.Before(from.Time)) {
+		return nil, nil, &EmptyRangeError{from: *from, to: *to}
 	}
 	return from, to, nil
+}
+
+// parseBound parses one end of a range. It returns nil if text is empty.
+func parseBound(text string) (*Moment, error) {
+	if text == "" {
+		return nil, nil
+	}
+	m, err := ParseMoment(text)
+	if err != nil {
+		return nil, err
+	}
+	return &m, nil
+}
+
+// hasDate reports whether a bound is present and is a time with a date.
+func hasDate(bound *Moment) bool { return bound != nil && !bound.IsZxid && !bound.Daily }
+
+// resolveStart gives a date to from, which is a time of day.
+func resolveStart(from, to *Moment, latest time.Time) {
+	if hasDate(to) {
+		from.resolveAtOrBefore(to.Time)
+	} else {
+		from.resolveAtOrBefore(latest)
+	}
+}
+
+// resolveEnd gives a date to the bound to, which is a time of day.
+func resolveEnd(from, to *Moment, latest time.Time) {
+	if !hasDate(from) {
+		to.resolveAtOrBefore(latest)
+		return
+	}
+	to.resolveAtOrAfter(from.Time)
+
+	// Somebody who asks for "14:00" to "13:00" has swapped the bounds, and doesn't mean tomorrow.
+	// Moving the end back a day makes ParseRange report the mistake.
+	looksSwapped := to.Time.After(latest) && to.Time.Sub(from.Time) > 12*time.Hour
+	if looksSwapped {
+		to.Time = to.Time.AddDate(0, 0, -1)
+	}
 }
 
 // SpanOf returns the range of transactions between two bounds, each a zxid or a time. If a bound is
 // a time, the range extends up to, but excludes, the nearest known transaction beyond that time.
 // This makes it possible to detect missing transactions at the edges.
-func SpanOf(dir *datadir.Dir, first, last string) (s Span, err error) {
-	s = Span{From: 1, To: math.MaxInt64}
-	from, to, err := ParseRange(LatestIn(dir), first, last)
+func SpanOf(dir *datadir.Dir, fromText, toText string) (Span, error) {
+	span := Span{From: 1, To: math.MaxInt64}
+	from, to, err := ParseRange(LatestIn(dir), fromText, toText)
 	if err != nil {
-		return s, err
+		return span, err
 	}
+
 	if from != nil {
-		if s.From = from.Zxid; !from.IsZxid {
-			before, _, err := dir.Around(from.Time.Add(-time.Millisecond))
-			if err != nil {
-				return s, err
-			}
-			s.From = before.Zxid + 1
+		span.From, err = firstZxidFrom(dir, from)
+		if err != nil {
+			return span, err
 		}
-		s.Late = s.From < dir.First.Zxid && !dir.Complete()
+		span.Late = span.From < dir.First.Zxid && !dir.Complete()
 	}
+	if to != nil {
+		span.To, err = lastZxidUpTo(dir, to)
+		if err != nil {
+			return span, err
+		}
+	}
+
+	// ParseRange has already compared bounds of the same kind.
+	mixedKinds := from != nil && to != nil && from.IsZxid != to.IsZxid
+	if mixedKinds && span.To < span.From {
+		return span, &EmptyRangeError{from: *from, to: *to}
+	}
+	return span, nil
+}
+
+// firstZxidFrom returns the first zxid of a span that starts at from.
+func firstZxidFrom(dir *datadir.Dir, from *Moment) (int64, error) {
+	if from.IsZxid {
+		return from.Zxid, nil
+	}
+
+	// Step back a millisecond, so that the span includes transactions at exactly from.Time.
+	before, _, err := dir.Around(from.Time.Add(-time.Millisecond))
+	if err != nil {
+		return 0, err
+	}
+	return before.Zxid + 1, nil
+}
+
+// lastZxidUpTo returns the last zxid of a span that ends at to.
+func lastZxidUpTo(dir *datadir.Dir, to *Moment) (int64, error) {
+	if to.IsZxid {
+		return to.Zxid, nil
+	}
+
+	// Around returns a zxid of 0 for a side that has no transaction.
+	before, after, err := dir.Around(to.Time)
 	switch {
-	case to == nil:
-		return s, nil
-	case to.IsZxid:
-		s.To = to.Zxid
-	default:
-		before, after, err := dir.Around(to.Time)
-		switch {
-		case err != nil:
-			return s, err
-		case before.Zxid == 0 && dir.First.Zxid != 0:
-			return s, Unknown(fmt.Errorf("%s begins only at %s", dir, dir.First))
-		case after.Zxid != 0:
-			s.To = after.Zxid - 1
-		}
+	case err != nil:
+		return math.MaxInt64, err
+	case before.Zxid == 0 && dir.First.Zxid != 0:
+		return math.MaxInt64, Unknown(fmt.Errorf("%s begins only at %s", dir, dir.First))
+	case after.Zxid == 0:
+		return math.MaxInt64, nil
 	}
-	if from != nil && from.IsZxid != to.IsZxid && s.To < s.From {
-		return s, &EmptyRangeError{*from, *to}
-	}
-	return s, nil
+	return after.Zxid - 1, nil
 }
