@@ -1,9 +1,16 @@
 package observe
 
+// This file takes a change to a live cluster from the operator's command to the write:
+//
+//  1. A command, such as model.DeleteTopic, is planned in the background.
+//  2. The dashboard shows the plan, and the operator confirms or withdraws it.
+//  3. A confirmed plan is written in the background.
+//  4. The written change is followed until it has taken effect (see admin_progress.go).
+//
+// Only one plan or write runs at a time. Its result returns to the event loop through Results.
+
 import (
-	"fmt"
 	"maps"
-	"slices"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -12,81 +19,88 @@ import (
 
 // An Administrator plans changes to a cluster. An Observer that has one runs in admin mode.
 type Administrator interface {
-	// Plan makes the plan for a command. It reads from ZooKeeper and may take long.
+	// Plan makes the plan for a command. It reads from ZooKeeper and may take a long time.
 	Plan(model.Command) (Operation, error)
-	// Batches and SavedOrder are those of model.Frame.
+
+	// Batches and SavedOrder return the values for the model.Frame fields of the same names.
 	Batches() *model.BatchProgress
 	SavedOrder() *model.SavedOrder
-	// StopBatches ends a change after the batch under way; false if there is none.
+
+	// StopBatches stops a batched change after its current batch. It returns false if there is none.
 	StopBatches() bool
 }
 
 // An Operation is a planned change to a cluster.
 type Operation interface {
 	Plan() *model.Plan
-	// Write carries the plan out and may take long. Without an error it returns a
-	// message for the operator.
+	// Write carries out the plan and may take a long time. If it succeeds, it returns a message for
+	// the operator.
 	Write() (string, error)
-	// Poll tells what the tree shows of a change that was written; done if nothing
-	// more will come.
-	Poll(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool)
+	// Poll returns the progress of the written change as s shows it. If done is true, no further
+	// progress will follow.
+	Poll(s *state.Cluster, now time.Time) (state string, line model.PlanLine, done bool)
 }
 
-const (
-	// progressPollPeriod is the interval between polls of the written changes, some of which check many partitions.
-	progressPollPeriod = 200 * time.Millisecond
-	// followTimeout ends the watching of a change: one that waits for a broker may never
-	// finish.
-	followTimeout = time.Hour
-)
-
-// AdminHost holds the callbacks that an Administration uses to communicate with the event loop that runs it.
+// AdminHost holds the callbacks through which an Administration reaches the event loop that runs it.
 type AdminHost struct {
-	Survey  func() *state.Cluster // nil while the cluster is being read, or the connection is lost
-	Notice  func(model.Level, string)
-	Remark  func(*model.Remarked) // adds to the log
-	Changed func()                // a new frame is due
+	Survey  func() *state.Cluster     // returns the cluster, or nil while it is loading or disconnected
+	Notice  func(model.Level, string) // shows a message to the operator
+	Remark  func(*model.Remarked)     // adds a note to the history
+	Changed func()                    // requests a new frame
 }
 
-// An Administration plans, writes and tracks the cluster changes that the operator requests from the
-// dashboard. It is used in both admin and control mode. It holds the current plan and any changes that are
-// still taking effect. Only the goroutine that runs the host's event loop may use it.
+// An Administration plans, writes and tracks the cluster changes that the operator requests from
+// the dashboard. It is used in both admin and control mode. Only the goroutine that runs the host's
+// event loop may use it.
 type Administration struct {
 	host          AdminHost
 	administrator Administrator // nil in observe mode
+
+	// The background work.
+	job           adminJob
 	results       chan AdminResult
-	busy          string        // what runs beside the loop; empty if nothing does
-	queuedCommand model.Command // to be planned when that has ended and the cluster is read; nil if there is none
-	planCommand   model.Command // of plan
-	leaderMove    *model.Plan   // the change of leaders under way, or nil
-	unconfirmed   Operation     // planned, but neither written nor withdrawn
-	plan          *model.Plan
-	outcome       *model.PlanProgress // of plan
-	followed      []*writtenChange
-	polledAt      time.Time
-	ownDeletions  map[string]bool // topics that are deleted from here: only the change reports on them
+	queuedCommand model.Command // waits for the job to end or the cluster to load; may be nil
+
+	// The latest plan, which the dashboard shows.
+	plan        *model.Plan
+	planCommand model.Command       // the command that was planned
+	unconfirmed Operation           // the plan's change; nil once confirmed, withdrawn or superseded
+	outcome     *model.PlanProgress // nil until the plan is confirmed
+
+	// The confirmed changes that are still taking effect.
+	followed     []*writtenChange
+	polledAt     time.Time
+	leaderMove   *model.Plan     // the plan that is moving leaders, or nil
+	ownDeletions map[string]bool // topics whose deletion a plan reports, so the Observer shows no notice
 }
 
-// A writtenChange value tracks a cluster change that has been written but is still taking effect.
-type writtenChange struct {
-	change   Operation
-	progress *model.PlanProgress // replaced, never changed: frames hold it
-	since    time.Time
-}
+// An adminJob is the work that runs in the background, in the words that the operator sees.
+type adminJob string
+
+const (
+	noJob       adminJob = ""
+	planningJob adminJob = "a plan is being made"
+	writingJob  adminJob = "a change is being written"
+)
 
 // An AdminResult is the result of planning or writing a change in the background.
 type AdminResult struct {
+	job     adminJob
 	change  Operation
-	command model.Command // of a plan
-	wrote   bool
-	text    string
+	command model.Command // for planningJob, the command that was planned
+	message string        // for writingJob, the message for the operator
 	err     error
 }
 
 // NewAdministration returns an Administration that uses the given Administrator to plan changes. If
 // the Administrator is nil, the result accepts no commands.
-func NewAdministration(by Administrator, host AdminHost) *Administration {
-	return &Administration{host: host, administrator: by, results: make(chan AdminResult, 4), ownDeletions: map[string]bool{}}
+func NewAdministration(administrator Administrator, host AdminHost) *Administration {
+	return &Administration{
+		host:          host,
+		administrator: administrator,
+		results:       make(chan AdminResult, 4),
+		ownDeletions:  map[string]bool{},
+	}
 }
 
 // Results returns the channel that delivers the results of background planning and writing. The
@@ -96,81 +110,98 @@ func (a *Administration) Results() <-chan AdminResult { return a.results }
 // isReadOnly reports whether kstate is in observe mode and so can't plan changes.
 func (a *Administration) isReadOnly() bool { return a.administrator == nil }
 
+// clusterIsCurrent reports whether the host has a complete and up-to-date copy of the cluster.
+func (a *Administration) clusterIsCurrent() bool { return a.host.Survey() != nil }
+
 // Attach adds the current plan and its progress to f.
 func (a *Administration) Attach(f *model.Frame) {
-	f.Plan, f.Planned, f.Outcome = a.plan, a.planCommand, a.outcome
-	if a.administrator != nil {
-		f.Batches, f.SavedOrder = a.administrator.Batches(), a.administrator.SavedOrder()
+	f.Plan = a.plan
+	f.Planned = a.planCommand
+	f.Outcome = a.outcome
+	if !a.isReadOnly() {
+		f.Batches = a.administrator.Batches()
+		f.SavedOrder = a.administrator.SavedOrder()
 	}
-}
-
-// UnderWay returns the numbers of the confirmed plans that are still being written or taking effect.
-func (a *Administration) UnderWay() []uint64 {
-	var numbers []uint64
-	if a.outcome != nil && a.outcome.State == model.PlanWriting {
-		numbers = append(numbers, a.outcome.Number)
-	}
-	for _, f := range a.followed {
-		numbers = append(numbers, f.progress.Number)
-	}
-	return numbers
 }
 
 // Command handles a command that plans, confirms, cancels or stops a change. It returns false for
 // any other command or if there is no Administrator.
 func (a *Administration) Command(c model.Command) bool {
-	if a.administrator == nil {
+	if a.isReadOnly() {
 		return false
 	}
+
 	switch c := c.(type) {
 	case model.Consent:
-		a.consent(c)
-		return true
-	case model.StopBatches:
-		if a.administrator.StopBatches() {
-			a.host.Notice(model.Info, "stopping after the current batch")
-		} else {
-			a.host.Notice(model.Warn, "no leaders are being moved")
-		}
-		return true
+		a.confirm(c)
 	case model.Withdraw:
-		if a.plan != nil && a.plan.Number == c.Number && a.outcome == nil && a.unconfirmed != nil {
-			a.unconfirmed = nil
-			a.host.Notice(model.Info, "cancelled: "+a.plan.What+"; nothing was written")
+		a.withdraw(c.Number)
+	case model.StopBatches:
+		a.stopBatches()
+	default:
+		if !model.IsPlanned(c) {
+			return false
 		}
-		return true
+		a.requestPlan(c)
 	}
-	if !model.IsPlanned(c) {
-		return false
-	}
+	return true
+}
+
+// requestPlan starts planning c, or queues it in place of any earlier command if it has to wait.
+func (a *Administration) requestPlan(c model.Command) {
 	switch {
-	case a.busy != "": // a preview may ask for one plan after the other
+	case a.job != noJob:
+		// This needs no warning, because a preview asks for one plan after another.
 		a.queuedCommand = c
-	case a.host.Survey() == nil:
+	case !a.clusterIsCurrent():
 		a.queuedCommand = c
 		a.host.Notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
 	default:
 		a.startPlan(c)
 	}
-	return true
 }
 
 func (a *Administration) startPlan(c model.Command) {
-	a.busy, a.unconfirmed, a.queuedCommand = "a plan is being made", nil, nil
-	by, news := a.administrator, a.results
+	a.job = planningJob
+	a.unconfirmed = nil
+	a.queuedCommand = nil
+
+	administrator := a.administrator
+	results := a.results
 	go func() {
-		change, err := by.Plan(c)
-		news <- AdminResult{change: change, command: c, err: err}
+		change, err := administrator.Plan(c)
+		results <- AdminResult{job: planningJob, change: change, command: c, err: err}
 	}()
 }
 
-// consent handles the operator's confirmation of a plan. If the confirmation matches the current
-// plan, consent starts writing the change in the background.
-func (a *Administration) consent(c model.Consent) {
+// isUnconfirmed reports whether the plan with the given number is still waiting for confirmation.
+func (a *Administration) isUnconfirmed(number uint64) bool {
+	return a.unconfirmed != nil && a.plan != nil && a.plan.Number == number
+}
+
+func (a *Administration) withdraw(number uint64) {
+	if a.isUnconfirmed(number) && a.outcome == nil {
+		a.unconfirmed = nil
+		a.host.Notice(model.Info, "cancelled: "+a.plan.What+"; nothing was written")
+	}
+}
+
+func (a *Administration) stopBatches() {
+	stopping := a.administrator.StopBatches()
+	if stopping {
+		a.host.Notice(model.Info, "stopping after the current batch")
+	} else {
+		a.host.Notice(model.Warn, "no leaders are being moved")
+	}
+}
+
+// confirm starts writing the current plan if c is a valid confirmation of it. Otherwise it tells the
+// operator why nothing is written.
+func (a *Administration) confirm(c model.Consent) {
 	switch {
-	case a.busy != "":
-		a.host.Notice(model.Warn, "wait: "+a.busy)
-	case a.unconfirmed == nil || a.plan == nil || a.plan.Number != c.Number:
+	case a.job != noJob:
+		a.host.Notice(model.Warn, "wait: "+string(a.job))
+	case !a.isUnconfirmed(c.Number):
 		a.host.Notice(model.Warn, "nothing was written: there is a newer plan")
 	case a.plan.Refused() != "":
 		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
@@ -179,138 +210,79 @@ func (a *Administration) consent(c model.Consent) {
 	case !a.plan.Accepts(c.Typed):
 		a.host.Notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
 	default:
-		change := a.unconfirmed
-		a.busy, a.unconfirmed = "a change is being written", nil
-		a.noteDeletions(a.plan)
-		if a.plan.Leaders != nil {
-			a.leaderMove = a.plan
-			a.host.Remark(&model.Remarked{Text: model.Printable(a.plan.What), Leaders: model.Begins})
-		}
-		a.outcome = a.progress(a.plan.Number, nil, model.PlanWriting, model.PlanLine{Text: "writing"}, false)
-		a.host.Changed()
-		news := a.results
-		go func() {
-			text, err := change.Write()
-			news <- AdminResult{change: change, wrote: true, text: text, err: err}
-		}()
+		a.startWrite()
 	}
 }
 
-// progress returns a new PlanProgress with the line l appended to the earlier progress, which may be nil.
-func (a *Administration) progress(number uint64, before *model.PlanProgress, state string, l model.PlanLine, done bool) *model.PlanProgress {
-	if l.At == 0 {
-		l.At = time.Now().UnixMilli()
+func (a *Administration) startWrite() {
+	change := a.unconfirmed
+	a.unconfirmed = nil
+	a.job = writingJob
+
+	a.rememberDeletions(a.plan)
+	if a.plan.Leaders != nil {
+		a.beginLeaderMove(a.plan)
 	}
-	p := &model.PlanProgress{Number: number, State: state, Done: done}
-	if before != nil {
-		p.Lines = before.Lines
-	}
-	p.Lines = append(slices.Clone(p.Lines), l)
-	return p
+	empty := &model.PlanProgress{Number: a.plan.Number}
+	a.outcome = nextProgress(empty, model.PlanWriting, model.PlanLine{Text: "writing"})
+	a.host.Changed()
+
+	results := a.results
+	go func() {
+		message, err := change.Write()
+		results <- AdminResult{job: writingJob, change: change, message: message, err: err}
+	}()
 }
 
 // Done processes a result received from Results.
-func (a *Administration) Done(n AdminResult) {
-	a.busy = ""
+func (a *Administration) Done(result AdminResult) {
+	a.job = noJob
 	a.host.Changed()
+
 	switch {
-	case !n.wrote && a.queuedCommand != nil: // nobody waits for this plan any more
-	case !n.wrote && n.err != nil:
-		a.host.Notice(model.Error, model.Printable(n.err.Error()))
-	case !n.wrote:
-		a.plan, a.outcome, a.unconfirmed = n.change.Plan(), nil, n.change
-		a.planCommand = n.command
-		if why := a.plan.Refused(); why != "" {
-			a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
-		}
-	case n.err != nil:
-		a.outcome = a.progress(a.plan.Number, a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: n.err.Error()}, true)
-		a.host.Notice(model.Error, model.Printable(a.plan.What+": "+n.err.Error()))
-		if a.leaderMove == a.plan {
-			a.endMoving(a.plan.What + ": " + n.err.Error())
-		}
+	case result.job == writingJob && result.err != nil:
+		a.reportFailedWrite(result.err)
+	case result.job == writingJob:
+		a.startFollowing(result.change, result.message)
+	case a.queuedCommand != nil:
+		// A newer command has superseded this plan.
+	case result.err != nil:
+		a.host.Notice(model.Error, model.Printable(result.err.Error()))
 	default:
-		f := &writtenChange{change: n.change, since: time.Now()}
-		f.progress = a.progress(a.plan.Number, a.outcome, "written", model.PlanLine{Text: n.text}, false)
-		a.followed = append(a.followed, f)
-		a.host.Notice(model.Info, model.Printable(a.plan.What+": "+n.text))
-		a.show(f)
+		a.offerPlan(result.command, result.change)
 	}
+
 	if a.queuedCommand != nil {
 		a.startPlan(a.queuedCommand)
 	}
 }
 
-// endMoving marks the end of a leadership change and logs the given summary.
-func (a *Administration) endMoving(text string) {
-	a.leaderMove = nil
-	a.host.Remark(&model.Remarked{Text: model.Printable(text), Leaders: model.Ends})
+// offerPlan makes the plan of change the one that the dashboard shows for confirmation.
+func (a *Administration) offerPlan(command model.Command, change Operation) {
+	a.plan = change.Plan()
+	a.planCommand = command
+	a.unconfirmed = change
+	a.outcome = nil
+
+	if why := a.plan.Refused(); why != "" {
+		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
+	}
 }
 
-// noteDeletions records which topics p deletes.
-func (a *Administration) noteDeletions(p *model.Plan) {
-	for i := range p.Writes {
-		op := &p.Writes[i].Op
+// rememberDeletions adds the topics that plan deletes to a.ownDeletions.
+func (a *Administration) rememberDeletions(plan *model.Plan) {
+	for i := range plan.Writes {
+		op := &plan.Writes[i].Op
 		if ref := model.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
 			a.ownDeletions[ref.Topic] = true
 		}
 	}
 }
 
-// show requests a new dashboard frame. If f belongs to the current plan, the frame will include f's progress.
-func (a *Administration) show(f *writtenChange) {
-	if p := a.plan; p != nil && p.Number == f.progress.Number {
-		a.outcome = f.progress
-	}
-	a.host.Changed()
-}
-
-// Follow polls the progress of the changes that have been written. It also starts planning any
-// command that had to wait for the cluster to be read.
-func (a *Administration) Follow() {
-	if a.queuedCommand != nil && a.busy == "" && a.host.Survey() != nil {
-		a.startPlan(a.queuedCommand)
-	}
-	onlySaysWriting := a.outcome != nil && a.outcome.State == model.PlanWriting && len(a.outcome.Lines) == 1
-	if onlySaysWriting && a.host.Survey() == nil {
-		line := model.PlanLine{Text: "the connection was lost; once it is back, kstate will check what was written"}
-		a.outcome = a.progress(a.plan.Number, a.outcome, model.PlanWriting, line, false)
-		a.host.Changed()
-	}
-	now := time.Now()
-	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.polledAt) < progressPollPeriod {
-		return
-	}
-	a.polledAt = now
-	a.followed = slices.DeleteFunc(a.followed, func(f *writtenChange) bool { return a.followChange(f, now) })
-}
-
-// followChange polls f and publishes any new progress. It returns true once f no longer needs polling.
-func (a *Administration) followChange(f *writtenChange, now time.Time) (over bool) {
-	state, l, done := f.change.Poll(a.host.Survey(), now)
-	last := f.progress.Lines[len(f.progress.Lines)-1]
-	what := f.change.Plan().What
-	if batched := f.change.Plan().Leaders != nil; !done && !batched && now.Sub(f.since) > followTimeout {
-		done, l.Level, l.Text = true, model.Warn, fmt.Sprintf("stopped watching after %v; last seen: %s", followTimeout, l.Text)
-	}
-	if state == f.progress.State && l.Text == last.Text && !done {
-		return false
-	}
-	if done || state != f.progress.State {
-		a.host.Notice(l.Level, model.Printable(what+": "+l.Text))
-	}
-	if done && a.leaderMove != nil && a.leaderMove.Number == f.progress.Number {
-		a.endMoving(a.leaderMove.Leaders.Result(a.administrator.Batches()))
-	}
-	f.progress = a.progress(f.progress.Number, f.progress, state, l, done)
-	a.show(f)
-	return done
-}
-
-// forgetDeletions removes the finished deletions from a.deleting. Otherwise kstate would show no
+// forgetDeletions removes the finished deletions from a.ownDeletions. Otherwise kstate would show no
 // notice if another client later deleted a topic with the same name.
 func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
-	if a.busy == "" && len(a.followed) == 0 {
+	if a.job == noJob && len(a.followed) == 0 {
 		maps.DeleteFunc(a.ownDeletions, func(topic string, _ bool) bool { return !isRunning(topic) })
 	}
 }

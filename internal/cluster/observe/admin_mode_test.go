@@ -103,7 +103,7 @@ func TestAChangeNeedsConsent(t *testing.T) {
 		t.Fatalf("plan %+v", d.admin.plan)
 	}
 	for _, c := range []model.Consent{{Number: 1, Typed: "T"}, {Number: 1}, {Number: 2, Typed: "t"}} {
-		if d.handleCommand(c); !strings.HasPrefix(d.last(), "nothing was written: ") || d.admin.busy != "" {
+		if d.handleCommand(c); !strings.HasPrefix(d.last(), "nothing was written: ") || d.admin.job != "" {
 			t.Errorf("%+v: %q", c, d.last())
 		}
 	}
@@ -113,7 +113,7 @@ func TestAChangeNeedsConsent(t *testing.T) {
 	if d.clerk.file.wrote != 1 || d.last() != "a change: written" || d.admin.outcome.State != "written" {
 		t.Errorf("written %d times, %q, %+v", d.clerk.file.wrote, d.last(), d.admin.outcome)
 	}
-	if d.handleCommand(model.Consent{Number: 1, Typed: "t"}); d.admin.busy != "" {
+	if d.handleCommand(model.Consent{Number: 1, Typed: "t"}); d.admin.job != "" {
 		t.Error("consent is taken twice")
 	}
 }
@@ -231,14 +231,14 @@ func TestChangesThatAreNotMade(t *testing.T) {
 	d.clerk.plan.Checks = []model.PlanCheck{{What: "a", Saw: "b"}}
 	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
-	if d.handleCommand(model.Consent{Number: 1, Typed: "t"}); d.admin.busy != "" || d.last() != "cannot a change: b" {
+	if d.handleCommand(model.Consent{Number: 1, Typed: "t"}); d.admin.job != "" || d.last() != "cannot a change: b" {
 		t.Errorf("a refused plan: %q", d.last())
 	}
 	d.clerk.plan.Checks = nil
 	d.handleCommand(model.DeleteTopic{Topic: "t"})
 	d.settle()
 	d.handleCommand(model.Withdraw{Number: 2})
-	if d.handleCommand(model.Consent{Number: 2, Typed: "t"}); d.admin.busy != "" || d.clerk.file.wrote != 0 {
+	if d.handleCommand(model.Consent{Number: 2, Typed: "t"}); d.admin.job != "" || d.clerk.file.wrote != 0 {
 		t.Errorf("a withdrawn plan: %q", d.last())
 	}
 	d.handleCommand(model.DeleteTopic{Topic: "t"})
@@ -250,7 +250,7 @@ func TestChangesThatAreNotMade(t *testing.T) {
 		t.Errorf("a failed write: %q, %+v", d.last(), d.admin.outcome)
 	}
 	d.conn.outage = &outage{}
-	if d.handleCommand(model.DeleteTopic{Topic: "t"}); d.admin.busy != "" || !strings.Contains(d.last(), "kstate has lost the connection") {
+	if d.handleCommand(model.DeleteTopic{Topic: "t"}); d.admin.job != "" || !strings.Contains(d.last(), "kstate has lost the connection") {
 		t.Errorf("a plan of what is not known: %q", d.last())
 	}
 	if d.handleCommand(model.KillBroker{Broker: 1}); !strings.Contains(d.last(), "not possible on a live cluster") {
@@ -275,7 +275,7 @@ func TestAPlanWaitsUntilTheClusterIsRead(t *testing.T) {
 	d.conn.loaded = false
 	d.handleCommand(model.MoveController{})
 	d.admin.Follow()
-	if d.admin.busy != "" {
+	if d.admin.job != "" {
 		t.Fatal("it plans on half a cluster")
 	}
 	d.conn.loaded = true
@@ -291,7 +291,7 @@ func TestConsentWritesOnlyAPlanThatIsOpen(t *testing.T) {
 		prepare func(a *Administration)
 		refusal string
 	}{
-		"other work is running":  {func(a *Administration) { a.busy = "a plan is being made" }, "wait: a plan is being made"},
+		"other work is running":  {func(a *Administration) { a.job = "a plan is being made" }, "wait: a plan is being made"},
 		"there is nothing to do": {func(a *Administration) { a.plan.Nothing = "it is gone" }, "there is nothing to do: it is gone"},
 	} {
 		d := newDesk(t)

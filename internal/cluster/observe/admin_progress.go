@@ -1,0 +1,165 @@
+package observe
+
+// This file reports the progress of the changes that the operator has confirmed. Writing a change,
+// such as a topic deletion, only asks the controller to make it. An Administration therefore polls
+// each written change until it has taken effect, even if the dashboard has moved on to a newer plan.
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/model"
+)
+
+const (
+	// progressPollPeriod limits how often the written changes are polled, because some of them check
+	// many partitions.
+	progressPollPeriod = 200 * time.Millisecond
+	// followTimeout limits how long a change is followed. One that waits for a broker may never finish.
+	followTimeout = time.Hour
+)
+
+// A writtenChange is a cluster change that has been written but is still taking effect.
+type writtenChange struct {
+	operation Operation
+	progress  *model.PlanProgress // replaced rather than modified, because frames share it
+	writtenAt time.Time
+}
+
+// UnderWay returns the numbers of the confirmed plans that are still being written or taking effect.
+func (a *Administration) UnderWay() []uint64 {
+	var numbers []uint64
+	if a.isWriting() {
+		numbers = append(numbers, a.outcome.Number)
+	}
+	for _, change := range a.followed {
+		numbers = append(numbers, change.progress.Number)
+	}
+	return numbers
+}
+
+func (a *Administration) isWriting() bool {
+	return a.outcome != nil && a.outcome.State == model.PlanWriting
+}
+
+// reportFailedWrite ends the current plan with an error.
+func (a *Administration) reportFailedWrite(err error) {
+	a.outcome = nextProgress(a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: err.Error()})
+	a.outcome.Done = true
+
+	text := a.plan.What + ": " + err.Error()
+	a.host.Notice(model.Error, model.Printable(text))
+	if a.leaderMove == a.plan {
+		a.endLeaderMove(text)
+	}
+}
+
+// startFollowing reports that the current plan has been written, and adds it to the polled changes.
+func (a *Administration) startFollowing(operation Operation, message string) {
+	change := &writtenChange{
+		operation: operation,
+		writtenAt: time.Now(),
+		progress:  nextProgress(a.outcome, "written", model.PlanLine{Text: message}),
+	}
+	a.followed = append(a.followed, change)
+
+	a.host.Notice(model.Info, model.Printable(a.plan.What+": "+message))
+	a.showProgress(change)
+}
+
+// Follow polls the progress of the changes that have been written. It also starts planning any
+// command that had to wait for the cluster to be read.
+func (a *Administration) Follow() {
+	if a.queuedCommand != nil && a.job == noJob && a.clusterIsCurrent() {
+		a.startPlan(a.queuedCommand)
+	}
+	a.reportInterruptedWrite()
+
+	now := time.Now()
+	if len(a.followed) == 0 || !a.clusterIsCurrent() || now.Sub(a.polledAt) < progressPollPeriod {
+		return
+	}
+	a.polledAt = now
+
+	for _, change := range a.followed {
+		a.pollChange(change, now)
+	}
+	a.followed = slices.DeleteFunc(a.followed, func(change *writtenChange) bool { return change.progress.Done })
+}
+
+// reportInterruptedWrite tells the operator, once, if the connection is lost during a write.
+func (a *Administration) reportInterruptedWrite() {
+	onlySaysWriting := a.isWriting() && len(a.outcome.Lines) == 1
+	if onlySaysWriting && !a.clusterIsCurrent() {
+		line := model.PlanLine{Text: "the connection was lost; once it is back, kstate will check what was written"}
+		a.outcome = nextProgress(a.outcome, model.PlanWriting, line)
+		a.host.Changed()
+	}
+}
+
+// pollChange polls a written change and publishes any new progress.
+func (a *Administration) pollChange(change *writtenChange, now time.Time) {
+	state, line, done := change.operation.Poll(a.host.Survey(), now)
+	plan := change.operation.Plan()
+	previous := change.progress
+
+	// Leaders are moved in batches, for which there is no time limit.
+	movesLeaders := plan.Leaders != nil
+	if !done && !movesLeaders && now.Sub(change.writtenAt) > followTimeout {
+		done = true
+		line.Level = model.Warn
+		line.Text = fmt.Sprintf("stopped watching after %v; last seen: %s", followTimeout, line.Text)
+	}
+
+	// A new state deserves a notice. A new line in the same state only extends the progress.
+	stateChanged := done || state != previous.State
+	lineChanged := line.Text != previous.Lines[len(previous.Lines)-1].Text
+	if !stateChanged && !lineChanged {
+		return
+	}
+	if stateChanged {
+		a.host.Notice(line.Level, model.Printable(plan.What+": "+line.Text))
+	}
+	if done && a.leaderMove != nil && a.leaderMove.Number == previous.Number {
+		a.endLeaderMove(a.leaderMove.Leaders.Result(a.administrator.Batches()))
+	}
+
+	change.progress = nextProgress(previous, state, line)
+	change.progress.Done = done
+	a.showProgress(change)
+}
+
+// showProgress requests a new frame. If change belongs to the current plan, the frame will include
+// its progress.
+func (a *Administration) showProgress(change *writtenChange) {
+	if a.plan != nil && a.plan.Number == change.progress.Number {
+		a.outcome = change.progress
+	}
+	a.host.Changed()
+}
+
+// nextProgress returns a new PlanProgress in the given state, with line appended to the lines of
+// previous.
+func nextProgress(previous *model.PlanProgress, state string, line model.PlanLine) *model.PlanProgress {
+	if line.At == 0 {
+		line.At = time.Now().UnixMilli()
+	}
+	return &model.PlanProgress{
+		Number: previous.Number,
+		State:  state,
+		Lines:  append(slices.Clone(previous.Lines), line),
+	}
+}
+
+// beginLeaderMove notes in the history that plan starts moving leaders.
+func (a *Administration) beginLeaderMove(plan *model.Plan) {
+	a.leaderMove = plan
+	a.host.Remark(&model.Remarked{Text: model.Printable(plan.What), Leaders: model.Begins})
+}
+
+// endLeaderMove notes in the history that the move has ended, with the given summary.
+func (a *Administration) endLeaderMove(summary string) {
+	a.leaderMove = nil
+	a.host.Remark(&model.Remarked{Text: model.Printable(summary), Leaders: model.Ends})
+}
