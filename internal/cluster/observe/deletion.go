@@ -1,292 +1,311 @@
 package observe
 
+// The controller keeps the state of a topic deletion in memory, so this file infers it from what
+// ZooKeeper shows. A normal deletion leaves these traces:
+//
+//  1. A client creates the request, a znode under /admin/delete_topics.
+//  2. The controller takes the topic's partitions offline, so they lose their leaders.
+//  3. Once the brokers have deleted their logs, the controller removes the topic's znodes.
+//  4. The controller removes the request.
+//
+// A dead broker or a reassignment blocks the deletion. If the request disappears while the topic is
+// still there, either the controller has refused it or somebody has withdrawn it.
+
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// A DeletionState is the stage of a topic deletion, as seen from outside the controller.
-type DeletionState string
-
 const (
-	DeletionQueued    DeletionState = "queued"    // requested, and nothing done yet
-	DeletionRunning   DeletionState = "running"   // the controller works on it
-	DeletionWaiting   DeletionState = "waiting"   // for a broker or a reassignment, see BlockedBy, or for a broker that does not answer
-	DeletionRetrying  DeletionState = "retrying"  // nothing blocks it any more, but it has not finished
-	DeletionDone      DeletionState = "done"      // the topic and the request are gone
-	DeletionRefused   DeletionState = "refused"   // the controller removed the request
-	DeletionWithdrawn DeletionState = "withdrawn" // somebody else removed the request
-	DeletionDropped   DeletionState = "dropped"   // one of the two, see WhyDropped
-)
-
-// Over reports whether the deletion has ended, successfully or not.
-func (s DeletionState) Over() bool {
-	return s == DeletionDone || s == DeletionRefused || s == DeletionWithdrawn || s == DeletionDropped
-}
-
-const (
-	// refusalMillis: a controller with delete.topic.enable=false removes every request at once.
-	// If one was there for longer, somebody else removed it.
+	// refusalMillis is the time allowed for a controller with delete.topic.enable=false to remove a
+	// request, which it does at once. A request that lasted longer was removed by somebody else.
 	refusalMillis = 5_000
-	// stallMillis is how many ms nothing may change and nothing block the deletion,
-	// until a broker is suspected.
+	// stallMillis is how long an unblocked deletion may show no progress before kstate suspects
+	// that a broker isn't responding.
 	stallMillis = 15_000
 )
 
-// WhyDropped explains a request that went early, without a trace of who removed it.
-const WhyDropped = "the request was removed and the topic is still there; either the controller's delete.topic.enable is false, or somebody removed the request: ZooKeeper does not show which"
-
-// A DeletionStatus describes a topic deletion at one point in time.
-type DeletionStatus struct {
-	Topic     string
-	State     DeletionState
-	Reasons   []model.IneligibleReason // while it is waiting
-	BlockedBy []string                 // while it is waiting: broker:2, reassignment:t-0, ...; empty if the tree does not show for what
-	Why       string                   // one sentence
-	Inferred  bool                     // the tree does not show the state: it follows from earlier changes, or from the time
-}
-
-// Text returns the state and its reason as one sentence.
-func (s DeletionStatus) Text() string {
-	text := fmt.Sprintf("deletion of %s is %s", s.Topic, s.State)
-	if s.Why != "" {
-		text += ": " + s.Why
-	}
-	return text
-}
-
-func (s DeletionStatus) equal(o DeletionStatus) bool {
-	return s.State == o.State && s.Why == o.Why && slices.Equal(s.BlockedBy, o.BlockedBy) && slices.Equal(s.Reasons, o.Reasons)
-}
-
 // A Deletion tracks the progress of one topic's deletion. Call Poll after each znode change. Also
 // call it about once a second, because some states depend on elapsed time. Poll doesn't examine
-// other topics' partitions.
+// other topics' partitions. All times are in Unix milliseconds.
 type Deletion struct {
-	status       DeletionStatus
-	since        int64 // since when the request and the present controller are there, as far as it was seen
-	epochs       map[int32]int32
-	czxid        int64 // of the topic's znode
-	existed      bool  // the topic and the request were there together
-	gone         bool  // the topic has gone since
-	waited       bool
-	awaited      []int32 // the dead brokers that the present controller was last seen to wait for
-	request      int64   // when the request was created, by ZooKeeper's clock; 0 if it was never seen
-	term         int32   // epoch of the present controller
-	enabledEpoch int32   // epoch of the last controller that was seen to delete topics
-	begun        bool    // the controller was seen to work on it
-	lastChangeAt int64   // when anything last changed
-	trace        int     // see progressFingerprint
+	status      DeletionStatus
+	requestedAt int64 // the request's ctime, by ZooKeeper's clock; 0 if it was never seen
+
+	// The topic.
+	presence     topicPresence
+	czxid        int64           // identifies its znode, to detect a recreated topic
+	leaderEpochs map[int32]int32 // by partition, when tracking started
+
+	// The current controller.
+	controllerEpoch int32
+	pendingSince    int64   // when kstate first saw the request under this controller
+	awaitedBrokers  []int32 // the dead brokers that it was last seen to wait for
+	enabledEpoch    int32   // epoch of the last controller that was seen to delete topics, or 0
+
+	// The progress so far.
+	started      bool // the controller was seen working on the deletion
+	wasBlocked   bool
+	fingerprint  int   // the last result of offlineFingerprint
+	lastChangeAt int64 // when the deletion last made progress or was blocked
 }
+
+// A topicPresence says what has become of the topic since the request. It only moves forward.
+type topicPresence uint8
+
+const (
+	topicNeverSeen topicPresence = iota
+	topicPresent
+	topicGone // even if a new topic has taken its name
+)
 
 // FollowDeletion starts tracking a topic whose deletion has been requested. The czxid identifies
 // the topic's znode, which may already be gone. Pass 0 if the czxid is unknown (see
-// state.Cluster.TopicCzxid). The last argument is the current time in Unix milliseconds.
-func FollowDeletion(topic string, czxid int64, s *state.Cluster, at int64) *Deletion {
-	d := &Deletion{since: at, lastChangeAt: at, epochs: map[int32]int32{}, czxid: czxid, existed: czxid != 0}
-	d.status = DeletionStatus{Topic: topic, State: DeletionQueued}
-	if t := s.View().Topic(topic); t != nil && t.Known {
+// state.Cluster.TopicCzxid).
+func FollowDeletion(topic string, czxid int64, cluster *state.Cluster, now int64) *Deletion {
+	d := &Deletion{
+		status:       DeletionStatus{Topic: topic, State: DeletionQueued},
+		czxid:        czxid,
+		leaderEpochs: map[int32]int32{},
+		pendingSince: now,
+		lastChangeAt: now,
+	}
+	if czxid != 0 {
+		d.presence = topicPresent
+	}
+	if t := cluster.View().Topic(topic); t != nil && t.Known {
 		for n, p := range t.Partitions() {
 			if p.Leadership != nil {
-				d.epochs[n] = p.Leadership.LeaderEpoch
+				d.leaderEpochs[n] = p.Leadership.LeaderEpoch
 			}
 		}
 	}
-	d.Poll(s, at)
+
+	d.Poll(cluster, now)
 	return d
 }
 
 // Status returns the deletion's status as of the last Poll.
 func (d *Deletion) Status() DeletionStatus { return d.status }
 
-// Poll updates the deletion's status from s, given the current time in Unix milliseconds. It returns the
-// status and whether it changed. Once the deletion is over, the status no longer changes.
-func (d *Deletion) Poll(s *state.Cluster, at int64) (DeletionStatus, bool) {
-	if d.status.State.Over() {
-		return d.status, false
+// Poll updates the deletion's status from cluster. It returns the status and whether it changed.
+// Once the deletion is over, the status no longer changes.
+func (d *Deletion) Poll(cluster *state.Cluster, now int64) (DeletionStatus, bool) {
+	previous := d.status
+	if previous.State.Over() {
+		return previous, false
 	}
-	now := d.judge(s, at)
-	changed := !now.equal(d.status)
-	d.status = now
-	return now, changed
+
+	d.trackTopic(cluster)
+	d.trackController(cluster, now)
+	if cluster.View().IsQueued(d.status.Topic) {
+		d.trackProgress(cluster, now)
+		d.updatePendingStatus(cluster, now)
+	} else {
+		d.status = d.finalStatus(cluster, now)
+	}
+	return d.status, !d.status.equal(previous)
 }
 
-func (d *Deletion) judge(s *state.Cluster, at int64) DeletionStatus {
-	topic := d.status.Topic
-	t := s.View().Topic(topic)
+func (d *Deletion) trackTopic(cluster *state.Cluster) {
+	name := d.status.Topic
+	t := cluster.View().Topic(name)
 	exists := t != nil && t.Known
-	if exists && !d.existed {
-		d.existed, d.czxid = true, s.TopicCzxid(topic)
-	}
-	if d.existed && (!exists || s.TopicCzxid(topic) != d.czxid) {
-		d.gone = true
-	}
-	if term := s.Controller().Epoch; term != d.term {
-		d.term, d.since = term, at
-		d.awaited = nil
-	}
-	if !s.View().IsQueued(topic) {
-		return d.vanished(s, at)
-	}
-	if z, ok := s.Znode(model.DeleteTopicPath(topic)); ok {
-		d.request = z.Stat.Ctime
-	}
-	trace := d.progressFingerprint(s.View(), t)
-	if trace != d.trace {
-		d.trace, d.lastChangeAt, d.begun = trace, at, d.begun || trace > 0
-	}
-	out := DeletionStatus{Topic: topic, State: DeletionQueued}
-	if reasons := s.IneligibleReasons(topic); len(reasons) > 0 && !d.gone {
-		d.waited, d.lastChangeAt = true, at
-		out.State, out.Reasons, out.BlockedBy = DeletionWaiting, reasons, s.BlockedBy(topic)
-		blockers := s.Blockers(topic)
-		d.awaited = model.Distinct(slices.Concat(d.stillAwaited(s), downBrokersOf(blockers)))
-		if t != nil && t.Reassigning > 0 { // the controller itself may take those brokers out of the lists
-			d.awaited = nil
+
+	switch d.presence {
+	case topicNeverSeen:
+		if exists {
+			d.presence = topicPresent
+			d.czxid = cluster.TopicCzxid(name)
 		}
-		out.Why = inWords(blockers)
-		return out
-	}
-
-	// The controller doesn't watch the replica lists, so taking a dead broker out of them unblocks nothing.
-	d.awaited = d.stillAwaited(s)
-	if len(d.awaited) > 0 && !d.gone {
-		out = d.status
-		out.Inferred = true
-		out.Why = "the replica lists no longer have " + state.NameBrokers(d.awaited) + ", but only a new controller will read that edit"
-		return out
-	}
-	if d.status.Reasons != nil { // there was no poll while it was waiting
-		d.lastChangeAt = at
-	}
-	switch {
-	case d.gone && s.IsStranded(topic):
-		out.State = DeletionRunning
-		out.Why = "the topic's znodes were removed while its deletion was blocked; the request is still there"
-	case d.gone:
-		out.State, out.Why = DeletionRunning, "the topic is gone; its config and the request will be removed next"
-	case !d.existed:
-		out.Why = "there is no such topic"
-	case d.waited:
-		out.State, out.Inferred, out.Why = DeletionRetrying, true, "nothing is blocking it any more"
-	case d.begun:
-		out.State, out.Why = DeletionRunning, "the replicas are offline; ZooKeeper does not show whether their logs are deleted yet"
-	}
-	if d.existed && !d.gone && d.begun && at-d.lastChangeAt >= stallMillis {
-		out.State, out.Inferred = DeletionWaiting, true
-		out.Why = "a broker has not deleted its replica for a long time; it may not be responding"
-	}
-	return out
-}
-
-// stillAwaited returns the brokers in d.awaited that have not come back.
-func (d *Deletion) stillAwaited(s *state.Cluster) []int32 {
-	return model.Without(d.awaited, s.View().Live())
-}
-
-func downBrokersOf(blockers []state.Blocker) (ids []int32) {
-	for _, b := range blockers {
-		if b.Kind == state.DownBroker {
-			ids = append(ids, b.Broker)
+	case topicPresent:
+		if !exists || cluster.TopicCzxid(name) != d.czxid {
+			d.presence = topicGone
 		}
 	}
-	return ids
 }
 
-// progressFingerprint returns a number that changes whenever the controller takes one of t's
-// partitions offline. That is the controller's first step in deleting a topic. The result is 0 if
-// no partition appears to have been taken offline.
-func (d *Deletion) progressFingerprint(v *model.View, t *model.Topic) int {
-	n := 0
+func (d *Deletion) trackController(cluster *state.Cluster, now int64) {
+	if epoch := cluster.Controller().Epoch; epoch != d.controllerEpoch {
+		d.controllerEpoch = epoch
+		d.pendingSince = now
+		d.awaitedBrokers = nil
+	}
+}
+
+// trackProgress notes when the request was made and whether more partitions have gone offline.
+func (d *Deletion) trackProgress(cluster *state.Cluster, now int64) {
+	if request, ok := cluster.Znode(model.DeleteTopicPath(d.status.Topic)); ok {
+		d.requestedAt = request.Stat.Ctime
+	}
+
+	fingerprint, writerEpoch := d.offlineFingerprint(cluster.View())
+	d.enabledEpoch = max(d.enabledEpoch, writerEpoch)
+	if fingerprint != d.fingerprint {
+		d.fingerprint = fingerprint
+		d.lastChangeAt = now
+		if fingerprint > 0 {
+			d.started = true
+		}
+	}
+}
+
+// offlineFingerprint returns a number that changes whenever the controller takes one of the topic's
+// partitions offline, and the epoch of the newest controller that did so. Both are 0 if no partition
+// appears to have been taken offline.
+func (d *Deletion) offlineFingerprint(view *model.View) (fingerprint int, writerEpoch int32) {
+	t := view.Topic(d.status.Topic)
 	if t == nil {
-		return n
+		return 0, 0
 	}
-	for number, p := range t.Partitions() {
+
+	for n, p := range t.Partitions() {
 		l := p.Leadership
 		if l == nil || l.Leader != model.NoLeader {
 			continue
 		}
-		was, known := d.epochs[number]
-		if known && l.LeaderEpoch > was || slices.ContainsFunc(l.ISR, v.IsLive) {
-			n += 1 + int(l.LeaderEpoch)
-			d.enabledEpoch = max(d.enabledEpoch, l.ControllerEpoch)
+
+		// The partition has no leader. Attribute that to the deletion if it happened after tracking
+		// started, or if a live replica could have been elected.
+		initialEpoch, known := d.leaderEpochs[n]
+		epochAdvanced := known && l.LeaderEpoch > initialEpoch
+		if epochAdvanced || slices.ContainsFunc(l.ISR, view.IsLive) {
+			fingerprint += 1 + int(l.LeaderEpoch)
+			writerEpoch = max(writerEpoch, l.ControllerEpoch)
 		}
 	}
-	return n
+	return fingerprint, writerEpoch
+}
+
+// updatePendingStatus sets the status of a deletion whose request still exists.
+func (d *Deletion) updatePendingStatus(cluster *state.Cluster, now int64) {
+	d.awaitedBrokers = model.Without(d.awaitedBrokers, cluster.View().Live())
+	reasons := cluster.IneligibleReasons(d.status.Topic)
+
+	switch {
+	case d.presence != topicGone && len(reasons) > 0:
+		d.markBlocked(cluster, reasons, now)
+
+	case d.presence != topicGone && len(d.awaitedBrokers) > 0:
+		// Somebody has taken the dead brokers out of the replica lists. The controller doesn't watch
+		// those lists, so it is still waiting.
+		d.status.Inferred = true
+		d.status.Why = "the replica lists no longer have " + state.NameBrokers(d.awaitedBrokers) +
+			", but only a new controller will read that edit"
+
+	default:
+		// If the previous poll found the deletion blocked, the time since then is not a stall.
+		if d.status.isBlocked() {
+			d.lastChangeAt = now
+		}
+		d.status = d.unblockedStatus(cluster, now)
+	}
+}
+
+// markBlocked records that the topic is ineligible for deletion for the given reasons.
+func (d *Deletion) markBlocked(cluster *state.Cluster, reasons []model.IneligibleReason, now int64) {
+	topic := d.status.Topic
+	blockers := cluster.Blockers(topic)
+
+	d.wasBlocked = true
+	d.lastChangeAt = now
+	d.status = DeletionStatus{
+		Topic:     topic,
+		State:     DeletionWaiting,
+		Reasons:   reasons,
+		BlockedBy: cluster.BlockedBy(topic),
+		Why:       describeBlockers(blockers),
+	}
+
+	// During a reassignment, the controller itself may take dead brokers out of the replica lists.
+	if t := cluster.View().Topic(topic); t != nil && t.Reassigning > 0 {
+		d.awaitedBrokers = nil
+	} else {
+		d.awaitedBrokers = model.Distinct(slices.Concat(d.awaitedBrokers, downBrokersOf(blockers)))
+	}
+}
+
+// unblockedStatus returns the status of a deletion that is still requested and has no known blocker.
+func (d *Deletion) unblockedStatus(cluster *state.Cluster, now int64) DeletionStatus {
+	status := DeletionStatus{Topic: d.status.Topic, State: DeletionQueued}
+	switch {
+	case d.presence == topicGone && cluster.IsStranded(status.Topic):
+		status.State = DeletionRunning
+		status.Why = "the topic's znodes were removed while its deletion was blocked; the request is still there"
+	case d.presence == topicGone:
+		status.State = DeletionRunning
+		status.Why = "the topic is gone; its config and the request will be removed next"
+	case d.presence == topicNeverSeen:
+		status.Why = "there is no such topic"
+	case d.started && now-d.lastChangeAt >= stallMillis:
+		status.State = DeletionWaiting
+		status.Inferred = true
+		status.Why = "a broker has not deleted its replica for a long time; it may not be responding"
+	case d.wasBlocked:
+		status.State = DeletionRetrying
+		status.Inferred = true
+		status.Why = "nothing is blocking it any more"
+	case d.started:
+		status.State = DeletionRunning
+		status.Why = "the replicas are offline; ZooKeeper does not show whether their logs are deleted yet"
+	}
+	return status
+}
+
+// finalStatus returns the status of a deletion whose request no longer exists.
+func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus {
+	status := DeletionStatus{Topic: d.status.Topic}
+	switch {
+	case d.presence == topicGone:
+		status.State = DeletionDone
+		status.Why = WhyDone(cluster, status.Topic)
+	case d.presence == topicNeverSeen:
+		status.State = DeletionRefused
+		status.Why = "there is no such topic"
+	case d.status.isBlocked() && d.status.Reasons[0] == model.DeleteTopicDisabled:
+		_, setting := cluster.DeletionSwitch()
+		status.State = DeletionRefused
+		status.Why = "the controller's " + setting + " is false"
+	case now-d.pendingSince < refusalMillis && !d.controllerRuledOut(cluster):
+		status.State = DeletionDropped
+		status.Inferred = true
+		status.Why = WhyDropped
+	default:
+		status.State = DeletionWithdrawn
+		status.Inferred = true
+		status.Why = "somebody removed the request, and the topic is still there"
+		if d.started {
+			status.Why += "; some of its logs may already be deleted. " +
+				"Before you start or stop a broker or move the controller, run: " +
+				"kstate why topic " + model.QuoteTopic(status.Topic) + " --ask-brokers"
+		}
+	}
+	return status
 }
 
 // controllerRuledOut reports whether someone other than the controller must have removed the
 // deletion request. This is the case if there is no controller or if the controller is known to
 // have deletion enabled.
-func (d *Deletion) controllerRuledOut(s *state.Cluster) bool {
-	if s.Controller().Status == model.ControllerAbsent || d.enabledEpoch != 0 && d.enabledEpoch == d.term {
+func (d *Deletion) controllerRuledOut(cluster *state.Cluster) bool {
+	seenDeleting := d.enabledEpoch != 0 && d.enabledEpoch == d.controllerEpoch
+	if cluster.Controller().Status == model.ControllerAbsent || seenDeleting {
 		return true
 	}
-	role, _ := s.Znode(model.ControllerPath)
-	for topic := range s.View().TopicsToBeDeleted.All() {
-		other, ok := s.Znode(model.DeleteTopicPath(topic))
-		if ok && d.request-max(other.Stat.Ctime, role.Stat.Ctime) >= refusalMillis { // it would have removed this one, too
+
+	// A controller with deletion disabled removes every request. So deletion is enabled if this
+	// controller has left an older request in place for long enough.
+	controller, _ := cluster.Znode(model.ControllerPath)
+	for topic := range cluster.View().TopicsToBeDeleted.All() {
+		other, ok := cluster.Znode(model.DeleteTopicPath(topic))
+		if !ok {
+			continue
+		}
+		toleratedSince := max(other.Stat.Ctime, controller.Stat.Ctime)
+		if d.requestedAt-toleratedSince >= refusalMillis {
 			return true
 		}
 	}
 	return false
-}
-
-// WhyDone returns the message for a completed deletion. If a client has already recreated the
-// topic, the message says so.
-func WhyDone(s *state.Cluster, topic string) string {
-	if c, found := s.RecreatedTopic(topic); found {
-		return c.String()
-	}
-	if s.View().KnowsTopic(topic) {
-		return topic + " was deleted and recreated"
-	}
-	return "the topic is gone"
-}
-
-// vanished returns the final status of a deletion whose request no longer exists.
-func (d *Deletion) vanished(s *state.Cluster, at int64) DeletionStatus {
-	out := DeletionStatus{Topic: d.status.Topic}
-	switch _, name := s.DeletionSwitch(); {
-	case d.gone:
-		out.State, out.Why = DeletionDone, WhyDone(s, out.Topic)
-	case !d.existed:
-		out.State, out.Why = DeletionRefused, "there is no such topic"
-	case d.status.Reasons != nil && d.status.Reasons[0] == model.DeleteTopicDisabled:
-		out.State, out.Why = DeletionRefused, "the controller's "+name+" is false"
-	case at-d.since < refusalMillis && !d.controllerRuledOut(s):
-		out.State, out.Inferred, out.Why = DeletionDropped, true, WhyDropped
-	default:
-		out.State, out.Inferred, out.Why = DeletionWithdrawn, true, "somebody removed the request, and the topic is still there"
-		if d.begun {
-			out.Why += "; some of its logs may already be deleted. Before you start or stop a broker or move the controller, run: " +
-				"kstate why topic " + model.QuoteTopic(out.Topic) + " --ask-brokers"
-		}
-	}
-	return out
-}
-
-// inWords describes blockers for the operator, as in "broker 2 is down".
-func inWords(blockers []state.Blocker) string {
-	down := downBrokersOf(blockers)
-	var words []string
-	for _, b := range blockers {
-		switch b.Kind {
-		case state.MovingPartition:
-			words = append(words, b.Partition.String()+" is being reassigned")
-		case state.DisabledDeletion:
-			words = append(words, b.String()+" is false")
-		}
-	}
-	switch {
-	case len(down) == 1:
-		words = slices.Insert(words, 0, state.NameBrokers(down)+" is down")
-	case len(down) > 1:
-		words = slices.Insert(words, 0, state.NameBrokers(down)+" are down")
-	}
-	return strings.Join(words, ", ")
 }

@@ -9,132 +9,174 @@ import (
 )
 
 // A deletionWatch tracks all topic deletions in progress and reports each change in their status.
-// It keeps one Deletion per topic. Times are in Unix milliseconds.
+// Its maps are keyed by topic, and times are in Unix milliseconds.
 type deletionWatch struct {
 	cluster *state.Cluster
 	report  func(status DeletionStatus, now int64)
 
-	followed map[string]*Deletion
-	touched  map[string]bool // topics that have changed since the last pollDue
-	gone     map[string]goneTopic
+	followed        map[string]*Deletion
+	needsPoll       map[string]bool // followed topics that a change has affected since the last pollDue
+	recentlyRemoved map[string]removedTopic
+
 	// enabledEpoch is the last controller epoch in which a deletion was seen to advance, which proves
-	// delete.topic.enable=true for that controller. What one Deletion learns of it is passed to the others.
+	// delete.topic.enable=true for that controller. The watch shares it among the Deletions.
 	enabledEpoch int32
 }
 
-// A goneTopic records a topic that disappeared before any deletion request was seen. A fast
+// A removedTopic records a topic that disappeared before any deletion request was seen. A fast
 // deletion can finish before kstate reads the request, so kstate may see the request late or see
 // only its removal.
-type goneTopic struct{ czxid, at int64 }
+type removedTopic struct {
+	czxid     int64
+	removedAt int64
+}
 
-// lateRequestMillis is how long a goneTopic is remembered.
+// lateRequestMillis is how long a removedTopic is remembered.
 const lateRequestMillis = 5_000
 
 func newDeletionWatch(cluster *state.Cluster, report func(DeletionStatus, int64)) deletionWatch {
-	return deletionWatch{cluster: cluster, report: report,
-		followed: map[string]*Deletion{}, touched: map[string]bool{}, gone: map[string]goneTopic{}}
+	return deletionWatch{
+		cluster:         cluster,
+		report:          report,
+		followed:        map[string]*Deletion{},
+		needsPoll:       map[string]bool{},
+		recentlyRemoved: map[string]removedTopic{},
+	}
 }
+
+func (w *deletionWatch) isFollowed(topic string) bool { return w.followed[topic] != nil }
 
 // followExisting starts tracking the deletions that were requested before kstate started.
-func (d *deletionWatch) followExisting(now int64) {
-	for topic := range d.cluster.View().TopicsToBeDeleted.All() {
-		d.follow(topic, now)
+func (w *deletionWatch) followExisting(now int64) {
+	for topic := range w.cluster.View().TopicsToBeDeleted.All() {
+		w.follow(topic, now)
 	}
 }
 
-func (d *deletionWatch) follow(topic string, now int64) {
-	if d.followed[topic] != nil {
+// follow starts tracking the deletion of topic, and reports its first status.
+func (w *deletionWatch) follow(topic string, now int64) {
+	if w.isFollowed(topic) {
 		return
 	}
-	czxid := d.cluster.TopicCzxid(topic)
+
+	czxid := w.cluster.TopicCzxid(topic)
 	if czxid == 0 {
-		czxid = d.gone[topic].czxid
+		czxid = w.recentlyRemoved[topic].czxid
 	}
-	delete(d.gone, topic)
-	f := FollowDeletion(topic, czxid, d.cluster, now)
-	if !f.Status().State.Over() {
-		d.followed[topic] = f
+	delete(w.recentlyRemoved, topic)
+
+	deletion := FollowDeletion(topic, czxid, w.cluster, now)
+	if !deletion.Status().State.Over() {
+		w.followed[topic] = deletion
 	}
-	d.report(f.Status(), now)
+	w.report(deletion.Status(), now)
 }
 
 // noteTopicRemoved remembers a removed topic in case its deletion request is seen later. It must be
 // called before the removal is applied to the cluster, while the topic's czxid is still known.
-func (d *deletionWatch) noteTopicRemoved(topic string, now int64) {
-	if czxid := d.cluster.TopicCzxid(topic); czxid != 0 && d.followed[topic] == nil {
-		d.gone[topic] = goneTopic{czxid, now}
+func (w *deletionWatch) noteTopicRemoved(topic string, now int64) {
+	if czxid := w.cluster.TopicCzxid(topic); czxid != 0 && !w.isFollowed(topic) {
+		w.recentlyRemoved[topic] = removedTopic{czxid: czxid, removedAt: now}
 	}
 }
 
-// noteChange updates the tracked deletions after a znode change. It reports the start and end of a
-// deletion immediately. For other changes, which can arrive by the thousand, it only flags the
-// topic so that the next pollDue polls it.
-func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) {
+// noteChange updates the tracked deletions after a znode was written or deleted. It reports the
+// start and end of a deletion immediately. For other changes, which can arrive by the thousand, it
+// only flags the topic for the next pollDue.
+func (w *deletionWatch) noteChange(ref model.ZnodeRef, deleted bool, now int64) {
 	switch ref.Kind {
 	case model.DeleteTopicZnode:
-		if _, unexplained := d.gone[ref.Topic]; !missing || unexplained {
-			d.follow(ref.Topic, now)
-			return
-		}
-		if f := d.followed[ref.Topic]; f != nil {
-			d.poll(ref.Topic, f, now)
+		// After a fast deletion, the removal of the request may be the first sign of it.
+		_, topicWasRemoved := w.recentlyRemoved[ref.Topic]
+		if !deleted || topicWasRemoved {
+			w.follow(ref.Topic, now)
+		} else {
+			w.poll(ref.Topic, now)
 		}
 	case model.TopicZnode:
-		if f := d.followed[ref.Topic]; f != nil {
-			d.poll(ref.Topic, f, now)
-		}
+		w.poll(ref.Topic, now)
 	case model.PartitionStateZnode:
-		if d.followed[ref.Topic] != nil {
-			d.touched[ref.Topic] = true
+		if w.isFollowed(ref.Topic) {
+			w.needsPoll[ref.Topic] = true
 		}
 	case model.BrokerZnode, model.ControllerEpochZnode:
-		for topic := range d.followed {
-			d.touched[topic] = true
+		for topic := range w.followed {
+			w.needsPoll[topic] = true
 		}
 	}
 }
 
-// pollDue polls the deletions whose znodes have changed or whose status may change over time.
-func (d *deletionWatch) pollDue(now int64) {
-	for _, topic := range slices.Sorted(maps.Keys(d.followed)) {
-		f := d.followed[topic]
-		if d.touched[topic] || f.Status().State == DeletionRunning || f.Status().State == DeletionRetrying {
-			d.poll(topic, f, now)
+// pollDue polls the deletions whose znodes have changed or whose status may change over time. It
+// also forgets the topics that were removed too long ago.
+func (w *deletionWatch) pollDue(now int64) {
+	for _, topic := range slices.Sorted(maps.Keys(w.followed)) {
+		current := w.followed[topic].Status().State
+		mayStall := current == DeletionRunning || current == DeletionRetrying
+		if w.needsPoll[topic] || mayStall {
+			w.poll(topic, now)
 		}
 	}
-	clear(d.touched)
-	maps.DeleteFunc(d.gone, func(_ string, g goneTopic) bool { return now-g.at > lateRequestMillis })
+	clear(w.needsPoll)
+
+	maps.DeleteFunc(w.recentlyRemoved, func(_ string, t removedTopic) bool {
+		return now-t.removedAt > lateRequestMillis
+	})
 }
 
-func (d *deletionWatch) poll(topic string, f *Deletion, now int64) {
-	f.enabledEpoch = max(f.enabledEpoch, d.enabledEpoch)
-	st, changed := f.Poll(d.cluster, now)
-	d.enabledEpoch = f.enabledEpoch
+// poll updates the deletion of topic, if it is being followed, and reports any new status.
+func (w *deletionWatch) poll(topic string, now int64) {
+	deletion := w.followed[topic]
+	if deletion == nil {
+		return
+	}
+
+	deletion.enabledEpoch = max(deletion.enabledEpoch, w.enabledEpoch)
+	status, changed := deletion.Poll(w.cluster, now)
+	w.enabledEpoch = deletion.enabledEpoch
 	if !changed {
 		return
 	}
-	if st.State.Over() {
-		delete(d.followed, topic)
+
+	if status.State.Over() {
+		delete(w.followed, topic)
 	}
-	d.report(st, now)
+	w.report(status, now)
 }
 
-func (d *deletionWatch) isFollowed(topic string) bool { return d.followed[topic] != nil }
+// reportDeletion emits an event for a deletion's new status. It also shows a notice, unless the
+// dashboard reports the status in another way.
+func (o *Observer) reportDeletion(status DeletionStatus, now int64) {
+	o.changeRecorder.NoteDeletion(o.cluster, status.Topic, status.State == DeletionDropped)
 
-// reportDeletion reports a deletion's new status. It shows no notice for a deletion requested from
-// this dashboard, because the plan already shows its progress.
-func (o *Observer) reportDeletion(st DeletionStatus, now int64) {
-	o.changeRecorder.NoteDeletion(o.cluster, st.Topic, st.State == DeletionDropped)
-	level, mark := model.Info, ""
-	if st.State == DeletionWaiting || st.State == DeletionRetrying || st.State.Over() && st.State != DeletionDone {
-		level = model.Warn
+	// A deletion that was requested from this dashboard shows its progress in the plan. A blocked
+	// one is left to the dashboard's diagnosis, which knows more than the znodes.
+	shownInPlan := o.admin.ownDeletions[status.Topic]
+	hasDiagnosis := o.opt.Judged != nil
+	shownInDiagnosis := hasDiagnosis && status.BlockedBy != nil
+	if !shownInPlan && !shownInDiagnosis {
+		o.out.notify(deletionNotice(status))
 	}
-	if st.Inferred {
-		mark = "~ "
+
+	o.out.emit(Event{
+		Type:      DeletionEvent,
+		At:        now,
+		What:      status.Text(),
+		Topic:     status.Topic,
+		State:     string(status.State),
+		Reason:    status.Why,
+		BlockedBy: status.BlockedBy,
+		Evidence:  evidence(status.Inferred),
+	})
+}
+
+// deletionNotice returns the notice for status. The dashboard marks inferred state with "~".
+func deletionNotice(status DeletionStatus) (model.Level, string) {
+	text := status.Text()
+	if status.Inferred {
+		text = "~ " + text
 	}
-	isLeftToFindings := o.opt.Judged != nil && st.BlockedBy != nil // those of a dashboard know more than the znodes
-	if !o.admin.ownDeletions[st.Topic] && !isLeftToFindings {
-		o.out.notify(level, mark+st.Text())
+	if status.State.needsAttention() {
+		return model.Warn, text
 	}
-	o.out.emit(Event{Type: DeletionEvent, At: now, What: st.Text(), Topic: st.Topic, State: string(st.State), Reason: st.Why, BlockedBy: st.BlockedBy, Evidence: evidence(st.Inferred)})
+	return model.Info, text
 }
