@@ -1,5 +1,9 @@
 package observe
 
+// This file handles the znode changes that ZooKeeper reports. Each goes into the raw tree (o.tree)
+// and the decoded cluster (o.cluster), and on to the shadow, a read-only controller that infers the
+// real controller's steps from them.
+
 import (
 	"fmt"
 	"slices"
@@ -11,75 +15,95 @@ import (
 	"kstate/zkwatch"
 )
 
-// This file takes the changes of znodes that ZooKeeper reports. Each goes into the raw tree (o.tree) and the
-// decoded cluster (o.cluster), and on to the shadow, which infers the controller's steps from it.
-
 // apply processes a batch of znode changes, oldest first. The batch may also contain markers. A
 // zkwatch.Lost marker means that the connection broke, and zkwatch.Synced means that all znodes
 // have been read.
 func (o *Observer) apply(changes []zkwatch.Change) {
-	var updates []shadow.Update
 	now := time.Now().UnixMilli()
 	o.out.markDirty()
 	o.brokers = nil // the next frame lists them anew
+
+	var forShadow []shadow.Update
 	for i := range changes {
 		c := &changes[i]
 		switch c.Mark {
 		case zkwatch.Synced:
 			o.handleSynced(now)
-			updates = append(updates, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+			forShadow = append(forShadow, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+			continue
 		case zkwatch.Lost:
-			updates = append(updates, shadow.Update{Mark: shadow.Lost})
+			forShadow = append(forShadow, shadow.Update{Mark: shadow.Lost})
 			o.beginGap(now, c.Err)
+			continue
+		}
+		o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
+
+		// A deletion of /controller may have to wait for the next change to that znode.
+		if o.mustHoldBack(c) {
+			o.heldDeletion = &heldChange{change: *c, since: time.Now()}
+			continue
+		}
+		if c.Path == model.ControllerPath {
+			o.heldDeletion = nil
+		}
+
+		// In the first two cases, the shadow gets the whole tree with the next Synced marker.
+		switch {
+		case !o.conn.isLoaded():
+			o.loadZnode(c, now)
+		case o.conn.isLost():
+			o.conn.outage.missed = append(o.conn.outage.missed, *c)
 		default:
-			o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
-			switch {
-			case o.migration.holdsBack(c, o.conn.isCurrent() && o.cluster.View().KRaft):
-			case !o.conn.isLoaded():
-				o.loadZnode(c, now)
-			case o.conn.isLost(): // the shadow gets the whole tree when that is over
-				o.conn.outage.missed = append(o.conn.outage.missed, *c)
-			default:
-				o.applyZnode(c, now)
-				updates = append(updates, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
-			}
+			o.applyZnode(c, now)
+			forShadow = append(forShadow, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
 		}
 	}
-	if len(updates) > 0 && !o.conn.isLost() {
-		updates[len(updates)-1].View = o.cluster.Freeze()
+
+	// The decoded view saves the shadow from decoding the same znodes again.
+	if len(forShadow) > 0 && !o.conn.isLost() {
+		forShadow[len(forShadow)-1].View = o.cluster.Freeze()
 	}
-	o.shadowLink.shadow.Feed(updates)
+	o.shadowLink.shadow.Feed(forShadow)
 }
 
 // handleSynced is called once all znodes have been read, either at startup or after a reconnect.
 func (o *Observer) handleSynced(now int64) {
 	o.loadProgress.Store(nil)
-	first := !o.conn.isLoaded()
-	if first {
+
+	atStartup := !o.conn.isLoaded()
+	if atStartup {
 		o.reportInitialZnodeErrors(now)
 	}
 	if o.conn.isLost() {
 		o.endGap(now)
 	}
 	o.conn.noteSynced(&o.out, now)
-	o.alarm = alarm{} // if the znodes still do not show the cluster, the operator is told again at once
-	if first {
+
+	// If the znodes still don't show the cluster, the operator is told again at once.
+	o.alarm = alarm{}
+	if atStartup {
 		o.deletions.followExisting(now)
 	}
-	o.cluster.Interrupt() // restart the timing of the controller's pending work, which could not be watched
+
+	// Restart the timing of the controller's pending work, which kstate could not watch.
+	o.cluster.Interrupt()
 	o.controller.reportChange(&o.out, o.cluster, now)
+
+	// From here on, events no longer come from a gap in the connection.
 	o.out.gapSince = 0
 }
 
 // loadZnode stores a znode from the initial read without reporting it as a change.
 func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
-	z, ref := c.Znode(), model.ParsePath(c.Path)
+	z := c.Znode()
+	ref := model.ParsePath(c.Path)
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
 	if ref.Kind == model.MigrationZnode {
-		o.applyMigrationZnode(&z, time.UnixMilli(now))
+		o.trackMigrationZnode(&z, time.UnixMilli(now))
 	}
+
 	o.cluster.Apply(z)
 	o.tree.ApplyWatched(&z, o.conn.isCurrent())
 }
@@ -88,37 +112,38 @@ func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	z := c.Znode()
 	ref := model.ParsePath(c.Path)
+
+	// A KRaft controller writes /migration twice a second. Such a heartbeat stays out of the history,
+	// which it would flood, and out of the tree, where each change causes a new diagnosis.
 	if ref.Kind == model.MigrationZnode {
-		// A KRaft controller writes /migration twice a second. Such a heartbeat stays out of the history, which it
-		// would flood, and out of the tree, where each change causes a new diagnosis.
-		heartbeat := o.applyMigrationZnode(&z, time.UnixMilli(now))
+		heartbeat := o.trackMigrationZnode(&z, time.UnixMilli(now))
 		if heartbeat {
 			o.cluster.Apply(z)
 			return
 		}
 	}
 
-	// These need the cluster as it was before the change.
+	// These steps need the cluster as it was before the change.
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
 	o.recordChange(c, now)
 	o.emitUncleanElection(&z, now)
-	o.flaps.NoteZnode(o.cluster, &z, now) // counts how often brokers register, and replicas leave the ISR
+	o.flaps.NoteZnode(o.cluster, &z, now) // counts broker registrations and exits from the ISR
 	if o.conn.isCurrent() {
 		o.changeRecorder.NoteZnode(o.cluster, &z, now)
 		o.cluster.SetObservedChanges(o.changeRecorder.ObservedChanges)
 	}
 	topicCreated := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
 	oldError, hadError := o.cluster.ZnodeError(c.Path)
+	wasInvalid := hadError && !oldError.Refused
 
 	o.cluster.Apply(z)
 	o.tree.ApplyWatched(&z, o.conn.isCurrent())
 	o.recorder.noteClusterChanged()
 
-	// These need it as it is now.
-	existed := z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid
-	o.emitZnode(&z, ref, now, existed)
+	// These steps need the cluster as it is now.
+	o.emitZnode(&z, ref, now)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
 		o.controller.checkCrashLoop(&o.out, o.cluster, now)
 		o.controller.reportChange(&o.out, o.cluster, now)
@@ -127,7 +152,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	if topicCreated {
 		o.emitRecreatedTopic(ref.Topic, now)
 	}
-	o.reportReadability(&z, hadError && !oldError.Refused, now)
+	o.reportReadability(&z, wasInvalid, now)
 }
 
 // recordChange adds a znode change to the history, including the old and new data so that the
@@ -135,12 +160,21 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	z := c.Znode()
 	old := o.tree.Znode(c.Path)
-	// Moving the leaders off a broker reorders many replica lists. A line of text before the first such change lets the
-	// log show them as one event. If this kstate is moving the leaders itself, it has written that line already.
+
+	// Moving the leaders off a broker reorders many replica lists. A note before the first such change
+	// lets the log show them as one event. If this kstate is moving the leaders itself, it has written
+	// that note already.
 	if o.admin.leaderMove == nil && !o.conn.isLost() {
 		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
 	}
-	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid, Missed: o.conn.isLost()}}
+
+	r := model.Record{At: now, Input: &model.ZnodeSeen{
+		Path:    c.Path,
+		Version: c.Stat.Version,
+		Gone:    c.Deleted,
+		Zxid:    c.Zxid,
+		Missed:  o.conn.isLost(),
+	}}
 	r.Keep(old, z)
 	o.record(r)
 }
@@ -161,23 +195,27 @@ func (o *Observer) reportReadability(z *model.Znode, wasInvalid bool, now int64)
 }
 
 // recordZnodeError adds a warning about an unreadable znode to the history.
-func (o *Observer) recordZnodeError(t *state.ZnodeError, now int64) {
-	o.record(model.Record{At: now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(t.Err)}})
+func (o *Observer) recordZnodeError(problem *state.ZnodeError, now int64) {
+	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(problem.Err)}
+	o.record(model.Record{At: now, Step: warning})
 }
 
-// reportInitialZnodeErrors records the znodes that could not be read at startup and summarizes them in one
-// notice. The notice omits znodes that Kafka deliberately hides from other users, such as credentials.
+// reportInitialZnodeErrors records the znodes that could not be read at startup and summarizes them
+// in one notice. The notice omits znodes that Kafka deliberately hides from other users, such as
+// credentials.
 func (o *Observer) reportInitialZnodeErrors(now int64) {
-	all := o.cluster.ZnodeErrors()
-	for i := range all {
-		o.recordZnodeError(&all[i], now)
+	problems := o.cluster.ZnodeErrors()
+	for i := range problems {
+		o.recordZnodeError(&problems[i], now)
 	}
-	all = slices.DeleteFunc(all, state.ZnodeError.HiddenByKafka)
-	switch len(all) {
-	case 0:
-	case 1:
-		o.out.notify(model.Warn, model.Printable(all[0].Err))
-	default:
-		o.out.notify(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, starting with %s", len(all), model.Printable(all[0].Err)))
+
+	problems = slices.DeleteFunc(problems, state.ZnodeError.HiddenByKafka)
+	if len(problems) == 0 {
+		return
 	}
+	text := model.Printable(problems[0].Err)
+	if len(problems) > 1 {
+		text = fmt.Sprintf("%d znodes cannot be read; the log lists them, starting with %s", len(problems), text)
+	}
+	o.out.notify(model.Warn, text)
 }

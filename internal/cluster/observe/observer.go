@@ -15,19 +15,9 @@ import (
 	"kstate/zkwatch"
 )
 
-const (
-	framePeriod = time.Second / 30 // the shortest time between two frames
-	// loadingPeriod is the same while the tree is read, when only a count changes.
-	loadingPeriod = 250 * time.Millisecond
-	// changesPerFrame is how many changes are applied before the next frame: the first read
-	// of 300,000 znodes must not stop the screen.
-	changesPerFrame = 4096
-	// maxFramePeriod is the longest time between two frames: the ages on the screen grow even
-	// if nothing changes.
-	maxFramePeriod = time.Second
-	// idlePeriod is the time between two ticks once nothing has happened for that long.
-	idlePeriod = maxFramePeriod / 2
-)
+// changesPerFrame is the most changes that are applied between two chances to send a frame. Without
+// that limit, the first read of 300,000 znodes would freeze the screen.
+const changesPerFrame = 4096
 
 // Options configures an Observer. Conn, Source and Config are required.
 type Options struct {
@@ -35,23 +25,27 @@ type Options struct {
 	Source  string // the cluster, as the operator named it
 	Context string // the name of the saved connection settings in use; may be empty
 	Config  state.Config
-	// HistoryBytes is the memory for looking back. With 0, earlier states of the cluster are not kept.
+
+	// HistoryBytes limits the memory for the history. If it is 0, past states of the cluster are not kept.
 	HistoryBytes int64
-	// Recorded are called from Run with every record of the history, in order: the changes of znodes, and the
-	// controller's steps that package shadow infers from them.
+	// Recorded holds the functions that Run calls with every record of the history, in order. The
+	// records are the znode changes and the controller's steps that are inferred from them.
 	Recorded []func(model.Record)
-	// Journal is the state of the recording, for the screen; nil if there is none.
+	// Journal, if set, returns the status of the recording for the dashboard.
 	Journal func() *model.JournalStatus
-	// Reported gets every event, in order, from the loop.
+	// Reported, if set, is called by Run with every event, in order.
 	Reported func(e Event)
-	// Migration says how far a migration to KRaft is, or returns nil. The loop calls it each second, so it
-	// must not wait. It may be nil.
+
+	// Migration, if set, returns the progress of a migration to KRaft, or nil if there is none. Run
+	// calls it every second, so it must not block.
 	Migration func(*state.Cluster) *model.Migration
-	Admin     Administrator // plans changes; nil in observe mode
-	// Judged is closed when the dashboard has its first diagnosis. Inferring the controller's state is expensive,
-	// and waits for that. It may be nil.
+	// Admin plans changes to the cluster. It is nil in observe mode.
+	Admin Administrator
+
+	// Judged, if set, is closed when the dashboard has its first diagnosis. Inferring the controller's
+	// state is expensive, and waits until then.
 	Judged <-chan struct{}
-	// Settled is called once, when the controller's state has first been inferred. It may be nil.
+	// Settled, if set, is called once, when the controller's state has first been inferred.
 	Settled func()
 }
 
@@ -61,31 +55,34 @@ type Options struct {
 type Observer struct {
 	opt Options
 
-	// These fields are shared with other goroutines.
-	frames          chan model.Frame
-	commands        chan model.Command
-	copyRequests    chan chan clusterCopy                 // requests from Decode
-	done            chan struct{}                         // closed when Run has ended
-	loadProgress    atomic.Pointer[model.Progress]        // of reading the znodes; nil when all are read
-	shownTree       atomic.Pointer[znodes.Tree]           // the znodes of the last frame; nil until all are read
+	// These channels connect Run with other goroutines.
+	frames       chan model.Frame
+	commands     chan model.Command
+	copyRequests chan chan clusterCopy // from Decode
+	done         chan struct{}         // closed when Run has ended
+
+	// These values are shared with other goroutines.
+	loadProgress    atomic.Pointer[model.Progress]        // nil when all znodes have been read
+	shownTree       atomic.Pointer[znodes.Tree]           // as of the last frame; nil during the initial read
 	observedChanges atomic.Pointer[state.ObservedChanges] // as of the last frame
 	dualWrite       atomic.Bool                           // a copy of cluster.Config().DualWrite
 
-	// All others belong to the loop. These are the cluster as it is now.
-	tree    znodes.Tree          // the raw znodes
-	cluster *state.Cluster       // the same, decoded
-	brokers []model.BrokerStatus // caches cluster.Brokers(); nil after a change
+	// The remaining fields belong to Run. These hold the cluster as it is now.
+	tree         znodes.Tree          // the raw znodes
+	cluster      *state.Cluster       // the same, decoded
+	brokers      []model.BrokerStatus // caches cluster.Brokers(); nil after a change
+	heldDeletion *heldChange          // a deletion of /controller that is not applied yet, or nil
 
 	// Each of these watches one aspect of the cluster.
 	conn           connectionWatch
 	controller     controllerWatch
 	migration      migrationWatch
-	shadowLink     shadowLink
+	shadowLink     shadowLink // infers the controller's steps
 	deletions      deletionWatch
-	reorders       shadow.ReorderLog    // another process reorders replicas, to move their leaders
-	flaps          state.FlapTracker    // brokers and replicas that keep coming and going
-	changeRecorder state.ChangeRecorder // events that leave no trace in the znodes
-	alarm          alarm                // the znodes do not show the cluster
+	reorders       shadow.ReorderLog    // notices another process that reorders replicas to move leaders
+	flaps          state.FlapTracker    // finds brokers and replicas that keep coming and going
+	changeRecorder state.ChangeRecorder // remembers events that leave no trace in the znodes
+	alarm          alarm                // warns if the znodes don't show the cluster
 	checks         periodicChecks
 
 	out      reporter
@@ -109,8 +106,14 @@ func New(opt Options) *Observer {
 	}
 	o.loadProgress.Store(&model.Progress{What: "connecting"})
 	o.observedChanges.Store(&state.ObservedChanges{})
+
 	o.deletions = newDeletionWatch(o.cluster, o.reportDeletion)
-	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentCluster, Notice: o.out.notify, Remark: o.remark, Changed: o.out.markDirty})
+	o.admin = NewAdministration(opt.Admin, AdminHost{
+		Survey:  o.currentCluster,
+		Notice:  o.out.notify,
+		Remark:  o.remark,
+		Changed: o.out.markDirty,
+	})
 	return o
 }
 
@@ -129,11 +132,15 @@ func (o *Observer) Do(c model.Command) {
 // Tree returns a copy of the znodes as of the last frame. dualWrite reports whether a KRaft
 // controller owns the cluster and is keeping them up to date. ok is false until the initial read is
 // complete. Tree may be called from any goroutine.
-func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
-	if shown := o.shownTree.Load(); shown != nil {
-		t, ok = new(*shown).Fork(), true // Fork changes its receiver, which other goroutines share
+func (o *Observer) Tree() (tree znodes.Tree, dualWrite, ok bool) {
+	shown := o.shownTree.Load()
+	if shown == nil {
+		return znodes.Tree{}, o.dualWrite.Load(), false
 	}
-	return t, o.dualWrite.Load(), ok
+
+	// Fork modifies its receiver, so it must not be called on the value that other goroutines share.
+	private := *shown
+	return private.Fork(), o.dualWrite.Load(), true
 }
 
 // ObservedChanges returns the changes that the Observer saw but that left no trace in the znodes.
@@ -156,17 +163,20 @@ func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	case <-o.done:
 		return state.ClusterOf(snap)
 	}
-	now := <-answer
-	now.cluster.MoveTo(&now.tree, snap)
-	return now.cluster
+
+	current := <-answer
+	current.cluster.MoveTo(&current.tree, snap)
+	return current.cluster
 }
 
 // Run watches the cluster until ctx is done or the connection is closed. It returns nil if ctx is done.
 func (o *Observer) Run(ctx context.Context) error {
 	defer close(o.frames)
 	defer close(o.done)
+
 	o.checks.timeouts = cmp.Or(o.checks.timeouts, state.TimeoutsFrom(ctx))
 	o.sendFrame()
+
 	onProgress := func(p zkwatch.Progress) {
 		o.loadProgress.Store(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
 	}
@@ -175,12 +185,18 @@ func (o *Observer) Run(ctx context.Context) error {
 		return err
 	}
 	defer mirror.Close()
+
 	stopShadow := o.shadowLink.start(ctx)
 	defer stopShadow()
-	tick := time.NewTicker(framePeriod)
-	defer tick.Stop()
-	lastActivity := time.Now()
-	idle := false // the ticker is slowed down, so that watching a quiet cluster costs little
+
+	return o.loop(ctx, mirror)
+}
+
+// loop is the Observer's event loop. The mirror delivers all znodes once, and then their changes.
+func (o *Observer) loop(ctx context.Context, mirror *zkwatch.Mirror) error {
+	ticker := newLoopTicker()
+	defer ticker.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -189,8 +205,8 @@ func (o *Observer) Run(ctx context.Context) error {
 			if !open {
 				return mirror.Err()
 			}
-			for part := range slices.Chunk(changes, changesPerFrame) {
-				o.apply(part)
+			for batch := range slices.Chunk(changes, changesPerFrame) {
+				o.apply(batch)
 				o.sendFrameIfDue()
 			}
 		case <-o.shadowLink.updatesReady:
@@ -198,31 +214,31 @@ func (o *Observer) Run(ctx context.Context) error {
 		case c := <-o.commands:
 			o.handleCommand(c)
 		case answer := <-o.copyRequests:
-			answer <- clusterCopy{o.cluster.Fork(), o.tree.Fork()}
-		case n := <-o.admin.Results():
-			o.admin.Done(n)
-		case <-tick.C:
-			o.checkDualWrite(time.Now())
-			o.runPeriodicChecks()
-			o.conn.checkLogin(&o.out, o.opt.Conn)
-			o.admin.Follow()
-			o.sendFrameIfDue()
-			if !idle && o.conn.isLoaded() && time.Since(lastActivity) > idlePeriod {
-				idle = true
-				tick.Reset(idlePeriod)
+			answer <- clusterCopy{cluster: o.cluster.Fork(), tree: o.tree.Fork()}
+		case result := <-o.admin.Results():
+			o.admin.Done(result)
+		case <-ticker.C:
+			o.handleTick()
+			if o.conn.isLoaded() {
+				ticker.slowDownIfIdle()
 			}
-			continue
+			continue // a tick doesn't count as activity
 		}
-		lastActivity = time.Now()
-		if idle {
-			idle = false
-			tick.Reset(framePeriod)
-		}
+		ticker.noteActivity()
 	}
 }
 
+func (o *Observer) handleTick() {
+	o.checkDualWrite(time.Now())
+	o.runPeriodicChecks()
+	o.conn.checkLogin(&o.out, o.opt.Conn)
+	o.admin.Follow()
+	o.sendFrameIfDue()
+}
+
 func (o *Observer) handleCommand(c model.Command) {
-	if !o.admin.Command(c) {
+	handled := o.admin.Command(c)
+	if !handled {
 		o.out.notify(model.Warn, o.refusal(c))
 	}
 }
@@ -249,8 +265,8 @@ func (o *Observer) refusal(c model.Command) string {
 }
 
 func (o *Observer) mode() model.Mode {
-	if o.admin.administrator != nil {
-		return model.AdminMode
+	if o.admin.isReadOnly() {
+		return model.ObserveMode
 	}
-	return model.ObserveMode
+	return model.AdminMode
 }
