@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	// checkPeriod is how often the checks run that depend on the passing of time, not on a change of a znode.
+	// checkPeriod is the interval of the checks that depend on elapsed time, not on a znode change.
 	checkPeriod = time.Second
-	// suspicionTimeout is how long work may wait before the controller is suspected to hang. The shadow, which
-	// infers the controller's steps, then waits longer for the controller's writes.
+	// suspicionTimeout is how long work may be pending before the controller is suspected of hanging.
+	// The shadow, which infers the controller's steps, then waits longer for the controller's writes.
 	suspicionTimeout = 3 * time.Second
 )
 
@@ -19,37 +19,41 @@ const (
 // intervals, which tests can shorten.
 type periodicChecks struct {
 	period   time.Duration
-	timeouts state.Timeouts // after how long pending work counts as overdue or stuck
+	timeouts state.Timeouts // how long until pending work counts as overdue or stuck
 	lastRun  time.Time
 }
 
-// startIfDue reports whether the checks are due and, if so, records that they have run.
-func (c *periodicChecks) startIfDue() bool {
-	if !hasElapsed(c.lastRun, cmp.Or(c.period, checkPeriod)) {
-		return false
-	}
-	c.lastRun = time.Now()
-	return true
+func (c *periodicChecks) isDue() bool {
+	return hasElapsed(c.lastRun, cmp.Or(c.period, checkPeriod))
 }
 
 // runPeriodicChecks runs the time-based checks if they are due. It skips them while the znodes are
 // out of date, because all pending work would appear to be stalled.
 func (o *Observer) runPeriodicChecks() {
-	if !o.conn.isCurrent() || !o.checks.startIfDue() {
+	if !o.conn.isCurrent() || !o.checks.isDue() {
 		return
 	}
+	o.checks.lastRun = time.Now()
 	now := time.Now().UnixMilli()
+
 	o.deletions.pollDue(now)
 	o.admin.forgetDeletions(o.deletions.isFollowed)
-	o.remark(o.reorders.End(now)) // one line in the log for a series of reordered replica lists that has ended
-	o.controller.checkCrashLoop(&o.out, o.cluster, now)
 
+	// If another process has finished reordering replica lists, sum that up in the history.
+	o.remark(o.reorders.End(now))
+
+	o.controller.checkCrashLoop(&o.out, o.cluster, now)
+	o.checkBacklog(now)
+	o.checkFlaps(now)
+	o.checkMigration(now)
+}
+
+// checkBacklog updates the age of the controller's pending work, and reacts if it has waited too long.
+func (o *Observer) checkBacklog(now int64) {
 	const supervised = false // the controller is not kstate's own
 	o.cluster.Tick(now, o.checks.timeouts, supervised)
+
 	backlog := o.cluster.Backlog()
 	o.shadowLink.shadow.Suspect(backlog.Idle() >= suspicionTimeout)
 	o.controller.checkStall(&o.out, backlog, now)
-
-	o.checkFlaps(now)
-	o.checkMigration(now)
 }

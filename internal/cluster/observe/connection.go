@@ -11,20 +11,21 @@ import (
 )
 
 // A connectionWatch tracks whether an Observer's copy of the znodes is complete and up to date, and
-// notifies the operator when that changes. The zero value is the state before the initial read.
-// Times are in Unix milliseconds.
+// notifies the operator when that changes. The copy becomes current when the initial read ends. It is
+// out of date from the loss of the connection until the missed changes have been read. The zero value
+// is the state before the initial read. Times are in Unix milliseconds.
 type connectionWatch struct {
-	loaded    bool    // all znodes have been read once
-	outage    *outage // nil unless changes are being missed
-	heardAt   int64   // when the last data came that left the copy current
-	anonymous bool    // the operator was told that the connection is not authenticated
+	loaded            bool    // the initial read has ended
+	outage            *outage // nil unless changes are being missed
+	heardAt           int64   // when ZooKeeper was last heard from outside an outage
+	anonymousReported bool    // the operator was told that the connection is not authenticated
 }
 
 // An outage is the period from losing the ZooKeeper connection until the missed changes have been read.
 type outage struct {
-	since       int64            // when the last data came before it
-	missed      []zkwatch.Change // that have been read so far
-	loginFailed bool             // the operator was told that kstate cannot log in again
+	since                int64            // when ZooKeeper was last heard from before the outage
+	missed               []zkwatch.Change // the missed changes that have been read so far
+	loginFailureReported bool             // the operator was told that kstate cannot log in again
 }
 
 func (w *connectionWatch) isLoaded() bool { return w.loaded }
@@ -39,26 +40,31 @@ func (w *connectionWatch) noteLost(out *reporter, now int64, why error) {
 	w.outage.report(out, now, why)
 }
 
-func (g *outage) report(out *reporter, now int64, why error) {
+// report announces the outage with a notice and an event. The error gives the cause and may be nil.
+func (o *outage) report(out *reporter, now int64, why error) {
 	reason := ""
 	if why != nil {
 		reason = why.Error()
 	}
+
 	shown := cmp.Or(reason, "the connection to ZooKeeper is lost")
 	if login, ok := errors.AsType[*zkwatch.LoginError](why); ok {
 		// Omit the names of the server and the user, so that the cause fits on the line.
 		shown = fmt.Sprintf("cannot authenticate: %v", login.Unwrap())
 	}
+
 	out.notify(model.Error, "kstate is missing changes: "+shown)
-	out.emit(Event{Type: ConnectionEvent, At: now, Since: g.since, What: "lost", Reason: reason})
+	out.emit(Event{Type: ConnectionEvent, At: now, Since: o.since, What: "lost", Reason: reason})
 }
 
 // noteSynced records that all znodes have been read, either at startup or after an outage.
 func (w *connectionWatch) noteSynced(out *reporter, now int64) {
-	if w.outage != nil {
+	if w.isLost() {
 		lasted := time.Duration(now-w.outage.since) * time.Millisecond
-		out.notify(model.Info, fmt.Sprintf("the dashboard is up to date again after %v", lasted.Round(100*time.Millisecond)))
+		lasted = lasted.Round(100 * time.Millisecond)
+		out.notify(model.Info, fmt.Sprintf("the dashboard is up to date again after %v", lasted))
 	}
+
 	w.loaded = true
 	w.outage = nil
 	out.emit(Event{Type: ConnectionEvent, At: now, What: "synced"})
@@ -69,44 +75,54 @@ func (w *connectionWatch) noteSynced(out *reporter, now int64) {
 // outage won't end by itself.
 func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	state := conn.State()
-	if w.outage != nil && !w.outage.loginFailed && state.Phase == zkwatch.AuthFailed {
-		w.outage.loginFailed = true
+	if w.isLost() && state.Phase == zkwatch.AuthFailed && !w.outage.loginFailureReported {
+		w.outage.loginFailureReported = true
 		w.outage.report(out, time.Now().UnixMilli(), state.Err)
 	}
-	why := state.Anonymous
+
+	isAnonymous := state.Anonymous != nil
 	switch {
-	case why != nil && !w.anonymous:
-		out.notify(model.Warn, model.Printable(why.Error()))
-	case why == nil && w.anonymous:
+	case isAnonymous && !w.anonymousReported:
+		out.notify(model.Warn, model.Printable(state.Anonymous.Error()))
+	case !isAnonymous && w.anonymousReported:
 		out.notify(model.Info, "authenticated to ZooKeeper")
 	}
-	w.anonymous = why != nil
+	w.anonymousReported = isAnonymous
 }
 
-// status returns the connection status for the dashboard. After a reconnect, it still shows the connection as
-// lost until the missed changes have been read, because the display is stale until then.
-func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
+// refresh updates w.heardAt and returns the connection's status for the dashboard. After a reconnect,
+// the status still shows the connection as lost until the missed changes have been read, because the
+// display is stale until then.
+func (w *connectionWatch) refresh(conn *zkwatch.Conn) model.Connection {
 	state := conn.State()
 	connected := state.Phase == zkwatch.Connected
-	if connected && w.outage == nil {
+	if connected && !w.isLost() {
 		w.heardAt = conn.Heard()
 	}
+
 	// A computer that has slept notices only some time later that its connection is gone.
 	silent := connected && time.Since(time.UnixMilli(conn.Heard())) > state.Timeout
-	isCurrent := connected && !silent && w.outage == nil
-	c := model.Connection{Connected: isCurrent, Since: state.Since.UnixMilli(), Heard: conn.Heard(), Text: state.Phase.String()}
-	c.Ensemble = conn.Ensemble()
-	if state.Err != nil && !connected {
-		c.Text += ": " + state.Err.Error()
+
+	status := model.Connection{
+		Connected: connected && !silent && !w.isLost(),
+		Since:     state.Since.UnixMilli(),
+		Heard:     conn.Heard(),
+		Text:      state.Phase.String(),
+		Ensemble:  conn.Ensemble(),
 	}
-	if isCurrent {
-		return c
+	if status.Connected {
+		return status
 	}
-	c.Since = cmp.Or(w.heardAt, c.Since)
-	if silent {
-		c.Text = "no response from ZooKeeper since then"
-	} else if connected {
-		c.Text = "reconnected; catching up"
+
+	// Say since when the display has been stale, and why.
+	status.Since = cmp.Or(w.heardAt, status.Since)
+	switch {
+	case silent:
+		status.Text = "no response from ZooKeeper since then"
+	case connected:
+		status.Text = "reconnected; catching up"
+	case state.Err != nil:
+		status.Text += ": " + state.Err.Error()
 	}
-	return c
+	return status
 }

@@ -15,11 +15,10 @@ import (
 type controllerWatch struct {
 	reported  model.ControllerStatus // as of the last call of reportChange
 	crashLoop crashLoopDetector
-	stall     stall
+	stall     *stall // nil while the controller is working
 }
 
-// A stall holds the alert for a controller that has stopped doing work. It is the zero value while
-// the controller is working.
+// A stall describes a controller that has stopped doing work.
 type stall struct {
 	alert string // the dashboard's banner
 	since int64
@@ -38,24 +37,37 @@ func (w *controllerWatch) status(cluster *state.Cluster) model.ControllerStatus 
 
 // alert returns the dashboard's banner about the controller, or "" if there is none.
 func (w *controllerWatch) alert(cluster *state.Cluster) string {
-	if w.crashLoop.unstable {
-		return fmt.Sprintf("NO WORKING CONTROLLER: %d elected within %d s", w.crashLoop.recentElections(cluster.Controller().Epoch), electionWindowMillis/1000)
+	switch {
+	case w.crashLoop.unstable:
+		elections := w.crashLoop.recentElections(cluster.Controller().Epoch)
+		return fmt.Sprintf("NO WORKING CONTROLLER: %d elected within %d s", elections, electionWindowMillis/1000)
+	case w.stall != nil:
+		return w.stall.alert
 	}
-	return w.stall.alert
+	return ""
 }
 
 // reportChange emits an event if the controller has changed or disappeared. A crash loop is
 // reported once rather than for every epoch.
 func (w *controllerWatch) reportChange(out *reporter, cluster *state.Cluster, now int64) {
-	was := w.reported
-	c := w.status(cluster)
-	w.reported = c
-	stillLooping := c.Status == model.ControllerUnstable && was.Status == model.ControllerUnstable
-	if c == was || stillLooping {
+	previous := w.reported
+	current := w.status(cluster)
+	w.reported = current
+
+	stillLooping := current.Status == model.ControllerUnstable && previous.Status == model.ControllerUnstable
+	if current == previous || stillLooping {
 		return
 	}
-	out.emit(Event{Type: ControllerEvent, At: now, What: string(c.Status), Status: string(c.Status), Controller: &c.ID, Term: &c.Epoch})
-	if c.Status == model.ControllerAbsent && was.Status != model.ControllerAbsent {
+
+	out.emit(Event{
+		Type:       ControllerEvent,
+		At:         now,
+		What:       string(current.Status),
+		Status:     string(current.Status),
+		Controller: &current.ID,
+		Term:       &current.Epoch,
+	})
+	if current.Status == model.ControllerAbsent && previous.Status != model.ControllerAbsent {
 		out.notify(model.Warn, "there is no controller")
 	}
 }
@@ -68,8 +80,11 @@ func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, 
 	if w.crashLoop.unstable == wasUnstable {
 		return
 	}
+
 	if w.crashLoop.unstable {
-		out.notify(model.Error, fmt.Sprintf("no working controller: %d were elected in a row; run kstate failover to see why", w.crashLoop.recentElections(epoch)))
+		out.notify(model.Error, fmt.Sprintf(
+			"no working controller: %d were elected in a row; run kstate failover to see why",
+			w.crashLoop.recentElections(epoch)))
 	} else {
 		out.notify(model.Info, "the controller elections have stopped")
 	}
@@ -77,23 +92,27 @@ func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, 
 }
 
 // checkStall notifies the operator when a controller stall begins or ends. The controller is
-// stalled if any of its tasks has the status Stuck. That status means that nothing but the
-// controller can explain the delay.
+// stalled if any task in its backlog of pending work has the status Stuck. That status means that
+// nothing but the controller can explain the delay.
 func (w *controllerWatch) checkStall(out *reporter, backlog *state.Backlog, now int64) {
 	stuck := backlog.Tasks(state.Stuck)
 	if len(stuck) == 0 {
 		w.endStall(out, now)
 		return
 	}
-	undone := state.Undone(stuck) // words for what it has failed to do
+
+	id := w.reported.ID
+	undone := state.Undone(stuck) // a phrase that says what the controller has failed to do
 	idle := backlog.Idle()
 	seconds := int(idle / time.Second)
-	if w.stall.alert == "" {
-		out.notify(model.Error, fmt.Sprintf("controller %d is not answering: for %d s it %s", w.reported.ID, seconds, undone))
+
+	// Announce the stall once, but keep its banner up to date.
+	if w.stall == nil {
+		out.notify(model.Error, fmt.Sprintf("controller %d is not answering: for %d s it %s", id, seconds, undone))
 		w.emitStall(out, now, "on", "it "+undone)
 	}
-	w.stall = stall{
-		alert: fmt.Sprintf("NOT ANSWERING for %d s: controller %d %s", seconds, w.reported.ID, undone),
+	w.stall = &stall{
+		alert: fmt.Sprintf("NOT ANSWERING for %d s: controller %d %s", seconds, id, undone),
 		since: now - idle.Milliseconds(),
 	}
 	out.markDirty()
@@ -102,19 +121,31 @@ func (w *controllerWatch) checkStall(out *reporter, backlog *state.Backlog, now 
 // endStall clears the current stall, if any, and notifies the operator that the controller has
 // recovered or is gone.
 func (w *controllerWatch) endStall(out *reporter, now int64) {
-	if w.stall.alert == "" {
+	if w.stall == nil {
 		return
 	}
-	what := "is gone"
-	if w.reported.Status == model.ControllerActive || w.reported.Status == model.ControllerNotRegistered { // it still holds /controller
-		what = "is responding again"
+
+	outcome := "is gone"
+	holdsRole := w.reported.Status == model.ControllerActive || w.reported.Status == model.ControllerNotRegistered
+	if holdsRole {
+		outcome = "is responding again"
 	}
-	out.notify(model.Info, fmt.Sprintf("the controller %s after %d s", what, (now-w.stall.since)/1000))
-	w.emitStall(out, now, "off", what)
-	w.stall = stall{}
+
+	seconds := (now - w.stall.since) / 1000
+	out.notify(model.Info, fmt.Sprintf("the controller %s after %d s", outcome, seconds))
+	w.emitStall(out, now, "off", outcome)
+	w.stall = nil
 }
 
-func (w *controllerWatch) emitStall(out *reporter, now int64, what, reason string) {
-	c := w.reported
-	out.emit(Event{Type: NotAnsweringEvent, At: now, What: what, Controller: &c.ID, Term: &c.Epoch, Reason: reason, Evidence: "inferred"})
+func (w *controllerWatch) emitStall(out *reporter, now int64, onOrOff, reason string) {
+	controller := w.reported // a copy, because the event keeps pointers into it
+	out.emit(Event{
+		Type:       NotAnsweringEvent,
+		At:         now,
+		What:       onOrOff,
+		Controller: &controller.ID,
+		Term:       &controller.Epoch,
+		Reason:     reason,
+		Evidence:   evidenceInferred,
+	})
 }

@@ -1,12 +1,13 @@
 package observe
 
+// This file builds frames. A frame is all that the dashboard needs to draw one screen, and nothing
+// in it changes after it is sent.
+
 import (
 	"time"
 
 	"kstate/model"
 )
-
-// A frame is all that the dashboard needs to draw one screen. Nothing in it changes after it is sent.
 
 func (o *Observer) sendFrameIfDue() {
 	readingZnodes := o.loadProgress.Load() != nil
@@ -20,15 +21,19 @@ func (o *Observer) sendFrame() {
 	if o.conn.isLoaded() {
 		// Warn if the frame would mislead, as it does without the permission to read the znodes.
 		o.alarm.update(&o.out, o.whyClusterIsNotShown())
+
+		// Publish the values that belong to this frame, for Observer.ObservedChanges and Observer.Tree.
 		o.observedChanges.Store(new(o.changeRecorder.ObservedChanges))
-		// Observer.Tree gives other goroutines the znodes that belong to the frame on the screen.
 		o.shownTree.Store(new(o.tree.Fork()))
 	}
+
 	f := o.frame()
 	if o.conn.isLoaded() {
 		f.Znodes = o.shownTree.Load()
 	}
 	o.out.noteFrameSent()
+
+	// Only this goroutine sends frames, so once the channel is empty, the send can't block.
 	select {
 	case <-o.frames:
 	default:
@@ -41,6 +46,7 @@ func (o *Observer) frame() model.Frame {
 	if o.brokers == nil { // the list is cached until a znode changes
 		o.brokers = o.cluster.Brokers()
 	}
+
 	f := model.Frame{
 		Mode:       o.mode(),
 		ReadOnly:   o.admin.isReadOnly(),
@@ -48,18 +54,19 @@ func (o *Observer) frame() model.Frame {
 		Context:    o.opt.Context,
 		Now:        time.Now().UnixMilli(),
 		Run:        model.Running,
-		Connection: o.conn.status(o.opt.Conn),
+		Connection: o.conn.refresh(o.opt.Conn),
 		Controller: o.controller.status(o.cluster),
 		Progress:   o.loadProgress.Load(),
 		View:       o.view(),
 		Brokers:    o.brokers,
 		History:    o.recorder.history.Snapshot(),
 		Notices:    o.out.notices,
-		Alert:      o.controller.alert(o.cluster), // what is wrong with the controller now
+		Alert:      o.controller.alert(o.cluster),
 		Migration:  o.migration.reported,
 		Following:  o.shadowLink.summary(o.deletions.followed), // how well the controller's steps can be inferred
 		Edges:      o.shadowLink.edges,                         // the transitions that the graphs highlight
 	}
+
 	o.admin.Attach(&f)
 	if o.opt.Journal != nil {
 		f.Journal = o.opt.Journal()
@@ -67,8 +74,9 @@ func (o *Observer) frame() model.Frame {
 	return f
 }
 
-// view returns the topics and brokers for a frame. It returns an empty view until all znodes have been read.
-// A partial cluster would be misleading, and freezing it for every frame would slow down the read.
+// view returns the topics and brokers for a frame. It returns an empty view until all znodes have
+// been read. A partial cluster would be misleading, and freezing it for every frame would slow down
+// the read.
 func (o *Observer) view() *model.View {
 	if !o.conn.isLoaded() {
 		return &model.View{}
