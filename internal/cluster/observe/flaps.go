@@ -9,26 +9,44 @@ import (
 	"kstate/model"
 )
 
-// checkFlaps emits an event for each broker or replica that has started flapping. It shows no
-// notice, because the dashboard reports flapping as a finding.
+// checkFlaps emits an event for each broker or replica that has started flapping: a broker that keeps
+// registering, or a replica that keeps dropping out of the ISR. It shows no notice, because the
+// dashboard's diagnosis reports flapping.
 func (o *Observer) checkFlaps(now int64) {
-	was := o.cluster.Flaps()
-	if !o.flaps.Update(o.cluster, now) {
+	before := o.cluster.Flaps()
+	changed := o.flaps.Update(o.cluster, now)
+	if !changed {
 		return
 	}
-	flaps := o.cluster.Flaps()
-	reason := func(what string, times int) string {
-		return fmt.Sprintf("it has %s %d times within %.0f minutes", what, times, state.FlapWindow.Minutes())
-	}
-	for _, id := range slices.Sorted(maps.Keys(flaps.Registrations)) {
-		if was.Registrations[id] == 0 {
-			o.out.emit(Event{Type: FlappingEvent, At: now, What: "broker", Broker: &id, Reason: reason("registered", flaps.Registrations[id])})
+	after := o.cluster.Flaps()
+
+	for _, id := range slices.Sorted(maps.Keys(after.Registrations)) {
+		if before.Registrations[id] == 0 {
+			o.out.emit(Event{
+				Type:   FlappingEvent,
+				At:     now,
+				What:   "broker",
+				Broker: &id,
+				Reason: flapReason("registered", after.Registrations[id]),
+			})
 		}
 	}
-	for _, r := range slices.SortedFunc(maps.Keys(flaps.ISRExits), model.Replica.Compare) {
-		if was.ISRExits[r] == 0 {
-			o.out.emit(Event{Type: FlappingEvent, At: now, What: "replica", Topic: r.Topic, Partition: &r.Partition, Broker: &r.Broker,
-				Reason: reason("dropped out of the ISR", flaps.ISRExits[r])})
+
+	for _, replica := range slices.SortedFunc(maps.Keys(after.ISRExits), model.Replica.Compare) {
+		if before.ISRExits[replica] == 0 {
+			o.out.emit(Event{
+				Type:      FlappingEvent,
+				At:        now,
+				What:      "replica",
+				Topic:     replica.Topic,
+				Partition: &replica.Partition,
+				Broker:    &replica.Broker,
+				Reason:    flapReason("dropped out of the ISR", after.ISRExits[replica]),
+			})
 		}
 	}
+}
+
+func flapReason(action string, times int) string {
+	return fmt.Sprintf("it has %s %d times within %.0f minutes", action, times, state.FlapWindow.Minutes())
 }

@@ -14,25 +14,30 @@ import (
 // A shadowLink connects an Observer to its shadow, a read-only controller that runs in its own
 // goroutine and infers the real controller's steps from the znodes. The link stores the shadow's
 // latest status. The dashboard marks inferred state with "~".
+//
+// The shadow is "following" while it can keep track of the real controller. A "divergence" is a
+// write by the real controller that the shadow didn't predict.
 type shadowLink struct {
-	shadow         *shadow.Shadow
-	updatesReady   chan struct{} // receives a value when the shadow has updates
+	shadow       *shadow.Shadow
+	updatesReady chan struct{} // receives a value when the shadow has updates
+
 	status         shadow.Status
-	edges          model.Edges // its latest state transitions, which the graphs highlight
-	announcedEpoch int32       // the controller epoch that the operator was last told is followed
+	edges          model.Edges // the latest state transitions, which the dashboard's graphs highlight
+	announcedEpoch int32       // the controller epoch that the operator was last told is followed, or 0
 }
 
 func newShadowLink(opt *Options) shadowLink {
-	bell := make(chan struct{}, 1)
-	ring := func() {
+	updatesReady := make(chan struct{}, 1)
+	signal := func() {
 		select {
-		case bell <- struct{}{}:
-		default:
+		case updatesReady <- struct{}{}:
+		default: // a signal is already pending
 		}
 	}
+
 	return shadowLink{
-		shadow:       shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: ring}),
-		updatesReady: bell,
+		shadow:       shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: signal}),
+		updatesReady: updatesReady,
 		status:       shadow.Status{Why: "the cluster is being read"},
 	}
 }
@@ -45,13 +50,35 @@ func (l *shadowLink) start(ctx context.Context) (stop func()) {
 		defer close(ended)
 		l.shadow.Run(ctx)
 	}()
-	return func() { cancel(); <-ended }
+
+	return func() {
+		cancel()
+		<-ended
+	}
 }
 
-// takeUpdates returns the pending updates from the shadow controller. It emits an event if the
-// shadow has started or stopped following the real controller.
-func (l *shadowLink) takeUpdates(out *reporter) shadow.Updates {
-	news, status := l.shadow.Take()
+// takeShadowUpdates records and reports the pending updates from the shadow controller.
+func (o *Observer) takeShadowUpdates() {
+	link := &o.shadowLink
+	updates, status := link.shadow.Take()
+
+	link.setStatus(&o.out, status)
+	for i := range updates.Records {
+		link.edges.Take(&updates.Records[i])
+	}
+	o.out.markDirty()
+
+	for i := range updates.Records {
+		o.record(updates.Records[i])
+		o.emitTransition(&updates.Records[i])
+	}
+	o.reportDivergences(updates.Divergences)
+	link.reportNotices(&o.out, &updates)
+}
+
+// setStatus stores the shadow's status. It emits an event if the shadow has started or stopped
+// following the real controller.
+func (l *shadowLink) setStatus(out *reporter, status shadow.Status) {
 	if status.Following != l.status.Following {
 		e := Event{Type: FollowingEvent, At: time.Now().UnixMilli(), What: "on", Term: &status.Epoch}
 		if !status.Following {
@@ -61,98 +88,100 @@ func (l *shadowLink) takeUpdates(out *reporter) shadow.Updates {
 		out.emit(e)
 	}
 	l.status = status
-	for i := range news.Records {
-		l.edges.Take(&news.Records[i])
-	}
-	out.markDirty()
-	return news
 }
 
 // reportNotices forwards notices from the shadow controller to the operator. If the shadow has
 // started following the real controller, that is announced last, so that it supersedes any earlier
 // failure notice.
-func (l *shadowLink) reportNotices(out *reporter, news *shadow.Updates) {
-	if news.BrokeOff {
-		l.announcedEpoch = 0
+func (l *shadowLink) reportNotices(out *reporter, updates *shadow.Updates) {
+	for _, notice := range updates.Notices {
+		out.notify(notice.Level, "~ "+notice.Text)
+		out.emit(Event{Type: NoticeEvent, At: notice.At, What: notice.Text, Evidence: evidenceInferred})
 	}
-	for _, n := range news.Notices {
-		out.notify(n.Level, "~ "+n.Text)
-		out.emit(Event{Type: NoticeEvent, At: n.At, What: n.Text, Evidence: "inferred"})
+
+	// After a notice that the shadow has lost track, even the same epoch must be announced again.
+	if updates.BrokeOff {
+		l.announcedEpoch = 0
 	}
 	if l.status.Following && l.status.Epoch != l.announcedEpoch {
 		l.announcedEpoch = l.status.Epoch
-		out.notify(model.Info, fmt.Sprintf("kstate is following the controller (epoch %d); inferred state is marked with ~", l.status.Epoch))
+		out.notify(model.Info, fmt.Sprintf(
+			"kstate is following the controller (epoch %d); inferred state is marked with ~", l.status.Epoch))
 	}
 }
 
 // evidenceOf returns the Event.Evidence value for a state transition of tp. An inferred transition
-// is marked "diverged" if the real controller has previously changed the partition in a way that
-// kstate didn't predict.
+// is marked as diverged if the partition has had a divergence.
 func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string {
 	if r.Inferred && len(l.status.Diverged) > 0 {
 		subject := tp.String()
 		if slices.ContainsFunc(l.status.Diverged, func(d shadow.Divergence) bool { return d.Subject == subject }) {
-			return "diverged"
+			return evidenceDiverged
 		}
 	}
 	return evidence(r.Inferred)
 }
 
-// takeShadowUpdates records and reports the pending updates from the shadow controller.
-func (o *Observer) takeShadowUpdates() {
-	news := o.shadowLink.takeUpdates(&o.out)
-	for i := range news.Records {
-		o.record(news.Records[i])
-		o.emitTransition(&news.Records[i])
+// reportDivergences emits an event for each divergence, but shows a notice only for the last.
+func (o *Observer) reportDivergences(divergences []shadow.Divergence) {
+	if len(divergences) == 0 {
+		return
 	}
-	o.reportDivergences(news.Divergences)
-	o.shadowLink.reportNotices(&o.out, &news)
+	for _, d := range divergences {
+		o.out.emit(Event{
+			Type:     DivergedEvent,
+			At:       d.At,
+			What:     d.Text,
+			Topic:    d.Topic,
+			Subject:  d.Subject,
+			Evidence: evidenceDiverged,
+		})
+	}
+
+	last := divergences[len(divergences)-1]
+	level := model.Warn
+	text := "~ the controller did something unexpected with " + last.Subject + ": " + last.Text
+	if o.mayPredateKafka24() {
+		level = model.Info
+		text = "~ this controller may be older than Kafka 2.4, and handles " + last.Subject +
+			" in its own way: " + last.Text
+	}
+	if others := len(divergences) - 1; others > 0 {
+		text += fmt.Sprintf(" (and %d more)", others)
+	}
+	o.out.notify(level, text)
 }
 
-// reportDivergences reports unexpected writes by the real controller. It emits an event for each
-// write but shows a notice only for the last.
-func (o *Observer) reportDivergences(list []shadow.Divergence) {
-	for _, d := range list {
-		o.out.emit(Event{Type: DivergedEvent, At: d.At, What: d.Text, Topic: d.Topic, Subject: d.Subject, Evidence: "diverged"})
-	}
-	if n := len(list); n > 0 {
-		d := list[n-1]
-		level, text := model.Warn, "~ the controller did something unexpected with "+d.Subject+": "+d.Text
-		if o.mayPredate24() {
-			level, text = model.Info, "~ this controller may be older than Kafka 2.4, and handles "+d.Subject+" in its own way: "+d.Text
-		}
-		if n > 1 {
-			text += fmt.Sprintf(" (and %d more)", n-1)
-		}
-		o.out.notify(level, text)
-	}
-}
-
-// mayPredate24 reports whether the cluster could be running a release older than Kafka 2.4. Those
-// releases handle reassignments and deletions differently from kstate's shadow controller.
-func (o *Observer) mayPredate24() bool {
+// mayPredateKafka24 reports whether the cluster could be running a release older than Kafka 2.4.
+// Those releases handle reassignments and deletions differently from kstate's shadow controller.
+func (o *Observer) mayPredateKafka24() bool {
 	return !state.InferTree(&o.tree).Release().Has(model.IBP_2_4_IV0)
 }
 
-// divergenceShown is for how long the screen counts a divergence. The log keeps it.
-const divergenceShown = 30 * time.Second
+// divergenceDisplayTime is how long the dashboard counts a divergence. It stays in the log after that.
+const divergenceDisplayTime = 30 * time.Second
 
 // summary returns the shadow controller's status and the progress of the given deletions, for
 // display on the dashboard.
 func (l *shadowLink) summary(deletions map[string]*Deletion) *model.Following {
-	st := &l.status
-	f := &model.Following{On: st.Following, Why: st.Why, Deletions: map[string]model.DeletionProgress{}}
-	for _, d := range st.Diverged {
-		if time.Since(time.UnixMilli(d.At)) < divergenceShown {
-			f.Diverged++
+	summary := &model.Following{
+		On:        l.status.Following,
+		Why:       l.status.Why,
+		Deletions: map[string]model.DeletionProgress{},
+	}
+
+	for _, d := range l.status.Diverged {
+		if time.Since(time.UnixMilli(d.At)) < divergenceDisplayTime {
+			summary.Diverged++
 		}
 	}
+
 	for topic, d := range deletions {
-		p := model.DeletionProgress{State: string(d.status.State), Why: d.status.Why}
-		if counts, ok := st.Deleting[topic]; ok && st.Following {
-			p.Replicas = &counts
+		progress := model.DeletionProgress{State: string(d.status.State), Why: d.status.Why}
+		if replicas, ok := l.status.Deleting[topic]; ok && l.status.Following {
+			progress.Replicas = &replicas
 		}
-		f.Deletions[topic] = p
+		summary.Deletions[topic] = progress
 	}
-	return f
+	return summary
 }

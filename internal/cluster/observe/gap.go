@@ -1,5 +1,9 @@
 package observe
 
+// This file handles the gap that a lost connection leaves. After a reconnect, the changes that
+// ZooKeeper reports are held back until everything has been read again. Applying only some of them
+// would show a state that the cluster was never in.
+
 import (
 	"fmt"
 	"slices"
@@ -10,14 +14,13 @@ import (
 	"kstate/zkwatch"
 )
 
-// This file handles the gap that a lost connection leaves. What ZooKeeper reports after a reconnect is held back until
-// all has been read again, because half of it would show a cluster that never was.
-
 // beginGap reports that the ZooKeeper connection was lost and records this in the history. The
 // error gives the cause and may be nil.
 func (o *Observer) beginGap(now int64, why error) {
 	o.conn.noteLost(&o.out, now, why)
-	at := max(o.conn.outage.since, o.recorder.lastAt) // the history is in the order of time
+
+	// Date the note at the start of the outage, unless that would put the history out of order.
+	at := max(o.conn.outage.since, o.recorder.lastAt)
 	o.record(model.Record{At: at, Input: &model.Remarked{Text: "the connection to ZooKeeper was lost"}})
 }
 
@@ -25,65 +28,95 @@ func (o *Observer) beginGap(now int64, why error) {
 // single event with one timestamp.
 func (o *Observer) endGap(now int64) {
 	gap := o.conn.outage
-	clock := func(ms int64) string { return time.UnixMilli(ms).Format(time.TimeOnly) }
-	o.remark(&model.Remarked{Text: model.Printable(fmt.Sprintf("connected again; between %s and %s, %s", clock(gap.since), clock(now), o.describeMissed(gap.missed)))})
+	text := fmt.Sprintf("connected again; between %s and %s, %s",
+		timeOfDay(gap.since), timeOfDay(now), o.describeMissed(gap.missed))
+	o.remark(&model.Remarked{Text: model.Printable(text)})
+
+	// The events for these changes say that they happened at some point since the gap began.
 	o.out.gapSince = gap.since
 	for i := range gap.missed {
 		o.applyZnode(&gap.missed[i], now)
 	}
 }
 
-// describeMissed summarizes the changes that were missed while disconnected. It must be called
-// before they are applied.
+func timeOfDay(unixMillis int64) string { return time.UnixMilli(unixMillis).Format(time.TimeOnly) }
+
+// describeMissed summarizes the changes that were missed while disconnected, as in "broker 2 went
+// down, the state of 40 partitions changed". It must be called before they are applied.
 func (o *Observer) describeMissed(changes []zkwatch.Change) string {
-	const named = 5
-	newest := map[string]*zkwatch.Change{} // the connection may have been lost again meanwhile
+	// A znode can appear more than once if the connection was lost again. Only its last change counts.
+	newest := map[string]*zkwatch.Change{}
 	for i := range changes {
 		newest[changes[i].Path] = &changes[i]
 	}
-	var brokers, topics []string
-	var partitions, others int
+
+	var summary gapSummary
 	for i := range changes {
-		c := &changes[i]
-		if newest[c.Path] != c {
-			continue
-		}
-		was := o.tree.Znode(c.Path)
-		ref := model.ParsePath(c.Path)
-		isNew := !c.Deleted && c.Stat.Czxid != was.Stat.Czxid
-		switch {
-		case ref.Kind == model.BrokerZnode && c.Deleted:
-			brokers = append(brokers, fmt.Sprintf("broker %d went down", ref.Broker))
-		case ref.Kind == model.BrokerZnode && was.Missing:
-			brokers = append(brokers, fmt.Sprintf("broker %d came up", ref.Broker))
-		case ref.Kind == model.BrokerZnode && isNew:
-			brokers = append(brokers, fmt.Sprintf("broker %d registered again", ref.Broker))
-		case ref.Kind == model.ControllerEpochZnode && (c.Deleted || (isNew && !was.Missing)):
-			brokers = slices.Insert(brokers, 0, c.Path+" was removed (ZooKeeper may have lost its data)")
-		case ref.Kind == model.ControllerEpochZnode:
-			brokers = append(brokers, "a controller was elected")
-		case ref.Kind == model.TopicZnode && c.Deleted:
-			topics = append(topics, "topic "+ref.Topic+" was deleted")
-		case ref.Kind == model.TopicZnode && isNew:
-			topics = append(topics, "topic "+ref.Topic+" was created")
-		case ref.Kind == model.PartitionStateZnode && !c.Deleted && !isNew:
-			partitions++
-		default:
-			others++
+		if c := &changes[i]; newest[c.Path] == c {
+			summary.add(c, o.tree.Znode(c.Path))
 		}
 	}
-	parts := brokers
-	if topics != nil {
-		parts = append(parts, model.FirstOf(topics, named, ", "))
-	}
-	if partitions > 0 {
-		parts = append(parts, "the state of "+model.Plural(partitions, "partition")+" changed")
-	}
+	return summary.String()
+}
+
+// maxNamedTopics limits the number of topics that a gapSummary mentions by name.
+const maxNamedTopics = 5
+
+// A gapSummary sorts missed changes by how much the operator needs to hear about them.
+type gapSummary struct {
+	brokerClauses     []string // about brokers and the controller
+	topicClauses      []string
+	changedPartitions int
+	otherZnodes       int // mentioned only if nothing else has changed
+}
+
+// add includes the change c, given the znode as it was before the gap.
+func (s *gapSummary) add(c *zkwatch.Change, was model.Znode) {
+	ref := model.ParsePath(c.Path)
+	created := !c.Deleted && c.Stat.Czxid != was.Stat.Czxid
+	recreated := created && !was.Missing
+
 	switch {
-	case parts != nil:
-		return strings.Join(parts, ", ")
-	case others > 0:
-		return model.Plural(others, "znode") + " changed"
+	case ref.Kind == model.BrokerZnode && c.Deleted:
+		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d went down", ref.Broker))
+	case ref.Kind == model.BrokerZnode && was.Missing:
+		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d came up", ref.Broker))
+	case ref.Kind == model.BrokerZnode && recreated:
+		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d registered again", ref.Broker))
+
+	case ref.Kind == model.ControllerEpochZnode && (c.Deleted || recreated):
+		// Kafka doesn't delete this znode, so this is the most important news and comes first.
+		clause := c.Path + " was removed (ZooKeeper may have lost its data)"
+		s.brokerClauses = slices.Insert(s.brokerClauses, 0, clause)
+	case ref.Kind == model.ControllerEpochZnode:
+		s.brokerClauses = append(s.brokerClauses, "a controller was elected")
+
+	case ref.Kind == model.TopicZnode && c.Deleted:
+		s.topicClauses = append(s.topicClauses, "topic "+ref.Topic+" was deleted")
+	case ref.Kind == model.TopicZnode && created:
+		s.topicClauses = append(s.topicClauses, "topic "+ref.Topic+" was created")
+
+	case ref.Kind == model.PartitionStateZnode && !c.Deleted && !created:
+		s.changedPartitions++
+	default:
+		s.otherZnodes++
+	}
+}
+
+func (s *gapSummary) String() string {
+	clauses := slices.Clone(s.brokerClauses)
+	if len(s.topicClauses) > 0 {
+		clauses = append(clauses, model.FirstOf(s.topicClauses, maxNamedTopics, ", "))
+	}
+	if s.changedPartitions > 0 {
+		clauses = append(clauses, "the state of "+model.Plural(s.changedPartitions, "partition")+" changed")
+	}
+
+	switch {
+	case len(clauses) > 0:
+		return strings.Join(clauses, ", ")
+	case s.otherZnodes > 0:
+		return model.Plural(s.otherZnodes, "znode") + " changed"
 	}
 	return "no lasting change was made"
 }

@@ -13,21 +13,28 @@ type recorder struct {
 	history     *model.History
 	keepMoments bool
 	listeners   []func(model.Record)
-	position    uint64        // of the last record
-	lastAt      int64         // its time
-	moment      *model.Moment // shared by all records until the cluster changes; nil until one needs it
+
+	lastPosition uint64        // the number of the last record
+	lastAt       int64         // its time, in Unix milliseconds
+	moment       *model.Moment // shared by all records until the cluster changes; nil until one needs it
 }
 
 func newRecorder(historyBytes int64, listeners []func(model.Record)) recorder {
-	return recorder{history: model.NewHistory(historyBytes), keepMoments: historyBytes > 0, listeners: listeners}
+	return recorder{
+		history:     model.NewHistory(historyBytes),
+		keepMoments: historyBytes > 0,
+		listeners:   listeners,
+	}
 }
 
 // add appends r to the history and passes it to the listeners. It calls takeMoment if it needs a
 // snapshot of the cluster.
 func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
-	rec.position++
+	rec.lastPosition++
 	rec.lastAt = r.At
-	r.Position = rec.position
+	r.Position = rec.lastPosition
+
+	// The snapshot goes into the history's copy of the record, but not to the listeners.
 	kept := r
 	if rec.keepMoments && rec.history.NeedsMoment(&r) {
 		if rec.moment == nil {
@@ -36,6 +43,7 @@ func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
 		kept.Before = rec.moment
 	}
 	rec.history.Append(kept)
+
 	for _, listener := range rec.listeners {
 		listener(r)
 	}
@@ -47,7 +55,12 @@ func (rec *recorder) noteClusterChanged() { rec.moment = nil }
 func (o *Observer) record(r model.Record) { o.recorder.add(r, o.takeMoment) }
 
 func (o *Observer) takeMoment() *model.Moment {
-	return &model.Moment{View: o.cluster.Freeze(), Znodes: new(o.tree.Fork()), Controller: o.controller.status(o.cluster), Brokers: o.cluster.Brokers()}
+	return &model.Moment{
+		View:       o.cluster.Freeze(),
+		Znodes:     new(o.tree.Fork()),
+		Controller: o.controller.status(o.cluster),
+		Brokers:    o.cluster.Brokers(),
+	}
 }
 
 // remark adds a line of text to the history, unless r is nil.
