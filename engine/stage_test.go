@@ -251,7 +251,7 @@ func (s *stage) steps(limit int) bool {
 			s.pending = slices.DeleteFunc(s.pending, func(x world.Sent) bool { return x.Broker == l.Broker.ID })
 		}
 		s.count(step, r)
-		s.inv.Took(step, r)
+		s.inv.CheckStep(step, r)
 	}
 	return false
 }
@@ -303,7 +303,7 @@ func inFull(what fmt.Stringer) string {
 // check checks the invariants so far.
 func (s *stage) check(doing string) {
 	s.t.Helper()
-	if b := s.inv.Broken(); len(b) > 0 {
+	if b := s.inv.Violations(); len(b) > 0 {
 		s.t.Fatalf("%s:\n%s", doing, strings.Join(b, "\n"))
 	}
 	for id, n := range s.answered {

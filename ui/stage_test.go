@@ -50,7 +50,7 @@ func (t *tape) record(r model.Record) {
 		r.Before = debugger.MomentOf(t.Engine)
 		t.external.Checkpoint(r.Before, t.Engine)
 	}
-	t.external.Take(&r, t.Engine)
+	t.external.Update(&r, t.Engine)
 	t.history.Append(r)
 }
 

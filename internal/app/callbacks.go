@@ -53,6 +53,6 @@ func (f answerFaults) Response(broker int32, r model.ControlRequest, a *model.Co
 	if s == nil {
 		return wire.Fault{}
 	}
-	i := s.Answered(broker, r, a)
+	i := s.InterceptResponse(broker, r, a)
 	return wire.Fault{Delay: time.Duration(i.Millis) * time.Millisecond, Hold: i.Hold, Drop: i.Drop, Answer: i.Answer}
 }

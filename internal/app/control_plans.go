@@ -21,7 +21,7 @@ const followPeriod = 250 * time.Millisecond
 func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 	session, out := c.Session(), make(chan model.Frame, 1)
 	commands, do := sender(ctx)
-	changes := observe.NewAdministration(c.admin, observe.AdminHost{Survey: m.survey, Notice: session.Notify, Changed: session.Redraw,
+	changes := observe.NewAdministration(c.admin, observe.AdminHost{CurrentCluster: m.survey, Notice: session.Notify, Changed: session.Redraw,
 		Remark: func(r *model.Remarked) { session.Input(r) }})
 	go func() {
 		tick := time.NewTicker(followPeriod)
@@ -51,7 +51,7 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 					session.Do(command)
 				}
 			case result := <-changes.Results():
-				changes.Done(result)
+				changes.HandleResult(result)
 				c.notePlansUnderWay(changes.UnderWay())
 			case <-tick.C:
 				m.mu.Lock()

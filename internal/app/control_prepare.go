@@ -48,7 +48,7 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	if err := zr.refuseKRaft(); err != nil {
 		return "", err
 	}
-	if err := source.NotElsewhere(ctx, conn); err != nil { // before anything is created under a wrong chroot
+	if err := source.CheckChroot(ctx, conn); err != nil { // before anything is created under a wrong chroot
 		return "", err
 	}
 	if err := c.makeChroot(ctx, conn); err != nil {

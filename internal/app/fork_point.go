@@ -101,7 +101,7 @@ func (o *forkPoint) readAhead() {
 	}
 	end := h.End()
 	if analysis.IsMirrored(o.shown) {
-		end = h.After(o.shown.Now + analysis.MirrorLag)
+		end = h.After(o.shown.Now + analysis.MirrorLagMillis)
 	}
 	seen, sent := map[string]bool{}, map[model.ControlRequest]bool{}
 	for _, l := range o.fork.Links {

@@ -56,19 +56,19 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes, Settled: debug.FreeOSMemory}
+	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes, OnFirstInference: debug.FreeOSMemory}
 	if show != nil {
 		judged := make(chan struct{})
-		options.Judged, opt.Time.judged = judged, sync.OnceFunc(func() { close(judged) })
+		options.FirstDiagnosis, opt.Time.judged = judged, sync.OnceFunc(func() { close(judged) })
 	}
 	if w != nil {
-		options.Journal = w.Shown
+		options.Journal = w.DashboardStatus
 		options.Recorded = append(options.Recorded, w.Seen)
 	}
 	if opt.StateChangeLog != nil {
 		log := &debugger.StateChangeLog{W: opt.StateChangeLog}
 		options.Recorded = append(options.Recorded, func(r model.Record) {
-			c := o.Holder()
+			c := o.ControllerStatus()
 			log.Record(c.ID, c.Epoch, r)
 			if err := log.Err(); err != nil {
 				cancel(err)
@@ -110,7 +110,7 @@ func observedScreen(ctx context.Context, o *observe.Observer, given *config.Brok
 func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client, tell func(observe.Event) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig().With(given), Migration: migrate.Follow(ctx, brokers), Settled: debug.FreeOSMemory, Reported: func(e observe.Event) {
+	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig().With(given), Migration: migrate.Follow(ctx, brokers), OnFirstInference: debug.FreeOSMemory, Reported: func(e observe.Event) {
 		if ctx.Err() != nil {
 			return
 		}

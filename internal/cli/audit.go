@@ -72,7 +72,7 @@ func runAudit(inv *invocation) error {
 	}
 	suggestLab(inv, a.Cluster.View())
 	v := a.Verdict(severityOf(inv), inv.unsure)
-	switch doubt := source.Doubtful(from.String(), a.Cluster); {
+	switch doubt := source.CheckTrustworthy(from.String(), a.Cluster); {
 	case isCertain(v.Healthy == state.No, a.Cluster):
 		return &exitCode{code: exitFound}
 	case doubt != nil:

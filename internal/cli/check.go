@@ -83,7 +83,7 @@ func evaluate(inv *invocation) (*checked, error) {
 	}
 	v := a.Verdict(severityOf(inv), inv.unsure)
 	aboutHealth := !inv.has("if-down") && !inv.has("if-down-rack")
-	if doubt := source.Doubtful(from.String(), a.Cluster); doubt != nil && !isCertain(aboutHealth && v.Healthy == state.No, a.Cluster) {
+	if doubt := source.CheckTrustworthy(from.String(), a.Cluster); doubt != nil && !isCertain(aboutHealth && v.Healthy == state.No, a.Cluster) {
 		return nil, doubt
 	}
 	c := checkedOf(a, &v)

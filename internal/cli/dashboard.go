@@ -45,7 +45,7 @@ func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOpti
 	}
 	opt = app.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}}
 	if saved = cmp.Or(inv.text("breakpoints"), saved); saved != "" {
-		if err := opt.Breakpoints.Keep(saved); err != nil {
+		if err := opt.Breakpoints.PersistTo(saved); err != nil {
 			return opt, err
 		}
 	}

@@ -93,8 +93,8 @@ func electPreview(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	whatif.NotePending(elections, now)
-	whatif.NoteAnswers(elections, now, strategy)
+	whatif.AddPendingElections(elections, now)
+	whatif.AddBrokerDetails(elections, now, strategy)
 	risky := whatif.RiskyAssumptions(elections, f, now)
 	if inv.has("json") {
 		report := previewReport{Strategy: strategy.String(), Elections: whatif.ByName(elections), BrokersAsked: f.Brokers.Asked(), NotKnown: notKnownToPreview(now)}

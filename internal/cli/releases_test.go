@@ -255,7 +255,7 @@ func TestStoredBreakpoints(t *testing.T) {
 			t.Fatal(err)
 		}
 		var all debugger.Breakpoints
-		if err := all.Keep(copied); err != nil || len(all.List()) != bytes.Count(saved, []byte(`"when"`)) || len(all.List()) == 0 {
+		if err := all.PersistTo(copied); err != nil || len(all.List()) != bytes.Count(saved, []byte(`"when"`)) || len(all.List()) == 0 {
 			t.Fatalf("%v: %+v", err, all.List())
 		}
 		for _, b := range all.List() {

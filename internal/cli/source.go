@@ -221,13 +221,13 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 	if err != nil {
 		return nil, inv.interruptedOr(fmt.Errorf("--zookeeper-data: %w", err))
 	}
-	if !p.Asked.IsZero() {
-		inv.say(fmt.Sprintf("this is the cluster on %s, after transaction %s", p.Asked.Format("2006-01-02 at 15:04:05"), p.Moment))
+	if !p.ResolvedTime.IsZero() {
+		inv.say(fmt.Sprintf("this is the cluster on %s, after transaction %s", p.ResolvedTime.Format("2006-01-02 at 15:04:05"), p.Moment))
 	}
 	for _, doubt := range p.Anomalies {
 		inv.say(doubt.String())
 	}
-	inv.addDoubts(p.Unsure()...)
+	inv.addDoubts(p.Caveats()...)
 	return p, nil
 }
 
@@ -294,5 +294,5 @@ func (src *readCluster) close(err error) error {
 	for _, t := range src.survey.ZnodeErrors() {
 		fmt.Fprintf(src.stderr, "kstate: %s\n", model.Printable(t.Err))
 	}
-	return source.Doubtful(src.name, src.survey)
+	return source.CheckTrustworthy(src.name, src.survey)
 }

@@ -119,7 +119,7 @@ func isWell(s *state.Cluster, subject model.Subject) bool {
 		return false
 	}
 	e, err := rules.OfCluster(s).Explain(subject)
-	return err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided && !slices.Contains(whatif.Doubtful(s), subject.Topic)
+	return err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided && !slices.Contains(whatif.SuspectTopics(s), subject.Topic)
 }
 
 func why(inv *invocation, kind model.SubjectKind) error {

@@ -79,7 +79,7 @@ func (c *controller) start() {
 	}
 	c.life++
 	c.eng = engine.New(c.config())
-	c.record.Engine(c.s.ms(), debugger.Settings(c.eng.Config()))
+	c.record.Engine(c.s.ms(), debugger.EncodeSettings(c.eng.Config()))
 	c.inv = invariants.New(c.eng, c.znode)
 	c.asides, c.alarms, c.channels = map[uint64]model.Step{}, map[string]int{}, map[int32]*channel{}
 	c.marked = map[string]int64{}
@@ -254,7 +254,7 @@ func (c *controller) runAside() bool {
 
 // performNow carries out a step that needs no answer from ZooKeeper, and records it.
 func (c *controller) performNow(step model.Step, event, aside uint64) model.Result {
-	if !debugger.Performed(step) {
+	if !debugger.HasExternalEffect(step) {
 		r := c.perform(step)
 		c.record.Taken(r.At, event, aside, step)
 		return r
@@ -284,12 +284,12 @@ func (c *controller) took(step model.Step, r model.Result, f *flight) {
 		c.leftovers = true
 		c.inv.Fault(leftovers)
 	}
-	c.inv.Took(step, r)
+	c.inv.CheckStep(step, r)
 	c.current = nil
 	if end, ok := step.(*model.End); ok {
 		c.ended(end)
 	}
-	if b := c.inv.Broken(); len(b) > 0 && c.s.failure == nil {
+	if b := c.inv.Violations(); len(b) > 0 && c.s.failure == nil {
 		c.s.fail("%s: %s", c, b[0])
 	}
 	c.s.acting = nil
@@ -307,7 +307,7 @@ func (c *controller) ended(end *model.End) {
 		clear(c.excuses)
 		clear(c.marked)
 		if len(c.s.watch.maimed) == 0 {
-			c.inv.Forgotten()
+			c.inv.Resigned()
 		}
 	} else if c.eng.IsActive() && c.term != c.eng.Epoch() {
 		c.term = c.eng.Epoch()

@@ -43,10 +43,10 @@ type Operation interface {
 
 // AdminHost holds the callbacks through which an Administration reaches the event loop that runs it.
 type AdminHost struct {
-	Survey  func() *state.Cluster     // returns the cluster, or nil while it is loading or disconnected
-	Notice  func(model.Level, string) // shows a message to the operator
-	Remark  func(*model.Remarked)     // adds a note to the history
-	Changed func()                    // requests a new frame
+	CurrentCluster func() *state.Cluster     // returns the cluster, or nil while it is loading or disconnected
+	Notice         func(model.Level, string) // shows a message to the operator
+	Remark         func(*model.Remarked)     // adds a note to the history
+	Changed        func()                    // requests a new frame
 }
 
 // An Administration plans, writes and tracks the cluster changes that the operator requests from
@@ -104,14 +104,14 @@ func NewAdministration(administrator Administrator, host AdminHost) *Administrat
 }
 
 // Results returns the channel that delivers the results of background planning and writing. The
-// host must pass each one to Done.
+// host must pass each one to HandleResult.
 func (a *Administration) Results() <-chan AdminResult { return a.results }
 
 // isReadOnly reports whether kstate is in observe mode and so can't plan changes.
 func (a *Administration) isReadOnly() bool { return a.administrator == nil }
 
 // clusterIsCurrent reports whether the host has a complete and up-to-date copy of the cluster.
-func (a *Administration) clusterIsCurrent() bool { return a.host.Survey() != nil }
+func (a *Administration) clusterIsCurrent() bool { return a.host.CurrentCluster() != nil }
 
 // Attach adds the current plan and its progress to f.
 func (a *Administration) Attach(f *model.Frame) {
@@ -234,8 +234,8 @@ func (a *Administration) startWrite() {
 	}()
 }
 
-// Done processes a result received from Results.
-func (a *Administration) Done(result AdminResult) {
+// HandleResult processes a result received from Results.
+func (a *Administration) HandleResult(result AdminResult) {
 	a.job = noJob
 	a.host.Changed()
 

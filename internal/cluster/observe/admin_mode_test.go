@@ -70,7 +70,7 @@ func (d *desk) settle() {
 	d.t.Helper()
 	select {
 	case n := <-d.admin.results:
-		d.admin.Done(n)
+		d.admin.HandleResult(n)
 	case <-time.After(limit):
 		d.t.Fatal("nothing came")
 	}

@@ -100,7 +100,7 @@ func (a *Administration) reportInterruptedWrite() {
 
 // pollChange polls a written change and publishes any new progress.
 func (a *Administration) pollChange(change *writtenChange, now time.Time) {
-	state, line, done := change.operation.Poll(a.host.Survey(), now)
+	state, line, done := change.operation.Poll(a.host.CurrentCluster(), now)
 	plan := change.operation.Plan()
 	previous := change.progress
 

@@ -54,6 +54,6 @@ func (o *Observer) checkBacklog(now int64) {
 	o.cluster.Tick(now, o.checks.timeouts, supervised)
 
 	backlog := o.cluster.Backlog()
-	o.shadowLink.shadow.Suspect(backlog.Idle() >= suspicionTimeout)
+	o.shadowLink.shadow.SetUnresponsive(backlog.Idle() >= suspicionTimeout)
 	o.controller.checkStall(&o.out, backlog, now)
 }

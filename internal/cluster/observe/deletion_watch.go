@@ -151,7 +151,7 @@ func (o *Observer) reportDeletion(status DeletionStatus, now int64) {
 	// A deletion that was requested from this dashboard shows its progress in the plan. A blocked
 	// one is left to the dashboard's diagnosis, which knows more than the znodes.
 	shownInPlan := o.admin.ownDeletions[status.Topic]
-	hasDiagnosis := o.opt.Judged != nil
+	hasDiagnosis := o.opt.FirstDiagnosis != nil
 	shownInDiagnosis := hasDiagnosis && status.BlockedBy != nil
 	if !shownInPlan && !shownInDiagnosis {
 		o.out.notify(deletionNotice(status))

@@ -194,6 +194,6 @@ func (o *Observer) emitTransition(r *model.Record) {
 	}
 }
 
-// Holder returns the controller's status as of the latest record or event. It may be called only
+// ControllerStatus returns the controller's status as of the latest record or event. It may be called only
 // from Options.Recorded and Options.Reported.
-func (o *Observer) Holder() model.ControllerStatus { return o.controller.reported }
+func (o *Observer) ControllerStatus() model.ControllerStatus { return o.controller.reported }

@@ -36,7 +36,7 @@ func newShadowLink(opt *Options) shadowLink {
 	}
 
 	return shadowLink{
-		shadow:       shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: signal}),
+		shadow:       shadow.New(shadow.Options{After: opt.FirstDiagnosis, Started: opt.OnFirstInference, Bell: signal}),
 		updatesReady: updatesReady,
 		status:       shadow.Status{Why: "the cluster is being read"},
 	}
@@ -93,14 +93,14 @@ func (l *shadowLink) setStatus(out *reporter, status shadow.Status) {
 // reportNotices forwards notices from the shadow controller to the operator. If the shadow has
 // started following the real controller, that is announced last, so that it supersedes any earlier
 // failure notice.
-func (l *shadowLink) reportNotices(out *reporter, updates *shadow.Updates) {
+func (l *shadowLink) reportNotices(out *reporter, updates *shadow.Output) {
 	for _, notice := range updates.Notices {
 		out.notify(notice.Level, "~ "+notice.Text)
 		out.emit(Event{Type: NoticeEvent, At: notice.At, What: notice.Text, Evidence: evidenceInferred})
 	}
 
 	// After a notice that the shadow has lost track, even the same epoch must be announced again.
-	if updates.BrokeOff {
+	if updates.CannotFollow {
 		l.announcedEpoch = 0
 	}
 	if l.status.Following && l.status.Epoch != l.announcedEpoch {

@@ -255,7 +255,7 @@ func TestAChangeStartsAShadowThatWaits(t *testing.T) {
 	t.Parallel()
 	l, settled := &listener{}, make(chan struct{})
 	s := newStageWith(t, func(o *Observer) {
-		o.out.onEvent, o.opt.Judged, o.opt.Settled = l.told, make(chan struct{}), func() { close(settled) }
+		o.out.onEvent, o.opt.FirstDiagnosis, o.opt.OnFirstInference = l.told, make(chan struct{}), func() { close(settled) }
 		o.shadowLink = newShadowLink(&o.opt)
 	}, server.Create("/controller", []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral))
 	s.await("the shadow waits", func(f *model.Frame) bool { return strings.Contains(f.Following.Why, "catching up") })

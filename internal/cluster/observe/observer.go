@@ -42,11 +42,11 @@ type Options struct {
 	// Admin plans changes to the cluster. It is nil in observe mode.
 	Admin Administrator
 
-	// Judged, if set, is closed when the dashboard has its first diagnosis. Inferring the controller's
+	// FirstDiagnosis, if set, is closed when the dashboard has its first diagnosis. Inferring the controller's
 	// state is expensive, and waits until then.
-	Judged <-chan struct{}
-	// Settled, if set, is called once, when the controller's state has first been inferred.
-	Settled func()
+	FirstDiagnosis <-chan struct{}
+	// OnFirstInference, if set, is called once, when the controller's state has first been inferred.
+	OnFirstInference func()
 }
 
 // An Observer watches one live cluster through ZooKeeper. It sends frames to the dashboard and
@@ -109,10 +109,10 @@ func New(opt Options) *Observer {
 
 	o.deletions = newDeletionWatch(o.cluster, o.reportDeletion)
 	o.admin = NewAdministration(opt.Admin, AdminHost{
-		Survey:  o.currentCluster,
-		Notice:  o.out.notify,
-		Remark:  o.remark,
-		Changed: o.out.markDirty,
+		CurrentCluster: o.currentCluster,
+		Notice:         o.out.notify,
+		Remark:         o.remark,
+		Changed:        o.out.markDirty,
 	})
 	return o
 }
@@ -216,7 +216,7 @@ func (o *Observer) loop(ctx context.Context, mirror *zkwatch.Mirror) error {
 		case answer := <-o.copyRequests:
 			answer <- clusterCopy{cluster: o.cluster.Fork(), tree: o.tree.Fork()}
 		case result := <-o.admin.Results():
-			o.admin.Done(result)
+			o.admin.HandleResult(result)
 		case <-ticker.C:
 			o.handleTick()
 			if o.conn.isLoaded() {

@@ -298,7 +298,7 @@ func TestARepairIsFollowedAtOnce(t *testing.T) {
 	s.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
 	s.pass(1_000)
 	s.tr.stopEngine()
-	s.updates, s.tr.restarts.backoff = Updates{}, maxRestartMillis
+	s.updates, s.tr.restarts.backoff = Output{}, maxRestartMillis
 	s.tr.startEngine(reportTakeover)
 	s.pass(1_000)
 	if st := s.tr.status(); st.Following || !strings.Contains(st.Why, "topic_id") {

@@ -28,38 +28,38 @@ type Notice struct {
 	Text  string
 }
 
-// Updates holds the records, notices and divergences produced since the last call to Take. The
+// Output holds the records, notices and divergences produced since the last call to Take. The
 // caller is responsible for numbering the records.
-type Updates struct {
-	Records     []model.Record
-	Notices     []Notice
-	Divergences []Divergence
-	BrokeOff    bool // one of the notices says that the controller cannot be followed
+type Output struct {
+	Records      []model.Record
+	Notices      []Notice
+	Divergences  []Divergence
+	CannotFollow bool // one of the notices says that the controller cannot be followed
 }
 
-func (u *Updates) isEmpty() bool {
+func (u *Output) isEmpty() bool {
 	return len(u.Records) == 0 && len(u.Notices) == 0 && len(u.Divergences) == 0
 }
 
 // merge appends later updates to u.
-func (u *Updates) merge(later Updates) {
+func (u *Output) merge(later Output) {
 	u.Records = append(u.Records, later.Records...)
 	u.Notices = append(u.Notices, later.Notices...)
 	u.Divergences = append(u.Divergences, later.Divergences...)
-	u.BrokeOff = u.BrokeOff || later.BrokeOff
+	u.CannotFollow = u.CannotFollow || later.CannotFollow
 }
 
 // An outbox buffers the tracker's output until the caller takes it. It also tracks which partitions have
 // diverged, because their later transitions are less certain. The zero value is empty and ready to use.
 type outbox struct {
-	updates  Updates
+	updates  Output
 	diverged map[string]Divergence // each partition's latest divergence, by Divergence.Subject
 }
 
 // take returns the buffered updates and clears the buffer.
-func (o *outbox) take() Updates {
+func (o *outbox) take() Output {
 	updates := o.updates
-	o.updates = Updates{}
+	o.updates = Output{}
 	return updates
 }
 
@@ -75,7 +75,7 @@ func (o *outbox) notify(now int64, level model.Level, text string) {
 // notifyCannotFollow warns the operator that the shadow can't follow the real controller, for the
 // given reason.
 func (o *outbox) notifyCannotFollow(now int64, why string) {
-	o.updates.BrokeOff = true
+	o.updates.CannotFollow = true
 	o.notify(now, model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
 }
 

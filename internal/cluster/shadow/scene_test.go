@@ -36,7 +36,7 @@ type scene struct {
 	did     []string               // transitions of the controller
 	told    []string               // transitions that the tracker told
 	marked  map[string]bool
-	updates Updates
+	updates Output
 }
 
 // Notify implements server.Watcher: the mirror's recursive watch.
@@ -191,7 +191,7 @@ func (s *scene) pass(ms int64) {
 // controller did, as sets.
 func (s *scene) step(name string, act func()) {
 	s.t.Helper()
-	s.did, s.told, s.marked, s.updates = nil, nil, map[string]bool{}, Updates{}
+	s.did, s.told, s.marked, s.updates = nil, nil, map[string]bool{}, Output{}
 	act()
 	s.pass(2_000)
 	did, told := set(s.did), set(s.told)

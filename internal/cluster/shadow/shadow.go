@@ -35,10 +35,10 @@ type Shadow struct {
 
 	// Input for Run.
 	inbox        []Update
-	unresponsive bool // see Suspect
+	unresponsive bool // see SetUnresponsive
 
 	// Output for Take.
-	updates Updates
+	updates Output
 	status  Status
 }
 
@@ -78,9 +78,9 @@ func (s *Shadow) Feed(list []Update) {
 	s.signal()
 }
 
-// Suspect tells the shadow whether the real controller appears to be unresponsive. The shadow waits
+// SetUnresponsive tells the shadow whether the real controller appears to be unresponsive. The shadow waits
 // longer for an unresponsive controller's writes.
-func (s *Shadow) Suspect(on bool) {
+func (s *Shadow) SetUnresponsive(on bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.unresponsive = on
@@ -95,12 +95,12 @@ func (s *Shadow) signal() {
 }
 
 // Take returns the updates accumulated since the last call, along with the current status.
-func (s *Shadow) Take() (Updates, Status) {
+func (s *Shadow) Take() (Output, Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	updates := s.updates
-	s.updates = Updates{}
+	s.updates = Output{}
 	return updates, s.status
 }
 
@@ -142,7 +142,7 @@ func (s *Shadow) Run(ctx context.Context) {
 	}
 }
 
-// drainInbox passes the input from Feed and Suspect to the tracker.
+// drainInbox passes the input from Feed and SetUnresponsive to the tracker.
 func (s *Shadow) drainInbox(tr *tracker) {
 	s.mu.Lock()
 	updates := s.inbox

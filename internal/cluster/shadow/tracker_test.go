@@ -189,7 +189,7 @@ func TestADivergenceIsAdopted(t *testing.T) {
 	s.topic("t", []int32{1, 2})
 	s.attach()
 	s.step("broker 2 dies", func() { s.kill(2) })
-	s.did, s.told, s.updates = nil, nil, Updates{}
+	s.did, s.told, s.updates = nil, nil, Output{}
 	// The tracker's engine does not know that unclean election is on.
 	s.kill(1)
 	s.pass(300)

@@ -56,17 +56,17 @@ func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := NotElsewhere(ctx, conn); err != nil {
+	if err := CheckChroot(ctx, conn); err != nil {
 		conn.Close()
 		return nil, err
 	}
 	return conn, nil
 }
 
-// NotElsewhere checks that conn is using the right chroot. It returns an error matching
+// CheckChroot checks that conn is using the right chroot. It returns an error matching
 // ErrWrongChroot if the chroot has no brokers or topics and there is a Kafka cluster under another
 // chroot.
-func NotElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
+func CheckChroot(ctx context.Context, conn *zkwatch.Conn) error {
 	parents, err := readStats(conn, "look for a cluster", model.BrokerIDsPath, model.TopicsPath)
 	if err != nil {
 		return err

@@ -22,10 +22,10 @@ import (
 // A DataDir is a Source that reconstructs a cluster at one point in time from ZooKeeper's snapshots
 // and transaction logs.
 type DataDir struct {
-	Dir       *datadir.Dir
-	Moment    datadir.Moment    // the last transaction that the tree includes
-	Asked     time.Time         // the full time, if the operator gave only a time of day; otherwise zero
-	Anomalies []datadir.Anomaly // what is wrong with the data; see Unsure
+	Dir          *datadir.Dir
+	Moment       datadir.Moment    // the last transaction that the tree includes
+	ResolvedTime time.Time         // the full time, if the operator gave only a time of day; otherwise zero
+	Anomalies    []datadir.Anomaly // what is wrong with the data; see Caveats
 
 	Given *config.Broker // the broker config that the operator supplied; may be nil
 
@@ -66,7 +66,7 @@ func (p *DataDir) rebuild(at string) error {
 		p.rebuilt, p.Anomalies, err = p.Dir.AtEnd()
 	} else {
 		var target datadir.Moment
-		target, p.Asked, err = findMoment(p.Dir, at)
+		target, p.ResolvedTime, err = findMoment(p.Dir, at)
 		if err != nil {
 			return err
 		}
@@ -110,7 +110,7 @@ func (p *DataDir) selectCluster() error {
 		p.Chroot = p.Roots[0]
 	}
 	if p.chrootGiven && tree.Find(chrootPath(p.Chroot)) == nil {
-		return fmt.Errorf("%s has no znode %s%s", p, p.Chroot, p.Elsewhere())
+		return fmt.Errorf("%s has no znode %s%s", p, p.Chroot, p.ChrootHint())
 	}
 	return nil
 }
@@ -124,9 +124,9 @@ func OpenData(dirs []userfile.Source) (*datadir.Dir, error) {
 	return dir, err
 }
 
-// Unsure returns the reasons that the reconstructed tree may differ from the cluster's actual state
+// Caveats returns the reasons that the reconstructed tree may differ from the cluster's actual state
 // at the time. If there are any, no conclusion drawn from the tree is certain.
-func (p *DataDir) Unsure() (why []string) {
+func (p *DataDir) Caveats() (why []string) {
 	for _, anomaly := range p.Anomalies {
 		if anomaly.AboutTree() {
 			why = append(why, anomaly.String())
@@ -137,9 +137,9 @@ func (p *DataDir) Unsure() (why []string) {
 
 func (p *DataDir) String() string { return fmt.Sprintf("%s at %s", p.Dir, p.Moment) }
 
-// Elsewhere returns a suffix for chroot error messages that lists the Kafka clusters in the tree,
+// ChrootHint returns a suffix for chroot error messages that lists the Kafka clusters in the tree,
 // or "" if there are none.
-func (p *DataDir) Elsewhere() string {
+func (p *DataDir) ChrootHint() string {
 	if len(p.Roots) == 0 {
 		return ""
 	}
@@ -156,7 +156,7 @@ func (p *DataDir) Elsewhere() string {
 func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
 	clusterIsElsewhere := len(p.Roots) > 0 && !slices.Contains(p.Roots, p.Chroot)
 	if extent.Scope == ScopeController && clusterIsElsewhere {
-		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, chrootPath(p.Chroot), p.Elsewhere())
+		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, chrootPath(p.Chroot), p.ChrootHint())
 	}
 
 	snap := state.SnapshotAt(asClientsSee(&p.rebuilt.Tree), p.Chroot)

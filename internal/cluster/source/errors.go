@@ -79,9 +79,9 @@ func Unreadable(source string, cluster *state.Cluster) error {
 	return nil
 }
 
-// Doubtful returns an UnknownError if the znodes can't be trusted to show the cluster's state,
+// CheckTrustworthy returns an UnknownError if the znodes can't be trusted to show the cluster's state,
 // because they are unreadable or are no longer being updated.
-func Doubtful(source string, cluster *state.Cluster) error {
+func CheckTrustworthy(source string, cluster *state.Cluster) error {
 	if err := Unreadable(source, cluster); err != nil {
 		return err
 	}

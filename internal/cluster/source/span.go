@@ -24,8 +24,8 @@ type ReplayOptions struct {
 
 // A Span is a range of transactions in ZooKeeper's transaction logs.
 type Span struct {
-	From, To int64 // zxids, both included
-	Late     bool  // the logs start after From, so the first transactions are missing
+	From, To     int64 // zxids, both included
+	StartMissing bool  // the logs start after From, so the first transactions are missing
 }
 
 // ReplayRange describes the times or zxids that opt selects, such as " from 2026-12-17 23:59:00 to
@@ -130,7 +130,7 @@ func SpanOf(dir *datadir.Dir, fromText, toText string) (Span, error) {
 		if err != nil {
 			return span, err
 		}
-		span.Late = span.From < dir.First.Zxid && !dir.Complete()
+		span.StartMissing = span.From < dir.First.Zxid && !dir.Complete()
 	}
 	if to != nil {
 		span.To, err = lastZxidUpTo(dir, to)

@@ -59,8 +59,8 @@ func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 	}
 }
 
-// MirrorLag is how many milliseconds kstate's local mirror of ZooKeeper may lag behind the controller.
-const MirrorLag = 5000
+// MirrorLagMillis is how many milliseconds kstate's local mirror of ZooKeeper may lag behind the controller.
+const MirrorLagMillis = 5000
 
 // IsMirrored reports whether the znodes for f come from a local mirror of ZooKeeper, which may lag
 // behind kstate's own controller.
@@ -74,7 +74,7 @@ func IsMirrored(f *model.Frame) bool {
 // reads. nowMillis is the timestamp of record n, and session is the ID of the controller's
 // ZooKeeper session.
 func CatchUp(t *znodes.Tree, h model.HistoryView, n int, nowMillis, session int64) {
-	for i := h.After(nowMillis - MirrorLag); i < n; i++ {
+	for i := h.After(nowMillis - MirrorLagMillis); i < n; i++ {
 		record := h.Record(i)
 		call, isCall := record.Step.(*model.Call)
 		if !isCall {

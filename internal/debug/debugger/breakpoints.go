@@ -76,9 +76,9 @@ func (t *Breakpoints) compile(condition string) (func(query.Record) bool, error)
 // findingField matches a condition that tests the field "finding".
 var findingField = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 
-// Keep loads the breakpoints saved in file, if it exists, and arranges for each later Set to save
+// PersistTo loads the breakpoints saved in file, if it exists, and arranges for each later Set to save
 // the list there.
-func (t *Breakpoints) Keep(file string) error {
+func (t *Breakpoints) PersistTo(file string) error {
 	// Set as many breakpoints as possible, and report the first error.
 	saved, err := readBreakpoints(file)
 	for _, b := range saved {

@@ -125,7 +125,7 @@ func (s *Session) scheduleDrop(c model.DropStep) error {
 	case c.Position != noPosition && c.Position != s.position():
 		return errors.New(s.describeMovedOn(c.Position))
 	}
-	return s.hold.Ask(c)
+	return s.hold.RequestDrop(c)
 }
 
 // dropIfDue drops the pending step if s.hold has scheduled a drop. If the previous step is still
@@ -177,7 +177,7 @@ func (s *Session) dropNoticeToShow() *model.Notice {
 		return s.dropNotice
 	}
 
-	outcome := s.hold.Unfinished(errors.New("the connection was lost"))
+	outcome := s.hold.UnfinishedDrop(errors.New("the connection was lost"))
 	if outcome != nil && outcome.Drop.IsAbandonment() {
 		return &model.Notice{At: s.opt.Clock(), Level: outcome.Level, Text: outcome.Text}
 	}

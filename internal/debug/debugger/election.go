@@ -58,7 +58,7 @@ func (s *Session) reportElection(end *model.End) {
 	if failed != nil {
 		level = model.Warn
 	}
-	before, after := s.hold.Begun(), s.opt.Engine.View()
+	before, after := s.hold.ViewAtEventStart(), s.opt.Engine.View()
 	s.notify(level, describeElection(election, failed, before, after))
 
 	if s.requests.electionWaiter != nil {

@@ -9,7 +9,7 @@ import (
 
 // An Environment gives a controller access to ZooKeeper and the brokers.
 type Environment interface {
-	// Perform carries out a step that has an effect outside the controller (see Performed). A
+	// Perform carries out a step that has an effect outside the controller (see HasExternalEffect). A
 	// ZooKeeper call may block for as long as ZooKeeper needs. All other steps are only queued.
 	Perform(s model.Step) model.Result
 

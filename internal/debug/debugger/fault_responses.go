@@ -20,10 +20,10 @@ type Interference struct {
 	Answer *model.ControlResponse
 }
 
-// Answered applies the injected faults to a broker's response and returns how its delivery must be
+// InterceptResponse applies the injected faults to a broker's response and returns how its delivery must be
 // altered. Call it once per response, before the controller receives the response. It may be called
 // from any goroutine.
-func (s *Session) Answered(broker int32, request model.ControlRequest, response *model.ControlResponse) Interference {
+func (s *Session) InterceptResponse(broker int32, request model.ControlRequest, response *model.ControlResponse) Interference {
 	faults, released := s.faults.onResponse(broker, request, s.clock())
 	interference := Interference{Hold: released}
 

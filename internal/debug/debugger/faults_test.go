@@ -202,7 +202,7 @@ func TestFaultsOfAnswers(t *testing.T) {
 	answer(model.FaultEffect{Kind: model.ErrorAnswer, Error: model.ErrKafkaStorageError}, 3)
 	answer(model.FaultEffect{Kind: model.HoldAnswer}, 4)
 	ask := func(broker int32, r model.ControlRequest) debugger.Interference {
-		return f.Answered(broker, r, &model.ControlResponse{Partitions: []model.PartitionError{{TopicPartition: tp}}})
+		return f.InterceptResponse(broker, r, &model.ControlResponse{Partitions: []model.PartitionError{{TopicPartition: tp}}})
 	}
 	if i := ask(1, request); i != (debugger.Interference{}) {
 		t.Errorf("another broker: %+v", i)
@@ -254,7 +254,7 @@ func TestClearedFaultsHoldNothing(t *testing.T) {
 	}
 	var holds sync.WaitGroup
 	for broker := range int32(3) {
-		i := f.Answered(broker, &model.UpdateMetadataRequest{}, &model.ControlResponse{})
+		i := f.InterceptResponse(broker, &model.UpdateMetadataRequest{}, &model.ControlResponse{})
 		holds.Go(func() { <-i.Hold })
 	}
 	if err := carry(t, f, model.ClearFault{ID: 7}); err == nil {

@@ -58,7 +58,7 @@ func (f *forecastRecorder) add(r *model.Record) {
 	isSmall := len(f.Records) < detailedForecastRecords
 	_, isMark := r.Step.(*model.Mark)
 	switch {
-	case Performed(r.Step):
+	case HasExternalEffect(r.Step):
 		f.externalSteps++
 		f.store(r)
 	case isSmall, isMark, r.BeginsPhase:

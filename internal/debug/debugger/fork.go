@@ -92,7 +92,7 @@ func (f *Fork) replay() error {
 		if !f.agreesWith(r) {
 			return fmt.Errorf("the controller does not take the same steps again (record %d)", r.Position)
 		}
-		f.Take(r, f.Engine)
+		f.Update(r, f.Engine)
 
 		_, isRemark := r.Input.(*model.Remarked)
 		switch {
@@ -106,7 +106,7 @@ func (f *Fork) replay() error {
 		// Go backward, because a step that didn't have to wait finished before those that did.
 		for _, finished := range slices.Backward(finishedAfter[n]) {
 			result := cmp.Or(finished.Result, &model.Result{At: finished.At})
-			f.Settled(finished.Step, result)
+			f.RecordWatches(finished.Step, result)
 			settleStep(f.Engine, finished.Aside, *result)
 		}
 		delete(finishedAfter, n)

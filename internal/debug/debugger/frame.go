@@ -127,7 +127,7 @@ func (s *Session) frame() model.Frame {
 	}
 
 	// During a pause, the registrations polled from ZooKeeper may be newer than what the controller knows.
-	s.hold.Correct(f.Brokers)
+	s.hold.CorrectBrokers(f.Brokers)
 	return f
 }
 
@@ -171,11 +171,11 @@ func (s *Session) addHeldWork(f *model.Frame) {
 	if f.Run == model.Paused && s.isPausedOrSlowed() {
 		f.Outdated = s.hold.Outdated()
 		f.Request, f.Stepped = s.hold.Requests()
-		f.Gone = s.hold.Gone()
+		f.Gone = s.hold.DepartedBrokers()
 		f.DropsStep = f.ContinuesAt > 0 && s.hold.DropsUnattended()
 	}
 
-	f.Registered = s.hold.Registered()
+	f.Registered = s.hold.RegisteredEpochs()
 	f.Dropped = s.dropNoticeToShow()
 }
 

@@ -20,8 +20,8 @@ type recordedConfig struct {
 	Mend *engine.Fixes
 }
 
-// Settings encodes cfg as JSON for a journal, with secrets masked.
-func Settings(cfg engine.Config) []byte {
+// EncodeSettings encodes cfg as JSON for a journal, with secrets masked.
+func EncodeSettings(cfg engine.Config) []byte {
 	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
 	text, err := json.Marshal(recordedConfig{Config: cfg, Mend: &cfg.Fix})
 	if err != nil { // a Config always has a JSON form
@@ -64,5 +64,5 @@ func (s *Session) checkJournal() *model.JournalStatus {
 		}
 		s.notify(model.Warn, fmt.Sprintf("the journal %s can be written again; %s", status.Path, missing))
 	}
-	return s.opt.Journal.Shown()
+	return s.opt.Journal.DashboardStatus()
 }

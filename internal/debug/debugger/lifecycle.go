@@ -41,7 +41,7 @@ func (s *Session) attachEngine() {
 
 	s.hold = hold.New(hold.Options{
 		Engine:          s.opt.Engine,
-		Protects:        s.opt.Mode == model.ControlMode,
+		HasRealBrokers:  s.opt.Mode == model.ControlMode,
 		IsHeld:          s.isPausedOrSlowed,
 		Znodes:          s.opt.Znodes,
 		ElectsUncleanly: s.opt.ElectsUncleanly,
@@ -52,7 +52,7 @@ func (s *Session) attachEngine() {
 		s.external = NewExternalState()
 	}
 
-	s.opt.Journal.Engine(s.opt.Clock(), Settings(s.opt.Engine.Config()))
+	s.opt.Journal.Engine(s.opt.Clock(), EncodeSettings(s.opt.Engine.Config()))
 	if !s.opt.Begun {
 		s.acceptNow(&model.Started{Session: s.opt.Env.Connection().Session})
 	}
@@ -198,7 +198,7 @@ func (s *Session) reportUnfinishedDrop() {
 	reported := make(chan struct{})
 	s.runInLoop(func() {
 		defer close(reported)
-		outcome := s.hold.Unfinished(errors.New("ZooKeeper did not respond in time"))
+		outcome := s.hold.UnfinishedDrop(errors.New("ZooKeeper did not respond in time"))
 		if outcome != nil {
 			s.finishDrop(outcome)
 		}

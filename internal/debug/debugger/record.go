@@ -63,7 +63,7 @@ func (s *Session) recordResult(journalSeq uint64, step model.Step, result model.
 		s.history.SetResult(step, result)
 	}
 	if s.external != nil {
-		s.external.Settled(step, &result)
+		s.external.RecordWatches(step, &result)
 	}
 }
 
@@ -89,7 +89,7 @@ func (s *Session) record(r model.Record) model.Record {
 		if stored.Before != nil && !s.inFlight.hasEventStep() {
 			s.external.Checkpoint(stored.Before, s.opt.Engine)
 		}
-		s.external.Take(&r, s.opt.Engine)
+		s.external.Update(&r, s.opt.Engine)
 	}
 	s.history.Append(stored)
 

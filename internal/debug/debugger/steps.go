@@ -64,7 +64,7 @@ func (s *Session) dispatch(step model.Step) (completed bool) {
 // The step belongs to either an event or an admin request. Pass 0 for eventSeq or requestID,
 // whichever doesn't apply.
 func (s *Session) performNow(step model.Step, eventSeq, requestID uint64) model.Result {
-	if !Performed(step) {
+	if !HasExternalEffect(step) {
 		result := model.Result{At: s.latest.recordAt}
 		s.opt.Journal.Taken(result.At, eventSeq, requestID, step)
 		return result
@@ -86,9 +86,9 @@ func (s *Session) performNow(step model.Step, eventSeq, requestID uint64) model.
 	return result
 }
 
-// Performed reports whether a step acts on the world outside the engine. The journal has separate
+// HasExternalEffect reports whether a step acts on the world outside the engine. The journal has separate
 // entries for such a step and for its result.
-func Performed(step model.Step) bool {
+func HasExternalEffect(step model.Step) bool {
 	_, isWatch := step.(*model.Watch) // it only registers a handler; a read sets the watch
 	return step.Grain() == model.IOGrain && !isWatch
 }

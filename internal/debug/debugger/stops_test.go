@@ -75,7 +75,7 @@ func TestPaceAndTheDeadMan(t *testing.T) {
 func TestBreakpointsAreSaved(t *testing.T) {
 	file, want := filepath.Join(t.TempDir(), "lab", "breakpoints.json"), model.Breakpoint{When: "broker<3", Count: 2, LogOnly: true}
 	var first, second debugger.Breakpoints
-	err := errors.Join(first.Keep(file), first.Set(model.SetBreakpoint{Breakpoint: want}), second.Keep(file))
+	err := errors.Join(first.PersistTo(file), first.Set(model.SetBreakpoint{Breakpoint: want}), second.PersistTo(file))
 	if want.ID = 1; err != nil || !slices.Equal(second.List(), []model.Breakpoint{want}) {
 		t.Errorf("%+v, %v", second.List(), err)
 	}

@@ -86,12 +86,12 @@ func (h *Hold) DescribeBrokerChange() string {
 	return "a broker has stopped or started"
 }
 
-// Registered returns the broker epochs last read from ZooKeeper, keyed by broker ID. They are
+// RegisteredEpochs returns the broker epochs last read from ZooKeeper, keyed by broker ID. They are
 // available only while the controller has an unhandled broker change. It returns nil at other
 // times, or if the epochs are unknown.
-func (h *Hold) Registered() map[int32]int64 { return h.polls.brokerEpochs }
+func (h *Hold) RegisteredEpochs() map[int32]int64 { return h.polls.brokerEpochs }
 
-// Registrations is like Registered, but returns the full registrations, including endpoints. If
+// Registrations is like RegisteredEpochs, but returns the full registrations, including endpoints. If
 // ZooKeeper isn't responding, it returns the last known ones.
 func (h *Hold) Registrations() []model.Broker { return h.polls.brokers }
 
@@ -105,10 +105,10 @@ func (h *Hold) isRegistered(broker int32) bool {
 	return registered
 }
 
-// Correct updates the given brokers' states and epochs to match the registrations polled from
-// ZooKeeper. These may be newer than the controller's in-memory state. Correct does nothing if
+// CorrectBrokers updates the given brokers' states and epochs to match the registrations polled from
+// ZooKeeper. These may be newer than the controller's in-memory state. CorrectBrokers does nothing if
 // there are no polled registrations.
-func (h *Hold) Correct(brokers []model.BrokerStatus) {
+func (h *Hold) CorrectBrokers(brokers []model.BrokerStatus) {
 	if h.polls.brokerEpochs == nil {
 		return
 	}

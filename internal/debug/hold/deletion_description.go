@@ -116,7 +116,7 @@ func (h *Hold) describeLosses(d *description) {
 	}
 
 	// The ISRs may not come back as they were if a broker went down or an earlier controller shrank them.
-	if h.Gone() == nil && !anyInherited {
+	if h.DepartedBrokers() == nil && !anyInherited {
 		d.Returns += " It also restores client access, with the previous leaders and ISRs."
 	}
 

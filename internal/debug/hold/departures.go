@@ -65,10 +65,10 @@ func (d *departures) endHold() {
 	}
 }
 
-// Gone returns the brokers that have gone down and whose departure the controller hasn't handled
+// DepartedBrokers returns the brokers that have gone down and whose departure the controller hasn't handled
 // yet. They are listed in the order in which they first went down. Discarding the pending step
 // would remove them from the ISRs.
-func (h *Hold) Gone() (brokers []int32) {
+func (h *Hold) DepartedBrokers() (brokers []int32) {
 	for _, gone := range h.departures.gone {
 		if !slices.Contains(brokers, gone.broker) {
 			brokers = append(brokers, gone.broker)
@@ -108,5 +108,5 @@ func (h *Hold) DeadBroker() int32 {
 func (h *Hold) MustNotHold() bool {
 	_, isConnecting := h.engine.At().(*model.Link)
 	isNotConnectedYet := isConnecting || !h.work.openedChannel
-	return h.opt.Protects && h.isFailingOver() && isNotConnectedYet
+	return h.opt.HasRealBrokers && h.isFailingOver() && isNotConnectedYet
 }

@@ -11,8 +11,8 @@ import (
 func (r *rig) wantGone(brokers ...int32) {
 	r.t.Helper()
 	r.notice()
-	if !slices.Equal(r.Gone(), brokers) {
-		r.t.Errorf("the brokers %v have gone, want %v", r.Gone(), brokers)
+	if !slices.Equal(r.DepartedBrokers(), brokers) {
+		r.t.Errorf("the brokers %v have gone, want %v", r.DepartedBrokers(), brokers)
 	}
 }
 
@@ -144,7 +144,7 @@ func TestDepartureIsNotHandledByADroppedEvent(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
 	r.holdAt(stateWrite)
-	wantEqual(t, "the refusal", r.Ask(model.DropStep{Abandon: true}), nil)
+	wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{Abandon: true}), nil)
 	r.runTo("begin NewTerm")
 	r.wantGone(1)
 }

@@ -10,7 +10,7 @@ import (
 // slow motion) ends. To drop a step is to end the controller epoch without taking it. The table in
 // doc.go lists the decisions. A drop goes through these states:
 //
-//	none          Release, Judge or Ask may schedule a drop.
+//	none          Release, Judge or RequestDrop may schedule a drop.
 //	scheduled     The caller waits for any step in flight and then calls BeginDrop.
 //	in progress   The engine aborts its event, undoes any withdrawn work and starts a new epoch.
 //	              Take returns the Outcome when that has ended.
@@ -74,7 +74,7 @@ func (h *Hold) dropsOnRelease(by Exit, mayBeBehind bool) bool {
 	}
 
 	isIdle := h.engine.At() == nil
-	if !h.opt.Protects || isIdle || !mayBeBehind || h.IsDropping() {
+	if !h.opt.HasRealBrokers || isIdle || !mayBeBehind || h.IsDropping() {
 		return false
 	}
 
@@ -113,7 +113,7 @@ func (h *Hold) Judge() Verdict {
 	switch {
 	case h.IsDropDue():
 		return Wait
-	case !h.opt.Protects || !h.isWatching() || h.IsDropping():
+	case !h.opt.HasRealBrokers || !h.isWatching() || h.IsDropping():
 		return Proceed
 	case !h.polls.isFresh():
 		return Wait
@@ -138,11 +138,11 @@ func (h *Hold) Judge() Verdict {
 	return Stop
 }
 
-// Ask handles the operator's command to discard the pending step. It only schedules the drop, which
-// BeginDrop carries out. If c.Abandon is set, Ask returns an error if there is no request to
+// RequestDrop handles the operator's command to discard the pending step. It only schedules the drop, which
+// BeginDrop carries out. If c.Abandon is set, RequestDrop returns an error if there is no request to
 // withdraw or it is too late to withdraw it. Otherwise it returns an error if there is no reason to
 // discard the step.
-func (h *Hold) Ask(c model.DropStep) error {
+func (h *Hold) RequestDrop(c model.DropStep) error {
 	r := h.Request()
 	switch {
 	case !c.Abandon && !h.HasStepped() && h.Outdated() == nil:

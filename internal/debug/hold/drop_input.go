@@ -21,9 +21,9 @@ type Drop struct {
 	Input   model.StepDropped  // the input to pass to the engine
 	Request *model.HeldRequest // the request that the controller was working on; may be nil
 
-	// Unprotected is the warning to show if the drop fails to remove the brokers that went down from
+	// StaleISRWarning is the warning to show if the drop fails to remove the brokers that went down from
 	// the ISRs. It names those brokers and their partitions, and is empty if there are none.
-	Unprotected string
+	StaleISRWarning string
 
 	// The cause of the drop.
 	exit    Exit
@@ -54,7 +54,7 @@ func (h *Hold) prepareDrop(d Drop) *Drop {
 	requests := h.summary()
 	d.held = requests.held
 	d.Request = requests.held.shown()
-	d.Unprotected = h.describeUnprotected()
+	d.StaleISRWarning = h.describeUnprotected()
 
 	// The held request may be the stepped deletions themselves, which must not be listed twice.
 	if d.command.Abandon && requests.held != requests.stepped {
@@ -73,7 +73,7 @@ func (h *Hold) prepareDrop(d Drop) *Drop {
 	// Withdraw the abandoned requests and reject their clients. Without the controller role, kstate
 	// can't withdraw anything, and the next controller will carry the requests out.
 	in.Withdraw = d.Request.Withdrawn(d.command).WithStepped(requests.stepped.shown())
-	in.Withdraw.Gone = h.Gone()
+	in.Withdraw.Gone = h.DepartedBrokers()
 	if d.exit != ByLosingRole {
 		for _, abandoned := range d.abandoned {
 			in.Refuse = append(in.Refuse, abandoned.partitions...)
@@ -164,7 +164,7 @@ func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition
 // warning lists the partitions that could lose records if those brokers' logs were truncated. If no
 // partition is at risk, describeUnprotected returns "".
 func (h *Hold) describeUnprotected() string {
-	gone := h.Gone()
+	gone := h.DepartedBrokers()
 	if gone == nil {
 		return ""
 	}

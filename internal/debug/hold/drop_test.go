@@ -142,7 +142,7 @@ func TestDropByKeyNeedsAReason(t *testing.T) {
 		c.prepare(r)
 		r.notice()
 		refusal := ""
-		if err := r.Ask(model.DropStep{Abandon: c.abandon}); err != nil {
+		if err := r.RequestDrop(model.DropStep{Abandon: c.abandon}); err != nil {
 			refusal = err.Error()
 		}
 		wantPhrase(t, name, refusal, c.refusal)
@@ -157,7 +157,7 @@ func TestDropOfASteppedDeletionByEachExit(t *testing.T) {
 		r := steppedUpTo(t, stateWrite)
 		r.Release(exit)
 		if exit == hold.ByKeypress {
-			wantEqual(t, "the refusal", r.Ask(model.DropStep{Abandon: true}), nil)
+			wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{Abandon: true}), nil)
 		}
 		in := r.BeginDrop().Input
 		wantPhrase(t, "why", in.Why, why)
@@ -178,7 +178,7 @@ func TestDropSparesTheOtherRequestsOfClients(t *testing.T) {
 	r.moveAll(5|hold.OperatorRequestBit, moveTo(u0, 3))
 	r.admit(1, 2)
 	r.holdAt("begin")
-	wantEqual(t, "the refusal", r.Ask(model.DropStep{Abandon: true}), nil)
+	wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{Abandon: true}), nil)
 	wantEqual(t, "spared", r.BeginDrop().Input.Spare, []uint64{3, 4})
 }
 

@@ -80,7 +80,7 @@ func ErasedTopic(s model.Step) string {
 // Erases reports whether the next step is part of a topic deletion phase that erases committed
 // offsets or logs on real brokers.
 func (h *Hold) Erases() bool {
-	return h.opt.Protects && len(h.work.erasure.topics) > 0 && !h.IsDropping()
+	return h.opt.HasRealBrokers && len(h.work.erasure.topics) > 0 && !h.IsDropping()
 }
 
 // ErasesLogs is like Erases, but reports true only for the phase that deletes the logs.

@@ -13,8 +13,8 @@ import (
 type Options struct {
 	Engine *engine.Engine
 
-	// Protects is set if the brokers are real, so that no outdated step may be taken.
-	Protects bool
+	// HasRealBrokers is set if the brokers are real, so that no outdated step may be taken.
+	HasRealBrokers bool
 
 	// IsHeld reports whether the operator has paused the active controller or slowed it down, even if
 	// it has no work.
@@ -101,9 +101,9 @@ func (h *Hold) Adopt(viewAtStart *model.View, connected []model.Broker) {
 	}
 }
 
-// Begun returns the controller's in-memory state as of the start of the current event, or nil
+// ViewAtEventStart returns the controller's in-memory state as of the start of the current event, or nil
 // between events.
-func (h *Hold) Begun() *model.View { return h.work.viewAtStart }
+func (h *Hold) ViewAtEventStart() *model.View { return h.work.viewAtStart }
 
 // Input updates h for a controller input. It must be called before the input is passed to the engine.
 func (h *Hold) Input(in model.Input) {

@@ -13,7 +13,7 @@ func (h *Hold) ListReassignments(request *model.ListPartitionReassignments) *mod
 	// An event forgets a reassignment before it has finished it, so use the state from before the event.
 	view := h.engine.View()
 	if h.engine.Current() != nil {
-		view = h.Begun()
+		view = h.ViewAtEventStart()
 	}
 	if view == nil || !h.opt.IsHeld() || h.IsDropDue() {
 		return nil

@@ -125,13 +125,13 @@ func TestCopyOfAControllerKnowsWhatItsMoveReplaces(t *testing.T) {
 	wantEqual(t, "idle", adopt(nil).Request(), nil)
 	r.kill(3)
 	r.holdAt("call")
-	wantEqual(t, "in another event", adopt(r.Begun()).Request(), nil)
+	wantEqual(t, "in another event", adopt(r.ViewAtEventStart()).Request(), nil)
 	r.run()
 	askMove(r)
 	r.holdAt("call")
 	wantEqual(t, "without the earlier memory", adopt(nil).Request(), r.request())
 	r.holdAt(stateWrite)
-	wantEqual(t, "after the write", adopt(r.Begun()).Request(), r.request())
+	wantEqual(t, "after the write", adopt(r.ViewAtEventStart()).Request(), r.request())
 }
 
 func TestMoveIsAcceptedOnlyByASuccessForItsRequest(t *testing.T) {
@@ -196,7 +196,7 @@ func TestMoveCanStillBeAbandonedAfterAnotherDrop(t *testing.T) {
 	askMove(r)
 	r.holdAt("end")
 	r.markStepped("u")
-	wantEqual(t, "the refusal", r.Ask(model.DropStep{}), nil)
+	wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{}), nil)
 	r.run()
 	wantEqual(t, "withdrawn", r.request().Withdrawal.Reassignments, []model.ReassignmentTarget{moveTo(t0, 1, 2, 3)})
 }

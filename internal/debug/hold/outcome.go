@@ -28,9 +28,9 @@ type Outcome struct {
 
 var errRoleLost = errors.New("kstate has lost the controller role")
 
-// Unfinished returns a provisional outcome for a Drop that is still scheduled or waiting for
+// UnfinishedDrop returns a provisional outcome for a Drop that is still scheduled or waiting for
 // ZooKeeper, or nil if there is none. The given error becomes the outcome's Err.
-func (h *Hold) Unfinished(why error) *Outcome {
+func (h *Hold) UnfinishedDrop(why error) *Outcome {
 	switch {
 	case h.IsDropping():
 		return h.drops.inProgress.outcome(why)
@@ -90,11 +90,11 @@ func (d *Drop) outcome(failure error) *Outcome {
 	switch {
 	case failure != nil && d.IsAbandonment():
 		o.Level = model.Error
-		o.Text = sentences(d.describeFailure(o), d.describeLostRequest(), d.Unprotected)
+		o.Text = sentences(d.describeFailure(o), d.describeLostRequest(), d.StaleISRWarning)
 
-	case failure != nil && d.Unprotected != "":
+	case failure != nil && d.StaleISRWarning != "":
 		o.Level = model.Error
-		o.Text = sentences(d.String(), d.Unprotected)
+		o.Text = sentences(d.String(), d.StaleISRWarning)
 
 	case failure != nil:
 		o.Text = d.String()

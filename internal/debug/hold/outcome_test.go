@@ -55,7 +55,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	dropOutdated := func(r *rig) {
 		r.kill(2)
 		r.notice()
-		wantEqual(r.t, "the refusal", r.Ask(model.DropStep{}), nil)
+		wantEqual(r.t, "the refusal", r.RequestDrop(model.DropStep{}), nil)
 		r.run()
 	}
 	stepped := func(r *rig) { r.markStepped("t") }
@@ -116,11 +116,11 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 func TestUnfinishedDropIsNotCalledAbandoned(t *testing.T) {
 	timeout := errors.New("timeout")
 	r := steppedUpTo(t, beforeLogsGo)
-	wantEqual(t, "without a drop", r.Unfinished(timeout), nil)
+	wantEqual(t, "without a drop", r.UnfinishedDrop(timeout), nil)
 	r.Release(hold.ByResigning)
-	due := r.Unfinished(timeout)
+	due := r.UnfinishedDrop(timeout)
 	r.BeginDrop()
-	for _, o := range []*hold.Outcome{due, r.Unfinished(timeout)} {
+	for _, o := range []*hold.Outcome{due, r.UnfinishedDrop(timeout)} {
 		if o == nil || o.Abandoned || !strings.Contains(o.Text, saysMayBeDeleted) {
 			t.Errorf("the outcome is %+v", o)
 		}
@@ -141,7 +141,7 @@ func TestOutcomeDoesNotWarnOfTheISRsOfAClientsDeletion(t *testing.T) {
 	r.holdAt(beforeLogsGo)
 	r.markStepped("u")
 	r.Release(hold.ByResigning)
-	text := r.Unfinished(errors.New("timeout")).Text
+	text := r.UnfinishedDrop(errors.New("timeout")).Text
 	wantPhrase(t, "outcome", text, "so u "+saysMayBeDeleted)
 	wantEqual(t, text, strings.Contains(text, saysShrunken), false)
 }

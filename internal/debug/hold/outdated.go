@@ -73,7 +73,7 @@ func (h *Hold) newReview() *review {
 	return &review{
 		view:    h.engine.View(),
 		changes: h.brokerChanges(),
-		gone:    h.Gone(),
+		gone:    h.DepartedBrokers(),
 		isUp:    h.isRegistered,
 		causes:  map[string]bool{},
 	}

@@ -33,7 +33,7 @@ func TestBrokersAreShownAsZooKeeperHasThem(t *testing.T) {
 	r := newRig(t)
 	corrected := func(id int32, state model.BrokerState) model.BrokerState {
 		brokers := []model.BrokerStatus{{ID: id, State: state}}
-		r.Correct(brokers)
+		r.CorrectBrokers(brokers)
 		return brokers[0].State
 	}
 	wantEqual(t, "without news", corrected(1, model.BrokerLive), model.BrokerLive)
@@ -57,7 +57,7 @@ func TestBrokersAreWatchedFromAHeldChangeUntilItIsHandled(t *testing.T) {
 	want := func(when string, brokers ...int32) {
 		t.Helper()
 		r.notice()
-		wantEqual(t, when, slices.Sorted(maps.Keys(r.Registered())), brokers)
+		wantEqual(t, when, slices.Sorted(maps.Keys(r.RegisteredEpochs())), brokers)
 	}
 	r.kill(4)
 	want("without a hold")
@@ -84,5 +84,5 @@ func TestBrokersAreNotWatchedOnStandby(t *testing.T) {
 	r.notice()
 	r.held = false
 	r.runTo("begin BrokerChange")
-	wantEqual(t, "registered", r.Registered(), nil)
+	wantEqual(t, "registered", r.RegisteredEpochs(), nil)
 }

@@ -94,7 +94,7 @@ func TestLookLeavesOutWhatIsNoRegistration(t *testing.T) {
 		return nil
 	}
 	r.notice()
-	wantEqual(t, "registered", slices.Sorted(maps.Keys(r.Registered())), []int32{1, 2, 3})
+	wantEqual(t, "registered", slices.Sorted(maps.Keys(r.RegisteredEpochs())), []int32{1, 2, 3})
 }
 
 func TestLookIsAwaitedFromTheFirstSignOfADeath(t *testing.T) {

@@ -41,9 +41,9 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
 	opt := hold.Options{
-		Protects: true,
-		IsHeld:   func() bool { return r.held && !r.IsDropping() },
-		Znodes:   func() model.Znodes { return new(r.store.Znodes()) },
+		HasRealBrokers: true,
+		IsHeld:         func() bool { return r.held && !r.IsDropping() },
+		Znodes:         func() model.Znodes { return new(r.store.Znodes()) },
 	}
 	for _, option := range options {
 		option(&cfg, &opt)
@@ -187,7 +187,7 @@ func (r *rig) end(by hold.Exit) {
 func (r *rig) abandon() {
 	r.t.Helper()
 	r.notice()
-	if err := r.Ask(model.DropStep{Abandon: true, Prevent: true}); err != nil {
+	if err := r.RequestDrop(model.DropStep{Abandon: true, Prevent: true}); err != nil {
 		r.t.Fatal(err)
 	}
 	r.held = false

@@ -14,7 +14,7 @@ var (
 )
 
 // inLab is an option of newRig.
-func inLab(_ *engine.Config, opt *hold.Options) { opt.Protects = false }
+func inLab(_ *engine.Config, opt *hold.Options) { opt.HasRealBrokers = false }
 
 // withBalancer is an option of newRig.
 func withBalancer(cfg *engine.Config, _ *hold.Options) { cfg.AutoRebalance = true }

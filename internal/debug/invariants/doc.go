@@ -5,7 +5,7 @@
 //
 // The package is used only by tests and the simulator. It may import model and engine.
 //
-// Callers must call Checker.Took after each step and Checker.Fault after each fault. A fault is a
+// Callers must call Checker.CheckStep after each step and Checker.Fault after each fault. A fault is a
 // ZooKeeper error that isn't retried, or the deletion of a partition state znode by another
 // process. Some invariants hold only until the first fault.
 package invariants

@@ -13,7 +13,7 @@ import (
 // examines the controller's in-memory state.
 type Checker struct {
 	engine    *engine.Engine
-	readZnode Znodes
+	readZnode ZnodeReader
 
 	firstFault string // empty if there has been no fault
 	violations []string
@@ -59,12 +59,12 @@ type batchFacts struct {
 	deletionStarted map[model.Replica]bool // replicas that it has moved to ReplicaDeletionStarted
 }
 
-// Znodes is a function that reads a znode from the controller's ZooKeeper. The path doesn't include
+// ZnodeReader is a function that reads a znode from the controller's ZooKeeper. The path doesn't include
 // the chroot.
-type Znodes func(path string) (data []byte, stat model.Stat, present bool)
+type ZnodeReader func(path string) (data []byte, stat model.Stat, present bool)
 
 // New returns a Checker for e, which must not have taken any steps yet.
-func New(e *engine.Engine, read Znodes) *Checker {
+func New(e *engine.Engine, read ZnodeReader) *Checker {
 	return &Checker{
 		engine:         e,
 		readZnode:      read,
@@ -87,10 +87,10 @@ func (c *Checker) Fault(what string) {
 
 func (c *Checker) hadFault() bool { return c.firstFault != "" }
 
-// Forgotten records that the controller has resigned and cleared its state. This reenables the
-// checks that earlier faults turned off. Forgotten has an effect only if Fixes.ClearBatches is set,
+// Resigned records that the controller has resigned and cleared its state. This reenables the
+// checks that earlier faults turned off. Resigned has an effect only if Fixes.ClearBatches is set,
 // because stale requests can otherwise remain in the controller's batches.
-func (c *Checker) Forgotten() {
+func (c *Checker) Resigned() {
 	if c.engine.Config().Fix.ClearBatches {
 		c.firstFault = ""
 	}
@@ -103,17 +103,17 @@ func (c *Checker) Overwritten(tp model.TopicPartition) {
 	delete(c.stateZnodes.lastChecked, tp)
 }
 
-// Broken returns the violations found so far.
-func (c *Checker) Broken() []string { return c.violations }
+// Violations returns the violations found so far.
+func (c *Checker) Violations() []string { return c.violations }
 
 // report records a violation of inv.
 func (c *Checker) report(inv invariant, format string, args ...any) {
 	c.violations = append(c.violations, fmt.Sprintf("INV%d: ", inv)+fmt.Sprintf(format, args...))
 }
 
-// Took checks step s. It must be called after each step of an event, with the result that was
+// CheckStep checks step s. It must be called after each step of an event, with the result that was
 // passed to Settle, but not for the steps of client requests (Engine.Asides).
-func (c *Checker) Took(s model.Step, r model.Result) {
+func (c *Checker) CheckStep(s model.Step, r model.Result) {
 	switch s := s.(type) {
 	case *model.Begin:
 		c.event = newEventFacts(s.Event.Event)

@@ -12,8 +12,8 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// Beginning is the text with which a decompressed journal starts.
-const Beginning = `{"kstate_journal"`
+// HeaderPrefix is the text with which a decompressed journal starts.
+const HeaderPrefix = `{"kstate_journal"`
 
 const lineBufferBytes = 4 << 10
 
@@ -122,7 +122,7 @@ func (r *Reader) readLine() ([]byte, error) {
 		}
 
 		// Blank lines are tolerated only in a decompressed file, which may have been edited.
-		isHeader := r.blocks.blocksRead == 1 && bytes.HasPrefix(text, []byte(Beginning))
+		isHeader := r.blocks.blocksRead == 1 && bytes.HasPrefix(text, []byte(HeaderPrefix))
 		isToleratedBlank := r.blocks.isPlain && len(bytes.TrimSpace(text)) == 0
 		if !isHeader && !isToleratedBlank {
 			return text, nil

@@ -188,8 +188,8 @@ func (w *Writer) Status() (Status, bool) {
 	return status, true
 }
 
-// Shown returns the status to display on the dashboard, or nil if w is nil.
-func (w *Writer) Shown() *model.JournalStatus {
+// DashboardStatus returns the status to display on the dashboard, or nil if w is nil.
+func (w *Writer) DashboardStatus() *model.JournalStatus {
 	status, ok := w.Status()
 	if !ok {
 		return nil

@@ -223,9 +223,9 @@ func (c *journalController) playInputOrStep(r model.Record) {
 
 	c.settings = settingsAfter(c.settings, r.Input)
 	if c.rerun.inSync {
-		c.external.Take(&r, c.rerun.replay.Engine)
+		c.external.Update(&r, c.rerun.replay.Engine)
 	} else {
-		c.external.Take(&r, c.memory)
+		c.external.Update(&r, c.memory)
 	}
 }
 
@@ -247,7 +247,7 @@ func (c *journalController) applyResult(recordNumber uint64, result model.Result
 	if c.player.onResult != nil {
 		c.player.onResult(pending.Step, result)
 	}
-	c.external.Settled(pending.Step, &result)
+	c.external.RecordWatches(pending.Step, &result)
 	if !isCall {
 		return
 	}

@@ -40,7 +40,7 @@ func isBundleFileName(name string) bool {
 
 // isRecordingFile reports whether f looks like part of a journal or a bundle.
 func isRecordingFile(f *userfile.File) bool {
-	if f.Begins(journal.Beginning) {
+	if f.Begins(journal.HeaderPrefix) {
 		return true
 	}
 	return f.Err == nil && isBundleFileName(filepath.Base(f.Name))
@@ -55,7 +55,7 @@ func (r *recordingFiles) add(f *userfile.File) error {
 	switch {
 	case f.Err != nil:
 		r.readErr = cmp.Or(r.readErr, fmt.Errorf("%s: %w", f.Name, f.Err))
-	case f.Begins(journal.Beginning):
+	case f.Begins(journal.HeaderPrefix):
 		kept.Source, kept.damage = f.Copy()
 		r.journals[f.Name] = kept
 	case isBundleFileName(name):

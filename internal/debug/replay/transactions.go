@@ -22,7 +22,7 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 	// At an early moment, it is no error that ZooKeeper holds no Kafka cluster yet.
 	beforeAnyCluster := opt.At != "" && len(data.Roots) == 0
 	if !slices.Contains(data.Roots, data.Chroot) && !beforeAnyCluster {
-		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", data, max(data.Chroot, "/"), data.Elsewhere())
+		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", data, max(data.Chroot, "/"), data.ChrootHint())
 	}
 
 	// Copy what playback needs, so that it doesn't keep the tree in data alive.
@@ -114,7 +114,7 @@ func (w *heldWrite) isEmpty() bool { return len(w.paths) == 0 }
 
 // play plays the transactions in the span.
 func (t *transactionPlayer) play(dir *datadir.Dir, span source.Span) error {
-	if span.Late {
+	if span.StartMissing {
 		t.player.Doubt(string(datadir.Missing), fmt.Sprintf("the logs begin only at %s", dir.First))
 	}
 

@@ -73,7 +73,7 @@ func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*R
 		return err
 	}
 
-	if span.Late {
+	if span.StartMissing {
 		doubt := &ReplayedDoubt{
 			Doubt: string(datadir.Missing),
 			What:  fmt.Sprintf("the logs begin only at %s", dir.First),

@@ -148,7 +148,7 @@ func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 // not tested if the simulated part left out partitions that may be at risk.
 func (j *judge) triedAdvice(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
-	if whatif.QuerySettles(lossesExcept(h.losses, p.Loses()), j.Cluster) {
+	if whatif.QueryCouldSettle(lossesExcept(h.losses, p.Loses()), j.Cluster) {
 		p = rules.QueryFirst(p)
 	}
 

@@ -116,7 +116,7 @@ func (a *Result) assessEffects(
 	dropUnstable(effects, unstable)
 
 	o.setVerdict(effects)
-	if whatif.QuerySettles(effects.Losses, a.Cluster) {
+	if whatif.QueryCouldSettle(effects.Losses, a.Cluster) {
 		o.Reason += " (see kstate audit --ask-brokers)"
 	}
 	if o.Safe {

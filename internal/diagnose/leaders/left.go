@@ -24,10 +24,10 @@ func (r *Rollout) Review(v *model.View) {
 	}
 }
 
-// AddLeft records a Miss for each partition that still needs work. It compares the plan that the
+// RecordLeftOver records a Miss for each partition that still needs work. It compares the plan that the
 // operator approved with a fresh plan for the same goal. It skips partitions already recorded as
 // missed and those that the approved plan listed as unachievable.
-func (r *Rollout) AddLeft(confirmed, fresh *model.LeaderPlan) {
+func (r *Rollout) RecordLeftOver(confirmed, fresh *model.LeaderPlan) {
 	reported := r.missedSet()
 	for _, m := range unmetPartitions(confirmed) {
 		reported[m.TopicPartition] = true

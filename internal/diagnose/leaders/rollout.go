@@ -36,7 +36,7 @@ type Rollout struct {
 	moved     int // done, and with a new leader
 
 	missed   []Miss // processed, but not as planned
-	leftOver []Miss // need work that the batches didn't include; see AddLeft
+	leftOver []Miss // need work that the batches didn't include; see RecordLeftOver
 }
 
 // A Miss is a partition that didn't end up as planned, with the reason.

@@ -8,7 +8,7 @@ import (
 )
 
 // Misses returns the partitions from finished batches that aren't as planned, followed by those
-// recorded by AddLeft.
+// recorded by RecordLeftOver.
 func (r *Rollout) Misses() []Miss { return slices.Concat(r.missed, r.leftOver) }
 
 // Done returns the number of partitions that have been changed as planned.

@@ -81,9 +81,9 @@ func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	return result
 }
 
-// Anew chooses all-new replicas for the given partitions. The result is meant to be written
+// PlaceFromScratch chooses all-new replicas for the given partitions. The result is meant to be written
 // directly to the topics' znodes, because a partition without a leader can't be reassigned.
-func Anew(
+func PlaceFromScratch(
 	v *model.View, partitions []model.TopicPartition, unfit func(id int32) bool,
 ) map[model.TopicPartition][]int32 {
 	moves := make([]model.PartitionReassignment, len(partitions))

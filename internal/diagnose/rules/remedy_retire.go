@@ -246,7 +246,7 @@ func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 			}
 		}
 	}
-	newReplicas := placement.Anew(adv.view, stranded, adv.unfitToLead)
+	newReplicas := placement.PlaceFromScratch(adv.view, stranded, adv.unfitToLead)
 
 	var edits []Plan
 	for _, topic := range topics {

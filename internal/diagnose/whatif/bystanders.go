@@ -70,8 +70,8 @@ func AdoptFor(ctx context.Context, filter PartitionFilter, snap *state.Snapshot,
 	})
 }
 
-// TakingOver is the progress label of a simulated takeover, for use with CountSteps.
-const TakingOver = "simulating a controller takeover"
+// TakeoverLabel is the progress label of a simulated takeover, for use with CountSteps.
+const TakeoverLabel = "simulating a controller takeover"
 
 // StartFor is like NewFailover followed by Start, but omits irrelevant partitions. It keeps those
 // that match the filter and those that the controller might change. The cluster must have been
@@ -85,7 +85,7 @@ func StartFor(
 		if err != nil {
 			return nil, err
 		}
-		task := c.CountSteps(ctx, TakingOver)
+		task := c.CountSteps(ctx, TakeoverLabel)
 		defer task.End()
 
 		takeover, err = c.Start()
@@ -167,7 +167,7 @@ func withoutBystanders(filter PartitionFilter, snap *state.Snapshot, whole *stat
 // controller may fail on them or rewrite their topic znode.
 func indivisibleTopics(cluster *state.Cluster) map[string]bool {
 	topics := map[string]bool{}
-	for _, name := range Doubtful(cluster) {
+	for _, name := range SuspectTopics(cluster) {
 		topics[name] = true
 	}
 	for _, damaged := range cluster.ZnodeErrors() {

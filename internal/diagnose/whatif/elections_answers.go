@@ -60,9 +60,9 @@ func (p *Prospect) Text() (text string) {
 	return text
 }
 
-// NoteAnswers annotates elections with details from the brokers' responses, such as log end
-// offsets. It does nothing if the brokers were not queried. Call NotePending first.
-func NoteAnswers(elections []Election, cluster *state.Cluster, strategy model.Strategy) {
+// AddBrokerDetails annotates elections with details from the brokers' responses, such as log end
+// offsets. It does nothing if the brokers were not queried. Call AddPendingElections first.
+func AddBrokerDetails(elections []Election, cluster *state.Cluster, strategy model.Strategy) {
 	if !cluster.BrokerAnswers().Asked() {
 		return
 	}
@@ -83,7 +83,7 @@ func NoteAnswers(elections []Election, cluster *state.Cluster, strategy model.St
 		if pending := e.Pending; pending != nil {
 			annotateCandidates(pending.Candidates, cluster, tp)
 
-			// Keep NotePending's warning unless the brokers' responses give another.
+			// Keep AddPendingElections's warning unless the brokers' responses give another.
 			earlierWarning := pending.NotAdvised
 			pending.Prospect = prospectOf(cluster, tp, pending.Leader, pending.LosesRecords)
 			pending.NotAdvised = cmp.Or(pending.NotAdvised, earlierWarning)

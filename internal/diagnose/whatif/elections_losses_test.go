@@ -11,8 +11,8 @@ func TestAPreviewNamesTheLossOfAPendingElection(t *testing.T) {
 	snap := withSetting(ledBy(model.NoLeader, "3"), model.UncleanSetting, "true")
 	now := state.ClusterOf(answered(snap, func(*state.BrokerAnswer) {}))
 	elections := []Election{{Partition: onlyPartition}}
-	NotePending(elections, now)
-	NoteAnswers(elections, now, model.PreferredStrategy)
+	AddPendingElections(elections, now)
+	AddBrokerDetails(elections, now, model.PreferredStrategy)
 	if p := elections[0].Pending; p == nil || p.Leader != 1 || !p.LosesRecords || p.Lost == nil || *p.Lost != 10 {
 		t.Errorf("%+v", p)
 	}
@@ -28,7 +28,7 @@ func TestAPreviewNamesTheLossThatAnUnknownSettingDecides(t *testing.T) {
 
 func TestAPreviewElectsNoReplicaInAFailedDirectory(t *testing.T) {
 	elections := []Election{{Partition: onlyPartition, Leader: new(int32(2))}}
-	NoteAnswers(elections, state.ClusterOf(answered(ledBy(model.NoLeader, "2"), failDir)), model.OfflineStrategy)
+	AddBrokerDetails(elections, state.ClusterOf(answered(ledBy(model.NoLeader, "2"), failDir)), model.OfflineStrategy)
 	if leader := elections[0].Leader; leader != nil {
 		t.Errorf("broker %d is elected", *leader)
 	}

@@ -18,10 +18,10 @@ type PendingElection struct {
 	Prospect
 }
 
-// NotePending sets Election.Pending for each offline partition that will get a leader
+// AddPendingElections sets Election.Pending for each offline partition that will get a leader
 // automatically. The results wouldn't otherwise show this, because the simulated takeover has
 // already elected those leaders. The caller must pass the real cluster's current state.
-func NotePending(elections []Election, cluster *state.Cluster) {
+func AddPendingElections(elections []Election, cluster *state.Cluster) {
 	var offline []model.TopicPartition
 	var offlineElections []*Election // in the same order
 	for i := range elections {
@@ -56,9 +56,9 @@ type RiskyAssumption struct {
 }
 
 // RiskyAssumptions returns the assumptions about unknown configs that, if wrong, would allow an
-// unclean election. It finds them by repeating NotePending's check with each config's other
+// unclean election. It finds them by repeating AddPendingElections's check with each config's other
 // possible values. It skips online partitions, because no config affects their elections. Call
-// NotePending first.
+// AddPendingElections first.
 func RiskyAssumptions(elections []Election, snap *state.Snapshot, cluster *state.Cluster) []RiskyAssumption {
 	// Check only the offline partitions whose preview doesn't already show an unclean or pending election.
 	var offline []model.TopicPartition

@@ -65,7 +65,7 @@ func takeOverAndDo(ctx context.Context, snap *state.Snapshot, steps []model.Chan
 	}
 	defer c.Close()
 
-	task := c.CountSteps(ctx, TakingOver)
+	task := c.CountSteps(ctx, TakeoverLabel)
 	defer task.End()
 
 	t, err := c.TakeOver()

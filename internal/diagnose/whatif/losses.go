@@ -41,9 +41,9 @@ func Condition(losses []Loss) string {
 	return " " + possible.Text()
 }
 
-// QuerySettles reports whether querying the brokers could confirm or rule out any of the
+// QueryCouldSettle reports whether querying the brokers could confirm or rule out any of the
 // conditional losses. It returns false if the brokers have already been queried.
-func QuerySettles(losses []Loss, cluster *state.Cluster) bool {
+func QueryCouldSettle(losses []Loss, cluster *state.Cluster) bool {
 	dependsOnLiveBrokers := func(l Loss) bool { return l.If == state.IfRequestRemoved || l.If == state.IfRecreated }
 	return !cluster.BrokerAnswers().Asked() && slices.ContainsFunc(losses, dependsOnLiveBrokers)
 }

@@ -78,7 +78,7 @@ const placeholderRegistration = `{"version":1,"jmx_port":-1,"host":"unknown","po
 // sampleTopics returns the topics to copy for q, and the number of partitions at risk that didn't fit.
 func sampleTopics(q Question, whole *state.Cluster, maxPartitions int) (topics map[string]bool, unchecked int) {
 	// Some topics are copied regardless of their size.
-	s := &sample{whole: whole, topics: Requested(whole)}
+	s := &sample{whole: whole, topics: RequestedTopics(whole)}
 	for _, topic := range slices.Concat(q.Required, brokerHealthTopics(whole, q.Brokers), internalTopicsAtRisk(whole)) {
 		s.topics[topic] = true
 	}

@@ -44,7 +44,7 @@ func TestAPartLosesWhatTheWholeClusterLoses(t *testing.T) {
 			return slices.Sorted(slices.Values(Names(c.Lost()))), ok
 		}
 		want, ok := lost(snap)
-		part := PartFor(Question{Required: Doubtful(whole)}, snap, whole, 0)
+		part := PartFor(Question{Required: SuspectTopics(whole)}, snap, whole, 0)
 		got, _ := lost(part.Snapshot)
 		if !ok {
 			continue

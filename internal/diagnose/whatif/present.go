@@ -155,8 +155,8 @@ func (c *Copy) Write(ops []model.Op) error {
 	return c.runUntilIdle()
 }
 
-// Written returns a copy of snap with ops applied, before any controller has reacted to them.
-func Written(snap *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
+// SnapshotAfterWrites returns a copy of snap with ops applied, before any controller has reacted to them.
+func SnapshotAfterWrites(snap *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
 	c, _, err := load(snap, controllerStays)
 	if err != nil {
 		return nil, err

@@ -77,7 +77,7 @@ func newBisector(snap *state.Snapshot, cluster *state.Cluster, stepCounter *prog
 	isUnreadable := func(topic string) bool { return coverage.CheckTopicFacts(topic, state.States) != nil }
 
 	b := &bisector{
-		suspects:     slices.DeleteFunc(Doubtful(cluster), isUnreadable),
+		suspects:     slices.DeleteFunc(SuspectTopics(cluster), isUnreadable),
 		suspectIndex: map[string]int{},
 		removed:      map[string]bool{model.ControllerPath: true},
 		stepCounter:  stepCounter,

@@ -100,8 +100,8 @@ func (c *Copy) NextController(cluster *state.Cluster) (*Copy, error) {
 
 // nextController implements NextController. It keeps the partitions that match filter.
 func (c *Copy) nextController(filter PartitionFilter, cluster *state.Cluster) (*Copy, error) {
-	topics := Unsettled(cluster)
-	for _, name := range Doubtful(cluster) {
+	topics := UnsettledTopics(cluster)
+	for _, name := range SuspectTopics(cluster) {
 		topics[name] = true
 	}
 	snap := onlyTopics(c.Snapshot(), topics, c.brokers.omitted)

@@ -10,10 +10,10 @@ import (
 // This file finds the topics that matter to a starting controller, so that a simulation of a
 // failover can leave out the rest.
 
-// Doubtful returns the sorted names of the topics that might prevent a controller from starting.
-func Doubtful(cluster *state.Cluster) (topics []string) {
+// SuspectTopics returns the sorted names of the topics that might prevent a controller from starting.
+func SuspectTopics(cluster *state.Cluster) (topics []string) {
 	v := cluster.View()
-	requested := Requested(cluster)
+	requested := RequestedTopics(cluster)
 	sharesID := map[string]bool{}
 	for _, name := range slices.Concat(cluster.SharedIDs()...) {
 		sharesID[name] = true
@@ -29,10 +29,10 @@ func Doubtful(cluster *state.Cluster) (topics []string) {
 	return topics
 }
 
-// Unsettled returns the topics that a new controller would act on. For all other topics, it would
+// UnsettledTopics returns the topics that a new controller would act on. For all other topics, it would
 // only send the current leaders to the brokers.
-func Unsettled(cluster *state.Cluster) map[string]bool {
-	topics := Requested(cluster)
+func UnsettledTopics(cluster *state.Cluster) map[string]bool {
+	topics := RequestedTopics(cluster)
 	for status := range cluster.Topics() {
 		t := cluster.View().Topic(status.Name)
 		if !isHealthy(t, status) || t.PartitionCounts[model.OfflinePartition] > 0 || t.Reassigning > 0 {
@@ -42,8 +42,8 @@ func Unsettled(cluster *state.Cluster) map[string]bool {
 	return topics
 }
 
-// Requested returns the topics named in a pending reassignment or preferred election request under /admin.
-func Requested(cluster *state.Cluster) map[string]bool {
+// RequestedTopics returns the topics named in a pending reassignment or preferred election request under /admin.
+func RequestedTopics(cluster *state.Cluster) map[string]bool {
 	reassignments, _ := cluster.Znode(model.ReassignPartitionsPath)
 	elections, _ := cluster.Znode(model.PreferredReplicaElectionPath)
 	return state.RequestedTopics(reassignments, elections)

@@ -86,7 +86,7 @@ func (d *draft) toTry(changes []model.LeaderChange) (tried []model.LeaderChange)
 	if !leaders.Reorders(changes) {
 		return changes
 	}
-	suspect := setOf(whatif.Doubtful(d.surveyed))
+	suspect := setOf(whatif.SuspectTopics(d.surveyed))
 	for i, c := range changes {
 		if i < leaders.ReorderBatch || c.Unclean || suspect[c.Topic] {
 			tried = append(tried, c)

@@ -130,7 +130,7 @@ func (r *batchRun) checkGoal() error {
 		return d.failure()
 	}
 	r.rollout.Review(now)
-	r.rollout.AddLeft(r.plan.Leaders, left)
+	r.rollout.RecordLeftOver(r.plan.Leaders, left)
 	return nil
 }
 

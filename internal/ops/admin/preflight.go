@@ -105,7 +105,7 @@ type trial struct {
 // unsettled is the part of a cluster that a new controller does something about, with the topics of any brokers that
 // a dropped step takes out of the ISRs.
 func (s situation) unsettled(ctx context.Context, gone ...int32) situation {
-	topics := whatif.Unsettled(s.cluster)
+	topics := whatif.UnsettledTopics(s.cluster)
 	for _, id := range gone {
 		for _, tp := range engine.PartitionsOf(s.cluster.View(), model.Subject{Kind: model.BrokerSubject, Broker: id}) {
 			topics[tp.Topic] = true
@@ -124,7 +124,7 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 	takeover := takeoverCheck{plan: p, before: before}
 	steps := p.steps()
 	if steps[0].ask == nil { // the controller may fail before it has seen the write
-		written, err := whatif.Written(before.snap, steps[0].writes)
+		written, err := whatif.SnapshotAfterWrites(before.snap, steps[0].writes)
 		if err != nil {
 			return nil, err
 		}

@@ -63,7 +63,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	not = append(not, r.NotChecked...)
 	r.NotChecked = not
 	if past, ok := from.(*source.DataDir); ok {
-		if why := past.Unsure(); len(why) > 0 {
+		if why := past.Caveats(); len(why) > 0 {
 			r.NotChecked = append(why, not...)
 			if r.Outcome == GoesThrough {
 				r.Outcome = Unknown

@@ -254,7 +254,7 @@ func FuzzOrder(f *testing.F) {
 
 func FuzzBreakpoints(f *testing.F) {
 	f.Add(string(must(json.Marshal([]model.Breakpoint{{When: "state=OfflinePartition topic~a"}}))))
-	f.Fuzz(func(t *testing.T, text string) { new(debugger.Breakpoints).Keep(onDisk(t, text)) })
+	f.Fuzz(func(t *testing.T, text string) { new(debugger.Breakpoints).PersistTo(onDisk(t, text)) })
 }
 
 func FuzzSteps(f *testing.F) {
