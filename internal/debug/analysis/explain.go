@@ -13,8 +13,8 @@ import (
 // first gets a preliminary explanation without them, and the full one follows.
 
 const (
-	// An explanation isn't refreshed for explainRestFactor times as long as it took to compute, nor
-	// for minExplainRest.
+	// A routine refresh waits explainRestFactor times as long as the last explanation took to compute,
+	// and at least minExplainRest.
 	explainRestFactor = 10
 	minExplainRest    = 500 * time.Millisecond
 
@@ -44,7 +44,7 @@ func (e *explanationState) isDue(j *job) bool {
 		return true
 	case f.Past != nil || time.Now().Before(e.restsUntil):
 		return false
-	case f.Mode.Beside(): // kstate only observes the controller, so only the znodes matter.
+	case f.Mode.Beside(): // kstate can't see an observed controller's in-memory state.
 		return e.outdated
 	}
 	return e.outdated || f.History.End() != e.historyEnd || f.Now-e.nowMillis >= maxExplanationAgeMillis

@@ -97,8 +97,8 @@ func (p *Poller) See(f *model.Frame) {
 		p.roundUnsettled = true
 	}
 
-	// After a reset, the brokers are different ones, although they have the same IDs and epochs. And
-	// once a scenario's goal is reached, older responses would contradict what the screen says.
+	// After the lab is reset, the brokers are different ones, although they have the same IDs and epochs.
+	// And once a scenario's goal is reached, older responses would contradict what the screen says.
 	wasReset := p.lastFrame.resets != previous.resets
 	justReachedGoal := p.lastFrame.goalReached && !previous.goalReached
 	if wasReset || justReachedGoal {

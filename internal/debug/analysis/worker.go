@@ -166,7 +166,7 @@ func (w *Worker) resumeAfter(ended <-chan struct{}, wake func()) {
 }
 
 // publish calls set, with w.mu held, to store the results of j in the current job. It does nothing
-// if the Worker has since moved to a different point in the history.
+// if j is superseded (see isSuperseded).
 func (w *Worker) publish(j *job, set func(newest *job)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -176,7 +176,8 @@ func (w *Worker) publish(j *job, set func(newest *job)) {
 	}
 }
 
-// isSuperseded reports whether the Worker has moved on from j to a different point in the history.
+// isSuperseded reports whether j's results are no longer wanted, because the Worker has since seen a
+// different point in the history, a reset or a reconnection to ZooKeeper.
 func (w *Worker) isSuperseded(j *job) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
