@@ -152,7 +152,7 @@ func (n *network) unload(source int) (moved bool) {
 type pathTree struct {
 	source  int
 	cost    []int  // by broker: the total cost of the path
-	lastArc []*arc // by broker: the arc on which the path arrives, or nil if there is no path
+	lastArc []*arc // by broker: the arc on which the path arrives, or nil if there is none or it is exhausted
 }
 
 // cheapestPaths searches the network from the source broker, using the Bellman-Ford algorithm.

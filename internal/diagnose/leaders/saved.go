@@ -120,8 +120,8 @@ type rewinder struct {
 	isFirstNow map[int32]bool                   // the brokers that are now first in a partition seen so far
 }
 
-// undo reverts the change before which order was saved. It returns the brokers that the change
-// removed from first place, and the topics in which it did so.
+// undo reverts the balance or drain that saved the given order. It returns the brokers that this
+// change removed from first place, and the topics in which it did so.
 func (r *rewinder) undo(order *model.SavedOrder) (demoted map[int32]bool, topics []string) {
 	demoted = map[int32]bool{}
 	for i := range order.Partitions {
