@@ -42,7 +42,7 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 		answers.NewestTopic = max(answers.NewestTopic, cluster.TopicCzxid(t.Name))
 	}
 	var topics map[int32][]string
-	topics, answers.Sampled = r.sample(snap)
+	topics, answers.Sampled = r.sampleTopics(snap)
 	s := r.observe(ctx, topics)
 	answers.Symptoms.ForeignBrokers = s.foreignBrokers
 	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
@@ -53,7 +53,7 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 			return state.BrokerAnswers{}, err
 		}
 	}
-	if r.hasLostTheLink(ctx) {
+	if r.hasLostNetwork(ctx) {
 		answers.Symptoms = state.Symptoms{}
 		answers.Bootstrapped = false
 		for _, b := range r.brokers {
@@ -69,13 +69,13 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	return answers, nil
 }
 
-// hasLostTheLink reports whether kstate's own network connection seems to have failed while it was
+// hasLostNetwork reports whether kstate's own network connection seems to have failed while it was
 // querying the brokers. If any broker failed to respond, it retries some that responded earlier. If
 // those are now silent too, the network is probably at fault.
-func (r *round) hasLostTheLink(ctx context.Context) bool {
+func (r *round) hasLostNetwork(ctx context.Context) bool {
 	const witnesses = 2
 	answered := slices.DeleteFunc(slices.Clone(r.brokers), func(b *broker) bool { return b.Contact != state.Answered })
-	someFailed := len(answered) < len(r.brokers) || slices.ContainsFunc(answered, func(b *broker) bool { return b.failed })
+	someFailed := len(answered) < len(r.brokers) || slices.ContainsFunc(answered, func(b *broker) bool { return b.hasFailedRequest })
 	if !someFailed || len(answered) == 0 || len(r.brokers) == 1 {
 		return false
 	}

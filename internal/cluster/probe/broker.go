@@ -27,27 +27,27 @@ import (
 // concurrent use.
 type broker struct {
 	state.BrokerAnswer
-	id           int32
-	clock        *clock.Clock
-	timeout      time.Duration // of a request
-	node         *client.Node  // nil if it has no address
-	refused      bool          // the connection, at once
-	isStarting   bool          // it registered within creationGrace, or was down when first queried
-	controlPlane string        // its control.plane.listener.name
-	failed       bool          // a request has timed out or lost its connection, after it had answered others
+	id                   int32
+	clock                *clock.Clock
+	requestTimeout       time.Duration // of a request
+	node                 *client.Node  // nil if it has no address
+	wasRefused           bool          // the connection, at once
+	startedRecently      bool          // it registered within creationGrace, or was down when first queried
+	controlPlaneListener string        // its control.plane.listener.name
+	hasFailedRequest     bool          // a request has timed out or lost its connection, after it had answered others
 
 	versions           []kmsg.ApiVersionsResponseApiKey
-	lagTime            time.Duration                 // its replica.lag.time.max.ms
+	maxLagTime         time.Duration                 // its replica.lag.time.max.ms
 	transactionTimeout time.Duration                 // its transaction.max.timeout.ms
-	peers              []kmsg.MetadataResponseBroker // that it names to clients
-	newest             foundOffsets                  // records of its offline partitions
+	advertisedBrokers  []kmsg.MetadataResponseBroker // that it names to clients
+	newestRecords      foundOffsets                  // records of its offline partitions
 
-	first, observation *observation // first is set when the recheck begins; observation is the current one
+	first, current *observation // first is set when the recheck begins; observation is the current one
 }
 
 // newBroker returns a broker that uses the registered endpoint for the given listener. It does not connect.
 func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
-	b := &broker{id: registered.ID, observation: newObservation()}
+	b := &broker{id: registered.ID, current: newObservation()}
 	b.Contact, b.Err = state.NoListener, "its registration shows no listener "+listener
 	if i := slices.IndexFunc(registered.Endpoints, func(e model.Endpoint) bool { return e.Listener == listener }); i >= 0 {
 		b = p.newBrokerAt(registered.ID, addressOf(registered.Endpoints[i].Host, registered.Endpoints[i].Port))
@@ -59,7 +59,7 @@ func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 // newBrokerAt returns a broker for the given address. The broker is assumed to be responsive until
 // a request fails.
 func (p *Prober) newBrokerAt(id int32, address string) *broker {
-	b := &broker{id: id, clock: p.Clock, timeout: p.requestTimeout(), observation: newObservation()}
+	b := &broker{id: id, clock: p.Clock, requestTimeout: p.requestTimeout(), current: newObservation()}
 	b.Address, b.Contact = address, state.Answered
 	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout())
 	if b.node = node; err != nil {
@@ -77,10 +77,10 @@ func (b *broker) close() {
 
 // contact checks that b responds and then queries its config and log directories.
 func (r *round) contact(ctx context.Context, b *broker) {
-	wasDown := b.refused
+	wasDown := b.wasRefused
 	r.greet(ctx, b)
 	b.askSettings(ctx)
-	if r.guessesListener() && strings.EqualFold(b.controlPlane, b.Listener) {
+	if r.guessesListener() && strings.EqualFold(b.controlPlaneListener, b.Listener) {
 		// One thread serves that listener, so kstate's questions would hold up the controller's requests.
 		if other, err := r.listenerOfProtocol(b.Listener); err == nil {
 			b.close()
@@ -90,7 +90,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 			b.askSettings(ctx)
 		}
 	}
-	b.isStarting = wasDown || time.Since(time.UnixMilli(r.lastWritten(model.BrokerIDPath(b.id)))) < creationGrace
+	b.startedRecently = wasDown || time.Since(time.UnixMilli(r.lastWritten(model.BrokerIDPath(b.id)))) < creationGrace
 	b.askLogs(ctx)
 }
 
@@ -104,7 +104,7 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	limited, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
 	versions, err := b.node.APIVersions(limited)
-	b.refused = oserr.IsRefused(err)
+	b.wasRefused = oserr.IsRefused(err)
 	switch {
 	case err == nil:
 		b.versions = versions.ApiKeys
@@ -114,9 +114,9 @@ func (r *round) greet(ctx context.Context, b *broker) {
 		b.Contact, b.Err = state.Silent, fmt.Sprintf("no answer within %v", r.contactTimeout())
 	case isTimeout(err) || isDialFailure(err):
 		b.Contact = state.Unreachable
-		b.Err = describe(err)
+		b.Err = describeNetworkError(err)
 	default:
-		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describe(err), r.Channel.Describe(err))
+		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describeNetworkError(err), r.Channel.Describe(err))
 	}
 }
 
@@ -135,9 +135,9 @@ func isDialFailure(err error) bool {
 	return ok && failed.Op == "dial"
 }
 
-// describe returns a short message for a network error, without the prefixes that libraries add
+// describeNetworkError returns a short message for a network error, without the prefixes that libraries add
 // when wrapping it.
-func describe(err error) string {
+func describeNetworkError(err error) string {
 	if _, ok := errors.AsType[*net.DNSError](err); ok {
 		return "the host name can't be resolved"
 	}
@@ -168,37 +168,37 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 	if b.Contact != state.Answered {
 		return false
 	}
-	if b.failed && !vital {
-		b.gap(about, "an earlier request got no answer")
+	if b.hasFailedRequest && !vital {
+		b.addGap(about, "an earlier request got no answer")
 		return false
 	}
-	limited, cancel := b.clock.WithTimeout(ctx, b.timeout)
+	limited, cancel := b.clock.WithTimeout(ctx, b.requestTimeout)
 	defer cancel()
 	err := send(limited)
 	if err == nil {
 		return true
 	}
 	if refusal, ok := errors.AsType[*client.NodeError](err); ok {
-		b.gap(about, describeCode(refusal.Request, refusal.Code))
+		b.addGap(about, describeCode(refusal.Request, refusal.Code))
 		return false
 	}
 	switch {
 	case !isTimeout(err) && !isDisconnect(err):
-	case !b.failed:
-		b.failed = true
+	case !b.hasFailedRequest:
+		b.hasFailedRequest = true
 		if vital {
 			return b.ask(ctx, about, send)
 		}
 	case isDialFailure(err) || !b.node.HasConnected():
 		b.Contact = state.Unreachable
-		b.Err = describe(err)
+		b.Err = describeNetworkError(err)
 	case isTimeout(err):
-		b.Contact, b.Err = state.Silent, fmt.Sprintf("it answers ApiVersions, and then nothing within %v", b.timeout)
+		b.Contact, b.Err = state.Silent, fmt.Sprintf("it answers ApiVersions, and then nothing within %v", b.requestTimeout)
 	default:
-		b.Contact, b.Err = state.Rejected, describe(err)+" after ApiVersions (if this listener needs authentication, see --command-config)"
+		b.Contact, b.Err = state.Rejected, describeNetworkError(err)+" after ApiVersions (if this listener needs authentication, see --command-config)"
 	}
-	b.observation.unanswered = true
-	b.gap(about, describe(err))
+	b.current.unanswered = true
+	b.addGap(about, describeNetworkError(err))
 	return false
 }
 
@@ -235,8 +235,8 @@ func describeCode(request kmsg.Key, code model.KafkaError) string {
 	return fmt.Sprintf("%s is answered with %s", request.Name(), code)
 }
 
-// gap records why the response to a question is incomplete. Only the first reason for each question is kept.
-func (b *broker) gap(about state.Question, why string) {
+// addGap records why the response to a question is incomplete. Only the first reason for each question is kept.
+func (b *broker) addGap(about state.Question, why string) {
 	if !slices.ContainsFunc(b.Gaps, func(g state.Gap) bool { return g.About == about }) {
 		b.Gaps = append(b.Gaps, state.Gap{About: about, Why: why})
 	}
@@ -249,8 +249,8 @@ func (b *broker) askSettings(ctx context.Context) {
 			b.dropAnswers(other.Error())
 			return nil
 		}
-		b.Settings, b.controlPlane = config.WorthKeeping(all), all["control.plane.listener.name"]
-		b.lagTime = millisOr(all["replica.lag.time.max.ms"], defaultLagTime)
+		b.Settings, b.controlPlaneListener = config.WorthKeeping(all), all["control.plane.listener.name"]
+		b.maxLagTime = millisOr(all["replica.lag.time.max.ms"], defaultLagTime)
 		b.transactionTimeout = millisOr(all["transaction.max.timeout.ms"], defaultTransactionTimeout)
 		return err
 	})
@@ -273,37 +273,37 @@ func millisOr(text string, otherwise time.Duration) time.Duration {
 // An observation holds one broker's responses from a single pass of queries. It mainly keeps the
 // unexpected responses.
 type observation struct {
-	topics      map[string]bool                                  // about which it has sent metadata
-	reported    map[model.TopicPartition]state.ReportedPartition // that differ from the znodes
-	offline     map[model.TopicPartition][]int32                 // replicas on brokers that are up
-	refusals    map[model.TopicPartition]model.KafkaError        // of what it should lead
-	uncommitted map[model.TopicPartition]int64                   // the ends of its logs that are above the high watermark
-	strays      []model.TopicPartition
-	measured    time.Time // when it gave the sizes of its logs
-	endsKnown   time.Time // after it gave the ends of its logs, and before it gave the high watermarks
-	unanswered  bool      // a request has got no answer at all
+	describedTopics map[string]bool                                  // about which it has sent metadata
+	mismatches      map[model.TopicPartition]state.ReportedPartition // that differ from the znodes
+	offlineReplicas map[model.TopicPartition][]int32                 // replicas on brokers that are up
+	refusals        map[model.TopicPartition]model.KafkaError        // of what it should lead
+	uncommittedEnds map[model.TopicPartition]int64                   // the ends of its logs that are above the high watermark
+	strays          []model.TopicPartition
+	sizesMeasuredAt time.Time // when it gave the sizes of its logs
+	endsKnownAt     time.Time // after it gave the ends of its logs, and before it gave the high watermarks
+	unanswered      bool      // a request has got no answer at all
 
 	otherController *int32 // that it names in place of the one in ZooKeeper
 
-	leading   map[model.TopicPartition]int64 // the high watermarks of all that it leads
-	unstable  map[model.TopicPartition]int64 // last stable offsets that are below those
-	overdue   map[model.TopicPartition]state.Transaction
-	commits   map[model.TopicPartition]commit   // of the groups that it coordinates
-	distances map[model.TopicPartition]distance // of its replicas that are out of sync
-	midway    foundOffsets                      // the ends of some of these logs, and of those that it leads for them, during the pause
+	highWatermarks  map[model.TopicPartition]int64 // the high watermarks of all that it leads
+	stableOffsets   map[model.TopicPartition]int64 // last stable offsets that are below those
+	oldTransactions map[model.TopicPartition]state.Transaction
+	commits         map[model.TopicPartition]commit      // of the groups that it coordinates
+	lags            map[model.TopicPartition]followerLag // of its replicas that are out of sync
+	midwayEnds      foundOffsets                         // the ends of some of these logs, and of those that it leads for them, during the pause
 
 }
 
 func newObservation() *observation {
-	return &observation{topics: map[string]bool{}, reported: map[model.TopicPartition]state.ReportedPartition{}, offline: map[model.TopicPartition][]int32{},
-		refusals: map[model.TopicPartition]model.KafkaError{}, uncommitted: map[model.TopicPartition]int64{},
-		leading: map[model.TopicPartition]int64{}, unstable: map[model.TopicPartition]int64{}, overdue: map[model.TopicPartition]state.Transaction{},
-		commits: map[model.TopicPartition]commit{}, distances: map[model.TopicPartition]distance{}}
+	return &observation{describedTopics: map[string]bool{}, mismatches: map[model.TopicPartition]state.ReportedPartition{}, offlineReplicas: map[model.TopicPartition][]int32{},
+		refusals: map[model.TopicPartition]model.KafkaError{}, uncommittedEnds: map[model.TopicPartition]int64{},
+		highWatermarks: map[model.TopicPartition]int64{}, stableOffsets: map[model.TopicPartition]int64{}, oldTransactions: map[model.TopicPartition]state.Transaction{},
+		commits: map[model.TopicPartition]commit{}, lags: map[model.TopicPartition]followerLag{}}
 }
 
 func (l *observation) agreesWithZnodes(tp model.TopicPartition) bool {
-	_, differs := l.reported[tp]
-	return l.topics[tp.Topic] && !differs
+	_, differs := l.mismatches[tp]
+	return l.describedTopics[tp.Topic] && !differs
 }
 
 func addressOf(host string, port int32) string {

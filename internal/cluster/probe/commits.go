@@ -15,8 +15,8 @@ const (
 	maxGroups  = 1_000
 	maxCommits = 100_000
 
-	groupsPerRequest = 20
-	firstWithGroups  = 8 // the version of OffsetFetch from which it takes several
+	groupsPerRequest       = 20
+	firstMultiGroupVersion = 8 // the version of OffsetFetch from which it takes several
 )
 
 // A commit is a consumer group's committed offset for one partition.
@@ -58,7 +58,7 @@ func (r *round) askCommits(ctx context.Context, b *broker) {
 		return r.fetchCommits(ctx, b, b.node, groups, len(ids))
 	})
 	if b.Contact == state.Answered && b.Dirs == nil { // those need the same right
-		b.gap(state.AboutCommits, groupsMayBeHidden)
+		b.addGap(state.AboutCommits, groupsMayBeHidden)
 	}
 }
 
@@ -67,27 +67,27 @@ func (r *round) askCommits(ctx context.Context, b *broker) {
 // Fetching stops once b has used its share.
 func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor, groups []string, coordinators int) error {
 	size := 1
-	if b.supports(kmsg.OffsetFetch, firstWithGroups) {
+	if b.supports(kmsg.OffsetFetch, firstMultiGroupVersion) {
 		size = groupsPerRequest
 	}
 	asked, offsets := 0, 0
 	for batch := range slices.Chunk(groups, size) {
 		if !r.Everything && (asked*coordinators >= maxGroups || offsets*coordinators >= maxCommits) {
-			b.leaveOut(state.AboutCommits, asked, len(groups), "groups")
+			b.addLimitGap(state.AboutCommits, asked, len(groups), "groups")
 			break
 		}
 		asked += len(batch)
 		refusal, err := fetchOffsets(ctx, node, batch, nil, func(tp model.TopicPartition, c commit) {
 			offsets++
-			if c.offset > b.observation.commits[tp].offset {
-				b.observation.commits[tp] = c
+			if c.offset > b.current.commits[tp].offset {
+				b.current.commits[tp] = c
 			}
 		})
 		if err != nil {
 			return err
 		}
 		if refusal != model.ErrNone {
-			b.gap(state.AboutCommits, describeCode(kmsg.OffsetFetch, refusal))
+			b.addGap(state.AboutCommits, describeCode(kmsg.OffsetFetch, refusal))
 		}
 	}
 	return nil
@@ -96,9 +96,9 @@ func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor
 // keepOverruns discards the committed offsets reported by b, except those known to be beyond the
 // end of their partition's log.
 func (r *round) keepOverruns(b *broker) {
-	for tp, c := range b.observation.commits {
+	for tp, c := range b.current.commits {
 		if position, known := r.position(tp); !known || c.offset <= position.End {
-			delete(b.observation.commits, tp)
+			delete(b.current.commits, tp)
 		}
 	}
 }
@@ -121,13 +121,13 @@ func (r *round) findOverruns(unchanged map[model.TopicPartition]bool) (list []st
 	highest := map[model.TopicPartition]commit{}
 	for _, b := range r.brokers {
 		r.keepOverruns(b)
-		for tp, c := range b.observation.commits {
+		for tp, c := range b.current.commits {
 			if unchanged[tp] && c.offset > highest[tp].offset {
 				highest[tp] = c
 			}
 		}
 	}
-	for _, tp := range sorted(highest) {
+	for _, tp := range sortedPartitions(highest) {
 		position, _ := r.position(tp)
 		list = append(list, state.Overrun{Observed: observed(tp, r.view.Partition(tp)), Group: highest[tp].group, Committed: highest[tp].offset, End: position.End})
 	}

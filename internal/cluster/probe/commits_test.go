@@ -39,13 +39,13 @@ func TestTheQuestionsAboutGroupsAreBounded(t *testing.T) {
 		everything bool
 		want       busyCoordinator
 	}{
-		"small groups": {firstWithGroups, false, busyCoordinator{1, 10, 200}},
-		"large groups": {firstWithGroups, false, busyCoordinator{500, 2, 40}},
-		"one by one":   {firstWithGroups - 1, false, busyCoordinator{1, 200, 200}},
-		"everything":   {firstWithGroups, true, busyCoordinator{1, 100, 2000}},
+		"small groups": {firstMultiGroupVersion, false, busyCoordinator{1, 10, 200}},
+		"large groups": {firstMultiGroupVersion, false, busyCoordinator{500, 2, 40}},
+		"one by one":   {firstMultiGroupVersion - 1, false, busyCoordinator{1, 200, 200}},
+		"everything":   {firstMultiGroupVersion, true, busyCoordinator{1, 100, 2000}},
 	} {
 		r := &round{Prober: &Prober{Everything: test.everything}}
-		b := &broker{observation: newObservation(), versions: []kmsg.ApiVersionsResponseApiKey{{ApiKey: kmsg.OffsetFetch.Int16(), MaxVersion: test.version}}}
+		b := &broker{current: newObservation(), versions: []kmsg.ApiVersionsResponseApiKey{{ApiKey: kmsg.OffsetFetch.Int16(), MaxVersion: test.version}}}
 		node := busyCoordinator{partitions: test.want.partitions}
 		if err := r.fetchCommits(t.Context(), b, &node, groups, coordinators); err != nil || node != test.want {
 			t.Errorf("%s: %+v, %v", name, node, err)
@@ -53,7 +53,7 @@ func TestTheQuestionsAboutGroupsAreBounded(t *testing.T) {
 		if said := strings.Contains(fmt.Sprint(b.Gaps), fmt.Sprintf("%d of 2000 groups", node.groups)); said == test.everything {
 			t.Errorf("%s: the gaps are %v", name, b.Gaps)
 		}
-		if highest := b.observation.commits[model.TP("t", 0)]; highest.group != groups[node.groups-1] {
+		if highest := b.current.commits[model.TP("t", 0)]; highest.group != groups[node.groups-1] {
 			t.Errorf("%s: the highest commit is %+v", name, highest)
 		}
 	}

@@ -18,24 +18,24 @@ var ErrNoSecondRead = errors.New("ZooKeeper can't be read again, to compare it w
 // confirm rereads the relevant znodes and records the problems that were still present when the
 // brokers were rechecked. It skips any problem whose znodes have changed in the meantime.
 func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *state.BrokerAnswers) error {
-	now, err := r.readAgain(s, read)
+	now, err := r.rereadZnodes(s, read)
 	if err != nil {
 		return err
 	}
 	for _, b := range r.brokers {
-		if registered := now.View().Broker(b.id); registered == nil || registered.Epoch != b.Epoch || r.hasHandedOver(b, now) {
+		if registered := now.View().Broker(b.id); registered == nil || registered.Epoch != b.Epoch || r.hasBegunShutdown(b, now) {
 			b.Contact, b.Err = state.Left, "it stopped or restarted meanwhile"
 		}
 	}
 	r.confirmController(now)
 	unchanged := map[model.TopicPartition]bool{}
-	for _, tp := range sorted(s.partitions) {
+	for _, tp := range sortedPartitions(s.partitions) {
 		p := r.view.Partition(tp)
 		if !sameZnodes(p, now.View().Partition(tp)) || now.View().IsQueued(tp.Topic) || now.TopicCzxid(tp.Topic) != r.cluster.TopicCzxid(tp.Topic) {
 			continue
 		}
 		unchanged[tp] = true
-		decided := r.decided(tp, p)
+		decided := r.decidedState(tp, p)
 		r.confirmStale(tp, &decided)
 		if r.isDisputed(tp, p) {
 			answers.Disputes = append(answers.Disputes, decided)
@@ -48,9 +48,9 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 		}
 	}
 	for _, b := range r.brokers {
-		for _, tp := range b.observation.strays {
+		for _, tp := range b.current.strays {
 			if now.IsStray(b.id, tp) {
-				b.Strays = addPartition(b.Strays, tp)
+				b.Strays = appendByTopic(b.Strays, tp)
 			}
 		}
 	}
@@ -63,12 +63,12 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 	symptoms.MissingTopics = r.findMissingTopics(ctx, now)
 	symptoms.StalledFollowers = r.findStalledFollowers(ctx, unchanged)
 	symptoms.Overruns = r.findOverruns(unchanged)
-	symptoms.Hanging = r.findHanging(unchanged)
+	symptoms.Hanging = r.findHangingTransactions(unchanged)
 	return nil
 }
 
-// readAgain rereads the broker registrations and the znodes of the suspect partitions and stray logs.
-func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
+// rereadZnodes rereads the broker registrations and the znodes of the suspect partitions and stray logs.
+func (r *round) rereadZnodes(s *suspects, read Read) (*state.Cluster, error) {
 	paths := map[string]bool{}
 	addTopic := func(name string) {
 		if model.CheckPath(model.TopicPath(name)) == nil {
@@ -77,14 +77,14 @@ func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 	}
 	for _, b := range r.brokers {
 		paths[model.BrokerIDPath(b.id)] = true
-		if b.observation.otherController != nil {
+		if b.current.otherController != nil {
 			paths[model.ControllerPath] = true
 		}
 		if tp, found := r.shutdownIndicator(b); found {
 			addTopic(tp.Topic)
 			paths[model.TopicPartitionStatePath(tp)] = true
 		}
-		for _, tp := range b.observation.strays {
+		for _, tp := range b.current.strays {
 			addTopic(tp.Topic)
 		}
 	}
@@ -118,7 +118,7 @@ func sameZnodes(before, now *model.Partition) bool {
 func (r *round) isDisputed(tp model.TopicPartition, p *model.Partition) bool {
 	reported, disputed := r.disputes[tp]
 	written := partitionInZnodes(tp, p)
-	return disputed && (!agreeButForISR(&reported, &written) || r.controllerWritesISR())
+	return disputed && (!agreeExceptForISR(&reported, &written) || r.controllerWritesISR())
 }
 
 func (r *round) controllerWritesISR() bool {
@@ -131,10 +131,10 @@ func (r *round) confirmStale(tp model.TopicPartition, decided *state.ReportedPar
 	agrees := agree
 	wasKnown := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.first.agreesWithZnodes(tp) })
 	if !wasKnown && !r.controllerWritesISR() {
-		agrees = agreeButForISR
+		agrees = agreeExceptForISR
 	}
 	for _, b := range r.brokers {
-		if reported, differs := b.observation.reported[tp]; differs && b.Contact == state.Answered && !agrees(&reported, decided) {
+		if reported, differs := b.current.mismatches[tp]; differs && b.Contact == state.Answered && !agrees(&reported, decided) {
 			b.Stale = append(b.Stale, reported)
 		}
 	}
@@ -146,26 +146,26 @@ func (r *round) confirmStale(tp model.TopicPartition, decided *state.ReportedPar
 func (r *round) confirmOffline(tp model.TopicPartition) {
 	for _, id := range model.Distinct(r.view.Assignment(tp).Replicas) {
 		b := r.byID[id]
-		if b == nil || b.Contact == state.Left || b.Dirs != nil && !b.HasFailedDir() && !r.leftSinceStart(id, tp) {
+		if b == nil || b.Contact == state.Left || b.Dirs != nil && !b.HasFailedDir() && !r.leftISRSinceStart(id, tp) {
 			continue
 		}
 		named, denied := false, false
 		for _, witness := range r.brokers {
-			if witness.observation.agreesWithZnodes(tp) {
-				offline := slices.Contains(witness.observation.offline[tp], id)
+			if witness.current.agreesWithZnodes(tp) {
+				offline := slices.Contains(witness.current.offlineReplicas[tp], id)
 				named, denied = named || offline, denied || !offline
 			}
 		}
 		if named && (b.HasFailedDir() || !denied) {
-			b.Offline = addPartition(b.Offline, tp)
+			b.Offline = appendByTopic(b.Offline, tp)
 		}
 	}
 }
 
-// leftSinceStart reports whether broker id is missing from tp's ISR according to a partition state
+// leftISRSinceStart reports whether broker id is missing from tp's ISR according to a partition state
 // written after the broker registered. An older state is inconclusive. Other brokers may then list
 // the replica as offline just because their metadata predates the broker's restart.
-func (r *round) leftSinceStart(id int32, tp model.TopicPartition) bool {
+func (r *round) leftISRSinceStart(id int32, tp model.TopicPartition) bool {
 	written := r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Mzxid
 	p := r.view.Partition(tp)
 	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
@@ -188,17 +188,17 @@ func (r *round) shutdownIndicator(b *broker) (tp model.TopicPartition, found boo
 	return tp, false
 }
 
-// hasHandedOver reports whether the controller has removed b from the ISR of the partition chosen
+// hasBegunShutdown reports whether the controller has removed b from the ISR of the partition chosen
 // by shutdownIndicator. It requires a higher leader epoch, because the epoch stays the same when a
 // leader drops a follower.
-func (r *round) hasHandedOver(b *broker, now *state.Cluster) bool {
+func (r *round) hasBegunShutdown(b *broker, now *state.Cluster) bool {
 	tp, found := r.shutdownIndicator(b)
 	l := now.View().Leadership(tp)
 	return found && l != nil && !slices.Contains(l.ISR, b.id) && l.LeaderEpoch > r.view.Leadership(tp).LeaderEpoch
 }
 
 func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.ReportedPartition) {
-	code, refused := leader.observation.refusals[tp]
+	code, refused := leader.current.refusals[tp]
 	// The question had the epoch from the brokers' metadata. A leader that knows the znode's newer one rightly rejects it.
 	wasOutdated := code == model.ErrFencedLeaderEpoch && decided.Epoch != state.Unknown && decided.Epoch < r.view.Leadership(tp).LeaderEpoch
 	if refused && !wasOutdated {
@@ -206,13 +206,13 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 	}
 	// With a slow follower the high watermark still advances, but not past the records that were
 	// uncommitted at the first observation.
-	waiting := leader.first.uncommitted[tp]
-	watermark, leads := leader.observation.leading[tp]
-	if _, isBehind := leader.observation.uncommitted[tp]; !leads || !isBehind || watermark >= waiting {
+	waiting := leader.first.uncommittedEnds[tp]
+	watermark, leads := leader.current.highWatermarks[tp]
+	if _, isBehind := leader.current.uncommittedEnds[tp]; !leads || !isBehind || watermark >= waiting {
 		return
 	}
-	stall := state.Stall{Observed: decided.Observed, HighWatermark: watermark, End: leader.log(tp).End}
-	stall.Seconds = int64(leader.observation.endsKnown.Sub(leader.first.endsKnown).Seconds())
+	stall := state.Stall{Observed: decided.Observed, HighWatermark: watermark, End: leader.logEntry(tp).End}
+	stall.Seconds = int64(leader.current.endsKnownAt.Sub(leader.first.endsKnownAt).Seconds())
 	for _, id := range decided.ISR {
 		if f := r.byID[id]; f != nil && f != leader && f.endsBefore(tp, waiting) {
 			stall.Followers = append(stall.Followers, id)
@@ -235,7 +235,7 @@ func (b *broker) endsBefore(tp model.TopicPartition, offset int64) bool {
 	return log.Unserved || (log.End != state.Unknown && log.End < offset)
 }
 
-func addPartition(byTopic map[string][]int32, tp model.TopicPartition) map[string][]int32 {
+func appendByTopic(byTopic map[string][]int32, tp model.TopicPartition) map[string][]int32 {
 	if byTopic == nil {
 		byTopic = map[string][]int32{}
 	}

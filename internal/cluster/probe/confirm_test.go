@@ -27,7 +27,7 @@ func TestAShutdownThatBeginsMeanwhileIsNoBrokenListener(t *testing.T) {
 		b := r.brokers[1]
 		b.Contact = state.Rejected
 		b.first = newObservation()
-		b.observation = newObservation()
+		b.current = newObservation()
 		r.brokers = r.brokers[1:]
 		read := func(call *model.Call) (result model.Result) {
 			for _, op := range call.Ops {
@@ -54,8 +54,8 @@ func TestRejectionOfAnOutdatedEpochIsNoRefusal(t *testing.T) {
 		r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l)})
 		leader := r.brokers[0]
 		leader.first = newObservation()
-		leader.observation = newObservation()
-		leader.observation.refusals[tp] = model.ErrFencedLeaderEpoch
+		leader.current = newObservation()
+		leader.current.refusals[tp] = model.ErrFencedLeaderEpoch
 		r.confirmLeader(leader, tp, &state.ReportedPartition{Epoch: sent})
 		if len(leader.Refusals) != refusals {
 			t.Errorf("asked with epoch %d: %+v", sent, leader.Refusals)

@@ -13,10 +13,10 @@ const (
 	takeoverPerPartition = time.Millisecond
 )
 
-// noteController records the controller ID from a broker's metadata if it differs from the one in
+// recordController records the controller ID from a broker's metadata if it differs from the one in
 // ZooKeeper. It ignores metadata that has no controller ID. A broker that sends such metadata
 // either has just started or lacks all partition metadata as well.
-func (r *round) noteController(l *observation, named int32) {
+func (r *round) recordController(l *observation, named int32) {
 	if elected := r.cluster.Controller(); elected.Status == model.ControllerActive && named >= 0 && named != elected.ID {
 		l.otherController = &named
 	}
@@ -34,7 +34,7 @@ func (r *round) confirmController(now *state.Cluster) {
 	}
 	for _, b := range r.brokers {
 		if b.Contact == state.Answered && b.first.otherController != nil {
-			b.OtherController = b.observation.otherController
+			b.OtherController = b.current.otherController
 		}
 	}
 }

@@ -31,9 +31,9 @@ func TestAnotherControllerCountsOnlyIfItLasts(t *testing.T) {
 		b := r.brokers[0]
 		b.Contact = state.Answered
 		b.first = newObservation()
-		b.observation = newObservation()
-		r.noteController(b.first, c.first)
-		r.noteController(b.observation, c.second)
+		b.current = newObservation()
+		r.recordController(b.first, c.first)
+		r.recordController(b.current, c.second)
 		now := state.NewCluster(r.cluster.Config())
 		now.Apply(elected(c.czxidNow, c.ago))
 		if r.confirmController(now); (b.OtherController != nil) != c.want {

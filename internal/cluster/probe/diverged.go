@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// firstWithMaxTimestamp is the first version of ListOffsets that finds the newest record.
-const firstWithMaxTimestamp = 7
+// firstMaxTimestampVersion is the first version of ListOffsets that finds the newest record.
+const firstMaxTimestampVersion = 7
 
 // findDivergences finds replicas of offline partitions whose logs have diverged. It looks for a
 // record in one log that is newer than everything in another log. If the second log has a record at
@@ -28,14 +28,14 @@ func (r *round) findDivergences(ctx context.Context, s *suspects) []state.Diverg
 			rivals[id] = append(rivals[id], tp)
 		}
 	}
-	r.each(func(b *broker) {
+	r.eachBroker(func(b *broker) {
 		list := rivals[b.id]
-		if len(list) > 0 && !b.supports(kmsg.ListOffsets, firstWithMaxTimestamp) {
-			b.gap(state.AboutHistory, "this requires Kafka 3.0")
+		if len(list) > 0 && !b.supports(kmsg.ListOffsets, firstMaxTimestampVersion) {
+			b.addGap(state.AboutHistory, "this requires Kafka 3.0")
 			return
 		}
-		list = list[:r.allowance(b, state.AboutHistory, len(list), "partitions")]
-		b.newest = b.findOffsets(ctx, queriesAt(list, maxTimestamp))
+		list = list[:r.limitCount(b, state.AboutHistory, len(list), "partitions")]
+		b.newestRecords = b.findOffsets(ctx, offsetQueriesAt(list, maxTimestamp))
 	})
 	return inParallel(r.brokers, func(b *broker) (list []state.Divergence) {
 		for _, other := range r.brokers {
@@ -47,13 +47,13 @@ func (r *round) findDivergences(ctx context.Context, s *suspects) []state.Diverg
 
 func (r *round) divergences(ctx context.Context, newer, older *broker) (list []state.Divergence) {
 	var questions []offsetQuery
-	for _, tp := range sorted(newer.newest) {
-		if last, known := older.newest[tp]; known && last.Timestamp >= 0 && last.LeaderEpoch < newer.newest[tp].LeaderEpoch {
+	for _, tp := range sortedPartitions(newer.newestRecords) {
+		if last, known := older.newestRecords[tp]; known && last.Timestamp >= 0 && last.LeaderEpoch < newer.newestRecords[tp].LeaderEpoch {
 			questions = append(questions, offsetQuery{tp, last.Timestamp + 1})
 		}
 	}
 	later := newer.findOffsets(ctx, questions)
-	for _, tp := range sorted(later) {
+	for _, tp := range sortedPartitions(later) {
 		if offset := later[tp].Offset; offset < r.logEnd(older.id, tp) {
 			list = append(list, state.Divergence{Observed: observed(tp, r.view.Partition(tp)), Newer: newer.id, Older: older.id, Offset: offset})
 		}

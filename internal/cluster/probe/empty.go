@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// sameEvent is how many ms apart a controller may write two states for one event.
-const sameEvent = 1000
+// sameEventMillis is how many ms apart a controller may write two states for one event.
+const sameEventMillis = 1000
 
 // findEmptyStarts returns the partitions whose leader may have restarted without its data. It
 // checks a partition only if an out-of-sync replica may still have the data or a committed offset
@@ -24,14 +24,14 @@ func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []s
 	brokerList := sync.OnceValue(func() model.Stat { return readBrokerList(read) })
 	leftLast := sync.OnceValue(func() bool { return r.oneBrokerLeftLast(s, brokerList) })
 	for _, tp := range s.underReplicated {
-		if !r.followedSinceRestart(tp, leftLast) {
+		if !r.isRollingRestart(tp, leftLast) {
 			doubtful[tp] = true
 		}
 	}
 	for _, b := range r.brokers {
-		addKeys(doubtful, b.observation.commits)
+		addPartitions(doubtful, b.current.commits)
 	}
-	for _, tp := range sorted(doubtful) {
+	for _, tp := range sortedPartitions(doubtful) {
 		leader := r.byID[r.view.Partition(tp).Leader()]
 		if n := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp)); leader != nil && n != nil && n.Czxid < leader.Epoch {
 			restarted[leader.id] = append(restarted[leader.id], tp)
@@ -47,7 +47,7 @@ func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []s
 		// broker led with older records in it. Later, it may have copied them from another leader.
 		intactSince := map[int16]model.Stat{}
 		for _, tp := range kept {
-			dir, at := b.log(tp).Dir, r.stateStat(tp)
+			dir, at := b.logEntry(tp).Dir, r.stateStat(tp)
 			if since, intact := intactSince[dir]; !intact || at.Mzxid < since.Mzxid {
 				intactSince[dir] = at
 			}
@@ -71,7 +71,7 @@ func (r *round) stateStat(tp model.TopicPartition) model.Stat {
 // older, or if the broker list changed between the two writes. brokersChanged is the zxid of the
 // broker list's last change.
 func forEarlierEvent(a, b model.Stat, brokersChanged int64) bool {
-	return a.Mtime+sameEvent < b.Mtime || a.Mzxid < brokersChanged && brokersChanged < b.Mzxid
+	return a.Mtime+sameEventMillis < b.Mtime || a.Mzxid < brokersChanged && brokersChanged < b.Mzxid
 }
 
 // readBrokerList returns the Stat of /brokers/ids, whose Pzxid identifies the last time that a
@@ -84,19 +84,19 @@ func readBrokerList(read Read) model.Stat {
 	return list[0].Stat
 }
 
-// followedSinceRestart reports whether a rolling restart explains tp's shrunken ISR. That is the
+// isRollingRestart reports whether a rolling restart explains tp's shrunken ISR. That is the
 // case if only one replica is out of sync and it left the ISR after all the others had restarted.
 // The replica was fetching from the others until then, so it has no records that they lack. After
 // data loss, the last ISR change would instead be a replica rejoining. The leftLast callback must
 // return the result of oneBrokerLeftLast.
-func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bool) bool {
+func (r *round) isRollingRestart(tp model.TopicPartition, leftLast func() bool) bool {
 	p := r.view.Partition(tp)
 	out := model.Without(p.Assignment.Origin(), p.ISR())
 	if len(out) != 1 {
 		return false
 	}
 	changed := r.lastWritten(model.TopicPartitionStatePath(tp))
-	if slices.ContainsFunc(p.ISR(), func(id int32) bool { return changed <= r.lastWritten(model.BrokerIDPath(id))+sameEvent }) {
+	if slices.ContainsFunc(p.ISR(), func(id int32) bool { return changed <= r.lastWritten(model.BrokerIDPath(id))+sameEventMillis }) {
 		return false
 	}
 	if b := r.byID[out[0]]; b != nil {
@@ -141,7 +141,7 @@ func (r *round) oneBrokerLeftLast(s *suspects, brokerList func() model.Stat) boo
 // and those whose logs were not. Partitions that can't be classified are omitted.
 func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPartition) (empty, kept []model.TopicPartition) {
 	var undated []model.TopicPartition
-	starts := b.findOffsets(ctx, queriesAt(led, earliestOffset))
+	starts := b.findOffsets(ctx, offsetQueriesAt(led, earliestOffset))
 	for _, tp := range led {
 		log, exists := b.FindLog(tp)
 		switch start, known := starts[tp]; {
@@ -154,12 +154,12 @@ func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPart
 			empty = append(empty, tp)
 		case model.IsOn(r.cluster.Setting("remote.storage.enable", tp.Topic, b.id).Value):
 			// A search by time would read the remote store on a request thread (KAFKA-15859).
-			b.gap(state.AboutHistory, "topics with tiered storage are not searched by time")
+			b.addGap(state.AboutHistory, "topics with tiered storage are not searched by time")
 		default:
 			undated = append(undated, tp)
 		}
 	}
-	undated = undated[:r.allowance(b, state.AboutHistory, len(undated), "partitions")]
+	undated = undated[:r.limitCount(b, state.AboutHistory, len(undated), "partitions")]
 	startOf := func(tp model.TopicPartition) state.LogStart {
 		return state.LogStart{TopicPartition: tp, TopicCzxid: r.cluster.TopicCzxid(tp.Topic), LeaderEpoch: starts[tp].LeaderEpoch}
 	}
@@ -192,7 +192,7 @@ func (r *round) dateLogs(ctx context.Context, b *broker, logs []model.TopicParti
 			unknown = append(unknown, tp)
 		}
 	}
-	for tp, first := range b.findOffsets(ctx, queriesAt(unknown, 0)) {
+	for tp, first := range b.findOffsets(ctx, offsetQueriesAt(unknown, 0)) {
 		b.StartedEmpty[startOf(tp)] = first.Offset == 0 && first.Timestamp > r.lastWritten(model.BrokerIDPath(b.id))
 	}
 }

@@ -53,7 +53,7 @@ func TestARollingRestartIsToldFromALoss(t *testing.T) {
 		leftLast := func() bool {
 			return r.oneBrokerLeftLast(&suspects{underReplicated: []model.TopicPartition{tp}}, func() model.Stat { return c.brokers })
 		}
-		if have := r.followedSinceRestart(tp, leftLast); have != c.want {
+		if have := r.isRollingRestart(tp, leftLast); have != c.want {
 			t.Errorf("%s: %t", name, have)
 		}
 	}

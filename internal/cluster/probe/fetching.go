@@ -17,7 +17,7 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 	open := slices.DeleteFunc(slices.Clone(changes), func(c model.LeaderChange) bool {
 		return c.Unclean || c.Leader == c.OldLeader || !earlier.HasAnswered(c.OldLeader) || !earlier.HasAnswered(c.Leader)
 	})
-	r := p.roundAgain(earlier, earlier.IDs())
+	r := p.followUpRound(earlier, earlier.IDs())
 	defer r.close()
 	newLeader := func(c model.LeaderChange) int32 { return c.Leader }
 	goal := r.logEnds(ctx, open, func(c model.LeaderChange) int32 { return c.OldLeader })
@@ -26,10 +26,10 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 	for now := first; ; now = r.logEnds(ctx, open, newLeader) {
 		open = slices.DeleteFunc(open, func(c model.LeaderChange) bool {
 			end := now[c.TopicPartition]
-			unknown := end == state.Unknown && !r.byID[c.Leader].observation.unanswered
+			unknown := end == state.Unknown && !r.byID[c.Leader].current.unanswered
 			return unknown || end > first[c.TopicPartition] || end >= goal[c.TopicPartition]
 		})
-		if len(open) == 0 || !p.Clock.Sleep(ctx, verifyPause) {
+		if len(open) == 0 || !p.Clock.Sleep(ctx, pollInterval) {
 			return ""
 		}
 		if b := r.byID[open[0].Leader]; b.ConnectTimedOut() {
@@ -44,14 +44,14 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 // logEnds returns the log end offset of each partition whose leader is changing. The callback
 // selects the broker to query for each change.
 func (r *round) logEnds(ctx context.Context, changes []model.LeaderChange, who func(model.LeaderChange) int32) map[model.TopicPartition]int64 {
-	questions := map[int32][]lead{}
+	questions := map[int32][]partitionQuery{}
 	for _, c := range changes {
-		questions[who(c)] = append(questions[who(c)], lead{TopicPartition: c.TopicPartition})
+		questions[who(c)] = append(questions[who(c)], partitionQuery{TopicPartition: c.TopicPartition})
 	}
-	r.each(func(b *broker) { b.askEnds(ctx, questions[b.id]) })
+	r.eachBroker(func(b *broker) { b.askLogEnds(ctx, questions[b.id]) })
 	ends := map[model.TopicPartition]int64{}
 	for _, c := range changes {
-		ends[c.TopicPartition] = r.byID[who(c)].log(c.TopicPartition).End
+		ends[c.TopicPartition] = r.byID[who(c)].logEntry(c.TopicPartition).End
 	}
 	return ends
 }

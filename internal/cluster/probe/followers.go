@@ -16,58 +16,58 @@ const (
 	maxLinkSamples = 20
 )
 
-// A distance records how far an out-of-sync follower is behind its leader at one point in time. It
+// A followerLag records how far an out-of-sync follower is behind its leader at one point in time. It
 // holds both log end offsets and the leader's high watermark.
-type distance struct{ end, leaderEnd, watermark int64 }
+type followerLag struct{ end, leaderEnd, highWatermark int64 }
 
-// reaches reports whether the follower has every record that the leader has committed.
-func (d distance) reaches() bool {
-	return d.end >= d.leaderEnd || d.watermark != state.Unknown && d.end >= d.watermark
+// isCaughtUp reports whether the follower has every record that the leader has committed.
+func (d followerLag) isCaughtUp() bool {
+	return d.end >= d.leaderEnd || d.highWatermark != state.Unknown && d.end >= d.highWatermark
 }
 
 // keepsUp reports whether a follower kept up with its leader across two observations. Being at the
 // high watermark isn't enough, because the watermark can stall while the leader is alone in the
 // ISR. A follower that doesn't advance while the leader has more records is not fetching.
 // Kafka: Partition.maybeIncrementLeaderHW.
-func keepsUp(first, second distance) bool {
+func keepsUp(first, second followerLag) bool {
 	if first.end == second.end && second.end < first.leaderEnd {
 		return false
 	}
-	return first.reaches() && second.reaches() && first.end <= second.leaderEnd
+	return first.isCaughtUp() && second.isCaughtUp() && first.end <= second.leaderEnd
 }
 
 // measureFollowers records how far each out-of-sync follower is behind its leader. It runs after
 // the leaders have responded, so that a follower that is keeping up never appears to lag.
 func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 	questions := map[int32][]offsetQuery{}
-	for _, tp := range sorted(s.catchingUp) {
+	for _, tp := range sortedPartitions(s.catchingUp) {
 		p := r.view.Partition(tp)
 		position, leads := r.position(tp)
 		for _, id := range model.Without(model.Distinct(p.Assignment.Replicas), p.ISR()) {
 			if b := r.byID[id]; b != nil && leads && !p.IsObserver(id) {
-				b.observation.distances[tp] = distance{state.Unknown, position.End, position.HighWatermark}
+				b.current.lags[tp] = followerLag{state.Unknown, position.End, position.HighWatermark}
 				questions[id] = append(questions[id], offsetQuery{tp, latestOffset})
 			}
 		}
 	}
-	r.each(func(b *broker) {
+	r.eachBroker(func(b *broker) {
 		for tp, found := range b.findOffsets(ctx, questions[b.id]) {
-			d := b.observation.distances[tp]
+			d := b.current.lags[tp]
 			d.end = found.Offset
-			b.observation.distances[tp] = d
+			b.current.lags[tp] = d
 		}
 	})
 }
 
-// lastChange returns the time, in Unix milliseconds, of the last znode change that would have made
+// lastFetchRestart returns the time, in Unix milliseconds, of the last znode change that would have made
 // the follower restart fetching tp from the leader.
-func (r *round) lastChange(tp model.TopicPartition, follower, leader *broker) int64 {
+func (r *round) lastFetchRestart(tp model.TopicPartition, follower, leader *broker) int64 {
 	return r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(follower.id), model.BrokerIDPath(leader.id), model.ControllerPath)
 }
 
-// hasHadTime reports whether the follower has had enough time to catch up since tp's last change.
-func (r *round) hasHadTime(tp model.TopicPartition, follower, leader *broker) bool {
-	return time.Since(time.UnixMilli(r.lastChange(tp, follower, leader))) >= min(leader.lagTime, maxGrace)
+// hasHadTimeToCatchUp reports whether the follower has had enough time to catch up since tp's last change.
+func (r *round) hasHadTimeToCatchUp(tp model.TopicPartition, follower, leader *broker) bool {
+	return time.Since(time.UnixMilli(r.lastFetchRestart(tp, follower, leader))) >= min(leader.maxLagTime, maxGrace)
 }
 
 // findStalledFollowers returns the followers that are failing to rejoin their ISRs, by comparing
@@ -75,11 +75,11 @@ func (r *round) hasHadTime(tp model.TopicPartition, follower, leader *broker) bo
 func (r *round) findStalledFollowers(ctx context.Context, unchanged map[model.TopicPartition]bool) []state.StalledFollower {
 	return inParallel(r.brokers, func(b *broker) (list []state.StalledFollower) {
 		byLeader := map[int32][]model.TopicPartition{}
-		for _, tp := range sorted(b.observation.distances) {
+		for _, tp := range sortedPartitions(b.current.lags) {
 			leader := r.view.Partition(tp).Leader()
 			byLeader[leader] = append(byLeader[leader], tp)
 		}
-		tooSlow := r.isTooSlow(b, sorted(b.observation.distances)) // over all leaders, because they share its link and its disks
+		tooSlow := r.isTooSlow(b, sortedPartitions(b.current.lags)) // over all leaders, because they share its link and its disks
 		for _, leader := range r.brokers {
 			list = append(list, r.stalledFollowers(ctx, b, leader, byLeader[leader.id], tooSlow)...)
 		}
@@ -95,8 +95,8 @@ func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind 
 	var busy, fetches bool
 	var since int64
 	for _, tp := range behind {
-		first, measured := b.first.distances[tp]
-		second := b.observation.distances[tp]
+		first, measured := b.first.lags[tp]
+		second := b.current.lags[tp]
 		if !measured || first.end == state.Unknown || second.end == state.Unknown {
 			continue
 		}
@@ -104,12 +104,12 @@ func (r *round) stalledFollowers(ctx context.Context, b, leader *broker, behind 
 		busy = busy || !follows && first.end != second.end
 		fetches = fetches || first.end != second.end
 		switch {
-		case !r.hasHadTime(tp, b, leader):
+		case !r.hasHadTimeToCatchUp(tp, b, leader):
 		case follows:
 			caughtUp = append(caughtUp, tp)
 		default:
 			lagging = append(lagging, tp)
-			since = max(since, r.lastChange(tp, b, leader))
+			since = max(since, r.lastFetchRestart(tp, b, leader))
 		}
 	}
 	add := func(kind state.StallKind, partitions []model.TopicPartition) {

@@ -55,31 +55,31 @@ func (p *Prober) Readers(ctx context.Context, cluster *state.Cluster, topic stri
 	for n := range cluster.View().Topic(topic).Partitions() {
 		partitions = append(partitions, n)
 	}
-	r.each(func(b *broker) {
+	r.eachBroker(func(b *broker) {
 		b.ask(ctx, aboutGroups, func(ctx context.Context) error { return found[b.id].ask(ctx, b.node, topic, partitions) })
 	})
 	for _, b := range r.brokers {
 		own := found[b.id]
 		for _, gap := range b.Gaps {
-			own.gap(fmt.Sprintf("broker %d: %s", b.id, gap.Why))
+			own.addGap(fmt.Sprintf("broker %d: %s", b.id, gap.Why))
 		}
 		if !answers.Knows(b.id, state.AboutLogs) { // that needs the same right; without it, ListGroups leaves groups out in silence
-			own.gap(groupsMayBeHidden)
+			own.addGap(groupsMayBeHidden)
 		}
 		all.Subscribed, all.Committed = append(all.Subscribed, own.Subscribed...), append(all.Committed, own.Committed...)
 		for _, why := range own.Gaps {
-			all.gap(why)
+			all.addGap(why)
 		}
 	}
 	if t := cluster.View().Topic(model.GroupMetadataTopic); t != nil && t.PartitionCounts[model.OnlinePartition] < t.PartitionCount() {
-		all.gap("partitions of " + model.GroupMetadataTopic + " are offline")
+		all.addGap("partitions of " + model.GroupMetadataTopic + " are offline")
 	}
 	slices.Sort(all.Subscribed)
 	slices.Sort(all.Committed)
 	return all
 }
 
-func (r *Readers) gap(why string) {
+func (r *Readers) addGap(why string) {
 	if !slices.Contains(r.Gaps, why) {
 		r.Gaps = append(r.Gaps, why)
 	}
@@ -102,7 +102,7 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 	for i := range described.Groups {
 		switch g := &described.Groups[i]; {
 		case g.ErrorCode != 0:
-			r.gap(describeCode(kmsg.DescribeGroups, model.KafkaError(g.ErrorCode)))
+			r.addGap(describeCode(kmsg.DescribeGroups, model.KafkaError(g.ErrorCode)))
 		case r.subscribes(g, topic):
 			r.Subscribed = append(r.Subscribed, g.Group)
 		default:
@@ -125,7 +125,7 @@ func (r *Readers) subscribes(g *kmsg.DescribeGroupsResponseGroup, topic string) 
 			return true
 		}
 		if err != nil && len(subscription.Topics) == 0 { // it is empty during a rebalance
-			r.gap("group " + model.Printable(g.Group) + " does not show what it subscribes to now")
+			r.addGap("group " + model.Printable(g.Group) + " does not show what it subscribes to now")
 		}
 	}
 	return false
@@ -136,7 +136,7 @@ func (r *Readers) askOffsets(ctx context.Context, node kmsg.Requestor, group, to
 	only := []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
 	refusal, err := fetchOffsets(ctx, node, []string{group}, only, func(model.TopicPartition, commit) { committed = true })
 	if refusal != model.ErrNone {
-		r.gap(describeCode(kmsg.OffsetFetch, refusal))
+		r.addGap(describeCode(kmsg.OffsetFetch, refusal))
 	}
 	if committed {
 		r.Committed = append(r.Committed, group)
@@ -164,7 +164,7 @@ func listConsumerGroups(ctx context.Context, node kmsg.Requestor) (groups []stri
 
 // fetchOffsets fetches the given groups' committed offsets and passes each one to the callback. A nil topic
 // list means all topics. It fills in both forms of the OffsetFetch request, because versions before
-// firstWithGroups accept only one group. It returns the first error code in the response.
+// firstMultiGroupVersion accept only one group. It returns the first error code in the response.
 func fetchOffsets(ctx context.Context, node kmsg.Requestor, groups []string, topics []kmsg.OffsetFetchRequestTopic, each func(model.TopicPartition, commit)) (refusal model.KafkaError, err error) {
 	q := kmsg.NewPtrOffsetFetchRequest()
 	q.Group, q.Topics = groups[0], topics

@@ -140,9 +140,9 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	}
 	servers := strings.Join(r.Bootstrap, ",")
 	if last.err != nil {
-		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers, r.Channel.Describe(last.err), describe(last.err))
+		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers, r.Channel.Describe(last.err), describeNetworkError(last.err))
 	}
-	if other := r.otherCluster(last.metadata); other != "" {
+	if other := r.clusterMismatch(last.metadata); other != "" {
 		if strayed := r.foreignBrokersIn(last.metadata); strayed != nil {
 			other += fmt.Sprintf(". If that is this cluster's broker %d, correct the servers and the chroot in its zookeeper.connect", strayed[0].Broker)
 		}
@@ -172,9 +172,9 @@ func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.Metada
 	return metadataRequest(nil).RequestWith(ctx, node)
 }
 
-// otherCluster returns an error message if m's cluster ID differs from the one in ZooKeeper. It
+// clusterMismatch returns an error message if m's cluster ID differs from the one in ZooKeeper. It
 // returns "" if they match or either is unknown.
-func (r *round) otherCluster(m *kmsg.MetadataResponse) string {
+func (r *round) clusterMismatch(m *kmsg.MetadataResponse) string {
 	z, _ := r.cluster.Znode(model.ClusterIDPath)
 	id, err := model.DecodeClusterID(z.Path, z.Data)
 	if err != nil || id == "" || m.ClusterID == nil || *m.ClusterID == id {

@@ -16,7 +16,7 @@ import (
 // or for all partitions if the list is nil. It returns the response, or nil on failure.
 func (b *broker) describeLogDirs(ctx context.Context, only []model.TopicPartition) (a *kmsg.DescribeLogDirsResponse) {
 	if b.Contact == state.Answered && b.Newest < model.IBP_1_0_IV0 {
-		b.gap(state.AboutLogs, "this requires Kafka 1.0")
+		b.addGap(state.AboutLogs, "this requires Kafka 1.0")
 		return nil
 	}
 	q := kmsg.NewPtrDescribeLogDirsRequest()
@@ -66,16 +66,16 @@ func (b *broker) askLogs(ctx context.Context) {
 	if a == nil {
 		return
 	}
-	b.observation.measured = b.clock.Now()
+	b.current.sizesMeasuredAt = b.clock.Now()
 	for i := range a.Dirs {
 		d := &a.Dirs[i]
 		code := model.KafkaError(d.ErrorCode)
 		dir := state.LogDir{Path: d.Dir, Failed: code == model.ErrKafkaStorageError, Total: state.Unknown, Usable: state.Unknown}
 		if code != model.ErrNone && !dir.Failed { // Kafka: ReplicaManager.describeLogDirs.
-			b.gap(state.AboutLogs, describeCode(kmsg.DescribeLogDirs, code))
+			b.addGap(state.AboutLogs, describeCode(kmsg.DescribeLogDirs, code))
 		}
 		if a.Version < 4 {
-			b.gap(state.AboutSpace, "this requires Kafka 3.3")
+			b.addGap(state.AboutSpace, "this requires Kafka 3.3")
 		} else if d.TotalBytes > 0 {
 			dir.Total, dir.Usable = d.TotalBytes, d.UsableBytes
 		}
@@ -90,10 +90,10 @@ func (b *broker) askLogs(ctx context.Context) {
 	}
 }
 
-// measureAgain refreshes the sizes of the listed logs and records their growth rates. It returns
+// remeasureLogs refreshes the sizes of the listed logs and records their growth rates. It returns
 // the set of logs that still exist.
-func (b *broker) measureAgain(ctx context.Context, list []model.TopicPartition) map[model.TopicPartition]bool {
-	if len(list) == 0 || b.first.measured.IsZero() {
+func (b *broker) remeasureLogs(ctx context.Context, list []model.TopicPartition) map[model.TopicPartition]bool {
+	if len(list) == 0 || b.first.sizesMeasuredAt.IsZero() {
 		return nil
 	}
 	a := b.describeLogDirs(ctx, list)
@@ -101,10 +101,10 @@ func (b *broker) measureAgain(ctx context.Context, list []model.TopicPartition) 
 		return nil
 	}
 	there := map[model.TopicPartition]bool{}
-	seconds := b.clock.Now().Sub(b.first.measured).Seconds()
+	seconds := b.clock.Now().Sub(b.first.sizesMeasuredAt).Seconds()
 	for topic, now := range logsOf(a) {
 		tp := model.TP(topic, now.Partition)
-		log := b.log(tp)
+		log := b.logEntry(tp)
 		if there[tp] = true; log.Bytes != state.Unknown {
 			log.Growth = int64(float64(now.Bytes-log.Bytes) / seconds)
 		}
@@ -113,8 +113,8 @@ func (b *broker) measureAgain(ctx context.Context, list []model.TopicPartition) 
 	return there
 }
 
-// log returns the entry for tp's log, adding one if necessary. The pointer is valid only until the next call.
-func (b *broker) log(tp model.TopicPartition) *state.Log {
+// logEntry returns the entry for tp's log, adding one if necessary. The pointer is valid only until the next call.
+func (b *broker) logEntry(tp model.TopicPartition) *state.Log {
 	logs := b.Logs[tp.Topic]
 	i, found := slices.BinarySearchFunc(logs, tp.Partition, func(l state.Log, n int32) int { return cmp.Compare(l.Partition, n) })
 	if !found {
@@ -127,8 +127,8 @@ func (b *broker) log(tp model.TopicPartition) *state.Log {
 	return &logs[i]
 }
 
-// strays returns the sorted partitions for which b has a log but no replica assignment in ZooKeeper.
-func (b *broker) strays(cluster *state.Cluster) (list []model.TopicPartition) {
+// strayLogs returns the sorted partitions for which b has a log but no replica assignment in ZooKeeper.
+func (b *broker) strayLogs(cluster *state.Cluster) (list []model.TopicPartition) {
 	for topic, logs := range b.Logs {
 		for _, log := range logs {
 			if tp := model.TP(topic, log.Partition); cluster.IsStray(b.id, tp) {

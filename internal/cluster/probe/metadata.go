@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// firstWithReliableEpochs is the version of Metadata in Kafka 2.4. Before, a reassignment raises the leader epoch
+// firstReliableEpochVersion is the version of Metadata in Kafka 2.4. Before, a reassignment raises the leader epoch
 // without updating the brokers' metadata (KAFKA-9212). Kafka: MetadataResponse.hasReliableLeaderEpochs.
-const firstWithReliableEpochs = 9
+const firstReliableEpochVersion = 9
 
 // metadataRequest returns a Metadata request for exactly the given topics, even if there are none.
 // It avoids requesting all topics, because the broker would then silently omit those that kstate
@@ -58,16 +58,16 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 	if a == nil {
 		return
 	}
-	if other := r.otherCluster(a); other != "" {
+	if other := r.clusterMismatch(a); other != "" {
 		b.dropAnswers(other)
 		return
 	}
-	b.peers = a.Brokers
-	r.noteController(b.observation, a.ControllerID)
+	b.advertisedBrokers = a.Brokers
+	r.recordController(b.current, a.ControllerID)
 	for i := range a.Topics {
 		switch t, code := &a.Topics[i], model.KafkaError(a.Topics[i].ErrorCode); {
 		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:
-			b.gap(state.AboutLeaders, describeCode(kmsg.Metadata, code))
+			b.addGap(state.AboutLeaders, describeCode(kmsg.Metadata, code))
 		case t.Topic != nil && r.view.KnowsTopic(*t.Topic):
 			r.compareTopic(b, r.view.Topic(*t.Topic), t.Partitions, a.Version)
 		}
@@ -75,8 +75,8 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 }
 
 func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResponseTopicPartition, version int16) {
-	l := b.observation
-	l.topics[t.Name] = true
+	l := b.current
+	l.describedTopics[t.Name] = true
 	byNumber := make(map[int32]*kmsg.MetadataResponseTopicPartition, len(told))
 	for i := range told {
 		byNumber[told[i].Partition] = &told[i]
@@ -98,16 +98,16 @@ func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResp
 				continue
 			}
 			reported = state.ReportedPartition{Observed: written.Observed, Leader: m.Leader, Epoch: m.LeaderEpoch, Replicas: m.Replicas, ISR: m.ISR}
-			mayBeOutdated := version < firstWithReliableEpochs && reported.Epoch < written.Epoch // that is never too high
+			mayBeOutdated := version < firstReliableEpochVersion && reported.Epoch < written.Epoch // that is never too high
 			if mayBeOutdated && !r.leaderIsBehind[tp] {
 				reported.Epoch = state.Unknown
 			}
 			if live := slices.DeleteFunc(m.OfflineReplicas, func(id int32) bool { return !r.view.IsLive(id) }); len(live) > 0 {
-				l.offline[tp] = live
+				l.offlineReplicas[tp] = live
 			}
 		}
 		if !agree(&reported, &written) {
-			l.reported[tp] = reported
+			l.mismatches[tp] = reported
 		}
 	}
 }
@@ -132,10 +132,10 @@ func observed(tp model.TopicPartition, p *model.Partition) state.Observed {
 
 func agree(a, b *state.ReportedPartition) bool {
 	sameISR := len(model.Without(a.ISR, b.ISR)) == 0 && len(model.Without(b.ISR, a.ISR)) == 0
-	return agreeButForISR(a, b) && (sameISR || a.HidesISR() || b.HidesISR())
+	return agreeExceptForISR(a, b) && (sameISR || a.HidesISR() || b.HidesISR())
 }
 
-func agreeButForISR(a, b *state.ReportedPartition) bool {
+func agreeExceptForISR(a, b *state.ReportedPartition) bool {
 	sameEpoch := a.Epoch == b.Epoch || a.Epoch == state.Unknown || b.Epoch == state.Unknown
 	return a.Missing == b.Missing && a.Leader == b.Leader && sameEpoch && slices.Equal(a.Replicas, b.Replicas)
 }
@@ -146,14 +146,14 @@ func (r *round) findDisputes() {
 	r.disputes = map[model.TopicPartition]state.ReportedPartition{}
 	controller := r.cluster.Controller().ID
 	for _, b := range r.brokers {
-		for tp, reported := range b.observation.reported {
+		for tp, reported := range b.current.mismatches {
 			if _, found := r.disputes[tp]; !found || b.id == controller {
 				r.disputes[tp] = reported
 			}
 		}
 	}
 	for tp := range r.disputes {
-		if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.observation.agreesWithZnodes(tp) }) {
+		if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.current.agreesWithZnodes(tp) }) {
 			delete(r.disputes, tp)
 		}
 	}
@@ -164,10 +164,10 @@ func (r *round) findDisputes() {
 // It queries the leaders again because the first observation may have raced with a change.
 func (r *round) findLeadersBehind(ctx context.Context) {
 	behind := inParallel(r.brokers, func(b *broker) (list []model.TopicPartition) {
-		var leads []lead
-		for _, tp := range sorted(b.observation.refusals) {
-			if b.observation.refusals[tp] == model.ErrUnknownLeaderEpoch && !b.supports(kmsg.Metadata, firstWithReliableEpochs) {
-				leads = append(leads, lead{tp, r.view.Leadership(tp).LeaderEpoch})
+		var leads []partitionQuery
+		for _, tp := range sortedPartitions(b.current.refusals) {
+			if b.current.refusals[tp] == model.ErrUnknownLeaderEpoch && !b.supports(kmsg.Metadata, firstReliableEpochVersion) {
+				leads = append(leads, partitionQuery{tp, r.view.Leadership(tp).LeaderEpoch})
 			}
 		}
 		b.listOffsets(ctx, state.AboutOffsets, latestOffsets(leads), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
@@ -183,9 +183,9 @@ func (r *round) findLeadersBehind(ctx context.Context) {
 	}
 }
 
-// decided returns the state that the controller appears to have sent to the brokers for tp. This is
+// decidedState returns the state that the controller appears to have sent to the brokers for tp. This is
 // the state in ZooKeeper unless all queried brokers dispute it. p.Leadership must not be nil.
-func (r *round) decided(tp model.TopicPartition, p *model.Partition) state.ReportedPartition {
+func (r *round) decidedState(tp model.TopicPartition, p *model.Partition) state.ReportedPartition {
 	if reported, disputed := r.disputes[tp]; disputed {
 		return reported
 	}

@@ -19,7 +19,7 @@ func roundWithState(leader int32) (*round, model.TopicPartition) {
 	for _, b := range r.brokers {
 		b.Contact = state.Answered
 		b.first = newObservation()
-		b.observation = newObservation()
+		b.current = newObservation()
 	}
 	return r, tp
 }
@@ -53,7 +53,7 @@ func TestMetadataIsTrustedByVersion(t *testing.T) {
 		b.Listener = c.listener
 		c.told.Replicas = []int32{0}
 		r.compareTopic(b, r.view.Topic(tp.Topic), []told{c.told}, c.version)
-		if reported, differs := b.observation.reported[tp]; differs != c.differs {
+		if reported, differs := b.current.mismatches[tp]; differs != c.differs {
 			t.Errorf("%s: differs is %t: %+v", name, differs, reported)
 		}
 	}
@@ -65,8 +65,8 @@ func TestLateISRMakesNoBrokerStale(t *testing.T) {
 		written := partitionInZnodes(tp, r.view.Partition(tp))
 		earlier := written
 		earlier.ISR = []int32{0, 1}
-		r.brokers[0].first.topics[tp.Topic] = knownAtFirstLook
-		r.brokers[1].observation.reported[tp] = earlier
+		r.brokers[0].first.describedTopics[tp.Topic] = knownAtFirstLook
+		r.brokers[1].current.mismatches[tp] = earlier
 		r.confirmStale(tp, &written)
 		if stale := r.brokers[1].Stale; (stale != nil) != knownAtFirstLook {
 			t.Errorf("known at the first look: %t; stale: %v", knownAtFirstLook, stale)

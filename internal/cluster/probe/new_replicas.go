@@ -25,15 +25,15 @@ func (r *round) awaitNewReplicas(ctx context.Context) {
 	if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }) {
 		return // there is a fault to report
 	}
-	r.each(func(b *broker) {
-		first := b.observation
-		defer func() { b.observation = first }()
+	r.eachBroker(func(b *broker) {
+		first := b.current
+		defer func() { b.current = first }()
 		for poll := range maxCreationPolls {
-			topics := r.topicsBeingApplied(b.observation, time.Now())
+			topics := r.topicsBeingApplied(b.current, time.Now())
 			if topics == nil || poll > 0 && !r.Clock.Sleep(ctx, cmp.Or(r.Pause, defaultPause)/3) {
 				return
 			}
-			b.observation = newObservation()
+			b.current = newObservation()
 			r.askMetadata(ctx, b, topics)
 		}
 	})
@@ -43,7 +43,7 @@ func (r *round) awaitNewReplicas(ctx context.Context) {
 // is not yet up to date.
 func (r *round) topicsBeingApplied(l *observation, now time.Time) []string {
 	topics := map[string]bool{}
-	for tp, reported := range l.reported {
+	for tp, reported := range l.mismatches {
 		p := r.view.Partition(tp)
 		behind := reported.Missing || reported.Epoch < p.Leadership.LeaderEpoch && !slices.Equal(reported.Replicas, p.Assignment.Replicas)
 		if behind && now.Sub(time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic)))) < creationGrace {

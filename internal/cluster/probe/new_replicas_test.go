@@ -26,7 +26,7 @@ func TestOnlyNewReplicasAreWaitedFor(t *testing.T) {
 		"a missed election":   {state.ReportedPartition{Replicas: []int32{0}}, time.Second, false},
 	} {
 		l := newObservation()
-		l.reported[tp] = c.reported
+		l.mismatches[tp] = c.reported
 		if topics := r.topicsBeingApplied(l, time.UnixMilli(0).Add(c.age)); (topics != nil) != c.waits {
 			t.Errorf("%s: it waits for %v", name, topics)
 		}

@@ -25,22 +25,22 @@ type suspects struct {
 
 // offsetQuestions lists the offsets to request from one broker. The ends field lists partitions
 // whose log end offset is needed, and the leads field lists those whose high watermark is needed.
-type offsetQuestions struct{ ends, leads []lead }
+type offsetQuestions struct{ ends, leads []partitionQuery }
 
 // addQuestions adds the offset queries for tp to the given map, which is keyed by broker ID. The
 // queries check that the leader is actually leading and find its log end offset. If followers is
 // true, the other replicas are also queried for their log end offsets.
 func (r *round) addQuestions(to map[int32]*offsetQuestions, tp model.TopicPartition, p *model.Partition, followers bool) {
-	decided := r.decided(tp, p)
+	decided := r.decidedState(tp, p)
 	if q := to[decided.Leader]; q != nil {
-		q.ends, q.leads = append(q.ends, lead{tp, decided.Epoch}), append(q.leads, lead{tp, decided.Epoch})
+		q.ends, q.leads = append(q.ends, partitionQuery{tp, decided.Epoch}), append(q.leads, partitionQuery{tp, decided.Epoch})
 	}
 	if !followers {
 		return
 	}
 	for _, id := range model.Distinct(p.Assignment.Replicas) {
 		if q := to[id]; q != nil && id != decided.Leader {
-			q.ends = append(q.ends, lead{TopicPartition: tp})
+			q.ends = append(q.ends, partitionQuery{TopicPartition: tp})
 		}
 	}
 }
@@ -54,17 +54,17 @@ func (r *round) newQuestions() map[int32]*offsetQuestions {
 }
 
 func (r *round) askOffsets(ctx context.Context, questions map[int32]*offsetQuestions) {
-	r.each(func(b *broker) {
-		b.askEnds(ctx, questions[b.id].ends)
-		b.observation.endsKnown = r.Clock.Now()
-		b.askLeader(ctx, b.askStable(ctx, questions[b.id].leads))
+	r.eachBroker(func(b *broker) {
+		b.askLogEnds(ctx, questions[b.id].ends)
+		b.current.endsKnownAt = r.Clock.Now()
+		b.askHighWatermarks(ctx, b.askStableOffsets(ctx, questions[b.id].leads))
 	})
 }
 
 // observe runs the first pass of queries and returns the discrepancies that it finds. It queries each broker
 // about its own state, the partitions that it leads and the topics listed for it in the given map.
 func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspects {
-	r.each(func(b *broker) {
+	r.eachBroker(func(b *broker) {
 		r.contact(ctx, b)
 		r.askMetadata(ctx, b, topics[b.id])
 		r.askCommits(ctx, b)
@@ -95,35 +95,35 @@ func (r *round) observe(ctx context.Context, topics map[int32][]string) *suspect
 	}
 	r.askOffsets(ctx, questions)
 	r.measureFollowers(ctx, s)
-	r.each(func(b *broker) {
-		r.notePositions(b, questions[b.id].leads)
+	r.eachBroker(func(b *broker) {
+		r.recordPositions(b, questions[b.id].leads)
 		r.askProducers(ctx, b)
 	})
 	s.zombies, s.foreignBrokers = r.findZombies(ctx)
 	needed := s.zombies != nil
 	someAnswer := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Answered })
 	for _, b := range r.brokers {
-		b.refused = b.refused || someAnswer && b.Contact == state.Rejected
-		b.observation.strays = b.strays(r.cluster)
-		needed = needed || b.needsTime() || b.Contact == state.Silent || b.Contact == state.Unreachable
-		addKeys(s.partitions, b.observation.reported)
-		addKeys(s.partitions, b.observation.offline)
-		addKeys(s.partitions, b.observation.refusals)
-		addKeys(s.partitions, b.observation.uncommitted)
-		addKeys(s.partitions, b.observation.overdue)
+		b.wasRefused = b.wasRefused || someAnswer && b.Contact == state.Rejected
+		b.current.strays = b.strayLogs(r.cluster)
+		needed = needed || b.hasTransientProblem() || b.Contact == state.Silent || b.Contact == state.Unreachable
+		addPartitions(s.partitions, b.current.mismatches)
+		addPartitions(s.partitions, b.current.offlineReplicas)
+		addPartitions(s.partitions, b.current.refusals)
+		addPartitions(s.partitions, b.current.uncommittedEnds)
+		addPartitions(s.partitions, b.current.oldTransactions)
 		r.keepOverruns(b)
-		addKeys(s.partitions, b.observation.commits)
+		addPartitions(s.partitions, b.current.commits)
 	}
 	s.needRecheck = needed || len(s.partitions) > 0
 	return s
 }
 
-// needsTime reports whether b has a broker-level problem that may clear up after a pause.
-func (b *broker) needsTime() bool {
-	return b.refused || len(b.observation.strays) > 0 || b.observation.otherController != nil
+// hasTransientProblem reports whether b has a broker-level problem that may clear up after a pause.
+func (b *broker) hasTransientProblem() bool {
+	return b.wasRefused || len(b.current.strays) > 0 || b.current.otherController != nil
 }
 
-func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicPartition]V) {
+func addPartitions[V any](set map[model.TopicPartition]bool, from map[model.TopicPartition]V) {
 	for tp := range from {
 		set[tp] = true
 	}
@@ -135,7 +135,7 @@ func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicParti
 func (r *round) pause(s *suspects) time.Duration {
 	pause := cmp.Or(r.Pause, defaultPause)
 	switch {
-	case len(s.partitions) == 0 && s.zombies == nil && !slices.ContainsFunc(r.brokers, (*broker).needsTime):
+	case len(s.partitions) == 0 && s.zombies == nil && !slices.ContainsFunc(r.brokers, (*broker).hasTransientProblem):
 		return 0
 	case slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }):
 		return pause / 3
@@ -149,11 +149,11 @@ func (r *round) recheck(ctx context.Context, s *suspects) {
 	r.watchFollowers(ctx)
 	r.awaitNewReplicas(ctx)
 	r.findLeadersBehind(ctx)
-	list, topics := sorted(s.partitions), r.topicsToAskAgain()
-	r.each(func(b *broker) {
-		b.first, b.observation = b.observation, newObservation()
-		if b.refused { // it may have been starting
-			b.Gaps, b.Dirs, b.failed = nil, nil, false
+	list, topics := sortedPartitions(s.partitions), r.topicsToAskAgain()
+	r.eachBroker(func(b *broker) {
+		b.first, b.current = b.current, newObservation()
+		if b.wasRefused { // it may have been starting
+			b.Gaps, b.Dirs, b.hasFailedRequest = nil, nil, false
 			b.Logs = nil // they refer to Dirs
 			r.contact(ctx, b)
 			r.askMetadata(ctx, b, nil)
@@ -161,11 +161,11 @@ func (r *round) recheck(ctx context.Context, s *suspects) {
 		if len(topics[b.id]) > 0 || b.first.otherController != nil {
 			r.askMetadata(ctx, b, topics[b.id])
 		}
-		there := b.measureAgain(ctx, r.logsToMeasure(b, s))
-		b.observation.strays = slices.DeleteFunc(b.first.strays, func(tp model.TopicPartition) bool { return !there[tp] })
+		there := b.remeasureLogs(ctx, r.logsToMeasure(b, s))
+		b.current.strays = slices.DeleteFunc(b.first.strays, func(tp model.TopicPartition) bool { return !there[tp] })
 		r.askCommitsAgain(ctx, b)
 	})
-	r.dropCoordinated(ctx)
+	r.dropTrackedTransactions(ctx)
 	r.findDisputes()
 	questions := r.newQuestions()
 	for _, tp := range list {
@@ -186,9 +186,9 @@ func (r *round) topicsToAskAgain() map[int32][]string {
 	byBroker, all := map[int32][]string{}, map[string]bool{}
 	for _, b := range r.brokers {
 		unusual, own := map[model.TopicPartition]bool{}, map[string]bool{}
-		addKeys(unusual, b.observation.reported)
-		addKeys(unusual, b.observation.offline)
-		addKeys(unusual, b.observation.refusals)
+		addPartitions(unusual, b.current.mismatches)
+		addPartitions(unusual, b.current.offlineReplicas)
+		addPartitions(unusual, b.current.refusals)
 		for tp := range unusual {
 			own[tp.Topic], all[tp.Topic] = true, true
 		}

@@ -26,14 +26,14 @@ const (
 
 const readCommitted = 1 // an isolation level
 
-// A lead is a partition that a broker is expected to lead, with the expected leader epoch.
-type lead struct {
+// A partitionQuery is a partition that a broker is expected to lead, with the expected leader epoch.
+type partitionQuery struct {
 	model.TopicPartition
-	epoch int32
+	leaderEpoch int32
 }
 
-// notLeading are the errors with which a broker says that it does not lead a partition.
-var notLeading = []model.KafkaError{model.ErrUnknownTopicOrPartition, model.ErrNotLeaderOrFollower, model.ErrKafkaStorageError,
+// notLeaderErrors are the errors with which a broker says that it does not lead a partition.
+var notLeaderErrors = []model.KafkaError{model.ErrUnknownTopicOrPartition, model.ErrNotLeaderOrFollower, model.ErrKafkaStorageError,
 	model.ErrFencedLeaderEpoch, model.ErrUnknownLeaderEpoch}
 
 // errOffsetNotAvailable is from a leader whose high watermark has not reached the start of its epoch. From Kafka 3.7 on,
@@ -49,20 +49,20 @@ func newOffsetsRequest(as int32) offsetsRequest {
 	return offsetsRequest{q}
 }
 
-func (q offsetsRequest) add(l lead, timestamp int64) {
+func (q offsetsRequest) add(l partitionQuery, timestamp int64) {
 	if n := len(q.Topics); n == 0 || q.Topics[n-1].Topic != l.Topic {
 		q.Topics = append(q.Topics, kmsg.ListOffsetsRequestTopic{Topic: l.Topic})
 	}
 	p := kmsg.NewListOffsetsRequestTopicPartition()
 	p.Partition, p.Timestamp = l.Partition, timestamp
 	if q.ReplicaID == asConsumer {
-		p.CurrentLeaderEpoch = l.epoch
+		p.CurrentLeaderEpoch = l.leaderEpoch
 	}
 	t := &q.Topics[len(q.Topics)-1]
 	t.Partitions = append(t.Partitions, p)
 }
 
-func latestOffsets(list []lead) offsetsRequest {
+func latestOffsets(list []partitionQuery) offsetsRequest {
 	q := newOffsetsRequest(asConsumer)
 	for _, l := range list {
 		q.add(l, latestOffset)
@@ -84,7 +84,7 @@ func (b *broker) listOffsets(ctx context.Context, about state.Question, q offset
 			for i := range t.Partitions {
 				p := &t.Partitions[i]
 				if code := model.KafkaError(p.ErrorCode); code == model.ErrTopicAuthorizationFailed {
-					b.gap(state.AboutOffsets, describeCode(kmsg.ListOffsets, code))
+					b.addGap(state.AboutOffsets, describeCode(kmsg.ListOffsets, code))
 				}
 				each(model.TP(t.Topic, p.Partition), p)
 			}
@@ -93,59 +93,59 @@ func (b *broker) listOffsets(ctx context.Context, about state.Question, q offset
 	})
 }
 
-// askEnds queries and records b's log end offsets for the listed partitions.
-func (b *broker) askEnds(ctx context.Context, list []lead) {
+// askLogEnds queries and records b's log end offsets for the listed partitions.
+func (b *broker) askLogEnds(ctx context.Context, list []partitionQuery) {
 	var queries []offsetQuery
 	for _, l := range list {
 		queries = append(queries, offsetQuery{l.TopicPartition, latestOffset})
 	}
 	for tp, found := range b.searchLogs(ctx, state.AboutOffsets, queries) {
-		log := b.log(tp)
+		log := b.logEntry(tp)
 		log.End = found.Offset
 		log.Epoch = found.LeaderEpoch
 	}
 }
 
-// askLeader queries b for high watermarks, as a consumer would. Call askEnds first, so that on a
+// askHighWatermarks queries b for high watermarks, as a consumer would. Call askLogEnds first, so that on a
 // busy partition the high watermark will usually have passed the recorded log end offset.
-func (b *broker) askLeader(ctx context.Context, list []lead) {
-	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(list), b.noteWatermark)
+func (b *broker) askHighWatermarks(ctx context.Context, list []partitionQuery) {
+	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(list), b.recordHighWatermark)
 }
 
-func (b *broker) noteWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+func (b *broker) recordHighWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 	switch code := model.KafkaError(p.ErrorCode); {
-	case slices.Contains(notLeading, code):
-		b.observation.refusals[tp] = code
+	case slices.Contains(notLeaderErrors, code):
+		b.current.refusals[tp] = code
 	case code == errOffsetNotAvailable:
-		b.observation.leading[tp] = state.Unknown
+		b.current.highWatermarks[tp] = state.Unknown
 	case code == model.ErrNone:
-		b.observation.leading[tp] = p.Offset
-		if p.Offset < b.log(tp).End {
-			b.observation.uncommitted[tp] = b.log(tp).End
+		b.current.highWatermarks[tp] = p.Offset
+		if p.Offset < b.logEntry(tp).End {
+			b.current.uncommittedEnds[tp] = b.logEntry(tp).End
 		}
-		if p.Offset <= b.observation.unstable[tp] {
-			delete(b.observation.unstable, tp)
+		if p.Offset <= b.current.stableOffsets[tp] {
+			delete(b.current.stableOffsets, tp)
 		}
 	}
 }
 
-// askStable queries b for last stable offsets and must run after askEnds. If a last stable offset
+// askStableOffsets queries b for last stable offsets and must run after askLogEnds. If a last stable offset
 // has reached the log end, so has the high watermark. It returns the remaining partitions, which
-// still need askLeader.
-func (b *broker) askStable(ctx context.Context, list []lead) (open []lead) {
+// still need askHighWatermarks.
+func (b *broker) askStableOffsets(ctx context.Context, list []partitionQuery) (open []partitionQuery) {
 	q := latestOffsets(list)
 	q.IsolationLevel = readCommitted
 	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		switch {
 		case p.ErrorCode != 0:
-		case p.Offset < b.log(tp).End:
-			b.observation.unstable[tp] = p.Offset
+		case p.Offset < b.logEntry(tp).End:
+			b.current.stableOffsets[tp] = p.Offset
 		default:
-			b.observation.leading[tp] = p.Offset
+			b.current.highWatermarks[tp] = p.Offset
 		}
 	})
 	for _, l := range list {
-		if _, settled := b.observation.leading[l.TopicPartition]; !settled {
+		if _, settled := b.current.highWatermarks[l.TopicPartition]; !settled {
 			open = append(open, l)
 		}
 	}
@@ -163,12 +163,12 @@ func (r *round) position(tp model.TopicPartition) (p state.Position, known bool)
 }
 
 func (b *broker) position(tp model.TopicPartition) (p state.Position, known bool) {
-	watermark, leads := b.observation.leading[tp]
+	watermark, leads := b.current.highWatermarks[tp]
 	log, _ := b.FindLog(tp)
 	return state.Position{TopicPartition: tp, HighWatermark: watermark, End: max(log.End, watermark)}, leads && log.End != state.Unknown
 }
 
-func (r *round) notePositions(b *broker, leads []lead) {
+func (r *round) recordPositions(b *broker, leads []partitionQuery) {
 	b.Positions = slices.Grow(b.Positions, len(leads))
 	for _, l := range leads {
 		if p, known := b.position(l.TopicPartition); known {
@@ -185,7 +185,7 @@ type offsetQuery struct {
 	timestamp int64
 }
 
-func queriesAt(list []model.TopicPartition, timestamp int64) (queries []offsetQuery) {
+func offsetQueriesAt(list []model.TopicPartition, timestamp int64) (queries []offsetQuery) {
 	for _, tp := range list {
 		queries = append(queries, offsetQuery{tp, timestamp})
 	}
@@ -205,7 +205,7 @@ func (b *broker) searchLogs(ctx context.Context, about state.Question, queries [
 	q := newOffsetsRequest(asDebugger)
 	found := foundOffsets{}
 	for _, query := range b.withoutAbsentLogs(ctx, queries) {
-		q.add(lead{TopicPartition: query.TopicPartition}, query.timestamp)
+		q.add(partitionQuery{TopicPartition: query.TopicPartition}, query.timestamp)
 	}
 	b.listOffsets(ctx, about, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		if p.ErrorCode == 0 && p.Offset >= 0 {
@@ -249,13 +249,13 @@ func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) [
 func (b *broker) withoutUnknownPartitions(ctx context.Context, queries []offsetQuery) []offsetQuery {
 	q := newOffsetsRequest(asConsumer)
 	for _, query := range queries {
-		q.add(lead{query.TopicPartition, state.Unknown}, latestOffset)
+		q.add(partitionQuery{query.TopicPartition, state.Unknown}, latestOffset)
 	}
 	unknown := map[model.TopicPartition]bool{}
 	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		code := model.KafkaError(p.ErrorCode)
 		// At a start, it creates all partitions before their replicas. A lost connection may have been a restart.
-		mayLackReplica := (b.isStarting || b.failed) && code != model.ErrNone
+		mayLackReplica := (b.startedRecently || b.hasFailedRequest) && code != model.ErrNone
 		unknown[tp] = code == model.ErrUnknownTopicOrPartition || mayLackReplica
 	})
 	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return unknown[query.TopicPartition] })

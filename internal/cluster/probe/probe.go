@@ -58,8 +58,8 @@ type round struct {
 	leaderIsBehind map[model.TopicPartition]bool
 }
 
-// each calls the given function for every broker concurrently and waits for all the calls to return.
-func (r *round) each(do func(*broker)) {
+// eachBroker calls the given function for every broker concurrently and waits for all the calls to return.
+func (r *round) eachBroker(do func(*broker)) {
 	var wg sync.WaitGroup
 	r.task.Set(0, len(r.brokers))
 	for _, b := range r.brokers {
@@ -101,6 +101,6 @@ func (p *Prober) requestTimeout() time.Duration {
 	return cmp.Or(p.RequestTimeout, defaultRequestTimeout)
 }
 
-func sorted[V any](m map[model.TopicPartition]V) []model.TopicPartition {
+func sortedPartitions[V any](m map[model.TopicPartition]V) []model.TopicPartition {
 	return slices.SortedFunc(maps.Keys(m), model.TopicPartition.Compare)
 }

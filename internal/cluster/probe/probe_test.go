@@ -57,7 +57,7 @@ func roundOf(p *Prober, brokers, topics int) (*round, *state.Snapshot) {
 
 func TestALargeClusterIsSampled(t *testing.T) {
 	r, snap := roundOf(&Prober{}, 30, 70)
-	byBroker, sampled := r.sample(snap)
+	byBroker, sampled := r.sampleTopics(snap)
 	asked := map[string]int{}
 	for _, topics := range byBroker {
 		for _, topic := range topics {
@@ -74,7 +74,7 @@ func TestALargeClusterIsSampled(t *testing.T) {
 		}
 	}
 	r.Everything = true
-	if byBroker, sampled = r.sample(snap); sampled || len(byBroker[7]) != 70 || !slices.Equal(byBroker[7], byBroker[8]) {
+	if byBroker, sampled = r.sampleTopics(snap); sampled || len(byBroker[7]) != 70 || !slices.Equal(byBroker[7], byBroker[8]) {
 		t.Errorf("asked about everything, broker 7 gets %d topics", len(byBroker[7]))
 	}
 }
@@ -106,12 +106,12 @@ func TestTheChoiceOfAListener(t *testing.T) {
 }
 
 func TestFollowersAreMeasuredIfALeaderHidesItsHighWatermark(t *testing.T) {
-	b, tp := &broker{observation: newObservation()}, model.TP("t", 0)
-	b.log(tp).End = 4
-	b.noteWatermark(tp, &kmsg.ListOffsetsResponseTopicPartition{ErrorCode: int16(errOffsetNotAvailable)})
+	b, tp := &broker{current: newObservation()}, model.TP("t", 0)
+	b.logEntry(tp).End = 4
+	b.recordHighWatermark(tp, &kmsg.ListOffsetsResponseTopicPartition{ErrorCode: int16(errOffsetNotAvailable)})
 	p, known := b.position(tp)
 	for end, want := range map[int64]bool{3: false, 4: true} {
-		if d := (distance{end, p.End, p.HighWatermark}); !known || d.reaches() != want {
+		if d := (followerLag{end, p.End, p.HighWatermark}); !known || d.isCaughtUp() != want {
 			t.Errorf("%+v, known: %t", d, known)
 		}
 	}

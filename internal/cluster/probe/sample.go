@@ -17,10 +17,10 @@ const (
 	recentPartitions = 1_000
 )
 
-// sample chooses the topics for each broker's first Metadata request. On a large cluster, most topics are
+// sampleTopics chooses the topics for each broker's first Metadata request. On a large cluster, most topics are
 // requested from only one broker. The most recently changed topics are requested from every broker, because
 // they are the first to go stale when a broker loses contact with the controller.
-func (r *round) sample(snap *state.Snapshot) (byBroker map[int32][]string, sampled bool) {
+func (r *round) sampleTopics(snap *state.Snapshot) (byBroker map[int32][]string, sampled bool) {
 	var topics []string
 	for t := range r.view.Topics() {
 		if r.isComparable(t) {

@@ -91,8 +91,8 @@ func TestOldBrokerIsAskedOnlyAboutLogsThatItServes(t *testing.T) {
 		}
 	})
 	all := []model.TopicPartition{model.TP("t", served), model.TP("t", unserved), model.TP("t", absent)}
-	b.findOffsets(t.Context(), queriesAt(all, earliestOffset))
-	b.askEnds(t.Context(), []lead{{all[0], 0}, {all[1], 0}, {all[2], 0}})
+	b.findOffsets(t.Context(), offsetQueriesAt(all, earliestOffset))
+	b.askLogEnds(t.Context(), []partitionQuery{{all[0], 0}, {all[1], 0}, {all[2], 0}})
 	if asked.Load() != 2 {
 		t.Errorf("it gets %d questions; gaps: %v", asked.Load(), b.Gaps)
 	}

@@ -17,20 +17,20 @@ import (
 // appear older than the maximum transaction timeout.
 func (r *round) askProducers(ctx context.Context, b *broker) {
 	backlogs := map[model.TopicPartition]int64{}
-	for tp, stable := range b.observation.unstable {
-		backlogs[tp] = b.log(tp).End - stable
+	for tp, stable := range b.current.stableOffsets {
+		backlogs[tp] = b.logEntry(tp).End - stable
 	}
 	if len(backlogs) == 0 {
 		return
 	}
 	if !b.supports(kmsg.ListTransactions, 0) {
-		if b.hasOldBacklog(ctx, largest(backlogs, maxInspected)) {
-			b.gap(state.AboutTransactions, "an open one has records older than transaction.max.timeout.ms, and only Kafka 3.0 and later tell more")
+		if b.hasOldOpenTransaction(ctx, largest(backlogs, maxInspected)) {
+			b.addGap(state.AboutTransactions, "an open one has records older than transaction.max.timeout.ms, and only Kafka 3.0 and later tell more")
 		}
 		return
 	}
 	q := kmsg.NewPtrDescribeProducersRequest()
-	for _, tp := range largest(backlogs, r.allowance(b, state.AboutTransactions, len(backlogs), "partitions with open transactions")) {
+	for _, tp := range largest(backlogs, r.limitCount(b, state.AboutTransactions, len(backlogs), "partitions with open transactions")) {
 		if n := len(q.Topics); n == 0 || q.Topics[n-1].Topic != tp.Topic {
 			q.Topics = append(q.Topics, kmsg.DescribeProducersRequestTopic{Topic: tp.Topic})
 		}
@@ -44,44 +44,44 @@ func (r *round) askProducers(ctx context.Context, b *broker) {
 		}
 		for _, t := range a.Topics {
 			for i := range t.Partitions {
-				r.noteProducers(b, model.TP(t.Topic, t.Partitions[i].Partition), &t.Partitions[i])
+				r.recordOldTransactions(b, model.TP(t.Topic, t.Partitions[i].Partition), &t.Partitions[i])
 			}
 		}
 		return nil
 	})
 }
 
-// hasOldBacklog reports whether any listed partition appears to have an open transaction older than
+// hasOldOpenTransaction reports whether any listed partition appears to have an open transaction older than
 // the transaction timeout. It relies on record timestamps, which producers can set, so the result
 // is only a hint.
-func (b *broker) hasOldBacklog(ctx context.Context, list []model.TopicPartition) bool {
-	recent := b.findOffsets(ctx, queriesAt(list, time.Now().Add(-b.transactionTimeout).UnixMilli()))
+func (b *broker) hasOldOpenTransaction(ctx context.Context, list []model.TopicPartition) bool {
+	recent := b.findOffsets(ctx, offsetQueriesAt(list, time.Now().Add(-b.transactionTimeout).UnixMilli()))
 	return slices.ContainsFunc(list, func(tp model.TopicPartition) bool {
 		first, found := recent[tp]
-		return !found || first.Offset > b.observation.unstable[tp]
+		return !found || first.Offset > b.current.stableOffsets[tp]
 	})
 }
 
-func (r *round) noteProducers(b *broker, tp model.TopicPartition, a *kmsg.DescribeProducersResponseTopicPartition) {
-	if code := model.KafkaError(a.ErrorCode); code != model.ErrNone && !slices.Contains(notLeading, code) {
-		b.gap(state.AboutTransactions, describeCode(kmsg.DescribeProducers, code))
+func (r *round) recordOldTransactions(b *broker, tp model.TopicPartition, a *kmsg.DescribeProducersResponseTopicPartition) {
+	if code := model.KafkaError(a.ErrorCode); code != model.ErrNone && !slices.Contains(notLeaderErrors, code) {
+		b.addGap(state.AboutTransactions, describeCode(kmsg.DescribeProducers, code))
 	}
-	stable, asked := b.observation.unstable[tp]
+	stable, asked := b.current.stableOffsets[tp]
 	for _, p := range a.ActiveProducers {
 		holdsUp := asked && p.CurrentTxnStartOffset >= 0 && p.CurrentTxnStartOffset <= stable
 		if holdsUp && time.Since(time.UnixMilli(p.LastTimestamp)) > b.transactionTimeout {
-			b.observation.overdue[tp] = state.Transaction{Observed: observed(tp, r.view.Partition(tp)), Producer: p.ProducerID, Start: p.CurrentTxnStartOffset, LastWrite: p.LastTimestamp}
+			b.current.oldTransactions[tp] = state.Transaction{Observed: observed(tp, r.view.Partition(tp)), Producer: p.ProducerID, Start: p.CurrentTxnStartOffset, LastWrite: p.LastTimestamp}
 		}
 	}
 }
 
-// dropCoordinated discards the overdue transactions that a coordinator is still tracking and will
+// dropTrackedTransactions discards the overdue transactions that a coordinator is still tracking and will
 // complete. Such transactions can look old because stream processors copy timestamps from their
 // input records. Kafka: TransactionsCommand.FindHangingTransactionsCommand.
-func (r *round) dropCoordinated(ctx context.Context) {
+func (r *round) dropTrackedTransactions(ctx context.Context) {
 	var producers []int64
 	for _, b := range r.brokers {
-		for _, t := range b.first.overdue {
+		for _, t := range b.first.oldTransactions {
 			producers = append(producers, t.Producer)
 		}
 	}
@@ -89,8 +89,8 @@ func (r *round) dropCoordinated(ctx context.Context) {
 		return
 	}
 	ids, complete := r.coordinators(model.TransactionStateTopic)
-	answers := inParallel(r.brokers, func(b *broker) []coordinated {
-		var a coordinated
+	answers := inParallel(r.brokers, func(b *broker) []trackedTransactions {
+		var a trackedTransactions
 		answered := slices.Contains(ids, b.id) && b.ask(ctx, state.AboutTransactions, func(ctx context.Context) (err error) {
 			a, err = runningTransactions(ctx, b.node, producers)
 			return err
@@ -98,40 +98,40 @@ func (r *round) dropCoordinated(ctx context.Context) {
 		if !answered {
 			return nil
 		}
-		return []coordinated{a}
+		return []trackedTransactions{a}
 	})
 	for _, b := range r.brokers {
 		b.keepHanging(answers, complete && len(answers) == len(ids))
 	}
 }
 
-// coordinated holds one transaction coordinator's response about a set of producers.
-type coordinated struct {
+// trackedTransactions holds one transaction coordinator's response about a set of producers.
+type trackedTransactions struct {
 	partitions map[int64][]model.TopicPartition // of the running transaction of each producer that it lists
-	filtered   bool                             // it leaves out those whose transactional ids kstate may not describe
+	hidesSome  bool                             // it leaves out those whose transactional ids kstate may not describe
 }
 
 // keepHanging discards b's overdue transactions unless they are definitely hanging, meaning that no
 // coordinator is tracking them. The boolean argument indicates whether every coordinator responded.
-func (b *broker) keepHanging(answers []coordinated, complete bool) {
-	for _, tp := range sorted(b.first.overdue) {
+func (b *broker) keepHanging(answers []trackedTransactions, complete bool) {
+	for _, tp := range sortedPartitions(b.first.oldTransactions) {
 		var running, listed, filtered bool
 		for _, a := range answers {
-			partitions, known := a.partitions[b.first.overdue[tp].Producer]
+			partitions, known := a.partitions[b.first.oldTransactions[tp].Producer]
 			running = running || slices.Contains(partitions, tp)
 			listed = listed || known
-			filtered = filtered || a.filtered
+			filtered = filtered || a.hidesSome
 		}
 		switch {
 		case running:
 		case !complete:
-			b.gap(state.AboutTransactions, fmt.Sprintf("one in %s looks old, and not all transaction coordinators answer", tp))
+			b.addGap(state.AboutTransactions, fmt.Sprintf("one in %s looks old, and not all transaction coordinators answer", tp))
 		case filtered && !listed:
-			b.gap(state.AboutTransactions, fmt.Sprintf("one in %s looks old, and kstate lacks Describe on some transactional ids", tp))
+			b.addGap(state.AboutTransactions, fmt.Sprintf("one in %s looks old, and kstate lacks Describe on some transactional ids", tp))
 		default:
 			continue
 		}
-		delete(b.first.overdue, tp)
+		delete(b.first.oldTransactions, tp)
 	}
 }
 
@@ -140,8 +140,8 @@ func (b *broker) keepHanging(answers []coordinated, complete bool) {
 const unusedTransactionalID = "~kstate-permission-check"
 
 // runningTransactions queries a coordinator for the partitions in each producer's current transaction.
-func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []int64) (coordinated, error) {
-	a := coordinated{partitions: map[int64][]model.TopicPartition{}}
+func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []int64) (trackedTransactions, error) {
+	a := trackedTransactions{partitions: map[int64][]model.TopicPartition{}}
 	search := kmsg.NewPtrListTransactionsRequest()
 	search.ProducerIDFilters = producers
 	listed, err := search.RequestWith(ctx, node)
@@ -162,7 +162,7 @@ func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []i
 	}
 	for _, t := range described.TransactionStates {
 		if t.TransactionalID == unusedTransactionalID {
-			a.filtered = t.ErrorCode == transactionalIDAuthorizationFailed
+			a.hidesSome = t.ErrorCode == transactionalIDAuthorizationFailed
 			continue
 		}
 		if t.ErrorCode != 0 {
@@ -179,12 +179,12 @@ func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []i
 	return a, nil
 }
 
-// findHanging returns the overdue transactions that were still open after the coordinators had responded.
-func (r *round) findHanging(unchanged map[model.TopicPartition]bool) (list []state.Transaction) {
+// findHangingTransactions returns the overdue transactions that were still open after the coordinators had responded.
+func (r *round) findHangingTransactions(unchanged map[model.TopicPartition]bool) (list []state.Transaction) {
 	for _, b := range r.brokers {
-		for _, tp := range sorted(b.first.overdue) {
-			if stable, open := b.observation.unstable[tp]; open && unchanged[tp] && stable == b.first.unstable[tp] {
-				list = append(list, b.first.overdue[tp])
+		for _, tp := range sortedPartitions(b.first.oldTransactions) {
+			if stable, open := b.current.stableOffsets[tp]; open && unchanged[tp] && stable == b.first.stableOffsets[tp] {
+				list = append(list, b.first.oldTransactions[tp])
 			}
 		}
 	}

@@ -54,9 +54,9 @@ func TestAMissingPermissionIsNoHangingTransaction(t *testing.T) {
 	} {
 		a, err := runningTransactions(t.Context(), node, []int64{7})
 		b := &broker{first: newObservation()}
-		b.first.overdue[model.TP("t", 0)] = state.Transaction{Producer: 7}
-		b.keepHanging([]coordinated{a}, true)
-		have := verdict{len(b.first.overdue) > 0, strings.Contains(fmt.Sprint(b.Gaps), "lacks Describe")}
+		b.first.oldTransactions[model.TP("t", 0)] = state.Transaction{Producer: 7}
+		b.keepHanging([]trackedTransactions{a}, true)
+		have := verdict{len(b.first.oldTransactions) > 0, strings.Contains(fmt.Sprint(b.Gaps), "lacks Describe")}
 		if err != nil || have != want {
 			t.Errorf("%+v: %+v, %v", node, have, err)
 		}

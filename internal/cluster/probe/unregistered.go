@@ -18,7 +18,7 @@ import (
 // ZooKeeper no longer has these brokers' addresses, so findZombies tries those from the previous
 // round of queries. It also tries any that other brokers or bootstrap servers still advertise.
 func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
-	if !slices.ContainsFunc(r.view.Assigned(), r.isMissing) {
+	if !slices.ContainsFunc(r.view.Assigned(), r.isMissingBroker) {
 		return nil, nil
 	}
 	addresses := map[int32]string{}
@@ -31,21 +31,21 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 	var advertised []kmsg.MetadataResponseBroker
 	var foreignBrokers []state.ForeignBroker
 	for _, a := range r.askOtherBootstrapServers(ctx) {
-		if r.otherCluster(a) == "" {
+		if r.clusterMismatch(a) == "" {
 			advertised = append(advertised, a.Brokers...)
 		} else {
 			foreignBrokers = append(foreignBrokers, r.foreignBrokersIn(a)...)
 		}
 	}
 	for _, b := range r.brokers {
-		advertised = append(advertised, b.peers...)
+		advertised = append(advertised, b.advertisedBrokers...)
 	}
 	for _, b := range advertised {
 		addresses[b.NodeID] = addressOf(b.Host, b.Port)
 	}
 	var candidates []state.Zombie
 	for _, id := range slices.Sorted(maps.Keys(addresses)) {
-		if r.isMissing(id) && addresses[id] != "" && r.listenerAt([]string{addresses[id]}) == "" {
+		if r.isMissingBroker(id) && addresses[id] != "" && r.listenerAt([]string{addresses[id]}) == "" {
 			candidates = append(candidates, state.Zombie{Broker: id, Address: addresses[id]})
 		}
 	}
@@ -60,14 +60,14 @@ func (r *round) foreignBrokersIn(a *kmsg.MetadataResponse) (list []state.Foreign
 		if r.view.IsLive(b.NodeID) {
 			return nil
 		}
-		if r.isMissing(b.NodeID) {
+		if r.isMissingBroker(b.NodeID) {
 			list = append(list, state.ForeignBroker{Broker: b.NodeID, Address: addressOf(b.Host, b.Port), ClusterID: *a.ClusterID})
 		}
 	}
 	return list
 }
 
-func (r *round) isMissing(id int32) bool {
+func (r *round) isMissingBroker(id int32) bool {
 	return r.view.Hosts(id) > 0 && !r.cluster.Lookup(model.BrokerIDPath(id)).Exists
 }
 
@@ -97,14 +97,14 @@ func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []sta
 		everything := metadataRequest(nil)
 		everything.Topics = nil
 		a := b.metadata(ctx, everything)
-		if a == nil || r.otherCluster(a) != "" {
+		if a == nil || r.clusterMismatch(a) != "" {
 			return nil
 		}
 		z.Leads = nil
 		for _, t := range a.Topics {
 			for _, p := range t.Partitions {
 				if t.Topic != nil && p.Leader == z.Broker {
-					z.Leads = addPartition(z.Leads, model.TP(*t.Topic, p.Partition))
+					z.Leads = appendByTopic(z.Leads, model.TP(*t.Topic, p.Partition))
 				}
 			}
 		}
