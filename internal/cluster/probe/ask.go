@@ -20,39 +20,47 @@ type Read func(*model.Call) model.Result
 // An unresponsive broker is not an error. Ask fails if there is no usable listener, ZooKeeper can't
 // be reread or ctx is cancelled. It also fails if it needs the bootstrap servers and they don't
 // respond or belong to another cluster.
-func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read) (state.BrokerAnswers, error) {
-	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), ControllerEpoch: cluster.View().Epoch, Brokers: map[int32]*state.BrokerAnswer{}}
+func (p *Prober) Ask(
+	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read,
+) (state.BrokerAnswers, error) {
+	answers := state.BrokerAnswers{
+		At:              time.Now().UnixMilli(),
+		ControllerEpoch: cluster.View().Epoch,
+		Brokers:         map[int32]*state.BrokerAnswer{},
+	}
 	r := &round{Prober: p, snap: snap, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
-	if r.view.KRaft || len(r.view.Brokers()) == 0 { // there are no registrations to go by
+
+	// The brokers' addresses come from their registrations in ZooKeeper.
+	if r.view.KRaft || len(r.view.Brokers()) == 0 {
 		return state.BrokerAnswers{}, nil
 	}
+
 	r.task = progress.Begin(ctx, "asking the brokers", progress.Brokers)
 	defer r.task.End()
+
 	listener, bootstrapped, err := r.chooseListener(ctx)
 	if err != nil {
 		return state.BrokerAnswers{}, err
 	}
-	defer r.close()
 	answers.Bootstrapped = bootstrapped
+
+	// Each broker's part of answers is filled in as that broker responds.
+	defer r.close()
 	for _, registered := range r.view.Brokers() {
 		b := p.newBroker(&registered, listener)
-		r.brokers, r.byID[b.id], answers.Brokers[b.id] = append(r.brokers, b), b, &b.BrokerAnswer
+		r.addBroker(b)
+		answers.Brokers[b.id] = &b.BrokerAnswer
 	}
 	for t := range r.view.Topics() {
 		answers.NewestTopic = max(answers.NewestTopic, cluster.TopicCzxid(t.Name))
 	}
-	var topics map[int32][]string
-	topics, answers.Sampled = r.sampleTopics(snap)
-	s := r.observe(ctx, topics)
-	answers.Symptoms.ForeignBrokers = s.foreignBrokers
-	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
-	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
-	if s.needRecheck {
-		r.recheck(ctx, s)
-		if err := r.confirm(ctx, s, read, &answers); err != nil {
-			return state.BrokerAnswers{}, err
-		}
+
+	if err := r.findProblems(ctx, read, &answers); err != nil {
+		return state.BrokerAnswers{}, err
 	}
+
+	// Don't blame the brokers for a failure on kstate's side. After a cancellation, too, they would
+	// appear to be silent.
 	if r.hasLostNetwork(ctx) {
 		answers.Symptoms = state.Symptoms{}
 		answers.Bootstrapped = false
@@ -60,29 +68,64 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 			b.dropAnswers("the brokers stopped answering while they were asked")
 		}
 	}
-	if err := ctx.Err(); err != nil { // the brokers would seem to be silent
+	if err := ctx.Err(); err != nil {
 		return state.BrokerAnswers{}, err
 	}
+
 	if !answers.Reached() {
 		r.suggestListeners()
 	}
 	return answers, nil
 }
 
+// findProblems queries the brokers and records the results in answers. If the first pass of queries
+// finds anything suspicious, a second pass and a fresh read of ZooKeeper must confirm it.
+func (r *round) findProblems(ctx context.Context, read Read, answers *state.BrokerAnswers) error {
+	topicsByBroker, sampled := r.sampleTopics(r.snap)
+	answers.Sampled = sampled
+
+	s := r.observe(ctx, topicsByBroker)
+	answers.Symptoms.ForeignBrokers = s.foreignBrokers
+	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
+	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
+	if !s.needRecheck {
+		return nil
+	}
+
+	r.recheck(ctx, s)
+	return r.confirm(ctx, s, read, answers)
+}
+
+// maxNetworkChecks is how many brokers hasLostNetwork tries before it blames the network.
+const maxNetworkChecks = 2
+
 // hasLostNetwork reports whether kstate's own network connection seems to have failed while it was
 // querying the brokers. If any broker failed to respond, it retries some that responded earlier. If
 // those are now silent too, the network is probably at fault.
 func (r *round) hasLostNetwork(ctx context.Context) bool {
-	const witnesses = 2
-	answered := slices.DeleteFunc(slices.Clone(r.brokers), func(b *broker) bool { return b.Contact != state.Answered })
-	someFailed := len(answered) < len(r.brokers) || slices.ContainsFunc(answered, func(b *broker) bool { return b.hasFailedRequest })
-	if !someFailed || len(answered) == 0 || len(r.brokers) == 1 {
+	var responded []*broker
+	someFailed := false
+	for _, b := range r.brokers {
+		if b.Contact == state.Answered {
+			responded = append(responded, b)
+		}
+		if b.Contact != state.Answered || b.hasFailedRequest {
+			someFailed = true
+		}
+	}
+	if !someFailed || len(responded) == 0 || len(r.brokers) == 1 {
 		return false
 	}
-	return !slices.ContainsFunc(answered[:min(len(answered), witnesses)], func(b *broker) bool {
-		limited, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
-		defer cancel()
-		_, err := b.node.APIVersions(limited)
-		return err == nil
-	})
+
+	toRetry := responded[:min(len(responded), maxNetworkChecks)]
+	return !slices.ContainsFunc(toRetry, func(b *broker) bool { return r.stillResponds(ctx, b) })
+}
+
+// stillResponds reports whether b responds to an ApiVersions request, without recording the outcome.
+func (r *round) stillResponds(ctx context.Context, b *broker) bool {
+	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
+	defer cancel()
+
+	_, err := b.node.APIVersions(ctx)
+	return err == nil
 }

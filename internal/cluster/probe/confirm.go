@@ -234,11 +234,3 @@ func (b *broker) endsBefore(tp model.TopicPartition, offset int64) bool {
 	}
 	return log.Unserved || (log.End != state.Unknown && log.End < offset)
 }
-
-func appendByTopic(byTopic map[string][]int32, tp model.TopicPartition) map[string][]int32 {
-	if byTopic == nil {
-		byTopic = map[string][]int32{}
-	}
-	byTopic[tp.Topic] = append(byTopic[tp.Topic], tp.Partition)
-	return byTopic
-}

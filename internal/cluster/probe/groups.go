@@ -15,13 +15,6 @@ import (
 
 const aboutGroups state.Question = "consumer-groups"
 
-// Error codes of coordinators.
-const (
-	coordinatorLoadInProgress          = 14
-	groupAuthorizationFailed           = 30
-	transactionalIDAuthorizationFailed = 53
-)
-
 const groupsMayBeHidden = "kstate may lack Describe on the cluster, and then does not see all groups"
 
 // Readers lists the consumer groups that read a topic. The lists of groups are sorted.

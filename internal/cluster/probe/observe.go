@@ -123,12 +123,6 @@ func (b *broker) hasTransientProblem() bool {
 	return b.wasRefused || len(b.current.strays) > 0 || b.current.otherController != nil
 }
 
-func addPartitions[V any](set map[model.TopicPartition]bool, from map[model.TopicPartition]V) {
-	for tp := range from {
-		set[tp] = true
-	}
-}
-
 // pause returns how long to wait before rechecking the brokers. The wait is shorter if a broker
 // timed out, because that broker isn't queried again and the others have already had time to catch
 // up. A short wait is still needed to see whether high watermarks advance.

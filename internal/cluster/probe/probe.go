@@ -16,81 +16,45 @@ import (
 
 const (
 	defaultPause = 3 * time.Second
-	// defaultContactTimeout keeps the cost of a silent broker below 5 s, with the short pause that follows it.
+	// defaultContactTimeout keeps the cost of a silent broker below 5 s, including the short pause
+	// that follows the timeout.
 	defaultContactTimeout = 3500 * time.Millisecond
-	// defaultRequestTimeout is for a broker that has answered already. Its answers may be large.
+	// defaultRequestTimeout applies once a broker has responded. Its responses may be large.
 	defaultRequestTimeout = 10 * time.Second
 )
 
 // A Prober holds the settings for querying brokers. Channel must be set.
 type Prober struct {
+	// Channel holds the security protocol and credentials with which to connect.
 	Channel security.Channel
-	// NoChannel is why Channel is not the one that was wanted. It is the error if no listener suits Channel.
+	// NoChannel is set if Channel is a fallback, and explains why the intended settings couldn't be
+	// used. It is the error that is returned if no listener has Channel's protocol.
 	NoChannel error
-	// Bootstrap are addresses of brokers. They choose the listener; each broker is then asked at the
-	// address that it advertises for it.
+
+	// Bootstrap lists broker addresses, which select the listener. Each broker is then queried at the
+	// address that it advertises for that listener.
 	Bootstrap []string
-	// Listener chooses it by name. Without either, it is the first that has the Channel's protocol.
+	// Listener selects the listener by name. Without Listener or Bootstrap, the Prober picks one that
+	// has Channel's protocol.
 	Listener string
-	// Everything asks each broker about all topics and groups, also on a large cluster.
+
+	// Everything makes the Prober query each broker about all topics and groups, even on a large cluster.
 	Everything bool
-	// StandIns tells that the brokers simulate those of a copied cluster. They all began with empty logs.
+	// StandIns is set if the brokers simulate those of a copied cluster, and so all began with empty logs.
 	StandIns bool
 
-	Pause          time.Duration // before the recheck; 0 for the default
-	Clock          *clock.Clock  // for these and the other timeouts; nil for the wall's
-	ContactTimeout time.Duration // after which a broker counts as silent; 0 for the default
-	RequestTimeout time.Duration // for each later request; 0 for the default
+	Pause          time.Duration // the wait before the recheck; 0 for the default
+	Clock          *clock.Clock  // measures the pause and the timeouts; nil for the wall clock
+	ContactTimeout time.Duration // how long a broker may take to respond at first; 0 for the default
+	RequestTimeout time.Duration // how long each later request may take; 0 for the default
 }
 
-// A round holds the state of one run of queries, such as a call to Ask.
-type round struct {
-	*Prober
-	snap    *state.Snapshot
-	cluster *state.Cluster
-	view    *model.View
-	brokers []*broker // by id
-	byID    map[int32]*broker
-	task    *progress.Task
-	// disputes holds the disputed partitions from the latest observation; see findDisputes.
-	disputes map[model.TopicPartition]state.ReportedPartition
-	// leaderIsBehind is nil until the recheck; see findLeadersBehind.
-	leaderIsBehind map[model.TopicPartition]bool
+func (p *Prober) fullPause() time.Duration {
+	return cmp.Or(p.Pause, defaultPause)
 }
 
-// eachBroker calls the given function for every broker concurrently and waits for all the calls to return.
-func (r *round) eachBroker(do func(*broker)) {
-	var wg sync.WaitGroup
-	r.task.Set(0, len(r.brokers))
-	for _, b := range r.brokers {
-		wg.Go(func() {
-			do(b)
-			r.task.Add(1)
-		})
-	}
-	wg.Wait()
-}
-
-// inParallel calls the given function for every item concurrently and concatenates the results in
-// the items' order. It returns nil if there are no results.
-func inParallel[I, R any](items []I, do func(I) []R) []R {
-	var wg sync.WaitGroup
-	results := make([][]R, len(items))
-	for i, item := range items {
-		wg.Go(func() { results[i] = do(item) })
-	}
-	wg.Wait()
-	return slices.Concat(results...)
-}
-
-// lastWritten returns the latest modification time of the znodes at paths, in Unix milliseconds.
-func (r *round) lastWritten(paths ...string) (at int64) {
-	for _, path := range paths {
-		if n := r.snap.Znodes.Find(path); n != nil {
-			at = max(at, n.Mtime)
-		}
-	}
-	return at
+func (p *Prober) shortPause() time.Duration {
+	return p.fullPause() / 3
 }
 
 func (p *Prober) contactTimeout() time.Duration {
@@ -101,6 +65,100 @@ func (p *Prober) requestTimeout() time.Duration {
 	return cmp.Or(p.RequestTimeout, defaultRequestTimeout)
 }
 
+// A round holds the state of one run of queries, such as a call to Ask.
+type round struct {
+	*Prober
+	task *progress.Task
+
+	// The cluster according to ZooKeeper, as it was read before the round.
+	snap    *state.Snapshot
+	cluster *state.Cluster // decoded from snap
+	view    *model.View    // cluster's view
+
+	// The brokers that are queried. In Ask, these are the registered brokers, sorted by ID.
+	brokers []*broker
+	byID    map[int32]*broker
+
+	// disputes holds the partitions on which every queried broker disagreed with ZooKeeper in the
+	// latest pass. See findDisputes.
+	disputes map[model.TopicPartition]state.ReportedPartition
+	// leaderIsBehind holds the partitions whose leader doesn't know the leader epoch in ZooKeeper. It
+	// is empty until the recheck. See findLeadersBehind.
+	leaderIsBehind map[model.TopicPartition]bool
+}
+
+func (r *round) addBroker(b *broker) {
+	r.brokers = append(r.brokers, b)
+	r.byID[b.id] = b
+}
+
+func (r *round) close() {
+	for _, b := range r.brokers {
+		b.close()
+	}
+}
+
+// anyBrokerHas reports whether the attempt to reach some broker had the given outcome.
+func (r *round) anyBrokerHas(contact state.Contact) bool {
+	return slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == contact })
+}
+
+// eachBroker calls do for every broker concurrently and waits for all the calls to return.
+func (r *round) eachBroker(do func(*broker)) {
+	r.task.Set(0, len(r.brokers))
+
+	var wg sync.WaitGroup
+	for _, b := range r.brokers {
+		wg.Go(func() {
+			do(b)
+			r.task.Add(1)
+		})
+	}
+	wg.Wait()
+}
+
+// inParallel calls do for every item concurrently and concatenates the results in the items' order.
+// It returns nil if there are no results.
+func inParallel[I, R any](items []I, do func(I) []R) []R {
+	results := make([][]R, len(items))
+
+	var wg sync.WaitGroup
+	for i, item := range items {
+		wg.Go(func() { results[i] = do(item) })
+	}
+	wg.Wait()
+
+	return slices.Concat(results...)
+}
+
+// lastWritten returns the latest modification time of the znodes at paths, in Unix milliseconds.
+func (r *round) lastWritten(paths ...string) int64 {
+	var latest int64
+	for _, path := range paths {
+		if n := r.snap.Znodes.Find(path); n != nil {
+			latest = max(latest, n.Mtime)
+		}
+	}
+	return latest
+}
+
+// sortedPartitions returns the keys of m, sorted by topic and partition.
 func sortedPartitions[V any](m map[model.TopicPartition]V) []model.TopicPartition {
 	return slices.SortedFunc(maps.Keys(m), model.TopicPartition.Compare)
+}
+
+// addPartitions adds the keys of from to set.
+func addPartitions[V any](set map[model.TopicPartition]bool, from map[model.TopicPartition]V) {
+	for tp := range from {
+		set[tp] = true
+	}
+}
+
+// appendByTopic adds tp to a map from topics to partition numbers, which may be nil, and returns the map.
+func appendByTopic(byTopic map[string][]int32, tp model.TopicPartition) map[string][]int32 {
+	if byTopic == nil {
+		byTopic = map[string][]int32{}
+	}
+	byTopic[tp.Topic] = append(byTopic[tp.Topic], tp.Partition)
+	return byTopic
 }

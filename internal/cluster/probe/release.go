@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// firstAPIVersions has, for each release, a version of a request that it was the first to know. 3.6 has none
-// that a broker in ZooKeeper mode always shows.
+// firstAPIVersions lists, for each Kafka release, a request version that the release introduced.
+// 3.6 is missing because it added none that a broker in ZooKeeper mode always advertises.
 var firstAPIVersions = []struct {
 	release model.InterBrokerProtocol
 	request kmsg.Key
@@ -38,20 +38,24 @@ var firstAPIVersions = []struct {
 // releaseOf infers a broker's range of possible Kafka releases from its supported API versions.
 // APIs missing from the response are ignored, because a listener or proxy may hide them.
 func releaseOf(versions *kmsg.ApiVersionsResponse) model.Release {
-	newest := map[kmsg.Key]int16{}
+	maxVersions := map[kmsg.Key]int16{}
 	for _, api := range versions.ApiKeys {
-		newest[kmsg.Key(api.ApiKey)] = api.MaxVersion
+		maxVersions[kmsg.Key(api.ApiKey)] = api.MaxVersion
 	}
-	r := model.Release{}
-	for _, n := range firstAPIVersions {
-		if newest[n.request] >= n.version {
-			r = r.Since(n.release)
+
+	// The broker is at least as new as each release whose request version it supports.
+	possible := model.Release{}
+	for _, first := range firstAPIVersions {
+		if maxVersions[first.request] >= first.version {
+			possible = possible.Since(first.release)
 		}
 	}
-	for _, n := range firstAPIVersions {
-		if version, listed := newest[n.request]; listed && version < n.version {
-			r = r.Until(n.release - 1)
+
+	// It is older than each release whose request it supports only in earlier versions.
+	for _, first := range firstAPIVersions {
+		if version, listed := maxVersions[first.request]; listed && version < first.version {
+			possible = possible.Until(first.release - 1)
 		}
 	}
-	return r.Until(model.LatestIBP)
+	return possible.Until(model.LatestIBP)
 }

@@ -10,16 +10,17 @@ import (
 )
 
 const (
-	// maxUnsampled is the greatest number of brokers times partitions at which every broker is asked about
-	// every topic. An answer has about 35 bytes for a partition.
+	// maxUnsampled is the largest product of brokers and partitions at which every broker is queried
+	// about every topic. A Metadata response takes about 35 bytes per partition.
 	maxUnsampled = 50_000
-	// recentPartitions is the size of the sample that every broker is asked about.
+	// recentPartitions is about how many partitions every broker is queried about on a larger cluster.
 	recentPartitions = 1_000
 )
 
-// sampleTopics chooses the topics for each broker's first Metadata request. On a large cluster, most topics are
-// requested from only one broker. The most recently changed topics are requested from every broker, because
-// they are the first to go stale when a broker loses contact with the controller.
+// sampleTopics chooses the topics for each broker's first Metadata request. On a large cluster, most
+// topics are requested from only one broker, and sampled is true. The most recently changed topics
+// are requested from every broker, because they are the first to go stale when a broker loses
+// contact with the controller.
 func (r *round) sampleTopics(snap *state.Snapshot) (byBroker map[int32][]string, sampled bool) {
 	var topics []string
 	for t := range r.view.Topics() {
@@ -27,23 +28,38 @@ func (r *round) sampleTopics(snap *state.Snapshot) (byBroker map[int32][]string,
 			topics = append(topics, t.Name)
 		}
 	}
-	shared := len(topics)
+
+	sharedCount := len(topics)
 	if !r.Everything && len(r.brokers)*r.view.PartitionCount() > maxUnsampled {
 		sortByLastChange(topics, snap)
-		shared = 0
-		for left := recentPartitions; left > 0 && shared < len(topics); shared++ {
-			left -= r.view.Topic(topics[shared]).PartitionCount()
-		}
+		sharedCount = r.topicsToCover(topics, recentPartitions)
 	}
+	shared := slices.Clip(topics[:sharedCount])
+	rest := topics[sharedCount:]
+
+	// Every broker gets the shared topics, and the rest are dealt out in turn.
 	byBroker = map[int32][]string{}
 	for _, b := range r.brokers {
-		byBroker[b.id] = topics[:shared:shared]
+		byBroker[b.id] = shared
 	}
-	for i, topic := range topics[shared:] {
+	for i, topic := range rest {
 		id := r.brokers[i%len(r.brokers)].id
 		byBroker[id] = append(byBroker[id], topic)
 	}
-	return byBroker, shared < len(topics)
+	return byBroker, len(rest) > 0
+}
+
+// topicsToCover returns how many topics from the start of the list are needed to reach the given
+// number of partitions, or len(topics) if they have too few.
+func (r *round) topicsToCover(topics []string, partitions int) int {
+	covered := 0
+	for i, topic := range topics {
+		if covered >= partitions {
+			return i
+		}
+		covered += r.view.Topic(topic).PartitionCount()
+	}
+	return len(topics)
 }
 
 // isComparable reports whether the brokers' metadata for t is expected to match ZooKeeper. It is
@@ -54,19 +70,20 @@ func (r *round) isComparable(t *model.Topic) bool {
 
 // sortByLastChange sorts topics by the latest write to their znodes, newest first.
 func sortByLastChange(topics []string, snap *state.Snapshot) {
-	changed := make(map[string]int64, len(topics))
+	zxids := make(map[string]int64, len(topics))
 	for _, topic := range topics {
 		if n := snap.Znodes.Find(model.TopicPath(topic)); n != nil {
-			changed[topic] = lastChange(n)
+			zxids[topic] = latestZxid(n)
 		}
 	}
-	slices.SortStableFunc(topics, func(a, b string) int { return cmp.Compare(changed[b], changed[a]) })
+	slices.SortStableFunc(topics, func(a, b string) int { return cmp.Compare(zxids[b], zxids[a]) })
 }
 
-func lastChange(n *znodes.Node) int64 {
+// latestZxid returns the zxid of the latest write to n or any znode below it.
+func latestZxid(n *znodes.Node) int64 {
 	zxid := n.Mzxid
 	for _, child := range n.Children() {
-		zxid = max(zxid, lastChange(child))
+		zxid = max(zxid, latestZxid(child))
 	}
 	return zxid
 }

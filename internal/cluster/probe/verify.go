@@ -30,12 +30,6 @@ func (p *Prober) followUpRound(earlier state.BrokerAnswers, ids []int32) *round 
 	return r
 }
 
-func (r *round) close() {
-	for _, b := range r.brokers {
-		b.close()
-	}
-}
-
 // Lost checks whether the given brokers are still responding, skipping any that didn't respond earlier. It
 // returns a message about the first broker that has stopped responding, or "" if there is none.
 func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []int32) string {
