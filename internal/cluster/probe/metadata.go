@@ -170,7 +170,7 @@ func (r *round) findLeadersBehind(ctx context.Context) {
 				leads = append(leads, partitionQuery{tp, r.view.Leadership(tp).LeaderEpoch})
 			}
 		}
-		b.listOffsets(ctx, state.AboutOffsets, latestOffsets(leads), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+		b.listOffsets(ctx, state.AboutOffsets, latestOffsetsRequest(leads), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 			if model.KafkaError(p.ErrorCode) == model.ErrUnknownLeaderEpoch {
 				list = append(list, tp)
 			}

@@ -4,101 +4,73 @@ import (
 	"context"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// Who asks for an offset. A consumer gets the high watermark, and only from the leader. The debugger gets the
-// end of the log, from any replica. Kafka: ListOffsetsRequest.
-const (
-	asConsumer int32 = -1
-	asDebugger int32 = -2
-)
+// This file checks that leaders are leading, and reads three offsets from each of them:
+//
+//	last stable offset <= high watermark <= log end offset
+//
+// The log end offset is read first. If the other two haven't reached it by the time they are read,
+// a slow follower or an open transaction may be holding them back, and the partition is rechecked.
 
-// What ListOffsets finds in place of the first record from a time on.
-const (
-	latestOffset   = -1
-	earliestOffset = -2
-	maxTimestamp   = -3
-)
+// An offsetPlan holds the offsets to request from each broker, by broker ID. Partitions must be added
+// in sorted order. Brokers that aren't part of the round are ignored.
+type offsetPlan map[int32]*wantedOffsets
 
-const readCommitted = 1 // an isolation level
-
-// A partitionQuery is a partition that a broker is expected to lead, with the expected leader epoch.
-type partitionQuery struct {
-	model.TopicPartition
-	leaderEpoch int32
+// wantedOffsets lists the partitions whose offsets are needed from one broker.
+type wantedOffsets struct {
+	logEnds        []partitionQuery
+	highWatermarks []partitionQuery
 }
 
-// notLeaderErrors are the errors with which a broker says that it does not lead a partition.
-var notLeaderErrors = []model.KafkaError{model.ErrUnknownTopicOrPartition, model.ErrNotLeaderOrFollower, model.ErrKafkaStorageError,
-	model.ErrFencedLeaderEpoch, model.ErrUnknownLeaderEpoch}
-
-// errOffsetNotAvailable is from a leader whose high watermark has not reached the start of its epoch. From Kafka 3.7 on,
-// that lasts as long as too few replicas are in sync. Kafka: Partition.maybeIncrementLeaderHW.
-const errOffsetNotAvailable model.KafkaError = 78
-
-// An offsetsRequest builds a ListOffsets request. Partitions must be added in sorted order.
-type offsetsRequest struct{ *kmsg.ListOffsetsRequest }
-
-func newOffsetsRequest(as int32) offsetsRequest {
-	q := kmsg.NewPtrListOffsetsRequest()
-	q.ReplicaID = as
-	return offsetsRequest{q}
+func (r *round) newOffsetPlan() offsetPlan {
+	plan := offsetPlan{}
+	for _, b := range r.brokers {
+		plan[b.id] = &wantedOffsets{}
+	}
+	return plan
 }
 
-func (q offsetsRequest) add(l partitionQuery, timestamp int64) {
-	if n := len(q.Topics); n == 0 || q.Topics[n-1].Topic != l.Topic {
-		q.Topics = append(q.Topics, kmsg.ListOffsetsRequestTopic{Topic: l.Topic})
+// addLeader plans to request tp's log end offset and high watermark from its leader.
+func (plan offsetPlan) addLeader(tp model.TopicPartition, leader, leaderEpoch int32) {
+	if wanted := plan[leader]; wanted != nil {
+		query := partitionQuery{tp, leaderEpoch}
+		wanted.logEnds = append(wanted.logEnds, query)
+		wanted.highWatermarks = append(wanted.highWatermarks, query)
 	}
-	p := kmsg.NewListOffsetsRequestTopicPartition()
-	p.Partition, p.Timestamp = l.Partition, timestamp
-	if q.ReplicaID == asConsumer {
-		p.CurrentLeaderEpoch = l.leaderEpoch
-	}
-	t := &q.Topics[len(q.Topics)-1]
-	t.Partitions = append(t.Partitions, p)
 }
 
-func latestOffsets(list []partitionQuery) offsetsRequest {
-	q := newOffsetsRequest(asConsumer)
-	for _, l := range list {
-		q.add(l, latestOffset)
-	}
-	return q
-}
-
-// listOffsets sends q and passes each partition in the response to the callback.
-func (b *broker) listOffsets(ctx context.Context, about state.Question, q offsetsRequest, each func(model.TopicPartition, *kmsg.ListOffsetsResponseTopicPartition)) {
-	if len(q.Topics) == 0 {
-		return
-	}
-	b.ask(ctx, about, func(ctx context.Context) error {
-		a, err := q.RequestWith(ctx, b.node)
-		if err != nil {
-			return err
+// addFollowers plans to request tp's log end offset from each replica except the leader.
+func (plan offsetPlan) addFollowers(tp model.TopicPartition, replicas []int32, leader int32) {
+	for _, id := range model.Distinct(replicas) {
+		if wanted := plan[id]; wanted != nil && id != leader {
+			wanted.logEnds = append(wanted.logEnds, partitionQuery{TopicPartition: tp})
 		}
-		for _, t := range a.Topics {
-			for i := range t.Partitions {
-				p := &t.Partitions[i]
-				if code := model.KafkaError(p.ErrorCode); code == model.ErrTopicAuthorizationFailed {
-					b.addGap(state.AboutOffsets, describeCode(kmsg.ListOffsets, code))
-				}
-				each(model.TP(t.Topic, p.Partition), p)
-			}
-		}
-		return nil
+	}
+}
+
+// askOffsets requests the planned offsets from all brokers concurrently.
+func (r *round) askOffsets(ctx context.Context, plan offsetPlan) {
+	r.eachBroker(func(b *broker) {
+		wanted := plan[b.id]
+		b.askLogEnds(ctx, wanted.logEnds)
+		b.current.endsKnownAt = r.Clock.Now()
+
+		remaining := b.askStableOffsets(ctx, wanted.highWatermarks)
+		b.askHighWatermarks(ctx, remaining)
 	})
 }
 
-// askLogEnds queries and records b's log end offsets for the listed partitions.
-func (b *broker) askLogEnds(ctx context.Context, list []partitionQuery) {
+// askLogEnds queries and records b's log end offsets for the given partitions. It ignores their
+// leader epochs.
+func (b *broker) askLogEnds(ctx context.Context, partitions []partitionQuery) {
 	var queries []offsetQuery
-	for _, l := range list {
-		queries = append(queries, offsetQuery{l.TopicPartition, latestOffset})
+	for _, p := range partitions {
+		queries = append(queries, offsetQuery{p.TopicPartition, latestOffset})
 	}
+
 	for tp, found := range b.searchLogs(ctx, state.AboutOffsets, queries) {
 		log := b.logEntry(tp)
 		log.End = found.Offset
@@ -106,50 +78,76 @@ func (b *broker) askLogEnds(ctx context.Context, list []partitionQuery) {
 	}
 }
 
-// askHighWatermarks queries b for high watermarks, as a consumer would. Call askLogEnds first, so that on a
-// busy partition the high watermark will usually have passed the recorded log end offset.
-func (b *broker) askHighWatermarks(ctx context.Context, list []partitionQuery) {
-	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(list), b.recordHighWatermark)
+// readCommitted is the isolation level at which ListOffsets returns the last stable offset.
+const readCommitted = 1
+
+// askStableOffsets queries b for last stable offsets and must run after askLogEnds. If a last stable
+// offset has reached the log end, so has the high watermark. It returns the remaining partitions,
+// which still need askHighWatermarks.
+func (b *broker) askStableOffsets(ctx context.Context, partitions []partitionQuery) (remaining []partitionQuery) {
+	req := latestOffsetsRequest(partitions)
+	req.IsolationLevel = readCommitted
+	b.listOffsets(ctx, state.AboutOffsets, req, func(tp model.TopicPartition, result *offsetResult) {
+		if result.ErrorCode != 0 {
+			return
+		}
+		if result.Offset < b.logEntry(tp).End {
+			b.current.stableOffsets[tp] = result.Offset
+		} else {
+			b.current.highWatermarks[tp] = result.Offset
+		}
+	})
+
+	for _, p := range partitions {
+		if _, known := b.current.highWatermarks[p.TopicPartition]; !known {
+			remaining = append(remaining, p)
+		}
+	}
+	return remaining
 }
 
-func (b *broker) recordHighWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
-	switch code := model.KafkaError(p.ErrorCode); {
+// askHighWatermarks queries b for high watermarks, as a consumer would. Call askLogEnds first, so
+// that on a busy partition the high watermark will usually have passed the recorded log end offset.
+func (b *broker) askHighWatermarks(ctx context.Context, partitions []partitionQuery) {
+	b.listOffsets(ctx, state.AboutOffsets, latestOffsetsRequest(partitions), b.recordHighWatermark)
+}
+
+// notLeaderErrors are the errors with which a broker says that it doesn't lead a partition.
+var notLeaderErrors = []model.KafkaError{
+	model.ErrUnknownTopicOrPartition,
+	model.ErrNotLeaderOrFollower,
+	model.ErrKafkaStorageError,
+	model.ErrFencedLeaderEpoch,
+	model.ErrUnknownLeaderEpoch,
+}
+
+// errOffsetNotAvailable comes from a leader whose high watermark hasn't reached the start of its
+// epoch. From Kafka 3.7 on, this lasts as long as too few replicas are in sync.
+// Kafka: Partition.maybeIncrementLeaderHW.
+const errOffsetNotAvailable model.KafkaError = 78
+
+// recordHighWatermark records whether b leads tp and, if so, its high watermark.
+func (b *broker) recordHighWatermark(tp model.TopicPartition, result *offsetResult) {
+	code := model.KafkaError(result.ErrorCode)
+	switch {
 	case slices.Contains(notLeaderErrors, code):
 		b.current.refusals[tp] = code
+
 	case code == errOffsetNotAvailable:
 		b.current.highWatermarks[tp] = state.Unknown
+
 	case code == model.ErrNone:
-		b.current.highWatermarks[tp] = p.Offset
-		if p.Offset < b.logEntry(tp).End {
-			b.current.uncommittedEnds[tp] = b.logEntry(tp).End
+		highWatermark := result.Offset
+		b.current.highWatermarks[tp] = highWatermark
+		if end := b.logEntry(tp).End; highWatermark < end {
+			b.current.uncommittedEnds[tp] = end
 		}
-		if p.Offset <= b.current.stableOffsets[tp] {
+
+		// A last stable offset that has reached the high watermark isn't held back by a transaction.
+		if highWatermark <= b.current.stableOffsets[tp] {
 			delete(b.current.stableOffsets, tp)
 		}
 	}
-}
-
-// askStableOffsets queries b for last stable offsets and must run after askLogEnds. If a last stable offset
-// has reached the log end, so has the high watermark. It returns the remaining partitions, which
-// still need askHighWatermarks.
-func (b *broker) askStableOffsets(ctx context.Context, list []partitionQuery) (open []partitionQuery) {
-	q := latestOffsets(list)
-	q.IsolationLevel = readCommitted
-	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
-		switch {
-		case p.ErrorCode != 0:
-		case p.Offset < b.logEntry(tp).End:
-			b.current.stableOffsets[tp] = p.Offset
-		default:
-			b.current.highWatermarks[tp] = p.Offset
-		}
-	})
-	for _, l := range list {
-		if _, settled := b.current.highWatermarks[l.TopicPartition]; !settled {
-			open = append(open, l)
-		}
-	}
-	return open
 }
 
 // position returns tp's high watermark and log end offset. They are known only if the leader named
@@ -157,106 +155,28 @@ func (b *broker) askStableOffsets(ctx context.Context, list []partitionQuery) (o
 func (r *round) position(tp model.TopicPartition) (p state.Position, known bool) {
 	l := r.view.Leadership(tp)
 	if l == nil || r.byID[l.Leader] == nil {
-		return p, false
+		return state.Position{}, false
 	}
 	return r.byID[l.Leader].position(tp)
 }
 
+// position returns tp's high watermark and log end offset, if b responded as its leader.
 func (b *broker) position(tp model.TopicPartition) (p state.Position, known bool) {
-	watermark, leads := b.current.highWatermarks[tp]
+	highWatermark, leads := b.current.highWatermarks[tp]
 	log, _ := b.FindLog(tp)
-	return state.Position{TopicPartition: tp, HighWatermark: watermark, End: max(log.End, watermark)}, leads && log.End != state.Unknown
+
+	// The high watermark was read later, so it may be past the recorded log end offset.
+	p = state.Position{TopicPartition: tp, HighWatermark: highWatermark, End: max(log.End, highWatermark)}
+	return p, leads && log.End != state.Unknown
 }
 
-func (r *round) recordPositions(b *broker, leads []partitionQuery) {
-	b.Positions = slices.Grow(b.Positions, len(leads))
-	for _, l := range leads {
-		if p, known := b.position(l.TopicPartition); known {
-			p.TopicCzxid = r.cluster.TopicCzxid(l.Topic)
-			b.Positions = append(b.Positions, p)
+// recordPositions adds the known positions of the given partitions to b's results.
+func (r *round) recordPositions(b *broker, partitions []partitionQuery) {
+	b.Positions = slices.Grow(b.Positions, len(partitions))
+	for _, p := range partitions {
+		if position, known := b.position(p.TopicPartition); known {
+			position.TopicCzxid = r.cluster.TopicCzxid(p.Topic)
+			b.Positions = append(b.Positions, position)
 		}
 	}
-}
-
-// An offsetQuery requests the offset of a partition's first record at or after a timestamp. The
-// timestamp may also be a special value such as latestOffset.
-type offsetQuery struct {
-	model.TopicPartition
-	timestamp int64
-}
-
-func offsetQueriesAt(list []model.TopicPartition, timestamp int64) (queries []offsetQuery) {
-	for _, tp := range list {
-		queries = append(queries, offsetQuery{tp, timestamp})
-	}
-	return queries
-}
-
-type foundOffsets map[model.TopicPartition]kmsg.ListOffsetsResponseTopicPartition
-
-// findOffsets looks up offsets in b's local logs, whether or not b is the leader. The queries must be sorted.
-func (b *broker) findOffsets(ctx context.Context, queries []offsetQuery) foundOffsets {
-	return b.searchLogs(ctx, state.AboutHistory, queries)
-}
-
-// searchLogs runs queries against b's local logs and returns the offsets found. It is the only
-// function that sends ListOffsets with the debugging replica ID.
-func (b *broker) searchLogs(ctx context.Context, about state.Question, queries []offsetQuery) foundOffsets {
-	q := newOffsetsRequest(asDebugger)
-	found := foundOffsets{}
-	for _, query := range b.withoutAbsentLogs(ctx, queries) {
-		q.add(partitionQuery{TopicPartition: query.TopicPartition}, query.timestamp)
-	}
-	b.listOffsets(ctx, about, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
-		if p.ErrorCode == 0 && p.Offset >= 0 {
-			found[tp] = *p
-		}
-	})
-	return found
-}
-
-// withoutAbsentLogs filters out queries for logs that b isn't currently serving. Before Kafka 2.6,
-// such a query makes the broker log an error when sent with the debugging replica ID, with or
-// without a leader epoch. If b's logs can't be listed, all queries are kept.
-// Kafka: ReplicaManager.getPartitionOrError, Partition.getLocalLog.
-func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) []offsetQuery {
-	if b.Newest < model.IBP_1_0_IV0 {
-		return b.withoutUnknownPartitions(ctx, queries)
-	}
-	listingFailed := slices.ContainsFunc(b.Gaps, func(g state.Gap) bool { return g.About == state.AboutLogs })
-	if len(queries) == 0 || b.Oldest >= model.IBP_2_6_IV0 || listingFailed {
-		return queries
-	}
-	var partitions []model.TopicPartition
-	for _, query := range queries {
-		partitions = append(partitions, query.TopicPartition)
-	}
-	a := b.describeLogDirs(ctx, partitions)
-	if a == nil {
-		return queries
-	}
-	served := map[model.TopicPartition]bool{}
-	for topic, log := range logsOf(a) {
-		served[model.TP(topic, log.Partition)] = !log.Unserved
-	}
-	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return !served[query.TopicPartition] })
-}
-
-// withoutUnknownPartitions is the fallback for withoutAbsentLogs on Kafka 0.11, which can't list
-// its logs. It sends ListOffsets as a consumer would. The response then distinguishes a missing
-// partition from one that the broker doesn't lead, and the broker logs no error.
-// Kafka 0.11: ReplicaManager.getLeaderReplicaIfLocal.
-func (b *broker) withoutUnknownPartitions(ctx context.Context, queries []offsetQuery) []offsetQuery {
-	q := newOffsetsRequest(asConsumer)
-	for _, query := range queries {
-		q.add(partitionQuery{query.TopicPartition, state.Unknown}, latestOffset)
-	}
-	unknown := map[model.TopicPartition]bool{}
-	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
-		code := model.KafkaError(p.ErrorCode)
-		// At a start, it creates all partitions before their replicas. A lost connection may have been a restart.
-		mayLackReplica := (b.startedRecently || b.hasFailedRequest) && code != model.ErrNone
-		unknown[tp] = code == model.ErrUnknownTopicOrPartition || mayLackReplica
-	})
-	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return unknown[query.TopicPartition] })
 }
