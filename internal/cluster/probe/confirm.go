@@ -8,81 +8,95 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/model"
 )
 
-// ErrNoSecondRead is wrapped by the error that ZooKeeper has failed meanwhile.
+// ErrNoSecondRead is wrapped by the error that Ask returns if it can't reread ZooKeeper.
 var ErrNoSecondRead = errors.New("ZooKeeper can't be read again, to compare it with the brokers")
 
 // confirm rereads the relevant znodes and records the problems that were still present when the
-// brokers were rechecked. It skips any problem whose znodes have changed in the meantime.
+// brokers were rechecked. It skips any problem whose znodes have changed in the meantime, because the
+// brokers may have been right about the newer state.
 func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *state.BrokerAnswers) error {
-	now, err := r.rereadZnodes(s, read)
+	fresh, err := r.rereadZnodes(s, read)
 	if err != nil {
 		return err
 	}
+
 	for _, b := range r.brokers {
-		if registered := now.View().Broker(b.id); registered == nil || registered.Epoch != b.Epoch || r.hasBegunShutdown(b, now) {
-			b.Contact, b.Err = state.Left, "it stopped or restarted meanwhile"
+		if r.hasLeft(b, fresh) {
+			b.setContact(state.Left, "it stopped or restarted meanwhile")
 		}
 	}
-	r.confirmController(now)
+	r.confirmController(fresh)
+
 	unchanged := map[model.TopicPartition]bool{}
 	for _, tp := range sortedPartitions(s.partitions) {
-		p := r.view.Partition(tp)
-		if !sameZnodes(p, now.View().Partition(tp)) || now.View().IsQueued(tp.Topic) || now.TopicCzxid(tp.Topic) != r.cluster.TopicCzxid(tp.Topic) {
-			continue
-		}
-		unchanged[tp] = true
-		decided := r.decidedState(tp, p)
-		r.confirmStale(tp, &decided)
-		if r.isDisputed(tp, p) {
-			answers.Disputes = append(answers.Disputes, decided)
-		} else {
-			decided.ISR = p.ISR() // the metadata may still have the one before
-		}
-		r.confirmOffline(tp)
-		if leader := r.byID[decided.Leader]; leader != nil && leader.Contact == state.Answered {
-			r.confirmLeader(leader, tp, &decided)
+		if r.isUnchanged(tp, fresh) {
+			unchanged[tp] = true
+			r.confirmPartition(tp, answers)
 		}
 	}
+
 	for _, b := range r.brokers {
 		for _, tp := range b.current.strays {
-			if now.IsStray(b.id, tp) {
+			if fresh.IsStray(b.id, tp) {
 				b.Strays = appendByTopic(b.Strays, tp)
 			}
 		}
 	}
+
 	symptoms := &answers.Symptoms
 	for _, z := range s.zombies {
-		if !now.IsRegistered(z.Broker) {
+		if !fresh.IsRegistered(z.Broker) {
 			symptoms.Zombies = append(symptoms.Zombies, z)
 		}
 	}
-	symptoms.MissingTopics = r.findMissingTopics(ctx, now)
+	symptoms.MissingTopics = r.findMissingTopics(ctx, fresh)
 	symptoms.StalledFollowers = r.findStalledFollowers(ctx, unchanged)
 	symptoms.Overruns = r.findOverruns(unchanged)
 	symptoms.Hanging = r.findHangingTransactions(unchanged)
 	return nil
 }
 
-// rereadZnodes rereads the broker registrations and the znodes of the suspect partitions and stray logs.
+// rereadZnodes returns a cluster that holds only the znodes in pathsToReread, as they are now.
 func (r *round) rereadZnodes(s *suspects, read Read) (*state.Cluster, error) {
+	znodes, err := model.ReadZnodes(read, "look again", r.pathsToReread(s)...)
+
+	// A znode that was already unreadable before the round is no reason to fail.
+	fresh := state.NewCluster(r.cluster.Config())
+	for _, z := range znodes {
+		_, wasUnreadable := r.cluster.ZnodeError(z.Path)
+		if z.Err != "" && !wasUnreadable {
+			return nil, fmt.Errorf("%w: %w", ErrNoSecondRead, err)
+		}
+		fresh.Apply(z)
+	}
+	return fresh, nil
+}
+
+// pathsToReread returns the sorted paths of the broker registrations, and of the znodes against which
+// the suspects and stray logs must be checked.
+func (r *round) pathsToReread(s *suspects) []string {
 	paths := map[string]bool{}
 	addTopic := func(name string) {
 		if model.CheckPath(model.TopicPath(name)) == nil {
-			paths[model.TopicPath(name)], paths[model.DeleteTopicPath(name)] = true, true
+			paths[model.TopicPath(name)] = true
+			paths[model.DeleteTopicPath(name)] = true
 		}
 	}
+	addPartition := func(tp model.TopicPartition) {
+		addTopic(tp.Topic)
+		paths[model.TopicPartitionStatePath(tp)] = true
+	}
+
 	for _, b := range r.brokers {
 		paths[model.BrokerIDPath(b.id)] = true
 		if b.current.otherController != nil {
 			paths[model.ControllerPath] = true
 		}
 		if tp, found := r.shutdownIndicator(b); found {
-			addTopic(tp.Topic)
-			paths[model.TopicPartitionStatePath(tp)] = true
+			addPartition(tp)
 		}
 		for _, tp := range b.current.strays {
 			addTopic(tp.Topic)
@@ -92,83 +106,44 @@ func (r *round) rereadZnodes(s *suspects, read Read) (*state.Cluster, error) {
 		paths[model.BrokerIDPath(z.Broker)] = true
 	}
 	for tp := range s.partitions {
-		addTopic(tp.Topic)
-		paths[model.TopicPartitionStatePath(tp)] = true
+		addPartition(tp)
 	}
-	znodes, err := model.ReadZnodes(read, "look again", slices.Sorted(maps.Keys(paths))...)
-	now := state.NewCluster(r.cluster.Config())
-	for _, z := range znodes {
-		if _, refusedBefore := r.cluster.ZnodeError(z.Path); z.Err != "" && !refusedBefore {
-			return nil, fmt.Errorf("%w: %w", ErrNoSecondRead, err)
-		}
-		now.Apply(z)
+	return slices.Sorted(maps.Keys(paths))
+}
+
+// isUnchanged reports whether tp still has the replicas and state that it had before the round, and
+// its topic has been neither queued for deletion nor recreated.
+func (r *round) isUnchanged(tp model.TopicPartition, fresh *state.Cluster) bool {
+	before := r.view.Partition(tp)
+	after := fresh.View().Partition(tp)
+	if after == nil || after.Assignment == nil || after.Leadership == nil {
+		return false
 	}
-	return now, nil
+
+	return slices.Equal(before.Assignment.Replicas, after.Assignment.Replicas) &&
+		before.Leadership.PartitionEpoch == after.Leadership.PartitionEpoch &&
+		!fresh.View().IsQueued(tp.Topic) &&
+		fresh.TopicCzxid(tp.Topic) == r.cluster.TopicCzxid(tp.Topic)
 }
 
-func sameZnodes(before, now *model.Partition) bool {
-	return now != nil && now.Assignment != nil && now.Leadership != nil && slices.Equal(before.Assignment.Replicas, now.Assignment.Replicas) &&
-		before.Leadership.PartitionEpoch == now.Leadership.PartitionEpoch
+// hasLeft reports whether b stopped, restarted or began to shut down during the round.
+func (r *round) hasLeft(b *broker, fresh *state.Cluster) bool {
+	registered := fresh.View().Broker(b.id)
+	return registered == nil || registered.Epoch != b.Epoch || r.hasBegunShutdown(b, fresh)
 }
 
-// isDisputed reports whether all queried brokers disagree with ZooKeeper about tp. A difference in
-// the ISR alone counts only if the controller is known to write ISR changes. In older releases the
-// leader wrote them, and other brokers could take up to a minute to find out.
-// Kafka: ReplicaManager.maybePropagateIsrChanges.
-func (r *round) isDisputed(tp model.TopicPartition, p *model.Partition) bool {
-	reported, disputed := r.disputes[tp]
-	written := partitionInZnodes(tp, p)
-	return disputed && (!agreeExceptForISR(&reported, &written) || r.controllerWritesISR())
-}
-
-func (r *round) controllerWritesISR() bool {
-	controller := r.byID[r.cluster.Controller().ID]
-	return controller != nil && new(config.Broker).WithTold(controller.Settings).Protocol().AlterPartition()
-}
-
-func (r *round) confirmStale(tp model.TopicPartition, decided *state.ReportedPartition) {
-	// An ISR written by a leader reaches the brokers late, possibly in the middle of the recheck.
-	agrees := agree
-	wasKnown := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.first.agreesWithZnodes(tp) })
-	if !wasKnown && !r.controllerWritesISR() {
-		agrees = agreeExceptForISR
+// hasBegunShutdown reports whether the controller has removed b from the ISR of the partition chosen
+// by shutdownIndicator. It requires a higher leader epoch, because the epoch stays the same when a
+// leader drops a follower.
+func (r *round) hasBegunShutdown(b *broker, fresh *state.Cluster) bool {
+	tp, found := r.shutdownIndicator(b)
+	if !found {
+		return false
 	}
-	for _, b := range r.brokers {
-		if reported, differs := b.current.mismatches[tp]; differs && b.Contact == state.Answered && !agrees(&reported, decided) {
-			b.Stale = append(b.Stale, reported)
-		}
-	}
-}
 
-// confirmOffline records which of tp's replicas are offline according to the brokers whose metadata
-// is up to date. A registered broker's replica is offline if its log directory has failed or the
-// broker is shutting down.
-func (r *round) confirmOffline(tp model.TopicPartition) {
-	for _, id := range model.Distinct(r.view.Assignment(tp).Replicas) {
-		b := r.byID[id]
-		if b == nil || b.Contact == state.Left || b.Dirs != nil && !b.HasFailedDir() && !r.leftISRSinceStart(id, tp) {
-			continue
-		}
-		named, denied := false, false
-		for _, witness := range r.brokers {
-			if witness.current.agreesWithZnodes(tp) {
-				offline := slices.Contains(witness.current.offlineReplicas[tp], id)
-				named, denied = named || offline, denied || !offline
-			}
-		}
-		if named && (b.HasFailedDir() || !denied) {
-			b.Offline = appendByTopic(b.Offline, tp)
-		}
-	}
-}
-
-// leftISRSinceStart reports whether broker id is missing from tp's ISR according to a partition state
-// written after the broker registered. An older state is inconclusive. Other brokers may then list
-// the replica as offline just because their metadata predates the broker's restart.
-func (r *round) leftISRSinceStart(id int32, tp model.TopicPartition) bool {
-	written := r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Mzxid
-	p := r.view.Partition(tp)
-	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
+	before := r.view.Leadership(tp)
+	after := fresh.View().Leadership(tp)
+	return after != nil && !slices.Contains(after.ISR, b.id) && after.LeaderEpoch > before.LeaderEpoch
 }
 
 // shutdownIndicator picks a partition that can reveal whether the unresponsive broker b has begun a
@@ -176,61 +151,16 @@ func (r *round) leftISRSinceStart(id int32, tp model.TopicPartition) bool {
 // responded or no partition is suitable.
 func (r *round) shutdownIndicator(b *broker) (tp model.TopicPartition, found bool) {
 	if b.Contact == state.Answered {
-		return tp, false
+		return model.TopicPartition{}, false
 	}
+
 	for t := range r.view.Topics() {
 		for n, p := range t.Partitions() {
-			if len(p.ISR()) > 1 && slices.Contains(p.ISR(), b.id) && !p.Reassigning && !r.view.IsQueued(t.Name) {
+			sharesISR := len(p.ISR()) > 1 && slices.Contains(p.ISR(), b.id)
+			if sharesISR && !p.Reassigning && !r.view.IsQueued(t.Name) {
 				return model.TP(t.Name, n), true
 			}
 		}
 	}
-	return tp, false
-}
-
-// hasBegunShutdown reports whether the controller has removed b from the ISR of the partition chosen
-// by shutdownIndicator. It requires a higher leader epoch, because the epoch stays the same when a
-// leader drops a follower.
-func (r *round) hasBegunShutdown(b *broker, now *state.Cluster) bool {
-	tp, found := r.shutdownIndicator(b)
-	l := now.View().Leadership(tp)
-	return found && l != nil && !slices.Contains(l.ISR, b.id) && l.LeaderEpoch > r.view.Leadership(tp).LeaderEpoch
-}
-
-func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.ReportedPartition) {
-	code, refused := leader.current.refusals[tp]
-	// The question had the epoch from the brokers' metadata. A leader that knows the znode's newer one rightly rejects it.
-	wasOutdated := code == model.ErrFencedLeaderEpoch && decided.Epoch != state.Unknown && decided.Epoch < r.view.Leadership(tp).LeaderEpoch
-	if refused && !wasOutdated {
-		leader.Refusals = append(leader.Refusals, state.Refusal{Observed: decided.Observed, Code: code})
-	}
-	// With a slow follower the high watermark still advances, but not past the records that were
-	// uncommitted at the first observation.
-	waiting := leader.first.uncommittedEnds[tp]
-	watermark, leads := leader.current.highWatermarks[tp]
-	if _, isBehind := leader.current.uncommittedEnds[tp]; !leads || !isBehind || watermark >= waiting {
-		return
-	}
-	stall := state.Stall{Observed: decided.Observed, HighWatermark: watermark, End: leader.logEntry(tp).End}
-	stall.Seconds = int64(leader.current.endsKnownAt.Sub(leader.first.endsKnownAt).Seconds())
-	for _, id := range decided.ISR {
-		if f := r.byID[id]; f != nil && f != leader && f.endsBefore(tp, waiting) {
-			stall.Followers = append(stall.Followers, id)
-		}
-	}
-	if stall.Followers != nil {
-		leader.Stalls = append(leader.Stalls, stall)
-	}
-}
-
-// endsBefore reports whether follower b may be keeping tp's high watermark from reaching the given offset.
-func (b *broker) endsBefore(tp model.TopicPartition, offset int64) bool {
-	log, found := b.FindLog(tp)
-	switch {
-	case b.Contact == state.Silent, b.Contact == state.Unreachable:
-		return true
-	case !found:
-		return b.HasFailedDir() // a broker does not list the logs in such a directory
-	}
-	return log.Unserved || (log.End != state.Unknown && log.End < offset)
+	return model.TopicPartition{}, false
 }

@@ -7,7 +7,8 @@ import (
 	"kstate/model"
 )
 
-// A new controller reads all partitions before it tells the brokers of itself. It gets this long for that.
+// A new controller reads all partition states before it announces itself to the brokers. It is
+// allowed a fixed time for that, plus some time for each partition.
 const (
 	takeoverGrace        = 5 * time.Second
 	takeoverPerPartition = time.Millisecond
@@ -16,22 +17,29 @@ const (
 // recordController records the controller ID from a broker's metadata if it differs from the one in
 // ZooKeeper. It ignores metadata that has no controller ID. A broker that sends such metadata
 // either has just started or lacks all partition metadata as well.
-func (r *round) recordController(l *observation, named int32) {
-	if elected := r.cluster.Controller(); elected.Status == model.ControllerActive && named >= 0 && named != elected.ID {
-		l.otherController = &named
+func (r *round) recordController(o *observation, reportedID int32) {
+	elected := r.cluster.Controller()
+	if elected.Status == model.ControllerActive && reportedID >= 0 && reportedID != elected.ID {
+		o.otherController = &reportedID
 	}
 }
 
 // confirmController flags the brokers that reported the wrong controller both initially and when
 // rechecked. It does nothing if the controller has changed or was elected too recently to have
-// notified them.
-func (r *round) confirmController(now *state.Cluster) {
+// notified them. fresh holds the znodes as they were reread after the recheck.
+func (r *round) confirmController(fresh *state.Cluster) {
 	before, _ := r.cluster.Znode(model.ControllerPath)
-	after, exists := now.Znode(model.ControllerPath)
-	grace := takeoverGrace + time.Duration(r.view.PartitionCount())*takeoverPerPartition
-	if !exists || after.Stat.Czxid != before.Stat.Czxid || time.Since(time.UnixMilli(before.Stat.Ctime)) < grace {
+	after, exists := fresh.Znode(model.ControllerPath)
+	if !exists || after.Stat.Czxid != before.Stat.Czxid {
 		return
 	}
+
+	electedAt := time.UnixMilli(before.Stat.Ctime)
+	grace := takeoverGrace + time.Duration(r.view.PartitionCount())*takeoverPerPartition
+	if time.Since(electedAt) < grace {
+		return
+	}
+
 	for _, b := range r.brokers {
 		if b.Contact == state.Answered && b.first.otherController != nil {
 			b.OtherController = b.current.otherController
