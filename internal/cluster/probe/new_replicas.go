@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -12,41 +11,60 @@ import (
 )
 
 const (
-	// creationGrace is how long after a change of a topic's replicas a broker may still be creating their logs. It
-	// handles the controller's requests in order, so its metadata waits for that.
+	// creationGrace is how long a broker may take to create the logs after a topic's replicas change.
+	// It handles the controller's requests in order, so its metadata is outdated until then.
 	creationGrace = 25 * time.Second
-	// maxCreationPolls bounds the wait if ZooKeeper's clock is ahead. There are three in a pause.
+	// maxCreationPolls bounds the wait in case ZooKeeper's clock is ahead of kstate's.
 	maxCreationPolls = 20
 )
 
 // awaitNewReplicas delays the recheck until the brokers' metadata includes recently created or
 // reassigned topics, or until the grace period ends.
 func (r *round) awaitNewReplicas(ctx context.Context) {
-	if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }) {
-		return // there is a fault to report
+	// A silent broker is a real fault, whose report shouldn't be delayed.
+	if r.anyBrokerHas(state.Silent) {
+		return
 	}
+
 	r.eachBroker(func(b *broker) {
-		first := b.current
-		defer func() { b.current = first }()
-		for poll := range maxCreationPolls {
-			topics := r.topicsBeingApplied(b.current, time.Now())
-			if topics == nil || poll > 0 && !r.Clock.Sleep(ctx, cmp.Or(r.Pause, defaultPause)/3) {
-				return
-			}
-			b.current = newObservation()
-			r.askMetadata(ctx, b, topics)
-		}
+		// Polling replaces the observation, but the recheck needs the one from the first pass.
+		firstPass := b.current
+		r.pollNewTopics(ctx, b)
+		b.current = firstPass
 	})
 }
 
-// topicsBeingApplied returns the recently created or reassigned topics for which the metadata in l
+// pollNewTopics requests b's metadata until topicsBeingApplied returns nothing for it. Each poll
+// replaces b.current.
+func (r *round) pollNewTopics(ctx context.Context, b *broker) {
+	for poll := range maxCreationPolls {
+		topics := r.topicsBeingApplied(b.current, time.Now())
+		if topics == nil {
+			return
+		}
+		if poll > 0 && !r.Clock.Sleep(ctx, r.shortPause()) {
+			return
+		}
+
+		b.current = newObservation()
+		r.askMetadata(ctx, b, topics)
+	}
+}
+
+// topicsBeingApplied returns the recently created or reassigned topics for which the metadata in o
 // is not yet up to date.
-func (r *round) topicsBeingApplied(l *observation, now time.Time) []string {
+func (r *round) topicsBeingApplied(o *observation, now time.Time) []string {
 	topics := map[string]bool{}
-	for tp, reported := range l.mismatches {
+	for tp, reported := range o.mismatches {
 		p := r.view.Partition(tp)
-		behind := reported.Missing || reported.Epoch < p.Leadership.LeaderEpoch && !slices.Equal(reported.Replicas, p.Assignment.Replicas)
-		if behind && now.Sub(time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic)))) < creationGrace {
+		predatesReassignment := reported.Epoch < p.Leadership.LeaderEpoch &&
+			!slices.Equal(reported.Replicas, p.Assignment.Replicas)
+		if !reported.Missing && !predatesReassignment {
+			continue
+		}
+
+		assignedAt := time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic)))
+		if now.Sub(assignedAt) < creationGrace {
 			topics[tp.Topic] = true
 		}
 	}
