@@ -14,44 +14,70 @@ import (
 // the request timeout. NotFetching returns a description of the first failure, or "" if there is
 // none. The changes must be sorted. The brokers' addresses come from their earlier responses.
 func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []model.LeaderChange) string {
-	open := slices.DeleteFunc(slices.Clone(changes), func(c model.LeaderChange) bool {
-		return c.Unclean || c.Leader == c.OldLeader || !earlier.HasAnswered(c.OldLeader) || !earlier.HasAnswered(c.Leader)
-	})
+	var pending []model.LeaderChange
+	for _, c := range changes {
+		isCleanHandover := !c.Unclean && c.Leader != c.OldLeader
+		if isCleanHandover && earlier.HasAnswered(c.OldLeader) && earlier.HasAnswered(c.Leader) {
+			pending = append(pending, c)
+		}
+	}
+
 	r := p.followUpRound(earlier, earlier.IDs())
 	defer r.close()
+
+	oldLeader := func(c model.LeaderChange) int32 { return c.OldLeader }
 	newLeader := func(c model.LeaderChange) int32 { return c.Leader }
-	goal := r.logEnds(ctx, open, func(c model.LeaderChange) int32 { return c.OldLeader })
-	first := r.logEnds(ctx, open, newLeader)
+	targetEnds := r.logEnds(ctx, pending, oldLeader)
+	initialEnds := r.logEnds(ctx, pending, newLeader)
+	latestEnds := initialEnds
+
+	// A new leader passes once its log has grown or caught up. If it responds without an offset,
+	// there is nothing to wait for.
+	hasPassed := func(c model.LeaderChange) bool {
+		tp := c.TopicPartition
+		end := latestEnds[tp]
+		gaveNoOffset := end == state.Unknown && !r.byID[c.Leader].current.unanswered
+		return gaveNoOffset || end > initialEnds[tp] || end >= targetEnds[tp]
+	}
+
 	deadline := p.Clock.Now().Add(p.requestTimeout())
-	for now := first; ; now = r.logEnds(ctx, open, newLeader) {
-		open = slices.DeleteFunc(open, func(c model.LeaderChange) bool {
-			end := now[c.TopicPartition]
-			unknown := end == state.Unknown && !r.byID[c.Leader].current.unanswered
-			return unknown || end > first[c.TopicPartition] || end >= goal[c.TopicPartition]
-		})
-		if len(open) == 0 || !p.Clock.Sleep(ctx, pollInterval) {
+	for {
+		pending = slices.DeleteFunc(pending, hasPassed)
+		if len(pending) == 0 {
 			return ""
 		}
-		if b := r.byID[open[0].Leader]; b.ConnectTimedOut() {
+		if !p.Clock.Sleep(ctx, pollInterval) {
+			return ""
+		}
+
+		stuck := pending[0]
+		if b := r.byID[stuck.Leader]; b.ConnectTimedOut() {
 			return b.describeNoConnection()
 		}
 		if p.Clock.Now().After(deadline) {
-			return fmt.Sprintf("broker %d has stopped fetching %s, and would lose records as its leader", open[0].Leader, open[0].TopicPartition)
+			return fmt.Sprintf("broker %d has stopped fetching %s, and would lose records as its leader",
+				stuck.Leader, stuck.TopicPartition)
 		}
+		latestEnds = r.logEnds(ctx, pending, newLeader)
 	}
 }
 
-// logEnds returns the log end offset of each partition whose leader is changing. The callback
-// selects the broker to query for each change.
-func (r *round) logEnds(ctx context.Context, changes []model.LeaderChange, who func(model.LeaderChange) int32) map[model.TopicPartition]int64 {
-	questions := map[int32][]partitionQuery{}
+// logEnds returns the log end offset of each partition whose leader is changing. brokerOf selects the
+// broker to query for each change.
+func (r *round) logEnds(
+	ctx context.Context, changes []model.LeaderChange, brokerOf func(model.LeaderChange) int32,
+) map[model.TopicPartition]int64 {
+	queries := map[int32][]partitionQuery{}
 	for _, c := range changes {
-		questions[who(c)] = append(questions[who(c)], partitionQuery{TopicPartition: c.TopicPartition})
+		id := brokerOf(c)
+		queries[id] = append(queries[id], partitionQuery{TopicPartition: c.TopicPartition})
 	}
-	r.eachBroker(func(b *broker) { b.askLogEnds(ctx, questions[b.id]) })
+	r.eachBroker(func(b *broker) { b.askLogEnds(ctx, queries[b.id]) })
+
 	ends := map[model.TopicPartition]int64{}
 	for _, c := range changes {
-		ends[c.TopicPartition] = r.byID[who(c)].logEntry(c.TopicPartition).End
+		b := r.byID[brokerOf(c)]
+		ends[c.TopicPartition] = b.logEntry(c.TopicPartition).End
 	}
 	return ends
 }

@@ -11,6 +11,10 @@ import (
 	"kstate/model"
 )
 
+// This file holds the quick checks that run before and after kstate moves leaders. They reuse the
+// brokers' addresses and releases from an earlier call to Ask, and don't read ZooKeeper.
+
+// pollInterval is the wait between two queries to a broker that hasn't passed a check yet.
 const pollInterval = 200 * time.Millisecond
 
 // followUpRound returns a new round for the brokers in ids that responded to the earlier queries. It
@@ -18,14 +22,14 @@ const pollInterval = 200 * time.Millisecond
 func (p *Prober) followUpRound(earlier state.BrokerAnswers, ids []int32) *round {
 	r := &round{Prober: p, byID: map[int32]*broker{}}
 	for _, id := range ids {
-		if earlier.HasAnswered(id) {
-			was := earlier.Brokers[id]
-			b := p.newBrokerAt(id, was.Address)
-			b.Oldest = was.Oldest
-			b.Newest = was.Newest
-			r.byID[id] = b
-			r.brokers = append(r.brokers, b)
+		if !earlier.HasAnswered(id) {
+			continue
 		}
+		answer := earlier.Brokers[id]
+		b := p.newBrokerAt(id, answer.Address)
+		b.Oldest = answer.Oldest
+		b.Newest = answer.Newest
+		r.addBroker(b)
 	}
 	return r
 }
@@ -35,18 +39,24 @@ func (p *Prober) followUpRound(earlier state.BrokerAnswers, ids []int32) *round 
 func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []int32) string {
 	r := p.followUpRound(earlier, ids)
 	defer r.close()
+
 	r.eachBroker(func(b *broker) {
 		r.greet(ctx, b)
-		if b.Contact == state.Silent || b.ConnectTimedOut() { // it may be busy with the last batch
+		// Retry after a timeout, because the broker may be busy with the last batch of changes.
+		if b.Contact == state.Silent || b.ConnectTimedOut() {
 			r.greet(ctx, b)
 		}
 	})
+
+	// After a cancellation, a failure says nothing about the broker.
+	if ctx.Err() != nil {
+		return ""
+	}
 	for _, b := range r.brokers {
-		switch {
-		case b.Contact == state.Answered || ctx.Err() != nil:
-		case b.ConnectTimedOut():
+		if b.ConnectTimedOut() {
 			return b.describeNoConnection()
-		default:
+		}
+		if b.Contact != state.Answered {
 			return fmt.Sprintf("broker %d has stopped answering (%s: %s)", b.id, b.Address, b.Err)
 		}
 	}
@@ -57,56 +67,79 @@ func (b *broker) describeNoConnection() string {
 	return fmt.Sprintf("kstate can no longer connect to broker %d (%s: %s)", b.id, b.Address, b.Err)
 }
 
+// A Doubt explains why a broker couldn't be confirmed as a partition's leader.
+type Doubt struct {
+	Refuses bool // the broker responded that it isn't the leader
+	Silent  bool // the broker responded earlier, but doesn't now
+	Why     string
+}
+
 // NotLeading polls newly elected leaders until all of them confirm that they are leading or the
 // timeout expires. It returns a Doubt for each partition whose leader has not confirmed. The
 // brokers' addresses come from their earlier responses.
-func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, leaders map[model.TopicPartition]int32, timeout time.Duration) map[model.TopicPartition]Doubt {
-	open := map[int32][]partitionQuery{}
+func (p *Prober) NotLeading(
+	ctx context.Context, earlier state.BrokerAnswers, leaders map[model.TopicPartition]int32, timeout time.Duration,
+) map[model.TopicPartition]Doubt {
 	doubts := map[model.TopicPartition]Doubt{}
+	queries := map[int32][]partitionQuery{}
 	for _, tp := range sortedPartitions(leaders) {
 		id := leaders[tp]
 		if !earlier.HasAnswered(id) {
 			doubts[tp] = Doubt{Why: fmt.Sprintf("broker %d could not be queried", id)}
 			continue
 		}
-		open[id] = append(open[id], partitionQuery{tp, state.Unknown})
+		queries[id] = append(queries[id], partitionQuery{tp, state.Unknown})
 	}
-	r := p.followUpRound(earlier, slices.Collect(maps.Keys(open)))
+
+	r := p.followUpRound(earlier, slices.Collect(maps.Keys(queries)))
 	defer r.close()
+
 	deadline := p.Clock.Now().Add(timeout)
-	r.eachBroker(func(b *broker) { b.awaitLeading(ctx, open[b.id], deadline) })
+	r.eachBroker(func(b *broker) { b.awaitLeading(ctx, queries[b.id], deadline) })
+
 	for _, b := range r.brokers {
 		for tp, code := range b.current.refusals {
 			doubts[tp] = Doubt{Refuses: true, Why: fmt.Sprintf("broker %d does not lead it: it answers %s", b.id, code)}
 		}
-		for _, l := range open[b.id] {
-			switch _, refuses := doubts[l.TopicPartition]; {
-			case refuses || len(b.Gaps) == 0:
-			case b.current.unanswered && !b.ConnectTimedOut() && ctx.Err() == nil:
-				doubts[l.TopicPartition] = Doubt{Silent: true, Why: fmt.Sprintf("broker %d does not say whether it leads: %s", b.id, b.Gaps[0].Why)}
-			default:
-				doubts[l.TopicPartition] = Doubt{Why: fmt.Sprintf("broker %d could not be queried: %s", b.id, b.Gaps[0].Why)}
+
+		// If the query failed even in part, the broker's other partitions are unconfirmed as well.
+		if len(b.Gaps) == 0 {
+			continue
+		}
+		for _, query := range queries[b.id] {
+			if _, refused := doubts[query.TopicPartition]; !refused {
+				doubts[query.TopicPartition] = b.failedQueryDoubt(ctx)
 			}
 		}
 	}
 	return doubts
 }
 
-// A Doubt explains why a broker couldn't be confirmed as a partition's leader.
-type Doubt struct {
-	Refuses bool // it is known not to
-	Silent  bool // it has answered earlier, and does not now
-	Why     string
-}
-
-// awaitLeading polls b until it stops rejecting requests for the listed partitions or the deadline
-// passes. Rejections from the last attempt remain in b.observation.
-func (b *broker) awaitLeading(ctx context.Context, list []partitionQuery, deadline time.Time) {
+// awaitLeading polls b until it responds without rejecting any of the given partitions, or the deadline
+// passes. It also stops if b can't be reached. Rejections from the last attempt remain in b.current.
+func (b *broker) awaitLeading(ctx context.Context, partitions []partitionQuery, deadline time.Time) {
 	for {
-		b.current, b.Gaps, b.Contact = newObservation(), nil, state.Answered
-		b.askHighWatermarks(ctx, list)
-		if len(b.current.refusals) == 0 && b.Contact != state.Silent || b.clock.Now().After(deadline) || !b.clock.Sleep(ctx, pollInterval) {
+		// Forget the previous attempt, so that a silent broker is queried again.
+		b.current = newObservation()
+		b.Gaps = nil
+		b.Contact = state.Answered
+		b.askHighWatermarks(ctx, partitions)
+
+		worthRetrying := len(b.current.refusals) > 0 || b.Contact == state.Silent
+		if !worthRetrying || b.clock.Now().After(deadline) {
+			return
+		}
+		if !b.clock.Sleep(ctx, pollInterval) {
 			return
 		}
 	}
+}
+
+// failedQueryDoubt explains why the last query to b failed. b must have a gap.
+func (b *broker) failedQueryDoubt(ctx context.Context) Doubt {
+	why := b.Gaps[0].Why
+	if b.current.unanswered && !b.ConnectTimedOut() && ctx.Err() == nil {
+		return Doubt{Silent: true, Why: fmt.Sprintf("broker %d does not say whether it leads: %s", b.id, why)}
+	}
+	return Doubt{Why: fmt.Sprintf("broker %d could not be queried: %s", b.id, why)}
 }
