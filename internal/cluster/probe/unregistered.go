@@ -11,78 +11,99 @@ import (
 	"kstate/model"
 )
 
-// This file finds the brokers and the topics that work, although ZooKeeper does not have them.
+// This file finds the brokers and topics that are still in service although ZooKeeper doesn't have them.
 
 // findZombies returns the brokers that aren't registered in ZooKeeper but are still running and
 // have assigned replicas. Brokers that have joined another cluster are returned separately.
-// ZooKeeper no longer has these brokers' addresses, so findZombies tries those from the previous
-// round of queries. It also tries any that other brokers or bootstrap servers still advertise.
 func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
 	if !slices.ContainsFunc(r.view.Assigned(), r.isMissingBroker) {
 		return nil, nil
 	}
-	addresses := map[int32]string{}
-	for id, b := range r.snap.Brokers.Brokers {
-		addresses[id] = b.Address
-	}
-	for _, z := range r.snap.Brokers.Symptoms.Zombies {
-		addresses[z.Broker] = z.Address
-	}
+
+	// Collect the brokers that are advertised to clients. A missing one may still be among them.
 	var advertised []kmsg.MetadataResponseBroker
 	var foreignBrokers []state.ForeignBroker
-	for _, a := range r.askOtherBootstrapServers(ctx) {
-		if r.clusterMismatch(a) == "" {
-			advertised = append(advertised, a.Brokers...)
+	for _, resp := range r.askOtherBootstrapServers(ctx) {
+		if r.clusterMismatch(resp) == "" {
+			advertised = append(advertised, resp.Brokers...)
 		} else {
-			foreignBrokers = append(foreignBrokers, r.foreignBrokersIn(a)...)
+			foreignBrokers = append(foreignBrokers, r.foreignBrokersIn(resp)...)
 		}
 	}
 	for _, b := range r.brokers {
 		advertised = append(advertised, b.advertisedBrokers...)
 	}
-	for _, b := range advertised {
-		addresses[b.NodeID] = addressOf(b.Host, b.Port)
-	}
+
+	// Try each missing broker at its last known address, unless a registered broker has taken that over.
+	addresses := r.lastKnownAddresses(advertised)
 	var candidates []state.Zombie
 	for _, id := range slices.Sorted(maps.Keys(addresses)) {
-		if r.isMissingBroker(id) && addresses[id] != "" && r.listenerAt([]string{addresses[id]}) == "" {
-			candidates = append(candidates, state.Zombie{Broker: id, Address: addresses[id]})
+		address := addresses[id]
+		if r.isMissingBroker(id) && address != "" && !r.isRegisteredAddress(address) {
+			candidates = append(candidates, state.Zombie{Broker: id, Address: address})
 		}
 	}
 	return r.askZombies(ctx, candidates), foreignBrokers
 }
 
+// lastKnownAddresses returns the brokers' addresses without relying on their registrations. It uses
+// the advertised addresses, and falls back on those from the previous round of queries.
+func (r *round) lastKnownAddresses(advertised []kmsg.MetadataResponseBroker) map[int32]string {
+	addresses := map[int32]string{}
+	previous := &r.snap.Brokers
+	for id, b := range previous.Brokers {
+		addresses[id] = b.Address
+	}
+	for _, z := range previous.Symptoms.Zombies {
+		addresses[z.Broker] = z.Address
+	}
+	for _, b := range advertised {
+		addresses[b.NodeID] = addressOf(b.Host, b.Port)
+	}
+	return addresses
+}
+
 // foreignBrokersIn returns the brokers that are missing from this cluster but appear in the given
 // metadata from another cluster. It returns nil if the metadata also lists a broker ID that is live
 // here. In that case the two clusters just happen to use the same IDs.
-func (r *round) foreignBrokersIn(a *kmsg.MetadataResponse) (list []state.ForeignBroker) {
-	for _, b := range a.Brokers {
+func (r *round) foreignBrokersIn(metadata *kmsg.MetadataResponse) (list []state.ForeignBroker) {
+	for _, b := range metadata.Brokers {
 		if r.view.IsLive(b.NodeID) {
 			return nil
 		}
 		if r.isMissingBroker(b.NodeID) {
-			list = append(list, state.ForeignBroker{Broker: b.NodeID, Address: addressOf(b.Host, b.Port), ClusterID: *a.ClusterID})
+			list = append(list, state.ForeignBroker{
+				Broker:    b.NodeID,
+				Address:   addressOf(b.Host, b.Port),
+				ClusterID: *metadata.ClusterID,
+			})
 		}
 	}
 	return list
 }
 
+// isMissingBroker reports whether broker id has assigned replicas but no registration.
 func (r *round) isMissingBroker(id int32) bool {
 	return r.view.Hosts(id) > 0 && !r.cluster.Lookup(model.BrokerIDPath(id)).Exists
+}
+
+// isRegisteredAddress reports whether some broker's registration lists address.
+func (r *round) isRegisteredAddress(address string) bool {
+	return r.listenerAt([]string{address}) != ""
 }
 
 // askOtherBootstrapServers requests metadata from the bootstrap servers whose addresses don't
 // belong to any registered broker.
 func (r *round) askOtherBootstrapServers(ctx context.Context) []*kmsg.MetadataResponse {
 	return inParallel(r.Bootstrap, func(address string) []*kmsg.MetadataResponse {
-		if r.listenerAt([]string{address}) != "" {
+		if r.isRegisteredAddress(address) {
 			return nil
 		}
-		a, err := r.askBootstrap(ctx, address)
+		resp, err := r.askBootstrap(ctx, address)
 		if err != nil {
 			return nil
 		}
-		return []*kmsg.MetadataResponse{a}
+		return []*kmsg.MetadataResponse{resp}
 	})
 }
 
@@ -92,54 +113,70 @@ func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []sta
 	return inParallel(candidates, func(z state.Zombie) []state.Zombie {
 		b := r.newBrokerAt(z.Broker, z.Address)
 		defer b.close()
+
+		// The request for the config reveals whether a different broker now has the address.
 		r.greet(ctx, b)
-		b.askSettings(ctx) // that shows if it is another broker
-		everything := metadataRequest(nil)
-		everything.Topics = nil
-		a := b.metadata(ctx, everything)
-		if a == nil || r.clusterMismatch(a) != "" {
+		b.askSettings(ctx)
+
+		req := metadataRequest(nil)
+		req.Topics = nil // nil requests all topics, whereas an empty list requests none
+		resp := b.metadata(ctx, req)
+		if resp == nil || r.clusterMismatch(resp) != "" {
 			return nil
 		}
-		z.Leads = nil
-		for _, t := range a.Topics {
-			for _, p := range t.Partitions {
-				if t.Topic != nil && p.Leader == z.Broker {
-					z.Leads = appendByTopic(z.Leads, model.TP(*t.Topic, p.Partition))
-				}
-			}
-		}
-		for _, numbers := range z.Leads {
-			slices.Sort(numbers)
-		}
+
+		z.Leads = partitionsLedBy(z.Broker, resp)
 		return []state.Zombie{z}
 	})
 }
 
+// partitionsLedBy returns the sorted partitions that broker id leads according to metadata, by topic.
+func partitionsLedBy(id int32, metadata *kmsg.MetadataResponse) (byTopic map[string][]int32) {
+	for _, t := range metadata.Topics {
+		for _, p := range t.Partitions {
+			if t.Topic != nil && p.Leader == id {
+				byTopic = appendByTopic(byTopic, model.TP(*t.Topic, p.Partition))
+			}
+		}
+	}
+	for _, partitions := range byTopic {
+		slices.Sort(partitions)
+	}
+	return byTopic
+}
+
 // findMissingTopics returns the topics that brokers are still serving but that don't exist in
-// ZooKeeper. Call it after rereading the znodes. Brokers forget a deleted topic before its znode is
-// removed, so this order avoids reporting a normal deletion.
-func (r *round) findMissingTopics(ctx context.Context, now *state.Cluster) []string {
-	missing := inParallel(r.brokers, func(b *broker) (served []string) {
-		var topics []string
-		for topic, numbers := range b.Strays {
-			if log, _ := b.FindLog(model.TP(topic, numbers[0])); !log.Unserved && !now.View().KnowsTopic(topic) {
-				topics = append(topics, topic)
-			}
-		}
-		if topics == nil {
-			return nil
-		}
-		a := b.metadata(ctx, metadataRequest(topics))
-		if a == nil {
-			return nil
-		}
-		for _, t := range a.Topics {
-			if t.Topic != nil && slices.ContainsFunc(t.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Leader >= 0 }) {
-				served = append(served, *t.Topic)
-			}
-		}
-		return served
-	})
+// ZooKeeper. Call it after rereading the znodes into fresh. Brokers forget a deleted topic before its
+// znode is removed, so this order avoids reporting a normal deletion.
+func (r *round) findMissingTopics(ctx context.Context, fresh *state.Cluster) []string {
+	missing := inParallel(r.brokers, func(b *broker) []string { return b.askMissingTopics(ctx, fresh) })
 	slices.Sort(missing)
 	return slices.Compact(missing)
+}
+
+// askMissingTopics returns the topics that don't exist in fresh, although b serves a log of each and
+// its metadata names a leader.
+func (b *broker) askMissingTopics(ctx context.Context, fresh *state.Cluster) (missing []string) {
+	var candidates []string
+	for topic, partitions := range b.Strays {
+		log, _ := b.FindLog(model.TP(topic, partitions[0]))
+		if !log.Unserved && !fresh.View().KnowsTopic(topic) {
+			candidates = append(candidates, topic)
+		}
+	}
+	if candidates == nil {
+		return nil
+	}
+
+	resp := b.metadata(ctx, metadataRequest(candidates))
+	if resp == nil {
+		return nil
+	}
+	hasLeader := func(p partitionMetadata) bool { return p.Leader >= 0 }
+	for _, t := range resp.Topics {
+		if t.Topic != nil && slices.ContainsFunc(t.Partitions, hasLeader) {
+			missing = append(missing, *t.Topic)
+		}
+	}
+	return missing
 }
