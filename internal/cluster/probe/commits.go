@@ -10,20 +10,17 @@ import (
 	"kstate/model"
 )
 
+// This file finds overruns: consumer groups whose committed offset is beyond the end of the
+// partition's log. An overrun suggests that the log has lost records that the group had already read.
+
+// These limits apply to all group coordinators together.
 const (
-	// The coordinators share these limits. None asks for further groups once it has its share of the offsets.
 	maxGroups  = 1_000
 	maxCommits = 100_000
-
-	groupsPerRequest       = 20
-	firstMultiGroupVersion = 8 // the version of OffsetFetch from which it takes several
 )
 
-// A commit is a consumer group's committed offset for one partition.
-type commit struct {
-	group  string
-	offset int64
-}
+// groupsPerRequest is the size of a batch, on brokers that accept several groups in one OffsetFetch.
+const groupsPerRequest = 20
 
 // coordinators returns the brokers that lead a partition of the given internal topic. complete is
 // false if any of its partitions is offline.
@@ -31,6 +28,7 @@ func (r *round) coordinators(topic string) (ids []int32, complete bool) {
 	if !r.view.KnowsTopic(topic) {
 		return nil, true
 	}
+
 	complete = true
 	for _, p := range r.view.Topic(topic).Partitions() {
 		if p.IsOnline() {
@@ -46,18 +44,21 @@ func (r *round) coordinators(topic string) (ids []int32, complete bool) {
 // It must run before the leaders are queried, so that a healthy log never appears to end before a
 // committed offset.
 func (r *round) askCommits(ctx context.Context, b *broker) {
-	ids, _ := r.coordinators(model.GroupMetadataTopic)
-	if !slices.Contains(ids, b.id) || !b.supports(kmsg.ListGroups, 0) {
+	coordinators, _ := r.coordinators(model.GroupMetadataTopic)
+	if !slices.Contains(coordinators, b.id) || !b.supports(kmsg.ListGroups, 0) {
 		return
 	}
+
 	b.ask(ctx, state.AboutCommits, func(ctx context.Context) error {
 		groups, err := listConsumerGroups(ctx, b.node)
 		if err != nil {
 			return err
 		}
-		return r.fetchCommits(ctx, b, b.node, groups, len(ids))
+		return r.fetchCommits(ctx, b, b.node, groups, len(coordinators))
 	})
-	if b.Contact == state.Answered && b.Dirs == nil { // those need the same right
+
+	// Listing all groups takes the same permission as listing log directories.
+	if b.Contact == state.Answered && b.Dirs == nil {
 		b.addGap(state.AboutCommits, groupsMayBeHidden)
 	}
 }
@@ -65,29 +66,36 @@ func (r *round) askCommits(ctx context.Context, b *broker) {
 // fetchCommits fetches the given groups' committed offsets from b and records the highest offset
 // for each partition. The limits on groups and offsets are split evenly among the coordinators.
 // Fetching stops once b has used its share.
-func (r *round) fetchCommits(ctx context.Context, b *broker, node kmsg.Requestor, groups []string, coordinators int) error {
-	size := 1
+func (r *round) fetchCommits(
+	ctx context.Context, b *broker, node kmsg.Requestor, groups []string, coordinatorCount int,
+) error {
+	batchSize := 1
 	if b.supports(kmsg.OffsetFetch, firstMultiGroupVersion) {
-		size = groupsPerRequest
+		batchSize = groupsPerRequest
 	}
-	asked, offsets := 0, 0
-	for batch := range slices.Chunk(groups, size) {
-		if !r.Everything && (asked*coordinators >= maxGroups || offsets*coordinators >= maxCommits) {
-			b.addLimitGap(state.AboutCommits, asked, len(groups), "groups")
+
+	var groupCount, commitCount int
+	record := func(tp model.TopicPartition, c commit) {
+		commitCount++
+		if c.offset > b.current.commits[tp].offset {
+			b.current.commits[tp] = c
+		}
+	}
+
+	for batch := range slices.Chunk(groups, batchSize) {
+		shareUsed := groupCount*coordinatorCount >= maxGroups || commitCount*coordinatorCount >= maxCommits
+		if shareUsed && !r.Everything {
+			b.addLimitGap(state.AboutCommits, groupCount, len(groups), "groups")
 			break
 		}
-		asked += len(batch)
-		refusal, err := fetchOffsets(ctx, node, batch, nil, func(tp model.TopicPartition, c commit) {
-			offsets++
-			if c.offset > b.current.commits[tp].offset {
-				b.current.commits[tp] = c
-			}
-		})
+		groupCount += len(batch)
+
+		code, err := fetchOffsets(ctx, node, batch, nil, record)
 		if err != nil {
 			return err
 		}
-		if refusal != model.ErrNone {
-			b.addGap(state.AboutCommits, describeCode(kmsg.OffsetFetch, refusal))
+		if code != model.ErrNone {
+			b.addGap(state.AboutCommits, describeCode(kmsg.OffsetFetch, code))
 		}
 	}
 	return nil
@@ -114,10 +122,18 @@ func (r *round) askCommitsAgain(ctx context.Context, b *broker) {
 		return
 	}
 	slices.Sort(groups)
-	b.ask(ctx, state.AboutCommits, func(ctx context.Context) error { return r.fetchCommits(ctx, b, b.node, slices.Compact(groups), 1) })
+	groups = slices.Compact(groups)
+
+	// Count b as the only coordinator, so that it gets the whole of the limits.
+	const coordinatorCount = 1
+	b.ask(ctx, state.AboutCommits, func(ctx context.Context) error {
+		return r.fetchCommits(ctx, b, b.node, groups, coordinatorCount)
+	})
 }
 
-func (r *round) findOverruns(unchanged map[model.TopicPartition]bool) (list []state.Overrun) {
+// findOverruns returns the highest overrun of each partition after the recheck. It considers only
+// partitions whose znodes are unchanged.
+func (r *round) findOverruns(unchanged map[model.TopicPartition]bool) (overruns []state.Overrun) {
 	highest := map[model.TopicPartition]commit{}
 	for _, b := range r.brokers {
 		r.keepOverruns(b)
@@ -127,9 +143,15 @@ func (r *round) findOverruns(unchanged map[model.TopicPartition]bool) (list []st
 			}
 		}
 	}
+
 	for _, tp := range sortedPartitions(highest) {
 		position, _ := r.position(tp)
-		list = append(list, state.Overrun{Observed: observed(tp, r.view.Partition(tp)), Group: highest[tp].group, Committed: highest[tp].offset, End: position.End})
+		overruns = append(overruns, state.Overrun{
+			Observed:  observed(tp, r.view.Partition(tp)),
+			Group:     highest[tp].group,
+			Committed: highest[tp].offset,
+			End:       position.End,
+		})
 	}
-	return list
+	return overruns
 }

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,21 +8,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/kafka/client"
 	"kstate/model"
 )
 
 const aboutGroups state.Question = "consumer-groups"
 
-const groupsMayBeHidden = "kstate may lack Describe on the cluster, and then does not see all groups"
-
 // Readers lists the consumer groups that read a topic. The lists of groups are sorted.
 type Readers struct {
-	Subscribed []string // groups with a member that subscribes to it now
-	// Committed are other groups with offsets for it. They have read it, and one that chooses its
-	// partitions by itself may still do so.
+	// Subscribed holds the groups with a member that is subscribed to the topic now.
+	Subscribed []string
+	// Committed holds the other groups that have committed offsets for the topic. They have read it in
+	// the past, and a group that assigns its partitions manually may still be reading it.
 	Committed []string
-	// Gaps say why there may be more. Only if there are none, the lists are complete.
+	// Gaps holds the reasons why there may be more readers. The lists are complete only if it is empty.
 	Gaps []string
 }
 
@@ -31,45 +28,61 @@ type Readers struct {
 // the earlier Ask. It queries the brokers directly, because looking up a group's coordinator would
 // create __consumer_offsets.
 func (p *Prober) Readers(ctx context.Context, cluster *state.Cluster, topic string) Readers {
-	answers := cluster.BrokerAnswers()
-	r := &round{Prober: p}
 	var all Readers
-	found := map[int32]*Readers{}
-	for _, id := range answers.IDs() {
-		if answers.Brokers[id].Contact != state.Answered {
-			all.Gaps = append(all.Gaps, fmt.Sprintf("broker %d could not be queried", id))
-			continue
+	earlier := cluster.BrokerAnswers()
+	for _, id := range earlier.IDs() {
+		if !earlier.HasAnswered(id) {
+			all.addGap(fmt.Sprintf("broker %d could not be queried", id))
 		}
-		b := p.newBrokerAt(id, answers.Brokers[id].Address)
-		defer b.close()
-		r.brokers, found[id] = append(r.brokers, b), &Readers{}
 	}
+
+	r := p.followUpRound(earlier, earlier.IDs())
+	defer r.close()
+
 	var partitions []int32
 	for n := range cluster.View().Topic(topic).Partitions() {
 		partitions = append(partitions, n)
 	}
-	r.eachBroker(func(b *broker) {
-		b.ask(ctx, aboutGroups, func(ctx context.Context) error { return found[b.id].ask(ctx, b.node, topic, partitions) })
-	})
+
+	// The brokers are queried concurrently, so each gets its own result.
+	byBroker := map[int32]*Readers{}
 	for _, b := range r.brokers {
-		own := found[b.id]
+		byBroker[b.id] = &Readers{}
+	}
+	r.eachBroker(func(b *broker) {
+		b.ask(ctx, aboutGroups, func(ctx context.Context) error {
+			return byBroker[b.id].ask(ctx, b.node, topic, partitions)
+		})
+	})
+
+	for _, b := range r.brokers {
+		all.merge(byBroker[b.id])
 		for _, gap := range b.Gaps {
-			own.addGap(fmt.Sprintf("broker %d: %s", b.id, gap.Why))
+			all.addGap(fmt.Sprintf("broker %d: %s", b.id, gap.Why))
 		}
-		if !answers.Knows(b.id, state.AboutLogs) { // that needs the same right; without it, ListGroups leaves groups out in silence
-			own.addGap(groupsMayBeHidden)
-		}
-		all.Subscribed, all.Committed = append(all.Subscribed, own.Subscribed...), append(all.Committed, own.Committed...)
-		for _, why := range own.Gaps {
-			all.addGap(why)
+		// Listing all groups takes the same permission as listing log directories.
+		if !earlier.Knows(b.id, state.AboutLogs) {
+			all.addGap(groupsMayBeHidden)
 		}
 	}
-	if t := cluster.View().Topic(model.GroupMetadataTopic); t != nil && t.PartitionCounts[model.OnlinePartition] < t.PartitionCount() {
+
+	// The groups of an offline partition have no coordinator, so no broker lists them.
+	offsetsTopic := cluster.View().Topic(model.GroupMetadataTopic)
+	if offsetsTopic != nil && offsetsTopic.PartitionCounts[model.OnlinePartition] < offsetsTopic.PartitionCount() {
 		all.addGap("partitions of " + model.GroupMetadataTopic + " are offline")
 	}
+
 	slices.Sort(all.Subscribed)
 	slices.Sort(all.Committed)
 	return all
+}
+
+func (r *Readers) merge(other *Readers) {
+	r.Subscribed = append(r.Subscribed, other.Subscribed...)
+	r.Committed = append(r.Committed, other.Committed...)
+	for _, why := range other.Gaps {
+		r.addGap(why)
+	}
 }
 
 func (r *Readers) addGap(why string) {
@@ -85,24 +98,34 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 	if err != nil || groups == nil {
 		return err
 	}
-	q := kmsg.NewPtrDescribeGroupsRequest()
-	q.Groups = groups
-	described, err := q.RequestWith(ctx, node)
+
+	req := kmsg.NewPtrDescribeGroupsRequest()
+	req.Groups = groups
+	resp, err := req.RequestWith(ctx, node)
 	if err != nil {
 		return err
 	}
-	var others []string
-	for i := range described.Groups {
-		switch g := &described.Groups[i]; {
-		case g.ErrorCode != 0:
+
+	var notSubscribed []string
+	for i := range resp.Groups {
+		g := &resp.Groups[i]
+		if g.ErrorCode != 0 {
 			r.addGap(describeCode(kmsg.DescribeGroups, model.KafkaError(g.ErrorCode)))
-		case r.subscribes(g, topic):
+			continue
+		}
+
+		subscribed, incomplete := findSubscription(g, topic)
+		if incomplete {
+			r.addGap("group " + model.Printable(g.Group) + " does not show what it subscribes to now")
+		}
+		if subscribed {
 			r.Subscribed = append(r.Subscribed, g.Group)
-		default:
-			others = append(others, g.Group)
+		} else {
+			notSubscribed = append(notSubscribed, g.Group)
 		}
 	}
-	for _, group := range others {
+
+	for _, group := range notSubscribed {
 		if err := r.askOffsets(ctx, node, group, topic, partitions); err != nil {
 			return err
 		}
@@ -110,88 +133,38 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 	return nil
 }
 
-func (r *Readers) subscribes(g *kmsg.DescribeGroupsResponseGroup, topic string) bool {
-	for _, m := range g.Members {
+// findSubscription reports whether a member of g is subscribed to topic. incomplete is true if it had
+// to skip a member whose subscription is unreadable, as it is during a rebalance.
+func findSubscription(g *kmsg.DescribeGroupsResponseGroup, topic string) (subscribed, incomplete bool) {
+	for _, member := range g.Members {
 		var subscription kmsg.ConsumerMemberMetadata
-		err := subscription.ReadFrom(m.ProtocolMetadata)
+		err := subscription.ReadFrom(member.ProtocolMetadata)
 		if slices.Contains(subscription.Topics, topic) {
-			return true
+			return true, incomplete
 		}
-		if err != nil && len(subscription.Topics) == 0 { // it is empty during a rebalance
-			r.addGap("group " + model.Printable(g.Group) + " does not show what it subscribes to now")
+		if err != nil && len(subscription.Topics) == 0 {
+			incomplete = true
 		}
 	}
-	return false
+	return false, incomplete
 }
 
+// askOffsets adds group to r.Committed if it has committed an offset for any of topic's partitions.
 func (r *Readers) askOffsets(ctx context.Context, node kmsg.Requestor, group, topic string, partitions []int32) error {
-	committed := false
-	only := []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
-	refusal, err := fetchOffsets(ctx, node, []string{group}, only, func(model.TopicPartition, commit) { committed = true })
-	if refusal != model.ErrNone {
-		r.addGap(describeCode(kmsg.OffsetFetch, refusal))
+	hasCommitted := false
+	topics := []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
+	code, err := fetchOffsets(ctx, node, []string{group}, topics, func(model.TopicPartition, commit) {
+		hasCommitted = true
+	})
+	if err != nil {
+		return err
 	}
-	if committed {
+
+	if code != model.ErrNone {
+		r.addGap(describeCode(kmsg.OffsetFetch, code))
+	}
+	if hasCommitted {
 		r.Committed = append(r.Committed, group)
 	}
-	return err
-}
-
-// listConsumerGroups returns the sorted names of the consumer groups that a broker coordinates.
-func listConsumerGroups(ctx context.Context, node kmsg.Requestor) (groups []string, err error) {
-	listed, err := kmsg.NewPtrListGroupsRequest().RequestWith(ctx, node)
-	if err != nil {
-		return nil, err
-	}
-	if listed.ErrorCode != 0 {
-		return nil, &client.NodeError{Request: kmsg.ListGroups, Code: model.KafkaError(listed.ErrorCode)}
-	}
-	for _, g := range listed.Groups {
-		if g.ProtocolType == "consumer" || g.ProtocolType == "" { // the others are of Connect and the like
-			groups = append(groups, g.Group)
-		}
-	}
-	slices.Sort(groups)
-	return groups, nil
-}
-
-// fetchOffsets fetches the given groups' committed offsets and passes each one to the callback. A nil topic
-// list means all topics. It fills in both forms of the OffsetFetch request, because versions before
-// firstMultiGroupVersion accept only one group. It returns the first error code in the response.
-func fetchOffsets(ctx context.Context, node kmsg.Requestor, groups []string, topics []kmsg.OffsetFetchRequestTopic, each func(model.TopicPartition, commit)) (refusal model.KafkaError, err error) {
-	q := kmsg.NewPtrOffsetFetchRequest()
-	q.Group, q.Topics = groups[0], topics
-	for _, name := range groups {
-		g := kmsg.NewOffsetFetchRequestGroup()
-		g.Group = name
-		for _, t := range topics {
-			g.Topics = append(g.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: t.Topic, Partitions: t.Partitions})
-		}
-		q.Groups = append(q.Groups, g)
-	}
-	a, err := q.RequestWith(ctx, node)
-	if err != nil {
-		return model.ErrNone, err
-	}
-	first := a.ErrorCode
-	note := func(code int16, tp model.TopicPartition, c commit) {
-		first = cmp.Or(first, code)
-		if code == 0 && c.offset >= 0 {
-			each(tp, c)
-		}
-	}
-	for _, t := range a.Topics {
-		for _, p := range t.Partitions {
-			note(p.ErrorCode, model.TP(t.Topic, p.Partition), commit{q.Group, p.Offset})
-		}
-	}
-	for _, g := range a.Groups {
-		first = cmp.Or(first, g.ErrorCode)
-		for _, t := range g.Topics {
-			for _, p := range t.Partitions {
-				note(p.ErrorCode, model.TP(t.Topic, p.Partition), commit{g.Group, p.Offset})
-			}
-		}
-	}
-	return model.KafkaError(first), nil
+	return nil
 }
