@@ -161,8 +161,8 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	case isTimeout(err) || isDialFailure(err):
 		b.setContact(state.Unreachable, describeNetworkError(err))
 	default:
-		why := fmt.Sprintf("%s (kstate uses %s; see --command-config)", describeNetworkError(err), r.Channel.Describe(err))
-		b.setContact(state.Rejected, why)
+		advice := fmt.Sprintf(" (kstate uses %s; see --command-config)", r.Channel.Describe(err))
+		b.setContact(state.Rejected, describeNetworkError(err)+advice)
 	}
 }
 

@@ -1,0 +1,101 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/kafka/client"
+	"kstate/model"
+)
+
+// ErrNoBootstrap is wrapped by the error that is returned if none of the bootstrap servers responds.
+var ErrNoBootstrap = errors.New("no bootstrap server answers")
+
+// listenerOfBootstrap queries the bootstrap servers and returns the listener whose addresses they
+// advertise to clients. It fails if they belong to another cluster than the one in ZooKeeper.
+func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
+	servers := strings.Join(r.Bootstrap, ",")
+	metadata, err := r.askAnyBootstrap(ctx)
+	if err != nil {
+		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers,
+			r.Channel.Describe(err), describeNetworkError(err))
+	}
+
+	if why := r.clusterMismatch(metadata); why != "" {
+		if foreign := r.foreignBrokersIn(metadata); foreign != nil {
+			const advice = ". If that is this cluster's broker %d, correct the servers and the chroot in its zookeeper.connect"
+			why += fmt.Sprintf(advice, foreign[0].Broker)
+		}
+		return "", fmt.Errorf("--bootstrap-server %s: %s", servers, why)
+	}
+
+	var advertised []string
+	for _, b := range metadata.Brokers {
+		advertised = append(advertised, addressOf(b.Host, b.Port))
+	}
+	if name := r.listenerAt(advertised); name != "" {
+		return name, nil
+	}
+
+	// A proxy may have rewritten the addresses, so fall back on guessing.
+	return r.listenerOfProtocol("")
+}
+
+// askAnyBootstrap requests metadata from all bootstrap servers concurrently. It returns the first
+// response, or the last error if none responds.
+func (p *Prober) askAnyBootstrap(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	p.Channel.FetchTickets(ctx, p.Bootstrap...)
+
+	// The channel is buffered so that the slower goroutines can finish after this function returns.
+	type result struct {
+		metadata *kmsg.MetadataResponse
+		err      error
+	}
+	results := make(chan result, len(p.Bootstrap))
+	for _, address := range p.Bootstrap {
+		go func() {
+			metadata, err := p.askBootstrap(ctx, address)
+			results <- result{metadata, err}
+		}()
+	}
+
+	var last result
+	for range p.Bootstrap {
+		last = <-results
+		if last.err == nil {
+			break
+		}
+	}
+	return last.metadata, last.err
+}
+
+// askBootstrap requests metadata from one bootstrap server. It waits for the response even if
+// another server was faster, because a broker logs a warning if a client disconnects before the
+// response is sent. Kafka: Processor.sendResponse.
+func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.MetadataResponse, error) {
+	ctx, cancel := p.Clock.WithTimeout(ctx, p.contactTimeout())
+	defer cancel()
+
+	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout())
+	if err != nil {
+		return nil, err
+	}
+	defer node.Close()
+
+	return metadataRequest(nil).RequestWith(ctx, node)
+}
+
+// clusterMismatch returns an error message if the cluster ID in metadata differs from the one in
+// ZooKeeper. It returns "" if they match or either is unknown.
+func (r *round) clusterMismatch(metadata *kmsg.MetadataResponse) string {
+	z, _ := r.cluster.Znode(model.ClusterIDPath)
+	id, err := model.DecodeClusterID(z.Path, z.Data)
+	if err != nil || id == "" || metadata.ClusterID == nil || *metadata.ClusterID == id {
+		return ""
+	}
+	return fmt.Sprintf("the broker there belongs to cluster %s, and ZooKeeper to cluster %s", *metadata.ClusterID, id)
+}
