@@ -166,7 +166,7 @@ func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, e
 	}
 
 	// Now and the znodes' times both come from ZooKeeper's clock, so the age of pending work is
-	// known without watching the cluster.
+	// known without watching the cluster. There is no recheck to wait for.
 	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: p.Moment.Time, Watched: true}
 	return snap.With(p.Given), nil
 }

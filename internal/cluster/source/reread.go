@@ -13,8 +13,8 @@ package source
 //  2. the znodes and configs of the new and dirty topics;
 //  3. the states of the dirty partitions.
 //
-// The passes end when nothing is dirty or their budget is spent. Whatever is still dirty then is
-// listed in Snapshot.UnstablePaths.
+// The passes end when nothing is dirty, or when one of them sees no write. If their budget is spent
+// first, the parts that may still be inconsistent are listed in Snapshot.UnstablePaths.
 
 import (
 	"context"

@@ -53,7 +53,8 @@ func (d *dirtySet) addPartition(tp model.TopicPartition) {
 	d.addTopicZnode(tp.Topic)
 }
 
-// unstablePaths converts d to a sorted state.UnstablePaths.
+// unstablePaths converts d to a sorted state.UnstablePaths. It omits topics at the level
+// topicZnodeDirty, but includes their dirty partitions.
 func (d *dirtySet) unstablePaths() state.UnstablePaths {
 	var paths state.UnstablePaths
 	if d.brokersOrController {
@@ -92,8 +93,9 @@ func (r *reader) markNewerZnode(path string, pzxid int64) {
 }
 
 // markDependents finds the znodes that differ from the tree before, and adds what depends on them
-// to todo, the work of the current pass. Changes to the brokers, the controller and the set of
-// topics are also marked for the next pass, because child lists are not read atomically.
+// to todo, the work of the current pass. Some changes are also marked for the next pass, because
+// child lists are not read atomically: any change to the brokers or the controller, and the creation
+// or deletion of a topic, its config or its deletion request.
 func (r *reader) markDependents(todo *dirtySet, before *znodes.Tree) {
 	var changedBrokers []int32
 	znodes.Diff(before, &r.snap.Znodes, func(now model.Znode) {
