@@ -1,8 +1,8 @@
 package observe
 
-// This file reports the progress of the changes that the operator has confirmed. Writing a change,
-// such as a topic deletion, only asks the controller to make it. An Administration therefore polls
-// each written change until it has taken effect, even if the dashboard has moved on to a newer plan.
+// This file reports the progress of the changes that the operator has confirmed. Many writes, such
+// as that of a topic deletion, only ask the controller to act. An Administration therefore polls each
+// written change until it has taken effect, even if the dashboard has moved on to a newer plan.
 
 import (
 	"fmt"

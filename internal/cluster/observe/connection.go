@@ -17,7 +17,7 @@ import (
 type connectionWatch struct {
 	loaded            bool    // the initial read has ended
 	outage            *outage // nil unless changes are being missed
-	heardAt           int64   // when ZooKeeper was last heard from outside an outage
+	heardAt           int64   // when ZooKeeper last responded; not updated during an outage
 	anonymousReported bool    // the operator was told that the connection is not authenticated
 }
 

@@ -15,7 +15,7 @@ import (
 type controllerWatch struct {
 	reported  model.ControllerStatus // as of the last call of reportChange
 	crashLoop crashLoopDetector
-	stall     *stall // nil while the controller is working
+	stall     *stall // nil unless the controller is stalled
 }
 
 // A stall describes a controller that has stopped doing work.

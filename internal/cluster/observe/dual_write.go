@@ -134,8 +134,9 @@ type heldChange struct {
 	since  time.Time
 }
 
-// mustHoldBack reports whether c deletes a KRaft controller's /controller. It returns false while a
-// deletion is already held, so that checkDualWrite can apply that one when its time is up.
+// mustHoldBack reports whether c deletes a KRaft controller's /controller while the znodes are up to
+// date. It returns false while a deletion is already held, so that checkDualWrite can apply that one
+// when its time is up.
 func (o *Observer) mustHoldBack(c *zkwatch.Change) bool {
 	deletesController := c.Path == model.ControllerPath && c.Deleted
 	return deletesController && o.conn.isCurrent() && o.cluster.View().KRaft && o.heldDeletion == nil

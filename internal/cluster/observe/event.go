@@ -16,7 +16,7 @@ const (
 	FlappingEvent     = "flapping"         // a "broker" or "replica" (see What) keeps coming and going
 	DeletionEvent     = "deletion"         // a topic deletion has a new status
 	RecreatedEvent    = "recreated"        // a deleted topic was created again; From and To are its IDs
-	UncleanEvent      = "unclean_election" // the new Leader was not in the previous ISR
+	UncleanEvent      = "unclean_election" // the new Leader was not in ISR, which here is the previous ISR
 	ConnectionEvent   = "connection"       // the connection to ZooKeeper is "lost" or "synced" (see What)
 	FollowingEvent    = "following"        // the inference of transitions is "on" or "off" (see What)
 	MigrationEvent    = "migration"        // a KRaft migration's phase, broker modes or dangers have changed

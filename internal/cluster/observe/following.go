@@ -16,7 +16,7 @@ import (
 // latest status. The dashboard marks inferred state with "~".
 //
 // The shadow is "following" while it can keep track of the real controller. A "divergence" is a
-// write by the real controller that the shadow didn't predict.
+// partition state write that Kafka's controller, as kstate models it, would never have made.
 type shadowLink struct {
 	shadow       *shadow.Shadow
 	updatesReady chan struct{} // receives a value when the shadow has updates
