@@ -42,10 +42,10 @@ func (p *Prober) Ask(
 	if err != nil {
 		return state.BrokerAnswers{}, err
 	}
+	defer r.close()
 	answers.Bootstrapped = bootstrapped
 
 	// Each broker's part of answers is filled in as that broker responds.
-	defer r.close()
 	for _, registered := range r.view.Brokers() {
 		b := p.newBroker(&registered, listener)
 		r.addBroker(b)
@@ -78,8 +78,9 @@ func (p *Prober) Ask(
 	return answers, nil
 }
 
-// findProblems queries the brokers and records the results in answers. If the first pass of queries
-// finds anything suspicious, a second pass and a fresh read of ZooKeeper must confirm it.
+// findProblems queries the brokers and records the results in answers. Foreign brokers, empty starts
+// and divergences are reported from the first pass of queries. The other symptoms must be confirmed
+// by a second pass and a fresh read of ZooKeeper.
 func (r *round) findProblems(ctx context.Context, read Read, answers *state.BrokerAnswers) error {
 	topicsByBroker, sampled := r.sampleTopics(r.snap)
 	answers.Sampled = sampled

@@ -77,7 +77,7 @@ func (r *round) confirmOffline(tp model.TopicPartition) {
 			continue
 		}
 
-		// With healthy directories, only a shutdown can explain it, and that would show in the ISR.
+		// With healthy directories, a replica is offline only during a shutdown, which shows in the ISR.
 		dirsAreHealthy := b.Dirs != nil && !b.HasFailedDir()
 		if dirsAreHealthy && !r.leftISRSinceStart(id, tp) {
 			continue

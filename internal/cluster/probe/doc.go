@@ -16,7 +16,7 @@
 // Prober.Readers is a separate query that finds the consumer groups of a topic that is about to be deleted.
 //
 // The cost of probing grows with the number of replicas rather than with brokers times partitions
-// (see sampleTopics.go). Queries about groups, producers and log records are capped, and anything skipped
+// (see sample.go). Queries about groups, producers and log records are capped, and anything skipped
 // is reported as a state.Gap.
 //
 // Callers must pass the whole cluster, because logs of omitted topics would look like strays. They

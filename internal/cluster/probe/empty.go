@@ -14,7 +14,7 @@ import (
 //
 //  1. Select the partitions that show a sign of loss and existed before their leader registered.
 //  2. Find out which of their logs were empty when the leader registered.
-//  3. Clear an empty log if other logs in its directory survived the restart. Its partition may
+//  3. Ignore an empty log if other logs in its directory survived the restart. Its partition may
 //     simply never have had a record.
 
 // sameEventMillis is how far apart a controller may write two partition states for one event.
@@ -70,7 +70,8 @@ func (r *round) emptyStartCandidates(s *suspects, brokerList func() model.Stat) 
 }
 
 // classifyLogs splits partitions that b leads into those whose logs were empty when b registered and
-// those with records that survived the restart. Partitions that can't be classified are omitted.
+// those with records that survived the restart. Partitions that can't be classified are omitted,
+// except that a log counts as having survived if the search for its first timestamp fails.
 func (r *round) classifyLogs(
 	ctx context.Context, b *broker, partitions []model.TopicPartition,
 ) (empty, survived []model.TopicPartition) {

@@ -14,7 +14,8 @@ import (
 // firstMultiGroupVersion is the first version of OffsetFetch that accepts several groups.
 const firstMultiGroupVersion = 8
 
-// groupsMayBeHidden warns that without this permission, ListGroups silently omits groups.
+// groupsMayBeHidden is reported because ListGroups omits groups without an error if kstate lacks
+// Describe on the cluster.
 const groupsMayBeHidden = "kstate may lack Describe on the cluster, and then does not see all groups"
 
 // A commit is a consumer group's committed offset for one partition.

@@ -8,8 +8,8 @@ import (
 )
 
 // An observation holds one broker's responses from a single pass of queries. It mainly keeps the
-// unexpected responses. Ask makes a second pass if the first finds anything wrong, and then compares
-// each broker's two observations.
+// unexpected responses. If the first pass calls for a recheck, Ask makes a second one and compares each
+// broker's two observations.
 type observation struct {
 	unanswered bool // some request got no response at all
 

@@ -15,7 +15,7 @@ type suspects struct {
 
 	// These are rechecked. Each of the partitions has a state znode.
 	partitions map[model.TopicPartition]bool
-	catchingUp map[model.TopicPartition]bool // those of partitions that have a live, out-of-sync follower
+	catchingUp map[model.TopicPartition]bool // the subset that is online and has a live, out-of-sync follower
 	zombies    []state.Zombie                // brokers that respond although they aren't registered
 
 	// These need no recheck.

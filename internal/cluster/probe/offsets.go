@@ -13,7 +13,8 @@ import (
 //	last stable offset <= high watermark <= log end offset
 //
 // The log end offset is read first. If the other two haven't reached it by the time they are read,
-// a slow follower or an open transaction may be holding them back, and the partition is rechecked.
+// a slow follower or an open transaction may be holding them back. The partition is rechecked if its
+// high watermark is behind, or if the transaction looks too old (see transactions.go).
 
 // An offsetPlan holds the offsets to request from each broker, by broker ID. Partitions must be added
 // in sorted order. Brokers that aren't part of the round are ignored.

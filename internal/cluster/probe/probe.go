@@ -70,7 +70,8 @@ type round struct {
 	*Prober
 	task *progress.Task
 
-	// The cluster according to ZooKeeper, as it was read before the round.
+	// The cluster according to ZooKeeper, as it was read before the round. These are nil in a round
+	// from followUpRound.
 	snap    *state.Snapshot
 	cluster *state.Cluster // decoded from snap
 	view    *model.View    // cluster's view

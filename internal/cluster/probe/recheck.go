@@ -60,7 +60,7 @@ func (r *round) recheckBroker(ctx context.Context, b *broker, s *suspects, topic
 	if b.wasRefused {
 		b.Gaps = nil
 		b.Dirs = nil
-		b.Logs = nil
+		b.Logs = nil // its entries refer to b.Dirs by index
 		b.hasFailedRequest = false
 		r.contact(ctx, b)
 		r.askMetadata(ctx, b, nil)
