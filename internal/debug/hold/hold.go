@@ -1,7 +1,6 @@
 package hold
 
 import (
-	"errors"
 	"math"
 	"slices"
 
@@ -28,8 +27,10 @@ type Options struct {
 }
 
 // A Hold tracks one controller's work and decides whether its pending step is still safe to take
-// after a pause. If it isn't, the step is dropped: the controller starts a new epoch without taking
-// it. See the package documentation for the caller's responsibilities.
+// after the controller has been held, that is, paused or slowed down by the operator. If it isn't, the
+// step is dropped: the controller starts a new epoch without taking it.
+//
+// Input and Take keep a Hold up to date. See the package documentation for the caller's responsibilities.
 type Hold struct {
 	opt    Options
 	engine *engine.Engine
@@ -46,18 +47,17 @@ type Hold struct {
 	operator operatorRequests
 
 	// What has changed in the cluster meanwhile.
-	departures departures
-	polls      pollState
+	departures departures // the brokers that have gone down
+	polls      pollState  // the Hold's own reads of ZooKeeper
 
 	// How the last hold ended.
 	lastRelease release
-	drops       dropState
+	drops       dropState // the drop that is scheduled or in progress
 
-	// Reviews and summaries are cached, because every frame needs them and a large request makes them
-	// expensive. Incrementing revision invalidates both.
-	revision    int
-	lastReview  cachedReview
-	lastSummary requestSummary
+	// Cached results. Every frame of the UI needs them, and a large request makes them expensive.
+	revision    int            // incrementing it invalidates both
+	lastReview  cachedReview   // whether the pending step is outdated
+	lastSummary requestSummary // the descriptions of the pending requests
 }
 
 // operatorRequests tells the operator's own requests apart from those of other clients.
@@ -86,14 +86,7 @@ func (h *Hold) Adopt(viewAtStart *model.View, connected []model.Broker) {
 
 	if current := h.engine.Current(); current != nil {
 		h.work.viewAtStart = viewAtStart
-
-		// The event may already have changed the assignments that withdrawing its request would restore.
-		if r := h.requestOf(*current); r.is(reassignmentRequest) && viewAtStart != nil {
-			for i := range r.moves {
-				r.moves[i].previous = viewAtStart.Assignment(r.moves[i].TopicPartition)
-			}
-			h.lastRequest = r
-		}
+		h.adoptReassignment(*current, viewAtStart)
 	}
 
 	for _, b := range connected {
@@ -101,132 +94,20 @@ func (h *Hold) Adopt(viewAtStart *model.View, connected []model.Broker) {
 	}
 }
 
+// adoptReassignment saves the reassignment that the current event is handling, if any. Withdrawing it
+// restores the previous assignments. Those come from viewAtStart, because the event may have changed them.
+func (h *Hold) adoptReassignment(current model.QueuedEvent, viewAtStart *model.View) {
+	if r := h.requestOf(current); r.is(reassignmentRequest) && viewAtStart != nil {
+		for i := range r.moves {
+			r.moves[i].previous = viewAtStart.Assignment(r.moves[i].TopicPartition)
+		}
+		h.lastRequest = r
+	}
+}
+
 // ViewAtEventStart returns the controller's in-memory state as of the start of the current event, or nil
 // between events.
 func (h *Hold) ViewAtEventStart() *model.View { return h.work.viewAtStart }
-
-// Input updates h for a controller input. It must be called before the input is passed to the engine.
-func (h *Hold) Input(in model.Input) {
-	h.revision++
-
-	switch in := in.(type) {
-	case *model.OperatorElects:
-		h.operator.hasAsked = true
-	case *model.Asked:
-		if originOfID(in.ID) == fromOperator {
-			h.operator.hasAsked = true
-		}
-	case *model.UncleanDisabled:
-		h.polls.expire()
-	case *model.WatchFired:
-		h.trackBrokerWatch(in)
-	}
-}
-
-// trackBrokerWatch updates h if the watch reports that a broker has stopped or started. A held
-// controller won't handle that change for a while, so h starts polling the brokers itself.
-func (h *Hold) trackBrokerWatch(watch *model.WatchFired) {
-	ref := model.ParsePath(watch.Path)
-	died := watch.Kind == model.NodeDeleted && ref.Kind == model.BrokerZnode
-	if died {
-		h.departures.add(ref.Broker, h.opt.IsHeld())
-	}
-
-	brokersChanged := died || watch.Path == model.BrokerIDsPath
-	if brokersChanged && (h.opt.IsHeld() || h.polls.watchesBrokers) {
-		h.polls.watchBrokers()
-	}
-}
-
-// Take records a step of the current event and passes its result to the engine. If the step
-// completes a drop, Take returns the outcome to show to the operator. Otherwise it returns nil.
-func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
-	h.revision++
-	wasActive := h.work.viewAtStart != nil && h.work.viewAtStart.Epoch > 0
-
-	h.trackWork(step, result)
-	h.trackBrokers(step)
-	h.engine.Settle(result)
-
-	var outcome *Outcome
-	if end, ok := step.(*model.End); ok {
-		outcome = h.endEvent(end, wasActive)
-	} else {
-		h.trackNextStep()
-	}
-
-	// This follows every step, because kstate can resign and be reelected within one event.
-	h.forgetRequestsIfRoleLost()
-	return outcome
-}
-
-// trackBrokers updates h if step reads the broker list or opens or closes a broker channel. Such a step
-// invalidates any ZooKeeper poll in progress, because the poll's data may be older than the controller's.
-func (h *Hold) trackBrokers(step model.Step) {
-	switch step := step.(type) {
-	case *model.Call:
-		if step.Ops[0].Path == model.BrokerIDsPath {
-			h.polls.expire()
-		}
-
-	case *model.Link:
-		h.polls.expire()
-		switch {
-		case step.Up:
-			h.departures.link(step.Broker)
-		case isBrokerChange(*h.engine.Current()):
-			// The controller closes the channel because it has found the broker dead or restarted.
-			const duringHold = false
-			h.departures.add(step.Broker.ID, duringHold)
-		default:
-			h.departures.unlink(step.Broker.ID)
-		}
-	}
-}
-
-// endEvent updates h for the end of an event. If the event completes a drop, endEvent returns the
-// outcome. wasActive indicates whether kstate was the controller when the event started.
-func (h *Hold) endEvent(end *model.End, wasActive bool) *Outcome {
-	h.work = work{}
-	h.lastEndedEvent = end.Event.Seq
-
-	// An event that a drop has aborted hasn't done its work. A later event completes the drop.
-	if errors.Is(end.Err, engine.ErrDropped) {
-		return nil
-	}
-	h.forgetHandledChanges(end.Event.Event)
-	return h.finishDrop(end, wasActive)
-}
-
-// forgetHandledChanges discards the state that is no longer needed once the controller has completed event.
-func (h *Hold) forgetHandledChanges(event model.Event) {
-	if len(h.departures.gone) > 0 {
-		h.departures.forgetHandled(h.engine.View())
-	}
-
-	_, readBrokers := event.(*model.BrokerChange)
-	if readBrokers || event.State() == model.StateControllerChange {
-		h.stopWatchingBrokers()
-	}
-
-	runsFreely := !h.opt.IsHeld() && !h.drops.pausesAfterwards
-	if runsFreely {
-		h.lastRequest = nil
-		hasWork := h.engine.At() != nil
-		h.operator.hasAsked = h.operator.hasAsked && hasWork
-	}
-}
-
-// forgetRequestsIfRoleLost discards the tracked deletions and operator requests if kstate is no longer
-// the controller, since another controller may continue them. A drop (see IsDropping) doesn't count,
-// because kstate remains the controller throughout.
-func (h *Hold) forgetRequestsIfRoleLost() {
-	if !h.engine.IsActive() && !h.IsDropping() {
-		clear(h.deletions)
-		clear(h.operator.steppedTopics)
-		clear(h.operator.znodes)
-	}
-}
 
 // Events returns the controller's current event, if any, followed by the queued events.
 func (h *Hold) Events() []model.QueuedEvent {
@@ -235,9 +116,4 @@ func (h *Hold) Events() []model.QueuedEvent {
 		events = slices.Insert(events, 0, *current)
 	}
 	return events
-}
-
-func isBrokerChange(q model.QueuedEvent) bool {
-	_, ok := q.Event.(*model.BrokerChange)
-	return ok
 }
