@@ -1,13 +1,9 @@
 package debugger
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"time"
 
-	"kstate/engine"
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
@@ -139,108 +135,6 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		return s.forwardToLab(ctx, cmd)
 	}
 	return false
-}
-
-// pauseOnRequest handles a Pause command. An existing pause keeps its reason.
-func (s *Session) pauseOnRequest(c model.Pause) {
-	s.setPausePurpose(c)
-	if s.stepper.is(paused) {
-		return
-	}
-
-	if s.stepper.is(seeking) {
-		s.notify(model.Info, "no longer running until a step contains: "+s.stepper.soughtText())
-	}
-	s.pause(cmp.Or(c.Why, "paused on request"))
-	if c.AtBreakpoint {
-		s.stepper.markBreakpoint()
-	}
-}
-
-// continueFrom resumes a paused controller. seen is the frame that was on the operator's screen, or
-// nil. If that frame has outdated information about topic deletions requested during the pause,
-// continueFrom warns the operator instead of resuming.
-func (s *Session) continueFrom(seen *model.Frame) {
-	fromScreen := seen != nil
-	if fromScreen && !s.showsSteppedDeletions(seen) {
-		s.notify(model.Warn, "can't continue: the screen was out of date")
-		return
-	}
-
-	// A deletion that the operator chose to step through may not have been written to ZooKeeper yet.
-	// This timestamp makes admitWrite reject it, now that the pause is over.
-	if fromScreen && s.stepper.isManual() {
-		s.pauseEndedAt = time.Now()
-	}
-
-	s.releaseHoldByKeypress()
-	promisedToStop := fromScreen && seen.StopsToErase()
-	if !promisedToStop {
-		s.permitSteppedDeletions()
-	}
-
-	s.resume()
-	s.role.cancelPause()
-	s.autoResumed = resumption{}
-}
-
-// stepBy performs the pending step and then advances the controller by the step size in c.Grain, such
-// as one event. It rejects the command if the pending step is no longer the one that the operator saw.
-func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
-	step := s.opt.Engine.At()
-	switch {
-	case s.isLateStep():
-		s.notify(model.Warn, "can't step: "+model.RequestEnded+", and the controller is running")
-	case s.inFlight.hasEventStep():
-		s.notify(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
-	case step == nil:
-		s.stepper.stepBy(c.Grain, nil, noPosition)
-		s.notify(model.Info, "nothing to step: the controller is idle")
-	case c.Position != s.position():
-		s.notify(model.Warn, "can't step: "+s.describeMovedOn(c.Position))
-	default:
-		s.releaseHoldByKeypress()
-		s.stepper.stepBy(c.Grain, step, s.position())
-		if s.approveStep() {
-			s.startStep(ctx, step)
-		}
-	}
-}
-
-// describeMovedOn explains that a command refers to a step that is no longer the pending one.
-func (s *Session) describeMovedOn(seenPosition uint64) string {
-	return fmt.Sprintf("the controller has moved on to step %d (you saw step %d)", s.position(), seenPosition)
-}
-
-// runElection queues a partition leader election, splitting a large one into batches. scripted is
-// true if the command comes from a scenario.
-func (s *Session) runElection(c model.RunElection, scripted bool) {
-	partitions := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
-	if len(partitions) == 0 {
-		s.notify(model.Warn, "there are no such partitions")
-		return
-	}
-	if plan := planLargeElection(s.opt.Engine.View(), c.Strategy, partitions); plan != nil {
-		s.startLeaderMove(plan, scripted)
-		return
-	}
-
-	s.queueElection(c.Strategy, partitions, scripted)
-	count := model.Plural(len(partitions), "partition")
-	s.notify(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, count))
-}
-
-// runUntil runs the controller until it reaches a step whose text contains the pattern c.Step. The
-// step at which it is currently paused is not considered a match.
-func (s *Session) runUntil(c model.RunUntil) {
-	if c.Step == "" {
-		s.notify(model.Warn, "enter the step text to stop at")
-		return
-	}
-
-	s.releaseHoldByKeypress()
-	s.stepper.seek(c.Step)
-	s.notify(model.Info, "running until a step contains: "+string(c.Step))
 }
 
 // rejectionSince returns, as an error, the first warning or error notice with a sequence number above

@@ -126,3 +126,21 @@ func changedLeaders(partitions []model.TopicPartition, before, after *model.View
 	slices.SortStableFunc(changed, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
 	return changed
 }
+
+// runElection queues a partition leader election, splitting a large one into batches. scripted is
+// true if the command comes from a scenario.
+func (s *Session) runElection(c model.RunElection, scripted bool) {
+	partitions := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
+	if len(partitions) == 0 {
+		s.notify(model.Warn, "there are no such partitions")
+		return
+	}
+	if plan := planLargeElection(s.opt.Engine.View(), c.Strategy, partitions); plan != nil {
+		s.startLeaderMove(plan, scripted)
+		return
+	}
+
+	s.queueElection(c.Strategy, partitions, scripted)
+	count := model.Plural(len(partitions), "partition")
+	s.notify(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, count))
+}

@@ -34,15 +34,6 @@ type stepper struct {
 	pattern model.Pattern // used while seeking
 }
 
-// An advance tracks the controller's progress since the operator pressed a key to step.
-type advance struct {
-	grain          model.Grain // how far to go
-	firstPosition  uint64      // of the step that the keypress itself takes
-	firstWasEffect bool
-	queueEmptied   bool      // the latest step left the controller without events
-	isrReport      isrReport // tracked only for model.EffectGrain
-}
-
 func (p *stepper) is(mode runMode) bool { return p.mode == mode }
 func (p *stepper) pauseReason() string  { return p.reason }
 func (p *stepper) soughtText() string   { return string(p.pattern) }
@@ -135,42 +126,4 @@ func (p *stepper) stopsBefore(next *model.Record, position uint64, lastPhase mod
 		}
 	}
 	return "", false
-}
-
-// endsBefore implements stepper.stopsBefore while stepping.
-func (a *advance) endsBefore(next *model.Record, position uint64, lastPhase model.Phase) (reason string, stop bool) {
-	switch {
-	case position == a.firstPosition:
-		// The keypress was meant for this step, which couldn't be taken right away.
-		return "", false
-
-	case a.grain == model.EffectGrain:
-		// An operator who steps by effects from a read or a log line has not been shown the coming
-		// effect. Stop before it, even in the middle of a phase.
-		unseenEffect := !a.firstWasEffect && next.IsEffect()
-		return "", !next.Passed && (unseenEffect || next.BeginsPhase)
-
-	case a.queueEmptied && !beginsBrokerResponse(next.Step):
-		// A broker's response follows from what was stepped through. Any other event is new to the operator.
-		return "a new event has arrived", true
-
-	default:
-		return "", a.grain.StopsAt(next, lastPhase)
-	}
-}
-
-// beginsBrokerResponse reports whether step starts an event that handles a broker's response.
-func beginsBrokerResponse(step model.Step) bool {
-	begin, ok := step.(*model.Begin)
-	if !ok {
-		return false
-	}
-
-	switch begin.Event.Event.(type) {
-	case *model.LeaderAndIsrResponseReceived,
-		*model.UpdateMetadataResponseReceived,
-		*model.TopicDeletionStopReplicaResponseReceived:
-		return true
-	}
-	return false
 }

@@ -1,24 +1,26 @@
 package debugger
 
 import (
-	"time"
-
 	"kstate/internal/query"
 	"kstate/model"
 )
 
 // This file decides whether the engine, the controller's state machine, may take its next step, such as
-// a ZooKeeper call or a state transition. A pause, a breakpoint or slow motion can hold the step back.
+// a ZooKeeper call or a state transition. Three things can keep the step waiting, checked in this order:
+//
+//  1. A pause. The step itself may cause one, for example by hitting a breakpoint.
+//  2. Slow motion (see paceWait).
+//  3. The check that a step which has waited is still safe to take (see approveStep).
 
 // checkNextStep returns the step that may be taken now, or nil if there is none. It pauses the
 // controller if the step hits a breakpoint or is where the operator asked to stop.
 func (s *Session) checkNextStep() model.Step {
 	if s.inFlight.hasEventStep() || !s.hasEngine() {
-		return nil
+		return nil // the previous step is unfinished, or the controller isn't running
 	}
 	step := s.opt.Engine.At()
 	if step == nil {
-		return nil
+		return nil // the controller is idle
 	}
 	if s.resigning {
 		return step // nothing may hold up a shutdown
@@ -30,7 +32,7 @@ func (s *Session) checkNextStep() model.Step {
 	}
 
 	s.pauseIfDue(step)
-	if s.stepper.is(paused) && !s.hold.MustNotHold() {
+	if s.isPauseInEffect() {
 		s.nextRecord.Stop = true // the history marks where the controller has paused
 		return nil
 	}
@@ -38,6 +40,12 @@ func (s *Session) checkNextStep() model.Step {
 		return nil
 	}
 	return step
+}
+
+// isPauseInEffect reports whether a pause keeps the next step waiting. A paused controller still runs
+// through the start of a failover on a real cluster, where stopping is unsafe.
+func (s *Session) isPauseInEffect() bool {
+	return s.stepper.is(paused) && !s.hold.MustNotHold()
 }
 
 // examineNewStep sets s.nextRecord to describe step, and checks it against the breakpoints.
@@ -53,14 +61,19 @@ func (s *Session) examineNewStep(step model.Step) {
 	s.checkBreakpoints(&s.nextRecord, s.latest.origin)
 }
 
-// pauseIfDue pauses the controller before step if a postponed pause must take effect, if the operator
-// asked to run only this far, or if the step erases data and needs confirmation.
+// pauseIfDue pauses the controller before step if there is a reason to, other than a breakpoint.
 func (s *Session) pauseIfDue(step model.Step) {
+	// A pause that was postponed may have to take effect now.
 	s.pauseBeforeRequest(step)
+
+	// The operator may have asked to run only this far.
 	if reason, stop := s.stepper.stopsBefore(&s.nextRecord, s.position(), s.latest.phase); stop {
 		s.pause(reason)
 	}
-	if !s.stepper.is(paused) && s.hold.NeedsKeypress(s.stepper.is(stepping)) {
+
+	// A step that erases data may need the operator's confirmation.
+	isStepping := s.stepper.is(stepping)
+	if !s.stepper.is(paused) && s.hold.NeedsKeypress(isStepping) {
 		s.pause("this cannot be undone")
 	}
 }
@@ -79,44 +92,4 @@ func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
 		s.stepper.markBreakpoint()
 		s.notify(model.Info, "stopped at "+stopReason)
 	}
-}
-
-// inSlowMotion reports whether the operator has limited the controller's pace.
-func (s *Session) inSlowMotion() bool { return s.pace > 0 }
-
-// isAtFullSpeed reports whether the controller is running with no place to stop and no slow motion.
-func (s *Session) isAtFullSpeed() bool { return s.stepper.is(running) && s.pace == 0 }
-
-// paceWait returns how long the next step must wait in slow motion, which allows s.pace state
-// transitions per second. Slow motion doesn't apply while the operator is stepping manually or
-// kstate is on standby, waiting to become the controller.
-func (s *Session) paceWait() time.Duration {
-	if s.pace == 0 || s.stepper.isManual() || !s.nextRecord.IsTransition() || s.onStandby() {
-		return 0
-	}
-
-	intervalMillis := time.Second.Milliseconds() / int64(s.pace)
-	dueAt := s.latest.transitionAt + intervalMillis
-	return time.Duration(max(0, dueAt-s.opt.Clock())) * time.Millisecond
-}
-
-// resume ends any pause or stepping and lets the controller run.
-func (s *Session) resume() {
-	s.stepper.run()
-	s.purpose = pausePurpose{}
-	s.dirty = true
-}
-
-// pause stops the controller before its next step and shows reason in the UI. It replaces any pause
-// that was postponed until kstate becomes the controller.
-func (s *Session) pause(reason string) {
-	s.role.cancelPause()
-	s.autoResumed = resumption{}
-	s.dirty = true
-
-	position := uint64(noPosition)
-	if !s.inFlight.hasEventStep() && s.opt.Engine.At() != nil {
-		position = s.position()
-	}
-	s.stepper.pause(reason, position)
 }
