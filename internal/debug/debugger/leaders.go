@@ -2,7 +2,6 @@ package debugger
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -11,11 +10,8 @@ import (
 	"kstate/model"
 )
 
-// This file moves the leaders of many partitions, in batches. Each batch has three stages:
-//
-//  1. Reorder the replicas, so that the new leader is the preferred one (startBatch).
-//  2. Run each kind of election that the batch needs (runNextElection).
-//  3. Record the results and wait briefly before the next batch (endBatch).
+// This file moves the leaders of many partitions, in batches. It plans and starts a move.
+// leader_batches.go runs the batches, and leader_results.go reports how the move ended.
 //
 // The work is done by the engine, the controller's state machine. A model.View is a snapshot of what
 // the engine knows about the cluster.
@@ -139,148 +135,4 @@ func (s *Session) stopBatches() {
 	}
 	s.leaderMoves.current.stopRequested = true
 	s.notify(model.Info, "stopping after the current batch")
-}
-
-// advanceLeaderMove advances the current leader move for as long as the engine is idle. It returns
-// the time until the next batch is due, or 0 if it isn't waiting between batches.
-func (s *Session) advanceLeaderMove() time.Duration {
-	for s.leaderMoves.isRunning() && s.isEngineIdle() {
-		move := s.leaderMoves.current
-		view := s.opt.Engine.View()
-		untilNextBatch := move.nextBatchAt.Sub(s.opt.LabClock.Now())
-
-		switch {
-		case !s.opt.Engine.IsActive() || s.resigning:
-			s.abortLeaderMove("kstate is no longer the controller")
-		case move.inBatch && len(move.electionsLeft) > 0:
-			s.runNextElection(move, view)
-		case move.inBatch:
-			s.endBatch(move, view)
-		case move.stopRequested:
-			s.endLeaderMove(model.Warn, move.rollout.Interrupted())
-		case untilNextBatch > 0:
-			return untilNextBatch
-		default:
-			s.startBatch(move, view)
-		}
-	}
-	return 0
-}
-
-// startBatch starts a batch by reordering its replicas. It aborts the leader move instead if the
-// cluster has become less healthy since the move started or a target broker isn't responding.
-func (s *Session) startBatch(move *leaderMove, view *model.View) {
-	problem := cmp.Or(leaders.Worse(move.before, view), s.unreachableTarget(move.rollout.Batch()))
-	if problem != "" {
-		s.abortLeaderMove(problem)
-		return
-	}
-
-	move.inBatch = true
-	move.electionsLeft = leaders.Elections
-	if changes := move.rollout.ToReorder(leaders.OfEngine(view)); len(changes) > 0 {
-		s.leaderMoves.reorderRequestID = s.sendRequest(leaders.ReorderRequest(changes))
-	}
-}
-
-// unreachableTarget returns a message if the batch would move leaders to a broker that is not
-// responding to the controller. Otherwise it returns "".
-func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
-	targets := leaders.Targets(batch)
-	for _, channel := range s.opt.Env.Channels() {
-		if !slices.Contains(targets, channel.Broker) {
-			continue
-		}
-		cannotSend := channel.Depth > 0 && !channel.Connected
-		if cannotSend || channel.Silent(s.opt.Clock()) > 0 {
-			return fmt.Sprintf("broker %d is not responding", channel.Broker)
-		}
-	}
-	return ""
-}
-
-// runNextElection queues the current batch's next kind of election, if any partition needs it.
-func (s *Session) runNextElection(move *leaderMove, view *model.View) {
-	strategy := move.electionsLeft[0]
-	move.electionsLeft = move.electionsLeft[1:]
-	if partitions := move.rollout.ToElect(view, strategy); len(partitions) > 0 {
-		s.queueElection(strategy, partitions, move.scripted)
-	}
-}
-
-// endBatch records the current batch's results. After the last batch, it ends the leader move.
-func (s *Session) endBatch(move *leaderMove, view *model.View) {
-	move.rollout.EndBatch(view)
-	move.inBatch = false
-	move.nextBatchAt = s.opt.LabClock.Now().Add(leaders.DefaultPause)
-	s.leaderMoves.progress = move.rollout.Progress()
-	s.dirty = true
-
-	if move.rollout.Batch() == nil {
-		s.endAfterLastBatch(move)
-	}
-}
-
-// endAfterLastBatch ends a leader move that has run all its batches, warning the operator if it fell
-// short of its goal.
-func (s *Session) endAfterLastBatch(move *leaderMove) {
-	level := model.Info
-	text := move.rollout.Text()
-	hasMisses := len(move.rollout.Misses()) > 0
-	if hasMisses {
-		level = model.Warn
-	}
-	if shortfall := leaders.Shortfall(move.plan); shortfall != "" {
-		level = model.Warn
-		text += "; " + shortfall
-	}
-	if gained := describeGainedLeaders(move.plan, s.opt.Engine.View()); gained != "" && level == model.Info {
-		level = model.Warn
-		text += "; " + gained
-	}
-
-	reachedGoal := !hasMisses && move.plan.Unmet() == nil
-	if reachedGoal && leaders.Saves(move.plan.Command) {
-		s.leaderMoves.interrupted = false
-	}
-	s.endLeaderMove(level, text)
-}
-
-// describeGainedLeaders returns a message if a drained broker leads more partitions than planned, which
-// can happen when another broker dies during the drain. Otherwise it returns "".
-func describeGainedLeaders(plan *model.LeaderPlan, view *model.View) string {
-	coversAllPartitions := plan.Command.Scope == model.Scope{}
-	for _, b := range plan.Brokers {
-		gained := view.Leads(b.Broker) - b.After
-		if gained > 0 && coversAllPartitions && slices.Contains(plan.Command.Brokers, b.Broker) {
-			count := model.Plural(gained, "other leader")
-			return fmt.Sprintf("broker %d has gained %s in the meantime", b.Broker, count)
-		}
-	}
-	return ""
-}
-
-// abortLeaderMove ends the current leader move early for the given reason.
-func (s *Session) abortLeaderMove(why string) {
-	s.endLeaderMove(model.Warn, s.leaderMoves.current.rollout.Stopped(why))
-}
-
-// endLeaderMove reports the result of the current leader move and clears it so that another can start.
-func (s *Session) endLeaderMove(level model.Level, text string) {
-	move := s.leaderMoves.current
-	progress := move.rollout.Progress()
-	progress.Over = true
-	progress.Result = model.Printable(text)
-	progress.Level = level
-	s.markLeaderMove(model.Ends, move.plan.Result(progress))
-
-	s.leaderMoves.current = nil
-	s.leaderMoves.progress = progress
-	s.dirty = true
-	s.notify(level, model.Printable(progress.What)+": "+progress.Result)
-}
-
-// markLeaderMove adds a note to the history that marks the start or end of a leader move.
-func (s *Session) markLeaderMove(bracket model.Bracket, text string) {
-	s.acceptNow(&model.Remarked{Text: model.Printable(text), Leaders: bracket})
 }

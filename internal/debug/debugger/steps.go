@@ -12,7 +12,7 @@ import (
 // journal, a file for replay.
 //
 // Most steps belong to the event that the controller is handling. Admin requests, such as CreateTopics,
-// have steps of their own, which run outside the event queue. The engine calls these requests "asides".
+// have steps of their own (see admin_steps.go).
 
 // takeStep takes the current event's next step if it is allowed to run. It reports whether the step
 // has completed, so that another can follow immediately.
@@ -122,102 +122,4 @@ func (s *Session) settle(step model.Step, result model.Result) {
 	}
 	s.reportTakeoverFailure()
 	s.opt.Env.EventEnded(event, s.opt.Engine.View(), s.opt.Engine.IsActive())
-}
-
-// A callJob holds a ZooKeeper call and everything needed to perform it outside the session's loop.
-type callJob struct {
-	call       *model.Call
-	env        Environment
-	generation int          // Session.generation at the start; the result is ignored if that has changed
-	faults     []firedFault // the injected faults that apply to the call
-	journalSeq uint64       // the number of the call's entry in the journal
-}
-
-// newCallJob returns a job that performs call in the session's current environment.
-func (s *Session) newCallJob(call *model.Call, faults []firedFault, journalSeq uint64) callJob {
-	return callJob{call: call, env: s.opt.Env, generation: s.generation, faults: faults, journalSeq: journalSeq}
-}
-
-// startEventCall hands the current event's ZooKeeper call to callWorker.
-func (s *Session) startEventCall(call *model.Call) {
-	journalSeq := s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, call)
-	faults := s.faults.onCall(call, s.opt.Engine.HasOpenRequests())
-	if len(faults) > 0 {
-		s.inFlight.startEventStep(waitsForFault)
-	} else {
-		s.inFlight.startEventStep(waitsForZooKeeper)
-	}
-	s.calls <- s.newCallJob(call, faults, journalSeq)
-}
-
-// callWorker performs the ZooKeeper calls made by events, one at a time, and passes each result
-// back to the session's loop.
-func (s *Session) callWorker(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case job := <-s.calls:
-			result := s.performCall(ctx, job)
-			s.runInLoop(func() {
-				if s.generation == job.generation {
-					s.inFlight.finishEventStep()
-					s.recordResult(job.journalSeq, job.call, result)
-					s.settle(job.call, result)
-				}
-			})
-		}
-	}
-}
-
-// takeAdminSteps advances each admin request by one step, even while the controller is paused. It
-// reports whether more steps may be ready.
-func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
-	if s.isReplacingEngine() {
-		return false
-	}
-	requests := s.opt.Engine.Asides()
-	if len(requests) == 0 {
-		clear(s.latest.adminOrigins)
-	}
-
-	for _, request := range requests {
-		id, step := request.ID, request.Step
-		if s.inFlight.hasAdminStep(id, step) {
-			continue
-		}
-
-		r := s.record(model.Record{At: s.opt.Clock(), Step: step, Aside: id, Origin: s.opt.Engine.Origin(id)})
-		s.checkBreakpoints(&r, s.latest.adminOrigins[id])
-		s.latest.adminOrigins[id] = r.Origin
-		s.dirty = true
-
-		if call, ok := step.(*model.Call); ok {
-			s.startAdminCall(ctx, id, call)
-		} else {
-			s.opt.Engine.SettleAside(id, s.performNow(step, 0, id))
-			more = true
-		}
-	}
-	return more
-}
-
-// startAdminCall performs an admin request's ZooKeeper call on a new goroutine and passes the
-// result back to the session's loop.
-func (s *Session) startAdminCall(ctx context.Context, requestID uint64, call *model.Call) {
-	s.inFlight.startAdminStep(requestID, call)
-	faults := s.faults.onCall(call, false) // an admin request has no unsent requests to brokers
-	journalSeq := s.opt.Journal.Step(s.opt.Clock(), 0, requestID, call)
-	job := s.newCallJob(call, faults, journalSeq)
-
-	go func() {
-		result := s.performCall(ctx, job)
-		s.runInLoop(func() {
-			if s.generation == job.generation {
-				s.inFlight.finishAdminStep(requestID)
-				s.recordResult(journalSeq, call, result)
-				s.opt.Engine.SettleAside(requestID, result)
-			}
-		})
-	}()
 }

@@ -1,0 +1,62 @@
+package debugger
+
+import (
+	"context"
+
+	"kstate/model"
+)
+
+// This file takes the steps of admin requests, such as CreateTopics, which run outside the controller's
+// event queue. The engine calls these requests "asides".
+
+// takeAdminSteps advances each admin request by one step, even while the controller is paused. It
+// reports whether more steps may be ready.
+func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
+	if s.isReplacingEngine() {
+		return false
+	}
+	requests := s.opt.Engine.Asides()
+	if len(requests) == 0 {
+		clear(s.latest.adminOrigins)
+	}
+
+	for _, request := range requests {
+		id, step := request.ID, request.Step
+		if s.inFlight.hasAdminStep(id, step) {
+			continue
+		}
+
+		r := s.record(model.Record{At: s.opt.Clock(), Step: step, Aside: id, Origin: s.opt.Engine.Origin(id)})
+		s.checkBreakpoints(&r, s.latest.adminOrigins[id])
+		s.latest.adminOrigins[id] = r.Origin
+		s.dirty = true
+
+		if call, ok := step.(*model.Call); ok {
+			s.startAdminCall(ctx, id, call)
+		} else {
+			s.opt.Engine.SettleAside(id, s.performNow(step, 0, id))
+			more = true
+		}
+	}
+	return more
+}
+
+// startAdminCall performs an admin request's ZooKeeper call on a new goroutine and passes the
+// result back to the session's loop.
+func (s *Session) startAdminCall(ctx context.Context, requestID uint64, call *model.Call) {
+	s.inFlight.startAdminStep(requestID, call)
+	faults := s.faults.onCall(call, false) // an admin request has no unsent requests to brokers
+	journalSeq := s.opt.Journal.Step(s.opt.Clock(), 0, requestID, call)
+	job := s.newCallJob(call, faults, journalSeq)
+
+	go func() {
+		result := s.performCall(ctx, job)
+		s.runInLoop(func() {
+			if s.generation == job.generation {
+				s.inFlight.finishAdminStep(requestID)
+				s.recordResult(journalSeq, call, result)
+				s.opt.Engine.SettleAside(requestID, result)
+			}
+		})
+	}()
+}
