@@ -1,0 +1,66 @@
+package debugger
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"kstate/internal/util/userfile"
+	"kstate/model"
+)
+
+// This file keeps the breakpoints in a JSON file, so that they last from one run of kstate to the next.
+
+// PersistTo loads the breakpoints saved in file, if it exists, and arranges for each later Set to save
+// the list there.
+func (t *Breakpoints) PersistTo(file string) error {
+	// Set as many breakpoints as possible, and report the first error.
+	saved, err := readBreakpoints(file)
+	for _, b := range saved {
+		setErr := t.Set(model.SetBreakpoint{Breakpoint: b})
+		err = cmp.Or(err, setErr)
+	}
+	if err != nil {
+		return fmt.Errorf("read the breakpoints in %s: %w", file, err)
+	}
+
+	t.file = file
+	return nil
+}
+
+// readBreakpoints returns the breakpoints saved in file. A missing or empty file has none.
+func readBreakpoints(file string) ([]model.Breakpoint, error) {
+	data, err := userfile.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil || data == "" {
+		return nil, err
+	}
+
+	var saved []model.Breakpoint
+	err = json.Unmarshal([]byte(data), &saved)
+	return saved, err
+}
+
+// save writes the list to t.file, if there is one. It doesn't hold t.mu while writing, because the
+// controller must not wait for the disk.
+func (t *Breakpoints) save() error {
+	if t.file == "" {
+		return nil
+	}
+
+	list := append([]model.Breakpoint{}, t.List()...) // not nil, so that an empty list is saved as []
+	data, _ := json.MarshalIndent(list, "", "  ")     // can't fail
+
+	mkdirErr := os.MkdirAll(filepath.Dir(t.file), 0o700)
+	writeErr := userfile.WriteFile(t.file, append(data, '\n'))
+	if err := cmp.Or(mkdirErr, writeErr); err != nil {
+		return fmt.Errorf("the breakpoints were changed but not saved: %s: %w", t.file, err)
+	}
+	return nil
+}
