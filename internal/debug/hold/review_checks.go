@@ -8,10 +8,10 @@ import (
 	"kstate/model"
 )
 
-// This file has the rules that decide whether a paused controller's pending decision has become harmful.
-// Nearly every decision ends in a write of a partition's leader and ISR, so one rule, checkState,
-// compares that write with the previous state. The other rules cover deletions, reassignments and the
-// znodes that an event relies on.
+// This file decides whether a paused controller's pending change of a leader or an ISR has become harmful.
+// Nearly every decision of the controller ends in such a write, and checkState compares it with the
+// previous state. The rules for deletions, reassignments and the znodes that an event relies on are in
+// review_requests.go.
 //
 // Treating a broker that has come back as still down is harmless, because it may have lost the end
 // of its log.
@@ -156,73 +156,5 @@ func (r *review) checkElection(election *request, ibp model.InterBrokerProtocol)
 		if result.Verdict.New != nil {
 			r.checkState(result.TopicPartition, r.stateInMemory(result.TopicPartition), result.Verdict.New)
 		}
-	}
-}
-
-// checkReassignment checks a reassignment that has not been written to ZooKeeper yet. It flags the
-// reassignment if broker changes would cause it to lose records or add a replica on a dead broker.
-// Kafka rejects reassignments that add a dead broker. invitesUnclean is set if one of the new, empty
-// replicas could be elected leader.
-func (r *review) checkReassignment(to model.ReassignmentTarget, invitesUnclean bool) {
-	tp := to.TopicPartition
-	name := tp.String()
-	replicas := r.view.Assignment(tp).Replicas
-
-	if invitesUnclean {
-		r.flag(losesRecords, name, r.changes.find(r.view.Partition(tp).ISR(), wentDown))
-		r.flag(losesRecords, name, r.changes.find(replicas, cameBack))
-	}
-
-	added := model.Without(to.Target, replicas)
-	r.flag(addsDeadReplica, name, r.changes.find(added, wentDown))
-}
-
-// checkReplicaTransition checks a step that brings a reassignment's new replica online. The controller
-// goes on to remove the old replicas, so all the target replicas must still be there.
-func (r *review) checkReplicaTransition(step model.Step) {
-	transition, ok := step.(*model.MoveReplica)
-	bringsOnline := ok && transition.From == model.NewReplica && transition.To == model.OnlineReplica
-	if !bringsOnline {
-		return
-	}
-
-	tp := transition.TopicPartition
-	if assignment := r.view.Assignment(tp); len(assignment.Removing) > 0 {
-		r.flag(removesOldReplicas, tp.String(), r.changes.findLost(assignment.Target()...))
-	}
-}
-
-// checkDeletion flags the deletion of t if a broker that hosts one of its replicas has gone down,
-// because the deletion would stall partway. Call it only if none of t's logs has been deleted yet.
-func (r *review) checkDeletion(t *model.Topic) {
-	for _, p := range t.Partitions() {
-		if cause := r.changes.find(p.Assignment.Replicas, wentDown); cause != "" {
-			r.flag(deletesInPart, t.Name, cause)
-			return
-		}
-	}
-}
-
-// checkPrecondition records the harm that would result from continuing the current event. It is
-// called when the event relies on the znode at path and that znode has changed. choices lists the
-// event's election decisions, if any.
-func (r *review) checkPrecondition(path string, choices []*model.Elect) {
-	const withdrawn = "the request was withdrawn"
-
-	switch model.ParsePath(path).Kind {
-	case model.ConfigEntityZnode:
-		for _, choice := range choices {
-			if choice.Verdict.Unclean && model.TopicConfigPath(choice.Topic) == path {
-				r.flag(losesRecords, choice.TopicPartition.String(), "unclean election has been disabled")
-			}
-		}
-	case model.TopicZnode:
-		r.flag(removesPartitions, model.ChildName(path), "partitions were added to the topic")
-	case model.PreferredReplicaElectionZnode:
-		r.flag(proceedsAnyway, "the election", withdrawn)
-	case model.ReassignPartitionsZnode:
-		r.flag(proceedsAnyway, "the reassignment", withdrawn)
-	default: // a topic deletion request
-		r.flag(deletesAnyway, model.ChildName(path), withdrawn)
 	}
 }

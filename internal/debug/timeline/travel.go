@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// This file steps through the history and plays it back. Both search record by record, starting next
-// to the dashboard's position, and move the dashboard to the first record that is a stop.
+// This file steps through the history. A step searches record by record, starting next to the
+// dashboard's position, and moves the dashboard to the first record that is a stop.
 
 // searchTimeout is how long a search may keep the screen waiting. A search that takes longer stops
 // at whichever record it has reached, and the next keypress continues from there.
@@ -134,35 +134,4 @@ func (t *timeline) whyNothingEarlier(c model.Travel) string {
 		return "there is no earlier " + c.Grain.String() + " in memory; raise --history-size to keep more"
 	}
 	return "there is no earlier " + c.Grain.String()
-}
-
-// advancePlayback moves the dashboard to the next state transition and schedules the move after
-// that. A breakpoint ends the playback.
-func (t *timeline) advancePlayback() {
-	t.playTimer.stop()
-
-	n, s := t.search(forward, t.history.First, t.playbackStopAt)
-	if s.kind == noStop {
-		t.goToEnd()
-		return
-	}
-
-	if s.kind == regularStop {
-		t.playTimer.start(time.Second / time.Duration(t.pace))
-	}
-	t.goToStop(n, s)
-}
-
-// playbackStopAt returns the stop at record n for playback. At full speed, only breakpoints are stops.
-func (t *timeline) playbackStopAt(n int) stop {
-	if breakpoint := t.breakpointAt(n); breakpoint != "" {
-		return stop{breakpointStop, breakpoint}
-	}
-
-	isSlowed := t.pace > 0
-	if isSlowed && t.history.Record(n).IsTransition() {
-		// This is the reason to show if the operator pauses the playback here.
-		return stop{regularStop, "paused on request"}
-	}
-	return stop{kind: noStop}
 }
