@@ -10,9 +10,9 @@ import (
 )
 
 // A review collects the pending decisions of a paused controller that changes in the cluster have made
-// harmful. Its check methods (see review_checks.go) each examine one kind of decision and call flag for
-// any harm that they find. The method result then sums up, as in "broker 2 is down" and "leave
-// orders-0 without a working leader".
+// harmful. Its check methods (see review_checks.go and review_requests.go) each examine one kind of
+// decision and call flag for any harm that they find. The method result then sums up, as in "broker 2
+// is down" and "leave orders-0 without a working leader".
 type review struct {
 	// What the controller believes.
 	view *model.View

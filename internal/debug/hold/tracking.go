@@ -7,9 +7,8 @@ import (
 	"kstate/model"
 )
 
-// This file keeps a Hold up to date as the controller runs. Input sees everything that goes into the
-// engine, and Take sees every step of an event. Both increment h.revision, which invalidates the Hold's
-// cached results.
+// This file keeps a Hold up to date as the controller runs. Input sees the engine's inputs, and Take sees
+// the steps of its events. Both increment h.revision, which invalidates the Hold's cached results.
 //
 // A drop, mentioned below, discards the controller's pending step by starting a new controller epoch.
 
@@ -72,7 +71,8 @@ func (h *Hold) endEvent(end *model.End, wasActive bool) *Outcome {
 // forgetRequestsIfRunningFreely discards what is kept between events only for the sake of a paused or
 // slowed controller.
 func (h *Hold) forgetRequestsIfRunningFreely() {
-	if runsFreely := !h.opt.IsHeld() && !h.drops.pausesAfterwards; runsFreely {
+	runsFreely := !h.opt.IsHeld() && !h.drops.pausesAfterwards
+	if runsFreely {
 		h.lastRequest = nil
 
 		// The operator's request is remembered until the controller runs out of work.
