@@ -127,37 +127,6 @@ func (s *Cluster) znodeData(path string) []byte {
 	return z.Data
 }
 
-// IneligibleReasons returns the reasons why a marked topic can't be deleted yet, as far as the
-// znodes show them. The znodes alone don't reveal failed log directories.
-func (s *Cluster) IneligibleReasons(topic string) []model.IneligibleReason {
-	if entry := s.findTopic(topic); entry != nil {
-		return s.ineligibleReasons(entry)
-	}
-	return nil
-}
-
-// ineligibleReasons is like IneligibleReasons but takes the Cluster's entry for the topic.
-func (s *Cluster) ineligibleReasons(entry *topicEntry) []model.IneligibleReason {
-	if !entry.hasDeletionMarker || !entry.exists {
-		return nil
-	}
-
-	// If deletion is disabled, Kafka removes the marker without checking anything else.
-	if enabled, _ := s.DeletionSwitch(); !enabled {
-		return []model.IneligibleReason{model.DeleteTopicDisabled}
-	}
-
-	var reasons []model.IneligibleReason
-	t := s.cluster.Topic(entry.name)
-	if t.ReplicaCounts[model.OfflineReplica] > 0 {
-		reasons = append(reasons, model.OfflineReplicas)
-	}
-	if t.Reassigning > 0 {
-		reasons = append(reasons, model.ReassignmentInProgress)
-	}
-	return reasons
-}
-
 // UnreadablePartition is the state of a partition whose state znode exists, but can't be
 // read or is not valid. If the znode is not even a JSON object, the state is NewPartition
 // instead, because Kafka ignores such a znode.
