@@ -284,9 +284,6 @@ func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) 
 	return *s.controllerReg, s.controllerReg.IsKRaft()
 }
 
-// Ensemble returns the status of the ZooKeeper servers as recorded in the snapshot. It may be nil.
-func (s *Cluster) Ensemble() *model.Ensemble { return s.ensemble }
-
 // NoteElections records that n controllers were elected while kstate was reading the cluster.
 func (s *Cluster) NoteElections(n int) { s.elections = n }
 

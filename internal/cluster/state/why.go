@@ -121,12 +121,6 @@ func (s *Cluster) UncleanElectionEnabled(topic string) bool {
 	return s.Settings().AllowsUnclean(topic, s.Controller().ID)
 }
 
-// znodeData returns the content of the znode at path, or nil if the Cluster doesn't store it.
-func (s *Cluster) znodeData(path string) []byte {
-	z, _ := s.Znode(path)
-	return z.Data
-}
-
 // UnreadablePartition is the state of a partition whose state znode exists, but can't be
 // read or is not valid. If the znode is not even a JSON object, the state is NewPartition
 // instead, because Kafka ignores such a znode.
