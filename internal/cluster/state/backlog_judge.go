@@ -64,17 +64,7 @@ func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus 
 	task.Waited = 0
 	task.Idle = 0
 
-	// A broker that goes down leaves no timestamp, so use the time at which kstate saw it go.
-	readyAt := t.toLocalTime(task.readyAt)
-	if task.Kind == ReplaceBroker {
-		readyAt = t.Departed[task.Broker]
-	}
-	age, ageKnown := t.ageOf(readyAt)
-
-	// The election of a new controller restarts the wait.
-	waitingSince := max(readyAt, t.toLocalTime(task.advancedAt), t.toLocalTime(b.electedAt))
-	waited, _ := t.ageOf(waitingSince)
-	idle, idleKnown := t.ageOf(max(waitingSince, t.toLocalTime(b.lastWriteAt), t.Advanced))
+	times := b.measureTask(task, t)
 
 	// Handle the tasks that are not judged by these measurements.
 	switch {
@@ -82,34 +72,28 @@ func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus 
 		return NotPending // kstate itself is the controller, and is idle or paused
 	case task.Kind == ElectLeader:
 		return b.judgeElection(task, t)
-	case task.momentary && (!ageKnown || age >= t.RecheckAfter):
+	case task.momentary && (!times.ageKnown || times.age >= t.RecheckAfter):
 		return NotPending // a state that should be brief counts as damage unless it is known to be recent
 	case task.momentary:
 		return InProgress
 	case task.stranded:
 		return LeftOver
 	}
-	if !ageKnown || !idleKnown {
+	if !times.ageKnown || !times.idleKnown {
 		if t.Advanced != 0 && t.Advanced == t.Now {
 			return InProgress // the controller has just been seen working
 		}
 		return AgeUnknown
 	}
 
-	task.Waited = waited
-	task.Idle = idle
+	task.Waited = times.waited
+	task.Idle = times.idle
 	controllerAge, _ := t.ageOf(t.toLocalTime(b.electedAt))
-	if waited < t.StuckAfter || controllerAge < t.StuckAfter+b.takeoverAllowance {
+	if times.waited < t.StuckAfter || controllerAge < t.StuckAfter+b.takeoverAllowance {
 		return InProgress
 	}
 
-	// The controller is still working toward this task unless it has moved on to much newer work.
-	// It handles requests from about the same time in any order, and likewise all very old requests.
-	aboutSameTime := readyAt + t.StuckAfter.Milliseconds()
-	veryOld := t.Now - t.overdueAfter().Milliseconds()
-	queueAdvances := queueFront <= max(aboutSameTime, veryOld)
-
-	status := judgeDelayedTask(task, t, queueAdvances)
+	status := judgeDelayedTask(task, t, t.queueAdvancesToward(times.readyAt, queueFront))
 	switch {
 	case status == InProgress:
 		return InProgress

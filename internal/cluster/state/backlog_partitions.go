@@ -69,51 +69,6 @@ func (l *taskLister) addLeaderless(entry *topicEntry, tp model.TopicPartition, p
 	}
 }
 
-// addCreation adds a CreateTopic task for a partition that has no state znode. Such a partition is
-// not necessarily new, because someone may have removed the znode by hand. The task records that
-// possibility. See Leftover.
-func (l *taskLister) addCreation(entry *topicEntry, tp model.TopicPartition, p *model.Partition) {
-	if !slices.ContainsFunc(p.Assignment.Replicas, l.cluster.IsLive) || !l.canCreateStates(entry.name) {
-		return
-	}
-
-	// The controller could start once the assignment was written and the brokers had registered.
-	// If it has already begun to create the topic's znodes, its last write restarts the wait.
-	possibleAt := max(entry.writtenAt, l.RegisteredAt(p.Assignment.Replicas...))
-	addedLater := entry.looksAdded(tp.Partition)
-	creationBegun := entry.hasPartitionsZnode && !addedLater
-	task := Task{TaskID: TaskID{Kind: CreateTopic, Topic: entry.name}, readyAt: possibleAt}
-	if creationBegun {
-		task.readyAt = max(task.readyAt, entry.writtenBelowAt)
-	}
-
-	// The rest looks for signs that the partition is not simply new. If its state may have been
-	// removed by hand, the task is momentary: it counts as pending work only while it is very recent.
-
-	// Some sources show whether a znode below the topic was ever deleted. See Snapshot.Pruned.
-	removalsKnown := l.pruned != nil
-	hadRemoval := l.pruned[entry.name]
-
-	// If the controller has long since moved on to other work, it may be ignoring the topic.
-	passedOver := l.timing.Now != 0 && l.result.lastWriteAt > possibleAt+l.timing.StuckAfter.Milliseconds()
-	certainlyAdded := addedLater && removalsKnown && !hadRemoval
-	task.mayBeRecreated = passedOver && !certainlyAdded
-
-	// Brokers create their logs after the state is written, so a log suggests a removed state.
-	hasLogs := l.brokersHaveLogs(tp, p)
-	mayBeRemoved := hadRemoval || (!removalsKnown && creationBegun)
-	task.momentary = hasLogs == Yes || (mayBeRemoved && hasLogs != No)
-
-	// A working controller ignores a recreated topic if it still remembers the old one.
-	_, isRecreated := l.RecreatedTopic(entry.name)
-	if isRecreated && !entry.hasPartitionsZnode && hasLogs != No {
-		task.mayBeRecreated = true
-		task.momentary = task.momentary || l.ReplacesRemovedTopic(entry.name)
-	}
-
-	l.add(task)
-}
-
 // electionsFail reports whether an invalid topic config makes the controller's elections fail.
 func (l *taskLister) electionsFail() bool {
 	_, err := l.failingElection()

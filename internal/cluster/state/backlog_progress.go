@@ -30,6 +30,15 @@ func (b *Backlog) queueFront(t *Timing) int64 {
 	return front
 }
 
+// queueAdvancesToward reports whether the controller is still working toward a task that became ready
+// at readyAt. It is, unless the front of its queue (see queueFront) has moved on to much newer work.
+func (t *Timing) queueAdvancesToward(readyAt, queueFront int64) bool {
+	// The controller handles requests from about the same time in any order, and likewise all very old ones.
+	aboutSameTime := readyAt + t.StuckAfter.Milliseconds()
+	veryOld := t.Now - t.overdueAfter().Milliseconds()
+	return queueFront <= max(aboutSameTime, veryOld)
+}
+
 // servedSince reports whether any task in the earlier backlog has since finished or made progress. It also
 // returns the time at which the oldest such task became ready, or 0 if no such time is known.
 func (b *Backlog) servedSince(earlier *Backlog) (oldestReady int64, served bool) {
