@@ -68,3 +68,9 @@ func (b *BrokerAnswer) HasFailedDir() bool {
 // ConnectTimedOut reports whether kstate's attempt to connect to the broker timed out. Either a
 // firewall is blocking a healthy broker, or the broker is hung and its listen backlog is full.
 func (b *BrokerAnswer) ConnectTimedOut() bool { return b.Contact == Unreachable && b.Err == TimedOut }
+
+// anyNamesOtherController reports whether any broker disagrees with ZooKeeper about which broker is
+// the controller.
+func (a BrokerAnswers) anyNamesOtherController() bool {
+	return slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].OtherController != nil })
+}
