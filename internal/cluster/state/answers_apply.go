@@ -68,7 +68,7 @@ func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	s.answers = a
 	s.replicaProblems = indexReplicaProblems(a)
 	s.shutdownVerdicts = map[int32]Verdict{}
-	s.ticker.changed = true
+	s.sinceTick.changed = true
 
 	// Forget the failed log directories that the previous responses showed.
 	for id := range previous.Brokers {

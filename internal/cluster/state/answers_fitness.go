@@ -66,7 +66,7 @@ func (s *Cluster) MayLead(id int32) Fitness {
 		return Fitness{Verdict: Undecided, Why: NotAsked}
 	case b != nil && b.Contact == Left:
 		return undecidedFitness(Leaving, "broker %d stopped or restarted while it was being queried", id)
-	case b == nil || s.answers.failedToAsk(b):
+	case b == nil || s.answers.mayBeOwnFailure(b):
 		return undecidedFitness(NoDefect, "broker %d could not be queried", id)
 
 	// The broker is about to stop.
@@ -146,9 +146,9 @@ func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
 	return disputed && !s.controllerChanged() && s.Holds(seen)
 }
 
-// failedToAsk reports whether the query to b failed in a way that may be kstate's problem rather
+// mayBeOwnFailure reports whether the query to b failed in a way that may be kstate's problem rather
 // than the broker's.
-func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
+func (a BrokerAnswers) mayBeOwnFailure(b *BrokerAnswer) bool {
 	switch b.Contact {
 	case Answered:
 		return false

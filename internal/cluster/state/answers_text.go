@@ -24,7 +24,7 @@ func WhyNotAsked(v *model.View) string {
 // none. It includes only failures that may be kstate's problem rather than the broker's.
 func (a BrokerAnswers) Unasked() string {
 	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool {
-		return !a.failedToAsk(a.Brokers[id]) && !a.Brokers[id].ConnectTimedOut()
+		return !a.mayBeOwnFailure(a.Brokers[id]) && !a.Brokers[id].ConnectTimedOut()
 	})
 	if len(ids) == 0 {
 		return ""

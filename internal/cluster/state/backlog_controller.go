@@ -17,9 +17,9 @@ import (
 // Kafka: KafkaController.processBrokerChange.
 func (l *taskLister) addMissedReturns() {
 	// Before Kafka 2.2, even a working controller can overlook a quick restart, unless it is kstate
-	// itself (an outsider). Skip the check only if the release is known to be that old. The znodes of
+	// itself. Skip the check only if the release is known to be that old. The znodes of
 	// 2.2 and 2.3 look like older ones, and an overlooked broker serves nothing in either case.
-	overlooksBounces := l.Release().Lacks(model.IBP_2_2_IV0) && l.outsider() < 0
+	overlooksBounces := l.Release().Lacks(model.IBP_2_2_IV0) && l.kstateControllerID() < 0
 	if overlooksBounces || l.Coverage().CheckFacts(States) != nil {
 		return
 	}
@@ -29,7 +29,8 @@ func (l *taskLister) addMissedReturns() {
 	electedAt := l.result.electedAt
 	startupEndsAt := electedAt + (DefaultTimeouts.StuckAfter + l.result.takeoverAllowance).Milliseconds()
 	for _, id := range l.ReturnedLeaders() {
-		wroteBefore := l.hasStateWrittenBetween(l.controllerCzxid(), l.registered[id].Epoch) && l.hasWrittenAState()
+		wroteBefore := l.hasStateWrittenBetween(l.controllerCzxid(), l.registered[id].Epoch) &&
+			l.controllerWroteAState()
 		cameMuchLater := electedAt > 0 && l.RegisteredAt(id) > startupEndsAt
 		if wroteBefore || cameMuchLater {
 			l.add(Task{TaskID: TaskID{Kind: HandleReturn, Broker: id}, readyAt: l.RegisteredAt(id)})
@@ -89,8 +90,8 @@ func (s *Cluster) lastStateZxid() (last int64) {
 	return last
 }
 
-// hasWrittenAState reports whether any partition state carries the current controller epoch.
-func (s *Cluster) hasWrittenAState() bool {
+// controllerWroteAState reports whether any partition state carries the current controller epoch.
+func (s *Cluster) controllerWroteAState() bool {
 	for t := range s.cluster.Topics() {
 		for _, p := range t.Partitions() {
 			if p.Leadership != nil && p.Leadership.ControllerEpoch == s.cluster.Epoch {

@@ -51,7 +51,7 @@ func (s *Cluster) assignPartition(entry *topicEntry, listed *model.PartitionAssi
 
 	before := membersOf(p)
 	if wasAssigned {
-		s.dropReplicas(tp, p, listed.Replicas)
+		s.dropOtherReplicas(tp, p, listed.Replicas)
 	}
 	s.cluster.UpdateAssignment(tp, listed.ReplicaAssignment)
 	s.cluster.SetReassigning(tp, listed.IsBeingReassigned())
@@ -68,8 +68,8 @@ func (s *Cluster) assignPartition(entry *topicEntry, listed *model.PartitionAssi
 	s.updateServingCounts(tp, before)
 }
 
-// dropReplicas removes the state of any replica of p whose broker is not in the given list.
-func (s *Cluster) dropReplicas(tp model.TopicPartition, p *model.Partition, replicas []int32) {
+// dropOtherReplicas removes the state of any replica of p whose broker is not in the given list.
+func (s *Cluster) dropOtherReplicas(tp model.TopicPartition, p *model.Partition, replicas []int32) {
 	for _, r := range slices.Clone(p.Replicas) {
 		if !slices.Contains(replicas, r.Broker) {
 			s.cluster.RemoveReplicaState(model.Replica{TopicPartition: tp, Broker: r.Broker})
@@ -85,12 +85,12 @@ func (s *Cluster) unassign(entry *topicEntry, n int32) {
 
 	// Recover the value that setAssignedState was given.
 	state := decodedState{
-		leadership: p.Leadership,
-		unreadable: p.Unreadable,
-		unseen:     p.IsUnseen(),
-		noContent:  p.Unreadable != "" && p.State == model.NewPartition,
+		leadership:     p.Leadership,
+		whyUnreadable:  p.Unreadable,
+		readFailed:     p.IsUnseen(),
+		ignoredByKafka: p.Unreadable != "" && p.State == model.NewPartition,
 	}
-	if state != (decodedState{}) && state != entry.absentState() {
+	if state != (decodedState{}) && state != entry.stateIfNotFound() {
 		entry.keepStrayState(n, state)
 	}
 

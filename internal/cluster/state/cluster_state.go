@@ -12,7 +12,7 @@ func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
 	// A state that seems to be missing may just be hidden by an unreadable parent.
 	exists := !z.Missing
 	if z.Missing && s.znodeErrors[model.ParentPath(z.Path)].Refused {
-		state = decodedState{unreadable: hiddenByPartition, unseen: true}
+		state = decodedState{whyUnreadable: hiddenByPartition, readFailed: true}
 		exists = true
 	}
 
@@ -59,7 +59,7 @@ func (s *Cluster) putState(entry *topicEntry, n int32, state decodedState, exist
 // because that state then doesn't depend on which brokers are live.
 func (s *Cluster) setAssignedState(entry *topicEntry, tp model.TopicPartition, state decodedState) {
 	if state == (decodedState{}) {
-		state = entry.absentState()
+		state = entry.stateIfNotFound()
 	}
 
 	p := s.cluster.Partition(tp)
@@ -68,17 +68,17 @@ func (s *Cluster) setAssignedState(entry *topicEntry, tp model.TopicPartition, s
 	}
 
 	switch {
-	case p.Unreadable == state.unreadable:
+	case p.Unreadable == state.whyUnreadable:
 		// The partition's error, if any, is up to date.
-	case state.unseen:
-		s.cluster.SetUnseen(tp, state.unreadable)
+	case state.readFailed:
+		s.cluster.SetUnseen(tp, state.whyUnreadable)
 	default:
-		s.cluster.SetUnreadable(tp, state.unreadable)
+		s.cluster.SetUnreadable(tp, state.whyUnreadable)
 	}
 
 	// Kafka treats the partition as new if the znode is missing or its content is ignored.
 	partitionState := model.NewPartition
-	if state.unreadable != "" && !state.noContent {
+	if state.whyUnreadable != "" && !state.ignoredByKafka {
 		partitionState = model.NoPartitionState
 	}
 	if state.leadership == nil && p.State != partitionState {

@@ -13,9 +13,9 @@ type decodedState struct {
 	leadership *model.LeaderIsrAndControllerEpoch
 
 	// If leadership is nil although the znode may exist, these fields say why.
-	unreadable string // why the state can't be read or decoded
-	unseen     bool   // reading the znode or a parent failed, so the content may well be valid
-	noContent  bool   // the content is not a JSON object, so Kafka ignores the znode
+	whyUnreadable  string // why the state can't be read or decoded
+	readFailed     bool   // reading the znode or a parent failed, so the content may well be valid
+	ignoredByKafka bool   // the content is not a JSON object, so Kafka ignores the znode
 }
 
 // decodeState decodes a partition's state znode. A missing znode yields the zero value. If the data
@@ -26,7 +26,7 @@ func decodeState(z *model.Znode) (decodedState, error) {
 	case z.Missing:
 		return decodedState{}, nil
 	case z.Err != "":
-		return decodedState{unreadable: "it cannot be read: " + z.Err, unseen: true}, nil
+		return decodedState{whyUnreadable: "it cannot be read: " + z.Err, readFailed: true}, nil
 	}
 
 	leadership, present, err := model.DecodePartitionState(z.Path, z.Data)
@@ -34,15 +34,15 @@ func decodeState(z *model.Znode) (decodedState, error) {
 		err = model.WhyNotJSON(z.Path, z.Data)
 	}
 	if err != nil {
-		return decodedState{unreadable: err.Error(), noContent: isNoObject(err)}, err
+		return decodedState{whyUnreadable: err.Error(), ignoredByKafka: isNotJSONObject(err)}, err
 	}
 
 	leadership.PartitionEpoch = z.Stat.Version
 	return decodedState{leadership: &leadership}, nil
 }
 
-// isNoObject reports whether err means that a znode's content is not a JSON object at all.
-func isNoObject(err error) bool {
+// isNotJSONObject reports whether err means that a znode's content is not a JSON object at all.
+func isNotJSONObject(err error) bool {
 	decodeErr, ok := errors.AsType[*model.DecodeError](err)
 	if !ok {
 		return false

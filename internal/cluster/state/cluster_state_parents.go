@@ -29,7 +29,7 @@ func (s *Cluster) applyPartitionsZnode(name string, z *model.Znode) {
 		return
 	}
 
-	// The result of absentState has changed, so update the partitions without a state znode.
+	// The result of stateIfNotFound has changed, so update the partitions without a state znode.
 	for n, p := range s.cluster.Topic(name).Partitions() {
 		if p.Leadership == nil && p.Unreadable == previousReason {
 			s.putState(entry, n, decodedState{}, false)
@@ -49,10 +49,10 @@ func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, z *model.Znode) {
 
 	p := s.cluster.Partition(tp)
 	wasHidden := (p != nil && p.Unreadable == hiddenByPartition) ||
-		entry.strays[tp.Partition].unreadable == hiddenByPartition
+		entry.strays[tp.Partition].whyUnreadable == hiddenByPartition
 	switch {
 	case z.Err != "" && !s.Lookup(model.TopicPartitionStatePath(tp)).Exists:
-		s.putState(entry, tp.Partition, decodedState{unreadable: hiddenByPartition, unseen: true}, true)
+		s.putState(entry, tp.Partition, decodedState{whyUnreadable: hiddenByPartition, readFailed: true}, true)
 	case wasHidden:
 		s.putState(entry, tp.Partition, decodedState{}, false)
 	}

@@ -2,9 +2,9 @@ package state
 
 import "kstate/model"
 
-// applyMarker records the creation or removal of a topic's deletion marker. A marked topic is
+// applyDeletionMarker records the creation or removal of a topic's deletion marker. A marked topic is
 // queued for deletion even if it doesn't exist.
-func (s *Cluster) applyMarker(name string, marked bool) {
+func (s *Cluster) applyDeletionMarker(name string, marked bool) {
 	entry := s.editTopic(name)
 	entry.hasDeletionMarker = marked
 	if marked {

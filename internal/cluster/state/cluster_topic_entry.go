@@ -13,7 +13,7 @@ import (
 //	/brokers/topics/T/partitions           (applyPartitionsZnode)
 //	/brokers/topics/T/partitions/N         (applyPartitionZnode)
 //	/brokers/topics/T/partitions/N/state   the leader and ISR (applyState)
-//	/admin/delete_topics/T                 the deletion marker (applyMarker)
+//	/admin/delete_topics/T                 the deletion marker (applyDeletionMarker)
 //
 // The assigned partitions go into the model.Cluster, and everything else into a topicEntry.
 
@@ -85,11 +85,11 @@ func (s *Cluster) dropIfEmpty(entry *topicEntry) {
 	}
 }
 
-// absentState returns the value to use for a partition whose state znode was not found. This is
+// stateIfNotFound returns the value to use for a partition whose state znode was not found. This is
 // normally the zero value. If the topic's partitions znode is unreadable, the state may still
 // exist, so the result is marked as unreadable.
-func (t *topicEntry) absentState() decodedState {
-	return decodedState{unreadable: t.whyStatesHidden, unseen: t.whyStatesHidden != ""}
+func (t *topicEntry) stateIfNotFound() decodedState {
+	return decodedState{whyUnreadable: t.whyStatesHidden, readFailed: t.whyStatesHidden != ""}
 }
 
 // keepStrayState stores the state of partition n, which is not in the assignment.

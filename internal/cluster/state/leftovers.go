@@ -38,7 +38,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 		return NoLeftover
 	case p.Unreadable != "":
 		return LostState
-	case s.IsBeingCreated(tp), s.IsAdded(tp), s.unstable.Partition(tp), !s.hasLogs(tp, p):
+	case s.IsBeingCreated(tp), s.IsAdded(tp), s.unstable.Partition(tp), !s.probablyHasLogs(tp, p):
 		// The partition is new, or kept changing while it was read, or there is no sign of any logs.
 		return NoLeftover
 	}
@@ -99,10 +99,10 @@ func (te *topicEntry) looksAdded(n int32) bool {
 	return mayBeRewritten && len(te.partitionZnodes) > 0 && te.partitionZnodes[len(te.partitionZnodes)-1] < n
 }
 
-// hasLogs reports whether a live broker has a log for tp, a partition with no state znode. If the
+// probablyHasLogs reports whether a live broker has a log for tp, a partition with no state znode. If the
 // brokers' responses are inconclusive, it assumes that a log exists unless a known problem explains
 // the missing znode.
-func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
+func (s *Cluster) probablyHasLogs(tp model.TopicPartition, p *model.Partition) bool {
 	reported := s.brokersHaveLogs(tp, p)
 	return reported == Yes || (reported == Undecided && s.canCreateStates(tp.Topic))
 }

@@ -26,7 +26,7 @@ func (s *Cluster) SetObservedChanges(observed ObservedChanges) (changed bool) {
 	changed = !reflect.DeepEqual(observed, s.observed)
 	s.observed = observed
 	if changed {
-		s.ticker.changed = true // makes the next Tick rebuild the backlog
+		s.sinceTick.changed = true // makes the next Tick rebuild the backlog
 	}
 	return changed
 }

@@ -10,15 +10,15 @@ import (
 // after each batch of changes and about once a second. The last argument sets Timing.Supervised.
 func (s *Cluster) Tick(now int64, timeouts Timeouts, supervised bool) {
 	// Take the changes since the previous tick, and start collecting anew.
-	seen := s.ticker
+	seen := s.sinceTick
 	isFirstTick := seen.firstTickAt == 0
-	s.ticker = tickChanges{firstTickAt: cmp.Or(seen.firstTickAt, now), newestMtime: seen.newestMtime}
+	s.sinceTick = tickChanges{firstTickAt: cmp.Or(seen.firstTickAt, now), newestMtime: seen.newestMtime}
 
 	t := &s.timing
 	t.Timeouts = timeouts
 	t.Now = now
 	t.Supervised = supervised
-	t.Watched = now-s.ticker.firstTickAt >= timeouts.RecheckAfter.Milliseconds()
+	t.Watched = now-s.sinceTick.firstTickAt >= timeouts.RecheckAfter.Milliseconds()
 
 	// Changes since a previous tick have only just happened. Those before the first tick may be old.
 	if !isFirstTick && seen.sawNewWrite {
@@ -43,7 +43,7 @@ func (s *Cluster) Tick(now int64, timeouts Timeouts, supervised bool) {
 
 // Interrupt records that kstate has stopped seeing changes for a while. The next Tick then won't
 // assume that the changes applied in the meantime have just happened.
-func (s *Cluster) Interrupt() { s.ticker.firstTickAt = 0 }
+func (s *Cluster) Interrupt() { s.sinceTick.firstTickAt = 0 }
 
 // noteProgressSince records which tasks the controller has served since the earlier backlog, and
 // whether the cluster has lost its controller since then.
