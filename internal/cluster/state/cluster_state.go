@@ -27,8 +27,8 @@ func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
 	s.putState(entry, tp.Partition, state, exists)
 }
 
-// putState replaces the state of partition n, where exists tells whether it has a state znode. If the
-// partition is not in the topic's assignment, its state is kept in entry.strays until it is.
+// putState replaces the state of partition n, where exists is false if no state znode was found. If
+// the partition is not in the topic's assignment, its state is kept in entry.strays until it is.
 func (s *Cluster) putState(entry *topicEntry, n int32, state decodedState, exists bool) {
 	tp := model.TP(entry.name, n)
 	p := s.cluster.Partition(tp)

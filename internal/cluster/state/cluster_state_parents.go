@@ -32,7 +32,7 @@ func (s *Cluster) applyPartitionsZnode(name string, z *model.Znode) {
 	// The result of stateIfNotFound has changed, so update the partitions without a state znode.
 	for n, p := range s.cluster.Topic(name).Partitions() {
 		if p.Leadership == nil && p.Unreadable == previousReason {
-			s.putState(entry, n, decodedState{}, false)
+			s.clearState(entry, n)
 		}
 	}
 }
@@ -52,13 +52,21 @@ func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, z *model.Znode) {
 		entry.strays[tp.Partition].whyUnreadable == hiddenByPartition
 	switch {
 	case z.Err != "" && !s.Lookup(model.TopicPartitionStatePath(tp)).Exists:
-		s.putState(entry, tp.Partition, decodedState{whyUnreadable: hiddenByPartition, readFailed: true}, true)
+		s.hideState(entry, tp.Partition)
 	case wasHidden:
-		s.putState(entry, tp.Partition, decodedState{}, false)
+		s.clearState(entry, tp.Partition)
 	}
 
 	s.dropIfEmpty(entry)
 }
+
+// hideState records that the state of partition n can't be read because its parent can't.
+func (s *Cluster) hideState(entry *topicEntry, n int32) {
+	s.putState(entry, n, decodedState{whyUnreadable: hiddenByPartition, readFailed: true}, true)
+}
+
+// clearState records that no state znode was found for partition n.
+func (s *Cluster) clearState(entry *topicEntry, n int32) { s.putState(entry, n, decodedState{}, false) }
 
 // setSortedMember adds n to a sorted list or removes n from it, depending on isMember. It returns
 // the updated list.
