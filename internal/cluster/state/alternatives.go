@@ -81,9 +81,7 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	variant := s.Fork()
 	variant.SetConfig(variantSnap.Config)
 	for _, topic := range topicsToOverride {
-		configs := s.Configs(topic)
-		configs[model.UncleanSetting] = "true"
-		z := model.Znode{Path: model.TopicConfigPath(topic), Data: model.EncodeConfig(configs)}
+		z := s.configZnodeWithUnclean(topic)
 		variantSnap.Apply(z)
 		variant.Apply(z)
 	}
@@ -93,6 +91,13 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 		assumption.Value = fmt.Sprintf("false on the next controller, although broker %d has it enabled", successor)
 	}
 	return []Alternative{{Assumption: assumption, Snapshot: variantSnap, Cluster: variant}}
+}
+
+// configZnodeWithUnclean returns a topic's config znode as it would be with unclean elections enabled.
+func (s *Cluster) configZnodeWithUnclean(topic string) model.Znode {
+	configs := s.Configs(topic)
+	configs[model.UncleanSetting] = "true"
+	return model.Znode{Path: model.TopicConfigPath(topic), Data: model.EncodeConfig(configs)}
 }
 
 // brokerWithUnclean finds a live broker that allows unclean elections by default. Such a broker is

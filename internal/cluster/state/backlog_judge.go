@@ -63,7 +63,6 @@ func (b Backlog) withStatuses(t *Timing) Backlog {
 func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus {
 	task.Waited = 0
 	task.Idle = 0
-
 	times := b.measureTask(task, t)
 
 	// Handle the tasks that are not judged by these measurements.

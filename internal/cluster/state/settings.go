@@ -75,8 +75,15 @@ func (s Settings) Find(name, topic string, broker int32) Setting {
 		}
 		return setting
 	}
+	return s.findOutsideZnodes(name, broker)
+}
 
-	// Fall back on the known static configs, and then let the broker's own report replace them.
+// findOutsideZnodes is like Find for a setting that no readable config znode sets.
+func (s Settings) findOutsideZnodes(name string, broker int32) Setting {
+	c := s.cluster
+	setting := Setting{Name: name, Value: kafkaDefaults[name]}
+
+	// Start from the known static configs, and then let the broker's own report replace them.
 	if given, known := c.config.Settings.Lookup(name); known {
 		setting.Value = given.Text
 		setting.Source = given.Source
