@@ -61,7 +61,7 @@ func (c *journalController) annotateFromMemory(r *model.Record, needsMoment bool
 	moment.Open = &model.OpenRequests{Total: model.NotKept}
 	moment.Channels = c.external.Channels()
 	moment.Settings = c.settings
-	moment.Queue, moment.QueueLen = c.queue.before(c.record.N, r.At)
+	moment.Queue, moment.QueueLen = c.queue.before(c.recordNumber, r.At)
 	if c.rerun.failure != nil {
 		moment.Checkpoint = c.rerun.failure
 	}
