@@ -5,56 +5,7 @@ import (
 	"os"
 	"sync"
 	"time"
-
-	"kstate/model"
 )
-
-// Options configures a Writer. Path and Header are required.
-type Options struct {
-	Path   string
-	Header Header // the Writer sets Format, Recording, Part, From, Oldest and Began
-
-	// MaxBytes limits the total size of the recording's files. The default is 1 GiB.
-	MaxBytes int64
-	// QueueBytes limits the memory for records that are not encoded yet. The default is 32 MiB.
-	QueueBytes int64
-	// Clock returns the current time. The default is time.Now.
-	Clock func() time.Time
-	// Open, if set, provides a Sink to use instead of the file at Path. Tests use it to simulate a
-	// failing disk.
-	Open func(h Header) (Sink, error)
-
-	// Only tests change these from their defaults.
-	maxOutputBytes int64         // limits the memory for blocks that are waiting for the disk
-	flushAfter     time.Duration // how long a line may wait until it is written
-	closeAfter     time.Duration // how long Close waits, since kstate must exit even if the disk hangs
-}
-
-const (
-	defaultMaxBytes       = 1 << 30
-	defaultQueueBytes     = 32 << 20
-	defaultMaxOutputBytes = 32 << 20
-	defaultFlushAfter     = 500 * time.Millisecond
-	defaultCloseAfter     = 10 * time.Second
-)
-
-func (opt *Options) setDefaults() {
-	if opt.MaxBytes <= 0 {
-		opt.MaxBytes = defaultMaxBytes
-	}
-	if opt.QueueBytes <= 0 {
-		opt.QueueBytes = defaultQueueBytes
-	}
-	if opt.flushAfter <= 0 {
-		opt.flushAfter = defaultFlushAfter
-	}
-	if opt.closeAfter <= 0 {
-		opt.closeAfter = defaultCloseAfter
-	}
-	if opt.Clock == nil {
-		opt.Clock = time.Now
-	}
-}
 
 // A Sink is the destination for a Writer's compressed blocks. If Append fails, it must either leave
 // no part of the block behind or fail again on the next call.
@@ -150,51 +101,6 @@ func openSink(opt *Options) (Sink, error) {
 		return opt.Open(opt.Header)
 	}
 	return openFile(opt.Path, opt.MaxBytes, opt.Header)
-}
-
-// Status describes a Writer's progress and any write error.
-type Status struct {
-	Path    string
-	Records uint64 // number of records so far, including the lost ones
-	Bytes   int64  // size of the current file
-	Lost    uint64 // number of records that were dropped
-	Err     string // why writing is failing now, or empty
-	Waiting int64  // bytes of memory used by records that are not written yet
-}
-
-// stalledAfter is how long a disk operation may take before Status reports the disk as failing.
-const stalledAfter = time.Second
-
-// Status returns the Writer's current state without waiting for the disk. It returns false if w is nil.
-func (w *Writer) Status() (Status, bool) {
-	if w == nil {
-		return Status{}, false
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-
-	status := Status{
-		Path:    w.opt.Path,
-		Records: w.entries.lastNumber,
-		Bytes:   w.disk.fileBytes,
-		Lost:    w.entries.lostCount,
-		Waiting: w.entries.bytes + w.outputs.bytes,
-	}
-	if w.disk.err != nil {
-		status.Err = w.disk.err.Error()
-	} else if busy := w.diskBusyFor(); busy > stalledAfter {
-		status.Err = fmt.Sprintf("a write has taken %d s", int(busy.Seconds()))
-	}
-	return status, true
-}
-
-// DashboardStatus returns the status to display on the dashboard, or nil if w is nil.
-func (w *Writer) DashboardStatus() *model.JournalStatus {
-	status, ok := w.Status()
-	if !ok {
-		return nil
-	}
-	return &model.JournalStatus{Lost: status.Lost, Failing: status.Err}
 }
 
 // Close writes the remaining records and closes the file. If any records were lost, the returned
