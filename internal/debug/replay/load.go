@@ -3,9 +3,6 @@ package replay
 import (
 	"fmt"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/config"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -15,41 +12,9 @@ const Earlier = "the beginning of this recording does not fit in memory; give an
 // endDoesNotFit is the corresponding notice for the newest part.
 const endDoesNotFit = "the end of this recording does not fit in memory; give a later --at, or a larger --history-size"
 
-// Loaded holds a recorded history that Source.Load has read into memory.
-type Loaded struct {
-	// Frame holds the source's mode, name and history. Its notices warn of damaged or missing data.
-	Frame model.Frame
-	// Start is the index of the record at which to open the history.
-	Start int
-	// Last is the index of the last record at which the cluster's state is known. That may be
-	// before the end, because a controller forgets the cluster when it resigns.
-	Last int
-	// Remark is a note for the operator that doesn't involve missing data. It may be empty.
-	Remark string
-
-	doubtKinds     map[string]string   // each warning's Entry.Doubt, by its text
-	bundleSettings *config.Broker      // the settings given when a bundle was made
-	bundleAnswers  state.BrokerAnswers // the broker responses stored in a bundle
-}
-
-// Snapshot returns the cluster snapshot for frame f of this history, using t as its znodes. The
-// given settings, which may be nil, override those stored in a bundle. They don't override a
-// recorded controller's own settings.
-func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
-	snap := state.SnapshotOf(*t, config.OfShown(f.Settings)).With(l.bundleSettings).With(given)
-	if !f.Mode.Beside() {
-		return snap.With(config.OfShown(f.Settings))
-	}
-	return snap
-}
-
-// Answers returns the broker responses collected when the bundle was created. They apply to the
-// last moment of its history.
-func (l *Loaded) Answers() state.BrokerAnswers { return l.bundleAnswers }
-
 // Load reads the records in the span into memory, using at most about the given number of bytes. If
-// the records don't all fit, it keeps those around the first entry that satisfies the predicate. If
-// there is no such entry, it keeps the latest records.
+// the records don't all fit, it keeps those around the first entry that satisfies isStart. If there
+// is no such entry, it keeps the latest records.
 func (s *Source) Load(span Span, bytes int64, isStart func(*Entry) bool) (*Loaded, error) {
 	p := &Player{from: span.From, to: span.To, forDashboard: true}
 	l := &loader{
@@ -100,8 +65,9 @@ func (l *loader) visit(e *Entry) error {
 		l.addNotice(e)
 	}
 
-	isLeadingDoubt := e.Doubt != "" && l.count == 0
-	if e.At < l.player.from || isLeadingDoubt {
+	// A warning before the first record stays only a notice.
+	isLeadingWarning := e.Doubt != "" && l.count == 0
+	if e.At < l.player.from || isLeadingWarning {
 		return nil
 	}
 
@@ -133,14 +99,17 @@ func (l *loader) addRecord(r model.Record) {
 	l.player.cluster.annotate(&r, needsMoment)
 
 	_, endsEvent := r.Step.(*model.End)
+	endsEventAsController := endsEvent && r.Before.Controller.Self && r.Before.View.Epoch > 0
 	_, isRemark := r.Input.(*model.Remarked)
+	isRemarkBetweenEvents := isRemark && r.EventSeq == 0
+
 	switch {
-	case endsEvent && r.Before.Controller.Self && r.Before.View.Epoch > 0:
+	case endsEventAsController:
 		l.result.Last = l.count
 		l.resigned = false
 	case endsEvent:
 		l.resigned = true
-	case isRemark && !l.resigned && r.EventSeq == 0:
+	case isRemarkBetweenEvents && !l.resigned:
 		// A remark between events counts too: by then, a broker may have been silent for a long time.
 		l.result.Last = l.count
 	}
@@ -167,6 +136,7 @@ func (l *loader) finish() *Loaded {
 		result.Frame.Notices.Add(p.now, model.Warn, Earlier)
 	}
 
+	// Last stays before the end only if the controller resigned and that record is still in memory.
 	if !l.resigned || result.Last < firstKept {
 		result.Last = l.count - 1
 	}

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 
@@ -26,30 +25,6 @@ type Znodes struct {
 
 	shadow   *shadow.Trail     // nil unless steps are inferred
 	reorders shadow.ReorderLog // groups the writes that reorder replicas into one event
-}
-
-// A leadershipTree wraps a znode tree and caches the most recently decoded partition state, because
-// the same partition is looked up repeatedly.
-type leadershipTree struct {
-	tree        znodes.Tree
-	cachedData  []byte
-	cachedState *model.LeaderIsrAndControllerEpoch // decoded from cachedData
-}
-
-// leadership returns the contents of tp's state znode, or nil if it is missing or malformed.
-func (t *leadershipTree) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	z := t.tree.Znode(model.TopicPartitionStatePath(tp))
-	if bytes.Equal(z.Data, t.cachedData) {
-		return t.cachedState
-	}
-
-	t.cachedData = z.Data
-	t.cachedState = nil
-	if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
-		l.PartitionEpoch = z.Stat.Version
-		t.cachedState = &l
-	}
-	return t.cachedState
 }
 
 // Begin starts playback from the znode tree t at the given time, in Unix milliseconds. If inferSteps
