@@ -135,23 +135,6 @@ func (tr *tracker) handleLost() {
 	tr.reportMissedMoves()
 }
 
-// enqueue adds c to the change queue.
-func (tr *tracker) enqueue(c Update) {
-	// The cause of a topic deletion may be seen after its effects, and must go before them.
-	queued := tr.enqueueLateDeletionRequest(c) || tr.enqueueLateBrokerReturn(c)
-	if queued {
-		return
-	}
-
-	p := tr.changes.add(c, tr.treeCzxid(c.Znode.Path), tr.clock.now)
-	tr.recordLogDirFailure(p)
-
-	// The change may be a write that the engine is waiting for.
-	if w := tr.run.awaited; w != nil {
-		w.pathsToCheck = append(w.pathsToCheck, c.Znode.Path)
-	}
-}
-
 // applyAllPending applies all queued changes to the tree. It must not be called while an engine is
 // running.
 func (tr *tracker) applyAllPending() {
