@@ -1,7 +1,6 @@
 package shadow
 
 import (
-	"maps"
 	"slices"
 
 	"kstate/engine"
@@ -12,38 +11,13 @@ import (
 // The engine (the tracker's copy of the controller) can miss any part of a topic's deletion: it may
 // restart in the middle, or learn of the request only when the topic is gone. So a ledger, which
 // outlives the engines, remembers how far each deletion has been reported. Once a topic is gone,
-// the ledger reports whatever steps are left. deletion_steps.go works out those steps.
-
-// lateRequestMillis is how long a topic that has vanished stays tracked, in case its deletion
-// request is seen late.
-const lateRequestMillis = 300_000
+// the ledger reports whatever steps are left (see deletion_finish.go).
 
 // A deletionLedger tracks which steps of each topic deletion have been reported and fills in the
 // missing ones. The zero value is an empty ledger.
 type deletionLedger struct {
 	topics map[string]*deletion
 	due    topicSet // topics whose deletion may have finished since the last call to finishDue
-}
-
-// A deletion records the progress that has been reported for one topic deletion. It is also used
-// for a topic whose znodes are disappearing without a deletion request.
-type deletion struct {
-	// The topic's znode.
-	czxid      int64  // distinguishes it from a later topic of the same name
-	assignment []byte // its last known data
-
-	// Times are in Unix milliseconds.
-	trackedSince int64
-	goneAt       int64 // when the ledger found the topic gone; 0 until then
-
-	// The evidence that the controller deleted the topic, rather than somebody by hand.
-	requested   bool           // a deletion request was seen, and was not withdrawn
-	seenBrokers map[int32]bool // the brokers that were registered at some time during the deletion
-
-	// The controller's state according to the reported steps.
-	queued     bool // the topic is in topicsToBeDeleted
-	partitions map[model.TopicPartition]model.PartitionState
-	replicas   map[model.Replica]model.ReplicaState
 }
 
 // deletionEvidence holds the parts of the tracker's state that a deletionLedger needs.
@@ -142,60 +116,6 @@ func (l *deletionLedger) resync(tree *znodes.Tree) {
 	}
 }
 
-// finishDue calls finish for each deletion that may have completed since the last call. It must not
-// be called while the engine is handling an event, because that event's steps may not have been
-// reported yet.
-func (l *deletionLedger) finishDue(e deletionEvidence) {
-	if len(l.due) == 0 {
-		return
-	}
-	for _, topic := range slices.Sorted(maps.Keys(l.due)) {
-		l.finish(e, topic)
-	}
-	clear(l.due)
-}
-
-// finish reports the remaining steps of topic's deletion, provided that the topic is gone and the
-// controller could have deleted it. If the topic disappeared without explanation, the ledger keeps
-// it for a while in case its deletion request arrives late.
-func (l *deletionLedger) finish(e deletionEvidence, topic string) {
-	d := l.topics[topic]
-	if d == nil || !d.isGone(e.tree, topic) {
-		return
-	}
-	if !d.foundGone() {
-		d.goneAt = e.now
-	}
-
-	var missed []model.Record
-	if replicas := d.assignedReplicas(topic); d.controllerCouldDelete(replicas) {
-		finalStates := map[model.Replica]model.ReplicaState{}
-		for _, replica := range replicas {
-			finalStates[replica] = model.NonExistentReplica
-		}
-		missed = l.fillIn(finalStates, e.now)
-		delete(l.topics, topic)
-	} else {
-		l.forgetExpired(e.now)
-	}
-
-	if d.queued {
-		d.queued = false
-		unqueue := &model.Mark{Topic: topic, Set: model.ToBeDeleted, Reason: "its znode is gone"}
-		missed = append(missed, inferredRecord(e.now, unqueue))
-	}
-	if len(missed) > 0 {
-		e.reportMissed(missed)
-	}
-}
-
-// forgetExpired drops the topics that have been gone for longer than lateRequestMillis.
-func (l *deletionLedger) forgetExpired(now int64) {
-	maps.DeleteFunc(l.topics, func(_ string, d *deletion) bool {
-		return d.foundGone() && now-d.goneAt > lateRequestMillis
-	})
-}
-
 // unqueueAll marks all tracked topics as no longer queued for deletion, for example because
 // another controller has taken over.
 func (l *deletionLedger) unqueueAll() {
@@ -232,62 +152,12 @@ func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
 	return topics
 }
 
-// isGone reports whether the topic's znode has been deleted, even if a new topic has since been
-// created with the same name.
-func (d *deletion) isGone(tree *znodes.Tree, topic string) bool {
-	node := tree.Find(model.TopicPath(topic))
-	return node == nil || node.Czxid != d.czxid
-}
-
-// foundGone reports whether finish has already noticed that the topic is gone.
-func (d *deletion) foundGone() bool { return d.goneAt != 0 }
-
-// controllerCouldDelete reports whether the controller could have deleted the topic with the given
-// replicas. That takes a request, and it takes each replica's broker, because the controller waits
-// for a broker that is down.
-func (d *deletion) controllerCouldDelete(replicas []model.Replica) bool {
-	for _, replica := range replicas {
-		if !deletionHasStarted(d.replicas[replica]) && !d.seenBrokers[replica.Broker] {
-			return false
-		}
-	}
-	return d.requested
-}
-
-// assignedReplicas returns the replicas in the topic's last known assignment. An invalid assignment
-// has none.
-func (d *deletion) assignedReplicas(topic string) []model.Replica {
-	assignment, _, _ := model.DecodeTopic(model.TopicPath(topic), d.assignment)
-
-	var replicas []model.Replica
-	for _, p := range assignment.Partitions {
-		for _, broker := range p.Replicas {
-			replicas = append(replicas, model.Replica{TopicPartition: model.TP(topic, p.Partition), Broker: broker})
-		}
-	}
-	return replicas
-}
-
-// copyStates initializes the states of the replicas that the engine knows, and of their partitions.
-func (d *deletion) copyStates(view *model.View, topic string) {
-	for _, replica := range d.assignedReplicas(topic) {
-		tp := replica.TopicPartition
-		state := view.ReplicaState(replica)
-		if state != model.NoReplicaState && slices.Contains(view.Assignment(tp).Replicas, replica.Broker) {
-			d.replicas[replica] = state
-			d.partitions[tp] = view.PartitionState(tp)
-		}
-	}
-}
-
-func (d *deletion) addRegisteredBrokers(tree *znodes.Tree) {
-	ids := tree.Find(model.BrokerIDsPath)
-	if ids == nil {
-		return
-	}
-	for name := range ids.Children() {
-		if id, ok := model.ParseID(name); ok {
-			d.seenBrokers[id] = true
-		}
+func (tr *tracker) deletionEvidence() deletionEvidence {
+	return deletionEvidence{
+		now:          tr.clock.now,
+		tree:         &tr.tree,
+		changes:      &tr.changes,
+		engine:       tr.run.engine,
+		reportMissed: tr.reportMissedDeletion,
 	}
 }

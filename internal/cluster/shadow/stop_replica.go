@@ -2,7 +2,6 @@ package shadow
 
 import (
 	"fmt"
-	"slices"
 
 	"kstate/model"
 )
@@ -17,66 +16,6 @@ import (
 // deletionOverdueMillis is how long brokers are assumed to have deleted their replicas although the
 // topic still exists.
 const deletionOverdueMillis = 15_000
-
-// A stopReplicaRequest is a request from the engine that tells a broker to delete replicas.
-type stopReplicaRequest struct {
-	broker  int32
-	request *model.StopReplicaRequest
-	topics  []string // the topics for which the engine has no response yet
-	sentAt  int64    // Unix milliseconds
-}
-
-// success returns the response that the broker would send after deleting its replicas of topic.
-func (r *stopReplicaRequest) success(topic string) *model.Responded {
-	var response model.ControlResponse
-	for _, entry := range r.request.Entries {
-		if entry.Topic == topic && entry.Delete {
-			noError := model.PartitionError{TopicPartition: entry.TopicPartition}
-			response.Partitions = append(response.Partitions, noError)
-		}
-	}
-	return &model.Responded{Broker: r.broker, Request: r.request, Response: response}
-}
-
-// stopReplicaRequests lists the requests to which the tracker has not yet fully responded, oldest first.
-type stopReplicaRequests []stopReplicaRequest
-
-// add appends the request in send to the list if it deletes replicas. The engine doesn't need a
-// response to any other request.
-func (list *stopReplicaRequests) add(send *model.Send, now int64) {
-	request, ok := send.Request.(*model.StopReplicaRequest)
-	if !ok || !request.Callback {
-		return
-	}
-
-	// The entries of a topic are adjacent, so a duplicate can only be the last topic listed.
-	var topics []string
-	for _, entry := range request.Entries {
-		listed := len(topics) > 0 && topics[len(topics)-1] == entry.Topic
-		if entry.Delete && !listed {
-			topics = append(topics, entry.Topic)
-		}
-	}
-
-	if len(topics) > 0 {
-		*list = append(*list, stopReplicaRequest{broker: send.Broker, request: request, topics: topics, sentAt: now})
-	}
-}
-
-// dropBroker discards the requests to a broker that has gone down.
-func (list *stopReplicaRequests) dropBroker(id int32) {
-	*list = slices.DeleteFunc(*list, func(r stopReplicaRequest) bool { return r.broker == id })
-}
-
-// dropTopic removes a topic from a request, both given by index, and removes the request if that
-// was its last topic.
-func (list *stopReplicaRequests) dropTopic(requestIndex, topicIndex int) {
-	r := &(*list)[requestIndex]
-	r.topics = slices.Delete(r.topics, topicIndex, topicIndex+1)
-	if len(r.topics) == 0 {
-		*list = slices.Delete(*list, requestIndex, requestIndex+1)
-	}
-}
 
 // answerStopReplica sends the engine the first simulated StopReplica response that isn't withheld,
 // and reports whether it had one to send. In a simulation, the caller's brokers respond instead.
@@ -150,38 +89,4 @@ func (tr *tracker) retractIfOverdue(topic string, sentAt int64) {
 		topic, deletionOverdueMillis/1000))
 
 	tr.restarts.plan(now)
-}
-
-// cannotResume reports whether a restarted engine would end up with the wrong replica states for
-// topic's deletion. This happens in two cases:
-//   - A replica is still in sync although its deletion was reported as started. It was therefore
-//     never taken offline.
-//   - A StopReplica response is outstanding while a broker is down. The new engine won't resend the
-//     request.
-func (tr *tracker) cannotResume(topic string) bool {
-	var awaitsResponse, brokerIsDown bool
-	for replica, state := range tr.deletions.topics[topic].replicas {
-		if deletionHasStarted(state) && tr.isInSync(replica) {
-			return true
-		}
-		if state == model.ReplicaDeletionStarted {
-			awaitsResponse = true
-		}
-		if tr.tree.Find(model.BrokerIDPath(replica.Broker)) == nil {
-			brokerIsDown = true
-		}
-	}
-	return awaitsResponse && brokerIsDown
-}
-
-// isInSync reports whether replica is in its partition's ISR. Kafka never removes an ISR's last
-// member, so that member counts only if it is the leader. The result is false if a change to the
-// state znode is queued.
-func (tr *tracker) isInSync(replica model.Replica) bool {
-	znode := tr.tree.Znode(model.TopicPartitionStatePath(replica.TopicPartition))
-	state, exists, _ := model.DecodePartitionState(znode.Path, znode.Data)
-	if !exists || tr.changes.has(znode.Path) {
-		return false
-	}
-	return state.Leader == replica.Broker || (len(state.ISR) > 1 && slices.Contains(state.ISR, replica.Broker))
 }

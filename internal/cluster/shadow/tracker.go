@@ -187,22 +187,3 @@ func (tr *tracker) znodeData(path string) []byte {
 	}
 	return nil
 }
-
-func (tr *tracker) deletionEvidence() deletionEvidence {
-	return deletionEvidence{
-		now:          tr.clock.now,
-		tree:         &tr.tree,
-		changes:      &tr.changes,
-		engine:       tr.run.engine,
-		reportMissed: tr.reportMissedDeletion,
-	}
-}
-
-// reportMissedDeletion reports the final steps of a topic deletion that the real controller
-// completed but the engine did not.
-func (tr *tracker) reportMissedDeletion(steps []model.Record) {
-	tr.out.addRecords(steps...)
-	if tr.run.isRunning() {
-		tr.restarts.plan(tr.clock.now) // the engine still has the topic in its memory
-	}
-}

@@ -1,0 +1,45 @@
+package shadow
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// A restarted engine (the tracker's copy of the controller) rebuilds the state of each topic deletion
+// from the znodes. This file finds the deletions for which that would contradict the steps that have
+// been reported already.
+
+// cannotResume reports whether a restarted engine would end up with the wrong replica states for
+// topic's deletion. This happens in two cases:
+//   - A replica is still in sync although its deletion was reported as started. It was therefore
+//     never taken offline.
+//   - A StopReplica response is outstanding while a broker is down. The new engine won't resend the
+//     request.
+func (tr *tracker) cannotResume(topic string) bool {
+	var awaitsResponse, brokerIsDown bool
+	for replica, state := range tr.deletions.topics[topic].replicas {
+		if deletionHasStarted(state) && tr.isInSync(replica) {
+			return true
+		}
+		if state == model.ReplicaDeletionStarted {
+			awaitsResponse = true
+		}
+		if tr.tree.Find(model.BrokerIDPath(replica.Broker)) == nil {
+			brokerIsDown = true
+		}
+	}
+	return awaitsResponse && brokerIsDown
+}
+
+// isInSync reports whether replica is in its partition's ISR. Kafka never removes an ISR's last
+// member, so that member counts only if it is the leader. The result is false if a change to the
+// state znode is queued.
+func (tr *tracker) isInSync(replica model.Replica) bool {
+	znode := tr.tree.Znode(model.TopicPartitionStatePath(replica.TopicPartition))
+	state, exists, _ := model.DecodePartitionState(znode.Path, znode.Data)
+	if !exists || tr.changes.has(znode.Path) {
+		return false
+	}
+	return state.Leader == replica.Broker || (len(state.ISR) > 1 && slices.Contains(state.ISR, replica.Broker))
+}
