@@ -1,7 +1,6 @@
 package shadow
 
 import (
-	"fmt"
 	"slices"
 
 	"kstate/model"
@@ -12,21 +11,9 @@ import (
 //
 //   - The real controller makes the writes. The call completes, and its steps are reported.
 //   - The writes are optional (see releases.go) and don't come. They are skipped.
-//   - The deadline passes. The missing writes fail, and the engine's event is abandoned.
+//   - The deadline passes. The missing writes fail, and the engine's event is abandoned
+//     (see await_deadline.go).
 //   - The real controller is replaced. The engine is stopped.
-
-const (
-	// awaitMillis is how long a proposed write waits for the real controller's.
-	awaitMillis = 5_000
-
-	// awaitUnresponsiveMillis replaces awaitMillis while the controller seems to hang, because it
-	// may later continue where it stopped.
-	awaitUnresponsiveMillis = 60_000
-
-	// maxMissingReported limits how many missing writes of one call are logged. They all have the
-	// same cause.
-	maxMissingReported = 20
-)
 
 // An awaitedCall is a ZooKeeper call that the engine has proposed. The call stays pending until the
 // real controller makes the same writes.
@@ -151,96 +138,4 @@ func (tr *tracker) recordOf(call *model.Call) *model.Record {
 		return &records[n-1]
 	}
 	return nil
-}
-
-// deadline returns the time at which to stop waiting for w's unmatched writes. It is earlier if the
-// controller has been replaced or the topics are being deleted, because the writes can then no
-// longer happen.
-func (tr *tracker) deadline(w *awaitedCall) int64 {
-	switch {
-	case tr.changes.hasFailover():
-		// The old controller's last writes may still be on their way to kstate.
-		return max(w.waitingSince, tr.changes.failoverSeenAt) + lateChangeMillis
-	case tr.inDeletedTopics(w):
-		return w.waitingSince + arrivalDelayMillis
-	case tr.unresponsive:
-		return w.waitingSince + awaitUnresponsiveMillis
-	}
-	return w.waitingSince + awaitMillis
-}
-
-// inDeletedTopics reports whether all of w's unmatched writes are to topics that the real
-// controller is deleting. The controller makes no unrelated writes to such topics.
-func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
-	for path := range w.unmatched {
-		topic := model.ParsePath(path).Topic
-		gone := tr.changes.deletesTopic(topic)
-		begunWithoutEngine := tr.assumptions.deletionBeganEarly(topic) && tr.deletionIsUnknownToEngine(topic)
-		if !gone && !begunWithoutEngine {
-			return false
-		}
-	}
-	return true
-}
-
-// deletionIsUnknownToEngine reports whether topic's deletion has been requested but the engine
-// hasn't queued it yet.
-func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
-	if topic == "" || tr.run.engine.View().IsQueued(topic) {
-		return false
-	}
-	return tr.hasSeen(model.DeleteTopicPath(topic))
-}
-
-// abandon fails the writes in w that the real controller did not make in time. The engine will log
-// the errors and finish its current event. The tracker will then discard that event's steps and
-// replace the engine.
-func (tr *tracker) abandon(w *awaitedCall) {
-	missing := 0
-	for i := range w.call.Ops {
-		if !w.isUnmatched(i) {
-			continue
-		}
-		w.results[i] = model.OpResult{Code: codeNotWritten}
-
-		// If the real controller saw a request to delete the topic sooner than the engine did,
-		// that explains the missing write.
-		op := &w.call.Ops[i]
-		topic := model.ParsePath(op.Path).Topic
-		if tr.changes.deletesTopic(topic) || tr.deletionIsUnknownToEngine(topic) {
-			tr.assumptions.markDeletionBeganEarly(topic)
-			continue
-		}
-
-		missing++
-		if missing <= maxMissingReported && !tr.assumptions.deletionBeganEarly(topic) {
-			tr.handleMisprediction(describePath(op.Path), "expected "+describeWrite(op)+", which it did not write")
-		}
-	}
-	tr.run.event.abandoned = true
-}
-
-// describePath returns the partition's name if path is a partition state znode, and otherwise path.
-func describePath(path string) string {
-	if ref := model.ParsePath(path); ref.Kind == model.PartitionStateZnode {
-		return ref.TopicPartition().String()
-	}
-	return path
-}
-
-// describeWrite formats a ZooKeeper write for a log message.
-func describeWrite(op *model.Op) string {
-	if model.ParsePath(op.Path).Kind == model.PartitionStateZnode && op.Data != nil {
-		return describeState(op.Path, op.Data)
-	}
-	return op.Kind.String() + " " + op.Path
-}
-
-// describeState formats the contents of a partition state znode for a log message.
-func describeState(path string, data []byte) string {
-	state, ok := decodeState(path, data)
-	if !ok {
-		return "no leader"
-	}
-	return fmt.Sprintf("leader %d, ISR %s, leader epoch %d", state.Leader, model.JoinIDs(state.ISR), state.LeaderEpoch)
 }

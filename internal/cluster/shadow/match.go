@@ -1,9 +1,6 @@
 package shadow
 
 import (
-	"bytes"
-	"slices"
-
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -154,53 +151,4 @@ func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) model.OpR
 
 	tr.applyPending(p)
 	return model.OpResult{Stat: p.Znode.Stat}
-}
-
-// sameMeaning reports whether two values are equivalent as contents of the znode at path. It
-// ignores ISR order, release-specific fields and random topic IDs.
-func sameMeaning(path string, proposed, actual []byte) bool {
-	if bytes.Equal(proposed, actual) {
-		return true
-	}
-
-	switch model.ParsePath(path).Kind {
-	case model.PartitionStateZnode:
-		a, okA := decodeState(path, proposed)
-		b, okB := decodeState(path, actual)
-		return okA && okB &&
-			a.Leader == b.Leader &&
-			a.LeaderEpoch == b.LeaderEpoch &&
-			a.ControllerEpoch == b.ControllerEpoch &&
-			sameIDs(a.ISR, b.ISR)
-
-	case model.TopicZnode:
-		a, okA, errA := model.DecodeTopic(path, proposed)
-		b, okB, errB := model.DecodeTopic(path, actual)
-		valid := errA == nil && errB == nil && okA && okB
-		return valid && slices.EqualFunc(a.Partitions, b.Partitions, sameAssignment)
-
-	case model.ReassignPartitionsZnode:
-		// Only the number of remaining partitions is compared.
-		a, errA := model.DecodeReassignPartitions(path, proposed)
-		b, errB := model.DecodeReassignPartitions(path, actual)
-		return errA == nil && errB == nil && len(a) == len(b)
-	}
-	return false
-}
-
-func sameAssignment(a, b model.PartitionAssignment) bool {
-	return a.Partition == b.Partition && a.Equal(b.ReplicaAssignment)
-}
-
-// sameIDs reports whether a and b list the same brokers, in any order.
-func sameIDs(a, b []int32) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for _, id := range a {
-		if !slices.Contains(b, id) {
-			return false
-		}
-	}
-	return true
 }

@@ -158,32 +158,3 @@ func (tr *tracker) applyPending(p *pendingChange) {
 		tr.assumptions.forget(p.ref.Topic)
 	}
 }
-
-// controller returns the controller's broker ID and epoch according to the tree. ok is false if
-// there is no controller.
-func (tr *tracker) controller() (id, epoch int32, ok bool) {
-	controllerNode := tr.tree.Find(model.ControllerPath)
-	epochNode := tr.tree.Find(model.ControllerEpochPath)
-	if controllerNode == nil || epochNode == nil {
-		return 0, 0, false
-	}
-	// A /controller that is not ephemeral is a leftover, or belongs to KRaft.
-	if controllerNode.Owner == 0 {
-		return 0, 0, false
-	}
-
-	id, present, err := model.DecodeController(model.ControllerPath, controllerNode.Data)
-	if err != nil || !present || id < 0 {
-		return 0, 0, false
-	}
-	epoch, err = model.DecodeControllerEpoch(model.ControllerEpochPath, epochNode.Data)
-	return id, epoch, err == nil
-}
-
-// znodeData returns the data of the znode at path in the tracker's tree, or nil if it doesn't exist.
-func (tr *tracker) znodeData(path string) []byte {
-	if node := tr.tree.Find(path); node != nil {
-		return node.Data
-	}
-	return nil
-}

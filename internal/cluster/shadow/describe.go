@@ -1,0 +1,32 @@
+package shadow
+
+import (
+	"fmt"
+
+	"kstate/model"
+)
+
+// describePath returns the partition's name if path is a partition state znode, and otherwise path.
+func describePath(path string) string {
+	if ref := model.ParsePath(path); ref.Kind == model.PartitionStateZnode {
+		return ref.TopicPartition().String()
+	}
+	return path
+}
+
+// describeWrite formats a ZooKeeper write for a log message.
+func describeWrite(op *model.Op) string {
+	if model.ParsePath(op.Path).Kind == model.PartitionStateZnode && op.Data != nil {
+		return describeState(op.Path, op.Data)
+	}
+	return op.Kind.String() + " " + op.Path
+}
+
+// describeState formats the contents of a partition state znode for a log message.
+func describeState(path string, data []byte) string {
+	state, ok := decodeState(path, data)
+	if !ok {
+		return "no leader"
+	}
+	return fmt.Sprintf("leader %d, ISR %s, leader epoch %d", state.Leader, model.JoinIDs(state.ISR), state.LeaderEpoch)
+}
