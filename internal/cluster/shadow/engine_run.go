@@ -1,8 +1,6 @@
 package shadow
 
 import (
-	"errors"
-
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
@@ -10,7 +8,7 @@ import (
 )
 
 // The tracker infers the steps of a cluster's real controller by running a copy of it, the engine,
-// on the same znodes. This file starts and stops engines.
+// on the same znodes. This file starts engines, and engine_stop.go stops them.
 
 // An engineRun holds an engine and all the state that is discarded with it. An engine starts from
 // the tracker's znode tree and runs until the cluster elects another controller or the engine loses
@@ -56,13 +54,8 @@ const (
 func (tr *tracker) startEngine(mode startMode) {
 	id, epoch, _ := tr.controller()
 	inferred := state.InferTree(&tr.tree)
-
-	cfg := engine.DefaultConfig(id)
-	cfg.AutoRebalance = false // the real timer cannot be seen, so its elections are inferred from their writes
-	cfg.DeleteTopicEnable = !tr.assumptions.deletionDisabled
+	cfg := tr.engineConfig(id)
 	cfg.IBP, _ = inferred.Protocol() // only a configured protocol can be invalid
-	cfg.InterBrokerListener = tr.listener()
-	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, tr.znodeData)
 
 	if mode == catchUp {
 		tr.reportLostDeletions(tr.cannotResume)
@@ -140,85 +133,6 @@ func (tr *tracker) finishCatchingUp() {
 	tr.run.catchingUp = false
 	if tr.traceOrigins {
 		tr.run.engine.TraceOrigins()
-	}
-}
-
-// stopEngine stops the running engine, if any, discards its pending work and schedules a restart.
-func (tr *tracker) stopEngine() {
-	if !tr.run.isRunning() {
-		return
-	}
-
-	tr.dropEvent()
-	tr.run.engine.Close()
-	tr.run = engineRun{}
-	tr.restarts.planAt(tr.clock.now + restartDelayMillis)
-}
-
-func (tr *tracker) restartEngine() {
-	tr.stopEngine()
-	tr.startEngine(catchUp)
-}
-
-// stopFailedEngine stops an engine that has resigned or failed to take over, and schedules another
-// attempt. It normally notifies the operator.
-func (tr *tracker) stopFailedEngine() {
-	// Stay silent if the engine failed only because the real controller didn't make a proposed
-	// write. The next engine will not wait for that write.
-	if tr.run.event.abandoned {
-		tr.stopEngine()
-		return
-	}
-
-	tr.obstacle = obstacleFor(tr.run.engine.TakeoverError())
-	tr.stopEngine()
-	tr.restarts.planAfterFailure(tr.clock.now)
-	tr.out.notifyCannotFollow(tr.clock.now, tr.obstacle.reason)
-}
-
-// obstacleFor describes why an engine has failed. takeoverErr is nil if the engine simply resigned.
-func obstacleFor(takeoverErr error) obstacle {
-	if takeoverErr == nil {
-		return obstacle{reason: "the engine resigned"}
-	}
-
-	o := obstacle{reason: takeoverErr.Error()}
-	if decodeErr, ok := errors.AsType[*model.DecodeError](takeoverErr); ok {
-		o.path = decodeErr.Path
-	}
-	return o
-}
-
-// listener returns the name of the listener that the most brokers have in common. The engine's
-// config requires one, although the engine never connects to it.
-func (tr *tracker) listener() string {
-	var brokers []model.Broker
-	if ids := tr.tree.Find(model.BrokerIDsPath); ids != nil {
-		for name, node := range ids.Children() {
-			registration, err := model.DecodeBroker(model.BrokerIDsPath+"/"+name, node.Data)
-			if err == nil {
-				brokers = append(brokers, registration.Broker)
-			}
-		}
-	}
-	return model.CommonListener(brokers)
-}
-
-// forwardConfigChange notifies the engine if the config change p enables or disables unclean leader
-// election. This is necessary because the real controller learns of the change from its broker, not
-// through a watch.
-func (tr *tracker) forwardConfigChange(p *pendingChange) {
-	if p.ref.Kind != model.ConfigEntityZnode {
-		return
-	}
-
-	// The broker's server.properties is unknown, so assume that the setting is disabled there.
-	const onInServerProperties = false
-
-	cfg := tr.run.engine.Config()
-	wasOn := model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
-	if change := model.UncleanChange(p.ref, cfg.ID, wasOn, onInServerProperties, tr.znodeData); change != nil {
-		tr.sendInput(change)
 	}
 }
 

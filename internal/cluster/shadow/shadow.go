@@ -78,8 +78,8 @@ func (s *Shadow) Feed(list []Update) {
 	s.signal()
 }
 
-// SetUnresponsive tells the shadow whether the real controller appears to be unresponsive. The shadow waits
-// longer for an unresponsive controller's writes.
+// SetUnresponsive tells the shadow whether the real controller appears to be unresponsive. The
+// shadow waits longer for an unresponsive controller's writes.
 func (s *Shadow) SetUnresponsive(on bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
