@@ -10,21 +10,14 @@ package observe
 //
 // A dead broker or a reassignment blocks the deletion. If the request disappears while the topic is
 // still there, either the controller has refused it or somebody has withdrawn it.
+//
+// This file collects the traces. deletion_pending.go and deletion_final.go turn them into a status.
 
 import (
 	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
-)
-
-const (
-	// refusalMillis is the time allowed for a controller with delete.topic.enable=false to remove a
-	// request, which it does at once. A request that lasted longer was removed by somebody else.
-	refusalMillis = 5_000
-	// stallMillis is how long an unblocked deletion may show no progress before kstate suspects
-	// that a broker isn't responding.
-	stallMillis = 15_000
 )
 
 // A Deletion tracks the progress of one topic's deletion. Call Poll after each znode change. Also
@@ -48,7 +41,7 @@ type Deletion struct {
 	// The progress so far.
 	started      bool // the controller was seen working on the deletion
 	wasBlocked   bool
-	fingerprint  int   // the last result of offlineFingerprint
+	fingerprint  int   // changes whenever another partition goes offline; see offlineFingerprint
 	lastChangeAt int64 // when the deletion last made progress or was blocked
 }
 
@@ -109,6 +102,7 @@ func (d *Deletion) Poll(cluster *state.Cluster, now int64) (DeletionStatus, bool
 	return d.status, !d.status.equal(previous)
 }
 
+// trackTopic notes when the topic first appears, and when it is removed or recreated.
 func (d *Deletion) trackTopic(cluster *state.Cluster) {
 	name := d.status.Topic
 	t := cluster.View().Topic(name)
@@ -127,6 +121,7 @@ func (d *Deletion) trackTopic(cluster *state.Cluster) {
 	}
 }
 
+// trackController starts afresh after a failover, because a new controller reads the request anew.
 func (d *Deletion) trackController(cluster *state.Cluster, now int64) {
 	if epoch := cluster.Controller().Epoch; epoch != d.controllerEpoch {
 		d.controllerEpoch = epoch
@@ -177,135 +172,4 @@ func (d *Deletion) offlineFingerprint(view *model.View) (fingerprint int, writer
 		}
 	}
 	return fingerprint, writerEpoch
-}
-
-// updatePendingStatus sets the status of a deletion whose request still exists.
-func (d *Deletion) updatePendingStatus(cluster *state.Cluster, now int64) {
-	d.awaitedBrokers = model.Without(d.awaitedBrokers, cluster.View().Live())
-	reasons := cluster.IneligibleReasons(d.status.Topic)
-
-	switch {
-	case d.presence != topicGone && len(reasons) > 0:
-		d.markBlocked(cluster, reasons, now)
-
-	case d.presence != topicGone && len(d.awaitedBrokers) > 0:
-		// Somebody has taken the dead brokers out of the replica lists. The controller doesn't watch
-		// those lists, so it is still waiting.
-		d.status.Inferred = true
-		d.status.Why = "the replica lists no longer have " + state.NameBrokers(d.awaitedBrokers) +
-			", but only a new controller will read that edit"
-
-	default:
-		// If the previous poll found the deletion blocked, the time since then is not a stall.
-		if d.status.isBlocked() {
-			d.lastChangeAt = now
-		}
-		d.status = d.unblockedStatus(cluster, now)
-	}
-}
-
-// markBlocked records that the topic is ineligible for deletion for the given reasons.
-func (d *Deletion) markBlocked(cluster *state.Cluster, reasons []model.IneligibleReason, now int64) {
-	topic := d.status.Topic
-	blockers := cluster.Blockers(topic)
-
-	d.wasBlocked = true
-	d.lastChangeAt = now
-	d.status = DeletionStatus{
-		Topic:     topic,
-		State:     DeletionWaiting,
-		Reasons:   reasons,
-		BlockedBy: cluster.BlockedBy(topic),
-		Why:       describeBlockers(blockers),
-	}
-
-	// During a reassignment, the controller itself may take dead brokers out of the replica lists.
-	if t := cluster.View().Topic(topic); t != nil && t.Reassigning > 0 {
-		d.awaitedBrokers = nil
-	} else {
-		d.awaitedBrokers = model.Distinct(slices.Concat(d.awaitedBrokers, downBrokersOf(blockers)))
-	}
-}
-
-// unblockedStatus returns the status of a deletion that is still requested and has no known blocker.
-func (d *Deletion) unblockedStatus(cluster *state.Cluster, now int64) DeletionStatus {
-	status := DeletionStatus{Topic: d.status.Topic, State: DeletionQueued}
-	switch {
-	case d.presence == topicGone && cluster.IsStranded(status.Topic):
-		status.State = DeletionRunning
-		status.Why = "the topic's znodes were removed while its deletion was blocked; the request is still there"
-	case d.presence == topicGone:
-		status.State = DeletionRunning
-		status.Why = "the topic is gone; its config and the request will be removed next"
-	case d.presence == topicNeverSeen:
-		status.Why = "there is no such topic"
-	case d.started && now-d.lastChangeAt >= stallMillis:
-		status.State = DeletionWaiting
-		status.Inferred = true
-		status.Why = "a broker has not deleted its replica for a long time; it may not be responding"
-	case d.wasBlocked:
-		status.State = DeletionRetrying
-		status.Inferred = true
-		status.Why = "nothing is blocking it any more"
-	case d.started:
-		status.State = DeletionRunning
-		status.Why = "the replicas are offline; ZooKeeper does not show whether their logs are deleted yet"
-	}
-	return status
-}
-
-// finalStatus returns the status of a deletion whose request no longer exists.
-func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus {
-	status := DeletionStatus{Topic: d.status.Topic}
-	switch {
-	case d.presence == topicGone:
-		status.State = DeletionDone
-		status.Why = WhyDone(cluster, status.Topic)
-	case d.presence == topicNeverSeen:
-		status.State = DeletionRefused
-		status.Why = "there is no such topic"
-	case d.status.isBlocked() && d.status.Reasons[0] == model.DeleteTopicDisabled:
-		_, setting := cluster.DeletionSwitch()
-		status.State = DeletionRefused
-		status.Why = "the controller's " + setting + " is false"
-	case now-d.pendingSince < refusalMillis && !d.controllerRuledOut(cluster):
-		status.State = DeletionDropped
-		status.Inferred = true
-		status.Why = WhyDropped
-	default:
-		status.State = DeletionWithdrawn
-		status.Inferred = true
-		status.Why = "somebody removed the request, and the topic is still there"
-		if d.started {
-			status.Why += "; some of its logs may already be deleted. " +
-				"Before you start or stop a broker or move the controller, run: " +
-				"kstate why topic " + model.QuoteTopic(status.Topic) + " --ask-brokers"
-		}
-	}
-	return status
-}
-
-// controllerRuledOut reports whether someone other than the controller must have removed the
-// deletion request. This is the case if there is no controller or if the controller is known to
-// have deletion enabled.
-func (d *Deletion) controllerRuledOut(cluster *state.Cluster) bool {
-	seenDeleting := d.enabledEpoch != 0 && d.enabledEpoch == d.controllerEpoch
-	if cluster.Controller().Status == model.ControllerAbsent || seenDeleting {
-		return true
-	}
-
-	// A controller with deletion disabled removes every request. So deletion is enabled if this
-	// controller has left an older request in place for long enough.
-	controller, _ := cluster.Znode(model.ControllerPath)
-	for topic := range cluster.View().TopicsToBeDeleted.All() {
-		other, ok := cluster.Znode(model.DeleteTopicPath(topic))
-		if !ok {
-			continue
-		}
-		toleratedSince := max(other.Stat.Ctime, controller.Stat.Ctime)
-		if d.requestedAt-toleratedSince >= refusalMillis {
-			return true
-		}
-	}
-	return false
 }
