@@ -4,50 +4,16 @@ package observe
 //
 //  1. A command, such as model.DeleteTopic, is planned in the background.
 //  2. The dashboard shows the plan, and the operator confirms or withdraws it.
-//  3. A confirmed plan is written in the background.
+//  3. A confirmed plan is written in the background (see admin_write.go).
 //  4. The written change is followed until it has taken effect (see admin_progress.go).
 //
 // Only one plan or write runs at a time. Its result returns to the event loop through Results.
 
 import (
-	"maps"
 	"time"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
-
-// An Administrator plans changes to a cluster. An Observer that has one runs in admin mode.
-type Administrator interface {
-	// Plan makes the plan for a command. It reads from ZooKeeper and may take a long time.
-	Plan(model.Command) (Operation, error)
-
-	// Batches and SavedOrder return the values for the model.Frame fields of the same names.
-	Batches() *model.BatchProgress
-	SavedOrder() *model.SavedOrder
-
-	// StopBatches stops a batched change after its current batch. It returns false if there is none.
-	StopBatches() bool
-}
-
-// An Operation is a planned change to a cluster.
-type Operation interface {
-	Plan() *model.Plan
-	// Write carries out the plan and may take a long time. If it succeeds, it returns a message for
-	// the operator.
-	Write() (string, error)
-	// Poll returns the progress of the written change as s shows it. If done is true, no further
-	// progress will follow.
-	Poll(s *state.Cluster, now time.Time) (state string, line model.PlanLine, done bool)
-}
-
-// AdminHost holds the callbacks through which an Administration reaches the event loop that runs it.
-type AdminHost struct {
-	CurrentCluster func() *state.Cluster     // returns the cluster, or nil while it is loading or disconnected
-	Notice         func(model.Level, string) // shows a message to the operator
-	Remark         func(*model.Remarked)     // adds a note to the history
-	Changed        func()                    // requests a new frame
-}
 
 // An Administration plans, writes and tracks the cluster changes that the operator requests from
 // the dashboard. It is used in both admin and control mode. Only the goroutine that runs the host's
@@ -195,45 +161,6 @@ func (a *Administration) stopBatches() {
 	}
 }
 
-// confirm starts writing the current plan if c is a valid confirmation of it. Otherwise it tells the
-// operator why nothing is written.
-func (a *Administration) confirm(c model.Consent) {
-	switch {
-	case a.job != noJob:
-		a.host.Notice(model.Warn, "wait: "+string(a.job))
-	case !a.isUnconfirmed(c.Number):
-		a.host.Notice(model.Warn, "nothing was written: there is a newer plan")
-	case a.plan.Refused() != "":
-		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
-	case a.plan.Nothing != "":
-		a.host.Notice(model.Warn, model.Printable("there is nothing to do: "+a.plan.Nothing))
-	case !a.plan.Accepts(c.Typed):
-		a.host.Notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
-	default:
-		a.startWrite()
-	}
-}
-
-func (a *Administration) startWrite() {
-	change := a.unconfirmed
-	a.unconfirmed = nil
-	a.job = writingJob
-
-	a.rememberDeletions(a.plan)
-	if a.plan.Leaders != nil {
-		a.beginLeaderMove(a.plan)
-	}
-	empty := &model.PlanProgress{Number: a.plan.Number}
-	a.outcome = nextProgress(empty, model.PlanWriting, model.PlanLine{Text: "writing"})
-	a.host.Changed()
-
-	results := a.results
-	go func() {
-		message, err := change.Write()
-		results <- AdminResult{job: writingJob, change: change, message: message, err: err}
-	}()
-}
-
 // HandleResult processes a result received from Results.
 func (a *Administration) HandleResult(result AdminResult) {
 	a.job = noJob
@@ -266,23 +193,5 @@ func (a *Administration) offerPlan(command model.Command, change Operation) {
 
 	if why := a.plan.Refused(); why != "" {
 		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
-	}
-}
-
-// rememberDeletions adds the topics that plan deletes to a.ownDeletions.
-func (a *Administration) rememberDeletions(plan *model.Plan) {
-	for i := range plan.Writes {
-		op := &plan.Writes[i].Op
-		if ref := model.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
-			a.ownDeletions[ref.Topic] = true
-		}
-	}
-}
-
-// forgetDeletions removes the finished deletions from a.ownDeletions. Otherwise kstate would show no
-// notice if another client later deleted a topic with the same name.
-func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
-	if a.job == noJob && len(a.followed) == 0 {
-		maps.DeleteFunc(a.ownDeletions, func(topic string, _ bool) bool { return !isRunning(topic) })
 	}
 }

@@ -5,12 +5,9 @@ package observe
 // real controller's steps from them.
 
 import (
-	"fmt"
-	"slices"
 	"time"
 
 	"kstate/internal/cluster/shadow"
-	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -177,45 +174,4 @@ func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	}}
 	r.Keep(old, z)
 	o.record(r)
-}
-
-// reportReadability notifies the operator if a changed znode is unreadable. It also notifies the
-// operator if a previously invalid znode has been repaired.
-func (o *Observer) reportReadability(z *model.Znode, wasInvalid bool, now int64) {
-	problem, unreadable := o.cluster.ZnodeError(z.Path)
-	switch {
-	case unreadable:
-		o.recordZnodeError(&problem, now)
-		if !problem.HiddenByKafka() {
-			o.out.notify(model.Warn, model.Printable(problem.Err))
-		}
-	case wasInvalid && !z.Missing:
-		o.out.notify(model.Info, "znode "+model.Printable(z.Path)+" can be read again")
-	}
-}
-
-// recordZnodeError adds a warning about an unreadable znode to the history.
-func (o *Observer) recordZnodeError(problem *state.ZnodeError, now int64) {
-	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(problem.Err)}
-	o.record(model.Record{At: now, Step: warning})
-}
-
-// reportInitialZnodeErrors records the znodes that could not be read at startup and summarizes them
-// in one notice. The notice omits znodes that Kafka deliberately hides from other users, such as
-// credentials.
-func (o *Observer) reportInitialZnodeErrors(now int64) {
-	problems := o.cluster.ZnodeErrors()
-	for i := range problems {
-		o.recordZnodeError(&problems[i], now)
-	}
-
-	problems = slices.DeleteFunc(problems, state.ZnodeError.HiddenByKafka)
-	if len(problems) == 0 {
-		return
-	}
-	text := model.Printable(problems[0].Err)
-	if len(problems) > 1 {
-		text = fmt.Sprintf("%d znodes cannot be read; the log lists them, starting with %s", len(problems), text)
-	}
-	o.out.notify(model.Warn, text)
 }

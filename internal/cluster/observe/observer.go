@@ -1,12 +1,7 @@
 package observe
 
 import (
-	"cmp"
-	"context"
-	"fmt"
-	"slices"
 	"sync/atomic"
-	"time"
 
 	"kstate/internal/cluster/shadow"
 	"kstate/internal/cluster/state"
@@ -14,10 +9,6 @@ import (
 	"kstate/model"
 	"kstate/zkwatch"
 )
-
-// changesPerFrame is the most changes that are applied between two chances to send a frame. Without
-// that limit, the first read of 300,000 znodes would freeze the screen.
-const changesPerFrame = 4096
 
 // Options configures an Observer. Conn, Source and Config are required.
 type Options struct {
@@ -42,8 +33,8 @@ type Options struct {
 	// Admin plans changes to the cluster. It is nil in observe mode.
 	Admin Administrator
 
-	// FirstDiagnosis, if set, is closed when the dashboard has its first diagnosis. Inferring the controller's
-	// state is expensive, and waits until then.
+	// FirstDiagnosis, if set, is closed when the dashboard has its first diagnosis. Inferring the
+	// controller's state is expensive, and waits until then.
 	FirstDiagnosis <-chan struct{}
 	// OnFirstInference, if set, is called once, when the controller's state has first been inferred.
 	OnFirstInference func()
@@ -169,104 +160,10 @@ func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	return current.cluster
 }
 
-// Run watches the cluster until ctx is done or the connection is closed. It returns nil if ctx is done.
-func (o *Observer) Run(ctx context.Context) error {
-	defer close(o.frames)
-	defer close(o.done)
-
-	o.checks.timeouts = cmp.Or(o.checks.timeouts, state.TimeoutsFrom(ctx))
-	o.sendFrame()
-
-	onProgress := func(p zkwatch.Progress) {
-		o.loadProgress.Store(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
-	}
-	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: onProgress, Recycle: true})
-	if err != nil {
-		return err
-	}
-	defer mirror.Close()
-
-	stopShadow := o.shadowLink.start(ctx)
-	defer stopShadow()
-
-	return o.loop(ctx, mirror)
-}
-
-// loop is the Observer's event loop. The mirror delivers all znodes once, and then their changes.
-func (o *Observer) loop(ctx context.Context, mirror *zkwatch.Mirror) error {
-	ticker := newLoopTicker()
-	defer ticker.Stop()
-
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case changes, open := <-mirror.Changes():
-			if !open {
-				return mirror.Err()
-			}
-			for batch := range slices.Chunk(changes, changesPerFrame) {
-				o.apply(batch)
-				o.sendFrameIfDue()
-			}
-		case <-o.shadowLink.updatesReady:
-			o.takeShadowUpdates()
-		case c := <-o.commands:
-			o.handleCommand(c)
-		case answer := <-o.copyRequests:
-			answer <- clusterCopy{cluster: o.cluster.Fork(), tree: o.tree.Fork()}
-		case result := <-o.admin.Results():
-			o.admin.HandleResult(result)
-		case <-ticker.C:
-			o.handleTick()
-			if o.conn.isLoaded() {
-				ticker.slowDownIfIdle()
-			}
-			continue // a tick doesn't count as activity
-		}
-		ticker.noteActivity()
-	}
-}
-
-func (o *Observer) handleTick() {
-	o.checkDualWrite(time.Now())
-	o.runPeriodicChecks()
-	o.conn.checkLogin(&o.out, o.opt.Conn)
-	o.admin.Follow()
-	o.sendFrameIfDue()
-}
-
-func (o *Observer) handleCommand(c model.Command) {
-	handled := o.admin.Command(c)
-	if !handled {
-		o.out.notify(model.Warn, o.refusal(c))
-	}
-}
-
 // currentCluster returns the cluster, or nil while its znodes are still loading or out of date.
 func (o *Observer) currentCluster() *state.Cluster {
 	if !o.conn.isCurrent() {
 		return nil
 	}
 	return o.cluster
-}
-
-// refusal returns a message explaining why c is not supported in the current mode.
-func (o *Observer) refusal(c model.Command) string {
-	mode := o.mode()
-	switch c.(type) {
-	case model.Pause, model.Continue, model.StepBy:
-		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", mode)
-	}
-	if mode == model.AdminMode {
-		return "this is not possible on a live cluster"
-	}
-	return "observe mode is read-only"
-}
-
-func (o *Observer) mode() model.Mode {
-	if o.admin.isReadOnly() {
-		return model.ObserveMode
-	}
-	return model.AdminMode
 }

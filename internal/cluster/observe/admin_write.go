@@ -1,0 +1,67 @@
+package observe
+
+import (
+	"maps"
+
+	"kstate/model"
+)
+
+// This file checks the operator's confirmation of a plan and starts writing the planned change to the
+// cluster. admin_mode.go describes the whole path from a command to its write.
+
+// confirm starts writing the current plan if c is a valid confirmation of it. Otherwise it tells the
+// operator why nothing is written.
+func (a *Administration) confirm(c model.Consent) {
+	switch {
+	case a.job != noJob:
+		a.host.Notice(model.Warn, "wait: "+string(a.job))
+	case !a.isUnconfirmed(c.Number):
+		a.host.Notice(model.Warn, "nothing was written: there is a newer plan")
+	case a.plan.Refused() != "":
+		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
+	case a.plan.Nothing != "":
+		a.host.Notice(model.Warn, model.Printable("there is nothing to do: "+a.plan.Nothing))
+	case !a.plan.Accepts(c.Typed):
+		a.host.Notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
+	default:
+		a.startWrite()
+	}
+}
+
+func (a *Administration) startWrite() {
+	change := a.unconfirmed
+	a.unconfirmed = nil
+	a.job = writingJob
+
+	a.rememberDeletions(a.plan)
+	if a.plan.Leaders != nil {
+		a.beginLeaderMove(a.plan)
+	}
+	empty := &model.PlanProgress{Number: a.plan.Number}
+	a.outcome = nextProgress(empty, model.PlanWriting, model.PlanLine{Text: "writing"})
+	a.host.Changed()
+
+	results := a.results
+	go func() {
+		message, err := change.Write()
+		results <- AdminResult{job: writingJob, change: change, message: message, err: err}
+	}()
+}
+
+// rememberDeletions adds the topics that plan deletes to a.ownDeletions.
+func (a *Administration) rememberDeletions(plan *model.Plan) {
+	for i := range plan.Writes {
+		op := &plan.Writes[i].Op
+		if ref := model.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
+			a.ownDeletions[ref.Topic] = true
+		}
+	}
+}
+
+// forgetDeletions removes the finished deletions from a.ownDeletions. Otherwise kstate would show no
+// notice if another client later deleted a topic with the same name.
+func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
+	if a.job == noJob && len(a.followed) == 0 {
+		maps.DeleteFunc(a.ownDeletions, func(topic string, _ bool) bool { return !isRunning(topic) })
+	}
+}
