@@ -47,84 +47,24 @@ func deletionHasStarted(state model.ReplicaState) bool {
 // missedStepReason is the reason given for a transition that was filled in.
 const missedStepReason = "kstate has seen only a later stage of the deletion"
 
-// withMissedSteps returns the engine's records, adjusted for reporting. It prepends any unreported
-// deletion steps that must have come first, and removes steps that were already reported. The
-// ledger counts the returned steps as reported.
-func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []model.Record {
-	adjusted := l.fillIn(l.startingStates(records), now)
-	adjusted = slices.Grow(adjusted, len(records))
-
-	for _, record := range records {
-		if l.isRepeated(record.Step) {
-			continue
-		}
-		l.recordReported(record.Step)
-		adjusted = append(adjusted, record)
-	}
-	return adjusted
-}
-
-// startingStates returns the state from which records first move each replica of a topic whose
-// deletion was requested. It leaves out replicas that are only being created.
-func (l *deletionLedger) startingStates(records []model.Record) map[model.Replica]model.ReplicaState {
-	states := map[model.Replica]model.ReplicaState{}
-
-	// Go backward, so that a replica's first move overwrites its later ones.
-	for _, record := range slices.Backward(records) {
-		if move, ok := record.Step.(*model.MoveReplica); ok && l.topics[move.Topic] != nil {
-			states[move.Replica] = move.From
-		}
-	}
-
-	maps.DeleteFunc(states, func(replica model.Replica, from model.ReplicaState) bool {
-		return from == model.NonExistentReplica || !l.topics[replica.Topic].requested
-	})
-	return states
-}
-
-// isRepeated reports whether step moves a replica whose deletion has already been reported as
-// complete. A restarted engine repeats the end of a deletion.
-func (l *deletionLedger) isRepeated(step model.Step) bool {
-	move, ok := step.(*model.MoveReplica)
-	if !ok {
-		return false
-	}
-	d := l.topics[move.Topic]
-	if d == nil || d.foundGone() {
-		return false
-	}
-	return d.replicas[move.Replica] == model.NonExistentReplica && move.From != model.NonExistentReplica
-}
-
-// recordReported stores the state that step leads to, if its topic is being tracked.
-func (l *deletionLedger) recordReported(step model.Step) {
-	switch s := step.(type) {
-	case *model.Mark:
-		// The topic enters or leaves one of the controller's sets of topics under deletion. Any
-		// such step implies that it is queued, except for leaving topicsToBeDeleted.
-		if d := l.topics[s.Topic]; d != nil {
-			d.queued = s.On || s.Set != model.ToBeDeleted
-		}
-	case *model.MovePartition:
-		if d := l.topics[s.Topic]; d != nil && !d.foundGone() {
-			d.partitions[s.TopicPartition] = s.To
-		}
-	case *model.MoveReplica:
-		if d := l.topics[s.Topic]; d != nil && !d.foundGone() {
-			d.replicas[s.Replica] = s.To
-		}
-	}
-}
-
 // fillIn returns inferred records for the deletion steps that were missed, and counts them as
 // reported. The steps take each replica from its last reported state to its state in reached. They
 // include the matching partition transitions.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
 func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, now int64) []model.Record {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)
-	var missed []model.Record
 
 	// The controller takes a partition through all its stages before it starts to delete replicas.
+	missed := l.fillInPartitions(replicas, reached, now)
+	return append(missed, l.fillInReplicas(replicas, reached, now)...)
+}
+
+// fillInPartitions takes the partition of each replica whose deletion has started to the end of
+// partitionDeletionPath.
+func (l *deletionLedger) fillInPartitions(
+	replicas []model.Replica, reached map[model.Replica]model.ReplicaState, now int64,
+) []model.Record {
+	var missed []model.Record
 	for stage, to := range partitionDeletionPath {
 		for _, replica := range replicas {
 			tp := replica.TopicPartition
@@ -138,8 +78,15 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 			}
 		}
 	}
+	return missed
+}
 
-	// The replicas pass each stage together, as they do in the controller's batches.
+// fillInReplicas takes each replica along replicaDeletionPath, up to its state in reached. The
+// replicas pass each stage together, as they do in the controller's batches.
+func (l *deletionLedger) fillInReplicas(
+	replicas []model.Replica, reached map[model.Replica]model.ReplicaState, now int64,
+) []model.Record {
+	var missed []model.Record
 	for stage, to := range replicaDeletionPath {
 		for _, replica := range replicas {
 			reported := l.topics[replica.Topic].replicas
@@ -154,25 +101,3 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 	}
 	return missed
 }
-
-// reportLostDeletions notes in the history that kstate has lost track of some topic deletions. It
-// adds a record for each queued topic for which isAffected returns true. It is called when the real
-// controller has taken steps that can't be reconstructed.
-func (tr *tracker) reportLostDeletions(isAffected func(topic string) bool) {
-	for _, topic := range slices.Sorted(maps.Keys(tr.deletions.topics)) {
-		if !tr.deletions.topics[topic].queued || !isAffected(topic) {
-			continue
-		}
-		// If the topic is about to disappear, the rest of its deletion can be filled in.
-		if tr.changes.deletesTopic(topic) {
-			continue
-		}
-
-		record := logRecord(tr.clock.now, model.Info, "kstate has lost track of the deletion of "+topic)
-		record.Untraced = topic
-		tr.out.addRecords(record)
-	}
-}
-
-// allTopics is the argument of reportLostDeletions that selects every deletion.
-func allTopics(string) bool { return true }
