@@ -39,22 +39,6 @@ func (a *Administration) UnderWay() []uint64 {
 	return numbers
 }
 
-func (a *Administration) isWriting() bool {
-	return a.outcome != nil && a.outcome.State == model.PlanWriting
-}
-
-// reportFailedWrite ends the current plan with an error.
-func (a *Administration) reportFailedWrite(err error) {
-	a.outcome = nextProgress(a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: err.Error()})
-	a.outcome.Done = true
-
-	text := a.plan.What + ": " + err.Error()
-	a.host.Notice(model.Error, model.Printable(text))
-	if a.leaderMove == a.plan {
-		a.endLeaderMove(text)
-	}
-}
-
 // startFollowing reports that the current plan has been written, and adds it to the polled changes.
 func (a *Administration) startFollowing(operation Operation, message string) {
 	change := &writtenChange{
@@ -75,7 +59,11 @@ func (a *Administration) Follow() {
 		a.startPlan(a.queuedCommand)
 	}
 	a.reportInterruptedWrite()
+	a.pollChangesIfDue()
+}
 
+// pollChangesIfDue polls the written changes, and stops following those that are done.
+func (a *Administration) pollChangesIfDue() {
 	now := time.Now()
 	if len(a.followed) == 0 || !a.clusterIsCurrent() || now.Sub(a.polledAt) < progressPollPeriod {
 		return
@@ -86,16 +74,6 @@ func (a *Administration) Follow() {
 		a.pollChange(change, now)
 	}
 	a.followed = slices.DeleteFunc(a.followed, func(change *writtenChange) bool { return change.progress.Done })
-}
-
-// reportInterruptedWrite tells the operator, once, if the connection is lost during a write.
-func (a *Administration) reportInterruptedWrite() {
-	onlySaysWriting := a.isWriting() && len(a.outcome.Lines) == 1
-	if onlySaysWriting && !a.clusterIsCurrent() {
-		line := model.PlanLine{Text: "the connection was lost; once it is back, kstate will check what was written"}
-		a.outcome = nextProgress(a.outcome, model.PlanWriting, line)
-		a.host.Changed()
-	}
 }
 
 // pollChange polls a written change and publishes any new progress.

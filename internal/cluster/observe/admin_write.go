@@ -65,3 +65,29 @@ func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
 		maps.DeleteFunc(a.ownDeletions, func(topic string, _ bool) bool { return !isRunning(topic) })
 	}
 }
+
+func (a *Administration) isWriting() bool {
+	return a.outcome != nil && a.outcome.State == model.PlanWriting
+}
+
+// reportFailedWrite ends the current plan with an error.
+func (a *Administration) reportFailedWrite(err error) {
+	a.outcome = nextProgress(a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: err.Error()})
+	a.outcome.Done = true
+
+	text := a.plan.What + ": " + err.Error()
+	a.host.Notice(model.Error, model.Printable(text))
+	if a.leaderMove == a.plan {
+		a.endLeaderMove(text)
+	}
+}
+
+// reportInterruptedWrite tells the operator, once, if the connection is lost during a write.
+func (a *Administration) reportInterruptedWrite() {
+	onlySaysWriting := a.isWriting() && len(a.outcome.Lines) == 1
+	if onlySaysWriting && !a.clusterIsCurrent() {
+		line := model.PlanLine{Text: "the connection was lost; once it is back, kstate will check what was written"}
+		a.outcome = nextProgress(a.outcome, model.PlanWriting, line)
+		a.host.Changed()
+	}
+}

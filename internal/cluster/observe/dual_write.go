@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // dualWriteTimeout is how long the offset in /migration may stand still. The longest pause that was
@@ -66,12 +65,9 @@ func isHeartbeat(previous, current *model.MigrationState) bool {
 		current.KRaftMetadataOffset >= previous.KRaftMetadataOffset
 }
 
-// checkDualWrite detects the end of dual-write. It also applies a held-back deletion of /controller
-// if no replacement has arrived in time.
+// checkDualWrite detects the end of dual-write.
 func (o *Observer) checkDualWrite(now time.Time) {
-	if held := o.heldDeletion; held != nil && now.Sub(held.since) > dualWriteTimeout {
-		o.apply([]zkwatch.Change{held.change})
-	}
+	o.applyOverdueControllerDeletion(now)
 
 	kraft := o.conn.isLoaded() && o.cluster.View().KRaft
 	if !kraft {
@@ -123,21 +119,4 @@ func (w *migrationWatch) reportChange(out *reporter, m *model.Migration, now int
 		text = m.Text
 	}
 	out.emit(Event{Type: MigrationEvent, At: now, What: text, Migration: m})
-}
-
-// A heldChange is a deletion of /controller that has not been applied yet. A new KRaft controller
-// replaces that znode in one transaction, but kstate sees the deletion first. Applying the deletion
-// alone would make all KRaft-mode brokers appear dead.
-// Kafka: KafkaZkClient.tryRegisterKRaftControllerAsActiveController.
-type heldChange struct {
-	change zkwatch.Change
-	since  time.Time
-}
-
-// mustHoldBack reports whether c deletes a KRaft controller's /controller while the znodes are up to
-// date. It returns false while a deletion is already held, so that checkDualWrite can apply that one
-// when its time is up.
-func (o *Observer) mustHoldBack(c *zkwatch.Change) bool {
-	deletesController := c.Path == model.ControllerPath && c.Deleted
-	return deletesController && o.conn.isCurrent() && o.cluster.View().KRaft && o.heldDeletion == nil
 }
