@@ -20,10 +20,6 @@ import (
 
 const kcatTool = "kcat -L"
 
-// replicaNotAvailable is the error with which a broker says that a replica is down. In a response to
-// an old client, the broker also leaves that replica out of the list.
-const replicaNotAvailable = "Replica not available"
-
 var (
 	// kcatBrokers matches "2 brokers:".
 	kcatBrokers = regexp.MustCompile(`(?:^|\s)(\d+) brokers:\s*$`)
@@ -36,30 +32,17 @@ var (
 
 	// kcatPartitionStart matches "partition 0, leader".
 	kcatPartitionStart = regexp.MustCompile(`\bpartition \d+, leader`)
-
-	// kcatPartition matches "partition 0, leader 1, replicas: 1,2, isrs: 1,2", and any error after
-	// it. The spaces after "leader" are optional, because a line break may have replaced one.
-	kcatPartition = regexp.MustCompile(
-		`^partition (\d{1,9}), leader ?(-1|\d{1,9}), ?replicas: ?([\d, ]*), ?isrs:(.*?)(?:, ?([A-Z].*))?$`)
 )
 
 // addKcat parses a line of kcat -L output and reports whether it recognized the line.
 func (p *parser) addKcat(line string) bool {
-	// Searching for a keyword first is much faster than running each expression on each line.
-	match := func(keyword string, re *regexp.Regexp) []string {
-		if !strings.Contains(line, keyword) {
-			return nil
-		}
-		return re.FindStringSubmatch(line)
-	}
-
-	if m := match(" brokers:", kcatBrokers); m != nil {
+	if m := matchWithKeyword(line, " brokers:", kcatBrokers); m != nil {
 		p.endListing()
 		count, _ := strconv.Atoi(m[1]) // If the count overflows, the list is never complete.
 		p.beginBrokers(count)
 		return true
 	}
-	if m := match(" at ", kcatBroker); m != nil && p.brokers.hasBegun() {
+	if m := matchWithKeyword(line, " at ", kcatBroker); m != nil && p.brokers.hasBegun() {
 		id, address, isController := parseMatchedInt(m[1]), m[2], m[3] != ""
 		p.brokers.addresses[id] = address
 		if isController {
@@ -67,12 +50,12 @@ func (p *parser) addKcat(line string) bool {
 		}
 		return true
 	}
-	if m := match(" partitions:", kcatTopic); m != nil {
+	if m := matchWithKeyword(line, " partitions:", kcatTopic); m != nil {
 		count, _ := strconv.Atoi(m[2])
 		p.beginKcatTopic(m[1], count, m[3])
 		return true
 	}
-	if m := match(", leader", kcatPartitionStart); m != nil {
+	if m := matchWithKeyword(line, ", leader", kcatPartitionStart); m != nil {
 		p.beginKcatPartition(line, strings.Index(line, m[0]))
 		return true
 	}
@@ -91,6 +74,15 @@ func (p *parser) addKcat(line string) bool {
 		p.skipPartition(p.lineNumber)
 	}
 	return false
+}
+
+// matchWithKeyword returns the submatches of re in line, or nil if the line lacks keyword. Searching
+// for a keyword first is much faster than running each expression on each line.
+func matchWithKeyword(line, keyword string, re *regexp.Regexp) []string {
+	if !strings.Contains(line, keyword) {
+		return nil
+	}
+	return re.FindStringSubmatch(line)
 }
 
 // beginKcatTopic handles a topic's header. trailing is the text after the header's colon.
@@ -126,75 +118,6 @@ func (c *cluster) putKcatTopic(name string, partitionCount int, errorText string
 	}
 	t.partitionCount = partitionCount
 	return t
-}
-
-// A kcatLine buffers one kcat partition line until all of its continuation lines have been read.
-type kcatLine struct {
-	text      string
-	firstLine int // the number of the line on which it begins
-	lineCount int
-}
-
-func (l *kcatLine) isEmpty() bool { return l.lineCount == 0 }
-
-// tryAppend appends the next line to l if it is a wrapped continuation, and reports whether it is.
-func (l *kcatLine) tryAppend(next string) bool {
-	if l.isEmpty() || l.lineCount > maxWrappedLines || next == "" {
-		return false
-	}
-
-	gap, errorIsBroken := brokenPhrase(l.text, next, "Broker: "+replicaNotAvailable)
-	errorFollows := strings.HasSuffix(strings.TrimSpace(l.text), ",") && strings.HasPrefix(next, "Broker: ")
-	isIncomplete := !strings.Contains(l.text, "isrs:")
-	continues := errorIsBroken || errorFollows || isIncomplete || next[0] == ',' || continuesList(l.text, next)
-	if !continues {
-		return false
-	}
-
-	l.text += gap + next
-	l.lineCount++
-	return true
-}
-
-// beginKcatPartition starts to buffer the partition that begins at line[start].
-func (p *parser) beginKcatPartition(line string, start int) {
-	p.endKcatPartition()
-	p.margin = margin(line[:start])
-	p.kcatLine = kcatLine{text: line[start:], firstLine: p.lineNumber, lineCount: 1}
-}
-
-// endKcatPartition adds the buffered partition, if any, to the current topic's listing.
-func (p *parser) endKcatPartition() {
-	if p.kcatLine.isEmpty() {
-		return
-	}
-
-	if part, ok := parseKcatPartition(p.kcatLine.text); ok {
-		p.listing.add(part, p.kcatLine.firstLine)
-	} else {
-		p.skipPartition(p.kcatLine.firstLine)
-	}
-	p.kcatLine = kcatLine{}
-}
-
-// parseKcatPartition returns false if text is malformed or holds more than one partition.
-func parseKcatPartition(text string) (partition, bool) {
-	m := kcatPartition.FindStringSubmatch(text)
-	if m == nil || strings.Count(text, ", leader") > 1 {
-		return partition{}, false
-	}
-	number, leader, replicasText, isrText, errorText := m[1], m[2], m[3], m[4], m[5]
-
-	replicas, replicasOK := parseIDs(replicasText)
-	isr, isrOK := parseIDs(isrText)
-	p := partition{
-		leader:       parseMatchedInt(leader),
-		isr:          isr,
-		lacksReplica: strings.Contains(errorText, replicaNotAvailable),
-	}
-	p.Partition = parseMatchedInt(number)
-	p.Replicas = replicas
-	return p, replicasOK && isrOK
 }
 
 // parseMatchedInt parses a number of up to nine digits that a regular expression has already validated.

@@ -1,14 +1,10 @@
 package paste
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -16,16 +12,8 @@ import (
 	"kstate/model"
 )
 
-// This file turns a parsed cluster into the znodes that Kafka would have written for it.
-
-// Placeholders for values that the znodes need but no paste shows.
-const (
-	fakeSession            = 1 // the owner of the ephemeral znodes
-	brokerZnodeVersion     = 4
-	controllerZnodeVersion = 1
-	noJMXPort              = -1
-	unnamedListener        = "UNNAMED" // the listener that kcat connected to
-)
+// This file turns a parsed cluster into a Result: a snapshot, and messages about what the paste
+// leaves open.
 
 // result returns a snapshot of c, with messages for the user. It fails if c exceeds a size limit.
 func (c *cluster) result() (*Result, error) {
@@ -115,82 +103,4 @@ func (c *cluster) doubts(truncated []model.TopicPartition) []string {
 		doubts = append(doubts, doubt)
 	}
 	return doubts
-}
-
-// write adds the topic's znodes to snap.
-func (t *topic) write(snap *state.Snapshot, name string) {
-	assignment := model.TopicAssignment{ID: t.id}
-	observers := map[int32][]int32{}
-	for _, n := range slices.Sorted(maps.Keys(t.partitions)) {
-		p := t.partitions[n]
-		assignment.Partitions = append(assignment.Partitions, p.PartitionAssignment)
-		if p.observers != nil {
-			observers[n] = p.observers
-		}
-		snap.Znodes.Make(model.TopicPartitionStatePath(model.TP(name, n))).Data = p.encodeState()
-	}
-
-	snap.Znodes.Make(model.TopicPath(name)).Data = withObservers(model.EncodeTopic(assignment), observers)
-	if t.settings != nil {
-		snap.Znodes.Make(model.TopicConfigPath(name)).Data = model.EncodeConfig(t.settings)
-	}
-	if t.deleting {
-		snap.Znodes.Make(model.DeleteTopicPath(name))
-	}
-}
-
-// encodeState returns the data of p's state znode. A paste shows no epochs.
-func (p *partition) encodeState() []byte {
-	return model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-		LeaderAndIsr:    model.LeaderAndIsr{Leader: p.leader, ISR: p.isr, LeaderEpoch: state.NoEpoch},
-		ControllerEpoch: state.NoEpoch,
-	})
-}
-
-// withObservers adds Confluent's "observers" field to the JSON of a topic znode, if there are any.
-func withObservers(topicJSON []byte, observers map[int32][]int32) []byte {
-	if len(observers) == 0 {
-		return topicJSON
-	}
-	field, _ := json.Marshal(observers) // Encoding numbers can't fail.
-	return fmt.Appendf(bytes.TrimSuffix(topicJSON, []byte("}")), `,"observers":%s}`, field)
-}
-
-// write adds the brokers' registrations to snap, and /controller if the controller is one of them.
-func (l *brokerList) write(snap *state.Snapshot) {
-	for id, address := range l.addresses {
-		registerBroker(snap, &model.Broker{ID: id, Endpoints: parseEndpoints(address)})
-	}
-
-	if l.has(l.controller) {
-		znode := snap.Znodes.Make(model.ControllerPath)
-		znode.Data = model.EncodeController(controllerZnodeVersion, l.controller, 0, 0)
-		znode.Owner = fakeSession
-	}
-}
-
-// parseEndpoints returns the one endpoint for an address such as "kafka1:9092" or "[::1]:9092". It
-// returns nil if the address is invalid.
-func parseEndpoints(address string) []model.Endpoint {
-	colon := strings.LastIndexByte(address, ':')
-	if colon <= 0 {
-		return nil
-	}
-	port, err := strconv.ParseUint(address[colon+1:], 10, 16)
-	if err != nil {
-		return nil
-	}
-
-	// Host names consist of the same characters as topic names.
-	host := strings.Trim(address[:colon], "[]")
-	if net.ParseIP(host) == nil && model.ValidateTopicName(host) != nil {
-		return nil
-	}
-	return []model.Endpoint{{Listener: unnamedListener, Protocol: "PLAINTEXT", Host: host, Port: int32(port)}}
-}
-
-func registerBroker(snap *state.Snapshot, b *model.Broker) {
-	znode := snap.Znodes.Make(model.BrokerIDPath(b.ID))
-	znode.Data = model.EncodeBroker(b, brokerZnodeVersion, noJMXPort, 0)
-	znode.Owner = fakeSession
 }
