@@ -75,19 +75,26 @@ func (tr *tracker) stepBetweenEvents() bool {
 		return true
 	}
 
-	if !tr.restarts.planned() {
-		// If rereading partition states has not corrected the engine, only a restart will.
-		reread := tr.run.rereader.takeUnverified()
-		if hasLeaderMismatch(tr.run.engine, reread) {
-			tr.restarts.plan(tr.clock.now)
-			return true
+	return tr.stepRestart() || tr.stepQueuedChanges()
+}
+
+// stepRestart restarts the engine if a planned restart is due, or plans one if the engine needs it.
+func (tr *tracker) stepRestart() bool {
+	if tr.restarts.planned() {
+		isDue := tr.restarts.mayStart(&tr.clock)
+		if isDue {
+			tr.restartEngine()
 		}
-	} else if tr.restarts.mayStart(&tr.clock) {
-		tr.restartEngine()
-		return true
+		return isDue
 	}
 
-	return tr.stepQueuedChanges()
+	// If rereading partition states has not corrected the engine, only a restart will.
+	reread := tr.run.rereader.takeUnverified()
+	isStillWrong := hasLeaderMismatch(tr.run.engine, reread)
+	if isStillWrong {
+		tr.restarts.plan(tr.clock.now)
+	}
+	return isStillWrong
 }
 
 // reportMissedSteps reports the steps that the tree proves but that no engine has reported. It must

@@ -8,11 +8,12 @@ import (
 // The real controller's server.properties is not in ZooKeeper. This file gives the engine (the
 // tracker's copy of the controller) the closest config that the znodes support.
 
-// engineConfig returns the config for an engine that runs as broker id. The caller sets the IBP.
-func (tr *tracker) engineConfig(id int32) engine.Config {
+// engineConfig returns the config for an engine that runs as broker id.
+func (tr *tracker) engineConfig(id int32, ibp model.InterBrokerProtocol) engine.Config {
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false // the real timer cannot be seen, so its elections are inferred from their writes
 	cfg.DeleteTopicEnable = !tr.assumptions.deletionDisabled
+	cfg.IBP = ibp
 	cfg.InterBrokerListener = tr.listener()
 	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, tr.znodeData)
 	return cfg

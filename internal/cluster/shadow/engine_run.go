@@ -54,8 +54,8 @@ const (
 func (tr *tracker) startEngine(mode startMode) {
 	id, epoch, _ := tr.controller()
 	inferred := state.InferTree(&tr.tree)
-	cfg := tr.engineConfig(id)
-	cfg.IBP, _ = inferred.Protocol() // only a configured protocol can be invalid
+	ibp, _ := inferred.Protocol() // only a configured protocol can be invalid
+	cfg := tr.engineConfig(id, ibp)
 
 	if mode == catchUp {
 		tr.reportLostDeletions(tr.cannotResume)
