@@ -34,7 +34,7 @@ type Administration struct {
 	outcome     *model.PlanProgress // nil until the plan is confirmed
 
 	// The confirmed changes that are still taking effect.
-	followed     []*writtenChange
+	takingEffect []*writtenChange
 	polledAt     time.Time
 	leaderMove   *model.Plan     // the plan that is moving leaders, or nil
 	ownDeletions map[string]bool // topics whose deletion a plan reports, so the Observer shows no notice

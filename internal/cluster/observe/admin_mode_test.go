@@ -154,8 +154,8 @@ func TestAWrittenChangeIsFollowed(t *testing.T) {
 	d.handleCommand(model.DeleteTopic{Topic: "v"}) // another plan: the first is still followed
 	d.settle()
 	look("done", true)
-	if d.last() != "a change: done: seen" || len(d.admin.followed) != 0 || d.admin.outcome != nil {
-		t.Errorf("%q, %d followed, outcome %+v", d.last(), len(d.admin.followed), d.admin.outcome)
+	if d.last() != "a change: done: seen" || len(d.admin.takingEffect) != 0 || d.admin.outcome != nil {
+		t.Errorf("%q, %d followed, outcome %+v", d.last(), len(d.admin.takingEffect), d.admin.outcome)
 	}
 	if len(before.Lines) != 3 {
 		t.Error("the lines of an older frame have changed")
@@ -246,7 +246,7 @@ func TestChangesThatAreNotMade(t *testing.T) {
 	d.clerk.file.err = errors.New("create /x: NODEEXISTS")
 	d.handleCommand(model.Consent{Number: 3, Typed: "t"})
 	d.settle()
-	if d.last() != "a change: create /x: NODEEXISTS" || !d.admin.outcome.Done || len(d.admin.followed) != 0 {
+	if d.last() != "a change: create /x: NODEEXISTS" || !d.admin.outcome.Done || len(d.admin.takingEffect) != 0 {
 		t.Errorf("a failed write: %q, %+v", d.last(), d.admin.outcome)
 	}
 	d.conn.outage = &outage{}

@@ -33,7 +33,7 @@ func (a *Administration) UnderWay() []uint64 {
 	if a.isWriting() {
 		numbers = append(numbers, a.outcome.Number)
 	}
-	for _, change := range a.followed {
+	for _, change := range a.takingEffect {
 		numbers = append(numbers, change.progress.Number)
 	}
 	return numbers
@@ -46,7 +46,7 @@ func (a *Administration) startFollowing(operation Operation, message string) {
 		writtenAt: time.Now(),
 		progress:  nextProgress(a.outcome, "written", model.PlanLine{Text: message}),
 	}
-	a.followed = append(a.followed, change)
+	a.takingEffect = append(a.takingEffect, change)
 
 	a.host.Notice(model.Info, model.Printable(a.plan.What+": "+message))
 	a.showProgress(change)
@@ -65,15 +65,15 @@ func (a *Administration) Follow() {
 // pollChangesIfDue polls the written changes, and stops following those that are done.
 func (a *Administration) pollChangesIfDue() {
 	now := time.Now()
-	if len(a.followed) == 0 || !a.clusterIsCurrent() || now.Sub(a.polledAt) < progressPollPeriod {
+	if len(a.takingEffect) == 0 || !a.clusterIsCurrent() || now.Sub(a.polledAt) < progressPollPeriod {
 		return
 	}
 	a.polledAt = now
 
-	for _, change := range a.followed {
+	for _, change := range a.takingEffect {
 		a.pollChange(change, now)
 	}
-	a.followed = slices.DeleteFunc(a.followed, func(change *writtenChange) bool { return change.progress.Done })
+	a.takingEffect = slices.DeleteFunc(a.takingEffect, func(c *writtenChange) bool { return c.progress.Done })
 }
 
 // pollChange polls a written change and publishes any new progress.

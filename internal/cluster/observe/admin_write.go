@@ -61,7 +61,7 @@ func (a *Administration) rememberDeletions(plan *model.Plan) {
 // forgetDeletions removes the finished deletions from a.ownDeletions. Otherwise kstate would show no
 // notice if another client later deleted a topic with the same name.
 func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
-	if a.job == noJob && len(a.followed) == 0 {
+	if a.job == noJob && len(a.takingEffect) == 0 {
 		maps.DeleteFunc(a.ownDeletions, func(topic string, _ bool) bool { return !isRunning(topic) })
 	}
 }

@@ -36,12 +36,12 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
 
 		// A deletion of /controller may have to wait for the next change to that znode.
-		if o.mustHoldBack(c) {
-			o.heldDeletion = &heldChange{change: *c, since: time.Now()}
+		if o.mustDelay(c) {
+			o.delayedControllerDeletion = &delayedChange{change: *c, since: time.Now()}
 			continue
 		}
 		if c.Path == model.ControllerPath {
-			o.heldDeletion = nil
+			o.delayedControllerDeletion = nil
 		}
 
 		// In the first two cases, the shadow gets the whole tree with the next Synced marker.

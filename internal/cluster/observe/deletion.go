@@ -33,10 +33,10 @@ type Deletion struct {
 	leaderEpochs map[int32]int32 // by partition, when tracking started
 
 	// The current controller.
-	controllerEpoch int32
-	pendingSince    int64   // when kstate first saw the request under this controller
-	awaitedBrokers  []int32 // the dead brokers that it was last seen to wait for
-	enabledEpoch    int32   // epoch of the last controller that was seen to delete topics, or 0
+	controllerEpoch      int32
+	pendingSince         int64   // when kstate first saw the request under this controller
+	awaitedBrokers       []int32 // the dead brokers that it was last seen to wait for
+	deletionEnabledEpoch int32   // epoch of the last controller that was seen to delete topics, or 0
 
 	// The progress so far.
 	started      bool // the controller was seen working on the deletion
@@ -137,7 +137,7 @@ func (d *Deletion) trackProgress(cluster *state.Cluster, now int64) {
 	}
 
 	fingerprint, writerEpoch := d.offlineFingerprint(cluster.View())
-	d.enabledEpoch = max(d.enabledEpoch, writerEpoch)
+	d.deletionEnabledEpoch = max(d.deletionEnabledEpoch, writerEpoch)
 	if fingerprint != d.fingerprint {
 		d.fingerprint = fingerprint
 		d.lastChangeAt = now

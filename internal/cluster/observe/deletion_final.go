@@ -27,7 +27,7 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 		_, setting := cluster.DeletionSwitch()
 		status.State = DeletionRefused
 		status.Why = "the controller's " + setting + " is false"
-	case now-d.pendingSince < refusalMillis && !d.controllerRuledOut(cluster):
+	case now-d.pendingSince < refusalMillis && !d.removedByOtherClient(cluster):
 		status.State = DeletionDropped
 		status.Inferred = true
 		status.Why = WhyDropped
@@ -44,11 +44,11 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 	return status
 }
 
-// controllerRuledOut reports whether someone other than the controller must have removed the
+// removedByOtherClient reports whether someone other than the controller must have removed the
 // deletion request. This is the case if there is no controller or if the controller is known to
 // have deletion enabled.
-func (d *Deletion) controllerRuledOut(cluster *state.Cluster) bool {
-	seenDeleting := d.enabledEpoch != 0 && d.enabledEpoch == d.controllerEpoch
+func (d *Deletion) removedByOtherClient(cluster *state.Cluster) bool {
+	seenDeleting := d.deletionEnabledEpoch != 0 && d.deletionEnabledEpoch == d.controllerEpoch
 	if cluster.Controller().Status == model.ControllerAbsent || seenDeleting {
 		return true
 	}

@@ -154,7 +154,7 @@ func TestWhoRemovedARequest(t *testing.T) {
 			c.before(s)
 			s.Apply(model.Znode{Path: marker, Stat: model.Stat{Ctime: 50_000}})
 			d := FollowDeletion("t", 0, s, 0)
-			d.enabledEpoch = max(d.enabledEpoch, c.enabledEpoch)
+			d.deletionEnabledEpoch = max(d.deletionEnabledEpoch, c.enabledEpoch)
 			drop(s, marker)
 			if st, _ := d.Poll(s, 100); st.State != c.want {
 				t.Errorf("%s, want %s", st.Text(), c.want)

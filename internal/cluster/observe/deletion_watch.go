@@ -18,9 +18,9 @@ type deletionWatch struct {
 	needsPoll       map[string]bool // followed topics that a change has affected since the last pollDue
 	recentlyRemoved map[string]removedTopic
 
-	// enabledEpoch is the last controller epoch in which a deletion was seen to advance, which proves
-	// delete.topic.enable=true for that controller. The watch shares it among the Deletions.
-	enabledEpoch int32
+	// deletionEnabledEpoch is the last controller epoch in which a deletion was seen to advance, which
+	// proves delete.topic.enable=true for that controller. The watch shares it among the Deletions.
+	deletionEnabledEpoch int32
 }
 
 // A removedTopic records a topic that disappeared before any deletion request was seen. A fast
@@ -130,9 +130,9 @@ func (w *deletionWatch) poll(topic string, now int64) {
 		return
 	}
 
-	deletion.enabledEpoch = max(deletion.enabledEpoch, w.enabledEpoch)
+	deletion.deletionEnabledEpoch = max(deletion.deletionEnabledEpoch, w.deletionEnabledEpoch)
 	status, changed := deletion.Poll(w.cluster, now)
-	w.enabledEpoch = deletion.enabledEpoch
+	w.deletionEnabledEpoch = deletion.deletionEnabledEpoch
 	if !changed {
 		return
 	}

@@ -59,10 +59,11 @@ type Observer struct {
 	dualWrite       atomic.Bool                           // a copy of cluster.Config().DualWrite
 
 	// The remaining fields belong to Run. These hold the cluster as it is now.
-	tree         znodes.Tree          // the raw znodes
-	cluster      *state.Cluster       // the same, decoded
-	brokers      []model.BrokerStatus // caches cluster.Brokers(); nil after a change
-	heldDeletion *heldChange          // a deletion of /controller that is not applied yet, or nil
+	tree    znodes.Tree          // the raw znodes
+	cluster *state.Cluster       // the same, decoded
+	brokers []model.BrokerStatus // caches cluster.Brokers(); nil after a change
+
+	delayedControllerDeletion *delayedChange // seen, but not applied to the above yet; may be nil
 
 	// Each of these watches one aspect of the cluster.
 	conn           connectionWatch

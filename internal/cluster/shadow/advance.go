@@ -64,7 +64,7 @@ func (tr *tracker) stepBetweenEvents() bool {
 	}
 
 	// Send the inputs that the tracker makes up itself, one at a time.
-	sentInput := tr.answerStopReplica() || tr.rereadStates()
+	sentInput := tr.respondToStopReplica() || tr.rereadStates()
 	if sentInput {
 		return true
 	}

@@ -90,7 +90,7 @@ func (tr *tracker) stepAwaitedCall() bool {
 			tr.stopEngine()
 			return true
 		}
-		tr.abandon(w)
+		tr.failMissingWrites(w)
 	}
 
 	tr.run.awaited = nil

@@ -58,10 +58,10 @@ func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
 	return tr.hasSeen(model.DeleteTopicPath(topic))
 }
 
-// abandon fails the writes in w that the real controller did not make in time. The engine will log
-// the errors and finish its current event. The tracker will then discard that event's steps and
-// replace the engine.
-func (tr *tracker) abandon(w *awaitedCall) {
+// failMissingWrites fails the writes in w that the real controller did not make in time. The engine
+// will log the errors and finish its current event. The tracker will then discard that event's
+// steps and replace the engine.
+func (tr *tracker) failMissingWrites(w *awaitedCall) {
 	missing := 0
 	for i := range w.call.Ops {
 		if !w.isUnmatched(i) {

@@ -78,10 +78,10 @@ func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, mode startMod
 	}
 	tr.shortenTakeover(mode)
 
-	// After a failover or a lost connection, no later write can prove the dropped transitions.
+	// After a failover or a lost connection, no later write can prove the discarded transitions.
 	controllerChanged := epoch != tr.epoch
 	if controllerChanged || !tr.hadEngine {
-		clear(tr.missed.dropped)
+		clear(tr.missed.unproven)
 	}
 	if controllerChanged {
 		tr.deletions.unqueueAll()
@@ -106,9 +106,9 @@ const maxListedReplicas = 750_000
 // with queued changes.
 func (tr *tracker) shortenTakeover(mode startMode) {
 	isLarge := false
-	if tr.decoded != nil {
-		isLarge = tr.decoded.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
-		tr.run.engine.ShareWith(tr.decoded)
+	if tr.latestView != nil {
+		isLarge = tr.latestView.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
+		tr.run.engine.ShareWith(tr.latestView)
 	}
 
 	needsEveryStep := tr.forSimulation || (mode == reportTakeover && !isLarge)

@@ -15,7 +15,7 @@ func (tr *tracker) stopEngine() {
 		return
 	}
 
-	tr.dropEvent()
+	tr.discardEvent()
 	tr.run.engine.Close()
 	tr.run = engineRun{}
 	tr.restarts.planAt(tr.clock.now + restartDelayMillis)

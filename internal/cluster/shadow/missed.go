@@ -12,15 +12,15 @@ import (
 // because a new leader in a state znode proves that an election took place.
 //
 // For example, a leader dies, and the engine moves its partition from Online to Offline. Then the
-// event is discarded, and that move goes into dropped. When the state znode shows a new leader, the
-// move from Offline to Online goes into proven, and both moves are reported.
+// event is discarded, and that move goes into unproven. When the state znode shows a new leader,
+// the move from Offline to Online goes into proven, and both moves are reported.
 type missedMoves struct {
 	// proven holds each partition's last change of leader in the tree, until it is reported.
 	proven map[model.TopicPartition]*model.MovePartition
 
-	// dropped holds the moves to NewPartition and OfflinePartition from discarded events. They
+	// unproven holds the moves to NewPartition and OfflinePartition from discarded events. They
 	// write nothing, so only the partition's next transition proves them.
-	dropped map[model.TopicPartition]*model.MovePartition
+	unproven map[model.TopicPartition]*model.MovePartition
 }
 
 // recordLeaderChange records the partition transition implied by znode, the new contents of a state
@@ -79,8 +79,8 @@ func (tr *tracker) impliedTransition(
 	return model.OnlinePartition, model.OnlinePartition, true
 }
 
-// dropEvent discards the current event's unreported steps.
-func (tr *tracker) dropEvent() {
+// discardEvent discards the current event's unreported steps.
+func (tr *tracker) discardEvent() {
 	event := &tr.run.event
 
 	touchedTopics := map[string]bool{}
@@ -89,7 +89,7 @@ func (tr *tracker) dropEvent() {
 		case *model.MovePartition:
 			needsProof := s.To != model.OnlinePartition && s.To != s.From
 			if needsProof && !tr.isBeingDeleted(s.Topic) {
-				tr.missed.dropped[s.TopicPartition] = s
+				tr.missed.unproven[s.TopicPartition] = s
 			}
 		case *model.Mark:
 			touchedTopics[s.Topic] = true
@@ -107,13 +107,13 @@ func (tr *tracker) dropEvent() {
 	*event = currentEvent{}
 }
 
-// reportDroppedBefore reports the partition transition that preceded the given one, if that earlier
-// transition was discarded by dropEvent.
-func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
-	if earlier := tr.missed.dropped[move.TopicPartition]; earlier != nil && earlier.To == move.From {
+// reportPrecedingMove reports the partition transition that preceded the given one, if that earlier
+// transition was discarded by discardEvent.
+func (tr *tracker) reportPrecedingMove(move *model.MovePartition) {
+	if earlier := tr.missed.unproven[move.TopicPartition]; earlier != nil && earlier.To == move.From {
 		tr.out.addRecords(inferredRecord(tr.clock.now, earlier))
 	}
-	delete(tr.missed.dropped, move.TopicPartition)
+	delete(tr.missed.unproven, move.TopicPartition)
 }
 
 // reportMissedMoves reports the partition transitions that are evident from the state znodes but
@@ -122,7 +122,7 @@ func (tr *tracker) reportDroppedBefore(move *model.MovePartition) {
 func (tr *tracker) reportMissedMoves() {
 	for _, tp := range slices.SortedFunc(maps.Keys(tr.missed.proven), model.TopicPartition.Compare) {
 		move := tr.missed.proven[tp]
-		tr.reportDroppedBefore(move)
+		tr.reportPrecedingMove(move)
 
 		// A state without a leader isn't reported itself, because a new controller can find a
 		// partition offline without making any transition.

@@ -41,7 +41,7 @@ func (u *Output) isEmpty() bool {
 	return len(u.Records) == 0 && len(u.Notices) == 0 && len(u.Divergences) == 0
 }
 
-// merge appends later updates to u.
+// merge appends later output to u.
 func (u *Output) merge(later Output) {
 	u.Records = append(u.Records, later.Records...)
 	u.Notices = append(u.Notices, later.Notices...)
@@ -52,30 +52,30 @@ func (u *Output) merge(later Output) {
 // An outbox buffers the tracker's output until the caller takes it. It also tracks which partitions have
 // diverged, because their later transitions are less certain. The zero value is empty and ready to use.
 type outbox struct {
-	updates  Output
+	output   Output
 	diverged map[string]Divergence // each partition's latest divergence, by Divergence.Subject
 }
 
-// take returns the buffered updates and clears the buffer.
+// take returns the buffered output and clears the buffer.
 func (o *outbox) take() Output {
-	updates := o.updates
-	o.updates = Output{}
-	return updates
+	output := o.output
+	o.output = Output{}
+	return output
 }
 
 func (o *outbox) addRecords(records ...model.Record) {
-	o.updates.Records = append(o.updates.Records, records...)
+	o.output.Records = append(o.output.Records, records...)
 }
 
 // notify adds a message for the dashboard's status line.
 func (o *outbox) notify(now int64, level model.Level, text string) {
-	o.updates.Notices = append(o.updates.Notices, Notice{At: now, Level: level, Text: text})
+	o.output.Notices = append(o.output.Notices, Notice{At: now, Level: level, Text: text})
 }
 
 // notifyCannotFollow warns the operator that the shadow can't follow the real controller, for the
 // given reason.
 func (o *outbox) notifyCannotFollow(now int64, why string) {
-	o.updates.CannotFollow = true
+	o.output.CannotFollow = true
 	o.notify(now, model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
 }
 
@@ -105,7 +105,7 @@ func (o *outbox) addDivergence(now int64, tp model.TopicPartition, text string) 
 		o.diverged[d.Subject] = d
 	}
 
-	o.updates.Divergences = append(o.updates.Divergences, d)
+	o.output.Divergences = append(o.output.Divergences, d)
 	o.log(now, model.Warn, fmt.Sprintf("diverged: %s: %s", d.Subject, text))
 }
 

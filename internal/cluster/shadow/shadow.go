@@ -38,8 +38,8 @@ type Shadow struct {
 	unresponsive bool // see SetUnresponsive
 
 	// Output for Take.
-	updates Output
-	status  Status
+	output Output
+	status Status
 }
 
 // New returns a new Shadow. Call Run to start it.
@@ -94,14 +94,14 @@ func (s *Shadow) signal() {
 	}
 }
 
-// Take returns the updates accumulated since the last call, along with the current status.
+// Take returns the output accumulated since the last call, along with the current status.
 func (s *Shadow) Take() (Output, Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	updates := s.updates
-	s.updates = Output{}
-	return updates, s.status
+	output := s.output
+	s.output = Output{}
+	return output, s.status
 }
 
 // Run processes the changes passed to Feed until ctx is done.
@@ -201,7 +201,7 @@ func (s *Shadow) publish(tr *tracker) {
 	s.mu.Lock()
 	statusChanged := status.Following != s.status.Following || status.Why != s.status.Why
 	s.status = status
-	s.updates.merge(output)
+	s.output.merge(output)
 	s.mu.Unlock()
 
 	if statusChanged || !output.isEmpty() {

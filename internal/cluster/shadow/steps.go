@@ -100,7 +100,7 @@ func hasUnseenInput(event model.Event) bool {
 // the znodes.
 func (tr *tracker) endEvent() {
 	if tr.run.event.abandoned {
-		tr.dropEvent()
+		tr.discardEvent()
 		tr.restarts.plan(tr.clock.now)
 		return
 	}
@@ -116,7 +116,7 @@ func (tr *tracker) endEvent() {
 func (tr *tracker) reportEventSoFar() {
 	for _, record := range tr.deletions.withMissedSteps(tr.run.event.records, tr.clock.now) {
 		if move, ok := record.Step.(*model.MovePartition); ok {
-			tr.reportDroppedBefore(move)
+			tr.reportPrecedingMove(move)
 			// The engine reports this election, so reportMissedMoves must not repeat it.
 			if move.To == model.OnlinePartition {
 				delete(tr.missed.proven, move.TopicPartition)

@@ -17,9 +17,10 @@ import (
 // topic still exists.
 const deletionOverdueMillis = 15_000
 
-// answerStopReplica sends the engine the first simulated StopReplica response that isn't withheld,
-// and reports whether it had one to send. In a simulation, the caller's brokers respond instead.
-func (tr *tracker) answerStopReplica() bool {
+// respondToStopReplica sends the engine the first simulated StopReplica response that isn't
+// withheld, and reports whether it had one to send. In a simulation, the caller's brokers respond
+// instead.
+func (tr *tracker) respondToStopReplica() bool {
 	if tr.forSimulation || len(tr.run.stopReplicas) == 0 {
 		return false
 	}

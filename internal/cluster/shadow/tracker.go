@@ -30,7 +30,7 @@ type tracker struct {
 	synced       bool            // the tree is complete, and no changes are being missed
 	guessedPaths map[string]bool // znodes that hold the engine's data, because kstate missed the real write
 	changes      changeQueue     // seen in ZooKeeper, but not yet applied to the tree
-	decoded      *model.View     // the latest Update.View, which a new engine can reuse; may be nil
+	latestView   *model.View     // the latest Update.View, which a new engine can reuse; may be nil
 
 	// The engine, and when the next one starts.
 	run       engineRun
@@ -80,8 +80,8 @@ func newTracker() *tracker {
 		tree:           znodes.New(),
 		guessedPaths:   map[string]bool{},
 		missed: missedMoves{
-			proven:  map[model.TopicPartition]*model.MovePartition{},
-			dropped: map[model.TopicPartition]*model.MovePartition{},
+			proven:   map[model.TopicPartition]*model.MovePartition{},
+			unproven: map[model.TopicPartition]*model.MovePartition{},
 		},
 	}
 }
@@ -93,7 +93,7 @@ func (tr *tracker) feed(updates []Update, now int64) {
 
 	for i := range updates {
 		c := &updates[i]
-		tr.decoded = c.View
+		tr.latestView = c.View
 		c.View = nil // a queued change would keep the whole view in memory
 
 		switch {
