@@ -168,3 +168,7 @@ func (o *Observer) currentCluster() *state.Cluster {
 	}
 	return o.cluster
 }
+
+// ControllerStatus returns the controller's status as of the latest record or event. It may be
+// called only from Options.Recorded and Options.Reported.
+func (o *Observer) ControllerStatus() model.ControllerStatus { return o.controller.reported }

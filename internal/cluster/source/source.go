@@ -2,7 +2,6 @@ package source
 
 import (
 	"context"
-	"time"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
@@ -128,33 +127,4 @@ func askEnsemble(ctx context.Context, conn *zkwatch.Conn) <-chan *model.Ensemble
 		close(answer)
 	}
 	return answer
-}
-
-const (
-	// electionWait is how long countElections waits for further elections. If no controller can
-	// start, there are up to 200 in a second.
-	electionWait = 100 * time.Millisecond
-	// stableControllerAge is the age at which a controller is assumed to have started successfully.
-	stableControllerAge = time.Minute
-)
-
-// countElections returns the number of controller elections since cluster was read. Unless the
-// controller has been in place for a while, it first waits briefly to detect an election loop.
-func countElections(ctx context.Context, conn *zkwatch.Conn, cluster *state.Cluster) (int, error) {
-	controller, hasController := cluster.Znode(model.ControllerPath)
-	if !hasController || time.Since(time.UnixMilli(controller.Stat.Ctime)) < stableControllerAge {
-		sleep(ctx, electionWait)
-	}
-
-	// Each election writes /controller_epoch once.
-	before, hadEpoch := cluster.Znode(model.ControllerEpochPath)
-	stats, err := readStats(conn, "count elections", model.ControllerEpochPath)
-	if err != nil {
-		return 0, err
-	}
-	now := stats[0]
-	if !hadEpoch || now.Code != model.CodeOK {
-		return 0, nil
-	}
-	return int(now.Stat.Version - before.Stat.Version), nil
 }
