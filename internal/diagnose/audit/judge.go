@@ -2,7 +2,6 @@ package audit
 
 import (
 	"encoding/json"
-	"strings"
 	"sync"
 
 	"kstate/internal/diagnose/rules"
@@ -10,24 +9,25 @@ import (
 	"kstate/model"
 )
 
-// A judge decides whether to recommend a plan. Every remedy for a finding in the snapshot goes
-// through it.
+// A judge decides whether to recommend a plan, which is the list of actions behind a remedy. Every
+// remedy for a finding in the snapshot goes through it. It takes three steps:
 //
-// The judge simulates the plan in a sandbox. If the plan does harm, it tries adding safeguards, such
-// as disabling unclean election first, and keeps those that help. Finally it turns the plan into
-// advice for the operator, which states the harm that remains.
+//  1. Simulate the plan on a copy of part of the cluster (a sandbox).
+//  2. If the plan does harm, add safeguards, such as disabling unclean election first. Simulate
+//     each, and keep those that help.
+//  3. Turn the plan into advice for the operator, which states the harm that remains.
 type judge struct {
 	*Audit
 	findings []model.Finding // determine which part of the cluster the sandboxes hold
 
 	// These are caches, filled on first use.
-	sandboxes map[blockerMode]*sandbox
-	rulings   map[string]*ruling               // for plans that were simulated
-	untried   map[model.RemedyKey]model.Advice // for plans that were not
+	sandboxes   map[blockerMode]*sandbox
+	evaluations map[string]*evaluation           // for plans that were simulated
+	unsimulated map[model.RemedyKey]model.Advice // for the other plans
 }
 
-// A ruling is the result of judging one plan.
-type ruling struct {
+// An evaluation says whether a plan may be recommended, and what it would do.
+type evaluation struct {
 	err      error               // why the plan fails or must not be advised
 	*outcome                     // the simulation of the plan with its safeguards
 	advice   func() model.Advice // describes the plan; call it only if err is nil
@@ -37,17 +37,17 @@ type ruling struct {
 // plan to simulate. The caller must close it.
 func (a *Audit) newJudge(findings []model.Finding) *judge {
 	return &judge{
-		Audit:     a,
-		findings:  findings,
-		sandboxes: map[blockerMode]*sandbox{},
-		rulings:   map[string]*ruling{},
-		untried:   map[model.RemedyKey]model.Advice{},
+		Audit:       a,
+		findings:    findings,
+		sandboxes:   map[blockerMode]*sandbox{},
+		evaluations: map[string]*evaluation{},
+		unsimulated: map[model.RemedyKey]model.Advice{},
 	}
 }
 
 func (j *judge) close() {
-	for _, b := range j.sandboxes {
-		b.close()
+	for _, box := range j.sandboxes {
+		box.close()
 	}
 }
 
@@ -62,48 +62,40 @@ func (j *judge) sandboxFor(p rules.Plan) *sandbox {
 	return j.sandboxes[mode]
 }
 
-// blockerModeFor decides whether p's simulation omits the znodes that block a controller's startup.
-// It omits them if p relies on the running controller: the real one has already started, but a
-// simulated one couldn't start with them. It keeps them if p may be repairing them.
-func (j *judge) blockerModeFor(p rules.Plan) blockerMode {
-	runsDespiteBlockers := len(j.startupBlockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive
-	mayRepairBlockers := p.Has(rules.EditZnode) && !p.StartsBrokers()
-	if runsDespiteBlockers && !mayRepairBlockers && !j.checker.EndsController(p) {
-		return omitBlockers
-	}
-	return keepBlockers
-}
-
-// ruleOn simulates p and adds any safeguards that reduce its harm. The result is cached.
-func (j *judge) ruleOn(p rules.Plan) *ruling {
+// evaluate returns the evaluation of p, which it computes only once.
+func (j *judge) evaluate(p rules.Plan) *evaluation {
 	changes, _ := json.Marshal(p.Changes())
 	key := string(p.Key()) + string(changes)
-	if cached := j.rulings[key]; cached != nil {
-		return cached
+	if j.evaluations[key] == nil {
+		j.evaluations[key] = j.newEvaluation(p)
 	}
-	r := &ruling{}
-	j.rulings[key] = r
+	return j.evaluations[key]
+}
 
-	b := j.sandboxFor(p)
-	r.outcome, r.err = j.try(b, p)
-	if r.err != nil {
-		return r
+// newEvaluation simulates p and adds any safeguards that reduce its harm.
+func (j *judge) newEvaluation(p rules.Plan) *evaluation {
+	box := j.sandboxFor(p)
+	best, err := j.simulate(box, p)
+	if err != nil {
+		return &evaluation{err: err}
 	}
 
 	for _, addSafeguard := range safeguards {
-		guarded := addSafeguard(j.checker, p, &r.harm)
+		guarded := addSafeguard(j.checker, p, &best.harm)
 		if guarded.Key() == p.Key() {
 			continue // this safeguard doesn't apply
 		}
-		if o, err := j.try(b, guarded); err == nil && isImprovement(o, r.outcome) {
+		if o, err := j.simulate(box, guarded); err == nil && isImprovement(o, best) {
 			p = guarded
-			r.outcome = o
+			best = o
 		}
 	}
 
-	r.err = r.harm.checkAvoidableLoss(p)
-	r.advice = sync.OnceValue(func() model.Advice { return j.triedAdvice(p, &r.harm, &b.part) })
-	return r
+	return &evaluation{
+		err:     best.harm.checkAvoidableLoss(p),
+		outcome: best,
+		advice:  sync.OnceValue(func() model.Advice { return j.simulatedAdvice(p, &best.harm, &box.part) }),
+	}
 }
 
 // isImprovement reports whether a plan has a better outcome with a safeguard than without. It must
@@ -115,16 +107,16 @@ func isImprovement(guarded, unguarded *outcome) bool {
 	return guarded.harm.less(&unguarded.harm) || (fewerRejected && noMoreLosses)
 }
 
-// try simulates p in b. If an unknown setting could make p harmful, it also simulates p with the
+// simulate runs p in box. If an unknown setting could make p harmful, it also runs p with the
 // setting's other value.
-func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
+func (j *judge) simulate(box *sandbox, p rules.Plan) (*outcome, error) {
 	p = j.checker.WithPrerequisites(p)
 	if err := j.checker.Forbids(p); err != nil {
 		return nil, err
 	}
 
 	j.tries.Add(1)
-	o, err := b.try(p)
+	o, err := box.try(p)
 	if err != nil {
 		return nil, err
 	}
@@ -134,75 +126,12 @@ func (j *judge) try(b *sandbox, p rules.Plan) (*outcome, error) {
 	if j.Cluster.View().OfflinePartitionCount == 0 && !p.Has(rules.RestartBroker, rules.RemoveLogs) {
 		return o, nil
 	}
-	for _, alternative := range b.alternatives() {
-		otherwise, err := alternative.try(p)
+	for _, alt := range box.alternatives() {
+		otherwise, err := alt.sandbox.try(p)
 		if err != nil {
 			return nil, err
 		}
-		o.harm.addLossesUnlessAssumed(otherwise.harm.losses, alternative.assumption)
+		o.harm.addLossesUnlessAssumed(otherwise.harm.losses, alt.wrongGuess)
 	}
 	return o, nil
-}
-
-// triedAdvice returns the advice for a plan that succeeded in simulation. The advice is marked as
-// not tested if the simulated part left out partitions that may be at risk.
-func (j *judge) triedAdvice(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
-	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
-	if whatif.QueryCouldSettle(lossesExcept(h.losses, p.Loses()), j.Cluster) {
-		p = rules.QueryFirst(p)
-	}
-
-	advice := j.describe(p, h)
-	advice.Tried = true
-	advice.Tested = rules.IsTested(advice.Kind) && !p.SeeksCause()
-	if part.Unchecked > 0 {
-		markNotTestedOn(&advice, model.Plural(part.Unchecked, "partition")+" at risk: the copy would be too large")
-	}
-	if part.Missing != nil {
-		markNotTestedOn(&advice, "all topics: "+part.Missing.Why())
-	}
-	return advice
-}
-
-// markNotTestedOn clears advice.Tested, and adds a caveat that says what the simulation omitted.
-func markNotTestedOn(advice *model.Advice, omitted string) {
-	advice.Tested = false
-	advice.Caveat = strings.TrimPrefix(advice.Caveat+"; not tested on "+omitted, "; ")
-}
-
-// untriedAdvice returns the advice for a plan that hasn't been simulated, with precautions added.
-func (j *judge) untriedAdvice(p rules.Plan) model.Advice {
-	key := p.Key()
-	if _, cached := j.untried[key]; !cached {
-		j.untried[key] = j.describe(j.checker.WithPrecautions(p), &harm{})
-	}
-	return j.untried[key]
-}
-
-// describe turns a plan and its harm into advice.
-func (j *judge) describe(p rules.Plan, h *harm) model.Advice {
-	withFirstAid := j.checker.WithFirstAid(p)
-	advice := model.Advice{Remedy: withFirstAid.Remedy(j.Target)}
-	if p.Triable() {
-		advice.Steps = p.Changes()
-	}
-
-	h.describeIn(&advice.Remedy, withFirstAid.Loses())
-	if p.Else != nil {
-		advice.Else = new(j.fallbackAdvice(*p.Else).Remedy)
-	}
-	return advice
-}
-
-// fallbackAdvice returns the advice for the fallback plan p, which applies when the main plan's
-// condition doesn't hold. If p fails in simulation, it advises fixing the other findings first, so
-// that the operator still has guidance for that case.
-func (j *judge) fallbackAdvice(p rules.Plan) model.Advice {
-	if !p.Triable() {
-		return j.untriedAdvice(p)
-	}
-	if r := j.ruleOn(p); r.err == nil {
-		return r.advice()
-	}
-	return j.untriedAdvice(rules.Postponed(p))
 }

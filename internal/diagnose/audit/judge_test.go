@@ -37,7 +37,7 @@ func TestTheJudge(t *testing.T) {
 		name   string
 		change func(*cluster) // of one in which broker 3 is down
 		plan   rules.Plan
-		want   string // how the ruling begins
+		want   string // how the evaluation begins
 	}{
 		{"an empty follower", func(*cluster) {}, startEmpty, "Fix: if broker 3 has lost its disk, start an empty broker"},
 		{"an empty leader", func(c *cluster) { c.lead("t", model.NoLeader, 1, "3") }, startEmpty, "an empty replica would lead t-0"},
@@ -72,7 +72,7 @@ func TestTheJudge(t *testing.T) {
 func rulingOn(a *Audit, p rules.Plan) string {
 	j := a.newJudge(a.Check())
 	defer j.close()
-	r := j.ruleOn(p)
+	r := j.evaluate(p)
 	if r.err != nil {
 		return r.err.Error()
 	}
@@ -86,7 +86,7 @@ func TestAPlanIsTriedWithItsPrerequisites(t *testing.T) {
 	a := auditOf(t, c.Snapshot)
 	j := a.newJudge(a.Check())
 	defer j.close()
-	r := j.ruleOn(startOfBroker3(t, rules.StartBroker))
+	r := j.evaluate(startOfBroker3(t, rules.StartBroker))
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
@@ -141,8 +141,8 @@ func TestAPlanThatFailsOnAnAlternativeIsNotAdvised(t *testing.T) {
 	defer j.close()
 	// This cluster stands in for another value of a setting. No controller starts in it.
 	other := damaged(rules.BrokerIDNotInteger)
-	j.sandboxFor(restart).cachedAlternatives = []*sandbox{newSandbox(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}
-	if j.ruleOn(restart).err == nil {
+	j.sandboxFor(restart).cachedAlternatives = []alternative{{sandbox: newSandbox(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}}
+	if j.evaluate(restart).err == nil {
 		t.Error("the plan is advised")
 	}
 }

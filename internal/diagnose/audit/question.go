@@ -3,6 +3,7 @@ package audit
 import (
 	"slices"
 
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
@@ -14,6 +15,18 @@ const (
 	keepBlockers blockerMode = iota
 	omitBlockers             // leave them out, as if they had been repaired
 )
+
+// blockerModeFor decides whether p's simulation omits the znodes that block a controller's startup.
+// It omits them if p relies on the running controller: the real one has already started, but a
+// simulated one couldn't start with them. It keeps them if p may be repairing them.
+func (j *judge) blockerModeFor(p rules.Plan) blockerMode {
+	runsDespiteBlockers := len(j.startupBlockers) > 0 && j.Cluster.Controller().Status == model.ControllerActive
+	mayRepairBlockers := p.Has(rules.EditZnode) && !p.StartsBrokers()
+	if runsDespiteBlockers && !mayRepairBlockers && !j.checker.EndsController(p) {
+		return omitBlockers
+	}
+	return keepBlockers
+}
 
 // questionOf describes the part of the cluster needed to simulate remedies for the given findings,
 // which must be sorted most severe first.

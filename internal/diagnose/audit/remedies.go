@@ -57,9 +57,9 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	}
 
 	// Both results are the same for every finding, and are computed only if some finding needs them.
-	simulate := sync.OnceValue(func() *ruling { return j.ruleOn(p.Plan) })
-	untriedAdvice := sync.OnceValue(func() model.Advice {
-		advice := j.untriedAdvice(p.Plan)
+	evaluate := sync.OnceValue(func() *evaluation { return j.evaluate(p.Plan) })
+	unsimulatedAdvice := sync.OnceValue(func() model.Advice {
+		advice := j.unsimulatedAdvice(p.Plan)
 		advice.Kind = cmp.Or(p.Named, advice.Kind)
 		return advice
 	})
@@ -67,26 +67,26 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	if !p.Triable() {
 		for _, f := range findings {
 			if !isRedundant(p, f) {
-				addAdvice(f, untriedAdvice())
+				addAdvice(f, unsimulatedAdvice())
 			}
 		}
 		return
 	}
 
-	b := j.sandboxFor(p.Plan)
+	box := j.sandboxFor(p.Plan)
 	for _, f := range findings {
-		f.LeftOut = b.omits(f)
+		f.LeftOut = box.omits(f)
 		if isRedundant(p, f) {
 			continue
 		}
 
 		// A simulation proves nothing unless the sandbox has the problem to begin with.
-		reproduced := !f.LeftOut && !b.checker.Reached(f)
+		reproduced := !f.LeftOut && !box.checker.Reached(f)
 		switch {
-		case reproduced && b.resolves(simulate(), f):
-			addAdvice(f, simulate().advice())
+		case reproduced && box.resolves(evaluate(), f):
+			addAdvice(f, evaluate().advice())
 		case p.Proven: // safe by construction, so it needs no simulation
-			addAdvice(f, untriedAdvice())
+			addAdvice(f, unsimulatedAdvice())
 		}
 	}
 }
