@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"reflect"
-	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -54,22 +53,6 @@ type Monitor struct {
 	lastAtFork    *model.Attention // in a fork, the original's latest result when Fork was called
 }
 
-// dashboardFacts holds the rules.Facts that a single snapshot doesn't show.
-type dashboardFacts struct {
-	stopped          []int32        // brokers that are still registered but were seen to stop
-	longStale        []int32        // brokers whose metadata has been stale for a while
-	losses           []state.Loss   // data loss that the monitor has seen happen
-	hold             rules.Hold     // whether kstate's own controller is paused
-	deletionBlockers rules.Blockers // what delays topic deletions, according to the frame
-}
-
-// auditWith returns an Audit of the given cluster that also knows these facts.
-func (d *dashboardFacts) auditWith(snap *state.Snapshot, c *state.Cluster, startupBlockers []state.ZnodeError) *Audit {
-	a := newAudit(snap, c, startupBlockers, d.stopped...)
-	a.checker.WithLongStale(d.longStale).WithLosses(d.losses).WithHold(d.hold).WithBlockers(d.deletionBlockers)
-	return a
-}
-
 // Check updates the findings from snap and f, which should be from about the same time. It returns
 // the new result, or nil if nothing has changed. A new result still carries the previous remedies,
 // so the caller must call Monitor.Try to refresh them.
@@ -88,12 +71,7 @@ func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	// The frame can bring news even if the cluster hasn't changed.
 	frameFindings := m.findInFrame(f)
 	previousMigration := m.migration
-	switch {
-	case m.Migration == nil || knowsMigration(f):
-		m.migration = f.Migration
-	case changed:
-		m.migration = m.Migration(m.cluster)
-	}
+	m.migration = m.currentMigration(f, changed)
 	if m.migration != nil {
 		frameFindings = append(frameFindings, m.migration.Dangers...)
 	}
@@ -128,50 +106,6 @@ func (m *Monitor) Try() *model.Attention {
 	return m.last
 }
 
-// updateInputs brings the cluster and the facts up to date with snap and f. It reports whether
-// anything changed that may affect the findings.
-func (m *Monitor) updateInputs(snap *state.Snapshot, f *model.Frame) (changed bool) {
-	snapshotChanged := m.applySnapshot(snap, f.Now, m.Decode)
-	timeMatters := m.advanceClock(f, cmp.Or(m.Timeouts, state.DefaultTimeouts))
-	clusterChanged := snapshotChanged || timeMatters
-
-	if clusterChanged || m.last == nil {
-		m.brokers.update(m.cluster, f.Now)
-	}
-	if clusterChanged || f.SavedOrder != m.savedOrder {
-		m.savedOrder = f.SavedOrder
-		m.drained = drainedBrokers(snap, m.cluster.View(), f.SavedOrder)
-	}
-
-	hold := rules.HoldOf(f)
-	blockers := rules.BlockersOf(m.cluster, f, m.deletionBlockers)
-	changed = clusterChanged || hold != m.hold || !blockers.Equal(m.deletionBlockers)
-
-	// Simulations leave out the request in Hold.Untried, at which kstate's own controller is paused.
-	// If that request is a different one now, the previous remedies would promise too much.
-	if hold.Untried != m.hold.Untried && m.last != nil {
-		m.last = withConcerns(m.last, withoutRemedies(m.last.Concerns))
-	}
-	m.hold = hold
-	m.deletionBlockers = blockers
-
-	if changed {
-		m.lossTracker.NoteDeletions(m.cluster, ownControllerState(f), f.Now)
-		m.losses = m.lossTracker.Losses(m.cluster, f.Now)
-	}
-	return changed
-}
-
-// staleBrokersChanged reports whether time alone has changed the verdict on a broker with stale
-// metadata. Such a broker counts as merely busy for a while.
-func (m *Monitor) staleBrokersChanged(now int64) bool {
-	if len(m.busyBrokers) == 0 {
-		return false
-	}
-	return !slices.Equal(m.busyBrokers, m.audit.checker.BusyBrokers()) ||
-		!slices.Equal(m.longStale, m.brokers.longStale(now))
-}
-
 // rebuildAudit replaces m.audit with an audit of the current cluster and facts.
 func (m *Monitor) rebuildAudit(f *model.Frame) {
 	startupBlockers, err := whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
@@ -193,57 +127,6 @@ func (m *Monitor) findInFrame(f *model.Frame) []model.Finding {
 		WithLosses(m.losses).
 		GuardedBy(m.audit.checker, m.audit.Target)
 	return checker.OfFrame(f)
-}
-
-// knowsMigration reports whether f shows the present state of an observed cluster. Such a frame
-// knows more about a KRaft migration than the znodes do.
-func knowsMigration(f *model.Frame) bool { return f.Mode.Beside() && f.Past == nil }
-
-// ownControllerState returns the in-memory state of kstate's own controller, or nil if kstate isn't
-// the controller.
-func ownControllerState(f *model.Frame) *model.View {
-	if !f.Controller.Self {
-		return nil
-	}
-	return f.View
-}
-
-// demoteKRaftController lowers the KRaftController finding from an error to a warning, because a
-// KRaft controller is expected during a migration. It does so only if the migration's phase is
-// known or the migration has an error that must be listed first, such as a lost quorum. It does
-// nothing if migration is nil.
-func demoteKRaftController(findings []model.Finding, migration *model.Migration) {
-	if migration == nil {
-		return
-	}
-	isError := func(f model.Finding) bool { return f.Severity == model.SeverityError }
-	phaseIsKnown := len(migration.Phases) == 1
-	if !phaseIsKnown && !slices.ContainsFunc(migration.Dangers, isError) {
-		return
-	}
-
-	for i := range findings {
-		if f := &findings[i]; rules.KindOf(f) == rules.KRaftController && isError(*f) {
-			f.Severity = model.SeverityWarning
-			f.Text = "KRaft controllers own the cluster: " + migration.Text
-		}
-	}
-}
-
-// Explain returns an explanation of what is wrong with subject, based on the znodes from the last
-// Check. If withRemedies is true, it also simulates and includes the remedies.
-func (m *Monitor) Explain(subject model.Subject, withRemedies bool) (*model.Explanation, error) {
-	return m.ExplainBy(m.audit.checker, subject, withRemedies)
-}
-
-// ExplainBy is like Explain but takes the subject's state from c. For example, c may reflect a
-// controller's in-memory state instead of the znodes.
-func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, withRemedies bool) (*model.Explanation, error) {
-	e, err := c.WithBlockers(m.deletionBlockers).ExplainWith(subject, m.audit.checker, m.frameFindings, m.audit.Target)
-	if err == nil && withRemedies {
-		m.audit.addRemediesTo(e, m.frameFindings)
-	}
-	return e, err
 }
 
 // Jump notifies m that the next Check will be for an unrelated point in time. It discards the
