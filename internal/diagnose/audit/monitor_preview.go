@@ -1,0 +1,55 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// PreviewStop is like Result.PreviewStop but uses the cluster from the last Check. f is the frame
+// for that Check.
+func (m *Monitor) PreviewStop(c model.PreviewElection, f *model.Frame) *model.ElectionPreview {
+	result := &Result{Audit: m.audit, Findings: m.audit.checker.FindingsExcept(nil, rules.ByBroker, nil)}
+	preview := result.PreviewStop(context.Background(), c)
+
+	if why := m.whyPreviewIsUnreliable(f, c.Scope.Subject.Broker); why != "" {
+		preview.Stop.Safe = ""
+		preview.Stop.Unknown = slices.Insert(preview.Stop.Unknown, 0, "the real result may be worse: "+why)
+	}
+	return preview
+}
+
+// whyPreviewIsUnreliable returns the reason why a simulated stop of broker may not match what the
+// real cluster would do, or "" if there is none.
+func (m *Monitor) whyPreviewIsUnreliable(f *model.Frame, broker int32) string {
+	if !f.Connection.Connected && !f.Mode.Replays() {
+		return "kstate is not connected to ZooKeeper"
+	}
+
+	pausedOrSlowed := f.Run == model.Paused || f.Pace > 0
+	isOwnController := !f.Mode.Beside()
+	hasWork := f.At != nil || f.QueueLen > 0
+	if pausedOrSlowed && isOwnController && hasWork {
+		return "the controller has unfinished work, which this preview leaves out"
+	}
+
+	stopping := slices.Concat(f.Cluster().ShuttingDown(), m.stopped)
+	if others := model.Without(stopping, []int32{broker}); len(others) > 0 {
+		return fmt.Sprintf("broker %d is stopping too", others[0])
+	}
+	for _, b := range m.cluster.View().BrokerStatuses() {
+		if b.State == model.BrokerDead && b.Leads > 0 {
+			return fmt.Sprintf("broker %d is down but has not been replaced as leader", b.ID)
+		}
+	}
+
+	for i := range m.frameFindings {
+		if finding := &m.frameFindings[i]; finding.Severity == model.SeverityError {
+			return finding.Text
+		}
+	}
+	return ""
+}
