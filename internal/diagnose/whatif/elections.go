@@ -2,7 +2,6 @@ package whatif
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"kstate/engine"
@@ -75,12 +74,6 @@ func (c *Copy) Partitions(topic string) []model.TopicPartition {
 // results, because the controller decides for each partition separately.
 const electionBatchSize = 2000
 
-// electionTypes maps the strategies that a client can request to their types in an ElectLeaders request.
-var electionTypes = map[model.Strategy]model.ElectionType{
-	model.PreferredStrategy:      model.PreferredElection,
-	model.OfflineUncleanStrategy: model.UncleanElection,
-}
-
 // Elect simulates an election for each partition in tps, which must not contain duplicates. Call
 // Start first. Preferred and unclean elections are sent to the controller as client requests.
 // Clients can't request the other strategies, so their results are computed from the controller's
@@ -115,52 +108,6 @@ func (c *Copy) uncleanEnabled(topic string) (bool, error) {
 	data, _, code := c.store.Get(path)
 	topicConfig := model.Znode{Path: path, Data: data, Missing: code != server.OK}
 	return engine.UncleanAllowed(c.engine.Config().BrokerConfig, topicConfig)
-}
-
-// requestElections asks the controller to hold the given elections and overwrites their computed
-// results with its response.
-func (c *Copy) requestElections(elections []Election, electionType model.ElectionType) error {
-	request := &model.ElectLeaders{Type: electionType}
-	byPartition := make(map[model.TopicPartition]*Election, len(elections))
-	for i := range elections {
-		e := &elections[i]
-		request.Partitions = append(request.Partitions, e.Partition)
-		byPartition[e.Partition] = e
-	}
-
-	reply, err := c.sendRequest(request)
-	if err != nil {
-		return err
-	}
-	response, ok := reply.(*model.ElectLeadersResponse)
-	if !ok || len(response.Results) == 0 {
-		return c.retrySeparately(elections, electionType)
-	}
-
-	after := c.engine.View()
-	for i := range response.Results {
-		result := &response.Results[i]
-		if err := byPartition[result.TopicPartition].setResult(result, after); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// retrySeparately handles a request that failed as a whole. A single partition can cause that
-// before any leader is elected, so each partition gets a request of its own.
-func (c *Copy) retrySeparately(elections []Election, electionType model.ElectionType) error {
-	if len(elections) == 1 {
-		elections[0].setError(NoAnswer, "cannot be elected: no leadership information")
-		return nil
-	}
-
-	for i := range elections {
-		if err := c.requestElections(elections[i:i+1], electionType); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // ElectInPaste is like Elect for a cluster that is too incomplete to simulate, such as one parsed
@@ -207,25 +154,6 @@ func electionOf(preview *model.PreviewResult) Election {
 		e.setError(preview.Error.String(), preview.Why)
 	}
 	return e
-}
-
-// setResult updates e with the controller's result. It takes the new ISR from the given view, which
-// is the controller's in-memory state after the election.
-func (e *Election) setResult(result *model.ElectionResult, after *model.View) error {
-	if result.Error != model.ErrNone {
-		e.setError(result.Error.String(), result.Why)
-		return nil
-	}
-
-	leadership := after.Leadership(e.Partition)
-	if leadership == nil {
-		return fmt.Errorf("partition %s was elected and has no leadership", e.Partition)
-	}
-	e.Leader = new(result.Leader)
-	e.ISR = leadership.ISR
-	e.Error = nil
-	e.Why = ""
-	return nil
 }
 
 // setError marks e as failed with the given error name and message.

@@ -6,8 +6,8 @@ import (
 )
 
 // An election preview shows what an operator's request would do. But a leaderless partition may get
-// a leader without any request. This file adds those automatic elections to a preview, and finds the
-// unknown configs that could make them unclean.
+// a leader without any request, for example because a member of its ISR has just come back. Such an
+// election is called pending, and this file adds it to the preview.
 
 // A PendingElection predicts which leader the controller will choose for a leaderless partition in
 // its next automatic election.
@@ -19,93 +19,47 @@ type PendingElection struct {
 }
 
 // AddPendingElections sets Election.Pending for each offline partition that will get a leader
-// automatically. The results wouldn't otherwise show this, because the simulated takeover has
-// already elected those leaders. The caller must pass the real cluster's current state.
+// automatically. The caller must pass the real cluster's current state. A Copy can't show these
+// elections, because its controller has already held them while taking over.
 func AddPendingElections(elections []Election, cluster *state.Cluster) {
 	var offline []model.TopicPartition
-	var offlineElections []*Election // in the same order
 	for i := range elections {
-		e := &elections[i]
-		p := cluster.View().Partition(e.Partition)
-		if p != nil && p.State != model.OnlinePartition {
-			offline = append(offline, e.Partition)
-			offlineElections = append(offlineElections, e)
+		tp := elections[i].Partition
+		if p := cluster.View().Partition(tp); p != nil && p.State != model.OnlinePartition {
+			offline = append(offline, tp)
 		}
 	}
 
+	pending := pendingElections(cluster, offline)
+	for i := range elections {
+		if election, found := pending[elections[i].Partition]; found {
+			elections[i].Pending = election
+		}
+	}
+}
+
+// pendingElections returns the automatic elections of the given offline partitions. It leaves out
+// those that would find no leader.
+func pendingElections(cluster *state.Cluster, tps []model.TopicPartition) map[model.TopicPartition]*PendingElection {
 	possibleLoss := PossibleLoss(cluster)
-	for i, preview := range previewIn(cluster, model.NoIBP, model.OfflineStrategy, offline) {
+
+	pending := map[model.TopicPartition]*PendingElection{}
+	for _, preview := range previewAutomatic(cluster, tps) {
 		elected := preview.Verdict.New
 		if preview.Error != model.ErrNone || elected == nil {
 			continue
 		}
-		offlineElections[i].Pending = &PendingElection{
+		pending[preview.TopicPartition] = &PendingElection{
 			Leader:       elected.Leader,
 			LosesRecords: preview.Verdict.Unclean,
 			Candidates:   candidatesOf(&preview.Verdict),
 			Prospect:     Prospect{NotAdvised: possibleLoss(preview.TopicPartition, elected.Leader)},
 		}
 	}
+	return pending
 }
 
-// A RiskyAssumption holds an assumption made by an election preview and the partitions that will
-// lose records if the assumption is wrong.
-type RiskyAssumption struct {
-	Assumption state.Assumption
-	Lost       []model.TopicPartition
-}
-
-// RiskyAssumptions returns the assumptions about unknown configs that, if wrong, would allow an
-// unclean election. It finds them by repeating AddPendingElections's check with each config's other
-// possible values. It skips online partitions, because no config affects their elections. Call
-// AddPendingElections first.
-func RiskyAssumptions(elections []Election, snap *state.Snapshot, cluster *state.Cluster) []RiskyAssumption {
-	// Check only the offline partitions whose preview doesn't already show an unclean or pending election.
-	var offline []model.TopicPartition
-	for i := range elections {
-		e := &elections[i]
-		p := cluster.View().Partition(e.Partition)
-		if p != nil && !p.IsOnline() && !e.Unclean && e.Pending == nil {
-			offline = append(offline, e.Partition)
-		}
-	}
-	if offline == nil {
-		return nil
-	}
-
-	var risky []RiskyAssumption
-	for _, alt := range state.Alternatives(snap, cluster) {
-		var lost []model.TopicPartition
-		for _, preview := range previewIn(alt.Cluster, model.NoIBP, model.OfflineStrategy, offline) {
-			if preview.Error == model.ErrNone && preview.Verdict.Unclean {
-				lost = append(lost, preview.TopicPartition)
-			}
-		}
-		if lost != nil {
-			risky = append(risky, RiskyAssumption{Assumption: alt.Assumption, Lost: lost})
-		}
-	}
-	return risky
-}
-
-// PossibleLoss returns a function that checks whether a seemingly clean election may lose records.
-// The function returns the reason, or "" if there is no risk. It lets previews, which don't
-// simulate brokers, report the same risks as Difference.Losses and Difference.Guessed.
-func PossibleLoss(cluster *state.Cluster) func(tp model.TopicPartition, leader int32) string {
-	risks := cluster.ElectionRisks()
-	return func(tp model.TopicPartition, leader int32) string {
-		if condition := risks.LossIfElected(tp, leader); condition != state.NoLossCondition {
-			return "records will be lost " + condition.Text(tp.Topic)
-		}
-		if hasLostISR(cluster, tp) {
-			return "ZooKeeper no longer shows which replicas were in sync"
-		}
-		return ""
-	}
-}
-
-// hasLostISR reports whether tp has lost its state znode and has several replicas, so that it is
-// unknown which of them were in sync.
-func hasLostISR(cluster *state.Cluster, tp model.TopicPartition) bool {
-	return cluster.Leftover(tp) == state.LostState && len(cluster.View().Assignment(tp).Replicas) > 1
+// previewAutomatic computes the elections that the controller holds by itself for offline partitions.
+func previewAutomatic(cluster *state.Cluster, offline []model.TopicPartition) []model.PreviewResult {
+	return previewIn(cluster, model.NoIBP, model.OfflineStrategy, offline)
 }
