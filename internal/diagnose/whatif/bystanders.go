@@ -15,50 +15,6 @@ import (
 // fraction of the cost. For example, a healthy partition on brokers 1, 2 and 3 is a bystander when
 // broker 4 stops.
 
-// A PartitionFilter reports whether a partition is relevant to a simulation.
-type PartitionFilter func(model.TopicPartition, *model.Partition) bool
-
-// OnBrokers returns a filter that matches partitions with a replica on any of the given brokers.
-// Use it to simulate stopping those brokers.
-func OnBrokers(ids []int32) PartitionFilter {
-	return func(_ model.TopicPartition, p *model.Partition) bool {
-		return slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return slices.Contains(ids, id) })
-	}
-}
-
-// InTopics returns a filter that matches the partitions of the given topics.
-func InTopics(topics map[string]bool) PartitionFilter {
-	return func(tp model.TopicPartition, _ *model.Partition) bool { return topics[tp.Topic] }
-}
-
-// Everything is a PartitionFilter that matches all partitions.
-func Everything(model.TopicPartition, *model.Partition) bool { return true }
-
-// affectedPartitions returns a filter that matches the partitions that have changed during the
-// simulation. It also matches those that may still change, for example because a replica has yet to
-// catch up. The given view is the controller's current state.
-func (b *brokers) affectedPartitions(current *model.View) PartitionFilter {
-	original := b.original.View()
-	return func(tp model.TopicPartition, p *model.Partition) bool {
-		old := original.Partition(tp)
-		_, replicasChanged := b.changed[tp]
-		if replicasChanged || old == nil || !p.IsOnline() || !isStable(original, tp, old) {
-			return true
-		}
-		if !old.Assignment.Equal(*p.Assignment) || !sameLeadership(old.Leadership, p.Leadership) {
-			return true
-		}
-
-		for _, id := range p.Assignment.Replicas {
-			isLagging := current.IsLive(id) && !slices.Contains(p.ISR(), id)
-			if b.restarted[id] || b.lostDisk[id] || isLagging {
-				return true
-			}
-		}
-		return false
-	}
-}
-
 // AdoptFor is like Adopt but omits irrelevant partitions. It keeps those that match the filter and
 // those that the controller might change. The cluster must have been decoded from snap.
 func AdoptFor(ctx context.Context, filter PartitionFilter, snap *state.Snapshot, whole *state.Cluster) (*Copy, error) {
@@ -182,27 +138,6 @@ func indivisibleTopics(cluster *state.Cluster) map[string]bool {
 		}
 	}
 	return topics
-}
-
-// isStable reports whether neither the current controller nor a new one has any reason to change a partition.
-func isStable(v *model.View, tp model.TopicPartition, p *model.Partition) bool {
-	if !p.IsOnline() || !slices.Contains(p.ISR(), p.Leader()) {
-		return false
-	}
-	for _, id := range p.ISR() {
-		if !v.IsLive(id) || !slices.Contains(p.Assignment.Replicas, id) {
-			return false
-		}
-	}
-	return !hasReplicaInFailedDir(v, tp, p.Assignment.Replicas)
-}
-
-func hasReplicaInFailedDir(v *model.View, tp model.TopicPartition, replicas []int32) bool {
-	return slices.ContainsFunc(replicas, func(id int32) bool { return v.OnOfflineDir(id, tp) })
-}
-
-func sameLeadership(a, b *model.LeaderIsrAndControllerEpoch) bool {
-	return a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch && slices.Equal(a.ISR, b.ISR)
 }
 
 // copyPartitions copies topic t from one tree to another, including only the given partitions. The
