@@ -1,8 +1,6 @@
 package leaders
 
 import (
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -99,7 +97,9 @@ func (p *planner) describeDrain(drained []int32) {
 
 // replaceDrainedLeader handles a partition that a drained broker leads. It adds the partition to
 // the pool with its possible new leaders, or skips it if there are none.
-func (p *planner) replaceDrainedLeader(pool *leaderPool, tp model.TopicPartition, part *model.Partition, drained []int32) {
+func (p *planner) replaceDrainedLeader(
+	pool *leaderPool, tp model.TopicPartition, part *model.Partition, drained []int32,
+) {
 	why := p.whyUnmovable(tp, part)
 	if why == "" {
 		candidates := model.Without(p.electable(tp, part), drained)
@@ -189,37 +189,4 @@ func (p *planner) whyNothingToDrain(drained []int32) string {
 func (p *planner) drainedTargets() []int32 {
 	targets := Targets(p.plan.Changes)
 	return slices.DeleteFunc(LookDrained(p.View), func(id int32) bool { return !slices.Contains(targets, id) })
-}
-
-// InRack returns the IDs of the registered brokers in rack. If there are none, it returns an error
-// that lists the existing racks.
-func InRack(v *model.View, rack string) (ids []int32, err error) {
-	otherRacks := map[string]bool{}
-	for _, b := range v.Brokers() {
-		if b.Rack == rack {
-			ids = append(ids, b.ID)
-		} else if b.Rack != "" {
-			otherRacks[b.Rack] = true
-		}
-	}
-
-	switch {
-	case len(ids) > 0:
-		return ids, nil
-	case len(otherRacks) == 0:
-		return nil, fmt.Errorf("there is no rack %s: no live broker has broker.rack set", rack)
-	}
-	names := strings.Join(slices.Sorted(maps.Keys(otherRacks)), ", ")
-	return nil, fmt.Errorf("no live broker is in rack %s; the racks are %s", rack, names)
-}
-
-// RackUnknown returns a warning about brokers whose rack is unknown because they are down, so that
-// InRack can't find them. The named brokers are left out of the warning. It returns "" if there are
-// no brokers to warn about.
-func RackUnknown(v *model.View, named []int32) string {
-	down := model.Without(v.Assigned(), slices.Concat(v.LiveOrShuttingDown(), named))
-	if len(down) == 0 {
-		return ""
-	}
-	return "ZooKeeper does not show the rack of a broker that is down, so this skips " + state.NameBrokers(down)
 }

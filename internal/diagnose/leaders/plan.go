@@ -2,11 +2,8 @@ package leaders
 
 import (
 	"fmt"
-	"iter"
-	"maps"
 	"slices"
 
-	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -109,68 +106,6 @@ func (p *planner) warn(format string, args ...any) {
 	p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf(format, args...))
 }
 
-// selectScope sets p.scope to the partitions that the command selects. It rejects the plan if any
-// of them doesn't exist. The scope of a rejected plan stays empty.
-func (p *planner) selectScope() {
-	command := &p.plan.Command
-	if topic := command.Scope.Subject.Topic; topic != "" && !p.View.KnowsTopic(topic) {
-		p.refuse("there is no topic %s", topic)
-	}
-
-	selected := selectedPartitions(p.View, command)
-	for _, tp := range selected {
-		if part := p.View.Partition(tp); part == nil || part.Assignment == nil {
-			p.refuse("there is no partition %s", tp)
-		}
-	}
-	if p.plan.Refused == "" {
-		p.scope = selected
-	}
-}
-
-// selectedPartitions returns the partitions that command lists by number, or else all those in its scope.
-func selectedPartitions(v *model.View, command *model.MoveLeaders) []model.TopicPartition {
-	subject := command.Scope.Subject
-	if len(command.Partitions) == 0 {
-		return engine.PartitionsOf(v, subject)
-	}
-
-	var selected []model.TopicPartition
-	for _, n := range slices.Compact(slices.Sorted(slices.Values(command.Partitions))) {
-		selected = append(selected, model.TP(subject.Topic, n))
-	}
-	return selected
-}
-
-// describeScope returns a phrase for the partitions that command selects, such as "topic orders".
-func describeScope(command *model.MoveLeaders) string {
-	subject := command.Scope.Subject
-	switch numbers := command.Partitions; {
-	case subject.Kind == model.BrokerSubject:
-		return fmt.Sprintf("all partitions on broker %d", subject.Broker)
-	case subject.Topic == "":
-		return "all partitions"
-	case len(numbers) == 1:
-		return model.TP(subject.Topic, numbers[0]).String()
-	case len(numbers) > 1:
-		return fmt.Sprintf("%s of topic %s", model.Plural(len(numbers), "partition"), subject.Topic)
-	case subject.Kind == model.TopicSubject:
-		return "topic " + subject.Topic
-	}
-	return model.TP(subject.Topic, subject.Partition).String()
-}
-
-// partitions iterates over the partitions in scope.
-func (p *planner) partitions() iter.Seq2[model.TopicPartition, *model.Partition] {
-	return func(yield func(model.TopicPartition, *model.Partition) bool) {
-		for _, tp := range p.scope {
-			if !yield(tp, p.View.Partition(tp)) {
-				return
-			}
-		}
-	}
-}
-
 // skip records why tp is left out of the plan, where that doesn't keep the plan from reaching its goal.
 func (p *planner) skip(tp model.TopicPartition, why string) {
 	p.addSkip(tp, skipReason{why: why})
@@ -215,51 +150,4 @@ func withFirst(replicas []int32, id int32) []int32 {
 		return replicas
 	}
 	return append([]int32{id}, model.Without(replicas, []int32{id})...)
-}
-
-// leaderCounts returns how many partitions in scope each broker leads before and after the plan.
-func (p *planner) leaderCounts() []model.BrokerLeaders {
-	before := map[int32]int{}
-	for _, id := range p.View.LiveOrShuttingDown() {
-		before[id] = 0
-	}
-	for _, part := range p.partitions() {
-		before[part.Leader()]++
-	}
-	delete(before, model.NoLeader)
-
-	after := maps.Clone(before)
-	for i := range p.plan.Changes {
-		after[p.plan.Changes[i].OldLeader]--
-		after[p.plan.Changes[i].Leader]++
-	}
-
-	var counts []model.BrokerLeaders
-	for _, id := range slices.Sorted(maps.Keys(before)) {
-		counts = append(counts, model.BrokerLeaders{Broker: id, Before: before[id], After: after[id]})
-	}
-	return counts
-}
-
-// summarizeChanges returns the Outcome of a plan that has changes.
-func summarizeChanges(changes []model.LeaderChange) string {
-	var elected, reordered, unclean int
-	for i := range changes {
-		c := &changes[i]
-		if c.Election != noElection {
-			elected++
-		}
-		if c.Reorders() {
-			reordered++
-		}
-		if c.Unclean {
-			unclean++
-		}
-	}
-
-	text := fmt.Sprintf("%s, %s", model.Plural(elected, "new leader"), model.Plural(reordered, "reordered partition"))
-	if unclean > 0 {
-		return fmt.Sprintf("%s. Records will be LOST in %s.", text, model.Plural(unclean, "partition"))
-	}
-	return text + ". No data will be copied."
 }

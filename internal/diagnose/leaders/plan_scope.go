@@ -1,0 +1,75 @@
+package leaders
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// A plan's scope is the set of partitions that its command selects: all of them, those of one broker
+// or topic, or some that are listed by number.
+
+// selectScope sets p.scope to the partitions that the command selects. It rejects the plan if any
+// of them doesn't exist. The scope of a rejected plan stays empty.
+func (p *planner) selectScope() {
+	command := &p.plan.Command
+	if topic := command.Scope.Subject.Topic; topic != "" && !p.View.KnowsTopic(topic) {
+		p.refuse("there is no topic %s", topic)
+	}
+
+	selected := selectedPartitions(p.View, command)
+	for _, tp := range selected {
+		if part := p.View.Partition(tp); part == nil || part.Assignment == nil {
+			p.refuse("there is no partition %s", tp)
+		}
+	}
+	if p.plan.Refused == "" {
+		p.scope = selected
+	}
+}
+
+// selectedPartitions returns the partitions that command lists by number, or else all those in its scope.
+func selectedPartitions(v *model.View, command *model.MoveLeaders) []model.TopicPartition {
+	subject := command.Scope.Subject
+	if len(command.Partitions) == 0 {
+		return engine.PartitionsOf(v, subject)
+	}
+
+	var selected []model.TopicPartition
+	for _, n := range slices.Compact(slices.Sorted(slices.Values(command.Partitions))) {
+		selected = append(selected, model.TP(subject.Topic, n))
+	}
+	return selected
+}
+
+// describeScope returns a phrase for the partitions that command selects, such as "topic orders".
+func describeScope(command *model.MoveLeaders) string {
+	subject := command.Scope.Subject
+	switch numbers := command.Partitions; {
+	case subject.Kind == model.BrokerSubject:
+		return fmt.Sprintf("all partitions on broker %d", subject.Broker)
+	case subject.Topic == "":
+		return "all partitions"
+	case len(numbers) == 1:
+		return model.TP(subject.Topic, numbers[0]).String()
+	case len(numbers) > 1:
+		return fmt.Sprintf("%s of topic %s", model.Plural(len(numbers), "partition"), subject.Topic)
+	case subject.Kind == model.TopicSubject:
+		return "topic " + subject.Topic
+	}
+	return model.TP(subject.Topic, subject.Partition).String()
+}
+
+// partitions iterates over the partitions in scope.
+func (p *planner) partitions() iter.Seq2[model.TopicPartition, *model.Partition] {
+	return func(yield func(model.TopicPartition, *model.Partition) bool) {
+		for _, tp := range p.scope {
+			if !yield(tp, p.View.Partition(tp)) {
+				return
+			}
+		}
+	}
+}

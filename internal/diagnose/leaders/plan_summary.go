@@ -1,0 +1,56 @@
+package leaders
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// leaderCounts returns how many partitions in scope each broker leads before and after the plan.
+func (p *planner) leaderCounts() []model.BrokerLeaders {
+	before := map[int32]int{}
+	for _, id := range p.View.LiveOrShuttingDown() {
+		before[id] = 0
+	}
+	for _, part := range p.partitions() {
+		before[part.Leader()]++
+	}
+	delete(before, model.NoLeader)
+
+	after := maps.Clone(before)
+	for i := range p.plan.Changes {
+		after[p.plan.Changes[i].OldLeader]--
+		after[p.plan.Changes[i].Leader]++
+	}
+
+	var counts []model.BrokerLeaders
+	for _, id := range slices.Sorted(maps.Keys(before)) {
+		counts = append(counts, model.BrokerLeaders{Broker: id, Before: before[id], After: after[id]})
+	}
+	return counts
+}
+
+// summarizeChanges returns the Outcome of a plan that has changes.
+func summarizeChanges(changes []model.LeaderChange) string {
+	var elected, reordered, unclean int
+	for i := range changes {
+		c := &changes[i]
+		if c.Election != noElection {
+			elected++
+		}
+		if c.Reorders() {
+			reordered++
+		}
+		if c.Unclean {
+			unclean++
+		}
+	}
+
+	text := fmt.Sprintf("%s, %s", model.Plural(elected, "new leader"), model.Plural(reordered, "reordered partition"))
+	if unclean > 0 {
+		return fmt.Sprintf("%s. Records will be LOST in %s.", text, model.Plural(unclean, "partition"))
+	}
+	return text + ". No data will be copied."
+}
