@@ -73,6 +73,7 @@ func (s clusterState) isServed(tp model.TopicPartition, p *model.Partition) bool
 	return s.hasLiveLeader(p) && s.brokers.leads(tp, p.Leader())
 }
 
+// compare returns the differences between an earlier state and the current state of c.
 func compare(before clusterState, c *Copy) *Difference {
 	after := clusterState{view: c.engine.View(), brokers: c.brokers}
 
@@ -98,48 +99,53 @@ func compare(before clusterState, c *Copy) *Difference {
 
 	minISR := before.brokers.original.MinISR()
 	for _, change := range changes.Partitions {
-		tp := change.TopicPartition
-		wasServed := before.isServed(tp, change.Before)
-		isServed := after.isServed(tp, change.After)
-
-		// Has the partition's availability changed?
-		switch {
-		case wasServed && !isServed:
-			d.Offline = append(d.Offline, tp)
-		case isServed && !wasServed:
-			d.Online = append(d.Online, tp)
-			if after.brokers.hasStrandedFollower(tp) {
-				d.Stranded = append(d.Stranded, tp)
-			}
-		}
-
-		// Does the leader that ZooKeeper shows hide a problem?
-		if after.hasLiveLeader(change.After) {
-			if !after.view.IsQueued(tp.Topic) {
-				d.Rejecting = append(d.Rejecting, after.brokers.rejectingReplicas(after.view, tp, change.After)...)
-			}
-			if !wasServed && hasLostISR(before.brokers.original, tp) {
-				d.Guessed = append(d.Guessed, tp)
-			}
-		}
-
-		// Does the partition still accept acks=all writes?
-		if !isServed {
-			continue
-		}
-		writes := minISR.TakesWrites(after.view, tp, change.After)
-		if writes.Verdict == state.No {
-			alreadyRefused := wasServed && minISR.TakesWrites(before.view, tp, change.Before).Verdict == state.No
-			if !alreadyRefused {
-				d.Refusing = append(d.Refusing, tp)
-			}
-		}
-		inSync := len(change.After.ISR())
-		if wasServed && writes.Missing != nil && inSync < len(change.Before.ISR()) {
-			d.Unsure = append(d.Unsure, Shrunk{TopicPartition: tp, InSync: inSync, Missing: writes.Missing})
-		}
+		d.addPartition(change, before, after, minISR)
 	}
 	return d
+}
+
+// addPartition adds one changed partition to the lists of d that apply to it.
+func (d *Difference) addPartition(change model.PartitionDiff, before, after clusterState, minISR *state.MinISR) {
+	tp := change.TopicPartition
+	wasServed := before.isServed(tp, change.Before)
+	isServed := after.isServed(tp, change.After)
+
+	// Has the partition's availability changed?
+	switch {
+	case wasServed && !isServed:
+		d.Offline = append(d.Offline, tp)
+	case isServed && !wasServed:
+		d.Online = append(d.Online, tp)
+		if after.brokers.hasStrandedFollower(tp) {
+			d.Stranded = append(d.Stranded, tp)
+		}
+	}
+
+	// Does the leader that ZooKeeper shows hide a problem?
+	if after.hasLiveLeader(change.After) {
+		if !after.view.IsQueued(tp.Topic) {
+			d.Rejecting = append(d.Rejecting, after.brokers.rejectingReplicas(after.view, tp, change.After)...)
+		}
+		if !wasServed && hasLostISR(before.brokers.original, tp) {
+			d.Guessed = append(d.Guessed, tp)
+		}
+	}
+
+	// Does the partition still accept acks=all writes?
+	if !isServed {
+		return
+	}
+	writes := minISR.TakesWrites(after.view, tp, change.After)
+	if writes.Verdict == state.No {
+		alreadyRefused := wasServed && minISR.TakesWrites(before.view, tp, change.Before).Verdict == state.No
+		if !alreadyRefused {
+			d.Refusing = append(d.Refusing, tp)
+		}
+	}
+	inSync := len(change.After.ISR())
+	if wasServed && writes.Missing != nil && inSync < len(change.Before.ISR()) {
+		d.Unsure = append(d.Unsure, Shrunk{TopicPartition: tp, InSync: inSync, Missing: writes.Missing})
+	}
 }
 
 // Dismiss removes the conditional losses in topics for which isRuledOut returns true. Definite
