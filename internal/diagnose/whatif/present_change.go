@@ -1,0 +1,85 @@
+package whatif
+
+import (
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// A caller can act on a Copy in three ways: by steps such as stopping a broker (Change), by writing
+// to its ZooKeeper (Write), or by a client request to its controller (Ask).
+
+// Change applies steps, in the format used by tree files, and runs the simulation until the
+// controller is idle, the brokers have responded and their replicas have caught up.
+func (c *Copy) Change(steps ...model.Change) error {
+	for i := range steps {
+		step := &steps[i]
+		if err := c.applyStep(step, &After{}); err != nil {
+			return fmt.Errorf("step %s: %w", step.Do, err)
+		}
+
+		// The controller doesn't watch config znodes, and there may be one such step for each topic,
+		// so running the simulation after each of them would waste time.
+		changesConfig := model.ParsePath(step.Path).Kind == model.ConfigEntityZnode
+		isLast := i == len(steps)-1
+		if changesConfig && !isLast {
+			continue
+		}
+
+		if err := c.runUntilIdle(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Write applies ops as if an external client had written them to ZooKeeper, then runs the
+// simulation until it is idle. Paths must not include the chroot.
+func (c *Copy) Write(ops []model.Op) error {
+	c.brokers.operatorActed = true
+	if err := c.applyOps(ops); err != nil {
+		return err
+	}
+	return c.runUntilIdle()
+}
+
+// SnapshotAfterWrites returns a copy of snap with ops applied, before any controller has reacted to them.
+func SnapshotAfterWrites(snap *state.Snapshot, ops []model.Op) (*state.Snapshot, error) {
+	c, _, err := load(snap, controllerStays)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.applyOps(ops); err != nil {
+		return nil, err
+	}
+	return c.Snapshot(), nil
+}
+
+func (c *Copy) applyOps(ops []model.Op) error {
+	for i := range ops {
+		if err := c.applyOp(server.OpOf(&ops[i])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Ask sends request to the controller and runs the simulation until it is idle. The response is nil
+// if the controller sent none, as happens when it fails while handling the request.
+func (c *Copy) Ask(request model.Request) (model.Response, error) {
+	switch request.(type) {
+	case *model.ElectLeaders, *model.OperatorElects:
+		c.brokers.operatorActed = true
+	}
+
+	response, err := c.sendRequest(request)
+	if err != nil {
+		return response, err
+	}
+	return response, c.runUntilIdle()
+}
+
+// Lost returns the partitions that have lost records in the simulation, or may have.
+func (c *Copy) Lost() []model.TopicPartition { return partitionsOf(c.brokers.losses) }
