@@ -1,10 +1,6 @@
 package audit
 
 import (
-	"cmp"
-	"slices"
-	"strings"
-
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -117,53 +113,4 @@ func servicesFromOwnController(findings []model.Finding) map[model.TopicPartitio
 		}
 	}
 	return services
-}
-
-// A trouble is a kind of problem that a topic has. The constants are listed worst first.
-type trouble int
-
-const (
-	troubleOffline trouble = iota
-	troubleRejectsWrites
-	troubleUnknownService
-	troubleSingleInSync
-	troubleUnreadableOrDeleting
-	troubleUnderReplicated
-)
-
-// worstTrouble returns the worst kind of problem that a troubled topic has.
-func worstTrouble(topic model.TopicService) trouble {
-	switch {
-	case topic.Counts[model.ServiceOffline] > 0:
-		return troubleOffline
-	case topic.Counts.Refusing() > 0:
-		return troubleRejectsWrites
-	case topic.Counts[model.ServiceUnknown] > 0:
-		return troubleUnknownService
-	case topic.FewestInSync == 1:
-		return troubleSingleInSync
-	case topic.UnderReplicated > 0:
-		return troubleUnderReplicated
-	default:
-		return troubleUnreadableOrDeleting
-	}
-}
-
-// rankTroubledTopics sorts summary.Troubled by each topic's worst kind of problem and sets the
-// topics' Rank. It ignores how many partitions are affected, because that changes constantly during
-// a recovery.
-func rankTroubledTopics(summary *model.Services) {
-	worst := make(map[string]trouble, len(summary.Troubled))
-	for _, name := range summary.Troubled {
-		worst[name] = worstTrouble(summary.Topics[name])
-	}
-	slices.SortFunc(summary.Troubled, func(a, b string) int {
-		return cmp.Or(cmp.Compare(worst[a], worst[b]), model.InternalLast(a, b), strings.Compare(a, b))
-	})
-
-	for i, name := range summary.Troubled {
-		topic := summary.Topics[name]
-		topic.Rank = i + 1
-		summary.Topics[name] = topic
-	}
 }

@@ -31,7 +31,8 @@ func (a *Result) checkUnknownMinISR(brokers []int32, shrunk []whatif.Shrunk) err
 			single = append(single, p.TopicPartition)
 		}
 	}
-	return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would be left with one replica in sync (%s), and %s",
+	return fmt.Errorf(
+		"cannot tell whether it is safe to stop %s: %s would be left with one replica in sync (%s), and %s",
 		state.NameBrokers(brokers), model.Plural(len(single), "partition"),
 		model.FirstOf(single, maxNamedInReason, ", "), a.explainUnknownMinISR(smallest.Missing))
 }
