@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// A caller can act on a Copy in three ways: by steps such as stopping a broker (Change), by writing
+// This file lets a caller act on a Copy: by steps such as stopping a broker (Change), by writing
 // to its ZooKeeper (Write), or by a client request to its controller (Ask).
 
 // Change applies steps, in the format used by tree files, and runs the simulation until the
