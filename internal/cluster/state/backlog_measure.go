@@ -7,7 +7,7 @@ type taskTimes struct {
 	readyAt int64 // when the task became possible, by kstate's clock; 0 if unknown
 
 	age    time.Duration // the time since readyAt
-	waited time.Duration // the part of that time since the task last made progress
+	waited time.Duration // the part of that time since the task last made progress or a controller was elected
 	idle   time.Duration // the part of the wait since the controller made progress on anything
 
 	ageKnown  bool

@@ -8,6 +8,7 @@ import (
 // The registrations in /brokers/ids don't always show which brokers are up: brokers in KRaft mode
 // have none, a paste may omit them, and one may be malformed. kstate then counts a broker as live if
 // it serves a partition, that is, if a state znode names it as the leader or an in-sync follower.
+// For brokers in KRaft mode, it does so only during dual write, since the states may otherwise be stale.
 // Cluster.serving holds the number of partitions that each broker serves.
 
 // infersLivenessFromStates reports whether broker liveness is inferred from partition states

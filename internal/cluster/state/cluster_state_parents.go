@@ -7,8 +7,9 @@ import (
 )
 
 // A partition's state znode, /brokers/topics/T/partitions/N/state, lies below two znodes that hold
-// no data: "partitions" and N. If either of them can't be read, the state is hidden. kstate must then
-// treat it as unreadable, because a missing state would mean that the partition is new.
+// no data: "partitions" and N. If either of them can't be read, a state that was not found may only
+// be hidden. kstate must then treat it as unreadable, because a missing state would mean that the
+// partition is new.
 
 // applyPartitionsZnode applies a change to a topic's partitions znode. While that znode is
 // unreadable, a partition that appears to have no state znode may still have one.
