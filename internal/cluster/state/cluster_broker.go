@@ -90,7 +90,7 @@ func (s *Cluster) applyBrokerList() {
 func (s *Cluster) updateLiveness(id int32) bool {
 	wasLive := s.cluster.IsLive(id)
 	broker, isRegistered := s.registered[id]
-	isLive := isRegistered && id != s.kstateControllerID()
+	isLive := isRegistered && id != s.outsider()
 
 	// If the registration can't show whether the broker is up, infer that from the partition states.
 	// The broker counts as live while they name it as a leader or an in-sync follower.

@@ -64,10 +64,10 @@ func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) 
 	return *s.controllerReg, s.controllerReg.IsKRaft()
 }
 
-// kstateControllerID returns the active controller's ID if kstate itself is the controller, and -1 otherwise.
+// outsider returns the active controller's ID if kstate itself is the controller, and -1 otherwise.
 // As the controller, kstate registers as a broker so that brokers older than Kafka 3.0 can find it.
 // Unlike a real broker, it can't host replicas.
-func (s *Cluster) kstateControllerID() int32 {
+func (s *Cluster) outsider() int32 {
 	if s.controllerReg != nil && s.controllerReg.Outsider {
 		return s.controllerReg.Broker
 	}
@@ -77,12 +77,12 @@ func (s *Cluster) kstateControllerID() int32 {
 // applyController applies a change to /controller. The controller's status is computed later, on
 // demand, because it depends on which brokers are live.
 func (s *Cluster) applyController(z *model.Znode) {
-	previousOutsider := s.kstateControllerID()
+	previousOutsider := s.outsider()
 	s.storeController(z)
 	s.setKRaftOwned(s.Controller().Status == model.ControllerKRaft)
 
-	// An ID doesn't count as a live broker while kstate holds it as the controller (see kstateControllerID).
-	for _, id := range []int32{previousOutsider, s.kstateControllerID()} {
+	// An ID doesn't count as a live broker while kstate holds it as the controller (see outsider).
+	for _, id := range []int32{previousOutsider, s.outsider()} {
 		if id < 0 {
 			continue
 		}
