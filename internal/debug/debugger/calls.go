@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// This file performs the controller's ZooKeeper calls on another goroutine, so that the session's loop
-// never blocks on ZooKeeper.
+// This file performs the ZooKeeper calls of the controller's events on another goroutine, so that the
+// session's loop doesn't wait for them. For the calls of admin requests, see admin_steps.go.
 
 // A callJob holds a ZooKeeper call and everything needed to perform it outside the session's loop.
 type callJob struct {

@@ -10,8 +10,8 @@ import (
 )
 
 // This file pauses and resumes the controller, and handles the operator's commands to pause, continue and
-// step. A command that lets the controller move on first calls releaseHoldByKeypress, which tells package
-// hold that the operator has ended the wait.
+// step. Before they let a pending step be taken, these commands call releaseHoldByKeypress, which tells
+// package hold that the operator has ended the wait.
 
 // pause stops the controller before its next step and shows reason in the UI. It replaces any pause
 // that was postponed until kstate becomes the controller.

@@ -7,7 +7,7 @@ import (
 )
 
 // This file finds the pending requests that could lose records, by electing a leader from outside the ISR.
-// The result decides whether the pending step may be taken when a pause ends without the operator.
+// They are a reason to drop the pending step when a pause ends without the operator (see dropsOnRelease).
 
 // findLossyElections returns the partitions that could lose records in a requested election. This
 // includes elections that a requested reassignment would trigger. It ignores requests that have
