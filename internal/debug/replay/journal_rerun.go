@@ -13,11 +13,11 @@ import (
 // the engine is in sync, which means that it has taken exactly the recorded steps.
 //
 // The engine gets in sync at a record that starts an engine, and stays so until a step differs or
-// records are missing. From then on, it gets no records until the journal starts another engine.
+// records are missing. Once out of sync, it gets no records until the journal starts another engine.
 type engineRerun struct {
 	replay  *debugger.Replay // nil unless isPossible
 	inSync  bool
-	failure *debugger.NoCheckpoint // why the last record left the engine out of sync, if it did
+	failure *debugger.NoCheckpoint // why the engine is out of sync, once it has been fed a record
 
 	reproduced int // counts inputs and steps during a call to feed
 }
