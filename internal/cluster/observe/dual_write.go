@@ -65,7 +65,8 @@ func isHeartbeat(previous, current *model.MigrationState) bool {
 		current.KRaftMetadataOffset >= previous.KRaftMetadataOffset
 }
 
-// checkDualWrite detects the end of dual-write.
+// checkDualWrite detects the end of dual-write. It first applies a delayed deletion of /controller
+// if that is overdue.
 func (o *Observer) checkDualWrite(now time.Time) {
 	o.applyOverdueControllerDeletion(now)
 

@@ -76,8 +76,8 @@ func (tr *tracker) enqueueBefore(index int, c Update) {
 	})
 }
 
-// enqueueCreationBefore makes up the creation of the znode that the update deleted shows as gone,
-// and queues it directly before the change at index.
+// enqueueCreationBefore makes up the creation of a znode that kstate has seen only as deleted, and
+// queues it directly before the change at index.
 func (tr *tracker) enqueueCreationBefore(index int, deleted Update) {
 	zxid := max(tr.changes.list[index].sortKey, 1) // a czxid of 0 would mean that the znode is unknown
 
