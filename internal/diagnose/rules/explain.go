@@ -94,7 +94,7 @@ func (c *Checker) ExplainWith(
 	}
 
 	e.addRemainingCauses()
-	responses := e.addBrokerResponses()
+	responses := e.addBrokerAnswers()
 	if e.waitsForStuckController() {
 		opening.healthy = state.No
 	}

@@ -80,7 +80,7 @@ func (e *explainer) hasBlockingCause() bool {
 // conclude sets the explanation's verdict and answer text. It must be called after all causes have
 // been added. The missing argument describes any required data that couldn't be read, and is nil if
 // there is none. A definite problem is reported even if some data is missing.
-func (e *explainer) conclude(o opening, responses responseEffects, missing *state.MissingFacts) {
+func (e *explainer) conclude(o opening, responses answerEffects, missing *state.MissingFacts) {
 	// The brokers' responses take precedence over the subject's recorded state.
 	o = cmp.Or(responses.newOpening, o)
 
@@ -109,7 +109,7 @@ func (e *explainer) conclude(o opening, responses responseEffects, missing *stat
 
 // composeAnswer returns the answer's text: the opening, the first cause and any other faults that
 // the brokers' responses revealed. The verdict must have been set.
-func (e *explainer) composeAnswer(o opening, responses responseEffects, missing *state.MissingFacts) string {
+func (e *explainer) composeAnswer(o opening, responses answerEffects, missing *state.MissingFacts) string {
 	answer := o.words + responses.remark
 
 	firstCause := ""

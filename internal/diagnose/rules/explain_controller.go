@@ -309,15 +309,6 @@ func (e *explainer) delayCauses() (causes []model.Cause) {
 	return causes
 }
 
-// showControllerZnode is a Rule.Explain that marks the cause as blocking and cites /controller.
-func showControllerZnode(e *explainer, _ *model.Finding, cause *model.Cause) {
-	cause.Holds = true
-	cause.Evidence = []model.Evidence{e.controllerEvidence()}
-}
-
-// markBlocking is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
-func markBlocking(_ *explainer, _ *model.Finding, cause *model.Cause) { cause.Holds = true }
-
 // startupBlockerCauses returns a cause for each of the topic's znodes that would prevent a new controller
 // from starting.
 func (e *explainer) startupBlockerCauses(topic string) (causes []model.Cause) {

@@ -362,18 +362,3 @@ func (e *explainer) topicSkewCause(topic string) *model.Cause {
 		Resumes:  e.hints(balanceTopic(topic)),
 	}
 }
-
-// citeReassignmentRequest is a Rule.Explain that cites the reassignment request as the only evidence.
-func citeReassignmentRequest(e *explainer, _ *model.Finding, cause *model.Cause) {
-	cause.Evidence = []model.Evidence{e.citeZnode(model.ReassignPartitionsPath, "a reassignment request", "")}
-}
-
-// explainPendingElection is the Rule.Explain for a preferred election that hasn't been carried out.
-func (e *explainer) explainPendingElection(f *model.Finding, cause *model.Cause) {
-	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, "a preferred election request", "")}
-	if tp, found := e.neverLedInElection(); found {
-		cause.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-		cause.Holds = true
-		cause.Evidence = append(cause.Evidence, e.stateEvidence(tp))
-	}
-}

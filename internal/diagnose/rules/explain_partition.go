@@ -276,13 +276,3 @@ func (e *explainer) stateReadError(tp model.TopicPartition, p *model.Partition) 
 	}
 	return ""
 }
-
-// explainByPartition adapts a function that needs the finding's partition for use as a Rule.Explain.
-func explainByPartition(
-	explain func(*explainer, model.TopicPartition, *model.Partition, *model.Cause),
-) func(*explainer, *model.Finding, *model.Cause) {
-	return func(e *explainer, f *model.Finding, cause *model.Cause) {
-		tp := partitionOf(f)
-		explain(e, tp, e.view.Partition(tp), cause)
-	}
-}

@@ -207,7 +207,7 @@ func (e *explainer) slowBrokerCauses(name string) (causes []model.Cause) {
 
 // slowBrokerCause returns the most specific reason why a live broker may not be deleting its replicas.
 func (e *explainer) slowBrokerCause(id int32) model.Cause {
-	faultCause, hasFault := e.outOfActionCause(id)
+	faultCause, hasFault := e.brokerFaultCause(id)
 	switch {
 	case e.answer(id).HasFailedDir():
 		return model.Cause{

@@ -1,0 +1,52 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// This file checks a partition's availability, as ZooKeeper shows it, against what the brokers told kstate
+// when it queried them.
+
+// reconcileAvailability checks whether the brokers contradict ZooKeeper about tp's availability. For
+// example, the leader may be unresponsive or rejecting requests, or the brokers may be serving a
+// partition whose znode is out of date. If there is a contradiction, it corrects e.Availability and
+// returns a new opening statement for the explanation. Otherwise it returns the zero value.
+func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
+	if e.servedAnyway(tp) {
+		e.Availability = available
+		return unwell("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)
+	}
+	if e.Availability != available {
+		return opening{}
+	}
+
+	leader := e.view.Partition(tp).Leader()
+	fault, leaderIsFaulty := e.brokerFaultCause(leader)
+	if leaderIsFaulty {
+		e.Causes = append(e.Causes, fault)
+	}
+
+	// Look for a cause that shows that the leader isn't serving the partition. The fault that was
+	// just added counts only if the leader didn't respond at all.
+	i := slices.IndexFunc(e.Causes, func(c model.Cause) bool { return Kind(c.What) == LeaderNotServing })
+	if i < 0 && leaderIsFaulty && !e.answers().HasAnswered(leader) {
+		i = len(e.Causes) - 1
+	}
+	if i < 0 {
+		return opening{}
+	}
+
+	// Move that cause to the front.
+	cause := e.Causes[i]
+	e.Causes = slices.Delete(e.Causes, i, i+1)
+	e.Causes = slices.Insert(e.Causes, 0, cause)
+
+	e.Availability = unavailable
+	if e.hungOrFirewalled(leader) {
+		// A firewall may block kstate and still let the leader's clients through.
+		e.Availability = notKnown
+	}
+	return unwell("%s has a leader in ZooKeeper, but %s", tp, cause.Subject)
+}
