@@ -125,24 +125,6 @@ func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, sinc
 	return evidence
 }
 
-// runsElsewhere returns a message if an unregistered broker responded as a member of another
-// cluster, and "" otherwise.
-func (c *knownCluster) runsElsewhere(id int32) string {
-	for _, foreign := range c.answers().Symptoms.ForeignBrokers {
-		if foreign.Broker == id && !c.view.IsLiveOrShuttingDown(id) {
-			return fmt.Sprintf("broker %d is running at %s but has joined another cluster (%s): "+
-				"its zookeeper.connect points to different servers or a different chroot",
-				id, foreign.Address, foreign.ClusterID)
-		}
-	}
-	return ""
-}
-
-// runsUnregistered reports whether a broker is running although it isn't registered in this cluster.
-func (c *knownCluster) runsUnregistered(id int32) bool {
-	return c.isZombie(id) || c.runsElsewhere(id) != ""
-}
-
 // isOwnController reports whether id is kstate's own controller, which is the only controller that
 // can be active without being a broker.
 func (c *knownCluster) isOwnController(id int32) bool {

@@ -1,0 +1,62 @@
+package rules
+
+import (
+	"fmt"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// This file finds brokers whose Kafka release is too old for the inter-broker protocol that other brokers
+// use.
+
+// protocolTooNewFor reports whether the sending broker's inter-broker protocol version is too new
+// for the receiving broker's Kafka release. Brokers derive their request versions from the
+// configured protocol instead of negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
+func (c *knownCluster) protocolTooNewFor(sender, receiver int32) bool {
+	from, to := c.answer(sender), c.answer(receiver)
+	if from == nil || to == nil || to.Newest == model.NoIBP {
+		return false
+	}
+	protocol, err := model.ParseInterBrokerProtocol(from.Settings[config.Protocol])
+	if err != nil {
+		return false
+	}
+
+	// A protocol above the sender's own release shows that something in between, such as a proxy,
+	// hides API versions. The receiver may then be newer than it appears.
+	versionsAreHidden := protocol > from.Newest
+	return protocol > to.Newest && !versionsAreHidden
+}
+
+// tooNewFor returns the brokers whose inter-broker protocol version is too new for oldBroker.
+func (c *knownCluster) tooNewFor(oldBroker int32) (ids []int32) {
+	for _, id := range c.answers().IDs() {
+		if c.protocolTooNewFor(id, oldBroker) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// tooOldToReplicate checks whether the follower is out of sync because some broker runs too old a Kafka
+// release. If so, it returns that broker and true. Either the leader can't parse the follower's
+// fetch requests, or the follower can't parse the controller's requests.
+func (c *knownCluster) tooOldToReplicate(p *model.Partition, follower int32) (oldBroker int32, found bool) {
+	if c.protocolTooNewFor(follower, p.Leader()) {
+		return p.Leader(), true
+	}
+	return follower, c.protocolTooNewFor(c.controllerStatus().ID, follower)
+}
+
+// protocolText describes the mismatch between oldBroker's release and the other brokers' protocol.
+// The result of tooNewFor must not be empty.
+func (c *knownCluster) protocolText(oldBroker int32) string {
+	answer := c.answer(oldBroker)
+	release := model.Release{Oldest: answer.Oldest, Newest: answer.Newest}
+
+	newer := c.tooNewFor(oldBroker)
+	protocol := c.answer(newer[0]).Settings[config.Protocol]
+	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s",
+		oldBroker, release, config.Protocol, protocol, nameBrokers(newer))
+}
