@@ -1,0 +1,85 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// This file explains the settings and ACLs that keep a request to delete a topic from being made or carried
+// out. The request is a marker, the znode /admin/delete_topics/TOPIC.
+
+// droppedRequestCauses returns a cause if the controller discards deletion requests because
+// delete.topic.enable is false. This explains why a request has vanished. It returns nil otherwise.
+// Kafka: KafkaController.processTopicDeletion.
+func (e *explainer) droppedRequestCauses(topic string) []model.Cause {
+	controller := e.controllerStatus().ID
+	if e.deleteEnabled() || e.deletionFlaggedOff() || controller < 0 {
+		return nil
+	}
+
+	cause := model.Cause{
+		What: string(DeletionDisabled),
+		Subject: fmt.Sprintf("the controller, broker %d, will drop any request to delete it: %s is false",
+			controller, config.DeleteTopicEnable),
+		Evidence: []model.Evidence{e.markerEvidence(topic)},
+	}
+
+	// If no broker has deletion enabled, the setting is probably intended and needs no advice.
+	enabledOn := slices.DeleteFunc(e.answers().IDs(), func(id int32) bool {
+		return !model.IsOn(e.answers().Brokers[id].Settings[config.DeleteTopicEnable])
+	})
+	if len(enabledOn) > 0 {
+		cause.Subject += " there, but true on " + nameBrokers(enabledOn)
+		cause.Resumes = e.hints(e.enableDeletion(nil).when("if you want to delete the topic"))
+	}
+	return []model.Cause{cause}
+}
+
+// markerAccessCauses returns a cause if an ACL on /admin/delete_topics may keep the brokers from
+// requesting or finishing a deletion. See markerAccess.
+func (e *explainer) markerAccessCauses() []model.Cause {
+	denial, certain := e.markerAccess()
+	if denial == "" {
+		return nil
+	}
+
+	access := e.znodes.MarkerAccess()
+	owners := "only ZooKeeper's super user"
+	if access.Owners != nil {
+		owners = "only " + model.Printable(strings.Join(access.Owners, ", "))
+	}
+	return []model.Cause{{
+		What:     string(DeleteTopicsNotWritable),
+		Subject:  denial,
+		Holds:    certain && access.NoDelete,
+		Evidence: []model.Evidence{e.citeZnode(model.DeleteTopicsPath, "its ACL lets "+owners+" do that", "")},
+		Resumes:  e.hints(e.openMarkers()),
+	}}
+}
+
+// deletionFlagEvidence cites the znode with which LinkedIn's fork of Kafka disables topic deletion.
+func (e *explainer) deletionFlagEvidence() model.Evidence {
+	return e.citeZnode(model.TopicDeletionFlagPath,
+		"false, so LinkedIn's Kafka drops topic deletion requests regardless of server.properties", "")
+}
+
+// deletionDisabledCause returns the cause for a request that the controller will reject because topic
+// deletion is disabled.
+func (e *explainer) deletionDisabledCause(name string) model.Cause {
+	cause := model.Cause{
+		What:      string(model.DeleteTopicDisabled),
+		Subject:   "delete.topic.enable is false",
+		Holds:     true,
+		BlockedBy: []string{"config:delete.topic.enable"},
+		Evidence:  []model.Evidence{e.markerEvidence(name)},
+	}
+	if e.deletionFlaggedOff() {
+		cause.Subject = model.TopicDeletionFlagPath + " is false"
+		cause.Evidence = append(cause.Evidence, e.deletionFlagEvidence())
+	}
+	return cause
+}
