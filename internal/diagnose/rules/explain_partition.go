@@ -92,7 +92,7 @@ func (e *explainer) withOutages(keyword, text string, tp model.TopicPartition, p
 // unavailablePartition explains why a partition has no leader.
 func (e *explainer) unavailablePartition(tp model.TopicPartition, p *model.Partition) opening {
 	e.Why = e.offlineKeywords(tp)
-	for _, keyword := range rootFirst {
+	for _, keyword := range keywordsByPrecedence {
 		if slices.Contains(e.Why, keyword) {
 			cause := e.explainNotOnline(tp, p, keyword)
 			cause.Implied = len(e.Causes) > 0 && isImpliedKeyword(keyword, p, e.Why)
@@ -252,7 +252,8 @@ func (e *explainer) uncleanLossClause(tp model.TopicPartition, p *model.Partitio
 }
 
 // isImpliedKeyword reports whether keyword is redundant among the keywords that explain why p is
-// offline. A keyword is redundant if it follows from a more fundamental one. See rootFirst for their order.
+// offline. A keyword is redundant if it follows from a more fundamental one, which is
+// earlier in keywordsByPrecedence.
 func isImpliedKeyword(keyword string, p *model.Partition, keywords []string) bool {
 	isrDown := slices.Contains(keywords, state.NoLiveIsrMember)
 	switch keyword {

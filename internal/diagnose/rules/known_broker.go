@@ -1,10 +1,8 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"kstate/model"
 )
@@ -92,37 +90,6 @@ func (c *knownCluster) blocksDeletion(topic string, id int32) bool {
 	return slices.ContainsFunc(c.deletionBlockers(topic), func(b blocker) bool {
 		return b.namesBroker() && b.broker == id
 	})
-}
-
-// registrationEvidence returns evidence for a broker's registration. b is the decoded registration, or nil.
-func (c *knownCluster) registrationEvidence(id int32, b *model.Broker) model.Evidence {
-	return c.datedRegistrationEvidence(id, b, "")
-}
-
-// datedRegistrationEvidence is like registrationEvidence, but includes the registration time. The last
-// argument is a phrase from registeredSince, or "" to omit the time.
-func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, since string) model.Evidence {
-	text := "registered"
-	if b != nil {
-		text = fmt.Sprintf("registered%s, broker epoch %d", since, b.Epoch)
-
-		var endpoints []string
-		for i := range b.Endpoints {
-			endpoints = append(endpoints, b.Endpoints[i].String())
-		}
-		if endpoints != nil {
-			text += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
-		}
-	}
-
-	path := model.BrokerIDPath(id)
-	evidence := c.citeZnode(path, text, fmt.Sprintf("broker %d is not registered", id))
-	if b == nil || c.hasUnparsableRegistration(id) {
-		if znodeErr, ok := c.znodes.ZnodeError(path); ok {
-			evidence.Says = znodeErr.Short()
-		}
-	}
-	return evidence
 }
 
 // isOwnController reports whether id is kstate's own controller, which is the only controller that

@@ -108,13 +108,6 @@ var missedWithout = map[string]string{
 	model.LogDirEventNotificationPath: "failed log directories",
 }
 
-// brokerEvidence returns evidence showing whether a broker is registered.
-func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
-	ifExists := fmt.Sprintf("broker %d is registered", id)
-	ifMissing := fmt.Sprintf("broker %d is not registered", id)
-	return c.citeZnode(model.BrokerIDPath(id), ifExists, ifMissing)
-}
-
 // describeDown describes why the controller can't reach a broker that isn't live.
 func (c *knownCluster) describeDown(id int32) string {
 	if c.hasUnparsableRegistration(id) {
@@ -154,26 +147,6 @@ func describeController(controller model.ControllerStatus) string {
 		return "there is no controller"
 	}
 	return fmt.Sprintf("broker %d is the controller", controller.ID)
-}
-
-// controllerEvidence returns evidence of who the controller is according to /controller. If the
-// in-memory state disagrees, the evidence mentions both.
-func (c *knownCluster) controllerEvidence() model.Evidence {
-	controller := c.controllerStatus()
-	evidence := c.citeZnode(model.ControllerPath, describeController(controller), "there is no controller")
-	z, ok := c.readZnode(model.ControllerPath)
-	if !c.knows(state.ControllerMemory) || !ok {
-		return evidence
-	}
-
-	id, namesBroker, err := model.DecodeController(z.Path, z.Data)
-	switch {
-	case err != nil || !namesBroker:
-		evidence.Says = "cannot be read; in memory " + describeController(controller)
-	case id != controller.ID:
-		evidence.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, describeController(controller))
-	}
-	return evidence
 }
 
 // epochUnknown reports whether /controller_epoch is unreadable or invalid. If so, it is unknown which

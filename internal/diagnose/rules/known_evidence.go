@@ -1,0 +1,137 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file builds the evidence that explanations cite about partitions, brokers and the controller. A
+// piece of evidence usually names a znode and says what it shows. citeZnode takes two texts, one for when
+// the znode exists and one for when it doesn't.
+
+// stateEvidence returns evidence of tp's leader and ISR, taken from its state znode or from the
+// controller's in-memory state.
+func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
+	path := model.TopicPartitionStatePath(tp)
+	p := c.view.Partition(tp)
+	if p == nil || p.Leadership == nil {
+		text := "the partition's state"
+		if p != nil && p.Unreadable != "" {
+			text = c.describeUnreadable(path, p.Unreadable)
+		}
+		return c.citeZnode(path, text, "the partition never had a leader, or its state was deleted")
+	}
+
+	l := p.Leadership
+	if c.pasted() {
+		return pasteEvidence("%s has leader %s, ISR %s", tp, model.LeaderName(l.Leader), model.IDsOrNone(l.ISR))
+	}
+	text := fmt.Sprintf("leader %d, leader epoch %d, ISR %s, controller epoch %d",
+		l.Leader, l.LeaderEpoch, model.IDsOrNone(l.ISR), l.ControllerEpoch)
+	if l.Recovery == model.Recovering {
+		text += ", recovering from an unclean election"
+	}
+
+	// The partition epoch is the version of the state znode that the controller last saw.
+	evidence := c.citeZnode(path, text, "in memory "+text)
+	if evidence.Version != nil && *evidence.Version != l.PartitionEpoch {
+		evidence.Says = fmt.Sprintf("changed since the controller read version %d: %s", l.PartitionEpoch, text)
+	}
+	return evidence
+}
+
+// assignmentEvidence returns evidence of p's replicas, including any reassignment.
+func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
+	a := p.Assignment
+	text := fmt.Sprintf("partition %d has replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
+	if a.IsBeingReassigned() {
+		text += fmt.Sprintf(", adding %s, removing %s", model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing))
+	}
+	return c.citeTopic(tp.Topic, text, "there is no such topic, but the controller remembers it")
+}
+
+// epochEvidence returns evidence of the controller epoch in /controller_epoch. It also mentions the
+// in-memory epoch if that differs, as it does once another broker has become the controller.
+func (c *knownCluster) epochEvidence() model.Evidence {
+	evidence := c.citeZnode(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "treated as 0")
+	z, ok := c.readZnode(model.ControllerEpochPath)
+	if !c.knows(state.ControllerMemory) || !ok {
+		return evidence
+	}
+
+	storedEpoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
+	switch {
+	case err != nil:
+		evidence.Says = fmt.Sprintf("cannot be read; in memory controller epoch %d", c.view.Epoch)
+	case storedEpoch != c.view.Epoch:
+		evidence.Says = fmt.Sprintf("controller epoch %d; in memory %d", storedEpoch, c.view.Epoch)
+	}
+	return evidence
+}
+
+// offlineReplicaEvidence returns evidence of why tp's replicas on the given brokers are offline.
+func (c *knownCluster) offlineReplicaEvidence(tp model.TopicPartition, ids []int32) []model.Evidence {
+	_, evidence := c.outages(tp, ids)
+	return evidence
+}
+
+// controllerEvidence returns evidence of who the controller is according to /controller. If the
+// in-memory state disagrees, the evidence mentions both.
+func (c *knownCluster) controllerEvidence() model.Evidence {
+	controller := c.controllerStatus()
+	evidence := c.citeZnode(model.ControllerPath, describeController(controller), "there is no controller")
+	z, ok := c.readZnode(model.ControllerPath)
+	if !c.knows(state.ControllerMemory) || !ok {
+		return evidence
+	}
+
+	id, namesBroker, err := model.DecodeController(z.Path, z.Data)
+	switch {
+	case err != nil || !namesBroker:
+		evidence.Says = "cannot be read; in memory " + describeController(controller)
+	case id != controller.ID:
+		evidence.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, describeController(controller))
+	}
+	return evidence
+}
+
+// brokerEvidence returns evidence showing whether a broker is registered.
+func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
+	ifExists := fmt.Sprintf("broker %d is registered", id)
+	ifMissing := fmt.Sprintf("broker %d is not registered", id)
+	return c.citeZnode(model.BrokerIDPath(id), ifExists, ifMissing)
+}
+
+// registrationEvidence returns evidence for a broker's registration. b is the decoded registration, or nil.
+func (c *knownCluster) registrationEvidence(id int32, b *model.Broker) model.Evidence {
+	return c.datedRegistrationEvidence(id, b, "")
+}
+
+// datedRegistrationEvidence is like registrationEvidence, but includes the registration time. The last
+// argument is a phrase from registeredSince, or "" to omit the time.
+func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, since string) model.Evidence {
+	text := "registered"
+	if b != nil {
+		text = fmt.Sprintf("registered%s, broker epoch %d", since, b.Epoch)
+
+		var endpoints []string
+		for i := range b.Endpoints {
+			endpoints = append(endpoints, b.Endpoints[i].String())
+		}
+		if endpoints != nil {
+			text += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
+		}
+	}
+
+	path := model.BrokerIDPath(id)
+	evidence := c.citeZnode(path, text, fmt.Sprintf("broker %d is not registered", id))
+	if b == nil || c.hasUnparsableRegistration(id) {
+		if znodeErr, ok := c.znodes.ZnodeError(path); ok {
+			evidence.Says = znodeErr.Short()
+		}
+	}
+	return evidence
+}
