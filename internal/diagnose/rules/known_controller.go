@@ -8,6 +8,9 @@ import (
 	"kstate/model"
 )
 
+// This file decides whether the cluster has a working controller. The result of classifyController is
+// cached, and other code reads it by calling controllerTrouble.
+
 // classifyController returns the kind of finding that explains why the cluster has no working
 // controller. It returns "" if the controller is working or its condition is unknown.
 func (c *knownCluster) classifyController() Kind {
@@ -108,27 +111,6 @@ var missedWithout = map[string]string{
 	model.LogDirEventNotificationPath: "failed log directories",
 }
 
-// describeDown describes why the controller can't reach a broker that isn't live.
-func (c *knownCluster) describeDown(id int32) string {
-	if c.hasUnparsableRegistration(id) {
-		return fmt.Sprintf("broker %d's registration cannot be read", id)
-	}
-	return fmt.Sprintf("broker %d is %s", id, c.describeAbsence(id))
-}
-
-// hasUnparsableRegistration reports whether a broker's registration znode exists but can't be
-// parsed by kstate or a current Kafka controller. Older controllers may still be able to parse it.
-func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
-	return c.isUnparsableZnode(model.BrokerIDPath(id))
-}
-
-// correctRegistration returns the remedy for a broker with an unparsable registration.
-func correctRegistration(id int32) Plan {
-	return startByHand([]int32{id},
-		"restart broker %d with a security protocol for every listener (listener.security.protocol.map); "+
-			"until then, no newer controller can start", id)
-}
-
 // describeController returns a phrase that describes who the controller is.
 func describeController(controller model.ControllerStatus) string {
 	switch controller.Status {
@@ -156,83 +138,9 @@ func (c *knownCluster) epochUnknown() bool {
 	return hasError
 }
 
-// dualWrite reports whether a KRaft controller is in charge and is keeping the znodes up to date.
-func (c *knownCluster) dualWrite() bool {
-	return c.view.KRaft && c.znodes.Config().DualWrite
-}
-
-// leaderlessCause returns the cause for an offline partition when nothing is known about the
-// controller's state. It assumes that the controller will elect a leader as soon as an in-sync
-// replica is up.
-func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) model.Cause {
-	text := "it has no leader"
-	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
-		text = "it has no leader, and only " + nameBrokers(p.Leadership.ISR) + " could lead it without losing records"
-	}
-
-	return model.Cause{
-		What:     state.LeaderNone,
-		Subject:  text,
-		Holds:    true,
-		Evidence: []model.Evidence{c.stateEvidence(tp)},
-	}
-}
-
 // EpochMissing reports whether /controller_epoch is known not to exist.
 func (c *knownCluster) EpochMissing() bool {
 	return c.isKnownToBeAbsent(model.ControllerEpochPath)
-}
-
-// hasLeftoverMigration reports whether /migration is left over from an earlier migration. This is the case if
-// the znode says that the metadata was copied to KRaft, but no KRaft controller owns the cluster.
-func (c *knownCluster) hasLeftoverMigration() bool {
-	z, ok := c.readZnode(model.MigrationPath)
-	if !ok {
-		return false
-	}
-	migration, err := model.DecodeMigration(z.Path, z.Data)
-	if err != nil {
-		return false
-	}
-
-	status := c.controllerStatus().Status
-	mayBeKRaft := status == model.ControllerKRaft || status == model.ControllerUnparsable
-	return SkipsCopy(&migration) && !mayBeKRaft
-}
-
-// A migrationStage classifies the contents of /migration into the cases that need different advice.
-type migrationStage uint8
-
-const (
-	otherStage          migrationStage = iota // needs no special advice
-	emptyMigrationZnode                       // the znode has no data, which prevents any migration
-	awaitingBrokers                           // the KRaft controllers are waiting for the brokers to register
-)
-
-// migrationState returns the stage of a KRaft migration according to /migration, along with a description.
-func (c *knownCluster) migrationState() (stage migrationStage, text string) {
-	z, ok := c.readZnode(model.MigrationPath)
-	if !ok {
-		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
-	}
-	if len(z.Data) == 0 {
-		return emptyMigrationZnode, "/migration exists with no data: " +
-			"no migration has begun, and none can begin until it is removed"
-	}
-
-	m, err := model.DecodeMigration(z.Path, z.Data)
-	switch {
-	case err != nil:
-		// Nothing more specific is known.
-	case c.dualWrite():
-		return otherStage, "/migration exists, because a migration to KRaft is under way"
-	case c.hasLeftoverMigration():
-		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
-	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
-		return awaitingBrokers, "/migration contains only -1: " +
-			"KRaft controllers are running, but none will take over until every broker has registered with them"
-	}
-	return otherStage, "/migration exists: a migration to KRaft has begun"
 }
 
 // startupBlockerText describes a znode that keeps any new controller from starting.

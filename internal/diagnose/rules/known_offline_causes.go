@@ -167,3 +167,20 @@ func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 	}
 	return writers
 }
+
+// leaderlessCause returns the cause for an offline partition when nothing is known about the
+// controller's state. It assumes that the controller will elect a leader as soon as an in-sync
+// replica is up.
+func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) model.Cause {
+	text := "it has no leader"
+	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
+		text = "it has no leader, and only " + nameBrokers(p.Leadership.ISR) + " could lead it without losing records"
+	}
+
+	return model.Cause{
+		What:     state.LeaderNone,
+		Subject:  text,
+		Holds:    true,
+		Evidence: []model.Evidence{c.stateEvidence(tp)},
+	}
+}

@@ -1,0 +1,62 @@
+package rules
+
+import "kstate/model"
+
+// This file tells how far a migration to KRaft has progressed.
+
+// dualWrite reports whether a KRaft controller is in charge and is keeping the znodes up to date.
+func (c *knownCluster) dualWrite() bool {
+	return c.view.KRaft && c.znodes.Config().DualWrite
+}
+
+// hasLeftoverMigration reports whether /migration is left over from an earlier migration. This is the case if
+// the znode says that the metadata was copied to KRaft, but no KRaft controller owns the cluster.
+func (c *knownCluster) hasLeftoverMigration() bool {
+	z, ok := c.readZnode(model.MigrationPath)
+	if !ok {
+		return false
+	}
+	migration, err := model.DecodeMigration(z.Path, z.Data)
+	if err != nil {
+		return false
+	}
+
+	status := c.controllerStatus().Status
+	mayBeKRaft := status == model.ControllerKRaft || status == model.ControllerUnparsable
+	return SkipsCopy(&migration) && !mayBeKRaft
+}
+
+// A migrationStage classifies the contents of /migration into the cases that need different advice.
+type migrationStage uint8
+
+const (
+	otherStage          migrationStage = iota // needs no special advice
+	emptyMigrationZnode                       // the znode has no data, which prevents any migration
+	awaitingBrokers                           // the KRaft controllers are waiting for the brokers to register
+)
+
+// migrationState returns the stage of a KRaft migration according to /migration, along with a description.
+func (c *knownCluster) migrationState() (stage migrationStage, text string) {
+	z, ok := c.readZnode(model.MigrationPath)
+	if !ok {
+		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
+	}
+	if len(z.Data) == 0 {
+		return emptyMigrationZnode, "/migration exists with no data: " +
+			"no migration has begun, and none can begin until it is removed"
+	}
+
+	m, err := model.DecodeMigration(z.Path, z.Data)
+	switch {
+	case err != nil:
+		// Nothing more specific is known.
+	case c.dualWrite():
+		return otherStage, "/migration exists, because a migration to KRaft is under way"
+	case c.hasLeftoverMigration():
+		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
+	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
+		return awaitingBrokers, "/migration contains only -1: " +
+			"KRaft controllers are running, but none will take over until every broker has registered with them"
+	}
+	return otherStage, "/migration exists: a migration to KRaft has begun"
+}
