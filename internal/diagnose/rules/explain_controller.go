@@ -2,15 +2,13 @@ package rules
 
 import (
 	"fmt"
-	"slices"
-	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// This file implements "kstate why controller", and supplies the controller's problems to the
-// explanations of other subjects.
+// This file implements "kstate why controller". In a model.Cause, Subject is the sentence to show, Holds
+// marks a blocking cause and Resumes is the advice.
 
 // controller explains which broker is the controller and what work is pending for it.
 func (e *explainer) controller() opening {
@@ -134,68 +132,6 @@ func (e *explainer) addPendingFacts() {
 	}
 }
 
-// controllerCauses returns the causes that keep the controller from doing its work, if any. They
-// also apply to any subject that is waiting for the controller.
-func (e *explainer) controllerCauses() []model.Cause {
-	if e.knows(state.ControllerMemory) {
-		return e.inactiveControllerCauses()
-	}
-	if kind := e.controllerTrouble(); kind != "" && e.applies(byKind[kind]) {
-		return []model.Cause{e.causeOf(e.firstOf(kind))}
-	}
-	return nil
-}
-
-// inactiveControllerCauses returns a cause if kstate's own controller is inactive or has been replaced, in
-// which case its in-memory state can't be relied on. Otherwise it returns nil.
-func (e *explainer) inactiveControllerCauses() []model.Cause {
-	role := e.controllerStatus()
-	if id, replaced := e.successor(role); replaced {
-		return []model.Cause{{
-			What:     string(ControllerReplaced),
-			Subject:  replacedBy(id),
-			Holds:    true,
-			Evidence: []model.Evidence{e.controllerEvidence(), e.epochEvidence()},
-			Resumes:  advise(letItNotice),
-		}}
-	}
-	if role.Self {
-		return nil
-	}
-
-	cause := model.Cause{
-		What:     string(NoController),
-		Subject:  describeController(role) + "; kstate has no data until it takes over",
-		Holds:    true,
-		Evidence: []model.Evidence{e.citeZnode(model.ControllerPath, describeController(role), "there is no controller")},
-	}
-	// The --take-over flag is needed only to displace another controller.
-	if role.ID >= 0 {
-		cause.Resumes = advise("restart kstate control with --take-over")
-	}
-	return []model.Cause{cause}
-}
-
-func replacedBy(id int32) string {
-	return fmt.Sprintf("broker %d has taken over, but this controller hasn't noticed yet", id)
-}
-
-// letItNotice is the advice for when kstate's own controller has been replaced.
-const letItNotice = "let the controller continue; it will resign when ZooKeeper rejects its next write"
-
-// stuckEvidence returns the first few tasks that a stuck controller has failed to do.
-func (e *explainer) stuckEvidence() (evidence []model.Evidence) {
-	stuck := e.tasks(state.Stuck, state.Neglected)
-	for _, task := range stuck[:min(len(stuck), FewLines)] {
-		text := fmt.Sprintf("in the last %v, the controller has not %s or made any other progress",
-			task.Idle.Round(time.Second), task)
-
-		// The text is the same whether or not the task's znode exists.
-		evidence = append(evidence, e.citeZnode(task.Path(), text, text))
-	}
-	return evidence
-}
-
 // untimedWorkCauses returns a cause if the controller has pending work of unknown age and so may be
 // stuck. The cause appears in the output of "kstate why controller".
 func (e *explainer) untimedWorkCauses() []model.Cause {
@@ -225,61 +161,6 @@ func (e *explainer) untimedWorkCauses() []model.Cause {
 // workPending is the keyword (Cause.What) for work that is overdue, left over or of unknown age.
 const workPending = "work-pending"
 
-// explainInFlux explains a topic or partition that is still being created or that kept changing while
-// kstate read it. It returns noSuchSubject if neither applies. It also returns noSuchSubject if the
-// subject has an error-level finding.
-func (e *explainer) explainInFlux() opening {
-	s := e.Subject
-	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
-	if s.Topic == "" || hasError {
-		return noSuchSubject
-	}
-
-	unstable := e.znodes.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
-		if ref.Topic != s.Topic {
-			return false
-		}
-		return s.Kind == model.TopicSubject || ref.Kind == model.TopicZnode || ref.Partition == s.Partition
-	})
-	if unstable != nil && !unstable.Members() {
-		e.State = notKnown
-		return undecided("%s; try again", unstable)
-	}
-
-	uninitialized := First(e.Problems, PartitionNotInitialized)
-	if uninitialized == nil || !uninitialized.InProgress {
-		return noSuchSubject
-	}
-
-	// These sentences say it all, so their empty link keeps the first cause from being appended.
-	if s.Kind == model.TopicSubject {
-		e.State = NotDeleting
-		return well("%s has new partitions that are about to get leaders", s.Topic).linkedBy("")
-	}
-	e.State = model.NewPartition.String()
-	e.Availability = unavailable
-	e.Leadership = noLeader
-	return well("%s is new and about to get a leader", s.Name()).linkedBy("")
-}
-
-// waitsForStuckController reports whether a stuck controller is the root cause of any of the
-// subject's findings.
-func (e *explainer) waitsForStuckController() bool {
-	root := e.idleControllerRoot()
-	return root != "" && slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
-}
-
-// addStuckController lists the stuck controller as the explanation's first cause, if the subject is
-// waiting for it.
-func (e *explainer) addStuckController() {
-	alreadyListed := slices.ContainsFunc(e.Causes, func(c model.Cause) bool {
-		return Kind(c.What) == e.controllerTrouble()
-	})
-	if e.waitsForStuckController() && !alreadyListed {
-		e.Causes = append(e.controllerCauses(), e.Causes...)
-	}
-}
-
 // delayCauses returns up to two causes for the output of "kstate why controller". One describes the
 // controller's first overdue task, and the other describes the first leftover request in ZooKeeper.
 func (e *explainer) delayCauses() (causes []model.Cause) {
@@ -307,38 +188,4 @@ func (e *explainer) delayCauses() (causes []model.Cause) {
 		})
 	}
 	return causes
-}
-
-// startupBlockerCauses returns a cause for each of the topic's znodes that would prevent a new controller
-// from starting.
-func (e *explainer) startupBlockerCauses(topic string) (causes []model.Cause) {
-	for i := range e.facts.StartupBlockers {
-		if blocker := &e.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
-			causes = append(causes, e.blockerCause(blocker))
-		}
-	}
-	return causes
-}
-
-// warnOfLastController adds a warning if no new controller could start. The warning matters for any
-// subject, because advice often involves restarting a broker, which may be the controller.
-func (e *explainer) warnOfLastController() {
-	warned := slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return Kind(c.What) == ControllerCannotStart })
-	if e.hasSuccessor() || warned || len(e.Causes) == 0 || Kind(e.Causes[0].What) == NoPermission {
-		return
-	}
-
-	// Here the cause is only a warning. It doesn't block the subject that is being explained.
-	cause := e.blockerCause(&e.facts.StartupBlockers[0])
-	cause.Holds = false
-	e.Causes = append(e.Causes, cause)
-}
-
-// blockerCause returns the cause for a znode that would keep a new controller from starting.
-func (e *explainer) blockerCause(blocker *state.ZnodeError) model.Cause {
-	cause := model.Cause{What: string(ControllerCannotStart), Subject: e.startupBlockerText(blocker), Holds: true}
-	if blocker.Path != "" {
-		cause.Evidence = []model.Evidence{e.citeZnode(blocker.Path, blocker.Short(), "")}
-	}
-	return cause
 }

@@ -2,12 +2,8 @@ package rules
 
 import (
 	"fmt"
-	"maps"
 	"math"
-	"slices"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -113,34 +109,6 @@ func (t *leadershipTally) addPartition(tp model.TopicPartition, p *model.Partiti
 	}
 }
 
-// addBalanceTable adds a row to e.Balance for each broker. It also adds a cause for each broker that
-// is over the imbalance threshold, and one more if a reassignment may be holding up automatic balancing.
-func (e *explainer) addBalanceTable(tally *leadershipTally, auto balancer) {
-	// An imbalance means nothing if it was computed from only some of the partitions.
-	countedAll := e.known.Unread().CheckFacts(state.States|state.Deletions) == nil
-
-	anyElectable := false
-	for _, id := range slices.Sorted(maps.Keys(tally.shares)) {
-		share := tally.shares[id]
-		row := e.balanceRow(id, share, tally.leads[id], auto.percentage)
-		if row.Acts && countedAll {
-			e.Causes = append(e.Causes, e.imbalanceCause(&row, share, auto))
-		}
-
-		if len(row.Elects) > 0 {
-			anyElectable = true
-		}
-		if auto.paused {
-			row.Elects = []string{}
-		}
-		e.Balance = append(e.Balance, row)
-	}
-
-	if anyElectable && !e.electionWorsensSkew() && (auto.paused || auto.perhapsPaused) {
-		e.Causes = append(e.Causes, e.pausedBalancerCause(auto))
-	}
-}
-
 // emptyAssignmentsCause returns the cause for partitions that stop automatic balancing because they
 // have no replicas.
 func (e *explainer) emptyAssignmentsCause(partitions []model.TopicPartition) model.Cause {
@@ -225,140 +193,4 @@ func (e *explainer) leadershipOpening(tally *leadershipTally, skew *model.Cause)
 
 	e.addBackground(e.controllerEvidence())
 	return e.openingFromCauses(text)
-}
-
-// balanceRow returns a broker's row in the balance table.
-func (e *explainer) balanceRow(id int32, share *preferredShare, leads, thresholdPercent int) model.BrokerBalance {
-	row := model.BrokerBalance{
-		Broker:     id,
-		Live:       e.view.IsLive(id),
-		Unknown:    !e.view.ShowsWhoIsDown() && !e.view.IsLive(id),
-		Leads:      leads,
-		Preferring: share.total,
-		Elsewhere:  len(share.ledElsewhere),
-		Elects:     []string{},
-		CannotBe:   []model.NotElectable{},
-	}
-	if share.total > 0 {
-		row.Percent = 100 * float64(row.Elsewhere) / float64(share.total)
-		row.Acts = float64(row.Elsewhere)/float64(share.total) > float64(thresholdPercent)/100
-	}
-
-	for _, tp := range share.ledElsewhere {
-		if why := e.electionObstacle(tp); why != "" {
-			row.CannotBe = append(row.CannotBe, model.NotElectable{Partition: tp.String(), Why: why})
-		} else if row.Acts {
-			row.Elects = append(row.Elects, tp.String())
-		}
-	}
-	return row
-}
-
-// butElectionSkews ends the text of a cause that a preferred election would only seem to fix.
-const butElectionSkews = "; however, a manual or automatic preferred election would make leadership less balanced"
-
-// imbalanceCause returns the cause for a broker whose leader imbalance exceeds the threshold for
-// automatic balancing.
-func (e *explainer) imbalanceCause(row *model.BrokerBalance, share *preferredShare, auto balancer) model.Cause {
-	cause := model.Cause{
-		What: LeaderImbalance,
-		Subject: fmt.Sprintf("broker %d should lead %s (imbalance %.1f%%, threshold %d%%)",
-			row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage),
-		Holds:    true,
-		Evidence: e.stateEvidenceOfFirstFew(share.ledElsewhere),
-	}
-
-	electable := 0
-	partitionsByObstacle := map[string][]string{}
-	for _, tp := range share.ledElsewhere {
-		if why := e.whyNotElectable(tp); why != "" {
-			partitionsByObstacle[why] = append(partitionsByObstacle[why], tp.String())
-		} else {
-			electable++
-		}
-	}
-
-	// Advise waiting for automatic balancing only if it would be an improvement.
-	inConcentratedTopic := func(tp model.TopicPartition) bool { return e.concentratedTopics()[tp.Topic] }
-	if e.electionWorsensSkew() || slices.ContainsFunc(share.ledElsewhere, inConcentratedTopic) {
-		cause.Subject += butElectionSkews
-	} else if nextRun := auto.scheduleText(); electable > 0 && nextRun != "" {
-		cause.Resumes = e.hints(wait("wait for " + nextRun))
-	}
-	for _, why := range slices.Sorted(maps.Keys(partitionsByObstacle)) {
-		partitions := model.FirstOf(partitionsByObstacle[why], maxItemsShown, ", ")
-		cause.Resumes = append(cause.Resumes, advise("first fix what is blocking "+partitions+" ("+why+")")...)
-	}
-
-	if !row.Live && !row.Unknown {
-		cause.BlockedBy = []string{downBrokerRoot(row.Broker)}
-	}
-	if e.knows(state.ControllerMemory) && !auto.on {
-		cause.Evidence = append(cause.Evidence,
-			memoryEvidence("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
-	}
-	return cause
-}
-
-// ReplicasUneven is the Cause.What value used if no order of the replicas would give each broker its
-// share of the leaders.
-const ReplicasUneven = "replicas-uneven"
-
-// skewCause returns a cause if leadership would remain uneven even with every partition led by its
-// preferred replica. Otherwise it returns nil.
-func (e *explainer) skewCause() *model.Cause {
-	skew := e.skew()
-	// Pasted tool output may omit topics that make up for an uneven placement.
-	misplaced := skew.Placement && !e.pasted()
-	if e.view.KRaft || (!skew.Reordering && !misplaced) {
-		return nil
-	}
-
-	cause := &model.Cause{}
-	most, fewest := e.skewExtremes()
-	if skew.Reordering {
-		cause.What = string(PreferredReplicasUneven)
-		cause.Subject = "the preferred replicas are unevenly spread, so elections alone won't balance the leaders: "
-	} else {
-		cause.What = ReplicasUneven
-		cause.Subject = "the replicas are unevenly spread, so neither elections nor reordering will balance the leaders: "
-		cause.Resumes = advise(
-			fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
-	}
-	cause.Subject += e.skewText()
-
-	// A finding normally supplies the remedy for skew, but pasted output has no such finding.
-	if e.pasted() {
-		cause.Resumes = e.hints(e.balanceLeaders().withoutTrial())
-	}
-
-	// Cite the first few topics that prefer the most overloaded broker.
-	for t := range e.topicsOfOverloadedBroker() {
-		if e.pasted() && e.view.TopicCount == 1 {
-			cause.Resumes = e.hints(balanceTopic(t.Name))
-		}
-		description := fmt.Sprintf("broker %d is the preferred replica for %d of %s",
-			most.Broker, e.preferredCountIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
-		cause.Evidence = append(cause.Evidence, e.citeTopic(t.Name, description, ""))
-		if len(cause.Evidence) == FewLines {
-			break
-		}
-	}
-	return cause
-}
-
-// topicSkewCause returns a cause if one broker is the preferred leader for all of a topic's
-// partitions and reordering the replicas would help. Otherwise it returns nil.
-func (e *explainer) topicSkewCause(topic string) *model.Cause {
-	id, found := leaders.FirstInEveryList(e.view, topic)
-	if !found || e.view.KRaft || e.znodes.CheckTopicFacts(topic, state.Assignments) != nil {
-		return nil
-	}
-	return &model.Cause{
-		What: string(PreferredReplicasUneven),
-		Subject: fmt.Sprintf("broker %d is first in every replica list for %s, so an election won't spread its leaders",
-			id, topic),
-		Evidence: []model.Evidence{e.znodeEvidence(model.TopicPath(topic))},
-		Resumes:  e.hints(balanceTopic(topic)),
-	}
 }

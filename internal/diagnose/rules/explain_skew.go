@@ -1,0 +1,75 @@
+package rules
+
+import (
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// This file explains skew, which is an uneven spread of the preferred replicas across the brokers. No
+// election can fix it, so the replicas must be reordered or moved.
+
+// ReplicasUneven is the Cause.What value used if no order of the replicas would give each broker its
+// share of the leaders.
+const ReplicasUneven = "replicas-uneven"
+
+// skewCause returns a cause if leadership would remain uneven even with every partition led by its
+// preferred replica. Otherwise it returns nil.
+func (e *explainer) skewCause() *model.Cause {
+	skew := e.skew()
+	// Pasted tool output may omit topics that make up for an uneven placement.
+	misplaced := skew.Placement && !e.pasted()
+	if e.view.KRaft || (!skew.Reordering && !misplaced) {
+		return nil
+	}
+
+	cause := &model.Cause{}
+	most, fewest := e.skewExtremes()
+	if skew.Reordering {
+		cause.What = string(PreferredReplicasUneven)
+		cause.Subject = "the preferred replicas are unevenly spread, so elections alone won't balance the leaders: "
+	} else {
+		cause.What = ReplicasUneven
+		cause.Subject = "the replicas are unevenly spread, so neither elections nor reordering will balance the leaders: "
+		cause.Resumes = advise(
+			fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
+	}
+	cause.Subject += e.skewText()
+
+	// A finding normally supplies the remedy for skew, but pasted output has no such finding.
+	if e.pasted() {
+		cause.Resumes = e.hints(e.balanceLeaders().withoutTrial())
+	}
+
+	// Cite the first few topics that prefer the most overloaded broker.
+	for t := range e.topicsOfOverloadedBroker() {
+		if e.pasted() && e.view.TopicCount == 1 {
+			cause.Resumes = e.hints(balanceTopic(t.Name))
+		}
+		description := fmt.Sprintf("broker %d is the preferred replica for %d of %s",
+			most.Broker, e.preferredCountIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
+		cause.Evidence = append(cause.Evidence, e.citeTopic(t.Name, description, ""))
+		if len(cause.Evidence) == FewLines {
+			break
+		}
+	}
+	return cause
+}
+
+// topicSkewCause returns a cause if one broker is the preferred leader for all of a topic's
+// partitions and reordering the replicas would help. Otherwise it returns nil.
+func (e *explainer) topicSkewCause(topic string) *model.Cause {
+	id, found := leaders.FirstInEveryList(e.view, topic)
+	if !found || e.view.KRaft || e.znodes.CheckTopicFacts(topic, state.Assignments) != nil {
+		return nil
+	}
+	return &model.Cause{
+		What: string(PreferredReplicasUneven),
+		Subject: fmt.Sprintf("broker %d is first in every replica list for %s, so an election won't spread its leaders",
+			id, topic),
+		Evidence: []model.Evidence{e.znodeEvidence(model.TopicPath(topic))},
+		Resumes:  e.hints(balanceTopic(topic)),
+	}
+}
