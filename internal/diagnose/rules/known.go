@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"bytes"
 	"cmp"
 	"maps"
 	"slices"
@@ -79,13 +78,6 @@ type knownCluster struct {
 	lastSettings      decodedTopicSettings     // see topicSettings
 }
 
-// decodedTopicSettings holds the contents of a topic's config znode, both raw and decoded.
-type decodedTopicSettings struct {
-	topic  string
-	data   []byte
-	values map[string]string
-}
-
 // Facts holds the information that the rules need in addition to the znodes' contents. Every field
 // is optional.
 type Facts struct {
@@ -146,23 +138,6 @@ func (c *knownCluster) prepare() {
 
 	c.findingKeys = map[Kind]map[string]bool{}
 	c.assignmentDiffers = map[string]bool{}
-}
-
-// topicSettings returns a topic's config overrides. The caller must not modify the map. The last
-// result is cached, because several rules request it in a row and consecutive topics usually have
-// the same config.
-func (c *knownCluster) topicSettings(topic string) map[string]string {
-	last := &c.lastSettings
-	if last.topic == topic {
-		return last.values
-	}
-
-	last.topic = topic
-	if data := c.settings.Own(topic); !bytes.Equal(data, last.data) {
-		last.data = data
-		last.values, _ = model.DecodeConfig("", data) // the ConfigUnparsable rule reports any error
-	}
-	return last.values
 }
 
 // sortedKeys returns the keys of m in ascending order.

@@ -84,28 +84,3 @@ func (c *knownCluster) TopicsWithoutID() (names []string, othersHaveID bool) {
 	}
 	return names, othersHaveID
 }
-
-// describeUnreadable describes what is wrong with the znode at path. It returns the decoding error, without the path,
-// if there is one. Otherwise it returns the given reason, which callers take from the model.View.
-func (c *knownCluster) describeUnreadable(path, reason string) string {
-	if znodeErr, ok := c.znodes.ZnodeError(path); ok && !znodeErr.Refused {
-		return znodeErr.Short()
-	}
-	return model.Printable(reason)
-}
-
-// A dirFailure is a log directory failure notification that the controller hasn't read yet.
-type dirFailure struct {
-	path   string // of the notification's znode
-	broker int32
-}
-
-// dirFailures returns the pending notifications that can be decoded.
-func (c *knownCluster) dirFailures() (failures []dirFailure) {
-	for _, z := range c.znodesOf(model.LogDirEventZnode) {
-		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
-			failures = append(failures, dirFailure{path: z.Path, broker: id})
-		}
-	}
-	return failures
-}

@@ -1,0 +1,70 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file answers questions about failed log directories. A broker's notification in ZooKeeper says only
+// that some directory has failed. Which replicas it held is known only if kstate has queried the broker.
+
+// hasUnlocatedDirFailure reports whether a broker has reported a failed log directory and it is
+// unknown which replicas the directory held.
+func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
+	return c.znodes.ReportedFailedDir(id) && !c.answers().Knows(id, state.AboutLogs)
+}
+
+// mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory
+// whose contents are unknown. It returns true only if the replica is out of sync or the partition
+// has no leader.
+func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
+	if !c.hasUnlocatedDirFailure(id) {
+		return false
+	}
+	p := c.view.Partition(tp)
+	return p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
+}
+
+// inSyncWithDirFailure returns the members of tp's ISR that may be offline because of a failed log
+// directory whose contents are unknown.
+func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int32) {
+	for _, id := range c.view.Partition(tp).ISR() {
+		if c.mayBeOnFailedDir(id, tp) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// logDirEvidence returns evidence that a broker has a failed log directory.
+func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
+	answer := c.answer(id)
+	if answer == nil {
+		return memoryEvidence("broker %d reported a failed log directory", id)
+	}
+
+	for _, dir := range answer.Dirs {
+		if dir.Failed {
+			return brokerSays(id, "its log directory %s has failed", dir.Path)
+		}
+	}
+	return brokerSays(c.firstResponder(), "broker %d is up but has offline replicas", id)
+}
+
+// A dirFailure is a log directory failure notification that the controller hasn't read yet.
+type dirFailure struct {
+	path   string // of the notification's znode
+	broker int32
+}
+
+// dirFailures returns the pending notifications that can be decoded.
+func (c *knownCluster) dirFailures() (failures []dirFailure) {
+	for _, z := range c.znodesOf(model.LogDirEventZnode) {
+		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
+			failures = append(failures, dirFailure{path: z.Path, broker: id})
+		}
+	}
+	return failures
+}
