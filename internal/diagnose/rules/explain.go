@@ -94,14 +94,14 @@ func (c *Checker) ExplainWith(
 	}
 
 	e.addRemainingCauses()
-	responses := e.addBrokerAnswers()
+	effects := e.addBrokerAnswers()
 	if e.waitsForStuckController() {
 		opening.healthy = state.No
 	}
 	e.warnOfLastController()
 
 	missing := checkFacts(e.known.Unread(), s, factsNeededFor(s.Kind))
-	e.conclude(opening, responses, missing)
+	e.conclude(opening, effects, missing)
 	return e.Explanation, nil
 }
 

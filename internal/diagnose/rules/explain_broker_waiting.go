@@ -122,12 +122,3 @@ func (e *explainer) topicsDeletingOn(id int32) []string {
 func deletionWaits(topics []string) string {
 	return "the deletion of " + model.FirstOf(topics, maxItemsShown, ", ") + " is waiting for it"
 }
-
-// stateEvidenceOfFirstFew returns the state znodes of the first few partitions in list as evidence.
-func (e *explainer) stateEvidenceOfFirstFew(list []model.TopicPartition) []model.Evidence {
-	var out []model.Evidence
-	for _, tp := range list[:min(len(list), maxItemsShown)] {
-		out = append(out, e.stateEvidence(tp))
-	}
-	return out
-}

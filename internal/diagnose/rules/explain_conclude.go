@@ -80,13 +80,13 @@ func (e *explainer) hasBlockingCause() bool {
 // conclude sets the explanation's verdict and answer text. It must be called after all causes have
 // been added. The missing argument describes any required data that couldn't be read, and is nil if
 // there is none. A definite problem is reported even if some data is missing.
-func (e *explainer) conclude(o opening, responses answerEffects, missing *state.MissingFacts) {
+func (e *explainer) conclude(o opening, effects answerEffects, missing *state.MissingFacts) {
 	// The brokers' responses take precedence over the subject's recorded state.
-	o = cmp.Or(responses.newOpening, o)
+	o = cmp.Or(effects.newOpening, o)
 
 	// The findings in e.Problems are sorted by severity.
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
-	e.Found = o.healthy == state.No || hasError || responses.faults != nil
+	e.Found = o.healthy == state.No || hasError || effects.faults != nil
 	e.Undecided = !e.Found && (o.healthy == state.Undecided || missing != nil)
 
 	nothingToReport := !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0
@@ -101,7 +101,7 @@ func (e *explainer) conclude(o opening, responses answerEffects, missing *state.
 	if hasError && o.healthy == state.Undecided {
 		o.link = besides
 	}
-	e.Answer = e.composeAnswer(o, responses, missing)
+	e.Answer = e.composeAnswer(o, effects, missing)
 
 	e.noteUnread(missing)
 	finalizeExplanation(e.Explanation)
@@ -109,8 +109,8 @@ func (e *explainer) conclude(o opening, responses answerEffects, missing *state.
 
 // composeAnswer returns the answer's text: the opening, the first cause and any other faults that
 // the brokers' responses revealed. The verdict must have been set.
-func (e *explainer) composeAnswer(o opening, responses answerEffects, missing *state.MissingFacts) string {
-	answer := o.words + responses.remark
+func (e *explainer) composeAnswer(o opening, effects answerEffects, missing *state.MissingFacts) string {
+	answer := o.words + effects.remark
 
 	firstCause := ""
 	if o.link != "" && len(e.Causes) > 0 && Kind(e.Causes[0].What) != NoPermission {
@@ -123,7 +123,7 @@ func (e *explainer) composeAnswer(o opening, responses answerEffects, missing *s
 			answer += string(o.link) + e.withControllerPronoun(firstCause)
 		}
 	}
-	for _, fault := range responses.faults {
+	for _, fault := range effects.faults {
 		if fault != firstCause {
 			answer += string(besides) + fault
 		}

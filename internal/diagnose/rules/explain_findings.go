@@ -11,55 +11,6 @@ import (
 // from a rule. A cause adds evidence, and is worded for the subject that the user asked about. If
 // the explainer has already found a cause that covers a finding, the finding adds nothing.
 
-// About returns the findings that concern the subject s. For a topic, these include findings about
-// its partitions. For the controller, they include findings that affect several brokers or the
-// whole cluster.
-func About(list []model.Finding, s model.Subject) []model.Finding {
-	relevant := []model.Finding{}
-	for i := range list {
-		if isAbout(&list[i], s) {
-			relevant = append(relevant, list[i])
-		}
-	}
-	return relevant
-}
-
-// isAbout reports whether f concerns the subject s.
-func isAbout(f *model.Finding, s model.Subject) bool {
-	about := f.About()
-	sameBroker := f.Broker != nil && *f.Broker == s.Broker
-
-	switch s.Kind {
-	case model.TopicSubject:
-		return about.Topic == s.Topic || slices.Contains(f.Topics, s.Topic)
-
-	case model.PartitionSubject:
-		if about == s {
-			return true
-		}
-		// A finding about a broker concerns the partitions that it lists only if they fail to replicate.
-		concernsListed := f.Broker == nil || f.Is(FollowerNotFetching, LogNotReplicating, ISRNotExpanding)
-		return concernsListed && f.Reported != nil && slices.Contains(f.Partitions, s.Name())
-
-	case model.ReplicaSubject:
-		samePartition := about.Topic == s.Topic && about.Partition == s.Partition
-		return about.Kind == model.PartitionSubject && samePartition && sameBroker
-
-	case model.BrokerSubject:
-		if f.Broker == nil {
-			return slices.Contains(f.Brokers, s.Broker)
-		}
-		return sameBroker && f.Partition == ""
-
-	case model.LeadershipSubject:
-		return f.Is(LeaderNotPreferred, PreferredReplicasUneven)
-	}
-
-	// The subject is the controller.
-	aboutBrokerGroup := f.Broker == nil && len(f.Brokers) > 0
-	return about.Kind == model.ControllerSubject || aboutBrokerGroup || f.Is(ControllerCannotStart, VendorRegistration)
-}
-
 // addCauses adds a cause for each finding about the subject, skipping findings that are already
 // covered by an existing cause. If any kinds are given, it considers only findings of those kinds.
 func (e *explainer) addCauses(kinds ...Kind) {
@@ -139,28 +90,6 @@ func causeWithKeyword(keywords ...string) func(*model.Cause) bool {
 	return func(cause *model.Cause) bool { return slices.Contains(keywords, cause.What) }
 }
 
-// GroupByKind groups findings by kind, in order of first appearance. Findings that the controller
-// is about to resolve are grouped separately from others of the same kind.
-func GroupByKind(list []*model.Finding) (groups [][]*model.Finding) {
-	type groupKey struct {
-		kind             Kind
-		awaitsController bool
-	}
-
-	indexOf := map[groupKey]int{}
-	for _, f := range list {
-		key := groupKey{KindOf(f), awaitsController(f)}
-		i, ok := indexOf[key]
-		if !ok {
-			i = len(groups)
-			indexOf[key] = i
-			groups = append(groups, nil)
-		}
-		groups[i] = append(groups[i], f)
-	}
-	return groups
-}
-
 // withPronoun replaces the subject's name with "it" at the start of the given text, since the
 // explanation has already named the subject.
 func withPronoun(text string, e *model.Explanation) string {
@@ -208,53 +137,4 @@ func (e *explainer) summaryCause(group []*model.Finding) model.Cause {
 		cause.Evidence = append(cause.Evidence, e.evidenceOf(f)[0])
 	}
 	return cause
-}
-
-// evidenceOf returns the znodes that serve as evidence for f. There is at least one.
-func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
-	s := f.About()
-	switch {
-	case model.ParsePath(f.Path).Kind == model.TopicPartitionZnode:
-		// A partition's own znode has no content, so cite its topic instead.
-		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
-	case f.Path != "":
-		return []model.Evidence{e.znodeEvidence(f.Path)}
-	case len(f.Topics) > 0:
-		var evidence []model.Evidence
-		for _, topic := range f.Topics {
-			evidence = append(evidence, e.znodeEvidence(model.TopicPath(topic)))
-		}
-		return evidence
-	case s.Kind == model.PartitionSubject:
-		tp := model.TP(s.Topic, s.Partition)
-		if p := e.view.Partition(tp); p != nil && p.Assignment != nil {
-			return []model.Evidence{e.stateEvidence(tp), e.assignmentEvidence(tp, p)}
-		}
-		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
-	case s.Kind == model.TopicSubject:
-		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
-	case s.Kind == model.BrokerSubject:
-		return []model.Evidence{e.registrationEvidence(s.Broker, e.view.Broker(s.Broker))}
-	}
-	return []model.Evidence{e.controllerEvidence()}
-}
-
-// znodeEvidence returns evidence that briefly describes the znode at path, which may be of any kind.
-func (e *explainer) znodeEvidence(path string) model.Evidence {
-	description := "it exists"
-	switch ref := model.ParsePath(path); ref.Kind {
-	case model.TopicZnode:
-		if t := e.view.Topic(ref.Topic); t != nil {
-			description = model.Plural(t.PartitionCount(), "partition")
-		}
-	case model.ConfigEntityZnode:
-		description = "the configuration for " + model.ChildName(path)
-	case model.PartitionStateZnode:
-		return e.stateEvidence(ref.TopicPartition())
-	}
-
-	if znodeErr, ok := e.znodes.ZnodeError(path); ok {
-		description = znodeErr.Short()
-	}
-	return e.citeZnode(path, description, "no such znode")
 }
