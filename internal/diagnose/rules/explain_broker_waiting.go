@@ -15,7 +15,6 @@ import (
 // deletions, offline partitions, acks=all writes, reassignments and replication.
 func (e *explainer) addWaitingWorkCauses(id int32, w *brokerWorkload) {
 	registered := e.view.Broker(id) != nil
-	blockedBy := []string{downBrokerRoot(id)}
 
 	// A broker that is down or has a failed directory gets its remedies from its finding instead.
 	var restartAdvice, waitAdvice []model.Advice
@@ -24,63 +23,84 @@ func (e *explainer) addWaitingWorkCauses(id int32, w *brokerWorkload) {
 		waitAdvice = e.hints(waitFor(id))
 	}
 
-	if topics := w.blockedDeletions; len(topics) > 0 {
-		cause := model.Cause{
-			What:      WaitsForBroker,
-			Subject:   deletionWaits(topics),
-			Holds:     true,
-			BlockedBy: blockedBy,
-			Resumes:   restartAdvice,
-		}
-		for _, topic := range topics[:min(len(topics), maxItemsShown)] {
-			cause.Evidence = append(cause.Evidence, e.markerEvidence(topic))
-		}
-		e.Causes = append(e.Causes, cause)
+	if len(w.blockedDeletions) > 0 {
+		e.Causes = append(e.Causes, e.waitingDeletionsCause(id, w.blockedDeletions, restartAdvice))
 	}
-
-	if n := len(w.offline); n > 0 {
-		cause := model.Cause{
-			What: string(OfflinePartition),
-			Subject: fmt.Sprintf("%s that it could lead %s offline: %s",
-				model.Plural(n, "partition"), isOrAre(n), Examples(w.offline)),
-			Holds:     true,
-			BlockedBy: blockedBy,
-			Evidence:  e.stateEvidenceOfFirstFew(w.offline),
-		}
-		if registered {
-			cause.Resumes = seePartition(w.offline[0])
-		}
-		e.Causes = append(e.Causes, cause)
+	if len(w.offline) > 0 {
+		e.Causes = append(e.Causes, e.waitingOfflineCause(id, w.offline))
 	}
-
 	if rejecting := e.withTooFewInSync(w.lagging); len(rejecting) > 0 && !registered {
-		e.Causes = append(e.Causes, model.Cause{
-			What:      string(UnderMinISR),
-			Subject:   "acks=all writes are being rejected without it: " + NamePartitions(rejecting),
-			BlockedBy: blockedBy,
-			Evidence:  e.stateEvidenceOfFirstFew(rejecting[:1]),
-		})
+		e.Causes = append(e.Causes, e.waitingWritesCause(id, rejecting))
 	}
+	if len(w.moves) > 0 {
+		e.Causes = append(e.Causes, e.waitingReassignmentsCause(id, w.moves, waitAdvice))
+	}
+	if len(w.lagging) > 0 && registered && w.inSync > 0 {
+		e.Causes = append(e.Causes, e.waitingReplicationCause(id, w.lagging))
+	}
+}
 
-	if n := len(w.moves); n > 0 {
-		e.Causes = append(e.Causes, model.Cause{
-			What:     string(ReassignmentInProgress),
-			Subject:  fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), Examples(w.moves)),
-			Holds:    !registered,
-			Evidence: e.stateEvidenceOfFirstFew(w.moves),
-			Resumes:  waitAdvice,
-		})
+func (e *explainer) waitingDeletionsCause(id int32, topics []string, advice []model.Advice) model.Cause {
+	cause := model.Cause{
+		What:      WaitsForBroker,
+		Subject:   deletionWaits(topics),
+		Holds:     true,
+		BlockedBy: []string{downBrokerRoot(id)},
+		Resumes:   advice,
 	}
+	for _, topic := range topics[:min(len(topics), maxItemsShown)] {
+		cause.Evidence = append(cause.Evidence, e.markerEvidence(topic))
+	}
+	return cause
+}
 
-	if n := len(w.lagging); n > 0 && registered && w.inSync > 0 {
-		cause := model.Cause{
-			What:     string(UnderReplicated),
-			Subject:  fmt.Sprintf("it is out of sync for %s: %s", model.Plural(n, "partition"), Examples(w.lagging)),
-			Evidence: e.stateEvidenceOfFirstFew(w.lagging),
-		}
-		e.addLagEvidence(&cause, id, w.lagging)
-		e.Causes = append(e.Causes, cause)
+func (e *explainer) waitingOfflineCause(id int32, offline []model.TopicPartition) model.Cause {
+	cause := model.Cause{
+		What: string(OfflinePartition),
+		Subject: fmt.Sprintf("%s that it could lead %s offline: %s",
+			model.Plural(len(offline), "partition"), isOrAre(len(offline)), Examples(offline)),
+		Holds:     true,
+		BlockedBy: []string{downBrokerRoot(id)},
+		Evidence:  e.stateEvidenceOfFirstFew(offline),
 	}
+	if registered := e.view.Broker(id) != nil; registered {
+		cause.Resumes = seePartition(offline[0])
+	}
+	return cause
+}
+
+func (e *explainer) waitingWritesCause(id int32, rejecting []model.TopicPartition) model.Cause {
+	return model.Cause{
+		What:      string(UnderMinISR),
+		Subject:   "acks=all writes are being rejected without it: " + NamePartitions(rejecting),
+		BlockedBy: []string{downBrokerRoot(id)},
+		Evidence:  e.stateEvidenceOfFirstFew(rejecting[:1]),
+	}
+}
+
+func (e *explainer) waitingReassignmentsCause(
+	id int32, moves []model.TopicPartition, advice []model.Advice,
+) model.Cause {
+	registered := e.view.Broker(id) != nil
+	return model.Cause{
+		What: string(ReassignmentInProgress),
+		Subject: fmt.Sprintf("it is the target of %s: %s",
+			model.Plural(len(moves), "running reassignment"), Examples(moves)),
+		Holds:    !registered,
+		Evidence: e.stateEvidenceOfFirstFew(moves),
+		Resumes:  advice,
+	}
+}
+
+func (e *explainer) waitingReplicationCause(id int32, lagging []model.TopicPartition) model.Cause {
+	cause := model.Cause{
+		What: string(UnderReplicated),
+		Subject: fmt.Sprintf("it is out of sync for %s: %s",
+			model.Plural(len(lagging), "partition"), Examples(lagging)),
+		Evidence: e.stateEvidenceOfFirstFew(lagging),
+	}
+	e.addLagEvidence(&cause, id, lagging)
+	return cause
 }
 
 // withTooFewInSync returns the partitions in list that are below min.insync.replicas.
