@@ -7,6 +7,9 @@ import (
 	"kstate/model"
 )
 
+// This file works out which of a partition's replicas could be elected leader. It previews an election and
+// adds what is known about each candidate's broker and log directory.
+
 // replicaVerdicts reports, for each of a partition's replicas, whether it could be elected leader now.
 func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
 	isOnline := func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) }

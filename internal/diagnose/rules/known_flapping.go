@@ -30,7 +30,9 @@ func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
 // droppedBy checks whether the follower keeps dropping out of the ISRs of just one leader, given the
 // result of flappingReplicas. It returns that leader, or model.NoLeader if there is none. It also
 // returns any other followers that have the same problem with that leader alone.
-func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
+func (c *knownCluster) droppedBy(
+	follower int32, flapping map[int32][]model.TopicPartition,
+) (leader int32, others []int32) {
 	// The follower may have become the leader since it last dropped out.
 	leader = c.sharedLeader(flapping[follower])
 	if leader == model.NoLeader || leader == follower {

@@ -6,6 +6,8 @@ import (
 	"kstate/model"
 )
 
+// This file sums up what one broker does and what is waiting for it.
+
 // brokerWorkload summarizes one broker's replicas and the operations that depend on the broker, across all topics.
 type brokerWorkload struct {
 	// The numbers of partitions in which the broker has each role.
