@@ -6,8 +6,7 @@ import (
 	"kstate/model"
 )
 
-// This file answers questions about partition reassignments ("moves") and about the requests for
-// reassignments and elections under /admin.
+// This file tells what a running partition reassignment (a "move") is waiting for.
 
 // A moveStage identifies what a reassignment is waiting for.
 type moveStage uint8
@@ -124,63 +123,4 @@ func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
 		return nil
 	}
 	return moves
-}
-
-// isObsoleteEntry reports whether the entry for tp in /admin/reassign_partitions refers to a
-// partition that no longer exists or has since been recreated.
-func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
-	return c.view.Partition(tp) == nil || c.znodes.OutlivedByMoveRequest(tp)
-}
-
-// requestedElection returns the partitions listed in /admin/preferred_replica_election and reports
-// whether the znode could be read. It returns an error if the znode's data is invalid.
-func (c *knownCluster) requestedElection() (partitions []model.TopicPartition, found bool, err error) {
-	z, found := c.readZnode(model.PreferredReplicaElectionPath)
-	if !found {
-		return nil, false, nil
-	}
-
-	partitions, err = model.DecodePreferredReplicaElection(z.Path, z.Data)
-	if err == nil {
-		// Like Kafka, the decoder treats data that isn't JSON as an empty request.
-		err = model.WhyNotJSON(z.Path, z.Data)
-	}
-	return partitions, true, err
-}
-
-// findElecting returns the set of partitions with a pending preferred leader election request.
-func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
-	partitions, _, _ := c.requestedElection()
-	electing := make(map[model.TopicPartition]bool, len(partitions))
-	for _, tp := range partitions {
-		electing[tp] = true
-	}
-	return electing
-}
-
-// requestedMoves returns the reassignments listed in /admin/reassign_partitions and reports whether
-// the znode could be read. It returns an error if the znode's data is invalid.
-func (c *knownCluster) requestedMoves() (moves []model.PartitionReassignment, found bool, err error) {
-	z, found := c.readZnode(model.ReassignPartitionsPath)
-	if !found {
-		return nil, false, nil
-	}
-	moves, err = model.DecodeReassignPartitions(z.Path, z.Data)
-	return moves, true, err
-}
-
-// findMovesRequested returns the set of partitions listed in /admin/reassign_partitions.
-func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
-	moves, _, _ := c.requestedMoves()
-	requested := make(map[model.TopicPartition]bool, len(moves))
-	for _, m := range moves {
-		requested[m.TopicPartition] = true
-	}
-	return requested
-}
-
-// isMoving reports whether tp is being reassigned or has a pending reassignment request, which the
-// next controller would start.
-func (c *knownCluster) isMoving(tp model.TopicPartition) bool {
-	return c.view.Assignment(tp).IsBeingReassigned() || c.movesRequested()[tp]
 }
