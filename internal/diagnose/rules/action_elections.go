@@ -119,8 +119,8 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 func (pl *planner) electUnclean(list []model.TopicPartition, noOthersOffline bool) Plan {
 	const wideScopeCaveat = "the election will also cover partitions that go offline before you run it, so check its plan"
 
-	warnings := pl.riskingRecords(list)
-	warnings = then(warnings, pl.compareLogs(warnings.loses)).withCaveat(pl.shorterLogCaveat(list))
+	warnings := pl.markRecordsAtRisk(list)
+	warnings = then(warnings, pl.suggestComparingLogs(warnings.loses)).withCaveat(pl.shorterLogCaveat(list))
 	if pl.mayPredate24() {
 		return then(warnings, pl.putBestFirst(topicsOf(list)), pl.allowUncleanOnce(topicsOf(list)))
 	}
@@ -146,10 +146,10 @@ func (pl *planner) electUnclean(list []model.TopicPartition, noOthersOffline boo
 	return then(warnings, elections.withBatchedChanges(uncleanRequest(list...)))
 }
 
-// compareLogs returns a step that suggests querying the brokers to find the longest log before an
+// suggestComparingLogs returns a step that suggests querying the brokers to find the longest log before an
 // unclean election. It returns an empty plan if the brokers have already been queried, or if
 // querying them wouldn't help to choose a leader.
-func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
+func (pl *planner) suggestComparingLogs(list []model.TopicPartition) Plan {
 	hasUnknownLogs := func(tp model.TopicPartition) bool { return pl.unknownLogsCaveat(tp) != "" }
 	if pl.answers().Asked() || !slices.ContainsFunc(list, hasUnknownLogs) {
 		return Plan{}
@@ -161,10 +161,10 @@ func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
 	})
 }
 
-// riskingRecords returns a plan with no actions that marks the given partitions as at risk of data loss
+// markRecordsAtRisk returns a plan with no actions that marks the given partitions as at risk of data loss
 // from an unclean election. It skips any partition that has only one replica or has an in-sync
 // replica online.
-func (pl *planner) riskingRecords(list []model.TopicPartition) (plan Plan) {
+func (pl *planner) markRecordsAtRisk(list []model.TopicPartition) (plan Plan) {
 	for _, tp := range list {
 		if pl.inSyncIsUp(tp) {
 			continue
@@ -326,7 +326,7 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 		Leader:  best,
 		Unclean: true,
 	}
-	plan = pl.riskingRecords([]model.TopicPartition{tp})
+	plan = pl.markRecordsAtRisk([]model.TopicPartition{tp})
 	plan.actions = []action{{
 		kind:              InOrder(ReorderReplicas, ElectUnclean),
 		verb:              model.ActionRun,

@@ -113,7 +113,7 @@ func (pl *planner) configureAll(kind model.RemedyKind, topics []string, key, val
 // disableUnclean returns a plan that stops the controller from electing out-of-sync replicas for
 // the given topics. If there are only a few topics and a broker is up, the plan disables unclean
 // election without checking the current setting. Otherwise disableUnclean delegates to
-// ruleOutUnclean.
+// disableUncleanWhereEnabled.
 func (pl *planner) disableUnclean(topics []string) Plan {
 	// Skip topics that have both offline partitions and a config that stops brokers. The plan from
 	// correctSettings disables unclean election for them while it repairs the config.
@@ -124,14 +124,14 @@ func (pl *planner) disableUnclean(topics []string) Plan {
 	topics = slices.DeleteFunc(slices.Clone(topics), needsCorrection)
 
 	if len(topics) <= FewLines && len(pl.view.Live()) > 0 {
-		return pl.switchUncleanOff(topics)
+		return pl.disableUncleanOnAll(topics)
 	}
-	return pl.ruleOutUnclean(topics)
+	return pl.disableUncleanWhereEnabled(topics)
 }
 
-// switchUncleanOff returns a plan that disables unclean election for the given topics. Whether to
+// disableUncleanOnAll returns a plan that disables unclean election for the given topics. Whether to
 // re-enable it later is left to the operator.
-func (pl *planner) switchUncleanOff(topics []string) Plan {
+func (pl *planner) disableUncleanOnAll(topics []string) Plan {
 	plan := pl.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
 	if !slices.ContainsFunc(topics, pl.allowsUnclean) {
 		return plan
@@ -139,9 +139,9 @@ func (pl *planner) switchUncleanOff(topics []string) Plan {
 	return plan.withCaveat("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
 }
 
-// ruleOutUnclean returns a plan that disables unclean election on those topics where it is known to
+// disableUncleanWhereEnabled returns a plan that disables unclean election on those topics where it is known to
 // be enabled. The plan asks the operator to check the remaining topics.
-func (pl *planner) ruleOutUnclean(topics []string) Plan {
+func (pl *planner) disableUncleanWhereEnabled(topics []string) Plan {
 	var enabled, unconfirmed []string
 	for _, topic := range topics {
 		if pl.allowsUnclean(topic) {
@@ -150,7 +150,7 @@ func (pl *planner) ruleOutUnclean(topics []string) Plan {
 			unconfirmed = append(unconfirmed, topic)
 		}
 	}
-	plan := pl.switchUncleanOff(enabled)
+	plan := pl.disableUncleanOnAll(enabled)
 
 	// While all brokers are down, changing their default is easier than editing many topics.
 	hasOverride := func(topic string) bool { return pl.topicSettings(topic)[model.UncleanSetting] != "" }

@@ -64,14 +64,14 @@ type Plan struct {
 	Else              *Plan             // the plan to follow if the condition doesn't hold
 
 	// The side effects that are known without a simulation. Package audit adds those that it finds.
-	loses  []model.TopicPartition // the partitions that may lose records
-	harm   model.Harm             // the severity of the side effects
-	price  string                 // their description
-	caveat string                 // limitations that a simulation can't check, separated by "; "
+	loses       []model.TopicPartition // the partitions that may lose records
+	harm        model.Harm             // the severity of the side effects
+	sideEffects string                 // their description
+	caveat      string                 // limitations that a simulation can't check, separated by "; "
 
-	retreat   bool // it undoes the operator's work or reduces durability
-	implied   bool // it is an alternative that the preceding plan already covers
-	untriable bool // a simulation could carry it out, but would prove nothing
+	retreat    bool // it undoes the operator's work or reduces durability
+	implied    bool // it is an alternative that the preceding plan already covers
+	skipsTrial bool // a simulation could carry it out, but would prove nothing
 }
 
 func planOf(a action) Plan { return Plan{actions: []action{a}} }
@@ -104,14 +104,14 @@ func then(parts ...Plan) Plan {
 
 		whole.loses = append(whole.loses, p.loses...)
 		whole.harm = max(whole.harm, p.harm)
-		whole.price = joinDistinct(whole.price, "; ", p.price)
+		whole.sideEffects = joinDistinct(whole.sideEffects, "; ", p.sideEffects)
 		for clause := range strings.SplitSeq(p.caveat, "; ") {
 			whole.caveat = joinDistinct(whole.caveat, "; ", clause)
 		}
 
 		whole.retreat = whole.retreat || p.retreat
 		whole.implied = whole.implied || p.implied
-		whole.untriable = whole.untriable || p.untriable
+		whole.skipsTrial = whole.skipsTrial || p.skipsTrial
 	}
 	return whole
 }
@@ -170,14 +170,14 @@ func (p Plan) withCaveat(caveat string) Plan { return then(p, Plan{caveat: cavea
 
 // withSideEffect returns a copy of p with another side effect, which price describes.
 func (p Plan) withSideEffect(harm model.Harm, price string) Plan {
-	return then(p, Plan{harm: harm, price: price})
+	return then(p, Plan{harm: harm, sideEffects: price})
 }
 
 // asRetreat returns a copy of p that is ranked after the plans that fix the problem outright.
 func (p Plan) asRetreat() Plan { return then(p, Plan{retreat: true}) }
 
 // withoutTrial returns a copy of p that won't be simulated.
-func (p Plan) withoutTrial() Plan { return then(p, Plan{untriable: true}) }
+func (p Plan) withoutTrial() Plan { return then(p, Plan{skipsTrial: true}) }
 
 // Triable reports whether the entire plan can be tested on a simulated cluster.
 func (p Plan) Triable() bool {
@@ -190,7 +190,7 @@ func (p Plan) Triable() bool {
 			return false
 		}
 	}
-	return hasChanges && !p.untriable
+	return hasChanges && !p.skipsTrial
 }
 
 // Changes returns the changes that the plan makes to a simulated cluster.
@@ -276,9 +276,9 @@ func (p Plan) Remedy(to Target) model.Remedy {
 		Do:      p.Words(),
 		If:      p.condition,
 		When:    p.facts,
-		Act:     p.screenCommands(),
+		Act:     p.dashboardCommands(),
 		Harm:    p.harm,
-		Price:   p.price,
+		Price:   p.sideEffects,
 		Caveat:  p.caveat,
 		Retreat: p.retreat,
 		Implied: p.implied,
@@ -300,9 +300,9 @@ func (p Plan) Remedy(to Target) model.Remedy {
 	return r
 }
 
-// screenCommands returns the dashboard commands that carry out the plan, or nil if the dashboard
+// dashboardCommands returns the dashboard commands that carry out the plan, or nil if the dashboard
 // can't do all of it.
-func (p Plan) screenCommands() (list []model.Command) {
+func (p Plan) dashboardCommands() (list []model.Command) {
 	for i := range p.actions {
 		a := &p.actions[i]
 		if a.dashboardCommands == nil && !a.isReadOnly() {

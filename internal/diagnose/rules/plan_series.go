@@ -27,7 +27,7 @@ func (p Plan) asOneStep(words string) Plan {
 		kind:              p.Kind(),
 		verb:              model.ActionOther,
 		words:             words,
-		dashboardCommands: p.screenCommands(),
+		dashboardCommands: p.dashboardCommands(),
 		series:            p.actions,
 	}
 	if p.Triable() {

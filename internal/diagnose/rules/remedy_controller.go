@@ -46,7 +46,7 @@ func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 	}
 
 	removeAndMove := then(remove, moveController().withTextAppended(", or it will miss the next request"))
-	needsOtherRepair := adv.beforeNextController(removeAndMove).actions != nil
+	needsOtherRepair := adv.repairBeforeFailover(removeAndMove).actions != nil
 	if needsOtherRepair {
 		return []Plan{remove.withCaveat("the controller will miss further requests there until you move it, " +
 			"but fix the other findings first")}
@@ -74,7 +74,7 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 		plans = append(plans, adv.repairTopic(name))
 	}
 	if t := adv.view.Topic(name); t != nil && t.Reassigning > 0 {
-		plans = append(plans, adv.withoutAnyMove(name))
+		plans = append(plans, adv.eraseAllMoves(name))
 	}
 
 	// If the topic is being deleted anyway, remove what remains of it or let kstate take over.

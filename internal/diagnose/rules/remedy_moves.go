@@ -18,7 +18,7 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	m := adv.moveOf(tp, p)
 	switch m.stage {
 	case emptyTarget:
-		return []Plan{adv.withoutMove(tp)}
+		return []Plan{adv.eraseMove(tp)}
 	case targetsOffline:
 		plans = adv.replaceMove(tp, p)
 	case targetsLagging:
@@ -129,24 +129,24 @@ func (adv *adviser) abandonMoves() Plan {
 			"Their partitions will keep both the old and new replicas")
 }
 
-// withoutMove returns a plan that edits the topic's znode so that the next controller won't know
+// eraseMove returns a plan that edits the topic's znode so that the next controller won't know
 // that tp was being reassigned.
-func (adv *adviser) withoutMove(tp model.TopicPartition) Plan {
+func (adv *adviser) eraseMove(tp model.TopicPartition) Plan {
 	if adv.view.Topic(tp.Topic).Reassigning == 1 {
-		return adv.withoutAnyMove(tp.Topic)
+		return adv.eraseAllMoves(tp.Topic)
 	}
 	scope := fmt.Sprintf(" for partition %d", tp.Partition)
-	return adv.withoutMoves(tp.Topic, scope, func(n int32) bool { return n == tp.Partition })
+	return adv.eraseChosenMoves(tp.Topic, scope, func(n int32) bool { return n == tp.Partition })
 }
 
-// withoutAnyMove is like withoutMove, but for all of topic's partitions.
-func (adv *adviser) withoutAnyMove(topic string) Plan {
-	return adv.withoutMoves(topic, "", func(int32) bool { return true })
+// eraseAllMoves is like eraseMove, but for all of topic's partitions.
+func (adv *adviser) eraseAllMoves(topic string) Plan {
+	return adv.eraseChosenMoves(topic, "", func(int32) bool { return true })
 }
 
-// withoutMoves returns a plan that removes the reassignments of the chosen partitions from topic's
+// eraseChosenMoves returns a plan that removes the reassignments of the chosen partitions from topic's
 // znode. The scope describes those partitions, and is empty if all are chosen.
-func (adv *adviser) withoutMoves(topic, scope string, chosen func(partition int32) bool) Plan {
+func (adv *adviser) eraseChosenMoves(topic, scope string, chosen func(partition int32) bool) Plan {
 	words := "remove adding_replicas and removing_replicas" + scope + " from " + model.TopicPath(topic)
 	return adv.rewrite(words, topic, func(partition int32, a *model.ReplicaAssignment) {
 		if chosen(partition) {
@@ -217,7 +217,7 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 			plans = append(plans, ifDisks(adv.startWithLostDisks(down, down), nil, down))
 		}
 		goneForGood := fmt.Sprintf("if %s %s gone for good", nameBrokers(down), isOrAre(len(down)))
-		plans = append(plans, adv.editOut(down, name).when(goneForGood))
+		plans = append(plans, adv.removeFromAssignments(down, name).when(goneForGood))
 	}
 
 	isReassignment := func(b blocker) bool { return b.kind == movingPartition }
@@ -243,7 +243,7 @@ func (adv *adviser) endMovesBlockingDeletion(t *model.Topic) (plans []Plan) {
 	if adv.predates24() {
 		return append(plans, adv.abandonMoves())
 	}
-	return append(plans, then(adv.withoutAnyMove(t.Name), moveController()))
+	return append(plans, then(adv.eraseAllMoves(t.Name), moveController()))
 }
 
 // restartDeletion returns a plan that moves the controller so that the next one resumes a stalled

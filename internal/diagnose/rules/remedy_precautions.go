@@ -22,8 +22,8 @@ func (adv *adviser) WithPrecautions(p Plan) Plan {
 	p = adv.keepingInternalTopics(p)
 	p = adv.withoutUncleanElections(p)
 	p = adv.withCostOfFailover(p)
-	p = then(adv.beforeNextController(p), p)
-	p = adv.unlessDiskIsLost(p)
+	p = then(adv.repairBeforeFailover(p), p)
+	p = adv.requiringIntactDisks(p)
 	return adv.WithPrerequisites(p)
 }
 
@@ -64,9 +64,9 @@ func (adv *adviser) keepingInternalTopics(p Plan) Plan {
 	return then(cancel, p)
 }
 
-// beforeNextController returns the repair that must be done before p can safely replace the
+// repairBeforeFailover returns the repair that must be done before p can safely replace the
 // controller. The returned plan is empty if no repair is needed.
-func (adv *adviser) beforeNextController(p Plan) Plan {
+func (adv *adviser) repairBeforeFailover(p Plan) Plan {
 	if !adv.replacesController(p) {
 		return Plan{}
 	}
@@ -95,22 +95,22 @@ func (adv *adviser) beforeNextController(p Plan) Plan {
 // withoutUncleanElections prepends steps to p that disable unclean election for topics in which p
 // could trigger one by accident.
 func (adv *adviser) withoutUncleanElections(p Plan) Plan {
-	exposed := adv.exposedByStarts(p)
+	exposed := adv.endangeredByStarts(p)
 	stopped := adv.stoppedBy(p)
 	if stopped != nil || adv.replacesController(p) {
-		exposed = append(exposed, adv.exposedByStops(stopped)...)
+		exposed = append(exposed, adv.endangeredByStops(stopped)...)
 	}
 	slices.SortFunc(exposed, model.TopicPartition.Compare)
 
 	alreadyDisabled := uncleanDisabledBy(adv.WithPrerequisites(p))
 	topics := adv.topicsToProtect(p, exposed)
 	topics = slices.DeleteFunc(topics, func(topic string) bool { return alreadyDisabled[topic] })
-	return then(adv.ruleOutUnclean(topics), p)
+	return then(adv.disableUncleanWhereEnabled(topics), p)
 }
 
-// exposedByStarts returns the offline partitions that risk an unclean election because p starts
+// endangeredByStarts returns the offline partitions that risk an unclean election because p starts
 // another broker before any of their in-sync replicas.
-func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
+func (adv *adviser) endangeredByStarts(p Plan) (exposed []model.TopicPartition) {
 	starts := slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return !a.startsBrokers() })
 	for _, partition := range adv.leaderlessPartitions() {
 		if startsRiskUncleanElection(starts, partition) {
@@ -129,15 +129,15 @@ func startsRiskUncleanElection(starts []action, partition leaderless) bool {
 
 	for i := range starts {
 		ids := starts[i].brokers
-		if overlap(ids, partition.rivals) {
+		if overlap(ids, partition.riskyToStart) {
 			return true
 		}
-		if overlap(ids, partition.holders) {
+		if overlap(ids, partition.deadInSync) {
 			return false
 		}
 		// The controller looks for leaders whenever any broker starts, even one that it has never
 		// seen. It would then find the out-of-sync replica that is already up.
-		if partition.anyUp {
+		if partition.anyReplicaUp {
 			return true
 		}
 	}
@@ -156,10 +156,10 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 	return topics
 }
 
-// exposedByStops returns the partitions that risk an unclean election when the given brokers are
+// endangeredByStops returns the partitions that risk an unclean election when the given brokers are
 // stopped one at a time. A partition is at risk if it would be left with a live out-of-sync replica
 // but no live in-sync one. This includes partitions that are already in that state.
-func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
+func (adv *adviser) endangeredByStops(stopped []int32) (exposed []model.TopicPartition) {
 	for tp, p := range partitionsNotBeingDeleted(adv.view) {
 		if p.Leadership == nil {
 			continue
@@ -182,10 +182,10 @@ func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartit
 	return exposed
 }
 
-// unlessDiskIsLost keeps p from starting a partition's last in-sync replica with an empty disk. If p
+// requiringIntactDisks keeps p from starting a partition's last in-sync replica with an empty disk. If p
 // starts such a replica's broker, it adds the condition that the broker still has its data. It skips
 // brokers that p's conditions already cover.
-func (adv *adviser) unlessDiskIsLost(p Plan) Plan {
+func (adv *adviser) requiringIntactDisks(p Plan) Plan {
 	started := adv.downOf(p.Brokers(model.ActionStart, model.ActionOther))
 	holders := slices.DeleteFunc(started, func(id int32) bool {
 		hasCondition := slices.ContainsFunc(p.facts, func(c model.Condition) bool {

@@ -46,8 +46,8 @@ const validRegistration = `{"version":1,"host":"h","port":1,"jmx_port":-1}`
 
 func TestAPlanThatOnlyStopsABrokerHasAPrice(t *testing.T) {
 	plan := OfCluster(withOnlyReplicaOn2(validRegistration)).WithPrecautions(stop(2))
-	if plan.harm != model.HarmsWrites || plan.price != "t-0 will be offline while broker 2 is stopped" {
-		t.Errorf("it costs %q, harm %d", plan.price, plan.harm)
+	if plan.harm != model.HarmsWrites || plan.sideEffects != "t-0 will be offline while broker 2 is stopped" {
+		t.Errorf("it costs %q, harm %d", plan.sideEffects, plan.harm)
 	}
 }
 

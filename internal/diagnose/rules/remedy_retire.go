@@ -25,9 +25,9 @@ import (
 // kstate's own controller takes this one if it is free.
 const lastStaticID = 1000
 
-// retirable returns the dead brokers, or nil if kstate can't plan their permanent removal. One plan must
+// brokersToRetire returns the dead brokers, or nil if kstate can't plan their permanent removal. One plan must
 // remove them all, because a reassignment can't finish while any of its target replicas is down.
-func (adv *adviser) retirable() []int32 {
+func (adv *adviser) brokersToRetire() []int32 {
 	down := adv.downBrokers()
 
 	// The plan edits znodes. Pasted output doesn't show them, and a KRaft controller ignores them.
@@ -148,7 +148,7 @@ func isOnlyOn(p *model.Partition, ids []int32) bool {
 // plan isn't simulated, because a simulation covers only some topics. The "kstate reassign" command
 // runs its own test of the reassignments.
 func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
-	gone := adv.retirable()
+	gone := adv.brokersToRetire()
 	if gone == nil {
 		return nil
 	}
@@ -158,7 +158,7 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 	}
 
 	editedTopics := topicsOf(r.toEdit)
-	edits := then(ruleOutStart(gone), r.dataLossWarning(), adv.editOut(gone, editedTopics...))
+	edits := then(checkNotStarting(gone), r.dataLossWarning(), adv.removeFromAssignments(gone, editedTopics...))
 
 	coversAllOffline := len(r.unclean) == adv.view.OfflinePartitionCount
 	afterEdits := then(adv.electBest(r.unclean, coversAllOffline), adv.reassignRetiredReplicas(r))
@@ -178,9 +178,9 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 	return []Proposal{{Plan: plan, Named: RetireBroker}}
 }
 
-// ruleOutStart returns a step that checks that the brokers aren't starting up. It comes first in a
+// checkNotStarting returns a step that checks that the brokers aren't starting up. It comes first in a
 // retirement, because a broker that is recovering its logs after a crash looks the same as a dead one.
-func ruleOutStart(gone []int32) Plan {
+func checkNotStarting(gone []int32) Plan {
 	words := fmt.Sprintf("make sure that %s %s not starting up (a broker registers only after recovering its logs)",
 		nameBrokers(gone), isOrAre(len(gone)))
 	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
@@ -229,10 +229,10 @@ func (adv *adviser) warnOfFewerReplicas(partitions []model.TopicPartition) Plan 
 	return plan
 }
 
-// editOut returns a plan that removes the given brokers from the topics' assignment znodes. In a
+// removeFromAssignments returns a plan that removes the given brokers from the topics' assignment znodes. In a
 // topic that is being deleted, it removes them from every partition. In other topics, it changes
 // only the partitions that have no other replica.
-func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
+func (adv *adviser) removeFromAssignments(gone []int32, topics ...string) Plan {
 	if len(topics) == 0 {
 		return Plan{}
 	}

@@ -16,19 +16,19 @@ func TestThePriceOfARetirementNamesEveryLoss(t *testing.T) {
 	}
 	r := &retirement{gone: []int32{9}}
 	r.add(empty, partition(nil, 9), false, 3)
-	if plan := r.dataLossWarning(); plan.price != "" || plan.harm != model.Harmless {
-		t.Errorf("a partition that never had a record costs %q", plan.price)
+	if plan := r.dataLossWarning(); plan.sideEffects != "" || plan.harm != model.Harmless {
+		t.Errorf("a partition that never had a record costs %q", plan.sideEffects)
 	}
 
 	r.add(alone, partition(&model.LeaderIsrAndControllerEpoch{}, 9), false, 3)
 	plan := r.dataLossWarning()
-	if plan.price != "all records in alone-0 will be lost" || plan.harm != model.LosesAll || !slices.Contains(plan.loses, alone) {
-		t.Errorf("an only replica costs %q, harm %d, and loses %v", plan.price, plan.harm, plan.loses)
+	if plan.sideEffects != "all records in alone-0 will be lost" || plan.harm != model.LosesAll || !slices.Contains(plan.loses, alone) {
+		t.Errorf("an only replica costs %q, harm %d, and loses %v", plan.sideEffects, plan.harm, plan.loses)
 	}
 
 	r.add(behind, partition(&model.LeaderIsrAndControllerEpoch{}, 9, 1), true, 3)
-	if plan = r.dataLossWarning(); plan.price != "all records in alone-0 will be lost; the newest records in behind-0 will be lost" {
-		t.Errorf("with an unclean election, it costs %q", plan.price)
+	if plan = r.dataLossWarning(); plan.sideEffects != "all records in alone-0 will be lost; the newest records in behind-0 will be lost" {
+		t.Errorf("with an unclean election, it costs %q", plan.sideEffects)
 	}
 }
 
@@ -53,7 +53,7 @@ func TestNoBrokerIsRetiredInAPasteOrUnderKRaft(t *testing.T) {
 		s.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)),
 			Data: []byte(`{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[2]}`)})
 		row.change(s)
-		if have := OfCluster(s).retirable(); !slices.Equal(have, row.want) {
+		if have := OfCluster(s).brokersToRetire(); !slices.Equal(have, row.want) {
 			t.Errorf("%s: %v can be retired, want %v", name, have, row.want)
 		}
 	}

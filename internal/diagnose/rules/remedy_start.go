@@ -23,19 +23,19 @@ type leaderless struct {
 	model.TopicPartition
 	replicas []int32
 
-	// holders are the dead brokers in the ISR, which hold all the records unless they lost their disks.
-	holders []int32
-	// rivals are the dead brokers whose start may cause an unclean election, as long as no holder is up.
-	rivals []int32
+	// deadInSync are the dead brokers in the ISR, which hold all the records unless they lost their disks.
+	deadInSync []int32
+	// riskyToStart are the dead brokers whose start may cause an unclean election, as long as no holder is up.
+	riskyToStart []int32
 
 	awaitsElection bool // an in-sync replica is up, but the controller hasn't elected it
-	anyUp          bool // some replica is up, whether or not it is in sync
+	anyReplicaUp   bool // some replica is up, whether or not it is in sync
 }
 
 // needsUncleanElection reports whether the partition has several replicas but can't get a leader
 // from its ISR, no matter which brokers start.
 func (p leaderless) needsUncleanElection() bool {
-	return len(p.holders) == 0 && !p.awaitsElection && len(p.replicas) > 1
+	return len(p.deadInSync) == 0 && !p.awaitsElection && len(p.replicas) > 1
 }
 
 // findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
@@ -57,12 +57,12 @@ func (adv *adviser) findLeaderless() []leaderless {
 			offline := leaderless{
 				TopicPartition: tp,
 				replicas:       p.Assignment.Replicas,
-				holders:        adv.downOf(adv.cleanCandidates(p)),
+				deadInSync:     adv.downOf(adv.cleanCandidates(p)),
 				awaitsElection: adv.inSyncIsUp(tp),
-				anyUp:          len(adv.onlineReplicas(tp)) > 0,
+				anyReplicaUp:   len(adv.onlineReplicas(tp)) > 0,
 			}
 			if mayBeUnclean && !offline.awaitsElection && len(offline.replicas) > 1 {
-				offline.rivals = adv.rivalsOf(&offline, down)
+				offline.riskyToStart = adv.findRiskyToStart(&offline, down)
 			}
 			list = append(list, offline)
 		}
@@ -70,16 +70,16 @@ func (adv *adviser) findLeaderless() []leaderless {
 	return list
 }
 
-// rivalsOf returns the dead brokers whose start may cause an unclean election for a partition that
+// findRiskyToStart returns the dead brokers whose start may cause an unclean election for a partition that
 // allows one. The argument down lists all dead brokers.
-func (adv *adviser) rivalsOf(p *leaderless, down []int32) []int32 {
+func (adv *adviser) findRiskyToStart(p *leaderless, down []int32) []int32 {
 	// The controller looks for leaders whenever any broker starts. So if an out-of-sync replica is up,
 	// or may be, even a broker that doesn't host the partition can set off its election.
-	outOfSyncMayBeUp := !adv.view.ShowsWhoIsDown() && len(p.holders) < len(p.replicas)
-	if p.anyUp || outOfSyncMayBeUp {
-		return model.Without(down, p.holders)
+	outOfSyncMayBeUp := !adv.view.ShowsWhoIsDown() && len(p.deadInSync) < len(p.replicas)
+	if p.anyReplicaUp || outOfSyncMayBeUp {
+		return model.Without(down, p.deadInSync)
 	}
-	return adv.downOf(model.Without(p.replicas, p.holders))
+	return adv.downOf(model.Without(p.replicas, p.deadInSync))
 }
 
 // overlap reports whether a and b have a broker in common.
@@ -99,12 +99,12 @@ func (adv *adviser) startGroup(ids []int32) []int32 {
 	for len(group) > previousSize {
 		previousSize = len(group)
 		for _, p := range adv.leaderlessPartitions() {
-			linked := overlap(p.replicas, group) || overlap(p.rivals, group)
-			if !linked || len(p.holders) == 0 {
+			linked := overlap(p.replicas, group) || overlap(p.riskyToStart, group)
+			if !linked || len(p.deadInSync) == 0 {
 				continue
 			}
-			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.rivals, isLeftOut) {
-				group = adv.downOf(slices.Concat(group, p.replicas, p.rivals))
+			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.riskyToStart, isLeftOut) {
+				group = adv.downOf(slices.Concat(group, p.replicas, p.riskyToStart))
 			}
 		}
 	}
@@ -124,10 +124,10 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, exposed []
 	var awaitingHolder []*leaderless
 	for i := range offline {
 		p := &offline[i]
-		if !overlap(p.rivals, ids) {
+		if !overlap(p.riskyToStart, ids) {
 			continue
 		}
-		if overlap(p.holders, ids) {
+		if overlap(p.deadInSync, ids) {
 			awaitingHolder = append(awaitingHolder, p)
 		} else {
 			exposed = append(exposed, p.TopicPartition)
@@ -138,7 +138,7 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, exposed []
 		// The next stage has every broker that isn't a rival in a partition that still awaits a holder.
 		stage := slices.Clone(remaining)
 		for _, p := range awaitingHolder {
-			stage = slices.DeleteFunc(stage, func(id int32) bool { return slices.Contains(p.rivals, id) })
+			stage = slices.DeleteFunc(stage, func(id int32) bool { return slices.Contains(p.riskyToStart, id) })
 		}
 
 		// If no broker is safe to start, give up on those partitions and start all the rest together.
@@ -152,7 +152,7 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, exposed []
 		stages = append(stages, stage)
 		remaining = model.Without(remaining, stage)
 		awaitingHolder = slices.DeleteFunc(awaitingHolder, func(p *leaderless) bool {
-			return overlap(p.holders, stage)
+			return overlap(p.deadInSync, stage)
 		})
 	}
 	return stages, exposed
@@ -236,7 +236,7 @@ func (adv *adviser) canStayDown(id int32) bool {
 // replicas would truncate all their records.
 func (adv *adviser) holdsLastCopy(id int32) bool {
 	return slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
-		return len(p.replicas) > 1 && slices.Contains(p.holders, id)
+		return len(p.replicas) > 1 && slices.Contains(p.deadInSync, id)
 	})
 }
 
@@ -263,7 +263,7 @@ func (adv *adviser) startSurvivors(holders []int32) []Plan {
 	// Any of the brokers may start without the others, so no order can prevent an unclean election.
 	var exposed []model.TopicPartition
 	for _, p := range adv.leaderlessPartitions() {
-		if overlap(p.rivals, holders) {
+		if overlap(p.riskyToStart, holders) {
 			exposed = append(exposed, p.TopicPartition)
 		}
 	}
@@ -296,10 +296,10 @@ func auditAgain() Plan { return look("run kstate audit again with --ask-brokers"
 // A diskLossImpact describes what the offline partitions need if some brokers of a group have lost
 // their disks.
 type diskLossImpact struct {
-	intact  []leaderless           // have a holder in the group that still has its data
-	unclean []model.TopicPartition // have lost a holder, and need another replica to be elected
-	emptied []model.TopicPartition // have lost a holder, and have no other replica to elect
-	exposed []model.TopicPartition // have no holder in the group, and risk an unclean election when it starts
+	intact      []leaderless           // have a holder in the group that still has its data
+	needUnclean []model.TopicPartition // have lost a holder, and need another replica to be elected
+	emptied     []model.TopicPartition // have lost a holder, and have no other replica to elect
+	riskUnclean []model.TopicPartition // have no holder in the group, and risk an unclean election when it starts
 
 	othersStayOffline bool // some partition has no holder in the group
 	needsFailover     bool // the controller must elect a live in-sync replica before an empty one starts
@@ -311,7 +311,7 @@ type diskLossImpact struct {
 // have kept their data and those that have lost it. If it sets electionMayFail, it stops early.
 func (adv *adviser) assessDiskLoss(group, kept, lost []int32) (impact diskLossImpact) {
 	for _, p := range adv.leaderlessPartitions() {
-		lostHolder := overlap(p.holders, lost)
+		lostHolder := overlap(p.deadInSync, lost)
 		switch {
 		case p.awaitsElection:
 			if !lostHolder {
@@ -325,22 +325,22 @@ func (adv *adviser) assessDiskLoss(group, kept, lost []int32) (impact diskLossIm
 				return impact
 			}
 
-		case overlap(p.holders, kept):
+		case overlap(p.deadInSync, kept):
 			// A starting controller shrinks an ISR that is all down to one replica, which may be the
 			// lost one. So if no broker is up, a holder has to start first. Kafka: ReplicaStateMachine.startup.
 			if len(adv.view.Live()) == 0 && lostHolder {
-				p.rivals = model.Without(kept, p.holders)
+				p.riskyToStart = model.Without(kept, p.deadInSync)
 			}
 			impact.intact = append(impact.intact, p)
 
 		case !lostHolder:
 			impact.othersStayOffline = true
-			if overlap(p.rivals, group) {
-				impact.exposed = append(impact.exposed, p.TopicPartition)
+			if overlap(p.riskyToStart, group) {
+				impact.riskUnclean = append(impact.riskUnclean, p.TopicPartition)
 			}
 
-		case overlap(p.replicas, kept) || p.anyUp:
-			impact.unclean = append(impact.unclean, p.TopicPartition)
+		case overlap(p.replicas, kept) || p.anyReplicaUp:
+			impact.needUnclean = append(impact.needUnclean, p.TopicPartition)
 			if overlap(p.replicas, kept) && len(model.Without(p.replicas, lost)) > 1 {
 				impact.mustCompareLogs = true
 			}
@@ -364,13 +364,13 @@ func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
 	// Leave the unclean elections to the next audit if they can't be planned yet. While all brokers
 	// are down, there is no address to which to send the request.
 	allDown := len(adv.view.Live()) == 0
-	if impact.unclean != nil && (allDown || impact.mustCompareLogs) {
+	if impact.needUnclean != nil && (allDown || impact.mustCompareLogs) {
 		startKept := adv.startInOrder(kept, adv.leaderlessPartitions())
 		return then(startKept, auditAgain().withTextAppended(" before you start %s", nameBrokers(lost)))
 	}
 
 	// Get the clean elections done, either by starting brokers or by moving the controller.
-	plan := then(Plan{loses: impact.emptied}, adv.disableUnclean(topicsOf(impact.exposed)))
+	plan := then(Plan{loses: impact.emptied}, adv.disableUnclean(topicsOf(impact.riskUnclean)))
 	switch {
 	case len(kept) > 0:
 		// startInOrder waits for every stage but the last.
@@ -382,7 +382,7 @@ func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
 		plan = then(plan, moveController())
 	}
 
-	return then(plan, adv.electBest(impact.unclean, !impact.othersStayOffline), startEmpty(lost...))
+	return then(plan, adv.electBest(impact.needUnclean, !impact.othersStayOffline), startEmpty(lost...))
 }
 
 // startBrokers is a Proposer that starts the dead brokers. If only a few are down, they may have
@@ -430,7 +430,7 @@ func gatherReplicas(adv *adviser, findings []*model.Finding) (proposals []Propos
 	}
 
 	// One plan serves all of those partitions.
-	plan := then(adv.bringBack(adv.startGroup(toStart)), adv.compareLogs()).withoutTrial()
+	plan := then(adv.bringBack(adv.startGroup(toStart)), adv.auditToCompareLogs()).withoutTrial()
 	for _, f := range findings {
 		if hasDeadReplica[partitionOf(f)] {
 			proposals = append(proposals, Proposal{Plan: plan, For: f})
@@ -439,9 +439,9 @@ func gatherReplicas(adv *adviser, findings []*model.Finding) (proposals []Propos
 	return proposals
 }
 
-// compareLogs returns a step that reruns the audit to find the replica with the most records. It
+// auditToCompareLogs returns a step that reruns the audit to find the replica with the most records. It
 // comes before an unclean election, once all replicas are up.
-func (adv *adviser) compareLogs() Plan {
+func (adv *adviser) auditToCompareLogs() Plan {
 	audit := auditAgain()
 	if adv.pasted() {
 		audit = audit.withTextAppended(" and --zookeeper")
@@ -449,9 +449,9 @@ func (adv *adviser) compareLogs() Plan {
 	return audit.withTextAppended(" to elect the replica with the most records")
 }
 
-// startItself is like startBrokers but is for findings about the dead brokers themselves. Its plans
+// startReportedBrokers is like startBrokers but is for findings about the dead brokers themselves. Its plans
 // are offered even if they can't be simulated, because the ISRs prove that the start order is safe.
-func startItself(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+func startReportedBrokers(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
 	for _, proposal := range adv.startProposals() {
 		for _, f := range findings {
 			if slices.Contains(proposal.Brokers(model.ActionStart), *f.Broker) {

@@ -75,7 +75,7 @@ func (adv *adviser) plansForMissingReplicas(tp model.TopicPartition, p *model.Pa
 
 	// With no in-sync replica and no broker left to start, only an unclean election can help.
 	if !p.IsOnline() && len(p.ISR()) == 0 && len(down) == 0 && adv.pasteNeedsElection() {
-		return []Plan{adv.compareLogs()}
+		return []Plan{adv.auditToCompareLogs()}
 	}
 
 	plans := append(adv.suspectLeader(tp, p), adv.plansForMissingBrokers(ids)...)
@@ -94,7 +94,7 @@ func (adv *adviser) plansForMissingBrokers(ids []int32) (plans []Plan) {
 	if group := adv.startGroup(ids); len(group) > 0 {
 		var plan Plan
 		if adv.pasteNeedsElection() {
-			plan = then(adv.startInOrder(adv.downBrokers(), adv.leaderlessPartitions()), adv.compareLogs())
+			plan = then(adv.startInOrder(adv.downBrokers(), adv.leaderlessPartitions()), adv.auditToCompareLogs())
 		} else {
 			plan = adv.startInOrder(group, adv.leaderlessPartitions())
 		}

@@ -37,7 +37,7 @@ var brokerRules = []Rule{
 		Logged:   findBrokerDownInLogs,
 		Root:     brokerAsRoot,
 		Behind:   anyBlockingCause,
-		Remedies: []Proposer{startItself, each((*adviser).awaitOwnController), restoreBrokerIDs, retireBrokers},
+		Remedies: []Proposer{startReportedBrokers, each((*adviser).awaitOwnController), restoreBrokerIDs, retireBrokers},
 		Goal:     func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{

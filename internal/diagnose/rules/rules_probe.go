@@ -55,7 +55,7 @@ var probeRules = []Rule{
 		Cluster:      findZombieBroker,
 		Root:         brokerAsRoot,
 		Explain:      explainZombieBroker,
-		Remedies:     []Proposer{startItself}, // stopZombies adds the step that stops the broker first
+		Remedies:     []Proposer{startReportedBrokers}, // stopZombies adds the step that stops the broker first
 		Goal:         func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 		BeyondCopies: true,
 	},

@@ -18,11 +18,11 @@ import (
 
 // unstagedRepairs are the remedies without a row in repairs, each with its reason.
 var unstagedRepairs = map[string]string{
-	"abandonMoves":     "only for Kafka before 2.4, which the table's clusters are not",
-	"allowUncleanOnce": "only for Kafka before 2.4; TestRealRemediesBefore24 follows it",
-	"putBestFirst":     "only for Kafka before 2.4; TestRealRemediesBefore24 follows it",
-	"raiseFlag":        "only LinkedIn's Kafka reads that znode",
-	"ruleOutUnclean":   "it only asks to check the brokers; its edit is that of switchUncleanOff",
+	"abandonMoves":               "only for Kafka before 2.4, which the table's clusters are not",
+	"allowUncleanOnce":           "only for Kafka before 2.4; TestRealRemediesBefore24 follows it",
+	"putBestFirst":               "only for Kafka before 2.4; TestRealRemediesBefore24 follows it",
+	"raiseFlag":                  "only LinkedIn's Kafka reads that znode",
+	"disableUncleanWhereEnabled": "it only asks to check the brokers; its edit is that of disableUncleanOnAll",
 }
 
 // editingActions are the names in package rules by which a remedy edits a znode, a setting or an ACL.

@@ -129,7 +129,7 @@ var settingRepairs = []repair{
 		r.must(err)
 		r.repair("set min.insync.replicas=3")
 	}},
-	{name: "unclean-imminent", covers: "switchUncleanOff", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
+	{name: "unclean-imminent", covers: "disableUncleanOnAll", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
 		r.Stop(2)
 		r.write()
 		r.Stop(3)
@@ -157,7 +157,7 @@ var topicRepairs = []repair{
 	{name: "no-replicas", covers: "assignReplicas", run: func(r *repairer) {
 		r.repair("write replicas", r.editTopic(func(t *model.TopicAssignment) { t.Partitions[0].Replicas = nil }))
 	}},
-	{name: "move-to-nobody", covers: "withoutMoves", run: func(r *repairer) {
+	{name: "move-to-nobody", covers: "eraseChosenMoves", run: func(r *repairer) {
 		r.editTopic(func(t *model.TopicAssignment) { t.Partitions[0].Removing = t.Partitions[0].Replicas })
 		r.repair("remove adding_replicas")
 	}},
@@ -225,7 +225,7 @@ var requestRepairs = []repair{
 		r.repair("delete " + marker + "/child")
 		r.repair("move the controller")
 	}},
-	{name: "retired-broker", covers: "editOut", run: func(r *repairer) {
+	{name: "retired-broker", covers: "removeFromAssignments", run: func(r *repairer) {
 		r.putTopic("blocked", "1,9")
 		r.Cluster.Put(model.DeleteTopicPath("blocked"), "")
 		r.repair("remove broker 9 from")
