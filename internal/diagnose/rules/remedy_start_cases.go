@@ -1,0 +1,122 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// A dead broker that is in the ISR of an offline partition may hold the last copy of its records.
+// This file calls such a broker a holder. If a holder returns with an empty disk, it becomes the leader
+// and the other replicas truncate their logs. kstate can't see a dead broker's disk, so the plan that
+// starts the brokers has a case for each possibility: all, some or none of the holders have their data.
+
+// bringBack returns a plan that starts a group of dead brokers, as returned by startGroup. If any
+// of them is a partition's last in-sync replica, the plan includes alternatives in case that broker
+// has lost its disk.
+func (adv *adviser) bringBack(group []int32) Plan {
+	plan := adv.startInOrder(group, adv.leaderlessPartitions())
+	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !adv.holdsLastCopy(id) })
+
+	// If no broker holds the last copy of a partition, the state of the disks doesn't matter.
+	if len(holders) == 0 {
+		plan.Else = adv.ifBrokersDoNotExist(group)
+		if slices.Contains(group, lastStaticID) {
+			plan = plan.withCaveat(fmt.Sprintf(
+				"only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
+		}
+		return plan
+	}
+
+	// In the first case, all holders still have their data.
+	plan = ifDisks(plan, holders, nil)
+	if len(holders) == len(group) {
+		plan.trailingCondition = singularOrPlural(group, "if it still has its data", "if they still have their data")
+	}
+	cases := []Plan{plan}
+
+	// In the next cases, only some of them do.
+	needed := slices.DeleteFunc(slices.Clone(group), adv.canStayDown)
+	if len(holders) == 2 {
+		first, second := holders[:1], holders[1:]
+		firstLost := ifDisks(adv.startWithLostDisks(needed, first), second, first)
+		secondLost := ifDisks(adv.startWithLostDisks(needed, second), first, second)
+		cases = append(cases, firstLost, secondLost)
+	} else if len(holders) > 2 {
+		cases = append(cases, adv.startSurvivors(holders)...)
+	}
+
+	// In the last case, none does.
+	cases = append(cases, ifDisks(adv.startWithLostDisks(needed, holders), nil, holders))
+	return firstCase(cases...)
+}
+
+// holdsLastCopy reports whether a dead broker is in the ISR of a replicated offline partition, so
+// that it could become the leader with whatever is on its disk. If the disk is empty, the other
+// replicas would truncate all their records.
+func (adv *adviser) holdsLastCopy(id int32) bool {
+	return slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
+		return len(p.replicas) > 1 && slices.Contains(p.deadInSync, id)
+	})
+}
+
+// canStayDown reports whether a recovery can go ahead without the broker. That is the case if the
+// broker may never have run and hosts no offline partition.
+func (adv *adviser) canStayDown(id int32) bool {
+	isOnBroker := func(p leaderless) bool { return slices.Contains(p.replicas, id) }
+	return adv.onlyTargetOf(id) != nil && !slices.ContainsFunc(adv.leaderlessPartitions(), isOnBroker)
+}
+
+// ifDisks returns a copy of p that applies only if the brokers in kept still have their data and
+// the brokers in lost don't.
+func ifDisks(p Plan, kept, lost []int32) Plan {
+	var words []string
+	if len(lost) > 0 {
+		words = append(words, nameBrokers(lost)+singularOrPlural(lost, " has lost its disk", " have lost their disks"))
+	}
+	if len(kept) > 0 {
+		words = append(words, nameBrokers(kept)+singularOrPlural(kept, " still has its data", " still have their data"))
+	}
+
+	facts := append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)
+	return p.when("if "+strings.Join(words, " and "), facts...)
+}
+
+// startSurvivors returns plans to use if some, but not all, of the given brokers have lost their
+// disks. There are too many combinations to list, so the plans start only the brokers that still
+// have their data. The next audit will cover the rest. The first plan is for human readers, and the
+// others are its machine-readable equivalent.
+func (adv *adviser) startSurvivors(holders []int32) []Plan {
+	// Any of the brokers may start without the others, so no order can prevent an unclean election.
+	var endangered []model.TopicPartition
+	for _, p := range adv.leaderlessPartitions() {
+		if overlap(p.riskyToStart, holders) {
+			endangered = append(endangered, p.TopicPartition)
+		}
+	}
+	disableUnclean := adv.disableUnclean(topicsOf(endangered))
+
+	forHumans := then(
+		adv.saveLastCopies(start(holders...)),
+		disableUnclean,
+		startByHand(nil, "start only those that still have their data"),
+		auditAgain(),
+	)
+	cases := []Plan{forHumans.when("if some of them have lost their disks")}
+
+	// A series of many commands is too long to repeat for each broker. Give it once and leave the
+	// starts to the next audit, which will no longer need it. A plan is "implied" if forHumans
+	// already covers it.
+	if disableUnclean.hasSeries() {
+		return append(cases, then(disableUnclean, auditAgain(), Plan{implied: true}).withoutTrial())
+	}
+
+	for _, id := range holders {
+		startOne := ifDisks(then(disableUnclean, start(id)), []int32{id}, nil).withoutTrial()
+		startOne.implied = true
+		cases = append(cases, startOne)
+	}
+	return cases
+}

@@ -1,0 +1,178 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// This file finds an order in which dead brokers can start without causing an unclean election.
+// For example, if an offline partition allows unclean election and has replicas 1 and 2 but only 2 in
+// its ISR, then broker 2 must be up before broker 1 starts.
+
+// A leaderless describes an offline partition and the dead brokers whose start order affects its
+// next election.
+type leaderless struct {
+	model.TopicPartition
+	replicas []int32
+
+	// deadInSync are the dead brokers in the ISR, which hold all the records unless they lost their disks.
+	deadInSync []int32
+	// riskyToStart are the dead brokers whose start may cause an unclean election, until one of deadInSync is up.
+	riskyToStart []int32
+
+	awaitsElection bool // an in-sync replica is up, but the controller hasn't elected it
+	anyReplicaUp   bool // some replica is up, whether or not it is in sync
+}
+
+// needsUncleanElection reports whether the partition has several replicas but can't get a leader
+// from its ISR, no matter which brokers start.
+func (p leaderless) needsUncleanElection() bool {
+	return len(p.deadInSync) == 0 && !p.awaitsElection && len(p.replicas) > 1
+}
+
+// findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
+// Use adv.leaderlessPartitions, which caches the result.
+func (adv *adviser) findLeaderless() []leaderless {
+	list := make([]leaderless, 0, adv.view.OfflinePartitionCount)
+	down := adv.downBrokers()
+	for t := range adv.view.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || adv.view.IsQueued(t.Name) {
+			continue
+		}
+		mayBeUnclean := adv.mayBeUnclean(t.Name)
+
+		for n, p := range t.Partitions() {
+			if p.Leadership == nil || p.State != model.OfflinePartition {
+				continue
+			}
+			tp := model.TP(t.Name, n)
+			offline := leaderless{
+				TopicPartition: tp,
+				replicas:       p.Assignment.Replicas,
+				deadInSync:     adv.downOf(adv.cleanCandidates(p)),
+				awaitsElection: adv.inSyncIsUp(tp),
+				anyReplicaUp:   len(adv.onlineReplicas(tp)) > 0,
+			}
+			if mayBeUnclean && !offline.awaitsElection && len(offline.replicas) > 1 {
+				offline.riskyToStart = adv.findRiskyToStart(&offline, down)
+			}
+			list = append(list, offline)
+		}
+	}
+	return list
+}
+
+// findRiskyToStart returns the dead brokers whose start may cause an unclean election for a partition
+// that allows one. The argument down lists all dead brokers.
+func (adv *adviser) findRiskyToStart(p *leaderless, down []int32) []int32 {
+	// The controller looks for leaders whenever any broker starts. So if an out-of-sync replica is up,
+	// or may be, even a broker that doesn't host the partition can set off its election.
+	outOfSyncMayBeUp := !adv.view.ShowsWhoIsDown() && len(p.deadInSync) < len(p.replicas)
+	if p.anyReplicaUp || outOfSyncMayBeUp {
+		return model.Without(down, p.deadInSync)
+	}
+	return adv.downOf(model.Without(p.replicas, p.deadInSync))
+}
+
+// startGroup returns the dead brokers in ids, plus any other dead brokers that must be started in
+// the same plan for it to be safe. Two brokers belong together if they share an offline partition
+// or if one must start before the other.
+func (adv *adviser) startGroup(ids []int32) []int32 {
+	group := adv.downOf(ids)
+	isLeftOut := func(id int32) bool { return !slices.Contains(group, id) && !adv.view.IsLiveOrShuttingDown(id) }
+
+	// A new member may link the group to further partitions, so repeat until it stops growing.
+	previousSize := 0
+	for len(group) > previousSize {
+		previousSize = len(group)
+		for _, p := range adv.leaderlessPartitions() {
+			linked := overlap(p.replicas, group) || overlap(p.riskyToStart, group)
+			if !linked || len(p.deadInSync) == 0 {
+				continue
+			}
+			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.riskyToStart, isLeftOut) {
+				group = adv.downOf(slices.Concat(group, p.replicas, p.riskyToStart))
+			}
+		}
+	}
+
+	// A broker with an unparsable registration looks dead, but may be running.
+	return slices.DeleteFunc(group, adv.hasUnparsableRegistration)
+}
+
+// startOrder divides the given brokers into stages that can be started without causing an unclean
+// election. For each of the given partitions, an in-sync replica starts before any broker that
+// could trigger such an election. It always finds a safe order if one exists, because starting one
+// broker never makes another unsafe. If none exists, the second result lists the partitions for
+// which unclean election must be disabled.
+func startOrder(ids []int32, offline []leaderless) (stages [][]int32, unprotected []model.TopicPartition) {
+	// The order matters to a partition if a broker that is risky for it is to start. It can protect
+	// the partition only if one of its in-sync replicas is to start too.
+	var awaitingInSync []*leaderless
+	for i := range offline {
+		p := &offline[i]
+		if !overlap(p.riskyToStart, ids) {
+			continue
+		}
+		if overlap(p.deadInSync, ids) {
+			awaitingInSync = append(awaitingInSync, p)
+		} else {
+			unprotected = append(unprotected, p.TopicPartition)
+		}
+	}
+
+	for remaining := ids; len(remaining) > 0; {
+		// The next stage has every broker that is safe for all the partitions that still await an in-sync replica.
+		stage := slices.Clone(remaining)
+		for _, p := range awaitingInSync {
+			stage = slices.DeleteFunc(stage, func(id int32) bool { return slices.Contains(p.riskyToStart, id) })
+		}
+
+		// If no broker is safe to start, give up on those partitions and start all the rest together.
+		if len(stage) == 0 {
+			for _, p := range awaitingInSync {
+				unprotected = append(unprotected, p.TopicPartition)
+			}
+			stage = remaining
+		}
+
+		stages = append(stages, stage)
+		remaining = model.Without(remaining, stage)
+		awaitingInSync = slices.DeleteFunc(awaitingInSync, func(p *leaderless) bool {
+			return overlap(p.deadInSync, stage)
+		})
+	}
+	return stages, unprotected
+}
+
+// startInOrder returns a plan that starts the given brokers in an order that avoids unclean
+// elections in the given offline partitions. It assumes that the brokers still have their data.
+func (adv *adviser) startInOrder(ids []int32, offline []leaderless) Plan {
+	stages, unprotected := startOrder(ids, offline)
+	plan := adv.disableUnclean(topicsOf(unprotected))
+
+	// A stage reads, at its longest, "start broker 2 if it is down, and wait until it is up".
+	for i, stage := range stages {
+		plan = then(plan, start(stage...))
+		theyAre := singularOrPlural(stage, "it is", "they are")
+		conjunction := " and"
+		if !adv.view.ShowsWhoIsDown() {
+			plan = plan.withTextAppended(" if %s down", theyAre)
+			conjunction = ", and"
+		}
+		if i < len(stages)-1 {
+			plan = plan.withTextAppended("%s wait until %s up", conjunction, theyAre)
+		}
+	}
+
+	if len(stages) > FewLines {
+		return plan.withCaveat("the order matters only if unclean election is enabled for the brokers or a topic")
+	}
+	return plan
+}
+
+// overlap reports whether a and b have a broker in common.
+func overlap(a, b []int32) bool {
+	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
+}
