@@ -1,0 +1,76 @@
+package rules
+
+import (
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// This file has the remedies for partitions that aren't led by their preferred replica.
+
+// restorePreferred returns a plan that elects tp's preferred replica. It returns nil if that replica
+// can't or shouldn't lead, or if preferred elections would leave the leadership unbalanced.
+func (adv *adviser) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
+	preferred := adv.view.Assignment(tp).Replicas[0]
+	if !adv.view.IsLive(preferred) || adv.whyNotElectable(tp) != "" {
+		return nil
+	}
+	if adv.electionWorsensSkew() || adv.concentratedTopics()[tp.Topic] {
+		return nil
+	}
+	return []Plan{adv.electPreferred(tp)}
+}
+
+// electAllPreferred is a Proposer that suggests a cluster-wide preferred leader election. If that
+// would leave leadership unbalanced, it suggests rebalancing instead, after which every leader is
+// also the preferred replica. If a single broker would end up leading all of a topic's partitions,
+// the plan reorders that topic's replicas first.
+func electAllPreferred(adv *adviser, findings []*model.Finding) []Proposal {
+	if adv.anyFlapping() {
+		return nil
+	}
+	if adv.electionWorsensSkew() {
+		return []Proposal{{Plan: adv.balanceUnlessDrained()}}
+	}
+
+	toReorder := map[string]bool{}
+	othersNeedElection := false
+	for _, f := range findings {
+		if topic := f.About().Topic; adv.concentratedTopics()[topic] {
+			toReorder[topic] = true
+		} else {
+			othersNeedElection = true
+		}
+	}
+	if len(toReorder) == 0 {
+		return []Proposal{{Plan: adv.electAllPreferred()}}
+	}
+
+	topics := sortedKeys(toReorder)
+	var steps []Plan
+	for _, topic := range topics {
+		steps = append(steps, balanceTopic(topic))
+	}
+	if othersNeedElection {
+		steps = append(steps, adv.electAllPreferred())
+	}
+	plan := then(steps...).
+		withCaveat("an election alone would give one broker every partition of " + model.FirstOf(topics, FewLines, ", "))
+	return []Proposal{{Plan: plan.withoutTrial()}}
+}
+
+// findConcentratedTopics reports which topics are currently led by several brokers but would be led
+// by only one after a preferred election.
+func (c *knownCluster) findConcentratedTopics() map[string]bool {
+	topics := map[string]bool{}
+	for t := range c.view.Topics() {
+		if _, found := leaders.FirstInEveryList(c.view, t.Name); !found {
+			continue
+		}
+		currentLeaders := map[int32]bool{}
+		for _, p := range t.Partitions() {
+			currentLeaders[p.Leader()] = true
+		}
+		topics[t.Name] = len(currentLeaders) > 1
+	}
+	return topics
+}
