@@ -1,0 +1,166 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+
+	"kstate/model"
+)
+
+// In an unclean election, Kafka elects the first live replica, whatever its log contains. So if the
+// brokers have reported their log ends, the plans in this file first move the best replica to the front
+// of the assignment. From Kafka 2.4 on, a reassignment does that (electLongestLog). Before that, it takes
+// a znode edit (putBestFirst).
+
+// bestOrder returns a replica order that makes an unclean election choose tp's best replica. The
+// best replica has the longest log, or the newest log if the replicas have diverged.
+//
+// The second result describes the best replica's advantage, such as "the most records". The order
+// is nil if no improvement is known.
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, advantage string) {
+	if !pl.answers().Asked() || pl.view.PartitionState(tp) != model.OfflinePartition {
+		return nil, ""
+	}
+
+	// Find the replica that Kafka would elect with the current order.
+	election := pl.elected(tp, model.OfflineUncleanStrategy)
+	if election == nil || !election.Unclean {
+		return nil, ""
+	}
+
+	longest, known := pl.znodes.LongestLog(tp, election.Leader)
+	best := longest.Best()
+	if !known || best == election.Leader || pl.objection(tp, best) != "" {
+		return nil, ""
+	}
+
+	advantage = "the most records"
+	if longest.Diverged != nil {
+		advantage = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", longest.Broker)
+	}
+	others := model.Without(pl.view.Assignment(tp).Replicas, []int32{best})
+	return append([]int32{best}, others...), advantage
+}
+
+// electBest is like electUnclean, but first uses electLongestLog for the partitions where Kafka
+// would otherwise elect a worse replica.
+func (pl *planner) electBest(list []model.TopicPartition, noOthersOffline bool) Plan {
+	var steps []Plan
+	var reordered, rest []model.TopicPartition
+	orders := map[string][]int32{} // by partition name
+	for _, tp := range list {
+		step, order := pl.electLongestLog(tp)
+		if order == nil {
+			rest = append(rest, tp)
+			continue
+		}
+		steps = append(steps, step)
+		reordered = append(reordered, tp)
+		orders[tp.String()] = order
+	}
+
+	plan := series(steps, "run an unclean election that picks the replica with the most records for %s",
+		NamePartitions(reordered))
+	plan = plan.withBatchedChanges(reassignRequests(orders), uncleanRequest(reordered...))
+	if rest == nil {
+		return plan
+	}
+	return then(plan, pl.electUnclean(rest, noOthersOffline))
+}
+
+// electLongestLog returns a plan that reorders tp's replicas according to bestOrder and then
+// requests an unclean election. It also returns the new order, which is nil if reordering is
+// unnecessary or impossible.
+func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
+	order, advantage := pl.bestOrder(tp)
+	if order == nil || pl.view.Assignment(tp).IsBeingReassigned() || pl.mayPredate24() {
+		return Plan{}, nil
+	}
+
+	best := order[0]
+	words := fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
+		best, tp, advantage)
+	moveLeader := model.MoveLeaders{
+		Goal:    model.NamedLeader,
+		Scope:   model.Scope{Subject: model.PartitionAsSubject(tp)},
+		Leader:  best,
+		Unclean: true,
+	}
+	leaderOption := option("--leader", fmt.Sprint(best))
+
+	plan = pl.markRecordsAtRisk([]model.TopicPartition{tp})
+	plan.actions = []action{{
+		kind:              InOrder(ReorderReplicas, ElectUnclean),
+		verb:              model.ActionRun,
+		words:             words,
+		command:           kstate("elect run", leaderOption, partitionOptions(tp), pl.bootstrapOption()),
+		dashboardCommands: []model.Command{moveLeader},
+		changes:           []model.Change{reassignRequest(tp, order), uncleanRequest(tp)},
+	}}
+	return plan, order
+}
+
+// putBestFirst returns a plan that moves each offline partition's best replica to the front of its
+// assignment. The plan edits the topic znodes directly, because a reassignment can't reorder offline
+// partitions before Kafka 2.4. It then moves the controller so that the new order takes effect.
+//
+// The plan must run before the one from allowUncleanOnce. On Kafka 2.1 and later, enabling unclean
+// election immediately elects leaders for all of a topic's offline partitions.
+func (pl *planner) putBestFirst(topics []string) Plan {
+	var edits []Plan
+	for _, topic := range topics {
+		orders := map[int32][]int32{} // by partition
+		example := ""
+		for n := range pl.view.Topic(topic).Partitions() {
+			tp := model.TP(topic, n)
+			order, advantage := pl.bestOrder(tp)
+			if order != nil && !pl.isMoving(tp) {
+				orders[n] = order
+				example = cmp.Or(example, fmt.Sprintf("in partition %d, broker %d has %s", n, order[0], advantage))
+			}
+		}
+		if len(orders) == 0 {
+			continue
+		}
+
+		words := fmt.Sprintf("reorder the replicas for %s in %s, or Kafka will elect a shorter log (%s)",
+			model.Plural(len(orders), "partition"), topic, example)
+		reorder := func(n int32, a *model.ReplicaAssignment) {
+			if orders[n] != nil {
+				a.Replicas = orders[n]
+			}
+		}
+		edits = append(edits, pl.rewrite(words, topic, reorder))
+	}
+
+	if edits == nil {
+		return Plan{}
+	}
+	return then(
+		series(edits, "reorder the replicas for %d topics, or Kafka will elect shorter logs", len(edits)),
+		moveController().withTextAppended(" so that it reads the new order"))
+}
+
+// shorterLogCaveat returns a caveat that an unclean election won't choose the best replica for some
+// of the given partitions. This happens when a partition is being reassigned, which prevents
+// reordering its replicas. The result is "" if no partition is affected.
+func (pl *planner) shorterLogCaveat(list []model.TopicPartition) string {
+	var affected []model.TopicPartition
+	for _, tp := range list {
+		if !pl.isMoving(tp) {
+			continue
+		}
+		if order, _ := pl.bestOrder(tp); order != nil {
+			affected = append(affected, tp)
+		}
+	}
+
+	if len(affected) == 0 {
+		return ""
+	}
+	return "this will elect a shorter log for " + NamePartitions(affected) +
+		" because a reassignment controls the replica order. " +
+		"To keep more records, make sure the brokers with the shorter logs are down during the election " +
+		"(see kstate elect preview --strategy unclean --ask-brokers)"
+}
