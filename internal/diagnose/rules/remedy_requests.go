@@ -1,0 +1,61 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file has the remedies for requests that linger below /admin: ineffective entries in
+// reassign_partitions, and a pending preferred_replica_election.
+
+// dropStaleEntries is a Proposer for ineffective entries in the reassignment request znode. It
+// normally proposes moving the controller, because a new controller rereads the request and removes
+// the entries it rejects.
+func dropStaleEntries(adv *adviser, findings []*model.Finding) []Proposal {
+	entries, _, _ := adv.requestedMoves()
+	isForEarlierTopic := func(e model.PartitionReassignment) bool {
+		return adv.znodes.OutlivedByMoveRequest(e.TopicPartition)
+	}
+	if !slices.ContainsFunc(entries, isForEarlierTopic) {
+		return anotherController(adv, findings)
+	}
+
+	// A new controller would apply such an entry to the topic that now has the name, so the request
+	// must be removed first.
+	if adv.predates24() && adv.view.ReassigningCount() > 0 {
+		return []Proposal{{Plan: adv.abandonMoves()}}
+	}
+	withdraw := adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})
+	return []Proposal{{Plan: withdraw[0]}}
+}
+
+// endElection returns the plan for a pending preferred election. It withdraws the request if the
+// next controller would fail on it, and otherwise waits.
+func (adv *adviser) endElection(f *model.Finding) []Plan {
+	if _, found := adv.neverLedInElection(); found {
+		return adv.withdrawRequest(f)
+	}
+	return []Plan{wait("wait until the controller has finished and deleted the znode")}
+}
+
+// neverLedInElection returns a partition in the pending preferred election that has never had a
+// leader, and reports whether there is one. Such a partition makes the election fail and prevents a
+// new controller from starting.
+func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
+	requested, _, _ := adv.requestedElection()
+	for _, tp := range requested {
+		p := adv.view.Partition(tp)
+		if p == nil || p.Assignment == nil || len(p.Assignment.Replicas) == 0 {
+			continue
+		}
+
+		neverLed := p.Leadership == nil && !p.IsUnseen()
+		controllerIsDeletingIt := adv.view.IsQueued(tp.Topic) && adv.knows(state.ControllerMemory)
+		if neverLed && !controllerIsDeletingIt {
+			return tp, true
+		}
+	}
+	return model.TopicPartition{}, false
+}
