@@ -1,0 +1,61 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// Retiring a broker means removing it for good after it has died. Most dead brokers do come back, so
+// this file shortens that remedy to one line unless the operator asks about the broker itself.
+
+// MentionRetirement shortens e's advice about permanently removing dead brokers. It leaves at most
+// a one-line summary, placed after the other advice. If e is about a broker, the full plan is kept.
+func (adv *adviser) MentionRetirement(e *model.Explanation) {
+	if e.Subject.Kind == model.BrokerSubject {
+		return
+	}
+
+	// A blocked deletion needs no summary, because it has a shorter remedy of its own.
+	needsSummary := First(e.Problems, DeletionBlocked) == nil
+	for i := range e.Causes {
+		cause := &e.Causes[i]
+		index := slices.IndexFunc(cause.Resumes, isRetirement)
+		if index < 0 {
+			continue
+		}
+		fullPlan := cause.Resumes[index].Remedy
+		cause.Resumes = slices.DeleteFunc(cause.Resumes, isRetirement)
+
+		// The summary goes to the first of these causes that is waiting for a dead broker.
+		down := adv.downBrokers()
+		blocksCause := func(id int32) bool { return slices.Contains(cause.BlockedBy, downBrokerRoot(id)) }
+		awaited := slices.IndexFunc(down, blocksCause)
+		if needsSummary && awaited >= 0 {
+			summary := byHand("%s", briefRetirement(&fullPlan, down[awaited])).asRetreat()
+			cause.Resumes = append(cause.Resumes, model.Advice{Remedy: summary.Remedy(Target{})})
+			needsSummary = false
+		}
+	}
+}
+
+// briefRetirement returns a one-line summary of r, a remedy that permanently removes dead brokers.
+// The summary includes the worst data loss that r would cause.
+func briefRetirement(r *model.Remedy, broker int32) string {
+	loss := ""
+	if r.Worst() >= model.LosesRecords {
+		worst, _, _ := strings.Cut(r.Price, "; ")
+		loss = ". DATA LOSS: " + worst
+	}
+
+	how := "edit the replica lists in ZooKeeper"
+	runsReassign := func(a model.Action) bool { return strings.HasPrefix(a.Command, "kstate reassign") }
+	if slices.ContainsFunc(r.Order, runsReassign) {
+		how = "reassign the replicas"
+	}
+	return fmt.Sprintf("%s, %s%s (see kstate why broker %d)", r.If, how, loss, broker)
+}
+
+func isRetirement(a model.Advice) bool { return a.Kind == RetireBroker }
