@@ -1,165 +1,19 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
-	"kstate/internal/util/term"
 	"kstate/model"
 )
 
 // This file chooses which remedies an audit report shows.
 //
-// The report groups its findings into paragraphs, each usually a root cause and its effects. A
-// paragraph may have thousands of findings, each with several remedies, so it shows just a few that
-// together help the most findings (fewestRemedies). A remedy that an earlier paragraph already
-// shows is replaced by a reference to that paragraph (chooseAll).
+// The report groups its findings into paragraphs, each usually a root cause and its effects. Each
+// paragraph shows a few remedies that together help the most findings (paragraph.choose). A remedy that
+// an earlier paragraph already shows is replaced by a reference to that paragraph (chooseAll).
 //
-// A remedy is "tried" if it worked in a simulation. It is "tested" if, in addition, remedies of its
-// kind have worked on real brokers.
-
-// maxFixes is the most remedies that fewestRemedies picks for one group of findings.
-const maxFixes = 3
-
-// immediateFixBonus is the extra score of a command that fixes an error at once. It outweighs a
-// remedy that helps more findings but has to wait, for example for a broker to start.
-const immediateFixBonus = 1_000_000
-
-// SortAdvice sorts list in place from least to most harmful, except that retiring a broker always
-// comes last. It returns the remedies that worked in a simulation.
-func SortAdvice(list []model.Advice) (tried []model.Remedy) {
-	slices.SortStableFunc(list, func(a, b model.Advice) int {
-		return cmp.Or(term.TrueLast(isRetirement(a), isRetirement(b)), model.LeastHarmFirst(a.Remedy, b.Remedy))
-	})
-
-	for i := range list {
-		if list[i].Tried {
-			tried = append(tried, list[i].Remedy)
-		}
-	}
-	return tried
-}
-
-// makesRedundant reports whether r makes other redundant. For example, r may be identical to other, begin
-// with all of its actions, or start all of the same brokers.
-func makesRedundant(r, other *model.Remedy) bool {
-	if r.ID() == other.ID() || (isFullRemedy(r) && extendsRemedy(r, other)) {
-		return true
-	}
-
-	// A remedy that only saves logs is covered by any that contains the same step.
-	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
-		return hasActionsOf(r, other)
-	}
-
-	// If both wait for replicas, r must wait for all of other's brokers.
-	if awaitedBrokers(r) != nil && awaitedBrokers(other) != nil {
-		return len(model.Without(awaitedBrokers(other), awaitedBrokers(r))) == 0
-	}
-
-	// If both start brokers, r must start all of other's brokers and do no more harm.
-	if !onlyStarts(r) || !onlyStarts(other) || len(other.Act) == 0 || r.Worst() > other.Worst() {
-		return false
-	}
-	for _, start := range other.Act {
-		if !slices.Contains(r.Act, start) {
-			return false
-		}
-	}
-	return true
-}
-
-// onlyStarts reports whether r does nothing but start brokers, possibly after saving their logs.
-func onlyStarts(r *model.Remedy) bool {
-	if r.Kind == StartBroker {
-		return true
-	}
-	return len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
-}
-
-// awaitedBrokers returns the brokers that r waits for, if r simply waits for replicas to catch up.
-// Otherwise it returns nil.
-func awaitedBrokers(r *model.Remedy) []int32 {
-	awaitsReplicas := r.Kind == AwaitReplica || r.Kind == AwaitMove
-	if !awaitsReplicas || r.Order[0].Kind != model.ActionWait {
-		return nil
-	}
-	return r.Order[0].Brokers
-}
-
-// waitForAll merges several remedies that wait for brokers to catch up. It returns a copy of base,
-// extended to wait for more brokers. The extra brokers come from each finding's first remedy, if
-// that remedy is of the same kind as base.
-func waitForAll(base *model.Advice, findings []*model.Finding) *model.Advice {
-	ids := slices.Clone(awaitedBrokers(&base.Remedy))
-	for _, f := range findings {
-		if first := &f.Advice[0]; first.Kind == base.Kind && first.Tested == base.Tested {
-			ids = append(ids, model.Without(awaitedBrokers(&first.Remedy), ids)...)
-		}
-	}
-	slices.Sort(ids)
-
-	widened := awaitSync(base.Kind, ids...).Remedy(Target{})
-	merged := *base
-	merged.Key = widened.Key
-	merged.Do = widened.Do
-	merged.Order = widened.Order
-	return &merged
-}
-
-// isFullRemedy reports whether r fixes a problem without losing records, lowering durability or
-// undoing the operator's work.
-func isFullRemedy(r *model.Remedy) bool { return !r.Retreat && r.Worst() < model.LosesRecords }
-
-// fewestRemedies picks up to maxFixes remedies that together cover as many findings as possible. It
-// picks a harmful remedy only if a finding has no safer one. It also returns the number of findings
-// that still need a different remedy.
-func fewestRemedies(findings []*model.Finding) (picked []model.Advice, uncoveredCount int) {
-	uncovered := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return f.Advice == nil })
-	for len(picked) < maxFixes && len(uncovered) > 0 {
-		best := mostHelpful(uncovered)
-		if awaitedBrokers(&best.Remedy) != nil {
-			best = waitForAll(best, uncovered)
-		}
-
-		// The new remedy may replace earlier picks, as well as covering findings.
-		isRedundant := func(a model.Advice) bool { return makesRedundant(&best.Remedy, &a.Remedy) }
-		picked = slices.DeleteFunc(picked, isRedundant)
-		picked = append(picked, *best)
-		uncovered = slices.DeleteFunc(uncovered, func(f *model.Finding) bool {
-			return slices.ContainsFunc(f.Advice, isRedundant)
-		})
-	}
-
-	SortAdvice(picked)
-	return picked, len(uncovered)
-}
-
-// mostHelpful returns the remedy that helps with the most findings. It favours tested commands that
-// fix an error immediately. The candidates are each finding's first remedy and any tested
-// alternatives that do no more harm than the first.
-func mostHelpful(findings []*model.Finding) (best *model.Advice) {
-	score := map[model.RemedyKey]int{}
-	for _, f := range findings {
-		for i := range f.Advice {
-			a := &f.Advice[i]
-			isCandidate := i == 0 || (a.Tested && model.LeastHarmFirst(a.Remedy, f.Advice[0].Remedy) <= 0)
-			if !isCandidate {
-				continue
-			}
-
-			score[a.ID()]++
-			worksAtOnce := a.Tested && a.Order[len(a.Order)-1].Command != ""
-			if worksAtOnce && f.Severity == model.SeverityError {
-				score[a.ID()] += immediateFixBonus
-			}
-			if best == nil || score[a.ID()] > score[best.ID()] {
-				best = a
-			}
-		}
-	}
-	return best
-}
+// A remedy is Tried if it worked in a simulation. It is Tested if, in addition, remedies of its kind
+// have worked on real brokers.
 
 // A choice holds the remedies selected for one paragraph of an audit report.
 type choice struct {
@@ -235,6 +89,12 @@ func (p *paragraph) choose() (c choice) {
 		return c
 	}
 
+	c.alternatives = alternativesTo(chosen, findings)
+	return c
+}
+
+// alternativesTo returns a few of the findings' remedies that may be used instead of chosen.
+func alternativesTo(chosen *model.Advice, findings []*model.Finding) (alternatives []model.Advice) {
 	for _, a := range distinctAdvice(findings) {
 		// Lowering min.insync.replicas gets an extra place. It sorts after the full remedies, but
 		// it is the only one that helps at once.
@@ -242,33 +102,18 @@ func (p *paragraph) choose() (c choice) {
 		if a.Kind == LowerMinISR {
 			limit++
 		}
-		if len(c.alternatives) >= limit {
+		if len(alternatives) >= limit {
 			continue
 		}
 		if !makesRedundant(&chosen.Remedy, &a.Remedy) && !isReadOnly(&a.Remedy) && !isRetirement(a) {
-			c.alternatives = append(c.alternatives, a)
+			alternatives = append(alternatives, a)
 		}
 	}
-	return c
+	return alternatives
 }
 
 func isReadOnly(r *model.Remedy) bool {
 	return !slices.ContainsFunc(r.Order, func(a model.Action) bool { return a.Kind != model.ActionLook })
-}
-
-// distinctAdvice returns the findings' advice without duplicates, least harmful first.
-func distinctAdvice(findings []*model.Finding) (list []model.Advice) {
-	seen := map[model.RemedyKey]bool{}
-	for _, f := range findings {
-		for i := range f.Advice {
-			if a := &f.Advice[i]; !seen[a.ID()] {
-				seen[a.ID()] = true
-				list = append(list, *a)
-			}
-		}
-	}
-	SortAdvice(list)
-	return list
 }
 
 // chooseAll selects the remedies for every paragraph. A remedy that applies to several paragraphs
@@ -311,49 +156,4 @@ func (c *choice) omitRepeated(earlier []choice, paragraphs []*paragraph) {
 
 	c.needed = slices.DeleteFunc(c.needed, isShown)
 	c.alternatives = slices.DeleteFunc(c.alternatives, isShown)
-}
-
-// Advice returns the distinct remedies for all errors and warnings among the given findings. Each
-// remedy lists its steps and any data loss in full. The remedies that WriteFindings prints come
-// first, in the same order. The rest follow from least to most harmful.
-func Advice(list []model.Finding) []model.Remedy {
-	serious := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool {
-		return p.severity == model.SeverityInfo
-	})
-
-	var printed []model.Advice
-	var findings []*model.Finding
-	for i, c := range chooseAll(serious) {
-		printed = append(printed, c.needed...)
-		printed = append(printed, c.alternatives...)
-		findings = append(findings, serious[i].worthFixing()...)
-	}
-
-	remedies := []model.Remedy{}
-	seen := map[model.RemedyKey]bool{}
-	for _, a := range append(printed, distinctAdvice(findings)...) {
-		if !seen[a.ID()] {
-			seen[a.ID()] = true
-			remedies = append(remedies, expandedRemedy(a.Remedy))
-		}
-	}
-	return remedies
-}
-
-// expandedRemedy returns a copy of r with nothing abbreviated. It names every partition that may
-// lose records, and lists the single commands of steps that were collapsed into one.
-func expandedRemedy(r model.Remedy) model.Remedy {
-	r.Loses = r.AllLosses
-	r.More = 0
-
-	var steps []model.Action
-	for _, a := range r.Order {
-		steps = append(steps, a.Steps()...)
-	}
-	r.Order = steps
-
-	if r.Else != nil {
-		r.Else = new(expandedRemedy(*r.Else))
-	}
-	return r
 }

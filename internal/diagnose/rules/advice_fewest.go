@@ -1,0 +1,108 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/internal/util/term"
+	"kstate/model"
+)
+
+// A group of thousands of findings may have several remedies for each. This file picks a few that
+// together help the most findings. It is a greedy set cover: take the most helpful remedy, set aside the
+// findings that it covers, and repeat.
+//
+// Two flags of a remedy matter here. Tried means that it worked in a simulation. Tested means that, in
+// addition, remedies of its kind have worked on real brokers.
+
+// maxFixes is the most remedies that fewestRemedies picks for one group of findings.
+const maxFixes = 3
+
+// immediateFixBonus is the extra score of a command that fixes an error at once. It outweighs a
+// remedy that helps more findings but has to wait, for example for a broker to start.
+const immediateFixBonus = 1_000_000
+
+// fewestRemedies picks up to maxFixes remedies that together cover as many findings as possible. It
+// picks a harmful remedy only if a finding has no safer one. It also returns the number of findings
+// that still need a different remedy.
+func fewestRemedies(findings []*model.Finding) (picked []model.Advice, uncoveredCount int) {
+	uncovered := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return f.Advice == nil })
+	for len(picked) < maxFixes && len(uncovered) > 0 {
+		best := mostHelpful(uncovered)
+		if awaitedBrokers(&best.Remedy) != nil {
+			best = waitForAll(best, uncovered)
+		}
+
+		// The new remedy may replace earlier picks, as well as covering findings.
+		isRedundant := func(a model.Advice) bool { return makesRedundant(&best.Remedy, &a.Remedy) }
+		picked = slices.DeleteFunc(picked, isRedundant)
+		picked = append(picked, *best)
+		uncovered = slices.DeleteFunc(uncovered, func(f *model.Finding) bool {
+			return slices.ContainsFunc(f.Advice, isRedundant)
+		})
+	}
+
+	SortAdvice(picked)
+	return picked, len(uncovered)
+}
+
+// mostHelpful returns the remedy that helps with the most findings. It favours tested commands that
+// fix an error immediately. The candidates are each finding's first remedy and any tested
+// alternatives that do no more harm than the first.
+func mostHelpful(findings []*model.Finding) (best *model.Advice) {
+	score := map[model.RemedyKey]int{}
+	for _, f := range findings {
+		for i := range f.Advice {
+			a := &f.Advice[i]
+			isCandidate := i == 0 || (a.Tested && model.LeastHarmFirst(a.Remedy, f.Advice[0].Remedy) <= 0)
+			if !isCandidate {
+				continue
+			}
+
+			score[a.ID()]++
+			worksAtOnce := a.Tested && a.Order[len(a.Order)-1].Command != ""
+			if worksAtOnce && f.Severity == model.SeverityError {
+				score[a.ID()] += immediateFixBonus
+			}
+			if best == nil || score[a.ID()] > score[best.ID()] {
+				best = a
+			}
+		}
+	}
+	return best
+}
+
+// waitForAll merges several remedies that wait for brokers to catch up. It returns a copy of base,
+// extended to wait for more brokers. The extra brokers come from each finding's first remedy, if
+// that remedy is of the same kind as base.
+func waitForAll(base *model.Advice, findings []*model.Finding) *model.Advice {
+	ids := slices.Clone(awaitedBrokers(&base.Remedy))
+	for _, f := range findings {
+		if first := &f.Advice[0]; first.Kind == base.Kind && first.Tested == base.Tested {
+			ids = append(ids, model.Without(awaitedBrokers(&first.Remedy), ids)...)
+		}
+	}
+	slices.Sort(ids)
+
+	widened := awaitSync(base.Kind, ids...).Remedy(Target{})
+	merged := *base
+	merged.Key = widened.Key
+	merged.Do = widened.Do
+	merged.Order = widened.Order
+	return &merged
+}
+
+// SortAdvice sorts list in place from least to most harmful, except that retiring a broker always
+// comes last. It returns the remedies that worked in a simulation.
+func SortAdvice(list []model.Advice) (tried []model.Remedy) {
+	slices.SortStableFunc(list, func(a, b model.Advice) int {
+		return cmp.Or(term.TrueLast(isRetirement(a), isRetirement(b)), model.LeastHarmFirst(a.Remedy, b.Remedy))
+	})
+
+	for i := range list {
+		if list[i].Tried {
+			tried = append(tried, list[i].Remedy)
+		}
+	}
+	return tried
+}

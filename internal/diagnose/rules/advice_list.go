@@ -1,0 +1,67 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// Advice returns the distinct remedies for all errors and warnings among the given findings. Each
+// remedy lists its steps and any data loss in full. The remedies that WriteFindings prints come
+// first, in the same order. The rest follow from least to most harmful.
+func Advice(list []model.Finding) []model.Remedy {
+	serious := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool {
+		return p.severity == model.SeverityInfo
+	})
+
+	var printed []model.Advice
+	var findings []*model.Finding
+	for i, c := range chooseAll(serious) {
+		printed = append(printed, c.needed...)
+		printed = append(printed, c.alternatives...)
+		findings = append(findings, serious[i].worthFixing()...)
+	}
+
+	remedies := []model.Remedy{}
+	seen := map[model.RemedyKey]bool{}
+	for _, a := range append(printed, distinctAdvice(findings)...) {
+		if !seen[a.ID()] {
+			seen[a.ID()] = true
+			remedies = append(remedies, expandedRemedy(a.Remedy))
+		}
+	}
+	return remedies
+}
+
+// distinctAdvice returns the findings' advice without duplicates, least harmful first.
+func distinctAdvice(findings []*model.Finding) (list []model.Advice) {
+	seen := map[model.RemedyKey]bool{}
+	for _, f := range findings {
+		for i := range f.Advice {
+			if a := &f.Advice[i]; !seen[a.ID()] {
+				seen[a.ID()] = true
+				list = append(list, *a)
+			}
+		}
+	}
+	SortAdvice(list)
+	return list
+}
+
+// expandedRemedy returns a copy of r with nothing abbreviated. It names every partition that may
+// lose records, and lists the single commands of steps that were collapsed into one.
+func expandedRemedy(r model.Remedy) model.Remedy {
+	r.Loses = r.AllLosses
+	r.More = 0
+
+	var steps []model.Action
+	for _, a := range r.Order {
+		steps = append(steps, a.Steps()...)
+	}
+	r.Order = steps
+
+	if r.Else != nil {
+		r.Else = new(expandedRemedy(*r.Else))
+	}
+	return r
+}
