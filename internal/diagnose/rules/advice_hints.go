@@ -1,0 +1,83 @@
+package rules
+
+import "kstate/model"
+
+// A hint is advice that belongs to a cause in the output of "kstate why", for a problem that no
+// finding covers. Unlike the remedies of findings, a hint is never simulated, so it is never called a fix.
+
+// hints converts plans into advice, adding any necessary precautions. If the controller is paused,
+// hints omits plans that only move it to another broker, since a paused controller isn't stuck.
+// While the controller is at work, it replaces premature plans with the advice to wait.
+func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
+	for _, p := range plans {
+		if p.Kind() == MoveController && adv.guard.facts.Hold.Paused {
+			continue
+		}
+		if adv.guard.isPremature(p) {
+			p = adv.guard.awaitWork()
+		}
+		list = append(list, model.Advice{Remedy: adv.guarded(p)})
+	}
+	return list
+}
+
+// A guardedRemedyKey is the cache key for the results of adviser.guarded. They are cached because choosing
+// precautions involves scanning the whole cluster, which is too slow to repeat for every frame.
+type guardedRemedyKey struct {
+	plan model.RemedyKey
+	to   Target
+}
+
+// guarded adds the necessary precautions to p and returns it as a model.Remedy. Results are cached.
+func (adv *adviser) guarded(p Plan) model.Remedy {
+	// adv may know only the controller's memory, in which case adv.guard has the znodes.
+	guard := adv.guard
+	key := guardedRemedyKey{plan: p.Key(), to: adv.to}
+	if remedy, cached := guard.guardedRemedies[key]; cached {
+		return remedy
+	}
+
+	p = guard.WithFirstAid(guard.WithPrecautions(p))
+
+	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
+	if p.loses != nil && p.harm < model.LosesRecords {
+		warning := Plan{}.withSideEffect(model.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost")
+		p = then(warning, p)
+	}
+
+	remedy := p.Remedy(adv.to)
+	remedy.AllLosses = partitionNames(p.loses)
+	if p.Else != nil {
+		remedy.Else = new(adv.guarded(*p.Else))
+	}
+
+	if guard.guardedRemedies == nil {
+		guard.guardedRemedies = map[guardedRemedyKey]model.Remedy{}
+	}
+	guard.guardedRemedies[key] = remedy
+	return remedy
+}
+
+// advise returns advice that consists only of the given texts. It adds no precautions, so use it
+// only for manual steps that leave the brokers and the controller running.
+func advise(texts ...string) (list []model.Advice) {
+	for _, text := range texts {
+		list = append(list, model.Advice{Remedy: byHand("%s", text).Remedy(Target{})})
+	}
+	return list
+}
+
+// pointTo returns the advice to run "kstate why" on another subject.
+func pointTo(s model.Subject) []model.Advice {
+	return []model.Advice{{Remedy: seeWhy(s).Remedy(Target{})}}
+}
+
+func seePartition(tp model.TopicPartition) []model.Advice {
+	return pointTo(model.PartitionAsSubject(tp))
+}
+
+func seeTopic(name string) []model.Advice {
+	return pointTo(model.Subject{Kind: model.TopicSubject, Topic: name})
+}
+
+func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }

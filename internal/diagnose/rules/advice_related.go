@@ -1,0 +1,75 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// Related returns findings that help explain e but concern a different subject. For example, if e
+// explains a partition, the result may include a dead broker or a controller problem. If e explains
+// a broker, it may include a partition on which the broker is lagging. The ofFrame argument holds
+// additional findings from OfFrame.
+func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (related []model.Finding) {
+	for _, f := range Join(c.clusterFindings(), ofFrame) {
+		underlies := func(cause model.Cause) bool {
+			if isBlockerOfCause(&f, &cause) {
+				return true
+			}
+			// Without a path, isCause compares only the kinds, so the text must match as well.
+			return isCause(&f, &cause) && (f.Path != "" || f.Text == cause.Subject)
+		}
+		if !isAbout(&f, e.Subject) && slices.ContainsFunc(e.Causes, underlies) {
+			related = append(related, f)
+		}
+	}
+
+	// The explanation of a topic or a partition already has the findings about its partitions.
+	if e.Subject.Topic == "" || e.Subject.Kind == model.ReplicaSubject {
+		for i := range e.Causes {
+			related = append(related, c.summarizedFindings(&e.Causes[i], e.Subject)...)
+		}
+	}
+	return related
+}
+
+// summarizedFindings returns the partition findings that underlie a cause that summarizes several
+// partitions. It checks only the first partition in the cause's evidence and omits findings about
+// the given subject. It returns nil for other kinds of causes.
+func (c *Checker) summarizedFindings(cause *model.Cause, subject model.Subject) []model.Finding {
+	kinds := summarizedKinds[cause.What]
+	i := slices.IndexFunc(cause.Evidence, func(e model.Evidence) bool {
+		return model.ParsePath(e.Path).Kind == model.PartitionStateZnode
+	})
+	if i < 0 || kinds == nil {
+		return nil
+	}
+
+	tp := model.ParsePath(cause.Evidence[i].Path).TopicPartition()
+	findings := c.FindingsAbout(model.PartitionAsSubject(tp))
+	return slices.DeleteFunc(findings, func(f model.Finding) bool { return !f.Is(kinds...) || isAbout(&f, subject) })
+}
+
+// summarizedKinds maps the keyword of a cause (Cause.What) to the kinds of partition findings that
+// the cause summarizes when it explains another subject, such as a broker.
+var summarizedKinds = map[string][]Kind{
+	NotInISR:                    {UnderReplicated, ReassignmentInProgress},
+	LeaderImbalance:             {LeaderNotPreferred},
+	string(UnderReplicated):     {UnderReplicated},
+	string(StateFromNewerEpoch): {StateFromNewerEpoch},
+}
+
+// isBlockerOfCause reports whether f is about something that the cause is waiting for, such as a
+// broker that is down or has a failed log directory.
+func isBlockerOfCause(f *model.Finding, cause *model.Cause) bool {
+	if slices.Contains(cause.BlockedBy, rootName(f)) {
+		return true
+	}
+	return f.Is(LogDirOffline) && slices.Contains(cause.BlockedBy, downBrokerRoot(*f.Broker))
+}
+
+// isCause reports whether the cause directly represents the finding f, rather than being a more
+// specific reason for it.
+func isCause(f *model.Finding, cause *model.Cause) bool {
+	return cause.What == f.Kind && Explains(cause, f)
+}
