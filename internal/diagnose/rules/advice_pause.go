@@ -1,0 +1,105 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// kstate can act as a cluster's controller, and the operator can then pause it from the dashboard.
+// A paused controller looks stuck but isn't. This file blames the pause for the findings that are only
+// waiting for the controller to continue, and removes their remedies.
+
+// BehindPause marks findings that are waiting for a paused controller as effects of the
+// ControllerPaused finding, and removes their remedies. If no findings are waiting, it drops the
+// ControllerPaused finding instead.
+func BehindPause(list []model.Finding) []model.Finding {
+	if First(list, ControllerPaused) == nil {
+		return list
+	}
+
+	list = slices.Clone(list)
+	anyWaiting := false
+	for i := range list {
+		if f := &list[i]; waitsForPausedController(f) {
+			markAsEffectOfPause(f)
+			anyWaiting = true
+		}
+	}
+
+	if !anyWaiting {
+		list = slices.DeleteFunc(list, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
+	}
+	return list
+}
+
+// waitsForPausedController reports whether the paused controller is expected to resolve f once it continues.
+func waitsForPausedController(f *model.Finding) bool {
+	switch KindOf(f) {
+	case ElectionPending, DeletionNotBlocked:
+		return true
+	case PartitionNotInitialized, NoController: // kstate claims a vacant controller role when it continues
+		if f.Because == "" {
+			return true
+		}
+	}
+	return slices.ContainsFunc(f.Fix, onlyMovesController)
+}
+
+func onlyMovesController(r model.Remedy) bool {
+	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
+}
+
+// markAsEffectOfPause makes the pause f's cause and removes f's remedies. It also tones down findings
+// about routine work, which would otherwise suggest a stuck controller.
+func markAsEffectOfPause(f *model.Finding) {
+	switch kind := KindOf(f); {
+	case kind == PartitionNotInitialized && f.Because == "":
+		f.Severity = model.SeverityInfo
+		f.Text = f.Partition + " is new and has no leader yet"
+		f.Headline = ""
+	case kind == ElectionPending:
+		f.Severity = model.SeverityInfo
+	case kind == DeletionNotBlocked:
+		f.Text = f.Topic + " is being deleted"
+		f.Headline = ""
+	}
+
+	f.Because = string(ControllerPaused)
+	f.Fix = nil
+	f.Try = nil
+	f.Advice = nil
+}
+
+// BlamePause adds the controller's pause to e as its first cause, if any of the findings that e is
+// based on is waiting for the paused controller. Those findings must already have their remedies.
+// BlamePause looks for the pause in frameFindings, and returns findings after applying BehindPause.
+func BlamePause(e *model.Explanation, findings, frameFindings []model.Finding) []model.Finding {
+	pause := First(frameFindings, ControllerPaused)
+	if pause == nil || pause.Try == nil {
+		return findings
+	}
+
+	// BehindPause needs the pause in its list, and removes it if nothing is waiting.
+	marked := findings
+	if First(marked, ControllerPaused) == nil {
+		marked = append(slices.Clip(marked), *pause)
+	}
+	marked = BehindPause(marked)
+	if First(marked, ControllerPaused) == nil {
+		return findings
+	}
+
+	// The explanation's answer is about its worst problem, which is the first finding.
+	causesWorstProblem := len(e.Problems) > 0 && marked[0].Because == pause.Kind
+	e.Causes = slices.DeleteFunc(e.Causes, func(c model.Cause) bool { return c.What == pause.Kind })
+	e.Causes = slices.Insert(e.Causes, 0, model.Cause{
+		What:       pause.Kind,
+		Subject:    pause.Text,
+		Holds:      true,
+		Underlying: causesWorstProblem,
+		BlockedBy:  []string{},
+		Evidence:   []model.Evidence{},
+	})
+	return marked
+}
