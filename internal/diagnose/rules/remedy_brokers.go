@@ -10,19 +10,6 @@ import (
 
 // This file has the remedies for brokers that are running but unhealthy.
 
-// reclaimForeignBrokers returns steps that stop brokers that have joined another cluster and correct their
-// zookeeper.connect. The steps cover only the brokers that p starts, and must run before p.
-func (adv *adviser) reclaimForeignBrokers(p Plan) Plan {
-	var steps Plan
-	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
-		if adv.runsElsewhere(id) != "" {
-			steps = then(steps, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).
-				withCaveat("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
-		}
-	}
-	return steps
-}
-
 // addressCause returns the cause to report for a broker that advertises a local-only address.
 func (adv *adviser) addressCause(a localAddress) model.Cause {
 	return model.Cause{
@@ -34,66 +21,6 @@ func (adv *adviser) addressCause(a localAddress) model.Cause {
 		Resumes:   adv.hints(correctAddress(a.broker)),
 	}
 }
-
-// refreshStaleMetadata returns the plans for a broker whose metadata is stale because it is missing the
-// controller's updates.
-func (adv *adviser) refreshStaleMetadata(f *model.Finding) (plans []Plan) {
-	id := *f.Broker
-	switch {
-	case adv.protocolTooNewFor(adv.controllerStatus().ID, id):
-		return adv.matchProtocols(id)
-
-	case adv.missedReturnRoot(id) != "":
-		// The controller missed the broker's restart.
-		return []Plan{moveController().withoutTrial()}
-
-	case adv.brokersIfAllIgnoreController() != nil && !adv.mayBeBusy(id):
-		// No broker hears the controller. Simulated brokers remember no controller epoch, so they
-		// can't reproduce that.
-		for _, p := range adv.makeControllerHeard() {
-			plans = append(plans, p.withoutTrial())
-		}
-		return plans
-
-	case adv.epochIsTooLow() || adv.epochWasReset():
-		// A low epoch may affect only some brokers, because a restarted broker accepts any epoch.
-		find := adv.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults)
-		plans = append(plans, then(find, adv.raiseEpoch()).withoutTrial())
-	}
-	return append(plans, adv.reconnectStaleBroker(id)...)
-}
-
-// reconnectStaleBroker returns the plans for a broker that the controller may be unable to reach.
-func (adv *adviser) reconnectStaleBroker(id int32) []Plan {
-	controller := adv.controllerStatus().ID
-	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d, "+
-		"which will then catch up on its own", controller, id)
-	repair := repairNetwork(words, controller, id)
-	find := adv.findCauseAtController(id, connectionFaults)
-	caveat := fmt.Sprintf("until then, don't elect broker %d as a leader", id)
-
-	if adv.mayBeBusy(id) {
-		pause := wait(fmt.Sprintf("wait 30 seconds, because broker %d may only be busy", id))
-		return []Plan{then(pause, find.withTextAppended(" if it is still behind"), repair).withCaveat(caveat)}
-	}
-
-	plans := []Plan{then(find, repair).withCaveat(caveat)}
-	if adv.knowsNoPartition(id) {
-		missedRestart := fmt.Sprintf("if the controller's log shows no attempt to reach broker %d "+
-			"since that broker last started", id)
-		return append(plans, moveController().when(missedRestart).withCaveat(newConnectionsCaveat).withoutTrial())
-	}
-	if adv.othersCanTakeOver(id) {
-		handOver := stop(id).withTextAppended(" if that will take a while, so that other replicas can take over")
-		plans = append(plans, handOver.asRetreat())
-	}
-	return plans
-}
-
-// newConnectionsCaveat warns against moving a controller whose connections fail. Open connections
-// outlive an expired certificate or a revoked login. A new controller needs new ones, so a move can
-// cut off the brokers that still hear the current one.
-const newConnectionsCaveat = "if it shows failed connections, don't move the controller: a new one may reach no broker at all"
 
 // reachListener returns plans for a registered broker whose listener is unreachable. They usually
 // start by checking the process, because a crashed broker stays registered until its ZooKeeper
@@ -200,21 +127,4 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 		asRetreat().
 		withCaveat("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
 	return []Plan{upgrade, downgrade}
-}
-
-// stopZombies returns steps that stop brokers that are running but unregistered, and restore their
-// access to ZooKeeper. The steps cover only the brokers that p starts, and must run before p. A
-// simulation wouldn't show the need for them, because it treats unregistered brokers as down.
-func (adv *adviser) stopZombies(p Plan) Plan {
-	var steps Plan
-	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
-		if !adv.isZombie(id) {
-			continue
-		}
-		find := findCause(id, "its ZooKeeper connection or login, or long GC pauses", serverLog)
-		repair := repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)
-		steps = then(steps, stop(id), find, repair).
-			withCaveat("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")
-	}
-	return steps
 }
