@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/shell"
 	"kstate/model"
 )
+
+// This file builds the command lines that remedies print. Where kstate lacks a value, a command has
+// one of three stand-ins: a placeholder for an address or a file, a blank for a whole argument, or a gap
+// for part of one.
 
 // A Target holds the connection options to include in the commands that remedies suggest. With the
 // zero Target, the operator has to fill in the cluster's address.
@@ -151,74 +154,4 @@ func (c command) argv(to Target) (argv []string, complete bool) {
 // fill in. It ignores the connection options, which come from a Target.
 func (c command) hasBlank() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
-}
-
-func (pl *planner) bootstrapOption() []string { return option("--bootstrap-server", pl.bootstrap()) }
-
-// findBootstrap returns the broker address to use in suggested commands, or a placeholder if none is
-// suitable. It prefers a broker that has responded, and then a PLAINTEXT listener, which needs no login.
-func (pl *planner) findBootstrap() string {
-	// The kinds of addresses, from worst to best.
-	const (
-		noAddress = iota
-		securedListener
-		plaintextListener
-		respondingAddress
-	)
-	best, bestRank := placeholder, noAddress
-	consider := func(address string, rank int) {
-		if rank > bestRank {
-			best = address
-			bestRank = rank
-		}
-	}
-
-	for _, b := range pl.view.Brokers() {
-		if pl.unfitToLead(b.ID) {
-			continue
-		}
-
-		response := pl.answer(b.ID)
-		if response != nil && response.Contact == state.Answered && response.Address != "" {
-			consider(response.Address, respondingAddress)
-		}
-		for _, endpoint := range b.Endpoints {
-			if endpoint.Host == "" {
-				continue
-			}
-			rank := securedListener
-			if endpoint.Protocol == "PLAINTEXT" {
-				rank = plaintextListener
-			}
-			consider(addressOf(endpoint), rank)
-		}
-	}
-	return best
-}
-
-// unfitToLead reports whether there is a known reason not to make the broker a leader.
-func (pl *planner) unfitToLead(id int32) bool { return pl.mayLead(id).Objection() != "" }
-
-// seeWhy returns a plan that tells the operator to run "kstate why" on the subject s.
-func seeWhy(s model.Subject) Plan {
-	words := strings.TrimSpace(fmt.Sprintf("look at %s %s", s.Kind, s.Name()))
-	if s.Name() == "" {
-		words = "look at the " + s.Kind.String()
-	}
-	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", shell.Split(s.Arguments()))})
-}
-
-// seeMigration returns a plan that tells the operator to check on the migration to KRaft.
-func seeMigration() Plan {
-	return planOf(action{
-		verb:    model.ActionLook,
-		words:   "check the migration's progress and whether you can roll it back",
-		command: kstate("migrate status"),
-	})
-}
-
-// migrateBack returns a plan that runs kstate migrate back. The step is marked as manual because
-// the operator has to know what the KRaft controllers are doing.
-func migrateBack(words string, flags ...string) Plan {
-	return planOf(action{verb: model.ActionOther, words: words, command: kstate("migrate back", flags)})
 }

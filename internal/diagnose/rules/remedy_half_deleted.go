@@ -1,9 +1,6 @@
 package rules
 
 import (
-	"fmt"
-	"slices"
-
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -59,93 +56,4 @@ func (adv *adviser) lookForLogs(findings []*model.Finding) []Proposal {
 		check = look("check the brokers' disks to see whether the in-sync replicas still have their logs")
 	}
 	return append([]Proposal{{Plan: check}}, anotherController(adv, findings)...)
-}
-
-// withCostOfQueuedDeletions adds a data loss warning to p if it starts brokers that a topic
-// deletion is waiting for. It considers only deletions whose request znode was removed. The current
-// controller still has these queued in memory and would finish them. A simulation can't show this,
-// because it lacks that in-memory state. If several of a topic's brokers are down, the deletion is
-// cancelled first instead.
-func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
-	queued := adv.queuedWithoutRequest()
-	topics := slices.Concat(sortedKeys(adv.halfDeleted()), queued)
-	if len(topics) == 0 || adv.replacesController(p) {
-		return p
-	}
-	slices.Sort(topics)
-	topics = slices.Compact(topics)
-
-	// Find the deletions that are waiting for a broker that p starts. A half-deleted topic's own
-	// finding has a step to cancel the deletion. But with a second broker down, that broker is
-	// reported as the cause, so its plan needs the step too.
-	started := p.Brokers(model.ActionStart, model.ActionStartEmpty)
-	var toCancel, toWarnAbout []string
-	for _, topic := range topics {
-		down := adv.downHosts(topic)
-		if !overlap(started, down) {
-			continue
-		}
-		if adv.halfDeleted()[topic] == state.Yes && len(down) > 1 {
-			toCancel = append(toCancel, topic)
-		} else {
-			toWarnAbout = append(toWarnAbout, topic)
-		}
-	}
-
-	if len(toCancel) > 0 {
-		p = adv.withCostOfElections(then(adv.cancelToKeepLogs(toCancel), p))
-	}
-	if len(toWarnAbout) == 0 {
-		return p
-	}
-
-	warning := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first",
-		model.FirstOf(toWarnAbout, FewLines, ", "))
-	isCertain := func(topic string) bool {
-		return adv.halfDeleted()[topic] == state.Yes || slices.Contains(queued, topic)
-	}
-	if !slices.ContainsFunc(toWarnAbout, isCertain) {
-		warning = "if a deletion request was removed by hand, " + warning
-	}
-	return p.withSideEffect(model.LosesRecords, warning)
-}
-
-// withCostOfFailover adds a data loss warning to p if p replaces the controller. The warning names
-// the offline partitions that may lose records when the new controller elects leaders. Only
-// unsimulated plans need this, because a simulation would reveal the loss.
-func (adv *adviser) withCostOfFailover(p Plan) Plan {
-	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= model.LosesRecords {
-		return p
-	}
-	return adv.withCostOfElections(p)
-}
-
-// withCostOfElections adds a data loss warning to p if electing the last in-sync replicas of the offline partitions may
-// lose records.
-func (adv *adviser) withCostOfElections(p Plan) Plan {
-	risks := adv.znodes.ElectionRisks()
-	var conditions state.PossibleLosses
-	var atRisk []model.TopicPartition
-	for tp, partition := range partitionsNotBeingDeleted(adv.view) {
-		if partition.IsOnline() {
-			continue
-		}
-		nextLeader := model.NoLeader
-		if isr := partition.ISR(); len(isr) > 0 {
-			nextLeader = isr[0]
-		}
-		if condition := risks.LossIfElected(tp, nextLeader); condition != state.NoLossCondition {
-			conditions.Add(condition, tp.Topic)
-			atRisk = append(atRisk, tp)
-		}
-	}
-	if atRisk == nil {
-		return p
-	}
-
-	if !adv.answers().Asked() {
-		p = QueryFirst(p)
-	}
-	warning := "records from " + NamePartitions(atRisk) + " will be lost " + conditions.Text()
-	return then(p, Plan{loses: atRisk}).withSideEffect(model.LosesRecords, warning)
 }

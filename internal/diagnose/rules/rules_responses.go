@@ -1,0 +1,60 @@
+package rules
+
+import (
+	"fmt"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// These helpers serve the rules that work from the brokers' responses to kstate's queries.
+
+// eachAnswer returns a Rule.Cluster function that calls check for each broker that was queried and
+// hasn't restarted since.
+func eachAnswer(check func(r *finder, id int32, response *state.BrokerAnswer)) func(*finder) {
+	return func(r *finder) {
+		for _, id := range r.answers().IDs() {
+			if response := r.answer(id); response != nil {
+				check(r, id, response)
+			}
+		}
+	}
+}
+
+// ofListener returns a finding about the listener on which kstate queried broker id.
+func ofListener(id int32, response *state.BrokerAnswer) model.Finding {
+	return model.Finding{Broker: &id, Reported: &model.Reported{Listener: response.Listener, Address: response.Address}}
+}
+
+// brokerSays returns evidence attributed to a broker's response.
+func brokerSays(broker int32, format string, args ...any) model.Evidence {
+	return model.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
+}
+
+// describeReported describes a broker's metadata for one partition, leaving out what is unknown.
+func describeReported(reported *state.ReportedPartition) string {
+	if reported.Missing {
+		return "it does not know about " + reported.TopicPartition().String()
+	}
+
+	text := fmt.Sprintf("%s has leader %d", reported.TopicPartition(), reported.Leader)
+	if reported.Epoch != state.Unknown {
+		text += fmt.Sprintf(", leader epoch %d", reported.Epoch)
+	}
+	if !reported.HidesISR() {
+		text += ", ISR " + model.IDsOrNone(reported.ISR)
+	}
+	return text + ", replicas " + model.IDsOrNone(reported.Replicas)
+}
+
+func stoppedText(id int32) string {
+	return fmt.Sprintf("broker %d has stopped responding and is probably dead", id)
+}
+
+// ifController returns text if broker id is the controller, and "" otherwise.
+func (r *finder) ifController(id int32, text string) string {
+	if r.controllerStatus().ID != id {
+		return ""
+	}
+	return text
+}
