@@ -29,7 +29,8 @@ func (adv *adviser) reachListener(f *model.Finding) []Plan {
 	id := *f.Broker
 	switch {
 	case adv.wasSeenToStop(id):
-		check := byHand("check broker %d's process at %s; if it is dead, the controller will elect new leaders when its ZooKeeper session expires", id, f.Address)
+		check := byHand("check broker %d's process at %s; if it is dead, "+
+			"the controller will elect new leaders when its ZooKeeper session expires", id, f.Address)
 		return []Plan{then(check, readLogs("check its server.log to see why it stopped", serverLog))}
 
 	case adv.hungOrFirewalled(id):
@@ -51,7 +52,8 @@ func (adv *adviser) reachListener(f *model.Finding) []Plan {
 		"or correct %s in its advertised.listeners", id, f.Listener)
 	return []Plan{
 		then(readLogs(check, serverLog), repairNetwork(ifRunning, id)),
-		wait(fmt.Sprintf("if broker %d has just died, wait for its ZooKeeper session to expire; the controller will then elect new leaders", id)),
+		wait(fmt.Sprintf("if broker %d has just died, wait for its ZooKeeper session to expire; "+
+			"the controller will then elect new leaders", id)),
 	}
 }
 

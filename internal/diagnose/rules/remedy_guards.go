@@ -24,20 +24,20 @@ func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
 
 // DisableUncleanFirst prepends steps to p that disable unclean election for the given partitions'
 // topics. It ignores partitions for which p deliberately accepts data loss.
-func (adv *adviser) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
-	return then(adv.disableUnclean(adv.topicsToProtect(p, exposed)), p)
+func (adv *adviser) DisableUncleanFirst(p Plan, endangered []model.TopicPartition) Plan {
+	return then(adv.disableUnclean(adv.topicsToProtect(p, endangered)), p)
 }
 
 // topicsToProtect returns the topics for which unclean election should be disabled before p runs. These
 // are the topics of the given partitions, unless unclean election is known to be disabled already.
 // It ignores partitions for which p deliberately accepts data loss.
-func (adv *adviser) topicsToProtect(p Plan, exposed []model.TopicPartition) []string {
+func (adv *adviser) topicsToProtect(p Plan, endangered []model.TopicPartition) []string {
 	lossAccepted := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
 		lossAccepted[tp] = true
 	}
 
-	atRisk := slices.DeleteFunc(slices.Clone(exposed), func(tp model.TopicPartition) bool { return lossAccepted[tp] })
+	atRisk := slices.DeleteFunc(slices.Clone(endangered), func(tp model.TopicPartition) bool { return lossAccepted[tp] })
 	return slices.DeleteFunc(topicsOf(atRisk), func(topic string) bool { return !adv.mayBeUnclean(topic) })
 }
 
@@ -65,7 +65,8 @@ func (adv *adviser) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
 		p = then(awaitSync(AwaitReplica, up...), p)
 	}
 	if down := adv.startGroup(behind); len(down) > 0 {
-		startAndWait := adv.bringBack(down).withTextAppended(" and wait until %s in sync", singularOrPlural(down, "it is", "they are"))
+		startAndWait := adv.bringBack(down).
+			withTextAppended(" and wait until %s in sync", singularOrPlural(down, "it is", "they are"))
 		p = then(startAndWait, p)
 	}
 	return p
