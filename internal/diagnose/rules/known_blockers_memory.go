@@ -8,8 +8,8 @@ import (
 )
 
 // This file finds the blockers of a topic deletion in a controller's in-memory state. Most come from a
-// replica that can't be deleted. If there is none and the controller is idle, the deletion has stalled. The
-// kinds of blockers are described in known_blockers.go.
+// replica that can't be deleted. If there is none and the controller is idle, the deletion may have stalled.
+// The kinds of blockers are described in known_blockers.go.
 
 // deletionMemory holds the parts of a controller's in-memory state that affect topic deletion.
 type deletionMemory struct {

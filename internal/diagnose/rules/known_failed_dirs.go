@@ -8,7 +8,7 @@ import (
 )
 
 // This file answers questions about failed log directories. A broker's notification in ZooKeeper says only
-// that some directory has failed. Which replicas it held is known only if kstate has queried the broker.
+// that some directory has failed. It takes a broker's response to tell which replicas it held.
 
 // hasUnlocatedDirFailure reports whether a broker has reported a failed log directory and it is
 // unknown which replicas the directory held.
