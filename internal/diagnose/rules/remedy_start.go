@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// This file has the Proposers that start dead brokers. They only choose which brokers to start.
+// This file has the Proposers that start dead brokers. They choose which brokers to start, and
 // adviser.bringBack builds the plan that starts them without losing records.
 
 // startBrokers is a Proposer that starts the dead brokers. If only a few are down, they may have
