@@ -15,7 +15,7 @@ import (
 )
 
 // These tests read the screen as a person does: they find a box by its name and follow each
-// stroke. They share no code with graph_picture.go.
+// stroke. They share no code with package graph.
 
 // grid is a screen, with one rune for each cell.
 type grid [][]rune

@@ -29,8 +29,8 @@ func (adv *adviser) DisableUncleanFirst(p Plan, endangered []model.TopicPartitio
 }
 
 // topicsToProtect returns the topics for which unclean election should be disabled before p runs. These
-// are the topics of the given partitions, unless unclean election is known to be disabled already.
-// It ignores partitions for which p deliberately accepts data loss.
+// are the topics of the given partitions, unless unclean election is known to be disabled already
+// or p deliberately loses the partition's records.
 func (adv *adviser) topicsToProtect(p Plan, endangered []model.TopicPartition) []string {
 	lossAccepted := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
