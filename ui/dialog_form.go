@@ -27,14 +27,12 @@ type form struct {
 	err   string // why the last submission failed; empty once the operator types again
 }
 
-// A formKind says what a form asks for.
+// A formKind says what a form asks for. It is zero for an ordinary form.
 type formKind uint8
 
 const (
-	ordinaryForm formKind = iota
-
 	// A longTextForm has wide fields, and no room for hints.
-	longTextForm
+	longTextForm formKind = iota + 1
 
 	// A oneBrokerForm asks only for a broker. Once that is chosen, y confirms the change and s steps through it, as
 	// elsewhere in the dashboard. In other forms, these keys are just letters.

@@ -104,7 +104,7 @@ func isOperatorRequest(id uint64) bool { return id&hold.OperatorRequestBit != 0 
 // reassign sends the controller an AlterPartitionReassignments request that starts or cancels the
 // reassignment in c.
 func (s *Session) reassign(c model.Reassign) {
-	target := model.ReassignmentTarget{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}
+	target := model.ReassignmentTarget(c)
 	id := s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	if c.Cancel {
 		s.requests.lastCancelID = id
