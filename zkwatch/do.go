@@ -178,6 +178,10 @@ func (d *callState) acceptOrFail(start, end int) bool {
 		switch {
 		case op.Kind.Writes():
 			writes = append(writes, op)
+		case op.Kind > model.OpCheck:
+			d.c.opt.logf("%s: there is no operation of kind %d", d.call.Purpose, op.Kind)
+			d.setFailed(start, end, model.CodeBadArguments)
+			return false
 		case d.call.Atomic && !isCheck:
 			d.c.opt.logf("%s: %s cannot be part of a transaction", d.call.Purpose, op.String())
 			d.setFailed(start, end, model.CodeBadArguments)
@@ -302,10 +306,9 @@ func (d *callState) newRequest(part *callPart) *clientRequest {
 		return newCreateRequest(path, op.Data, createFlags(op), d.acl(op.Path))
 	case model.OpSet:
 		return newSetRequest(path, op.Data, op.Version)
-	case model.OpDelete:
+	default: // OpDelete, because acceptOrFail has rejected all other kinds.
 		return newDeleteRequest(path, op.Version)
 	}
-	panic(fmt.Sprintf("zkwatch: no request for an operation of kind %d", op.Kind))
 }
 
 // appendMultiOps appends part's operations to ops, in the form that go-zookeeper's Multi takes.

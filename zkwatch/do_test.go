@@ -139,15 +139,22 @@ func TestATransactionMayCheckAnotherZnode(t *testing.T) {
 	wantCodes(t, write(7), "BADVERSION RUNTIMEINCONSISTENCY")
 }
 
-func TestCheckOutsideATransactionChangesNothing(t *testing.T) {
-	l := newLab(t)
-	l.seed("/brokers/topics/orders")
-	c := l.connect(Options{Gate: Controller()})
+func TestOperationWithoutARequestChangesNothing(t *testing.T) {
+	const path = "/brokers/topics/orders"
+	for name, kind := range map[string]model.OpKind{
+		"a check outside a transaction": model.OpCheck,
+		"an undefined kind":             model.OpCheck + 1,
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t)
+			l.seed(path)
+			c := l.connect(Options{Gate: Controller()})
 
-	check := model.Op{Kind: model.OpCheck, Path: "/brokers/topics/orders", Version: 0}
-	result := c.Do(call(check, exists(check.Path)))
+			result := c.Do(call(model.Op{Kind: kind, Path: path}, exists(path)))
 
-	wantCodes(t, result, "BADARGUMENTS OK")
+			wantCodes(t, result, "BADARGUMENTS OK")
+		})
+	}
 }
 
 func TestWritesLeaveInOrder(t *testing.T) {
