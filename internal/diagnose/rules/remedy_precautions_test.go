@@ -13,14 +13,16 @@ import (
 
 // WithPrecautions can't see a start that only words describe.
 func TestNoStartHidesInWords(t *testing.T) {
-	hidden := regexp.MustCompile(`(\bbyHand\(|\bwait\(|\badvise\(|Advice: +)(fmt\.Sprintf\()?"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b`)
+	hidden := regexp.MustCompile(`(\bbyHand\(|\bwait\(|\badvise\(|Advice: +)\s*(fmt\.Sprintf\(\s*)?"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b`)
+	joint := regexp.MustCompile(`"\s*\+\s*"`) // between the parts of a text that is wrapped
+
 	files, _ := filepath.Glob("*.go")
 	for _, file := range files {
 		source, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, words := range hidden.FindAll(source, -1) {
+		for _, words := range hidden.FindAll(joint.ReplaceAll(source, nil), -1) {
 			t.Errorf("%s: use start, restart or startByHand: %s", file, words)
 		}
 	}
