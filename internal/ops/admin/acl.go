@@ -21,7 +21,7 @@ func (d *draft) aclFor(path string) string {
 	}
 	grants := d.grants(like)
 	d.warnOfRights(grants)
-	setACL, _ := d.p.Settings.Broker.Switch(config.SetACL)
+	setACL, _ := d.planner.Settings.Broker.Switch(config.SetACL)
 	if !protects(grants) && setACL { // the brokers protect what they create, and the parents are older than that
 		like = model.ControllerPath
 		grants = d.grants(like)
@@ -34,14 +34,14 @@ func (d *draft) aclFor(path string) string {
 		d.plan.ACLs[path] = like
 		return aclText(grants)
 	case setACL:
-		if d.p.Settings.Identity {
+		if d.planner.Settings.Identity {
 			d.warnOnce("only kstate's identity will be able to change the new znodes, so the brokers must authenticate to ZooKeeper with " +
 				"the same identity")
 		} else {
 			d.warnOnce("ZooKeeper will reject this: %s", setACLWithoutLogin)
 		}
 		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
-	case d.p.Settings.Identity && !d.p.Settings.Broker.Complete():
+	case d.planner.Settings.Identity && !d.planner.Settings.Broker.Complete():
 		d.warnOnce("anyone will be able to change the znodes that kstate creates; if the brokers use zookeeper.set.acl, pass --override " +
 			"zookeeper.set.acl=true")
 	}
@@ -54,7 +54,7 @@ const setACLWithoutLogin = "zookeeper.set.acl in your settings restricts new zno
 
 // warnOfRights warns if a list does not let kstate create children, as far as that is known.
 func (d *draft) warnOfRights(grants []zkwatch.Grant) {
-	if why := d.p.Settings.denial(grants, "create"); why != "" {
+	if why := d.planner.Settings.denial(grants, "create"); why != "" {
 		d.warnOnce("%s", why)
 	}
 }
@@ -146,7 +146,7 @@ func (d *draft) grants(path string) []zkwatch.Grant {
 	if d.err != nil {
 		return nil
 	}
-	grants, err := d.p.Source.Grants(context.Background(), path)
+	grants, err := d.planner.Source.Grants(context.Background(), path)
 	if err != nil {
 		d.err = &ReadError{path, model.CodeConnectionLoss}
 	}

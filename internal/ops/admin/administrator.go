@@ -61,7 +61,7 @@ func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (e
 	if s.Identity = a.Conn.Identity() != ""; s.Identity {
 		s.KnownAs = a.Conn.WhoAmI(a.Ctx)
 	}
-	a.Planner = &Planner{Source: a.Conn, Name: a.Conn.Address().String(), Settings: s, Pace: leaders.Pace{Pause: leaders.DefaultPause}, board: a.Ctx}
+	a.Planner = &Planner{Source: a.Conn, Name: a.Conn.Address().String(), Settings: s, Pace: leaders.Pace{Pause: leaders.DefaultPause}, progressCtx: a.Ctx}
 	a.Planner.canAbandon = a.Engine != nil
 	return nil
 }

@@ -56,7 +56,7 @@ func (a *Administrator) connectAsked() (*client.Client, error) {
 	if err := a.askBrokers(); err != nil {
 		return nil, err
 	}
-	answers := a.Planner.answers().Brokers
+	answers := a.Planner.brokerResponses().Brokers
 	var addresses []string
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
 		if b := answers[id]; b.Contact == state.Answered {
@@ -64,7 +64,7 @@ func (a *Administrator) connectAsked() (*client.Client, error) {
 		}
 	}
 	if addresses == nil {
-		return nil, fmt.Errorf("an unclean election needs a connection to the brokers, but %s", cmp.Or(a.Planner.unasked, "none has responded"))
+		return nil, fmt.Errorf("an unclean election needs a connection to the brokers, but %s", cmp.Or(a.Planner.queryFailure, "none has responded"))
 	}
 	c, err := client.New(addresses, a.Probe.Channel)
 	if err != nil {

@@ -34,10 +34,10 @@ type step struct {
 
 // inBatches plans changes of leaders and orders. c must be the draft's last survey.
 func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via string, g goal) {
-	b := &batches{list: leaders.Batches(changes, d.p.Pace.BatchSize), via: via, pause: d.p.Pace.Pause, release: c.Release, tried: d.toTry(changes), goal: g}
+	b := &batches{list: leaders.Batches(changes, d.planner.Pace.BatchSize), via: via, pause: d.planner.Pace.Pause, release: c.Release, tried: d.toTry(changes), goal: g}
 	reorders, elects := leaders.Reorders(changes), leaders.Elects(changes)
 	if len(b.tried) < len(changes) {
-		d.note("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.tried))
+		d.addNote("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.tried))
 	}
 	d.checkBatchRequests(changes, via)
 	if via == "" && reorders {
@@ -50,7 +50,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 		return
 	}
 	for _, change := range changes {
-		d.plan.effects.topics[change.Topic] = d.topics[change.Topic].Stat.Czxid
+		d.plan.effects.topics[change.Topic] = d.topicZnodes[change.Topic].Stat.Czxid
 		d.plan.effects.partitions[change.TopicPartition] = effect{from: change.From, to: change.To, leader: new(change.Leader), loses: change.Unclean}
 	}
 	d.warnOfBetterLogs(changes)
@@ -58,11 +58,11 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.tried))
 	d.plan.Follow = "replica order and leaders until the controller has finished"
 	if reorders && elects {
-		d.note("the elections will run once the controller has changed the order")
+		d.addNote("the elections will run once the controller has changed the order")
 	}
 	if len(b.list) > 1 {
-		d.note("this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded",
-			len(b.list), model.Plural(len(b.list[0]), "partition"), d.p.Pace.Pause)
+		d.addNote("this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded",
+			len(b.list), model.Plural(len(b.list[0]), "partition"), d.planner.Pace.Pause)
 		d.warnOfUnaskedTargets(c.View, changes)
 	}
 }
@@ -127,13 +127,13 @@ func (d *draft) requestReorder(v *model.View, list []model.PartitionReassignment
 		tps, lines = append(tps, e.TopicPartition), append(lines, reassignmentLine(e.TopicPartition, v.Assignment(e.TopicPartition).Replicas, e.Replicas))
 	}
 	if via != "" {
-		d.ask("AlterPartitionReassignments: reorder "+model.Plural(len(list), "partition"), via, lines, leaders.ReorderRequest(list))
+		d.addRequest("AlterPartitionReassignments: reorder "+model.Plural(len(list), "partition"), via, lines, leaders.ReorderRequest(list))
 		return
 	}
 	for _, topic := range topicsOf(tps) {
-		d.hold(d.topics[topic])
+		d.requireUnchanged(d.topicZnodes[topic])
 	}
-	d.parents(model.ReassignPartitionsPath)
+	d.createParents(model.ReassignPartitionsPath)
 	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
 }
 
@@ -143,10 +143,10 @@ func (d *draft) requestElection(s model.Strategy, list []model.TopicPartition, v
 		for _, tp := range list {
 			lines = append(lines, tp.String())
 		}
-		d.ask(fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(s.String()), model.Plural(len(list), "partition")), via, lines, electionRequest(s, list))
+		d.addRequest(fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(s.String()), model.Plural(len(list), "partition")), via, lines, electionRequest(s, list))
 		return
 	}
-	d.parents(model.PreferredReplicaElectionPath)
+	d.createParents(model.PreferredReplicaElectionPath)
 	d.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list))
 }
 

@@ -56,7 +56,7 @@ func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
 	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
 	rollout.OnlyElects = c.plan.Leaders == nil
 	return &batchRun{batches: c.plan.batches, a: c.a, plan: c.plan, opt: opt, stop: stop, rollout: rollout,
-		planner: &Planner{Source: p.Source, Name: p.Name, Settings: p.Settings, asked: p.asked}}
+		planner: &Planner{Source: p.Source, Name: p.Name, Settings: p.Settings, queried: p.queried}}
 }
 
 // run returns what Operation.Run does.
@@ -204,7 +204,7 @@ func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchT
 // draft begins a step, on current data. It is recorded under the number of its plan.
 func (r *batchRun) draft() *draft {
 	p := &r.plan.Plan
-	d := &draft{p: r.planner, known: &r.release, plan: &Plan{effects: newEffects(), Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
+	d := &draft{planner: r.planner, cachedRelease: &r.release, plan: &Plan{effects: newEffects(), Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
 	if len(r.list) > 1 {
 		d.plan.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
 	}

@@ -106,7 +106,7 @@ const orderPeriod = 3 * time.Second
 // FollowOrders keeps SavedOrder up to date, so that the dashboard can offer to restore the newest saved
 // replica order. It polls in the background for files saved by any kstate process until a.Ctx is done.
 func (a *Administrator) FollowOrders() {
-	id := a.Planner.begin("", "").plan.ClusterID
+	id := a.Planner.newDraftAllowingKRaft("", "").plan.ClusterID
 	seen := order.NewestPath(id)
 	a.saved.Store(order.Newest(id))
 	go func() {

@@ -58,7 +58,7 @@ func (r *batchRun) batch() error {
 			timeout += reorderDelay
 		}
 	}
-	r.a.verifyLeaders(r.work, r.planner.answers(), leads, timeout)
+	r.a.verifyLeaders(r.work, r.planner.brokerResponses(), leads, timeout)
 	for i := range leads {
 		if o := &leads[i]; o.Error == notServing || o.Error == notAnswering {
 			r.rollout.Drop(o.TopicPartition, o.Why)
@@ -76,9 +76,9 @@ func (r *batchRun) checkTargets(fetching bool) error {
 	if !r.a.probes() {
 		return nil
 	}
-	why := r.a.leaderChecker().Lost(r.work, r.planner.answers(), leaders.Targets(r.rollout.Batch()))
+	why := r.a.leaderChecker().Lost(r.work, r.planner.brokerResponses(), leaders.Targets(r.rollout.Batch()))
 	if why == "" && fetching {
-		why = r.a.leaderChecker().NotFetching(r.work, r.planner.answers(), r.rollout.Batch())
+		why = r.a.leaderChecker().NotFetching(r.work, r.planner.brokerResponses(), r.rollout.Batch())
 	}
 	switch {
 	case why == "":
@@ -164,7 +164,7 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 	if r.via != "" {
 		step.ask = func(context.Context) (string, error) { return ask() }
 	} else {
-		d.holdEpoch()
+		d.requireSameEpoch()
 	}
 	if _, err := step.send(r.work); err != nil {
 		return err

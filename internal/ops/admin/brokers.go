@@ -31,7 +31,7 @@ const (
 // be asked, the plan warns of it.
 func (a *Administrator) askBrokers() error {
 	p, snap := a.Planner, a.Saved
-	p.asked, p.unasked, p.readers = nil, "", nil
+	p.queried, p.queryFailure, p.findReaders = nil, "", nil
 	if snap == nil && a.probes() {
 		if err := catchUp(a.Ctx, a.Conn); err != nil {
 			return err
@@ -43,16 +43,16 @@ func (a *Administrator) askBrokers() error {
 		read = read.With(p.Settings.Broker)
 		answers, err := a.Probe.Ask(a.Ctx, read, state.Decode(a.Ctx, read), a.Conn.Do)
 		if err != nil {
-			p.unasked = "the brokers could not be queried: " + err.Error()
+			p.queryFailure = "the brokers could not be queried: " + err.Error()
 			return a.Ctx.Err()
 		}
 		snap = read.WithAnswers(answers)
 	}
 	if snap != nil && snap.Brokers.Asked() {
-		p.asked, p.unasked, p.Settings.Broker = state.Decode(a.Ctx, snap), snap.Brokers.Unasked(), snap.Config.Settings
+		p.queried, p.queryFailure, p.Settings.Broker = state.Decode(a.Ctx, snap), snap.Brokers.Unasked(), snap.Config.Settings
 	}
-	if p.asked != nil && a.Saved == nil {
-		p.readers = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.asked, topic) }
+	if p.queried != nil && a.Saved == nil {
+		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.queried, topic) }
 	}
 	return nil
 }
@@ -78,20 +78,20 @@ func (a *Administrator) leaderChecker() leaderChecker {
 	return a.Probe
 }
 
-// answers is what the brokers have said for this plan.
-func (p *Planner) answers() state.BrokerAnswers {
-	if p.asked == nil {
+// brokerResponses is what the brokers have said for this plan.
+func (p *Planner) brokerResponses() state.BrokerAnswers {
+	if p.queried == nil {
 		return state.BrokerAnswers{}
 	}
-	return p.asked.BrokerAnswers()
+	return p.queried.BrokerAnswers()
 }
 
 // objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
 func (d *draft) objection(tp model.TopicPartition, broker int32) string {
-	if d.p.asked == nil {
+	if d.planner.queried == nil {
 		return ""
 	}
-	return d.p.asked.ReplicaMayLead(tp, broker).Objection()
+	return d.planner.queried.ReplicaMayLead(tp, broker).Objection()
 }
 
 const leadersAreFit = "the new leaders are able to lead"
@@ -106,11 +106,11 @@ func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice
 
 // warnOfBrokers names those that would not do their part of any change.
 func (d *draft) warnOfBrokers() {
-	if d.p.unasked != "" {
-		d.warn("%s", d.p.unasked)
+	if d.planner.queryFailure != "" {
+		d.warn("%s", d.planner.queryFailure)
 	}
-	for _, id := range d.p.answers().IDs() {
-		if why := d.p.asked.MayLead(id).Objection(); why != "" {
+	for _, id := range d.planner.brokerResponses().IDs() {
+		if why := d.planner.queried.MayLead(id).Objection(); why != "" {
 			d.warn("%s. See: kstate why broker %d --ask-brokers", why, id)
 		}
 	}
@@ -118,16 +118,16 @@ func (d *draft) warnOfBrokers() {
 
 // noteWhoLeads says how much is known of new leaders.
 func (d *draft) noteWhoLeads() {
-	if d.p.asked != nil {
-		d.note("a broker that is cut off from the controller can only be detected after a change, so kstate will check the new leaders afterwards")
-	} else if d.p.unasked == "" {
-		d.note("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
+	if d.planner.queried != nil {
+		d.addNote("a broker that is cut off from the controller can only be detected after a change, so kstate will check the new leaders afterwards")
+	} else if d.planner.queryFailure == "" {
+		d.addNote("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
 }
 
 // warnOfUnaskedTargets says what kstate can't see between two batches.
 func (d *draft) warnOfUnaskedTargets(v *model.View, changes []model.LeaderChange) {
-	ids := slices.DeleteFunc(leaders.Targets(changes), func(id int32) bool { return !v.IsLive(id) || d.p.answers().HasAnswered(id) })
+	ids := slices.DeleteFunc(leaders.Targets(changes), func(id int32) bool { return !v.IsLive(id) || d.planner.brokerResponses().HasAnswered(id) })
 	if len(ids) > 0 {
 		d.warn("kstate can't query %s between batches (--ask-brokers). A broker that dies or hangs in the meantime can still be elected "+
 			"until ZooKeeper shows it as down or out of sync", state.NameBrokers(ids))
@@ -162,10 +162,10 @@ func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) (fit []model.P
 
 // knownLoss is what an unclean election loses according to the brokers; empty if they do not show that.
 func (d *draft) knownLoss(r *model.PreviewResult) string {
-	if d.p.asked == nil || !r.Verdict.Unclean {
+	if d.planner.queried == nil || !r.Verdict.Unclean {
 		return ""
 	}
-	if f, known := d.p.asked.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
+	if f, known := d.planner.queried.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
 		return f.String()
 	}
 	return ""
@@ -173,7 +173,7 @@ func (d *draft) knownLoss(r *model.PreviewResult) string {
 
 // warnOfBetterLogs warns of unclean elections that pass over a replica which would lose fewer records.
 func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
-	if d.p.asked == nil {
+	if d.planner.queried == nil {
 		return
 	}
 	var passedOver []model.TopicPartition
@@ -182,8 +182,8 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 		if !change.Unclean {
 			continue
 		}
-		logs, known := d.p.asked.LongestLog(change.TopicPartition, change.Leader)
-		if !known || logs.Best() == change.Leader || d.p.asked.MayLead(logs.Best()).Objection() != "" {
+		logs, known := d.planner.queried.LongestLog(change.TopicPartition, change.Leader)
+		if !known || logs.Best() == change.Leader || d.planner.queried.MayLead(logs.Best()).Objection() != "" {
 			continue
 		}
 		if passedOver == nil {
@@ -199,7 +199,7 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 
 // warnOfOldLogs is for a new topic: its replicas would meet the logs of an earlier one with its name.
 func (d *draft) warnOfOldLogs(topic string) {
-	answers := d.p.answers()
+	answers := d.planner.brokerResponses()
 	ids := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return len(answers.Brokers[id].Strays[topic]) == 0 })
 	for _, id := range ids {
 		d.warnOf(lossOfService, "broker %d still has logs from an earlier topic %s, so it would reject the new partitions or serve the "+
@@ -210,11 +210,11 @@ func (d *draft) warnOfOldLogs(topic string) {
 // describeErasedData says how much data a deletion will erase, if the brokers were queried. whatChanged ignores the
 // figure, so a topic that keeps growing can still be deleted.
 func (d *draft) describeErasedData(topic string, czxid int64) {
-	if d.p.asked == nil {
+	if d.planner.queried == nil {
 		return
 	}
-	size, known := d.p.asked.TopicSize(topic)
-	if known && d.p.asked.TopicCzxid(topic) == czxid {
+	size, known := d.planner.queried.TopicSize(topic)
+	if known && d.planner.queried.TopicCzxid(topic) == czxid {
 		d.plan.Outcome += " It will erase " + size.String() + " across all replicas."
 	} else {
 		d.plan.Outcome += " The topic's size is unknown."

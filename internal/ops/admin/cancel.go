@@ -22,17 +22,17 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	if len(topics) == 1 {
 		subject = topics[0]
 	}
-	d := p.start("cancel the deletion of "+strings.Join(topics, ", "), subject)
+	d := p.newDraft("cancel the deletion of "+strings.Join(topics, ", "), subject)
 	d.plan.Risk = model.MayLoseData
 	var kept keptPartitions
 	for _, topic := range topics {
-		_, a, ok := d.existing(topic)
+		_, a, ok := d.readExistingTopic(topic)
 		if !ok {
-			return d.done()
+			return d.finish()
 		}
 		marker := d.get(model.DeleteTopicPath(topic))
 		if !d.checkDeleting(topic, marker) {
-			return d.done()
+			return d.finish()
 		}
 		if marker.Stat.NumChildren > 0 {
 			d.check("the request can be removed", false, "%s has znodes below it: delete them first", marker.Path)
@@ -57,7 +57,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 			return &cancelDeletionFollower{Follower: move(), topics: topics, czxids: p.effects.topics}
 		}
 	}
-	return d.done()
+	return d.finish()
 }
 
 // checkDeleting accepts a topic without a marker only if the brokers show that its logs are gone. Otherwise a new ISR
@@ -68,9 +68,9 @@ func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 	case !marker.Missing:
 		d.check(name, true, "%s exists", marker.Path)
 		return true
-	case d.p.asked == nil:
+	case d.planner.queried == nil:
 		d.check(name, false, "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers", topic, marker.Path)
-	case d.p.asked.HalfDeleted()[topic] != state.Yes:
+	case d.planner.queried.HalfDeleted()[topic] != state.Yes:
 		d.check(name, false, "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs", topic, marker.Path)
 	default:
 		d.check(name, true, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
@@ -123,10 +123,10 @@ func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartition
 			lost = append(lost, tp)
 		case !begun:
 			untouched++
-			d.hold(z)
+			d.requireUnchanged(z)
 		case len(isr) == 0:
 			lost = append(lost, tp)
-			d.hold(z)
+			d.requireUnchanged(z)
 		default:
 			outlook := "which may still have its records; the others may have been told to delete them"
 			if ids := model.Without(a.Partitions[i].Replicas, live); len(ids) > 1 {
@@ -135,11 +135,11 @@ func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartition
 			}
 			d.expect("%s: offline until you start broker %s, %s", tp, model.JoinIDs(isr), outlook)
 			if slices.Equal(l.ISR, isr) {
-				d.hold(z)
+				d.requireUnchanged(z)
 				continue
 			}
 			l.ISR = isr
-			d.rewrite(z, model.EncodePartitionState(l))
+			d.setKeepingForeignFields(z, model.EncodePartitionState(l))
 		}
 	}
 	kept.untouched += untouched

@@ -9,15 +9,15 @@ import (
 // MoveController plans a controller election by deleting /controller. The delete is conditional, so
 // it fails if another controller has taken over in the meantime.
 func (p *Planner) MoveController() (*Plan, error) {
-	d := p.start("move the controller", "controller")
+	d := p.newDraft("move the controller", "controller")
 	if z := d.get(model.ControllerPath); z.Missing {
 		d.check("there is a controller to move", false, "there is no controller at the moment")
-		return d.done()
+		return d.finish()
 	}
 	d.moveController()
 	d.plan.failover = true
 	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", model.Plural(len(d.brokers()), "broker"))
-	return d.done()
+	return d.finish()
 }
 
 // moveController plans the same as a part of a change, if there is a controller.
@@ -41,7 +41,7 @@ func (d *draft) moveController() {
 	if len(brokers) < 2 {
 		d.warn("the same controller may take over again, because fewer than two brokers are up")
 	}
-	d.hold(epoch)
+	d.requireUnchanged(epoch)
 	d.delete(z)
 	d.expect("a broker (possibly the same one) will become the controller, reload everything from ZooKeeper, and send LeaderAndIsr and " +
 		"UpdateMetadata to all brokers")

@@ -25,10 +25,10 @@ func (a *Administrator) electInEngine(s model.Strategy, scope electionScope) (*O
 }
 
 func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, error) {
-	d := p.start(fmt.Sprintf("elect leaders using the %s strategy", s), scope.topic)
+	d := p.newDraft(fmt.Sprintf("elect leaders using the %s strategy", s), scope.topic)
 	c := d.surveyElection(scope)
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	planned, _ := d.toElect(c.View, s, scope)
 	changes := slices.DeleteFunc(planned.Changes, func(x model.LeaderChange) bool {
@@ -36,14 +36,14 @@ func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, e
 	})
 	if len(changes) == 0 {
 		d.plan.Nothing = "no partitions are eligible for this election"
-		return d.done()
+		return d.finish()
 	}
 	list := partitionsOf(changes)
 	d.plan.Topics = topicsOf(list)
-	d.ask(fmt.Sprintf("%s election for %s", s, model.Plural(len(list), "partition")), viaEngine, whatif.Names(list), &model.OperatorElects{Strategy: s, Partitions: list})
+	d.addRequest(fmt.Sprintf("%s election for %s", s, model.Plural(len(list), "partition")), viaEngine, whatif.Names(list), &model.OperatorElects{Strategy: s, Partitions: list})
 	d.plan.Follow = "the leaders"
 	d.plan.follower = func() Follower { return &heldElection{changes: changes} }
-	return d.done()
+	return d.finish()
 }
 
 // A heldElection is a Follower that checks whether an election run by kstate's own controller

@@ -307,7 +307,7 @@ func TestFailureOfALaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
 		for _, wrote := range []bool{false, true} {
 			s := newStage(t, world())
 			a := &Administrator{Conn: s.conn, Audit: s.audit}
-			step := &draft{p: s.planner, plan: s.plan(deletes("t"))}
+			step := &draft{planner: s.planner, plan: s.plan(deletes("t"))}
 			breakStep(s, a)
 			run := &batchRun{batches: &batches{}, a: a, work: t.Context(), wrote: wrote}
 			text := fmt.Sprint(run.send(step, nil))

@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// rewrite plans new data for a JSON znode. It keeps the fields that kstate does not write, because
+// setKeepingForeignFields plans new data for a JSON znode. It keeps the fields that kstate does not write, because
 // other distributions of Kafka add their own.
-func (d *draft) rewrite(before model.Znode, data []byte) {
+func (d *draft) setKeepingForeignFields(before model.Znode, data []byte) {
 	var old, written map[string]json.RawMessage
 	if json.Unmarshal(before.Data, &old) != nil || json.Unmarshal(data, &written) != nil {
 		d.set(before, data)

@@ -31,7 +31,7 @@ func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via 
 	case topic != "":
 		what = "elect preferred leaders for topic " + topic
 	}
-	return p.start(what, topic).elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
+	return p.newDraft(what, topic).elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
 }
 
 // ElectListed is like Elect but accepts partitions from any topics. The list must be sorted and non-empty.
@@ -40,12 +40,12 @@ func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via
 	if list[0].Topic == list[len(list)-1].Topic {
 		topic = list[0].Topic
 	}
-	return p.start(what, topic).elect(s, electionScope{listed: list, broker: model.NoBroker}, via)
+	return p.newDraft(what, topic).elect(s, electionScope{listed: list, broker: model.NoBroker}, via)
 }
 
 // ElectOnBroker plans a preferred leader election for every partition that has a replica on broker id.
 func (p *Planner) ElectOnBroker(id int32) (*Plan, error) {
-	d := p.start(fmt.Sprintf("elect preferred leaders for all partitions on broker %d", id), "")
+	d := p.newDraft(fmt.Sprintf("elect preferred leaders for all partitions on broker %d", id), "")
 	return d.elect(model.PreferredStrategy, electionScope{broker: id}, "")
 }
 
@@ -96,7 +96,7 @@ func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
 }
 
 func (d *draft) checkPartitions(topic string, partitions []int32) {
-	if _, a, ok := d.existing(topic); ok && d.notDeleted(topic) {
+	if _, a, ok := d.readExistingTopic(topic); ok && d.checkNotBeingDeleted(topic) {
 		for _, n := range partitions {
 			if _, ok := a.Assignment(n); !ok {
 				d.check("the partitions exist", false, "there is no partition %s", model.TP(topic, n))
@@ -112,7 +112,7 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 	d.referToKafkasTool(s, scope)
 	c := d.surveyElection(scope)
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	plan, total := d.toElect(c.View, s, scope)
 	switch {
@@ -129,7 +129,7 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
 	}
 	d.plan.Leaders, d.plan.Instead = plan, wayWithoutLoss(c.View, plan)
-	return d.done()
+	return d.finish()
 }
 
 // wayWithoutLoss names the brokers whose return makes the unclean elections of a plan needless. It is empty if there is
@@ -166,7 +166,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	var all []model.TopicPartition
 	for t := range v.Topics() {
 		if v.IsQueued(t.Name) {
-			d.note("skipping %s because it is being deleted", t.Name)
+			d.addNote("skipping %s because it is being deleted", t.Name)
 			continue
 		}
 		for n, p := range t.Partitions() {
@@ -212,7 +212,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	if len(stateless) > 0 {
 		d.leaveOut(stateless, scope.named() || len(stateless) == len(all))
 	}
-	return plan, len(all) - d.leftOut
+	return plan, len(all) - d.skipped
 }
 
 // withoutMoves leaves out partitions that are being moved: their first replica may be one that is still copying.
@@ -225,8 +225,8 @@ func (d *draft) withoutMoves(v *model.View, needed []model.PreviewResult) []mode
 		}
 		return moves
 	})
-	if d.leftOut += len(moving.Partitions); len(moving.Partitions) > 0 {
-		d.note("%s", &moving)
+	if d.skipped += len(moving.Partitions); len(moving.Partitions) > 0 {
+		d.addNote("%s", &moving)
 	}
 	return needed
 }
@@ -239,13 +239,13 @@ func (d *draft) leaveOut(stateless []model.TopicPartition, meant bool) {
 		d.check("the partitions have a state", false, "%s", why)
 		return
 	}
-	d.note("%s skipped. %s", model.Plural(len(stateless), "partition"), why)
-	d.leftOut += len(stateless)
+	d.addNote("%s skipped. %s", model.Plural(len(stateless), "partition"), why)
+	d.skipped += len(stateless)
 }
 
 // every names the partitions that were looked at, for a plan that has nothing to do.
 func (d *draft) every() string {
-	if d.leftOut > 0 {
+	if d.skipped > 0 {
 		return "every eligible partition"
 	}
 	return "every partition"
@@ -259,7 +259,7 @@ func (d *draft) outcome(r *model.PreviewResult) string {
 		return from + " (unchanged because " + r.Why + ")"
 	case r.Verdict.Unclean:
 		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "any records it is missing will be lost"))
-	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.p.asked == nil:
+	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.planner.queried == nil:
 		return fmt.Sprintf("%s -> %d, which is in sync, unless its log directory has failed", from, to)
 	case r.Verdict.Strategy == model.OfflineUncleanStrategy:
 		return fmt.Sprintf("%s -> %d, which is in sync", from, to)

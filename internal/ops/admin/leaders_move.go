@@ -19,21 +19,21 @@ const changesShown = 10
 // previous replica order to the file saveTo (see order.For).
 func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := command.Scope.Subject.Topic
-	d := p.start("change leaders", topic)
+	d := p.newDraft("change leaders", topic)
 	c := d.surveyScope(topic, command.Partitions)
 	if d.err != nil {
-		return d.done()
+		return d.finish()
 	}
 	plan := leaders.Plan(c, command)
 	if d.plan.What, d.plan.Leaders = plan.What, plan; plan.Refused != "" && !d.refused() {
 		d.check("the leaders can be changed", false, "%s", plan.Refused)
 	}
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	d.describeLeaders(plan)
 	if o := command.Order; command.Goal == model.RestoreLeaders && o.File != "" {
-		d.note("the previous order comes from %s", o.File)
+		d.addNote("the previous order comes from %s", o.File)
 	}
 	if leaders.Saves(command) {
 		d.saveOrder(c.View, plan, saveTo)
@@ -43,7 +43,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		if command.Goal == model.BalanceLeaders || d.checkNoneQueued(topic) {
 			d.plan.Nothing = plan.Outcome
 		}
-		return d.done()
+		return d.finish()
 	}
 	if d.plan.Outcome = plan.Outcome; plan.LosesRecords() {
 		d.plan.Risk, d.plan.Instead = model.MayLoseData, wayWithoutLoss(c.View, plan)
@@ -56,15 +56,15 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		now := d.surveyScope(topic, command.Partitions)
 		return now.View, leaders.Plan(now, command)
 	})
-	return d.done()
+	return d.finish()
 }
 
 // Restore plans to restore the replica order saved in f.
 func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
-	d := p.begin("restore the order of the replicas", "")
+	d := p.newDraftAllowingKRaft("restore the order of the replicas", "")
 	if id := d.plan.ClusterID; id != f.ClusterID {
 		d.check("the order was saved on this cluster", false, "%s was saved on cluster %s, but this is cluster %s", f.Path, cmp.Or(f.ClusterID, "without an id"), cmp.Or(id, "without an id"))
-		return d.done()
+		return d.finish()
 	}
 	return p.MoveLeaders(model.MoveLeaders{Goal: model.RestoreLeaders, Order: f.Order}, via, "")
 }
@@ -75,7 +75,7 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 		if s := &plan.Skips[i]; s.Unmet {
 			d.warn("%s", s)
 		} else {
-			d.note("%s", s)
+			d.addNote("%s", s)
 		}
 	}
 	if len(plan.Changes) == 0 {
@@ -110,7 +110,7 @@ func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
 	if len(plan.Changes) == 0 {
 		if f := order.Last(path, d.plan.ClusterID, plan.What); f != nil && (path != "" || leaders.InEffect(v, f.Order)) {
 			d.plan.OrderFile = f.Path
-			d.note("an earlier run saved the order in %s", f.Path)
+			d.addNote("an earlier run saved the order in %s", f.Path)
 			return
 		}
 		if path == "" {
@@ -123,11 +123,11 @@ func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
 		d.check("the previous order can be saved", false, "%v", err)
 		return
 	case f.Order != nil:
-		d.note("this resumes the run from %s and keeps the original order in %s", f.SavedAt, f.Path)
+		d.addNote("this resumes the run from %s and keeps the original order in %s", f.SavedAt, f.Path)
 	case len(plan.Changes) == 0:
-		d.note("%s will say that there is nothing to restore", f.Path)
+		d.addNote("%s will say that there is nothing to restore", f.Path)
 	default:
-		d.note("kstate will first save the current replica order to %s", f.Path)
+		d.addNote("kstate will first save the current replica order to %s", f.Path)
 	}
 	d.plan.OrderFile, d.plan.file, d.plan.order = f.Path, f, leaders.Remember(v, plan, f.Order)
 }

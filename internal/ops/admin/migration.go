@@ -26,7 +26,7 @@ type Migration struct {
 // controller. Steps that aren't needed are skipped. If clean is set, the plan only deletes a
 // leftover /migration.
 func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
-	d := p.begin("go back to ZooKeeper mode", "back")
+	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", "back")
 	if clean {
 		d.plan.What = "remove what an earlier migration left behind"
 	} else {
@@ -70,7 +70,7 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		}
 	}
 	if d.refused() || d.plan.Nothing != "" {
-		return d.done()
+		return d.finish()
 	}
 	for _, text := range m.Warnings {
 		d.warnOf(lossOfRecords, "%s", text)
@@ -89,10 +89,10 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		d.delete(migration)
 	}
 	if !clean {
-		d.note("afterwards, restart each broker without zookeeper.metadata.migration.enable or the KRaft controller settings")
-		d.note("wait a minute before the first restart: a broker that has not heard from the new controller yet takes five minutes to stop")
+		d.addNote("afterwards, restart each broker without zookeeper.metadata.migration.enable or the KRaft controller settings")
+		d.addNote("wait a minute before the first restart: a broker that has not heard from the new controller yet takes five minutes to stop")
 	}
-	return d.done()
+	return d.finish()
 }
 
 // maxEpoch leaves room for kstate and for the next controller, each of which adds 1.

@@ -45,14 +45,14 @@ type Planner struct {
 	Draw     func() model.Uuid // generates topic IDs and picks a placement's first broker; nil means random
 	Pace     leaders.Pace      // pacing for elections and reorders
 
-	canAbandon bool            // kstate is the controller, so the operator can stop a change partway
-	board      context.Context // carries the progress display for long reads; may be nil
-	made       atomic.Uint64
-	random     io.Reader                        // randomness for draw; nil means the system's source
-	confirmed  *model.LeaderPlan                // the confirmed plan during a recheck (see leaders.Cluster)
-	asked      *state.Cluster                   // the cluster with broker responses; nil if there are none
-	unasked    string                           // why some broker responses are missing
-	readers    func(topic string) probe.Readers // queries the brokers for a topic's readers; nil if they can't be queried
+	canAbandon   bool            // kstate is the controller, so the operator can stop a change partway
+	progressCtx  context.Context // carries the progress display for long reads; may be nil
+	planCount    atomic.Uint64
+	random       io.Reader                        // randomness for draw; nil means the system's source
+	confirmed    *model.LeaderPlan                // the confirmed plan during a recheck (see leaders.Cluster)
+	queried      *state.Cluster                   // the cluster with broker responses; nil if there are none
+	queryFailure string                           // why some broker responses are missing
+	findReaders  func(topic string) probe.Readers // queries the brokers for a topic's readers; nil if they can't be queried
 }
 
 // A Plan extends the model.Plan shown to the operator with the data that kstate needs to execute
@@ -124,36 +124,36 @@ func (e *ReadError) Error() string {
 
 // A draft is a plan under construction. Once a read has failed, it performs no further reads.
 type draft struct {
-	p    *Planner
-	plan *Plan
-	err  error
-	live []model.Broker // cached by the brokers method; nil until read
+	planner       *Planner
+	plan          *Plan
+	err           error
+	cachedBrokers []model.Broker // cached by the brokers method; nil until read
 
-	epoch    *model.Znode           // /controller_epoch as read by checkController, or nil
-	known    *model.Release         // the Kafka release, cached by survey; nil until then
-	topics   map[string]model.Znode // the topic znodes read by the last survey
-	surveyed *state.Cluster         // the result of the last survey
+	epochZnode    *model.Znode           // /controller_epoch as read by checkController, or nil
+	cachedRelease *model.Release         // the Kafka release, cached by survey; nil until then
+	topicZnodes   map[string]model.Znode // the topic znodes read by the last survey
+	surveyed      *state.Cluster         // the result of the last survey
 
 	reading *progress.Task // progress of the znode reads; may be nil
 
 	shrunk   []shrinking // the partitions that will have fewer replicas
 	replaced []string    // running reassignments whose target will change
 	moved    moveTally
-	leftOut  int // number of partitions excluded from the election
+	skipped  int // number of partitions excluded from the election
 }
 
-// start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator
+// newDraft begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator
 // confirms it by typing the subject or, if that is empty, the cluster's id.
-func (p *Planner) start(what, subject string) *draft {
-	d := p.begin(what, subject)
+func (p *Planner) newDraft(what, subject string) *draft {
+	d := p.newDraftAllowingKRaft(what, subject)
 	d.checkController()
 	return d
 }
 
-// begin is start for a change that a cluster with a KRaft controller needs, too.
-func (p *Planner) begin(what, subject string) *draft {
-	d := &draft{p: p, plan: &Plan{effects: newEffects()}}
-	d.plan.Number, d.plan.What, d.plan.Source, d.plan.Context = p.made.Add(1), what, p.Name, p.Settings.Context
+// newDraftAllowingKRaft is start for a change that a cluster with a KRaft controller needs, too.
+func (p *Planner) newDraftAllowingKRaft(what, subject string) *draft {
+	d := &draft{planner: p, plan: &Plan{effects: newEffects()}}
+	d.plan.Number, d.plan.What, d.plan.Source, d.plan.Context = p.planCount.Add(1), what, p.Name, p.Settings.Context
 	if z := d.get(model.ClusterIDPath); !z.Missing {
 		if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
 			d.plan.ClusterID = id
@@ -170,7 +170,7 @@ func (d *draft) checkController() {
 	const what = "the cluster is not controlled by KRaft"
 	read := d.getAll(model.ControllerEpochPath, model.ControllerPath) // in this order, or the epoch could be a later controller's
 	z := read[1]
-	d.epoch = &read[0]
+	d.epochZnode = &read[0]
 	if d.err != nil {
 		return
 	}
@@ -190,8 +190,8 @@ func (d *draft) checkController() {
 	}
 }
 
-// done is the finished plan.
-func (d *draft) done() (*Plan, error) {
+// finish is the finished plan.
+func (d *draft) finish() (*Plan, error) {
 	if d.err != nil {
 		return nil, d.err
 	}
@@ -203,8 +203,8 @@ func (d *draft) done() (*Plan, error) {
 		d.warnOfBrokers()
 	}
 	if len(p.Writes) > 0 {
-		d.holdEpoch()
-		d.note("kstate writes directly to ZooKeeper, which bypasses the brokers' policies and Kafka's ACLs")
+		d.requireSameEpoch()
+		d.addNote("kstate writes directly to ZooKeeper, which bypasses the brokers' policies and Kafka's ACLs")
 	}
 	return p, nil
 }
@@ -218,15 +218,15 @@ func (d *draft) check(what string, ok bool, saw string, args ...any) bool {
 	return ok && d.err == nil
 }
 
-func (d *draft) note(format string, args ...any) {
+func (d *draft) addNote(format string, args ...any) {
 	d.plan.Notes = append(d.plan.Notes, fmt.Sprintf(format, args...))
 }
 
 func (d *draft) do(c *model.Call) model.Result {
-	if conn, live := d.p.Source.(*zkwatch.Conn); live && d.reading != nil {
+	if conn, live := d.planner.Source.(*zkwatch.Conn); live && d.reading != nil {
 		return conn.DoCounting(c, d.reading.Add)
 	}
-	return d.p.Source.Do(c)
+	return d.planner.Source.Do(c)
 }
 
 func (d *draft) call(ops ...model.Op) []model.OpResult {
@@ -284,25 +284,25 @@ func (d *draft) delete(z model.Znode) {
 	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpDelete, Path: z.Path, Version: z.Stat.Version}, Before: z})
 }
 
-// hold lets the whole plan fail if the znode has changed.
-func (d *draft) hold(z model.Znode) {
+// requireUnchanged lets the whole plan fail if the znode has changed.
+func (d *draft) requireUnchanged(z model.Znode) {
 	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: model.Op{Kind: model.OpCheck, Path: z.Path, Version: z.Stat.Version}, Before: z})
 }
 
-// holdEpoch lets the write fail if another controller has taken over since the plan, a KRaft controller above all.
-func (d *draft) holdEpoch() {
-	if d.epoch != nil && !d.epoch.Missing && !wrote(d.plan, model.OpCheck, model.ControllerEpochPath) {
-		d.hold(*d.epoch)
+// requireSameEpoch lets the write fail if another controller has taken over since the plan, a KRaft controller above all.
+func (d *draft) requireSameEpoch() {
+	if d.epochZnode != nil && !d.epochZnode.Missing && !wrote(d.plan, model.OpCheck, model.ControllerEpochPath) {
+		d.requireUnchanged(*d.epochZnode)
 	}
 }
 
-// parents plans the missing parents of a path. Brokers create them when they start.
-func (d *draft) parents(path string) {
+// createParents plans the missing parents of a path. Brokers create them when they start.
+func (d *draft) createParents(path string) {
 	parent := model.ParentPath(path)
 	if parent == "/" || parent == "" || !d.get(parent).Missing || d.err != nil {
 		return
 	}
-	d.parents(parent)
+	d.createParents(parent)
 	d.create(parent, nil)
 }
 
@@ -327,8 +327,8 @@ func (d *draft) checkSize(advice string) {
 // brokers are those that are up, by id. kstate's own controller is none, although it may be registered.
 // If a registration cannot be read, the broker has no rack.
 func (d *draft) brokers() []model.Broker {
-	if d.live != nil {
-		return d.live
+	if d.cachedBrokers != nil {
+		return d.cachedBrokers
 	}
 	var paths []string
 	var out []model.Broker
@@ -346,15 +346,15 @@ func (d *draft) brokers() []model.Broker {
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Broker) int { return int(a.ID) - int(b.ID) })
-	d.live = out
+	d.cachedBrokers = out
 	return out
 }
 
-// existing reads a topic that must exist.
-func (d *draft) existing(topic string) (z model.Znode, a model.TopicAssignment, ok bool) {
+// readExistingTopic reads a topic that must exist.
+func (d *draft) readExistingTopic(topic string) (z model.Znode, a model.TopicAssignment, ok bool) {
 	z = d.get(model.TopicPath(topic))
 	if z.Missing {
-		return z, a, d.check("topic "+topic+" exists", false, "there is no topic %s%s", topic, d.near(topic))
+		return z, a, d.check("topic "+topic+" exists", false, "there is no topic %s%s", topic, d.suggestTopics(topic))
 	}
 	d.plan.effects.topics[topic] = z.Stat.Czxid
 	a, present, err := model.DecodeTopic(z.Path, z.Data)
@@ -367,8 +367,8 @@ func (d *draft) existing(topic string) (z model.Znode, a model.TopicAssignment, 
 	return z, a, d.check("topic "+topic+" exists", true, "%s, %s at version %d", model.Plural(len(a.Partitions), "partition"), z.Path, z.Stat.Version)
 }
 
-// near names topics that the operator may have meant.
-func (d *draft) near(topic string) string {
+// suggestTopics names topics that the operator may have meant.
+func (d *draft) suggestTopics(topic string) string {
 	var near []string
 	for _, name := range d.children(model.TopicsPath) {
 		if strings.EqualFold(name, topic) || model.TopicNamesCollide(name, topic) || len(topic) > 2 && strings.HasPrefix(name, topic[:3]) {
@@ -382,8 +382,8 @@ func (d *draft) near(topic string) string {
 	return "; did you mean " + strings.Join(near[:min(len(near), shown)], ", ") + "?"
 }
 
-// notDeleted checks that the topic is not being deleted.
-func (d *draft) notDeleted(topic string) bool {
+// checkNotBeingDeleted checks that the topic is not being deleted.
+func (d *draft) checkNotBeingDeleted(topic string) bool {
 	const what = "the topic is not being deleted"
 	z := d.get(model.DeleteTopicPath(topic))
 	if z.Missing {
@@ -393,7 +393,7 @@ func (d *draft) notDeleted(topic string) bool {
 		"kstate why %s", topic, model.Subject{Kind: model.TopicSubject, Topic: topic}.Arguments())
 }
 
-func (p *Planner) draw() (id model.Uuid) {
+func (p *Planner) randomID() (id model.Uuid) {
 	if p.Draw != nil {
 		return p.Draw()
 	}
@@ -401,16 +401,16 @@ func (p *Planner) draw() (id model.Uuid) {
 	return id
 }
 
-// drawPlaces returns two random numbers below n, for a placement as controllers make it.
-func (p *Planner) drawPlaces(n int) (start, shift int) {
+// randomPlacement returns two random numbers below n, for a placement as controllers make it.
+func (p *Planner) randomPlacement(n int) (start, shift int) {
 	if n == 0 {
 		return 0, 0
 	}
-	id := p.draw()
+	id := p.randomID()
 	return int(binary.BigEndian.Uint32(id[0:4]) % uint32(n)), int(binary.BigEndian.Uint32(id[12:16]) % uint32(n))
 }
 
-func withRack(brokers []model.Broker) (n int) {
+func countWithRack(brokers []model.Broker) (n int) {
 	for i := range brokers {
 		if brokers[i].Rack != "" {
 			n++
@@ -419,10 +419,10 @@ func withRack(brokers []model.Broker) (n int) {
 	return n
 }
 
-// spread places new partitions on the registered brokers.
-func (d *draft) spread(brokers []model.Broker, n, factor, first, start, shift int) [][]int32 {
+// placeReplicas places new partitions on the registered brokers.
+func (d *draft) placeReplicas(brokers []model.Broker, n, factor, first, start, shift int) [][]int32 {
 	lists, err := engine.PlaceReplicas(brokers, n, factor, first, start, shift)
-	if racks := withRack(brokers); err != nil && 0 < racks && racks < len(brokers) {
+	if racks := countWithRack(brokers); err != nil && 0 < racks && racks < len(brokers) {
 		d.check("the replicas can be placed", false, "only %d of %d brokers have a rack, so Kafka cannot place the replicas; choose the "+
 			"brokers yourself with --replica-assignment", racks, len(brokers))
 		return nil

@@ -57,7 +57,7 @@ func (a *Administrator) preflight(p *Plan) error {
 	if err != nil {
 		return err
 	}
-	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers()))
+	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.brokerResponses()))
 	a.reached(clusterRead)
 	if err := heldStill(p, before.cluster); err != nil {
 		return err

@@ -26,16 +26,16 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	if len(list) == 1 {
 		what = fmt.Sprintf("reassign %s to %s", list[0].TopicPartition, model.JoinIDs(list[0].Replicas))
 	}
-	d := p.start(what, subject)
+	d := p.newDraft(what, subject)
 	d.plan.Topics = names
 	read := d.judgeReassignment(list, names)
 	if d.refused() || d.plan.Nothing != "" || d.onlyReorders(list, "") || !d.noneRequested(model.ReassignPartitionsPath, "reassignment") {
-		return d.done()
+		return d.finish()
 	}
-	d.parents(model.ReassignPartitionsPath)
+	d.createParents(model.ReassignPartitionsPath)
 	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
 	for _, z := range read {
-		d.hold(z)
+		d.requireUnchanged(z)
 	}
 	release, smaller := d.release(), splitTheChange+", for example with --topic"
 	if !release.Lacks(model.IBP_2_4_IV0) {
@@ -48,7 +48,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
 	}
 	d.plan.followMoves("the request and each partition until the controller has removed the old replicas", list)
-	return d.done()
+	return d.finish()
 }
 
 // onlyReorders plans a reassignment in batches, if all that it changes is the order of replicas. It tells
@@ -102,8 +102,8 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 	}
 	assignments := map[string]model.TopicAssignment{}
 	for _, name := range names {
-		z, a, ok := d.existing(name)
-		if !ok || !d.notDeleted(name) {
+		z, a, ok := d.readExistingTopic(name)
+		if !ok || !d.checkNotBeingDeleted(name) {
 			return nil
 		}
 		read = append(read, z)
@@ -195,10 +195,10 @@ func (s shrinking) compare(other shrinking) int {
 // promotes tells whether new replicas make their first one the leader or the preferred replica, as far as the
 // brokers were asked.
 func (d *draft) promotes(tp model.TopicPartition, to []int32) bool {
-	if d.p.asked == nil || d.p.asked.IsDisputed(tp) { // the preflight says that it can't be tested
+	if d.planner.queried == nil || d.planner.queried.IsDisputed(tp) { // the preflight says that it can't be tested
 		return false
 	}
-	p := d.p.asked.View().Partition(tp)
+	p := d.planner.queried.View().Partition(tp)
 	return p != nil && p.Leader() != to[0] && (!slices.Contains(to, p.Leader()) || slices.Index(p.Assignment.Replicas, to[0]) != 0)
 }
 
@@ -226,7 +226,7 @@ func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
 			"and this reassignment will add to the load: %s", model.FirstOf(others, listed, ", "))
 	}
 	if len(unread) > 0 {
-		d.note("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, listed, ", "))
+		d.addNote("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, listed, ", "))
 	}
 }
 
@@ -241,7 +241,7 @@ func (d *draft) runningMoves() (running []model.TopicPartition, unread []string)
 	for i, name := range names {
 		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(name)}
 	}
-	results := d.p.Source.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
+	results := d.planner.Source.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
 	if len(results) != len(ops) {
 		return nil, names
 	}

@@ -12,16 +12,16 @@ import (
 // warnOfRecreatedTopic is for the plan of a deletion: a client that still asks for the topic may create it again.
 func (d *draft) warnOfRecreatedTopic(topic string) {
 	const danger = "any producer or consumer still using the topic will recreate it"
-	given, known := d.p.Settings.Broker.Lookup(config.AutoCreateTopics)
-	answers := d.p.answers()
+	given, known := d.planner.Settings.Broker.Lookup(config.AutoCreateTopics)
+	answers := d.planner.brokerResponses()
 	creating := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return !model.IsOn(answers.Brokers[id].Settings[config.AutoCreateTopics]) })
 	switch {
 	case model.IsOn(given.Text):
 		d.warn("%s is true (from %s): %s. Stop them first", config.AutoCreateTopics, given.Source, danger)
-	case len(creating) > 0 && !d.p.Settings.Broker.Overrides(config.AutoCreateTopics): // each broker decides by its own setting
+	case len(creating) > 0 && !d.planner.Settings.Broker.Overrides(config.AutoCreateTopics): // each broker decides by its own setting
 		d.warn("%s is true on some brokers (%s): %s. Stop them first", config.AutoCreateTopics, model.JoinIDs(creating), danger)
 	case known:
-		d.note("%s is false (from %s), so producers and consumers won't recreate the topic", config.AutoCreateTopics, given.Source)
+		d.addNote("%s is false (from %s), so producers and consumers won't recreate the topic", config.AutoCreateTopics, given.Source)
 	case answers.Asked():
 		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "the brokers did not report whether %s is on. If it is (the default), %s. Pass --properties to find out", config.AutoCreateTopics, danger)
 	default:
@@ -34,18 +34,18 @@ func (d *draft) warnOfRecreatedTopic(topic string) {
 func (d *draft) warnOfReaders(topic string) {
 	const notKnown = "kstate can't tell which consumer groups read the topic: "
 	switch {
-	case d.p.readers != nil:
-	case d.p.asked != nil:
-		d.note(notKnown + "a saved cluster does not include them")
+	case d.planner.findReaders != nil:
+	case d.planner.queried != nil:
+		d.addNote(notKnown + "a saved cluster does not include them")
 		return
-	case d.p.unasked != "":
-		d.note(notKnown + "the brokers could not be queried")
+	case d.planner.queryFailure != "":
+		d.addNote(notKnown + "the brokers could not be queried")
 		return
 	default:
-		d.note(notKnown + state.NotAsked)
+		d.addNote(notKnown + state.NotAsked)
 		return
 	}
-	r := d.p.readers(topic)
+	r := d.planner.findReaders(topic)
 	names := func(groups []string) string { return model.Printable(model.FirstOf(groups, namesShown, ", ")) }
 	if len(r.Subscribed) > 0 {
 		d.warnOf(lossOfService, "consumer groups are still reading the topic: %s", names(r.Subscribed))
@@ -59,6 +59,6 @@ func (d *draft) warnOfReaders(topic string) {
 	case len(r.Gaps) > 0:
 		d.warn(notKnown+"%s", strings.Join(r.Gaps, "; "))
 	case !found:
-		d.note("no consumer group is reading the topic; brokers don't report producers or consumers outside a group")
+		d.addNote("no consumer group is reading the topic; brokers don't report producers or consumers outside a group")
 	}
 }

@@ -52,7 +52,7 @@ func TestADeletionSaysWhoStillReads(t *testing.T) {
 		"groups read the topic: it is too old": {Gaps: []string{"it is too old"}},
 	} {
 		p := planner(world(), Settings{})
-		p.readers = func(string) probe.Readers { return readers }
+		p.findReaders = func(string) probe.Readers { return readers }
 		if text := deletionText(t, p); !strings.Contains(text, want) || strings.Contains(text, none) != (want == none) {
 			t.Errorf("want %q:\n%s", want, text)
 		}

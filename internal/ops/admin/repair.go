@@ -29,16 +29,16 @@ func (c *Operation) Repair() *Repair { return c.plan.repair }
 
 // Repair plans a reassignment that achieves goal, skipping any partitions that can't be reassigned right now.
 func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
-	d := p.start(repairTitle(goal), goal.Topic)
+	d := p.newDraft(repairTitle(goal), goal.Topic)
 	if goal.Topic != "" {
-		d.existing(goal.Topic)
+		d.readExistingTopic(goal.Topic)
 	}
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	// The load of a broker counts all topics.
 	v := d.survey(nil, func(tp model.TopicPartition) bool { return goal.Topic == "" || tp.Topic == goal.Topic }).View
-	unfit := func(id int32) bool { return p.asked != nil && p.asked.MayLead(id).Objection() != "" }
+	unfit := func(id int32) bool { return p.queried != nil && p.queried.MayLead(id).Objection() != "" }
 	repair := &Repair{placement.Plan(v, goal, unfit), d.surveyed}
 	left := repair.reasonsLeftOut(goal)
 	if unknown := d.unparsableTopics(); unknown != nil && goal.Topic == "" {
@@ -77,7 +77,7 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	default:
 		d.plan.Nothing = "there are no replicas left to move off " + state.NameBrokers(goal.Replace)
 	}
-	return d.done()
+	return d.finish()
 }
 
 // warnOfRefilling warns if a repair copies replicas to a broker that the running reassignments are emptying. That is
@@ -125,7 +125,7 @@ func repairTitle(goal placement.Goal) string {
 
 // unparsableTopics are those of the last survey that may have replicas on any broker.
 func (d *draft) unparsableTopics() (topics []string) {
-	for _, name := range slices.Sorted(maps.Keys(d.topics)) {
+	for _, name := range slices.Sorted(maps.Keys(d.topicZnodes)) {
 		if _, unparsable := d.surveyed.ZnodeError(model.TopicPath(name)); unparsable {
 			topics = append(topics, name)
 		}
@@ -136,9 +136,9 @@ func (d *draft) unparsableTopics() (topics []string) {
 // planRepair plans the moves like any other reassignment.
 func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Plan, err error) {
 	if via == "" || via == viaTool && !repair.ToolAsksBrokers() {
-		plan, err = d.p.Reassign(repair.Moves)
+		plan, err = d.planner.Reassign(repair.Moves)
 	} else {
-		plan, err = d.p.AskReassignment(Targets(repair.Moves, false), via)
+		plan, err = d.planner.AskReassignment(Targets(repair.Moves, false), via)
 	}
 	if err != nil {
 		return nil, err

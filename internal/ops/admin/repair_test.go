@@ -52,7 +52,7 @@ func TestARepairIsRefusedIfAPartitionChangesWhileItIsPlanned(t *testing.T) {
 	repair := &Repair{Cluster: state.ClusterOf(world().Snapshot())}
 	repair.Moves = []model.PartitionReassignment{to("u", 0, 1)}
 	later := world("/brokers/topics/u", `{"version":2,"partitions":{"0":[3,2]}}`)
-	p, err := planner(later, Settings{}).start("replace broker 3", "").planRepair(repair, nil, "")
+	p, err := planner(later, Settings{}).newDraft("replace broker 3", "").planRepair(repair, nil, "")
 	if err != nil || p.Refused() != "u-0 has changed: try again" {
 		t.Errorf("%v: %+v", err, p)
 	}

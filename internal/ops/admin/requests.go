@@ -15,8 +15,8 @@ import (
 // listed is how many partitions of a request are named.
 const listed = 10
 
-// ask adds a request to the plan. lines say what it asks for each partition; the audit log gets all of them.
-func (d *draft) ask(what, via string, lines []string, r model.Request) {
+// addRequest adds a request to the plan. lines say what it asks for each partition; the audit log gets all of them.
+func (d *draft) addRequest(what, via string, lines []string, r model.Request) {
 	p, head := d.plan, []string{"then " + what}
 	if p.Ask == nil {
 		p.Ask, head = r, []string{what, "via " + via}
@@ -60,7 +60,7 @@ func (d *draft) controllerRelease() model.Release {
 	if controller.Outsider { // another kstate, which takes every request whatever the brokers run
 		return model.Release{}.Since(model.LatestIBP)
 	}
-	if b := d.p.answers().Brokers[controller.Broker]; b != nil && b.Newest != model.NoIBP {
+	if b := d.planner.brokerResponses().Brokers[controller.Broker]; b != nil && b.Newest != model.NoIBP {
 		return model.Release{Oldest: b.Oldest, Newest: b.Newest}
 	}
 	return d.release()
@@ -102,15 +102,15 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		subject = topics[0]
 		what += " of topic " + subject
 	}
-	d := p.start(what, subject)
+	d := p.newDraft(what, subject)
 	if cancels > 0 && !d.checkRequest(via, "to cancel a reassignment", abandonMoves) {
-		return d.done()
+		return d.finish()
 	}
 	seen := map[model.TopicPartition]bool{}
 	assignments := map[string]model.TopicAssignment{}
 	for _, name := range topics {
-		_, a, ok := d.existing(name)
-		if !ok || !d.notDeleted(name) {
+		_, a, ok := d.readExistingTopic(name)
+		if !ok || !d.checkNotBeingDeleted(name) {
 			break
 		}
 		assignments[name] = a
@@ -126,19 +126,19 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	}
 	d.plan.Checks = slices.Compact(d.plan.Checks) // each partition has checked its brokers
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	// A request in ZooKeeper does not count as on its way: this one may be meant to get round a controller that ignores it.
 	if running := onTheirWay(moves, assignments, nil); cancels == 0 && running != nil {
 		d.plan.Expect, d.plan.copies = nil, nil
 		d.awaitMoves(running)
-		return d.done()
+		return d.finish()
 	}
 	if cancels == 0 && d.onlyReorders(moves, via) {
-		return d.done()
+		return d.finish()
 	}
 	if cancels == 0 && !d.checkRequest(via, "to reassign partitions", throughZooKeeper) {
-		return d.done()
+		return d.finish()
 	}
 	if d.replaced != nil {
 		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, listed, ", "))
@@ -147,9 +147,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		d.warnOfLoad(moves)
 	}
 	d.plan.Topics, d.plan.Outcome = topics, d.moved.String()
-	d.ask("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
+	d.addRequest("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
 	d.plan.followMoves(untilMoved, moves)
-	return d.done()
+	return d.finish()
 }
 
 func topicsOf(tps []model.TopicPartition) []string {

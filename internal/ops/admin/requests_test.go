@@ -16,7 +16,7 @@ func ofReleases(f *state.File, releases ...model.InterBrokerProtocol) *Planner {
 		answers.Brokers[int32(i+1)] = &state.BrokerAnswer{Epoch: 9, Contact: state.Answered, Oldest: release, Newest: release}
 	}
 	p := planner(f, Settings{})
-	p.asked = state.ClusterOf(f.Snapshot().WithAnswers(answers))
+	p.queried = state.ClusterOf(f.Snapshot().WithAnswers(answers))
 	return p
 }
 

@@ -12,10 +12,10 @@ import (
 // survey reads what an election or a reorder depends on, in a few round trips: the brokers, these topics (nil: all),
 // and the states of the partitions that are wanted (nil: all).
 func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) leaders.Cluster {
-	if d.known == nil {
-		d.known = new(d.release())
+	if d.cachedRelease == nil {
+		d.cachedRelease = new(d.release())
 	}
-	s := state.NewCluster(state.Config{Inferred: state.Inferred{Release: *d.known}})
+	s := state.NewCluster(state.Config{Inferred: state.Inferred{Release: *d.cachedRelease}})
 	if topics == nil {
 		topics = d.children(model.TopicsPath)
 	}
@@ -29,13 +29,13 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 	for _, z := range d.getAll(paths...) {
 		s.Apply(z)
 	}
-	paths, d.topics = nil, map[string]model.Znode{}
+	paths, d.topicZnodes = nil, map[string]model.Znode{}
 	for _, name := range topics {
 		paths = append(paths, model.TopicPath(name))
 	}
-	d.count(progress.Topics, len(paths))
+	d.startProgress(progress.Topics, len(paths))
 	for i, z := range d.getAll(paths...) {
-		d.topics[topics[i]] = z
+		d.topicZnodes[topics[i]] = z
 		s.Apply(z)
 	}
 	d.reading.End()
@@ -48,22 +48,22 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 		}
 	}
 	const statesAtOnce = 20_000 // bounds the memory
-	d.count(progress.Partitions, len(paths))
+	d.startProgress(progress.Partitions, len(paths))
 	for some := range slices.Chunk(paths, statesAtOnce) {
 		for _, z := range d.getAll(some...) {
 			s.Apply(z)
 		}
 	}
 	d.reading.End()
-	s.SetBrokerAnswers(d.p.answers())
+	s.SetBrokerAnswers(d.planner.brokerResponses())
 	d.surveyed = s
-	return leaders.Cluster{View: s.View(), Release: s.Release(), Asked: d.p.asked, Confirmed: d.p.confirmed}
+	return leaders.Cluster{View: s.View(), Release: s.Release(), Asked: d.planner.queried, Confirmed: d.planner.confirmed}
 }
 
-// count shows how many of the next gets are answered, until d.reading is ended.
-func (d *draft) count(unit progress.Unit, total int) {
-	if d.p.board != nil {
-		d.reading = progress.Begin(d.p.board, "reading the cluster", unit)
+// startProgress shows how many of the next gets are answered, until d.reading is ended.
+func (d *draft) startProgress(unit progress.Unit, total int) {
+	if d.planner.progressCtx != nil {
+		d.reading = progress.Begin(d.planner.progressCtx, "reading the cluster", unit)
 		d.reading.Set(0, total)
 	}
 }

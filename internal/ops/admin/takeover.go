@@ -19,9 +19,9 @@ import (
 func (a *Administrator) TakeOver() (*Operation, error) {
 	holder := engine.NoController
 	op, err := a.Prepare(func(p *Planner) (*Plan, error) {
-		d := p.start("take over as the controller", "controller")
+		d := p.newDraft("take over as the controller", "controller")
 		holder = d.takeOver(a.Engine)
-		return d.done()
+		return d.finish()
 	})
 	if err != nil {
 		return nil, err

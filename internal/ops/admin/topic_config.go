@@ -21,7 +21,7 @@ func (d *draft) checkConfig(config map[string]string) {
 		return
 	}
 	release := d.release()
-	problems := engine.TopicConfigProblems(config, d.p.Settings.Broker.Traits(release))
+	problems := engine.TopicConfigProblems(config, d.planner.Settings.Broker.Traits(release))
 	for _, p := range problems {
 		if p.Invalid == engine.Certainly {
 			d.check(what, false, "%s%s%s%s", p.Text, harmOf(p), meant(p.Setting), security.QuotesHint(p.Setting, config[p.Setting]))
@@ -39,7 +39,7 @@ func (d *draft) checkConfig(config map[string]string) {
 	}
 	d.check(what, true, "%s", saw)
 	advice := "check them, or pass --properties"
-	if d.p.Settings.Broker.Complete() {
+	if d.planner.Settings.Broker.Complete() {
 		advice = "check which release it is"
 	}
 	for _, p := range problems {
@@ -49,8 +49,8 @@ func (d *draft) checkConfig(config map[string]string) {
 
 // release is the range of releases that the brokers may run.
 func (d *draft) release() model.Release {
-	if d.p.asked != nil {
-		return d.p.asked.Release()
+	if d.planner.queried != nil {
+		return d.planner.queried.Release()
 	}
 	paths := []string{model.ControllerPath, model.FeaturePath}
 	for _, id := range model.BrokerIDs(d.brokers()) {
@@ -61,13 +61,13 @@ func (d *draft) release() model.Release {
 		paths = append(paths, model.TopicPath(name))
 	}
 	znodes := map[string][]byte{}
-	read, _ := model.ReadZnodes(d.p.Source.Do, "plan", paths...) // what can't be read only leaves the range wider
+	read, _ := model.ReadZnodes(d.planner.Source.Do, "plan", paths...) // what can't be read only leaves the range wider
 	for _, z := range read {
 		if !z.Missing {
 			znodes[z.Path] = z.Data
 		}
 	}
-	return state.Infer(maps.All(znodes)).With(d.p.Settings.Broker).Release()
+	return state.Infer(maps.All(znodes)).With(d.planner.Settings.Broker).Release()
 }
 
 // meant suggests a setting for a name that is none.

@@ -13,7 +13,7 @@ import (
 // CreateTopic plans the creation of a topic, writing its config and assignment in one transaction.
 // Kafka: AdminZkClient.createTopicWithAssignment.
 func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
-	d := p.start("create topic "+c.Topic, c.Topic)
+	d := p.newDraft("create topic "+c.Topic, c.Topic)
 	d.plan.Topics = []string{c.Topic}
 	d.checkNewName(c.Topic)
 	d.checkConfig(c.Config)
@@ -21,8 +21,8 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	brokers := d.brokers()
 	assignment := c.Assignment
 	if assignment == nil && !d.refused() {
-		start, shift := p.drawPlaces(len(brokers))
-		assignment = d.spread(brokers, c.Partitions, c.ReplicationFactor, 0, start, shift)
+		start, shift := p.randomPlacement(len(brokers))
+		assignment = d.placeReplicas(brokers, c.Partitions, c.ReplicationFactor, 0, start, shift)
 	} else if !d.refused() {
 		d.checkAssignment(assignment, 0, nil)
 		d.checkLive(assignment, brokers)
@@ -31,7 +31,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	encode := d.format(&a)
 	cfg := d.get(model.TopicConfigPath(c.Topic))
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	for i := range a.Partitions {
 		d.expectNew(c.Topic, &a.Partitions[i])
@@ -44,14 +44,14 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 			"broker's disk fails")
 	}
 	d.warnOfOldLogs(c.Topic)
-	d.parents(cfg.Path)
+	d.createParents(cfg.Path)
 	if cfg.Missing {
 		d.create(cfg.Path, model.EncodeConfig(c.Config))
 	} else {
-		d.note("%s is left over from an earlier topic with this name and will be overwritten", cfg.Path)
+		d.addNote("%s is left over from an earlier topic with this name and will be overwritten", cfg.Path)
 		d.set(cfg, model.EncodeConfig(c.Config))
 	}
-	d.parents(model.TopicPath(c.Topic))
+	d.createParents(model.TopicPath(c.Topic))
 	d.create(model.TopicPath(c.Topic), encode(a))
 	d.checkSize(splitTheChange)
 	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
@@ -61,7 +61,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.plan.Follow = "each partition until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
-	return d.done()
+	return d.finish()
 }
 
 func (d *draft) expectNew(topic string, p *model.PartitionAssignment) {
@@ -95,12 +95,12 @@ func (d *draft) checkNewName(topic string) {
 		if d.get(model.DeleteTopicPath(topic)).Missing {
 			d.check("the name is available", false, "topic %s already exists", topic)
 		} else {
-			d.notDeleted(topic)
+			d.checkNotBeingDeleted(topic)
 		}
 		return
 	}
 	d.check("the name is available", true, "%s does not exist", model.TopicPath(topic))
-	d.notDeleted(topic)
+	d.checkNotBeingDeleted(topic)
 	for _, other := range d.children(model.TopicsPath) {
 		if model.TopicNamesCollide(other, topic) {
 			d.check("its metric names are unique", false, "topic %s already exists and would have the same metric names, which do not distinguish '.' from '_'. Choose another name", other)
@@ -179,30 +179,30 @@ const topicsSampled = 20
 // id. If in doubt it gets none: a controller that uses ids adds one.
 func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []byte {
 	withID, version := false, int32(0)
-	switch found, protocol := d.formatOfTopics(), d.p.Settings.Broker.Protocol(); {
+	switch found, protocol := d.formatOfTopics(), d.planner.Settings.Broker.Protocol(); {
 	case protocol != model.NoIBP:
-		given, _ := d.p.Settings.Broker.Lookup(config.Protocol)
+		given, _ := d.planner.Settings.Broker.Lookup(config.Protocol)
 		withID, version = protocol.TopicIDs(), topicVersion(model.Release{}.Since(protocol))
-		d.note("topic id: %s, based on inter-broker protocol %s from %s", model.YesNo(withID), protocol, given.Source)
+		d.addNote("topic id: %s, based on inter-broker protocol %s from %s", model.YesNo(withID), protocol, given.Source)
 	case found.seen > 0:
 		withID, version = found.withID > 0, found.version
-		d.note("topic id: %s, like the other topics; their newest znode format is version %d", model.YesNo(withID), version)
+		d.addNote("topic id: %s, like the other topics; their newest znode format is version %d", model.YesNo(withID), version)
 	default:
 		z := d.get(model.FeaturePath)
 		f, err := model.DecodeFeatures(z.Path, z.Data)
 		version = topicVersion(d.release())
 		if withID = !z.Missing && err == nil && f.Version >= 2; withID {
-			d.note("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on", model.FeaturePath)
+			d.addNote("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on", model.FeaturePath)
 		} else {
-			d.note("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a "+
+			d.addNote("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a "+
 				"controller that uses topic ids will add one", model.FeaturePath)
 		}
 	}
 	a.Version = version
 	if withID {
-		a.ID = d.p.draw()
+		a.ID = d.planner.randomID()
 		for a.ID.Reserved() {
-			a.ID = d.p.draw()
+			a.ID = d.planner.randomID()
 		}
 	}
 	return encoderOf(version)
@@ -264,13 +264,13 @@ var hashedByPartitions = map[string]string{
 
 // AddPartitions plans to add partitions to a topic. Kafka: AdminZkClient.addPartitions.
 func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
-	d := p.start("add partitions to topic "+c.Topic, c.Topic)
+	d := p.newDraft("add partitions to topic "+c.Topic, c.Topic)
 	d.plan.Topics = []string{c.Topic}
-	before, a, ok := d.existing(c.Topic)
+	before, a, ok := d.readExistingTopic(c.Topic)
 	if !ok {
-		return d.done()
+		return d.finish()
 	}
-	d.notDeleted(c.Topic)
+	d.checkNotBeingDeleted(c.Topic)
 	d.notReassigned(c.Topic, &a)
 	have := len(a.Partitions)
 	if hashed, internal := hashedByPartitions[c.Topic]; internal {
@@ -297,12 +297,12 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.checkCount(c.Total)
 	brokers := d.brokers()
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	lists := c.Assignment
 	if lists == nil {
 		start := max(0, slices.IndexFunc(model.BrokerIDs(brokers), func(id int32) bool { return id >= first.Replicas[0] }))
-		lists = d.spread(brokers, c.Total-have, len(first.Replicas), have, start, start)
+		lists = d.placeReplicas(brokers, c.Total-have, len(first.Replicas), have, start, start)
 	} else {
 		if d.check("each new partition has its replicas", len(lists) == c.Total-have, "you specified replicas for %s, "+
 			"but are adding %d", model.Plural(len(lists), "partition"), c.Total-have) {
@@ -311,14 +311,14 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 		d.checkLive(lists, brokers)
 	}
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	grown := a
 	grown.Partitions = append(slices.Clone(a.Partitions), numbered(lists, have)...)
 	for i := have; i < len(grown.Partitions); i++ {
 		d.expectNew(c.Topic, &grown.Partitions[i])
 	}
-	d.rewrite(before, encoderOf(a.Version)(grown))
+	d.setKeepingForeignFields(before, encoderOf(a.Version)(grown))
 	d.checkSize(splitTheChange)
 	d.warnOf(lossOfService, "keyed records will map to different partitions than before, and partitions can't be removed later")
 	d.plan.Outcome = fmt.Sprintf("This will add %s, for a total of %d partitions.", withReplicas(grown.Partitions[have:]), c.Total)
@@ -327,7 +327,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.plan.follower = func() Follower {
 		return &leaderWait{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(have), to: int32(c.Total)}
 	}
-	return d.done()
+	return d.finish()
 }
 
 func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
@@ -346,26 +346,26 @@ func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
 // DeleteTopic plans the deletion of a topic. The write will fail if the topic changes after
 // planning. Kafka: AdminZkClient.deleteTopic.
 func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
-	d := p.start("delete topic "+topic, topic)
+	d := p.newDraft("delete topic "+topic, topic)
 	d.plan.Topics, d.plan.Risk = []string{topic}, model.MayLoseData
 	d.plan.Erases = true
-	z, a, ok := d.existing(topic)
+	z, a, ok := d.readExistingTopic(topic)
 	if !ok {
-		return d.done()
+		return d.finish()
 	}
 	if model.IsInternalTopic(topic) {
 		d.check("the topic is not internal", false, "%s is one of Kafka's internal topics, which kstate won't delete. Without it, %s", topic, rules.IfDeleted(topic))
 	}
-	d.notDeleted(topic)
+	d.checkNotBeingDeleted(topic)
 	d.checkDeletion()
 	if d.refused() {
-		return d.done()
+		return d.finish()
 	}
 	for i := range a.Partitions {
 		d.plan.effects.partitions[model.TP(topic, a.Partitions[i].Partition)] = effect{deleted: true}
 	}
-	d.hold(z)
-	d.parents(model.DeleteTopicPath(topic))
+	d.requireUnchanged(z)
+	d.createParents(model.DeleteTopicPath(topic))
 	d.create(model.DeleteTopicPath(topic), nil)
 	undo := "This can't be undone once the deletion starts"
 	if p.canAbandon {
@@ -379,7 +379,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
-	return d.done()
+	return d.finish()
 }
 
 // describeTieredData adds that a deletion also erases a topic's remote log segments, which the brokers don't count in
@@ -416,12 +416,12 @@ func (d *draft) checkDeletion() {
 		d.check(what, on, saw, model.TopicDeletionFlagPath)
 		return
 	}
-	if given, known := d.p.Settings.Broker.Lookup(config.DeleteTopicEnable); known {
+	if given, known := d.planner.Settings.Broker.Lookup(config.DeleteTopicEnable); known {
 		on := model.IsOn(given.Text)
 		d.check(what, on, "%s is %v in %s", config.DeleteTopicEnable, on, given.Source)
 		return
 	}
-	if d.p.Settings.Broker.Complete() && d.release().Has(model.IBP_1_0_IV0) {
+	if d.planner.Settings.Broker.Complete() && d.release().Has(model.IBP_1_0_IV0) {
 		d.check(what, true, "%s is not set and has defaulted to true since Kafka 1.0", config.DeleteTopicEnable)
 		return
 	}

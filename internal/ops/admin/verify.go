@@ -67,7 +67,7 @@ func (s *sentWrite) awaitVerdict(ctx context.Context, found chan<- verdict) {
 	for ; ctx.Err() == nil && s.conn.State().Phase != zkwatch.Closed; time.Sleep(pollInterval) {
 		mayArrive := s.mayStillArrive()
 		session := s.conn.State().SessionID
-		d := &draft{p: &Planner{Source: s.conn}, plan: s.plan, known: &model.Release{}}
+		d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedRelease: &model.Release{}}
 		d.err = catchUp(ctx, s.conn) // the new connection may be to a server that lags
 		v := s.judge(d)
 		failure, _ := errors.AsType[*ReadError](d.err)
