@@ -36,17 +36,17 @@ type Administrator struct {
 	Saved    *state.Snapshot // the snapshot that Planner reads if Conn is nil
 	Held     atomic.Bool     // the Engine is paused or in slow motion
 
-	stages  *progress.Task                   // planning progress (see CountStages); may be nil
-	checker leaderChecker                    // replaces Probe during a change; nil except in tests
-	open    sync.Map                         // set of the dashboard's *Operation values that are written but unfinished
-	asked   atomic.Pointer[client.Client]    // created on demand by throughAsked
-	running atomic.Pointer[background]       // the dashboard's most recent batch run
-	saved   atomic.Pointer[model.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
+	stages     *progress.Task                   // planning progress (see CountStages); may be nil
+	checker    leaderChecker                    // replaces Probe during a change; nil except in tests
+	unfinished sync.Map                         // set of the dashboard's *Operation values that are written but unfinished
+	fallback   atomic.Pointer[client.Client]    // created on demand by prepareViaFallback
+	lastRun    atomic.Pointer[backgroundRun]    // the dashboard's most recent batch run
+	savedOrder atomic.Pointer[model.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
 
-	// linkTimeout is how long a write whose response was lost waits for a reconnection. The dashboard leaves
+	// reconnectTimeout is how long a write whose response was lost waits for a reconnection. The dashboard leaves
 	// it at 0, meaning no limit, so that an outcome doesn't stay unknown once it can be read.
-	linkTimeout time.Duration
-	writing     sync.RWMutex // read-locked by each write until its outcome is in the audit log
+	reconnectTimeout time.Duration
+	writing          sync.RWMutex // read-locked by each write until its outcome is in the audit log
 }
 
 // Connect connects to the cluster's ZooKeeper and sets a.Conn and a.Planner. If dryRun is set, the
@@ -69,9 +69,9 @@ func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (e
 // Close stops any batch run, waits for its current batch, and then closes the connections and the audit log.
 func (a *Administrator) Close() {
 	if a.StopBatches() {
-		<-a.running.Load().over
+		<-a.lastRun.Load().over
 	}
-	for key := range a.open.Range {
+	for key := range a.unfinished.Range {
 		op := key.(*Operation)
 		end := "kstate was stopped before the change finished; the request remains in effect"
 		if attempt := op.abandonment.Load(); attempt != nil {
@@ -88,18 +88,18 @@ func (a *Administrator) Close() {
 	if a.Audit != nil {
 		a.Audit.Close()
 	}
-	if c := a.requester(); c != nil {
+	if c := a.requestClient(); c != nil {
 		c.Close()
 	}
 }
 
 // Plan prepares an operation for a dashboard command. It doesn't change the cluster.
 func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
-	ch, err := a.plan(c)
+	ch, err := a.prepareCommand(c)
 	if err != nil {
 		return nil, err
 	}
-	if b := a.running.Load(); ch.plan.batches != nil && b != nil && !b.isOver() {
+	if b := a.lastRun.Load(); ch.plan.batches != nil && b != nil && !b.isOver() {
 		ch.plan.Check("no other leader change is in progress", false, "leaders are already being moved; wait for that to finish or stop it")
 	}
 	if UnderWay(ch.Plan()) { // the dashboard follows only what it has written, and must not call this nothing to do
@@ -108,7 +108,7 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 	return ch, nil
 }
 
-func (a *Administrator) plan(c model.Command) (*Operation, error) {
+func (a *Administrator) prepareCommand(c model.Command) (*Operation, error) {
 	switch c := c.(type) {
 	case model.CreateTopic:
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CreateTopic(c) })
@@ -149,7 +149,7 @@ func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 	if err != nil {
 		return nil, err
 	}
-	ch.ask = func(ctx context.Context) (string, error) {
+	ch.request = func(ctx context.Context) (string, error) {
 		results, err := a.reassign(ctx, targets)
 		for _, r := range results {
 			if r.Error != model.ErrNone {
@@ -184,7 +184,7 @@ func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
 	case preferred: // every release takes the znode
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.Elect(c.Strategy, scope.topic, scope.partitions, "") })
 	case a.lacksRoute():
-		return a.throughAsked(func(p *Planner, via string) (*Plan, error) {
+		return a.prepareViaFallback(func(p *Planner, via string) (*Plan, error) {
 			return p.Elect(c.Strategy, scope.topic, scope.partitions, via)
 		})
 	}

@@ -17,26 +17,26 @@ import (
 // that it is asking anyway, because nobody should have to restart kstate during an outage. All other changes keep
 // going through ZooKeeper.
 
-// askedTimeout is how long the controller may take for a request through those brokers.
-const askedTimeout = time.Minute
+// fallbackTimeout is how long the controller may take for a request through those brokers.
+const fallbackTimeout = time.Minute
 
-// errNobodyAsked is the refusal of an unclean election on the dashboard.
-var errNobodyAsked = errors.New("an unclean election needs a connection to the brokers; close this and press a to query them")
+// errBrokersNotQueried is the refusal of an unclean election on the dashboard.
+var errBrokersNotQueried = errors.New("an unclean election needs a connection to the brokers; close this and press a to query them")
 
 // lacksRoute tells that kstate was given no way to send a request to the controller.
 func (a *Administrator) lacksRoute() bool { return a.Brokers == nil && a.Engine == nil }
 
-// requester is the client that carries out the request of a plan.
-func (a *Administrator) requester() *client.Client { return cmp.Or(a.Brokers, a.asked.Load()) }
+// requestClient is the client that carries out the request of a plan.
+func (a *Administrator) requestClient() *client.Client { return cmp.Or(a.Brokers, a.fallback.Load()) }
 
-// throughAsked is requested for a plan that goes through the brokers that are being asked.
-func (a *Administrator) throughAsked(plan func(p *Planner, via string) (*Plan, error)) (*Operation, error) {
-	c, err := a.connectAsked()
+// prepareViaFallback is requested for a plan that goes through the brokers that are being asked.
+func (a *Administrator) prepareViaFallback(plan func(p *Planner, via string) (*Plan, error)) (*Operation, error) {
+	c, err := a.connectFallback()
 	if err != nil {
 		return nil, err
 	}
 	a.awaitLastBatch()
-	return a.requestedOf(c, func(p *Planner) (*Plan, error) {
+	return a.prepareRequestVia(c, func(p *Planner) (*Plan, error) {
 		made, err := plan(p, c.Via)
 		if err == nil {
 			made.Notes = append(made.Notes, "the request will go through the brokers that kstate is querying: "+c.Via)
@@ -45,15 +45,15 @@ func (a *Administrator) throughAsked(plan func(p *Planner, via string) (*Plan, e
 	})
 }
 
-// connectAsked makes a client for the brokers that answer, once.
-func (a *Administrator) connectAsked() (*client.Client, error) {
-	if !a.probes() {
-		return nil, errNobodyAsked
+// connectFallback makes a client for the brokers that answer, once.
+func (a *Administrator) connectFallback() (*client.Client, error) {
+	if !a.canQueryBrokers() {
+		return nil, errBrokersNotQueried
 	}
-	if c := a.asked.Load(); c != nil {
+	if c := a.fallback.Load(); c != nil {
 		return c, nil
 	}
-	if err := a.askBrokers(); err != nil {
+	if err := a.queryBrokers(); err != nil {
 		return nil, err
 	}
 	answers := a.Planner.brokerResponses().Brokers
@@ -70,8 +70,8 @@ func (a *Administrator) connectAsked() (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Timeout = askedTimeout
-	a.asked.Store(c)
+	c.Timeout = fallbackTimeout
+	a.fallback.Store(c)
 	return c, nil
 }
 
@@ -81,5 +81,5 @@ func (a *Administrator) planLeaders(c model.MoveLeaders) (*Operation, error) {
 	if err != nil || !a.lacksRoute() || op.plan.Leaders == nil || !op.plan.Leaders.LosesRecords() {
 		return op, err
 	}
-	return a.throughAsked(func(p *Planner, via string) (*Plan, error) { return p.MoveLeaders(c, via, "") })
+	return a.prepareViaFallback(func(p *Planner, via string) (*Plan, error) { return p.MoveLeaders(c, via, "") })
 }

@@ -52,10 +52,10 @@ var errNotFollowed = errors.New("not followed")
 var errInterrupted = errors.New("interrupted")
 
 func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
-	p := c.a.Planner
+	p := c.admin.Planner
 	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
 	rollout.OnlyElects = c.plan.Leaders == nil
-	return &batchRun{batches: c.plan.batches, a: c.a, plan: c.plan, opt: opt, stop: stop, rollout: rollout,
+	return &batchRun{batches: c.plan.batches, a: c.admin, plan: c.plan, opt: opt, stop: stop, rollout: rollout,
 		planner: &Planner{Source: p.Source, Name: p.Name, Settings: p.Settings, queried: p.queried}}
 }
 

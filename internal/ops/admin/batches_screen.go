@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// background tracks a batch run that the dashboard started on a separate goroutine.
-type background struct {
+// backgroundRun tracks a batch run that the dashboard started on a separate goroutine.
+type backgroundRun struct {
 	stop    context.CancelCauseFunc
 	unclean bool // the run includes an unclean election
 	over    chan struct{}
@@ -22,16 +22,16 @@ type background struct {
 
 // startBatches returns when the first step is written, or has failed.
 func (c *Operation) startBatches() (string, error) {
-	ctx, stop := context.WithCancelCause(c.a.Ctx)
-	b, wrote := &background{stop: stop, unclean: c.plan.Leaders.LosesRecords(), over: make(chan struct{})}, make(chan struct{})
-	run := c.newRun(ctx, RunOptions{Timeout: c.a.stepTimeout(), Wrote: func() { close(wrote) }, Tell: func(p Progress) {
+	ctx, stop := context.WithCancelCause(c.admin.Ctx)
+	b, wrote := &backgroundRun{stop: stop, unclean: c.plan.Leaders.LosesRecords(), over: make(chan struct{})}, make(chan struct{})
+	run := c.newRun(ctx, RunOptions{Timeout: c.admin.stepTimeout(), Wrote: func() { close(wrote) }, Tell: func(p Progress) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.last = p
 	}})
 	b.last = Progress{State: "running", Text: awaitsController, Batches: run.rollout.Progress()}
-	c.running = b
-	c.a.running.Store(b)
+	c.background = b
+	c.admin.lastRun.Store(b)
 	go func() {
 		defer stop(nil)
 		defer close(b.over)
@@ -45,12 +45,12 @@ func (c *Operation) startBatches() (string, error) {
 		}
 	}
 	if f := c.plan.file; f != nil {
-		c.a.saved.Store(&model.SavedOrder{What: c.plan.order.What, File: f.Path, Partitions: c.plan.order.Partitions, Earlier: c.a.SavedOrder()})
+		c.admin.savedOrder.Store(&model.SavedOrder{What: c.plan.order.What, File: f.Path, Partitions: c.plan.order.Partitions, Earlier: c.admin.SavedOrder()})
 	}
 	return "requested", nil
 }
 
-func (b *background) isOver() bool {
+func (b *backgroundRun) isOver() bool {
 	select {
 	case <-b.over:
 		return true
@@ -60,7 +60,7 @@ func (b *background) isOver() bool {
 }
 
 // poll is Operation.Poll.
-func (b *background) poll(now time.Time) (state string, l model.PlanLine, done bool) {
+func (b *backgroundRun) poll(now time.Time) (state string, l model.PlanLine, done bool) {
 	done = b.isOver()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -73,7 +73,7 @@ func (b *background) poll(now time.Time) (state string, l model.PlanLine, done b
 
 // Batches implements observe.Administrator.
 func (a *Administrator) Batches() *model.BatchProgress {
-	b := a.running.Load()
+	b := a.lastRun.Load()
 	if b == nil {
 		return nil
 	}
@@ -89,7 +89,7 @@ func (a *Administrator) Batches() *model.BatchProgress {
 
 // StopBatches implements observe.Administrator.
 func (a *Administrator) StopBatches() bool {
-	b := a.running.Load()
+	b := a.lastRun.Load()
 	if b == nil || b.isOver() {
 		return false
 	}
@@ -98,7 +98,7 @@ func (a *Administrator) StopBatches() bool {
 }
 
 // SavedOrder implements observe.Administrator.
-func (a *Administrator) SavedOrder() *model.SavedOrder { return a.saved.Load() }
+func (a *Administrator) SavedOrder() *model.SavedOrder { return a.savedOrder.Load() }
 
 // orderPeriod is how often the dashboard polls for a replica order saved by another kstate process.
 const orderPeriod = 3 * time.Second
@@ -108,7 +108,7 @@ const orderPeriod = 3 * time.Second
 func (a *Administrator) FollowOrders() {
 	id := a.Planner.newDraftAllowingKRaft("", "").plan.ClusterID
 	seen := order.NewestPath(id)
-	a.saved.Store(order.Newest(id))
+	a.savedOrder.Store(order.Newest(id))
 	go func() {
 		for tick := time.Tick(orderPeriod); ; {
 			select {
@@ -118,7 +118,7 @@ func (a *Administrator) FollowOrders() {
 			}
 			if path := order.NewestPath(id); path != seen {
 				seen = path
-				a.saved.Store(order.Newest(id))
+				a.savedOrder.Store(order.Newest(id))
 			}
 		}
 	}()

@@ -73,7 +73,7 @@ func (r *batchRun) batch() error {
 // up, and as in sync, until its session ends. With fetching, they must also keep up with the old leaders; right
 // after a reorder, healthy followers pause too.
 func (r *batchRun) checkTargets(fetching bool) error {
-	if !r.a.probes() {
+	if !r.a.canQueryBrokers() {
 		return nil
 	}
 	why := r.a.leaderChecker().Lost(r.work, r.planner.brokerResponses(), leaders.Targets(r.rollout.Batch()))
@@ -160,9 +160,9 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 		return err
 	}
 	d.plan.laterStep = r.wrote
-	step := &Operation{a: r.a, plan: d.plan}
+	step := &Operation{admin: r.a, plan: d.plan}
 	if r.via != "" {
-		step.ask = func(context.Context) (string, error) { return ask() }
+		step.request = func(context.Context) (string, error) { return ask() }
 	} else {
 		d.requireSameEpoch()
 	}
@@ -217,7 +217,7 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 		select {
 		case <-ctx.Done():
 			if code == model.CodeSessionExpired { // even if there is a new session by now, it has not read the znode
-				return false, source.Unknown(errCutOff)
+				return false, source.Unknown(errDisconnected)
 			}
 			return false, nil
 		case <-time.After(pollPeriod):

@@ -27,12 +27,12 @@ const (
 	notAnswering = "LEADER_NOT_ANSWERING"
 )
 
-// askBrokers lets the next plan know what the brokers say now, or what a saved cluster has of that. If they can't
+// queryBrokers lets the next plan know what the brokers say now, or what a saved cluster has of that. If they can't
 // be asked, the plan warns of it.
-func (a *Administrator) askBrokers() error {
+func (a *Administrator) queryBrokers() error {
 	p, snap := a.Planner, a.Saved
 	p.queried, p.queryFailure, p.findReaders = nil, "", nil
-	if snap == nil && a.probes() {
+	if snap == nil && a.canQueryBrokers() {
 		if err := catchUp(a.Ctx, a.Conn); err != nil {
 			return err
 		}
@@ -57,7 +57,9 @@ func (a *Administrator) askBrokers() error {
 	return nil
 }
 
-func (a *Administrator) probes() bool { return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff()) }
+func (a *Administrator) canQueryBrokers() bool {
+	return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff())
+}
 
 // A leaderChecker verifies new leaders before and after their election. It is the subset of
 // probe.Prober's methods that tests can replace.
@@ -229,7 +231,7 @@ func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerA
 			elected[o.TopicPartition] = o.Leader
 		}
 	}
-	if !a.probes() || len(elected) == 0 {
+	if !a.canQueryBrokers() || len(elected) == 0 {
 		return
 	}
 	doubts := a.leaderChecker().NotLeading(ctx, earlier, elected, timeout)

@@ -204,14 +204,14 @@ func (x *Abandonment) progress() *Progress {
 // affected operations wait for it. If stopsBatches is set, Abandon also stops any running batches.
 func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonment {
 	x := &Abandonment{settled: make(chan struct{})}
-	if b := a.running.Load(); b != nil && stopsBatches {
+	if b := a.lastRun.Load(); b != nil && stopsBatches {
 		b.stop(x)
 	}
 	var moved []string
 	for _, r := range w.Reassignments {
 		moved = append(moved, r.Topic)
 	}
-	for key := range a.open.Range {
+	for key := range a.unfinished.Range {
 		op := key.(*Operation)
 		topics := moved
 		if op.plan.Erases {
@@ -226,6 +226,6 @@ func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonm
 
 // ElectsUncleanly reports whether a batch run is in progress and includes an unclean election.
 func (a *Administrator) ElectsUncleanly() bool {
-	b := a.running.Load()
+	b := a.lastRun.Load()
 	return b != nil && b.unclean && !b.isOver()
 }

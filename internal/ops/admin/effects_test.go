@@ -126,10 +126,10 @@ func TestWhenRunChecksAPlanAgain(t *testing.T) {
 		s := newStage(t, world())
 		plan := s.plan(creates(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}}))
 		change := &Operation{
-			a:        &Administrator{Ctx: context.Background(), Conn: s.conn, Planner: s.planner, Audit: s.audit},
-			plan:     plan,
-			planned:  time.Now().Add(-row.age),
-			planFunc: func(*Planner) (*Plan, error) { return nil, context.DeadlineExceeded },
+			admin:     &Administrator{Ctx: context.Background(), Conn: s.conn, Planner: s.planner, Audit: s.audit},
+			plan:      plan,
+			plannedAt: time.Now().Add(-row.age),
+			planFunc:  func(*Planner) (*Plan, error) { return nil, context.DeadlineExceeded },
 		}
 		_, err := change.Run(RunOptions{Show: func(*model.Plan) error { return nil }, Ask: row.ask, Wrote: func() {}, Tell: func(Progress) {}})
 		checked := err != nil && strings.Contains(err.Error(), "could not be checked again")
@@ -143,7 +143,7 @@ func TestWhenRunChecksAPlanAgain(t *testing.T) {
 func TestDashboardLeavesTheBlockersOfADeletionToTheFindings(t *testing.T) {
 	plan := &Plan{}
 	plan.Erases = true
-	change := &Operation{a: &Administrator{}, plan: plan, follower: &deletion{topic: "t", czxid: 9}}
+	change := &Operation{admin: &Administrator{}, plan: plan, follower: &deletion{topic: "t", czxid: 9}}
 	blocked := state.ClusterOf(world("/admin/delete_topics/t", "", "/brokers/ids/1", absent).Snapshot())
 	if word, line, done := change.Poll(blocked, time.Now()); word != "waiting" || done || strings.Contains(line.Text, "broker 1") {
 		t.Errorf("%s: %s", word, line.Text)

@@ -51,9 +51,9 @@ func (a *Administrator) checkEngine(p *Plan) error {
 
 // execute writes the plan. An Engine hears of that first, because ZooKeeper does not show who has made a request.
 func (c *Operation) execute(ctx context.Context) error {
-	a := c.a
+	a := c.admin
 	if a.Engine == nil {
-		return Execute(ctx, a.Conn, c.plan, a.Audit, a.linkTimeout)
+		return Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
 	}
 	var created []string
 	for i := range c.plan.Writes {
@@ -61,9 +61,9 @@ func (c *Operation) execute(ctx context.Context) error {
 			created = append(created, op.Path)
 		}
 	}
-	err := a.Engine.AnnounceWrite(ctx, created, c.planned)
+	err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
 	if err == nil {
-		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.linkTimeout)
+		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
 	} else {
 		err = fmt.Errorf("%s: %w", c.plan.notWritten(), err)
 	}
@@ -90,7 +90,7 @@ func (a *Administrator) stepTimeout() time.Duration {
 // electLeaders sends ElectLeaders to the controller, whichever that is.
 func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders) ([]model.ElectionResult, error) {
 	if a.Engine == nil {
-		c := a.requester()
+		c := a.requestClient()
 		return c.ElectLeaders(ctx, r.Type, r.Partitions, c.Timeout)
 	}
 	response, err := a.Engine.Ask(ctx, r)
@@ -103,7 +103,7 @@ func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders)
 // reassign sends AlterPartitionReassignments to the controller, whichever that is.
 func (a *Administrator) reassign(ctx context.Context, targets []model.ReassignmentTarget) (results []client.ReassignResult, err error) {
 	if a.Engine == nil {
-		c := a.requester()
+		c := a.requestClient()
 		return c.Reassign(ctx, targets, c.Timeout)
 	}
 	response, err := a.Engine.Ask(ctx, &model.AlterPartitionReassignments{Partitions: targets})

@@ -17,7 +17,7 @@ func (a *Administrator) electInEngine(s model.Strategy, scope electionScope) (*O
 	if err != nil {
 		return nil, err
 	}
-	op.ask = func(ctx context.Context) (string, error) {
+	op.request = func(ctx context.Context) (string, error) {
 		_, err := a.Engine.Ask(ctx, op.plan.Ask)
 		return "the controller ran the election", err
 	}

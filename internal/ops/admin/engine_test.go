@@ -40,7 +40,7 @@ func TestEngineKnowsWhoseMarkerItIs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newConfirmedRun(t, world(), deletes("t"))
 			e := &attentiveEngine{refusal: c.refusal}
-			r.operation.a.Engine = e
+			r.operation.admin.Engine = e
 			for _, op := range c.before {
 				r.apply(op)
 			}

@@ -23,15 +23,15 @@ import (
 // An Operation is a planned change to a cluster. CLI commands execute it with Run. The dashboard uses the
 // observe.Operation methods instead: Plan, then Write once the operator has confirmed, then Poll.
 type Operation struct {
-	a        *Administrator
-	plan     *Plan
-	planFunc PlanFunc
-	planned  time.Time
-	seed     [32]byte                              // seeds the plan's random choices, so that the recheck repeats them
-	ask      func(context.Context) (string, error) // if set, sends a request to the controller instead of writing znodes
-	answer   func() *Progress                      // if set, returns the request's failure, or nil if it was accepted
-	follower Follower
-	running  *background // the batch run started by Write, if any
+	admin      *Administrator
+	plan       *Plan
+	planFunc   PlanFunc
+	plannedAt  time.Time
+	seed       [32]byte                              // seeds the plan's random choices, so that the recheck repeats them
+	request    func(context.Context) (string, error) // if set, sends a request to the controller instead of writing znodes
+	rejection  func() *Progress                      // if set, returns the request's failure, or nil if it was accepted
+	follower   Follower
+	background *backgroundRun // the batch run started by Write, if any
 
 	abandonment atomic.Pointer[Abandonment] // set by Administrator.Abandon
 }
@@ -83,8 +83,8 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		const why = "no leader can be elected now, so nothing was written"
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
-	if c.a.Audit == nil {
-		if c.a.Audit, err = OpenAudit(opt.AuditLog); err != nil {
+	if c.admin.Audit == nil {
+		if c.admin.Audit, err = OpenAudit(opt.AuditLog); err != nil {
 			return nil, err
 		}
 	}
@@ -97,16 +97,16 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 			return nil, fmt.Errorf("you did not type %s, so nothing was written", p.Asks())
 		}
 	}
-	if opt.Ask != nil || time.Since(c.planned) > stillFresh {
+	if opt.Ask != nil || time.Since(c.plannedAt) > stillFresh {
 		if err := c.recheck(); err != nil {
 			return nil, err
 		}
 	}
-	c.a.linkTimeout = cmp.Or(opt.Timeout, batchTimeout)
+	c.admin.reconnectTimeout = cmp.Or(opt.Timeout, batchTimeout)
 	if c.plan.batches != nil {
-		return c.newRun(c.a.Ctx, opt).run()
+		return c.newRun(c.admin.Ctx, opt).run()
 	}
-	end, err = c.carryOut(&opt)
+	end, err = c.sendAndFollow(&opt)
 	if err == nil && c.plan.shortfall != "" {
 		return partlyDone(c.plan.shortfall)
 	}
@@ -117,13 +117,13 @@ func partlyDone(left string) (*Progress, error) {
 	return &Progress{State: "partly", Result: Partly, Text: left}, errors.New(left)
 }
 
-func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
-	if _, err := c.send(c.a.Ctx); err != nil {
+func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
+	if _, err := c.send(c.admin.Ctx); err != nil {
 		return nil, err
 	}
 	opt.Wrote()
-	if c.answer != nil {
-		if end := c.answer(); end != nil {
+	if c.rejection != nil {
+		if end := c.rejection(); end != nil {
 			return end, errors.New(end.Text)
 		}
 	}
@@ -135,7 +135,7 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 	}
 	end, err := c.follow(opt, "written")
 	if end != nil {
-		if failed := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, end.State+": "+end.Text); failed != nil {
+		if failed := c.admin.Audit.End(c.Plan(), c.admin.Conn.State().SessionID, end.State+": "+end.Text); failed != nil {
 			err = errors.Join(err, failed)
 		}
 	}
@@ -144,27 +144,27 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 
 // follow reports the progress until the change has ended or the time is over. begun says how it has started.
 func (c *Operation) follow(opt *RunOptions, begun string) (*Progress, error) {
-	w, err := Watch(c.a.Conn, c.plan)
+	w, err := Watch(c.admin.Conn, c.plan)
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
 	defer w.Close()
-	ctx, cancel := context.WithTimeout(c.a.Ctx, opt.Timeout)
+	ctx, cancel := context.WithTimeout(c.admin.Ctx, opt.Timeout)
 	defer cancel()
 	defer progress.Begin(ctx, "waiting for the outcome", progress.Nothing).End()
 	end, err := w.Follow(c.follower, ctx.Done(), opt.Tell)
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
-	if end.Result == Open && c.a.isCutOff() {
-		return &Progress{State: end.State, Text: errCutOff.Error()}, source.Unknown(fmt.Errorf("%s, but %w", begun, errCutOff))
+	if end.Result == Open && c.admin.isDisconnected() {
+		return &Progress{State: end.State, Text: errDisconnected.Error()}, source.Unknown(fmt.Errorf("%s, but %w", begun, errDisconnected))
 	}
 	text := end.State + ": " + end.Text
 	switch {
 	case end.Result == Done:
 	case end.Result != Open:
 		err = errors.New(text)
-	case c.a.Ctx.Err() != nil:
+	case c.admin.Ctx.Err() != nil:
 		err = fmt.Errorf("%s, but kstate was stopped before it finished: %s", begun, text)
 	default:
 		err = fmt.Errorf("%s, but not finished within %v: %s", begun, opt.Timeout, text)
@@ -175,10 +175,10 @@ func (c *Operation) follow(opt *RunOptions, begun string) (*Progress, error) {
 	return &end, err
 }
 
-// errCutOff replaces the last progress of a change, which is out of date.
-var errCutOff = errors.New("the ZooKeeper connection was lost, so the outcome is unknown")
+// errDisconnected replaces the last progress of a change, which is out of date.
+var errDisconnected = errors.New("the ZooKeeper connection was lost, so the outcome is unknown")
 
-func (a *Administrator) isCutOff() bool { return a.Conn.State().Phase != zkwatch.Connected }
+func (a *Administrator) isDisconnected() bool { return a.Conn.State().Phase != zkwatch.Connected }
 
 // Plan returns the plan for the operator to confirm.
 func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
@@ -205,9 +205,9 @@ func (c *Operation) Write() (string, error) {
 	if c.plan.batches != nil {
 		return c.startBatches()
 	}
-	text, err := c.send(c.a.Ctx)
+	text, err := c.send(c.admin.Ctx)
 	if err == nil && c.follower != nil {
-		c.a.open.Store(c, nil)
+		c.admin.unfinished.Store(c, nil)
 	}
 	return text, err
 }
@@ -215,27 +215,27 @@ func (c *Operation) Write() (string, error) {
 // send records the plan, and writes its znodes or sends its request. ctx ends the wait for a lost response.
 func (c *Operation) send(ctx context.Context) (string, error) {
 	c.follower = c.plan.Follower()
-	if c.ask == nil {
-		c.a.writing.RLock()
-		defer c.a.writing.RUnlock()
+	if c.request == nil {
+		c.admin.writing.RLock()
+		defer c.admin.writing.RUnlock()
 		err := c.execute(ctx)
 		if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
 			err = source.Unknown(err)
 		}
 		return "written", err
 	}
-	session := c.a.Conn.State().SessionID
+	session := c.admin.Conn.State().SessionID
 	intent := c.plan.Plan
 	intent.Request = c.plan.recorded
-	if err := c.a.Audit.Intent(&intent, session); err != nil {
+	if err := c.admin.Audit.Intent(&intent, session); err != nil {
 		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
 	}
-	text, err := c.ask(c.a.Ctx)
+	text, err := c.request(c.admin.Ctx)
 	outcome := text
 	if err != nil {
 		outcome = err.Error()
 	}
-	if failed := c.a.Audit.Outcome(c.Plan(), session, outcome); failed != nil {
+	if failed := c.admin.Audit.Outcome(c.Plan(), session, outcome); failed != nil {
 		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", failed))
 	}
 	if refusal, refused := errors.AsType[*client.Refusal](err); err != nil && (!refused || refusal.Unauthorized()) {
@@ -246,8 +246,8 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 
 // Poll reports the change's progress according to the znodes in s.
 func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool) {
-	if c.running != nil {
-		return c.running.poll(now)
+	if c.background != nil {
+		return c.background.poll(now)
 	}
 	if c.follower == nil {
 		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
@@ -255,7 +255,7 @@ func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, l model
 	o := c.abandonment.Load().progress()
 	if o == nil {
 		o = new(c.follower.Poll(s, now))
-		if o.Result == Open && c.plan.Erases && c.a.Held.Load() { // the follower would blame the brokers for the time that passes
+		if o.Result == Open && c.plan.Erases && c.admin.Held.Load() { // the follower would blame the brokers for the time that passes
 			o = &Progress{State: "held", Text: "the controller is paused or in slow motion"}
 		}
 		if o.Blocked && c.plan.Erases { // the findings of a dashboard know more than the znodes
@@ -268,8 +268,8 @@ func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, l model
 		l.Level = model.Warn
 	}
 	if o.Result != Open {
-		c.a.open.Delete(c)
-		if err := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, l.Text); err != nil {
+		c.admin.unfinished.Delete(c)
+		if err := c.admin.Audit.End(c.Plan(), c.admin.Conn.State().SessionID, l.Text); err != nil {
 			l.Level, l.Text = model.Error, l.Text+"; "+err.Error()
 		}
 	}

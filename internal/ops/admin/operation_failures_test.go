@@ -75,18 +75,18 @@ func TestFailuresAroundAWrite(t *testing.T) {
 			r.options.Ask = func(word string) (string, error) { return word, noTerminal }
 		}},
 		"the audit log cannot be opened": {want: "--audit-log", fail: func(r *confirmedRun) {
-			r.operation.a.Audit = nil
+			r.operation.admin.Audit = nil
 			r.options.AuditLog = filepath.Join(r.log, "below-a-file")
 		}},
 		"the operator interrupts the second plan": {want: "could not be checked again", fail: func(r *confirmedRun) {
-			r.operation.a.Saved = world().Snapshot() // so that no read fails
+			r.operation.admin.Saved = world().Snapshot() // so that no read fails
 			r.operation.planFunc = func(p *Planner) (*Plan, error) {
 				r.interrupt()
 				return p.DeleteTopic("t")
 			}
 		}},
 		"kstate's own controller is behind": {want: "let it continue first", fail: func(r *confirmedRun) {
-			r.operation.a.Engine = pausedEngine{}
+			r.operation.admin.Engine = pausedEngine{}
 		}},
 		"the write is not allowed": {want: "NOAUTH", unknown: true, fail: func(r *confirmedRun) {
 			r.onWrite.Store(new(func() server.Verdict { return server.Verdict{Code: server.NoAuth} }))
@@ -139,14 +139,14 @@ func TestFailuresAroundARequest(t *testing.T) {
 				r.audit.Close()
 			}
 			sent := false
-			r.operation.ask = func(context.Context) (string, error) {
+			r.operation.request = func(context.Context) (string, error) {
 				sent = true
 				if c.logFailsAfter {
 					r.audit.Close()
 				}
 				return "", c.err
 			}
-			r.operation.answer = func() *Progress { return c.answer }
+			r.operation.rejection = func() *Progress { return c.answer }
 			_, err := r.operation.Run(r.options)
 			wantError(t, err, c.want, c.unknown)
 			if sent == c.logFailsBefore {
@@ -168,7 +168,7 @@ func TestPlansAndStepsBeginWithASync(t *testing.T) {
 
 	r.conn.Close()
 	r.interrupt() // or the sync would be repeated
-	_, err := r.operation.a.Prepare(func(*Planner) (*Plan, error) { return nil, errors.New("planned without a sync") })
+	_, err := r.operation.admin.Prepare(func(*Planner) (*Plan, error) { return nil, errors.New("planned without a sync") })
 	wantError(t, err, context.Canceled.Error(), true)
 }
 
@@ -226,7 +226,7 @@ func TestLookRecordsTheEndOfAChangeOnce(t *testing.T) {
 	for done, now := false, time.Now(); !done; now = now.Add(time.Minute) {
 		_, _, done = r.operation.Poll(gone, now)
 	}
-	r.operation.a.Close()
+	r.operation.admin.Close()
 	if log := r.records(); len(log) != 3 || !strings.HasPrefix(log[2].Outcome, "done") {
 		t.Errorf("%+v", log)
 	}
@@ -237,7 +237,7 @@ func TestClosingRecordsAnUnfinishedChange(t *testing.T) {
 	if _, err := r.operation.Write(); err != nil {
 		t.Fatal(err)
 	}
-	r.operation.a.Close()
+	r.operation.admin.Close()
 	if log := r.records(); len(log) != 3 || !strings.Contains(log[2].Outcome, "the request remains in effect") {
 		t.Errorf("%+v", log)
 	}

@@ -11,14 +11,14 @@ import (
 	"kstate/model"
 )
 
-// requested is Prepare for a request. For a live cluster, it also checks that the brokers
+// prepareRequest is Prepare for a request. For a live cluster, it also checks that the brokers
 // belong to the same cluster as the znodes, and adds the result to the plan.
-func (a *Administrator) requested(plan PlanFunc) (*Operation, error) {
-	return a.requestedOf(a.Brokers, plan)
+func (a *Administrator) prepareRequest(plan PlanFunc) (*Operation, error) {
+	return a.prepareRequestVia(a.Brokers, plan)
 }
 
-// requestedOf is requested for the brokers of a client, which may be nil.
-func (a *Administrator) requestedOf(brokers *client.Client, plan PlanFunc) (*Operation, error) {
+// prepareRequestVia is requested for the brokers of a client, which may be nil.
+func (a *Administrator) prepareRequestVia(brokers *client.Client, plan PlanFunc) (*Operation, error) {
 	ch, err := a.Prepare(plan)
 	if err != nil || a.Conn == nil || brokers == nil {
 		return ch, err
@@ -35,12 +35,12 @@ func (a *Administrator) requestedOf(brokers *client.Client, plan PlanFunc) (*Ope
 
 // AskReassignment prepares an operation that sends an AlterPartitionReassignments request.
 func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
-	return a.reassigning(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
+	return a.prepareReassignment(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
 }
 
-// reassigning is Prepare for a plan that may have such a request.
-func (a *Administrator) reassigning(plan PlanFunc) (*Operation, error) {
-	ch, err := a.requested(plan)
+// prepareReassignment is Prepare for a plan that may have such a request.
+func (a *Administrator) prepareReassignment(plan PlanFunc) (*Operation, error) {
+	ch, err := a.prepareRequest(plan)
 	if err != nil || ch.plan.batches != nil {
 		return ch, err
 	}
@@ -50,7 +50,7 @@ func (a *Administrator) reassigning(plan PlanFunc) (*Operation, error) {
 	}
 	targets := request.Partitions
 	var refused []client.ReassignResult
-	ch.ask = func(ctx context.Context) (string, error) {
+	ch.request = func(ctx context.Context) (string, error) {
 		results, err := a.reassign(ctx, targets)
 		for _, r := range results {
 			if r.Error != model.ErrNone {
@@ -59,7 +59,7 @@ func (a *Administrator) reassigning(plan PlanFunc) (*Operation, error) {
 		}
 		return fmt.Sprintf("%d of %d accepted", len(results)-len(refused), len(results)), err
 	}
-	ch.answer = func() *Progress {
+	ch.rejection = func() *Progress {
 		if len(refused) == 0 {
 			return nil
 		}
@@ -90,25 +90,25 @@ func (a *Administrator) via() string {
 // set, the operation sends a request to the controller instead of writing a znode.
 func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(func(p *Planner) (*Plan, error) { return p.Elect(s, topic, partitions, a.via()) })
+	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.Elect(s, topic, partitions, a.via()) })
 }
 
 // ElectListed prepares an election for the listed partitions (see Planner.ElectListed).
 func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(func(p *Planner) (*Plan, error) { return p.ElectListed(s, list, a.via()) })
+	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.ElectListed(s, list, a.via()) })
 }
 
 // MoveLeaders prepares an operation that changes partition leaders (see Planner.MoveLeaders).
 func (a *Administrator) MoveLeaders(c model.MoveLeaders, saveTo string) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, a.via(), saveTo) })
+	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, a.via(), saveTo) })
 }
 
 // Restore prepares an operation that restores the replica order saved in f (see Planner.Restore).
 func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.requested(func(p *Planner) (*Plan, error) { return p.Restore(f, a.via()) })
+	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.Restore(f, a.via()) })
 }
 
 // lastBatchWait is how long the controller may still work on the batch of a kstate that was killed.

@@ -21,18 +21,18 @@ type PlanFunc func(*Planner) (*Plan, error)
 // Prepare plans a change from current data and tests it on a simulated copy of the cluster. It must
 // not be called while another plan is being built or written.
 func (a *Administrator) Prepare(plan PlanFunc) (*Operation, error) {
-	c := &Operation{a: a, planFunc: plan}
+	c := &Operation{admin: a, planFunc: plan}
 	_, _ = rand.Read(c.seed[:]) // never fails
 	p, err := c.makePlan()
 	if err != nil {
 		return nil, err
 	}
-	c.plan, c.planned = p, time.Now()
+	c.plan, c.plannedAt = p, time.Now()
 	return c, nil
 }
 
 func (c *Operation) makePlan() (*Plan, error) {
-	a := c.a
+	a := c.admin
 	a.Planner.random, a.Planner.confirmed = mathrand.NewChaCha8(c.seed), nil
 	if c.plan != nil {
 		a.Planner.confirmed = c.plan.Leaders
@@ -40,7 +40,7 @@ func (c *Operation) makePlan() (*Plan, error) {
 	if a.Engine != nil {
 		a.Planner.Settings.Broker = a.Engine.Settings()
 	}
-	if err := a.askBrokers(); err != nil {
+	if err := a.queryBrokers(); err != nil {
 		return nil, err
 	}
 	if err := catchUp(a.Ctx, a.Conn); err != nil {
@@ -81,7 +81,7 @@ func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
 // place of the old, because its transaction holds the current versions.
 func (c *Operation) recheck() error {
 	now, err := c.makePlan()
-	if err = cmp.Or(c.a.Ctx.Err(), err); err != nil {
+	if err = cmp.Or(c.admin.Ctx.Err(), err); err != nil {
 		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
 	}
 	if changed := whatChanged(c.plan, now); changed != "" {

@@ -34,7 +34,7 @@ func TestADeletionSaysWhetherClientsCreateTopics(t *testing.T) {
 	}
 	snap := world().Snapshot().WithAnswers(state.BrokerAnswers{Brokers: map[int32]*state.BrokerAnswer{1: told("false"), 2: told("true"), 3: told("false")}})
 	a := &Administrator{Ctx: t.Context(), Planner: planner(world(), Settings{}), Saved: snap}
-	if err := a.askBrokers(); err != nil {
+	if err := a.queryBrokers(); err != nil {
 		t.Fatal(err)
 	}
 	if text := deletionText(t, a.Planner); !strings.Contains(text, "true on some brokers (2)") {

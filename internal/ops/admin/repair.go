@@ -20,7 +20,7 @@ type Repair struct {
 // Repair prepares a reassignment that replaces brokers or adds replicas. If a.Brokers or a.Engine
 // is set, the operation sends a request to the controller instead of writing a znode.
 func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
-	return a.reassigning(func(p *Planner) (*Plan, error) { return p.Repair(goal, a.via()) })
+	return a.prepareReassignment(func(p *Planner) (*Plan, error) { return p.Repair(goal, a.via()) })
 }
 
 // Repair returns the reassignment that kstate chose, or nil if the operation isn't a repair or has

@@ -14,7 +14,7 @@ const viaTool = "kafka-reassign-partitions.sh"
 
 // RepairByTool is like Repair, but the plan is meant to be executed by kafka-reassign-partitions.
 func (a *Administrator) RepairByTool(goal placement.Goal) (*Operation, error) {
-	return a.requested(func(p *Planner) (*Plan, error) { return p.repairByTool(goal, a.via()) })
+	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.repairByTool(goal, a.via()) })
 }
 
 // repairByTool returns the plan of a dry run, whose writes or request scripts read. If that plan is refused, as for

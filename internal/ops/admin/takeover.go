@@ -26,7 +26,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 	if err != nil {
 		return nil, err
 	}
-	op.ask = func(context.Context) (string, error) {
+	op.request = func(context.Context) (string, error) {
 		a.Engine.TakeOver(holder)
 		return "requested", nil
 	}

@@ -83,7 +83,7 @@ func TestClosingRecordsAWriteWhoseOutcomeIsUnknown(t *testing.T) {
 	}))
 	go r.operation.Write()
 	<-cut
-	r.operation.a.Close()
+	r.operation.admin.Close()
 	if log := r.records(); len(log) != 2 || !strings.Contains(log[1].Outcome, "can't tell") {
 		t.Errorf("%+v", log)
 	}
