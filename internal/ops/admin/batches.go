@@ -14,48 +14,48 @@ import (
 // batches holds a plan's elections and replica reorders, split into batches. Each step is replanned from the
 // cluster's current state, so the plan's Writes and Request fields show only the start of the change.
 type batches struct {
-	list    [][]model.LeaderChange
-	via     string // the brokers to send requests to; empty to write znodes instead
-	pause   time.Duration
-	release model.Release
-	tried   []model.LeaderChange // the changes that the preflight simulates
-	goal    goal
+	list      [][]model.LeaderChange
+	via       string // the brokers to send requests to; empty to write znodes instead
+	pause     time.Duration
+	release   model.Release
+	simulated []model.LeaderChange // the changes that the preflight simulates
+	remaining remainingFunc
 }
 
-// A goal is a function that checks for remaining work after the last batch. It rereads the cluster
+// A remainingFunc is a function that checks for remaining work after the last batch. It rereads the cluster
 // and returns the new view and a plan for any leader changes that are still needed.
-type goal func(*draft) (*model.View, *model.LeaderPlan)
+type remainingFunc func(*draft) (*model.View, *model.LeaderPlan)
 
-// A step is a set of writes or a request to apply to a simulated copy of the cluster.
-type step struct {
+// A simulationStep is a set of writes or a request to apply to a simulated copy of the cluster.
+type simulationStep struct {
 	writes []model.Op
 	ask    model.Request
 }
 
-// inBatches plans changes of leaders and orders. c must be the draft's last survey.
-func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via string, g goal) {
-	b := &batches{list: leaders.Batches(changes, d.planner.Pace.BatchSize), via: via, pause: d.planner.Pace.Pause, release: c.Release, tried: d.toTry(changes), goal: g}
+// planBatches plans changes of leaders and orders. c must be the draft's last survey.
+func (d *draft) planBatches(c leaders.Cluster, changes []model.LeaderChange, via string, g remainingFunc) {
+	b := &batches{list: leaders.Batches(changes, d.planner.Pace.BatchSize), via: via, pause: d.planner.Pace.Pause, release: c.Release, simulated: d.changesToSimulate(changes), remaining: g}
 	reorders, elects := leaders.Reorders(changes), leaders.Elects(changes)
-	if len(b.tried) < len(changes) {
-		d.addNote("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.tried))
+	if len(b.simulated) < len(changes) {
+		d.addNote("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.simulated))
 	}
 	d.checkBatchRequests(changes, via)
 	if via == "" && reorders {
-		d.noneRequested(model.ReassignPartitionsPath, "reassignment")
+		d.checkNoRequest(model.ReassignPartitionsPath, "reassignment")
 	}
 	if via == "" && elects {
-		d.noneRequested(model.PreferredReplicaElectionPath, "election")
+		d.checkNoRequest(model.PreferredReplicaElectionPath, "election")
 	}
 	if d.refused() {
 		return
 	}
 	for _, change := range changes {
 		d.plan.effects.topics[change.Topic] = d.topicZnodes[change.Topic].Stat.Czxid
-		d.plan.effects.partitions[change.TopicPartition] = effect{from: change.From, to: change.To, leader: new(change.Leader), loses: change.Unclean}
+		d.plan.effects.partitions[change.TopicPartition] = effect{from: change.From, to: change.To, leader: new(change.Leader), losesRecords: change.Unclean}
 	}
 	d.warnOfBetterLogs(changes)
-	d.firstBatch(c, b)
-	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.tried))
+	d.planFirstBatch(c, b)
+	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.simulated))
 	d.plan.Follow = "replica order and leaders until the controller has finished"
 	if reorders && elects {
 		d.addNote("the elections will run once the controller has changed the order")
@@ -80,9 +80,9 @@ func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 	}
 }
 
-// toTry chooses the changes for the copy, which takes as long for a reorder as a controller does. It leaves out
+// changesToSimulate chooses the changes for the copy, which takes as long for a reorder as a controller does. It leaves out
 // only clean changes of topics at which no controller can fail.
-func (d *draft) toTry(changes []model.LeaderChange) (tried []model.LeaderChange) {
+func (d *draft) changesToSimulate(changes []model.LeaderChange) (tried []model.LeaderChange) {
 	if !leaders.Reorders(changes) {
 		return changes
 	}
@@ -95,8 +95,8 @@ func (d *draft) toTry(changes []model.LeaderChange) (tried []model.LeaderChange)
 	return tried
 }
 
-// firstBatch describes the requests of the first batch, or its first write.
-func (d *draft) firstBatch(c leaders.Cluster, b *batches) {
+// planFirstBatch describes the requests of the first batch, or its first write.
+func (d *draft) planFirstBatch(c leaders.Cluster, b *batches) {
 	if list := leaders.NewRollout(d.plan.What, b.list).ToReorder(c); len(list) > 0 {
 		d.requestReorder(c.View, list, b.via)
 	}
@@ -108,8 +108,8 @@ func (d *draft) firstBatch(c leaders.Cluster, b *batches) {
 	}
 }
 
-// noneRequested checks that no such request is waiting: there can be only one.
-func (d *draft) noneRequested(path, kind string) bool {
+// checkNoRequest checks that no such request is waiting: there can be only one.
+func (d *draft) checkNoRequest(path, kind string) bool {
 	z := d.get(path)
 	if z.Missing {
 		return d.check("no other "+kind+" is waiting", true, "%s does not exist", path)
@@ -165,23 +165,23 @@ func partitionsOf(changes []model.LeaderChange) []model.TopicPartition {
 	return list
 }
 
-// steps are what a copy gets of a plan. There, all that is tried is one batch.
-func (p *Plan) steps() (steps []step) {
+// simulationSteps are what a copy gets of a plan. There, all that is tried is one batch.
+func (p *Plan) simulationSteps() (steps []simulationStep) {
 	b := p.batches
 	if b == nil {
-		return []step{{writesOf(p), p.Ask}}
+		return []simulationStep{{writesOf(p), p.Ask}}
 	}
 	add := func(r model.Request, path string, data []byte) {
 		if b.via != "" {
-			steps = append(steps, step{ask: r})
+			steps = append(steps, simulationStep{ask: r})
 		} else {
-			steps = append(steps, step{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}})
+			steps = append(steps, simulationStep{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}})
 		}
 	}
 	var reorders []model.PartitionReassignment
 	elections := map[model.Strategy][]model.TopicPartition{}
-	for i := range b.tried {
-		c := &b.tried[i]
+	for i := range b.simulated {
+		c := &b.simulated[i]
 		if c.Reorders() {
 			reorders = append(reorders, model.PartitionReassignment{TopicPartition: c.TopicPartition, Replicas: c.To})
 		}

@@ -26,20 +26,20 @@ const (
 // A batchRun executes a plan's batches.
 type batchRun struct {
 	*batches
-	a       *Administrator
+	admin   *Administrator
 	planner *Planner // a separate Planner, because the dashboard keeps planning concurrently
 	plan    *Plan
 	opt     RunOptions
 	rollout *leaders.Rollout
 
-	stop context.Context // cancelled when the operator wants no more batches
-	work context.Context // cancelled when kstate stops waiting for the current batch
+	stopCtx context.Context // cancelled when the operator wants no more batches
+	workCtx context.Context // cancelled when kstate stops waiting for the current batch
 
-	wrote        bool
-	results      map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
-	end          Progress
-	before       *model.View // the whole cluster before the first batch
-	nextFullRead time.Time   // when to read the whole cluster again
+	wrote           bool
+	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
+	end             Progress
+	before          *model.View // the whole cluster before the first batch
+	nextFullRead    time.Time   // when to read the whole cluster again
 }
 
 // errUnfinished is a step that the controller has not finished in time.
@@ -55,7 +55,7 @@ func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
 	p := c.admin.Planner
 	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
 	rollout.OnlyElects = c.plan.Leaders == nil
-	return &batchRun{batches: c.plan.batches, a: c.admin, plan: c.plan, opt: opt, stop: stop, rollout: rollout,
+	return &batchRun{batches: c.plan.batches, admin: c.admin, plan: c.plan, opt: opt, stopCtx: stop, rollout: rollout,
 		planner: &Planner{Source: p.Source, Name: p.Name, Settings: p.Settings, queried: p.queried}}
 }
 
@@ -64,15 +64,15 @@ func (r *batchRun) run() (*Progress, error) {
 	if err := r.plan.saveFile(); err != nil {
 		return nil, err
 	}
-	work, giveUp := context.WithCancel(context.WithoutCancel(r.stop))
+	work, giveUp := context.WithCancel(context.WithoutCancel(r.stopCtx))
 	defer giveUp()
 	grace := stopGrace
 	if len(r.list) == 1 && !leaders.Reorders(r.list[0]) { // nothing follows the first write
 		grace = 0
 	}
-	defer context.AfterFunc(r.stop, func() { time.AfterFunc(grace, giveUp) })()
-	r.work = work
-	err := r.allBatches()
+	defer context.AfterFunc(r.stopCtx, func() { time.AfterFunc(grace, giveUp) })()
+	r.workCtx = work
+	err := r.runAll()
 	if err != nil && !r.wrote {
 		return nil, err
 	}
@@ -82,13 +82,13 @@ func (r *batchRun) run() (*Progress, error) {
 		return nil, nil
 	}
 	if r.wrote {
-		err = errors.Join(err, r.a.Audit.End(&r.plan.Plan, r.a.Conn.State().SessionID, r.end.State+": "+r.end.Text))
+		err = errors.Join(err, r.admin.Audit.End(&r.plan.Plan, r.admin.Conn.State().SessionID, r.end.State+": "+r.end.Text))
 	}
 	return &r.end, err
 }
 
-// allBatches returns why it has not come to the end.
-func (r *batchRun) allBatches() (err error) {
+// runAll returns why it has not come to the end.
+func (r *batchRun) runAll() (err error) {
 	if len(r.list) > 1 {
 		if r.before, err = r.readAll(); err != nil {
 			return err
@@ -96,21 +96,21 @@ func (r *batchRun) allBatches() (err error) {
 	}
 	for {
 		done := r.rollout.Batch()
-		if err := r.batch(); err != nil {
+		if err := r.runBatch(); err != nil {
 			return err
 		}
 		if r.rollout.Batch() == nil {
 			return r.checkGoal()
 		}
-		r.tell("running", r.rollout.Text())
+		r.report("running", r.rollout.Text())
 		if bad := badLeadersText(r.end.Leads); bad != "" {
 			return errors.New(bad)
 		}
 		select {
-		case <-r.stop.Done():
+		case <-r.stopCtx.Done():
 		case <-time.After(r.pause):
 		}
-		if r.stop.Err() != nil {
+		if r.stopCtx.Err() != nil {
 			return errInterrupted
 		}
 		if err := r.checkNotWorse(done); err != nil {
@@ -124,8 +124,8 @@ func (r *batchRun) checkGoal() error {
 	if r.opt.Timeout == 0 {
 		return nil
 	}
-	d := r.draft()
-	now, left := r.goal(d)
+	d := r.newStep()
+	now, left := r.remaining(d)
 	if d.err != nil {
 		return d.failure()
 	}
@@ -134,17 +134,17 @@ func (r *batchRun) checkGoal() error {
 	return nil
 }
 
-func (r *batchRun) tell(state, text string) {
+func (r *batchRun) report(state, text string) {
 	r.opt.Tell(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
 }
 
-// conclude fills in the end, and returns its error. err is that of allBatches.
+// conclude fills in the end, and returns its error. err is that of runAll.
 func (r *batchRun) conclude(err error) error {
 	end := &r.end
 	end.State, end.Result, end.Text, end.Batches = "partly", Partly, r.rollout.Text(), r.rollout.Progress()
 	end.Missed, end.Pending, end.Batches.Over = r.rollout.Misses(), r.rollout.Pending(), true
 	_, unknown := errors.AsType[*source.UnknownError](err)
-	abandonment, isAbandoning := errors.AsType[*Abandonment](context.Cause(r.stop))
+	abandonment, isAbandoning := errors.AsType[*Abandonment](context.Cause(r.stopCtx))
 	switch {
 	case isAbandoning && !abandonment.await():
 		end.Text = fmt.Sprintf("%v; %s", abandonment, end.Text)
@@ -158,7 +158,7 @@ func (r *batchRun) conclude(err error) error {
 		}
 	case errors.Is(err, errUnfinished):
 		end.State, end.Result, end.Text = "running", Open, fmt.Sprintf("%v; %s", err, end.Text)
-		if r.stop.Err() != nil {
+		if r.stopCtx.Err() != nil {
 			return source.Unknown(fmt.Errorf("written, but kstate was stopped before it finished: %s", end.Text))
 		}
 		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.timeout(), end.Text))
@@ -201,14 +201,14 @@ func (r *batchRun) finishFile() error {
 
 func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }
 
-// draft begins a step, on current data. It is recorded under the number of its plan.
-func (r *batchRun) draft() *draft {
+// newStep begins a step, on current data. It is recorded under the number of its plan.
+func (r *batchRun) newStep() *draft {
 	p := &r.plan.Plan
 	d := &draft{planner: r.planner, cachedRelease: &r.release, plan: &Plan{effects: newEffects(), Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
 	if len(r.list) > 1 {
 		d.plan.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
 	}
-	d.err = catchUp(context.WithoutCancel(r.work), r.a.Conn)
+	d.err = catchUp(context.WithoutCancel(r.workCtx), r.admin.Conn)
 	d.checkController()
 	return d
 }
@@ -225,7 +225,7 @@ func (d *draft) failure() error {
 }
 
 func (r *batchRun) readAll() (*model.View, error) {
-	began, d := time.Now(), r.draft()
+	began, d := time.Now(), r.newStep()
 	v := d.survey(nil, nil).View
 	if v.PartitionCount() > smallCluster {
 		r.nextFullRead = time.Now().Add((fullReadShare - 1) * time.Since(began))
@@ -237,7 +237,7 @@ func (r *batchRun) readAll() (*model.View, error) {
 func (r *batchRun) checkNotWorse(last []model.LeaderChange) (err error) {
 	var now *model.View
 	if time.Now().Before(r.nextFullRead) {
-		d := r.draft()
+		d := r.newStep()
 		now, err = d.surveyOf(partitionsOf(last)).View, d.failure()
 	} else {
 		now, err = r.readAll()

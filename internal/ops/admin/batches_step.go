@@ -27,14 +27,14 @@ type batchState struct {
 }
 
 func (r *batchRun) readState() (batchState, error) {
-	d := r.draft()
+	d := r.newStep()
 	c := d.surveyOf(partitionsOf(r.rollout.Batch()))
 	return batchState{d, c}, d.failure()
 }
 
-// batch reorders, elects, and notes what has come of it.
-func (r *batchRun) batch() error {
-	r.results = map[model.TopicPartition]model.ElectionResult{}
+// runBatch reorders, elects, and notes what has come of it.
+func (r *batchRun) runBatch() error {
+	r.electionResults = map[model.TopicPartition]model.ElectionResult{}
 	if err := r.checkTargets(true); err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (r *batchRun) batch() error {
 			timeout += reorderDelay
 		}
 	}
-	r.a.verifyLeaders(r.work, r.planner.brokerResponses(), leads, timeout)
+	r.admin.verifyLeaders(r.workCtx, r.planner.brokerResponses(), leads, timeout)
 	for i := range leads {
 		if o := &leads[i]; o.Error == notServing || o.Error == notAnswering {
 			r.rollout.Drop(o.TopicPartition, o.Why)
@@ -73,12 +73,12 @@ func (r *batchRun) batch() error {
 // up, and as in sync, until its session ends. With fetching, they must also keep up with the old leaders; right
 // after a reorder, healthy followers pause too.
 func (r *batchRun) checkTargets(fetching bool) error {
-	if !r.a.canQueryBrokers() {
+	if !r.admin.canQueryBrokers() {
 		return nil
 	}
-	why := r.a.leaderChecker().Lost(r.work, r.planner.brokerResponses(), leaders.Targets(r.rollout.Batch()))
+	why := r.admin.leaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), leaders.Targets(r.rollout.Batch()))
 	if why == "" && fetching {
-		why = r.a.leaderChecker().NotFetching(r.work, r.planner.brokerResponses(), r.rollout.Batch())
+		why = r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch())
 	}
 	switch {
 	case why == "":
@@ -113,7 +113,7 @@ func (r *batchRun) reorder() (now batchState, err error) {
 }
 
 func (r *batchRun) askReorder(list []model.PartitionReassignment) (string, error) {
-	results, err := r.a.reassign(r.work, leaders.ReorderRequest(list).Partitions)
+	results, err := r.admin.reassign(r.workCtx, leaders.ReorderRequest(list).Partitions)
 	accepted := 0
 	for _, result := range results {
 		if result.Error == model.ErrNone {
@@ -140,10 +140,10 @@ func (r *batchRun) elect(now batchState, s model.Strategy) (batchState, error) {
 }
 
 func (r *batchRun) askElection(s model.Strategy, list []model.TopicPartition) (string, error) {
-	results, err := r.a.electLeaders(r.work, electionRequest(s, list))
+	results, err := r.admin.electLeaders(r.workCtx, electionRequest(s, list))
 	var failed []string
 	for _, result := range results {
-		if r.results[result.TopicPartition] = result; result.Error != model.ErrNone {
+		if r.electionResults[result.TopicPartition] = result; result.Error != model.ErrNone {
 			failed = append(failed, result.TopicPartition.String()+" "+result.Error.String())
 		}
 	}
@@ -160,19 +160,19 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 		return err
 	}
 	d.plan.laterStep = r.wrote
-	step := &Operation{admin: r.a, plan: d.plan}
+	step := &Operation{admin: r.admin, plan: d.plan}
 	if r.via != "" {
 		step.request = func(context.Context) (string, error) { return ask() }
 	} else {
 		d.requireSameEpoch()
 	}
-	if _, err := step.send(r.work); err != nil {
+	if _, err := step.send(r.workCtx); err != nil {
 		return err
 	}
 	if !r.wrote {
 		r.wrote = true
 		r.opt.Wrote()
-		r.tell("running", awaitsController)
+		r.report("running", awaitsController)
 	}
 	return nil
 }
@@ -188,7 +188,7 @@ func (r *batchRun) await(path string, last bool) (batchState, error) {
 	if p := r.rollout.Progress(); last && r.opt.Timeout == 0 && p.Batch == p.Of-1 {
 		return batchState{}, errNotFollowed
 	}
-	ctx, cancel := context.WithTimeout(r.work, r.timeout())
+	ctx, cancel := context.WithTimeout(r.workCtx, r.timeout())
 	defer cancel()
 	switch gone, err := awaitGone(ctx, r.planner.Source, path); {
 	case err != nil:
@@ -232,7 +232,7 @@ func (r *batchRun) outcomeOf(v *model.View, c *model.LeaderChange) ElectionOutco
 	if l := v.Leadership(c.TopicPartition); l != nil {
 		o.Leader, o.ISR = l.Leader, l.ISR
 	}
-	said := r.results[c.TopicPartition]
+	said := r.electionResults[c.TopicPartition]
 	switch dropped, missed := r.rollout.Dropped(c.TopicPartition), leaders.Missed(v, c); {
 	case dropped != "":
 		o.Error, o.Why = changedSincePlan, dropped

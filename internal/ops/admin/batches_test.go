@@ -29,7 +29,7 @@ func TestTheZnodesDecideHowAnElectionHasEnded(t *testing.T) {
 		{t1, model.ErrRequestTimedOut, "leader 2 isr [2 3]  according to the state znode; the controller did not respond in time"},
 		{model.TP("x", 0), model.ErrNone, "leader -1 isr [] UNKNOWN_TOPIC_OR_PARTITION deleted"},
 	} {
-		r := &batchRun{rollout: leaders.NewRollout("", nil), results: map[model.TopicPartition]model.ElectionResult{c.tp: {Error: c.said}}}
+		r := &batchRun{rollout: leaders.NewRollout("", nil), electionResults: map[model.TopicPartition]model.ElectionResult{c.tp: {Error: c.said}}}
 		replicas := v.Assignment(c.tp).Replicas
 		o := r.outcomeOf(v, &model.LeaderChange{TopicPartition: c.tp, From: replicas, To: replicas, Election: model.PreferredStrategy})
 		if have := fmt.Sprintf("leader %d isr %v %s %s", o.Leader, o.ISR, o.Error, o.Why); have != c.want {
@@ -57,7 +57,7 @@ check /controller_epoch v4 v4
 func TestTheCopyHasEveryUncleanChange(t *testing.T) {
 	changes := slices.Repeat([]model.LeaderChange{{From: []int32{1, 2}, To: []int32{2, 1}}}, leaders.ReorderBatch+2)
 	changes[len(changes)-1].Unclean = true
-	tried := (&draft{surveyed: state.ClusterOf(world().Snapshot())}).toTry(changes)
+	tried := (&draft{surveyed: state.ClusterOf(world().Snapshot())}).changesToSimulate(changes)
 	if len(tried) != leaders.ReorderBatch+1 || !tried[len(tried)-1].Unclean {
 		t.Errorf("%d are tried, the last one is %+v", len(tried), tried[len(tried)-1])
 	}
@@ -67,10 +67,10 @@ func TestTheCopyHasEveryUncleanChange(t *testing.T) {
 func TestARefusedStepSendsNoRequest(t *testing.T) {
 	r := newConfirmedRun(t, world(), elects("t"))
 	run := r.operation.newRun(t.Context(), r.options)
-	run.work = t.Context()
+	run.workCtx = t.Context()
 	run.via = "a broker"
 	r.apply(server.Set(model.ControllerPath, []byte(kraftOwner), -1))
-	err := run.send(run.draft(), func() (string, error) { return "sent", nil })
+	err := run.send(run.newStep(), func() (string, error) { return "sent", nil })
 	wantError(t, err, "KRaft controller 3000", false)
 }
 

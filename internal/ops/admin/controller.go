@@ -52,5 +52,5 @@ func (d *draft) moveController() {
 	if n, err := model.DecodeControllerEpoch(epoch.Path, epoch.Data); err == nil {
 		from = n
 	}
-	d.plan.follower = func() Follower { return &controllerMove{from: was, epoch: from, czxid: z.Stat.Czxid} }
+	d.plan.follower = func() Follower { return &controllerMoveFollower{from: was, epoch: from, czxid: z.Stat.Czxid} }
 }

@@ -22,7 +22,7 @@ import (
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
 	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c).WithStepped(f.Stepped)}
 	p.withdrawal.Gone = f.Gone
-	p.paused = f
+	p.pausedFrame = f
 	p.What, p.Confirm = "drop the outdated step", "drop"
 	var requests []*model.HeldRequest
 	if c.Abandon && f.Request != f.Stepped {
@@ -40,7 +40,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	}
 	p.Source, p.Context = f.Source, f.Context
 	p.ClusterID, _ = model.DecodeClusterID(model.ClusterIDPath, snap.Znodes.Znode(model.ClusterIDPath).Data) // it is only shown
-	p.controller = f.Controller.ID
+	p.engineID = f.Controller.ID
 
 	before := situation{snap, whole}
 	electionWaits := !snap.Znodes.Znode(model.PreferredReplicaElectionPath).Missing
@@ -82,7 +82,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 // without that drop too. In doubt, it reports false.
 // Kafka: KafkaController.processTopicDeletion, TopicDeletionManager.onPartitionDeletion.
 func (p *Plan) continuingDeletes(topic string) bool {
-	f := p.paused
+	f := p.pausedFrame
 	if f == nil || !f.View.KnowsTopic(topic) || f.View.TopicsIneligibleForDeletion.Has(topic) {
 		return false
 	}
@@ -116,7 +116,7 @@ func (p *Plan) continuingDeletes(topic string) bool {
 
 // knowsLogsAreIntact reports whether the plan is for a drop, and the paused controller has had no logs of a topic deleted.
 func (p *Plan) knowsLogsAreIntact(topic string) bool {
-	isNotQueued := p.paused != nil && !p.paused.View.IsQueued(topic)
+	isNotQueued := p.pausedFrame != nil && !p.pausedFrame.View.IsQueued(topic)
 	return isNotQueued || slices.Contains(p.withdrawal.Deletions, topic)
 }
 

@@ -25,11 +25,11 @@ type effects struct {
 
 // An effect describes what a plan will do to one partition.
 type effect struct {
-	from, to []int32 // the replicas before and after
-	leader   *int32  // the resulting leader; nil if unknown
-	loses    bool    // records will be lost
-	refusing bool    // the partition will start rejecting acks=all writes
-	deleted  bool
+	from, to      []int32 // the replicas before and after
+	leader        *int32  // the resulting leader; nil if unknown
+	losesRecords  bool    // records will be lost
+	rejectsWrites bool    // the partition will start rejecting acks=all writes
+	deleted       bool
 }
 
 func (e effect) String() string {
@@ -45,10 +45,10 @@ func (e effect) String() string {
 	if e.leader != nil {
 		text += " with leader " + model.LeaderName(*e.leader)
 	}
-	if e.loses {
+	if e.losesRecords {
 		text += ", losing records"
 	}
-	if e.refusing {
+	if e.rejectsWrites {
 		text += ", rejecting acks=all"
 	}
 	return text
@@ -66,8 +66,8 @@ func (e *effects) addTrial(d *whatif.Difference, before, after *model.View) {
 	lost, refusing := setOf(d.Lost), setOf(d.Refusing)
 	for _, x := range model.DiffViews(before, after).Partitions {
 		tp := x.TopicPartition
-		seen := effect{from: x.Before.Assignment.Replicas, to: x.After.Assignment.Replicas, leader: new(x.After.Leader()), loses: lost[tp], refusing: refusing[tp]}
-		onlyISR := slices.Equal(seen.from, seen.to) && x.Before.Leader() == x.After.Leader() && !seen.refusing
+		seen := effect{from: x.Before.Assignment.Replicas, to: x.After.Assignment.Replicas, leader: new(x.After.Leader()), losesRecords: lost[tp], rejectsWrites: refusing[tp]}
+		onlyISR := slices.Equal(seen.from, seen.to) && x.Before.Leader() == x.After.Leader() && !seen.rejectsWrites
 		if !onlyISR && !e.partitions[tp].deleted && !after.IsQueued(tp.Topic) {
 			e.partitions[tp] = seen
 		}
@@ -146,7 +146,7 @@ func (e *effects) deletionOf(topic string) string {
 }
 
 func changedWrite(was, now *Plan) string {
-	if !slices.Equal(was.recorded, now.recorded) {
+	if !slices.Equal(was.auditRequest, now.auditRequest) {
 		return "the request to the controller would be different"
 	}
 	old := map[string]model.PlannedWrite{}

@@ -14,7 +14,7 @@ import (
 
 // confirmedPlan has something of all that whatChanged compares.
 func confirmedPlan() *Plan {
-	p := &Plan{effects: newEffects(), recorded: []string{"t-0"}}
+	p := &Plan{effects: newEffects(), auditRequest: []string{"t-0"}}
 	p.ClusterID = "one"
 	p.Risk = model.NoDataLoss
 	p.Writes = []model.PlannedWrite{{
@@ -49,15 +49,15 @@ func TestWhatChanged(t *testing.T) {
 		{func(p *Plan) { p.effects.topics["t"]++ }, "topic t was deleted and recreated"},
 		{func(p *Plan) { p.effects.topics["t"]-- }, "topic t was deleted and recreated"},
 		{becomes(effect{leader: new(int32(2))}), "now it would be replicas 1 -> 2 with leader 2"},
-		{becomes(effect{loses: true}), "losing records"},
-		{becomes(effect{refusing: true}), "rejecting acks=all"},
+		{becomes(effect{losesRecords: true}), "losing records"},
+		{becomes(effect{rejectsWrites: true}), "rejecting acks=all"},
 		{becomes(effect{deleted: true}), "the loss of all records"},
 		{func(p *Plan) { clear(p.effects.partitions) }, "now it would be no change"},
 		{func(p *Plan) { p.effects.partitions = map[model.TopicPartition]effect{second: {deleted: true}} }, "also differs for t-1"},
 		{func(p *Plan) { p.effects.gone = []string{"old"} }, "the deletion of old would now finish"},
 		{func(p *Plan) { p.effects.erased = nil }, "the deletion of old would now make no progress"},
 		{func(p *Plan) { p.effects.erased = []string{"old", "u"} }, "the deletion of u would now delete records"},
-		{func(p *Plan) { p.recorded = []string{"t-1"} }, "the request to the controller would be different"},
+		{func(p *Plan) { p.auditRequest = []string{"t-1"} }, "the request to the controller would be different"},
 		{func(p *Plan) { p.Writes[0].Op.Path = "/b" }, "/b would be written too"},
 		{func(p *Plan) { p.Writes[0].Before.Stat.Czxid++ }, "/a has changed"},
 		{func(p *Plan) { p.Writes[0].Before.Data = nil }, "/a has changed"},
@@ -143,7 +143,7 @@ func TestWhenRunChecksAPlanAgain(t *testing.T) {
 func TestDashboardLeavesTheBlockersOfADeletionToTheFindings(t *testing.T) {
 	plan := &Plan{}
 	plan.Erases = true
-	change := &Operation{admin: &Administrator{}, plan: plan, follower: &deletion{topic: "t", czxid: 9}}
+	change := &Operation{admin: &Administrator{}, plan: plan, follower: &deletionFollower{topic: "t", czxid: 9}}
 	blocked := state.ClusterOf(world("/admin/delete_topics/t", "", "/brokers/ids/1", absent).Snapshot())
 	if word, line, done := change.Poll(blocked, time.Now()); word != "waiting" || done || strings.Contains(line.Text, "broker 1") {
 		t.Errorf("%s: %s", word, line.Text)

@@ -42,18 +42,18 @@ func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, e
 	d.plan.Topics = topicsOf(list)
 	d.addRequest(fmt.Sprintf("%s election for %s", s, model.Plural(len(list), "partition")), viaEngine, whatif.Names(list), &model.OperatorElects{Strategy: s, Partitions: list})
 	d.plan.Follow = "the leaders"
-	d.plan.follower = func() Follower { return &heldElection{changes: changes} }
+	d.plan.follower = func() Follower { return &engineElectionFollower{changes: changes} }
 	return d.finish()
 }
 
-// A heldElection is a Follower that checks whether an election run by kstate's own controller
+// A engineElectionFollower is a Follower that checks whether an election run by kstate's own controller
 // produced the planned leaders.
-type heldElection struct {
+type engineElectionFollower struct {
 	changes []model.LeaderChange
-	request
+	requestTracker
 }
 
-func (f *heldElection) Poll(s *state.Cluster, now time.Time) Progress {
+func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	var missed []model.TopicPartition
 	for _, c := range f.changes {
 		if l := s.View().Leadership(c.TopicPartition); l == nil || l.Leader != c.Leader || l.Leader == model.NoLeader {

@@ -309,7 +309,7 @@ func TestFailureOfALaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
 			a := &Administrator{Conn: s.conn, Audit: s.audit}
 			step := &draft{planner: s.planner, plan: s.plan(deletes("t"))}
 			breakStep(s, a)
-			run := &batchRun{batches: &batches{}, a: a, work: t.Context(), wrote: wrote}
+			run := &batchRun{batches: &batches{}, admin: a, workCtx: t.Context(), wrote: wrote}
 			text := fmt.Sprint(run.send(step, nil))
 			deniesAll := strings.Contains(text, "nothing was written")
 			deniesStep := strings.Contains(text, "this step was not written, but the earlier ones were")

@@ -54,24 +54,24 @@ type Follower interface {
 }
 
 const (
-	// settling is how long to wait for the effect after the request is gone: the parts of
+	// settleDelay is how long to wait for the effect after the request is gone: the parts of
 	// the tree are read side by side, so the effect may be seen later.
-	settling = time.Second
-	// unseen is when a request that was never seen counts as over: a controller may remove
+	settleDelay = time.Second
+	// unseenRequestTimeout is when a request that was never seen counts as over: a controller may remove
 	// it before it can be read.
-	unseen = 3 * time.Second
-	// unborn is when a new topic that was never seen counts as deleted again.
-	unborn = 20 * time.Second
+	unseenRequestTimeout = 3 * time.Second
+	// unseenTopicTimeout is when a new topic that was never seen counts as deleted again.
+	unseenTopicTimeout = 20 * time.Second
 )
 
-// A request tracks a request znode, which the controller deletes when it has finished the work.
-type request struct {
+// A requestTracker tracks a request znode, which the controller deletes when it has finished the work.
+type requestTracker struct {
 	seen bool
 	gone time.Time // when the znode was first seen missing
 }
 
 // over tells that the request is gone for good.
-func (r *request) over(there bool, now time.Time) bool {
+func (r *requestTracker) over(there bool, now time.Time) bool {
 	switch {
 	case there:
 		r.seen, r.gone = true, time.Time{}
@@ -80,20 +80,20 @@ func (r *request) over(there bool, now time.Time) bool {
 		r.gone = now
 	}
 	if r.seen {
-		return now.Sub(r.gone) >= settling
+		return now.Sub(r.gone) >= settleDelay
 	}
-	return now.Sub(r.gone) >= unseen
+	return now.Sub(r.gone) >= unseenRequestTimeout
 }
 
-// A leaderWait is a Follower that waits until every new partition has a leader.
-type leaderWait struct {
+// A newPartitionsFollower is a Follower that waits until every new partition has a leader.
+type newPartitionsFollower struct {
 	topic    string
 	czxid    int64 // the topic znode's czxid; 0 for a new topic that isn't visible yet
 	from, to int32 // the new partitions are in the range [from, to)
 	since    time.Time
 }
 
-func (w *leaderWait) Poll(s *state.Cluster, now time.Time) Progress {
+func (w *newPartitionsFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	czxid := s.TopicCzxid(w.topic)
 	if w.since.IsZero() {
 		w.since = now
@@ -102,7 +102,7 @@ func (w *leaderWait) Poll(s *state.Cluster, now time.Time) Progress {
 		w.czxid = czxid
 	}
 	switch {
-	case czxid != w.czxid, czxid == 0 && now.Sub(w.since) >= unborn:
+	case czxid != w.czxid, czxid == 0 && now.Sub(w.since) >= unseenTopicTimeout:
 		return Progress{State: "withdrawn", Result: Refused, Text: "topic " + w.topic + " is gone: someone deleted it"}
 	case czxid == 0:
 		return Progress{State: "queued", Text: "written, but not visible yet"}
@@ -124,17 +124,17 @@ func (w *leaderWait) Poll(s *state.Cluster, now time.Time) Progress {
 	return Progress{State: "running", Text: fmt.Sprintf("%d of %s with a leader; the first without one is %s", led, model.Plural(total, "partition"), none)}
 }
 
-// A deletion is the Follower for a topic deletion. It delegates to observe.Deletion once the
+// A deletionFollower is the Follower for a topic deletion. It delegates to observe.Deletion once the
 // request is visible.
-type deletion struct {
+type deletionFollower struct {
 	topic string
 	czxid int64 // the topic znode's czxid
-	request
+	requestTracker
 	d *observe.Deletion
 }
 
 // Poll implements Follower. The State that it returns is one of the observe.DeletionState values.
-func (f *deletion) Poll(s *state.Cluster, now time.Time) Progress {
+func (f *deletionFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	if f.d == nil {
 		marked := v.IsQueued(f.topic)
@@ -166,15 +166,15 @@ func (f *deletion) Poll(s *state.Cluster, now time.Time) Progress {
 	return o
 }
 
-// A reassignment is the Follower for a set of partition reassignments.
-type reassignment struct {
+// A reassignmentFollower is the Follower for a set of partition reassignments.
+type reassignmentFollower struct {
 	list     []model.PartitionReassignment
 	expected map[model.TopicPartition]effect
 	ended    time.Time // when all the reassignments were first seen to have ended
-	request
+	requestTracker
 }
 
-func (f *reassignment) Poll(s *state.Cluster, now time.Time) Progress {
+func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	v := s.View()
 	z, there := s.Znode(model.ReassignPartitionsPath)
 	over := f.over(there, now)
@@ -216,7 +216,7 @@ func (f *reassignment) Poll(s *state.Cluster, now time.Time) Progress {
 }
 
 // conclude is for moves that have all ended. A partition that was to have a leader then must have one.
-func (f *reassignment) conclude(v *model.View, text string, now time.Time) Progress {
+func (f *reassignmentFollower) conclude(v *model.View, text string, now time.Time) Progress {
 	var offline []model.TopicPartition
 	for i := range f.list {
 		tp := f.list[i].TopicPartition
@@ -230,7 +230,7 @@ func (f *reassignment) conclude(v *model.View, text string, now time.Time) Progr
 	switch {
 	case offline == nil:
 		return Progress{State: "done", Result: Done, Text: text}
-	case now.Sub(f.ended) < settling:
+	case now.Sub(f.ended) < settleDelay:
 		return Progress{State: "running", Text: text}
 	}
 	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
@@ -239,7 +239,7 @@ func (f *reassignment) conclude(v *model.View, text string, now time.Time) Progr
 
 // waitsIn tells whether a request in ZooKeeper names one of the partitions. Moves of others may keep it
 // there for long.
-func (f *reassignment) waitsIn(z model.Znode) bool {
+func (f *reassignmentFollower) waitsIn(z model.Znode) bool {
 	entries, err := model.DecodeReassignPartitions(z.Path, z.Data)
 	named := map[model.TopicPartition]bool{}
 	for i := range entries {
@@ -255,13 +255,13 @@ func isrText(v *model.View, tp model.TopicPartition) string {
 	return "unknown"
 }
 
-// A controllerMove is a Follower that waits for a new controller to be elected.
-type controllerMove struct {
+// A controllerMoveFollower is a Follower that waits for a new controller to be elected.
+type controllerMoveFollower struct {
 	from, epoch int32
 	czxid       int64 // the czxid of /controller under the old controller
 }
 
-func (f *controllerMove) Poll(s *state.Cluster, _ time.Time) Progress {
+func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	c := s.Controller()
 	z, there := s.Znode(model.ControllerPath)
 	switch {

@@ -118,7 +118,7 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 	switch {
 	case d.refused():
 	case len(plan.Changes) > 0:
-		d.inBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
+		d.planBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
 			now := d.surveyElection(scope).View
 			left, _ := d.toElect(now, s, scope)
 			return now, left

@@ -52,7 +52,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		}
 	}
 	d.noteWhoLeads()
-	d.inBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
+	d.planBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
 		now := d.surveyScope(topic, command.Partitions)
 		return now.View, leaders.Plan(now, command)
 	})

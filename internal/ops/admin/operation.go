@@ -226,7 +226,7 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 	}
 	session := c.admin.Conn.State().SessionID
 	intent := c.plan.Plan
-	intent.Request = c.plan.recorded
+	intent.Request = c.plan.auditRequest
 	if err := c.admin.Audit.Intent(&intent, session); err != nil {
 		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
 	}

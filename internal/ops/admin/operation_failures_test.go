@@ -161,8 +161,8 @@ func TestPlansAndStepsBeginWithASync(t *testing.T) {
 	r := newConfirmedRun(t, world(), elects("t"))
 	r.syncs.Store(0)
 	run := r.operation.newRun(t.Context(), r.options)
-	run.work = t.Context()
-	if err := run.draft().failure(); err != nil || r.syncs.Load() == 0 {
+	run.workCtx = t.Context()
+	if err := run.newStep().failure(); err != nil || r.syncs.Load() == 0 {
 		t.Errorf("a step: %d syncs; %v", r.syncs.Load(), err)
 	}
 

@@ -59,23 +59,23 @@ type Planner struct {
 // and follow it.
 type Plan struct {
 	model.Plan
-	Topics     []string          // the affected topics; nil means all
-	Ask        model.Request     // a request to send to the controller instead of Writes, or nil
-	Watch      []string          // subtrees that the Follower needs in addition to the default ones
-	ACLs       map[string]string // maps each new znode to the znode whose ACL it copies
-	follower   func() Follower
-	recorded   []string // Request with every partition listed, for the audit log
-	effects    effects
-	harms      map[string]harm               // the rank of each warning
-	failover   bool                          // the plan does nothing but replace the controller
-	takeover   bool                          // kstate's own controller takes over
-	newTerm    bool                          // the same controller starts a new term after a dropped step
-	balances   bool                          // the new controller may rebalance leaders soon afterwards
-	controller int32                         // the broker ID of kstate's own controller
-	withdrawal model.Withdrawal              // the requests to withdraw first when a step is dropped
-	paused     *model.Frame                  // the frame with the step to drop; nil in other plans
-	moved      []model.TopicPartition        // the partitions to reassign
-	copies     []model.PartitionReassignment // the replicas that the reassignments add
+	Topics       []string          // the affected topics; nil means all
+	Ask          model.Request     // a request to send to the controller instead of Writes, or nil
+	Watch        []string          // subtrees that the Follower needs in addition to the default ones
+	ACLs         map[string]string // maps each new znode to the znode whose ACL it copies
+	follower     func() Follower
+	auditRequest []string // Request with every partition listed, for the audit log
+	effects      effects
+	harms        map[string]harm               // the rank of each warning
+	failover     bool                          // the plan does nothing but replace the controller
+	takeover     bool                          // kstate's own controller takes over
+	newTerm      bool                          // the same controller starts a new term after a dropped step
+	mayRebalance bool                          // the new controller may rebalance leaders soon afterwards
+	engineID     int32                         // the broker ID of kstate's own controller
+	withdrawal   model.Withdrawal              // the requests to withdraw first when a step is dropped
+	pausedFrame  *model.Frame                  // the frame with the step to drop; nil in other plans
+	moved        []model.TopicPartition        // the partitions to reassign
+	copies       []model.PartitionReassignment // the replicas that the reassignments add
 
 	repair *Repair // nil unless kstate chose the new replicas
 	byTool bool    // Kafka's tool carries out the repair
@@ -103,12 +103,12 @@ func (p *Plan) Follower() Follower {
 func (p *Plan) Check(what string, ok bool, saw string) {
 	p.Checks = append(p.Checks, model.PlanCheck{What: what, OK: ok, Saw: saw})
 	if !ok {
-		p.drop()
+		p.clearActions()
 	}
 }
 
-// drop leaves nothing to carry out.
-func (p *Plan) drop() {
+// clearActions leaves nothing to carry out.
+func (p *Plan) clearActions() {
 	p.Writes, p.Ask, p.Follow, p.Watch, p.follower, p.batches = nil, nil, "", nil, nil, nil
 }
 
@@ -197,7 +197,7 @@ func (d *draft) finish() (*Plan, error) {
 	}
 	p := d.plan
 	if p.Refused() != "" || p.Nothing != "" && p.follower == nil {
-		p.drop()
+		p.clearActions()
 	}
 	if len(p.Writes) > 0 || p.Ask != nil {
 		d.warnOfBrokers()

@@ -122,7 +122,7 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 		before = before.unsettled(a.Ctx)
 	}
 	takeover := takeoverCheck{plan: p, before: before}
-	steps := p.steps()
+	steps := p.simulationSteps()
 	if steps[0].ask == nil { // the controller may fail before it has seen the write
 		written, err := whatif.SnapshotAfterWrites(before.snap, steps[0].writes)
 		if err != nil {
@@ -175,7 +175,7 @@ func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
 	}
 }
 
-func carryOutOn(ctx context.Context, c *whatif.Copy, steps []step) (err error) {
+func carryOutOn(ctx context.Context, c *whatif.Copy, steps []simulationStep) (err error) {
 	defer c.CountSteps(ctx, "simulating the plan on a copy").End()
 	for _, s := range steps {
 		if s.ask != nil {

@@ -29,7 +29,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	d := p.newDraft(what, subject)
 	d.plan.Topics = names
 	read := d.judgeReassignment(list, names)
-	if d.refused() || d.plan.Nothing != "" || d.onlyReorders(list, "") || !d.noneRequested(model.ReassignPartitionsPath, "reassignment") {
+	if d.refused() || d.plan.Nothing != "" || d.onlyReorders(list, "") || !d.checkNoRequest(model.ReassignPartitionsPath, "reassignment") {
 		return d.finish()
 	}
 	d.createParents(model.ReassignPartitionsPath)
@@ -79,7 +79,7 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
 	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data will be copied."
 	d.plan.moved = tps
-	d.inBatches(c, changes, via, func(d *draft) (*model.View, *model.LeaderPlan) { return d.surveyOf(tps).View, &model.LeaderPlan{} })
+	d.planBatches(c, changes, via, func(d *draft) (*model.View, *model.LeaderPlan) { return d.surveyOf(tps).View, &model.LeaderPlan{} })
 	return true
 }
 
@@ -91,7 +91,7 @@ func (p *Plan) followMoves(what string, moves []model.PartitionReassignment) {
 	for _, name := range topicsOf(p.moved) {
 		p.Watch = append(p.Watch, model.TopicPath(name))
 	}
-	p.follower = func() Follower { return &reassignment{list: moves, expected: p.effects.partitions} }
+	p.follower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
 }
 
 // judgeReassignment returns the znodes of the topics.

@@ -21,7 +21,7 @@ func (d *draft) addRequest(what, via string, lines []string, r model.Request) {
 	if p.Ask == nil {
 		p.Ask, head = r, []string{what, "via " + via}
 	}
-	p.recorded = slices.Concat(p.recorded, head, lines)
+	p.auditRequest = slices.Concat(p.auditRequest, head, lines)
 	if len(lines) > listed {
 		lines = append(lines[:listed:listed], fmt.Sprintf("and %d more", len(lines)-listed))
 	}

@@ -36,7 +36,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 // takeOver returns the controller that is replaced.
 func (d *draft) takeOver(e Engine) (holder int32) {
 	p := d.plan
-	p.takeover, p.failover, p.controller = true, true, e.ID()
+	p.takeover, p.failover, p.engineID = true, true, e.ID()
 	var refusal error
 	p.Notes, p.Warnings, refusal = e.Terms() // in place of the warning that nothing happens without a controller
 	holder, how := engine.NoController, "create "+model.ControllerPath
@@ -50,10 +50,10 @@ func (d *draft) takeOver(e Engine) (holder int32) {
 		return holder
 	}
 	p.Request = []string{fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()), how, "raise " + model.ControllerEpochPath}
-	p.recorded = p.Request
+	p.auditRequest = p.Request
 	d.warnOfBrokers()
 	p.Follow = "who becomes the controller"
-	p.follower = func() Follower { return &takingOver{from: holder, self: e.ID()} }
+	p.follower = func() Follower { return &takeoverFollower{from: holder, self: e.ID()} }
 	return holder
 }
 
@@ -62,7 +62,7 @@ func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
 	before := whole.unsettled(a.Ctx, p.withdrawal.Gone...)
 	vacant := before.snap.Fork()
 	vacant.Znodes.Remove(model.ControllerPath)
-	vacant.Config.ControllerID = p.controller
+	vacant.Config.ControllerID = p.engineID
 	after, err := whatif.NewTerm(vacant, whole.cluster, p.withdrawal)
 	if err != nil {
 		return nil, err
@@ -116,7 +116,7 @@ func describeFailover(p *Plan, before *model.View) {
 	switch {
 	case p.newTerm:
 		subject = "Starting a new controller epoch"
-	case p.balances:
+	case p.mayRebalance:
 		subject = "The failover itself"
 	}
 	p.Outcome = strings.TrimSpace(p.Outcome + " " + subject + " " + failoverEffects(elected, deletions, moves) + ".")
@@ -161,7 +161,7 @@ func warnOfBalancer(p *Plan, s situation) {
 	default:
 		p.warn("%s, unless %s is false", balancerWarning(n), config.AutoRebalance)
 	}
-	p.balances = true
+	p.mayRebalance = true
 }
 
 // imbalanced counts the partitions whose preferred replica could lead, and does not.
@@ -175,10 +175,10 @@ func balancerWarning(leaders int) string {
 	return "5 seconds later, the balancer will move up to " + model.Plural(leaders, "leader") + " to the preferred replicas"
 }
 
-// takingOver is a Follower that waits for kstate to become the controller.
-type takingOver struct{ from, self int32 }
+// takeoverFollower is a Follower that waits for kstate to become the controller.
+type takeoverFollower struct{ from, self int32 }
 
-func (f *takingOver) Poll(s *state.Cluster, _ time.Time) Progress {
+func (f *takeoverFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	switch c := s.Controller(); {
 	case c.ID == f.self:
 		return Progress{State: "done", Result: Done, Text: "kstate is the controller"}

@@ -60,7 +60,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.plan.Outcome = "This will create " + withReplicas(a.Partitions) + "."
 	d.plan.Follow = "each partition until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
-	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
+	d.plan.follower = func() Follower { return &newPartitionsFollower{topic: c.Topic, to: int32(len(a.Partitions))} }
 	return d.finish()
 }
 
@@ -325,7 +325,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.plan.Follow = "each new partition until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower {
-		return &leaderWait{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(have), to: int32(c.Total)}
+		return &newPartitionsFollower{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(have), to: int32(c.Total)}
 	}
 	return d.finish()
 }
@@ -378,7 +378,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.describeTieredData(topic)
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
-	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
+	d.plan.follower = func() Follower { return &deletionFollower{topic: topic, czxid: z.Stat.Czxid} }
 	return d.finish()
 }
 
