@@ -54,18 +54,18 @@ const setACLWithoutLogin = "zookeeper.set.acl in your settings restricts new zno
 
 // warnOfRights warns if a list does not let kstate create children, as far as that is known.
 func (d *draft) warnOfRights(grants []zkwatch.Grant) {
-	if why := d.planner.Settings.denial(grants, "create"); why != "" {
+	if why := d.planner.Settings.explainDenial(grants, "create"); why != "" {
 		d.warnOnce("%s", why)
 	}
 }
 
-// denial says why a list does not let kstate create, write or delete. It is empty unless that is known.
-func (s *Settings) denial(grants []zkwatch.Grant, verb string) string {
+// explainDenial says why a list does not let kstate create, write or delete. It is empty unless that is known.
+func (s *Settings) explainDenial(grants []zkwatch.Grant, verb string) string {
 	permission := verb[:1]
 	allows := func(g zkwatch.Grant) bool {
 		return g.Scheme == "ip" || strings.Contains(g.Perms, permission) && (g.Scheme == "world" || slices.Contains(s.KnownAs, g.Scheme+":"+g.ID))
 	}
-	switch only := "only " + holders(grants, permission) + " may " + verb + " these znodes"; {
+	switch only := "only " + grantees(grants, permission) + " may " + verb + " these znodes"; {
 	case len(grants) == 0, slices.ContainsFunc(grants, allows), slices.Contains(s.KnownAs, "super:"):
 	case !s.Identity:
 		return only + ", and kstate is not authenticated. " + howToLogIn(grants, false)
@@ -83,7 +83,7 @@ func LacksLogin(ctx context.Context, conn *zkwatch.Conn, path string) bool {
 		return false
 	}
 	s := Settings{Identity: conn.Identity() != "", KnownAs: conn.WhoAmI(ctx)}
-	return s.denial(grants, "write") != ""
+	return s.explainDenial(grants, "write") != ""
 }
 
 // logins say how to get an identity of each scheme.
@@ -110,8 +110,8 @@ func howToLogIn(grants []zkwatch.Grant, loggedIn bool) string {
 	return "To authenticate, " + strings.Join(ways, ", or ")
 }
 
-// whyRefused explains a write that ZooKeeper has refused for lack of permission.
-func (p *Plan) whyRefused(conn *zkwatch.Conn, op model.Op) string {
+// explainNoAuth explains a write that ZooKeeper has refused for lack of permission.
+func (p *Plan) explainNoAuth(conn *zkwatch.Conn, op model.Op) string {
 	who := "kstate is not authenticated"
 	identity := conn.Identity()
 	if identity != "" {
@@ -128,8 +128,8 @@ func (p *Plan) whyRefused(conn *zkwatch.Conn, op model.Op) string {
 	return fmt.Sprintf("permission denied; %s. %s. %s", p.notWritten(), who, howToLogIn(grants, identity != ""))
 }
 
-// whyInvalid explains a write of which ZooKeeper has refused the access control list.
-func (p *Plan) whyInvalid(conn *zkwatch.Conn) string {
+// explainInvalidACL explains a write of which ZooKeeper has refused the access control list.
+func (p *Plan) explainInvalidACL(conn *zkwatch.Conn) string {
 	if identity := conn.Identity(); identity != "" {
 		return p.notWritten() + ": ZooKeeper does not accept the ACL of the new znode from " + identity + ". Authenticate as the brokers " +
 			"do, by passing their files with --properties and --jaas"
@@ -164,7 +164,7 @@ func protects(grants []zkwatch.Grant) bool {
 	return len(grants) > 0 && !slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == "world" && strings.Contains(g.Perms, "c") })
 }
 
-func holders(grants []zkwatch.Grant, permission string) string {
+func grantees(grants []zkwatch.Grant, permission string) string {
 	var names []string
 	for _, g := range grants {
 		if strings.Contains(g.Perms, permission) {

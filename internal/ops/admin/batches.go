@@ -169,7 +169,7 @@ func partitionsOf(changes []model.LeaderChange) []model.TopicPartition {
 func (p *Plan) simulationSteps() (steps []simulationStep) {
 	b := p.batches
 	if b == nil {
-		return []simulationStep{{writesOf(p), p.Ask}}
+		return []simulationStep{{opsOf(p), p.Ask}}
 	}
 	add := func(r model.Request, path string, data []byte) {
 		if b.via != "" {

@@ -149,7 +149,7 @@ func (r *batchRun) askElection(s model.Strategy, list []model.TopicPartition) (s
 	}
 	text := fmt.Sprintf("%d of %d elected", len(results)-len(failed), len(results))
 	if len(failed) > 0 {
-		text += "; " + model.FirstOf(failed, listed, ", ")
+		text += "; " + model.FirstOf(failed, maxListed, ", ")
 	}
 	return text, err
 }

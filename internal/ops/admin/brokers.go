@@ -88,8 +88,8 @@ func (p *Planner) brokerResponses() state.BrokerAnswers {
 	return p.queried.BrokerAnswers()
 }
 
-// objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
-func (d *draft) objection(tp model.TopicPartition, broker int32) string {
+// leaderObjection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
+func (d *draft) leaderObjection(tp model.TopicPartition, broker int32) string {
 	if d.planner.queried == nil {
 		return ""
 	}
@@ -101,7 +101,7 @@ const leadersAreFit = "the new leaders are able to lead"
 // checkPreferred refuses a new list of replicas whose first one must not lead. That one is elected when the old leader
 // leaves, or by the automatic balancer. advice says how to choose another.
 func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice string) {
-	if why := d.objection(tp, replicas[0]); why != "" && !d.refused() {
+	if why := d.leaderObjection(tp, replicas[0]); why != "" && !d.refused() {
 		d.check(leadersAreFit, false, "broker %d must not become the leader of %s: %s. %s", replicas[0], tp, why, advice)
 	}
 }
@@ -143,7 +143,7 @@ func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) (fit []model.P
 	}
 	byReason := map[string][]model.TopicPartition{}
 	fit = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
-		why := d.objection(r.TopicPartition, r.Verdict.Leader)
+		why := d.leaderObjection(r.TopicPartition, r.Verdict.Leader)
 		if r.Error != model.ErrNone || why == "" {
 			return false
 		}
@@ -195,7 +195,7 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 	}
 	if passedOver != nil {
 		d.warnOf(lossOfRecords, model.WarnBetterReplica+"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d",
-			model.FirstOf(passedOver, listed, ", "), passedOver[0], first, first.Best(), model.QuoteTopic(passedOver[0].Topic), passedOver[0].Partition)
+			model.FirstOf(passedOver, maxListed, ", "), passedOver[0], first, first.Best(), model.QuoteTopic(passedOver[0].Topic), passedOver[0].Partition)
 	}
 }
 
@@ -267,5 +267,5 @@ func badLeadersText(outcomes []ElectionOutcome) string {
 	if list == nil {
 		return ""
 	}
-	return fmt.Sprintf(format+" (see kstate why %s --ask-brokers)", model.FirstOf(list, listed, ", "), model.PartitionAsSubject(list[0]).Arguments())
+	return fmt.Sprintf(format+" (see kstate why %s --ask-brokers)", model.FirstOf(list, maxListed, ", "), model.PartitionAsSubject(list[0]).Arguments())
 }

@@ -38,7 +38,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 			d.check("the request can be removed", false, "%s has znodes below it: delete them first", marker.Path)
 		}
 		d.warnOf(lossOfService, "once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them", topic)
-		d.keep(topic, &a, &kept)
+		d.keepPartitions(topic, &a, &kept)
 		if !marker.Missing {
 			d.delete(marker)
 		}
@@ -104,8 +104,8 @@ func (k keptPartitions) String() string {
 		model.Plural(k.untouched+k.offline+k.empty, "partition"), k.untouched, k.offline, k.empty)
 }
 
-// keep says what is left of each partition, and plans who still counts as in sync.
-func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartitions) {
+// keepPartitions says what is left of each partition, and plans who still counts as in sync.
+func (d *draft) keepPartitions(topic string, a *model.TopicAssignment, kept *keptPartitions) {
 	live := model.BrokerIDs(d.brokers())
 	var paths []string
 	for i := range a.Partitions {
@@ -161,6 +161,6 @@ func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartition
 	}
 	if len(lost) > 0 {
 		d.warnOf(lossOfRecords, "these partitions will come back empty, because every broker that had their records may have been told "+
-			"to delete them: %s", model.FirstOf(lost, listed, ", "))
+			"to delete them: %s", model.FirstOf(lost, maxListed, ", "))
 	}
 }

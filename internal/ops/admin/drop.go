@@ -42,12 +42,12 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	p.ClusterID, _ = model.DecodeClusterID(model.ClusterIDPath, snap.Znodes.Znode(model.ClusterIDPath).Data) // it is only shown
 	p.engineID = f.Controller.ID
 
-	before := situation{snap, whole}
+	before := decodedSnapshot{snap, whole}
 	electionWaits := !snap.Znodes.Znode(model.PreferredReplicaElectionPath).Missing
 	if p.withdrawal.Deletions != nil || p.withdrawal.Leaders != nil || electionWaits {
-		before = decoded(ctx, afterWithdrawal(snap, &p.withdrawal))
+		before = decodeSnapshot(ctx, afterWithdrawal(snap, &p.withdrawal))
 	}
-	if err := tryForAllValues(p, before, (&Administrator{Ctx: ctx}).try); err != nil {
+	if err := simulateUnknownSettings(p, before, (&Administrator{Ctx: ctx}).simulate); err != nil {
 		p.warn("%v", err)
 	}
 	if deleted := slices.Concat(p.effects.erased, p.effects.gone); len(deleted) > 0 {

@@ -11,7 +11,7 @@ import (
 
 func planOfDrop(t *testing.T, snap *state.Snapshot, held model.HeldRequest, c model.DropStep) *model.Plan {
 	f := &model.Frame{Controller: model.ControllerStatus{ID: 1000, Self: true}, Request: &held, View: &model.View{}}
-	return PlanDrop(t.Context(), f, c, snap, decoded(t.Context(), snap).cluster)
+	return PlanDrop(t.Context(), f, c, snap, decodeSnapshot(t.Context(), snap).cluster)
 }
 
 func TestAnAbandonedDeletionIsTestedWithItsLogs(t *testing.T) {
@@ -43,7 +43,9 @@ func TestADropWarnsOfTheBalancerUnlessItCanBeStopped(t *testing.T) {
 func TestDropAsksForYOnlyIfContinuingDeletesTheSame(t *testing.T) {
 	const moving = `{"partitions":{"0":[3,1]},"topic_id":"AAAAAAAAAAAAAAAAAAAAAw","adding_replicas":{"0":[1]},"removing_replicas":{},"version":3}`
 	cluster := func(changes ...string) *state.Snapshot { return withUnclean(world(changes...).Snapshot(), "false") }
-	memory := func(changes ...string) *model.View { return decoded(t.Context(), cluster(changes...)).cluster.View() }
+	memory := func(changes ...string) *model.View {
+		return decodeSnapshot(t.Context(), cluster(changes...)).cluster.View()
+	}
 	marked := memory().Thaw()
 	marked.QueueTopicDeletion("u")
 	queued := marked.Freeze()
@@ -77,7 +79,7 @@ func TestDropAsksForYOnlyIfContinuingDeletesTheSame(t *testing.T) {
 		snap := cluster(append(c.znodes, "/admin/delete_topics/u", "")...)
 		c.frame.Controller = model.ControllerStatus{ID: 1000, Self: true}
 		c.frame.Request = &model.HeldRequest{What: "the election"}
-		p := PlanDrop(t.Context(), &c.frame, model.DropStep{Abandon: true}, snap, decoded(t.Context(), snap).cluster)
+		p := PlanDrop(t.Context(), &c.frame, model.DropStep{Abandon: true}, snap, decodeSnapshot(t.Context(), snap).cluster)
 		want := "This can cause data loss."
 		if c.asks == "y" {
 			want = "A pending request will delete u whether you abandon or continue."

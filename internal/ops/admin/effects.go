@@ -121,7 +121,7 @@ func changedPartitions(was, now *effects) string {
 	first := changed[0]
 	text := fmt.Sprintf("for %s you confirmed %s, but now it would be %s", first, was.partitions[first], now.partitions[first])
 	if len(changed) > 1 {
-		text += "; the plan also differs for " + model.FirstOf(changed[1:], listed, ", ")
+		text += "; the plan also differs for " + model.FirstOf(changed[1:], maxListed, ", ")
 	}
 	return text
 }

@@ -30,7 +30,7 @@ func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, e
 	if d.refused() {
 		return d.finish()
 	}
-	planned, _ := d.toElect(c.View, s, scope)
+	planned, _ := d.planElections(c.View, s, scope)
 	changes := slices.DeleteFunc(planned.Changes, func(x model.LeaderChange) bool {
 		return scope.onlyOffline && c.View.PartitionState(x.TopicPartition) != model.OfflinePartition
 	})
@@ -65,7 +65,7 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 	case missed == nil:
 		return Progress{State: "done", Result: Done, Text: text}
 	case f.over(false, now):
-		return Progress{State: "partly", Result: Partly, Text: text + "; not " + model.FirstOf(missed, listed, ", ")}
+		return Progress{State: "partly", Result: Partly, Text: text + "; not " + model.FirstOf(missed, maxListed, ", ")}
 	}
 	return Progress{State: "running", Text: text}
 }

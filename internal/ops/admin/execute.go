@@ -71,7 +71,7 @@ func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Durati
 	sent := &sentWrite{conn: conn, plan: p, at: time.Now(), session: conn.State(), zxid: conn.Zxid()}
 	r, err := conn.DoCopyingACLs(context.Background(), &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}, p.ACLs)
 	if refused, ok := errors.AsType[*zkwatch.PathError](err); ok && refused.Code == model.CodeNoAuth {
-		return &WriteError{Op: writes[0], Code: refused.Code, Why: p.whyRefused(conn, writes[0])}
+		return &WriteError{Op: writes[0], Code: refused.Code, Why: p.explainNoAuth(conn, writes[0])}
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", p.notWritten(), err)
@@ -87,15 +87,15 @@ func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Durati
 			return nil
 		}
 	}
-	e := &WriteError{Op: ops[at], Code: r.Ops[at].Code, Why: p.whyNot(ops[at].Kind, r.Ops[at].Code)}
+	e := &WriteError{Op: ops[at], Code: r.Ops[at].Code, Why: p.explainCode(ops[at].Kind, r.Ops[at].Code)}
 	switch e.Code {
 	case model.CodeConnectionLoss, model.CodeSessionExpired:
 		e.Op = writes[0] // the first operation may be a check, which has not failed
 		return sent.verify(ctx, timeout, e)
 	case model.CodeNoAuth:
-		e.Why = p.whyRefused(conn, e.Op)
+		e.Why = p.explainNoAuth(conn, e.Op)
 	case model.CodeInvalidACL:
-		e.Why = p.whyInvalid(conn)
+		e.Why = p.explainInvalidACL(conn)
 	}
 	return e
 }
@@ -108,8 +108,8 @@ func (p *Plan) notWritten() string {
 	return "nothing was written"
 }
 
-// whyNot explains a code to the operator.
-func (p *Plan) whyNot(kind model.OpKind, code model.Code) string {
+// explainCode explains a code to the operator.
+func (p *Plan) explainCode(kind model.OpKind, code model.Code) string {
 	nothing := "; " + p.notWritten()
 	switch code {
 	case model.CodeNodeExists:

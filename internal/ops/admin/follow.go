@@ -234,7 +234,7 @@ func (f *reassignmentFollower) conclude(v *model.View, text string, now time.Tim
 		return Progress{State: "running", Text: text}
 	}
 	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
-		text, model.FirstOf(offline, listed, ", "), model.PartitionAsSubject(offline[0]).Arguments())}
+		text, model.FirstOf(offline, maxListed, ", "), model.PartitionAsSubject(offline[0]).Arguments())}
 }
 
 // waitsIn tells whether a request in ZooKeeper names one of the partitions. Moves of others may keep it

@@ -36,7 +36,7 @@ func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via 
 
 // ElectListed is like Elect but accepts partitions from any topics. The list must be sorted and non-empty.
 func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via string) (*Plan, error) {
-	what, topic := fmt.Sprintf("elect %s leaders for %s", s, model.FirstOf(list, listed, ", ")), ""
+	what, topic := fmt.Sprintf("elect %s leaders for %s", s, model.FirstOf(list, maxListed, ", ")), ""
 	if list[0].Topic == list[len(list)-1].Topic {
 		topic = list[0].Topic
 	}
@@ -114,19 +114,19 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 	if d.refused() {
 		return d.finish()
 	}
-	plan, total := d.toElect(c.View, s, scope)
+	plan, total := d.planElections(c.View, s, scope)
 	switch {
 	case d.refused():
 	case len(plan.Changes) > 0:
 		d.planBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
 			now := d.surveyElection(scope).View
-			left, _ := d.toElect(now, s, scope)
+			left, _ := d.planElections(now, s, scope)
 			return now, left
 		})
 	case s == model.PreferredStrategy:
-		d.plan.Nothing = fmt.Sprintf("%s is already led by its preferred replica (%d checked)", d.every(), total)
+		d.plan.Nothing = fmt.Sprintf("%s is already led by its preferred replica (%d checked)", d.checkedPartitions(), total)
 	default:
-		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
+		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.checkedPartitions(), total)
 	}
 	d.plan.Leaders, d.plan.Instead = plan, wayWithoutLoss(c.View, plan)
 	return d.finish()
@@ -159,9 +159,9 @@ func wayWithoutLoss(v *model.View, plan *model.LeaderPlan) string {
 	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.", model.JoinIDs(ids))
 }
 
-// toElect lists the partitions that need the election, and notes for each what will
+// planElections lists the partitions that need the election, and notes for each what will
 // happen. total is how many could have one.
-func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (plan *model.LeaderPlan, total int) {
+func (d *draft) planElections(v *model.View, s model.Strategy, scope electionScope) (plan *model.LeaderPlan, total int) {
 	plan = &model.LeaderPlan{What: d.plan.What}
 	var all []model.TopicPartition
 	for t := range v.Topics() {
@@ -193,7 +193,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	slices.SortStableFunc(needed, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
 	for i := range needed {
 		r := &needed[i]
-		d.expect("%s: %s", r.TopicPartition, d.outcome(r))
+		d.expect("%s: %s", r.TopicPartition, d.describeElection(r))
 	}
 	var summary model.ElectionPreview
 	summary.Summarize(v, needed)
@@ -210,7 +210,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 		d.plan.electsNobody = len(failing) == len(needed)
 	}
 	if len(stateless) > 0 {
-		d.leaveOut(stateless, scope.named() || len(stateless) == len(all))
+		d.skipStateless(stateless, scope.named() || len(stateless) == len(all))
 	}
 	return plan, len(all) - d.skipped
 }
@@ -231,10 +231,10 @@ func (d *draft) withoutMoves(v *model.View, needed []model.PreviewResult) []mode
 	return needed
 }
 
-// leaveOut says why partitions get no election. If the operator meant just these, the plan is refused.
-func (d *draft) leaveOut(stateless []model.TopicPartition, meant bool) {
+// skipStateless says why partitions get no election. If the operator meant just these, the plan is refused.
+func (d *draft) skipStateless(stateless []model.TopicPartition, meant bool) {
 	why := fmt.Sprintf("Kafka cannot run an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why %s",
-		model.FirstOf(stateless, listed, ", "), model.PartitionAsSubject(stateless[0]).Arguments())
+		model.FirstOf(stateless, maxListed, ", "), model.PartitionAsSubject(stateless[0]).Arguments())
 	if meant {
 		d.check("the partitions have a state", false, "%s", why)
 		return
@@ -243,16 +243,16 @@ func (d *draft) leaveOut(stateless []model.TopicPartition, meant bool) {
 	d.skipped += len(stateless)
 }
 
-// every names the partitions that were looked at, for a plan that has nothing to do.
-func (d *draft) every() string {
+// checkedPartitions names the partitions that were looked at, for a plan that has nothing to do.
+func (d *draft) checkedPartitions() string {
 	if d.skipped > 0 {
 		return "every eligible partition"
 	}
 	return "every partition"
 }
 
-// outcome is what an election that is needed comes to.
-func (d *draft) outcome(r *model.PreviewResult) string {
+// describeElection is what an election that is needed comes to.
+func (d *draft) describeElection(r *model.PreviewResult) string {
 	from, to := "leader "+model.LeaderName(r.OldLeader), r.Verdict.Leader
 	switch {
 	case r.Error != model.ErrNone:
@@ -267,13 +267,13 @@ func (d *draft) outcome(r *model.PreviewResult) string {
 	return fmt.Sprintf("%s -> %d", from, to)
 }
 
-// expected is how many lines of what will happen are kept.
-const expected = 1000
+// maxExpectLines is how many lines of what will happen are kept.
+const maxExpectLines = 1000
 
 func (d *draft) expect(format string, args ...any) {
-	if len(d.plan.Expect) < expected {
+	if len(d.plan.Expect) < maxExpectLines {
 		d.plan.Expect = append(d.plan.Expect, fmt.Sprintf(format, args...))
-	} else if len(d.plan.Expect) == expected {
+	} else if len(d.plan.Expect) == maxExpectLines {
 		d.plan.Expect = append(d.plan.Expect, model.ExpectRest+"more")
 	}
 }

@@ -56,7 +56,7 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		d.check("no topic would be emptied", len(m.Lost) == 0, "%s", lostText(m.Lost))
 	}
 	if _, live := p.Source.(*zkwatch.Conn); live && raise { // a failure later would leave the cluster without a controller
-		if why := p.Settings.denial(d.grants(epoch.Path), "write"); why != "" {
+		if why := p.Settings.explainDenial(d.grants(epoch.Path), "write"); why != "" {
 			d.check("kstate may write to ZooKeeper", false, "%s", why)
 		}
 	}

@@ -98,7 +98,7 @@ func TestWhoMayWriteAProtectedZnode(t *testing.T) {
 		{Settings{Identity: true, KnownAs: []string{"sasl:kafka"}}, ""},
 		{Settings{Identity: true}, ""}, // an old server does not say as whom
 	} {
-		if got, _, _ := strings.Cut(c.as.denial(grants, "write"), ". "); got != c.want {
+		if got, _, _ := strings.Cut(c.as.explainDenial(grants, "write"), ". "); got != c.want {
 			t.Errorf("%+v: %s", c.as, got)
 		}
 	}

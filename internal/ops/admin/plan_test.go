@@ -299,7 +299,7 @@ func TestALargeElectionGoesInBatches(t *testing.T) {
 		states = append(states, fmt.Sprintf("/brokers/topics/big/partitions/%d/state", n), `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[1,2]}`)
 	}
 	p, err := elects("big")(planner(world(append(states, "/brokers/topics/big", `{"version":1,"partitions":{`+strings.Join(lists, ",")+`}}`)...), Settings{}))
-	if err != nil || len(p.batches.list) != 3 || strings.Count(written(p), `"big"`) != 1000 || len(p.Expect) > expected+1 {
+	if err != nil || len(p.batches.list) != 3 || strings.Count(written(p), `"big"`) != 1000 || len(p.Expect) > maxExpectLines+1 {
 		t.Errorf("refused: %q, %d lines, error %v", p.Refused(), len(p.Expect), err)
 	}
 }

@@ -66,7 +66,7 @@ type Plan struct {
 	follower     func() Follower
 	auditRequest []string // Request with every partition listed, for the audit log
 	effects      effects
-	harms        map[string]harm               // the rank of each warning
+	severities   map[string]severity           // the rank of each warning
 	failover     bool                          // the plan does nothing but replace the controller
 	takeover     bool                          // kstate's own controller takes over
 	newTerm      bool                          // the same controller starts a new term after a dropped step
@@ -291,7 +291,7 @@ func (d *draft) requireUnchanged(z model.Znode) {
 
 // requireSameEpoch lets the write fail if another controller has taken over since the plan, a KRaft controller above all.
 func (d *draft) requireSameEpoch() {
-	if d.epochZnode != nil && !d.epochZnode.Missing && !wrote(d.plan, model.OpCheck, model.ControllerEpochPath) {
+	if d.epochZnode != nil && !d.epochZnode.Missing && !hasOp(d.plan, model.OpCheck, model.ControllerEpochPath) {
 		d.requireUnchanged(*d.epochZnode)
 	}
 }

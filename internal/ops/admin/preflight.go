@@ -16,7 +16,7 @@ import (
 
 const namesShown = 12
 
-const goesOn = "the cluster will have a working controller"
+const workingControllerCheck = "the cluster will have a working controller"
 
 // The stages of making a plan, by their ends.
 const (
@@ -32,51 +32,51 @@ const (
 // must end the returned task to stop it.
 func (a *Administrator) CountStages() *progress.Task {
 	a.stages = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
-	a.reached(0)
+	a.reportStage(0)
 	return a.stages
 }
 
-func (a *Administrator) reached(stage int) { a.stages.Set(stage, planChecked) }
+func (a *Administrator) reportStage(stage int) { a.stages.Set(stage, planChecked) }
 
-// A situation pairs a snapshot with its decoded cluster state.
-type situation struct {
+// A decodedSnapshot pairs a snapshot with its decoded cluster state.
+type decodedSnapshot struct {
 	snap    *state.Snapshot
 	cluster *state.Cluster
 }
 
-func decoded(ctx context.Context, snap *state.Snapshot) situation {
-	return situation{snap, state.Decode(ctx, snap)}
+func decodeSnapshot(ctx context.Context, snap *state.Snapshot) decodedSnapshot {
+	return decodedSnapshot{snap, state.Decode(ctx, snap)}
 }
 
 // preflight lets a planned change happen on a copy of the cluster, and adds to the plan what is
 // wrong afterwards. A change is refused if the present controller would stop working, if no other
 // could take over because of it, or if a move would leave a partition without a replica that is up.
 func (a *Administrator) preflight(p *Plan) error {
-	a.reached(planMade)
-	f, err := a.concerned(p)
+	a.reportStage(planMade)
+	f, err := a.readAffected(p)
 	if err != nil {
 		return err
 	}
-	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.brokerResponses()))
-	a.reached(clusterRead)
-	if err := heldStill(p, before.cluster); err != nil {
+	before := decodeSnapshot(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.brokerResponses()))
+	a.reportStage(clusterRead)
+	if err := checkStable(p, before.cluster); err != nil {
 		return err
 	}
 	warnOfCopying(p, before.cluster)
-	return tryForAllValues(p, before, a.try)
+	return simulateUnknownSettings(p, before, a.simulate)
 }
 
-// try is preflight for a cluster whose settings are taken to be known.
-func (a *Administrator) try(p *Plan, before situation) error {
-	unproven := disputed(p, before.cluster)
+// simulate is preflight for a cluster whose settings are taken to be known.
+func (a *Administrator) simulate(p *Plan, before decodedSnapshot) error {
+	unproven := disputedPartitions(p, before.cluster)
 	if p.movesController() {
 		if err := checkFailover(a.Ctx, p, before); err != nil || p.Refused() != "" {
 			return err
 		}
 	}
-	run := a.tryChange
+	run := a.simulateChange
 	if p.takeover {
-		run = a.tryTakeover
+		run = a.simulateTakeover
 	}
 	t, err := run(p, before)
 	if t == nil {
@@ -84,39 +84,39 @@ func (a *Administrator) try(p *Plan, before situation) error {
 	}
 	t.Dismiss(p.knowsLogsAreIntact)
 	p.effects.addTrial(t.Difference, t.start.cluster.View(), t.end.cluster.View())
-	describe(p, t.Difference, t.start, t.end)
+	describeTrial(p, t.Difference, t.start, t.end)
 	if len(p.moved) > 0 {
 		p.Outcome += " " + whatif.DescribeLeaders(t.start.cluster.View(), t.end.cluster.View(), p.moved)
 	}
 	if p.failover {
 		describeFailover(p, t.start.cluster.View())
 	}
-	p.rate(t.Difference, unproven)
-	a.reached(planChecked)
+	p.setRisk(t.Difference, unproven)
+	a.reportStage(planChecked)
 	return nil
 }
 
 // A trial is the result of simulating a plan on a copy of the cluster.
 type trial struct {
 	*whatif.Difference
-	start, end situation
+	start, end decodedSnapshot
 }
 
 // unsettled is the part of a cluster that a new controller does something about, with the topics of any brokers that
 // a dropped step takes out of the ISRs.
-func (s situation) unsettled(ctx context.Context, gone ...int32) situation {
+func (s decodedSnapshot) unsettled(ctx context.Context, gone ...int32) decodedSnapshot {
 	topics := whatif.UnsettledTopics(s.cluster)
 	for _, id := range gone {
 		for _, tp := range engine.PartitionsOf(s.cluster.View(), model.Subject{Kind: model.BrokerSubject, Broker: id}) {
 			topics[tp.Topic] = true
 		}
 	}
-	return decoded(ctx, s.snap.OnlyTopics(func(topic string) bool { return topics[topic] }))
+	return decodeSnapshot(ctx, s.snap.OnlyTopics(func(topic string) bool { return topics[topic] }))
 }
 
-// tryChange carries a plan out under a copy of the present controller. The trial is nil if that can't be copied, or
+// simulateChange carries a plan out under a copy of the present controller. The trial is nil if that can't be copied, or
 // if the plan is refused.
-func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
+func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial, error) {
 	if p.movesController() {
 		warnOfBalancer(p, before)
 		before = before.unsettled(a.Ctx)
@@ -128,11 +128,11 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := takeover.try(a.Ctx, decoded(a.Ctx, written)); err != nil || p.Refused() != "" {
+		if err := takeover.run(a.Ctx, decodeSnapshot(a.Ctx, written)); err != nil || p.Refused() != "" {
 			return nil, err
 		}
 	}
-	a.reached(writeTried)
+	a.reportStage(writeTried)
 	now, err := whatif.AdoptFor(a.Ctx, whatif.Everything, before.snap, before.cluster)
 	if err != nil {
 		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not test this on a copy, because the controller's behaviour cannot be predicted: %v", err))
@@ -141,10 +141,10 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 	defer now.Close()
 	after := now.Fork()
 	defer after.Close()
-	if err := carryOutOn(a.Ctx, after, steps); err != nil {
+	if err := applySteps(a.Ctx, after, steps); err != nil {
 		return nil, err
 	}
-	a.reached(changeTried)
+	a.reportStage(changeTried)
 	d := whatif.Compare(now, after)
 	if p.movesController() {
 		// The copy of the present controller has begun every pending deletion. The real one may be stuck before that.
@@ -153,17 +153,17 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 	if refuseHarm(p, d); p.Refused() != "" {
 		return nil, nil
 	}
-	end := decoded(a.Ctx, withoutLogs(after.Snapshot(), d.Erased))
-	if err := takeover.try(a.Ctx, end); err != nil || p.Refused() != "" {
+	end := decodeSnapshot(a.Ctx, withoutLogs(after.Snapshot(), d.Erased))
+	if err := takeover.run(a.Ctx, end); err != nil || p.Refused() != "" {
 		return nil, err
 	}
 	takeover.report()
-	a.reached(takeoverTried)
-	return &trial{d, decoded(a.Ctx, now.Snapshot()), end}, nil
+	a.reportStage(takeoverTried)
+	return &trial{d, decodeSnapshot(a.Ctx, now.Snapshot()), end}, nil
 }
 
-// rate gives a plan the risk that its trial has shown. unproven is the result of disputed.
-func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
+// setRisk gives a plan the risk that its trial has shown. unproven is the result of disputed.
+func (p *Plan) setRisk(d *whatif.Difference, unproven []model.TopicPartition) {
 	deleted := slices.DeleteFunc(slices.Concat(d.Erased, d.Gone), p.continuingDeletes)
 	if len(d.Lost)+len(d.Guessed)+len(deleted) > 0 {
 		p.Risk = model.MayLoseData
@@ -175,7 +175,7 @@ func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
 	}
 }
 
-func carryOutOn(ctx context.Context, c *whatif.Copy, steps []simulationStep) (err error) {
+func applySteps(ctx context.Context, c *whatif.Copy, steps []simulationStep) (err error) {
 	defer c.CountSteps(ctx, "simulating the plan on a copy").End()
 	for _, s := range steps {
 		if s.ask != nil {
@@ -193,13 +193,13 @@ func carryOutOn(ctx context.Context, c *whatif.Copy, steps []simulationStep) (er
 // A takeoverCheck determines whether a change would prevent other brokers from becoming the controller.
 type takeoverCheck struct {
 	plan    *Plan
-	before  situation
+	before  decodedSnapshot
 	blocker string // a znode that prevents a takeover both before and after the change
 }
 
-// try lets a controller take over a tree that the change has led to. It refuses the plan if that
+// run lets a controller take over a tree that the change has led to. It refuses the plan if that
 // fails for a new reason.
-func (c *takeoverCheck) try(ctx context.Context, s situation) error {
+func (c *takeoverCheck) run(ctx context.Context, s decodedSnapshot) error {
 	c.blocker = ""
 	stops, err := whatif.StartupBlockers(ctx, s.snap, s.cluster)
 	if err != nil || len(stops) == 0 {
@@ -212,7 +212,7 @@ func (c *takeoverCheck) try(ctx context.Context, s situation) error {
 	for _, stop := range stops {
 		at := cmp.Or(stop.Path, stop.Err)
 		if !slices.ContainsFunc(old, func(t state.ZnodeError) bool { return t.Path == stop.Path }) {
-			c.plan.Check(goesOn, false, "afterwards, no broker could become the controller: startup would fail on "+at)
+			c.plan.Check(workingControllerCheck, false, "afterwards, no broker could become the controller: startup would fail on "+at)
 			return nil
 		}
 		c.blocker = at
@@ -222,7 +222,7 @@ func (c *takeoverCheck) try(ctx context.Context, s situation) error {
 
 func (c *takeoverCheck) report() {
 	if c.blocker == "" {
-		c.plan.Check(goesOn, true, "tested on a copy of the affected topics, including a failover")
+		c.plan.Check(workingControllerCheck, true, "tested on a copy of the affected topics, including a failover")
 		return
 	}
 	c.plan.Check("the current controller will still work", true, "tested on a copy")
@@ -231,15 +231,15 @@ func (c *takeoverCheck) report() {
 }
 
 func (p *Plan) movesController() bool {
-	return p.takeover || wrote(p, model.OpDelete, model.ControllerPath)
+	return p.takeover || hasOp(p, model.OpDelete, model.ControllerPath)
 }
 
-// wrote tells whether a plan writes that.
-func wrote(p *Plan, kind model.OpKind, path string) bool {
+// hasOp tells whether a plan writes that.
+func hasOp(p *Plan, kind model.OpKind, path string) bool {
 	return slices.ContainsFunc(p.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind == kind && w.Op.Path == path })
 }
 
-func writesOf(p *Plan) []model.Op {
+func opsOf(p *Plan) []model.Op {
 	var ops []model.Op
 	for i := range p.Writes {
 		ops = append(ops, p.Writes[i].Op)
@@ -250,17 +250,17 @@ func writesOf(p *Plan) []model.Op {
 // refuseHarm refuses a plan after which the cluster would not work.
 func refuseHarm(p *Plan, d *whatif.Difference) {
 	if d.NoController != nil {
-		p.Check(goesOn, false, "no other broker can become the controller: "+d.NoController.Error())
+		p.Check(workingControllerCheck, false, "no other broker can become the controller: "+d.NoController.Error())
 		return
 	}
 	_, asksToMove := p.Ask.(*model.AlterPartitionReassignments)
-	if (asksToMove || wrote(p, model.OpCreate, model.ReassignPartitionsPath)) && len(d.Offline) > 0 {
+	if (asksToMove || hasOp(p, model.OpCreate, model.ReassignPartitionsPath)) && len(d.Offline) > 0 {
 		p.Check("each partition keeps a leader", false, "the only in-sync replica would be removed from "+model.FirstOf(d.Offline, namesShown, ", "))
 	}
 }
 
-// describe adds to a plan what has become of the cluster.
-func describe(p *Plan, d *whatif.Difference, before, after situation) {
+// describeTrial adds to a plan what has become of the cluster.
+func describeTrial(p *Plan, d *whatif.Difference, before, after decodedSnapshot) {
 	describeLosses(p, d)
 	if len(d.Guessed) > 0 {
 		p.warnOf(lossOfRecords, "records will be LOST if any of a partition's replicas was not in sync "+
@@ -268,7 +268,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	}
 	for _, topic := range d.Erased {
 		if !slices.Contains(d.Gone, topic) {
-			p.Expect = append(p.Expect, whoDeletes(before.cluster, topic))
+			p.Expect = append(p.Expect, describeLogDeletion(before.cluster, topic))
 		}
 		if effect := rules.IfDeleted(topic); effect != "" {
 			p.warnOf(lossOfRecords, "the deletion of %s will continue: %s", topic, effect)
@@ -292,9 +292,9 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	}
 	for _, topic := range d.Gone {
 		switch marker := model.DeleteTopicPath(topic); {
-		case wrote(p, model.OpCreate, marker):
+		case hasOp(p, model.OpCreate, marker):
 			p.Expect = append(p.Expect, "nothing is blocking the deletion")
-		case wrote(p, model.OpDelete, marker):
+		case hasOp(p, model.OpDelete, marker):
 			p.warnOf(lossOfRecords, "nothing in ZooKeeper is blocking the deletion of %s, so it may finish before you cancel it", topic)
 		case p.continuingDeletes(topic):
 			p.warnOf(lossOfRecords, "only the pause is holding back the deletion of %s; it will continue and delete all records", topic)
@@ -307,7 +307,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		said[name] = true
 	}
 	heldUp := warnOfLaggingReplicas(p, after.cluster.View())
-	findings := func(s situation) []model.Finding {
+	findings := func(s decodedSnapshot) []model.Finding {
 		return slices.DeleteFunc(rules.OfCluster(s.cluster).Findings(), func(f model.Finding) bool {
 			if heldUp[f.Partition] && rules.KindOf(&f) == rules.ReassignmentInProgress {
 				return true
@@ -339,7 +339,7 @@ func describeLosses(p *Plan, d *whatif.Difference) {
 
 // checkFailover looks at a change that makes another broker the controller. It is refused if none
 // can start. What a new controller breaks is a warning.
-func checkFailover(ctx context.Context, p *Plan, s situation) error {
+func checkFailover(ctx context.Context, p *Plan, s decodedSnapshot) error {
 	stops, err := whatif.StartupBlockers(ctx, s.snap, s.cluster)
 	if err != nil {
 		return err
@@ -348,7 +348,7 @@ func checkFailover(ctx context.Context, p *Plan, s situation) error {
 	for _, x := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: stops}).Findings() {
 		switch kind := rules.KindOf(&x); {
 		case kind == rules.ControllerCannotStart:
-			p.Check(goesOn, false, x.Text)
+			p.Check(workingControllerCheck, false, x.Text)
 			return nil
 		case slices.Contains(rules.HarmByNextController, kind):
 			damage = append(damage, x.Text)

@@ -31,7 +31,7 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	rest := "the data"
 	if throttled != nil {
 		rest = "the other data"
-		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it", model.FirstOf(throttled, listed, ", "), limit)
+		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it", model.FirstOf(throttled, maxListed, ", "), limit)
 	}
 	if missing != nil {
 		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, missing.Why())
@@ -61,7 +61,7 @@ func warnOfLaggingReplicas(p *Plan, after *model.View) (heldUp map[string]bool) 
 	}
 	if partitions != nil {
 		slices.Sort(brokers)
-		p.warn("the reassignment of %s will wait for the out-of-sync replicas on %s", model.FirstOf(partitions, listed, ", "), state.NameBrokers(slices.Compact(brokers)))
+		p.warn("the reassignment of %s will wait for the out-of-sync replicas on %s", model.FirstOf(partitions, maxListed, ", "), state.NameBrokers(slices.Compact(brokers)))
 	}
 	return heldUp
 }
@@ -76,10 +76,10 @@ func howToThrottle(p *Plan) string {
 	return "; kafka-reassign-partitions --throttle can limit it"
 }
 
-// disputed lists the partitions for which the copy proves nothing, because it has what the znodes say, and the brokers
+// disputedPartitions lists the partitions for which the copy proves nothing, because it has what the znodes say, and the brokers
 // have something else: those that the plan changes, and those that a new controller would give to a replica that
 // the brokers don't have in sync.
-func disputed(p *Plan, s *state.Cluster) (list []model.TopicPartition) {
+func disputedPartitions(p *Plan, s *state.Cluster) (list []model.TopicPartition) {
 	for _, told := range s.Disputes() {
 		tp := told.TopicPartition()
 		_, changed := p.effects.partitions[tp]
@@ -105,8 +105,8 @@ func withoutLogs(snap *state.Snapshot, topics []string) *state.Snapshot {
 	return f
 }
 
-// whoDeletes is for a deletion that begins, and does not finish.
-func whoDeletes(s *state.Cluster, topic string) string {
+// describeLogDeletion is for a deletion that begins, and does not finish.
+func describeLogDeletion(s *state.Cluster, topic string) string {
 	now, later := map[int32]bool{}, map[int32]bool{}
 	for n, p := range s.View().Topic(topic).Partitions() {
 		for _, id := range p.Assignment.Replicas {

@@ -8,9 +8,9 @@ import (
 	"kstate/model"
 )
 
-// concerned reads the part of the cluster that a change concerns: its own topics, and those of
+// readAffected reads the part of the cluster that a change concerns: its own topics, and those of
 // requests that wait, because the next controller handles all of them together.
-func (a *Administrator) concerned(p *Plan) (f *state.Snapshot, err error) {
+func (a *Administrator) readAffected(p *Plan) (f *state.Snapshot, err error) {
 	requests, err := model.ReadZnodes(a.Planner.Source.Do, "preflight", model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
 	if err != nil {
 		return nil, source.Unknown(err)
@@ -34,8 +34,8 @@ func (a *Administrator) concerned(p *Plan) (f *state.Snapshot, err error) {
 	return f.OnlyTopics(extent.Topics), nil
 }
 
-// heldStill is an UnknownError if a plan depends on znodes that kept changing while they were read.
-func heldStill(p *Plan, s *state.Cluster) error {
+// checkStable is an UnknownError if a plan depends on znodes that kept changing while they were read.
+func checkStable(p *Plan, s *state.Cluster) error {
 	if s.UnstablePaths() == nil {
 		return nil
 	}

@@ -25,7 +25,7 @@ func TestAPlanNeedsItsTopicsToHoldStill(t *testing.T) {
 		snap.UnstablePaths = state.UnstablePaths{c.changing}
 		p := &Plan{takeover: c.takeover}
 		p.Topics = c.topics
-		if err := heldStill(p, state.ClusterOf(snap)); (err != nil) != c.refused {
+		if err := checkStable(p, state.ClusterOf(snap)); (err != nil) != c.refused {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
@@ -53,7 +53,7 @@ func TestAFailoverNeedsOfflineTopicsToHoldStill(t *testing.T) {
 func TestTheCopyHasTheTopicsOfWaitingRequests(t *testing.T) {
 	for _, path := range []string{model.ReassignPartitionsPath, model.PreferredReplicaElectionPath} {
 		tree := world(path, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`)
-		snap, err := onSaved(t, tree.Snapshot()).concerned(&Plan{Topics: []string{"t"}})
+		snap, err := onSaved(t, tree.Snapshot()).readAffected(&Plan{Topics: []string{"t"}})
 		if err != nil || snap.Znodes.Find(model.TopicPath("u")) == nil {
 			t.Errorf("%s: the copy lacks u: %v", path, err)
 		}

@@ -10,13 +10,13 @@ import (
 	"kstate/model"
 )
 
-// tryForAllValues tests a plan with the best guess for each unknown setting, and again with its other value. If that
+// simulateUnknownSettings tests a plan with the best guess for each unknown setting, and again with its other value. If that
 // does more harm, the plan names the guess. The error is a *state.MissingFacts if the plan can't be tested.
-func tryForAllValues(p *Plan, before situation, try func(*Plan, situation) error) error {
+func simulateUnknownSettings(p *Plan, before decodedSnapshot, try func(*Plan, decodedSnapshot) error) error {
 	if missing := before.cluster.Coverage().Unread().CheckFacts(whatif.ControllerReads); missing != nil {
 		return untestable(p, missing)
 	}
-	untried := p.forTrial()
+	untried := p.copyForTrial()
 	if err := try(p, before); err != nil || p.Refused() != "" {
 		return err
 	}
@@ -24,14 +24,14 @@ func tryForAllValues(p *Plan, before situation, try func(*Plan, situation) error
 		return nil // no setting decides an election or a reorder of a partition that is online
 	}
 	for _, alt := range state.Alternatives(before.snap, before.cluster) {
-		other := untried.forTrial()
-		if err := try(other, situation{alt.Snapshot, alt.Cluster}); err != nil {
+		other := untried.copyForTrial()
+		if err := try(other, decodedSnapshot{alt.Snapshot, alt.Cluster}); err != nil {
 			return err
 		}
 		if other.Refused() != "" {
 			return untestable(p, alt.Assumption.Missing)
 		}
-		p.assume(alt.Assumption, other)
+		p.addAssumption(alt.Assumption, other)
 	}
 	return nil
 }
@@ -40,16 +40,16 @@ func untestable(p *Plan, missing *state.MissingFacts) error {
 	return fmt.Errorf("cannot test the plan to %s: %w", p.What, missing)
 }
 
-// forTrial returns a copy to which a trial may add its results.
-func (p *Plan) forTrial() *Plan {
+// copyForTrial returns a copy to which a trial may add its results.
+func (p *Plan) copyForTrial() *Plan {
 	c := *p
 	c.Checks, c.Expect, c.Notes, c.Warnings = nil, nil, nil, nil
 	c.effects.partitions = maps.Clone(p.effects.partitions)
 	return &c
 }
 
-// assume names an assumption if the plan loses more without it. other is the plan as it is then.
-func (p *Plan) assume(a state.Assumption, other *Plan) {
+// addAssumption names an assumption if the plan loses more without it. other is the plan as it is then.
+func (p *Plan) addAssumption(a state.Assumption, other *Plan) {
 	announced := setOf(p.effects.lost)
 	more := slices.DeleteFunc(other.effects.lost, func(tp model.TopicPartition) bool { return announced[tp] })
 	if len(more) == 0 && other.Risk == p.Risk {

@@ -39,8 +39,8 @@ func TestAVerdictNamesOnlyAnAssumptionThatMatters(t *testing.T) {
 }
 
 func TestAPlanThatAnotherValueWouldRefuseIsUntestable(t *testing.T) {
-	refuseIfUnclean := func(p *Plan, s situation) error {
-		p.Check(goesOn, !s.snap.Config.UncleanElection(), "it depends on the setting")
+	refuseIfUnclean := func(p *Plan, s decodedSnapshot) error {
+		p.Check(workingControllerCheck, !s.snap.Config.UncleanElection(), "it depends on the setting")
 		return nil
 	}
 	degraded := world(stateOfT0, `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`).Snapshot()
@@ -55,7 +55,7 @@ func TestAPlanThatAnotherValueWouldRefuseIsUntestable(t *testing.T) {
 		"elections of online partitions":  {degraded, &batches{}, false},
 		"elections of offline partitions": {offline, &batches{}, true},
 	} {
-		err := tryForAllValues(&Plan{batches: c.batches}, decoded(t.Context(), c.snap), refuseIfUnclean)
+		err := simulateUnknownSettings(&Plan{batches: c.batches}, decodeSnapshot(t.Context(), c.snap), refuseIfUnclean)
 		if _, lacks := errors.AsType[*state.MissingFacts](err); lacks != c.untestable {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -150,7 +150,7 @@ func TestWhatAWrongAssumptionAddsToAPlan(t *testing.T) {
 	} {
 		p := &Plan{Plan: model.Plan{Risk: c.risk}}
 		other := &Plan{Plan: model.Plan{Risk: model.MayLoseData}, effects: effects{lost: c.lostIfWrong}}
-		p.assume(state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}, other)
+		p.addAssumption(state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}, other)
 		if (p.Assumed != nil) != c.assumed || !slices.Equal(p.effects.atRisk, c.lostIfWrong) || len(p.Warnings) != len(c.lostIfWrong) {
 			t.Errorf("%s: assumes %q, risks %v, warns %q", name, p.Assumed, p.effects.atRisk, p.Warnings)
 		}

@@ -103,7 +103,7 @@ func TestWhichHarmIsRefused(t *testing.T) {
 
 func TestEveryLossOfATrialIsRatedAndNamed(t *testing.T) {
 	t0 := model.TP("t", 0)
-	s := decoded(t.Context(), world().Snapshot())
+	s := decodeSnapshot(t.Context(), world().Snapshot())
 	for _, c := range []struct {
 		trial   whatif.Difference
 		risk    model.Risk
@@ -118,8 +118,8 @@ func TestEveryLossOfATrialIsRatedAndNamed(t *testing.T) {
 	} {
 		p := &Plan{}
 		p.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpDelete, Path: model.DeleteTopicPath("u")}}}
-		describe(p, &c.trial, s, s)
-		p.rate(&c.trial, nil)
+		describeTrial(p, &c.trial, s, s)
+		p.setRisk(&c.trial, nil)
 		if p.Risk != c.risk || !strings.Contains(fmt.Sprint(p.Warnings), c.warning) {
 			t.Errorf("want %q: risk %q, warnings %q", c.warning, p.Risk, p.Warnings)
 		}
@@ -128,7 +128,7 @@ func TestEveryLossOfATrialIsRatedAndNamed(t *testing.T) {
 
 func TestATrialNeverLowersTheRisk(t *testing.T) {
 	p := &Plan{Plan: model.Plan{Risk: model.MayLoseData}}
-	p.rate(&whatif.Difference{}, nil)
+	p.setRisk(&whatif.Difference{}, nil)
 	if p.Risk != model.MayLoseData {
 		t.Errorf("the risk is %q", p.Risk)
 	}

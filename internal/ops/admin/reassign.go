@@ -28,8 +28,8 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	}
 	d := p.newDraft(what, subject)
 	d.plan.Topics = names
-	read := d.judgeReassignment(list, names)
-	if d.refused() || d.plan.Nothing != "" || d.onlyReorders(list, "") || !d.checkNoRequest(model.ReassignPartitionsPath, "reassignment") {
+	read := d.checkReassignment(list, names)
+	if d.refused() || d.plan.Nothing != "" || d.planAsReorder(list, "") || !d.checkNoRequest(model.ReassignPartitionsPath, "reassignment") {
 		return d.finish()
 	}
 	d.createParents(model.ReassignPartitionsPath)
@@ -51,9 +51,9 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	return d.finish()
 }
 
-// onlyReorders plans a reassignment in batches, if all that it changes is the order of replicas. It tells
+// planAsReorder plans a reassignment in batches, if all that it changes is the order of replicas. It tells
 // whether the plan is finished, or refused.
-func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) bool {
+func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) bool {
 	tps := partitionsMoved(list)
 	c := d.survey(topicsOf(tps), nil)
 	for _, e := range list {
@@ -94,8 +94,8 @@ func (p *Plan) followMoves(what string, moves []model.PartitionReassignment) {
 	p.follower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
 }
 
-// judgeReassignment returns the znodes of the topics.
-func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []string) (read []model.Znode) {
+// checkReassignment returns the znodes of the topics.
+func (d *draft) checkReassignment(list []model.PartitionReassignment, names []string) (read []model.Znode) {
 	if len(list) == 0 {
 		d.check("there is something to reassign", false, "the list of partitions is empty")
 		return nil
@@ -110,7 +110,7 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 		assignments[name] = a
 	}
 	requested := d.requestedMoves()
-	if running := onTheirWay(list, assignments, requested); running != nil {
+	if running := alreadyRunning(list, assignments, requested); running != nil {
 		d.awaitMoves(running)
 		return nil
 	}
@@ -123,7 +123,7 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 		a := assignments[e.Topic]
 		now, there := a.Assignment(e.Partition)
 		switch {
-		case !d.listedOnce(e.TopicPartition, seen):
+		case !d.checkListedOnce(e.TopicPartition, seen):
 		case !there:
 			d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
 		case len(e.Replicas) == 0:
@@ -152,8 +152,8 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 	return read
 }
 
-// listedOnce checks that a partition was not seen before, and notes it.
-func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartition]bool) bool {
+// checkListedOnce checks that a partition was not seen before, and notes it.
+func (d *draft) checkListedOnce(tp model.TopicPartition, seen map[model.TopicPartition]bool) bool {
 	if seen[tp] {
 		return d.check("each partition is listed once", false, "%s is listed twice", tp)
 	}
@@ -163,7 +163,7 @@ func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartitio
 
 // expectMove says where a partition goes.
 func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment, to []int32) {
-	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), changeOf(now.Replicas, to))
+	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), describeReplicaChange(now.Replicas, to))
 	d.plan.effects.partitions[tp] = effect{from: now.Replicas, to: to}
 	d.moved.add(now, to)
 	if added := model.Without(to, now.Origin()); len(added) > 0 {
@@ -223,10 +223,10 @@ func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
 	running, unread := d.runningMoves()
 	if others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] }); len(others) > 0 {
 		d.warnOf(sideEffect, "other partitions are being reassigned, "+
-			"and this reassignment will add to the load: %s", model.FirstOf(others, listed, ", "))
+			"and this reassignment will add to the load: %s", model.FirstOf(others, maxListed, ", "))
 	}
 	if len(unread) > 0 {
-		d.addNote("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, listed, ", "))
+		d.addNote("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, maxListed, ", "))
 	}
 }
 
@@ -259,8 +259,8 @@ func (d *draft) runningMoves() (running []model.TopicPartition, unread []string)
 	return running, unread
 }
 
-// changeOf says which replicas are added and removed.
-func changeOf(from, to []int32) string {
+// describeReplicaChange says which replicas are added and removed.
+func describeReplicaChange(from, to []int32) string {
 	text := ""
 	if added := model.Without(to, from); len(added) > 0 {
 		text += ", adding " + model.JoinIDs(added)

@@ -42,7 +42,7 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	repair := &Repair{placement.Plan(v, goal, unfit), d.surveyed}
 	left := repair.reasonsLeftOut(goal)
 	if unknown := d.unparsableTopics(); unknown != nil && goal.Topic == "" {
-		left = append(left, model.FirstOf(unknown, listed, ", ")+" can't be reassigned because the topic's znode cannot be read. See: kstate audit")
+		left = append(left, model.FirstOf(unknown, maxListed, ", ")+" can't be reassigned because the topic's znode cannot be read. See: kstate audit")
 	}
 	unknown := slices.DeleteFunc(slices.Clone(goal.Replace), func(id int32) bool { return v.IsLive(id) || v.Hosts(id) > 0 })
 	requested := d.requestedMoves()
@@ -204,7 +204,7 @@ func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
 		}
 		for _, list := range [][]model.TopicPartition{electable, others} {
 			if list != nil {
-				reasons = append(reasons, model.FirstOf(list, listed, ", ")+" can't be reassigned because "+r.explain(obstacle, list[0], goal))
+				reasons = append(reasons, model.FirstOf(list, maxListed, ", ")+" can't be reassigned because "+r.explain(obstacle, list[0], goal))
 			}
 		}
 	}

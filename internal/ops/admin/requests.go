@@ -12,8 +12,8 @@ import (
 // Requests over Kafka's protocol have a plan too, made from the same tree. The caller sends
 // them. via says which brokers get them, for the operator.
 
-// listed is how many partitions of a request are named.
-const listed = 10
+// maxListed is how many partitions of a request are named.
+const maxListed = 10
 
 // addRequest adds a request to the plan. lines say what it asks for each partition; the audit log gets all of them.
 func (d *draft) addRequest(what, via string, lines []string, r model.Request) {
@@ -22,8 +22,8 @@ func (d *draft) addRequest(what, via string, lines []string, r model.Request) {
 		p.Ask, head = r, []string{what, "via " + via}
 	}
 	p.auditRequest = slices.Concat(p.auditRequest, head, lines)
-	if len(lines) > listed {
-		lines = append(lines[:listed:listed], fmt.Sprintf("and %d more", len(lines)-listed))
+	if len(lines) > maxListed {
+		lines = append(lines[:maxListed:maxListed], fmt.Sprintf("and %d more", len(lines)-maxListed))
 	}
 	p.Request = slices.Concat(p.Request, head, lines)
 }
@@ -115,8 +115,8 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		}
 		assignments[name] = a
 		for i := range list {
-			if e := &list[i]; e.Topic == name && d.listedOnce(e.TopicPartition, seen) {
-				if to, ok := d.askedMove(e, &a); ok {
+			if e := &list[i]; e.Topic == name && d.checkListedOnce(e.TopicPartition, seen) {
+				if to, ok := d.planTarget(e, &a); ok {
 					moves = append(moves, model.PartitionReassignment{TopicPartition: e.TopicPartition, Replicas: to})
 					now, _ := a.Assignment(e.Partition)
 					lines = append(lines, reassignmentLine(e.TopicPartition, now.Replicas, to))
@@ -129,19 +129,19 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		return d.finish()
 	}
 	// A request in ZooKeeper does not count as on its way: this one may be meant to get round a controller that ignores it.
-	if running := onTheirWay(moves, assignments, nil); cancels == 0 && running != nil {
+	if running := alreadyRunning(moves, assignments, nil); cancels == 0 && running != nil {
 		d.plan.Expect, d.plan.copies = nil, nil
 		d.awaitMoves(running)
 		return d.finish()
 	}
-	if cancels == 0 && d.onlyReorders(moves, via) {
+	if cancels == 0 && d.planAsReorder(moves, via) {
 		return d.finish()
 	}
 	if cancels == 0 && !d.checkRequest(via, "to reassign partitions", throughZooKeeper) {
 		return d.finish()
 	}
 	if d.replaced != nil {
-		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, listed, ", "))
+		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, maxListed, ", "))
 	}
 	if cancels < len(list) {
 		d.warnOfLoad(moves)
@@ -161,13 +161,13 @@ func topicsOf(tps []model.TopicPartition) []string {
 	return slices.Compact(out)
 }
 
-// askedMove checks one entry. to are the replicas that the partition will have.
-func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment) (to []int32, ok bool) {
+// planTarget checks one entry. to are the replicas that the partition will have.
+func (d *draft) planTarget(e *model.ReassignmentTarget, a *model.TopicAssignment) (to []int32, ok bool) {
 	now, there := a.Assignment(e.Partition)
 	switch {
 	case !there:
 		return nil, d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
-	case e.Cancel && d.movesTheOldWay(e.TopicPartition, a):
+	case e.Cancel && d.isMovingBefore24(e.TopicPartition, a):
 		return nil, d.check("the reassignment can be cancelled", false, "%s", state.NoCancelBefore24)
 	case e.Cancel && !now.IsBeingReassigned() && d.requestedMoves()[e.TopicPartition] != nil:
 		return nil, d.refuseQueued([]model.TopicPartition{e.TopicPartition})
@@ -192,8 +192,8 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 	return e.Target, true
 }
 
-// movesTheOldWay tells whether a controller before Kafka 2.4 is moving a partition.
-func (d *draft) movesTheOldWay(tp model.TopicPartition, a *model.TopicAssignment) bool {
+// isMovingBefore24 tells whether a controller before Kafka 2.4 is moving a partition.
+func (d *draft) isMovingBefore24(tp model.TopicPartition, a *model.TopicAssignment) bool {
 	if a.Version > 1 {
 		return false
 	}

@@ -57,8 +57,8 @@ func (d *draft) takeOver(e Engine) (holder int32) {
 	return holder
 }
 
-// tryTakeover is tryChange for a takeover. It needs no copy of the present controller, which may be gone or hang.
-func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
+// simulateTakeover is simulateChange for a takeover. It needs no copy of the present controller, which may be gone or hang.
+func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial, error) {
 	before := whole.unsettled(a.Ctx, p.withdrawal.Gone...)
 	vacant := before.snap.Fork()
 	vacant.Znodes.Remove(model.ControllerPath)
@@ -76,7 +76,7 @@ func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
 	if acl := before.snap.ACL(model.ControllerPath); acl != nil { // nothing else shows the brokers' identity
 		end.SetACL(model.ControllerPath, acl)
 	}
-	return &trial{d, before, decoded(a.Ctx, end)}, nil
+	return &trial{d, before, decodeSnapshot(a.Ctx, end)}, nil
 }
 
 // describeFailover lists the leaders that change, and the deletions and reassignments that the new controller inherits.
@@ -145,7 +145,7 @@ func failoverEffects(elected, deletions, moves int) string {
 }
 
 // warnOfBalancer looks past the failover, because a copy has no timers.
-func warnOfBalancer(p *Plan, s situation) {
+func warnOfBalancer(p *Plan, s decodedSnapshot) {
 	on, known := s.snap.Config.Settings.Switch(config.AutoRebalance)
 	if !on && (known || p.takeover) {
 		return

@@ -24,7 +24,7 @@ func (d *draft) checkConfig(config map[string]string) {
 	problems := engine.TopicConfigProblems(config, d.planner.Settings.Broker.Traits(release))
 	for _, p := range problems {
 		if p.Invalid == engine.Certainly {
-			d.check(what, false, "%s%s%s%s", p.Text, harmOf(p), meant(p.Setting), security.QuotesHint(p.Setting, config[p.Setting]))
+			d.check(what, false, "%s%s%s%s", p.Text, describeRestartRisk(p), suggestSetting(p.Setting), security.QuotesHint(p.Setting, config[p.Setting]))
 			return
 		}
 		if p.StopsBrokers == engine.Perhaps {
@@ -70,8 +70,8 @@ func (d *draft) release() model.Release {
 	return state.Infer(maps.All(znodes)).With(d.planner.Settings.Broker).Release()
 }
 
-// meant suggests a setting for a name that is none.
-func meant(name string) string {
+// suggestSetting suggests a setting for a name that is none.
+func suggestSetting(name string) string {
 	names := engine.TopicSettingNames()
 	if near := spell.Near(name, names); len(near) > 0 && !slices.Contains(names, name) {
 		return "; did you mean " + near[0] + "?"
@@ -79,8 +79,8 @@ func meant(name string) string {
 	return ""
 }
 
-// harmOf is the sentence that follows a problem which is more than a setting without effect.
-func harmOf(p engine.TopicConfigProblem) string {
+// describeRestartRisk is the sentence that follows a problem which is more than a setting without effect.
+func describeRestartRisk(p engine.TopicConfigProblem) string {
 	switch p.StopsBrokers {
 	case engine.Certainly:
 		return ". No broker would be able to restart"

@@ -28,7 +28,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 		d.checkLive(assignment, brokers)
 	}
 	a := model.TopicAssignment{Partitions: numbered(assignment, 0)}
-	encode := d.format(&a)
+	encode := d.chooseFormat(&a)
 	cfg := d.get(model.TopicConfigPath(c.Topic))
 	if d.refused() {
 		return d.finish()
@@ -175,9 +175,9 @@ func numbered(lists [][]int32, first int) []model.PartitionAssignment {
 // them.
 const topicsSampled = 20
 
-// format decides in which version the topic znode is written, and whether it gets a topic
+// chooseFormat decides in which version the topic znode is written, and whether it gets a topic
 // id. If in doubt it gets none: a controller that uses ids adds one.
-func (d *draft) format(a *model.TopicAssignment) func(model.TopicAssignment) []byte {
+func (d *draft) chooseFormat(a *model.TopicAssignment) func(model.TopicAssignment) []byte {
 	withID, version := false, int32(0)
 	switch found, protocol := d.formatOfTopics(), d.planner.Settings.Broker.Protocol(); {
 	case protocol != model.NoIBP:
@@ -271,7 +271,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 		return d.finish()
 	}
 	d.checkNotBeingDeleted(c.Topic)
-	d.notReassigned(c.Topic, &a)
+	d.checkNotReassigning(c.Topic, &a)
 	have := len(a.Partitions)
 	if hashed, internal := hashedByPartitions[c.Topic]; internal {
 		d.check("its partition count can be changed", false, "%s cannot get more partitions: Kafka would no longer find %s", c.Topic, hashed)
@@ -330,7 +330,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	return d.finish()
 }
 
-func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
+func (d *draft) checkNotReassigning(topic string, a *model.TopicAssignment) bool {
 	const what = "none of its partitions are being reassigned"
 	for i := range a.Partitions {
 		if q := &a.Partitions[i]; q.IsBeingReassigned() {

@@ -38,7 +38,7 @@ func (d *draft) awaitMoves(running []model.PartitionReassignment) {
 const untilMoved = "each partition until it has been reassigned"
 
 func stillMoving(running []model.PartitionReassignment) string {
-	return fmt.Sprintf("the reassignment of %s is still running: %s", model.Plural(len(running), "partition"), model.FirstOf(partitionsMoved(running), listed, ", "))
+	return fmt.Sprintf("the reassignment of %s is still running: %s", model.Plural(len(running), "partition"), model.FirstOf(partitionsMoved(running), maxListed, ", "))
 }
 
 func partitionsMoved(moves []model.PartitionReassignment) []model.TopicPartition {
@@ -87,11 +87,11 @@ func (d *draft) refuseQueued(queued []model.TopicPartition) bool {
 	return d.check("no other reassignment is waiting", false,
 		"a reassignment of %s has been requested, but the controller has not started it yet. Wait until it has, or see what is blocking "+
 			"it: kstate why controller",
-		model.FirstOf(queued, listed, ", "))
+		model.FirstOf(queued, maxListed, ", "))
 }
 
-// onTheirWay returns the moves of a list that are running, if all the others are complete.
-func onTheirWay(list []model.PartitionReassignment, assignments map[string]model.TopicAssignment, requested map[model.TopicPartition][]int32) (running []model.PartitionReassignment) {
+// alreadyRunning returns the moves of a list that are running, if all the others are complete.
+func alreadyRunning(list []model.PartitionReassignment, assignments map[string]model.TopicAssignment, requested map[model.TopicPartition][]int32) (running []model.PartitionReassignment) {
 	for _, e := range list {
 		a := assignments[e.Topic]
 		now, there := a.Assignment(e.Partition)

@@ -69,7 +69,7 @@ func (s *sentWrite) awaitVerdict(ctx context.Context, found chan<- verdict) {
 		session := s.conn.State().SessionID
 		d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedRelease: &model.Release{}}
 		d.err = catchUp(ctx, s.conn) // the new connection may be to a server that lags
-		v := s.judge(d)
+		v := s.readVerdict(d)
 		failure, _ := errors.AsType[*ReadError](d.err)
 		switch {
 		case failure != nil && failure.Code == model.CodeNoAuth:
@@ -99,9 +99,9 @@ func (s *sentWrite) mayHaveExpired(w *model.PlannedWrite) bool {
 	return owner.Outsider && !s.resumed()
 }
 
-// judge compares the znodes with those before and after the write. The transaction is atomic, so one untouched
+// readVerdict compares the znodes with those before and after the write. The transaction is atomic, so one untouched
 // znode disproves it. Other clients may write the same, so only all znodes together prove it.
-func (s *sentWrite) judge(d *draft) verdict {
+func (s *sentWrite) readVerdict(d *draft) verdict {
 	v := applied
 	for i := range s.plan.Writes {
 		w := &s.plan.Writes[i]
