@@ -15,7 +15,7 @@ func (p *Planner) MoveController() (*Plan, error) {
 		return d.finish()
 	}
 	d.moveController()
-	d.plan.failover = true
+	d.plan.onlyMovesController = true
 	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", model.Plural(len(d.brokers()), "broker"))
 	return d.finish()
 }

@@ -20,7 +20,7 @@ import (
 // resulting failover. Frame f holds the pending step. The snap argument is the cluster's snapshot,
 // and whole is its decoded state.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
-	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c).WithStepped(f.Stepped)}
+	p := &Plan{effects: newEffects(), takeover: true, withdrawal: f.Request.Withdrawn(c).WithStepped(f.Stepped)}
 	p.withdrawal.Gone = f.Gone
 	p.pausedFrame = f
 	p.What, p.Confirm = "drop the outdated step", "drop"

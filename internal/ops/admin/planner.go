@@ -59,23 +59,22 @@ type Planner struct {
 // and follow it.
 type Plan struct {
 	model.Plan
-	Topics       []string          // the affected topics; nil means all
-	Ask          model.Request     // a request to send to the controller instead of Writes, or nil
-	Watch        []string          // subtrees that the Follower needs in addition to the default ones
-	ACLs         map[string]string // maps each new znode to the znode whose ACL it copies
-	follower     func() Follower
-	auditRequest []string // Request with every partition listed, for the audit log
-	effects      effects
-	severities   map[string]severity           // the rank of each warning
-	failover     bool                          // the plan does nothing but replace the controller
-	takeover     bool                          // kstate's own controller takes over
-	newTerm      bool                          // the same controller starts a new term after a dropped step
-	mayRebalance bool                          // the new controller may rebalance leaders soon afterwards
-	engineID     int32                         // the broker ID of kstate's own controller
-	withdrawal   model.Withdrawal              // the requests to withdraw first when a step is dropped
-	pausedFrame  *model.Frame                  // the frame with the step to drop; nil in other plans
-	moved        []model.TopicPartition        // the partitions to reassign
-	copies       []model.PartitionReassignment // the replicas that the reassignments add
+	Topics              []string          // the affected topics; nil means all
+	Ask                 model.Request     // a request to send to the controller instead of Writes, or nil
+	Watch               []string          // subtrees that the Follower needs in addition to the default ones
+	ACLs                map[string]string // maps each new znode to the znode whose ACL it copies
+	follower            func() Follower
+	auditRequest        []string // Request with every partition listed, for the audit log
+	effects             effects
+	severities          map[string]severity           // the rank of each warning
+	onlyMovesController bool                          // the plan does nothing but make the brokers elect a controller
+	takeover            bool                          // kstate's own controller takes over
+	mayRebalance        bool                          // the new controller may rebalance leaders soon afterwards
+	engineID            int32                         // the broker ID of kstate's own controller
+	withdrawal          model.Withdrawal              // the requests to withdraw first when a step is dropped
+	pausedFrame         *model.Frame                  // the frame with the step to drop; nil in other plans
+	moved               []model.TopicPartition        // the partitions to reassign
+	copies              []model.PartitionReassignment // the replicas that the reassignments add
 
 	repair *Repair // nil unless kstate chose the new replicas
 	byTool bool    // Kafka's tool carries out the repair
@@ -89,6 +88,12 @@ type Plan struct {
 
 	laterStep bool // earlier steps of the same change have been written
 }
+
+// isFailover reports whether a new controller term is the point of the plan.
+func (p *Plan) isFailover() bool { return p.takeover || p.onlyMovesController }
+
+// dropsStep reports whether the plan comes from PlanDrop.
+func (p *Plan) dropsStep() bool { return p.pausedFrame != nil }
 
 // Follower returns a new Follower for the change, or nil if there is nothing to follow.
 func (p *Plan) Follower() Follower {
@@ -217,6 +222,12 @@ func (d *draft) check(what string, ok bool, saw string, args ...any) bool {
 	}
 	return ok && d.err == nil
 }
+
+// pass records a precondition that holds.
+func (d *draft) pass(what, evidence string, args ...any) { d.check(what, true, evidence, args...) }
+
+// refuse records a precondition that doesn't hold, which refuses the plan.
+func (d *draft) refuse(what, reason string, args ...any) { d.check(what, false, reason, args...) }
 
 func (d *draft) addNote(format string, args ...any) {
 	d.plan.Notes = append(d.plan.Notes, fmt.Sprintf(format, args...))

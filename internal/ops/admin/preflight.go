@@ -88,7 +88,7 @@ func (a *Administrator) simulate(p *Plan, before decodedSnapshot) error {
 	if len(p.moved) > 0 {
 		p.Outcome += " " + whatif.DescribeLeaders(t.start.cluster.View(), t.end.cluster.View(), p.moved)
 	}
-	if p.failover {
+	if p.isFailover() {
 		describeFailover(p, t.start.cluster.View())
 	}
 	p.setRisk(t.Difference, unproven)
@@ -272,7 +272,7 @@ func describeTrial(p *Plan, d *whatif.Difference, before, after decodedSnapshot)
 		}
 		if effect := rules.IfDeleted(topic); effect != "" {
 			p.warnOf(lossOfRecords, "the deletion of %s will continue: %s", topic, effect)
-		} else if p.failover && !slices.Contains(d.Gone, topic) {
+		} else if p.isFailover() && !slices.Contains(d.Gone, topic) {
 			p.warnOf(lossOfRecords, "the deletion of %s will continue and delete records", topic)
 		}
 	}

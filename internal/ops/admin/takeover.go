@@ -36,7 +36,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 // takeOver returns the controller that is replaced.
 func (d *draft) takeOver(e Engine) (holder int32) {
 	p := d.plan
-	p.takeover, p.failover, p.engineID = true, true, e.ID()
+	p.takeover, p.engineID = true, e.ID()
 	var refusal error
 	p.Notes, p.Warnings, refusal = e.Terms() // in place of the warning that nothing happens without a controller
 	holder, how := engine.NoController, "create "+model.ControllerPath
@@ -114,7 +114,7 @@ func describeFailover(p *Plan, before *model.View) {
 	}
 	subject := "The failover"
 	switch {
-	case p.newTerm:
+	case p.dropsStep():
 		subject = "Starting a new controller epoch"
 	case p.mayRebalance:
 		subject = "The failover itself"
