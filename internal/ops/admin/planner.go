@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/binary"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"sync/atomic"
 
-	"kstate/engine"
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -410,38 +408,4 @@ func (p *Planner) randomID() (id model.Uuid) {
 	}
 	_, _ = cmp.Or(p.random, rand.Reader).Read(id[:]) // never fails
 	return id
-}
-
-// randomPlacement returns two random numbers below n, for a placement as controllers make it.
-func (p *Planner) randomPlacement(n int) (start, shift int) {
-	if n == 0 {
-		return 0, 0
-	}
-	id := p.randomID()
-	return int(binary.BigEndian.Uint32(id[0:4]) % uint32(n)), int(binary.BigEndian.Uint32(id[12:16]) % uint32(n))
-}
-
-func countWithRack(brokers []model.Broker) (n int) {
-	for i := range brokers {
-		if brokers[i].Rack != "" {
-			n++
-		}
-	}
-	return n
-}
-
-// placeReplicas places new partitions on the registered brokers.
-func (d *draft) placeReplicas(brokers []model.Broker, n, factor, first, start, shift int) [][]int32 {
-	lists, err := engine.PlaceReplicas(brokers, n, factor, first, start, shift)
-	if racks := countWithRack(brokers); err != nil && 0 < racks && racks < len(brokers) {
-		d.check("the replicas can be placed", false, "only %d of %d brokers have a rack, so Kafka cannot place the replicas; choose the "+
-			"brokers yourself with --replica-assignment", racks, len(brokers))
-		return nil
-	}
-	if err != nil {
-		d.check("the replicas can be placed", false, "%v (live brokers: %s)", err, model.IDsOrNone(model.BrokerIDs(brokers)))
-		return nil
-	}
-	d.check("the replicas can be placed", true, "using brokers %s", model.JoinIDs(model.BrokerIDs(brokers)))
-	return lists
 }

@@ -1,0 +1,114 @@
+package admin
+
+import (
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// A topic znode has one of three JSON formats. Version 2 came with Kafka 2.4 and lists the replicas
+// that a reassignment adds and removes. Version 3 came with Kafka 2.8 and can hold a topic ID.
+// kstate writes a new topic in the format that the cluster's own brokers would use.
+
+// topicsSampled is the number of topics that are read to find out which format the cluster uses.
+const topicsSampled = 20
+
+// A topicFormat says how a topic znode is written.
+type topicFormat struct {
+	version int32
+	hasID   bool
+}
+
+// chooseFormat sets the znode version of a new topic, and gives it a topic ID if the cluster uses them.
+func (d *draft) chooseFormat(assignment *model.TopicAssignment) {
+	format := d.clusterTopicFormat()
+	assignment.Version = format.version
+	if !format.hasID {
+		return
+	}
+
+	assignment.ID = d.planner.randomID()
+	for assignment.ID.Reserved() {
+		assignment.ID = d.planner.randomID()
+	}
+}
+
+// clusterTopicFormat returns the format for a new topic, and adds a note on the evidence. The best
+// evidence is the brokers' inter-broker protocol, then the existing topics, then /feature. If in
+// doubt, it leaves out the ID, because a controller that uses topic IDs adds one.
+func (d *draft) clusterTopicFormat() topicFormat {
+	sampled, hasSample := d.sampleTopicFormat()
+	settings := d.planner.Settings.Broker
+
+	if protocol := settings.Protocol(); protocol != model.NoIBP {
+		given, _ := settings.Lookup(config.Protocol)
+		format := topicFormat{version: topicVersion(model.Release{}.Since(protocol)), hasID: protocol.TopicIDs()}
+		d.addNote("topic id: %s, based on inter-broker protocol %s from %s", model.YesNo(format.hasID), protocol, given.Source)
+		return format
+	}
+
+	if hasSample {
+		d.addNote("topic id: %s, like the other topics; their newest znode format is version %d", model.YesNo(sampled.hasID), sampled.version)
+		return sampled
+	}
+
+	z := d.get(model.FeaturePath)
+	features, err := model.DecodeFeatures(z.Path, z.Data)
+	format := topicFormat{version: topicVersion(d.release()), hasID: !z.Missing && err == nil && features.Version >= 2}
+	if format.hasID {
+		d.addNote("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on", model.FeaturePath)
+	} else {
+		d.addNote("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a "+
+			"controller that uses topic ids will add one", model.FeaturePath)
+	}
+	return format
+}
+
+// sampleTopicFormat returns the newest version among the first few topics, and whether any of them
+// has an ID. It reports false if none of them is valid.
+func (d *draft) sampleTopicFormat() (newest topicFormat, found bool) {
+	for _, z := range d.getAll(d.sampleTopicPaths()...) {
+		assignment, present, err := model.DecodeTopic(z.Path, z.Data)
+		if z.Missing || !present || err != nil {
+			continue
+		}
+
+		found = true
+		newest.version = max(newest.version, assignment.Version, 1)
+		if !assignment.ID.IsZero() {
+			newest.hasID = true
+		}
+	}
+	return newest, found
+}
+
+// sampleTopicPaths returns the znode paths of the first topicsSampled topics.
+func (d *draft) sampleTopicPaths() (paths []string) {
+	names := d.children(model.TopicsPath)
+	for _, name := range names[:min(len(names), topicsSampled)] {
+		paths = append(paths, model.TopicPath(name))
+	}
+	return paths
+}
+
+// topicVersion returns the newest znode version that all releases in r write. A newer one would do
+// the brokers no harm, but would later be taken for a sign of a newer release.
+func topicVersion(r model.Release) int32 {
+	switch {
+	case r.Has(model.IBP_2_8_IV0):
+		return 3
+	case r.Has(model.IBP_2_4_IV0):
+		return 2
+	}
+	return 1
+}
+
+// encodeTopic returns the data of a topic znode in the assignment's own version.
+func encodeTopic(assignment model.TopicAssignment) []byte {
+	switch {
+	case assignment.Version <= 1:
+		return model.EncodeTopicV1(assignment)
+	case assignment.Version == 2:
+		return model.EncodeTopicV2(assignment)
+	}
+	return model.EncodeTopic(assignment)
+}
