@@ -10,21 +10,35 @@ import (
 	"kstate/model"
 )
 
-// setKeepingForeignFields plans new data for a JSON znode. It keeps the fields that kstate does not write, because
-// other distributions of Kafka add their own.
+// setKeepingForeignFields is like set, but for a znode that holds a JSON object. It keeps the old
+// fields that data lacks, because other distributions of Kafka add their own.
 func (d *draft) setKeepingForeignFields(before model.Znode, data []byte) {
-	var old, written map[string]json.RawMessage
-	if json.Unmarshal(before.Data, &old) != nil || json.Unmarshal(data, &written) != nil {
+	foreign := foreignFields(before.Data, data)
+	if len(foreign) == 0 {
 		d.set(before, data)
 		return
 	}
-	maps.DeleteFunc(old, func(name string, _ json.RawMessage) bool { return written[name] != nil })
-	if len(old) > 0 {
-		kept, _ := json.Marshal(old) // it was JSON before
-		data = slices.Concat(bytes.TrimSuffix(data, []byte("}")), []byte(","), kept[1:])
-		d.warn("%s has fields that kstate doesn't write and will leave unchanged: %s. If they belong to another Kafka distribution, "+
-			"prefer that distribution's own tool",
-			before.Path, strings.Join(slices.Sorted(maps.Keys(old)), ", "))
+
+	// Join the two objects as text, so that kstate's fields keep their order: {"a":1} and {"b":2}
+	// become {"a":1,"b":2}.
+	foreignJSON, _ := json.Marshal(foreign) // the values were valid JSON before
+	head := bytes.TrimSuffix(data, []byte("}"))
+	tail := bytes.TrimPrefix(foreignJSON, []byte("{"))
+	d.set(before, slices.Concat(head, []byte(","), tail))
+
+	d.warn("%s has fields that kstate doesn't write and will leave unchanged: %s. If they belong to another Kafka distribution, "+
+		"prefer that distribution's own tool",
+		before.Path, strings.Join(slices.Sorted(maps.Keys(foreign)), ", "))
+}
+
+// foreignFields returns the fields of oldData that newData lacks, or nil unless both are JSON objects.
+func foreignFields(oldData, newData []byte) map[string]json.RawMessage {
+	var oldFields, newFields map[string]json.RawMessage
+	if json.Unmarshal(oldData, &oldFields) != nil || json.Unmarshal(newData, &newFields) != nil {
+		return nil
 	}
-	d.set(before, data)
+	for name := range newFields {
+		delete(oldFields, name)
+	}
+	return oldFields
 }

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"slices"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -9,56 +8,81 @@ import (
 	"kstate/model"
 )
 
-// warnOfRecreatedTopic is for the plan of a deletion: a client that still asks for the topic may create it again.
+// warnOfRecreatedTopic warns that clients may bring a deleted topic back. If the brokers create
+// topics automatically, any client that still asks for the topic creates it again.
 func (d *draft) warnOfRecreatedTopic(topic string) {
-	const danger = "any producer or consumer still using the topic will recreate it"
-	given, known := d.planner.Settings.Broker.Lookup(config.AutoCreateTopics)
-	answers := d.planner.brokerResponses()
-	creating := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return !model.IsOn(answers.Brokers[id].Settings[config.AutoCreateTopics]) })
+	const (
+		setting = config.AutoCreateTopics
+		danger  = "any producer or consumer still using the topic will recreate it"
+	)
+	settings := d.planner.Settings.Broker
+	given, known := settings.Lookup(setting)
+
+	// Each broker decides by its own value, so a single one that has it on is enough.
+	responses := d.planner.brokerResponses()
+	var enabledOn []int32
+	for _, id := range responses.IDs() {
+		if model.IsOn(responses.Brokers[id].Settings[setting]) {
+			enabledOn = append(enabledOn, id)
+		}
+	}
+
 	switch {
 	case model.IsOn(given.Text):
-		d.warn("%s is true (from %s): %s. Stop them first", config.AutoCreateTopics, given.Source, danger)
-	case len(creating) > 0 && !d.planner.Settings.Broker.Overrides(config.AutoCreateTopics): // each broker decides by its own setting
-		d.warn("%s is true on some brokers (%s): %s. Stop them first", config.AutoCreateTopics, model.JoinIDs(creating), danger)
+		d.warn("%s is true (from %s): %s. Stop them first", setting, given.Source, danger)
+	case len(enabledOn) > 0 && !settings.Overrides(setting):
+		d.warn("%s is true on some brokers (%s): %s. Stop them first", setting, model.JoinIDs(enabledOn), danger)
 	case known:
-		d.addNote("%s is false (from %s), so producers and consumers won't recreate the topic", config.AutoCreateTopics, given.Source)
-	case answers.Asked():
-		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "the brokers did not report whether %s is on. If it is (the default), %s. Pass --properties to find out", config.AutoCreateTopics, danger)
+		d.addNote("%s is false (from %s), so producers and consumers won't recreate the topic", setting, given.Source)
+	case responses.Asked():
+		d.warnOfUnknown(sideEffect, setting,
+			"the brokers did not report whether %s is on. If it is (the default), %s. Pass --properties to find out", setting, danger)
 	default:
-		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "ZooKeeper does not show %s. If it is on (the default), %s. Pass --ask-brokers or --properties to find out", config.AutoCreateTopics, danger)
+		d.warnOfUnknown(sideEffect, setting,
+			"ZooKeeper does not show %s. If it is on (the default), %s. Pass --ask-brokers or --properties to find out", setting, danger)
 	}
 	d.warnOfReaders(topic)
 }
 
-// warnOfReaders says that no group reads a topic only if every broker has said so.
+// warnOfReaders warns of the consumer groups that read a topic. It says that there are none only if
+// every broker has said so.
 func (d *draft) warnOfReaders(topic string) {
-	const notKnown = "kstate can't tell which consumer groups read the topic: "
+	const unknown = "kstate can't tell which consumer groups read the topic: "
+	if d.planner.findReaders == nil {
+		switch {
+		case d.planner.queried != nil:
+			d.addNote(unknown + "a saved cluster does not include them")
+		case d.planner.queryFailure != "":
+			d.addNote(unknown + "the brokers could not be queried")
+		default:
+			d.addNote(unknown + state.NotAsked)
+		}
+		return
+	}
+
+	readers := d.planner.findReaders(topic)
+	if len(readers.Subscribed) > 0 {
+		d.warnOf(lossOfService, "consumer groups are still reading the topic: %s", nameGroups(readers.Subscribed))
+	}
+	if len(readers.Committed) > 0 {
+		d.warnOf(lossOfService,
+			"consumer groups have offsets for the topic but no subscribed members: %s. They have either stopped or assign partitions manually",
+			nameGroups(readers.Committed))
+	}
+
+	foundGroups := len(readers.Subscribed) > 0 || len(readers.Committed) > 0
+	isIncomplete := len(readers.Gaps) > 0
 	switch {
-	case d.planner.findReaders != nil:
-	case d.planner.queried != nil:
-		d.addNote(notKnown + "a saved cluster does not include them")
-		return
-	case d.planner.queryFailure != "":
-		d.addNote(notKnown + "the brokers could not be queried")
-		return
-	default:
-		d.addNote(notKnown + state.NotAsked)
-		return
-	}
-	r := d.planner.findReaders(topic)
-	names := func(groups []string) string { return model.Printable(model.FirstOf(groups, namesShown, ", ")) }
-	if len(r.Subscribed) > 0 {
-		d.warnOf(lossOfService, "consumer groups are still reading the topic: %s", names(r.Subscribed))
-	}
-	if len(r.Committed) > 0 {
-		d.warnOf(lossOfService, "consumer groups have offsets for the topic but no subscribed members: %s. They have either stopped or assign partitions manually", names(r.Committed))
-	}
-	switch found := len(r.Subscribed)+len(r.Committed) > 0; {
-	case len(r.Gaps) > 0 && found:
-		d.warnOf(lossOfService, "there may be more groups: %s", strings.Join(r.Gaps, "; "))
-	case len(r.Gaps) > 0:
-		d.warn(notKnown+"%s", strings.Join(r.Gaps, "; "))
-	case !found:
+	case isIncomplete && foundGroups:
+		d.warnOf(lossOfService, "there may be more groups: %s", strings.Join(readers.Gaps, "; "))
+	case isIncomplete:
+		d.warn(unknown+"%s", strings.Join(readers.Gaps, "; "))
+	case !foundGroups:
 		d.addNote("no consumer group is reading the topic; brokers don't report producers or consumers outside a group")
 	}
+}
+
+// nameGroups lists the first few groups. Clients choose the names, so they may be unprintable.
+func nameGroups(groups []string) string {
+	return model.Printable(model.FirstOf(groups, namesShown, ", "))
 }

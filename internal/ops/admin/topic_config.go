@@ -12,80 +12,89 @@ import (
 	"kstate/model"
 )
 
-// checkConfig checks the settings of a new topic. No broker sees them before they are stored, and
-// some keep every broker from starting: those are refused unless they are known to be safe. A
-// harmless problem that depends on something unknown gets a warning.
+// checkConfig checks the config of a new topic. No broker validates it before it is stored, and some
+// settings keep every broker from starting. Those are refused unless they are known to be safe. A
+// harmless problem that depends on something unknown only gets a warning.
 func (d *draft) checkConfig(config map[string]string) {
-	const what = "the settings are valid"
 	if len(config) == 0 {
 		return
 	}
+
+	const what = "the settings are valid"
+	brokerSettings := d.planner.Settings.Broker
 	release := d.release()
-	problems := engine.TopicConfigProblems(config, d.planner.Settings.Broker.Traits(release))
-	for _, p := range problems {
-		if p.Invalid == engine.Certainly {
-			d.check(what, false, "%s%s%s%s", p.Text, describeRestartRisk(p), suggestSetting(p.Setting), security.QuotesHint(p.Setting, config[p.Setting]))
+	problems := engine.TopicConfigProblems(config, brokerSettings.Traits(release))
+	for _, problem := range problems {
+		if problem.Invalid == engine.Certainly {
+			quotesHint := security.QuotesHint(problem.Setting, config[problem.Setting])
+			d.refuse(what, "%s%s%s%s", problem.Text, describeRestartRisk(problem), suggestSetting(problem.Setting), quotesHint)
 			return
 		}
-		if p.StopsBrokers == engine.Perhaps {
-			d.check(what, false, "%s, and older brokers would fail to restart. Yours run Kafka %s; confirm that they are new enough with "+
-				"--properties or --override inter.broker.protocol.version=...", p.Text, release)
+		if problem.StopsBrokers == engine.Perhaps {
+			d.refuse(what, "%s, and older brokers would fail to restart. Yours run Kafka %s; confirm that they are new enough with "+
+				"--properties or --override inter.broker.protocol.version=...", problem.Text, release)
 			return
 		}
 	}
-	saw := strings.Join(slices.Sorted(maps.Keys(config)), ", ")
+
+	checked := strings.Join(slices.Sorted(maps.Keys(config)), ", ")
 	if len(problems) > 0 {
-		saw += ", based on what kstate knows about the brokers"
+		checked += ", based on what kstate knows about the brokers"
 	}
-	d.check(what, true, "%s", saw)
+	d.pass(what, "%s", checked)
+
 	advice := "check them, or pass --properties"
-	if d.planner.Settings.Broker.Complete() {
+	if brokerSettings.Complete() {
 		advice = "check which release it is"
 	}
-	for _, p := range problems {
-		d.warn("%s. Yours run Kafka %s: %s", p.Text, release, advice)
+	for _, problem := range problems {
+		d.warn("%s. Yours run Kafka %s: %s", problem.Text, release, advice)
 	}
 }
 
-// release is the range of releases that the brokers may run.
-func (d *draft) release() model.Release {
-	if d.planner.queried != nil {
-		return d.planner.queried.Release()
-	}
-	paths := []string{model.ControllerPath, model.FeaturePath}
-	for _, id := range model.BrokerIDs(d.brokers()) {
-		paths = append(paths, model.BrokerIDPath(id))
-	}
-	topics := d.children(model.TopicsPath)
-	for _, name := range topics[:min(len(topics), topicsSampled)] {
-		paths = append(paths, model.TopicPath(name))
-	}
-	znodes := map[string][]byte{}
-	read, _ := model.ReadZnodes(d.planner.Source.Do, "plan", paths...) // what can't be read only leaves the range wider
-	for _, z := range read {
-		if !z.Missing {
-			znodes[z.Path] = z.Data
-		}
-	}
-	return state.Infer(maps.All(znodes)).With(d.planner.Settings.Broker).Release()
-}
-
-// suggestSetting suggests a setting for a name that is none.
-func suggestSetting(name string) string {
-	names := engine.TopicSettingNames()
-	if near := spell.Near(name, names); len(near) > 0 && !slices.Contains(names, name) {
-		return "; did you mean " + near[0] + "?"
-	}
-	return ""
-}
-
-// describeRestartRisk is the sentence that follows a problem which is more than a setting without effect.
-func describeRestartRisk(p engine.TopicConfigProblem) string {
-	switch p.StopsBrokers {
+// describeRestartRisk returns a sentence to append to a problem that may keep brokers from starting,
+// or "" for any other problem.
+func describeRestartRisk(problem engine.TopicConfigProblem) string {
+	switch problem.StopsBrokers {
 	case engine.Certainly:
 		return ". No broker would be able to restart"
 	case engine.Perhaps:
 		return ". Brokers may fail to restart"
 	}
 	return ""
+}
+
+// suggestSetting returns a clause such as "; did you mean retention.ms?" for a misspelled name. It
+// returns "" if the name is valid or resembles no setting.
+func suggestSetting(name string) string {
+	validNames := engine.TopicSettingNames()
+	similar := spell.Near(name, validNames)
+	if len(similar) == 0 || slices.Contains(validNames, name) {
+		return ""
+	}
+	return "; did you mean " + similar[0] + "?"
+}
+
+// release returns the range of Kafka releases that the brokers may run. Unless the brokers were
+// queried, it infers the range from the formats of some znodes.
+func (d *draft) release() model.Release {
+	if d.planner.queried != nil {
+		return d.planner.queried.Release()
+	}
+
+	paths := []string{model.ControllerPath, model.FeaturePath}
+	for _, id := range model.BrokerIDs(d.brokers()) {
+		paths = append(paths, model.BrokerIDPath(id))
+	}
+	paths = append(paths, d.sampleTopicPaths()...)
+
+	// A znode that can't be read only leaves the range wider, so it must not fail the plan.
+	znodes, _ := model.ReadZnodes(d.planner.Source.Do, "plan", paths...)
+	dataByPath := map[string][]byte{}
+	for _, z := range znodes {
+		if !z.Missing {
+			dataByPath[z.Path] = z.Data
+		}
+	}
+	return state.Infer(maps.All(dataByPath)).With(d.planner.Settings.Broker).Release()
 }
