@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -18,41 +17,57 @@ func OfSnapshot(snap *state.Snapshot) SnapshotSource { return SnapshotSource{sna
 
 // Do serves reads from the snapshot and rejects writes.
 func (s SnapshotSource) Do(c *model.Call) model.Result {
-	r := model.Result{Ops: make([]model.OpResult, len(c.Ops))}
+	results := make([]model.OpResult, len(c.Ops))
 	for i := range c.Ops {
-		switch n := s.snap.Znodes.Find(c.Ops[i].Path); {
-		case c.Ops[i].Kind.Writes():
-			r.Ops[i].Code = model.CodeReadOnlyMode
-		case n == nil:
-			r.Ops[i].Code = s.codeOfUnlisted(c.Ops[i].Path)
-		case n.Code != model.CodeOK:
-			r.Ops[i].Code = n.Code
-		default:
-			r.Ops[i] = model.OpResult{Data: n.Data, Stat: n.Znode(c.Ops[i].Path).Stat, Children: n.Names()}
-			r.Ops[i].Stat.NumChildren = int32(n.Len())
-			r.Ops[i].Stat.Pzxid = n.Pzxid
-		}
+		results[i] = s.serve(&c.Ops[i])
 	}
-	return r
+	return model.Result{Ops: results}
 }
 
-// codeOfUnlisted is NONODE only if the snapshot would have the znode, because its nearest ancestor could be read.
+// serve returns a result that suits any kind of read: it has the data, the stat and the children.
+func (s SnapshotSource) serve(op *model.Op) model.OpResult {
+	if op.Kind.Writes() {
+		return model.OpResult{Code: model.CodeReadOnlyMode}
+	}
+
+	node := s.snap.Znodes.Find(op.Path)
+	if node == nil {
+		return model.OpResult{Code: s.codeOfUnlisted(op.Path)}
+	}
+	if node.Code != model.CodeOK {
+		return model.OpResult{Code: node.Code}
+	}
+
+	stat := node.Znode(op.Path).Stat
+	stat.NumChildren = int32(node.Len())
+	stat.Pzxid = node.Pzxid
+	return model.OpResult{Data: node.Data, Stat: stat, Children: node.Names()}
+}
+
+// codeOfUnlisted returns the error for a znode that is not in the snapshot. If its nearest ancestor
+// couldn't be read, the znode may well exist, so the result is that ancestor's error, not NONODE.
 func (s SnapshotSource) codeOfUnlisted(path string) model.Code {
-	for up := model.ParentPath(path); up != ""; up = model.ParentPath(up) {
-		if n := s.snap.Znodes.Find(up); n != nil {
-			return cmp.Or(n.Code, model.CodeNoNode)
+	for parent := model.ParentPath(path); parent != ""; parent = model.ParentPath(parent) {
+		ancestor := s.snap.Znodes.Find(parent)
+		if ancestor == nil {
+			continue
 		}
+		if ancestor.Code != model.CodeOK {
+			return ancestor.Code
+		}
+		break
 	}
 	return model.CodeNoNode
 }
 
 // Grants implements Source.
-func (s SnapshotSource) Grants(_ context.Context, path string) (grants []zkwatch.Grant, _ error) {
-	for _, a := range s.snap.ACL(path) {
-		if a.Scheme == "digest" {
-			a.ID, _, _ = strings.Cut(a.ID, ":") // the rest is the hash of a password
+func (s SnapshotSource) Grants(_ context.Context, path string) ([]zkwatch.Grant, error) {
+	var grants []zkwatch.Grant
+	for _, entry := range s.snap.ACL(path) {
+		if entry.Scheme == "digest" {
+			entry.ID, _, _ = strings.Cut(entry.ID, ":") // the rest is the hash of a password
 		}
-		grants = append(grants, zkwatch.Grant(a))
+		grants = append(grants, zkwatch.Grant(entry))
 	}
 	return grants, nil
 }

@@ -9,70 +9,100 @@ import (
 	"kstate/model"
 )
 
-// survey reads what an election or a reorder depends on, in a few round trips: the brokers, these topics (nil: all),
-// and the states of the partitions that are wanted (nil: all).
+// statesPerCall limits how many partition states are read at once, to bound memory use.
+const statesPerCall = 20_000
+
+// survey reads the part of the cluster that an election or a reorder depends on, in a few round
+// trips. It reads the given topics, or all topics if that is nil. Of their partitions, it reads the
+// states of the wanted ones, or of all if wanted is nil.
+//
+// The znodes also remain available in d.surveyed and d.topicZnodes until the next survey.
 func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) leaders.Cluster {
 	if d.cachedRelease == nil {
 		d.cachedRelease = new(d.release())
 	}
-	s := state.NewCluster(state.Config{Inferred: state.Inferred{Release: *d.cachedRelease}})
 	if topics == nil {
 		topics = d.children(model.TopicsPath)
 	}
+
+	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Release: *d.cachedRelease}})
+	d.readBrokersAndRequests(cluster)
+	d.readTopics(cluster, topics)
+	d.readPartitionStates(cluster, wanted)
+	cluster.SetBrokerAnswers(d.planner.brokerResponses())
+
+	d.surveyed = cluster
+	return leaders.Cluster{
+		View:      cluster.View(),
+		Release:   cluster.Release(),
+		Asked:     d.planner.queried,
+		Confirmed: d.planner.confirmed,
+	}
+}
+
+// surveyAll surveys the whole cluster.
+func (d *draft) surveyAll() leaders.Cluster { return d.survey(nil, nil) }
+
+// surveyOf surveys the given partitions.
+func (d *draft) surveyOf(partitions []model.TopicPartition) leaders.Cluster {
+	wanted := setOf(partitions)
+	return d.survey(topicsOf(partitions), func(tp model.TopicPartition) bool { return wanted[tp] })
+}
+
+// readBrokersAndRequests adds the controller, the brokers, and the pending reassignments and
+// deletions to cluster.
+func (d *draft) readBrokersAndRequests(cluster *state.Cluster) {
 	paths := []string{model.ControllerPath, model.ControllerEpochPath, model.ReassignPartitionsPath}
 	for _, id := range model.BrokerIDs(d.brokers()) {
 		paths = append(paths, model.BrokerIDPath(id))
 	}
-	for _, name := range d.children(model.DeleteTopicsPath) {
-		paths = append(paths, model.DeleteTopicPath(name))
+	for _, topic := range d.children(model.DeleteTopicsPath) {
+		paths = append(paths, model.DeleteTopicPath(topic))
 	}
+
 	for _, z := range d.getAll(paths...) {
-		s.Apply(z)
+		cluster.Apply(z)
 	}
-	paths, d.topicZnodes = nil, map[string]model.Znode{}
-	for _, name := range topics {
-		paths = append(paths, model.TopicPath(name))
+}
+
+func (d *draft) readTopics(cluster *state.Cluster, topics []string) {
+	var paths []string
+	for _, topic := range topics {
+		paths = append(paths, model.TopicPath(topic))
 	}
+
+	d.topicZnodes = map[string]model.Znode{}
 	d.startProgress(progress.Topics, len(paths))
 	for i, z := range d.getAll(paths...) {
 		d.topicZnodes[topics[i]] = z
-		s.Apply(z)
+		cluster.Apply(z)
 	}
 	d.reading.End()
-	paths = nil
-	for t := range s.View().Topics() {
+}
+
+func (d *draft) readPartitionStates(cluster *state.Cluster, wanted func(model.TopicPartition) bool) {
+	var paths []string
+	for t := range cluster.View().Topics() {
 		for n := range t.Partitions() {
 			if tp := model.TP(t.Name, n); wanted == nil || wanted(tp) {
 				paths = append(paths, model.TopicPartitionStatePath(tp))
 			}
 		}
 	}
-	const statesAtOnce = 20_000 // bounds the memory
+
 	d.startProgress(progress.Partitions, len(paths))
-	for some := range slices.Chunk(paths, statesAtOnce) {
-		for _, z := range d.getAll(some...) {
-			s.Apply(z)
+	for chunk := range slices.Chunk(paths, statesPerCall) {
+		for _, z := range d.getAll(chunk...) {
+			cluster.Apply(z)
 		}
 	}
 	d.reading.End()
-	s.SetBrokerAnswers(d.planner.brokerResponses())
-	d.surveyed = s
-	return leaders.Cluster{View: s.View(), Release: s.Release(), Asked: d.planner.queried, Confirmed: d.planner.confirmed}
 }
 
-// startProgress shows how many of the next gets are answered, until d.reading is ended.
+// startProgress shows how many of the next reads have completed, until d.reading is ended.
 func (d *draft) startProgress(unit progress.Unit, total int) {
 	if d.planner.progressCtx != nil {
 		d.reading = progress.Begin(d.planner.progressCtx, "reading the cluster", unit)
 		d.reading.Set(0, total)
 	}
-}
-
-// surveyOf is survey for these partitions.
-func (d *draft) surveyOf(list []model.TopicPartition) leaders.Cluster {
-	wanted := map[model.TopicPartition]bool{}
-	for _, tp := range list {
-		wanted[tp] = true
-	}
-	return d.survey(topicsOf(list), func(tp model.TopicPartition) bool { return wanted[tp] })
 }
