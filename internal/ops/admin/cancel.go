@@ -18,15 +18,16 @@ import (
 // too. The plan therefore limits the ISR to brokers that are down, because they never received the
 // request to delete.
 func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
-	subject := ""
+	confirmWord := ""
 	if len(topics) == 1 {
-		subject = topics[0]
+		confirmWord = topics[0]
 	}
-	d := p.newDraft("cancel the deletion of "+strings.Join(topics, ", "), subject)
+	d := p.newDraft("cancel the deletion of "+strings.Join(topics, ", "), confirmWord)
 	d.plan.Risk = model.MayLoseData
-	var kept keptPartitions
+
+	var total keptPartitions
 	for _, topic := range topics {
-		_, a, ok := d.readExistingTopic(topic)
+		_, assignment, ok := d.readExistingTopic(topic)
 		if !ok {
 			return d.finish()
 		}
@@ -35,132 +36,184 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 			return d.finish()
 		}
 		if marker.Stat.NumChildren > 0 {
-			d.check("the request can be removed", false, "%s has znodes below it: delete them first", marker.Path)
+			d.refuse("the request can be removed", "%s has znodes below it: delete them first", marker.Path)
 		}
-		d.warnOf(lossOfService, "once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them", topic)
-		d.keepPartitions(topic, &a, &kept)
+
+		d.warnOf(lossOfService,
+			"once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them",
+			topic)
+		kept := d.keepPartitions(topic, &assignment)
+		d.describeKept(topic, kept)
+		total.add(kept)
 		if !marker.Missing {
 			d.delete(marker)
 		}
 	}
+
 	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
 	d.warnOf(lossOfService, "a transaction that ended during the deletion will either hang, or commit or abort with its "+
 		"producer's next one, so read_committed consumers may miss committed records or see aborted ones")
-	d.plan.Outcome = kept.String()
+	d.plan.Outcome = total.String()
+
 	d.moveController()
 	d.checkSize(splitTheChange)
-	if p, move := d.plan, d.plan.follower; move != nil {
-		for _, topic := range topics {
-			p.Watch = append(p.Watch, model.TopicPath(topic))
-		}
-		p.follower = func() Follower {
-			return &cancelDeletionFollower{Follower: move(), topics: topics, czxids: p.effects.topics}
-		}
-	}
+	d.plan.followCancellation(topics)
 	return d.finish()
 }
 
-// checkDeleting accepts a topic without a marker only if the brokers show that its logs are gone. Otherwise a new ISR
-// could replace replicas that have all records.
+// checkDeleting checks that a topic is being deleted, and reports whether it is. Without a marker,
+// the brokers must show that the topic's logs are gone. Otherwise the new ISR could replace replicas
+// that have all the records.
 func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
-	const name = "the topic is marked for deletion"
+	const what = "the topic is marked for deletion"
 	switch {
 	case !marker.Missing:
-		d.check(name, true, "%s exists", marker.Path)
+		d.pass(what, "%s exists", marker.Path)
 		return true
 	case d.planner.queried == nil:
-		d.check(name, false, "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers", topic, marker.Path)
+		d.refuse(what, "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers", topic, marker.Path)
+		return false
 	case d.planner.queried.HalfDeleted()[topic] != state.Yes:
-		d.check(name, false, "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs", topic, marker.Path)
-	default:
-		d.check(name, true, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
-		return true
+		d.refuse(what, "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs", topic, marker.Path)
+		return false
 	}
-	return false
+	d.pass(what, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
+	return true
+}
+
+// keptPartitions sorts partitions by the state they will be in after their deletion is cancelled.
+type keptPartitions struct {
+	untouched int                    // the deletion had not reached them
+	offline   int                    // their records can only be on brokers that are down
+	empty     []model.TopicPartition // no replica is known to have their records
+
+	// doubtful lists the brokers that are down together with another replica of an offline
+	// partition. Any of them may have deleted its log before it went down.
+	doubtful []int32
+}
+
+// add adds the partitions of another topic. It ignores the doubtful brokers, which are reported by topic.
+func (k *keptPartitions) add(other keptPartitions) {
+	k.untouched += other.untouched
+	k.offline += other.offline
+	k.empty = append(k.empty, other.empty...)
+}
+
+func (k *keptPartitions) String() string {
+	return fmt.Sprintf("This will keep %s: %d unchanged, %d offline until a broker returns, %d empty. The controller will be moved.",
+		model.Plural(k.untouched+k.offline+len(k.empty), "partition"), k.untouched, k.offline, len(k.empty))
+}
+
+// keepPartitions works out what is left of each partition of a topic, and plans the new ISRs. Valid
+// states that stay as they are must not change before the write either.
+func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) (kept keptPartitions) {
+	live := model.BrokerIDs(d.brokers())
+	var paths []string
+	for _, partition := range assignment.Partitions {
+		paths = append(paths, model.TopicPartitionStatePath(model.TP(topic, partition.Partition)))
+	}
+
+	for i, z := range d.getAll(paths...) {
+		partition := &assignment.Partitions[i]
+		tp := model.TP(topic, partition.Partition)
+		leadership, present, err := model.DecodePartitionState(z.Path, z.Data)
+		if z.Missing || !present || err != nil {
+			kept.empty = append(kept.empty, tp)
+			continue
+		}
+
+		isr, deletionBegun := state.KeptISR(&leadership.LeaderAndIsr, partition.Replicas, live)
+		switch {
+		case !deletionBegun:
+			kept.untouched++
+			d.requireUnchanged(z)
+			continue
+		case len(isr) == 0:
+			kept.empty = append(kept.empty, tp)
+			d.requireUnchanged(z)
+			continue
+		}
+
+		kept.offline++
+		outlook := "which may still have its records; the others may have been told to delete them"
+		if down := model.Without(partition.Replicas, live); len(down) > 1 {
+			kept.doubtful = append(kept.doubtful, model.Without(down, kept.doubtful)...)
+			outlook = "which may have deleted its records; save the logs of " + state.NameBrokers(down) + " first"
+		}
+		d.expect("%s: offline until you start broker %s, %s", tp, model.JoinIDs(isr), outlook)
+
+		if slices.Equal(leadership.ISR, isr) {
+			d.requireUnchanged(z)
+		} else {
+			leadership.ISR = isr
+			d.setKeepingForeignFields(z, model.EncodePartitionState(leadership))
+		}
+	}
+	slices.Sort(kept.doubtful)
+	return kept
+}
+
+// describeKept adds the effects and warnings that follow from what is left of a topic.
+func (d *draft) describeKept(topic string, kept keptPartitions) {
+	for _, tp := range kept.empty {
+		d.plan.effects.partitions[tp] = effect{deleted: true}
+	}
+
+	if kept.untouched > 0 {
+		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, model.Plural(kept.untouched, "partition"))
+	}
+	if len(kept.doubtful) > 0 {
+		d.warnOf(lossOfRecords, "any of %s may have deleted its logs for %s before it went down. If such a broker leads, the others "+
+			"will delete their records too, so save a copy of those logs before you start any of them", state.NameBrokers(kept.doubtful), topic)
+	}
+	if kept.offline > 0 {
+		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down are gone", topic)
+	}
+	if len(kept.empty) > 0 {
+		d.warnOf(lossOfRecords, "these partitions will come back empty, because every broker that had their records may have been told "+
+			"to delete them: %s", model.FirstOf(kept.empty, maxListed, ", "))
+	}
+}
+
+// followCancellation wraps the follower of the plan's controller move, if it has one, in a
+// cancelDeletionFollower.
+func (p *Plan) followCancellation(topics []string) {
+	newMoveFollower := p.follower
+	if newMoveFollower == nil {
+		return
+	}
+
+	for _, topic := range topics {
+		p.Watch = append(p.Watch, model.TopicPath(topic))
+	}
+	p.follower = func() Follower {
+		return &cancelDeletionFollower{move: newMoveFollower(), topics: topics, czxids: p.effects.topics}
+	}
 }
 
 // cancelDeletionFollower is the Follower for a cancelled deletion. It waits for the controller failover and then
 // checks that the old controller didn't finish deleting the topics.
 type cancelDeletionFollower struct {
-	Follower
+	move   Follower // follows the failover
 	topics []string
-	czxids map[string]int64
+	czxids map[string]int64 // by topic, as the plan found them
 }
 
 func (f *cancelDeletionFollower) Poll(s *state.Cluster, now time.Time) Progress {
-	o := f.Follower.Poll(s, now)
-	gone := slices.DeleteFunc(slices.Clone(f.topics), func(topic string) bool { return s.TopicCzxid(topic) == f.czxids[topic] })
-	if o.Result != Done || len(gone) == 0 {
-		return o
+	failover := f.move.Poll(s, now)
+	if failover.Result != Done {
+		return failover
 	}
-	return Progress{State: "partly", Result: Partly, Text: o.Text + ", but the old controller has finished the deletion of " + strings.Join(gone, ", ")}
-}
 
-// keptPartitions counts partitions by the state they will be in after their deletion is cancelled.
-type keptPartitions struct{ untouched, offline, empty int }
-
-func (k keptPartitions) String() string {
-	return fmt.Sprintf("This will keep %s: %d unchanged, %d offline until a broker returns, %d empty. The controller will be moved.",
-		model.Plural(k.untouched+k.offline+k.empty, "partition"), k.untouched, k.offline, k.empty)
-}
-
-// keepPartitions says what is left of each partition, and plans who still counts as in sync.
-func (d *draft) keepPartitions(topic string, a *model.TopicAssignment, kept *keptPartitions) {
-	live := model.BrokerIDs(d.brokers())
-	var paths []string
-	for i := range a.Partitions {
-		paths = append(paths, model.TopicPartitionStatePath(model.TP(topic, a.Partitions[i].Partition)))
-	}
-	var lost []model.TopicPartition
-	var doubtful []int32 // brokers that are down together with another replica
-	untouched := 0
-	for i, z := range d.getAll(paths...) {
-		tp := model.TP(topic, a.Partitions[i].Partition)
-		l, present, err := model.DecodePartitionState(z.Path, z.Data)
-		isr, begun := state.KeptISR(&l.LeaderAndIsr, a.Partitions[i].Replicas, live)
-		switch {
-		case z.Missing || !present || err != nil:
-			lost = append(lost, tp)
-		case !begun:
-			untouched++
-			d.requireUnchanged(z)
-		case len(isr) == 0:
-			lost = append(lost, tp)
-			d.requireUnchanged(z)
-		default:
-			outlook := "which may still have its records; the others may have been told to delete them"
-			if ids := model.Without(a.Partitions[i].Replicas, live); len(ids) > 1 {
-				doubtful = append(doubtful, model.Without(ids, doubtful)...)
-				outlook = "which may have deleted its records; save the logs of " + state.NameBrokers(ids) + " first"
-			}
-			d.expect("%s: offline until you start broker %s, %s", tp, model.JoinIDs(isr), outlook)
-			if slices.Equal(l.ISR, isr) {
-				d.requireUnchanged(z)
-				continue
-			}
-			l.ISR = isr
-			d.setKeepingForeignFields(z, model.EncodePartitionState(l))
+	var deleted []string
+	for _, topic := range f.topics {
+		if s.TopicCzxid(topic) != f.czxids[topic] {
+			deleted = append(deleted, topic)
 		}
 	}
-	kept.untouched += untouched
-	kept.empty += len(lost)
-	kept.offline += len(paths) - untouched - len(lost)
-	for _, tp := range lost {
-		d.plan.effects.partitions[tp] = effect{deleted: true}
+	if len(deleted) == 0 {
+		return failover
 	}
-	if untouched > 0 {
-		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, model.Plural(untouched, "partition"))
-	}
-	if doubtful != nil {
-		slices.Sort(doubtful)
-		d.warnOf(lossOfRecords, "any of %s may have deleted its logs for %s before it went down. If such a broker leads, the others "+
-			"will delete their records too, so save a copy of those logs before you start any of them", state.NameBrokers(doubtful), topic)
-	}
-	if untouched+len(lost) < len(paths) {
-		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down are gone", topic)
-	}
-	if len(lost) > 0 {
-		d.warnOf(lossOfRecords, "these partitions will come back empty, because every broker that had their records may have been told "+
-			"to delete them: %s", model.FirstOf(lost, maxListed, ", "))
-	}
+	text := failover.Text + ", but the old controller has finished the deletion of " + strings.Join(deleted, ", ")
+	return Progress{State: "partly", Result: Partly, Text: text}
 }
