@@ -11,74 +11,94 @@ import (
 	"kstate/zkwatch"
 )
 
-// aclFor decides on the access control list of a new znode, and returns it as text. Brokers must be
-// able to write below it, and kstate need not have their identity. So on a protected cluster the
-// znode gets the list of its parent.
+// This file chooses the ACLs of new znodes, and explains permission problems to the operator. An ACL
+// is a list of grants, each of which has a scheme, an ID and permissions. As in zkCli, a permission
+// is written as the first letter of create, delete, read, write or admin.
+
+// aclFor chooses the ACL of a new znode and returns it as text. Brokers must be able to write below
+// the znode, and kstate need not have their identity. So on a protected cluster, the znode gets a
+// copy of an existing znode's ACL, and aclFor records that znode in Plan.ACLs.
 func (d *draft) aclFor(path string) string {
-	like := model.ParentPath(path)
-	for d.plans(like) {
-		like = model.ParentPath(like)
+	// The template is the nearest ancestor that already exists.
+	template := model.ParentPath(path)
+	for hasOp(d.plan, model.OpCreate, template) {
+		template = model.ParentPath(template)
 	}
-	grants := d.grants(like)
+	grants := d.grants(template)
 	d.warnOfRights(grants)
-	setACL, _ := d.planner.Settings.Broker.Switch(config.SetACL)
-	if !protects(grants) && setACL { // the brokers protect what they create, and the parents are older than that
-		like = model.ControllerPath
-		grants = d.grants(like)
+
+	// With zookeeper.set.acl, the brokers protect the znodes that they create. An open ancestor is
+	// older than that setting, so /controller is a better template.
+	settings := &d.planner.Settings
+	setACL, _ := settings.Broker.Switch(config.SetACL)
+	if !protects(grants) && setACL {
+		template = model.ControllerPath
+		grants = d.grants(template)
 	}
+
 	switch {
 	case protects(grants):
 		if d.plan.ACLs == nil {
 			d.plan.ACLs = map[string]string{}
 		}
-		d.plan.ACLs[path] = like
+		d.plan.ACLs[path] = template
 		return aclText(grants)
 	case setACL:
-		if d.planner.Settings.Identity {
+		if settings.Identity {
 			d.warnOnce("only kstate's identity will be able to change the new znodes, so the brokers must authenticate to ZooKeeper with " +
 				"the same identity")
 		} else {
 			d.warnOnce("ZooKeeper will reject this: %s", setACLWithoutLogin)
 		}
 		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
-	case d.planner.Settings.Identity && !d.planner.Settings.Broker.Complete():
+	case settings.Identity && !settings.Broker.Complete():
 		d.warnOnce("anyone will be able to change the znodes that kstate creates; if the brokers use zookeeper.set.acl, pass --override " +
 			"zookeeper.set.acl=true")
 	}
 	return "world:anyone:cdrwa"
 }
 
-// setACLWithoutLogin is why ZooKeeper answers INVALIDACL: the ACL "auth" stands for nobody then.
+// setACLWithoutLogin explains ZooKeeper's INVALIDACL error. The scheme "auth" stands for the
+// creator's identities, and a session that hasn't authenticated has none.
 const setACLWithoutLogin = "zookeeper.set.acl in your settings restricts new znodes to their creator, but kstate is not authenticated. " +
 	"Check that these settings belong to this cluster, and use --jaas to authenticate as its brokers do"
 
-// warnOfRights warns if a list does not let kstate create children, as far as that is known.
+// warnOfRights warns if an ACL is known to keep kstate from creating children.
 func (d *draft) warnOfRights(grants []zkwatch.Grant) {
 	if why := d.planner.Settings.explainDenial(grants, "create"); why != "" {
 		d.warnOnce("%s", why)
 	}
 }
 
-// explainDenial says why a list does not let kstate create, write or delete. It is empty unless that is known.
+// explainDenial says why an ACL denies kstate the verb, which is "create", "write" or "delete". It
+// returns "" if the ACL allows it, or if kstate can't tell.
 func (s *Settings) explainDenial(grants []zkwatch.Grant, verb string) string {
 	permission := verb[:1]
-	allows := func(g zkwatch.Grant) bool {
-		return g.Scheme == "ip" || strings.Contains(g.Perms, permission) && (g.Scheme == "world" || slices.Contains(s.KnownAs, g.Scheme+":"+g.ID))
+
+	// A grant by IP address gets the benefit of the doubt.
+	mayAllow := func(g zkwatch.Grant) bool {
+		appliesToKstate := g.Scheme == "world" || slices.Contains(s.KnownAs, g.Scheme+":"+g.ID)
+		return g.Scheme == "ip" || (strings.Contains(g.Perms, permission) && appliesToKstate)
 	}
-	switch only := "only " + grantees(grants, permission) + " may " + verb + " these znodes"; {
-	case len(grants) == 0, slices.ContainsFunc(grants, allows), slices.Contains(s.KnownAs, "super:"):
+	isSuperUser := slices.Contains(s.KnownAs, "super:")
+	if len(grants) == 0 || slices.ContainsFunc(grants, mayAllow) || isSuperUser {
+		return ""
+	}
+
+	rule := "only " + grantees(grants, permission) + " may " + verb + " these znodes"
+	switch {
 	case !s.Identity:
-		return only + ", and kstate is not authenticated. " + howToLogIn(grants, false)
+		return rule + ", and kstate is not authenticated. " + howToLogIn(grants, s.Identity)
 	case s.KnownAs != nil:
-		return only + ", and ZooKeeper knows kstate as " + strings.Join(s.KnownAs, ", ") + ". " + howToLogIn(grants, true)
+		return rule + ", and ZooKeeper knows kstate as " + strings.Join(s.KnownAs, ", ") + ". " + howToLogIn(grants, s.Identity)
 	}
-	return ""
+	return "" // kstate has authenticated, but doesn't know under which names
 }
 
 // LacksLogin reports whether conn is known to lack permission to write the znode at path. It
 // returns false if the ACL can't be read.
 func LacksLogin(ctx context.Context, conn *zkwatch.Conn, path string) bool {
-	grants, _ := conn.Grants(ctx, path) // then it is not known
+	grants, _ := conn.Grants(ctx, path) // an unreadable ACL has no grants
 	if !protects(grants) {
 		return false
 	}
@@ -93,7 +113,8 @@ var logins = []struct{ scheme, advice string }{
 	{"digest", "pass that user with --zookeeper-digest"},
 }
 
-// howToLogIn advises the logins that a list names. Of one that can't be read, any may be right.
+// howToLogIn says how to authenticate with the schemes that an ACL names. If it names none of the
+// logins, perhaps because it couldn't be read, the advice is general.
 func howToLogIn(grants []zkwatch.Grant, loggedIn bool) string {
 	var ways []string
 	for _, login := range logins {
@@ -101,6 +122,7 @@ func howToLogIn(grants []zkwatch.Grant, loggedIn bool) string {
 			ways = append(ways, login.advice)
 		}
 	}
+
 	if ways == nil {
 		return "Authenticate as the brokers do, by passing their files with --properties and --jaas"
 	}
@@ -117,18 +139,20 @@ func (p *Plan) explainNoAuth(conn *zkwatch.Conn, op model.Op) string {
 	if identity != "" {
 		who = "kstate is authenticated as " + identity
 	}
-	guard := op.Path
+
+	// The parent's ACL decides who may create or delete a znode.
+	aclPath := op.Path
 	if op.Kind != model.OpSet {
-		guard = model.ParentPath(guard)
+		aclPath = model.ParentPath(aclPath)
 	}
-	grants, _ := conn.Grants(context.Background(), guard) // the advice can do without them
+	grants, _ := conn.Grants(context.Background(), aclPath) // the advice can do without them
 	if len(grants) > 0 {
-		who = fmt.Sprintf("%s has the ACL %s, and %s", guard, aclText(grants), who)
+		who = fmt.Sprintf("%s has the ACL %s, and %s", aclPath, aclText(grants), who)
 	}
 	return fmt.Sprintf("permission denied; %s. %s. %s", p.notWritten(), who, howToLogIn(grants, identity != ""))
 }
 
-// explainInvalidACL explains a write of which ZooKeeper has refused the access control list.
+// explainInvalidACL explains why ZooKeeper has rejected the ACL of a new znode.
 func (p *Plan) explainInvalidACL(conn *zkwatch.Conn) string {
 	if identity := conn.Identity(); identity != "" {
 		return p.notWritten() + ": ZooKeeper does not accept the ACL of the new znode from " + identity + ". Authenticate as the brokers " +
@@ -137,33 +161,32 @@ func (p *Plan) explainInvalidACL(conn *zkwatch.Conn) string {
 	return p.notWritten() + ": " + setACLWithoutLogin
 }
 
-// plans tells whether the plan creates a znode.
-func (d *draft) plans(path string) bool {
-	return slices.ContainsFunc(d.plan.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind == model.OpCreate && w.Op.Path == path })
-}
-
+// grants reads the ACL of a znode. Like the draft's other reads, it stores a failure in d.err.
 func (d *draft) grants(path string) []zkwatch.Grant {
 	if d.err != nil {
 		return nil
 	}
 	grants, err := d.planner.Source.Grants(context.Background(), path)
 	if err != nil {
-		d.err = &ReadError{path, model.CodeConnectionLoss}
+		d.err = &ReadError{Path: path, Code: model.CodeConnectionLoss}
 	}
 	return grants
 }
 
+// warnOnce adds a warning unless the plan already has it.
 func (d *draft) warnOnce(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.Warnings, text) {
 		d.plan.Warnings = append(d.plan.Warnings, text)
 	}
 }
 
-// protects tells whether a list keeps anybody from creating children.
+// protects reports whether an ACL restricts who may create children.
 func protects(grants []zkwatch.Grant) bool {
-	return len(grants) > 0 && !slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == "world" && strings.Contains(g.Perms, "c") })
+	letsAnyoneCreate := func(g zkwatch.Grant) bool { return g.Scheme == "world" && strings.Contains(g.Perms, "c") }
+	return len(grants) > 0 && !slices.ContainsFunc(grants, letsAnyoneCreate)
 }
 
+// grantees names the identities that have a permission.
 func grantees(grants []zkwatch.Grant, permission string) string {
 	var names []string
 	for _, g := range grants {
@@ -177,16 +200,16 @@ func grantees(grants []zkwatch.Grant, permission string) string {
 	return strings.Join(names, ", ")
 }
 
-// aclText is a list as zkCli takes it.
+// aclText formats an ACL for zkCli, as in "sasl:kafka:cdrwa, world:anyone:r".
 func aclText(grants []zkwatch.Grant) string {
 	var entries []string
 	for _, g := range grants {
-		perms := strings.Map(func(letter rune) rune {
+		perms := ""
+		for _, letter := range "cdrwa" {
 			if strings.ContainsRune(g.Perms, letter) {
-				return letter
+				perms += string(letter)
 			}
-			return -1
-		}, "cdrwa")
+		}
 		entries = append(entries, g.Scheme+":"+g.ID+":"+perms)
 	}
 	return strings.Join(entries, ", ")

@@ -20,13 +20,14 @@ import (
 type Audit struct {
 	file  *userfile.Log
 	spool *spool.Spool
-	by    string
+	by    string // user@host
+
 	// failed, if set, makes the methods asynchronous and receives their errors (see InBackground).
 	failed func(error)
 }
 
 const (
-	auditTimeout    = 10 * time.Second // a file that takes longer for a write counts as failing
+	auditTimeout    = 10 * time.Second // a write that takes longer counts as failed
 	auditSpoolBytes = 16 << 20
 )
 
@@ -42,6 +43,7 @@ func OpenAudit(path string) (*Audit, error) {
 		}
 		path = filepath.Join(dir, "audit.log")
 	}
+
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("audit log %s: %w; %s", path, err, advice)
 	}
@@ -49,13 +51,15 @@ func OpenAudit(path string) (*Audit, error) {
 	if err != nil {
 		return nil, fmt.Errorf("audit log %s: %w; %s", path, err, advice)
 	}
-	write := func(lines []byte) error {
+
+	writeAndSync := func(lines []byte) error {
 		if _, err := f.Write(lines); err != nil {
 			return err
 		}
 		return f.Sync()
 	}
-	return &Audit{file: f, spool: spool.New(spool.Options{Write: write, MaxBytes: auditSpoolBytes}), by: whoami()}, nil
+	queue := spool.New(spool.Options{Write: writeAndSync, MaxBytes: auditSpoolBytes})
+	return &Audit{file: f, spool: queue, by: whoami()}, nil
 }
 
 // InBackground returns a non-blocking view of the same log for callers that must not wait, such as
@@ -70,21 +74,26 @@ func (a *Audit) InBackground(failed func(error)) *Audit {
 // CheckAudit returns an error if OpenAudit would fail for path, as far as that can be determined
 // without creating anything.
 func CheckAudit(path string) error {
-	if userfile.IsSpecial(path) { // a trial would end the reader of a pipe
+	// Opening and closing a pipe would make its reader stop.
+	if userfile.IsSpecial(path) {
 		return nil
 	}
+
 	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
 	if errors.Is(err, os.ErrNotExist) {
 		err = userfile.CheckCreatable(path)
 	} else if err == nil {
 		err = f.Close()
 	}
-	if err != nil && !errors.Is(err, os.ErrNotExist) { // a missing directory would be made
+
+	// A missing directory is no problem, because OpenAudit creates it.
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("audit log %s: %w", path, err)
 	}
 	return nil
 }
 
+// whoami returns the current user and host as user@host.
 func whoami() string {
 	name, host := "unknown", "unknown"
 	if u, err := user.Current(); err == nil {
@@ -129,7 +138,8 @@ type WriteRecord struct {
 func RecordOf(w *model.PlannedWrite) WriteRecord {
 	r := WriteRecord{Op: w.Op.Kind.String(), Path: w.Op.Path, ACL: w.ACL}
 	if w.Op.Kind != model.OpCreate {
-		r.Version, r.Old = &w.Op.Version, model.MaskedPayload(w.Op.Path, w.Before.Data)
+		r.Version = &w.Op.Version
+		r.Old = model.MaskedPayload(w.Op.Path, w.Before.Data)
 	}
 	if w.Op.Kind == model.OpCreate || w.Op.Kind == model.OpSet {
 		r.New = model.MaskedPayload(w.Op.Path, w.Op.Data)
@@ -142,15 +152,19 @@ func (a *Audit) Intent(p *model.Plan, session int64) error {
 	r := a.record(p, "intent", session)
 	for i := range p.Writes {
 		w := RecordOf(&p.Writes[i])
-		if w.ACL = ""; p.Writes[i].Op.Kind == model.OpCheck {
-			w.Old = nil
+		w.ACL = "" // the log omits ACLs
+		if p.Writes[i].Op.Kind == model.OpCheck {
+			w.Old = nil // a version check replaces no data
 		}
 		r.Writes = append(r.Writes, w)
 	}
 	r.Request = p.Request
+
 	err := a.write(r)
-	if errors.Is(err, spool.ErrTimeout) { // the intent may reach the file later, and must not stand alone there
-		_ = a.InBackground(func(error) {}).Outcome(p, session, "refused, because the audit log did not answer")
+	if errors.Is(err, spool.ErrTimeout) {
+		// The intent may still reach the file, where it must not appear without an outcome.
+		ignoreError := func(error) {}
+		_ = a.InBackground(ignoreError).Outcome(p, session, "refused, because the audit log did not answer")
 	}
 	return err
 }
@@ -169,35 +183,48 @@ func (a *Audit) End(p *model.Plan, session int64, text string) error {
 	return a.write(r)
 }
 
+// record returns a record with the fields that all stages share. A session of 0 is left out.
 func (a *Audit) record(p *model.Plan, stage string, session int64) *auditRecord {
-	r := &auditRecord{At: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Stage: stage, By: a.by, Process: os.Getpid(), Plan: p.Number,
-		What: p.What, Source: p.Source, ClusterID: p.ClusterID}
+	r := &auditRecord{
+		At:        time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
+		Stage:     stage,
+		By:        a.by,
+		Process:   os.Getpid(),
+		Plan:      p.Number,
+		What:      p.What,
+		Source:    p.Source,
+		ClusterID: p.ClusterID,
+	}
 	if session != 0 {
 		r.Session = fmt.Sprintf("0x%x", uint64(session))
 	}
 	return r
 }
 
+// write queues a record and waits until it is on disk. For a log from InBackground, the wait happens
+// on another goroutine, but the record is still queued at once, which keeps records in order.
 func (a *Audit) write(r *auditRecord) error {
 	line, err := json.Marshal(r)
 	if err != nil {
 		return fmt.Errorf("audit log: %w", err)
 	}
-	batch, err := a.spool.Add(append(model.PrintableJSON(line), '\n'))
-	wait := func() error {
-		if err == nil {
-			err = batch.Wait(auditTimeout)
+
+	batch, queueErr := a.spool.Add(append(model.PrintableJSON(line), '\n'))
+	awaitSync := func() error {
+		if queueErr != nil {
+			return fmt.Errorf("audit log: %w", queueErr)
 		}
-		if err != nil {
+		if err := batch.Wait(auditTimeout); err != nil {
 			return fmt.Errorf("audit log: %w", err)
 		}
 		return nil
 	}
 	if a.failed == nil {
-		return wait()
+		return awaitSync()
 	}
+
 	go func() {
-		if err := wait(); err != nil {
+		if err := awaitSync(); err != nil {
 			a.failed(err)
 		}
 	}()
