@@ -274,3 +274,6 @@ func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	}
 	return Progress{State: "done", Result: Done, Text: fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)}
 }
+
+// summary returns the state and the text as one line.
+func (p *Progress) summary() string { return p.State + ": " + p.Text }

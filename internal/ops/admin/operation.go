@@ -22,17 +22,25 @@ import (
 
 // An Operation is a planned change to a cluster. CLI commands execute it with Run. The dashboard uses the
 // observe.Operation methods instead: Plan, then Write once the operator has confirmed, then Poll.
+//
+// A change takes one of three routes. A plan with batches is handed to a batchRun. Any other plan is
+// sent as a request to the controller if the request field is set, and written to ZooKeeper if not.
 type Operation struct {
-	admin      *Administrator
-	plan       *Plan
-	planFunc   PlanFunc
-	plannedAt  time.Time
-	seed       [32]byte                              // seeds the plan's random choices, so that the recheck repeats them
-	request    func(context.Context) (string, error) // if set, sends a request to the controller instead of writing znodes
-	rejection  func() *Progress                      // if set, returns the request's failure, or nil if it was accepted
-	follower   Follower
-	background *backgroundRun // the batch run started by Write, if any
+	admin *Administrator
 
+	// The plan, and what the recheck needs to make it again.
+	plan      *Plan
+	plannedAt time.Time
+	planFunc  PlanFunc
+	seed      [32]byte // seeds the plan's random choices, so that the recheck repeats them
+
+	// For a change that is sent to the controller.
+	request   func(context.Context) (string, error) // sends it, and summarizes the response
+	rejection func() *Progress                      // if set, describes what the controller rejected, or returns nil
+
+	// Set once the change is under way.
+	follower    Follower
+	background  *backgroundRun              // the batch run started by Write, if any
 	abandonment atomic.Pointer[Abandonment] // set by Administrator.Abandon
 }
 
@@ -47,11 +55,15 @@ type RunOptions struct {
 	Tell     func(Progress)                              // called with each progress update
 }
 
-// notFollowed is the last word on a change with a Timeout of 0.
+// follows reports whether to wait for the outcome of the change.
+func (opt *RunOptions) follows() bool { return opt.Timeout != 0 }
+
+// notFollowed is the final message for a change whose outcome kstate doesn't wait for.
 const notFollowed = "not followed (--timeout 0), so the outcome is unknown"
 
-// stillFresh is the age up to which a plan that needs no confirmation is as current as a second one would be.
-const stillFresh = 250 * time.Millisecond
+// maxUncheckedAge is how old a plan that needs no confirmation may be and still skip the recheck. A
+// second plan would be no more current.
+const maxUncheckedAge = 250 * time.Millisecond
 
 // Run executes the operation. It shows the plan, asks for confirmation, rechecks the plan, writes
 // it and follows the outcome. It returns the last progress, or nil if there is none.
@@ -63,32 +75,27 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	if err := opt.Show(p); err != nil {
 		return nil, err
 	}
-	switch {
-	case p.Refused() != "":
+	if p.Refused() != "" {
 		return nil, fmt.Errorf("cannot %s: %s", p.What, p.Refused())
-	case opt.DryRun || p.Nothing != "":
-		if !opt.DryRun {
-			if err := c.plan.saveFile(); err != nil {
-				return nil, err
-			}
-		}
-		if UnderWay(p) {
-			end, err = c.awaitEarlier(&opt)
-		}
-		if left := cmp.Or(c.plan.shortfall, leaders.Shortfall(p.Leaders)); left != "" && (err == nil || opt.DryRun) {
-			return partlyDone(left)
-		}
-		return end, err
-	case opt.Ask != nil && c.plan.electsNobody: // a script that has confirmed already gets the controller's answers
+	}
+	if opt.DryRun || p.Nothing != "" {
+		return c.runWithoutWriting(&opt)
+	}
+
+	// Don't ask the operator to confirm elections that will all fail. A script that has confirmed in
+	// advance goes ahead, and gets the controller's responses.
+	needsConfirmation := opt.Ask != nil
+	if needsConfirmation && c.plan.electsNobody {
 		const why = "no leader can be elected now, so nothing was written"
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
+
 	if c.admin.Audit == nil {
 		if c.admin.Audit, err = OpenAudit(opt.AuditLog); err != nil {
 			return nil, err
 		}
 	}
-	if opt.Ask != nil {
+	if needsConfirmation {
 		typed, err := opt.Ask(p.Asks())
 		if err != nil {
 			return nil, err
@@ -97,11 +104,12 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 			return nil, fmt.Errorf("you did not type %s, so nothing was written", p.Asks())
 		}
 	}
-	if opt.Ask != nil || time.Since(c.plannedAt) > stillFresh {
+	if needsConfirmation || time.Since(c.plannedAt) > maxUncheckedAge {
 		if err := c.recheck(); err != nil {
 			return nil, err
 		}
 	}
+
 	c.admin.reconnectTimeout = cmp.Or(opt.Timeout, batchTimeout)
 	if c.plan.batches != nil {
 		return c.newRun(c.admin.Ctx, opt).run()
@@ -113,10 +121,31 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	return end, err
 }
 
-func partlyDone(left string) (*Progress, error) {
-	return &Progress{State: "partly", Result: Partly, Text: left}, errors.New(left)
+// runWithoutWriting is the rest of Run for a dry run, or for a plan that has nothing to write.
+func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error) {
+	if !opt.DryRun {
+		if err := c.plan.saveFile(); err != nil {
+			return nil, err
+		}
+	}
+	if UnderWay(c.Plan()) {
+		end, err = c.awaitEarlier(opt)
+	}
+
+	// A dry run doesn't wait for earlier work, so its error gives way to a shortfall.
+	shortfall := cmp.Or(c.plan.shortfall, leaders.Shortfall(c.plan.Leaders))
+	if shortfall != "" && (err == nil || opt.DryRun) {
+		return partlyDone(shortfall)
+	}
+	return end, err
 }
 
+// partlyDone returns Run's results for a plan that leaves out part of its goal.
+func partlyDone(shortfall string) (*Progress, error) {
+	return &Progress{State: "partly", Result: Partly, Text: shortfall}, errors.New(shortfall)
+}
+
+// sendAndFollow is the rest of Run for a plan without batches.
 func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 	if _, err := c.send(c.admin.Ctx); err != nil {
 		return nil, err
@@ -127,75 +156,110 @@ func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 			return end, errors.New(end.Text)
 		}
 	}
-	if opt.Timeout == 0 || c.follower == nil {
-		if opt.Timeout == 0 {
-			opt.Tell(Progress{State: "requested", Text: notFollowed})
-		}
+
+	if !opt.follows() {
+		opt.Tell(Progress{State: "requested", Text: notFollowed})
+		return nil, nil
+	}
+	if c.follower == nil {
 		return nil, nil
 	}
 	end, err := c.follow(opt, "written")
 	if end != nil {
-		if failed := c.admin.Audit.End(c.Plan(), c.admin.Conn.State().SessionID, end.State+": "+end.Text); failed != nil {
-			err = errors.Join(err, failed)
+		if auditErr := c.admin.recordEnd(c.Plan(), end.summary()); auditErr != nil {
+			err = errors.Join(err, auditErr)
 		}
 	}
 	return end, err
 }
 
-// follow reports the progress until the change has ended or the time is over. begun says how it has started.
-func (c *Operation) follow(opt *RunOptions, begun string) (*Progress, error) {
-	w, err := Watch(c.admin.Conn, c.plan)
+// follow reports progress until the change ends or the timeout expires. Its errors begin with
+// howStarted, as in "written, but not finished within 1m0s".
+func (c *Operation) follow(opt *RunOptions, howStarted string) (*Progress, error) {
+	watcher, err := Watch(c.admin.Conn, c.plan)
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
-	defer w.Close()
+	defer watcher.Close()
+
 	ctx, cancel := context.WithTimeout(c.admin.Ctx, opt.Timeout)
 	defer cancel()
 	defer progress.Begin(ctx, "waiting for the outcome", progress.Nothing).End()
-	end, err := w.Follow(c.follower, ctx.Done(), opt.Tell)
-	if err != nil {
-		return nil, source.Unknown(err)
-	}
-	if end.Result == Open && c.admin.isDisconnected() {
-		return &Progress{State: end.State, Text: errDisconnected.Error()}, source.Unknown(fmt.Errorf("%s, but %w", begun, errDisconnected))
-	}
-	text := end.State + ": " + end.Text
+	end, err := watcher.Follow(c.follower, ctx.Done(), opt.Tell)
 	switch {
+	case err != nil:
+		return nil, source.Unknown(err)
 	case end.Result == Done:
+		return &end, nil
 	case end.Result != Open:
-		err = errors.New(text)
-	case c.admin.Ctx.Err() != nil:
-		err = fmt.Errorf("%s, but kstate was stopped before it finished: %s", begun, text)
-	default:
-		err = fmt.Errorf("%s, but not finished within %v: %s", begun, opt.Timeout, text)
+		return &end, errors.New(end.summary())
 	}
-	if end.Result == Open && !end.Blocked {
-		err = source.Unknown(err)
+
+	// The change is still open. Without a connection, its last progress is out of date.
+	if c.admin.Conn.State().Phase != zkwatch.Connected {
+		err = fmt.Errorf("%s, but %w", howStarted, errDisconnected)
+		return &Progress{State: end.State, Text: errDisconnected.Error()}, source.Unknown(err)
 	}
-	return &end, err
+	if c.admin.Ctx.Err() != nil {
+		err = fmt.Errorf("%s, but kstate was stopped before it finished: %s", howStarted, end.summary())
+	} else {
+		err = fmt.Errorf("%s, but not finished within %v: %s", howStarted, opt.Timeout, end.summary())
+	}
+	if end.Blocked {
+		return &end, err // the outcome is known: the change waits for the operator
+	}
+	return &end, source.Unknown(err)
 }
 
-// errDisconnected replaces the last progress of a change, which is out of date.
 var errDisconnected = errors.New("the ZooKeeper connection was lost, so the outcome is unknown")
 
-func (a *Administrator) isDisconnected() bool { return a.Conn.State().Phase != zkwatch.Connected }
+// send records the plan in the audit log, and then writes its znodes or sends its request. It returns
+// a message for the operator. Cancelling ctx ends the wait for ZooKeeper after a lost response.
+func (c *Operation) send(ctx context.Context) (string, error) {
+	c.follower = c.plan.Follower()
+	if c.request != nil {
+		return c.sendRequest()
+	}
+
+	c.admin.writing.RLock()
+	defer c.admin.writing.RUnlock()
+	err := c.execute(ctx)
+	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
+		err = source.Unknown(err)
+	}
+	return "written", err
+}
+
+// sendRequest sends the request to the controller, between its two records in the audit log.
+func (c *Operation) sendRequest() (string, error) {
+	session := c.admin.Conn.State().SessionID
+	intent := c.plan.Plan
+	intent.Request = c.plan.auditRequest
+	if err := c.admin.Audit.Intent(&intent, session); err != nil {
+		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
+	}
+
+	text, err := c.request(c.admin.Ctx)
+	outcome := text
+	if err != nil {
+		outcome = err.Error()
+	}
+	if auditErr := c.admin.Audit.Outcome(c.Plan(), session, outcome); auditErr != nil {
+		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr))
+	}
+	if err == nil {
+		return text, nil
+	}
+
+	// Only a refusal is a definite failure. A lack of permission is an UnknownError, as it is for a write.
+	if refusal, ok := errors.AsType[*client.Refusal](err); ok && !refusal.Unauthorized() {
+		return text, err
+	}
+	return text, source.Unknown(err)
+}
 
 // Plan returns the plan for the operator to confirm.
 func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
-
-// StatusCommand returns a command line, without connection flags, that shows the change's current status.
-func (c *Operation) StatusCommand() string {
-	p := c.plan
-	switch {
-	case len(p.Topics) == 0:
-		return "kstate why controller"
-	case len(p.Topics) > 1, p.batches != nil && len(p.batches.list) > 1: // Topics may lack those of later batches
-		return "kstate topics describe"
-	case slices.Contains(p.effects.erased, p.Topics[0]):
-		return "kstate why topic " + model.QuoteTopic(p.Topics[0])
-	}
-	return "kstate topics describe --topic " + model.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
-}
 
 // Write rechecks a confirmed plan and then executes it. It returns a message for the operator.
 func (c *Operation) Write() (string, error) {
@@ -205,6 +269,7 @@ func (c *Operation) Write() (string, error) {
 	if c.plan.batches != nil {
 		return c.startBatches()
 	}
+
 	text, err := c.send(c.admin.Ctx)
 	if err == nil && c.follower != nil {
 		c.admin.unfinished.Store(c, nil)
@@ -212,66 +277,71 @@ func (c *Operation) Write() (string, error) {
 	return text, err
 }
 
-// send records the plan, and writes its znodes or sends its request. ctx ends the wait for a lost response.
-func (c *Operation) send(ctx context.Context) (string, error) {
-	c.follower = c.plan.Follower()
-	if c.request == nil {
-		c.admin.writing.RLock()
-		defer c.admin.writing.RUnlock()
-		err := c.execute(ctx)
-		if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
-			err = source.Unknown(err)
-		}
-		return "written", err
-	}
-	session := c.admin.Conn.State().SessionID
-	intent := c.plan.Plan
-	intent.Request = c.plan.auditRequest
-	if err := c.admin.Audit.Intent(&intent, session); err != nil {
-		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
-	}
-	text, err := c.request(c.admin.Ctx)
-	outcome := text
-	if err != nil {
-		outcome = err.Error()
-	}
-	if failed := c.admin.Audit.Outcome(c.Plan(), session, outcome); failed != nil {
-		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", failed))
-	}
-	if refusal, refused := errors.AsType[*client.Refusal](err); err != nil && (!refused || refusal.Unauthorized()) {
-		err = source.Unknown(err)
-	}
-	return text, err
-}
-
-// Poll reports the change's progress according to the znodes in s.
-func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, l model.PlanLine, done bool) {
+// Poll reports the change's progress according to the znodes in s. Once the change has ended, it
+// records that in the audit log.
+func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line model.PlanLine, done bool) {
 	if c.background != nil {
 		return c.background.poll(now)
 	}
 	if c.follower == nil {
 		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
 	}
-	o := c.abandonment.Load().progress()
-	if o == nil {
-		o = new(c.follower.Poll(s, now))
-		if o.Result == Open && c.plan.Erases && c.admin.Held.Load() { // the follower would blame the brokers for the time that passes
-			o = &Progress{State: "held", Text: "the controller is paused or in slow motion"}
-		}
-		if o.Blocked && c.plan.Erases { // the findings of a dashboard know more than the znodes
-			o.Text = "the deletion queue shows what is blocking it"
-		}
+
+	current := c.pollForDashboard(s, now)
+	line = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: current.summary()}
+	if current.Result == Open {
+		return current.State, line, false
 	}
-	l = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: o.State + ": " + o.Text}
-	switch o.Result {
-	case Partly, Refused:
-		l.Level = model.Warn
+
+	if current.Result == Partly || current.Result == Refused {
+		line.Level = model.Warn
 	}
-	if o.Result != Open {
-		c.admin.unfinished.Delete(c)
-		if err := c.admin.Audit.End(c.Plan(), c.admin.Conn.State().SessionID, l.Text); err != nil {
-			l.Level, l.Text = model.Error, l.Text+"; "+err.Error()
-		}
+	c.admin.unfinished.Delete(c)
+	if err := c.admin.recordEnd(c.Plan(), line.Text); err != nil {
+		line.Level = model.Error
+		line.Text += "; " + err.Error()
 	}
-	return o.State, l, o.Result != Open
+	return current.State, line, true
+}
+
+// pollForDashboard polls the follower, and corrects its result where the dashboard knows more than
+// the znodes show.
+func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
+	if withdrawal := c.abandonment.Load().progress(); withdrawal != nil {
+		return *withdrawal
+	}
+
+	current := c.follower.Poll(s, now)
+	if !c.plan.Erases {
+		return current
+	}
+
+	// A deletion's follower would blame the brokers for the time that passes during a pause.
+	if current.Result == Open && c.admin.Held.Load() {
+		return Progress{State: "held", Text: "the controller is paused or in slow motion"}
+	}
+	if current.Blocked {
+		current.Text = "the deletion queue shows what is blocking it"
+	}
+	return current
+}
+
+// StatusCommand returns a command line, without connection flags, that shows the change's current status.
+func (c *Operation) StatusCommand() string {
+	p := c.plan
+	hasLaterBatches := p.batches != nil && len(p.batches.list) > 1 // Topics may lack their topics
+	switch {
+	case len(p.Topics) == 0:
+		return "kstate why controller"
+	case len(p.Topics) > 1 || hasLaterBatches:
+		return "kstate topics describe"
+	case slices.Contains(p.effects.erased, p.Topics[0]):
+		return "kstate why topic " + model.QuoteTopic(p.Topics[0])
+	}
+	return "kstate topics describe --topic " + model.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
+}
+
+// recordEnd records the final result of a change in the audit log.
+func (a *Administrator) recordEnd(p *model.Plan, text string) error {
+	return a.Audit.End(p, a.Conn.State().SessionID, text)
 }
