@@ -11,12 +11,14 @@ import (
 	"kstate/model"
 )
 
-// electInEngine plans an election by a strategy for which Kafka has neither a request nor a znode.
-func (a *Administrator) electInEngine(s model.Strategy, scope electionScope) (*Operation, error) {
-	op, err := a.Prepare(func(p *Planner) (*Plan, error) { return p.electInEngine(s, scope) })
+// electInEngine prepares an election with a strategy for which Kafka has neither a request nor a
+// znode. Only kstate's own controller can run it, so a.Engine must be set.
+func (a *Administrator) electInEngine(strategy model.Strategy, scope electionScope) (*Operation, error) {
+	op, err := a.Prepare(func(p *Planner) (*Plan, error) { return p.electInEngine(strategy, scope) })
 	if err != nil {
 		return nil, err
 	}
+
 	op.request = func(ctx context.Context) (string, error) {
 		_, err := a.Engine.Ask(ctx, op.plan.Ask)
 		return "the controller ran the election", err
@@ -24,48 +26,62 @@ func (a *Administrator) electInEngine(s model.Strategy, scope electionScope) (*O
 	return op, nil
 }
 
-func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, error) {
-	d := p.newDraft(fmt.Sprintf("elect leaders using the %s strategy", s), scope.topic)
-	c := d.surveyElection(scope)
+// electInEngine plans such an election as a single request, without batches.
+func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*Plan, error) {
+	d := p.newDraft(fmt.Sprintf("elect leaders using the %s strategy", strategy), scope.topic)
+	v := d.surveyElection(scope).View
 	if d.refused() {
 		return d.finish()
 	}
-	planned, _ := d.planElections(c.View, s, scope)
-	changes := slices.DeleteFunc(planned.Changes, func(x model.LeaderChange) bool {
-		return scope.onlyOffline && c.View.PartitionState(x.TopicPartition) != model.OfflinePartition
-	})
+
+	elections, _ := d.planElections(v, strategy, scope)
+	changes := elections.Changes
+	if scope.onlyOffline {
+		changes = slices.DeleteFunc(changes, func(c model.LeaderChange) bool {
+			return v.PartitionState(c.TopicPartition) != model.OfflinePartition
+		})
+	}
 	if len(changes) == 0 {
 		d.plan.Nothing = "no partitions are eligible for this election"
 		return d.finish()
 	}
-	list := partitionsOf(changes)
-	d.plan.Topics = topicsOf(list)
-	d.addRequest(fmt.Sprintf("%s election for %s", s, model.Plural(len(list), "partition")), viaEngine, whatif.Names(list), &model.OperatorElects{Strategy: s, Partitions: list})
+
+	partitions := partitionsOf(changes)
+	title := fmt.Sprintf("%s election for %s", strategy, model.Plural(len(partitions), "partition"))
+	d.addRequest(title, viaEngine, whatif.Names(partitions), &model.OperatorElects{Strategy: strategy, Partitions: partitions})
+	d.plan.Topics = topicsOf(partitions)
 	d.plan.Follow = "the leaders"
 	d.plan.follower = func() Follower { return &engineElectionFollower{changes: changes} }
 	return d.finish()
 }
 
-// A engineElectionFollower is a Follower that checks whether an election run by kstate's own controller
-// produced the planned leaders.
+// An engineElectionFollower checks whether an election run by kstate's own controller produced the
+// planned leaders.
 type engineElectionFollower struct {
-	changes []model.LeaderChange
-	requestTracker
+	changes     []model.LeaderChange
+	missedSince time.Time // when a partition was first seen without its planned leader
 }
 
 func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	var missed []model.TopicPartition
 	for _, c := range f.changes {
-		if l := s.View().Leadership(c.TopicPartition); l == nil || l.Leader != c.Leader || l.Leader == model.NoLeader {
+		l := s.View().Leadership(c.TopicPartition)
+		if l == nil || l.Leader != c.Leader || l.Leader == model.NoLeader {
 			missed = append(missed, c.TopicPartition)
 		}
 	}
+
 	text := fmt.Sprintf("%d of %s with the planned leader", len(f.changes)-len(missed), model.Plural(len(f.changes), "partition"))
-	switch {
-	case missed == nil:
+	if len(missed) == 0 {
 		return Progress{State: "done", Result: Done, Text: text}
-	case f.over(false, now):
-		return Progress{State: "partly", Result: Partly, Text: text + "; not " + model.FirstOf(missed, maxListed, ", ")}
 	}
-	return Progress{State: "running", Text: text}
+
+	// This election has no request znode, so wait as long as for a request that was never seen.
+	if f.missedSince.IsZero() {
+		f.missedSince = now
+	}
+	if now.Sub(f.missedSince) < unseenRequestTimeout {
+		return Progress{State: "running", Text: text}
+	}
+	return Progress{State: "partly", Result: Partly, Text: text + "; not " + model.FirstOf(missed, maxListed, ", ")}
 }

@@ -12,13 +12,33 @@ import (
 	"kstate/model"
 )
 
+// A Follower reports a change's progress from successive states of the cluster.
+//
+// The znodes of one state are not read at the same instant. A follower may therefore see a request
+// disappear before it sees the effect, or never see the request at all. It waits a little before it
+// concludes that a change has failed.
+type Follower interface {
+	Poll(s *state.Cluster, now time.Time) Progress
+}
+
+const (
+	// settleDelay is how long to wait for a request's effect once the request is gone.
+	settleDelay = time.Second
+	// unseenRequestTimeout is how long to wait for a request to appear. After that, the controller
+	// is assumed to have removed it before it could be read.
+	unseenRequestTimeout = 3 * time.Second
+	// unseenTopicTimeout is how long to wait for a new topic to appear. After that, the topic is
+	// assumed to have been deleted again.
+	unseenTopicTimeout = 20 * time.Second
+)
+
 // A Result says how a change ended, or that it is still open.
 type Result uint8
 
 const (
-	Open    Result = iota // not yet
-	Done                  // as requested
-	Partly                // only some of it
+	Open    Result = iota // the change hasn't ended yet
+	Done                  // it ended as requested
+	Partly                // only some of it was done
 	Refused               // the controller did not do it, or somebody undid it
 )
 
@@ -27,7 +47,8 @@ type Progress struct {
 	State   string // a one-word summary, e.g. "running"
 	Text    string // a sentence for the operator
 	Result  Result
-	Blocked bool                    // the change is waiting for the operator, e.g. to start a broker
+	Blocked bool // the change is waiting for the operator, e.g. to start a broker
+
 	Leads   []ElectionOutcome       // per-partition results of a finished election
 	Denied  []client.ReassignResult // partitions whose reassignment the controller rejected
 	Missed  []leaders.Miss          // batched partitions that didn't end up as planned
@@ -36,6 +57,9 @@ type Progress struct {
 
 	Moved, Moves int // finished and total partitions of a running reassignment
 }
+
+// summary returns the state and the text as one line.
+func (p *Progress) summary() string { return p.State + ": " + p.Text }
 
 // An ElectionOutcome is the result of an election for one partition. Error is empty if the
 // partition has the planned leader.
@@ -48,204 +72,231 @@ type ElectionOutcome struct {
 	Verified bool // the broker has confirmed that it is the leader
 }
 
-// A Follower reports a change's progress from successive states of the cluster.
-type Follower interface {
-	Poll(s *state.Cluster, now time.Time) Progress
-}
-
-const (
-	// settleDelay is how long to wait for the effect after the request is gone: the parts of
-	// the tree are read side by side, so the effect may be seen later.
-	settleDelay = time.Second
-	// unseenRequestTimeout is when a request that was never seen counts as over: a controller may remove
-	// it before it can be read.
-	unseenRequestTimeout = 3 * time.Second
-	// unseenTopicTimeout is when a new topic that was never seen counts as deleted again.
-	unseenTopicTimeout = 20 * time.Second
-)
-
 // A requestTracker tracks a request znode, which the controller deletes when it has finished the work.
 type requestTracker struct {
-	seen bool
-	gone time.Time // when the znode was first seen missing
+	wasSeen      bool
+	missingSince time.Time // zero while the znode exists
 }
 
-// over tells that the request is gone for good.
-func (r *requestTracker) over(there bool, now time.Time) bool {
-	switch {
-	case there:
-		r.seen, r.gone = true, time.Time{}
+// observe records whether the znode exists.
+func (r *requestTracker) observe(exists bool, now time.Time) {
+	if exists {
+		r.wasSeen = true
+		r.missingSince = time.Time{}
+	} else if r.missingSince.IsZero() {
+		r.missingSince = now
+	}
+}
+
+// isOver reports whether the request has been missing for so long that its effects must be visible.
+func (r *requestTracker) isOver(now time.Time) bool {
+	if r.missingSince.IsZero() {
 		return false
-	case r.gone.IsZero():
-		r.gone = now
 	}
-	if r.seen {
-		return now.Sub(r.gone) >= settleDelay
+	if r.wasSeen {
+		return now.Sub(r.missingSince) >= settleDelay
 	}
-	return now.Sub(r.gone) >= unseenRequestTimeout
+	return now.Sub(r.missingSince) >= unseenRequestTimeout
 }
 
-// A newPartitionsFollower is a Follower that waits until every new partition has a leader.
+// A newPartitionsFollower waits until every new partition has a leader.
 type newPartitionsFollower struct {
-	topic    string
-	czxid    int64 // the topic znode's czxid; 0 for a new topic that isn't visible yet
-	from, to int32 // the new partitions are in the range [from, to)
-	since    time.Time
+	topic     string
+	czxid     int64 // the topic znode's czxid; 0 for a new topic that isn't visible yet
+	from, to  int32 // the new partitions are in the range [from, to)
+	firstPoll time.Time
 }
 
-func (w *newPartitionsFollower) Poll(s *state.Cluster, now time.Time) Progress {
-	czxid := s.TopicCzxid(w.topic)
-	if w.since.IsZero() {
-		w.since = now
+func (f *newPartitionsFollower) Poll(s *state.Cluster, now time.Time) Progress {
+	czxid := s.TopicCzxid(f.topic)
+	if f.firstPoll.IsZero() {
+		f.firstPoll = now
 	}
-	if w.czxid == 0 {
-		w.czxid = czxid
+	if f.czxid == 0 {
+		f.czxid = czxid
 	}
-	switch {
-	case czxid != w.czxid, czxid == 0 && now.Sub(w.since) >= unseenTopicTimeout:
-		return Progress{State: "withdrawn", Result: Refused, Text: "topic " + w.topic + " is gone: someone deleted it"}
-	case czxid == 0:
+
+	exists := czxid != 0
+	wasDeleted := czxid != f.czxid // it may have been recreated since
+	neverAppeared := !exists && now.Sub(f.firstPoll) >= unseenTopicTimeout
+	if wasDeleted || neverAppeared {
+		return Progress{State: "withdrawn", Result: Refused, Text: "topic " + f.topic + " is gone: someone deleted it"}
+	}
+	if !exists {
 		return Progress{State: "queued", Text: "written, but not visible yet"}
 	}
+
 	v := s.View()
-	led, none := 0, ""
-	for n := w.from; n < w.to; n++ {
-		tp := model.TP(w.topic, n)
+	withLeader := 0
+	firstWithout := ""
+	for n := f.from; n < f.to; n++ {
+		tp := model.TP(f.topic, n)
 		if l := v.Leadership(tp); l != nil && l.Leader >= 0 {
-			led++
-		} else if none == "" {
-			none = tp.String()
+			withLeader++
+		} else if firstWithout == "" {
+			firstWithout = tp.String()
 		}
 	}
-	total := int(w.to - w.from)
-	if led == total {
-		return Progress{State: "done", Result: Done, Text: fmt.Sprintf("%d of %s with a leader", total, model.Plural(total, "partition"))}
+
+	total := int(f.to - f.from)
+	text := fmt.Sprintf("%d of %s with a leader", withLeader, model.Plural(total, "partition"))
+	if withLeader == total {
+		return Progress{State: "done", Result: Done, Text: text}
 	}
-	return Progress{State: "running", Text: fmt.Sprintf("%d of %s with a leader; the first without one is %s", led, model.Plural(total, "partition"), none)}
+	return Progress{State: "running", Text: text + "; the first without one is " + firstWithout}
 }
 
-// A deletionFollower is the Follower for a topic deletion. It delegates to observe.Deletion once the
-// request is visible.
+// A deletionFollower follows a topic deletion. It delegates to an observe.Deletion once the request
+// is visible.
 type deletionFollower struct {
-	topic string
-	czxid int64 // the topic znode's czxid
-	requestTracker
-	d *observe.Deletion
+	topic    string
+	czxid    int64 // the topic znode's czxid
+	request  requestTracker
+	deletion *observe.Deletion // nil until the request has been seen
 }
 
 // Poll implements Follower. The State that it returns is one of the observe.DeletionState values.
 func (f *deletionFollower) Poll(s *state.Cluster, now time.Time) Progress {
-	v := s.View()
-	if f.d == nil {
-		marked := v.IsQueued(f.topic)
-		over := f.over(marked, now)
-		switch {
-		case marked:
-			f.d = observe.FollowDeletion(f.topic, f.czxid, s, now.UnixMilli())
-		case s.TopicCzxid(f.topic) != f.czxid:
-			return Progress{State: string(observe.DeletionDone), Result: Done, Text: observe.WhyDone(s, f.topic)}
-		case !over:
-			return Progress{State: "queued", Text: "written, but not visible yet"}
-		default:
-			return Progress{State: string(observe.DeletionRefused), Result: Refused, Text: observe.WhyDropped}
+	if f.deletion == nil {
+		isRequested := s.View().IsQueued(f.topic)
+		f.request.observe(isRequested, now)
+		if !isRequested {
+			return f.progressWithoutRequest(s, now)
 		}
+		f.deletion = observe.FollowDeletion(f.topic, f.czxid, s, now.UnixMilli())
 	}
-	st, _ := f.d.Poll(s, now.UnixMilli())
-	o := Progress{State: string(st.State), Text: st.Why, Blocked: len(st.BlockedBy) > 0}
-	if st.State == observe.DeletionQueued && st.Why == "" {
-		o.Text = "requested; the controller has not started yet"
-	}
+
+	status, _ := f.deletion.Poll(s, now.UnixMilli())
+	p := Progress{State: string(status.State), Text: status.Why, Blocked: len(status.BlockedBy) > 0}
 	switch {
-	case st.State == observe.DeletionDone:
-		o.Result = Done
-	case st.State == observe.DeletionDropped:
-		o.State, o.Result = string(observe.DeletionRefused), Refused
-	case st.State.Over():
-		o.Result = Refused
+	case status.State == observe.DeletionQueued && status.Why == "":
+		p.Text = "requested; the controller has not started yet"
+	case status.State == observe.DeletionDone:
+		p.Result = Done
+	case status.State == observe.DeletionDropped:
+		p.State = string(observe.DeletionRefused)
+		p.Result = Refused
+	case status.State.Over():
+		p.Result = Refused
 	}
-	return o
+	return p
 }
 
-// A reassignmentFollower is the Follower for a set of partition reassignments.
+// progressWithoutRequest describes a deletion whose request hasn't been seen. Either the request
+// isn't visible yet, or the controller has already handled it.
+func (f *deletionFollower) progressWithoutRequest(s *state.Cluster, now time.Time) Progress {
+	switch {
+	case s.TopicCzxid(f.topic) != f.czxid:
+		return Progress{State: string(observe.DeletionDone), Result: Done, Text: observe.WhyDone(s, f.topic)}
+	case f.request.isOver(now):
+		return Progress{State: string(observe.DeletionRefused), Result: Refused, Text: observe.WhyDropped}
+	}
+	return Progress{State: "queued", Text: "written, but not visible yet"}
+}
+
+// A reassignmentFollower follows a set of partition reassignments.
 type reassignmentFollower struct {
 	list     []model.PartitionReassignment
 	expected map[model.TopicPartition]effect
-	ended    time.Time // when all the reassignments were first seen to have ended
-	requestTracker
+	request  requestTracker
+	endedAt  time.Time // when all the reassignments were first seen to have ended
 }
 
 func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
-	v := s.View()
-	z, there := s.Znode(model.ReassignPartitionsPath)
-	over := f.over(there, now)
-	done, moving, stays := 0, "", ""
-	begun := false // a partition that was on its target from the start does not show that
-	for i := range f.list {
-		e := &f.list[i]
-		a := v.Assignment(e.TopicPartition)
-		switch {
-		case a.IsBeingReassigned():
-			if moving == "" {
-				moving = fmt.Sprintf("%s: adding %s, removing %s, in sync %s", e.TopicPartition, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing), isrText(v, e.TopicPartition))
-			}
-		case slices.Equal(a.Replicas, e.Replicas):
-			done++
-			begun = begun || !slices.Equal(f.expected[e.TopicPartition].from, e.Replicas)
-		case len(a.Replicas) == 0:
-			stays = e.TopicPartition.String() + " is gone: someone deleted its topic"
-		case stays == "":
-			stays = fmt.Sprintf("%s is on %s", e.TopicPartition, model.IDsOrNone(a.Replicas))
-		}
+	request, isRequested := s.Znode(model.ReassignPartitionsPath)
+	f.request.observe(isRequested, now)
+
+	status := f.status(s.View())
+	total := len(f.list)
+	text := fmt.Sprintf("%d of %s moved", status.onTarget, model.Plural(total, "partition"))
+	if status.moving != "" {
+		return Progress{State: "running", Text: text + "; " + status.moving, Moved: status.onTarget, Moves: total}
 	}
-	text := fmt.Sprintf("%d of %s moved", done, model.Plural(len(f.list), "partition"))
+
+	// No partition is moving, so the controller has either finished or not started yet.
 	switch {
-	case moving != "":
-		return Progress{State: "running", Text: text + "; " + moving, Moved: done, Moves: len(f.list)}
-	case done == len(f.list) && !(there && f.waitsIn(z)):
-		return f.conclude(v, text, now)
-	case there && begun:
-		return Progress{State: "running", Text: text, Moved: done, Moves: len(f.list)}
-	case there:
+	case status.onTarget == total && (!isRequested || !f.isListedIn(request)):
+		if f.endedAt.IsZero() {
+			f.endedAt = now
+		}
+		return f.progressAfterMoves(s.View(), text, now)
+	case isRequested && status.anyMoved:
+		return Progress{State: "running", Text: text, Moved: status.onTarget, Moves: total}
+	case isRequested:
 		return Progress{State: "queued", Text: "requested; " + text}
-	case !over:
+	case !f.request.isOver(now):
 		return Progress{State: "queued", Text: text}
-	case done == 0:
-		return Progress{State: "refused", Result: Refused, Text: "the controller dropped the request and moved nothing: " + stays + "; see its log for the reason"}
+	case status.onTarget == 0:
+		text = "the controller dropped the request and moved nothing: " + status.offTarget + "; see its log for the reason"
+		return Progress{State: "refused", Result: Refused, Text: text}
 	}
-	return Progress{State: "partly", Result: Partly, Text: text + "; " + stays}
+	return Progress{State: "partly", Result: Partly, Text: text + "; " + status.offTarget}
 }
 
-// conclude is for moves that have all ended. A partition that was to have a leader then must have one.
-func (f *reassignmentFollower) conclude(v *model.View, text string, now time.Time) Progress {
-	var offline []model.TopicPartition
-	for i := range f.list {
-		tp := f.list[i].TopicPartition
-		if leader := f.expected[tp].leader; leader != nil && *leader != model.NoLeader && !v.Partition(tp).IsOnline() {
-			offline = append(offline, tp)
+// A reassignmentStatus summarizes where the partitions of a reassignmentFollower are.
+type reassignmentStatus struct {
+	onTarget  int    // the number of partitions that have exactly their target replicas
+	anyMoved  bool   // one of them had other replicas at first, so the controller has started
+	moving    string // describes the first partition that is being reassigned, if any
+	offTarget string // describes a partition that is neither moving nor on its target, if any
+}
+
+func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus) {
+	for _, move := range f.list {
+		tp := move.TopicPartition
+		current := v.Assignment(tp)
+		switch {
+		case current.IsBeingReassigned():
+			if status.moving == "" {
+				status.moving = fmt.Sprintf("%s: adding %s, removing %s, in sync %s",
+					tp, model.IDsOrNone(current.Adding), model.IDsOrNone(current.Removing), isrText(v, tp))
+			}
+		case slices.Equal(current.Replicas, move.Replicas):
+			status.onTarget++
+			if !slices.Equal(f.expected[tp].from, move.Replicas) {
+				status.anyMoved = true
+			}
+		case len(current.Replicas) == 0:
+			status.offTarget = tp.String() + " is gone: someone deleted its topic"
+		case status.offTarget == "":
+			status.offTarget = fmt.Sprintf("%s is on %s", tp, model.IDsOrNone(current.Replicas))
 		}
 	}
-	if f.ended.IsZero() {
-		f.ended = now
+	return status
+}
+
+// progressAfterMoves describes reassignments that have all ended. They count as done only if each
+// partition that was predicted to have a leader has one.
+func (f *reassignmentFollower) progressAfterMoves(v *model.View, text string, now time.Time) Progress {
+	var offline []model.TopicPartition
+	for _, move := range f.list {
+		leader := f.expected[move.TopicPartition].leader
+		expectsLeader := leader != nil && *leader != model.NoLeader
+		if expectsLeader && !v.Partition(move.TopicPartition).IsOnline() {
+			offline = append(offline, move.TopicPartition)
+		}
 	}
+
 	switch {
-	case offline == nil:
+	case len(offline) == 0:
 		return Progress{State: "done", Result: Done, Text: text}
-	case now.Sub(f.ended) < settleDelay:
+	case now.Sub(f.endedAt) < settleDelay:
 		return Progress{State: "running", Text: text}
 	}
-	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
-		text, model.FirstOf(offline, maxListed, ", "), model.PartitionAsSubject(offline[0]).Arguments())}
+	text = fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
+		text, model.FirstOf(offline, maxListed, ", "), model.PartitionAsSubject(offline[0]).Arguments())
+	return Progress{State: "partly", Result: Partly, Text: text}
 }
 
-// waitsIn tells whether a request in ZooKeeper names one of the partitions. Moves of others may keep it
-// there for long.
-func (f *reassignmentFollower) waitsIn(z model.Znode) bool {
-	entries, err := model.DecodeReassignPartitions(z.Path, z.Data)
-	named := map[model.TopicPartition]bool{}
-	for i := range entries {
-		named[entries[i].TopicPartition] = true
+// isListedIn reports whether a request znode names one of f's partitions, or is invalid. That the
+// znode exists proves little, because other reassignments may keep it there for a long time.
+func (f *reassignmentFollower) isListedIn(request model.Znode) bool {
+	entries, err := model.DecodeReassignPartitions(request.Path, request.Data)
+	if err != nil {
+		return true
 	}
-	return err != nil || slices.ContainsFunc(f.list, func(e model.PartitionReassignment) bool { return named[e.TopicPartition] })
+	listed := setOf(partitionsMoved(entries))
+	return slices.ContainsFunc(f.list, func(move model.PartitionReassignment) bool { return listed[move.TopicPartition] })
 }
 
 func isrText(v *model.View, tp model.TopicPartition) string {
@@ -255,17 +306,21 @@ func isrText(v *model.View, tp model.TopicPartition) string {
 	return "unknown"
 }
 
-// A controllerMoveFollower is a Follower that waits for a new controller to be elected.
+// A controllerMoveFollower waits for a new controller to be elected. Its fields describe the old one.
 type controllerMoveFollower struct {
-	from, epoch int32
-	czxid       int64 // the czxid of /controller under the old controller
+	from  int32 // its broker ID
+	epoch int32
+	czxid int64 // the czxid of its /controller znode
 }
 
 func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	c := s.Controller()
-	z, there := s.Znode(model.ControllerPath)
+	z, exists := s.Znode(model.ControllerPath)
+
+	// The new epoch and the new znode may become visible in either order, so wait for both.
+	isOldZnode := exists && z.Stat.Czxid == f.czxid
 	switch {
-	case c.Epoch <= f.epoch, there && z.Stat.Czxid == f.czxid: // either may be seen first
+	case c.Epoch <= f.epoch || isOldZnode:
 		return Progress{State: "running", Text: fmt.Sprintf("waiting for broker %d to resign; no broker has taken over yet", f.from)}
 	case c.ID < 0:
 		return Progress{State: "running", Text: "there is no controller"}
@@ -274,6 +329,3 @@ func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	}
 	return Progress{State: "done", Result: Done, Text: fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)}
 }
-
-// summary returns the state and the text as one line.
-func (p *Progress) summary() string { return p.State + ": " + p.Text }
