@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,26 +24,32 @@ import (
 // An Administrator plans changes to a cluster. It implements observe.Administrator for the
 // dashboard in admin and control mode.
 type Administrator struct {
-	Ctx      context.Context
-	Conn     *zkwatch.Conn // nil if planning from a saved snapshot, in which case nothing can be written
-	Planner  *Planner
-	Audit    *Audit          // opened by Operation.Run if nil
-	Brokers  *client.Client  // sends requests to the controller; may be nil
-	Engine   Engine          // replaces Brokers in control mode; otherwise nil
+	Ctx     context.Context
+	Conn    *zkwatch.Conn // nil if planning from a saved snapshot, in which case nothing can be written
+	Planner *Planner
+	Audit   *Audit // opened by Operation.Run if nil
+
+	// The routes to the controller. Without either, changes are written to ZooKeeper.
+	Brokers *client.Client // sends requests to the controller; may be nil
+	Engine  Engine         // replaces Brokers in control mode; otherwise nil
+
 	Probe    *probe.Prober   // queries the brokers during planning; may be nil
 	ProbeOff func() bool     // reports whether the operator has turned off broker queries; may be nil
 	Saved    *state.Snapshot // the snapshot that Planner reads if Conn is nil
 	Held     atomic.Bool     // the Engine is paused or in slow motion
 
-	stages     *progress.Task                   // planning progress (see CountStages); may be nil
-	checker    leaderChecker                    // replaces Probe during a change; nil except in tests
-	unfinished sync.Map                         // set of the dashboard's *Operation values that are written but unfinished
-	fallback   atomic.Pointer[client.Client]    // created on demand by prepareViaFallback
-	lastRun    atomic.Pointer[backgroundRun]    // the dashboard's most recent batch run
-	savedOrder atomic.Pointer[model.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
+	stages  *progress.Task // planning progress (see CountStages); may be nil
+	checker leaderChecker  // replaces Probe during a change; nil except in tests
 
-	// reconnectTimeout is how long a write whose response was lost waits for a reconnection. The dashboard leaves
-	// it at 0, meaning no limit, so that an outcome doesn't stay unknown once it can be read.
+	// The dashboard's state.
+	unfinished sync.Map                         // set of the *Operation values that are written but unfinished
+	lastRun    atomic.Pointer[backgroundRun]    // the most recent batch run
+	savedOrder atomic.Pointer[model.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
+	fallback   atomic.Pointer[client.Client]    // created on demand by connectFallback
+
+	// reconnectTimeout is how long a write whose response was lost waits for a reconnection. The
+	// dashboard leaves it at 0, meaning no limit, so that an outcome doesn't stay unknown once it
+	// can be read.
 	reconnectTimeout time.Duration
 	writing          sync.RWMutex // read-locked by each write until its outcome is in the audit log
 }
@@ -52,17 +57,27 @@ type Administrator struct {
 // Connect connects to the cluster's ZooKeeper and sets a.Conn and a.Planner. If dryRun is set, the
 // connection is read-only.
 func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (err error) {
-	if opt.SetACL, _ = s.Broker.Switch(config.SetACL); !dryRun {
+	opt.SetACL, _ = s.Broker.Switch(config.SetACL)
+	if !dryRun {
 		opt.Gate = zkwatch.Admin()
 	}
-	if a.Conn, err = source.Connect(a.Ctx, opt); err != nil {
+	a.Conn, err = source.Connect(a.Ctx, opt)
+	if err != nil {
 		return err
 	}
-	if s.Identity = a.Conn.Identity() != ""; s.Identity {
+
+	s.Identity = a.Conn.Identity() != ""
+	if s.Identity {
 		s.KnownAs = a.Conn.WhoAmI(a.Ctx)
 	}
-	a.Planner = &Planner{Source: a.Conn, Name: a.Conn.Address().String(), Settings: s, Pace: leaders.Pace{Pause: leaders.DefaultPause}, progressCtx: a.Ctx}
-	a.Planner.canAbandon = a.Engine != nil
+	a.Planner = &Planner{
+		Source:      a.Conn,
+		Name:        a.Conn.Address().String(),
+		Settings:    s,
+		Pace:        leaders.Pace{Pause: leaders.DefaultPause},
+		canAbandon:  a.Engine != nil,
+		progressCtx: a.Ctx,
+	}
 	return nil
 }
 
@@ -73,16 +88,13 @@ func (a *Administrator) Close() {
 	}
 	for key := range a.unfinished.Range {
 		op := key.(*Operation)
-		end := "kstate was stopped before the change finished; the request remains in effect"
-		if attempt := op.abandonment.Load(); attempt != nil {
-			p := cmp.Or(attempt.progress(), &Progress{State: "unknown", Text: attempt.Error()})
-			end = p.State + ": " + p.Text
-		}
-		_ = a.Audit.End(op.Plan(), a.Conn.State().SessionID, end) // a failure could no longer be shown
+		_ = a.recordEnd(op.Plan(), op.endAtExit()) // it is too late to show a failure
 	}
 	if a.Conn != nil {
 		a.Conn.Close()
 	}
+
+	// Writes in progress still have to record their outcomes.
 	a.writing.Lock()
 	defer a.writing.Unlock()
 	if a.Audit != nil {
@@ -93,19 +105,36 @@ func (a *Administrator) Close() {
 	}
 }
 
+// endAtExit returns the audit log's final entry for a change that is unfinished when kstate exits.
+func (c *Operation) endAtExit() string {
+	attempt := c.abandonment.Load()
+	if attempt == nil {
+		return "kstate was stopped before the change finished; the request remains in effect"
+	}
+	if p := attempt.progress(); p != nil {
+		return p.summary()
+	}
+	return "unknown: " + attempt.Error()
+}
+
 // Plan prepares an operation for a dashboard command. It doesn't change the cluster.
 func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
-	ch, err := a.prepareCommand(c)
+	op, err := a.prepareCommand(c)
 	if err != nil {
 		return nil, err
 	}
-	if b := a.lastRun.Load(); ch.plan.batches != nil && b != nil && !b.isOver() {
-		ch.plan.Check("no other leader change is in progress", false, "leaders are already being moved; wait for that to finish or stop it")
+
+	run := a.lastRun.Load()
+	if op.plan.batches != nil && run != nil && !run.isOver() {
+		op.plan.refuse("no other leader change is in progress", "leaders are already being moved; wait for that to finish or stop it")
 	}
-	if UnderWay(ch.Plan()) { // the dashboard follows only what it has written, and must not call this nothing to do
-		ch.plan.Check("the change was not requested before", false, ch.plan.Nothing)
+
+	// The dashboard follows only what it has written itself. It must not present work that is still
+	// running as nothing to do.
+	if UnderWay(op.Plan()) {
+		op.plan.refuse("the change was not requested before", op.plan.Nothing)
 	}
-	return ch, nil
+	return op, nil
 }
 
 func (a *Administrator) prepareCommand(c model.Command) (*Operation, error) {
@@ -129,27 +158,34 @@ func (a *Administrator) prepareCommand(c model.Command) (*Operation, error) {
 	case model.RunElection:
 		return a.planElection(c)
 	case model.MoveLeaders:
-		c.Order = cmp.Or(c.Order, a.SavedOrder())
+		if c.Order == nil {
+			c.Order = a.SavedOrder()
+		}
 		return a.planLeaders(c)
 	}
 	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
 }
 
+// planReassignment prepares the dashboard's reassignment of one partition, or its cancellation. It
+// writes a znode unless the command is a cancellation or kstate is the controller.
 func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 	if !c.Cancel && a.Engine == nil {
 		return a.Prepare(func(p *Planner) (*Plan, error) {
 			return p.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
 		})
 	}
-	if a.via() == "" {
+	if a.via() == viaZooKeeper {
 		return nil, errors.New(NoCancelFromOutside)
 	}
+
 	targets := []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}
-	ch, err := a.AskReassignment(targets)
+	op, err := a.AskReassignment(targets)
 	if err != nil {
 		return nil, err
 	}
-	ch.request = func(ctx context.Context) (string, error) {
+
+	// Operation.Write doesn't look for rejected partitions, so the request itself must fail on one.
+	op.request = func(ctx context.Context) (string, error) {
 		results, err := a.reassign(ctx, targets)
 		for _, r := range results {
 			if r.Error != model.ErrNone {
@@ -158,32 +194,45 @@ func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 		}
 		return "accepted", err
 	}
-	return ch, nil
+	return op, nil
 }
 
+// planElection prepares the dashboard's election, choosing the route by its strategy.
 func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
-	if why := NoWayFromOutside(c.Strategy, true); why != "" && a.Engine == nil {
+	const canSendRequests = true // through the fallback client, if need be
+	if why := NoWayFromOutside(c.Strategy, canSendRequests); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
 	}
+
 	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline}
-	switch s := c.Scope.Subject; s.Kind {
+	switch subject := c.Scope.Subject; subject.Kind {
 	case model.TopicSubject:
-		scope.topic = s.Topic
+		scope.topic = subject.Topic
 	case model.PartitionSubject, model.ReplicaSubject:
-		scope.topic, scope.partitions = s.Topic, []int32{s.Partition}
+		scope.topic = subject.Topic
+		scope.partitions = []int32{subject.Partition}
 	case model.BrokerSubject:
-		scope.broker = s.Broker
+		scope.broker = subject.Broker
 	}
-	switch preferred := c.Strategy == model.PreferredStrategy; {
-	case !slices.Contains(leaders.Elections, c.Strategy):
+	if !slices.Contains(leaders.Elections, c.Strategy) {
 		return a.electInEngine(c.Strategy, scope)
-	case scope.broker != model.NoBroker && !preferred:
+	}
+
+	// Every Kafka release accepts a preferred election through ZooKeeper.
+	if c.Strategy == model.PreferredStrategy {
+		if scope.broker != model.NoBroker {
+			return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(scope.broker) })
+		}
+		return a.Prepare(func(p *Planner) (*Plan, error) {
+			return p.Elect(c.Strategy, scope.topic, scope.partitions, viaZooKeeper)
+		})
+	}
+
+	// An unclean election needs a request to the controller.
+	if scope.broker != model.NoBroker {
 		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
-	case scope.broker != model.NoBroker:
-		return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(scope.broker) })
-	case preferred: // every release takes the znode
-		return a.Prepare(func(p *Planner) (*Plan, error) { return p.Elect(c.Strategy, scope.topic, scope.partitions, "") })
-	case a.lacksRoute():
+	}
+	if a.lacksRoute() {
 		return a.prepareViaFallback(func(p *Planner, via string) (*Plan, error) {
 			return p.Elect(c.Strategy, scope.topic, scope.partitions, via)
 		})

@@ -238,3 +238,6 @@ func NoWayFromOutside(s model.Strategy, wire bool) string {
 	return "this election runs as part of a controlled shutdown. Stop the broker (SIGTERM, kafka-server-stop), and the controller will " +
 		"elect new leaders"
 }
+
+// viaZooKeeper is the route of a change that is written as a znode.
+const viaZooKeeper = ""
