@@ -34,38 +34,43 @@ type Engine interface {
 	RetractWrite(created []string)
 }
 
-// viaEngine names the Engine in plans.
+// viaEngine is the route of a request to the Engine, as plans show it.
 const viaEngine = "kstate's own controller"
 
-// checkEngine refuses a plan that overlooks what a paused controller is about to do: ZooKeeper does not show that yet.
+// checkEngine refuses a plan if the paused controller has urgent work. ZooKeeper doesn't show the
+// effects of that work yet, so the plan can't have taken them into account.
 func (a *Administrator) checkEngine(p *Plan) error {
 	if a.Engine == nil || p.takeover {
 		return nil
 	}
+
 	urgent, err := a.Engine.Urgent(a.Ctx)
 	if urgent != "" {
-		p.Check("the controller has nothing urgent to do", false, urgent+", and the paused controller has not handled that yet; let it continue first")
+		p.refuse("the controller has nothing urgent to do", urgent+", and the paused controller has not handled that yet; let it continue first")
 	}
 	return err
 }
 
-// execute writes the plan. An Engine hears of that first, because ZooKeeper does not show who has made a request.
+// execute writes the plan to ZooKeeper. If there is an Engine, execute notifies it first, because
+// ZooKeeper doesn't show who has made a request.
 func (c *Operation) execute(ctx context.Context) error {
 	a := c.admin
 	if a.Engine == nil {
 		return Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
 	}
+
 	var created []string
 	for i := range c.plan.Writes {
 		if op := &c.plan.Writes[i].Op; op.Kind == model.OpCreate {
 			created = append(created, op.Path)
 		}
 	}
+
 	err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
-	if err == nil {
-		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
-	} else {
+	if err != nil {
 		err = fmt.Errorf("%s: %w", c.plan.notWritten(), err)
+	} else {
+		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
 	}
 	if !mayHaveWritten(err) {
 		a.Engine.RetractWrite(created)
@@ -79,7 +84,8 @@ func (a *Administrator) AwaitWrites() {
 	defer a.writing.Unlock()
 }
 
-// stepTimeout is how long the dashboard waits for a step of a batch. The operator may step through it.
+// stepTimeout returns how long the dashboard waits for one step of a batch. It is long in control
+// mode, where the operator may be stepping through the controller's work.
 func (a *Administrator) stepTimeout() time.Duration {
 	if a.Engine != nil {
 		return time.Hour
@@ -87,12 +93,13 @@ func (a *Administrator) stepTimeout() time.Duration {
 	return batchTimeout
 }
 
-// electLeaders sends ElectLeaders to the controller, whichever that is.
+// electLeaders sends an ElectLeaders request to the Engine, or else to the cluster's controller.
 func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders) ([]model.ElectionResult, error) {
 	if a.Engine == nil {
 		c := a.requestClient()
 		return c.ElectLeaders(ctx, r.Type, r.Partitions, c.Timeout)
 	}
+
 	response, err := a.Engine.Ask(ctx, r)
 	if err != nil {
 		return nil, err
@@ -100,21 +107,24 @@ func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders)
 	return response.(*model.ElectLeadersResponse).Results, nil
 }
 
-// reassign sends AlterPartitionReassignments to the controller, whichever that is.
-func (a *Administrator) reassign(ctx context.Context, targets []model.ReassignmentTarget) (results []client.ReassignResult, err error) {
+// reassign sends an AlterPartitionReassignments request to the Engine, or else to the cluster's controller.
+func (a *Administrator) reassign(ctx context.Context, targets []model.ReassignmentTarget) ([]client.ReassignResult, error) {
 	if a.Engine == nil {
 		c := a.requestClient()
 		return c.Reassign(ctx, targets, c.Timeout)
 	}
+
 	response, err := a.Engine.Ask(ctx, &model.AlterPartitionReassignments{Partitions: targets})
 	if err != nil {
 		return nil, err
 	}
-	answer := response.(*model.AlterPartitionReassignmentsResponse)
-	if answer.Error != model.ErrNone {
-		return nil, fmt.Errorf("the controller rejected the reassignment: %s", answer.Error)
+	altered := response.(*model.AlterPartitionReassignmentsResponse)
+	if altered.Error != model.ErrNone {
+		return nil, fmt.Errorf("the controller rejected the reassignment: %s", altered.Error)
 	}
-	for _, p := range answer.Partitions {
+
+	var results []client.ReassignResult
+	for _, p := range altered.Partitions {
 		results = append(results, client.ReassignResult{TopicPartition: p.TopicPartition, Error: p.Error})
 	}
 	return results, nil

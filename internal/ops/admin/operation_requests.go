@@ -11,80 +11,8 @@ import (
 	"kstate/model"
 )
 
-// prepareRequest is Prepare for a request. For a live cluster, it also checks that the brokers
-// belong to the same cluster as the znodes, and adds the result to the plan.
-func (a *Administrator) prepareRequest(plan PlanFunc) (*Operation, error) {
-	return a.prepareRequestVia(a.Brokers, plan)
-}
-
-// prepareRequestVia is requested for the brokers of a client, which may be nil.
-func (a *Administrator) prepareRequestVia(brokers *client.Client, plan PlanFunc) (*Operation, error) {
-	ch, err := a.Prepare(plan)
-	if err != nil || a.Conn == nil || brokers == nil {
-		return ch, err
-	}
-	ctx, cancel := context.WithTimeout(a.Ctx, brokers.Timeout)
-	defer cancel()
-	id, err := brokers.ClusterID(ctx)
-	if err != nil {
-		return nil, source.Unknown(err)
-	}
-	ch.plan.SameCluster(id, brokers.Via)
-	return ch, nil
-}
-
-// AskReassignment prepares an operation that sends an AlterPartitionReassignments request.
-func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
-	return a.prepareReassignment(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
-}
-
-// prepareReassignment is Prepare for a plan that may have such a request.
-func (a *Administrator) prepareReassignment(plan PlanFunc) (*Operation, error) {
-	ch, err := a.prepareRequest(plan)
-	if err != nil || ch.plan.batches != nil {
-		return ch, err
-	}
-	request, asks := ch.plan.Ask.(*model.AlterPartitionReassignments)
-	if !asks {
-		return ch, nil
-	}
-	targets := request.Partitions
-	var refused []client.ReassignResult
-	ch.request = func(ctx context.Context) (string, error) {
-		results, err := a.reassign(ctx, targets)
-		for _, r := range results {
-			if r.Error != model.ErrNone {
-				refused = append(refused, r)
-			}
-		}
-		return fmt.Sprintf("%d of %d accepted", len(results)-len(refused), len(results)), err
-	}
-	ch.rejection = func() *Progress {
-		if len(refused) == 0 {
-			return nil
-		}
-		first := &refused[0]
-		end := &Progress{State: "partly", Result: Partly, Denied: refused,
-			Text: fmt.Sprintf("%d of %d rejected, "+
-				"starting with %s: %s %s", len(refused), len(targets), first.TopicPartition, first.Error, first.Message)}
-		if len(refused) == len(targets) {
-			end.State, end.Result = "refused", Refused
-		}
-		return end
-	}
-	return ch, nil
-}
-
-// via names the brokers that get requests; it is empty if kstate can only write znodes.
-func (a *Administrator) via() string {
-	if a.Engine != nil {
-		return viaEngine
-	}
-	if a.Brokers == nil {
-		return ""
-	}
-	return a.Brokers.Via
-}
+// These methods prepare the operations that may send a request to the controller instead of writing
+// znodes. Which of the two they do depends on Administrator.via.
 
 // Elect prepares a preferred or unclean election (see Planner.Elect). If a.Brokers or a.Engine is
 // set, the operation sends a request to the controller instead of writing a znode.
@@ -111,21 +39,113 @@ func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.Restore(f, a.via()) })
 }
 
-// lastBatchWait is how long the controller may still work on the batch of a kstate that was killed.
+// AskReassignment prepares an operation that sends an AlterPartitionReassignments request.
+func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
+	return a.prepareReassignment(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
+}
+
+// via returns the route that changes take: viaEngine, the brokers' addresses, or else viaZooKeeper.
+func (a *Administrator) via() string {
+	switch {
+	case a.Engine != nil:
+		return viaEngine
+	case a.Brokers != nil:
+		return a.Brokers.Via
+	}
+	return viaZooKeeper
+}
+
+// prepareRequest is like Prepare. For a live cluster, it also checks that a.Brokers belong to the
+// same cluster as the znodes, and adds the result to the plan.
+func (a *Administrator) prepareRequest(plan PlanFunc) (*Operation, error) {
+	return a.prepareRequestVia(a.Brokers, plan)
+}
+
+// prepareRequestVia is like prepareRequest, but uses the given client, which may be nil.
+func (a *Administrator) prepareRequestVia(brokers *client.Client, plan PlanFunc) (*Operation, error) {
+	op, err := a.Prepare(plan)
+	if err != nil || a.Conn == nil || brokers == nil {
+		return op, err
+	}
+
+	ctx, cancel := context.WithTimeout(a.Ctx, brokers.Timeout)
+	defer cancel()
+	id, err := brokers.ClusterID(ctx)
+	if err != nil {
+		return nil, source.Unknown(err)
+	}
+	op.plan.SameCluster(id, brokers.Via)
+	return op, nil
+}
+
+// prepareReassignment is like prepareRequest. If the plan has an AlterPartitionReassignments
+// request, it sets up the operation to send it. A batch run sends its own requests instead.
+func (a *Administrator) prepareReassignment(plan PlanFunc) (*Operation, error) {
+	op, err := a.prepareRequest(plan)
+	if err != nil || op.plan.batches != nil {
+		return op, err
+	}
+
+	if request, ok := op.plan.Ask.(*model.AlterPartitionReassignments); ok {
+		call := &reassignmentCall{admin: a, targets: request.Partitions}
+		op.request = call.send
+		op.rejection = call.rejection
+	}
+	return op, nil
+}
+
+// A reassignmentCall sends an AlterPartitionReassignments request and remembers the partitions that
+// the controller has rejected.
+type reassignmentCall struct {
+	admin    *Administrator
+	targets  []model.ReassignmentTarget
+	rejected []client.ReassignResult
+}
+
+func (c *reassignmentCall) send(ctx context.Context) (string, error) {
+	results, err := c.admin.reassign(ctx, c.targets)
+	for _, r := range results {
+		if r.Error != model.ErrNone {
+			c.rejected = append(c.rejected, r)
+		}
+	}
+	return fmt.Sprintf("%d of %d accepted", len(results)-len(c.rejected), len(results)), err
+}
+
+// rejection returns the final progress of a request with rejected partitions, or nil if there were none.
+func (c *reassignmentCall) rejection() *Progress {
+	if len(c.rejected) == 0 {
+		return nil
+	}
+
+	first := &c.rejected[0]
+	text := fmt.Sprintf("%d of %d rejected, starting with %s: %s %s",
+		len(c.rejected), len(c.targets), first.TopicPartition, first.Error, first.Message)
+	if len(c.rejected) == len(c.targets) {
+		return &Progress{State: "refused", Result: Refused, Text: text, Denied: c.rejected}
+	}
+	return &Progress{State: "partly", Result: Partly, Text: text, Denied: c.rejected}
+}
+
+// lastBatchWait is how long the controller may still be working on the batch of a killed kstate.
 const lastBatchWait = 10 * time.Second
 
-// awaitLastBatch waits for requests that have just been written, so that a run can be started again at once.
-// The plan reports one that is still there.
+// awaitLastBatch waits for recently written request znodes to disappear, so that an interrupted run
+// can be restarted at once. It ignores errors, because the plan reports a request that is still there.
 func (a *Administrator) awaitLastBatch() {
 	if a.Conn == nil {
 		return
 	}
+
 	requests, _ := model.ReadZnodes(a.Conn.Do, "plan", model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
 	for _, z := range requests {
-		if left := lastBatchWait - time.Since(time.UnixMilli(z.Stat.Ctime)); !z.Missing && left > 0 {
-			ctx, cancel := context.WithTimeout(a.Ctx, min(left, lastBatchWait))
-			_, _ = awaitGone(ctx, a.Conn, z.Path)
-			cancel()
+		age := max(time.Since(time.UnixMilli(z.Stat.Ctime)), 0) // ZooKeeper's clock may be ahead
+		if z.Missing || age >= lastBatchWait {
+			continue
 		}
+
+		ctx, cancel := context.WithTimeout(a.Ctx, lastBatchWait-age)
+		_, _ = awaitGone(ctx, a.Conn, z.Path)
+		cancel()
 	}
 }

@@ -20,53 +20,91 @@ type PlanFunc func(*Planner) (*Plan, error)
 
 // Prepare plans a change from current data and tests it on a simulated copy of the cluster. It must
 // not be called while another plan is being built or written.
-func (a *Administrator) Prepare(plan PlanFunc) (*Operation, error) {
-	c := &Operation{admin: a, planFunc: plan}
-	_, _ = rand.Read(c.seed[:]) // never fails
-	p, err := c.makePlan()
+func (a *Administrator) Prepare(planFunc PlanFunc) (*Operation, error) {
+	op := &Operation{admin: a, planFunc: planFunc}
+	_, _ = rand.Read(op.seed[:]) // never fails
+
+	plan, err := op.makePlan()
 	if err != nil {
 		return nil, err
 	}
-	c.plan, c.plannedAt = p, time.Now()
-	return c, nil
+	op.plan = plan
+	op.plannedAt = time.Now()
+	return op, nil
 }
 
+// recheck plans and tests the change again. If the outcome is still the confirmed one, the new plan
+// replaces the old one, because its transaction has the current znode versions.
+func (c *Operation) recheck() error {
+	fresh, err := c.makePlan()
+	err = cmp.Or(c.admin.Ctx.Err(), err)
+	if err != nil {
+		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
+	}
+	if changed := whatChanged(c.plan, fresh); changed != "" {
+		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan", changed)
+	}
+
+	// Keep the number and the file that the operator has seen. A default file name contains the
+	// time, so the new plan may have chosen another.
+	fresh.Number = c.plan.Number
+	fresh.OrderFile = c.plan.OrderFile
+	fresh.file = c.plan.file
+	c.plan = fresh
+	return nil
+}
+
+// makePlan builds and tests a plan from current data. It doesn't change c.plan.
 func (c *Operation) makePlan() (*Plan, error) {
+	if err := c.resetPlanner(); err != nil {
+		return nil, err
+	}
+
 	a := c.admin
-	a.Planner.random, a.Planner.confirmed = mathrand.NewChaCha8(c.seed), nil
-	if c.plan != nil {
+	plan, err := c.planFunc(a.Planner)
+	if err == nil {
+		err = a.checkEngine(plan)
+	}
+	if err == nil && plan.Refused() == "" && plan.Nothing == "" {
+		err = a.preflight(plan)
+	}
+	if err == nil {
+		plan.rankWarnings()
+		return plan, nil
+	}
+
+	// The preflight reads its copy after the plan was made, so a conflict means that a znode has
+	// changed in between.
+	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() {
+		plan.refuse("the cluster has not changed since the plan", e.Path+" changed during planning; try again")
+		return plan, nil
+	}
+	if _, ok := errors.AsType[*ReadError](err); ok {
+		err = source.Unknown(err)
+	}
+	return plan, err
+}
+
+// resetPlanner gives the Planner this operation's random choices and up-to-date inputs.
+func (c *Operation) resetPlanner() error {
+	a := c.admin
+	a.Planner.random = mathrand.NewChaCha8(c.seed)
+	a.Planner.confirmed = nil
+	if isRecheck := c.plan != nil; isRecheck {
 		a.Planner.confirmed = c.plan.Leaders
 	}
 	if a.Engine != nil {
 		a.Planner.Settings.Broker = a.Engine.Settings()
 	}
+
 	if err := a.queryBrokers(); err != nil {
-		return nil, err
+		return err
 	}
-	if err := catchUp(a.Ctx, a.Conn); err != nil {
-		return nil, err
-	}
-	p, err := c.planFunc(a.Planner)
-	if err == nil {
-		err = a.checkEngine(p)
-	}
-	if err == nil && p.Refused() == "" && p.Nothing == "" {
-		err = a.preflight(p)
-	}
-	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() { // the copy is read after the plan was made
-		p.Check("the cluster has not changed since the plan", false, e.Path+" changed during planning; try again")
-		return p, nil
-	}
-	if _, ok := errors.AsType[*ReadError](err); ok {
-		err = source.Unknown(err)
-	}
-	if err == nil {
-		p.rankWarnings()
-	}
-	return p, err
+	return catchUp(a.Ctx, a.Conn)
 }
 
-// catchUp makes the next reads current. conn is nil for a saved cluster.
+// catchUp makes the next reads current, even if conn's ZooKeeper server lags behind. For a saved
+// cluster, conn is nil and there is nothing to do.
 func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
 	if conn == nil {
 		return nil
@@ -74,21 +112,5 @@ func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
 	if err := conn.Sync(ctx); err != nil {
 		return source.Unknown(err)
 	}
-	return nil
-}
-
-// recheck plans and tests the change again. If the outcome is still the confirmed one, the new plan takes the
-// place of the old, because its transaction holds the current versions.
-func (c *Operation) recheck() error {
-	now, err := c.makePlan()
-	if err = cmp.Or(c.admin.Ctx.Err(), err); err != nil {
-		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
-	}
-	if changed := whatChanged(c.plan, now); changed != "" {
-		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan", changed)
-	}
-	now.Number = c.plan.Number
-	now.OrderFile, now.file = c.plan.OrderFile, c.plan.file // the default name has the time in it
-	c.plan = now
 	return nil
 }
