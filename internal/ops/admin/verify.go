@@ -2,7 +2,6 @@ package admin
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -15,7 +14,12 @@ import (
 	"kstate/zkwatch"
 )
 
-// A verdict says whether ZooKeeper applied a write. It is needed when the write's response was lost.
+// If the connection breaks before ZooKeeper responds to a transaction, kstate never sends it again.
+// It waits for a new connection and compares the znodes with the plan instead. Two things make that
+// hard. The controller may already have acted on the write, for example by removing a request. And a
+// write that the network has only delayed can still arrive for as long as its session lasts.
+
+// A verdict says whether ZooKeeper applied a write whose response was lost.
 type verdict uint8
 
 const (
@@ -34,58 +38,78 @@ type sentWrite struct {
 	zxid    int64 // the latest zxid seen before sending
 }
 
-// verify finds out whether the write was applied, although its response was lost. It returns nil if so, or else e
-// with the reason. It waits for the connection as Execute says, and never writes.
+// verify finds out whether the write was applied, and returns nil if it was. Otherwise it fills in
+// e.Unknown and e.Why and returns e. It waits for the connection as described at Execute.
 func (s *sentWrite) verify(ctx context.Context, timeout time.Duration, e *WriteError) error {
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(timeout, math.MaxInt64))
+	if timeout == 0 {
+		timeout = math.MaxInt64 // no limit
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	defer progress.Begin(ctx, "the response was lost; reconnecting to see what was written", progress.Nothing).End()
-	const lost = "the connection broke before the response arrived, "
-	e.Unknown = true
-	e.Why = lost + "and kstate could not reread the cluster, so it can't tell whether the change was written"
+
+	// A read can't be cancelled, so the reads run on a goroutine that may outlive this call.
 	found := make(chan verdict, 1)
-	go s.awaitVerdict(ctx, found) // a read cannot be cancelled
+	go s.awaitVerdict(ctx, found)
+	var v verdict
+	var hasVerdict bool
 	select {
+	case v, hasVerdict = <-found:
 	case <-ctx.Done():
-	case v, ok := <-found:
-		switch {
-		case v == applied:
-			return nil
-		case v == notApplied:
-			e.Unknown = false
-			e.Why = lost + "but the cluster shows that " + s.plan.notWritten()
-		case ok:
-			e.Why = lost + "and the cluster does not show whether the change was written"
-		}
+	}
+
+	const lost = "the connection broke before the response arrived, "
+	switch {
+	case !hasVerdict:
+		e.Unknown = true
+		e.Why = lost + "and kstate could not reread the cluster, so it can't tell whether the change was written"
+	case v == applied:
+		return nil
+	case v == notApplied:
+		e.Unknown = false
+		e.Why = lost + "but the cluster shows that " + s.plan.notWritten()
+	default:
+		e.Unknown = true
+		e.Why = lost + "and the cluster does not show whether the change was written"
 	}
 	return e
 }
 
-// awaitVerdict reads the cluster until that succeeds, in a new session if need be. It closes found at the end.
+// awaitVerdict rereads the cluster, in a new session if need be, until it can send a final verdict
+// on found. It gives up if ctx is done or the connection is closed. It closes found in any case.
 func (s *sentWrite) awaitVerdict(ctx context.Context, found chan<- verdict) {
 	defer close(found)
-	for ; ctx.Err() == nil && s.conn.State().Phase != zkwatch.Closed; time.Sleep(pollInterval) {
-		mayArrive := s.mayStillArrive()
-		session := s.conn.State().SessionID
-		d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedRelease: &model.Release{}}
-		d.err = catchUp(ctx, s.conn) // the new connection may be to a server that lags
-		v := s.readVerdict(d)
-		failure, _ := errors.AsType[*ReadError](d.err)
-		switch {
-		case failure != nil && failure.Code == model.CodeNoAuth:
-			found <- unclear
-			return
-		case d.err != nil, session != s.conn.State().SessionID:
-		case v == applied, !mayArrive:
+	for ctx.Err() == nil && s.conn.State().Phase != zkwatch.Closed {
+		if v, isFinal := s.tryVerdict(ctx); isFinal {
 			found <- v
 			return
 		}
+		time.Sleep(pollInterval)
 	}
 }
 
-// mayStillArrive reports whether ZooKeeper would still accept the write, if the network has only delayed it. Resuming
-// a session ends its old connection. A session that kstate has given up lasts for its timeout and one more tick,
-// which is at most half as long.
+// tryVerdict reads the cluster once. The verdict isn't final if reading again could change it.
+func (s *sentWrite) tryVerdict(ctx context.Context) (v verdict, isFinal bool) {
+	mayArrive := s.mayStillArrive() // as of before the reads
+	session := s.conn.State().SessionID
+
+	// The draft serves only for reading. An empty release spares its surveys from inferring one.
+	d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedRelease: &model.Release{}}
+	d.err = catchUp(ctx, s.conn) // the new connection may be to a server that lags
+	v = s.readVerdict(d)
+
+	if failure, ok := errors.AsType[*ReadError](d.err); ok && failure.Code == model.CodeNoAuth {
+		return unclear, true // another attempt would be denied too
+	}
+	if d.err != nil || session != s.conn.State().SessionID {
+		return unclear, false
+	}
+	return v, v == applied || !mayArrive
+}
+
+// mayStillArrive reports whether ZooKeeper would still accept the write, if the network has only
+// delayed it. Resuming a session ends its old connection. A session that kstate has given up lasts
+// for its timeout and one more server tick, which is at most half the timeout.
 func (s *sentWrite) mayStillArrive() bool {
 	return !s.resumed() && time.Since(s.at) < s.session.Timeout*3/2
 }
@@ -93,14 +117,9 @@ func (s *sentWrite) mayStillArrive() bool {
 // resumed reports whether the connection still has the session of the write.
 func (s *sentWrite) resumed() bool { return s.conn.State().SessionID == s.session.SessionID }
 
-// mayHaveExpired reports whether w deletes the /controller of a kstate, whose session the same outage may have ended.
-func (s *sentWrite) mayHaveExpired(w *model.PlannedWrite) bool {
-	owner, _ := model.DecodeControllerRegistration(w.Op.Path, w.Before.Data)
-	return owner.Outsider && !s.resumed()
-}
-
-// readVerdict compares the znodes with those before and after the write. The transaction is atomic, so one untouched
-// znode disproves it. Other clients may write the same, so only all znodes together prove it.
+// readVerdict compares the znodes with how they were before the write and would be after it. The
+// transaction is atomic, so one untouched znode disproves it. Other clients may write the same data,
+// so only all the znodes together prove it.
 func (s *sentWrite) readVerdict(d *draft) verdict {
 	v := applied
 	for i := range s.plan.Writes {
@@ -108,50 +127,69 @@ func (s *sentWrite) readVerdict(d *draft) verdict {
 		if !w.Op.Kind.Writes() {
 			continue
 		}
-		now := d.get(w.Op.Path)
-		switch {
-		case s.isUntouched(d, w, now):
+
+		current := d.get(w.Op.Path)
+		if s.isUntouched(d, w, current) {
 			return notApplied
-		case !d.showsWrite(w, now), s.mayHaveExpired(w):
+		}
+		if !d.showsWrite(w, current) || s.mayHaveExpired(w) {
 			v = unclear
 		}
 	}
 	return v
 }
 
-// isUntouched reports whether a znode has been as the plan found it ever since.
-func (s *sentWrite) isUntouched(d *draft, w *model.PlannedWrite, now model.Znode) bool {
-	if w.Op.Kind == model.OpCreate { // only the parent shows whether the controller has removed a request meanwhile
-		return now.Missing && d.get(model.ParentPath(now.Path)).Stat.Pzxid <= s.zxid
+// isUntouched reports whether a znode is still as the plan found it, and has been all along.
+func (s *sentWrite) isUntouched(d *draft, w *model.PlannedWrite, current model.Znode) bool {
+	if w.Op.Kind == model.OpCreate {
+		if !current.Missing {
+			return false
+		}
+		// The controller may have removed a request already. Only the parent shows that, because
+		// its Pzxid is the last change to its list of children.
+		parent := d.get(model.ParentPath(current.Path))
+		return parent.Stat.Pzxid <= s.zxid
 	}
-	sameZnode := !now.Missing && now.Stat.Czxid == w.Before.Stat.Czxid
-	return sameZnode && (w.Op.Kind == model.OpDelete || now.Stat.Version == w.Op.Version)
+
+	sameZnode := !current.Missing && current.Stat.Czxid == w.Before.Stat.Czxid
+	return sameZnode && (w.Op.Kind == model.OpDelete || current.Stat.Version == w.Op.Version)
 }
 
-// showsWrite reports whether a znode that has been touched is as the write left it, or as the controller has
-// changed it in response.
-func (d *draft) showsWrite(w *model.PlannedWrite, now model.Znode) bool {
+// mayHaveExpired reports whether w deletes a /controller znode that belongs to a kstate. The same
+// outage may have ended that kstate's session, which would have removed the znode too.
+func (s *sentWrite) mayHaveExpired(w *model.PlannedWrite) bool {
+	owner, _ := model.DecodeControllerRegistration(w.Op.Path, w.Before.Data)
+	return owner.Outsider && !s.resumed()
+}
+
+// showsWrite reports whether a znode that has been touched is as the write left it, or as the
+// controller has changed it in response.
+func (d *draft) showsWrite(w *model.PlannedWrite, current model.Znode) bool {
 	op := &w.Op
-	writtenOnce := op.Kind == model.OpCreate || now.Stat.Version == op.Version+1
-	if op.Kind == model.OpDelete || (!now.Missing && writtenOnce && bytes.Equal(now.Data, op.Data)) {
+	writtenOnce := op.Kind == model.OpCreate || current.Stat.Version == op.Version+1
+	isAsWritten := !current.Missing && writtenOnce && bytes.Equal(current.Data, op.Data)
+	if op.Kind == model.OpDelete || isAsWritten {
 		return true
 	}
-	switch ref := model.ParsePath(op.Path); {
-	case ref.Kind == model.DeleteTopicZnode:
+
+	// The znode differs from what was written, so look for the controller's response to the write.
+	ref := model.ParsePath(op.Path)
+	switch {
+	case ref.Kind == model.DeleteTopicZnode: // it has deleted the topic
 		return d.get(model.TopicPath(ref.Topic)).Stat.Czxid != d.plan.effects.topics[ref.Topic]
 	case op.Path == model.ReassignPartitionsPath:
 		return d.showsMoves(op)
 	case op.Path == model.PreferredReplicaElectionPath:
 		return d.showsElection(op)
-	case op.Path == model.ControllerEpochPath: // the next controller raises it
-		ours, _ := model.DecodeControllerEpoch(op.Path, op.Data)
-		current, err := model.DecodeControllerEpoch(op.Path, now.Data)
-		return err == nil && current >= ours
-	case op.Path == model.TopicPath(ref.Topic): // the controller adds a missing id
-		ours, _, _ := model.DecodeTopic(op.Path, op.Data)
-		current, _, _ := model.DecodeTopic(op.Path, now.Data)
-		sameTopic := ours.ID.IsZero() || ours.ID == current.ID
-		return sameTopic && reflect.DeepEqual(ours.Partitions, current.Partitions)
+	case op.Path == model.ControllerEpochPath: // the next controller has raised the epoch further
+		writtenEpoch, _ := model.DecodeControllerEpoch(op.Path, op.Data)
+		currentEpoch, err := model.DecodeControllerEpoch(op.Path, current.Data)
+		return err == nil && currentEpoch >= writtenEpoch
+	case op.Path == model.TopicPath(ref.Topic): // it has added a missing topic ID
+		writtenTopic, _, _ := model.DecodeTopic(op.Path, op.Data)
+		currentTopic, _, _ := model.DecodeTopic(op.Path, current.Data)
+		sameID := writtenTopic.ID.IsZero() || writtenTopic.ID == currentTopic.ID
+		return sameID && reflect.DeepEqual(writtenTopic.Partitions, currentTopic.Partitions)
 	}
 	return false
 }
@@ -159,19 +197,28 @@ func (d *draft) showsWrite(w *model.PlannedWrite, now model.Znode) bool {
 // showsMoves reports whether each partition of a reassignment is on its target, or on its way there.
 func (d *draft) showsMoves(request *model.Op) bool {
 	moves, _ := model.DecodeReassignPartitions(request.Path, request.Data)
-	requested := d.requestedMoves() // read first: the controller removes an entry after it has changed the topic
+
+	// Read the request first, because the controller removes an entry after it has changed the topic.
+	requested := d.requestedMoves()
 	v := d.surveyOf(partitionsMoved(moves)).View
-	return !slices.ContainsFunc(moves, func(m model.PartitionReassignment) bool {
-		return !slices.Equal(requested[m.TopicPartition], m.Replicas) && !slices.Equal(v.Assignment(m.TopicPartition).Target(), m.Replicas)
-	})
+	for _, move := range moves {
+		isRequested := slices.Equal(requested[move.TopicPartition], move.Replicas)
+		isTarget := slices.Equal(v.Assignment(move.TopicPartition).Target(), move.Replicas)
+		if !isRequested && !isTarget {
+			return false
+		}
+	}
+	return true
 }
 
-// showsElection reports whether a partition of an election has its preferred leader. None had it before.
+// showsElection reports whether any partition of an election is led by its preferred replica. None
+// of them was before the write.
 func (d *draft) showsElection(request *model.Op) bool {
-	list, _ := model.DecodePreferredReplicaElection(request.Path, request.Data)
-	v := d.surveyOf(list).View
-	return slices.ContainsFunc(list, func(tp model.TopicPartition) bool {
+	partitions, _ := model.DecodePreferredReplicaElection(request.Path, request.Data)
+	v := d.surveyOf(partitions).View
+	return slices.ContainsFunc(partitions, func(tp model.TopicPartition) bool {
 		l := v.Leadership(tp)
-		return l != nil && slices.Index(v.Assignment(tp).Replicas, l.Leader) == 0
+		replicas := v.Assignment(tp).Replicas
+		return l != nil && len(replicas) > 0 && replicas[0] == l.Leader
 	})
 }
