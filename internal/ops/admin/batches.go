@@ -2,7 +2,6 @@ package admin
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -11,189 +10,231 @@ import (
 	"kstate/model"
 )
 
-// batches holds a plan's elections and replica reorders, split into batches. Each step is replanned from the
-// cluster's current state, so the plan's Writes and Request fields show only the start of the change.
+// batches holds a plan's elections and replica reorders, split into batches. A batch takes several
+// steps: first its reorders, then its elections, one strategy at a time. A batchRun replans each step
+// from the cluster's current state, so the plan's Writes and Request show only the start of the change.
 type batches struct {
 	list      [][]model.LeaderChange
-	via       string // the brokers to send requests to; empty to write znodes instead
-	pause     time.Duration
+	via       string        // the route to the controller, or viaZooKeeper
+	pause     time.Duration // between two batches
 	release   model.Release
 	simulated []model.LeaderChange // the changes that the preflight simulates
 	remaining remainingFunc
 }
 
-// A remainingFunc is a function that checks for remaining work after the last batch. It rereads the cluster
-// and returns the new view and a plan for any leader changes that are still needed.
+// A remainingFunc checks for remaining work after the last batch. It rereads the cluster and returns
+// the new view and a plan for any leader changes that are still needed.
 type remainingFunc func(*draft) (*model.View, *model.LeaderPlan)
 
-// A simulationStep is a set of writes or a request to apply to a simulated copy of the cluster.
-type simulationStep struct {
-	writes []model.Op
-	ask    model.Request
-}
-
-// planBatches plans changes of leaders and orders. c must be the draft's last survey.
-func (d *draft) planBatches(c leaders.Cluster, changes []model.LeaderChange, via string, g remainingFunc) {
-	b := &batches{list: leaders.Batches(changes, d.planner.Pace.BatchSize), via: via, pause: d.planner.Pace.Pause, release: c.Release, simulated: d.changesToSimulate(changes), remaining: g}
-	reorders, elects := leaders.Reorders(changes), leaders.Elects(changes)
+// planBatches plans changes of leaders and replica orders. The cluster must be the draft's last survey.
+func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChange, via string, remaining remainingFunc) {
+	pace := d.planner.Pace
+	b := &batches{
+		list:      leaders.Batches(changes, pace.BatchSize),
+		via:       via,
+		pause:     pace.Pause,
+		release:   cluster.Release,
+		simulated: d.changesToSimulate(changes),
+		remaining: remaining,
+	}
 	if len(b.simulated) < len(changes) {
 		d.addNote("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.simulated))
 	}
+
+	reorders := leaders.Reorders(changes)
+	elects := leaders.Elects(changes)
 	d.checkBatchRequests(changes, via)
-	if via == "" && reorders {
+	if via == viaZooKeeper && reorders {
 		d.checkNoRequest(model.ReassignPartitionsPath, "reassignment")
 	}
-	if via == "" && elects {
+	if via == viaZooKeeper && elects {
 		d.checkNoRequest(model.PreferredReplicaElectionPath, "election")
 	}
 	if d.refused() {
 		return
 	}
-	for _, change := range changes {
-		d.plan.effects.topics[change.Topic] = d.topicZnodes[change.Topic].Stat.Czxid
-		d.plan.effects.partitions[change.TopicPartition] = effect{from: change.From, to: change.To, leader: new(change.Leader), losesRecords: change.Unclean}
+
+	for _, c := range changes {
+		d.plan.effects.topics[c.Topic] = d.topicZnodes[c.Topic].Stat.Czxid
+		d.plan.effects.partitions[c.TopicPartition] = effect{from: c.From, to: c.To, leader: new(c.Leader), losesRecords: c.Unclean}
 	}
 	d.warnOfBetterLogs(changes)
-	d.planFirstBatch(c, b)
-	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.simulated))
+	d.planFirstBatch(cluster, b)
+	d.plan.batches = b
+	d.plan.Topics = topicsOf(partitionsOf(b.simulated))
 	d.plan.Follow = "replica order and leaders until the controller has finished"
+
 	if reorders && elects {
 		d.addNote("the elections will run once the controller has changed the order")
 	}
 	if len(b.list) > 1 {
 		d.addNote("this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded",
-			len(b.list), model.Plural(len(b.list[0]), "partition"), d.planner.Pace.Pause)
-		d.warnOfUnaskedTargets(c.View, changes)
+			len(b.list), model.Plural(len(b.list[0]), "partition"), pace.Pause)
+		d.warnOfUnaskedTargets(cluster.View, changes)
 	}
 }
 
-// checkBatchRequests is checkRequest for elections and reorders.
+// changesToSimulate chooses the changes for the preflight. A simulated reorder takes as long as a
+// real one, so a plan with reorders is only sampled. The sample omits only clean changes to topics
+// that can't make a controller fail.
+func (d *draft) changesToSimulate(changes []model.LeaderChange) []model.LeaderChange {
+	if !leaders.Reorders(changes) {
+		return changes
+	}
+
+	suspect := setOf(whatif.SuspectTopics(d.surveyed))
+	var sample []model.LeaderChange
+	for i, c := range changes {
+		if i < leaders.ReorderBatch || c.Unclean || suspect[c.Topic] {
+			sample = append(sample, c)
+		}
+	}
+	return sample
+}
+
+// checkBatchRequests checks that the controller supports the requests that the changes need.
 func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
-	switch i := slices.IndexFunc(changes, func(c model.LeaderChange) bool { return c.Election == model.OfflineUncleanStrategy }); {
-	case i >= 0:
-		d.checkRequest(via, "for an unclean election", fmt.Sprintf("set %s=true for the topic and move the controller. For the commands, see: kstate why %s",
-			model.UncleanSetting, model.PartitionAsSubject(changes[i].TopicPartition).Arguments()))
-	case leaders.Reorders(changes):
+	for _, c := range changes {
+		if c.Election == model.OfflineUncleanStrategy {
+			alternative := fmt.Sprintf("set %s=true for the topic and move the controller. For the commands, see: kstate why %s",
+				model.UncleanSetting, model.PartitionAsSubject(c.TopicPartition).Arguments())
+			d.checkRequest(via, "for an unclean election", alternative)
+			return
+		}
+	}
+
+	if leaders.Reorders(changes) {
 		d.checkRequest(via, "to reorder replicas", throughZooKeeper)
-	default:
+	} else {
 		d.checkRequest(via, "for this election", throughZooKeeper)
 	}
 }
 
-// changesToSimulate chooses the changes for the copy, which takes as long for a reorder as a controller does. It leaves out
-// only clean changes of topics at which no controller can fail.
-func (d *draft) changesToSimulate(changes []model.LeaderChange) (tried []model.LeaderChange) {
-	if !leaders.Reorders(changes) {
-		return changes
-	}
-	suspect := setOf(whatif.SuspectTopics(d.surveyed))
-	for i, c := range changes {
-		if i < leaders.ReorderBatch || c.Unclean || suspect[c.Topic] {
-			tried = append(tried, c)
-		}
-	}
-	return tried
-}
-
-// planFirstBatch describes the requests of the first batch, or its first write.
-func (d *draft) planFirstBatch(c leaders.Cluster, b *batches) {
-	if list := leaders.NewRollout(d.plan.What, b.list).ToReorder(c); len(list) > 0 {
-		d.requestReorder(c.View, list, b.via)
-	}
-	for _, s := range leaders.Elections {
-		list := slices.DeleteFunc(slices.Clone(b.list[0]), func(c model.LeaderChange) bool { return c.Election != s })
-		if len(list) > 0 && len(d.plan.Writes) == 0 {
-			d.requestElection(s, partitionsOf(list), b.via)
-		}
-	}
-}
-
-// checkNoRequest checks that no such request is waiting: there can be only one.
+// checkNoRequest checks that the request znode at path doesn't exist, because there can be only one
+// request of each kind. It reports whether the check passed.
 func (d *draft) checkNoRequest(path, kind string) bool {
-	z := d.get(path)
-	if z.Missing {
-		return d.check("no other "+kind+" is waiting", true, "%s does not exist", path)
+	what := "no other " + kind + " is waiting"
+	if !d.get(path).Missing {
+		d.refuse(what, "the controller has not finished the last %s yet (%s exists). Wait until it "+
+			"has, or see what is blocking it: kstate why controller", kind, path)
+		return false
 	}
-	return d.check("no other "+kind+" is waiting", false, "the controller has not finished the last %s yet (%s exists). Wait until it "+
-		"has, or see what is blocking it: kstate why controller", kind, path)
+	d.pass(what, "%s does not exist", path)
+	return d.err == nil
 }
 
-// requestReorder makes the write fail if one of the topics has changed since the survey: with a list that is out
-// of date, a reorder would be a move.
-func (d *draft) requestReorder(v *model.View, list []model.PartitionReassignment, via string) {
-	var tps []model.TopicPartition
-	var lines []string
-	for _, e := range list {
-		tps, lines = append(tps, e.TopicPartition), append(lines, reassignmentLine(e.TopicPartition, v.Assignment(e.TopicPartition).Replicas, e.Replicas))
+// planFirstBatch adds the first batch to the plan, for the operator to see. It adds all of the
+// batch's requests, but only its first write, because a plan has only one transaction.
+func (d *draft) planFirstBatch(cluster leaders.Cluster, b *batches) {
+	if reorders := leaders.NewRollout(d.plan.What, b.list).ToReorder(cluster); len(reorders) > 0 {
+		d.requestReorder(cluster.View, reorders, b.via)
 	}
-	if via != "" {
-		d.addRequest("AlterPartitionReassignments: reorder "+model.Plural(len(list), "partition"), via, lines, leaders.ReorderRequest(list))
+
+	for _, strategy := range leaders.Elections {
+		partitions := partitionsToElect(b.list[0], strategy)
+		if len(partitions) > 0 && len(d.plan.Writes) == 0 {
+			d.requestElection(strategy, partitions, b.via)
+		}
+	}
+}
+
+// requestReorder adds the request or the write that gives partitions a new replica order.
+func (d *draft) requestReorder(v *model.View, reorders []model.PartitionReassignment, via string) {
+	if via != viaZooKeeper {
+		var lines []string
+		for _, r := range reorders {
+			lines = append(lines, reassignmentLine(r.TopicPartition, v.Assignment(r.TopicPartition).Replicas, r.Replicas))
+		}
+		title := "AlterPartitionReassignments: reorder " + model.Plural(len(reorders), "partition")
+		d.addRequest(title, via, lines, leaders.ReorderRequest(reorders))
 		return
 	}
-	for _, topic := range topicsOf(tps) {
+
+	// If a topic has changed since the survey, an outdated replica list would move its data.
+	for _, topic := range topicsOf(partitionsMoved(reorders)) {
 		d.requireUnchanged(d.topicZnodes[topic])
 	}
 	d.createParents(model.ReassignPartitionsPath)
-	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
+	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(reorders))
 }
 
-func (d *draft) requestElection(s model.Strategy, list []model.TopicPartition, via string) {
-	if via != "" {
-		var lines []string
-		for _, tp := range list {
-			lines = append(lines, tp.String())
-		}
-		d.addRequest(fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(s.String()), model.Plural(len(list), "partition")), via, lines, electionRequest(s, list))
+// requestElection adds the request or the write that starts an election. The znode can only request
+// a preferred election.
+func (d *draft) requestElection(strategy model.Strategy, partitions []model.TopicPartition, via string) {
+	if via != viaZooKeeper {
+		title := fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(strategy.String()), model.Plural(len(partitions), "partition"))
+		d.addRequest(title, via, whatif.Names(partitions), electionRequest(strategy, partitions))
 		return
 	}
+
 	d.createParents(model.PreferredReplicaElectionPath)
-	d.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list))
+	d.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(partitions))
 }
 
-func electionRequest(s model.Strategy, list []model.TopicPartition) *model.ElectLeaders {
-	if s == model.OfflineUncleanStrategy {
-		return &model.ElectLeaders{Type: model.UncleanElection, Partitions: list}
-	}
-	return &model.ElectLeaders{Type: model.PreferredElection, Partitions: list}
+// A simulationStep is either writes or a request to apply to a simulated copy of the cluster.
+type simulationStep struct {
+	writes  []model.Op
+	request model.Request
 }
 
-func partitionsOf(changes []model.LeaderChange) []model.TopicPartition {
-	list := make([]model.TopicPartition, len(changes))
-	for i := range changes {
-		list[i] = changes[i].TopicPartition
-	}
-	return list
-}
-
-// simulationSteps are what a copy gets of a plan. There, all that is tried is one batch.
-func (p *Plan) simulationSteps() (steps []simulationStep) {
+// simulationSteps returns the steps that the preflight applies to its copy. For a plan with batches,
+// all the simulated changes form a single batch.
+func (p *Plan) simulationSteps() []simulationStep {
 	b := p.batches
 	if b == nil {
-		return []simulationStep{{opsOf(p), p.Ask}}
+		return []simulationStep{{writes: opsOf(p), request: p.Ask}}
 	}
-	add := func(r model.Request, path string, data []byte) {
-		if b.via != "" {
-			steps = append(steps, simulationStep{ask: r})
-		} else {
-			steps = append(steps, simulationStep{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}})
-		}
-	}
+
 	var reorders []model.PartitionReassignment
-	elections := map[model.Strategy][]model.TopicPartition{}
-	for i := range b.simulated {
-		c := &b.simulated[i]
+	for _, c := range b.simulated {
 		if c.Reorders() {
 			reorders = append(reorders, model.PartitionReassignment{TopicPartition: c.TopicPartition, Replicas: c.To})
 		}
-		elections[c.Election] = append(elections[c.Election], c.TopicPartition)
 	}
-	if reorders != nil {
-		add(leaders.ReorderRequest(reorders), model.ReassignPartitionsPath, model.EncodeReassignPartitions(reorders))
+
+	var steps []simulationStep
+	if len(reorders) > 0 {
+		data := model.EncodeReassignPartitions(reorders)
+		steps = append(steps, b.stepFor(leaders.ReorderRequest(reorders), model.ReassignPartitionsPath, data))
 	}
-	for _, s := range leaders.Elections {
-		if list := elections[s]; list != nil {
-			add(electionRequest(s, list), model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(list))
+	for _, strategy := range leaders.Elections {
+		if partitions := partitionsToElect(b.simulated, strategy); len(partitions) > 0 {
+			data := model.EncodePreferredReplicaElection(partitions)
+			steps = append(steps, b.stepFor(electionRequest(strategy, partitions), model.PreferredReplicaElectionPath, data))
 		}
 	}
 	return steps
+}
+
+// stepFor returns a step that either sends the request or creates the equivalent znode, depending on b's route.
+func (b *batches) stepFor(request model.Request, path string, data []byte) simulationStep {
+	if b.via == viaZooKeeper {
+		return simulationStep{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}}
+	}
+	return simulationStep{request: request}
+}
+
+func electionRequest(strategy model.Strategy, partitions []model.TopicPartition) *model.ElectLeaders {
+	if strategy == model.OfflineUncleanStrategy {
+		return &model.ElectLeaders{Type: model.UncleanElection, Partitions: partitions}
+	}
+	return &model.ElectLeaders{Type: model.PreferredElection, Partitions: partitions}
+}
+
+// partitionsToElect returns the partitions whose change needs an election with the given strategy.
+func partitionsToElect(changes []model.LeaderChange, strategy model.Strategy) (partitions []model.TopicPartition) {
+	for _, c := range changes {
+		if c.Election == strategy {
+			partitions = append(partitions, c.TopicPartition)
+		}
+	}
+	return partitions
+}
+
+func partitionsOf(changes []model.LeaderChange) []model.TopicPartition {
+	partitions := make([]model.TopicPartition, len(changes))
+	for i := range changes {
+		partitions[i] = changes[i].TopicPartition
+	}
+	return partitions
 }

@@ -123,7 +123,7 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	}
 	takeover := takeoverCheck{plan: p, before: before}
 	steps := p.simulationSteps()
-	if steps[0].ask == nil { // the controller may fail before it has seen the write
+	if steps[0].request == nil { // the controller may fail before it has seen the write
 		written, err := whatif.SnapshotAfterWrites(before.snap, steps[0].writes)
 		if err != nil {
 			return nil, err
@@ -178,8 +178,8 @@ func (p *Plan) setRisk(d *whatif.Difference, unproven []model.TopicPartition) {
 func applySteps(ctx context.Context, c *whatif.Copy, steps []simulationStep) (err error) {
 	defer c.CountSteps(ctx, "simulating the plan on a copy").End()
 	for _, s := range steps {
-		if s.ask != nil {
-			_, err = c.Ask(s.ask)
+		if s.request != nil {
+			_, err = c.Ask(s.request)
 		} else {
 			err = c.Write(s.writes)
 		}
