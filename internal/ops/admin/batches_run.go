@@ -13,99 +13,122 @@ import (
 )
 
 const (
-	// batchTimeout is how long the controller may take for a step, unless the operator says so.
+	// batchTimeout is how long the controller may take for a step, unless the operator sets a timeout.
 	batchTimeout = time.Minute
-	// stopGrace is how long the batch under way may still take once the operator has asked to stop.
+	// stopGrace is how long the current batch may still take once the operator has asked to stop.
 	stopGrace = 30 * time.Second
-	// A cluster of up to smallCluster partitions is read whole after each batch. A larger one is read whole only so
-	// often that this takes one part in fullReadShare of the time.
+
+	// A cluster of up to smallCluster partitions is read in full after each batch. In a larger one,
+	// full reads are spaced out so that they take only 1/fullReadShare of the time.
 	smallCluster  = 5000
 	fullReadShare = 10
 )
 
-// A batchRun executes a plan's batches.
+// A batchRun executes a plan's batches, one after another. Between two batches, it pauses and checks
+// that the cluster's health hasn't degraded. The steps within a batch are in batches_step.go.
+//
+// If the operator stops the run, it tries to finish the current batch first, so that no partition
+// is left with a new replica order but without its election.
 type batchRun struct {
 	*batches
 	admin   *Administrator
 	planner *Planner // a separate Planner, because the dashboard keeps planning concurrently
 	plan    *Plan
 	opt     RunOptions
-	rollout *leaders.Rollout
 
 	stopCtx context.Context // cancelled when the operator wants no more batches
 	workCtx context.Context // cancelled when kstate stops waiting for the current batch
 
-	wrote           bool
+	// The progress so far.
+	rollout         *leaders.Rollout                              // tracks the current batch and each partition's result
+	wrote           bool                                          // at least one step has been written or sent
 	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
-	end             Progress
-	before          *model.View // the whole cluster before the first batch
-	nextFullRead    time.Time   // when to read the whole cluster again
+	end             Progress                                      // the final report; batches add to it, and conclude completes it
+
+	// For the health check between batches.
+	before       *model.View // the whole cluster before the first batch
+	nextFullRead time.Time   // when to read the whole cluster again
 }
 
-// errUnfinished is a step that the controller has not finished in time.
-var errUnfinished = errors.New("the controller has not finished")
+// These errors tell conclude why a run has ended early.
+var (
+	errUnfinished  = errors.New("the controller has not finished") // kstate has stopped waiting for a step
+	errNotFollowed = errors.New("not followed")                    // the last step is written, and the timeout is 0
+	errInterrupted = errors.New("interrupted")                     // the operator has stopped the run between two batches
+)
 
-// errNotFollowed ends a run whose last step is not to be waited for.
-var errNotFollowed = errors.New("not followed")
-
-// errInterrupted ends a run between two batches.
-var errInterrupted = errors.New("interrupted")
-
-func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
-	p := c.admin.Planner
+func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
 	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
 	rollout.OnlyElects = c.plan.Leaders == nil
-	return &batchRun{batches: c.plan.batches, admin: c.admin, plan: c.plan, opt: opt, stopCtx: stop, rollout: rollout,
-		planner: &Planner{Source: p.Source, Name: p.Name, Settings: p.Settings, queried: p.queried}}
+
+	shared := c.admin.Planner
+	return &batchRun{
+		batches: c.plan.batches,
+		admin:   c.admin,
+		planner: &Planner{Source: shared.Source, Name: shared.Name, Settings: shared.Settings, queried: shared.queried},
+		plan:    c.plan,
+		opt:     opt,
+		stopCtx: stopCtx,
+		rollout: rollout,
+	}
 }
 
-// run returns what Operation.Run does.
+// run executes the batches. Its results are those of Operation.Run.
 func (r *batchRun) run() (*Progress, error) {
 	if err := r.plan.saveFile(); err != nil {
 		return nil, err
 	}
-	work, giveUp := context.WithCancel(context.WithoutCancel(r.stopCtx))
-	defer giveUp()
+
+	// workCtx ends a grace period after stopCtx. A single batch without reorders needs no grace,
+	// because nothing follows its first write.
 	grace := stopGrace
-	if len(r.list) == 1 && !leaders.Reorders(r.list[0]) { // nothing follows the first write
+	if len(r.list) == 1 && !leaders.Reorders(r.list[0]) {
 		grace = 0
 	}
-	defer context.AfterFunc(r.stopCtx, func() { time.AfterFunc(grace, giveUp) })()
-	r.workCtx = work
-	err := r.runAll()
-	if err != nil && !r.wrote {
-		return nil, err
+	workCtx, giveUp := context.WithCancel(context.WithoutCancel(r.stopCtx))
+	defer giveUp()
+	unregister := context.AfterFunc(r.stopCtx, func() { time.AfterFunc(grace, giveUp) })
+	defer unregister()
+	r.workCtx = workCtx
+
+	runErr := r.runAll()
+	if runErr != nil && !r.wrote {
+		return nil, runErr
 	}
-	err = r.conclude(err)
+	err := r.conclude(runErr)
 	r.opt.Tell(r.end)
-	if r.end.Result == Open && err == nil { // not followed, so there is no end
-		return nil, nil
+
+	if r.end.Result == Open && err == nil {
+		return nil, nil // the run wasn't followed, so there is no end to record
 	}
 	if r.wrote {
-		err = errors.Join(err, r.admin.Audit.End(&r.plan.Plan, r.admin.Conn.State().SessionID, r.end.State+": "+r.end.Text))
+		err = errors.Join(err, r.admin.recordEnd(&r.plan.Plan, r.end.summary()))
 	}
 	return &r.end, err
 }
 
-// runAll returns why it has not come to the end.
+// runAll runs the batches in order. The error says why it stopped early.
 func (r *batchRun) runAll() (err error) {
 	if len(r.list) > 1 {
 		if r.before, err = r.readAll(); err != nil {
 			return err
 		}
 	}
+
 	for {
-		done := r.rollout.Batch()
+		batch := r.rollout.Batch()
 		if err := r.runBatch(); err != nil {
 			return err
 		}
-		if r.rollout.Batch() == nil {
-			return r.checkGoal()
+		if wasLast := r.rollout.Batch() == nil; wasLast {
+			return r.recordRemaining()
 		}
+
 		r.report("running", r.rollout.Text())
-		if bad := badLeadersText(r.end.Leads); bad != "" {
-			return errors.New(bad)
+		if badLeaders := badLeadersText(r.end.Leads); badLeaders != "" {
+			return errors.New(badLeaders)
 		}
+
 		select {
 		case <-r.stopCtx.Done():
 		case <-time.After(r.pause):
@@ -113,107 +136,181 @@ func (r *batchRun) runAll() (err error) {
 		if r.stopCtx.Err() != nil {
 			return errInterrupted
 		}
-		if err := r.checkNotWorse(done); err != nil {
+		if err := r.checkNotWorse(batch); err != nil {
 			return err
 		}
 	}
 }
 
-// checkGoal finds what is left to do after the last batch.
-func (r *batchRun) checkGoal() error {
-	if r.opt.Timeout == 0 {
+// recordRemaining rereads the cluster after the last batch, and records in the rollout what is still
+// left to do.
+func (r *batchRun) recordRemaining() error {
+	if !r.opt.follows() {
 		return nil
 	}
+
 	d := r.newStep()
-	now, left := r.remaining(d)
+	v, remaining := r.remaining(d)
 	if d.err != nil {
 		return d.failure()
 	}
-	r.rollout.Review(now)
-	r.rollout.RecordLeftOver(r.plan.Leaders, left)
+	r.rollout.Review(v)
+	r.rollout.RecordLeftOver(r.plan.Leaders, remaining)
 	return nil
 }
 
-func (r *batchRun) report(state, text string) {
-	r.opt.Tell(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
+// checkNotWorse returns an error that says what has degraded since the run began, if anything has.
+// Between two full reads, it sees only the brokers, the controller and the last batch.
+func (r *batchRun) checkNotWorse(lastBatch []model.LeaderChange) (err error) {
+	var current *model.View
+	if time.Now().Before(r.nextFullRead) {
+		d := r.newStep()
+		current = d.surveyOf(partitionsOf(lastBatch)).View
+		err = d.failure()
+	} else {
+		current, err = r.readAll()
+	}
+	if err != nil {
+		return err
+	}
+
+	drained := leaders.Drained(r.before, r.plan.Leaders.Command)
+	if why := leaders.Worse(r.before, current, drained...); why != "" {
+		return errors.New(why)
+	}
+	return nil
 }
 
-// conclude fills in the end, and returns its error. err is that of runAll.
-func (r *batchRun) conclude(err error) error {
+// readAll reads the whole cluster, and schedules the next full read if the cluster is large.
+func (r *batchRun) readAll() (*model.View, error) {
+	began := time.Now()
+	d := r.newStep()
+	v := d.surveyAll().View
+	if v.PartitionCount() > smallCluster {
+		r.nextFullRead = time.Now().Add((fullReadShare - 1) * time.Since(began))
+	}
+	return v, d.failure()
+}
+
+// conclude completes r.end, given the error of runAll, and returns the error for the operator.
+func (r *batchRun) conclude(runErr error) error {
 	end := &r.end
-	end.State, end.Result, end.Text, end.Batches = "partly", Partly, r.rollout.Text(), r.rollout.Progress()
-	end.Missed, end.Pending, end.Batches.Over = r.rollout.Misses(), r.rollout.Pending(), true
-	_, unknown := errors.AsType[*source.UnknownError](err)
-	abandonment, isAbandoning := errors.AsType[*Abandonment](context.Cause(r.stopCtx))
-	switch {
-	case isAbandoning && !abandonment.await():
+	end.State = "partly"
+	end.Result = Partly
+	end.Text = r.rollout.Text()
+	end.Missed = r.rollout.Misses()
+	end.Pending = r.rollout.Pending()
+	end.Batches = r.rollout.Progress()
+	end.Batches.Over = true
+
+	if abandonment, ok := errors.AsType[*Abandonment](context.Cause(r.stopCtx)); ok {
+		return r.concludeAbandoned(abandonment)
+	}
+	if runErr != nil && !errors.Is(runErr, errNotFollowed) {
+		return r.concludeStopped(runErr)
+	}
+
+	// Every step has been written. What remains is to say whether that has achieved the goal.
+	followed := runErr == nil
+	if !followed {
+		if end.Batches.Batch == 0 { // no batch has finished
+			end.Text = notFollowed
+		} else {
+			end.Text += "; the rest is " + notFollowed
+		}
+	}
+	shortfall := leaders.Shortfall(r.plan.Leaders)
+	if shortfall != "" {
+		end.Text += "; " + shortfall
+	}
+	badLeaders := badLeadersText(end.Leads)
+	if badLeaders != "" {
+		end.Text = badLeaders + "; " + end.Text
+	}
+
+	if len(end.Missed) > 0 || shortfall != "" {
+		if followed && r.rollout.Done() == 0 && badLeaders == "" {
+			end.State = "refused"
+		}
+		return errors.New(end.Text)
+	}
+	if !followed {
+		end.State = "requested"
+		end.Result = Open
+		return nil
+	}
+	end.State = "done"
+	end.Result = Done
+	if r.plan.file != nil {
+		return r.plan.file.Finish()
+	}
+	return nil
+}
+
+// concludeAbandoned is the rest of conclude for a run whose request is being withdrawn. It waits
+// until the result of the withdrawal is known.
+func (r *batchRun) concludeAbandoned(abandonment *Abandonment) error {
+	end := &r.end
+	if confirmed := abandonment.await(); !confirmed {
 		end.Text = fmt.Sprintf("%v; %s", abandonment, end.Text)
 		return source.Unknown(errors.New(end.Text))
-	case isAbandoning:
-		end.State, end.Result, end.Text = "abandoned", Refused, r.rollout.Abandoned()
-		return errors.New(end.Text)
-	case errors.Is(err, errNotFollowed):
-		if end.Text += "; the rest is " + notFollowed; r.rollout.Progress().Batch == 0 {
-			end.Text = notFollowed
-		}
-	case errors.Is(err, errUnfinished):
-		end.State, end.Result, end.Text = "running", Open, fmt.Sprintf("%v; %s", err, end.Text)
+	}
+
+	end.State = "abandoned"
+	end.Result = Refused
+	end.Text = r.rollout.Abandoned()
+	return errors.New(end.Text)
+}
+
+// concludeStopped is the rest of conclude for a run that has ended early.
+func (r *batchRun) concludeStopped(runErr error) error {
+	end := &r.end
+	if errors.Is(runErr, errUnfinished) {
+		end.State = "running"
+		end.Result = Open
+		end.Text = fmt.Sprintf("%v; %s", runErr, end.Text)
 		if r.stopCtx.Err() != nil {
 			return source.Unknown(fmt.Errorf("written, but kstate was stopped before it finished: %s", end.Text))
 		}
 		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.timeout(), end.Text))
-	case errors.Is(err, errInterrupted):
-		end.State, end.Text = "stopped", r.rollout.Interrupted()
+	}
+
+	end.State = "stopped"
+	if errors.Is(runErr, errInterrupted) {
+		end.Text = r.rollout.Interrupted()
 		return errors.New(end.Text)
-	case unknown:
-		end.State, end.Result, end.Text = "stopped", Open, r.rollout.Stopped(err.Error())
+	}
+
+	end.Text = r.rollout.Stopped(runErr.Error())
+	if _, isUnknown := errors.AsType[*source.UnknownError](runErr); isUnknown {
+		end.Result = Open
 		return source.Unknown(errors.New(end.Text))
-	case err != nil:
-		end.State, end.Text = "stopped", r.rollout.Stopped(err.Error())
-		return errors.New(end.Text)
-	}
-	followed, left, badLeaders := err == nil, leaders.Shortfall(r.plan.Leaders), badLeadersText(end.Leads)
-	if left != "" {
-		end.Text += "; " + left
-	}
-	if badLeaders != "" {
-		end.Text = badLeaders + "; " + end.Text
-	}
-	switch whole := len(end.Missed) == 0 && left == ""; {
-	case whole && !followed:
-		end.State, end.Result = "requested", Open
-		return nil
-	case whole:
-		end.State, end.Result = "done", Done
-		return r.finishFile()
-	case followed && r.rollout.Done() == 0 && badLeaders == "":
-		end.State = "refused"
 	}
 	return errors.New(end.Text)
 }
 
-func (r *batchRun) finishFile() error {
-	if r.plan.file == nil {
-		return nil
-	}
-	return r.plan.file.Finish()
-}
-
-func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }
-
-// newStep begins a step, on current data. It is recorded under the number of its plan.
+// newStep begins the draft of a step, based on current data. The step has the number of the whole
+// plan, so that the audit log links their records.
 func (r *batchRun) newStep() *draft {
-	p := &r.plan.Plan
-	d := &draft{planner: r.planner, cachedRelease: &r.release, plan: &Plan{effects: newEffects(), Plan: model.Plan{Number: p.Number, What: p.What, Source: p.Source, ClusterID: p.ClusterID, Context: p.Context}}}
-	if len(r.list) > 1 {
-		d.plan.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
+	step := &Plan{effects: newEffects()}
+	step.Plan = model.Plan{
+		Number:    r.plan.Number,
+		What:      r.plan.What,
+		Source:    r.plan.Source,
+		Context:   r.plan.Context,
+		ClusterID: r.plan.ClusterID,
 	}
+	if len(r.list) > 1 {
+		step.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
+	}
+
+	d := &draft{planner: r.planner, plan: step, cachedRelease: &r.release}
 	d.err = catchUp(context.WithoutCancel(r.workCtx), r.admin.Conn)
 	d.checkController()
 	return d
 }
 
-// failure is why a step can't be taken; nil if it can.
+// failure returns the failed read or check that prevents a step, or nil.
 func (d *draft) failure() error {
 	if d.err != nil {
 		return source.Unknown(d.err)
@@ -224,29 +321,9 @@ func (d *draft) failure() error {
 	return nil
 }
 
-func (r *batchRun) readAll() (*model.View, error) {
-	began, d := time.Now(), r.newStep()
-	v := d.survey(nil, nil).View
-	if v.PartitionCount() > smallCluster {
-		r.nextFullRead = time.Now().Add((fullReadShare - 1) * time.Since(began))
-	}
-	return v, d.failure()
+func (r *batchRun) report(state, text string) {
+	r.opt.Tell(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
 }
 
-// checkNotWorse says what has got worse since the run began. It always sees the brokers, the controller and the last batch.
-func (r *batchRun) checkNotWorse(last []model.LeaderChange) (err error) {
-	var now *model.View
-	if time.Now().Before(r.nextFullRead) {
-		d := r.newStep()
-		now, err = d.surveyOf(partitionsOf(last)).View, d.failure()
-	} else {
-		now, err = r.readAll()
-	}
-	if err != nil {
-		return err
-	}
-	if why := leaders.Worse(r.before, now, leaders.Drained(r.before, r.plan.Leaders.Command)...); why != "" {
-		return errors.New(why)
-	}
-	return nil
-}
+// timeout returns how long to wait for one step.
+func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }
