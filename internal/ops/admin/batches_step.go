@@ -11,109 +11,126 @@ import (
 	"kstate/model"
 )
 
+// This file runs one batch of a batchRun. Each step of the batch is planned from a fresh read of its
+// partitions, sent, and awaited before the next one begins. The reorder comes first, because a
+// preferred election picks the first replica.
+
 const (
 	// pollPeriod is how often kstate checks whether the controller has finished a step.
 	pollPeriod = 20 * time.Millisecond
-	// reorderTries is how often a reorder is made anew because one of its topics has just changed.
+	// reorderTries is how often a reorder is attempted if its topics keep changing before the write.
 	reorderTries = 3
-	// changedSincePlan is the error of a partition that was left out of its batch.
+	// changedSincePlan is the ElectionOutcome.Error of a partition that was left out of its batch.
 	changedSincePlan = "CHANGED_SINCE_PLAN"
+	// awaitsController is the progress text right after the first write.
+	awaitsController = "waiting for the controller"
 )
 
-// A batchState holds the latest state of the current batch's partitions and a draft plan for its next step.
+// A batchState holds the latest state of the current batch's partitions and a draft for its next step.
 type batchState struct {
-	*draft
-	leaders.Cluster
+	cluster  leaders.Cluster
+	nextStep *draft
 }
 
-func (r *batchRun) readState() (batchState, error) {
-	d := r.newStep()
-	c := d.surveyOf(partitionsOf(r.rollout.Batch()))
-	return batchState{d, c}, d.failure()
-}
-
-// runBatch reorders, elects, and notes what has come of it.
+// runBatch reorders the replicas of the current batch, elects its leaders and records the results.
 func (r *batchRun) runBatch() error {
 	r.electionResults = map[model.TopicPartition]model.ElectionResult{}
-	if err := r.checkTargets(true); err != nil {
-		return err
+	if r.admin.canQueryBrokers() {
+		if err := r.checkTargetsRespond(); err != nil {
+			return err
+		}
+		if err := r.checkTargetsFetch(); err != nil {
+			return err
+		}
 	}
-	now, err := r.reorder()
-	if batch := r.rollout.Batch(); err == nil && leaders.Reorders(batch) && leaders.Elects(batch) { // the reorder has taken a while
-		err = r.checkTargets(false)
-	}
-	for i := 0; err == nil && i < len(leaders.Elections); i++ {
-		now, err = r.elect(now, leaders.Elections[i])
-	}
+
+	current, err := r.reorder()
 	if err != nil {
 		return err
 	}
-	var leads []ElectionOutcome
-	timeout := leadTimeout
-	for _, c := range r.rollout.Batch() {
-		if c.Election != 0 {
-			leads = append(leads, r.outcomeOf(now.View, &c))
-		}
-		if c.Reorders() {
-			timeout += reorderDelay
-		}
-	}
-	r.admin.verifyLeaders(r.workCtx, r.planner.brokerResponses(), leads, timeout)
-	for i := range leads {
-		if o := &leads[i]; o.Error == notServing || o.Error == notAnswering {
-			r.rollout.Drop(o.TopicPartition, o.Why)
+
+	// A reorder takes a while, so check the new leaders again. Don't check that they fetch, because
+	// even healthy followers pause right after a reorder.
+	batch := r.rollout.Batch()
+	if leaders.Reorders(batch) && leaders.Elects(batch) && r.admin.canQueryBrokers() {
+		if err := r.checkTargetsRespond(); err != nil {
+			return err
 		}
 	}
-	r.end.Leads = append(r.end.Leads, leads...)
-	r.rollout.EndBatch(now.View)
+	for _, strategy := range leaders.Elections {
+		current, err = r.elect(current, strategy)
+		if err != nil {
+			return err
+		}
+	}
+
+	r.recordOutcomes(current.cluster.View)
+	r.rollout.EndBatch(current.cluster.View)
 	return nil
 }
 
-// checkTargets asks the new leaders of the batch whether they are still there: ZooKeeper shows a killed broker as
-// up, and as in sync, until its session ends. With fetching, they must also keep up with the old leaders; right
-// after a reorder, healthy followers pause too.
-func (r *batchRun) checkTargets(fetching bool) error {
-	if !r.admin.canQueryBrokers() {
-		return nil
-	}
-	why := r.admin.leaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), leaders.Targets(r.rollout.Batch()))
-	if why == "" && fetching {
-		why = r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch())
-	}
-	switch {
-	case why == "":
-		return nil
-	case r.wrote:
-		return errors.New(why)
-	default:
-		return errors.New("nothing was written because " + why)
-	}
+// checkTargetsRespond checks that the batch's new leaders still respond. ZooKeeper shows a killed
+// broker as up and in sync until its session ends.
+func (r *batchRun) checkTargetsRespond() error {
+	targets := leaders.Targets(r.rollout.Batch())
+	return r.errorFor(r.admin.leaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), targets))
 }
 
-// reorder returns the batch as it is afterwards.
-func (r *batchRun) reorder() (now batchState, err error) {
-	for try := 1; ; try++ {
-		if now, err = r.readState(); err != nil {
-			return now, err
+// checkTargetsFetch checks that the batch's new leaders keep up with the old ones.
+func (r *batchRun) checkTargetsFetch() error {
+	return r.errorFor(r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch()))
+}
+
+// errorFor turns a problem found by the leaderChecker into an error. It returns nil for "".
+func (r *batchRun) errorFor(problem string) error {
+	switch {
+	case problem == "":
+		return nil
+	case r.wrote:
+		return errors.New(problem)
+	}
+	return errors.New("nothing was written because " + problem)
+}
+
+// reorder changes the replica orders of the batch, if it needs that, and returns its state afterwards.
+func (r *batchRun) reorder() (batchState, error) {
+	for attempt := 1; ; attempt++ {
+		current, err := r.readState()
+		if err != nil {
+			return batchState{}, err
 		}
-		list := r.rollout.ToReorder(now.Cluster)
-		if len(list) == 0 {
-			return now, nil
+		reorders := r.rollout.ToReorder(current.cluster)
+		if len(reorders) == 0 {
+			return current, nil
 		}
-		now.requestReorder(now.View, list, r.via)
-		err = r.send(now.draft, func() (string, error) { return r.askReorder(list) })
-		if e, ok := errors.AsType[*WriteError](err); ok && e.Op.Kind == model.OpCheck && !e.Unknown && try < reorderTries {
+
+		current.nextStep.requestReorder(current.cluster.View, reorders, r.via)
+		err = r.send(current.nextStep, func() (string, error) { return r.sendReorderRequest(reorders) })
+		if failedVersionCheck(err) && attempt < reorderTries {
 			continue
 		}
 		if err != nil {
-			return now, err
+			return batchState{}, err
 		}
-		return r.await(model.ReassignPartitionsPath, !leaders.Elects(r.rollout.Batch()))
+
+		endsBatch := !leaders.Elects(r.rollout.Batch())
+		if endsBatch && r.leavesBatchUnfollowed() {
+			return batchState{}, errNotFollowed
+		}
+		return r.await(model.ReassignPartitionsPath)
 	}
 }
 
-func (r *batchRun) askReorder(list []model.PartitionReassignment) (string, error) {
-	results, err := r.admin.reassign(r.workCtx, leaders.ReorderRequest(list).Partitions)
+// failedVersionCheck reports whether a transaction has certainly failed at one of its version checks.
+func failedVersionCheck(err error) bool {
+	failure, ok := errors.AsType[*WriteError](err)
+	return ok && failure.Op.Kind == model.OpCheck && !failure.Unknown
+}
+
+// sendReorderRequest asks the controller for a reorder, and drops the partitions that it rejects
+// from the batch. It returns a summary for the audit log.
+func (r *batchRun) sendReorderRequest(reorders []model.PartitionReassignment) (string, error) {
+	results, err := r.admin.reassign(r.workCtx, leaders.ReorderRequest(reorders).Partitions)
 	accepted := 0
 	for _, result := range results {
 		if result.Error == model.ErrNone {
@@ -126,49 +143,62 @@ func (r *batchRun) askReorder(list []model.PartitionReassignment) (string, error
 	return fmt.Sprintf("%d of %d accepted", accepted, len(results)), err
 }
 
-// elect returns the batch as it is afterwards.
-func (r *batchRun) elect(now batchState, s model.Strategy) (batchState, error) {
-	list := r.rollout.ToElect(now.View, s)
-	if len(list) == 0 {
-		return now, nil
+// elect runs the batch's elections with one strategy, if it has any, and returns its state afterwards.
+func (r *batchRun) elect(current batchState, strategy model.Strategy) (batchState, error) {
+	partitions := r.rollout.ToElect(current.cluster.View, strategy)
+	if len(partitions) == 0 {
+		return current, nil
 	}
-	now.requestElection(s, list, r.via)
-	if err := r.send(now.draft, func() (string, error) { return r.askElection(s, list) }); err != nil {
-		return now, err
+
+	current.nextStep.requestElection(strategy, partitions, r.via)
+	err := r.send(current.nextStep, func() (string, error) { return r.sendElectionRequest(strategy, partitions) })
+	if err != nil {
+		return batchState{}, err
 	}
-	return r.await(model.PreferredReplicaElectionPath, true)
+
+	if r.leavesBatchUnfollowed() {
+		return batchState{}, errNotFollowed
+	}
+	return r.await(model.PreferredReplicaElectionPath)
 }
 
-func (r *batchRun) askElection(s model.Strategy, list []model.TopicPartition) (string, error) {
-	results, err := r.admin.electLeaders(r.workCtx, electionRequest(s, list))
-	var failed []string
+// sendElectionRequest asks the controller for an election and stores its results. It returns a
+// summary for the audit log.
+func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []model.TopicPartition) (string, error) {
+	results, err := r.admin.electLeaders(r.workCtx, electionRequest(strategy, partitions))
+	var failures []string
 	for _, result := range results {
-		if r.electionResults[result.TopicPartition] = result; result.Error != model.ErrNone {
-			failed = append(failed, result.TopicPartition.String()+" "+result.Error.String())
+		r.electionResults[result.TopicPartition] = result
+		if result.Error != model.ErrNone {
+			failures = append(failures, result.TopicPartition.String()+" "+result.Error.String())
 		}
 	}
-	text := fmt.Sprintf("%d of %d elected", len(results)-len(failed), len(results))
-	if len(failed) > 0 {
-		text += "; " + model.FirstOf(failed, maxListed, ", ")
+
+	text := fmt.Sprintf("%d of %d elected", len(results)-len(failures), len(results))
+	if len(failures) > 0 {
+		text += "; " + model.FirstOf(failures, maxListed, ", ")
 	}
 	return text, err
 }
 
-// send records a step, and writes it or calls ask.
-func (r *batchRun) send(d *draft, ask func() (string, error)) error {
+// send records a step in the audit log and carries it out. Depending on the run's route, it either
+// writes the draft's znodes or calls sendRequest.
+func (r *batchRun) send(d *draft, sendRequest func() (string, error)) error {
 	if err := d.failure(); err != nil {
 		return err
 	}
+
 	d.plan.laterStep = r.wrote
 	step := &Operation{admin: r.admin, plan: d.plan}
-	if r.via != "" {
-		step.request = func(context.Context) (string, error) { return ask() }
-	} else {
+	if r.via == viaZooKeeper {
 		d.requireSameEpoch()
+	} else {
+		step.request = func(context.Context) (string, error) { return sendRequest() }
 	}
 	if _, err := step.send(r.workCtx); err != nil {
 		return err
 	}
+
 	if !r.wrote {
 		r.wrote = true
 		r.opt.Wrote()
@@ -177,29 +207,34 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 	return nil
 }
 
-// await waits until the controller has handled a step, and returns the batch as it is then. last tells that no
-// step of the batch follows.
-//
-// The controller answers a request, or removes its znode, after all that it writes for it.
-func (r *batchRun) await(path string, last bool) (batchState, error) {
-	if r.via != "" {
-		return r.readState()
+// leavesBatchUnfollowed reports whether the run ends without waiting for the current batch's final
+// step. Even with a timeout of 0, it has to wait for every batch but the last.
+func (r *batchRun) leavesBatchUnfollowed() bool {
+	p := r.rollout.Progress()
+	isLastBatch := p.Batch == p.Of-1
+	return r.via == viaZooKeeper && !r.opt.follows() && isLastBatch
+}
+
+// await waits until the controller has handled a step, and then returns the batch's state. The
+// controller finishes all its writes before it responds to a request or removes the request's znode.
+func (r *batchRun) await(requestPath string) (batchState, error) {
+	if r.via != viaZooKeeper {
+		return r.readState() // the controller has already responded
 	}
-	if p := r.rollout.Progress(); last && r.opt.Timeout == 0 && p.Batch == p.Of-1 {
-		return batchState{}, errNotFollowed
-	}
+
 	ctx, cancel := context.WithTimeout(r.workCtx, r.timeout())
 	defer cancel()
-	switch gone, err := awaitGone(ctx, r.planner.Source, path); {
-	case err != nil:
+	gone, err := awaitGone(ctx, r.planner.Source, requestPath)
+	if err != nil {
 		return batchState{}, err
-	case !gone:
-		return batchState{}, fmt.Errorf("%w the request in %s", errUnfinished, path)
+	}
+	if !gone {
+		return batchState{}, fmt.Errorf("%w the request in %s", errUnfinished, requestPath)
 	}
 	return r.readState()
 }
 
-// awaitGone waits until a znode is gone, or ctx ends.
+// awaitGone polls until a znode is gone or ctx is done, and reports whether the znode is gone.
 func awaitGone(ctx context.Context, from Source, path string) (gone bool, err error) {
 	for {
 		result := from.Do(&model.Call{Purpose: "follow", Ops: []model.Op{{Kind: model.OpExists, Path: path}}})
@@ -207,49 +242,93 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 		if len(result.Ops) == 1 {
 			code = result.Ops[0].Code
 		}
-		switch code {
-		case model.CodeNoNode:
+		if code == model.CodeNoNode {
 			return true, nil
-		case model.CodeOK, model.CodeSessionExpired: // the next session may see the end
-		default:
+		}
+
+		// Keep polling if the session has expired, because the next session may see the end.
+		expired := code == model.CodeSessionExpired
+		if code != model.CodeOK && !expired {
 			return false, source.Unknown(fmt.Errorf("cannot read %s: %s", path, code))
 		}
+
 		select {
+		case <-time.After(pollPeriod):
 		case <-ctx.Done():
-			if code == model.CodeSessionExpired { // even if there is a new session by now, it has not read the znode
+			if expired { // even if there is a new session by now, it has not read the znode
 				return false, source.Unknown(errDisconnected)
 			}
 			return false, nil
-		case <-time.After(pollPeriod):
 		}
 	}
 }
 
-// outcomeOf is how a partition stands after its election. The znodes decide, because the controller may answer
-// REQUEST_TIMED_OUT although it has elected a leader, if its own metadata cache is late.
-func (r *batchRun) outcomeOf(v *model.View, c *model.LeaderChange) ElectionOutcome {
-	o := ElectionOutcome{TopicPartition: c.TopicPartition, Leader: model.NoLeader, ISR: []int32{}}
-	if l := v.Leadership(c.TopicPartition); l != nil {
-		o.Leader, o.ISR = l.Leader, l.ISR
+func (r *batchRun) readState() (batchState, error) {
+	d := r.newStep()
+	cluster := d.surveyOf(partitionsOf(r.rollout.Batch()))
+	return batchState{cluster: cluster, nextStep: d}, d.failure()
+}
+
+// recordOutcomes adds the outcomes of the batch's elections to r.end. It asks the new leaders whether
+// they lead, and drops a partition from the batch if its leader refuses or doesn't respond.
+func (r *batchRun) recordOutcomes(v *model.View) {
+	const noElection model.Strategy = 0
+	var outcomes []ElectionOutcome
+	timeout := leadTimeout
+	for _, change := range r.rollout.Batch() {
+		if change.Election != noElection {
+			outcomes = append(outcomes, r.outcomeOf(v, &change))
+		}
+		if change.Reorders() {
+			timeout += reorderDelay
+		}
 	}
-	said := r.electionResults[c.TopicPartition]
-	switch dropped, missed := r.rollout.Dropped(c.TopicPartition), leaders.Missed(v, c); {
-	case dropped != "":
-		o.Error, o.Why = changedSincePlan, dropped
-	case missed == "" && said.Error == model.ErrRequestTimedOut:
-		o.Why = "according to the state znode; the controller did not respond in time"
-	case missed == "":
-	case said.Error != model.ErrNone:
-		o.Error, o.Why = said.Error.String(), missed
-	case len(v.Assignment(c.TopicPartition).Replicas) == 0:
-		o.Error, o.Why = model.ErrUnknownTopicOrPartition.String(), missed
-	case c.Election == model.PreferredStrategy:
-		o.Error, o.Why = model.ErrPreferredLeaderNotAvailable.String(), missed
+
+	r.admin.verifyLeaders(r.workCtx, r.planner.brokerResponses(), outcomes, timeout)
+	for _, o := range outcomes {
+		if o.Error == notServing || o.Error == notAnswering {
+			r.rollout.Drop(o.TopicPartition, o.Why)
+		}
+	}
+	r.end.Leads = append(r.end.Leads, outcomes...)
+}
+
+// outcomeOf returns the result of a partition's election. The znodes decide whether it succeeded,
+// because a controller whose metadata cache is late responds with REQUEST_TIMED_OUT even though it
+// has elected a leader.
+func (r *batchRun) outcomeOf(v *model.View, change *model.LeaderChange) ElectionOutcome {
+	tp := change.TopicPartition
+	o := ElectionOutcome{TopicPartition: tp, Leader: model.NoLeader, ISR: []int32{}}
+	if l := v.Leadership(tp); l != nil {
+		o.Leader = l.Leader
+		o.ISR = l.ISR
+	}
+	if why := r.rollout.Dropped(tp); why != "" {
+		o.Error = changedSincePlan
+		o.Why = why
+		return o
+	}
+
+	responseError := r.electionResults[tp].Error
+	whyMissed := leaders.Missed(v, change)
+	if whyMissed == "" {
+		if responseError == model.ErrRequestTimedOut {
+			o.Why = "according to the state znode; the controller did not respond in time"
+		}
+		return o
+	}
+
+	// Use the controller's error if there is one. Otherwise use the error that a request would have got.
+	o.Why = whyMissed
+	switch {
+	case responseError != model.ErrNone:
+		o.Error = responseError.String()
+	case len(v.Assignment(tp).Replicas) == 0:
+		o.Error = model.ErrUnknownTopicOrPartition.String()
+	case change.Election == model.PreferredStrategy:
+		o.Error = model.ErrPreferredLeaderNotAvailable.String()
 	default:
-		o.Error, o.Why = model.ErrEligibleLeadersNotAvailable.String(), missed
+		o.Error = model.ErrEligibleLeadersNotAvailable.String()
 	}
 	return o
 }
-
-// awaitsController is the progress right after the first write.
-const awaitsController = "waiting for the controller"
