@@ -1,11 +1,8 @@
 package admin
 
 import (
-	"context"
-	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
@@ -14,44 +11,44 @@ import (
 	"kstate/model"
 )
 
-// leadTimeout is how long a new leader may take to hear of its election. The controller sends it requests for each
-// reordered partition before that, which adds reorderDelay for each.
-const (
-	leadTimeout  = 5 * time.Second
-	reorderDelay = 200 * time.Millisecond
-)
+// ZooKeeper doesn't show everything, for example that a broker hangs or has lost a log directory. If
+// the operator allows it, kstate therefore queries the brokers before each plan. This file holds the
+// checks and warnings that use their responses. Without responses, a check passes.
 
-// The errors of a partition whose new leader refuses to lead, or has stopped answering.
-const (
-	notServing   = "LEADER_NOT_SERVING"
-	notAnswering = "LEADER_NOT_ANSWERING"
-)
-
-// queryBrokers lets the next plan know what the brokers say now, or what a saved cluster has of that. If they can't
-// be asked, the plan warns of it.
+// queryBrokers gives the Planner the brokers' current responses, or those in the saved snapshot. A
+// failure to query them is not an error, because the plan warns of it.
 func (a *Administrator) queryBrokers() error {
-	p, snap := a.Planner, a.Saved
-	p.queried, p.queryFailure, p.findReaders = nil, "", nil
+	p := a.Planner
+	p.queried = nil
+	p.queryFailure = ""
+	p.findReaders = nil
+
+	snap := a.Saved
 	if snap == nil && a.canQueryBrokers() {
 		if err := catchUp(a.Ctx, a.Conn); err != nil {
 			return err
 		}
-		read, err := source.ReadSnapshot(a.Ctx, a.Conn, source.ControllerZnodes)
+		znodes, err := source.ReadSnapshot(a.Ctx, a.Conn, source.ControllerZnodes)
 		if err != nil {
 			return err
 		}
-		read = read.With(p.Settings.Broker)
-		answers, err := a.Probe.Ask(a.Ctx, read, state.Decode(a.Ctx, read), a.Conn.Do)
+		znodes = znodes.With(p.Settings.Broker)
+
+		responses, err := a.Probe.Ask(a.Ctx, znodes, state.Decode(a.Ctx, znodes), a.Conn.Do)
 		if err != nil {
 			p.queryFailure = "the brokers could not be queried: " + err.Error()
 			return a.Ctx.Err()
 		}
-		snap = read.WithAnswers(answers)
+		snap = znodes.WithAnswers(responses)
 	}
-	if snap != nil && snap.Brokers.Asked() {
-		p.queried, p.queryFailure, p.Settings.Broker = state.Decode(a.Ctx, snap), snap.Brokers.Unasked(), snap.Config.Settings
+	if snap == nil || !snap.Brokers.Asked() {
+		return nil
 	}
-	if p.queried != nil && a.Saved == nil {
+
+	p.queried = state.Decode(a.Ctx, snap)
+	p.queryFailure = snap.Brokers.Unasked()
+	p.Settings.Broker = snap.Config.Settings
+	if a.Saved == nil {
 		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.queried, topic) }
 	}
 	return nil
@@ -61,26 +58,7 @@ func (a *Administrator) canQueryBrokers() bool {
 	return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff())
 }
 
-// A leaderChecker verifies new leaders before and after their election. It is the subset of
-// probe.Prober's methods that tests can replace.
-type leaderChecker interface {
-	Lost(context.Context, state.BrokerAnswers, []int32) string
-	NotFetching(context.Context, state.BrokerAnswers, []model.LeaderChange) string
-	NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt
-}
-
-// CheckLeadersWith replaces the leader checker with c. It lets tests supply results that a real
-// Prober would return only after a timeout.
-func (a *Administrator) CheckLeadersWith(c leaderChecker) { a.checker = c }
-
-func (a *Administrator) leaderChecker() leaderChecker {
-	if a.checker != nil {
-		return a.checker
-	}
-	return a.Probe
-}
-
-// brokerResponses is what the brokers have said for this plan.
+// brokerResponses returns the brokers' responses for the current plan, which may be empty.
 func (p *Planner) brokerResponses() state.BrokerAnswers {
 	if p.queried == nil {
 		return state.BrokerAnswers{}
@@ -88,7 +66,8 @@ func (p *Planner) brokerResponses() state.BrokerAnswers {
 	return p.queried.BrokerAnswers()
 }
 
-// leaderObjection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
+// leaderObjection returns why a replica must not become the leader, or "" if no reason is known.
+// See state.Cluster.ReplicaMayLead.
 func (d *draft) leaderObjection(tp model.TopicPartition, broker int32) string {
 	if d.planner.queried == nil {
 		return ""
@@ -96,17 +75,44 @@ func (d *draft) leaderObjection(tp model.TopicPartition, broker int32) string {
 	return d.planner.queried.ReplicaMayLead(tp, broker).Objection()
 }
 
-const leadersAreFit = "the new leaders are able to lead"
+const fitLeadersCheck = "the new leaders are able to lead"
 
-// checkPreferred refuses a new list of replicas whose first one must not lead. That one is elected when the old leader
-// leaves, or by the automatic balancer. advice says how to choose another.
+// checkPreferred refuses a new replica list whose first replica must not lead. That replica would be
+// elected when the old leader leaves, or by the automatic balancer. The advice says how to choose another.
 func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice string) {
-	if why := d.leaderObjection(tp, replicas[0]); why != "" && !d.refused() {
-		d.check(leadersAreFit, false, "broker %d must not become the leader of %s: %s. %s", replicas[0], tp, why, advice)
+	preferred := replicas[0]
+	if why := d.leaderObjection(tp, preferred); why != "" && !d.refused() {
+		d.refuse(fitLeadersCheck, "broker %d must not become the leader of %s: %s. %s", preferred, tp, why, advice)
 	}
 }
 
-// warnOfBrokers names those that would not do their part of any change.
+// withoutUnfitLeaders removes the elections whose winner must not lead, and returns them as skips,
+// grouped by reason. If that leaves no election, it refuses the plan.
+func (d *draft) withoutUnfitLeaders(elections []model.PreviewResult) (kept []model.PreviewResult, skips []model.LeaderSkip) {
+	unfitByReason := map[string][]model.TopicPartition{}
+	for _, e := range elections {
+		why := d.leaderObjection(e.TopicPartition, e.Verdict.Leader)
+		if e.Error == model.ErrNone && why != "" {
+			unfitByReason[why] = append(unfitByReason[why], e.TopicPartition)
+		} else {
+			kept = append(kept, e)
+		}
+	}
+
+	for _, why := range slices.Sorted(maps.Keys(unfitByReason)) {
+		skip := model.LeaderSkip{Why: why, Partitions: unfitByReason[why], Unmet: true}
+		skips = append(skips, skip)
+		if len(kept) == 0 {
+			d.refuse(fitLeadersCheck, "%s", &skip)
+		} else {
+			d.warn("%s", &skip)
+		}
+	}
+	return kept, skips
+}
+
+// warnOfBrokers warns of the brokers that couldn't be queried, and of those that would fail to do
+// their part in any change.
 func (d *draft) warnOfBrokers() {
 	if d.planner.queryFailure != "" {
 		d.warn("%s", d.planner.queryFailure)
@@ -118,8 +124,8 @@ func (d *draft) warnOfBrokers() {
 	}
 }
 
-// noteWhoLeads says how much is known of new leaders.
-func (d *draft) noteWhoLeads() {
+// addNoteOnNewLeaders says how much kstate knows about whether the new leaders can lead.
+func (d *draft) addNoteOnNewLeaders() {
 	if d.planner.queried != nil {
 		d.addNote("a broker that is cut off from the controller can only be detected after a change, so kstate will check the new leaders afterwards")
 	} else if d.planner.queryFailure == "" {
@@ -127,145 +133,88 @@ func (d *draft) noteWhoLeads() {
 	}
 }
 
-// warnOfUnaskedTargets says what kstate can't see between two batches.
+// warnOfUnaskedTargets warns of the live new leaders that kstate can't check between two batches.
 func (d *draft) warnOfUnaskedTargets(v *model.View, changes []model.LeaderChange) {
-	ids := slices.DeleteFunc(leaders.Targets(changes), func(id int32) bool { return !v.IsLive(id) || d.planner.brokerResponses().HasAnswered(id) })
-	if len(ids) > 0 {
+	var unchecked []int32
+	for _, id := range leaders.Targets(changes) {
+		if v.IsLive(id) && !d.planner.brokerResponses().HasAnswered(id) {
+			unchecked = append(unchecked, id)
+		}
+	}
+	if len(unchecked) > 0 {
 		d.warn("kstate can't query %s between batches (--ask-brokers). A broker that dies or hangs in the meantime can still be elected "+
-			"until ZooKeeper shows it as down or out of sync", state.NameBrokers(ids))
+			"until ZooKeeper shows it as down or out of sync", state.NameBrokers(unchecked))
 	}
 }
 
-// withoutUnfitLeaders leaves out the elections of replicas that must not lead. If nothing is left, the plan is refused.
-func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) (fit []model.PreviewResult, skips []model.LeaderSkip) {
-	if len(needed) > 0 {
-		d.noteWhoLeads()
-	}
-	byReason := map[string][]model.TopicPartition{}
-	fit = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
-		why := d.leaderObjection(r.TopicPartition, r.Verdict.Leader)
-		if r.Error != model.ErrNone || why == "" {
-			return false
-		}
-		byReason[why] = append(byReason[why], r.TopicPartition)
-		return true
-	})
-	for _, why := range slices.Sorted(maps.Keys(byReason)) {
-		skip := model.LeaderSkip{Why: why, Partitions: byReason[why], Unmet: true}
-		skips = append(skips, skip)
-		if len(fit) == 0 {
-			d.check(leadersAreFit, false, "%s", &skip)
-		} else {
-			d.warn("%s", &skip)
-		}
-	}
-	return fit, skips
-}
-
-// knownLoss is what an unclean election loses according to the brokers; empty if they do not show that.
+// knownLoss describes what an unclean election will lose. It returns "" if the election is clean, or
+// if the brokers' responses don't show the loss.
 func (d *draft) knownLoss(r *model.PreviewResult) string {
 	if d.planner.queried == nil || !r.Verdict.Unclean {
 		return ""
 	}
-	if f, known := d.planner.queried.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
-		return f.String()
+	if logs, known := d.planner.queried.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
+		return logs.String()
 	}
 	return ""
 }
 
 // warnOfBetterLogs warns of unclean elections that pass over a replica which would lose fewer records.
 func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
-	if d.planner.queried == nil {
+	queried := d.planner.queried
+	if queried == nil {
 		return
 	}
-	var passedOver []model.TopicPartition
-	var first state.LongestLog
+
+	var affected []model.TopicPartition
+	var firstLogs state.LongestLog // the logs of affected[0]
 	for _, change := range changes {
 		if !change.Unclean {
 			continue
 		}
-		logs, known := d.planner.queried.LongestLog(change.TopicPartition, change.Leader)
-		if !known || logs.Best() == change.Leader || d.planner.queried.MayLead(logs.Best()).Objection() != "" {
+		logs, known := queried.LongestLog(change.TopicPartition, change.Leader)
+		hasBetter := known && logs.Best() != change.Leader
+		if !hasBetter || queried.MayLead(logs.Best()).Objection() != "" {
 			continue
 		}
-		if passedOver == nil {
-			first = logs
+		if len(affected) == 0 {
+			firstLogs = logs
 		}
-		passedOver = append(passedOver, change.TopicPartition)
+		affected = append(affected, change.TopicPartition)
 	}
-	if passedOver != nil {
-		d.warnOf(lossOfRecords, model.WarnBetterReplica+"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d",
-			model.FirstOf(passedOver, maxListed, ", "), passedOver[0], first, first.Best(), model.QuoteTopic(passedOver[0].Topic), passedOver[0].Partition)
-	}
-}
-
-// warnOfOldLogs is for a new topic: its replicas would meet the logs of an earlier one with its name.
-func (d *draft) warnOfOldLogs(topic string) {
-	answers := d.planner.brokerResponses()
-	ids := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return len(answers.Brokers[id].Strays[topic]) == 0 })
-	for _, id := range ids {
-		d.warnOf(lossOfService, "broker %d still has logs from an earlier topic %s, so it would reject the new partitions or serve the "+
-			"old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
-	}
-}
-
-// describeErasedData says how much data a deletion will erase, if the brokers were queried. whatChanged ignores the
-// figure, so a topic that keeps growing can still be deleted.
-func (d *draft) describeErasedData(topic string, czxid int64) {
-	if d.planner.queried == nil {
+	if len(affected) == 0 {
 		return
 	}
-	size, known := d.planner.queried.TopicSize(topic)
-	if known && d.planner.queried.TopicCzxid(topic) == czxid {
+
+	first := affected[0]
+	d.warnOf(lossOfRecords,
+		model.WarnBetterReplica+"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d",
+		model.FirstOf(affected, maxListed, ", "), first, firstLogs, firstLogs.Best(), model.QuoteTopic(first.Topic), first.Partition)
+}
+
+// warnOfOldLogs warns of brokers that still have logs of an earlier topic with a new topic's name.
+func (d *draft) warnOfOldLogs(topic string) {
+	responses := d.planner.brokerResponses()
+	for _, id := range responses.IDs() {
+		if len(responses.Brokers[id].Strays[topic]) > 0 {
+			d.warnOf(lossOfService, "broker %d still has logs from an earlier topic %s, so it would reject the new partitions or serve the "+
+				"old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
+		}
+	}
+}
+
+// describeErasedData says how much data a deletion will erase, if the brokers were queried.
+// whatChanged ignores the figure, so a topic that keeps growing can still be deleted.
+func (d *draft) describeErasedData(topic string, czxid int64) {
+	queried := d.planner.queried
+	if queried == nil {
+		return
+	}
+
+	size, known := queried.TopicSize(topic)
+	if known && queried.TopicCzxid(topic) == czxid {
 		d.plan.Outcome += " It will erase " + size.String() + " across all replicas."
 	} else {
 		d.plan.Outcome += " The topic's size is unknown."
 	}
-}
-
-// verifyLeaders asks the leaders of an election whether they lead, and corrects its outcomes. earlier has their addresses.
-func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome, timeout time.Duration) {
-	elected := map[model.TopicPartition]int32{}
-	for _, o := range outcomes {
-		if o.Error == "" && o.Leader != model.NoLeader {
-			elected[o.TopicPartition] = o.Leader
-		}
-	}
-	if !a.canQueryBrokers() || len(elected) == 0 {
-		return
-	}
-	doubts := a.leaderChecker().NotLeading(ctx, earlier, elected, timeout)
-	for i := range outcomes {
-		o := &outcomes[i]
-		_, asked := elected[o.TopicPartition]
-		switch doubt, doubted := doubts[o.TopicPartition]; {
-		case !asked:
-		case !doubted:
-			o.Verified = true
-		case doubt.Refuses:
-			o.Error, o.Why = notServing, doubt.Why
-		case doubt.Silent:
-			o.Error, o.Why = notAnswering, doubt.Why
-		default:
-			o.Why = "not verified: " + doubt.Why
-		}
-	}
-}
-
-// badLeadersText names the partitions whose new leader does not lead, or does not answer; empty if there are none.
-func badLeadersText(outcomes []ElectionOutcome) string {
-	byError := map[string][]model.TopicPartition{}
-	for i := range outcomes {
-		if o := &outcomes[i]; o.Error != "" {
-			byError[o.Error] = append(byError[o.Error], o.TopicPartition)
-		}
-	}
-	format, list := "clients can't write to %s because the new leader has not taken over", byError[notServing]
-	if list == nil {
-		format, list = "%s may be unavailable because the new leader is not responding", byError[notAnswering]
-	}
-	if list == nil {
-		return ""
-	}
-	return fmt.Sprintf(format+" (see kstate why %s --ask-brokers)", model.FirstOf(list, maxListed, ", "), model.PartitionAsSubject(list[0]).Arguments())
 }

@@ -179,6 +179,9 @@ func (d *draft) planElections(v *model.View, s model.Strategy, scope electionSco
 	if s == model.PreferredStrategy && !scope.named() {
 		needed = d.withoutMoves(v, needed)
 	}
+	if len(needed) > 0 {
+		d.addNoteOnNewLeaders()
+	}
 	needed, plan.Skips = d.withoutUnfitLeaders(needed)
 	var failing []model.TopicPartition
 	for i := range needed {

@@ -51,7 +51,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 			d.check("the election can be requested", false, "broker %d is not in sync, and %s", command.Leader, why)
 		}
 	}
-	d.noteWhoLeads()
+	d.addNoteOnNewLeaders()
 	d.planBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
 		now := d.surveyScope(topic, command.Partitions)
 		return now.View, leaders.Plan(now, command)
