@@ -20,33 +20,40 @@ import (
 //
 // Kafka: PreferredReplicaLeaderElectionCommand, LeaderElectionCommand.
 func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via string) (*Plan, error) {
-	what := "elect preferred leaders for all partitions"
+	title := "elect preferred leaders for all partitions"
 	switch {
 	case s == model.OfflineUncleanStrategy && topic == "":
-		what = "elect unclean leaders for all partitions without a leader"
+		title = "elect unclean leaders for all partitions without a leader"
 	case s == model.OfflineUncleanStrategy:
-		what = "elect unclean leaders for topic " + topic
+		title = "elect unclean leaders for topic " + topic
 	case len(partitions) == 1:
-		what = "elect the preferred leader for " + model.TP(topic, partitions[0]).String()
+		title = "elect the preferred leader for " + model.TP(topic, partitions[0]).String()
 	case topic != "":
-		what = "elect preferred leaders for topic " + topic
+		title = "elect preferred leaders for topic " + topic
 	}
-	return p.newDraft(what, topic).elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
+
+	d := p.newDraft(title, topic)
+	d.elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
+	return d.finish()
 }
 
 // ElectListed is like Elect but accepts partitions from any topics. The list must be sorted and non-empty.
 func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via string) (*Plan, error) {
-	what, topic := fmt.Sprintf("elect %s leaders for %s", s, model.FirstOf(list, maxListed, ", ")), ""
+	onlyTopic := ""
 	if list[0].Topic == list[len(list)-1].Topic {
-		topic = list[0].Topic
+		onlyTopic = list[0].Topic
 	}
-	return p.newDraft(what, topic).elect(s, electionScope{listed: list, broker: model.NoBroker}, via)
+
+	d := p.newDraft(fmt.Sprintf("elect %s leaders for %s", s, model.FirstOf(list, maxListed, ", ")), onlyTopic)
+	d.elect(s, electionScope{listed: list, broker: model.NoBroker}, via)
+	return d.finish()
 }
 
 // ElectOnBroker plans a preferred leader election for every partition that has a replica on broker id.
 func (p *Planner) ElectOnBroker(id int32) (*Plan, error) {
 	d := p.newDraft(fmt.Sprintf("elect preferred leaders for all partitions on broker %d", id), "")
-	return d.elect(model.PreferredStrategy, electionScope{broker: id}, "")
+	d.elect(model.PreferredStrategy, electionScope{broker: id}, viaZooKeeper)
+	return d.finish()
 }
 
 // An electionScope selects the partitions for an election.
@@ -59,204 +66,206 @@ type electionScope struct {
 	onlyOffline bool                   // see model.Scope.OnlyOffline
 }
 
-// named tells that the operator has named each partition.
-func (s electionScope) named() bool { return len(s.partitions)+len(s.listed) > 0 }
+// namesPartitions reports whether the operator has named each partition.
+func (s electionScope) namesPartitions() bool { return len(s.partitions) > 0 || len(s.listed) > 0 }
 
+// has reports whether the scope includes a partition of one of its topics. It ignores s.broker.
 func (s electionScope) has(tp model.TopicPartition) bool {
 	if s.listed != nil {
-		_, ok := slices.BinarySearchFunc(s.listed, tp, model.TopicPartition.Compare)
-		return ok
+		_, found := slices.BinarySearchFunc(s.listed, tp, model.TopicPartition.Compare)
+		return found
 	}
 	return len(s.partitions) == 0 || slices.Contains(s.partitions, tp.Partition)
 }
 
-// surveyScope checks that a topic and its partitions exist, and reads them. Without a topic, it reads all.
+// elect plans, in batches, the elections that the partitions in scope need.
+func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) {
+	if strategy == model.OfflineUncleanStrategy {
+		d.plan.Risk = model.MayLoseData
+	}
+	d.referToKafkasTool(strategy, scope)
+	cluster := d.surveyElection(scope)
+	if d.refused() {
+		return
+	}
+
+	elections, eligible := d.planElections(cluster.View, strategy, scope)
+	d.plan.Leaders = elections
+	d.plan.Instead = wayWithoutLoss(cluster.View, elections)
+	if d.refused() {
+		return
+	}
+	if len(elections.Changes) == 0 {
+		d.plan.Nothing = d.whyNoElection(strategy, eligible)
+		return
+	}
+
+	d.planBatches(cluster, elections.Changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
+		v := later.surveyElection(scope).View
+		remaining, _ := later.planElections(v, strategy, scope)
+		return v, remaining
+	})
+}
+
+// whyNoElection says that none of the eligible partitions needs an election.
+func (d *draft) whyNoElection(strategy model.Strategy, eligible int) string {
+	subject := "every partition"
+	if d.skipped > 0 {
+		subject = "every eligible partition"
+	}
+	if strategy == model.PreferredStrategy {
+		return fmt.Sprintf("%s is already led by its preferred replica (%d checked)", subject, eligible)
+	}
+	return fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", subject, eligible)
+}
+
+// surveyElection checks that the topics and partitions in scope exist, and surveys them.
+func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
+	if scope.listed == nil {
+		return d.surveyScope(scope.topic, scope.partitions)
+	}
+
+	partitionsByTopic := map[string][]int32{}
+	for _, tp := range scope.listed {
+		partitionsByTopic[tp.Topic] = append(partitionsByTopic[tp.Topic], tp.Partition)
+	}
+	topics := slices.Sorted(maps.Keys(partitionsByTopic))
+	for _, topic := range topics {
+		d.checkPartitions(topic, partitionsByTopic[topic])
+	}
+	return d.survey(topics, scope.has)
+}
+
+// surveyScope is like surveyElection for partitions of one topic, or for the whole cluster if topic is empty.
 func (d *draft) surveyScope(topic string, partitions []int32) leaders.Cluster {
 	if topic == "" {
-		return d.survey(nil, nil)
+		return d.surveyAll()
 	}
 	d.checkPartitions(topic, partitions)
 	return d.survey([]string{topic}, electionScope{partitions: partitions}.has)
 }
 
-// surveyElection is surveyScope for any scope.
-func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
-	if scope.listed == nil {
-		return d.surveyScope(scope.topic, scope.partitions)
-	}
-	partitions := map[string][]int32{}
-	for _, tp := range scope.listed {
-		partitions[tp.Topic] = append(partitions[tp.Topic], tp.Partition)
-	}
-	topics := slices.Sorted(maps.Keys(partitions))
-	for _, topic := range topics {
-		d.checkPartitions(topic, partitions[topic])
-	}
-	return d.survey(topics, scope.has)
-}
-
+// checkPartitions checks that a topic exists, isn't being deleted and has the given partitions.
 func (d *draft) checkPartitions(topic string, partitions []int32) {
-	if _, a, ok := d.readExistingTopic(topic); ok && d.checkNotBeingDeleted(topic) {
-		for _, n := range partitions {
-			if _, ok := a.Assignment(n); !ok {
-				d.check("the partitions exist", false, "there is no partition %s", model.TP(topic, n))
-			}
+	_, assignment, ok := d.readExistingTopic(topic)
+	if !ok || !d.checkNotBeingDeleted(topic) {
+		return
+	}
+	for _, n := range partitions {
+		if _, exists := assignment.Assignment(n); !exists {
+			d.refuse("the partitions exist", "there is no partition %s", model.TP(topic, n))
 		}
 	}
 }
 
-func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan, error) {
-	if s == model.OfflineUncleanStrategy {
-		d.plan.Risk = model.MayLoseData
-	}
-	d.referToKafkasTool(s, scope)
-	c := d.surveyElection(scope)
-	if d.refused() {
-		return d.finish()
-	}
-	plan, total := d.planElections(c.View, s, scope)
-	switch {
-	case d.refused():
-	case len(plan.Changes) > 0:
-		d.planBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
-			now := d.surveyElection(scope).View
-			left, _ := d.planElections(now, s, scope)
-			return now, left
-		})
-	case s == model.PreferredStrategy:
-		d.plan.Nothing = fmt.Sprintf("%s is already led by its preferred replica (%d checked)", d.checkedPartitions(), total)
-	default:
-		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.checkedPartitions(), total)
-	}
-	d.plan.Leaders, d.plan.Instead = plan, wayWithoutLoss(c.View, plan)
-	return d.finish()
-}
-
-// wayWithoutLoss names the brokers whose return makes the unclean elections of a plan needless. It is empty if there is
-// no such election, or if one of them has no in-sync replica on a broker that is down.
-func wayWithoutLoss(v *model.View, plan *model.LeaderPlan) string {
-	var ids []int32
-	up := v.LiveOrShuttingDown()
-	for _, c := range plan.Changes {
-		if !c.Unclean {
-			continue
-		}
-		switch down := model.Without(v.Partition(c.TopicPartition).ISR(), up); {
-		case len(model.Without(down, ids)) < len(down): // one of them is named already
-		case len(down) == 0:
-			return ""
-		default:
-			ids = append(ids, down[0])
-		}
-	}
-	slices.Sort(ids)
-	switch len(ids) {
-	case 0:
-		return ""
-	case 1:
-		return fmt.Sprintf("To avoid data loss, start broker %d instead, if it still has its data.", ids[0])
-	}
-	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.", model.JoinIDs(ids))
-}
-
-// planElections lists the partitions that need the election, and notes for each what will
-// happen. total is how many could have one.
-func (d *draft) planElections(v *model.View, s model.Strategy, scope electionScope) (plan *model.LeaderPlan, total int) {
+// planElections returns the elections that the partitions in scope need, and describes them in the
+// draft. It also returns how many of the partitions were eligible for an election.
+func (d *draft) planElections(v *model.View, strategy model.Strategy, scope electionScope) (plan *model.LeaderPlan, eligible int) {
 	plan = &model.LeaderPlan{What: d.plan.What}
-	var all []model.TopicPartition
-	for t := range v.Topics() {
-		if v.IsQueued(t.Name) {
-			d.addNote("skipping %s because it is being deleted", t.Name)
-			continue
-		}
-		for n, p := range t.Partitions() {
-			if tp := model.TP(t.Name, n); scope.has(tp) && (scope.broker == model.NoBroker || slices.Contains(p.Assignment.Replicas, scope.broker)) {
-				all = append(all, tp)
-			}
-		}
+	isPreferred := strategy == model.PreferredStrategy
+
+	inScope := d.partitionsInScope(v, scope)
+	elections, stateless := state.ToElect(v, strategy, inScope)
+	if isPreferred && !scope.namesPartitions() {
+		elections = d.withoutMoves(v, elections)
 	}
-	needed, stateless := state.ToElect(v, s, all)
-	if s == model.PreferredStrategy && !scope.named() {
-		needed = d.withoutMoves(v, needed)
-	}
-	if len(needed) > 0 {
+	if len(elections) > 0 {
 		d.addNoteOnNewLeaders()
 	}
-	needed, plan.Skips = d.withoutUnfitLeaders(needed)
+	elections, plan.Skips = d.withoutUnfitLeaders(elections)
+
 	var failing []model.TopicPartition
-	for i := range needed {
-		r := &needed[i]
-		if r.Error != model.ErrNone {
-			failing = append(failing, r.TopicPartition)
+	for i := range elections {
+		e := &elections[i]
+		if e.Error != model.ErrNone {
+			failing = append(failing, e.TopicPartition)
 		}
-		change := leaders.OfElection(v, s, r)
-		change.Loss = d.knownLoss(r)
+		change := leaders.OfElection(v, strategy, e)
+		change.Loss = d.knownLoss(e)
 		plan.Changes = append(plan.Changes, change)
 	}
-	slices.SortStableFunc(needed, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
-	for i := range needed {
-		r := &needed[i]
-		d.expect("%s: %s", r.TopicPartition, d.describeElection(r))
+
+	// Describe the elections, those of Kafka's internal topics last.
+	slices.SortStableFunc(elections, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
+	for i := range elections {
+		d.expect("%s: %s", elections[i].TopicPartition, d.describeElection(&elections[i]))
 	}
-	var summary model.ElectionPreview
-	summary.Summarize(v, needed)
-	d.plan.Outcome = summary.Tally.String()
-	wholeTopics := !scope.named() || len(all) == v.PartitionCount() // otherwise v lacks the leaders of the other partitions
-	if warning := leaders.LessEven(v, summary.Leaders); warning != "" && s == model.PreferredStrategy && wholeTopics {
-		if scope.topic != "" || scope.named() {
+	var preview model.ElectionPreview
+	preview.Summarize(v, elections)
+	d.plan.Outcome = preview.Tally.String()
+
+	// The balance can be judged only if v has the leaders of all the partitions of its topics.
+	coversWholeTopics := !scope.namesPartitions() || len(inScope) == v.PartitionCount()
+	if warning := leaders.LessEven(v, preview.Leaders); warning != "" && isPreferred && coversWholeTopics {
+		if scope.topic != "" || scope.namesPartitions() {
 			warning += ", not counting other topics"
 		}
 		d.warn("%s. To even it out instead, run kstate elect balance", warning)
 	}
 	if len(failing) > 0 {
 		d.warn("no new leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
-		d.plan.electsNobody = len(failing) == len(needed)
+		d.plan.electsNobody = len(failing) == len(elections)
 	}
+
+	// Partitions without a state are skipped, unless the operator can only have meant them.
 	if len(stateless) > 0 {
-		d.skipStateless(stateless, scope.named() || len(stateless) == len(all))
-	}
-	return plan, len(all) - d.skipped
-}
-
-// withoutMoves leaves out partitions that are being moved: their first replica may be one that is still copying.
-func (d *draft) withoutMoves(v *model.View, needed []model.PreviewResult) []model.PreviewResult {
-	moving := model.LeaderSkip{Why: leaders.BeingMoved}
-	needed = slices.DeleteFunc(needed, func(r model.PreviewResult) bool {
-		moves := leaders.IsMoving(v.Partition(r.TopicPartition))
-		if moves {
-			moving.Partitions = append(moving.Partitions, r.TopicPartition)
+		why := explainStateless(stateless)
+		if scope.namesPartitions() || len(stateless) == len(inScope) {
+			d.refuse("the partitions have a state", "%s", why)
+		} else {
+			d.addNote("%s skipped. %s", model.Plural(len(stateless), "partition"), why)
+			d.skipped += len(stateless)
 		}
-		return moves
-	})
-	if d.skipped += len(moving.Partitions); len(moving.Partitions) > 0 {
-		d.addNote("%s", &moving)
 	}
-	return needed
+	return plan, len(inScope) - d.skipped
 }
 
-// skipStateless says why partitions get no election. If the operator meant just these, the plan is refused.
-func (d *draft) skipStateless(stateless []model.TopicPartition, meant bool) {
-	why := fmt.Sprintf("Kafka cannot run an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why %s",
-		model.FirstOf(stateless, maxListed, ", "), model.PartitionAsSubject(stateless[0]).Arguments())
-	if meant {
-		d.check("the partitions have a state", false, "%s", why)
-		return
+// partitionsInScope returns the partitions of v that scope selects. It skips the topics that are
+// being deleted, and adds a note for each.
+func (d *draft) partitionsInScope(v *model.View, scope electionScope) (inScope []model.TopicPartition) {
+	for t := range v.Topics() {
+		if v.IsQueued(t.Name) {
+			d.addNote("skipping %s because it is being deleted", t.Name)
+			continue
+		}
+		for n, p := range t.Partitions() {
+			tp := model.TP(t.Name, n)
+			if scope.has(tp) && (scope.broker == model.NoBroker || slices.Contains(p.Assignment.Replicas, scope.broker)) {
+				inScope = append(inScope, tp)
+			}
+		}
 	}
-	d.addNote("%s skipped. %s", model.Plural(len(stateless), "partition"), why)
-	d.skipped += len(stateless)
+	return inScope
 }
 
-// checkedPartitions names the partitions that were looked at, for a plan that has nothing to do.
-func (d *draft) checkedPartitions() string {
-	if d.skipped > 0 {
-		return "every eligible partition"
+// withoutMoves skips the partitions that are being reassigned, because their first replica may be a
+// new one that is still catching up.
+func (d *draft) withoutMoves(v *model.View, elections []model.PreviewResult) (kept []model.PreviewResult) {
+	var moving []model.TopicPartition
+	for _, e := range elections {
+		if leaders.IsMoving(v.Partition(e.TopicPartition)) {
+			moving = append(moving, e.TopicPartition)
+		} else {
+			kept = append(kept, e)
+		}
 	}
-	return "every partition"
+
+	if len(moving) > 0 {
+		d.skipped += len(moving)
+		d.addNote("%s", &model.LeaderSkip{Why: leaders.BeingMoved, Partitions: moving})
+	}
+	return kept
 }
 
-// describeElection is what an election that is needed comes to.
+func explainStateless(partitions []model.TopicPartition) string {
+	return fmt.Sprintf("Kafka cannot run an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why %s",
+		model.FirstOf(partitions, maxListed, ", "), model.PartitionAsSubject(partitions[0]).Arguments())
+}
+
+// describeElection describes the predicted result of one election, as in "leader 2 -> 1".
 func (d *draft) describeElection(r *model.PreviewResult) string {
-	from, to := "leader "+model.LeaderName(r.OldLeader), r.Verdict.Leader
+	from := "leader " + model.LeaderName(r.OldLeader)
+	to := r.Verdict.Leader
 	switch {
 	case r.Error != model.ErrNone:
 		return from + " (unchanged because " + r.Why + ")"
@@ -270,13 +279,34 @@ func (d *draft) describeElection(r *model.PreviewResult) string {
 	return fmt.Sprintf("%s -> %d", from, to)
 }
 
-// maxExpectLines is how many lines of what will happen are kept.
-const maxExpectLines = 1000
+// wayWithoutLoss returns a sentence that names brokers whose return would make the plan's unclean
+// elections unnecessary. It returns "" if there is no unclean election, or if one of them has no
+// in-sync replica on a broker that is down.
+func wayWithoutLoss(v *model.View, plan *model.LeaderPlan) string {
+	up := v.LiveOrShuttingDown()
+	var toStart []int32
+	for _, c := range plan.Changes {
+		if !c.Unclean {
+			continue
+		}
+		downInSync := model.Without(v.Partition(c.TopicPartition).ISR(), up)
+		if len(downInSync) == 0 {
+			return ""
+		}
 
-func (d *draft) expect(format string, args ...any) {
-	if len(d.plan.Expect) < maxExpectLines {
-		d.plan.Expect = append(d.plan.Expect, fmt.Sprintf(format, args...))
-	} else if len(d.plan.Expect) == maxExpectLines {
-		d.plan.Expect = append(d.plan.Expect, model.ExpectRest+"more")
+		// One in-sync replica is enough, so name another broker only if none of them is named yet.
+		isCovered := slices.ContainsFunc(downInSync, func(id int32) bool { return slices.Contains(toStart, id) })
+		if !isCovered {
+			toStart = append(toStart, downInSync[0])
+		}
 	}
+	slices.Sort(toStart)
+
+	switch len(toStart) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf("To avoid data loss, start broker %d instead, if it still has its data.", toStart[0])
+	}
+	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.", model.JoinIDs(toStart))
 }
