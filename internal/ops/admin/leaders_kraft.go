@@ -7,32 +7,46 @@ import (
 	"kstate/model"
 )
 
-// referToKafkasTool completes the refusal of an election under a KRaft controller with the command that holds it.
-func (d *draft) referToKafkasTool(s model.Strategy, scope electionScope) {
+// referToKafkasTool helps an operator whose election was refused because a KRaft controller has
+// taken over. It appends the equivalent command of Kafka's own tool to the refusal, if there is one.
+func (d *draft) referToKafkasTool(strategy model.Strategy, scope electionScope) {
 	z := d.get(model.ControllerPath)
-	reg, err := model.DecodeControllerRegistration(z.Path, z.Data)
-	if err != nil || !reg.IsKRaft() || len(d.plan.Checks) == 0 || scope.broker != model.NoBroker {
+	controller, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	if err != nil || !controller.IsKRaft() || len(d.plan.Checks) == 0 {
 		return
 	}
-	partitions := model.JoinIDs(scope.partitions)
-	if scope.topic != "" && len(scope.partitions) == 0 {
-		topic := d.get(model.TopicPath(scope.topic))
-		assignment, _, err := model.DecodeTopic(topic.Path, topic.Data)
+
+	if command := d.kafkaElectionCommand(strategy, scope); command != "" {
+		refusal := &d.plan.Checks[0] // from checkController
+		refusal.Saw += ": " + command
+	}
+}
+
+// kafkaElectionCommand returns a shell command that runs an election with kafka-leader-election.sh.
+// It returns "" if the scope is a broker, or a topic whose partitions are unknown.
+func (d *draft) kafkaElectionCommand(strategy model.Strategy, scope electionScope) string {
+	if scope.broker != model.NoBroker {
+		return ""
+	}
+
+	partitions := strings.ReplaceAll(model.JoinIDs(scope.partitions), ",", " ")
+	if isWholeTopic := scope.topic != "" && len(scope.partitions) == 0; isWholeTopic {
+		z := d.get(model.TopicPath(scope.topic))
+		assignment, _, err := model.DecodeTopic(z.Path, z.Data)
 		if err != nil || len(assignment.Partitions) == 0 {
-			return
+			return ""
 		}
 		partitions = fmt.Sprintf("$(seq 0 %d)", len(assignment.Partitions)-1)
 	}
-	command := fmt.Sprintf("kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type %s", s)
+
+	tool := fmt.Sprintf("kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type %s", strategy)
 	switch {
 	case scope.listed != nil:
-		command += " --path-to-json-file FILE"
+		return tool + " --path-to-json-file FILE"
 	case scope.topic == "":
-		command += " --all-topic-partitions"
+		return tool + " --all-topic-partitions"
 	case len(scope.partitions) == 1:
-		command += fmt.Sprintf(" --topic %s --partition %s", model.QuoteTopic(scope.topic), partitions)
-	default:
-		command = fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done", strings.ReplaceAll(partitions, ",", " "), command, model.QuoteTopic(scope.topic))
+		return fmt.Sprintf("%s --topic %s --partition %s", tool, model.QuoteTopic(scope.topic), partitions)
 	}
-	d.plan.Checks[0].Saw += ": " + command
+	return fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done", partitions, tool, model.QuoteTopic(scope.topic))
 }

@@ -10,9 +10,6 @@ import (
 	"kstate/model"
 )
 
-// changesShown is how many partitions a plan for leaders lists. The counts by broker say more.
-const changesShown = 10
-
 // MoveLeaders plans a change of partition leaders. Depending on command, it balances leaders,
 // drains them from brokers, restores them or sets them explicitly. The plan sends requests to the
 // brokers named by via, or writes znodes if via is empty. When balancing or draining, it saves the
@@ -20,108 +17,133 @@ const changesShown = 10
 func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := command.Scope.Subject.Topic
 	d := p.newDraft("change leaders", topic)
-	c := d.surveyScope(topic, command.Partitions)
+	cluster := d.surveyScope(topic, command.Partitions)
 	if d.err != nil {
 		return d.finish()
 	}
-	plan := leaders.Plan(c, command)
-	if d.plan.What, d.plan.Leaders = plan.What, plan; plan.Refused != "" && !d.refused() {
-		d.check("the leaders can be changed", false, "%s", plan.Refused)
+
+	leaderPlan := leaders.Plan(cluster, command)
+	d.plan.What = leaderPlan.What
+	d.plan.Leaders = leaderPlan
+	if leaderPlan.Refused != "" && !d.refused() {
+		d.refuse("the leaders can be changed", "%s", leaderPlan.Refused)
 	}
 	if d.refused() {
 		return d.finish()
 	}
-	d.describeLeaders(plan)
-	if o := command.Order; command.Goal == model.RestoreLeaders && o.File != "" {
-		d.addNote("the previous order comes from %s", o.File)
+
+	d.describeLeaders(leaderPlan)
+	if command.Goal == model.RestoreLeaders && command.Order.File != "" {
+		d.addNote("the previous order comes from %s", command.Order.File)
 	}
 	if leaders.Saves(command) {
-		d.saveOrder(c.View, plan, saveTo)
+		d.planOrderFile(cluster.View, leaderPlan, saveTo)
 	}
-	if len(plan.Changes) == 0 {
-		// A balance is about the present. The other goals say where replicas stay, and the next step may rely on that.
+
+	if len(leaderPlan.Changes) == 0 {
+		// A balance only concerns the present. The other goals promise a lasting order, on which the
+		// operator's next step may rely, so no reassignment may be about to change it.
 		if command.Goal == model.BalanceLeaders || d.checkNoneQueued(topic) {
-			d.plan.Nothing = plan.Outcome
+			d.plan.Nothing = leaderPlan.Outcome
 		}
 		return d.finish()
 	}
-	if d.plan.Outcome = plan.Outcome; plan.LosesRecords() {
-		d.plan.Risk, d.plan.Instead = model.MayLoseData, wayWithoutLoss(c.View, plan)
-		if why := NoWayFromOutside(model.OfflineUncleanStrategy, via != ""); why != "" {
-			d.check("the election can be requested", false, "broker %d is not in sync, and %s", command.Leader, why)
+
+	d.plan.Outcome = leaderPlan.Outcome
+	if leaderPlan.LosesRecords() {
+		d.plan.Risk = model.MayLoseData
+		d.plan.Instead = wayWithoutLoss(cluster.View, leaderPlan)
+		if why := NoWayFromOutside(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
+			d.refuse("the election can be requested", "broker %d is not in sync, and %s", command.Leader, why)
 		}
 	}
 	d.addNoteOnNewLeaders()
-	d.planBatches(c, plan.Changes, via, func(d *draft) (*model.View, *model.LeaderPlan) {
-		now := d.surveyScope(topic, command.Partitions)
-		return now.View, leaders.Plan(now, command)
+	d.planBatches(cluster, leaderPlan.Changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
+		after := later.surveyScope(topic, command.Partitions)
+		return after.View, leaders.Plan(after, command)
 	})
 	return d.finish()
 }
 
 // Restore plans to restore the replica order saved in f.
 func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
+	// This draft only compares the cluster IDs. MoveLeaders starts its own, and checks the controller.
 	d := p.newDraftAllowingKRaft("restore the order of the replicas", "")
-	if id := d.plan.ClusterID; id != f.ClusterID {
-		d.check("the order was saved on this cluster", false, "%s was saved on cluster %s, but this is cluster %s", f.Path, cmp.Or(f.ClusterID, "without an id"), cmp.Or(id, "without an id"))
+	if d.plan.ClusterID != f.ClusterID {
+		d.refuse("the order was saved on this cluster", "%s was saved on cluster %s, but this is cluster %s",
+			f.Path, cmp.Or(f.ClusterID, "without an id"), cmp.Or(d.plan.ClusterID, "without an id"))
 		return d.finish()
 	}
 	return p.MoveLeaders(model.MoveLeaders{Goal: model.RestoreLeaders, Order: f.Order}, via, "")
 }
 
+// changesShown is how many partitions describeLeaders lists, apart from any further unclean
+// elections. The counts by broker say more than a long list.
+const changesShown = 10
+
+// describeLeaders adds the warnings, skipped partitions and expected results of a leader plan.
 func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 	d.plan.Warnings = append(d.plan.Warnings, plan.Warnings...)
 	for i := range plan.Skips {
-		if s := &plan.Skips[i]; s.Unmet {
-			d.warn("%s", s)
+		if skip := &plan.Skips[i]; skip.Unmet {
+			d.warn("%s", skip)
 		} else {
-			d.addNote("%s", s)
+			d.addNote("%s", skip)
 		}
 	}
 	if len(plan.Changes) == 0 {
 		return
 	}
-	among := "" // a broker that is left with none of them may still lead others
-	if s := plan.Command.Scope.Subject; s.Topic != "" || s.Kind == model.BrokerSubject {
-		among = " among the chosen partitions"
+
+	// With a limited scope, a broker whose count drops to 0 may still lead other partitions.
+	qualifier := ""
+	if subject := plan.Command.Scope.Subject; subject.Topic != "" || subject.Kind == model.BrokerSubject {
+		qualifier = " among the chosen partitions"
 	}
 	for _, b := range plan.Brokers {
 		if b.Before != b.After {
-			d.expect("broker %d: %d -> %s%s", b.Broker, b.Before, model.Plural(b.After, "leader"), among)
+			d.expect("broker %d: %d -> %s%s", b.Broker, b.Before, model.Plural(b.After, "leader"), qualifier)
 		}
 	}
-	rest := 0
-	changes := slices.SortedStableFunc(slices.Values(plan.Changes), func(a, b model.LeaderChange) int { return model.InternalLast(a.Topic, b.Topic) })
+
+	changes := slices.Clone(plan.Changes)
+	slices.SortStableFunc(changes, func(a, b model.LeaderChange) int { return model.InternalLast(a.Topic, b.Topic) })
+	omitted := 0
 	for i := range changes {
-		if c := &changes[i]; i < changesShown || c.Unclean {
-			d.expect("%s", c)
+		if i < changesShown || changes[i].Unclean {
+			d.expect("%s", &changes[i])
 		} else {
-			rest++
+			omitted++
 		}
 	}
-	if rest > 0 {
-		d.expect("%s%s", model.ExpectRest, model.Plural(rest, "more partition"))
+	if omitted > 0 {
+		d.expect("%s%s", model.ExpectRest, model.Plural(omitted, "more partition"))
 	}
 }
 
-// saveOrder plans the file with the earlier order. One that the operator has named is there afterwards even if
-// nothing changes, so that a script can go on to restore it.
-func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
+// planOrderFile plans to save the current replica order at path, or in a default file if path is
+// empty. A file that the operator has named will exist afterwards even if nothing changes, so that a
+// script can go on to restore it.
+func (d *draft) planOrderFile(v *model.View, plan *model.LeaderPlan, path string) {
+	isNamed := path != ""
 	if len(plan.Changes) == 0 {
-		if f := order.Last(path, d.plan.ClusterID, plan.What); f != nil && (path != "" || leaders.InEffect(v, f.Order)) {
-			d.plan.OrderFile = f.Path
-			d.addNote("an earlier run saved the order in %s", f.Path)
+		earlier := order.Last(path, d.plan.ClusterID, plan.What)
+		if earlier != nil && (isNamed || leaders.InEffect(v, earlier.Order)) {
+			d.plan.OrderFile = earlier.Path
+			d.addNote("an earlier run saved the order in %s", earlier.Path)
 			return
 		}
-		if path == "" {
+		if !isNamed {
 			return
 		}
 	}
+
 	f, err := order.For(path, d.plan.ClusterID, plan.What, v)
-	switch {
-	case err != nil:
-		d.check("the previous order can be saved", false, "%v", err)
+	if err != nil {
+		d.refuse("the previous order can be saved", "%v", err)
 		return
+	}
+	switch {
 	case f.Order != nil:
 		d.addNote("this resumes the run from %s and keeps the original order in %s", f.SavedAt, f.Path)
 	case len(plan.Changes) == 0:
@@ -129,10 +151,12 @@ func (d *draft) saveOrder(v *model.View, plan *model.LeaderPlan, path string) {
 	default:
 		d.addNote("kstate will first save the current replica order to %s", f.Path)
 	}
-	d.plan.OrderFile, d.plan.file, d.plan.order = f.Path, f, leaders.Remember(v, plan, f.Order)
+	d.plan.OrderFile = f.Path
+	d.plan.file = f
+	d.plan.order = leaders.Remember(v, plan, f.Order)
 }
 
-// saveFile saves the earlier order, if the plan has a file for it.
+// saveFile saves the previous replica order, if the plan has a file for it.
 func (p *Plan) saveFile() error {
 	if p.file == nil {
 		return nil
