@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -27,146 +26,215 @@ type Migration struct {
 // leftover /migration.
 func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", "back")
-	if clean {
-		d.plan.What = "remove what an earlier migration left behind"
-	} else {
-		d.plan.Risk = model.MayLoseData // what was changed under KRaft may not be in ZooKeeper
+	znodes := migrationZnodes{
+		controller: d.get(model.ControllerPath),
+		epoch:      d.get(model.ControllerEpochPath),
+		migration:  d.get(model.MigrationPath),
 	}
-	controller, epoch, migration := d.get(model.ControllerPath), d.get(model.ControllerEpochPath), d.get(model.MigrationPath)
 	if d.err != nil {
 		return nil, d.err
 	}
-	if m.Hidden != "" && !clean {
-		return nil, &ReadError{m.Hidden, model.CodeNoAuth}
-	}
-	reg, err := model.DecodeControllerRegistration(controller.Path, controller.Data)
-	left := !controller.Missing && (err != nil || reg.IsKRaft())
-	now, _ := model.DecodeControllerEpoch(epoch.Path, epoch.Data) // 0 if there is none
-	highest := max(now, m.Highest)
-	raise := left || highest > now
-	saw := "none was found"
-	if m.Unasked {
-		saw += ", but kstate has no controller address to query"
-	}
-	d.check("no KRaft controller and no broker in KRaft mode is in the way", m.Against == "", "%s", cmp.Or(m.Against, saw))
+
 	if clean {
-		d.check("a broker is the controller", !left, "%s", ownerText(controller, reg, err))
-		raise = false
-	} else {
-		d.check("no topic would be emptied", len(m.Lost) == 0, "%s", lostText(m.Lost))
-	}
-	if _, live := p.Source.(*zkwatch.Conn); live && raise { // a failure later would leave the cluster without a controller
-		if why := p.Settings.explainDenial(d.grants(epoch.Path), "write"); why != "" {
-			d.check("kstate may write to ZooKeeper", false, "%s", why)
-		}
-	}
-	if raise && highest >= maxEpoch {
-		d.check("the controller's epoch can be raised", false, "the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, %s or the state of a partition", highest, epoch.Path, controller.Path, migration.Path)
-	}
-	if migration.Missing && !raise && !d.refused() {
-		d.plan.Nothing = "there is nothing to roll back"
-		if !clean {
-			d.awaitBrokersInCharge()
-		}
-	}
-	if d.refused() || d.plan.Nothing != "" {
+		d.planCleanup(m, znodes)
 		return d.finish()
 	}
+	if m.Hidden != "" {
+		return nil, &ReadError{Path: m.Hidden, Code: model.CodeNoAuth}
+	}
+	d.planRollback(m, znodes)
+	return d.finish()
+}
+
+// migrationZnodes holds the znodes that a migration changes.
+type migrationZnodes struct{ controller, epoch, migration model.Znode }
+
+// Texts that the cleanup and the rollback share.
+const (
+	nothingToRollBack    = "there is nothing to roll back"
+	deletesMigrationOnly = "This will delete 1 znode, " + model.MigrationPath + "."
+)
+
+// planCleanup plans to delete the /migration that an earlier migration has left behind.
+func (d *draft) planCleanup(m Migration, znodes migrationZnodes) {
+	d.plan.What = "remove what an earlier migration left behind"
+	d.checkNoKRaft(m)
+	d.check("a broker is the controller", !blocksBrokers(znodes.controller), "%s", describeOwner(znodes.controller))
+	if d.refused() {
+		return
+	}
+	if znodes.migration.Missing {
+		d.plan.Nothing = nothingToRollBack
+		return
+	}
+
 	for _, text := range m.Warnings {
 		d.warnOf(lossOfRecords, "%s", text)
 	}
-	if !clean {
-		d.warnOf(lossOfRecords, "anything the KRaft controllers had not yet written to ZooKeeper will be lost, such as the latest topics "+
-			"and ISR changes")
+	d.plan.Outcome = deletesMigrationOnly
+	d.delete(znodes.migration)
+}
+
+// planRollback plans the steps of a rollback that are still needed.
+func (d *draft) planRollback(m Migration, znodes migrationZnodes) {
+	d.plan.Risk = model.MayLoseData // what was changed under KRaft may not be in ZooKeeper
+
+	storedEpoch, _ := model.DecodeControllerEpoch(znodes.epoch.Path, znodes.epoch.Data) // 0 if there is none
+	highestEpoch := max(storedEpoch, m.Highest)
+	needsElection := blocksBrokers(znodes.controller) || highestEpoch > storedEpoch
+
+	d.checkNoKRaft(m)
+	d.check("no topic would be emptied", len(m.Lost) == 0, "%s", lostText(m.Lost))
+	if needsElection {
+		d.checkCanRaiseEpoch(highestEpoch)
 	}
-	d.plan.Outcome = "This will delete 1 znode, " + model.MigrationPath + "."
-	if raise {
-		d.plan.Outcome = fmt.Sprintf("This will raise the controller epoch from %d to %d, "+
-			"and one of %s will become the controller.", now, highest+1, model.Plural(len(d.brokers()), "broker"))
-		d.raiseEpoch(controller, epoch, highest+1)
+	if d.refused() {
+		return
 	}
-	if !migration.Missing {
-		d.delete(migration)
+	if znodes.migration.Missing && !needsElection {
+		d.plan.Nothing = nothingToRollBack
+		d.followEarlierRollback()
+		return
 	}
-	if !clean {
-		d.addNote("afterwards, restart each broker without zookeeper.metadata.migration.enable or the KRaft controller settings")
-		d.addNote("wait a minute before the first restart: a broker that has not heard from the new controller yet takes five minutes to stop")
+
+	for _, text := range m.Warnings {
+		d.warnOf(lossOfRecords, "%s", text)
 	}
-	return d.finish()
+	d.warnOf(lossOfRecords, "anything the KRaft controllers had not yet written to ZooKeeper will be lost, such as the latest topics "+
+		"and ISR changes")
+
+	d.plan.Outcome = deletesMigrationOnly
+	if needsElection {
+		d.plan.Outcome = fmt.Sprintf("This will raise the controller epoch from %d to %d, and one of %s will become the controller.",
+			storedEpoch, highestEpoch+1, model.Plural(len(d.brokers()), "broker"))
+		d.forceElection(znodes, highestEpoch+1)
+	}
+	if !znodes.migration.Missing {
+		d.delete(znodes.migration)
+	}
+	d.addNote("afterwards, restart each broker without zookeeper.metadata.migration.enable or the KRaft controller settings")
+	d.addNote("wait a minute before the first restart: a broker that has not heard from the new controller yet takes five minutes to stop")
+}
+
+func (d *draft) checkNoKRaft(m Migration) {
+	const what = "no KRaft controller and no broker in KRaft mode is in the way"
+	switch {
+	case m.Against != "":
+		d.refuse(what, "%s", m.Against)
+	case m.Unasked:
+		d.pass(what, "none was found, but kstate has no controller address to query")
+	default:
+		d.pass(what, "none was found")
+	}
 }
 
 // maxEpoch leaves room for kstate and for the next controller, each of which adds 1.
 const maxEpoch = math.MaxInt32 - 1
 
-// lostText says why a new controller must not be elected yet.
+// checkCanRaiseEpoch checks that kstate can write a controller epoch above the highest one.
+func (d *draft) checkCanRaiseEpoch(highest int32) {
+	// Check the permission now, because a failure later would leave the cluster without a controller.
+	if _, isLive := d.planner.Source.(*zkwatch.Conn); isLive {
+		grants := d.grants(model.ControllerEpochPath)
+		if why := d.planner.Settings.explainDenial(grants, "write"); why != "" {
+			d.refuse("kstate may write to ZooKeeper", "%s", why)
+		}
+	}
+
+	if highest >= maxEpoch {
+		d.refuse("the controller's epoch can be raised",
+			"the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, %s or the state of a partition",
+			highest, model.ControllerEpochPath, model.ControllerPath, model.MigrationPath)
+	}
+}
+
+// blocksBrokers reports whether a /controller znode is invalid or belongs to a KRaft controller.
+func blocksBrokers(controller model.Znode) bool {
+	owner, err := model.DecodeControllerRegistration(controller.Path, controller.Data)
+	return !controller.Missing && (err != nil || owner.IsKRaft())
+}
+
+// describeOwner says who owns /controller, as the evidence for a cleanup's check.
+func describeOwner(controller model.Znode) string {
+	owner, err := model.DecodeControllerRegistration(controller.Path, controller.Data)
+	switch {
+	case controller.Missing:
+		return "there is no controller at the moment"
+	case err != nil:
+		return fmt.Sprintf("%s names no broker; omit --clean", controller.Path)
+	case owner.IsKRaft():
+		return fmt.Sprintf("%s belongs to KRaft controller %d; omit --clean", controller.Path, owner.Broker)
+	}
+	return fmt.Sprintf("it is broker %d", owner.Broker)
+}
+
+// lostText explains why no controller may be elected while these topics lack their IDs. For an
+// empty list, it says that all is well.
 func lostText(topics []string) string {
 	if len(topics) == 0 {
 		return "each has its id"
 	}
-	const shown = 12
-	return "these topics have lost their id: " + model.FirstOf(topics, shown, ", ") + ". The next controller would generate one, and the " +
-		"brokers would refuse to serve the topic. Write the old id back first, as topic_id in the znode below " + model.TopicsPath + ": kafka-topics.sh --describe shows it"
+	return "these topics have lost their id: " + model.FirstOf(topics, namesShown, ", ") + ". The next controller would generate one, and the " +
+		"brokers would refuse to serve the topic. Write the old id back first, as topic_id in the znode below " + model.TopicsPath +
+		": kafka-topics.sh --describe shows it"
 }
 
-func ownerText(z model.Znode, reg model.ControllerRegistration, err error) string {
-	switch {
-	case z.Missing:
-		return "there is no controller at the moment"
-	case err != nil:
-		return fmt.Sprintf("%s names no broker; omit --clean", z.Path)
-	case reg.IsKRaft():
-		return fmt.Sprintf("%s belongs to KRaft controller %d; omit --clean", z.Path, reg.Broker)
-	}
-	return fmt.Sprintf("it is broker %d", reg.Broker)
-}
-
-// raiseEpoch plans that a new controller is elected, with an epoch above this one.
-func (d *draft) raiseEpoch(controller, epoch model.Znode, to int32) {
-	if epoch.Missing {
-		d.create(epoch.Path, model.EncodeControllerEpoch(to))
+// forceElection plans to store newEpoch and delete /controller, so that a broker becomes the
+// controller with an even higher epoch.
+func (d *draft) forceElection(znodes migrationZnodes, newEpoch int32) {
+	data := model.EncodeControllerEpoch(newEpoch)
+	if znodes.epoch.Missing {
+		d.create(znodes.epoch.Path, data)
 	} else {
-		d.set(epoch, model.EncodeControllerEpoch(to))
+		d.set(znodes.epoch, data)
 	}
-	if !controller.Missing {
-		d.delete(controller)
+	if !znodes.controller.Missing {
+		d.delete(znodes.controller)
 	}
-	d.followWayBack(to)
+	d.followRollback(newEpoch)
 }
 
-// followWayBack waits for a controller with an epoch above this one.
-func (d *draft) followWayBack(epoch int32) {
+// followRollback makes the plan wait for a controller whose epoch is above the given one.
+func (d *draft) followRollback(epoch int32) {
 	d.plan.Follow = "the cluster until a broker is the controller and every partition has a leader"
 	d.plan.Watch = []string{model.TopicsPath}
 	d.plan.follower = func() Follower { return &rollbackFollower{epoch: epoch} }
 }
 
-// awaitBrokersInCharge is for a way back that may have been written earlier, and has not had its effect yet. Once a
-// broker is the controller, nothing tells the cluster from one that was never migrated.
-func (d *draft) awaitBrokersInCharge() {
-	const anyEpoch = -1
-	d.survey(nil, nil)
-	switch now := (&rollbackFollower{epoch: anyEpoch}).Poll(d.surveyed, time.Time{}); {
-	case now.Blocked:
-		d.warn("%s. See: kstate audit", now.Text)
-	case now.Result != Done:
-		d.plan.Nothing += ", but " + now.Text
-		d.followWayBack(anyEpoch)
+// followEarlierRollback handles a rollback that may have been written earlier, but hasn't taken
+// effect yet. It waits only while no broker is the controller. After that, the cluster looks like
+// one that was never migrated, so partitions without a leader only get a warning.
+func (d *draft) followEarlierRollback() {
+	d.surveyAll()
+	follower := &rollbackFollower{epoch: anyEpoch}
+	current := follower.Poll(d.surveyed, time.Time{})
+	switch {
+	case current.Blocked:
+		d.warn("%s. See: kstate audit", current.Text)
+	case current.Result != Done:
+		d.plan.Nothing += ", but " + current.Text
+		d.followRollback(anyEpoch)
 	}
 }
 
 // rollbackFollower is the Follower for a migration rollback. It waits until a broker is the controller
 // again and every partition has a leader.
-type rollbackFollower struct{ epoch int32 }
+type rollbackFollower struct {
+	epoch int32 // the new controller's epoch must be higher
+}
 
 func (f *rollbackFollower) Poll(s *state.Cluster, _ time.Time) Progress {
-	c, v := s.Controller(), s.View()
+	c := s.Controller()
 	if c.Status != model.ControllerActive || c.Epoch <= f.epoch {
 		return Progress{State: "running", Text: "no broker is the controller yet"}
 	}
+
 	who := fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)
-	all := v.PartitionCount()
-	if led := v.PartitionCounts[model.OnlinePartition]; led < all {
-		return Progress{State: "running", Blocked: true, Text: fmt.Sprintf("%s; %d of %s have a live leader", who, led, model.Plural(all, "partition"))}
+	total := s.View().PartitionCount()
+	online := s.View().PartitionCounts[model.OnlinePartition]
+	if online < total {
+		text := fmt.Sprintf("%s; %d of %s have a live leader", who, online, model.Plural(total, "partition"))
+		return Progress{State: "running", Blocked: true, Text: text}
 	}
 	return Progress{State: "done", Result: Done, Text: who + "; every partition has a leader"}
 }
