@@ -3,263 +3,228 @@ package admin
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
-// Reassign plans the reassignment of partitions to the replicas given in list.
+// Reassign plans the reassignment of partitions to the replicas given in list. It writes the request
+// to ZooKeeper, whereas AskReassignment sends it to the controller.
 // Kafka: ReassignPartitionsCommand.executeAssignment.
 func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
-	topics := map[string]bool{}
-	for i := range list {
-		topics[list[i].Topic] = true
+	topics := topicsOf(partitionsMoved(list))
+	confirmWord := ""
+	if len(topics) == 1 {
+		confirmWord = topics[0]
 	}
-	names := slices.Sorted(maps.Keys(topics))
-	what, subject := fmt.Sprintf("reassign %s of %s", model.Plural(len(list), "partition"), model.Plural(len(names), "topic")), ""
-	if len(names) == 1 {
-		subject = names[0]
-		what = fmt.Sprintf("reassign %s of topic %s", model.Plural(len(list), "partition"), subject)
-	}
-	if len(list) == 1 {
-		what = fmt.Sprintf("reassign %s to %s", list[0].TopicPartition, model.JoinIDs(list[0].Replicas))
-	}
-	d := p.newDraft(what, subject)
-	d.plan.Topics = names
-	read := d.checkReassignment(list, names)
-	if d.refused() || d.plan.Nothing != "" || d.planAsReorder(list, "") || !d.checkNoRequest(model.ReassignPartitionsPath, "reassignment") {
+	d := p.newDraft(reassignmentTitle(list, topics), confirmWord)
+	d.plan.Topics = topics
+
+	topicZnodes := d.checkReassignment(list, topics)
+	if d.refused() || d.plan.Nothing != "" {
 		return d.finish()
 	}
+	if handled := d.planAsReorder(list, viaZooKeeper); handled {
+		return d.finish()
+	}
+	if !d.checkNoRequest(model.ReassignPartitionsPath, "reassignment") {
+		return d.finish()
+	}
+
 	d.createParents(model.ReassignPartitionsPath)
 	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
-	for _, z := range read {
+	for _, z := range topicZnodes {
 		d.requireUnchanged(z)
 	}
-	release, smaller := d.release(), splitTheChange+", for example with --topic"
+
+	release := d.release()
+	sizeAdvice := splitTheChange + ", for example with --topic"
 	if !release.Lacks(model.IBP_2_4_IV0) {
-		smaller = "pass --bootstrap-server so that kstate asks the controller instead, or " + smaller
+		sizeAdvice = "pass --bootstrap-server so that kstate asks the controller instead, or " + sizeAdvice
 	}
-	d.checkSize(smaller)
+	d.checkSize(sizeAdvice)
+
 	d.plan.Outcome = d.moved.String()
-	d.warnOfLoad(list)
-	if d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
+	d.warnOfShrinking()
+	d.warnOfOtherMoves(list)
+	if len(d.plan.copies) > 0 && !release.Has(model.IBP_2_4_IV0) {
 		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
 	}
 	d.plan.followMoves("the request and each partition until the controller has removed the old replicas", list)
 	return d.finish()
 }
 
-// planAsReorder plans a reassignment in batches, if all that it changes is the order of replicas. It tells
-// whether the plan is finished, or refused.
-func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) bool {
-	tps := partitionsMoved(list)
-	c := d.survey(topicsOf(tps), nil)
-	for _, e := range list {
-		if why := c.Edited(e.TopicPartition); why != "" && leaders.SameReplicas(c.View.Assignment(e.TopicPartition).Replicas, e.Replicas) {
-			d.check("a reorder copies no data", false, "a reorder of %s could move its data: %s. See: kstate why %s", e.TopicPartition, why, model.PartitionAsSubject(e.TopicPartition).Arguments())
+func reassignmentTitle(list []model.PartitionReassignment, topics []string) string {
+	switch {
+	case len(list) == 1:
+		return fmt.Sprintf("reassign %s to %s", list[0].TopicPartition, model.JoinIDs(list[0].Replicas))
+	case len(topics) == 1:
+		return fmt.Sprintf("reassign %s of topic %s", model.Plural(len(list), "partition"), topics[0])
+	}
+	return fmt.Sprintf("reassign %s of %s", model.Plural(len(list), "partition"), model.Plural(len(topics), "topic"))
+}
+
+// checkReassignment checks each entry of list and adds it to the expected results. It sets
+// Plan.Nothing if there is nothing to request. It returns the znodes of the topics.
+func (d *draft) checkReassignment(list []model.PartitionReassignment, topics []string) (topicZnodes []model.Znode) {
+	if len(list) == 0 {
+		d.refuse("there is something to reassign", "the list of partitions is empty")
+		return nil
+	}
+
+	assignments := map[string]model.TopicAssignment{}
+	for _, topic := range topics {
+		z, assignment, ok := d.readExistingTopic(topic)
+		if !ok || !d.checkNotBeingDeleted(topic) {
+			return nil
+		}
+		topicZnodes = append(topicZnodes, z)
+		assignments[topic] = assignment
+	}
+
+	requested := d.requestedMoves()
+	if running := alreadyRunning(list, assignments, requested); running != nil {
+		d.awaitMoves(running)
+		return nil
+	}
+
+	// Since Kafka 2.4, a reorder completes even if a replica is down. An older controller waits for it.
+	reorderNeedsAllUp := !d.release().Has(model.IBP_2_4_IV0)
+	var mustBeLive [][]int32
+	seen := map[model.TopicPartition]bool{}
+	unchanged := 0
+	for _, move := range list {
+		assignment := assignments[move.Topic]
+		current, _ := assignment.Assignment(move.Partition)
+		if d.checkListedOnce(move.TopicPartition, seen) && d.checkMove(move, &assignment) {
+			if slices.Equal(current.Replicas, move.Replicas) && requested[move.TopicPartition] == nil {
+				unchanged++
+			}
+			d.expectMove(move.TopicPartition, current, move.Replicas)
+		}
+
+		isReorder := leaders.SameReplicas(current.Replicas, move.Replicas)
+		if !isReorder || reorderNeedsAllUp {
+			mustBeLive = append(mustBeLive, move.Replicas)
+		}
+	}
+
+	if len(mustBeLive) > 0 {
+		d.checkLive(mustBeLive, d.brokers())
+	}
+	if unchanged == len(list) {
+		d.plan.Nothing = "every partition already has this assignment"
+	}
+	return topicZnodes
+}
+
+// checkListedOnce adds tp to seen. If it was already there, it refuses the plan and reports false.
+func (d *draft) checkListedOnce(tp model.TopicPartition, seen map[model.TopicPartition]bool) bool {
+	if seen[tp] {
+		d.refuse("each partition is listed once", "%s is listed twice", tp)
+		return false
+	}
+	seen[tp] = true
+	return true
+}
+
+// checkMove reports whether a move can be requested through ZooKeeper, and refuses the plan if not.
+func (d *draft) checkMove(move model.PartitionReassignment, assignment *model.TopicAssignment) bool {
+	tp := move.TopicPartition
+	current, exists := assignment.Assignment(tp.Partition)
+	switch {
+	case !exists:
+		d.refuse("the partitions exist", "there is no partition %s", tp)
+	case len(move.Replicas) == 0:
+		d.refuse("the new replicas are valid", "no new replicas were specified for %s", tp)
+	case model.Repeats(move.Replicas):
+		d.refuse("the new replicas are valid", "the new replicas for %s contain the same broker twice: %s", tp, model.JoinIDs(move.Replicas))
+	case current.IsBeingReassigned():
+		d.refuse("the partitions are not being reassigned",
+			"%s is already being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or pass --bootstrap-server to replace it",
+			tp, model.JoinIDs(current.Replicas), model.IDsOrNone(current.Adding), model.IDsOrNone(current.Removing))
+	default:
+		return true
+	}
+	return false
+}
+
+// planAsReorder plans a reassignment in batches if it changes only the order of replicas. It reports
+// whether it has dealt with the reassignment, by either planning or refusing it.
+func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (handled bool) {
+	partitions := partitionsMoved(list)
+	cluster := d.survey(topicsOf(partitions), nil)
+	v := cluster.View
+
+	// An unsafe reorder is refused even as part of a reassignment that also moves replicas.
+	for _, move := range list {
+		tp := move.TopicPartition
+		if why := cluster.Edited(tp); why != "" && leaders.SameReplicas(v.Assignment(tp).Replicas, move.Replicas) {
+			d.refuse("a reorder copies no data", "a reorder of %s could move its data: %s. See: kstate why %s",
+				tp, why, model.PartitionAsSubject(tp).Arguments())
 			return true
 		}
 	}
+
 	var changes []model.LeaderChange
-	for _, e := range list {
-		now := c.View.Assignment(e.TopicPartition).Replicas
-		if !leaders.SameReplicas(now, e.Replicas) || c.Unorderable(e.TopicPartition) != "" {
+	for _, move := range list {
+		tp := move.TopicPartition
+		current := v.Assignment(tp).Replicas
+		if !leaders.SameReplicas(current, move.Replicas) || cluster.Unorderable(tp) != "" {
 			return false
 		}
-		if leader := c.View.Partition(e.TopicPartition).Leader(); !slices.Equal(now, e.Replicas) {
-			changes = append(changes, model.LeaderChange{TopicPartition: e.TopicPartition, From: now, To: e.Replicas, OldLeader: leader, Leader: leader})
+		if !slices.Equal(current, move.Replicas) {
+			leader := v.Partition(tp).Leader()
+			changes = append(changes, model.LeaderChange{TopicPartition: tp, From: current, To: move.Replicas, OldLeader: leader, Leader: leader})
 		}
 	}
 	if len(changes) == 0 {
 		return false
 	}
 	slices.SortFunc(changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
+
 	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
 	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data will be copied."
-	d.plan.moved = tps
-	d.planBatches(c, changes, via, func(d *draft) (*model.View, *model.LeaderPlan) { return d.surveyOf(tps).View, &model.LeaderPlan{} })
+	d.plan.moved = partitions
+	d.planBatches(cluster, changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
+		return later.surveyOf(partitions).View, &model.LeaderPlan{} // a reorder has no goal beyond its changes
+	})
 	return true
 }
 
-// followMoves follows these reassignments until they have finished.
-func (p *Plan) followMoves(what string, moves []model.PartitionReassignment) {
-	p.Follow = what
-	p.Watch = []string{model.ReassignPartitionsPath}
+// followMoves makes the plan follow the moves until they have finished. The description tells the
+// operator what is followed.
+func (p *Plan) followMoves(description string, moves []model.PartitionReassignment) {
 	p.moved = partitionsMoved(moves)
-	for _, name := range topicsOf(p.moved) {
-		p.Watch = append(p.Watch, model.TopicPath(name))
+	p.Follow = description
+	p.Watch = []string{model.ReassignPartitionsPath}
+	for _, topic := range topicsOf(p.moved) {
+		p.Watch = append(p.Watch, model.TopicPath(topic))
 	}
 	p.follower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
 }
 
-// checkReassignment returns the znodes of the topics.
-func (d *draft) checkReassignment(list []model.PartitionReassignment, names []string) (read []model.Znode) {
-	if len(list) == 0 {
-		d.check("there is something to reassign", false, "the list of partitions is empty")
-		return nil
-	}
-	assignments := map[string]model.TopicAssignment{}
-	for _, name := range names {
-		z, a, ok := d.readExistingTopic(name)
-		if !ok || !d.checkNotBeingDeleted(name) {
-			return nil
-		}
-		read = append(read, z)
-		assignments[name] = a
-	}
-	requested := d.requestedMoves()
-	if running := alreadyRunning(list, assignments, requested); running != nil {
-		d.awaitMoves(running)
-		return nil
-	}
-	seen := map[model.TopicPartition]bool{}
-	var targets [][]int32
-	same := 0
-	reordersAtOnce := d.release().Has(model.IBP_2_4_IV0) // even if a replica is down; an older controller waits for it
-	for i := range list {
-		e := &list[i]
-		a := assignments[e.Topic]
-		now, there := a.Assignment(e.Partition)
-		switch {
-		case !d.checkListedOnce(e.TopicPartition, seen):
-		case !there:
-			d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
-		case len(e.Replicas) == 0:
-			d.check("the new replicas are valid", false, "no new replicas were specified for %s", e.TopicPartition)
-		case model.Repeats(e.Replicas):
-			d.check("the new replicas are valid", false, "the new replicas for %s contain the "+
-				"same broker twice: %s", e.TopicPartition, model.JoinIDs(e.Replicas))
-		case now.IsBeingReassigned():
-			d.check("the partitions are not being reassigned", false, "%s is already being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or pass --bootstrap-server to replace it", e.TopicPartition, model.JoinIDs(now.Replicas), model.IDsOrNone(now.Adding), model.IDsOrNone(now.Removing))
-		default:
-			if slices.Equal(now.Replicas, e.Replicas) && requested[e.TopicPartition] == nil {
-				same++
-			}
-			d.expectMove(e.TopicPartition, now, e.Replicas)
-		}
-		if !leaders.SameReplicas(now.Replicas, e.Replicas) || !reordersAtOnce {
-			targets = append(targets, e.Replicas)
-		}
-	}
-	if targets != nil {
-		d.checkLive(targets, d.brokers())
-	}
-	if same == len(list) {
-		d.plan.Nothing = "every partition already has this assignment"
-	}
-	return read
-}
+// expectMove records the effects of one partition's reassignment, and checks that a replica that it
+// promotes can lead.
+func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignment, target []int32) {
+	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(current.Replicas), model.JoinIDs(target), describeReplicaChange(current.Replicas, target))
+	d.plan.effects.partitions[tp] = effect{from: current.Replicas, to: target}
+	d.moved.add(current, target)
 
-// checkListedOnce checks that a partition was not seen before, and notes it.
-func (d *draft) checkListedOnce(tp model.TopicPartition, seen map[model.TopicPartition]bool) bool {
-	if seen[tp] {
-		return d.check("each partition is listed once", false, "%s is listed twice", tp)
-	}
-	seen[tp] = true
-	return true
-}
-
-// expectMove says where a partition goes.
-func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment, to []int32) {
-	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), describeReplicaChange(now.Replicas, to))
-	d.plan.effects.partitions[tp] = effect{from: now.Replicas, to: to}
-	d.moved.add(now, to)
-	if added := model.Without(to, now.Origin()); len(added) > 0 {
+	original := current.Origin()
+	if added := model.Without(target, original); len(added) > 0 {
 		d.plan.copies = append(d.plan.copies, model.PartitionReassignment{TopicPartition: tp, Replicas: added})
 	}
-	if d.promotes(tp, to) {
-		d.checkPreferred(tp, to, "Put another broker first")
+	if len(target) < len(original) {
+		d.shrunk = append(d.shrunk, shrinking{partition: tp, before: len(original), after: len(target)})
 	}
-	if have := len(now.Origin()); have > len(to) {
-		d.shrunk = append(d.shrunk, shrinking{tp, have, len(to)})
-	}
-}
-
-// shrinking describes a partition whose replica count will decrease.
-type shrinking struct {
-	partition     model.TopicPartition
-	before, after int
-}
-
-func (s shrinking) String() string {
-	return fmt.Sprintf("%s has %s and will have %d", s.partition, model.Plural(s.before, "replica"), s.after)
-}
-
-// compare puts the partition first that keeps the fewest replicas, and then the one that loses the most.
-func (s shrinking) compare(other shrinking) int {
-	return cmp.Or(cmp.Compare(s.after, other.after), cmp.Compare(other.before, s.before))
-}
-
-// promotes tells whether new replicas make their first one the leader or the preferred replica, as far as the
-// brokers were asked.
-func (d *draft) promotes(tp model.TopicPartition, to []int32) bool {
-	if d.planner.queried == nil || d.planner.queried.IsDisputed(tp) { // the preflight says that it can't be tested
-		return false
-	}
-	p := d.planner.queried.View().Partition(tp)
-	return p != nil && p.Leader() != to[0] && (!slices.Contains(to, p.Leader()) || slices.Index(p.Assignment.Replicas, to[0]) != 0)
-}
-
-// shrunkListed is how many partitions get a warning each for losing replicas.
-const shrunkListed = 3
-
-// warnOfLoad says what the copying of these moves does to the brokers. While other moves run,
-// Kafka's tool starts none without --additional.
-func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
-	slices.SortStableFunc(d.shrunk, shrinking.compare)
-	if len(d.shrunk) > shrunkListed {
-		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", d.shrunk[0], len(d.shrunk)-1)
-	} else {
-		for _, s := range d.shrunk {
-			d.warnOf(lossOfService, "%s", s)
-		}
-	}
-	own := map[model.TopicPartition]bool{}
-	for i := range moves {
-		own[moves[i].TopicPartition] = true
-	}
-	running, unread := d.runningMoves()
-	if others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] }); len(others) > 0 {
-		d.warnOf(sideEffect, "other partitions are being reassigned, "+
-			"and this reassignment will add to the load: %s", model.FirstOf(others, maxListed, ", "))
-	}
-	if len(unread) > 0 {
-		d.addNote("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, maxListed, ", "))
+	if d.promotesFirstReplica(tp, target) {
+		d.checkPreferred(tp, target, "Put another broker first")
 	}
 }
 
-// runningMoves reads all topics. One that cannot be read does not fail the plan, which is not
-// about it.
-func (d *draft) runningMoves() (running []model.TopicPartition, unread []string) {
-	names := d.children(model.TopicsPath)
-	if len(names) == 0 {
-		return nil, nil
-	}
-	ops := make([]model.Op, len(names))
-	for i, name := range names {
-		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(name)}
-	}
-	results := d.planner.Source.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
-	if len(results) != len(ops) {
-		return nil, names
-	}
-	for i, name := range names {
-		a, _, err := model.DecodeTopic(ops[i].Path, results[i].Data)
-		if code := results[i].Code; code != model.CodeNoNode && (code != model.CodeOK || err != nil) {
-			unread = append(unread, name)
-		}
-		for _, p := range a.Partitions {
-			if p.IsBeingReassigned() {
-				running = append(running, model.TP(name, p.Partition))
-			}
-		}
-	}
-	return running, unread
-}
-
-// describeReplicaChange says which replicas are added and removed.
+// describeReplicaChange returns a suffix such as ", adding 3, removing 1".
 func describeReplicaChange(from, to []int32) string {
 	text := ""
 	if added := model.Without(to, from); len(added) > 0 {
@@ -272,4 +237,102 @@ func describeReplicaChange(from, to []int32) string {
 		text = ", reorder only"
 	}
 	return text
+}
+
+// promotesFirstReplica reports whether a reassignment makes the first replica of target the new
+// leader or the new preferred replica. It reports false if the brokers weren't queried, or if they
+// disagree with ZooKeeper about the partition, which the preflight warns of.
+func (d *draft) promotesFirstReplica(tp model.TopicPartition, target []int32) bool {
+	queried := d.planner.queried
+	if queried == nil || queried.IsDisputed(tp) {
+		return false
+	}
+	p := queried.View().Partition(tp)
+	first := target[0]
+	if p == nil || p.Leader() == first {
+		return false
+	}
+
+	if removesLeader := !slices.Contains(target, p.Leader()); removesLeader {
+		return true
+	}
+	wasPreferred := slices.Index(p.Assignment.Replicas, first) == 0
+	return !wasPreferred
+}
+
+// shrinking describes a partition whose replica count will decrease.
+type shrinking struct {
+	partition     model.TopicPartition
+	before, after int
+}
+
+func (s shrinking) String() string {
+	return fmt.Sprintf("%s has %s and will have %d", s.partition, model.Plural(s.before, "replica"), s.after)
+}
+
+// compare sorts the worst case first: the fewest replicas left, and then the most replicas lost.
+func (s shrinking) compare(other shrinking) int {
+	return cmp.Or(cmp.Compare(s.after, other.after), cmp.Compare(other.before, s.before))
+}
+
+// warnOfShrinking warns of each partition that will have fewer replicas. If there are more than a
+// few, it names only the worst.
+func (d *draft) warnOfShrinking() {
+	const maxWarnings = 3
+	slices.SortStableFunc(d.shrunk, shrinking.compare)
+	if len(d.shrunk) > maxWarnings {
+		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", d.shrunk[0], len(d.shrunk)-1)
+		return
+	}
+	for _, s := range d.shrunk {
+		d.warnOf(lossOfService, "%s", s)
+	}
+}
+
+// warnOfOtherMoves warns if other reassignments than the plan's own are already loading the brokers.
+// In that case, Kafka's tool would start none without --additional.
+func (d *draft) warnOfOtherMoves(moves []model.PartitionReassignment) {
+	own := setOf(partitionsMoved(moves))
+	running, unreadable := d.runningMoves()
+	others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] })
+
+	if len(others) > 0 {
+		d.warnOf(sideEffect, "other partitions are being reassigned, and this reassignment will add to the load: %s",
+			model.FirstOf(others, maxListed, ", "))
+	}
+	if len(unreadable) > 0 {
+		d.addNote("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s",
+			model.FirstOf(unreadable, maxListed, ", "))
+	}
+}
+
+// runningMoves returns the cluster's partitions that are being reassigned, and the topics that can't
+// be read. An unrelated topic must not fail the plan, so the read bypasses draft.call.
+func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []string) {
+	topics := d.children(model.TopicsPath)
+	if len(topics) == 0 {
+		return nil, nil
+	}
+	ops := make([]model.Op, len(topics))
+	for i, topic := range topics {
+		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(topic)}
+	}
+	results := d.planner.Source.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
+	if len(results) != len(ops) {
+		return nil, topics
+	}
+
+	for i, topic := range topics {
+		assignment, _, err := model.DecodeTopic(ops[i].Path, results[i].Data)
+		isValid := results[i].Code == model.CodeOK && err == nil
+		if !isValid && results[i].Code != model.CodeNoNode {
+			unreadable = append(unreadable, topic)
+		}
+		for _, p := range assignment.Partitions {
+			if p.IsBeingReassigned() {
+				running = append(running, model.TP(topic, p.Partition))
+			}
+		}
+	}
+	return running, unreadable
 }

@@ -144,7 +144,8 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, maxListed, ", "))
 	}
 	if cancels < len(list) {
-		d.warnOfLoad(moves)
+		d.warnOfShrinking()
+		d.warnOfOtherMoves(moves)
 	}
 	d.plan.Topics, d.plan.Outcome = topics, d.moved.String()
 	d.addRequest("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
