@@ -9,55 +9,247 @@ import (
 	"kstate/model"
 )
 
-// Requests over Kafka's protocol have a plan too, made from the same tree. The caller sends
-// them. via says which brokers get them, for the operator.
+// A change that is sent to the controller over Kafka's protocol is planned from the znodes, like any
+// other. The plan only describes the request, and an Operation sends it.
+//
+// Throughout the package, an argument named via gives the route of a change. It is viaZooKeeper,
+// viaEngine, viaTool, or else the addresses of the brokers that get the request.
 
-// maxListed is how many partitions of a request are named.
+// viaZooKeeper is the route of a change that is written as a znode.
+const viaZooKeeper = ""
+
+// maxListed is how many partitions or topics a request or a message lists before it counts the rest.
 const maxListed = 10
 
-// addRequest adds a request to the plan. lines say what it asks for each partition; the audit log gets all of them.
-func (d *draft) addRequest(what, via string, lines []string, r model.Request) {
-	p, head := d.plan, []string{"then " + what}
-	if p.Ask == nil {
-		p.Ask, head = r, []string{what, "via " + via}
+// AskReassignment plans an AlterPartitionReassignments request, which starts or cancels
+// reassignments.
+func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (*Plan, error) {
+	var partitions []model.TopicPartition
+	cancellations := 0
+	for _, target := range list {
+		partitions = append(partitions, target.TopicPartition)
+		if target.Cancel {
+			cancellations++
+		}
 	}
-	p.auditRequest = slices.Concat(p.auditRequest, head, lines)
-	if len(lines) > maxListed {
-		lines = append(lines[:maxListed:maxListed], fmt.Sprintf("and %d more", len(lines)-maxListed))
+	topics := topicsOf(partitions)
+
+	title := "reassign " + model.Plural(len(list), "partition")
+	if cancellations > 0 {
+		title = "cancel the reassignment of " + model.Plural(len(list), "partition")
 	}
-	p.Request = slices.Concat(p.Request, head, lines)
+	confirmWord := ""
+	if len(topics) == 1 {
+		confirmWord = topics[0]
+		title += " of topic " + topics[0]
+	}
+	d := p.newDraft(title, confirmWord)
+	if cancellations > 0 && !d.checkRequest(via, "to cancel a reassignment", abandonMoves) {
+		return d.finish()
+	}
+
+	moves, assignments := d.planTargets(list, topics)
+	if d.refused() {
+		return d.finish()
+	}
+
+	if cancellations == 0 {
+		// A request that is only in ZooKeeper doesn't count as running, because this one may be
+		// meant to get around a controller that ignores it.
+		if running := alreadyRunning(moves, assignments, nil); running != nil {
+			d.plan.Expect = nil
+			d.plan.copies = nil
+			d.awaitMoves(running)
+			return d.finish()
+		}
+		if handled := d.planAsReorder(moves, via); handled {
+			return d.finish()
+		}
+		if !d.checkRequest(via, "to reassign partitions", throughZooKeeper) {
+			return d.finish()
+		}
+	}
+
+	if len(d.replaced) > 0 {
+		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, maxListed, ", "))
+	}
+	if startsMoves := cancellations < len(list); startsMoves {
+		d.warnOfShrinking()
+		d.warnOfOtherMoves(moves)
+	}
+
+	var lines []string
+	for _, move := range moves {
+		assignment := assignments[move.Topic]
+		current, _ := assignment.Assignment(move.Partition)
+		lines = append(lines, reassignmentLine(move.TopicPartition, current.Replicas, move.Replicas))
+	}
+	d.addRequest("AlterPartitionReassignments: "+title, via, lines, &model.AlterPartitionReassignments{Partitions: list})
+	d.plan.Topics = topics
+	d.plan.Outcome = d.moved.String()
+	d.plan.followMoves(untilMoved, moves)
+	return d.finish()
 }
 
-// throughZooKeeper is the other way for a change that a znode can request, too.
-const throughZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
+// planTargets checks and plans the entries of a request, topic by topic. It returns the replicas
+// that each partition will end up with, and the topics' current assignments.
+func (d *draft) planTargets(
+	list []model.ReassignmentTarget, topics []string,
+) (moves []model.PartitionReassignment, assignments map[string]model.TopicAssignment) {
+	assignments = map[string]model.TopicAssignment{}
+	seen := map[model.TopicPartition]bool{}
+	for _, topic := range topics {
+		_, assignment, ok := d.readExistingTopic(topic)
+		if !ok || !d.checkNotBeingDeleted(topic) {
+			break
+		}
+		assignments[topic] = assignment
 
-// abandonMoves is the other way for a cancellation.
-const abandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath + ", then move the controller. The partitions will then keep both their old and new replicas"
+		for i := range list {
+			target := &list[i]
+			if target.Topic != topic || !d.checkListedOnce(target.TopicPartition, seen) {
+				continue
+			}
+			if replicas, ok := d.planTarget(target, &assignment); ok {
+				moves = append(moves, model.PartitionReassignment{TopicPartition: target.TopicPartition, Replicas: replicas})
+			}
+		}
+	}
 
-// checkRequest refuses a request that the controller lacks, and names the other way. Both of kstate's requests came
-// with Kafka 2.4: AlterPartitionReassignments, and ElectLeaders with a type.
-func (d *draft) checkRequest(via, purpose, otherWay string) bool {
-	if via == "" || via == viaEngine || via == viaTool {
+	// Each partition has added the same check of its brokers.
+	d.plan.Checks = slices.Compact(d.plan.Checks)
+	return moves, assignments
+}
+
+// planTarget checks and plans one entry, and returns the replicas that its partition will have. If
+// the entry is invalid, it refuses the plan and reports false.
+func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *model.TopicAssignment) (replicas []int32, ok bool) {
+	tp := target.TopicPartition
+	current, exists := assignment.Assignment(tp.Partition)
+	if !exists {
+		d.refuse("the partitions exist", "there is no partition %s", tp)
+		return nil, false
+	}
+
+	if target.Cancel {
+		if !d.checkCancellable(tp, assignment) {
+			return nil, false
+		}
+		d.expect("%s: back to %s", tp, model.JoinIDs(current.Origin()))
+		d.moved.add(current, current.Origin())
+		return current.Origin(), true
+	}
+
+	replicas = target.Target
+	if len(replicas) == 0 || model.Repeats(replicas) {
+		d.refuse("the new replicas are valid", "the new replicas of %s are missing, or contain the same broker twice: %s",
+			tp, model.IDsOrNone(replicas))
+		return nil, false
+	}
+	if current.IsBeingReassigned() && !slices.Equal(current.Target(), replicas) {
+		d.replaced = append(d.replaced, fmt.Sprintf("%s (to %s)", tp, model.JoinIDs(current.Target())))
+	}
+	d.expectMove(tp, current, replicas)
+
+	// A reorder may include brokers that are down. It copies nothing, and during an outage it
+	// decides which replica an unclean election picks.
+	isReorder := !current.IsBeingReassigned() && leaders.SameReplicas(replicas, current.Replicas)
+	if !isReorder {
+		d.checkLive([][]int32{replicas}, d.brokers())
+	}
+	return replicas, true
+}
+
+// checkCancellable reports whether a partition has a reassignment that can be cancelled, and refuses
+// the plan if not.
+func (d *draft) checkCancellable(tp model.TopicPartition, assignment *model.TopicAssignment) bool {
+	if d.isMovingBefore24(tp, assignment) {
+		d.refuse("the reassignment can be cancelled", "%s", state.NoCancelBefore24)
+		return false
+	}
+	current, _ := assignment.Assignment(tp.Partition)
+	if current.IsBeingReassigned() {
 		return true
 	}
+
+	if d.requestedMoves()[tp] != nil {
+		d.refuseQueued([]model.TopicPartition{tp})
+	} else {
+		d.refuse("a reassignment is running", "%s is not being reassigned: it stays on %s", tp, model.JoinIDs(current.Replicas))
+	}
+	return false
+}
+
+// isMovingBefore24 reports whether a controller older than Kafka 2.4 is reassigning a partition.
+func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *model.TopicAssignment) bool {
+	if assignment.Version > 1 {
+		return false // Kafka 2.4 or later has written the topic's znode
+	}
+
+	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Release: d.release()}})
+	for _, z := range d.getAll(model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp), model.ReassignPartitionsPath) {
+		cluster.Apply(z)
+	}
+	return cluster.View().IsBeingReassigned(tp) && cluster.Predates24()
+}
+
+// addRequest describes a request in the plan, with a title and one line for each partition. The
+// operator sees the first few lines, and the audit log gets all of them. Only a plan's first request
+// is stored in Plan.Ask.
+func (d *draft) addRequest(title, via string, lines []string, request model.Request) {
+	p := d.plan
+	heading := []string{"then " + title}
+	if p.Ask == nil {
+		p.Ask = request
+		heading = []string{title, "via " + via}
+	}
+	p.auditRequest = slices.Concat(p.auditRequest, heading, lines)
+
+	p.Request = slices.Concat(p.Request, heading, lines[:min(len(lines), maxListed)])
+	if len(lines) > maxListed {
+		p.Request = append(p.Request, fmt.Sprintf("and %d more", len(lines)-maxListed))
+	}
+}
+
+// These are the alternatives that checkRequest offers for a change that a znode can request too, and
+// for a cancellation.
+const (
+	throughZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
+	abandonMoves     = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath +
+		", then move the controller. The partitions will then keep both their old and new replicas"
+)
+
+// checkRequest refuses the plan and reports false if the controller is too old for a request. The
+// refusal names the request's purpose and an alternative. Both of kstate's requests came with Kafka
+// 2.4: AlterPartitionReassignments, and ElectLeaders with an election type.
+func (d *draft) checkRequest(via, purpose, alternative string) bool {
+	if via == viaZooKeeper || via == viaEngine || via == viaTool {
+		return true
+	}
+
 	release := d.controllerRelease()
 	if release.Lacks(model.IBP_2_4_IV0) {
-		return d.check("the controller supports the request", false, "Kafka before 2.4 has no request %s, and the controller runs %s: %s", purpose, release, otherWay)
+		d.refuse("the controller supports the request", "Kafka before 2.4 has no request %s, and the controller runs %s: %s",
+			purpose, release, alternative)
+		return false
 	}
 	if !release.Has(model.IBP_2_4_IV0) {
-		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s", purpose, release, otherWay)
+		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s", purpose, release, alternative)
 	}
 	return true
 }
 
-// controllerRelease may be more exact than release, as in the middle of an upgrade.
+// controllerRelease returns the range of releases that the controller may run. It can be narrower
+// than that of the whole cluster, for example in the middle of an upgrade.
 func (d *draft) controllerRelease() model.Release {
-	role := d.get(model.ControllerPath)
-	controller, err := model.DecodeControllerRegistration(role.Path, role.Data)
-	if err != nil || role.Missing {
+	z := d.get(model.ControllerPath)
+	controller, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	if err != nil || z.Missing {
 		return d.release()
 	}
-	if controller.Outsider { // another kstate, which takes every request whatever the brokers run
+
+	// Another kstate accepts every request, whatever the brokers run.
+	if controller.Outsider {
 		return model.Release{}.Since(model.LatestIBP)
 	}
 	if b := d.planner.brokerResponses().Brokers[controller.Broker]; b != nil && b.Newest != model.NoIBP {
@@ -66,8 +258,14 @@ func (d *draft) controllerRelease() model.Release {
 	return d.release()
 }
 
-func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
-	return fmt.Sprintf("%s: replicas %s -> %s", tp, model.JoinIDs(from), model.JoinIDs(to))
+// SameCluster adds a check to p that the brokers and ZooKeeper belong to the same cluster. The id
+// argument is the cluster ID reported by the brokers at address via.
+func (p *Plan) SameCluster(id, via string) {
+	saw := fmt.Sprintf("%s belongs to cluster %s", via, id)
+	if id != p.ClusterID {
+		saw += fmt.Sprintf(", but ZooKeeper belongs to %s; check the addresses", p.ClusterID)
+	}
+	p.Check("the brokers belong to this cluster", id == p.ClusterID, saw)
 }
 
 // Targets converts moves to the entries of a request that starts them or, if cancel is set, cancels them.
@@ -79,140 +277,18 @@ func Targets(moves []model.PartitionReassignment, cancel bool) []model.Reassignm
 	return targets
 }
 
-// AskReassignment plans an AlterPartitionReassignments request, which starts or cancels
-// reassignments.
-func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (*Plan, error) {
-	var moves []model.PartitionReassignment
-	var tps []model.TopicPartition
-	var lines []string
-	cancels := 0
-	for i := range list {
-		tps = append(tps, list[i].TopicPartition)
-		if list[i].Cancel {
-			cancels++
-		}
-	}
-	topics := topicsOf(tps)
-	what := fmt.Sprintf("reassign %s", model.Plural(len(list), "partition"))
-	if cancels > 0 {
-		what = fmt.Sprintf("cancel the reassignment of %s", model.Plural(len(list), "partition"))
-	}
-	subject := ""
-	if len(topics) == 1 {
-		subject = topics[0]
-		what += " of topic " + subject
-	}
-	d := p.newDraft(what, subject)
-	if cancels > 0 && !d.checkRequest(via, "to cancel a reassignment", abandonMoves) {
-		return d.finish()
-	}
-	seen := map[model.TopicPartition]bool{}
-	assignments := map[string]model.TopicAssignment{}
-	for _, name := range topics {
-		_, a, ok := d.readExistingTopic(name)
-		if !ok || !d.checkNotBeingDeleted(name) {
-			break
-		}
-		assignments[name] = a
-		for i := range list {
-			if e := &list[i]; e.Topic == name && d.checkListedOnce(e.TopicPartition, seen) {
-				if to, ok := d.planTarget(e, &a); ok {
-					moves = append(moves, model.PartitionReassignment{TopicPartition: e.TopicPartition, Replicas: to})
-					now, _ := a.Assignment(e.Partition)
-					lines = append(lines, reassignmentLine(e.TopicPartition, now.Replicas, to))
-				}
-			}
-		}
-	}
-	d.plan.Checks = slices.Compact(d.plan.Checks) // each partition has checked its brokers
-	if d.refused() {
-		return d.finish()
-	}
-	// A request in ZooKeeper does not count as on its way: this one may be meant to get round a controller that ignores it.
-	if running := alreadyRunning(moves, assignments, nil); cancels == 0 && running != nil {
-		d.plan.Expect, d.plan.copies = nil, nil
-		d.awaitMoves(running)
-		return d.finish()
-	}
-	if cancels == 0 && d.planAsReorder(moves, via) {
-		return d.finish()
-	}
-	if cancels == 0 && !d.checkRequest(via, "to reassign partitions", throughZooKeeper) {
-		return d.finish()
-	}
-	if d.replaced != nil {
-		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, maxListed, ", "))
-	}
-	if cancels < len(list) {
-		d.warnOfShrinking()
-		d.warnOfOtherMoves(moves)
-	}
-	d.plan.Topics, d.plan.Outcome = topics, d.moved.String()
-	d.addRequest("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
-	d.plan.followMoves(untilMoved, moves)
-	return d.finish()
+func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
+	return fmt.Sprintf("%s: replicas %s -> %s", tp, model.JoinIDs(from), model.JoinIDs(to))
 }
 
-func topicsOf(tps []model.TopicPartition) []string {
-	var out []string
-	for _, tp := range tps {
-		out = append(out, tp.Topic)
+// topicsOf returns the topics of the partitions, sorted and without duplicates.
+func topicsOf(partitions []model.TopicPartition) []string {
+	var topics []string
+	for _, tp := range partitions {
+		topics = append(topics, tp.Topic)
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-// planTarget checks one entry. to are the replicas that the partition will have.
-func (d *draft) planTarget(e *model.ReassignmentTarget, a *model.TopicAssignment) (to []int32, ok bool) {
-	now, there := a.Assignment(e.Partition)
-	switch {
-	case !there:
-		return nil, d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
-	case e.Cancel && d.isMovingBefore24(e.TopicPartition, a):
-		return nil, d.check("the reassignment can be cancelled", false, "%s", state.NoCancelBefore24)
-	case e.Cancel && !now.IsBeingReassigned() && d.requestedMoves()[e.TopicPartition] != nil:
-		return nil, d.refuseQueued([]model.TopicPartition{e.TopicPartition})
-	case e.Cancel && !now.IsBeingReassigned():
-		return nil, d.check("a reassignment is running", false, "%s is not being reassigned: it stays on %s", e.TopicPartition, model.JoinIDs(now.Replicas))
-	case e.Cancel:
-		d.expect("%s: back to %s", e.TopicPartition, model.JoinIDs(now.Origin()))
-		d.moved.add(now, now.Origin())
-		return now.Origin(), true
-	case len(e.Target) == 0 || model.Repeats(e.Target):
-		return nil, d.check("the new replicas are valid", false, "the new replicas of %s are missing, or contain the same broker twice: %s", e.TopicPartition, model.IDsOrNone(e.Target))
-	}
-	if now.IsBeingReassigned() && !slices.Equal(now.Target(), e.Target) {
-		d.replaced = append(d.replaced, fmt.Sprintf("%s (to %s)", e.TopicPartition, model.JoinIDs(now.Target())))
-	}
-	d.expectMove(e.TopicPartition, now, e.Target)
-	// Another order copies nothing, and decides whom an unclean election chooses while a broker is down.
-	reordered := !now.IsBeingReassigned() && leaders.SameReplicas(e.Target, now.Replicas)
-	if !reordered {
-		d.checkLive([][]int32{e.Target}, d.brokers())
-	}
-	return e.Target, true
-}
-
-// isMovingBefore24 tells whether a controller before Kafka 2.4 is moving a partition.
-func (d *draft) isMovingBefore24(tp model.TopicPartition, a *model.TopicAssignment) bool {
-	if a.Version > 1 {
-		return false
-	}
-	s := state.NewCluster(state.Config{Inferred: state.Inferred{Release: d.release()}})
-	for _, z := range d.getAll(model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp), model.ReassignPartitionsPath) {
-		s.Apply(z)
-	}
-	return s.View().IsBeingReassigned(tp) && s.Predates24()
-}
-
-// SameCluster adds a check to p that the brokers and ZooKeeper belong to the same cluster. The id
-// argument is the cluster ID reported by the brokers at address via.
-func (p *Plan) SameCluster(id, via string) {
-	saw := fmt.Sprintf("%s belongs to cluster %s", via, id)
-	if id != p.ClusterID {
-		saw += fmt.Sprintf(", but ZooKeeper belongs to %s; check the addresses", p.ClusterID)
-	}
-	p.Check("the brokers belong to this cluster", id == p.ClusterID, saw)
+	slices.Sort(topics)
+	return slices.Compact(topics)
 }
 
 // NoCancelFromOutside is why a reassignment can't be cancelled by writing znodes.
@@ -239,6 +315,3 @@ func NoWayFromOutside(s model.Strategy, wire bool) string {
 	return "this election runs as part of a controlled shutdown. Stop the broker (SIGTERM, kafka-server-stop), and the controller will " +
 		"elect new leaders"
 }
-
-// viaZooKeeper is the route of a change that is written as a znode.
-const viaZooKeeper = ""

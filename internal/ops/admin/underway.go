@@ -79,12 +79,13 @@ func (d *draft) checkNoneQueued(topic string) bool {
 		return true
 	}
 	slices.SortFunc(queued, model.TopicPartition.Compare)
-	return d.refuseQueued(queued)
+	d.refuseQueued(queued)
+	return false
 }
 
 // refuseQueued refuses a plan because of reassignments that are requested, and that the controller has not begun.
-func (d *draft) refuseQueued(queued []model.TopicPartition) bool {
-	return d.check("no other reassignment is waiting", false,
+func (d *draft) refuseQueued(queued []model.TopicPartition) {
+	d.refuse("no other reassignment is waiting",
 		"a reassignment of %s has been requested, but the controller has not started it yet. Wait until it has, or see what is blocking "+
 			"it: kstate why controller",
 		model.FirstOf(queued, maxListed, ", "))
