@@ -23,11 +23,13 @@ type Move struct {
 }
 
 func (m *Move) String() string {
-	tp, progress := model.TP(m.Topic, m.Partition), ""
+	tp := model.TP(m.Topic, m.Partition)
+	progress := ""
 	if m.CopyProgress != nil {
 		progress = "; " + m.CopyProgress.String()
 	}
-	if m.State == "" {
+
+	if m.State == "" { // not from VerifyMoves
 		return fmt.Sprintf("%s  replicas %v, adding %v, removing %v%s", tp, m.Replicas, m.Adding, m.Removing, progress)
 	}
 	return fmt.Sprintf("%s  %s: replicas %v, wanted %v%s", tp, m.State, m.Replicas, m.Target, progress)
@@ -37,9 +39,11 @@ func (m *Move) String() string {
 func AddProgress(moves []Move, s *state.Cluster) {
 	checker := rules.OfCluster(s)
 	for i := range moves {
-		tp := model.TP(moves[i].Topic, moves[i].Partition)
+		move := &moves[i]
+		tp := model.TP(move.Topic, move.Partition)
 		if l := s.View().Leadership(tp); l != nil {
-			moves[i].CopyProgress = checker.Progress(tp, model.Without(moves[i].Adding, l.ISR))
+			catchingUp := model.Without(move.Adding, l.ISR)
+			move.CopyProgress = checker.Progress(tp, catchingUp)
 		}
 	}
 }
@@ -57,11 +61,6 @@ func StillThrottled(moves []Move, s *state.Cluster) (topics []string) {
 	return slices.Compact(topics)
 }
 
-func moveOf(tp model.TopicPartition, a model.ReplicaAssignment) Move {
-	list := func(l []int32) []int32 { return append([]int32{}, l...) }
-	return Move{Topic: tp.Topic, Partition: tp.Partition, Replicas: list(a.Replicas), Adding: list(a.Adding), Removing: list(a.Removing)}
-}
-
 // Moves returns the partitions that are being reassigned.
 func Moves(v *model.View) []Move {
 	moves := []Move{}
@@ -76,25 +75,38 @@ func Moves(v *model.View) []Move {
 }
 
 // VerifyMoves returns the status of each reassignment in list, and the number that aren't done.
-func VerifyMoves(v *model.View, list []model.PartitionReassignment) (moves []Move, left int) {
+func VerifyMoves(v *model.View, list []model.PartitionReassignment) (moves []Move, unfinished int) {
 	moves = []Move{}
-	for i := range list {
-		e := &list[i]
-		a := v.Assignment(e.TopicPartition)
-		m := moveOf(e.TopicPartition, a)
-		m.Target, m.State = e.Replicas, "not as asked for"
+	for _, wanted := range list {
+		current := v.Assignment(wanted.TopicPartition)
+		move := moveOf(wanted.TopicPartition, current)
+		move.Target = wanted.Replicas
 		switch {
-		case len(a.Replicas) == 0:
-			m.State = "no such partition"
-		case a.IsBeingReassigned():
-			m.State = "in progress"
-		case slices.Equal(a.Replicas, e.Replicas):
-			m.State = "done"
+		case len(current.Replicas) == 0:
+			move.State = "no such partition"
+		case current.IsBeingReassigned():
+			move.State = "in progress"
+		case slices.Equal(current.Replicas, wanted.Replicas):
+			move.State = "done"
+		default:
+			move.State = "not as asked for"
 		}
-		if m.State != "done" {
-			left++
+
+		if move.State != "done" {
+			unfinished++
 		}
-		moves = append(moves, m)
+		moves = append(moves, move)
 	}
-	return moves, left
+	return moves, unfinished
+}
+
+// moveOf converts an assignment to a Move. Its lists are never nil, so that JSON shows them as [].
+func moveOf(tp model.TopicPartition, a model.ReplicaAssignment) Move {
+	return Move{
+		Topic:     tp.Topic,
+		Partition: tp.Partition,
+		Replicas:  append([]int32{}, a.Replicas...),
+		Adding:    append([]int32{}, a.Adding...),
+		Removing:  append([]int32{}, a.Removing...),
+	}
 }

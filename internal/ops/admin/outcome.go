@@ -9,48 +9,56 @@ import (
 	"kstate/model"
 )
 
+// The tallies in this file summarize a plan's replicas for the sentence in Plan.Outcome.
+
 // brokersNamed is how many brokers the Outcome of a plan names.
 const brokersNamed = 8
 
 // A replicaTally counts replicas in total and per broker.
 type replicaTally struct {
-	count   int
-	brokers map[int32]int
+	total    int
+	byBroker map[int32]int
 }
 
 func (t *replicaTally) add(ids []int32) {
-	if t.brokers == nil {
-		t.brokers = map[int32]int{}
+	if t.byBroker == nil {
+		t.byBroker = map[int32]int{}
 	}
-	t.count += len(ids)
+	t.total += len(ids)
 	for _, id := range ids {
-		t.brokers[id]++
+		t.byBroker[id]++
 	}
 }
 
-// text is as in: 3 replicas on brokers 1 and 2.
+// text returns a phrase such as "3 replicas on brokers 1 and 2", where the preposition is "on".
 func (t *replicaTally) text(preposition string) string {
-	if t.count == 0 {
+	if t.total == 0 {
 		return "no replicas"
 	}
-	return fmt.Sprintf("%s %s %s", model.Plural(t.count, "replica"), preposition, state.NameFirstBrokers(slices.Sorted(maps.Keys(t.brokers)), brokersNamed))
+	brokers := state.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), brokersNamed)
+	return fmt.Sprintf("%s %s %s", model.Plural(t.total, "replica"), preposition, brokers)
 }
 
-// largestShare names the broker with the most replicas, as in: " (278 of them to broker 2)". It is empty unless that
-// has more than twice the mean of the others.
+// largestShare names the broker with the most replicas, as in " (278 of them to broker 2)". It
+// returns "" unless that broker has more than twice the mean of the others.
 func (t *replicaTally) largestShare() string {
-	if len(t.brokers) < 2 {
+	if len(t.byBroker) < 2 {
 		return ""
 	}
-	busiest := slices.MaxFunc(slices.Sorted(maps.Keys(t.brokers)), func(a, b int32) int { return t.brokers[a] - t.brokers[b] })
-	most := t.brokers[busiest]
-	if most*(len(t.brokers)-1) <= 2*(t.count-most) {
+	ids := slices.Sorted(maps.Keys(t.byBroker))
+	busiest := slices.MaxFunc(ids, func(a, b int32) int { return t.byBroker[a] - t.byBroker[b] })
+	most := t.byBroker[busiest]
+
+	// The mean is otherReplicas/otherBrokers. Multiplying instead avoids rounding.
+	otherBrokers := len(t.byBroker) - 1
+	otherReplicas := t.total - most
+	if most*otherBrokers <= 2*otherReplicas {
 		return ""
 	}
 	return fmt.Sprintf(" (%d of them to broker %d)", most, busiest)
 }
 
-// withReplicas is as in: 2 partitions with 4 replicas on brokers 1, 2 and 3.
+// withReplicas returns a phrase such as "2 partitions with 4 replicas on brokers 1, 2 and 3".
 func withReplicas(partitions []model.PartitionAssignment) string {
 	var replicas replicaTally
 	for i := range partitions {
@@ -65,12 +73,14 @@ type moveTally struct {
 	copied, removed replicaTally
 }
 
-func (t *moveTally) add(now model.ReplicaAssignment, to []int32) {
-	if !slices.Equal(now.Replicas, to) || now.IsBeingReassigned() {
+// add counts the reassignment of one partition. If it replaces a running reassignment, the replicas
+// that the running one is adding still count as copies.
+func (t *moveTally) add(current model.ReplicaAssignment, target []int32) {
+	if !slices.Equal(current.Replicas, target) || current.IsBeingReassigned() {
 		t.partitions++
 	}
-	t.copied.add(model.Without(to, now.Origin()))
-	t.removed.add(model.Without(now.Replicas, to))
+	t.copied.add(model.Without(target, current.Origin()))
+	t.removed.add(model.Without(current.Replicas, target))
 }
 
 func (t *moveTally) String() string {

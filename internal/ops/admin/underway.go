@@ -10,80 +10,106 @@ import (
 	"kstate/model"
 )
 
-// A command that is repeated while its work runs has nothing to write, but has not reached its goal. Its plan says
-// that in Nothing, and keeps its follower.
+// If a command is repeated while its work is still running, it has nothing to write, but it hasn't
+// reached its goal either. Its plan says so in Nothing and keeps its follower, so that the command
+// waits for the earlier work.
 
 // UnderWay reports whether p has nothing to write and only waits for work that was requested earlier.
 func UnderWay(p *model.Plan) bool { return p.Nothing != "" && p.Follow != "" }
 
-// awaitEarlier follows such a plan. Nothing is written, so the audit log gets no record.
+// awaitEarlier follows a plan that is UnderWay. It writes nothing, so the audit log gets no record.
 func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
-	switch {
-	case opt.Timeout == 0:
+	if !opt.follows() {
 		opt.Tell(Progress{State: "running", Text: notFollowed})
 		return nil, nil
-	case opt.DryRun:
-		return &Progress{State: "running", Text: c.plan.Nothing}, source.Unknown(errors.New("not finished: " + c.plan.Nothing))
 	}
+	if opt.DryRun {
+		err := errors.New("not finished: " + c.plan.Nothing)
+		return &Progress{State: "running", Text: c.plan.Nothing}, source.Unknown(err)
+	}
+
 	c.follower = c.plan.Follower()
 	return c.follow(opt, "requested earlier")
 }
 
-// awaitMoves makes a plan of moves that are all running already.
+// untilMoved is the Plan.Follow of a reassignment that has no request znode of its own to watch.
+const untilMoved = "each partition until it has been reassigned"
+
+// awaitMoves makes the plan only wait for reassignments that are already running.
 func (d *draft) awaitMoves(running []model.PartitionReassignment) {
 	d.plan.Nothing = stillMoving(running)
 	d.plan.followMoves(untilMoved, running)
 }
 
-const untilMoved = "each partition until it has been reassigned"
-
 func stillMoving(running []model.PartitionReassignment) string {
-	return fmt.Sprintf("the reassignment of %s is still running: %s", model.Plural(len(running), "partition"), model.FirstOf(partitionsMoved(running), maxListed, ", "))
+	return fmt.Sprintf("the reassignment of %s is still running: %s",
+		model.Plural(len(running), "partition"), model.FirstOf(partitionsMoved(running), maxListed, ", "))
 }
 
-func partitionsMoved(moves []model.PartitionReassignment) []model.TopicPartition {
-	list := make([]model.TopicPartition, len(moves))
-	for i := range moves {
-		list[i] = moves[i].TopicPartition
+// alreadyRunning returns the moves in list that are running, provided that all the others are
+// complete. Otherwise it returns nil. A move also counts as running if its target is in requested.
+func alreadyRunning(
+	list []model.PartitionReassignment, assignments map[string]model.TopicAssignment, requested map[model.TopicPartition][]int32,
+) (running []model.PartitionReassignment) {
+	for _, move := range list {
+		assignment := assignments[move.Topic]
+		current, exists := assignment.Assignment(move.Partition)
+		target, isRequested := requested[move.TopicPartition]
+		if !isRequested {
+			target = current.Target()
+		}
+
+		if !exists || !slices.Equal(target, move.Replicas) {
+			return nil
+		}
+		if isRequested || current.IsBeingReassigned() {
+			running = append(running, move)
+		}
 	}
-	return list
+	return running
 }
 
-// requestedMoves are the targets in /admin/reassign_partitions. Before Kafka 2.4, nothing else shows a move: the
-// topic's znode has the new replicas from the start.
+// requestedMoves returns the target replicas in /admin/reassign_partitions. Before Kafka 2.4, nothing
+// else shows a reassignment, because the topic's znode has the new replicas from the start.
 func (d *draft) requestedMoves() map[model.TopicPartition][]int32 {
 	targets := map[model.TopicPartition][]int32{}
-	if z := d.get(model.ReassignPartitionsPath); !z.Missing {
-		list, _ := model.DecodeReassignPartitions(z.Path, z.Data) // the controller moves nothing for an invalid request
-		for _, e := range list {
-			targets[e.TopicPartition] = e.Replicas
-		}
+	z := d.get(model.ReassignPartitionsPath)
+	if z.Missing {
+		return targets
+	}
+
+	moves, _ := model.DecodeReassignPartitions(z.Path, z.Data) // the controller moves nothing for an invalid request
+	for _, move := range moves {
+		targets[move.TopicPartition] = move.Replicas
 	}
 	return targets
 }
 
-// checkNoneQueued is for a plan that has found its goal reached in the last survey, of a topic or of all if that is
-// empty. It refuses the plan if a reassignment that the controller has not begun is about to change what it has seen.
+// checkNoneQueued protects a plan whose last survey shows that its goal has been reached. If a
+// reassignment that the controller hasn't started is about to change that, it refuses the plan and
+// reports false. It looks at one topic, or at all topics if topic is empty.
 func (d *draft) checkNoneQueued(topic string) bool {
 	var queued []model.TopicPartition
 	for tp, target := range d.requestedMoves() {
-		part := d.surveyed.View().Partition(tp)
-		if part == nil || part.Assignment == nil || topic != "" && tp.Topic != topic {
+		inScope := topic == "" || tp.Topic == topic
+		partition := d.surveyed.View().Partition(tp)
+		if !inScope || partition == nil || partition.Assignment == nil {
 			continue
 		}
-		if !leaders.IsMoving(part) && !slices.Equal(part.Assignment.Replicas, target) {
+		if !leaders.IsMoving(partition) && !slices.Equal(partition.Assignment.Replicas, target) {
 			queued = append(queued, tp)
 		}
 	}
-	if queued == nil {
+	if len(queued) == 0 {
 		return true
 	}
+
 	slices.SortFunc(queued, model.TopicPartition.Compare)
 	d.refuseQueued(queued)
 	return false
 }
 
-// refuseQueued refuses a plan because of reassignments that are requested, and that the controller has not begun.
+// refuseQueued refuses a plan because of requested reassignments that the controller hasn't started.
 func (d *draft) refuseQueued(queued []model.TopicPartition) {
 	d.refuse("no other reassignment is waiting",
 		"a reassignment of %s has been requested, but the controller has not started it yet. Wait until it has, or see what is blocking "+
@@ -91,21 +117,10 @@ func (d *draft) refuseQueued(queued []model.TopicPartition) {
 		model.FirstOf(queued, maxListed, ", "))
 }
 
-// alreadyRunning returns the moves of a list that are running, if all the others are complete.
-func alreadyRunning(list []model.PartitionReassignment, assignments map[string]model.TopicAssignment, requested map[model.TopicPartition][]int32) (running []model.PartitionReassignment) {
-	for _, e := range list {
-		a := assignments[e.Topic]
-		now, there := a.Assignment(e.Partition)
-		target, moving := requested[e.TopicPartition]
-		if !moving {
-			target, moving = now.Target(), now.IsBeingReassigned()
-		}
-		if !there || !slices.Equal(target, e.Replicas) {
-			return nil
-		}
-		if moving {
-			running = append(running, e)
-		}
+func partitionsMoved(moves []model.PartitionReassignment) []model.TopicPartition {
+	partitions := make([]model.TopicPartition, len(moves))
+	for i := range moves {
+		partitions[i] = moves[i].TopicPartition
 	}
-	return running
+	return partitions
 }
