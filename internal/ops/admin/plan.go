@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"slices"
+
 	"kstate/internal/ops/order"
 	"kstate/model"
 )
@@ -83,3 +85,22 @@ func (p *Plan) isFailover() bool { return p.takeover || p.onlyMovesController }
 // dropsStep reports whether the plan comes from PlanDrop. Such a plan counts as a takeover, in which
 // kstate's own controller succeeds itself.
 func (p *Plan) dropsStep() bool { return p.pausedFrame != nil }
+
+// movesController reports whether the plan starts a new controller term, for whatever purpose.
+func (p *Plan) movesController() bool {
+	return p.takeover || hasOp(p, model.OpDelete, model.ControllerPath)
+}
+
+// hasOp reports whether the plan's transaction has an operation of the given kind on path.
+func hasOp(p *Plan, kind model.OpKind, path string) bool {
+	return slices.ContainsFunc(p.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind == kind && w.Op.Path == path })
+}
+
+// opsOf returns the operations of the plan's transaction, including its version checks.
+func opsOf(p *Plan) []model.Op {
+	var ops []model.Op
+	for i := range p.Writes {
+		ops = append(ops, p.Writes[i].Op)
+	}
+	return ops
+}
