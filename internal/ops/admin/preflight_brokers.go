@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,59 +10,46 @@ import (
 	"kstate/model"
 )
 
-// warnOfCopying says how fast the new replicas of a plan get their data.
+// These parts of the preflight depend on the brokers rather than on the controller: how fast they
+// replicate, whether they agree with ZooKeeper, and when they delete their logs.
+
+// warnOfCopying says whether a throttle will limit how fast the plan's new replicas get their data.
 func warnOfCopying(p *Plan, s *state.Cluster) {
 	checker := rules.OfCluster(s)
 	var throttled []model.TopicPartition
-	var limit string
-	var missing *state.MissingFacts
+	var firstLimit string
+	var missing *state.MissingFacts // the first reason why kstate can't tell
 	for _, move := range p.copies {
-		why := checker.Throttle(move.TopicPartition, move.Replicas)
-		switch {
-		case why != "":
-			throttled, limit = append(throttled, move.TopicPartition), cmp.Or(limit, why)
-		case checker.HasThrottle(move.Topic):
-			missing = cmp.Or(missing, s.CheckFacts(state.BrokerSettings))
-		default:
-			missing = cmp.Or(missing, s.CheckTopicFacts(move.Topic, state.TopicSettings))
+		if limit := checker.Throttle(move.TopicPartition, move.Replicas); limit != "" {
+			if len(throttled) == 0 {
+				firstLimit = limit
+			}
+			throttled = append(throttled, move.TopicPartition)
+			continue
+		}
+		if missing != nil {
+			continue
+		}
+
+		// A throttle has two parts: the topic's config lists the replicas, and the brokers' has the rate.
+		if checker.HasThrottle(move.Topic) {
+			missing = s.CheckFacts(state.BrokerSettings)
+		} else {
+			missing = s.CheckTopicFacts(move.Topic, state.TopicSettings)
 		}
 	}
+
 	rest := "the data"
-	if throttled != nil {
+	if len(throttled) > 0 {
 		rest = "the other data"
-		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it", model.FirstOf(throttled, maxListed, ", "), limit)
+		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it",
+			model.FirstOf(throttled, maxListed, ", "), firstLimit)
 	}
 	if missing != nil {
 		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, missing.Why())
 	} else if len(throttled) < len(p.copies) {
 		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
 	}
-}
-
-// warnOfLaggingReplicas warns of the plan's moves that have not ended on a copy, because a replica that stays is up but
-// out of sync. It returns the names of their partitions.
-func warnOfLaggingReplicas(p *Plan, after *model.View) (heldUp map[string]bool) {
-	heldUp = map[string]bool{}
-	var partitions []model.TopicPartition
-	var brokers []int32
-	for _, tp := range slices.SortedFunc(maps.Keys(p.effects.partitions), model.TopicPartition.Compare) {
-		part := after.Partition(tp)
-		if !after.Assignment(tp).IsBeingReassigned() || !part.IsOnline() {
-			continue
-		}
-		missing := model.Without(part.Assignment.Target(), part.ISR())
-		lagging := model.Without(missing, part.Assignment.Adding)
-		if len(lagging) > 0 && !slices.ContainsFunc(missing, func(id int32) bool { return !after.IsReplicaOnline(id, tp, false) }) {
-			heldUp[tp.String()] = true
-			partitions = append(partitions, tp)
-			brokers = append(brokers, lagging...)
-		}
-	}
-	if partitions != nil {
-		slices.Sort(brokers)
-		p.warn("the reassignment of %s will wait for the out-of-sync replicas on %s", model.FirstOf(partitions, maxListed, ", "), state.NameBrokers(slices.Compact(brokers)))
-	}
-	return heldUp
 }
 
 func howToThrottle(p *Plan) string {
@@ -76,57 +62,116 @@ func howToThrottle(p *Plan) string {
 	return "; kafka-reassign-partitions --throttle can limit it"
 }
 
-// disputedPartitions lists the partitions for which the copy proves nothing, because it has what the znodes say, and the brokers
-// have something else: those that the plan changes, and those that a new controller would give to a replica that
-// the brokers don't have in sync.
-func disputedPartitions(p *Plan, s *state.Cluster) (list []model.TopicPartition) {
-	for _, told := range s.Disputes() {
-		tp := told.TopicPartition()
-		_, changed := p.effects.partitions[tp]
-		if changed || p.movesController() && !told.Missing && len(model.Without(s.View().Partition(tp).ISR(), told.ISR)) > 0 {
-			list = append(list, tp)
+// warnOfLaggingReplicas warns of the plan's reassignments that didn't finish on the copy, because a
+// replica that stays is online but out of sync. It returns the names of their partitions.
+func warnOfLaggingReplicas(p *Plan, after *model.View) (delayed map[string]bool) {
+	delayed = map[string]bool{}
+	var partitions []model.TopicPartition
+	var brokers []int32
+	for _, tp := range slices.SortedFunc(maps.Keys(p.effects.partitions), model.TopicPartition.Compare) {
+		partition := after.Partition(tp)
+		if !after.Assignment(tp).IsBeingReassigned() || !partition.IsOnline() {
+			continue
+		}
+
+		awaited := model.Without(partition.Assignment.Target(), partition.ISR())
+		lagging := model.Without(awaited, partition.Assignment.Adding)
+		if len(lagging) > 0 && allOnline(after, tp, awaited) {
+			delayed[tp.String()] = true
+			partitions = append(partitions, tp)
+			brokers = append(brokers, lagging...)
 		}
 	}
-	return list
+
+	if len(partitions) > 0 {
+		slices.Sort(brokers)
+		p.warn("the reassignment of %s will wait for the out-of-sync replicas on %s",
+			model.FirstOf(partitions, maxListed, ", "), state.NameBrokers(slices.Compact(brokers)))
+	}
+	return delayed
 }
 
-// withoutLogs returns a snapshot whose brokers have deleted their logs of these topics.
+// The values for the last argument of model.View.IsReplicaOnline.
+const (
+	includeShuttingDown = true
+	excludeShuttingDown = false
+)
+
+// allOnline reports whether the replicas of tp are online on all the given brokers.
+func allOnline(v *model.View, tp model.TopicPartition, brokers []int32) bool {
+	for _, id := range brokers {
+		if !v.IsReplicaOnline(id, tp, excludeShuttingDown) {
+			return false
+		}
+	}
+	return true
+}
+
+// disputedPartitions returns the partitions for which a trial proves nothing. The copy is made from
+// the znodes, so it is wrong wherever the brokers report something else. That matters if the plan
+// changes the partition, or if a new controller could elect a replica that the brokers consider out
+// of sync.
+func disputedPartitions(p *Plan, s *state.Cluster) (disputed []model.TopicPartition) {
+	for _, reported := range s.Disputes() {
+		tp := reported.TopicPartition()
+		if _, isChanged := p.effects.partitions[tp]; isChanged {
+			disputed = append(disputed, tp)
+			continue
+		}
+		if !p.movesController() || reported.Missing {
+			continue
+		}
+		if inSyncOnlyInZooKeeper := model.Without(s.View().Partition(tp).ISR(), reported.ISR); len(inSyncOnlyInZooKeeper) > 0 {
+			disputed = append(disputed, tp)
+		}
+	}
+	return disputed
+}
+
+// withoutLogs returns a copy of snap in which the brokers have deleted their logs of the given topics.
 func withoutLogs(snap *state.Snapshot, topics []string) *state.Snapshot {
-	f := snap.Fork()
-	f.Brokers.Brokers = maps.Clone(snap.Brokers.Brokers)
-	for id, b := range f.Brokers.Brokers {
-		after := *b
-		after.Logs = maps.Clone(b.Logs)
+	fork := snap.Fork()
+
+	// The fork shares the brokers' responses with snap, so copy them before changing them.
+	responses := maps.Clone(snap.Brokers.Brokers)
+	for id, original := range responses {
+		response := *original
+		response.Logs = maps.Clone(original.Logs)
 		for _, topic := range topics {
-			delete(after.Logs, topic)
+			delete(response.Logs, topic)
 		}
-		f.Brokers.Brokers[id] = &after
+		responses[id] = &response
 	}
-	return f
+	fork.Brokers.Brokers = responses
+	return fork
 }
 
-// describeLogDeletion is for a deletion that begins, and does not finish.
+// describeLogDeletion says when each broker will delete its logs, for a topic whose deletion will
+// start but not finish.
 func describeLogDeletion(s *state.Cluster, topic string) string {
-	now, later := map[int32]bool{}, map[int32]bool{}
+	reachable := map[int32]bool{}
+	unreachable := map[int32]bool{}
 	for n, p := range s.View().Topic(topic).Partitions() {
 		for _, id := range p.Assignment.Replicas {
-			if s.View().IsReplicaOnline(id, model.TP(topic, n), true) && s.MayLead(id).Verdict != state.No {
-				now[id] = true
+			if s.View().IsReplicaOnline(id, model.TP(topic, n), includeShuttingDown) && s.MayLead(id).Verdict != state.No {
+				reachable[id] = true
 			} else {
-				later[id] = true
+				unreachable[id] = true
 			}
 		}
 	}
+	now := slices.Sorted(maps.Keys(reachable))
+	later := slices.Sorted(maps.Keys(unreachable))
+
 	if len(now) == 0 {
-		return fmt.Sprintf("the logs for %s will be deleted as soon as "+
-			"the controller reaches %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(later))))
+		return fmt.Sprintf("the logs for %s will be deleted as soon as the controller reaches %s", topic, state.NameBrokers(later))
 	}
-	text := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(now))))
-	switch ids := slices.Sorted(maps.Keys(later)); {
-	case len(ids) == 1:
-		text += fmt.Sprintf(", and on broker %d when it is back", ids[0])
-	case len(ids) > 1:
-		text += fmt.Sprintf(", and on %s when they are back", state.NameBrokers(ids))
+	text := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, state.NameBrokers(now))
+	switch {
+	case len(later) == 1:
+		text += fmt.Sprintf(", and on broker %d when it is back", later[0])
+	case len(later) > 1:
+		text += fmt.Sprintf(", and on %s when they are back", state.NameBrokers(later))
 	}
 	return text
 }

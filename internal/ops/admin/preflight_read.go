@@ -8,9 +8,10 @@ import (
 	"kstate/model"
 )
 
-// readAffected reads the part of the cluster that a change concerns: its own topics, and those of
-// requests that wait, because the next controller handles all of them together.
-func (a *Administrator) readAffected(p *Plan) (f *state.Snapshot, err error) {
+// readAffected reads the part of the cluster that the preflight copies. That is the plan's own
+// topics, and those of pending requests, because the next controller handles all of them together.
+// For a plan without topics, it is the whole cluster.
+func (a *Administrator) readAffected(p *Plan) (*state.Snapshot, error) {
 	requests, err := model.ReadZnodes(a.Planner.Source.Do, "preflight", model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
 	if err != nil {
 		return nil, source.Unknown(err)
@@ -19,36 +20,53 @@ func (a *Administrator) readAffected(p *Plan) (f *state.Snapshot, err error) {
 	for _, topic := range p.Topics {
 		topics[topic] = true
 	}
-	whole, extent := len(p.Topics) == 0, source.ControllerZnodes
-	if !whole {
+
+	isPartial := len(p.Topics) > 0
+	extent := source.ControllerZnodes
+	if isPartial {
 		extent.Topics = func(topic string) bool { return topics[topic] }
 	}
-	if f = a.Saved; f == nil {
-		if f, err = source.ReadSnapshot(a.Ctx, a.Conn, extent); err == nil {
-			err = source.ReadACLs(a.Ctx, a.Conn, f)
+
+	snap := a.Saved
+	if snap == nil {
+		snap, err = source.ReadSnapshot(a.Ctx, a.Conn, extent)
+		if err != nil {
+			return nil, err
+		}
+		if err := source.ReadACLs(a.Ctx, a.Conn, snap); err != nil {
+			return nil, err
 		}
 	}
-	if err != nil || whole {
-		return f, err
+	if isPartial {
+		snap = snap.OnlyTopics(extent.Topics)
 	}
-	return f.OnlyTopics(extent.Topics), nil
+	return snap, nil
 }
 
-// checkStable is an UnknownError if a plan depends on znodes that kept changing while they were read.
+// checkStable returns an UnknownError if a plan depends on znodes that kept changing while they were read.
 func checkStable(p *Plan, s *state.Cluster) error {
-	if s.UnstablePaths() == nil {
+	unstable := s.UnstablePaths()
+	if unstable == nil {
 		return nil
 	}
-	topics := setOf(p.Topics)
-	changing := s.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
-		if !p.movesController() {
-			return len(topics) == 0 || topics[ref.Topic]
+
+	if p.movesController() {
+		// A new controller leaves a partition alone if it has a leader.
+		unstable = unstable.Only(func(ref model.ZnodeRef) bool {
+			t := s.View().Topic(ref.Topic)
+			return t != nil && !s.View().IsQueued(ref.Topic) && t.PartitionCounts[model.OfflinePartition] > 0
+		})
+		// Brokers or controllers that come and go may be the very reason for the move.
+		if len(unstable) == 1 && unstable.Members() {
+			return nil
 		}
-		t := s.View().Topic(ref.Topic) // a new controller leaves alone what has a leader
-		return t != nil && !s.View().IsQueued(ref.Topic) && t.PartitionCounts[model.OfflinePartition] > 0
-	})
-	if changing == nil || p.movesController() && len(changing) == 1 && changing.Members() { // that may be why it is moved
+	} else {
+		topics := setOf(p.Topics)
+		unstable = unstable.Only(func(ref model.ZnodeRef) bool { return len(topics) == 0 || topics[ref.Topic] })
+	}
+
+	if unstable == nil {
 		return nil
 	}
-	return source.Unknown(fmt.Errorf("cannot test the plan to %s: %s; try again", p.What, changing))
+	return source.Unknown(fmt.Errorf("cannot test the plan to %s: %s; try again", p.What, unstable))
 }

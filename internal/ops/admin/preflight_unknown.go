@@ -10,28 +10,35 @@ import (
 	"kstate/model"
 )
 
-// simulateUnknownSettings tests a plan with the best guess for each unknown setting, and again with its other value. If that
-// does more harm, the plan names the guess. The error is a *state.MissingFacts if the plan can't be tested.
-func simulateUnknownSettings(p *Plan, before decodedSnapshot, try func(*Plan, decodedSnapshot) error) error {
+// simulateUnknownSettings runs the trials of a plan. ZooKeeper doesn't show all the settings that a
+// controller acts on, so the first trial uses the best guess for each unknown one. Each further trial
+// gives one such setting its other value. If that does more harm, the plan names the guess as an
+// assumption. The error is a *state.MissingFacts if the plan can't be tested.
+func simulateUnknownSettings(p *Plan, before decodedSnapshot, simulate func(*Plan, decodedSnapshot) error) error {
 	if missing := before.cluster.Coverage().Unread().CheckFacts(whatif.ControllerReads); missing != nil {
 		return untestable(p, missing)
 	}
-	untried := p.copyForTrial()
-	if err := try(p, before); err != nil || p.Refused() != "" {
+
+	untested := p.copyForTrial()
+	if err := simulate(p, before); err != nil || p.Refused() != "" {
 		return err
 	}
-	if v := before.cluster.View(); p.batches != nil && v.PartitionCounts[model.OnlinePartition] == v.PartitionCount() {
-		return nil // no setting decides an election or a reorder of a partition that is online
+
+	// No setting affects an election or a reorder of a partition that is online.
+	v := before.cluster.View()
+	if p.batches != nil && v.PartitionCounts[model.OnlinePartition] == v.PartitionCount() {
+		return nil
 	}
-	for _, alt := range state.Alternatives(before.snap, before.cluster) {
-		other := untried.copyForTrial()
-		if err := try(other, decodedSnapshot{alt.Snapshot, alt.Cluster}); err != nil {
+
+	for _, alternative := range state.Alternatives(before.snap, before.cluster) {
+		ifWrong := untested.copyForTrial()
+		if err := simulate(ifWrong, decodedSnapshot{snap: alternative.Snapshot, cluster: alternative.Cluster}); err != nil {
 			return err
 		}
-		if other.Refused() != "" {
-			return untestable(p, alt.Assumption.Missing)
+		if ifWrong.Refused() != "" {
+			return untestable(p, alternative.Assumption.Missing)
 		}
-		p.addAssumption(alt.Assumption, other)
+		p.addAssumption(alternative.Assumption, ifWrong)
 	}
 	return nil
 }
@@ -40,27 +47,33 @@ func untestable(p *Plan, missing *state.MissingFacts) error {
 	return fmt.Errorf("cannot test the plan to %s: %w", p.What, missing)
 }
 
-// copyForTrial returns a copy to which a trial may add its results.
+// copyForTrial returns a copy of p to which a trial can add its results.
 func (p *Plan) copyForTrial() *Plan {
-	c := *p
-	c.Checks, c.Expect, c.Notes, c.Warnings = nil, nil, nil, nil
-	c.effects.partitions = maps.Clone(p.effects.partitions)
-	return &c
+	clone := *p
+	clone.Checks = nil
+	clone.Expect = nil
+	clone.Notes = nil
+	clone.Warnings = nil
+	clone.effects.partitions = maps.Clone(p.effects.partitions)
+	return &clone
 }
 
-// addAssumption names an assumption if the plan loses more without it. other is the plan as it is then.
-func (p *Plan) addAssumption(a state.Assumption, other *Plan) {
-	announced := setOf(p.effects.lost)
-	more := slices.DeleteFunc(other.effects.lost, func(tp model.TopicPartition) bool { return announced[tp] })
-	if len(more) == 0 && other.Risk == p.Risk {
+// addAssumption names an assumption in the plan if it matters. The ifWrong argument is the same plan
+// after a trial in which the assumption was false. The assumption matters if that plan has another
+// risk, or loses records in more partitions.
+func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
+	lostAnyway := setOf(p.effects.lost)
+	alsoLost := slices.DeleteFunc(ifWrong.effects.lost, func(tp model.TopicPartition) bool { return lostAnyway[tp] })
+	if len(alsoLost) == 0 && ifWrong.Risk == p.Risk {
 		return
 	}
+
 	p.Assumed = append(p.Assumed, a.String())
 	if p.Risk == model.NoDataLoss {
 		p.Risk = model.NoDataLossAssumed
 	}
-	if len(more) > 0 {
-		p.effects.atRisk = append(p.effects.atRisk, more...)
-		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s", a.Setting, a.Value, model.FirstOf(more, namesShown, ", "))
+	if len(alsoLost) > 0 {
+		p.effects.atRisk = append(p.effects.atRisk, alsoLost...)
+		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s", a.Setting, a.Value, model.FirstOf(alsoLost, namesShown, ", "))
 	}
 }
