@@ -26,6 +26,7 @@ type Plan struct {
 	onlyMovesController bool             // the plan does nothing but make the brokers elect a controller
 	takeover            bool             // kstate's own controller starts a term
 	engineID            int32            // the broker ID of kstate's own controller, in a takeover
+	oldController       int32            // the broker ID of the controller that Administrator.TakeOver replaces
 	pausedFrame         *model.Frame     // the frame with the step to drop; set only by PlanDrop
 	withdrawal          model.Withdrawal // the requests to withdraw before that step is dropped
 	mayRebalance        bool             // the new controller may rebalance leaders soon afterwards

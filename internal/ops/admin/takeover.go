@@ -17,101 +17,120 @@ import (
 
 // TakeOver prepares an operation that makes a.Engine the cluster's controller.
 func (a *Administrator) TakeOver() (*Operation, error) {
-	holder := engine.NoController
 	op, err := a.Prepare(func(p *Planner) (*Plan, error) {
 		d := p.newDraft("take over as the controller", "controller")
-		holder = d.takeOver(a.Engine)
+		d.takeOver(a.Engine)
 		return d.finish()
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	op.request = func(context.Context) (string, error) {
-		a.Engine.TakeOver(holder)
+		a.Engine.TakeOver(op.plan.oldController)
 		return "requested", nil
 	}
 	return op, nil
 }
 
-// takeOver returns the controller that is replaced.
-func (d *draft) takeOver(e Engine) (holder int32) {
+// takeOver plans a takeover by e. The plan has no writes, because the engine makes them itself.
+func (d *draft) takeOver(e Engine) {
 	p := d.plan
-	p.takeover, p.engineID = true, e.ID()
+	p.takeover = true
+	p.engineID = e.ID()
+
+	// The engine's terms replace the draft's warning that nothing happens without a controller.
 	var refusal error
-	p.Notes, p.Warnings, refusal = e.Terms() // in place of the warning that nothing happens without a controller
-	holder, how := engine.NoController, "create "+model.ControllerPath
+	p.Notes, p.Warnings, refusal = e.Terms()
+
+	p.oldController = engine.NoController
+	firstWrite := "create " + model.ControllerPath
 	if z := d.get(model.ControllerPath); !z.Missing {
-		holder, _, _ = model.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
-		p.What = fmt.Sprintf("take over from broker %d as the controller", holder)
-		how = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
+		p.oldController, _, _ = model.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
+		p.What = fmt.Sprintf("take over from broker %d as the controller", p.oldController)
+		firstWrite = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
 	}
 	if refusal != nil {
-		d.check("a broker accepts kstate", false, "%v", refusal)
-		return holder
+		d.refuse("a broker accepts kstate", "%v", refusal)
+		return
 	}
-	p.Request = []string{fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()), how, "raise " + model.ControllerEpochPath}
+
+	p.Request = []string{
+		fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()),
+		firstWrite,
+		"raise " + model.ControllerEpochPath,
+	}
 	p.auditRequest = p.Request
 	d.warnOfBrokers()
 	p.Follow = "who becomes the controller"
-	p.follower = func() Follower { return &takeoverFollower{from: holder, self: e.ID()} }
-	return holder
+	p.follower = func() Follower { return &takeoverFollower{from: p.oldController, self: e.ID()} }
 }
 
-// simulateTakeover is simulateChange for a takeover. It needs no copy of the present controller, which may be gone or hang.
+// simulateTakeover is like simulateChange, but for a takeover. It needs no copy of the current
+// controller, which may be gone or hung.
 func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial, error) {
 	before := whole.unsettled(a.Ctx, p.withdrawal.Gone...)
-	vacant := before.snap.Fork()
-	vacant.Znodes.Remove(model.ControllerPath)
-	vacant.Config.ControllerID = p.engineID
-	after, err := whatif.NewTerm(vacant, whole.cluster, p.withdrawal)
+	withoutController := before.snap.Fork()
+	withoutController.Znodes.Remove(model.ControllerPath)
+	withoutController.Config.ControllerID = p.engineID
+
+	after, err := whatif.NewTerm(withoutController, whole.cluster, p.withdrawal)
 	if err != nil {
 		return nil, err
 	}
 	defer after.Close()
-	if a.Engine != nil {
+	if a.Engine != nil { // PlanDrop passes no Engine, and warns of the balancer itself
 		warnOfBalancer(p, whole)
 	}
-	d := after.Since(before.cluster)
-	end := withoutLogs(after.Snapshot(), d.Erased)
-	if acl := before.snap.ACL(model.ControllerPath); acl != nil { // nothing else shows the brokers' identity
+
+	diff := after.Since(before.cluster)
+	end := withoutLogs(after.Snapshot(), diff.Erased)
+
+	// Keep the ACL of the old /controller, because nothing else shows the brokers' identity.
+	if acl := before.snap.ACL(model.ControllerPath); acl != nil {
 		end.SetACL(model.ControllerPath, acl)
 	}
-	return &trial{d, before, decodeSnapshot(a.Ctx, end)}, nil
+	return &trial{diff: diff, start: before, end: decodeSnapshot(a.Ctx, end)}, nil
 }
 
-// describeFailover lists the leaders that change, and the deletions and reassignments that the new controller inherits.
+// describeFailover lists the leaders that will change, and the deletions and reassignments that the
+// new controller inherits. It sums them up in the plan's Outcome.
 func describeFailover(p *Plan, before *model.View) {
-	d := &draft{plan: p}
-	var elected, deletions, moves int
+	d := &draft{plan: p} // only for its expect method
+	var work failoverWork
 	for _, tp := range slices.SortedFunc(maps.Keys(p.effects.partitions), model.TopicPartition.Compare) {
-		e, was := p.effects.partitions[tp], before.Partition(tp).Leader()
-		if e.leader != nil && *e.leader != was {
-			elected++
-			d.expect("%s: leader %s -> %s", tp, model.LeaderName(was), model.LeaderName(*e.leader))
+		oldLeader := before.Partition(tp).Leader()
+		newLeader := p.effects.partitions[tp].leader
+		if newLeader != nil && *newLeader != oldLeader {
+			work.elections++
+			d.expect("%s: leader %s -> %s", tp, model.LeaderName(oldLeader), model.LeaderName(*newLeader))
 		}
 	}
+
 	withdrawn := map[model.TopicPartition]bool{}
 	for _, r := range p.withdrawal.Reassignments {
 		withdrawn[r.TopicPartition] = true
 	}
 	for t := range before.Topics() {
 		if before.IsQueued(t.Name) {
-			deletions++
+			work.deletions++
 			d.expect("the deletion of %s will %s", t.Name, p.effects.deletionOf(t.Name))
 		}
 		for n, partition := range t.Partitions() {
 			tp := model.TP(t.Name, n)
-			switch e := p.effects.partitions[tp]; {
-			case withdrawn[tp]:
-			case !slices.Equal(e.from, e.to):
-				moves++
+			if withdrawn[tp] {
+				continue
+			}
+			if e := p.effects.partitions[tp]; !slices.Equal(e.from, e.to) {
+				work.reassignments++
 				d.expect("%s", reassignmentLine(tp, e.from, e.to))
-			case partition.Assignment.IsBeingReassigned():
-				moves++
+			} else if partition.Assignment.IsBeingReassigned() {
+				work.reassignments++
 				d.expect("%s: the reassignment to %s will continue", tp, model.JoinIDs(partition.Assignment.Target()))
 			}
 		}
 	}
+
 	subject := "The failover"
 	switch {
 	case p.dropsStep():
@@ -119,71 +138,89 @@ func describeFailover(p *Plan, before *model.View) {
 	case p.mayRebalance:
 		subject = "The failover itself"
 	}
-	p.Outcome = strings.TrimSpace(p.Outcome + " " + subject + " " + failoverEffects(elected, deletions, moves) + ".")
+	p.Outcome = strings.TrimSpace(p.Outcome + " " + subject + " " + work.predicate() + ".")
 }
 
-// failoverEffects completes a sentence whose subject is the failover.
-func failoverEffects(elected, deletions, moves int) string {
-	var effects []string
-	if elected > 0 {
-		effects = append(effects, "change "+model.Plural(elected, "leader"))
-	}
+// failoverWork counts what a new controller does when it starts.
+type failoverWork struct{ elections, deletions, reassignments int }
+
+// predicate completes a sentence about the failover, as in "will change 2 leaders and resume 1 deletion".
+func (w failoverWork) predicate() string {
 	var resumed []string
-	if deletions > 0 {
-		resumed = append(resumed, model.Plural(deletions, "deletion"))
+	if w.deletions > 0 {
+		resumed = append(resumed, model.Plural(w.deletions, "deletion"))
 	}
-	if moves > 0 {
-		resumed = append(resumed, model.Plural(moves, "reassignment"))
+	if w.reassignments > 0 {
+		resumed = append(resumed, model.Plural(w.reassignments, "reassignment"))
 	}
-	if resumed != nil {
-		effects = append(effects, "resume "+strings.Join(resumed, " and "))
+
+	var actions []string
+	if w.elections > 0 {
+		actions = append(actions, "change "+model.Plural(w.elections, "leader"))
 	}
-	if effects == nil {
+	if len(resumed) > 0 {
+		actions = append(actions, "resume "+strings.Join(resumed, " and "))
+	}
+	if len(actions) == 0 {
 		return "won't change any leaders or resume any deletions or reassignments"
 	}
-	return "will " + strings.Join(effects, " and ")
+	return "will " + strings.Join(actions, " and ")
 }
 
-// warnOfBalancer looks past the failover, because a copy has no timers.
+// warnOfBalancer warns that a new controller's automatic balancer will move leaders soon after the
+// failover. The preflight doesn't show that, because its copy has no timers.
 func warnOfBalancer(p *Plan, s decodedSnapshot) {
+	// If the setting is unknown, assume that a broker has it on. kstate's own controller doesn't.
 	on, known := s.snap.Config.Settings.Switch(config.AutoRebalance)
-	if !on && (known || p.takeover) {
+	if mayBeOn := on || (!known && !p.takeover); !mayBeOn {
 		return
 	}
-	n := imbalanced(s.cluster)
-	switch {
-	case n == 0:
+	count := imbalanced(s.cluster)
+	if count == 0 {
 		return
-	case p.takeover:
-		p.warn("%s. To prevent that, pass --override %s=false", balancerWarning(n), config.AutoRebalance)
-	case known:
-		p.warn("%s", balancerWarning(n))
-	default:
-		p.warn("%s, unless %s is false", balancerWarning(n), config.AutoRebalance)
 	}
+
 	p.mayRebalance = true
+	switch {
+	case p.takeover:
+		p.warn("%s. To prevent that, pass --override %s=false", balancerWarning(count), config.AutoRebalance)
+	case known:
+		p.warn("%s", balancerWarning(count))
+	default:
+		p.warn("%s, unless %s is false", balancerWarning(count), config.AutoRebalance)
+	}
 }
 
-// imbalanced counts the partitions whose preferred replica could lead, and does not.
-func imbalanced(c *state.Cluster) int {
+// imbalanced counts the partitions whose preferred replica could lead, but doesn't.
+func imbalanced(c *state.Cluster) (count int) {
 	v := c.View()
-	needed, _ := state.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
-	return len(slices.DeleteFunc(needed, func(r model.PreviewResult) bool { return r.Error != model.ErrNone }))
+	allPartitions := engine.PartitionsOf(v, model.Subject{})
+	elections, _ := state.ToElect(v, model.PreferredStrategy, allPartitions)
+	for _, e := range elections {
+		if e.Error == model.ErrNone {
+			count++
+		}
+	}
+	return count
 }
 
 func balancerWarning(leaders int) string {
 	return "5 seconds later, the balancer will move up to " + model.Plural(leaders, "leader") + " to the preferred replicas"
 }
 
-// takeoverFollower is a Follower that waits for kstate to become the controller.
-type takeoverFollower struct{ from, self int32 }
+// A takeoverFollower waits for kstate to become the controller.
+type takeoverFollower struct {
+	from int32 // the old controller's broker ID
+	self int32 // kstate's own
+}
 
 func (f *takeoverFollower) Poll(s *state.Cluster, _ time.Time) Progress {
-	switch c := s.Controller(); {
-	case c.ID == f.self:
+	id := s.Controller().ID
+	switch {
+	case id == f.self:
 		return Progress{State: "done", Result: Done, Text: "kstate is the controller"}
-	case c.ID >= 0 && c.ID != f.from:
-		return Progress{State: "refused", Result: Refused, Text: fmt.Sprintf("broker %d has become the controller instead", c.ID)}
+	case id >= 0 && id != f.from:
+		return Progress{State: "refused", Result: Refused, Text: fmt.Sprintf("broker %d has become the controller instead", id)}
 	}
 	return Progress{State: "running", Text: "kstate is not the controller yet"}
 }
