@@ -9,7 +9,10 @@ import (
 	"kstate/model"
 )
 
-// viaTool names Kafka's tool in plans.
+// The operator may prefer to carry out a repair with Kafka's own tool, which can throttle it. This
+// file plans such a repair, and works out how the tool has to be run.
+
+// viaTool is the route of a change that Kafka's tool carries out, as plans show it.
 const viaTool = "kafka-reassign-partitions.sh"
 
 // RepairByTool is like Repair, but the plan is meant to be executed by kafka-reassign-partitions.
@@ -17,8 +20,9 @@ func (a *Administrator) RepairByTool(goal placement.Goal) (*Operation, error) {
 	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.repairByTool(goal, a.via()) })
 }
 
-// repairByTool returns the plan of a dry run, whose writes or request scripts read. If that plan is refused, as for
-// the size of its znode, the moves are judged by what the tool sends or writes instead.
+// repairByTool normally returns the same plan as a dry run, because scripts read its writes or its
+// request. That plan may be refused for a reason that doesn't apply to the tool, such as the size of
+// its znode. In that case, the moves are checked as the tool would send or write them.
 func (p *Planner) repairByTool(goal placement.Goal, via string) (*Plan, error) {
 	plan, err := p.Repair(goal, via)
 	if err == nil && plan.Refused() != "" {
@@ -43,14 +47,21 @@ func (r *Repair) ToolAsksBrokers() bool {
 // reassignment, and it times out if one of them is down.
 // Kafka: ReassignPartitionsCommand.calculateProposedMoveMap, modifyInterBrokerThrottle.
 func (r *Repair) ToolCanThrottle() bool {
-	v := r.Cluster.View()
-	list := partitionsMoved(r.Moves)
-	for _, move := range Moves(v) {
-		list = append(list, model.TP(move.Topic, move.Partition))
+	if !r.ToolAsksBrokers() {
+		return true
 	}
-	return !r.ToolAsksBrokers() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool {
-		return len(model.Without(v.Assignment(tp).Replicas, v.Live())) > 0
-	})
+
+	v := r.Cluster.View()
+	involved := partitionsMoved(r.Moves)
+	for _, running := range Moves(v) {
+		involved = append(involved, model.TP(running.Topic, running.Partition))
+	}
+	for _, tp := range involved {
+		if down := model.Without(v.Assignment(tp).Replicas, v.Live()); len(down) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // A Throttle holds the replication throttle settings that kafka-reassign-partitions --throttle
@@ -79,6 +90,7 @@ func (r *Repair) Throttle() (throttle Throttle) {
 	for _, move := range r.Moves {
 		targets[move.TopicPartition] = move.Replicas
 	}
+
 	brokers := map[int32]bool{}
 	for _, topic := range topicsOf(partitionsMoved(r.Moves)) {
 		t := TopicThrottle{Topic: topic}
@@ -92,17 +104,21 @@ func (r *Repair) Throttle() (throttle Throttle) {
 			if len(added) == 0 {
 				continue
 			}
+
+			// Any of the old replicas may be the leader that sends the data.
 			t.Leaders = append(t.Leaders, throttledReplicas(n, sources)...)
 			t.Followers = append(t.Followers, throttledReplicas(n, added)...)
 			for _, id := range slices.Concat(sources, added) {
 				brokers[id] = true
 			}
 		}
-		if t.Followers != nil {
+		if len(t.Followers) > 0 {
 			throttle.Topics = append(throttle.Topics, t)
 		}
 	}
-	throttle.Brokers = slices.DeleteFunc(slices.Sorted(maps.Keys(brokers)), func(id int32) bool { return !v.IsLive(id) })
+
+	involved := slices.Sorted(maps.Keys(brokers))
+	throttle.Brokers = slices.DeleteFunc(involved, func(id int32) bool { return !v.IsLive(id) })
 	return throttle
 }
 
