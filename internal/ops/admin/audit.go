@@ -95,10 +95,11 @@ func CheckAudit(path string) error {
 
 // whoami returns the current user and host as user@host.
 func whoami() string {
-	name, host := "unknown", "unknown"
+	name := "unknown"
 	if u, err := user.Current(); err == nil {
 		name = u.Username
 	}
+	host := "unknown"
 	if h, err := os.Hostname(); err == nil {
 		host = h
 	}

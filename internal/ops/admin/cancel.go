@@ -71,10 +71,12 @@ func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 		d.pass(what, "%s exists", marker.Path)
 		return true
 	case d.planner.queried == nil:
-		d.refuse(what, "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers", topic, marker.Path)
+		d.refuse(what, "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers",
+			topic, marker.Path)
 		return false
 	case d.planner.queried.HalfDeleted()[topic] != state.Yes:
-		d.refuse(what, "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs", topic, marker.Path)
+		d.refuse(what, "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs",
+			topic, marker.Path)
 		return false
 	}
 	d.pass(what, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
@@ -164,7 +166,8 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 	}
 	if len(kept.doubtful) > 0 {
 		d.warnOf(lossOfRecords, "any of %s may have deleted its logs for %s before it went down. If such a broker leads, the others "+
-			"will delete their records too, so save a copy of those logs before you start any of them", state.NameBrokers(kept.doubtful), topic)
+			"will delete their records too, so save a copy of those logs before you start any of them",
+			state.NameBrokers(kept.doubtful), topic)
 	}
 	if kept.offline > 0 {
 		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down are gone", topic)

@@ -20,6 +20,8 @@
 // reassignment can't be requested through a znode. For these, the package sends requests to the
 // cluster's controller.
 //
+// To read the code, start with draft.go, which all plans are built with, and operation.go.
+//
 // Callers must:
 //   - call Execute only for a plan that the operator has seen and confirmed, on a connection whose
 //     gate is zkwatch.Admin

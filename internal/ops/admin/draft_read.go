@@ -159,7 +159,8 @@ func (d *draft) checkNotBeingDeleted(topic string) bool {
 	marker := d.get(model.DeleteTopicPath(topic))
 	if !marker.Missing {
 		subject := model.Subject{Kind: model.TopicSubject, Topic: topic}
-		d.refuse(what, "topic %s is being deleted. Wait until it is gone, or see what is blocking it: kstate why %s", topic, subject.Arguments())
+		d.refuse(what, "topic %s is being deleted. Wait until it is gone, or see what is blocking it: kstate why %s",
+			topic, subject.Arguments())
 		return false
 	}
 	d.pass(what, "%s does not exist", marker.Path)

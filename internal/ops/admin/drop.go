@@ -48,7 +48,8 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	simulateDrop(ctx, p, decodedSnapshot{snap: snap, cluster: whole})
 
 	if f.Gone != nil {
-		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s", state.NameBrokers(f.Gone), p.Outcome)
+		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s",
+			state.NameBrokers(f.Gone), p.Outcome)
 	}
 	if c.Abandon && f.Request.Withdrawal.Deletions == nil && isMoreThanOneElection(f.Batches) {
 		p.Notes = append(p.Notes, "this will also stop: "+f.Batches.What+

@@ -194,7 +194,7 @@ func (d *draft) planElections(v *model.View, strategy model.Strategy, scope elec
 	preview.Summarize(v, elections)
 	d.plan.Outcome = preview.Tally.String()
 
-	// The balance can be judged only if v has the leaders of all the partitions of its topics.
+	// The effect on the balance is known only if v has the leaders of all the partitions of its topics.
 	coversWholeTopics := !scope.namesPartitions() || len(inScope) == v.PartitionCount()
 	if warning := leaders.LessEven(v, preview.Leaders); warning != "" && isPreferred && coversWholeTopics {
 		if scope.topic != "" || scope.namesPartitions() {
@@ -207,7 +207,8 @@ func (d *draft) planElections(v *model.View, strategy model.Strategy, scope elec
 		d.plan.electsNobody = len(failing) == len(elections)
 	}
 
-	// Partitions without a state are skipped, unless the operator can only have meant them.
+	// Partitions without a state are skipped. If the operator has named them, or if there are no
+	// others, the plan is refused instead.
 	if len(stateless) > 0 {
 		why := explainStateless(stateless)
 		if scope.namesPartitions() || len(stateless) == len(inScope) {

@@ -47,7 +47,9 @@ func (a *Administrator) leaderChecker() leaderChecker {
 
 // verifyLeaders asks the winners of successful elections whether they lead, and updates the outcomes
 // in place. It takes the brokers' addresses from their earlier responses.
-func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome, timeout time.Duration) {
+func (a *Administrator) verifyLeaders(
+	ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome, timeout time.Duration,
+) {
 	elected := map[model.TopicPartition]int32{}
 	for _, o := range outcomes {
 		if o.Error == "" && o.Leader != model.NoLeader {

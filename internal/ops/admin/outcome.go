@@ -85,5 +85,6 @@ func (t *moveTally) add(current model.ReplicaAssignment, target []int32) {
 
 func (t *moveTally) String() string {
 	copied := t.copied.text("to") + t.copied.largestShare()
-	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.", model.Plural(t.partitions, "partition"), copied, t.removed.text("from"))
+	removed := t.removed.text("from")
+	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.", model.Plural(t.partitions, "partition"), copied, removed)
 }

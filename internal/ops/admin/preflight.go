@@ -188,7 +188,8 @@ func refuseHarm(p *Plan, diff *whatif.Difference) {
 	_, sendsReassignment := p.Ask.(*model.AlterPartitionReassignments)
 	reassigns := sendsReassignment || hasOp(p, model.OpCreate, model.ReassignPartitionsPath)
 	if reassigns && len(diff.Offline) > 0 {
-		p.refuse("each partition keeps a leader", "the only in-sync replica would be removed from "+model.FirstOf(diff.Offline, namesShown, ", "))
+		p.refuse("each partition keeps a leader",
+			"the only in-sync replica would be removed from "+model.FirstOf(diff.Offline, namesShown, ", "))
 	}
 }
 

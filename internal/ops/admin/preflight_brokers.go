@@ -164,7 +164,8 @@ func describeLogDeletion(s *state.Cluster, topic string) string {
 	later := slices.Sorted(maps.Keys(unreachable))
 
 	if len(now) == 0 {
-		return fmt.Sprintf("the logs for %s will be deleted as soon as the controller reaches %s", topic, state.NameBrokers(later))
+		return fmt.Sprintf("the logs for %s will be deleted as soon as the controller reaches %s",
+			topic, state.NameBrokers(later))
 	}
 	text := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, state.NameBrokers(now))
 	switch {

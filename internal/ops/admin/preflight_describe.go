@@ -52,7 +52,8 @@ func describeLosses(p *Plan, diff *whatif.Difference) {
 	condition := whatif.Condition(diff.Losses)
 	switch {
 	case condition != "":
-		p.warnOf(lossOfRecords, "records will be LOST from %s%s. Check the logs first: kstate audit --ask-brokers", lost, condition)
+		p.warnOf(lossOfRecords, "records will be LOST from %s%s. Check the logs first: kstate audit --ask-brokers",
+			lost, condition)
 	case slices.ContainsFunc(diff.Losses, func(l whatif.Loss) bool { return l.All }):
 		p.warnOf(lossOfRecords, "empty replicas will be elected, and records will be LOST: %s. To keep what is left, see: "+
 			"kstate audit --ask-brokers", lost)
@@ -86,9 +87,11 @@ func describeCompletedDeletions(p *Plan, topics []string) {
 		case hasOp(p, model.OpCreate, marker):
 			p.Expect = append(p.Expect, "nothing is blocking the deletion")
 		case hasOp(p, model.OpDelete, marker):
-			p.warnOf(lossOfRecords, "nothing in ZooKeeper is blocking the deletion of %s, so it may finish before you cancel it", topic)
+			p.warnOf(lossOfRecords, "nothing in ZooKeeper is blocking the deletion of %s, so it may finish before you cancel it",
+				topic)
 		case p.continuingDeletes(topic):
-			p.warnOf(lossOfRecords, "only the pause is holding back the deletion of %s; it will continue and delete all records", topic)
+			p.warnOf(lossOfRecords, "only the pause is holding back the deletion of %s; it will continue and delete all records",
+				topic)
 		default:
 			p.warnOf(lossOfRecords, "a blocked deletion will resume: %s will be deleted", topic)
 		}

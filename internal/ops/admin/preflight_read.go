@@ -12,7 +12,8 @@ import (
 // topics, and those of pending requests, because the next controller handles all of them together.
 // For a plan without topics, it is the whole cluster.
 func (a *Administrator) readAffected(p *Plan) (*state.Snapshot, error) {
-	requests, err := model.ReadZnodes(a.Planner.Source.Do, "preflight", model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
+	requests, err := model.ReadZnodes(a.Planner.Source.Do, "preflight",
+		model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
 	if err != nil {
 		return nil, source.Unknown(err)
 	}

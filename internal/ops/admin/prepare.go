@@ -42,7 +42,8 @@ func (c *Operation) recheck() error {
 		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
 	}
 	if changed := whatChanged(c.plan, fresh); changed != "" {
-		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan", changed)
+		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan",
+			changed)
 	}
 
 	// Keep the number and the file that the operator has seen. A default file name contains the

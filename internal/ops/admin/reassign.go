@@ -139,7 +139,8 @@ func (d *draft) checkMove(move model.PartitionReassignment, assignment *model.To
 	case len(move.Replicas) == 0:
 		d.refuse("the new replicas are valid", "no new replicas were specified for %s", tp)
 	case model.Repeats(move.Replicas):
-		d.refuse("the new replicas are valid", "the new replicas for %s contain the same broker twice: %s", tp, model.JoinIDs(move.Replicas))
+		d.refuse("the new replicas are valid", "the new replicas for %s contain the same broker twice: %s",
+			tp, model.JoinIDs(move.Replicas))
 	case current.IsBeingReassigned():
 		d.refuse("the partitions are not being reassigned",
 			"%s is already being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or pass --bootstrap-server to replace it",
@@ -176,7 +177,13 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 		}
 		if !slices.Equal(current, move.Replicas) {
 			leader := v.Partition(tp).Leader()
-			changes = append(changes, model.LeaderChange{TopicPartition: tp, From: current, To: move.Replicas, OldLeader: leader, Leader: leader})
+			changes = append(changes, model.LeaderChange{
+				TopicPartition: tp,
+				From:           current,
+				To:             move.Replicas,
+				OldLeader:      leader,
+				Leader:         leader,
+			})
 		}
 	}
 	if len(changes) == 0 {
@@ -208,7 +215,8 @@ func (p *Plan) followMoves(description string, moves []model.PartitionReassignme
 // expectMove records the effects of one partition's reassignment, and checks that a replica that it
 // promotes can lead.
 func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignment, target []int32) {
-	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(current.Replicas), model.JoinIDs(target), describeReplicaChange(current.Replicas, target))
+	change := describeReplicaChange(current.Replicas, target)
+	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(current.Replicas), model.JoinIDs(target), change)
 	d.plan.effects.partitions[tp] = effect{from: current.Replicas, to: target}
 	d.moved.add(current, target)
 

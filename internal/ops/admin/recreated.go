@@ -36,10 +36,12 @@ func (d *draft) warnOfRecreatedTopic(topic string) {
 		d.addNote("%s is false (from %s), so producers and consumers won't recreate the topic", setting, given.Source)
 	case responses.Asked():
 		d.warnOfUnknown(sideEffect, setting,
-			"the brokers did not report whether %s is on. If it is (the default), %s. Pass --properties to find out", setting, danger)
+			"the brokers did not report whether %s is on. If it is (the default), %s. Pass --properties to find out",
+			setting, danger)
 	default:
 		d.warnOfUnknown(sideEffect, setting,
-			"ZooKeeper does not show %s. If it is on (the default), %s. Pass --ask-brokers or --properties to find out", setting, danger)
+			"ZooKeeper does not show %s. If it is on (the default), %s. Pass --ask-brokers or --properties to find out",
+			setting, danger)
 	}
 	d.warnOfReaders(topic)
 }

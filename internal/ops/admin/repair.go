@@ -196,7 +196,8 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 	if goal.Replace != nil {
 		advice = ". To avoid that, pass --replace-broker " + model.JoinIDs(slices.Concat(goal.Replace, refilled))
 	}
-	p.warn("running reassignments are moving every replica off %s, but this will put new ones there%s", state.NameBrokers(refilled), advice)
+	p.warn("running reassignments are moving every replica off %s, but this will put new ones there%s",
+		state.NameBrokers(refilled), advice)
 }
 
 // describeUnknownBrokers returns a message about those of the brokers that are neither live nor have

@@ -234,7 +234,8 @@ func (d *draft) checkRequest(via, purpose, alternative string) bool {
 		return false
 	}
 	if !release.Has(model.IBP_2_4_IV0) {
-		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s", purpose, release, alternative)
+		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s",
+			purpose, release, alternative)
 	}
 	return true
 }

@@ -47,7 +47,8 @@ func (d *draft) clusterTopicFormat() topicFormat {
 	}
 
 	if hasSample {
-		d.addNote("topic id: %s, like the other topics; their newest znode format is version %d", model.YesNo(sampled.hasID), sampled.version)
+		d.addNote("topic id: %s, like the other topics; their newest znode format is version %d",
+			model.YesNo(sampled.hasID), sampled.version)
 		return sampled
 	}
 
@@ -55,7 +56,8 @@ func (d *draft) clusterTopicFormat() topicFormat {
 	features, err := model.DecodeFeatures(z.Path, z.Data)
 	format := topicFormat{version: topicVersion(d.release()), hasID: !z.Missing && err == nil && features.Version >= 2}
 	if format.hasID {
-		d.addNote("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on", model.FeaturePath)
+		d.addNote("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on",
+			model.FeaturePath)
 	} else {
 		d.addNote("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a "+
 			"controller that uses topic ids will add one", model.FeaturePath)

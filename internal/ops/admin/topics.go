@@ -208,7 +208,8 @@ var hashedContents = map[string]string{
 // checkCanGrow checks that a topic with the given assignment can grow to c.Total partitions.
 func (d *draft) checkCanGrow(c model.AddPartitions, assignment *model.TopicAssignment) {
 	if contents, isInternal := hashedContents[c.Topic]; isInternal {
-		d.refuse("its partition count can be changed", "%s cannot get more partitions: Kafka would no longer find %s", c.Topic, contents)
+		d.refuse("its partition count can be changed", "%s cannot get more partitions: Kafka would no longer find %s",
+			c.Topic, contents)
 	}
 
 	const what = "the partition count will increase"
@@ -220,7 +221,8 @@ func (d *draft) checkCanGrow(c model.AddPartitions, assignment *model.TopicAssig
 	case c.Total == oldCount:
 		d.refuse(what, "topic %s already has %s", c.Topic, model.Plural(oldCount, "partition"))
 	case !hasPartition0 || len(partition0.Replicas) == 0:
-		d.refuse(what, "new partitions take their replica count from partition 0, which is missing from %s", model.TopicPath(c.Topic))
+		d.refuse(what, "new partitions take their replica count from partition 0, which is missing from %s",
+			model.TopicPath(c.Topic))
 	default:
 		d.pass(what, "%d -> %d", oldCount, c.Total)
 	}
@@ -278,7 +280,8 @@ type placementSpec struct {
 func (d *draft) placeReplicas(brokers []model.Broker, spec placementSpec) [][]int32 {
 	const what = "the replicas can be placed"
 	ids := model.BrokerIDs(brokers)
-	lists, err := engine.PlaceReplicas(brokers, spec.count, spec.replicationFactor, spec.firstPartition, spec.startIndex, spec.replicaShift)
+	lists, err := engine.PlaceReplicas(brokers, spec.count, spec.replicationFactor,
+		spec.firstPartition, spec.startIndex, spec.replicaShift)
 	if err == nil {
 		d.pass(what, "using brokers %s", model.JoinIDs(ids))
 		return lists
@@ -358,7 +361,8 @@ func (d *draft) checkLive(replicaLists [][]int32, liveBrokers []model.Broker) {
 
 func (d *draft) checkCount(partitions int) {
 	if partitions > model.MostPartitions {
-		d.refuse("the topic znode can hold its partitions", "%d partitions do not fit into one znode (jute.maxbuffer): create fewer", partitions)
+		d.refuse("the topic znode can hold its partitions", "%d partitions do not fit into one znode (jute.maxbuffer): create fewer",
+			partitions)
 	}
 }
 
