@@ -174,38 +174,19 @@ func (d *draft) planElections(v *model.View, strategy model.Strategy, scope elec
 	}
 	elections, plan.Skips = d.withoutUnfitLeaders(elections)
 
-	var failing []model.TopicPartition
 	for i := range elections {
-		e := &elections[i]
-		if e.Error != model.ErrNone {
-			failing = append(failing, e.TopicPartition)
-		}
-		change := leaders.OfElection(v, strategy, e)
-		change.Loss = d.knownLoss(e)
+		change := leaders.OfElection(v, strategy, &elections[i])
+		change.Loss = d.knownLoss(&elections[i])
 		plan.Changes = append(plan.Changes, change)
 	}
-
-	// Describe the elections, those of Kafka's internal topics last.
-	slices.SortStableFunc(elections, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
-	for i := range elections {
-		d.expect("%s: %s", elections[i].TopicPartition, d.describeElection(&elections[i]))
-	}
-	var preview model.ElectionPreview
-	preview.Summarize(v, elections)
-	d.plan.Outcome = preview.Tally.String()
+	leaderCounts := d.describeElections(v, elections)
 
 	// The effect on the balance is known only if v has the leaders of all the partitions of its topics.
 	coversWholeTopics := !scope.namesPartitions() || len(inScope) == v.PartitionCount()
-	if warning := leaders.LessEven(v, preview.Leaders); warning != "" && isPreferred && coversWholeTopics {
-		if scope.topic != "" || scope.namesPartitions() {
-			warning += ", not counting other topics"
-		}
-		d.warn("%s. To even it out instead, run kstate elect balance", warning)
+	if isPreferred && coversWholeTopics {
+		d.warnOfWorseBalance(v, leaderCounts, scope)
 	}
-	if len(failing) > 0 {
-		d.warn("no new leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
-		d.plan.electsNobody = len(failing) == len(elections)
-	}
+	d.warnOfFailingElections(elections)
 
 	// Partitions without a state are skipped. If the operator has named them, or if there are no
 	// others, the plan is refused instead.
@@ -263,6 +244,21 @@ func explainStateless(partitions []model.TopicPartition) string {
 		model.FirstOf(partitions, maxListed, ", "), model.PartitionAsSubject(partitions[0]).Arguments())
 }
 
+// describeElections adds the elections to the expected results, those of Kafka's internal topics
+// last, and sums them up in the plan's Outcome. It returns their effect on each broker's leader count.
+func (d *draft) describeElections(v *model.View, elections []model.PreviewResult) []model.LeaderCount {
+	sorted := slices.Clone(elections)
+	slices.SortStableFunc(sorted, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
+	for i := range sorted {
+		d.expect("%s: %s", sorted[i].TopicPartition, d.describeElection(&sorted[i]))
+	}
+
+	var preview model.ElectionPreview
+	preview.Summarize(v, sorted)
+	d.plan.Outcome = preview.Tally.String()
+	return preview.Leaders
+}
+
 // describeElection describes the predicted result of one election, as in "leader 2 -> 1".
 func (d *draft) describeElection(r *model.PreviewResult) string {
 	from := "leader " + model.LeaderName(r.OldLeader)
@@ -278,6 +274,33 @@ func (d *draft) describeElection(r *model.PreviewResult) string {
 		return fmt.Sprintf("%s -> %d, which is in sync", from, to)
 	}
 	return fmt.Sprintf("%s -> %d", from, to)
+}
+
+// warnOfWorseBalance warns if the elections will leave the leaders less evenly spread over the brokers.
+func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, scope electionScope) {
+	warning := leaders.LessEven(v, counts)
+	if warning == "" {
+		return
+	}
+	if scope.topic != "" || scope.namesPartitions() {
+		warning += ", not counting other topics"
+	}
+	d.warn("%s. To even it out instead, run kstate elect balance", warning)
+}
+
+// warnOfFailingElections warns of the elections that are predicted to fail. If all of them are, it
+// also sets Plan.electsNobody.
+func (d *draft) warnOfFailingElections(elections []model.PreviewResult) {
+	var failing []model.TopicPartition
+	for _, e := range elections {
+		if e.Error != model.ErrNone {
+			failing = append(failing, e.TopicPartition)
+		}
+	}
+	if len(failing) > 0 {
+		d.warn("no new leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
+		d.plan.electsNobody = len(failing) == len(elections)
+	}
 }
 
 // wayWithoutLoss returns a sentence that names brokers whose return would make the plan's unclean
