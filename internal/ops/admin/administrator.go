@@ -29,7 +29,8 @@ type Administrator struct {
 	Planner *Planner
 	Audit   *Audit // opened by Operation.Run if nil
 
-	// The routes to the controller. Without either, changes are written to ZooKeeper.
+	// The routes for requests to the controller. Without either, changes are written to ZooKeeper,
+	// except for the dashboard's unclean elections (see fallback_client.go).
 	Brokers *client.Client // sends requests to the controller; may be nil
 	Engine  Engine         // replaces Brokers in control mode; otherwise nil
 

@@ -106,8 +106,8 @@ func (k *keptPartitions) String() string {
 		model.Plural(k.untouched+k.offline+len(k.empty), "partition"), k.untouched, k.offline, len(k.empty))
 }
 
-// keepPartitions works out what is left of each partition of a topic, and plans the new ISRs. Valid
-// states that stay as they are must not change before the write either.
+// keepPartitions works out what is left of each partition of a topic, and plans the new ISRs. A valid
+// state that needs no new ISR gets a version check, so that the write fails if that state changes.
 func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) (kept keptPartitions) {
 	live := model.BrokerIDs(d.brokers())
 	var paths []string

@@ -56,7 +56,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 			". Completed batches and any new replica order will remain; to undo a balance or drain, run kstate elect restore")
 	}
 
-	// A request that can stop the balancer has its own text on it, which says how to prevent a repeat.
+	// If the abandoned request can stop the balancer, describeAbandonment mentions the balancer instead.
 	balancerIsOn, _ := snap.Config.Settings.Switch(config.AutoRebalance)
 	requestCoversBalancer := c.Abandon && f.Request.Withdrawal.StopBalancer
 	if count := imbalanced(whole); balancerIsOn && count > 0 && !requestCoversBalancer {

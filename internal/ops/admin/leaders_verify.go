@@ -11,7 +11,8 @@ import (
 )
 
 // An election can succeed in ZooKeeper while the new leader never takes over, for example because
-// it is cut off from the controller. So after each batch, kstate asks the new leaders themselves.
+// it is cut off from the controller. So if kstate may query the brokers, it asks the new leaders
+// themselves after each batch.
 
 const (
 	// leadTimeout is how long a new leader may take to learn of its election.

@@ -23,8 +23,8 @@ import (
 // An Operation is a planned change to a cluster. CLI commands execute it with Run. The dashboard uses the
 // observe.Operation methods instead: Plan, then Write once the operator has confirmed, then Poll.
 //
-// A change takes one of three routes. A plan with batches is handed to a batchRun. Any other plan is
-// sent as a request to the controller if the request field is set, and written to ZooKeeper if not.
+// A plan with batches is handed to a batchRun. Any other plan is sent as a request to the controller
+// if the request field is set, and written to ZooKeeper if not.
 type Operation struct {
 	admin *Administrator
 

@@ -44,7 +44,8 @@ func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Op
 	return a.prepareReassignment(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
 }
 
-// via returns the route that changes take: viaEngine, the brokers' addresses, or else viaZooKeeper.
+// via returns the route for an election or a reassignment: viaEngine, the brokers' addresses, or
+// else viaZooKeeper.
 func (a *Administrator) via() string {
 	switch {
 	case a.Engine != nil:
