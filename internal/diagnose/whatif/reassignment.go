@@ -50,9 +50,14 @@ type leaderOutcomes struct {
 
 // DescribeLeaders returns a message saying which leaders will change when the given partitions are
 // reassigned. The two views hold the controller's state before and after the simulated reassignment.
+// They may cover only some topics, and partitions that they lack are left out.
 func DescribeLeaders(before, after *model.View, moved []model.TopicPartition) string {
 	var outcomes leaderOutcomes
 	for _, tp := range moved {
+		if before.Partition(tp) == nil || after.Partition(tp) == nil {
+			continue
+		}
+
 		from := before.Partition(tp).Leader()
 		to := after.Partition(tp).Leader()
 		assignment := after.Assignment(tp)

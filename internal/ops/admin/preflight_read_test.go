@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/placement"
 	"kstate/model"
 )
 
@@ -57,5 +58,38 @@ func TestTheCopyHasTheTopicsOfWaitingRequests(t *testing.T) {
 		if err != nil || snap.Znodes.Find(model.TopicPath("u")) == nil {
 			t.Errorf("%s: the copy lacks u: %v", path, err)
 		}
+	}
+}
+
+// The copy holds only the topics that a plan changes, but a plan may name partitions of other topics too.
+func TestPreflightDescribesLeadersWhenAPartitionIsOutsideTheCopy(t *testing.T) {
+	const moving = `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`
+
+	for name, c := range map[string]struct {
+		tree *state.File
+		plan planning
+		want string
+	}{
+		"a reorder that leaves one topic as it is": {
+			tree: world(),
+			plan: moves(to("t", 0, 2, 1), to("u", 0, 3)),
+			want: "1 reordered partition. No data will be copied. No leaders will change.",
+		},
+		"a replacement that is already running in one topic": {
+			tree: world("/brokers/topics/u", moving),
+			plan: repairs(placement.Goal{Replace: []int32{3}}),
+			want: "It will also wait for 1 running reassignment. No leaders will change.",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			plan, err := prepared(t, c.tree.Snapshot(), c.plan)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if !strings.HasSuffix(plan.Outcome, c.want) {
+				t.Errorf("got the outcome %q, want it to end with %q", plan.Outcome, c.want)
+			}
+		})
 	}
 }
