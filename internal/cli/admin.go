@@ -20,7 +20,7 @@ With --headless, there is no way to confirm, so nothing is written. Cancelling a
 
 func runAdmin(inv *invocation) error {
 	if !inv.has("zookeeper") {
-		return inv.misuse(whichLiveCluster)
+		return inv.usageErrorf(whichLiveCluster)
 	}
 	s, err := adminSettings(inv)
 	if err != nil {

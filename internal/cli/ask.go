@@ -49,7 +49,7 @@ const askPeriod = 5 * time.Second
 // pollerOf asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
 func pollerOf(inv *invocation) (*analysis.Poller, error) {
 	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.typed) {
-		return nil, inv.misuse("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
+		return nil, inv.usageErrorf("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
 	}
 	p, err := newProber(inv)
 	return analysis.NewPoller(p, askPeriod, asksBrokers(inv)), err
@@ -98,7 +98,7 @@ func noBrokersFromFiles(inv *invocation) error {
 		return nil
 	}
 	if slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") && !inv.has("dry-run") && !inv.has("list") && !inv.has("verify") {
-		return inv.misuse("querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers")
+		return inv.usageErrorf("querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers")
 	}
 	return nil
 }

@@ -33,14 +33,14 @@ var listenerName = regexp.MustCompile(`^[\w.-]+://`)
 func bootstrapServers(inv *invocation) ([]string, error) {
 	var servers []string
 	if _, after, login := strings.Cut(inv.text("bootstrap-server"), "@"); login { // don't repeat what may be a password
-		return nil, inv.misuse("--bootstrap-server ...@%s: must be HOST:PORT[,...], and credentials belong in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
+		return nil, inv.usageErrorf("--bootstrap-server ...@%s: must be HOST:PORT[,...], and credentials belong in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
 	}
 	for s := range strings.SplitSeq(inv.text("bootstrap-server"), ",") {
 		address := listenerName.ReplaceAllString(strings.TrimSpace(s), "")
 		host, port, err := splitPort(address)
 		isSetting := strings.Contains(host, "=") // such as bootstrap.servers=k1:9092
 		if err != nil || host == "" || isSetting || port < 1 || port > 65535 {
-			return nil, inv.misuse("--bootstrap-server %s: must be HOST:PORT[,...]", s)
+			return nil, inv.usageErrorf("--bootstrap-server %s: must be HOST:PORT[,...]", s)
 		}
 		servers = append(servers, address)
 	}

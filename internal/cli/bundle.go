@@ -92,7 +92,7 @@ func checkBundleOut(inv *invocation, name string) error {
 	out, _ := os.Stat(name)
 	for _, flag := range []string{"journal", "tree"} {
 		if in, err := os.Stat(inv.text(flag)); err == nil && os.SameFile(in, out) {
-			return inv.misuse("--out %s would replace the file in --%s", name, flag)
+			return inv.usageErrorf("--out %s would replace the file in --%s", name, flag)
 		}
 	}
 	return checkOut(name)

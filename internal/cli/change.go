@@ -188,7 +188,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 	}
 	saved := !inv.has("zookeeper")
 	if saved && !inv.has("dry-run") {
-		return inv.misuse("only a live cluster can be changed; pass --dry-run")
+		return inv.usageErrorf("only a live cluster can be changed; pass --dry-run")
 	}
 	if inv.has("audit-log") && !inv.has("dry-run") {
 		if err := admin.CheckAudit(inv.text("audit-log")); err != nil {
@@ -345,7 +345,7 @@ func (c *change) ask(plan *model.Plan) (string, error) {
 // itself can't be stopped.
 func (inv *invocation) ask(out io.Writer, question func(*term.Printer)) (string, error) {
 	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
-		return "", inv.misuse("cannot ask for confirmation because standard input is not a terminal; pass --yes to skip the prompt")
+		return "", inv.usageErrorf("cannot ask for confirmation because standard input is not a terminal; pass --yes to skip the prompt")
 	}
 	p := term.NewPrinter(out)
 	question(p)

@@ -109,7 +109,7 @@ func evaluate(inv *invocation) (*checked, error) {
 
 func check(inv *invocation) error {
 	if inv.has("cluster-label") && inv.text("format") != formatPrometheus {
-		return inv.misuse("--cluster-label needs --format prometheus")
+		return inv.usageErrorf("--cluster-label needs --format prometheus")
 	}
 	spareMemory(answerGrowth)
 	c, err := untilInterrupted(inv, func() (*checked, error) { return evaluate(inv) })

@@ -195,18 +195,18 @@ func (inv *invocation) check() error {
 	})
 	switch {
 	case twice != "":
-		return inv.misuse("--%s was specified twice", twice)
+		return inv.usageErrorf("--%s was specified twice", twice)
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
-		return inv.misuse("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", nameOf(c))
+		return inv.usageErrorf("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", nameOf(c))
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:
 		if meant := meantByStrategy(c, inv.args[0]); meant != "" {
-			return inv.misuse("%s takes no arguments; did you mean %s?", nameOf(c), meant)
+			return inv.usageErrorf("%s takes no arguments; did you mean %s?", nameOf(c), meant)
 		}
-		return inv.misuse("%s takes no arguments, but got %q", nameOf(c), inv.args[0])
+		return inv.usageErrorf("%s takes no arguments, but got %q", nameOf(c), inv.args[0])
 	case c.ValidArgs != nil:
 		for _, arg := range inv.args {
 			if !slices.Contains(c.ValidArgs, arg) {
-				return inv.misuse("%q is not one of %s", arg, strings.Join(c.ValidArgs, ", "))
+				return inv.usageErrorf("%q is not one of %s", arg, strings.Join(c.ValidArgs, ", "))
 			}
 		}
 	}
@@ -240,12 +240,12 @@ func (inv *invocation) limit(onTerminal, elsewhere int) int {
 	return inv.number("limit", elsewhere)
 }
 
-// misuse is a usage error of this command.
-func (inv *invocation) misuse(format string, args ...any) error {
-	return misuse(inv.command, format, args...)
+// usageErrorf is a usage error of this command.
+func (inv *invocation) usageErrorf(format string, args ...any) error {
+	return usageErrorf(inv.command, format, args...)
 }
 
-func misuse(c *cobra.Command, format string, args ...any) error {
+func usageErrorf(c *cobra.Command, format string, args ...any) error {
 	for i, arg := range args {
 		if err, ok := arg.(error); ok {
 			args[i] = plainly(err)
@@ -257,14 +257,14 @@ func misuse(c *cobra.Command, format string, args ...any) error {
 // foreignFlags maps the flags of tools such as kubectl to the flags that may do their job here.
 var foreignFlags = map[string][]string{"-o": {"json", "out"}, "--output": {"json", "out"}, "-ojson": {"json"}, "-y": {"yes"}}
 
-// flagMisuse explains what is wrong with a flag. It never repeats what follows a "=",
+// explainFlagError explains what is wrong with a flag. It never repeats what follows a "=",
 // because that may be a password.
-func flagMisuse(c *cobra.Command, err error) error {
+func explainFlagError(c *cobra.Command, err error) error {
 	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return misuse(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
+		return usageErrorf(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
 	}
 	if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
-		return misuse(c, "--%s needs a value: %s", e.GetFlag().Name, e.GetFlag().Value.Type())
+		return usageErrorf(c, "--%s needs a value: %s", e.GetFlag().Name, e.GetFlag().Value.Type())
 	}
 	flag := ""
 	if e, ok := errors.AsType[*pflag.NotExistError](err); ok {
@@ -279,7 +279,7 @@ func flagMisuse(c *cobra.Command, err error) error {
 	flag, _, _ = strings.Cut(flag, "=")
 	group, _, _ := strings.Cut(nameOf(c), " ")
 	if other, ok := instead[group][flag]; ok {
-		return misuse(c, "%s has no flag %s: %s", nameOf(c), flag, other)
+		return usageErrorf(c, "%s has no flag %s: %s", nameOf(c), flag, other)
 	}
 	var names []string
 	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
@@ -288,7 +288,7 @@ func flagMisuse(c *cobra.Command, err error) error {
 		meant = []string{misspelt}
 	}
 	if len(meant) > 0 {
-		return misuse(c, "%s has no flag %s; did you mean --%s?", nameOf(c), flag, strings.Join(meant, " or --"))
+		return usageErrorf(c, "%s has no flag %s; did you mean --%s?", nameOf(c), flag, strings.Join(meant, " or --"))
 	}
-	return misuse(c, "%s has no flag %s", nameOf(c), flag)
+	return usageErrorf(c, "%s has no flag %s", nameOf(c), flag)
 }

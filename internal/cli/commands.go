@@ -69,7 +69,7 @@ func commands() *cobra.Command {
 	root.SetHelpCommand(helpCommand())
 	root.SetHelpCommandGroupID("Tools")
 	root.InitDefaultHelpCmd()
-	root.SetFlagErrorFunc(flagMisuse)
+	root.SetFlagErrorFunc(explainFlagError)
 	root.SilenceErrors, root.SilenceUsage = true, true // report prints them
 	return root
 }

@@ -27,7 +27,7 @@ func completionCommand() *cobra.Command {
 		ValidArgs: []string{"bash", "zsh", "fish", "powershell"},
 		RunE: running(func(inv *invocation) error {
 			if len(inv.args) != 1 {
-				return inv.misuse("specify one shell: bash, zsh, fish or powershell")
+				return inv.usageErrorf("specify one shell: bash, zsh, fish or powershell")
 			}
 			root, out := inv.command.Root(), inv.console.out
 			switch inv.args[0] {

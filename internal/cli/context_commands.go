@@ -64,7 +64,7 @@ func contextName(inv *invocation, optional bool) (string, error) {
 		return name, nil
 	}
 	if len(inv.args) != 1 {
-		return "", inv.misuse("specify one context")
+		return "", inv.usageErrorf("specify one context")
 	}
 	return inv.args[0], nil
 }
@@ -182,10 +182,10 @@ func saveContext(inv *invocation) error {
 		return err
 	}
 	if err := contexts.CheckName(name); err != nil {
-		return inv.misuse("%v", err)
+		return inv.usageErrorf("%v", err)
 	}
 	if inv.has("read-only") && inv.has("read-write") {
-		return inv.misuse("pass --read-only or --read-write, not both")
+		return inv.usageErrorf("pass --read-only or --read-write, not both")
 	}
 	file, all, err := readContexts()
 	if err != nil {
@@ -264,7 +264,7 @@ func flagsToSave(inv *invocation) (layer, error) {
 		return nil, err
 	}
 	if !inv.has("zookeeper") {
-		return nil, inv.misuse(whichLiveCluster)
+		return nil, inv.usageErrorf(whichLiveCluster)
 	}
 	given := layer{}
 	for _, f := range connectionFlags() {
@@ -274,7 +274,7 @@ func flagsToSave(inv *invocation) (layer, error) {
 	}
 	saved, err := storable(given, absolute)
 	if err != nil {
-		return nil, inv.misuse("%v", err)
+		return nil, inv.usageErrorf("%v", err)
 	}
 	return saved, nil
 }

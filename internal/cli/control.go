@@ -113,7 +113,7 @@ func runControl(inv *invocation) error {
 	c, err := app.NewControl(inv.ctx, opt)
 	connected()
 	if taken, ok := errors.AsType[*app.TakenError](err); ok {
-		return inv.misuse("--id %v", taken)
+		return inv.usageErrorf("--id %v", taken)
 	}
 	if err != nil {
 		return err
@@ -143,13 +143,13 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 		name = strings.ToUpper(name)
 		host, port, err := splitPort(address)
 		if err != nil || port < 0 || port > 65535 {
-			return nil, inv.misuse("--listener %s: must be NAME://HOST:PORT or HOST:PORT", text)
+			return nil, inv.usageErrorf("--listener %s: must be NAME://HOST:PORT or HOST:PORT", text)
 		}
 		if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-			return nil, inv.misuse("--listener %s: this address is advertised to brokers and clients, so it needs a host they can reach", text)
+			return nil, inv.usageErrorf("--listener %s: this address is advertised to brokers and clients, so it needs a host they can reach", text)
 		}
 		if slices.Contains(names, name) {
-			return nil, inv.misuse("--listener %s: the name %s is given twice", text, name)
+			return nil, inv.usageErrorf("--listener %s: the name %s is given twice", text, name)
 		}
 		names = append(names, name)
 		protocol, err := listenerProtocol(s, name)
@@ -163,7 +163,7 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 		}
 	}
 	if len(names) == 0 {
-		return nil, inv.misuse("where can brokers and clients reach kstate? Pass --listener")
+		return nil, inv.usageErrorf("where can brokers and clients reach kstate? Pass --listener")
 	}
 	if len(unmapped) > 0 && s.SecurityProtocols != nil {
 		missing = append(missing, fmt.Sprintf("listener.security.protocol.map has only %s; pass --listener NAME://HOST:PORT for those that the brokers use",
@@ -179,7 +179,7 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 	}
 	missing = append(missing, missingSecurity(s, out)...)
 	if len(missing) > 0 {
-		return nil, inv.misuse("%s", strings.Join(missing, ". Also: "))
+		return nil, inv.usageErrorf("%s", strings.Join(missing, ". Also: "))
 	}
 	return out, nil
 }
@@ -234,7 +234,7 @@ func authorization(inv *invocation, s *config.Controller) (*security.Rules, erro
 		return nil, nil
 	}
 	if s.Authorizer != "" {
-		return nil, inv.misuse("--authorization %s: authorizer.class.name is set too; pass only one of them", name)
+		return nil, inv.usageErrorf("--authorization %s: authorizer.class.name is set too; pass only one of them", name)
 	}
 	text, err := userfile.Read(inv.file(name), limit.SmallFile)
 	if err != nil {
@@ -242,7 +242,7 @@ func authorization(inv *invocation, s *config.Controller) (*security.Rules, erro
 	}
 	list, err := security.ReadRules([]byte(text))
 	if err != nil {
-		return nil, inv.misuse("--authorization %s: %v", name, err)
+		return nil, inv.usageErrorf("--authorization %s: %v", name, err)
 	}
 	return security.NewRules(list, s.SuperUsers, s.EveryoneIfNone), nil
 }
@@ -250,7 +250,7 @@ func authorization(inv *invocation, s *config.Controller) (*security.Rules, erro
 // controlledZooKeeper says how to reach the cluster. Flags win over settings.
 func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options, error) {
 	if !inv.has("zookeeper") {
-		return zkwatch.Options{}, inv.misuse(whichLiveCluster)
+		return zkwatch.Options{}, inv.usageErrorf(whichLiveCluster)
 	}
 	zk, err := zookeeperOptions(inv)
 	if err != nil {
@@ -263,7 +263,7 @@ func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options
 	if s.SetACL { // it can't protect a znode without an identity. Kafka: KafkaZkClient.createZkClient
 		zk.SASLOptional = false
 		if zk.SASL == nil && zk.Digest == "" && zk.TLSIdentity == "" {
-			return zk, inv.misuse("zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Pass the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
+			return zk, inv.usageErrorf("zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Pass the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
 		}
 	}
 	return zk, nil

@@ -39,7 +39,7 @@ const historyMB, replayMB = 128, 512
 func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOptions, err error) {
 	if inv.has("headless") {
 		if inv.has("break") || inv.has("breakpoints") {
-			err = inv.misuse("breakpoints need the dashboard, because there is no other way to continue")
+			err = inv.usageErrorf("breakpoints need the dashboard, because there is no other way to continue")
 		}
 		return opt, err
 	}
@@ -51,7 +51,7 @@ func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOpti
 	}
 	for _, when := range inv.given["break"] {
 		if err := opt.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); err != nil {
-			return opt, inv.misuse("--break %s: %v", when, err)
+			return opt, inv.usageErrorf("--break %s: %v", when, err)
 		}
 	}
 	return opt, nil
@@ -80,7 +80,7 @@ func needTerminal(inv *invocation) error {
 	if nameOf(inv.command) == "lab" {
 		hint = ", or run kstate without arguments to print the demos"
 	}
-	return inv.misuse("standard output is not a terminal; pass --headless to run without one%s", hint)
+	return inv.usageErrorf("standard output is not a terminal; pass --headless to run without one%s", hint)
 }
 
 // show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
@@ -110,7 +110,7 @@ func openLog(inv *invocation) (io.Writer, func() error, error) {
 	case path == "":
 		return nil, func() error { return nil }, nil
 	case path == "-" && !inv.has("headless"):
-		return nil, nil, inv.misuse("--state-change-log -: the dashboard already uses standard output; pass a file, or --headless")
+		return nil, nil, inv.usageErrorf("--state-change-log -: the dashboard already uses standard output; pass a file, or --headless")
 	case path == "-":
 		return inv.console.out, func() error { return nil }, nil
 	default:

@@ -43,7 +43,7 @@ func (inv *invocation) addDefaults() error {
 	}
 	address := inv.addressFlag()
 	if address == "" && inv.namesContext() {
-		return inv.misuse("pass only one of --context, --tree and --zookeeper-data")
+		return inv.usageErrorf("pass only one of --context, --tree and --zookeeper-data")
 	}
 	if address == "" {
 		return nil
@@ -127,9 +127,9 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 		}
 		return nil, nil
 	case elsewhere && c.clusterID == "":
-		return nil, inv.misuse("context %s does not know its cluster's id, so it cannot be used at another address. To learn it: kstate context test %[1]s", name)
+		return nil, inv.usageErrorf("context %s does not know its cluster's id, so it cannot be used at another address. To learn it: kstate context test %[1]s", name)
 	case typed == "" && !inv.has("context") && env["zookeeper"] != nil && !sameAddress(env.text("zookeeper"), at):
-		return nil, inv.misuse("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper", variableOf("context"), variableOf("zookeeper"))
+		return nil, inv.usageErrorf("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper", variableOf("context"), variableOf("zookeeper"))
 	}
 	inv.use(c)
 	return saved, nil
@@ -177,7 +177,7 @@ func (inv *invocation) fill(address string, from layer, origin func(flag string)
 		}
 		values, err := asGiven(f, from[flag])
 		if err != nil {
-			return inv.misuse("%s: --%s %v", origin(flag), flag, err)
+			return inv.usageErrorf("%s: --%s %v", origin(flag), flag, err)
 		}
 		inv.given[name], inv.defaults[name] = values, origin(flag)
 	}
@@ -229,7 +229,7 @@ func (inv *invocation) checkProperties(address string, ofContext bool) error {
 	case inv.typed(address):
 		inv.say(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.defaults["properties"], at, connect))
 	default:
-		return inv.misuse("which cluster? zookeeper.connect in %s and %s have different addresses: %s and %s. If they are the same cluster, add --%s %[4]s",
+		return inv.usageErrorf("which cluster? zookeeper.connect in %s and %s have different addresses: %s and %s. If they are the same cluster, add --%s %[4]s",
 			setting.Source, inv.defaults[address], connect, at, address)
 	}
 	return nil

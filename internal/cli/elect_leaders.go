@@ -42,7 +42,7 @@ func electDrainCommand() *cobra.Command {
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
 		RunE: running(func(inv *invocation) error {
 			if !inv.has("broker") && !inv.has("rack") {
-				return inv.misuse("which brokers? Pass --broker or --rack")
+				return inv.usageErrorf("which brokers? Pass --broker or --rack")
 			}
 			return moveLeaders(inv, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: inv.brokers("broker"), Rack: inv.text("rack")})
 		}),
@@ -56,7 +56,7 @@ func electDrainCommand() *cobra.Command {
 func moveLeaders(inv *invocation, c model.MoveLeaders) error {
 	if inv.has("topic") {
 		if inv.has("all") {
-			return inv.misuse("which partitions? Pass only one of --all and --topic")
+			return inv.usageErrorf("which partitions? Pass only one of --all and --topic")
 		}
 		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: inv.text("topic")}
 	}
@@ -77,7 +77,7 @@ func electRestoreCommand() *cobra.Command {
 
 func electRestore(inv *invocation) error {
 	if len(inv.args) != 1 {
-		return inv.misuse("which order? Pass one file saved by elect balance or elect drain")
+		return inv.usageErrorf("which order? Pass one file saved by elect balance or elect drain")
 	}
 	f, err := order.Read(inv.file(inv.args[0]))
 	if err != nil {

@@ -53,13 +53,13 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 	}
 	switch {
 	case len(missing) > 0:
-		return 0, inv.misuse("%s", strings.Join(missing, "; "))
+		return 0, inv.usageErrorf("%s", strings.Join(missing, "; "))
 	case inv.has("all") && inv.has("topic"):
-		return 0, inv.misuse("which partitions? Pass only one of --all and --topic")
+		return 0, inv.usageErrorf("which partitions? Pass only one of --all and --topic")
 	case inv.has(electionFile) && (inv.has("all") || inv.has("topic") || inv.has("leader")):
-		return 0, inv.misuse("--%s names the partitions; omit --all, --topic and --leader", electionFile)
+		return 0, inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFile)
 	case inv.has("partition") && !inv.has("topic"):
-		return 0, inv.misuse("--partition needs --topic")
+		return 0, inv.usageErrorf("--partition needs --topic")
 	case !inv.has("strategy") && !inv.has("leader"):
 		return model.PreferredStrategy, nil
 	case !inv.has("strategy"): // the named leader is elected even if it is not in sync
@@ -67,7 +67,7 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 	}
 	strategy, err := model.ParseStrategy(inv.text("strategy"))
 	if err != nil {
-		return 0, inv.misuse("--strategy: %v", err)
+		return 0, inv.usageErrorf("--strategy: %v", err)
 	}
 	return strategy, nil
 }

@@ -86,7 +86,7 @@ func electRun(inv *invocation) error {
 	partitions := partitionsOf(inv)
 	if inv.has("leader") {
 		if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
-			return inv.misuse("--leader can only be combined with --strategy preferred or unclean")
+			return inv.usageErrorf("--leader can only be combined with --strategy preferred or unclean")
 		}
 		return moveLeaders(inv, model.MoveLeaders{Goal: model.NamedLeader, Partitions: partitions,
 			Leader: int32(inv.number("leader", 0)), Unclean: strategy == model.OfflineUncleanStrategy})
@@ -104,7 +104,7 @@ func electRun(inv *invocation) error {
 
 func electListed(inv *invocation, strategy model.Strategy) error {
 	if inv.text(electionFile) == "-" && !inv.has("yes") && !inv.has("dry-run") {
-		return inv.misuse("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFile)
+		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFile)
 	}
 	list, err := readFile(inv, electionFile, toolfile.ReadElection)
 	if err != nil {

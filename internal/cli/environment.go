@@ -37,7 +37,7 @@ func (inv *invocation) readOnlyVariable() (bool, error) {
 	text := os.Getenv(variableOf("read-only"))
 	on, err := strconv.ParseBool(text)
 	if err != nil && text != "" {
-		return false, inv.misuse("%s must be true or false", variableOf("read-only"))
+		return false, inv.usageErrorf("%s must be true or false", variableOf("read-only"))
 	}
 	return on, nil
 }

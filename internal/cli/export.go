@@ -24,7 +24,7 @@ If kstate is denied access to a znode, it records the znode as unreadable. When 
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
 		RunE: running(func(inv *invocation) error {
 			if !inv.has("out") {
-				return inv.misuse("which file? Pass --out FILE")
+				return inv.usageErrorf("which file? Pass --out FILE")
 			}
 			name := inv.text("out")
 			if err := checkOut(name); err != nil {

@@ -32,11 +32,11 @@ With --json, each line is an object with the fields "at" (milliseconds since 197
 
 func partitionHistory(inv *invocation) error {
 	if len(inv.args) == 0 {
-		return inv.misuse("which partition? Pass a name such as orders-0")
+		return inv.usageErrorf("which partition? Pass a name such as orders-0")
 	}
 	tp, err := model.ParseTopicPartition(inv.args[0])
 	if err != nil {
-		return inv.misuse("%v", err)
+		return inv.usageErrorf("%v", err)
 	}
 	opt, err := pastOptions(inv, inv.args[1:])
 	if err != nil {

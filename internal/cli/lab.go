@@ -83,10 +83,10 @@ func runLab(inv *invocation) error {
 		cluster.RiskyTopic = riskyTopic
 	}
 	if inv.has("journal") && cluster.Brokers == 0 {
-		return inv.misuse("--journal: without brokers there is no controller to record")
+		return inv.usageErrorf("--journal: without brokers there is no controller to record")
 	}
 	opt := app.LabOptions{Paused: inv.has("paused"), Journal: journalOptions(inv)}
-	if err := forkMisuse(inv); err != nil {
+	if err := checkLabSourceFlags(inv); err != nil {
 		return err
 	}
 	var err error
@@ -94,7 +94,7 @@ func runLab(inv *invocation) error {
 		return err
 	}
 	if opt.Given != nil && len(inv.args) > 0 {
-		return inv.misuse("--properties and --override: a scenario has its own settings")
+		return inv.usageErrorf("--properties and --override: a scenario has its own settings")
 	}
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return err
@@ -208,11 +208,11 @@ func scenarioOf(inv *invocation) (*script.Scenario, error) {
 		return nil, nil
 	}
 	if len(inv.args) > 1 {
-		return nil, inv.misuse("one scenario at a time: leave out %q", inv.args[1])
+		return nil, inv.usageErrorf("one scenario at a time: leave out %q", inv.args[1])
 	}
 	for _, name := range []string{"brokers", "tree", "fork", "zookeeper-data"} {
 		if inv.has(name) {
-			return nil, inv.misuse("--%s: the scenario already describes its cluster", name)
+			return nil, inv.usageErrorf("--%s: the scenario already describes its cluster", name)
 		}
 	}
 	return loadScenario(inv, inv.args[0])
@@ -226,7 +226,7 @@ func loadScenario(inv *invocation, what string) (*script.Scenario, error) {
 	} else {
 		data, err := userfile.Read(inv.file(what), limit.Scenario)
 		if errors.Is(err, os.ErrNotExist) && !strings.ContainsAny(what, "./\\") {
-			return nil, inv.misuse("%q is neither a file nor one of the built-in scenarios (%s)", what, strings.Join(script.Names(), ", "))
+			return nil, inv.usageErrorf("%q is neither a file nor one of the built-in scenarios (%s)", what, strings.Join(script.Names(), ", "))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("scenario %s: %w", what, err)

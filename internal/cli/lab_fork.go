@@ -35,26 +35,26 @@ func forkFlags() flags {
 	return out
 }
 
-// forkMisuse rejects combinations of flags that make no sense.
-func forkMisuse(inv *invocation) error {
+// checkLabSourceFlags rejects combinations of flags that make no sense.
+func checkLabSourceFlags(inv *invocation) error {
 	if inv.has("zookeeper") {
-		return hostMisuse(inv)
+		return checkHostedLabFlags(inv)
 	}
 	if inv.has("yes") {
-		return inv.misuse("--yes needs --zookeeper")
+		return inv.usageErrorf("--yes needs --zookeeper")
 	}
 	if inv.has("fork") {
 		if inv.has("tree") {
-			return inv.misuse("pass --fork or --tree, not both")
+			return inv.usageErrorf("pass --fork or --tree, not both")
 		}
 		if inv.has("brokers") {
-			return inv.misuse("--brokers: with --fork, the lab has the brokers of the copied cluster")
+			return inv.usageErrorf("--brokers: with --fork, the lab has the brokers of the copied cluster")
 		}
 		return nil
 	}
 	for _, f := range forkFlags() {
 		if inv.has(f.Name) {
-			return inv.misuse("--%s needs --fork", f.Name)
+			return inv.usageErrorf("--%s needs --fork", f.Name)
 		}
 	}
 	return nil

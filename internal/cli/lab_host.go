@@ -46,35 +46,35 @@ func commandMissing(args []string) error {
 	return nil
 }
 
-// hostMisuse rejects what cannot go with --zookeeper.
-func hostMisuse(inv *invocation) error {
+// checkHostedLabFlags rejects what cannot go with --zookeeper.
+func checkHostedLabFlags(inv *invocation) error {
 	for _, name := range []string{"fork", "tree", "zookeeper-port", "zookeeper-tick", "zookeeper-data"} {
 		if inv.has(name) {
-			return inv.misuse("pass --zookeeper or --%s, not both: --%[1]s needs the built-in ZooKeeper", name)
+			return inv.usageErrorf("pass --zookeeper or --%s, not both: --%[1]s needs the built-in ZooKeeper", name)
 		}
 	}
 	for _, f := range forkFlags() {
 		switch {
 		case !inv.has(f.Name), f.Name == "zookeeper-timeout", f.Name == "context" && !inv.namesContext():
 		case f.Name == "context":
-			return inv.misuse("pass --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper")
+			return inv.usageErrorf("pass --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper")
 		case f.Name == "read-rate":
-			return inv.misuse("--read-rate needs --fork")
+			return inv.usageErrorf("--read-rate needs --fork")
 		default:
-			return inv.misuse("--%s: the lab's simulated brokers have neither TLS nor a login, so --zookeeper needs a server that asks for neither", f.Name)
+			return inv.usageErrorf("--%s: the lab's simulated brokers have neither TLS nor a login, so --zookeeper needs a server that asks for neither", f.Name)
 		}
 	}
 	address, err := zkwatch.ParseServers(inv.text("zookeeper"))
 	switch brokers := inv.number("brokers", 1); {
 	case err != nil:
-		return inv.misuse("--zookeeper: %v", err)
+		return inv.usageErrorf("--zookeeper: %v", err)
 	case address.Chroot != "":
-		return inv.misuse("--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there:\n"+
+		return inv.usageErrorf("--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there:\n"+
 			"  kstate observe --zookeeper %s\nTo practise on a copy of it:\n  kstate lab --fork %[1]s", shell.Word(address.String()))
 	case brokers == 0:
-		return inv.misuse("--brokers 0 runs only the built-in ZooKeeper, which --zookeeper replaces")
+		return inv.usageErrorf("--brokers 0 runs only the built-in ZooKeeper, which --zookeeper replaces")
 	case brokers > hosted.MaxBrokers:
-		return inv.misuse("--brokers: %v", lab.ErrTooManyBrokers)
+		return inv.usageErrorf("--brokers: %v", lab.ErrTooManyBrokers)
 	}
 	return refuseReadOnly(inv)
 }
@@ -104,7 +104,7 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 			return fmt.Errorf("nothing was written: %w", err)
 		}
 	}
-	address, _ := zkwatch.ParseServers(inv.text("zookeeper")) // hostMisuse has checked it
+	address, _ := zkwatch.ParseServers(inv.text("zookeeper")) // checkHostedLabFlags has checked it
 	connection := zkwatch.Options{Servers: address.String(), SessionTimeout: inv.duration("zookeeper-timeout", zkwatch.DefaultSessionTimeout)}
 	connected := showConnecting(inv, &connection)
 	chroot, err := hosted.Connect(inv.ctx, address.Servers, connection.SessionTimeout, connection.OnState)

@@ -90,7 +90,7 @@ func digest(inv *invocation) (string, error) {
 	name, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
 	if !fromFile {
 		if inv.has("zookeeper-digest") && strings.Index(name, ":") < 1 {
-			return "", inv.misuse("--zookeeper-digest must be USER:PASSWORD or @FILE")
+			return "", inv.usageErrorf("--zookeeper-digest must be USER:PASSWORD or @FILE")
 		}
 		return name, nil
 	}

@@ -182,7 +182,7 @@ func namesLast(root *cobra.Command, args []string) []string {
 	for i, arg := range args {
 		isValue := i > 0 && takesValue(c, args[i-1])
 		hasFormat := arg == "-o" && i+1 < len(args) && !strings.HasPrefix(args[i+1], "-")
-		isOutputFlag := hasFormat || arg == "-ojson" // flagMisuse explains it
+		isOutputFlag := hasFormat || arg == "-ojson" // explainFlagError explains it
 		name, dash := strings.CutPrefix(arg, "-")
 		looksLikeName := dash && name != "" && name[0] != '-' && !strings.Contains(name, "=") && c.Flags().Lookup(name) == nil
 		if looksLikeName && !isValue && !isOutputFlag {

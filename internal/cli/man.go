@@ -21,7 +21,7 @@ func manCommand() *cobra.Command {
 		Example: `  kstate man ~/.local/share/man/man1`,
 		RunE: running(func(inv *invocation) error {
 			if len(inv.args) != 1 {
-				return inv.misuse("specify one directory")
+				return inv.usageErrorf("specify one directory")
 			}
 			if err := os.MkdirAll(inv.args[0], 0o755); err != nil {
 				return err

@@ -56,7 +56,7 @@ func migrateStatus(inv *invocation) error {
 	}
 	until := inv.text("until")
 	if _, live := from.(source.Live); until != "" && (!live || brokers == nil) {
-		return inv.misuse("--until needs --zookeeper and --bootstrap-server")
+		return inv.usageErrorf("--until needs --zookeeper and --bootstrap-server")
 	}
 	var st *migrate.Status
 	if until == "" {

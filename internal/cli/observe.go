@@ -77,7 +77,7 @@ func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admi
 // openObserved connects to the cluster in the flags.
 func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if !inv.has("zookeeper") {
-		return nil, inv.misuse(whichLiveCluster)
+		return nil, inv.usageErrorf(whichLiveCluster)
 	}
 	opt, err := zookeeperOptions(inv)
 	if err != nil {

@@ -49,7 +49,7 @@ func reassign(inv *invocation) error {
 		}
 	}
 	if modes > 1 {
-		return inv.misuse("pass only one of --execute, --cancel, --list and --verify")
+		return inv.usageErrorf("pass only one of --execute, --cancel, --list and --verify")
 	}
 	if err := checkRepairFlags(inv); err != nil {
 		return err
@@ -81,9 +81,9 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	one := inv.has("topic") || inv.has("partition") || inv.has("replicas")
 	switch {
 	case one == inv.has("reassignment-json-file"):
-		return nil, inv.misuse("which partitions? Pass --topic, --partition and --replicas, or --reassignment-json-file")
+		return nil, inv.usageErrorf("which partitions? Pass --topic, --partition and --replicas, or --reassignment-json-file")
 	case !one && inv.text("reassignment-json-file") == "-" && !inv.has("yes") && !inv.has("dry-run") && !inv.has("verify"):
-		return nil, inv.misuse("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
+		return nil, inv.usageErrorf("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
 	case !one:
 		plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
 		if err == nil && plan.Proposed {
@@ -91,21 +91,21 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 		}
 		return plan.List, err
 	case !inv.has("topic") || !inv.has("partition"):
-		return nil, inv.misuse("which partition? Pass --topic and --partition")
+		return nil, inv.usageErrorf("which partition? Pass --topic and --partition")
 	}
 	e := model.PartitionReassignment{TopicPartition: model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}
 	if inv.has("cancel") {
 		return []model.PartitionReassignment{e}, nil
 	}
 	if !inv.has("replicas") {
-		return nil, inv.misuse("to which brokers? Pass --replicas")
+		return nil, inv.usageErrorf("to which brokers? Pass --replicas")
 	}
 	var err error
 	if e.Replicas, err = model.ParseIDs(inv.text("replicas"), ","); err != nil {
-		return nil, inv.misuse("--replicas %s: %v; for example, 1,2,3", inv.text("replicas"), err)
+		return nil, inv.usageErrorf("--replicas %s: %v; for example, 1,2,3", inv.text("replicas"), err)
 	}
 	if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
-		return nil, inv.misuse("--replicas: %v", err)
+		return nil, inv.usageErrorf("--replicas: %v", err)
 	}
 	return []model.PartitionReassignment{e}, nil
 }

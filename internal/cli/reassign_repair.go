@@ -41,27 +41,27 @@ func isRepair(inv *invocation) bool {
 func checkRepairFlags(inv *invocation) error {
 	for _, name := range []string{"partition", "replicas", "reassignment-json-file", "cancel", "list", "verify"} {
 		if inv.has(name) && isRepair(inv) {
-			return inv.misuse("--%s cannot be combined with --replace-broker or --replication-factor", name)
+			return inv.usageErrorf("--%s cannot be combined with --replace-broker or --replication-factor", name)
 		}
 	}
 	if err := limit.Replicas.Check(int64(inv.number("replication-factor", 0))); err != nil {
-		return inv.misuse("--replication-factor: %v", err)
+		return inv.usageErrorf("--replication-factor: %v", err)
 	}
 	switch {
 	case inv.has("replace-broker") && inv.has("replication-factor"):
-		return inv.misuse("pass only one of --replace-broker and --replication-factor")
+		return inv.usageErrorf("pass only one of --replace-broker and --replication-factor")
 	case inv.has("replication-factor") && inv.text("topic") == "":
-		return inv.misuse("the replication factor of which topic? Pass --topic")
+		return inv.usageErrorf("the replication factor of which topic? Pass --topic")
 	case inv.has("allow-fewer-replicas") && !inv.has("replace-broker"):
-		return inv.misuse("--allow-fewer-replicas needs --replace-broker")
+		return inv.usageErrorf("--allow-fewer-replicas needs --replace-broker")
 	case !inv.has("out"):
 		return nil
 	case !isRepair(inv):
-		return inv.misuse("--out needs --replace-broker or --replication-factor")
+		return inv.usageErrorf("--out needs --replace-broker or --replication-factor")
 	case inv.has("execute"):
-		return inv.misuse("--out only saves the plan; omit --execute")
+		return inv.usageErrorf("--out only saves the plan; omit --execute")
 	case inv.text("out") == "-" || userfile.IsSpecial(inv.text("out")):
-		return inv.misuse("--out needs the name of a regular file")
+		return inv.usageErrorf("--out needs the name of a regular file")
 	}
 	return checkOut(inv.text("out"))
 }

@@ -69,9 +69,9 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	case opt.Data != nil && len(logs)+len(files) == 0:
 		return opt, checkChroot(inv)
 	case opt.Data != nil || logs == nil && len(files) == 0:
-		return opt, inv.misuse("which recording? Pass one journal or bundle, or Kafka's logs, or --zookeeper-data")
+		return opt, inv.usageErrorf("which recording? Pass one journal or bundle, or Kafka's logs, or --zookeeper-data")
 	case inv.has("chroot"):
-		return opt, inv.misuse("--chroot needs --zookeeper-data")
+		return opt, inv.usageErrorf("--chroot needs --zookeeper-data")
 	case logs == nil:
 		opt.Files = inv.filesNamed(expandPatterns(files))
 		return opt, nil
@@ -100,11 +100,11 @@ func runReplay(inv *invocation) error {
 	case !inv.has("headless") && !inv.has("json") && term.IsTerminal(inv.console.out):
 		return showReplay(inv, opt)
 	case inv.has("break") || inv.has("breakpoints"):
-		return inv.misuse("breakpoints are for the dashboard")
+		return inv.usageErrorf("breakpoints are for the dashboard")
 	case inv.has("properties") || inv.has("override"):
-		return inv.misuse("--properties and --override are for the dashboard: they do not affect a list")
+		return inv.usageErrorf("--properties and --override are for the dashboard: they do not affect a list")
 	case inv.has("at"):
-		return inv.misuse("--at is for the dashboard: for a list, pass --from and --to, or one of them")
+		return inv.usageErrorf("--at is for the dashboard: for a list, pass --from and --to, or one of them")
 	}
 	return doUntilInterrupted(inv, func() error { return listReplay(inv, opt) })
 }
@@ -129,17 +129,17 @@ func showReplay(inv *invocation, opt replay.PastOptions) error {
 	spareMemory(observerGrowth)
 	s, err := untilInterrupted(inv, func() (app.Screen, error) { return app.ReplayScreen(inv.ctx, opt, t) })
 	if err != nil {
-		return rangeMisuse(inv, err)
+		return asReplayUsageError(inv, err)
 	}
 	return show(inv, s)
 }
 
-func rangeMisuse(inv *invocation, err error) error {
+func asReplayUsageError(inv *invocation, err error) error {
 	if empty, ok := errors.AsType[*source.EmptyRangeError](err); ok {
-		return inv.misuse("%v", empty)
+		return inv.usageErrorf("%v", empty)
 	}
 	if errors.Is(err, replay.ErrNotAlone) || errors.Is(err, query.ErrNoStacks) {
-		return inv.misuse("%v", err)
+		return inv.usageErrorf("%v", err)
 	}
 	return err
 }
@@ -160,7 +160,7 @@ func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
 	r, err := replay.OpenRecording(inv.ctx, opt)
 	sayNotes()
 	if err != nil {
-		return rangeMisuse(inv, err)
+		return asReplayUsageError(inv, err)
 	}
 	p := newReplayPrinter(inv)
 	summary, err := list(r, func(l *replay.Line) error { return p.line(l, l) })
@@ -184,7 +184,7 @@ func listTransactions(inv *invocation, opt replay.PastOptions) error {
 	}
 	p := newReplayPrinter(inv)
 	if err := cmp.Or(replay.ListTransactions(dir, opt.ReplayOptions, p.print), p.flush()); err != nil {
-		return rangeMisuse(inv, err)
+		return asReplayUsageError(inv, err)
 	}
 	if !p.any && !p.unknown {
 		if dir.First.Zxid == 0 {

@@ -38,7 +38,7 @@ func runCommand() *cobra.Command {
 
 func runScript(inv *invocation) error {
 	if len(inv.args) != 1 {
-		return inv.misuse("which scenario? Pass a file, or a name from kstate lab --list")
+		return inv.usageErrorf("which scenario? Pass a file, or a name from kstate lab --list")
 	}
 	s, err := loadScenario(inv, inv.args[0])
 	if err != nil {

@@ -122,11 +122,11 @@ func (inv *invocation) addAddress() error {
 		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{trimServerComma(connect)}, from.Source
 		inv.addressInSettings = true
 	case inv.has("properties") && b.IsKRaft():
-		return inv.misuse("--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. "+
+		return inv.usageErrorf("--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. "+
 			"kstate can't read a live cluster without ZooKeeper, but audit, why and state accept the output of kafka-topics --describe with --tree FILE. "+
 			"If the cluster is still migrating, pass --zookeeper", inv.text("properties"))
 	case inv.has("properties"):
-		return inv.misuse("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
+		return inv.usageErrorf("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
 	}
 	return nil
 }
@@ -167,7 +167,7 @@ func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 		return nil, err
 	}
 	if err := b.Check(); err != nil {
-		return nil, inv.misuse("%v", err)
+		return nil, inv.usageErrorf("%v", err)
 	}
 	return b, nil
 }
@@ -192,7 +192,7 @@ func addOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 		k, v, ok := strings.Cut(o, "=")
 		if k = strings.TrimSpace(k); !ok || k == "" { // don't repeat the text, because it may contain a password
 			k, _, _ = strings.Cut(strings.ReplaceAll(k, ":", " "), " ")
-			return nil, inv.misuse("--override %s...: must be KEY=VALUE", k)
+			return nil, inv.usageErrorf("--override %s...: must be KEY=VALUE", k)
 		}
 		b = b.With(config.OverrideSource, k, v)
 	}
@@ -207,7 +207,7 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	}
 	s, err := b.Controller()
 	if err != nil {
-		return nil, inv.misuse("%v", err)
+		return nil, inv.usageErrorf("%v", err)
 	}
 	if _, s.Security, err = connectionSettings(inv); err != nil {
 		return nil, err
@@ -217,7 +217,7 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	}
 	if v := inv.text("inter-broker-protocol"); v != "" {
 		if err := s.Set("inter.broker.protocol.version", v); err != nil {
-			return nil, inv.misuse("--inter-broker-protocol: %v", err)
+			return nil, inv.usageErrorf("--inter-broker-protocol: %v", err)
 		}
 	}
 	return s, nil
@@ -232,7 +232,7 @@ func fixFlag() flags {
 func fixes(inv *invocation) (engine.Fixes, error) {
 	m, err := engine.ParseFixes(inv.text("fix"))
 	if err != nil {
-		return m, inv.misuse("--fix %s: %v", inv.text("fix"), err)
+		return m, inv.usageErrorf("--fix %s: %v", inv.text("fix"), err)
 	}
 	return m, nil
 }

@@ -56,11 +56,11 @@ func simNumber(name, kind, usage string) flags { return number(name, kind, 0, un
 func runSim(inv *invocation) error {
 	switch {
 	case inv.has("seed") && (inv.has("seeds") || inv.has("from")):
-		return inv.misuse("--seed plays one seed; omit --seeds and --from")
+		return inv.usageErrorf("--seed plays one seed; omit --seeds and --from")
 	case inv.has("dashboard") && !inv.has("seed"):
-		return inv.misuse("--dashboard needs --seed")
+		return inv.usageErrorf("--dashboard needs --seed")
 	case !inv.has("dashboard") && (inv.has("at") || inv.has("controller") || inv.has("headless")):
-		return inv.misuse("--at, --controller and --headless need --dashboard")
+		return inv.usageErrorf("--at, --controller and --headless need --dashboard")
 	}
 	opt := sim.Options{Seed: uint64(inv.number("seed", inv.number("from", 1))), Steps: inv.number("max-steps", 0), Plant: sim.Plant(inv.text("plant"))}
 	if inv.has("dashboard") {

@@ -20,7 +20,7 @@ func showSeed(inv *invocation, opt sim.Options) error {
 		return err
 	}
 	if inv.has("break") || inv.has("breakpoints") || inv.has("history-size") {
-		return inv.misuse("the dashboard of a seed has no breakpoints and no history: choose the step with --at")
+		return inv.usageErrorf("the dashboard of a seed has no breakpoints and no history: choose the step with --at")
 	}
 	id, step := int32(inv.number("controller", 1000)), 1
 	if f := sim.Play(opt).Failure; f != nil {

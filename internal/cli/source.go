@@ -198,13 +198,13 @@ func sources(inv *invocation) (given int) {
 func oneSource(inv *invocation) error {
 	switch given := sources(inv); {
 	case given > 1:
-		return inv.misuse("pass only one of --zookeeper, --tree and --zookeeper-data")
+		return inv.usageErrorf("pass only one of --zookeeper, --tree and --zookeeper-data")
 	case given == 0 && inv.has("bootstrap-server"):
-		return inv.misuse("--bootstrap-server is not enough, because kstate reads the cluster from ZooKeeper; pass --zookeeper too, or a broker's server.properties with --properties")
+		return inv.usageErrorf("--bootstrap-server is not enough, because kstate reads the cluster from ZooKeeper; pass --zookeeper too, or a broker's server.properties with --properties")
 	case given == 0:
-		return inv.misuse(whichCluster)
+		return inv.usageErrorf(whichCluster)
 	case !inv.has("zookeeper-data") && (inv.has("at") || inv.has("chroot")):
-		return inv.misuse("--at and --chroot need --zookeeper-data")
+		return inv.usageErrorf("--at and --chroot need --zookeeper-data")
 	}
 	return nil
 }
@@ -233,7 +233,7 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 
 func checkChroot(inv *invocation) error {
 	if chroot := inv.text("chroot"); chroot != "" && chroot != "/" && model.CheckPath(strings.TrimRight(chroot, "/")) != nil {
-		return inv.misuse("--chroot %s: not a path; for example, /kafka", chroot)
+		return inv.usageErrorf("--chroot %s: not a path; for example, /kafka", chroot)
 	}
 	return nil
 }
@@ -274,9 +274,9 @@ func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID}
 	servers, err := zkwatch.ParseServers(opt.Servers)
 	if err != nil && inv.addressInSettings {
-		return opt, inv.misuse("%s in %s: %v%s", config.ZooKeeperConnect, inv.defaults[flag], err, security.QuotesHint(config.ZooKeeperConnect, opt.Servers))
+		return opt, inv.usageErrorf("%s in %s: %v%s", config.ZooKeeperConnect, inv.defaults[flag], err, security.QuotesHint(config.ZooKeeperConnect, opt.Servers))
 	} else if err != nil {
-		return opt, inv.misuse("--%s: %v", flag, err)
+		return opt, inv.usageErrorf("--%s: %v", flag, err)
 	}
 	if err := addTLS(inv, &opt, servers); err != nil {
 		return opt, err

@@ -207,22 +207,22 @@ func topicFilter(inv *invocation) (report.TopicFilter, error) {
 		UnderReplicated: inv.has("under-replicated-partitions"), UnderMinISR: inv.has("under-min-isr-partitions"), AtMinISR: inv.has("at-min-isr-partitions"),
 		WithOverrides: inv.has("topics-with-overrides")}
 	if f.WithOverrides && (f.Unavailable || f.UnderReplicated || f.UnderMinISR || f.AtMinISR || inv.has("where")) {
-		return f, inv.misuse("--topics-with-overrides shows no partitions: leave out the flags that choose some")
+		return f, inv.usageErrorf("--topics-with-overrides shows no partitions: leave out the flags that choose some")
 	}
 	if text := inv.text("where"); text != "" {
 		var err error
 		if f.Where, err = query.Partitions.Compile(text); err != nil {
-			return f, inv.misuse("--where: %v", err)
+			return f, inv.usageErrorf("--where: %v", err)
 		}
 	}
 	var expression *regexp.Regexp
 	if text := inv.text("topic"); text != "" {
 		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
 		if err != nil && looksAround.MatchString(text) {
-			return f, inv.misuse("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, pass --exclude-internal", text)
+			return f, inv.usageErrorf("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, pass --exclude-internal", text)
 		}
 		if err != nil {
-			return f, inv.misuse("--topic %s: %v; for example, 'orders.*'", text, err)
+			return f, inv.usageErrorf("--topic %s: %v; for example, 'orders.*'", text, err)
 		}
 		expression = e
 	}

@@ -68,13 +68,13 @@ func withTopic(run func(*invocation) error) func(*invocation) error {
 		several := inv.command.Flags().Lookup("topic").Value.(*value).repeat
 		switch {
 		case inv.has("topic") && len(inv.args) > 0: // a stray word must not become a topic to delete
-			return inv.misuse("name topics either as arguments or with --topic, not both")
+			return inv.usageErrorf("name topics either as arguments or with --topic, not both")
 		case inv.has("topic"):
 			return run(inv)
 		case len(inv.args) == 0 || slices.Contains(inv.args, ""):
-			return inv.misuse("which topic? Pass --topic, or the name as an argument")
+			return inv.usageErrorf("which topic? Pass --topic, or the name as an argument")
 		case len(inv.args) > 1 && !several:
-			return inv.misuse("%s takes one topic", nameOf(inv.command))
+			return inv.usageErrorf("%s takes one topic", nameOf(inv.command))
 		}
 		inv.given["topic"] = inv.args
 		return run(inv)
@@ -91,9 +91,9 @@ func createTopic(inv *invocation) error {
 	byNumber := inv.has("partitions") || inv.has("replication-factor")
 	switch {
 	case inv.has("replica-assignment") && byNumber:
-		return inv.misuse("--replica-assignment already gives the number of partitions and replicas; omit --partitions and --replication-factor")
+		return inv.usageErrorf("--replica-assignment already gives the number of partitions and replicas; omit --partitions and --replication-factor")
 	case !inv.has("replica-assignment") && (c.Partitions == 0 || c.ReplicationFactor == 0):
-		return inv.misuse("how many partitions and replicas? Pass --partitions and --replication-factor, or --replica-assignment")
+		return inv.usageErrorf("how many partitions and replicas? Pass --partitions and --replication-factor, or --replica-assignment")
 	}
 	var err error
 	if c.Assignment, err = readAssignment(inv); err != nil {
@@ -102,7 +102,7 @@ func createTopic(inv *invocation) error {
 	for _, pair := range inv.given["config"] {
 		k, v, err := model.ParseSetting(pair)
 		if err != nil {
-			return inv.misuse("--config %s: must be KEY=VALUE", pair)
+			return inv.usageErrorf("--config %s: must be KEY=VALUE", pair)
 		}
 		if c.Config == nil {
 			c.Config = map[string]string{}
@@ -114,7 +114,7 @@ func createTopic(inv *invocation) error {
 
 func alterTopic(inv *invocation) error {
 	if !inv.has("partitions") {
-		return inv.misuse("how many partitions? Pass --partitions")
+		return inv.usageErrorf("how many partitions? Pass --partitions")
 	}
 	c := model.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0)}
 	var err error
@@ -174,11 +174,11 @@ func readAssignment(inv *invocation) ([][]int32, error) {
 	}
 	lists, err := model.ParseAssignment(text, ",", ":")
 	if err != nil {
-		return nil, inv.misuse("--replica-assignment %s: %v; for example, 1:2,2:3", text, err)
+		return nil, inv.usageErrorf("--replica-assignment %s: %v; for example, 1:2,2:3", text, err)
 	}
 	for _, replicas := range lists {
 		if err := limit.Replicas.Check(int64(len(replicas))); err != nil {
-			return nil, inv.misuse("--replica-assignment: %v", err)
+			return nil, inv.usageErrorf("--replica-assignment: %v", err)
 		}
 	}
 	return lists, nil

@@ -84,11 +84,11 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 	}
 	byArgument, byFlags := len(inv.args) == 1 && given == 0, len(inv.args) == 0 && given == len(parts)
 	if _, wanted, _ := strings.Cut(inv.command.Use, " "); !byArgument && !byFlags {
-		return model.Subject{}, inv.misuse("which %s? Pass one %s, or %s", kind, wanted, strings.Join(names, " and "))
+		return model.Subject{}, inv.usageErrorf("which %s? Pass one %s, or %s", kind, wanted, strings.Join(names, " and "))
 	}
 	subject, err := model.ParseSubject(kind, name)
 	if err != nil {
-		return subject, inv.misuse("%v", err)
+		return subject, inv.usageErrorf("%v", err)
 	}
 	return subject, nil
 }

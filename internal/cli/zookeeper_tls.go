@@ -54,7 +54,7 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 func storesInFlags(inv *invocation) (given *tls.Config, identity string, err error) {
 	ca, cert, key := inv.text("zookeeper-tls-ca"), inv.text("zookeeper-tls-cert"), inv.text("zookeeper-tls-key")
 	if (cert == "") != (key == "") {
-		return nil, "", inv.misuse("pass both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
+		return nil, "", inv.usageErrorf("pass both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
 	}
 	data := map[string][]byte{}
 	for _, flag := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key"} {
