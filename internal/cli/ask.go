@@ -21,9 +21,9 @@ func askFlags() flags {
 // askFlagsWith is askFlags for a command in which --bootstrap-server means more.
 func askFlagsWith(bootstrapUsage string) flags {
 	return slices.Concat(
-		toggle("ask-brokers", "also query each broker's status, leadership and logs, using its registered address (read-only)"),
-		text("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
-		toggle("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed "+
+		boolFlag("ask-brokers", "also query each broker's status, leadership and logs, using its registered address (read-only)"),
+		stringFlag("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
+		boolFlag("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed "+
 			"topics and a sample of the rest"),
 		clientFlags(bootstrapUsage))
 }

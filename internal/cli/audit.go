@@ -36,8 +36,8 @@ A remedy is marked "Fix" if it worked on an in-memory copy of the cluster and th
   kstate audit --tree tree.json --json`,
 		RunE: answering(runAudit),
 	}, sourceFlags(),
-		severityFlag("minimum severity to list: warning or error; less severe findings still appear if they are the cause of a listed problem"), jsonFlag(),
-		number("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal); 0 "+
+		severityFlag("minimum severity to list: warning or error; less severe findings still appear if they are the cause of a listed problem"), jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal); 0 "+
 			"lists them all, along with every remedy command"))
 }
 
@@ -107,7 +107,7 @@ func writeAudit(inv *invocation, a *audit.Result) error {
 }
 
 func severityFlag(usage string) flags {
-	return word("severity", "LEVEL", []string{string(model.SeverityError), string(model.SeverityWarning)}, usage)
+	return choiceFlag("severity", "LEVEL", []string{string(model.SeverityError), string(model.SeverityWarning)}, usage)
 }
 
 func severityOf(inv *invocation) model.Severity {

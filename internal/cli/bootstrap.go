@@ -22,8 +22,8 @@ func requestFlags() flags {
 // clientFlags say how to reach the brokers.
 func clientFlags(bootstrapUsage string) flags {
 	return slices.Concat(
-		normalized(text("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage), trimComma),
-		file("command-config", "FILE", "client properties for connecting to the brokers, as used by Kafka's tools "+
+		withNormalizer(stringFlag("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage), trimComma),
+		fileFlag("command-config", "FILE", "client properties for connecting to the brokers, as used by Kafka's tools "+
 			"(security.protocol, sasl.*, ssl.*)"))
 }
 

@@ -27,12 +27,12 @@ A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces th
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: running(bundle),
 	}, sourceFlags(),
-		file("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
-		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, counting back from the last "+
+		fileFlag("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
+		durationFlag("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, counting back from the last "+
 			"record (default 15m)"),
-		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),
-		commaSeparated(word("mask", "NAMES", []string{"hosts", "topics"}, "anonymize host or topic names")),
-		file("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
+		intFlag("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),
+		commaSeparated(choiceFlag("mask", "NAMES", []string{"hosts", "topics"}, "anonymize host or topic names")),
+		fileFlag("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
 }
 
 func bundle(inv *invocation) (err error) {

@@ -25,19 +25,19 @@ func writeFlags() flags {
 }
 
 func auditLogFlag() flags {
-	return file("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or "+
+	return fileFlag("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or "+
 		"~/.local/state); kstate won't make a change it cannot record")
 }
 
 // changeFlags are the flags of the commands that make one change.
 func changeFlags() flags {
 	return slices.Concat(znodeFlags(),
-		toggle("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
-		toggle("yes", "skip the confirmation prompt"),
-		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
-		number("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each "+
+		boolFlag("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
+		boolFlag("yes", "skip the confirmation prompt"),
+		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
+		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each "+
 			"(default: up to 40 on a terminal, otherwise all; 0: all)"),
-		writeFlags(), jsonFlag())
+		writeFlags(), jsonFlags())
 }
 
 // changeDetail is the end of the help for these commands.

@@ -33,14 +33,14 @@ func checkCommand() *cobra.Command {
   kstate check --context prod --format prometheus --timeout 30s`,
 		RunE: withDeadline(running(check)),
 	}, sourceFlags(),
-		brokerList("if-down", "check whether these brokers are safe to stop together"),
-		text("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),
+		brokerListFlag("if-down", "check whether these brokers are safe to stop together"),
+		stringFlag("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),
 		ignoreFlag(),
 		severityFlag("minimum severity that fails the check: warning (the default) or error"),
-		duration("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
-		word("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
-		text("cluster-label", "NAME", "with --format prometheus, add the label cluster=NAME to every series"),
-		jsonToggle())
+		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
+		choiceFlag("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
+		stringFlag("cluster-label", "NAME", "with --format prometheus, add the label cluster=NAME to every series"),
+		jsonOnlyFlag())
 }
 
 // checked is the result of kstate check.
@@ -61,9 +61,9 @@ type checked struct {
 }
 
 func ignoreFlag() flags {
-	return commaSeparated(newFlag("ignore", "ignore a kind of finding, for all topics or just one (see kstate help findings)", value{
-		kind:     "KIND[:TOPIC]",
-		complete: cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp),
+	return commaSeparated(newFlag("ignore", "ignore a kind of finding, for all topics or just one (see kstate help findings)", flagValue{
+		placeholder: "KIND[:TOPIC]",
+		complete:    cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp),
 		check: func(text string) error {
 			_, err := audit.ParseIgnore(text)
 			return err

@@ -32,7 +32,7 @@ func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
 // them in a global map for good, so call it only when a shell asks.
 func registerCompletions(c *cobra.Command) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if v, ok := f.Value.(*value); ok && v.complete != nil {
+		if v, ok := f.Value.(*flagValue); ok && v.complete != nil {
 			if err := c.RegisterFlagCompletionFunc(f.Name, v.complete); err != nil {
 				panic(err) // the same flag was used for two commands
 			}
@@ -177,8 +177,8 @@ func invocationOf(c *cobra.Command, args []string) *invocation {
 	inv := &invocation{ctx: c.Context(), console: console{c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()}, command: c, args: args,
 		given: map[string][]string{}, defaults: map[string]string{}}
 	c.Flags().Visit(func(f *pflag.Flag) {
-		if v, ok := f.Value.(*value); ok { // cobra itself adds --help
-			inv.given[f.Name] = v.given
+		if v, ok := f.Value.(*flagValue); ok { // cobra itself adds --help
+			inv.given[f.Name] = v.values
 		}
 	})
 	return inv
@@ -189,7 +189,7 @@ func (inv *invocation) check() error {
 	c := inv.command
 	var twice string
 	c.Flags().Visit(func(f *pflag.Flag) {
-		if v, ok := f.Value.(*value); ok && len(v.given) > 1 && !v.repeat {
+		if v, ok := f.Value.(*flagValue); ok && len(v.values) > 1 && !v.repeatable {
 			twice = f.Name
 		}
 	})

@@ -117,5 +117,5 @@ func scenarioNames(_ *cobra.Command, args []string, _ string) ([]string, cobra.S
 
 // topicFlag names one topic.
 func topicFlag(usage string) flags {
-	return completed(text("topic", "TOPIC", usage), topicNames)
+	return withCompletion(stringFlag("topic", "TOPIC", usage), topicNames)
 }

@@ -15,7 +15,7 @@ import (
 )
 
 func contextFlag(usage string) flags {
-	return completed(text("context", "NAME", usage), contextNames)
+	return withCompletion(stringFlag("context", "NAME", usage), contextNames)
 }
 
 func contextNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
@@ -91,18 +91,18 @@ func storable(given layer, resolve func(path string) string) (layer, error) {
 }
 
 func storableValue(f *pflag.Flag, text string, resolve func(string) string) (string, error) {
-	switch v := f.Value.(*value); {
+	switch v := f.Value.(*flagValue); {
 	case f.Name == "zookeeper-digest":
 		path, inFile := strings.CutPrefix(text, "@")
 		if !inFile {
 			return "", errors.New("contexts don't store passwords. Put USER:PASSWORD in a file and pass @FILE")
 		}
 		return "@" + resolve(path), nil
-	case slices.Contains(namingFlags, f.Name) && !v.path && strings.ContainsAny(text, "@="):
+	case slices.Contains(namingFlags, f.Name) && !v.isPath && strings.ContainsAny(text, "@="):
 		return "", errors.New("contexts don't store passwords, and this is more than an address")
-	case v.path && text == "-":
+	case v.isPath && text == "-":
 		return "", errors.New("a context needs a file, not standard input")
-	case v.path && !slices.Contains(v.words, text):
+	case v.isPath && !slices.Contains(v.nonPathWords, text):
 		return resolve(text), nil
 	}
 	return text, nil

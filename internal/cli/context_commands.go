@@ -25,11 +25,11 @@ import (
 func contextCommand() *cobra.Command {
 	list := withFlags(&cobra.Command{Use: "list", SuggestFor: []string{"get", "ls"}, Short: "List the saved contexts", RunE: running(listContexts),
 		Long: "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same " +
-			"list."}, jsonFlag())
+			"list."}, jsonFlags())
 	group := newGroup("context", "Save and manage named sets of connection flags",
 		list,
 		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show a context's settings", ValidArgsFunction: contextNames, RunE: running(showContext),
-			SuggestFor: []string{"describe"}, Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlag()),
+			SuggestFor: []string{"describe"}, Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlags()),
 		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
 			Long: `kstate connects first and records the cluster id. If a different cluster later appears at the same address, kstate refuses to use it. A context stores file paths, never passwords. Only flags on this command line are saved.
 
@@ -37,10 +37,10 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 			Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
   kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`},
 			connectionFlags(),
-			toggle("read-only", "forbid all changes to this cluster"),
-			toggle("read-write", "with --replace, make a read-only context writable"),
-			toggle("replace", "overwrite an existing context, including its flags and cluster id; a read-only context stays read-only"),
-			toggle("offline", "save without connecting; run kstate context test later to record the cluster id")),
+			boolFlag("read-only", "forbid all changes to this cluster"),
+			boolFlag("read-write", "with --replace, make a read-only context writable"),
+			boolFlag("replace", "overwrite an existing context, including its flags and cluster id; a read-only context stays read-only"),
+			boolFlag("offline", "save without connecting; run kstate context test later to record the cluster id")),
 		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test a context's connection and authentication", ValidArgsFunction: contextNames, RunE: running(testContext),
 			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper and also queries the brokers if the context enables broker queries. The cluster is not changed. kstate saves the cluster id if the context does not have one yet.`,
 			Annotations: exits{
@@ -55,7 +55,7 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 		}
 		return list.RunE(c, nil)
 	}
-	return withFlags(group, jsonFlag())
+	return withFlags(group, jsonFlags())
 }
 
 // contextName is the argument. If it is optional, KSTATE_CONTEXT stands in.

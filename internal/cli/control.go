@@ -51,17 +51,17 @@ kstate takes the controller's configuration from the brokers; --properties and -
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: running(runControl),
 	}, zookeeperFlags(),
-		repeated(text("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
-		number("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
-		toggle("take-over", "print the takeover plan and replace the current controller without asking"),
-		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
-		file("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address "+
+		repeated(stringFlag("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
+		intFlag("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
+		boolFlag("take-over", "print the takeover plan and replace the current controller without asking"),
+		stringFlag("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
+		fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address "+
 			"and the TLS, listener security and controller settings"),
 		overrideFlag(), auditLogFlag(),
-		file("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
-		toggle("paused", "pause as soon as kstate has taken over"),
-		toggle("allow-faults", "enable fault injection (ZooKeeper errors, session expiry, and held, dropped or altered responses); never use this on a cluster that matters"),
-		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller only after this long without a keypress "+
+		fileFlag("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
+		boolFlag("paused", "pause as soon as kstate has taken over"),
+		boolFlag("allow-faults", "enable fault injection (ZooKeeper errors, session expiry, and held, dropped or altered responses); never use this on a cluster that matters"),
+		durationFlag("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller only after this long without a keypress "+
 			"(0: never). With this flag, a broker failure won't end the pause, and a second broker failure could cause data loss "+
 			"(default: 2m for your own request, otherwise 20s)"),
 		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())

@@ -21,16 +21,16 @@ import (
 // dashboardFlags are the flags of all commands with a dashboard.
 func dashboardFlags() flags {
 	return slices.Concat(
-		toggle("headless", "run without a terminal"),
-		repeated(text("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
-		file("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),
-		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", historyMB, replayMB)),
-		toggle("no-color", "disable colour (same as setting NO_COLOR)"),
-		word("colors", "PALETTE", ui.Palettes, "colour palette: normal, red-green or blue-yellow (the last two are for colour blindness)"),
-		word("background", "SHADE", []string{"dark", "light"}, "terminal background: dark or light (default: auto-detect)"),
-		toggle("ascii", "use only ASCII characters (the default if the terminal cannot draw the symbols)"),
-		toggle("no-mouse", "don't capture the mouse"),
-		toggle("no-motion", "disable animation in the state graphs"))
+		boolFlag("headless", "run without a terminal"),
+		repeated(stringFlag("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
+		fileFlag("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),
+		intFlag("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", historyMB, replayMB)),
+		boolFlag("no-color", "disable colour (same as setting NO_COLOR)"),
+		choiceFlag("colors", "PALETTE", ui.Palettes, "colour palette: normal, red-green or blue-yellow (the last two are for colour blindness)"),
+		choiceFlag("background", "SHADE", []string{"dark", "light"}, "terminal background: dark or light (default: auto-detect)"),
+		boolFlag("ascii", "use only ASCII characters (the default if the terminal cannot draw the symbols)"),
+		boolFlag("no-mouse", "don't capture the mouse"),
+		boolFlag("no-motion", "disable animation in the state graphs"))
 }
 
 const historyMB, replayMB = 128, 512

@@ -186,12 +186,12 @@ func (inv *invocation) fill(address string, from layer, origin func(flag string)
 
 // asGiven are the values as they would be on a command line: a switch that is off has none.
 func asGiven(f *pflag.Flag, values contexts.Values) ([]string, error) {
-	v := *f.Value.(*value)
-	if v.given = nil; len(values) > 1 && !v.repeat {
+	v := *f.Value.(*flagValue)
+	if v.values = nil; len(values) > 1 && !v.repeatable {
 		return nil, errors.New("takes only one value")
 	}
 	for _, text := range values {
-		if v.kind == isSwitch {
+		if v.placeholder == boolKind {
 			on, err := strconv.ParseBool(text)
 			if err != nil {
 				return nil, errors.New("must be true or false")
@@ -204,7 +204,7 @@ func asGiven(f *pflag.Flag, values contexts.Values) ([]string, error) {
 			return nil, err
 		}
 	}
-	return v.given, nil
+	return v.values, nil
 }
 
 // checkProperties refuses to guess if zookeeper.connect names one cluster, and a variable or a context

@@ -12,7 +12,7 @@ import (
 const savingDetail = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
 
 func saveFlag() flags {
-	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders under $XDG_STATE_HOME or ~/.local/state); "+
+	return fileFlag("save", "FILE", "save the current replica order here (default: a new file in kstate/orders under $XDG_STATE_HOME or ~/.local/state); "+
 		"the file must not exist, unless it was left by an unfinished run of the same command")
 }
 
@@ -26,7 +26,7 @@ func electBalanceCommand() *cobra.Command {
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
 		RunE:        running(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
 	},
-		toggle("all", "all partitions (the default)"),
+		boolFlag("all", "all partitions (the default)"),
 		topicFlag("balance only this topic's leaders"),
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())
 }
@@ -47,8 +47,8 @@ func electDrainCommand() *cobra.Command {
 			return moveLeaders(inv, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: inv.brokers("broker"), Rack: inv.text("rack")})
 		}),
 	},
-		brokerList("broker", "the brokers to drain"),
-		text("rack", "RACK", "drain all brokers with this broker.rack"),
+		brokerListFlag("broker", "the brokers to drain"),
+		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
 		topicFlag("only this topic's partitions"),
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())
 }

@@ -33,12 +33,12 @@ For an offline partition, the preview shows the outcome of the controller's next
 		RunE: answering(electPreview),
 	},
 		sourceFlags(),
-		word("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),
-		toggle("all", "all partitions (the default)"),
+		choiceFlag("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),
+		boolFlag("all", "all partitions (the default)"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
-		electionFileFlag(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
+		electionFileFlag(), jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
 
 // electionFlags reads --strategy, and checks that the flags say which partitions to elect. It

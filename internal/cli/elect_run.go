@@ -26,9 +26,9 @@ func electRunCommand() *cobra.Command {
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
 		RunE: running(electRun),
 	},
-		word("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
-		completed(number("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), brokerNames),
-		toggle("all", "all partitions"),
+		choiceFlag("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
+		withCompletion(intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), brokerNames),
+		boolFlag("all", "all partitions"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
 		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
@@ -38,7 +38,7 @@ func electRunCommand() *cobra.Command {
 const electionFile = "path-to-json-file"
 
 func electionFileFlag() flags {
-	return file(electionFile, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
+	return fileFlag(electionFile, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
 }
 
 // batchDetail is a part of the help for commands that elect or reorder.
@@ -49,8 +49,8 @@ Large changes run in batches. If the command is interrupted, run it again to con
 // paceFlags are the flags of those commands.
 func paceFlags() flags {
 	return slices.Concat(
-		number("batch-size", "N", 1, unbounded, fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit", leaders.ElectionBatch, leaders.ReorderBatch)),
-		duration("pause", inMilliseconds, 0, maxTimeout, fmt.Sprintf("pause between batches (default %s)", leaders.DefaultPause)))
+		intFlag("batch-size", "N", 1, unbounded, fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit", leaders.ElectionBatch, leaders.ReorderBatch)),
+		durationFlag("pause", inMilliseconds, 0, maxTimeout, fmt.Sprintf("pause between batches (default %s)", leaders.DefaultPause)))
 }
 
 func paceOf(inv *invocation) leaders.Pace {
@@ -58,7 +58,7 @@ func paceOf(inv *invocation) leaders.Pace {
 }
 
 func partitionsFlag() flags {
-	return commaSeparated(number("partition", "N", 0, unbounded, "only these partitions of the topic"))
+	return commaSeparated(intFlag("partition", "N", 0, unbounded, "only these partitions of the topic"))
 }
 
 // partitionsOf reads --partition. Each is listed once.

@@ -23,7 +23,7 @@ func environment() layer {
 	for _, f := range connectionFlags() {
 		switch text := os.Getenv(variableOf(f.Name)); {
 		case text == "":
-		case f.Value.(*value).repeat:
+		case f.Value.(*flagValue).repeatable:
 			env[f.Name] = strings.Split(trimComma(text), ",")
 		default:
 			env[f.Name] = []string{text}

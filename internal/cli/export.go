@@ -49,7 +49,7 @@ If kstate is denied access to a znode, it records the znode as unreadable. When 
 			return nil
 		}),
 	}, sourceFlags(),
-		file("out", "FILE", "file to write (-: standard output); an existing file is replaced only once the export is complete"))
+		fileFlag("out", "FILE", "file to write (-: standard output); an existing file is replaced only once the export is complete"))
 }
 
 func warnOfForeignZnodes(inv *invocation, paths []string) {

@@ -32,9 +32,9 @@ A tree file can specify which broker takes over and what settings it uses. With 
 		RunE:    answering(failover),
 	},
 		znodeFlags(), settingsFlags(),
-		file("steps", "FILE", "after the takeover, run the steps in this JSON file"),
-		jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N items of each kind (default 40; 0: all)"))
+		fileFlag("steps", "FILE", "after the takeover, run the steps in this JSON file"),
+		jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "show at most N items of each kind (default 40; 0: all)"))
 }
 
 func failover(inv *invocation) error {

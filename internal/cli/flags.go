@@ -19,41 +19,41 @@ import (
 // groups of flags can be combined in the same way.
 type flags []*pflag.Flag
 
-// A value implements pflag.Value. It validates and collects the values passed for one flag.
-type value struct {
-	kind      string // its name in the help, such as N or FILE
-	check     func(string) error
-	complete  cobra.CompletionFunc // nil to complete file names
-	repeat    bool
-	path      bool                // it names a file
-	words     []string            // values that name no file, although path is set
-	normalize func(string) string // may be nil
-	split     bool                // commas separate several values
-	unit      timeUnit            // of a duration
-	given     []string
+// A flagValue implements pflag.Value. It validates and collects the values passed for one flag.
+type flagValue struct {
+	placeholder    string // its name in the help, such as N or FILE
+	check          func(string) error
+	complete       cobra.CompletionFunc // nil to complete file names
+	repeatable     bool
+	isPath         bool                // it names a file
+	nonPathWords   []string            // values that name no file, although path is set
+	normalize      func(string) string // may be nil
+	commaSeparated bool                // commas separate several values
+	unit           timeUnit            // of a duration
+	values         []string
 }
 
-// isSwitch is the kind of a flag without a value. pflag requires this name.
-const isSwitch = "bool"
+// boolKind is the kind of a flag without a value. pflag requires this name.
+const boolKind = "bool"
 
 // unbounded is the limit for numbers that have no other limit. Ids and partitions
 // must fit into 32 bits.
 const unbounded = math.MaxInt32
 
-func (v *value) Type() string   { return v.kind }
-func (v *value) String() string { return strings.Join(v.given, ",") }
+func (v *flagValue) Type() string   { return v.placeholder }
+func (v *flagValue) String() string { return strings.Join(v.values, ",") }
 
 // Set validates text and appends it to the flag's values. Its error messages, such as "needs a
 // value", are meant to be printed after the flag's name.
-func (v *value) Set(text string) error {
-	if v.kind != isSwitch && (text == "" || strings.HasPrefix(text, "--")) {
-		return errors.New("needs a value: " + v.kind)
+func (v *flagValue) Set(text string) error {
+	if v.placeholder != boolKind && (text == "" || strings.HasPrefix(text, "--")) {
+		return errors.New("needs a value: " + v.placeholder)
 	}
 	if v.normalize != nil {
 		text = v.normalize(text)
 	}
 	values := []string{text}
-	if v.split {
+	if v.commaSeparated {
 		values = strings.Split(trimComma(text), ",")
 		for i := range values {
 			values[i] = strings.TrimSpace(values[i])
@@ -64,17 +64,17 @@ func (v *value) Set(text string) error {
 			return err
 		}
 	}
-	v.given = append(v.given, values...)
+	v.values = append(v.values, values...)
 	return nil
 }
 
-func newFlag(name, usage string, v value) flags {
+func newFlag(name, usage string, v flagValue) flags {
 	return flags{{Name: name, Usage: usage, Value: &v}}
 }
 
-// toggle is a flag without a value.
-func toggle(name, usage string) flags {
-	f := newFlag(name, usage, value{kind: isSwitch, check: func(text string) error {
+// boolFlag is a flag without a value.
+func boolFlag(name, usage string) flags {
+	f := newFlag(name, usage, flagValue{placeholder: boolKind, check: func(text string) error {
 		if text != "true" {
 			return errors.New("takes no value")
 		}
@@ -84,28 +84,28 @@ func toggle(name, usage string) flags {
 	return f
 }
 
-func anything(string) error { return nil }
+func acceptAny(string) error { return nil }
 
-// text is a flag with any value except an empty one.
-func text(name, kind, usage string) flags {
-	return newFlag(name, usage, value{kind: kind, check: anything, complete: cobra.NoFileCompletions})
+// stringFlag is a flag with any value except an empty one.
+func stringFlag(name, kind, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: kind, check: acceptAny, complete: cobra.NoFileCompletions})
 }
 
-// file is a flag for the name of a file.
-func file(name, kind, usage string) flags {
-	return newFlag(name, usage, value{kind: kind, check: anything, path: true})
+// fileFlag is a flag for the name of a file.
+func fileFlag(name, kind, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: kind, check: acceptAny, isPath: true})
 }
 
-// dir is a flag for the name of a directory.
-func dir(name, kind, usage string) flags {
-	return newFlag(name, usage, value{kind: kind, check: anything, complete: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+// dirFlag is a flag for the name of a directory.
+func dirFlag(name, kind, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: kind, check: acceptAny, complete: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return nil, cobra.ShellCompDirectiveFilterDirs
 	}})
 }
 
-// word is a flag that accepts only certain words, in upper or lower case. Its usage should name them.
-func word(name, kind string, words []string, usage string) flags {
-	return newFlag(name, usage, value{kind: kind, normalize: strings.ToLower, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
+// choiceFlag is a flag that accepts only certain words, in upper or lower case. Its usage should name them.
+func choiceFlag(name, kind string, words []string, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: kind, normalize: strings.ToLower, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
 		check: func(text string) error {
 			if !slices.Contains(words, text) {
 				return fmt.Errorf("%s: must be one of %s", text, strings.Join(words, ", "))
@@ -114,9 +114,9 @@ func word(name, kind string, words []string, usage string) flags {
 		}})
 }
 
-// number is a flag for a number from least to most.
-func number(name, kind string, least, most int, usage string) flags {
-	return newFlag(name, usage, value{kind: kind, complete: cobra.NoFileCompletions, check: func(text string) error {
+// intFlag is a flag for a number from least to most.
+func intFlag(name, kind string, least, most int, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: kind, complete: cobra.NoFileCompletions, check: func(text string) error {
 		n, err := strconv.Atoi(text)
 		switch {
 		case err == nil && n >= least && n <= most:
@@ -131,21 +131,21 @@ func number(name, kind string, least, most int, usage string) flags {
 // repeated allows a flag to be given more than once.
 func repeated(f flags) flags {
 	f[0].Usage += "; may be repeated"
-	f[0].Value.(*value).repeat = true
+	f[0].Value.(*flagValue).repeatable = true
 	return f
 }
 
 // commaSeparated allows a flag to be repeated, and to have several values with commas between them.
 func commaSeparated(f flags) flags {
-	v := f[0].Value.(*value)
-	v.repeat, v.split = true, true
+	v := f[0].Value.(*flagValue)
+	v.repeatable, v.commaSeparated = true, true
 	f[0].Usage += "; takes a comma-separated list"
 	return f
 }
 
-// normalized rewrites a flag's value before it is checked.
-func normalized(f flags, normalize func(string) string) flags {
-	f[0].Value.(*value).normalize = normalize
+// withNormalizer rewrites a flag's value before it is checked.
+func withNormalizer(f flags, normalize func(string) string) flags {
+	f[0].Value.(*flagValue).normalize = normalize
 	return f
 }
 
@@ -160,15 +160,15 @@ func trimServerComma(address string) string {
 	return trimComma(servers) + address[len(servers):]
 }
 
-// completed adds completion to a flag's values.
-func completed(f flags, complete cobra.CompletionFunc) flags {
-	f[0].Value.(*value).complete = complete
+// withCompletion adds completion to a flag's values.
+func withCompletion(f flags, complete cobra.CompletionFunc) flags {
+	f[0].Value.(*flagValue).complete = complete
 	return f
 }
 
-// brokerList is a flag for brokers with commas between them. invocation.brokers reads it.
-func brokerList(name, usage string) flags {
-	return newFlag(name, usage, value{kind: "BROKER[,...]", repeat: true, normalize: trimComma, complete: brokerNames, check: func(text string) error {
+// brokerListFlag is a flag for brokers with commas between them. invocation.brokers reads it.
+func brokerListFlag(name, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: "BROKER[,...]", repeatable: true, normalize: trimComma, complete: brokerNames, check: func(text string) error {
 		if ids, err := model.ParseIDs(text, ","); err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
 			return fmt.Errorf("%s: must be a non-negative whole number or a comma-separated list of them", text)
 		}
@@ -176,7 +176,7 @@ func brokerList(name, usage string) flags {
 	}})
 }
 
-// brokers are the values of a brokerList, sorted and each once.
+// brokers are the values of a brokerListFlag, sorted and each once.
 func (inv *invocation) brokers(name string) (ids []int32) {
 	for _, text := range inv.given[name] {
 		some, _ := model.ParseIDs(text, ",") // the flag has already checked its value

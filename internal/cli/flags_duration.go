@@ -29,8 +29,8 @@ func (u timeUnit) parse(text string) (time.Duration, error) {
 	return time.ParseDuration(text)
 }
 
-// duration is a flag for a duration from least to most. invocation.duration reads it.
-func duration(name string, unit timeUnit, least, most time.Duration, usage string) flags {
+// durationFlag is a flag for a duration from least to most. invocation.duration reads it.
+func durationFlag(name string, unit timeUnit, least, most time.Duration, usage string) flags {
 	bare := "a bare number means " + unit.name
 	check := func(text string) error {
 		switch d, err := unit.parse(text); {
@@ -43,7 +43,7 @@ func duration(name string, unit timeUnit, least, most time.Duration, usage strin
 		}
 		return nil
 	}
-	return newFlag(name, usage+"; "+bare, value{kind: "DURATION", unit: unit, check: check, complete: cobra.NoFileCompletions})
+	return newFlag(name, usage+"; "+bare, flagValue{placeholder: "DURATION", unit: unit, check: check, complete: cobra.NoFileCompletions})
 }
 
 // duration is the value of a duration flag, or byDefault.
@@ -51,7 +51,7 @@ func (inv *invocation) duration(name string, byDefault time.Duration) time.Durat
 	if !inv.has(name) {
 		return byDefault
 	}
-	unit := inv.command.Flags().Lookup(name).Value.(*value).unit
+	unit := inv.command.Flags().Lookup(name).Value.(*flagValue).unit
 	d, _ := unit.parse(inv.text(name)) // the flag has already checked its value
 	return d
 }

@@ -27,7 +27,7 @@ With --json, each line is an object with the fields "at" (milliseconds since 197
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 broker-*/state-change.log*`,
 		RunE: answering(partitionHistory),
-	}, recordedFlags(), jsonFlag()))
+	}, recordedFlags(), jsonFlags()))
 }
 
 func partitionHistory(inv *invocation) error {

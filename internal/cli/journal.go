@@ -9,9 +9,9 @@ import (
 // recordingFlags say where to record what happens.
 func recordingFlags() flags {
 	return slices.Concat(
-		file("journal", "FILE", "record all controller inputs and steps; an existing recording is renamed to FILE.1"),
-		number("journal-size", "MB", 1, 1<<20, "limit the total size of the recording and the three previous ones (default 1024); the oldest is deleted first"),
-		file("state-change-log", "FILE", "append state changes in Kafka's state-change.log format (-: standard output, with --headless only)"))
+		fileFlag("journal", "FILE", "record all controller inputs and steps; an existing recording is renamed to FILE.1"),
+		intFlag("journal-size", "MB", 1, 1<<20, "limit the total size of the recording and the three previous ones (default 1024); the oldest is deleted first"),
+		fileFlag("state-change-log", "FILE", "append state changes in Kafka's state-change.log format (-: standard output, with --headless only)"))
 }
 
 // journalOptions reads the flags of the recording.

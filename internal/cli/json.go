@@ -20,15 +20,15 @@ const (
 	formatJSON = "json"
 )
 
-func jsonToggle() flags {
-	return toggle("json", "print results and errors as JSON (same as --format json)")
+func jsonOnlyFlag() flags {
+	return boolFlag("json", "print results and errors as JSON (same as --format json)")
 }
 
-// jsonFlag is --json with its other spelling.
-func jsonFlag() flags {
-	format := word("format", "FORMAT", []string{formatText, formatJSON}, "text (the default) or json")
+// jsonFlags is --json with its other spelling.
+func jsonFlags() flags {
+	format := choiceFlag("format", "FORMAT", []string{formatText, formatJSON}, "text (the default) or json")
 	format[0].Hidden = true
-	return slices.Concat(jsonToggle(), format)
+	return slices.Concat(jsonOnlyFlag(), format)
 }
 
 // resolveFormat lets commands ask only for --json.

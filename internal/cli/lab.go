@@ -50,18 +50,18 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
   kstate lab --fork zk1:2181/kafka`,
 		RunE: running(runLab),
 	},
-		number("brokers", "N", 0, maxBrokers, "number of brokers to start (default 3); 0 starts only ZooKeeper"),
-		toggle("list", "list the built-in scenarios"),
-		number("seed", "N", 0, unbounded, "random seed for the cluster id, topic ids and replication speed (default 0: random)"),
-		toggle("paused", "pause before the controller's first step"),
-		file("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
-		normalized(text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers "+
+		intFlag("brokers", "N", 0, maxBrokers, "number of brokers to start (default 3); 0 starts only ZooKeeper"),
+		boolFlag("list", "list the built-in scenarios"),
+		intFlag("seed", "N", 0, unbounded, "random seed for the cluster id, topic ids and replication speed (default 0: random)"),
+		boolFlag("paused", "pause before the controller's first step"),
+		fileFlag("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
+		withNormalizer(stringFlag("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers "+
 			"replace the real ones"), trimServerComma),
-		normalized(text("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"), trimServerComma),
-		toggle("yes", "with --zookeeper, create the lab's znode without asking"),
-		number("zookeeper-port", "N", 0, 65535, "port for the built-in ZooKeeper (default 0: any free port)"),
-		duration("zookeeper-tick", inMilliseconds, leastTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
-		dir("zookeeper-data", "DIR", "store ZooKeeper data and breakpoints in this directory, and resume from it on the next start"),
+		withNormalizer(stringFlag("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"), trimServerComma),
+		boolFlag("yes", "with --zookeeper, create the lab's znode without asking"),
+		intFlag("zookeeper-port", "N", 0, 65535, "port for the built-in ZooKeeper (default 0: any free port)"),
+		durationFlag("zookeeper-tick", inMilliseconds, leastTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
+		dirFlag("zookeeper-data", "DIR", "store ZooKeeper data and breakpoints in this directory, and resume from it on the next start"),
 		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }
 

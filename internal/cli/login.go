@@ -20,11 +20,11 @@ const noJAAS = "none"
 
 // loginFlags say as whom to log in, apart from a certificate.
 func loginFlags() flags {
-	jaasFlag := file("jaas", "FILE", "JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
+	jaasFlag := fileFlag("jaas", "FILE", "JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
 		"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)")
-	jaasFlag[0].Value.(*value).words = []string{noJAAS}
+	jaasFlag[0].Value.(*flagValue).nonPathWords = []string{noJAAS}
 	return slices.Concat(jaasFlag,
-		text("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
+		stringFlag("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
 			"file, which is safer because other users can see command lines"))
 }
 

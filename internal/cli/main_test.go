@@ -184,7 +184,7 @@ func TestTheTableOfCommands(t *testing.T) {
 		names[nameOf(c)] = true
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			kind := "text"
-			if v := f.Value.(*value); v.kind == isSwitch {
+			if v := f.Value.(*flagValue); v.placeholder == boolKind {
 				kind = "switch"
 			} else if v.check("no number and no word") != nil {
 				kind = "number or word"

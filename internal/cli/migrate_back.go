@@ -20,5 +20,5 @@ In a single transaction, kstate deletes /controller and /migration and sets the 
 		RunE: running(func(inv *invocation) error {
 			return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return migrate.PlanBack(a, inv.has("clean")) })
 		}),
-	}, toggle("clean", "only remove a /migration znode left behind by an earlier migration"), brokerFlags(), changeFlags())
+	}, boolFlag("clean", "only remove a /migration znode left behind by an earlier migration"), brokerFlags(), changeFlags())
 }

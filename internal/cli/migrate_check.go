@@ -28,9 +28,9 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
   kstate migrate check --tree tree.json --json`,
 		RunE: answering(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
-		repeated(file("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
-			"first file also supplies the ZooKeeper address and TLS settings")), overrideFlag(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal; 0: all)"))
+		repeated(fileFlag("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
+			"first file also supplies the ZooKeeper address and TLS settings")), overrideFlag(), jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal; 0: all)"))
 }
 
 func migrateCheck(inv *invocation) error {

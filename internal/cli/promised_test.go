@@ -46,11 +46,11 @@ func TestPromisedCommands(t *testing.T) {
 	for _, c := range runnable(commands()) {
 		facts = append(facts, c.CommandPath())
 		describe := func(name string, f *pflag.Flag) {
-			fact, v := c.CommandPath()+" --"+name, f.Value.(*value)
-			if v.kind != isSwitch {
+			fact, v := c.CommandPath()+" --"+name, f.Value.(*flagValue)
+			if v.placeholder != boolKind {
 				fact += " VALUE"
 			}
-			if facts = append(facts, fact); v.repeat {
+			if facts = append(facts, fact); v.repeatable {
 				facts = append(facts, fact+", repeated")
 			}
 		}

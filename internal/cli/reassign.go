@@ -30,14 +30,14 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		RunE: running(reassign),
 	},
 		topicFlag("topic name"),
-		number("partition", "N", 0, unbounded, "partition number"),
-		normalized(text("replicas", "1,2,3", "new replica list, with the preferred leader first"), trimComma),
-		file("reassignment-json-file", "FILE", "reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
+		intFlag("partition", "N", 0, unbounded, "partition number"),
+		withNormalizer(stringFlag("replicas", "1,2,3", "new replica list, with the preferred leader first"), trimComma),
+		fileFlag("reassignment-json-file", "FILE", "reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
 			"that tool's --generate output (-: standard input)"),
-		toggle("execute", "start the reassignment (the default)"),
-		toggle("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
-		toggle("list", "list the running reassignments"),
-		toggle("verify", "show reassignment progress for these partitions"),
+		boolFlag("execute", "start the reassignment (the default)"),
+		boolFlag("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
+		boolFlag("list", "list the running reassignments"),
+		boolFlag("verify", "show reassignment progress for these partitions"),
 		repairFlags(), paceFlags(), requestFlags(), changeFlags())
 }
 

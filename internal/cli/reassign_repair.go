@@ -26,10 +26,10 @@ const (
 
 func repairFlags() flags {
 	return slices.Concat(
-		brokerList("replace-broker", "move replicas off these brokers (use --topic to select one topic); this copies data"),
-		toggle("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
-		number("replication-factor", "N", 1, unbounded, "increase the topic's replication factor to N; this copies data"),
-		file("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a "+
+		brokerListFlag("replace-broker", "move replicas off these brokers (use --topic to select one topic); this copies data"),
+		boolFlag("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
+		intFlag("replication-factor", "N", 1, unbounded, "increase the topic's replication factor to N; this copies data"),
+		fileFlag("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a "+
 			"throttle, without changing the cluster; if a broker is down, also write the deprecated FILE.first (do not "+
 			"run it: it lowers the replication factor)"))
 }

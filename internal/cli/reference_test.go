@@ -35,13 +35,13 @@ func documented(c *cobra.Command) []*cobra.Command {
 func flagGroups() (groups []helpTopic) {
 	for _, topic := range helpTopics() {
 		if topic.name == "changes" {
-			topic.flags, _ = splitShared(slices.Concat(changeFlags(), paceFlags(), requestFlags()), slices.Concat(sourceFlags(), jsonFlag()))
+			topic.flags, _ = splitShared(slices.Concat(changeFlags(), paceFlags(), requestFlags()), slices.Concat(sourceFlags(), jsonFlags()))
 		}
 		if topic.flags != nil {
 			groups = append(groups, topic)
 		}
 	}
-	return append(groups, helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: jsonFlag()})
+	return append(groups, helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: jsonFlags()})
 }
 
 // commandReference generates docs/cli.md.

@@ -45,19 +45,19 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
 		RunE: running(runReplay),
 	}, recordedFlags(),
-		moment("at", "open the dashboard at this moment (default: the end)"),
-		toggle("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
-		settingsFlags(), jsonFlag(), dashboardFlags())
+		momentFlag("at", "open the dashboard at this moment (default: the end)"),
+		boolFlag("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
+		settingsFlags(), jsonFlags(), dashboardFlags())
 }
 
 // recordedFlags say which past to read, together with the files in the arguments.
 func recordedFlags() flags {
 	return slices.Concat(dataFlag("read the history from ZooKeeper's transaction logs"),
-		text("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
-		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
+		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
+		repeated(fileFlag("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
 			"as with the FILE argument (-: standard input). Times without a zone are treated as local, so set TZ to the brokers' zone")),
-		moment("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)"),
-		moment("to", "end time (default: the end of the data)"))
+		momentFlag("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)"),
+		momentFlag("to", "end time (default: the end of the data)"))
 }
 
 // pastOptions reads them.

@@ -30,10 +30,10 @@ func runCommand() *cobra.Command {
   kstate run --quiet my-scenario.kstate`,
 		RunE: running(runScript),
 	},
-		toggle("solution", "also run the solution and check that it reaches the goal"),
-		jsonFlag(),
-		toggle("quiet", "don't print the controller's steps"),
-		number("seed", "N", 0, unbounded, "random seed for topic ids and replication speed (default 1; 0: random)"))
+		boolFlag("solution", "also run the solution and check that it reaches the goal"),
+		jsonFlags(),
+		boolFlag("quiet", "don't print the controller's steps"),
+		intFlag("seed", "N", 0, unbounded, "random seed for topic ids and replication speed (default 1; 0: random)"))
 }
 
 func runScript(inv *invocation) error {

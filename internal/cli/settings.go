@@ -15,14 +15,14 @@ import (
 // settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
 func settingsFlags() flags {
 	return slices.Concat(
-		file("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
+		fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
 			"not stored in ZooKeeper, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
 			"inter.broker.protocol.version"),
 		overrideFlag())
 }
 
 func overrideFlag() flags {
-	return repeated(text("override", "KEY=VALUE", "set a broker config, overriding --properties"))
+	return repeated(stringFlag("override", "KEY=VALUE", "set a broker config, overriding --properties"))
 }
 
 // properties reads a properties file that a flag names. That of --properties may instead have the
@@ -225,7 +225,7 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 
 // fixFlag says which known bugs of Kafka's controller to fix.
 func fixFlag() flags {
-	return text("fix", "NAME[,NAME]", "fix these known bugs in Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
+	return stringFlag("fix", "NAME[,NAME]", "fix these known bugs in Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
 }
 
 // fixes reads --fix.

@@ -37,21 +37,21 @@ func simCommand() *cobra.Command {
 			exitFound: "a seed failed",
 		}.annotations(),
 		RunE: running(runSim),
-	}, number("seeds", "N", 1, 10_000_000, "run N seeds (default 100)"),
-		simNumber("from", "SEED", "first seed (default 1)"),
-		simNumber("seed", "SEED", "run only this seed and write its trace"),
-		number("max-steps", "N", 1, unbounded, fmt.Sprintf("fail a seed that has not settled after this many steps (default %d)", sim.DefaultSteps)),
-		word("plant", "BUG", plants, "plant a bug to check that it is caught: "+strings.Join(plants, ", ")),
-		dir("traces", "DIR", "directory for traces and journals (default: the current directory)"),
-		number("workers", "N", 1, 1024, "seeds to run in parallel (default: the number of processors)"),
-		jsonFlag(),
-		toggle("dashboard", "with --seed, open a controller in the dashboard, shortly before the step that failed"),
-		simNumber("at", "STEP", "with --dashboard, pause at this controller step"),
-		simNumber("controller", "ID", "with --dashboard, open this controller (1000, 1001, ...)"),
+	}, intFlag("seeds", "N", 1, 10_000_000, "run N seeds (default 100)"),
+		nonNegativeFlag("from", "SEED", "first seed (default 1)"),
+		nonNegativeFlag("seed", "SEED", "run only this seed and write its trace"),
+		intFlag("max-steps", "N", 1, unbounded, fmt.Sprintf("fail a seed that has not settled after this many steps (default %d)", sim.DefaultSteps)),
+		choiceFlag("plant", "BUG", plants, "plant a bug to check that it is caught: "+strings.Join(plants, ", ")),
+		dirFlag("traces", "DIR", "directory for traces and journals (default: the current directory)"),
+		intFlag("workers", "N", 1, 1024, "seeds to run in parallel (default: the number of processors)"),
+		jsonFlags(),
+		boolFlag("dashboard", "with --seed, open a controller in the dashboard, shortly before the step that failed"),
+		nonNegativeFlag("at", "STEP", "with --dashboard, pause at this controller step"),
+		nonNegativeFlag("controller", "ID", "with --dashboard, open this controller (1000, 1001, ...)"),
 		dashboardFlags())
 }
 
-func simNumber(name, kind, usage string) flags { return number(name, kind, 0, unbounded, usage) }
+func nonNegativeFlag(name, kind, usage string) flags { return intFlag(name, kind, 0, unbounded, usage) }
 
 func runSim(inv *invocation) error {
 	switch {

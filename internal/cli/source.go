@@ -25,36 +25,36 @@ func sourceFlags() flags { return slices.Concat(znodeFlags(), askFlags(), settin
 
 // znodeFlags say where the znodes come from. Exactly one source must be given.
 func znodeFlags() flags {
-	return slices.Concat(zookeeperFlags(), file("tree", "FILE", "read a tree file written by kstate export, or the output of kafka-topics --describe or kcat -L (-: standard input)"),
+	return slices.Concat(zookeeperFlags(), fileFlag("tree", "FILE", "read a tree file written by kstate export, or the output of kafka-topics --describe or kcat -L (-: standard input)"),
 		pastFlags())
 }
 
 // pastFlags say which past to read.
 func pastFlags() flags {
-	return slices.Concat(dataFlag("read ZooKeeper's snapshots and transaction logs, without a server"), text("chroot", "/PATH", "with "+
+	return slices.Concat(dataFlag("read ZooKeeper's snapshots and transaction logs, without a server"), stringFlag("chroot", "/PATH", "with "+
 		"--zookeeper-data, the cluster's chroot (default: auto-detect if there is only one)"),
-		moment("at", "with --zookeeper-data, show the cluster as of this time: "+source.MomentHelp+" (default: the end of the data)"))
+		momentFlag("at", "with --zookeeper-data, show the cluster as of this time: "+source.MomentHelp+" (default: the end of the data)"))
 }
 
 // dataFlag says where ZooKeeper's own files are.
 func dataFlag(purpose string) flags {
-	return repeated(file("zookeeper-data", "DIR", purpose+"; pass the data directory, a parent directory or an archive (include both "+
+	return repeated(fileFlag("zookeeper-data", "DIR", purpose+"; pass the data directory, a parent directory or an archive (include both "+
 		"dataDir and dataLogDir if they differ)"))
 }
 
-// moment is a flag for a moment in ZooKeeper's data.
-func moment(name, usage string) flags {
-	return newFlag(name, usage, value{kind: "TIME", check: source.CheckMoment, complete: cobra.NoFileCompletions})
+// momentFlag is a flag for a moment in ZooKeeper's data.
+func momentFlag(name, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: "TIME", check: source.CheckMoment, complete: cobra.NoFileCompletions})
 }
 
 // zookeeperFlags say how to reach a live cluster.
 func zookeeperFlags() flags {
 	return slices.Concat(
-		normalized(text("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string; the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"), trimServerComma),
+		withNormalizer(stringFlag("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string; the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"), trimServerComma),
 		contextFlag("saved context to connect with, or none to disable (default: $KSTATE_CONTEXT); see kstate context"),
-		duration("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session and connection timeout (default 18s)"),
+		durationFlag("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session and connection timeout (default 18s)"),
 		loginFlags(), zookeeperTLSFlags(),
-		number("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))
+		intFlag("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))
 }
 
 // A readCluster holds the cluster state that a command has loaded, along with where it came from.

@@ -44,7 +44,7 @@ Znodes that cannot be read are listed on standard error.`,
 			}
 			return src.close(err)
 		}),
-	}, sourceFlags(), jsonFlag(),
-		number("limit", "N", 0, unbounded, "maximum number of partitions and queued topics to list (default 40; 0: all); "+
+	}, sourceFlags(), jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "maximum number of partitions and queued topics to list (default 40; 0: all); "+
 			"on a terminal, also limits the broker list"))
 }

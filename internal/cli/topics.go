@@ -20,8 +20,8 @@ import (
 // topicFlags select topics.
 func topicFlags() flags {
 	return slices.Concat(
-		completed(text("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas"), topicNames),
-		toggle("exclude-internal", "exclude Kafka's internal topics"))
+		withCompletion(stringFlag("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas"), topicNames),
+		boolFlag("exclude-internal", "exclude Kafka's internal topics"))
 }
 
 func topicsListCommand() *cobra.Command {
@@ -46,7 +46,7 @@ func topicsListCommand() *cobra.Command {
 			}
 			return src.close(report.WriteTopicList(inv.console.out, list))
 		}),
-	}, znodeFlags(), settingsFlags(), topicFlags(), jsonFlag())
+	}, znodeFlags(), settingsFlags(), topicFlags(), jsonFlags())
 }
 
 func topicsDescribeCommand() *cobra.Command {
@@ -60,13 +60,13 @@ func topicsDescribeCommand() *cobra.Command {
   kstate topics describe --unavailable-partitions --tree tree.json`,
 		RunE: answering(describeTopics),
 	}, znodeFlags(), settingsFlags(), topicFlags(),
-		toggle("unavailable-partitions", "only partitions that are not online"),
-		toggle("under-replicated-partitions", "only partitions with out-of-sync replicas"),
-		toggle("under-min-isr-partitions", "only online partitions with fewer in-sync replicas than min.insync.replicas"),
-		toggle("at-min-isr-partitions", "only online partitions whose ISR size equals min.insync.replicas"),
-		toggle("topics-with-overrides", "only topics with config overrides, without their partitions"),
-		text("where", "FILTER", "only partitions that match a filter such as 'isr<3 broker:2'; see kstate help filters"),
-		jsonFlag())
+		boolFlag("unavailable-partitions", "only partitions that are not online"),
+		boolFlag("under-replicated-partitions", "only partitions with out-of-sync replicas"),
+		boolFlag("under-min-isr-partitions", "only online partitions with fewer in-sync replicas than min.insync.replicas"),
+		boolFlag("at-min-isr-partitions", "only online partitions whose ISR size equals min.insync.replicas"),
+		boolFlag("topics-with-overrides", "only topics with config overrides, without their partitions"),
+		stringFlag("where", "FILTER", "only partitions that match a filter such as 'isr<3 broker:2'; see kstate help filters"),
+		jsonFlags())
 }
 
 func describeTopics(inv *invocation) error {

@@ -22,11 +22,11 @@ func topicsCreateCommand() *cobra.Command {
 		Example:     `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
 		RunE:        running(withTopic(createTopic)),
 	},
-		text("topic", "TOPIC", "topic name (alternative to the argument)"),
-		number("partitions", "N", 1, unbounded, "number of partitions"),
-		number("replication-factor", "N", 1, 32767, "number of replicas per partition"),
+		stringFlag("topic", "TOPIC", "topic name (alternative to the argument)"),
+		intFlag("partitions", "N", 1, unbounded, "number of partitions"),
+		intFlag("replication-factor", "N", 1, 32767, "number of replicas per partition"),
 		assignmentFlag(),
-		repeated(text("config", "KEY=VALUE", "set a topic config")),
+		repeated(stringFlag("config", "KEY=VALUE", "set a topic config")),
 		askFlags(), changeFlags())
 }
 
@@ -41,7 +41,7 @@ func topicsAlterCommand() *cobra.Command {
 		RunE:              running(withTopic(alterTopic)),
 	},
 		topicFlag("topic name (alternative to the argument)"),
-		number("partitions", "N", 1, unbounded, "new total number of partitions"),
+		intFlag("partitions", "N", 1, unbounded, "new total number of partitions"),
 		assignmentFlag(), askFlags(), changeFlags())
 }
 
@@ -59,13 +59,13 @@ Use --cancel to stop a stuck deletion and keep the topic. kstate first shows wha
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        running(withTopic(deleteTopics)),
 	}, repeated(topicFlag("topic name (alternative "+
-		"to the argument)")), toggle("cancel", "cancel the deletion and keep the topic"), askFlags(), changeFlags())
+		"to the argument)")), boolFlag("cancel", "cancel the deletion and keep the topic"), askFlags(), changeFlags())
 }
 
 // withTopic requires a topic, and turns the arguments into --topic.
 func withTopic(run func(*invocation) error) func(*invocation) error {
 	return func(inv *invocation) error {
-		several := inv.command.Flags().Lookup("topic").Value.(*value).repeat
+		several := inv.command.Flags().Lookup("topic").Value.(*flagValue).repeatable
 		switch {
 		case inv.has("topic") && len(inv.args) > 0: // a stray word must not become a topic to delete
 			return inv.usageErrorf("name topics either as arguments or with --topic, not both")
@@ -82,7 +82,7 @@ func withTopic(run func(*invocation) error) func(*invocation) error {
 }
 
 func assignmentFlag() flags {
-	return normalized(text("replica-assignment", "1:2,2:3", "assign replicas manually, with colons between brokers and commas between "+
+	return withNormalizer(stringFlag("replica-assignment", "1:2,2:3", "assign replicas manually, with colons between brokers and commas between "+
 		"partitions"), trimComma)
 }
 

@@ -26,7 +26,7 @@ func versionCommand() *cobra.Command {
 			_, err := fmt.Fprintln(inv.console.out, "kstate", version())
 			return err
 		}),
-	}, jsonFlag())
+	}, jsonFlags())
 }
 
 // buildInfo identifies a kstate binary by its release, commit, Go version and platform.

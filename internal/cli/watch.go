@@ -34,7 +34,7 @@ The command runs until you press Ctrl-C or the program reading its output exits.
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    running(runWatch),
 	}, zookeeperFlags(), settingsFlags(), brokerFlags(),
-		toggle("json", "print JSON (the default)"), word("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
+		boolFlag("json", "print JSON (the default)"), choiceFlag("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
 }
 
 func runWatch(inv *invocation) error {

@@ -48,8 +48,8 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		Annotations:       whyExits.annotations(),
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
 		RunE:              answering(func(inv *invocation) error { return why(inv, kind) }),
-	}, sourceFlags(), subjectFlags(kind), jsonFlag(),
-		number("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every "+
+	}, sourceFlags(), subjectFlags(kind), jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every "+
 			"remedy command"))
 }
 
@@ -67,7 +67,7 @@ func subjectFlags(kind model.SubjectKind) (list flags) {
 		if usage := "the " + part.flag + " (alternative to the argument)"; part.flag == "topic" {
 			list = append(list, topicFlag(usage)...)
 		} else {
-			list = append(list, number(part.flag, "N", 0, unbounded, usage)...)
+			list = append(list, intFlag(part.flag, "N", 0, unbounded, usage)...)
 		}
 	}
 	return list

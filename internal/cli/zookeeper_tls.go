@@ -17,12 +17,12 @@ import (
 // zookeeperTLSFlags say how to encrypt the connection to ZooKeeper.
 func zookeeperTLSFlags() flags {
 	return slices.Concat(
-		file("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: the settings in --properties)"),
-		toggle("zookeeper-tls", "connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files"),
-		file("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
-		file("zookeeper-tls-cert", "PEM", "client certificate"),
-		file("zookeeper-tls-key", "PEM", "private key for the client certificate"),
-		repeated(text("zookeeper-tls-server-name", "NAME", "verify server certificates against this name instead of the host name")))
+		fileFlag("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: the settings in --properties)"),
+		boolFlag("zookeeper-tls", "connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files"),
+		fileFlag("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
+		fileFlag("zookeeper-tls-cert", "PEM", "client certificate"),
+		fileFlag("zookeeper-tls-key", "PEM", "private key for the client certificate"),
+		repeated(stringFlag("zookeeper-tls-server-name", "NAME", "verify server certificates against this name instead of the host name")))
 }
 
 // addTLS sets up TLS to these servers. Each part comes from its flag, or else from the settings.
