@@ -48,7 +48,7 @@ const askPeriod = 5 * time.Second
 
 // pollerOf asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
 func pollerOf(inv *invocation) (*analysis.Poller, error) {
-	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.typed) {
+	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.onCommandLine) {
 		return nil, inv.usageErrorf("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
 	}
 	p, err := newProber(inv)
@@ -113,7 +113,7 @@ func askingArguments(inv *invocation, answers state.BrokerAnswers) (arguments st
 	if ids := answers.IDs(); len(ids) > 0 && (inv.has("listener-name") || inv.has("bootstrap-server")) {
 		arguments += " --listener-name " + model.QuoteTopic(answers.Brokers[ids[0]].Listener)
 	}
-	if inv.typed("command-config") {
+	if inv.onCommandLine("command-config") {
 		arguments += " --command-config " + model.QuoteTopic(inv.text("command-config"))
 	}
 	return arguments

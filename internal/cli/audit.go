@@ -59,9 +59,9 @@ func runAudit(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if len(a.Findings) == 0 && len(inv.unsure) > 0 && !inv.has("json") {
+	if len(a.Findings) == 0 && len(inv.doubts) > 0 && !inv.has("json") {
 		fmt.Fprintln(inv.console.out, rules.Size(a.Cluster))
-		return inv.uncertain(inv.unsure[0])
+		return inv.uncertainResultError(inv.doubts[0])
 	}
 	a.Target = commandTarget(inv, from, a.Snapshot.Brokers)
 	trying := a.CountTries(inv.ctx)
@@ -71,7 +71,7 @@ func runAudit(inv *invocation) error {
 		return err
 	}
 	suggestLab(inv, a.Cluster.View())
-	v := a.Verdict(severityOf(inv), inv.unsure)
+	v := a.Verdict(severityOf(inv), inv.doubts)
 	switch doubt := source.CheckTrustworthy(from.String(), a.Cluster); {
 	case isCertain(v.Healthy == state.No, a.Cluster):
 		return &exitCode{code: exitFound}

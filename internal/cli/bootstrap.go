@@ -52,8 +52,8 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 	if !inv.has("command-config") {
 		return security.Channel{Protocol: security.Plaintext}, nil
 	}
-	if inv.files.client != nil {
-		return *inv.files.client, nil
+	if inv.fileCache.client != nil {
+		return *inv.fileCache.client, nil
 	}
 	settings, err := securitySettings(inv, "command-config")
 	if err != nil {
@@ -66,7 +66,7 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 	if _, given := settings.Values["security.protocol"]; !given {
 		inv.say(fmt.Sprintf("--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not authenticate", settings.Origin))
 	}
-	inv.files.client = &how
+	inv.fileCache.client = &how
 	return how, nil
 }
 

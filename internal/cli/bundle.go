@@ -42,11 +42,11 @@ func bundle(inv *invocation) (err error) {
 		return err
 	}
 	opt := replay.BundleOptions{Last: inv.duration("minutes", 15*time.Minute), Bytes: int64(inv.number("history-size", bundleMB)) << 20,
-		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: append([]string{}, inv.given["mask"]...)}}
+		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: append([]string{}, inv.flagValues["mask"]...)}}
 	switch {
 	case inv.has("zookeeper-data") && !inv.has("journal"):
 		err = cmp.Or(oneSource(inv), checkChroot(inv))
-		opt.Past = &replay.PastOptions{Data: inv.filesNamed(inv.given["zookeeper-data"]), ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
+		opt.Past = &replay.PastOptions{Data: inv.filesNamed(inv.flagValues["zookeeper-data"]), ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
 	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
 		opt.Cluster, err = sourceOf(inv)
 	}

@@ -223,7 +223,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 }
 
 func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
-	if err := inv.mayWrite(); err != nil && !inv.has("dry-run") {
+	if err := inv.checkWritable(); err != nil && !inv.has("dry-run") {
 		return source.Tag(errReadOnly, err)
 	}
 	opt, err := zookeeperOptions(inv)
@@ -333,7 +333,7 @@ func (c *change) say(text ...term.Span) {
 }
 
 func (c *change) ask(plan *model.Plan) (string, error) {
-	return c.inv.ask(c.human(), func(p *term.Printer) {
+	return c.inv.prompt(c.human(), func(p *term.Printer) {
 		if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
 			p.Prompt(term.Plain.Of(plan.RiskText() + " "))
 		}
@@ -341,9 +341,9 @@ func (c *change) ask(plan *model.Plan) (string, error) {
 	})
 }
 
-// ask returns what the operator types. It also returns after Ctrl-C, although the read
+// prompt returns what the operator types. It also returns after Ctrl-C, although the read
 // itself can't be stopped.
-func (inv *invocation) ask(out io.Writer, question func(*term.Printer)) (string, error) {
+func (inv *invocation) prompt(out io.Writer, question func(*term.Printer)) (string, error) {
 	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
 		return "", inv.usageErrorf("cannot ask for confirmation because standard input is not a terminal; pass --yes to skip the prompt")
 	}
@@ -359,7 +359,7 @@ func (inv *invocation) ask(out io.Writer, question func(*term.Printer)) (string,
 	}()
 	select {
 	case typed = <-read:
-		inv.status.Answered()
+		inv.statusLine.Answered()
 	case <-inv.ctx.Done():
 	}
 	switch {

@@ -144,11 +144,11 @@ func (c *change) sayHowToRestore(file string) {
 // brokerFlagsOf repeat a command's way to the brokers.
 func brokerFlagsOf(inv *invocation) (flags string) {
 	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
-		if inv.typed(name) {
+		if inv.onCommandLine(name) {
 			flags += " --" + name + " " + model.QuoteTopic(inv.text(name))
 		}
 	}
-	if flags == "" && slices.ContainsFunc(askingFlags, inv.typed) {
+	if flags == "" && slices.ContainsFunc(askingFlags, inv.onCommandLine) {
 		return " --ask-brokers"
 	}
 	return flags

@@ -16,7 +16,7 @@ func TestACommandWithoutATaskIsNotSilent(t *testing.T) {
 	terminal := &term.Terminal{Writer: &clitest.Trigger{Text: "working", Do: func() { close(shown) }}}
 	inv := &invocation{ctx: t.Context(), command: newGroup("topics", ""), console: console{out: io.Discard, err: terminal}}
 	inv.showProgress()
-	defer inv.working.End()
+	defer inv.workingTask.End()
 	select {
 	case <-shown:
 	case <-time.After(labtest.Timeout):

@@ -77,11 +77,11 @@ func evaluate(inv *invocation) (*checked, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range inv.given["ignore"] {
+	for _, text := range inv.flagValues["ignore"] {
 		ignore, _ := audit.ParseIgnore(text) // the flag has already checked its value
 		a.Ignore = append(a.Ignore, ignore)
 	}
-	v := a.Verdict(severityOf(inv), inv.unsure)
+	v := a.Verdict(severityOf(inv), inv.doubts)
 	aboutHealth := !inv.has("if-down") && !inv.has("if-down-rack")
 	if doubt := source.CheckTrustworthy(from.String(), a.Cluster); doubt != nil && !isCertain(aboutHealth && v.Healthy == state.No, a.Cluster) {
 		return nil, doubt
@@ -97,12 +97,12 @@ func evaluate(inv *invocation) (*checked, error) {
 	case c.IfDown != nil:
 		c.Ignored += len(c.IfDown.Ignored)
 	case v.Healthy == state.Undecided && missing != nil && missing.Reason == state.PermissionDenied:
-		return nil, source.Tag(source.ErrNoPermission, inv.uncertain(v.Doubt))
+		return nil, source.Tag(source.ErrNoPermission, inv.uncertainResultError(v.Doubt))
 	case v.Healthy == state.Undecided:
-		return nil, inv.uncertain(v.Doubt)
+		return nil, inv.uncertainResultError(v.Doubt)
 	}
-	if c.passed() && len(inv.unsure) > 0 {
-		return nil, inv.uncertain(inv.unsure[0])
+	if c.passed() && len(inv.doubts) > 0 {
+		return nil, inv.uncertainResultError(inv.doubts[0])
 	}
 	return c, nil
 }

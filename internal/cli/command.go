@@ -46,8 +46,8 @@ func registerCompletions(c *cobra.Command) {
 // running makes a RunE for cobra. The command accepts arguments only if its Use names some.
 func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
-		inv := invocationOf(c, args)
-		if err := inv.check(); err != nil {
+		inv := newInvocation(c, args)
+		if err := inv.validateCommandLine(); err != nil {
 			return inv.withSourceHint(err)
 		}
 		inv.resolveFormat()
@@ -55,8 +55,8 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 			return err
 		}
 		inv.showProgress()
-		defer inv.working.End()
-		defer inv.status.Close()
+		defer inv.workingTask.End()
+		defer inv.statusLine.Close()
 		inv.sayUnknownOverrides()
 		inv.sayZone()
 		if !inv.has("json") || printsStream(c) {
@@ -74,7 +74,7 @@ func (inv *invocation) execute(run func(*invocation) error) error {
 		return err
 	}
 	err := inv.withOrigins(inv.withSourceHint(run(inv)))
-	if err == nil && len(inv.unsure) > 0 {
+	if err == nil && len(inv.doubts) > 0 {
 		return &exitCode{code: exitUnknown}
 	}
 	return err
@@ -151,41 +151,41 @@ func nameOf(c *cobra.Command) string {
 
 // An invocation holds the parsed command line and other state for one run of a command.
 type invocation struct {
-	ctx     context.Context
-	console console
-	command *cobra.Command
-	args    []string
-	given   map[string][]string // values by flag name, in their order
-	unsure  []string            // why what was read may not be the cluster as it is; see openPast and doubt
-	doubted bool                // doubt has printed a reason
-	files   loginFiles
-	status  *term.StatusLine // nil without a terminal
-	working *progress.Task   // see showProgress; may be nil
+	ctx          context.Context
+	console      console
+	command      *cobra.Command
+	args         []string
+	flagValues   map[string][]string // values by flag name, in their order
+	doubts       []string            // why what was read may not be the cluster as it is; see openPast and doubt
+	doubtPrinted bool                // doubt has printed a reason
+	fileCache    connectionFileCache
+	statusLine   *term.StatusLine // nil without a terminal
+	workingTask  *progress.Task   // see showProgress; may be nil
 
 	briefPlan bool // --dry-run was not typed, but follows from --out, so a terminal does not get the whole plan
 
 	failedAttempt atomic.Pointer[zkwatch.State] // to connect; nil while there is a connection
 
-	defaults           map[string]string // for each flag in given that was not typed, where it is from
-	addressInSettings  bool              // --zookeeper is from zookeeper.connect
-	context            contextInUse      // zero if there is none
-	readOnlyBy         string            // the context that forbids all writes; it may be one that is not in use
-	readOnlyEverywhere bool              // by KSTATE_READ_ONLY
+	flagOrigins       map[string]string // for each flag in given that was not typed, where it is from
+	addressInSettings bool              // --zookeeper is from zookeeper.connect
+	context           contextInUse      // zero if there is none
+	readOnlyContext   string            // the context that forbids all writes; it may be one that is not in use
+	readOnlyByEnv     bool              // by KSTATE_READ_ONLY
 }
 
-func invocationOf(c *cobra.Command, args []string) *invocation {
+func newInvocation(c *cobra.Command, args []string) *invocation {
 	inv := &invocation{ctx: c.Context(), console: console{c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()}, command: c, args: args,
-		given: map[string][]string{}, defaults: map[string]string{}}
+		flagValues: map[string][]string{}, flagOrigins: map[string]string{}}
 	c.Flags().Visit(func(f *pflag.Flag) {
 		if v, ok := f.Value.(*flagValue); ok { // cobra itself adds --help
-			inv.given[f.Name] = v.values
+			inv.flagValues[f.Name] = v.values
 		}
 	})
 	return inv
 }
 
-// check finds mistakes that cobra doesn't check.
-func (inv *invocation) check() error {
+// validateCommandLine finds mistakes that cobra doesn't check.
+func (inv *invocation) validateCommandLine() error {
 	c := inv.command
 	var twice string
 	c.Flags().Visit(func(f *pflag.Flag) {
@@ -214,11 +214,11 @@ func (inv *invocation) check() error {
 }
 
 // has reports whether a flag was given.
-func (inv *invocation) has(name string) bool { return len(inv.given[name]) > 0 }
+func (inv *invocation) has(name string) bool { return len(inv.flagValues[name]) > 0 }
 
 // text is the last value of a flag, or "".
 func (inv *invocation) text(name string) string {
-	if v := inv.given[name]; len(v) > 0 {
+	if v := inv.flagValues[name]; len(v) > 0 {
 		return v[len(v)-1]
 	}
 	return ""

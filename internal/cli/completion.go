@@ -52,7 +52,7 @@ func childNames(parent, suffix string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(c.Context(), completionTimeout)
 		defer cancel()
-		inv := invocationOf(c, args)
+		inv := newInvocation(c, args)
 		inv.ctx = ctx
 		found := make(chan []string, 1)
 		go func() { found <- childrenOf(inv, parent) }()

@@ -58,9 +58,9 @@ func loadContext(name string) (contextInUse, layer, error) {
 	return contextInUse{name, c.ClusterID, c.ReadOnly, c.Connect}, saved, nil
 }
 
-func (inv *invocation) use(c contextInUse) {
+func (inv *invocation) useContext(c contextInUse) {
 	if inv.context = c; c.readOnly {
-		inv.readOnlyBy = c.name
+		inv.readOnlyContext = c.name
 	}
 }
 
@@ -116,28 +116,28 @@ func absolute(path string) string {
 	return path
 }
 
-func (inv *invocation) readOnly() bool { return inv.readOnlyEverywhere || inv.readOnlyBy != "" }
+func (inv *invocation) readOnly() bool { return inv.readOnlyByEnv || inv.readOnlyContext != "" }
 
 // withoutID says which guard a context lacks.
 func withoutID(name string) string {
 	return fmt.Sprintf("context %s does not know its cluster's id, so it would not notice another cluster at its address. To learn it: kstate context test %[1]s", name)
 }
 
-// mayWrite refuses early and in plain words what the gates of the connections would refuse later. It warns if
+// checkWritable refuses early and in plain words what the gates of the connections would refuse later. It warns if
 // a context can't guard the write.
-func (inv *invocation) mayWrite() error {
+func (inv *invocation) checkWritable() error {
 	switch {
-	case inv.readOnlyEverywhere:
+	case inv.readOnlyByEnv:
 		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", variableOf("read-only"), nameOf(inv.command))
-	case inv.readOnlyBy == "":
+	case inv.readOnlyContext == "":
 		if inv.context.name != "" && inv.context.clusterID == "" {
 			inv.say(withoutID(inv.context.name))
 		}
 		return nil
 	case inv.context.name == "":
-		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s", variableOf("context"), inv.readOnlyBy, contexts.None)
+		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s", variableOf("context"), inv.readOnlyContext, contexts.None)
 	case inv.command.Flags().Lookup("dry-run") != nil:
-		return fmt.Errorf("nothing was written: context %s is read-only. --dry-run shows the plan", inv.readOnlyBy)
+		return fmt.Errorf("nothing was written: context %s is read-only. --dry-run shows the plan", inv.readOnlyContext)
 	}
-	return fmt.Errorf("context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s", inv.readOnlyBy, nameOf(inv.command))
+	return fmt.Errorf("context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s", inv.readOnlyContext, nameOf(inv.command))
 }

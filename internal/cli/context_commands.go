@@ -260,7 +260,7 @@ func sayWhatIsNotSaved(inv *invocation) {
 
 // flagsToSave are the connection flags of the command line.
 func flagsToSave(inv *invocation) (layer, error) {
-	if err := inv.addAddress(); err != nil {
+	if err := inv.addAddressFromSettings(); err != nil {
 		return nil, err
 	}
 	if !inv.has("zookeeper") {
@@ -269,7 +269,7 @@ func flagsToSave(inv *invocation) (layer, error) {
 	given := layer{}
 	for _, f := range connectionFlags() {
 		if inv.has(f.Name) {
-			given[f.Name] = inv.given[f.Name]
+			given[f.Name] = inv.flagValues[f.Name]
 		}
 	}
 	saved, err := storable(given, absolute)
@@ -297,8 +297,8 @@ func testContext(inv *invocation) error {
 	// As a command that reads a cluster would, with --context and nothing else.
 	reader := withFlags(&cobra.Command{Use: inv.command.Use}, sourceFlags())
 	inv.command.Parent().AddCommand(reader) // for its name in errors
-	as := invocationOf(reader, nil)
-	as.ctx, as.console, as.given["context"] = inv.ctx, inv.console, []string{name}
+	as := newInvocation(reader, nil)
+	as.ctx, as.console, as.flagValues["context"] = inv.ctx, inv.console, []string{name}
 	if err := as.addDefaults(); err != nil {
 		return err
 	}
@@ -363,7 +363,7 @@ func tryConnection(inv *invocation, from source.Source) (id string, err error) {
 	if answers := cluster.BrokerAnswers(); answers.Asked() {
 		printContacts(out, answers, live.Brokers.Channel)
 	}
-	if len(inv.unsure) > 0 { // it was said already
+	if len(inv.doubts) > 0 { // it was said already
 		err = &exitCode{exitUnknown, errors.New("the connection only partly works")}
 	}
 	return id, errors.Join(out.Flush(), err)

@@ -42,7 +42,7 @@ func flagsAfterDefaults(t *testing.T, line string) (flags, said string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inv, stderr := invocationOf(c, nil), &strings.Builder{}
+	inv, stderr := newInvocation(c, nil), &strings.Builder{}
 	inv.console.err = stderr
 	if err := inv.addDefaults(); err != nil {
 		return "refused", err.Error()
@@ -214,9 +214,9 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	broker, _ := d.Cluster().Cluster().Broker(1).Address()
-	inv := invocationOf(adminCommand(), nil)
-	inv.given["zookeeper"], inv.given["bootstrap-server"] = []string{"z"}, []string{fmt.Sprintf("%s:%d", broker.Host, broker.Port)}
-	inv.use(contextInUse{name: "prod", clusterID: "P", readOnly: true})
+	inv := newInvocation(adminCommand(), nil)
+	inv.flagValues["zookeeper"], inv.flagValues["bootstrap-server"] = []string{"z"}, []string{fmt.Sprintf("%s:%d", broker.Host, broker.Port)}
+	inv.useContext(contextInUse{name: "prod", clusterID: "P", readOnly: true})
 	if opt, err := zookeeperOptions(inv); err != nil || !opt.ReadOnly || opt.ClusterID != "P" {
 		t.Errorf("%+v, %v", opt, err)
 	}

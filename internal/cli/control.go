@@ -68,7 +68,7 @@ kstate takes the controller's configuration from the brokers; --properties and -
 }
 
 func runControl(inv *invocation) error {
-	if err := inv.mayWrite(); err != nil {
+	if err := inv.checkWritable(); err != nil {
 		return err
 	}
 	s, err := controllerSettings(inv)
@@ -135,7 +135,7 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 	var out []env.Listener
 	var missing, unmapped []string
 	names := []string{}
-	for _, text := range inv.given["listener"] {
+	for _, text := range inv.flagValues["listener"] {
 		name, address, named := strings.Cut(text, "://")
 		if !named {
 			name, address = "PLAINTEXT", text

@@ -12,7 +12,7 @@ func TestOverride(t *testing.T) {
 	if err := os.WriteFile(file, []byte("num.partitions=4\nbroker.rack=r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	inv := &invocation{command: controlCommand(), given: map[string][]string{"properties": {file}, "override": {"num.partitions=8", "anything=else"}}}
+	inv := &invocation{command: controlCommand(), flagValues: map[string][]string{"properties": {file}, "override": {"num.partitions=8", "anything=else"}}}
 	s, err := controllerSettings(inv)
 	if err != nil {
 		t.Fatal(err)

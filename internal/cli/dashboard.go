@@ -49,7 +49,7 @@ func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOpti
 			return opt, err
 		}
 	}
-	for _, when := range inv.given["break"] {
+	for _, when := range inv.flagValues["break"] {
 		if err := opt.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); err != nil {
 			return opt, inv.usageErrorf("--break %s: %v", when, err)
 		}
@@ -92,8 +92,8 @@ func show(inv *invocation, s app.Screen) error {
 
 // draw runs the dashboard until the operator quits or ctx ends.
 func draw(ctx context.Context, inv *invocation, s app.Screen) error {
-	inv.status.Close()
-	inv.working.End()
+	inv.statusLine.Close()
+	inv.workingTask.End()
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
 		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), NoMotion: inv.has("no-motion"),
 		ClusterFlags: clusterFlagsOf(inv)})

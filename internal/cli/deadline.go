@@ -14,7 +14,7 @@ import (
 // withDeadline lets --timeout end a command, as Ctrl-C would.
 func withDeadline(run func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
-		if timeout := invocationOf(c, args).duration("timeout", 0); timeout > 0 {
+		if timeout := newInvocation(c, args).duration("timeout", 0); timeout > 0 {
 			ctx, cancel := context.WithTimeoutCause(c.Context(), timeout, fmt.Errorf("%w: no response within %s", errTimeout, timeout))
 			defer cancel()
 			c.SetContext(ctx)
@@ -23,8 +23,8 @@ func withDeadline(run func(*cobra.Command, []string) error) func(*cobra.Command,
 	}
 }
 
-// whyStopped is the error of a command whose context has ended.
-func (inv *invocation) whyStopped() error {
+// cancellationError is the error of a command whose context has ended.
+func (inv *invocation) cancellationError() error {
 	cause := context.Cause(inv.ctx)
 	if !errors.Is(cause, errTimeout) {
 		return errInterrupted
@@ -35,8 +35,8 @@ func (inv *invocation) whyStopped() error {
 	return source.Unknown(cause)
 }
 
-// noteAttempt keeps a wrong port from looking like a slow cluster when the time is up.
-func (inv *invocation) noteAttempt(s zkwatch.State) {
+// recordConnectAttempt keeps a wrong port from looking like a slow cluster when the time is up.
+func (inv *invocation) recordConnectAttempt(s zkwatch.State) {
 	if s.Phase == zkwatch.Connected {
 		inv.failedAttempt.Store(nil)
 	} else if s.Err != nil && inv.ctx.Err() == nil {

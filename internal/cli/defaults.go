@@ -42,7 +42,7 @@ func (inv *invocation) addDefaults() error {
 		return nil
 	}
 	address := inv.addressFlag()
-	if address == "" && inv.namesContext() {
+	if address == "" && inv.hasContextFlag() {
 		return inv.usageErrorf("pass only one of --context, --tree and --zookeeper-data")
 	}
 	if address == "" {
@@ -54,7 +54,7 @@ func (inv *invocation) addDefaults() error {
 // addDefaultsFor is addDefaults for the live cluster at the address in this flag.
 func (inv *invocation) addDefaultsFor(address string) (err error) {
 	inv.sayUnknownVariables()
-	if inv.readOnlyEverywhere, err = inv.readOnlyVariable(); err != nil {
+	if inv.readOnlyByEnv, err = inv.readOnlyVariable(); err != nil {
 		return err
 	}
 	env, typed := environment(), inv.text(address)
@@ -62,26 +62,26 @@ func (inv *invocation) addDefaultsFor(address string) (err error) {
 	if err != nil {
 		return err
 	}
-	if inv.namesContext() {
-		env = inv.unlessOtherCluster(env, saved)
+	if inv.hasContextFlag() {
+		env = inv.envForContext(env, saved)
 	} else if typed != "" && env["zookeeper"] != nil && !sameAddress(typed, env.text("zookeeper")) {
 		maps.DeleteFunc(env, func(flag string, _ contexts.Values) bool { return slices.Contains(namingFlags, flag) })
 	}
-	if err := inv.fill(address, env, variableOf); err != nil {
+	if err := inv.fillFlags(address, env, variableOf); err != nil {
 		return err
 	}
 	propertiesGiven := inv.has("properties")
-	if err := inv.fill(address, saved, func(string) string { return "context " + inv.context.name }); err != nil {
+	if err := inv.fillFlags(address, saved, func(string) string { return "context " + inv.context.name }); err != nil {
 		return err
 	}
 	if err := inv.checkProperties(address, !propertiesGiven); err != nil || address != "zookeeper" {
 		return err
 	}
-	return inv.addAddress()
+	return inv.addAddressFromSettings()
 }
 
-// namesContext reports whether the command line itself chooses a context.
-func (inv *invocation) namesContext() bool {
+// hasContextFlag reports whether the command line itself chooses a context.
+func (inv *invocation) hasContextFlag() bool {
 	return inv.has("context") && inv.text("context") != contexts.None
 }
 
@@ -92,13 +92,13 @@ func (inv *invocation) addressFlag() string {
 	case all.Lookup("context") == nil:
 		return ""
 	case all.Lookup("fork") != nil:
-		if inv.has("fork") || inv.namesContext() {
+		if inv.has("fork") || inv.hasContextFlag() {
 			return "fork"
 		}
 		return ""
 	case inv.has("tree"), inv.has("zookeeper-data"):
 		return ""
-	case nameOf(inv.command) == "bundle" && inv.has("journal") && !inv.has("zookeeper") && !inv.namesContext(): // the journal has the tree
+	case nameOf(inv.command) == "bundle" && inv.has("journal") && !inv.has("zookeeper") && !inv.hasContextFlag(): // the journal has the tree
 		return ""
 	}
 	return "zookeeper"
@@ -123,7 +123,7 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 	case elsewhere && !inv.has("context"):
 		inv.say(fmt.Sprintf("context %s from %s is not used, because it has another address", name, variableOf("context")))
 		if c.readOnly { // this may be the same cluster under another name
-			inv.readOnlyBy = name
+			inv.readOnlyContext = name
 		}
 		return nil, nil
 	case elsewhere && c.clusterID == "":
@@ -131,13 +131,13 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 	case typed == "" && !inv.has("context") && env["zookeeper"] != nil && !sameAddress(env.text("zookeeper"), at):
 		return nil, inv.usageErrorf("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper", variableOf("context"), variableOf("zookeeper"))
 	}
-	inv.use(c)
+	inv.useContext(c)
 	return saved, nil
 }
 
-// unlessOtherCluster is the environment, or nothing if that names another cluster than --context does: then
+// envForContext is the environment, or nothing if that names another cluster than --context does: then
 // its login is for that cluster, too.
-func (inv *invocation) unlessOtherCluster(env, saved layer) layer {
+func (inv *invocation) envForContext(env, saved layer) layer {
 	for _, flag := range namingFlags {
 		same := env.text(flag) == saved.text(flag) || flag == "zookeeper" && sameAddress(env.text(flag), saved.text(flag))
 		if env[flag] != nil && !same {
@@ -164,22 +164,22 @@ func sameAddress(a, b string) bool {
 	return errX == nil && errY == nil && x.String() == y.String()
 }
 
-// fill gives their values to the flags of this command that have none yet. origin names where a value is from.
-func (inv *invocation) fill(address string, from layer, origin func(flag string) string) error {
+// fillFlags gives their values to the flags of this command that have none yet. origin names where a value is from.
+func (inv *invocation) fillFlags(address string, from layer, origin func(flag string) string) error {
 	for _, flag := range slices.Sorted(maps.Keys(from)) {
 		name := flag
 		if flag == "zookeeper" {
 			name = address
 		}
 		f := inv.command.Flags().Lookup(name)
-		if f == nil || inv.has(name) || inv.defaults[name] != "" {
+		if f == nil || inv.has(name) || inv.flagOrigins[name] != "" {
 			continue
 		}
 		values, err := asGiven(f, from[flag])
 		if err != nil {
 			return inv.usageErrorf("%s: --%s %v", origin(flag), flag, err)
 		}
-		inv.given[name], inv.defaults[name] = values, origin(flag)
+		inv.flagValues[name], inv.flagOrigins[name] = values, origin(flag)
 	}
 	return nil
 }
@@ -211,7 +211,7 @@ func asGiven(f *pflag.Flag, values contexts.Values) ([]string, error) {
 // another. A cluster may have several addresses: the operator says so by typing one, or by saving it
 // with the file. ofContext tells that --properties, if there is one, is the context's own.
 func (inv *invocation) checkProperties(address string, ofContext bool) error {
-	if !inv.has(address) || inv.typed(address) && inv.defaults["properties"] == "" {
+	if !inv.has(address) || inv.onCommandLine(address) && inv.flagOrigins["properties"] == "" {
 		return nil
 	}
 	b, _, err := connectionSettings(inv)
@@ -226,17 +226,19 @@ func (inv *invocation) checkProperties(address string, ofContext bool) error {
 	case ofContext && setting.Source != config.OverrideSource:
 		inv.say(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace", inv.context.name, at, inv.text("properties"), connect))
 	case sharesServer(connect, at):
-	case inv.typed(address):
-		inv.say(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.defaults["properties"], at, connect))
+	case inv.onCommandLine(address):
+		inv.say(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.flagOrigins["properties"], at, connect))
 	default:
 		return inv.usageErrorf("which cluster? zookeeper.connect in %s and %s have different addresses: %s and %s. If they are the same cluster, add --%s %[4]s",
-			setting.Source, inv.defaults[address], connect, at, address)
+			setting.Source, inv.flagOrigins[address], connect, at, address)
 	}
 	return nil
 }
 
-// typed reports whether a flag is on the command line itself.
-func (inv *invocation) typed(name string) bool { return inv.has(name) && inv.defaults[name] == "" }
+// onCommandLine reports whether a flag is on the command line itself.
+func (inv *invocation) onCommandLine(name string) bool {
+	return inv.has(name) && inv.flagOrigins[name] == ""
+}
 
 // withOrigins adds to an error where the flags are from that the operator has not typed, and which to change.
 func (inv *invocation) withOrigins(err error) error {
@@ -247,9 +249,9 @@ func (inv *invocation) withOrigins(err error) error {
 		return &notedError{err, fmt.Sprintf("context %s is for another cluster: check the address, or save it again with --replace", inv.context.name)}
 	}
 	byOrigin := map[string][]string{}
-	for _, name := range slices.Sorted(maps.Keys(inv.defaults)) {
+	for _, name := range slices.Sorted(maps.Keys(inv.flagOrigins)) {
 		if inv.has(name) && (name != "zookeeper" || !inv.addressInSettings) { // that is what --properties is for
-			byOrigin[inv.defaults[name]] = append(byOrigin[inv.defaults[name]], "--"+name)
+			byOrigin[inv.flagOrigins[name]] = append(byOrigin[inv.flagOrigins[name]], "--"+name)
 		}
 	}
 	var parts []string

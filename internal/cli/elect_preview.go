@@ -74,7 +74,7 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 
 func electPreview(inv *invocation) error {
 	if !inv.has("topic") && !inv.has(electionFile) {
-		inv.given["all"] = []string{"true"}
+		inv.flagValues["all"] = []string{"true"}
 	}
 	strategy, err := electionFlags(inv)
 	if err != nil {

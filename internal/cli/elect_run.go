@@ -63,7 +63,7 @@ func partitionsFlag() flags {
 
 // partitionsOf reads --partition. Each is listed once.
 func partitionsOf(inv *invocation) (partitions []int32) {
-	for _, text := range inv.given["partition"] {
+	for _, text := range inv.flagValues["partition"] {
 		n, _ := strconv.Atoi(text) // the flag has already checked its value
 		partitions = append(partitions, int32(n))
 	}

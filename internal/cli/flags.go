@@ -178,7 +178,7 @@ func brokerListFlag(name, usage string) flags {
 
 // brokers are the values of a brokerListFlag, sorted and each once.
 func (inv *invocation) brokers(name string) (ids []int32) {
-	for _, text := range inv.given[name] {
+	for _, text := range inv.flagValues[name] {
 		some, _ := model.ParseIDs(text, ",") // the flag has already checked its value
 		ids = append(ids, some...)
 	}

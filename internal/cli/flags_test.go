@@ -16,7 +16,7 @@ func TestDurationsTakeUnits(t *testing.T) {
 	} {
 		c, args, _ := commands().Find(strings.Fields(line))
 		err := c.ParseFlags(args)
-		if got := invocationOf(c, nil).duration(strings.TrimPrefix(args[0], "--"), 0); err != nil || got != want {
+		if got := newInvocation(c, nil).duration(strings.TrimPrefix(args[0], "--"), 0); err != nil || got != want {
 			t.Errorf("%s: %v, %v", line, got, err)
 		}
 	}

@@ -42,7 +42,7 @@ func (inv *invocation) withSourceHint(err error) error {
 // sourceHint returns the lines that withSourceHint adds, or "".
 func (inv *invocation) sourceHint() string {
 	readsCluster := inv.command.Flags().Lookup("zookeeper") != nil
-	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.typed)
+	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.onCommandLine)
 
 	// An argument after --override may be a part of a password, which must not be printed.
 	if !readsCluster || namesCluster || inv.has("override") {
@@ -51,7 +51,7 @@ func (inv *invocation) sourceHint() string {
 
 	for i, arg := range inv.args {
 		flag := sourceFlagFor(arg)
-		if flag != "" && !inv.typed(flag) {
+		if flag != "" && !inv.onCommandLine(flag) {
 			return "\nDid you mean this?\n  " + inv.commandWithFlag(i, flag)
 		}
 	}

@@ -68,7 +68,7 @@ func TestPlanningIsNotWaitedFor(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	inv := &invocation{ctx: ctx, command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
-		given: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
+		flagValues: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
 	err := changing(inv, func(*admin.Administrator) (*admin.Operation, error) {
 		interrupt()
 		<-t.Context().Done()
@@ -112,7 +112,7 @@ func TestPlanningCountsItsStages(t *testing.T) {
 	}}
 	a := &admin.Administrator{Ctx: ctx}
 	inv := &invocation{ctx: t.Context(), command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
-		given: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
+		flagValues: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
 	if err := planning(inv, a, func() error { _, err := a.Prepare((*admin.Planner).MoveController); return err }); err != nil {
 		t.Fatal(err)
 	}

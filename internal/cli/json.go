@@ -35,7 +35,7 @@ func jsonFlags() flags {
 func (inv *invocation) resolveFormat() {
 	switch format := inv.text("format"); {
 	case format == formatJSON:
-		inv.given["json"] = []string{"true"}
+		inv.flagValues["json"] = []string{"true"}
 	case format != "" && inv.has("json"):
 		inv.say("--json conflicts with --format " + format + ": printing JSON")
 	}

@@ -159,10 +159,10 @@ func labRole(w, h int, file string) error {
 	if w == 0 {
 		inv := &invocation{ctx: context.Background(), command: labCommand(), console: console{err: os.Stderr}}
 		if addr, ok := strings.CutPrefix(file, "fork:"); ok {
-			inv.given = map[string][]string{"fork": {addr}, "read-rate": {"0"}}
+			inv.flagValues = map[string][]string{"fork": {addr}, "read-rate": {"0"}}
 			opt.Znodes, _, err = fork(inv)
 		} else {
-			inv.given = map[string][]string{"tree": {file}}
+			inv.flagValues = map[string][]string{"tree": {file}}
 			var f *state.Snapshot
 			if f, err = loadTree(inv); err == nil {
 				opt.Znodes = app.LabZnodes(f)

@@ -99,7 +99,7 @@ func serveSource(t *testing.T) *liveSource {
 func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.ForkOrigin, said string) {
 	t.Helper()
 	var errs bytes.Buffer
-	inv := &invocation{ctx: context.Background(), command: labCommand(), given: map[string][]string{"fork": {s.addr}}, console: console{err: &errs}}
+	inv := &invocation{ctx: context.Background(), command: labCommand(), flagValues: map[string][]string{"fork": {s.addr}}, console: console{err: &errs}}
 	znodes, source, err := fork(inv)
 	if err != nil {
 		t.Fatal(err)

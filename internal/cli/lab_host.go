@@ -55,7 +55,7 @@ func checkHostedLabFlags(inv *invocation) error {
 	}
 	for _, f := range forkFlags() {
 		switch {
-		case !inv.has(f.Name), f.Name == "zookeeper-timeout", f.Name == "context" && !inv.namesContext():
+		case !inv.has(f.Name), f.Name == "zookeeper-timeout", f.Name == "context" && !inv.hasContextFlag():
 		case f.Name == "context":
 			return inv.usageErrorf("pass --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper")
 		case f.Name == "read-rate":
@@ -81,7 +81,7 @@ func checkHostedLabFlags(inv *invocation) error {
 
 // refuseReadOnly takes nothing from the current context but its ban on writes, which may be for this very server.
 func refuseReadOnly(inv *invocation) (err error) {
-	inv.readOnlyEverywhere, err = inv.readOnlyVariable()
+	inv.readOnlyByEnv, err = inv.readOnlyVariable()
 	if err != nil {
 		return err
 	}
@@ -91,10 +91,10 @@ func refuseReadOnly(inv *invocation) (err error) {
 			return fmt.Errorf("%s: %w", variableOf("context"), err)
 		}
 		if current.readOnly {
-			inv.readOnlyBy = name
+			inv.readOnlyContext = name
 		}
 	}
-	return inv.mayWrite()
+	return inv.checkWritable()
 }
 
 // runOnHost runs a lab in a new znode of the user's ZooKeeper, and removes that.
@@ -182,7 +182,7 @@ func confirmHost(inv *invocation, at zkwatch.Address) error {
 	if inv.has("yes") {
 		return nil
 	}
-	typed, err := inv.ask(inv.console.err, func(p *term.Printer) {
+	typed, err := inv.prompt(inv.console.err, func(p *term.Printer) {
 		p.Line(term.Plain.Sprintf("The lab will create %s on %s.", at.Chroot, strings.Join(at.Servers, ",")))
 		p.Line(term.Plain.Of("It will write nothing outside that znode and will remove it on exit."))
 		p.Line(term.Plain.Sprintf("It will use at most %d connections and %d partitions.", hosted.MaxConnections, hosted.MaxPartitions))

@@ -28,9 +28,9 @@ func loginFlags() flags {
 			"file, which is safer because other users can see command lines"))
 }
 
-// loginFiles caches the connection settings that an invocation has read from files. Each file is
+// connectionFileCache caches the connection settings that an invocation has read from files. Each file is
 // read only once, because it may be a pipe.
-type loginFiles struct {
+type connectionFileCache struct {
 	properties map[string][]config.Process // by the name of the file
 	java       *security.Java
 	client     *security.Channel // of --command-config
@@ -40,16 +40,16 @@ func systemProperties() jaas.Properties { return jaas.ParseOptions(os.Getenv("KA
 
 // java is what Kafka's tools would get from KAFKA_OPTS, with the file of --jaas.
 func (inv *invocation) java() security.Java {
-	if inv.files.java == nil {
+	if inv.fileCache.java == nil {
 		properties := systemProperties()
 		name := cmp.Or(inv.text("jaas"), properties.FileName())
 		if name == noJAAS {
 			name = ""
 		}
 		java := security.NewJava(properties, name)
-		inv.files.java = &java
+		inv.fileCache.java = &java
 	}
-	return *inv.files.java
+	return *inv.fileCache.java
 }
 
 // hasJAAS reports whether --jaas names a file.

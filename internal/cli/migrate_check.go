@@ -91,7 +91,7 @@ func askedBrokers(inv *invocation) (*client.Client, error) {
 
 // processes reads the files in --properties.
 func processes(inv *invocation) (list []migrate.Process, err error) {
-	for _, name := range inv.given["properties"] {
+	for _, name := range inv.flagValues["properties"] {
 		inFile, err := inv.properties("properties", name)
 		if err != nil {
 			return nil, err

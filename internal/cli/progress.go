@@ -14,13 +14,13 @@ import (
 // silent, inv.working is shown while there is no other task.
 func (inv *invocation) showProgress() {
 	c := &inv.console
-	if inv.status = term.NewStatusLine(c.out, c.err); inv.status != nil {
-		c.out, c.err = inv.status.Share(c.out), inv.status.Share(c.err)
-		inv.ctx = progress.With(inv.ctx, &progress.Board{Show: inv.status.Show})
+	if inv.statusLine = term.NewStatusLine(c.out, c.err); inv.statusLine != nil {
+		c.out, c.err = inv.statusLine.Share(c.out), inv.statusLine.Share(c.err)
+		inv.ctx = progress.With(inv.ctx, &progress.Board{Show: inv.statusLine.Show})
 	}
 	runsUntilStopped := inv.has("headless") || nameOf(inv.command) == "watch"
 	if !runsUntilStopped {
-		inv.working = progress.Begin(inv.ctx, "working", progress.Nothing)
+		inv.workingTask = progress.Begin(inv.ctx, "working", progress.Nothing)
 	}
 }
 
@@ -53,7 +53,7 @@ func untilInterrupted[T any](inv *invocation, work func() (T, error)) (T, error)
 		}
 	case <-inv.ctx.Done():
 	}
-	return none, inv.whyStopped()
+	return none, inv.cancellationError()
 }
 
 // doUntilInterrupted is untilInterrupted for work without a result.
@@ -65,7 +65,7 @@ func doUntilInterrupted(inv *invocation, work func() error) error {
 // interruptedOr is for the error of work that ends by itself at Ctrl-C, and has changed nothing.
 func (inv *invocation) interruptedOr(err error) error {
 	if err != nil && inv.ctx.Err() != nil {
-		return inv.whyStopped()
+		return inv.cancellationError()
 	}
 	return err
 }

@@ -74,7 +74,7 @@ func repairReplicas(inv *invocation) error {
 	if inv.has("out") {
 		repair = (*admin.Administrator).RepairByTool
 		inv.briefPlan = !inv.has("dry-run")
-		inv.given["dry-run"] = []string{"true"}
+		inv.flagValues["dry-run"] = []string{"true"}
 	}
 	var howToRun []string
 	err := changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {

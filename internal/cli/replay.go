@@ -62,9 +62,9 @@ func recordedFlags() flags {
 
 // pastOptions reads them.
 func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
-	opt := replay.PastOptions{Data: inv.filesNamed(inv.given["zookeeper-data"]), At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.say,
+	opt := replay.PastOptions{Data: inv.filesNamed(inv.flagValues["zookeeper-data"]), At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.say,
 		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
-	logs := inv.given["from-state-change-log"]
+	logs := inv.flagValues["from-state-change-log"]
 	switch {
 	case opt.Data != nil && len(logs)+len(files) == 0:
 		return opt, checkChroot(inv)

@@ -28,7 +28,7 @@ func overrideFlag() flags {
 // properties reads a properties file that a flag names. That of --properties may instead have the
 // variables of containers. There is at least one process.
 func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
-	if list, ok := inv.files.properties[name]; ok {
+	if list, ok := inv.fileCache.properties[name]; ok {
 		return list, nil
 	}
 	file, err := config.ParseProperties(inv.file(name))
@@ -39,10 +39,10 @@ func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
 	if err != nil {
 		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))
 	}
-	if inv.files.properties == nil {
-		inv.files.properties = map[string][]config.Process{}
+	if inv.fileCache.properties == nil {
+		inv.fileCache.properties = map[string][]config.Process{}
 	}
-	inv.files.properties[name] = list
+	inv.fileCache.properties[name] = list
 	for _, s := range file.Swallowed {
 		inv.say(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two", flag, name, s.Name, s.Line))
 	}
@@ -83,7 +83,7 @@ func securitySettings(inv *invocation, flag string) (security.Settings, error) {
 // that has zookeeper.connect, or else the first. b may be nil.
 func connectionSettings(inv *invocation) (b *config.Broker, s security.Settings, err error) {
 	var origins []string
-	for _, name := range inv.given["properties"] {
+	for _, name := range inv.flagValues["properties"] {
 		file, err := settingsIn(inv, "properties", name)
 		if err != nil {
 			return nil, s, err
@@ -105,8 +105,8 @@ func connectionSettings(inv *invocation) (b *config.Broker, s security.Settings,
 	return b, s, err
 }
 
-// addAddress takes ZooKeeper's address from the settings, if nothing else has given one.
-func (inv *invocation) addAddress() error {
+// addAddressFromSettings takes ZooKeeper's address from the settings, if nothing else has given one.
+func (inv *invocation) addAddressFromSettings() error {
 	if inv.has("zookeeper") {
 		return nil
 	}
@@ -119,7 +119,7 @@ func (inv *invocation) addAddress() error {
 	case err != nil:
 		return err
 	case connect != "":
-		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{trimServerComma(connect)}, from.Source
+		inv.flagValues["zookeeper"], inv.flagOrigins["zookeeper"] = []string{trimServerComma(connect)}, from.Source
 		inv.addressInSettings = true
 	case inv.has("properties") && b.IsKRaft():
 		return inv.usageErrorf("--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. "+
@@ -140,8 +140,8 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 	}
 	name := inv.text("properties")
 	text := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still unknown"
-	if !config.HasSettings(inv.files.properties[name][0].Values) { // it may have them in a form that kstate does not read
-		inv.doubt(text + ". " + config.GiveSettings)
+	if !config.HasSettings(inv.fileCache.properties[name][0].Values) { // it may have them in a form that kstate does not read
+		inv.reportDoubt(text + ". " + config.GiveSettings)
 	} else if !b.Says() {
 		inv.say(text)
 	}
@@ -150,7 +150,7 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 
 // readSettings reads --properties, and then --override, which wins.
 func readSettings(inv *invocation) (b *config.Broker, err error) {
-	for _, name := range inv.given["properties"] {
+	for _, name := range inv.flagValues["properties"] {
 		inFile, err := settingsIn(inv, "properties", name)
 		if err != nil {
 			return nil, err
@@ -174,7 +174,7 @@ func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 
 // sayUnknownOverrides only warns, because a plugin may have such a setting.
 func (inv *invocation) sayUnknownOverrides() {
-	for _, o := range inv.given["override"] {
+	for _, o := range inv.flagValues["override"] {
 		key, _, isPair := strings.Cut(o, "=")
 		if key = strings.TrimSpace(key); !isPair || key == "" || config.Knows(key) || strings.ContainsAny(key, ": ") { // the last may hold a password
 			continue
@@ -188,7 +188,7 @@ func (inv *invocation) sayUnknownOverrides() {
 }
 
 func addOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
-	for _, o := range inv.given["override"] {
+	for _, o := range inv.flagValues["override"] {
 		k, v, ok := strings.Cut(o, "=")
 		if k = strings.TrimSpace(k); !ok || k == "" { // don't repeat the text, because it may contain a password
 			k, _, _ = strings.Cut(strings.ReplaceAll(k, ":", " "), " ")

@@ -120,7 +120,7 @@ func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
 			return nil, err
 		}
 		if why := snap.Brokers.Unasked(); why != "" {
-			inv.doubt(why)
+			inv.reportDoubt(why)
 		}
 		return source.File{Saved: snap.With(given)}, nil
 	case inv.has("zookeeper-data"):
@@ -135,34 +135,34 @@ func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	opt.OnReadOnly = inv.readsStaleData
-	opt.OnState = inv.noteAttempt
+	opt.OnReadOnly = inv.reportNoQuorum
+	opt.OnState = inv.recordConnectAttempt
 	brokers, err := proberOf(inv)
-	return source.Live{ZooKeeper: opt, Given: given, Brokers: brokers, OnUnasked: inv.doubt}, err
+	return source.Live{ZooKeeper: opt, Given: given, Brokers: brokers, OnUnasked: inv.reportDoubt}, err
 }
 
-// readsStaleData warns of a server that has no quorum.
-func (inv *invocation) readsStaleData(server string) {
-	inv.doubt(fmt.Sprintf("ZooKeeper %s has no quorum and is in read-only mode, so its data may be stale", server))
+// reportNoQuorum warns of a server that has no quorum.
+func (inv *invocation) reportNoQuorum(server string) {
+	inv.reportDoubt(fmt.Sprintf("ZooKeeper %s has no quorum and is in read-only mode, so its data may be stale", server))
 }
 
-// doubt warns that what was read may not be all. The command then ends with exit code 3, unless it finds
+// reportDoubt warns that what was read may not be all. The command then ends with exit code 3, unless it finds
 // something worse.
-func (inv *invocation) doubt(why string) {
-	if !slices.Contains(inv.unsure, why) {
+func (inv *invocation) reportDoubt(why string) {
+	if !slices.Contains(inv.doubts, why) {
 		inv.addDoubts(why)
-		inv.doubted = true
+		inv.doubtPrinted = true
 		inv.say(why)
 	}
 }
 
 // addDoubts is doubt without the warning.
-func (inv *invocation) addDoubts(reasons ...string) { inv.unsure = append(inv.unsure, reasons...) }
+func (inv *invocation) addDoubts(reasons ...string) { inv.doubts = append(inv.doubts, reasons...) }
 
-// uncertain stands in for "nothing is wrong" if that is in doubt.
+// uncertainResultError stands in for "nothing is wrong" if that is in doubt.
 // A person has just read the reason; a monitor reads only this.
-func (inv *invocation) uncertain(why string) error {
-	if inv.doubted && slices.Contains(inv.unsure, why) && !inv.has("json") && !inv.has("format") {
+func (inv *invocation) uncertainResultError(why string) error {
+	if inv.doubtPrinted && slices.Contains(inv.doubts, why) && !inv.has("json") && !inv.has("format") {
 		return source.Unknown(errors.New("no problems were found, but the result is uncertain for the reason above"))
 	}
 	return source.Unknown(errors.New("the readable znodes show no problems, but the check is incomplete: " + why))
@@ -216,7 +216,7 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 		return nil, err
 	}
 	p, err := untilInterrupted(inv, func() (*source.DataDir, error) {
-		return source.OpenDataDir(inv.filesNamed(inv.given["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
+		return source.OpenDataDir(inv.filesNamed(inv.flagValues["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
 	})
 	if err != nil {
 		return nil, inv.interruptedOr(fmt.Errorf("--zookeeper-data: %w", err))
@@ -241,7 +241,7 @@ func checkChroot(inv *invocation) error {
 // file is the one with this name. The name - stands for standard input.
 func (inv *invocation) file(name string) userfile.Source {
 	if name == "-" {
-		inv.working.End() // it would overwrite what is pasted, or the password prompt of an ssh before the pipe
+		inv.workingTask.End() // it would overwrite what is pasted, or the password prompt of an ssh before the pipe
 		return userfile.Stream("standard input", inv.console.in).Counted(inv.ctx)
 	}
 	return userfile.Path(name).Counted(inv.ctx)
@@ -274,7 +274,7 @@ func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID}
 	servers, err := zkwatch.ParseServers(opt.Servers)
 	if err != nil && inv.addressInSettings {
-		return opt, inv.usageErrorf("%s in %s: %v%s", config.ZooKeeperConnect, inv.defaults[flag], err, security.QuotesHint(config.ZooKeeperConnect, opt.Servers))
+		return opt, inv.usageErrorf("%s in %s: %v%s", config.ZooKeeperConnect, inv.flagOrigins[flag], err, security.QuotesHint(config.ZooKeeperConnect, opt.Servers))
 	} else if err != nil {
 		return opt, inv.usageErrorf("--%s: %v", flag, err)
 	}

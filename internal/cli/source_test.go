@@ -103,7 +103,7 @@ func TestTheNameInZooKeepersCertificate(t *testing.T) {
 		{named, namedCA, "zk1", "the certificate is for zk2, not for zk1"},
 		{named, namedCA, "zk2", ""},
 	} {
-		opt, err := zookeeperOptions(&invocation{given: map[string][]string{"zookeeper": {"zk"}, "zookeeper-tls-ca": {c.ca}, "zookeeper-tls-server-name": {c.name}}})
+		opt, err := zookeeperOptions(&invocation{flagValues: map[string][]string{"zookeeper": {"zk"}, "zookeeper-tls-ca": {c.ca}, "zookeeper-tls-server-name": {c.name}}})
 		if err != nil {
 			t.Fatal(err)
 		}

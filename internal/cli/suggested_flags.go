@@ -27,7 +27,7 @@ func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnsw
 // savedArguments repeat the files that the cluster was read from; empty for a live one.
 func savedArguments(inv *invocation) (flags string) {
 	for _, name := range []string{"tree", "zookeeper-data", "chroot", "at"} {
-		for _, value := range inv.given[name] {
+		for _, value := range inv.flagValues[name] {
 			if value == "-" { // standard input can't be read again
 				value = "..."
 			}
@@ -48,10 +48,10 @@ func clusterFlags(inv *invocation, from source.Source) string {
 
 // settingsArguments repeat the brokers' settings. Without them, a command would judge differently.
 func settingsArguments(inv *invocation) (flags string) {
-	if inv.typed("properties") {
+	if inv.onCommandLine("properties") {
 		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
 	}
-	for _, override := range inv.given["override"] {
+	for _, override := range inv.flagValues["override"] {
 		key, value, _ := strings.Cut(override, "=")
 		if key = strings.TrimSpace(key); !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
 			flags += " --override " + key + "=" + model.QuoteTopic(value)
@@ -65,7 +65,7 @@ func addressArguments(inv *invocation, from source.Source) (flags string) {
 	if name := cmp.Or(inv.context.name, inv.text("context")); name != "" {
 		flags = " --context " + name
 	}
-	if inv.context.name == "" || inv.typed("zookeeper") {
+	if inv.context.name == "" || inv.onCommandLine("zookeeper") {
 		flags += " --zookeeper " + from.String()
 	}
 	return flags
@@ -73,14 +73,14 @@ func addressArguments(inv *invocation, from source.Source) (flags string) {
 
 // zookeeperLogin repeats how the operator has got into ZooKeeper, but never a password.
 func zookeeperLogin(inv *invocation) (flags string) {
-	if inv.typed("zookeeper-tls") {
+	if inv.onCommandLine("zookeeper-tls") {
 		flags = " --zookeeper-tls"
 	}
 	for _, name := range []string{"jaas", "zk-tls-config-file", "zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
-		if !inv.typed(name) {
+		if !inv.onCommandLine(name) {
 			continue
 		}
-		for _, value := range inv.given[name] {
+		for _, value := range inv.flagValues[name] {
 			word := model.QuoteTopic(value)
 			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
 				word = rules.BlankLogin

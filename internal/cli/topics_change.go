@@ -76,7 +76,7 @@ func withTopic(run func(*invocation) error) func(*invocation) error {
 		case len(inv.args) > 1 && !several:
 			return inv.usageErrorf("%s takes one topic", nameOf(inv.command))
 		}
-		inv.given["topic"] = inv.args
+		inv.flagValues["topic"] = inv.args
 		return run(inv)
 	}
 }
@@ -99,7 +99,7 @@ func createTopic(inv *invocation) error {
 	if c.Assignment, err = readAssignment(inv); err != nil {
 		return err
 	}
-	for _, pair := range inv.given["config"] {
+	for _, pair := range inv.flagValues["config"] {
 		k, v, err := model.ParseSetting(pair)
 		if err != nil {
 			return inv.usageErrorf("--config %s: must be KEY=VALUE", pair)
@@ -128,13 +128,13 @@ func alterTopic(inv *invocation) error {
 // wait does not hold up the others.
 func deleteTopics(inv *invocation) error {
 	if inv.has("cancel") { // all together: the controller has to change for it, and then deletes the others
-		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(inv.given["topic"]...) })
+		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(inv.flagValues["topic"]...) })
 	}
 	if err := deletable(inv); err != nil {
 		return err
 	}
 	var waits error
-	for _, topic := range inv.given["topic"] {
+	for _, topic := range inv.flagValues["topic"] {
 		err := runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
 		if e, ok := errors.AsType[*exitCode](err); ok && e.code == exitFound {
 			waits = errors.Join(waits, err)
@@ -147,13 +147,13 @@ func deleteTopics(inv *invocation) error {
 
 // deletable checks all topics before the first one is deleted.
 func deletable(inv *invocation) error {
-	if len(inv.given["topic"]) < 2 {
+	if len(inv.flagValues["topic"]) < 2 {
 		return nil
 	}
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
 	return planning(inv, a, func() error {
-		for _, topic := range inv.given["topic"] {
+		for _, topic := range inv.flagValues["topic"] {
 			p, err := a.Planner.DeleteTopic(topic)
 			if err != nil {
 				return err

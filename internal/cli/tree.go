@@ -40,7 +40,7 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 		inv.say(note)
 	}
 	for _, why := range read.Doubts {
-		inv.doubt(why)
+		inv.reportDoubt(why)
 	}
 	snap.Source = name
 	return snap, nil

@@ -31,7 +31,7 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 	if err != nil {
 		return err
 	}
-	names := inv.given["zookeeper-tls-server-name"]
+	names := inv.flagValues["zookeeper-tls-server-name"]
 	asked := inv.has("zookeeper-tls") || given.RootCAs != nil || given.Certificates != nil || len(names) > 0
 	settings, on, err := tlsSettings(inv, servers, asked)
 	if err != nil || !on {
