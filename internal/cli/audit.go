@@ -25,7 +25,7 @@ func auditCommand() *cobra.Command {
 		Long: `Findings are grouped by cause. For example, a dead broker is listed together with the partitions, deletions and reassignments it affects. For the kinds of findings, see kstate help findings.
 
 A remedy is marked "Fix" if it worked on an in-memory copy of the cluster and the same kind of remedy has been tested on real brokers. Any other remedy is marked "Try". With --json, the "advice" field lists the remedies in machine-readable form.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:    "no problems found",
 			exitFound: "errors or warnings were found (with --severity error, only errors count)",
 			exitUnknown: "the cluster could not be read or its data may be stale; " +
@@ -74,11 +74,11 @@ func runAudit(inv *invocation) error {
 	v := a.Verdict(severityOf(inv), inv.doubts)
 	switch doubt := source.CheckTrustworthy(from.String(), a.Cluster); {
 	case isCertain(v.Healthy == state.No, a.Cluster):
-		return &exitCode{code: exitFound}
+		return &exitCodeError{code: exitFound}
 	case doubt != nil:
 		return doubt
 	case v.Healthy == state.Undecided && !a.Cluster.Pasted(): // the audit of a paste is about the paste
-		return &exitCode{code: exitUnknown}
+		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
 }
@@ -94,7 +94,7 @@ func writeAudit(inv *invocation, a *audit.Result) error {
 	}
 	hidden := len(a.Findings) - len(shown)
 	if hidden > 0 {
-		inv.say(fmt.Sprintf("--severity %s hides %s", severityOf(inv), model.Plural(hidden, "finding")))
+		inv.notify(fmt.Sprintf("--severity %s hides %s", severityOf(inv), model.Plural(hidden, "finding")))
 	}
 	switch {
 	case inv.has("json"):

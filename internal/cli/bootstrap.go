@@ -64,7 +64,7 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 		return how, fmt.Errorf("--command-config: %w", err)
 	}
 	if _, given := settings.Values["security.protocol"]; !given {
-		inv.say(fmt.Sprintf("--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not authenticate", settings.Origin))
+		inv.notify(fmt.Sprintf("--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not authenticate", settings.Origin))
 	}
 	inv.fileCache.client = &how
 	return how, nil

@@ -77,13 +77,13 @@ func bundle(inv *invocation) (err error) {
 		return err
 	}
 	if b.Past == nil {
-		inv.say("the bundle has no history; pass --journal or --zookeeper-data to add it")
+		inv.notify("the bundle has no history; pass --journal or --zookeeper-data to add it")
 	} else {
 		for _, n := range b.Past.Frame.Notices {
-			inv.say(n.Text)
+			inv.notify(n.Text)
 		}
 	}
-	inv.say("written; open it with: kstate replay " + name)
+	inv.notify("written; open it with: kstate replay " + name)
 	return nil
 }
 

@@ -45,7 +45,7 @@ const changeDetail = `
 
 kstate prints the plan and asks you to confirm it. See kstate help changes.`
 
-var changeExits = exits{
+var changeExits = exitCodeHelp{
 	exitOK:      "the change is complete, or the dry run passed",
 	exitError:   "the change failed or was refused",
 	exitFound:   "the change is only partly complete or needs action from you, such as starting a broker",
@@ -286,7 +286,7 @@ func (c *change) run(ch *admin.Operation) error {
 	}
 	c.noteLeaders(end)
 	if err != nil && (end.Result == admin.Partly || end.Blocked) {
-		return &exitCode{exitFound, err}
+		return &exitCodeError{exitFound, err}
 	}
 	return err
 }

@@ -23,7 +23,7 @@ func checkCommand() *cobra.Command {
 		Use:   "check",
 		Short: "Check whether the cluster is healthy or brokers are safe to stop",
 		Long:  `Prints a one-line result for monitoring systems and scripts. --if-down simulates stopping the brokers on an in-memory copy. The simulation needs min.insync.replicas, which may not be in ZooKeeper, so pass --ask-brokers or --properties. With --format nagios, the exit codes follow the Nagios plugin convention.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:    "healthy, or safe to stop",
 			exitError: "the broker or rack was not found, or another error occurred",
 			exitFound: "not healthy, or not safe to stop",
@@ -123,7 +123,7 @@ func check(inv *invocation) error {
 		return c.nagiosState().exit()
 	}
 	if !c.passed() {
-		return &exitCode{code: exitFound}
+		return &exitCodeError{code: exitFound}
 	}
 	return nil
 }

@@ -20,12 +20,12 @@ const (
 // tellMonitor writes the failure of a check in the monitor's format, because monitors ignore
 // standard error. It returns the error that is left to report.
 func tellMonitor(out io.Writer, args []string, err error) error {
-	if isVerdict(err) {
+	if isBareExitCode(err) {
 		return err
 	}
 	switch rawFlag(args, "format") {
 	case formatNagios:
-		fmt.Fprintln(out, nagiosUnknown.line(plainly(err)))
+		fmt.Fprintln(out, nagiosUnknown.line(errorText(err)))
 		return nagiosUnknown.exit()
 	case formatPrometheus:
 		m := metrics{cluster: rawFlag(args, "cluster-label")}
@@ -62,7 +62,7 @@ func (s nagiosState) exit() error {
 	if s == nagiosOK {
 		return nil
 	}
-	return &exitCode{code: int(s)}
+	return &exitCodeError{code: int(s)}
 }
 
 func (c *checked) nagiosState() nagiosState {

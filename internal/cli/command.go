@@ -57,8 +57,8 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		inv.showProgress()
 		defer inv.workingTask.End()
 		defer inv.statusLine.Close()
-		inv.sayUnknownOverrides()
-		inv.sayZone()
+		inv.warnUnknownOverrides()
+		inv.warnAboutZone()
 		if !inv.has("json") || printsStream(c) {
 			return inv.execute(run)
 		}
@@ -75,7 +75,7 @@ func (inv *invocation) execute(run func(*invocation) error) error {
 	}
 	err := inv.withOrigins(inv.withSourceHint(run(inv)))
 	if err == nil && len(inv.doubts) > 0 {
-		return &exitCode{code: exitUnknown}
+		return &exitCodeError{code: exitUnknown}
 	}
 	return err
 }
@@ -94,11 +94,11 @@ func noCommand(group *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		var names []string
 		for _, c := range group.Commands() {
-			names = append(names, nameOf(c))
+			names = append(names, commandName(c))
 		}
-		return &usageError{fmt.Sprintf("%s needs a subcommand. Choose one of %s", nameOf(group), strings.Join(names, ", ")), help}
+		return &usageError{fmt.Sprintf("%s needs a subcommand. Choose one of %s", commandName(group), strings.Join(names, ", ")), help}
 	}
-	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(nameOf(group)+" "+args[0]))
+	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(commandName(group)+" "+args[0]))
 	if like := group.SuggestionsFor(args[0]); len(like) > 0 {
 		text += "; did you mean " + strings.Join(like, " or ") + "?"
 	} else if meant := meantByVerb(group, args); meant != "" {
@@ -144,8 +144,8 @@ func subcommandFor(group *cobra.Command, word string) *cobra.Command {
 	return nil
 }
 
-// nameOf is a command's name without "kstate", for example "topics list".
-func nameOf(c *cobra.Command) string {
+// commandName is a command's name without "kstate", for example "topics list".
+func commandName(c *cobra.Command) string {
 	return strings.TrimPrefix(strings.TrimPrefix(c.CommandPath(), "kstate"), " ")
 }
 
@@ -197,12 +197,12 @@ func (inv *invocation) validateCommandLine() error {
 	case twice != "":
 		return inv.usageErrorf("--%s was specified twice", twice)
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
-		return inv.usageErrorf("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", nameOf(c))
+		return inv.usageErrorf("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", commandName(c))
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:
 		if meant := meantByStrategy(c, inv.args[0]); meant != "" {
-			return inv.usageErrorf("%s takes no arguments; did you mean %s?", nameOf(c), meant)
+			return inv.usageErrorf("%s takes no arguments; did you mean %s?", commandName(c), meant)
 		}
-		return inv.usageErrorf("%s takes no arguments, but got %q", nameOf(c), inv.args[0])
+		return inv.usageErrorf("%s takes no arguments, but got %q", commandName(c), inv.args[0])
 	case c.ValidArgs != nil:
 		for _, arg := range inv.args {
 			if !slices.Contains(c.ValidArgs, arg) {
@@ -248,10 +248,10 @@ func (inv *invocation) usageErrorf(format string, args ...any) error {
 func usageErrorf(c *cobra.Command, format string, args ...any) error {
 	for i, arg := range args {
 		if err, ok := arg.(error); ok {
-			args[i] = plainly(err)
+			args[i] = errorText(err)
 		}
 	}
-	return &usageError{fmt.Sprintf(format, args...), fmt.Sprintf("Usage: %s\nHelp: kstate help %s\n", c.UseLine(), nameOf(c))}
+	return &usageError{fmt.Sprintf(format, args...), fmt.Sprintf("Usage: %s\nHelp: kstate help %s\n", c.UseLine(), commandName(c))}
 }
 
 // foreignFlags maps the flags of tools such as kubectl to the flags that may do their job here.
@@ -277,9 +277,9 @@ func explainFlagError(c *cobra.Command, err error) error {
 		flag = e.GetSpecifiedFlag()
 	}
 	flag, _, _ = strings.Cut(flag, "=")
-	group, _, _ := strings.Cut(nameOf(c), " ")
+	group, _, _ := strings.Cut(commandName(c), " ")
 	if other, ok := instead[group][flag]; ok {
-		return usageErrorf(c, "%s has no flag %s: %s", nameOf(c), flag, other)
+		return usageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, other)
 	}
 	var names []string
 	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
@@ -288,7 +288,7 @@ func explainFlagError(c *cobra.Command, err error) error {
 		meant = []string{misspelt}
 	}
 	if len(meant) > 0 {
-		return usageErrorf(c, "%s has no flag %s; did you mean --%s?", nameOf(c), flag, strings.Join(meant, " or --"))
+		return usageErrorf(c, "%s has no flag %s; did you mean --%s?", commandName(c), flag, strings.Join(meant, " or --"))
 	}
-	return usageErrorf(c, "%s has no flag %s", nameOf(c), flag)
+	return usageErrorf(c, "%s has no flag %s", commandName(c), flag)
 }

@@ -26,7 +26,7 @@ func showConnecting(inv *invocation, opt *zkwatch.Options) (done func()) {
 	if keyboard == nil || !term.IsTerminal(keyboard) || inv.has("headless") { // it may run in the background
 		key, slow = "Ctrl-C", nil
 	}
-	inv.say(fmt.Sprintf("connecting to ZooKeeper at %s (for up to %s; %s cancels)", opt.Servers, opt.SessionTimeout, key))
+	inv.notify(fmt.Sprintf("connecting to ZooKeeper at %s (for up to %s; %s cancels)", opt.Servers, opt.SessionTimeout, key))
 
 	var quit context.CancelFunc
 	inv.ctx, quit = context.WithCancel(inv.ctx)

@@ -128,10 +128,10 @@ func withoutID(name string) string {
 func (inv *invocation) checkWritable() error {
 	switch {
 	case inv.readOnlyByEnv:
-		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", variableOf("read-only"), nameOf(inv.command))
+		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", variableOf("read-only"), commandName(inv.command))
 	case inv.readOnlyContext == "":
 		if inv.context.name != "" && inv.context.clusterID == "" {
-			inv.say(withoutID(inv.context.name))
+			inv.notify(withoutID(inv.context.name))
 		}
 		return nil
 	case inv.context.name == "":
@@ -139,5 +139,5 @@ func (inv *invocation) checkWritable() error {
 	case inv.command.Flags().Lookup("dry-run") != nil:
 		return fmt.Errorf("nothing was written: context %s is read-only. --dry-run shows the plan", inv.readOnlyContext)
 	}
-	return fmt.Errorf("context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s", inv.readOnlyContext, nameOf(inv.command))
+	return fmt.Errorf("context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s", inv.readOnlyContext, commandName(inv.command))
 }

@@ -43,7 +43,7 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 			boolFlag("offline", "save without connecting; run kstate context test later to record the cluster id")),
 		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test a context's connection and authentication", ValidArgsFunction: contextNames, RunE: running(testContext),
 			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper and also queries the brokers if the context enables broker queries. The cluster is not changed. kstate saves the cluster id if the context does not have one yet.`,
-			Annotations: exits{
+			Annotations: exitCodeHelp{
 				exitOK:      "the connection works",
 				exitError:   "the cluster id doesn't match, or the context is invalid",
 				exitUnknown: "the connection failed, or permission was denied",
@@ -120,7 +120,7 @@ func listContexts(inv *invocation) error {
 	for _, name := range all.Names() {
 		c, _, err := describeContext(name)
 		if err != nil {
-			c.Error, invalid = plainly(err), errors.Join(invalid, err)
+			c.Error, invalid = errorText(err), errors.Join(invalid, err)
 		}
 		list = append(list, c)
 	}
@@ -232,16 +232,16 @@ func saveContext(inv *invocation) error {
 func keepGuards(inv *invocation, name string, old, c contexts.Context) contexts.Context {
 	if old.ReadOnly && !c.ReadOnly && !inv.has("read-write") {
 		c.ReadOnly = true
-		inv.say(fmt.Sprintf("context %s stays read-only. To allow changes, add --read-write", name))
+		inv.notify(fmt.Sprintf("context %s stays read-only. To allow changes, add --read-write", name))
 	}
 	if c.ClusterID == "" && sameAddress(layer(old.Flags).text("zookeeper"), layer(c.Flags).text("zookeeper")) {
 		c.ClusterID = old.ClusterID
 	}
 	switch {
 	case c.ClusterID == "":
-		inv.say(withoutID(name))
+		inv.notify(withoutID(name))
 	case old.ClusterID != "" && old.ClusterID != c.ClusterID:
-		inv.say(fmt.Sprintf("context %s was for cluster %s, and this is another one", name, old.ClusterID))
+		inv.notify(fmt.Sprintf("context %s was for cluster %s, and this is another one", name, old.ClusterID))
 	}
 	return c
 }
@@ -249,11 +249,11 @@ func keepGuards(inv *invocation, name string, old, c contexts.Context) contexts.
 // sayWhatIsNotSaved names what the environment has, and another shell may lack.
 func sayWhatIsNotSaved(inv *invocation) {
 	if file := systemProperties().FileName(); file != "" && !inv.has("jaas") {
-		inv.say("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace --jaas " + model.QuoteTopic(file))
+		inv.notify("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace --jaas " + model.QuoteTopic(file))
 	}
 	for _, flag := range slices.Sorted(maps.Keys(environment())) {
 		if !inv.has(flag) {
-			inv.say(fmt.Sprintf("%s is not saved. To save it, add --replace and pass --%s", variableOf(flag), flag))
+			inv.notify(fmt.Sprintf("%s is not saved. To save it, add --replace and pass --%s", variableOf(flag), flag))
 		}
 	}
 }
@@ -364,7 +364,7 @@ func tryConnection(inv *invocation, from source.Source) (id string, err error) {
 		printContacts(out, answers, live.Brokers.Channel)
 	}
 	if len(inv.doubts) > 0 { // it was said already
-		err = &exitCode{exitUnknown, errors.New("the connection only partly works")}
+		err = &exitCodeError{exitUnknown, errors.New("the connection only partly works")}
 	}
 	return id, errors.Join(out.Flush(), err)
 }

@@ -47,7 +47,7 @@ func flagsAfterDefaults(t *testing.T, line string) (flags, said string) {
 	if err := inv.addDefaults(); err != nil {
 		return "refused", err.Error()
 	}
-	got := []string{nameOf(c)}
+	got := []string{commandName(c)}
 	for _, name := range []string{"zookeeper", "fork", "bootstrap-server", "read-rate", "zookeeper-tls"} {
 		if inv.has(name) {
 			got = append(got, name+"="+inv.text(name))

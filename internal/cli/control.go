@@ -76,7 +76,7 @@ func runControl(inv *invocation) error {
 		return err
 	}
 	opt := app.ControlOptions{Settings: s, Context: inv.context.name, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
-		DeadMan: inv.duration("dead-man", deadManSeconds*time.Second), Journal: journalOptions(inv), AuditLog: inv.text("audit-log"), Say: inv.say}
+		DeadMan: inv.duration("dead-man", deadManSeconds*time.Second), Journal: journalOptions(inv), AuditLog: inv.text("audit-log"), Say: inv.notify}
 	if !inv.has("dead-man") {
 		opt.ReadingTime = readingTime
 		opt.ResumeOnBrokerDeath = true

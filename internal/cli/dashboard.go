@@ -65,7 +65,7 @@ func runInChild(inv *invocation) (ended bool, err error) {
 	}
 	code, ended, err := ui.RunInChild()
 	if ended && err == nil {
-		err = &exitCode{code: code}
+		err = &exitCodeError{code: code}
 	}
 	return ended, err
 }
@@ -77,7 +77,7 @@ func needTerminal(inv *invocation) error {
 		return nil
 	}
 	hint := ""
-	if nameOf(inv.command) == "lab" {
+	if commandName(inv.command) == "lab" {
 		hint = ", or run kstate without arguments to print the demos"
 	}
 	return inv.usageErrorf("standard output is not a terminal; pass --headless to run without one%s", hint)

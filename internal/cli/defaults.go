@@ -38,7 +38,7 @@ func (l layer) text(flag string) string { return strings.Join(l[flag], ",") }
 
 // addDefaults fills in the connection flags that the command line leaves out.
 func (inv *invocation) addDefaults() error {
-	if nameOf(inv.command) == "lab" && inv.has("zookeeper") { // it takes nothing from variables or contexts
+	if commandName(inv.command) == "lab" && inv.has("zookeeper") { // it takes nothing from variables or contexts
 		return nil
 	}
 	address := inv.addressFlag()
@@ -53,7 +53,7 @@ func (inv *invocation) addDefaults() error {
 
 // addDefaultsFor is addDefaults for the live cluster at the address in this flag.
 func (inv *invocation) addDefaultsFor(address string) (err error) {
-	inv.sayUnknownVariables()
+	inv.warnUnknownVariables()
 	if inv.readOnlyByEnv, err = inv.readOnlyVariable(); err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (inv *invocation) addressFlag() string {
 		return ""
 	case inv.has("tree"), inv.has("zookeeper-data"):
 		return ""
-	case nameOf(inv.command) == "bundle" && inv.has("journal") && !inv.has("zookeeper") && !inv.hasContextFlag(): // the journal has the tree
+	case commandName(inv.command) == "bundle" && inv.has("journal") && !inv.has("zookeeper") && !inv.hasContextFlag(): // the journal has the tree
 		return ""
 	}
 	return "zookeeper"
@@ -121,7 +121,7 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 	elsewhere := typed != "" && !sameAddress(typed, at)
 	switch {
 	case elsewhere && !inv.has("context"):
-		inv.say(fmt.Sprintf("context %s from %s is not used, because it has another address", name, variableOf("context")))
+		inv.notify(fmt.Sprintf("context %s from %s is not used, because it has another address", name, variableOf("context")))
 		if c.readOnly { // this may be the same cluster under another name
 			inv.readOnlyContext = name
 		}
@@ -141,7 +141,7 @@ func (inv *invocation) envForContext(env, saved layer) layer {
 	for _, flag := range namingFlags {
 		same := env.text(flag) == saved.text(flag) || flag == "zookeeper" && sameAddress(env.text(flag), saved.text(flag))
 		if env[flag] != nil && !same {
-			inv.say(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", variableOf(flag), inv.context.name))
+			inv.notify(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", variableOf(flag), inv.context.name))
 			return nil
 		}
 	}
@@ -224,10 +224,10 @@ func (inv *invocation) checkProperties(address string, ofContext bool) error {
 	switch {
 	case sameAddress(connect, inv.context.connect):
 	case ofContext && setting.Source != config.OverrideSource:
-		inv.say(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace", inv.context.name, at, inv.text("properties"), connect))
+		inv.notify(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace", inv.context.name, at, inv.text("properties"), connect))
 	case sharesServer(connect, at):
 	case inv.onCommandLine(address):
-		inv.say(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.flagOrigins["properties"], at, connect))
+		inv.notify(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.flagOrigins["properties"], at, connect))
 	default:
 		return inv.usageErrorf("which cluster? zookeeper.connect in %s and %s have different addresses: %s and %s. If they are the same cluster, add --%s %[4]s",
 			setting.Source, inv.flagOrigins[address], connect, at, address)

@@ -23,7 +23,7 @@ func electPreviewCommand() *cobra.Command {
 		Long: `The election runs on an in-memory copy; the cluster is not changed. The preview shows each broker's leader count before and after the election and lists the candidates for each leader change. It also explains why the other partitions keep their leaders.
 
 For an offline partition, the preview shows the outcome of the controller's next election and whether records will be lost. With --ask-brokers, the preview includes log end offsets, the minimum data loss from an unclean election, and warnings about unsuitable leaders.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:      "every partition would get a new leader",
 			exitFound:   "some partitions would not get a usable leader or do not need an election (for example, the cluster is already balanced)",
 			exitUnknown: "kstate could not connect or was denied access to a znode that the controller needs",
@@ -106,7 +106,7 @@ func electPreview(inv *invocation) error {
 		err = writePreview(inv, strategy, elections, risky, now)
 	}
 	if err == nil && slices.ContainsFunc(elections, func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
-		err = &exitCode{code: exitFound}
+		err = &exitCodeError{code: exitFound}
 	}
 	return err
 }

@@ -42,9 +42,9 @@ func (inv *invocation) readOnlyVariable() (bool, error) {
 	return on, nil
 }
 
-// sayUnknownVariables warns of those that look as if they were meant for this command. Others with the
+// warnUnknownVariables warns of those that look as if they were meant for this command. Others with the
 // prefix belong to somebody's scripts, or to kstate's tests.
-func (inv *invocation) sayUnknownVariables() {
+func (inv *invocation) warnUnknownVariables() {
 	known := []string{"context", "read-only"}
 	for _, f := range connectionFlags() {
 		known = append(known, f.Name)
@@ -57,9 +57,9 @@ func (inv *invocation) sayUnknownVariables() {
 		}
 		name = strings.ToLower(strings.ReplaceAll(name, "_", "-"))
 		if inv.command.Flags().Lookup(name) != nil && !slices.Contains(known, name) {
-			inv.say(fmt.Sprintf("%s has no effect; pass --%s on the command line", variable, name))
+			inv.notify(fmt.Sprintf("%s has no effect; pass --%s on the command line", variable, name))
 		} else if meant := meantFlag(name, known); meant != "" {
-			inv.say(fmt.Sprintf("%s has no effect; did you mean %s?", variable, variableOf(meant)))
+			inv.notify(fmt.Sprintf("%s has no effect; did you mean %s?", variable, variableOf(meant)))
 		}
 	}
 }

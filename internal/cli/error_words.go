@@ -13,13 +13,13 @@ import (
 	"strings"
 )
 
-// plainly is the text of an error without the names of Go's functions and types, which the standard
+// errorText is the text of an error without the names of Go's functions and types, which the standard
 // library puts into its own errors. It finds those that are wrapped, however deep.
-func plainly(err error) string {
+func errorText(err error) string {
 	text := err.Error()
 	var visit func(error)
 	visit = func(err error) {
-		if words, ok := inOurWords(err); ok {
+		if words, ok := rewordStdlibError(err); ok {
 			text = strings.ReplaceAll(text, err.Error(), words)
 			return
 		}
@@ -36,16 +36,16 @@ func plainly(err error) string {
 	return text
 }
 
-var quotedSign = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
+var quotedChar = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
 
-// nonASCIISign matches the first byte of a multi-byte character, which encoding/json quotes as if
+// quotedNonASCII matches the first byte of a multi-byte character, which encoding/json quotes as if
 // it were a letter of its own.
-var nonASCIISign = regexp.MustCompile(`^'[^[:ascii:]]'$`)
+var quotedNonASCII = regexp.MustCompile(`^'[^[:ascii:]]'$`)
 
-// closesTooEarly matches the errors that encoding/json has for a trailing comma.
-var closesTooEarly = regexp.MustCompile(`']' looking for beginning of value|'}' looking for beginning of object key`)
+// trailingCommaError matches the errors that encoding/json has for a trailing comma.
+var trailingCommaError = regexp.MustCompile(`']' looking for beginning of value|'}' looking for beginning of object key`)
 
-func inOurWords(err error) (words string, ok bool) {
+func rewordStdlibError(err error) (words string, ok bool) {
 	switch e := err.(type) {
 	case *fs.PathError:
 		return e.Path + ": " + e.Err.Error(), true
@@ -64,11 +64,11 @@ func inOurWords(err error) (words string, ok bool) {
 		}
 		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
 	case *json.SyntaxError:
-		sign := quotedSign.FindString(e.Error())
-		if closesTooEarly.MatchString(e.Error()) {
+		sign := quotedChar.FindString(e.Error())
+		if trailingCommaError.MatchString(e.Error()) {
 			return "JSON cannot have " + sign + " there (look for a trailing comma before it)", true
 		}
-		if nonASCIISign.MatchString(sign) {
+		if quotedNonASCII.MatchString(sign) {
 			return `JSON cannot have a non-ASCII character there (look for a typographic quotation mark, and write " instead)`, true
 		}
 		if sign != "" {

@@ -32,11 +32,11 @@ var exitMeanings = []struct {
 	{exitUsage, "usage error"},
 }
 
-// exits maps a command's exit codes to their descriptions in the help.
-type exits map[int]string
+// exitCodeHelp maps a command's exit codes to their descriptions in the help.
+type exitCodeHelp map[int]string
 
 // annotations are for cobra.Command.Annotations, where exitEntries finds them.
-func (e exits) annotations() map[string]string {
+func (e exitCodeHelp) annotations() map[string]string {
 	byText := map[string]string{}
 	for code, meaning := range e {
 		byText[strconv.Itoa(code)] = meaning
@@ -44,20 +44,20 @@ func (e exits) annotations() map[string]string {
 	return byText
 }
 
-// An exitCode is an error that makes kstate exit with a specific code.
-type exitCode struct {
+// An exitCodeError is an error that makes kstate exit with a specific code.
+type exitCodeError struct {
 	code int
 	err  error // nil to print nothing
 }
 
-func (e *exitCode) Error() string {
+func (e *exitCodeError) Error() string {
 	if e.err == nil {
 		return fmt.Sprintf("exit code %d", e.code)
 	}
 	return e.err.Error()
 }
 
-func (e *exitCode) Unwrap() error { return e.err }
+func (e *exitCodeError) Unwrap() error { return e.err }
 
 // A usageError reports an invalid command line. It carries only a short hint, because the full help
 // would push the error off the screen.
@@ -90,20 +90,20 @@ func reportError(err error, stderr io.Writer) int {
 		fmt.Fprint(stderr, "\n", usage.help)
 		return exitUsage
 	}
-	if !isVerdict(err) {
-		printMessage(stderr, term.Bad, plainly(err)+note+labInstead(err))
+	if !isBareExitCode(err) {
+		printMessage(stderr, term.Bad, errorText(err)+note+labInstead(err))
 	}
 	return exitCodeOf(err)
 }
 
-// isVerdict tells that an error is only the exit code of an answer that has been printed.
-func isVerdict(err error) bool {
-	e, ok := errors.AsType[*exitCode](err)
+// isBareExitCode tells that an error is only the exit code of an answer that has been printed.
+func isBareExitCode(err error) bool {
+	e, ok := errors.AsType[*exitCodeError](err)
 	return ok && e.err == nil
 }
 
 func exitCodeOf(err error) int {
-	switch e, explicit := errors.AsType[*exitCode](err); {
+	switch e, explicit := errors.AsType[*exitCodeError](err); {
 	case hasType[*usageError](err):
 		return exitUsage
 	case explicit:
@@ -114,8 +114,8 @@ func exitCodeOf(err error) int {
 	return exitError
 }
 
-// say prints a message for the operator on standard error.
-func (inv *invocation) say(text string) { printMessage(inv.console.err, term.Faint, text) }
+// notify prints a message for the operator on standard error.
+func (inv *invocation) notify(text string) { printMessage(inv.console.err, term.Faint, text) }
 
 // printMessage prints a text of one or more lines behind the program's name, which gets the style.
 func printMessage(w io.Writer, style term.Style, text string) {

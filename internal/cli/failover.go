@@ -23,7 +23,7 @@ func failoverCommand() *cobra.Command {
 		Long: `kstate runs its own controller against a copy of the ZooKeeper tree. The simulated brokers never respond. The cluster itself is not touched. The output shows whether the controller starts, what state it loads, what it writes and how many requests it sends. If /controller is ephemeral, it is treated as deleted.
 
 A tree file can specify which broker takes over and what settings it uses. With --steps, kstate then performs the steps in the given file and shows the outcome of each.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:      "the controller starts",
 			exitFound:   "no controller can start on this tree",
 			exitUnknown: "kstate could not read a znode that the controller needs",
@@ -59,7 +59,7 @@ func failover(inv *invocation) error {
 		err = writeTakeover(inv.console.out, t, inv.number("limit", defaultLimit))
 	}
 	if err == nil && !t.Starts {
-		err = &exitCode{code: exitFound}
+		err = &exitCodeError{code: exitFound}
 	}
 	return err
 }

@@ -30,7 +30,7 @@ func checkWidth(t *testing.T, help, examples string, width int) {
 func TestHelpFitsAPipe(t *testing.T) {
 	var visit func(c *cobra.Command)
 	visit = func(c *cobra.Command) {
-		checkWidth(t, helpOn(t, nameOf(c)), c.Example, 80)
+		checkWidth(t, helpOn(t, commandName(c)), c.Example, 80)
 		for _, sub := range c.Commands() {
 			visit(sub)
 		}
@@ -52,10 +52,10 @@ func TestHelpFitsANarrowTerminal(t *testing.T) {
 
 func TestHelpNamesEveryFlag(t *testing.T) {
 	for _, c := range runnable(commands()) {
-		words := strings.Fields(helpOn(t, nameOf(c)))
+		words := strings.Fields(helpOn(t, commandName(c)))
 		for _, f := range flagsOf(c) {
 			if !slices.Contains(words, "--"+f.Name) {
-				t.Errorf("the help of %s lacks --%s", nameOf(c), f.Name)
+				t.Errorf("the help of %s lacks --%s", commandName(c), f.Name)
 			}
 		}
 	}

@@ -22,7 +22,7 @@ import (
 // withSourceHint adds the corrected command line to err if an argument looks like a cluster's
 // address or file, and no flag names a cluster. Otherwise it returns err unchanged.
 func (inv *invocation) withSourceHint(err error) error {
-	if err == nil || isVerdict(err) {
+	if err == nil || isBareExitCode(err) {
 		return err
 	}
 
@@ -65,7 +65,7 @@ func (inv *invocation) commandWithFlag(i int, flag string) string {
 	canRead := inv.command.Flags().Lookup(flag) != nil
 
 	// The lab writes to its --zookeeper and --zookeeper-data, and reads a live cluster with --fork.
-	if nameOf(inv.command) == "lab" {
+	if commandName(inv.command) == "lab" {
 		canRead = flag == "zookeeper" || flag == "tree"
 		if flag == "zookeeper" {
 			flag = "fork"
@@ -145,7 +145,7 @@ func subjectKindOf(name string) model.SubjectKind {
 // meantByStrategy returns the command lines for a strategy that was typed as a subcommand of elect
 // or as its argument, or "".
 func meantByStrategy(c *cobra.Command, word string) string {
-	group, _, _ := strings.Cut(nameOf(c), " ")
+	group, _, _ := strings.Cut(commandName(c), " ")
 	strategy, err := model.ParseStrategy(strings.ToLower(word))
 	if group != "elect" || err != nil {
 		return ""

@@ -67,7 +67,7 @@ func TestStrayAddressIsExplainedByEveryCommandThatConnects(t *testing.T) {
 			continue
 		}
 
-		args := append(strings.Fields(nameOf(c)), "127.0.0.1:1")
+		args := append(strings.Fields(commandName(c)), "127.0.0.1:1")
 		clitest.Kstate(t, args...).Check(t, exitUsage, "", c.CommandPath()+" --zookeeper 127.0.0.1:1\n")
 	}
 }

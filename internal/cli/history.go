@@ -19,7 +19,7 @@ func historyCommand() *cobra.Command {
 When reading Kafka's logs, kstate also lists warnings and errors about the partition, such as a failed election. These lines have type "failure" and no "leader" or "isr" field.
 
 With --json, each line is an object with the fields "at" (milliseconds since 1970), "type", "what", "subject", "leader" (-1 if there is none), "leader_epoch" and "isr". The object also includes "who", "zxid" and "session" if the source records them. Lines with a "doubt" field report damaged or missing data.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:      "the history is complete",
 			exitError:   "the recording does not contain this partition, or another error occurred",
 			exitUnknown: "part of the history is damaged, missing or uncertain",

@@ -19,9 +19,9 @@ func journalOptions(inv *invocation) journal.Options {
 	return journal.Options{Path: inv.text("journal"), MaxBytes: int64(inv.number("journal-size", 1024)) << 20, Header: journal.Header{Kstate: version()}}
 }
 
-// warn prints an error, but doesn't make the command fail.
-func warn(inv *invocation, err error) {
+// warnIfError prints an error, but doesn't make the command fail.
+func warnIfError(inv *invocation, err error) {
 	if err != nil {
-		inv.say(plainly(err))
+		inv.notify(errorText(err))
 	}
 }

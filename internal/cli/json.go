@@ -37,7 +37,7 @@ func (inv *invocation) resolveFormat() {
 	case format == formatJSON:
 		inv.flagValues["json"] = []string{"true"}
 	case format != "" && inv.has("json"):
-		inv.say("--json conflicts with --format " + format + ": printing JSON")
+		inv.notify("--json conflicts with --format " + format + ": printing JSON")
 	}
 }
 
@@ -48,7 +48,7 @@ func wantsJSON(args []string) bool {
 
 // printsStream tells whether a command prints a sequence of objects instead of one.
 func printsStream(c *cobra.Command) bool {
-	return slices.Contains([]string{"watch", "replay", "history partition", "run", "topics delete"}, nameOf(c))
+	return slices.Contains([]string{"watch", "replay", "history partition", "run", "topics delete"}, commandName(c))
 }
 
 func writeJSON(w io.Writer, v any) error {
@@ -61,7 +61,7 @@ type failureJSON struct {
 	Code  errorCode `json:"code,omitempty"`
 }
 
-func failureOf(err error) failureJSON { return failureJSON{plainly(err), errorCodeOf(err)} }
+func failureOf(err error) failureJSON { return failureJSON{errorText(err), errorCodeOf(err)} }
 
 // failureLine is the last line of a JSON event stream that ends in an error. Besides the error, it
 // has the fields that consumers expect in every event.
@@ -79,7 +79,7 @@ func (e *reportedError) Unwrap() error { return e.error }
 
 // writeFailure prints an error as one line of JSON, unless the output has it already.
 func writeFailure(w io.Writer, c *cobra.Command, err error) error {
-	if isVerdict(err) || hasType[*reportedError](err) {
+	if isBareExitCode(err) || hasType[*reportedError](err) {
 		return err
 	}
 	// If this write fails, standard error still gets the message.
@@ -146,7 +146,7 @@ func failureOfAnswer(err error) (f failureJSON, failed bool) {
 		return f, false
 	}
 	f = failureOf(err)
-	if !isVerdict(err) {
+	if !isBareExitCode(err) {
 		return f, true
 	}
 	f.Error = "the answer is incomplete or uncertain; the other fields or standard error say why"

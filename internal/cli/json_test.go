@@ -50,7 +50,7 @@ func TestEveryCommandFailsInJSON(t *testing.T) {
 	}
 	for _, c := range runnable(commands()) {
 		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
-		line := nameOf(c) + " " + neededArguments[nameOf(c)]
+		line := commandName(c) + " " + neededArguments[commandName(c)]
 		checkFailure(t, line+" --nonsense --json", exitUsage, "usage")
 		checkFailure(t, line+" --format=json --nonsense", exitUsage, "usage")
 		if has("dry-run") {

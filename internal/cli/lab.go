@@ -77,7 +77,7 @@ func runLab(inv *invocation) error {
 		cluster.ClusterID = id.String()
 	}
 	if inv.has("headless") || cluster.Brokers == 0 { // otherwise the log on the screen says it
-		cluster.Log = inv.say
+		cluster.Log = inv.notify
 	}
 	if !inv.has("headless") { // on the screen, a partition called unclean-0 looks like an alarm; scripts know it by that name
 		cluster.RiskyTopic = riskyTopic
@@ -152,7 +152,7 @@ func serveLab(inv *invocation, opt app.LabOptions) error {
 	if err != nil {
 		return err
 	}
-	defer func() { warn(inv, l.Close()) }()
+	defer func() { warnIfError(inv, l.Close()) }()
 	fmt.Fprintf(inv.console.err, "kstate: the lab's ZooKeeper is at %s\n", l.Cluster().Addr())
 	if inv.has("headless") {
 		if err := l.AwaitSetup(); err != nil {
@@ -238,7 +238,7 @@ func loadScenario(inv *invocation, what string) (*script.Scenario, error) {
 		err = app.CheckScenario(s)
 	}
 	if err != nil {
-		return nil, &exitCode{exitUsage, err}
+		return nil, &exitCodeError{exitUsage, err}
 	}
 	return s, nil
 }

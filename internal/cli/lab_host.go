@@ -125,18 +125,18 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 	defer func() {
 		leftOver := chroot.Close()
 		if leftOver == nil && opt.Cluster.Host != nil {
-			inv.say(chroot.Address().Chroot + " was removed")
+			inv.notify(chroot.Address().Chroot + " was removed")
 		}
 		if leftOver != nil {
-			warn(inv, err)
+			warnIfError(inv, err)
 			err = leftOver
 		}
 	}()
 
 	left, lookErr := chroot.Abandoned(inv.ctx)
-	warn(inv, lookErr)
+	warnIfError(inv, lookErr)
 	for _, other := range left {
-		inv.say(other.Chroot + " has no controller and no broker, so it seems to be left from a lab that was killed. " + hosted.HowToRemove(other))
+		inv.notify(other.Chroot + " has no controller and no broker, so it seems to be left from a lab that was killed. " + hosted.HowToRemove(other))
 	}
 	if err := confirmHost(inv, chroot.Address()); err != nil {
 		return err
@@ -174,7 +174,7 @@ func labInstead(err error) string {
 func suggestLab(inv *invocation, v *model.View) {
 	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
 	if servers != "" && v.ShowsWhoIsDown() && v.TopicCount+len(v.Brokers()) == 0 && !inv.has("json") {
-		inv.say("no brokers or topics found. " + ifDataIsLost + "\nFor simulated brokers on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
+		inv.notify("no brokers or topics found. " + ifDataIsLost + "\nFor simulated brokers on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
 	}
 }
 

@@ -68,7 +68,7 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	var once sync.Once // a command may connect several times
 	opt.OnAnonymous = func(why error) {
 		once.Do(func() {
-			inv.say(fmt.Sprintf("%v. Continuing without SASL authentication. To skip it: --jaas none", why))
+			inv.notify(fmt.Sprintf("%v. Continuing without SASL authentication. To skip it: --jaas none", why))
 		})
 	}
 	opt.SASL, err = inv.java().ZooKeeperLogin()
@@ -79,8 +79,8 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	if err != nil {
 		return fmt.Errorf("--jaas: %w", err)
 	}
-	if opt.SASL == nil && inv.hasJAAS() && !asksBrokers(inv) && nameOf(inv.command) != "control" { // those may need it for the brokers
-		inv.say(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
+	if opt.SASL == nil && inv.hasJAAS() && !asksBrokers(inv) && commandName(inv.command) != "control" { // those may need it for the brokers
+		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
 	}
 	return nil
 }

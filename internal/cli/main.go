@@ -84,13 +84,13 @@ func run(ctx context.Context, args []string, c console) int {
 	switch {
 	case err == nil:
 		return exitOK
-	case wantsJSON(args) || nameOf(ran) == "watch":
+	case wantsJSON(args) || commandName(ran) == "watch":
 		err = writeFailure(c.out, ran, err)
-	case nameOf(ran) == "check":
+	case commandName(ran) == "check":
 		err = tellMonitor(c.out, args, err)
 	}
 	code := reportError(err, c.err)
-	if nameOf(ran) == "check" && !isVerdict(err) && rawFlag(args, "format") == formatNagios { // with --json
+	if commandName(ran) == "check" && !isBareExitCode(err) && rawFlag(args, "format") == formatNagios { // with --json
 		return int(nagiosUnknown)
 	}
 	return code
@@ -129,7 +129,7 @@ func complete(root *cobra.Command, args []string) []string {
 	switch {
 	case slices.Contains(flags, "--help"), slices.Contains(flags, "-h"):
 		asked, _, _ := root.Find(flags) // the root if there is no such command
-		return append([]string{"help"}, strings.Fields(nameOf(asked))...)
+		return append([]string{"help"}, strings.Fields(commandName(asked))...)
 	case slices.Contains(flags, "--version") && wantsJSON(args):
 		return []string{"version", "--json"}
 	case slices.Contains(flags, "--version"):
@@ -157,7 +157,7 @@ func commandFirst(root *cobra.Command, args []string) []string {
 		if file, err := os.Stat(arg); err == nil && !file.IsDir() { // it may be a scenario for the lab
 			break
 		}
-		return slices.Concat(strings.Fields(nameOf(c)), args[:i], rest)
+		return slices.Concat(strings.Fields(commandName(c)), args[:i], rest)
 	}
 	return args
 }

@@ -166,9 +166,9 @@ func runnable(c *cobra.Command) (list []*cobra.Command) {
 // A line of the help may not end inside a flag: "--" and "solution" are not what to type.
 func TestHelpKeepsFlagsInOnePiece(t *testing.T) {
 	for _, c := range runnable(commands()) {
-		o := clitest.Kstate(t, append([]string{"help"}, strings.Fields(nameOf(c))...)...)
+		o := clitest.Kstate(t, append([]string{"help"}, strings.Fields(commandName(c))...)...)
 		if at := strings.Index(o.Out, "-\n"); at >= 0 {
-			t.Errorf("%s: %q", nameOf(c), o.Out[max(0, at-20):at+20])
+			t.Errorf("%s: %q", commandName(c), o.Out[max(0, at-20):at+20])
 		}
 	}
 }
@@ -178,10 +178,10 @@ func TestTheTableOfCommands(t *testing.T) {
 	meaning := map[string]string{}
 	names := map[string]bool{}
 	for _, c := range runnable(commands()) {
-		if names[nameOf(c)] || c.Short == "" || strings.HasSuffix(c.Short, ".") || c.RunE == nil {
-			t.Errorf("command %q: twice, without Short or RunE, or a Short with a full stop", nameOf(c))
+		if names[commandName(c)] || c.Short == "" || strings.HasSuffix(c.Short, ".") || c.RunE == nil {
+			t.Errorf("command %q: twice, without Short or RunE, or a Short with a full stop", commandName(c))
 		}
-		names[nameOf(c)] = true
+		names[commandName(c)] = true
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			kind := "text"
 			if v := f.Value.(*flagValue); v.placeholder == boolKind {
@@ -190,7 +190,7 @@ func TestTheTableOfCommands(t *testing.T) {
 				kind = "number or word"
 			}
 			if before := meaning[f.Name]; before != "" && before != kind || f.Usage == "" || strings.HasSuffix(f.Usage, ".") || f.Value.Type() == "" {
-				t.Errorf("%s --%s: %s here, %s elsewhere, or without usage or name of its value", nameOf(c), f.Name, kind, before)
+				t.Errorf("%s --%s: %s here, %s elsewhere, or without usage or name of its value", commandName(c), f.Name, kind, before)
 			}
 			meaning[f.Name] = kind
 		})

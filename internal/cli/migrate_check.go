@@ -18,7 +18,7 @@ func migrateCheckCommand() *cobra.Command {
 		Long: `The check assumes that you start migrating now, using Kafka 3.9.2 and a new KRaft quorum. Each finding says what would happen and how to prevent it.
 
 kstate compares the configuration files for the KRaft controllers and brokers with the settings currently in effect. The comparison covers authorization, defaults for new topics, deletion, elections and policies. During the dual-write phase, only the settings are checked.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:      "the migration would succeed, possibly with warnings",
 			exitFound:   "a problem is blocking the migration",
 			exitUnknown: "kstate could not connect or was denied access to a required znode",
@@ -69,9 +69,9 @@ func migrateCheck(inv *invocation) error {
 	case err != nil:
 		return err
 	case slices.ContainsFunc(r.Findings, func(f migrate.Finding) bool { return f.Severity == migrate.Error }):
-		return &exitCode{code: exitFound}
+		return &exitCodeError{code: exitFound}
 	case r.Outcome == migrate.Unknown:
-		return &exitCode{code: exitUnknown}
+		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func migrateStatusCommand() *cobra.Command {
 		Use:   "status",
 		Short: "Show a migration's phase and whether you can finalize or roll back",
 		Long:  `If kstate cannot determine the exact phase, it lists all possible phases. The command watches for two seconds to see whether ZooKeeper is still being updated. With --bootstrap-server, it also queries the KRaft controllers using the credentials in --command-config. If no broker has migration enabled yet, kstate reads the controllers' addresses from the --properties file. If the controllers seem to be stalled, kstate checks again after ten seconds before reporting a problem.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:      "no problems were found, or the migration reached the --until step",
 			exitFound:   "a problem needs attention (with --until, only urgent problems count)",
 			exitUnknown: "the status is unknown, or the migration did not reach the --until step in time",
@@ -73,7 +73,7 @@ func migrateStatus(inv *invocation) error {
 		err = errors.Join(st.WriteText(inv.console.out, time.Now()), err)
 	}
 	if code := statusCode(st, until != ""); err == nil && code != exitOK {
-		err = &exitCode{code: code}
+		err = &exitCodeError{code: code}
 	}
 	return err
 }
@@ -108,14 +108,14 @@ func awaitStep(inv *invocation, until string, from source.Source, brokers *clien
 		case ctx.Err() != nil:
 			return last, inv.interruptedOr(source.Unknown(source.Tag(errTimeout, fmt.Errorf("%s was not reached in time", until))))
 		case err != nil:
-			text = plainly(err)
+			text = errorText(err)
 		case milestones[until](st) || slices.ContainsFunc(st.Dangers, migrate.Danger.Lasts):
 			return st, nil
 		default:
 			last, text = st, st.PhaseText()
 		}
 		if text != said {
-			inv.say(text)
+			inv.notify(text)
 			said = text
 		}
 		select {

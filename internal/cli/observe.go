@@ -56,7 +56,7 @@ func runObserve(inv *invocation) error {
 // be nil.
 func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admin observe.Administrator, poller *analysis.Poller, log io.Writer) error {
 	spareMemory(observerGrowth)
-	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Context: inv.context.name, Given: given, Admin: admin, Poller: poller, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.say}
+	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Context: inv.context.name, Given: given, Admin: admin, Poller: poller, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.notify}
 	var err error
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err

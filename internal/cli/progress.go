@@ -18,7 +18,7 @@ func (inv *invocation) showProgress() {
 		c.out, c.err = inv.statusLine.Share(c.out), inv.statusLine.Share(c.err)
 		inv.ctx = progress.With(inv.ctx, &progress.Board{Show: inv.statusLine.Show})
 	}
-	runsUntilStopped := inv.has("headless") || nameOf(inv.command) == "watch"
+	runsUntilStopped := inv.has("headless") || commandName(inv.command) == "watch"
 	if !runsUntilStopped {
 		inv.workingTask = progress.Begin(inv.ctx, "working", progress.Nothing)
 	}

@@ -87,7 +87,7 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	case !one:
 		plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
 		if err == nil && plan.Proposed {
-			inv.say("the file is --generate output; using its proposed plan")
+			inv.notify("the file is --generate output; using its proposed plan")
 		}
 		return plan.List, err
 	case !inv.has("topic") || !inv.has("partition"):
@@ -146,7 +146,7 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 		err = p.Flush()
 	}
 	if err = src.close(err); err == nil && left > 0 {
-		err = &exitCode{code: exitFound}
+		err = &exitCodeError{code: exitFound}
 	}
 	return err
 }

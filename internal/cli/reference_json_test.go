@@ -46,9 +46,9 @@ func exitsByCommand() (rows []entry) {
 	for _, c := range documented(commands()) {
 		text := joined(exitEntries(c))
 		if i := slices.IndexFunc(rows, func(e entry) bool { return e.text == text }); i >= 0 {
-			rows[i].label += "`, `" + nameOf(c)
+			rows[i].label += "`, `" + commandName(c)
 		} else {
-			rows = append(rows, entry{nameOf(c), text})
+			rows = append(rows, entry{commandName(c), text})
 		}
 	}
 	return append(rows, entry{"check --format nagios", joined(nagiosEntries)})

@@ -34,7 +34,7 @@ If you pass --headless or --json, or pipe the output, kstate lists the records i
 For Kafka's logs, kstate summarises current and earlier problems as well as unfinished deletions and reassignments. The summary describes how each log ends. For each current problem, it explains the cause and what to do next. The dashboard shows the summary first; text output prints it last. The summary does not affect the exit code and is omitted from JSON output.
 
 When reading ZooKeeper's data, kstate lists transactions by default. Pass --transitions to list state changes instead. Each transaction is attributed to a broker or a session because ZooKeeper does not record hosts or users. Admin requests that go through a broker are attributed to that broker. Rejected requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:      "the history is complete, although the last record may be truncated",
 			exitUnknown: "part of the history is damaged, missing or uncertain",
 		}.annotations(),
@@ -62,7 +62,7 @@ func recordedFlags() flags {
 
 // pastOptions reads them.
 func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
-	opt := replay.PastOptions{Data: inv.filesNamed(inv.flagValues["zookeeper-data"]), At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.say,
+	opt := replay.PastOptions{Data: inv.filesNamed(inv.flagValues["zookeeper-data"]), At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.notify,
 		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
 	logs := inv.flagValues["from-state-change-log"]
 	switch {
@@ -153,7 +153,7 @@ func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
 	opt.Say = func(text string) { notes = append(notes, text) }
 	sayNotes := func() {
 		for _, text := range notes {
-			inv.say(text)
+			inv.notify(text)
 		}
 		notes = nil
 	}
@@ -170,9 +170,9 @@ func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
 	err = cmp.Or(err, p.flush())
 	sayNotes()
 	if err == nil && p.unknown {
-		return &exitCode{code: exitUnknown}
+		return &exitCodeError{code: exitUnknown}
 	} else if err == nil && !p.any {
-		inv.say(r.Name + " has no records from that time")
+		inv.notify(r.Name + " has no records from that time")
 	}
 	return err
 }
@@ -190,13 +190,13 @@ func listTransactions(inv *invocation, opt replay.PastOptions) error {
 		if dir.First.Zxid == 0 {
 			return &source.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, datadir.LogsApart)}
 		}
-		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", source.ReplayRange(dir, opt.ReplayOptions), dir.Last))
+		inv.notify(fmt.Sprintf("no transactions%s; the data ends at %s", source.ReplayRange(dir, opt.ReplayOptions), dir.Last))
 	}
 	if p.refused > 0 && !p.json {
-		inv.say(model.Plural(p.refused, "refused request") + " not listed")
+		inv.notify(model.Plural(p.refused, "refused request") + " not listed")
 	}
 	if p.unknown {
-		return &exitCode{code: exitUnknown}
+		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ func runCommand() *cobra.Command {
 		ValidArgsFunction: scenarioNames,
 		Short:             "Run a scenario in the lab and print its steps",
 		Long:              `Each line is an action (>), a controller step, a fault (!) or a check (ok, FAIL). Without --solution, only the scenario's setup runs and the goal is not checked. To list the built-in scenarios, run kstate lab --list. To write your own, see docs/scenarios.md.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:    "all checks passed",
 			exitError: "a check failed",
 			exitUsage: "the scenario is invalid",
@@ -56,9 +56,9 @@ func runScript(inv *invocation) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", s.Name, err)
 	case failed > 0:
-		return &exitCode{exitError, nil}
+		return &exitCodeError{exitError, nil}
 	case len(s.Solution) > 0 && !inv.has("solution") && !p.json && !p.quiet:
-		inv.say("that was only the scenario's setup; add --solution to run it to completion")
+		inv.notify("that was only the scenario's setup; add --solution to run it to completion")
 	}
 	return nil
 }

@@ -44,13 +44,13 @@ func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
 	}
 	inv.fileCache.properties[name] = list
 	for _, s := range file.Swallowed {
-		inv.say(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two", flag, name, s.Name, s.Line))
+		inv.notify(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two", flag, name, s.Name, s.Line))
 	}
 	for _, p := range list {
 		for _, key := range slices.Sorted(maps.Keys(p.Values)) {
 			meant := config.Meant(key)
 			if _, alsoThere := p.Values[meant]; meant != "" && !alsoThere {
-				inv.say(fmt.Sprintf("--%s %s: %s is not a known setting, so it has no effect; did you mean %s?", flag, name, key, meant))
+				inv.notify(fmt.Sprintf("--%s %s: %s is not a known setting, so it has no effect; did you mean %s?", flag, name, key, meant))
 			}
 		}
 	}
@@ -143,7 +143,7 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 	if !config.HasSettings(inv.fileCache.properties[name][0].Values) { // it may have them in a form that kstate does not read
 		inv.reportDoubt(text + ". " + config.GiveSettings)
 	} else if !b.Says() {
-		inv.say(text)
+		inv.notify(text)
 	}
 	return b, nil
 }
@@ -172,8 +172,8 @@ func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
 	return b, nil
 }
 
-// sayUnknownOverrides only warns, because a plugin may have such a setting.
-func (inv *invocation) sayUnknownOverrides() {
+// warnUnknownOverrides only warns, because a plugin may have such a setting.
+func (inv *invocation) warnUnknownOverrides() {
 	for _, o := range inv.flagValues["override"] {
 		key, _, isPair := strings.Cut(o, "=")
 		if key = strings.TrimSpace(key); !isPair || key == "" || config.Knows(key) || strings.ContainsAny(key, ": ") { // the last may hold a password
@@ -183,7 +183,7 @@ func (inv *invocation) sayUnknownOverrides() {
 		if meant := config.Meant(key); meant != "" {
 			text += "; did you mean " + meant + "?"
 		}
-		inv.say(text)
+		inv.notify(text)
 	}
 }
 

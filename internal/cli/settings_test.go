@@ -36,7 +36,7 @@ func brokersProperties(t *testing.T) string {
 func TestWhatReadsAClusterTakesItsSettings(t *testing.T) {
 	for _, c := range runnable(commands()) {
 		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
-		overrides := has("override") || nameOf(c) == "context save" // a context holds no settings, which may be passwords
+		overrides := has("override") || commandName(c) == "context save" // a context holds no settings, which may be passwords
 		if (has("zookeeper") || has("tree")) && !(has("properties") && overrides) {
 			t.Errorf("%s lacks --properties or --override", c.CommandPath())
 		}

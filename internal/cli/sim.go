@@ -32,7 +32,7 @@ func simCommand() *cobra.Command {
 		Hidden: true, // it tests kstate, and says nothing about a cluster
 		Short:  "Test the controller on random clusters with faults, in simulated time",
 		Long:   `Each seed generates a cluster and a series of faults. Once the faults stop, the cluster must settle into a healthy state. A failing seed writes a trace and a journal. docs/dev/sim.md lists the faults and checks.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:    "all seeds passed",
 			exitFound: "a seed failed",
 		}.annotations(),
@@ -85,7 +85,7 @@ func runSim(inv *invocation) error {
 	case report.Figures.Seeds < seeds:
 		return fmt.Errorf("interrupted after %d of %d seeds", report.Figures.Seeds, seeds)
 	case len(report.Failures) > 0:
-		return &exitCode{code: exitFound}
+		return &exitCodeError{code: exitFound}
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func traceSeed(inv *invocation, opt sim.Options, o sim.Outcome) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	inv.say("writing " + file.Name())
+	inv.notify("writing " + file.Name())
 	if o.Failure != nil {
 		opt.Of = o.Failure.Controller
 		opt.Journal, err = journal.Create(journal.Options{Path: name + ".journal",
@@ -142,7 +142,7 @@ func traceSeed(inv *invocation, opt sim.Options, o sim.Outcome) (err error) {
 		if err != nil {
 			return err
 		}
-		inv.say("writing " + name + ".journal")
+		inv.notify("writing " + name + ".journal")
 	}
 	lines := bufio.NewWriter(file)
 	opt.Trace = lines

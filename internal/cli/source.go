@@ -152,7 +152,7 @@ func (inv *invocation) reportDoubt(why string) {
 	if !slices.Contains(inv.doubts, why) {
 		inv.addDoubts(why)
 		inv.doubtPrinted = true
-		inv.say(why)
+		inv.notify(why)
 	}
 }
 
@@ -222,10 +222,10 @@ func openPast(inv *invocation) (*source.DataDir, error) {
 		return nil, inv.interruptedOr(fmt.Errorf("--zookeeper-data: %w", err))
 	}
 	if !p.ResolvedTime.IsZero() {
-		inv.say(fmt.Sprintf("this is the cluster on %s, after transaction %s", p.ResolvedTime.Format("2006-01-02 at 15:04:05"), p.Moment))
+		inv.notify(fmt.Sprintf("this is the cluster on %s, after transaction %s", p.ResolvedTime.Format("2006-01-02 at 15:04:05"), p.Moment))
 	}
 	for _, doubt := range p.Anomalies {
-		inv.say(doubt.String())
+		inv.notify(doubt.String())
 	}
 	inv.addDoubts(p.Caveats()...)
 	return p, nil

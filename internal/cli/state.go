@@ -25,7 +25,7 @@ func stateCommand() *cobra.Command {
 After a KRaft controller has taken over, brokers no longer have to register in ZooKeeper. As long as the KRaft controller keeps updating ZooKeeper, any broker listed as a leader or in-sync replica is considered up. If the updates stop, as they do when the migration is finalized, the tree may be outdated. In that case, kstate reports missing information as unknown and exits with 3.
 
 Znodes that cannot be read are listed on standard error.`,
-		Annotations: exits{
+		Annotations: exitCodeHelp{
 			exitOK:      "the state was printed, even if the cluster is unhealthy",
 			exitUnknown: "the data may be stale, or kstate failed to connect, read a znode, or list brokers or topics",
 		}.annotations(),

@@ -130,7 +130,7 @@ func sayUnmatched(inv *invocation, src *readCluster) {
 		if near := spell.Near(part, names); len(near) > 0 {
 			text += "; did you mean " + strings.Join(near, ", ") + "?"
 		}
-		inv.say(text)
+		inv.notify(text)
 	}
 }
 
@@ -150,10 +150,10 @@ func sayLimitsOfMinISR(inv *invocation, s *state.Cluster, f report.TopicFilter) 
 		}
 	}
 	if assumed > 0 {
-		inv.say(fmt.Sprintf("for %s, kstate assumes that %s", model.Plural(assumed, "partition"), state.EnoughInSync(1, cmp.Or(s.Coverage().Unread().CheckFacts(state.TopicSettings|state.BrokerSettings), &state.MissingFacts{Reason: state.NotGiven}))))
+		inv.notify(fmt.Sprintf("for %s, kstate assumes that %s", model.Plural(assumed, "partition"), state.EnoughInSync(1, cmp.Or(s.Coverage().Unread().CheckFacts(state.TopicSettings|state.BrokerSettings), &state.MissingFacts{Reason: state.NotGiven}))))
 	}
 	if offline > 0 && f.UnderMinISR && !f.Unavailable {
-		inv.say(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", model.Plural(offline, "partition")))
+		inv.notify(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", model.Plural(offline, "partition")))
 	}
 }
 

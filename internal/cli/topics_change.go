@@ -74,7 +74,7 @@ func withTopic(run func(*invocation) error) func(*invocation) error {
 		case len(inv.args) == 0 || slices.Contains(inv.args, ""):
 			return inv.usageErrorf("which topic? Pass --topic, or the name as an argument")
 		case len(inv.args) > 1 && !several:
-			return inv.usageErrorf("%s takes one topic", nameOf(inv.command))
+			return inv.usageErrorf("%s takes one topic", commandName(inv.command))
 		}
 		inv.flagValues["topic"] = inv.args
 		return run(inv)
@@ -136,7 +136,7 @@ func deleteTopics(inv *invocation) error {
 	var waits error
 	for _, topic := range inv.flagValues["topic"] {
 		err := runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
-		if e, ok := errors.AsType[*exitCode](err); ok && e.code == exitFound {
+		if e, ok := errors.AsType[*exitCodeError](err); ok && e.code == exitFound {
 			waits = errors.Join(waits, err)
 		} else if err != nil {
 			return errors.Join(err, waits)

@@ -30,14 +30,14 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 	if err != nil {
 		return nil, inv.interruptedOr(source.Tag(errBadFile, fmt.Errorf("tree file %s: %w", name, err)))
 	}
-	snap, command := read.Snapshot, nameOf(inv.command)
-	if snap.Config.Pasted() && !slices.Contains(readPastes, command) && !slices.Contains(readPastes, nameOf(inv.command.Parent())) {
+	snap, command := read.Snapshot, commandName(inv.command)
+	if snap.Config.Pasted() && !slices.Contains(readPastes, command) && !slices.Contains(readPastes, commandName(inv.command.Parent())) {
 		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file "+
 			"saved from ZooKeeper by kstate export. These commands accept pasted output: %s",
 			command, name, snap.Config.Paste.Tool, strings.Join(readPastes, ", ")))
 	}
 	for _, note := range read.Notes {
-		inv.say(note)
+		inv.notify(note)
 	}
 	for _, why := range read.Doubts {
 		inv.reportDoubt(why)
@@ -56,6 +56,6 @@ func staged(inv *invocation, snap *state.Snapshot) *state.Snapshot {
 	if len(stopped) > 0 {
 		text += ". It leaves stopped what is not known to be up: " + state.NameBrokers(stopped)
 	}
-	inv.say(text)
+	inv.notify(text)
 	return snap
 }

@@ -20,7 +20,7 @@ const defaultCauses = 40
 
 const whyDetail = `Each cause is shown with its evidence (the znode's path, version and content) and a remedy. Related audit findings are included. The output also lists anything that cannot be determined from ZooKeeper.`
 
-var whyExits = exits{
+var whyExits = exitCodeHelp{
 	exitOK:    "nothing is blocked or unavailable; there may be warnings",
 	exitError: "the name was not found, or another error occurred",
 	exitFound: "something is blocked or unavailable, or kstate audit reports an error for the resource you asked about " +
@@ -161,13 +161,13 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	case err != nil:
 		return err
 	case explainErr == nil && isCertain(e.Found, a.Cluster):
-		return &exitCode{code: exitFound}
+		return &exitCodeError{code: exitFound}
 	case doubt != nil: // if the tree can't be read, we can't tell whether the name exists
 		return doubt
 	case explainErr != nil:
 		return explainErr
 	case e.Undecided:
-		return &exitCode{code: exitUnknown}
+		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
 }

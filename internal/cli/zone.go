@@ -75,11 +75,11 @@ func zoneFile(rule string) []byte {
 	return fmt.Appendf(nil, "%s%s\n%s\n", block, block, rule) // for 32 bits, and for 64
 }
 
-// sayZone always names a TZ that is ignored. One that may surprise matters only where times are read.
-func (inv *invocation) sayZone() {
+// warnAboutZone always names a TZ that is ignored. One that may surprise matters only where times are read.
+func (inv *invocation) warnAboutZone() {
 	matters := zoneRemark.unknown || inv.has("from-state-change-log") || inv.command.Flags().Lookup("from-state-change-log") != nil && len(inv.args) > 0
 	inv.command.Flags().Visit(func(f *pflag.Flag) { matters = matters || f.Value.Type() == "TIME" })
 	if matters && zoneRemark.text != "" {
-		inv.say(zoneRemark.text)
+		inv.notify(zoneRemark.text)
 	}
 }

@@ -110,7 +110,7 @@ func tlsSettings(inv *invocation, servers zkwatch.Address, asked bool) (s securi
 	case !on:
 		return security.Settings{}, asked, nil // what else they say is not in use, and may be wrong
 	case !asked && otherPorts(connect, servers): // ZooKeeper often has one port with TLS, and one without
-		inv.say(fmt.Sprintf("connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls", s.Origin))
+		inv.notify(fmt.Sprintf("connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls", s.Origin))
 		return s, false, nil
 	}
 	return s, true, nil
