@@ -14,7 +14,7 @@ func adminCommand() *cobra.Command {
 
 With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment requires --bootstrap-server. For an unclean election, pass --bootstrap-server or --ask-brokers, or press "a".`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
-		RunE:    running(runAdmin),
+		RunE:    handler(runAdmin),
 	}, zookeeperFlags(), writeFlags(), recordingFlags(), requestFlags(), dashboardFlags())
 }
 

@@ -34,7 +34,7 @@ A remedy is marked "Fix" if it worked on an in-memory copy of the cluster and th
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
-		RunE: answering(runAudit),
+		RunE: queryHandler(runAudit),
 	}, sourceFlags(),
 		severityFlag("minimum severity to list: warning or error; less severe findings still appear if they are the cause of a listed problem"), jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal); 0 "+

@@ -25,7 +25,7 @@ func bundleCommand() *cobra.Command {
 A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics replaces topic names. A masked bundle contains no free text. Only numeric and boolean configs are kept, and their names are not masked. The findings are computed from the data in the bundle.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
-		RunE: running(bundle),
+		RunE: handler(bundle),
 	}, sourceFlags(),
 		fileFlag("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
 		durationFlag("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, counting back from the last "+

@@ -31,7 +31,7 @@ func checkCommand() *cobra.Command {
 		Example: `  kstate check --zookeeper zk1:2181/kafka
   kstate check --context prod --if-down 3 --ignore offline-partition:scratch
   kstate check --context prod --format prometheus --timeout 30s`,
-		RunE: withDeadline(running(check)),
+		RunE: withDeadline(handler(check)),
 	}, sourceFlags(),
 		brokerListFlag("if-down", "check whether these brokers are safe to stop together"),
 		stringFlag("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),

@@ -43,8 +43,8 @@ func registerCompletions(c *cobra.Command) {
 	}
 }
 
-// running makes a RunE for cobra. The command accepts arguments only if its Use names some.
-func running(run func(*invocation) error) func(*cobra.Command, []string) error {
+// handler makes a RunE for cobra. The command accepts arguments only if its Use names some.
+func handler(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
 		inv := newInvocation(c, args)
 		if err := inv.validateCommandLine(); err != nil {
@@ -59,7 +59,7 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 		defer inv.statusLine.Close()
 		inv.warnUnknownOverrides()
 		inv.warnAboutZone()
-		if !inv.has("json") || printsStream(c) {
+		if !inv.has("json") || printsJSONLines(c) {
 			return inv.execute(run)
 		}
 		document := &jsonDocument{out: inv.console.out}
@@ -82,14 +82,14 @@ func (inv *invocation) execute(run func(*invocation) error) error {
 
 // newGroup is a command like "topics", which needs a second word.
 func newGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: name, Short: short, Args: cobra.ArbitraryArgs, RunE: noCommand, SuggestionsMinimumDistance: 2}
+	c := &cobra.Command{Use: name, Short: short, Args: cobra.ArbitraryArgs, RunE: unknownCommandError, SuggestionsMinimumDistance: 2}
 	c.FParseErrWhitelist.UnknownFlags = true // report the wrong command, not its flags
 	c.AddCommand(commands...)
 	return c
 }
 
-// noCommand is the error if the command is missing or unknown.
-func noCommand(group *cobra.Command, args []string) error {
+// unknownCommandError is the error if the command is missing or unknown.
+func unknownCommandError(group *cobra.Command, args []string) error {
 	const help = "Run kstate help to list all commands.\n"
 	if len(args) == 0 {
 		var names []string
@@ -101,9 +101,9 @@ func noCommand(group *cobra.Command, args []string) error {
 	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(commandName(group)+" "+args[0]))
 	if like := group.SuggestionsFor(args[0]); len(like) > 0 {
 		text += "; did you mean " + strings.Join(like, " or ") + "?"
-	} else if meant := meantByVerb(group, args); meant != "" {
+	} else if meant := suggestForVerbFirst(group, args); meant != "" {
 		text += "; did you mean " + meant + "?"
-	} else if meant := meantByStrategy(group, args[0]); meant != "" {
+	} else if meant := suggestForStrategy(group, args[0]); meant != "" {
 		text += "; did you mean " + meant + "?"
 	} else if flag := sourceFlagFor(args[0]); flag != "" && !group.HasParent() {
 		text += "; did you mean " + auditWith(flag, args[0]) + "?"
@@ -115,8 +115,8 @@ func noCommand(group *cobra.Command, args []string) error {
 	return &usageError{text, help}
 }
 
-// meantByVerb returns the command line for words in kubectl's order, such as "describe topic orders", or "".
-func meantByVerb(root *cobra.Command, args []string) string {
+// suggestForVerbFirst returns the command line for words in kubectl's order, such as "describe topic orders", or "".
+func suggestForVerbFirst(root *cobra.Command, args []string) string {
 	if root.HasParent() || len(args) < 2 {
 		return ""
 	}
@@ -199,7 +199,7 @@ func (inv *invocation) validateCommandLine() error {
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
 		return inv.usageErrorf("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", commandName(c))
 	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:
-		if meant := meantByStrategy(c, inv.args[0]); meant != "" {
+		if meant := suggestForStrategy(c, inv.args[0]); meant != "" {
 			return inv.usageErrorf("%s takes no arguments; did you mean %s?", commandName(c), meant)
 		}
 		return inv.usageErrorf("%s takes no arguments, but got %q", commandName(c), inv.args[0])
@@ -278,7 +278,7 @@ func explainFlagError(c *cobra.Command, err error) error {
 	}
 	flag, _, _ = strings.Cut(flag, "=")
 	group, _, _ := strings.Cut(commandName(c), " ")
-	if other, ok := instead[group][flag]; ok {
+	if other, ok := flagAlternatives[group][flag]; ok {
 		return usageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, other)
 	}
 	var names []string

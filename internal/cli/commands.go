@@ -7,26 +7,26 @@ import (
 // The help lists the commands in the order below, not alphabetically.
 func init() { cobra.EnableCommandSorting = false }
 
-// A builder constructs a top-level command.
-type builder func() *cobra.Command
+// A commandBuilder constructs a top-level command.
+type commandBuilder func() *cobra.Command
 
-// sections are those of the help.
-var sections = []struct {
+// helpSections are those of the help.
+var helpSections = []struct {
 	title    string
-	commands []builder
+	commands []commandBuilder
 }{
-	{"Lab", []builder{labCommand, runCommand}},
-	{"Inspect a cluster", []builder{
+	{"Lab", []commandBuilder{labCommand, runCommand}},
+	{"Inspect a cluster", []commandBuilder{
 		observeCommand, stateCommand, auditCommand, checkCommand, whyCommand,
 		watchCommand, failoverCommand, exportCommand,
 	}},
-	{"Analyze history", []builder{replayCommand, historyCommand, bundleCommand}},
-	{"Manage a cluster", []builder{
+	{"Analyze history", []commandBuilder{replayCommand, historyCommand, bundleCommand}},
+	{"Manage a cluster", []commandBuilder{
 		adminCommand, controlCommand, topicsCommand,
 		reassignCommand, electCommand, controllerCommand,
 	}},
-	{"Migrate to KRaft", []builder{migrateCommand}},
-	{"Tools", []builder{contextCommand, completionCommand, manCommand, versionCommand}},
+	{"Migrate to KRaft", []commandBuilder{migrateCommand}},
+	{"Tools", []commandBuilder{contextCommand, completionCommand, manCommand, versionCommand}},
 }
 
 func topicsCommand() *cobra.Command {
@@ -56,7 +56,7 @@ func commands() *cobra.Command {
   kstate observe --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka
   kstate why topic orders --zookeeper zk1:2181/kafka`
-	for _, s := range sections {
+	for _, s := range helpSections {
 		root.AddGroup(&cobra.Group{ID: s.title, Title: s.title + ":"})
 		for _, build := range s.commands {
 			c := build()

@@ -25,7 +25,7 @@ func completionCommand() *cobra.Command {
   kstate completion fish | source
   kstate completion powershell | Out-String | Invoke-Expression`,
 		ValidArgs: []string{"bash", "zsh", "fish", "powershell"},
-		RunE: running(func(inv *invocation) error {
+		RunE: handler(func(inv *invocation) error {
 			if len(inv.args) != 1 {
 				return inv.usageErrorf("specify one shell: bash, zsh, fish or powershell")
 			}
@@ -46,9 +46,9 @@ func completionCommand() *cobra.Command {
 // completionTimeout is how long the Tab key may wait for an answer of the cluster.
 const completionTimeout = time.Second
 
-// childNames completes the names of a znode's children, in the cluster that the command
+// completeChildren completes the names of a znode's children, in the cluster that the command
 // line names. It adds suffix to each. If the cluster doesn't answer, there are no names.
-func childNames(parent, suffix string) cobra.CompletionFunc {
+func completeChildren(parent, suffix string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(c.Context(), completionTimeout)
 		defer cancel()
@@ -73,8 +73,8 @@ func childNames(parent, suffix string) cobra.CompletionFunc {
 }
 
 var (
-	topicNames  = childNames(model.TopicsPath, "")
-	brokerNames = childNames(model.BrokerIDsPath, "")
+	completeTopics  = completeChildren(model.TopicsPath, "")
+	completeBrokers = completeChildren(model.BrokerIDsPath, "")
 )
 
 // childrenOf reads the names of a znode's children, from a file or a live cluster.
@@ -107,8 +107,8 @@ func childrenOf(inv *invocation, parent string) []string {
 	return from.Do(&model.Call{Ops: []model.Op{{Kind: model.OpChildren, Path: parent}}}).Ops[0].Children
 }
 
-// scenarioNames completes the built-in scenarios and file names.
-func scenarioNames(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+// completeScenarios completes the built-in scenarios and file names.
+func completeScenarios(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -117,5 +117,5 @@ func scenarioNames(_ *cobra.Command, args []string, _ string) ([]string, cobra.S
 
 // topicFlag names one topic.
 func topicFlag(usage string) flags {
-	return withCompletion(stringFlag("topic", "TOPIC", usage), topicNames)
+	return withCompletion(stringFlag("topic", "TOPIC", usage), completeTopics)
 }

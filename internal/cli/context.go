@@ -15,10 +15,10 @@ import (
 )
 
 func contextFlag(usage string) flags {
-	return withCompletion(stringFlag("context", "NAME", usage), contextNames)
+	return withCompletion(stringFlag("context", "NAME", usage), completeContexts)
 }
 
-func contextNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+func completeContexts(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	_, all, _ := readContexts() // then there are no names
 	return all.Names(), cobra.ShellCompDirectiveNoFileComp
 }
@@ -42,7 +42,7 @@ type contextInUse struct {
 }
 
 // loadContext reads a context, and checks its flags.
-func loadContext(name string) (contextInUse, layer, error) {
+func loadContext(name string) (contextInUse, flagLayer, error) {
 	file, all, err := readContexts()
 	if err != nil {
 		return contextInUse{}, nil, err
@@ -51,7 +51,7 @@ func loadContext(name string) (contextInUse, layer, error) {
 	if err != nil {
 		return contextInUse{}, nil, err
 	}
-	saved, err := storable(c.Flags, file.Resolve)
+	saved, err := storableFlags(c.Flags, file.Resolve)
 	if err != nil {
 		return contextInUse{}, nil, fmt.Errorf("%s: context %s: %w", file, name, err)
 	}
@@ -64,16 +64,16 @@ func (inv *invocation) useContext(c contextInUse) {
 	}
 }
 
-// storable checks that these are connection flags with an address and without a password. It makes their
+// storableFlags checks that these are connection flags with an address and without a password. It makes their
 // paths absolute with resolve.
-func storable(given layer, resolve func(path string) string) (layer, error) {
-	known, out := connectionFlags(), layer{}
+func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer, error) {
+	known, out := connectionFlags(), flagLayer{}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		at := slices.IndexFunc(known, func(f *pflag.Flag) bool { return f.Name == name })
 		if at < 0 {
 			return nil, fmt.Errorf("%q is not a connection flag; kstate help context save lists them", name)
 		}
-		if _, err := asGiven(known[at], given[name]); err != nil {
+		if _, err := parseFlagValues(known[at], given[name]); err != nil {
 			return nil, fmt.Errorf("--%s %w", name, err)
 		}
 		for _, text := range given[name] {
@@ -98,7 +98,7 @@ func storableValue(f *pflag.Flag, text string, resolve func(string) string) (str
 			return "", errors.New("contexts don't store passwords. Put USER:PASSWORD in a file and pass @FILE")
 		}
 		return "@" + resolve(path), nil
-	case slices.Contains(namingFlags, f.Name) && !v.isPath && strings.ContainsAny(text, "@="):
+	case slices.Contains(clusterNamingFlags, f.Name) && !v.isPath && strings.ContainsAny(text, "@="):
 		return "", errors.New("contexts don't store passwords, and this is more than an address")
 	case v.isPath && text == "-":
 		return "", errors.New("a context needs a file, not standard input")
@@ -108,8 +108,8 @@ func storableValue(f *pflag.Flag, text string, resolve func(string) string) (str
 	return text, nil
 }
 
-// absolute resolves a path from the command line.
-func absolute(path string) string {
+// absolutePath resolves a path from the command line.
+func absolutePath(path string) string {
 	if abs, err := filepath.Abs(path); err == nil {
 		return abs
 	}
@@ -118,8 +118,8 @@ func absolute(path string) string {
 
 func (inv *invocation) readOnly() bool { return inv.readOnlyByEnv || inv.readOnlyContext != "" }
 
-// withoutID says which guard a context lacks.
-func withoutID(name string) string {
+// noClusterIDWarning says which guard a context lacks.
+func noClusterIDWarning(name string) string {
 	return fmt.Sprintf("context %s does not know its cluster's id, so it would not notice another cluster at its address. To learn it: kstate context test %[1]s", name)
 }
 
@@ -128,14 +128,14 @@ func withoutID(name string) string {
 func (inv *invocation) checkWritable() error {
 	switch {
 	case inv.readOnlyByEnv:
-		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", variableOf("read-only"), commandName(inv.command))
+		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", envVarName("read-only"), commandName(inv.command))
 	case inv.readOnlyContext == "":
 		if inv.context.name != "" && inv.context.clusterID == "" {
-			inv.notify(withoutID(inv.context.name))
+			inv.notify(noClusterIDWarning(inv.context.name))
 		}
 		return nil
 	case inv.context.name == "":
-		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s", variableOf("context"), inv.readOnlyContext, contexts.None)
+		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s", envVarName("context"), inv.readOnlyContext, contexts.None)
 	case inv.command.Flags().Lookup("dry-run") != nil:
 		return fmt.Errorf("nothing was written: context %s is read-only. --dry-run shows the plan", inv.readOnlyContext)
 	}

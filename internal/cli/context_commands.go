@@ -23,14 +23,14 @@ import (
 )
 
 func contextCommand() *cobra.Command {
-	list := withFlags(&cobra.Command{Use: "list", SuggestFor: []string{"get", "ls"}, Short: "List the saved contexts", RunE: running(listContexts),
+	list := withFlags(&cobra.Command{Use: "list", SuggestFor: []string{"get", "ls"}, Short: "List the saved contexts", RunE: handler(listContexts),
 		Long: "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same " +
 			"list."}, jsonFlags())
 	group := newGroup("context", "Save and manage named sets of connection flags",
 		list,
-		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show a context's settings", ValidArgsFunction: contextNames, RunE: running(showContext),
+		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show a context's settings", ValidArgsFunction: completeContexts, RunE: handler(showContext),
 			SuggestFor: []string{"describe"}, Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlags()),
-		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
+		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: handler(saveContext),
 			Long: `kstate connects first and records the cluster id. If a different cluster later appears at the same address, kstate refuses to use it. A context stores file paths, never passwords. Only flags on this command line are saved.
 
 To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help connection.`,
@@ -41,17 +41,17 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 			boolFlag("read-write", "with --replace, make a read-only context writable"),
 			boolFlag("replace", "overwrite an existing context, including its flags and cluster id; a read-only context stays read-only"),
 			boolFlag("offline", "save without connecting; run kstate context test later to record the cluster id")),
-		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test a context's connection and authentication", ValidArgsFunction: contextNames, RunE: running(testContext),
+		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test a context's connection and authentication", ValidArgsFunction: completeContexts, RunE: handler(testContext),
 			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper and also queries the brokers if the context enables broker queries. The cluster is not changed. kstate saves the cluster id if the context does not have one yet.`,
 			Annotations: exitCodeHelp{
 				exitOK:      "the connection works",
 				exitError:   "the cluster id doesn't match, or the context is invalid",
 				exitUnknown: "the connection failed, or permission was denied",
 			}.annotations()}),
-		withFlags(&cobra.Command{Use: "delete NAME", Short: "Delete a context", ValidArgsFunction: contextNames, RunE: running(deleteContext)}))
+		withFlags(&cobra.Command{Use: "delete NAME", Short: "Delete a context", ValidArgsFunction: completeContexts, RunE: handler(deleteContext)}))
 	group.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) > 0 {
-			return noCommand(c, args)
+			return unknownCommandError(c, args)
 		}
 		return list.RunE(c, nil)
 	}
@@ -60,7 +60,7 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 
 // contextName is the argument. If it is optional, KSTATE_CONTEXT stands in.
 func contextName(inv *invocation, optional bool) (string, error) {
-	if name := os.Getenv(variableOf("context")); len(inv.args) == 0 && optional && name != "" {
+	if name := os.Getenv(envVarName("context")); len(inv.args) == 0 && optional && name != "" {
 		return name, nil
 	}
 	if len(inv.args) != 1 {
@@ -81,9 +81,9 @@ type contextJSON struct {
 	Error     string              `json:"error,omitempty"`
 }
 
-func describeContext(name string) (contextJSON, layer, error) {
+func describeContext(name string) (contextJSON, flagLayer, error) {
 	c, saved, err := loadContext(name)
-	return contextJSON{Name: name, Current: name == os.Getenv(variableOf("context")), ZooKeeper: saved.text("zookeeper"), ClusterID: c.clusterID, ReadOnly: c.readOnly}, saved, err
+	return contextJSON{Name: name, Current: name == os.Getenv(envVarName("context")), ZooKeeper: saved.text("zookeeper"), ClusterID: c.clusterID, ReadOnly: c.readOnly}, saved, err
 }
 
 func (c *contextJSON) access() term.Span {
@@ -234,12 +234,12 @@ func keepGuards(inv *invocation, name string, old, c contexts.Context) contexts.
 		c.ReadOnly = true
 		inv.notify(fmt.Sprintf("context %s stays read-only. To allow changes, add --read-write", name))
 	}
-	if c.ClusterID == "" && sameAddress(layer(old.Flags).text("zookeeper"), layer(c.Flags).text("zookeeper")) {
+	if c.ClusterID == "" && sameAddress(flagLayer(old.Flags).text("zookeeper"), flagLayer(c.Flags).text("zookeeper")) {
 		c.ClusterID = old.ClusterID
 	}
 	switch {
 	case c.ClusterID == "":
-		inv.notify(withoutID(name))
+		inv.notify(noClusterIDWarning(name))
 	case old.ClusterID != "" && old.ClusterID != c.ClusterID:
 		inv.notify(fmt.Sprintf("context %s was for cluster %s, and this is another one", name, old.ClusterID))
 	}
@@ -251,28 +251,28 @@ func sayWhatIsNotSaved(inv *invocation) {
 	if file := systemProperties().FileName(); file != "" && !inv.has("jaas") {
 		inv.notify("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace --jaas " + model.QuoteTopic(file))
 	}
-	for _, flag := range slices.Sorted(maps.Keys(environment())) {
+	for _, flag := range slices.Sorted(maps.Keys(flagsFromEnv())) {
 		if !inv.has(flag) {
-			inv.notify(fmt.Sprintf("%s is not saved. To save it, add --replace and pass --%s", variableOf(flag), flag))
+			inv.notify(fmt.Sprintf("%s is not saved. To save it, add --replace and pass --%s", envVarName(flag), flag))
 		}
 	}
 }
 
 // flagsToSave are the connection flags of the command line.
-func flagsToSave(inv *invocation) (layer, error) {
+func flagsToSave(inv *invocation) (flagLayer, error) {
 	if err := inv.addAddressFromSettings(); err != nil {
 		return nil, err
 	}
 	if !inv.has("zookeeper") {
 		return nil, inv.usageErrorf(whichLiveCluster)
 	}
-	given := layer{}
+	given := flagLayer{}
 	for _, f := range connectionFlags() {
 		if inv.has(f.Name) {
 			given[f.Name] = inv.flagValues[f.Name]
 		}
 	}
-	saved, err := storable(given, absolute)
+	saved, err := storableFlags(given, absolutePath)
 	if err != nil {
 		return nil, inv.usageErrorf("%v", err)
 	}

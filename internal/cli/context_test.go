@@ -35,7 +35,7 @@ func flagsAfterDefaults(t *testing.T, line string) (flags, said string) {
 		t.Setenv("KSTATE_"+name, value)
 	}
 	root := commands()
-	c, rest, err := root.Find(complete(root, words[1:]))
+	c, rest, err := root.Find(normalizeArgs(root, words[1:]))
 	if err == nil {
 		err = c.ParseFlags(rest)
 	}

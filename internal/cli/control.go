@@ -49,7 +49,7 @@ A paused controller does not react when a broker fails, so pauses have a time li
 kstate takes the controller's configuration from the brokers; --properties and --override take precedence. The brokers' authorizer settings are not copied, so supply them with --properties. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
-		RunE: running(runControl),
+		RunE: handler(runControl),
 	}, zookeeperFlags(),
 		repeated(stringFlag("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
 		intFlag("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),

@@ -27,14 +27,14 @@ func connectionFlags() flags {
 	})
 }
 
-// namingFlags are the connection flags that say which cluster it is. The others say how to get in.
-var namingFlags = []string{"zookeeper", "bootstrap-server", "properties"}
+// clusterNamingFlags are the connection flags that say which cluster it is. The others say how to get in.
+var clusterNamingFlags = []string{"zookeeper", "bootstrap-server", "properties"}
 
-// A layer maps connection flag names to their values from one source, such as the environment or a
+// A flagLayer maps connection flag names to their values from one source, such as the environment or a
 // saved context.
-type layer map[string]contexts.Values
+type flagLayer map[string]contexts.Values
 
-func (l layer) text(flag string) string { return strings.Join(l[flag], ",") }
+func (l flagLayer) text(flag string) string { return strings.Join(l[flag], ",") }
 
 // addDefaults fills in the connection flags that the command line leaves out.
 func (inv *invocation) addDefaults() error {
@@ -57,7 +57,7 @@ func (inv *invocation) addDefaultsFor(address string) (err error) {
 	if inv.readOnlyByEnv, err = inv.readOnlyVariable(); err != nil {
 		return err
 	}
-	env, typed := environment(), inv.text(address)
+	env, typed := flagsFromEnv(), inv.text(address)
 	saved, err := inv.chooseContext(typed, env)
 	if err != nil {
 		return err
@@ -65,9 +65,9 @@ func (inv *invocation) addDefaultsFor(address string) (err error) {
 	if inv.hasContextFlag() {
 		env = inv.envForContext(env, saved)
 	} else if typed != "" && env["zookeeper"] != nil && !sameAddress(typed, env.text("zookeeper")) {
-		maps.DeleteFunc(env, func(flag string, _ contexts.Values) bool { return slices.Contains(namingFlags, flag) })
+		maps.DeleteFunc(env, func(flag string, _ contexts.Values) bool { return slices.Contains(clusterNamingFlags, flag) })
 	}
-	if err := inv.fillFlags(address, env, variableOf); err != nil {
+	if err := inv.fillFlags(address, env, envVarName); err != nil {
 		return err
 	}
 	propertiesGiven := inv.has("properties")
@@ -105,15 +105,15 @@ func (inv *invocation) addressFlag() string {
 }
 
 // chooseContext sets inv.context, and returns its flags. typed is the address on the command line, if any.
-func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
-	name := cmp.Or(inv.text("context"), os.Getenv(variableOf("context")))
+func (inv *invocation) chooseContext(typed string, env flagLayer) (flagLayer, error) {
+	name := cmp.Or(inv.text("context"), os.Getenv(envVarName("context")))
 	if name == "" || name == contexts.None {
 		return nil, nil
 	}
 	c, saved, err := loadContext(name)
 	if err != nil {
 		if !inv.has("context") {
-			err = fmt.Errorf("%s: %w", variableOf("context"), err)
+			err = fmt.Errorf("%s: %w", envVarName("context"), err)
 		}
 		return nil, err
 	}
@@ -121,7 +121,7 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 	elsewhere := typed != "" && !sameAddress(typed, at)
 	switch {
 	case elsewhere && !inv.has("context"):
-		inv.notify(fmt.Sprintf("context %s from %s is not used, because it has another address", name, variableOf("context")))
+		inv.notify(fmt.Sprintf("context %s from %s is not used, because it has another address", name, envVarName("context")))
 		if c.readOnly { // this may be the same cluster under another name
 			inv.readOnlyContext = name
 		}
@@ -129,7 +129,7 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 	case elsewhere && c.clusterID == "":
 		return nil, inv.usageErrorf("context %s does not know its cluster's id, so it cannot be used at another address. To learn it: kstate context test %[1]s", name)
 	case typed == "" && !inv.has("context") && env["zookeeper"] != nil && !sameAddress(env.text("zookeeper"), at):
-		return nil, inv.usageErrorf("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper", variableOf("context"), variableOf("zookeeper"))
+		return nil, inv.usageErrorf("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper", envVarName("context"), envVarName("zookeeper"))
 	}
 	inv.useContext(c)
 	return saved, nil
@@ -137,11 +137,11 @@ func (inv *invocation) chooseContext(typed string, env layer) (layer, error) {
 
 // envForContext is the environment, or nothing if that names another cluster than --context does: then
 // its login is for that cluster, too.
-func (inv *invocation) envForContext(env, saved layer) layer {
-	for _, flag := range namingFlags {
+func (inv *invocation) envForContext(env, saved flagLayer) flagLayer {
+	for _, flag := range clusterNamingFlags {
 		same := env.text(flag) == saved.text(flag) || flag == "zookeeper" && sameAddress(env.text(flag), saved.text(flag))
 		if env[flag] != nil && !same {
-			inv.notify(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", variableOf(flag), inv.context.name))
+			inv.notify(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", envVarName(flag), inv.context.name))
 			return nil
 		}
 	}
@@ -165,7 +165,7 @@ func sameAddress(a, b string) bool {
 }
 
 // fillFlags gives their values to the flags of this command that have none yet. origin names where a value is from.
-func (inv *invocation) fillFlags(address string, from layer, origin func(flag string) string) error {
+func (inv *invocation) fillFlags(address string, from flagLayer, origin func(flag string) string) error {
 	for _, flag := range slices.Sorted(maps.Keys(from)) {
 		name := flag
 		if flag == "zookeeper" {
@@ -175,7 +175,7 @@ func (inv *invocation) fillFlags(address string, from layer, origin func(flag st
 		if f == nil || inv.has(name) || inv.flagOrigins[name] != "" {
 			continue
 		}
-		values, err := asGiven(f, from[flag])
+		values, err := parseFlagValues(f, from[flag])
 		if err != nil {
 			return inv.usageErrorf("%s: --%s %v", origin(flag), flag, err)
 		}
@@ -184,8 +184,8 @@ func (inv *invocation) fillFlags(address string, from layer, origin func(flag st
 	return nil
 }
 
-// asGiven are the values as they would be on a command line: a switch that is off has none.
-func asGiven(f *pflag.Flag, values contexts.Values) ([]string, error) {
+// parseFlagValues are the values as they would be on a command line: a switch that is off has none.
+func parseFlagValues(f *pflag.Flag, values contexts.Values) ([]string, error) {
 	v := *f.Value.(*flagValue)
 	if v.values = nil; len(values) > 1 && !v.repeatable {
 		return nil, errors.New("takes only one value")

@@ -24,7 +24,7 @@ func electBalanceCommand() *cobra.Command {
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
-		RunE:        running(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
+		RunE:        handler(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
 	},
 		boolFlag("all", "all partitions (the default)"),
 		topicFlag("balance only this topic's leaders"),
@@ -40,7 +40,7 @@ func electDrainCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
-		RunE: running(func(inv *invocation) error {
+		RunE: handler(func(inv *invocation) error {
 			if !inv.has("broker") && !inv.has("rack") {
 				return inv.usageErrorf("which brokers? Pass --broker or --rack")
 			}
@@ -71,7 +71,7 @@ func electRestoreCommand() *cobra.Command {
 			batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
-		RunE:        running(electRestore),
+		RunE:        handler(electRestore),
 	}, paceFlags(), requestFlags(), changeFlags())
 }
 

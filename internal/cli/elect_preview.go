@@ -30,7 +30,7 @@ For an offline partition, the preview shows the outcome of the controller's next
 		}.annotations(),
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
   kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
-		RunE: answering(electPreview),
+		RunE: queryHandler(electPreview),
 	},
 		sourceFlags(),
 		choiceFlag("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),

@@ -24,10 +24,10 @@ func electRunCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
-		RunE: running(electRun),
+		RunE: handler(electRun),
 	},
 		choiceFlag("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
-		withCompletion(intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), brokerNames),
+		withCompletion(intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), completeBrokers),
 		boolFlag("all", "all partitions"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),

@@ -22,7 +22,7 @@ Other applications' znodes are saved too. With --zookeeper-data, the export also
 
 If kstate is denied access to a znode, it records the znode as unreadable. When you use the file later, results that depend on that znode are reported as unknown.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
-		RunE: running(func(inv *invocation) error {
+		RunE: handler(func(inv *invocation) error {
 			if !inv.has("out") {
 				return inv.usageErrorf("which file? Pass --out FILE")
 			}

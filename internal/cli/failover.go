@@ -29,7 +29,7 @@ A tree file can specify which broker takes over and what settings it uses. With 
 			exitUnknown: "kstate could not read a znode that the controller needs",
 		}.annotations(),
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
-		RunE:    answering(failover),
+		RunE:    queryHandler(failover),
 	},
 		znodeFlags(), settingsFlags(),
 		fileFlag("steps", "FILE", "after the takeover, run the steps in this JSON file"),

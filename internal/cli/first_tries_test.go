@@ -31,7 +31,7 @@ func TestFlagsMayPrecedeTheCommand(t *testing.T) {
 		"--headless failover":                     "lab --headless failover", // the file
 		"--zookeeper h:1 --yes delete topics old": "lab --zookeeper h:1 --yes delete topics old",
 	} {
-		if got := strings.Join(complete(commands(), strings.Fields(typed)), " "); got != want {
+		if got := strings.Join(normalizeArgs(commands(), strings.Fields(typed)), " "); got != want {
 			t.Errorf("%s: got %q, want %q", typed, got, want)
 		}
 	}

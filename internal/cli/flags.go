@@ -168,7 +168,7 @@ func withCompletion(f flags, complete cobra.CompletionFunc) flags {
 
 // brokerListFlag is a flag for brokers with commas between them. invocation.brokers reads it.
 func brokerListFlag(name, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: "BROKER[,...]", repeatable: true, normalize: trimComma, complete: brokerNames, check: func(text string) error {
+	return newFlag(name, usage, flagValue{placeholder: "BROKER[,...]", repeatable: true, normalize: trimComma, complete: completeBrokers, check: func(text string) error {
 		if ids, err := model.ParseIDs(text, ","); err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
 			return fmt.Errorf("%s: must be a non-negative whole number or a comma-separated list of them", text)
 		}

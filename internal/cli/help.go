@@ -22,8 +22,8 @@ func helpCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "help [COMMAND]",
 		Short:             "List commands, or show help for a command or topic",
-		ValidArgsFunction: helpNames,
-		RunE:              running(runHelp),
+		ValidArgsFunction: completeHelp,
+		RunE:              handler(runHelp),
 	})
 }
 
@@ -40,13 +40,13 @@ func runHelp(inv *invocation) error {
 	case err != nil:
 		return err
 	case c.HasSubCommands() && len(rest) > 0:
-		return noCommand(c, rest)
+		return unknownCommandError(c, rest)
 	}
 	p.command(c)
 	return p.Flush()
 }
 
-func helpNames(c *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
+func completeHelp(c *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
 	if group, _, err := c.Root().Find(args); err == nil {
 		for _, sub := range shownCommands(group) {
 			names = append(names, cobra.CompletionWithDesc(sub.Name(), sub.Short))
@@ -60,27 +60,27 @@ func helpNames(c *cobra.Command, args []string, _ string) (names []string, _ cob
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-// An entry is one row of a two-column list in the help.
-type entry struct{ label, text string }
+// An helpEntry is one row of a two-column list in the help.
+type helpEntry struct{ label, text string }
 
-func flagEntries(list flags) (entries []entry) {
+func flagEntries(list flags) (entries []helpEntry) {
 	for _, f := range list {
 		if !f.Hidden {
 			kind, usage := pflag.UnquoteUsage(f)
-			entries = append(entries, entry{strings.TrimSpace("--" + f.Name + " " + kind), usage})
+			entries = append(entries, helpEntry{strings.TrimSpace("--" + f.Name + " " + kind), usage})
 		}
 	}
 	return entries
 }
 
 // exitEntries are the exit codes that a command can have.
-func exitEntries(c *cobra.Command) (entries []entry) {
+func exitEntries(c *cobra.Command) (entries []helpEntry) {
 	for _, e := range exitMeanings {
 		code := strconv.Itoa(e.code)
 		own := c.Annotations[code]
 		usual := e.code != exitFound && (e.code != exitUnknown || c.Flags().Lookup("jaas") != nil)
 		if own != "" || usual || !c.HasParent() {
-			entries = append(entries, entry{code, cmp.Or(own, e.meaning)})
+			entries = append(entries, helpEntry{code, cmp.Or(own, e.meaning)})
 		}
 	}
 	return entries
@@ -131,11 +131,11 @@ func (p helpPrinter) command(c *cobra.Command) {
 		p.subcommands(c)
 		return
 	}
-	own, shared := flagsOf(c), []entry{}
+	own, shared := flagsOf(c), []helpEntry{}
 	for _, topic := range helpTopics() {
 		var names []string
 		if own, names = splitShared(own, topic.flags); names != nil {
-			shared = append(shared, entry{topic.name, strings.Join(names, " ")})
+			shared = append(shared, helpEntry{topic.name, strings.Join(names, " ")})
 		}
 	}
 	p.list("Flags:", flagEntries(own))
@@ -154,9 +154,9 @@ func synopsis(c *cobra.Command) string {
 }
 
 func (p helpPrinter) subcommands(c *cobra.Command) {
-	byGroup := map[string][]entry{}
+	byGroup := map[string][]helpEntry{}
 	for _, sub := range shownCommands(c) {
-		byGroup[sub.GroupID] = append(byGroup[sub.GroupID], entry{sub.Name(), sub.Short})
+		byGroup[sub.GroupID] = append(byGroup[sub.GroupID], helpEntry{sub.Name(), sub.Short})
 	}
 	if c.HasParent() {
 		p.list("Commands:", byGroup[""])
@@ -165,9 +165,9 @@ func (p helpPrinter) subcommands(c *cobra.Command) {
 	for _, g := range c.Groups() {
 		p.list(g.Title, byGroup[g.ID])
 	}
-	var topics []entry
+	var topics []helpEntry
 	for _, topic := range helpTopics() {
-		topics = append(topics, entry{topic.name, topic.summary})
+		topics = append(topics, helpEntry{topic.name, topic.summary})
 	}
 	p.list("Help topics (kstate help TOPIC):", topics)
 }
@@ -190,7 +190,7 @@ func (p helpPrinter) text(text string) {
 	}
 }
 
-func (p helpPrinter) list(title string, entries []entry) {
+func (p helpPrinter) list(title string, entries []helpEntry) {
 	if len(entries) == 0 {
 		return
 	}

@@ -59,7 +59,7 @@ const exitCodesHelp = `Each command's help explains its exit codes.
 With --json, a failure is reported in the "error" (message) and "code" fields. Commands that print JSON lines report the failure on the last line. The message is also printed to standard error.`
 
 func listFilters(p helpPrinter, _ *cobra.Command) {
-	p.list("Syntax:", []entry{
+	p.list("Syntax:", []helpEntry{
 		{"orders", "the first field contains this text (case-insensitive)"},
 		{"offline", "this field is true"},
 		{"topic:pay", "the field contains pay"},
@@ -75,9 +75,9 @@ func listFilters(p helpPrinter, _ *cobra.Command) {
 	p.list("Log record and breakpoint fields:", fieldEntries(query.Records))
 }
 
-func fieldEntries[R any](fields query.Fields[R]) (entries []entry) {
+func fieldEntries[R any](fields query.Fields[R]) (entries []helpEntry) {
 	for _, f := range fields {
-		entries = append(entries, entry{f.Name, f.About})
+		entries = append(entries, helpEntry{f.Name, f.About})
 	}
 	return entries
 }
@@ -85,10 +85,10 @@ func fieldEntries[R any](fields query.Fields[R]) (entries []entry) {
 var markdownLink = regexp.MustCompile(`\[([^]]*)\]\([^)]*\)`)
 
 func listFindings(p helpPrinter, _ *cobra.Command) {
-	var entries []entry
+	var entries []helpEntry
 	for _, r := range rules.All() {
 		meaning := markdownLink.ReplaceAllString(strings.ReplaceAll(r.Means, "`", ""), "$1")
-		entries = append(entries, entry{string(r.Kind), fmt.Sprintf("(%s) %s", r.Severity, meaning)})
+		entries = append(entries, helpEntry{string(r.Kind), fmt.Sprintf("(%s) %s", r.Severity, meaning)})
 	}
 	p.list("Kinds:", entries)
 }
@@ -99,16 +99,16 @@ func listExitCodes(p helpPrinter, root *cobra.Command) {
 	p.list("Error codes:", errorEntries())
 }
 
-var nagiosEntries = []entry{
+var nagiosEntries = []helpEntry{
 	{"0", "OK"},
 	{"1", "WARNING: there are only warnings"},
 	{"2", "CRITICAL: there is an error, or the brokers are not safe to stop"},
 	{"3", "UNKNOWN: the check failed, or a flag is invalid"},
 }
 
-func errorEntries() (entries []entry) {
+func errorEntries() (entries []helpEntry) {
 	for _, e := range errorCodes {
-		entries = append(entries, entry{string(e.code), e.meaning})
+		entries = append(entries, helpEntry{string(e.code), e.meaning})
 	}
 	return entries
 }

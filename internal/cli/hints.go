@@ -142,9 +142,9 @@ func subjectKindOf(name string) model.SubjectKind {
 	return model.TopicSubject
 }
 
-// meantByStrategy returns the command lines for a strategy that was typed as a subcommand of elect
+// suggestForStrategy returns the command lines for a strategy that was typed as a subcommand of elect
 // or as its argument, or "".
-func meantByStrategy(c *cobra.Command, word string) string {
+func suggestForStrategy(c *cobra.Command, word string) string {
 	group, _, _ := strings.Cut(commandName(c), " ")
 	strategy, err := model.ParseStrategy(strings.ToLower(word))
 	if group != "elect" || err != nil {

@@ -26,7 +26,7 @@ With --json, each line is an object with the fields "at" (milliseconds since 197
 		}.annotations(),
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 broker-*/state-change.log*`,
-		RunE: answering(partitionHistory),
+		RunE: queryHandler(partitionHistory),
 	}, recordedFlags(), jsonFlags()))
 }
 

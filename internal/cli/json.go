@@ -43,11 +43,11 @@ func (inv *invocation) resolveFormat() {
 
 // wantsJSON looks at a command line that may be invalid.
 func wantsJSON(args []string) bool {
-	return slices.Contains(flagsIn(args), "--json") || rawFlag(args, "json") == "true" || rawFlag(args, "format") == formatJSON
+	return slices.Contains(beforeDoubleDash(args), "--json") || rawFlag(args, "json") == "true" || rawFlag(args, "format") == formatJSON
 }
 
-// printsStream tells whether a command prints a sequence of objects instead of one.
-func printsStream(c *cobra.Command) bool {
+// printsJSONLines tells whether a command prints a sequence of objects instead of one.
+func printsJSONLines(c *cobra.Command) bool {
 	return slices.Contains([]string{"watch", "replay", "history partition", "run", "topics delete"}, commandName(c))
 }
 
@@ -84,7 +84,7 @@ func writeFailure(w io.Writer, c *cobra.Command, err error) error {
 	}
 	// If this write fails, standard error still gets the message.
 	line, f := jsonout.NewEncoder(w, jsonout.Compact), failureOf(err)
-	if printsStream(c) {
+	if printsJSONLines(c) {
 		line.Encode(failureLine{f, "error", time.Now().UnixMilli(), f.Error})
 	} else {
 		line.Encode(f)

@@ -14,8 +14,8 @@ var kafkaFlags = map[string]string{"election-type": "strategy", "all-topic-parti
 // topicActions are flags in kafka-topics, and commands here.
 var topicActions = []string{"--list", "--describe", "--create", "--alter", "--delete"}
 
-// actionAsCommand makes "topics describe ..." of "topics ... --describe ...".
-func actionAsCommand(args []string) []string {
+// topicActionToCommand makes "topics describe ..." of "topics ... --describe ...".
+func topicActionToCommand(args []string) []string {
 	i := slices.IndexFunc(args, func(arg string) bool { return slices.Contains(topicActions, arg) })
 	if i < 0 || args[0] != "topics" || !strings.HasPrefix(args[1], "-") {
 		return args
@@ -31,8 +31,8 @@ const (
 	oneAction  = "pass one of list, describe, create, alter and delete"
 )
 
-// instead says what does the job of a flag that kstate lacks, by the first word of the command.
-var instead = map[string]map[string]string{
+// flagAlternatives says what does the job of a flag that kstate lacks, by the first word of the command.
+var flagAlternatives = map[string]map[string]string{
 	"lab": { // also a command line that begins with a flag
 		"--json": "name a command that has it, as in kstate audit --json",
 	},

@@ -39,7 +39,7 @@ const riskyTopic = "visits"
 func labCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "lab [SCENARIO]",
-		ValidArgsFunction: scenarioNames,
+		ValidArgsFunction: completeScenarios,
 		Short:             "Practise on a built-in cluster that kstate controls",
 		Long: `kstate starts an in-process ZooKeeper server and simulated brokers, then becomes their controller. kstate prints the server's port so that you can connect with any ZooKeeper client. By default, there are three brokers and three topics: "orders" (3 partitions, 3 replicas each), "clicks" (2 partitions, 2 replicas each) and "visits" (1 partition, 2 replicas). The "visits" topic allows unclean elections and is named "unclean" in headless mode.
 
@@ -48,7 +48,7 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
   kstate lab deletion-dead-broker
   kstate lab --zookeeper localhost:2181
   kstate lab --fork zk1:2181/kafka`,
-		RunE: running(runLab),
+		RunE: handler(runLab),
 	},
 		intFlag("brokers", "N", 0, maxBrokers, "number of brokers to start (default 3); 0 starts only ZooKeeper"),
 		boolFlag("list", "list the built-in scenarios"),

@@ -23,9 +23,9 @@ import (
 
 // This file has kstate lab --zookeeper. No variable, context or file selects it, because it writes to that server.
 
-// commandMissing is the error for a command line that has --zookeeper and no command, or nil for any other.
-func commandMissing(args []string) error {
-	args = flagsIn(args)
+// checkZooKeeperHasCommand is the error for a command line that has --zookeeper and no command, or nil for any other.
+func checkZooKeeperHasCommand(args []string) error {
+	args = beforeDoubleDash(args)
 	for i, arg := range args {
 		name, value, hasValue := strings.Cut(arg, "=")
 		if !strings.HasPrefix(name, "--") || currentFlagName(nil, name[2:]) != "zookeeper" {
@@ -85,10 +85,10 @@ func refuseReadOnly(inv *invocation) (err error) {
 	if err != nil {
 		return err
 	}
-	if name := cmp.Or(inv.text("context"), os.Getenv(variableOf("context")), contexts.None); name != contexts.None {
+	if name := cmp.Or(inv.text("context"), os.Getenv(envVarName("context")), contexts.None); name != contexts.None {
 		current, _, err := loadContext(name)
 		if err != nil {
-			return fmt.Errorf("%s: %w", variableOf("context"), err)
+			return fmt.Errorf("%s: %w", envVarName("context"), err)
 		}
 		if current.readOnly {
 			inv.readOnlyContext = name

@@ -29,7 +29,7 @@ func Main(builtFrom string) int {
 			return cmp.Or(reportError(err, os.Stderr), code)
 		}
 	}
-	return command()
+	return runProcess()
 }
 
 // Run runs the command given by args in the current process and returns its exit code. Unlike Main,
@@ -38,10 +38,10 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 	return run(ctx, args, console{in, out, errs})
 }
 
-// command runs the command line of this process and returns the exit code.
-func command() int {
+// runProcess runs the command line of this process and returns the exit code.
+func runProcess() int {
 	args, c := os.Args[1:], console{os.Stdin, os.Stdout, os.Stderr}
-	if len(args) > 0 && slices.Contains(onlyPrint, args[0]) {
+	if len(args) > 0 && slices.Contains(printOnlyCommands, args[0]) {
 		return run(context.Background(), args, c)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -51,9 +51,9 @@ func command() int {
 	return run(ctx, args, c)
 }
 
-// onlyPrint are commands that have nothing to clean up after a signal. To catch one takes two more threads, and
+// printOnlyCommands are commands that have nothing to clean up after a signal. To catch one takes two more threads, and
 // an eighth of their time.
-var onlyPrint = []string{"version", "help"}
+var printOnlyCommands = []string{"version", "help"}
 
 // A console holds a command's standard input, output and error streams.
 type console struct {
@@ -73,9 +73,9 @@ func run(ctx context.Context, args []string, c console) int {
 	root.SetIn(c.in)
 	root.SetOut(c.out)
 	root.SetErr(c.err)
-	completed := complete(root, args)
+	completed := normalizeArgs(root, args)
 	if len(completed) > len(args) && completed[0] == "lab" {
-		if err := commandMissing(args); err != nil {
+		if err := checkZooKeeperHasCommand(args); err != nil {
 			return reportError(err, c.err)
 		}
 	}
@@ -96,8 +96,8 @@ func run(ctx context.Context, args []string, c console) int {
 	return code
 }
 
-// flagsIn is the part of a command line that may have flags.
-func flagsIn(args []string) []string {
+// beforeDoubleDash is the part of a command line that may have flags.
+func beforeDoubleDash(args []string) []string {
 	if i := slices.Index(args, "--"); i >= 0 {
 		return args[:i]
 	}
@@ -108,7 +108,7 @@ func flagsIn(args []string) []string {
 // The parser can't do that: it stops at the first bad flag.
 func rawFlag(args []string, name string) string {
 	var values []string
-	for i, arg := range flagsIn(args) {
+	for i, arg := range beforeDoubleDash(args) {
 		if value, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
 			values = append(values, trimComma(value))
 		} else if arg == "--"+name && i+1 < len(args) {
@@ -118,14 +118,14 @@ func rawFlag(args []string, name string) string {
 	return strings.ToLower(strings.Join(slices.Compact(values), ","))
 }
 
-// complete fills in what a command line leaves out. Without a command, it adds "lab".
+// normalizeArgs fills in what a command line leaves out. Without a command, it adds "lab".
 // As with kubectl, flags may come before the command. --context alone opens its cluster. --help and --version win over everything else.
-func complete(root *cobra.Command, args []string) []string {
+func normalizeArgs(root *cobra.Command, args []string) []string {
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		return args // a shell asks for completions
 	}
-	args = commandFirst(root, args)
-	flags := flagsIn(args)
+	args = moveCommandFirst(root, args)
+	flags := beforeDoubleDash(args)
 	switch {
 	case slices.Contains(flags, "--help"), slices.Contains(flags, "-h"):
 		asked, _, _ := root.Find(flags) // the root if there is no such command
@@ -141,12 +141,12 @@ func complete(root *cobra.Command, args []string) []string {
 	case len(args) == 0, strings.HasPrefix(args[0], "-"):
 		return append([]string{"lab"}, args...)
 	}
-	return namesLast(root, actionAsCommand(args))
+	return moveDashedTopicsLast(root, topicActionToCommand(args))
 }
 
-// commandFirst moves a command in front of the flags that precede it.
-func commandFirst(root *cobra.Command, args []string) []string {
-	for i, arg := range flagsIn(args) {
+// moveCommandFirst moves a command in front of the flags that precede it.
+func moveCommandFirst(root *cobra.Command, args []string) []string {
+	for i, arg := range beforeDoubleDash(args) {
 		if strings.HasPrefix(arg, "-") || (i > 0 && takesValue(root, args[i-1])) {
 			continue
 		}
@@ -171,9 +171,9 @@ func takesValue(c *cobra.Command, arg string) bool {
 	return slices.ContainsFunc(c.Commands(), func(sub *cobra.Command) bool { return takesValue(sub, arg) })
 }
 
-// namesLast puts a topic that begins with a dash behind "--", where it is not taken for flags. kstate has no
+// moveDashedTopicsLast puts a topic that begins with a dash behind "--", where it is not taken for flags. kstate has no
 // flags with one dash, but what looks like one that lacks a dash is left for the error about it.
-func namesLast(root *cobra.Command, args []string) []string {
+func moveDashedTopicsLast(root *cobra.Command, args []string) []string {
 	c, _, _ := root.Find(args)
 	if !strings.Contains(c.Use, "TOPIC") || slices.Contains(args, "--") || c.Flags().Lookup("yes") != nil { // a change must not take -y for a topic
 		return args

@@ -88,7 +88,7 @@ func TestErrorsHoldNoControlCharacters(t *testing.T) {
 		{"elect", "preview", "--tree", "-", "--strategy", "offline", "--topic", odd}, {"help", odd}, {"completion", odd},
 	} {
 		o := clitest.KstateWith(t, `{"format":1,"znodes":[]}`, args...)
-		if o.Code == exitOK || !strings.Contains(o.Err, shown) || visible(o.Err) != o.Err {
+		if o.Code == exitOK || !strings.Contains(o.Err, shown) || printableLines(o.Err) != o.Err {
 			t.Errorf("%q: exit code %d, error %q", args, o.Code, o.Err)
 		}
 	}
@@ -109,7 +109,7 @@ func TestAnswersHoldNoControlCharacters(t *testing.T) {
 			}
 			fields := strings.Fields(args + " --tree -" + form)
 			o := clitest.KstateWith(t, tree, fields...)
-			if out := strings.ReplaceAll(o.Out, "\t", " "); visible(out) != out || visible(o.Err) != o.Err {
+			if out := strings.ReplaceAll(o.Out, "\t", " "); printableLines(out) != out || printableLines(o.Err) != o.Err {
 				t.Errorf("%q: %q\n%q", fields, o.Out, o.Err)
 			}
 			if o.Code == exitUsage {

@@ -19,7 +19,7 @@ func manCommand() *cobra.Command {
 		Short:   "Write the man pages to a directory",
 		Long:    "Each command has its own page. The deb and rpm packages already include the man pages.",
 		Example: `  kstate man ~/.local/share/man/man1`,
-		RunE: running(func(inv *invocation) error {
+		RunE: handler(func(inv *invocation) error {
 			if len(inv.args) != 1 {
 				return inv.usageErrorf("specify one directory")
 			}
@@ -86,7 +86,7 @@ func manPage(c *cobra.Command) string {
 	}
 	b.WriteString(".SH ENVIRONMENT\nThese variables provide defaults for the connection flags.\n")
 	for _, f := range append(contextFlag(""), connectionFlags()...) {
-		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", variableOf(f.Name), roff("--"+f.Name))
+		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", envVarName(f.Name), roff("--"+f.Name))
 	}
 	return b.String()
 }

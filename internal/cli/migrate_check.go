@@ -26,7 +26,7 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
 		Example: `  kstate migrate check --zookeeper zk1:2181/kafka
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties
   kstate migrate check --tree tree.json --json`,
-		RunE: answering(migrateCheck),
+		RunE: queryHandler(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
 		repeated(fileFlag("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
 			"first file also supplies the ZooKeeper address and TLS settings")), overrideFlag(), jsonFlags(),

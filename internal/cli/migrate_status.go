@@ -36,7 +36,7 @@ func migrateStatusCommand() *cobra.Command {
 		}.annotations(),
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
-		RunE: running(migrateStatus),
+		RunE: handler(migrateStatus),
 	}, znodeFlags(), repeated(settingsFlags()), brokerFlags(),
 		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"), jsonFlags())

@@ -24,10 +24,10 @@ func (inv *invocation) showProgress() {
 	}
 }
 
-// answering is running for a command that only prints an answer. It has nothing to finish, so Ctrl-C ends it
+// queryHandler is running for a command that only prints an answer. It has nothing to finish, so Ctrl-C ends it
 // at once, also in the midst of computing.
-func answering(run func(*invocation) error) func(*cobra.Command, []string) error {
-	return running(func(inv *invocation) error {
+func queryHandler(run func(*invocation) error) func(*cobra.Command, []string) error {
+	return handler(func(inv *invocation) error {
 		spareMemory(answerGrowth)
 		return doUntilInterrupted(inv, func() error { return run(inv) })
 	})

@@ -27,7 +27,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
   kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
   kstate reassign --topic orders --replication-factor 3 --out plan.json --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
-		RunE: running(reassign),
+		RunE: handler(reassign),
 	},
 		topicFlag("topic name"),
 		intFlag("partition", "N", 0, unbounded, "partition number"),

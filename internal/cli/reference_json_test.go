@@ -24,9 +24,9 @@ func outputReference(t *testing.T) string {
 	writeTable(&b, "code | meaning", errorEntries())
 	b.WriteString("\n## Metrics\n\n`kstate check --format prometheus` prints these gauges. A count that cannot be determined is omitted rather than reported as 0. " +
 		"A failed check prints only `kstate_up 0`, and 0 for `kstate_healthy` or `kstate_may_stop_broker`.\n")
-	var metrics []entry
+	var metrics []helpEntry
 	for _, g := range gauges {
-		metrics = append(metrics, entry{strings.TrimSuffix(g.name+"{"+strings.Join(g.labels, ",")+"}", "{}"), g.help})
+		metrics = append(metrics, helpEntry{strings.TrimSuffix(g.name+"{"+strings.Join(g.labels, ",")+"}", "{}"), g.help})
 	}
 	writeTable(&b, "metric | meaning", metrics)
 	b.WriteString("\n## JSON fields\n\nA field that does not apply may be missing or null. `[]` stands for each element of an array, and `NAME` for a variable key, such as `orders-0`.\n")
@@ -35,8 +35,8 @@ func outputReference(t *testing.T) string {
 }
 
 // exitsByCommand has one row for all commands with the same codes.
-func exitsByCommand() (rows []entry) {
-	joined := func(entries []entry) string {
+func exitsByCommand() (rows []helpEntry) {
+	joined := func(entries []helpEntry) string {
 		var lines []string
 		for _, e := range entries {
 			lines = append(lines, "**"+e.label+"** "+e.text)
@@ -45,13 +45,13 @@ func exitsByCommand() (rows []entry) {
 	}
 	for _, c := range documented(commands()) {
 		text := joined(exitEntries(c))
-		if i := slices.IndexFunc(rows, func(e entry) bool { return e.text == text }); i >= 0 {
+		if i := slices.IndexFunc(rows, func(e helpEntry) bool { return e.text == text }); i >= 0 {
 			rows[i].label += "`, `" + commandName(c)
 		} else {
-			rows = append(rows, entry{commandName(c), text})
+			rows = append(rows, helpEntry{commandName(c), text})
 		}
 	}
-	return append(rows, entry{"check --format nagios", joined(nagiosEntries)})
+	return append(rows, helpEntry{"check --format nagios", joined(nagiosEntries)})
 }
 
 // foldings rewrite lines of the promised list, so that each shape is described once.

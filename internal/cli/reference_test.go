@@ -88,7 +88,7 @@ func writeReference(b *strings.Builder, c *cobra.Command) {
 	}
 }
 
-func writeTable(b *strings.Builder, header string, entries []entry) {
+func writeTable(b *strings.Builder, header string, entries []helpEntry) {
 	if len(entries) > 0 {
 		fmt.Fprintf(b, "\n| %s |\n|---|---|\n", header)
 	}

@@ -43,7 +43,7 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
   kstate replay --zookeeper-data /var/lib/zookeeper --chroot /kafka --at 03:12
   kstate replay broker-*/state-change.log* broker-*/controller.log*
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
-		RunE: running(runReplay),
+		RunE: handler(runReplay),
 	}, recordedFlags(),
 		momentFlag("at", "open the dashboard at this moment (default: the end)"),
 		boolFlag("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),

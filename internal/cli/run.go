@@ -18,7 +18,7 @@ import (
 func runCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "run SCENARIO",
-		ValidArgsFunction: scenarioNames,
+		ValidArgsFunction: completeScenarios,
 		Short:             "Run a scenario in the lab and print its steps",
 		Long:              `Each line is an action (>), a controller step, a fault (!) or a check (ok, FAIL). Without --solution, only the scenario's setup runs and the goal is not checked. To list the built-in scenarios, run kstate lab --list. To write your own, see docs/scenarios.md.`,
 		Annotations: exitCodeHelp{
@@ -28,7 +28,7 @@ func runCommand() *cobra.Command {
 		}.annotations(),
 		Example: `  kstate run --solution deletion-dead-broker
   kstate run --quiet my-scenario.kstate`,
-		RunE: running(runScript),
+		RunE: handler(runScenario),
 	},
 		boolFlag("solution", "also run the solution and check that it reaches the goal"),
 		jsonFlags(),
@@ -36,7 +36,7 @@ func runCommand() *cobra.Command {
 		intFlag("seed", "N", 0, unbounded, "random seed for topic ids and replication speed (default 1; 0: random)"))
 }
 
-func runScript(inv *invocation) error {
+func runScenario(inv *invocation) error {
 	if len(inv.args) != 1 {
 		return inv.usageErrorf("which scenario? Pass a file, or a name from kstate lab --list")
 	}
@@ -45,7 +45,7 @@ func runScript(inv *invocation) error {
 		return err
 	}
 	out := bufio.NewWriter(inv.console.out)
-	p := &printer{out: out, json: inv.has("json"), quiet: inv.has("quiet")}
+	p := &scenarioPrinter{out: out, json: inv.has("json"), quiet: inv.has("quiet")}
 	opt := app.LabOptions{Scenario: s, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
 	failed, err := app.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
 	p.sum(failed, err)
@@ -63,8 +63,8 @@ func runScript(inv *invocation) error {
 	return nil
 }
 
-// A printer prints a scenario's progress as it runs. It implements app.ScenarioReport.
-type printer struct {
+// A scenarioPrinter prints a scenario's progress as it runs. It implements app.ScenarioReport.
+type scenarioPrinter struct {
 	out   io.Writer
 	json  bool
 	quiet bool
@@ -73,8 +73,8 @@ type printer struct {
 	good  int
 }
 
-// printed is one line of the --json output of kstate run.
-type printed struct {
+// scenarioEventJSON is one line of the --json output of kstate run.
+type scenarioEventJSON struct {
 	Kind  string `json:"kind"` // step, remark, do, expect, say or end
 	Grain string `json:"grain,omitempty"`
 	Line  int    `json:"line,omitempty"` // in the scenario
@@ -84,7 +84,7 @@ type printed struct {
 	Steps int    `json:"steps,omitempty"`
 }
 
-func (p *printer) put(x printed, text string) {
+func (p *scenarioPrinter) put(x scenarioEventJSON, text string) {
 	if p.err != nil {
 		return
 	}
@@ -95,52 +95,52 @@ func (p *printer) put(x printed, text string) {
 		}
 		return
 	}
-	_, p.err = fmt.Fprintln(p.out, visible(text))
+	_, p.err = fmt.Fprintln(p.out, printableLines(text))
 }
 
-// indents are the indentations that show the structure of the steps.
-var indents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.NoteGrain: "      ", model.IOGrain: "      "}
+// stepIndents are the indentations that show the structure of the steps.
+var stepIndents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.NoteGrain: "      ", model.IOGrain: "      "}
 
 // Record prints r if it is a controller step or a model.Remarked note. In quiet mode, steps are
 // counted but not printed.
-func (p *printer) Record(r model.Record) {
+func (p *scenarioPrinter) Record(r model.Record) {
 	if s := r.Step; s != nil {
 		p.steps++
 		if !p.quiet {
 			text := s.String()
-			p.put(printed{Kind: "step", Grain: s.Grain().String(), Text: text}, indents[s.Grain()]+text)
+			p.put(scenarioEventJSON{Kind: "step", Grain: s.Grain().String(), Text: text}, stepIndents[s.Grain()]+text)
 		}
 		return
 	}
 	if m, ok := r.Input.(*model.Remarked); ok {
-		p.put(printed{Kind: "remark", Text: m.Text}, "! "+m.Text)
+		p.put(scenarioEventJSON{Kind: "remark", Text: m.Text}, "! "+m.Text)
 	}
 }
 
 // Begin prints a scenario line before it runs. It skips expectations, which End prints once the
 // result is known.
-func (p *printer) Begin(l script.Line) {
+func (p *scenarioPrinter) Begin(l script.Line) {
 	text := l.Do.String()
 	switch x := l.Do.(type) {
 	case *script.Expect:
 	case *script.Say:
-		p.put(printed{Kind: "say", Line: l.Number, Text: x.Text}, "# "+x.Text)
+		p.put(scenarioEventJSON{Kind: "say", Line: l.Number, Text: x.Text}, "# "+x.Text)
 	default:
-		p.put(printed{Kind: "do", Line: l.Number, Text: text}, "> "+text)
+		p.put(scenarioEventJSON{Kind: "do", Line: l.Number, Text: text}, "> "+text)
 	}
 }
 
 // End prints the result of an expectation, or the error for any other line that failed.
-func (p *printer) End(o script.Outcome) {
+func (p *scenarioPrinter) End(o script.Outcome) {
 	text := o.Line.Do.String()
 	if _, expect := o.Line.Do.(*script.Expect); !expect {
 		if o.Failed {
-			p.put(printed{Kind: "error", Line: o.Line.Number, Text: text, Found: o.Text}, fmt.Sprintf("FAIL line %d: %s: %s", o.Line.Number, text, o.Text))
+			p.put(scenarioEventJSON{Kind: "error", Line: o.Line.Number, Text: text, Found: o.Text}, fmt.Sprintf("FAIL line %d: %s: %s", o.Line.Number, text, o.Text))
 		}
 		return
 	}
 	holds := !o.Failed
-	x := printed{Kind: "expect", Line: o.Line.Number, Text: text, Holds: &holds, Found: o.Text}
+	x := scenarioEventJSON{Kind: "expect", Line: o.Line.Number, Text: text, Holds: &holds, Found: o.Text}
 	if holds {
 		p.good++
 		p.put(x, "ok   "+text)
@@ -150,17 +150,17 @@ func (p *printer) End(o script.Outcome) {
 }
 
 // sum prints the summary.
-func (p *printer) sum(failed int, err error) {
+func (p *scenarioPrinter) sum(failed int, err error) {
 	text := fmt.Sprintf("checks: %d passed, %d failed; steps: %d", p.good, failed, p.steps)
 	if err != nil {
 		text += "; not played to its end"
 	}
 	holds := failed == 0 && err == nil
-	p.put(printed{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
+	p.put(scenarioEventJSON{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
 }
 
-// visible replaces control characters, but keeps line breaks.
-func visible(text string) string {
+// printableLines replaces control characters, but keeps line breaks.
+func printableLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i := range lines {
 		lines[i] = model.Printable(lines[i])

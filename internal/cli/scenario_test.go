@@ -18,7 +18,7 @@ func TestRunInJSON(t *testing.T) {
 	}
 	kinds := map[string]int{}
 	for line := range strings.SplitSeq(strings.TrimSpace(out), "\n") {
-		var x printed
+		var x scenarioEventJSON
 		if err := json.Unmarshal([]byte(line), &x); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}

@@ -36,7 +36,7 @@ func simCommand() *cobra.Command {
 			exitOK:    "all seeds passed",
 			exitFound: "a seed failed",
 		}.annotations(),
-		RunE: running(runSim),
+		RunE: handler(runSim),
 	}, intFlag("seeds", "N", 1, 10_000_000, "run N seeds (default 100)"),
 		nonNegativeFlag("from", "SEED", "first seed (default 1)"),
 		nonNegativeFlag("seed", "SEED", "run only this seed and write its trace"),

@@ -31,7 +31,7 @@ Znodes that cannot be read are listed on standard error.`,
 		}.annotations(),
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
-		RunE: answering(func(inv *invocation) error {
+		RunE: queryHandler(func(inv *invocation) error {
 			src, err := openSource(inv, source.ControllerZnodes)
 			if err != nil {
 				return err

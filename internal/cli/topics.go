@@ -20,7 +20,7 @@ import (
 // topicFlags select topics.
 func topicFlags() flags {
 	return slices.Concat(
-		withCompletion(stringFlag("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas"), topicNames),
+		withCompletion(stringFlag("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas"), completeTopics),
 		boolFlag("exclude-internal", "exclude Kafka's internal topics"))
 }
 
@@ -30,7 +30,7 @@ func topicsListCommand() *cobra.Command {
 		SuggestFor: []string{"get", "ls"},
 		Short:      "List topics, marking any that are being deleted or cannot be read",
 		Example:    `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
-		RunE: answering(func(inv *invocation) error {
+		RunE: queryHandler(func(inv *invocation) error {
 			filter, err := topicFilter(inv)
 			if err != nil {
 				return err
@@ -53,12 +53,12 @@ func topicsDescribeCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "describe [TOPIC...]",
 		SuggestFor:        []string{"show"},
-		ValidArgsFunction: topicNames,
+		ValidArgsFunction: completeTopics,
 		Short:             "Show each partition's leader, replicas, in-sync replicas and state",
 		Long:              `The output matches kafka-topics --describe, but also includes each partition's state. If a partition is not online, the output explains why. If you don't name a topic, all topics are described.`,
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
-		RunE: answering(describeTopics),
+		RunE: queryHandler(describeTopics),
 	}, znodeFlags(), settingsFlags(), topicFlags(),
 		boolFlag("unavailable-partitions", "only partitions that are not online"),
 		boolFlag("under-replicated-partitions", "only partitions with out-of-sync replicas"),

@@ -20,7 +20,7 @@ func topicsCreateCommand() *cobra.Command {
 		Long:        "Replicas are spread across the live brokers using Kafka's algorithm. If every broker has a rack, replicas are also spread across racks." + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
-		RunE:        running(withTopic(createTopic)),
+		RunE:        handler(withTopic(createTopic)),
 	},
 		stringFlag("topic", "TOPIC", "topic name (alternative to the argument)"),
 		intFlag("partitions", "N", 1, unbounded, "number of partitions"),
@@ -33,12 +33,12 @@ func topicsCreateCommand() *cobra.Command {
 func topicsAlterCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "alter TOPIC",
-		ValidArgsFunction: topicNames,
+		ValidArgsFunction: completeTopics,
 		Short:             "Add partitions to a topic",
 		Long:              "This command cannot change the topic's configuration. --replica-assignment lists only the new partitions, whereas kafka-topics expects the existing ones too." + changeDetail,
 		Annotations:       changeExits.annotations(),
 		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
-		RunE:              running(withTopic(alterTopic)),
+		RunE:              handler(withTopic(alterTopic)),
 	},
 		topicFlag("topic name (alternative to the argument)"),
 		intFlag("partitions", "N", 1, unbounded, "new total number of partitions"),
@@ -48,7 +48,7 @@ func topicsAlterCommand() *cobra.Command {
 func topicsDeleteCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "delete TOPIC...",
-		ValidArgsFunction: topicNames,
+		ValidArgsFunction: completeTopics,
 		Short:             "Delete topics, or cancel a deletion",
 		Long: `TOPIC is a literal name, whereas kafka-topics takes a regular expression. Topics are deleted one at a time; each deletion starts when the previous one has finished or is blocked. kstate stops if a deletion is refused or fails.
 
@@ -57,7 +57,7 @@ A client that still uses a deleted topic will recreate it if auto.create.topics.
 Use --cancel to stop a stuck deletion and keep the topic. kstate first shows what is left of the topic. The topic's committed consumer offsets are usually gone, and transactions that ended during the deletion may be wrongly committed or aborted. Cancelling also forces a controller election because the current controller still has the deletion queued. If the deletion request was removed from ZooKeeper by hand, add --ask-brokers.` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
-		RunE:        running(withTopic(deleteTopics)),
+		RunE:        handler(withTopic(deleteTopics)),
 	}, repeated(topicFlag("topic name (alternative "+
 		"to the argument)")), boolFlag("cancel", "cancel the deletion and keep the topic"), askFlags(), changeFlags())
 }

@@ -19,7 +19,7 @@ func versionCommand() *cobra.Command {
 		Use:   "version",
 		Short: "Print the version and commit",
 		Long:  "The commit is unknown if kstate was built outside a git clone or with -buildvcs=false.",
-		RunE: running(func(inv *invocation) error {
+		RunE: handler(func(inv *invocation) error {
 			if inv.has("json") {
 				return writeJSON(inv.console.out, currentBuild())
 			}

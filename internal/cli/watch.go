@@ -32,7 +32,7 @@ func watchCommand() *cobra.Command {
 
 The command runs until you press Ctrl-C or the program reading its output exits. Nothing is written to the cluster.`,
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
-		RunE:    running(runWatch),
+		RunE:    handler(runWatch),
 	}, zookeeperFlags(), settingsFlags(), brokerFlags(),
 		boolFlag("json", "print JSON (the default)"), choiceFlag("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
 }

@@ -31,10 +31,10 @@ var whyExits = exitCodeHelp{
 // whyCommand explains one subject.
 func whyCommand() *cobra.Command {
 	return newGroup("why", "Explain what is wrong and how to fix it",
-		whyOne(model.TopicSubject, " TOPIC", " orders", topicNames, "Explain why a topic's deletion is stuck or what is wrong with its partitions"),
-		whyOne(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", childNames(model.TopicsPath, "-"), "Explain why a partition is unavailable and how to bring it back"),
-		whyOne(model.ReplicaSubject, " TOPIC-PARTITION@BROKER", " orders-0@3", childNames(model.TopicsPath, "-"), "Explain why a replica is offline or out of sync"),
-		whyOne(model.BrokerSubject, " BROKER", " 3", brokerNames, "Explain what is wrong with a broker and what it is blocking"),
+		whyOne(model.TopicSubject, " TOPIC", " orders", completeTopics, "Explain why a topic's deletion is stuck or what is wrong with its partitions"),
+		whyOne(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", completeChildren(model.TopicsPath, "-"), "Explain why a partition is unavailable and how to bring it back"),
+		whyOne(model.ReplicaSubject, " TOPIC-PARTITION@BROKER", " orders-0@3", completeChildren(model.TopicsPath, "-"), "Explain why a replica is offline or out of sync"),
+		whyOne(model.BrokerSubject, " BROKER", " 3", completeBrokers, "Explain what is wrong with a broker and what it is blocking"),
 		whyOne(model.LeadershipSubject, "", "", cobra.NoFileCompletions, "Show leader distribution and what automatic balancing would change"),
 		whyOne(model.ControllerSubject, "", "", cobra.NoFileCompletions, "Show the current controller and its pending work"))
 }
@@ -47,7 +47,7 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		Long:              whyDetail,
 		Annotations:       whyExits.annotations(),
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
-		RunE:              answering(func(inv *invocation) error { return why(inv, kind) }),
+		RunE:              queryHandler(func(inv *invocation) error { return why(inv, kind) }),
 	}, sourceFlags(), subjectFlags(kind), jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every "+
 			"remedy command"))

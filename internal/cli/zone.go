@@ -15,11 +15,11 @@ import (
 
 // Go takes a TZ that is no name of a zone for UTC, without a word.
 
-// posixText has the groups name, name in summer, and the days on which they change.
-var posixText = regexp.MustCompile(`^([A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[\d:]*(?:([A-Za-z]{3,}|<[\w+-]+>)[\d:+-]*(,.+)?)?$`)
+// posixTZ has the groups name, name in summer, and the days on which they change.
+var posixTZ = regexp.MustCompile(`^([A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[\d:]*(?:([A-Za-z]{3,}|<[\w+-]+>)[\d:+-]*(,.+)?)?$`)
 
-// zoneRemark is what there is to say about TZ. Only adoptZone sets it.
-var zoneRemark struct {
+// zoneWarning is what there is to say about TZ. Only adoptZone sets it.
+var zoneWarning struct {
 	text    string
 	unknown bool // TZ is no zone at all
 }
@@ -40,16 +40,16 @@ func adoptZone() {
 		return
 	}
 	zone, remark := posixZone(tz)
-	if zoneRemark.text, zoneRemark.unknown = remark, zone == nil; zone != nil {
+	if zoneWarning.text, zoneWarning.unknown = remark, zone == nil; zone != nil {
 		time.Local = zone
 	}
 }
 
 // posixZone reads a zone such as CET-1CEST,M3.5.0,M10.5.0/3; it is nil if tz is none. remark says what may surprise.
 func posixZone(tz string) (zone *time.Location, remark string) {
-	m := posixText.FindStringSubmatch(tz)
+	m := posixTZ.FindStringSubmatch(tz)
 	zone, err := time.LoadLocationFromTZData(tz, zoneFile(tz))
-	if m == nil || err != nil || time.Now().In(zone).Format("MST") == noZone {
+	if m == nil || err != nil || time.Now().In(zone).Format("MST") == invalidZoneName {
 		return nil, fmt.Sprintf("TZ=%.60s is not a time zone, so kstate uses UTC; for example, TZ=Europe/Berlin", tz)
 	}
 	switch offset := time.Now().In(zone).Format("-07:00"); {
@@ -61,25 +61,25 @@ func posixZone(tz string) (zone *time.Location, remark string) {
 	return zone, remark
 }
 
-// noZone is the name that a zoneFile falls back to if its rule is invalid.
-const noZone = "?"
+// invalidZoneName is the name that a zoneFile falls back to if its rule is invalid.
+const invalidZoneName = "?"
 
 // zoneFile is a TZif file (RFC 8536) with nothing but a rule, which is the only way to hand one to Go.
 func zoneFile(rule string) []byte {
 	const versionAndReserved, localTimeType = 16, 6
 	block := append([]byte("TZif2"), make([]byte, versionAndReserved-1)...)
-	for _, count := range []int{0, 0, 0, 0, 1, len(noZone) + 1} { // the last two count types of local time, and their names' bytes
+	for _, count := range []int{0, 0, 0, 0, 1, len(invalidZoneName) + 1} { // the last two count types of local time, and their names' bytes
 		block = binary.BigEndian.AppendUint32(block, uint32(count))
 	}
-	block = append(append(block, make([]byte, localTimeType)...), noZone+"\x00"...)
+	block = append(append(block, make([]byte, localTimeType)...), invalidZoneName+"\x00"...)
 	return fmt.Appendf(nil, "%s%s\n%s\n", block, block, rule) // for 32 bits, and for 64
 }
 
 // warnAboutZone always names a TZ that is ignored. One that may surprise matters only where times are read.
 func (inv *invocation) warnAboutZone() {
-	matters := zoneRemark.unknown || inv.has("from-state-change-log") || inv.command.Flags().Lookup("from-state-change-log") != nil && len(inv.args) > 0
+	matters := zoneWarning.unknown || inv.has("from-state-change-log") || inv.command.Flags().Lookup("from-state-change-log") != nil && len(inv.args) > 0
 	inv.command.Flags().Visit(func(f *pflag.Flag) { matters = matters || f.Value.Type() == "TIME" })
-	if matters && zoneRemark.text != "" {
-		inv.notify(zoneRemark.text)
+	if matters && zoneWarning.text != "" {
+		inv.notify(zoneWarning.text)
 	}
 }
