@@ -26,7 +26,7 @@ func runAdmin(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	log, closeLog, err := openLog(inv)
+	log, closeLog, err := openStateChangeLog(inv)
 	if err != nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func runAdmin(inv *invocation) error {
 			return err
 		}
 	}
-	poller, err := pollerOf(inv)
+	poller, err := newPoller(inv)
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func runAdmin(inv *invocation) error {
 	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
 		return err
 	}
-	if err := needTerminal(inv); err != nil {
+	if err := requireTerminal(inv); err != nil {
 		return err
 	}
 	if err := connectAdmin(inv, a, s); err != nil {

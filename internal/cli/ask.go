@@ -28,31 +28,31 @@ func askFlagsWith(bootstrapUsage string) flags {
 		clientFlags(bootstrapUsage))
 }
 
-// askingFlags are those that only make sense if the brokers are asked, and so imply it.
-var askingFlags = []string{"ask-brokers", "listener-name", "ask-everything"}
+// brokerQueryFlagNames are those that only make sense if the brokers are asked, and so imply it.
+var brokerQueryFlagNames = []string{"ask-brokers", "listener-name", "ask-everything"}
 
-// proberOf is nil unless the flags say to ask the brokers.
-func proberOf(inv *invocation) (*probe.Prober, error) {
-	if !asksBrokers(inv) {
+// optionalProber is nil unless the flags say to ask the brokers.
+func optionalProber(inv *invocation) (*probe.Prober, error) {
+	if !queriesBrokers(inv) {
 		return nil, nil
 	}
 	return newProber(inv)
 }
 
-func asksBrokers(inv *invocation) bool {
-	return inv.command.Flags().Lookup("ask-brokers") != nil && (slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") || inv.has("command-config"))
+func queriesBrokers(inv *invocation) bool {
+	return inv.command.Flags().Lookup("ask-brokers") != nil && (slices.ContainsFunc(brokerQueryFlagNames, inv.has) || inv.has("bootstrap-server") || inv.has("command-config"))
 }
 
-// askPeriod is the shortest time between two rounds in which the screen asks the brokers.
-const askPeriod = 5 * time.Second
+// brokerPollInterval is the shortest time between two rounds in which the screen asks the brokers.
+const brokerPollInterval = 5 * time.Second
 
-// pollerOf asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
-func pollerOf(inv *invocation) (*analysis.Poller, error) {
-	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.onCommandLine) {
+// newPoller asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
+func newPoller(inv *invocation) (*analysis.Poller, error) {
+	if inv.has("headless") && slices.ContainsFunc(brokerQueryFlagNames, inv.onCommandLine) {
 		return nil, inv.usageErrorf("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
 	}
 	p, err := newProber(inv)
-	return analysis.NewPoller(p, askPeriod, asksBrokers(inv)), err
+	return analysis.NewPoller(p, brokerPollInterval, queriesBrokers(inv)), err
 }
 
 // newProber says how to ask the brokers, whether or not the flags say to do so.
@@ -68,17 +68,17 @@ func newProber(inv *invocation) (*probe.Prober, error) {
 	if p.Channel, err = clientChannel(inv); err != nil || inv.has("command-config") || inv.has("bootstrap-server") {
 		return p, err
 	}
-	if err := askAsBroker(inv, p); err != nil {
+	if err := useBrokerLogin(inv, p); err != nil {
 		p.NoChannel = fmt.Errorf("cannot connect to the brokers with their own settings: %w. Correct that, or pass a client's settings with --command-config", err)
 	}
-	if p.NoChannel != nil && asksBrokers(inv) { // or else the screen says so if it is told to ask
+	if p.NoChannel != nil && queriesBrokers(inv) { // or else the screen says so if it is told to ask
 		return nil, p.NoChannel
 	}
 	return p, nil
 }
 
-// askAsBroker takes the broker's own login from --properties, if there is no listener in plaintext.
-func askAsBroker(inv *invocation, p *probe.Prober) error {
+// useBrokerLogin takes the broker's own login from --properties, if there is no listener in plaintext.
+func useBrokerLogin(inv *invocation, p *probe.Prober) error {
 	b, settings, err := connectionSettings(inv)
 	listener, protocol, secured := b.SecuredListener(p.Listener)
 	if err != nil || !secured {
@@ -91,21 +91,21 @@ func askAsBroker(inv *invocation, p *probe.Prober) error {
 	return err
 }
 
-// noBrokersFromFiles refuses to ask the brokers about a saved cluster: they may be another one's by now.
+// rejectBrokerQueries refuses to ask the brokers about a saved cluster: they may be another one's by now.
 // A plan may still name --bootstrap-server, to show the request that it would send.
-func noBrokersFromFiles(inv *invocation) error {
+func rejectBrokerQueries(inv *invocation) error {
 	if inv.command.Flags().Lookup("ask-brokers") == nil {
 		return nil
 	}
-	if slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") && !inv.has("dry-run") && !inv.has("list") && !inv.has("verify") {
+	if slices.ContainsFunc(brokerQueryFlagNames, inv.has) || inv.has("bootstrap-server") && !inv.has("dry-run") && !inv.has("list") && !inv.has("verify") {
 		return inv.usageErrorf("querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers")
 	}
 	return nil
 }
 
-// askingArguments let a suggested command ask the brokers as this one does. They leave out --bootstrap-server,
+// brokerQueryArguments let a suggested command ask the brokers as this one does. They leave out --bootstrap-server,
 // which would change how some commands write.
-func askingArguments(inv *invocation, answers state.BrokerAnswers) (arguments string) {
+func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) (arguments string) {
 	if !answers.Asked() || !inv.has("zookeeper") {
 		return ""
 	}

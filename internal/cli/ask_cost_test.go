@@ -133,7 +133,7 @@ func measureAskingScreen(b *testing.B, addr string) {
 	}
 	defer conn.Close()
 	prober := &meteredProber{Prober: probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}}}
-	opt := app.ObserveOptions{Conn: conn, Source: addr, Poller: analysis.NewPoller(prober, askPeriod, true)}
+	opt := app.ObserveOptions{Conn: conn, Source: addr, Poller: analysis.NewPoller(prober, brokerPollInterval, true)}
 	err = app.Observe(b.Context(), opt, func(s app.Screen) error {
 		for f := range s.Frames {
 			if f.Attention != nil && f.Attention.Brokers != nil {

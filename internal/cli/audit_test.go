@@ -218,7 +218,7 @@ func TestDescribeDoesNotGuessMinISR(t *testing.T) {
 func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
 	for digest, shown := range map[string]string{"admin:hush": "<USER:PASSWORD>", "@login": shell.Quote("@login")} {
 		inv := &invocation{flagValues: map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {digest}}}
-		if have, want := zookeeperLogin(inv), " --zookeeper-tls-ca "+shell.Quote("my ca.pem")+" --zookeeper-digest "+shown; have != want {
+		if have, want := loginArguments(inv), " --zookeeper-tls-ca "+shell.Quote("my ca.pem")+" --zookeeper-digest "+shown; have != want {
 			t.Errorf("have %q, want %q", have, want)
 		}
 	}

@@ -27,8 +27,8 @@ func clientFlags(bootstrapUsage string) flags {
 			"(security.protocol, sasl.*, ssl.*)"))
 }
 
-// listenerName may stand before an address. As for Kafka's clients, it does not choose the protocol.
-var listenerName = regexp.MustCompile(`^[\w.-]+://`)
+// listenerPrefix may stand before an address. As for Kafka's clients, it does not choose the protocol.
+var listenerPrefix = regexp.MustCompile(`^[\w.-]+://`)
 
 func bootstrapServers(inv *invocation) ([]string, error) {
 	var servers []string
@@ -36,7 +36,7 @@ func bootstrapServers(inv *invocation) ([]string, error) {
 		return nil, inv.usageErrorf("--bootstrap-server ...@%s: must be HOST:PORT[,...], and credentials belong in the file for --command-config", after[strings.LastIndex(after, "@")+1:])
 	}
 	for s := range strings.SplitSeq(inv.text("bootstrap-server"), ",") {
-		address := listenerName.ReplaceAllString(strings.TrimSpace(s), "")
+		address := listenerPrefix.ReplaceAllString(strings.TrimSpace(s), "")
 		host, port, err := splitPort(address)
 		isSetting := strings.Contains(host, "=") // such as bootstrap.servers=k1:9092
 		if err != nil || host == "" || isSetting || port < 1 || port > 65535 {

@@ -25,7 +25,7 @@ func bundleCommand() *cobra.Command {
 A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics replaces topic names. A masked bundle contains no free text. Only numeric and boolean configs are kept, and their names are not masked. The findings are computed from the data in the bundle.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
-		RunE: handler(bundle),
+		RunE: handler(runBundle),
 	}, sourceFlags(),
 		fileFlag("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
 		durationFlag("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, counting back from the last "+
@@ -35,7 +35,7 @@ A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces th
 		fileFlag("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
 }
 
-func bundle(inv *invocation) (err error) {
+func runBundle(inv *invocation) (err error) {
 	now := time.Now()
 	name := cmp.Or(inv.text("out"), now.Format("kstate-bundle-20060102-150405.zip"))
 	if err := checkBundleOut(inv, name); err != nil {
@@ -45,9 +45,9 @@ func bundle(inv *invocation) (err error) {
 		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: append([]string{}, inv.flagValues["mask"]...)}}
 	switch {
 	case inv.has("zookeeper-data") && !inv.has("journal"):
-		err = cmp.Or(oneSource(inv), checkChroot(inv))
+		err = cmp.Or(checkOneSource(inv), checkChroot(inv))
 		opt.Past = &replay.PastOptions{Data: inv.filesNamed(inv.flagValues["zookeeper-data"]), ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
-	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
+	case countSourceFlags(inv) > 0 || !inv.has("journal") || inv.has("at"):
 		opt.Cluster, err = sourceOf(inv)
 	}
 	if err != nil {

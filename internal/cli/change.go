@@ -183,7 +183,7 @@ func planning(inv *invocation, a *admin.Administrator, plan func() error) error 
 
 // openPlanner connects to the cluster in the flags, or reads the tree file.
 func openPlanner(inv *invocation, a *admin.Administrator) error {
-	if err := oneSource(inv); err != nil {
+	if err := checkOneSource(inv); err != nil {
 		return err
 	}
 	saved := !inv.has("zookeeper")
@@ -218,7 +218,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 			return err
 		}
 	}
-	a.Probe, err = proberOf(inv)
+	a.Probe, err = optionalProber(inv)
 	return err
 }
 
@@ -275,7 +275,7 @@ func (c *change) run(ch *admin.Operation) error {
 		err = source.Tag(errUnfinished, err)
 	}
 	if unknown && !opt.DryRun && !isPermissionDenied(err) {
-		err = fmt.Errorf("%w\nTo see the cluster's current state:\n  %s%s", err, ch.StatusCommand(), clusterFlagsOf(c.inv))
+		err = fmt.Errorf("%w\nTo see the cluster's current state:\n  %s%s", err, ch.StatusCommand(), liveClusterArguments(c.inv))
 	}
 	if end == nil {
 		return err

@@ -138,26 +138,26 @@ func (c *change) noteElection(o *admin.ElectionOutcome) {
 
 // sayHowToRestore gives the command that undoes a change.
 func (c *change) sayHowToRestore(file string) {
-	c.say(term.Plain.Of("To restore the replica order: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+clusterFlagsOf(c.inv)+brokerFlagsOf(c.inv)))
+	c.say(term.Plain.Of("To restore the replica order: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+liveClusterArguments(c.inv)+brokerArguments(c.inv)))
 }
 
-// brokerFlagsOf repeat a command's way to the brokers.
-func brokerFlagsOf(inv *invocation) (flags string) {
+// brokerArguments repeat a command's way to the brokers.
+func brokerArguments(inv *invocation) (flags string) {
 	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
 		if inv.onCommandLine(name) {
 			flags += " --" + name + " " + model.QuoteTopic(inv.text(name))
 		}
 	}
-	if flags == "" && slices.ContainsFunc(askingFlags, inv.onCommandLine) {
+	if flags == "" && slices.ContainsFunc(brokerQueryFlagNames, inv.onCommandLine) {
 		return " --ask-brokers"
 	}
 	return flags
 }
 
-// clusterFlagsOf name the live cluster of a command.
-func clusterFlagsOf(inv *invocation) string {
+// liveClusterArguments name the live cluster of a command.
+func liveClusterArguments(inv *invocation) string {
 	if !inv.has("zookeeper") {
-		return clusterFlags(inv, nil)
+		return clusterArguments(inv, nil)
 	}
-	return clusterFlags(inv, source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}})
+	return clusterArguments(inv, source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}})
 }

@@ -31,7 +31,7 @@ func checkCommand() *cobra.Command {
 		Example: `  kstate check --zookeeper zk1:2181/kafka
   kstate check --context prod --if-down 3 --ignore offline-partition:scratch
   kstate check --context prod --format prometheus --timeout 30s`,
-		RunE: withDeadline(handler(check)),
+		RunE: withDeadline(handler(runCheck)),
 	}, sourceFlags(),
 		brokerListFlag("if-down", "check whether these brokers are safe to stop together"),
 		stringFlag("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),
@@ -107,11 +107,11 @@ func evaluate(inv *invocation) (*checked, error) {
 	return c, nil
 }
 
-func check(inv *invocation) error {
+func runCheck(inv *invocation) error {
 	if inv.has("cluster-label") && inv.text("format") != formatPrometheus {
 		return inv.usageErrorf("--cluster-label needs --format prometheus")
 	}
-	spareMemory(answerGrowth)
+	setGCPercent(queryGCPercent)
 	c, err := untilInterrupted(inv, func() (*checked, error) { return evaluate(inv) })
 	if err != nil {
 		return err

@@ -156,7 +156,7 @@ type invocation struct {
 	command      *cobra.Command
 	args         []string
 	flagValues   map[string][]string // values by flag name, in their order
-	doubts       []string            // why what was read may not be the cluster as it is; see openPast and doubt
+	doubts       []string            // why what was read may not be the cluster as it is; see openDataDir and doubt
 	doubtPrinted bool                // doubt has printed a reason
 	fileCache    connectionFileCache
 	statusLine   *term.StatusLine // nil without a terminal

@@ -84,26 +84,26 @@ func runControl(inv *invocation) error {
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
 	}
-	if opt.Poller, err = pollerOf(inv); err != nil {
+	if opt.Poller, err = newPoller(inv); err != nil {
 		return err
 	}
 	if opt.Probe, err = newProber(inv); err != nil {
 		return err
 	}
-	if opt.Listeners, err = listeners(inv, s); err != nil {
+	if opt.Listeners, err = parseListeners(inv, s); err != nil {
 		return err
 	}
 	if opt.ZooKeeper, err = controlledZooKeeper(inv, s); err != nil {
 		return err
 	}
-	opt.ClusterFlags = clusterFlags(inv, source.Live{ZooKeeper: opt.ZooKeeper})
-	if opt.Rules, err = authorization(inv, s); err != nil {
+	opt.ClusterFlags = clusterArguments(inv, source.Live{ZooKeeper: opt.ZooKeeper})
+	if opt.Rules, err = readAuthorizationRules(inv, s); err != nil {
 		return err
 	}
-	if err := needTerminal(inv); err != nil {
+	if err := requireTerminal(inv); err != nil {
 		return err
 	}
-	log, closeLog, err := openLog(inv)
+	log, closeLog, err := openStateChangeLog(inv)
 	if err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func runControl(inv *invocation) error {
 		return err
 	}
 	signal.Ignore(syscall.SIGPIPE) // or a reader of the output that exits would kill the controller
-	spareMemory(60)                // a takeover has to be quick, too
+	setGCPercent(60)               // a takeover has to be quick, too
 	if inv.has("headless") {
 		ctx, stop := signal.NotifyContext(inv.ctx, syscall.SIGTERM, syscall.SIGHUP)
 		defer stop()
@@ -127,11 +127,11 @@ func runControl(inv *invocation) error {
 	}
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM, syscall.SIGHUP) // Ctrl-C is a key on the screen, and SIGHUP means that the terminal is lost
 	defer stop()
-	return c.Run(ctx, func(ctx context.Context, s app.Screen) error { return draw(ctx, inv, s) })
+	return c.Run(ctx, func(ctx context.Context, s app.Screen) error { return runDashboard(ctx, inv, s) })
 }
 
-// listeners reads --listener.
-func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
+// parseListeners reads --listener.
+func parseListeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 	var out []env.Listener
 	var missing, unmapped []string
 	names := []string{}
@@ -177,7 +177,7 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 		missing = append(missing, fmt.Sprintf("kstate uses %s as the inter-broker listener; pass a --listener with that name, not only "+
 			"%s, or --override inter.broker.listener.name=NAME", want, strings.Join(names, ", ")))
 	}
-	missing = append(missing, missingSecurity(s, out)...)
+	missing = append(missing, securityProblems(s, out)...)
 	if len(missing) > 0 {
 		return nil, inv.usageErrorf("%s", strings.Join(missing, ". Also: "))
 	}
@@ -203,9 +203,9 @@ func listenerProtocol(s *config.Controller, name string) (security.Protocol, err
 	return p, err
 }
 
-// missingSecurity checks the TLS and SASL settings of all listeners, and those for
+// securityProblems checks the TLS and SASL settings of all listeners, and those for
 // connections to brokers, before anything starts.
-func missingSecurity(s *config.Controller, listeners []env.Listener) (missing []string) {
+func securityProblems(s *config.Controller, listeners []env.Listener) (missing []string) {
 	unasked := func(string, security.Mechanism) (security.ScramCredential, bool, error) {
 		return security.ScramCredential{}, false, nil
 	}
@@ -226,9 +226,9 @@ func missingSecurity(s *config.Controller, listeners []env.Listener) (missing []
 	return missing
 }
 
-// authorization reads --authorization. It returns nil without that flag, and then the
+// readAuthorizationRules reads --authorization. It returns nil without that flag, and then the
 // settings apply.
-func authorization(inv *invocation, s *config.Controller) (*security.Rules, error) {
+func readAuthorizationRules(inv *invocation, s *config.Controller) (*security.Rules, error) {
 	name := inv.text("authorization")
 	if name == "" {
 		return nil, nil

@@ -70,9 +70,9 @@ func runInChild(inv *invocation) (ended bool, err error) {
 	return ended, err
 }
 
-// needTerminal refuses a dashboard that nobody could see. Call it before anything starts: a
+// requireTerminal refuses a dashboard that nobody could see. Call it before anything starts: a
 // controller without a screen can't be stopped with a key.
-func needTerminal(inv *invocation) error {
+func requireTerminal(inv *invocation) error {
 	if inv.has("headless") || term.IsTerminal(inv.console.out) {
 		return nil
 	}
@@ -83,29 +83,29 @@ func needTerminal(inv *invocation) error {
 	return inv.usageErrorf("standard output is not a terminal; pass --headless to run without one%s", hint)
 }
 
-// show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
-func show(inv *invocation, s app.Screen) error {
+// showDashboard runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
+func showDashboard(inv *invocation, s app.Screen) error {
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM)
 	defer stop()
-	return draw(ctx, inv, s)
+	return runDashboard(ctx, inv, s)
 }
 
-// draw runs the dashboard until the operator quits or ctx ends.
-func draw(ctx context.Context, inv *invocation, s app.Screen) error {
+// runDashboard runs the dashboard until the operator quits or ctx ends.
+func runDashboard(ctx context.Context, inv *invocation, s app.Screen) error {
 	inv.statusLine.Close()
 	inv.workingTask.End()
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
 		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), NoMotion: inv.has("no-motion"),
-		ClusterFlags: clusterFlagsOf(inv)})
+		ClusterFlags: liveClusterArguments(inv)})
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}
 	return err
 }
 
-// openLog opens the file in --state-change-log to append to it. The name - stands for standard
+// openStateChangeLog opens the file in --state-change-log to append to it. The name - stands for standard
 // output.
-func openLog(inv *invocation) (io.Writer, func() error, error) {
+func openStateChangeLog(inv *invocation) (io.Writer, func() error, error) {
 	switch path := inv.text("state-change-log"); {
 	case path == "":
 		return nil, func() error { return nil }, nil

@@ -71,11 +71,11 @@ func electRestoreCommand() *cobra.Command {
 			batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
-		RunE:        handler(electRestore),
+		RunE:        handler(runElectRestore),
 	}, paceFlags(), requestFlags(), changeFlags())
 }
 
-func electRestore(inv *invocation) error {
+func runElectRestore(inv *invocation) error {
 	if len(inv.args) != 1 {
 		return inv.usageErrorf("which order? Pass one file saved by elect balance or elect drain")
 	}

@@ -30,7 +30,7 @@ For an offline partition, the preview shows the outcome of the controller's next
 		}.annotations(),
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
   kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
-		RunE: queryHandler(electPreview),
+		RunE: queryHandler(runElectPreview),
 	},
 		sourceFlags(),
 		choiceFlag("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),
@@ -48,7 +48,7 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFile) {
 		missing = append(missing, "which partitions? Pass --all or --topic")
 	}
-	if inv.command.Flags().Lookup("tree") != nil && sources(inv) == 0 && !inv.has("bootstrap-server") { // oneSource has more to say of that
+	if inv.command.Flags().Lookup("tree") != nil && countSourceFlags(inv) == 0 && !inv.has("bootstrap-server") { // checkOneSource has more to say of that
 		missing = append(missing, whichCluster)
 	}
 	switch {
@@ -72,7 +72,7 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 	return strategy, nil
 }
 
-func electPreview(inv *invocation) error {
+func runElectPreview(inv *invocation) error {
 	if !inv.has("topic") && !inv.has(electionFile) {
 		inv.flagValues["all"] = []string{"true"}
 	}

@@ -24,7 +24,7 @@ func electRunCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
-		RunE: handler(electRun),
+		RunE: handler(runElection),
 	},
 		choiceFlag("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
 		withCompletion(intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), completeBrokers),
@@ -78,7 +78,7 @@ func strategyWords() (words []string) {
 	return words
 }
 
-func electRun(inv *invocation) error {
+func runElection(inv *invocation) error {
 	strategy, err := electionFlags(inv)
 	if err != nil {
 		return err

@@ -91,7 +91,7 @@ func reportError(err error, stderr io.Writer) int {
 		return exitUsage
 	}
 	if !isBareExitCode(err) {
-		printMessage(stderr, term.Bad, errorText(err)+note+labInstead(err))
+		printMessage(stderr, term.Bad, errorText(err)+note+labHint(err))
 	}
 	return exitCodeOf(err)
 }

@@ -43,7 +43,7 @@ If kstate is denied access to a znode, it records the znode as unreadable. When 
 				return err
 			}
 			if name != "-" {
-				fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), name, withoutSecrets(secrets))
+				fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), name, omittedSecretsNote(secrets))
 			}
 			warnOfForeignZnodes(inv, snap.ForeignPaths())
 			return nil
@@ -62,8 +62,8 @@ func warnOfForeignZnodes(inv *invocation, paths []string) {
 	fmt.Fprintln(inv.console.err, "kstate: to share this cluster, use kstate bundle instead")
 }
 
-// withoutSecrets is the part of a message that says how many znodes had secrets.
-func withoutSecrets(n int) string {
+// omittedSecretsNote is the part of a message that says how many znodes had secrets.
+func omittedSecretsNote(n int) string {
 	if n == 0 {
 		return ""
 	}

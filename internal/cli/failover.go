@@ -29,7 +29,7 @@ A tree file can specify which broker takes over and what settings it uses. With 
 			exitUnknown: "kstate could not read a znode that the controller needs",
 		}.annotations(),
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
-		RunE:    queryHandler(failover),
+		RunE:    queryHandler(runFailover),
 	},
 		znodeFlags(), settingsFlags(),
 		fileFlag("steps", "FILE", "after the takeover, run the steps in this JSON file"),
@@ -37,7 +37,7 @@ A tree file can specify which broker takes over and what settings it uses. With 
 		intFlag("limit", "N", 0, unbounded, "show at most N items of each kind (default 40; 0: all)"))
 }
 
-func failover(inv *invocation) error {
+func runFailover(inv *invocation) error {
 	var steps []model.Change
 	if inv.has("steps") {
 		var err error

@@ -21,9 +21,9 @@ import (
 	"kstate/model"
 )
 
-// leastTick is the shortest allowed tickTime. A session may end after two ticks of silence.
+// minTick is the shortest allowed tickTime. A session may end after two ticks of silence.
 // With shorter ticks, a busy machine could cause that.
-const leastTick = 50 * time.Millisecond
+const minTick = 50 * time.Millisecond
 
 // maxTick is the longest allowed tickTime. The shortest session timeout is two
 // ticks, and the lab's controller can't ask for more than an hour.
@@ -60,7 +60,7 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 		withNormalizer(stringFlag("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"), trimServerComma),
 		boolFlag("yes", "with --zookeeper, create the lab's znode without asking"),
 		intFlag("zookeeper-port", "N", 0, 65535, "port for the built-in ZooKeeper (default 0: any free port)"),
-		durationFlag("zookeeper-tick", inMilliseconds, leastTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
+		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
 		dirFlag("zookeeper-data", "DIR", "store ZooKeeper data and breakpoints in this directory, and resume from it on the next start"),
 		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }
@@ -99,7 +99,7 @@ func runLab(inv *invocation) error {
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return err
 	}
-	if opt.Fix, err = fixes(inv); err != nil {
+	if opt.Fix, err = readFixes(inv); err != nil {
 		return err
 	}
 	saved := ""
@@ -109,7 +109,7 @@ func runLab(inv *invocation) error {
 	if opt.Time, err = timeOptions(inv, historyMB, saved); err != nil {
 		return err
 	}
-	log, closeLog, err := openLog(inv)
+	log, closeLog, err := openStateChangeLog(inv)
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func runLab(inv *invocation) error {
 		}
 	}
 	if cluster.Brokers > 0 {
-		if err := needTerminal(inv); err != nil {
+		if err := requireTerminal(inv); err != nil {
 			return err
 		}
 	}
@@ -131,7 +131,7 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
-	opt.KeepLeaders = welcomes(inv, opt) // the first screen offers an election, which the balancer would do 5 s after the start
+	opt.KeepLeaders = offersDemos(inv, opt) // the first screen offers an election, which the balancer would do 5 s after the start
 	if cluster.Brokers == 0 {
 		return serveZooKeeper(inv, opt.Cluster)
 	}
@@ -141,8 +141,8 @@ func runLab(inv *invocation) error {
 	return serveLab(inv, opt)
 }
 
-// welcomes reports whether the first screen offers the demos.
-func welcomes(inv *invocation, opt app.LabOptions) bool {
+// offersDemos reports whether the first screen offers the demos.
+func offersDemos(inv *invocation, opt app.LabOptions) bool {
 	return !inv.has("headless") && opt.Scenario == nil && opt.Cluster.Znodes == nil && opt.Cluster.DataDir == ""
 }
 
@@ -161,10 +161,10 @@ func serveLab(inv *invocation, opt app.LabOptions) error {
 		<-inv.ctx.Done()
 		return nil
 	}
-	if welcomes(inv, opt) { // or the first frame would say that there is no controller
+	if offersDemos(inv, opt) { // or the first frame would say that there is no controller
 		l.AwaitController(inv.ctx)
 	}
-	return show(inv, l.Screen(inv.ctx))
+	return showDashboard(inv, l.Screen(inv.ctx))
 }
 
 // copyCluster reads the cluster in --tree or --fork. That can take long, so it first checks what else the lab needs.
@@ -177,17 +177,17 @@ func copyCluster(inv *invocation, opt *app.LabOptions) (err error) {
 			return err
 		}
 	}
-	defer spareMemory(45) // it may be large, and the process holds its ZooKeeper, its brokers and its controller
+	defer setGCPercent(45) // it may be large, and the process holds its ZooKeeper, its brokers and its controller
 	if inv.has("fork") {
-		opt.Cluster.Znodes, opt.ForkOf, err = fork(inv)
+		opt.Cluster.Znodes, opt.ForkOf, err = forkCluster(inv)
 		return inv.interruptedOr(err)
 	}
 	f, err := loadTree(inv)
 	if err != nil {
 		return err
 	}
-	sayMissing(inv.console.err, f)
-	opt.Cluster.Znodes, opt.Given, opt.OfPaste = app.LabZnodes(staged(inv, f)), f.With(opt.Given).Config.Settings, f.Config.Pasted()
+	reportUnreadable(inv.console.err, f)
+	opt.Cluster.Znodes, opt.Given, opt.OfPaste = app.LabZnodes(completePaste(inv, f)), f.With(opt.Given).Config.Settings, f.Config.Pasted()
 	return nil
 }
 

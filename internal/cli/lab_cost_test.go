@@ -160,7 +160,7 @@ func labRole(w, h int, file string) error {
 		inv := &invocation{ctx: context.Background(), command: labCommand(), console: console{err: os.Stderr}}
 		if addr, ok := strings.CutPrefix(file, "fork:"); ok {
 			inv.flagValues = map[string][]string{"fork": {addr}, "read-rate": {"0"}}
-			opt.Znodes, _, err = fork(inv)
+			opt.Znodes, _, err = forkCluster(inv)
 		} else {
 			inv.flagValues = map[string][]string{"tree": {file}}
 			var f *state.Snapshot

@@ -60,10 +60,10 @@ func checkLabSourceFlags(inv *invocation) error {
 	return nil
 }
 
-// fork copies a live cluster's tree, without its secrets. from says which cluster it was,
+// forkCluster copies a live cluster's tree, without its secrets. from says which cluster it was,
 // and when. The connection can't write, and is closed before the lab starts.
-func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err error) {
-	opt, err := optionsOf(inv, "fork")
+func forkCluster(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err error) {
+	opt, err := zookeeperOptionsFrom(inv, "fork")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -86,17 +86,17 @@ func fork(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err e
 	if name := inv.context.name; name != "" { // not as the frame's Context, which would aim suggested commands at the original
 		from.Source = name + " (" + from.Source + ")"
 	}
-	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(f.Znodes.Len(), "znode"), time.Since(began).Round(time.Millisecond), withoutSecrets(secrets))
-	return znodes, from, unreadable(inv.console.err, f)
+	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(f.Znodes.Len(), "znode"), time.Since(began).Round(time.Millisecond), omittedSecretsNote(secrets))
+	return znodes, from, checkCopyUsable(inv.console.err, f)
 }
 
 // maxUnreadable is how many unreadable znodes are printed.
 const maxUnreadable = 10
 
-// unreadable prints which znodes are missing in the copy. It returns an error if a
+// checkCopyUsable prints which znodes are missing in the copy. It returns an error if a
 // controller can't work without them.
-func unreadable(w io.Writer, f *state.Snapshot) error {
-	for _, path := range sayMissing(w, f) {
+func checkCopyUsable(w io.Writer, f *state.Snapshot) error {
+	for _, path := range reportUnreadable(w, f) {
 		kind := model.ParsePath(path).Kind
 		switch {
 		case path == "/", path == model.BrokersPath, // then everything below it is missing, too
@@ -107,8 +107,8 @@ func unreadable(w io.Writer, f *state.Snapshot) error {
 	return nil
 }
 
-// sayMissing prints and returns the znodes that a copy lacks, because they could not be read.
-func sayMissing(w io.Writer, f *state.Snapshot) (paths []string) {
+// reportUnreadable prints and returns the znodes that a copy lacks, because they could not be read.
+func reportUnreadable(w io.Writer, f *state.Snapshot) (paths []string) {
 	for z := range f.All {
 		if z.Err == "" {
 			continue

@@ -100,7 +100,7 @@ func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.F
 	t.Helper()
 	var errs bytes.Buffer
 	inv := &invocation{ctx: context.Background(), command: labCommand(), flagValues: map[string][]string{"fork": {s.addr}}, console: console{err: &errs}}
-	znodes, source, err := fork(inv)
+	znodes, source, err := forkCluster(inv)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,13 +211,13 @@ func TestACopyThatWouldNotBeTheCluster(t *testing.T) {
 				z = "/"
 			}
 			var said bytes.Buffer
-			err := unreadable(&said, (&state.File{Chroot: chroot, Znodes: []state.Znode{{Path: z, Error: "NoAuth"}}}).Snapshot())
+			err := checkCopyUsable(&said, (&state.File{Chroot: chroot, Znodes: []state.Znode{{Path: z, Error: "NoAuth"}}}).Snapshot())
 			if (err != nil) != stops || !strings.Contains(said.String(), z+" is not in the copy: NoAuth") {
 				t.Errorf("%s: %v, it said %s", z, err, said.String())
 			}
 		}
 	}
-	if err := unreadable(io.Discard, (&state.File{Chroot: "/kafka", Znodes: []state.Znode{{Path: "/", Error: "NoAuth"}}}).Snapshot()); err != nil {
+	if err := checkCopyUsable(io.Discard, (&state.File{Chroot: "/kafka", Znodes: []state.Znode{{Path: "/", Error: "NoAuth"}}}).Snapshot()); err != nil {
 		t.Errorf("what lies above the chroot: %v", err)
 	}
 }

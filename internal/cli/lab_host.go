@@ -153,8 +153,8 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 // ifDataIsLost comes before an offer of the lab, because a server that has lost its data looks like a new one.
 const ifDataIsLost = "If there was a cluster here, ZooKeeper has lost its data. Restore it before any broker restarts."
 
-// labInstead is what follows the error for a server without any Kafka cluster, or "" for another error.
-func labInstead(err error) string {
+// labHint is what follows the error for a server without any Kafka cluster, or "" for another error.
+func labHint(err error) string {
 	none, ok := errors.AsType[*zkwatch.NoKafkaError](err)
 	if !ok || len(none.Candidates) > 0 {
 		return ""

@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheLabIsOfferedAfterAWarningOfLostData(t *testing.T) {
-	text := labInstead(&zkwatch.NoKafkaError{})
+	text := labHint(&zkwatch.NoKafkaError{})
 	before, _, offered := strings.Cut(text, "kstate lab")
 	if !offered || !strings.Contains(before, "lost its data") {
 		t.Error(text)

@@ -58,7 +58,7 @@ func (inv *invocation) hasJAAS() bool { return inv.has("jaas") && inv.text("jaas
 // addLogin sets the logins to ZooKeeper. One that nobody has asked for by a flag may fail, because most
 // clusters let everybody read.
 func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
-	if opt.Digest, err = digest(inv); err != nil {
+	if opt.Digest, err = readDigest(inv); err != nil {
 		return err
 	}
 	opt.SASLOptional = !inv.has("jaas")
@@ -79,14 +79,14 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	if err != nil {
 		return fmt.Errorf("--jaas: %w", err)
 	}
-	if opt.SASL == nil && inv.hasJAAS() && !asksBrokers(inv) && commandName(inv.command) != "control" { // those may need it for the brokers
+	if opt.SASL == nil && inv.hasJAAS() && !queriesBrokers(inv) && commandName(inv.command) != "control" { // those may need it for the brokers
 		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
 	}
 	return nil
 }
 
-// digest reads the ZooKeeper password. With @FILE, it doesn't appear on the command line.
-func digest(inv *invocation) (string, error) {
+// readDigest reads the ZooKeeper password. With @FILE, it doesn't appear on the command line.
+func readDigest(inv *invocation) (string, error) {
 	name, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
 	if !fromFile {
 		if inv.has("zookeeper-digest") && strings.Index(name, ":") < 1 {

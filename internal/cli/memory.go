@@ -5,16 +5,16 @@ import (
 	"runtime/debug"
 )
 
-// Percentages for spareMemory.
+// Percentages for setGCPercent.
 const (
-	observerGrowth = 30 // an observer makes little garbage once it has read the cluster
-	answerGrowth   = 50 // for a command that prints an answer and exits
+	observerGCPercent = 30 // an observer makes little garbage once it has read the cluster
+	queryGCPercent    = 50 // for a command that prints an answer and exits
 )
 
-// spareMemory makes the garbage collector run before the heap has grown by that percentage;
+// setGCPercent makes the garbage collector run before the heap has grown by that percentage;
 // Go's own is 100. kstate often runs for days beside other programs, and most of what it
 // reads at the start is soon garbage. GOGC overrides it.
-func spareMemory(growth int) {
+func setGCPercent(growth int) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(growth)
 	}

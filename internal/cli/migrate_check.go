@@ -26,15 +26,15 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
 		Example: `  kstate migrate check --zookeeper zk1:2181/kafka
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties
   kstate migrate check --tree tree.json --json`,
-		RunE: queryHandler(migrateCheck),
+		RunE: queryHandler(runMigrateCheck),
 	}, znodeFlags(), brokerFlags(),
 		repeated(fileFlag("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
 			"first file also supplies the ZooKeeper address and TLS settings")), overrideFlag(), jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal; 0: all)"))
 }
 
-func migrateCheck(inv *invocation) error {
-	if err := oneSource(inv); err != nil {
+func runMigrateCheck(inv *invocation) error {
+	if err := checkOneSource(inv); err != nil {
 		return err
 	}
 	overrides, err := withOverrides(inv, nil)
@@ -45,11 +45,11 @@ func migrateCheck(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	files, err := processes(inv)
+	files, err := readProcesses(inv)
 	if err != nil {
 		return err
 	}
-	brokers, err := askedBrokers(inv)
+	brokers, err := optionalBrokers(inv)
 	if err != nil {
 		return err
 	}
@@ -81,16 +81,16 @@ func brokerFlags() flags {
 	return clientFlags("also query the brokers for information that is not in ZooKeeper")
 }
 
-// askedBrokers is nil without --bootstrap-server.
-func askedBrokers(inv *invocation) (*client.Client, error) {
+// optionalBrokers is nil without --bootstrap-server.
+func optionalBrokers(inv *invocation) (*client.Client, error) {
 	if !inv.has("bootstrap-server") {
 		return nil, nil
 	}
 	return openBrokers(inv)
 }
 
-// processes reads the files in --properties.
-func processes(inv *invocation) (list []migrate.Process, err error) {
+// readProcesses reads the files in --properties.
+func readProcesses(inv *invocation) (list []migrate.Process, err error) {
 	for _, name := range inv.flagValues["properties"] {
 		inFile, err := inv.properties("properties", name)
 		if err != nil {

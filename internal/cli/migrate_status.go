@@ -36,18 +36,18 @@ func migrateStatusCommand() *cobra.Command {
 		}.annotations(),
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
-		RunE: handler(migrateStatus),
+		RunE: handler(runMigrateStatus),
 	}, znodeFlags(), repeated(settingsFlags()), brokerFlags(),
 		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"), jsonFlags())
 }
 
-func migrateStatus(inv *invocation) error {
+func runMigrateStatus(inv *invocation) error {
 	from, err := sourceOf(inv)
 	if err != nil {
 		return err
 	}
-	brokers, err := askedBrokers(inv)
+	brokers, err := optionalBrokers(inv)
 	if err != nil {
 		return err
 	}

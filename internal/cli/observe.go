@@ -32,14 +32,14 @@ func runObserve(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	poller, err := pollerOf(inv)
+	poller, err := newPoller(inv)
 	if err != nil {
 		return err
 	}
-	if err := needTerminal(inv); err != nil {
+	if err := requireTerminal(inv); err != nil {
 		return err
 	}
-	log, closeLog, err := openLog(inv)
+	log, closeLog, err := openStateChangeLog(inv)
 	if err != nil {
 		return err
 	}
@@ -55,13 +55,13 @@ func runObserve(inv *invocation) error {
 // runObserver shows a cluster until the operator quits. log gets the state changes, and may
 // be nil.
 func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admin observe.Administrator, poller *analysis.Poller, log io.Writer) error {
-	spareMemory(observerGrowth)
+	setGCPercent(observerGCPercent)
 	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Context: inv.context.name, Given: given, Admin: admin, Poller: poller, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.notify}
 	var err error
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
 	}
-	if opt.Brokers, err = askedBrokers(inv); err != nil {
+	if opt.Brokers, err = optionalBrokers(inv); err != nil {
 		return err
 	} else if opt.Brokers != nil {
 		defer opt.Brokers.Close()
@@ -71,7 +71,7 @@ func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admi
 		defer signal.Reset(syscall.SIGPIPE)
 		return app.Observe(inv.ctx, opt, nil)
 	}
-	return app.Observe(inv.ctx, opt, func(s app.Screen) error { return show(inv, s) })
+	return app.Observe(inv.ctx, opt, func(s app.Screen) error { return showDashboard(inv, s) })
 }
 
 // openObserved connects to the cluster in the flags.

@@ -28,7 +28,7 @@ func (inv *invocation) showProgress() {
 // at once, also in the midst of computing.
 func queryHandler(run func(*invocation) error) func(*cobra.Command, []string) error {
 	return handler(func(inv *invocation) error {
-		spareMemory(answerGrowth)
+		setGCPercent(queryGCPercent)
 		return doUntilInterrupted(inv, func() error { return run(inv) })
 	})
 }

@@ -27,7 +27,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
   kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
   kstate reassign --topic orders --replication-factor 3 --out plan.json --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
-		RunE: handler(reassign),
+		RunE: handler(runReassign),
 	},
 		topicFlag("topic name"),
 		intFlag("partition", "N", 0, unbounded, "partition number"),
@@ -41,7 +41,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		repairFlags(), paceFlags(), requestFlags(), changeFlags())
 }
 
-func reassign(inv *invocation) error {
+func runReassign(inv *invocation) error {
 	modes := 0
 	for _, m := range []string{"execute", "cancel", "list", "verify"} {
 		if inv.has(m) {
@@ -118,16 +118,16 @@ type movesReport struct {
 
 // showMoves prints the running moves, or with --verify how far those in the list are.
 func showMoves(inv *invocation, list []model.PartitionReassignment) error {
-	src, err := openSource(inv, source.ControllerZnodes)
+	src, err := loadCluster(inv, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}
-	moves, left := admin.Moves(src.survey.View()), 0
+	moves, left := admin.Moves(src.cluster.View()), 0
 	if inv.has("verify") {
-		moves, left = admin.VerifyMoves(src.survey.View(), list)
+		moves, left = admin.VerifyMoves(src.cluster.View(), list)
 	}
-	admin.AddProgress(moves, src.survey)
-	throttled := admin.StillThrottled(moves, src.survey)
+	admin.AddProgress(moves, src.cluster)
+	throttled := admin.StillThrottled(moves, src.cluster)
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, movesReport{moves, throttled})
 	} else {
@@ -137,7 +137,7 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 		}
 		if len(moves) == 0 && inv.has("list") {
 			p.Line(term.Plain.Of("no partitions are being reassigned"))
-		} else if inv.has("list") && src.survey.Predates24() {
+		} else if inv.has("list") && src.cluster.Predates24() {
 			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4 and cannot cancel a reassignment"))
 		}
 		for _, topic := range throttled {
@@ -145,7 +145,7 @@ func showMoves(inv *invocation, list []model.PartitionReassignment) error {
 		}
 		err = p.Flush()
 	}
-	if err = src.close(err); err == nil && left > 0 {
+	if err = src.finish(err); err == nil && left > 0 {
 		err = &exitCodeError{code: exitFound}
 	}
 	return err

@@ -126,12 +126,12 @@ func showReplay(inv *invocation, opt replay.PastOptions) error {
 	if opt.Given, err = brokerSettings(inv); err != nil {
 		return err
 	}
-	spareMemory(observerGrowth)
+	setGCPercent(observerGCPercent)
 	s, err := untilInterrupted(inv, func() (app.Screen, error) { return app.ReplayScreen(inv.ctx, opt, t) })
 	if err != nil {
 		return asReplayUsageError(inv, err)
 	}
-	return show(inv, s)
+	return showDashboard(inv, s)
 }
 
 func asReplayUsageError(inv *invocation, err error) error {

@@ -175,7 +175,7 @@ func serveRole(topics, partitions int) error {
 // given. With onlyStart, it does not wait to measure the time at rest.
 func observeRole(addr string, w, h int, onlyStart bool) error {
 	began := time.Now()
-	spareMemory(observerGrowth)
+	setGCPercent(observerGCPercent)
 	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		return err

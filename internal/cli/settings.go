@@ -212,7 +212,7 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	if _, s.Security, err = connectionSettings(inv); err != nil {
 		return nil, err
 	}
-	if s.Engine.Fix, err = fixes(inv); err != nil {
+	if s.Engine.Fix, err = readFixes(inv); err != nil {
 		return nil, err
 	}
 	if v := inv.text("inter-broker-protocol"); v != "" {
@@ -228,8 +228,8 @@ func fixFlag() flags {
 	return stringFlag("fix", "NAME[,NAME]", "fix these known bugs in Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
 }
 
-// fixes reads --fix.
-func fixes(inv *invocation) (engine.Fixes, error) {
+// readFixes reads --fix.
+func readFixes(inv *invocation) (engine.Fixes, error) {
 	m, err := engine.ParseFixes(inv.text("fix"))
 	if err != nil {
 		return m, inv.usageErrorf("--fix %s: %v", inv.text("fix"), err)

@@ -16,7 +16,7 @@ const stepsBefore = 12
 
 // showSeed opens the dashboard for one controller of a seed.
 func showSeed(inv *invocation, opt sim.Options) error {
-	if err := needTerminal(inv); err != nil {
+	if err := requireTerminal(inv); err != nil {
 		return err
 	}
 	if inv.has("break") || inv.has("breakpoints") || inv.has("history-size") {
@@ -44,7 +44,7 @@ func showSeed(inv *invocation, opt sim.Options) error {
 	if inv.has("headless") {
 		<-ctx.Done()
 	} else {
-		err = show(inv, app.Screen{Frames: frames, Do: session.Do})
+		err = showDashboard(inv, app.Screen{Frames: frames, Do: session.Do})
 	}
 	cancel()
 	loops.Wait()

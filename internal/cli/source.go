@@ -26,11 +26,11 @@ func sourceFlags() flags { return slices.Concat(znodeFlags(), askFlags(), settin
 // znodeFlags say where the znodes come from. Exactly one source must be given.
 func znodeFlags() flags {
 	return slices.Concat(zookeeperFlags(), fileFlag("tree", "FILE", "read a tree file written by kstate export, or the output of kafka-topics --describe or kcat -L (-: standard input)"),
-		pastFlags())
+		dataDirFlags())
 }
 
-// pastFlags say which past to read.
-func pastFlags() flags {
+// dataDirFlags say which past to read.
+func dataDirFlags() flags {
 	return slices.Concat(dataFlag("read ZooKeeper's snapshots and transaction logs, without a server"), stringFlag("chroot", "/PATH", "with "+
 		"--zookeeper-data, the cluster's chroot (default: auto-detect if there is only one)"),
 		momentFlag("at", "with --zookeeper-data, show the cluster as of this time: "+source.MomentHelp+" (default: the end of the data)"))
@@ -57,17 +57,17 @@ func zookeeperFlags() flags {
 		intFlag("read-rate", "N", 0, unbounded, "read at most N znodes per second, on average (default 0: no limit)"))
 }
 
-// A readCluster holds the cluster state that a command has loaded, along with where it came from.
-type readCluster struct {
-	survey *state.Cluster
-	unread []string // the topics that it lacks
-	mode   string   // observe or tree
-	name   string   // the address or the file
-	stderr io.Writer
+// A loadedCluster holds the cluster state that a command has loaded, along with where it came from.
+type loadedCluster struct {
+	cluster      *state.Cluster
+	unreadTopics []string // the topics that it lacks
+	mode         string   // observe or tree
+	name         string   // the address or the file
+	stderr       io.Writer
 }
 
-// openSource reads the cluster that the flags name.
-func openSource(inv *invocation, extent source.Extent) (*readCluster, error) {
+// loadCluster reads the cluster that the flags name.
+func loadCluster(inv *invocation, extent source.Extent) (*loadedCluster, error) {
 	from, err := sourceOf(inv)
 	if err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func openSource(inv *invocation, extent source.Extent) (*readCluster, error) {
 			fmt.Fprintf(inv.console.err, "kstate: tree file %s: ignored outside the chroot %s: %s\n", from, saved.Saved.Chroot, model.Plural(n, "znode"))
 		}
 	}
-	src := &readCluster{mode: mode, name: from.String(), stderr: inv.console.err}
+	src := &loadedCluster{mode: mode, name: from.String(), stderr: inv.console.err}
 	snap, err := from.Snapshot(inv.ctx, extent)
 	if err != nil {
 		return nil, err
@@ -89,14 +89,14 @@ func openSource(inv *invocation, extent source.Extent) (*readCluster, error) {
 	if _, live := from.(source.Live); live {
 		snap = snap.WithCodes()
 	}
-	src.unread, src.survey = snap.Unread, state.Decode(inv.ctx, snap)
+	src.unreadTopics, src.cluster = snap.Unread, state.Decode(inv.ctx, snap)
 	return src, nil
 }
 
 // sourceOf is the cluster in --zookeeper, --tree or --zookeeper-data, with the settings in
 // --properties and --override.
 func sourceOf(inv *invocation) (source.Source, error) {
-	if err := oneSource(inv); err != nil {
+	if err := checkOneSource(inv); err != nil {
 		return nil, err
 	}
 	given, err := brokerSettings(inv)
@@ -106,10 +106,10 @@ func sourceOf(inv *invocation) (source.Source, error) {
 	return sourceWith(inv, given)
 }
 
-// sourceWith is the cluster in the flags, with these settings. Call oneSource first.
+// sourceWith is the cluster in the flags, with these settings. Call checkOneSource first.
 func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
 	if !inv.has("zookeeper") {
-		if err := noBrokersFromFiles(inv); err != nil {
+		if err := rejectBrokerQueries(inv); err != nil {
 			return nil, err
 		}
 	}
@@ -124,7 +124,7 @@ func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
 		}
 		return source.File{Saved: snap.With(given)}, nil
 	case inv.has("zookeeper-data"):
-		past, err := openPast(inv)
+		past, err := openDataDir(inv)
 		if err != nil {
 			return nil, err
 		}
@@ -137,7 +137,7 @@ func sourceWith(inv *invocation, given *config.Broker) (source.Source, error) {
 	}
 	opt.OnReadOnly = inv.reportNoQuorum
 	opt.OnState = inv.recordConnectAttempt
-	brokers, err := proberOf(inv)
+	brokers, err := optionalProber(inv)
 	return source.Live{ZooKeeper: opt, Given: given, Brokers: brokers, OnUnasked: inv.reportDoubt}, err
 }
 
@@ -185,8 +185,8 @@ const whichCluster = "which cluster? Pass --zookeeper, --tree or --zookeeper-dat
 
 const whichLiveCluster = "which cluster? Pass --zookeeper, or a broker's server.properties with --properties"
 
-// sources counts the flags that name a cluster.
-func sources(inv *invocation) (given int) {
+// countSourceFlags counts the flags that name a cluster.
+func countSourceFlags(inv *invocation) (given int) {
 	for _, flag := range []string{"zookeeper", "tree", "zookeeper-data"} {
 		if inv.has(flag) {
 			given++
@@ -195,8 +195,8 @@ func sources(inv *invocation) (given int) {
 	return given
 }
 
-func oneSource(inv *invocation) error {
-	switch given := sources(inv); {
+func checkOneSource(inv *invocation) error {
+	switch given := countSourceFlags(inv); {
 	case given > 1:
 		return inv.usageErrorf("pass only one of --zookeeper, --tree and --zookeeper-data")
 	case given == 0 && inv.has("bootstrap-server"):
@@ -209,9 +209,9 @@ func oneSource(inv *invocation) error {
 	return nil
 }
 
-// openPast reads ZooKeeper's data directory, and prints what is wrong with it. If the tree may
+// openDataDir reads ZooKeeper's data directory, and prints what is wrong with it. If the tree may
 // not be that of the cluster, the command ends with exit code 3 unless it finds something worse.
-func openPast(inv *invocation) (*source.DataDir, error) {
+func openDataDir(inv *invocation) (*source.DataDir, error) {
 	if err := checkChroot(inv); err != nil {
 		return nil, err
 	}
@@ -264,11 +264,13 @@ func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, err
 	return out, err
 }
 
-func zookeeperOptions(inv *invocation) (zkwatch.Options, error) { return optionsOf(inv, "zookeeper") }
+func zookeeperOptions(inv *invocation) (zkwatch.Options, error) {
+	return zookeeperOptionsFrom(inv, "zookeeper")
+}
 
-// optionsOf returns the options for a read-only connection. flag is the one with the
+// zookeeperOptionsFrom returns the options for a read-only connection. flag is the one with the
 // address.
-func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
+func zookeeperOptionsFrom(inv *invocation, flag string) (zkwatch.Options, error) {
 	timeout := inv.duration("zookeeper-timeout", zkwatch.DefaultSessionTimeout)
 	opt := zkwatch.Options{Servers: inv.text(flag), SessionTimeout: timeout,
 		ReadRate: inv.number("read-rate", 0), Gate: zkwatch.ReadOnly(), ReadOnly: inv.readOnly(), ClusterID: inv.context.clusterID}
@@ -285,14 +287,14 @@ func optionsOf(inv *invocation, flag string) (zkwatch.Options, error) {
 	return opt, err
 }
 
-// close ends a command that has read the source. It prints which znodes could not be read,
+// finish ends a command that has read the source. It prints which znodes could not be read,
 // and decides on the exit code.
-func (src *readCluster) close(err error) error {
+func (src *loadedCluster) finish(err error) error {
 	if err != nil {
 		return err
 	}
-	for _, t := range src.survey.ZnodeErrors() {
+	for _, t := range src.cluster.ZnodeErrors() {
 		fmt.Fprintf(src.stderr, "kstate: %s\n", model.Printable(t.Err))
 	}
-	return source.CheckTrustworthy(src.name, src.survey)
+	return source.CheckTrustworthy(src.name, src.cluster)
 }

@@ -32,17 +32,17 @@ Znodes that cannot be read are listed on standard error.`,
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
 		RunE: queryHandler(func(inv *invocation) error {
-			src, err := openSource(inv, source.ControllerZnodes)
+			src, err := loadCluster(inv, source.ControllerZnodes)
 			if err != nil {
 				return err
 			}
-			st := report.BuildState(src.survey, src.mode, src.name)
+			st := report.BuildState(src.cluster, src.mode, src.name)
 			if inv.has("json") {
 				err = st.WriteJSON(inv.console.out)
 			} else {
 				err = st.WriteText(inv.console.out, inv.number("limit", defaultLimit))
 			}
-			return src.close(err)
+			return src.finish(err)
 		}),
 	}, sourceFlags(), jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "maximum number of partitions and queued topics to list (default 40; 0: all); "+

@@ -12,8 +12,8 @@ import (
 
 // commandTarget leads the commands that an answer suggests to the cluster that it is about.
 func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.Target {
-	to := rules.Target{Flags: clusterFlags(inv, from) + askingArguments(inv, answers)}
-	if saved := savedArguments(inv); saved != "" {
+	to := rules.Target{Flags: clusterArguments(inv, from) + brokerQueryArguments(inv, answers)}
+	if saved := sourceFileArguments(inv); saved != "" {
 		to.WhyFlags = saved + settingsArguments(inv)
 	}
 	if _, live := from.(source.Live); live {
@@ -24,8 +24,8 @@ func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnsw
 	return to
 }
 
-// savedArguments repeat the files that the cluster was read from; empty for a live one.
-func savedArguments(inv *invocation) (flags string) {
+// sourceFileArguments repeat the files that the cluster was read from; empty for a live one.
+func sourceFileArguments(inv *invocation) (flags string) {
 	for _, name := range []string{"tree", "zookeeper-data", "chroot", "at"} {
 		for _, value := range inv.flagValues[name] {
 			if value == "-" { // standard input can't be read again
@@ -37,11 +37,11 @@ func savedArguments(inv *invocation) (flags string) {
 	return flags
 }
 
-// clusterFlags name a live cluster and the brokers' settings, for the commands that kstate suggests.
-func clusterFlags(inv *invocation, from source.Source) string {
+// clusterArguments name a live cluster and the brokers' settings, for the commands that kstate suggests.
+func clusterArguments(inv *invocation, from source.Source) string {
 	flags := " --zookeeper ..."
 	if _, live := from.(source.Live); live {
-		flags = addressArguments(inv, from) + zookeeperLogin(inv)
+		flags = addressArguments(inv, from) + loginArguments(inv)
 	}
 	return flags + settingsArguments(inv)
 }
@@ -71,8 +71,8 @@ func addressArguments(inv *invocation, from source.Source) (flags string) {
 	return flags
 }
 
-// zookeeperLogin repeats how the operator has got into ZooKeeper, but never a password.
-func zookeeperLogin(inv *invocation) (flags string) {
+// loginArguments repeats how the operator has got into ZooKeeper, but never a password.
+func loginArguments(inv *invocation) (flags string) {
 	if inv.onCommandLine("zookeeper-tls") {
 		flags = " --zookeeper-tls"
 	}

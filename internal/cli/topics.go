@@ -35,16 +35,16 @@ func topicsListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			src, err := openSource(inv, source.Extent{Topics: filter.Match, NoStates: true})
+			src, err := loadCluster(inv, source.Extent{Topics: filter.Match, NoStates: true})
 			if err != nil {
 				return err
 			}
 			sayUnmatched(inv, src)
-			list := report.TopicList(src.survey, filter)
+			list := report.TopicList(src.cluster, filter)
 			if inv.has("json") {
-				return src.close(report.WriteTopicListJSON(inv.console.out, list))
+				return src.finish(report.WriteTopicListJSON(inv.console.out, list))
 			}
-			return src.close(report.WriteTopicList(inv.console.out, list))
+			return src.finish(report.WriteTopicList(inv.console.out, list))
 		}),
 	}, znodeFlags(), settingsFlags(), topicFlags(), jsonFlags())
 }
@@ -74,19 +74,19 @@ func describeTopics(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	src, err := openSource(inv, source.Extent{Topics: filter.Match})
+	src, err := loadCluster(inv, source.Extent{Topics: filter.Match})
 	if err != nil {
 		return err
 	}
 	if len(inv.args) > 0 {
-		if err := allThere(src.survey, inv.args); err != nil {
-			return src.close(err)
+		if err := allThere(src.cluster, inv.args); err != nil {
+			return src.finish(err)
 		}
 	}
 	sayUnmatched(inv, src)
 	if filter.UnderMinISR || filter.AtMinISR {
-		filter.MinISR = src.survey.MinISRs()
-		sayLimitsOfMinISR(inv, src.survey, filter)
+		filter.MinISR = src.cluster.MinISRs()
+		sayLimitsOfMinISR(inv, src.cluster, filter)
 	}
 	describe := report.DescribeTopics
 	if inv.has("json") {
@@ -94,10 +94,10 @@ func describeTopics(inv *invocation) error {
 	}
 	var doubt filterDoubt
 	if filter.Where != nil {
-		filter.MinISR, filter.Where = src.survey.MinISRs(), doubt.watch(filter.Where, query.Partitions.Unknown(inv.text("where")))
+		filter.MinISR, filter.Where = src.cluster.MinISRs(), doubt.watch(filter.Where, query.Partitions.Unknown(inv.text("where")))
 	}
-	_, err = describe(inv.console.out, src.survey, filter)
-	return cmp.Or(src.close(err), doubt.err())
+	_, err = describe(inv.console.out, src.cluster, filter)
+	return cmp.Or(src.finish(err), doubt.err())
 }
 
 var looksAround = regexp.MustCompile(`\(\?<?[=!]`)
@@ -108,12 +108,12 @@ func wholeName(text string) (*regexp.Regexp, error) {
 }
 
 // sayUnmatched names each expression of --topic that no topic matches.
-func sayUnmatched(inv *invocation, src *readCluster) {
-	if !inv.has("topic") || source.Unreadable("", src.survey) != nil {
+func sayUnmatched(inv *invocation, src *loadedCluster) {
+	if !inv.has("topic") || source.Unreadable("", src.cluster) != nil {
 		return
 	}
-	names := slices.Clone(src.unread)
-	for status := range src.survey.Topics() {
+	names := slices.Clone(src.unreadTopics)
+	for status := range src.cluster.Topics() {
 		if status.Exists {
 			names = append(names, status.Name)
 		}

@@ -14,9 +14,9 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// readPastes are the commands, and groups of them, that know what a paste does not show. Any other
+// pasteCommands are the commands, and groups of them, that know what a paste does not show. Any other
 // would take a missing znode for a fact.
-var readPastes = []string{"state", "audit", "check", "why", "topics list", "topics describe", "elect preview", "export", "lab"}
+var pasteCommands = []string{"state", "audit", "check", "why", "topics list", "topics describe", "elect preview", "export", "lab"}
 
 // loadTree reads --tree: a tree file, a bundle or a paste.
 func loadTree(inv *invocation) (*state.Snapshot, error) {
@@ -31,10 +31,10 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 		return nil, inv.interruptedOr(source.Tag(errBadFile, fmt.Errorf("tree file %s: %w", name, err)))
 	}
 	snap, command := read.Snapshot, commandName(inv.command)
-	if snap.Config.Pasted() && !slices.Contains(readPastes, command) && !slices.Contains(readPastes, commandName(inv.command.Parent())) {
+	if snap.Config.Pasted() && !slices.Contains(pasteCommands, command) && !slices.Contains(pasteCommands, commandName(inv.command.Parent())) {
 		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file "+
 			"saved from ZooKeeper by kstate export. These commands accept pasted output: %s",
-			command, name, snap.Config.Paste.Tool, strings.Join(readPastes, ", ")))
+			command, name, snap.Config.Paste.Tool, strings.Join(pasteCommands, ", ")))
 	}
 	for _, note := range read.Notes {
 		inv.notify(note)
@@ -46,8 +46,8 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 	return snap, nil
 }
 
-// staged is a snapshot that a lab can start with. It says what it makes up for a paste.
-func staged(inv *invocation, snap *state.Snapshot) *state.Snapshot {
+// completePaste is a snapshot that a lab can start with. It says what it makes up for a paste.
+func completePaste(inv *invocation, snap *state.Snapshot) *state.Snapshot {
 	if !snap.Config.Pasted() {
 		return snap
 	}

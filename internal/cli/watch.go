@@ -44,7 +44,7 @@ func runWatch(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	brokers, err := askedBrokers(inv)
+	brokers, err := optionalBrokers(inv)
 	if err != nil {
 		return err
 	} else if brokers != nil {
@@ -55,7 +55,7 @@ func runWatch(inv *invocation) error {
 		return err
 	}
 	defer conn.Close()
-	spareMemory(observerGrowth)
+	setGCPercent(observerGCPercent)
 	lines := jsonout.NewEncoder(inv.console.out, jsonout.Compact)
 	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), given, brokers, func(e observe.Event) error { return lines.Encode(e) })
 }

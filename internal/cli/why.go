@@ -47,7 +47,7 @@ func whyOne(kind model.SubjectKind, args, example string, names cobra.Completion
 		Long:              whyDetail,
 		Annotations:       whyExits.annotations(),
 		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
-		RunE:              queryHandler(func(inv *invocation) error { return why(inv, kind) }),
+		RunE:              queryHandler(func(inv *invocation) error { return runWhy(inv, kind) }),
 	}, sourceFlags(), subjectFlags(kind), jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every "+
 			"remedy command"))
@@ -122,7 +122,7 @@ func isWell(s *state.Cluster, subject model.Subject) bool {
 	return err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided && !slices.Contains(whatif.SuspectTopics(s), subject.Topic)
 }
 
-func why(inv *invocation, kind model.SubjectKind) error {
+func runWhy(inv *invocation, kind model.SubjectKind) error {
 	subject, err := subjectOf(inv, kind)
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	src := &readCluster{survey: a.Cluster, name: from.String(), stderr: inv.console.err}
+	src := &loadedCluster{cluster: a.Cluster, name: from.String(), stderr: inv.console.err}
 	a.Target = commandTarget(inv, from, f.Brokers)
 	trying := a.CountTries(inv.ctx)
 	e, explainErr := a.Explain(subject)
@@ -157,7 +157,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 			err = rules.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))
 		}
 	}
-	switch doubt := src.close(nil); {
+	switch doubt := src.finish(nil); {
 	case err != nil:
 		return err
 	case explainErr == nil && isCertain(e.Found, a.Cluster):

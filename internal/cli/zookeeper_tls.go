@@ -67,20 +67,20 @@ func storesInFlags(inv *invocation) (given *tls.Config, identity string, err err
 	given = &tls.Config{}
 	if ca != "" {
 		if given.RootCAs, err = keystore.Trusted(data[ca], ""); err != nil {
-			return nil, "", fmt.Errorf("--zookeeper-tls-ca %s: %w", ca, withoutPassword(err))
+			return nil, "", fmt.Errorf("--zookeeper-tls-ca %s: %w", ca, explainMissingPassword(err))
 		}
 	}
 	if cert != "" {
 		if given.Certificates, err = keystore.PEMIdentities(data[cert], data[key], ""); err != nil {
-			return nil, "", fmt.Errorf("--zookeeper-tls-cert %s, --zookeeper-tls-key %s: %w", cert, key, withoutPassword(err))
+			return nil, "", fmt.Errorf("--zookeeper-tls-cert %s, --zookeeper-tls-key %s: %w", cert, key, explainMissingPassword(err))
 		}
 		identity = security.DescribeCertificate(given.Certificates[0], cert)
 	}
 	return given, identity, nil
 }
 
-// withoutPassword says where a password can be given, if a file needs one.
-func withoutPassword(err error) error {
+// explainMissingPassword says where a password can be given, if a file needs one.
+func explainMissingPassword(err error) error {
 	if errors.Is(err, keystore.ErrKeyPassword) || errors.Is(err, keystore.ErrStorePassword) {
 		return errors.New("it needs a password. Name it and its password in a file for --zk-tls-config-file (zookeeper.ssl.keystore.*, zookeeper.ssl.truststore.*)")
 	}
@@ -109,15 +109,15 @@ func tlsSettings(inv *invocation, servers zkwatch.Address, asked bool) (s securi
 	switch connect, _ := b.Resolved(config.ZooKeeperConnect); {
 	case !on:
 		return security.Settings{}, asked, nil // what else they say is not in use, and may be wrong
-	case !asked && otherPorts(connect, servers): // ZooKeeper often has one port with TLS, and one without
+	case !asked && sharesNoPort(connect, servers): // ZooKeeper often has one port with TLS, and one without
 		inv.notify(fmt.Sprintf("connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls", s.Origin))
 		return s, false, nil
 	}
 	return s, true, nil
 }
 
-// otherPorts tells whether an address is valid, and has no port in common with the servers.
-func otherPorts(address string, servers zkwatch.Address) bool {
+// sharesNoPort tells whether an address is valid, and has no port in common with the servers.
+func sharesNoPort(address string, servers zkwatch.Address) bool {
 	parsed, err := zkwatch.ParseServers(address)
 	_, theirs := hostsAndPorts(parsed)
 	_, ours := hostsAndPorts(servers)
