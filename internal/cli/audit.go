@@ -16,7 +16,7 @@ import (
 )
 
 // How many partitions the text output names on a line.
-const terminalNames, defaultNames = 5, 12
+const terminalNamesPerLine, defaultNamesPerLine = 5, 12
 
 func auditCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -41,8 +41,8 @@ A remedy is marked "Fix" if it worked on an in-memory copy of the cluster and th
 			"lists them all, along with every remedy command"))
 }
 
-// audited looks for everything that is wrong with the cluster that the flags name.
-func audited(inv *invocation, detail rules.Detail) (from source.Source, a *audit.Result, err error) {
+// auditCluster looks for everything that is wrong with the cluster that the flags name.
+func auditCluster(inv *invocation, detail rules.Detail) (from source.Source, a *audit.Result, err error) {
 	if from, err = sourceOf(inv); err != nil {
 		return nil, nil, err
 	}
@@ -55,7 +55,7 @@ func runAudit(inv *invocation) error {
 	if inv.has("json") {
 		detail = rules.ByReplica
 	}
-	from, a, err := audited(inv, detail)
+	from, a, err := auditCluster(inv, detail)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func runAudit(inv *invocation) error {
 	suggestLab(inv, a.Cluster.View())
 	v := a.Verdict(severityOf(inv), inv.doubts)
 	switch doubt := source.CheckTrustworthy(from.String(), a.Cluster); {
-	case isCertain(v.Healthy == state.No, a.Cluster):
+	case isConclusive(v.Healthy == state.No, a.Cluster):
 		return &exitCodeError{code: exitFound}
 	case doubt != nil:
 		return doubt
@@ -83,9 +83,9 @@ func runAudit(inv *invocation) error {
 	return nil
 }
 
-// isCertain tells that a problem was found which beats whatever could not be read. None does if the znodes may be
+// isConclusive tells that a problem was found which beats whatever could not be read. None does if the znodes may be
 // out of date.
-func isCertain(found bool, s *state.Cluster) bool { return found && s.Outdated() == "" }
+func isConclusive(found bool, s *state.Cluster) bool { return found && s.Outdated() == "" }
 
 func writeAudit(inv *invocation, a *audit.Result) error {
 	out, shown := inv.console.out, a.Findings
@@ -103,7 +103,7 @@ func writeAudit(inv *invocation, a *audit.Result) error {
 		_, err := fmt.Fprintf(out, "%s\nNo findings at severity %s or above.\n", rules.Size(a.Cluster), severityOf(inv))
 		return err
 	}
-	return rules.WriteFindings(out, a.Cluster, shown, inv.limit(terminalNames, defaultNames), a.Target)
+	return rules.WriteFindings(out, a.Cluster, shown, inv.limit(terminalNamesPerLine, defaultNamesPerLine), a.Target)
 }
 
 func severityFlag(usage string) flags {

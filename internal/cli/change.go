@@ -139,18 +139,18 @@ func planAsJSON(p *model.Plan) *planJSON {
 	return j
 }
 
-// runChange makes one change by writing znodes: it plans, asks, writes and follows the
+// runZnodeChange makes one change by writing znodes: it plans, asks, writes and follows the
 // outcome.
-func runChange(inv *invocation, plan admin.PlanFunc) error {
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Prepare(plan) })
+func runZnodeChange(inv *invocation, plan admin.PlanFunc) error {
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Prepare(plan) })
 }
 
-// changing connects to the cluster, carries out a change, and prints the report.
-func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation, error)) error {
+// runOperation connects to the cluster, carries out a change, and prints the report.
+func runOperation(inv *invocation, plan func(*admin.Administrator) (*admin.Operation, error)) error {
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
 	var ch *admin.Operation
-	err := planning(inv, a, func() (err error) {
+	err := withPlanner(inv, a, func() (err error) {
 		ch, err = plan(a)
 		return err
 	})
@@ -160,7 +160,7 @@ func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation
 	if err != nil {
 		return err
 	}
-	c := &change{inv: inv}
+	c := &changeReporter{inv: inv}
 	if err = c.run(ch); !inv.has("json") {
 		return err
 	}
@@ -171,9 +171,9 @@ func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation
 	return errors.Join(err, writeJSON(inv.console.out, c.report))
 }
 
-// planning opens the cluster and calls plan. That changes nothing, so Ctrl-C ends it at once; its reads stop
+// withPlanner opens the cluster and calls plan. That changes nothing, so Ctrl-C ends it at once; its reads stop
 // when the caller closes a.
-func planning(inv *invocation, a *admin.Administrator, plan func() error) error {
+func withPlanner(inv *invocation, a *admin.Administrator, plan func() error) error {
 	if err := openPlanner(inv, a); err != nil {
 		return err
 	}
@@ -241,31 +241,31 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 	return admin.Settings{Broker: given, Context: inv.context.name, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
 }
 
-// A change prints the progress and outcome of a command that modifies the cluster.
-type change struct {
-	inv    *invocation
-	report changeReport
-	moving *progress.Task // counts the partitions of a large reassignment, or of batches; may be nil
+// A changeReporter prints the progress and outcome of a command that modifies the cluster.
+type changeReporter struct {
+	inv          *invocation
+	report       changeReport
+	progressTask *progress.Task // counts the partitions of a large reassignment, or of batches; may be nil
 }
 
 // run carries out a change and decides on the exit code.
-func (c *change) run(ch *admin.Operation) error {
-	opt := admin.RunOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"),
-		Ask:     func(string) (string, error) { return c.ask(ch.Plan()) },
+func (c *changeReporter) run(ch *admin.Operation) error {
+	opt := admin.RunOptions{Show: c.showPlan, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"),
+		Ask:     func(string) (string, error) { return c.confirm(ch.Plan()) },
 		Timeout: c.inv.duration("timeout", followTimeout),
 		Wrote: func() {
 			if c.report.Written = true; len(ch.Plan().Request) == 0 {
-				c.say(term.Strong.Of("written"))
+				c.printLine(term.Strong.Of("written"))
 			}
 		},
-		Tell: c.tell}
+		Tell: c.printProgress}
 	if c.inv.has("yes") {
 		opt.Ask = nil
 	}
 	end, err := ch.Run(opt)
-	c.moving.End()
+	c.progressTask.End()
 	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "" && !opt.DryRun) {
-		defer c.sayHowToRestore(p.OrderFile)
+		defer c.printRestoreCommand(p.OrderFile)
 	}
 	if err != nil && ch.Plan().Refused() != "" {
 		return source.Tag(errRefused, err)
@@ -282,7 +282,7 @@ func (c *change) run(ch *admin.Operation) error {
 	}
 	c.report.Outcome = &outcomeJSON{end.State, end.Text}
 	for _, r := range end.Denied {
-		c.say(term.Bad.Sprintf("%s  %s: ", r.TopicPartition, r.Error), term.Plain.Of(r.Message))
+		c.printLine(term.Bad.Sprintf("%s  %s: ", r.TopicPartition, r.Error), term.Plain.Of(r.Message))
 	}
 	c.noteLeaders(end)
 	if err != nil && (end.Result == admin.Partly || end.Blocked) {
@@ -291,13 +291,13 @@ func (c *change) run(ch *admin.Operation) error {
 	return err
 }
 
-// show prints the plan.
-func (c *change) show(p *model.Plan) error {
+// showPlan prints the plan.
+func (c *changeReporter) showPlan(p *model.Plan) error {
 	c.report.Plan, c.report.DryRun = planAsJSON(p), c.inv.has("dry-run")
 	if c.inv.has("json") {
 		c.report.leadersReport = leadersAsJSON(p)
 	}
-	out := c.human()
+	out := c.textOutput()
 	if out == nil {
 		return nil
 	}
@@ -308,13 +308,13 @@ func (c *change) show(p *model.Plan) error {
 		return err
 	}
 	if c.report.DryRun && !c.inv.has("out") && p.Refused() == "" && p.Nothing == "" {
-		c.say(term.Strong.Of("--dry-run: nothing was written"))
+		c.printLine(term.Strong.Of("--dry-run: nothing was written"))
 	}
 	return nil
 }
 
-// human is where to print the plan as text, or nil.
-func (c *change) human() io.Writer {
+// textOutput is where to print the plan as text, or nil.
+func (c *changeReporter) textOutput() io.Writer {
 	switch {
 	case !c.inv.has("json"):
 		return c.inv.console.out
@@ -324,16 +324,16 @@ func (c *change) human() io.Writer {
 	return nil
 }
 
-func (c *change) say(text ...term.Span) {
-	if out := c.human(); out != nil {
+func (c *changeReporter) printLine(text ...term.Span) {
+	if out := c.textOutput(); out != nil {
 		p := term.NewPrinter(out)
 		p.Line(text...)
 		p.Flush() // the change goes on, even if nobody reads this
 	}
 }
 
-func (c *change) ask(plan *model.Plan) (string, error) {
-	return c.inv.prompt(c.human(), func(p *term.Printer) {
+func (c *changeReporter) confirm(plan *model.Plan) (string, error) {
+	return c.inv.prompt(c.textOutput(), func(p *term.Printer) {
 		if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
 			p.Prompt(term.Plain.Of(plan.RiskText() + " "))
 		}

@@ -20,10 +20,10 @@ const (
 	lineRows      = 4  // the most that one line gets on a screen that is too full
 )
 
-// A decision holds a plan formatted for the terminal's confirmation prompt. The essentials are
+// A confirmScreen holds a plan formatted for the terminal's confirmation prompt. The essentials are
 // printed last so that they appear on the same screen as the prompt. They are the change, the
 // cluster, the effect, the verdict and the most serious warnings.
-type decision struct {
+type confirmScreen struct {
 	plan     *model.Plan
 	head     []model.PlanText
 	warnings []model.PlanText // those on that screen
@@ -33,7 +33,7 @@ type decision struct {
 // writeDecision prints at most limit lines of what is expected and of the further warnings; 0 is all, and a negative
 // limit as many as planRows allows. The exact writes are left to --dry-run.
 func writeDecision(w io.Writer, plan *model.Plan, limit int) error {
-	d := decide(plan)
+	d := layOutConfirmScreen(plan)
 	last := slices.Concat(d.head, d.warnings)
 	checked := model.PlanText{Kind: model.PlanHolds, Text: checksText(plan)}
 	// Each of the three lists may need an empty row, a heading and a row for what it leaves out.
@@ -42,11 +42,11 @@ func writeDecision(w io.Writer, plan *model.Plan, limit int) error {
 		if limit >= 0 {
 			return term.First(lines, limit)
 		}
-		lines = firstRows(lines, min(room, most))
+		lines = linesThatFit(lines, min(room, most))
 		room -= rowsOf(lines...)
 		return lines
 	}
-	allNotes, allExpected := factLines(plan.Notes), factLines(plan.Expect)
+	allNotes, allExpected := indentedFacts(plan.Notes), indentedFacts(plan.Expect)
 	above := fit(d.above, planRows/2)
 	notes := allNotes
 	if limit < 0 {
@@ -68,14 +68,14 @@ func writeDecision(w io.Writer, plan *model.Plan, limit int) error {
 	return p.Flush()
 }
 
-// decide chooses what the last screen has.
-func decide(plan *model.Plan) *decision {
+// layOutConfirmScreen chooses what the last screen has.
+func layOutConfirmScreen(plan *model.Plan) *confirmScreen {
 	short := *plan
 	short.Expect, short.Notes = nil, nil
 	short.Checks = term.First(failedChecks(plan), refusalsShown)
 	lines := summaryOf(&short)
 	headLines := len(lines) - len(plan.Warnings)
-	d := &decision{plan: plan, head: lines[:headLines:headLines]}
+	d := &confirmScreen{plan: plan, head: lines[:headLines:headLines]}
 	all := lines[headLines:]
 	room := screenRows - questionRows(plan)
 	if rowsOf(d.head...)+rowsOf(all...) <= room {
@@ -83,10 +83,10 @@ func decide(plan *model.Plan) *decision {
 		return d
 	}
 	if plan.Refused() == "" { // a refusal says what to do instead, and no question follows it
-		d.head = cutShort(d.head)
+		d.head = shortenLines(d.head)
 	}
 	const rowsOfCount = 2 // see whereTheRestIs
-	d.warnings = firstRows(cutShort(all), room-rowsOf(d.head...)-rowsOfCount)
+	d.warnings = linesThatFit(shortenLines(all), room-rowsOf(d.head...)-rowsOfCount)
 	for i, warning := range all {
 		if i >= len(d.warnings) || warning != d.warnings[i] {
 			d.above = append(d.above, warning)
@@ -96,7 +96,7 @@ func decide(plan *model.Plan) *decision {
 }
 
 // whereTheRestIs counts the warnings that the last screen lacks. printed is how many of d.above are printed.
-func (d *decision) whereTheRestIs(printed int) string {
+func (d *confirmScreen) whereTheRestIs(printed int) string {
 	missing := len(d.plan.Warnings) - len(d.warnings)
 	unprinted := min(missing, len(d.above)-printed)
 	switch {
@@ -124,7 +124,7 @@ func failedChecks(plan *model.Plan) []model.PlanCheck {
 	return slices.DeleteFunc(slices.Clone(plan.Checks), func(c model.PlanCheck) bool { return c.OK })
 }
 
-func factLines(texts []string) []model.PlanText {
+func indentedFacts(texts []string) []model.PlanText {
 	lines := make([]model.PlanText, len(texts))
 	for i, text := range texts {
 		lines[i] = model.PlanText{Kind: model.PlanFact, Text: "  " + text}
@@ -168,8 +168,8 @@ func countRows(write func(*term.Printer)) (rows int) {
 	return rows
 }
 
-// firstRows are the first lines that fit into so many rows.
-func firstRows(lines []model.PlanText, rows int) []model.PlanText {
+// linesThatFit are the first lines that fit into so many rows.
+func linesThatFit(lines []model.PlanText, rows int) []model.PlanText {
 	for i, line := range lines {
 		if rows -= rowsOf(line); rows < 0 {
 			return lines[:i]
@@ -178,8 +178,8 @@ func firstRows(lines []model.PlanText, rows int) []model.PlanText {
 	return lines
 }
 
-// cutShort leaves out the middle of each line that has more than lineRows. That is where a list of names is.
-func cutShort(lines []model.PlanText) []model.PlanText {
+// shortenLines leaves out the middle of each line that has more than lineRows. That is where a list of names is.
+func shortenLines(lines []model.PlanText) []model.PlanText {
 	lines = slices.Clone(lines)
 	for i := range lines {
 		whole := []rune(lines[i].Text)

@@ -63,9 +63,9 @@ func payloadLimit(p *model.Plan) int {
 	return 0
 }
 
-// tell prints how far a change is.
-func (c *change) tell(o admin.Progress) {
-	out := c.human()
+// printProgress prints how far a change is.
+func (c *changeReporter) printProgress(o admin.Progress) {
+	out := c.textOutput()
 	if out == nil {
 		return
 	}
@@ -73,40 +73,40 @@ func (c *change) tell(o admin.Progress) {
 	defer p.Flush()
 	if b := o.Batches; b != nil && b.Of > 1 && !b.Over {
 		c.count(fmt.Sprintf("%d of %d batches done", b.Batch, b.Of), b.Done, b.Total)
-		if !p.OnTerminal() || c.moving == nil {
+		if !p.OnTerminal() || c.progressTask == nil {
 			p.Line(term.Plain.Sprintf("%s %d of %d batches, %d of %d partitions", now, b.Batch, b.Of, b.Done, b.Total))
 		}
 		return
 	}
-	if p.OnTerminal() && o.Moves > movesTold && c.count("reassigning", o.Moved, o.Moves) {
+	if p.OnTerminal() && o.Moves > maxMovesListed && c.count("reassigning", o.Moved, o.Moves) {
 		return
 	}
 	p.Line(term.Faint.Of(now+" "), progressStyle(&o).Of(o.State+": "), term.Plain.Of(o.Text))
 }
 
-// movesTold is up to how many partitions a terminal gets a line for each one that has moved.
-const movesTold = 10
+// maxMovesListed is up to how many partitions a terminal gets a line for each one that has moved.
+const maxMovesListed = 10
 
 // count shows on the status line how many partitions are done. It returns false for the first progress, and if
 // there is no status line.
-func (c *change) count(what string, done, total int) (counted bool) {
-	counted = c.moving != nil
+func (c *changeReporter) count(what string, done, total int) (counted bool) {
+	counted = c.progressTask != nil
 	if !counted {
-		c.moving = progress.Begin(c.inv.ctx, what, progress.Partitions)
+		c.progressTask = progress.Begin(c.inv.ctx, what, progress.Partitions)
 	}
-	c.moving.Rename(what)
-	c.moving.Set(done, total)
+	c.progressTask.Rename(what)
+	c.progressTask.Set(done, total)
 	return counted
 }
 
 // noteLeaders reports what has become of the partitions of an election or a reorder.
-func (c *change) noteLeaders(end *admin.Progress) {
+func (c *changeReporter) noteLeaders(end *admin.Progress) {
 	for i := range end.Leads {
 		c.noteElection(&end.Leads[i])
 	}
 	if p, leads := term.NewPrinter(c.inv.console.out), end.Leads; len(leads) > 0 && !c.inv.has("json") {
 		if p.OnTerminal() && end.Batches.Of > 1 { // their result would scroll away
-			leads = slices.DeleteFunc(slices.Clone(leads), wentWell)
+			leads = slices.DeleteFunc(slices.Clone(leads), electedWithoutIssue)
 		}
 		printElected(p, leads, c.inv.limit(defaultLimit, 0))
 	}
@@ -117,12 +117,12 @@ func (c *change) noteLeaders(end *admin.Progress) {
 	for _, m := range end.Missed {
 		name := m.TopicPartition.String()
 		if c.report.Missed[name] = m.Why; c.report.Elections[name] == nil && !c.inv.has("json") {
-			c.say(term.Plain.Of(name+"  "), term.Bad.Of("not done: "+m.Why))
+			c.printLine(term.Plain.Of(name+"  "), term.Bad.Of("not done: "+m.Why))
 		}
 	}
 }
 
-func (c *change) noteElection(o *admin.ElectionOutcome) {
+func (c *changeReporter) noteElection(o *admin.ElectionOutcome) {
 	if c.report.Elections == nil {
 		c.report.Elections = map[string]*electionJSON{}
 	}
@@ -136,9 +136,9 @@ func (c *change) noteElection(o *admin.ElectionOutcome) {
 	c.report.Elections[o.TopicPartition.String()] = j
 }
 
-// sayHowToRestore gives the command that undoes a change.
-func (c *change) sayHowToRestore(file string) {
-	c.say(term.Plain.Of("To restore the replica order: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+liveClusterArguments(c.inv)+brokerArguments(c.inv)))
+// printRestoreCommand gives the command that undoes a change.
+func (c *changeReporter) printRestoreCommand(file string) {
+	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+liveClusterArguments(c.inv)+brokerArguments(c.inv)))
 }
 
 // brokerArguments repeat a command's way to the brokers.

@@ -69,14 +69,18 @@ func progressStyle(o *admin.Progress) term.Style {
 	return term.Strong
 }
 
-func wentWell(o admin.ElectionOutcome) bool { return o.Error == "" && (o.Verified || o.Why == "") }
+func electedWithoutIssue(o admin.ElectionOutcome) bool {
+	return o.Error == "" && (o.Verified || o.Why == "")
+}
 
 // printElected lists the partitions of an election, first those that it has failed for. The limit
 // (0: none) is only for the others.
 func printElected(p *term.Printer, list []admin.ElectionOutcome, limit int) {
-	list = slices.SortedStableFunc(slices.Values(list), func(a, b admin.ElectionOutcome) int { return term.TrueLast(wentWell(a), wentWell(b)) })
+	list = slices.SortedStableFunc(slices.Values(list), func(a, b admin.ElectionOutcome) int {
+		return term.TrueLast(electedWithoutIssue(a), electedWithoutIssue(b))
+	})
 	for i, o := range list {
-		if limit > 0 && i >= limit && wentWell(o) {
+		if limit > 0 && i >= limit && electedWithoutIssue(o) {
 			p.Line(term.Faint.Sprintf("... and %d more elected", len(list)-i))
 			break
 		}

@@ -43,8 +43,8 @@ func checkCommand() *cobra.Command {
 		jsonOnlyFlag())
 }
 
-// checked is the result of kstate check.
-type checked struct {
+// checkResult is the result of kstate check.
+type checkResult struct {
 	Healthy      bool                   `json:"healthy"`
 	Verdict      string                 `json:"verdict"`
 	Assumed      string                 `json:"assumed,omitempty"` // what Healthy and the counts rest on, and kstate was not told
@@ -56,8 +56,8 @@ type checked struct {
 	Ignored      int                    `json:"ignored"` // findings, and partitions of IfDown
 	IfDown       *audit.Outage          `json:"if_down,omitempty"`
 
-	unread state.Coverage
-	result *audit.Result
+	coverage state.Coverage
+	audit    *audit.Result
 }
 
 func ignoreFlag() flags {
@@ -71,9 +71,9 @@ func ignoreFlag() flags {
 	}))
 }
 
-// evaluate prints no answer, so that none can follow the report of a timeout.
-func evaluate(inv *invocation) (*checked, error) {
-	from, a, err := audited(inv, rules.ByReplica)
+// evaluateCheck prints no answer, so that none can follow the report of a timeout.
+func evaluateCheck(inv *invocation) (*checkResult, error) {
+	from, a, err := auditCluster(inv, rules.ByReplica)
 	if err != nil {
 		return nil, err
 	}
@@ -83,17 +83,17 @@ func evaluate(inv *invocation) (*checked, error) {
 	}
 	v := a.Verdict(severityOf(inv), inv.doubts)
 	aboutHealth := !inv.has("if-down") && !inv.has("if-down-rack")
-	if doubt := source.CheckTrustworthy(from.String(), a.Cluster); doubt != nil && !isCertain(aboutHealth && v.Healthy == state.No, a.Cluster) {
+	if doubt := source.CheckTrustworthy(from.String(), a.Cluster); doubt != nil && !isConclusive(aboutHealth && v.Healthy == state.No, a.Cluster) {
 		return nil, doubt
 	}
-	c := checkedOf(a, &v)
-	if c.IfDown, err = ifDown(inv, a); err != nil {
+	c := newCheckResult(a, &v)
+	if c.IfDown, err = simulateOutage(inv, a); err != nil {
 		return nil, err
 	}
-	if err := c.askInDualWrite(inv, from); err != nil {
+	if err := c.confirmStopInDualWrite(inv, from); err != nil {
 		return nil, err
 	}
-	switch missing := c.unread.CheckFacts(state.AllFacts); {
+	switch missing := c.coverage.CheckFacts(state.AllFacts); {
 	case c.IfDown != nil:
 		c.Ignored += len(c.IfDown.Ignored)
 	case v.Healthy == state.Undecided && missing != nil && missing.Reason == state.PermissionDenied:
@@ -112,7 +112,7 @@ func runCheck(inv *invocation) error {
 		return inv.usageErrorf("--cluster-label needs --format prometheus")
 	}
 	setGCPercent(queryGCPercent)
-	c, err := untilInterrupted(inv, func() (*checked, error) { return evaluate(inv) })
+	c, err := untilInterrupted(inv, func() (*checkResult, error) { return evaluateCheck(inv) })
 	if err != nil {
 		return err
 	}
@@ -128,8 +128,8 @@ func runCheck(inv *invocation) error {
 	return nil
 }
 
-// ifDown answers --if-down and --if-down-rack. Without them, it returns nil.
-func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
+// simulateOutage answers --if-down and --if-down-rack. Without them, it returns nil.
+func simulateOutage(inv *invocation, a *audit.Result) (*audit.Outage, error) {
 	if missing := a.Cluster.Coverage().Unread().CheckFacts(state.Registrations); missing != nil && inv.has("if-down-rack") {
 		return nil, fmt.Errorf("cannot tell which brokers are in the rack: %w", missing)
 	}
@@ -154,10 +154,10 @@ func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
 	return o, nil
 }
 
-// askInDualWrite lets the brokers in ZooKeeper mode object to a stop that ZooKeeper alone allows.
-func (c *checked) askInDualWrite(inv *invocation, from source.Source) error {
+// confirmStopInDualWrite lets the brokers in ZooKeeper mode object to a stop that ZooKeeper alone allows.
+func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
 	live, _ := from.(source.Live)
-	cluster := c.result.Cluster
+	cluster := c.audit.Cluster
 	if c.IfDown == nil || !c.IfDown.Safe || live.Brokers == nil || !cluster.View().KRaft {
 		return nil
 	}
@@ -194,12 +194,12 @@ func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
 	return slices.Compact(slices.Sorted(slices.Values(append(ids, inRack...)))), nil
 }
 
-func checkedOf(a *audit.Result, v *audit.Verdict) *checked {
-	c := &checked{
+func newCheckResult(a *audit.Result, v *audit.Verdict) *checkResult {
+	c := &checkResult{
 		Healthy: v.Healthy == state.Yes, Verdict: v.Summary, Assumed: v.Assumed, NotKnown: v.NotKnown, Complete: v.Doubt == "",
 		BrokersAsked: a.Snapshot.Brokers.Asked(), Health: a.Cluster.Health(),
-		Found:  map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
-		unread: a.Cluster.Coverage().Unread(), result: a,
+		Found:    map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
+		coverage: a.Cluster.Coverage().Unread(), audit: a,
 	}
 	counted := a.Counted()
 	c.Ignored = len(a.Findings) - len(counted)
@@ -212,14 +212,14 @@ func checkedOf(a *audit.Result, v *audit.Verdict) *checked {
 }
 
 // passed reports whether the answer is yes: the broker may be stopped, or the cluster is healthy.
-func (c *checked) passed() bool {
+func (c *checkResult) passed() bool {
 	if c.IfDown != nil {
 		return c.IfDown.Safe
 	}
 	return c.Healthy
 }
 
-func (c *checked) write(inv *invocation) error {
+func (c *checkResult) write(inv *invocation) error {
 	out := inv.console.out
 	verdict := c.Verdict
 	if c.Healthy && !c.BrokersAsked {
@@ -238,8 +238,8 @@ func (c *checked) write(inv *invocation) error {
 		verdict += "; " + model.Plural(c.Ignored, "finding") + " ignored"
 	}
 	if c.passed() {
-		verdict += c.limits()
-	} else if missing := c.unread.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(verdict, missing.Path) {
+		verdict += c.caveats()
+	} else if missing := c.coverage.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(verdict, missing.Path) {
 		verdict += "; there may be other problems: " + missing.Why()
 	}
 	switch {
@@ -255,14 +255,14 @@ func (c *checked) write(inv *invocation) error {
 	return p.Flush()
 }
 
-// limits is the end of a verdict that says yes: what was not looked at.
-func (c *checked) limits() (text string) {
+// caveats is the end of a verdict that says yes: what was not looked at.
+func (c *checkResult) caveats() (text string) {
 	switch {
 	case c.BrokersAsked:
-	case c.IfDown != nil: // see askInDualWrite
+	case c.IfDown != nil: // see confirmStopInDualWrite
 		text = "; " + state.NotAsked
 	default:
-		text = "; " + state.WhyNotAsked(c.result.Cluster.View())
+		text = "; " + state.WhyNotAsked(c.audit.Cluster.View())
 	}
 	if len(c.NotKnown) > 0 {
 		text += "; unknown: " + strings.Join(c.NotKnown, "; ")

@@ -13,16 +13,16 @@ import (
 	"kstate/model"
 )
 
-func (c *checked) writeMetrics(out io.Writer, cluster string) error {
+func (c *checkResult) writeMetrics(out io.Writer, cluster string) error {
 	m := metrics{cluster: cluster}
 	m.verdict(c)
 	m.findings(c)
-	m.unknown(c.result.Cluster)
-	m.brokers(c.result.Cluster)
-	m.controller(c.result)
-	m.deletions(c.result)
-	m.reassignments(c.result)
-	if z, there := c.result.Cluster.Znode(model.ClusterIDPath); there {
+	m.unknown(c.audit.Cluster)
+	m.brokers(c.audit.Cluster)
+	m.controller(c.audit)
+	m.deletions(c.audit)
+	m.reassignments(c.audit)
+	if z, there := c.audit.Cluster.Znode(model.ClusterIDPath); there {
 		if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
 			m.add(gaugeCluster, 1, id)
 		}
@@ -45,7 +45,7 @@ func (m *metrics) mayStop(brokers []int32, yes bool) {
 	}
 }
 
-func (m *metrics) verdict(c *checked) {
+func (m *metrics) verdict(c *checkResult) {
 	m.add(gaugeUp, 1)
 	assumed := c.Assumed
 	if c.IfDown != nil {
@@ -58,16 +58,16 @@ func (m *metrics) verdict(c *checked) {
 	m.add(gaugeAssumptions, oneIf(assumed != ""))
 }
 
-func (m *metrics) findings(c *checked) {
+func (m *metrics) findings(c *checkResult) {
 	for _, severity := range slices.Sorted(maps.Keys(c.Found)) {
-		m.addCount(gaugeFindings, c.Found[severity], c.unread.CheckFacts(state.AllFacts), string(severity))
+		m.addCount(gaugeFindings, c.Found[severity], c.coverage.CheckFacts(state.AllFacts), string(severity))
 	}
 	for _, x := range c.partitionCounts() {
-		m.addCount(gaugePartitions, x.n, c.unread.CheckFacts(x.needs), x.name)
+		m.addCount(gaugePartitions, x.n, c.coverage.CheckFacts(x.needs), x.name)
 	}
 	type series struct{ kind, severity string }
 	counts := map[series]int{}
-	for _, f := range c.result.Counted() {
+	for _, f := range c.audit.Counted() {
 		counts[series{f.Kind, string(f.Severity)}]++
 	}
 	for s, n := range counts {

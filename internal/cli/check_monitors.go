@@ -17,9 +17,9 @@ const (
 	formatPrometheus = "prometheus"
 )
 
-// tellMonitor writes the failure of a check in the monitor's format, because monitors ignore
+// writeMonitorFailure writes the failure of a check in the monitor's format, because monitors ignore
 // standard error. It returns the error that is left to report.
-func tellMonitor(out io.Writer, args []string, err error) error {
+func writeMonitorFailure(out io.Writer, args []string, err error) error {
 	if isBareExitCode(err) {
 		return err
 	}
@@ -65,7 +65,7 @@ func (s nagiosState) exit() error {
 	return &exitCodeError{code: int(s)}
 }
 
-func (c *checked) nagiosState() nagiosState {
+func (c *checkResult) nagiosState() nagiosState {
 	switch {
 	case c.passed():
 		return nagiosOK
@@ -75,16 +75,16 @@ func (c *checked) nagiosState() nagiosState {
 	return nagiosCritical
 }
 
-// A count is a named number reported to a monitoring system. It is accurate only if all the cluster
+// A monitorCount is a named number reported to a monitoring system. It is accurate only if all the cluster
 // facts in needs could be read.
-type count struct {
+type monitorCount struct {
 	name  string
 	n     int
 	needs state.Facts
 }
 
-func (c *checked) partitionCounts() []count {
-	return []count{
+func (c *checkResult) partitionCounts() []monitorCount {
+	return []monitorCount{
 		{"offline", c.Health.Offline, state.States},
 		{"under_replicated", c.Health.UnderReplicated, state.States},
 		{"under_min_isr", c.Health.UnderMinISR, state.States | state.TopicSettings},
@@ -92,17 +92,19 @@ func (c *checked) partitionCounts() []count {
 	}
 }
 
-// vouches is false for a 0 that may only be one because a znode could not be read. It would end an alert.
-func (c *checked) vouches(x count) bool { return x.n > 0 || c.unread.CheckFacts(x.needs) == nil }
+// isReliable is false for a 0 that may only be one because a znode could not be read. It would end an alert.
+func (c *checkResult) isReliable(x monitorCount) bool {
+	return x.n > 0 || c.coverage.CheckFacts(x.needs) == nil
+}
 
-func (c *checked) writeNagios(out io.Writer, verdict string) error {
+func (c *checkResult) writeNagios(out io.Writer, verdict string) error {
 	if c.Assumed != "" && c.nagiosState() == nagiosWarning {
 		verdict += "; it is critical unless " + c.Assumed
 	}
 	line := c.nagiosState().line(verdict) + " |"
 	for _, x := range c.partitionCounts() {
 		value := "U" // undetermined
-		if c.vouches(x) {
+		if c.isReliable(x) {
 			value = strconv.Itoa(x.n)
 		}
 		line += " " + x.name + "=" + value

@@ -224,7 +224,7 @@ func saveContext(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	sayWhatIsNotSaved(inv)
+	warnUnsavedEnvironment(inv)
 	return printDone(inv, term.Plain.Sprintf("Saved in %s. To use it: ", file), term.Command.Of("kstate observe --context "+name))
 }
 
@@ -246,8 +246,8 @@ func keepGuards(inv *invocation, name string, old, c contexts.Context) contexts.
 	return c
 }
 
-// sayWhatIsNotSaved names what the environment has, and another shell may lack.
-func sayWhatIsNotSaved(inv *invocation) {
+// warnUnsavedEnvironment names what the environment has, and another shell may lack.
+func warnUnsavedEnvironment(inv *invocation) {
 	if file := systemProperties().FileName(); file != "" && !inv.has("jaas") {
 		inv.notify("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace --jaas " + model.QuoteTopic(file))
 	}

@@ -15,6 +15,6 @@ func controllerMoveCommand() *cobra.Command {
 			"become the controller." + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate controller move --zookeeper zk1:2181/kafka`,
-		RunE:        handler(func(inv *invocation) error { return runChange(inv, (*admin.Planner).MoveController) }),
+		RunE:        handler(func(inv *invocation) error { return runZnodeChange(inv, (*admin.Planner).MoveController) }),
 	}, askFlags(), changeFlags())
 }

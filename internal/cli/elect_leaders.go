@@ -60,7 +60,7 @@ func moveLeaders(inv *invocation, c model.MoveLeaders) error {
 		}
 		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: inv.text("topic")}
 	}
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.MoveLeaders(c, inv.text("save")) })
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.MoveLeaders(c, inv.text("save")) })
 }
 
 func electRestoreCommand() *cobra.Command {
@@ -83,5 +83,5 @@ func runElectRestore(inv *invocation) error {
 	if err != nil {
 		return source.Tag(errBadFile, err)
 	}
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Restore(f) })
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Restore(f) })
 }

@@ -33,7 +33,7 @@ For an offline partition, the preview shows the outcome of the controller's next
 		RunE: queryHandler(runElectPreview),
 	},
 		sourceFlags(),
-		choiceFlag("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),
+		choiceFlag("strategy", "STRATEGY", strategyNames(), "one of "+strings.Join(strategyNames(), ", ")+" (default preferred)"),
 		boolFlag("all", "all partitions (the default)"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
@@ -41,11 +41,11 @@ For an offline partition, the preview shows the outcome of the controller's next
 		intFlag("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
 
-// electionFlags reads --strategy, and checks that the flags say which partitions to elect. It
+// electionStrategy reads --strategy, and checks that the flags say which partitions to elect. It
 // names everything that is missing at once.
-func electionFlags(inv *invocation) (model.Strategy, error) {
+func electionStrategy(inv *invocation) (model.Strategy, error) {
 	var missing []string
-	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFile) {
+	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFileFlagName) {
 		missing = append(missing, "which partitions? Pass --all or --topic")
 	}
 	if inv.command.Flags().Lookup("tree") != nil && countSourceFlags(inv) == 0 && !inv.has("bootstrap-server") { // checkOneSource has more to say of that
@@ -56,8 +56,8 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 		return 0, inv.usageErrorf("%s", strings.Join(missing, "; "))
 	case inv.has("all") && inv.has("topic"):
 		return 0, inv.usageErrorf("which partitions? Pass only one of --all and --topic")
-	case inv.has(electionFile) && (inv.has("all") || inv.has("topic") || inv.has("leader")):
-		return 0, inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFile)
+	case inv.has(electionFileFlagName) && (inv.has("all") || inv.has("topic") || inv.has("leader")):
+		return 0, inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFileFlagName)
 	case inv.has("partition") && !inv.has("topic"):
 		return 0, inv.usageErrorf("--partition needs --topic")
 	case !inv.has("strategy") && !inv.has("leader"):
@@ -73,10 +73,10 @@ func electionFlags(inv *invocation) (model.Strategy, error) {
 }
 
 func runElectPreview(inv *invocation) error {
-	if !inv.has("topic") && !inv.has(electionFile) {
+	if !inv.has("topic") && !inv.has(electionFileFlagName) {
 		inv.flagValues["all"] = []string{"true"}
 	}
-	strategy, err := electionFlags(inv)
+	strategy, err := electionStrategy(inv)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func runElectPreview(inv *invocation) error {
 		return err
 	}
 	now := state.Decode(inv.ctx, f)
-	elections, err := previewed(inv, f, now, strategy, tps)
+	elections, err := previewElections(inv, f, now, strategy, tps)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func runElectPreview(inv *invocation) error {
 	whatif.AddBrokerDetails(elections, now, strategy)
 	risky := whatif.RiskyAssumptions(elections, f, now)
 	if inv.has("json") {
-		report := previewReport{Strategy: strategy.String(), Elections: whatif.ByName(elections), BrokersAsked: f.Brokers.Asked(), NotKnown: notKnownToPreview(now)}
+		report := previewReport{Strategy: strategy.String(), Elections: whatif.ByName(elections), BrokersAsked: f.Brokers.Asked(), NotKnown: previewUnknowns(now)}
 		for _, p := range risky {
 			report.Assumed = append(report.Assumed, p.Assumption.String())
 		}
@@ -120,8 +120,8 @@ type previewReport struct {
 	Strategy     string                      `json:"strategy"`
 }
 
-// notKnownToPreview names settings that could not be read only if a partition is offline: they decide no other election.
-func notKnownToPreview(now *state.Cluster) (lines []string) {
+// previewUnknowns names settings that could not be read only if a partition is offline: they decide no other election.
+func previewUnknowns(now *state.Cluster) (lines []string) {
 	if now.Pasted() {
 		return now.NotKnown()
 	}
@@ -138,10 +138,10 @@ func notKnownToPreview(now *state.Cluster) (lines []string) {
 	return lines
 }
 
-// previewed holds the elections on a copy, or works them out from a paste. tps are the partitions that are named.
-func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
+// previewElections holds the elections on a copy, or works them out from a paste. tps are the partitions that are named.
+func previewElections(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
 	if now.Pasted() {
-		return previewedInPaste(inv, now, s, tps)
+		return previewInPaste(inv, now, s, tps)
 	}
 	topics := map[string]bool{inv.text("topic"): true}
 	for _, tp := range tps {
@@ -172,7 +172,7 @@ func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.S
 	return c.Elect(inv.ctx, s, tps)
 }
 
-func previewedInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
+func previewInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
 	switch topic := inv.text("topic"); {
 	case tps != nil:
 	case topic == "":
@@ -191,8 +191,8 @@ func previewedInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps
 
 // namedPartitions are those that the flags name one by one; nil if they mean a whole topic, or all.
 func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
-	if inv.has(electionFile) {
-		return readFile(inv, electionFile, toolfile.ReadElection)
+	if inv.has(electionFileFlagName) {
+		return readFile(inv, electionFileFlagName, toolfile.ReadElection)
 	}
 	var named []model.TopicPartition
 	for _, n := range partitionsOf(inv) {

@@ -16,8 +16,8 @@ import (
 // terminalLimit is how many entries of a list a terminal gets, where a pipe gets all.
 const terminalLimit = 10
 
-// previewText prints the results of kstate elect preview as text.
-type previewText struct {
+// previewPrinter prints the results of kstate elect preview as text.
+type previewPrinter struct {
 	*term.Printer
 	elections []whatif.Election     // in natural order
 	results   []model.PreviewResult // one for each
@@ -27,7 +27,7 @@ type previewText struct {
 
 // writePreview sorts the elections.
 func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.Election, risky []whatif.RiskyAssumption, now *state.Cluster) error {
-	t := &previewText{Printer: term.NewPrinter(inv.console.out), elections: elections, limit: inv.limit(terminalLimit, 0)}
+	t := &previewPrinter{Printer: term.NewPrinter(inv.console.out), elections: elections, limit: inv.limit(terminalLimit, 0)}
 	slices.SortFunc(elections, func(a, b whatif.Election) int {
 		if a.Partition.Topic == b.Partition.Topic {
 			return a.Partition.Compare(b.Partition)
@@ -65,7 +65,7 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 		t.Line()
 		t.Line(term.Faint.Of("ZooKeeper does not show whether the new leaders can lead; " + state.NotAsked + "."))
 	}
-	for _, line := range notKnownToPreview(now) {
+	for _, line := range previewUnknowns(now) {
 		t.Item(term.Warn.Of("Unknown: "), term.Plain.Of(line+"."))
 	}
 	return t.Flush()
@@ -73,7 +73,7 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 
 // suggestReordering warns if a preferred election skews the leaders, and names the first topic whose leaders it leaves
 // on one broker.
-func (t *previewText) suggestReordering(now *state.Cluster) {
+func (t *previewPrinter) suggestReordering(now *state.Cluster) {
 	if warning := leaders.LessEven(now.View(), t.summary.Leaders); warning != "" {
 		t.Line(term.Warn.Of("Warning: "+warning+". To even it out instead, run "), term.Command.Of("kstate elect balance"))
 	}
@@ -106,13 +106,13 @@ func previewResult(e *whatif.Election, now *model.View) model.PreviewResult {
 	case *e.Error == model.ErrElectionNotNeeded.String():
 		r.Error = model.ErrElectionNotNeeded
 	default:
-		r.Error, r.Why = model.ErrUnknownServerError, obstacles(e) // the effect is the same for every error
+		r.Error, r.Why = model.ErrUnknownServerError, describeObstacles(e) // the effect is the same for every error
 	}
 	return r
 }
 
-// obstacles says why a partition gets no leader, in words that are the same for all of its kind.
-func obstacles(e *whatif.Election) string {
+// describeObstacles says why a partition gets no leader, in words that are the same for all of its kind.
+func describeObstacles(e *whatif.Election) string {
 	text := e.Reason
 	for _, c := range e.Candidates {
 		if why := c.Obstacle(); *e.Error == model.ErrEligibleLeadersNotAvailable.String() && !strings.Contains(text, why) {
@@ -122,7 +122,7 @@ func obstacles(e *whatif.Election) string {
 	return strings.TrimSpace(strings.TrimPrefix(text, "; ") + " (" + *e.Error + ")")
 }
 
-func (t *previewText) outcome(risky []whatif.RiskyAssumption) {
+func (t *previewPrinter) outcome(risky []whatif.RiskyAssumption) {
 	tally, notAdvised := t.summary.Tally, 0
 	for i := range t.elections {
 		if e := &t.elections[i]; e.NotAdvised != "" || e.Pending != nil && e.Pending.NotAdvised != "" {
@@ -154,7 +154,7 @@ func (t *previewText) outcome(risky []whatif.RiskyAssumption) {
 }
 
 // leaders lists the brokers that gain or lose leaders, those that gain most first.
-func (t *previewText) leaders() {
+func (t *previewPrinter) leaders() {
 	list := slices.DeleteFunc(slices.Clone(t.summary.Leaders), func(c model.LeaderCount) bool { return c.Gains+c.Loses == 0 })
 	if len(list) == 0 {
 		return
@@ -170,7 +170,7 @@ func (t *previewText) leaders() {
 }
 
 // changes lists the partitions that get another leader, first those where that does harm.
-func (t *previewText) changes() {
+func (t *previewPrinter) changes() {
 	list := slices.Concat(t.with(model.ChangesUncleanly), t.with(model.ChangesLeader))
 	if len(list) == 0 {
 		return
@@ -216,7 +216,7 @@ func changeText(e *whatif.Election) string {
 }
 
 // others lists the partitions that keep their leaders, by reason.
-func (t *previewText) others(effect model.ElectionEffect, style term.Style, title string) {
+func (t *previewPrinter) others(effect model.ElectionEffect, style term.Style, title string) {
 	names := map[string][]model.TopicPartition{}
 	for _, i := range t.with(effect) {
 		r := &t.results[i]
@@ -243,7 +243,7 @@ func (t *previewText) others(effect model.ElectionEffect, style term.Style, titl
 }
 
 // with lists the places of the results that have an effect.
-func (t *previewText) with(effect model.ElectionEffect) (list []int) {
+func (t *previewPrinter) with(effect model.ElectionEffect) (list []int) {
 	for i := range t.results {
 		if t.results[i].Effect() == effect {
 			list = append(list, i)

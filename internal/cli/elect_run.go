@@ -26,7 +26,7 @@ func electRunCommand() *cobra.Command {
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
 		RunE: handler(runElection),
 	},
-		choiceFlag("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
+		choiceFlag("strategy", "STRATEGY", strategyNames(), "preferred or unclean (default preferred, except with --leader)"),
 		withCompletion(intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), completeBrokers),
 		boolFlag("all", "all partitions"),
 		topicFlag("only this topic's partitions"),
@@ -34,11 +34,11 @@ func electRunCommand() *cobra.Command {
 		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
 }
 
-// electionFile is kafka-leader-election's name of the flag.
-const electionFile = "path-to-json-file"
+// electionFileFlagName is kafka-leader-election's name of the flag.
+const electionFileFlagName = "path-to-json-file"
 
 func electionFileFlag() flags {
-	return fileFlag(electionFile, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
+	return fileFlag(electionFileFlagName, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
 }
 
 // batchDetail is a part of the help for commands that elect or reorder.
@@ -71,7 +71,7 @@ func partitionsOf(inv *invocation) (partitions []int32) {
 	return slices.Compact(partitions)
 }
 
-func strategyWords() (words []string) {
+func strategyNames() (words []string) {
 	for _, s := range model.Strategies {
 		words = append(words, s.String())
 	}
@@ -79,7 +79,7 @@ func strategyWords() (words []string) {
 }
 
 func runElection(inv *invocation) error {
-	strategy, err := electionFlags(inv)
+	strategy, err := electionStrategy(inv)
 	if err != nil {
 		return err
 	}
@@ -94,21 +94,21 @@ func runElection(inv *invocation) error {
 	if why := admin.NoWayFromOutside(strategy, inv.has("bootstrap-server")); why != "" {
 		return errors.New(why)
 	}
-	if inv.has(electionFile) {
+	if inv.has(electionFileFlagName) {
 		return electListed(inv, strategy)
 	}
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		return a.Elect(strategy, inv.text("topic"), partitions)
 	})
 }
 
 func electListed(inv *invocation, strategy model.Strategy) error {
-	if inv.text(electionFile) == "-" && !inv.has("yes") && !inv.has("dry-run") {
-		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFile)
+	if inv.text(electionFileFlagName) == "-" && !inv.has("yes") && !inv.has("dry-run") {
+		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlagName)
 	}
-	list, err := readFile(inv, electionFile, toolfile.ReadElection)
+	list, err := readFile(inv, electionFileFlagName, toolfile.ReadElection)
 	if err != nil {
 		return err
 	}
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.ElectListed(strategy, list) })
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.ElectListed(strategy, list) })
 }

@@ -126,7 +126,7 @@ func printMemory(p *term.Printer, m *whatif.Memory, limit int) {
 		brokers += ", shutting down: " + model.JoinIDs(m.ShuttingDown)
 	}
 	p.Line(term.Strong.Of("brokers: "), term.Plain.Of(brokers))
-	p.Line(term.Strong.Of("partitions: "), term.Plain.Of(counted(states)))
+	p.Line(term.Strong.Of("partitions: "), term.Plain.Of(formatCounts(states)))
 	slices.SortFunc(down, func(a, b string) int { return cmp.Or(term.TrueLast(deleting[a], deleting[b]), term.NaturalOrder(a, b)) })
 	table, shown := term.NewTable(), term.First(down, limit)
 	for _, name := range shown {
@@ -134,7 +134,7 @@ func printMemory(p *term.Printer, m *whatif.Memory, limit int) {
 	}
 	p.Table(table)
 	p.More(len(down) - len(shown))
-	p.Line(term.Strong.Of("replicas: "), term.Plain.Of(counted(replicas)))
+	p.Line(term.Strong.Of("replicas: "), term.Plain.Of(formatCounts(replicas)))
 	for _, set := range []struct {
 		name  string
 		list  []string
@@ -153,7 +153,7 @@ func printMemory(p *term.Printer, m *whatif.Memory, limit int) {
 	}
 }
 
-func counted(counts map[string]int) string {
+func formatCounts(counts map[string]int) string {
 	var out []string
 	for _, s := range slices.Sorted(maps.Keys(counts)) {
 		out = append(out, fmt.Sprintf("%d %s", counts[s], s))

@@ -69,7 +69,7 @@ func TestPlanningIsNotWaitedFor(t *testing.T) {
 	defer interrupt()
 	inv := &invocation{ctx: ctx, command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
 		flagValues: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
-	err := changing(inv, func(*admin.Administrator) (*admin.Operation, error) {
+	err := runOperation(inv, func(*admin.Administrator) (*admin.Operation, error) {
 		interrupt()
 		<-t.Context().Done()
 		return nil, nil
@@ -113,7 +113,7 @@ func TestPlanningCountsItsStages(t *testing.T) {
 	a := &admin.Administrator{Ctx: ctx}
 	inv := &invocation{ctx: t.Context(), command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
 		flagValues: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
-	if err := planning(inv, a, func() error { _, err := a.Prepare((*admin.Planner).MoveController); return err }); err != nil {
+	if err := withPlanner(inv, a, func() error { _, err := a.Prepare((*admin.Planner).MoveController); return err }); err != nil {
 		t.Fatal(err)
 	}
 	for stage := 1; stage < 6; stage++ {

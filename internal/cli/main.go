@@ -87,7 +87,7 @@ func run(ctx context.Context, args []string, c console) int {
 	case wantsJSON(args) || commandName(ran) == "watch":
 		err = writeFailure(c.out, ran, err)
 	case commandName(ran) == "check":
-		err = tellMonitor(c.out, args, err)
+		err = writeMonitorFailure(c.out, args, err)
 	}
 	code := reportError(err, c.err)
 	if commandName(ran) == "check" && !isBareExitCode(err) && rawFlag(args, "format") == formatNagios { // with --json

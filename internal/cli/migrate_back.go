@@ -18,7 +18,7 @@ In a single transaction, kstate deletes /controller and /migration and sets the 
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,
 		RunE: handler(func(inv *invocation) error {
-			return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return migrate.PlanBack(a, inv.has("clean")) })
+			return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return migrate.PlanBack(a, inv.has("clean")) })
 		}),
 	}, boolFlag("clean", "only remove a /migration znode left behind by an earlier migration"), brokerFlags(), changeFlags())
 }

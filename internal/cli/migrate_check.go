@@ -63,7 +63,7 @@ func runMigrateCheck(inv *invocation) error {
 	if inv.has("json") {
 		err = r.WriteJSON(inv.console.out)
 	} else {
-		err = r.WriteText(inv.console.out, inv.limit(terminalNames, defaultNames))
+		err = r.WriteText(inv.console.out, inv.limit(terminalNamesPerLine, defaultNamesPerLine))
 	}
 	switch {
 	case err != nil:

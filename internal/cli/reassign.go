@@ -70,10 +70,10 @@ func runReassign(inv *invocation) error {
 	case inv.has("cancel") && !inv.has("bootstrap-server"):
 		return errors.New(admin.NoCancelFromOutside)
 	case !inv.has("bootstrap-server"):
-		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
+		return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
 	}
 	targets := admin.Targets(list, inv.has("cancel"))
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.AskReassignment(targets) })
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.AskReassignment(targets) })
 }
 
 // reassignmentList reads the partitions and their new replicas from the flags.

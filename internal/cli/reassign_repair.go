@@ -77,7 +77,7 @@ func repairReplicas(inv *invocation) error {
 		inv.flagValues["dry-run"] = []string{"true"}
 	}
 	var howToRun []string
-	err := changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+	err := runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		op, err := repair(a, goal)
 		if err != nil || op.Repair() == nil || op.Plan().Refused() != "" {
 			return op, err

@@ -70,7 +70,7 @@ func runSim(inv *invocation) error {
 	if inv.has("seed") {
 		seeds = 1
 	}
-	report, err := sweep(inv, opt, seeds)
+	report, err := runSeeds(inv, opt, seeds)
 	if err != nil {
 		return err
 	}
@@ -99,8 +99,8 @@ type simReport struct {
 	Failures []sim.Failure `json:"failures"`
 }
 
-// sweep plays seeds, and tells of those that fail as they do.
-func sweep(inv *invocation, opt sim.Options, seeds int) (r simReport, err error) {
+// runSeeds plays seeds, and tells of those that fail as they do.
+func runSeeds(inv *invocation, opt sim.Options, seeds int) (r simReport, err error) {
 	r = simReport{From: opt.Seed, Plant: opt.Plant, Figures: sim.NewStats(), Failures: []sim.Failure{}}
 	began, task := time.Now(), progress.Begin(inv.ctx, "playing", "seed")
 	defer task.End()

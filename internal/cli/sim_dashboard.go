@@ -40,7 +40,7 @@ func showSeed(inv *invocation, opt sim.Options) error {
 	frames := make(chan model.Frame, 1)
 	var loops sync.WaitGroup
 	loops.Go(func() { session.Run(ctx) })
-	loops.Go(func() { passTime(ctx, session, held, frames) })
+	loops.Go(func() { forwardFrames(ctx, session, held, frames) })
 	if inv.has("headless") {
 		<-ctx.Done()
 	} else {
@@ -51,9 +51,9 @@ func showSeed(inv *invocation, opt sim.Options) error {
 	return err
 }
 
-// passTime passes frames on to the dashboard, replacing any that it has not taken yet.
+// forwardFrames passes frames on to the dashboard, replacing any that it has not taken yet.
 // While the controller is idle, it lets virtual time go by.
-func passTime(ctx context.Context, session *debugger.Session, held *sim.Held, frames chan model.Frame) {
+func forwardFrames(ctx context.Context, session *debugger.Session, held *sim.Held, frames chan model.Frame) {
 	for {
 		select {
 		case <-ctx.Done():

@@ -39,7 +39,7 @@ func topicsListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			sayUnmatched(inv, src)
+			warnUnmatchedTopics(inv, src)
 			list := report.TopicList(src.cluster, filter)
 			if inv.has("json") {
 				return src.finish(report.WriteTopicListJSON(inv.console.out, list))
@@ -79,14 +79,14 @@ func describeTopics(inv *invocation) error {
 		return err
 	}
 	if len(inv.args) > 0 {
-		if err := allThere(src.cluster, inv.args); err != nil {
+		if err := checkTopicsExist(src.cluster, inv.args); err != nil {
 			return src.finish(err)
 		}
 	}
-	sayUnmatched(inv, src)
+	warnUnmatchedTopics(inv, src)
 	if filter.UnderMinISR || filter.AtMinISR {
 		filter.MinISR = src.cluster.MinISRs()
-		sayLimitsOfMinISR(inv, src.cluster, filter)
+		warnMinISRLimits(inv, src.cluster, filter)
 	}
 	describe := report.DescribeTopics
 	if inv.has("json") {
@@ -100,15 +100,15 @@ func describeTopics(inv *invocation) error {
 	return cmp.Or(src.finish(err), doubt.err())
 }
 
-var looksAround = regexp.MustCompile(`\(\?<?[=!]`)
+var lookaround = regexp.MustCompile(`\(\?<?[=!]`)
 
-// wholeName compiles an expression of --topic.
-func wholeName(text string) (*regexp.Regexp, error) {
+// compileTopicPattern compiles an expression of --topic.
+func compileTopicPattern(text string) (*regexp.Regexp, error) {
 	return regexp.Compile("^(?:" + strings.TrimSpace(text) + ")$")
 }
 
-// sayUnmatched names each expression of --topic that no topic matches.
-func sayUnmatched(inv *invocation, src *loadedCluster) {
+// warnUnmatchedTopics names each expression of --topic that no topic matches.
+func warnUnmatchedTopics(inv *invocation, src *loadedCluster) {
 	if !inv.has("topic") || source.Unreadable("", src.cluster) != nil {
 		return
 	}
@@ -123,7 +123,7 @@ func sayUnmatched(inv *invocation, src *loadedCluster) {
 		parts = []string{strings.Join(parts, "|")}
 	}
 	for _, part := range parts {
-		if e, err := wholeName(part); part == "" || err != nil || slices.ContainsFunc(names, e.MatchString) {
+		if e, err := compileTopicPattern(part); part == "" || err != nil || slices.ContainsFunc(names, e.MatchString) {
 			continue
 		}
 		text := "no topic matches --topic " + part
@@ -134,8 +134,8 @@ func sayUnmatched(inv *invocation, src *loadedCluster) {
 	}
 }
 
-// sayLimitsOfMinISR says where the list differs from that of kafka-topics, which asks the brokers.
-func sayLimitsOfMinISR(inv *invocation, s *state.Cluster, f report.TopicFilter) {
+// warnMinISRLimits says where the list differs from that of kafka-topics, which asks the brokers.
+func warnMinISRLimits(inv *invocation, s *state.Cluster, f report.TopicFilter) {
 	offline, assumed := 0, 0
 	for t := range s.View().Topics() {
 		if f.Match != nil && !f.Match(t.Name) {
@@ -181,8 +181,8 @@ func (d *filterDoubt) err() error {
 	return source.Unknown(fmt.Errorf("--where: cannot tell for %s: %s", model.Plural(len(d.partitions), "partition"), d.why))
 }
 
-// allThere returns an error if a topic that was given by name doesn't exist.
-func allThere(s *state.Cluster, names []string) error {
+// checkTopicsExist returns an error if a topic that was given by name doesn't exist.
+func checkTopicsExist(s *state.Cluster, names []string) error {
 	there := map[string]bool{}
 	for status := range s.Topics() {
 		there[status.Name] = status.Exists
@@ -217,8 +217,8 @@ func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	}
 	var expression *regexp.Regexp
 	if text := inv.text("topic"); text != "" {
-		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
-		if err != nil && looksAround.MatchString(text) {
+		e, err := compileTopicPattern(strings.ReplaceAll(text, ",", "|"))
+		if err != nil && lookaround.MatchString(text) {
 			return f, inv.usageErrorf("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, pass --exclude-internal", text)
 		}
 		if err != nil {

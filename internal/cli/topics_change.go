@@ -109,7 +109,7 @@ func createTopic(inv *invocation) error {
 		}
 		c.Config[k] = v
 	}
-	return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CreateTopic(c) })
+	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CreateTopic(c) })
 }
 
 func alterTopic(inv *invocation) error {
@@ -121,21 +121,21 @@ func alterTopic(inv *invocation) error {
 	if c.Assignment, err = readAssignment(inv); err != nil {
 		return err
 	}
-	return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(c) })
+	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(c) })
 }
 
 // deleteTopics deletes one topic after the other, or cancels their deletions. One that has to
 // wait does not hold up the others.
 func deleteTopics(inv *invocation) error {
 	if inv.has("cancel") { // all together: the controller has to change for it, and then deletes the others
-		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(inv.flagValues["topic"]...) })
+		return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(inv.flagValues["topic"]...) })
 	}
-	if err := deletable(inv); err != nil {
+	if err := checkDeletable(inv); err != nil {
 		return err
 	}
 	var waits error
 	for _, topic := range inv.flagValues["topic"] {
-		err := runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
+		err := runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
 		if e, ok := errors.AsType[*exitCodeError](err); ok && e.code == exitFound {
 			waits = errors.Join(waits, err)
 		} else if err != nil {
@@ -145,14 +145,14 @@ func deleteTopics(inv *invocation) error {
 	return waits
 }
 
-// deletable checks all topics before the first one is deleted.
-func deletable(inv *invocation) error {
+// checkDeletable checks all topics before the first one is deleted.
+func checkDeletable(inv *invocation) error {
 	if len(inv.flagValues["topic"]) < 2 {
 		return nil
 	}
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
-	return planning(inv, a, func() error {
+	return withPlanner(inv, a, func() error {
 		for _, topic := range inv.flagValues["topic"] {
 			p, err := a.Planner.DeleteTopic(topic)
 			if err != nil {

@@ -31,15 +31,15 @@ var whyExits = exitCodeHelp{
 // whyCommand explains one subject.
 func whyCommand() *cobra.Command {
 	return newGroup("why", "Explain what is wrong and how to fix it",
-		whyOne(model.TopicSubject, " TOPIC", " orders", completeTopics, "Explain why a topic's deletion is stuck or what is wrong with its partitions"),
-		whyOne(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", completeChildren(model.TopicsPath, "-"), "Explain why a partition is unavailable and how to bring it back"),
-		whyOne(model.ReplicaSubject, " TOPIC-PARTITION@BROKER", " orders-0@3", completeChildren(model.TopicsPath, "-"), "Explain why a replica is offline or out of sync"),
-		whyOne(model.BrokerSubject, " BROKER", " 3", completeBrokers, "Explain what is wrong with a broker and what it is blocking"),
-		whyOne(model.LeadershipSubject, "", "", cobra.NoFileCompletions, "Show leader distribution and what automatic balancing would change"),
-		whyOne(model.ControllerSubject, "", "", cobra.NoFileCompletions, "Show the current controller and its pending work"))
+		whySubcommand(model.TopicSubject, " TOPIC", " orders", completeTopics, "Explain why a topic's deletion is stuck or what is wrong with its partitions"),
+		whySubcommand(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", completeChildren(model.TopicsPath, "-"), "Explain why a partition is unavailable and how to bring it back"),
+		whySubcommand(model.ReplicaSubject, " TOPIC-PARTITION@BROKER", " orders-0@3", completeChildren(model.TopicsPath, "-"), "Explain why a replica is offline or out of sync"),
+		whySubcommand(model.BrokerSubject, " BROKER", " 3", completeBrokers, "Explain what is wrong with a broker and what it is blocking"),
+		whySubcommand(model.LeadershipSubject, "", "", cobra.NoFileCompletions, "Show leader distribution and what automatic balancing would change"),
+		whySubcommand(model.ControllerSubject, "", "", cobra.NoFileCompletions, "Show the current controller and its pending work"))
 }
 
-func whyOne(kind model.SubjectKind, args, example string, names cobra.CompletionFunc, summary string) *cobra.Command {
+func whySubcommand(kind model.SubjectKind, args, example string, names cobra.CompletionFunc, summary string) *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               kind.String() + args,
 		ValidArgsFunction: names,
@@ -106,15 +106,15 @@ func snapshotAbout(ctx context.Context, from source.Source, subject model.Subjec
 		if err != nil || len(f.Unread) == 0 {
 			return f, err
 		}
-		if isWell(state.ClusterOf(f), subject) {
+		if isHealthy(state.ClusterOf(f), subject) {
 			return f, nil
 		}
 	}
 	return from.Snapshot(ctx, source.ControllerZnodes)
 }
 
-// isWell tells that nothing is wrong with a subject, and nothing in its topic may keep a controller from starting.
-func isWell(s *state.Cluster, subject model.Subject) bool {
+// isHealthy tells that nothing is wrong with a subject, and nothing in its topic may keep a controller from starting.
+func isHealthy(s *state.Cluster, subject model.Subject) bool {
 	if s.ReturnedLeaders() != nil { // only the other topics can show whether the controller has noticed
 		return false
 	}
@@ -160,7 +160,7 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 	switch doubt := src.finish(nil); {
 	case err != nil:
 		return err
-	case explainErr == nil && isCertain(e.Found, a.Cluster):
+	case explainErr == nil && isConclusive(e.Found, a.Cluster):
 		return &exitCodeError{code: exitFound}
 	case doubt != nil: // if the tree can't be read, we can't tell whether the name exists
 		return doubt
