@@ -2,8 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,8 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"kstate/internal/util/progress"
-	"kstate/internal/util/shell"
-	"kstate/internal/util/spell"
 	"kstate/internal/util/term"
 	"kstate/zkwatch"
 )
@@ -86,62 +82,6 @@ func newGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
 	c.FParseErrWhitelist.UnknownFlags = true // report the wrong command, not its flags
 	c.AddCommand(commands...)
 	return c
-}
-
-// unknownCommandError is the error if the command is missing or unknown.
-func unknownCommandError(group *cobra.Command, args []string) error {
-	const help = "Run kstate help to list all commands.\n"
-	if len(args) == 0 {
-		var names []string
-		for _, c := range group.Commands() {
-			names = append(names, commandName(c))
-		}
-		return &usageError{fmt.Sprintf("%s needs a subcommand. Choose one of %s", commandName(group), strings.Join(names, ", ")), help}
-	}
-	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(commandName(group)+" "+args[0]))
-	if like := group.SuggestionsFor(args[0]); len(like) > 0 {
-		text += "; did you mean " + strings.Join(like, " or ") + "?"
-	} else if meant := suggestForVerbFirst(group, args); meant != "" {
-		text += "; did you mean " + meant + "?"
-	} else if meant := suggestForStrategy(group, args[0]); meant != "" {
-		text += "; did you mean " + meant + "?"
-	} else if flag := sourceFlagFor(args[0]); flag != "" && !group.HasParent() {
-		text += "; did you mean " + auditWith(flag, args[0]) + "?"
-	} else if group.Name() == "why" {
-		text += "; did you mean kstate why " + subjectKindOf(args[0]).String() + " " + args[0] + "?"
-	} else if subcommands := group.Commands(); len(subcommands) == 1 {
-		text += "; did you mean " + subcommands[0].CommandPath() + " " + args[0] + "?"
-	}
-	return &usageError{text, help}
-}
-
-// suggestForVerbFirst returns the command line for words in kubectl's order, such as "describe topic orders", or "".
-func suggestForVerbFirst(root *cobra.Command, args []string) string {
-	if root.HasParent() || len(args) < 2 {
-		return ""
-	}
-	c := subcommandFor(root, args[1])
-	if c != nil && c.HasSubCommands() {
-		c = subcommandFor(c, args[0])
-	}
-	if c == nil {
-		return ""
-	}
-	if takesNames := strings.Contains(c.Use, " "); takesNames && len(args) > 2 {
-		return c.CommandPath() + " " + shell.Word(args[2])
-	}
-	return c.CommandPath()
-}
-
-// subcommandFor returns the subcommand that a word stands for, in the singular or the plural, or nil.
-func subcommandFor(group *cobra.Command, word string) *cobra.Command {
-	isWord := func(name string) bool { return strings.TrimSuffix(name, "s") == strings.TrimSuffix(word, "s") }
-	for _, c := range group.Commands() {
-		if isWord(c.Name()) || slices.ContainsFunc(c.SuggestFor, isWord) {
-			return c
-		}
-	}
-	return nil
 }
 
 // commandName is a command's name without "kstate", for example "topics list".
@@ -245,50 +185,5 @@ func (inv *invocation) usageErrorf(format string, args ...any) error {
 	return usageErrorf(inv.command, format, args...)
 }
 
-func usageErrorf(c *cobra.Command, format string, args ...any) error {
-	for i, arg := range args {
-		if err, ok := arg.(error); ok {
-			args[i] = errorText(err)
-		}
-	}
-	return &usageError{fmt.Sprintf(format, args...), fmt.Sprintf("Usage: %s\nHelp: kstate help %s\n", c.UseLine(), commandName(c))}
-}
-
-// foreignFlags maps the flags of tools such as kubectl to the flags that may do their job here.
-var foreignFlags = map[string][]string{"-o": {"json", "out"}, "--output": {"json", "out"}, "-ojson": {"json"}, "-y": {"yes"}}
-
-// explainFlagError explains what is wrong with a flag. It never repeats what follows a "=",
-// because that may be a password.
-func explainFlagError(c *cobra.Command, err error) error {
-	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return usageErrorf(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
-	}
-	if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
-		return usageErrorf(c, "--%s needs a value: %s", e.GetFlag().Name, e.GetFlag().Value.Type())
-	}
-	flag := ""
-	if e, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		flag = "--" + e.GetSpecifiedName()
-		if short := e.GetSpecifiedShortnames(); short != "" {
-			flag = "-" + short
-		}
-	}
-	if e, ok := errors.AsType[*pflag.InvalidSyntaxError](err); ok {
-		flag = e.GetSpecifiedFlag()
-	}
-	flag, _, _ = strings.Cut(flag, "=")
-	group, _, _ := strings.Cut(commandName(c), " ")
-	if other, ok := flagAlternatives[group][flag]; ok {
-		return usageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, other)
-	}
-	var names []string
-	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	meant := slices.DeleteFunc(slices.Clone(foreignFlags[flag]), func(name string) bool { return !slices.Contains(names, name) })
-	if misspelt := spell.Meant(strings.TrimLeft(flag, "-"), names); misspelt != "" {
-		meant = []string{misspelt}
-	}
-	if len(meant) > 0 {
-		return usageErrorf(c, "%s has no flag %s; did you mean --%s?", commandName(c), flag, strings.Join(meant, " or --"))
-	}
-	return usageErrorf(c, "%s has no flag %s", commandName(c), flag)
-}
+// takesArguments reports whether a command's Use line names arguments, as in "describe [TOPIC...]".
+func takesArguments(c *cobra.Command) bool { return strings.Contains(c.Use, " ") }
