@@ -1,21 +1,82 @@
 package cli
 
 import (
-	"context"
 	"slices"
-	"strconv"
 	"strings"
-	"sync/atomic"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-
-	"kstate/internal/util/progress"
-	"kstate/internal/util/term"
-	"kstate/zkwatch"
 )
 
-// withFlags adds flags to a command. The help lists them in this order; see helpTopics for the shared ones.
+// This file connects kstate's commands to cobra. A command's constructor declares its help and
+// flags with withFlags, and wraps a function of an invocation with handler or queryHandler. The
+// wrapper does the work that all commands share.
+
+// A commandFunc does the work of one command.
+type commandFunc func(*invocation) error
+
+// A cobraFunc is the type of cobra.Command.RunE.
+type cobraFunc = func(c *cobra.Command, args []string) error
+
+// handler adapts run to cobra. It validates the command line and sets up the output before it calls
+// run. The command accepts arguments only if its Use line names some.
+func handler(run commandFunc) cobraFunc {
+	return func(c *cobra.Command, args []string) error {
+		inv := newInvocation(c, args)
+		if err := inv.validateCommandLine(); err != nil {
+			return inv.withSourceHint(err)
+		}
+		inv.resolveFormat()
+
+		if ranInChild, err := runInChild(inv); ranInChild {
+			return err
+		}
+
+		inv.showProgress()
+		defer inv.workingTask.End()
+		defer inv.statusLine.Close()
+		inv.warnUnknownOverrides()
+		inv.warnAboutZone()
+
+		if !inv.has("json") || printsJSONLines(c) {
+			return inv.execute(run)
+		}
+
+		// The output is a single JSON object, to which an error may have to be added.
+		document := &jsonDocument{out: inv.console.out}
+		inv.console.out = document
+		err := inv.execute(run)
+		return document.finish(err)
+	}
+}
+
+// queryHandler is like handler, for a command that only prints a result. Such a command has nothing
+// to clean up, so Ctrl-C ends it at once, even in the middle of a computation.
+func queryHandler(run commandFunc) cobraFunc {
+	return handler(func(inv *invocation) error {
+		setGCPercent(queryGCPercent)
+		return doUntilInterrupted(inv, func() error { return run(inv) })
+	})
+}
+
+// execute fills in the connection flags that the command line omits, and calls run. If run succeeds
+// on data that is in doubt, the exit code is exitUnknown.
+func (inv *invocation) execute(run commandFunc) error {
+	// addDefaults reads files, which can block if they are pipes.
+	if err := doUntilInterrupted(inv, inv.addDefaults); err != nil {
+		return err
+	}
+
+	err := run(inv)
+	err = inv.withSourceHint(err)
+	err = inv.withOrigins(err)
+	if err == nil && len(inv.doubts) > 0 {
+		return &exitCodeError{code: exitUnknown}
+	}
+	return err
+}
+
+// withFlags adds flags to a command and returns it. The help lists the flags in the given order,
+// except for the shared ones, which helpTopics explains.
 func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
 	c.Flags().SortFlags = false
 	for _, f := range slices.Concat(groups...) {
@@ -24,165 +85,41 @@ func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
 	return c
 }
 
-// registerCompletions tells cobra how to complete the flags of a command and its subcommands. Cobra keeps
-// them in a global map for good, so call it only when a shell asks.
+// newGroup returns a command such as "topics", which needs a subcommand.
+func newGroup(name, short string, subcommands ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{
+		Use:                        name,
+		Short:                      short,
+		Args:                       cobra.ArbitraryArgs,
+		RunE:                       unknownCommandError,
+		SuggestionsMinimumDistance: 2,
+	}
+	c.FParseErrWhitelist.UnknownFlags = true // report an unknown subcommand rather than its flags
+	c.AddCommand(subcommands...)
+	return c
+}
+
+// registerCompletions tells cobra how to complete the flags of a command and its subcommands. Cobra
+// keeps the functions in a global map forever, so call it only when a shell asks for completions.
 func registerCompletions(c *cobra.Command) {
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if v, ok := f.Value.(*flagValue); ok && v.complete != nil {
-			if err := c.RegisterFlagCompletionFunc(f.Name, v.complete); err != nil {
-				panic(err) // the same flag was used for two commands
-			}
+	for _, f := range flagsOf(c) {
+		v, ok := f.Value.(*flagValue)
+		if !ok || v.complete == nil {
+			continue
 		}
-	})
+		if err := c.RegisterFlagCompletionFunc(f.Name, v.complete); err != nil {
+			panic(err) // the same flag was used for two commands
+		}
+	}
+
 	for _, sub := range c.Commands() {
 		registerCompletions(sub)
 	}
 }
 
-// handler makes a RunE for cobra. The command accepts arguments only if its Use names some.
-func handler(run func(*invocation) error) func(*cobra.Command, []string) error {
-	return func(c *cobra.Command, args []string) error {
-		inv := newInvocation(c, args)
-		if err := inv.validateCommandLine(); err != nil {
-			return inv.withSourceHint(err)
-		}
-		inv.resolveFormat()
-		if ended, err := runInChild(inv); ended {
-			return err
-		}
-		inv.showProgress()
-		defer inv.workingTask.End()
-		defer inv.statusLine.Close()
-		inv.warnUnknownOverrides()
-		inv.warnAboutZone()
-		if !inv.has("json") || printsJSONLines(c) {
-			return inv.execute(run)
-		}
-		document := &jsonDocument{out: inv.console.out}
-		inv.console.out = document
-		return document.finish(inv.execute(run))
-	}
-}
-
-// execute completes the connection flags, and runs the command.
-func (inv *invocation) execute(run func(*invocation) error) error {
-	if err := doUntilInterrupted(inv, inv.addDefaults); err != nil { // it reads files, which may be pipes
-		return err
-	}
-	err := inv.withOrigins(inv.withSourceHint(run(inv)))
-	if err == nil && len(inv.doubts) > 0 {
-		return &exitCodeError{code: exitUnknown}
-	}
-	return err
-}
-
-// newGroup is a command like "topics", which needs a second word.
-func newGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: name, Short: short, Args: cobra.ArbitraryArgs, RunE: unknownCommandError, SuggestionsMinimumDistance: 2}
-	c.FParseErrWhitelist.UnknownFlags = true // report the wrong command, not its flags
-	c.AddCommand(commands...)
-	return c
-}
-
-// commandName is a command's name without "kstate", for example "topics list".
+// commandName returns a command's path without "kstate", such as "topics list".
 func commandName(c *cobra.Command) string {
 	return strings.TrimPrefix(strings.TrimPrefix(c.CommandPath(), "kstate"), " ")
-}
-
-// An invocation holds the parsed command line and other state for one run of a command.
-type invocation struct {
-	ctx          context.Context
-	console      console
-	command      *cobra.Command
-	args         []string
-	flagValues   map[string][]string // values by flag name, in their order
-	doubts       []string            // why what was read may not be the cluster as it is; see openDataDir and doubt
-	doubtPrinted bool                // doubt has printed a reason
-	fileCache    connectionFileCache
-	statusLine   *term.StatusLine // nil without a terminal
-	workingTask  *progress.Task   // see showProgress; may be nil
-
-	briefPlan bool // --dry-run was not typed, but follows from --out, so a terminal does not get the whole plan
-
-	failedAttempt atomic.Pointer[zkwatch.State] // to connect; nil while there is a connection
-
-	flagOrigins       map[string]string // for each flag in given that was not typed, where it is from
-	addressInSettings bool              // --zookeeper is from zookeeper.connect
-	context           contextInUse      // zero if there is none
-	readOnlyContext   string            // the context that forbids all writes; it may be one that is not in use
-	readOnlyByEnv     bool              // by KSTATE_READ_ONLY
-}
-
-func newInvocation(c *cobra.Command, args []string) *invocation {
-	inv := &invocation{ctx: c.Context(), console: console{c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()}, command: c, args: args,
-		flagValues: map[string][]string{}, flagOrigins: map[string]string{}}
-	c.Flags().Visit(func(f *pflag.Flag) {
-		if v, ok := f.Value.(*flagValue); ok { // cobra itself adds --help
-			inv.flagValues[f.Name] = v.values
-		}
-	})
-	return inv
-}
-
-// validateCommandLine finds mistakes that cobra doesn't check.
-func (inv *invocation) validateCommandLine() error {
-	c := inv.command
-	var twice string
-	c.Flags().Visit(func(f *pflag.Flag) {
-		if v, ok := f.Value.(*flagValue); ok && len(v.values) > 1 && !v.repeatable {
-			twice = f.Name
-		}
-	})
-	switch {
-	case twice != "":
-		return inv.usageErrorf("--%s was specified twice", twice)
-	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
-		return inv.usageErrorf("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", commandName(c))
-	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:
-		if meant := suggestForStrategy(c, inv.args[0]); meant != "" {
-			return inv.usageErrorf("%s takes no arguments; did you mean %s?", commandName(c), meant)
-		}
-		return inv.usageErrorf("%s takes no arguments, but got %q", commandName(c), inv.args[0])
-	case c.ValidArgs != nil:
-		for _, arg := range inv.args {
-			if !slices.Contains(c.ValidArgs, arg) {
-				return inv.usageErrorf("%q is not one of %s", arg, strings.Join(c.ValidArgs, ", "))
-			}
-		}
-	}
-	return nil
-}
-
-// has reports whether a flag was given.
-func (inv *invocation) has(name string) bool { return len(inv.flagValues[name]) > 0 }
-
-// text is the last value of a flag, or "".
-func (inv *invocation) text(name string) string {
-	if v := inv.flagValues[name]; len(v) > 0 {
-		return v[len(v)-1]
-	}
-	return ""
-}
-
-// number is the value of a number flag, or byDefault.
-func (inv *invocation) number(name string, byDefault int) int {
-	if n, err := strconv.Atoi(inv.text(name)); err == nil { // the flag has already checked its value
-		return n
-	}
-	return byDefault
-}
-
-// limit is the value of --limit. Its default depends on whether a person reads the output.
-func (inv *invocation) limit(onTerminal, elsewhere int) int {
-	if term.NewPrinter(inv.console.out).OnTerminal() {
-		return inv.number("limit", onTerminal)
-	}
-	return inv.number("limit", elsewhere)
-}
-
-// usageErrorf is a usage error of this command.
-func (inv *invocation) usageErrorf(format string, args ...any) error {
-	return usageErrorf(inv.command, format, args...)
 }
 
 // takesArguments reports whether a command's Use line names arguments, as in "describe [TOPIC...]".

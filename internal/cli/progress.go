@@ -3,57 +3,59 @@ package cli
 import (
 	"errors"
 
-	"github.com/spf13/cobra"
-
 	"kstate/internal/cluster/source"
 	"kstate/internal/util/progress"
 	"kstate/internal/util/term"
 )
 
-// showProgress lets the work of a command show how far it is, if a person waits for it. So that no command is
-// silent, inv.working is shown while there is no other task.
+// This file deals with slow work: it shows progress on a terminal, and lets Ctrl-C or a deadline
+// end work that changes nothing.
+
+// showProgress sets up a status line for the command's progress if a terminal is attached. The line
+// shows inv.workingTask while no other task is running, so that a slow command is never silent.
 func (inv *invocation) showProgress() {
-	c := &inv.console
-	if inv.statusLine = term.NewStatusLine(c.out, c.err); inv.statusLine != nil {
-		c.out, c.err = inv.statusLine.Share(c.out), inv.statusLine.Share(c.err)
+	streams := &inv.console
+	inv.statusLine = term.NewStatusLine(streams.out, streams.err)
+	if inv.statusLine != nil {
+		streams.out = inv.statusLine.Share(streams.out)
+		streams.err = inv.statusLine.Share(streams.err)
 		inv.ctx = progress.With(inv.ctx, &progress.Board{Show: inv.statusLine.Show})
 	}
+
 	runsUntilStopped := inv.has("headless") || commandName(inv.command) == "watch"
 	if !runsUntilStopped {
 		inv.workingTask = progress.Begin(inv.ctx, "working", progress.Nothing)
 	}
 }
 
-// queryHandler is running for a command that only prints an answer. It has nothing to finish, so Ctrl-C ends it
-// at once, also in the midst of computing.
-func queryHandler(run func(*invocation) error) func(*cobra.Command, []string) error {
-	return handler(func(inv *invocation) error {
-		setGCPercent(queryGCPercent)
-		return doUntilInterrupted(inv, func() error { return run(inv) })
-	})
-}
-
-// errInterrupted ends a command that has changed nothing.
+// errInterrupted is the error of a command that a signal ended before it changed anything.
 var errInterrupted = source.Unknown(errors.New("interrupted"))
 
-// untilInterrupted does work that changes nothing, such as reading a large file, and gives it up at Ctrl-C.
-// The command must end then, even if the work has just succeeded. Temporary files have no names, so none is left.
+// untilInterrupted runs work that changes nothing, such as reading a large file, and returns its
+// result. If inv.ctx ends first, it returns an error at once and leaves the work running. That
+// leaves no temporary files behind, because they have no names.
 func untilInterrupted[T any](inv *invocation, work func() (T, error)) (T, error) {
-	var out, none T
-	done := make(chan error, 1)
+	type result struct {
+		value T
+		err   error
+	}
+	done := make(chan result, 1)
 	go func() {
-		var err error
-		out, err = work()
-		done <- err
+		value, err := work()
+		done <- result{value, err}
 	}()
+
 	select {
-	case err := <-done:
+	case r := <-done:
+		// After an interruption the command must end, even if the work has just succeeded.
 		if inv.ctx.Err() == nil {
-			return out, err
+			return r.value, r.err
 		}
 	case <-inv.ctx.Done():
 	}
-	return none, inv.cancellationError()
+
+	var zero T
+	return zero, inv.cancellationError()
 }
 
 // doUntilInterrupted is untilInterrupted for work without a result.
@@ -62,7 +64,8 @@ func doUntilInterrupted(inv *invocation, work func() error) error {
 	return err
 }
 
-// interruptedOr is for the error of work that ends by itself at Ctrl-C, and has changed nothing.
+// interruptedOr returns err, unless the work has failed after inv.ctx ended. It then returns the
+// reason for that instead. Use it for work that watches inv.ctx itself and has changed nothing.
 func (inv *invocation) interruptedOr(err error) error {
 	if err != nil && inv.ctx.Err() != nil {
 		return inv.cancellationError()
