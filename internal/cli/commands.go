@@ -10,7 +10,7 @@ func init() { cobra.EnableCommandSorting = false }
 // A commandBuilder constructs a top-level command.
 type commandBuilder func() *cobra.Command
 
-// helpSections are those of the help.
+// helpSections lists the top-level commands under their headings in the help. Register new commands here.
 var helpSections = []struct {
 	title    string
 	commands []commandBuilder
@@ -29,6 +29,37 @@ var helpSections = []struct {
 	{"Tools", []commandBuilder{contextCommand, completionCommand, manCommand, versionCommand}},
 }
 
+// commands returns the root command, with all others below it.
+func commands() *cobra.Command {
+	root := newGroup("kstate", "A terminal dashboard and debugger for ZooKeeper-based Kafka clusters")
+	root.Long = "With no command, kstate starts the lab. If there are no arguments and no terminal, it prints the lab's three demos instead."
+	root.Example = `  kstate replay server.log*
+  kstate observe --zookeeper zk1:2181/kafka
+  kstate audit --zookeeper zk1:2181/kafka
+  kstate why topic orders --zookeeper zk1:2181/kafka`
+
+	for _, section := range helpSections {
+		root.AddGroup(&cobra.Group{ID: section.title, Title: section.title + ":"})
+		for _, build := range section.commands {
+			c := build()
+			c.GroupID = section.title
+			root.AddCommand(c)
+		}
+	}
+	root.AddCommand(simCommand()) // hidden, so it is in no section
+
+	root.SetGlobalNormalizationFunc(currentFlagName)
+	root.SetHelpCommand(helpCommand())
+	root.SetHelpCommandGroupID("Tools")
+	root.InitDefaultHelpCmd()
+
+	// Errors are printed by reportError rather than by cobra.
+	root.SetFlagErrorFunc(explainFlagError)
+	root.SilenceErrors = true
+	root.SilenceUsage = true
+	return root
+}
+
 func topicsCommand() *cobra.Command {
 	return newGroup("topics", "List, describe, create, extend and delete topics",
 		topicsListCommand(), topicsDescribeCommand(), topicsCreateCommand(), topicsAlterCommand(), topicsDeleteCommand())
@@ -44,32 +75,6 @@ func controllerCommand() *cobra.Command {
 }
 
 func migrateCommand() *cobra.Command {
-	return newGroup("migrate", "Check, monitor or roll back a "+
-		"migration to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
-}
-
-// commands returns all commands of kstate.
-func commands() *cobra.Command {
-	root := newGroup("kstate", "A terminal dashboard and debugger for ZooKeeper-based Kafka clusters")
-	root.Long = "With no command, kstate starts the lab. If there are no arguments and no terminal, it prints the lab's three demos instead."
-	root.Example = `  kstate replay server.log*
-  kstate observe --zookeeper zk1:2181/kafka
-  kstate audit --zookeeper zk1:2181/kafka
-  kstate why topic orders --zookeeper zk1:2181/kafka`
-	for _, s := range helpSections {
-		root.AddGroup(&cobra.Group{ID: s.title, Title: s.title + ":"})
-		for _, build := range s.commands {
-			c := build()
-			c.GroupID = s.title
-			root.AddCommand(c)
-		}
-	}
-	root.AddCommand(simCommand())
-	root.SetGlobalNormalizationFunc(currentFlagName)
-	root.SetHelpCommand(helpCommand())
-	root.SetHelpCommandGroupID("Tools")
-	root.InitDefaultHelpCmd()
-	root.SetFlagErrorFunc(explainFlagError)
-	root.SilenceErrors, root.SilenceUsage = true, true // report prints them
-	return root
+	return newGroup("migrate", "Check, monitor or roll back a migration to KRaft",
+		migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
 }
