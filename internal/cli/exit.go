@@ -12,15 +12,19 @@ import (
 	"kstate/internal/util/term"
 )
 
-// The exit codes. Don't change them: scripts rely on them.
+// Commands don't print their errors or exit. They return an error, which reportError prints and
+// turns into an exit code. The error's type selects the code; see exitCodeOf.
+
+// The exit codes. Scripts rely on them, so they must not change.
 const (
 	exitOK      = 0
 	exitError   = 1
-	exitFound   = 2 // found what it was looking for, such as a problem
-	exitUnknown = 3 // could not find out: no connection, no permission
+	exitFound   = 2 // the command found what it was looking for, such as a problem
+	exitUnknown = 3 // the command could not find out, as with no connection or no permission
 	exitUsage   = 64
 )
 
+// exitMeanings has the general descriptions of the exit codes in the help.
 var exitMeanings = []struct {
 	code    int
 	meaning string
@@ -32,22 +36,22 @@ var exitMeanings = []struct {
 	{exitUsage, "usage error"},
 }
 
-// exitCodeHelp maps a command's exit codes to their descriptions in the help.
+// exitCodeHelp maps exit codes to descriptions that are specific to one command.
 type exitCodeHelp map[int]string
 
-// annotations are for cobra.Command.Annotations, where exitEntries finds them.
+// annotations returns the descriptions as a cobra.Command.Annotations, where exitEntries finds them.
 func (e exitCodeHelp) annotations() map[string]string {
-	byText := map[string]string{}
+	annotations := map[string]string{}
 	for code, meaning := range e {
-		byText[strconv.Itoa(code)] = meaning
+		annotations[strconv.Itoa(code)] = meaning
 	}
-	return byText
+	return annotations
 }
 
-// An exitCodeError is an error that makes kstate exit with a specific code.
+// An exitCodeError makes kstate exit with a specific code.
 type exitCodeError struct {
 	code int
-	err  error // nil to print nothing
+	err  error // nil if the command has printed its result and there is nothing to add
 }
 
 func (e *exitCodeError) Error() string {
@@ -58,6 +62,12 @@ func (e *exitCodeError) Error() string {
 }
 
 func (e *exitCodeError) Unwrap() error { return e.err }
+
+// isBareExitCode reports whether err only carries the exit code for a result that has been printed.
+func isBareExitCode(err error) bool {
+	e, ok := errors.AsType[*exitCodeError](err)
+	return ok && e.err == nil
+}
 
 // A usageError reports an invalid command line. It carries only a short hint, because the full help
 // would push the error off the screen.
@@ -81,10 +91,12 @@ func reportError(err error, stderr io.Writer) int {
 	if err == nil {
 		return exitOK
 	}
+
 	note := ""
 	if noted, ok := errors.AsType[*notedError](err); ok {
 		note = "\n(" + noted.note + ")"
 	}
+
 	if usage, ok := errors.AsType[*usageError](err); ok {
 		printMessage(stderr, term.Bad, usage.text+note)
 		fmt.Fprint(stderr, "\n", usage.help)
@@ -96,19 +108,15 @@ func reportError(err error, stderr io.Writer) int {
 	return exitCodeOf(err)
 }
 
-// isBareExitCode tells that an error is only the exit code of an answer that has been printed.
-func isBareExitCode(err error) bool {
-	e, ok := errors.AsType[*exitCodeError](err)
-	return ok && e.err == nil
-}
-
+// exitCodeOf returns the exit code for an error that isn't nil.
 func exitCodeOf(err error) int {
-	switch e, explicit := errors.AsType[*exitCodeError](err); {
-	case hasType[*usageError](err):
+	if hasType[*usageError](err) {
 		return exitUsage
-	case explicit:
-		return e.code
-	case hasType[*source.UnknownError](err), hasType[*state.MissingFacts](err):
+	}
+	if explicit, ok := errors.AsType[*exitCodeError](err); ok {
+		return explicit.code
+	}
+	if hasType[*source.UnknownError](err) || hasType[*state.MissingFacts](err) {
 		return exitUnknown
 	}
 	return exitError
@@ -117,12 +125,24 @@ func exitCodeOf(err error) int {
 // notify prints a message for the operator on standard error.
 func (inv *invocation) notify(text string) { printMessage(inv.console.err, term.Faint, text) }
 
-// printMessage prints a text of one or more lines behind the program's name, which gets the style.
+// warnIfError prints an error, if there is one, without making the command fail.
+func warnIfError(inv *invocation, err error) {
+	if err != nil {
+		inv.notify(errorText(err))
+	}
+}
+
+// printMessage prints a message of one or more lines after "kstate: ". The style applies only to
+// that prefix.
 func printMessage(w io.Writer, style term.Style, text string) {
-	p, lines := term.NewPrinter(w), strings.Split(text, "\n")
+	p := term.NewPrinter(w)
+	lines := strings.Split(text, "\n")
 	p.Line(style.Of("kstate: "), term.Plain.Of(lines[0]))
+
 	for _, line := range lines[1:] {
-		if strings.HasPrefix(line, "  kstate ") || strings.HasPrefix(line, "  zkCli.sh ") { // a command must not be wrapped, or it cannot be pasted
+		// A suggested command must not be wrapped, or it couldn't be pasted into a shell.
+		isCommand := strings.HasPrefix(line, "  kstate ") || strings.HasPrefix(line, "  zkCli.sh ")
+		if isCommand {
 			p.Fields(term.Command.Of(line))
 		} else {
 			p.Line(term.Plain.Of(line))

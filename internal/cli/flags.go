@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -15,28 +14,42 @@ import (
 	"kstate/model"
 )
 
+// This file has the constructors for flags. Every flag stores its values as validated strings in a
+// flagValue, and a command converts them when it reads them, as with invocation.number. That lets
+// the environment and saved contexts supply values in the same form as the command line.
+//
+// A constructor's placeholder stands for the value in the help, like N or FILE. Modifiers such as
+// repeated take the result of one constructor:
+//
+//	repeated(stringFlag("override", "KEY=VALUE", "set a broker config"))
+
 // flags is a list of command-line flags. Flag constructors return lists, so that single flags and
 // groups of flags can be combined in the same way.
 type flags []*pflag.Flag
 
 // A flagValue implements pflag.Value. It validates and collects the values passed for one flag.
 type flagValue struct {
-	placeholder    string // its name in the help, such as N or FILE
-	check          func(string) error
-	complete       cobra.CompletionFunc // nil to complete file names
-	repeatable     bool
-	isPath         bool                // it names a file
-	nonPathWords   []string            // values that name no file, although path is set
+	placeholder string               // boolKind for a flag without a value
+	complete    cobra.CompletionFunc // nil to complete file names
+
+	// How a value is parsed.
 	normalize      func(string) string // may be nil
-	commaSeparated bool                // commas separate several values
-	unit           timeUnit            // of a duration
-	values         []string
+	check          func(string) error
+	repeatable     bool
+	commaSeparated bool
+	unit           timeUnit // only for a duration
+
+	// A saved context needs to know which values are paths, to make them absolute.
+	isPath       bool
+	nonPathWords []string // the exceptions, such as "none"
+
+	values []string
 }
 
-// boolKind is the kind of a flag without a value. pflag requires this name.
+// boolKind is the placeholder of a flag without a value. pflag requires this name.
 const boolKind = "bool"
 
-// unbounded is the limit for numbers that have no other limit. Ids and partitions
+// unbounded is the maximum for numbers that have no other limit. Broker ids and partition numbers
 // must fit into 32 bits.
 const unbounded = math.MaxInt32
 
@@ -46,9 +59,11 @@ func (v *flagValue) String() string { return strings.Join(v.values, ",") }
 // Set validates text and appends it to the flag's values. Its error messages, such as "needs a
 // value", are meant to be printed after the flag's name.
 func (v *flagValue) Set(text string) error {
+	// If the value is missing, the parser passes the next flag instead.
 	if v.placeholder != boolKind && (text == "" || strings.HasPrefix(text, "--")) {
 		return errors.New("needs a value: " + v.placeholder)
 	}
+
 	if v.normalize != nil {
 		text = v.normalize(text)
 	}
@@ -59,8 +74,9 @@ func (v *flagValue) Set(text string) error {
 			values[i] = strings.TrimSpace(values[i])
 		}
 	}
-	for _, one := range values {
-		if err := v.check(one); err != nil {
+
+	for _, value := range values {
+		if err := v.check(value); err != nil {
 			return err
 		}
 	}
@@ -72,116 +88,160 @@ func newFlag(name, usage string, v flagValue) flags {
 	return flags{{Name: name, Usage: usage, Value: &v}}
 }
 
-// boolFlag is a flag without a value.
+// valueOf returns the flagValue of a flag that newFlag has created.
+func valueOf(f *pflag.Flag) *flagValue { return f.Value.(*flagValue) }
+
+// boolFlag returns a flag without a value.
 func boolFlag(name, usage string) flags {
-	f := newFlag(name, usage, flagValue{placeholder: boolKind, check: func(text string) error {
+	check := func(text string) error {
 		if text != "true" {
 			return errors.New("takes no value")
 		}
 		return nil
-	}})
+	}
+	f := newFlag(name, usage, flagValue{placeholder: boolKind, check: check})
 	f[0].NoOptDefVal = "true"
 	return f
 }
 
+// stringFlag returns a flag that accepts any value except an empty one.
+func stringFlag(name, placeholder, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: placeholder, check: acceptAny, complete: cobra.NoFileCompletions})
+}
+
+// fileFlag returns a flag for the name of a file.
+func fileFlag(name, placeholder, usage string) flags {
+	return newFlag(name, usage, flagValue{placeholder: placeholder, check: acceptAny, isPath: true})
+}
+
+// dirFlag returns a flag for the name of a directory.
+func dirFlag(name, placeholder, usage string) flags {
+	completeDirs := func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+		return nil, cobra.ShellCompDirectiveFilterDirs
+	}
+	return newFlag(name, usage, flagValue{placeholder: placeholder, check: acceptAny, complete: completeDirs})
+}
+
 func acceptAny(string) error { return nil }
 
-// stringFlag is a flag with any value except an empty one.
-func stringFlag(name, kind, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: kind, check: acceptAny, complete: cobra.NoFileCompletions})
+// choiceFlag returns a flag that accepts one of the choices, in any case. The usage should list them.
+func choiceFlag(name, placeholder string, choices []string, usage string) flags {
+	check := func(text string) error {
+		if !slices.Contains(choices, text) {
+			return fmt.Errorf("%s: must be one of %s", text, strings.Join(choices, ", "))
+		}
+		return nil
+	}
+	return newFlag(name, usage, flagValue{
+		placeholder: placeholder,
+		normalize:   strings.ToLower,
+		check:       check,
+		complete:    cobra.FixedCompletions(choices, cobra.ShellCompDirectiveNoFileComp),
+	})
 }
 
-// fileFlag is a flag for the name of a file.
-func fileFlag(name, kind, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: kind, check: acceptAny, isPath: true})
-}
-
-// dirFlag is a flag for the name of a directory.
-func dirFlag(name, kind, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: kind, check: acceptAny, complete: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		return nil, cobra.ShellCompDirectiveFilterDirs
-	}})
-}
-
-// choiceFlag is a flag that accepts only certain words, in upper or lower case. Its usage should name them.
-func choiceFlag(name, kind string, words []string, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: kind, normalize: strings.ToLower, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
-		check: func(text string) error {
-			if !slices.Contains(words, text) {
-				return fmt.Errorf("%s: must be one of %s", text, strings.Join(words, ", "))
-			}
-			return nil
-		}})
-}
-
-// intFlag is a flag for a number from least to most.
-func intFlag(name, kind string, least, most int, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: kind, complete: cobra.NoFileCompletions, check: func(text string) error {
+// intFlag returns a flag for a whole number from least to most. invocation.number reads it.
+func intFlag(name, placeholder string, least, most int, usage string) flags {
+	check := func(text string) error {
 		n, err := strconv.Atoi(text)
-		switch {
-		case err == nil && n >= least && n <= most:
+		if err == nil && n >= least && n <= most {
 			return nil
-		case most == unbounded && (n < least || err != nil && !errors.Is(err, strconv.ErrRange)):
+		}
+
+		// An unbounded flag mentions its maximum only if the number exceeds it.
+		notANumber := err != nil && !errors.Is(err, strconv.ErrRange)
+		if most == unbounded && (notANumber || n < least) {
 			return fmt.Errorf("%s: must be a whole number of at least %d", text, least)
 		}
 		return fmt.Errorf("%s: must be a whole number from %d to %d", text, least, most)
-	}})
+	}
+	return newFlag(name, usage, flagValue{placeholder: placeholder, check: check, complete: cobra.NoFileCompletions})
+}
+
+const (
+	megabyte     = 1 << 20
+	maxMegabytes = 1 << 20 // one terabyte
+)
+
+// megabytesFlag returns a flag for a size in megabytes. invocation.bytes reads it.
+func megabytesFlag(name, usage string) flags { return intFlag(name, "MB", 1, maxMegabytes, usage) }
+
+// bytes returns the value of a megabytesFlag, converted to bytes.
+func (inv *invocation) bytes(name string, fallbackMB int) int64 {
+	return int64(inv.number(name, fallbackMB)) * megabyte
+}
+
+// brokerListFlag returns a flag for comma-separated broker ids. invocation.brokers reads it.
+func brokerListFlag(name, usage string) flags {
+	check := func(text string) error {
+		ids, err := model.ParseIDs(text, ",")
+		if err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
+			return fmt.Errorf("%s: must be a non-negative whole number or a comma-separated list of them", text)
+		}
+		return nil
+	}
+	return newFlag(name, usage, flagValue{
+		placeholder: "BROKER[,...]",
+		repeatable:  true,
+		normalize:   trimComma,
+		check:       check,
+		complete:    completeBrokers,
+	})
+}
+
+// brokers returns the ids in a brokerListFlag, sorted and without duplicates.
+func (inv *invocation) brokers(name string) []int32 {
+	var all []int32
+	for _, text := range inv.flagValues[name] {
+		ids, _ := model.ParseIDs(text, ",") // the flag has already checked its value
+		all = append(all, ids...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // repeated allows a flag to be given more than once.
 func repeated(f flags) flags {
 	f[0].Usage += "; may be repeated"
-	f[0].Value.(*flagValue).repeatable = true
+	valueOf(f[0]).repeatable = true
 	return f
 }
 
 // commaSeparated allows a flag to be repeated, and to have several values with commas between them.
 func commaSeparated(f flags) flags {
-	v := f[0].Value.(*flagValue)
-	v.repeatable, v.commaSeparated = true, true
 	f[0].Usage += "; takes a comma-separated list"
+	v := valueOf(f[0])
+	v.repeatable = true
+	v.commaSeparated = true
 	return f
 }
 
-// withNormalizer rewrites a flag's value before it is checked.
+// withNormalizer makes a flag rewrite its value before checking it.
 func withNormalizer(f flags, normalize func(string) string) flags {
-	f[0].Value.(*flagValue).normalize = normalize
+	valueOf(f[0]).normalize = normalize
 	return f
 }
 
-// trimComma removes the comma that a script's loop leaves at the end of a list. A lone comma stays, and is refused.
-func trimComma(list string) string {
-	return cmp.Or(strings.TrimSuffix(strings.TrimSpace(list), ","), list)
+// withCompletion sets the function that completes a flag's values in a shell.
+func withCompletion(f flags, complete cobra.CompletionFunc) flags {
+	valueOf(f[0]).complete = complete
+	return f
 }
 
-// trimServerComma is trimComma for a ZooKeeper address, where the chroot follows the list.
+// trimComma removes the comma that a script's loop may leave at the end of a list. If nothing else
+// would remain, it returns the list unchanged, so that the flag's check rejects it.
+func trimComma(list string) string {
+	trimmed := strings.TrimSuffix(strings.TrimSpace(list), ",")
+	if trimmed == "" {
+		return list
+	}
+	return trimmed
+}
+
+// trimServerComma is trimComma for a ZooKeeper address, in which a chroot may follow the list. For
+// example, "zk1,zk2,/kafka" becomes "zk1,zk2/kafka".
 func trimServerComma(address string) string {
 	servers, _, _ := strings.Cut(address, "/")
-	return trimComma(servers) + address[len(servers):]
-}
-
-// withCompletion adds completion to a flag's values.
-func withCompletion(f flags, complete cobra.CompletionFunc) flags {
-	f[0].Value.(*flagValue).complete = complete
-	return f
-}
-
-// brokerListFlag is a flag for brokers with commas between them. invocation.brokers reads it.
-func brokerListFlag(name, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: "BROKER[,...]", repeatable: true, normalize: trimComma, complete: completeBrokers, check: func(text string) error {
-		if ids, err := model.ParseIDs(text, ","); err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
-			return fmt.Errorf("%s: must be a non-negative whole number or a comma-separated list of them", text)
-		}
-		return nil
-	}})
-}
-
-// brokers are the values of a brokerListFlag, sorted and each once.
-func (inv *invocation) brokers(name string) (ids []int32) {
-	for _, text := range inv.flagValues[name] {
-		some, _ := model.ParseIDs(text, ",") // the flag has already checked its value
-		ids = append(ids, some...)
-	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
+	chroot := address[len(servers):]
+	return trimComma(servers) + chroot
 }

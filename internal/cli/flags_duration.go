@@ -10,7 +10,8 @@ import (
 
 // A timeUnit is the unit that a duration flag assumes for a bare number.
 type timeUnit struct {
-	name, suffix string
+	name   string // for the help and for errors
+	suffix string // for time.ParseDuration
 }
 
 var (
@@ -19,9 +20,10 @@ var (
 	inMinutes      = timeUnit{"minutes", "m"}
 )
 
-// maxTimeout fits into the 32 bits that Kafka's requests have for milliseconds.
+// maxTimeout is the longest timeout that fits into a Kafka request, which has 32 bits for milliseconds.
 const maxTimeout = unbounded * time.Millisecond
 
+// parse reads a duration such as "30s", or a bare number in the unit u.
 func (u timeUnit) parse(text string) (time.Duration, error) {
 	if _, err := strconv.ParseFloat(text, 64); err == nil {
 		text += u.suffix
@@ -29,29 +31,37 @@ func (u timeUnit) parse(text string) (time.Duration, error) {
 	return time.ParseDuration(text)
 }
 
-// durationFlag is a flag for a duration from least to most. invocation.duration reads it.
+// durationFlag returns a flag for a duration from least to most. invocation.duration reads it.
 func durationFlag(name string, unit timeUnit, least, most time.Duration, usage string) flags {
-	bare := "a bare number means " + unit.name
+	unitHint := "a bare number means " + unit.name
 	check := func(text string) error {
-		switch d, err := unit.parse(text); {
+		d, err := unit.parse(text)
+		switch {
 		case err != nil:
-			return fmt.Errorf("%s: must be a duration such as 500ms, 30s or 5m; %s", text, bare)
+			return fmt.Errorf("%s: must be a duration such as 500ms, 30s or 5m; %s", text, unitHint)
 		case d < least:
-			return fmt.Errorf("%s: must be at least %s; %s", text, least, bare)
+			return fmt.Errorf("%s: must be at least %s; %s", text, least, unitHint)
 		case d > most:
-			return fmt.Errorf("%s: must be at most %s; %s", text, most, bare)
+			return fmt.Errorf("%s: must be at most %s; %s", text, most, unitHint)
 		}
 		return nil
 	}
-	return newFlag(name, usage+"; "+bare, flagValue{placeholder: "DURATION", unit: unit, check: check, complete: cobra.NoFileCompletions})
+
+	return newFlag(name, usage+"; "+unitHint, flagValue{
+		placeholder: "DURATION",
+		unit:        unit,
+		check:       check,
+		complete:    cobra.NoFileCompletions,
+	})
 }
 
-// duration is the value of a duration flag, or byDefault.
-func (inv *invocation) duration(name string, byDefault time.Duration) time.Duration {
+// duration returns the value of a durationFlag, or fallback if it isn't set.
+func (inv *invocation) duration(name string, fallback time.Duration) time.Duration {
 	if !inv.has(name) {
-		return byDefault
+		return fallback
 	}
-	unit := inv.command.Flags().Lookup(name).Value.(*flagValue).unit
+
+	unit := valueOf(inv.command.Flags().Lookup(name)).unit
 	d, _ := unit.parse(inv.text(name)) // the flag has already checked its value
 	return d
 }

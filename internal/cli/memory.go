@@ -5,17 +5,19 @@ import (
 	"runtime/debug"
 )
 
-// Percentages for setGCPercent.
+// The percentages for setGCPercent. Go's default is 100.
 const (
 	observerGCPercent = 30 // an observer makes little garbage once it has read the cluster
-	queryGCPercent    = 50 // for a command that prints an answer and exits
+	labCopyGCPercent  = 45 // the process holds a large cluster's ZooKeeper, brokers and controller
+	queryGCPercent    = 50 // for a command that prints a result and exits
+	controlGCPercent  = 60 // a takeover has to be quick, too
 )
 
-// setGCPercent makes the garbage collector run before the heap has grown by that percentage;
-// Go's own is 100. kstate often runs for days beside other programs, and most of what it
-// reads at the start is soon garbage. GOGC overrides it.
-func setGCPercent(growth int) {
+// setGCPercent makes the garbage collector run once the heap has grown by the given percentage,
+// unless GOGC is set. A low value saves memory: kstate often runs for days next to other programs,
+// and most of what it reads at the start soon becomes garbage.
+func setGCPercent(percent int) {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(growth)
+		debug.SetGCPercent(percent)
 	}
 }
