@@ -12,10 +12,11 @@ import (
 )
 
 // withDeadline lets --timeout end a command, as Ctrl-C would.
-func withDeadline(run func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
+func withDeadline(run cobraFunc) cobraFunc {
 	return func(c *cobra.Command, args []string) error {
 		if timeout := newInvocation(c, args).duration("timeout", 0); timeout > 0 {
-			ctx, cancel := context.WithTimeoutCause(c.Context(), timeout, fmt.Errorf("%w: no response within %s", errTimeout, timeout))
+			cause := fmt.Errorf("%w: no response within %s", errTimeout, timeout)
+			ctx, cancel := context.WithTimeoutCause(c.Context(), timeout, cause)
 			defer cancel()
 			c.SetContext(ctx)
 		}
@@ -23,19 +24,23 @@ func withDeadline(run func(*cobra.Command, []string) error) func(*cobra.Command,
 	}
 }
 
-// cancellationError is the error of a command whose context has ended.
+// cancellationError returns the error for a command whose context has ended, because of a signal or
+// of --timeout.
 func (inv *invocation) cancellationError() error {
 	cause := context.Cause(inv.ctx)
 	if !errors.Is(cause, errTimeout) {
 		return errInterrupted
 	}
+
+	// Without the last connection error, a wrong port would look like a slow cluster.
 	if attempt := inv.failedAttempt.Load(); attempt != nil {
 		cause = fmt.Errorf("%w; %w", cause, attempt.Err)
 	}
 	return source.Unknown(cause)
 }
 
-// recordConnectAttempt keeps a wrong port from looking like a slow cluster when the time is up.
+// recordConnectAttempt remembers why ZooKeeper can't be reached, for cancellationError. It ignores
+// failures after the context has ended, which the cancellation itself may have caused.
 func (inv *invocation) recordConnectAttempt(s zkwatch.State) {
 	if s.Phase == zkwatch.Connected {
 		inv.failedAttempt.Store(nil)

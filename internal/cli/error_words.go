@@ -13,39 +13,29 @@ import (
 	"strings"
 )
 
-// errorText is the text of an error without the names of Go's functions and types, which the standard
-// library puts into its own errors. It finds those that are wrapped, however deep.
-func errorText(err error) string {
-	text := err.Error()
-	var visit func(error)
-	visit = func(err error) {
-		if words, ok := rewordStdlibError(err); ok {
-			text = strings.ReplaceAll(text, err.Error(), words)
-			return
-		}
-		switch e := err.(type) {
-		case interface{ Unwrap() error }:
-			visit(e.Unwrap())
-		case interface{ Unwrap() []error }:
-			for _, each := range e.Unwrap() {
-				visit(each)
-			}
+// errorText returns an error's message for the operator. The standard library's errors mention Go's
+// functions and types, so their text is reworded, however deeply they are wrapped.
+func errorText(err error) string { return rewordCauses(err.Error(), err) }
+
+// rewordCauses replaces the messages of err and of the errors that it wraps within text.
+func rewordCauses(text string, err error) string {
+	if reworded, ok := rewordStdlibError(err); ok {
+		return strings.ReplaceAll(text, err.Error(), reworded)
+	}
+
+	switch wrapper := err.(type) {
+	case interface{ Unwrap() error }:
+		text = rewordCauses(text, wrapper.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, cause := range wrapper.Unwrap() {
+			text = rewordCauses(text, cause)
 		}
 	}
-	visit(err)
 	return text
 }
 
-var quotedChar = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
-
-// quotedNonASCII matches the first byte of a multi-byte character, which encoding/json quotes as if
-// it were a letter of its own.
-var quotedNonASCII = regexp.MustCompile(`^'[^[:ascii:]]'$`)
-
-// trailingCommaError matches the errors that encoding/json has for a trailing comma.
-var trailingCommaError = regexp.MustCompile(`']' looking for beginning of value|'}' looking for beginning of object key`)
-
-func rewordStdlibError(err error) (words string, ok bool) {
+// rewordStdlibError returns a plain message for err itself, if it has one of the known types.
+func rewordStdlibError(err error) (text string, ok bool) {
 	switch e := err.(type) {
 	case *fs.PathError:
 		return e.Path + ": " + e.Err.Error(), true
@@ -64,17 +54,7 @@ func rewordStdlibError(err error) (words string, ok bool) {
 		}
 		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
 	case *json.SyntaxError:
-		sign := quotedChar.FindString(e.Error())
-		if trailingCommaError.MatchString(e.Error()) {
-			return "JSON cannot have " + sign + " there (look for a trailing comma before it)", true
-		}
-		if quotedNonASCII.MatchString(sign) {
-			return `JSON cannot have a non-ASCII character there (look for a typographic quotation mark, and write " instead)`, true
-		}
-		if sign != "" {
-			return "JSON cannot have " + sign + " there", true
-		}
-		return "the JSON is cut off", true
+		return rewordJSONSyntaxError(e.Error()), true
 	case *json.UnmarshalTypeError:
 		if e.Field == "" {
 			return fmt.Sprintf("it cannot be a JSON %.40s", e.Value), true
@@ -82,4 +62,31 @@ func rewordStdlibError(err error) (words string, ok bool) {
 		return fmt.Sprintf("field %s cannot be a JSON %.40s", e.Field, e.Value), true
 	}
 	return "", false
+}
+
+// These expressions match parts of encoding/json's syntax errors, such as
+// "invalid character '}' looking for beginning of object key string".
+var (
+	// quotedChar matches the offending character with its quotes, such as '}', '\n' or '\x00'.
+	quotedChar = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
+
+	// quotedNonASCII matches the first byte of a multi-byte character, which encoding/json quotes as
+	// if it were a letter of its own, such as 'â'.
+	quotedNonASCII = regexp.MustCompile(`^'[^[:ascii:]]'$`)
+
+	// trailingCommaError matches the errors for [1,] and {"a":1,}.
+	trailingCommaError = regexp.MustCompile(`']' looking for beginning of value|'}' looking for beginning of object key`)
+)
+
+func rewordJSONSyntaxError(message string) string {
+	char := quotedChar.FindString(message)
+	switch {
+	case trailingCommaError.MatchString(message):
+		return "JSON cannot have " + char + " there (look for a trailing comma before it)"
+	case quotedNonASCII.MatchString(char):
+		return `JSON cannot have a non-ASCII character there (look for a typographic quotation mark, and write " instead)`
+	case char != "":
+		return "JSON cannot have " + char + " there"
+	}
+	return "the JSON is cut off"
 }

@@ -14,41 +14,50 @@ import (
 	"kstate/internal/util/jsonout"
 )
 
-// The values of --format that every command with --json has.
+// With --json, a failure must appear on standard output too, where scripts look for it. A command
+// that prints JSON lines gets a last line with the error (writeFailure), and so does one that has
+// printed nothing. If a command has printed its one object, the error is added to that (jsonDocument).
+
+// The values of --format that every command with --json accepts.
 const (
 	formatText = "text"
 	formatJSON = "json"
 )
 
-func jsonOnlyFlag() flags {
-	return boolFlag("json", "print results and errors as JSON (same as --format json)")
-}
-
-// jsonFlags is --json with its other spelling.
+// jsonFlags returns --json and its hidden synonym, --format json.
 func jsonFlags() flags {
 	format := choiceFlag("format", "FORMAT", []string{formatText, formatJSON}, "text (the default) or json")
 	format[0].Hidden = true
 	return slices.Concat(jsonOnlyFlag(), format)
 }
 
-// resolveFormat lets commands ask only for --json.
+// jsonOnlyFlag returns --json alone, for a command that defines its own --format.
+func jsonOnlyFlag() flags {
+	return boolFlag("json", "print results and errors as JSON (same as --format json)")
+}
+
+// resolveFormat turns --format json into --json, so that commands need to check only the latter.
 func (inv *invocation) resolveFormat() {
-	switch format := inv.text("format"); {
+	format := inv.text("format")
+	switch {
 	case format == formatJSON:
-		inv.flagValues["json"] = []string{"true"}
+		inv.enable("json")
 	case format != "" && inv.has("json"):
 		inv.notify("--json conflicts with --format " + format + ": printing JSON")
 	}
 }
 
-// wantsJSON looks at a command line that may be invalid.
+// wantsJSON reports whether a command line, which may be invalid, asks for JSON.
 func wantsJSON(args []string) bool {
-	return slices.Contains(beforeDoubleDash(args), "--json") || rawFlag(args, "json") == "true" || rawFlag(args, "format") == formatJSON
+	return slices.Contains(beforeDoubleDash(args), "--json") ||
+		rawFlag(args, "json") == "true" ||
+		rawFlag(args, "format") == formatJSON
 }
 
-// printsJSONLines tells whether a command prints a sequence of objects instead of one.
+// printsJSONLines reports whether a command prints a sequence of JSON objects instead of one.
 func printsJSONLines(c *cobra.Command) bool {
-	return slices.Contains([]string{"watch", "replay", "history partition", "run", "topics delete"}, commandName(c))
+	streaming := []string{"watch", "replay", "history partition", "run", "topics delete"}
+	return slices.Contains(streaming, commandName(c))
 }
 
 func writeJSON(w io.Writer, v any) error {
@@ -61,7 +70,9 @@ type failureJSON struct {
 	Code  errorCode `json:"code,omitempty"`
 }
 
-func failureOf(err error) failureJSON { return failureJSON{errorText(err), errorCodeOf(err)} }
+func failureOf(err error) failureJSON {
+	return failureJSON{Error: errorText(err), Code: errorCodeOf(err)}
+}
 
 // failureLine is the last line of a JSON event stream that ends in an error. Besides the error, it
 // has the fields that consumers expect in every event.
@@ -77,17 +88,20 @@ type reportedError struct{ error }
 
 func (e *reportedError) Unwrap() error { return e.error }
 
-// writeFailure prints an error as one line of JSON, unless the output has it already.
+// writeFailure prints an error as one line of JSON, unless the output already covers it. It returns
+// the error, marked so that it isn't written again.
 func writeFailure(w io.Writer, c *cobra.Command, err error) error {
 	if isBareExitCode(err) || hasType[*reportedError](err) {
 		return err
 	}
+
 	// If this write fails, standard error still gets the message.
-	line, f := jsonout.NewEncoder(w, jsonout.Compact), failureOf(err)
+	encoder := jsonout.NewEncoder(w, jsonout.Compact)
+	failure := failureOf(err)
 	if printsJSONLines(c) {
-		line.Encode(failureLine{f, "error", time.Now().UnixMilli(), f.Error})
+		encoder.Encode(failureLine{failureJSON: failure, Type: "error", At: time.Now().UnixMilli(), What: failure.Error})
 	} else {
-		line.Encode(f)
+		encoder.Encode(failure)
 	}
 	return &reportedError{err}
 }
@@ -96,9 +110,9 @@ func writeFailure(w io.Writer, c *cobra.Command, err error) error {
 // append error and code fields if the result turns out to be incomplete. The object itself may be
 // too large to buffer.
 type jsonDocument struct {
-	mu     sync.Mutex // work that was interrupted may still write
+	mu     sync.Mutex // work that was abandoned after Ctrl-C may still be writing
 	out    io.Writer
-	held   []byte
+	held   []byte // the braces and newlines at the end of the data so far, not yet written to out
 	closed bool
 }
 
@@ -108,47 +122,61 @@ func (d *jsonDocument) Write(p []byte) (int, error) {
 	if d.closed {
 		return 0, io.ErrClosedPipe
 	}
+
+	// Any other character proves that the held bytes were not the end of the object.
 	body := bytes.TrimRight(p, "}\n")
 	if len(body) > 0 {
-		for _, part := range [][]byte{d.held, body} {
-			if _, err := d.out.Write(part); err != nil {
-				return 0, err
-			}
+		if _, err := d.out.Write(d.held); err != nil {
+			return 0, err
+		}
+		if _, err := d.out.Write(body); err != nil {
+			return 0, err
 		}
 		d.held = d.held[:0]
 	}
+
 	d.held = append(d.held, p[len(body):]...)
 	return len(p), nil
 }
 
-// finish ends the object. It takes and returns the result of the command.
+// finish writes the end of the object, adding the command's error to it if there is one to report.
+// It returns the error that remains for the caller.
 func (d *jsonDocument) finish(err error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.closed = true
+
 	end := d.held
-	open, complete := bytes.CutSuffix(end, []byte("}\n"))
-	if f, failed := failureOfAnswer(err); complete && failed {
-		var fields bytes.Buffer
-		writeJSON(&fields, f) // two strings into a buffer can't fail
-		end = fmt.Appendf(nil, "%s,%s", bytes.TrimSpace(open), bytes.TrimPrefix(fields.Bytes(), []byte("{")))
+	beforeBrace, objectComplete := bytes.CutSuffix(end, []byte("}\n"))
+	if failure, ok := failureToAppend(err); ok && objectComplete {
+		// Merge the two objects: {"a": 1} and {"error": "x"} become {"a": 1, "error": "x"}.
+		var object bytes.Buffer
+		writeJSON(&object, failure) // encoding two strings into a buffer can't fail
+		afterBrace := bytes.TrimPrefix(object.Bytes(), []byte("{"))
+		end = fmt.Appendf(nil, "%s,%s", bytes.TrimSpace(beforeBrace), afterBrace)
 		err = &reportedError{err}
 	}
+
 	if _, writeErr := d.out.Write(end); writeErr != nil {
 		return errors.Join(err, writeErr)
 	}
 	return err
 }
 
-// failureOfAnswer is what has to be added to a printed answer. Finding a problem is no failure.
-func failureOfAnswer(err error) (f failureJSON, failed bool) {
+// failureToAppend returns the fields to add to a printed result, given the command's error. ok is
+// false if there are none. Finding a problem in the cluster is not a failure.
+func failureToAppend(err error) (failure failureJSON, ok bool) {
 	if err == nil || hasType[*reportedError](err) {
-		return f, false
+		return failureJSON{}, false
 	}
-	f = failureOf(err)
+
+	failure = failureOf(err)
 	if !isBareExitCode(err) {
-		return f, true
+		return failure, true
 	}
-	f.Error = "the answer is incomplete or uncertain; the other fields or standard error say why"
-	return f, exitCodeOf(err) == exitUnknown
+	if exitCodeOf(err) != exitUnknown {
+		return failureJSON{}, false
+	}
+	failure.Error = "the answer is incomplete or uncertain; the other fields or standard error say why"
+	return failure, true
 }
