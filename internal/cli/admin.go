@@ -3,6 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
+	"kstate/internal/app"
 	"kstate/internal/ops/admin"
 )
 
@@ -22,7 +23,7 @@ func runAdmin(inv *invocation) error {
 	if !inv.has("zookeeper") {
 		return inv.usageErrorf(whichLiveCluster)
 	}
-	s, err := adminSettings(inv)
+	settings, err := adminSettings(inv)
 	if err != nil {
 		return err
 	}
@@ -31,13 +32,14 @@ func runAdmin(inv *invocation) error {
 		return err
 	}
 	defer closeLog()
+
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
-	if inv.has("bootstrap-server") {
-		if a.Brokers, err = openBrokers(inv); err != nil {
-			return err
-		}
+	if a.Brokers, err = optionalBrokers(inv); err != nil {
+		return err
 	}
+
+	// Plans query the brokers only while the dashboard does, which the operator can switch with a key.
 	poller, err := newPoller(inv)
 	if err != nil {
 		return err
@@ -46,15 +48,23 @@ func runAdmin(inv *invocation) error {
 		return err
 	}
 	a.ProbeOff = func() bool { return !poller.Status().On }
+
 	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
 		return err
 	}
 	if err := requireTerminal(inv); err != nil {
 		return err
 	}
-	if err := connectAdmin(inv, a, s); err != nil {
+	if err := connectAdmin(inv, a, settings); err != nil {
 		return err
 	}
 	a.FollowOrders()
-	return runObserver(inv, a.Conn, s.Broker, a, poller, log)
+
+	return runObserver(inv, app.ObserveOptions{
+		Conn:           a.Conn,
+		Given:          settings.Broker,
+		Admin:          a,
+		Poller:         poller,
+		StateChangeLog: log,
+	})
 }

@@ -18,13 +18,13 @@ import (
 	"kstate/ui"
 )
 
-// dashboardFlags are the flags of all commands with a dashboard.
+// dashboardFlags returns the flags of all commands with a dashboard.
 func dashboardFlags() flags {
 	return slices.Concat(
 		boolFlag("headless", "run without a terminal"),
 		repeated(stringFlag("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
 		fileFlag("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),
-		intFlag("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", historyMB, replayMB)),
+		megabytesFlag("history-size", fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", historyMB, replayMB)),
 		boolFlag("no-color", "disable colour (same as setting NO_COLOR)"),
 		choiceFlag("colors", "PALETTE", ui.Palettes, "colour palette: normal, red-green or blue-yellow (the last two are for colour blindness)"),
 		choiceFlag("background", "SHADE", []string{"dark", "light"}, "terminal background: dark or light (default: auto-detect)"),
@@ -33,49 +33,65 @@ func dashboardFlags() flags {
 		boolFlag("no-motion", "disable animation in the state graphs"))
 }
 
-const historyMB, replayMB = 128, 512
+// The defaults of --history-size, for a live dashboard and for a replay.
+const (
+	historyMB = 128
+	replayMB  = 512
+)
 
-// timeOptions reads the flags for looking back. saved is the default of --breakpoints, or empty.
-func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOptions, err error) {
+// noBreakpointFile tells timeOptions to save breakpoints only if --breakpoints names a file.
+const noBreakpointFile = ""
+
+// timeOptions reads the flags for the dashboard's history and breakpoints. defaultMB is the default
+// of --history-size, and defaultFile that of --breakpoints.
+func timeOptions(inv *invocation, defaultMB int, defaultFile string) (app.TimeOptions, error) {
 	if inv.has("headless") {
-		if inv.has("break") || inv.has("breakpoints") {
-			err = inv.usageErrorf("breakpoints need the dashboard, because there is no other way to continue")
+		if inv.hasAny("break", "breakpoints") {
+			return app.TimeOptions{}, inv.usageErrorf("breakpoints need the dashboard, because there is no other way to continue")
 		}
-		return opt, err
+		return app.TimeOptions{}, nil
 	}
-	opt = app.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}}
-	if saved = cmp.Or(inv.text("breakpoints"), saved); saved != "" {
-		if err := opt.Breakpoints.PersistTo(saved); err != nil {
+
+	opt := app.TimeOptions{
+		HistoryBytes: inv.bytes("history-size", defaultMB),
+		Breakpoints:  &debugger.Breakpoints{},
+	}
+	if file := cmp.Or(inv.text("breakpoints"), defaultFile); file != "" {
+		if err := opt.Breakpoints.PersistTo(file); err != nil {
 			return opt, err
 		}
 	}
-	for _, when := range inv.flagValues["break"] {
-		if err := opt.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); err != nil {
-			return opt, inv.usageErrorf("--break %s: %v", when, err)
+	for _, condition := range inv.flagValues["break"] {
+		request := model.SetBreakpoint{Breakpoint: model.Breakpoint{When: condition}}
+		if err := opt.Breakpoints.Set(request); err != nil {
+			return opt, inv.usageErrorf("--break %s: %v", condition, err)
 		}
 	}
 	return opt, nil
 }
 
-// runInChild runs a command with a dashboard in a child process, so that the terminal stays
-// usable if that crashes or is killed. If ended is false, this process has to run it.
-func runInChild(inv *invocation) (ended bool, err error) {
-	if inv.command.Flags().Lookup("headless") == nil || inv.has("headless") || inv.has("json") || !term.IsTerminal(inv.console.out) {
+// runInChild runs a command that opens the dashboard in a child process, so that the terminal stays
+// usable if the child crashes or is killed. If ran is false, this process has to run the command.
+func runInChild(inv *invocation) (ran bool, err error) {
+	opensDashboard := inv.accepts("headless") && !inv.hasAny("headless", "json") && term.IsTerminal(inv.console.out)
+	if !opensDashboard {
 		return false, nil
 	}
-	code, ended, err := ui.RunInChild()
-	if ended && err == nil {
-		err = &exitCodeError{code: code}
+
+	code, ran, err := ui.RunInChild()
+	if ran && err == nil {
+		return true, &exitCodeError{code: code}
 	}
-	return ended, err
+	return ran, err
 }
 
-// requireTerminal refuses a dashboard that nobody could see. Call it before anything starts: a
-// controller without a screen can't be stopped with a key.
+// requireTerminal returns an error if nobody could see the dashboard. Call it before anything
+// starts, because a controller without a screen can't be stopped with a key.
 func requireTerminal(inv *invocation) error {
 	if inv.has("headless") || term.IsTerminal(inv.console.out) {
 		return nil
 	}
+
 	hint := ""
 	if commandName(inv.command) == "lab" {
 		hint = ", or run kstate without arguments to print the demos"
@@ -83,41 +99,54 @@ func requireTerminal(inv *invocation) error {
 	return inv.usageErrorf("standard output is not a terminal; pass --headless to run without one%s", hint)
 }
 
-// showDashboard runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
-func showDashboard(inv *invocation, s app.Screen) error {
+// showDashboard runs the dashboard until the operator quits or SIGTERM arrives. It ignores the end
+// of inv.ctx, because the dashboard treats Ctrl-C as an ordinary key.
+func showDashboard(inv *invocation, screen app.Screen) error {
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM)
 	defer stop()
-	return runDashboard(ctx, inv, s)
+	return runDashboard(ctx, inv, screen)
 }
 
 // runDashboard runs the dashboard until the operator quits or ctx ends.
-func runDashboard(ctx context.Context, inv *invocation, s app.Screen) error {
+func runDashboard(ctx context.Context, inv *invocation, screen app.Screen) error {
 	inv.statusLine.Close()
 	inv.workingTask.End()
-	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
-		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), NoMotion: inv.has("no-motion"),
-		ClusterFlags: liveClusterArguments(inv)})
+
+	err := ui.Run(ctx, ui.Options{
+		Frames:       screen.Frames,
+		Do:           screen.Do,
+		NoColor:      inv.has("no-color"),
+		Palette:      inv.text("colors"),
+		Background:   inv.text("background"),
+		ASCII:        inv.has("ascii") || term.OnlyASCII(),
+		NoMouse:      inv.has("no-mouse"),
+		NoMotion:     inv.has("no-motion"),
+		ClusterFlags: liveClusterArguments(inv),
+	})
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}
 	return err
 }
 
-// openStateChangeLog opens the file in --state-change-log to append to it. The name - stands for standard
-// output.
-func openStateChangeLog(inv *invocation) (io.Writer, func() error, error) {
-	switch path := inv.text("state-change-log"); {
+// openStateChangeLog opens the file in --state-change-log for appending. The name - stands for
+// standard output. Without the flag, log is nil, but closeLog can still be called.
+func openStateChangeLog(inv *invocation) (log io.Writer, closeLog func() error, err error) {
+	nothingToClose := func() error { return nil }
+
+	path := inv.text("state-change-log")
+	switch {
 	case path == "":
-		return nil, func() error { return nil }, nil
+		return nil, nothingToClose, nil
 	case path == "-" && !inv.has("headless"):
 		return nil, nil, inv.usageErrorf("--state-change-log -: the dashboard already uses standard output; pass a file, or --headless")
 	case path == "-":
-		return inv.console.out, func() error { return nil }, nil
-	default:
-		f, err := userfile.OpenLog(path)
-		if err != nil {
-			return nil, nil, fmt.Errorf("--state-change-log: %w", err)
-		}
-		return f, f.Close, nil
+		return inv.console.out, nothingToClose, nil
 	}
+
+	file, err := userfile.OpenLog(path)
+	if err != nil {
+		return nil, nil, fmt.Errorf("--state-change-log: %w", err)
+	}
+	return file, file.Close, nil
 }

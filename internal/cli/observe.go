@@ -1,17 +1,13 @@
 package cli
 
 import (
-	"io"
 	"os/signal"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"kstate/internal/app"
-	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/source"
-	"kstate/internal/config"
-	"kstate/internal/debug/analysis"
 	"kstate/zkwatch"
 )
 
@@ -28,7 +24,7 @@ A controller that has not reacted to a change for 90 seconds is reported as unre
 }
 
 func runObserve(inv *invocation) error {
-	given, err := brokerSettings(inv)
+	settings, err := brokerSettings(inv)
 	if err != nil {
 		return err
 	}
@@ -39,42 +35,53 @@ func runObserve(inv *invocation) error {
 	if err := requireTerminal(inv); err != nil {
 		return err
 	}
+
 	log, closeLog, err := openStateChangeLog(inv)
 	if err != nil {
 		return err
 	}
 	defer closeLog()
+
 	conn, err := openObserved(inv)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	return runObserver(inv, conn, given, nil, poller, log)
+
+	return runObserver(inv, app.ObserveOptions{Conn: conn, Given: settings, Poller: poller, StateChangeLog: log})
 }
 
-// runObserver shows a cluster until the operator quits. log gets the state changes, and may
-// be nil.
-func runObserver(inv *invocation, conn *zkwatch.Conn, given *config.Broker, admin observe.Administrator, poller *analysis.Poller, log io.Writer) error {
+// runObserver shows a live cluster until the operator quits. It completes opt with the options that
+// kstate observe and kstate admin derive from their flags in the same way.
+func runObserver(inv *invocation, opt app.ObserveOptions) error {
 	setGCPercent(observerGCPercent)
-	opt := app.ObserveOptions{Conn: conn, Source: inv.text("zookeeper"), Context: inv.context.name, Given: given, Admin: admin, Poller: poller, StateChangeLog: log, Journal: journalOptions(inv), Say: inv.notify}
+
+	opt.Source = inv.text("zookeeper")
+	opt.Context = inv.context.name
+	opt.Journal = journalOptions(inv)
+	opt.Say = inv.notify
+
 	var err error
-	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
+	if opt.Time, err = timeOptions(inv, historyMB, noBreakpointFile); err != nil {
 		return err
 	}
 	if opt.Brokers, err = optionalBrokers(inv); err != nil {
 		return err
-	} else if opt.Brokers != nil {
+	}
+	if opt.Brokers != nil {
 		defer opt.Brokers.Close()
 	}
+
 	if inv.has("headless") {
-		signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
+		// A write to a closed pipe then returns an error, and the session can be closed properly.
+		signal.Ignore(syscall.SIGPIPE)
 		defer signal.Reset(syscall.SIGPIPE)
 		return app.Observe(inv.ctx, opt, nil)
 	}
 	return app.Observe(inv.ctx, opt, func(s app.Screen) error { return showDashboard(inv, s) })
 }
 
-// openObserved connects to the cluster in the flags.
+// openObserved opens a read-only connection to the cluster in --zookeeper.
 func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if !inv.has("zookeeper") {
 		return nil, inv.usageErrorf(whichLiveCluster)
@@ -83,7 +90,9 @@ func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer showConnecting(inv, &opt)()
+
+	doneConnecting := showConnecting(inv, &opt)
+	defer doneConnecting()
 	conn, err := source.Connect(inv.ctx, opt)
 	return conn, inv.interruptedOr(err)
 }

@@ -33,29 +33,37 @@ func watchCommand() *cobra.Command {
 The command runs until you press Ctrl-C or the program reading its output exits. Nothing is written to the cluster.`,
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    handler(runWatch),
-	}, zookeeperFlags(), settingsFlags(), brokerFlags(),
-		boolFlag("json", "print JSON (the default)"), choiceFlag("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
+	},
+		zookeeperFlags(), settingsFlags(), brokerFlags(),
+		boolFlag("json", "print JSON (the default)"),
+		choiceFlag("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
 }
 
 func runWatch(inv *invocation) error {
-	signal.Ignore(syscall.SIGPIPE) // then the write returns an error, and the session can be closed properly
+	// A write to a closed pipe then returns an error, and the session can be closed properly.
+	signal.Ignore(syscall.SIGPIPE)
 	defer signal.Reset(syscall.SIGPIPE)
-	given, err := brokerSettings(inv)
+
+	settings, err := brokerSettings(inv)
 	if err != nil {
 		return err
 	}
 	brokers, err := optionalBrokers(inv)
 	if err != nil {
 		return err
-	} else if brokers != nil {
+	}
+	if brokers != nil {
 		defer brokers.Close()
 	}
+
 	conn, err := openObserved(inv)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
+
 	setGCPercent(observerGCPercent)
-	lines := jsonout.NewEncoder(inv.console.out, jsonout.Compact)
-	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), given, brokers, func(e observe.Event) error { return lines.Encode(e) })
+	encoder := jsonout.NewEncoder(inv.console.out, jsonout.Compact)
+	printEvent := func(e observe.Event) error { return encoder.Encode(e) }
+	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), settings, brokers, printEvent)
 }
