@@ -13,25 +13,35 @@ import (
 	"kstate/model"
 )
 
-// askFlags let a command ask the brokers what ZooKeeper does not show.
+// This file decides whether and how kstate queries the brokers for what ZooKeeper doesn't show,
+// such as the state of their logs. A probe.Prober sends the queries.
+
+// askFlags returns the flags that let a command query the brokers.
 func askFlags() flags {
 	return askFlagsWith("also query the brokers, using the listener at these addresses")
 }
 
-// askFlagsWith is askFlags for a command in which --bootstrap-server means more.
+// askFlagsWith is like askFlags, for a command in which --bootstrap-server has a further purpose.
 func askFlagsWith(bootstrapUsage string) flags {
 	return slices.Concat(
 		boolFlag("ask-brokers", "also query each broker's status, leadership and logs, using its registered address (read-only)"),
 		stringFlag("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
-		boolFlag("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed "+
-			"topics and a sample of the rest"),
+		boolFlag("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed topics and a sample of the rest"),
 		clientFlags(bootstrapUsage))
 }
 
-// brokerQueryFlagNames are those that only make sense if the brokers are asked, and so imply it.
+// brokerQueryFlagNames lists the flags that have no purpose other than querying the brokers.
 var brokerQueryFlagNames = []string{"ask-brokers", "listener-name", "ask-everything"}
 
-// optionalProber is nil unless the flags say to ask the brokers.
+// queriesBrokers reports whether the command can query the brokers and a flag tells it to.
+func queriesBrokers(inv *invocation) bool {
+	if !inv.accepts("ask-brokers") {
+		return false
+	}
+	return inv.hasAny(brokerQueryFlagNames...) || inv.hasAny("bootstrap-server", "command-config")
+}
+
+// optionalProber returns a prober if the flags say to query the brokers, and otherwise nil.
 func optionalProber(inv *invocation) (*probe.Prober, error) {
 	if !queriesBrokers(inv) {
 		return nil, nil
@@ -39,78 +49,90 @@ func optionalProber(inv *invocation) (*probe.Prober, error) {
 	return newProber(inv)
 }
 
-func queriesBrokers(inv *invocation) bool {
-	return inv.command.Flags().Lookup("ask-brokers") != nil && (slices.ContainsFunc(brokerQueryFlagNames, inv.has) || inv.has("bootstrap-server") || inv.has("command-config"))
-}
-
-// brokerPollInterval is the shortest time between two rounds in which the screen asks the brokers.
+// brokerPollInterval is the shortest time between two rounds of the dashboard's queries.
 const brokerPollInterval = 5 * time.Second
 
-// newPoller asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
+// newPoller returns the poller that queries the brokers for the dashboard. It is on from the start
+// if the flags say so. Otherwise the operator can turn it on with a key.
 func newPoller(inv *invocation) (*analysis.Poller, error) {
 	if inv.has("headless") && slices.ContainsFunc(brokerQueryFlagNames, inv.onCommandLine) {
 		return nil, inv.usageErrorf("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
 	}
-	p, err := newProber(inv)
-	return analysis.NewPoller(p, brokerPollInterval, queriesBrokers(inv)), err
+	prober, err := newProber(inv)
+	return analysis.NewPoller(prober, brokerPollInterval, queriesBrokers(inv)), err
 }
 
-// newProber says how to ask the brokers, whether or not the flags say to do so.
+// newProber returns a prober for the brokers, whether or not the flags say to query them.
 func newProber(inv *invocation) (*probe.Prober, error) {
 	p := &probe.Prober{Listener: inv.text("listener-name"), Everything: inv.has("ask-everything")}
-	p.Clock = clock.New() // a stall of kstate's own must not count against a broker
+	p.Clock = clock.New() // a stall in kstate itself must not count against a broker
+
 	var err error
 	if inv.has("bootstrap-server") {
 		if p.Bootstrap, err = bootstrapServers(inv); err != nil {
 			return nil, err
 		}
 	}
-	if p.Channel, err = clientChannel(inv); err != nil || inv.has("command-config") || inv.has("bootstrap-server") {
+	p.Channel, err = clientChannel(inv)
+	if err != nil || inv.hasAny("command-config", "bootstrap-server") {
 		return p, err
 	}
+
+	// There are no client settings, so try the brokers' own.
 	if err := useBrokerLogin(inv, p); err != nil {
 		p.NoChannel = fmt.Errorf("cannot connect to the brokers with their own settings: %w. Correct that, or pass a client's settings with --command-config", err)
 	}
-	if p.NoChannel != nil && queriesBrokers(inv) { // or else the screen says so if it is told to ask
+
+	// If no flag asks for queries, the dashboard reports this error when the operator turns them on.
+	if p.NoChannel != nil && queriesBrokers(inv) {
 		return nil, p.NoChannel
 	}
 	return p, nil
 }
 
-// useBrokerLogin takes the broker's own login from --properties, if there is no listener in plaintext.
+// useBrokerLogin makes p log in as a broker would, with the settings in --properties. It leaves p
+// unchanged if it can use a plaintext listener, or if the settings don't describe its listener.
 func useBrokerLogin(inv *invocation, p *probe.Prober) error {
-	b, settings, err := connectionSettings(inv)
-	listener, protocol, secured := b.SecuredListener(p.Listener)
+	broker, settings, err := connectionSettings(inv)
+	listener, protocol, secured := broker.SecuredListener(p.Listener)
 	if err != nil || !secured {
 		return err
 	}
+
 	channel, err := security.BrokerChannel(settings, listener, protocol)
-	if err == nil {
-		p.Listener, p.Channel = listener, channel
+	if err != nil {
+		return err
 	}
-	return err
+	p.Listener = listener
+	p.Channel = channel
+	return nil
 }
 
-// rejectBrokerQueries refuses to ask the brokers about a saved cluster: they may be another one's by now.
-// A plan may still name --bootstrap-server, to show the request that it would send.
+// rejectBrokerQueries returns an error if the flags say to query the brokers. Call it for a cluster
+// that is read from files, whose brokers' addresses may belong to another cluster by now.
 func rejectBrokerQueries(inv *invocation) error {
-	if inv.command.Flags().Lookup("ask-brokers") == nil {
+	if !inv.accepts("ask-brokers") {
 		return nil
 	}
-	if slices.ContainsFunc(brokerQueryFlagNames, inv.has) || inv.has("bootstrap-server") && !inv.has("dry-run") && !inv.has("list") && !inv.has("verify") {
+
+	// A dry run may name --bootstrap-server, to show the request that it would send. So may the
+	// read-only modes of kstate reassign.
+	contactsBootstrap := inv.has("bootstrap-server") && !inv.hasAny("dry-run", "list", "verify")
+	if inv.hasAny(brokerQueryFlagNames...) || contactsBootstrap {
 		return inv.usageErrorf("querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers")
 	}
 	return nil
 }
 
-// brokerQueryArguments let a suggested command ask the brokers as this one does. They leave out --bootstrap-server,
-// which would change how some commands write.
-func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) (arguments string) {
+// brokerQueryArguments returns the flags with which a suggested command queries the brokers as this
+// command did. It omits --bootstrap-server, which would change how some commands write.
+func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) string {
 	if !answers.Asked() || !inv.has("zookeeper") {
 		return ""
 	}
-	arguments = " --ask-brokers"
-	if ids := answers.IDs(); len(ids) > 0 && (inv.has("listener-name") || inv.has("bootstrap-server")) {
+
+	arguments := " --ask-brokers"
+	if ids := answers.IDs(); len(ids) > 0 && inv.hasAny("listener-name", "bootstrap-server") {
 		arguments += " --listener-name " + model.QuoteTopic(answers.Brokers[ids[0]].Listener)
 	}
 	if inv.onCommandLine("command-config") {

@@ -5,12 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/progress"
 	"kstate/internal/util/term"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // leadersReport holds the changeReport fields that describe leader elections and replica reordering.
@@ -139,25 +137,4 @@ func (c *changeReporter) noteElection(o *admin.ElectionOutcome) {
 // printRestoreCommand gives the command that undoes a change.
 func (c *changeReporter) printRestoreCommand(file string) {
 	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+liveClusterArguments(c.inv)+brokerArguments(c.inv)))
-}
-
-// brokerArguments repeat a command's way to the brokers.
-func brokerArguments(inv *invocation) (flags string) {
-	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
-		if inv.onCommandLine(name) {
-			flags += " --" + name + " " + model.QuoteTopic(inv.text(name))
-		}
-	}
-	if flags == "" && slices.ContainsFunc(brokerQueryFlagNames, inv.onCommandLine) {
-		return " --ask-brokers"
-	}
-	return flags
-}
-
-// liveClusterArguments name the live cluster of a command.
-func liveClusterArguments(inv *invocation) string {
-	if !inv.has("zookeeper") {
-		return clusterArguments(inv, nil)
-	}
-	return clusterArguments(inv, source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}})
 }

@@ -10,61 +10,77 @@ import (
 	"kstate/internal/util/spell"
 )
 
-const variablePrefix = "KSTATE_"
+const envVarPrefix = "KSTATE_"
 
-// envVarName is the environment variable of a flag.
+// envVarName returns the environment variable for a flag, such as KSTATE_READ_RATE for read-rate.
 func envVarName(flag string) string {
-	return variablePrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+	return envVarPrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// flagsFromEnv has the variables that are set. A flag that may be repeated takes a list with commas.
+// flagsFromEnv returns the connection flags that the environment sets. The variable for a
+// repeatable flag holds a comma-separated list.
 func flagsFromEnv() flagLayer {
-	env := flagLayer{}
+	layer := flagLayer{}
 	for _, f := range connectionFlags() {
-		switch text := os.Getenv(envVarName(f.Name)); {
-		case text == "":
-		case f.Value.(*flagValue).repeatable:
-			env[f.Name] = strings.Split(trimComma(text), ",")
-		default:
-			env[f.Name] = []string{text}
+		text := os.Getenv(envVarName(f.Name))
+		if text == "" {
+			continue
+		}
+
+		if valueOf(f).repeatable {
+			layer[f.Name] = strings.Split(trimComma(text), ",")
+		} else {
+			layer[f.Name] = []string{text}
 		}
 	}
-	return env
+	return layer
 }
 
-// readOnlyVariable reads KSTATE_READ_ONLY. It holds for every cluster, and false does not open a read-only context.
+// readOnlyVariable returns the value of KSTATE_READ_ONLY. True applies to every cluster, whereas
+// false doesn't make a read-only context writable.
 func (inv *invocation) readOnlyVariable() (bool, error) {
-	text := os.Getenv(envVarName("read-only"))
+	variable := envVarName("read-only")
+	text := os.Getenv(variable)
+	if text == "" {
+		return false, nil
+	}
+
 	on, err := strconv.ParseBool(text)
-	if err != nil && text != "" {
-		return false, inv.usageErrorf("%s must be true or false", envVarName("read-only"))
+	if err != nil {
+		return false, inv.usageErrorf("%s must be true or false", variable)
 	}
 	return on, nil
 }
 
-// warnUnknownVariables warns of those that look as if they were meant for this command. Others with the
-// prefix belong to somebody's scripts, or to kstate's tests.
+// warnUnknownVariables warns about KSTATE_ variables that have no effect but seem to be meant for
+// this command. Others with that prefix may belong to the user's scripts or to kstate's tests.
 func (inv *invocation) warnUnknownVariables() {
-	known := []string{"context", "read-only"}
+	knownFlags := []string{"context", "read-only"}
 	for _, f := range connectionFlags() {
-		known = append(known, f.Name)
+		knownFlags = append(knownFlags, f.Name)
 	}
+
 	for _, entry := range slices.Sorted(slices.Values(os.Environ())) {
 		variable, text, _ := strings.Cut(entry, "=")
-		name, ours := strings.CutPrefix(variable, variablePrefix)
-		if !ours || text == "" || slices.ContainsFunc(known, func(flag string) bool { return envVarName(flag) == variable }) {
+		suffix, hasPrefix := strings.CutPrefix(variable, envVarPrefix)
+		if !hasPrefix || text == "" {
 			continue
 		}
-		name = strings.ToLower(strings.ReplaceAll(name, "_", "-"))
-		if inv.command.Flags().Lookup(name) != nil && !slices.Contains(known, name) {
-			inv.notify(fmt.Sprintf("%s has no effect; pass --%s on the command line", variable, name))
-		} else if meant := closestFlag(name, known); meant != "" {
-			inv.notify(fmt.Sprintf("%s has no effect; did you mean %s?", variable, envVarName(meant)))
+		if slices.ContainsFunc(knownFlags, func(flag string) bool { return envVarName(flag) == variable }) {
+			continue
+		}
+
+		// The variable may name a flag that has no variable, or be misspelled.
+		flag := strings.ToLower(strings.ReplaceAll(suffix, "_", "-"))
+		if inv.accepts(flag) && !slices.Contains(knownFlags, flag) {
+			inv.notify(fmt.Sprintf("%s has no effect; pass --%s on the command line", variable, flag))
+		} else if closest := closestFlag(flag, knownFlags); closest != "" {
+			inv.notify(fmt.Sprintf("%s has no effect; did you mean %s?", variable, envVarName(closest)))
 		}
 	}
 }
 
-// closestFlag is the known name of which this one is a slip, or else one that is like it, or "".
+// closestFlag returns the likely correction for a misspelled name, or else a similar known name, or "".
 func closestFlag(name string, known []string) string {
 	if meant := spell.Meant(name, known); meant != "" {
 		return meant

@@ -2,81 +2,109 @@ package cli
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
-// commandTarget leads the commands that an answer suggests to the cluster that it is about.
+// kstate often suggests a command to run next. This file builds the flags that point such a command
+// at the same cluster as the current one. Each flag in a result is preceded by a space, so that the
+// results can be concatenated. "..." stands for a value that the operator has to fill in.
+
+// commandTarget returns the flags and addresses for the commands that remedies suggest.
 func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.Target {
-	to := rules.Target{Flags: clusterArguments(inv, from) + brokerQueryArguments(inv, answers)}
-	if saved := sourceFileArguments(inv); saved != "" {
-		to.WhyFlags = saved + settingsArguments(inv)
+	target := rules.Target{Flags: clusterArguments(inv, from) + brokerQueryArguments(inv, answers)}
+	if files := sourceFileArguments(inv); files != "" {
+		target.WhyFlags = files + settingsArguments(inv)
 	}
 	if _, live := from.(source.Live); live {
-		to.ZooKeeper = from.String()
-		to.ZooKeeperTLS = inv.text("zk-tls-config-file")
-		to.CommandConfig = inv.text("command-config")
+		target.ZooKeeper = from.String()
+		target.ZooKeeperTLS = inv.text("zk-tls-config-file")
+		target.CommandConfig = inv.text("command-config")
 	}
-	return to
+	return target
 }
 
-// sourceFileArguments repeat the files that the cluster was read from; empty for a live one.
-func sourceFileArguments(inv *invocation) (flags string) {
+// sourceFileArguments repeats the flags that name the files from which the cluster was read. It
+// returns "" for a live cluster.
+func sourceFileArguments(inv *invocation) string {
+	var arguments string
 	for _, name := range []string{"tree", "zookeeper-data", "chroot", "at"} {
 		for _, value := range inv.flagValues[name] {
 			if value == "-" { // standard input can't be read again
 				value = "..."
 			}
-			flags += " --" + name + " " + model.QuoteTopic(value)
+			arguments += " --" + name + " " + model.QuoteTopic(value)
 		}
 	}
-	return flags
+	return arguments
 }
 
-// clusterArguments name a live cluster and the brokers' settings, for the commands that kstate suggests.
+// clusterArguments returns the flags for a live cluster and its brokers' settings. Unless from is
+// live, the address is left for the operator to fill in.
 func clusterArguments(inv *invocation, from source.Source) string {
-	flags := " --zookeeper ..."
+	connection := " --zookeeper ..."
 	if _, live := from.(source.Live); live {
-		flags = addressArguments(inv, from) + loginArguments(inv)
+		connection = addressArguments(inv, from) + loginArguments(inv)
 	}
-	return flags + settingsArguments(inv)
+	return connection + settingsArguments(inv)
 }
 
-// settingsArguments repeat the brokers' settings. Without them, a command would judge differently.
-func settingsArguments(inv *invocation) (flags string) {
+// liveClusterArguments is clusterArguments for the cluster in --zookeeper, if there is one.
+func liveClusterArguments(inv *invocation) string {
+	if !inv.has("zookeeper") {
+		return clusterArguments(inv, nil)
+	}
+	return clusterArguments(inv, source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}})
+}
+
+// settingsArguments repeats the brokers' settings, without which a command could reach a different
+// conclusion. It omits the overrides that may be secret.
+func settingsArguments(inv *invocation) string {
+	var arguments string
 	if inv.onCommandLine("properties") {
-		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
+		arguments += " --properties " + model.QuoteTopic(inv.text("properties"))
 	}
 	for _, override := range inv.flagValues["override"] {
 		key, value, _ := strings.Cut(override, "=")
-		if key = strings.TrimSpace(key); !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
-			flags += " --override " + key + "=" + model.QuoteTopic(value)
+		key = strings.TrimSpace(key)
+		if !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
+			arguments += " --override " + key + "=" + model.QuoteTopic(value)
 		}
 	}
-	return flags
+	return arguments
 }
 
-// addressArguments prefer a context, which guards the suggested command as it does this one.
-func addressArguments(inv *invocation, from source.Source) (flags string) {
+// addressArguments returns the flags that select the cluster. It prefers a context, whose guards
+// then protect the suggested command too.
+func addressArguments(inv *invocation, from source.Source) string {
+	var arguments string
 	if name := cmp.Or(inv.context.name, inv.text("context")); name != "" {
-		flags = " --context " + name
+		arguments = " --context " + name
 	}
 	if inv.context.name == "" || inv.onCommandLine("zookeeper") {
-		flags += " --zookeeper " + from.String()
+		arguments += " --zookeeper " + from.String()
 	}
-	return flags
+	return arguments
 }
 
-// loginArguments repeats how the operator has got into ZooKeeper, but never a password.
-func loginArguments(inv *invocation) (flags string) {
+// loginArguments repeats the TLS and login flags for ZooKeeper, but never a password.
+func loginArguments(inv *invocation) string {
+	var arguments string
 	if inv.onCommandLine("zookeeper-tls") {
-		flags = " --zookeeper-tls"
+		arguments = " --zookeeper-tls"
 	}
-	for _, name := range []string{"jaas", "zk-tls-config-file", "zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
+
+	withValues := []string{
+		"jaas", "zk-tls-config-file", "zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key",
+		"zookeeper-tls-server-name", "zookeeper-digest",
+	}
+	for _, name := range withValues {
 		if !inv.onCommandLine(name) {
 			continue
 		}
@@ -85,8 +113,22 @@ func loginArguments(inv *invocation) (flags string) {
 			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
 				word = rules.BlankLogin
 			}
-			flags += " --" + name + " " + word
+			arguments += " --" + name + " " + word
 		}
 	}
-	return flags
+	return arguments
+}
+
+// brokerArguments repeats the flags on the command line that say how to reach the brokers.
+func brokerArguments(inv *invocation) string {
+	var arguments string
+	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
+		if inv.onCommandLine(name) {
+			arguments += " --" + name + " " + model.QuoteTopic(inv.text(name))
+		}
+	}
+	if arguments == "" && slices.ContainsFunc(brokerQueryFlagNames, inv.onCommandLine) {
+		return " --ask-brokers"
+	}
+	return arguments
 }
