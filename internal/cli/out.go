@@ -9,11 +9,15 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// checkOut refuses an --out that cannot or must not be written, before the work for it is done.
+// This file writes the file in --out. The name - stands for standard output.
+
+// checkOut returns an error if the file cannot or must not be written. Call it before the work that
+// produces the contents.
 func checkOut(name string) error {
 	if name == "-" {
 		return nil
 	}
+
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		return fmt.Errorf("--out %s: it is a directory; give the name of a file", name)
 	}
@@ -26,7 +30,8 @@ func checkOut(name string) error {
 	return nil
 }
 
-// isSavedOrder does not read a pipe or a device.
+// isSavedOrder reports whether a file holds a replica order saved by kstate elect. It doesn't read
+// a pipe or a device, which could block.
 func isSavedOrder(name string) bool {
 	if userfile.IsSpecial(name) {
 		return false
@@ -35,16 +40,22 @@ func isSavedOrder(name string) bool {
 	return err == nil
 }
 
-// writeOut writes the file in --out. Ctrl-C ends it at once, and leaves the old file as it is.
+// writeOut calls write to produce the file. Ctrl-C ends it at once, and leaves an existing regular
+// file unchanged.
 func writeOut(inv *invocation, name string, write func(io.Writer) error) error {
-	interruptible := func(w io.Writer) error { return doUntilInterrupted(inv, func() error { return write(w) }) }
-	if name == "-" {
-		return interruptible(inv.console.out)
+	interruptibleWrite := func(w io.Writer) error {
+		return doUntilInterrupted(inv, func() error { return write(w) })
 	}
-	if userfile.IsSpecial(name) { // opening a pipe waits for its reader
+
+	switch {
+	case name == "-":
+		return interruptibleWrite(inv.console.out)
+	case userfile.IsSpecial(name):
+		// Opening a pipe waits for its reader, so that step must be interruptible too.
 		return doUntilInterrupted(inv, func() error { return writeFile(name, write) })
+	default:
+		return inv.interruptedOr(writeFile(name, interruptibleWrite))
 	}
-	return inv.interruptedOr(writeFile(name, interruptible))
 }
 
 // writeFile replaces a file only if everything could be written.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
@@ -14,14 +16,17 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// pasteCommands are the commands, and groups of them, that know what a paste does not show. Any other
-// would take a missing znode for a fact.
+// --tree accepts a tree file from kstate export, a bundle, or a "paste". A paste is the output of a
+// tool such as kafka-topics --describe or kcat -L. It is converted to znodes, but lacks many of them.
+
+// pasteCommands lists the commands and groups of commands that allow for what a paste doesn't show.
+// Any other command would conclude that a missing znode doesn't exist.
 var pasteCommands = []string{"state", "audit", "check", "why", "topics list", "topics describe", "elect preview", "export", "lab"}
 
-// loadTree reads --tree: a tree file, a bundle or a paste.
+// loadTree reads the file in --tree, and prints the parser's notes and doubts.
 func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.text("tree")
-	read, err := untilInterrupted(inv, func() (*paste.Result, error) {
+	parsed, err := untilInterrupted(inv, func() (*paste.Result, error) {
 		return userfile.Parse(replay.TreeOf(inv.file(name)), limit.Tree, paste.Read)
 	})
 	if errors.Is(err, userfile.ErrDirectory) {
@@ -30,32 +35,40 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 	if err != nil {
 		return nil, inv.interruptedOr(source.Tag(errBadFile, fmt.Errorf("tree file %s: %w", name, err)))
 	}
-	snap, command := read.Snapshot, commandName(inv.command)
-	if snap.Config.Pasted() && !slices.Contains(pasteCommands, command) && !slices.Contains(pasteCommands, commandName(inv.command.Parent())) {
+
+	snap := parsed.Snapshot
+	if snap.Config.Pasted() && !acceptsPaste(inv.command) {
 		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file "+
 			"saved from ZooKeeper by kstate export. These commands accept pasted output: %s",
-			command, name, snap.Config.Paste.Tool, strings.Join(pasteCommands, ", ")))
+			commandName(inv.command), name, snap.Config.Paste.Tool, strings.Join(pasteCommands, ", ")))
 	}
-	for _, note := range read.Notes {
+
+	for _, note := range parsed.Notes {
 		inv.notify(note)
 	}
-	for _, why := range read.Doubts {
-		inv.reportDoubt(why)
+	for _, doubt := range parsed.Doubts {
+		inv.reportDoubt(doubt)
 	}
 	snap.Source = name
 	return snap, nil
 }
 
-// completePaste is a snapshot that a lab can start with. It says what it makes up for a paste.
+func acceptsPaste(c *cobra.Command) bool {
+	return slices.Contains(pasteCommands, commandName(c)) || slices.Contains(pasteCommands, commandName(c.Parent()))
+}
+
+// completePaste returns a snapshot from which a lab can start. If snap is a paste, it invents the
+// missing znodes and says so. Any other snapshot is returned unchanged.
 func completePaste(inv *invocation, snap *state.Snapshot) *state.Snapshot {
 	if !snap.Config.Pasted() {
 		return snap
 	}
-	snap, stopped := paste.Staged(snap)
+
+	completed, stoppedBrokers := paste.Staged(snap)
 	text := "the lab makes up what the paste does not show, such as the controller and the epochs"
-	if len(stopped) > 0 {
-		text += ". It leaves stopped what is not known to be up: " + state.NameBrokers(stopped)
+	if len(stoppedBrokers) > 0 {
+		text += ". It leaves stopped what is not known to be up: " + state.NameBrokers(stoppedBrokers)
 	}
 	inv.notify(text)
-	return snap
+	return completed
 }
