@@ -14,15 +14,20 @@ import (
 	"kstate/internal/config/contexts"
 )
 
+// A context is a set of connection flags that is saved under a name, as in kubectl. It can also
+// carry two guards: the cluster's id, which detects another cluster at the same address, and a
+// read-only mark. This file loads and validates contexts, and enforces the read-only mark.
+
 func contextFlag(usage string) flags {
 	return withCompletion(stringFlag("context", "NAME", usage), completeContexts)
 }
 
 func completeContexts(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	_, all, _ := readContexts() // then there are no names
+	_, all, _ := readContexts() // after an error, there are no names to offer
 	return all.Names(), cobra.ShellCompDirectiveNoFileComp
 }
 
+// readContexts returns the user's file of contexts and its contents.
 func readContexts() (contexts.File, contexts.Set, error) {
 	file, err := contexts.DefaultFile()
 	if err != nil {
@@ -32,16 +37,16 @@ func readContexts() (contexts.File, contexts.Set, error) {
 	return file, all, err
 }
 
-// contextInUse describes the saved context (a named cluster) that a command is using. It doesn't
-// include the context's connection flags.
+// contextInUse describes the saved context that a command is using. It doesn't include the
+// context's connection flags.
 type contextInUse struct {
 	name      string
-	clusterID string
+	clusterID string // empty if the context hasn't recorded one yet
 	readOnly  bool
-	connect   string // see contexts.Context
+	connect   string // zookeeper.connect in --properties when the context was saved
 }
 
-// loadContext reads a context, and checks its flags.
+// loadContext reads a context, and returns it with its validated flags.
 func loadContext(name string) (contextInUse, flagLayer, error) {
 	file, all, err := readContexts()
 	if err != nil {
@@ -51,54 +56,64 @@ func loadContext(name string) (contextInUse, flagLayer, error) {
 	if err != nil {
 		return contextInUse{}, nil, err
 	}
-	saved, err := storableFlags(c.Flags, file.Resolve)
+
+	savedFlags, err := storableFlags(c.Flags, file.Resolve)
 	if err != nil {
 		return contextInUse{}, nil, fmt.Errorf("%s: context %s: %w", file, name, err)
 	}
-	return contextInUse{name, c.ClusterID, c.ReadOnly, c.Connect}, saved, nil
+	return contextInUse{name: name, clusterID: c.ClusterID, readOnly: c.ReadOnly, connect: c.Connect}, savedFlags, nil
 }
 
 func (inv *invocation) useContext(c contextInUse) {
-	if inv.context = c; c.readOnly {
+	inv.context = c
+	if c.readOnly {
 		inv.readOnlyContext = c.name
 	}
 }
 
-// storableFlags checks that these are connection flags with an address and without a password. It makes their
-// paths absolute with resolve.
+// storableFlags checks that a context may store the given flags: they must be connection flags,
+// include an address and contain no password. It returns them with each path passed through resolve.
 func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer, error) {
-	known, out := connectionFlags(), flagLayer{}
+	known := connectionFlags()
+	result := flagLayer{}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
-		at := slices.IndexFunc(known, func(f *pflag.Flag) bool { return f.Name == name })
-		if at < 0 {
+		i := slices.IndexFunc(known, func(f *pflag.Flag) bool { return f.Name == name })
+		if i < 0 {
 			return nil, fmt.Errorf("%q is not a connection flag; kstate help context save lists them", name)
 		}
-		if _, err := parseFlagValues(known[at], given[name]); err != nil {
+		flag := known[i]
+		if _, err := parseFlagValues(flag, given[name]); err != nil {
 			return nil, fmt.Errorf("--%s %w", name, err)
 		}
+
 		for _, text := range given[name] {
-			text, err := storableValue(known[at], text, resolve)
+			stored, err := storableValue(flag, text, resolve)
 			if err != nil {
 				return nil, fmt.Errorf("--%s: %w", name, err)
 			}
-			out[name] = append(out[name], text)
+			result[name] = append(result[name], stored)
 		}
 	}
-	if out["zookeeper"] == nil {
+
+	if result["zookeeper"] == nil {
 		return nil, errors.New("--zookeeper is missing")
 	}
-	return out, nil
+	return result, nil
 }
 
+// storableValue returns one value of a flag in the form that a context stores.
 func storableValue(f *pflag.Flag, text string, resolve func(string) string) (string, error) {
-	switch v := f.Value.(*flagValue); {
+	v := valueOf(f)
+	isAddress := slices.Contains(clusterNamingFlags, f.Name) && !v.isPath
+
+	switch {
 	case f.Name == "zookeeper-digest":
 		path, inFile := strings.CutPrefix(text, "@")
 		if !inFile {
 			return "", errors.New("contexts don't store passwords. Put USER:PASSWORD in a file and pass @FILE")
 		}
 		return "@" + resolve(path), nil
-	case slices.Contains(clusterNamingFlags, f.Name) && !v.isPath && strings.ContainsAny(text, "@="):
+	case isAddress && strings.ContainsAny(text, "@="):
 		return "", errors.New("contexts don't store passwords, and this is more than an address")
 	case v.isPath && text == "-":
 		return "", errors.New("a context needs a file, not standard input")
@@ -108,7 +123,7 @@ func storableValue(f *pflag.Flag, text string, resolve func(string) string) (str
 	return text, nil
 }
 
-// absolutePath resolves a path from the command line.
+// absolutePath resolves a path from the command line. It returns the path unchanged if that fails.
 func absolutePath(path string) string {
 	if abs, err := filepath.Abs(path); err == nil {
 		return abs
@@ -116,28 +131,38 @@ func absolutePath(path string) string {
 	return path
 }
 
+// readOnly reports whether KSTATE_READ_ONLY or a context forbids all writes.
 func (inv *invocation) readOnly() bool { return inv.readOnlyByEnv || inv.readOnlyContext != "" }
 
-// noClusterIDWarning says which guard a context lacks.
-func noClusterIDWarning(name string) string {
-	return fmt.Sprintf("context %s does not know its cluster's id, so it would not notice another cluster at its address. To learn it: kstate context test %[1]s", name)
-}
-
-// checkWritable refuses early and in plain words what the gates of the connections would refuse later. It warns if
-// a context can't guard the write.
+// checkWritable returns an error if writes are forbidden. The connections would reject the writes
+// anyway, but later and with a less helpful message. If writes are allowed, it warns about a
+// context that can't verify the cluster's id.
 func (inv *invocation) checkWritable() error {
 	switch {
 	case inv.readOnlyByEnv:
-		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write", envVarName("read-only"), commandName(inv.command))
+		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write",
+			envVarName("read-only"), commandName(inv.command))
+
 	case inv.readOnlyContext == "":
 		if inv.context.name != "" && inv.context.clusterID == "" {
 			inv.notify(noClusterIDWarning(inv.context.name))
 		}
 		return nil
+
 	case inv.context.name == "":
-		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s", envVarName("context"), inv.readOnlyContext, contexts.None)
-	case inv.command.Flags().Lookup("dry-run") != nil:
+		// The context in KSTATE_CONTEXT is not in use, but may be the same cluster under another name.
+		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s",
+			envVarName("context"), inv.readOnlyContext, contexts.None)
+
+	case inv.accepts("dry-run"):
 		return fmt.Errorf("nothing was written: context %s is read-only. --dry-run shows the plan", inv.readOnlyContext)
+
+	default:
+		return fmt.Errorf("context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s",
+			inv.readOnlyContext, commandName(inv.command))
 	}
-	return fmt.Errorf("context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s", inv.readOnlyContext, commandName(inv.command))
+}
+
+func noClusterIDWarning(name string) string {
+	return fmt.Sprintf("context %s does not know its cluster's id, so it would not notice another cluster at its address. To learn it: kstate context test %[1]s", name)
 }

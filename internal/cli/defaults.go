@@ -17,67 +17,38 @@ import (
 	"kstate/zkwatch"
 )
 
-// A connection flag that is not on the command line comes from the environment, or else from a context.
-// docs/dev/security.md has the rules by which these never lead to another cluster than the operator means.
+// A connection flag gets its value from the first of these sources that has one:
+//
+//  1. the command line;
+//  2. an environment variable, such as KSTATE_ZOOKEEPER;
+//  3. a saved context, chosen by --context or KSTATE_CONTEXT;
+//  4. for the address only, zookeeper.connect in --properties.
+//
+// The sources may describe different clusters. Most of this file makes sure that they never add up
+// to a cluster that the operator didn't mean. docs/dev/security.md lists the rules.
 
-// connectionFlags are those that have a variable and may be saved in a context.
+// connectionFlags returns the flags that have an environment variable and can be saved in a context.
 func connectionFlags() flags {
-	return slices.DeleteFunc(slices.Concat(zookeeperFlags(), askFlags(), settingsFlags()), func(f *pflag.Flag) bool {
+	all := slices.Concat(zookeeperFlags(), askFlags(), settingsFlags())
+	return slices.DeleteFunc(all, func(f *pflag.Flag) bool {
 		return f.Name == "context" || f.Name == "ask-everything" || f.Name == "override"
 	})
 }
 
-// clusterNamingFlags are the connection flags that say which cluster it is. The others say how to get in.
+// clusterNamingFlags lists the connection flags that identify a cluster. The others say how to
+// connect and log in.
 var clusterNamingFlags = []string{"zookeeper", "bootstrap-server", "properties"}
 
 // A flagLayer maps connection flag names to their values from one source, such as the environment or a
 // saved context.
 type flagLayer map[string]contexts.Values
 
+// text returns a flag's values, joined with commas.
 func (l flagLayer) text(flag string) string { return strings.Join(l[flag], ",") }
 
-// addDefaults fills in the connection flags that the command line leaves out.
-func (inv *invocation) addDefaults() error {
-	if commandName(inv.command) == "lab" && inv.has("zookeeper") { // it takes nothing from variables or contexts
-		return nil
-	}
-	address := inv.addressFlag()
-	if address == "" && inv.hasContextFlag() {
-		return inv.usageErrorf("pass only one of --context, --tree and --zookeeper-data")
-	}
-	if address == "" {
-		return nil
-	}
-	return inv.addDefaultsFor(address)
-}
-
-// addDefaultsFor is addDefaults for the live cluster at the address in this flag.
-func (inv *invocation) addDefaultsFor(address string) (err error) {
-	inv.warnUnknownVariables()
-	if inv.readOnlyByEnv, err = inv.readOnlyVariable(); err != nil {
-		return err
-	}
-	env, typed := flagsFromEnv(), inv.text(address)
-	saved, err := inv.chooseContext(typed, env)
-	if err != nil {
-		return err
-	}
-	if inv.hasContextFlag() {
-		env = inv.envForContext(env, saved)
-	} else if typed != "" && env["zookeeper"] != nil && !sameAddress(typed, env.text("zookeeper")) {
-		maps.DeleteFunc(env, func(flag string, _ contexts.Values) bool { return slices.Contains(clusterNamingFlags, flag) })
-	}
-	if err := inv.fillFlags(address, env, envVarName); err != nil {
-		return err
-	}
-	propertiesGiven := inv.has("properties")
-	if err := inv.fillFlags(address, saved, func(string) string { return "context " + inv.context.name }); err != nil {
-		return err
-	}
-	if err := inv.checkProperties(address, !propertiesGiven); err != nil || address != "zookeeper" {
-		return err
-	}
-	return inv.addAddressFromSettings()
+// onCommandLine reports whether a flag was given on the command line rather than by another source.
+func (inv *invocation) onCommandLine(name string) bool {
+	return inv.has(name) && inv.flagOrigins[name] == ""
 }
 
 // hasContextFlag reports whether the command line itself chooses a context.
@@ -85,187 +56,309 @@ func (inv *invocation) hasContextFlag() bool {
 	return inv.has("context") && inv.text("context") != contexts.None
 }
 
-// addressFlag is the flag with the address of the live cluster that the command is about. It is empty if
-// the command needs no defaults: it reads a file, or it is the lab and copies nothing.
+// addDefaults fills in the connection flags that the command line leaves out.
+func (inv *invocation) addDefaults() error {
+	// A lab writes to its --zookeeper, so no variable or context may affect that connection.
+	if commandName(inv.command) == "lab" && inv.has("zookeeper") {
+		return nil
+	}
+
+	if addressFlag := inv.addressFlag(); addressFlag != "" {
+		return inv.addDefaultsFor(addressFlag)
+	}
+	if inv.hasContextFlag() {
+		return inv.usageErrorf("pass only one of --context, --tree and --zookeeper-data")
+	}
+	return nil
+}
+
+// addressFlag returns the name of the flag for the address of the command's live cluster. That is
+// "fork" for the lab and "zookeeper" for other commands. It returns "" if there is no live cluster.
 func (inv *invocation) addressFlag() string {
-	switch all := inv.command.Flags(); {
-	case all.Lookup("context") == nil:
+	if !inv.accepts("context") {
 		return ""
-	case all.Lookup("fork") != nil:
+	}
+	if inv.accepts("fork") {
 		if inv.has("fork") || inv.hasContextFlag() {
 			return "fork"
 		}
 		return ""
-	case inv.has("tree"), inv.has("zookeeper-data"):
-		return ""
-	case commandName(inv.command) == "bundle" && inv.has("journal") && !inv.has("zookeeper") && !inv.hasContextFlag(): // the journal has the tree
+	}
+
+	bundlesJournal := commandName(inv.command) == "bundle" && inv.has("journal")
+	treeFromJournal := bundlesJournal && !inv.has("zookeeper") && !inv.hasContextFlag()
+	if inv.hasAny("tree", "zookeeper-data") || treeFromJournal {
 		return ""
 	}
 	return "zookeeper"
 }
 
-// chooseContext sets inv.context, and returns its flags. typed is the address on the command line, if any.
-func (inv *invocation) chooseContext(typed string, env flagLayer) (flagLayer, error) {
-	name := cmp.Or(inv.text("context"), os.Getenv(envVarName("context")))
+// addDefaultsFor is addDefaults for a live cluster whose address belongs in the flag addressFlag.
+func (inv *invocation) addDefaultsFor(addressFlag string) error {
+	inv.warnUnknownVariables()
+	var err error
+	if inv.readOnlyByEnv, err = inv.readOnlyVariable(); err != nil {
+		return err
+	}
+
+	explicitAddress := inv.text(addressFlag)
+	fromEnv := flagsFromEnv()
+	fromContext, err := inv.chooseContext(explicitAddress, fromEnv)
+	if err != nil {
+		return err
+	}
+
+	// If the command line names another cluster than the environment does, the command line wins.
+	if inv.hasContextFlag() {
+		fromEnv = inv.envForContext(fromEnv, fromContext)
+	} else if explicitAddress != "" && fromEnv.hasOtherAddress(explicitAddress) {
+		for _, flag := range clusterNamingFlags {
+			delete(fromEnv, flag)
+		}
+	}
+
+	if err := inv.fillFlags(addressFlag, fromEnv, envVarName); err != nil {
+		return err
+	}
+	propertiesFromContext := !inv.has("properties")
+	contextOrigin := func(string) string { return "context " + inv.context.name }
+	if err := inv.fillFlags(addressFlag, fromContext, contextOrigin); err != nil {
+		return err
+	}
+
+	if err := inv.checkProperties(addressFlag, propertiesFromContext); err != nil {
+		return err
+	}
+	if addressFlag != "zookeeper" {
+		return nil
+	}
+	return inv.addAddressFromSettings()
+}
+
+// chooseContext decides whether the context in --context or KSTATE_CONTEXT applies. If so, it sets
+// inv.context and returns the context's flags. explicitAddress is the address on the command line,
+// or "".
+func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) (flagLayer, error) {
+	variable := envVarName("context")
+	name := cmp.Or(inv.text("context"), os.Getenv(variable))
 	if name == "" || name == contexts.None {
 		return nil, nil
 	}
-	c, saved, err := loadContext(name)
+	chosenByEnv := !inv.has("context")
+
+	c, savedFlags, err := loadContext(name)
+	if err != nil && chosenByEnv {
+		return nil, fmt.Errorf("%s: %w", variable, err)
+	}
 	if err != nil {
-		if !inv.has("context") {
-			err = fmt.Errorf("%s: %w", envVarName("context"), err)
-		}
 		return nil, err
 	}
-	at := saved.text("zookeeper")
-	elsewhere := typed != "" && !sameAddress(typed, at)
+
+	savedAddress := savedFlags.text("zookeeper")
+	atOtherAddress := explicitAddress != "" && !sameAddress(explicitAddress, savedAddress)
 	switch {
-	case elsewhere && !inv.has("context"):
-		inv.notify(fmt.Sprintf("context %s from %s is not used, because it has another address", name, envVarName("context")))
-		if c.readOnly { // this may be the same cluster under another name
+	case atOtherAddress && chosenByEnv:
+		inv.notify(fmt.Sprintf("context %s from %s is not used, because it has another address", name, variable))
+		if c.readOnly { // the address may still lead to the same cluster
 			inv.readOnlyContext = name
 		}
 		return nil, nil
-	case elsewhere && c.clusterID == "":
+	case atOtherAddress && c.clusterID == "":
 		return nil, inv.usageErrorf("context %s does not know its cluster's id, so it cannot be used at another address. To learn it: kstate context test %[1]s", name)
-	case typed == "" && !inv.has("context") && env["zookeeper"] != nil && !sameAddress(env.text("zookeeper"), at):
-		return nil, inv.usageErrorf("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper", envVarName("context"), envVarName("zookeeper"))
+	case explicitAddress == "" && chosenByEnv && fromEnv.hasOtherAddress(savedAddress):
+		return nil, inv.usageErrorf("which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper",
+			variable, envVarName("zookeeper"))
 	}
+
 	inv.useContext(c)
-	return saved, nil
+	return savedFlags, nil
 }
 
-// envForContext is the environment, or nothing if that names another cluster than --context does: then
-// its login is for that cluster, too.
-func (inv *invocation) envForContext(env, saved flagLayer) flagLayer {
+// envForContext returns the environment's flags, or nil if they name another cluster than --context
+// does. The environment's credentials are then meant for that other cluster too.
+func (inv *invocation) envForContext(fromEnv, fromContext flagLayer) flagLayer {
 	for _, flag := range clusterNamingFlags {
-		same := env.text(flag) == saved.text(flag) || flag == "zookeeper" && sameAddress(env.text(flag), saved.text(flag))
-		if env[flag] != nil && !same {
+		if fromEnv[flag] == nil {
+			continue
+		}
+
+		envValue, contextValue := fromEnv.text(flag), fromContext.text(flag)
+		same := envValue == contextValue || (flag == "zookeeper" && sameAddress(envValue, contextValue))
+		if !same {
 			inv.notify(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", envVarName(flag), inv.context.name))
 			return nil
 		}
 	}
-	return env
+	return fromEnv
 }
 
-// sharesServer reports whether two addresses of ZooKeeper have a server in common, and the same chroot.
-func sharesServer(a, b string) bool {
-	x, errX := zkwatch.ParseServers(trimServerComma(a))
-	y, errY := zkwatch.ParseServers(trimServerComma(b))
-	return errX == nil && errY == nil && x.Chroot == y.Chroot && slices.ContainsFunc(x.Servers, func(s string) bool { return slices.Contains(y.Servers, s) })
-}
-
-// sameAddress reports whether two addresses of ZooKeeper have the same servers and chroot.
-func sameAddress(a, b string) bool {
-	x, errX := zkwatch.ParseServers(trimServerComma(a))
-	y, errY := zkwatch.ParseServers(trimServerComma(b))
-	slices.Sort(x.Servers)
-	slices.Sort(y.Servers)
-	return errX == nil && errY == nil && x.String() == y.String()
-}
-
-// fillFlags gives their values to the flags of this command that have none yet. origin names where a value is from.
-func (inv *invocation) fillFlags(address string, from flagLayer, origin func(flag string) string) error {
-	for _, flag := range slices.Sorted(maps.Keys(from)) {
-		name := flag
-		if flag == "zookeeper" {
-			name = address
+// fillFlags copies a layer's values to the command's flags that no earlier source has set. The
+// layer's "zookeeper" goes into addressFlag. origin names the source of a value, for messages.
+func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin func(flag string) string) error {
+	for _, layerName := range slices.Sorted(maps.Keys(layer)) {
+		name := layerName
+		if layerName == "zookeeper" {
+			name = addressFlag
 		}
-		f := inv.command.Flags().Lookup(name)
-		if f == nil || inv.has(name) || inv.flagOrigins[name] != "" {
+
+		// A boolean flag that an earlier source has turned off has an origin, but no value.
+		flag := inv.command.Flags().Lookup(name)
+		if flag == nil || inv.has(name) || inv.flagOrigins[name] != "" {
 			continue
 		}
-		values, err := parseFlagValues(f, from[flag])
+
+		values, err := parseFlagValues(flag, layer[layerName])
 		if err != nil {
-			return inv.usageErrorf("%s: --%s %v", origin(flag), flag, err)
+			return inv.usageErrorf("%s: --%s %v", origin(layerName), layerName, err)
 		}
-		inv.flagValues[name], inv.flagOrigins[name] = values, origin(flag)
+		inv.flagValues[name] = values
+		inv.flagOrigins[name] = origin(layerName)
 	}
 	return nil
 }
 
-// parseFlagValues are the values as they would be on a command line: a switch that is off has none.
+// parseFlagValues validates values from a layer, and returns them as the parser would have stored
+// them. A boolean flag that is false has no value. f itself is not changed.
 func parseFlagValues(f *pflag.Flag, values contexts.Values) ([]string, error) {
-	v := *f.Value.(*flagValue)
-	if v.values = nil; len(values) > 1 && !v.repeatable {
+	scratch := *valueOf(f)
+	scratch.values = nil
+	if len(values) > 1 && !scratch.repeatable {
 		return nil, errors.New("takes only one value")
 	}
+
 	for _, text := range values {
-		if v.placeholder == boolKind {
+		if scratch.placeholder == boolKind {
 			on, err := strconv.ParseBool(text)
 			if err != nil {
 				return nil, errors.New("must be true or false")
-			} else if !on {
+			}
+			if !on {
 				continue
 			}
 			text = "true"
 		}
-		if err := v.Set(text); err != nil {
+		if err := scratch.Set(text); err != nil {
 			return nil, err
 		}
 	}
-	return v.values, nil
+	return scratch.values, nil
 }
 
-// checkProperties refuses to guess if zookeeper.connect names one cluster, and a variable or a context
-// another. A cluster may have several addresses: the operator says so by typing one, or by saving it
-// with the file. ofContext tells that --properties, if there is one, is the context's own.
-func (inv *invocation) checkProperties(address string, ofContext bool) error {
-	if !inv.has(address) || inv.onCommandLine(address) && inv.flagOrigins["properties"] == "" {
+// checkProperties compares the address in use with zookeeper.connect in the broker settings. If
+// they may be different clusters, it warns or returns an error rather than guess.
+//
+// One cluster can have several addresses. The operator confirms that by passing the address on the
+// command line, or by saving it in a context together with the file. propertiesFromContext is true
+// unless --properties came from the command line or the environment.
+func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext bool) error {
+	nothingImplicit := inv.onCommandLine(addressFlag) && inv.flagOrigins["properties"] == ""
+	if !inv.has(addressFlag) || nothingImplicit {
 		return nil
 	}
-	b, _, err := connectionSettings(inv)
-	connect, _ := b.Resolved(config.ZooKeeperConnect) // an address that is not in use need not be resolved
-	setting, _ := b.Lookup(config.ZooKeeperConnect)
-	at := inv.text(address)
-	if _, invalid := zkwatch.ParseServers(trimServerComma(connect)); err != nil || invalid != nil || sameAddress(connect, at) { // an invalid one may hold a password
+
+	broker, _, err := connectionSettings(inv)
+	if err != nil {
 		return err
 	}
+
+	// zookeeper.connect is not in use, so it may be unresolvable or invalid. An invalid one must
+	// not be printed, because it may contain a password.
+	connect, _ := broker.Resolved(config.ZooKeeperConnect)
+	if _, err := zkwatch.ParseServers(trimServerComma(connect)); err != nil {
+		return nil
+	}
+
+	address := inv.text(addressFlag)
+	unchangedSinceSaved := sameAddress(connect, inv.context.connect)
+	if sameAddress(connect, address) || unchangedSinceSaved {
+		return nil
+	}
+
+	setting, _ := broker.Lookup(config.ZooKeeperConnect)
 	switch {
-	case sameAddress(connect, inv.context.connect):
-	case ofContext && setting.Source != config.OverrideSource:
-		inv.notify(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace", inv.context.name, at, inv.text("properties"), connect))
-	case sharesServer(connect, at):
-	case inv.onCommandLine(address):
-		inv.notify(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s", inv.flagOrigins["properties"], at, connect))
+	case propertiesFromContext && setting.Source != config.OverrideSource:
+		inv.notify(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace",
+			inv.context.name, address, inv.text("properties"), connect))
+	case sharesServer(connect, address):
+		// A common server proves that it is the same cluster.
+	case inv.onCommandLine(addressFlag):
+		inv.notify(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s",
+			inv.flagOrigins["properties"], address, connect))
 	default:
 		return inv.usageErrorf("which cluster? zookeeper.connect in %s and %s have different addresses: %s and %s. If they are the same cluster, add --%s %[4]s",
-			setting.Source, inv.flagOrigins[address], connect, at, address)
+			setting.Source, inv.flagOrigins[addressFlag], connect, address, addressFlag)
 	}
 	return nil
 }
 
-// onCommandLine reports whether a flag is on the command line itself.
-func (inv *invocation) onCommandLine(name string) bool {
-	return inv.has(name) && inv.flagOrigins[name] == ""
+// hasOtherAddress reports whether the layer has a ZooKeeper address that differs from address.
+func (l flagLayer) hasOtherAddress(address string) bool {
+	return l["zookeeper"] != nil && !sameAddress(l.text("zookeeper"), address)
 }
 
-// withOrigins adds to an error where the flags are from that the operator has not typed, and which to change.
+// sameAddress reports whether two ZooKeeper addresses have the same servers and the same chroot.
+func sameAddress(a, b string) bool {
+	x, errX := zkwatch.ParseServers(trimServerComma(a))
+	y, errY := zkwatch.ParseServers(trimServerComma(b))
+	if errX != nil || errY != nil {
+		return false
+	}
+
+	slices.Sort(x.Servers)
+	slices.Sort(y.Servers)
+	return x.String() == y.String()
+}
+
+// sharesServer reports whether two ZooKeeper addresses have a server in common and the same chroot.
+func sharesServer(a, b string) bool {
+	x, errX := zkwatch.ParseServers(trimServerComma(a))
+	y, errY := zkwatch.ParseServers(trimServerComma(b))
+	if errX != nil || errY != nil || x.Chroot != y.Chroot {
+		return false
+	}
+	return slices.ContainsFunc(x.Servers, func(server string) bool { return slices.Contains(y.Servers, server) })
+}
+
+// withOrigins adds a note to err about the connection flags that weren't on the command line, and
+// about what to change. Otherwise the operator might not know that a variable or context was used.
 func (inv *invocation) withOrigins(err error) error {
-	if _, noted := errors.AsType[*notedError](err); noted {
+	if err == nil || hasType[*notedError](err) {
 		return err
 	}
-	if _, wrong := errors.AsType[*zkwatch.WrongClusterError](err); wrong {
-		return &notedError{err, fmt.Sprintf("context %s is for another cluster: check the address, or save it again with --replace", inv.context.name)}
+	if hasType[*zkwatch.WrongClusterError](err) {
+		note := fmt.Sprintf("context %s is for another cluster: check the address, or save it again with --replace", inv.context.name)
+		return &notedError{error: err, note: note}
 	}
-	byOrigin := map[string][]string{}
+
+	var notes []string
+	if origins := inv.describeOrigins(); origins != "" {
+		notes = append(notes, "with "+origins)
+	}
+	if hasType[*zkwatch.LoginError](err) && inv.hasJAAS() {
+		notes = append(notes, "most clusters can be read without authentication: --jaas "+noJAAS)
+	}
+	if len(notes) == 0 {
+		return err
+	}
+	return &notedError{error: err, note: strings.Join(notes, "; ")}
+}
+
+// describeOrigins lists the flags from other sources than the command line, as in
+// "--jaas from KSTATE_JAAS; --properties, --zookeeper from context prod". It returns "" if there are none.
+func (inv *invocation) describeOrigins() string {
+	flagsByOrigin := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(inv.flagOrigins)) {
-		if inv.has(name) && (name != "zookeeper" || !inv.addressInSettings) { // that is what --properties is for
-			byOrigin[inv.flagOrigins[name]] = append(byOrigin[inv.flagOrigins[name]], "--"+name)
+		// An address from --properties is no surprise, because that is what the flag is for.
+		fromProperties := name == "zookeeper" && inv.addressInSettings
+		if inv.has(name) && !fromProperties {
+			origin := inv.flagOrigins[name]
+			flagsByOrigin[origin] = append(flagsByOrigin[origin], "--"+name)
 		}
 	}
+
 	var parts []string
-	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
-		parts = append(parts, strings.Join(byOrigin[origin], ", ")+" from "+origin)
+	for _, origin := range slices.Sorted(maps.Keys(flagsByOrigin)) {
+		parts = append(parts, strings.Join(flagsByOrigin[origin], ", ")+" from "+origin)
 	}
-	if len(parts) > 0 {
-		parts[0] = "with " + parts[0]
-	}
-	if _, login := errors.AsType[*zkwatch.LoginError](err); login && inv.hasJAAS() {
-		parts = append(parts, "most clusters can be read without authentication: --jaas "+noJAAS)
-	}
-	if err == nil || len(parts) == 0 {
-		return err
-	}
-	return &notedError{err, strings.Join(parts, "; ")}
+	return strings.Join(parts, "; ")
 }
