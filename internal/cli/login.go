@@ -15,38 +15,45 @@ import (
 	"kstate/zkwatch"
 )
 
-// noJAAS is the value of --jaas that keeps the file in KAFKA_OPTS from being used.
+// This file finds the credentials for ZooKeeper. SASL credentials come from a JAAS file, which
+// --jaas names or, as for Kafka's own tools, KAFKA_OPTS. Digest credentials come from
+// --zookeeper-digest. zookeeper_tls.go handles certificates.
+
+// noJAAS is the value of --jaas that disables the file in KAFKA_OPTS.
 const noJAAS = "none"
 
-// loginFlags say as whom to log in, apart from a certificate.
+// loginFlags returns the flags for credentials other than certificates.
 func loginFlags() flags {
 	jaasFlag := fileFlag("jaas", "FILE", "JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
 		"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)")
-	jaasFlag[0].Value.(*flagValue).nonPathWords = []string{noJAAS}
-	return slices.Concat(jaasFlag,
-		stringFlag("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
-			"file, which is safer because other users can see command lines"))
+	valueOf(jaasFlag[0]).nonPathWords = []string{noJAAS}
+
+	digestFlag := stringFlag("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
+		"file, which is safer because other users can see command lines")
+	return slices.Concat(jaasFlag, digestFlag)
 }
 
-// connectionFileCache caches the connection settings that an invocation has read from files. Each file is
-// read only once, because it may be a pipe.
+// A connectionFileCache holds the connection settings that an invocation has read from files. Each
+// file is read only once, because it may be a pipe.
 type connectionFileCache struct {
-	properties map[string][]config.Process // by the name of the file
-	java       *security.Java
-	client     *security.Channel // of --command-config
+	properties map[string][]config.Process // by file name
+	java       *security.Java              // see invocation.java
+	client     *security.Channel           // from --command-config
 }
 
+// systemProperties returns the Java system properties (-Dname=value) in KAFKA_OPTS.
 func systemProperties() jaas.Properties { return jaas.ParseOptions(os.Getenv("KAFKA_OPTS")) }
 
-// java is what Kafka's tools would get from KAFKA_OPTS, with the file of --jaas.
+// java returns the security settings that Kafka's tools would get from their JVM: the system
+// properties in KAFKA_OPTS and the JAAS file. --jaas takes precedence over the file in KAFKA_OPTS.
 func (inv *invocation) java() security.Java {
 	if inv.fileCache.java == nil {
 		properties := systemProperties()
-		name := cmp.Or(inv.text("jaas"), properties.FileName())
-		if name == noJAAS {
-			name = ""
+		jaasFile := cmp.Or(inv.text("jaas"), properties.FileName())
+		if jaasFile == noJAAS {
+			jaasFile = ""
 		}
-		java := security.NewJava(properties, name)
+		java := security.NewJava(properties, jaasFile)
 		inv.fileCache.java = &java
 	}
 	return *inv.fileCache.java
@@ -55,22 +62,25 @@ func (inv *invocation) java() security.Java {
 // hasJAAS reports whether --jaas names a file.
 func (inv *invocation) hasJAAS() bool { return inv.has("jaas") && inv.text("jaas") != noJAAS }
 
-// addLogin sets the logins to ZooKeeper. One that nobody has asked for by a flag may fail, because most
-// clusters let everybody read.
+// addLogin adds the digest and SASL credentials to opt. Without --jaas, a failure of SASL is only a
+// warning, because most clusters let anybody read.
 func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	if opt.Digest, err = readDigest(inv); err != nil {
 		return err
 	}
+
 	opt.SASLOptional = !inv.has("jaas")
 	if opt.SASLOptional && systemProperties().Off("zookeeper.sasl.client") {
 		return nil
 	}
-	var once sync.Once // a command may connect several times
+
+	var warnOnce sync.Once // a command may connect several times
 	opt.OnAnonymous = func(why error) {
-		once.Do(func() {
+		warnOnce.Do(func() {
 			inv.notify(fmt.Sprintf("%v. Continuing without SASL authentication. To skip it: --jaas none", why))
 		})
 	}
+
 	opt.SASL, err = inv.java().ZooKeeperLogin()
 	if err != nil && opt.SASLOptional {
 		opt.OnAnonymous(fmt.Errorf("KAFKA_OPTS: %w", err))
@@ -79,24 +89,30 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	if err != nil {
 		return fmt.Errorf("--jaas: %w", err)
 	}
-	if opt.SASL == nil && inv.hasJAAS() && !queriesBrokers(inv) && commandName(inv.command) != "control" { // those may need it for the brokers
+
+	// A file without credentials for ZooKeeper is probably a mistake, unless the command may need
+	// it to log in to brokers.
+	if opt.SASL == nil && inv.hasJAAS() && !queriesBrokers(inv) && commandName(inv.command) != "control" {
 		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
 	}
 	return nil
 }
 
-// readDigest reads the ZooKeeper password. With @FILE, it doesn't appear on the command line.
+// readDigest returns USER:PASSWORD from --zookeeper-digest, or "" without that flag. The form @FILE
+// keeps the password off the command line.
 func readDigest(inv *invocation) (string, error) {
-	name, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
+	value, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
 	if !fromFile {
-		if inv.has("zookeeper-digest") && strings.Index(name, ":") < 1 {
+		hasUser := strings.Index(value, ":") >= 1
+		if inv.has("zookeeper-digest") && !hasUser {
 			return "", inv.usageErrorf("--zookeeper-digest must be USER:PASSWORD or @FILE")
 		}
-		return name, nil
+		return value, nil
 	}
-	text, err := userfile.ReadFile(name)
+
+	text, err := userfile.ReadFile(value)
 	if err != nil {
-		return "", fmt.Errorf("--zookeeper-digest: cannot read %s: %w", name, err)
+		return "", fmt.Errorf("--zookeeper-digest: cannot read %s: %w", value, err)
 	}
 	return strings.TrimSpace(text), nil
 }

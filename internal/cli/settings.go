@@ -12,7 +12,15 @@ import (
 	"kstate/internal/kafka/security"
 )
 
-// settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
+// This file reads broker settings from --properties and --override. They serve three purposes:
+//
+//   - brokerSettings supplies the configs that ZooKeeper doesn't store, for analyzing a cluster.
+//   - connectionSettings supplies the ZooKeeper address, and the TLS and SASL settings.
+//   - controllerSettings configures kstate's own controller.
+//
+// A nil *config.Broker is valid, and stands for no settings.
+
+// settingsFlags returns --properties and --override. Every command that analyzes a cluster has them.
 func settingsFlags() flags {
 	return slices.Concat(
 		fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
@@ -25,214 +33,254 @@ func overrideFlag() flags {
 	return repeated(stringFlag("override", "KEY=VALUE", "set a broker config, overriding --properties"))
 }
 
-// properties reads a properties file that a flag names. That of --properties may instead have the
-// variables of containers. There is at least one process.
-func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
-	if list, ok := inv.fileCache.properties[name]; ok {
-		return list, nil
+// brokerSettings returns the settings for analyzing a cluster, or nil without the flags. It warns
+// if --properties has none of the settings that matter.
+func brokerSettings(inv *invocation) (*config.Broker, error) {
+	broker, err := readSettings(inv)
+	if err != nil || !inv.has("properties") {
+		return broker, err
 	}
-	file, err := config.ParseProperties(inv.file(name))
-	list := []config.Process{{Values: file.Values}}
-	if err == nil && flag == "properties" {
-		list, err = file.Processes()
+
+	name := inv.text("properties")
+	fileValues := inv.fileCache.properties[name][0].Values // readSettings has cached the file
+	warning := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still unknown"
+	if !config.HasSettings(fileValues) {
+		// The file may have the settings in a format that kstate can't read.
+		inv.reportDoubt(warning + ". " + config.GiveSettings)
+	} else if !broker.Says() {
+		inv.notify(warning)
 	}
-	if err != nil {
-		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))
-	}
-	if inv.fileCache.properties == nil {
-		inv.fileCache.properties = map[string][]config.Process{}
-	}
-	inv.fileCache.properties[name] = list
-	for _, s := range file.Swallowed {
-		inv.notify(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two", flag, name, s.Name, s.Line))
-	}
-	for _, p := range list {
-		for _, key := range slices.Sorted(maps.Keys(p.Values)) {
-			meant := config.Meant(key)
-			if _, alsoThere := p.Values[meant]; meant != "" && !alsoThere {
-				inv.notify(fmt.Sprintf("--%s %s: %s is not a known setting, so it has no effect; did you mean %s?", flag, name, key, meant))
-			}
-		}
-	}
-	return list, nil
+	return broker, nil
 }
 
-// settingsIn reads the file that a flag names, and resolves its providers.
-func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
-	list, err := inv.properties(flag, name)
+// connectionSettings returns the settings with which a broker connects, and their TLS and SASL
+// part. They consist of --override and one file from --properties: the first that has
+// zookeeper.connect, or else the very first.
+func connectionSettings(inv *invocation) (*config.Broker, security.Settings, error) {
+	var broker *config.Broker
+	var origins []string
+	for _, name := range inv.flagValues["properties"] {
+		inFile, err := settingsIn(inv, "properties", name)
+		if err != nil {
+			return nil, security.Settings{}, err
+		}
+		_, hasAddress := inFile.Lookup(config.ZooKeeperConnect)
+		if hasAddress || broker == nil {
+			broker = inFile
+			origins = []string{name}
+		}
+		if hasAddress {
+			break
+		}
+	}
+
+	if inv.has("override") {
+		origins = append(origins, config.OverrideSource)
+	}
+	broker, err := addOverrides(inv, broker)
+
+	settings := broker.Security()
+	settings.Origin = strings.Join(origins, " or ")
+	settings.Java = inv.java()
+	return broker, settings, err
+}
+
+// controllerSettings returns the configuration for kstate control.
+func controllerSettings(inv *invocation) (*config.Controller, error) {
+	broker, err := readSettings(inv)
 	if err != nil {
 		return nil, err
 	}
+	settings, err := broker.Controller()
+	if err != nil {
+		return nil, inv.usageErrorf("%v", err)
+	}
+
+	if _, settings.Security, err = connectionSettings(inv); err != nil {
+		return nil, err
+	}
+	if settings.Engine.Fix, err = readFixes(inv); err != nil {
+		return nil, err
+	}
+	if protocol := inv.text("inter-broker-protocol"); protocol != "" {
+		if err := settings.Set("inter.broker.protocol.version", protocol); err != nil {
+			return nil, inv.usageErrorf("--inter-broker-protocol: %v", err)
+		}
+	}
+	return settings, nil
+}
+
+// securitySettings returns the TLS and SASL settings in the file that a flag names.
+func securitySettings(inv *invocation, flag string) (security.Settings, error) {
+	name := inv.text(flag)
+	inFile, err := settingsIn(inv, flag, name)
+
+	settings := inFile.Security()
+	settings.Origin = name
+	settings.Java = inv.java()
+	return settings, err
+}
+
+// addAddressFromSettings sets --zookeeper to zookeeper.connect, unless it already has a value.
+func (inv *invocation) addAddressFromSettings() error {
+	if inv.has("zookeeper") {
+		return nil
+	}
+	broker, _, err := connectionSettings(inv)
+	if err != nil {
+		return err
+	}
+	connect, err := broker.Resolved(config.ZooKeeperConnect)
+	if err != nil {
+		return err
+	}
+
+	if connect != "" {
+		setting, _ := broker.Lookup(config.ZooKeeperConnect)
+		inv.flagValues["zookeeper"] = []string{trimServerComma(connect)}
+		inv.flagOrigins["zookeeper"] = setting.Source
+		inv.addressInSettings = true
+		return nil
+	}
+
+	// There is no address. Without --properties, it is up to the command to ask for one.
+	if !inv.has("properties") {
+		return nil
+	}
+	if broker.IsKRaft() {
+		return inv.usageErrorf("--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. "+
+			"kstate can't read a live cluster without ZooKeeper, but audit, why and state accept the output of kafka-topics --describe with --tree FILE. "+
+			"If the cluster is still migrating, pass --zookeeper", inv.text("properties"))
+	}
+	return inv.usageErrorf("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
+}
+
+// readSettings merges the files in --properties and then --override. Later values win.
+func readSettings(inv *invocation) (*config.Broker, error) {
+	var merged *config.Broker
+	for _, name := range inv.flagValues["properties"] {
+		inFile, err := settingsIn(inv, "properties", name)
+		if err != nil {
+			return nil, err
+		}
+		merged = inFile.Over(merged)
+	}
+	return withOverrides(inv, merged)
+}
+
+// settingsIn returns the settings in a file, with their config providers resolved. The file must
+// describe one broker. flag is the flag that names the file.
+func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
+	processes, err := inv.properties(flag, name)
+	if err != nil {
+		return nil, err
+	}
+
 	origin := "--" + flag + " " + name
-	broker, err := config.OneBroker(list)
+	broker, err := config.OneBroker(processes)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", origin, err)
 	}
 	return config.OfFile(origin, broker.Values), nil
 }
 
-// securitySettings are those for TLS and SASL in the file that a flag names.
-func securitySettings(inv *invocation, flag string) (security.Settings, error) {
-	b, err := settingsIn(inv, flag, inv.text(flag))
-	s := b.Security()
-	s.Origin, s.Java = inv.text(flag), inv.java()
-	return s, err
-}
+// properties reads and caches a properties file that flag names. It returns the settings of at
+// least one process. There can be several only for --properties, whose file may instead list the
+// environment variables of containers.
+func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
+	if processes, ok := inv.fileCache.properties[name]; ok {
+		return processes, nil
+	}
 
-// connectionSettings are those by which a broker connects: --override, and the first file of --properties
-// that has zookeeper.connect, or else the first. b may be nil.
-func connectionSettings(inv *invocation) (b *config.Broker, s security.Settings, err error) {
-	var origins []string
-	for _, name := range inv.flagValues["properties"] {
-		file, err := settingsIn(inv, "properties", name)
-		if err != nil {
-			return nil, s, err
-		}
-		_, connects := file.Lookup(config.ZooKeeperConnect)
-		if connects || b == nil {
-			b, origins = file, []string{name}
-		}
-		if connects {
-			break
-		}
+	file, err := config.ParseProperties(inv.file(name))
+	processes := []config.Process{{Values: file.Values}}
+	if err == nil && flag == "properties" {
+		processes, err = file.Processes()
 	}
-	if inv.has("override") {
-		origins = append(origins, config.OverrideSource)
-	}
-	b, err = addOverrides(inv, b)
-	s = b.Security()
-	s.Origin, s.Java = strings.Join(origins, " or "), inv.java()
-	return b, s, err
-}
-
-// addAddressFromSettings takes ZooKeeper's address from the settings, if nothing else has given one.
-func (inv *invocation) addAddressFromSettings() error {
-	if inv.has("zookeeper") {
-		return nil
-	}
-	b, _, err := connectionSettings(inv)
 	if err != nil {
-		return err
+		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))
 	}
-	connect, err := b.Resolved(config.ZooKeeperConnect)
-	switch from, _ := b.Lookup(config.ZooKeeperConnect); {
-	case err != nil:
-		return err
-	case connect != "":
-		inv.flagValues["zookeeper"], inv.flagOrigins["zookeeper"] = []string{trimServerComma(connect)}, from.Source
-		inv.addressInSettings = true
-	case inv.has("properties") && b.IsKRaft():
-		return inv.usageErrorf("--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. "+
-			"kstate can't read a live cluster without ZooKeeper, but audit, why and state accept the output of kafka-topics --describe with --tree FILE. "+
-			"If the cluster is still migrating, pass --zookeeper", inv.text("properties"))
-	case inv.has("properties"):
-		return inv.usageErrorf("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
+
+	if inv.fileCache.properties == nil {
+		inv.fileCache.properties = map[string][]config.Process{}
 	}
-	return nil
+	inv.fileCache.properties[name] = processes
+
+	for _, setting := range file.Swallowed {
+		inv.notify(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two",
+			flag, name, setting.Name, setting.Line))
+	}
+	for _, process := range processes {
+		inv.warnMisspelledSettings(flag, name, process)
+	}
+	return processes, nil
 }
 
-// brokerSettings reads --properties and --override for a command that judges a cluster. It is nil
-// without these flags.
-func brokerSettings(inv *invocation) (*config.Broker, error) {
-	b, err := readSettings(inv)
-	if err != nil || !inv.has("properties") {
-		return b, err
-	}
-	name := inv.text("properties")
-	text := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still unknown"
-	if !config.HasSettings(inv.fileCache.properties[name][0].Values) { // it may have them in a form that kstate does not read
-		inv.reportDoubt(text + ". " + config.GiveSettings)
-	} else if !b.Says() {
-		inv.notify(text)
-	}
-	return b, nil
-}
-
-// readSettings reads --properties, and then --override, which wins.
-func readSettings(inv *invocation) (b *config.Broker, err error) {
-	for _, name := range inv.flagValues["properties"] {
-		inFile, err := settingsIn(inv, "properties", name)
-		if err != nil {
-			return nil, err
+// warnMisspelledSettings warns about each key that resembles a setting that the process lacks.
+func (inv *invocation) warnMisspelledSettings(flag, name string, process config.Process) {
+	for _, key := range slices.Sorted(maps.Keys(process.Values)) {
+		corrected := config.Meant(key)
+		if _, alsoSet := process.Values[corrected]; corrected != "" && !alsoSet {
+			inv.notify(fmt.Sprintf("--%s %s: %s is not a known setting, so it has no effect; did you mean %s?", flag, name, key, corrected))
 		}
-		b = inFile.Over(b)
 	}
-	return withOverrides(inv, b)
 }
 
-// withOverrides adds --override to settings, which may be nil, and checks them all.
-func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
-	b, err := addOverrides(inv, b)
+// withOverrides is like addOverrides, but also validates all the resulting settings.
+func withOverrides(inv *invocation, broker *config.Broker) (*config.Broker, error) {
+	broker, err := addOverrides(inv, broker)
 	if err != nil {
 		return nil, err
 	}
-	if err := b.Check(); err != nil {
+	if err := broker.Check(); err != nil {
 		return nil, inv.usageErrorf("%v", err)
 	}
-	return b, nil
+	return broker, nil
 }
 
-// warnUnknownOverrides only warns, because a plugin may have such a setting.
+// addOverrides returns the broker's settings with --override applied.
+func addOverrides(inv *invocation, broker *config.Broker) (*config.Broker, error) {
+	for _, override := range inv.flagValues["override"] {
+		key, value, isPair := strings.Cut(override, "=")
+		key = strings.TrimSpace(key)
+		if !isPair || key == "" {
+			// A password may follow a colon or a space, so the error repeats only what precedes them.
+			firstWord, _, _ := strings.Cut(strings.ReplaceAll(key, ":", " "), " ")
+			return nil, inv.usageErrorf("--override %s...: must be KEY=VALUE", firstWord)
+		}
+		broker = broker.With(config.OverrideSource, key, value)
+	}
+	return broker, nil
+}
+
+// warnUnknownOverrides warns about keys in --override that Kafka doesn't know. They aren't errors,
+// because they may belong to a plugin.
 func (inv *invocation) warnUnknownOverrides() {
-	for _, o := range inv.flagValues["override"] {
-		key, _, isPair := strings.Cut(o, "=")
-		if key = strings.TrimSpace(key); !isPair || key == "" || config.Knows(key) || strings.ContainsAny(key, ": ") { // the last may hold a password
+	for _, override := range inv.flagValues["override"] {
+		key, _, isPair := strings.Cut(override, "=")
+		key = strings.TrimSpace(key)
+		mayHoldPassword := strings.ContainsAny(key, ": ")
+		if !isPair || key == "" || config.Knows(key) || mayHoldPassword {
 			continue
 		}
+
 		text := "--override " + key + ": not a known broker setting, so it has no effect"
-		if meant := config.Meant(key); meant != "" {
-			text += "; did you mean " + meant + "?"
+		if corrected := config.Meant(key); corrected != "" {
+			text += "; did you mean " + corrected + "?"
 		}
 		inv.notify(text)
 	}
 }
 
-func addOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
-	for _, o := range inv.flagValues["override"] {
-		k, v, ok := strings.Cut(o, "=")
-		if k = strings.TrimSpace(k); !ok || k == "" { // don't repeat the text, because it may contain a password
-			k, _, _ = strings.Cut(strings.ReplaceAll(k, ":", " "), " ")
-			return nil, inv.usageErrorf("--override %s...: must be KEY=VALUE", k)
-		}
-		b = b.With(config.OverrideSource, k, v)
-	}
-	return b, nil
-}
-
-// controllerSettings reads the same flags for a controller of kstate's.
-func controllerSettings(inv *invocation) (*config.Controller, error) {
-	b, err := readSettings(inv)
-	if err != nil {
-		return nil, err
-	}
-	s, err := b.Controller()
-	if err != nil {
-		return nil, inv.usageErrorf("%v", err)
-	}
-	if _, s.Security, err = connectionSettings(inv); err != nil {
-		return nil, err
-	}
-	if s.Engine.Fix, err = readFixes(inv); err != nil {
-		return nil, err
-	}
-	if v := inv.text("inter-broker-protocol"); v != "" {
-		if err := s.Set("inter.broker.protocol.version", v); err != nil {
-			return nil, inv.usageErrorf("--inter-broker-protocol: %v", err)
-		}
-	}
-	return s, nil
-}
-
-// fixFlag says which known bugs of Kafka's controller to fix.
+// fixFlag returns the flag that selects which known bugs of Kafka's controller to fix. readFixes reads it.
 func fixFlag() flags {
 	return stringFlag("fix", "NAME[,NAME]", "fix these known bugs in Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
 }
 
-// readFixes reads --fix.
 func readFixes(inv *invocation) (engine.Fixes, error) {
-	m, err := engine.ParseFixes(inv.text("fix"))
+	fixes, err := engine.ParseFixes(inv.text("fix"))
 	if err != nil {
-		return m, inv.usageErrorf("--fix %s: %v", inv.text("fix"), err)
+		return fixes, inv.usageErrorf("--fix %s: %v", inv.text("fix"), err)
 	}
-	return m, nil
+	return fixes, nil
 }

@@ -14,7 +14,10 @@ import (
 	"kstate/zkwatch"
 )
 
-// zookeeperTLSFlags say how to encrypt the connection to ZooKeeper.
+// The TLS settings for ZooKeeper come from the --zookeeper-tls-* flags, or else from zookeeper.ssl.*
+// settings. Those are read from --zk-tls-config-file or, without that flag, from --properties.
+
+// zookeeperTLSFlags returns the flags that say how to encrypt the connection to ZooKeeper.
 func zookeeperTLSFlags() flags {
 	return slices.Concat(
 		fileFlag("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: the settings in --properties)"),
@@ -25,24 +28,29 @@ func zookeeperTLSFlags() flags {
 		repeated(stringFlag("zookeeper-tls-server-name", "NAME", "verify server certificates against this name instead of the host name")))
 }
 
-// addTLS sets up TLS to these servers. Each part comes from its flag, or else from the settings.
+// addTLS sets up TLS to the servers in opt, if the flags or the settings turn it on.
 func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) error {
-	given, identity, err := storesInFlags(inv)
+	fromFlags, identity, err := certificatesInFlags(inv)
 	if err != nil {
 		return err
 	}
-	names := inv.flagValues["zookeeper-tls-server-name"]
-	asked := inv.has("zookeeper-tls") || given.RootCAs != nil || given.Certificates != nil || len(names) > 0
-	settings, on, err := tlsSettings(inv, servers, asked)
-	if err != nil || !on {
+
+	serverNames := inv.flagValues["zookeeper-tls-server-name"]
+	hasCertificates := fromFlags.RootCAs != nil || fromFlags.Certificates != nil
+	requestedByFlag := inv.has("zookeeper-tls") || hasCertificates || len(serverNames) > 0
+	settings, enabled, err := tlsSettings(inv, servers, requestedByFlag)
+	if err != nil || !enabled {
 		return err
 	}
-	if opt.TLS, opt.TLSIdentity, err = security.ZooKeeperTLS(settings, given); err != nil {
+
+	if opt.TLS, opt.TLSIdentity, err = security.ZooKeeperTLS(settings, fromFlags); err != nil {
 		return err
 	}
 	opt.TLSIdentity = cmp.Or(identity, opt.TLSIdentity)
-	if len(names) > 0 {
-		security.ExpectNames(opt.TLS, names)
+
+	// Choose the names against which the servers' certificates are verified.
+	if len(serverNames) > 0 {
+		security.ExpectNames(opt.TLS, serverNames)
 	} else {
 		hosts, _ := hostsAndPorts(servers)
 		security.ExpectOwnName(opt.TLS, hosts...)
@@ -50,36 +58,45 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 	return nil
 }
 
-// storesInFlags reads the certificates that flags name.
-func storesInFlags(inv *invocation) (given *tls.Config, identity string, err error) {
-	ca, cert, key := inv.text("zookeeper-tls-ca"), inv.text("zookeeper-tls-cert"), inv.text("zookeeper-tls-key")
-	if (cert == "") != (key == "") {
+// certificatesInFlags reads the PEM files that the flags name into a partial TLS configuration.
+// identity describes the client certificate, if there is one.
+func certificatesInFlags(inv *invocation) (partial *tls.Config, identity string, err error) {
+	caFile := inv.text("zookeeper-tls-ca")
+	certFile := inv.text("zookeeper-tls-cert")
+	keyFile := inv.text("zookeeper-tls-key")
+	if (certFile == "") != (keyFile == "") {
 		return nil, "", inv.usageErrorf("pass both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
 	}
-	data := map[string][]byte{}
+
+	// Several flags may name the same file. It is read only once, because it may be a pipe.
+	contents := map[string][]byte{}
 	for _, flag := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key"} {
-		if name := inv.text(flag); name != "" && data[name] == nil {
-			if data[name], err = userfile.ReadBytes(name); err != nil {
+		if name := inv.text(flag); name != "" && contents[name] == nil {
+			if contents[name], err = userfile.ReadBytes(name); err != nil {
 				return nil, "", fmt.Errorf("--%s: cannot read %s: %w", flag, name, err)
 			}
 		}
 	}
-	given = &tls.Config{}
-	if ca != "" {
-		if given.RootCAs, err = keystore.Trusted(data[ca], ""); err != nil {
-			return nil, "", fmt.Errorf("--zookeeper-tls-ca %s: %w", ca, explainMissingPassword(err))
+
+	const noPassword = ""
+	partial = &tls.Config{}
+	if caFile != "" {
+		if partial.RootCAs, err = keystore.Trusted(contents[caFile], noPassword); err != nil {
+			return nil, "", fmt.Errorf("--zookeeper-tls-ca %s: %w", caFile, explainMissingPassword(err))
 		}
 	}
-	if cert != "" {
-		if given.Certificates, err = keystore.PEMIdentities(data[cert], data[key], ""); err != nil {
-			return nil, "", fmt.Errorf("--zookeeper-tls-cert %s, --zookeeper-tls-key %s: %w", cert, key, explainMissingPassword(err))
+	if certFile != "" {
+		partial.Certificates, err = keystore.PEMIdentities(contents[certFile], contents[keyFile], noPassword)
+		if err != nil {
+			return nil, "", fmt.Errorf("--zookeeper-tls-cert %s, --zookeeper-tls-key %s: %w", certFile, keyFile, explainMissingPassword(err))
 		}
-		identity = security.DescribeCertificate(given.Certificates[0], cert)
+		identity = security.DescribeCertificate(partial.Certificates[0], certFile)
 	}
-	return given, identity, nil
+	return partial, identity, nil
 }
 
-// explainMissingPassword says where a password can be given, if a file needs one.
+// explainMissingPassword replaces the error for an encrypted file with one that says where its
+// password can be given. It returns other errors unchanged.
 func explainMissingPassword(err error) error {
 	if errors.Is(err, keystore.ErrKeyPassword) || errors.Is(err, keystore.ErrStorePassword) {
 		return errors.New("it needs a password. Name it and its password in a file for --zk-tls-config-file (zookeeper.ssl.keystore.*, zookeeper.ssl.truststore.*)")
@@ -87,47 +104,63 @@ func explainMissingPassword(err error) error {
 	return err
 }
 
-// tlsSettings finds the zookeeper.ssl.* settings, and decides whether TLS is on. asked tells that a flag wants it.
-func tlsSettings(inv *invocation, servers zkwatch.Address, asked bool) (s security.Settings, on bool, err error) {
+// tlsSettings returns the zookeeper.ssl.* settings, and whether TLS is enabled. requestedByFlag is
+// true if a flag asks for TLS, which enables it whatever the settings say.
+func tlsSettings(
+	inv *invocation, servers zkwatch.Address, requestedByFlag bool,
+) (settings security.Settings, enabled bool, err error) {
 	if name := inv.text("zk-tls-config-file"); name != "" {
-		if s, err = securitySettings(inv, "zk-tls-config-file"); err != nil {
-			return s, false, err
+		if settings, err = securitySettings(inv, "zk-tls-config-file"); err != nil {
+			return settings, false, err
 		}
-		on, given, err := s.WantZooKeeperTLS()
-		if !given && !asked {
-			return s, false, fmt.Errorf("--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or pass --zookeeper-tls", name, security.ZooKeeperTLSSwitch)
+		enabledInFile, switchIsSet, err := settings.WantZooKeeperTLS()
+		if !switchIsSet && !requestedByFlag {
+			return settings, false, fmt.Errorf("--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or pass --zookeeper-tls",
+				name, security.ZooKeeperTLSSwitch)
 		}
-		return s, on || asked, err
+		return settings, enabledInFile || requestedByFlag, err
 	}
-	b, s, err := connectionSettings(inv)
+
+	// Otherwise, connect as the broker in --properties does.
+	broker, settings, err := connectionSettings(inv)
 	if err != nil {
-		return s, false, err
+		return settings, false, err
 	}
-	if on, _, err = s.WantZooKeeperTLS(); err != nil {
-		return s, false, err
+	brokerUsesTLS, _, err := settings.WantZooKeeperTLS()
+	if err != nil {
+		return settings, false, err
 	}
-	switch connect, _ := b.Resolved(config.ZooKeeperConnect); {
-	case !on:
-		return security.Settings{}, asked, nil // what else they say is not in use, and may be wrong
-	case !asked && sharesNoPort(connect, servers): // ZooKeeper often has one port with TLS, and one without
-		inv.notify(fmt.Sprintf("connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls", s.Origin))
-		return s, false, nil
+	if !brokerUsesTLS {
+		// The broker doesn't use its other zookeeper.ssl.* settings, so they may be wrong.
+		return security.Settings{}, requestedByFlag, nil
 	}
-	return s, true, nil
+
+	// ZooKeeper often has one port with TLS and one without.
+	connect, _ := broker.Resolved(config.ZooKeeperConnect)
+	if !requestedByFlag && sharesNoPort(connect, servers) {
+		inv.notify(fmt.Sprintf("connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls", settings.Origin))
+		return settings, false, nil
+	}
+	return settings, true, nil
 }
 
-// sharesNoPort tells whether an address is valid, and has no port in common with the servers.
-func sharesNoPort(address string, servers zkwatch.Address) bool {
-	parsed, err := zkwatch.ParseServers(address)
-	_, theirs := hostsAndPorts(parsed)
-	_, ours := hostsAndPorts(servers)
-	return err == nil && !slices.ContainsFunc(ours, func(port int) bool { return slices.Contains(theirs, port) })
+// sharesNoPort reports whether connect is a valid address that has no port in common with servers.
+func sharesNoPort(connect string, servers zkwatch.Address) bool {
+	parsed, err := zkwatch.ParseServers(connect)
+	if err != nil {
+		return false
+	}
+
+	_, connectPorts := hostsAndPorts(parsed)
+	_, serverPorts := hostsAndPorts(servers)
+	return !slices.ContainsFunc(serverPorts, func(port int) bool { return slices.Contains(connectPorts, port) })
 }
 
-func hostsAndPorts(a zkwatch.Address) (hosts []string, ports []int) {
-	for _, server := range a.Servers {
+func hostsAndPorts(address zkwatch.Address) (hosts []string, ports []int) {
+	for _, server := range address.Servers {
 		host, port, _ := splitPort(server) // ParseServers has checked it
-		hosts, ports = append(hosts, host), append(ports, port)
+		hosts = append(hosts, host)
+		ports = append(ports, port)
 	}
 	return hosts, ports
 }
