@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"io"
 	"maps"
 	"os"
 	"slices"
@@ -13,33 +14,15 @@ import (
 	"kstate/internal/util/term"
 )
 
-func contextCommand() *cobra.Command {
-	list := withFlags(&cobra.Command{Use: "list", SuggestFor: []string{"get", "ls"}, Short: "List the saved contexts", RunE: handler(listContexts),
-		Long: "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same " +
-			"list."}, jsonFlags())
-	group := newGroup("context", "Save and manage named sets of connection flags",
-		list,
-		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show a context's settings", ValidArgsFunction: completeContexts, RunE: handler(showContext),
-			SuggestFor: []string{"describe"}, Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlags()),
-		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: handler(saveContext),
-			Long: `kstate connects first and records the cluster id. If a different cluster later appears at the same address, kstate refuses to use it. A context stores file paths, never passwords. Only flags on this command line are saved.
+// This file has the subcommands of kstate context. The two that connect to a cluster, save and
+// test, are implemented in context_save.go.
 
-To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help connection.`,
-			Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
-  kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`},
-			connectionFlags(),
-			boolFlag("read-only", "forbid all changes to this cluster"),
-			boolFlag("read-write", "with --replace, make a read-only context writable"),
-			boolFlag("replace", "overwrite an existing context, including its flags and cluster id; a read-only context stays read-only"),
-			boolFlag("offline", "save without connecting; run kstate context test later to record the cluster id")),
-		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test a context's connection and authentication", ValidArgsFunction: completeContexts, RunE: handler(testContext),
-			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper and also queries the brokers if the context enables broker queries. The cluster is not changed. kstate saves the cluster id if the context does not have one yet.`,
-			Annotations: exitCodeHelp{
-				exitOK:      "the connection works",
-				exitError:   "the cluster id doesn't match, or the context is invalid",
-				exitUnknown: "the connection failed, or permission was denied",
-			}.annotations()}),
-		withFlags(&cobra.Command{Use: "delete NAME", Short: "Delete a context", ValidArgsFunction: completeContexts, RunE: handler(deleteContext)}))
+func contextCommand() *cobra.Command {
+	list := contextListCommand()
+	group := newGroup("context", "Save and manage named sets of connection flags",
+		list, contextShowCommand(), contextSaveCommand(), contextTestCommand(), contextDeleteCommand())
+
+	// Unlike other groups, this one has a default subcommand.
 	group.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			return unknownCommandError(c, args)
@@ -49,15 +32,50 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 	return withFlags(group, jsonFlags())
 }
 
-// contextName is the argument. If it is optional, KSTATE_CONTEXT stands in.
-func contextName(inv *invocation, optional bool) (string, error) {
-	if name := os.Getenv(envVarName("context")); len(inv.args) == 0 && optional && name != "" {
-		return name, nil
-	}
+func contextListCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:        "list",
+		SuggestFor: []string{"get", "ls"},
+		Short:      "List the saved contexts",
+		Long:       "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same list.",
+		RunE:       handler(listContexts),
+	}, jsonFlags())
+}
+
+func contextShowCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:               "show [NAME]",
+		SuggestFor:        []string{"describe"},
+		ValidArgsFunction: completeContexts,
+		Short:             "Show a context's settings",
+		Long:              "NAME defaults to the value of KSTATE_CONTEXT.",
+		RunE:              handler(showContext),
+	}, jsonFlags())
+}
+
+func contextDeleteCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:               "delete NAME",
+		ValidArgsFunction: completeContexts,
+		Short:             "Delete a context",
+		RunE:              handler(deleteContext),
+	})
+}
+
+// contextArgument returns the name of the context in the command's only argument.
+func contextArgument(inv *invocation) (string, error) {
 	if len(inv.args) != 1 {
 		return "", inv.usageErrorf("specify one context")
 	}
 	return inv.args[0], nil
+}
+
+// contextArgumentOrCurrent is like contextArgument, but defaults to KSTATE_CONTEXT.
+func contextArgumentOrCurrent(inv *invocation) (string, error) {
+	if current := os.Getenv(envVarName("context")); current != "" && len(inv.args) == 0 {
+		return current, nil
+	}
+	return contextArgument(inv)
 }
 
 // contextJSON is a context in the JSON output of kstate context list and kstate context show. Only
@@ -72,12 +90,20 @@ type contextJSON struct {
 	Error     string              `json:"error,omitempty"`
 }
 
+// describeContext loads a context for display. Even after an error, the result has the context's name.
 func describeContext(name string) (contextJSON, flagLayer, error) {
-	c, saved, err := loadContext(name)
-	return contextJSON{Name: name, Current: name == os.Getenv(envVarName("context")), ZooKeeper: saved.text("zookeeper"), ClusterID: c.clusterID, ReadOnly: c.readOnly}, saved, err
+	c, savedFlags, err := loadContext(name)
+	description := contextJSON{
+		Name:      name,
+		Current:   name == os.Getenv(envVarName("context")),
+		ZooKeeper: savedFlags.text("zookeeper"),
+		ClusterID: c.clusterID,
+		ReadOnly:  c.readOnly,
+	}
+	return description, savedFlags, err
 }
 
-func (c *contextJSON) access() term.Span {
+func (c *contextJSON) accessText() term.Span {
 	switch {
 	case c.Error != "":
 		return term.Bad.Of("not valid")
@@ -87,88 +113,95 @@ func (c *contextJSON) access() term.Span {
 	return term.Plain.Of("read-write")
 }
 
-func (c *contextJSON) id() term.Span {
+func (c *contextJSON) clusterIDText() term.Span {
 	if c.ClusterID == "" {
 		return term.Warn.Of("unknown")
 	}
 	return term.Plain.Of(c.ClusterID)
 }
 
-// printDone prints one line of success.
-func printDone(inv *invocation, text ...term.Span) error {
-	out := term.NewPrinter(inv.console.out)
-	out.Verdict(term.Good, text...)
-	return out.Flush()
-}
-
+// listContexts prints all contexts, including invalid ones, and returns the errors of the latter.
 func listContexts(inv *invocation) error {
 	_, all, err := readContexts()
 	if err != nil {
 		return err
 	}
+
 	list := []contextJSON{}
-	var invalid error
+	var loadErrs error
 	for _, name := range all.Names() {
 		c, _, err := describeContext(name)
 		if err != nil {
-			c.Error, invalid = errorText(err), errors.Join(invalid, err)
+			c.Error = errorText(err)
+			loadErrs = errors.Join(loadErrs, err)
 		}
 		list = append(list, c)
 	}
+
 	if inv.has("json") {
-		return errors.Join(writeJSON(inv.console.out, map[string][]contextJSON{"contexts": list}), invalid)
+		err = writeJSON(inv.console.out, map[string][]contextJSON{"contexts": list})
+	} else {
+		err = writeContextTable(inv.console.out, list)
 	}
-	out := term.NewPrinter(inv.console.out)
+	return errors.Join(err, loadErrs)
+}
+
+func writeContextTable(w io.Writer, list []contextJSON) error {
+	p := term.NewPrinter(w)
 	if len(list) == 0 {
-		out.Line(term.Plain.Of("There are no contexts. To save one: "), term.Command.Of("kstate context save NAME --zookeeper HOST:PORT/CHROOT"))
-		return out.Flush()
+		p.Line(term.Plain.Of("There are no contexts. To save one: "), term.Command.Of("kstate context save NAME --zookeeper HOST:PORT/CHROOT"))
+		return p.Flush()
 	}
+
 	table := term.NewTable("", "name", "access", "cluster id", "ZooKeeper")
 	for _, c := range list {
 		mark := ""
 		if c.Current {
 			mark = "*"
 		}
-		table.Row(term.Strong.Of(mark), term.Strong.Of(c.Name), c.access(), c.id(), term.Plain.Of(c.ZooKeeper))
+		table.Row(term.Strong.Of(mark), term.Strong.Of(c.Name), c.accessText(), c.clusterIDText(), term.Plain.Of(c.ZooKeeper))
 	}
-	out.Table(table)
-	return errors.Join(out.Flush(), invalid)
+	p.Table(table)
+	return p.Flush()
 }
 
 func showContext(inv *invocation) error {
-	name, err := contextName(inv, true)
+	name, err := contextArgumentOrCurrent(inv)
 	if err != nil {
 		return err
 	}
-	c, saved, err := describeContext(name)
+	c, savedFlags, err := describeContext(name)
 	if err != nil {
 		return err
 	}
+
 	if inv.has("json") {
 		c.Flags = map[string][]string{}
-		for flag, values := range saved {
+		for flag, values := range savedFlags {
 			c.Flags[flag] = values
 		}
 		return writeJSON(inv.console.out, c)
 	}
+
 	file, err := contexts.DefaultFile()
 	if err != nil {
 		return err
 	}
 	table := term.NewTable()
-	table.Row(term.Faint.Of("access"), c.access())
-	table.Row(term.Faint.Of("cluster id"), c.id())
-	for _, flag := range slices.Sorted(maps.Keys(saved)) {
-		table.Row(term.Faint.Of("--"+flag), term.Plain.Of(strings.Join(saved[flag], ", ")))
+	table.Row(term.Faint.Of("access"), c.accessText())
+	table.Row(term.Faint.Of("cluster id"), c.clusterIDText())
+	for _, flag := range slices.Sorted(maps.Keys(savedFlags)) {
+		table.Row(term.Faint.Of("--"+flag), term.Plain.Of(strings.Join(savedFlags[flag], ", ")))
 	}
-	out := term.NewPrinter(inv.console.out)
-	out.Line(term.Strong.Of(name), term.Plain.Sprintf(", in %s", file))
-	out.Table(table)
-	return out.Flush()
+
+	p := term.NewPrinter(inv.console.out)
+	p.Line(term.Strong.Of(name), term.Plain.Sprintf(", in %s", file))
+	p.Table(table)
+	return p.Flush()
 }
 
 func deleteContext(inv *invocation) error {
-	name, err := contextName(inv, false)
+	name, err := contextArgument(inv)
 	if err != nil {
 		return err
 	}
@@ -176,13 +209,23 @@ func deleteContext(inv *invocation) error {
 	if err != nil {
 		return err
 	}
+
 	err = file.Update(func(all contexts.Set) error {
-		_, err := all.Get(name)
+		if _, err := all.Get(name); err != nil {
+			return err
+		}
 		delete(all, name)
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
 	}
 	return printDone(inv, term.Plain.Sprintf("Deleted context %s.", name))
+}
+
+// printDone prints a line that reports success.
+func printDone(inv *invocation, text ...term.Span) error {
+	out := term.NewPrinter(inv.console.out)
+	out.Verdict(term.Good, text...)
+	return out.Flush()
 }
