@@ -12,100 +12,135 @@ import (
 	"kstate/model"
 )
 
-// A plan on a terminal is laid out for the smallest usual screen.
+// This file prints the short form of a plan, which precedes the confirmation prompt on a terminal.
+// The essentials come last, so that they are on the same screen as the prompt:
+//
+//	expected: ...           three lists, which may scroll off the screen
+//	notes: ...
+//	more warnings: ...
+//	5 checks passed
+//
+//	the change, the cluster, the effect and the risk      the confirmScreen
+//	the most serious warnings
+//	the prompt
+//
+// A "line" is a model.PlanText. It takes several "rows" of the screen if it has to be wrapped.
+
+// The layout assumes the smallest usual screen.
 const (
 	screenColumns = 80
 	screenRows    = 24
-	planRows      = 96 // the most that it has by default, with the question
-	lineRows      = 4  // the most that one line gets on a screen that is too full
+
+	maxPlanRows = 96 // for everything including the prompt, unless --limit is given
+	maxLineRows = 4  // for one line on a confirmScreen that would otherwise overflow
 )
 
-// A confirmScreen holds a plan formatted for the terminal's confirmation prompt. The essentials are
-// printed last so that they appear on the same screen as the prompt. They are the change, the
-// cluster, the effect, the verdict and the most serious warnings.
-type confirmScreen struct {
-	plan     *model.Plan
-	head     []model.PlanText
-	warnings []model.PlanText // those on that screen
-	above    []model.PlanText // the warnings that it has no room for, or only cut short
-}
+// fitToScreen is the limit that makes writeDecision print as many lines as fit into maxPlanRows.
+const fitToScreen = -1
 
-// writeDecision prints at most limit lines of what is expected and of the further warnings; 0 is all, and a negative
-// limit as many as planRows allows. The exact writes are left to --dry-run.
+// maxFailedChecksShown limits the failed checks on a confirmScreen. A list of partitions may fail
+// one check for each.
+const maxFailedChecksShown = 3
+
+// writeDecision prints the short form of a plan, which omits the exact writes. limit is the maximum
+// number of lines for the expected outcome and for the further warnings, or noLimit or fitToScreen.
 func writeDecision(w io.Writer, plan *model.Plan, limit int) error {
-	d := layOutConfirmScreen(plan)
-	last := slices.Concat(d.head, d.warnings)
-	checked := model.PlanText{Kind: model.PlanHolds, Text: checksText(plan)}
-	// Each of the three lists may need an empty row, a heading and a row for what it leaves out.
-	room := planRows - screenRows - rowsOf(checked) - 2 - 3*3
-	fit := func(lines []model.PlanText, most int) []model.PlanText {
-		if limit >= 0 {
-			return term.First(lines, limit)
-		}
-		lines = linesThatFit(lines, min(room, most))
-		room -= rowsOf(lines...)
-		return lines
+	screen := layOutConfirmScreen(plan)
+	checks := model.PlanText{Kind: model.PlanHolds, Text: checksText(plan)}
+
+	warnings := screen.overflow
+	notes := indentedFacts(plan.Notes)
+	expected := indentedFacts(plan.Expect)
+	if limit == fitToScreen {
+		const blankRows = 2        // around the line about the checks
+		const listOverhead = 3 * 3 // each list may have a blank row, a heading and an "and N more"
+		freeRows := maxPlanRows - screenRows - rowsOf(checks) - blankRows - listOverhead
+
+		// The lists share the free rows in order of importance, and each has a maximum of its own.
+		warnings = linesThatFit(warnings, min(freeRows, maxPlanRows/2))
+		freeRows -= rowsOf(warnings...)
+		notes = linesThatFit(notes, min(freeRows, screenRows))
+		freeRows -= rowsOf(notes...)
+		expected = linesThatFit(expected, min(freeRows, defaultLimit))
+	} else {
+		warnings = term.First(warnings, limit)
+		expected = term.First(expected, limit)
 	}
-	allNotes, allExpected := indentedFacts(plan.Notes), indentedFacts(plan.Expect)
-	above := fit(d.above, planRows/2)
-	notes := allNotes
-	if limit < 0 {
-		notes = fit(allNotes, screenRows)
-	}
-	expected := fit(allExpected, defaultLimit)
 
 	p := term.NewPrinter(w)
-	printList(p, "expected:", expected, len(allExpected))
-	printList(p, "notes:", notes, len(allNotes))
-	printList(p, "more warnings:", above, len(d.above))
+	printList(p, "expected:", expected, len(plan.Expect))
+	printList(p, "notes:", notes, len(plan.Notes))
+	printList(p, "more warnings:", warnings, len(screen.overflow))
 	p.Line()
-	printPlanLines(p, checked)
+	printPlanLines(p, checks)
 	p.Line()
-	printPlanLines(p, last...)
-	if text := d.whereTheRestIs(len(above)); text != "" {
+
+	printPlanLines(p, screen.head...)
+	printPlanLines(p, screen.warnings...)
+	if text := screen.overflowText(len(warnings)); text != "" {
 		p.Verdict(term.Warn, term.Warn.Of(text))
 	}
 	return p.Flush()
 }
 
-// layOutConfirmScreen chooses what the last screen has.
-func layOutConfirmScreen(plan *model.Plan) *confirmScreen {
-	short := *plan
-	short.Expect, short.Notes = nil, nil
-	short.Checks = term.First(failedChecks(plan), refusalsShown)
-	lines := summaryOf(&short)
-	headLines := len(lines) - len(plan.Warnings)
-	d := &confirmScreen{plan: plan, head: lines[:headLines:headLines]}
-	all := lines[headLines:]
-	room := screenRows - questionRows(plan)
-	if rowsOf(d.head...)+rowsOf(all...) <= room {
-		d.warnings = all
-		return d
-	}
-	if plan.Refused() == "" { // a refusal says what to do instead, and no question follows it
-		d.head = shortenLines(d.head)
-	}
-	const rowsOfCount = 2 // see whereTheRestIs
-	d.warnings = linesThatFit(shortenLines(all), room-rowsOf(d.head...)-rowsOfCount)
-	for i, warning := range all {
-		if i >= len(d.warnings) || warning != d.warnings[i] {
-			d.above = append(d.above, warning)
-		}
-	}
-	return d
+// A confirmScreen holds the lines that are visible together with the prompt.
+type confirmScreen struct {
+	plan     *model.Plan
+	head     []model.PlanText // the change, the cluster, the effect and the risk
+	warnings []model.PlanText // the warnings that fit on the screen, possibly shortened
+	overflow []model.PlanText // the full text of the warnings that didn't fit or were shortened
 }
 
-// whereTheRestIs counts the warnings that the last screen lacks. printed is how many of d.above are printed.
-func (d *confirmScreen) whereTheRestIs(printed int) string {
-	missing := len(d.plan.Warnings) - len(d.warnings)
-	unprinted := min(missing, len(d.above)-printed)
-	switch {
-	case missing == 0:
-		return ""
-	case unprinted == 0:
-		return model.Plural(missing, "more warning") + " above"
+// layOutConfirmScreen chooses the lines of a plan that fit on one screen with the prompt.
+func layOutConfirmScreen(plan *model.Plan) *confirmScreen {
+	essentials := *plan
+	essentials.Expect = nil
+	essentials.Notes = nil
+	essentials.Checks = term.First(failedChecks(plan), maxFailedChecksShown)
+
+	// The summary ends with one line for each warning.
+	lines := summaryOf(&essentials)
+	headLen := len(lines) - len(plan.Warnings)
+	screen := &confirmScreen{plan: plan, head: lines[:headLen]}
+	allWarnings := lines[headLen:]
+
+	freeRows := screenRows - questionRows(plan)
+	if rowsOf(screen.head...)+rowsOf(allWarnings...) <= freeRows {
+		screen.warnings = allWarnings
+		return screen
 	}
-	return fmt.Sprintf("%s: %d above and %d not shown (%s)", model.Plural(missing, "more warning"), missing-unprinted, unprinted, term.ShowsAll)
+
+	// A refusal stays whole, because it says what to do instead and no prompt follows it.
+	if plan.Refused() == "" {
+		screen.head = shortenLines(screen.head)
+	}
+
+	const overflowTextRows = 2
+	freeRows -= rowsOf(screen.head...) + overflowTextRows
+	screen.warnings = linesThatFit(shortenLines(allWarnings), freeRows)
+	for i, warning := range allWarnings {
+		shownInFull := i < len(screen.warnings) && screen.warnings[i] == warning
+		if !shownInFull {
+			screen.overflow = append(screen.overflow, warning)
+		}
+	}
+	return screen
+}
+
+// overflowText returns a line that counts the warnings that aren't on the screen, or "" if there
+// are none. printedAbove is the number of lines of s.overflow that were printed before the screen.
+func (s *confirmScreen) overflowText(printedAbove int) string {
+	offScreen := len(s.plan.Warnings) - len(s.warnings)
+	if offScreen == 0 {
+		return ""
+	}
+
+	count := model.Plural(offScreen, "more warning")
+	notShown := min(offScreen, len(s.overflow)-printedAbove)
+	if notShown == 0 {
+		return count + " above"
+	}
+	return fmt.Sprintf("%s: %d above and %d not shown (%s)", count, offScreen-notShown, notShown, term.ShowsAll)
 }
 
 func checksText(plan *model.Plan) string {
@@ -116,9 +151,6 @@ func checksText(plan *model.Plan) string {
 	}
 	return passed + ". Pass --dry-run to see the full plan and its exact writes."
 }
-
-// refusalsShown is how many failed checks are printed. A list of partitions may fail one for each.
-const refusalsShown = 3
 
 func failedChecks(plan *model.Plan) []model.PlanCheck {
 	return slices.DeleteFunc(slices.Clone(plan.Checks), func(c model.PlanCheck) bool { return c.OK })
@@ -132,24 +164,98 @@ func indentedFacts(texts []string) []model.PlanText {
 	return lines
 }
 
-// printList prints the first lines of a list that has total.
+// printList prints a heading and the first lines of a list that has total lines in all.
 func printList(p *term.Printer, heading string, lines []model.PlanText, total int) {
 	if total == 0 {
 		return
 	}
+
 	p.Section("%s", heading)
 	printPlanLines(p, lines...)
-	if left := total - len(lines); left > 0 {
-		p.Line(term.Faint.Sprintf("  ... and %s: %s", model.Plural(left, "more line"), term.ShowsAll))
+	if omitted := total - len(lines); omitted > 0 {
+		p.Line(term.Faint.Sprintf("  ... and %s: %s", model.Plural(omitted, "more line"), term.ShowsAll))
 	}
 }
 
-// rowsOf counts the rows of lines on a screen of screenColumns.
+// printQuestion prints the confirmation prompt, and leaves the cursor at its end.
+func printQuestion(p *term.Printer, plan *model.Plan) {
+	const (
+		beforeAnswer = "Type "
+		cancelHint   = "Anything else cancels: "
+	)
+	answer := plan.Asks()
+	afterAnswer := " to write this change."
+	if plan.Erases || onlyDeletes(plan) {
+		afterAnswer = " to write this deletion."
+	}
+	p.Prompt(term.Plain.Of(beforeAnswer), term.Heading.Of(answer), term.Plain.Of(afterAnswer))
+
+	// Break the line if the typed answer wouldn't fit at its end.
+	widthOnceTyped := len(beforeAnswer + answer + afterAnswer + " " + cancelHint + answer)
+	if p.OnTerminal() && widthOnceTyped >= screenColumns {
+		p.Line()
+	} else {
+		p.Prompt(term.Plain.Of(" "))
+	}
+	p.Prompt(term.Plain.Of(cancelHint))
+}
+
+// onlyDeletes reports whether a plan does nothing but delete znodes.
+func onlyDeletes(plan *model.Plan) bool {
+	isOtherWrite := func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() && w.Op.Kind != model.OpDelete }
+	return len(plan.Writes) > 0 && !slices.ContainsFunc(plan.Writes, isOtherWrite)
+}
+
+// linesThatFit returns the longest prefix of lines that fits into the given number of rows.
+func linesThatFit(lines []model.PlanText, rows int) []model.PlanText {
+	for i, line := range lines {
+		rows -= rowsOf(line)
+		if rows < 0 {
+			return lines[:i]
+		}
+	}
+	return lines
+}
+
+// shortenLines returns a copy of lines in which those with more than maxLineRows have lost their
+// middle. The middle of a long line is usually a list of names.
+func shortenLines(lines []model.PlanText) []model.PlanText {
+	const step = screenColumns / 10
+
+	lines = slices.Clone(lines)
+	for i := range lines {
+		// Wrapping at words wastes part of each row, so keep less and less until the line fits.
+		whole := []rune(lines[i].Text)
+		keep := min(len(whole), maxLineRows*screenColumns) / 2
+		for keep > 0 && rowsOf(lines[i]) > maxLineRows {
+			lines[i].Text = elideMiddle(whole, keep)
+			keep -= step
+		}
+	}
+	return lines
+}
+
+// elideMiddle keeps up to keep runes at each end of text, and replaces the rest with "[...]". It
+// cuts between words, unless that would lose about half of an end or more.
+func elideMiddle(text []rune, keep int) string {
+	start := string(text[:keep])
+	if space := strings.LastIndexByte(start, ' '); space > len(start)/2 {
+		start = start[:space]
+	}
+
+	end := string(text[len(text)-keep:])
+	if space := strings.IndexByte(end, ' '); space >= 0 && space < len(end)/2 {
+		end = end[space+1:]
+	}
+	return start + " [...] " + end
+}
+
+// rowsOf returns the number of rows that lines take on the screen.
 func rowsOf(lines ...model.PlanText) int {
 	return countRows(func(p *term.Printer) { printPlanLines(p, lines...) })
 }
 
-// questionRows has room for the answer, too.
+// questionRows returns the number of rows that the prompt and the typed answer take.
 func questionRows(plan *model.Plan) int {
 	return countRows(func(p *term.Printer) {
 		printQuestion(p, plan)
@@ -157,64 +263,18 @@ func questionRows(plan *model.Plan) int {
 	})
 }
 
-func countRows(write func(*term.Printer)) (rows int) {
+// countRows returns the number of rows that write fills on a screen with screenColumns.
+func countRows(write func(*term.Printer)) int {
 	var text strings.Builder
 	p := term.NewPrinter(&term.Terminal{Writer: &text, Width: screenColumns})
 	write(p)
-	p.Flush() // a Builder cannot fail
+	p.Flush() // writing to a Builder cannot fail
+
+	// The printer doesn't break a long path or name, but the terminal does.
+	rows := 0
 	for line := range strings.Lines(text.String()) {
-		rows += max(1, (ansi.StringWidth(line)+screenColumns-1)/screenColumns) // the terminal breaks a long path or name
+		wrappedRows := (ansi.StringWidth(line) + screenColumns - 1) / screenColumns // rounded up
+		rows += max(1, wrappedRows)
 	}
 	return rows
-}
-
-// linesThatFit are the first lines that fit into so many rows.
-func linesThatFit(lines []model.PlanText, rows int) []model.PlanText {
-	for i, line := range lines {
-		if rows -= rowsOf(line); rows < 0 {
-			return lines[:i]
-		}
-	}
-	return lines
-}
-
-// shortenLines leaves out the middle of each line that has more than lineRows. That is where a list of names is.
-func shortenLines(lines []model.PlanText) []model.PlanText {
-	lines = slices.Clone(lines)
-	for i := range lines {
-		whole := []rune(lines[i].Text)
-		for keep := min(len(whole), lineRows*screenColumns) / 2; keep > 0 && rowsOf(lines[i]) > lineRows; keep -= screenColumns / 10 {
-			start, end := string(whole[:keep]), string(whole[len(whole)-keep:])
-			if space := strings.LastIndexByte(start, ' '); space > len(start)/2 {
-				start = start[:space]
-			}
-			if space := strings.IndexByte(end, ' '); space >= 0 && space < len(end)/2 {
-				end = end[space+1:]
-			}
-			lines[i].Text = start + " [...] " + end
-		}
-	}
-	return lines
-}
-
-// printQuestion leaves the cursor behind the question.
-func printQuestion(p *term.Printer, plan *model.Plan) {
-	const before, otherwise = "Type ", "Anything else cancels: "
-	word, after := plan.Asks(), " to write this change."
-	if plan.Erases || onlyDeletes(plan) {
-		after = " to write this deletion."
-	}
-	p.Prompt(term.Plain.Of(before), term.Heading.Of(word), term.Plain.Of(after))
-	if p.OnTerminal() && len(before+word+after+" "+otherwise+word) >= screenColumns {
-		p.Line()
-	} else {
-		p.Prompt(term.Plain.Of(" "))
-	}
-	p.Prompt(term.Plain.Of(otherwise))
-}
-
-// onlyDeletes tells that a plan does nothing but delete znodes.
-func onlyDeletes(plan *model.Plan) bool {
-	other := func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() && w.Op.Kind != model.OpDelete }
-	return len(plan.Writes) > 0 && !slices.ContainsFunc(plan.Writes, other)
 }

@@ -52,15 +52,6 @@ func leadersAsJSON(p *model.Plan) (r leadersReport) {
 	return r
 }
 
-// payloadLimit cuts the list of a large batch short. The audit log and --json have it whole.
-func payloadLimit(p *model.Plan) int {
-	const manyPartitions, bytesShown = 50, 200
-	if p.Leaders != nil && len(p.Leaders.Changes) > manyPartitions {
-		return bytesShown
-	}
-	return 0
-}
-
 // printProgress prints how far a change is.
 func (c *changeReporter) printProgress(o admin.Progress) {
 	out := c.textOutput()

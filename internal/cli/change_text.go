@@ -10,20 +10,30 @@ import (
 	"kstate/model"
 )
 
-// planStyles are the styles of a plan's lines. The others are plain.
+// planStyles has the style for each kind of line in a plan. The other kinds are plain.
 var planStyles = map[model.PlanTextKind]term.Style{
-	model.PlanTitle: term.Heading, model.PlanHeading: term.Heading, model.PlanOutcome: term.Strong, model.PlanOp: term.Strong,
-	model.PlanSafe: term.Good, model.PlanWarning: term.Warn, model.PlanFails: term.Bad, model.PlanHolds: term.Faint,
-	model.PlanOld: term.Removed, model.PlanNew: term.Good,
+	model.PlanTitle:   term.Heading,
+	model.PlanHeading: term.Heading,
+	model.PlanOutcome: term.Strong,
+	model.PlanOp:      term.Strong,
+	model.PlanSafe:    term.Good,
+	model.PlanWarning: term.Warn,
+	model.PlanFails:   term.Bad,
+	model.PlanHolds:   term.Faint,
+	model.PlanOld:     term.Removed,
+	model.PlanNew:     term.Good,
 }
 
-// writePlan prints the whole plan, with at most limit lines of what is expected (0: all). If data can be lost, it
-// prints all.
+// writePlan prints a plan with its checks and exact writes. It shortens the expected outcome to
+// limit lines, unless limit is noLimit or the change may lose data.
 func writePlan(w io.Writer, whole *model.Plan, limit int) error {
-	p, plan := term.NewPrinter(w), *whole
-	if shown := term.First(plan.Expect, limit); len(shown) < len(plan.Expect) && plan.Risk != model.MayLoseData {
-		plan.Expect = append(slices.Clone(shown), term.MoreText(len(plan.Expect)-len(shown)))
+	plan := *whole
+	shown := term.First(plan.Expect, limit)
+	if omitted := len(plan.Expect) - len(shown); omitted > 0 && plan.Risk != model.MayLoseData {
+		plan.Expect = append(slices.Clone(shown), term.MoreText(omitted))
 	}
+
+	p := term.NewPrinter(w)
 	printPlanLines(p, summaryOf(&plan)...)
 	printPlanLines(p, plan.Details(payloadLimit(whole))...)
 	if p.OnTerminal() {
@@ -32,7 +42,21 @@ func writePlan(w io.Writer, whole *model.Plan, limit int) error {
 	return p.Flush()
 }
 
-// summaryOf does not call it "nothing to do" if the command waits for work that was requested earlier.
+// payloadLimit returns how many bytes of each write's data to print. Only the data of a large
+// batch is shortened. The audit log and the JSON output have all of it.
+func payloadLimit(plan *model.Plan) int {
+	const (
+		manyPartitions = 50
+		bytesShown     = 200
+	)
+	if plan.Leaders != nil && len(plan.Leaders.Changes) > manyPartitions {
+		return bytesShown
+	}
+	return noLimit
+}
+
+// summaryOf returns the plan's summary. If the command will wait for a change that was requested
+// earlier, the outcome reads "in progress" instead of "nothing to do".
 func summaryOf(plan *model.Plan) []model.PlanText {
 	lines := plan.Summary()
 	for i := range lines {
@@ -44,46 +68,47 @@ func summaryOf(plan *model.Plan) []model.PlanText {
 }
 
 func printPlanLines(p *term.Printer, lines ...model.PlanText) {
-	for _, l := range lines {
-		style := planStyles[l.Kind]
+	for _, line := range lines {
+		style := planStyles[line.Kind]
+		isVerdict := line.Kind == model.PlanSafe || line.Kind == model.PlanWarning || line.Kind == model.PlanFails
+		isIndented := strings.HasPrefix(line.Text, " ")
+
 		switch {
-		case l.Kind == model.PlanHeading && p.OnTerminal():
-			p.Section("%s", l.Text)
-		case (l.Kind == model.PlanSafe || l.Kind == model.PlanWarning || l.Kind == model.PlanFails) && !strings.HasPrefix(l.Text, " "):
-			p.Verdict(style, style.Of(l.Text))
+		case line.Kind == model.PlanHeading && p.OnTerminal():
+			p.Section("%s", line.Text)
+		case isVerdict && !isIndented:
+			p.Verdict(style, style.Of(line.Text))
 		default:
-			p.Line(style.Of(l.Text))
+			p.Line(style.Of(line.Text))
 		}
 	}
 }
 
-func progressStyle(o *admin.Progress) term.Style {
+func progressStyle(update *admin.Progress) term.Style {
 	switch {
-	case o.Result == admin.Refused:
+	case update.Result == admin.Refused:
 		return term.Bad
-	case o.Result == admin.Partly || o.Blocked:
+	case update.Result == admin.Partly || update.Blocked:
 		return term.Warn
-	case o.Result == admin.Done:
+	case update.Result == admin.Done:
 		return term.Good
 	}
 	return term.Strong
 }
 
-func electedWithoutIssue(o admin.ElectionOutcome) bool {
-	return o.Error == "" && (o.Verified || o.Why == "")
-}
-
-// printElected lists the partitions of an election, first those that it has failed for. The limit
-// (0: none) is only for the others.
-func printElected(p *term.Printer, list []admin.ElectionOutcome, limit int) {
-	list = slices.SortedStableFunc(slices.Values(list), func(a, b admin.ElectionOutcome) int {
+// printElected lists the results of an election, those with an issue first. The limit cuts off only
+// results without an issue.
+func printElected(p *term.Printer, outcomes []admin.ElectionOutcome, limit int) {
+	outcomes = slices.SortedStableFunc(slices.Values(outcomes), func(a, b admin.ElectionOutcome) int {
 		return term.TrueLast(electedWithoutIssue(a), electedWithoutIssue(b))
 	})
-	for i, o := range list {
-		if limit > 0 && i >= limit && electedWithoutIssue(o) {
-			p.Line(term.Faint.Sprintf("... and %d more elected", len(list)-i))
+
+	for i, o := range outcomes {
+		if limit != noLimit && i >= limit && electedWithoutIssue(o) {
+			p.Line(term.Faint.Sprintf("... and %d more elected", len(outcomes)-i))
 			break
 		}
+
 		result := term.Good.Of("elected")
 		switch {
 		case o.Error != "":
@@ -95,5 +120,10 @@ func printElected(p *term.Printer, list []admin.ElectionOutcome, limit int) {
 		}
 		p.Line(term.Plain.Sprintf("%s  leader %s, isr %v: ", o.TopicPartition, model.LeaderName(o.Leader), o.ISR), result)
 	}
-	p.Flush() // the exit code is that of the change
+	p.Flush() // a write error must not affect the change's exit code
+}
+
+// electedWithoutIssue reports whether a partition got its planned leader, with no caveat to print.
+func electedWithoutIssue(o admin.ElectionOutcome) bool {
+	return o.Error == "" && (o.Verified || o.Why == "")
 }
