@@ -11,47 +11,6 @@ import (
 	"kstate/model"
 )
 
-// leadersReport holds the changeReport fields that describe leader elections and replica reordering.
-type leadersReport struct {
-	Partitions map[string]partitionJSON `json:"partitions,omitzero"` // those that change, as they will be
-	Brokers    []model.BrokerLeaders    `json:"leaders,omitempty"`
-	LeftOut    map[string]string        `json:"left_out,omitempty"` // by the plan, and why
-	Missed     map[string]string        `json:"not_done,omitempty"` // although they were in it
-	OrderFile  string                   `json:"order_file,omitempty"`
-}
-
-type partitionJSON struct {
-	Replicas []int32 `json:"replicas"`
-	Leader   *int32  `json:"leader"`
-}
-
-func leadersAsJSON(p *model.Plan) (r leadersReport) {
-	if p.Leaders == nil {
-		return r
-	}
-	r = leadersReport{Partitions: map[string]partitionJSON{}, LeftOut: map[string]string{}}
-	if p.Refused() != "" {
-		return r
-	}
-	r.Brokers, r.OrderFile = p.Leaders.Brokers, p.OrderFile
-	for i := range p.Leaders.Changes {
-		c := &p.Leaders.Changes[i]
-		j := partitionJSON{Replicas: c.To}
-		if c.Leader != model.NoLeader {
-			j.Leader = &c.Leader
-		}
-		if c.Leader != c.OldLeader || c.Reorders() {
-			r.Partitions[c.TopicPartition.String()] = j
-		}
-	}
-	for _, skip := range p.Leaders.Skips {
-		for _, tp := range skip.Partitions {
-			r.LeftOut[tp.String()] = skip.Why
-		}
-	}
-	return r
-}
-
 // printProgress prints how far a change is.
 func (c *changeReporter) printProgress(o admin.Progress) {
 	out := c.textOutput()
