@@ -1,19 +1,12 @@
 package cli
 
 import (
-	"bufio"
 	"errors"
-	"fmt"
-	"io"
-	"os"
 	"slices"
 	"time"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
-	"kstate/internal/util/progress"
-	"kstate/internal/util/term"
-	"kstate/model"
 )
 
 // followTimeout is how long kstate follows the outcome of a change by default.
@@ -152,135 +145,4 @@ func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) err
 func adminSettings(inv *invocation) (admin.Settings, error) {
 	given, err := brokerSettings(inv)
 	return admin.Settings{Broker: given, Context: inv.context.name, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
-}
-
-// A changeReporter prints the progress and outcome of a command that modifies the cluster.
-type changeReporter struct {
-	inv          *invocation
-	report       changeReport
-	progressTask *progress.Task // counts the partitions of a large reassignment, or of batches; may be nil
-}
-
-// run carries out a change and decides on the exit code.
-func (c *changeReporter) run(ch *admin.Operation) error {
-	opt := admin.RunOptions{Show: c.showPlan, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"),
-		Ask:     func(string) (string, error) { return c.confirm(ch.Plan()) },
-		Timeout: c.inv.duration("timeout", followTimeout),
-		Wrote: func() {
-			if c.report.Written = true; len(ch.Plan().Request) == 0 {
-				c.printLine(term.Strong.Of("written"))
-			}
-		},
-		Tell: c.printProgress}
-	if c.inv.has("yes") {
-		opt.Ask = nil
-	}
-	end, err := ch.Run(opt)
-	c.progressTask.End()
-	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "" && !opt.DryRun) {
-		defer c.printRestoreCommand(p.OrderFile)
-	}
-	if err != nil && ch.Plan().Refused() != "" {
-		return source.Tag(errRefused, err)
-	}
-	unknown := hasType[*source.UnknownError](err)
-	if unknown && (c.report.Written || admin.UnderWay(ch.Plan())) {
-		err = source.Tag(errUnfinished, err)
-	}
-	if unknown && !opt.DryRun && !isPermissionDenied(err) {
-		err = fmt.Errorf("%w\nTo see the cluster's current state:\n  %s%s", err, ch.StatusCommand(), liveClusterArguments(c.inv))
-	}
-	if end == nil {
-		return err
-	}
-	c.report.Outcome = &outcomeJSON{end.State, end.Text}
-	for _, r := range end.Denied {
-		c.printLine(term.Bad.Sprintf("%s  %s: ", r.TopicPartition, r.Error), term.Plain.Of(r.Message))
-	}
-	c.noteLeaders(end)
-	if err != nil && (end.Result == admin.Partly || end.Blocked) {
-		return &exitCodeError{exitFound, err}
-	}
-	return err
-}
-
-// showPlan prints the plan.
-func (c *changeReporter) showPlan(p *model.Plan) error {
-	c.report.Plan, c.report.DryRun = planAsJSON(p), c.inv.has("dry-run")
-	if c.inv.has("json") {
-		c.report.leadersReport = leadersAsJSON(p)
-	}
-	out := c.textOutput()
-	if out == nil {
-		return nil
-	}
-	if (!c.report.DryRun || c.inv.briefPlan) && term.NewPrinter(out).OnTerminal() {
-		return writeDecision(out, p, c.inv.number("limit", -1))
-	}
-	if err := writePlan(out, p, c.inv.limit(defaultLimit, 0)); err != nil {
-		return err
-	}
-	if c.report.DryRun && !c.inv.has("out") && p.Refused() == "" && p.Nothing == "" {
-		c.printLine(term.Strong.Of("--dry-run: nothing was written"))
-	}
-	return nil
-}
-
-// textOutput is where to print the plan as text, or nil.
-func (c *changeReporter) textOutput() io.Writer {
-	switch {
-	case !c.inv.has("json"):
-		return c.inv.console.out
-	case !c.inv.has("yes") && !c.inv.has("dry-run"):
-		return c.inv.console.err
-	}
-	return nil
-}
-
-func (c *changeReporter) printLine(text ...term.Span) {
-	if out := c.textOutput(); out != nil {
-		p := term.NewPrinter(out)
-		p.Line(text...)
-		p.Flush() // the change goes on, even if nobody reads this
-	}
-}
-
-func (c *changeReporter) confirm(plan *model.Plan) (string, error) {
-	return c.inv.prompt(c.textOutput(), func(p *term.Printer) {
-		if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
-			p.Prompt(term.Plain.Of(plan.RiskText() + " "))
-		}
-		printQuestion(p, plan)
-	})
-}
-
-// prompt returns what the operator types. It also returns after Ctrl-C, although the read
-// itself can't be stopped.
-func (inv *invocation) prompt(out io.Writer, question func(*term.Printer)) (string, error) {
-	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
-		return "", inv.usageErrorf("cannot ask for confirmation because standard input is not a terminal; pass --yes to skip the prompt")
-	}
-	p := term.NewPrinter(out)
-	question(p)
-	if err := p.Flush(); err != nil {
-		return "", err
-	}
-	read, typed := make(chan string, 1), ""
-	go func() {
-		line, _ := bufio.NewReader(inv.console.in).ReadString('\n') // empty after an error
-		read <- line
-	}()
-	select {
-	case typed = <-read:
-		inv.statusLine.Answered()
-	case <-inv.ctx.Done():
-	}
-	switch {
-	case inv.ctx.Err() != nil: // then it doesn't matter what was typed
-		fmt.Fprintln(out)
-		return "", source.Tag(errInterrupted, errors.New("interrupted: nothing was written"))
-	case typed == "":
-		return "", errors.New("not confirmed: nothing was written")
-	}
-	return typed, nil
 }

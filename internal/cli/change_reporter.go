@@ -1,0 +1,273 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/ops/admin"
+	"kstate/internal/util/progress"
+	"kstate/internal/util/term"
+	"kstate/model"
+)
+
+// A changeReporter runs a planned change and keeps the operator informed. It prints the plan, the
+// prompt, the progress and the outcome as text, and collects the report for --json.
+type changeReporter struct {
+	inv    *invocation
+	report changeReport
+
+	// progressTask counts the finished partitions of a large reassignment or of a change in
+	// batches. It is nil until the first such update, and stays nil without a status line.
+	progressTask *progress.Task
+}
+
+// run carries out the change. Its error determines the exit code.
+func (c *changeReporter) run(op *admin.Operation) error {
+	opt := admin.RunOptions{
+		Show:     c.showPlan,
+		DryRun:   c.inv.has("dry-run"),
+		AuditLog: c.inv.text("audit-log"),
+		Wrote:    func() { c.recordWrite(op.Plan()) },
+		Timeout:  c.inv.duration("timeout", followTimeout),
+		Tell:     c.printProgress,
+	}
+	if !c.inv.has("yes") {
+		opt.Ask = func(string) (string, error) { return c.confirm(op.Plan()) }
+	}
+	final, err := op.Run(opt)
+	c.progressTask.End()
+
+	plan := op.Plan()
+	alreadyApplied := plan.Nothing != "" && !opt.DryRun
+	if plan.OrderFile != "" && (c.report.Written || alreadyApplied) {
+		defer c.printRestoreCommand(plan.OrderFile) // it follows the outcome
+	}
+
+	if err != nil && plan.Refused() != "" {
+		return source.Tag(errRefused, err)
+	}
+	if hasType[*source.UnknownError](err) {
+		err = c.explainUnknownOutcome(op, err)
+	}
+	if final == nil {
+		return err
+	}
+
+	c.reportOutcome(final)
+	if err != nil && (final.Result == admin.Partly || final.Blocked) {
+		return &exitCodeError{code: exitFound, err: err}
+	}
+	return err
+}
+
+// explainUnknownOutcome extends the error of a change whose outcome is unknown. It marks a change
+// that may still be running, and adds the command that shows the cluster's state.
+func (c *changeReporter) explainUnknownOutcome(op *admin.Operation, err error) error {
+	if c.report.Written || admin.UnderWay(op.Plan()) {
+		err = source.Tag(errUnfinished, err)
+	}
+	if c.inv.has("dry-run") || isPermissionDenied(err) {
+		return err
+	}
+	return fmt.Errorf("%w\nTo see the cluster's current state:\n  %s%s", err, op.StatusCommand(), liveClusterArguments(c.inv))
+}
+
+// showPlan prints the plan and adds it to the report.
+func (c *changeReporter) showPlan(plan *model.Plan) error {
+	dryRun := c.inv.has("dry-run")
+	c.report.Plan = planAsJSON(plan)
+	c.report.DryRun = dryRun
+	if c.inv.has("json") {
+		c.report.leadersReport = leadersAsJSON(plan)
+	}
+
+	out := c.textOutput()
+	if out == nil {
+		return nil
+	}
+
+	// A terminal gets the whole plan only if the operator has asked for a dry run.
+	wantsWholePlan := dryRun && !c.inv.briefPlan
+	if !wantsWholePlan && term.NewPrinter(out).OnTerminal() {
+		return writeDecision(out, plan, c.inv.number("limit", fitToScreen))
+	}
+
+	if err := writePlan(out, plan, c.inv.limit(defaultLimit, noLimit)); err != nil {
+		return err
+	}
+	wouldWrite := plan.Refused() == "" && plan.Nothing == ""
+	if dryRun && wouldWrite && !c.inv.has("out") {
+		c.printLine(term.Strong.Of("--dry-run: nothing was written"))
+	}
+	return nil
+}
+
+// confirm asks the operator to confirm the plan, and returns the line that was typed.
+func (c *changeReporter) confirm(plan *model.Plan) (string, error) {
+	return c.inv.prompt(c.textOutput(), func(p *term.Printer) {
+		// Without a terminal, the whole plan was printed and its risk is far above.
+		if !p.OnTerminal() {
+			p.Prompt(term.Plain.Of(plan.RiskText() + " "))
+		}
+		printQuestion(p, plan)
+	})
+}
+
+// recordWrite is called once the znodes are written, or the controller has accepted the request.
+func (c *changeReporter) recordWrite(plan *model.Plan) {
+	c.report.Written = true
+	if len(plan.Request) == 0 {
+		c.printLine(term.Strong.Of("written"))
+	}
+}
+
+// maxMovesListed is the size of the largest reassignment for which a terminal gets a line for each
+// update. A larger one is counted on the status line.
+const maxMovesListed = 10
+
+// printProgress shows one update on a running change.
+func (c *changeReporter) printProgress(update admin.Progress) {
+	out := c.textOutput()
+	if out == nil {
+		return
+	}
+	p := term.NewPrinter(out)
+	defer p.Flush()
+	now := time.Now().Format("15:04:05")
+
+	if b := update.Batches; b != nil && b.Of > 1 && !b.Over {
+		c.updateStatusLine(fmt.Sprintf("%d of %d batches done", b.Batch, b.Of), b.Done, b.Total)
+		if !p.OnTerminal() || c.progressTask == nil {
+			p.Line(term.Plain.Sprintf("%s %d of %d batches, %d of %d partitions", now, b.Batch, b.Of, b.Done, b.Total))
+		}
+		return
+	}
+
+	// The first update of a large reassignment gets a line of its own too.
+	if p.OnTerminal() && update.Moves > maxMovesListed {
+		alreadyOnStatusLine := c.progressTask != nil
+		c.updateStatusLine("reassigning", update.Moved, update.Moves)
+		if alreadyOnStatusLine {
+			return
+		}
+	}
+	p.Line(term.Faint.Of(now+" "), progressStyle(&update).Of(update.State+": "), term.Plain.Of(update.Text))
+}
+
+// updateStatusLine shows how many partitions are done, if there is a status line.
+func (c *changeReporter) updateStatusLine(label string, done, total int) {
+	if c.progressTask == nil {
+		c.progressTask = progress.Begin(c.inv.ctx, label, progress.Partitions)
+	}
+	c.progressTask.Rename(label)
+	c.progressTask.Set(done, total)
+}
+
+// reportOutcome prints the final result for each partition, and adds it to the report.
+func (c *changeReporter) reportOutcome(final *admin.Progress) {
+	c.report.Outcome = &outcomeJSON{State: final.State, Text: final.Text}
+	for _, denied := range final.Denied {
+		c.printLine(term.Bad.Sprintf("%s  %s: ", denied.TopicPartition, denied.Error), term.Plain.Of(denied.Message))
+	}
+	if len(final.Leads) > 0 {
+		c.reportElections(final)
+	}
+
+	c.report.Missed = map[string]string{}
+	for _, tp := range final.Pending {
+		c.report.Missed[tp.String()] = "the run ended before its batch finished"
+	}
+	for _, miss := range final.Missed {
+		name := miss.TopicPartition.String()
+		c.report.Missed[name] = miss.Why
+		listedAsElection := c.report.Elections[name] != nil
+		if !listedAsElection && !c.inv.has("json") {
+			c.printLine(term.Plain.Of(name+"  "), term.Bad.Of("not done: "+miss.Why))
+		}
+	}
+}
+
+func (c *changeReporter) reportElections(final *admin.Progress) {
+	elections := final.Leads
+	c.report.Elections = map[string]*electionJSON{}
+	for i := range elections {
+		c.report.Elections[elections[i].TopicPartition.String()] = electionAsJSON(&elections[i])
+	}
+	if c.inv.has("json") {
+		return
+	}
+
+	// After several batches, a list of all successes would scroll the result off the screen.
+	p := term.NewPrinter(c.inv.console.out)
+	if p.OnTerminal() && final.Batches.Of > 1 {
+		elections = slices.DeleteFunc(slices.Clone(elections), electedWithoutIssue)
+	}
+	printElected(p, elections, c.inv.limit(defaultLimit, noLimit))
+}
+
+// printRestoreCommand prints the command that restores the replica order saved in file.
+func (c *changeReporter) printRestoreCommand(file string) {
+	command := "kstate elect restore " + model.QuoteTopic(file) + liveClusterArguments(c.inv) + brokerArguments(c.inv)
+	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(command))
+}
+
+// textOutput returns the stream for human-readable text. With --json, that is standard error if
+// the operator has to confirm the plan, and otherwise nil.
+func (c *changeReporter) textOutput() io.Writer {
+	switch {
+	case !c.inv.has("json"):
+		return c.inv.console.out
+	case !c.inv.has("yes") && !c.inv.has("dry-run"):
+		return c.inv.console.err
+	}
+	return nil
+}
+
+func (c *changeReporter) printLine(text ...term.Span) {
+	if out := c.textOutput(); out != nil {
+		p := term.NewPrinter(out)
+		p.Line(text...)
+		p.Flush() // a write error must not stop the change
+	}
+}
+
+// prompt prints a question and returns the line that the operator types. It returns an error after
+// Ctrl-C, although the read itself can't be stopped.
+func (inv *invocation) prompt(out io.Writer, writeQuestion func(*term.Printer)) (string, error) {
+	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
+		return "", inv.usageErrorf("cannot ask for confirmation because standard input is not a terminal; pass --yes to skip the prompt")
+	}
+	p := term.NewPrinter(out)
+	writeQuestion(p)
+	if err := p.Flush(); err != nil {
+		return "", err
+	}
+
+	lines := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(inv.console.in).ReadString('\n') // empty after an error
+		lines <- line
+	}()
+	var answer string
+	select {
+	case answer = <-lines:
+		inv.statusLine.Answered()
+	case <-inv.ctx.Done():
+	}
+
+	// An interruption overrides whatever was typed.
+	if inv.ctx.Err() != nil {
+		fmt.Fprintln(out)
+		return "", source.Tag(errInterrupted, errors.New("interrupted: nothing was written"))
+	}
+	if answer == "" {
+		return "", errors.New("not confirmed: nothing was written")
+	}
+	return answer, nil
+}
