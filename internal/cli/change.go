@@ -9,31 +9,35 @@ import (
 	"kstate/internal/ops/admin"
 )
 
-// followTimeout is how long kstate follows the outcome of a change by default.
+// This file has the steps that all commands that change a cluster share. Such a command passes a
+// function that plans the change to runOperation. That opens the cluster, calls the function, and
+// lets a changeReporter show the plan, ask for confirmation and follow the outcome.
+
+// followTimeout is the default of --timeout: how long kstate waits for the outcome of a change.
 const followTimeout = time.Minute
 
-// writeFlags are the flags of all commands that can write to a live cluster.
+// writeFlags returns the flags of all commands that can write to a live cluster.
 func writeFlags() flags {
 	return slices.Concat(auditLogFlag(), settingsFlags())
 }
 
 func auditLogFlag() flags {
-	return fileFlag("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or "+
-		"~/.local/state); kstate won't make a change it cannot record")
+	return fileFlag("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); kstate won't make a change it cannot record")
 }
 
-// changeFlags are the flags of the commands that make one change.
+// changeFlags returns the flags of the commands that make one change.
 func changeFlags() flags {
-	return slices.Concat(znodeFlags(),
+	return slices.Concat(
+		znodeFlags(),
 		boolFlag("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
 		boolFlag("yes", "skip the confirmation prompt"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
-		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each "+
-			"(default: up to 40 on a terminal, otherwise all; 0: all)"),
-		writeFlags(), jsonFlags())
+		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each (default: up to 40 on a terminal, otherwise all; 0: all)"),
+		writeFlags(),
+		jsonFlags())
 }
 
-// changeDetail is the end of the help for these commands.
+// changeDetail is the last paragraph of these commands' help.
 const changeDetail = `
 
 kstate prints the plan and asks you to confirm it. See kstate help changes.`
@@ -45,55 +49,62 @@ var changeExits = exitCodeHelp{
 	exitUnknown: "--timeout expired, the connection failed, permission was denied, or the outcome is unknown",
 }
 
-// runZnodeChange makes one change by writing znodes: it plans, asks, writes and follows the
-// outcome.
+// runZnodeChange is runOperation for a change that consists only of writing znodes.
 func runZnodeChange(inv *invocation, plan admin.PlanFunc) error {
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Prepare(plan) })
 }
 
-// runOperation connects to the cluster, carries out a change, and prints the report.
+// runOperation opens the cluster, plans a change, carries it out and prints the report.
 func runOperation(inv *invocation, plan func(*admin.Administrator) (*admin.Operation, error)) error {
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
-	var ch *admin.Operation
+
+	var op *admin.Operation
 	err := withPlanner(inv, a, func() (err error) {
-		ch, err = plan(a)
+		op, err = plan(a)
 		return err
 	})
-	if err != nil && inv.has("json") { // here, because the error of an earlier deletion may be joined to it
+	if err != nil && inv.has("json") {
+		// This can't be left to reportFailure, because deleteTopics may join the error with one
+		// that has been reported already.
 		return writeFailure(inv.console.out, inv.command, err)
 	}
 	if err != nil {
 		return err
 	}
-	c := &changeReporter{inv: inv}
-	if err = c.run(ch); !inv.has("json") {
+
+	reporter := &changeReporter{inv: inv}
+	err = reporter.run(op)
+	if !inv.has("json") {
 		return err
 	}
+
 	if err != nil {
-		c.report.failureJSON = failureOf(err)
+		reporter.report.failureJSON = failureOf(err)
 		err = &reportedError{err}
 	}
-	return errors.Join(err, writeJSON(inv.console.out, c.report))
+	return errors.Join(err, writeJSON(inv.console.out, reporter.report))
 }
 
-// withPlanner opens the cluster and calls plan. That changes nothing, so Ctrl-C ends it at once; its reads stop
-// when the caller closes a.
+// withPlanner opens the cluster with openPlanner, and then calls plan. Planning changes nothing, so Ctrl-C
+// ends the wait at once. The reads of an abandoned plan stop when the caller closes a.
 func withPlanner(inv *invocation, a *admin.Administrator, plan func() error) error {
 	if err := openPlanner(inv, a); err != nil {
 		return err
 	}
-	defer a.CountStages().End()
+
+	task := a.CountStages()
+	defer task.End()
 	return doUntilInterrupted(inv, plan)
 }
 
-// openPlanner connects to the cluster in the flags, or reads the tree file.
+// openPlanner prepares the administrator to plan changes, for a live cluster or a saved one.
 func openPlanner(inv *invocation, a *admin.Administrator) error {
 	if err := checkOneSource(inv); err != nil {
 		return err
 	}
-	saved := !inv.has("zookeeper")
-	if saved && !inv.has("dry-run") {
+	live := inv.has("zookeeper")
+	if !live && !inv.has("dry-run") {
 		return inv.usageErrorf("only a live cluster can be changed; pass --dry-run")
 	}
 	if inv.has("audit-log") && !inv.has("dry-run") {
@@ -101,34 +112,31 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 			return err
 		}
 	}
-	s, err := adminSettings(inv)
+
+	settings, err := adminSettings(inv)
 	if err != nil {
 		return err
 	}
-	if saved {
-		from, err := sourceWith(inv, s.Broker)
-		if err != nil {
-			return err
-		}
-		if a.Saved, err = readUntilInterrupted(inv, from, source.ControllerZnodes); err != nil {
-			return err
-		}
-		s.Broker = a.Saved.Config.Settings
-		a.Planner = &admin.Planner{Source: admin.OfSnapshot(a.Saved), Name: from.String(), Settings: s}
-	} else if err := connectAdmin(inv, a, s); err != nil {
+	if live {
+		err = connectAdmin(inv, a, settings)
+	} else {
+		err = loadSavedCluster(inv, a, settings)
+	}
+	if err != nil {
 		return err
 	}
+
 	a.Planner.Pace = paceOf(inv)
-	if inv.has("bootstrap-server") {
-		if a.Brokers, err = openBrokers(inv); err != nil {
-			return err
-		}
+	if a.Brokers, err = optionalBrokers(inv); err != nil {
+		return err
 	}
 	a.Probe, err = optionalProber(inv)
 	return err
 }
 
-func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
+// connectAdmin connects the administrator to the cluster in --zookeeper. If writes are forbidden,
+// it allows only a dry run.
+func connectAdmin(inv *invocation, a *admin.Administrator, settings admin.Settings) error {
 	if err := inv.checkWritable(); err != nil && !inv.has("dry-run") {
 		return source.Tag(errReadOnly, err)
 	}
@@ -136,13 +144,34 @@ func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) err
 	if err != nil {
 		return err
 	}
-	defer showConnecting(inv, &opt)()
-	a.Ctx = inv.ctx
-	return inv.interruptedOr(a.Connect(opt, s, inv.has("dry-run")))
+
+	doneConnecting := showConnecting(inv, &opt)
+	defer doneConnecting()
+	a.Ctx = inv.ctx // showConnecting may have replaced it
+	return inv.interruptedOr(a.Connect(opt, settings, inv.has("dry-run")))
 }
 
-// adminSettings are the settings from --properties and --override that a change needs.
+// loadSavedCluster reads the cluster in --tree or --zookeeper-data, and sets a.Saved and a.Planner.
+func loadSavedCluster(inv *invocation, a *admin.Administrator, settings admin.Settings) error {
+	from, err := sourceWith(inv, settings.Broker)
+	if err != nil {
+		return err
+	}
+	if a.Saved, err = readUntilInterrupted(inv, from, source.ControllerZnodes); err != nil {
+		return err
+	}
+
+	settings.Broker = a.Saved.Config.Settings
+	a.Planner = &admin.Planner{Source: admin.OfSnapshot(a.Saved), Name: from.String(), Settings: settings}
+	return nil
+}
+
+// adminSettings returns the settings that a plan depends on, such as those in --properties.
 func adminSettings(inv *invocation) (admin.Settings, error) {
-	given, err := brokerSettings(inv)
-	return admin.Settings{Broker: given, Context: inv.context.name, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
+	broker, err := brokerSettings(inv)
+	return admin.Settings{
+		Broker:   broker,
+		Context:  inv.context.name,
+		Identity: inv.hasAny("zookeeper-digest", "zookeeper-tls-cert"),
+	}, err
 }

@@ -15,6 +15,10 @@ func controllerMoveCommand() *cobra.Command {
 			"become the controller." + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate controller move --zookeeper zk1:2181/kafka`,
-		RunE:        handler(func(inv *invocation) error { return runZnodeChange(inv, (*admin.Planner).MoveController) }),
+		RunE:        handler(runControllerMove),
 	}, askFlags(), changeFlags())
+}
+
+func runControllerMove(inv *invocation) error {
+	return runZnodeChange(inv, (*admin.Planner).MoveController)
 }

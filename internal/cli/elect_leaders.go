@@ -9,6 +9,9 @@ import (
 	"kstate/model"
 )
 
+// This file has the subcommands of kstate elect that change leaders by reordering replica lists.
+
+// savingDetail is a sentence in the help of the commands that have saveFlag.
 const savingDetail = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
 
 func saveFlag() flags {
@@ -24,11 +27,15 @@ func electBalanceCommand() *cobra.Command {
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
-		RunE:        handler(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
+		RunE:        handler(runElectBalance),
 	},
 		boolFlag("all", "all partitions (the default)"),
 		topicFlag("balance only this topic's leaders"),
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())
+}
+
+func runElectBalance(inv *invocation) error {
+	return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders})
 }
 
 func electDrainCommand() *cobra.Command {
@@ -40,12 +47,7 @@ func electDrainCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
-		RunE: handler(func(inv *invocation) error {
-			if !inv.has("broker") && !inv.has("rack") {
-				return inv.usageErrorf("which brokers? Pass --broker or --rack")
-			}
-			return moveLeaders(inv, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: inv.brokers("broker"), Rack: inv.text("rack")})
-		}),
+		RunE: handler(runElectDrain),
 	},
 		brokerListFlag("broker", "the brokers to drain"),
 		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
@@ -53,14 +55,29 @@ func electDrainCommand() *cobra.Command {
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())
 }
 
-func moveLeaders(inv *invocation, c model.MoveLeaders) error {
+func runElectDrain(inv *invocation) error {
+	if !inv.hasAny("broker", "rack") {
+		return inv.usageErrorf("which brokers? Pass --broker or --rack")
+	}
+	return moveLeaders(inv, model.MoveLeaders{
+		Goal:    model.DrainLeaders,
+		Brokers: inv.brokers("broker"),
+		Rack:    inv.text("rack"),
+	})
+}
+
+// moveLeaders carries out the request, limited to the topic in --topic if there is one.
+func moveLeaders(inv *invocation, request model.MoveLeaders) error {
 	if inv.has("topic") {
 		if inv.has("all") {
 			return inv.usageErrorf("which partitions? Pass only one of --all and --topic")
 		}
-		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: inv.text("topic")}
+		request.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: inv.text("topic")}
 	}
-	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.MoveLeaders(c, inv.text("save")) })
+
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return a.MoveLeaders(request, inv.text("save"))
+	})
 }
 
 func electRestoreCommand() *cobra.Command {
@@ -79,9 +96,12 @@ func runElectRestore(inv *invocation) error {
 	if len(inv.args) != 1 {
 		return inv.usageErrorf("which order? Pass one file saved by elect balance or elect drain")
 	}
-	f, err := order.Read(inv.file(inv.args[0]))
+	savedOrder, err := order.Read(inv.file(inv.args[0]))
 	if err != nil {
 		return source.Tag(errBadFile, err)
 	}
-	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Restore(f) })
+
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return a.Restore(savedOrder)
+	})
 }

@@ -34,34 +34,91 @@ func electRunCommand() *cobra.Command {
 		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
 }
 
-// electionFileFlagName is kafka-leader-election's name of the flag.
+func runElection(inv *invocation) error {
+	strategy, err := electionStrategy(inv)
+	if err != nil {
+		return err
+	}
+	if inv.has("leader") {
+		return electNamedLeader(inv, strategy)
+	}
+
+	// Some elections need a request to the controller, and others only the controller can start.
+	if why := admin.NoWayFromOutside(strategy, inv.has("bootstrap-server")); why != "" {
+		return errors.New(why)
+	}
+	if inv.has(electionFileFlagName) {
+		return electListed(inv, strategy)
+	}
+
+	partitions := partitionsOf(inv)
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return a.Elect(strategy, inv.text("topic"), partitions)
+	})
+}
+
+// electNamedLeader makes the broker in --leader the leader of the selected partitions.
+func electNamedLeader(inv *invocation, strategy model.Strategy) error {
+	if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
+		return inv.usageErrorf("--leader can only be combined with --strategy preferred or unclean")
+	}
+	return moveLeaders(inv, model.MoveLeaders{
+		Goal:       model.NamedLeader,
+		Partitions: partitionsOf(inv),
+		Leader:     int32(inv.number("leader", 0)),
+		Unclean:    strategy == model.OfflineUncleanStrategy,
+	})
+}
+
+// electListed holds elections for the partitions in a file for kafka-leader-election.
+func electListed(inv *invocation, strategy model.Strategy) error {
+	if inv.text(electionFileFlagName) == "-" && !inv.hasAny("yes", "dry-run") {
+		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlagName)
+	}
+	partitions, err := readFile(inv, electionFileFlagName, toolfile.ReadElection)
+	if err != nil {
+		return err
+	}
+
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return a.ElectListed(strategy, partitions)
+	})
+}
+
+// electionFileFlagName is the same as in kafka-leader-election.
 const electionFileFlagName = "path-to-json-file"
 
 func electionFileFlag() flags {
 	return fileFlag(electionFileFlagName, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
 }
 
-// batchDetail is a part of the help for commands that elect or reorder.
+// batchDetail is a paragraph in the help of the commands that elect leaders or reorder replicas.
 const batchDetail = `
 
 Large changes run in batches. If the command is interrupted, run it again to continue.`
 
-// paceFlags are the flags of those commands.
+// paceFlags returns the flags that control the batches of those commands. paceOf reads them.
 func paceFlags() flags {
+	batchSizeUsage := fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit",
+		leaders.ElectionBatch, leaders.ReorderBatch)
+	pauseUsage := fmt.Sprintf("pause between batches (default %s)", leaders.DefaultPause)
 	return slices.Concat(
-		intFlag("batch-size", "N", 1, unbounded, fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit", leaders.ElectionBatch, leaders.ReorderBatch)),
-		durationFlag("pause", inMilliseconds, 0, maxTimeout, fmt.Sprintf("pause between batches (default %s)", leaders.DefaultPause)))
+		intFlag("batch-size", "N", 1, unbounded, batchSizeUsage),
+		durationFlag("pause", inMilliseconds, 0, maxTimeout, pauseUsage))
 }
 
 func paceOf(inv *invocation) leaders.Pace {
-	return leaders.Pace{BatchSize: inv.number("batch-size", 0), Pause: inv.duration("pause", leaders.DefaultPause)}
+	return leaders.Pace{
+		BatchSize: inv.number("batch-size", 0), // 0 selects the default for the kind of change
+		Pause:     inv.duration("pause", leaders.DefaultPause),
+	}
 }
 
 func partitionsFlag() flags {
 	return commaSeparated(intFlag("partition", "N", 0, unbounded, "only these partitions of the topic"))
 }
 
-// partitionsOf reads --partition. Each is listed once.
+// partitionsOf returns the numbers in --partition, sorted and without duplicates.
 func partitionsOf(inv *invocation) (partitions []int32) {
 	for _, text := range inv.flagValues["partition"] {
 		n, _ := strconv.Atoi(text) // the flag has already checked its value
@@ -71,44 +128,10 @@ func partitionsOf(inv *invocation) (partitions []int32) {
 	return slices.Compact(partitions)
 }
 
-func strategyNames() (words []string) {
-	for _, s := range model.Strategies {
-		words = append(words, s.String())
+func strategyNames() []string {
+	var names []string
+	for _, strategy := range model.Strategies {
+		names = append(names, strategy.String())
 	}
-	return words
-}
-
-func runElection(inv *invocation) error {
-	strategy, err := electionStrategy(inv)
-	if err != nil {
-		return err
-	}
-	partitions := partitionsOf(inv)
-	if inv.has("leader") {
-		if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
-			return inv.usageErrorf("--leader can only be combined with --strategy preferred or unclean")
-		}
-		return moveLeaders(inv, model.MoveLeaders{Goal: model.NamedLeader, Partitions: partitions,
-			Leader: int32(inv.number("leader", 0)), Unclean: strategy == model.OfflineUncleanStrategy})
-	}
-	if why := admin.NoWayFromOutside(strategy, inv.has("bootstrap-server")); why != "" {
-		return errors.New(why)
-	}
-	if inv.has(electionFileFlagName) {
-		return electListed(inv, strategy)
-	}
-	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		return a.Elect(strategy, inv.text("topic"), partitions)
-	})
-}
-
-func electListed(inv *invocation, strategy model.Strategy) error {
-	if inv.text(electionFileFlagName) == "-" && !inv.has("yes") && !inv.has("dry-run") {
-		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlagName)
-	}
-	list, err := readFile(inv, electionFileFlagName, toolfile.ReadElection)
-	if err != nil {
-		return err
-	}
-	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.ElectListed(strategy, list) })
+	return names
 }

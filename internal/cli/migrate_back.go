@@ -17,8 +17,14 @@ In a single transaction, kstate deletes /controller and /migration and sets the 
 		Annotations: changeExits.annotations(),
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,
-		RunE: handler(func(inv *invocation) error {
-			return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return migrate.PlanBack(a, inv.has("clean")) })
-		}),
-	}, boolFlag("clean", "only remove a /migration znode left behind by an earlier migration"), brokerFlags(), changeFlags())
+		RunE: handler(runMigrateBack),
+	},
+		boolFlag("clean", "only remove a /migration znode left behind by an earlier migration"),
+		brokerFlags(), changeFlags())
+}
+
+func runMigrateBack(inv *invocation) error {
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return migrate.PlanBack(a, inv.has("clean"))
+	})
 }
