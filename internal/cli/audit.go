@@ -15,8 +15,11 @@ import (
 	"kstate/model"
 )
 
-// How many partitions the text output names on a line.
-const terminalNamesPerLine, defaultNamesPerLine = 5, 12
+// The defaults of --limit: how many partitions, topics or brokers a line of text names.
+const (
+	terminalNamesPerLine = 5
+	defaultNamesPerLine  = 12
+)
 
 func auditCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -35,19 +38,11 @@ A remedy is marked "Fix" if it worked on an in-memory copy of the cluster and th
   kstate audit --zookeeper zk1:2181/kafka --ask-brokers
   kstate audit --tree tree.json --json`,
 		RunE: queryHandler(runAudit),
-	}, sourceFlags(),
-		severityFlag("minimum severity to list: warning or error; less severe findings still appear if they are the cause of a listed problem"), jsonFlags(),
-		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal); 0 "+
-			"lists them all, along with every remedy command"))
-}
-
-// auditCluster looks for everything that is wrong with the cluster that the flags name.
-func auditCluster(inv *invocation, detail rules.Detail) (from source.Source, a *audit.Result, err error) {
-	if from, err = sourceOf(inv); err != nil {
-		return nil, nil, err
-	}
-	a, err = audit.RunWith(inv.ctx, from, detail)
-	return from, a, err
+	},
+		sourceFlags(),
+		severityFlag("minimum severity to list: warning or error; less severe findings still appear if they are the cause of a listed problem"),
+		jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal); 0 lists them all, along with every remedy command"))
 }
 
 func runAudit(inv *invocation) error {
@@ -55,76 +50,104 @@ func runAudit(inv *invocation) error {
 	if inv.has("json") {
 		detail = rules.ByReplica
 	}
-	from, a, err := auditCluster(inv, detail)
+	from, result, err := auditCluster(inv, detail)
 	if err != nil {
 		return err
 	}
-	if len(a.Findings) == 0 && len(inv.doubts) > 0 && !inv.has("json") {
-		fmt.Fprintln(inv.console.out, rules.Size(a.Cluster))
+
+	// Don't print that all is well if the data itself is in doubt.
+	if len(result.Findings) == 0 && len(inv.doubts) > 0 && !inv.has("json") {
+		fmt.Fprintln(inv.console.out, rules.Size(result.Cluster))
 		return inv.uncertainResultError(inv.doubts[0])
 	}
-	a.Target = commandTarget(inv, from, a.Snapshot.Brokers)
-	trying := a.CountTries(inv.ctx)
-	a.AddRemedies(a.Findings)
-	trying.End()
-	if err := writeAudit(inv, a); err != nil {
+
+	// Finding the remedies can be slow, because they are tried on a copy of the cluster.
+	result.Target = commandTarget(inv, from, result.Snapshot.Brokers)
+	task := result.CountTries(inv.ctx)
+	result.AddRemedies(result.Findings)
+	task.End()
+
+	if err := writeAudit(inv, result); err != nil {
 		return err
 	}
-	suggestLab(inv, a.Cluster.View())
-	v := a.Verdict(severityOf(inv), inv.doubts)
-	switch doubt := source.CheckTrustworthy(from.String(), a.Cluster); {
-	case isConclusive(v.Healthy == state.No, a.Cluster):
+	suggestLab(inv, result.Cluster.View())
+
+	verdict := result.Verdict(severityOf(inv), inv.doubts)
+	untrustworthy := source.CheckTrustworthy(from.String(), result.Cluster)
+	switch {
+	case verdict.Healthy == state.No && problemsAreConclusive(result.Cluster):
 		return &exitCodeError{code: exitFound}
-	case doubt != nil:
-		return doubt
-	case v.Healthy == state.Undecided && !a.Cluster.Pasted(): // the audit of a paste is about the paste
+	case untrustworthy != nil:
+		return untrustworthy
+	case verdict.Healthy == state.Undecided && !result.Cluster.Pasted():
+		// Pasted output of another tool never shows everything, so only what it does show counts.
 		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
 }
 
-// isConclusive tells that a problem was found which beats whatever could not be read. None does if the znodes may be
-// out of date.
-func isConclusive(found bool, s *state.Cluster) bool { return found && s.Outdated() == "" }
+// auditCluster reads the cluster that the flags name, and finds everything that is wrong with it.
+func auditCluster(inv *invocation, detail rules.Detail) (source.Source, *audit.Result, error) {
+	from, err := sourceOf(inv)
+	if err != nil {
+		return nil, nil, err
+	}
+	result, err := audit.RunWith(inv.ctx, from, detail)
+	return from, result, err
+}
 
-func writeAudit(inv *invocation, a *audit.Result) error {
-	out, shown := inv.console.out, a.Findings
+// problemsAreConclusive reports whether a problem that was found decides the exit code even though
+// other znodes may be unreadable. It doesn't if the znodes may be out of date.
+func problemsAreConclusive(cluster *state.Cluster) bool { return cluster.Outdated() == "" }
+
+// writeAudit prints the findings that --severity selects.
+func writeAudit(inv *invocation, result *audit.Result) error {
+	shown := result.Findings
 	if inv.has("severity") {
 		shown = severeFindings(shown, severityOf(inv))
 	}
-	hidden := len(a.Findings) - len(shown)
+	hidden := len(result.Findings) - len(shown)
 	if hidden > 0 {
 		inv.notify(fmt.Sprintf("--severity %s hides %s", severityOf(inv), model.Plural(hidden, "finding")))
 	}
-	switch {
-	case inv.has("json"):
-		return report.WriteAudit(out, a.Cluster, shown, rules.Advice(shown))
-	case hidden > 0 && len(shown) == 0:
-		_, err := fmt.Fprintf(out, "%s\nNo findings at severity %s or above.\n", rules.Size(a.Cluster), severityOf(inv))
+
+	out := inv.console.out
+	if inv.has("json") {
+		return report.WriteAudit(out, result.Cluster, shown, rules.Advice(shown))
+	}
+	if hidden > 0 && len(shown) == 0 {
+		_, err := fmt.Fprintf(out, "%s\nNo findings at severity %s or above.\n", rules.Size(result.Cluster), severityOf(inv))
 		return err
 	}
-	return rules.WriteFindings(out, a.Cluster, shown, inv.limit(terminalNamesPerLine, defaultNamesPerLine), a.Target)
+	namesPerLine := inv.limit(terminalNamesPerLine, defaultNamesPerLine)
+	return rules.WriteFindings(out, result.Cluster, shown, namesPerLine, result.Target)
 }
 
 func severityFlag(usage string) flags {
 	return choiceFlag("severity", "LEVEL", []string{string(model.SeverityError), string(model.SeverityWarning)}, usage)
 }
 
+// severityOf returns the value of --severity, which defaults to warning.
 func severityOf(inv *invocation) model.Severity {
 	return cmp.Or(model.Severity(inv.text("severity")), model.SeverityWarning)
 }
 
-// severeFindings are those of at least this severity, and their causes, which have the remedies.
+// severeFindings returns the findings of at least the given severity. It also keeps their causes,
+// however minor, because the remedies are attached to the causes.
 func severeFindings(all []model.Finding, least model.Severity) []model.Finding {
-	severe := func(f *model.Finding) bool { return f.Severity == model.SeverityError || f.Severity == least }
+	isSevere := func(f *model.Finding) bool { return f.Severity == model.SeverityError || f.Severity == least }
+
 	causes := map[string]bool{}
 	for i := range all {
-		if f := &all[i]; severe(f) && f.Because != "" {
+		if f := &all[i]; isSevere(f) && f.Because != "" {
 			causes[f.Because] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(f model.Finding) bool {
-		root := rules.Of(&f).Root
-		return !severe(&f) && (root == nil || !causes[root(&f)])
-	})
+
+	// A rule's Root, if it has one, returns the Because of the findings that f causes.
+	isCause := func(f *model.Finding) bool {
+		root := rules.Of(f).Root
+		return root != nil && causes[root(f)]
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f model.Finding) bool { return !isSevere(&f) && !isCause(&f) })
 }

@@ -13,8 +13,12 @@ import (
 	"kstate/internal/debug/replay"
 )
 
-// bundleMB is the memory for the past of a bundle, by default.
-const bundleMB = 512
+// The defaults and limits for the history in a bundle.
+const (
+	bundleMB          = 512
+	defaultBundleSpan = 15 * time.Minute
+	maxBundleSpan     = (1 << 20) * time.Minute // about two years
+)
 
 func bundleCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -26,33 +30,76 @@ A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces th
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: handler(runBundle),
-	}, sourceFlags(),
+	},
+		sourceFlags(),
 		fileFlag("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
-		durationFlag("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, counting back from the last "+
-			"record (default 15m)"),
-		intFlag("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),
+		durationFlag("minutes", inMinutes, time.Second, maxBundleSpan, "how much history to include, counting back from the last record (default 15m)"),
+		megabytesFlag("history-size", fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),
 		commaSeparated(choiceFlag("mask", "NAMES", []string{"hosts", "topics"}, "anonymize host or topic names")),
 		fileFlag("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
 }
 
-func runBundle(inv *invocation) (err error) {
+func runBundle(inv *invocation) error {
 	now := time.Now()
 	name := cmp.Or(inv.text("out"), now.Format("kstate-bundle-20060102-150405.zip"))
 	if err := checkBundleOut(inv, name); err != nil {
 		return err
 	}
-	opt := replay.BundleOptions{Last: inv.duration("minutes", 15*time.Minute), Bytes: int64(inv.number("history-size", bundleMB)) << 20,
-		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: append([]string{}, inv.flagValues["mask"]...)}}
+
+	opt := replay.BundleOptions{
+		Last:  inv.duration("minutes", defaultBundleSpan),
+		Bytes: inv.bytes("history-size", bundleMB),
+		Versions: replay.Versions{
+			Kstate: version(),
+			Made:   now.UnixMilli(),
+			Masked: append([]string{}, inv.flagValues["mask"]...), // never nil, for the sake of JSON
+		},
+	}
+	if err := addBundleSources(inv, &opt); err != nil {
+		return err
+	}
+
+	bundle, err := untilInterrupted(inv, func() (*replay.Bundle, error) { return replay.CollectBundle(inv.ctx, opt) })
+	if err != nil {
+		return err
+	}
+	if err := writeOut(inv, name, func(w io.Writer) error { return bundle.Write(inv.ctx, w) }); err != nil {
+		return err
+	}
+	if name == "-" {
+		return nil
+	}
+
+	if bundle.Past == nil {
+		inv.notify("the bundle has no history; pass --journal or --zookeeper-data to add it")
+	} else {
+		for _, notice := range bundle.Past.Frame.Notices {
+			inv.notify(notice.Text)
+		}
+	}
+	inv.notify("written; open it with: kstate replay " + name)
+	return nil
+}
+
+// addBundleSources sets where the bundle's tree (opt.Cluster) and history (opt.Past) come from.
+// Without opt.Cluster, the history supplies the tree too.
+func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
+	var err error
+	treeFromJournal := inv.has("journal") && countSourceFlags(inv) == 0 && !inv.has("at")
 	switch {
 	case inv.has("zookeeper-data") && !inv.has("journal"):
 		err = cmp.Or(checkOneSource(inv), checkChroot(inv))
-		opt.Past = &replay.PastOptions{Data: inv.filesNamed(inv.flagValues["zookeeper-data"]), ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
-	case countSourceFlags(inv) > 0 || !inv.has("journal") || inv.has("at"):
+		opt.Past = &replay.PastOptions{
+			Data:          inv.filesNamed(inv.flagValues["zookeeper-data"]),
+			ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")},
+		}
+	case !treeFromJournal:
 		opt.Cluster, err = sourceOf(inv)
 	}
 	if err != nil {
 		return err
 	}
+
 	if inv.has("journal") {
 		opt.Past = &replay.PastOptions{File: inv.file(inv.text("journal"))}
 	}
@@ -61,7 +108,10 @@ func runBundle(inv *invocation) (err error) {
 			return err
 		}
 	}
-	if inv.has("properties") { // if the journal has the tree, they only give settings, and no cluster is needed
+
+	// If the journal has a tree, --properties only supplies settings. The live cluster that the
+	// file names is a fallback.
+	if inv.has("properties") {
 		opt.Otherwise = func() (source.Source, error) {
 			if err := inv.addDefaultsFor("zookeeper"); err != nil {
 				return nil, err
@@ -69,27 +119,12 @@ func runBundle(inv *invocation) (err error) {
 			return sourceOf(inv)
 		}
 	}
-	b, err := untilInterrupted(inv, func() (*replay.Bundle, error) { return replay.CollectBundle(inv.ctx, opt) })
-	if err != nil {
-		return err
-	}
-	if err := writeOut(inv, name, func(w io.Writer) error { return b.Write(inv.ctx, w) }); err != nil || name == "-" {
-		return err
-	}
-	if b.Past == nil {
-		inv.notify("the bundle has no history; pass --journal or --zookeeper-data to add it")
-	} else {
-		for _, n := range b.Past.Frame.Notices {
-			inv.notify(n.Text)
-		}
-	}
-	inv.notify("written; open it with: kstate replay " + name)
 	return nil
 }
 
-// checkBundleOut is checkOut for a file that must not be one of those that are read.
+// checkBundleOut is like checkOut, but also rejects a file that the command is going to read.
 func checkBundleOut(inv *invocation, name string) error {
-	out, _ := os.Stat(name)
+	out, _ := os.Stat(name) // nil if the file doesn't exist, which SameFile allows
 	for _, flag := range []string{"journal", "tree"} {
 		if in, err := os.Stat(inv.text(flag)); err == nil && os.SameFile(in, out) {
 			return inv.usageErrorf("--out %s would replace the file in --%s", name, flag)

@@ -83,7 +83,7 @@ func evaluateCheck(inv *invocation) (*checkResult, error) {
 	}
 	v := a.Verdict(severityOf(inv), inv.doubts)
 	aboutHealth := !inv.has("if-down") && !inv.has("if-down-rack")
-	if doubt := source.CheckTrustworthy(from.String(), a.Cluster); doubt != nil && !isConclusive(aboutHealth && v.Healthy == state.No, a.Cluster) {
+	if doubt := source.CheckTrustworthy(from.String(), a.Cluster); doubt != nil && !(aboutHealth && v.Healthy == state.No && problemsAreConclusive(a.Cluster)) {
 		return nil, doubt
 	}
 	c := newCheckResult(a, &v)

@@ -22,47 +22,56 @@ Other applications' znodes are saved too. With --zookeeper-data, the export also
 
 If kstate is denied access to a znode, it records the znode as unreadable. When you use the file later, results that depend on that znode are reported as unknown.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
-		RunE: handler(func(inv *invocation) error {
-			if !inv.has("out") {
-				return inv.usageErrorf("which file? Pass --out FILE")
-			}
-			name := inv.text("out")
-			if err := checkOut(name); err != nil {
-				return err
-			}
-			snap, err := snapshotOf(inv, source.AllZnodes)
-			if err != nil {
-				return err
-			}
-			saving := progress.Begin(inv.ctx, "saving the cluster", progress.Bytes)
-			defer saving.End()
-			snap, secrets := snap.WithoutSecrets()
-			f := snap.File()
-			err = writeOut(inv, name, func(w io.Writer) error { return state.Write(saving.Writer(inv.ctx, w), f) })
-			if err != nil {
-				return err
-			}
-			if name != "-" {
-				fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), name, omittedSecretsNote(secrets))
-			}
-			warnOfForeignZnodes(inv, snap.ForeignPaths())
-			return nil
-		}),
-	}, sourceFlags(),
+		RunE:    handler(runExport),
+	},
+		sourceFlags(),
 		fileFlag("out", "FILE", "file to write (-: standard output); an existing file is replaced only once the export is complete"))
 }
 
+func runExport(inv *invocation) error {
+	if !inv.has("out") {
+		return inv.usageErrorf("which file? Pass --out FILE")
+	}
+	name := inv.text("out")
+	if err := checkOut(name); err != nil {
+		return err
+	}
+
+	snap, err := snapshotOf(inv, source.AllZnodes)
+	if err != nil {
+		return err
+	}
+
+	task := progress.Begin(inv.ctx, "saving the cluster", progress.Bytes)
+	defer task.End()
+	snap, znodesWithSecrets := snap.WithoutSecrets()
+	file := snap.File()
+	err = writeOut(inv, name, func(w io.Writer) error { return state.Write(task.Writer(inv.ctx, w), file) })
+	if err != nil {
+		return err
+	}
+
+	if name != "-" {
+		fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n",
+			model.Plural(len(file.Znodes), "znode"), name, omittedSecretsNote(znodesWithSecrets))
+	}
+	warnOfForeignZnodes(inv, snap.ForeignPaths())
+	return nil
+}
+
+// warnOfForeignZnodes lists the exported znodes that don't belong to Kafka, if there are any.
 func warnOfForeignZnodes(inv *invocation, paths []string) {
-	const pathsNamed = 30
 	if len(paths) == 0 {
 		return
 	}
+
+	const maxPathsListed = 30
 	fmt.Fprintf(inv.console.err, "kstate: the export includes other applications' znodes, which may contain secrets: %s\n",
-		model.Printable(model.FirstOf(paths, pathsNamed, ", ")))
+		model.Printable(model.FirstOf(paths, maxPathsListed, ", ")))
 	fmt.Fprintln(inv.console.err, "kstate: to share this cluster, use kstate bundle instead")
 }
 
-// omittedSecretsNote is the part of a message that says how many znodes had secrets.
+// omittedSecretsNote returns a clause that says that n znodes had secrets, or "" if n is 0.
 func omittedSecretsNote(n int) string {
 	if n == 0 {
 		return ""

@@ -7,7 +7,7 @@ import (
 	"kstate/internal/cluster/source"
 )
 
-// defaultLimit is how many partitions and queued topics the text output shows.
+// defaultLimit is the usual default of --limit: how many entries of a list the text output shows.
 const defaultLimit = 40
 
 func stateCommand() *cobra.Command {
@@ -31,20 +31,25 @@ Znodes that cannot be read are listed on standard error.`,
 		}.annotations(),
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
-		RunE: queryHandler(func(inv *invocation) error {
-			src, err := loadCluster(inv, source.ControllerZnodes)
-			if err != nil {
-				return err
-			}
-			st := report.BuildState(src.cluster, src.mode, src.name)
-			if inv.has("json") {
-				err = st.WriteJSON(inv.console.out)
-			} else {
-				err = st.WriteText(inv.console.out, inv.number("limit", defaultLimit))
-			}
-			return src.finish(err)
-		}),
-	}, sourceFlags(), jsonFlags(),
+		RunE: queryHandler(runState),
+	},
+		sourceFlags(),
+		jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "maximum number of partitions and queued topics to list (default 40; 0: all); "+
 			"on a terminal, also limits the broker list"))
+}
+
+func runState(inv *invocation) error {
+	loaded, err := loadCluster(inv, source.ControllerZnodes)
+	if err != nil {
+		return err
+	}
+
+	result := report.BuildState(loaded.cluster, loaded.mode, loaded.name)
+	if inv.has("json") {
+		err = result.WriteJSON(inv.console.out)
+	} else {
+		err = result.WriteText(inv.console.out, inv.number("limit", defaultLimit))
+	}
+	return loaded.finish(err)
 }

@@ -160,7 +160,7 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 	switch doubt := src.finish(nil); {
 	case err != nil:
 		return err
-	case explainErr == nil && isConclusive(e.Found, a.Cluster):
+	case explainErr == nil && e.Found && problemsAreConclusive(a.Cluster):
 		return &exitCodeError{code: exitFound}
 	case doubt != nil: // if the tree can't be read, we can't tell whether the name exists
 		return doubt
