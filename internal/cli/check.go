@@ -18,6 +18,10 @@ import (
 	"kstate/model"
 )
 
+// kstate check answers one of two questions: whether the cluster is healthy or, with --if-down,
+// whether some brokers are safe to stop. This file computes the result and prints it as text or
+// JSON. check_monitors.go and check_metrics.go have the formats for Nagios and Prometheus.
+
 func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
@@ -32,7 +36,8 @@ func checkCommand() *cobra.Command {
   kstate check --context prod --if-down 3 --ignore offline-partition:scratch
   kstate check --context prod --format prometheus --timeout 30s`,
 		RunE: withDeadline(handler(runCheck)),
-	}, sourceFlags(),
+	},
+		sourceFlags(),
 		brokerListFlag("if-down", "check whether these brokers are safe to stop together"),
 		stringFlag("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),
 		ignoreFlag(),
@@ -41,23 +46,6 @@ func checkCommand() *cobra.Command {
 		choiceFlag("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
 		stringFlag("cluster-label", "NAME", "with --format prometheus, add the label cluster=NAME to every series"),
 		jsonOnlyFlag())
-}
-
-// checkResult is the result of kstate check.
-type checkResult struct {
-	Healthy      bool                   `json:"healthy"`
-	Verdict      string                 `json:"verdict"`
-	Assumed      string                 `json:"assumed,omitempty"` // what Healthy and the counts rest on, and kstate was not told
-	Complete     bool                   `json:"complete"`          // otherwise the counts are lower bounds
-	BrokersAsked bool                   `json:"brokers_asked"`
-	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told, or ZooKeeper hides
-	Found        map[model.Severity]int `json:"findings"`
-	Health       model.Health           `json:"health"`
-	Ignored      int                    `json:"ignored"` // findings, and partitions of IfDown
-	IfDown       *audit.Outage          `json:"if_down,omitempty"`
-
-	coverage state.Coverage
-	audit    *audit.Result
 }
 
 func ignoreFlag() flags {
@@ -71,40 +59,28 @@ func ignoreFlag() flags {
 	}))
 }
 
-// evaluateCheck prints no answer, so that none can follow the report of a timeout.
-func evaluateCheck(inv *invocation) (*checkResult, error) {
-	from, a, err := auditCluster(inv, rules.ByReplica)
-	if err != nil {
-		return nil, err
-	}
-	for _, text := range inv.flagValues["ignore"] {
-		ignore, _ := audit.ParseIgnore(text) // the flag has already checked its value
-		a.Ignore = append(a.Ignore, ignore)
-	}
-	v := a.Verdict(severityOf(inv), inv.doubts)
-	aboutHealth := !inv.has("if-down") && !inv.has("if-down-rack")
-	if doubt := source.CheckTrustworthy(from.String(), a.Cluster); doubt != nil && !(aboutHealth && v.Healthy == state.No && problemsAreConclusive(a.Cluster)) {
-		return nil, doubt
-	}
-	c := newCheckResult(a, &v)
-	if c.IfDown, err = simulateOutage(inv, a); err != nil {
-		return nil, err
-	}
-	if err := c.confirmStopInDualWrite(inv, from); err != nil {
-		return nil, err
-	}
-	switch missing := c.coverage.CheckFacts(state.AllFacts); {
-	case c.IfDown != nil:
-		c.Ignored += len(c.IfDown.Ignored)
-	case v.Healthy == state.Undecided && missing != nil && missing.Reason == state.PermissionDenied:
-		return nil, source.Tag(source.ErrNoPermission, inv.uncertainResultError(v.Doubt))
-	case v.Healthy == state.Undecided:
-		return nil, inv.uncertainResultError(v.Doubt)
-	}
-	if c.passed() && len(inv.doubts) > 0 {
-		return nil, inv.uncertainResultError(inv.doubts[0])
-	}
-	return c, nil
+// A checkResult is the result of kstate check, and its --json output.
+type checkResult struct {
+	Healthy bool   `json:"healthy"`
+	Verdict string `json:"verdict"`
+
+	// The limits of the result.
+	Assumed      string   `json:"assumed,omitempty"` // an assumption on which Healthy and the counts depend
+	Complete     bool     `json:"complete"`          // if false, the counts are lower bounds
+	BrokersAsked bool     `json:"brokers_asked"`
+	NotKnown     []string `json:"not_known,omitempty"` // facts that neither the brokers nor ZooKeeper revealed
+
+	// The counts.
+	Found   map[model.Severity]int `json:"findings"`
+	Health  model.Health           `json:"health"`
+	Ignored int                    `json:"ignored"` // findings, plus partitions in IfDown
+
+	// IfDown is the effect of stopping the brokers in --if-down or --if-down-rack. If it is set, it
+	// decides whether the check passes, instead of Healthy.
+	IfDown *audit.Outage `json:"if_down,omitempty"`
+
+	coverage state.Coverage // the facts that are unknown because znodes could not be read
+	audit    *audit.Result
 }
 
 func runCheck(inv *invocation) error {
@@ -112,60 +88,173 @@ func runCheck(inv *invocation) error {
 		return inv.usageErrorf("--cluster-label needs --format prometheus")
 	}
 	setGCPercent(queryGCPercent)
-	c, err := untilInterrupted(inv, func() (*checkResult, error) { return evaluateCheck(inv) })
+
+	result, err := untilInterrupted(inv, func() (*checkResult, error) { return evaluateCheck(inv) })
 	if err != nil {
 		return err
 	}
-	if err := c.write(inv); err != nil {
+	if err := result.write(inv); err != nil {
 		return err
 	}
+
 	if inv.text("format") == formatNagios {
-		return c.nagiosState().exit()
+		return result.nagiosState().exit()
 	}
-	if !c.passed() {
+	if !result.passed() {
 		return &exitCodeError{code: exitFound}
 	}
 	return nil
 }
 
-// simulateOutage answers --if-down and --if-down-rack. Without them, it returns nil.
-func simulateOutage(inv *invocation, a *audit.Result) (*audit.Outage, error) {
-	if missing := a.Cluster.Coverage().Unread().CheckFacts(state.Registrations); missing != nil && inv.has("if-down-rack") {
-		return nil, fmt.Errorf("cannot tell which brokers are in the rack: %w", missing)
-	}
-	if v := a.Cluster.View(); v.KRaft && inv.has("if-down-rack") {
-		for _, id := range v.Assigned() {
-			if !a.Cluster.Lookup(model.BrokerIDPath(id)).Exists {
-				return nil, source.Unknown(fmt.Errorf("cannot tell whether broker %d is in the rack: brokers in KRaft mode are not registered in ZooKeeper. Name the brokers with --if-down", id))
-			}
-		}
-	}
-	stopping, err := stoppingBrokers(inv, a.Cluster.View())
-	if len(stopping) == 0 {
-		return nil, err
-	}
-	o, err := a.IfDown(inv.ctx, stopping...)
+// evaluateCheck reads the cluster and computes the result, or returns an error if that would be
+// uncertain. It must not print the result, because it may still be running after a timeout has
+// been reported.
+func evaluateCheck(inv *invocation) (*checkResult, error) {
+	from, audited, err := auditCluster(inv, rules.ByReplica)
 	if err != nil {
 		return nil, err
 	}
-	if note := leaders.RackUnknown(a.Cluster.View(), stopping); note != "" && inv.has("if-down-rack") {
-		o.Reason += ". " + note
+	for _, text := range inv.flagValues["ignore"] {
+		ignore, _ := audit.ParseIgnore(text) // the flag has already checked its value
+		audited.Ignore = append(audited.Ignore, ignore)
 	}
-	return o, nil
+	verdict := audited.Verdict(severityOf(inv), inv.doubts)
+
+	// Incomplete data can prove that the cluster is unhealthy, but it can't answer anything else.
+	if err := source.CheckTrustworthy(from.String(), audited.Cluster); err != nil {
+		foundUnhealthy := !inv.hasAny("if-down", "if-down-rack") && verdict.Healthy == state.No
+		if !foundUnhealthy || !problemsAreConclusive(audited.Cluster) {
+			return nil, err
+		}
+	}
+
+	result := newCheckResult(audited, &verdict)
+	if result.IfDown, err = simulateOutage(inv, audited); err != nil {
+		return nil, err
+	}
+	if err := result.confirmStopInDualWrite(inv, from); err != nil {
+		return nil, err
+	}
+
+	if result.IfDown != nil {
+		result.Ignored += len(result.IfDown.Ignored)
+	} else if verdict.Healthy == state.Undecided {
+		return nil, undecidedError(inv, result.coverage, verdict.Doubt)
+	}
+	if result.passed() && len(inv.doubts) > 0 {
+		return nil, inv.uncertainResultError(inv.doubts[0])
+	}
+	return result, nil
 }
 
-// confirmStopInDualWrite lets the brokers in ZooKeeper mode object to a stop that ZooKeeper alone allows.
-func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
-	live, _ := from.(source.Live)
-	cluster := c.audit.Cluster
-	if c.IfDown == nil || !c.IfDown.Safe || live.Brokers == nil || !cluster.View().KRaft {
+// undecidedError returns the error for a check that can't tell whether the cluster is healthy.
+func undecidedError(inv *invocation, coverage state.Coverage, why string) error {
+	err := inv.uncertainResultError(why)
+	if missing := coverage.CheckFacts(state.AllFacts); missing != nil && missing.Reason == state.PermissionDenied {
+		return source.Tag(source.ErrNoPermission, err)
+	}
+	return err
+}
+
+func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult {
+	result := &checkResult{
+		Healthy:      verdict.Healthy == state.Yes,
+		Verdict:      verdict.Summary,
+		Assumed:      verdict.Assumed,
+		Complete:     verdict.Doubt == "",
+		BrokersAsked: audited.Snapshot.Brokers.Asked(),
+		NotKnown:     verdict.NotKnown,
+		Found:        map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
+		Health:       audited.Cluster.Health(),
+		coverage:     audited.Cluster.Coverage().Unread(),
+		audit:        audited,
+	}
+
+	counted := audited.Counted()
+	result.Ignored = len(audited.Findings) - len(counted)
+	for i := range counted {
+		if severity := counted[i].Severity; severity != model.SeverityInfo {
+			result.Found[severity]++
+		}
+	}
+	return result
+}
+
+// simulateOutage returns the effect of stopping the brokers in --if-down and --if-down-rack, or
+// nil without these flags.
+func simulateOutage(inv *invocation, audited *audit.Result) (*audit.Outage, error) {
+	if inv.has("if-down-rack") {
+		if err := checkRacksKnown(audited.Cluster); err != nil {
+			return nil, err
+		}
+	}
+
+	view := audited.Cluster.View()
+	stopping, err := stoppingBrokers(inv, view)
+	if err != nil || len(stopping) == 0 {
+		return nil, err
+	}
+	outage, err := audited.IfDown(inv.ctx, stopping...)
+	if err != nil {
+		return nil, err
+	}
+
+	if caveat := leaders.RackUnknown(view, stopping); caveat != "" && inv.has("if-down-rack") {
+		outage.Reason += ". " + caveat
+	}
+	return outage, nil
+}
+
+// checkRacksKnown returns an error if a running broker's registration, which has its rack, may be
+// unreadable or missing.
+func checkRacksKnown(cluster *state.Cluster) error {
+	if missing := cluster.Coverage().Unread().CheckFacts(state.Registrations); missing != nil {
+		return fmt.Errorf("cannot tell which brokers are in the rack: %w", missing)
+	}
+	if !cluster.View().KRaft {
 		return nil
 	}
+
+	for _, id := range cluster.View().Assigned() {
+		if !cluster.Lookup(model.BrokerIDPath(id)).Exists {
+			return source.Unknown(fmt.Errorf("cannot tell whether broker %d is in the rack: brokers in KRaft mode are not registered in ZooKeeper. Name the brokers with --if-down", id))
+		}
+	}
+	return nil
+}
+
+// stoppingBrokers returns the brokers in --if-down and --if-down-rack, sorted and without duplicates.
+func stoppingBrokers(inv *invocation, view *model.View) ([]int32, error) {
+	ids := inv.brokers("if-down")
+	if !inv.has("if-down-rack") {
+		return ids, nil
+	}
+
+	inRack, err := leaders.InRack(view, inv.text("if-down-rack"))
+	if err != nil {
+		return nil, source.Tag(source.ErrNotFound, err)
+	}
+	ids = append(ids, inRack...)
+	slices.Sort(ids)
+	return slices.Compact(ids), nil
+}
+
+// confirmStopInDualWrite double-checks a stop that looks safe in ZooKeeper during a migration to
+// KRaft. It queries the brokers that are still in ZooKeeper mode, and marks the stop as unsafe if
+// their responses speak against it.
+func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
+	cluster := c.audit.Cluster
+	live, _ := from.(source.Live) // the zero value has no prober
+	looksSafe := c.IfDown != nil && c.IfDown.Safe
+	if !looksSafe || live.Brokers == nil || !cluster.View().KRaft {
+		return nil
+	}
+
 	addresses, err := live.Brokers.Addresses(inv.ctx, cluster)
 	if err != nil {
 		return source.Unknown(err)
 	}
-	if addresses == nil { // none is in ZooKeeper mode
+	if addresses == nil { // no broker is in ZooKeeper mode
 		return nil
 	}
 	brokers, err := client.NewReadOnly(addresses, live.Brokers.Channel)
@@ -173,45 +262,17 @@ func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source
 		return err
 	}
 	defer brokers.Close()
-	against, err := migrate.AgainstAStop(inv.ctx, cluster, brokers, c.IfDown.Brokers)
-	if against != "" {
-		c.IfDown.Safe, c.IfDown.Reason = false, against
+
+	objection, err := migrate.AgainstAStop(inv.ctx, cluster, brokers, c.IfDown.Brokers)
+	if objection != "" {
+		c.IfDown.Safe = false
+		c.IfDown.Reason = objection
 	}
 	c.BrokersAsked = true
 	return err
 }
 
-// stoppingBrokers are those of --if-down and --if-down-rack.
-func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
-	ids := inv.brokers("if-down")
-	if !inv.has("if-down-rack") {
-		return ids, nil
-	}
-	inRack, err := leaders.InRack(v, inv.text("if-down-rack"))
-	if err != nil {
-		return nil, source.Tag(source.ErrNotFound, err)
-	}
-	return slices.Compact(slices.Sorted(slices.Values(append(ids, inRack...)))), nil
-}
-
-func newCheckResult(a *audit.Result, v *audit.Verdict) *checkResult {
-	c := &checkResult{
-		Healthy: v.Healthy == state.Yes, Verdict: v.Summary, Assumed: v.Assumed, NotKnown: v.NotKnown, Complete: v.Doubt == "",
-		BrokersAsked: a.Snapshot.Brokers.Asked(), Health: a.Cluster.Health(),
-		Found:    map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
-		coverage: a.Cluster.Coverage().Unread(), audit: a,
-	}
-	counted := a.Counted()
-	c.Ignored = len(a.Findings) - len(counted)
-	for i := range counted {
-		if severity := counted[i].Severity; severity != model.SeverityInfo {
-			c.Found[severity]++
-		}
-	}
-	return c
-}
-
-// passed reports whether the answer is yes: the broker may be stopped, or the cluster is healthy.
+// passed reports whether the brokers are safe to stop or, without --if-down, whether the cluster is healthy.
 func (c *checkResult) passed() bool {
 	if c.IfDown != nil {
 		return c.IfDown.Safe
@@ -219,50 +280,71 @@ func (c *checkResult) passed() bool {
 	return c.Healthy
 }
 
+// write prints the result in the format that the flags select.
 func (c *checkResult) write(inv *invocation) error {
 	out := inv.console.out
-	verdict := c.Verdict
-	if c.Healthy && !c.BrokersAsked {
-		verdict += " according to ZooKeeper"
-	}
-	if c.Healthy && c.Assumed != "" {
-		verdict += ", assuming " + c.Assumed
-	}
-	if o := c.IfDown; o != nil {
-		verdict = fmt.Sprintf("do not stop %s: %s", state.NameBrokers(o.Brokers), o.Reason)
-		if o.Safe {
-			verdict = fmt.Sprintf("safe to stop %s: %s", state.NameBrokers(o.Brokers), o.Reason)
-		}
-	}
-	if inv.has("ignore") {
-		verdict += "; " + model.Plural(c.Ignored, "finding") + " ignored"
-	}
-	if c.passed() {
-		verdict += c.caveats()
-	} else if missing := c.coverage.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(verdict, missing.Path) {
-		verdict += "; there may be other problems: " + missing.Why()
-	}
+	line := c.resultLine(inv)
 	switch {
 	case inv.has("json"):
 		return writeJSON(out, c)
 	case inv.text("format") == formatNagios:
-		return c.writeNagios(out, verdict)
+		return c.writeNagios(out, line)
 	case inv.text("format") == formatPrometheus:
 		return c.writeMetrics(out, inv.text("cluster-label"))
 	}
-	p, style := term.NewPrinter(out), [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn, nagiosCritical: term.Bad}[c.nagiosState()]
-	p.Verdict(style, style.Of(verdict))
+
+	style := resultStyles[c.nagiosState()]
+	p := term.NewPrinter(out)
+	p.Verdict(style, style.Of(line))
 	return p.Flush()
 }
 
-// caveats is the end of a verdict that says yes: what was not looked at.
-func (c *checkResult) caveats() (text string) {
-	switch {
-	case c.BrokersAsked:
-	case c.IfDown != nil: // see confirmStopInDualWrite
-		text = "; " + state.NotAsked
-	default:
-		text = "; " + state.WhyNotAsked(c.audit.Cluster.View())
+var resultStyles = [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn, nagiosCritical: term.Bad}
+
+// resultLine returns the result as one line of text, with its caveats.
+func (c *checkResult) resultLine(inv *invocation) string {
+	line := c.headline()
+	if inv.has("ignore") {
+		line += "; " + model.Plural(c.Ignored, "finding") + " ignored"
+	}
+	if c.passed() {
+		return line + c.caveats()
+	}
+
+	if missing := c.coverage.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(line, missing.Path) {
+		line += "; there may be other problems: " + missing.Why()
+	}
+	return line
+}
+
+// headline returns the answer to the question that the check was asked.
+func (c *checkResult) headline() string {
+	if outage := c.IfDown; outage != nil {
+		if outage.Safe {
+			return fmt.Sprintf("safe to stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
+		}
+		return fmt.Sprintf("do not stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
+	}
+
+	text := c.Verdict
+	if c.Healthy && !c.BrokersAsked {
+		text += " according to ZooKeeper"
+	}
+	if c.Healthy && c.Assumed != "" {
+		text += ", assuming " + c.Assumed
+	}
+	return text
+}
+
+// caveats returns clauses that say what a check that has passed did not examine.
+func (c *checkResult) caveats() string {
+	var text string
+	if !c.BrokersAsked {
+		if c.IfDown != nil { // querying would help even during a migration; see confirmStopInDualWrite
+			text = "; " + state.NotAsked
+		} else {
+			text = "; " + state.WhyNotAsked(c.audit.Cluster.View())
+		}
 	}
 	if len(c.NotKnown) > 0 {
 		text += "; unknown: " + strings.Join(c.NotKnown, "; ")
