@@ -13,89 +13,108 @@ import (
 	"kstate/model"
 )
 
-func (c *checkResult) writeMetrics(out io.Writer, cluster string) error {
-	m := metrics{cluster: cluster}
-	m.verdict(c)
-	m.findings(c)
-	m.unknown(c.audit.Cluster)
-	m.brokers(c.audit.Cluster)
-	m.controller(c.audit)
-	m.deletions(c.audit)
-	m.reassignments(c.audit)
-	if z, there := c.audit.Cluster.Znode(model.ClusterIDPath); there {
-		if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
+// This file turns the result of kstate check into samples of the gauges in prometheus.go. A value
+// that is unknown is omitted rather than reported as 0, which would clear an alert.
+
+// writeMetrics prints the result for Prometheus. Unless clusterLabel is empty, every series has it.
+func (c *checkResult) writeMetrics(out io.Writer, clusterLabel string) error {
+	cluster := c.audit.Cluster
+
+	m := metrics{cluster: clusterLabel}
+	m.addVerdict(c)
+	m.addFindings(c)
+	m.addUnknowns(cluster)
+	m.addBrokers(cluster)
+	m.addController(c.audit)
+	m.addDeletions(c.audit)
+	m.addReassignments(cluster)
+	if znode, exists := cluster.Znode(model.ClusterIDPath); exists {
+		if id, err := model.DecodeClusterID(znode.Path, znode.Data); err == nil {
 			m.add(gaugeCluster, 1, id)
 		}
 	}
+
 	_, err := io.WriteString(out, m.String())
 	return err
 }
 
 // addCount adds a sample for n, unless n is 0 and missing facts could be the reason.
-func (m *metrics) addCount(g gauge, n int, missing *state.MissingFacts, values ...string) {
+func (m *metrics) addCount(g gauge, n int, missing *state.MissingFacts, labelValues ...string) {
 	if n > 0 || missing == nil {
-		m.add(g, n, values...)
+		m.add(g, n, labelValues...)
 	}
 }
 
-// mayStop has the same answer for all brokers, because they were stopped together.
-func (m *metrics) mayStop(brokers []int32, yes bool) {
-	for _, id := range brokers {
-		m.add(gaugeMayStop, oneIf(yes), fmt.Sprint(id))
-	}
-}
-
-func (m *metrics) verdict(c *checkResult) {
+func (m *metrics) addVerdict(c *checkResult) {
 	m.add(gaugeUp, 1)
+
 	assumed := c.Assumed
 	if c.IfDown != nil {
 		assumed = c.IfDown.Assumed
-		m.mayStop(c.IfDown.Brokers, c.passed())
+		m.addMayStop(c.IfDown.Brokers, oneIf(c.passed()))
 	} else {
 		m.add(gaugeHealthy, oneIf(c.passed()))
 	}
+
 	m.add(gaugeComplete, oneIf(c.Complete))
 	m.add(gaugeAssumptions, oneIf(assumed != ""))
 }
 
-func (m *metrics) findings(c *checkResult) {
+// addMayStop gives all the brokers the same value, because the check stops them together.
+func (m *metrics) addMayStop(brokers []int32, value int) {
+	for _, id := range brokers {
+		m.add(gaugeMayStop, value, fmt.Sprint(id))
+	}
+}
+
+func (m *metrics) addFindings(c *checkResult) {
 	for _, severity := range slices.Sorted(maps.Keys(c.Found)) {
 		m.addCount(gaugeFindings, c.Found[severity], c.coverage.CheckFacts(state.AllFacts), string(severity))
 	}
-	for _, x := range c.partitionCounts() {
-		m.addCount(gaugePartitions, x.n, c.coverage.CheckFacts(x.needs), x.name)
+	for _, count := range c.partitionCounts() {
+		m.addCount(gaugePartitions, count.n, c.coverage.CheckFacts(count.needs), count.name)
 	}
+
 	type series struct{ kind, severity string }
 	counts := map[series]int{}
 	for _, f := range c.audit.Counted() {
-		counts[series{f.Kind, string(f.Severity)}]++
+		counts[series{kind: f.Kind, severity: string(f.Severity)}]++
 	}
 	for s, n := range counts {
 		m.add(gaugeKinds, n, s.kind, s.severity)
 	}
-	slices.Sort(m.lines[gaugeKinds])
+	slices.Sort(m.lines[gaugeKinds]) // they were added in map order
+
 	m.add(gaugeIgnored, c.Ignored)
 }
 
-func (m *metrics) unknown(cluster *state.Cluster) {
+// addUnknowns counts the topics and partitions whose znodes could not be read.
+func (m *metrics) addUnknowns(cluster *state.Cluster) {
 	unread := cluster.Coverage().Unread()
-	topics, partitions := 0, 0
+	var topics, partitions int
 	for status := range cluster.Topics() {
 		if unread.CheckTopicFacts(status.Name, state.States) == nil {
 			continue
 		}
 		topics++
-		if t := cluster.View().Topic(status.Name); t != nil {
-			for n := range t.Partitions() {
-				partitions += oneIf(cluster.CheckZnode(model.TopicPartitionStatePath(model.TP(t.Name, n))) != nil)
+
+		topic := cluster.View().Topic(status.Name)
+		if topic == nil {
+			continue
+		}
+		for number := range topic.Partitions() {
+			statePath := model.TopicPartitionStatePath(model.TP(topic.Name, number))
+			if cluster.CheckZnode(statePath) != nil {
+				partitions++
 			}
 		}
 	}
+
 	m.add(gaugeUnknownTopics, topics)
 	m.addCount(gaugeUnknownPartitions, partitions, unread.CheckFacts(state.Assignments))
 }
 
-func (m *metrics) brokers(cluster *state.Cluster) {
+func (m *metrics) addBrokers(cluster *state.Cluster) {
 	counts := map[model.BrokerState]int{}
 	for _, b := range cluster.Brokers() {
 		counts[b.State]++
@@ -103,50 +122,64 @@ func (m *metrics) brokers(cluster *state.Cluster) {
 			m.add(gaugeBrokerUp, oneIf(b.State != model.BrokerDead), fmt.Sprint(b.ID))
 		}
 	}
+
+	missing := cluster.CheckFacts(state.LiveBrokers | state.Assignments)
 	for _, s := range []model.BrokerState{model.BrokerLive, model.BrokerDead, model.BrokerUnknown} {
-		m.addCount(gaugeBrokers, counts[s], cluster.CheckFacts(state.LiveBrokers|state.Assignments), string(s))
+		m.addCount(gaugeBrokers, counts[s], missing, string(s))
 	}
 }
 
-func (m *metrics) controller(a *audit.Result) {
-	role := a.Cluster.Role()
+func (m *metrics) addController(audited *audit.Result) {
+	role := audited.Cluster.Role()
 	if role.Status != model.ControllerUnknown && role.Status != model.ControllerKRaft {
-		m.add(gaugeController, oneIf(role.Status == model.ControllerActive && rules.First(a.Findings, rules.ControllerOutOfAction...) == nil))
+		outOfAction := rules.First(audited.Findings, rules.ControllerOutOfAction...) != nil
+		m.add(gaugeController, oneIf(role.Status == model.ControllerActive && !outOfAction))
 	}
+
+	// The id and the epoch are negative if ZooKeeper doesn't show them.
 	if role.ID >= 0 {
 		m.add(gaugeControllerID, int(role.ID))
 	}
-	if role.Epoch >= 0 && a.Cluster.CheckFacts(state.ControllerEpoch) == nil {
+	if role.Epoch >= 0 && audited.Cluster.CheckFacts(state.ControllerEpoch) == nil {
 		m.add(gaugeControllerEpoch, int(role.Epoch))
 	}
 }
 
-func (m *metrics) deletions(a *audit.Result) {
+func (m *metrics) addDeletions(audited *audit.Result) {
+	cluster := audited.Cluster
+
 	marked := 0
-	for t := range a.Cluster.Topics() {
-		marked += oneIf(t.Exists && a.Cluster.View().IsQueued(t.Name))
-	}
-	blocked := map[string]bool{}
-	for _, f := range a.Findings {
-		if f.Is(rules.DeletionBlocked) {
-			blocked[f.Topic] = true
+	for topic := range cluster.Topics() {
+		if topic.Exists && cluster.View().IsQueued(topic.Name) {
+			marked++
 		}
 	}
-	m.addCount(gaugeDeletions, marked, a.Cluster.CheckFacts(state.Deletions))
-	m.addCount(gaugeBlockedDeletions, len(blocked), a.Cluster.CheckFacts(state.AllFacts))
+	m.addCount(gaugeDeletions, marked, cluster.CheckFacts(state.Deletions))
+
+	blockedTopics := map[string]bool{}
+	for _, f := range audited.Findings {
+		if f.Is(rules.DeletionBlocked) {
+			blockedTopics[f.Topic] = true
+		}
+	}
+	m.addCount(gaugeBlockedDeletions, len(blockedTopics), cluster.CheckFacts(state.AllFacts))
 }
 
-func (m *metrics) reassignments(a *audit.Result) {
-	blocked := 0
-	moves := admin.Moves(a.Cluster.View())
-	down := map[int32]bool{}
-	for _, b := range a.Cluster.Brokers() {
-		down[b.ID] = b.State == model.BrokerDead
+func (m *metrics) addReassignments(cluster *state.Cluster) {
+	moves := admin.Moves(cluster.View())
+	m.addCount(gaugeReassignments, len(moves), cluster.CheckFacts(state.Assignments))
+
+	// A reassignment is blocked while one of its target replicas is on a dead broker.
+	dead := map[int32]bool{}
+	for _, b := range cluster.Brokers() {
+		dead[b.ID] = b.State == model.BrokerDead
 	}
+	blocked := 0
 	for _, move := range moves {
 		target := model.Without(move.Replicas, move.Removing)
-		blocked += oneIf(slices.ContainsFunc(target, func(id int32) bool { return down[id] }))
+		if slices.ContainsFunc(target, func(id int32) bool { return dead[id] }) {
+			blocked++
+		}
 	}
-	m.addCount(gaugeReassignments, len(moves), a.Cluster.CheckFacts(state.Assignments))
-	m.addCount(gaugeBlockedReassignments, blocked, a.Cluster.CheckFacts(state.Assignments|state.LiveBrokers))
+	m.addCount(gaugeBlockedReassignments, blocked, cluster.CheckFacts(state.Assignments|state.LiveBrokers))
 }

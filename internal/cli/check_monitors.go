@@ -11,34 +11,49 @@ import (
 	"kstate/model"
 )
 
-// The values of --format that monitors read.
+// The values of --format for monitoring systems.
 const (
 	formatNagios     = "nagios"
 	formatPrometheus = "prometheus"
 )
 
-// writeMonitorFailure writes the failure of a check in the monitor's format, because monitors ignore
-// standard error. It returns the error that is left to report.
+// writeMonitorFailure writes the failure of kstate check in the monitoring system's format, because
+// such systems ignore standard error. It returns the error that is left to report. It works on the
+// raw arguments, because the failure may be an invalid command line.
 func writeMonitorFailure(out io.Writer, args []string, err error) error {
 	if isBareExitCode(err) {
 		return err
 	}
+
 	switch rawFlag(args, "format") {
 	case formatNagios:
 		fmt.Fprintln(out, nagiosUnknown.line(errorText(err)))
 		return nagiosUnknown.exit()
 	case formatPrometheus:
-		m := metrics{cluster: rawFlag(args, "cluster-label")}
-		m.add(gaugeUp, 0)
-		given := rawFlag(args, "if-down")
-		if brokers, err := model.ParseIDs(given, ","); given != "" && err == nil {
-			m.mayStop(slices.Compact(slices.Sorted(slices.Values(brokers))), false)
-		} else if given == "" && rawFlag(args, "if-down-rack") == "" {
-			m.add(gaugeHealthy, 0)
-		}
-		fmt.Fprint(out, m.String())
+		fmt.Fprint(out, failureMetrics(args).String())
 	}
 	return err
+}
+
+// failureMetrics returns the samples for a check that has no result. They answer its question with
+// "no", unless the brokers in question are unknown.
+func failureMetrics(args []string) *metrics {
+	m := &metrics{cluster: rawFlag(args, "cluster-label")}
+	m.add(gaugeUp, 0)
+
+	ifDown := rawFlag(args, "if-down")
+	if ifDown == "" {
+		if rawFlag(args, "if-down-rack") == "" {
+			m.add(gaugeHealthy, 0)
+		}
+		return m
+	}
+
+	if brokers, err := model.ParseIDs(ifDown, ","); err == nil {
+		slices.Sort(brokers)
+		m.addMayStop(slices.Compact(brokers), 0)
+	}
+	return m
 }
 
 // A nagiosState is a Nagios plugin status. Its value is also the exit code.
@@ -53,11 +68,12 @@ const (
 
 var nagiosWords = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
-// line is the status line. A "|" in the text would begin the performance data.
+// line returns the plugin's status line. It replaces any "|", which would begin the performance data.
 func (s nagiosState) line(text string) string {
 	return "KSTATE " + nagiosWords[s] + " - " + strings.ReplaceAll(model.Printable(text), "|", "/")
 }
 
+// exit returns the error that makes kstate exit with the state's code.
 func (s nagiosState) exit() error {
 	if s == nagiosOK {
 		return nil
@@ -75,6 +91,24 @@ func (c *checkResult) nagiosState() nagiosState {
 	return nagiosCritical
 }
 
+// writeNagios prints the status line, followed by the partition counts as performance data.
+func (c *checkResult) writeNagios(out io.Writer, text string) error {
+	if c.Assumed != "" && c.nagiosState() == nagiosWarning {
+		text += "; it is critical unless " + c.Assumed
+	}
+
+	line := c.nagiosState().line(text) + " |"
+	for _, count := range c.partitionCounts() {
+		value := "U" // Nagios's notation for an undetermined value
+		if c.isReliable(count) {
+			value = strconv.Itoa(count.n)
+		}
+		line += " " + count.name + "=" + value
+	}
+	_, err := fmt.Fprintln(out, line)
+	return err
+}
+
 // A monitorCount is a named number reported to a monitoring system. It is accurate only if all the cluster
 // facts in needs could be read.
 type monitorCount struct {
@@ -85,30 +119,15 @@ type monitorCount struct {
 
 func (c *checkResult) partitionCounts() []monitorCount {
 	return []monitorCount{
-		{"offline", c.Health.Offline, state.States},
-		{"under_replicated", c.Health.UnderReplicated, state.States},
-		{"under_min_isr", c.Health.UnderMinISR, state.States | state.TopicSettings},
-		{"leader_not_preferred", c.Health.NotPreferred, state.States},
+		{name: "offline", n: c.Health.Offline, needs: state.States},
+		{name: "under_replicated", n: c.Health.UnderReplicated, needs: state.States},
+		{name: "under_min_isr", n: c.Health.UnderMinISR, needs: state.States | state.TopicSettings},
+		{name: "leader_not_preferred", n: c.Health.NotPreferred, needs: state.States},
 	}
 }
 
-// isReliable is false for a 0 that may only be one because a znode could not be read. It would end an alert.
-func (c *checkResult) isReliable(x monitorCount) bool {
-	return x.n > 0 || c.coverage.CheckFacts(x.needs) == nil
-}
-
-func (c *checkResult) writeNagios(out io.Writer, verdict string) error {
-	if c.Assumed != "" && c.nagiosState() == nagiosWarning {
-		verdict += "; it is critical unless " + c.Assumed
-	}
-	line := c.nagiosState().line(verdict) + " |"
-	for _, x := range c.partitionCounts() {
-		value := "U" // undetermined
-		if c.isReliable(x) {
-			value = strconv.Itoa(x.n)
-		}
-		line += " " + x.name + "=" + value
-	}
-	_, err := fmt.Fprintln(out, line)
-	return err
+// isReliable reports whether a count may be published. A 0 may not if an unreadable znode could be
+// the reason for it, because it would clear an alert.
+func (c *checkResult) isReliable(count monitorCount) bool {
+	return count.n > 0 || c.coverage.CheckFacts(count.needs) == nil
 }
