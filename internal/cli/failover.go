@@ -45,49 +45,48 @@ func runFailover(inv *invocation) error {
 			return err
 		}
 	}
-	f, err := snapshotOf(inv, source.ControllerZnodes)
+
+	snap, err := snapshotOf(inv, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}
-	t, err := whatif.Failover(inv.ctx, f, steps)
+	takeover, err := whatif.Failover(inv.ctx, snap, steps)
 	if err != nil {
 		return err
 	}
+
 	if inv.has("json") {
-		err = writeJSON(inv.console.out, t)
+		err = writeJSON(inv.console.out, takeover)
 	} else {
-		err = writeTakeover(inv.console.out, t, inv.number("limit", defaultLimit))
+		err = writeTakeover(inv.console.out, takeover, inv.number("limit", defaultLimit))
 	}
-	if err == nil && !t.Starts {
-		err = &exitCodeError{code: exitFound}
+	if err == nil && !takeover.Starts {
+		return &exitCodeError{code: exitFound}
 	}
 	return err
 }
 
-// writeTakeover prints the result as text. Each list has at most limit entries (0 for all),
-// and says how many are missing.
-func writeTakeover(w io.Writer, t *whatif.Takeover, limit int) error {
+// writeTakeover prints the result as text. Unless limit is noLimit, each list is cut off after
+// limit entries and says how many it omits.
+func writeTakeover(w io.Writer, takeover *whatif.Takeover, limit int) error {
 	p := term.NewPrinter(w)
-	if !t.Starts {
-		text := "no controller can start on this tree"
-		if t.CrashLoop != nil && *t.CrashLoop {
-			text += ": every broker that takes over will fail in the same way"
-		}
-		if p.Verdict(term.Bad, term.Bad.Of(text)); t.Error != "" {
-			p.Line(term.Strong.Of(t.ErrorClass+": "), term.Plain.Of(t.Error))
-		}
+	if !takeover.Starts {
+		printFailedStart(p, takeover)
 		return p.Flush()
 	}
-	p.Verdict(term.Good, term.Good.Sprintf("a new controller would start with epoch %d", t.Epoch))
-	for _, assumed := range t.Assumed {
-		p.Line(term.Warn.Of("assuming " + assumed))
+
+	p.Verdict(term.Good, term.Good.Sprintf("a new controller would start with epoch %d", takeover.Epoch))
+	for _, assumption := range takeover.Assumed {
+		p.Line(term.Warn.Of("assuming " + assumption))
 	}
-	printPossibleLosses(p, t.PossibleLosses, limit)
-	printMemory(p, t.Memory, limit)
-	p.Line(term.Strong.Of("requests to brokers: "), term.Plain.Sprintf("%d", len(t.Requests)))
-	for i, s := range t.Steps {
-		if p.Section("after step %d:", i+1); s.Active {
-			printMemory(p, s.Memory, limit)
+	printPossibleLosses(p, takeover.PossibleLosses, limit)
+	printControllerState(p, takeover.Memory, limit)
+	p.Line(term.Strong.Of("requests to brokers: "), term.Plain.Sprintf("%d", len(takeover.Requests)))
+
+	for i, step := range takeover.Steps {
+		p.Section("after step %d:", i+1)
+		if step.Active {
+			printControllerState(p, step.Memory, limit)
 		} else {
 			p.Verdict(term.Bad, term.Bad.Of("the controller has resigned"))
 		}
@@ -95,71 +94,109 @@ func writeTakeover(w io.Writer, t *whatif.Takeover, limit int) error {
 	return p.Flush()
 }
 
+func printFailedStart(p *term.Printer, takeover *whatif.Takeover) {
+	text := "no controller can start on this tree"
+	if takeover.CrashLoop != nil && *takeover.CrashLoop {
+		text += ": every broker that takes over will fail in the same way"
+	}
+	p.Verdict(term.Bad, term.Bad.Of(text))
+
+	if takeover.Error != "" {
+		p.Line(term.Strong.Of(takeover.ErrorClass+": "), term.Plain.Of(takeover.Error))
+	}
+}
+
+// printPossibleLosses warns about elections that may lose data. reasons is keyed by partition name.
 func printPossibleLosses(p *term.Printer, reasons map[string]string, limit int) {
-	shown := term.First(slices.SortedFunc(maps.Keys(reasons), term.NaturalOrder), limit)
+	partitions := slices.SortedFunc(maps.Keys(reasons), term.NaturalOrder)
+	shown := term.First(partitions, limit)
 	for _, name := range shown {
 		p.Line(term.Warn.Sprintf("WARNING: %s would get a leader, but %s", name, reasons[name]))
 	}
-	p.More(len(reasons) - len(shown))
+	p.More(len(partitions) - len(shown))
 }
 
-func printMemory(p *term.Printer, m *whatif.Memory, limit int) {
-	states, replicas := map[string]int{}, map[string]int{}
-	var down []string
-	queued, deleting := map[string]bool{}, map[string]bool{} // topics, and their partitions
-	for _, topic := range m.TopicsToBeDeleted {
-		queued[topic] = true
-	}
-	for name, x := range m.Partitions {
-		if states[x.State]++; x.State != model.OnlinePartition.String() {
-			tp, _ := model.ParseTopicPartition(name) // an empty topic is in no queue
-			down, deleting[name] = append(down, name), queued[tp.Topic]
-		}
-	}
-	for _, byBroker := range m.Replicas {
-		for _, s := range byBroker {
-			replicas[s]++
-		}
-	}
-	brokers := model.IDsOrNone(m.LiveBrokers)
-	if len(m.ShuttingDown) > 0 {
-		brokers += ", shutting down: " + model.JoinIDs(m.ShuttingDown)
+// printControllerState prints the controller's in-memory state and the znodes that it has written.
+func printControllerState(p *term.Printer, memory *whatif.Memory, limit int) {
+	brokers := model.IDsOrNone(memory.LiveBrokers)
+	if len(memory.ShuttingDown) > 0 {
+		brokers += ", shutting down: " + model.JoinIDs(memory.ShuttingDown)
 	}
 	p.Line(term.Strong.Of("brokers: "), term.Plain.Of(brokers))
-	p.Line(term.Strong.Of("partitions: "), term.Plain.Of(formatCounts(states)))
-	slices.SortFunc(down, func(a, b string) int { return cmp.Or(term.TrueLast(deleting[a], deleting[b]), term.NaturalOrder(a, b)) })
-	table, shown := term.NewTable(), term.First(down, limit)
-	for _, name := range shown {
-		table.Row(term.Plain.Of(name), term.Removed.Of(m.Partitions[name].State))
-	}
-	p.Table(table)
-	p.More(len(down) - len(shown))
-	p.Line(term.Strong.Of("replicas: "), term.Plain.Of(formatCounts(replicas)))
-	for _, set := range []struct {
-		name  string
-		list  []string
-		style term.Style
-	}{
-		{"deletion stuck", m.TopicsIneligible, term.Warn}, {"topics to be deleted", m.TopicsToBeDeleted, term.Strong},
-		{"deletion started", m.TopicsDeletionStarted, term.Strong}, {"reassigning", m.Reassigning, term.Strong},
-		{"znodes created", m.Znodes.Created, term.Strong}, {"znodes deleted", m.Znodes.Deleted, term.Strong},
-		{"znodes changed", slices.Collect(maps.Keys(m.Znodes.Changed)), term.Strong},
-	} {
-		if len(set.list) > 0 {
-			shown := term.First(slices.SortedFunc(slices.Values(set.list), term.NaturalOrder), limit)
-			p.Line(set.style.Of(set.name+": "), term.Plain.Of(strings.Join(shown, " ")))
-			p.More(len(set.list) - len(shown))
+
+	printPartitionStates(p, memory, limit)
+
+	replicasByState := map[string]int{}
+	for _, statesByBroker := range memory.Replicas {
+		for _, replicaState := range statesByBroker {
+			replicasByState[replicaState]++
 		}
 	}
+	p.Line(term.Strong.Of("replicas: "), term.Plain.Of(formatCounts(replicasByState)))
+
+	printNames(p, term.Warn.Of("deletion stuck: "), memory.TopicsIneligible, limit)
+	printNames(p, term.Strong.Of("topics to be deleted: "), memory.TopicsToBeDeleted, limit)
+	printNames(p, term.Strong.Of("deletion started: "), memory.TopicsDeletionStarted, limit)
+	printNames(p, term.Strong.Of("reassigning: "), memory.Reassigning, limit)
+	printNames(p, term.Strong.Of("znodes created: "), memory.Znodes.Created, limit)
+	printNames(p, term.Strong.Of("znodes deleted: "), memory.Znodes.Deleted, limit)
+	printNames(p, term.Strong.Of("znodes changed: "), slices.Collect(maps.Keys(memory.Znodes.Changed)), limit)
 }
 
-func formatCounts(counts map[string]int) string {
-	var out []string
-	for _, s := range slices.Sorted(maps.Keys(counts)) {
-		out = append(out, fmt.Sprintf("%d %s", counts[s], s))
+// printPartitionStates counts the partitions in each state, and lists those that aren't online.
+func printPartitionStates(p *term.Printer, memory *whatif.Memory, limit int) {
+	queuedTopics := map[string]bool{}
+	for _, topic := range memory.TopicsToBeDeleted {
+		queuedTopics[topic] = true
 	}
-	if out == nil {
+
+	countByState := map[string]int{}
+	var notOnline []string
+	beingDeleted := map[string]bool{} // by partition name
+	for name, partition := range memory.Partitions {
+		countByState[partition.State]++
+		if partition.State != model.OnlinePartition.String() {
+			notOnline = append(notOnline, name)
+			tp, _ := model.ParseTopicPartition(name) // an error leaves the topic empty, which isn't queued
+			beingDeleted[name] = queuedTopics[tp.Topic]
+		}
+	}
+	p.Line(term.Strong.Of("partitions: "), term.Plain.Of(formatCounts(countByState)))
+
+	// Partitions that are being deleted are expected to be offline, so they come last.
+	slices.SortFunc(notOnline, func(a, b string) int {
+		return cmp.Or(term.TrueLast(beingDeleted[a], beingDeleted[b]), term.NaturalOrder(a, b))
+	})
+	shown := term.First(notOnline, limit)
+	table := term.NewTable()
+	for _, name := range shown {
+		table.Row(term.Plain.Of(name), term.Removed.Of(memory.Partitions[name].State))
+	}
+	p.Table(table)
+	p.More(len(notOnline) - len(shown))
+}
+
+// printNames prints a label and the sorted names on one line, unless there are none.
+func printNames(p *term.Printer, label term.Span, names []string, limit int) {
+	if len(names) == 0 {
+		return
+	}
+
+	sorted := slices.SortedFunc(slices.Values(names), term.NaturalOrder)
+	shown := term.First(sorted, limit)
+	p.Line(label, term.Plain.Of(strings.Join(shown, " ")))
+	p.More(len(names) - len(shown))
+}
+
+// formatCounts returns a text such as "1 OfflinePartition, 5 OnlinePartition", or "none".
+func formatCounts(counts map[string]int) string {
+	if len(counts) == 0 {
 		return "none"
 	}
-	return strings.Join(out, ", ")
+
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprintf("%d %s", counts[name], name))
+	}
+	return strings.Join(parts, ", ")
 }

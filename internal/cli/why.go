@@ -15,6 +15,9 @@ import (
 	"kstate/model"
 )
 
+// kstate why explains the state of one subject, such as a topic or a broker. Each kind of subject
+// has a subcommand, and they all share runWhy.
+
 // defaultCauses is how many causes and table rows the text output shows.
 const defaultCauses = 40
 
@@ -28,98 +31,82 @@ var whyExits = exitCodeHelp{
 	exitUnknown: "the cluster could not be read in full",
 }
 
-// whyCommand explains one subject.
-func whyCommand() *cobra.Command {
-	return newGroup("why", "Explain what is wrong and how to fix it",
-		whySubcommand(model.TopicSubject, " TOPIC", " orders", completeTopics, "Explain why a topic's deletion is stuck or what is wrong with its partitions"),
-		whySubcommand(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", completeChildren(model.TopicsPath, "-"), "Explain why a partition is unavailable and how to bring it back"),
-		whySubcommand(model.ReplicaSubject, " TOPIC-PARTITION@BROKER", " orders-0@3", completeChildren(model.TopicsPath, "-"), "Explain why a replica is offline or out of sync"),
-		whySubcommand(model.BrokerSubject, " BROKER", " 3", completeBrokers, "Explain what is wrong with a broker and what it is blocking"),
-		whySubcommand(model.LeadershipSubject, "", "", cobra.NoFileCompletions, "Show leader distribution and what automatic balancing would change"),
-		whySubcommand(model.ControllerSubject, "", "", cobra.NoFileCompletions, "Show the current controller and its pending work"))
+// A whySpec describes the subcommand for one kind of subject.
+type whySpec struct {
+	kind    model.SubjectKind
+	summary string
+
+	// The argument that names the subject. These are unset if a cluster has only one such subject.
+	placeholder string
+	example     string
+
+	complete cobra.CompletionFunc
 }
 
-func whySubcommand(kind model.SubjectKind, args, example string, names cobra.CompletionFunc, summary string) *cobra.Command {
+func whyCommand() *cobra.Command {
+	completePartitions := completeChildren(model.TopicsPath, "-")
+	return newGroup("why", "Explain what is wrong and how to fix it",
+		whySubcommand(whySpec{
+			kind:        model.TopicSubject,
+			summary:     "Explain why a topic's deletion is stuck or what is wrong with its partitions",
+			placeholder: "TOPIC",
+			example:     "orders",
+			complete:    completeTopics,
+		}),
+		whySubcommand(whySpec{
+			kind:        model.PartitionSubject,
+			summary:     "Explain why a partition is unavailable and how to bring it back",
+			placeholder: "TOPIC-PARTITION",
+			example:     "orders-0",
+			complete:    completePartitions,
+		}),
+		whySubcommand(whySpec{
+			kind:        model.ReplicaSubject,
+			summary:     "Explain why a replica is offline or out of sync",
+			placeholder: "TOPIC-PARTITION@BROKER",
+			example:     "orders-0@3",
+			complete:    completePartitions,
+		}),
+		whySubcommand(whySpec{
+			kind:        model.BrokerSubject,
+			summary:     "Explain what is wrong with a broker and what it is blocking",
+			placeholder: "BROKER",
+			example:     "3",
+			complete:    completeBrokers,
+		}),
+		whySubcommand(whySpec{
+			kind:     model.LeadershipSubject,
+			summary:  "Show leader distribution and what automatic balancing would change",
+			complete: cobra.NoFileCompletions,
+		}),
+		whySubcommand(whySpec{
+			kind:     model.ControllerSubject,
+			summary:  "Show the current controller and its pending work",
+			complete: cobra.NoFileCompletions,
+		}))
+}
+
+func whySubcommand(spec whySpec) *cobra.Command {
+	use := spec.kind.String()
+	example := "  kstate why " + spec.kind.String()
+	if spec.placeholder != "" {
+		use += " " + spec.placeholder
+		example += " " + spec.example
+	}
+
 	return withFlags(&cobra.Command{
-		Use:               kind.String() + args,
-		ValidArgsFunction: names,
-		Short:             summary,
+		Use:               use,
+		ValidArgsFunction: spec.complete,
+		Short:             spec.summary,
 		Long:              whyDetail,
 		Annotations:       whyExits.annotations(),
-		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
-		RunE:              queryHandler(func(inv *invocation) error { return runWhy(inv, kind) }),
-	}, sourceFlags(), subjectFlags(kind), jsonFlags(),
-		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every "+
-			"remedy command"))
-}
-
-// subjectParts are the flags that name a subject in place of the argument, each with what stands
-// before its value in that argument.
-var subjectParts = map[model.SubjectKind][]struct{ flag, after string }{
-	model.TopicSubject:     {{"topic", ""}},
-	model.PartitionSubject: {{"topic", ""}, {"partition", "-"}},
-	model.ReplicaSubject:   {{"topic", ""}, {"partition", "-"}, {"broker", "@"}},
-	model.BrokerSubject:    {{"broker", ""}},
-}
-
-func subjectFlags(kind model.SubjectKind) (list flags) {
-	for _, part := range subjectParts[kind] {
-		if usage := "the " + part.flag + " (alternative to the argument)"; part.flag == "topic" {
-			list = append(list, topicFlag(usage)...)
-		} else {
-			list = append(list, intFlag(part.flag, "N", 0, unbounded, usage)...)
-		}
-	}
-	return list
-}
-
-// subjectOf reads the argument, or the flags in its place.
-func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
-	name, given, parts := strings.Join(inv.args, ""), 0, subjectParts[kind]
-	var names []string
-	for _, part := range parts {
-		if names = append(names, "--"+part.flag); inv.has(part.flag) {
-			name, given = name+part.after+inv.text(part.flag), given+1
-		}
-	}
-	byArgument, byFlags := len(inv.args) == 1 && given == 0, len(inv.args) == 0 && given == len(parts)
-	if _, wanted, _ := strings.Cut(inv.command.Use, " "); !byArgument && !byFlags {
-		return model.Subject{}, inv.usageErrorf("which %s? Pass one %s, or %s", kind, wanted, strings.Join(names, " and "))
-	}
-	subject, err := model.ParseSubject(kind, name)
-	if err != nil {
-		return subject, inv.usageErrorf("%v", err)
-	}
-	return subject, nil
-}
-
-// snapshotAbout reads only the subject's topic if nothing is wrong with that. Otherwise it reads all: the cause
-// can be another topic, and advice is tried on a copy of the whole cluster.
-func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject) (*state.Snapshot, error) {
-	from, end, err := source.InOneSession(ctx, from)
-	if err != nil {
-		return nil, err
-	}
-	defer end()
-	if subject.Topic != "" {
-		f, err := from.Snapshot(ctx, source.Extent{Topics: func(topic string) bool { return topic == subject.Topic }, Outlines: true})
-		if err != nil || len(f.Unread) == 0 {
-			return f, err
-		}
-		if isHealthy(state.ClusterOf(f), subject) {
-			return f, nil
-		}
-	}
-	return from.Snapshot(ctx, source.ControllerZnodes)
-}
-
-// isHealthy tells that nothing is wrong with a subject, and nothing in its topic may keep a controller from starting.
-func isHealthy(s *state.Cluster, subject model.Subject) bool {
-	if s.ReturnedLeaders() != nil { // only the other topics can show whether the controller has noticed
-		return false
-	}
-	e, err := rules.OfCluster(s).Explain(subject)
-	return err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided && !slices.Contains(whatif.SuspectTopics(s), subject.Topic)
+		Example:           example + " --zookeeper zk1:2181/kafka",
+		RunE:              queryHandler(func(inv *invocation) error { return runWhy(inv, spec.kind) }),
+	},
+		sourceFlags(),
+		subjectFlags(spec.kind),
+		jsonFlags(),
+		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every remedy command"))
 }
 
 func runWhy(inv *invocation, kind model.SubjectKind) error {
@@ -131,43 +118,152 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	f, err := snapshotAbout(inv.ctx, from, subject)
+	snap, err := snapshotAbout(inv.ctx, from, subject)
 	if err != nil {
 		return err
 	}
-	if past, ok := from.(*source.DataDir); ok && kind == model.TopicSubject {
-		if f.Ended, err = past.EndedTopics(subject.Topic); err != nil {
+
+	// ZooKeeper's transaction logs can show what became of a topic that no longer exists.
+	if dir, ok := from.(*source.DataDir); ok && kind == model.TopicSubject {
+		if snap.Ended, err = dir.EndedTopics(subject.Topic); err != nil {
 			return err
 		}
 	}
-	a, err := audit.Of(inv.ctx, from, f)
+
+	audited, err := audit.Of(inv.ctx, from, snap)
 	if err != nil {
 		return err
 	}
-	src := &loadedCluster{cluster: a.Cluster, name: from.String(), stderr: inv.console.err}
-	a.Target = commandTarget(inv, from, f.Brokers)
-	trying := a.CountTries(inv.ctx)
-	e, explainErr := a.Explain(subject)
-	trying.End()
+	audited.Target = commandTarget(inv, from, snap.Brokers)
+
+	// Explaining can be slow, because the remedies are tried on a copy of the cluster.
+	task := audited.CountTries(inv.ctx)
+	explanation, explainErr := audited.Explain(subject)
+	task.End()
+
+	var writeErr error
 	if explainErr == nil {
-		e.Flags, e.WhyFlags = a.Target.Flags, a.Target.WhyFlags
+		explanation.Flags = audited.Target.Flags
+		explanation.WhyFlags = audited.Target.WhyFlags
 		if inv.has("json") {
-			err = rules.WriteJSON(inv.console.out, e)
+			writeErr = rules.WriteJSON(inv.console.out, explanation)
 		} else {
-			err = rules.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))
+			writeErr = rules.WriteText(inv.console.out, explanation, inv.number("limit", defaultCauses))
 		}
 	}
-	switch doubt := src.finish(nil); {
-	case err != nil:
-		return err
-	case explainErr == nil && e.Found && problemsAreConclusive(a.Cluster):
+
+	loaded := &loadedCluster{cluster: audited.Cluster, name: from.String(), stderr: inv.console.err}
+	untrustworthy := loaded.finish(nil)
+	switch {
+	case writeErr != nil:
+		return writeErr
+	case explainErr == nil && explanation.Found && problemsAreConclusive(audited.Cluster):
 		return &exitCodeError{code: exitFound}
-	case doubt != nil: // if the tree can't be read, we can't tell whether the name exists
-		return doubt
+	case untrustworthy != nil:
+		// This takes precedence over "not found", because the subject may be in an unreadable znode.
+		return untrustworthy
 	case explainErr != nil:
 		return explainErr
-	case e.Undecided:
+	case explanation.Undecided:
 		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
+}
+
+// A subjectPart is a flag that gives one part of a subject's name.
+type subjectPart struct {
+	flag      string
+	separator string // precedes the flag's value in the name
+}
+
+// subjectParts lists the flags that can replace the argument. For example, --topic orders
+// --partition 0 --broker 3 stands for orders-0@3.
+var subjectParts = map[model.SubjectKind][]subjectPart{
+	model.TopicSubject:     {{"topic", ""}},
+	model.PartitionSubject: {{"topic", ""}, {"partition", "-"}},
+	model.ReplicaSubject:   {{"topic", ""}, {"partition", "-"}, {"broker", "@"}},
+	model.BrokerSubject:    {{"broker", ""}},
+}
+
+func subjectFlags(kind model.SubjectKind) flags {
+	var list flags
+	for _, part := range subjectParts[kind] {
+		usage := "the " + part.flag + " (alternative to the argument)"
+		if part.flag == "topic" {
+			list = append(list, topicFlag(usage)...)
+		} else {
+			list = append(list, intFlag(part.flag, "N", 0, unbounded, usage)...)
+		}
+	}
+	return list
+}
+
+// subjectOf returns the subject that is named either by one argument or by all of its flags.
+func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
+	parts := subjectParts[kind]
+	var name string
+	var flagNames []string
+	partsGiven := 0
+	for _, part := range parts {
+		flagNames = append(flagNames, "--"+part.flag)
+		if inv.has(part.flag) {
+			name += part.separator + inv.text(part.flag)
+			partsGiven++
+		}
+	}
+
+	byArgument := len(inv.args) == 1 && partsGiven == 0
+	byFlags := len(inv.args) == 0 && partsGiven == len(parts)
+	if !byArgument && !byFlags {
+		_, placeholder, _ := strings.Cut(inv.command.Use, " ")
+		return model.Subject{}, inv.usageErrorf("which %s? Pass one %s, or %s", kind, placeholder, strings.Join(flagNames, " and "))
+	}
+	if byArgument {
+		name = inv.args[0]
+	}
+
+	subject, err := model.ParseSubject(kind, name)
+	if err != nil {
+		return subject, inv.usageErrorf("%v", err)
+	}
+	return subject, nil
+}
+
+// snapshotAbout reads as much of the cluster as is needed to explain a subject. For a healthy
+// subject, its own topic is enough. Otherwise it reads all topics, because the cause may lie in
+// another one and because remedies are tried on a copy of the whole cluster.
+func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject) (*state.Snapshot, error) {
+	from, endSession, err := source.InOneSession(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	defer endSession()
+
+	if subject.Topic != "" {
+		isSubjectTopic := func(topic string) bool { return topic == subject.Topic }
+		snap, err := from.Snapshot(ctx, source.Extent{Topics: isSubjectTopic, Outlines: true})
+		if err != nil {
+			return nil, err
+		}
+		hasAllTopics := len(snap.Unread) == 0
+		if hasAllTopics || isHealthy(state.ClusterOf(snap), subject) {
+			return snap, nil
+		}
+	}
+	return from.Snapshot(ctx, source.ControllerZnodes)
+}
+
+// isHealthy reports whether nothing is wrong with a subject, and nothing in its topic may keep a
+// controller from starting.
+func isHealthy(cluster *state.Cluster, subject model.Subject) bool {
+	// If a leader's broker has returned, only other topics can show whether the controller has noticed.
+	if cluster.ReturnedLeaders() != nil {
+		return false
+	}
+
+	e, err := rules.OfCluster(cluster).Explain(subject)
+	if err != nil || len(e.Causes) > 0 || len(e.Problems) > 0 || e.Found || e.Undecided {
+		return false
+	}
+	return !slices.Contains(whatif.SuspectTopics(cluster), subject.Topic)
 }
