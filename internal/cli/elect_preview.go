@@ -103,7 +103,7 @@ func runElectPreview(inv *invocation) error {
 		}
 		err = writeJSON(inv.console.out, report)
 	} else {
-		err = writePreview(inv, strategy, elections, risky, now)
+		err = newPreviewPrinter(inv, elections, now).write(strategy, risky)
 	}
 	if err == nil && slices.ContainsFunc(elections, func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
 		err = &exitCodeError{code: exitFound}

@@ -13,91 +13,81 @@ import (
 	"kstate/model"
 )
 
-// terminalLimit is how many entries of a list a terminal gets, where a pipe gets all.
+// terminalLimit is the default length of each list in a preview on a terminal. A pipe gets everything.
 const terminalLimit = 10
 
-// previewPrinter prints the results of kstate elect preview as text.
+// A previewPrinter prints the results of kstate elect preview as text. The output begins with the
+// overall outcome. It then lists the leader counts by broker, the partitions that get a new leader,
+// and those that don't, and ends with the caveats.
 type previewPrinter struct {
 	*term.Printer
-	elections []whatif.Election     // in natural order
-	results   []model.PreviewResult // one for each
+	cluster *state.Cluster // as it is before the elections
+	limit   int            // the maximum length of each list, or noLimit
+
+	// results[i] is the effect of elections[i]. Both are in natural order of their partitions.
+	elections []whatif.Election
+	results   []model.PreviewResult
 	summary   model.ElectionPreview
-	limit     int // 0 for all
 }
 
-// writePreview sorts the elections.
-func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.Election, risky []whatif.RiskyAssumption, now *state.Cluster) error {
-	t := &previewPrinter{Printer: term.NewPrinter(inv.console.out), elections: elections, limit: inv.limit(terminalLimit, 0)}
+// write prints the whole preview. risky lists the assumptions that could hide a loss of data.
+func (p *previewPrinter) write(strategy model.Strategy, risky []whatif.RiskyAssumption) error {
+	p.printOutcome(risky)
+	p.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(p.elections), "partition")))
+	if strategy == model.PreferredStrategy {
+		p.suggestReordering()
+	}
+
+	p.printLeaderCounts()
+	p.printChanges()
+	p.printUnchanged(model.CannotChange, term.Warn, "cannot change")
+	p.printUnchanged(model.ElectsAgain, term.Plain, "same leader re-elected")
+	p.printUnchanged(model.NotNeeded, term.Plain, "no election needed")
+
+	// For a single partition, there is room to explain each replica even if nothing changes.
+	if len(p.elections) == 1 && p.summary.Tally.Changes() == 0 {
+		p.Section("replicas:")
+		for _, candidate := range p.elections[0].Candidates {
+			p.Line(term.Plain.Of("  " + candidate.String()))
+		}
+	}
+
+	p.printCaveats()
+	return p.Flush()
+}
+
+// newPreviewPrinter sorts the elections in place, and works out their effects.
+func newPreviewPrinter(inv *invocation, elections []whatif.Election, cluster *state.Cluster) *previewPrinter {
 	slices.SortFunc(elections, func(a, b whatif.Election) int {
 		if a.Partition.Topic == b.Partition.Topic {
 			return a.Partition.Compare(b.Partition)
 		}
 		return term.NaturalOrder(a.Partition.Topic, b.Partition.Topic)
 	})
-	t.results = make([]model.PreviewResult, len(elections))
+
+	p := &previewPrinter{
+		Printer:   term.NewPrinter(inv.console.out),
+		cluster:   cluster,
+		limit:     inv.limit(terminalLimit, noLimit),
+		elections: elections,
+		results:   make([]model.PreviewResult, len(elections)),
+	}
 	for i := range elections {
-		t.results[i] = previewResult(&elections[i], now.View())
+		p.results[i] = previewResult(&elections[i], cluster.View())
 	}
-	t.summary.Summarize(now.View(), t.results)
-
-	t.outcome(risky)
-	t.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(elections), "partition")))
-	if strategy == model.PreferredStrategy {
-		t.suggestReordering(now)
-	}
-	t.leaders()
-	t.changes()
-	t.others(model.CannotChange, term.Warn, "cannot change")
-	t.others(model.ElectsAgain, term.Plain, "same leader re-elected")
-	t.others(model.NotNeeded, term.Plain, "no election needed")
-	if len(elections) == 1 && t.summary.Tally.Changes() == 0 {
-		t.Section("replicas:")
-		for _, c := range elections[0].Candidates {
-			t.Line(term.Plain.Of("  " + c.String()))
-		}
-	}
-	if now.Pasted() {
-		t.Line()
-		if absent := model.Without(now.View().Assigned(), now.View().Live()); now.View().Unlisted && len(absent) > 0 {
-			t.Line(term.Faint.Of("Assuming " + state.NameBrokers(absent) + " cannot lead."))
-		}
-	} else if t.summary.Tally.Changes() > 0 && !now.BrokerAnswers().Asked() {
-		t.Line()
-		t.Line(term.Faint.Of("ZooKeeper does not show whether the new leaders can lead; " + state.NotAsked + "."))
-	}
-	for _, line := range previewUnknowns(now) {
-		t.Item(term.Warn.Of("Unknown: "), term.Plain.Of(line+"."))
-	}
-	return t.Flush()
+	p.summary.Summarize(cluster.View(), p.results)
+	return p
 }
 
-// suggestReordering warns if a preferred election skews the leaders, and names the first topic whose leaders it leaves
-// on one broker.
-func (t *previewPrinter) suggestReordering(now *state.Cluster) {
-	if warning := leaders.LessEven(now.View(), t.summary.Leaders); warning != "" {
-		t.Line(term.Warn.Of("Warning: "+warning+". To even it out instead, run "), term.Command.Of("kstate elect balance"))
-	}
-	for i := range t.elections {
-		tp := t.elections[i].Partition
-		if tp.Partition != 0 || now.CheckTopicFacts(tp.Topic, state.Assignments) != nil {
-			continue
-		}
-		if id, found := leaders.FirstInEveryList(now.View(), tp.Topic); found {
-			t.Line(term.Plain.Sprintf("Broker %d is first in every replica list for %s. To spread its leaders: ", id, tp.Topic),
-				term.Command.Of("kstate elect balance --topic "+model.QuoteTopic(tp.Topic)))
-			return
-		}
-	}
-}
-
-// previewResult is an election on the copy, seen from the cluster as it is now: a partition that has got a
-// leader in the takeover of the copy changes too.
-func previewResult(e *whatif.Election, now *model.View) model.PreviewResult {
+// previewResult compares an election on the copy with the real cluster. A partition also counts as
+// changed if it already got its leader when the copy's controller took over.
+func previewResult(e *whatif.Election, view *model.View) model.PreviewResult {
 	r := model.PreviewResult{TopicPartition: e.Partition, OldLeader: model.NoLeader}
-	if p := now.Partition(e.Partition); p != nil {
-		r.OldLeader = p.Leader()
+	if partition := view.Partition(e.Partition); partition != nil {
+		r.OldLeader = partition.Leader()
 	}
-	r.Verdict.Unclean = e.Unclean || e.Pending != nil && e.Pending.LosesRecords
+	r.Verdict.Unclean = e.Unclean || (e.Pending != nil && e.Pending.LosesRecords)
+
 	switch {
 	case e.Leader != nil:
 		r.Verdict.Leader = *e.Leader
@@ -106,148 +96,250 @@ func previewResult(e *whatif.Election, now *model.View) model.PreviewResult {
 	case *e.Error == model.ErrElectionNotNeeded.String():
 		r.Error = model.ErrElectionNotNeeded
 	default:
-		r.Error, r.Why = model.ErrUnknownServerError, describeObstacles(e) // the effect is the same for every error
+		r.Error = model.ErrUnknownServerError // all other errors have the same effect
+		r.Why = describeObstacles(e)
 	}
 	return r
 }
 
-// describeObstacles says why a partition gets no leader, in words that are the same for all of its kind.
+// describeObstacles says why an election has failed. Partitions that fail for the same reason get
+// the same text, so that they can be grouped by it.
 func describeObstacles(e *whatif.Election) string {
 	text := e.Reason
-	for _, c := range e.Candidates {
-		if why := c.Obstacle(); *e.Error == model.ErrEligibleLeadersNotAvailable.String() && !strings.Contains(text, why) {
-			text += "; " + why
+	if *e.Error == model.ErrEligibleLeadersNotAvailable.String() {
+		for _, candidate := range e.Candidates {
+			if obstacle := candidate.Obstacle(); !strings.Contains(text, obstacle) {
+				text += "; " + obstacle
+			}
 		}
 	}
-	return strings.TrimSpace(strings.TrimPrefix(text, "; ") + " (" + *e.Error + ")")
+
+	text = strings.TrimPrefix(text, "; ")
+	return strings.TrimSpace(text + " (" + *e.Error + ")")
 }
 
-func (t *previewPrinter) outcome(risky []whatif.RiskyAssumption) {
-	tally, notAdvised := t.summary.Tally, 0
-	for i := range t.elections {
-		if e := &t.elections[i]; e.NotAdvised != "" || e.Pending != nil && e.Pending.NotAdvised != "" {
+// printOutcome prints how many leaders change and whether that is safe, followed by the assumptions
+// on which the safety depends.
+func (p *previewPrinter) printOutcome(risky []whatif.RiskyAssumption) {
+	notAdvised := 0
+	for i := range p.elections {
+		e := &p.elections[i]
+		if e.NotAdvised != "" || (e.Pending != nil && e.Pending.NotAdvised != "") {
 			notAdvised++
 		}
 	}
-	style, line := term.Good, term.Strong.Each(tally.String()+" ")
-	if tally[model.CannotChange] > 0 {
+	var unclean []model.TopicPartition
+	for _, i := range p.indexesWith(model.ChangesUncleanly) {
+		unclean = append(unclean, p.results[i].TopicPartition)
+	}
+
+	tally := p.summary.Tally
+	style := term.Good
+	switch {
+	case len(unclean) > 0 || notAdvised > 0:
+		style = term.Bad
+	case tally[model.CannotChange] > 0:
 		style = term.Warn
 	}
-	var lossy []model.TopicPartition
-	for _, i := range t.with(model.ChangesUncleanly) {
-		lossy = append(lossy, t.results[i].TopicPartition)
-	}
-	switch loss := model.LossText(lossy, len(lossy)) + " "; {
-	case len(lossy) > 0:
-		style, line = term.Bad, append(line, term.Bad.Of(loss))
+
+	// Without unclean elections, lossText promises that no data is lost. It is omitted if in doubt.
+	line := term.Strong.Each(tally.String() + " ")
+	lossText := model.LossText(unclean, len(unclean)) + " "
+	switch {
+	case len(unclean) > 0:
+		line = append(line, term.Bad.Of(lossText))
 	case tally.Changes() > 0 && notAdvised == 0 && risky == nil:
-		line = append(line, term.Good.Of(loss))
+		line = append(line, term.Good.Of(lossText))
 	}
 	if notAdvised > 0 {
-		style, line = term.Bad, append(line, term.Bad.Sprintf("NOT ADVISED for %s.", model.Plural(notAdvised, "partition")))
+		line = append(line, term.Bad.Sprintf("NOT ADVISED for %s.", model.Plural(notAdvised, "partition")))
 	}
-	t.Verdict(style, line...)
-	for _, p := range risky {
-		t.Line(term.Warn.Sprintf("Assuming %s. Otherwise, "+
-			"the controller's next election will lose records from %s.", p.Assumption, model.FirstOf(p.Lost, terminalLimit, ", ")))
+	p.Verdict(style, line...)
+
+	for _, r := range risky {
+		p.Line(term.Warn.Sprintf("Assuming %s. Otherwise, the controller's next election will lose records from %s.",
+			r.Assumption, model.FirstOf(r.Lost, terminalLimit, ", ")))
 	}
 }
 
-// leaders lists the brokers that gain or lose leaders, those that gain most first.
-func (t *previewPrinter) leaders() {
-	list := slices.DeleteFunc(slices.Clone(t.summary.Leaders), func(c model.LeaderCount) bool { return c.Gains+c.Loses == 0 })
-	if len(list) == 0 {
+// suggestReordering warns if a preferred election would spread the leaders less evenly. It also
+// names the first topic whose preferred leaders are all on one broker.
+func (p *previewPrinter) suggestReordering() {
+	view := p.cluster.View()
+	if warning := leaders.LessEven(view, p.summary.Leaders); warning != "" {
+		p.Line(term.Warn.Of("Warning: "+warning+". To even it out instead, run "), term.Command.Of("kstate elect balance"))
+	}
+
+	for i := range p.elections {
+		// Examine each topic once, at its first partition, provided that its assignment is known.
+		tp := p.elections[i].Partition
+		if tp.Partition != 0 || p.cluster.CheckTopicFacts(tp.Topic, state.Assignments) != nil {
+			continue
+		}
+		if id, found := leaders.FirstInEveryList(view, tp.Topic); found {
+			p.Line(term.Plain.Sprintf("Broker %d is first in every replica list for %s. To spread its leaders: ", id, tp.Topic),
+				term.Command.Of("kstate elect balance --topic "+model.QuoteTopic(tp.Topic)))
+			return
+		}
+	}
+}
+
+// printLeaderCounts lists the brokers that gain or lose leaders, starting with the largest gain.
+func (p *previewPrinter) printLeaderCounts() {
+	isUnaffected := func(c model.LeaderCount) bool { return c.Gains+c.Loses == 0 }
+	counts := slices.DeleteFunc(slices.Clone(p.summary.Leaders), isUnaffected)
+	if len(counts) == 0 {
 		return
 	}
-	slices.SortStableFunc(list, func(a, b model.LeaderCount) int { return cmp.Compare(b.Gains-b.Loses, a.Gains-a.Loses) })
-	table, shown := term.NewTable("broker", "leads now", "after", "change"), term.First(list, t.limit)
+	netGain := func(c model.LeaderCount) int { return c.Gains - c.Loses }
+	slices.SortStableFunc(counts, func(a, b model.LeaderCount) int { return cmp.Compare(netGain(b), netGain(a)) })
+
+	shown := term.First(counts, p.limit)
+	table := term.NewTable("broker", "leads now", "after", "change")
 	for _, c := range shown {
-		table.Row(term.Plain.Sprintf("%d", c.Broker), term.Plain.Sprintf("%d", c.Before), term.Plain.Sprintf("%d", c.After()), term.Strong.Sprintf("%+d", c.Gains-c.Loses))
+		table.Row(
+			term.Plain.Sprintf("%d", c.Broker),
+			term.Plain.Sprintf("%d", c.Before),
+			term.Plain.Sprintf("%d", c.After()),
+			term.Strong.Sprintf("%+d", netGain(c)))
 	}
-	t.Section("leaders by broker:")
-	t.Table(table)
-	t.More(len(list) - len(shown))
+
+	p.Section("leaders by broker:")
+	p.Table(table)
+	p.More(len(counts) - len(shown))
 }
 
-// changes lists the partitions that get another leader, first those where that does harm.
-func (t *previewPrinter) changes() {
-	list := slices.Concat(t.with(model.ChangesUncleanly), t.with(model.ChangesLeader))
-	if len(list) == 0 {
+// printChanges lists the partitions that get another leader, starting with the harmful changes.
+func (p *previewPrinter) printChanges() {
+	changed := slices.Concat(p.indexesWith(model.ChangesUncleanly), p.indexesWith(model.ChangesLeader))
+	if len(changed) == 0 {
 		return
 	}
-	harmless := func(i int) bool { return !t.results[i].Verdict.Unclean && t.elections[i].NotAdvised == "" }
-	slices.SortStableFunc(list, func(a, b int) int { return term.TrueLast(harmless(a), harmless(b)) })
-	table, shown := term.NewTable("partition", "leader", "isr", "why"), term.First(list, t.limit)
+	isHarmless := func(i int) bool { return !p.results[i].Verdict.Unclean && p.elections[i].NotAdvised == "" }
+	slices.SortStableFunc(changed, func(a, b int) int { return term.TrueLast(isHarmless(a), isHarmless(b)) })
+
+	shown := term.First(changed, p.limit)
+	table := term.NewTable("partition", "leader", "isr", "why")
 	for _, i := range shown {
-		r, e, style, isr := &t.results[i], &t.elections[i], term.Plain, "-"
-		if !harmless(i) {
+		result := &p.results[i]
+		election := &p.elections[i]
+
+		style := term.Plain
+		if !isHarmless(i) {
 			style = term.Removed
 		}
-		if e.ISR != nil {
-			isr = model.JoinIDs(e.ISR)
+		isr := "-"
+		if election.ISR != nil {
+			isr = model.JoinIDs(election.ISR)
 		}
-		table.Row(term.Plain.Of(r.String()), style.Sprintf("%s %s %d", model.LeaderName(r.OldLeader), t.Arrow(), r.Verdict.Leader), term.Plain.Of(isr), style.Of(changeText(e)))
+		table.Row(
+			term.Plain.Of(result.String()),
+			style.Sprintf("%s %s %d", model.LeaderName(result.OldLeader), p.Arrow(), result.Verdict.Leader),
+			term.Plain.Of(isr),
+			style.Of(changeText(election)))
 	}
-	t.Section("will change: %d", len(list))
-	t.Table(table)
-	t.More(len(list) - len(shown))
+
+	p.Section("will change: %d", len(changed))
+	p.Table(table)
+	p.More(len(changed) - len(shown))
 }
 
-// changeText says what a change costs, and which replicas could lead.
+// changeText describes the data that a change of leader would lose, and the candidates for leader.
 func changeText(e *whatif.Election) string {
-	text, candidates, notAdvised := "", e.Candidates, e.NotAdvised
-	if p := e.Pending; p != nil {
-		text, candidates = fmt.Sprintf("currently leaderless. The controller's next election will pick broker %d", p.Leader), p.Candidates
-		if p.LosesRecords {
+	var text string
+	candidates := e.Candidates
+	notAdvised := e.NotAdvised
+	if pending := e.Pending; pending != nil {
+		candidates = pending.Candidates
+		notAdvised = pending.NotAdvised
+
+		text = fmt.Sprintf("currently leaderless. The controller's next election will pick broker %d", pending.Leader)
+		if pending.LosesRecords {
 			text += ", which is not in sync, so any records it is missing will be LOST"
 		}
-		text, notAdvised = text+p.Prospect.Text(), p.NotAdvised
+		text += pending.Prospect.Text()
 	} else if e.Unclean {
 		text = "unclean: any records it is missing will be lost"
 	}
 	text += e.Prospect.Text()
-	for _, c := range candidates {
-		if c.Unfit == notAdvised { // it has been said
-			c.Unfit = ""
+
+	for _, candidate := range candidates {
+		if candidate.Unfit == notAdvised { // the text already gives this reason
+			candidate.Unfit = ""
 		}
-		text += "; " + c.String()
+		text += "; " + candidate.String()
 	}
 	return strings.TrimPrefix(text, "; ")
 }
 
-// others lists the partitions that keep their leaders, by reason.
-func (t *previewPrinter) others(effect model.ElectionEffect, style term.Style, title string) {
-	names := map[string][]model.TopicPartition{}
-	for _, i := range t.with(effect) {
-		r := &t.results[i]
-		names[r.Why] = append(names[r.Why], r.TopicPartition)
-	}
-	groups := slices.DeleteFunc(slices.Clone(t.summary.Groups), func(g model.PreviewGroup) bool { return g.Effect != effect })
+// printUnchanged lists the partitions with an effect that keeps their leader, grouped by reason.
+func (p *previewPrinter) printUnchanged(effect model.ElectionEffect, style term.Style, title string) {
+	hasOtherEffect := func(g model.PreviewGroup) bool { return g.Effect != effect }
+	groups := slices.DeleteFunc(slices.Clone(p.summary.Groups), hasOtherEffect)
 	if len(groups) == 0 {
 		return
 	}
-	t.Section("%s: %d", title, t.summary.Tally[effect])
-	shown, cut := term.First(groups, t.limit), false
-	for _, g := range shown {
-		indent, n := "  ", cmp.Or(t.limit, g.Count)
-		if g.Why != "" {
-			t.Line(style.Sprintf("  %s: ", model.Plural(g.Count, "partition")), term.Plain.Of(g.Why))
+	partitionsByReason := map[string][]model.TopicPartition{}
+	for _, i := range p.indexesWith(effect) {
+		r := &p.results[i]
+		partitionsByReason[r.Why] = append(partitionsByReason[r.Why], r.TopicPartition)
+	}
+
+	// The limit applies both to the number of groups and to the names in each group.
+	p.Section("%s: %d", title, p.summary.Tally[effect])
+	shown := term.First(groups, p.limit)
+	namesOmitted := false
+	for _, group := range shown {
+		indent := "  "
+		if group.Why != "" {
+			p.Line(style.Sprintf("  %s: ", model.Plural(group.Count, "partition")), term.Plain.Of(group.Why))
 			indent = "    "
 		}
-		t.Item(term.Plain.Of(indent), term.Faint.Of(model.FirstOf(names[g.Why], n, ", ")))
-		cut = cut || n < g.Count
+
+		maxNames := p.limit
+		if maxNames == noLimit {
+			maxNames = group.Count
+		}
+		p.Item(term.Plain.Of(indent), term.Faint.Of(model.FirstOf(partitionsByReason[group.Why], maxNames, ", ")))
+		if maxNames < group.Count {
+			namesOmitted = true
+		}
 	}
-	if t.More(len(groups) - len(shown)); cut && len(shown) == len(groups) {
-		t.Line(term.Faint.Of("  " + term.ShowsAll))
+
+	// Say once how to see the rest.
+	if groupsOmitted := len(groups) - len(shown); groupsOmitted > 0 {
+		p.More(groupsOmitted)
+	} else if namesOmitted {
+		p.Line(term.Faint.Of("  " + term.ShowsAll))
 	}
 }
 
-// with lists the places of the results that have an effect.
-func (t *previewPrinter) with(effect model.ElectionEffect) (list []int) {
-	for i := range t.results {
-		if t.results[i].Effect() == effect {
-			list = append(list, i)
+// printCaveats prints what the preview had to assume or could not find out.
+func (p *previewPrinter) printCaveats() {
+	view := p.cluster.View()
+	switch {
+	case p.cluster.Pasted():
+		p.Line()
+		if absent := model.Without(view.Assigned(), view.Live()); view.Unlisted && len(absent) > 0 {
+			p.Line(term.Faint.Of("Assuming " + state.NameBrokers(absent) + " cannot lead."))
+		}
+	case p.summary.Tally.Changes() > 0 && !p.cluster.BrokerAnswers().Asked():
+		p.Line()
+		p.Line(term.Faint.Of("ZooKeeper does not show whether the new leaders can lead; " + state.NotAsked + "."))
+	}
+
+	for _, unknown := range previewUnknowns(p.cluster) {
+		p.Item(term.Warn.Of("Unknown: "), term.Plain.Of(unknown+"."))
+	}
+}
+
+// indexesWith returns the indexes of the results that have the given effect.
+func (p *previewPrinter) indexesWith(effect model.ElectionEffect) []int {
+	var indexes []int
+	for i := range p.results {
+		if p.results[i].Effect() == effect {
+			indexes = append(indexes, i)
 		}
 	}
-	return list
+	return indexes
 }
