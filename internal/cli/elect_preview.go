@@ -41,76 +41,6 @@ For an offline partition, the preview shows the outcome of the controller's next
 		intFlag("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
 
-// electionStrategy reads --strategy, and checks that the flags say which partitions to elect. It
-// names everything that is missing at once.
-func electionStrategy(inv *invocation) (model.Strategy, error) {
-	var missing []string
-	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFileFlagName) {
-		missing = append(missing, "which partitions? Pass --all or --topic")
-	}
-	if inv.command.Flags().Lookup("tree") != nil && countSourceFlags(inv) == 0 && !inv.has("bootstrap-server") { // checkOneSource has more to say of that
-		missing = append(missing, whichCluster)
-	}
-	switch {
-	case len(missing) > 0:
-		return 0, inv.usageErrorf("%s", strings.Join(missing, "; "))
-	case inv.has("all") && inv.has("topic"):
-		return 0, inv.usageErrorf("which partitions? Pass only one of --all and --topic")
-	case inv.has(electionFileFlagName) && (inv.has("all") || inv.has("topic") || inv.has("leader")):
-		return 0, inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFileFlagName)
-	case inv.has("partition") && !inv.has("topic"):
-		return 0, inv.usageErrorf("--partition needs --topic")
-	case !inv.has("strategy") && !inv.has("leader"):
-		return model.PreferredStrategy, nil
-	case !inv.has("strategy"): // the named leader is elected even if it is not in sync
-		return model.OfflineUncleanStrategy, nil
-	}
-	strategy, err := model.ParseStrategy(inv.text("strategy"))
-	if err != nil {
-		return 0, inv.usageErrorf("--strategy: %v", err)
-	}
-	return strategy, nil
-}
-
-func runElectPreview(inv *invocation) error {
-	if !inv.has("topic") && !inv.has(electionFileFlagName) {
-		inv.flagValues["all"] = []string{"true"}
-	}
-	strategy, err := electionStrategy(inv)
-	if err != nil {
-		return err
-	}
-	tps, err := namedPartitions(inv)
-	if err != nil {
-		return err
-	}
-	f, err := snapshotOf(inv, source.ControllerZnodes)
-	if err != nil {
-		return err
-	}
-	now := state.Decode(inv.ctx, f)
-	elections, err := previewElections(inv, f, now, strategy, tps)
-	if err != nil {
-		return err
-	}
-	whatif.AddPendingElections(elections, now)
-	whatif.AddBrokerDetails(elections, now, strategy)
-	risky := whatif.RiskyAssumptions(elections, f, now)
-	if inv.has("json") {
-		report := previewReport{Strategy: strategy.String(), Elections: whatif.ByName(elections), BrokersAsked: f.Brokers.Asked(), NotKnown: previewUnknowns(now)}
-		for _, p := range risky {
-			report.Assumed = append(report.Assumed, p.Assumption.String())
-		}
-		err = writeJSON(inv.console.out, report)
-	} else {
-		err = newPreviewPrinter(inv, elections, now).write(strategy, risky)
-	}
-	if err == nil && slices.ContainsFunc(elections, func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
-		err = &exitCodeError{code: exitFound}
-	}
-	return err
-}
-
 // previewReport is the --json output of kstate elect preview.
 type previewReport struct {
 	Assumed      []string                    `json:"assumed,omitempty"`
@@ -120,76 +50,111 @@ type previewReport struct {
 	Strategy     string                      `json:"strategy"`
 }
 
-// previewUnknowns names settings that could not be read only if a partition is offline: they decide no other election.
-func previewUnknowns(now *state.Cluster) (lines []string) {
-	if now.Pasted() {
-		return now.NotKnown()
+func runElectPreview(inv *invocation) error {
+	if !inv.hasAny("topic", electionFileFlagName) {
+		inv.enable("all")
 	}
-	if now.View().PartitionCounts[model.OfflinePartition] == 0 {
-		return nil
-	}
-	settings := state.TopicSettings
-	if !now.BrokerAnswers().Asked() {
-		settings |= state.BrokerSettings
-	}
-	if paths := now.Coverage().Paths(settings); paths != nil {
-		lines = append(lines, "the settings in "+model.FirstOf(paths, terminalLimit, ", ")+", which cannot be read")
-	}
-	return lines
-}
-
-// previewElections holds the elections on a copy, or works them out from a paste. tps are the partitions that are named.
-func previewElections(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
-	if now.Pasted() {
-		return previewInPaste(inv, now, s, tps)
-	}
-	topics := map[string]bool{inv.text("topic"): true}
-	for _, tp := range tps {
-		topics[tp.Topic] = true
-	}
-	filter := whatif.InTopics(topics)
-	if tps == nil && inv.text("topic") == "" {
-		filter = whatif.Everything
-	}
-	c, t, err := whatif.StartFor(inv.ctx, filter, f, now)
+	strategy, err := electionStrategy(inv)
 	if err != nil {
-		return nil, fmt.Errorf("copy of the tree: %w", err)
+		return err
 	}
-	defer c.Close()
-	if !t.Starts {
-		const problem = "no controller can start on this tree, so there is no election"
-		if t.Error == "" { // it never became the controller, so nothing failed
-			return nil, errors.New(problem + " (see kstate why controller)")
+	named, err := namedPartitions(inv)
+	if err != nil {
+		return err
+	}
+
+	snap, err := snapshotOf(inv, source.ControllerZnodes)
+	if err != nil {
+		return err
+	}
+	cluster := state.Decode(inv.ctx, snap)
+
+	var elections []whatif.Election
+	if cluster.Pasted() {
+		elections, err = previewInPaste(inv, cluster, strategy, named)
+	} else {
+		elections, err = previewOnCopy(inv, snap, cluster, strategy, named)
+	}
+	if err != nil {
+		return err
+	}
+	whatif.AddPendingElections(elections, cluster)
+	whatif.AddBrokerDetails(elections, cluster, strategy)
+	risky := whatif.RiskyAssumptions(elections, snap, cluster)
+
+	if inv.has("json") {
+		report := previewReport{
+			BrokersAsked: snap.Brokers.Asked(),
+			Elections:    whatif.ByName(elections),
+			NotKnown:     previewUnknowns(cluster),
+			Strategy:     strategy.String(),
 		}
-		return nil, fmt.Errorf("%s: %s %s", problem, t.ErrorClass, t.Error)
+		for _, r := range risky {
+			report.Assumed = append(report.Assumed, r.Assumption.String())
+		}
+		err = writeJSON(inv.console.out, report)
+	} else {
+		err = newPreviewPrinter(inv, elections, cluster).write(strategy, risky)
 	}
-	if tps == nil {
-		tps = c.Partitions(inv.text("topic"))
+	if err != nil {
+		return err
 	}
-	if len(tps) == 0 && inv.has("topic") {
-		return nil, source.Tag(source.ErrNotFound, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic")))
+
+	getsNoUsableLeader := func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }
+	if slices.ContainsFunc(elections, getsNoUsableLeader) {
+		return &exitCodeError{code: exitFound}
 	}
-	return c.Elect(inv.ctx, s, tps)
+	return nil
 }
 
-func previewInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
-	switch topic := inv.text("topic"); {
-	case tps != nil:
-	case topic == "":
-		tps = engine.PartitionsOf(now.View(), model.Subject{})
-	default:
-		tps = engine.PartitionsOf(now.View(), model.Subject{Kind: model.TopicSubject, Topic: topic})
+// electionStrategy returns the strategy for kstate elect preview or kstate elect run, once it has
+// checked the flags that select the partitions.
+func electionStrategy(inv *invocation) (model.Strategy, error) {
+	if err := checkElectionScope(inv); err != nil {
+		return 0, err
 	}
-	if i := slices.IndexFunc(tps, func(tp model.TopicPartition) bool { return now.View().Partition(tp) == nil }); i >= 0 {
-		return nil, source.Unknown(fmt.Errorf("the paste does not show partition %s", tps[i]))
+
+	if !inv.has("strategy") {
+		if inv.has("leader") { // the named leader is elected even if it is not in sync
+			return model.OfflineUncleanStrategy, nil
+		}
+		return model.PreferredStrategy, nil
 	}
-	if inv.has("topic") && len(tps) == 0 {
-		return nil, source.Unknown(fmt.Errorf("the paste shows no partition of topic %s", inv.text("topic")))
+	strategy, err := model.ParseStrategy(inv.text("strategy"))
+	if err != nil {
+		return 0, inv.usageErrorf("--strategy: %v", err)
 	}
-	return whatif.ElectInPaste(now, s, tps), nil
+	return strategy, nil
 }
 
-// namedPartitions are those that the flags name one by one; nil if they mean a whole topic, or all.
+// checkElectionScope checks that the flags name a cluster and select its partitions in one way.
+// If both are missing, the error says so at once.
+func checkElectionScope(inv *invocation) error {
+	var missing []string
+	if !inv.hasAny("all", "topic", electionFileFlagName) {
+		missing = append(missing, "which partitions? Pass --all or --topic")
+	}
+
+	// checkOneSource has a better message for a command line with only --bootstrap-server.
+	if inv.accepts("tree") && countSourceFlags(inv) == 0 && !inv.has("bootstrap-server") {
+		missing = append(missing, whichCluster)
+	}
+
+	switch {
+	case len(missing) > 0:
+		return inv.usageErrorf("%s", strings.Join(missing, "; "))
+	case inv.has("all") && inv.has("topic"):
+		return inv.usageErrorf("which partitions? Pass only one of --all and --topic")
+	case inv.has(electionFileFlagName) && inv.hasAny("all", "topic", "leader"):
+		return inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFileFlagName)
+	case inv.has("partition") && !inv.has("topic"):
+		return inv.usageErrorf("--partition needs --topic")
+	}
+	return nil
+}
+
+// namedPartitions returns the partitions that the flags list individually. It returns nil if the
+// flags select a whole topic or the whole cluster.
 func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
 	if inv.has(electionFileFlagName) {
 		return readFile(inv, electionFileFlagName, toolfile.ReadElection)
@@ -199,4 +164,91 @@ func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
 		named = append(named, model.TP(inv.text("topic"), n))
 	}
 	return named, nil
+}
+
+// previewOnCopy starts a controller on an in-memory copy of the cluster and lets it hold the
+// elections. named is the result of namedPartitions.
+func previewOnCopy(
+	inv *invocation, snap *state.Snapshot, cluster *state.Cluster, strategy model.Strategy, named []model.TopicPartition,
+) ([]whatif.Election, error) {
+	// The copy needs only the topics in question.
+	topic := inv.text("topic")
+	filter := whatif.Everything
+	if named != nil || topic != "" {
+		topics := map[string]bool{topic: true}
+		for _, tp := range named {
+			topics[tp.Topic] = true
+		}
+		filter = whatif.InTopics(topics)
+	}
+
+	clusterCopy, takeover, err := whatif.StartFor(inv.ctx, filter, snap, cluster)
+	if err != nil {
+		return nil, fmt.Errorf("copy of the tree: %w", err)
+	}
+	defer clusterCopy.Close()
+	if !takeover.Starts {
+		const problem = "no controller can start on this tree, so there is no election"
+		if takeover.Error == "" { // it never became the controller, so nothing failed
+			return nil, errors.New(problem + " (see kstate why controller)")
+		}
+		return nil, fmt.Errorf("%s: %s %s", problem, takeover.ErrorClass, takeover.Error)
+	}
+
+	partitions := named
+	if partitions == nil {
+		partitions = clusterCopy.Partitions(topic)
+	}
+	if len(partitions) == 0 && inv.has("topic") {
+		return nil, source.Tag(source.ErrNotFound, fmt.Errorf("topic %s does not exist, or has no partitions", topic))
+	}
+	return clusterCopy.Elect(inv.ctx, strategy, partitions)
+}
+
+// previewInPaste works out the elections for a paste, which is the output of a tool such as
+// kafka-topics --describe. A paste lacks the znodes that a controller would need.
+func previewInPaste(
+	inv *invocation, cluster *state.Cluster, strategy model.Strategy, named []model.TopicPartition,
+) ([]whatif.Election, error) {
+	topic := inv.text("topic")
+	partitions := named
+	if partitions == nil {
+		var scope model.Subject // the whole cluster
+		if topic != "" {
+			scope = model.Subject{Kind: model.TopicSubject, Topic: topic}
+		}
+		partitions = engine.PartitionsOf(cluster.View(), scope)
+	}
+
+	for _, tp := range partitions {
+		if cluster.View().Partition(tp) == nil {
+			return nil, source.Unknown(fmt.Errorf("the paste does not show partition %s", tp))
+		}
+	}
+	if len(partitions) == 0 && inv.has("topic") {
+		return nil, source.Unknown(fmt.Errorf("the paste shows no partition of topic %s", topic))
+	}
+	return whatif.ElectInPaste(cluster, strategy, partitions), nil
+}
+
+// previewUnknowns describes the facts that the preview would need but doesn't have.
+func previewUnknowns(cluster *state.Cluster) []string {
+	if cluster.Pasted() {
+		return cluster.NotKnown()
+	}
+
+	// Configs affect only the elections of offline partitions.
+	if cluster.View().PartitionCounts[model.OfflinePartition] == 0 {
+		return nil
+	}
+	needed := state.TopicSettings
+	if !cluster.BrokerAnswers().Asked() {
+		needed |= state.BrokerSettings
+	}
+
+	unreadable := cluster.Coverage().Paths(needed)
+	if unreadable == nil {
+		return nil
+	}
+	return []string{"the settings in " + model.FirstOf(unreadable, terminalLimit, ", ") + ", which cannot be read"}
 }

@@ -40,24 +40,28 @@ func runScenario(inv *invocation) error {
 	if len(inv.args) != 1 {
 		return inv.usageErrorf("which scenario? Pass a file, or a name from kstate lab --list")
 	}
-	s, err := loadScenario(inv, inv.args[0])
+	scenario, err := loadScenario(inv, inv.args[0])
 	if err != nil {
 		return err
 	}
+
 	out := bufio.NewWriter(inv.console.out)
 	p := &scenarioPrinter{out: out, json: inv.has("json"), quiet: inv.has("quiet")}
-	opt := app.LabOptions{Scenario: s, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
-	failed, err := app.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
-	p.sum(failed, err)
-	if flushErr := out.Flush(); err == nil && flushErr != nil {
+	opt := app.LabOptions{Scenario: scenario, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
+	failedChecks, err := app.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
+	p.printSummary(failedChecks, err)
+	if flushErr := out.Flush(); err == nil {
 		err = flushErr
 	}
-	switch {
-	case err != nil:
-		return fmt.Errorf("%s: %w", s.Name, err)
-	case failed > 0:
-		return &exitCodeError{exitError, nil}
-	case len(s.Solution) > 0 && !inv.has("solution") && !p.json && !p.quiet:
+	if err != nil {
+		return fmt.Errorf("%s: %w", scenario.Name, err)
+	}
+	if failedChecks > 0 {
+		return &exitCodeError{code: exitError}
+	}
+
+	skippedSolution := len(scenario.Solution) > 0 && !inv.has("solution")
+	if skippedSolution && !p.json && !p.quiet {
 		inv.notify("that was only the scenario's setup; add --solution to run it to completion")
 	}
 	return nil
@@ -68,95 +72,111 @@ type scenarioPrinter struct {
 	out   io.Writer
 	json  bool
 	quiet bool
-	err   error // the first error when writing; after it, nothing more is written
-	steps int
-	good  int
+
+	err          error // the first write error, after which nothing more is written
+	steps        int
+	passedChecks int
 }
 
 // scenarioEventJSON is one line of the --json output of kstate run.
 type scenarioEventJSON struct {
-	Kind  string `json:"kind"` // step, remark, do, expect, say or end
+	Kind  string `json:"kind"` // step, remark, do, expect, say, error or end
 	Grain string `json:"grain,omitempty"`
-	Line  int    `json:"line,omitempty"` // in the scenario
+	Line  int    `json:"line,omitempty"` // the line number in the scenario
 	Text  string `json:"text"`
 	Holds *bool  `json:"holds,omitempty"`
 	Found string `json:"found,omitempty"`
 	Steps int    `json:"steps,omitempty"`
 }
 
-func (p *scenarioPrinter) put(x scenarioEventJSON, text string) {
-	if p.err != nil {
-		return
-	}
-	if p.json {
-		data, err := json.Marshal(x)
-		if p.err = err; err == nil {
-			_, p.err = p.out.Write(append(model.PrintableJSON(data), '\n'))
-		}
-		return
-	}
-	_, p.err = fmt.Fprintln(p.out, printableLines(text))
+// stepIndents indents each kind of step, to show which event and batch it belongs to.
+var stepIndents = map[model.Grain]string{
+	model.EventGrain:      "  ",
+	model.BatchGrain:      "    ",
+	model.TransitionGrain: "      ",
+	model.NoteGrain:       "      ",
+	model.IOGrain:         "      ",
 }
-
-// stepIndents are the indentations that show the structure of the steps.
-var stepIndents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.NoteGrain: "      ", model.IOGrain: "      "}
 
 // Record prints r if it is a controller step or a model.Remarked note. In quiet mode, steps are
 // counted but not printed.
 func (p *scenarioPrinter) Record(r model.Record) {
-	if s := r.Step; s != nil {
+	if step := r.Step; step != nil {
 		p.steps++
 		if !p.quiet {
-			text := s.String()
-			p.put(scenarioEventJSON{Kind: "step", Grain: s.Grain().String(), Text: text}, stepIndents[s.Grain()]+text)
+			event := scenarioEventJSON{Kind: "step", Grain: step.Grain().String(), Text: step.String()}
+			p.print(event, stepIndents[step.Grain()]+event.Text)
 		}
 		return
 	}
-	if m, ok := r.Input.(*model.Remarked); ok {
-		p.put(scenarioEventJSON{Kind: "remark", Text: m.Text}, "! "+m.Text)
+
+	if remark, ok := r.Input.(*model.Remarked); ok {
+		p.print(scenarioEventJSON{Kind: "remark", Text: remark.Text}, "! "+remark.Text)
 	}
 }
 
-// Begin prints a scenario line before it runs. It skips expectations, which End prints once the
-// result is known.
-func (p *scenarioPrinter) Begin(l script.Line) {
-	text := l.Do.String()
-	switch x := l.Do.(type) {
+// Begin prints a scenario line before it runs.
+func (p *scenarioPrinter) Begin(line script.Line) {
+	switch action := line.Do.(type) {
 	case *script.Expect:
+		// End prints an expectation, once its result is known.
 	case *script.Say:
-		p.put(scenarioEventJSON{Kind: "say", Line: l.Number, Text: x.Text}, "# "+x.Text)
+		p.print(scenarioEventJSON{Kind: "say", Line: line.Number, Text: action.Text}, "# "+action.Text)
 	default:
-		p.put(scenarioEventJSON{Kind: "do", Line: l.Number, Text: text}, "> "+text)
+		text := action.String()
+		p.print(scenarioEventJSON{Kind: "do", Line: line.Number, Text: text}, "> "+text)
 	}
 }
 
 // End prints the result of an expectation, or the error for any other line that failed.
-func (p *scenarioPrinter) End(o script.Outcome) {
-	text := o.Line.Do.String()
-	if _, expect := o.Line.Do.(*script.Expect); !expect {
-		if o.Failed {
-			p.put(scenarioEventJSON{Kind: "error", Line: o.Line.Number, Text: text, Found: o.Text}, fmt.Sprintf("FAIL line %d: %s: %s", o.Line.Number, text, o.Text))
+func (p *scenarioPrinter) End(outcome script.Outcome) {
+	number := outcome.Line.Number
+	text := outcome.Line.Do.String()
+
+	if _, isExpectation := outcome.Line.Do.(*script.Expect); !isExpectation {
+		if outcome.Failed {
+			event := scenarioEventJSON{Kind: "error", Line: number, Text: text, Found: outcome.Text}
+			p.print(event, fmt.Sprintf("FAIL line %d: %s: %s", number, text, outcome.Text))
 		}
 		return
 	}
-	holds := !o.Failed
-	x := scenarioEventJSON{Kind: "expect", Line: o.Line.Number, Text: text, Holds: &holds, Found: o.Text}
+
+	holds := !outcome.Failed
+	event := scenarioEventJSON{Kind: "expect", Line: number, Text: text, Holds: &holds, Found: outcome.Text}
 	if holds {
-		p.good++
-		p.put(x, "ok   "+text)
-		return
+		p.passedChecks++
+		p.print(event, "ok   "+text)
+	} else {
+		p.print(event, fmt.Sprintf("FAIL line %d: %s: found: %s", number, text, outcome.Text))
 	}
-	p.put(x, fmt.Sprintf("FAIL line %d: %s: found: %s", o.Line.Number, text, o.Text))
 }
 
-// sum prints the summary.
-func (p *scenarioPrinter) sum(failed int, err error) {
-	text := fmt.Sprintf("checks: %d passed, %d failed; steps: %d", p.good, failed, p.steps)
-	if err != nil {
+// printSummary prints the last line. playErr is the error that ended the scenario early, if any.
+func (p *scenarioPrinter) printSummary(failedChecks int, playErr error) {
+	text := fmt.Sprintf("checks: %d passed, %d failed; steps: %d", p.passedChecks, failedChecks, p.steps)
+	if playErr != nil {
 		text += "; not played to its end"
 	}
-	holds := failed == 0 && err == nil
-	p.put(scenarioEventJSON{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
+	holds := failedChecks == 0 && playErr == nil
+	p.print(scenarioEventJSON{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
+}
+
+// print writes one line: the event with --json, and otherwise the text.
+func (p *scenarioPrinter) print(event scenarioEventJSON, text string) {
+	if p.err != nil {
+		return
+	}
+	if !p.json {
+		_, p.err = fmt.Fprintln(p.out, printableLines(text))
+		return
+	}
+
+	data, err := json.Marshal(event)
+	if err != nil {
+		p.err = err
+		return
+	}
+	_, p.err = p.out.Write(append(model.PrintableJSON(data), '\n'))
 }
 
 // printableLines replaces control characters, but keeps line breaks.
