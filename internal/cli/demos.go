@@ -13,20 +13,23 @@ import (
 	"kstate/ui"
 )
 
-// printDemos is what plain kstate does without a terminal. It reads no flag, variable or context, so it cannot reach
-// a real cluster.
+// printDemos prints a transcript of the lab's demos. kstate does this if it has neither arguments
+// nor a terminal. No flag, variable or context is read, so it cannot reach a real cluster.
 func printDemos(ctx context.Context, out io.Writer) error {
-	signal.Ignore(syscall.SIGPIPE) // or "go run" would report the signal
+	// If the output's reader exits early, "go run" would report the signal as a failure.
+	signal.Ignore(syscall.SIGPIPE)
 	defer signal.Reset(syscall.SIGPIPE)
-	l, err := app.StartLab(ctx, app.LabOptions{
-		Cluster:     lab.Options{Brokers: 3, Seed: 1, RiskyTopic: riskyTopic},
+
+	demoLab, err := app.StartLab(ctx, app.LabOptions{
+		Cluster:     lab.Options{Brokers: defaultLabBrokers, Seed: 1, RiskyTopic: riskyTopic},
 		KeepLeaders: true,
-		Time:        app.TimeOptions{HistoryBytes: historyMB << 20},
+		Time:        app.TimeOptions{HistoryBytes: historyMB * megabyte},
 	})
 	if err != nil {
 		return err
 	}
-	screen := l.Screen(ctx)
+
+	screen := demoLab.Screen(ctx)
 	err = ui.Run(ctx, ui.Options{Frames: screen.Frames, Do: screen.Do, Transcript: out})
 	switch {
 	case oserr.IsBrokenPipe(err):
@@ -34,5 +37,5 @@ func printDemos(ctx context.Context, out io.Writer) error {
 	case ctx.Err() != nil:
 		err = errInterrupted
 	}
-	return errors.Join(err, l.Close())
+	return errors.Join(err, demoLab.Close())
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/app"
-	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/util/limit"
@@ -21,19 +20,31 @@ import (
 	"kstate/model"
 )
 
-// minTick is the shortest allowed tickTime. A session may end after two ticks of silence.
-// With shorter ticks, a busy machine could cause that.
-const minTick = 50 * time.Millisecond
+// The lab is a practice cluster that runs inside kstate: a ZooKeeper server, simulated brokers and
+// kstate's controller. It starts with sample topics, with a scenario, or with a copy of another
+// cluster (lab_fork.go). It can also use an existing ZooKeeper server (lab_host.go).
 
-// maxTick is the longest allowed tickTime. The shortest session timeout is two
-// ticks, and the lab's controller can't ask for more than an hour.
-const maxTick = 30 * time.Minute
+// The default and the limits of the built-in ZooKeeper's tickTime.
+const (
+	defaultTick = 2 * time.Second
+
+	// A session may expire after two ticks of silence. With shorter ticks, a busy machine could
+	// cause that.
+	minTick = 50 * time.Millisecond
+
+	// The shortest session timeout is two ticks, and the lab's controller can't ask for more than
+	// an hour.
+	maxTick = 30 * time.Minute
+)
+
+const defaultLabBrokers = 3
 
 // maxBrokers is the largest number of simulated brokers. Each needs a listener and several
 // connections, and a process may only have so many open files.
 const maxBrokers = 200
 
-// riskyTopic allows unclean elections in a lab that people look at.
+// riskyTopic is the name of the sample topic that allows unclean elections. Scripts know it by its
+// default name, "unclean", but on the screen a partition called unclean-0 would look like an alarm.
 const riskyTopic = "visits"
 
 func labCommand() *cobra.Command {
@@ -55,11 +66,10 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 		intFlag("seed", "N", 0, unbounded, "random seed for the cluster id, topic ids and replication speed (default 0: random)"),
 		boolFlag("paused", "pause before the controller's first step"),
 		fileFlag("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
-		withNormalizer(stringFlag("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers "+
-			"replace the real ones"), trimServerComma),
-		withNormalizer(stringFlag("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"), trimServerComma),
+		serversFlag("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers replace the real ones"),
+		serversFlag("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"),
 		boolFlag("yes", "with --zookeeper, create the lab's znode without asking"),
-		intFlag("zookeeper-port", "N", 0, 65535, "port for the built-in ZooKeeper (default 0: any free port)"),
+		intFlag("zookeeper-port", "N", 0, maxPort, "port for the built-in ZooKeeper (default 0: any free port)"),
 		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
 		dirFlag("zookeeper-data", "DIR", "store ZooKeeper data and breakpoints in this directory, and resume from it on the next start"),
 		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
@@ -69,44 +79,9 @@ func runLab(inv *invocation) error {
 	if inv.has("list") {
 		return listScenarios(inv)
 	}
-	cluster := lab.Options{Brokers: inv.number("brokers", 3), Seed: uint64(inv.number("seed", 0)), Port: inv.number("zookeeper-port", 0), DataDir: inv.text("zookeeper-data"),
-		TickTime: inv.duration("zookeeper-tick", 2*time.Second)}
-	if cluster.Seed == 0 { // so that a context or a saved order can tell two labs apart
-		var id model.Uuid
-		rand.Read(id[:]) // it never fails
-		cluster.ClusterID = id.String()
-	}
-	if inv.has("headless") || cluster.Brokers == 0 { // otherwise the log on the screen says it
-		cluster.Log = inv.notify
-	}
-	if !inv.has("headless") { // on the screen, a partition called unclean-0 looks like an alarm; scripts know it by that name
-		cluster.RiskyTopic = riskyTopic
-	}
-	if inv.has("journal") && cluster.Brokers == 0 {
-		return inv.usageErrorf("--journal: without brokers there is no controller to record")
-	}
-	opt := app.LabOptions{Paused: inv.has("paused"), Journal: journalOptions(inv)}
-	if err := checkLabSourceFlags(inv); err != nil {
-		return err
-	}
-	var err error
-	if opt.Given, err = brokerSettings(inv); err != nil {
-		return err
-	}
-	if opt.Given != nil && len(inv.args) > 0 {
-		return inv.usageErrorf("--properties and --override: a scenario has its own settings")
-	}
-	if opt.Scenario, err = scenarioOf(inv); err != nil {
-		return err
-	}
-	if opt.Fix, err = readFixes(inv); err != nil {
-		return err
-	}
-	saved := ""
-	if cluster.DataDir != "" {
-		saved = filepath.Join(cluster.DataDir, "breakpoints.json")
-	}
-	if opt.Time, err = timeOptions(inv, historyMB, saved); err != nil {
+
+	opt, err := labOptions(inv)
+	if err != nil {
 		return err
 	}
 	log, closeLog, err := openStateChangeLog(inv)
@@ -115,13 +90,16 @@ func runLab(inv *invocation) error {
 	}
 	defer closeLog()
 	opt.StateChangeLog = log
-	opt.Cluster = cluster
-	if inv.has("tree") { // a bad file is an error, with or without a terminal
+
+	// A bad tree file is reported even without a terminal. A live cluster, however, is copied only
+	// once it is certain that the lab can be shown.
+	if inv.has("tree") {
 		if err := copyCluster(inv, &opt); err != nil {
 			return err
 		}
 	}
-	if cluster.Brokers > 0 {
+	onlyZooKeeper := opt.Cluster.Brokers == 0
+	if !onlyZooKeeper {
 		if err := requireTerminal(inv); err != nil {
 			return err
 		}
@@ -131,78 +109,121 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
-	opt.KeepLeaders = offersDemos(inv, opt) // the first screen offers an election, which the balancer would do 5 s after the start
-	if cluster.Brokers == 0 {
+
+	// One demo is a preferred election, which automatic balancing would preempt after five seconds.
+	opt.KeepLeaders = offersDemos(inv, opt)
+
+	switch {
+	case onlyZooKeeper:
 		return serveZooKeeper(inv, opt.Cluster)
-	}
-	if inv.has("zookeeper") {
+	case inv.has("zookeeper"):
 		return runOnHost(inv, opt)
+	default:
+		return serveLab(inv, opt)
 	}
-	return serveLab(inv, opt)
 }
 
-// offersDemos reports whether the first screen offers the demos.
+// labOptions reads and validates the flags and the scenario. It doesn't copy a cluster yet.
+func labOptions(inv *invocation) (app.LabOptions, error) {
+	opt := app.LabOptions{Cluster: labClusterOptions(inv), Paused: inv.has("paused"), Journal: journalOptions(inv)}
+	if inv.has("journal") && opt.Cluster.Brokers == 0 {
+		return opt, inv.usageErrorf("--journal: without brokers there is no controller to record")
+	}
+	if err := checkLabSourceFlags(inv); err != nil {
+		return opt, err
+	}
+
+	var err error
+	if opt.Given, err = brokerSettings(inv); err != nil {
+		return opt, err
+	}
+	if opt.Given != nil && len(inv.args) > 0 {
+		return opt, inv.usageErrorf("--properties and --override: a scenario has its own settings")
+	}
+	if opt.Scenario, err = scenarioOf(inv); err != nil {
+		return opt, err
+	}
+	if opt.Fix, err = readFixes(inv); err != nil {
+		return opt, err
+	}
+
+	breakpointFile := noBreakpointFile
+	if dir := opt.Cluster.DataDir; dir != "" {
+		breakpointFile = filepath.Join(dir, "breakpoints.json")
+	}
+	opt.Time, err = timeOptions(inv, historyMB, breakpointFile)
+	return opt, err
+}
+
+// labClusterOptions reads the flags for the lab's ZooKeeper and brokers.
+func labClusterOptions(inv *invocation) lab.Options {
+	cluster := lab.Options{
+		Brokers:  inv.number("brokers", defaultLabBrokers),
+		Seed:     uint64(inv.number("seed", 0)),
+		Port:     inv.number("zookeeper-port", 0),
+		DataDir:  inv.text("zookeeper-data"),
+		TickTime: inv.duration("zookeeper-tick", defaultTick),
+	}
+
+	// Without a seed, each lab gets its own id, so that a context or a saved order can tell labs apart.
+	if cluster.Seed == 0 {
+		var id model.Uuid
+		rand.Read(id[:]) // it never fails
+		cluster.ClusterID = id.String()
+	}
+
+	// Without a dashboard and its log, the cluster's messages go to standard error.
+	if inv.has("headless") || cluster.Brokers == 0 {
+		cluster.Log = inv.notify
+	}
+	if !inv.has("headless") {
+		cluster.RiskyTopic = riskyTopic
+	}
+	return cluster
+}
+
+// offersDemos reports whether the first screen offers the demos, which need the fresh sample topics.
 func offersDemos(inv *invocation, opt app.LabOptions) bool {
 	return !inv.has("headless") && opt.Scenario == nil && opt.Cluster.Znodes == nil && opt.Cluster.DataDir == ""
 }
 
 // serveLab runs a lab until the operator or a signal ends it.
 func serveLab(inv *invocation, opt app.LabOptions) error {
-	l, err := app.StartLab(inv.ctx, opt)
+	running, err := app.StartLab(inv.ctx, opt)
 	if err != nil {
 		return err
 	}
-	defer func() { warnIfError(inv, l.Close()) }()
-	fmt.Fprintf(inv.console.err, "kstate: the lab's ZooKeeper is at %s\n", l.Cluster().Addr())
+	defer func() { warnIfError(inv, running.Close()) }()
+	fmt.Fprintf(inv.console.err, "kstate: the lab's ZooKeeper is at %s\n", running.Cluster().Addr())
+
 	if inv.has("headless") {
-		if err := l.AwaitSetup(); err != nil {
+		if err := running.AwaitSetup(); err != nil {
 			return err
 		}
 		<-inv.ctx.Done()
 		return nil
 	}
-	if offersDemos(inv, opt) { // or the first frame would say that there is no controller
-		l.AwaitController(inv.ctx)
+
+	// The welcome screen should not begin by saying that there is no controller.
+	if offersDemos(inv, opt) {
+		running.AwaitController(inv.ctx)
 	}
-	return showDashboard(inv, l.Screen(inv.ctx))
+	return showDashboard(inv, running.Screen(inv.ctx))
 }
 
-// copyCluster reads the cluster in --tree or --fork. That can take long, so it first checks what else the lab needs.
-func copyCluster(inv *invocation, opt *app.LabOptions) (err error) {
-	if err := opt.Cluster.CheckForCopy(); err != nil { // it makes the data directory, in which the journal may be
-		return err
-	}
-	if opt.Journal.Path != "" {
-		if err := journal.Check(opt.Journal.Path); err != nil {
-			return err
-		}
-	}
-	defer setGCPercent(45) // it may be large, and the process holds its ZooKeeper, its brokers and its controller
-	if inv.has("fork") {
-		opt.Cluster.Znodes, opt.ForkOf, err = forkCluster(inv)
-		return inv.interruptedOr(err)
-	}
-	f, err := loadTree(inv)
+// serveZooKeeper runs only the ZooKeeper server, for --brokers 0.
+func serveZooKeeper(inv *invocation, opt lab.Options) error {
+	cluster, err := lab.Start(inv.ctx, opt)
 	if err != nil {
 		return err
 	}
-	reportUnreadable(inv.console.err, f)
-	opt.Cluster.Znodes, opt.Given, opt.OfPaste = app.LabZnodes(completePaste(inv, f)), f.With(opt.Given).Config.Settings, f.Config.Pasted()
-	return nil
-}
+	fmt.Fprintf(inv.console.out, "ZooKeeper at %s\n", cluster.Addr())
 
-// serveZooKeeper runs only the ZooKeeper, for --brokers 0.
-func serveZooKeeper(inv *invocation, cluster lab.Options) error {
-	l, err := lab.Start(inv.ctx, cluster)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(inv.console.out, "ZooKeeper at %s\n", l.Addr())
 	<-inv.ctx.Done()
-	return l.Close()
+	return cluster.Close()
 }
 
-// scenarioOf reads the scenario in the arguments. It returns nil if there is none.
+// scenarioOf loads the scenario that the lab's argument names. It returns nil without an argument.
 func scenarioOf(inv *invocation) (*script.Scenario, error) {
 	if len(inv.args) == 0 {
 		return nil, nil
@@ -210,51 +231,55 @@ func scenarioOf(inv *invocation) (*script.Scenario, error) {
 	if len(inv.args) > 1 {
 		return nil, inv.usageErrorf("one scenario at a time: leave out %q", inv.args[1])
 	}
-	for _, name := range []string{"brokers", "tree", "fork", "zookeeper-data"} {
-		if inv.has(name) {
-			return nil, inv.usageErrorf("--%s: the scenario already describes its cluster", name)
+	for _, flag := range []string{"brokers", "tree", "fork", "zookeeper-data"} {
+		if inv.has(flag) {
+			return nil, inv.usageErrorf("--%s: the scenario already describes its cluster", flag)
 		}
 	}
 	return loadScenario(inv, inv.args[0])
 }
 
-// loadScenario reads a built-in scenario, or a file.
-func loadScenario(inv *invocation, what string) (*script.Scenario, error) {
-	name, text := what, ""
-	if shipped, ok := script.Text(what); ok {
-		text = shipped
-	} else {
-		data, err := userfile.Read(inv.file(what), limit.Scenario)
-		if errors.Is(err, os.ErrNotExist) && !strings.ContainsAny(what, "./\\") {
-			return nil, inv.usageErrorf("%q is neither a file nor one of the built-in scenarios (%s)", what, strings.Join(script.Names(), ", "))
+// loadScenario parses and validates the built-in scenario named arg, or else the file at that path.
+func loadScenario(inv *invocation, arg string) (*script.Scenario, error) {
+	name := arg
+	text, builtIn := script.Text(arg)
+	if !builtIn {
+		var err error
+		text, err = userfile.Read(inv.file(arg), limit.Scenario)
+		looksLikePath := strings.ContainsAny(arg, "./\\")
+		if errors.Is(err, os.ErrNotExist) && !looksLikePath {
+			return nil, inv.usageErrorf("%q is neither a file nor one of the built-in scenarios (%s)", arg, strings.Join(script.Names(), ", "))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("scenario %s: %w", what, err)
+			return nil, fmt.Errorf("scenario %s: %w", arg, err)
 		}
-		name, text = strings.TrimSuffix(filepath.Base(what), script.Ending), data
+		name = strings.TrimSuffix(filepath.Base(arg), script.Ending)
 	}
-	s, err := script.Parse(name, text)
+
+	scenario, err := script.Parse(name, text)
 	if err == nil {
-		err = app.CheckScenario(s)
+		err = app.CheckScenario(scenario)
 	}
 	if err != nil {
-		return nil, &exitCodeError{exitUsage, err}
+		return nil, &exitCodeError{code: exitUsage, err: err}
 	}
-	return s, nil
+	return scenario, nil
 }
 
-// listScenarios prints the built-in scenarios.
+// listScenarios prints the name and the goal of each built-in scenario.
 func listScenarios(inv *invocation) error {
-	p, w := term.NewPrinter(inv.console.out), 0
+	width := 0
 	for _, name := range script.Names() {
-		w = max(w, len(name))
+		width = max(width, len(name))
 	}
+
+	p := term.NewPrinter(inv.console.out)
 	for _, name := range script.Names() {
-		s, err := script.Shipped(name)
+		scenario, err := script.Shipped(name)
 		if err != nil {
 			return err
 		}
-		p.Item(term.Strong.Sprintf("%-*s  ", w, name), term.Plain.Of(s.Goal))
+		p.Item(term.Strong.Sprintf("%-*s  ", width, name), term.Plain.Of(scenario.Goal))
 	}
 	return p.Flush()
 }

@@ -8,34 +8,38 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/debug/journal"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// forkReadRate limits how many znodes a second --fork reads by default, so that the live
-// cluster doesn't suffer.
+// This file starts a lab from a copy of another cluster: a live one (--fork) or a file (--tree).
+
+// forkReadRate is the default of --read-rate with --fork, in znodes per second. It limits the load
+// on the live cluster.
 const forkReadRate = 10000
 
-// forkFlags say how to reach the cluster that --fork copies. They are the flags for any
-// live cluster.
+// forkFlags returns the flags that say how to reach the cluster that --fork copies. They are
+// zookeeperFlags, adapted to the lab.
 func forkFlags() flags {
-	var out flags
+	var adapted flags
 	for _, f := range zookeeperFlags() {
 		switch f.Name {
 		case "zookeeper":
-			continue
+			// The address is in --fork. The lab's own --zookeeper means something else.
 		case "context":
-			out = append(out, contextFlag("start from a copy of this context's cluster, as with --fork")...)
-			continue
+			adapted = append(adapted, contextFlag("start from a copy of this context's cluster, as with --fork")...)
 		case "read-rate":
 			f.Usage = fmt.Sprintf("with --fork, read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
+			adapted = append(adapted, f)
+		default:
+			adapted = append(adapted, f)
 		}
-		out = append(out, f)
 	}
-	return out
+	return adapted
 }
 
-// checkLabSourceFlags rejects combinations of flags that make no sense.
+// checkLabSourceFlags rejects flags that conflict with --zookeeper or --fork, or that need one of them.
 func checkLabSourceFlags(inv *invocation) error {
 	if inv.has("zookeeper") {
 		return checkHostedLabFlags(inv)
@@ -43,6 +47,7 @@ func checkLabSourceFlags(inv *invocation) error {
 	if inv.has("yes") {
 		return inv.usageErrorf("--yes needs --zookeeper")
 	}
+
 	if inv.has("fork") {
 		if inv.has("tree") {
 			return inv.usageErrorf("pass --fork or --tree, not both")
@@ -52,6 +57,7 @@ func checkLabSourceFlags(inv *invocation) error {
 		}
 		return nil
 	}
+
 	for _, f := range forkFlags() {
 		if inv.has(f.Name) {
 			return inv.usageErrorf("--%s needs --fork", f.Name)
@@ -60,64 +66,109 @@ func checkLabSourceFlags(inv *invocation) error {
 	return nil
 }
 
-// forkCluster copies a live cluster's tree, without its secrets. from says which cluster it was,
-// and when. The connection can't write, and is closed before the lab starts.
-func forkCluster(inv *invocation) (znodes []server.Znode, from *model.ForkOrigin, err error) {
+// copyCluster reads the cluster in --fork or --tree into opt.
+func copyCluster(inv *invocation, opt *app.LabOptions) error {
+	// Reading can take long, so first check that the lab will be able to start. CheckForCopy comes
+	// first because it creates the data directory, which may also hold the journal.
+	if err := opt.Cluster.CheckForCopy(); err != nil {
+		return err
+	}
+	if opt.Journal.Path != "" {
+		if err := journal.Check(opt.Journal.Path); err != nil {
+			return err
+		}
+	}
+
+	// Once it has been read, the copy stays in memory for as long as the lab runs.
+	defer setGCPercent(labCopyGCPercent)
+
+	if inv.has("fork") {
+		var err error
+		opt.Cluster.Znodes, opt.ForkOf, err = forkCluster(inv)
+		return inv.interruptedOr(err)
+	}
+
+	snap, err := loadTree(inv)
+	if err != nil {
+		return err
+	}
+	reportUnreadable(inv.console.err, snap)
+	opt.Cluster.Znodes = app.LabZnodes(completePaste(inv, snap))
+	opt.Given = snap.With(opt.Given).Config.Settings
+	opt.OfPaste = snap.Config.Pasted()
+	return nil
+}
+
+// forkCluster copies the znodes of the live cluster in --fork, without its secrets. It also returns
+// which cluster that was, and when. The connection is read-only, and is closed before the lab starts.
+func forkCluster(inv *invocation) ([]server.Znode, *model.ForkOrigin, error) {
 	opt, err := zookeeperOptionsFrom(inv, "fork")
 	if err != nil {
 		return nil, nil, err
 	}
 	opt.ReadRate = inv.number("read-rate", forkReadRate)
-	connected := showConnecting(inv, &opt)
+
+	doneConnecting := showConnecting(inv, &opt)
 	conn, err := source.Connect(inv.ctx, opt)
-	connected()
+	doneConnecting()
 	if err != nil {
 		return nil, nil, err
 	}
 	defer conn.Close()
-	began := time.Now()
-	f, err := source.ReadSnapshot(inv.ctx, conn, source.AllZnodes)
+
+	start := time.Now()
+	snap, err := source.ReadSnapshot(inv.ctx, conn, source.AllZnodes)
 	if err != nil {
 		return nil, nil, err
 	}
-	f, secrets := f.WithoutSecrets()
-	znodes = app.LabZnodes(f)
-	from = &model.ForkOrigin{Source: conn.Address().String(), At: began.UnixMilli()}
-	if name := inv.context.name; name != "" { // not as the frame's Context, which would aim suggested commands at the original
-		from.Source = name + " (" + from.Source + ")"
+	snap, znodesWithSecrets := snap.WithoutSecrets()
+	znodes := app.LabZnodes(snap)
+
+	// The context's name is only displayed. As the lab's own context, it would aim the suggested
+	// commands at the original cluster.
+	origin := &model.ForkOrigin{Source: conn.Address().String(), At: start.UnixMilli()}
+	if name := inv.context.name; name != "" {
+		origin.Source = name + " (" + origin.Source + ")"
 	}
-	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n", from, model.Plural(f.Znodes.Len(), "znode"), time.Since(began).Round(time.Millisecond), omittedSecretsNote(secrets))
-	return znodes, from, checkCopyUsable(inv.console.err, f)
+
+	elapsed := time.Since(start).Round(time.Millisecond)
+	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n",
+		origin, model.Plural(snap.Znodes.Len(), "znode"), elapsed, omittedSecretsNote(znodesWithSecrets))
+	return znodes, origin, checkCopyUsable(inv.console.err, snap)
 }
 
-// maxUnreadable is how many unreadable znodes are printed.
-const maxUnreadable = 10
-
-// checkCopyUsable prints which znodes are missing in the copy. It returns an error if a
-// controller can't work without them.
-func checkCopyUsable(w io.Writer, f *state.Snapshot) error {
-	for _, path := range reportUnreadable(w, f) {
+// checkCopyUsable prints the znodes that a copy lacks, and returns an error if a controller can't
+// work without one of them. It needs the lists of brokers and topics, and the znodes above them.
+func checkCopyUsable(w io.Writer, snap *state.Snapshot) error {
+	unreadable := reportUnreadable(w, snap)
+	for _, path := range unreadable {
 		kind := model.ParsePath(path).Kind
-		switch {
-		case path == "/", path == model.BrokersPath, // then everything below it is missing, too
-			kind == model.BrokerIDsZnode, kind == model.TopicsZnode:
-			return &source.UnknownError{Err: fmt.Errorf("cannot copy the cluster without %s, which cannot be read", model.JoinChroot(f.Chroot, path))}
+		if path == "/" || path == model.BrokersPath || kind == model.BrokerIDsZnode || kind == model.TopicsZnode {
+			err := fmt.Errorf("cannot copy the cluster without %s, which cannot be read", model.JoinChroot(snap.Chroot, path))
+			return &source.UnknownError{Err: err}
 		}
 	}
 	return nil
 }
 
-// reportUnreadable prints and returns the znodes that a copy lacks, because they could not be read.
-func reportUnreadable(w io.Writer, f *state.Snapshot) (paths []string) {
-	for z := range f.All {
-		if z.Err == "" {
+// reportUnreadable returns the paths of the znodes that a copy lacks because they could not be
+// read. It prints the first few, and counts the rest.
+func reportUnreadable(w io.Writer, snap *state.Snapshot) []string {
+	const maxPrinted = 10
+
+	var paths []string
+	for znode := range snap.All {
+		if znode.Err == "" {
 			continue
 		}
-		if paths = append(paths, z.Path); len(paths) <= maxUnreadable {
-			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(model.JoinChroot(f.Chroot, z.Path)), model.Printable(z.Err))
+		paths = append(paths, znode.Path)
+		if len(paths) <= maxPrinted {
+			fullPath := model.JoinChroot(snap.Chroot, znode.Path)
+			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(fullPath), model.Printable(znode.Err))
 		}
 	}
-	if more := len(paths) - maxUnreadable; more > 0 {
+
+	if more := len(paths) - maxPrinted; more > 0 {
 		fmt.Fprintf(w, "kstate: and %s more\n", model.Plural(more, "znode"))
 	}
 	return paths
