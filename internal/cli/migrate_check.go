@@ -27,9 +27,13 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
   kstate migrate check --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --properties broker.properties --properties controller.properties
   kstate migrate check --tree tree.json --json`,
 		RunE: queryHandler(runMigrateCheck),
-	}, znodeFlags(), brokerFlags(),
+	},
+		znodeFlags(),
+		brokerFlags(),
 		repeated(fileFlag("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
-			"first file also supplies the ZooKeeper address and TLS settings")), overrideFlag(), jsonFlags(),
+			"first file also supplies the ZooKeeper address and TLS settings")),
+		overrideFlag(),
+		jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal; 0: all)"))
 }
 
@@ -37,6 +41,9 @@ func runMigrateCheck(inv *invocation) error {
 	if err := checkOneSource(inv); err != nil {
 		return err
 	}
+
+	// Unlike other commands, this one checks each file in --properties and the overrides
+	// separately, so the source gets no settings.
 	overrides, err := withOverrides(inv, nil)
 	if err != nil {
 		return err
@@ -45,10 +52,11 @@ func runMigrateCheck(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	files, err := readProcesses(inv)
+	processes, err := readProcesses(inv)
 	if err != nil {
 		return err
 	}
+
 	brokers, err := optionalBrokers(inv)
 	if err != nil {
 		return err
@@ -56,51 +64,56 @@ func runMigrateCheck(inv *invocation) error {
 	if brokers != nil {
 		defer brokers.Close()
 	}
-	r, err := migrate.CheckCluster(inv.ctx, from, files, overrides, brokers)
+
+	result, err := migrate.CheckCluster(inv.ctx, from, processes, overrides, brokers)
 	if err != nil {
 		return err
 	}
 	if inv.has("json") {
-		err = r.WriteJSON(inv.console.out)
+		err = result.WriteJSON(inv.console.out)
 	} else {
-		err = r.WriteText(inv.console.out, inv.limit(terminalNamesPerLine, defaultNamesPerLine))
+		err = result.WriteText(inv.console.out, inv.limit(terminalNamesPerLine, defaultNamesPerLine))
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case slices.ContainsFunc(r.Findings, func(f migrate.Finding) bool { return f.Severity == migrate.Error }):
+	}
+
+	blocksMigration := func(f migrate.Finding) bool { return f.Severity == migrate.Error }
+	switch {
+	case slices.ContainsFunc(result.Findings, blocksMigration):
 		return &exitCodeError{code: exitFound}
-	case r.Outcome == migrate.Unknown:
+	case result.Outcome == migrate.Unknown:
 		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
 }
 
-// brokerFlags say how to ask the brokers what ZooKeeper does not show.
+// readProcesses returns the brokers and KRaft controllers that the files in --properties configure.
+func readProcesses(inv *invocation) ([]migrate.Process, error) {
+	var all []migrate.Process
+	for _, name := range inv.flagValues["properties"] {
+		settings, err := inv.properties("properties", name)
+		if err != nil {
+			return nil, err
+		}
+		processes, err := migrate.ProcessesOf(name, settings)
+		if err != nil {
+			return nil, source.Unknown(fmt.Errorf("--properties %w", err))
+		}
+		all = append(all, processes...)
+	}
+	return all, nil
+}
+
+// brokerFlags returns the flags for a command that queries the brokers only through --bootstrap-server.
 func brokerFlags() flags {
 	return clientFlags("also query the brokers for information that is not in ZooKeeper")
 }
 
-// optionalBrokers is nil without --bootstrap-server.
+// optionalBrokers returns a client for --bootstrap-server, or nil without that flag.
 func optionalBrokers(inv *invocation) (*client.Client, error) {
 	if !inv.has("bootstrap-server") {
 		return nil, nil
 	}
 	return openBrokers(inv)
-}
-
-// readProcesses reads the files in --properties.
-func readProcesses(inv *invocation) (list []migrate.Process, err error) {
-	for _, name := range inv.flagValues["properties"] {
-		inFile, err := inv.properties("properties", name)
-		if err != nil {
-			return nil, err
-		}
-		understood, err := migrate.ProcessesOf(name, inFile)
-		if err != nil {
-			return nil, source.Unknown(fmt.Errorf("--properties %w", err))
-		}
-		list = append(list, understood...)
-	}
-	return list, nil
 }

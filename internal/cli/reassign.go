@@ -6,12 +6,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/ops/admin"
 	"kstate/internal/ops/toolfile"
 	"kstate/internal/util/limit"
 	"kstate/internal/util/term"
 	"kstate/model"
 )
+
+// kstate reassign has several modes. This file starts, cancels, lists and verifies reassignments
+// that the operator specifies. reassign_repair.go has those for which kstate chooses the brokers.
 
 func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -43,8 +47,8 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 
 func runReassign(inv *invocation) error {
 	modes := 0
-	for _, m := range []string{"execute", "cancel", "list", "verify"} {
-		if inv.has(m) {
+	for _, mode := range []string{"execute", "cancel", "list", "verify"} {
+		if inv.has(mode) {
 			modes++
 		}
 	}
@@ -54,60 +58,86 @@ func runReassign(inv *invocation) error {
 	if err := checkRepairFlags(inv); err != nil {
 		return err
 	}
+
 	if isRepair(inv) {
 		return repairReplicas(inv)
 	}
 	if inv.has("list") {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, nil) })
 	}
+
 	list, err := reassignmentList(inv)
 	if err != nil {
 		return err
 	}
-	switch {
-	case inv.has("verify"):
+	if inv.has("verify") {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, list) })
-	case inv.has("cancel") && !inv.has("bootstrap-server"):
-		return errors.New(admin.NoCancelFromOutside)
-	case !inv.has("bootstrap-server"):
-		return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
 	}
-	targets := admin.Targets(list, inv.has("cancel"))
-	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.AskReassignment(targets) })
+
+	// A request to the controller can start or cancel a reassignment. A znode can only start one.
+	if inv.has("bootstrap-server") {
+		targets := admin.Targets(list, inv.has("cancel"))
+		return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+			return a.AskReassignment(targets)
+		})
+	}
+	if inv.has("cancel") {
+		return errors.New(admin.NoCancelFromOutside)
+	}
+	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
 }
 
-// reassignmentList reads the partitions and their new replicas from the flags.
+// reassignmentList returns the partitions and their new replicas, from a file or from the flags.
 func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
-	one := inv.has("topic") || inv.has("partition") || inv.has("replicas")
-	switch {
-	case one == inv.has("reassignment-json-file"):
+	inFlags := inv.hasAny("topic", "partition", "replicas")
+	inFile := inv.has("reassignment-json-file")
+	if inFlags == inFile { // both or neither
 		return nil, inv.usageErrorf("which partitions? Pass --topic, --partition and --replicas, or --reassignment-json-file")
-	case !one && inv.text("reassignment-json-file") == "-" && !inv.has("yes") && !inv.has("dry-run") && !inv.has("verify"):
+	}
+
+	if inFile {
+		return reassignmentsInFile(inv)
+	}
+	return reassignmentInFlags(inv)
+}
+
+func reassignmentsInFile(inv *invocation) ([]model.PartitionReassignment, error) {
+	needsConfirmation := !inv.hasAny("yes", "dry-run", "verify")
+	if inv.text("reassignment-json-file") == "-" && needsConfirmation {
 		return nil, inv.usageErrorf("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
-	case !one:
-		plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
-		if err == nil && plan.Proposed {
-			inv.notify("the file is --generate output; using its proposed plan")
-		}
-		return plan.List, err
-	case !inv.has("topic") || !inv.has("partition"):
+	}
+
+	plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
+	if err != nil {
+		return nil, err
+	}
+	if plan.Proposed {
+		inv.notify("the file is --generate output; using its proposed plan")
+	}
+	return plan.List, nil
+}
+
+// reassignmentInFlags returns the one reassignment in --topic, --partition and --replicas.
+func reassignmentInFlags(inv *invocation) ([]model.PartitionReassignment, error) {
+	if !inv.has("topic") || !inv.has("partition") {
 		return nil, inv.usageErrorf("which partition? Pass --topic and --partition")
 	}
-	e := model.PartitionReassignment{TopicPartition: model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}
+	tp := model.TP(inv.text("topic"), int32(inv.number("partition", 0)))
 	if inv.has("cancel") {
-		return []model.PartitionReassignment{e}, nil
+		return []model.PartitionReassignment{{TopicPartition: tp}}, nil
 	}
+
 	if !inv.has("replicas") {
 		return nil, inv.usageErrorf("to which brokers? Pass --replicas")
 	}
-	var err error
-	if e.Replicas, err = model.ParseIDs(inv.text("replicas"), ","); err != nil {
+	replicas, err := model.ParseIDs(inv.text("replicas"), ",")
+	if err != nil {
 		return nil, inv.usageErrorf("--replicas %s: %v; for example, 1,2,3", inv.text("replicas"), err)
 	}
-	if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
+	if err := limit.Replicas.Check(int64(len(replicas))); err != nil {
 		return nil, inv.usageErrorf("--replicas: %v", err)
 	}
-	return []model.PartitionReassignment{e}, nil
+	return []model.PartitionReassignment{{TopicPartition: tp, Replicas: replicas}}, nil
 }
 
 // movesReport is the --json output of kstate reassign with --list or --verify.
@@ -116,37 +146,53 @@ type movesReport struct {
 	StillThrottled []string     `json:"still_throttled,omitempty"`
 }
 
-// showMoves prints the running moves, or with --verify how far those in the list are.
-func showMoves(inv *invocation, list []model.PartitionReassignment) error {
-	src, err := loadCluster(inv, source.ControllerZnodes)
+// showMoves prints the running reassignments for --list, or the progress of the given ones for --verify.
+func showMoves(inv *invocation, toVerify []model.PartitionReassignment) error {
+	loaded, err := loadCluster(inv, source.ControllerZnodes)
 	if err != nil {
 		return err
 	}
-	moves, left := admin.Moves(src.cluster.View()), 0
+	cluster := loaded.cluster
+
+	var moves []admin.Move
+	unfinished := 0
 	if inv.has("verify") {
-		moves, left = admin.VerifyMoves(src.cluster.View(), list)
-	}
-	admin.AddProgress(moves, src.cluster)
-	throttled := admin.StillThrottled(moves, src.cluster)
-	if inv.has("json") {
-		err = writeJSON(inv.console.out, movesReport{moves, throttled})
+		moves, unfinished = admin.VerifyMoves(cluster.View(), toVerify)
 	} else {
-		p := term.NewPrinter(inv.console.out)
-		for i := range moves {
-			p.Line(term.Plain.Of(moves[i].String()))
-		}
-		if len(moves) == 0 && inv.has("list") {
+		moves = admin.Moves(cluster.View())
+	}
+	admin.AddProgress(moves, cluster)
+	result := movesReport{Moves: moves, StillThrottled: admin.StillThrottled(moves, cluster)}
+
+	if inv.has("json") {
+		err = writeJSON(inv.console.out, result)
+	} else {
+		err = writeMoves(inv, result, cluster)
+	}
+	if err := loaded.finish(err); err != nil {
+		return err
+	}
+	if unfinished > 0 {
+		return &exitCodeError{code: exitFound}
+	}
+	return nil
+}
+
+func writeMoves(inv *invocation, result movesReport, cluster *state.Cluster) error {
+	p := term.NewPrinter(inv.console.out)
+	for i := range result.Moves {
+		p.Line(term.Plain.Of(result.Moves[i].String()))
+	}
+
+	if inv.has("list") {
+		if len(result.Moves) == 0 {
 			p.Line(term.Plain.Of("no partitions are being reassigned"))
-		} else if inv.has("list") && src.cluster.Predates24() {
+		} else if cluster.Predates24() {
 			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4 and cannot cancel a reassignment"))
 		}
-		for _, topic := range throttled {
-			p.Line(term.Warn.Sprintf("WARNING: the throttle on %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does", topic))
-		}
-		err = p.Flush()
 	}
-	if err = src.finish(err); err == nil && left > 0 {
-		err = &exitCodeError{code: exitFound}
+	for _, topic := range result.StillThrottled {
+		p.Line(term.Warn.Sprintf("WARNING: the throttle on %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does", topic))
 	}
-	return err
+	return p.Flush()
 }

@@ -18,6 +18,10 @@ import (
 	"kstate/model"
 )
 
+// A repair is a reassignment for which kstate chooses the brokers: --replace-broker or
+// --replication-factor. kstate can't throttle the replication that a repair causes. With --out, it
+// therefore saves the plan for Kafka's own tools and prints the commands that run it with a throttle.
+
 const (
 	reassignTool   = "kafka-reassign-partitions.sh"
 	configsTool    = "kafka-configs.sh"
@@ -34,10 +38,9 @@ func repairFlags() flags {
 			"run it: it lowers the replication factor)"))
 }
 
-func isRepair(inv *invocation) bool {
-	return inv.has("replace-broker") || inv.has("replication-factor")
-}
+func isRepair(inv *invocation) bool { return inv.hasAny("replace-broker", "replication-factor") }
 
+// checkRepairFlags rejects flags that conflict with a repair, or that need one.
 func checkRepairFlags(inv *invocation) error {
 	for _, name := range []string{"partition", "replicas", "reassignment-json-file", "cancel", "list", "verify"} {
 		if inv.has(name) && isRepair(inv) {
@@ -47,6 +50,7 @@ func checkRepairFlags(inv *invocation) error {
 	if err := limit.Replicas.Check(int64(inv.number("replication-factor", 0))); err != nil {
 		return inv.usageErrorf("--replication-factor: %v", err)
 	}
+
 	switch {
 	case inv.has("replace-broker") && inv.has("replication-factor"):
 		return inv.usageErrorf("pass only one of --replace-broker and --replication-factor")
@@ -54,59 +58,92 @@ func checkRepairFlags(inv *invocation) error {
 		return inv.usageErrorf("the replication factor of which topic? Pass --topic")
 	case inv.has("allow-fewer-replicas") && !inv.has("replace-broker"):
 		return inv.usageErrorf("--allow-fewer-replicas needs --replace-broker")
-	case !inv.has("out"):
-		return nil
+	case inv.has("out"):
+		return checkRepairOut(inv)
+	}
+	return nil
+}
+
+func checkRepairOut(inv *invocation) error {
+	name := inv.text("out")
+	switch {
 	case !isRepair(inv):
 		return inv.usageErrorf("--out needs --replace-broker or --replication-factor")
 	case inv.has("execute"):
 		return inv.usageErrorf("--out only saves the plan; omit --execute")
-	case inv.text("out") == "-" || userfile.IsSpecial(inv.text("out")):
+	case name == "-" || userfile.IsSpecial(name):
 		return inv.usageErrorf("--out needs the name of a regular file")
 	}
-	return checkOut(inv.text("out"))
+	return checkOut(name)
 }
 
-// repairReplicas replaces brokers, or adds replicas.
+// repairReplicas replaces brokers or adds replicas.
 func repairReplicas(inv *invocation) error {
-	goal := placement.Goal{Topic: inv.text("topic"), Replace: inv.brokers("replace-broker"),
-		Factor: inv.number("replication-factor", 0), AllowFewer: inv.has("allow-fewer-replicas")}
-	repair := (*admin.Administrator).Repair
-	if inv.has("out") {
-		repair = (*admin.Administrator).RepairByTool
-		inv.briefPlan = !inv.has("dry-run")
-		inv.flagValues["dry-run"] = []string{"true"}
+	goal := placement.Goal{
+		Topic:      inv.text("topic"),
+		Replace:    inv.brokers("replace-broker"),
+		Factor:     inv.number("replication-factor", 0),
+		AllowFewer: inv.has("allow-fewer-replicas"),
 	}
-	var howToRun []string
-	err := runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		op, err := repair(a, goal)
-		if err != nil || op.Repair() == nil || op.Plan().Refused() != "" {
-			return op, err
-		}
-		plan := op.Plan()
-		if !inv.has("out") {
+	if inv.has("out") {
+		return exportRepair(inv, goal)
+	}
+
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		op, err := a.Repair(goal)
+		if err == nil && hasRepair(op) {
+			plan := op.Plan()
 			plan.Notes = append(plan.Notes, "pass --out FILE to save this plan instead and print the commands to run it with a throttle")
-			return op, nil
-		}
-		lines, err := saveRepair(inv, op.Repair(), a.Planner.Name)
-		if inv.has("json") {
-			plan.Notes = append(plan.Notes, lines...)
-		} else if err == nil {
-			howToRun, plan.Follow = lines, "" // Kafka's tool follows it
 		}
 		return op, err
 	})
-	if inv.ctx.Err() != nil || howToRun == nil { // after Ctrl-C, the planning may still run
-		return err
-	}
-	return cmp.Or(printHowToRun(inv.console.out, howToRun), err)
 }
 
-// printHowToRun follows the plan, which may be long.
-func printHowToRun(w io.Writer, lines []string) error {
+// hasRepair reports whether an operation has found a repair that may be carried out.
+func hasRepair(op *admin.Operation) bool { return op.Repair() != nil && op.Plan().Refused() == "" }
+
+// exportRepair shows a repair as a dry run, saves it in the file in --out, and says how to run it.
+func exportRepair(inv *invocation, goal placement.Goal) error {
+	inv.briefPlan = !inv.has("dry-run")
+	inv.enable("dry-run")
+
+	// In JSON, the instructions are notes of the plan. In text, they follow the plan, which may be long.
+	var instructionsToPrint []string
+	err := runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		op, err := a.RepairByTool(goal)
+		if err != nil || !hasRepair(op) {
+			return op, err
+		}
+
+		plan := op.Plan()
+		instructions, err := saveRepair(inv, op.Repair(), a.Planner.Name)
+		if err != nil {
+			return op, err
+		}
+		if inv.has("json") {
+			plan.Notes = append(plan.Notes, instructions...)
+		} else {
+			instructionsToPrint = instructions
+			plan.Follow = "" // Kafka's tool will follow the progress instead
+		}
+		return op, nil
+	})
+
+	// After Ctrl-C, the planning may still be running, so its result must not be read.
+	if inv.ctx.Err() != nil || instructionsToPrint == nil {
+		return err
+	}
+	if printErr := printInstructions(inv.console.out, instructionsToPrint); printErr != nil {
+		return printErr
+	}
+	return err
+}
+
+func printInstructions(w io.Writer, lines []string) error {
 	p := term.NewPrinter(w)
 	p.Line(term.Strong.Of("--out: the cluster was not changed"))
 	for _, line := range lines {
-		if strings.HasPrefix(line, reassignTool) || strings.HasPrefix(line, configsTool) {
+		if isCommand := strings.HasPrefix(line, reassignTool) || strings.HasPrefix(line, configsTool); isCommand {
 			p.Item(term.Plain.Of("  "), term.Command.Of(line))
 		} else {
 			p.Line(term.Plain.Of(line))
@@ -115,83 +152,21 @@ func printHowToRun(w io.Writer, lines []string) error {
 	return p.Flush()
 }
 
-// saveRepair writes the file for Kafka's tool, and returns the lines that say how to run it.
-func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) (lines []string, err error) {
-	name, connection := inv.text("out"), toolConnection(inv, repair, zookeeper)
-	if first := repair.WithoutDeadBrokers(); first != nil && repair.ToolAsksBrokers() { // deprecated, but scripts may expect it
+// saveRepair writes the file for kafka-reassign-partitions, and returns the lines that say how to
+// run it. zookeeper is the cluster's address.
+func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) ([]string, error) {
+	name := inv.text("out")
+
+	// This second file is deprecated, but scripts may expect it.
+	if first := repair.WithoutDeadBrokers(); first != nil && repair.ToolAsksBrokers() {
 		if err := saveMoves(name+".first", first); err != nil {
 			return nil, err
 		}
 	}
-	tool := reassignTool + connection + " --reassignment-json-file " + model.QuoteTopic(name)
-	execute := tool + " --execute"
-	if repair.ToolAsksBrokers() && repair.Cluster.View().ReassigningCount() > 0 {
-		execute += " --additional"
+	if err := saveMoves(name, repair.Moves); err != nil {
+		return nil, err
 	}
-	saved := "the plan is saved in " + name + ". "
-	if repair.ToolCanThrottle() {
-		lines = []string{saved + "Start it with a limit, in bytes per second:", execute + " --throttle " + sampleThrottle}
-	} else if throttle := throttleCommands(repair.Throttle(), connection); throttle != nil {
-		lines = slices.Concat([]string{saved + "Kafka's tool cannot set a throttle while a broker involved in the move is down, so set " +
-			"it yourself, in bytes per second:"},
-			throttle, []string{passwordNote, fmt.Sprintf("after all %d commands above, start the plan:", len(throttle)), execute})
-	} else {
-		lines = []string{saved + "It copies no data. Start it:", execute}
-	}
-	lines = append(lines, "repeat this until no reassignment is running; it will then remove the throttle:", tool+" --verify")
-	if repair.ToolAsksBrokers() && !repair.Cluster.Release().Has(model.IBP_2_6_IV0) {
-		lines = append(lines, "before Kafka 2.6, pass these tools --zookeeper instead of --bootstrap-server")
-	}
-	return lines, saveMoves(name, repair.Moves)
-}
-
-// throttleCommands have one command for each broker and each topic, because kafka-configs takes no more.
-func throttleCommands(throttle admin.Throttle, connection string) (commands []string) {
-	alter := configsTool + connection + " --alter --entity-type "
-	for _, id := range throttle.Brokers {
-		commands = append(commands, fmt.Sprintf("%sbrokers --entity-name %d --add-config leader.replication.throttled.rate=%s,follower.replication.throttled.rate=%[3]s",
-			alter, id, sampleThrottle))
-	}
-	for _, t := range throttle.Topics {
-		replicas := fmt.Sprintf("leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]",
-			strings.Join(t.Leaders, ","), strings.Join(t.Followers, ","))
-		commands = append(commands, fmt.Sprintf("%stopics --entity-name %s --add-config %s", alter, model.QuoteTopic(t.Topic), shell.Quote(replicas)))
-	}
-	return commands
-}
-
-// passwordNote is for an error whose words do not say what to do. Kafka: ConfigCommand.alterConfig.
-const passwordNote = "if the tool asks for \"sensitive broker config entries\", repeat that broker's dynamic passwords in its --add-config"
-
-// toolConnection are the flags with which Kafka's tools reach the cluster.
-func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {
-	if !repair.ToolAsksBrokers() {
-		if !inv.has("zookeeper") {
-			zookeeper = "..."
-		}
-		return " --zookeeper " + model.QuoteTopic(zookeeper)
-	}
-	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap())
-	flags := " --bootstrap-server " + model.QuoteTopic(servers)
-	switch {
-	case inv.has("command-config"):
-		flags += " --command-config " + model.QuoteTopic(inv.text("command-config"))
-	case isSecured(repair.Cluster.View(), strings.Split(servers, ",")): // kstate may have logged in with --properties; the tools can't
-		flags += " --command-config ..."
-	}
-	return flags
-}
-
-// isSecured tells that one of these addresses is that of a listener with TLS or a login.
-func isSecured(view *model.View, addresses []string) bool {
-	for _, b := range view.Brokers() {
-		for _, e := range b.Endpoints {
-			if e.Protocol != "PLAINTEXT" && slices.Contains(addresses, net.JoinHostPort(e.Host, fmt.Sprint(e.Port))) {
-				return true
-			}
-		}
-	}
-	return false
+	return repairInstructions(repair, name, toolConnection(inv, repair, zookeeper)), nil
 }
 
 func saveMoves(name string, moves []model.PartitionReassignment) error {
@@ -199,4 +174,91 @@ func saveMoves(name string, moves []model.PartitionReassignment) error {
 		_, err := w.Write(append(model.EncodeReassignPartitions(moves), '\n'))
 		return err
 	})
+}
+
+// repairInstructions returns the sentences and commands that say how to run the plan in a file with
+// Kafka's tools. connection is the result of toolConnection.
+func repairInstructions(repair *admin.Repair, file, connection string) []string {
+	tool := reassignTool + connection + " --reassignment-json-file " + model.QuoteTopic(file)
+	execute := tool + " --execute"
+	if repair.ToolAsksBrokers() && repair.Cluster.View().ReassigningCount() > 0 {
+		execute += " --additional"
+	}
+
+	var lines []string
+	saved := "the plan is saved in " + file + ". "
+	if repair.ToolCanThrottle() {
+		lines = append(lines, saved+"Start it with a limit, in bytes per second:", execute+" --throttle "+sampleThrottle)
+	} else if throttle := throttleCommands(repair.Throttle(), connection); len(throttle) > 0 {
+		lines = append(lines, saved+"Kafka's tool cannot set a throttle while a broker involved in the move is down, so set it yourself, in bytes per second:")
+		lines = append(lines, throttle...)
+		lines = append(lines, passwordNote, fmt.Sprintf("after all %d commands above, start the plan:", len(throttle)), execute)
+	} else {
+		lines = append(lines, saved+"It copies no data. Start it:", execute)
+	}
+
+	lines = append(lines, "repeat this until no reassignment is running; it will then remove the throttle:", tool+" --verify")
+	if repair.ToolAsksBrokers() && !repair.Cluster.Release().Has(model.IBP_2_6_IV0) {
+		lines = append(lines, "before Kafka 2.6, pass these tools --zookeeper instead of --bootstrap-server")
+	}
+	return lines
+}
+
+// throttleCommands returns the kafka-configs commands that set a throttle. The tool changes one
+// broker or topic at a time.
+func throttleCommands(throttle admin.Throttle, connection string) []string {
+	alter := configsTool + connection + " --alter --entity-type "
+
+	var commands []string
+	for _, id := range throttle.Brokers {
+		commands = append(commands, fmt.Sprintf(
+			"%sbrokers --entity-name %d --add-config leader.replication.throttled.rate=%s,follower.replication.throttled.rate=%[3]s",
+			alter, id, sampleThrottle))
+	}
+	for _, t := range throttle.Topics {
+		replicas := fmt.Sprintf("leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]",
+			strings.Join(t.Leaders, ","), strings.Join(t.Followers, ","))
+		commands = append(commands, fmt.Sprintf(
+			"%stopics --entity-name %s --add-config %s", alter, model.QuoteTopic(t.Topic), shell.Quote(replicas)))
+	}
+	return commands
+}
+
+// passwordNote explains an error of kafka-configs that doesn't say what to do.
+// Kafka: ConfigCommand.alterConfig.
+const passwordNote = "if the tool asks for \"sensitive broker config entries\", repeat that broker's dynamic passwords in its --add-config"
+
+// toolConnection returns the flags with which Kafka's tools reach the cluster. "..." stands for a
+// value that the operator has to fill in.
+func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {
+	if !repair.ToolAsksBrokers() {
+		if !inv.has("zookeeper") { // the cluster was read from a file
+			zookeeper = "..."
+		}
+		return " --zookeeper " + model.QuoteTopic(zookeeper)
+	}
+
+	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap())
+	arguments := " --bootstrap-server " + model.QuoteTopic(servers)
+	switch {
+	case inv.has("command-config"):
+		arguments += " --command-config " + model.QuoteTopic(inv.text("command-config"))
+	case isSecured(repair.Cluster.View(), strings.Split(servers, ",")):
+		// kstate may have logged in with the settings in --properties, but the tools can't.
+		arguments += " --command-config ..."
+	}
+	return arguments
+}
+
+// isSecured reports whether one of the addresses belongs to a listener with TLS or SASL.
+func isSecured(view *model.View, addresses []string) bool {
+	for _, broker := range view.Brokers() {
+		for _, endpoint := range broker.Endpoints {
+			address := net.JoinHostPort(endpoint.Host, fmt.Sprint(endpoint.Port))
+			if endpoint.Protocol != "PLAINTEXT" && slices.Contains(addresses, address) {
+				return true
+			}
+		}
+	}
+	return false
 }
