@@ -11,7 +11,11 @@ import (
 )
 
 func historyCommand() *cobra.Command {
-	return newGroup("history", "Show a partition's history", withFlags(&cobra.Command{
+	return newGroup("history", "Show a partition's history", historyPartitionCommand())
+}
+
+func historyPartitionCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
 		Use:   "partition TOPIC-PARTITION [FILE...]",
 		Short: "Show when a partition's leader and ISR changed, and who changed them",
 		Long: `This command reads the same sources as kstate replay: journals, bundles, Kafka's logs and ZooKeeper's data. You can read ZooKeeper's data while the server is running. To see the whole cluster at the time of a change, pass that change's timestamp or zxid to kstate replay --at.
@@ -26,11 +30,11 @@ With --json, each line is an object with the fields "at" (milliseconds since 197
 		}.annotations(),
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 broker-*/state-change.log*`,
-		RunE: queryHandler(partitionHistory),
-	}, recordedFlags(), jsonFlags()))
+		RunE: queryHandler(runPartitionHistory),
+	}, recordedFlags(), jsonFlags())
 }
 
-func partitionHistory(inv *invocation) error {
+func runPartitionHistory(inv *invocation) error {
 	if len(inv.args) == 0 {
 		return inv.usageErrorf("which partition? Pass a name such as orders-0")
 	}
@@ -38,16 +42,19 @@ func partitionHistory(inv *invocation) error {
 	if err != nil {
 		return inv.usageErrorf("%v", err)
 	}
-	opt, err := pastOptions(inv, inv.args[1:])
+
+	files := inv.args[1:]
+	opt, err := pastOptions(inv, files)
 	if err != nil {
 		return err
 	}
 	opt.Only = model.TopicPartitionStatePath(tp)
+
 	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
 		found, err := r.Leadership(tp, r.Span, print)
 		if err == nil && !found {
 			err = source.Tag(source.ErrNotFound, fmt.Errorf("there is nothing about the leader of %s in %s", tp, r.Name))
 		}
-		return nil, err
+		return nil, err // a partition's history has no summary
 	})
 }

@@ -15,14 +15,23 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// milestones are what --until can wait for. A finalized migration has passed them.
+// milestones has a test for each step that --until can wait for. A finalized migration has passed
+// all of them.
 var milestones = map[string]func(*migrate.Status) bool{
-	"dual-write": func(st *migrate.Status) bool {
-		return st.Is(migrate.DualWrite) && st.NotTold == nil || st.Is(migrate.Finalized)
+	"dual-write": func(status *migrate.Status) bool {
+		inDualWrite := status.Is(migrate.DualWrite) && status.NotTold == nil
+		return inDualWrite || status.Is(migrate.Finalized)
 	},
-	"kraft":       func(st *migrate.Status) bool { return len(st.Brokers(migrate.KRaftMode)) == len(st.Modes) },
-	"finalizable": func(st *migrate.Status) bool { return *st.Finalize.Safe || st.Is(migrate.Finalized) },
+	"kraft": func(status *migrate.Status) bool {
+		return len(status.Brokers(migrate.KRaftMode)) == len(status.Modes)
+	},
+	"finalizable": func(status *migrate.Status) bool {
+		return *status.Finalize.Safe || status.Is(migrate.Finalized)
+	},
 }
+
+// migrationPollInterval is the pause between two readings of the status with --until.
+const migrationPollInterval = time.Second
 
 func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -37,9 +46,13 @@ func migrateStatusCommand() *cobra.Command {
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
 		RunE: handler(runMigrateStatus),
-	}, znodeFlags(), repeated(settingsFlags()), brokerFlags(),
+	},
+		znodeFlags(),
+		repeated(settingsFlags()), // repeated affects only the first of them, --properties
+		brokerFlags(),
 		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
-		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"), jsonFlags())
+		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"),
+		jsonFlags())
 }
 
 func runMigrateStatus(inv *invocation) error {
@@ -54,73 +67,98 @@ func runMigrateStatus(inv *invocation) error {
 	if brokers != nil {
 		defer brokers.Close()
 	}
-	until := inv.text("until")
-	if _, live := from.(source.Live); until != "" && (!live || brokers == nil) {
+
+	waits := inv.has("until")
+	if _, live := from.(source.Live); waits && (!live || brokers == nil) {
 		return inv.usageErrorf("--until needs --zookeeper and --bootstrap-server")
 	}
-	var st *migrate.Status
-	if until == "" {
-		st, err = untilInterrupted(inv, func() (*migrate.Status, error) { return migrate.ReadStatus(inv.ctx, from, brokers) })
+
+	var status *migrate.Status
+	if waits {
+		status, err = awaitStep(inv, inv.text("until"), from, brokers)
 	} else {
-		st, err = awaitStep(inv, until, from, brokers)
+		status, err = untilInterrupted(inv, func() (*migrate.Status, error) {
+			return migrate.ReadStatus(inv.ctx, from, brokers)
+		})
 	}
-	if st == nil {
+	if status == nil {
 		return err
 	}
+
+	// A status is printed even if there is an error, such as a timeout.
+	var writeErr error
 	if inv.has("json") {
-		err = errors.Join(st.WriteJSON(inv.console.out), err)
+		writeErr = status.WriteJSON(inv.console.out)
 	} else {
-		err = errors.Join(st.WriteText(inv.console.out, time.Now()), err)
+		writeErr = status.WriteText(inv.console.out, time.Now())
 	}
-	if code := statusCode(st, until != ""); err == nil && code != exitOK {
-		err = &exitCodeError{code: code}
+	if err := errors.Join(writeErr, err); err != nil {
+		return err
 	}
-	return err
+
+	if code := statusCode(status, waits); code != exitOK {
+		return &exitCodeError{code: code}
+	}
+	return nil
 }
 
-// statusCode is the exit code for a status. Once --until has waited for it, only what strikes now
-// matters, so that a script can go on.
-func statusCode(st *migrate.Status, waited bool) int {
-	now := slices.ContainsFunc(st.Dangers, migrate.Danger.Urgent)
+// statusCode returns the exit code for a status. If --until has waited for it, only urgent dangers
+// count, so that a script can go on to the migration's next step.
+func statusCode(status *migrate.Status, waited bool) int {
 	switch {
-	case now, !waited && len(st.Problems()) > 0:
+	case slices.ContainsFunc(status.Dangers, migrate.Danger.Urgent):
 		return exitFound
-	case !waited && !st.Known():
+	case waited:
+		return exitOK
+	case len(status.Problems()) > 0:
+		return exitFound
+	case !status.Known():
 		return exitUnknown
 	}
 	return exitOK
 }
 
-// awaitStep waits until the migration has reached a step. It gives up at a danger that does not
-// end by itself. Errors on the way are normal: brokers restart.
-func awaitStep(inv *invocation, until string, from source.Source, brokers *client.Client) (*migrate.Status, error) {
-	ctx, cancel := inv.ctx, context.CancelFunc(func() {})
-	if limit := inv.duration("timeout", 0); limit > 0 {
-		ctx, cancel = context.WithTimeout(ctx, limit)
+// awaitStep polls until the migration has reached a step, or has a danger that waiting won't
+// resolve. Errors don't end the wait, because brokers restart during a migration. After a timeout
+// or Ctrl-C, it returns the last status that it read, if any, along with the error.
+func awaitStep(inv *invocation, step string, from source.Source, brokers *client.Client) (*migrate.Status, error) {
+	ctx := inv.ctx
+	if timeout := inv.duration("timeout", 0); timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
 	}
-	defer cancel()
-	defer progress.Begin(ctx, "waiting for "+until, progress.Nothing).End()
-	var last *migrate.Status
-	for said := ""; ; {
-		st, err := migrate.ReadStatus(ctx, from, brokers)
-		text := ""
+	task := progress.Begin(ctx, "waiting for "+step, progress.Nothing)
+	defer task.End()
+
+	reached := milestones[step]
+	var lastStatus *migrate.Status
+	var lastMessage string
+	for {
+		status, err := migrate.ReadStatus(ctx, from, brokers)
+		if ctx.Err() != nil {
+			timedOut := source.Tag(errTimeout, fmt.Errorf("%s was not reached in time", step))
+			return lastStatus, inv.interruptedOr(source.Unknown(timedOut))
+		}
+
+		var message string
 		switch {
-		case ctx.Err() != nil:
-			return last, inv.interruptedOr(source.Unknown(source.Tag(errTimeout, fmt.Errorf("%s was not reached in time", until))))
 		case err != nil:
-			text = errorText(err)
-		case milestones[until](st) || slices.ContainsFunc(st.Dangers, migrate.Danger.Lasts):
-			return st, nil
+			message = errorText(err)
+		case reached(status) || slices.ContainsFunc(status.Dangers, migrate.Danger.Lasts):
+			return status, nil
 		default:
-			last, text = st, st.PhaseText()
+			lastStatus = status
+			message = status.PhaseText()
 		}
-		if text != said {
-			inv.notify(text)
-			said = text
+		if message != lastMessage {
+			inv.notify(message)
+			lastMessage = message
 		}
+
 		select {
 		case <-ctx.Done():
-		case <-time.After(time.Second):
+		case <-time.After(migrationPollInterval):
 		}
 	}
 }

@@ -23,6 +23,10 @@ import (
 	"kstate/model"
 )
 
+// kstate replay reads a recording of a cluster's past: a journal, a bundle, Kafka's logs or
+// ZooKeeper's data. On a terminal it opens the dashboard, and otherwise it lists the records.
+// kstate history shares its flags and the code for lists.
+
 func replayCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "replay [FILE...]",
@@ -44,15 +48,17 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
   kstate replay broker-*/state-change.log* broker-*/controller.log*
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
 		RunE: handler(runReplay),
-	}, recordedFlags(),
+	},
+		recordedFlags(),
 		momentFlag("at", "open the dashboard at this moment (default: the end)"),
 		boolFlag("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
 		settingsFlags(), jsonFlags(), dashboardFlags())
 }
 
-// recordedFlags say which past to read, together with the files in the arguments.
+// recordedFlags returns the flags that select a recording and a time range. pastOptions reads them.
 func recordedFlags() flags {
-	return slices.Concat(dataFlag("read the history from ZooKeeper's transaction logs"),
+	return slices.Concat(
+		dataFlag("read the history from ZooKeeper's transaction logs"),
 		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
 		repeated(fileFlag("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
 			"as with the FILE argument (-: standard input). Times without a zone are treated as local, so set TZ to the brokers' zone")),
@@ -60,31 +66,45 @@ func recordedFlags() flags {
 		momentFlag("to", "end time (default: the end of the data)"))
 }
 
-// pastOptions reads them.
+// pastOptions returns the recording that the flags and the file arguments select.
 func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
-	opt := replay.PastOptions{Data: inv.filesNamed(inv.flagValues["zookeeper-data"]), At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.notify,
-		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
-	logs := inv.flagValues["from-state-change-log"]
-	switch {
-	case opt.Data != nil && len(logs)+len(files) == 0:
-		return opt, checkChroot(inv)
-	case opt.Data != nil || logs == nil && len(files) == 0:
-		return opt, inv.usageErrorf("which recording? Pass one journal or bundle, or Kafka's logs, or --zookeeper-data")
-	case inv.has("chroot"):
-		return opt, inv.usageErrorf("--chroot needs --zookeeper-data")
-	case logs == nil:
-		opt.Files = inv.filesNamed(expandPatterns(files))
-		return opt, nil
+	opt := replay.PastOptions{
+		Data:          inv.filesNamed(inv.flagValues["zookeeper-data"]),
+		At:            inv.text("at"),
+		Derive:        inv.has("transitions"),
+		Say:           inv.notify,
+		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")},
 	}
-	opt.Logs = inv.filesNamed(expandPatterns(slices.Concat(logs, files)))
+
+	logs := inv.flagValues["from-state-change-log"]
+	hasData := inv.has("zookeeper-data")
+	hasFiles := len(logs) > 0 || len(files) > 0
+	if hasData == hasFiles { // both or neither
+		return opt, inv.usageErrorf("which recording? Pass one journal or bundle, or Kafka's logs, or --zookeeper-data")
+	}
+	if hasData {
+		return opt, checkChroot(inv)
+	}
+	if inv.has("chroot") {
+		return opt, inv.usageErrorf("--chroot needs --zookeeper-data")
+	}
+
+	// With --from-state-change-log, the arguments are logs too. Otherwise, their kind is detected.
+	if len(logs) > 0 {
+		opt.Logs = inv.filesNamed(expandPatterns(slices.Concat(logs, files)))
+	} else {
+		opt.Files = inv.filesNamed(expandPatterns(files))
+	}
 	return opt, nil
 }
 
-// expandPatterns does what a shell would, because the argv of a remedy is run without one.
-func expandPatterns(names []string) (expanded []string) {
+// expandPatterns expands wildcards in file names as a shell would, because a program may run a
+// remedy's command without a shell. A name is kept if such a file exists or if nothing matches.
+func expandPatterns(names []string) []string {
+	var expanded []string
 	for _, name := range names {
 		matches, _ := filepath.Glob(name) // a malformed pattern is just a name
-		if _, err := os.Lstat(name); err == nil || matches == nil {
+		if _, err := os.Lstat(name); err == nil || len(matches) == 0 {
 			matches = []string{name}
 		}
 		expanded = append(expanded, matches...)
@@ -94,14 +114,17 @@ func expandPatterns(names []string) (expanded []string) {
 
 func runReplay(inv *invocation) error {
 	opt, err := pastOptions(inv, inv.args)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case !inv.has("headless") && !inv.has("json") && term.IsTerminal(inv.console.out):
+	}
+	if !inv.hasAny("headless", "json") && term.IsTerminal(inv.console.out) {
 		return showReplay(inv, opt)
-	case inv.has("break") || inv.has("breakpoints"):
+	}
+
+	switch {
+	case inv.hasAny("break", "breakpoints"):
 		return inv.usageErrorf("breakpoints are for the dashboard")
-	case inv.has("properties") || inv.has("override"):
+	case inv.hasAny("properties", "override"):
 		return inv.usageErrorf("--properties and --override are for the dashboard: they do not affect a list")
 	case inv.has("at"):
 		return inv.usageErrorf("--at is for the dashboard: for a list, pass --from and --to, or one of them")
@@ -109,6 +132,26 @@ func runReplay(inv *invocation) error {
 	return doUntilInterrupted(inv, func() error { return listReplay(inv, opt) })
 }
 
+// showReplay opens the recording in the dashboard.
+func showReplay(inv *invocation, opt replay.PastOptions) error {
+	timeOpt, err := timeOptions(inv, replayMB, noBreakpointFile)
+	if err != nil {
+		return err
+	}
+	if opt.Given, err = brokerSettings(inv); err != nil {
+		return err
+	}
+
+	setGCPercent(observerGCPercent)
+	screen, err := untilInterrupted(inv, func() (app.Screen, error) { return app.ReplayScreen(inv.ctx, opt, timeOpt) })
+	if err != nil {
+		return asReplayUsageError(inv, err)
+	}
+	return showDashboard(inv, screen)
+}
+
+// listReplay prints the whole recording. ZooKeeper's data is listed as transactions, unless
+// --transitions asks for the state changes that they imply.
 func listReplay(inv *invocation, opt replay.PastOptions) error {
 	if opt.Data != nil && !opt.Derive {
 		return listTransactions(inv, opt)
@@ -118,22 +161,8 @@ func listReplay(inv *invocation, opt replay.PastOptions) error {
 	})
 }
 
-func showReplay(inv *invocation, opt replay.PastOptions) error {
-	t, err := timeOptions(inv, replayMB, "")
-	if err != nil {
-		return err
-	}
-	if opt.Given, err = brokerSettings(inv); err != nil {
-		return err
-	}
-	setGCPercent(observerGCPercent)
-	s, err := untilInterrupted(inv, func() (app.Screen, error) { return app.ReplayScreen(inv.ctx, opt, t) })
-	if err != nil {
-		return asReplayUsageError(inv, err)
-	}
-	return showDashboard(inv, s)
-}
-
+// asReplayUsageError turns the errors that the command line has caused, such as an empty time
+// range, into usage errors. It returns others unchanged.
 func asReplayUsageError(inv *invocation, err error) error {
 	if empty, ok := errors.AsType[*source.EmptyRangeError](err); ok {
 		return inv.usageErrorf("%v", empty)
@@ -147,97 +176,132 @@ func asReplayUsageError(inv *invocation, err error) error {
 // A lister calls print for each line that it selects from the recording r. It may also return a summary.
 type lister func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
 
-// printLines prints what list finds in a past.
+// printLines opens a recording and prints the lines that list selects from it.
 func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
-	var notes []string // they wait while lines are printed, or one could land inside a line
-	opt.Say = func(text string) { notes = append(notes, text) }
-	sayNotes := func() {
-		for _, text := range notes {
-			inv.notify(text)
-		}
-		notes = nil
-	}
-	r, err := replay.OpenRecording(inv.ctx, opt)
-	sayNotes()
+	// The lines are buffered, so a message that was printed at once could appear in the middle of one.
+	var messages messageQueue
+	opt.Say = messages.add
+
+	recording, err := replay.OpenRecording(inv.ctx, opt)
+	messages.flush(inv)
 	if err != nil {
 		return asReplayUsageError(inv, err)
 	}
+
 	p := newReplayPrinter(inv)
-	summary, err := list(r, func(l *replay.Line) error { return p.line(l, l) })
-	if err == nil && !p.json {
+	summary, err := list(recording, func(line *replay.Line) error { return p.printLine(line, line) })
+	if err == nil && !p.asJSON {
 		triage.Print(p.text, summary)
 	}
 	err = cmp.Or(err, p.flush())
-	sayNotes()
-	if err == nil && p.unknown {
-		return &exitCodeError{code: exitUnknown}
-	} else if err == nil && !p.any {
-		inv.notify(r.Name + " has no records from that time")
+	messages.flush(inv)
+	if err != nil {
+		return err
 	}
-	return err
+
+	if p.incomplete {
+		return &exitCodeError{code: exitUnknown}
+	}
+	if !p.foundRecords {
+		inv.notify(recording.Name + " has no records from that time")
+	}
+	return nil
 }
 
+// A messageQueue holds messages for standard error until it is safe to print them.
+type messageQueue []string
+
+func (q *messageQueue) add(text string) { *q = append(*q, text) }
+
+func (q *messageQueue) flush(inv *invocation) {
+	for _, text := range *q {
+		inv.notify(text)
+	}
+	*q = nil
+}
+
+// listTransactions prints the transactions in ZooKeeper's data.
 func listTransactions(inv *invocation, opt replay.PastOptions) error {
 	dir, err := source.OpenData(opt.Data)
 	if err != nil {
 		return fmt.Errorf("--zookeeper-data: %w", err)
 	}
+
 	p := newReplayPrinter(inv)
-	if err := cmp.Or(replay.ListTransactions(dir, opt.ReplayOptions, p.print), p.flush()); err != nil {
+	err = replay.ListTransactions(dir, opt.ReplayOptions, p.printTransaction)
+	err = cmp.Or(err, p.flush())
+	if err != nil {
 		return asReplayUsageError(inv, err)
 	}
-	if !p.any && !p.unknown {
-		if dir.First.Zxid == 0 {
+
+	if !p.foundRecords && !p.incomplete {
+		if hasLogs := dir.First.Zxid != 0; !hasLogs {
 			return &source.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, datadir.LogsApart)}
 		}
 		inv.notify(fmt.Sprintf("no transactions%s; the data ends at %s", source.ReplayRange(dir, opt.ReplayOptions), dir.Last))
 	}
-	if p.refused > 0 && !p.json {
-		inv.notify(model.Plural(p.refused, "refused request") + " not listed")
+	if p.skippedRejections > 0 {
+		inv.notify(model.Plural(p.skippedRejections, "refused request") + " not listed")
 	}
-	if p.unknown {
+	if p.incomplete {
 		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
 }
 
-// A replayPrinter prints the lines of a recording as text or JSON.
+// A replayPrinter prints the lines of a recording as text or JSON. A line is either a record or a
+// "doubt", which reports damaged or missing data.
 type replayPrinter struct {
-	out     *bufio.Writer
-	lines   *json.Encoder // to out
+	asJSON  bool
 	text    *term.Printer
-	json    bool
-	any     bool // transaction was passed
-	refused int
-	unknown bool // something could not be read
+	encoder *json.Encoder // writes to jsonOut
+	jsonOut *bufio.Writer
+
+	// What the printer has seen so far.
+	foundRecords      bool
+	incomplete        bool // part of the recording could not be read
+	skippedRejections int  // requests that ZooKeeper rejected, which text output omits
 }
 
 func newReplayPrinter(inv *invocation) *replayPrinter {
-	out := bufio.NewWriter(inv.console.out)
-	return &replayPrinter{out: out, lines: jsonout.NewEncoder(out, jsonout.Compact), text: term.NewPrinter(inv.console.out), json: inv.has("json")}
+	jsonOut := bufio.NewWriter(inv.console.out)
+	return &replayPrinter{
+		asJSON:  inv.has("json"),
+		text:    term.NewPrinter(inv.console.out),
+		encoder: jsonout.NewEncoder(jsonOut, jsonout.Compact),
+		jsonOut: jsonOut,
+	}
 }
 
-func (p *replayPrinter) flush() error { return cmp.Or(p.out.Flush(), p.text.Flush()) }
-
-// line prints a line, or with --json the object.
-func (p *replayPrinter) line(l *replay.Line, object any) error {
-	p.any = p.any || l.Doubt == ""
-	p.unknown = p.unknown || l.Doubt != "" && l.Doubt != string(datadir.Torn)
-	if p.json {
-		return p.lines.Encode(object)
+// printLine prints line as text, or encodes jsonValue instead with --json.
+func (p *replayPrinter) printLine(line *replay.Line, jsonValue any) error {
+	switch line.Doubt {
+	case "":
+		p.foundRecords = true
+	case string(datadir.Torn):
+		// A torn last record is normal if the writer is running or has crashed.
+	default:
+		p.incomplete = true
 	}
-	p.text.Line(l.Spans()...)
+
+	if p.asJSON {
+		return p.encoder.Encode(jsonValue)
+	}
+	p.text.Line(line.Spans()...)
 	return p.text.Err()
 }
 
-func (p *replayPrinter) print(x *replay.Replayed, doubt *replay.ReplayedDoubt) error {
-	switch {
-	case doubt != nil:
-		return p.line(&replay.Line{Doubt: doubt.Doubt, What: doubt.What}, doubt)
-	case x.Failed && !p.json:
-		p.any = true
-		p.refused++
+// printTransaction prints doubt if it isn't nil, and otherwise txn.
+func (p *replayPrinter) printTransaction(txn *replay.Replayed, doubt *replay.ReplayedDoubt) error {
+	if doubt != nil {
+		return p.printLine(&replay.Line{Doubt: doubt.Doubt, What: doubt.What}, doubt)
+	}
+	if txn.Failed && !p.asJSON {
+		p.foundRecords = true
+		p.skippedRejections++
 		return nil
 	}
-	return p.line(&replay.Line{At: x.At, Zxid: x.Zxid, Who: x.Who(), What: x.Text()}, x)
+	return p.printLine(&replay.Line{At: txn.At, Zxid: txn.Zxid, Who: txn.Who(), What: txn.Text()}, txn)
 }
+
+func (p *replayPrinter) flush() error { return cmp.Or(p.jsonOut.Flush(), p.text.Flush()) }
