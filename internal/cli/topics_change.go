@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,9 @@ import (
 	"kstate/internal/util/limit"
 	"kstate/model"
 )
+
+// maxReplicationFactor is the largest value that fits into Kafka's CreateTopics request.
+const maxReplicationFactor = math.MaxInt16
 
 func topicsCreateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -24,7 +28,7 @@ func topicsCreateCommand() *cobra.Command {
 	},
 		stringFlag("topic", "TOPIC", "topic name (alternative to the argument)"),
 		intFlag("partitions", "N", 1, unbounded, "number of partitions"),
-		intFlag("replication-factor", "N", 1, 32767, "number of replicas per partition"),
+		intFlag("replication-factor", "N", 1, maxReplicationFactor, "number of replicas per partition"),
 		assignmentFlag(),
 		repeated(stringFlag("config", "KEY=VALUE", "set a topic config")),
 		askFlags(), changeFlags())
@@ -58,22 +62,28 @@ Use --cancel to stop a stuck deletion and keep the topic. kstate first shows wha
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        handler(withTopic(deleteTopics)),
-	}, repeated(topicFlag("topic name (alternative "+
-		"to the argument)")), boolFlag("cancel", "cancel the deletion and keep the topic"), askFlags(), changeFlags())
+	},
+		repeated(topicFlag("topic name (alternative to the argument)")),
+		boolFlag("cancel", "cancel the deletion and keep the topic"),
+		askFlags(), changeFlags())
 }
 
-// withTopic requires a topic, and turns the arguments into --topic.
-func withTopic(run func(*invocation) error) func(*invocation) error {
+// withTopic wraps a command that needs a topic, which may be given as an argument or with --topic.
+// In both cases, run finds the topic in --topic.
+func withTopic(run commandFunc) commandFunc {
 	return func(inv *invocation) error {
-		several := inv.command.Flags().Lookup("topic").Value.(*flagValue).repeatable
-		switch {
-		case inv.has("topic") && len(inv.args) > 0: // a stray word must not become a topic to delete
-			return inv.usageErrorf("name topics either as arguments or with --topic, not both")
-		case inv.has("topic"):
+		if inv.has("topic") {
+			if len(inv.args) > 0 { // a stray word must not become a topic to delete
+				return inv.usageErrorf("name topics either as arguments or with --topic, not both")
+			}
 			return run(inv)
-		case len(inv.args) == 0 || slices.Contains(inv.args, ""):
+		}
+
+		if len(inv.args) == 0 || slices.Contains(inv.args, "") {
 			return inv.usageErrorf("which topic? Pass --topic, or the name as an argument")
-		case len(inv.args) > 1 && !several:
+		}
+		takesSeveral := valueOf(inv.command.Flags().Lookup("topic")).repeatable
+		if len(inv.args) > 1 && !takesSeveral {
 			return inv.usageErrorf("%s takes one topic", commandName(inv.command))
 		}
 		inv.flagValues["topic"] = inv.args
@@ -81,105 +91,134 @@ func withTopic(run func(*invocation) error) func(*invocation) error {
 	}
 }
 
-func assignmentFlag() flags {
-	return withNormalizer(stringFlag("replica-assignment", "1:2,2:3", "assign replicas manually, with colons between brokers and commas between "+
-		"partitions"), trimComma)
-}
-
 func createTopic(inv *invocation) error {
-	c := model.CreateTopic{Topic: inv.text("topic"), Partitions: inv.number("partitions", 0), ReplicationFactor: inv.number("replication-factor", 0)}
-	byNumber := inv.has("partitions") || inv.has("replication-factor")
-	switch {
-	case inv.has("replica-assignment") && byNumber:
-		return inv.usageErrorf("--replica-assignment already gives the number of partitions and replicas; omit --partitions and --replication-factor")
-	case !inv.has("replica-assignment") && (c.Partitions == 0 || c.ReplicationFactor == 0):
+	if inv.has("replica-assignment") {
+		if inv.hasAny("partitions", "replication-factor") {
+			return inv.usageErrorf("--replica-assignment already gives the number of partitions and replicas; omit --partitions and --replication-factor")
+		}
+	} else if !inv.has("partitions") || !inv.has("replication-factor") {
 		return inv.usageErrorf("how many partitions and replicas? Pass --partitions and --replication-factor, or --replica-assignment")
 	}
-	var err error
-	if c.Assignment, err = readAssignment(inv); err != nil {
+
+	assignment, err := readAssignment(inv)
+	if err != nil {
 		return err
 	}
-	for _, pair := range inv.flagValues["config"] {
-		k, v, err := model.ParseSetting(pair)
-		if err != nil {
-			return inv.usageErrorf("--config %s: must be KEY=VALUE", pair)
-		}
-		if c.Config == nil {
-			c.Config = map[string]string{}
-		}
-		c.Config[k] = v
+	configs, err := readTopicConfigs(inv)
+	if err != nil {
+		return err
 	}
-	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CreateTopic(c) })
+
+	request := model.CreateTopic{
+		Topic:             inv.text("topic"),
+		Partitions:        inv.number("partitions", 0),
+		ReplicationFactor: inv.number("replication-factor", 0),
+		Assignment:        assignment,
+		Config:            configs,
+	}
+	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CreateTopic(request) })
 }
 
 func alterTopic(inv *invocation) error {
 	if !inv.has("partitions") {
 		return inv.usageErrorf("how many partitions? Pass --partitions")
 	}
-	c := model.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0)}
-	var err error
-	if c.Assignment, err = readAssignment(inv); err != nil {
+	assignment, err := readAssignment(inv)
+	if err != nil {
 		return err
 	}
-	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(c) })
+
+	request := model.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0), Assignment: assignment}
+	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(request) })
 }
 
-// deleteTopics deletes one topic after the other, or cancels their deletions. One that has to
-// wait does not hold up the others.
+// deleteTopics deletes the topics one after the other, or cancels their deletions.
 func deleteTopics(inv *invocation) error {
-	if inv.has("cancel") { // all together: the controller has to change for it, and then deletes the others
-		return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(inv.flagValues["topic"]...) })
+	topics := inv.flagValues["topic"]
+
+	// Cancelling forces a new controller, which would resume any deletion that is still requested.
+	// So all of them are cancelled in one change.
+	if inv.has("cancel") {
+		return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(topics...) })
 	}
-	if err := checkDeletable(inv); err != nil {
-		return err
-	}
-	var waits error
-	for _, topic := range inv.flagValues["topic"] {
-		err := runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
-		if e, ok := errors.AsType[*exitCodeError](err); ok && e.code == exitFound {
-			waits = errors.Join(waits, err)
-		} else if err != nil {
-			return errors.Join(err, waits)
+
+	if len(topics) > 1 {
+		if err := checkDeletable(inv, topics); err != nil {
+			return err
 		}
 	}
-	return waits
+
+	// A blocked deletion doesn't hold up the others, but any other error does.
+	var blocked error
+	for _, topic := range topics {
+		err := runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
+		if exit, ok := errors.AsType[*exitCodeError](err); ok && exit.code == exitFound {
+			blocked = errors.Join(blocked, err)
+		} else if err != nil {
+			return errors.Join(err, blocked)
+		}
+	}
+	return blocked
 }
 
-// checkDeletable checks all topics before the first one is deleted.
-func checkDeletable(inv *invocation) error {
-	if len(inv.flagValues["topic"]) < 2 {
-		return nil
-	}
+// checkDeletable plans the deletion of every topic without writing anything, so that a mistake in
+// the list is found before the first topic is gone.
+func checkDeletable(inv *invocation, topics []string) error {
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
+
 	return withPlanner(inv, a, func() error {
-		for _, topic := range inv.flagValues["topic"] {
-			p, err := a.Planner.DeleteTopic(topic)
+		for _, topic := range topics {
+			plan, err := a.Planner.DeleteTopic(topic)
 			if err != nil {
 				return err
 			}
-			if why := p.Refused(); why != "" {
-				return source.Tag(errRefused, fmt.Errorf("nothing was deleted: cannot %s: %s", p.What, why))
+			if why := plan.Refused(); why != "" {
+				return source.Tag(errRefused, fmt.Errorf("nothing was deleted: cannot %s: %s", plan.What, why))
 			}
 		}
 		return nil
 	})
 }
 
-// readAssignment reads --replica-assignment, in the format of Kafka's tools.
+func assignmentFlag() flags {
+	const usage = "assign replicas manually, with colons between brokers and commas between partitions"
+	return withNormalizer(stringFlag("replica-assignment", "1:2,2:3", usage), trimComma)
+}
+
+// readAssignment returns each partition's replicas from --replica-assignment, or nil without that
+// flag. The format is that of Kafka's tools.
 func readAssignment(inv *invocation) ([][]int32, error) {
 	text := inv.text("replica-assignment")
 	if text == "" {
 		return nil, nil
 	}
-	lists, err := model.ParseAssignment(text, ",", ":")
+
+	assignment, err := model.ParseAssignment(text, ",", ":")
 	if err != nil {
 		return nil, inv.usageErrorf("--replica-assignment %s: %v; for example, 1:2,2:3", text, err)
 	}
-	for _, replicas := range lists {
+	for _, replicas := range assignment {
 		if err := limit.Replicas.Check(int64(len(replicas))); err != nil {
 			return nil, inv.usageErrorf("--replica-assignment: %v", err)
 		}
 	}
-	return lists, nil
+	return assignment, nil
+}
+
+// readTopicConfigs returns the configs in --config, or nil without that flag.
+func readTopicConfigs(inv *invocation) (map[string]string, error) {
+	if !inv.has("config") {
+		return nil, nil
+	}
+
+	configs := map[string]string{}
+	for _, pair := range inv.flagValues["config"] {
+		key, value, err := model.ParseSetting(pair)
+		if err != nil {
+			return nil, inv.usageErrorf("--config %s: must be KEY=VALUE", pair)
+		}
+		configs[key] = value
+	}
+	return configs, nil
 }
