@@ -25,71 +25,84 @@ func completionCommand() *cobra.Command {
   kstate completion fish | source
   kstate completion powershell | Out-String | Invoke-Expression`,
 		ValidArgs: []string{"bash", "zsh", "fish", "powershell"},
-		RunE: handler(func(inv *invocation) error {
-			if len(inv.args) != 1 {
-				return inv.usageErrorf("specify one shell: bash, zsh, fish or powershell")
-			}
-			root, out := inv.command.Root(), inv.console.out
-			switch inv.args[0] {
-			case "bash":
-				return root.GenBashCompletionV2(out, true)
-			case "zsh":
-				return root.GenZshCompletion(out)
-			case "fish":
-				return root.GenFishCompletion(out, true)
-			}
-			return root.GenPowerShellCompletionWithDesc(out)
-		}),
+		RunE:      handler(runCompletion),
 	})
 }
 
-// completionTimeout is how long the Tab key may wait for an answer of the cluster.
-const completionTimeout = time.Second
+func runCompletion(inv *invocation) error {
+	if len(inv.args) != 1 {
+		return inv.usageErrorf("specify one shell: bash, zsh, fish or powershell")
+	}
 
-// completeChildren completes the names of a znode's children, in the cluster that the command
-// line names. It adds suffix to each. If the cluster doesn't answer, there are no names.
-func completeChildren(parent, suffix string) cobra.CompletionFunc {
-	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		ctx, cancel := context.WithTimeout(c.Context(), completionTimeout)
-		defer cancel()
-		inv := newInvocation(c, args)
-		inv.ctx = ctx
-		found := make(chan []string, 1)
-		go func() { found <- childrenOf(inv, parent) }()
-		var names []string
-		select {
-		case names = <-found:
-		case <-ctx.Done():
-		}
-		directive := cobra.ShellCompDirectiveNoFileComp
-		if suffix != "" {
-			directive |= cobra.ShellCompDirectiveNoSpace
-		}
-		for i := range names {
-			names[i] += suffix
-		}
-		return names, directive
+	const withDescriptions = true
+	root := inv.command.Root()
+	out := inv.console.out
+	switch inv.args[0] {
+	case "bash":
+		return root.GenBashCompletionV2(out, withDescriptions)
+	case "zsh":
+		return root.GenZshCompletion(out)
+	case "fish":
+		return root.GenFishCompletion(out, withDescriptions)
+	default:
+		return root.GenPowerShellCompletionWithDesc(out)
 	}
 }
+
+// completionTimeout is how long the Tab key may wait for the cluster to respond.
+const completionTimeout = time.Second
 
 var (
 	completeTopics  = completeChildren(model.TopicsPath, "")
 	completeBrokers = completeChildren(model.BrokerIDsPath, "")
 )
 
-// childrenOf reads the names of a znode's children, from a file or a live cluster.
+// completeChildren returns a function that completes the names of a znode's children, in the
+// cluster that the command line names. If the cluster doesn't respond in time, there are no names.
+// A suffix is appended to each name, and the user can then keep typing the same word.
+func completeChildren(parent, suffix string) cobra.CompletionFunc {
+	directive := cobra.ShellCompDirectiveNoFileComp
+	if suffix != "" {
+		directive |= cobra.ShellCompDirectiveNoSpace
+	}
+
+	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		ctx, cancel := context.WithTimeout(c.Context(), completionTimeout)
+		defer cancel()
+		inv := newInvocation(c, args)
+		inv.ctx = ctx
+
+		found := make(chan []string, 1)
+		go func() { found <- childrenOf(inv, parent) }()
+		select {
+		case names := <-found:
+			for i := range names {
+				names[i] += suffix
+			}
+			return names, directive
+		case <-ctx.Done():
+			return nil, directive
+		}
+	}
+}
+
+// childrenOf reads the names of a znode's children, from a file or a live cluster. It returns nil
+// after any error and prints nothing, because output would disturb the shell's prompt.
 func childrenOf(inv *invocation, parent string) []string {
-	if inv.console.err = io.Discard; inv.addDefaults() != nil {
+	inv.console.err = io.Discard
+	if err := inv.addDefaults(); err != nil {
 		return nil
 	}
+
 	var from admin.Source
+	hasTreeFile := inv.has("tree") && inv.text("tree") != "-" // standard input is the shell's terminal
 	switch {
-	case inv.has("tree") && inv.text("tree") != "-", inv.has("zookeeper-data"): // - is standard input, which is the terminal now
-		f, err := snapshotOf(inv, source.ControllerZnodes)
+	case hasTreeFile, inv.has("zookeeper-data"):
+		snap, err := snapshotOf(inv, source.ControllerZnodes)
 		if err != nil {
 			return nil
 		}
-		from = admin.OfSnapshot(f)
+		from = admin.OfSnapshot(snap)
 	case inv.has("zookeeper"):
 		opt, err := zookeeperOptions(inv)
 		if err != nil {
@@ -104,7 +117,9 @@ func childrenOf(inv *invocation, parent string) []string {
 	default:
 		return nil
 	}
-	return from.Do(&model.Call{Ops: []model.Op{{Kind: model.OpChildren, Path: parent}}}).Ops[0].Children
+
+	result := from.Do(&model.Call{Ops: []model.Op{{Kind: model.OpChildren, Path: parent}}})
+	return result.Ops[0].Children
 }
 
 // completeScenarios completes the built-in scenarios and file names.
@@ -115,7 +130,7 @@ func completeScenarios(_ *cobra.Command, args []string, _ string) ([]string, cob
 	return script.Names(), cobra.ShellCompDirectiveDefault
 }
 
-// topicFlag names one topic.
+// topicFlag returns a --topic flag that names one topic and completes its name.
 func topicFlag(usage string) flags {
 	return withCompletion(stringFlag("topic", "TOPIC", usage), completeTopics)
 }

@@ -13,9 +13,12 @@ import (
 	"kstate/internal/util/term"
 )
 
+// kstate prints its help itself instead of using cobra's templates. That lets it wrap text to the
+// terminal, list exit codes, and explain shared flags once, in a help topic.
+
 const (
-	pipeWidth  = 80 // of the help, if there is no terminal
-	labelWidth = 26 // at most, of the left column of a list
+	helpPipeWidth = 80 // the width of the help if the output is not a terminal
+	maxLabelWidth = 26 // the widest left column of a list
 )
 
 func helpCommand() *cobra.Command {
@@ -28,25 +31,30 @@ func helpCommand() *cobra.Command {
 }
 
 func runHelp(inv *invocation) error {
-	p, root := newHelpPrinter(inv.console.out), inv.command.Root()
+	p := newHelpPrinter(inv.console.out)
+	root := inv.command.Root()
+
 	for _, topic := range helpTopics() {
 		if slices.Equal(inv.args, []string{topic.name}) {
-			p.topic(&topic, root)
+			p.printTopic(&topic, root)
 			return p.Flush()
 		}
 	}
+
 	c, rest, err := root.Find(inv.args)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case c.HasSubCommands() && len(rest) > 0:
+	}
+	if c.HasSubCommands() && len(rest) > 0 {
 		return unknownCommandError(c, rest)
 	}
-	p.command(c)
+	p.printCommand(c)
 	return p.Flush()
 }
 
-func completeHelp(c *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
+// completeHelp completes the names of commands and, as the first argument, those of help topics.
+func completeHelp(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	var names []string
 	if group, _, err := c.Root().Find(args); err == nil {
 		for _, sub := range shownCommands(group) {
 			names = append(names, cobra.CompletionWithDesc(sub.Name(), sub.Short))
@@ -60,49 +68,6 @@ func completeHelp(c *cobra.Command, args []string, _ string) (names []string, _ 
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-// An helpEntry is one row of a two-column list in the help.
-type helpEntry struct{ label, text string }
-
-func flagEntries(list flags) (entries []helpEntry) {
-	for _, f := range list {
-		if !f.Hidden {
-			kind, usage := pflag.UnquoteUsage(f)
-			entries = append(entries, helpEntry{strings.TrimSpace("--" + f.Name + " " + kind), usage})
-		}
-	}
-	return entries
-}
-
-// exitEntries are the exit codes that a command can have.
-func exitEntries(c *cobra.Command) (entries []helpEntry) {
-	for _, e := range exitMeanings {
-		code := strconv.Itoa(e.code)
-		own := c.Annotations[code]
-		usual := e.code != exitFound && (e.code != exitUnknown || c.Flags().Lookup("jaas") != nil)
-		if own != "" || usual || !c.HasParent() {
-			entries = append(entries, helpEntry{code, cmp.Or(own, e.meaning)})
-		}
-	}
-	return entries
-}
-
-func flagsOf(c *cobra.Command) (list flags) {
-	c.Flags().VisitAll(func(f *pflag.Flag) { list = append(list, f) })
-	return list
-}
-
-// splitShared separates the flags that a group explains. One that means something else in a command stays its own.
-func splitShared(all, group flags) (own flags, shared []string) {
-	for _, f := range all {
-		if slices.ContainsFunc(group, func(g *pflag.Flag) bool { return g.Name == f.Name && g.Usage == f.Usage }) {
-			shared = append(shared, "--"+f.Name)
-		} else {
-			own = append(own, f)
-		}
-	}
-	return own, shared
-}
-
 // A helpPrinter prints help text. It wraps lines even when writing to a pipe, because the pipe
 // usually leads to a pager.
 type helpPrinter struct{ *term.Printer }
@@ -111,11 +76,12 @@ func newHelpPrinter(w io.Writer) helpPrinter {
 	if p := term.NewPrinter(w); p.OnTerminal() {
 		return helpPrinter{p}
 	}
-	return helpPrinter{term.NewPrinter(&term.Terminal{Writer: w, Width: pipeWidth})}
+	return helpPrinter{term.NewPrinter(&term.Terminal{Writer: w, Width: helpPipeWidth})}
 }
 
-func (p helpPrinter) command(c *cobra.Command) {
-	p.text(c.Short + ".")
+// printCommand prints the help page of a command or a group of commands.
+func (p helpPrinter) printCommand(c *cobra.Command) {
+	p.printText(c.Short + ".")
 	p.Section("Usage:")
 	p.Line(term.Plain.Of("  " + synopsis(c)))
 	if c.Example != "" {
@@ -125,62 +91,65 @@ func (p helpPrinter) command(c *cobra.Command) {
 		}
 	}
 	if c.Long != "" {
-		p.text("\n" + c.Long)
+		p.printText("\n" + c.Long)
 	}
 	if c.HasSubCommands() {
-		p.subcommands(c)
+		p.printSubcommands(c)
 		return
 	}
-	own, shared := flagsOf(c), []helpEntry{}
+
+	// The flags that a help topic explains are only named, at the end of the page.
+	ownFlags := flagsOf(c)
+	var sharedByTopic []helpEntry
 	for _, topic := range helpTopics() {
-		var names []string
-		if own, names = splitShared(own, topic.flags); names != nil {
-			shared = append(shared, helpEntry{topic.name, strings.Join(names, " ")})
+		var sharedNames []string
+		ownFlags, sharedNames = splitShared(ownFlags, topic.flags)
+		if len(sharedNames) > 0 {
+			sharedByTopic = append(sharedByTopic, helpEntry{topic.name, strings.Join(sharedNames, " ")})
 		}
 	}
-	p.list("Flags:", flagEntries(own))
-	p.list("Exit codes:", exitEntries(c))
-	for _, e := range shared {
-		p.Section("Shared flags (see kstate help %s):", e.label)
-		p.Item(term.Plain.Of("  "), term.Plain.Of(e.text))
+
+	p.printList("Flags:", flagEntries(ownFlags))
+	p.printList("Exit codes:", exitEntries(c))
+	for _, shared := range sharedByTopic {
+		p.Section("Shared flags (see kstate help %s):", shared.label)
+		p.Item(term.Plain.Of("  "), term.Plain.Of(shared.text))
 	}
 }
 
-func synopsis(c *cobra.Command) string {
-	if c.HasSubCommands() {
-		return c.CommandPath() + " COMMAND [flags]"
-	}
-	return c.UseLine()
-}
-
-func (p helpPrinter) subcommands(c *cobra.Command) {
-	byGroup := map[string][]helpEntry{}
+// printSubcommands lists c's subcommands. The root lists them in sections, followed by the help topics.
+func (p helpPrinter) printSubcommands(c *cobra.Command) {
+	bySection := map[string][]helpEntry{}
 	for _, sub := range shownCommands(c) {
-		byGroup[sub.GroupID] = append(byGroup[sub.GroupID], helpEntry{sub.Name(), sub.Short})
+		bySection[sub.GroupID] = append(bySection[sub.GroupID], helpEntry{sub.Name(), sub.Short})
 	}
 	if c.HasParent() {
-		p.list("Commands:", byGroup[""])
+		p.printList("Commands:", bySection[""]) // only top-level commands have a section
 		return
 	}
-	for _, g := range c.Groups() {
-		p.list(g.Title, byGroup[g.ID])
+
+	for _, section := range c.Groups() {
+		p.printList(section.Title, bySection[section.ID])
 	}
+
 	var topics []helpEntry
 	for _, topic := range helpTopics() {
 		topics = append(topics, helpEntry{topic.name, topic.summary})
 	}
-	p.list("Help topics (kstate help TOPIC):", topics)
+	p.printList("Help topics (kstate help TOPIC):", topics)
 }
 
-func (p helpPrinter) topic(t *helpTopic, root *cobra.Command) {
-	p.text(t.summary + ".\n\n" + t.text)
-	p.list("Flags:", flagEntries(t.flags))
-	if t.lists != nil {
-		t.lists(p, root)
+func (p helpPrinter) printTopic(topic *helpTopic, root *cobra.Command) {
+	p.printText(topic.summary + ".\n\n" + topic.text)
+	p.printList("Flags:", flagEntries(topic.flags))
+	if topic.lists != nil {
+		topic.lists(p, root)
 	}
 }
 
-func (p helpPrinter) text(text string) {
+// printText prints paragraphs. When a list item or an indented line is wrapped, its continuation is
+// indented, whereas a paragraph continues at the left margin.
+func (p helpPrinter) printText(text string) {
 	for line := range strings.SplitSeq(text, "\n") {
 		if strings.HasPrefix(line, "- ") || strings.HasPrefix(line, " ") {
 			p.Line(term.Plain.Of(line))
@@ -190,20 +159,100 @@ func (p helpPrinter) text(text string) {
 	}
 }
 
-func (p helpPrinter) list(title string, entries []helpEntry) {
+// printList prints a title and two columns, or nothing if there are no entries.
+func (p helpPrinter) printList(title string, entries []helpEntry) {
 	if len(entries) == 0 {
 		return
 	}
-	p.Section("%s", title)
+
 	width := 0
 	for _, e := range entries {
-		width = max(width, min(len(e.label), labelWidth))
+		width = max(width, min(len(e.label), maxLabelWidth))
 	}
+
+	p.Section("%s", title)
 	for _, e := range entries {
-		if len(e.label) > width {
-			p.Line(term.Strong.Of("  " + e.label))
-			e.label = ""
+		label := e.label
+		if len(label) > width { // it gets a line of its own
+			p.Line(term.Strong.Of("  " + label))
+			label = ""
 		}
-		p.Item(term.Strong.Sprintf("  %-*s  ", width, e.label), term.Plain.Of(e.text))
+		p.Item(term.Strong.Sprintf("  %-*s  ", width, label), term.Plain.Of(e.text))
 	}
+}
+
+// A helpEntry is one row of a two-column list in the help.
+type helpEntry struct{ label, text string }
+
+func flagEntries(list flags) []helpEntry {
+	var entries []helpEntry
+	for _, f := range list {
+		if !f.Hidden {
+			placeholder, usage := pflag.UnquoteUsage(f)
+			entries = append(entries, helpEntry{strings.TrimSpace("--" + f.Name + " " + placeholder), usage})
+		}
+	}
+	return entries
+}
+
+// exitEntries lists the exit codes that a command can have. For the root, it lists all of them.
+func exitEntries(c *cobra.Command) []helpEntry {
+	connectsToCluster := c.Flags().Lookup("jaas") != nil
+
+	var entries []helpEntry
+	for _, general := range exitMeanings {
+		code := strconv.Itoa(general.code)
+		specific := c.Annotations[code]
+
+		// Not every command can have these two codes. They are otherwise listed only if c describes them.
+		appliesByDefault := true
+		switch general.code {
+		case exitFound:
+			appliesByDefault = false
+		case exitUnknown:
+			appliesByDefault = connectsToCluster
+		}
+
+		if appliesByDefault || specific != "" || !c.HasParent() {
+			entries = append(entries, helpEntry{code, cmp.Or(specific, general.meaning)})
+		}
+	}
+	return entries
+}
+
+// splitShared separates the flags that a help topic explains from a command's own. A flag with the
+// same name but another description counts as the command's own.
+func splitShared(all, topicFlags flags) (own flags, sharedNames []string) {
+	for _, f := range all {
+		isSame := func(other *pflag.Flag) bool { return other.Name == f.Name && other.Usage == f.Usage }
+		if slices.ContainsFunc(topicFlags, isSame) {
+			sharedNames = append(sharedNames, "--"+f.Name)
+		} else {
+			own = append(own, f)
+		}
+	}
+	return own, sharedNames
+}
+
+// flagsOf returns all flags that a command defines.
+func flagsOf(c *cobra.Command) (list flags) {
+	c.Flags().VisitAll(func(f *pflag.Flag) { list = append(list, f) })
+	return list
+}
+
+// shownCommands returns c's subcommands, except for hidden ones.
+func shownCommands(c *cobra.Command) (shown []*cobra.Command) {
+	for _, sub := range c.Commands() {
+		if !sub.Hidden {
+			shown = append(shown, sub)
+		}
+	}
+	return shown
+}
+
+func synopsis(c *cobra.Command) string {
+	if c.HasSubCommands() {
+		return c.CommandPath() + " COMMAND [flags]"
+	}
+	return c.UseLine()
 }

@@ -14,19 +14,55 @@ import (
 
 // A helpTopic is a help page on a general subject rather than a single command.
 type helpTopic struct {
-	name, summary, text string
-	flags               flags                                    // explained here; a command's help only names them
-	lists               func(p helpPrinter, root *cobra.Command) // may be nil
+	name    string
+	summary string
+	text    string
+
+	// flags are explained on this page. A command's help only names them.
+	flags flags
+
+	// lists prints reference tables at the end of the page. It may be nil.
+	lists func(p helpPrinter, root *cobra.Command)
 }
 
 func helpTopics() []helpTopic {
 	return []helpTopic{
-		{name: "connection", summary: "Choosing a cluster: addresses, TLS, authentication and files", text: connectionHelp, flags: sourceFlags()},
-		{name: "changes", summary: "How changes are planned, confirmed and recorded", text: changesHelp, flags: auditLogFlag()},
-		{name: "dashboard", summary: "Display, breakpoints and recording", text: dashboardHelp, flags: slices.Concat(dashboardFlags(), recordingFlags())},
-		{name: "filters", summary: "Filter expressions for --where and the dashboard", text: filtersHelp, lists: listFilters},
-		{name: "findings", summary: "Kinds of findings and how to ignore them", text: findingsHelp, lists: listFindings},
-		{name: "exit-codes", summary: "Exit codes and JSON error codes", text: exitCodesHelp, lists: listExitCodes},
+		{
+			name:    "connection",
+			summary: "Choosing a cluster: addresses, TLS, authentication and files",
+			text:    connectionHelp,
+			flags:   sourceFlags(),
+		},
+		{
+			name:    "changes",
+			summary: "How changes are planned, confirmed and recorded",
+			text:    changesHelp,
+			flags:   auditLogFlag(),
+		},
+		{
+			name:    "dashboard",
+			summary: "Display, breakpoints and recording",
+			text:    dashboardHelp,
+			flags:   slices.Concat(dashboardFlags(), recordingFlags()),
+		},
+		{
+			name:    "filters",
+			summary: "Filter expressions for --where and the dashboard",
+			text:    filtersHelp,
+			lists:   listFilters,
+		},
+		{
+			name:    "findings",
+			summary: "Kinds of findings and how to ignore them",
+			text:    findingsHelp,
+			lists:   listFindings,
+		},
+		{
+			name:    "exit-codes",
+			summary: "Exit codes and JSON error codes",
+			text:    exitCodesHelp,
+			lists:   listExitCodes,
+		},
 	}
 }
 
@@ -59,7 +95,7 @@ const exitCodesHelp = `Each command's help explains its exit codes.
 With --json, a failure is reported in the "error" (message) and "code" fields. Commands that print JSON lines report the failure on the last line. The message is also printed to standard error.`
 
 func listFilters(p helpPrinter, _ *cobra.Command) {
-	p.list("Syntax:", []helpEntry{
+	p.printList("Syntax:", []helpEntry{
 		{"orders", "the first field contains this text (case-insensitive)"},
 		{"offline", "this field is true"},
 		{"topic:pay", "the field contains pay"},
@@ -71,8 +107,8 @@ func listFilters(p helpPrinter, _ *cobra.Command) {
 		{"offline broker:3", "both are true"},
 		{"(a or b) not c", "combines filters; ! is short for not"},
 	})
-	p.list("Partition fields:", fieldEntries(query.Partitions))
-	p.list("Log record and breakpoint fields:", fieldEntries(query.Records))
+	p.printList("Partition fields:", fieldEntries(query.Partitions))
+	p.printList("Log record and breakpoint fields:", fieldEntries(query.Records))
 }
 
 func fieldEntries[R any](fields query.Fields[R]) (entries []helpEntry) {
@@ -82,21 +118,24 @@ func fieldEntries[R any](fields query.Fields[R]) (entries []helpEntry) {
 	return entries
 }
 
+// markdownLink matches a link such as [text](target), and captures its text.
 var markdownLink = regexp.MustCompile(`\[([^]]*)\]\([^)]*\)`)
 
 func listFindings(p helpPrinter, _ *cobra.Command) {
 	var entries []helpEntry
-	for _, r := range rules.All() {
-		meaning := markdownLink.ReplaceAllString(strings.ReplaceAll(r.Means, "`", ""), "$1")
-		entries = append(entries, helpEntry{string(r.Kind), fmt.Sprintf("(%s) %s", r.Severity, meaning)})
+	for _, rule := range rules.All() {
+		// The description is written in Markdown, for the manual.
+		meaning := strings.ReplaceAll(rule.Means, "`", "")
+		meaning = markdownLink.ReplaceAllString(meaning, "$1")
+		entries = append(entries, helpEntry{string(rule.Kind), fmt.Sprintf("(%s) %s", rule.Severity, meaning)})
 	}
-	p.list("Kinds:", entries)
+	p.printList("Kinds:", entries)
 }
 
 func listExitCodes(p helpPrinter, root *cobra.Command) {
-	p.list("Exit codes:", exitEntries(root))
-	p.list("Exit codes for check --format nagios:", nagiosEntries)
-	p.list("Error codes:", errorEntries())
+	p.printList("Exit codes:", exitEntries(root))
+	p.printList("Exit codes for check --format nagios:", nagiosEntries)
+	p.printList("Error codes:", errorEntries())
 }
 
 var nagiosEntries = []helpEntry{
