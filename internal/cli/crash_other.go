@@ -4,6 +4,6 @@ package cli
 
 import "runtime/debug"
 
-// abortOnCrash lets a panic or a lack of memory end in an exception of Windows. Go would exit with 2,
-// which means "found a problem".
+// abortOnCrash makes a panic or a lack of memory end in a Windows exception. By default, Go would
+// exit with 2, which in kstate means that a problem was found.
 func abortOnCrash() { debug.SetTraceback("wer") }

@@ -6,10 +6,12 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// formerFlags are names that flags had in an earlier release. They work, but no help shows them.
+// formerFlags maps the names that flags had in earlier releases to their current names. The old
+// names still work, but the help doesn't show them.
 var formerFlags = map[string]string{"mend": "fix"}
 
-// currentFlagName is kstate's name of a flag today.
+// currentFlagName translates a former name or one of Kafka's into kstate's current name for a flag.
+// Other names are returned unchanged.
 func currentFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	return pflag.NormalizedName(cmp.Or(formerFlags[name], kafkaFlags[name], name))
 }

@@ -41,7 +41,7 @@ func (inv *invocation) withSourceHint(err error) error {
 
 // sourceHint returns the lines that withSourceHint adds, or "".
 func (inv *invocation) sourceHint() string {
-	readsCluster := inv.command.Flags().Lookup("zookeeper") != nil
+	readsCluster := inv.accepts("zookeeper")
 	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.onCommandLine)
 
 	// An argument after --override may be a part of a password, which must not be printed.
@@ -62,7 +62,7 @@ func (inv *invocation) sourceHint() string {
 // flag. If the command can't read a cluster with that flag, it returns a command line for audit.
 func (inv *invocation) commandWithFlag(i int, flag string) string {
 	value := inv.args[i]
-	canRead := inv.command.Flags().Lookup(flag) != nil
+	canRead := inv.accepts(flag)
 
 	// The lab writes to its --zookeeper and --zookeeper-data, and reads a live cluster with --fork.
 	if commandName(inv.command) == "lab" {
@@ -76,7 +76,7 @@ func (inv *invocation) commandWithFlag(i int, flag string) string {
 	}
 
 	words := []string{inv.command.CommandPath()}
-	if takesNames := strings.Contains(inv.command.Use, " "); takesNames {
+	if takesArguments(inv.command) {
 		for _, name := range slices.Concat(inv.args[:i], inv.args[i+1:]) {
 			words = append(words, shell.Word(name))
 		}

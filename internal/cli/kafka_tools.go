@@ -5,24 +5,35 @@ import (
 	"strings"
 )
 
-// Where kstate has the job of one of Kafka's tools, that tool's command lines work, or the error names
-// what does. docs/files.md lists them.
+// Some of kstate's commands replace one of Kafka's tools. A command line for such a tool either
+// works in kstate too, or gets an error that names the alternative. docs/files.md lists them.
 
-// kafkaFlags are Kafka's names for flags of kstate's.
-var kafkaFlags = map[string]string{"election-type": "strategy", "all-topic-partitions": "all", "admin.config": "command-config"}
-
-// topicActions are flags in kafka-topics, and commands here.
-var topicActions = []string{"--list", "--describe", "--create", "--alter", "--delete"}
-
-// topicActionToCommand makes "topics describe ..." of "topics ... --describe ...".
-func topicActionToCommand(args []string) []string {
-	i := slices.IndexFunc(args, func(arg string) bool { return slices.Contains(topicActions, arg) })
-	if i < 0 || args[0] != "topics" || !strings.HasPrefix(args[1], "-") {
-		return args
-	}
-	return slices.Concat(args[:1], []string{strings.TrimPrefix(args[i], "--")}, args[1:i], args[i+1:])
+// kafkaFlags maps the names that Kafka's tools use for flags to kstate's names.
+var kafkaFlags = map[string]string{
+	"election-type":        "strategy",
+	"all-topic-partitions": "all",
+	"admin.config":         "command-config",
 }
 
+// topicActions are flags in kafka-topics, but subcommands in kstate.
+var topicActions = []string{"--list", "--describe", "--create", "--alter", "--delete"}
+
+// topicActionToCommand rewrites "topics ... --describe ..." as "topics describe ...", and likewise
+// for the other topicActions.
+func topicActionToCommand(args []string) []string {
+	i := slices.IndexFunc(args, func(arg string) bool { return slices.Contains(topicActions, arg) })
+	if i < 0 || args[0] != "topics" {
+		return args
+	}
+	if hasSubcommand := !strings.HasPrefix(args[1], "-"); hasSubcommand {
+		return args
+	}
+
+	subcommand := strings.TrimPrefix(args[i], "--")
+	return slices.Concat([]string{"topics", subcommand}, args[1:i], args[i+1:])
+}
+
+// The advice that several entries of flagAlternatives share.
 const (
 	noThrottle = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
 	noPlans    = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
@@ -31,9 +42,10 @@ const (
 	oneAction  = "pass one of list, describe, create, alter and delete"
 )
 
-// flagAlternatives says what does the job of a flag that kstate lacks, by the first word of the command.
+// flagAlternatives has advice for flags that users may expect but kstate lacks. It is keyed by the
+// first word of the command, and then by the flag.
 var flagAlternatives = map[string]map[string]string{
-	"lab": { // also a command line that begins with a flag
+	"lab": { // also applies to a command line without a command
 		"--json": "name a command that has it, as in kstate audit --json",
 	},
 	"audit": {
@@ -41,19 +53,34 @@ var flagAlternatives = map[string]map[string]string{
 		"--timeout": "pass --zookeeper-timeout, or use kstate check --timeout",
 	},
 	"topics": {
-		"--bootstrap-server": noBrokers, "--command-config": noBrokers,
-		"--config": noSettings, "--delete-config": noSettings,
-		"--list": oneAction, "--describe": oneAction, "--create": oneAction, "--alter": oneAction, "--delete": oneAction,
-		"--if-exists":                         "if there is no such topic, kstate changes nothing and ends with exit code 1. A script can ask first, with kstate topics describe NAME",
-		"--if-not-exists":                     "if the topic exists, kstate changes nothing and ends with exit code 1. A script can ask first, with kstate topics describe NAME",
-		"--disable-rack-aware":                "choose the brokers yourself, with --replica-assignment",
-		"--force":                             "--yes leaves out the confirmation",
-		"--topic-id":                          "give the name; kstate topics list --json has the id of each topic",
+		"--bootstrap-server": noBrokers,
+		"--command-config":   noBrokers,
+		"--config":           noSettings,
+		"--delete-config":    noSettings,
+
+		"--list":     oneAction,
+		"--describe": oneAction,
+		"--create":   oneAction,
+		"--alter":    oneAction,
+		"--delete":   oneAction,
+
+		"--if-exists":          "if there is no such topic, kstate changes nothing and ends with exit code 1. A script can ask first, with kstate topics describe NAME",
+		"--if-not-exists":      "if the topic exists, kstate changes nothing and ends with exit code 1. A script can ask first, with kstate topics describe NAME",
+		"--disable-rack-aware": "choose the brokers yourself, with --replica-assignment",
+		"--force":              "--yes leaves out the confirmation",
+		"--topic-id":           "give the name; kstate topics list --json has the id of each topic",
+
 		"--partition-size-limit-per-response": "ZooKeeper needs no such limit; --read-rate slows the reading down",
 	},
 	"reassign": {
-		"--throttle": noThrottle, "--replica-alter-log-dirs-throttle": noThrottle,
-		"--generate": noPlans, "--topics-to-move-json-file": noPlans, "--broker-list": noPlans, "--disable-rack-aware": noPlans,
+		"--throttle":                        noThrottle,
+		"--replica-alter-log-dirs-throttle": noThrottle,
+
+		"--generate":                 noPlans,
+		"--topics-to-move-json-file": noPlans,
+		"--broker-list":              noPlans,
+		"--disable-rack-aware":       noPlans,
+
 		"--preserve-throttles":                 "leave it out: kstate removes no throttle, as kafka-reassign-partitions --verify does",
 		"--additional":                         "leave it out: with --bootstrap-server, kstate adds to the running reassignments",
 		"--disallow-replication-factor-change": "--dry-run shows the replicas before and after",

@@ -11,60 +11,79 @@ import (
 	"kstate/model"
 )
 
-// stepsBefore is how many steps before the failure the dashboard holds the controller.
-const stepsBefore = 12
+const (
+	// firstSimController is the id of the first controller in a simulated cluster.
+	firstSimController = 1000
 
-// showSeed opens the dashboard for one controller of a seed.
+	// stepsBeforeFailure is how many steps before a failure the dashboard pauses the controller.
+	stepsBeforeFailure = 12
+)
+
+// showSeed implements kstate sim --dashboard. It replays a seed up to one controller's step, and
+// lets the operator take the following steps in the dashboard.
 func showSeed(inv *invocation, opt sim.Options) error {
 	if err := requireTerminal(inv); err != nil {
 		return err
 	}
-	if inv.has("break") || inv.has("breakpoints") || inv.has("history-size") {
+	if inv.hasAny("break", "breakpoints", "history-size") {
 		return inv.usageErrorf("the dashboard of a seed has no breakpoints and no history: choose the step with --at")
 	}
-	id, step := int32(inv.number("controller", 1000)), 1
-	if f := sim.Play(opt).Failure; f != nil {
-		fmt.Fprintln(inv.console.err, f)
-		if id = int32(inv.number("controller", int(f.Controller))); id == f.Controller {
-			step = max(1, f.Own-stepsBefore)
+
+	// Play the whole seed first, to find out whether and where it fails.
+	failure := sim.Play(opt).Failure
+	controller := int32(inv.number("controller", firstSimController))
+	step := 1
+	if failure != nil {
+		fmt.Fprintln(inv.console.err, failure)
+		if !inv.has("controller") {
+			controller = failure.Controller
+		}
+		if controller == failure.Controller {
+			step = max(1, failure.Own-stepsBeforeFailure) // Own counts that controller's steps
 		}
 	}
-	held, err := sim.Hold(opt, id, inv.number("at", step))
+
+	held, err := sim.Hold(opt, controller, inv.number("at", step))
 	if err != nil {
 		return err
 	}
 	defer held.Close()
+
 	ctx, cancel := context.WithCancel(inv.ctx)
 	session := debugger.NewSession(held.Options())
 	held.Attach(session.Input)
 	frames := make(chan model.Frame, 1)
-	var loops sync.WaitGroup
-	loops.Go(func() { session.Run(ctx) })
-	loops.Go(func() { forwardFrames(ctx, session, held, frames) })
+	var goroutines sync.WaitGroup
+	goroutines.Go(func() { session.Run(ctx) })
+	goroutines.Go(func() { forwardFrames(ctx, session, held, frames) })
+
 	if inv.has("headless") {
 		<-ctx.Done()
 	} else {
 		err = showDashboard(inv, app.Screen{Frames: frames, Do: session.Do})
 	}
 	cancel()
-	loops.Wait()
+	goroutines.Wait()
 	return err
 }
 
-// forwardFrames passes frames on to the dashboard, replacing any that it has not taken yet.
-// While the controller is idle, it lets virtual time go by.
+// forwardFrames passes the session's frames to the dashboard until ctx is done. Whenever a frame
+// shows that the controller is idle, it advances the simulation's virtual time.
 func forwardFrames(ctx context.Context, session *debugger.Session, held *sim.Held, frames chan model.Frame) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case f := <-session.Frames():
+		case frame := <-session.Frames():
+			// Discard a frame that the dashboard hasn't taken yet, so that the send can't block.
 			select {
 			case <-frames:
 			default:
 			}
-			frames <- f
-			if f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting {
+			frames <- frame
+
+			idle := frame.At == nil && frame.QueueLen == 0 && frame.Run != model.Waiting
+			if idle {
 				held.Pass()
 			}
 		}

@@ -8,10 +8,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// release is the release that this source is, or leads to. packaging/dist.sh reads this line.
+// release is the version of this source, or of the next release if it is between two.
+// packaging/dist.sh reads this line.
 const release = "0.15.0"
 
-// commit is given to Main in the builds of packaging/dist.sh. Other builds have what the go command has recorded.
+// commit is the commit that packaging/dist.sh passes to Main. It is empty in other builds, which
+// rely on the go command's record instead.
 var commit string
 
 func versionCommand() *cobra.Command {
@@ -19,14 +21,16 @@ func versionCommand() *cobra.Command {
 		Use:   "version",
 		Short: "Print the version and commit",
 		Long:  "The commit is unknown if kstate was built outside a git clone or with -buildvcs=false.",
-		RunE: handler(func(inv *invocation) error {
-			if inv.has("json") {
-				return writeJSON(inv.console.out, currentBuild())
-			}
-			_, err := fmt.Fprintln(inv.console.out, "kstate", version())
-			return err
-		}),
+		RunE:  handler(runVersion),
 	}, jsonFlags())
+}
+
+func runVersion(inv *invocation) error {
+	if inv.has("json") {
+		return writeJSON(inv.console.out, currentBuild())
+	}
+	_, err := fmt.Fprintln(inv.console.out, "kstate", version())
+	return err
 }
 
 // buildInfo identifies a kstate binary by its release, commit, Go version and platform.
@@ -38,29 +42,38 @@ type buildInfo struct {
 }
 
 func currentBuild() buildInfo {
-	b := buildInfo{release, commit, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
+	b := buildInfo{
+		Version:  release,
+		Commit:   commit,
+		Go:       runtime.Version(),
+		Platform: runtime.GOOS + "/" + runtime.GOARCH,
+	}
 	if info, ok := debug.ReadBuildInfo(); ok && b.Commit == "" {
 		b.Commit = recordedCommit(info.Settings)
 	}
 	return b
 }
 
+// version describes this binary in one line.
 func version() string {
 	b := currentBuild()
 	return fmt.Sprintf("%s (commit %s, %s, %s)", b.Version, b.Commit, b.Go, b.Platform)
 }
 
-// recordedCommit ends in -dirty if the clone had changes, as git describe says it.
+// recordedCommit returns the abbreviated commit that the go command has recorded, or "unknown". Like
+// git describe, it appends -dirty if the clone had uncommitted changes.
 func recordedCommit(settings []debug.BuildSetting) string {
-	const digits = 12
-	revision, dirty := "unknown", ""
+	const hashDigits = 12
+
+	revision := "unknown"
+	suffix := ""
 	for _, s := range settings {
 		switch {
 		case s.Key == "vcs.revision":
-			revision = s.Value[:min(digits, len(s.Value))]
+			revision = s.Value[:min(hashDigits, len(s.Value))]
 		case s.Key == "vcs.modified" && s.Value == "true":
-			dirty = "-dirty"
+			suffix = "-dirty"
 		}
 	}
-	return revision + dirty
+	return revision + suffix
 }
