@@ -22,10 +22,29 @@ import (
 //  1. the command line;
 //  2. an environment variable, such as KSTATE_ZOOKEEPER;
 //  3. a saved context, chosen by --context or KSTATE_CONTEXT;
-//  4. for the address only, zookeeper.connect in --properties.
+//  4. for the address only, zookeeper.connect in --properties or --override.
 //
-// The sources may describe different clusters. Most of this file makes sure that they never add up
-// to a cluster that the operator didn't mean. docs/dev/security.md lists the rules.
+// The sources may describe different clusters, and mixing them could reach one that the operator
+// didn't mean. In a conflict, the command line decides. If it doesn't name a cluster, kstate
+// refuses to guess. addDefaultsFor applies that principle in three steps.
+//
+// First, chooseContext compares the context's address with the others:
+//
+//   - If the command line has another address, KSTATE_CONTEXT is ignored, except that a read-only
+//     context still forbids writes.
+//   - A context in --context is used at another address, provided that it has a cluster id for the
+//     connection to verify.
+//   - If only KSTATE_CONTEXT and KSTATE_ZOOKEEPER give an address and they differ, that is an error.
+//
+// Second, the variables for connection flags are dropped if they describe another cluster:
+//
+//   - With --context, all of them are dropped if one that names a cluster differs from the context.
+//   - Otherwise, if KSTATE_ZOOKEEPER differs from the address on the command line, those that name
+//     a cluster are dropped. The others, such as credentials, still apply.
+//
+// Third, once the flags are filled in, checkProperties compares the address with zookeeper.connect.
+//
+// docs/dev/security.md describes these rules for operators.
 
 // connectionFlags returns the flags that have an environment variable and can be saved in a context.
 func connectionFlags() flags {
@@ -251,6 +270,7 @@ func parseFlagValues(f *pflag.Flag, values contexts.Values) ([]string, error) {
 // command line, or by saving it in a context together with the file. propertiesFromContext is true
 // unless --properties came from the command line or the environment.
 func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext bool) error {
+	// If neither the address nor the file is from a variable or a context, the operator chose both.
 	nothingImplicit := inv.onCommandLine(addressFlag) && inv.flagOrigins["properties"] == ""
 	if !inv.has(addressFlag) || nothingImplicit {
 		return nil
@@ -277,14 +297,17 @@ func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext
 	setting, _ := broker.Lookup(config.ZooKeeperConnect)
 	switch {
 	case propertiesFromContext && setting.Source != config.OverrideSource:
+		// The context's own file has changed since the context was saved.
 		inv.notify(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace",
 			inv.context.name, address, inv.text("properties"), connect))
 	case sharesServer(connect, address):
-		// A common server proves that it is the same cluster.
+		// Addresses with a common server and the same chroot count as the same cluster.
 	case inv.onCommandLine(addressFlag):
+		// The operator chose the address, but may have forgotten the file in a variable or context.
 		inv.notify(fmt.Sprintf("the settings in %s are used at %s, although their zookeeper.connect is %s",
 			inv.flagOrigins["properties"], address, connect))
 	default:
+		// The address is from a variable or a context, so nothing says which cluster is meant.
 		return inv.usageErrorf("which cluster? zookeeper.connect in %s and %s have different addresses: %s and %s. If they are the same cluster, add --%s %[4]s",
 			setting.Source, inv.flagOrigins[addressFlag], connect, address, addressFlag)
 	}
