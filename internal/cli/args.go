@@ -11,11 +11,13 @@ import (
 // This file works on the raw arguments, before or without cobra's parser. It rewrites the forms
 // that kstate accepts and cobra doesn't, and finds flags in a command line that may be invalid.
 
-// normalizeArgs rewrites a command line so that it begins with a command:
+// normalizeArgs rewrites a command line into the form that cobra expects:
 //
 //   - As with kubectl, flags may come before the command.
 //   - --help and --version take precedence over everything else.
-//   - Without a command, a leading --context means "observe", and anything else means "lab".
+//   - Without a command, a leading --context means "observe". Any other leading flag, or an empty
+//     command line, means "lab".
+//   - The actions of kafka-topics become subcommands, and topic names may begin with a dash.
 func normalizeArgs(root *cobra.Command, args []string) []string {
 	if isCompletionRequest(args) {
 		return args

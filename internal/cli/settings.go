@@ -168,8 +168,8 @@ func readSettings(inv *invocation) (*config.Broker, error) {
 	return withOverrides(inv, merged)
 }
 
-// settingsIn returns the settings in a file, with their config providers resolved. The file must
-// describe one broker. flag is the flag that names the file.
+// settingsIn returns the settings in the file that flag names, with their config providers resolved.
+// If the file describes several containers, config.OneBroker picks one, or fails if they disagree.
 func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
 	processes, err := inv.properties(flag, name)
 	if err != nil {

@@ -286,8 +286,8 @@ func (l *loadedCluster) finish(err error) error {
 	return source.CheckTrustworthy(l.name, l.cluster)
 }
 
-// A doubt is a reason why the data that was read may be incomplete or stale. A command with doubts
-// still prints its result, but exits with exitUnknown unless it finds something worse.
+// A doubt is a reason why the data that was read may be incomplete or stale. It doesn't stop the
+// command, but the exit code is exitUnknown unless the command finds something worse.
 
 // reportDoubt records a doubt and prints it, unless it is already known.
 func (inv *invocation) reportDoubt(why string) {

@@ -14,8 +14,9 @@ import (
 	"kstate/zkwatch"
 )
 
-// The TLS settings for ZooKeeper come from the --zookeeper-tls-* flags, or else from zookeeper.ssl.*
-// settings. Those are read from --zk-tls-config-file or, without that flag, from --properties.
+// Each part of the TLS setup for ZooKeeper, such as the client certificate, comes from its
+// --zookeeper-tls-* flag, or else from the zookeeper.ssl.* settings. Those are read from
+// --zk-tls-config-file or, without that flag, from --properties and --override.
 
 // zookeeperTLSFlags returns the flags that say how to encrypt the connection to ZooKeeper.
 func zookeeperTLSFlags() flags {
