@@ -123,8 +123,8 @@ func takesValue(c *cobra.Command, arg string) bool {
 	return slices.ContainsFunc(c.Commands(), func(sub *cobra.Command) bool { return takesValue(sub, arg) })
 }
 
-// rawFlag returns a flag's values in lower case, joined with commas. Unlike the parser, which stops
-// at the first bad flag, it also works on an invalid command line.
+// rawFlag returns a flag's values, joined with commas. Unlike the parser, which stops at the first
+// bad flag, it also works on an invalid command line.
 func rawFlag(args []string, name string) string {
 	var values []string
 	for i, arg := range beforeDoubleDash(args) {
@@ -134,8 +134,11 @@ func rawFlag(args []string, name string) string {
 			values = append(values, trimComma(args[i+1]))
 		}
 	}
-	return strings.ToLower(strings.Join(slices.Compact(values), ","))
+	return strings.Join(slices.Compact(values), ",")
 }
+
+// rawChoice is rawFlag for a flag whose values are keywords, which may be typed in any case.
+func rawChoice(args []string, name string) string { return strings.ToLower(rawFlag(args, name)) }
 
 // beforeDoubleDash returns the arguments before "--", which are the only ones that can be flags.
 func beforeDoubleDash(args []string) []string {

@@ -25,7 +25,7 @@ func writeMonitorFailure(out io.Writer, args []string, err error) error {
 		return err
 	}
 
-	switch rawFlag(args, "format") {
+	switch rawChoice(args, "format") {
 	case formatNagios:
 		fmt.Fprintln(out, nagiosUnknown.line(errorText(err)))
 		return nagiosUnknown.exit()

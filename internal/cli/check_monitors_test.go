@@ -139,9 +139,9 @@ func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
 
 func TestEverySeriesHasTheClusterLabel(t *testing.T) {
 	for _, tree := range []string{"offline", "missing"} {
-		o := clitest.Kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `a"b`)
+		o := clitest.Kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `Prod"b`)
 		for line := range strings.SplitSeq(strings.TrimSpace(o.Out), "\n") {
-			if !strings.HasPrefix(line, "#") && !strings.Contains(line, `{cluster="a\"b"`) {
+			if !strings.HasPrefix(line, "#") && !strings.Contains(line, `{cluster="Prod\"b"`) {
 				t.Errorf("%s: %q", tree, line)
 			}
 		}

@@ -50,8 +50,8 @@ func (inv *invocation) resolveFormat() {
 // wantsJSON reports whether a command line, which may be invalid, asks for JSON.
 func wantsJSON(args []string) bool {
 	return slices.Contains(beforeDoubleDash(args), "--json") ||
-		rawFlag(args, "json") == "true" ||
-		rawFlag(args, "format") == formatJSON
+		rawChoice(args, "json") == "true" ||
+		rawChoice(args, "format") == formatJSON
 }
 
 // printsJSONLines reports whether a command prints a sequence of JSON objects instead of one.

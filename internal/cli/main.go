@@ -117,7 +117,7 @@ func reportFailure(c *cobra.Command, args []string, streams console, err error) 
 	code := reportError(err, streams.err)
 
 	// Nagios's exit codes apply even if --json has overridden the output format.
-	if isCheck && !isBareExitCode(err) && rawFlag(args, "format") == formatNagios {
+	if isCheck && !isBareExitCode(err) && rawChoice(args, "format") == formatNagios {
 		return int(nagiosUnknown)
 	}
 	return code
