@@ -41,27 +41,27 @@ type Report struct {
 	Controllers []int32   `json:"controller_ids"`       // unused IDs for the KRaft controllers
 	NotChecked  []string  `json:"not_checked"`          // what kstate couldn't check, and how to enable those checks
 
-	untried  string // the NotChecked entry shown next to the verdict, if any
-	hasFiles bool   // config files were given, so NotChecked includes kafkasOwnCheck
+	uncheckedLogins string // the NotChecked entry shown next to the verdict, if any
+	hasFiles        bool   // config files were given, so NotChecked includes kafkasOwnCheck
 }
 
 // A checker collects the findings for Check.
 type checker struct {
-	f                 *state.Snapshot
-	s                 *state.Cluster
-	v                 *model.View
-	audit             *rules.Checker // finds problems that exist even without a migration
-	list              []Finding
-	deleting          map[string]bool // topics that are marked for deletion
-	orphans           map[string]bool // topics for which only a config exists
-	brokers           map[int32]bool  // all registered brokers, including unreadable registrations
-	taken             map[int32]bool  // IDs that a KRaft controller can't use
-	noted             map[string]bool // findings already reported (see the once method)
-	begun             bool            // see Report.Begun
-	dualWrite         bool            // see Report.DualWrite
-	logsInToZooKeeper bool            // the controllers will need a ZooKeeper login
-	secured           bool            // the nodes need logins or certificates to connect to each other
-	unchecked         []string        // settings that could not be compared, and why
+	snapshot            *state.Snapshot
+	cluster             *state.Cluster
+	view                *model.View
+	audit               *rules.Checker // finds problems that exist even without a migration
+	findings            []Finding
+	deleting            map[string]bool // topics that are marked for deletion
+	orphans             map[string]bool // topics for which only a config exists
+	registered          map[int32]bool  // all registered brokers, including unreadable registrations
+	takenIDs            map[int32]bool  // IDs that a KRaft controller can't use
+	addedOnce           map[string]bool // findings already reported (see the once method)
+	begun               bool            // see Report.Begun
+	dualWrite           bool            // see Report.DualWrite
+	needsZooKeeperLogin bool            // the controllers will need a ZooKeeper login
+	hasSecuredLink      bool            // the nodes need logins or certificates to connect to each other
+	unchecked           []string        // settings that could not be compared, and why
 }
 
 // Check predicts the outcome of a migration from snapshot f, which must include all znodes. The
@@ -72,52 +72,52 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 		f = f.With(also.controllersListener())
 	}
 	s := state.ClusterOf(f)
-	c := &checker{f: f, s: s, v: s.View(), audit: rules.OfCluster(s),
-		deleting: map[string]bool{}, orphans: map[string]bool{}, brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}
-	c.begun = c.takenOver()
+	c := &checker{snapshot: f, cluster: s, view: s.View(), audit: rules.OfCluster(s),
+		deleting: map[string]bool{}, orphans: map[string]bool{}, registered: map[int32]bool{}, takenIDs: map[int32]bool{}, addedOnce: map[string]bool{}}
+	c.begun = c.hasMigrationBegun()
 	c.dualWrite = c.begun && s.Config().DualWrite
 	for t := range s.Topics() {
 		c.deleting[t.Name] = t.Deleting
 	}
-	c.sharedRules()
-	c.controller()
-	c.registrations()
-	c.topics(also.TopicIDs)
-	c.znodes()
+	c.addAuditFindings()
+	c.checkTakeover()
+	c.checkRegistrations()
+	c.checkTopics(also.TopicIDs)
+	c.checkOtherZnodes()
 	for _, name := range also.Identities {
-		c.once("secured-znodes", name)
+		c.addOnce("secured-znodes", name)
 	}
 	if c.dualWrite { // the znodes have been copied, so nothing in them is in the way
-		c.list = nil
+		c.findings = nil
 	}
 	c.processes(also.overridden())
 	if _, given := also.Overrides.Lookup(config.Protocol); given && !slices.ContainsFunc(also.Processes, func(p Process) bool { return p.isZooKeeperBroker() }) {
 		c.protocol(&Process{Name: "--override", Settings: also.Overrides.Texts()})
 	}
-	c.keepControllers()
-	r := &Report{Begun: c.begun, DualWrite: c.dualWrite, Findings: c.list, Controllers: c.freeIDs(), NotChecked: c.unchecked}
-	if r.untried = c.untried(); r.untried != "" {
-		r.NotChecked = append(r.NotChecked, r.untried)
+	c.warnBeforeElections()
+	r := &Report{Begun: c.begun, DualWrite: c.dualWrite, Findings: c.findings, Controllers: c.freeIDs(), NotChecked: c.unchecked}
+	if r.uncheckedLogins = c.uncheckedLogins(); r.uncheckedLogins != "" {
+		r.NotChecked = append(r.NotChecked, r.uncheckedLogins)
 	}
 	r.hasFiles = slices.ContainsFunc(also.Processes, func(p Process) bool { return p.Secrets })
 	if r.hasFiles {
 		r.NotChecked = append(r.NotChecked, kafkasOwnCheck)
 	}
 	r.sort()
-	r.Outcome = outcome(r.Findings)
+	r.Outcome = predictOutcome(r.Findings)
 	return r
 }
 
 // kafkasOwnCheck stands for the many rules of KafkaConfig that are not repeated here.
 const kafkasOwnCheck = "whether Kafka accepts all other settings. To have Kafka check a file, run kafka-storage.sh info --config FILE"
 
-// untried is what shows only when the nodes connect, or empty.
-func (c *checker) untried() string {
+// uncheckedLogins is what shows only when the nodes connect, or empty.
+func (c *checker) uncheckedLogins() string {
 	var what []string
-	if c.secured {
+	if c.hasSecuredLink {
 		what = append(what, "the KRaft controllers and the brokers accept each other's logins and certificates")
 	}
-	if c.logsInToZooKeeper {
+	if c.needsZooKeeperLogin {
 		what = append(what, "the controllers have the brokers' ZooKeeper login")
 	}
 	if what == nil {
@@ -128,19 +128,19 @@ func (c *checker) untried() string {
 
 // add notes a finding. The result is valid until the next call.
 func (c *checker) add(kind, subject string) *Finding {
-	c.list = append(c.list, c.finding(kind, subject))
-	return &c.list[len(c.list)-1]
+	c.findings = append(c.findings, c.newFinding(kind, subject))
+	return &c.findings[len(c.findings)-1]
 }
 
-// once is add for something that several znodes show.
-func (c *checker) once(kind, subject string) {
-	if key := kind + " " + subject; !c.noted[key] {
-		c.noted[key] = true
+// addOnce is add for something that several znodes show.
+func (c *checker) addOnce(kind, subject string) {
+	if key := kind + " " + subject; !c.addedOnce[key] {
+		c.addedOnce[key] = true
 		c.add(kind, subject)
 	}
 }
 
-func (c *checker) finding(kind, subject string) Finding {
+func (c *checker) newFinding(kind, subject string) Finding {
 	r := ruleOf(kind)
 	if c.begun {
 		r = sinceTakeover[kind]
@@ -148,21 +148,21 @@ func (c *checker) finding(kind, subject string) Finding {
 	return Finding{Kind: kind, Subject: subject, Severity: r.severity, Text: r.text(subject), Then: r.then, First: r.first, stage: r.stage, rule: r}
 }
 
-// keepControllers says in the fixes that make another broker the controller that some topics have
+// warnBeforeElections says in the fixes that make another broker the controller that some topics have
 // to be mended before. Those that are being deleted don't matter.
-func (c *checker) keepControllers() {
-	if c.begun || !slices.ContainsFunc(c.list, func(f Finding) bool { return slices.Contains(emptied, f.Kind) && f.stage != backTopics }) {
+func (c *checker) warnBeforeElections() {
+	if c.begun || !slices.ContainsFunc(c.findings, func(f Finding) bool { return slices.Contains(emptied, f.Kind) && f.stage != backTopics }) {
 		return
 	}
-	for i := range c.list {
-		if f := &c.list[i]; f.First != "" && slices.Contains(elects, f.Kind) {
+	for i := range c.findings {
+		if f := &c.findings[i]; f.First != "" && slices.Contains(elects, f.Kind) {
 			f.First = onlyThen + f.First
 		}
 	}
 }
 
-// at says that the fault strikes at another stage than usual.
-func (f *Finding) at(s stage) *Finding {
+// atStage says that the fault strikes at another stage than usual.
+func (f *Finding) atStage(s stage) *Finding {
 	f.stage = s
 	return f
 }
@@ -187,8 +187,8 @@ func (r *Report) sort() {
 	})
 }
 
-// outcome is that of the fault that strikes first.
-func outcome(list []Finding) Outcome {
+// predictOutcome is that of the fault that strikes first.
+func predictOutcome(list []Finding) Outcome {
 	has := func(kind string) bool {
 		return slices.ContainsFunc(list, func(f Finding) bool { return f.Kind == kind })
 	}
@@ -219,48 +219,48 @@ func outcome(list []Finding) Outcome {
 	return GoesThrough
 }
 
-// seen is what is wrong with a znode, without its path.
-func seen(err error) string {
+// decodeProblem is what is wrong with a znode, without its path.
+func decodeProblem(err error) string {
 	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
 		return bad.Problem()
 	}
 	return err.Error()
 }
 
-// hidden tells whether it can't be known what a znode contains or whether it exists.
-func (c *checker) hidden(path string) bool {
-	if t, ok := c.s.ZnodeError(path); ok {
+// isHidden tells whether it can't be known what a znode contains or whether it exists.
+func (c *checker) isHidden(path string) bool {
+	if t, ok := c.cluster.ZnodeError(path); ok {
 		return t.Refused
 	}
-	return c.s.Lookup(path).Err != ""
+	return c.cluster.Lookup(path).Err != ""
 }
 
-// takenOver tells whether a KRaft controller has /controller, and /migration may be there. Then a
+// hasMigrationBegun tells whether a KRaft controller has /controller, and /migration may be there. Then a
 // migration is running or finished, or somebody gave it up and has not cleaned up.
-func (c *checker) takenOver() bool {
-	_, byKRaft := c.s.KRaftController()
-	see := c.s.Lookup(model.MigrationPath)
+func (c *checker) hasMigrationBegun() bool {
+	_, byKRaft := c.cluster.KRaftController()
+	see := c.cluster.Lookup(model.MigrationPath)
 	return byKRaft && (see.Exists || see.Err != "")
 }
 
-// controller checks what the new controllers need to take over.
-func (c *checker) controller() {
-	if z, ok := c.s.Znode(model.MigrationPath); ok && z.Err == "" {
+// checkTakeover checks what the new controllers need to take over.
+func (c *checker) checkTakeover() {
+	if z, ok := c.cluster.Znode(model.MigrationPath); ok && z.Err == "" {
 		m, err := model.DecodeMigration(z.Path, z.Data)
 		switch {
 		case z.Data == nil:
 			c.add("migration-znode-empty", z.Path)
 		case err != nil:
-			c.add("migration-znode-unreadable", z.Path).because(seen(err))
+			c.add("migration-znode-unreadable", z.Path).because(decodeProblem(err))
 		case rules.SkipsCopy(&m):
 			f := c.add("stale-migration-znode", z.Path).because(fmt.Sprintf("it says that metadata up to offset %d was copied", m.KRaftMetadataOffset))
 			if !c.keepsTopics() {
-				f.at(harmless)
+				f.atStage(harmless)
 			}
 		}
 	}
-	c.controllerZnodes()
-	if z, _ := c.s.Znode(model.ClusterIDPath); !c.hidden(model.ClusterIDPath) {
+	c.checkControllerZnodes()
+	if z, _ := c.cluster.Znode(model.ClusterIDPath); !c.isHidden(model.ClusterIDPath) {
 		if _, err := model.DecodeClusterID(model.ClusterIDPath, z.Data); err != nil {
 			c.add("cluster-id-missing", model.ClusterIDPath)
 		}
@@ -269,7 +269,7 @@ func (c *checker) controller() {
 
 // keepsTopics tells whether there are topics that nobody has asked to delete.
 func (c *checker) keepsTopics() bool {
-	for t := range c.s.Topics() {
+	for t := range c.cluster.Topics() {
 		if t.Exists && !t.Deleting {
 			return true
 		}
@@ -281,14 +281,14 @@ func (c *checker) keepsTopics() bool {
 // reserved.broker.max.id is set.
 const maxStaticID = 1000
 
-// registrations checks /brokers/ids.
-func (c *checker) registrations() {
-	for _, z := range c.s.Children(model.BrokerIDsPath) {
+// checkRegistrations checks /brokers/ids.
+func (c *checker) checkRegistrations() {
+	for _, z := range c.cluster.Children(model.BrokerIDsPath) {
 		id, ok := model.ParseID(model.ChildName(z.Path))
 		if !ok {
 			continue
 		}
-		c.brokers[id], c.taken[id] = true, true
+		c.registered[id], c.takenIDs[id] = true, true
 		subject := strconv.Itoa(int(id))
 		if id > maxStaticID {
 			c.add("generated-broker-id", subject)
@@ -296,20 +296,20 @@ func (c *checker) registrations() {
 		if z.Err != "" {
 			continue
 		}
-		if names := listeners(&z); len(names) == 0 {
+		if names := registeredListeners(&z); len(names) == 0 {
 			c.add("broker-znode-unreadable", subject)
-		} else if want := strings.ToUpper(c.s.Config().Listener()); !slices.Contains(names, want) {
+		} else if want := strings.ToUpper(c.cluster.Config().Listener()); !slices.Contains(names, want) {
 			c.add("broker-lacks-inter-broker-listener", subject).because("it has " + strings.Join(names, ", ") + ", but not " + want)
 		}
 	}
-	if len(c.brokers) == 0 && !c.hidden(model.BrokerIDsPath) {
+	if len(c.registered) == 0 && !c.isHidden(model.BrokerIDsPath) {
 		c.add("no-broker-registered", model.BrokerIDsPath)
 	}
 }
 
-// listeners are the names of a broker's listeners. The migration itself doesn't read them, so
+// registeredListeners are the names of a broker's listeners. The migration itself doesn't read them, so
 // faults in the rest of the registration don't matter.
-func listeners(z *model.Znode) []string {
+func registeredListeners(z *model.Znode) []string {
 	var names []string
 	if reg, err := model.DecodeBroker(z.Path, z.Data); err == nil {
 		for _, e := range reg.Endpoints {
@@ -333,7 +333,7 @@ func listeners(z *model.Znode) []string {
 func (c *checker) freeIDs() []int32 {
 	var out []int32
 	for id := int32(3000); len(out) < 3; id++ {
-		if !c.taken[id] {
+		if !c.takenIDs[id] {
 			out = append(out, id)
 		}
 	}

@@ -34,7 +34,7 @@ var spelledDefaults = map[string]string{
 
 // sameBroker compares a broker's file for KRaft mode with that for ZooKeeper mode, whole.
 func (c *checker) sameBroker(p *Process, list []Process) {
-	if id := p.id(); id >= 0 && !c.isBroker(id) && len(c.v.Assigned()) > 0 {
+	if id := p.id(); id >= 0 && !c.isBroker(id) && len(c.view.Assigned()) > 0 {
 		f := c.add("broker-files-differ", p.Name).because(fmt.Sprintf("node.id is %d, and the cluster has no such broker", id))
 		f.Setting, f.Then, f.First = "node.id", "A broker does not start on its logs with another id.", "Keep the broker's id, unless this is a new broker."
 	}

@@ -146,18 +146,18 @@ func (c *checker) authorizer(p *Process, today []*Process, all []Process) {
 	}
 	switch class := p.authorizer(); {
 	case class == "" && enforced:
-		f := c.add("authorizer-missing", p.Name).set(authorizerSetting, fitting)
+		f := c.add("authorizer-missing", p.Name).fixBySetting(authorizerSetting, fitting)
 		f.Then = "Every user may read and write every topic through it."
 		if p.isController() {
 			f.Then = "Once it is active, every user may create, change and delete every topic and every setting."
 		}
 	case p.isZooKeeperBroker() && class == standardAuthorizer:
-		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting).at(preparation)
+		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting).atStage(preparation)
 	case isMisspelled(class):
-		c.refused(p, authorizerSetting, "Kafka has no class %s", class).set(authorizerSetting, fitting)
+		c.refused(p, authorizerSetting, "Kafka has no class %s", class).fixBySetting(authorizerSetting, fitting)
 	case p.isZooKeeperBroker():
 	case slices.Contains(zooKeeperAuthorizers, class):
-		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting)
+		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting)
 	case class != "" && !enforced && len(today) > 0:
 		c.differs(carriedNamed(authorizerSetting), p, class, "")
 	case class != "" && class != standardAuthorizer && !slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() == class }):
@@ -177,7 +177,7 @@ func (c *checker) ownSuperUsers(p *Process, today []*Process) {
 	f := c.add("super-users-missing", p.Name)
 	f.Setting = superUsersSetting
 	if values, _ := valuesOf(carriedNamed(superUsersSetting), today); len(values) > 0 && values[0] != "" {
-		f.set(superUsersSetting, values[0])
+		f.fixBySetting(superUsersSetting, values[0])
 	}
 }
 
@@ -212,9 +212,9 @@ func (c *checker) compare(s *carried, p *Process, today []*Process) {
 	case s.name == superUsersSetting:
 		c.superUsers(p, principals(value), principals(values[0]))
 	case s.name == allowEveryoneSetting && value == "true":
-		c.add("acl-default-opened", p.Name).set(s.name, values[0])
+		c.add("acl-default-opened", p.Name).fixBySetting(s.name, values[0])
 	case s.name == config.SetACL && value != "true":
-		c.add("znodes-left-open", p.Name).set(s.name, "true")
+		c.add("znodes-left-open", p.Name).fixBySetting(s.name, "true")
 	default:
 		c.differs(s, p, value, values[0])
 	}
@@ -233,7 +233,7 @@ func (c *checker) notComparable(s *carried, broker *Process) {
 
 // reported tells whether there is a finding about this setting of a process already.
 func (c *checker) reported(p *Process, setting string) bool {
-	return slices.ContainsFunc(c.list, func(f Finding) bool { return f.Subject == p.Name && f.Setting == setting })
+	return slices.ContainsFunc(c.findings, func(f Finding) bool { return f.Subject == p.Name && f.Setting == setting })
 }
 
 // isSetForCluster tells whether ZooKeeper has a value for all brokers. That is copied, and wins over every file.
@@ -241,8 +241,8 @@ func (c *checker) isSetForCluster(name string) bool {
 	if name != config.MinISR && name != "unclean.leader.election.enable" { // the others cannot be set there
 		return false
 	}
-	z, _ := c.s.Znode(model.ConfigBrokersPath + "/" + model.DefaultEntity)
-	defaults, _ := settings(z.Path, z.Data, z.Err == "" && z.Data != nil) // unparsableSettings reports the error
+	z, _ := c.cluster.Znode(model.ConfigBrokersPath + "/" + model.DefaultEntity)
+	defaults, _ := decodeConfig(z.Path, z.Data, z.Err == "" && z.Data != nil) // addUnparsableConfig reports the error
 	return defaults[name] != ""
 }
 
@@ -278,12 +278,12 @@ func (c *checker) superUsers(p *Process, has, today []string) {
 	both := strings.Join(slices.Concat(has, missing), ";")
 	switch {
 	case len(missing) > 0 && len(missing) == len(today):
-		f := c.add("super-users-missing", p.Name).set(superUsersSetting, both)
+		f := c.add("super-users-missing", p.Name).fixBySetting(superUsersSetting, both)
 		if !p.isController() {
-			f.at(restarts)
+			f.atStage(restarts)
 		}
 	case len(missing) > 0:
-		f := c.add("setting-differs", p.Name).because(superUsersSetting+" lacks "+strings.Join(missing, ", ")).set(superUsersSetting, both)
+		f := c.add("setting-differs", p.Name).because(superUsersSetting+" lacks "+strings.Join(missing, ", ")).fixBySetting(superUsersSetting, both)
 		f.Then = "It controls " + carriedNamed(superUsersSetting).effect + "."
 	}
 	if len(more) > 0 {
@@ -326,8 +326,8 @@ func (c *checker) controllersNeed(today []*Process) {
 	}
 }
 
-// set makes it the fix to give a setting this value.
-func (f *Finding) set(name, value string) *Finding {
+// fixBySetting makes it the fix to give a setting this value.
+func (f *Finding) fixBySetting(name, value string) *Finding {
 	f.Setting, f.First = name, "Set "+name+"="+value
 	return f
 }

@@ -11,40 +11,40 @@ import (
 	"kstate/model"
 )
 
-// config checks the settings of an entity.
-func (c *checker) config(ref model.ZnodeRef, path string, data []byte, readable bool) {
+// checkConfig checks the settings of an entity.
+func (c *checker) checkConfig(ref model.ZnodeRef, path string, data []byte, readable bool) {
 	switch ref.Entity {
-	case model.ConfigTypeTopics: // they only have to be readable: see unparsableSettings
+	case model.ConfigTypeTopics: // they only have to be readable: see addUnparsableConfig
 	case model.ConfigTypeBrokers:
-		c.brokerConfig(ref.Name, path, data, readable)
+		c.checkBrokerConfig(ref.Name, path, data, readable)
 	default:
-		c.quotas(ref, path, data, readable)
+		c.checkQuotas(ref, path, data, readable)
 	}
 }
 
-// settings decodes the settings of an entity. There are none if they may not be read.
-func settings(path string, data []byte, readable bool) (map[string]string, error) {
+// decodeConfig decodes the settings of an entity. There are none if they may not be read.
+func decodeConfig(path string, data []byte, readable bool) (map[string]string, error) {
 	if !readable {
 		return nil, nil
 	}
 	return model.DecodeConfig(path, data)
 }
 
-// passwords are the ends of the names of settings that Kafka encrypts in ZooKeeper.
+// passwordSuffixes are the ends of the names of settings that Kafka encrypts in ZooKeeper.
 // Kafka: DynamicBrokerConfig.isPasswordConfig.
-var passwords = []string{"ssl.keystore.password", "ssl.key.password", "ssl.truststore.password", "ssl.keystore.key",
+var passwordSuffixes = []string{"ssl.keystore.password", "ssl.key.password", "ssl.truststore.password", "ssl.keystore.key",
 	"ssl.keystore.certificate.chain", "ssl.truststore.certificates", "sasl.jaas.config"}
 
-func (c *checker) brokerConfig(name, path string, data []byte, readable bool) {
+func (c *checker) checkBrokerConfig(name, path string, data []byte, readable bool) {
 	if id, ok := model.ParseID(name); ok {
-		c.taken[id] = true
+		c.takenIDs[id] = true
 	} else if name != model.DefaultEntity {
 		c.add("broker-config-name-invalid", path)
 	}
 	secret := false
-	config, _ := settings(path, data, readable) // unparsableSettings reports the error
+	config, _ := decodeConfig(path, data, readable) // addUnparsableConfig reports the error
 	for key := range config {
-		secret = secret || slices.ContainsFunc(passwords, func(end string) bool { return strings.HasSuffix(key, end) })
+		secret = secret || slices.ContainsFunc(passwordSuffixes, func(end string) bool { return strings.HasSuffix(key, end) })
 	}
 	if secret {
 		c.add("encoded-secret", path)
@@ -58,37 +58,37 @@ func (c *checker) brokerConfig(name, path string, data []byte, readable bool) {
 type quotaType int
 
 const (
-	double quotaType = iota + 1
-	long
-	integer
+	doubleQuota quotaType = iota + 1
+	longQuota
+	intQuota
 )
 
 var (
-	userQuotas = map[string]quotaType{"producer_byte_rate": long, "consumer_byte_rate": long, "request_percentage": double, "controller_mutation_rate": double}
-	ipQuotas   = map[string]quotaType{"connection_creation_rate": integer}
+	userQuotas = map[string]quotaType{"producer_byte_rate": longQuota, "consumer_byte_rate": longQuota, "request_percentage": doubleQuota, "controller_mutation_rate": doubleQuota}
+	ipQuotas   = map[string]quotaType{"connection_creation_rate": intQuota}
 )
 
-// quotas checks the settings of a user, a client, a client of a user, or an address.
-func (c *checker) quotas(ref model.ZnodeRef, path string, data []byte, readable bool) {
+// checkQuotas checks the settings of a user, a client, a client of a user, or an address.
+func (c *checker) checkQuotas(ref model.ZnodeRef, path string, data []byte, readable bool) {
 	names := strings.Split(ref.Name, "/")
 	pair := len(names) == 3 && names[1] == model.ConfigTypeClients
 	if len(names) > 1 && !pair {
 		return // a parent, or nothing that Kafka reads
 	}
 	name := names[len(names)-1]
-	if badEncoding(name) {
+	if hasInvalidEscape(name) {
 		c.add("name-not-encoded", path)
 	} else if strings.Contains(name, "+") {
-		c.add("name-not-encoded", path).at(harmless)
+		c.add("name-not-encoded", path).atStage(harmless)
 	}
 	known := userQuotas
 	if ref.Entity == model.ConfigTypeIPs {
 		known = ipQuotas
 	}
 	found := map[string][]string{} // names of settings by kind of finding
-	config, err := settings(path, data, readable)
+	config, err := decodeConfig(path, data, readable)
 	if err != nil { // audit does not look at quotas
-		c.add("config-value-not-a-string", path).at(copyRest).because(seen(err))
+		c.add("config-value-not-a-string", path).atStage(copyRest).because(decodeProblem(err))
 	}
 	for _, key := range slices.Sorted(maps.Keys(config)) {
 		if kind := quotaFault(known, key, config[key], !pair); kind != "" {
@@ -108,27 +108,27 @@ func quotaFault(known map[string]quotaType, key, value string, scram bool) strin
 		}
 		return ""
 	}
-	n, ok := javaDouble(value)
+	n, ok := parseJavaDouble(value)
 	switch {
 	case !ok:
 		return "quota-not-a-number"
 	case known[key] == 0:
 		return "unknown-quota-key"
-	case !fits(n, known[key]):
+	case !canWriteBack(n, known[key]):
 		return "quota-refused"
 	}
 	return ""
 }
 
-// fits tells whether Kafka can write a quota back. It cuts off the fraction, after adding a
+// canWriteBack tells whether Kafka can write a quota back. It cuts off the fraction, after adding a
 // little to allow for rounding errors, so that it even refuses whole negative numbers.
 // Kafka: ZkConfigMigrationClient.writeClientQuotas.
-func fits(n float64, t quotaType) bool {
+func canWriteBack(n float64, t quotaType) bool {
 	most := float64(math.MaxInt64)
 	switch t {
-	case double:
+	case doubleQuota:
 		return true
-	case integer:
+	case intQuota:
 		most = math.MaxInt32
 	}
 	const epsilon = 1e-6
@@ -138,9 +138,9 @@ func fits(n float64, t quotaType) bool {
 
 var javaNumber = regexp.MustCompile(`^[+-]?(NaN|Infinity|(([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?|0[xX]([0-9a-fA-F]+\.?[0-9a-fA-F]*|\.[0-9a-fA-F]+)[pP][+-]?[0-9]+)[fFdD]?)$`)
 
-// javaDouble reads a number like Java's Double.parseDouble: spaces around it and a type at its
+// parseJavaDouble reads a number like Java's Double.parseDouble: spaces around it and a type at its
 // end are allowed, and what is too large is infinite.
-func javaDouble(s string) (float64, bool) {
+func parseJavaDouble(s string) (float64, bool) {
 	s = strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
 	if !javaNumber.MatchString(s) {
 		return 0, false
@@ -152,8 +152,8 @@ func javaDouble(s string) (float64, bool) {
 	return n, true
 }
 
-// badEncoding tells whether a % is not followed by two hexadecimal digits.
-func badEncoding(name string) bool {
+// hasInvalidEscape tells whether a % is not followed by two hexadecimal digits.
+func hasInvalidEscape(name string) bool {
 	for {
 		_, after, ok := strings.Cut(name, "%")
 		if !ok {

@@ -52,7 +52,7 @@ func (c *checker) link(l link) {
 	if protocol == "" || protocol != l.from.effectiveProtocol(l.listener) { // see protocolMap and sameProtocols
 		return
 	}
-	c.secured = c.secured || protocol != "PLAINTEXT"
+	c.hasSecuredLink = c.hasSecuredLink || protocol != "PLAINTEXT"
 	if l.from.partial || l.to.partial {
 		return
 	}
@@ -76,7 +76,7 @@ func (c *checker) link(l link) {
 			setting = "listener.name." + strings.ToLower(l.listener) + "." + setting
 		}
 		c.broken(l, l.to, setting, "it asks for no certificate on "+l.listener+", so every node is "+anonymous+", who is not a super user").
-			set(setting, "required")
+			fixBySetting(setting, "required")
 	case user == anonymous && protocol == "SSL":
 		c.lacksKeyStore(l, l.from)
 	default:
@@ -90,12 +90,12 @@ func (c *checker) link(l link) {
 
 // broken notes a link that fails because of a setting of one end. Several links may show the same slip.
 func (c *checker) broken(l link, p *Process, setting, why string) *Finding {
-	if slices.ContainsFunc(c.list, func(f Finding) bool {
+	if slices.ContainsFunc(c.findings, func(f Finding) bool {
 		return f.Subject == p.Name && f.Setting == setting && f.Severity == Error && (f.Kind != "nodes-cannot-talk" || f.stage == l.stage())
 	}) {
 		return &Finding{}
 	}
-	f := c.add("nodes-cannot-talk", p.Name).because(why).at(l.stage())
+	f := c.add("nodes-cannot-talk", p.Name).because(why).atStage(l.stage())
 	f.Setting = setting
 	if !l.to.isController() {
 		f.Then = "The new controller will take over, but the brokers will never hear from it. Once one of them stops, its partitions " +
@@ -193,7 +193,7 @@ func (c *checker) login(l link) bool {
 	switch {
 	case chosen == "GSSAPI" && options != nil && !hasService: // Kafka: KerberosLogin.getServiceName
 		f := c.broken(l, l.from, serviceSetting, "it has no "+serviceSetting+" for "+l.listener)
-		f.set(serviceSetting, cmp.Or(l.setting(l.to, serviceSetting), "kafka"))
+		f.fixBySetting(serviceSetting, cmp.Or(l.setting(l.to, serviceSetting), "kafka"))
 	case strings.HasPrefix(chosen, "SCRAM") && l.from.isController() && l.to.isController() && !hasOwnStore:
 		f := c.broken(l, l.from, setting, setting+" is "+chosen+", and a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)")
 		f.First = "Use PLAIN, GSSAPI or certificates on " + l.listener + "."
@@ -264,7 +264,7 @@ func (c *checker) accepts(l link, user string) bool {
 func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 	var rules []security.Rule
 	for _, name := range []string{security.ClusterName, "*"} {
-		z := c.f.Znodes.Znode(model.ACLTypePath(model.LiteralPattern, "CLUSTER") + "/" + name)
+		z := c.snapshot.Znodes.Znode(model.ACLTypePath(model.LiteralPattern, "CLUSTER") + "/" + name)
 		if z.Err != "" { // see no-permission
 			return true
 		}

@@ -132,7 +132,7 @@ func TestAnImageMayAddTheKeyStore(t *testing.T) {
 	const tls = protocolMapSetting + "=PLAINTEXT:SSL,CONTROLLER:SSL"
 	controller := fileOf("C", with(controllerFile, tls))
 	controller.partial = true
-	if r := compared(t, false, []Process{fileOf("B", with(hybridFile, tls)), controller}); r.Outcome != GoesThrough || r.untried == "" {
+	if r := compared(t, false, []Process{fileOf("B", with(hybridFile, tls)), controller}); r.Outcome != GoesThrough || r.uncheckedLogins == "" {
 		t.Error(reportText(t, r))
 	}
 }

@@ -105,7 +105,7 @@ func (c *checker) protocolBefore(p *Process, listener string, today []*Process) 
 			return b.effectiveProtocol(listener), b.Name
 		}
 	}
-	if registered := c.v.Broker(p.id()); registered != nil {
+	if registered := c.view.Broker(p.id()); registered != nil {
 		for _, e := range registered.Endpoints {
 			if e.Listener == listener {
 				return e.Protocol, "its registration in ZooKeeper"

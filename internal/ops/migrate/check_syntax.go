@@ -107,14 +107,14 @@ func (c *checker) refused(p *Process, setting, format string, args ...any) *Find
 	f := c.add("migration-settings-wrong", p.Name).because(why)
 	f.Setting = setting
 	if p.isKRaftBroker() {
-		f.at(restarts)
+		f.atStage(restarts)
 	}
 	return f
 }
 
 // parses reads a file as Kafka will. If that fails, comparing it with others would only add effects of the slip.
 func (c *checker) parses(p *Process) bool {
-	before := len(c.list)
+	before := len(c.findings)
 	for _, x := range p.forgiven {
 		var f *Finding
 		if x.Line == 0 {
@@ -125,7 +125,7 @@ func (c *checker) parses(p *Process) bool {
 		f.Then, f.First = "Kafka misses the setting, or does not start.", "Save the file as plain ASCII or UTF-8, with ordinary spaces and without a byte order mark."
 	}
 	if role := p.missingRole(); role != "" {
-		c.refused(p, rolesSetting, "missing: %s, in what seems to be the file of a KRaft %s", rolesSetting, role).set(rolesSetting, role)
+		c.refused(p, rolesSetting, "missing: %s, in what seems to be the file of a KRaft %s", rolesSetting, role).fixBySetting(rolesSetting, role)
 	}
 	for i := range nodeSettings {
 		s := &nodeSettings[i]
@@ -142,7 +142,7 @@ func (c *checker) parses(p *Process) bool {
 			c.refused(p, name, "%s does not parse: %v", name, err)
 		}
 	}
-	return len(c.list) == before
+	return len(c.findings) == before
 }
 
 // missingRole is the role that a file without one is meant for, or empty if it seems to be for ZooKeeper mode.
@@ -196,7 +196,7 @@ func (c *checker) ids(p *Process) {
 	case id < 0 && p.usesQuorum():
 		c.refused(p, name, "%s is %d, and a migration needs a fixed id", name, id).First = "Set " + name + " to the id that the node has now, or is to have."
 	case generates && id > reserved(p):
-		c.refused(p, name, "%s is above reserved.broker.max.id", name).set("broker.id.generation.enable", "false")
+		c.refused(p, name, "%s is above reserved.broker.max.id", name).fixBySetting("broker.id.generation.enable", "false")
 	case p.isController() && len(voters) > 0 && !slices.Contains(voters, int32(id)):
 		c.refused(p, name, "its %s is %d, and %s lists only %s", name, id, votersSetting, model.JoinIDs(voters))
 	case p.isKRaftBroker() && slices.Contains(voters, int32(id)):

@@ -9,34 +9,34 @@ import (
 	"kstate/model"
 )
 
-// topics checks the topics and their partitions. known are the ids that the brokers use.
-func (c *checker) topics(known map[string]model.Uuid) {
+// checkTopics checks the topics and their partitions. known are the ids that the brokers use.
+func (c *checker) checkTopics(known map[string]model.Uuid) {
 	used := map[int32]bool{} // brokers with replicas that count
-	moving := c.subjects(rules.ReassignmentInProgress, rules.ReassignmentTargetMissing, rules.ReassignmentCompleteInISR)
-	faults := stateFaults{unparsable: c.subjects(rules.StateZnodeUnparsable), noReplicas: c.subjects(rules.AssignmentEmpty)}
-	for t := range c.v.Topics() {
+	moving := c.auditSubjects(rules.ReassignmentInProgress, rules.ReassignmentTargetMissing, rules.ReassignmentCompleteInISR)
+	faults := stateFaults{unparsable: c.auditSubjects(rules.StateZnodeUnparsable), noReplicas: c.auditSubjects(rules.AssignmentEmpty)}
+	for t := range c.view.Topics() {
 		if t.Unreadable != "" {
 			continue
 		}
 		if id := known[t.Name]; !c.deleting[t.Name] && !id.IsZero() && !t.ID.IsZero() && id != t.ID {
 			c.add("topic-id-differs", t.Name).because(id.String() + " on the brokers, " + t.ID.String() + " in ZooKeeper")
 		}
-		c.partitions(t, faults, moving, used)
+		c.checkPartitions(t, faults, moving, used)
 	}
 	for id := range used {
-		c.taken[id] = true
+		c.takenIDs[id] = true
 	}
-	c.deletions()
-	c.missingBrokers(used)
-	c.missingIDs(known)
-	c.duplicateIDs()
+	c.checkDeletions()
+	c.checkMissingBrokers(used)
+	c.checkMissingTopicIDs(known)
+	c.checkDuplicateTopicIDs()
 }
 
-// deletions checks the requests to delete topics. What blocks one now does not matter: the migration
+// checkDeletions checks the requests to delete topics. What blocks one now does not matter: the migration
 // leaves the topic behind.
-func (c *checker) deletions() {
-	disabled, pending := c.subjects(rules.DeletionDisabled), c.subjects(rules.DeletionBlocked, rules.DeletionNotBlocked)
-	for t := range c.s.Topics() {
+func (c *checker) checkDeletions() {
+	disabled, pending := c.auditSubjects(rules.DeletionDisabled), c.auditSubjects(rules.DeletionBlocked, rules.DeletionNotBlocked)
+	for t := range c.cluster.Topics() {
 		if t.Deleting && c.audit.MarkerHasChildren(t.Name) {
 			c.add("delete-marker-not-removable", model.DeleteTopicPath(t.Name))
 		}
@@ -49,9 +49,9 @@ func (c *checker) deletions() {
 	}
 }
 
-// missingBrokers finds the brokers that the new controllers would wait for.
-func (c *checker) missingBrokers(used map[int32]bool) {
-	if c.hidden(model.BrokerIDsPath) {
+// checkMissingBrokers finds the brokers that the new controllers would wait for.
+func (c *checker) checkMissingBrokers(used map[int32]bool) {
+	if c.isHidden(model.BrokerIDsPath) {
 		return
 	}
 	for _, id := range c.audit.Unregistered() {
@@ -61,11 +61,11 @@ func (c *checker) missingBrokers(used map[int32]bool) {
 	}
 }
 
-// missingIDs reports every topic without an id, also in a cluster that never had any.
-func (c *checker) missingIDs(known map[string]model.Uuid) {
+// checkMissingTopicIDs reports every topic without an id, also in a cluster that never had any.
+func (c *checker) checkMissingTopicIDs(known map[string]model.Uuid) {
 	names, _ := c.audit.TopicsWithoutID()
 	for _, name := range names {
-		f := c.add("topic-without-id", name).at(c.firstRead(name, preparation))
+		f := c.add("topic-without-id", name).atStage(c.firstReadStage(name, preparation))
 		if id := known[name]; !id.IsZero() {
 			f.because("the brokers use " + id.String())
 		}
@@ -83,27 +83,27 @@ func (s *sharing) add(t *model.Topic, deleting bool) {
 	}
 }
 
-// duplicateIDs judges topics that share an id. KRaft keeps one of them. Then Kafka fails to remove
+// checkDuplicateTopicIDs judges topics that share an id. KRaft keeps one of them. Then Kafka fails to remove
 // the partitions that only another one has, even if that one is to be deleted.
-func (c *checker) duplicateIDs() {
+func (c *checker) checkDuplicateTopicIDs() {
 	var twins []Finding
 	for _, found := range c.audit.FindingsOf(rules.TopicIDDuplicate) {
 		var s sharing
 		for _, name := range found.Topics {
-			s.add(c.v.Topic(name), c.deleting[name])
+			s.add(c.view.Topic(name), c.deleting[name])
 		}
 		if len(s.kept) == 0 {
 			continue
 		}
 		first, at := s.kept[0], lost
 		for _, t := range s.kept[1:] {
-			if !slices.Equal(numbers(t), numbers(first)) {
+			if !slices.Equal(partitionNumbers(t), partitionNumbers(first)) {
 				at = backRest
 			}
 		}
 		same := s.kept
 		for _, t := range s.deleted {
-			if slices.ContainsFunc(numbers(t), func(n int32) bool { return first.Partition(n) == nil }) {
+			if slices.ContainsFunc(partitionNumbers(t), func(n int32) bool { return first.Partition(n) == nil }) {
 				same, at = append(same, t), backRest
 			}
 		}
@@ -111,15 +111,15 @@ func (c *checker) duplicateIDs() {
 			continue
 		}
 		for _, t := range same {
-			f := c.finding("duplicate-topic-id", t.Name)
-			twins = append(twins, *f.at(at))
+			f := c.newFinding("duplicate-topic-id", t.Name)
+			twins = append(twins, *f.atStage(at))
 		}
 	}
 	slices.SortFunc(twins, func(a, b Finding) int { return cmp.Compare(a.Subject, b.Subject) })
-	c.list = append(c.list, twins...)
+	c.findings = append(c.findings, twins...)
 }
 
-func numbers(t *model.Topic) []int32 {
+func partitionNumbers(t *model.Topic) []int32 {
 	var out []int32
 	for n := range t.Partitions() {
 		out = append(out, n)
@@ -131,11 +131,11 @@ func numbers(t *model.Topic) []int32 {
 // the audit rules.
 type stateFaults struct{ unparsable, noReplicas map[string]bool }
 
-// partitions checks the partitions of a topic. used collects the brokers that they are on.
-func (c *checker) partitions(t *model.Topic, faults stateFaults, moving map[string]bool, used map[int32]bool) {
+// checkPartitions checks the partitions of a topic. used collects the brokers that they are on.
+func (c *checker) checkPartitions(t *model.Topic, faults stateFaults, moving map[string]bool, used map[int32]bool) {
 	for n, p := range t.Partitions() {
 		tp := model.TP(t.Name, n)
-		c.state(tp, p, faults)
+		c.checkPartitionState(tp, p, faults)
 		if c.deleting[t.Name] {
 			continue
 		}
@@ -148,20 +148,20 @@ func (c *checker) partitions(t *model.Topic, faults stateFaults, moving map[stri
 	}
 }
 
-// state checks a partition's state znode. Kafka takes text that is no JSON for no state, and
+// checkPartitionState checks a partition's state znode. Kafka takes text that is no JSON for no state, and
 // makes one up from the replicas.
-func (c *checker) state(tp model.TopicPartition, p *model.Partition, faults stateFaults) {
+func (c *checker) checkPartitionState(tp model.TopicPartition, p *model.Partition, faults stateFaults) {
 	path := model.TopicPartitionStatePath(tp)
-	if p.Leadership != nil || c.hidden(path) {
+	if p.Leadership != nil || c.isHidden(path) {
 		return
 	}
-	read, broken := c.firstRead(tp.Topic, copyTopics), faults.unparsable[tp.String()]
-	trouble, _ := c.s.ZnodeError(path)
+	read, broken := c.firstReadStage(tp.Topic, copyTopics), faults.unparsable[tp.String()]
+	trouble, _ := c.cluster.ZnodeError(path)
 	switch {
 	case broken && !trouble.NotJSON:
-		c.add("state-znode-unreadable", tp.String()).at(read)
+		c.add("state-znode-unreadable", tp.String()).atStage(read)
 	case faults.noReplicas[tp.String()]:
-		c.add("assignment-empty", tp.String()).at(read)
+		c.add("assignment-empty", tp.String()).atStage(read)
 	case c.deleting[tp.Topic]:
 	case broken:
 		c.add("partition-state-invented", tp.String())

@@ -57,18 +57,18 @@ func (c *checker) zooKeeperTLS(p *Process, today []*Process) {
 	case isOff && broker == nil:
 		return
 	case isOff: // see compare
-		i := slices.IndexFunc(c.list, func(f Finding) bool { return f.Subject == p.Name && f.Setting == zooKeeperTLSSetting })
+		i := slices.IndexFunc(c.findings, func(f Finding) bool { return f.Subject == p.Name && f.Setting == zooKeeperTLSSetting })
 		if i < 0 {
 			return
 		}
-		f = &c.list[i]
+		f = &c.findings[i]
 	case p.partial: // its image may add the rest
 		if lacks(zooKeeperSocketSetting) {
 			c.add("setting-not-known", p.Name).because(zooKeeperSocketSetting).Setting = zooKeeperSocketSetting
 		}
 		return
 	case lacks(zooKeeperSocketSetting), broker == nil && !p.has(zooKeeperSocketSetting):
-		f = c.refused(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting).set(zooKeeperSocketSetting, nettySocket)
+		f = c.refused(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting).fixBySetting(zooKeeperSocketSetting, nettySocket)
 		f.Then = "It connects to ZooKeeper without TLS, and exits."
 		return
 	case lacks("zookeeper.ssl.truststore.location"), lacks("zookeeper.ssl.keystore.location"):

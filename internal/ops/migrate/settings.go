@@ -94,10 +94,10 @@ func (c *checker) processes(list []Process) {
 			}
 		}
 		for _, id := range p.voters() {
-			if c.taken[id] && c.isBroker(id) {
-				c.once("controller-id-taken", strconv.Itoa(int(id)))
+			if c.takenIDs[id] && c.isBroker(id) {
+				c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
 			}
-			c.taken[id] = true
+			c.takenIDs[id] = true
 		}
 	}
 	if len(list) < given {
@@ -110,14 +110,14 @@ func (c *checker) processes(list []Process) {
 	c.carriedOver(list)
 	c.links(list)
 	if len(protocols) > 1 {
-		c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == "protocol-below-release" })
+		c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == "protocol-below-release" })
 		for _, v := range slices.Sorted(maps.Keys(protocols)) {
 			c.add("protocols-differ", protocols[v]).because(v)
 		}
 	}
 }
 
-func (c *checker) isBroker(id int32) bool { return c.brokers[id] || c.v.Hosts(id) > 0 }
+func (c *checker) isBroker(id int32) bool { return c.registered[id] || c.view.Hosts(id) > 0 }
 
 // protocol checks the inter-broker protocol of a broker in ZooKeeper mode.
 func (c *checker) protocol(p *Process) {
@@ -130,7 +130,7 @@ func (c *checker) protocol(p *Process) {
 	case len(directories) > 1 && version < model.IBP_3_7_IV2:
 		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.7-IV2 is needed with several log directories")
 	case version < model.IBP_3_9_IV0 && !c.begun:
-		c.once("protocol-below-release", releaseVersion(version))
+		c.addOnce("protocol-below-release", releaseVersion(version))
 	}
 }
 
@@ -196,7 +196,7 @@ func (c *checker) sameVoters(list []Process) {
 // chroot checks whether a process looks for this cluster.
 func (c *checker) chroot(p *Process) {
 	connect := strings.TrimSpace(p.Settings["zookeeper.connect"])
-	if _, chroot, _ := strings.Cut(connect, "/"); connect != "" && "/"+strings.Trim(chroot, "/ ") != max("/", c.f.Chroot) {
+	if _, chroot, _ := strings.Cut(connect, "/"); connect != "" && "/"+strings.Trim(chroot, "/ ") != max("/", c.snapshot.Chroot) {
 		c.add("controller-other-chroot", p.Name).because("its zookeeper.connect ends in /" + chroot)
 	}
 }
@@ -212,16 +212,16 @@ func reserved(p *Process) int {
 func (c *checker) kraftController(p *Process) {
 	switch {
 	case p.hasFlag():
-		c.logsInToZooKeeper = c.logsInToZooKeeper || isOn(p.Settings, config.SetACL)
+		c.needsZooKeeperLogin = c.needsZooKeeperLogin || isOn(p.Settings, config.SetACL)
 	case c.begun:
 		c.add("controller-finalizes", p.Name)
 	default:
 		c.refused(p, flagSetting, "missing: %s=true", flagSetting)
 	}
 	if id := p.id(); c.isBroker(id) {
-		c.once("controller-id-taken", strconv.Itoa(int(id)))
+		c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
 	} else {
-		c.taken[id] = true
+		c.takenIDs[id] = true
 	}
 }
 
@@ -229,12 +229,12 @@ func (c *checker) kraftController(p *Process) {
 // Kafka: ClusterControlManager.registerBroker.
 func (c *checker) controllerListener(p *Process) {
 	expected := p.interBrokerListener()
-	used := strings.ToUpper(c.s.Config().Listener())
+	used := strings.ToUpper(c.cluster.Config().Listener())
 	if expected == used { // registrations reports a broker without it
 		return
 	}
-	for _, z := range c.s.Children(model.BrokerIDsPath) {
-		if names := listeners(&z); len(names) > 0 && !slices.Contains(names, expected) {
+	for _, z := range c.cluster.Children(model.BrokerIDsPath) {
+		if names := registeredListeners(&z); len(names) > 0 && !slices.Contains(names, expected) {
 			c.add("controller-expects-other-listener", p.Name).because(fmt.Sprintf("%s. Set %s=%s", expected, config.ListenerName, used))
 			return
 		}
@@ -253,10 +253,10 @@ func (c *checker) secrets(list []Process, setting, kind string) {
 		}
 	}
 	if len(roles) == 2 && len(values) == 1 && !values[""] {
-		c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == kind })
+		c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind })
 	}
 }
 
 func (c *checker) drop(kind, subject string) {
-	c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
+	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
 }

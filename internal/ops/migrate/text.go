@@ -42,9 +42,9 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already and may have finished."))
 		p.Line(term.Plain.Of(askStatus))
 		p.Section("This is what a new migration would run into now:")
-	case r.Outcome == GoesThrough && r.untried != "":
-		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Of(" Not checked: "+r.untried+"."))
-		notChecked = without(notChecked, []string{r.untried})
+	case r.Outcome == GoesThrough && r.uncheckedLogins != "":
+		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Of(" Not checked: "+r.uncheckedLogins+"."))
+		notChecked = without(notChecked, []string{r.uncheckedLogins})
 	default:
 		p.Verdict(style, style.Of(r.outcomeText()))
 	}

@@ -52,7 +52,7 @@ func (j *judge) known(z *model.Znode, err error) bool {
 		j.hidden = z.Path
 		j.notKnown("what is in %s: permission denied", z.Path)
 	case err != nil:
-		j.notKnown("what %s means: %s", z.Path, seen(err))
+		j.notKnown("what %s means: %s", z.Path, decodeProblem(err))
 	default:
 		return true
 	}
