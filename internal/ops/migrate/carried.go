@@ -133,7 +133,7 @@ func (s *carried) valueIn(p *Process) (value string, known bool) {
 	}
 	if !set {
 		withheld := s.typ == secretValue || s.name == superUsersSetting || s.name == allowEveryoneSetting
-		return s.byKafka, p.Secrets || !withheld
+		return s.byKafka, p.FromFile || !withheld
 	}
 	return s.typ.normalize(strings.TrimSpace(text)), !placeholder.MatchString(text) || s.isRule()
 }
@@ -165,7 +165,7 @@ func (t valueType) normalize(text string) string {
 			return strconv.FormatInt(n, 10)
 		}
 	case listValue:
-		return strings.Join(listed(text), ",")
+		return strings.Join(splitList(text), ",")
 	case rulesValue:
 		return betweenRules.ReplaceAllString(text, ",$1")
 	case principalsValue:

@@ -90,16 +90,16 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 	if c.dualWrite { // the znodes have been copied, so nothing in them is in the way
 		c.findings = nil
 	}
-	c.processes(also.overridden())
+	c.checkProcesses(also.processesWithOverrides())
 	if _, given := also.Overrides.Lookup(config.Protocol); given && !slices.ContainsFunc(also.Processes, func(p Process) bool { return p.isZooKeeperBroker() }) {
-		c.protocol(&Process{Name: "--override", Settings: also.Overrides.Texts()})
+		c.checkProtocolVersion(&Process{Name: "--override", Settings: also.Overrides.Texts()})
 	}
 	c.warnBeforeElections()
 	r := &Report{Begun: c.begun, DualWrite: c.dualWrite, Findings: c.findings, Controllers: c.freeIDs(), NotChecked: c.unchecked}
 	if r.uncheckedLogins = c.uncheckedLogins(); r.uncheckedLogins != "" {
 		r.NotChecked = append(r.NotChecked, r.uncheckedLogins)
 	}
-	r.hasFiles = slices.ContainsFunc(also.Processes, func(p Process) bool { return p.Secrets })
+	r.hasFiles = slices.ContainsFunc(also.Processes, func(p Process) bool { return p.FromFile })
 	if r.hasFiles {
 		r.NotChecked = append(r.NotChecked, kafkasOwnCheck)
 	}

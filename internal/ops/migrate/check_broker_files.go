@@ -32,17 +32,17 @@ var spelledDefaults = map[string]string{
 	"sasl.enabled.mechanisms": "GSSAPI", "sasl.mechanism.inter.broker.protocol": "GSSAPI", clientAuthSetting: "none",
 }
 
-// sameBroker compares a broker's file for KRaft mode with that for ZooKeeper mode, whole.
-func (c *checker) sameBroker(p *Process, list []Process) {
+// compareBrokerFiles compares a broker's file for KRaft mode with that for ZooKeeper mode, whole.
+func (c *checker) compareBrokerFiles(p *Process, list []Process) {
 	if id := p.id(); id >= 0 && !c.isBroker(id) && len(c.view.Assigned()) > 0 {
 		f := c.add("broker-files-differ", p.Name).because(fmt.Sprintf("node.id is %d, and the cluster has no such broker", id))
 		f.Setting, f.Then, f.First = "node.id", "A broker does not start on its logs with another id.", "Keep the broker's id, unless this is a new broker."
 	}
-	isOld := func(old Process) bool { return old.Secrets && old.isZooKeeperBroker() }
+	isOld := func(old Process) bool { return old.FromFile && old.isZooKeeperBroker() }
 	i := slices.IndexFunc(list, func(old Process) bool { return isOld(old) && old.id() == p.id() })
 	same := i >= 0
 	if !same { // another broker's file still shows how long records are kept
-		c.notChecked("whether " + p.Name + " keeps the other settings of its broker. Pass the file with the same id for ZooKeeper mode too")
+		c.addNotChecked("whether " + p.Name + " keeps the other settings of its broker. Pass the file with the same id for ZooKeeper mode too")
 		if i = slices.IndexFunc(list, isOld); i < 0 {
 			return
 		}
@@ -53,7 +53,7 @@ func (c *checker) sameBroker(p *Process, list []Process) {
 	names := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after)))
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		switch {
-		case before[name] == after[name], c.reported(p, name), p.isOfControllerListener(name), old.isOfControllerListener(name):
+		case before[name] == after[name], c.hasFindingFor(p, name), p.isOfControllerListener(name), old.isOfControllerListener(name):
 			continue
 		case isRetentionTime(name) && retention(before) == retention(after):
 			continue
@@ -79,9 +79,9 @@ func (c *checker) sameBroker(p *Process, list []Process) {
 func losesRecords(name string, before, after map[string]string) bool {
 	switch name {
 	case "log.dirs":
-		return len(without(listed(before[name]), listed(after[name]))) > 0
+		return len(without(splitList(before[name]), splitList(after[name]))) > 0
 	case "log.cleanup.policy":
-		return len(without(listed(after[name]), listed(before[name]))) > 0
+		return len(without(splitList(after[name]), splitList(before[name]))) > 0
 	case "log.retention.bytes":
 		return limitOf(after[name]) < limitOf(before[name])
 	}
@@ -119,20 +119,20 @@ func (p *Process) comparable(old *Process) map[string]string {
 	for name, value := range p.Settings {
 		isCarried := slices.ContainsFunc(carriedSettings, func(s carried) bool { return s.name == name || strings.HasSuffix(name, "."+s.name) })
 		if (strings.Contains(name, ".") || name == listenersSetting) && !isCarried && !changedByMigration.MatchString(name) {
-			out[name] = strings.Join(listed(value), ",")
+			out[name] = strings.Join(splitList(value), ",")
 		}
 	}
 	maps.DeleteFunc(out, func(name, value string) bool { return value != "" && strings.EqualFold(value, spelledDefaults[name]) })
 	delete(out, config.ListenerProtocol)
 	out[config.ListenerName] = p.interBrokerListener()
 	for _, name := range []string{listenersSetting, advertisedSetting} { // KRaft has no use for a control plane listener
-		out[name] = strings.Join(slices.DeleteFunc(listed(out[name]), old.isControlPlaneEndpoint), ",")
+		out[name] = strings.Join(slices.DeleteFunc(splitList(out[name]), old.isControlPlaneEndpoint), ",")
 	}
 	if dir, set := out["log.dir"]; set && !p.has("log.dirs") {
 		out["log.dirs"] = dir
 	}
 	delete(out, "log.dir")
-	dirs := listed(out["log.dirs"])
+	dirs := splitList(out["log.dirs"])
 	for i, dir := range dirs {
 		dirs[i] = path.Clean(strings.ReplaceAll(dir, `\`, "/"))
 	}

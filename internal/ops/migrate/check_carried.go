@@ -17,8 +17,8 @@ var zooKeeperAuthorizers = []string{"kafka.security.authorizer.AclAuthorizer", "
 
 func (p *Process) authorizer() string { return strings.TrimSpace(p.Settings[authorizerSetting]) }
 
-// carriedOver checks that the KRaft nodes will enforce what the brokers enforce today.
-func (c *checker) carriedOver(list []Process) {
+// checkCarriedSettings checks that the KRaft nodes will enforce what the brokers enforce today.
+func (c *checker) checkCarriedSettings(list []Process) {
 	today := brokersOfToday(list)
 	c.sameAmongBrokers(today)
 	for i := range list {
@@ -32,10 +32,10 @@ func (c *checker) carriedOver(list []Process) {
 				c.compare(s, p, today)
 			}
 		}
-		c.zooKeeperTLS(p, today)
-		c.keptProtocols(p, today)
-		if p.isKRaftBroker() && p.Secrets {
-			c.sameBroker(p, list)
+		c.checkZooKeeperTLS(p, today)
+		c.checkProtocolsKept(p, today)
+		if p.isKRaftBroker() && p.FromFile {
+			c.compareBrokerFiles(p, list)
 		}
 		if p.authorizer() != "" && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
 			c.add("super-users-commas", p.Name).Setting = superUsersSetting
@@ -43,7 +43,7 @@ func (c *checker) carriedOver(list []Process) {
 	}
 	switch {
 	case len(today) == 0 && len(list) > 0:
-		c.notChecked("whether the KRaft nodes have the settings that the brokers enforce today. Pass a broker's current file with --properties, or --bootstrap-server")
+		c.addNotChecked("whether the KRaft nodes have the settings that the brokers enforce today. Pass a broker's current file with --properties, or --bootstrap-server")
 	case !slices.ContainsFunc(list, func(p Process) bool { return p.isController() }):
 		c.controllersNeed(today)
 	}
@@ -56,8 +56,8 @@ func (c *checker) refusedValues(p *Process) {
 		value, known := s.valueIn(p)
 		expected := s.typ.expects(value)
 		lenient := s.name == allowEveryoneSetting || s.name == superUsersSetting && !s.mattersTo(p) // only the authorizer parses these
-		if p.Secrets && known && expected != "" && !lenient {
-			c.refused(p, s.name, "%s is %q, not %s", s.name, value, expected)
+		if p.FromFile && known && expected != "" && !lenient {
+			c.addInvalidSetting(p, s.name, "%s is %q, not %s", s.name, value, expected)
 		}
 	}
 }
@@ -68,7 +68,7 @@ func brokersOfToday(list []Process) []*Process {
 	for i := range list {
 		if p := &list[i]; p.isZooKeeperBroker() {
 			old = append(old, p)
-		} else if !p.Secrets {
+		} else if !p.FromFile {
 			running = append(running, p)
 		}
 	}
@@ -154,7 +154,7 @@ func (c *checker) authorizer(p *Process, today []*Process, all []Process) {
 	case p.isZooKeeperBroker() && class == standardAuthorizer:
 		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting).atStage(preparation)
 	case isMisspelled(class):
-		c.refused(p, authorizerSetting, "Kafka has no class %s", class).fixBySetting(authorizerSetting, fitting)
+		c.addInvalidSetting(p, authorizerSetting, "Kafka has no class %s", class).fixBySetting(authorizerSetting, fitting)
 	case p.isZooKeeperBroker():
 	case slices.Contains(zooKeeperAuthorizers, class):
 		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting)
@@ -198,14 +198,14 @@ func valuesOf(s *carried, brokers []*Process) (values []string, unknown *Process
 
 // compare checks one setting of a KRaft node. If the brokers differ among themselves, each of their values is right.
 func (c *checker) compare(s *carried, p *Process, today []*Process) {
-	if c.isSetForCluster(s.name) || c.reported(p, s.name) {
+	if c.isSetForCluster(s.name) || c.hasFindingFor(p, s.name) {
 		return
 	}
 	value, known := s.valueIn(p)
 	values, unknown := valuesOf(s, today)
 	switch {
-	case !known && p.Secrets:
-		c.notChecked(s.name + " in " + p.Name + ": it has a placeholder")
+	case !known && p.FromFile:
+		c.addNotChecked(s.name + " in " + p.Name + ": it has a placeholder")
 	case !known, slices.Contains(values, value):
 	case len(values) == 0:
 		c.notComparable(s, unknown)
@@ -224,15 +224,15 @@ func (c *checker) compare(s *carried, p *Process, today []*Process) {
 func (c *checker) notComparable(s *carried, broker *Process) {
 	switch {
 	case broker == nil:
-	case broker.Secrets:
-		c.notChecked(s.name + " in " + broker.Name + ": it has a placeholder")
+	case broker.FromFile:
+		c.addNotChecked(s.name + " in " + broker.Name + ": it has a placeholder")
 	case s.typ != secretValue: // the finding on delegation tokens stands for that
-		c.notChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Pass a broker's current file with --properties")
+		c.addNotChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Pass a broker's current file with --properties")
 	}
 }
 
-// reported tells whether there is a finding about this setting of a process already.
-func (c *checker) reported(p *Process, setting string) bool {
+// hasFindingFor tells whether there is a finding about this setting of a process already.
+func (c *checker) hasFindingFor(p *Process, setting string) bool {
 	return slices.ContainsFunc(c.findings, func(f Finding) bool { return f.Subject == p.Name && f.Setting == setting })
 }
 
@@ -332,7 +332,7 @@ func (f *Finding) fixBySetting(name, value string) *Finding {
 	return f
 }
 
-func (c *checker) notChecked(what string) {
+func (c *checker) addNotChecked(what string) {
 	if !slices.Contains(c.unchecked, what) {
 		c.unchecked = append(c.unchecked, what)
 	}

@@ -37,7 +37,7 @@ func compared(t *testing.T, dualWrite bool, list []Process, changes ...string) *
 }
 
 func fileOf(name string, settings map[string]string) Process {
-	return Process{Name: name, Settings: settings, Secrets: true}
+	return Process{Name: name, Settings: settings, FromFile: true}
 }
 
 func files(broker, controller, kraftBroker map[string]string) []Process {

@@ -26,14 +26,14 @@ const (
 	unknownUser = ""
 )
 
-// links checks that the nodes can talk to each other, as far as their files show it. JAAS files are on other hosts, so
+// checkLinks checks that the nodes can talk to each other, as far as their files show it. JAAS files are on other hosts, so
 // it does not open them. A key store mostly is too, and is read only if this machine has it.
-func (c *checker) links(list []Process) {
+func (c *checker) checkLinks(list []Process) {
 	for i := range list {
 		for k := range list {
 			l := link{from: &list[i], to: &list[k]}
 			switch ofQuorum := l.from.listenerNames(controllerListenersSetting); {
-			case !l.from.Secrets || !l.to.Secrets || ofQuorum == nil:
+			case !l.from.FromFile || !l.to.FromFile || ofQuorum == nil:
 				continue
 			case l.to.isController() && (!l.from.isController() || len(l.to.voters()) != 1):
 				l.listener = ofQuorum[0]
@@ -49,7 +49,7 @@ func (c *checker) links(list []Process) {
 
 func (c *checker) link(l link) {
 	protocol := l.to.effectiveProtocol(l.listener)
-	if protocol == "" || protocol != l.from.effectiveProtocol(l.listener) { // see protocolMap and sameProtocols
+	if protocol == "" || protocol != l.from.effectiveProtocol(l.listener) { // see checkProtocolMap and checkSameProtocols
 		return
 	}
 	c.hasSecuredLink = c.hasSecuredLink || protocol != "PLAINTEXT"
@@ -168,7 +168,7 @@ func (l link) chosenMechanism() (mechanism, setting string) {
 func (c *checker) mechanism(l link) bool {
 	chosen, setting := l.chosenMechanism()
 	enabled := cmp.Or(l.setting(l.to, "sasl.enabled.mechanisms"), "GSSAPI")
-	if slices.Contains(listed(enabled), chosen) || placeholder.MatchString(chosen+enabled) {
+	if slices.Contains(splitList(enabled), chosen) || placeholder.MatchString(chosen+enabled) {
 		return true
 	}
 	f := c.broken(l, l.from, setting, setting+" is "+chosen+", and "+l.to.Name+" takes only "+enabled+" on "+l.listener)
@@ -207,7 +207,7 @@ func (c *checker) login(l link) bool {
 func (l link) kerberosUser() string {
 	principal := kerberos.ParsePrincipal(l.jaasEntry().Options["principal"])
 	rules, known := carriedNamed("sasl.kerberos.principal.to.local.rules").ofListener(l.listener, l.to)
-	namer, err := kerberos.NewShortNamer(principal.Realm, listed(rules))
+	namer, err := kerberos.NewShortNamer(principal.Realm, splitList(rules))
 	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
 		return unknownUser
 	}
@@ -286,29 +286,29 @@ func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 // controllers elect no leader, so the brokers should accept each of those.
 func (c *checker) controllersUsers(l link) {
 	users, known := carriedNamed(superUsersSetting).valueIn(l.from)
-	if !known || l.to.isController() || c.reported(l.to, superUsersSetting) {
+	if !known || l.to.isController() || c.hasFindingFor(l.to, superUsersSetting) {
 		return
 	}
 	refused := slices.DeleteFunc(principals(users), func(user string) bool { return c.accepts(l, user) })
 	if len(refused) > 0 {
-		c.drop("more-super-users", l.from.Name)
+		c.dropFinding("more-super-users", l.from.Name)
 		c.add("controller-user-refused", l.to.Name).because(strings.Join(refused, ", ")).Setting = superUsersSetting
 	}
 }
 
-// voterPorts finds a file that looks for a controller at a port on which that does not listen. The hosts may have several names.
-func (c *checker) voterPorts(list []Process) {
+// checkVoterPorts finds a file that looks for a controller at a port on which that does not listen. The hosts may have several names.
+func (c *checker) checkVoterPorts(list []Process) {
 	port := func(address string) string { return address[strings.LastIndex(address, ":")+1:] }
 	for _, controller := range list {
-		endpoints := listed(controller.Settings[listenersSetting] + "," + controller.Settings[advertisedSetting])
+		endpoints := splitList(controller.Settings[listenersSetting] + "," + controller.Settings[advertisedSetting])
 		if !controller.isController() || endpoints == nil || placeholder.MatchString(strings.Join(endpoints, ",")) {
 			continue
 		}
 		for i := range list {
 			p := &list[i]
-			for _, voter := range listed(p.Settings[votersSetting]) {
+			for _, voter := range splitList(p.Settings[votersSetting]) {
 				listens := slices.ContainsFunc(endpoints, func(e string) bool { return port(e) == port(voter) })
-				if strings.HasPrefix(voter, fmt.Sprint(controller.id(), "@")) && !listens && !c.reported(p, votersSetting) {
+				if strings.HasPrefix(voter, fmt.Sprint(controller.id(), "@")) && !listens && !c.hasFindingFor(p, votersSetting) {
 					c.add("voter-port-differs", p.Name).because(voter + ", and " + controller.Name + " has " + endpoints[0]).Setting = votersSetting
 				}
 			}

@@ -15,9 +15,9 @@ var (
 	securityProtocols = append([]string{"PLAINTEXT"}, securedProtocols...)
 )
 
-// protocolMap finds listeners without a security protocol, with which a node does not start.
+// checkProtocolMap finds listeners without a security protocol, with which a node does not start.
 // Kafka: KafkaConfig.validateValues, KafkaRaftManager.buildNetworkClient.
-func (c *checker) protocolMap(p *Process) {
+func (c *checker) checkProtocolMap(p *Process) {
 	controllers := p.listenerNames("controller.listener.names")
 	if p.isZooKeeperBroker() && len(controllers) > 0 { // it uses only the first, and falls back on its name
 		controllers = without(controllers[:1], securityProtocols)
@@ -29,9 +29,9 @@ func (c *checker) protocolMap(p *Process) {
 	switch {
 	case len(missing) == 0:
 	case slices.ContainsFunc(slices.Concat(missing, mapped), placeholder.MatchString):
-		c.notChecked("the security protocols of the listeners in " + p.Name + ": they have a placeholder")
+		c.addNotChecked("the security protocols of the listeners in " + p.Name + ": they have a placeholder")
 	default:
-		f := c.refused(p, protocolMapSetting, "%s has no entry for %s", protocolMapSetting, strings.Join(missing, ", "))
+		f := c.addInvalidSetting(p, protocolMapSetting, "%s has no entry for %s", protocolMapSetting, strings.Join(missing, ", "))
 		f.Then = "It doesn't start."
 		f.First = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
 	}
@@ -53,7 +53,7 @@ func (p *Process) mappedListeners() []string {
 
 // listenerNames reads a list whose entries are NAME, NAME:PROTOCOL or NAME://ADDRESS.
 func (p *Process) listenerNames(setting string) (names []string) {
-	for _, entry := range listed(p.Settings[setting]) {
+	for _, entry := range splitList(p.Settings[setting]) {
 		name, _, _ := strings.Cut(entry, ":")
 		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
 	}
@@ -62,7 +62,7 @@ func (p *Process) listenerNames(setting string) (names []string) {
 
 // protocolOf is the security protocol that the map of a file gives a listener; empty if it gives none that is valid.
 func (p *Process) protocolOf(listener string) string {
-	for _, entry := range listed(p.Settings[protocolMapSetting]) {
+	for _, entry := range splitList(p.Settings[protocolMapSetting]) {
 		name, protocol, _ := strings.Cut(strings.ToUpper(entry), ":")
 		if protocol = strings.TrimSpace(protocol); strings.TrimSpace(name) == listener && slices.Contains(securityProtocols, protocol) {
 			return protocol
@@ -84,10 +84,10 @@ func (p *Process) effectiveProtocol(listener string) string {
 	return ""
 }
 
-// keptProtocols compares the listeners in a broker's file with those that it has before: while it runs, or in a file
+// checkProtocolsKept compares the listeners in a broker's file with those that it has before: while it runs, or in a file
 // for ZooKeeper mode. That of another broker will do, because a listener is the same on all.
-func (c *checker) keptProtocols(p *Process, today []*Process) {
-	if !p.Secrets || p.isController() {
+func (c *checker) checkProtocolsKept(p *Process, today []*Process) {
+	if !p.FromFile || p.isController() {
 		return
 	}
 	for _, listener := range p.listenerNames(listenersSetting) {
@@ -117,12 +117,12 @@ func (c *checker) protocolBefore(p *Process, listener string, today []*Process) 
 
 // precedes reports whether a broker has these settings at an earlier step of a migration than the others.
 func (p *Process) precedes(other *Process) bool {
-	return !p.Secrets || other.isKRaft() || (other.hasFlag() && !p.hasFlag())
+	return !p.FromFile || other.isKRaft() || (other.hasFlag() && !p.hasFlag())
 }
 
-// sameProtocols checks that the files agree with a controller's on the listeners over which they talk to it, and it
+// checkSameProtocols checks that the files agree with a controller's on the listeners over which they talk to it, and it
 // to them.
-func (c *checker) sameProtocols(list []Process) {
+func (c *checker) checkSameProtocols(list []Process) {
 	first := slices.IndexFunc(list, func(p Process) bool { return p.isController() })
 	if first < 0 {
 		return
@@ -130,7 +130,7 @@ func (c *checker) sameProtocols(list []Process) {
 	controller := &list[first]
 	for i := range list {
 		p := &list[i]
-		if !p.Secrets { // it reports the default map as if it were set
+		if !p.FromFile { // it reports the default map as if it were set
 			continue
 		}
 		used := p.listenerNames("controller.listener.names")

@@ -98,8 +98,8 @@ var nodeSettings = []nodeSetting{
 	{name: clientAuthSetting, syntax: matching("required, requested or none", `required|requested|none`)},
 }
 
-// refused notes that Kafka does not start with a file. setting may be empty.
-func (c *checker) refused(p *Process, setting, format string, args ...any) *Finding {
+// addInvalidSetting notes that Kafka does not start with a file. setting may be empty.
+func (c *checker) addInvalidSetting(p *Process, setting, format string, args ...any) *Finding {
 	why := fmt.Sprintf(format, args...) + security.QuotesHint(setting, p.Settings[setting])
 	if line := p.lines[setting]; line > 0 {
 		why = fmt.Sprintf("line %d: %s", line, why)
@@ -118,19 +118,19 @@ func (c *checker) parses(p *Process) bool {
 	for _, x := range p.forgiven {
 		var f *Finding
 		if x.Line == 0 {
-			f = c.refused(p, "", "it is in %s, which Kafka cannot read", x.What)
+			f = c.addInvalidSetting(p, "", "it is in %s, which Kafka cannot read", x.What)
 		} else {
-			f = c.refused(p, "", "line %d has %s, which Kafka reads as part of the setting", x.Line, x.What)
+			f = c.addInvalidSetting(p, "", "line %d has %s, which Kafka reads as part of the setting", x.Line, x.What)
 		}
 		f.Then, f.First = "Kafka misses the setting, or does not start.", "Save the file as plain ASCII or UTF-8, with ordinary spaces and without a byte order mark."
 	}
 	if role := p.missingRole(); role != "" {
-		c.refused(p, rolesSetting, "missing: %s, in what seems to be the file of a KRaft %s", rolesSetting, role).fixBySetting(rolesSetting, role)
+		c.addInvalidSetting(p, rolesSetting, "missing: %s, in what seems to be the file of a KRaft %s", rolesSetting, role).fixBySetting(rolesSetting, role)
 	}
 	for i := range nodeSettings {
 		s := &nodeSettings[i]
 		if value, set := p.value(s.name); set && !placeholder.MatchString(value) && !s.accepts(value) {
-			c.refused(p, s.name, "%s is %q, not %s", s.name, value, s.expected)
+			c.addInvalidSetting(p, s.name, "%s is %q, not %s", s.name, value, s.expected)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Settings)) {
@@ -139,7 +139,7 @@ func (c *checker) parses(p *Process) bool {
 			continue
 		}
 		if _, err := jaas.ParseEntry(value, ""); err != nil { // its errors never quote the text
-			c.refused(p, name, "%s does not parse: %v", name, err)
+			c.addInvalidSetting(p, name, "%s does not parse: %v", name, err)
 		}
 	}
 	return len(c.findings) == before
@@ -159,8 +159,8 @@ func (p *Process) missingRole() string {
 	return ""
 }
 
-// required finds the settings that a file lacks. Those of an image or a template may be added later.
-func (c *checker) required(p *Process) {
+// checkRequiredSettings finds the settings that a file lacks. Those of an image or a template may be added later.
+func (c *checker) checkRequiredSettings(p *Process) {
 	for i := range nodeSettings {
 		s := &nodeSettings[i]
 		_, isEmpty := p.Settings[s.name]
@@ -169,13 +169,13 @@ func (c *checker) required(p *Process) {
 		case p.partial && !isEmpty:
 			c.add("setting-not-known", p.Name).because(s.name).Setting = s.name
 		default:
-			c.refused(p, s.name, "missing: %s", s.name)
+			c.addInvalidSetting(p, s.name, "missing: %s", s.name)
 		}
 	}
 }
 
-// ids checks the id of a node against its role. Kafka: KafkaConfig.validateValues.
-func (c *checker) ids(p *Process) {
+// checkNodeID checks the id of a node against its role. Kafka: KafkaConfig.validateValues.
+func (c *checker) checkNodeID(p *Process) {
 	ids := map[string]int{}
 	for _, name := range []string{"broker.id", "node.id"} {
 		value, _ := p.value(name)
@@ -192,33 +192,33 @@ func (c *checker) ids(p *Process) {
 	generates := p.isZooKeeperBroker() && !strings.EqualFold(strings.TrimSpace(p.Settings["broker.id.generation.enable"]), "false")
 	switch {
 	case len(names) == 2 && id != ids["node.id"]:
-		c.refused(p, "node.id", "node.id is %d, and broker.id is %d", ids["node.id"], id)
+		c.addInvalidSetting(p, "node.id", "node.id is %d, and broker.id is %d", ids["node.id"], id)
 	case id < 0 && p.usesQuorum():
-		c.refused(p, name, "%s is %d, and a migration needs a fixed id", name, id).First = "Set " + name + " to the id that the node has now, or is to have."
-	case generates && id > reserved(p):
-		c.refused(p, name, "%s is above reserved.broker.max.id", name).fixBySetting("broker.id.generation.enable", "false")
+		c.addInvalidSetting(p, name, "%s is %d, and a migration needs a fixed id", name, id).First = "Set " + name + " to the id that the node has now, or is to have."
+	case generates && id > reservedMaxID(p):
+		c.addInvalidSetting(p, name, "%s is above reserved.broker.max.id", name).fixBySetting("broker.id.generation.enable", "false")
 	case p.isController() && len(voters) > 0 && !slices.Contains(voters, int32(id)):
-		c.refused(p, name, "its %s is %d, and %s lists only %s", name, id, votersSetting, model.JoinIDs(voters))
+		c.addInvalidSetting(p, name, "its %s is %d, and %s lists only %s", name, id, votersSetting, model.JoinIDs(voters))
 	case p.isKRaftBroker() && slices.Contains(voters, int32(id)):
-		c.refused(p, name, "its %s is %d, which %s lists as a controller", name, id, votersSetting)
+		c.addInvalidSetting(p, name, "its %s is %d, which %s lists as a controller", name, id, votersSetting)
 	}
 }
 
-// ownListeners checks the listeners of a node against its role. Kafka: KafkaConfig.validateValues.
-func (c *checker) ownListeners(p *Process) {
+// checkListeners checks the listeners of a node against its role. Kafka: KafkaConfig.validateValues.
+func (c *checker) checkListeners(p *Process) {
 	for _, name := range []string{listenersSetting, advertisedSetting, controllerListenersSetting, config.ListenerName} {
 		if placeholder.MatchString(p.Settings[name]) {
 			return
 		}
 	}
 	if p.has(config.ListenerName) && p.has(config.ListenerProtocol) {
-		c.refused(p, config.ListenerProtocol, "it has both %s and %s", config.ListenerName, config.ListenerProtocol)
+		c.addInvalidSetting(p, config.ListenerProtocol, "it has both %s and %s", config.ListenerName, config.ListenerProtocol)
 	}
 	if p.isKRaft() && p.has(controlPlaneSetting) {
-		c.refused(p, controlPlaneSetting, "KRaft has no %s", controlPlaneSetting).First = "Remove that line."
+		c.addInvalidSetting(p, controlPlaneSetting, "KRaft has no %s", controlPlaneSetting).First = "Remove that line."
 	}
 	own := p.listenerNames(listenersSetting)
-	ofQuorum := listed(p.Settings[controllerListenersSetting])                          // Kafka compares these in the case in which they are written
+	ofQuorum := splitList(p.Settings[controllerListenersSetting])                       // Kafka compares these in the case in which they are written
 	if own == nil && p.partial || p.isController() && (own == nil || ofQuorum == nil) { // see required
 		return
 	}
@@ -232,17 +232,17 @@ func (c *checker) ownListeners(p *Process) {
 	}
 	switch between := p.interBrokerListener(); {
 	case p.isController() && len(without(ofQuorum, own)) > 0:
-		c.refused(p, controllerListenersSetting, "%s has %s, and listeners has %s", controllerListenersSetting, strings.Join(ofQuorum, ", "), strings.Join(own, ", "))
+		c.addInvalidSetting(p, controllerListenersSetting, "%s has %s, and listeners has %s", controllerListenersSetting, strings.Join(ofQuorum, ", "), strings.Join(own, ", "))
 	case p.isController() && !p.hasBrokerRole() && len(forBrokers) > 0:
-		c.refused(p, listenersSetting, "listeners has %s, and a controller may only have those in %s", strings.Join(forBrokers, ", "), controllerListenersSetting)
+		c.addInvalidSetting(p, listenersSetting, "listeners has %s, and a controller may only have those in %s", strings.Join(forBrokers, ", "), controllerListenersSetting)
 	case p.isController():
 	case p.isKRaftBroker() && len(forBrokers) < len(own):
-		c.refused(p, listenersSetting, "listeners has one of %s, to which a broker only connects", controllerListenersSetting)
+		c.addInvalidSetting(p, listenersSetting, "listeners has one of %s, to which a broker only connects", controllerListenersSetting)
 	case len(without(advertised, own)) > 0:
-		c.refused(p, advertisedSetting, "%s has %s, which listeners lacks", advertisedSetting, strings.Join(without(advertised, own), ", "))
+		c.addInvalidSetting(p, advertisedSetting, "%s has %s, which listeners lacks", advertisedSetting, strings.Join(without(advertised, own), ", "))
 	case strings.Contains(p.Settings[advertisedSetting], "//0.0.0.0:"):
-		c.refused(p, advertisedSetting, "%s has 0.0.0.0, at which nobody can reach it", advertisedSetting)
+		c.addInvalidSetting(p, advertisedSetting, "%s has 0.0.0.0, at which nobody can reach it", advertisedSetting)
 	case !slices.Contains(advertised, between) && (!p.partial || p.has(config.ListenerName)):
-		c.refused(p, config.ListenerName, "the inter-broker listener is %s, and the broker has only %s", between, strings.Join(advertised, ", "))
+		c.addInvalidSetting(p, config.ListenerName, "the inter-broker listener is %s, and the broker has only %s", between, strings.Join(advertised, ", "))
 	}
 }

@@ -16,7 +16,7 @@ const (
 // brokerWithZooKeeperTLS returns a broker that connects to ZooKeeper with TLS, a file rather than a running one; or nil.
 func brokerWithZooKeeperTLS(today []*Process) (found *Process) {
 	for _, b := range today {
-		if isOn(b.Settings, zooKeeperTLSSetting) && (found == nil || (b.Secrets && !found.Secrets)) {
+		if isOn(b.Settings, zooKeeperTLSSetting) && (found == nil || (b.FromFile && !found.FromFile)) {
 			found = b
 		}
 	}
@@ -30,7 +30,7 @@ func zooKeeperTLSLines(broker *Process) []string {
 	lines := []string{zooKeeperTLSSetting + "=true", zooKeeperSocketSetting + "=" + cmp.Or(socket, nettySocket)}
 	for _, name := range slices.Sorted(maps.Keys(broker.Settings)) {
 		value, _ := broker.value(name)
-		isUnset := value == "" && !broker.Secrets // a running broker lists every setting
+		isUnset := value == "" && !broker.FromFile // a running broker lists every setting
 		if !strings.HasPrefix(name, "zookeeper.ssl.") || name == zooKeeperTLSSetting || isUnset {
 			continue
 		}
@@ -43,9 +43,9 @@ func zooKeeperTLSLines(broker *Process) []string {
 	return lines
 }
 
-// zooKeeperTLS checks that a controller with the flag can connect to ZooKeeper with TLS. Each of these settings may
+// checkZooKeeperTLS checks that a controller with the flag can connect to ZooKeeper with TLS. Each of these settings may
 // also be a system property, so one is only missed if the brokers have it in their file, or if there is none.
-func (c *checker) zooKeeperTLS(p *Process, today []*Process) {
+func (c *checker) checkZooKeeperTLS(p *Process, today []*Process) {
 	if !p.isController() || !p.hasFlag() {
 		return
 	}
@@ -68,7 +68,7 @@ func (c *checker) zooKeeperTLS(p *Process, today []*Process) {
 		}
 		return
 	case lacks(zooKeeperSocketSetting), broker == nil && !p.has(zooKeeperSocketSetting):
-		f = c.refused(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting).fixBySetting(zooKeeperSocketSetting, nettySocket)
+		f = c.addInvalidSetting(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting).fixBySetting(zooKeeperSocketSetting, nettySocket)
 		f.Then = "It connects to ZooKeeper without TLS, and exits."
 		return
 	case lacks("zookeeper.ssl.truststore.location"), lacks("zookeeper.ssl.keystore.location"):

@@ -16,7 +16,7 @@ import (
 type Process struct {
 	Name     string // a display name, e.g. "Broker 3" or the file name
 	Settings map[string]string
-	Secrets  bool // Settings came from a file, so it includes secrets
+	FromFile bool // Settings came from a file, so it includes secrets
 
 	lines    map[string]int // each setting's line number; may be nil
 	forgiven []config.Forgiven
@@ -45,7 +45,7 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 				return nil, fmt.Errorf("%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s", name, setting, model.Printable(value), config.GiveSettings)
 			}
 		}
-		list = append(list, Process{Name: name, Settings: p.Values, Secrets: true,
+		list = append(list, Process{Name: name, Settings: p.Values, FromFile: true,
 			lines: p.Lines, forgiven: p.Forgiven, partial: p.Form != config.PropertiesFile || isTemplate(p.Values)})
 	}
 	return list, nil
@@ -112,7 +112,7 @@ func (p *Process) id() int32 {
 
 // voters are the ids in controller.quorum.voters, in order.
 func (p *Process) voters() (ids []int32) {
-	for _, voter := range listed(p.Settings[votersSetting]) {
+	for _, voter := range splitList(p.Settings[votersSetting]) {
 		text, _, _ := strings.Cut(voter, "@")
 		if id, ok := model.ParseID(text); ok {
 			ids = append(ids, id)
@@ -122,8 +122,8 @@ func (p *Process) voters() (ids []int32) {
 	return ids
 }
 
-// listed splits a list as Kafka does: empty entries don't count. Kafka: CoreUtils.parseCsvList
-func listed(value string) (out []string) {
+// splitList splits a list as Kafka does: empty entries don't count. Kafka: CoreUtils.parseCsvList
+func splitList(value string) (out []string) {
 	for entry := range strings.SplitSeq(value, ",") {
 		if entry = strings.TrimSpace(entry); entry != "" {
 			out = append(out, entry)

@@ -52,7 +52,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 func controllersOf(nodes map[int32]*Node) (all Controllers) {
 	for _, setting := range []string{votersSetting, quorumBootstrapSetting} {
 		for _, broker := range slices.Sorted(maps.Keys(nodes)) {
-			for _, entry := range listed(nodes[broker].Settings[setting]) {
+			for _, entry := range splitList(nodes[broker].Settings[setting]) {
 				c := Controller{ID: unknownID, Address: entry}
 				if text, address, ok := strings.Cut(entry, "@"); ok {
 					c.Address = address

@@ -20,8 +20,8 @@ type Inputs struct {
 	Identities []string              // who may change znodes, as scheme:id, if the snapshot doesn't say
 }
 
-// overridden are the processes with the overrides.
-func (k *Inputs) overridden() []Process {
+// processesWithOverrides are the processes with the overrides.
+func (k *Inputs) processesWithOverrides() []Process {
 	list := slices.Clone(k.Processes)
 	for i := range list {
 		if p := &list[i]; p.isZooKeeperBroker() {
@@ -67,28 +67,28 @@ func (k *Inputs) controllersListener() (b *config.Broker) {
 	return b
 }
 
-// processes checks the settings of all processes, one by one and against each other.
-func (c *checker) processes(list []Process) {
+// checkProcesses checks the settings of all processes, one by one and against each other.
+func (c *checker) checkProcesses(list []Process) {
 	protocols := map[string]string{} // name of a broker by its protocol
-	c.secrets(list, "password.encoder.secret", "encoded-secret")
-	c.secrets(list, "delegation.token.secret.key", "delegation-tokens")
+	c.dropIfSecretIsShared(list, "password.encoder.secret", "encoded-secret")
+	c.dropIfSecretIsShared(list, "delegation.token.secret.key", "delegation-tokens")
 	given := len(list)
-	list = slices.DeleteFunc(list, func(p Process) bool { return p.Secrets && !c.parses(&p) })
+	list = slices.DeleteFunc(list, func(p Process) bool { return p.FromFile && !c.parses(&p) })
 	for i := range list {
 		p := &list[i]
-		c.chroot(p)
-		if p.Secrets { // a running broker has started, and reports defaults as if they were set
-			c.required(p)
-			c.ids(p)
-			c.ownListeners(p)
-			c.protocolMap(p)
+		c.checkChroot(p)
+		if p.FromFile { // a running broker has started, and reports defaults as if they were set
+			c.checkRequiredSettings(p)
+			c.checkNodeID(p)
+			c.checkListeners(p)
+			c.checkProtocolMap(p)
 		}
-		c.earlyBrokerRole(p, list)
+		c.checkEarlyBrokerRole(p, list)
 		if p.isController() {
-			c.kraftController(p)
-			c.controllerListener(p)
+			c.checkKRaftController(p)
+			c.checkControllerListener(p)
 		} else if p.isZooKeeperBroker() {
-			c.broker(p)
+			c.checkZooKeeperBroker(p)
 			if v, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"])); err == nil {
 				protocols[v.String()] = p.Name
 			}
@@ -101,14 +101,14 @@ func (c *checker) processes(list []Process) {
 		}
 	}
 	if len(list) < given {
-		c.notChecked("how the files fit together, until Kafka can read each")
+		c.addNotChecked("how the files fit together, until Kafka can read each")
 		return
 	}
-	c.sameVoters(list)
-	c.voterPorts(list)
-	c.sameProtocols(list)
-	c.carriedOver(list)
-	c.links(list)
+	c.checkSameVoters(list)
+	c.checkVoterPorts(list)
+	c.checkSameProtocols(list)
+	c.checkCarriedSettings(list)
+	c.checkLinks(list)
 	if len(protocols) > 1 {
 		c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == "protocol-below-release" })
 		for _, v := range slices.Sorted(maps.Keys(protocols)) {
@@ -119,10 +119,10 @@ func (c *checker) processes(list []Process) {
 
 func (c *checker) isBroker(id int32) bool { return c.registered[id] || c.view.Hosts(id) > 0 }
 
-// protocol checks the inter-broker protocol of a broker in ZooKeeper mode.
-func (c *checker) protocol(p *Process) {
+// checkProtocolVersion checks the inter-broker protocol of a broker in ZooKeeper mode.
+func (c *checker) checkProtocolVersion(p *Process) {
 	version, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"]))
-	directories := listed(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
+	directories := splitList(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
 	switch {
 	case err != nil: // not set: the newest that the broker knows
 	case version < model.IBP_3_4_IV0:
@@ -143,11 +143,11 @@ func releaseVersion(v model.InterBrokerProtocol) string {
 	return v.String()
 }
 
-// broker checks a broker that still runs in ZooKeeper mode.
-func (c *checker) broker(p *Process) {
-	c.protocol(p)
-	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reserved(p) >= int(id)) {
-		c.drop("generated-broker-id", strconv.Itoa(int(id)))
+// checkZooKeeperBroker checks a broker that still runs in ZooKeeper mode.
+func (c *checker) checkZooKeeperBroker(p *Process) {
+	c.checkProtocolVersion(p)
+	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reservedMaxID(p) >= int(id)) {
+		c.dropFinding("generated-broker-id", strconv.Itoa(int(id)))
 	}
 	if class := p.authorizer(); class != "" && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class) && !isMisspelled(class) {
 		c.add("custom-authorizer", p.Name).because(class)
@@ -155,27 +155,27 @@ func (c *checker) broker(p *Process) {
 	if !p.hasFlag() {
 		c.add("no-migration-flag", p.Name)
 		if p.has(controllerListenersSetting) {
-			c.refused(p, controllerListenersSetting, "%s is set, but %s is not true", controllerListenersSetting, flagSetting)
+			c.addInvalidSetting(p, controllerListenersSetting, "%s is set, but %s is not true", controllerListenersSetting, flagSetting)
 		}
 	}
 }
 
-// earlyBrokerRole finds a KRaft broker before its time. With the flag, the file is meant for the first restart. So it is
+// checkEarlyBrokerRole finds a KRaft broker before its time. With the flag, the file is meant for the first restart. So it is
 // with zookeeper.connect, unless another one is given for that. Kafka: ClusterControlManager.registerBroker.
-func (c *checker) earlyBrokerRole(p *Process, list []Process) {
+func (c *checker) checkEarlyBrokerRole(p *Process, list []Process) {
 	switch {
 	case c.begun || !p.hasBrokerRole():
 	case p.hasFlag():
 		c.add("kraft-broker-too-early", p.Name).because("with the migration flag, it seems to be for the first restart")
-	case p.has(config.ZooKeeperConnect) && (p.isController() || !slices.ContainsFunc(list, func(old Process) bool { return old.Secrets && old.isHybridBroker() })):
+	case p.has(config.ZooKeeperConnect) && (p.isController() || !slices.ContainsFunc(list, func(old Process) bool { return old.FromFile && old.isHybridBroker() })):
 		c.add("kraft-broker-too-early", p.Name).because("with zookeeper.connect, it seems to be for the first restart")
 	default:
 		c.add("kraft-broker-for-later", p.Name)
 	}
 }
 
-// sameVoters compares all with the first that names the voters. Controllers come first.
-func (c *checker) sameVoters(list []Process) {
+// checkSameVoters compares all with the first that names the voters. Controllers come first.
+func (c *checker) checkSameVoters(list []Process) {
 	var first *Process
 	for _, controllers := range []bool{true, false} {
 		for i := range list {
@@ -193,30 +193,30 @@ func (c *checker) sameVoters(list []Process) {
 	}
 }
 
-// chroot checks whether a process looks for this cluster.
-func (c *checker) chroot(p *Process) {
+// checkChroot checks whether a process looks for this cluster.
+func (c *checker) checkChroot(p *Process) {
 	connect := strings.TrimSpace(p.Settings["zookeeper.connect"])
 	if _, chroot, _ := strings.Cut(connect, "/"); connect != "" && "/"+strings.Trim(chroot, "/ ") != max("/", c.snapshot.Chroot) {
 		c.add("controller-other-chroot", p.Name).because("its zookeeper.connect ends in /" + chroot)
 	}
 }
 
-func reserved(p *Process) int {
+func reservedMaxID(p *Process) int {
 	if n, err := strconv.Atoi(strings.TrimSpace(p.Settings["reserved.broker.max.id"])); err == nil {
 		return n
 	}
 	return maxStaticID
 }
 
-// kraftController checks a controller of the new quorum.
-func (c *checker) kraftController(p *Process) {
+// checkKRaftController checks a controller of the new quorum.
+func (c *checker) checkKRaftController(p *Process) {
 	switch {
 	case p.hasFlag():
 		c.needsZooKeeperLogin = c.needsZooKeeperLogin || isOn(p.Settings, config.SetACL)
 	case c.begun:
 		c.add("controller-finalizes", p.Name)
 	default:
-		c.refused(p, flagSetting, "missing: %s=true", flagSetting)
+		c.addInvalidSetting(p, flagSetting, "missing: %s=true", flagSetting)
 	}
 	if id := p.id(); c.isBroker(id) {
 		c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
@@ -225,9 +225,9 @@ func (c *checker) kraftController(p *Process) {
 	}
 }
 
-// controllerListener checks that each broker has the listener on which a KRaft controller wants to reach it.
+// checkControllerListener checks that each broker has the listener on which a KRaft controller wants to reach it.
 // Kafka: ClusterControlManager.registerBroker.
-func (c *checker) controllerListener(p *Process) {
+func (c *checker) checkControllerListener(p *Process) {
 	expected := p.interBrokerListener()
 	used := strings.ToUpper(c.cluster.Config().Listener())
 	if expected == used { // registrations reports a broker without it
@@ -241,13 +241,13 @@ func (c *checker) controllerListener(p *Process) {
 	}
 }
 
-// secrets drops a warning if all brokers and controllers have the same secret. It needs at least
+// dropIfSecretIsShared drops a warning if all brokers and controllers have the same secret. It needs at least
 // one of each.
-func (c *checker) secrets(list []Process, setting, kind string) {
+func (c *checker) dropIfSecretIsShared(list []Process, setting, kind string) {
 	values := map[string]bool{}
 	roles := map[bool]bool{}
 	for i := range list {
-		if list[i].Secrets {
+		if list[i].FromFile {
 			values[list[i].Settings[setting]] = true
 			roles[list[i].isController()] = true
 		}
@@ -257,6 +257,6 @@ func (c *checker) secrets(list []Process, setting, kind string) {
 	}
 }
 
-func (c *checker) drop(kind, subject string) {
+func (c *checker) dropFinding(kind, subject string) {
 	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
 }
