@@ -32,17 +32,17 @@ const (
 	secretValue                      // as it is, and never shown
 )
 
-// carried describes a setting that the operator must carry over to KRaft by hand. Brokers enforce
+// carriedSetting describes a setting that the operator must carry over to KRaft by hand. Brokers enforce
 // it in ZooKeeper mode, but KRaft nodes read it from their own config files and the migration
 // doesn't copy it.
-type carried struct {
-	name    string
-	typ     valueType
-	byKafka string // Kafka's default
-	readers readers
-	effect  string // completes the sentence "It controls ..."
+type carriedSetting struct {
+	name         string
+	typ          valueType
+	kafkaDefault string // Kafka's default
+	readers      readers
+	effect       string // completes the sentence "It controls ..."
 
-	needs string // a setting that must be set or true for this one to apply, if any
+	requires string // a setting that must be set or true for this one to apply, if any
 }
 
 // The settings that have rules of their own.
@@ -60,87 +60,87 @@ const (
 // ControllerConfigurationValidator, StandardAuthorizer.configure, QuotaFactory.instantiate,
 // DefaultAutoTopicCreationManager.creatableTopic. A controller reads min.insync.replicas only for eligible leader
 // replicas, which 3.9 does not have yet.
-var carriedSettings = []carried{
+var carriedSettings = []carriedSetting{
 	{name: authorizerSetting, readers: byBoth,
 		effect: "whether ACLs are enforced"},
-	{name: superUsersSetting, typ: principalsValue, readers: byBoth, needs: authorizerSetting,
+	{name: superUsersSetting, typ: principalsValue, readers: byBoth, requires: authorizerSetting,
 		effect: "which users bypass ACLs"},
-	{name: allowEveryoneSetting, typ: boolValue, byKafka: "false", readers: byBoth, needs: authorizerSetting,
+	{name: allowEveryoneSetting, typ: boolValue, kafkaDefault: "false", readers: byBoth, requires: authorizerSetting,
 		effect: "whether anyone can access a resource that has no ACL"},
-	{name: "principal.builder.class", byKafka: "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", readers: byBoth,
+	{name: "principal.builder.class", kafkaDefault: "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", readers: byBoth,
 		effect: "which principal a request is attributed to, including forwarded requests"},
-	{name: "ssl.principal.mapping.rules", typ: rulesValue, byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
+	{name: "ssl.principal.mapping.rules", typ: rulesValue, kafkaDefault: "DEFAULT", readers: byBoth, requires: authorizerSetting,
 		effect: "which user a certificate maps to"},
-	{name: "sasl.kerberos.principal.to.local.rules", typ: listValue, byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
+	{name: "sasl.kerberos.principal.to.local.rules", typ: listValue, kafkaDefault: "DEFAULT", readers: byBoth, requires: authorizerSetting,
 		effect: "which user a Kerberos principal maps to"},
-	{name: config.SetACL, typ: boolValue, byKafka: "false", readers: byControllers,
+	{name: config.SetACL, typ: boolValue, kafkaDefault: "false", readers: byControllers,
 		effect: "whether anyone can modify the znodes that the controller creates, including those for ACLs and SCRAM users"},
-	{name: zooKeeperTLSSetting, typ: boolValue, byKafka: "false", readers: byControllers,
+	{name: zooKeeperTLSSetting, typ: boolValue, kafkaDefault: "false", readers: byControllers,
 		effect: "whether the controller connects to ZooKeeper using TLS and the other zookeeper.ssl.* settings"},
 
-	{name: "default.replication.factor", typ: numberValue, byKafka: "1", readers: byBoth,
+	{name: "default.replication.factor", typ: numberValue, kafkaDefault: "1", readers: byBoth,
 		effect: "how many replicas a new topic gets by default"},
-	{name: "num.partitions", typ: numberValue, byKafka: "1", readers: byBoth,
+	{name: "num.partitions", typ: numberValue, kafkaDefault: "1", readers: byBoth,
 		effect: "how many partitions a new topic gets by default"},
-	{name: autoCreateSetting, typ: boolValue, byKafka: "true", readers: byKRaftBrokers,
+	{name: autoCreateSetting, typ: boolValue, kafkaDefault: "true", readers: byKRaftBrokers,
 		effect: "whether topics are created automatically on first use"},
-	{name: config.DeleteTopicEnable, typ: boolValue, byKafka: "true", readers: byControllers,
+	{name: config.DeleteTopicEnable, typ: boolValue, kafkaDefault: "true", readers: byControllers,
 		effect: "whether topics can be deleted"},
-	{name: config.MinISR, typ: numberValue, byKafka: "1", readers: byKRaftBrokers,
+	{name: config.MinISR, typ: numberValue, kafkaDefault: "1", readers: byKRaftBrokers,
 		effect: "how many replicas must be in sync to accept an acks=all write"},
 
-	{name: "unclean.leader.election.enable", typ: boolValue, byKafka: "false", readers: byControllers,
+	{name: "unclean.leader.election.enable", typ: boolValue, kafkaDefault: "false", readers: byControllers,
 		effect: "whether an out-of-sync replica can become the leader, which loses records"},
-	{name: rebalanceSetting, typ: boolValue, byKafka: "true", readers: byControllers,
+	{name: rebalanceSetting, typ: boolValue, kafkaDefault: "true", readers: byControllers,
 		effect: "whether leadership moves back to preferred replicas automatically"},
-	{name: "leader.imbalance.check.interval.seconds", typ: numberValue, byKafka: "300", readers: byControllers, needs: rebalanceSetting,
+	{name: "leader.imbalance.check.interval.seconds", typ: numberValue, kafkaDefault: "300", readers: byControllers, requires: rebalanceSetting,
 		effect: "how often leadership is moved back to preferred replicas"},
 
 	{name: "create.topic.policy.class.name", readers: byControllers,
 		effect: "which new topics are rejected"},
 	{name: "alter.config.policy.class.name", readers: byControllers,
 		effect: "which config changes are rejected"},
-	{name: "remote.log.storage.system.enable", typ: boolValue, byKafka: "false", readers: byBoth,
+	{name: "remote.log.storage.system.enable", typ: boolValue, kafkaDefault: "false", readers: byBoth,
 		effect: "whether topics may use tiered storage"},
 
 	{name: "client.quota.callback.class", readers: byBoth,
 		effect: "which quota applies to a client"},
-	{name: "controller.quota.window.num", typ: numberValue, byKafka: "11", readers: byControllers,
+	{name: "controller.quota.window.num", typ: numberValue, kafkaDefault: "11", readers: byControllers,
 		effect: "how many samples the controller mutation quota uses"},
-	{name: "controller.quota.window.size.seconds", typ: numberValue, byKafka: "1", readers: byControllers,
+	{name: "controller.quota.window.size.seconds", typ: numberValue, kafkaDefault: "1", readers: byControllers,
 		effect: "how long each sample of the controller mutation quota lasts"},
 
 	{name: tokenKeySetting, typ: secretValue, readers: byBoth,
 		effect: "whether delegation tokens can be created, and which are valid"},
-	{name: "delegation.token.max.lifetime.ms", typ: numberValue, byKafka: "604800000", readers: byControllers,
+	{name: "delegation.token.max.lifetime.ms", typ: numberValue, kafkaDefault: "604800000", readers: byControllers,
 		effect: "how long a delegation token can be renewed for"},
-	{name: "delegation.token.expiry.time.ms", typ: numberValue, byKafka: "86400000", readers: byControllers,
+	{name: "delegation.token.expiry.time.ms", typ: numberValue, kafkaDefault: "86400000", readers: byControllers,
 		effect: "how soon a delegation token must be renewed"},
-	{name: "delegation.token.expiry.check.interval.ms", typ: numberValue, byKafka: "3600000", readers: byControllers,
+	{name: "delegation.token.expiry.check.interval.ms", typ: numberValue, kafkaDefault: "3600000", readers: byControllers,
 		effect: "how often expired delegation tokens are removed"},
 }
 
-func carriedNamed(name string) *carried {
-	return &carriedSettings[slices.IndexFunc(carriedSettings, func(s carried) bool { return s.name == name })]
+func carriedNamed(name string) *carriedSetting {
+	return &carriedSettings[slices.IndexFunc(carriedSettings, func(s carriedSetting) bool { return s.name == name })]
 }
 
 // valueIn is the effective value for a process, in one spelling. It is not known if it is a placeholder, or if a
 // running broker keeps it to itself, as it does with secrets and with the settings of its authorizer.
-func (s *carried) valueIn(p *Process) (value string, known bool) {
+func (s *carriedSetting) valueIn(p *Process) (value string, known bool) {
 	text, set := p.Settings[s.name]
 	if !set && s.name == tokenKeySetting {
 		text, set = p.Settings["delegation.token.master.key"] // its name before Kafka 2.8
 	}
 	if !set {
 		withheld := s.typ == secretValue || s.name == superUsersSetting || s.name == allowEveryoneSetting
-		return s.byKafka, p.FromFile || !withheld
+		return s.kafkaDefault, p.FromFile || !withheld
 	}
 	return s.typ.normalize(strings.TrimSpace(text)), !placeholder.MatchString(text) || s.isRule()
 }
 
-// ofListener is the setting as it applies to one listener of a process: with the prefix listener.name.NAME, or else
+// valueForListener is the setting as it applies to one listener of a process: with the prefix listener.name.NAME, or else
 // without.
-func (s *carried) ofListener(listener string, p *Process) (value string, known bool) {
+func (s *carriedSetting) valueForListener(listener string, p *Process) (value string, known bool) {
 	own := *s
 	own.name = s.nameFor(listener)
 	if _, set := p.Settings[own.name]; set {
@@ -149,12 +149,12 @@ func (s *carried) ofListener(listener string, p *Process) (value string, known b
 	return s.valueIn(p)
 }
 
-func (s *carried) nameFor(listener string) string {
+func (s *carriedSetting) nameFor(listener string) string {
 	return "listener.name." + strings.ToLower(listener) + "." + s.name
 }
 
 // isRule tells that the value has regular expressions, whose $ is no placeholder.
-func (s *carried) isRule() bool { return strings.HasSuffix(s.name, ".rules") }
+func (s *carriedSetting) isRule() bool { return strings.HasSuffix(s.name, ".rules") }
 
 func (t valueType) normalize(text string) string {
 	switch t {
@@ -177,8 +177,8 @@ func (t valueType) normalize(text string) string {
 // betweenRules matches the comma before a rule, with the spaces that Kafka ignores. Kafka: SslPrincipalMapper.splitRules.
 var betweenRules = regexp.MustCompile(`\s*,\s*(RULE:|DEFAULT)`)
 
-// expects says what Kafka wants in place of a value that it refuses, or is empty. Kafka: ConfigDef.parseType.
-func (t valueType) expects(value string) string {
+// expectedInstead says what Kafka wants in place of a value that it refuses, or is empty. Kafka: ConfigDef.parseType.
+func (t valueType) expectedInstead(value string) string {
 	_, err := strconv.ParseInt(value, 10, 64)
 	switch {
 	case t == boolValue && value != "true" && value != "false":
@@ -209,17 +209,17 @@ func principals(text string) (out []string) {
 	return slices.Compact(out)
 }
 
-// mattersTo tells whether a process makes use of the setting, as far as its other settings go.
-func (s *carried) mattersTo(p *Process) bool {
-	if s.needs == "" {
+// appliesTo tells whether a process makes use of the setting, as far as its other settings go.
+func (s *carriedSetting) appliesTo(p *Process) bool {
+	if s.requires == "" {
 		return true
 	}
-	other, _ := carriedNamed(s.needs).valueIn(p)
+	other, _ := carriedNamed(s.requires).valueIn(p)
 	return other != "" && other != "false"
 }
 
 // isReadBy tells whether a KRaft node reads the setting from its file.
-func (s *carried) isReadBy(p *Process) bool {
+func (s *carriedSetting) isReadBy(p *Process) bool {
 	if p.isController() && s.readers&byControllers != 0 {
 		return p.hasFlag() || !strings.HasPrefix(s.name, "zookeeper.")
 	}
@@ -234,7 +234,7 @@ func (s *carried) isReadBy(p *Process) bool {
 }
 
 // line is the setting as a line of a file, without a secret.
-func (s *carried) line(value string) string {
+func (s *carriedSetting) line(value string) string {
 	if s.typ == secretValue && value != "" {
 		return s.name + "=(that of the brokers)"
 	}

@@ -143,20 +143,22 @@ func (c *checker) addOnce(kind, subject string) {
 func (c *checker) newFinding(kind, subject string) Finding {
 	r := ruleOf(kind)
 	if c.begun {
-		r = sinceTakeover[kind]
+		r = rulesAfterTakeover[kind]
 	}
-	return Finding{Kind: kind, Subject: subject, Severity: r.severity, Text: r.text(subject), Then: r.then, First: r.first, stage: r.stage, rule: r}
+	return Finding{Kind: kind, Subject: subject, Severity: r.severity, Text: r.text(subject), Then: r.effect, First: r.fix, stage: r.stage, rule: r}
 }
 
 // warnBeforeElections says in the fixes that make another broker the controller that some topics have
 // to be mended before. Those that are being deleted don't matter.
 func (c *checker) warnBeforeElections() {
-	if c.begun || !slices.ContainsFunc(c.findings, func(f Finding) bool { return slices.Contains(emptied, f.Kind) && f.stage != backTopics }) {
+	if c.begun || !slices.ContainsFunc(c.findings, func(f Finding) bool {
+		return slices.Contains(kindsEndangeredByElection, f.Kind) && f.stage != writingBackTopics
+	}) {
 		return
 	}
 	for i := range c.findings {
-		if f := &c.findings[i]; f.First != "" && slices.Contains(elects, f.Kind) {
-			f.First = onlyThen + f.First
+		if f := &c.findings[i]; f.First != "" && slices.Contains(kindsFixedByElection, f.Kind) {
+			f.First = repairTopicsFirst + f.First
 		}
 	}
 }
@@ -180,7 +182,7 @@ func (r *Report) sort() {
 		order[kinds[i].kind] = i
 	}
 	position := func(setting string) int {
-		return slices.IndexFunc(carriedSettings, func(s carried) bool { return s.name == setting })
+		return slices.IndexFunc(carriedSettings, func(s carriedSetting) bool { return s.name == setting })
 	}
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(order[a.Kind], order[b.Kind]), cmp.Compare(position(a.Setting), position(b.Setting)))
@@ -197,11 +199,11 @@ func predictOutcome(list []Finding) Outcome {
 	for i := range list {
 		at := list[i].stage
 		switch {
-		case at == takeover: // it only delays the others
+		case at == whileEpochTooLow: // it only delays the others
 			continue
-		case skipped && at == copyTopics:
-			at = backTopics // where topics are read for the first time
-		case skipped && at == copyRest:
+		case skipped && at == copyingTopics:
+			at = writingBackTopics // where topics are read for the first time
+		case skipped && at == copyingRest:
 			continue
 		}
 		if at != harmless && (first == harmless || at < first) {
@@ -210,9 +212,9 @@ func predictOutcome(list []Finding) Outcome {
 	}
 	switch {
 	case first != harmless:
-		return strikes[first]
+		return outcomeByStage[first]
 	case has("kraft-controller-epoch-too-high"):
-		return strikes[takeover]
+		return outcomeByStage[whileEpochTooLow]
 	case has("no-permission"), has("setting-not-known"):
 		return Unknown
 	}

@@ -60,11 +60,11 @@ func (c *checker) compareBrokerFiles(p *Process, list []Process) {
 		case !same && (name == "log.dirs" || !losesRecords(name, before, after)):
 			continue
 		}
-		s := carried{name: name}
+		s := carriedSetting{name: name}
 		if !isPlain(name) {
 			s.typ = secretValue
 		}
-		kind, what := "broker-files-differ", fmt.Sprintf("%s is %s there, and %s in %s", name, s.shown(after[name]), s.shown(before[name]), old.Name)
+		kind, what := "broker-files-differ", fmt.Sprintf("%s is %s there, and %s in %s", name, s.displayValue(after[name]), s.displayValue(before[name]), old.Name)
 		if s.typ == secretValue { // also a setting that Kafka does not know, which need be none
 			what = name + " is not as in " + old.Name
 		}
@@ -117,7 +117,7 @@ func limitOf(value string) float64 {
 func (p *Process) comparable(old *Process) map[string]string {
 	out := maps.Clone(recordDefaults)
 	for name, value := range p.Settings {
-		isCarried := slices.ContainsFunc(carriedSettings, func(s carried) bool { return s.name == name || strings.HasSuffix(name, "."+s.name) })
+		isCarried := slices.ContainsFunc(carriedSettings, func(s carriedSetting) bool { return s.name == name || strings.HasSuffix(name, "."+s.name) })
 		if (strings.Contains(name, ".") || name == listenersSetting) && !isCarried && !changedByMigration.MatchString(name) {
 			out[name] = strings.Join(splitList(value), ",")
 		}

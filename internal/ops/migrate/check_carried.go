@@ -28,7 +28,7 @@ func (c *checker) checkCarriedSettings(list []Process) {
 		c.principalsByListener(p, today)
 		c.ownSuperUsers(p, today)
 		for k := range carriedSettings {
-			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.mattersTo(p) {
+			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.appliesTo(p) {
 				c.compare(s, p, today)
 			}
 		}
@@ -54,8 +54,8 @@ func (c *checker) refusedValues(p *Process) {
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
 		value, known := s.valueIn(p)
-		expected := s.typ.expects(value)
-		lenient := s.name == allowEveryoneSetting || s.name == superUsersSetting && !s.mattersTo(p) // only the authorizer parses these
+		expected := s.typ.expectedInstead(value)
+		lenient := s.name == allowEveryoneSetting || s.name == superUsersSetting && !s.appliesTo(p) // only the authorizer parses these
 		if p.FromFile && known && expected != "" && !lenient {
 			c.addInvalidSetting(p, s.name, "%s is %q, not %s", s.name, value, expected)
 		}
@@ -94,7 +94,7 @@ func (c *checker) sameAmongBrokers(today []*Process) {
 			case first == nil:
 				first, expected = b, values[0]
 			case values[0] != expected:
-				f := c.add("setting-differs", b.Name).because(fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.shown(values[0]), s.shown(expected), first.Name))
+				f := c.add("setting-differs", b.Name).because(fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.displayValue(values[0]), s.displayValue(expected), first.Name))
 				f.Setting = s.name
 				f.Then = "It controls " + s.effect + "."
 				f.First = "Give all brokers the intended value, and check the KRaft nodes against that."
@@ -112,11 +112,11 @@ func (c *checker) principalsByListener(p *Process, today []*Process) {
 		s := carriedNamed(name)
 		for _, listener := range p.listenerNames("listeners") {
 			i := slices.IndexFunc(today, func(b *Process) bool { return b.Settings[s.nameFor(listener)] != "" })
-			if i < 0 || !s.mattersTo(p) {
+			if i < 0 || !s.appliesTo(p) {
 				continue
 			}
-			value, known := s.ofListener(listener, p)
-			expected, expectedKnown := s.ofListener(listener, today[i])
+			value, known := s.valueForListener(listener, p)
+			expected, expectedKnown := s.valueForListener(listener, today[i])
 			if known && expectedKnown && value != expected {
 				own := *s
 				own.name = s.nameFor(listener)
@@ -152,7 +152,7 @@ func (c *checker) authorizer(p *Process, today []*Process, all []Process) {
 			f.Then = "Once it is active, every user may create, change and delete every topic and every setting."
 		}
 	case p.isZooKeeperBroker() && class == standardAuthorizer:
-		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting).atStage(preparation)
+		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting).atStage(beforeTakeover)
 	case isMisspelled(class):
 		c.addInvalidSetting(p, authorizerSetting, "Kafka has no class %s", class).fixBySetting(authorizerSetting, fitting)
 	case p.isZooKeeperBroker():
@@ -183,10 +183,10 @@ func (c *checker) ownSuperUsers(p *Process, today []*Process) {
 
 // valuesOf are the known values of a setting on the brokers to which it matters. unknown names a broker whose
 // value is not known.
-func valuesOf(s *carried, brokers []*Process) (values []string, unknown *Process) {
+func valuesOf(s *carriedSetting, brokers []*Process) (values []string, unknown *Process) {
 	for _, b := range brokers {
 		switch value, known := s.valueIn(b); {
-		case !s.mattersTo(b), known && s.typ.expects(value) != "":
+		case !s.appliesTo(b), known && s.typ.expectedInstead(value) != "":
 		case !known:
 			unknown = b
 		case !slices.Contains(values, value):
@@ -197,7 +197,7 @@ func valuesOf(s *carried, brokers []*Process) (values []string, unknown *Process
 }
 
 // compare checks one setting of a KRaft node. If the brokers differ among themselves, each of their values is right.
-func (c *checker) compare(s *carried, p *Process, today []*Process) {
+func (c *checker) compare(s *carriedSetting, p *Process, today []*Process) {
 	if c.isSetForCluster(s.name) || c.hasFindingFor(p, s.name) {
 		return
 	}
@@ -221,7 +221,7 @@ func (c *checker) compare(s *carried, p *Process, today []*Process) {
 }
 
 // notComparable notes that a broker's value is not known. broker may be nil.
-func (c *checker) notComparable(s *carried, broker *Process) {
+func (c *checker) notComparable(s *carriedSetting, broker *Process) {
 	switch {
 	case broker == nil:
 	case broker.FromFile:
@@ -246,8 +246,8 @@ func (c *checker) isSetForCluster(name string) bool {
 	return defaults[name] != ""
 }
 
-// shown is a value for a sentence, without a secret.
-func (s *carried) shown(value string) string {
+// displayValue is a value for a sentence, without a secret.
+func (s *carriedSetting) displayValue(value string) string {
 	switch {
 	case value == "":
 		return "not set"
@@ -257,9 +257,9 @@ func (s *carried) shown(value string) string {
 	return value
 }
 
-func (c *checker) differs(s *carried, p *Process, value, today string) {
-	what := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, s.shown(value), s.shown(today))
-	if s.shown(value) == s.shown(today) {
+func (c *checker) differs(s *carriedSetting, p *Process, value, today string) {
+	what := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, s.displayValue(value), s.displayValue(today))
+	if s.displayValue(value) == s.displayValue(today) {
 		what = s.name + " is not that of the brokers"
 	}
 	f := c.add("setting-differs", p.Name).because(what)
@@ -280,7 +280,7 @@ func (c *checker) superUsers(p *Process, has, today []string) {
 	case len(missing) > 0 && len(missing) == len(today):
 		f := c.add("super-users-missing", p.Name).fixBySetting(superUsersSetting, both)
 		if !p.isController() {
-			f.atStage(restarts)
+			f.atStage(brokerRestarts)
 		}
 	case len(missing) > 0:
 		f := c.add("setting-differs", p.Name).because(superUsersSetting+" lacks "+strings.Join(missing, ", ")).fixBySetting(superUsersSetting, both)
@@ -307,7 +307,7 @@ func (c *checker) controllersNeed(today []*Process) {
 		if len(values) == 0 {
 			c.notComparable(s, unknown)
 		}
-		values = slices.DeleteFunc(values, func(value string) bool { return value == s.byKafka })
+		values = slices.DeleteFunc(values, func(value string) bool { return value == s.kafkaDefault })
 		switch {
 		case len(values) == 0 && s.name == superUsersSetting && slices.Contains(lines, authorizerSetting+"="+standardAuthorizer):
 			lines = append(lines, s.line("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>")) // see ownSuperUsers

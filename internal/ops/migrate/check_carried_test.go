@@ -149,7 +149,7 @@ func TestTheFixesMakeTheFilesAgree(t *testing.T) {
 		}
 		for _, s := range carriedSettings[2:] {
 			today, _ := s.valueIn(&list[0])
-			if then, _ := s.valueIn(&list[1]); s.readers&byControllers != 0 && s.mattersTo(&list[0]) && then != today {
+			if then, _ := s.valueIn(&list[1]); s.readers&byControllers != 0 && s.appliesTo(&list[0]) && then != today {
 				t.Fatalf("%s is %q on the controller, and %q on the broker", s.name, then, today)
 			}
 		}

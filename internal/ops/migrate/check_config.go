@@ -88,7 +88,7 @@ func (c *checker) checkQuotas(ref model.ZnodeRef, path string, data []byte, read
 	found := map[string][]string{} // names of settings by kind of finding
 	config, err := decodeConfig(path, data, readable)
 	if err != nil { // audit does not look at quotas
-		c.add("config-value-not-a-string", path).atStage(copyRest).because(decodeProblem(err))
+		c.add("config-value-not-a-string", path).atStage(copyingRest).because(decodeProblem(err))
 	}
 	for _, key := range slices.Sorted(maps.Keys(config)) {
 		if kind := quotaFault(known, key, config[key], !pair); kind != "" {

@@ -106,9 +106,9 @@ func (c *checker) broken(l link, p *Process, setting, why string) *Finding {
 
 func (l link) stage() stage {
 	if !l.to.isController() || l.from.isKRaftBroker() {
-		return restarts
+		return brokerRestarts
 	}
-	return preparation
+	return beforeTakeover
 }
 
 // own is a setting that one end has for this listener alone, or empty.
@@ -206,7 +206,7 @@ func (c *checker) login(l link) bool {
 // kerberosUser applies the rules of the other end to the principal in the file. Its realm is taken for the default one.
 func (l link) kerberosUser() string {
 	principal := kerberos.ParsePrincipal(l.jaasEntry().Options["principal"])
-	rules, known := carriedNamed("sasl.kerberos.principal.to.local.rules").ofListener(l.listener, l.to)
+	rules, known := carriedNamed("sasl.kerberos.principal.to.local.rules").valueForListener(l.listener, l.to)
 	namer, err := kerberos.NewShortNamer(principal.Realm, splitList(rules))
 	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
 		return unknownUser
@@ -224,8 +224,8 @@ var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
 func (l link) user(protocol string) string {
 	builder := carriedNamed("principal.builder.class")
 	chosen, _ := l.chosenMechanism()
-	switch class, _ := builder.ofListener(l.listener, l.to); {
-	case class != builder.byKafka:
+	switch class, _ := builder.valueForListener(l.listener, l.to); {
+	case class != builder.kafkaDefault:
 	case protocol == "PLAINTEXT", protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.from)):
 		return anonymous
 	case protocol == "SSL":

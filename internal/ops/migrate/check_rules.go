@@ -25,7 +25,7 @@ func (c *checker) addAuditFindings() {
 		c.add("broker-registration-persistent", strconv.Itoa(int(*f.Broker)))
 	}
 	for _, f := range c.audit.FindingsOf(rules.TopicZnodeUnparsable) {
-		c.add("topic-znode-unreadable", f.Topic).atStage(c.firstReadStage(f.Topic, preparation))
+		c.add("topic-znode-unreadable", f.Topic).atStage(c.firstReadStage(f.Topic, beforeTakeover))
 	}
 	for _, f := range c.audit.FindingsOf(rules.DuplicateReplica) {
 		if !c.deleting[f.About().Topic] {
@@ -57,9 +57,9 @@ func (c *checker) addUnparsableConfig(f *model.Finding) {
 func (c *checker) configReadStage(topic string) stage {
 	switch {
 	case topic == "", c.cluster.Lookup(model.TopicPath(topic)).Exists && !c.view.IsQueued(topic):
-		return copyRest
+		return copyingRest
 	case c.orphans[topic]:
-		return backRest
+		return writingBackRest
 	}
 	return harmless
 }
@@ -93,7 +93,7 @@ func (c *checker) undecodable(path string) (state.ZnodeError, bool) {
 // marked for deletion are not copied, but read when the rest is written back.
 func (c *checker) firstReadStage(topic string, usually stage) stage {
 	if c.deleting[topic] {
-		return backTopics
+		return writingBackTopics
 	}
 	return usually
 }

@@ -107,7 +107,7 @@ func (c *checker) addInvalidSetting(p *Process, setting, format string, args ...
 	f := c.add("migration-settings-wrong", p.Name).because(why)
 	f.Setting = setting
 	if p.isKRaftBroker() {
-		f.atStage(restarts)
+		f.atStage(brokerRestarts)
 	}
 	return f
 }

@@ -65,7 +65,7 @@ func (c *checker) checkMissingBrokers(used map[int32]bool) {
 func (c *checker) checkMissingTopicIDs(known map[string]model.Uuid) {
 	names, _ := c.audit.TopicsWithoutID()
 	for _, name := range names {
-		f := c.add("topic-without-id", name).atStage(c.firstReadStage(name, preparation))
+		f := c.add("topic-without-id", name).atStage(c.firstReadStage(name, beforeTakeover))
 		if id := known[name]; !id.IsZero() {
 			f.because("the brokers use " + id.String())
 		}
@@ -95,16 +95,16 @@ func (c *checker) checkDuplicateTopicIDs() {
 		if len(s.kept) == 0 {
 			continue
 		}
-		first, at := s.kept[0], lost
+		first, at := s.kept[0], topicLost
 		for _, t := range s.kept[1:] {
 			if !slices.Equal(partitionNumbers(t), partitionNumbers(first)) {
-				at = backRest
+				at = writingBackRest
 			}
 		}
 		same := s.kept
 		for _, t := range s.deleted {
 			if slices.ContainsFunc(partitionNumbers(t), func(n int32) bool { return first.Partition(n) == nil }) {
-				same, at = append(same, t), backRest
+				same, at = append(same, t), writingBackRest
 			}
 		}
 		if len(same) < 2 {
@@ -155,7 +155,7 @@ func (c *checker) checkPartitionState(tp model.TopicPartition, p *model.Partitio
 	if p.Leadership != nil || c.isHidden(path) {
 		return
 	}
-	read, broken := c.firstReadStage(tp.Topic, copyTopics), faults.unparsable[tp.String()]
+	read, broken := c.firstReadStage(tp.Topic, copyingTopics), faults.unparsable[tp.String()]
 	trouble, _ := c.cluster.ZnodeError(path)
 	switch {
 	case broken && !trouble.NotJSON:

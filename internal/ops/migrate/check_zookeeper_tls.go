@@ -34,7 +34,7 @@ func zooKeeperTLSLines(broker *Process) []string {
 		if !strings.HasPrefix(name, "zookeeper.ssl.") || name == zooKeeperTLSSetting || isUnset {
 			continue
 		}
-		s := carried{name: name}
+		s := carriedSetting{name: name}
 		if !isPlain(name) {
 			s.typ = secretValue
 		}

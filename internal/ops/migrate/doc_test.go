@@ -39,8 +39,8 @@ func settingsTable() string {
 	who := map[readers]string{byControllers: "controllers", byKRaftBrokers: "brokers", byBoth: "both"}
 	for _, s := range carriedSettings {
 		byKafka := "none"
-		if s.byKafka != "" {
-			byKafka = "`" + s.byKafka[strings.LastIndex(s.byKafka, ".")+1:] + "`"
+		if s.kafkaDefault != "" {
+			byKafka = "`" + s.kafkaDefault[strings.LastIndex(s.kafkaDefault, ".")+1:] + "`"
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.name, byKafka, who[s.readers], s.effect)
 	}
@@ -51,7 +51,7 @@ func findingsTable() string {
 	var b strings.Builder
 	b.WriteString("| kind | subject | severity | what happens | what to do first |\n|---|---|---|---|---|\n")
 	for _, r := range kinds {
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", r.kind, r.subject, r.severity, r.then, r.first)
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", r.kind, r.subject, r.severity, r.effect, r.fix)
 	}
 	return b.String()
 }

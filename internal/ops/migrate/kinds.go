@@ -19,17 +19,17 @@ var severities = []Severity{Error, Warning, Note}
 type stage int
 
 const (
-	harmless    stage = iota // the migration goes on
-	preparation              // before the KRaft controller takes over /controller
-	takeover                 // the same, but only until the new quorum's epoch is higher
-	copyTopics               // while topics are copied; if the copy is skipped, while they are written back
-	copyRest                 // while everything else is copied
-	backTopics               // while topics are written back to ZooKeeper
-	deletion                 // then topics are deleted from ZooKeeper that KRaft doesn't know
-	backRest                 // while everything else is written back
-	lost                     // a topic is missing in KRaft
-	restarts                 // while the brokers are restarted
-	afterwards               // all works, but for everybody
+	harmless          stage = iota // the migration goes on
+	beforeTakeover                 // before the KRaft controller takes over /controller
+	whileEpochTooLow               // the same, but only until the new quorum's epoch is higher
+	copyingTopics                  // while topics are copied; if the copy is skipped, while they are written back
+	copyingRest                    // while everything else is copied
+	writingBackTopics              // while topics are written back to ZooKeeper
+	deletingTopics                 // then topics are deleted from ZooKeeper that KRaft doesn't know
+	writingBackRest                // while everything else is written back
+	topicLost                      // a topic is missing in KRaft
+	brokerRestarts                 // while the brokers are restarted
+	afterMigration                 // all works, but for everybody
 )
 
 // An Outcome is the predicted result of a migration.
@@ -46,11 +46,11 @@ const (
 	Unknown       Outcome = "unknown"
 )
 
-var strikes = [...]Outcome{harmless: GoesThrough, preparation: Waits, takeover: Waits, copyTopics: StopsControl, copyRest: StopsControl,
-	backTopics: Stuck, deletion: DeletesTopics, backRest: Stuck, lost: DeletesTopics, restarts: Breaks, afterwards: LosesACLs}
+var outcomeByStage = [...]Outcome{harmless: GoesThrough, beforeTakeover: Waits, whileEpochTooLow: Waits, copyingTopics: StopsControl, copyingRest: StopsControl,
+	writingBackTopics: Stuck, deletingTopics: DeletesTopics, writingBackRest: Stuck, topicLost: DeletesTopics, brokerRestarts: Breaks, afterMigration: LosesACLs}
 
-// outcomes say in words what happens, worst last.
-var outcomes = []struct {
+// outcomeTexts say in words what happens, worst last.
+var outcomeTexts = []struct {
 	outcome Outcome
 	text    string
 }{
@@ -67,206 +67,206 @@ var outcomes = []struct {
 
 // A rule defines a kind of finding. In its texts, %s stands for the subject.
 type rule struct {
-	kind     string
-	severity Severity
-	stage    stage  // the default; a finding may override it
-	subject  string // describes the subject, for the documentation
-	one      string // describes the finding for one subject
-	many     string // describes the finding for several subjects, which %s lists
-	then     string // the effect on the migration
-	first    string // what to do before migrating
+	kind        string
+	severity    Severity
+	stage       stage  // the default; a finding may override it
+	subject     string // describes the subject, for the documentation
+	textForOne  string // describes the finding for one subject
+	textForMany string // describes the finding for several subjects, which %s lists
+	effect      string // the effect on the migration
+	fix         string // what to do before migrating
 }
 
 // kinds are all kinds of findings. docs/migration-findings.md has a table that is made from them. Within
 // a severity, they are in the order in which they are reported.
 var kinds = []rule{
-	{"topic-without-id", Error, preparation, "topic",
+	{"topic-without-id", Error, beforeTakeover, "topic",
 		"Topic %s has no id", "Topics have no id: %s",
 		"The new controllers repeatedly fail to read it.",
 		"If brokers know its id (kafka-topics.sh --describe), write that back as topic_id. Don't let another broker become the controller until then: it would invent a new id, and the topic would be empty. If the cluster never had ids, raise inter.broker.protocol.version to 2.8 or more."},
-	{"topic-id-differs", Error, lost, "topic",
+	{"topic-id-differs", Error, topicLost, "topic",
 		"Topic %s has a different id in ZooKeeper than on the brokers", "Topics have different ids in ZooKeeper than on the brokers: %s",
 		"The brokers will treat its data as another topic's and set it aside, leaving the topic empty.",
 		"Write the id that the brokers use back into the topic's znode. Don't let another broker become the controller until then."},
-	{"topic-znode-unreadable", Error, preparation, "topic",
+	{"topic-znode-unreadable", Error, beforeTakeover, "topic",
 		"The znode of topic %s can't be read", "The znodes of topics can't be read: %s",
 		"The new controllers repeatedly fail to read it.",
 		"Write its partitions and its id back, as kafka-topics.sh --describe shows them. Don't let another broker become the controller " +
 			"until then: it may replace the znode with an empty one."},
-	{"stale-migration-znode", Error, deletion, "path",
+	{"stale-migration-znode", Error, deletingTopics, "path",
 		"%s was left behind by an earlier migration", "",
 		"The new controllers will assume that a migration is in progress. They will copy nothing, then delete every topic they don't " +
 			"know about, which is all of them.",
 		"Stop all KRaft controllers, then remove it: kstate migrate back --clean."},
-	{"duplicate-topic-id", Error, lost, "topic",
+	{"duplicate-topic-id", Error, topicLost, "topic",
 		"Topic %s has the same id as another one", "Topics have the same id as another one: %s",
 		"KRaft keeps only one of them.",
 		"Find out which of these topics is the copy. Delete it only if nobody needs its records."},
-	{"deletion-disabled", Error, deletion, "topic",
+	{"deletion-disabled", Error, deletingTopics, "topic",
 		"Topic %s is marked for deletion, and delete.topic.enable is false", "Topics are marked for deletion, and delete.topic.enable is false: %s",
 		"This cluster would keep the topic, but the migration will delete it.",
 		"Delete its znode below /admin/delete_topics if you want to keep the topic."},
-	{"migration-znode-unreadable", Error, preparation, "path",
+	{"migration-znode-unreadable", Error, beforeTakeover, "path",
 		"%s is not what Kafka 3.9 writes", "",
 		"The new controllers repeatedly fail to read it.",
 		"Delete it while no KRaft controller is running."},
-	{"kraft-controller-epoch-too-high", Error, takeover, "path",
+	{"kraft-controller-epoch-too-high", Error, whileEpochTooLow, "path",
 		"%s belongs to a KRaft controller", "",
 		"A new quorum can't take over until its epoch is higher than that controller's.",
 		"If a migration is running, use kstate migrate status instead. If an earlier one was abandoned, clean up after it: kstate migrate back. Don't delete /controller by hand."},
-	{"controller-znode-unreadable", Error, preparation, "path",
+	{"controller-znode-unreadable", Error, beforeTakeover, "path",
 		"%s names no broker", "",
 		"The new controllers will fail to read it and never take over.",
 		"Delete it. A broker will become the controller and recreate it."},
-	{"controller-epoch-missing", Error, preparation, "path",
+	{"controller-epoch-missing", Error, beforeTakeover, "path",
 		"%s is missing or not a number", "",
 		"The new controllers need it to take over.",
 		"Set it to the highest controller_epoch in any partition state, then make another broker the controller."},
-	{"cluster-id-missing", Error, preparation, "path",
+	{"cluster-id-missing", Error, beforeTakeover, "path",
 		"%s is missing or unreadable", "",
 		"When a broker restarts, it generates a new id, finds a different one on its disks, and exits.",
 		"Write the old id back. It is in meta.properties in each log directory."},
-	{"no-broker-registered", Error, preparation, "path",
+	{"no-broker-registered", Error, beforeTakeover, "path",
 		"No broker is up", "",
 		"The new controllers will wait until a broker starts.",
 		"Start the brokers."},
-	{"broker-not-registered", Error, preparation, "broker",
+	{"broker-not-registered", Error, beforeTakeover, "broker",
 		"Broker %s is down but hosts replicas", "Brokers are down but host replicas: %s",
 		"The new controllers will wait for every broker that has a replica.",
 		"Start it. If it is gone for good, move its replicas to other brokers."},
-	{"broker-registration-persistent", Error, preparation, "broker",
+	{"broker-registration-persistent", Error, beforeTakeover, "broker",
 		"The registration of broker %s belongs to no process", "Registrations belong to no process: brokers %s",
 		"The new controllers will wait for it, even if there is no such broker.",
 		"Delete the znode with that id below /brokers/ids, and restart the broker if there is one."},
-	{"broker-znode-unreadable", Error, preparation, "broker",
+	{"broker-znode-unreadable", Error, beforeTakeover, "broker",
 		"The registration of broker %s names no listener", "Registrations name no listener: brokers %s",
 		"The new controllers will wait for a broker that can register with them.",
 		"Restart the broker. If it is older than Kafka 3.4, upgrade it first."},
-	{"broker-lacks-inter-broker-listener", Error, preparation, "broker",
+	{"broker-lacks-inter-broker-listener", Error, beforeTakeover, "broker",
 		"Broker %s lacks the inter-broker listener", "Brokers lack the inter-broker listener: %s",
 		"KRaft rejects the broker's registration and keeps waiting for it.",
 		"Add the listener to its server.properties, and restart it. If brokers use another listener, pass a broker's settings with --properties FILE."},
-	{"broker-id-not-a-number", Error, preparation, "path",
+	{"broker-id-not-a-number", Error, beforeTakeover, "path",
 		"%s is not a broker id", "These are not broker ids: %s",
 		"The new controllers repeatedly fail to read the list of brokers.",
 		"Delete it."},
-	{"assignment-empty", Error, copyTopics, "partition",
+	{"assignment-empty", Error, copyingTopics, "partition",
 		"Partition %s has no replicas", "Partitions have no replicas: %s",
 		"Every KRaft controller will exit when it reads this partition.",
 		"Assign brokers to it, or delete its topic if nobody needs the records of the other partitions."},
-	{"state-znode-unreadable", Error, copyTopics, "partition",
+	{"state-znode-unreadable", Error, copyingTopics, "partition",
 		"The state of partition %s can't be read", "The states of partitions can't be read: %s",
 		"Every KRaft controller will exit when it reads this partition.",
 		"Write its leader and in-sync replicas back, as kafka-topics.sh --describe shows them, with a leader_epoch above the last one."},
-	{"config-value-not-a-string", Error, copyRest, "path",
+	{"config-value-not-a-string", Error, copyingRest, "path",
 		"A setting in %s is not a string", "There are settings that are not strings: %s",
 		"Every KRaft controller will exit when it reads this setting.",
 		"Put the value in quotes."},
-	{"broker-config-name-invalid", Error, copyRest, "path",
+	{"broker-config-name-invalid", Error, copyingRest, "path",
 		"%s is neither a broker id nor <default>", "These are neither broker ids nor <default>: %s",
 		"Every KRaft controller will exit when it reads these settings.",
 		"Delete the znode."},
-	{"quota-not-a-number", Error, copyRest, "path",
+	{"quota-not-a-number", Error, copyingRest, "path",
 		"A quota in %s is not a number", "There are quotas that are not numbers: %s",
 		"Every KRaft controller will exit when it reads this quota.",
 		"Correct or remove it."},
-	{"scram-malformed", Error, copyRest, "path",
+	{"scram-malformed", Error, copyingRest, "path",
 		"A SCRAM credential in %s is broken", "There are broken SCRAM credentials: %s",
 		"Every KRaft controller will exit when it reads this user.",
 		"Set the password again, or remove the credential."},
-	{"name-not-encoded", Error, copyRest, "path",
+	{"name-not-encoded", Error, copyingRest, "path",
 		"The name in %s is not encoded the way Kafka expects", "These names are not encoded the way Kafka expects: %s",
 		"An invalid % escape makes every KRaft controller exit. A + becomes a space, so the settings apply to a different name.",
 		"Create the user or client again with kafka-configs.sh, and delete this znode."},
-	{"producer-id-block-malformed", Error, copyRest, "path",
+	{"producer-id-block-malformed", Error, copyingRest, "path",
 		"%s can't be read", "",
 		"Every KRaft controller will exit when it reads this znode.",
 		"Correct it. Its block_end must not be lower than any producer id in use."},
-	{"acl-malformed", Error, copyRest, "path",
+	{"acl-malformed", Error, copyingRest, "path",
 		"The access control list %s is broken", "There are broken access control lists: %s",
 		"Every KRaft controller will exit when it reads this znode.",
 		"Correct it. Each entry needs a principal such as User:ann, a permissionType, an operation and a host."},
-	{"delegation-token-malformed", Error, copyRest, "path",
+	{"delegation-token-malformed", Error, copyingRest, "path",
 		"The delegation token %s is broken", "There are broken delegation tokens: %s",
 		"Every KRaft controller will exit when it reads this znode.",
 		"Delete the znode, and create a new token."},
-	{"delete-marker-not-removable", Error, backTopics, "path",
+	{"delete-marker-not-removable", Error, writingBackTopics, "path",
 		"%s has children, so nobody can delete it", "These have children, so nobody can delete them: %s",
 		"The new controllers repeatedly fail to delete it.",
 		"Delete the children."},
-	{"quota-refused", Error, backRest, "path",
+	{"quota-refused", Error, writingBackRest, "path",
 		"A quota in %s is negative, too large, or has a fraction", "There are quotas that are negative, too large, or have a fraction: %s",
 		"KRaft accepts it, but repeatedly fails to write it back to ZooKeeper.",
 		"Remove the quota if you want no limit. Otherwise, round it."},
-	{"unknown-quota-key", Error, backRest, "path",
+	{"unknown-quota-key", Error, writingBackRest, "path",
 		"%s has a setting that is not a quota", "There are settings that are not quotas: %s",
 		"KRaft accepts it, but repeatedly fails to write it back to ZooKeeper.",
 		"Remove the setting from the znode."},
-	{"partition-without-state", Error, restarts, "partition",
+	{"partition-without-state", Error, brokerRestarts, "partition",
 		"Partition %s never had a leader", "Partitions never had a leader: %s",
 		"When one of its brokers restarts, none of that broker's leader changes will reach ZooKeeper or the brokers that still depend on it.",
 		"Start its brokers, then make another broker the controller so that it elects a leader."},
-	{"duplicate-replica", Error, restarts, "partition",
+	{"duplicate-replica", Error, brokerRestarts, "partition",
 		"Partition %s has two replicas on one broker", "Partitions have two replicas on one broker: %s",
 		"The controller fails when one of its brokers stops.",
 		"Reassign the partition to different brokers."},
-	{"protocol-too-old", Error, preparation, "broker or file",
+	{"protocol-too-old", Error, beforeTakeover, "broker or file",
 		"%s has an inter.broker.protocol.version that is too old", "The inter.broker.protocol.version is too old: %s",
 		"With the migration flag, the broker doesn't start.",
 		"Upgrade all brokers to Kafka 3.9.2, then raise inter.broker.protocol.version to 3.9."},
-	{"protocols-differ", Error, preparation, "broker or file",
+	{"protocols-differ", Error, beforeTakeover, "broker or file",
 		"%s has a different inter.broker.protocol.version than the others", "Brokers have different versions of inter.broker.protocol.version: %s",
 		"KRaft accepts only brokers whose version matches its metadata.version, and keeps waiting for the others.",
 		"Give all brokers the same version, and format the controllers with it (kafka-storage.sh format --release-version)."},
-	{"migration-settings-wrong", Error, preparation, "broker or file",
+	{"migration-settings-wrong", Error, beforeTakeover, "broker or file",
 		"%s has settings that don't fit a migration", "These have settings that don't fit a migration: %s",
 		"The node won't start, or won't take part in the migration.",
 		"Correct the settings."},
-	{"authorizer-missing", Error, afterwards, "broker or file",
+	{"authorizer-missing", Error, afterMigration, "broker or file",
 		"%s has no authorizer, although the brokers enforce ACLs", "These have no authorizer, although the brokers enforce ACLs: %s",
 		"The node allows every user to do anything.",
 		"Set authorizer.class.name."},
-	{"authorizer-of-other-mode", Error, restarts, "broker or file",
+	{"authorizer-of-other-mode", Error, brokerRestarts, "broker or file",
 		"%s has the authorizer of the other mode", "These have the authorizer of the other mode: %s",
 		"AclAuthorizer needs ZooKeeper, and StandardAuthorizer needs KRaft. A node with the wrong one won't start.",
 		"Use AclAuthorizer in ZooKeeper mode, and StandardAuthorizer in KRaft mode."},
-	{"super-users-missing", Error, preparation, "file",
+	{"super-users-missing", Error, beforeTakeover, "file",
 		"%s lacks the super.users of the cluster", "These lack the super.users of the cluster: %s",
 		"It will reject requests from the controllers and brokers. Controllers without them can't elect a leader.",
 		"Set super.users to the users that the controllers and brokers authenticate as."},
-	{"nodes-cannot-talk", Error, preparation, "file",
+	{"nodes-cannot-talk", Error, beforeTakeover, "file",
 		"%s keeps the nodes from talking to each other", "These keep the nodes from talking to each other: %s",
 		"The controllers will reject that node. If it is a controller, they can't elect a leader.",
 		"Correct the key store, the client authentication, the SASL mechanism or super.users, as the finding says."},
-	{"znodes-left-open", Error, afterwards, "file",
+	{"znodes-left-open", Error, afterMigration, "file",
 		"%s lacks zookeeper.set.acl, unlike the brokers", "These lack zookeeper.set.acl, unlike the brokers: %s",
 		"Anyone can change the znodes it creates, including those for ACLs and SCRAM users. They stay open after a rollback.",
 		"Set zookeeper.set.acl=true."},
-	{"broker-file-loses-records", Error, restarts, "file",
+	{"broker-file-loses-records", Error, brokerRestarts, "file",
 		"%s changes where or how long the broker keeps records", "These change where or how long the broker keeps records: %s",
 		"With this file, the broker may start empty, or delete records that it keeps today.",
 		"Give both files the same value. Change it before or after the migration."},
-	{"listener-protocol-changed", Error, restarts, "file",
+	{"listener-protocol-changed", Error, brokerRestarts, "file",
 		"%s changes the security protocol of a listener", "These change the security protocol of a listener: %s",
 		"Its clients and the other brokers can no longer connect there. If the listener no longer requires authentication, anyone can connect.",
 		"Give the listener its current protocol in listener.security.protocol.map."},
-	{"acl-default-opened", Error, afterwards, "file",
+	{"acl-default-opened", Error, afterMigration, "file",
 		"%s has allow.everyone.if.no.acl.found=true, unlike the brokers", "These have allow.everyone.if.no.acl.found=true, unlike the brokers: %s",
 		"Any user can do anything with a resource that has no ACL.",
 		"Set it to false."},
-	{"controller-expects-other-listener", Error, preparation, "file",
+	{"controller-expects-other-listener", Error, beforeTakeover, "file",
 		"%s expects an inter-broker listener that brokers lack", "These expect an inter-broker listener that brokers lack: %s",
 		"The KRaft controller rejects the brokers' registrations (INVALID_REGISTRATION) and keeps waiting for them.",
 		"Set the controller's inter.broker.listener.name to the brokers' value, and add that listener to its listener.security.protocol.map."},
-	{"kraft-broker-too-early", Error, preparation, "file",
+	{"kraft-broker-too-early", Error, beforeTakeover, "file",
 		"%s already makes a KRaft broker: process.roles has broker", "These already make KRaft brokers, because process.roles has broker: %s",
 		"A KRaft broker is rejected until the metadata is copied, and the copy waits for every broker. A rolling restart with these settings stops all brokers.",
 		"Restart each broker in ZooKeeper mode first: with the migration flag, and without process.roles. Give a controller only process.roles=controller."},
-	{"controller-id-taken", Error, preparation, "broker",
+	{"controller-id-taken", Error, beforeTakeover, "broker",
 		"A KRaft controller has the id of broker %s", "KRaft controllers have the ids of brokers: %s",
 		"The broker can't take part in the migration.",
 		"Give the controller one of the free ids below."},
-	{"controller-other-chroot", Error, preparation, "broker or file",
+	{"controller-other-chroot", Error, beforeTakeover, "broker or file",
 		"%s is for another cluster in the same ZooKeeper", "These are for another cluster in the same ZooKeeper: %s",
 		"The node will never find this cluster.",
 		"Set its zookeeper.connect to this cluster's address, including the chroot."},
@@ -374,39 +374,39 @@ var kinds = []rule{
 		"Znodes belong to %s", "Znodes belong to %s", "The controllers must authenticate to ZooKeeper as this identity, or they wait forever.", ""},
 }
 
-// emptied are the kinds for topics that the next ZooKeeper controller may empty. They come first in
+// kindsEndangeredByElection are the kinds for topics that the next ZooKeeper controller may empty. They come first in
 // the rules.
-var emptied = []string{"topic-without-id", "topic-id-differs", "topic-znode-unreadable"}
+var kindsEndangeredByElection = []string{"topic-without-id", "topic-id-differs", "topic-znode-unreadable"}
 
-// elects are the kinds whose fix makes another broker the controller, perhaps by a restart.
-var elects = []string{"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable", "controller-epoch-missing",
+// kindsFixedByElection are the kinds whose fix makes another broker the controller, perhaps by a restart.
+var kindsFixedByElection = []string{"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable", "controller-epoch-missing",
 	"no-broker-registered", "broker-registration-persistent", "broker-znode-unreadable", "broker-lacks-inter-broker-listener",
 	"partition-without-state", "protocol-too-old", "protocols-differ", "state-epoch-above-controller-epoch"}
 
-const onlyThen = "First write back what the topics above have lost, because this elects a new controller. "
+const repairTopicsFirst = "First write back what the topics above have lost, because this elects a new controller. "
 
-// sinceTakeover are the rules while a KRaft controller has /controller, and perhaps runs. Nobody may
+// rulesAfterTakeover are the rules while a KRaft controller has /controller, and perhaps runs. Nobody may
 // change znodes then, so there are no fixes but one, and those for files. In the table are the texts that would be wrong.
-var sinceTakeover = func() map[string]*rule {
+var rulesAfterTakeover = func() map[string]*rule {
 	m := map[string]*rule{}
 	for _, r := range kinds {
 		if !strings.HasSuffix(r.subject, "file") {
-			r.first = ""
+			r.fix = ""
 		}
 		m[r.kind] = &r
 	}
 	for _, r := range []rule{
-		{kind: "stale-migration-znode", one: "%s shows that a migration has begun",
-			then: "New controllers would take it for their own: they would copy nothing, and then delete every topic that they don't know, which is all of them."},
-		{kind: "kraft-controller-epoch-too-high", one: "%s belongs to a KRaft controller",
-			then: "A new quorum can't take over until its epoch is higher than that controller's.", first: askStatus},
-		{kind: "no-broker-registered", one: "No broker is registered in ZooKeeper",
-			then: "That is normal once all brokers run in KRaft mode. Otherwise they are down."},
-		{kind: "broker-not-registered", one: "Broker %s is not registered in ZooKeeper", many: "Brokers are not registered in ZooKeeper: %s",
-			then: "That is normal for a broker in KRaft mode. Otherwise it is down."},
+		{kind: "stale-migration-znode", textForOne: "%s shows that a migration has begun",
+			effect: "New controllers would take it for their own: they would copy nothing, and then delete every topic that they don't know, which is all of them."},
+		{kind: "kraft-controller-epoch-too-high", textForOne: "%s belongs to a KRaft controller",
+			effect: "A new quorum can't take over until its epoch is higher than that controller's.", fix: askStatus},
+		{kind: "no-broker-registered", textForOne: "No broker is registered in ZooKeeper",
+			effect: "That is normal once all brokers run in KRaft mode. Otherwise they are down."},
+		{kind: "broker-not-registered", textForOne: "Broker %s is not registered in ZooKeeper", textForMany: "Brokers are not registered in ZooKeeper: %s",
+			effect: "That is normal for a broker in KRaft mode. Otherwise it is down."},
 	} {
 		old := m[r.kind]
-		old.one, old.many, old.then, old.first = r.one, r.many, r.then, r.first
+		old.textForOne, old.textForMany, old.effect, old.fix = r.textForOne, r.textForMany, r.effect, r.fix
 	}
 	return m
 }()
@@ -425,4 +425,4 @@ func ruleOf(kind string) *rule {
 }
 
 // text says what was found about one subject.
-func (r *rule) text(subject string) string { return strings.Replace(r.one, "%s", subject, 1) }
+func (r *rule) text(subject string) string { return strings.Replace(r.textForOne, "%s", subject, 1) }

@@ -89,7 +89,7 @@ func (r *Report) outcomeText() string {
 	case r.Outcome == GoesThrough && has("setting-differs", "broker-files-differ"):
 		return "The migration would succeed, but change how the cluster behaves."
 	}
-	for _, o := range outcomes {
+	for _, o := range outcomeTexts {
 		if o.outcome == r.Outcome {
 			return o.text
 		}
@@ -119,7 +119,7 @@ func blockOf(same []Finding, names int) *rules.Block {
 		subjects, texts = append(subjects, same[i].Subject), append(texts, same[i].Text)
 	}
 	if len(same) > rules.FewLines {
-		texts = []string{strings.Replace(first.rule.many, "%s", rules.NameSubjects(subjects, names), 1)}
+		texts = []string{strings.Replace(first.rule.textForMany, "%s", rules.NameSubjects(subjects, names), 1)}
 	}
 	b := &rules.Block{Severity: model.Severity(first.Severity), Notes: []rules.BlockNote{{Text: term.Plain.Each(first.Then)}}}
 	for _, text := range texts {

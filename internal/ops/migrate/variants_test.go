@@ -179,10 +179,10 @@ func TestRules(t *testing.T) {
 			t.Errorf("%s is listed twice", r.kind)
 		}
 		seen[r.kind] = true
-		if !slices.Contains(severities, r.severity) || r.then == "" || (r.first == "") != (r.severity == Note) {
+		if !slices.Contains(severities, r.severity) || r.effect == "" || (r.fix == "") != (r.severity == Note) {
 			t.Errorf("%s is not complete", r.kind)
 		}
-		if r.many != "" && !strings.Contains(r.many, "%s") {
+		if r.textForMany != "" && !strings.Contains(r.textForMany, "%s") {
 			t.Errorf("%s: the text for several subjects does not list them", r.kind)
 		}
 		if (r.severity == Error) != (r.stage != harmless) {
