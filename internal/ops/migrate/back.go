@@ -12,36 +12,36 @@ import (
 // admin.Planner.TakeBack needs to plan the rollback.
 func Back(seen Observation) admin.Migration {
 	j := newJudge(seen)
-	out := admin.Migration{Highest: max(j.st.highest, j.owner.KRaftEpoch), Hidden: j.hidden, Lost: j.lostIDs()}
-	if j.written != nil {
-		out.Highest = max(out.Highest, j.written.KRaftControllerEpoch)
+	out := admin.Migration{Highest: max(j.status.highest, j.owner.KRaftEpoch), Hidden: j.deniedPath, Lost: j.topicsWithLostID()}
+	if j.migration != nil {
+		out.Highest = max(out.Highest, j.migration.KRaftControllerEpoch)
 	}
 	running := seen.Cluster.Config().DualWrite || j.Quorum.runs()
 	switch kraft := j.brokers(KRaftMode); {
 	case j.is(Finalized):
 		out.Against = "the migration is finalized: there is no way back"
-	case j.st.stall == otherCluster:
-		out.Against = j.st.Controllers.mismatch(j.st.clusterID) + ". kstate migrate status says what to check"
+	case j.status.stall == otherCluster:
+		out.Against = j.status.Controllers.mismatch(j.status.clusterID) + ". kstate migrate status says what to check"
 	case len(kraft) > 0 && running:
 		out.Against = "a KRaft controller is running, and " + runsIn(kraft, "KRaft") + ". kstate migrate status says what to do first"
 	case running:
-		out.Against = "a KRaft controller is running, and would begin again: stop all KRaft controllers first" + stillRunning(j.st.Controllers)
+		out.Against = "a KRaft controller is running, and would begin again: stop all KRaft controllers first" + stillRunning(j.status.Controllers)
 	case len(kraft) > 0:
-		out.Against = "restart " + naming(kraft) + " in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper"
+		out.Against = "restart " + nameBrokers(kraft) + " in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper"
 	default:
-		out.Against = j.against()
+		out.Against = j.rollbackObstacle()
 	}
-	if j.maybe(Finalized) {
+	if j.mayBe(Finalized) {
 		out.Warnings = append(out.Warnings, "if you have finalized the migration, don't go back: what has changed since then is lost")
 	}
-	if all := j.st.Controllers; len(all) == 0 {
+	if all := j.status.Controllers; len(all) == 0 {
 		out.Unasked = true
 		out.Warnings = append(out.Warnings, "kstate can't see whether a KRaft controller is running: make sure that all of them are stopped")
 	} else {
 		out.Warnings = append(out.Warnings, "KRaft "+all.String()+" did not answer, but this host may have no route there: make sure that all of them are stopped")
 	}
 	if down := j.brokers(Down); len(down) > 0 {
-		out.Warnings = append(out.Warnings, naming(down)+" did not answer: start it in ZooKeeper mode only")
+		out.Warnings = append(out.Warnings, nameBrokers(down)+" did not answer: start it in ZooKeeper mode only")
 	}
 	return out
 }
@@ -55,21 +55,21 @@ func stillRunning(all Controllers) string {
 	return " (" + running.String() + running.inflect(" is", " are") + " up)"
 }
 
-// against is why there is no way back yet even if no KRaft controller is running, or empty.
-func (j *judge) against() string {
+// rollbackObstacle is why there is no way back yet even if no KRaft controller is running, or empty.
+func (j *statusBuilder) rollbackObstacle() string {
 	switch unregistered := j.unregistered(); {
-	case j.skipped() && (j.is(DualWrite) || j.Lost > 0):
+	case j.copySkipped() && (j.is(DualWrite) || j.LostTopics > 0):
 		return "the topics are gone from ZooKeeper: restore them first"
 	case j.byKRaft && j.Nodes == nil && len(unregistered) > 0:
-		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + naming(unregistered) + ". Pass --bootstrap-server to find out"
+		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + nameBrokers(unregistered) + ". Pass --bootstrap-server to find out"
 	}
 	return ""
 }
 
-// lostIDs are the topics that had an id and have none now. If no topic has one, the cluster may
+// topicsWithLostID are the topics that had an id and have none now. If no topic has one, the cluster may
 // never have had any, unless a KRaft controller was in charge: that one needs them.
-func (j *judge) lostIDs() (lost []string) {
-	had := j.byKRaft || j.st.highest > j.st.epoch
+func (j *statusBuilder) topicsWithLostID() (lost []string) {
+	had := j.byKRaft || j.status.highest > j.status.epoch
 	for t := range j.Cluster.View().Topics() {
 		switch {
 		case t.Unreadable != "" || j.Cluster.Lookup(model.DeleteTopicPath(t.Name)).Exists:
@@ -86,10 +86,10 @@ func (j *judge) lostIDs() (lost []string) {
 }
 
 // unregistered are the brokers that have replicas but are not registered in ZooKeeper.
-func (j *judge) unregistered() []string {
+func (j *statusBuilder) unregistered() []string {
 	var out []string
 	for _, id := range rules.OfCluster(j.Cluster).Unregistered() {
-		if name := strconv.Itoa(int(id)); j.st.Modes[name] != "" {
+		if name := strconv.Itoa(int(id)); j.status.Modes[name] != "" {
 			out = append(out, name)
 		}
 	}

@@ -207,22 +207,22 @@ func (e leaderEpochs) areAheadOf(told *kmsg.MetadataResponse) bool {
 	return false
 }
 
-// metadataSync lists the brokers that do not follow the KRaft controller. That is a danger once they have had the time.
-func (j *judge) metadataSync() {
+// checkMetadataSync lists the brokers that do not follow the KRaft controller. That is a danger once they have had the time.
+func (j *statusBuilder) checkMetadataSync() {
 	if !j.is(DualWrite) {
 		return
 	}
-	j.st.proofTopic = fmt.Sprintf("migration-check-%d", j.owner.KRaftEpoch)
+	j.status.proofTopic = fmt.Sprintf("migration-check-%d", j.owner.KRaftEpoch)
 	overdue := false
 	for _, name := range j.brokers(ZooKeeperMode, HybridMode) {
 		id, _ := model.ParseID(name)
 		switch h := j.Nodes[id].MetadataSync; h {
 		case Unanswered:
-			j.notKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
+			j.addNotKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
 		case Unproven:
-			j.st.Unproven = append(j.st.Unproven, name)
+			j.status.Unproven = append(j.status.Unproven, name)
 		case NeverHeard, Behind, Outdated:
-			j.st.NotTold = append(j.st.NotTold, name)
+			j.status.NotTold = append(j.status.NotTold, name)
 			overdue = overdue || h != Behind && j.hasLasted(metadataSyncTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
 		}
 	}
@@ -235,7 +235,7 @@ func (j *judge) metadataSync() {
 func (st *Status) howToProve(brokers []string) string {
 	replicas := min(len(st.Modes), 3) // with Kafka's default of one, the topic itself would forbid the stop of its broker
 	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: "+
-		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", naming(brokers), st.proofTopic, replicas)
+		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", nameBrokers(brokers), st.proofTopic, replicas)
 }
 
 // notTold says which brokers do not follow the controller.
@@ -244,5 +244,5 @@ func (st *Status) notTold() string {
 	if len(st.NotTold) == 1 {
 		verb = " does"
 	}
-	return naming(st.NotTold) + verb + " not hear from the KRaft controller"
+	return nameBrokers(st.NotTold) + verb + " not hear from the KRaft controller"
 }

@@ -40,7 +40,7 @@ func (st *Status) Next() string {
 	case st.silent:
 		return "kstate migrate back, if you have stopped the controllers to roll back. Otherwise see that they run"
 	case len(st.NotTold) > 0:
-		return "wait, and stop no broker: the controller may need a minute to reach " + naming(st.NotTold)
+		return "wait, and stop no broker: the controller may need a minute to reach " + nameBrokers(st.NotTold)
 	case len(problems) == 0 && len(st.Controllers.misconfigured()) > 0:
 		return st.repairLogins()
 	case len(problems) == 0 && !st.Known() && st.mayLackQuorum():
@@ -74,9 +74,9 @@ func (st *Status) nextWithoutMigration() string {
 	deleteLogs := "delete the log directories of " + st.ownControllers()
 	switch flagged, down := st.Brokers(HybridMode), st.Brokers(Down); {
 	case len(flagged) > 0 && len(down) > 0:
-		return "start " + naming(down) + oldFile + ", before you restart another"
+		return "start " + nameBrokers(down) + oldFile + ", before you restart another"
 	case len(flagged) > 0:
-		return "restart " + naming(flagged[:1]) + oldFile + ", once kstate check --if-down " + flagged[0] +
+		return "restart " + nameBrokers(flagged[:1]) + oldFile + ", once kstate check --if-down " + flagged[0] +
 			" allows it, and no sooner than a minute after the rollback. After the last broker, " + deleteLogs
 	case len(st.Controllers) > 0:
 		return "if you have started the KRaft controllers, none answers: their server.log says why. If you have rolled back, " + deleteLogs
@@ -91,7 +91,7 @@ func (st *Status) nextWhileWaiting() string {
 	case st.asked && len(st.Controllers) == 0:
 		return "before you restart a broker, see that the controllers have a leader: add --properties with a controller's file, so that kstate can ask them"
 	case len(st.Brokers(Down)) > 0:
-		return "start " + naming(st.Brokers(Down)) + ", and stop no other. If a broker does not start with the migration flag, its server.log says why"
+		return "start " + nameBrokers(st.Brokers(Down)) + ", and stop no other. If a broker does not start with the migration flag, its server.log says why"
 	case len(st.WaitsFor) == 0:
 		return "wait up to a minute. If nothing happens, ask kstate migrate check what is in the way"
 	}
@@ -105,11 +105,11 @@ func (st *Status) nextInDualWrite() string {
 	case st.completeQuorum() != "":
 		return st.completeQuorum()
 	case len(st.Brokers(Down)) > 0:
-		return "start " + naming(st.Brokers(Down))
+		return "start " + nameBrokers(st.Brokers(Down))
 	case len(old) > 0 && len(without(st.Unproven, old[:1])) > 0:
 		return "before you restart a broker, " + st.howToProve(st.Unproven)
 	case len(old) > 0:
-		return "restart " + naming(old[:1]) + " in KRaft mode, once kstate check --if-down " + old[0] + " allows it. Check its new file first, with kstate migrate check"
+		return "restart " + nameBrokers(old[:1]) + " in KRaft mode, once kstate check --if-down " + old[0] + " allows it. Check its new file first, with kstate migrate check"
 	case !*st.Finalize.Safe:
 		return ""
 	case len(flagless) > 0:

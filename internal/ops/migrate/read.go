@@ -217,7 +217,7 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from qu
 		queryMetadataSync(ctx, brokers, seen.Nodes, from.recentChanges)
 	}
 	if from.noTopics {
-		seen.Lost = len(AskTopicIDs(ctx, brokers, seen.Nodes))
+		seen.LostTopics = len(AskTopicIDs(ctx, brokers, seen.Nodes))
 	}
 	return nil
 }

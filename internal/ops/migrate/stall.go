@@ -59,10 +59,10 @@ var (
 )
 
 // suspect records d as suspected, and reports it as a danger if an earlier check found it too.
-func (j *judge) suspect(d Danger) {
-	j.st.suspected = append(j.st.suspected, d)
+func (j *statusBuilder) suspect(d Danger) {
+	j.status.suspected = append(j.status.suspected, d)
 	if slices.Contains(j.Suspected, d) {
-		j.st.Dangers = append(j.st.Dangers, d)
+		j.status.Dangers = append(j.status.Dangers, d)
 	}
 }
 
@@ -89,37 +89,37 @@ func (s suspicions) since(at time.Time) (list []Danger) {
 	return list
 }
 
-func (j *judge) writtenAt(path string) int64 {
+func (j *statusBuilder) writtenAt(path string) int64 {
 	z, _ := j.Cluster.Znode(path)
 	return z.Stat.Mtime
 }
 
 // hasLasted tells that the last of some times of znodes is known to be this long ago.
-func (j *judge) hasLasted(d time.Duration, times ...int64) bool {
+func (j *statusBuilder) hasLasted(d time.Duration, times ...int64) bool {
 	age, known := j.Cluster.Age(slices.Max(times))
 	return known && age >= d
 }
 
 // findStall needs the brokers' answers. It leaves out what another danger explains.
-func (j *judge) findStall() stall {
+func (j *statusBuilder) findStall() stall {
 	switch {
 	case !j.byKRaft && j.Quorum.Controllers.has(Controller.foreign):
 		return otherCluster
-	case j.Nodes == nil || j.unclear || j.st.leaderless || j.skipped() || slices.Contains(j.st.Dangers, LeftBehind):
+	case j.Nodes == nil || j.unclear || j.status.leaderless || j.copySkipped() || slices.Contains(j.status.Dangers, LeftBehind):
 		return noStall
 	case j.is(Waiting):
 		return j.stallBeforeTheCopy()
-	case !j.byKRaft || j.writing || j.is(Finalized) || !j.Quorum.runs():
+	case !j.byKRaft || j.dualWriting || j.is(Finalized) || !j.Quorum.runs():
 		return noStall
 	}
 	last := max(j.writtenAt(model.ControllerPath), j.writtenAt(model.MigrationPath))
 	leader := j.Quorum.Leader
 	switch {
-	case j.maybe(Finalized) && len(j.brokers(ZooKeeperMode, HybridMode)) == 0: // then nobody needs ZooKeeper
+	case j.mayBe(Finalized) && len(j.brokers(ZooKeeperMode, HybridMode)) == 0: // then nobody needs ZooKeeper
 	case leader != nil && leader.Epoch > j.owner.KRaftEpoch && j.hasLasted(claimTime, last):
 		return notWriting
 	case !j.hasLasted(beginTime+copyTime*time.Duration(j.Cluster.View().PartitionCount()), last):
-	case j.maybe(DualWrite):
+	case j.mayBe(DualWrite):
 		return notWriting
 	default:
 		return notCopying
@@ -127,7 +127,7 @@ func (j *judge) findStall() stall {
 	return noStall
 }
 
-func (j *judge) stallBeforeTheCopy() stall {
+func (j *statusBuilder) stallBeforeTheCopy() stall {
 	times := []int64{j.writtenAt(model.MigrationPath)}
 	for _, id := range j.Cluster.View().Live() {
 		times = append(times, j.Cluster.RegisteredAt(id))
@@ -135,9 +135,9 @@ func (j *judge) stallBeforeTheCopy() stall {
 	switch leader := j.Quorum.Leader; {
 	case leader != nil && leader.Copied != nil && *leader.Copied:
 		return oldLogs
-	case j.written == nil:
+	case j.migration == nil:
 		return noZnode
-	case len(j.st.WaitsFor) == 0 && j.hasLasted(beginTime, times...):
+	case len(j.status.WaitsFor) == 0 && j.hasLasted(beginTime, times...):
 		return neverBegins
 	}
 	return noStall

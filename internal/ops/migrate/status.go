@@ -52,10 +52,10 @@ const (
 
 // An Observation holds everything that can be seen of a migration from outside the cluster.
 type Observation struct {
-	Cluster *state.Cluster
-	Nodes   map[int32]*Node // the brokers' responses; nil if they weren't queried
-	Quorum  Quorum          // the KRaft controllers' responses
-	Lost    int             // number of topics that brokers know of while ZooKeeper has none
+	Cluster    *state.Cluster
+	Nodes      map[int32]*Node // the brokers' responses; nil if they weren't queried
+	Quorum     Quorum          // the KRaft controllers' responses
+	LostTopics int             // number of topics that brokers know of while ZooKeeper has none
 
 	Suspected  []Danger // dangers already seen by a check at least confirmTime ago
 	LacksLogin bool     // kstate lacks permission to write the znodes for a rollback
@@ -87,75 +87,75 @@ type Status struct {
 	suspected      []Danger // see Observation.Suspected
 }
 
-// A judge derives a Status from an Observation and holds the intermediate facts.
-type judge struct {
+// A statusBuilder derives a Status from an Observation and holds the intermediate facts.
+type statusBuilder struct {
 	Observation
-	st      *Status
-	owner   model.ControllerRegistration // the KRaft controller in /controller; zero if there is none
-	byKRaft bool                         // a KRaft controller owns /controller
-	writing bool                         // the KRaft controller is keeping ZooKeeper up to date
-	written *model.MigrationState        // the content of /migration; nil if missing or unreadable
-	byOther bool                         // /controller is owned by a broker or by no one
-	unclear bool                         // /controller or /migration can't be read, or they contradict each other
-	hidden  string                       // a znode that a rollback needs but that denies read access, if any
+	status      *Status
+	owner       model.ControllerRegistration // the KRaft controller in /controller; zero if there is none
+	byKRaft     bool                         // a KRaft controller owns /controller
+	dualWriting bool                         // the KRaft controller is keeping ZooKeeper up to date
+	migration   *model.MigrationState        // the content of /migration; nil if missing or unreadable
+	byOther     bool                         // /controller is owned by a broker or by no one
+	unclear     bool                         // /controller or /migration can't be read, or they contradict each other
+	deniedPath  string                       // a znode that a rollback needs but that denies read access, if any
 }
 
 // StatusOf returns the migration status implied by seen.
-func StatusOf(seen Observation) *Status { return newJudge(seen).st }
+func StatusOf(seen Observation) *Status { return newJudge(seen).status }
 
-func newJudge(seen Observation) *judge {
-	j := &judge{Observation: seen, st: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
+func newJudge(seen Observation) *statusBuilder {
+	j := &statusBuilder{Observation: seen, status: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
 	began := j.read()
-	j.st.clusterID = clusterIDIn(j.Cluster)
-	j.settleQuorum()
-	j.st.Phases = j.phases()
-	j.modes()
-	j.explainDoubt()
-	j.doubtVoters()
+	j.status.clusterID = clusterIDIn(j.Cluster)
+	j.inferActiveController()
+	j.status.Phases = j.phases()
+	j.setModes()
+	j.explainUnknownPhase()
+	j.reportMisconfiguredVoters()
 	j.epochs()
-	j.dangers()
-	if j.is(Waiting) && !j.st.Controllers.has(Controller.foreign) {
-		j.waitsFor()
-		j.doubtLeader()
+	j.findDangers()
+	if j.is(Waiting) && !j.status.Controllers.has(Controller.foreign) {
+		j.setWaitsFor()
+		j.reportUnknownLeader()
 	}
-	j.metadataSync()
-	if j.st.stall = j.findStall(); j.st.stall != noStall {
+	j.checkMetadataSync()
+	if j.status.stall = j.findStall(); j.status.stall != noStall {
 		j.suspect(Stalled)
 	}
-	j.st.asked = j.Nodes != nil
-	j.st.silent = j.byKRaft && !j.writing && len(j.st.Controllers) > 0 && !j.Quorum.runs() && len(j.brokers(KRaftMode)) == 0
-	j.st.Finalize, j.st.Back = j.finalize(), j.back()
+	j.status.asked = j.Nodes != nil
+	j.status.silent = j.byKRaft && !j.dualWriting && len(j.status.Controllers) > 0 && !j.Quorum.runs() && len(j.brokers(KRaftMode)) == 0
+	j.status.Finalize, j.status.Back = j.finalizeVerdict(), j.rollbackVerdict()
 	// Nothing shows when the quorum was lost, or when the migration was finalized.
-	if (j.is(Waiting) || j.byKRaft) && !j.st.leaderless && !j.is(Finalized) {
-		j.st.Since = began
+	if (j.is(Waiting) || j.byKRaft) && !j.status.leaderless && !j.is(Finalized) {
+		j.status.Since = began
 	}
 	return j
 }
 
-// settleQuorum adds what ZooKeeper shows of the quorum: the controller that keeps it up to date is the active one.
-func (j *judge) settleQuorum() {
+// inferActiveController adds what ZooKeeper shows of the quorum: the controller that keeps it up to date is the active one.
+func (j *statusBuilder) inferActiveController() {
 	q := &j.Quorum
 	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == j.owner.Broker && c.lacksFlag() })
-	j.writing = j.byKRaft && j.Cluster.Config().DualWrite && !ownerLacksFlag // else it was restarted since
-	if j.writing && q.Leader == nil && !q.Leaderless {
+	j.dualWriting = j.byKRaft && j.Cluster.Config().DualWrite && !ownerLacksFlag // else it was restarted since
+	if j.dualWriting && q.Leader == nil && !q.Leaderless {
 		q.markActive(j.owner.Broker)
 	}
-	j.st.Controllers = append(Controllers{}, q.Controllers...)
-	j.st.leaderless = q.Leaderless && !j.writing // else that controller is only cut off from the others
+	j.status.Controllers = append(Controllers{}, q.Controllers...)
+	j.status.leaderless = q.Leaderless && !j.dualWriting // else that controller is only cut off from the others
 }
 
 // is tells whether this is the only possible phase.
-func (j *judge) is(p Phase) bool { return j.st.Is(p) }
+func (j *statusBuilder) is(p Phase) bool { return j.status.Is(p) }
 
 // Is reports whether the migration is known to be in phase p. It returns false if more than one
 // phase is possible.
 func (st *Status) Is(p Phase) bool { return len(st.Phases) == 1 && st.Phases[0] == p }
 
-func (j *judge) maybe(p Phase) bool { return slices.Contains(j.st.Phases, p) }
+func (j *statusBuilder) mayBe(p Phase) bool { return slices.Contains(j.status.Phases, p) }
 
 // phases are those that fit /controller, /migration and what the controllers say.
-func (j *judge) phases() []Phase {
-	m := j.written
+func (j *statusBuilder) phases() []Phase {
+	m := j.migration
 	switch {
 	case j.unclear:
 		return j.unclearPhases()
@@ -171,7 +171,7 @@ func (j *judge) phases() []Phase {
 			return []Phase{Waiting}
 		case j.Nodes != nil && !j.Quorum.runs():
 			if len(j.Quorum.Controllers) == 0 {
-				j.notKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
+				j.addNotKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
 			}
 			return []Phase{RolledBack}
 		}
@@ -182,7 +182,7 @@ func (j *judge) phases() []Phase {
 		return []Phase{Claimed}
 	case m.KRaftMetadataOffset < 0:
 		return []Phase{Copying}
-	case j.writing:
+	case j.dualWriting:
 		return []Phase{DualWrite}
 	case j.leaderIsMigrating() && j.Quorum.majorityRuns(): // a leader without followers writes nothing
 		return []Phase{WritingBack}
@@ -195,7 +195,7 @@ func (j *judge) phases() []Phase {
 // leaderIsMigrating tells whether the active controller proves that the migration is not finalized. Its flag does
 // not: Kafka ignores that once another controller has finalized. But then it no longer claims /controller. Kafka:
 // KRaftMigrationDriver.WaitForControllerQuorumEvent.
-func (j *judge) leaderIsMigrating() bool {
+func (j *statusBuilder) leaderIsMigrating() bool {
 	l := j.Quorum.Leader
 	if l == nil {
 		return false
@@ -210,14 +210,14 @@ const underway = 2
 
 // zooKeeperHasAll tells whether brokers in KRaft mode know nothing newer than what was written to
 // ZooKeeper. After finalizing, the log grows by more than that within a second.
-func (j *judge) zooKeeperHasAll() bool {
+func (j *statusBuilder) zooKeeperHasAll() bool {
 	if j.Quorum.Controllers.has(Controller.lacksFlag) { // it may have finalized just before the log stood still
 		return false
 	}
 	asked := false
 	for _, n := range j.Nodes {
 		if n.Mode == KRaftMode {
-			if n.Offset > j.written.KRaftMetadataOffset+underway {
+			if n.Offset > j.migration.KRaftMetadataOffset+underway {
 				return false
 			}
 			asked = true
@@ -229,9 +229,9 @@ func (j *judge) zooKeeperHasAll() bool {
 // unknownMode is for a broker that nobody asked.
 const unknownMode Mode = "unknown"
 
-// modes lists every broker of the cluster. One that is only the target of a move has never been
+// setModes lists every broker of the cluster. One that is only the target of a move has never been
 // seen, and does not count.
-func (j *judge) modes() {
+func (j *statusBuilder) setModes() {
 	present := map[int32]bool{}
 	v := j.Cluster.View()
 	for _, id := range v.LiveOrShuttingDown() {
@@ -245,21 +245,21 @@ func (j *judge) modes() {
 		}
 	}
 	for id, n := range j.Nodes {
-		j.st.Modes[strconv.Itoa(int(id))] = n.Mode
+		j.status.Modes[strconv.Itoa(int(id))] = n.Mode
 	}
 	for id := range present {
 		name := strconv.Itoa(int(id))
 		switch {
 		case id < 0 || j.Nodes[id] != nil:
 		case j.Nodes == nil:
-			j.st.Modes[name] = unknownMode
+			j.status.Modes[name] = unknownMode
 		default:
-			j.st.Modes[name] = Down
+			j.status.Modes[name] = Down
 		}
 	}
 }
 
-func (j *judge) brokers(modes ...Mode) []string { return j.st.Brokers(modes...) }
+func (j *statusBuilder) brokers(modes ...Mode) []string { return j.status.Brokers(modes...) }
 
 // Brokers returns the sorted IDs of the brokers that are in any of the given modes.
 func (st *Status) Brokers(modes ...Mode) []string {
@@ -279,37 +279,37 @@ func compareNumbers(a, b string) int {
 	return x - y
 }
 
-// naming is "broker 1" or "brokers 1, 2".
-func naming(ids []string) string {
+// nameBrokers is "broker 1" or "brokers 1, 2".
+func nameBrokers(ids []string) string {
 	if len(ids) == 1 {
 		return "broker " + ids[0]
 	}
 	return "brokers " + strings.Join(ids, ", ")
 }
 
-func (j *judge) epochs() {
-	j.st.epoch = max(0, j.Cluster.Controller().Epoch)
-	j.st.highest = rules.HighestEpoch(j.Cluster.View())
+func (j *statusBuilder) epochs() {
+	j.status.epoch = max(0, j.Cluster.Controller().Epoch)
+	j.status.highest = rules.HighestEpoch(j.Cluster.View())
 }
 
-func (j *judge) dangers() {
-	add := func(d Danger) { j.st.Dangers = append(j.st.Dangers, d) }
+func (j *statusBuilder) findDangers() {
+	add := func(d Danger) { j.status.Dangers = append(j.status.Dangers, d) }
 	leader := j.Quorum.Leader
 	switch {
-	case j.written == nil || !rules.SkipsCopy(j.written):
+	case j.migration == nil || !rules.SkipsCopy(j.migration):
 	case !j.byKRaft:
 		add(LeftBehind)
-	case j.is(Finalized), j.Lost == 0 && (leader == nil || leader.Copied == nil || *leader.Copied):
+	case j.is(Finalized), j.LostTopics == 0 && (leader == nil || leader.Copied == nil || *leader.Copied):
 	default:
 		add(CopySkipped)
 		if j.is(WritingBack) && leader != nil {
-			j.st.Deletes = j.countdown()
+			j.status.Deletes = j.countdown()
 		}
 	}
-	if j.st.leaderless {
+	if j.status.leaderless {
 		add(QuorumLost)
 	}
-	if j.byKRaft && !j.maybe(Finalized) && j.st.Controllers.has(Controller.lacksFlag) && len(j.brokers(ZooKeeperMode, HybridMode)) > 0 {
+	if j.byKRaft && !j.mayBe(Finalized) && j.status.Controllers.has(Controller.lacksFlag) && len(j.brokers(ZooKeeperMode, HybridMode)) > 0 {
 		add(FlagMissing)
 	}
 	if !j.is(Finalized) && rules.EpochAboveController(j.Cluster) {
@@ -323,37 +323,37 @@ func (j *judge) dangers() {
 // countdown is how many seconds the new quorum needs at least until its log has passed the offset
 // that an earlier one left in /migration. It grows by two records a second. An epoch above the old
 // one is enough, too.
-func (j *judge) countdown() *int64 {
+func (j *statusBuilder) countdown() *int64 {
 	left := int64(0)
-	if j.Quorum.Leader.Epoch <= j.written.KRaftMetadataEpoch {
-		left = max(0, (j.written.KRaftMetadataOffset-j.Quorum.Leader.Offset)/2)
+	if j.Quorum.Leader.Epoch <= j.migration.KRaftMetadataEpoch {
+		left = max(0, (j.migration.KRaftMetadataOffset-j.Quorum.Leader.Offset)/2)
 	}
 	return &left
 }
 
-func (j *judge) skipped() bool { return slices.Contains(j.st.Dangers, CopySkipped) }
+func (j *statusBuilder) copySkipped() bool { return slices.Contains(j.status.Dangers, CopySkipped) }
 
-// waitsFor lists the brokers that the new controllers still wait for.
-func (j *judge) waitsFor() {
-	for _, c := range j.st.Controllers.where(Controller.lacksFlag) { // Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
-		j.st.WaitsFor = append(j.st.WaitsFor, "controller "+c.name()+": restart it with the migration flag")
+// setWaitsFor lists the brokers that the new controllers still wait for.
+func (j *statusBuilder) setWaitsFor() {
+	for _, c := range j.status.Controllers.where(Controller.lacksFlag) { // Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
+		j.status.WaitsFor = append(j.status.WaitsFor, "controller "+c.name()+": restart it with the migration flag")
 	}
 	for _, id := range j.brokers(ZooKeeperMode) {
-		j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": restart it with the migration flag")
+		j.status.WaitsFor = append(j.status.WaitsFor, "broker "+id+": restart it with the migration flag")
 	}
 	if j.Quorum.Leader != nil {
 		for _, id := range j.brokers(HybridMode) {
 			if n, ok := model.ParseID(id); ok && !slices.Contains(j.Quorum.Leader.Brokers, n) {
-				j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
+				j.status.WaitsFor = append(j.status.WaitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
 			}
 		}
 	}
 	for _, id := range j.brokers(Down) {
-		j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": it is down")
+		j.status.WaitsFor = append(j.status.WaitsFor, "broker "+id+": it is down")
 	}
 	for _, id := range j.Cluster.View().Assigned() {
-		if name := strconv.Itoa(int(id)); id >= 0 && j.st.Modes[name] == "" {
-			j.st.WaitsFor = append(j.st.WaitsFor, "broker "+name+": it never existed, but partitions are being reassigned to it. Cancel the reassignment")
+		if name := strconv.Itoa(int(id)); id >= 0 && j.status.Modes[name] == "" {
+			j.status.WaitsFor = append(j.status.WaitsFor, "broker "+name+": it never existed, but partitions are being reassigned to it. Cancel the reassignment")
 		}
 	}
 }

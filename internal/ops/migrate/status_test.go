@@ -151,7 +151,7 @@ func TestDangers(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			seen := (&recordedStep{Znodes: znodes}).seen()
-			seen.Quorum, seen.Lost, seen.Nodes = c.quorum.quorum(), c.lost, map[int32]*Node{3: &late}
+			seen.Quorum, seen.LostTopics, seen.Nodes = c.quorum.quorum(), c.lost, map[int32]*Node{3: &late}
 			st := StatusOf(seen)
 			if !slices.Equal(st.Dangers, []Danger{c.want}) || *st.Back.Safe != c.back || *st.Finalize.Safe {
 				t.Errorf("%+v", st)

@@ -69,7 +69,7 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 			if m.mode == Down {
 				style = term.Removed
 			}
-			p.Line(style.Of(m.text + ": " + naming(ids)))
+			p.Line(style.Of(m.text + ": " + nameBrokers(ids)))
 		}
 	}
 	st.printControllers(p)
@@ -139,11 +139,11 @@ func (st *Status) dangerText(d Danger) string {
 	case d == Stalled:
 		return st.stallText()
 	case d == NotHeard:
-		return "No new leader or ISR reaches " + naming(st.NotTold) + ": if any broker stops now, its partitions refuse producers. " +
+		return "No new leader or ISR reaches " + nameBrokers(st.NotTold) + ": if any broker stops now, its partitions refuse producers. " +
 			"The controllers' user may lack super.users or ClusterAction on the brokers, or they may lack a key store, a login or a route for the inter-broker listener"
 	case d == FlagMissing:
 		flagless := st.Controllers.where(Controller.lacksFlag)
-		return "The next failover may finalize the migration, and cut off " + naming(st.Brokers(ZooKeeperMode, HybridMode)) + ": " +
+		return "The next failover may finalize the migration, and cut off " + nameBrokers(st.Brokers(ZooKeeperMode, HybridMode)) + ": " +
 			flagless.String() + flagless.inflect(" has", " have") + " no migration flag"
 	}
 	return dangerTexts[d]

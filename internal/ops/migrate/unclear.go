@@ -11,21 +11,21 @@ import (
 
 // read finds out who has /controller, and what /migration says. It returns when a KRaft controller
 // took over or, before that, when /migration was written last, in ms since 1970.
-func (j *judge) read() (began int64) {
+func (j *statusBuilder) read() (began int64) {
 	if z, ok := j.Cluster.Znode(model.ControllerPath); !ok {
 		j.byOther = true
 	} else if reg, err := model.DecodeControllerRegistration(z.Path, z.Data); j.known(&z, err) {
 		if j.byOther = !reg.IsKRaft(); !j.byOther {
-			j.owner, j.byKRaft, j.st.byKRaft, began = reg, true, true, z.Stat.Mtime
+			j.owner, j.byKRaft, j.status.byKRaft, began = reg, true, true, z.Stat.Mtime
 		}
 	}
 	if z, ok := j.Cluster.Znode(model.MigrationPath); !ok && j.byKRaft {
 		j.unclear = true
-		j.notKnown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", j.owner.Broker)
+		j.addNotKnown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", j.owner.Broker)
 	} else if ok {
 		m, err := model.DecodeMigration(z.Path, z.Data)
 		if j.known(&z, err) {
-			j.written = &m
+			j.migration = &m
 		}
 		if !j.byKRaft {
 			began = z.Stat.Mtime
@@ -33,26 +33,26 @@ func (j *judge) read() (began int64) {
 	}
 	for _, t := range j.Cluster.ZnodeErrors() {
 		if t.Refused && strings.HasPrefix(t.Path, model.TopicsPath+"/") {
-			j.hidden = t.Path
-			j.notKnown("the controller epochs of all partitions: permission denied on %s", t.Path)
+			j.deniedPath = t.Path
+			j.addNotKnown("the controller epochs of all partitions: permission denied on %s", t.Path)
 			break
 		}
 	}
 	return began
 }
 
-func (j *judge) notKnown(format string, args ...any) {
-	j.st.NotKnown = append(j.st.NotKnown, fmt.Sprintf(format, args...))
+func (j *statusBuilder) addNotKnown(format string, args ...any) {
+	j.status.NotKnown = append(j.status.NotKnown, fmt.Sprintf(format, args...))
 }
 
 // known notes if a znode could not be read or decoded.
-func (j *judge) known(z *model.Znode, err error) bool {
+func (j *statusBuilder) known(z *model.Znode, err error) bool {
 	switch {
 	case z.Err != "":
-		j.hidden = z.Path
-		j.notKnown("what is in %s: permission denied", z.Path)
+		j.deniedPath = z.Path
+		j.addNotKnown("what is in %s: permission denied", z.Path)
 	case err != nil:
-		j.notKnown("what %s means: %s", z.Path, decodeProblem(err))
+		j.addNotKnown("what %s means: %s", z.Path, decodeProblem(err))
 	default:
 		return true
 	}
@@ -61,7 +61,7 @@ func (j *judge) known(z *model.Znode, err error) bool {
 }
 
 // unclearPhases are those that fit what little is known.
-func (j *judge) unclearPhases() []Phase {
+func (j *statusBuilder) unclearPhases() []Phase {
 	_, there := j.Cluster.Znode(model.MigrationPath)
 	fit := []Phase{RolledBack, Waiting, Copying, WritingBack, DualWrite, Finalized}
 	switch {
@@ -86,12 +86,12 @@ func (j *judge) unclearPhases() []Phase {
 // mendLogin is what to do about a controller that refuses kstate's login.
 const mendLogin = "Pass --command-config a login that the controllers' listener accepts"
 
-// explainDoubt says why the controllers have not shown whether the migration is finalized, or still going on.
-func (j *judge) explainDoubt() {
-	if j.Nodes == nil || !j.maybe(DualWrite) || j.is(DualWrite) || j.st.leaderless {
+// explainUnknownPhase says why the controllers have not shown whether the migration is finalized, or still going on.
+func (j *statusBuilder) explainUnknownPhase() {
+	if j.Nodes == nil || !j.mayBe(DualWrite) || j.is(DualWrite) || j.status.leaderless {
 		return
 	}
-	all := j.st.Controllers
+	all := j.status.Controllers
 	var why []string
 	if silent := all.where(Controller.silent); len(silent) > 0 {
 		why = append(why, silent.String()+silent.inflect(" does", " do")+" not answer")
@@ -108,13 +108,13 @@ func (j *judge) explainDoubt() {
 	if len(why) == 0 {
 		why = append(why, "no active controller writes to ZooKeeper, and kstate could not find out why. Ask again in a moment")
 	}
-	j.notKnown("what the KRaft controllers are doing: %s", strings.Join(why, "; "))
+	j.addNotKnown("what the KRaft controllers are doing: %s", strings.Join(why, "; "))
 }
 
-// doubtVoters notes the controllers that run, but may be unable to take part in an election.
-func (j *judge) doubtVoters() {
-	if odd := j.st.Controllers.misconfigured(); len(odd) > 0 {
-		j.notKnown("whether the quorum would survive a failover: %s %s a login that another controller accepts", odd, odd.inflect("rejects", "reject"))
+// reportMisconfiguredVoters notes the controllers that run, but may be unable to take part in an election.
+func (j *statusBuilder) reportMisconfiguredVoters() {
+	if odd := j.status.Controllers.misconfigured(); len(odd) > 0 {
+		j.addNotKnown("whether the quorum would survive a failover: %s %s a login that another controller accepts", odd, odd.inflect("rejects", "reject"))
 	}
 }
 
@@ -127,7 +127,7 @@ func (st *Status) loginAdvice() string {
 }
 
 // whyNoControllers says why no broker has given the addresses of the controllers.
-func (j *judge) whyNoControllers() string {
+func (j *statusBuilder) whyNoControllers() string {
 	for _, id := range slices.Sorted(maps.Keys(j.Nodes)) {
 		if n := j.Nodes[id]; n.Mode != Down && n.Problem != "" {
 			return fmt.Sprintf("broker %d does not tell its settings, which have their addresses (%s)", id, n.Problem)
@@ -136,10 +136,10 @@ func (j *judge) whyNoControllers() string {
 	return "no broker has their addresses"
 }
 
-// doubtLeader is for controllers that were asked while they wait. A broker starts with the migration flag only if they
+// reportUnknownLeader is for controllers that were asked while they wait. A broker starts with the migration flag only if they
 // have a leader, so one that has done so is evidence, too.
-func (j *judge) doubtLeader() {
-	if len(j.st.Controllers) > 0 && j.Quorum.Leader == nil && !j.st.leaderless && len(j.brokers(HybridMode)) == 0 {
-		j.notKnown("whether the KRaft controllers have a leader, without which a broker does not start with the migration flag: none has named one")
+func (j *statusBuilder) reportUnknownLeader() {
+	if len(j.status.Controllers) > 0 && j.Quorum.Leader == nil && !j.status.leaderless && len(j.brokers(HybridMode)) == 0 {
+		j.addNotKnown("whether the KRaft controllers have a leader, without which a broker does not start with the migration flag: none has named one")
 	}
 }

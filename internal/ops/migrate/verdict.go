@@ -19,24 +19,24 @@ func verdict(safe bool, format string, args ...any) Verdict {
 	return Verdict{Safe: &safe, Reason: fmt.Sprintf(format, args...)}
 }
 
-func (j *judge) finalize() Verdict {
+func (j *statusBuilder) finalizeVerdict() Verdict {
 	switch old := j.brokers(ZooKeeperMode, HybridMode); {
 	case j.is(Finalized):
 		return verdict(false, "it is finalized already")
-	case j.skipped():
+	case j.copySkipped():
 		return verdict(false, "nothing was copied from ZooKeeper: KRaft knows no topics")
-	case j.st.leaderless:
+	case j.status.leaderless:
 		return verdict(false, "no KRaft controller is active")
-	case !j.is(DualWrite) && j.maybe(DualWrite):
+	case !j.is(DualWrite) && j.mayBe(DualWrite):
 		return verdict(false, "it is not known whether the copy is complete: no KRaft controller was seen to write to ZooKeeper")
-	case len(j.st.phaseTexts()) > 1:
+	case len(j.status.phaseTexts()) > 1:
 		return verdict(false, "it is not known how far the migration is")
 	case !j.is(DualWrite):
-		return verdict(false, "%s", j.st.PhaseText())
+		return verdict(false, "%s", j.status.PhaseText())
 	case len(old) > 0:
 		return verdict(false, "%s, and would be cut off", runsIn(old, "ZooKeeper"))
 	case len(j.brokers(Down, unknownMode)) > 0:
-		return verdict(false, "kstate cannot determine the mode of %s", naming(j.brokers(Down, unknownMode)))
+		return verdict(false, "kstate cannot determine the mode of %s", nameBrokers(j.brokers(Down, unknownMode)))
 	}
 	return verdict(true, "KRaft controllers are in charge, and every broker runs in KRaft mode")
 }
@@ -44,64 +44,64 @@ func (j *judge) finalize() Verdict {
 // runsIn is "broker 1 still runs in KRaft mode".
 func runsIn(ids []string, mode string) string {
 	if len(ids) == 1 {
-		return naming(ids) + " still runs in " + mode + " mode"
+		return nameBrokers(ids) + " still runs in " + mode + " mode"
 	}
-	return naming(ids) + " still run in " + mode + " mode"
+	return nameBrokers(ids) + " still run in " + mode + " mode"
 }
 
-// back is the verdict on the way back, with the note on the epochs.
-func (j *judge) back() Verdict {
-	v := j.wayBack()
-	if v.Safe == nil || j.is(Finalized) || j.st.highest-1 <= j.st.epoch {
+// rollbackVerdict is the verdict on the way back, with the note on the epochs.
+func (j *statusBuilder) rollbackVerdict() Verdict {
+	v := j.baseRollbackVerdict()
+	if v.Safe == nil || j.is(Finalized) || j.status.highest-1 <= j.status.epoch {
 		return v
 	}
 	v.Note = fmt.Sprintf("do not delete the znodes by hand: the next controller would have epoch %d, and could not change partitions of epoch %d (KAFKA-20488). kstate migrate back raises the epoch first",
-		j.st.epoch+1, j.st.highest)
-	if *v.Safe && !j.skipped() {
+		j.status.epoch+1, j.status.highest)
+	if *v.Safe && !j.copySkipped() {
 		v.Safe, v.onlyWithKstate = new(false), true
 	}
 	return v
 }
 
-func (j *judge) wayBack() Verdict {
+func (j *statusBuilder) baseRollbackVerdict() Verdict {
 	switch {
 	case j.is(Finalized):
 		return verdict(false, "it is finalized: there is no way back")
-	case !j.byKRaft && !j.maybe(Waiting) && slices.Contains(j.st.Dangers, EpochAbove):
+	case !j.byKRaft && !j.mayBe(Waiting) && slices.Contains(j.status.Dangers, EpochAbove):
 		return Verdict{Reason: "you are back, but the controller's epoch is too low: run kstate migrate back"}
-	case !j.byKRaft && !j.maybe(Waiting) && len(j.brokers(HybridMode)) > 0:
-		return Verdict{Reason: "you are back, but the migration flag is still on " + naming(j.brokers(HybridMode))}
-	case !j.byKRaft && !j.maybe(Waiting):
+	case !j.byKRaft && !j.mayBe(Waiting) && len(j.brokers(HybridMode)) > 0:
+		return Verdict{Reason: "you are back, but the migration flag is still on " + nameBrokers(j.brokers(HybridMode))}
+	case !j.byKRaft && !j.mayBe(Waiting):
 		return Verdict{Reason: "there is nothing to go back from"}
-	case j.st.stall == otherCluster:
+	case j.status.stall == otherCluster:
 		return verdict(false, "stop no controller before you know which cluster it serves: its cluster id is not that of ZooKeeper")
-	case j.hidden != "":
-		return verdict(false, "permission denied on %s, which the rollback needs", j.hidden)
+	case j.deniedPath != "":
+		return verdict(false, "permission denied on %s, which the rollback needs", j.deniedPath)
 	}
-	if why := j.against(); why != "" {
+	if why := j.rollbackObstacle(); why != "" {
 		return verdict(false, "%s", why)
 	}
-	if lost := j.lostIDs(); len(lost) > 0 {
+	if lost := j.topicsWithLostID(); len(lost) > 0 {
 		return verdict(false, "the next controller would empty topics that have lost their id. kstate migrate back says what to do")
 	}
 	switch kraft := j.brokers(KRaftMode); {
-	case j.skipped():
+	case j.copySkipped():
 		return verdict(true, "stop the KRaft controllers at once, before they delete the topics from ZooKeeper. Then run kstate migrate back")
-	case j.maybe(Finalized):
-		return j.backIsUnknown()
-	case len(kraft) > 0 && j.Quorum.runs() && j.Quorum.Leader == nil && !j.writing:
+	case j.mayBe(Finalized):
+		return j.unknownRollbackVerdict()
+	case len(kraft) > 0 && j.Quorum.runs() && j.Quorum.Leader == nil && !j.dualWriting:
 		return verdict(false, "not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
-	case len(kraft) > 0 && (j.Quorum.runs() && !j.writing || len(j.st.NotTold) > 0):
+	case len(kraft) > 0 && (j.Quorum.runs() && !j.dualWriting || len(j.status.NotTold) > 0):
 		return verdict(false, "not while brokers in ZooKeeper mode get nothing from the KRaft controller: a broker that you restart in that mode would know no partition")
-	case j.byKRaft && j.st.Controllers.has(Controller.lacksFlag):
-		return verdict(true, "but first %s: the next failover may finalize the migration", j.st.restoreFlags())
+	case j.byKRaft && j.status.Controllers.has(Controller.lacksFlag):
+		return verdict(true, "but first %s: the next failover may finalize the migration", j.status.restoreFlags())
 	case len(kraft) > 0:
 		return verdict(true, "%s%s", j.hiddenFlags(), j.restartInZooKeeperMode(kraft))
-	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
+	case slices.Equal(j.status.Dangers, []Danger{LeftBehind}):
 		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
 	}
-	if down := j.brokers(Down); j.byKRaft && j.writing && len(down) > 0 {
-		return verdict(true, "but first start %s in ZooKeeper mode, with the migration flag", naming(down))
+	if down := j.brokers(Down); j.byKRaft && j.dualWriting && len(down) > 0 {
+		return verdict(true, "but first start %s in ZooKeeper mode, with the migration flag", nameBrokers(down))
 	}
 	if j.LacksLogin {
 		return verdict(true, "but only with the brokers' ZooKeeper login, which kstate lacks: pass --jaas or their certificate, and ask again")
@@ -111,8 +111,8 @@ func (j *judge) wayBack() Verdict {
 
 // hiddenFlags is the first step back for controllers that do not even tell their flag, as with a certificate that they
 // refuse; or empty.
-func (j *judge) hiddenFlags() string {
-	hiding := j.st.Controllers.where(func(c Controller) bool { return c.refuses() && c.Flag == nil && !c.Active })
+func (j *statusBuilder) hiddenFlags() string {
+	hiding := j.status.Controllers.where(func(c Controller) bool { return c.refuses() && c.Flag == nil && !c.Active })
 	if len(hiding) == 0 {
 		return ""
 	}
@@ -120,27 +120,27 @@ func (j *judge) hiddenFlags() string {
 }
 
 // restartInZooKeeperMode is the first step back for brokers in KRaft mode.
-func (j *judge) restartInZooKeeperMode(brokers []string) string {
-	text := "restart " + naming(brokers) + " in ZooKeeper mode first, with the migration flag"
+func (j *statusBuilder) restartInZooKeeperMode(brokers []string) string {
+	text := "restart " + nameBrokers(brokers) + " in ZooKeeper mode first, with the migration flag"
 	if len(brokers) > 1 {
 		text += ", one at a time"
 	}
-	if !j.writing && !j.Quorum.runs() {
+	if !j.dualWriting && !j.Quorum.runs() {
 		text += ". Before that, see that the KRaft controllers run: a broker that is restarted waits for them"
 	}
 	return text
 }
 
-// backIsUnknown is the verdict while nothing proves that the migration is not finalized.
-func (j *judge) backIsUnknown() Verdict {
+// unknownRollbackVerdict is the verdict while nothing proves that the migration is not finalized.
+func (j *statusBuilder) unknownRollbackVerdict() Verdict {
 	var advice string
 	switch {
 	case j.Nodes == nil:
 		advice = "Pass --bootstrap-server to find out"
-	case j.st.leaderless:
+	case j.status.leaderless:
 		advice = "That shows once a controller is active again"
-	case j.st.Controllers.has(Controller.refuses):
-		advice = j.st.loginAdvice()
+	case j.status.Controllers.has(Controller.refuses):
+		advice = j.status.loginAdvice()
 	case j.Quorum.runs():
 		advice = "Ask again once a majority of the controllers answers"
 	case len(j.brokers(KRaftMode)) > 0:
