@@ -131,7 +131,7 @@ func TestAsking(t *testing.T) {
 			if p.RecordBatches = log; copied.Load() {
 				p.RecordBatches = longer
 			}
-			r.Topics = []kmsg.FetchResponseTopic{{Topic: metadataName, TopicID: metadataTopic, Partitions: []kmsg.FetchResponseTopicPartition{p}}}
+			r.Topics = []kmsg.FetchResponseTopic{{Topic: metadataTopicName, TopicID: metadataTopicID, Partitions: []kmsg.FetchResponseTopicPartition{p}}}
 		}
 	})
 	two := startNode(t, func(q kmsg.Request, r kmsg.Response) {

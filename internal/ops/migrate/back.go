@@ -12,7 +12,7 @@ import (
 // admin.Planner.TakeBack needs to plan the rollback.
 func Back(seen Observation) admin.Migration {
 	j := newJudge(seen)
-	out := admin.Migration{Highest: max(j.status.highest, j.owner.KRaftEpoch), Hidden: j.deniedPath, Lost: j.topicsWithLostID()}
+	out := admin.Migration{Highest: max(j.status.highestStateEpoch, j.owner.KRaftEpoch), Hidden: j.deniedPath, Lost: j.topicsWithLostID()}
 	if j.migration != nil {
 		out.Highest = max(out.Highest, j.migration.KRaftControllerEpoch)
 	}
@@ -69,7 +69,7 @@ func (j *statusBuilder) rollbackObstacle() string {
 // topicsWithLostID are the topics that had an id and have none now. If no topic has one, the cluster may
 // never have had any, unless a KRaft controller was in charge: that one needs them.
 func (j *statusBuilder) topicsWithLostID() (lost []string) {
-	had := j.byKRaft || j.status.highest > j.status.epoch
+	had := j.byKRaft || j.status.highestStateEpoch > j.status.controllerEpoch
 	for t := range j.Cluster.View().Topics() {
 		switch {
 		case t.Unreadable != "" || j.Cluster.Lookup(model.DeleteTopicPath(t.Name)).Exists:

@@ -11,11 +11,11 @@ import (
 	"kstate/internal/kafka/client"
 )
 
-// metadataTopic is the id of the topic that holds the metadata log. Kafka:
+// metadataTopicID is the id of the topic that holds the metadata log. Kafka:
 // Uuid.METADATA_TOPIC_ID.
-var metadataTopic = [16]byte{15: 1}
+var metadataTopicID = [16]byte{15: 1}
 
-const metadataName = "__cluster_metadata"
+const metadataTopicName = "__cluster_metadata"
 
 // The kinds and values of the records that say how far the migration is. Kafka:
 // ZkMigrationStateRecord, ZkMigrationState.
@@ -44,7 +44,7 @@ func (l *Leader) logHas(ctx context.Context, node *client.Node, at logPosition, 
 		return nil
 	}
 	for at.offset < l.Offset {
-		r, err := fetchLog(l.Epoch, at).RequestWith(ctx, node)
+		r, err := newFetchRequest(l.Epoch, at).RequestWith(ctx, node)
 		if err != nil {
 			return nil
 		}
@@ -63,12 +63,12 @@ func (l *Leader) logHas(ctx context.Context, node *client.Node, at logPosition, 
 	return new(false)
 }
 
-func fetchLog(leaderEpoch int32, at logPosition) *kmsg.FetchRequest {
+func newFetchRequest(leaderEpoch int32, at logPosition) *kmsg.FetchRequest {
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.CurrentLeaderEpoch, p.LastFetchedEpoch, p.FetchOffset, p.PartitionMaxBytes = leaderEpoch, at.epoch, at.offset, 1<<20
 	r := kmsg.NewPtrFetchRequest()
 	r.MaxWaitMillis, r.MinBytes, r.MaxBytes = 500, 1, 1<<20
-	r.Topics = []kmsg.FetchRequestTopic{{Topic: metadataName, TopicID: metadataTopic, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
+	r.Topics = []kmsg.FetchRequestTopic{{Topic: metadataTopicName, TopicID: metadataTopicID, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
 	return r
 }
 

@@ -21,13 +21,13 @@ import (
 type MetadataSync int
 
 const (
-	NotAsked   MetadataSync = iota
-	Unanswered              // a request for metadata has failed
-	Hears                   // it lists a topic that the present controller has created
-	NeverHeard              // since it has started
-	Behind                  // it lacks a change that ZooKeeper has had for usualDelay
-	Outdated                // the same for metadataSyncTime
-	Unproven                // it is up to date, but nothing shows that it has heard from the present controller
+	SyncNotQueried   MetadataSync = iota
+	SyncQueryFailed               // a request for metadata has failed
+	SyncConfirmed                 // it lists a topic that the present controller has created
+	SyncNeverStarted              // since it has started
+	SyncLagging                   // it lacks a change that ZooKeeper has had for usualDelay
+	SyncOutdated                  // the same for metadataSyncTime
+	SyncUnproven                  // it is up to date, but nothing shows that it has heard from the present controller
 )
 
 const (
@@ -36,11 +36,11 @@ const (
 	metadataSyncTime = 45 * time.Second
 	// usualDelay is how long that takes as a rule.
 	usualDelay = 2 * time.Second
-	// witnessTopics is how many of the topics that have changed last are compared.
-	witnessTopics = 5
-	// draws is how often a broker is asked for the controller. Among two brokers, chance names the same one each
+	// sampledTopics is how many of the topics that have changed last are compared.
+	sampledTopics = 5
+	// controllerSamples is how often a broker is asked for the controller. Among two brokers, chance names the same one each
 	// time once in 500 million rounds.
-	draws = 30
+	controllerSamples = 30
 )
 
 // leaderEpochs holds leader epochs by topic and partition.
@@ -62,8 +62,8 @@ func recentChangesOf(s *state.Cluster) *recentChanges {
 	return w
 }
 
-// markNamesakes marks a created topic as unknown to a broker that lists an earlier topic of the same name.
-func (w *recentChanges) markNamesakes(told *kmsg.MetadataResponse) {
+// markStaleTopics marks a created topic as unknown to a broker that lists an earlier topic of the same name.
+func (w *recentChanges) markStaleTopics(told *kmsg.MetadataResponse) {
 	for i, t := range told.Topics {
 		if w.listsCreated(t) && t.TopicID != w.ids[*t.Topic] {
 			told.Topics[i].ErrorCode = int16(model.ErrUnknownTopicOrPartition)
@@ -89,7 +89,7 @@ func createdInThisEpoch(s *state.Cluster) leaderEpochs {
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(s.TopicCzxid(b), s.TopicCzxid(a)) })
 	created := leaderEpochs{}
-	for _, name := range names[:min(len(names), witnessTopics)] {
+	for _, name := range names[:min(len(names), sampledTopics)] {
 		created[name] = map[int32]int32{}
 	}
 	return created
@@ -105,7 +105,7 @@ func lastChanged(s *state.Cluster, quiet time.Duration) leaderEpochs {
 	}
 	slices.SortStableFunc(topics, func(a, b *model.Topic) int { return cmp.Compare(s.StateWrittenAt(b.Name), s.StateWrittenAt(a.Name)) })
 	epochs := leaderEpochs{}
-	for _, t := range topics[:min(len(topics), witnessTopics)] {
+	for _, t := range topics[:min(len(topics), sampledTopics)] {
 		epochs[t.Name] = map[int32]int32{}
 		for n, p := range t.Partitions() {
 			if p.Leadership != nil {
@@ -121,60 +121,60 @@ func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*N
 	var all sync.WaitGroup
 	for _, n := range nodes {
 		if n.Mode == ZooKeeperMode || n.Mode == HybridMode {
-			all.Go(func() { n.MetadataSync = metadataSyncAt(ctx, c, n.Address, w) })
+			all.Go(func() { n.MetadataSync = queryMetadataSyncAt(ctx, c, n.Address, w) })
 		}
 	}
 	all.Wait()
 }
 
-// metadataSyncAt goes by the controller that a broker names to clients. Once it has heard from a KRaft controller, that is
+// queryMetadataSyncAt goes by the controller that a broker names to clients. Once it has heard from a KRaft controller, that is
 // any live broker, drawn anew for each request. Kafka: KafkaApis.handleTopicMetadataRequest.
-func metadataSyncAt(ctx context.Context, c *client.Client, address string, w *recentChanges) MetadataSync {
+func queryMetadataSyncAt(ctx context.Context, c *client.Client, address string, w *recentChanges) MetadataSync {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	node, err := c.At(address)
 	if err != nil {
-		return Unanswered
+		return SyncQueryFailed
 	}
 	defer node.Close()
-	first, err := metadataOf(w.recent, w.settled, w.created).RequestWith(ctx, node)
+	first, err := newMetadataRequest(w.recent, w.settled, w.created).RequestWith(ctx, node)
 	if err != nil {
-		return Unanswered
+		return SyncQueryFailed
 	}
-	w.markNamesakes(first)
+	w.markStaleTopics(first)
 	switch {
 	case first.ControllerID < 0:
-		return NeverHeard
+		return SyncNeverStarted
 	case w.settled.areAheadOf(first):
-		return Outdated
+		return SyncOutdated
 	case len(first.Brokers) < 2:
 		return w.metadataSyncOf(first)
 	}
-	for range draws - 1 {
-		next, err := metadataOf().RequestWith(ctx, node)
+	for range controllerSamples - 1 {
+		next, err := newMetadataRequest().RequestWith(ctx, node)
 		switch {
 		case err != nil:
-			return Unanswered
+			return SyncQueryFailed
 		case next.ControllerID != first.ControllerID:
 			return w.metadataSyncOf(first)
 		}
 	}
-	return NeverHeard
+	return SyncNeverStarted
 }
 
 // metadataSyncOf judges a broker that has heard from some KRaft controller.
 func (w *recentChanges) metadataSyncOf(told *kmsg.MetadataResponse) MetadataSync {
 	switch {
 	case w.recent.areAheadOf(told):
-		return Behind
+		return SyncLagging
 	case slices.ContainsFunc(told.Topics, w.listsCreated):
-		return Hears
+		return SyncConfirmed
 	}
-	return Unproven
+	return SyncUnproven
 }
 
-// metadataOf creates no topic.
-func metadataOf(sets ...leaderEpochs) *kmsg.MetadataRequest {
+// newMetadataRequest creates no topic.
+func newMetadataRequest(sets ...leaderEpochs) *kmsg.MetadataRequest {
 	q := kmsg.NewPtrMetadataRequest()
 	q.AllowAutoTopicCreation = false
 	q.Topics = []kmsg.MetadataRequestTopic{}
@@ -217,13 +217,13 @@ func (j *statusBuilder) checkMetadataSync() {
 	for _, name := range j.brokers(ZooKeeperMode, HybridMode) {
 		id, _ := model.ParseID(name)
 		switch h := j.Nodes[id].MetadataSync; h {
-		case Unanswered:
+		case SyncQueryFailed:
 			j.addNotKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
-		case Unproven:
+		case SyncUnproven:
 			j.status.Unproven = append(j.status.Unproven, name)
-		case NeverHeard, Behind, Outdated:
+		case SyncNeverStarted, SyncLagging, SyncOutdated:
 			j.status.NotTold = append(j.status.NotTold, name)
-			overdue = overdue || h != Behind && j.hasLasted(metadataSyncTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
+			overdue = overdue || h != SyncLagging && j.hasLasted(metadataSyncTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
 		}
 	}
 	if overdue {
@@ -238,8 +238,8 @@ func (st *Status) howToProve(brokers []string) string {
 		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", nameBrokers(brokers), st.proofTopic, replicas)
 }
 
-// notTold says which brokers do not follow the controller.
-func (st *Status) notTold() string {
+// notToldText says which brokers do not follow the controller.
+func (st *Status) notToldText() string {
 	verb := " do"
 	if len(st.NotTold) == 1 {
 		verb = " does"

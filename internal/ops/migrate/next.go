@@ -12,10 +12,12 @@ func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
 func (d Danger) Lasts() bool { return d == CopySkipped || d == Stalled || d == NotHeard }
 
 // Problems returns the dangers that the operator must act on.
-func (st *Status) Problems() []Danger { return slices.DeleteFunc(slices.Clone(st.Dangers), st.isNote) }
+func (st *Status) Problems() []Danger {
+	return slices.DeleteFunc(slices.Clone(st.Dangers), st.isInformational)
+}
 
-// isNote tells that a danger is none while the KRaft controllers run: the epoch matters only on the way back.
-func (st *Status) isNote(d Danger) bool {
+// isInformational tells that a danger is none while the KRaft controllers run: the epoch matters only on the way back.
+func (st *Status) isInformational(d Danger) bool {
 	return d == EpochAbove && (st.Is(DualWrite) || st.byKRaft && st.Controllers.has(Controller.runs))
 }
 
@@ -29,20 +31,20 @@ func (st *Status) Next() string {
 	case slices.Contains(problems, CopySkipped), slices.Contains(problems, LeftBehind): // more controllers would do harm
 		return ""
 	case slices.Contains(problems, QuorumLost) && st.stall != otherCluster:
-		return st.restoreQuorum()
+		return st.restoreQuorumStep()
 	case slices.Contains(problems, FlagMissing):
-		return st.restoreFlags()
+		return st.restoreFlagsStep()
 	case slices.Contains(problems, Stalled):
 		return st.stallStep()
 	case slices.Contains(problems, NotHeard):
 		return "stop no broker. The server.log and state-change.log of the active controller tell the causes apart. " +
 			"Correct the controllers' files, and restart them; if the brokers' files need the change, roll back first"
-	case st.silent:
+	case st.noKRaftNodeResponds:
 		return "kstate migrate back, if you have stopped the controllers to roll back. Otherwise see that they run"
 	case len(st.NotTold) > 0:
 		return "wait, and stop no broker: the controller may need a minute to reach " + nameBrokers(st.NotTold)
 	case len(problems) == 0 && len(st.Controllers.misconfigured()) > 0:
-		return st.repairLogins()
+		return st.repairLoginsStep()
 	case len(problems) == 0 && !st.Known() && st.mayLackQuorum():
 		silent := st.Controllers.where(Controller.silent)
 		return "see that " + silent.String() + silent.inflect(" runs", " run") + ". If not, the quorum is lost: stop no broker until it is back"
@@ -60,7 +62,7 @@ func (st *Status) Next() string {
 		return st.nextInDualWrite()
 	case Finalized:
 		if flagged := st.Controllers.where(Controller.hasFlag); len(flagged) > 0 {
-			return cmp.Or(st.completeQuorum(), "restart "+flagged.String()+" without the migration flag and zookeeper.connect, one at a time. Then switch ZooKeeper off")
+			return cmp.Or(st.completeQuorumStep(), "restart "+flagged.String()+" without the migration flag and zookeeper.connect, one at a time. Then switch ZooKeeper off")
 		}
 		return "switch ZooKeeper off"
 	}
@@ -80,7 +82,7 @@ func (st *Status) nextWithoutMigration() string {
 			" allows it, and no sooner than a minute after the rollback. After the last broker, " + deleteLogs
 	case len(st.Controllers) > 0:
 		return "if you have started the KRaft controllers, none answers: their server.log says why. If you have rolled back, " + deleteLogs
-	case st.asked:
+	case st.brokersQueried:
 		return check + ". After a rollback, first " + deleteLogs
 	}
 	return check
@@ -88,7 +90,7 @@ func (st *Status) nextWithoutMigration() string {
 
 func (st *Status) nextWhileWaiting() string {
 	switch {
-	case st.asked && len(st.Controllers) == 0:
+	case st.brokersQueried && len(st.Controllers) == 0:
 		return "before you restart a broker, see that the controllers have a leader: add --properties with a controller's file, so that kstate can ask them"
 	case len(st.Brokers(Down)) > 0:
 		return "start " + nameBrokers(st.Brokers(Down)) + ", and stop no other. If a broker does not start with the migration flag, its server.log says why"
@@ -102,8 +104,8 @@ func (st *Status) nextInDualWrite() string {
 	old := st.Brokers(ZooKeeperMode, HybridMode)
 	flagless := st.Controllers.where(Controller.lacksFlag)
 	switch {
-	case st.completeQuorum() != "":
-		return st.completeQuorum()
+	case st.completeQuorumStep() != "":
+		return st.completeQuorumStep()
 	case len(st.Brokers(Down)) > 0:
 		return "start " + nameBrokers(st.Brokers(Down))
 	case len(old) > 0 && len(without(st.Unproven, old[:1])) > 0:
@@ -119,8 +121,8 @@ func (st *Status) nextInDualWrite() string {
 	return "finalize it: restart the KRaft controllers without the migration flag, one at a time. The way back can end with the first restart"
 }
 
-// completeQuorum is what to do before any restart while a controller seems to be down, or empty.
-func (st *Status) completeQuorum() string {
+// completeQuorumStep is what to do before any restart while a controller seems to be down, or empty.
+func (st *Status) completeQuorumStep() string {
 	silent := st.Controllers.where(Controller.silent)
 	reachesSome := st.Controllers.has(func(c Controller) bool { return c.Contact != NoAnswer }) // else this host has no route to them
 	if len(silent) == 0 || !reachesSome {
@@ -129,10 +131,10 @@ func (st *Status) completeQuorum() string {
 	return "see that " + silent.String() + silent.inflect(" runs", " run") + " before you restart anything else: the quorum needs a majority"
 }
 
-// repairLogins is what to do about controllers that reject a login which others accept.
-func (st *Status) repairLogins() string {
+// repairLoginsStep is what to do about controllers that reject a login which others accept.
+func (st *Status) repairLoginsStep() string {
 	repair := "check the keytab, JAAS file and certificates of " + st.Controllers.misconfigured().String()
-	if rest := st.completeQuorum(); rest != "" {
+	if rest := st.completeQuorumStep(); rest != "" {
 		return repair + ", and " + rest
 	}
 	return repair + " before you restart anything else: the quorum needs a majority"
@@ -144,15 +146,15 @@ func (st *Status) mayLackQuorum() bool {
 	return running > 0 && 2*running <= len(st.Controllers)
 }
 
-// restoreQuorum is what to do if no controller is active.
-func (st *Status) restoreQuorum() string {
+// restoreQuorumStep is what to do if no controller is active.
+func (st *Status) restoreQuorumStep() string {
 	if silent := st.Controllers.where(Controller.silent); len(silent) > 0 {
 		return "start " + silent.String() + ", which " + silent.inflect("does", "do") + " not answer. Stop no broker until a controller is active"
 	}
 	return "read the logs of the controllers: they run, but elect no leader. Check the network between them, their login, ssl.client.auth, and that super.users has their own users"
 }
 
-// restoreFlags is what keeps a failover from finalizing the migration.
-func (st *Status) restoreFlags() string {
+// restoreFlagsStep is what keeps a failover from finalizing the migration.
+func (st *Status) restoreFlagsStep() string {
 	return "restart " + st.Controllers.where(Controller.lacksFlag).String() + " with the migration flag"
 }

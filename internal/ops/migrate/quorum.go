@@ -28,15 +28,15 @@ type Controller struct {
 	Active  bool    `json:"active"`            // it is known to be the active controller
 	Problem string  `json:"problem,omitempty"` // why some information is missing
 
-	otherID      string // its cluster ID, or hiddenID, if that differs from ZooKeeper's
-	seesNoLeader bool
-	unready      bool // it has not read the metadata log since it started
+	foreignClusterID string // its cluster ID, or hiddenID, if that differs from ZooKeeper's
+	seesNoLeader     bool
+	unready          bool // it has not read the metadata log since it started
 }
 
 // hiddenID stands for the cluster id of a controller that only rejects ours.
 const hiddenID = "not shown to this login"
 
-func (c Controller) foreign() bool   { return c.otherID != "" }
+func (c Controller) isForeign() bool { return c.foreignClusterID != "" }
 func (c Controller) runs() bool      { return c.Contact != NoAnswer || c.Active }
 func (c Controller) silent() bool    { return !c.runs() }
 func (c Controller) refuses() bool   { return c.Contact == Refused }
@@ -91,11 +91,11 @@ func (cs Controllers) withAddresses() string {
 
 // mismatch names the controllers whose cluster id is not ours, and both ids. It is empty if there are none.
 func (cs Controllers) mismatch(ours string) string {
-	foreign := cs.where(Controller.foreign)
+	foreign := cs.where(Controller.isForeign)
 	if len(foreign) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("KRaft %s %s another cluster id (%s) than ZooKeeper (%s)", foreign.withAddresses(), foreign.inflect("has", "have"), foreign[0].otherID, ours)
+	return fmt.Sprintf("KRaft %s %s another cluster id (%s) than ZooKeeper (%s)", foreign.withAddresses(), foreign.inflect("has", "have"), foreign[0].foreignClusterID, ours)
 }
 
 // inflect chooses the words that go with one controller or with several.
@@ -154,10 +154,10 @@ func (q *Quorum) markActive(id int32) {
 	}
 }
 
-// finalized tells whether the controllers prove that the migration is finalized. The first controller that
+// isFinalized tells whether the controllers prove that the migration is finalized. The first controller that
 // becomes active without the flag does that, whatever the others have. Kafka:
 // ActivationRecordsGenerator.recordsForNonEmptyLog.
-func (q *Quorum) finalized() bool {
+func (q *Quorum) isFinalized() bool {
 	if q.Leader != nil && q.Leader.Finalized != nil && *q.Leader.Finalized {
 		return true
 	}

@@ -30,7 +30,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 	if len(known) == 0 {
 		known = controllersOf(map[int32]*Node{unknownID: {Settings: given}})
 	}
-	q := lookAtQuorum(ctx, c, known, written)
+	q := queryControllers(ctx, c, known, written)
 	if q.Leader == nil {
 		q.askThroughBroker(ctx, c, nodes)
 	}
@@ -42,7 +42,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 		return q
 	case <-time.After(electionTime):
 	}
-	q = lookAtQuorum(ctx, c, known, written)
+	q = queryControllers(ctx, c, known, written)
 	q.Leaderless = q.seesNoLeader()
 	return q
 }
@@ -73,8 +73,8 @@ func controllersOf(nodes map[int32]*Node) (all Controllers) {
 	return all
 }
 
-// lookAtQuorum asks all controllers at once.
-func lookAtQuorum(ctx context.Context, c *client.Client, known Controllers, written *model.MigrationState) Quorum {
+// queryControllers asks all controllers at once.
+func queryControllers(ctx context.Context, c *client.Client, known Controllers, written *model.MigrationState) Quorum {
 	q := Quorum{Controllers: slices.Clone(known)}
 	leaders := make([]*Leader, len(known))
 	var all sync.WaitGroup
@@ -152,7 +152,7 @@ func contactAfter(loginErr, tlsErr error) (Contact, string) {
 // controller that is not the leader says only that: then the result is nil.
 func describeQuorumAt(ctx context.Context, c *client.Client, address string) (*Leader, error) {
 	req := kmsg.NewPtrDescribeQuorumRequest()
-	req.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: metadataName, Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}
+	req.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: metadataTopicName, Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}
 	r, err := c.AskAt(ctx, address, req)
 	if err != nil {
 		return nil, fmt.Errorf("DescribeQuorum: %w", err)
@@ -191,7 +191,7 @@ func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32
 	if described := describeClusterAt(ctx, c, address); described != nil {
 		return described.ControllerID, nil
 	}
-	r, err := c.AskAt(ctx, address, fetchLog(0, logPosition{})) // the refusal of the old epoch names the leader
+	r, err := c.AskAt(ctx, address, newFetchRequest(0, logPosition{})) // the refusal of the old epoch names the leader
 	if err != nil {
 		return unknownID, fmt.Errorf("request Fetch: %w", err)
 	}
@@ -218,8 +218,8 @@ func describeClusterAt(ctx context.Context, c *client.Client, address string) *k
 	return r.(*kmsg.DescribeClusterResponse)
 }
 
-// compareClusterID tries the same two requests as leaderKnownTo. Kafka: KafkaRaftClient.hasValidClusterId.
-func (q *Quorum) compareClusterID(ctx context.Context, c *client.Client, id string) {
+// markForeignControllers tries the same two requests as leaderKnownTo. Kafka: KafkaRaftClient.hasValidClusterId.
+func (q *Quorum) markForeignControllers(ctx context.Context, c *client.Client, id string) {
 	for i := range q.Controllers {
 		k := &q.Controllers[i]
 		if k.Contact != Answered {
@@ -227,15 +227,15 @@ func (q *Quorum) compareClusterID(ctx context.Context, c *client.Client, id stri
 		}
 		if described := describeClusterAt(ctx, c, k.Address); described != nil {
 			if described.ClusterID != id {
-				k.otherID = described.ClusterID
+				k.foreignClusterID = described.ClusterID
 			}
 			continue
 		}
-		fetch := fetchLog(0, logPosition{})
+		fetch := newFetchRequest(0, logPosition{})
 		fetch.ClusterID = &id
 		r, err := c.AskAt(ctx, k.Address, fetch)
 		if err == nil && model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID {
-			k.otherID = hiddenID
+			k.foreignClusterID = hiddenID
 		}
 	}
 }

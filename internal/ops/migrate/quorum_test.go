@@ -199,7 +199,7 @@ func TestEveryQuorumOfThree(t *testing.T) {
 			must(Summary(seen, "").Next == st.Next() && st.Next() != "", "Home has the same next step")
 		}
 		if w.count(refusing) > 0 && w.count(active, follower) > 0 {
-			must(!st.Known() && !strings.Contains(text, mendLogin), "a controller that alone rejects the login may be unable to vote")
+			must(!st.Known() && !strings.Contains(text, fixLoginAdvice), "a controller that alone rejects the login may be unable to vote")
 			must(len(st.Problems()) > 0 || strings.HasPrefix(st.Next(), "check the keytab"), "it is repaired before any restart")
 		} else if w.dualWrite() {
 			must(!strings.Contains(text, "keytab"), "no controller stands out")
@@ -242,7 +242,7 @@ func (w world) serve(t *testing.T) map[int32]*Node {
 					p.RecordBatches = record(at+1, 1, migrationRecord, 0, stateFinalized, 0)
 					p.RecordBatches = append(record(at, 1, 20, 0, 0), p.RecordBatches...)
 				}
-				r.Topics = []kmsg.FetchResponseTopic{{Topic: metadataName, Partitions: []kmsg.FetchResponseTopicPartition{p}}}
+				r.Topics = []kmsg.FetchResponseTopic{{Topic: metadataTopicName, Partitions: []kmsg.FetchResponseTopicPartition{p}}}
 			}
 		}).address
 	}
@@ -306,7 +306,7 @@ func TestAskingAQuorum(t *testing.T) {
 		{[3]fakeController{{follower, false}, {follower, true}, {active, true}}, true, KRaftMode},
 	} {
 		have, want := AskQuorum(t.Context(), clientWithLogin(t), w.serve(t), nil, written), w.quorum()
-		if have.Leaderless != want.Leaderless || (have.Leader == nil) != (want.Leader == nil) || have.finalized() != w.finalized() {
+		if have.Leaderless != want.Leaderless || (have.Leader == nil) != (want.Leader == nil) || have.isFinalized() != w.finalized() {
 			t.Errorf("%+v: %+v with leader %+v", w, have, have.Leader)
 		}
 		for i, c := range have.Controllers {

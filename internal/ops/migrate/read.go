@@ -206,11 +206,11 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from qu
 	}
 	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.given, from.written)
 	if from.clusterID != "" {
-		seen.Quorum.compareClusterID(ctx, brokers, from.clusterID)
+		seen.Quorum.markForeignControllers(ctx, brokers, from.clusterID)
 	}
 	// Another cluster's controllers would make this migration look finalized.
-	isOurs := func(c Controller) bool { return c.Contact == Answered && !c.foreign() }
-	if all := seen.Quorum.Controllers; from.byKRaft && all.has(Controller.foreign) && !all.has(isOurs) {
+	isOurs := func(c Controller) bool { return c.Contact == Answered && !c.isForeign() }
+	if all := seen.Quorum.Controllers; from.byKRaft && all.has(Controller.isForeign) && !all.has(isOurs) {
 		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", all.mismatch(from.clusterID), votersSetting))
 	}
 	if from.recentChanges != nil {
@@ -237,14 +237,14 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	queryMetadataSync(ctx, brokers, nodes, recentChangesOf(s))
 	st := StatusOf(Observation{Cluster: s, Nodes: nodes})
 	if len(st.NotTold) > 0 {
-		return st.notTold() + ", so no new leader would take over. See: kstate migrate status", nil
+		return st.notToldText() + ", so no new leader would take over. See: kstate migrate status", nil
 	}
 	if len(st.Unproven) > 0 {
 		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.howToProve(st.Unproven)))
 	}
 	for _, b := range s.View().Brokers() {
 		inZooKeeperMode := len(b.Endpoints) > 0
-		if n := nodes[b.ID]; inZooKeeperMode && !slices.Contains(stopping, b.ID) && (n == nil || n.MetadataSync != Hears) {
+		if n := nodes[b.ID]; inZooKeeperMode && !slices.Contains(stopping, b.ID) && (n == nil || n.MetadataSync != SyncConfirmed) {
 			return "", source.Unknown(fmt.Errorf("cannot tell whether broker %d hears from the KRaft controller: it is registered, and does not answer", b.ID))
 		}
 	}
@@ -322,9 +322,9 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 		if !Traces(s) && !last.seen.Quorum.runs() {
 			return nil
 		}
-		last.seen.Suspected = suspicions.since(time.Now().Add(-confirmTime))
+		last.seen.Suspected = suspicions.detectedBy(time.Now().Add(-confirmTime))
 		st := StatusOf(last.seen)
-		suspicions.note(st.suspected, time.Now())
+		suspicions.update(st.suspected, time.Now())
 		return st.summary(last.why)
 	}
 }

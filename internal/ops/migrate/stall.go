@@ -70,7 +70,7 @@ func (j *statusBuilder) suspect(d Danger) {
 // a check no longer detects the danger.
 type suspicions map[Danger]time.Time
 
-func (s suspicions) note(suspected []Danger, now time.Time) {
+func (s suspicions) update(suspected []Danger, now time.Time) {
 	maps.DeleteFunc(s, func(d Danger, _ time.Time) bool { return !slices.Contains(suspected, d) })
 	for _, d := range suspected {
 		if s[d].IsZero() {
@@ -79,8 +79,8 @@ func (s suspicions) note(suspected []Danger, now time.Time) {
 	}
 }
 
-// since lists those that have stood since some time.
-func (s suspicions) since(at time.Time) (list []Danger) {
+// detectedBy lists those that have stood since some time.
+func (s suspicions) detectedBy(at time.Time) (list []Danger) {
 	for d, first := range s {
 		if !first.After(at) {
 			list = append(list, d)
@@ -103,7 +103,7 @@ func (j *statusBuilder) hasLasted(d time.Duration, times ...int64) bool {
 // findStall needs the brokers' answers. It leaves out what another danger explains.
 func (j *statusBuilder) findStall() stall {
 	switch {
-	case !j.byKRaft && j.Quorum.Controllers.has(Controller.foreign):
+	case !j.byKRaft && j.Quorum.Controllers.has(Controller.isForeign):
 		return otherCluster
 	case j.Nodes == nil || j.unclear || j.status.leaderless || j.copySkipped() || slices.Contains(j.status.Dangers, LeftBehind):
 		return noStall
@@ -159,7 +159,7 @@ func (st *Status) stallText() string {
 func (st *Status) stallStep() string {
 	switch st.stall {
 	case otherCluster:
-		return "check whether you meant " + st.Controllers.where(Controller.foreign).withAddresses() + " for this cluster: see --zookeeper, and " +
+		return "check whether you meant " + st.Controllers.where(Controller.isForeign).withAddresses() + " for this cluster: see --zookeeper, and " +
 			votersSetting + " in --properties and on the brokers. Only if those controllers are new and serve no other cluster: " +
 			"stop them, delete their log directories, format them with cluster id " + st.clusterID + ", and start them"
 	case oldLogs:

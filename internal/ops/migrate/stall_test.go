@@ -94,13 +94,13 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"no address is known":  {moment{1, uncopied, young, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "Next: before you restart a broker|--properties"},
 		"the copy runs":        {moment{3001, copying, young, false, first, hybrids, 0, Answered}, "", "Next: wait"},
 		"the copy stands":      {moment{3001, copying, old, false, first, hybrids, 0, Answered}, Stalled, "The copy has not advanced"},
-		"dual-write":           {moment{3001, copied, old, true, first, hybrids, Hears, Answered}, "", "Next: restart broker 1"},
-		"not heard yet":        {moment{3001, copied, young, true, first, hybrids, NeverHeard, Answered}, "", "brokers 1, 2 do not hear|Next: wait, and stop no broker"},
-		"a change is late":     {moment{3001, copied, old, true, first, hybrids, Behind, Answered}, "", "Next: wait, and stop no broker"},
-		"no proof":             {moment{3001, copied, old, true, first, hybrids, Unproven, Answered}, "", "Next: before you restart a broker|--create --topic migration-check-4|--replication-factor 2"},
-		"no answer":            {moment{3001, copied, old, true, first, hybrids, Unanswered, Answered}, "", "Not known: whether broker 1 hears|not:|Next:"},
-		"never heard":          {moment{3001, copied, old, true, first, hybrids, NeverHeard, Answered}, NotHeard, "super.users|Next: stop no broker"},
-		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, Outdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
+		"dual-write":           {moment{3001, copied, old, true, first, hybrids, SyncConfirmed, Answered}, "", "Next: restart broker 1"},
+		"not heard yet":        {moment{3001, copied, young, true, first, hybrids, SyncNeverStarted, Answered}, "", "brokers 1, 2 do not hear|Next: wait, and stop no broker"},
+		"a change is late":     {moment{3001, copied, old, true, first, hybrids, SyncLagging, Answered}, "", "Next: wait, and stop no broker"},
+		"no proof":             {moment{3001, copied, old, true, first, hybrids, SyncUnproven, Answered}, "", "Next: before you restart a broker|--create --topic migration-check-4|--replication-factor 2"},
+		"no answer":            {moment{3001, copied, old, true, first, hybrids, SyncQueryFailed, Answered}, "", "Not known: whether broker 1 hears|not:|Next:"},
+		"never heard":          {moment{3001, copied, old, true, first, hybrids, SyncNeverStarted, Answered}, NotHeard, "super.users|Next: stop no broker"},
+		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, SyncOutdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
 		"a failover":           {moment{3001, copied, young, false, next, [2]Mode{HybridMode, KRaftMode}, 0, Answered}, "", "Go back: no|Next: wait"},
 		"to one without login": {moment{3001, copied, 30 * time.Second, false, next, hybrids, 0, Answered}, Stalled, "ZooKeeper login|Next: stop no broker"},
 		"and kstate's refused": {moment{3001, copied, old, false, nil, hybrids, 0, Refused}, Stalled, "ZooKeeper login|Or none is active"},
@@ -109,7 +109,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"step 3 of a rollback": {moment{3001, copied, old, false, nil, hybrids, 0, NoAnswer}, "", "No KRaft controller answers|Next: kstate migrate back, "},
 		"step 5":               {moment{1, "", old, false, nil, hybrids, 0, NoAnswer}, "", "you are back|Next: restart broker 1 without the migration flag"},
 		"and a broker is down": {moment{1, "", old, false, nil, [2]Mode{Down, HybridMode}, 0, NoAnswer}, "", "Next: start broker 1 without|controller.listener.names"},
-		"step 2, halfway":      {moment{3001, copied, old, true, first, [2]Mode{Down, HybridMode}, Hears, Answered}, "", "Go back: yes, but first start broker 1"},
+		"step 2, halfway":      {moment{3001, copied, old, true, first, [2]Mode{Down, HybridMode}, SyncConfirmed, Answered}, "", "Go back: yes, but first start broker 1"},
 		"no controller starts": {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, NoAnswer}, "", "none answers: their server.log"},
 		"step 6":               {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "delete the log directories|meta.properties"},
 	} {
@@ -133,7 +133,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 }
 
 func TestTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
-	seen := moment{3001, copied, time.Hour, true, &Leader{ID: 3001, Epoch: 4}, hybrids, Hears, Answered}.seen()
+	seen := moment{3001, copied, time.Hour, true, &Leader{ID: 3001, Epoch: 4}, hybrids, SyncConfirmed, Answered}.seen()
 	seen.LacksLogin = true
 	if reason := StatusOf(seen).Back.Reason; !strings.Contains(reason, "--jaas") || strings.Contains(reason, "stop") {
 		t.Error(reason)
@@ -142,10 +142,10 @@ func TestTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
 
 func TestADangerMustLastOnTheDashboard(t *testing.T) {
 	s, at := suspicions{}, time.Unix(0, 0)
-	s.note([]Danger{Stalled, NotHeard}, at)
-	s.note([]Danger{Stalled}, at.Add(time.Second))
-	s.note([]Danger{Stalled, NotHeard}, at.Add(2*time.Second))
-	if got := s.since(at.Add(time.Second)); !slices.Equal(got, []Danger{Stalled}) {
+	s.update([]Danger{Stalled, NotHeard}, at)
+	s.update([]Danger{Stalled}, at.Add(time.Second))
+	s.update([]Danger{Stalled, NotHeard}, at.Add(2*time.Second))
+	if got := s.detectedBy(at.Add(time.Second)); !slices.Equal(got, []Danger{Stalled}) {
 		t.Error(got)
 	}
 }
@@ -189,13 +189,13 @@ func TestWhatABrokerShowsOfItsController(t *testing.T) {
 		broker *fakeNode
 		want   MetadataSync
 	}{
-		{listeningBroker(t, 4, 1, 2), Hears},
-		{listeningBroker(t, 3, 1, 2), Behind},
-		{listeningBroker(t, 3, 1), NeverHeard},
-		{listeningBroker(t, 3, -1), NeverHeard},
-		{listeningBroker(t, 2, 1, 2), Outdated},
+		{listeningBroker(t, 4, 1, 2), SyncConfirmed},
+		{listeningBroker(t, 3, 1, 2), SyncLagging},
+		{listeningBroker(t, 3, 1), SyncNeverStarted},
+		{listeningBroker(t, 3, -1), SyncNeverStarted},
+		{listeningBroker(t, 2, 1, 2), SyncOutdated},
 	} {
-		if got := metadataSyncAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &recentChanges{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}, created: leaderEpochs{"u": {}}}); got != c.want {
+		if got := queryMetadataSyncAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &recentChanges{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}, created: leaderEpochs{"u": {}}}); got != c.want {
 			t.Errorf("%d: %d, want %d", i, got, c.want)
 		}
 	}
@@ -220,7 +220,7 @@ func TestWhatAnEarlierControllerHasSentAllowsNoStop(t *testing.T) {
 
 func TestADeniedTopicIsNoProof(t *testing.T) {
 	told := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("t"), ErrorCode: kerr.TopicAuthorizationFailed.Code}}}
-	if got := recentChangesOf(inDualWrite(claimZxid + 1)).metadataSyncOf(told); got != Unproven {
+	if got := recentChangesOf(inDualWrite(claimZxid + 1)).metadataSyncOf(told); got != SyncUnproven {
 		t.Errorf("hearing %d", got)
 	}
 }
@@ -249,7 +249,7 @@ func TestControllersOfAnotherCluster(t *testing.T) {
 			seen := moment{1, uncopied, time.Second, false, nil, hybrids, 0, ""}.seen()
 			seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller.address, Contact: Answered, Flag: new(false)}}
 			seen.Cluster.Apply(model.Znode{Path: model.ClusterIDPath, Data: model.EncodeClusterID(id)})
-			seen.Quorum.compareClusterID(t.Context(), plainClient(t, controller.address), id)
+			seen.Quorum.markForeignControllers(t.Context(), plainClient(t, controller.address), id)
 			seen.Suspected = []Danger{Stalled}
 			inOrder(t, textOf(t, StatusOf(seen)), want)
 			if against := Back(seen).Against; strings.Contains(against, "stop all") != (id == "theirs") {

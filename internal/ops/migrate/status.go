@@ -76,15 +76,15 @@ type Status struct {
 	Deletes     *int64          `json:"deletes_in,omitempty"` // minimum seconds until topics are deleted, if the copy was skipped
 	NotKnown    []string        `json:"not_known"`            // what couldn't be determined, and why
 
-	highest, epoch int32 // highest controller epoch in any partition state, and the current one
-	byKRaft        bool  // a KRaft controller owns /controller
-	leaderless     bool  // see Quorum.Leaderless
-	silent         bool  // a KRaft controller owns /controller, but no KRaft node responds
-	asked          bool  // the brokers were queried
-	stall          stall
-	clusterID      string   // the cluster ID in ZooKeeper; empty if unknown
-	proofTopic     string   // the topic name that howToProve suggests
-	suspected      []Danger // see Observation.Suspected
+	highestStateEpoch, controllerEpoch int32 // highest controller epoch in any partition state, and the current one
+	byKRaft                            bool  // a KRaft controller owns /controller
+	leaderless                         bool  // see Quorum.Leaderless
+	noKRaftNodeResponds                bool  // a KRaft controller owns /controller, but no KRaft node responds
+	brokersQueried                     bool  // the brokers were queried
+	stall                              stall
+	clusterID                          string   // the cluster ID in ZooKeeper; empty if unknown
+	proofTopic                         string   // the topic name that howToProve suggests
+	suspected                          []Danger // see Observation.Suspected
 }
 
 // A statusBuilder derives a Status from an Observation and holds the intermediate facts.
@@ -114,7 +114,7 @@ func newJudge(seen Observation) *statusBuilder {
 	j.reportMisconfiguredVoters()
 	j.epochs()
 	j.findDangers()
-	if j.is(Waiting) && !j.status.Controllers.has(Controller.foreign) {
+	if j.is(Waiting) && !j.status.Controllers.has(Controller.isForeign) {
 		j.setWaitsFor()
 		j.reportUnknownLeader()
 	}
@@ -122,8 +122,8 @@ func newJudge(seen Observation) *statusBuilder {
 	if j.status.stall = j.findStall(); j.status.stall != noStall {
 		j.suspect(Stalled)
 	}
-	j.status.asked = j.Nodes != nil
-	j.status.silent = j.byKRaft && !j.dualWriting && len(j.status.Controllers) > 0 && !j.Quorum.runs() && len(j.brokers(KRaftMode)) == 0
+	j.status.brokersQueried = j.Nodes != nil
+	j.status.noKRaftNodeResponds = j.byKRaft && !j.dualWriting && len(j.status.Controllers) > 0 && !j.Quorum.runs() && len(j.brokers(KRaftMode)) == 0
 	j.status.Finalize, j.status.Back = j.finalizeVerdict(), j.rollbackVerdict()
 	// Nothing shows when the quorum was lost, or when the migration was finalized.
 	if (j.is(Waiting) || j.byKRaft) && !j.status.leaderless && !j.is(Finalized) {
@@ -176,7 +176,7 @@ func (j *statusBuilder) phases() []Phase {
 			return []Phase{RolledBack}
 		}
 		return []Phase{RolledBack, Waiting}
-	case m.KRaftMetadataOffset >= 0 && j.Quorum.finalized():
+	case m.KRaftMetadataOffset >= 0 && j.Quorum.isFinalized():
 		return []Phase{Finalized}
 	case m.KRaftControllerEpoch < j.owner.KRaftEpoch:
 		return []Phase{Claimed}
@@ -204,9 +204,9 @@ func (j *statusBuilder) leaderIsMigrating() bool {
 	return j.byKRaft && l.Epoch == j.owner.KRaftEpoch || isFalse(l.Finalized) || isFalse(l.Copied)
 }
 
-// underway is how many records of the metadata log may not have reached ZooKeeper when the last
+// maxUnwrittenRecords is how many records of the metadata log may not have reached ZooKeeper when the last
 // controller stopped.
-const underway = 2
+const maxUnwrittenRecords = 2
 
 // zooKeeperHasAll tells whether brokers in KRaft mode know nothing newer than what was written to
 // ZooKeeper. After finalizing, the log grows by more than that within a second.
@@ -217,7 +217,7 @@ func (j *statusBuilder) zooKeeperHasAll() bool {
 	asked := false
 	for _, n := range j.Nodes {
 		if n.Mode == KRaftMode {
-			if n.Offset > j.migration.KRaftMetadataOffset+underway {
+			if n.Offset > j.migration.KRaftMetadataOffset+maxUnwrittenRecords {
 				return false
 			}
 			asked = true
@@ -288,8 +288,8 @@ func nameBrokers(ids []string) string {
 }
 
 func (j *statusBuilder) epochs() {
-	j.status.epoch = max(0, j.Cluster.Controller().Epoch)
-	j.status.highest = rules.HighestEpoch(j.Cluster.View())
+	j.status.controllerEpoch = max(0, j.Cluster.Controller().Epoch)
+	j.status.highestStateEpoch = rules.HighestEpoch(j.Cluster.View())
 }
 
 func (j *statusBuilder) findDangers() {
@@ -367,10 +367,10 @@ func (st *Status) PhaseText() string {
 	switch {
 	case slices.Contains(st.Dangers, Stalled):
 		return "the migration does not advance"
-	case st.silent:
+	case st.noKRaftNodeResponds:
 		return "no KRaft controller answers, and ZooKeeper is no longer updated"
 	case len(st.NotTold) > 0:
-		return texts[0] + ", but " + st.notTold()
+		return texts[0] + ", but " + st.notToldText()
 	case len(texts) > 1:
 		return "either " + strings.Join(texts, "; or ")
 	case st.Is(Waiting) && !st.Controllers.has(Controller.runs):

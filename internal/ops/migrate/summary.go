@@ -41,7 +41,7 @@ func (st *Status) summary(unasked string) *model.Migration {
 		m.Next = model.FirstOf(st.WaitsFor, 1, "")
 	case len(st.NotKnown) > 0:
 		m.Next = "not known: " + st.NotKnown[0]
-	case !st.asked:
+	case !st.brokersQueried:
 		m.Next = "not known: " + unasked
 	default:
 		m.Next = cmp.Or(st.Next(), "do not finalize: "+st.Finalize.Reason)
@@ -64,12 +64,12 @@ func (st *Status) finding(d Danger) model.Finding {
 		f.Try = []model.Remedy{{Do: "restart " + nameBrokers(st.Brokers(ZooKeeperMode, HybridMode)) + " in KRaft mode"}}
 	case d == QuorumLost:
 		f.Text = "The KRaft controllers have lost their quorum. " + f.Text
-		f.Try = []model.Remedy{{Do: st.restoreQuorum()}}
+		f.Try = []model.Remedy{{Do: st.restoreQuorumStep()}}
 	case d == Stalled, d == NotHeard:
 		f.Try = []model.Remedy{{Do: st.Next()}}
 	case d == FlagMissing:
-		f.Try = []model.Remedy{{Do: st.restoreFlags()}}
-	case st.isNote(d):
+		f.Try = []model.Remedy{{Do: st.restoreFlagsStep()}}
+	case st.isInformational(d):
 		f.Severity = model.SeverityInfo
 	case st.byKRaft: // it matters only on the way back
 		f.Severity = model.SeverityWarning

@@ -74,7 +74,7 @@ func (j *statusBuilder) unclearPhases() []Phase {
 	case j.byOther:
 		fit = fit[:2]
 	}
-	if j.Quorum.finalized() && slices.Contains(fit, Finalized) {
+	if j.Quorum.isFinalized() && slices.Contains(fit, Finalized) {
 		return []Phase{Finalized}
 	}
 	if j.Quorum.runs() {
@@ -83,8 +83,8 @@ func (j *statusBuilder) unclearPhases() []Phase {
 	return fit
 }
 
-// mendLogin is what to do about a controller that refuses kstate's login.
-const mendLogin = "Pass --command-config a login that the controllers' listener accepts"
+// fixLoginAdvice is what to do about a controller that refuses kstate's login.
+const fixLoginAdvice = "Pass --command-config a login that the controllers' listener accepts"
 
 // explainUnknownPhase says why the controllers have not shown whether the migration is finalized, or still going on.
 func (j *statusBuilder) explainUnknownPhase() {
@@ -123,7 +123,7 @@ func (st *Status) loginAdvice() string {
 	if odd := st.Controllers.misconfigured(); len(odd) > 0 {
 		return "Another controller accepts the login in --command-config, so check the security settings of " + odd.String()
 	}
-	return mendLogin
+	return fixLoginAdvice
 }
 
 // whyNoControllers says why no broker has given the addresses of the controllers.

@@ -52,11 +52,11 @@ func runsIn(ids []string, mode string) string {
 // rollbackVerdict is the verdict on the way back, with the note on the epochs.
 func (j *statusBuilder) rollbackVerdict() Verdict {
 	v := j.baseRollbackVerdict()
-	if v.Safe == nil || j.is(Finalized) || j.status.highest-1 <= j.status.epoch {
+	if v.Safe == nil || j.is(Finalized) || j.status.highestStateEpoch-1 <= j.status.controllerEpoch {
 		return v
 	}
 	v.Note = fmt.Sprintf("do not delete the znodes by hand: the next controller would have epoch %d, and could not change partitions of epoch %d (KAFKA-20488). kstate migrate back raises the epoch first",
-		j.status.epoch+1, j.status.highest)
+		j.status.controllerEpoch+1, j.status.highestStateEpoch)
 	if *v.Safe && !j.copySkipped() {
 		v.Safe, v.onlyWithKstate = new(false), true
 	}
@@ -94,7 +94,7 @@ func (j *statusBuilder) baseRollbackVerdict() Verdict {
 	case len(kraft) > 0 && (j.Quorum.runs() && !j.dualWriting || len(j.status.NotTold) > 0):
 		return verdict(false, "not while brokers in ZooKeeper mode get nothing from the KRaft controller: a broker that you restart in that mode would know no partition")
 	case j.byKRaft && j.status.Controllers.has(Controller.lacksFlag):
-		return verdict(true, "but first %s: the next failover may finalize the migration", j.status.restoreFlags())
+		return verdict(true, "but first %s: the next failover may finalize the migration", j.status.restoreFlagsStep())
 	case len(kraft) > 0:
 		return verdict(true, "%s%s", j.hiddenFlags(), j.restartInZooKeeperMode(kraft))
 	case slices.Equal(j.status.Dangers, []Danger{LeftBehind}):
