@@ -50,10 +50,22 @@ const (
 	Unknown       Outcome = "unknown"
 )
 
-var outcomeByStage = [...]Outcome{harmless: GoesThrough, beforeTakeover: Waits, whileEpochTooLow: Waits, copyingTopics: StopsControl, copyingRest: StopsControl,
-	writingBackTopics: Stuck, deletingTopics: DeletesTopics, writingBackRest: Stuck, topicLost: DeletesTopics, brokerRestarts: Breaks, afterMigration: LosesACLs}
+// outcomeByStage gives the outcome of a migration whose first fault takes effect at a stage.
+var outcomeByStage = [...]Outcome{
+	harmless:          GoesThrough,
+	beforeTakeover:    Waits,
+	whileEpochTooLow:  Waits,
+	copyingTopics:     StopsControl,
+	copyingRest:       StopsControl,
+	writingBackTopics: Stuck,
+	deletingTopics:    DeletesTopics,
+	writingBackRest:   Stuck,
+	topicLost:         DeletesTopics,
+	brokerRestarts:    Breaks,
+	afterMigration:    LosesACLs,
+}
 
-// outcomeTexts say in words what happens, worst last.
+// outcomeTexts describes each outcome for the user.
 var outcomeTexts = []struct {
 	outcome Outcome
 	text    string
@@ -85,47 +97,75 @@ type rule struct {
 // docs/migration-findings.md is generated from it.
 var kinds = slices.Concat(errorKinds, warningKinds, noteKinds)
 
-// kindsEndangeredByElection are the kinds for topics that the next ZooKeeper controller may empty. They come first in
-// the rules.
+// kindsEndangeredByElection lists the findings about topics that the next ZooKeeper-mode controller
+// may empty. They come first in kinds, because repairTopicsFirst refers to "the topics above".
 var kindsEndangeredByElection = []string{"topic-without-id", "topic-id-differs", "topic-znode-unreadable"}
 
-// kindsFixedByElection are the kinds whose fix makes another broker the controller, perhaps by a restart.
-var kindsFixedByElection = []string{"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable", "controller-epoch-missing",
-	"no-broker-registered", "broker-registration-persistent", "broker-znode-unreadable", "broker-lacks-inter-broker-listener",
-	"partition-without-state", "protocol-too-old", "protocols-differ", "state-epoch-above-controller-epoch"}
+// kindsFixedByElection lists the findings whose fix makes another broker the controller, perhaps
+// through a restart.
+var kindsFixedByElection = []string{
+	"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable",
+	"controller-epoch-missing", "no-broker-registered", "broker-registration-persistent",
+	"broker-znode-unreadable", "broker-lacks-inter-broker-listener", "partition-without-state",
+	"protocol-too-old", "protocols-differ", "state-epoch-above-controller-epoch",
+}
 
 const repairTopicsFirst = "First write back what the topics above have lost, because this elects a new controller. "
 
-// rulesAfterTakeover are the rules while a KRaft controller has /controller, and perhaps runs. Nobody may
-// change znodes then, so there are no fixes but one, and those for files. In the table are the texts that would be wrong.
-var rulesAfterTakeover = func() map[string]*rule {
-	m := map[string]*rule{}
+// rulesAfterTakeover holds the rules, by kind, that apply once a KRaft controller owns /controller.
+// That controller may be running, so nobody may change znodes. Therefore only the fixes for files
+// remain, apart from the advice in askStatus.
+var rulesAfterTakeover = buildRulesAfterTakeover()
+
+func buildRulesAfterTakeover() map[string]*rule {
+	byKind := map[string]*rule{}
 	for _, r := range kinds {
 		if !strings.HasSuffix(r.subject, "file") {
 			r.fix = ""
 		}
-		m[r.kind] = &r
+		byKind[r.kind] = &r
 	}
-	for _, r := range []rule{
-		{kind: "stale-migration-znode", textForOne: "%s shows that a migration has begun",
-			effect: "New controllers would take it for their own: they would copy nothing, and then delete every topic that they don't know, which is all of them."},
-		{kind: "kraft-controller-epoch-too-high", textForOne: "%s belongs to a KRaft controller",
-			effect: "A new quorum can't take over until its epoch is higher than that controller's.", fix: askStatus},
-		{kind: "no-broker-registered", textForOne: "No broker is registered in ZooKeeper",
-			effect: "That is normal once all brokers run in KRaft mode. Otherwise they are down."},
-		{kind: "broker-not-registered", textForOne: "Broker %s is not registered in ZooKeeper", textForMany: "Brokers are not registered in ZooKeeper: %s",
-			effect: "That is normal for a broker in KRaft mode. Otherwise it is down."},
-	} {
-		old := m[r.kind]
-		old.textForOne, old.textForMany, old.effect, old.fix = r.textForOne, r.textForMany, r.effect, r.fix
+
+	for _, texts := range textsAfterTakeover {
+		r := byKind[texts.kind]
+		r.textForOne = texts.textForOne
+		r.textForMany = texts.textForMany
+		r.effect = texts.effect
+		r.fix = texts.fix
 	}
-	return m
-}()
+	return byKind
+}
+
+// textsAfterTakeover replaces the texts that would be wrong after the takeover.
+var textsAfterTakeover = []rule{
+	{
+		kind:       "stale-migration-znode",
+		textForOne: "%s shows that a migration has begun",
+		effect:     "New controllers would take it for their own: they would copy nothing, and then delete every topic that they don't know, which is all of them.",
+	},
+	{
+		kind:       "kraft-controller-epoch-too-high",
+		textForOne: "%s belongs to a KRaft controller",
+		effect:     "A new quorum can't take over until its epoch is higher than that controller's.",
+		fix:        askStatus,
+	},
+	{
+		kind:       "no-broker-registered",
+		textForOne: "No broker is registered in ZooKeeper",
+		effect:     "That is normal once all brokers run in KRaft mode. Otherwise they are down.",
+	},
+	{
+		kind:        "broker-not-registered",
+		textForOne:  "Broker %s is not registered in ZooKeeper",
+		textForMany: "Brokers are not registered in ZooKeeper: %s",
+		effect:      "That is normal for a broker in KRaft mode. Otherwise it is down.",
+	},
+}
 
 const askStatus = "Check the migration's progress: kstate migrate status. Only if you have abandoned it, roll it back (kstate migrate " +
 	"back), and check again."
 
-// ruleOf finds the rule of a kind.
+// ruleOf returns the rule for a kind of finding. It panics if there is none.
 func ruleOf(kind string) *rule {
 	for i := range kinds {
 		if kinds[i].kind == kind {
@@ -135,5 +175,5 @@ func ruleOf(kind string) *rule {
 	panic("migrate: no rule for " + kind) // a misspelt kind; the test of all rules finds it
 }
 
-// text says what was found about one subject.
+// text describes the finding for one subject.
 func (r *rule) text(subject string) string { return strings.Replace(r.textForOne, "%s", subject, 1) }
