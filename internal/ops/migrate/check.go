@@ -2,11 +2,8 @@ package migrate
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -27,7 +24,7 @@ type Finding struct {
 	Setting  string   `json:"setting,omitempty"` // the affected setting
 	Lines    []string `json:"lines,omitempty"`   // name=value lines that a config file needs
 
-	stage stage
+	stage stage // when the fault takes effect
 	rule  *rule
 }
 
@@ -45,61 +42,81 @@ type Report struct {
 	hasFiles        bool   // config files were given, so NotChecked includes kafkasOwnCheck
 }
 
-// A checker collects the findings for Check.
+// A checker collects the findings for Check. Its methods are spread over the check_*.go files.
+//
+// The checks of znodes run first. Those of the nodes' settings depend on the IDs that they collect,
+// and drop some of their findings.
 type checker struct {
-	snapshot            *state.Snapshot
-	cluster             *state.Cluster
-	view                *model.View
-	audit               *rules.Checker // finds problems that exist even without a migration
-	findings            []Finding
-	deleting            map[string]bool // topics that are marked for deletion
-	orphans             map[string]bool // topics for which only a config exists
-	registered          map[int32]bool  // all registered brokers, including unreadable registrations
-	takenIDs            map[int32]bool  // IDs that a KRaft controller can't use
-	addedOnce           map[string]bool // findings already reported (see the once method)
-	begun               bool            // see Report.Begun
-	dualWrite           bool            // see Report.DualWrite
-	needsZooKeeperLogin bool            // the controllers will need a ZooKeeper login
-	hasSecuredLink      bool            // the nodes need logins or certificates to connect to each other
-	unchecked           []string        // settings that could not be compared, and why
+	// The cluster.
+	snapshot *state.Snapshot
+	cluster  *state.Cluster
+	view     *model.View
+	audit    *rules.Checker  // finds problems that exist even without a migration
+	deleting map[string]bool // topics that are marked for deletion
+	begun    bool            // see Report.Begun
+
+	// Facts that one check collects for later ones.
+	orphans    map[string]bool // topics for which only a config exists
+	registered map[int32]bool  // all registered brokers, including unreadable registrations
+	takenIDs   map[int32]bool  // IDs that a KRaft controller can't use
+
+	// The findings so far.
+	findings  []Finding
+	addedOnce map[string]bool // the kinds and subjects that addOnce has reported
+
+	// What kstate can't check.
+	unchecked           []string // settings that could not be compared, and why
+	needsZooKeeperLogin bool     // the controllers will need a ZooKeeper login
+	hasSecuredLink      bool     // the nodes need logins or certificates to connect to each other
 }
 
-// Check predicts the outcome of a migration from snapshot f, which must include all znodes. The
-// Inputs supply any additional information and may be empty.
-func Check(f *state.Snapshot, also Inputs) *Report {
-	f = f.With(also.brokerSettings())
-	if f.Config.Settings.Listener() == "" {
-		f = f.With(also.controllersListener())
+// Check predicts the outcome of a migration from a snapshot, which must include all znodes. The
+// inputs supply any additional information and may be empty.
+func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
+	snapshot = snapshot.With(inputs.brokerSettings())
+	if snapshot.Config.Settings.Listener() == "" {
+		snapshot = snapshot.With(inputs.controllersListener())
 	}
-	s := state.ClusterOf(f)
-	c := &checker{snapshot: f, cluster: s, view: s.View(), audit: rules.OfCluster(s),
-		deleting: map[string]bool{}, orphans: map[string]bool{}, registered: map[int32]bool{}, takenIDs: map[int32]bool{}, addedOnce: map[string]bool{}}
-	c.begun = c.hasMigrationBegun()
-	c.dualWrite = c.begun && s.Config().DualWrite
-	for t := range s.Topics() {
-		c.deleting[t.Name] = t.Deleting
-	}
+	c := newChecker(snapshot)
+
 	c.addAuditFindings()
 	c.checkTakeover()
 	c.checkRegistrations()
-	c.checkTopics(also.TopicIDs)
+	c.checkTopics(inputs.TopicIDs)
 	c.checkOtherZnodes()
-	for _, name := range also.Identities {
+	for _, name := range inputs.Identities {
 		c.addOnce("secured-znodes", name)
 	}
-	if c.dualWrite { // the znodes have been copied, so nothing in them is in the way
+
+	// In dual-write mode the znodes have been copied, so nothing in them is in the way. They had to
+	// be checked all the same, for the IDs that are in use.
+	dualWrite := c.begun && c.cluster.Config().DualWrite
+	if dualWrite {
 		c.findings = nil
 	}
-	c.checkProcesses(also.processesWithOverrides())
-	if _, given := also.Overrides.Lookup(config.Protocol); given && !slices.ContainsFunc(also.Processes, func(p Process) bool { return p.isZooKeeperBroker() }) {
-		c.checkProtocolVersion(&Process{Name: "--override", Settings: also.Overrides.Texts()})
+
+	c.checkProcesses(inputs.processesWithOverrides())
+
+	// An overridden protocol version is checked even if there is no broker to apply it to.
+	_, overridesProtocol := inputs.Overrides.Lookup(config.Protocol)
+	hasBroker := slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.isZooKeeperBroker() })
+	if overridesProtocol && !hasBroker {
+		c.checkProtocolVersion(&Process{Name: "--override", Settings: inputs.Overrides.Texts()})
 	}
 	c.warnBeforeElections()
-	r := &Report{Begun: c.begun, DualWrite: c.dualWrite, Findings: c.findings, Controllers: c.freeIDs(), NotChecked: c.unchecked}
-	if r.uncheckedLogins = c.uncheckedLogins(); r.uncheckedLogins != "" {
+
+	r := &Report{
+		Begun:           c.begun,
+		DualWrite:       dualWrite,
+		Findings:        c.findings,
+		Controllers:     c.freeIDs(),
+		NotChecked:      c.unchecked,
+		uncheckedLogins: c.uncheckedLogins(),
+		hasFiles:        slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.FromFile }),
+	}
+	if r.uncheckedLogins != "" {
 		r.NotChecked = append(r.NotChecked, r.uncheckedLogins)
 	}
-	r.hasFiles = slices.ContainsFunc(also.Processes, func(p Process) bool { return p.FromFile })
 	if r.hasFiles {
 		r.NotChecked = append(r.NotChecked, kafkasOwnCheck)
 	}
@@ -108,10 +125,31 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 	return r
 }
 
-// kafkasOwnCheck stands for the many rules of KafkaConfig that are not repeated here.
+func newChecker(snapshot *state.Snapshot) *checker {
+	cluster := state.ClusterOf(snapshot)
+	c := &checker{
+		snapshot:   snapshot,
+		cluster:    cluster,
+		view:       cluster.View(),
+		audit:      rules.OfCluster(cluster),
+		deleting:   map[string]bool{},
+		orphans:    map[string]bool{},
+		registered: map[int32]bool{},
+		takenIDs:   map[int32]bool{},
+		addedOnce:  map[string]bool{},
+	}
+	c.begun = c.hasMigrationBegun()
+	for t := range cluster.Topics() {
+		c.deleting[t.Name] = t.Deleting
+	}
+	return c
+}
+
+// kafkasOwnCheck is the NotChecked entry for the many rules of KafkaConfig that kstate doesn't repeat.
 const kafkasOwnCheck = "whether Kafka accepts all other settings. To have Kafka check a file, run kafka-storage.sh info --config FILE"
 
-// uncheckedLogins is what shows only when the nodes connect, or empty.
+// uncheckedLogins returns the NotChecked entry for the logins that can't be verified until the
+// nodes connect, or "" if they need none.
 func (c *checker) uncheckedLogins() string {
 	var what []string
 	if c.hasSecuredLink {
@@ -126,13 +164,14 @@ func (c *checker) uncheckedLogins() string {
 	return "whether " + strings.Join(what, ", and ")
 }
 
-// add notes a finding. The result is valid until the next call.
+// add appends a finding with the default texts of its kind. The caller may adjust it through the
+// result, which is valid until c.findings changes again.
 func (c *checker) add(kind, subject string) *Finding {
 	c.findings = append(c.findings, c.newFinding(kind, subject))
 	return &c.findings[len(c.findings)-1]
 }
 
-// addOnce is add for something that several znodes show.
+// addOnce is like add, but ignores a repeated call. It is for facts that several znodes show.
 func (c *checker) addOnce(kind, subject string) {
 	if key := kind + " " + subject; !c.addedOnce[key] {
 		c.addedOnce[key] = true
@@ -145,17 +184,58 @@ func (c *checker) newFinding(kind, subject string) Finding {
 	if c.begun {
 		r = rulesAfterTakeover[kind]
 	}
-	return Finding{Kind: kind, Subject: subject, Severity: r.severity, Text: r.text(subject), Then: r.effect, First: r.fix, stage: r.stage, rule: r}
+	return Finding{
+		Kind:     kind,
+		Subject:  subject,
+		Severity: r.severity,
+		Text:     r.text(subject),
+		Then:     r.effect,
+		First:    r.fix,
+		stage:    r.stage,
+		rule:     r,
+	}
 }
 
-// warnBeforeElections says in the fixes that make another broker the controller that some topics have
-// to be mended before. Those that are being deleted don't matter.
+// findingFor returns the first finding about one of p's settings, or nil.
+func (c *checker) findingFor(p *Process, setting string) *Finding {
+	for i := range c.findings {
+		if f := &c.findings[i]; f.Subject == p.Name && f.Setting == setting {
+			return f
+		}
+	}
+	return nil
+}
+
+func (c *checker) hasFindingFor(p *Process, setting string) bool {
+	return c.findingFor(p, setting) != nil
+}
+
+func (c *checker) dropFinding(kind, subject string) {
+	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
+}
+
+func (c *checker) dropFindingsOfKind(kind string) {
+	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind })
+}
+
+// addNotChecked adds an entry to Report.NotChecked, unless it is there already.
+func (c *checker) addNotChecked(what string) {
+	if !slices.Contains(c.unchecked, what) {
+		c.unchecked = append(c.unchecked, what)
+	}
+}
+
+// warnBeforeElections puts a warning before each fix that elects a new controller, if that
+// controller might empty a damaged topic.
 func (c *checker) warnBeforeElections() {
-	if c.begun || !slices.ContainsFunc(c.findings, func(f Finding) bool {
-		return slices.Contains(kindsEndangeredByElection, f.Kind) && f.stage != writingBackTopics
-	}) {
+	endangersTopic := func(f Finding) bool {
+		isBeingDeleted := f.stage == writingBackTopics // see firstReadStage
+		return slices.Contains(kindsEndangeredByElection, f.Kind) && !isBeingDeleted
+	}
+	if c.begun || !slices.ContainsFunc(c.findings, endangersTopic) {
 		return
 	}
+
 	for i := range c.findings {
 		if f := &c.findings[i]; f.First != "" && slices.Contains(kindsFixedByElection, f.Kind) {
 			f.First = repairTopicsFirst + f.First
@@ -163,65 +243,90 @@ func (c *checker) warnBeforeElections() {
 	}
 }
 
-// atStage says that the fault strikes at another stage than usual.
+// atStage overrides the stage at which the fault takes effect, and returns f.
 func (f *Finding) atStage(s stage) *Finding {
 	f.stage = s
 	return f
 }
 
-// because adds what exactly was seen.
+// because appends the details of what was found to f's text, and returns f.
 func (f *Finding) because(why string) *Finding {
 	f.Text += ": " + why
 	return f
 }
 
-// sort puts the findings into the order of the kinds, and of the settings.
+// about records the setting that f is about, and returns f.
+func (f *Finding) about(setting string) *Finding {
+	f.Setting = setting
+	return f
+}
+
+// fixBySetting replaces f's fix with the advice to give a setting a value, and returns f.
+func (f *Finding) fixBySetting(name, value string) *Finding {
+	f.Setting = name
+	f.First = "Set " + name + "=" + value
+	return f
+}
+
+// sort puts the findings into the order of kinds, and those of one kind into the order of
+// carriedSettings.
 func (r *Report) sort() {
-	order := map[string]int{}
+	kindIndex := map[string]int{}
 	for i := range kinds {
-		order[kinds[i].kind] = i
+		kindIndex[kinds[i].kind] = i
 	}
-	position := func(setting string) int {
+	settingIndex := func(setting string) int {
 		return slices.IndexFunc(carriedSettings, func(s carriedSetting) bool { return s.name == setting })
 	}
+
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(order[a.Kind], order[b.Kind]), cmp.Compare(position(a.Setting), position(b.Setting)))
+		return cmp.Or(
+			cmp.Compare(kindIndex[a.Kind], kindIndex[b.Kind]),
+			cmp.Compare(settingIndex(a.Setting), settingIndex(b.Setting)),
+		)
 	})
 }
 
-// predictOutcome is that of the fault that strikes first.
-func predictOutcome(list []Finding) Outcome {
-	has := func(kind string) bool {
-		return slices.ContainsFunc(list, func(f Finding) bool { return f.Kind == kind })
-	}
-	skipped := has("stale-migration-znode")
-	first := harmless
-	for i := range list {
-		at := list[i].stage
-		switch {
-		case at == whileEpochTooLow: // it only delays the others
-			continue
-		case skipped && at == copyingTopics:
-			at = writingBackTopics // where topics are read for the first time
-		case skipped && at == copyingRest:
+// predictOutcome returns the outcome of the fault that takes effect first.
+func predictOutcome(findings []Finding) Outcome {
+	copySkipped := hasKind(findings, "stale-migration-znode")
+	earliest := harmless
+	for i := range findings {
+		at := findings[i].stage
+		if at == harmless || at == whileEpochTooLow { // the latter only delays the other faults
 			continue
 		}
-		if at != harmless && (first == harmless || at < first) {
-			first = at
+
+		// Without a copy, topics are first read when they are written back, and faults in the rest
+		// of the copy have no effect.
+		if copySkipped && at == copyingRest {
+			continue
+		}
+		if copySkipped && at == copyingTopics {
+			at = writingBackTopics
+		}
+
+		if earliest == harmless || at < earliest {
+			earliest = at
 		}
 	}
+
 	switch {
-	case first != harmless:
-		return outcomeByStage[first]
-	case has("kraft-controller-epoch-too-high"):
+	case earliest != harmless:
+		return outcomeByStage[earliest]
+	case hasKind(findings, "kraft-controller-epoch-too-high"):
 		return outcomeByStage[whileEpochTooLow]
-	case has("no-permission"), has("setting-not-known"):
+	case hasKind(findings, "no-permission"), hasKind(findings, "setting-not-known"):
 		return Unknown
 	}
 	return GoesThrough
 }
 
-// decodeProblem is what is wrong with a znode, without its path.
+func hasKind(findings []Finding, kind string) bool {
+	return slices.ContainsFunc(findings, func(f Finding) bool { return f.Kind == kind })
+}
+
+// decodeProblem describes what is wrong with a znode's data, without the znode's path.
 func decodeProblem(err error) string {
 	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
 		return bad.Problem()
@@ -229,7 +334,7 @@ func decodeProblem(err error) string {
 	return err.Error()
 }
 
-// isHidden tells whether it can't be known what a znode contains or whether it exists.
+// isHidden reports whether kstate can't know what a znode contains or whether it exists.
 func (c *checker) isHidden(path string) bool {
 	if t, ok := c.cluster.ZnodeError(path); ok {
 		return t.Refused
@@ -237,107 +342,22 @@ func (c *checker) isHidden(path string) bool {
 	return c.cluster.Lookup(path).Err != ""
 }
 
-// hasMigrationBegun tells whether a KRaft controller has /controller, and /migration may be there. Then a
-// migration is running or finished, or somebody gave it up and has not cleaned up.
+// hasMigrationBegun reports whether a KRaft controller owns /controller, and /migration exists or
+// is unreadable. Then a migration is running or finished, or was abandoned without a cleanup.
 func (c *checker) hasMigrationBegun() bool {
 	_, byKRaft := c.cluster.KRaftController()
-	see := c.cluster.Lookup(model.MigrationPath)
-	return byKRaft && (see.Exists || see.Err != "")
+	migration := c.cluster.Lookup(model.MigrationPath)
+	return byKRaft && (migration.Exists || migration.Err != "")
 }
 
-// checkTakeover checks what the new controllers need to take over.
-func (c *checker) checkTakeover() {
-	if z, ok := c.cluster.Znode(model.MigrationPath); ok && z.Err == "" {
-		m, err := model.DecodeMigration(z.Path, z.Data)
-		switch {
-		case z.Data == nil:
-			c.add("migration-znode-empty", z.Path)
-		case err != nil:
-			c.add("migration-znode-unreadable", z.Path).because(decodeProblem(err))
-		case rules.SkipsCopy(&m):
-			f := c.add("stale-migration-znode", z.Path).because(fmt.Sprintf("it says that metadata up to offset %d was copied", m.KRaftMetadataOffset))
-			if !c.keepsTopics() {
-				f.atStage(harmless)
-			}
-		}
-	}
-	c.checkControllerZnodes()
-	if z, _ := c.cluster.Znode(model.ClusterIDPath); !c.isHidden(model.ClusterIDPath) {
-		if _, err := model.DecodeClusterID(model.ClusterIDPath, z.Data); err != nil {
-			c.add("cluster-id-missing", model.ClusterIDPath)
-		}
-	}
-}
-
-// keepsTopics tells whether there are topics that nobody has asked to delete.
-func (c *checker) keepsTopics() bool {
-	for t := range c.cluster.Topics() {
-		if t.Exists && !t.Deleting {
-			return true
-		}
-	}
-	return false
-}
-
-// maxStaticID is the highest id that a broker can have in its server.properties, unless
-// reserved.broker.max.id is set.
-const maxStaticID = 1000
-
-// checkRegistrations checks /brokers/ids.
-func (c *checker) checkRegistrations() {
-	for _, z := range c.cluster.Children(model.BrokerIDsPath) {
-		id, ok := model.ParseID(model.ChildName(z.Path))
-		if !ok {
-			continue
-		}
-		c.registered[id], c.takenIDs[id] = true, true
-		subject := strconv.Itoa(int(id))
-		if id > maxStaticID {
-			c.add("generated-broker-id", subject)
-		}
-		if z.Err != "" {
-			continue
-		}
-		if names := registeredListeners(&z); len(names) == 0 {
-			c.add("broker-znode-unreadable", subject)
-		} else if want := strings.ToUpper(c.cluster.Config().Listener()); !slices.Contains(names, want) {
-			c.add("broker-lacks-inter-broker-listener", subject).because("it has " + strings.Join(names, ", ") + ", but not " + want)
-		}
-	}
-	if len(c.registered) == 0 && !c.isHidden(model.BrokerIDsPath) {
-		c.add("no-broker-registered", model.BrokerIDsPath)
-	}
-}
-
-// registeredListeners are the names of a broker's listeners. The migration itself doesn't read them, so
-// faults in the rest of the registration don't matter.
-func registeredListeners(z *model.Znode) []string {
-	var names []string
-	if reg, err := model.DecodeBroker(z.Path, z.Data); err == nil {
-		for _, e := range reg.Endpoints {
-			names = append(names, e.Listener)
-		}
-		return names
-	}
-	var partly struct{ Endpoints []string }
-	if json.Unmarshal(z.Data, &partly) != nil {
-		return nil
-	}
-	for _, e := range partly.Endpoints {
-		if name, _, ok := strings.Cut(e, "://"); ok {
-			names = append(names, strings.ToUpper(name))
-		}
-	}
-	return names
-}
-
-// freeIDs suggests three ids for the KRaft controllers: they must not be those of brokers.
+// freeIDs suggests IDs for the KRaft controllers, which must not use those of brokers.
 func (c *checker) freeIDs() []int32 {
-	var out []int32
-	for id := int32(3000); len(out) < 3; id++ {
+	const firstID, quorumSize = 3000, 3
+	var free []int32
+	for id := int32(firstID); len(free) < quorumSize; id++ {
 		if !c.takenIDs[id] {
-			out = append(out, id)
+			free = append(free, id)
 		}
 	}
-	return out
+	return free
 }

@@ -231,11 +231,6 @@ func (c *checker) notComparable(s *carriedSetting, broker *Process) {
 	}
 }
 
-// hasFindingFor tells whether there is a finding about this setting of a process already.
-func (c *checker) hasFindingFor(p *Process, setting string) bool {
-	return slices.ContainsFunc(c.findings, func(f Finding) bool { return f.Subject == p.Name && f.Setting == setting })
-}
-
 // isSetForCluster tells whether ZooKeeper has a value for all brokers. That is copied, and wins over every file.
 func (c *checker) isSetForCluster(name string) bool {
 	if name != config.MinISR && name != "unclean.leader.election.enable" { // the others cannot be set there
@@ -323,17 +318,5 @@ func (c *checker) controllersNeed(today []*Process) {
 	if len(lines) > 0 {
 		f := c.add("controllers-need-settings", "controllers")
 		f.Lines, f.First = lines, "Add these lines to their file and check it with --properties:"
-	}
-}
-
-// fixBySetting makes it the fix to give a setting this value.
-func (f *Finding) fixBySetting(name, value string) *Finding {
-	f.Setting, f.First = name, "Set "+name+"="+value
-	return f
-}
-
-func (c *checker) addNotChecked(what string) {
-	if !slices.Contains(c.unchecked, what) {
-		c.unchecked = append(c.unchecked, what)
 	}
 }

@@ -256,7 +256,3 @@ func (c *checker) dropIfSecretIsShared(list []Process, setting, kind string) {
 		c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind })
 	}
 }
-
-func (c *checker) dropFinding(kind, subject string) {
-	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
-}
