@@ -23,16 +23,16 @@ const (
 type valueType int
 
 const (
-	textValue       valueType = iota // as it is
+	textValue       valueType = iota // compared exactly
 	boolValue                        // in any letter case
 	numberValue                      // with or without leading zeros or a sign
 	listValue                        // separated by commas, in order
 	rulesValue                       // separated by commas, in order; a rule may contain commas, too
 	principalsValue                  // separated by semicolons, in any order
-	secretValue                      // as it is, and never shown
+	secretValue                      // compared exactly, and never shown
 )
 
-// carriedSetting describes a setting that the operator must carry over to KRaft by hand. Brokers enforce
+// A carriedSetting is a setting that the operator must carry over to KRaft by hand. Brokers enforce
 // it in ZooKeeper mode, but KRaft nodes read it from their own config files and the migration
 // doesn't copy it.
 type carriedSetting struct {
@@ -55,11 +55,12 @@ const (
 	rebalanceSetting     = "auto.leader.rebalance.enable"
 )
 
-// carriedSettings drive the comparison of the files, and the table in docs/migration-reference.md. Kafka 3.9:
-// ControllerServer.startup, ControllerApis.deleteTopics, ConfigurationControlManager.getTopicConfig,
-// ControllerConfigurationValidator, StandardAuthorizer.configure, QuotaFactory.instantiate,
-// DefaultAutoTopicCreationManager.creatableTopic. A controller reads min.insync.replicas only for eligible leader
-// replicas, which 3.9 does not have yet.
+// carriedSettings drives the comparison of the files, and the table in docs/migration-reference.md.
+// It follows Kafka 3.9: ControllerServer.startup, ControllerApis.deleteTopics,
+// ConfigurationControlManager.getTopicConfig, ControllerConfigurationValidator,
+// StandardAuthorizer.configure, QuotaFactory.instantiate, DefaultAutoTopicCreationManager.creatableTopic.
+//
+// A controller reads min.insync.replicas only for eligible leader replicas, which 3.9 doesn't have yet.
 var carriedSettings = []carriedSetting{
 	{name: authorizerSetting, readers: byBoth,
 		effect: "whether ACLs are enforced"},
@@ -120,42 +121,46 @@ var carriedSettings = []carriedSetting{
 		effect: "how often expired delegation tokens are removed"},
 }
 
+// carriedNamed returns the entry of carriedSettings with the given name, which must exist.
 func carriedNamed(name string) *carriedSetting {
-	return &carriedSettings[slices.IndexFunc(carriedSettings, func(s carriedSetting) bool { return s.name == name })]
+	i := slices.IndexFunc(carriedSettings, func(s carriedSetting) bool { return s.name == name })
+	return &carriedSettings[i]
 }
 
-// valueIn is the effective value for a process, in one spelling. It is not known if it is a placeholder, or if a
-// running broker keeps it to itself, as it does with secrets and with the settings of its authorizer.
+// valueIn returns the normalized value of s in p, or Kafka's default if it isn't set. The value is
+// unknown if it has a placeholder, or if p is a running broker that withholds it.
 func (s *carriedSetting) valueIn(p *Process) (value string, known bool) {
 	text, set := p.Settings[s.name]
 	if !set && s.name == tokenKeySetting {
 		text, set = p.Settings["delegation.token.master.key"] // its name before Kafka 2.8
 	}
 	if !set {
+		// A running broker reports neither secrets nor the settings of its authorizer.
 		withheld := s.typ == secretValue || s.name == superUsersSetting || s.name == allowEveryoneSetting
 		return s.kafkaDefault, p.FromFile || !withheld
 	}
-	return s.typ.normalize(strings.TrimSpace(text)), !placeholder.MatchString(text) || s.isRule()
+
+	hasPlaceholder := placeholder.MatchString(text) && !holdsRules(s.name)
+	return s.typ.normalize(strings.TrimSpace(text)), !hasPlaceholder
 }
 
-// valueForListener is the setting as it applies to one listener of a process: with the prefix listener.name.NAME, or else
-// without.
+// valueForListener is like valueIn, but prefers p's override for the given listener.
 func (s *carriedSetting) valueForListener(listener string, p *Process) (value string, known bool) {
-	own := *s
-	own.name = s.nameFor(listener)
-	if _, set := p.Settings[own.name]; set {
-		return own.valueIn(p)
+	override := s.forListener(listener)
+	if _, set := p.Settings[override.name]; set {
+		return override.valueIn(p)
 	}
 	return s.valueIn(p)
 }
 
-func (s *carriedSetting) nameFor(listener string) string {
-	return "listener.name." + strings.ToLower(listener) + "." + s.name
+// forListener returns a copy of s that has the name of its override for one listener.
+func (s *carriedSetting) forListener(listener string) *carriedSetting {
+	override := *s
+	override.name = listenerPrefix(listener) + s.name
+	return &override
 }
 
-// isRule tells that the value has regular expressions, whose $ is no placeholder.
-func (s *carriedSetting) isRule() bool { return strings.HasSuffix(s.name, ".rules") }
-
+// normalize returns the canonical spelling of a value.
 func (t valueType) normalize(text string) string {
 	switch t {
 	case boolValue:
@@ -174,10 +179,12 @@ func (t valueType) normalize(text string) string {
 	return text
 }
 
-// betweenRules matches the comma before a rule, with the spaces that Kafka ignores. Kafka: SslPrincipalMapper.splitRules.
+// betweenRules matches the comma before a rule, with the spaces that Kafka ignores, as in
+// "RULE:^CN=(.*)$/$1/ , DEFAULT". Kafka: SslPrincipalMapper.splitRules.
 var betweenRules = regexp.MustCompile(`\s*,\s*(RULE:|DEFAULT)`)
 
-// expectedInstead says what Kafka wants in place of a value that it refuses, or is empty. Kafka: ConfigDef.parseType.
+// expectedInstead describes what Kafka expects in place of an invalid value. It returns "" if the
+// normalized value is valid. Kafka: ConfigDef.parseType.
 func (t valueType) expectedInstead(value string) string {
 	_, err := strconv.ParseInt(value, 10, 64)
 	switch {
@@ -191,14 +198,17 @@ func (t valueType) expectedInstead(value string) string {
 	return ""
 }
 
-// lacksType tells that an authorizer cannot parse a user's name. Kafka: SecurityUtils.parseKafkaPrincipal.
+// lacksType reports whether a principal lacks a type such as "User:", without which an authorizer
+// can't parse it. Kafka: SecurityUtils.parseKafkaPrincipal.
 func lacksType(principal string) bool { return !strings.Contains(principal, ":") }
 
-// commaBetweenUsers does not match the commas within a certificate's name, as in User:CN=a,OU=b.
+// commaBetweenUsers matches the comma in "User:a, User:b", but not the one within a certificate's
+// name, as in "User:CN=a,OU=b".
 var commaBetweenUsers = regexp.MustCompile(`,\s*User:`)
 
-// principals splits a list of users, and sorts it. It leaves out users that are joined by commas: Kafka takes them
-// for one name, which nobody has. Kafka: StandardAuthorizer.getConfiguredSuperUsers.
+// principals splits and sorts a list of users. It leaves out users that are joined by commas,
+// because Kafka reads them as one name that nobody has.
+// Kafka: StandardAuthorizer.getConfiguredSuperUsers.
 func principals(text string) (out []string) {
 	for name := range strings.SplitSeq(text, ";") {
 		if name = strings.TrimSpace(name); name != "" && !commaBetweenUsers.MatchString(name) {
@@ -209,7 +219,7 @@ func principals(text string) (out []string) {
 	return slices.Compact(out)
 }
 
-// appliesTo tells whether a process makes use of the setting, as far as its other settings go.
+// appliesTo reports whether p has enabled the setting that s requires, if there is one.
 func (s *carriedSetting) appliesTo(p *Process) bool {
 	if s.requires == "" {
 		return true
@@ -218,22 +228,36 @@ func (s *carriedSetting) appliesTo(p *Process) bool {
 	return other != "" && other != "false"
 }
 
-// isReadBy tells whether a KRaft node reads the setting from its file.
+// isReadBy reports whether p is a KRaft node that reads s from its file.
 func (s *carriedSetting) isReadBy(p *Process) bool {
 	if p.isController() && s.readers&byControllers != 0 {
+		// A controller connects to ZooKeeper only while it has the migration flag.
 		return p.hasFlag() || !strings.HasPrefix(s.name, "zookeeper.")
 	}
 	if !p.hasBrokerRole() || s.readers&byKRaftBrokers == 0 {
 		return false
 	}
-	if s.name == "default.replication.factor" || s.name == "num.partitions" { // only for the topics that it creates itself
-		creates, _ := carriedNamed(autoCreateSetting).valueIn(p)
-		return creates != "false"
+
+	// A broker uses these two only for the topics that it creates automatically.
+	if s.name == "default.replication.factor" || s.name == "num.partitions" {
+		autoCreate, _ := carriedNamed(autoCreateSetting).valueIn(p)
+		return autoCreate != "false"
 	}
 	return true
 }
 
-// line is the setting as a line of a file, without a secret.
+// displayValue returns a value for use in a sentence. It masks secrets.
+func (s *carriedSetting) displayValue(value string) string {
+	switch {
+	case value == "":
+		return "not set"
+	case s.typ == secretValue:
+		return "a secret"
+	}
+	return value
+}
+
+// line returns the line of a config file that gives s a value. It masks secrets.
 func (s *carriedSetting) line(value string) string {
 	if s.typ == secretValue && value != "" {
 		return s.name + "=(that of the brokers)"

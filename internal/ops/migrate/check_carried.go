@@ -111,7 +111,7 @@ func (c *checker) principalsByListener(p *Process, today []*Process) {
 	for _, name := range []string{"principal.builder.class", "ssl.principal.mapping.rules", "sasl.kerberos.principal.to.local.rules"} {
 		s := carriedNamed(name)
 		for _, listener := range p.listenerNames("listeners") {
-			i := slices.IndexFunc(today, func(b *Process) bool { return b.Settings[s.nameFor(listener)] != "" })
+			i := slices.IndexFunc(today, func(b *Process) bool { return b.Settings[s.forListener(listener).name] != "" })
 			if i < 0 || !s.appliesTo(p) {
 				continue
 			}
@@ -119,7 +119,7 @@ func (c *checker) principalsByListener(p *Process, today []*Process) {
 			expected, expectedKnown := s.valueForListener(listener, today[i])
 			if known && expectedKnown && value != expected {
 				own := *s
-				own.name = s.nameFor(listener)
+				own.name = s.forListener(listener).name
 				c.differs(&own, p, value, expected)
 			}
 		}
@@ -241,17 +241,6 @@ func (c *checker) isSetForCluster(name string) bool {
 	return defaults[name] != ""
 }
 
-// displayValue is a value for a sentence, without a secret.
-func (s *carriedSetting) displayValue(value string) string {
-	switch {
-	case value == "":
-		return "not set"
-	case s.typ == secretValue:
-		return "a secret"
-	}
-	return value
-}
-
 func (c *checker) differs(s *carriedSetting, p *Process, value, today string) {
 	what := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, s.displayValue(value), s.displayValue(today))
 	if s.displayValue(value) == s.displayValue(today) {
@@ -284,10 +273,6 @@ func (c *checker) superUsers(p *Process, has, today []string) {
 	if len(more) > 0 {
 		c.add("more-super-users", p.Name).because(strings.Join(more, ", ")).Setting = superUsersSetting
 	}
-}
-
-func without(all, some []string) []string {
-	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(some, name) })
 }
 
 // controllersNeed lists the lines that a controller's file needs, if no such file was given.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"kstate/internal/config"
@@ -16,14 +17,19 @@ import (
 type Process struct {
 	Name     string // a display name, e.g. "Broker 3" or the file name
 	Settings map[string]string
-	FromFile bool // Settings came from a file, so it includes secrets
 
-	lines    map[string]int // each setting's line number; may be nil
-	forgiven []config.Forgiven
-	partial  bool // a container image or template may add more settings
+	// FromFile is true for a config file, which includes secrets. It is false for a running broker,
+	// which withholds its secrets and reports defaults as if they were set.
+	FromFile bool
+
+	// These are set only for a file.
+	lines    map[string]int    // each setting's line number; may be nil
+	forgiven []config.Forgiven // flaws in the encoding that kstate tolerates, but Kafka doesn't
+	partial  bool              // a container image or template may add more settings
 }
 
-// placeholder is what a template, a shell or a container fills in later.
+// placeholder matches the start of a value that a template, a shell or a container fills in later:
+// ${name}, $(command), $NAME, {{ name }}, {% ... %} or <%= name %>.
 var placeholder = regexp.MustCompile(`\$[{(A-Z]|\{[{%]|<%`)
 
 // ProcessesOf returns a Process for each configuration found in the named file. It returns an error
@@ -34,6 +40,7 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 		if len(found) > 1 {
 			name += " (" + p.Name + ")"
 		}
+
 		if p.Form == config.BrokersLog {
 			return nil, fmt.Errorf("%s is a broker's log with its KafkaConfig values, so there is no verdict. Give a server.properties, or --bootstrap-server", name)
 		}
@@ -45,37 +52,69 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 				return nil, fmt.Errorf("%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s", name, setting, model.Printable(value), config.GiveSettings)
 			}
 		}
-		list = append(list, Process{Name: name, Settings: p.Values, FromFile: true,
-			lines: p.Lines, forgiven: p.Forgiven, partial: p.Form != config.PropertiesFile || isTemplate(p.Values)})
+
+		list = append(list, Process{
+			Name:     name,
+			Settings: p.Values,
+			FromFile: true,
+			lines:    p.Lines,
+			forgiven: p.Forgiven,
+			partial:  p.Form != config.PropertiesFile || isTemplate(p.Values),
+		})
 	}
 	return list, nil
 }
 
-// isTemplate leaves out the placeholders that Kafka resolves itself, those in rules, and passwords.
+// isTemplate reports whether a file has placeholders that must be filled in before Kafka reads it.
 func isTemplate(values map[string]string) bool {
+	kafkaResolvesValues := values["config.providers"] != ""
 	for name, value := range values {
-		if placeholder.MatchString(name) || values["config.providers"] == "" && isPlain(name) && !strings.HasSuffix(name, ".rules") && placeholder.MatchString(value) {
+		if placeholder.MatchString(name) {
+			return true
+		}
+		// A password or a rule may look like a placeholder without being one.
+		if !kafkaResolvesValues && isPlain(name) && !holdsRules(name) && placeholder.MatchString(value) {
 			return true
 		}
 	}
 	return false
 }
 
+// holdsRules reports whether a setting holds regular expressions, whose $ starts no placeholder.
+func holdsRules(name string) bool { return strings.HasSuffix(name, ".rules") }
+
+// firstController returns the first KRaft controller in all, or nil.
+func firstController(all []Process) *Process {
+	for i := range all {
+		if all[i].isController() {
+			return &all[i]
+		}
+	}
+	return nil
+}
+
 var plainSettings = model.PlainBrokerSettings()
 
-// isPlain tells that a setting is known to be no secret.
+// isPlain reports whether a setting is known not to be a secret.
 func isPlain(name string) bool { return slices.Contains(plainSettings, name) }
 
-// value is a setting without the spaces around it.
+// value returns a setting's value without the spaces around it.
 func (p *Process) value(name string) (value string, set bool) {
 	value, set = p.Settings[name]
 	return strings.TrimSpace(value), set
 }
 
-// has tells whether a setting has a value.
+// intValue returns a setting's value if it is a number.
+func (p *Process) intValue(name string) (n int, ok bool) {
+	value, _ := p.value(name)
+	n, err := strconv.Atoi(value)
+	return n, err == nil
+}
+
+// has reports whether a setting has a value that isn't blank.
 func (p *Process) has(name string) bool { return strings.TrimSpace(p.Settings[name]) != "" }
 
-// isController tells whether it is to be a KRaft controller.
+// isController reports whether p is a KRaft controller. It may be a broker as well.
 func (p *Process) isController() bool {
 	return strings.Contains(strings.ToLower(p.Settings[rolesSetting]), "controller")
 }
@@ -84,11 +123,12 @@ func (p *Process) hasBrokerRole() bool { return strings.Contains(p.Settings[role
 
 func (p *Process) isKRaft() bool { return p.has(rolesSetting) }
 
-// isKRaftBroker tells whether these are the settings of a broker for after the migration.
+// isKRaftBroker reports whether p is a KRaft broker that isn't also a controller.
 func (p *Process) isKRaftBroker() bool { return p.isKRaft() && !p.isController() }
 
 func (p *Process) isZooKeeperBroker() bool { return !p.isKRaft() }
 
+// hasFlag reports whether p has the migration flag.
 func (p *Process) hasFlag() bool { return isOn(p.Settings, flagSetting) }
 
 func (p *Process) isHybridBroker() bool { return p.isZooKeeperBroker() && p.hasFlag() }
@@ -97,20 +137,28 @@ func (p *Process) usesZooKeeper() bool { return p.isZooKeeperBroker() || p.hasFl
 
 func (p *Process) usesQuorum() bool { return p.isKRaft() || p.hasFlag() }
 
-// interBrokerListener is also the one on which a KRaft controller connects to brokers in ZooKeeper mode.
+// interBrokerListener returns the name of the listener on which brokers connect to each other. A
+// KRaft controller uses it too, to connect to brokers in ZooKeeper mode.
 func (p *Process) interBrokerListener() string {
-	return strings.ToUpper(strings.TrimSpace(cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol], "PLAINTEXT")))
+	name := cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol], "PLAINTEXT")
+	return strings.ToUpper(strings.TrimSpace(name))
 }
 
-// id is -1 if it is not set.
+// listenerPrefix returns the prefix of the settings that apply to only one listener.
+func listenerPrefix(listener string) string {
+	return "listener.name." + strings.ToLower(listener) + "."
+}
+
+// id returns p's node.id or broker.id, or unknownID if it has neither.
 func (p *Process) id() int32 {
-	if id, ok := model.ParseID(strings.TrimSpace(cmp.Or(p.Settings["node.id"], p.Settings["broker.id"]))); ok {
+	text := cmp.Or(p.Settings["node.id"], p.Settings["broker.id"])
+	if id, ok := model.ParseID(strings.TrimSpace(text)); ok {
 		return id
 	}
-	return -1
+	return unknownID
 }
 
-// voters are the ids in controller.quorum.voters, in order.
+// voters returns the sorted IDs in controller.quorum.voters.
 func (p *Process) voters() (ids []int32) {
 	for _, voter := range splitList(p.Settings[votersSetting]) {
 		text, _, _ := strings.Cut(voter, "@")
@@ -122,12 +170,17 @@ func (p *Process) voters() (ids []int32) {
 	return ids
 }
 
-// splitList splits a list as Kafka does: empty entries don't count. Kafka: CoreUtils.parseCsvList
-func splitList(value string) (out []string) {
+// splitList splits a comma-separated list and drops its empty entries. Kafka: CoreUtils.parseCsvList
+func splitList(value string) (entries []string) {
 	for entry := range strings.SplitSeq(value, ",") {
 		if entry = strings.TrimSpace(entry); entry != "" {
-			out = append(out, entry)
+			entries = append(entries, entry)
 		}
 	}
-	return out
+	return entries
+}
+
+// without returns a copy of names that lacks those in unwanted.
+func without(names, unwanted []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(unwanted, name) })
 }

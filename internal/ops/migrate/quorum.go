@@ -16,7 +16,8 @@ const (
 	NoAnswer Contact = "no-answer"
 )
 
-// unknownID is the id of a controller that is known only by its address.
+// unknownID stands for a node ID that isn't known, such as that of a controller of which kstate
+// has only the address.
 const unknownID = -1
 
 // A Controller describes one KRaft controller.
