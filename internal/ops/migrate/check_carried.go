@@ -3,99 +3,93 @@ package migrate
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/config"
 	"kstate/model"
 )
 
-// standardAuthorizer keeps its ACLs in the metadata log, where the migration copies them.
-const standardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+// A migration doesn't copy server.properties, so the operator must carry some settings over to the
+// KRaft nodes by hand (see carriedSettings). This file checks that, by comparing each KRaft node
+// with the current brokers, which are the brokers whose settings the cluster enforces at present.
+// The authorizer and the super users have rules of their own, in check_authorizer.go.
 
-// zooKeeperAuthorizers keep their ACLs in ZooKeeper.
-var zooKeeperAuthorizers = []string{"kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer"}
+// checkCarriedSettings checks that the KRaft nodes will enforce what the current brokers enforce.
+// The order of the checks matters, because some skip a setting that already has a finding.
+func (c *checker) checkCarriedSettings(all []Process) {
+	current := currentBrokers(all)
+	c.checkBrokersAgree(current)
 
-func (p *Process) authorizer() string { return strings.TrimSpace(p.Settings[authorizerSetting]) }
-
-// checkCarriedSettings checks that the KRaft nodes will enforce what the brokers enforce today.
-func (c *checker) checkCarriedSettings(list []Process) {
-	today := brokersOfToday(list)
-	c.sameAmongBrokers(today)
-	for i := range list {
-		p := &list[i]
-		c.refusedValues(p)
-		c.authorizer(p, today, list)
-		c.principalsByListener(p, today)
-		c.ownSuperUsers(p, today)
+	for i := range all {
+		p := &all[i]
+		c.checkValueTypes(p)
+		c.checkAuthorizer(p, current, all)
+		c.compareListenerPrincipals(p, current)
+		c.checkControllerHasSuperUsers(p, current)
 		for k := range carriedSettings {
 			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.appliesTo(p) {
-				c.compare(s, p, today)
+				c.compareSetting(s, p, current)
 			}
 		}
-		c.checkZooKeeperTLS(p, today)
-		c.checkProtocolsKept(p, today)
+		c.checkZooKeeperTLS(p, current)
+		c.checkProtocolsKept(p, current)
 		if p.isKRaftBroker() && p.FromFile {
-			c.compareBrokerFiles(p, list)
+			c.compareBrokerFiles(p, all)
 		}
 		if p.authorizer() != "" && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
-			c.add("super-users-commas", p.Name).Setting = superUsersSetting
+			c.add("super-users-commas", p.Name).about(superUsersSetting)
 		}
 	}
+
 	switch {
-	case len(today) == 0 && len(list) > 0:
+	case len(current) == 0 && len(all) > 0:
 		c.addNotChecked("whether the KRaft nodes have the settings that the brokers enforce today. Pass a broker's current file with --properties, or --bootstrap-server")
-	case !slices.ContainsFunc(list, func(p Process) bool { return p.isController() }):
-		c.controllersNeed(today)
+	case firstController(all) == nil:
+		c.suggestControllerSettings(current)
 	}
 }
 
-// refusedValues finds values with which Kafka does not start, such as a number with a comment behind it.
-func (c *checker) refusedValues(p *Process) {
-	for i := range carriedSettings {
-		s := &carriedSettings[i]
-		value, known := s.valueIn(p)
-		expected := s.typ.expectedInstead(value)
-		lenient := s.name == allowEveryoneSetting || s.name == superUsersSetting && !s.appliesTo(p) // only the authorizer parses these
-		if p.FromFile && known && expected != "" && !lenient {
-			c.addInvalidSetting(p, s.name, "%s is %q, not %s", s.name, value, expected)
-		}
-	}
-}
-
-// brokersOfToday are the brokers in ZooKeeper mode or, if there is none, those that run in KRaft mode already.
-func brokersOfToday(list []Process) []*Process {
-	var old, running []*Process
-	for i := range list {
-		if p := &list[i]; p.isZooKeeperBroker() {
-			old = append(old, p)
+// currentBrokers returns the brokers in ZooKeeper mode or, if there are none, the brokers that are
+// already running in KRaft mode.
+func currentBrokers(all []Process) []*Process {
+	var inZooKeeperMode, runningInKRaftMode []*Process
+	for i := range all {
+		if p := &all[i]; p.isZooKeeperBroker() {
+			inZooKeeperMode = append(inZooKeeperMode, p)
 		} else if !p.FromFile {
-			running = append(running, p)
+			runningInKRaftMode = append(runningInKRaftMode, p)
 		}
 	}
-	if len(old) > 0 {
-		return old
+
+	if len(inZooKeeperMode) > 0 {
+		return inZooKeeperMode
 	}
-	return running
+	return runningInKRaftMode
 }
 
-// sameAmongBrokers warns of brokers that differ from the first. For a KRaft node, each of their values counts as right,
-// so one lax broker would otherwise hide a lax controller.
-func (c *checker) sameAmongBrokers(today []*Process) {
+// checkBrokersAgree warns about brokers that differ from the first one. compareSetting accepts the
+// value of any broker, so without this warning one lax broker would hide a lax controller.
+func (c *checker) checkBrokersAgree(current []*Process) {
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
-		if s.name == authorizerSetting || c.isSetForCluster(s.name) {
+		if s.name == authorizerSetting || c.hasClusterDefault(s.name) {
 			continue
 		}
+
 		var first *Process
 		var expected string
-		for _, b := range today {
-			switch values, _ := valuesOf(s, []*Process{b}); {
-			case len(values) == 0:
-			case first == nil:
-				first, expected = b, values[0]
-			case values[0] != expected:
-				f := c.add("setting-differs", b.Name).because(fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.displayValue(values[0]), s.displayValue(expected), first.Name))
-				f.Setting = s.name
+		for _, broker := range current {
+			values, _ := distinctValues(s, []*Process{broker})
+			if len(values) == 0 {
+				continue
+			}
+			value := values[0]
+			if first == nil {
+				first = broker
+				expected = value
+			}
+			if value != expected {
+				why := fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.displayValue(value), s.displayValue(expected), first.Name)
+				f := c.add("setting-differs", broker.Name).because(why).about(s.name)
 				f.Then = "It controls " + s.effect + "."
 				f.First = "Give all brokers the intended value, and check the KRaft nodes against that."
 			}
@@ -103,205 +97,171 @@ func (c *checker) sameAmongBrokers(today []*Process) {
 	}
 }
 
-// principalsByListener compares the settings that name the users, where a broker has them for one listener only.
-func (c *checker) principalsByListener(p *Process, today []*Process) {
-	if !p.isKRaftBroker() {
+// checkValueTypes reports values with which Kafka doesn't start, such as a number that is followed
+// by a comment.
+func (c *checker) checkValueTypes(p *Process) {
+	if !p.FromFile {
 		return
 	}
-	for _, name := range []string{"principal.builder.class", "ssl.principal.mapping.rules", "sasl.kerberos.principal.to.local.rules"} {
-		s := carriedNamed(name)
-		for _, listener := range p.listenerNames("listeners") {
-			i := slices.IndexFunc(today, func(b *Process) bool { return b.Settings[s.forListener(listener).name] != "" })
-			if i < 0 || !s.appliesTo(p) {
-				continue
-			}
-			value, known := s.valueForListener(listener, p)
-			expected, expectedKnown := s.valueForListener(listener, today[i])
-			if known && expectedKnown && value != expected {
-				own := *s
-				own.name = s.forListener(listener).name
-				c.differs(&own, p, value, expected)
-			}
+
+	for i := range carriedSettings {
+		s := &carriedSettings[i]
+
+		// Only the authorizer parses these two. It accepts any value for the first, and a node
+		// without an authorizer never looks at the second.
+		if s.name == allowEveryoneSetting || (s.name == superUsersSetting && !s.appliesTo(p)) {
+			continue
+		}
+		value, known := s.valueIn(p)
+		if expected := s.typ.expectedInstead(value); known && expected != "" {
+			c.addInvalidSetting(p, s.name, "%s is %q, not %s", s.name, value, expected)
 		}
 	}
 }
 
-// isMisspelled tells that a class is meant to be one of Kafka's authorizers, and is not.
-func isMisspelled(class string) bool {
-	name := strings.ToLower(class)
-	ofKafka := strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "org.apache.kafka.")
-	return ofKafka && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class)
-}
-
-// authorizer checks that a process has one if a broker has one today, and that it suits the mode. Without a broker of
-// today, the other files show whether ACLs are enforced.
-func (c *checker) authorizer(p *Process, today []*Process, all []Process) {
-	enforced := slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() != "" })
-	if len(today) == 0 {
-		enforced = slices.ContainsFunc(all, func(other Process) bool { return other.authorizer() != "" })
-	}
-	fitting := standardAuthorizer
-	if p.isZooKeeperBroker() {
-		fitting = zooKeeperAuthorizers[0]
-	}
-	switch class := p.authorizer(); {
-	case class == "" && enforced:
-		f := c.add("authorizer-missing", p.Name).fixBySetting(authorizerSetting, fitting)
-		f.Then = "Every user may read and write every topic through it."
-		if p.isController() {
-			f.Then = "Once it is active, every user may create, change and delete every topic and every setting."
-		}
-	case p.isZooKeeperBroker() && class == standardAuthorizer:
-		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting).atStage(beforeTakeover)
-	case isMisspelled(class):
-		c.addInvalidSetting(p, authorizerSetting, "Kafka has no class %s", class).fixBySetting(authorizerSetting, fitting)
-	case p.isZooKeeperBroker():
-	case slices.Contains(zooKeeperAuthorizers, class):
-		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, fitting)
-	case class != "" && !enforced && len(today) > 0:
-		c.differs(carriedNamed(authorizerSetting), p, class, "")
-	case class != "" && class != standardAuthorizer && !slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() == class }):
-		c.add("custom-authorizer", p.Name).because(class)
-	}
-}
-
-// ownSuperUsers finds a controller that would refuse its own cluster. Before it has read the metadata log, it
-// lets only super users in, so voters elect no leader. And the brokers' ACLs are copied only after the brokers
-// have registered. Kafka: StandardAuthorizerData.authorize.
-func (c *checker) ownSuperUsers(p *Process, today []*Process) {
-	users, known := carriedNamed(superUsersSetting).valueIn(p)
-	open, _ := carriedNamed(allowEveryoneSetting).valueIn(p)
-	if !p.isController() || p.authorizer() != standardAuthorizer || !known || users != "" || open == "true" && len(p.voters()) <= 1 {
+// compareSetting checks one setting of a KRaft node. If the current brokers differ from each other,
+// the value of any of them is accepted.
+func (c *checker) compareSetting(s *carriedSetting, p *Process, current []*Process) {
+	if c.hasClusterDefault(s.name) || c.hasFindingFor(p, s.name) {
 		return
 	}
-	f := c.add("super-users-missing", p.Name)
-	f.Setting = superUsersSetting
-	if values, _ := valuesOf(carriedNamed(superUsersSetting), today); len(values) > 0 && values[0] != "" {
-		f.fixBySetting(superUsersSetting, values[0])
-	}
-}
 
-// valuesOf are the known values of a setting on the brokers to which it matters. unknown names a broker whose
-// value is not known.
-func valuesOf(s *carriedSetting, brokers []*Process) (values []string, unknown *Process) {
-	for _, b := range brokers {
-		switch value, known := s.valueIn(b); {
-		case !s.appliesTo(b), known && s.typ.expectedInstead(value) != "":
-		case !known:
-			unknown = b
-		case !slices.Contains(values, value):
-			values = append(values, value)
-		}
-	}
-	return values, unknown
-}
-
-// compare checks one setting of a KRaft node. If the brokers differ among themselves, each of their values is right.
-func (c *checker) compare(s *carriedSetting, p *Process, today []*Process) {
-	if c.isSetForCluster(s.name) || c.hasFindingFor(p, s.name) {
-		return
-	}
 	value, known := s.valueIn(p)
-	values, unknown := valuesOf(s, today)
+	if !known {
+		if p.FromFile {
+			c.addNotChecked(s.name + " in " + p.Name + ": it has a placeholder")
+		}
+		return
+	}
+
+	accepted, unknownOn := distinctValues(s, current)
+	if len(accepted) == 0 {
+		c.addUnknownBrokerValue(s, unknownOn)
+		return
+	}
+	if slices.Contains(accepted, value) {
+		return
+	}
+
+	expected := accepted[0]
 	switch {
-	case !known && p.FromFile:
-		c.addNotChecked(s.name + " in " + p.Name + ": it has a placeholder")
-	case !known, slices.Contains(values, value):
-	case len(values) == 0:
-		c.notComparable(s, unknown)
 	case s.name == superUsersSetting:
-		c.superUsers(p, principals(value), principals(values[0]))
+		c.compareSuperUsers(p, principals(value), principals(expected))
 	case s.name == allowEveryoneSetting && value == "true":
-		c.add("acl-default-opened", p.Name).fixBySetting(s.name, values[0])
+		c.add("acl-default-opened", p.Name).fixBySetting(s.name, expected)
 	case s.name == config.SetACL && value != "true":
 		c.add("znodes-left-open", p.Name).fixBySetting(s.name, "true")
 	default:
-		c.differs(s, p, value, values[0])
+		c.addSettingDiffers(s, p, value, expected)
 	}
 }
 
-// notComparable notes that a broker's value is not known. broker may be nil.
-func (c *checker) notComparable(s *carriedSetting, broker *Process) {
-	switch {
-	case broker == nil:
-	case broker.FromFile:
-		c.addNotChecked(s.name + " in " + broker.Name + ": it has a placeholder")
-	case s.typ != secretValue: // the finding on delegation tokens stands for that
-		c.addNotChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Pass a broker's current file with --properties")
-	}
-}
-
-// isSetForCluster tells whether ZooKeeper has a value for all brokers. That is copied, and wins over every file.
-func (c *checker) isSetForCluster(name string) bool {
-	if name != config.MinISR && name != "unclean.leader.election.enable" { // the others cannot be set there
-		return false
-	}
-	z, _ := c.cluster.Znode(model.ConfigBrokersPath + "/" + model.DefaultEntity)
-	defaults, _ := decodeConfig(z.Path, z.Data, z.Err == "" && z.Data != nil) // addUnparsableConfig reports the error
-	return defaults[name] != ""
-}
-
-func (c *checker) differs(s *carriedSetting, p *Process, value, today string) {
-	what := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, s.displayValue(value), s.displayValue(today))
-	if s.displayValue(value) == s.displayValue(today) {
-		what = s.name + " is not that of the brokers"
-	}
-	f := c.add("setting-differs", p.Name).because(what)
-	f.Setting, f.Then, f.First = s.name, "It controls "+s.effect+".", "Set "+s.line(today)
-	if today == "" {
-		f.First = "Remove " + s.name + ", unless you want that change."
-	}
-	if s.name == authorizerSetting {
-		f.First = "If the brokers enforce ACLs today, it is their file that lacks it. " + f.First
-	}
-}
-
-// superUsers compares two sets. The line to add keeps those of the file: the controllers may need their own.
-func (c *checker) superUsers(p *Process, has, today []string) {
-	missing, more := without(today, has), without(has, today)
-	both := strings.Join(slices.Concat(has, missing), ";")
-	switch {
-	case len(missing) > 0 && len(missing) == len(today):
-		f := c.add("super-users-missing", p.Name).fixBySetting(superUsersSetting, both)
-		if !p.isController() {
-			f.atStage(brokerRestarts)
-		}
-	case len(missing) > 0:
-		f := c.add("setting-differs", p.Name).because(superUsersSetting+" lacks "+strings.Join(missing, ", ")).fixBySetting(superUsersSetting, both)
-		f.Then = "It controls " + carriedNamed(superUsersSetting).effect + "."
-	}
-	if len(more) > 0 {
-		c.add("more-super-users", p.Name).because(strings.Join(more, ", ")).Setting = superUsersSetting
-	}
-}
-
-// controllersNeed lists the lines that a controller's file needs, if no such file was given.
-func (c *checker) controllersNeed(today []*Process) {
+// suggestControllerSettings lists the lines that a controller's file needs. It is for the case that
+// no such file was given.
+func (c *checker) suggestControllerSettings(current []*Process) {
 	var lines []string
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
-		if s.readers&byControllers == 0 || c.isSetForCluster(s.name) {
+		if s.readers&byControllers == 0 || c.hasClusterDefault(s.name) {
 			continue
 		}
-		values, unknown := valuesOf(s, today)
+
+		values, unknownOn := distinctValues(s, current)
 		if len(values) == 0 {
-			c.notComparable(s, unknown)
+			c.addUnknownBrokerValue(s, unknownOn)
 		}
-		values = slices.DeleteFunc(values, func(value string) bool { return value == s.kafkaDefault })
+
+		// Kafka's default needs no line, except that a controller with an authorizer must have
+		// super users (see checkControllerHasSuperUsers).
+		values = without(values, []string{s.kafkaDefault})
+		if len(values) == 0 {
+			if s.name == superUsersSetting && slices.Contains(lines, authorizerSetting+"="+standardAuthorizer) {
+				lines = append(lines, s.line("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>"))
+			}
+			continue
+		}
+
 		switch {
-		case len(values) == 0 && s.name == superUsersSetting && slices.Contains(lines, authorizerSetting+"="+standardAuthorizer):
-			lines = append(lines, s.line("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>")) // see ownSuperUsers
-		case len(values) == 0:
 		case s.name == zooKeeperTLSSetting:
-			lines = append(lines, zooKeeperTLSLines(brokerWithZooKeeperTLS(today))...)
-		case s.name == authorizerSetting && slices.Contains(zooKeeperAuthorizers, values[0]):
+			lines = append(lines, zooKeeperTLSLines(brokerWithZooKeeperTLS(current))...)
+		case s.name == authorizerSetting && isZooKeeperAuthorizer(values[0]):
 			lines = append(lines, s.line(standardAuthorizer))
 		default:
 			lines = append(lines, s.line(values[0]))
 		}
 	}
+
 	if len(lines) > 0 {
 		f := c.add("controllers-need-settings", "controllers")
-		f.Lines, f.First = lines, "Add these lines to their file and check it with --properties:"
+		f.First = "Add these lines to their file and check it with --properties:"
+		f.Lines = lines
+	}
+}
+
+// distinctValues returns the valid values of s on the brokers to which it applies. If the value is
+// unknown on any of them, unknownOn is the last such broker.
+func distinctValues(s *carriedSetting, brokers []*Process) (values []string, unknownOn *Process) {
+	for _, broker := range brokers {
+		if !s.appliesTo(broker) {
+			continue
+		}
+		value, known := s.valueIn(broker)
+		if !known {
+			unknownOn = broker
+			continue
+		}
+		isValid := s.typ.expectedInstead(value) == ""
+		if isValid && !slices.Contains(values, value) {
+			values = append(values, value)
+		}
+	}
+	return values, unknownOn
+}
+
+// hasClusterDefault reports whether ZooKeeper holds a value of the setting for all brokers. The
+// migration copies that value, and it takes precedence over every file.
+func (c *checker) hasClusterDefault(name string) bool {
+	// The other carried settings can't be set dynamically.
+	if name != config.MinISR && name != "unclean.leader.election.enable" {
+		return false
+	}
+
+	z, _ := c.cluster.Znode(model.ConfigBrokersPath + "/" + model.DefaultEntity)
+	readable := z.Err == "" && z.Data != nil
+	defaults, _ := decodeConfig(z.Path, z.Data, readable) // addUnparsableConfig reports the error
+	return defaults[name] != ""
+}
+
+// addUnknownBrokerValue records that s couldn't be compared because broker's value is unknown. It
+// does nothing if broker is nil.
+func (c *checker) addUnknownBrokerValue(s *carriedSetting, broker *Process) {
+	if broker == nil {
+		return
+	}
+
+	// A running broker withholds its authorizer's settings and the secret key for delegation
+	// tokens. The delegation-tokens finding already covers the key.
+	if broker.FromFile {
+		c.addNotChecked(s.name + " in " + broker.Name + ": it has a placeholder")
+	} else if s.typ != secretValue {
+		c.addNotChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Pass a broker's current file with --properties")
+	}
+}
+
+// addSettingDiffers reports that p has value for s, while the current brokers have expected.
+func (c *checker) addSettingDiffers(s *carriedSetting, p *Process, value, expected string) {
+	why := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, s.displayValue(value), s.displayValue(expected))
+	if s.displayValue(value) == s.displayValue(expected) { // two different secrets
+		why = s.name + " is not that of the brokers"
+	}
+
+	f := c.add("setting-differs", p.Name).because(why).about(s.name)
+	f.Then = "It controls " + s.effect + "."
+	f.First = "Set " + s.line(expected)
+	if expected == "" {
+		f.First = "Remove " + s.name + ", unless you want that change."
+	}
+	if s.name == authorizerSetting {
+		f.First = "If the brokers enforce ACLs today, it is their file that lacks it. " + f.First
 	}
 }

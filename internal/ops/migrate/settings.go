@@ -149,7 +149,7 @@ func (c *checker) checkZooKeeperBroker(p *Process) {
 	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reservedMaxID(p) >= int(id)) {
 		c.dropFinding("generated-broker-id", strconv.Itoa(int(id)))
 	}
-	if class := p.authorizer(); class != "" && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class) && !isMisspelled(class) {
+	if class := p.authorizer(); class != "" && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class) && !isMisspelledAuthorizer(class) {
 		c.add("custom-authorizer", p.Name).because(class)
 	}
 	if !p.hasFlag() {
