@@ -73,7 +73,13 @@ func (c *checker) checkProcesses(list []Process) {
 	c.dropIfSecretIsShared(list, "password.encoder.secret", "encoded-secret")
 	c.dropIfSecretIsShared(list, "delegation.token.secret.key", "delegation-tokens")
 	given := len(list)
-	list = slices.DeleteFunc(list, func(p Process) bool { return p.FromFile && !c.parses(&p) })
+	list = slices.DeleteFunc(list, func(p Process) bool {
+		findingsBefore := len(c.findings)
+		if p.FromFile {
+			c.checkSyntax(&p)
+		}
+		return len(c.findings) > findingsBefore
+	})
 	for i := range list {
 		p := &list[i]
 		c.checkChroot(p)
