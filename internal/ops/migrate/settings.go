@@ -20,7 +20,8 @@ type Inputs struct {
 	Identities []string              // who may change znodes, as scheme:id, if the snapshot doesn't say
 }
 
-// processesWithOverrides are the processes with the overrides.
+// processesWithOverrides returns a copy of the processes, with the overrides applied to each broker
+// in ZooKeeper mode.
 func (k *Inputs) processesWithOverrides() []Process {
 	list := slices.Clone(k.Processes)
 	for i := range list {
@@ -34,8 +35,8 @@ func (k *Inputs) processesWithOverrides() []Process {
 	return list
 }
 
-// brokerSettings are the settings of the brokers on which the rules for znodes depend. If they
-// differ, the last broker wins.
+// brokerSettings returns the broker settings on which the checks of znodes depend. If the brokers
+// differ, the last one wins.
 func (k *Inputs) brokerSettings() (b *config.Broker) {
 	for i := range k.Processes {
 		p := &k.Processes[i]
@@ -52,8 +53,9 @@ func (k *Inputs) brokerSettings() (b *config.Broker) {
 	return k.Overrides.Over(b)
 }
 
-// controllersListener is the inter-broker listener in a controller's file. If no broker's settings are given, that is
-// a better guess than Kafka's default. Otherwise, or if no file names one, it is nil.
+// controllersListener returns the inter-broker listener from the controllers' files. Without any
+// broker's settings, that is a better guess than Kafka's default. The result is nil if a broker's
+// settings are given, or if no file names the listener.
 func (k *Inputs) controllersListener() (b *config.Broker) {
 	for i := range k.Processes {
 		p := &k.Processes[i]
@@ -67,70 +69,88 @@ func (k *Inputs) controllersListener() (b *config.Broker) {
 	return b
 }
 
-// checkProcesses checks the settings of all processes, one by one and against each other.
-func (c *checker) checkProcesses(list []Process) {
-	protocols := map[string]string{} // name of a broker by its protocol
-	c.dropIfSecretIsShared(list, "password.encoder.secret", "encoded-secret")
-	c.dropIfSecretIsShared(list, "delegation.token.secret.key", "delegation-tokens")
-	given := len(list)
-	list = slices.DeleteFunc(list, func(p Process) bool {
+// checkProcesses checks the settings of all nodes, first one by one and then against each other.
+func (c *checker) checkProcesses(all []Process) {
+	c.dropIfSecretIsShared(all, "password.encoder.secret", "encoded-secret")
+	c.dropIfSecretIsShared(all, "delegation.token.secret.key", "delegation-tokens")
+
+	// A file with a syntax error isn't checked further, because the findings would only be
+	// consequences of that error.
+	var readable []Process
+	for i := range all {
+		p := &all[i]
 		findingsBefore := len(c.findings)
 		if p.FromFile {
-			c.checkSyntax(&p)
+			c.checkSyntax(p)
 		}
-		return len(c.findings) > findingsBefore
-	})
-	for i := range list {
-		p := &list[i]
-		c.checkChroot(p)
-		if p.FromFile { // a running broker has started, and reports defaults as if they were set
-			c.checkRequiredSettings(p)
-			c.checkNodeID(p)
-			c.checkListeners(p)
-			c.checkProtocolMap(p)
-		}
-		c.checkEarlyBrokerRole(p, list)
-		if p.isController() {
-			c.checkKRaftController(p)
-			c.checkControllerListener(p)
-		} else if p.isZooKeeperBroker() {
-			c.checkZooKeeperBroker(p)
-			if v, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"])); err == nil {
-				protocols[v.String()] = p.Name
-			}
-		}
-		for _, id := range p.voters() {
-			if c.takenIDs[id] && c.isBroker(id) {
-				c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
-			}
-			c.takenIDs[id] = true
+		if len(c.findings) == findingsBefore {
+			readable = append(readable, *p)
 		}
 	}
-	if len(list) < given {
+
+	for i := range readable {
+		c.checkProcess(&readable[i], readable)
+	}
+	if len(readable) < len(all) {
 		c.addNotChecked("how the files fit together, until Kafka can read each")
 		return
 	}
-	c.checkSameVoters(list)
-	c.checkVoterPorts(list)
-	c.checkSameProtocols(list)
-	c.checkCarriedSettings(list)
-	c.checkLinks(list)
-	if len(protocols) > 1 {
-		c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == "protocol-below-release" })
-		for _, v := range slices.Sorted(maps.Keys(protocols)) {
-			c.add("protocols-differ", protocols[v]).because(v)
+
+	c.checkSameVoters(all)
+	c.checkVoterPorts(all)
+	c.checkSameProtocols(all)
+	c.checkCarriedSettings(all)
+	c.checkLinks(all)
+	c.checkSameProtocolVersion(all)
+}
+
+// checkProcess checks one node's settings, and records the IDs of its voters in c.takenIDs.
+func (c *checker) checkProcess(p *Process, all []Process) {
+	c.checkChroot(p)
+
+	// A running broker has passed Kafka's own validation, and reports defaults as if they were set.
+	if p.FromFile {
+		c.checkRequiredSettings(p)
+		c.checkNodeID(p)
+		c.checkListeners(p)
+		c.checkProtocolMap(p)
+	}
+
+	c.checkEarlyBrokerRole(p, all)
+	if p.isController() {
+		c.checkKRaftController(p)
+		c.checkControllerListener(p)
+	} else if p.isZooKeeperBroker() {
+		c.checkZooKeeperBroker(p)
+	}
+
+	for _, id := range p.voters() {
+		if c.takenIDs[id] && c.isBroker(id) {
+			c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
 		}
+		c.takenIDs[id] = true
 	}
 }
 
+// isBroker reports whether id belongs to a broker that is registered or has replicas.
 func (c *checker) isBroker(id int32) bool { return c.registered[id] || c.view.Hosts(id) > 0 }
 
-// checkProtocolVersion checks the inter-broker protocol of a broker in ZooKeeper mode.
+// protocolVersion returns p's inter.broker.protocol.version, if it has a valid one.
+func (p *Process) protocolVersion() (version model.InterBrokerProtocol, ok bool) {
+	text, _ := p.value("inter.broker.protocol.version")
+	version, err := model.ParseInterBrokerProtocol(text)
+	return version, err == nil
+}
+
+// checkProtocolVersion checks the inter-broker protocol version of a broker in ZooKeeper mode.
 func (c *checker) checkProtocolVersion(p *Process) {
-	version, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"]))
+	version, ok := p.protocolVersion()
+	if !ok {
+		return // without the setting, the broker uses the newest version that it knows
+	}
+
 	directories := splitList(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
 	switch {
-	case err != nil: // not set: the newest that the broker knows
 	case version < model.IBP_3_4_IV0:
 		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.4 is needed")
 	case len(directories) > 1 && version < model.IBP_3_7_IV2:
@@ -140,7 +160,28 @@ func (c *checker) checkProtocolVersion(p *Process) {
 	}
 }
 
-// releaseVersion is the short name of a version, if that means the same: 3.6 for 3.6-IV2.
+// checkSameProtocolVersion checks that the brokers in ZooKeeper mode agree on the protocol version.
+// If they don't, it names one broker for each version.
+func (c *checker) checkSameProtocolVersion(all []Process) {
+	brokerByVersion := map[string]string{}
+	for i := range all {
+		p := &all[i]
+		if version, ok := p.protocolVersion(); ok && p.isZooKeeperBroker() {
+			brokerByVersion[version.String()] = p.Name
+		}
+	}
+	if len(brokerByVersion) <= 1 {
+		return
+	}
+
+	c.dropFindingsOfKind("protocol-below-release")
+	for _, version := range slices.Sorted(maps.Keys(brokerByVersion)) {
+		c.add("protocols-differ", brokerByVersion[version]).because(version)
+	}
+}
+
+// releaseVersion returns the short name of v if that means the same, such as 3.6 for 3.6-IV2, and
+// otherwise the full name.
 func releaseVersion(v model.InterBrokerProtocol) string {
 	short, _, _ := strings.Cut(v.String(), "-")
 	if meant, err := model.ParseInterBrokerProtocol(short); err == nil && meant == v {
@@ -152,12 +193,18 @@ func releaseVersion(v model.InterBrokerProtocol) string {
 // checkZooKeeperBroker checks a broker that still runs in ZooKeeper mode.
 func (c *checker) checkZooKeeperBroker(p *Process) {
 	c.checkProtocolVersion(p)
-	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reservedMaxID(p) >= int(id)) {
-		c.dropFinding("generated-broker-id", strconv.Itoa(int(id)))
+
+	// checkRegistrations suspects any high ID of being generated. The settings may disprove that.
+	id := int(p.id())
+	generationIsOff := p.Settings["broker.id.generation.enable"] == "false"
+	if id >= 0 && (generationIsOff || id <= reservedMaxID(p)) {
+		c.dropFinding("generated-broker-id", strconv.Itoa(id))
 	}
-	if class := p.authorizer(); class != "" && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class) && !isMisspelledAuthorizer(class) {
+
+	if class := p.authorizer(); class != "" && !isKafkaAuthorizer(class) && !isMisspelledAuthorizer(class) {
 		c.add("custom-authorizer", p.Name).because(class)
 	}
+
 	if !p.hasFlag() {
 		c.add("no-migration-flag", p.Name)
 		if p.has(controllerListenersSetting) {
@@ -166,64 +213,88 @@ func (c *checker) checkZooKeeperBroker(p *Process) {
 	}
 }
 
-// checkEarlyBrokerRole finds a KRaft broker before its time. With the flag, the file is meant for the first restart. So it is
-// with zookeeper.connect, unless another one is given for that. Kafka: ClusterControlManager.registerBroker.
-func (c *checker) checkEarlyBrokerRole(p *Process, list []Process) {
+// checkEarlyBrokerRole reports a KRaft broker before the migration has begun. That is an error if
+// the file seems to be meant for the broker's first restart, which must be in ZooKeeper mode.
+// Kafka: ClusterControlManager.registerBroker.
+func (c *checker) checkEarlyBrokerRole(p *Process, all []Process) {
+	if c.begun || !p.hasBrokerRole() {
+		return
+	}
+
+	hasFileForFirstRestart := slices.ContainsFunc(all, func(other Process) bool {
+		return other.FromFile && other.isHybridBroker()
+	})
 	switch {
-	case c.begun || !p.hasBrokerRole():
 	case p.hasFlag():
 		c.add("kraft-broker-too-early", p.Name).because("with the migration flag, it seems to be for the first restart")
-	case p.has(config.ZooKeeperConnect) && (p.isController() || !slices.ContainsFunc(list, func(old Process) bool { return old.FromFile && old.isHybridBroker() })):
+	case p.has(config.ZooKeeperConnect) && (p.isController() || !hasFileForFirstRestart):
 		c.add("kraft-broker-too-early", p.Name).because("with zookeeper.connect, it seems to be for the first restart")
 	default:
 		c.add("kraft-broker-for-later", p.Name)
 	}
 }
 
-// checkSameVoters compares all with the first that names the voters. Controllers come first.
-func (c *checker) checkSameVoters(list []Process) {
-	var first *Process
-	for _, controllers := range []bool{true, false} {
-		for i := range list {
-			p := &list[i]
-			voters := p.voters()
-			switch {
-			case len(voters) == 0 || p.isController() != controllers:
-				continue
-			case first == nil:
-				first = p
-			case !slices.Equal(voters, first.voters()):
-				c.add("migration-settings-wrong", p.Name).because(fmt.Sprintf("the ids in controller.quorum.voters are %s, but %s in %s", model.JoinIDs(voters), model.JoinIDs(first.voters()), first.Name))
-			}
+// checkSameVoters checks that the nodes agree on the IDs of the voters. It compares them with the
+// first controller that lists any or, failing that, with the first broker.
+func (c *checker) checkSameVoters(all []Process) {
+	var controllers, brokers []*Process
+	for i := range all {
+		p := &all[i]
+		if len(p.voters()) == 0 {
+			continue
+		}
+		if p.isController() {
+			controllers = append(controllers, p)
+		} else {
+			brokers = append(brokers, p)
+		}
+	}
+
+	nodes := slices.Concat(controllers, brokers)
+	for _, p := range nodes {
+		if first := nodes[0]; !slices.Equal(p.voters(), first.voters()) {
+			why := fmt.Sprintf("the ids in controller.quorum.voters are %s, but %s in %s",
+				model.JoinIDs(p.voters()), model.JoinIDs(first.voters()), first.Name)
+			c.add("migration-settings-wrong", p.Name).because(why)
 		}
 	}
 }
 
-// checkChroot checks whether a process looks for this cluster.
+// checkChroot checks that p's zookeeper.connect has this cluster's chroot.
 func (c *checker) checkChroot(p *Process) {
-	connect := strings.TrimSpace(p.Settings["zookeeper.connect"])
-	if _, chroot, _ := strings.Cut(connect, "/"); connect != "" && "/"+strings.Trim(chroot, "/ ") != max("/", c.snapshot.Chroot) {
+	connect, _ := p.value("zookeeper.connect")
+	if connect == "" {
+		return
+	}
+
+	_, chroot, _ := strings.Cut(connect, "/")
+	expected := max("/", c.snapshot.Chroot) // "/" if the cluster has no chroot
+	if "/"+strings.Trim(chroot, "/ ") != expected {
 		c.add("controller-other-chroot", p.Name).because("its zookeeper.connect ends in /" + chroot)
 	}
 }
 
+// reservedMaxID returns p's reserved.broker.max.id, above which broker IDs are generated.
 func reservedMaxID(p *Process) int {
-	if n, err := strconv.Atoi(strings.TrimSpace(p.Settings["reserved.broker.max.id"])); err == nil {
+	if n, ok := p.intValue("reserved.broker.max.id"); ok {
 		return n
 	}
 	return maxStaticID
 }
 
-// checkKRaftController checks a controller of the new quorum.
+// checkKRaftController checks the migration flag and the ID of a controller of the new quorum.
 func (c *checker) checkKRaftController(p *Process) {
 	switch {
 	case p.hasFlag():
-		c.needsZooKeeperLogin = c.needsZooKeeperLogin || isOn(p.Settings, config.SetACL)
+		if isOn(p.Settings, config.SetACL) {
+			c.needsZooKeeperLogin = true
+		}
 	case c.begun:
 		c.add("controller-finalizes", p.Name)
 	default:
 		c.addInvalidSetting(p, flagSetting, "missing: %s=true", flagSetting)
 	}
+
 	if id := p.id(); c.isBroker(id) {
 		c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
 	} else {
@@ -231,34 +302,42 @@ func (c *checker) checkKRaftController(p *Process) {
 	}
 }
 
-// checkControllerListener checks that each broker has the listener on which a KRaft controller wants to reach it.
-// Kafka: ClusterControlManager.registerBroker.
+// checkControllerListener checks that each broker has the listener on which the KRaft controller p
+// wants to reach it. Kafka: ClusterControlManager.registerBroker.
 func (c *checker) checkControllerListener(p *Process) {
 	expected := p.interBrokerListener()
 	used := strings.ToUpper(c.cluster.Config().Listener())
-	if expected == used { // registrations reports a broker without it
-		return
+	if expected == used {
+		return // checkRegistrations reports a broker without it
 	}
+
 	for _, z := range c.cluster.Children(model.BrokerIDsPath) {
 		if names := registeredListeners(&z); len(names) > 0 && !slices.Contains(names, expected) {
-			c.add("controller-expects-other-listener", p.Name).because(fmt.Sprintf("%s. Set %s=%s", expected, config.ListenerName, used))
+			why := fmt.Sprintf("%s. Set %s=%s", expected, config.ListenerName, used)
+			c.add("controller-expects-other-listener", p.Name).because(why)
 			return
 		}
 	}
 }
 
-// dropIfSecretIsShared drops a warning if all brokers and controllers have the same secret. It needs at least
-// one of each.
-func (c *checker) dropIfSecretIsShared(list []Process, setting, kind string) {
-	values := map[string]bool{}
-	roles := map[bool]bool{}
-	for i := range list {
-		if list[i].FromFile {
-			values[list[i].Settings[setting]] = true
-			roles[list[i].isController()] = true
+// dropIfSecretIsShared drops the findings of a kind if all files have the same secret in a setting.
+// It takes at least one broker's and one controller's file to show that.
+func (c *checker) dropIfSecretIsShared(all []Process, setting, kind string) {
+	secrets := map[string]bool{}
+	var hasBroker, hasController bool
+	for _, p := range all {
+		if !p.FromFile {
+			continue
+		}
+		secrets[p.Settings[setting]] = true
+		if p.isController() {
+			hasController = true
+		} else {
+			hasBroker = true
 		}
 	}
-	if len(roles) == 2 && len(values) == 1 && !values[""] {
-		c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind })
+
+	if hasBroker && hasController && len(secrets) == 1 && !secrets[""] {
+		c.dropFindingsOfKind(kind)
 	}
 }
