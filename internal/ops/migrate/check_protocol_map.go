@@ -9,49 +9,59 @@ import (
 
 const protocolMapSetting = "listener.security.protocol.map"
 
-// securityProtocols are also the listeners in Kafka's default map.
+// The security protocols. Kafka's default map has a listener of the same name for each.
 var (
 	securedProtocols  = []string{"SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 	securityProtocols = append([]string{"PLAINTEXT"}, securedProtocols...)
 )
 
-// checkProtocolMap finds listeners without a security protocol, with which a node does not start.
+// checkProtocolMap reports listeners that have no security protocol, which keeps a node from starting.
 // Kafka: KafkaConfig.validateValues, KafkaRaftManager.buildNetworkClient.
 func (c *checker) checkProtocolMap(p *Process) {
-	controllers := p.listenerNames("controller.listener.names")
-	if p.isZooKeeperBroker() && len(controllers) > 0 { // it uses only the first, and falls back on its name
-		controllers = without(controllers[:1], securityProtocols)
+	// A broker in ZooKeeper mode uses only the first controller listener, and needs no entry for it
+	// if it is named after a protocol.
+	controllerListeners := p.listenerNames(controllerListenersSetting)
+	if p.isZooKeeperBroker() && len(controllerListeners) > 0 {
+		controllerListeners = without(controllerListeners[:1], securityProtocols)
 	}
-	needed := slices.Concat(controllers, p.listenerNames(config.ListenerName), p.listenerNames("listeners"))
+
+	needed := slices.Concat(controllerListeners, p.listenerNames(config.ListenerName), p.listenerNames(listenersSetting))
 	slices.Sort(needed)
 	mapped := p.mappedListeners()
 	missing := without(slices.Compact(needed), mapped)
-	switch {
-	case len(missing) == 0:
-	case slices.ContainsFunc(slices.Concat(missing, mapped), placeholder.MatchString):
-		c.addNotChecked("the security protocols of the listeners in " + p.Name + ": they have a placeholder")
-	default:
-		f := c.addInvalidSetting(p, protocolMapSetting, "%s has no entry for %s", protocolMapSetting, strings.Join(missing, ", "))
-		f.Then = "It doesn't start."
-		f.First = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
+	if len(missing) == 0 {
+		return
 	}
+	if slices.ContainsFunc(slices.Concat(missing, mapped), placeholder.MatchString) {
+		c.addNotChecked("the security protocols of the listeners in " + p.Name + ": they have a placeholder")
+		return
+	}
+
+	f := c.addInvalidSetting(p, protocolMapSetting, "%s has no entry for %s", protocolMapSetting, strings.Join(missing, ", "))
+	f.Then = "It doesn't start."
+	f.First = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
 }
 
-// mappedListeners lists the listeners that have a security protocol. Without a map, only a KRaft node with no
-// secured listener takes the controllers' listeners for plaintext. Kafka: KafkaConfig.effectiveListenerSecurityProtocolMap.
+// mappedListeners returns the names of the listeners that have a security protocol.
+// Kafka: KafkaConfig.effectiveListenerSecurityProtocolMap.
 func (p *Process) mappedListeners() []string {
 	if _, set := p.Settings[protocolMapSetting]; set {
 		return p.listenerNames(protocolMapSetting)
 	}
-	controllers := p.listenerNames("controller.listener.names")
+
+	// The default map applies. A KRaft node adds the controller listeners to it as plaintext, but
+	// only if none of its listeners is secured.
+	controllerListeners := p.listenerNames(controllerListenersSetting)
+	allListeners := slices.Concat(controllerListeners, p.listenerNames(listenersSetting))
 	isSecured := func(name string) bool { return slices.Contains(securedProtocols, name) }
-	if p.isZooKeeperBroker() || slices.ContainsFunc(slices.Concat(controllers, p.listenerNames("listeners")), isSecured) {
+	if p.isZooKeeperBroker() || slices.ContainsFunc(allListeners, isSecured) {
 		return securityProtocols
 	}
-	return slices.Concat(securityProtocols, controllers)
+	return slices.Concat(securityProtocols, controllerListeners)
 }
 
-// listenerNames reads a list whose entries are NAME, NAME:PROTOCOL or NAME://ADDRESS.
+// listenerNames returns the upper-case names in a setting whose entries have the form NAME,
+// NAME:PROTOCOL or NAME://ADDRESS.
 func (p *Process) listenerNames(setting string) (names []string) {
 	for _, entry := range splitList(p.Settings[setting]) {
 		name, _, _ := strings.Cut(entry, ":")
@@ -60,18 +70,20 @@ func (p *Process) listenerNames(setting string) (names []string) {
 	return names
 }
 
-// protocolOf is the security protocol that the map of a file gives a listener; empty if it gives none that is valid.
+// protocolOf returns the security protocol that p's own map gives a listener, or "" if it has no
+// valid entry for it.
 func (p *Process) protocolOf(listener string) string {
 	for _, entry := range splitList(p.Settings[protocolMapSetting]) {
 		name, protocol, _ := strings.Cut(strings.ToUpper(entry), ":")
-		if protocol = strings.TrimSpace(protocol); strings.TrimSpace(name) == listener && slices.Contains(securityProtocols, protocol) {
+		protocol = strings.TrimSpace(protocol)
+		if strings.TrimSpace(name) == listener && slices.Contains(securityProtocols, protocol) {
 			return protocol
 		}
 	}
 	return ""
 }
 
-// effectiveProtocol is protocolOf with Kafka's defaults. It is empty if it is not known.
+// effectiveProtocol is like protocolOf, but applies Kafka's defaults if p has no map.
 func (p *Process) effectiveProtocol(listener string) string {
 	switch {
 	case p.has(protocolMapSetting):
@@ -84,27 +96,33 @@ func (p *Process) effectiveProtocol(listener string) string {
 	return ""
 }
 
-// checkProtocolsKept compares the listeners in a broker's file with those that it has before: while it runs, or in a file
-// for ZooKeeper mode. That of another broker will do, because a listener is the same on all.
-func (c *checker) checkProtocolsKept(p *Process, today []*Process) {
+// checkProtocolsKept checks that a broker's file gives each listener the security protocol that it
+// has had so far.
+func (c *checker) checkProtocolsKept(p *Process, current []*Process) {
 	if !p.FromFile || p.isController() {
 		return
 	}
+
 	for _, listener := range p.listenerNames(listenersSetting) {
-		before, where := c.protocolBefore(p, listener, today)
-		if after := p.effectiveProtocol(listener); before != "" && after != "" && before != after {
-			c.add("listener-protocol-changed", p.Name).because(listener + " is " + after + " there, and " + before + " in " + where).Setting = protocolMapSetting
+		before, source := c.protocolBefore(p, listener, current)
+		after := p.effectiveProtocol(listener)
+		if before != "" && after != "" && before != after {
+			why := listener + " is " + after + " there, and " + before + " in " + source
+			c.add("listener-protocol-changed", p.Name).because(why).about(protocolMapSetting)
 		}
 	}
 }
 
-// protocolBefore falls back on the broker's registration. It returns "" if nothing shows the listener.
-func (c *checker) protocolBefore(p *Process, listener string, today []*Process) (protocol, where string) {
-	for _, b := range today {
+// protocolBefore returns the protocol that a listener has before the file p is put to use, and the
+// name of the source that shows it. The protocol is "" if it is unknown.
+func (c *checker) protocolBefore(p *Process, listener string, current []*Process) (protocol, source string) {
+	// Any broker will do, because a listener has the same protocol on all of them.
+	for _, b := range current {
 		if b != p && b.precedes(p) && slices.Contains(b.listenerNames(listenersSetting), listener) {
 			return b.effectiveProtocol(listener), b.Name
 		}
 	}
+
 	if registered := c.view.Broker(p.id()); registered != nil {
 		for _, e := range registered.Endpoints {
 			if e.Listener == listener {
@@ -115,34 +133,38 @@ func (c *checker) protocolBefore(p *Process, listener string, today []*Process) 
 	return "", ""
 }
 
-// precedes reports whether a broker has these settings at an earlier step of a migration than the others.
+// precedes reports whether the settings of p, a current broker, belong to an earlier step of the
+// migration than the file other. Those of a running broker precede every file.
 func (p *Process) precedes(other *Process) bool {
 	return !p.FromFile || other.isKRaft() || (other.hasFlag() && !p.hasFlag())
 }
 
-// checkSameProtocols checks that the files agree with a controller's on the listeners over which they talk to it, and it
-// to them.
-func (c *checker) checkSameProtocols(list []Process) {
-	first := slices.IndexFunc(list, func(p Process) bool { return p.isController() })
-	if first < 0 {
+// checkSameProtocols checks that each file agrees with the first controller's on the protocols of
+// the listeners over which the two connect to each other.
+func (c *checker) checkSameProtocols(all []Process) {
+	controller := firstController(all)
+	if controller == nil {
 		return
 	}
-	controller := &list[first]
-	for i := range list {
-		p := &list[i]
-		if !p.FromFile { // it reports the default map as if it were set
-			continue
+
+	for i := range all {
+		p := &all[i]
+		if !p.FromFile {
+			continue // a running broker reports the default map as if it were set
 		}
-		used := p.listenerNames("controller.listener.names")
-		used = used[:min(1, len(used))] // a node connects to the first only
+
+		used := p.listenerNames(controllerListenersSetting)
+		used = used[:min(1, len(used))] // a node connects only to the first
 		if p.isZooKeeperBroker() {
 			used = append(used, p.listenerNames(config.ListenerName)...)
 		}
+
 		for _, listener := range used {
-			own, expected := p.protocolOf(listener), controller.protocolOf(listener)
+			own := p.protocolOf(listener)
+			expected := controller.protocolOf(listener)
 			if own != "" && expected != "" && own != expected {
-				f := c.add("migration-settings-wrong", p.Name).because(listener + " is " + own + " there, and " + expected + " in " + controller.Name)
-				f.Setting = protocolMapSetting
+				why := listener + " is " + own + " there, and " + expected + " in " + controller.Name
+				f := c.add("migration-settings-wrong", p.Name).because(why).about(protocolMapSetting)
 				f.Then = "The two cannot connect to each other."
 				f.First = "Give " + listener + " the same protocol in " + protocolMapSetting + " of both."
 			}

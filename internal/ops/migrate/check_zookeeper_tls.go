@@ -13,18 +13,68 @@ const (
 	nettySocket            = "org.apache.zookeeper.ClientCnxnSocketNetty"
 )
 
-// brokerWithZooKeeperTLS returns a broker that connects to ZooKeeper with TLS, a file rather than a running one; or nil.
-func brokerWithZooKeeperTLS(today []*Process) (found *Process) {
-	for _, b := range today {
-		if isOn(b.Settings, zooKeeperTLSSetting) && (found == nil || (b.FromFile && !found.FromFile)) {
-			found = b
-		}
+// checkZooKeeperTLS checks that a controller with the migration flag can connect to ZooKeeper with
+// TLS. Each of the settings for that may also be a system property. So a setting counts as missing
+// only if a current broker has it or, for the socket, if no broker uses TLS to compare with.
+func (c *checker) checkZooKeeperTLS(p *Process, current []*Process) {
+	if !p.isController() || !p.hasFlag() {
+		return
 	}
-	return found
+	broker := brokerWithZooKeeperTLS(current)
+
+	// If only the brokers use TLS, compareSetting has reported that. Complete its fix.
+	if !isOn(p.Settings, zooKeeperTLSSetting) {
+		if f := c.findingFor(p, zooKeeperTLSSetting); f != nil && broker != nil {
+			f.fixByZooKeeperTLSOf(broker)
+		}
+		return
+	}
+
+	lacks := func(name string) bool { return !p.has(name) && broker != nil && broker.has(name) }
+	switch {
+	case p.partial: // its image may add the rest
+		if lacks(zooKeeperSocketSetting) {
+			c.add("setting-not-known", p.Name).because(zooKeeperSocketSetting).about(zooKeeperSocketSetting)
+		}
+	case lacks(zooKeeperSocketSetting), broker == nil && !p.has(zooKeeperSocketSetting):
+		f := c.addInvalidSetting(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting)
+		f.Then = "It connects to ZooKeeper without TLS, and exits."
+		f.fixBySetting(zooKeeperSocketSetting, nettySocket)
+	case lacks("zookeeper.ssl.truststore.location"), lacks("zookeeper.ssl.keystore.location"):
+		const why = "it lacks the brokers' trust store or key store for ZooKeeper"
+		f := c.add("setting-differs", p.Name).because(why).about(zooKeeperTLSSetting)
+		f.Then = "Unless its JVM has them, it cannot connect to ZooKeeper, and exits."
+		f.fixByZooKeeperTLSOf(broker)
+	}
 }
 
-// zooKeeperTLSLines are what a controller needs to connect as a broker does. Without Netty, ZooKeeper's client ignores
-// the other settings, and connects in plain text.
+// fixByZooKeeperTLSOf replaces f's fix with the advice to copy a broker's TLS settings for ZooKeeper.
+func (f *Finding) fixByZooKeeperTLSOf(broker *Process) {
+	f.First = "Give it these lines:"
+	f.Lines = zooKeeperTLSLines(broker)
+}
+
+// brokerWithZooKeeperTLS returns a broker that connects to ZooKeeper with TLS, or nil. It prefers a
+// file to a running broker.
+func brokerWithZooKeeperTLS(current []*Process) *Process {
+	var running *Process
+	for _, broker := range current {
+		if !isOn(broker.Settings, zooKeeperTLSSetting) {
+			continue
+		}
+		if broker.FromFile {
+			return broker
+		}
+		if running == nil {
+			running = broker
+		}
+	}
+	return running
+}
+
+// zooKeeperTLSLines returns the lines that a controller needs to connect to ZooKeeper as broker
+// does, with secrets masked. They always name a socket, because without Netty's, ZooKeeper's client
+// ignores the other settings and connects in plain text.
 func zooKeeperTLSLines(broker *Process) []string {
 	socket, _ := broker.value(zooKeeperSocketSetting)
 	lines := []string{zooKeeperTLSSetting + "=true", zooKeeperSocketSetting + "=" + cmp.Or(socket, nettySocket)}
@@ -41,43 +91,4 @@ func zooKeeperTLSLines(broker *Process) []string {
 		lines = append(lines, s.line(value))
 	}
 	return lines
-}
-
-// checkZooKeeperTLS checks that a controller with the flag can connect to ZooKeeper with TLS. Each of these settings may
-// also be a system property, so one is only missed if the brokers have it in their file, or if there is none.
-func (c *checker) checkZooKeeperTLS(p *Process, today []*Process) {
-	if !p.isController() || !p.hasFlag() {
-		return
-	}
-	broker := brokerWithZooKeeperTLS(today)
-	lacks := func(name string) bool { return !p.has(name) && broker != nil && broker.has(name) }
-	isOff := !isOn(p.Settings, zooKeeperTLSSetting)
-	var f *Finding
-	switch {
-	case isOff && broker == nil:
-		return
-	case isOff: // see compare
-		i := slices.IndexFunc(c.findings, func(f Finding) bool { return f.Subject == p.Name && f.Setting == zooKeeperTLSSetting })
-		if i < 0 {
-			return
-		}
-		f = &c.findings[i]
-	case p.partial: // its image may add the rest
-		if lacks(zooKeeperSocketSetting) {
-			c.add("setting-not-known", p.Name).because(zooKeeperSocketSetting).Setting = zooKeeperSocketSetting
-		}
-		return
-	case lacks(zooKeeperSocketSetting), broker == nil && !p.has(zooKeeperSocketSetting):
-		f = c.addInvalidSetting(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting).fixBySetting(zooKeeperSocketSetting, nettySocket)
-		f.Then = "It connects to ZooKeeper without TLS, and exits."
-		return
-	case lacks("zookeeper.ssl.truststore.location"), lacks("zookeeper.ssl.keystore.location"):
-		f = c.add("setting-differs", p.Name).because("it lacks the brokers' trust store or key store for ZooKeeper")
-		f.Setting = zooKeeperTLSSetting
-		f.Then = "Unless its JVM has them, it cannot connect to ZooKeeper, and exits."
-	default:
-		return
-	}
-	f.First = "Give it these lines:"
-	f.Lines = zooKeeperTLSLines(broker)
 }
