@@ -14,89 +14,128 @@ import (
 	"kstate/model"
 )
 
+// This file checks that the nodes can connect to each other, as far as their files show it. For each
+// link it follows the steps of a real connection: the TLS handshake, the SASL login, and the
+// authorization of the resulting user.
+//
+// JAAS files are on other hosts, so they aren't opened. A key store usually is too, and is read only
+// if this machine has it.
+
 // A link is a new network connection that a migration requires. It leads either from any node to a
 // KRaft controller, or from a KRaft controller to a ZooKeeper-mode broker.
 type link struct {
-	from, to *Process
+	from     *Process // the client
+	to       *Process // the server
 	listener string
 }
 
 const (
 	anonymous   = "User:ANONYMOUS"
-	unknownUser = ""
+	unknownUser = "" // the files don't show who the client is
 )
 
-// checkLinks checks that the nodes can talk to each other, as far as their files show it. JAAS files are on other hosts, so
-// it does not open them. A key store mostly is too, and is read only if this machine has it.
-func (c *checker) checkLinks(list []Process) {
-	for i := range list {
-		for k := range list {
-			l := link{from: &list[i], to: &list[k]}
-			switch ofQuorum := l.from.listenerNames(controllerListenersSetting); {
-			case !l.from.FromFile || !l.to.FromFile || ofQuorum == nil:
-				continue
-			case l.to.isController() && (!l.from.isController() || len(l.to.voters()) != 1):
-				l.listener = ofQuorum[0]
-			case l.to.isZooKeeperBroker() && l.from.isController() && l.from.hasFlag():
-				l.listener = l.to.interBrokerListener()
-			default:
-				continue
+// checkLinks checks the links between all pairs of files. A controller's file is also paired with
+// itself, because it stands for the other controllers.
+func (c *checker) checkLinks(all []Process) {
+	for i := range all {
+		for k := range all {
+			if l, ok := linkBetween(&all[i], &all[k]); ok {
+				c.checkLink(l)
 			}
-			c.link(l)
 		}
 	}
 }
 
-func (c *checker) link(l link) {
-	protocol := l.to.effectiveProtocol(l.listener)
-	if protocol == "" || protocol != l.from.effectiveProtocol(l.listener) { // see checkProtocolMap and checkSameProtocols
-		return
+// linkBetween returns the link from one file's node to another's, if a migration requires one.
+func linkBetween(from, to *Process) (link, bool) {
+	controllerListeners := from.listenerNames(controllerListenersSetting)
+	if !from.FromFile || !to.FromFile || len(controllerListeners) == 0 {
+		return link{}, false
 	}
-	c.hasSecuredLink = c.hasSecuredLink || protocol != "PLAINTEXT"
+
+	withinQuorumOfOne := from.isController() && len(to.voters()) == 1
+	switch {
+	case to.isController() && !withinQuorumOfOne:
+		return link{from: from, to: to, listener: controllerListeners[0]}, true
+	case to.isZooKeeperBroker() && from.isController() && from.hasFlag():
+		return link{from: from, to: to, listener: to.interBrokerListener()}, true
+	}
+	return link{}, false
+}
+
+// checkLink reports the first step at which a link fails.
+func (c *checker) checkLink(l link) {
+	protocol := l.to.effectiveProtocol(l.listener)
+	if protocol == "" || protocol != l.from.effectiveProtocol(l.listener) {
+		return // see checkProtocolMap and checkSameProtocols
+	}
+	if protocol != "PLAINTEXT" {
+		c.hasSecuredLink = true
+	}
 	if l.from.partial || l.to.partial {
 		return
 	}
-	if strings.HasSuffix(protocol, "SSL") && !c.handshake(l, protocol) {
+
+	if strings.HasSuffix(protocol, "SSL") && !c.checkHandshake(l, protocol) {
 		return
 	}
-	if strings.HasPrefix(protocol, "SASL") && (!c.mechanism(l) || !c.login(l)) {
+	if strings.HasPrefix(protocol, "SASL") && (!c.checkMechanism(l) || !c.checkLogin(l)) {
 		return
 	}
-	switch user := l.user(protocol); {
-	case l.to.authorizer() != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, l.to.authorizer()):
+	if isKafkaAuthorizer(l.to.authorizer()) {
+		c.checkUser(l, protocol)
+	}
+}
+
+// checkUser checks that the server's authorizer admits the client.
+func (c *checker) checkUser(l link, protocol string) {
+	user := l.user(protocol)
+	switch {
 	case user == unknownUser:
-		c.controllersUsers(l)
+		c.checkControllerSuperUsers(l)
+
 	case c.accepts(l, user):
-		if protocol == "SSL" && user != anonymous { // the controller's host may have another key store at that path
-			c.controllersUsers(l)
+		// The user comes from a local key store, but the controller's host may have another one at
+		// that path.
+		if protocol == "SSL" && user != anonymous {
+			c.checkControllerSuperUsers(l)
 		}
+
 	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
 		setting := clientAuthSetting
-		if l.own(l.to, setting) != "" { // that one wins
-			setting = "listener.name." + strings.ToLower(l.listener) + "." + setting
+		if l.override(l.to, setting) != "" { // the listener's own setting takes precedence
+			setting = listenerPrefix(l.listener) + setting
 		}
-		c.broken(l, l.to, setting, "it asks for no certificate on "+l.listener+", so every node is "+anonymous+", who is not a super user").
-			fixBySetting(setting, "required")
+		why := "it asks for no certificate on " + l.listener + ", so every node is " + anonymous + ", who is not a super user"
+		c.addBrokenLink(l, l.to, setting, why).fixBySetting(setting, "required")
+
 	case user == anonymous && protocol == "SSL":
-		c.lacksKeyStore(l, l.from)
+		c.addMissingKeyStore(l, l.from)
+
 	default:
 		why := "its super.users lack " + user + ", as whom " + l.from.Name + " connects to " + l.listener
 		if protocol == "SSL" {
 			why += " if its host has the same key store as this one"
 		}
-		c.broken(l, l.to, superUsersSetting, why).First = "Add " + user + " to super.users."
+		f := c.addBrokenLink(l, l.to, superUsersSetting, why)
+		f.First = "Add " + user + " to super.users."
 	}
 }
 
-// broken notes a link that fails because of a setting of one end. Several links may show the same slip.
-func (c *checker) broken(l link, p *Process, setting, why string) *Finding {
-	if slices.ContainsFunc(c.findings, func(f Finding) bool {
-		return f.Subject == p.Name && f.Setting == setting && f.Severity == Error && (f.Kind != "nodes-cannot-talk" || f.stage == l.stage())
-	}) {
-		return &Finding{}
+// addBrokenLink reports that l fails because of a setting of p, which is one of its ends.
+//
+// Several links may reveal the same mistake. If it has been reported already, addBrokenLink returns
+// a dummy finding, which the caller can fill in without effect.
+func (c *checker) addBrokenLink(l link, p *Process, setting, why string) *Finding {
+	for _, f := range c.findings {
+		sameSetting := f.Subject == p.Name && f.Setting == setting
+		linkAtOtherStage := f.Kind == "nodes-cannot-talk" && f.stage != l.stage()
+		if sameSetting && f.Severity == Error && !linkAtOtherStage {
+			return &Finding{}
+		}
 	}
-	f := c.add("nodes-cannot-talk", p.Name).because(why).atStage(l.stage())
-	f.Setting = setting
+
+	f := c.add("nodes-cannot-talk", p.Name).because(why).about(setting).atStage(l.stage())
 	if !l.to.isController() {
 		f.Then = "The new controller will take over, but the brokers will never hear from it. Once one of them stops, its partitions " +
 			"will reject acks=all writes."
@@ -104,6 +143,7 @@ func (c *checker) broken(l link, p *Process, setting, why string) *Finding {
 	return f
 }
 
+// stage returns the stage at which a failure of l takes effect.
 func (l link) stage() stage {
 	if !l.to.isController() || l.from.isKRaftBroker() {
 		return brokerRestarts
@@ -111,24 +151,26 @@ func (l link) stage() stage {
 	return beforeTakeover
 }
 
-// own is a setting that one end has for this listener alone, or empty.
-func (l link) own(p *Process, name string) string {
-	value, _ := p.value("listener.name." + strings.ToLower(l.listener) + "." + name)
+// override returns the value that p gives a setting for l's listener alone, or "".
+func (l link) override(p *Process, name string) string {
+	value, _ := p.value(listenerPrefix(l.listener) + name)
 	return value
 }
 
-// setting is what applies to this listener. Kafka: AbstractConfig.valuesWithPrefixOverride.
+// setting returns the value that applies to l's listener in p.
+// Kafka: AbstractConfig.valuesWithPrefixOverride.
 func (l link) setting(p *Process, name string) string {
 	value, _ := p.value(name)
-	return cmp.Or(l.own(p, name), value)
+	return cmp.Or(l.override(p, name), value)
 }
 
-// clientAuth: with SASL, only a listener's own setting counts. Kafka: ChannelBuilders.create.
+// clientAuth returns the server's ssl.client.auth. With SASL, only the listener's override counts.
+// Kafka: ChannelBuilders.create.
 func (l link) clientAuth(protocol string) string {
 	if protocol == "SSL" {
 		return cmp.Or(l.setting(l.to, clientAuthSetting), "none")
 	}
-	return cmp.Or(l.own(l.to, clientAuthSetting), "none")
+	return cmp.Or(l.override(l.to, clientAuthSetting), "none")
 }
 
 func (l link) hasKeyStore(p *Process) bool {
@@ -136,81 +178,106 @@ func (l link) hasKeyStore(p *Process) bool {
 		func(name string) bool { return l.setting(p, name) != "" })
 }
 
-// handshake is false if TLS fails. A broker serves its listener today, perhaps with a key store that is set in ZooKeeper.
-func (c *checker) handshake(l link, protocol string) bool {
-	switch {
-	case l.to.isController() && !l.hasKeyStore(l.to):
-		c.lacksKeyStore(l, l.to)
-	case l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.from):
-		c.lacksKeyStore(l, l.from)
-	default:
-		return true
+// checkHandshake checks that each end that must show a certificate has a key store. It returns false
+// if the handshake would fail.
+func (c *checker) checkHandshake(l link, protocol string) (ok bool) {
+	// A broker is already serving its listener, perhaps with a key store that is set in ZooKeeper.
+	if l.to.isController() && !l.hasKeyStore(l.to) {
+		c.addMissingKeyStore(l, l.to)
+		return false
 	}
-	return false
+	if l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.from) {
+		c.addMissingKeyStore(l, l.from)
+		return false
+	}
+	return true
 }
 
-func (c *checker) lacksKeyStore(l link, p *Process) {
-	f := c.broken(l, p, "ssl.keystore.location", "it has no key store for "+l.listener+", where it must show a certificate")
-	f.First = "Set ssl.keystore.location and its passwords, for all listeners or with the prefix listener.name." + strings.ToLower(l.listener) + "."
+func (c *checker) addMissingKeyStore(l link, p *Process) {
+	why := "it has no key store for " + l.listener + ", where it must show a certificate"
+	f := c.addBrokenLink(l, p, "ssl.keystore.location", why)
+	f.First = "Set ssl.keystore.location and its passwords, for all listeners or with the prefix " + listenerPrefix(l.listener)
 }
 
-// chosenMechanism is that with which the connecting end logs in, and the setting that says so.
-func (l link) chosenMechanism() (mechanism, setting string) {
-	setting = "sasl.mechanism.inter.broker.protocol"
+// mechanismSetting returns the name of the setting that chooses the client's SASL mechanism.
+func (l link) mechanismSetting() string {
 	if l.to.isController() {
-		setting = "sasl.mechanism.controller.protocol"
+		return "sasl.mechanism.controller.protocol"
 	}
-	mechanism, _ = l.from.value(setting)
-	return cmp.Or(mechanism, "GSSAPI"), setting
+	return "sasl.mechanism.inter.broker.protocol"
 }
 
-// mechanism is false if the two ends do not agree on one.
-func (c *checker) mechanism(l link) bool {
-	chosen, setting := l.chosenMechanism()
+// clientMechanism returns the SASL mechanism with which the client logs in.
+func (l link) clientMechanism() string {
+	mechanism, _ := l.from.value(l.mechanismSetting())
+	return cmp.Or(mechanism, "GSSAPI")
+}
+
+// checkMechanism checks that the server has enabled the client's SASL mechanism. It returns false
+// if it hasn't.
+func (c *checker) checkMechanism(l link) (ok bool) {
+	mechanism := l.clientMechanism()
 	enabled := cmp.Or(l.setting(l.to, "sasl.enabled.mechanisms"), "GSSAPI")
-	if slices.Contains(splitList(enabled), chosen) || placeholder.MatchString(chosen+enabled) {
+	if slices.Contains(splitList(enabled), mechanism) || placeholder.MatchString(mechanism+enabled) {
 		return true
 	}
-	f := c.broken(l, l.from, setting, setting+" is "+chosen+", and "+l.to.Name+" takes only "+enabled+" on "+l.listener)
+
+	setting := l.mechanismSetting()
+	why := setting + " is " + mechanism + ", and " + l.to.Name + " takes only " + enabled + " on " + l.listener
+	f := c.addBrokenLink(l, l.from, setting, why)
 	f.First = "Choose a mechanism that sasl.enabled.mechanisms has there."
 	return false
 }
 
-// jaasEntry is the login of the connecting end. It has no options if that is in a JAAS file.
-func (l link) jaasEntry() jaas.Entry {
-	chosen, _ := l.chosenMechanism()
-	e, _ := jaas.ParseEntry(l.own(l.from, strings.ToLower(chosen)+".sasl.jaas.config"), "") // parses reports the error
-	return e
+// jaasConfig returns the client's sasl.jaas.config for l, or "" if its login is in a JAAS file.
+func (l link) jaasConfig() string {
+	return l.override(l.from, strings.ToLower(l.clientMechanism())+".sasl.jaas.config")
 }
 
-// login is false if the connecting end cannot log in with its mechanism.
-func (c *checker) login(l link) bool {
+// jaasOptions returns the options in jaasConfig, or nil if the login is in a JAAS file.
+func (l link) jaasOptions() map[string]string {
+	entry, _ := jaas.ParseEntry(l.jaasConfig(), "") // checkSyntax reports the error
+	return entry.Options
+}
+
+// checkLogin checks what the client's SASL mechanism needs. It returns false if the login would fail.
+func (c *checker) checkLogin(l link) (ok bool) {
+	mechanism := l.clientMechanism()
+
+	// Kerberos needs a service name, which may be in three places. Kafka: KerberosLogin.getServiceName
 	const serviceSetting = "sasl.kerberos.service.name"
-	chosen, setting := l.chosenMechanism()
-	options := l.jaasEntry().Options
-	hasService := options["serviceName"] != "" || l.setting(l.from, serviceSetting) != "" || l.own(l.from, "gssapi."+serviceSetting) != ""
-	hasOwnStore := l.own(l.to, strings.ToLower(chosen)+".sasl.server.callback.handler.class") != ""
-	switch {
-	case chosen == "GSSAPI" && options != nil && !hasService: // Kafka: KerberosLogin.getServiceName
-		f := c.broken(l, l.from, serviceSetting, "it has no "+serviceSetting+" for "+l.listener)
+	options := l.jaasOptions()
+	hasService := options["serviceName"] != "" ||
+		l.setting(l.from, serviceSetting) != "" ||
+		l.override(l.from, "gssapi."+serviceSetting) != ""
+	if mechanism == "GSSAPI" && options != nil && !hasService {
+		f := c.addBrokenLink(l, l.from, serviceSetting, "it has no "+serviceSetting+" for "+l.listener)
 		f.fixBySetting(serviceSetting, cmp.Or(l.setting(l.to, serviceSetting), "kafka"))
-	case strings.HasPrefix(chosen, "SCRAM") && l.from.isController() && l.to.isController() && !hasOwnStore:
-		f := c.broken(l, l.from, setting, setting+" is "+chosen+", and a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)")
-		f.First = "Use PLAIN, GSSAPI or certificates on " + l.listener + "."
-	default:
-		return true
+		return false
 	}
-	return false
+
+	// Controllers can't use SCRAM with each other, unless a custom handler supplies the credentials.
+	hasHandler := l.override(l.to, strings.ToLower(mechanism)+".sasl.server.callback.handler.class") != ""
+	if strings.HasPrefix(mechanism, "SCRAM") && l.from.isController() && l.to.isController() && !hasHandler {
+		setting := l.mechanismSetting()
+		why := setting + " is " + mechanism + ", and a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)"
+		f := c.addBrokenLink(l, l.from, setting, why)
+		f.First = "Use PLAIN, GSSAPI or certificates on " + l.listener + "."
+		return false
+	}
+	return true
 }
 
-// kerberosUser applies the rules of the other end to the principal in the file. Its realm is taken for the default one.
+// kerberosUser applies the server's rules to the Kerberos principal in the client's file. It
+// assumes that the principal's realm is the default one.
 func (l link) kerberosUser() string {
-	principal := kerberos.ParsePrincipal(l.jaasEntry().Options["principal"])
+	principal := kerberos.ParsePrincipal(l.jaasOptions()["principal"])
 	rules, known := carriedNamed("sasl.kerberos.principal.to.local.rules").valueForListener(l.listener, l.to)
 	namer, err := kerberos.NewShortNamer(principal.Realm, splitList(rules))
 	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
 		return unknownUser
 	}
+
 	name, err := namer.ShortName(principal)
 	if err != nil {
 		return unknownUser
@@ -218,15 +285,21 @@ func (l link) kerberosUser() string {
 	return security.Principal(name)
 }
 
+// jaasUser matches an option such as username="admin", unless the name has a placeholder.
 var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
 
-// user is as whom the connecting end is known to the other.
+// user returns the principal by which the server knows the client, or unknownUser.
 func (l link) user(protocol string) string {
 	builder := carriedNamed("principal.builder.class")
-	chosen, _ := l.chosenMechanism()
-	switch class, _ := builder.valueForListener(l.listener, l.to); {
-	case class != builder.kafkaDefault:
-	case protocol == "PLAINTEXT", protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.from)):
+	if class, _ := builder.valueForListener(l.listener, l.to); class != builder.kafkaDefault {
+		return unknownUser
+	}
+
+	mechanism := l.clientMechanism()
+	switch {
+	case protocol == "PLAINTEXT":
+		return anonymous
+	case protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.from)):
 		return anonymous
 	case protocol == "SSL":
 		from := security.Settings{Values: l.from.Settings}
@@ -234,84 +307,107 @@ func (l link) user(protocol string) string {
 		if name, err := security.CertificateUser(from, to, l.listener); err == nil {
 			return security.Principal(name)
 		}
-	case chosen == "GSSAPI":
+	case mechanism == "GSSAPI":
 		return l.kerberosUser()
-	case chosen == "PLAIN", strings.HasPrefix(chosen, "SCRAM"):
-		if m := jaasUser.FindStringSubmatch(l.own(l.from, strings.ToLower(chosen)+".sasl.jaas.config")); m != nil {
-			return "User:" + m[1]
+	case mechanism == "PLAIN", strings.HasPrefix(mechanism, "SCRAM"):
+		if match := jaasUser.FindStringSubmatch(l.jaasConfig()); match != nil {
+			return "User:" + match[1]
 		}
 	}
 	return unknownUser
 }
 
-// accepts tells whether a user may send a cluster's own requests. A controller has the ACLs only after the copy, and
-// lets only super users vote. Kafka: StandardAuthorizerData.authorize.
+// accepts reports whether the server lets user send the cluster's internal requests. It gives the
+// benefit of the doubt if the super users are unknown. Kafka: StandardAuthorizerData.authorize.
 func (c *checker) accepts(l link, user string) bool {
-	users, known := carriedNamed(superUsersSetting).valueIn(l.to)
-	open, _ := carriedNamed(allowEveryoneSetting).valueIn(l.to)
+	superUsers, known := carriedNamed(superUsersSetting).valueIn(l.to)
+	allowEveryone, _ := carriedNamed(allowEveryoneSetting).valueIn(l.to)
+	openWithoutACL := allowEveryone == "true"
+
 	switch {
-	case !known || slices.Contains(principals(users), user):
+	case !known || slices.Contains(principals(superUsers), user):
 		return true
 	case l.to.isController() && l.from.isController():
-		return false
+		return false // only super users may vote
 	case l.to.isController() && l.from.isZooKeeperBroker() && !c.begun:
-		return open == "true"
+		return openWithoutACL // a controller has no ACLs until they are copied
 	}
-	return c.mayActOnCluster(user, open == "true")
+	return c.mayActOnCluster(user, openWithoutACL)
 }
 
-// mayActOnCluster goes by the ACLs in ZooKeeper. It takes an entry for one host as meant for the node's.
+// clusterOperations holds the operations that cover ClusterAction, by their lower-case names in ACLs.
+var clusterOperations = map[string]security.Operation{"clusteraction": security.ClusterAction, "all": security.All}
+
+// mayActOnCluster reports whether the ACLs in ZooKeeper grant ClusterAction to user. It assumes
+// that an entry for a single host is meant for the node's host.
 func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 	var rules []security.Rule
 	for _, name := range []string{security.ClusterName, "*"} {
 		z := c.snapshot.Znodes.Znode(model.ACLTypePath(model.LiteralPattern, "CLUSTER") + "/" + name)
-		if z.Err != "" { // see no-permission
-			return true
+		if z.Err != "" {
+			return true // the no-permission finding covers this
 		}
+
 		var list struct {
 			ACLs []struct{ Principal, PermissionType, Operation string }
 		}
-		_ = json.Unmarshal(z.Data, &list) // see acl-malformed
+		_ = json.Unmarshal(z.Data, &list) // checkACL reports the error
 		for _, entry := range list.ACLs {
-			operation := map[string]security.Operation{"clusteraction": security.ClusterAction, "all": security.All}[strings.ToLower(entry.Operation)]
-			rules = append(rules, security.Rule{Principal: entry.Principal, Host: "*", Operation: operation,
-				Deny: strings.EqualFold(entry.PermissionType, "deny"), Resource: security.Cluster, Name: name})
+			rules = append(rules, security.Rule{
+				Principal: entry.Principal,
+				Host:      "*",
+				Operation: clusterOperations[strings.ToLower(entry.Operation)],
+				Deny:      strings.EqualFold(entry.PermissionType, "deny"),
+				Resource:  security.Cluster,
+				Name:      name,
+			})
 		}
 	}
+
 	request := security.Request{Principal: user, Operation: security.ClusterAction, Resource: security.Cluster, Name: security.ClusterName}
 	return security.NewRules(rules, nil, openWithoutACL).Allows(request)
 }
 
-// controllersUsers is for a controller whose user the files do not show. It is one of its own super users, or the
-// controllers elect no leader, so the brokers should accept each of those.
-func (c *checker) controllersUsers(l link) {
-	users, known := carriedNamed(superUsersSetting).valueIn(l.from)
+// checkControllerSuperUsers checks a link from a controller whose user isn't known for certain to a
+// broker. That user must be one of the controller's own super users, or the controllers would elect
+// no leader. So the broker should accept each of those.
+func (c *checker) checkControllerSuperUsers(l link) {
+	superUsers, known := carriedNamed(superUsersSetting).valueIn(l.from)
 	if !known || l.to.isController() || c.hasFindingFor(l.to, superUsersSetting) {
 		return
 	}
-	refused := slices.DeleteFunc(principals(users), func(user string) bool { return c.accepts(l, user) })
-	if len(refused) > 0 {
+
+	rejected := slices.DeleteFunc(principals(superUsers), func(user string) bool { return c.accepts(l, user) })
+	if len(rejected) > 0 {
 		c.dropFinding("more-super-users", l.from.Name)
-		c.add("controller-user-refused", l.to.Name).because(strings.Join(refused, ", ")).Setting = superUsersSetting
+		c.add("controller-user-refused", l.to.Name).because(strings.Join(rejected, ", ")).about(superUsersSetting)
 	}
 }
 
-// checkVoterPorts finds a file that looks for a controller at a port on which that does not listen. The hosts may have several names.
-func (c *checker) checkVoterPorts(list []Process) {
-	port := func(address string) string { return address[strings.LastIndex(address, ":")+1:] }
-	for _, controller := range list {
+// checkVoterPorts reports nodes that look for a controller at a port on which it doesn't listen.
+// Hosts aren't compared, because they may have several names.
+func (c *checker) checkVoterPorts(all []Process) {
+	for _, controller := range all {
 		endpoints := splitList(controller.Settings[listenersSetting] + "," + controller.Settings[advertisedSetting])
-		if !controller.isController() || endpoints == nil || placeholder.MatchString(strings.Join(endpoints, ",")) {
+		if !controller.isController() || len(endpoints) == 0 || placeholder.MatchString(strings.Join(endpoints, ",")) {
 			continue
 		}
-		for i := range list {
-			p := &list[i]
+		var ports []string
+		for _, endpoint := range endpoints {
+			ports = append(ports, portOf(endpoint))
+		}
+
+		for i := range all {
+			p := &all[i]
 			for _, voter := range splitList(p.Settings[votersSetting]) {
-				listens := slices.ContainsFunc(endpoints, func(e string) bool { return port(e) == port(voter) })
-				if strings.HasPrefix(voter, fmt.Sprint(controller.id(), "@")) && !listens && !c.hasFindingFor(p, votersSetting) {
-					c.add("voter-port-differs", p.Name).because(voter + ", and " + controller.Name + " has " + endpoints[0]).Setting = votersSetting
+				isThisController := strings.HasPrefix(voter, fmt.Sprintf("%d@", controller.id()))
+				if isThisController && !slices.Contains(ports, portOf(voter)) && !c.hasFindingFor(p, votersSetting) {
+					why := voter + ", and " + controller.Name + " has " + endpoints[0]
+					c.add("voter-port-differs", p.Name).because(why).about(votersSetting)
 				}
 			}
 		}
 	}
 }
+
+func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }
