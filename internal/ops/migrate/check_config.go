@@ -11,10 +11,14 @@ import (
 	"kstate/model"
 )
 
-// checkConfig checks the settings of an entity.
+// This file checks the znodes below /config for values that the brokers tolerate, but that the
+// migration fails to copy or to write back.
+
+// checkConfig checks the config of a topic, broker, user, client or IP address.
 func (c *checker) checkConfig(ref model.ZnodeRef, path string, data []byte, readable bool) {
 	switch ref.Entity {
-	case model.ConfigTypeTopics: // they only have to be readable: see addUnparsableConfig
+	case model.ConfigTypeTopics:
+		// A topic's config only has to parse, which addUnparsableConfig checks.
 	case model.ConfigTypeBrokers:
 		c.checkBrokerConfig(ref.Name, path, data, readable)
 	default:
@@ -22,7 +26,7 @@ func (c *checker) checkConfig(ref model.ZnodeRef, path string, data []byte, read
 	}
 }
 
-// decodeConfig decodes the settings of an entity. There are none if they may not be read.
+// decodeConfig decodes a config znode. It returns no settings if the znode isn't readable.
 func decodeConfig(path string, data []byte, readable bool) (map[string]string, error) {
 	if !readable {
 		return nil, nil
@@ -30,10 +34,16 @@ func decodeConfig(path string, data []byte, readable bool) (map[string]string, e
 	return model.DecodeConfig(path, data)
 }
 
-// passwordSuffixes are the ends of the names of settings that Kafka encrypts in ZooKeeper.
+// passwordSuffixes identifies the settings that Kafka encrypts in ZooKeeper.
 // Kafka: DynamicBrokerConfig.isPasswordConfig.
-var passwordSuffixes = []string{"ssl.keystore.password", "ssl.key.password", "ssl.truststore.password", "ssl.keystore.key",
-	"ssl.keystore.certificate.chain", "ssl.truststore.certificates", "sasl.jaas.config"}
+var passwordSuffixes = []string{
+	"ssl.keystore.password", "ssl.key.password", "ssl.truststore.password", "ssl.keystore.key",
+	"ssl.keystore.certificate.chain", "ssl.truststore.certificates", "sasl.jaas.config",
+}
+
+func isPasswordSetting(name string) bool {
+	return slices.ContainsFunc(passwordSuffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
+}
 
 func (c *checker) checkBrokerConfig(name, path string, data []byte, readable bool) {
 	if id, ok := model.ParseID(name); ok {
@@ -41,13 +51,13 @@ func (c *checker) checkBrokerConfig(name, path string, data []byte, readable boo
 	} else if name != model.DefaultEntity {
 		c.add("broker-config-name-invalid", path)
 	}
-	secret := false
+
 	config, _ := decodeConfig(path, data, readable) // addUnparsableConfig reports the error
 	for key := range config {
-		secret = secret || slices.ContainsFunc(passwordSuffixes, func(end string) bool { return strings.HasSuffix(key, end) })
-	}
-	if secret {
-		c.add("encoded-secret", path)
+		if isPasswordSetting(key) {
+			c.add("encoded-secret", path)
+			break
+		}
 	}
 	if _, ok := config["advertised.listeners"]; ok {
 		c.add("dynamic-advertised-listeners", path)
@@ -58,101 +68,122 @@ func (c *checker) checkBrokerConfig(name, path string, data []byte, readable boo
 type quotaType int
 
 const (
-	doubleQuota quotaType = iota + 1
+	notAQuota quotaType = iota
+	doubleQuota
 	longQuota
 	intQuota
 )
 
 var (
-	userQuotas = map[string]quotaType{"producer_byte_rate": longQuota, "consumer_byte_rate": longQuota, "request_percentage": doubleQuota, "controller_mutation_rate": doubleQuota}
-	ipQuotas   = map[string]quotaType{"connection_creation_rate": intQuota}
+	userQuotas = map[string]quotaType{
+		"producer_byte_rate":       longQuota,
+		"consumer_byte_rate":       longQuota,
+		"request_percentage":       doubleQuota,
+		"controller_mutation_rate": doubleQuota,
+	}
+	ipQuotas = map[string]quotaType{"connection_creation_rate": intQuota}
 )
 
-// checkQuotas checks the settings of a user, a client, a client of a user, or an address.
+// checkQuotas checks the config of a user, a client, a user's client or an IP address.
 func (c *checker) checkQuotas(ref model.ZnodeRef, path string, data []byte, readable bool) {
-	names := strings.Split(ref.Name, "/")
-	pair := len(names) == 3 && names[1] == model.ConfigTypeClients
-	if len(names) > 1 && !pair {
-		return // a parent, or nothing that Kafka reads
+	// ref.Name is a single name, or USER/clients/CLIENT.
+	segments := strings.Split(ref.Name, "/")
+	isUserClient := len(segments) == 3 && segments[1] == model.ConfigTypeClients
+	if len(segments) > 1 && !isUserClient {
+		return // a parent znode, or one that Kafka doesn't read
 	}
-	name := names[len(names)-1]
+
+	name := segments[len(segments)-1]
 	if hasInvalidEscape(name) {
 		c.add("name-not-encoded", path)
 	} else if strings.Contains(name, "+") {
 		c.add("name-not-encoded", path).atStage(harmless)
 	}
-	known := userQuotas
-	if ref.Entity == model.ConfigTypeIPs {
-		known = ipQuotas
-	}
-	found := map[string][]string{} // names of settings by kind of finding
+
 	config, err := decodeConfig(path, data, readable)
-	if err != nil { // audit does not look at quotas
+	if err != nil { // audit doesn't look at quotas, so it hasn't reported this
 		c.add("config-value-not-a-string", path).atStage(copyingRest).because(decodeProblem(err))
 	}
+
+	quotaTypes := userQuotas
+	if ref.Entity == model.ConfigTypeIPs {
+		quotaTypes = ipQuotas
+	}
+	keysByKind := map[string][]string{}
 	for _, key := range slices.Sorted(maps.Keys(config)) {
-		if kind := quotaFault(known, key, config[key], !pair); kind != "" {
-			found[kind] = append(found[kind], key)
+		isCredential := !isUserClient && (key == "SCRAM-SHA-256" || key == "SCRAM-SHA-512")
+		kind := ""
+		if !isCredential {
+			kind = quotaFault(quotaTypes[key], config[key])
+		} else if model.CheckScramCredential(config[key]) != nil {
+			kind = "scram-malformed"
+		}
+		if kind != "" {
+			keysByKind[kind] = append(keysByKind[kind], key)
 		}
 	}
-	for _, kind := range slices.Sorted(maps.Keys(found)) {
-		c.add(kind, path).because(strings.Join(found[kind], ", "))
+
+	for _, kind := range slices.Sorted(maps.Keys(keysByKind)) {
+		c.add(kind, path).because(strings.Join(keysByKind[kind], ", "))
 	}
 }
 
-// quotaFault is the kind of finding for a setting, or empty if it is all right.
-func quotaFault(known map[string]quotaType, key, value string, scram bool) string {
-	if scram && (key == "SCRAM-SHA-256" || key == "SCRAM-SHA-512") {
-		if model.CheckScramCredential(value) != nil {
-			return "scram-malformed"
-		}
-		return ""
-	}
+// quotaFault returns the kind of finding for a faulty quota, or "" if the quota is valid.
+func quotaFault(typ quotaType, value string) string {
 	n, ok := parseJavaDouble(value)
 	switch {
 	case !ok:
 		return "quota-not-a-number"
-	case known[key] == 0:
+	case typ == notAQuota:
 		return "unknown-quota-key"
-	case !canWriteBack(n, known[key]):
+	case !canWriteBack(n, typ):
 		return "quota-refused"
 	}
 	return ""
 }
 
-// canWriteBack tells whether Kafka can write a quota back. It cuts off the fraction, after adding a
-// little to allow for rounding errors, so that it even refuses whole negative numbers.
-// Kafka: ZkConfigMigrationClient.writeClientQuotas.
-func canWriteBack(n float64, t quotaType) bool {
-	most := float64(math.MaxInt64)
-	switch t {
-	case doubleQuota:
+// canWriteBack reports whether Kafka can write a quota back to ZooKeeper, which for an integer type
+// means without loss. Kafka: ZkConfigMigrationClient.writeClientQuotas.
+func canWriteBack(n float64, typ quotaType) bool {
+	if typ == doubleQuota || math.IsNaN(n) {
 		return true
-	case intQuota:
-		most = math.MaxInt32
 	}
+	limit := float64(math.MaxInt64)
+	if typ == intQuota {
+		limit = math.MaxInt32
+	}
+
+	// Kafka adds epsilon to allow for rounding errors, and then cuts off the fraction. That turns -5
+	// into -4, so it rejects even whole negative numbers.
 	const epsilon = 1e-6
-	whole := max(-most, min(most, math.Trunc(n+epsilon)))
-	return math.IsNaN(n) || math.Abs(whole-n) <= epsilon
+	whole := math.Trunc(n + epsilon)
+	clamped := max(-limit, min(limit, whole))
+	return math.Abs(clamped-n) <= epsilon
 }
 
-var javaNumber = regexp.MustCompile(`^[+-]?(NaN|Infinity|(([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?|0[xX]([0-9a-fA-F]+\.?[0-9a-fA-F]*|\.[0-9a-fA-F]+)[pP][+-]?[0-9]+)[fFdD]?)$`)
+const (
+	javaDecimal = `([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?`                     // 12, 1.5 or .5e-3
+	javaHex     = `0[xX]([0-9a-fA-F]+\.?[0-9a-fA-F]*|\.[0-9a-fA-F]+)[pP][+-]?[0-9]+` // 0x1.8p3
+)
 
-// parseJavaDouble reads a number like Java's Double.parseDouble: spaces around it and a type at its
-// end are allowed, and what is too large is infinite.
+// javaNumber matches a number as Java writes it, with an optional type suffix as in 1.5f.
+var javaNumber = regexp.MustCompile(`^[+-]?(NaN|Infinity|(` + javaDecimal + `|` + javaHex + `)[fFdD]?)$`)
+
+// parseJavaDouble parses a number as Java's Double.parseDouble does. It allows surrounding spaces
+// and a type suffix, and returns infinity for a number that is too large.
 func parseJavaDouble(s string) (float64, bool) {
 	s = strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
 	if !javaNumber.MatchString(s) {
 		return 0, false
 	}
-	if !strings.HasSuffix(s, "Infinity") && !strings.ContainsAny(s, "xX") || strings.ContainsAny(s, "pP") {
-		s = strings.TrimRight(s, "fFdD")
-	}
-	n, _ := strconv.ParseFloat(s, 64) // the only possible error is that it is out of range
+
+	// A hexadecimal number ends in a decimal exponent, so a final f or d is always the suffix.
+	s = strings.TrimRight(s, "fFdD")
+	n, _ := strconv.ParseFloat(s, 64) // out of range, n is infinite
 	return n, true
 }
 
-// hasInvalidEscape tells whether a % is not followed by two hexadecimal digits.
+// hasInvalidEscape reports whether name has a % that isn't followed by two hexadecimal digits.
 func hasInvalidEscape(name string) bool {
 	for {
 		_, after, ok := strings.Cut(name, "%")

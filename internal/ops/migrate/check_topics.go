@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -9,33 +10,53 @@ import (
 	"kstate/model"
 )
 
-// checkTopics checks the topics and their partitions. known are the ids that the brokers use.
-func (c *checker) checkTopics(known map[string]model.Uuid) {
-	used := map[int32]bool{} // brokers with replicas that count
-	moving := c.auditSubjects(rules.ReassignmentInProgress, rules.ReassignmentTargetMissing, rules.ReassignmentCompleteInISR)
-	faults := stateFaults{unparsable: c.auditSubjects(rules.StateZnodeUnparsable), noReplicas: c.auditSubjects(rules.AssignmentEmpty)}
+// checkTopics checks the topics and their partitions. idsOnBrokers holds the topic IDs that the
+// brokers use, and may be nil.
+func (c *checker) checkTopics(idsOnBrokers map[string]model.Uuid) {
+	audited := auditedPartitions{
+		reassigning: c.auditSubjects(rules.ReassignmentInProgress, rules.ReassignmentTargetMissing, rules.ReassignmentCompleteInISR),
+		unparsable:  c.auditSubjects(rules.StateZnodeUnparsable),
+		noReplicas:  c.auditSubjects(rules.AssignmentEmpty),
+	}
+	neededBrokers := map[int32]bool{} // the brokers with replicas of topics that will be copied
+
 	for t := range c.view.Topics() {
 		if t.Unreadable != "" {
 			continue
 		}
-		if id := known[t.Name]; !c.deleting[t.Name] && !id.IsZero() && !t.ID.IsZero() && id != t.ID {
+		willBeCopied := !c.deleting[t.Name]
+
+		if id := idsOnBrokers[t.Name]; willBeCopied && !id.IsZero() && !t.ID.IsZero() && id != t.ID {
 			c.add("topic-id-differs", t.Name).because(id.String() + " on the brokers, " + t.ID.String() + " in ZooKeeper")
 		}
-		c.checkPartitions(t, faults, moving, used)
+
+		for n, p := range t.Partitions() {
+			tp := model.TP(t.Name, n)
+			c.checkPartitionState(tp, p, audited)
+			if !willBeCopied {
+				continue
+			}
+			for _, id := range p.Assignment.Replicas {
+				neededBrokers[id] = true
+			}
+			if audited.reassigning[tp.String()] {
+				c.add("reassignment-in-flight", tp.String())
+			}
+		}
 	}
-	for id := range used {
-		c.takenIDs[id] = true
-	}
+	maps.Copy(c.takenIDs, neededBrokers)
+
 	c.checkDeletions()
-	c.checkMissingBrokers(used)
-	c.checkMissingTopicIDs(known)
+	c.checkMissingBrokers(neededBrokers)
+	c.checkMissingTopicIDs(idsOnBrokers)
 	c.checkDuplicateTopicIDs()
 }
 
-// checkDeletions checks the requests to delete topics. What blocks one now does not matter: the migration
-// leaves the topic behind.
+// checkDeletions checks the requests to delete topics. It doesn't matter what blocks a deletion at
+// present, because the migration drops the topic anyway.
 func (c *checker) checkDeletions() {
-	disabled, pending := c.auditSubjects(rules.DeletionDisabled), c.auditSubjects(rules.DeletionBlocked, rules.DeletionNotBlocked)
+	disabled := c.auditSubjects(rules.DeletionDisabled)
+	pending := c.auditSubjects(rules.DeletionBlocked, rules.DeletionNotBlocked)
 	for t := range c.cluster.Topics() {
 		if t.Deleting && c.audit.MarkerHasChildren(t.Name) {
 			c.add("delete-marker-not-removable", model.DeleteTopicPath(t.Name))
@@ -49,74 +70,83 @@ func (c *checker) checkDeletions() {
 	}
 }
 
-// checkMissingBrokers finds the brokers that the new controllers would wait for.
-func (c *checker) checkMissingBrokers(used map[int32]bool) {
+// checkMissingBrokers reports the unregistered brokers for which the new controllers would wait.
+func (c *checker) checkMissingBrokers(needed map[int32]bool) {
 	if c.isHidden(model.BrokerIDsPath) {
 		return
 	}
 	for _, id := range c.audit.Unregistered() {
-		if used[id] {
+		if needed[id] {
 			c.add("broker-not-registered", strconv.Itoa(int(id)))
 		}
 	}
 }
 
-// checkMissingTopicIDs reports every topic without an id, also in a cluster that never had any.
-func (c *checker) checkMissingTopicIDs(known map[string]model.Uuid) {
+// checkMissingTopicIDs reports every topic without an ID, even in a cluster that never had IDs.
+func (c *checker) checkMissingTopicIDs(idsOnBrokers map[string]model.Uuid) {
 	names, _ := c.audit.TopicsWithoutID()
 	for _, name := range names {
 		f := c.add("topic-without-id", name).atStage(c.firstReadStage(name, beforeTakeover))
-		if id := known[name]; !id.IsZero() {
+		if id := idsOnBrokers[name]; !id.IsZero() {
 			f.because("the brokers use " + id.String())
 		}
 	}
 }
 
-// sharing holds the topics that share a topic ID, split by whether they are being deleted.
-type sharing struct{ kept, deleted []*model.Topic }
-
-func (s *sharing) add(t *model.Topic, deleting bool) {
-	if deleting {
-		s.deleted = append(s.deleted, t)
-	} else {
-		s.kept = append(s.kept, t)
+// checkDuplicateTopicIDs reports the topics that share an ID, sorted by name.
+func (c *checker) checkDuplicateTopicIDs() {
+	var duplicates []Finding
+	for _, found := range c.audit.FindingsOf(rules.TopicIDDuplicate) {
+		topics, at := c.conflictingTopics(found.Topics)
+		if len(topics) < 2 {
+			continue
+		}
+		for _, t := range topics {
+			f := c.newFinding("duplicate-topic-id", t.Name)
+			f.stage = at
+			duplicates = append(duplicates, f)
+		}
 	}
+
+	slices.SortFunc(duplicates, func(a, b Finding) int { return cmp.Compare(a.Subject, b.Subject) })
+	c.findings = append(c.findings, duplicates...)
 }
 
-// checkDuplicateTopicIDs judges topics that share an id. KRaft keeps one of them. Then Kafka fails to remove
-// the partitions that only another one has, even if that one is to be deleted.
-func (c *checker) checkDuplicateTopicIDs() {
-	var twins []Finding
-	for _, found := range c.audit.FindingsOf(rules.TopicIDDuplicate) {
-		var s sharing
-		for _, name := range found.Topics {
-			s.add(c.view.Topic(name), c.deleting[name])
-		}
-		if len(s.kept) == 0 {
-			continue
-		}
-		first, at := s.kept[0], topicLost
-		for _, t := range s.kept[1:] {
-			if !slices.Equal(partitionNumbers(t), partitionNumbers(first)) {
-				at = writingBackRest
-			}
-		}
-		same := s.kept
-		for _, t := range s.deleted {
-			if slices.ContainsFunc(partitionNumbers(t), func(n int32) bool { return first.Partition(n) == nil }) {
-				same, at = append(same, t), writingBackRest
-			}
-		}
-		if len(same) < 2 {
-			continue
-		}
-		for _, t := range same {
-			f := c.newFinding("duplicate-topic-id", t.Name)
-			twins = append(twins, *f.atStage(at))
+// conflictingTopics takes the names of topics that share an ID. It returns those that matter to a
+// migration, and the stage at which their conflict takes effect.
+//
+// KRaft keeps one of the topics, so the others are lost. If another one has partitions that the
+// survivor lacks, the migration gets stuck before that, because Kafka fails to remove them. This
+// happens even if the other topic is being deleted.
+func (c *checker) conflictingTopics(names []string) ([]*model.Topic, stage) {
+	var conflicting, beingDeleted []*model.Topic
+	for _, name := range names {
+		if t := c.view.Topic(name); c.deleting[name] {
+			beingDeleted = append(beingDeleted, t)
+		} else {
+			conflicting = append(conflicting, t)
 		}
 	}
-	slices.SortFunc(twins, func(a, b Finding) int { return cmp.Compare(a.Subject, b.Subject) })
-	c.findings = append(c.findings, twins...)
+	if len(conflicting) == 0 {
+		return nil, harmless
+	}
+
+	first := conflicting[0]
+	at := topicLost
+	for _, t := range conflicting[1:] {
+		if !slices.Equal(partitionNumbers(t), partitionNumbers(first)) {
+			at = writingBackRest
+		}
+	}
+
+	missingInFirst := func(n int32) bool { return first.Partition(n) == nil }
+	for _, t := range beingDeleted {
+		if slices.ContainsFunc(partitionNumbers(t), missingInFirst) {
+			conflicting = append(conflicting, t)
+			at = writingBackRest
+		}
+	}
+	return conflicting, at
 }
 
 func partitionNumbers(t *model.Topic) []int32 {
@@ -127,45 +157,34 @@ func partitionNumbers(t *model.Topic) []int32 {
 	return out
 }
 
-// stateFaults holds the partitions whose state Kafka can't read or can't initialize, as found by
-// the audit rules.
-type stateFaults struct{ unparsable, noReplicas map[string]bool }
-
-// checkPartitions checks the partitions of a topic. used collects the brokers that they are on.
-func (c *checker) checkPartitions(t *model.Topic, faults stateFaults, moving map[string]bool, used map[int32]bool) {
-	for n, p := range t.Partitions() {
-		tp := model.TP(t.Name, n)
-		c.checkPartitionState(tp, p, faults)
-		if c.deleting[t.Name] {
-			continue
-		}
-		for _, id := range p.Assignment.Replicas {
-			used[id] = true
-		}
-		if moving[tp.String()] {
-			c.add("reassignment-in-flight", tp.String())
-		}
-	}
+// auditedPartitions holds sets of partitions that the audit rules have found, by names such as orders-0.
+type auditedPartitions struct {
+	reassigning map[string]bool
+	unparsable  map[string]bool // Kafka can't read the state
+	noReplicas  map[string]bool // Kafka can't initialize the state
 }
 
-// checkPartitionState checks a partition's state znode. Kafka takes text that is no JSON for no state, and
-// makes one up from the replicas.
-func (c *checker) checkPartitionState(tp model.TopicPartition, p *model.Partition, faults stateFaults) {
+// checkPartitionState reports a partition that has no valid state znode. Kafka treats data that
+// isn't JSON like a missing state, and makes one up from the replicas.
+func (c *checker) checkPartitionState(tp model.TopicPartition, p *model.Partition, audited auditedPartitions) {
 	path := model.TopicPartitionStatePath(tp)
 	if p.Leadership != nil || c.isHidden(path) {
 		return
 	}
-	read, broken := c.firstReadStage(tp.Topic, copyingTopics), faults.unparsable[tp.String()]
-	trouble, _ := c.cluster.ZnodeError(path)
+
+	name := tp.String()
+	readAt := c.firstReadStage(tp.Topic, copyingTopics)
+	znodeErr, _ := c.cluster.ZnodeError(path)
 	switch {
-	case broken && !trouble.NotJSON:
-		c.add("state-znode-unreadable", tp.String()).atStage(read)
-	case faults.noReplicas[tp.String()]:
-		c.add("assignment-empty", tp.String()).atStage(read)
+	case audited.unparsable[name] && !znodeErr.NotJSON:
+		c.add("state-znode-unreadable", name).atStage(readAt)
+	case audited.noReplicas[name]:
+		c.add("assignment-empty", name).atStage(readAt)
 	case c.deleting[tp.Topic]:
-	case broken:
-		c.add("partition-state-invented", tp.String())
+		// The topic is dropped, so a made-up state does no harm.
+	case audited.unparsable[name]:
+		c.add("partition-state-invented", name)
 	default:
-		c.add("partition-without-state", tp.String())
+		c.add("partition-without-state", name)
 	}
 }

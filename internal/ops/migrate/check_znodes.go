@@ -6,7 +6,8 @@ import (
 	"kstate/model"
 )
 
-// checkOtherZnodes checks what is not a topic or a broker. It looks at every znode of the file once.
+// checkOtherZnodes visits each znode of the snapshot once. It checks the ZooKeeper ACLs, and the data
+// of those znodes that don't describe topics or brokers.
 func (c *checker) checkOtherZnodes() {
 	for z := range c.snapshot.All {
 		for _, a := range c.snapshot.ACL(z.Path) {
@@ -18,18 +19,21 @@ func (c *checker) checkOtherZnodes() {
 	}
 }
 
-// checkZnode checks one znode. Without readable, its data is not known.
+// checkZnode checks one znode. Its data is unknown unless readable is true.
 func (c *checker) checkZnode(path string, data []byte, readable bool) {
 	ref := model.ParsePath(path)
 	switch ref.Kind {
 	case model.ProducerIDBlockZnode:
-		if _, err := model.DecodeProducerIDBlock(path, data); readable && data != nil && err != nil {
+		_, err := model.DecodeProducerIDBlock(path, data)
+		if readable && data != nil && err != nil {
 			c.add("producer-id-block-malformed", path)
 		}
 	case model.ConfigEntityZnode:
 		c.checkConfig(ref, path, data, readable)
 	case model.ConsumersZnode:
-		if group, offsets, ok := strings.Cut(ref.Name, "/offsets/"); ok && !strings.Contains(group, "/") && offsets != "" {
+		// Old consumers keep their offsets below /consumers/GROUP/offsets.
+		group, offsets, ok := strings.Cut(ref.Name, "/offsets/")
+		if ok && !strings.Contains(group, "/") && offsets != "" {
 			c.addOnce("old-consumer-offsets", model.ConsumersPath+"/"+group)
 		}
 	case model.DelegationTokenZnode:
@@ -44,18 +48,21 @@ func (c *checker) checkZnode(path string, data []byte, readable bool) {
 	}
 }
 
-// checkACL checks the access control list of a resource, or the parent of those of a type.
+// checkACL checks a znode that stores Kafka's ACLs. Below one of the two roots, its path is TYPE for
+// a resource type, or TYPE/NAME for the ACLs of one resource.
 func (c *checker) checkACL(path string, data []byte, readable bool) {
 	for _, root := range []string{model.ACLPath, model.PrefixedACLPath} {
-		below, ok := strings.CutPrefix(path, root+"/")
+		relative, ok := strings.CutPrefix(path, root+"/")
 		if !ok {
 			continue
 		}
-		kind, name, isList := strings.Cut(below, "/")
+
+		resourceType, name, hasName := strings.Cut(relative, "/")
+		isResource := hasName && !strings.Contains(name, "/")
 		switch {
-		case !model.IsACLType(kind):
-			c.addOnce("acl-resource-type-unknown", root+"/"+kind)
-		case isList && !strings.Contains(name, "/") && readable:
+		case !model.IsACLType(resourceType):
+			c.addOnce("acl-resource-type-unknown", root+"/"+resourceType)
+		case isResource && readable:
 			if err := model.CheckACL(path, data); err != nil {
 				c.add("acl-malformed", path).because(decodeProblem(err))
 			}
