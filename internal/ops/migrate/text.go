@@ -18,25 +18,57 @@ func (r *Report) WriteJSON(w io.Writer) error {
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(&all)
 }
 
-// WriteText writes the report in human-readable form, most serious findings first. The names argument limits
+// WriteText writes the report in human-readable form, most serious findings first. maxNames limits
 // how many topics, brokers or other affected items are listed on a line. Zero means no limit.
-func (r *Report) WriteText(w io.Writer, names int) error {
+func (r *Report) WriteText(w io.Writer, maxNames int) error {
 	p := term.NewPrinter(w)
-	style := term.Good
-	switch {
-	case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Severity == Error }):
-		style = term.Bad
-	case r.Outcome == Unknown || slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Severity == Warning }):
-		style = term.Warn
-	}
-	notChecked := r.NotChecked
-	switch {
-	case r.Finalized:
+	if r.Finalized {
 		p.Verdict(term.Good, term.Good.Of("The migration is finalized, so there is nothing to check."))
 		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
 		return p.Flush()
+	}
+
+	alreadyShown := r.printVerdict(p)
+
+	namesCut := false
+	for _, group := range groupFindings(r.Findings) {
+		p.Line()
+		blockOf(group, maxNames).Print(p)
+		if maxNames > 0 && len(group) > max(maxNames, rules.FewLines) {
+			namesCut = true
+		}
+	}
+
+	p.Line()
+	if !r.DualWrite {
+		p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
+	}
+	label := "Not checked: "
+	for _, what := range without(r.NotChecked, alreadyShown) {
+		p.Item(term.Faint.Of(label), term.Faint.Of(what))
+		label = strings.Repeat(" ", len(label))
+	}
+	if namesCut {
+		rules.PrintNamesCut(p, maxNames)
+	}
+	return p.Flush()
+}
+
+// printVerdict prints the head of the report. A good outcome is qualified at once by the most
+// important entries of r.NotChecked, which printVerdict returns so that they aren't repeated.
+func (r *Report) printVerdict(p *term.Printer) (shown []string) {
+	style := term.Good
+	switch {
+	case r.count(Error) > 0:
+		style = term.Bad
+	case r.Outcome == Unknown || r.count(Warning) > 0:
+		style = term.Warn
+	}
+
+	switch {
 	case r.DualWrite:
-		p.Verdict(style, style.Of("The migration is in dual-write, so only the settings were checked: "+r.tally()+"."))
+		tally := model.Plural(r.count(Error), "error") + ", " + model.Plural(r.count(Warning), "warning")
+		p.Verdict(style, style.Of("The migration is in dual-write, so only the settings were checked: "+tally+"."))
 		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
 	case r.Begun:
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already and may have finished."))
@@ -44,51 +76,33 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 		p.Section("This is what a new migration would run into now:")
 	case r.Outcome == GoesThrough && r.uncheckedLogins != "":
 		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Of(" Not checked: "+r.uncheckedLogins+"."))
-		notChecked = without(notChecked, []string{r.uncheckedLogins})
+		shown = append(shown, r.uncheckedLogins)
 	default:
 		p.Verdict(style, style.Of(r.outcomeText()))
 	}
+
 	if r.hasFiles && r.Outcome == GoesThrough {
 		p.Item(term.Plain.Of("Not checked: "), term.Plain.Of(kafkasOwnCheck))
-		notChecked = without(notChecked, []string{kafkasOwnCheck})
+		shown = append(shown, kafkasOwnCheck)
 	}
-	cut := false
-	for rest := r.Findings; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n].sharesBlock(&rest[0]) {
-			n++
-		}
-		p.Line()
-		blockOf(rest[:n], names).Print(p)
-		rest, cut = rest[n:], cut || names > 0 && n > max(names, rules.FewLines)
-	}
-	p.Line()
-	if !r.DualWrite {
-		p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
-	}
-	for i, what := range notChecked {
-		p.Item(term.Faint.Of([...]string{"Not checked: ", "             "}[min(i, 1)]), term.Faint.Of(what))
-	}
-	if cut {
-		rules.PrintNamesCut(p, names)
-	}
-	return p.Flush()
+	return shown
 }
 
+// outcomeText describes the outcome. Some warnings qualify a good one.
 func (r *Report) outcomeText() string {
-	has := func(kinds ...string) bool {
-		return slices.ContainsFunc(r.Findings, func(f Finding) bool { return slices.Contains(kinds, f.Kind) })
+	if r.Outcome == GoesThrough {
+		switch {
+		case hasKind(r.Findings, "controller-user-refused"):
+			return "The migration would succeed only if the brokers accept the controllers' user."
+		case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Setting == zooKeeperTLSSetting }):
+			return "The migration would succeed only if the controllers can connect to ZooKeeper."
+		case hasKind(r.Findings, "voter-port-differs"):
+			return "The migration would succeed only if the nodes reach the controllers."
+		case hasKind(r.Findings, "setting-differs"), hasKind(r.Findings, "broker-files-differ"):
+			return "The migration would succeed, but change how the cluster behaves."
+		}
 	}
-	switch {
-	case r.Outcome == GoesThrough && has("controller-user-refused"):
-		return "The migration would succeed only if the brokers accept the controllers' user."
-	case r.Outcome == GoesThrough && slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Setting == zooKeeperTLSSetting }):
-		return "The migration would succeed only if the controllers can connect to ZooKeeper."
-	case r.Outcome == GoesThrough && has("voter-port-differs"):
-		return "The migration would succeed only if the nodes reach the controllers."
-	case r.Outcome == GoesThrough && has("setting-differs", "broker-files-differ"):
-		return "The migration would succeed, but change how the cluster behaves."
-	}
+
 	for _, o := range outcomeTexts {
 		if o.outcome == r.Outcome {
 			return o.text
@@ -97,35 +111,54 @@ func (r *Report) outcomeText() string {
 	return string(r.Outcome)
 }
 
-// tally counts the errors and the warnings.
-func (r *Report) tally() string {
-	count := map[Severity]int{}
+// count returns the number of findings with the given severity.
+func (r *Report) count(severity Severity) int {
+	n := 0
 	for i := range r.Findings {
-		count[r.Findings[i].Severity]++
+		if r.Findings[i].Severity == severity {
+			n++
+		}
 	}
-	return model.Plural(count[Error], "error") + ", " + model.Plural(count[Warning], "warning")
+	return n
 }
 
-// sharesBlock tells whether two findings have the same consequence and the same fix.
+// groupFindings splits findings into runs that have the same kind, effect and fix.
+func groupFindings(findings []Finding) (groups [][]Finding) {
+	for len(findings) > 0 {
+		n := 1
+		for n < len(findings) && findings[n].sharesBlock(&findings[0]) {
+			n++
+		}
+		groups = append(groups, findings[:n])
+		findings = findings[n:]
+	}
+	return groups
+}
+
 func (f *Finding) sharesBlock(other *Finding) bool {
 	return f.Kind == other.Kind && f.Then == other.Then && f.First == other.First
 }
 
-// blockOf words the findings of one kind.
-func blockOf(same []Finding, names int) *rules.Block {
-	first := &same[0]
+// blockOf lays out a group of findings, followed by their common effect and fix. Each finding gets
+// a line, unless there are so many that one line lists their subjects.
+func blockOf(group []Finding, maxNames int) *rules.Block {
+	first := &group[0]
 	var subjects, texts []string
-	for i := range same {
-		subjects, texts = append(subjects, same[i].Subject), append(texts, same[i].Text)
+	for i := range group {
+		subjects = append(subjects, group[i].Subject)
+		texts = append(texts, group[i].Text)
 	}
-	if len(same) > rules.FewLines {
-		texts = []string{strings.Replace(first.rule.textForMany, "%s", rules.NameSubjects(subjects, names), 1)}
+	if len(group) > rules.FewLines {
+		texts = []string{strings.Replace(first.rule.textForMany, "%s", rules.NameSubjects(subjects, maxNames), 1)}
 	}
-	b := &rules.Block{Severity: model.Severity(first.Severity), Notes: []rules.BlockNote{{Text: term.Plain.Each(first.Then)}}}
+
+	b := &rules.Block{Severity: model.Severity(first.Severity)}
 	for _, text := range texts {
 		b.Lines = append(b.Lines, rules.BlockLine{Severity: b.Severity, Text: term.Strong.Each(text)})
 	}
-	if first.First != "" && first.First != askStatus { // that one is at the top
+
+	b.Notes = []rules.BlockNote{{Text: term.Plain.Each(first.Then)}}
+	if first.First != "" && first.First != askStatus { // printVerdict has shown that advice
 		b.Notes = append(b.Notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.First)})
 	}
 	for _, line := range first.Lines {
