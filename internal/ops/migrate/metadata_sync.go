@@ -208,26 +208,26 @@ func (e leaderEpochs) areAheadOf(told *kmsg.MetadataResponse) bool {
 }
 
 // checkMetadataSync lists the brokers that do not follow the KRaft controller. That is a danger once they have had the time.
-func (j *statusBuilder) checkMetadataSync() {
-	if !j.is(DualWrite) {
+func (b *statusBuilder) checkMetadataSync() {
+	if !b.is(DualWrite) {
 		return
 	}
-	j.status.proofTopic = fmt.Sprintf("migration-check-%d", j.owner.KRaftEpoch)
+	b.status.proofTopic = fmt.Sprintf("migration-check-%d", b.owner.KRaftEpoch)
 	overdue := false
-	for _, name := range j.brokers(ZooKeeperMode, HybridMode) {
+	for _, name := range b.brokers(ZooKeeperMode, HybridMode) {
 		id, _ := model.ParseID(name)
-		switch h := j.Nodes[id].MetadataSync; h {
+		switch h := b.Nodes[id].MetadataSync; h {
 		case SyncQueryFailed:
-			j.addNotKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
+			b.addNotKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
 		case SyncUnproven:
-			j.status.Unproven = append(j.status.Unproven, name)
+			b.status.Unproven = append(b.status.Unproven, name)
 		case SyncNeverStarted, SyncLagging, SyncOutdated:
-			j.status.NotTold = append(j.status.NotTold, name)
-			overdue = overdue || h != SyncLagging && j.hasLasted(metadataSyncTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
+			b.status.NotTold = append(b.status.NotTold, name)
+			overdue = overdue || h != SyncLagging && b.hasLasted(metadataSyncTime, b.writtenAt(model.ControllerPath), b.Cluster.RegisteredAt(id))
 		}
 	}
 	if overdue {
-		j.suspect(NotHeard)
+		b.suspect(NotHeard)
 	}
 }
 

@@ -59,10 +59,10 @@ var (
 )
 
 // suspect records d as suspected, and reports it as a danger if an earlier check found it too.
-func (j *statusBuilder) suspect(d Danger) {
-	j.status.suspected = append(j.status.suspected, d)
-	if slices.Contains(j.Suspected, d) {
-		j.status.Dangers = append(j.status.Dangers, d)
+func (b *statusBuilder) suspect(d Danger) {
+	b.status.suspected = append(b.status.suspected, d)
+	if slices.Contains(b.Suspected, d) {
+		b.status.Dangers = append(b.status.Dangers, d)
 	}
 }
 
@@ -89,37 +89,37 @@ func (s suspicions) detectedBy(at time.Time) (list []Danger) {
 	return list
 }
 
-func (j *statusBuilder) writtenAt(path string) int64 {
-	z, _ := j.Cluster.Znode(path)
+func (b *statusBuilder) writtenAt(path string) int64 {
+	z, _ := b.Cluster.Znode(path)
 	return z.Stat.Mtime
 }
 
 // hasLasted tells that the last of some times of znodes is known to be this long ago.
-func (j *statusBuilder) hasLasted(d time.Duration, times ...int64) bool {
-	age, known := j.Cluster.Age(slices.Max(times))
+func (b *statusBuilder) hasLasted(d time.Duration, times ...int64) bool {
+	age, known := b.Cluster.Age(slices.Max(times))
 	return known && age >= d
 }
 
 // findStall needs the brokers' answers. It leaves out what another danger explains.
-func (j *statusBuilder) findStall() stall {
+func (b *statusBuilder) findStall() stall {
 	switch {
-	case !j.byKRaft && j.Quorum.Controllers.has(Controller.isForeign):
+	case !b.byKRaft && b.Quorum.Controllers.has(Controller.isForeign):
 		return otherCluster
-	case j.Nodes == nil || j.unclear || j.status.leaderless || j.copySkipped() || slices.Contains(j.status.Dangers, LeftBehind):
+	case b.Nodes == nil || b.unclear || b.status.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind):
 		return noStall
-	case j.is(Waiting):
-		return j.stallBeforeTheCopy()
-	case !j.byKRaft || j.dualWriting || j.is(Finalized) || !j.Quorum.runs():
+	case b.is(Waiting):
+		return b.stallBeforeTheCopy()
+	case !b.byKRaft || b.dualWriting || b.is(Finalized) || !b.Quorum.runs():
 		return noStall
 	}
-	last := max(j.writtenAt(model.ControllerPath), j.writtenAt(model.MigrationPath))
-	leader := j.Quorum.Leader
+	last := max(b.writtenAt(model.ControllerPath), b.writtenAt(model.MigrationPath))
+	leader := b.Quorum.Leader
 	switch {
-	case j.mayBe(Finalized) && len(j.brokers(ZooKeeperMode, HybridMode)) == 0: // then nobody needs ZooKeeper
-	case leader != nil && leader.Epoch > j.owner.KRaftEpoch && j.hasLasted(claimTime, last):
+	case b.mayBe(Finalized) && len(b.brokers(ZooKeeperMode, HybridMode)) == 0: // then nobody needs ZooKeeper
+	case leader != nil && leader.Epoch > b.owner.KRaftEpoch && b.hasLasted(claimTime, last):
 		return notWriting
-	case !j.hasLasted(beginTime+copyTime*time.Duration(j.Cluster.View().PartitionCount()), last):
-	case j.mayBe(DualWrite):
+	case !b.hasLasted(beginTime+copyTime*time.Duration(b.Cluster.View().PartitionCount()), last):
+	case b.mayBe(DualWrite):
 		return notWriting
 	default:
 		return notCopying
@@ -127,17 +127,17 @@ func (j *statusBuilder) findStall() stall {
 	return noStall
 }
 
-func (j *statusBuilder) stallBeforeTheCopy() stall {
-	times := []int64{j.writtenAt(model.MigrationPath)}
-	for _, id := range j.Cluster.View().Live() {
-		times = append(times, j.Cluster.RegisteredAt(id))
+func (b *statusBuilder) stallBeforeTheCopy() stall {
+	times := []int64{b.writtenAt(model.MigrationPath)}
+	for _, id := range b.Cluster.View().Live() {
+		times = append(times, b.Cluster.RegisteredAt(id))
 	}
-	switch leader := j.Quorum.Leader; {
+	switch leader := b.Quorum.Leader; {
 	case leader != nil && leader.Copied != nil && *leader.Copied:
 		return oldLogs
-	case j.migration == nil:
+	case b.migration == nil:
 		return noZnode
-	case len(j.status.WaitsFor) == 0 && j.hasLasted(beginTime, times...):
+	case len(b.status.WaitsFor) == 0 && b.hasLasted(beginTime, times...):
 		return neverBegins
 	}
 	return noStall

@@ -104,89 +104,89 @@ type statusBuilder struct {
 func StatusOf(seen Observation) *Status { return newJudge(seen).status }
 
 func newJudge(seen Observation) *statusBuilder {
-	j := &statusBuilder{Observation: seen, status: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
-	began := j.read()
-	j.status.clusterID = clusterIDIn(j.Cluster)
-	j.inferActiveController()
-	j.status.Phases = j.phases()
-	j.setModes()
-	j.explainUnknownPhase()
-	j.reportMisconfiguredVoters()
-	j.epochs()
-	j.findDangers()
-	if j.is(Waiting) && !j.status.Controllers.has(Controller.isForeign) {
-		j.setWaitsFor()
-		j.reportUnknownLeader()
+	b := &statusBuilder{Observation: seen, status: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
+	began := b.read()
+	b.status.clusterID = clusterIDIn(b.Cluster)
+	b.inferActiveController()
+	b.status.Phases = b.phases()
+	b.setModes()
+	b.explainUnknownPhase()
+	b.reportMisconfiguredVoters()
+	b.epochs()
+	b.findDangers()
+	if b.is(Waiting) && !b.status.Controllers.has(Controller.isForeign) {
+		b.setWaitsFor()
+		b.reportUnknownLeader()
 	}
-	j.checkMetadataSync()
-	if j.status.stall = j.findStall(); j.status.stall != noStall {
-		j.suspect(Stalled)
+	b.checkMetadataSync()
+	if b.status.stall = b.findStall(); b.status.stall != noStall {
+		b.suspect(Stalled)
 	}
-	j.status.brokersQueried = j.Nodes != nil
-	j.status.noKRaftNodeResponds = j.byKRaft && !j.dualWriting && len(j.status.Controllers) > 0 && !j.Quorum.runs() && len(j.brokers(KRaftMode)) == 0
-	j.status.Finalize, j.status.Back = j.finalizeVerdict(), j.rollbackVerdict()
+	b.status.brokersQueried = b.Nodes != nil
+	b.status.noKRaftNodeResponds = b.byKRaft && !b.dualWriting && len(b.status.Controllers) > 0 && !b.Quorum.runs() && len(b.brokers(KRaftMode)) == 0
+	b.status.Finalize, b.status.Back = b.finalizeVerdict(), b.rollbackVerdict()
 	// Nothing shows when the quorum was lost, or when the migration was finalized.
-	if (j.is(Waiting) || j.byKRaft) && !j.status.leaderless && !j.is(Finalized) {
-		j.status.Since = began
+	if (b.is(Waiting) || b.byKRaft) && !b.status.leaderless && !b.is(Finalized) {
+		b.status.Since = began
 	}
-	return j
+	return b
 }
 
 // inferActiveController adds what ZooKeeper shows of the quorum: the controller that keeps it up to date is the active one.
-func (j *statusBuilder) inferActiveController() {
-	q := &j.Quorum
-	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == j.owner.Broker && c.lacksFlag() })
-	j.dualWriting = j.byKRaft && j.Cluster.Config().DualWrite && !ownerLacksFlag // else it was restarted since
-	if j.dualWriting && q.Leader == nil && !q.Leaderless {
-		q.markActive(j.owner.Broker)
+func (b *statusBuilder) inferActiveController() {
+	q := &b.Quorum
+	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == b.owner.Broker && c.lacksFlag() })
+	b.dualWriting = b.byKRaft && b.Cluster.Config().DualWrite && !ownerLacksFlag // else it was restarted since
+	if b.dualWriting && q.Leader == nil && !q.Leaderless {
+		q.markActive(b.owner.Broker)
 	}
-	j.status.Controllers = append(Controllers{}, q.Controllers...)
-	j.status.leaderless = q.Leaderless && !j.dualWriting // else that controller is only cut off from the others
+	b.status.Controllers = append(Controllers{}, q.Controllers...)
+	b.status.leaderless = q.Leaderless && !b.dualWriting // else that controller is only cut off from the others
 }
 
 // is tells whether this is the only possible phase.
-func (j *statusBuilder) is(p Phase) bool { return j.status.Is(p) }
+func (b *statusBuilder) is(p Phase) bool { return b.status.Is(p) }
 
 // Is reports whether the migration is known to be in phase p. It returns false if more than one
 // phase is possible.
 func (st *Status) Is(p Phase) bool { return len(st.Phases) == 1 && st.Phases[0] == p }
 
-func (j *statusBuilder) mayBe(p Phase) bool { return slices.Contains(j.status.Phases, p) }
+func (b *statusBuilder) mayBe(p Phase) bool { return slices.Contains(b.status.Phases, p) }
 
 // phases are those that fit /controller, /migration and what the controllers say.
-func (j *statusBuilder) phases() []Phase {
-	m := j.migration
+func (b *statusBuilder) phases() []Phase {
+	m := b.migration
 	switch {
-	case j.unclear:
-		return j.unclearPhases()
-	case !j.byKRaft && m == nil && j.Quorum.runs(): // they have yet to create it
+	case b.unclear:
+		return b.unclearPhases()
+	case !b.byKRaft && m == nil && b.Quorum.runs(): // they have yet to create it
 		return []Phase{Waiting}
-	case !j.byKRaft && m == nil:
+	case !b.byKRaft && m == nil:
 		return []Phase{NotBegun, RolledBack}
-	case !j.byKRaft && m.KRaftMetadataOffset < 0:
+	case !b.byKRaft && m.KRaftMetadataOffset < 0:
 		return []Phase{Waiting}
-	case !j.byKRaft: // an offset is left of an earlier migration
+	case !b.byKRaft: // an offset is left of an earlier migration
 		switch {
-		case j.Quorum.Controllers.has(Controller.hasFlag):
+		case b.Quorum.Controllers.has(Controller.hasFlag):
 			return []Phase{Waiting}
-		case j.Nodes != nil && !j.Quorum.runs():
-			if len(j.Quorum.Controllers) == 0 {
-				j.addNotKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
+		case b.Nodes != nil && !b.Quorum.runs():
+			if len(b.Quorum.Controllers) == 0 {
+				b.addNotKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
 			}
 			return []Phase{RolledBack}
 		}
 		return []Phase{RolledBack, Waiting}
-	case m.KRaftMetadataOffset >= 0 && j.Quorum.isFinalized():
+	case m.KRaftMetadataOffset >= 0 && b.Quorum.isFinalized():
 		return []Phase{Finalized}
-	case m.KRaftControllerEpoch < j.owner.KRaftEpoch:
+	case m.KRaftControllerEpoch < b.owner.KRaftEpoch:
 		return []Phase{Claimed}
 	case m.KRaftMetadataOffset < 0:
 		return []Phase{Copying}
-	case j.dualWriting:
+	case b.dualWriting:
 		return []Phase{DualWrite}
-	case j.leaderIsMigrating() && j.Quorum.majorityRuns(): // a leader without followers writes nothing
+	case b.leaderIsMigrating() && b.Quorum.majorityRuns(): // a leader without followers writes nothing
 		return []Phase{WritingBack}
-	case j.leaderIsMigrating(), j.zooKeeperHasAll():
+	case b.leaderIsMigrating(), b.zooKeeperHasAll():
 		return []Phase{WritingBack, DualWrite}
 	}
 	return []Phase{WritingBack, DualWrite, Finalized}
@@ -195,13 +195,13 @@ func (j *statusBuilder) phases() []Phase {
 // leaderIsMigrating tells whether the active controller proves that the migration is not finalized. Its flag does
 // not: Kafka ignores that once another controller has finalized. But then it no longer claims /controller. Kafka:
 // KRaftMigrationDriver.WaitForControllerQuorumEvent.
-func (j *statusBuilder) leaderIsMigrating() bool {
-	l := j.Quorum.Leader
+func (b *statusBuilder) leaderIsMigrating() bool {
+	l := b.Quorum.Leader
 	if l == nil {
 		return false
 	}
 	isFalse := func(b *bool) bool { return b != nil && !*b }
-	return j.byKRaft && l.Epoch == j.owner.KRaftEpoch || isFalse(l.Finalized) || isFalse(l.Copied)
+	return b.byKRaft && l.Epoch == b.owner.KRaftEpoch || isFalse(l.Finalized) || isFalse(l.Copied)
 }
 
 // maxUnwrittenRecords is how many records of the metadata log may not have reached ZooKeeper when the last
@@ -210,14 +210,14 @@ const maxUnwrittenRecords = 2
 
 // zooKeeperHasAll tells whether brokers in KRaft mode know nothing newer than what was written to
 // ZooKeeper. After finalizing, the log grows by more than that within a second.
-func (j *statusBuilder) zooKeeperHasAll() bool {
-	if j.Quorum.Controllers.has(Controller.lacksFlag) { // it may have finalized just before the log stood still
+func (b *statusBuilder) zooKeeperHasAll() bool {
+	if b.Quorum.Controllers.has(Controller.lacksFlag) { // it may have finalized just before the log stood still
 		return false
 	}
 	asked := false
-	for _, n := range j.Nodes {
+	for _, n := range b.Nodes {
 		if n.Mode == KRaftMode {
-			if n.Offset > j.migration.KRaftMetadataOffset+maxUnwrittenRecords {
+			if n.Offset > b.migration.KRaftMetadataOffset+maxUnwrittenRecords {
 				return false
 			}
 			asked = true
@@ -231,9 +231,9 @@ const unknownMode Mode = "unknown"
 
 // setModes lists every broker of the cluster. One that is only the target of a move has never been
 // seen, and does not count.
-func (j *statusBuilder) setModes() {
+func (b *statusBuilder) setModes() {
 	present := map[int32]bool{}
-	v := j.Cluster.View()
+	v := b.Cluster.View()
 	for _, id := range v.LiveOrShuttingDown() {
 		present[id] = true
 	}
@@ -244,22 +244,22 @@ func (j *statusBuilder) setModes() {
 			}
 		}
 	}
-	for id, n := range j.Nodes {
-		j.status.Modes[strconv.Itoa(int(id))] = n.Mode
+	for id, n := range b.Nodes {
+		b.status.Modes[strconv.Itoa(int(id))] = n.Mode
 	}
 	for id := range present {
 		name := strconv.Itoa(int(id))
 		switch {
-		case id < 0 || j.Nodes[id] != nil:
-		case j.Nodes == nil:
-			j.status.Modes[name] = unknownMode
+		case id < 0 || b.Nodes[id] != nil:
+		case b.Nodes == nil:
+			b.status.Modes[name] = unknownMode
 		default:
-			j.status.Modes[name] = Down
+			b.status.Modes[name] = Down
 		}
 	}
 }
 
-func (j *statusBuilder) brokers(modes ...Mode) []string { return j.status.Brokers(modes...) }
+func (b *statusBuilder) brokers(modes ...Mode) []string { return b.status.Brokers(modes...) }
 
 // Brokers returns the sorted IDs of the brokers that are in any of the given modes.
 func (st *Status) Brokers(modes ...Mode) []string {
@@ -287,35 +287,35 @@ func nameBrokers(ids []string) string {
 	return "brokers " + strings.Join(ids, ", ")
 }
 
-func (j *statusBuilder) epochs() {
-	j.status.controllerEpoch = max(0, j.Cluster.Controller().Epoch)
-	j.status.highestStateEpoch = rules.HighestEpoch(j.Cluster.View())
+func (b *statusBuilder) epochs() {
+	b.status.controllerEpoch = max(0, b.Cluster.Controller().Epoch)
+	b.status.highestStateEpoch = rules.HighestEpoch(b.Cluster.View())
 }
 
-func (j *statusBuilder) findDangers() {
-	add := func(d Danger) { j.status.Dangers = append(j.status.Dangers, d) }
-	leader := j.Quorum.Leader
+func (b *statusBuilder) findDangers() {
+	add := func(d Danger) { b.status.Dangers = append(b.status.Dangers, d) }
+	leader := b.Quorum.Leader
 	switch {
-	case j.migration == nil || !rules.SkipsCopy(j.migration):
-	case !j.byKRaft:
+	case b.migration == nil || !rules.SkipsCopy(b.migration):
+	case !b.byKRaft:
 		add(LeftBehind)
-	case j.is(Finalized), j.LostTopics == 0 && (leader == nil || leader.Copied == nil || *leader.Copied):
+	case b.is(Finalized), b.LostTopics == 0 && (leader == nil || leader.Copied == nil || *leader.Copied):
 	default:
 		add(CopySkipped)
-		if j.is(WritingBack) && leader != nil {
-			j.status.Deletes = j.countdown()
+		if b.is(WritingBack) && leader != nil {
+			b.status.Deletes = b.countdown()
 		}
 	}
-	if j.status.leaderless {
+	if b.status.leaderless {
 		add(QuorumLost)
 	}
-	if j.byKRaft && !j.mayBe(Finalized) && j.status.Controllers.has(Controller.lacksFlag) && len(j.brokers(ZooKeeperMode, HybridMode)) > 0 {
+	if b.byKRaft && !b.mayBe(Finalized) && b.status.Controllers.has(Controller.lacksFlag) && len(b.brokers(ZooKeeperMode, HybridMode)) > 0 {
 		add(FlagMissing)
 	}
-	if !j.is(Finalized) && rules.EpochAboveController(j.Cluster) {
+	if !b.is(Finalized) && rules.EpochAboveController(b.Cluster) {
 		add(EpochAbove)
 	}
-	if j.is(Finalized) && len(j.brokers(ZooKeeperMode, HybridMode)) > 0 {
+	if b.is(Finalized) && len(b.brokers(ZooKeeperMode, HybridMode)) > 0 {
 		add(CutOff)
 	}
 }
@@ -323,37 +323,37 @@ func (j *statusBuilder) findDangers() {
 // countdown is how many seconds the new quorum needs at least until its log has passed the offset
 // that an earlier one left in /migration. It grows by two records a second. An epoch above the old
 // one is enough, too.
-func (j *statusBuilder) countdown() *int64 {
+func (b *statusBuilder) countdown() *int64 {
 	left := int64(0)
-	if j.Quorum.Leader.Epoch <= j.migration.KRaftMetadataEpoch {
-		left = max(0, (j.migration.KRaftMetadataOffset-j.Quorum.Leader.Offset)/2)
+	if b.Quorum.Leader.Epoch <= b.migration.KRaftMetadataEpoch {
+		left = max(0, (b.migration.KRaftMetadataOffset-b.Quorum.Leader.Offset)/2)
 	}
 	return &left
 }
 
-func (j *statusBuilder) copySkipped() bool { return slices.Contains(j.status.Dangers, CopySkipped) }
+func (b *statusBuilder) copySkipped() bool { return slices.Contains(b.status.Dangers, CopySkipped) }
 
 // setWaitsFor lists the brokers that the new controllers still wait for.
-func (j *statusBuilder) setWaitsFor() {
-	for _, c := range j.status.Controllers.where(Controller.lacksFlag) { // Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
-		j.status.WaitsFor = append(j.status.WaitsFor, "controller "+c.name()+": restart it with the migration flag")
+func (b *statusBuilder) setWaitsFor() {
+	for _, c := range b.status.Controllers.where(Controller.lacksFlag) { // Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
+		b.status.WaitsFor = append(b.status.WaitsFor, "controller "+c.name()+": restart it with the migration flag")
 	}
-	for _, id := range j.brokers(ZooKeeperMode) {
-		j.status.WaitsFor = append(j.status.WaitsFor, "broker "+id+": restart it with the migration flag")
+	for _, id := range b.brokers(ZooKeeperMode) {
+		b.status.WaitsFor = append(b.status.WaitsFor, "broker "+id+": restart it with the migration flag")
 	}
-	if j.Quorum.Leader != nil {
-		for _, id := range j.brokers(HybridMode) {
-			if n, ok := model.ParseID(id); ok && !slices.Contains(j.Quorum.Leader.Brokers, n) {
-				j.status.WaitsFor = append(j.status.WaitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
+	if b.Quorum.Leader != nil {
+		for _, id := range b.brokers(HybridMode) {
+			if n, ok := model.ParseID(id); ok && !slices.Contains(b.Quorum.Leader.Brokers, n) {
+				b.status.WaitsFor = append(b.status.WaitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
 			}
 		}
 	}
-	for _, id := range j.brokers(Down) {
-		j.status.WaitsFor = append(j.status.WaitsFor, "broker "+id+": it is down")
+	for _, id := range b.brokers(Down) {
+		b.status.WaitsFor = append(b.status.WaitsFor, "broker "+id+": it is down")
 	}
-	for _, id := range j.Cluster.View().Assigned() {
-		if name := strconv.Itoa(int(id)); id >= 0 && j.status.Modes[name] == "" {
-			j.status.WaitsFor = append(j.status.WaitsFor, "broker "+name+": it never existed, but partitions are being reassigned to it. Cancel the reassignment")
+	for _, id := range b.Cluster.View().Assigned() {
+		if name := strconv.Itoa(int(id)); id >= 0 && b.status.Modes[name] == "" {
+			b.status.WaitsFor = append(b.status.WaitsFor, "broker "+name+": it never existed, but partitions are being reassigned to it. Cancel the reassignment")
 		}
 	}
 }
