@@ -11,8 +11,8 @@ import (
 // Back determines whether the observed migration can be rolled back. It returns the facts that
 // admin.Planner.TakeBack needs to plan the rollback.
 func Back(seen Observation) admin.Migration {
-	b := newJudge(seen)
-	out := admin.Migration{Highest: max(b.status.highestStateEpoch, b.owner.KRaftEpoch), Hidden: b.deniedPath, Lost: b.topicsWithLostID()}
+	b := buildStatus(seen)
+	out := admin.Migration{Highest: max(b.status.highestStateEpoch, b.kraftOwner.KRaftEpoch), Hidden: b.deniedPath, Lost: b.topicsWithLostID()}
 	if b.migration != nil {
 		out.Highest = max(out.Highest, b.migration.KRaftControllerEpoch)
 	}
@@ -60,7 +60,7 @@ func (b *statusBuilder) rollbackObstacle() string {
 	switch unregistered := b.unregistered(); {
 	case b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0):
 		return "the topics are gone from ZooKeeper: restore them first"
-	case b.byKRaft && b.Nodes == nil && len(unregistered) > 0:
+	case b.byKRaft() && b.Nodes == nil && len(unregistered) > 0:
 		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + nameBrokers(unregistered) + ". Pass --bootstrap-server to find out"
 	}
 	return ""
@@ -69,7 +69,7 @@ func (b *statusBuilder) rollbackObstacle() string {
 // topicsWithLostID are the topics that had an id and have none now. If no topic has one, the cluster may
 // never have had any, unless a KRaft controller was in charge: that one needs them.
 func (b *statusBuilder) topicsWithLostID() (lost []string) {
-	had := b.byKRaft || b.status.highestStateEpoch > b.status.controllerEpoch
+	had := b.byKRaft() || b.status.highestStateEpoch > b.status.controllerEpoch
 	for t := range b.Cluster.View().Topics() {
 		switch {
 		case t.Unreadable != "" || b.Cluster.Lookup(model.DeleteTopicPath(t.Name)).Exists:

@@ -212,9 +212,9 @@ func (b *statusBuilder) checkMetadataSync() {
 	if !b.is(DualWrite) {
 		return
 	}
-	b.status.proofTopic = fmt.Sprintf("migration-check-%d", b.owner.KRaftEpoch)
+	b.status.proofTopic = fmt.Sprintf("migration-check-%d", b.kraftOwner.KRaftEpoch)
 	overdue := false
-	for _, name := range b.brokers(ZooKeeperMode, HybridMode) {
+	for _, name := range b.status.zooKeeperBrokers() {
 		id, _ := model.ParseID(name)
 		switch h := b.Nodes[id].MetadataSync; h {
 		case SyncQueryFailed:
@@ -223,7 +223,7 @@ func (b *statusBuilder) checkMetadataSync() {
 			b.status.Unproven = append(b.status.Unproven, name)
 		case SyncNeverStarted, SyncLagging, SyncOutdated:
 			b.status.NotTold = append(b.status.NotTold, name)
-			overdue = overdue || h != SyncLagging && b.hasLasted(metadataSyncTime, b.writtenAt(model.ControllerPath), b.Cluster.RegisteredAt(id))
+			overdue = overdue || h != SyncLagging && b.hasLasted(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id))
 		}
 	}
 	if overdue {

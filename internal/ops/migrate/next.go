@@ -101,7 +101,7 @@ func (st *Status) nextWhileWaiting() string {
 }
 
 func (st *Status) nextInDualWrite() string {
-	old := st.Brokers(ZooKeeperMode, HybridMode)
+	old := st.zooKeeperBrokers()
 	flagless := st.Controllers.where(Controller.lacksFlag)
 	switch {
 	case st.completeQuorumStep() != "":

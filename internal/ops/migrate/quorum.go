@@ -30,19 +30,19 @@ type Controller struct {
 	Problem string  `json:"problem,omitempty"` // why some information is missing
 
 	foreignClusterID string // its cluster ID, or hiddenID, if that differs from ZooKeeper's
-	seesNoLeader     bool
-	unready          bool // it has not read the metadata log since it started
+	seesNoLeader     bool   // it follows no leader, and isn't the leader itself
+	unready          bool   // it has not read the metadata log since it started
 }
 
-// hiddenID stands for the cluster id of a controller that only rejects ours.
+// hiddenID stands for the cluster ID of a controller that rejects ZooKeeper's without revealing its own.
 const hiddenID = "not shown to this login"
 
 func (c Controller) isForeign() bool { return c.foreignClusterID != "" }
 func (c Controller) runs() bool      { return c.Contact != NoAnswer || c.Active }
 func (c Controller) silent() bool    { return !c.runs() }
 func (c Controller) refuses() bool   { return c.Contact == Refused }
-func (c Controller) hasFlag() bool   { return c.Flag != nil && *c.Flag }
-func (c Controller) lacksFlag() bool { return c.Flag != nil && !*c.Flag }
+func (c Controller) hasFlag() bool   { return isTrue(c.Flag) }
+func (c Controller) lacksFlag() bool { return isFalse(c.Flag) }
 
 func (c Controller) name() string {
 	if c.ID == unknownID {
@@ -60,8 +60,8 @@ func (cs Controllers) where(test func(Controller) bool) Controllers {
 
 func (cs Controllers) has(test func(Controller) bool) bool { return slices.ContainsFunc(cs, test) }
 
-// misconfigured lists the followers that reject a login which another controller accepts. They probably reject the
-// other controllers too, so the quorum cannot count on them.
+// misconfigured returns the followers that reject a login which another controller accepts. They
+// probably reject the other controllers too, so the quorum can't count on them.
 func (cs Controllers) misconfigured() Controllers {
 	if !cs.has(func(c Controller) bool { return c.Contact == Answered }) {
 		return nil
@@ -78,7 +78,8 @@ func (cs Controllers) String() string {
 	return cs.inflect("controller ", "controllers ") + strings.Join(names, ", ")
 }
 
-// withAddresses is "controller 3000 at host:9093". Ids alone are often the same in every cluster.
+// withAddresses returns a phrase such as "controller 3000 at host:9093". IDs alone don't identify
+// controllers, because they are often the same in every cluster.
 func (cs Controllers) withAddresses() string {
 	var addresses []string
 	for _, c := range cs {
@@ -90,13 +91,15 @@ func (cs Controllers) withAddresses() string {
 	return cs.String() + " at " + strings.Join(addresses, ", ")
 }
 
-// mismatch names the controllers whose cluster id is not ours, and both ids. It is empty if there are none.
-func (cs Controllers) mismatch(ours string) string {
+// mismatch returns a sentence that names the controllers of another cluster, and both cluster IDs.
+// It returns "" if there are none.
+func (cs Controllers) mismatch(zooKeeperClusterID string) string {
 	foreign := cs.where(Controller.isForeign)
 	if len(foreign) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("KRaft %s %s another cluster id (%s) than ZooKeeper (%s)", foreign.withAddresses(), foreign.inflect("has", "have"), foreign[0].foreignClusterID, ours)
+	return fmt.Sprintf("KRaft %s %s another cluster id (%s) than ZooKeeper (%s)",
+		foreign.withAddresses(), foreign.inflect("has", "have"), foreign[0].foreignClusterID, zooKeeperClusterID)
 }
 
 // inflect chooses the words that go with one controller or with several.
@@ -119,6 +122,10 @@ type Leader struct {
 	Finalized *bool
 }
 
+// isTrue and isFalse report whether a fact that may be unknown (nil) is known to have that value.
+func isTrue(fact *bool) bool  { return fact != nil && *fact }
+func isFalse(fact *bool) bool { return fact != nil && !*fact }
+
 // A Quorum holds everything known about the KRaft controllers. The zero value means that their
 // addresses are unknown.
 type Quorum struct {
@@ -129,10 +136,10 @@ type Quorum struct {
 	BrokerProblem string // why the queried broker didn't name the leader, if it failed to
 }
 
-// runs tells whether any controller is known to run.
+// runs reports whether any controller is known to run.
 func (q *Quorum) runs() bool { return q.Leader != nil || q.Controllers.has(Controller.runs) }
 
-// majorityRuns tells whether enough controllers are known to run for a quorum.
+// majorityRuns reports whether enough controllers are known to run to form a quorum.
 func (q *Quorum) majorityRuns() bool {
 	voting := len(q.Controllers.where(Controller.runs)) - len(q.Controllers.misconfigured())
 	return 2*voting > len(q.Controllers)
@@ -147,7 +154,8 @@ func (q *Quorum) active() (c Controller, known bool) {
 	return q.Controllers[i], true
 }
 
-// markActive notes who is active. It copies the list, which earlier observations may share.
+// markActive marks the controller with the given ID as the active one. It copies the list, which
+// earlier observations may share.
 func (q *Quorum) markActive(id int32) {
 	q.Controllers = slices.Clone(q.Controllers)
 	for i := range q.Controllers {
@@ -155,16 +163,19 @@ func (q *Quorum) markActive(id int32) {
 	}
 }
 
-// isFinalized tells whether the controllers prove that the migration is finalized. The first controller that
-// becomes active without the flag does that, whatever the others have. Kafka:
-// ActivationRecordsGenerator.recordsForNonEmptyLog.
+// isFinalized reports whether the controllers prove that the migration is finalized. The first
+// controller that becomes active without the migration flag finalizes it, even if the others have
+// the flag. Kafka: ActivationRecordsGenerator.recordsForNonEmptyLog.
 func (q *Quorum) isFinalized() bool {
-	if q.Leader != nil && q.Leader.Finalized != nil && *q.Leader.Finalized {
+	if q.Leader != nil && isTrue(q.Leader.Finalized) {
 		return true
 	}
 	if active, known := q.active(); known {
 		return active.lacksFlag()
 	}
-	all := len(q.Controllers)
-	return !q.Leaderless && all > 0 && len(q.Controllers.where(Controller.lacksFlag)) == all
+
+	// If all of them lack the flag, it doesn't matter which one is active.
+	total := len(q.Controllers)
+	allLackFlag := total > 0 && len(q.Controllers.where(Controller.lacksFlag)) == total
+	return allLackFlag && !q.Leaderless
 }

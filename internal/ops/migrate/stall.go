@@ -89,7 +89,7 @@ func (s suspicions) detectedBy(at time.Time) (list []Danger) {
 	return list
 }
 
-func (b *statusBuilder) writtenAt(path string) int64 {
+func (b *statusBuilder) modifiedAt(path string) int64 {
 	z, _ := b.Cluster.Znode(path)
 	return z.Stat.Mtime
 }
@@ -103,20 +103,20 @@ func (b *statusBuilder) hasLasted(d time.Duration, times ...int64) bool {
 // findStall needs the brokers' answers. It leaves out what another danger explains.
 func (b *statusBuilder) findStall() stall {
 	switch {
-	case !b.byKRaft && b.Quorum.Controllers.has(Controller.isForeign):
+	case !b.byKRaft() && b.Quorum.Controllers.has(Controller.isForeign):
 		return otherCluster
 	case b.Nodes == nil || b.unclear || b.status.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind):
 		return noStall
 	case b.is(Waiting):
 		return b.stallBeforeTheCopy()
-	case !b.byKRaft || b.dualWriting || b.is(Finalized) || !b.Quorum.runs():
+	case !b.byKRaft() || b.dualWriting || b.is(Finalized) || !b.Quorum.runs():
 		return noStall
 	}
-	last := max(b.writtenAt(model.ControllerPath), b.writtenAt(model.MigrationPath))
+	last := max(b.modifiedAt(model.ControllerPath), b.modifiedAt(model.MigrationPath))
 	leader := b.Quorum.Leader
 	switch {
-	case b.mayBe(Finalized) && len(b.brokers(ZooKeeperMode, HybridMode)) == 0: // then nobody needs ZooKeeper
-	case leader != nil && leader.Epoch > b.owner.KRaftEpoch && b.hasLasted(claimTime, last):
+	case b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0: // then nobody needs ZooKeeper
+	case leader != nil && leader.Epoch > b.kraftOwner.KRaftEpoch && b.hasLasted(claimTime, last):
 		return notWriting
 	case !b.hasLasted(beginTime+copyTime*time.Duration(b.Cluster.View().PartitionCount()), last):
 	case b.mayBe(DualWrite):
@@ -128,7 +128,7 @@ func (b *statusBuilder) findStall() stall {
 }
 
 func (b *statusBuilder) stallBeforeTheCopy() stall {
-	times := []int64{b.writtenAt(model.MigrationPath)}
+	times := []int64{b.modifiedAt(model.MigrationPath)}
 	for _, id := range b.Cluster.View().Live() {
 		times = append(times, b.Cluster.RegisteredAt(id))
 	}

@@ -143,7 +143,7 @@ func (st *Status) dangerText(d Danger) string {
 			"The controllers' user may lack super.users or ClusterAction on the brokers, or they may lack a key store, a login or a route for the inter-broker listener"
 	case d == FlagMissing:
 		flagless := st.Controllers.where(Controller.lacksFlag)
-		return "The next failover may finalize the migration, and cut off " + nameBrokers(st.Brokers(ZooKeeperMode, HybridMode)) + ": " +
+		return "The next failover may finalize the migration, and cut off " + nameBrokers(st.zooKeeperBrokers()) + ": " +
 			flagless.String() + flagless.inflect(" has", " have") + " no migration flag"
 	}
 	return dangerTexts[d]

@@ -61,7 +61,7 @@ func (st *Status) finding(d Danger) model.Finding {
 			f.Text = fmt.Sprintf("At least %v are left. %s", time.Duration(*st.Deletes)*time.Second, f.Text)
 		}
 	case d == CutOff:
-		f.Try = []model.Remedy{{Do: "restart " + nameBrokers(st.Brokers(ZooKeeperMode, HybridMode)) + " in KRaft mode"}}
+		f.Try = []model.Remedy{{Do: "restart " + nameBrokers(st.zooKeeperBrokers()) + " in KRaft mode"}}
 	case d == QuorumLost:
 		f.Text = "The KRaft controllers have lost their quorum. " + f.Text
 		f.Try = []model.Remedy{{Do: st.restoreQuorumStep()}}

@@ -24,7 +24,7 @@ func unsafeVerdict(format string, args ...any) Verdict {
 }
 
 func (b *statusBuilder) finalizeVerdict() Verdict {
-	switch old := b.brokers(ZooKeeperMode, HybridMode); {
+	switch old := b.status.zooKeeperBrokers(); {
 	case b.is(Finalized):
 		return unsafeVerdict("it is finalized already")
 	case b.copySkipped():
@@ -71,11 +71,11 @@ func (b *statusBuilder) baseRollbackVerdict() Verdict {
 	switch {
 	case b.is(Finalized):
 		return unsafeVerdict("it is finalized: there is no way back")
-	case !b.byKRaft && !b.mayBe(Waiting) && slices.Contains(b.status.Dangers, EpochAbove):
+	case !b.byKRaft() && !b.mayBe(Waiting) && slices.Contains(b.status.Dangers, EpochAbove):
 		return Verdict{Reason: "you are back, but the controller's epoch is too low: run kstate migrate back"}
-	case !b.byKRaft && !b.mayBe(Waiting) && len(b.brokers(HybridMode)) > 0:
+	case !b.byKRaft() && !b.mayBe(Waiting) && len(b.brokers(HybridMode)) > 0:
 		return Verdict{Reason: "you are back, but the migration flag is still on " + nameBrokers(b.brokers(HybridMode))}
-	case !b.byKRaft && !b.mayBe(Waiting):
+	case !b.byKRaft() && !b.mayBe(Waiting):
 		return Verdict{Reason: "there is nothing to go back from"}
 	case b.status.stall == otherCluster:
 		return unsafeVerdict("stop no controller before you know which cluster it serves: its cluster id is not that of ZooKeeper")
@@ -97,14 +97,14 @@ func (b *statusBuilder) baseRollbackVerdict() Verdict {
 		return unsafeVerdict("not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
 	case len(kraft) > 0 && (b.Quorum.runs() && !b.dualWriting || len(b.status.NotTold) > 0):
 		return unsafeVerdict("not while brokers in ZooKeeper mode get nothing from the KRaft controller: a broker that you restart in that mode would know no partition")
-	case b.byKRaft && b.status.Controllers.has(Controller.lacksFlag):
+	case b.byKRaft() && b.status.Controllers.has(Controller.lacksFlag):
 		return safeVerdict("but first %s: the next failover may finalize the migration", b.status.restoreFlagsStep())
 	case len(kraft) > 0:
 		return safeVerdict("%s%s", b.hiddenFlags(), b.restartInZooKeeperMode(kraft))
 	case slices.Equal(b.status.Dangers, []Danger{LeftBehind}):
 		return safeVerdict("stop all KRaft controllers, then run kstate migrate back --clean")
 	}
-	if down := b.brokers(Down); b.byKRaft && b.dualWriting && len(down) > 0 {
+	if down := b.brokers(Down); b.byKRaft() && b.dualWriting && len(down) > 0 {
 		return safeVerdict("but first start %s in ZooKeeper mode, with the migration flag", nameBrokers(down))
 	}
 	if b.LacksLogin {

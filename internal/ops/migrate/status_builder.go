@@ -1,0 +1,307 @@
+package migrate
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// StatusOf returns the migration status implied by seen.
+func StatusOf(seen Observation) *Status { return buildStatus(seen).status }
+
+// A statusBuilder derives a Status from an Observation, and holds the intermediate facts.
+//
+// Most conclusions start from two znodes. A KRaft controller takes over /controller when the
+// migration begins, and /migration records how much of the metadata log has been written to
+// ZooKeeper. Together they don't always determine the phase, so the nodes' responses narrow it down.
+type statusBuilder struct {
+	Observation
+	status *Status
+
+	// The two znodes.
+	owner      controllerOwner
+	kraftOwner model.ControllerRegistration // the content of /controller if owner is ownedByKRaft; else zero
+	migration  *model.MigrationState        // the content of /migration; nil if missing or unreadable
+	unclear    bool                         // one of the two can't be read, or they contradict each other
+
+	dualWriting bool   // the KRaft controller is keeping ZooKeeper up to date
+	deniedPath  string // a znode that a rollback needs but that denies read access, if any
+}
+
+// A controllerOwner says who owns /controller.
+type controllerOwner int
+
+const (
+	ownerUnknown controllerOwner = iota // the znode can't be read or decoded
+	ownedByBrokerOrNobody
+	ownedByKRaft
+)
+
+// buildStatus fills in a Status step by step. Each step may use the results of the earlier ones.
+func buildStatus(seen Observation) *statusBuilder {
+	st := &Status{
+		Modes:    map[string]Mode{},
+		Dangers:  []Danger{},
+		WaitsFor: []string{},
+		NotKnown: []string{},
+
+		clusterID:         clusterIDIn(seen.Cluster),
+		controllerEpoch:   max(0, seen.Cluster.Controller().Epoch),
+		highestStateEpoch: rules.HighestEpoch(seen.Cluster.View()),
+		brokersQueried:    seen.Nodes != nil,
+	}
+	b := &statusBuilder{Observation: seen, status: st}
+
+	// Establish the facts.
+	b.readControllerZnode()
+	b.readMigrationZnode()
+	b.findDeniedTopicZnode()
+	b.inferActiveController()
+	st.byKRaft = b.byKRaft()
+	st.Phases = b.possiblePhases()
+	b.setModes()
+
+	// Say what is unknown, and what is wrong.
+	b.reportUnknownNewControllers()
+	b.explainUnknownPhase()
+	b.reportMisconfiguredVoters()
+	b.findDangers()
+	if b.is(Waiting) && !st.Controllers.has(Controller.isForeign) {
+		b.setWaitsFor()
+		b.reportUnknownLeader()
+	}
+	b.checkMetadataSync()
+	st.stall = b.findStall()
+	if st.stall != noStall {
+		b.suspect(Stalled)
+	}
+	noControllerResponds := len(st.Controllers) > 0 && !b.Quorum.runs()
+	st.noKRaftNodeResponds = b.byKRaft() && !b.dualWriting && noControllerResponds && len(b.brokers(KRaftMode)) == 0
+
+	st.Finalize = b.finalizeVerdict()
+	st.Back = b.rollbackVerdict()
+	st.Since = b.phaseStart()
+	return b
+}
+
+// byKRaft reports whether a KRaft controller owns /controller.
+func (b *statusBuilder) byKRaft() bool { return b.owner == ownedByKRaft }
+
+// is reports whether p is the only possible phase.
+func (b *statusBuilder) is(p Phase) bool { return b.status.Is(p) }
+
+// mayBe reports whether p is one of the possible phases.
+func (b *statusBuilder) mayBe(p Phase) bool { return slices.Contains(b.status.Phases, p) }
+
+func (b *statusBuilder) brokers(modes ...Mode) []string { return b.status.Brokers(modes...) }
+
+func (b *statusBuilder) copySkipped() bool { return slices.Contains(b.status.Dangers, CopySkipped) }
+
+func (b *statusBuilder) readControllerZnode() {
+	z, exists := b.Cluster.Znode(model.ControllerPath)
+	if !exists {
+		b.owner = ownedByBrokerOrNobody
+		return
+	}
+
+	registration, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	switch {
+	case z.Err != "" || err != nil:
+		b.addUnreadableZnode(&z, err)
+	case registration.IsKRaft():
+		b.owner = ownedByKRaft
+		b.kraftOwner = registration
+	default:
+		b.owner = ownedByBrokerOrNobody
+	}
+}
+
+func (b *statusBuilder) readMigrationZnode() {
+	z, exists := b.Cluster.Znode(model.MigrationPath)
+	if !exists {
+		if b.byKRaft() {
+			b.unclear = true
+			b.addNotKnown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", b.kraftOwner.Broker)
+		}
+		return
+	}
+
+	migration, err := model.DecodeMigration(z.Path, z.Data)
+	if z.Err != "" || err != nil {
+		b.addUnreadableZnode(&z, err)
+		return
+	}
+	b.migration = &migration
+}
+
+// addUnreadableZnode records that /controller or /migration couldn't be read or decoded.
+func (b *statusBuilder) addUnreadableZnode(z *model.Znode, decodeErr error) {
+	b.unclear = true
+	if z.Err != "" {
+		b.deniedPath = z.Path
+		b.addNotKnown("what is in %s: permission denied", z.Path)
+	} else {
+		b.addNotKnown("what %s means: %s", z.Path, decodeProblem(decodeErr))
+	}
+}
+
+// findDeniedTopicZnode records the first znode of a topic that kstate may not read. A rollback needs
+// the controller epochs of all partitions.
+func (b *statusBuilder) findDeniedTopicZnode() {
+	for _, e := range b.Cluster.ZnodeErrors() {
+		if e.Refused && strings.HasPrefix(e.Path, model.TopicsPath+"/") {
+			b.deniedPath = e.Path
+			b.addNotKnown("the controller epochs of all partitions: permission denied on %s", e.Path)
+			return
+		}
+	}
+}
+
+// inferActiveController completes the quorum's state with what ZooKeeper shows: the controller that
+// keeps ZooKeeper up to date is the active one.
+func (b *statusBuilder) inferActiveController() {
+	q := &b.Quorum
+
+	// An owner without the migration flag has been restarted since it last wrote to ZooKeeper.
+	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == b.kraftOwner.Broker && c.lacksFlag() })
+	b.dualWriting = b.byKRaft() && b.Cluster.Config().DualWrite && !ownerLacksFlag
+	if b.dualWriting && q.Leader == nil && !q.Leaderless {
+		q.markActive(b.kraftOwner.Broker)
+	}
+	b.status.Controllers = append(Controllers{}, q.Controllers...)
+
+	// While one controller is writing, another that sees no leader is merely cut off from the rest.
+	b.status.leaderless = q.Leaderless && !b.dualWriting
+}
+
+// setModes gives a mode to every broker of the cluster. A broker that is only the target of a
+// reassignment has never been seen, and doesn't count.
+func (b *statusBuilder) setModes() {
+	v := b.Cluster.View()
+	inZooKeeper := map[int32]bool{}
+	for _, id := range v.LiveOrShuttingDown() {
+		inZooKeeper[id] = true
+	}
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			for _, id := range model.Without(p.Assignment.Replicas, p.Assignment.Adding) {
+				inZooKeeper[id] = true
+			}
+		}
+	}
+
+	modeWithoutResponse := Down
+	if !b.status.brokersQueried {
+		modeWithoutResponse = unknownMode
+	}
+	for id := range inZooKeeper {
+		if id >= 0 {
+			b.status.Modes[strconv.Itoa(int(id))] = modeWithoutResponse
+		}
+	}
+	for id, n := range b.Nodes {
+		b.status.Modes[strconv.Itoa(int(id))] = n.Mode
+	}
+}
+
+// findDangers adds the dangers that a single observation proves. For the others, see suspect.
+func (b *statusBuilder) findDangers() {
+	if b.migration != nil && rules.SkipsCopy(b.migration) {
+		b.checkSkippedCopy()
+	}
+	if b.status.leaderless {
+		b.addDanger(QuorumLost)
+	}
+
+	hasZooKeeperBrokers := len(b.status.zooKeeperBrokers()) > 0
+	if b.byKRaft() && !b.mayBe(Finalized) && b.status.Controllers.has(Controller.lacksFlag) && hasZooKeeperBrokers {
+		b.addDanger(FlagMissing)
+	}
+	if !b.is(Finalized) && rules.EpochAboveController(b.Cluster) {
+		b.addDanger(EpochAbove)
+	}
+	if b.is(Finalized) && hasZooKeeperBrokers {
+		b.addDanger(CutOff)
+	}
+}
+
+func (b *statusBuilder) addDanger(d Danger) { b.status.Dangers = append(b.status.Dangers, d) }
+
+// checkSkippedCopy is called if /migration says that the metadata has been copied. That is a danger
+// unless the present quorum has made the copy itself.
+func (b *statusBuilder) checkSkippedCopy() {
+	if !b.byKRaft() {
+		b.addDanger(LeftBehind)
+		return
+	}
+
+	leader := b.Quorum.Leader
+	logLacksCopy := leader != nil && isFalse(leader.Copied)
+	wasSkipped := logLacksCopy || b.LostTopics > 0
+	if !wasSkipped || b.is(Finalized) {
+		return
+	}
+	b.addDanger(CopySkipped)
+	if b.is(WritingBack) && leader != nil {
+		b.status.Deletes = new(secondsUntilDeletion(leader, b.migration))
+	}
+}
+
+// secondsUntilDeletion returns the least time until a quorum that has skipped the copy deletes the
+// topics. It does so once its log has passed the offset or the epoch that an earlier quorum left in
+// /migration.
+func secondsUntilDeletion(leader *Leader, stale *model.MigrationState) int64 {
+	if leader.Epoch > stale.KRaftMetadataEpoch {
+		return 0
+	}
+	const recordsPerSecond = 2 // the growth of an idle metadata log
+	return max(0, (stale.KRaftMetadataOffset-leader.Offset)/recordsPerSecond)
+}
+
+// setWaitsFor lists the nodes for which the new controllers are still waiting.
+func (b *statusBuilder) setWaitsFor() {
+	var waitsFor []string
+
+	// Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
+	for _, c := range b.status.Controllers.where(Controller.lacksFlag) {
+		waitsFor = append(waitsFor, "controller "+c.name()+": restart it with the migration flag")
+	}
+
+	for _, id := range b.brokers(ZooKeeperMode) {
+		waitsFor = append(waitsFor, "broker "+id+": restart it with the migration flag")
+	}
+	if leader := b.Quorum.Leader; leader != nil {
+		for _, id := range b.brokers(HybridMode) {
+			if n, ok := model.ParseID(id); ok && !slices.Contains(leader.Brokers, n) {
+				waitsFor = append(waitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
+			}
+		}
+	}
+	for _, id := range b.brokers(Down) {
+		waitsFor = append(waitsFor, "broker "+id+": it is down")
+	}
+	for _, id := range b.Cluster.View().Assigned() {
+		name := strconv.Itoa(int(id))
+		if id >= 0 && b.status.Modes[name] == "" {
+			waitsFor = append(waitsFor, "broker "+name+": it never existed, but partitions are being reassigned to it. Cancel the reassignment")
+		}
+	}
+
+	b.status.WaitsFor = append(b.status.WaitsFor, waitsFor...)
+}
+
+// phaseStart returns the value for Status.Since.
+func (b *statusBuilder) phaseStart() int64 {
+	switch {
+	case b.status.leaderless, b.is(Finalized):
+		return 0 // nothing shows when the quorum was lost, or when the migration was finalized
+	case b.byKRaft():
+		return b.modifiedAt(model.ControllerPath)
+	case b.is(Waiting):
+		return b.modifiedAt(model.MigrationPath)
+	}
+	return 0
+}
