@@ -23,8 +23,12 @@ func unsafeVerdict(format string, args ...any) Verdict {
 	return Verdict{Safe: new(false), Reason: fmt.Sprintf(format, args...)}
 }
 
+// finalizeVerdict says whether it is safe to finalize the migration.
 func (b *statusBuilder) finalizeVerdict() Verdict {
-	switch old := b.status.zooKeeperBrokers(); {
+	inZooKeeperMode := b.status.zooKeeperBrokers()
+	inUnknownMode := b.brokers(Down, unknownMode)
+
+	switch {
 	case b.is(Finalized):
 		return unsafeVerdict("it is finalized already")
 	case b.copySkipped():
@@ -37,15 +41,15 @@ func (b *statusBuilder) finalizeVerdict() Verdict {
 		return unsafeVerdict("it is not known how far the migration is")
 	case !b.is(DualWrite):
 		return unsafeVerdict("%s", b.status.PhaseText())
-	case len(old) > 0:
-		return unsafeVerdict("%s, and would be cut off", runsIn(old, "ZooKeeper"))
-	case len(b.brokers(Down, unknownMode)) > 0:
-		return unsafeVerdict("kstate cannot determine the mode of %s", nameBrokers(b.brokers(Down, unknownMode)))
+	case len(inZooKeeperMode) > 0:
+		return unsafeVerdict("%s, and would be cut off", runsIn(inZooKeeperMode, "ZooKeeper"))
+	case len(inUnknownMode) > 0:
+		return unsafeVerdict("kstate cannot determine the mode of %s", nameBrokers(inUnknownMode))
 	}
 	return safeVerdict("KRaft controllers are in charge, and every broker runs in KRaft mode")
 }
 
-// runsIn is "broker 1 still runs in KRaft mode".
+// runsIn returns a clause such as "broker 1 still runs in KRaft mode".
 func runsIn(ids []string, mode string) string {
 	if len(ids) == 1 {
 		return nameBrokers(ids) + " still runs in " + mode + " mode"
@@ -53,68 +57,102 @@ func runsIn(ids []string, mode string) string {
 	return nameBrokers(ids) + " still run in " + mode + " mode"
 }
 
-// rollbackVerdict is the verdict on the way back, with the note on the epochs.
+// rollbackVerdict says whether it is safe to roll the migration back. It adds a warning if a
+// rollback by hand would leave the next controller with too low an epoch.
 func (b *statusBuilder) rollbackVerdict() Verdict {
 	v := b.baseRollbackVerdict()
-	if v.Safe == nil || b.is(Finalized) || b.status.highestStateEpoch-1 <= b.status.controllerEpoch {
+	epochSuffices := b.status.highestStateEpoch-1 <= b.status.controllerEpoch // the next controller adds 1
+	if v.Safe == nil || b.is(Finalized) || epochSuffices {
 		return v
 	}
+
 	v.Note = fmt.Sprintf("do not delete the znodes by hand: the next controller would have epoch %d, and could not change partitions of epoch %d (KAFKA-20488). kstate migrate back raises the epoch first",
 		b.status.controllerEpoch+1, b.status.highestStateEpoch)
 	if *v.Safe && !b.copySkipped() {
-		v.Safe, v.onlyWithKstate = new(false), true
+		v.Safe = new(false)
+		v.onlyWithKstate = true
 	}
 	return v
 }
 
+// baseRollbackVerdict is rollbackVerdict without the warning about the epoch.
 func (b *statusBuilder) baseRollbackVerdict() Verdict {
-	switch {
-	case b.is(Finalized):
+	if b.is(Finalized) {
 		return unsafeVerdict("it is finalized: there is no way back")
-	case !b.byKRaft() && !b.mayBe(Waiting) && slices.Contains(b.status.Dangers, EpochAbove):
-		return Verdict{Reason: "you are back, but the controller's epoch is too low: run kstate migrate back"}
-	case !b.byKRaft() && !b.mayBe(Waiting) && len(b.brokers(HybridMode)) > 0:
-		return Verdict{Reason: "you are back, but the migration flag is still on " + nameBrokers(b.brokers(HybridMode))}
-	case !b.byKRaft() && !b.mayBe(Waiting):
-		return Verdict{Reason: "there is nothing to go back from"}
-	case b.status.stall == otherCluster:
+	}
+	if !b.byKRaft() && !b.mayBe(Waiting) {
+		return Verdict{Reason: b.whyNothingToRollBack()}
+	}
+
+	// These obstacles remain even if the KRaft controllers are stopped.
+	if b.status.stall == otherCluster {
 		return unsafeVerdict("stop no controller before you know which cluster it serves: its cluster id is not that of ZooKeeper")
-	case b.deniedPath != "":
+	}
+	if b.deniedPath != "" {
 		return unsafeVerdict("permission denied on %s, which the rollback needs", b.deniedPath)
 	}
 	if why := b.rollbackObstacle(); why != "" {
 		return unsafeVerdict("%s", why)
 	}
-	if lost := b.topicsWithLostID(); len(lost) > 0 {
+	if len(b.topicsWithLostID()) > 0 {
 		return unsafeVerdict("the next controller would empty topics that have lost their id. kstate migrate back says what to do")
 	}
-	switch kraft := b.brokers(KRaftMode); {
-	case b.copySkipped():
+
+	if b.copySkipped() {
 		return safeVerdict("stop the KRaft controllers at once, before they delete the topics from ZooKeeper. Then run kstate migrate back")
-	case b.mayBe(Finalized):
+	}
+	if b.mayBe(Finalized) {
 		return b.unknownRollbackVerdict()
-	case len(kraft) > 0 && b.Quorum.runs() && b.Quorum.Leader == nil && !b.dualWriting:
-		return unsafeVerdict("not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
-	case len(kraft) > 0 && (b.Quorum.runs() && !b.dualWriting || len(b.status.NotTold) > 0):
-		return unsafeVerdict("not while brokers in ZooKeeper mode get nothing from the KRaft controller: a broker that you restart in that mode would know no partition")
+	}
+
+	// Brokers in KRaft mode must be restarted in ZooKeeper mode, where they depend on the KRaft
+	// controller for their metadata.
+	if len(b.brokers(KRaftMode)) > 0 {
+		runsWithoutWriting := b.Quorum.runs() && !b.dualWriting
+		if runsWithoutWriting && b.Quorum.Leader == nil {
+			return unsafeVerdict("not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
+		}
+		if runsWithoutWriting || len(b.status.NotTold) > 0 {
+			return unsafeVerdict("not while brokers in ZooKeeper mode get nothing from the KRaft controller: a broker that you restart in that mode would know no partition")
+		}
+	}
+	return b.safeRollbackVerdict()
+}
+
+// whyNothingToRollBack describes a cluster in which no migration is under way, including what is
+// left to do after a rollback.
+func (b *statusBuilder) whyNothingToRollBack() string {
+	if slices.Contains(b.status.Dangers, EpochAbove) {
+		return "you are back, but the controller's epoch is too low: run kstate migrate back"
+	}
+	if flagged := b.brokers(HybridMode); len(flagged) > 0 {
+		return "you are back, but the migration flag is still on " + nameBrokers(flagged)
+	}
+	return "there is nothing to go back from"
+}
+
+// safeRollbackVerdict returns the verdict for a rollback that is possible, with its first step.
+func (b *statusBuilder) safeRollbackVerdict() Verdict {
+	inKRaftMode := b.brokers(KRaftMode)
+	down := b.brokers(Down)
+
+	switch {
 	case b.byKRaft() && b.status.Controllers.has(Controller.lacksFlag):
 		return safeVerdict("but first %s: the next failover may finalize the migration", b.status.restoreFlagsStep())
-	case len(kraft) > 0:
-		return safeVerdict("%s%s", b.hiddenFlags(), b.restartInZooKeeperMode(kraft))
+	case len(inKRaftMode) > 0:
+		return safeVerdict("%s%s", b.hiddenFlags(), b.restartInZooKeeperMode(inKRaftMode))
 	case slices.Equal(b.status.Dangers, []Danger{LeftBehind}):
 		return safeVerdict("stop all KRaft controllers, then run kstate migrate back --clean")
-	}
-	if down := b.brokers(Down); b.byKRaft() && b.dualWriting && len(down) > 0 {
+	case b.dualWriting && len(down) > 0:
 		return safeVerdict("but first start %s in ZooKeeper mode, with the migration flag", nameBrokers(down))
-	}
-	if b.LacksLogin {
+	case b.LacksLogin:
 		return safeVerdict("but only with the brokers' ZooKeeper login, which kstate lacks: pass --jaas or their certificate, and ask again")
 	}
 	return safeVerdict("stop the KRaft controllers, then run kstate migrate back")
 }
 
-// hiddenFlags is the first step back for controllers that do not even tell their flag, as with a certificate that they
-// refuse; or empty.
+// hiddenFlags returns the advice to check the migration flag of controllers that don't reveal it,
+// as happens if they reject kstate's certificate. It returns "" if there are none.
 func (b *statusBuilder) hiddenFlags() string {
 	hiding := b.status.Controllers.where(func(c Controller) bool { return c.refuses() && c.Flag == nil && !c.Active })
 	if len(hiding) == 0 {
@@ -123,7 +161,7 @@ func (b *statusBuilder) hiddenFlags() string {
 	return "but first make sure that " + hiding.String() + hiding.inflect(" has", " have") + " the migration flag, which kstate cannot see. Then "
 }
 
-// restartInZooKeeperMode is the first step back for brokers in KRaft mode.
+// restartInZooKeeperMode returns the first step of a rollback for brokers in KRaft mode.
 func (b *statusBuilder) restartInZooKeeperMode(brokers []string) string {
 	text := "restart " + nameBrokers(brokers) + " in ZooKeeper mode first, with the migration flag"
 	if len(brokers) > 1 {
@@ -135,11 +173,12 @@ func (b *statusBuilder) restartInZooKeeperMode(brokers []string) string {
 	return text
 }
 
-// unknownRollbackVerdict is the verdict while nothing proves that the migration is not finalized.
+// unknownRollbackVerdict returns the verdict for a migration that may be finalized already, with
+// advice on how to find out.
 func (b *statusBuilder) unknownRollbackVerdict() Verdict {
 	var advice string
 	switch {
-	case b.Nodes == nil:
+	case !b.status.brokersQueried:
 		advice = "Pass --bootstrap-server to find out"
 	case b.status.leaderless:
 		advice = "That shows once a controller is active again"
@@ -152,6 +191,7 @@ func (b *statusBuilder) unknownRollbackVerdict() Verdict {
 	default:
 		advice = "If you have stopped the KRaft controllers, and none ever ran without the migration flag, run kstate migrate back"
 	}
+
 	v := unsafeVerdict("the migration may be finalized already. %s", advice)
 	v.Unknown = true
 	return v
