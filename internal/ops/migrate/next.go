@@ -1,7 +1,6 @@
 package migrate
 
 import (
-	"cmp"
 	"slices"
 )
 
@@ -16,9 +15,11 @@ func (st *Status) Problems() []Danger {
 	return slices.DeleteFunc(slices.Clone(st.Dangers), st.isInformational)
 }
 
-// isInformational tells that a danger is none while the KRaft controllers run: the epoch matters only on the way back.
+// isInformational reports whether d needs no action at present. That applies to EpochAbove while the
+// KRaft controllers run, because the epoch matters only after a rollback.
 func (st *Status) isInformational(d Danger) bool {
-	return d == EpochAbove && (st.Is(DualWrite) || st.byKRaft && st.Controllers.has(Controller.runs))
+	kraftIsInCharge := st.Is(DualWrite) || (st.byKRaft && st.Controllers.has(Controller.runs))
+	return d == EpochAbove && kraftIsInCharge
 }
 
 // Known reports whether the migration's phase is unambiguous and no information is missing.
@@ -26,6 +27,7 @@ func (st *Status) Known() bool { return len(st.phaseTexts()) == 1 && len(st.NotK
 
 // Next returns the operator's next step, or "" if it is unclear.
 func (st *Status) Next() string {
+	// Dangers come first, and then failures that aren't dangers yet.
 	problems := st.Problems()
 	switch {
 	case slices.Contains(problems, CopySkipped), slices.Contains(problems, LeftBehind): // more controllers would do harm
@@ -43,14 +45,21 @@ func (st *Status) Next() string {
 		return "kstate migrate back, if you have stopped the controllers to roll back. Otherwise see that they run"
 	case len(st.NotTold) > 0:
 		return "wait, and stop no broker: the controller may need a minute to reach " + nameBrokers(st.NotTold)
-	case len(problems) == 0 && len(st.Controllers.misconfigured()) > 0:
+	case len(problems) > 0: // the text of the danger says what to do
+		return ""
+	case len(st.Controllers.misconfigured()) > 0:
 		return st.repairLoginsStep()
-	case len(problems) == 0 && !st.Known() && st.mayLackQuorum():
+	case !st.Known() && st.mayLackQuorum():
 		silent := st.Controllers.where(Controller.silent)
 		return "see that " + silent.String() + silent.inflect(" runs", " run") + ". If not, the quorum is lost: stop no broker until it is back"
-	case len(problems) > 0, !st.Known():
+	case !st.Known():
 		return ""
 	}
+	return st.nextInPhase()
+}
+
+// nextInPhase returns the next step of a healthy migration whose phase is known.
+func (st *Status) nextInPhase() string {
 	switch st.Phases[0] {
 	case NotBegun:
 		return st.nextWithoutMigration()
@@ -61,20 +70,21 @@ func (st *Status) Next() string {
 	case DualWrite:
 		return st.nextInDualWrite()
 	case Finalized:
-		if flagged := st.Controllers.where(Controller.hasFlag); len(flagged) > 0 {
-			return cmp.Or(st.completeQuorumStep(), "restart "+flagged.String()+" without the migration flag and zookeeper.connect, one at a time. Then switch ZooKeeper off")
-		}
-		return "switch ZooKeeper off"
+		return st.nextAfterFinalizing()
 	}
 	return ""
 }
 
-// nextWithoutMigration has the last steps of a rollback, after which ZooKeeper has no trace of it.
+// nextWithoutMigration returns the next step if ZooKeeper shows no migration. That includes the last
+// steps of a rollback, of which ZooKeeper has no trace.
 func (st *Status) nextWithoutMigration() string {
 	const check = "see whether a migration would go through: kstate migrate check"
 	const oldFile = " without the migration flag, " + votersSetting + " and " + controllerListenersSetting
 	deleteLogs := "delete the log directories of " + st.ownControllers()
-	switch flagged, down := st.Brokers(HybridMode), st.Brokers(Down); {
+	flagged := st.Brokers(HybridMode)
+	down := st.Brokers(Down)
+
+	switch {
 	case len(flagged) > 0 && len(down) > 0:
 		return "start " + nameBrokers(down) + oldFile + ", before you restart another"
 	case len(flagged) > 0:
@@ -101,37 +111,55 @@ func (st *Status) nextWhileWaiting() string {
 }
 
 func (st *Status) nextInDualWrite() string {
-	old := st.zooKeeperBrokers()
-	flagless := st.Controllers.where(Controller.lacksFlag)
-	switch {
-	case st.completeQuorumStep() != "":
-		return st.completeQuorumStep()
-	case len(st.Brokers(Down)) > 0:
-		return "start " + nameBrokers(st.Brokers(Down))
-	case len(old) > 0 && len(without(st.Unproven, old[:1])) > 0:
-		return "before you restart a broker, " + st.howToProve(st.Unproven)
-	case len(old) > 0:
-		return "restart " + nameBrokers(old[:1]) + " in KRaft mode, once kstate check --if-down " + old[0] + " allows it. Check its new file first, with kstate migrate check"
-	case !*st.Finalize.Safe:
+	if step := st.completeQuorumStep(); step != "" {
+		return step
+	}
+	if down := st.Brokers(Down); len(down) > 0 {
+		return "start " + nameBrokers(down)
+	}
+
+	// The brokers are restarted one by one. While one is down, the others must learn of the new leaders.
+	if remaining := st.zooKeeperBrokers(); len(remaining) > 0 {
+		next := remaining[:1]
+		if len(without(st.Unproven, next)) > 0 {
+			return "before you restart a broker, " + st.howToProve(st.Unproven)
+		}
+		return "restart " + nameBrokers(next) + " in KRaft mode, once kstate check --if-down " + next[0] + " allows it. Check its new file first, with kstate migrate check"
+	}
+
+	if !*st.Finalize.Safe {
 		return ""
-	case len(flagless) > 0:
+	}
+	if flagless := st.Controllers.where(Controller.lacksFlag); len(flagless) > 0 {
 		return "restart the other controllers without the migration flag, one at a time. The way back ends as soon as one without it is active, as " +
 			flagless.String() + " may be after the next failover"
 	}
 	return "finalize it: restart the KRaft controllers without the migration flag, one at a time. The way back can end with the first restart"
 }
 
-// completeQuorumStep is what to do before any restart while a controller seems to be down, or empty.
+func (st *Status) nextAfterFinalizing() string {
+	flagged := st.Controllers.where(Controller.hasFlag)
+	if len(flagged) == 0 {
+		return "switch ZooKeeper off"
+	}
+	if step := st.completeQuorumStep(); step != "" {
+		return step
+	}
+	return "restart " + flagged.String() + " without the migration flag and zookeeper.connect, one at a time. Then switch ZooKeeper off"
+}
+
+// completeQuorumStep returns the step that must precede any restart while a controller seems to be
+// down, or "" if none does. If no controller responds at all, this host may just have no route to them.
 func (st *Status) completeQuorumStep() string {
 	silent := st.Controllers.where(Controller.silent)
-	reachesSome := st.Controllers.has(func(c Controller) bool { return c.Contact != NoAnswer }) // else this host has no route to them
+	reachesSome := st.Controllers.has(func(c Controller) bool { return c.Contact != NoAnswer })
 	if len(silent) == 0 || !reachesSome {
 		return ""
 	}
 	return "see that " + silent.String() + silent.inflect(" runs", " run") + " before you restart anything else: the quorum needs a majority"
 }
 
-// repairLoginsStep is what to do about controllers that reject a login which others accept.
+// repairLoginsStep returns the step for controllers that reject a login which others accept.
 func (st *Status) repairLoginsStep() string {
 	repair := "check the keytab, JAAS file and certificates of " + st.Controllers.misconfigured().String()
 	if rest := st.completeQuorumStep(); rest != "" {
@@ -140,13 +168,13 @@ func (st *Status) repairLoginsStep() string {
 	return repair + " before you restart anything else: the quorum needs a majority"
 }
 
-// mayLackQuorum tells that no majority of the controllers answers, although this host reaches some of them.
+// mayLackQuorum reports whether this host reaches some of the controllers, but not a majority.
 func (st *Status) mayLackQuorum() bool {
 	running := len(st.Controllers.where(Controller.runs))
 	return running > 0 && 2*running <= len(st.Controllers)
 }
 
-// restoreQuorumStep is what to do if no controller is active.
+// restoreQuorumStep returns the step for a quorum without an active controller.
 func (st *Status) restoreQuorumStep() string {
 	if silent := st.Controllers.where(Controller.silent); len(silent) > 0 {
 		return "start " + silent.String() + ", which " + silent.inflect("does", "do") + " not answer. Stop no broker until a controller is active"
@@ -154,7 +182,7 @@ func (st *Status) restoreQuorumStep() string {
 	return "read the logs of the controllers: they run, but elect no leader. Check the network between them, their login, ssl.client.auth, and that super.users has their own users"
 }
 
-// restoreFlagsStep is what keeps a failover from finalizing the migration.
+// restoreFlagsStep returns the step that keeps a failover from finalizing the migration.
 func (st *Status) restoreFlagsStep() string {
 	return "restart " + st.Controllers.where(Controller.lacksFlag).String() + " with the migration flag"
 }

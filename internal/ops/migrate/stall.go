@@ -9,14 +9,15 @@ import (
 	"kstate/model"
 )
 
-// How long the controllers may take, without a trace in ZooKeeper.
+// These limits say how long the controllers may work without leaving a trace in ZooKeeper. Beyond
+// them, the migration counts as stalled.
 const (
-	// beginTime is from the last broker's start. Until then they look at least once a minute. Kafka:
-	// KRaftMigrationDriver.PollTimeSupplier.
+	// beginTime is the limit from the last broker's start to the beginning of the migration. The
+	// waiting controllers poll at least once a minute. Kafka: KRaftMigrationDriver.PollTimeSupplier.
 	beginTime = 80 * time.Second
-	// copyTime is what a partition adds to that while the metadata is copied.
+	// copyTime is added to beginTime for each partition while the metadata is copied.
 	copyTime = 3 * time.Millisecond
-	// claimTime is for a new active controller in dual-write.
+	// claimTime is the limit for a newly elected controller to claim /controller.
 	claimTime = 20 * time.Second
 )
 
@@ -29,16 +30,17 @@ var confirmTime = 10 * time.Second
 type stall int
 
 const (
-	noStall stall = iota
-	otherCluster
-	oldLogs
-	noZnode
-	neverBegins
-	notWriting
-	notCopying
+	noStall      stall = iota
+	otherCluster       // the controllers have another cluster ID than ZooKeeper
+	oldLogs            // the controllers have the metadata log of an earlier migration
+	noZnode            // the controllers haven't created /migration
+	neverBegins        // all brokers are ready, but no controller takes over
+	notWriting         // no controller keeps ZooKeeper up to date
+	notCopying         // the copy doesn't advance
 )
 
-// stallTexts have the possible causes, and stallSteps what tells them apart.
+// stallTexts lists the possible causes of each stall, and stallSteps says how to tell them apart.
+// The methods stallText and stallStep supply the texts that depend on the cluster.
 var (
 	stallTexts = map[stall]string{
 		oldLogs: "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
@@ -62,7 +64,7 @@ var (
 func (b *statusBuilder) suspect(d Danger) {
 	b.status.suspected = append(b.status.suspected, d)
 	if slices.Contains(b.Suspected, d) {
-		b.status.Dangers = append(b.status.Dangers, d)
+		b.addDanger(d)
 	}
 }
 
@@ -70,6 +72,7 @@ func (b *statusBuilder) suspect(d Danger) {
 // a check no longer detects the danger.
 type suspicions map[Danger]time.Time
 
+// update records the dangers that the latest check suspects, and forgets the others.
 func (s suspicions) update(suspected []Danger, now time.Time) {
 	maps.DeleteFunc(s, func(d Danger, _ time.Time) bool { return !slices.Contains(suspected, d) })
 	for _, d := range suspected {
@@ -79,7 +82,7 @@ func (s suspicions) update(suspected []Danger, now time.Time) {
 	}
 }
 
-// detectedBy lists those that have stood since some time.
+// detectedBy returns the dangers that have been suspected since at, or longer.
 func (s suspicions) detectedBy(at time.Time) (list []Danger) {
 	for d, first := range s {
 		if !first.After(at) {
@@ -89,61 +92,81 @@ func (s suspicions) detectedBy(at time.Time) (list []Danger) {
 	return list
 }
 
+// modifiedAt returns a znode's mtime, or 0 if it doesn't exist.
 func (b *statusBuilder) modifiedAt(path string) int64 {
 	z, _ := b.Cluster.Znode(path)
 	return z.Stat.Mtime
 }
 
-// hasLasted tells that the last of some times of znodes is known to be this long ago.
+// hasLasted reports whether the latest of the given znode timestamps is known to be at least d ago.
 func (b *statusBuilder) hasLasted(d time.Duration, times ...int64) bool {
 	age, known := b.Cluster.Age(slices.Max(times))
 	return known && age >= d
 }
 
-// findStall needs the brokers' answers. It leaves out what another danger explains.
+// findStall classifies why the migration isn't making progress. It returns noStall if the brokers
+// weren't queried, or if another danger explains it.
 func (b *statusBuilder) findStall() stall {
+	hasOtherExplanation := b.status.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind)
 	switch {
 	case !b.byKRaft() && b.Quorum.Controllers.has(Controller.isForeign):
 		return otherCluster
-	case b.Nodes == nil || b.unclear || b.status.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind):
+	case !b.status.brokersQueried || b.unclear || hasOtherExplanation:
 		return noStall
 	case b.is(Waiting):
-		return b.stallBeforeTheCopy()
-	case !b.byKRaft() || b.dualWriting || b.is(Finalized) || !b.Quorum.runs():
-		return noStall
-	}
-	last := max(b.modifiedAt(model.ControllerPath), b.modifiedAt(model.MigrationPath))
-	leader := b.Quorum.Leader
-	switch {
-	case b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0: // then nobody needs ZooKeeper
-	case leader != nil && leader.Epoch > b.kraftOwner.KRaftEpoch && b.hasLasted(claimTime, last):
-		return notWriting
-	case !b.hasLasted(beginTime+copyTime*time.Duration(b.Cluster.View().PartitionCount()), last):
-	case b.mayBe(DualWrite):
-		return notWriting
-	default:
-		return notCopying
+		return b.stallWhileWaiting()
+	case b.byKRaft():
+		return b.stallAfterTakeover()
 	}
 	return noStall
 }
 
-func (b *statusBuilder) stallBeforeTheCopy() stall {
-	times := []int64{b.modifiedAt(model.MigrationPath)}
-	for _, id := range b.Cluster.View().Live() {
-		times = append(times, b.Cluster.RegisteredAt(id))
+func (b *statusBuilder) stallAfterTakeover() stall {
+	if b.dualWriting || b.is(Finalized) || !b.Quorum.runs() {
+		return noStall
 	}
-	switch leader := b.Quorum.Leader; {
-	case leader != nil && leader.Copied != nil && *leader.Copied:
+	if b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0 {
+		return noStall // nobody needs ZooKeeper
+	}
+
+	lastWrite := max(b.modifiedAt(model.ControllerPath), b.modifiedAt(model.MigrationPath))
+	leader := b.Quorum.Leader
+	hasNewLeader := leader != nil && leader.Epoch > b.kraftOwner.KRaftEpoch
+	if hasNewLeader && b.hasLasted(claimTime, lastWrite) {
+		return notWriting
+	}
+
+	copyLimit := beginTime + copyTime*time.Duration(b.Cluster.View().PartitionCount())
+	switch {
+	case !b.hasLasted(copyLimit, lastWrite):
+		return noStall
+	case b.mayBe(DualWrite):
+		return notWriting
+	}
+	return notCopying
+}
+
+func (b *statusBuilder) stallWhileWaiting() stall {
+	if leader := b.Quorum.Leader; leader != nil && isTrue(leader.Copied) {
 		return oldLogs
-	case b.migration == nil:
+	}
+	if b.migration == nil {
 		return noZnode
-	case len(b.status.WaitsFor) == 0 && b.hasLasted(beginTime, times...):
+	}
+
+	// The controllers can't begin before they have written /migration and every broker has started.
+	readyTimes := []int64{b.modifiedAt(model.MigrationPath)}
+	for _, id := range b.Cluster.View().Live() {
+		readyTimes = append(readyTimes, b.Cluster.RegisteredAt(id))
+	}
+	if len(b.status.WaitsFor) == 0 && b.hasLasted(beginTime, readyTimes...) {
 		return neverBegins
 	}
 	return noStall
 }
 
-// stallText adds the causes that remain while no controller has told who is active.
+// stallText describes the stall and its possible causes. There are more of those as long as no
+// controller has said which one is active.
 func (st *Status) stallText() string {
 	if st.stall == otherCluster {
 		return st.Controllers.mismatch(st.clusterID) + ". Either a flag or a copied file points to another cluster, " +
@@ -155,7 +178,8 @@ func (st *Status) stallText() string {
 	return stallTexts[st.stall]
 }
 
-// stallStep puts a check before each step that destroys a metadata log: the addresses may be those of a working cluster.
+// stallStep returns the operator's next step for the stall. It puts a check before each step that
+// destroys a metadata log, because the addresses may be those of a working cluster.
 func (st *Status) stallStep() string {
 	switch st.stall {
 	case otherCluster:
@@ -173,7 +197,8 @@ func (st *Status) stallStep() string {
 	return stallSteps[st.stall]
 }
 
-// ownControllers names the controllers by what is on their disks, which no wrong flag changes.
+// ownControllers returns a phrase that identifies this cluster's controllers by what is on their
+// disks, which stays true even if kstate was given a wrong address.
 func (st *Status) ownControllers() string {
 	return "the KRaft controllers whose meta.properties has the cluster.id " + cmp.Or(st.clusterID, "of these brokers")
 }
