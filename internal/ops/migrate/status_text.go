@@ -10,7 +10,8 @@ import (
 	"kstate/internal/util/term"
 )
 
-// dangerTexts say what each danger does, and what to do.
+// dangerTexts says what harm each danger does, and what to do about it. The method dangerText
+// supplies the texts that depend on the cluster.
 var dangerTexts = map[Danger]string{
 	LeftBehind:  "/migration was left behind by an earlier migration. The next one would copy nothing, and delete all topics. Run kstate migrate back --clean before you start it",
 	CopySkipped: "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. Stop the KRaft controllers now, then run kstate migrate back",
@@ -19,7 +20,7 @@ var dangerTexts = map[Danger]string{
 	CutOff:      "The migration is finalized, but some brokers still run in ZooKeeper mode. They will get leaderships that they never hear of, and those partitions can't be written. Restart these brokers in KRaft mode now",
 }
 
-// epochAboveNow is for EpochAbove once a broker is the controller again.
+// epochAboveNow replaces the text for EpochAbove once a broker is the controller again.
 const epochAboveNow = "The controller can't change some partitions now: they refuse producers with acks=all after the next failure (KAFKA-20488). Run kstate migrate back"
 
 // WriteJSON writes the status as JSON, for `kstate migrate status --json`.
@@ -31,21 +32,8 @@ func (st *Status) WriteJSON(w io.Writer) error {
 // phase has lasted.
 func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	p := term.NewPrinter(w)
-	text, style := st.PhaseText(), term.Strong
-	if len(st.Problems()) > 0 {
-		style = term.Bad
-	} else if !st.Known() {
-		style = term.Warn
-	}
-	phase := []term.Span{style.Of(strings.ToUpper(text[:1]) + text[1:])}
-	if since := now.Sub(time.UnixMilli(st.Since)).Round(time.Second); st.Since > 0 && since > 0 && !slices.Contains(st.Phases, Finalized) {
-		atLeast := ""
-		if st.byKRaft { // ZooKeeper shows only the last failover
-			atLeast = "at least "
-		}
-		phase = append(phase, term.Faint.Sprintf(" (for %s%v)", atLeast, since))
-	}
-	p.Verdict(style, phase...)
+	st.printPhase(p, now)
+
 	for _, d := range st.Problems() {
 		p.Line()
 		p.Item(term.Bad.Of("Danger: "), term.Plain.Of(st.dangerText(d)))
@@ -57,25 +45,13 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 		p.Line()
 		p.Item(term.Warn.Of("Not known: "), term.Plain.Of(what))
 	}
-	if len(st.Modes) > 0 {
-		p.Line()
-	}
-	for _, m := range []struct {
-		mode Mode
-		text string
-	}{{ZooKeeperMode, "In ZooKeeper mode"}, {HybridMode, "In ZooKeeper mode, with the migration flag"}, {KRaftMode, "In KRaft mode"}, {Down, "Down"}, {unknownMode, "Mode not known (pass --bootstrap-server)"}} {
-		if ids := st.Brokers(m.mode); len(ids) > 0 {
-			style := term.Plain
-			if m.mode == Down {
-				style = term.Removed
-			}
-			p.Line(style.Of(m.text + ": " + nameBrokers(ids)))
-		}
-	}
+
+	st.printBrokers(p)
 	st.printControllers(p)
 	for _, what := range st.WaitsFor {
 		p.Item(term.Warn.Of("Waits for "), term.Plain.Of(what))
 	}
+
 	p.Line()
 	p.Item(term.Heading.Of("Finalize: "), st.Finalize.spans()...)
 	p.Item(term.Heading.Of("Go back:  "), st.Back.spans()...)
@@ -87,6 +63,58 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 		p.Item(term.Good.Of("Next: "), term.Plain.Of(next))
 	}
 	return p.Flush()
+}
+
+// printPhase prints the phase and, if that is known, how long it has lasted.
+func (st *Status) printPhase(p *term.Printer, now time.Time) {
+	style := term.Strong
+	if len(st.Problems()) > 0 {
+		style = term.Bad
+	} else if !st.Known() {
+		style = term.Warn
+	}
+	text := st.PhaseText()
+	spans := []term.Span{style.Of(strings.ToUpper(text[:1]) + text[1:])}
+
+	elapsed := now.Sub(time.UnixMilli(st.Since)).Round(time.Second)
+	if st.Since > 0 && elapsed > 0 && !slices.Contains(st.Phases, Finalized) {
+		atLeast := ""
+		if st.byKRaft { // ZooKeeper shows only the last failover
+			atLeast = "at least "
+		}
+		spans = append(spans, term.Faint.Sprintf(" (for %s%v)", atLeast, elapsed))
+	}
+	p.Verdict(style, spans...)
+}
+
+// modeLabels lists the modes in the order in which they are printed.
+var modeLabels = []struct {
+	mode  Mode
+	label string
+}{
+	{ZooKeeperMode, "In ZooKeeper mode"},
+	{HybridMode, "In ZooKeeper mode, with the migration flag"},
+	{KRaftMode, "In KRaft mode"},
+	{Down, "Down"},
+	{unknownMode, "Mode not known (pass --bootstrap-server)"},
+}
+
+// printBrokers prints a line for each mode that any broker is in.
+func (st *Status) printBrokers(p *term.Printer) {
+	if len(st.Modes) == 0 {
+		return
+	}
+
+	p.Line()
+	for _, m := range modeLabels {
+		style := term.Plain
+		if m.mode == Down {
+			style = term.Removed
+		}
+		if ids := st.Brokers(m.mode); len(ids) > 0 {
+			p.Line(style.Of(m.label + ": " + nameBrokers(ids)))
+		}
+	}
 }
 
 // printControllers gives each controller a line, and says once why they refuse the login.
@@ -107,6 +135,7 @@ func (st *Status) printControllers(p *term.Printer) {
 	}
 }
 
+// describe returns c's state in a phrase such as "active, with the migration flag".
 func (c Controller) describe() string {
 	var parts []string
 	if c.Active {
@@ -130,6 +159,7 @@ func (c Controller) describe() string {
 	return strings.Join(parts, ", ")
 }
 
+// dangerText says what harm d does to this cluster, and what to do about it.
 func (st *Status) dangerText(d Danger) string {
 	switch {
 	case d == EpochAbove && !st.byKRaft:
@@ -149,6 +179,7 @@ func (st *Status) dangerText(d Danger) string {
 	return dangerTexts[d]
 }
 
+// spans formats the verdict as a short answer, followed by the reason.
 func (v *Verdict) spans() []term.Span {
 	switch {
 	case v.Safe == nil:

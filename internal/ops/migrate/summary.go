@@ -22,59 +22,79 @@ func Summary(seen Observation, unasked string) *model.Migration {
 	return StatusOf(seen).summary(unasked)
 }
 
+// summary condenses st for the dashboard. See Summary for unasked.
 func (st *Status) summary(unasked string) *model.Migration {
-	m := &model.Migration{Text: st.PhaseText(), Exists: !slices.Contains(st.Phases, RolledBack), Since: st.Since, Brokers: map[string][]int32{}, Dangers: []model.Finding{}}
+	m := &model.Migration{
+		Text:    st.PhaseText(),
+		Exists:  !slices.Contains(st.Phases, RolledBack),
+		Since:   st.Since,
+		Brokers: map[string][]int32{},
+		Dangers: []model.Finding{},
+		Next:    st.summaryOfNextStep(unasked),
+	}
 	for _, p := range st.Phases {
 		m.Phases = append(m.Phases, string(p))
 	}
 	for _, name := range st.Brokers(ZooKeeperMode, HybridMode, KRaftMode, Down, unknownMode) {
 		id, _ := model.ParseID(name)
-		m.Brokers[string(st.Modes[name])] = append(m.Brokers[string(st.Modes[name])], id)
+		mode := string(st.Modes[name])
+		m.Brokers[mode] = append(m.Brokers[mode], id)
 	}
 	for _, d := range st.Dangers {
 		m.Dangers = append(m.Dangers, st.finding(d))
 	}
-	switch {
-	case len(st.Problems()) > 0:
-		m.Next = cmp.Or(st.Next(), "resolve the danger first")
-	case len(st.WaitsFor) > 0:
-		m.Next = model.FirstOf(st.WaitsFor, 1, "")
-	case len(st.NotKnown) > 0:
-		m.Next = "not known: " + st.NotKnown[0]
-	case !st.brokersQueried:
-		m.Next = "not known: " + unasked
-	default:
-		m.Next = cmp.Or(st.Next(), "do not finalize: "+st.Finalize.Reason)
-	}
 	return m
 }
 
-// finding has the remedy as untried: a copy has no KRaft controllers.
+// summaryOfNextStep returns the next step, or else what stands in its way.
+func (st *Status) summaryOfNextStep(unasked string) string {
+	switch {
+	case len(st.Problems()) > 0:
+		return cmp.Or(st.Next(), "resolve the danger first")
+	case len(st.WaitsFor) > 0:
+		return model.FirstOf(st.WaitsFor, 1, "")
+	case len(st.NotKnown) > 0:
+		return "not known: " + st.NotKnown[0]
+	case !st.brokersQueried:
+		return "not known: " + unasked
+	}
+	return cmp.Or(st.Next(), "do not finalize: "+st.Finalize.Reason)
+}
+
+// finding converts a danger to a finding for the dashboard. Its remedy is left untried, because the
+// copy of the cluster on which kstate tries remedies has no KRaft controllers.
 func (st *Status) finding(d Danger) model.Finding {
 	f := model.Finding{Kind: string(d), Severity: model.SeverityError, Path: model.MigrationPath, Text: st.dangerText(d)}
-	switch {
-	case d == LeftBehind:
-		f.Try = []model.Remedy{{Do: "remove /migration while no KRaft controller runs", Command: "kstate migrate back --clean", Act: []model.Command{model.WriteZnode{Path: model.MigrationPath, Delete: true}}}}
-	case d == CopySkipped:
+	switch d {
+	case LeftBehind:
+		f.Try = []model.Remedy{{
+			Do:      "remove /migration while no KRaft controller runs",
+			Command: "kstate migrate back --clean",
+			Act:     []model.Command{model.WriteZnode{Path: model.MigrationPath, Delete: true}},
+		}}
+	case CopySkipped:
 		f.Try = []model.Remedy{{Do: "stop the KRaft controllers, then go back", Command: "kstate migrate back"}}
 		if st.Deletes != nil {
 			f.Text = fmt.Sprintf("At least %v are left. %s", time.Duration(*st.Deletes)*time.Second, f.Text)
 		}
-	case d == CutOff:
+	case CutOff:
 		f.Try = []model.Remedy{{Do: "restart " + nameBrokers(st.zooKeeperBrokers()) + " in KRaft mode"}}
-	case d == QuorumLost:
+	case QuorumLost:
 		f.Text = "The KRaft controllers have lost their quorum. " + f.Text
 		f.Try = []model.Remedy{{Do: st.restoreQuorumStep()}}
-	case d == Stalled, d == NotHeard:
+	case Stalled, NotHeard:
 		f.Try = []model.Remedy{{Do: st.Next()}}
-	case d == FlagMissing:
+	case FlagMissing:
 		f.Try = []model.Remedy{{Do: st.restoreFlagsStep()}}
-	case st.isInformational(d):
-		f.Severity = model.SeverityInfo
-	case st.byKRaft: // it matters only on the way back
-		f.Severity = model.SeverityWarning
-	default:
-		f.Try = []model.Remedy{{Do: "raise the controller's epoch", Command: "kstate migrate back"}}
+	case EpochAbove:
+		switch {
+		case st.isInformational(d):
+			f.Severity = model.SeverityInfo
+		case st.byKRaft: // it matters only after a rollback
+			f.Severity = model.SeverityWarning
+		default:
+			f.Try = []model.Remedy{{Do: "raise the controller's epoch", Command: "kstate migrate back"}}
+		}
 	}
 	return f
 }
