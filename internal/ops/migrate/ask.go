@@ -22,7 +22,7 @@ const (
 	ZooKeeperMode Mode = "zookeeper"
 	HybridMode    Mode = "hybrid" // ZooKeeper mode with the migration flag
 	KRaftMode     Mode = "kraft"
-	Down          Mode = "down" // it does not answer
+	Down          Mode = "down" // it doesn't respond
 )
 
 // A Node holds the information that a broker or KRaft controller reports about itself.
@@ -36,7 +36,7 @@ type Node struct {
 	MetadataSync MetadataSync      // queried only after a KRaft controller has taken over
 }
 
-// describeQuorum is a request that only nodes in KRaft mode know.
+// describeQuorum is the API key of a request that only nodes in KRaft mode support.
 var describeQuorum = kmsg.DescribeQuorum.Int16()
 
 // AskBrokers queries every broker that can be discovered from c's bootstrap addresses. Brokers that
@@ -46,6 +46,7 @@ func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) 
 	if len(found) == 0 {
 		return nil, err
 	}
+
 	nodes := map[int32]*Node{}
 	var all sync.WaitGroup
 	for id, address := range found {
@@ -57,32 +58,37 @@ func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) 
 	return nodes, nil
 }
 
-// modeOf is the mode of a broker that answers. ready is its migration flag.
-func modeOf(kraft, ready bool) Mode {
+// modeOf returns the mode of a broker that responds.
+func modeOf(isKRaft, hasMigrationFlag bool) Mode {
 	switch {
-	case kraft:
+	case isKRaft:
 		return KRaftMode
-	case ready:
+	case hasMigrationFlag:
 		return HybridMode
 	}
 	return ZooKeeperMode
 }
 
-// ask fills in the mode and, where it is allowed, the settings.
+// ask queries the broker and fills in its mode and, if kstate may read them, its settings.
 func (n *Node) ask(ctx context.Context, c *client.Client) {
-	a, err := c.APIVersions(ctx, n.Address)
-	if _, refused := errors.AsType[*security.LoginError](err); refused { // then it is not down
-		a, err = c.APIVersionsBeforeLogin(ctx, n.Address)
+	// A broker that rejects the login isn't down, and reveals its mode without a login.
+	versions, err := c.APIVersions(ctx, n.Address)
+	if _, refused := errors.AsType[*security.LoginError](err); refused {
+		versions, err = c.APIVersionsBeforeLogin(ctx, n.Address)
 	}
 	if err != nil {
 		n.Problem = err.Error()
 		return
 	}
-	kraft := slices.ContainsFunc(a.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == describeQuorum })
-	if n.Mode = modeOf(kraft, a.ZkMigrationReady); kraft {
-		n.Offset = a.FinalizedFeaturesEpoch
+
+	isKRaft := slices.ContainsFunc(versions.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == describeQuorum })
+	n.Mode = modeOf(isKRaft, versions.ZkMigrationReady)
+	if isKRaft {
+		n.Offset = versions.FinalizedFeaturesEpoch // in KRaft mode, this epoch is the offset in the metadata log
 	}
-	if n.Settings, err = c.BrokerSettings(ctx, n.Address, n.ID); err != nil {
+
+	n.Settings, err = c.BrokerSettings(ctx, n.Address, n.ID)
+	if err != nil {
 		n.Problem = err.Error()
 	}
 }
@@ -101,7 +107,7 @@ func AskTopicIDs(ctx context.Context, c *client.Client, nodes map[int32]*Node) m
 	return nil
 }
 
-// isOn tells whether a setting is true.
+// isOn reports whether a boolean setting is true.
 func isOn(settings map[string]string, name string) bool {
 	return strings.EqualFold(strings.TrimSpace(settings[name]), "true")
 }

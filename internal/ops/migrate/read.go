@@ -1,7 +1,6 @@
 package migrate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,53 +17,59 @@ import (
 	"kstate/model"
 )
 
+// This file has the entry points that read ZooKeeper and query the nodes. They pass what they find
+// to Check, StatusOf and Back, which evaluate it.
+
 // CheckCluster reads all of a cluster's znodes and predicts the outcome of a migration to KRaft.
 // The files argument holds broker and controller settings from config files. Settings in overrides
 // take precedence over those of each ZooKeeper-mode broker. If brokers isn't nil, CheckCluster also
 // queries the brokers for their settings.
 func CheckCluster(ctx context.Context, from source.Source, files []Process, overrides *config.Broker, brokers *client.Client) (*Report, error) {
-	f, err := from.Snapshot(ctx, source.KafkaZnodes)
+	snapshot, err := from.Snapshot(ctx, source.KafkaZnodes)
 	if err != nil {
 		return nil, err
 	}
-	if isFinalized(ctx, f, brokers, files) {
+	if isFinalized(ctx, snapshot, brokers, files) {
 		return &Report{Outcome: GoesThrough, Begun: true, Finalized: true, Controllers: []int32{}, NotChecked: []string{}}, nil
 	}
-	also := Inputs{Processes: slices.Clone(files), Overrides: overrides}
-	var not []string // checked
+
+	// Gather what isn't in the znodes, and list what isn't available.
+	inputs := Inputs{Processes: slices.Clone(files), Overrides: overrides}
+	var notChecked []string
 	if brokers == nil {
-		not = append(not, "the settings and topic ids that only the brokers know. Pass --bootstrap-server")
+		notChecked = append(notChecked, "the settings and topic ids that only the brokers know. Pass --bootstrap-server")
 	} else {
-		id, _ := model.DecodeClusterID(model.ClusterIDPath, f.Znodes.Znode(model.ClusterIDPath).Data) // Check reports the error
-		nodes, err := askOwnBrokers(ctx, brokers, id)
+		z := snapshot.Znodes.Znode(model.ClusterIDPath)
+		clusterID, _ := model.DecodeClusterID(model.ClusterIDPath, z.Data) // Check reports the error
+		nodes, err := askOwnBrokers(ctx, brokers, clusterID)
 		if err != nil {
 			return nil, err
 		}
-		also.TopicIDs = AskTopicIDs(ctx, brokers, nodes)
-		for _, id := range slices.Sorted(maps.Keys(nodes)) {
-			name := fmt.Sprintf("Broker %d", id)
-			if nodes[id].Settings == nil {
-				not = append(not, "the settings of "+strings.ToLower(name)+": "+nodes[id].Problem)
-				continue
-			}
-			also.Processes = append(also.Processes, Process{Name: name, Settings: nodes[id].Settings})
-		}
+		inputs.TopicIDs = AskTopicIDs(ctx, brokers, nodes)
+		running, missing := processesOfBrokers(nodes)
+		inputs.Processes = append(inputs.Processes, running...)
+		notChecked = append(notChecked, missing...)
 	}
 	if len(files) == 0 {
-		not = append(not, "secrets, and the settings of the KRaft controllers. Pass --properties for each server.properties")
+		notChecked = append(notChecked, "secrets, and the settings of the KRaft controllers. Pass --properties for each server.properties")
 	}
-	if live, ok := from.(source.Live); !ok {
-		not = append(not, "passwords, SCRAM credentials, delegation tokens and unrecognised user settings, if the file is from kstate "+
+	if live, ok := from.(source.Live); ok {
+		inputs.Identities, err = identities(ctx, live)
+		if err != nil {
+			return nil, err
+		}
+	} else {
+		notChecked = append(notChecked, "passwords, SCRAM credentials, delegation tokens and unrecognised user settings, if the file is from kstate "+
 			"export, which leaves them out")
-	} else if also.Identities, err = identities(ctx, live); err != nil {
-		return nil, err
 	}
-	r := Check(f, also)
-	not = append(not, r.NotChecked...)
-	r.NotChecked = not
-	if past, ok := from.(*source.DataDir); ok {
-		if why := past.Caveats(); len(why) > 0 {
-			r.NotChecked = append(why, not...)
+
+	r := Check(snapshot, inputs)
+	r.NotChecked = append(notChecked, r.NotChecked...)
+
+	// A data directory with caveats may not show everything, so it can't prove that all is well.
+	if dir, ok := from.(*source.DataDir); ok {
+		if caveats := dir.Caveats(); len(caveats) > 0 {
+			r.NotChecked = append(caveats, r.NotChecked...)
 			if r.Outcome == GoesThrough {
 				r.Outcome = Unknown
 			}
@@ -73,21 +78,46 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	return r, nil
 }
 
-// isFinalized asks only if a KRaft controller has taken over, and does not write to ZooKeeper.
-func isFinalized(ctx context.Context, f *state.Snapshot, brokers *client.Client, files []Process) bool {
-	if brokers == nil || f.Config.DualWrite {
-		return false
-	}
-	for _, p := range files {
-		if p.has(votersSetting) {
-			f = f.With(new(config.Broker).With(p.Name, votersSetting, p.Settings[votersSetting]))
+// processesOfBrokers returns a Process for each broker that has returned its settings, and an entry
+// for Report.NotChecked for each that hasn't.
+func processesOfBrokers(nodes map[int32]*Node) (processes []Process, notChecked []string) {
+	for _, id := range slices.Sorted(maps.Keys(nodes)) {
+		n := nodes[id]
+		name := fmt.Sprintf("Broker %d", id)
+		if n.Settings == nil {
+			notChecked = append(notChecked, "the settings of "+strings.ToLower(name)+": "+n.Problem)
+		} else {
+			processes = append(processes, Process{Name: name, Settings: n.Settings})
 		}
 	}
-	seen := Observation{Cluster: state.ClusterOf(f)}
-	return seen.Cluster.View().KRaft && askAll(ctx, brokers, &seen) == nil && StatusOf(seen).Is(Finalized)
+	return processes, notChecked
 }
 
-// identities are those that may change Kafka's znodes, if not everybody may.
+// isFinalized reports whether the nodes prove that the migration is finalized. It queries them only
+// if a KRaft controller has taken over but isn't writing to ZooKeeper.
+func isFinalized(ctx context.Context, snapshot *state.Snapshot, brokers *client.Client, files []Process) bool {
+	if brokers == nil || snapshot.Config.DualWrite {
+		return false
+	}
+
+	// The files give the controllers' addresses, in case the brokers don't.
+	for _, p := range files {
+		if p.has(votersSetting) {
+			snapshot = snapshot.With(new(config.Broker).With(p.Name, votersSetting, p.Settings[votersSetting]))
+		}
+	}
+
+	seen := Observation{Cluster: state.ClusterOf(snapshot)}
+	if !seen.Cluster.View().KRaft {
+		return false
+	}
+	if err := askAll(ctx, brokers, &seen); err != nil {
+		return false
+	}
+	return StatusOf(seen).Is(Finalized)
+}
+
+// identities returns the ZooKeeper identities that may change Kafka's znodes, unless everybody may.
 func identities(ctx context.Context, live source.Live) ([]string, error) {
 	conn, err := source.Dial(ctx, live.ZooKeeper)
 	if err != nil {
@@ -108,6 +138,8 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 	if err != nil || len(st.suspected) == 0 {
 		return st, err
 	}
+
+	// A suspected danger counts only if a second check finds it too.
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()
@@ -116,6 +148,7 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 	return readStatus(ctx, from, brokers, st.suspected)
 }
 
+// readStatus makes one check. The suspected dangers are those that the previous check found.
 func readStatus(ctx context.Context, from source.Source, brokers *client.Client, suspected []Danger) (*Status, error) {
 	seen := Observation{Suspected: suspected}
 	if live, ok := from.(source.Live); ok {
@@ -135,6 +168,7 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 		}
 		seen.Cluster = state.Decode(ctx, snap)
 	}
+
 	if err := source.Unreadable(from.String(), seen.Cluster); err != nil {
 		return nil, err
 	}
@@ -144,7 +178,8 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 	return StatusOf(seen), nil
 }
 
-// askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
+// askAll queries the brokers and the KRaft controllers, and adds their responses to seen. It does
+// nothing if brokers is nil.
 func askAll(ctx context.Context, brokers *client.Client, seen *Observation) error {
 	return ask(ctx, brokers, seen, queryInputsOf(seen.Cluster))
 }
@@ -161,62 +196,73 @@ type queryInputs struct {
 }
 
 func queryInputsOf(s *state.Cluster) queryInputs {
-	c := queryInputs{noTopics: s.View().TopicCount == 0, byKRaft: s.View().KRaft, given: s.Config().Settings.Texts()}
-	if s.View().KRaft && s.Config().DualWrite {
-		c.recentChanges = recentChangesOf(s)
+	inputs := queryInputs{
+		noTopics:  s.View().TopicCount == 0,
+		given:     s.Config().Settings.Texts(),
+		clusterID: clusterIDIn(s),
+		byKRaft:   s.View().KRaft,
 	}
-	c.clusterID = clusterIDIn(s)
+	if inputs.byKRaft && s.Config().DualWrite {
+		inputs.recentChanges = recentChangesOf(s)
+	}
 	if z, ok := s.Znode(model.MigrationPath); ok {
 		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
-			c.written = &m
+			inputs.written = &m
 		}
 	}
-	return c
+	return inputs
 }
 
-// clusterIDIn returns "" if /cluster/id is missing or malformed, which migrate check reports.
+// clusterIDIn returns the ID in /cluster/id, or "" if that is missing or malformed, which Check reports.
 func clusterIDIn(s *state.Cluster) string {
 	z, _ := s.Znode(model.ClusterIDPath)
 	id, _ := model.DecodeClusterID(z.Path, z.Data)
 	return id
 }
 
-// askOwnBrokers is AskBrokers, but refuses the brokers of another cluster: all advice would be about the wrong nodes.
+// askOwnBrokers is like AskBrokers, but fails if the brokers belong to another cluster, because all
+// advice would then be about the wrong nodes.
 func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string) (map[int32]*Node, error) {
 	nodes, err := AskBrokers(ctx, brokers)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
-	theirs, _ := brokers.ClusterID(ctx) // a broker that has not heard from a controller may not answer this
+	theirs, _ := brokers.ClusterID(ctx) // a broker that no controller has contacted may not respond
 	if theirs != "" && clusterID != "" && theirs != clusterID {
 		return nil, source.Unknown(fmt.Errorf("the brokers at %s have another cluster id (%s) than ZooKeeper (%s): check --bootstrap-server and --zookeeper", brokers.Via, theirs, clusterID))
 	}
 	return nodes, nil
 }
 
-func ask(ctx context.Context, brokers *client.Client, seen *Observation, from queryInputs) (err error) {
+// ask is like askAll, but uses inputs instead of seen.Cluster, so it may run in the background.
+func ask(ctx context.Context, brokers *client.Client, seen *Observation, inputs queryInputs) (err error) {
 	if brokers == nil {
 		return nil
 	}
-	seen.Nodes, err = askOwnBrokers(ctx, brokers, from.clusterID)
+	seen.Nodes, err = askOwnBrokers(ctx, brokers, inputs.clusterID)
 	if err != nil {
 		return err
 	}
-	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.given, from.written)
-	if from.clusterID != "" {
-		seen.Quorum.markForeignControllers(ctx, brokers, from.clusterID)
+
+	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, inputs.given, inputs.written)
+	if inputs.clusterID != "" {
+		seen.Quorum.markForeignControllers(ctx, brokers, inputs.clusterID)
 	}
+
 	// Another cluster's controllers would make this migration look finalized.
+	controllers := seen.Quorum.Controllers
 	isOurs := func(c Controller) bool { return c.Contact == Answered && !c.isForeign() }
-	if all := seen.Quorum.Controllers; from.byKRaft && all.has(Controller.isForeign) && !all.has(isOurs) {
-		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", all.mismatch(from.clusterID), votersSetting))
+	if inputs.byKRaft && controllers.has(Controller.isForeign) && !controllers.has(isOurs) {
+		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", controllers.mismatch(inputs.clusterID), votersSetting))
 	}
-	if from.recentChanges != nil {
-		queryMetadataSync(ctx, brokers, seen.Nodes, from.recentChanges)
+
+	if inputs.recentChanges != nil {
+		queryMetadataSync(ctx, brokers, seen.Nodes, inputs.recentChanges)
 	}
-	if from.noTopics {
+	if inputs.noTopics {
 		seen.LostTopics = len(AskTopicIDs(ctx, brokers, seen.Nodes))
 	}
 	return nil
@@ -235,6 +281,7 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 		delete(nodes, id)
 	}
 	queryMetadataSync(ctx, brokers, nodes, recentChangesOf(s))
+
 	st := StatusOf(Observation{Cluster: s, Nodes: nodes})
 	if len(st.NotTold) > 0 {
 		return st.notToldText() + ", so no new leader would take over. See: kstate migrate status", nil
@@ -242,9 +289,14 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	if len(st.Unproven) > 0 {
 		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.howToProve(st.Unproven)))
 	}
+
+	// The status doesn't cover registered brokers that didn't respond.
 	for _, b := range s.View().Brokers() {
 		inZooKeeperMode := len(b.Endpoints) > 0
-		if n := nodes[b.ID]; inZooKeeperMode && !slices.Contains(stopping, b.ID) && (n == nil || n.MetadataSync != SyncConfirmed) {
+		if !inZooKeeperMode || slices.Contains(stopping, b.ID) {
+			continue
+		}
+		if n := nodes[b.ID]; n == nil || n.MetadataSync != SyncConfirmed {
 			return "", source.Unknown(fmt.Errorf("cannot tell whether broker %d hears from the KRaft controller: it is registered, and does not answer", b.ID))
 		}
 	}
@@ -259,12 +311,16 @@ func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
 
 func planBack(a *admin.Administrator, clean bool) (*admin.Plan, error) {
 	var seen Observation
-	var err error
 	if a.Conn == nil {
 		seen.Cluster = state.ClusterOf(a.Saved)
-	} else if seen.Cluster, err = source.ReadCluster(a.Ctx, a.Conn, a.Planner.Settings.Broker); err != nil {
-		return nil, err
+	} else {
+		cluster, err := source.ReadCluster(a.Ctx, a.Conn, a.Planner.Settings.Broker)
+		if err != nil {
+			return nil, err
+		}
+		seen.Cluster = cluster
 	}
+
 	if err := source.Unreadable(a.Planner.Name, seen.Cluster); err != nil {
 		return nil, err
 	}
@@ -277,54 +333,4 @@ func planBack(a *admin.Administrator, clean bool) (*admin.Plan, error) {
 // SummaryByZnodes returns the migration status for the dashboard, based only on the znodes.
 func SummaryByZnodes(s *state.Cluster) *model.Migration {
 	return Summary(Observation{Cluster: s}, "only real brokers can say in which mode they run")
-}
-
-// askTimeout is how long the brokers may take for one round of questions.
-const askTimeout = time.Minute
-
-// Follow returns a function that reports the current migration status, for use as
-// observe.Options.Migration. The function queries the brokers in the background, but only if the
-// znodes show a migration or the cluster's settings name KRaft controllers. If brokers is nil, it
-// relies on the znodes alone.
-func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *model.Migration {
-	type answer struct {
-		seen Observation
-		why  string // there is none
-	}
-	none := answer{why: "kstate is asking the brokers"}
-	if brokers == nil {
-		none.why = "pass --bootstrap-server, so that kstate can ask the brokers"
-	}
-	last := none
-	var asking chan answer
-	suspicions := suspicions{}
-	return func(s *state.Cluster) *model.Migration {
-		select {
-		case last = <-asking:
-			asking = nil
-		default:
-		}
-		if voters, _ := s.Config().Settings.Lookup(votersSetting); !Traces(s) && voters.Text == "" {
-			last, asking = none, nil
-		} else if asking == nil && brokers != nil {
-			asking = make(chan answer, 1)
-			go func(done chan<- answer, from queryInputs) {
-				ctx, cancel := context.WithTimeout(ctx, askTimeout)
-				defer cancel()
-				var a answer
-				if err := cmp.Or(ask(ctx, brokers, &a.seen, from), ctx.Err()); err != nil {
-					a = answer{why: err.Error()}
-				}
-				done <- a
-			}(asking, queryInputsOf(s))
-		}
-		last.seen.Cluster = s
-		if !Traces(s) && !last.seen.Quorum.runs() {
-			return nil
-		}
-		last.seen.Suspected = suspicions.detectedBy(time.Now().Add(-confirmTime))
-		st := StatusOf(last.seen)
-		suspicions.update(st.suspected, time.Now())
-		return st.summary(last.why)
-	}
 }
