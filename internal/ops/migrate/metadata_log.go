@@ -11,18 +11,23 @@ import (
 	"kstate/internal/kafka/client"
 )
 
-// metadataTopicID is the id of the topic that holds the metadata log. Kafka:
-// Uuid.METADATA_TOPIC_ID.
+// The KRaft controllers record each change of a migration's state in their metadata log. This file
+// fetches that log from the active controller, as a broker would, and searches it for those records.
+
+// metadataTopicID identifies the topic that holds the metadata log. Kafka: Uuid.METADATA_TOPIC_ID.
 var metadataTopicID = [16]byte{15: 1}
 
 const metadataTopicName = "__cluster_metadata"
 
-// The kinds and values of the records that say how far the migration is. Kafka:
-// ZkMigrationStateRecord, ZkMigrationState.
+// migrationRecord is the type of the records that hold the migration's state.
+// Kafka: ZkMigrationStateRecord.
+const migrationRecord = 21
+
+// The states in those records that matter here. Kafka: ZkMigrationState.
 const (
-	migrationRecord = 21
-	stateCopied     = 1 // MIGRATION
-	stateFinalized  = 3 // POST_MIGRATION
+	noState        = -1 // there is no such record
+	stateCopied    = 1  // MIGRATION
+	stateFinalized = 3  // POST_MIGRATION
 )
 
 // logTimeout is how long reading the metadata log may take.
@@ -34,85 +39,122 @@ type logPosition struct {
 	epoch  int32
 }
 
-// logHas tells whether the leader's metadata log has one of these states of the migration, from a position on.
-// It returns nil if that is not known: the client may not read the log, that part was replaced by a snapshot,
-// or it is too long.
+// logHas reports whether the leader's metadata log records one of the given states, from a position
+// on. It returns nil if that is unknown, because the client may not read the log, that part has been
+// replaced by a snapshot, or it is too long.
 func (l *Leader) logHas(ctx context.Context, node *client.Node, at logPosition, states ...int) *bool {
+	if at.offset >= l.Offset {
+		return nil // nothing is committed yet, or the position is in another quorum's log
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
-	if at.offset >= l.Offset { // nothing is committed yet, or the position is in another quorum's log
-		return nil
-	}
 	for at.offset < l.Offset {
-		r, err := newFetchRequest(l.Epoch, at).RequestWith(ctx, node)
+		response, err := newFetchRequest(l.Epoch, at).RequestWith(ctx, node)
 		if err != nil {
 			return nil
 		}
-		batches, ok := batchesOf(r)
+		batches, ok := batchesOf(response)
 		if !ok || len(batches) == 0 || batches[0].FirstOffset > at.offset {
 			return nil
 		}
+
 		for i := range batches {
 			b := &batches[i]
 			if slices.Contains(states, migrationState(b)) {
 				return new(true)
 			}
-			at = logPosition{b.FirstOffset + int64(b.LastOffsetDelta) + 1, b.PartitionLeaderEpoch}
+			lastOffset := b.FirstOffset + int64(b.LastOffsetDelta)
+			at = logPosition{offset: lastOffset + 1, epoch: b.PartitionLeaderEpoch}
 		}
 	}
 	return new(false)
 }
 
+// newFetchRequest returns a request for the metadata log from a position on.
 func newFetchRequest(leaderEpoch int32, at logPosition) *kmsg.FetchRequest {
-	p := kmsg.NewFetchRequestTopicPartition()
-	p.CurrentLeaderEpoch, p.LastFetchedEpoch, p.FetchOffset, p.PartitionMaxBytes = leaderEpoch, at.epoch, at.offset, 1<<20
-	r := kmsg.NewPtrFetchRequest()
-	r.MaxWaitMillis, r.MinBytes, r.MaxBytes = 500, 1, 1<<20
-	r.Topics = []kmsg.FetchRequestTopic{{Topic: metadataTopicName, TopicID: metadataTopicID, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
-	return r
+	const maxBytes = 1 << 20
+
+	partition := kmsg.NewFetchRequestTopicPartition()
+	partition.CurrentLeaderEpoch = leaderEpoch
+	partition.LastFetchedEpoch = at.epoch
+	partition.FetchOffset = at.offset
+	partition.PartitionMaxBytes = maxBytes
+
+	request := kmsg.NewPtrFetchRequest()
+	request.MaxWaitMillis = 500
+	request.MinBytes = 1
+	request.MaxBytes = maxBytes
+	request.Topics = []kmsg.FetchRequestTopic{{
+		Topic:      metadataTopicName,
+		TopicID:    metadataTopicID,
+		Partitions: []kmsg.FetchRequestTopicPartition{partition},
+	}}
+	return request
 }
 
-// batchesOf are the whole batches in an answer. The last one can be cut off.
-func batchesOf(r *kmsg.FetchResponse) (out []kmsg.RecordBatch, ok bool) {
-	for _, t := range r.Topics {
+// A record batch starts with its 8-byte base offset and the 4-byte length of the rest.
+const (
+	batchLengthAt   = 8
+	batchPrefixSize = 12
+)
+
+// batchesOf returns the complete batches in a response, whose last batch may be cut off. It returns
+// false if the response has an error or a malformed batch.
+func batchesOf(response *kmsg.FetchResponse) (batches []kmsg.RecordBatch, ok bool) {
+	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
 			if p.ErrorCode != 0 {
 				return nil, false
 			}
-			for data := p.RecordBatches; len(data) >= 12; {
-				size := 12 + int(binary.BigEndian.Uint32(data[8:]))
+
+			data := p.RecordBatches
+			for len(data) >= batchPrefixSize {
+				size := batchPrefixSize + int(binary.BigEndian.Uint32(data[batchLengthAt:]))
 				if size > len(data) {
 					break
 				}
 				var b kmsg.RecordBatch
-				if b.ReadFrom(data[:size]) != nil {
+				if err := b.ReadFrom(data[:size]); err != nil {
 					return nil, false
 				}
-				out, data = append(out, b), data[size:]
+				batches = append(batches, b)
+				data = data[size:]
 			}
 		}
 	}
-	return out, r.ErrorCode == 0
+	return batches, response.ErrorCode == 0
 }
 
-// migrationState is the last state of the migration in a batch, or -1. A value begins with the
-// version of its frame, the kind of the record and the record's version.
+// A metadata record's value starts with a byte each for the version of its frame, the record's type
+// and the record's version. In a migrationRecord, the state follows.
+const (
+	recordTypeAt = 1
+	stateAt      = 3
+)
+
+// migrationState returns the last state of the migration that a batch records, or noState.
 func migrationState(b *kmsg.RecordBatch) int {
-	const control = 0x20
-	state := -1
-	if b.Attributes&control != 0 {
-		return state
+	const controlBatch = 0x20 // the attribute of batches that hold no metadata records
+	if b.Attributes&controlBatch != 0 {
+		return noState
 	}
+
+	state := noState
 	for data := b.Records; len(data) > 0; {
-		length, head := binary.Varint(data)
-		if head <= 0 || length < 0 || int64(len(data)-head) < length {
+		// Each record is preceded by its length, as a varint.
+		length, prefixSize := binary.Varint(data)
+		if prefixSize <= 0 || length < 0 || int64(len(data)-prefixSize) < length {
 			break
 		}
+		size := prefixSize + int(length)
+
 		var r kmsg.Record
-		if r.ReadFrom(data[:head+int(length)]) == nil && len(r.Value) > 3 && r.Value[1] == migrationRecord {
-			state = int(r.Value[3])
+		err := r.ReadFrom(data[:size])
+		if err == nil && len(r.Value) > stateAt && r.Value[recordTypeAt] == migrationRecord {
+			state = int(r.Value[stateAt])
 		}
-		data = data[head+int(length):]
+		data = data[size:]
 	}
 	return state
 }

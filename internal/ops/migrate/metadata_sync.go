@@ -16,6 +16,14 @@ import (
 	"kstate/model"
 )
 
+// In dual-write mode, the KRaft controller sends metadata to the brokers that still run in ZooKeeper
+// mode. If that fails, nothing shows in ZooKeeper, but the next broker that stops leaves its
+// partitions without a leader. So kstate asks each such broker for its metadata, and looks at:
+//
+//   - the controller that the broker names, which shows whether any KRaft controller has reached it;
+//   - the topics that changed last in ZooKeeper, which show whether the broker lags;
+//   - the topics that the present controller has created, which prove that it reaches the broker.
+
 // A MetadataSync says whether a ZooKeeper-mode broker is receiving metadata from the KRaft
 // controller that has taken over.
 type MetadataSync int
@@ -23,23 +31,23 @@ type MetadataSync int
 const (
 	SyncNotQueried   MetadataSync = iota
 	SyncQueryFailed               // a request for metadata has failed
-	SyncConfirmed                 // it lists a topic that the present controller has created
-	SyncNeverStarted              // since it has started
+	SyncConfirmed                 // the broker lists a topic that the present controller has created
+	SyncNeverStarted              // no KRaft controller has reached it since it started
 	SyncLagging                   // it lacks a change that ZooKeeper has had for usualDelay
-	SyncOutdated                  // the same for metadataSyncTime
-	SyncUnproven                  // it is up to date, but nothing shows that it has heard from the present controller
+	SyncOutdated                  // it lacks a change that ZooKeeper has had for metadataSyncTime
+	SyncUnproven                  // it is up to date, but nothing shows that the present controller reaches it
 )
 
 const (
 	// metadataSyncTime is how long a change may take to reach a broker. A request to one that has just restarted first
 	// runs into controller.socket.timeout.ms, which is 30 s.
 	metadataSyncTime = 45 * time.Second
-	// usualDelay is how long that takes as a rule.
+	// usualDelay is how long a change normally takes to reach a broker.
 	usualDelay = 2 * time.Second
-	// sampledTopics is how many of the topics that have changed last are compared.
+	// sampledTopics is how many topics are compared for each set in recentChanges.
 	sampledTopics = 5
-	// controllerSamples is how often a broker is asked for the controller. Among two brokers, chance names the same one each
-	// time once in 500 million rounds.
+	// controllerSamples is how often a broker is asked for the controller. With two brokers, the
+	// chance of getting the same one every time is 1 in 500 million.
 	controllerSamples = 30
 )
 
@@ -49,35 +57,45 @@ type leaderEpochs map[string]map[int32]int32
 // recentChanges holds the latest topic changes in ZooKeeper, which are compared with a broker's
 // metadata to see whether it is up to date.
 type recentChanges struct {
-	recent, settled leaderEpochs
-	created         leaderEpochs          // topics created since the current controller took over
-	ids             map[string]model.Uuid // the IDs of the created topics
+	recent  leaderEpochs // the latest changes that are at least usualDelay old
+	settled leaderEpochs // the latest changes that are at least metadataSyncTime old
+
+	created leaderEpochs          // topics created since the current controller took over, without epochs
+	ids     map[string]model.Uuid // the IDs of the created topics
 }
 
 func recentChangesOf(s *state.Cluster) *recentChanges {
-	w := &recentChanges{recent: lastChanged(s, usualDelay), settled: lastChanged(s, metadataSyncTime), created: createdInThisEpoch(s), ids: map[string]model.Uuid{}}
-	for name := range w.created {
-		w.ids[name] = s.View().Topic(name).ID
+	changes := &recentChanges{
+		recent:  lastChanged(s, usualDelay),
+		settled: lastChanged(s, metadataSyncTime),
+		created: createdInThisEpoch(s),
+		ids:     map[string]model.Uuid{},
 	}
-	return w
+	for name := range changes.created {
+		changes.ids[name] = s.View().Topic(name).ID
+	}
+	return changes
 }
 
-// markStaleTopics marks a created topic as unknown to a broker that lists an earlier topic of the same name.
-func (w *recentChanges) markStaleTopics(told *kmsg.MetadataResponse) {
-	for i, t := range told.Topics {
-		if w.listsCreated(t) && t.TopicID != w.ids[*t.Topic] {
-			told.Topics[i].ErrorCode = int16(model.ErrUnknownTopicOrPartition)
+// markStaleTopics changes a broker's response so that a created topic counts as unknown if the
+// broker lists an earlier topic of the same name.
+func (changes *recentChanges) markStaleTopics(response *kmsg.MetadataResponse) {
+	for i, t := range response.Topics {
+		if changes.listsCreated(t) && t.TopicID != changes.ids[*t.Topic] {
+			response.Topics[i].ErrorCode = int16(model.ErrUnknownTopicOrPartition)
 		}
 	}
 }
 
-// listsCreated reports whether a broker lists one of the created topics. An error, such as a denial, is no proof.
-func (w *recentChanges) listsCreated(t kmsg.MetadataResponseTopic) bool {
-	return t.Topic != nil && w.created[*t.Topic] != nil && t.ErrorCode == 0
+// listsCreated reports whether t shows that a broker knows one of the created topics. An entry with
+// an error, such as a denial, is no proof.
+func (changes *recentChanges) listsCreated(t kmsg.MetadataResponseTopic) bool {
+	return t.Topic != nil && changes.created[*t.Topic] != nil && t.ErrorCode == 0
 }
 
-// createdInThisEpoch takes the newest topics. Only they prove that a broker hears from the present controller: a broker
-// keeps what an earlier one has sent, and a new one may write a state znode again without a change.
+// createdInThisEpoch returns the newest topics that were created since /controller last changed.
+// Only those prove that the present controller reaches a broker. The broker keeps what an earlier
+// controller has sent, and a new controller may rewrite a state znode without changing it.
 // Kafka: KRaftMigrationDriver.MetadataChangeEvent, KRaftMigrationZkWriter.handleTopicsSnapshot.
 func createdInThisEpoch(s *state.Cluster) leaderEpochs {
 	claim, _ := s.Znode(model.ControllerPath)
@@ -88,6 +106,7 @@ func createdInThisEpoch(s *state.Cluster) leaderEpochs {
 		}
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(s.TopicCzxid(b), s.TopicCzxid(a)) })
+
 	created := leaderEpochs{}
 	for _, name := range names[:min(len(names), sampledTopics)] {
 		created[name] = map[int32]int32{}
@@ -95,7 +114,8 @@ func createdInThisEpoch(s *state.Cluster) leaderEpochs {
 	return created
 }
 
-// lastChanged takes the topics that have changed last, among those that have not for some time.
+// lastChanged returns the leader epochs of the topics that changed last, among those that have been
+// unchanged for at least quiet.
 func lastChanged(s *state.Cluster, quiet time.Duration) leaderEpochs {
 	var topics []*model.Topic
 	for t := range s.View().Topics() {
@@ -104,6 +124,7 @@ func lastChanged(s *state.Cluster, quiet time.Duration) leaderEpochs {
 		}
 	}
 	slices.SortStableFunc(topics, func(a, b *model.Topic) int { return cmp.Compare(s.StateWrittenAt(b.Name), s.StateWrittenAt(a.Name)) })
+
 	epochs := leaderEpochs{}
 	for _, t := range topics[:min(len(topics), sampledTopics)] {
 		epochs[t.Name] = map[int32]int32{}
@@ -116,20 +137,19 @@ func lastChanged(s *state.Cluster, quiet time.Duration) leaderEpochs {
 	return epochs
 }
 
-// queryMetadataSync asks all brokers in ZooKeeper mode at once.
-func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, w *recentChanges) {
+// queryMetadataSync sets MetadataSync for each broker in ZooKeeper mode. It queries them concurrently.
+func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, changes *recentChanges) {
 	var all sync.WaitGroup
 	for _, n := range nodes {
 		if n.Mode == ZooKeeperMode || n.Mode == HybridMode {
-			all.Go(func() { n.MetadataSync = queryMetadataSyncAt(ctx, c, n.Address, w) })
+			all.Go(func() { n.MetadataSync = queryMetadataSyncAt(ctx, c, n.Address, changes) })
 		}
 	}
 	all.Wait()
 }
 
-// queryMetadataSyncAt goes by the controller that a broker names to clients. Once it has heard from a KRaft controller, that is
-// any live broker, drawn anew for each request. Kafka: KafkaApis.handleTopicMetadataRequest.
-func queryMetadataSyncAt(ctx context.Context, c *client.Client, address string, w *recentChanges) MetadataSync {
+// queryMetadataSyncAt determines the MetadataSync of the broker at address.
+func queryMetadataSyncAt(ctx context.Context, c *client.Client, address string, changes *recentChanges) MetadataSync {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	node, err := c.At(address)
@@ -137,61 +157,68 @@ func queryMetadataSyncAt(ctx context.Context, c *client.Client, address string, 
 		return SyncQueryFailed
 	}
 	defer node.Close()
-	first, err := newMetadataRequest(w.recent, w.settled, w.created).RequestWith(ctx, node)
+
+	first, err := newMetadataRequest(changes.recent, changes.settled, changes.created).RequestWith(ctx, node)
 	if err != nil {
 		return SyncQueryFailed
 	}
-	w.markStaleTopics(first)
+	changes.markStaleTopics(first)
 	switch {
 	case first.ControllerID < 0:
 		return SyncNeverStarted
-	case w.settled.areAheadOf(first):
+	case changes.settled.areAheadOf(first):
 		return SyncOutdated
-	case len(first.Brokers) < 2:
-		return w.metadataSyncOf(first)
+	case len(first.Brokers) < 2: // the test below needs a choice of brokers
+		return changes.metadataSyncOf(first)
 	}
+
+	// Once a KRaft controller has reached a broker, the broker names a random live broker as the
+	// controller, chosen anew for each request. Until then, it always names the same one.
+	// Kafka: KafkaApis.handleTopicMetadataRequest.
 	for range controllerSamples - 1 {
 		next, err := newMetadataRequest().RequestWith(ctx, node)
-		switch {
-		case err != nil:
+		if err != nil {
 			return SyncQueryFailed
-		case next.ControllerID != first.ControllerID:
-			return w.metadataSyncOf(first)
+		}
+		if next.ControllerID != first.ControllerID {
+			return changes.metadataSyncOf(first)
 		}
 	}
 	return SyncNeverStarted
 }
 
-// metadataSyncOf judges a broker that has heard from some KRaft controller.
-func (w *recentChanges) metadataSyncOf(told *kmsg.MetadataResponse) MetadataSync {
+// metadataSyncOf classifies the response of a broker that some KRaft controller has reached.
+func (changes *recentChanges) metadataSyncOf(response *kmsg.MetadataResponse) MetadataSync {
 	switch {
-	case w.recent.areAheadOf(told):
+	case changes.recent.areAheadOf(response):
 		return SyncLagging
-	case slices.ContainsFunc(told.Topics, w.listsCreated):
+	case slices.ContainsFunc(response.Topics, changes.listsCreated):
 		return SyncConfirmed
 	}
 	return SyncUnproven
 }
 
-// newMetadataRequest creates no topic.
+// newMetadataRequest returns a request for the topics in the given sets. It creates no topic.
 func newMetadataRequest(sets ...leaderEpochs) *kmsg.MetadataRequest {
-	q := kmsg.NewPtrMetadataRequest()
-	q.AllowAutoTopicCreation = false
-	q.Topics = []kmsg.MetadataRequestTopic{}
-	all := leaderEpochs{}
+	union := leaderEpochs{}
 	for _, topics := range sets {
-		maps.Copy(all, topics)
+		maps.Copy(union, topics)
 	}
-	for name := range all {
-		q.Topics = append(q.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+
+	request := kmsg.NewPtrMetadataRequest()
+	request.AllowAutoTopicCreation = false
+	request.Topics = []kmsg.MetadataRequestTopic{} // nil would ask for all topics
+	for name := range union {
+		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
-	return q
+	return request
 }
 
-// areAheadOf tells whether a broker lacks a topic or a change of it. During a migration, each change of a leader and
-// each shrinking ISR raises the epoch. Kafka: PartitionChangeBuilder.triggerLeaderEpochBumpForIsrShrinkIfNeeded.
-func (e leaderEpochs) areAheadOf(told *kmsg.MetadataResponse) bool {
-	for _, t := range told.Topics {
+// areAheadOf reports whether a broker's response lacks one of e's topics, or has an older leader
+// epoch. During a migration, each change of a leader and each shrinking ISR raises the epoch.
+// Kafka: PartitionChangeBuilder.triggerLeaderEpochBumpForIsrShrinkIfNeeded.
+func (e leaderEpochs) areAheadOf(response *kmsg.MetadataResponse) bool {
+	for _, t := range response.Topics {
 		if t.Topic == nil || e[*t.Topic] == nil {
 			continue
 		}
@@ -207,23 +234,29 @@ func (e leaderEpochs) areAheadOf(told *kmsg.MetadataResponse) bool {
 	return false
 }
 
-// checkMetadataSync lists the brokers that do not follow the KRaft controller. That is a danger once they have had the time.
+// checkMetadataSync lists the brokers that don't get metadata from the KRaft controller. That is a
+// danger once the controller has had enough time to reach them.
 func (b *statusBuilder) checkMetadataSync() {
 	if !b.is(DualWrite) {
 		return
 	}
 	b.status.proofTopic = fmt.Sprintf("migration-check-%d", b.kraftOwner.KRaftEpoch)
+
 	overdue := false
 	for _, name := range b.status.zooKeeperBrokers() {
 		id, _ := model.ParseID(name)
-		switch h := b.Nodes[id].MetadataSync; h {
+		switch b.Nodes[id].MetadataSync {
 		case SyncQueryFailed:
 			b.addNotKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
 		case SyncUnproven:
 			b.status.Unproven = append(b.status.Unproven, name)
-		case SyncNeverStarted, SyncLagging, SyncOutdated:
+		case SyncLagging:
 			b.status.NotTold = append(b.status.NotTold, name)
-			overdue = overdue || h != SyncLagging && b.hasLasted(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id))
+		case SyncNeverStarted, SyncOutdated:
+			b.status.NotTold = append(b.status.NotTold, name)
+			if b.hasLasted(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id)) {
+				overdue = true
+			}
 		}
 	}
 	if overdue {
@@ -231,14 +264,15 @@ func (b *statusBuilder) checkMetadataSync() {
 	}
 }
 
-// howToProve is for brokers of which it is not known whether they follow the controller.
+// howToProve returns the advice for finding out whether the controller reaches the given brokers.
 func (st *Status) howToProve(brokers []string) string {
-	replicas := min(len(st.Modes), 3) // with Kafka's default of one, the topic itself would forbid the stop of its broker
+	// With Kafka's default of one replica, the topic itself would forbid stopping its broker.
+	replicas := min(len(st.Modes), 3)
 	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: "+
 		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", nameBrokers(brokers), st.proofTopic, replicas)
 }
 
-// notToldText says which brokers do not follow the controller.
+// notToldText returns a clause that names the brokers that get no metadata from the controller.
 func (st *Status) notToldText() string {
 	verb := " do"
 	if len(st.NotTold) == 1 {
