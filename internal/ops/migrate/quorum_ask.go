@@ -30,6 +30,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 	if len(known) == 0 {
 		known = controllersOf(map[int32]*Node{unknownID: {Settings: given}})
 	}
+
 	q := queryControllers(ctx, c, known, written)
 	if q.Leader == nil {
 		q.askThroughBroker(ctx, c, nodes)
@@ -37,6 +38,8 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 	if !q.seesNoLeader() {
 		return q
 	}
+
+	// An election may be in progress, so check again before calling the quorum leaderless.
 	select {
 	case <-ctx.Done():
 		return q
@@ -47,33 +50,41 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 	return q
 }
 
-// controllersOf are the controllers in the brokers' settings. Brokers may know one under different addresses:
-// then that of the first broker counts.
-func controllersOf(nodes map[int32]*Node) (all Controllers) {
-	for _, setting := range []string{votersSetting, quorumBootstrapSetting} {
-		for _, broker := range slices.Sorted(maps.Keys(nodes)) {
-			for _, entry := range splitList(nodes[broker].Settings[setting]) {
-				c := Controller{ID: unknownID, Address: entry}
-				if text, address, ok := strings.Cut(entry, "@"); ok {
-					c.Address = address
-					if id, ok := model.ParseID(text); ok {
-						c.ID = id
-					}
-				}
-				if !all.has(func(other Controller) bool { return other.name() == c.name() }) {
-					all = append(all, c)
-				}
-			}
-		}
-		if len(all) > 0 {
-			break
-		}
+// controllersOf returns the controllers that the brokers' settings list as voters or, failing that,
+// as bootstrap servers.
+func controllersOf(nodes map[int32]*Node) Controllers {
+	controllers := controllersInSetting(nodes, votersSetting)
+	if len(controllers) == 0 {
+		controllers = controllersInSetting(nodes, quorumBootstrapSetting)
 	}
-	slices.SortFunc(all, func(a, b Controller) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Address, b.Address)) })
-	return all
+	slices.SortFunc(controllers, func(a, b Controller) int {
+		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Address, b.Address))
+	})
+	return controllers
 }
 
-// queryControllers asks all controllers at once.
+// controllersInSetting merges the brokers' values of a setting whose entries are ID@HOST:PORT or
+// HOST:PORT. If brokers know a controller under different addresses, the first broker's counts.
+func controllersInSetting(nodes map[int32]*Node, setting string) Controllers {
+	var controllers Controllers
+	for _, broker := range slices.Sorted(maps.Keys(nodes)) {
+		for _, entry := range splitList(nodes[broker].Settings[setting]) {
+			c := Controller{ID: unknownID, Address: entry}
+			if idText, address, ok := strings.Cut(entry, "@"); ok {
+				c.Address = address
+				if id, ok := model.ParseID(idText); ok {
+					c.ID = id
+				}
+			}
+			if !controllers.has(func(other Controller) bool { return other.name() == c.name() }) {
+				controllers = append(controllers, c)
+			}
+		}
+	}
+	return controllers
+}
+
+// queryControllers queries the known controllers concurrently.
 func queryControllers(ctx context.Context, c *client.Client, known Controllers, written *model.MigrationState) Quorum {
 	q := Quorum{Controllers: slices.Clone(known)}
 	leaders := make([]*Leader, len(known))
@@ -82,8 +93,10 @@ func queryControllers(ctx context.Context, c *client.Client, known Controllers, 
 		all.Go(func() { leaders[i] = q.Controllers[i].ask(ctx, c, written) })
 	}
 	all.Wait()
+
+	// A controller that is cut off still believes that it leads, so the highest epoch wins.
 	for _, l := range leaders {
-		if l != nil && (q.Leader == nil || l.Epoch > q.Leader.Epoch) { // one that is cut off still believes that it leads
+		if l != nil && (q.Leader == nil || l.Epoch > q.Leader.Epoch) {
 			q.Leader = l
 		}
 	}
@@ -100,41 +113,52 @@ func (q *Quorum) seesNoLeader() bool {
 	return q.Leader == nil && (noneIsReady || q.Controllers.has(func(c Controller) bool { return c.seesNoLeader }))
 }
 
-// ask fills in what the controller says. It returns nil unless that is the leader.
+// ask queries the controller and fills in k. It returns the quorum's state if k is the leader, and
+// otherwise nil.
 func (k *Controller) ask(ctx context.Context, c *client.Client, written *model.MigrationState) *Leader {
+	// A controller reveals its migration flag without a login, unless it insists on TLS.
+	var tlsErr error
 	versions, err := c.APIVersionsBeforeLogin(ctx, k.Address)
 	switch {
 	case err == nil:
 		k.Flag = &versions.ZkMigrationReady
-	case !errors.Is(err, client.ErrTLSOnly):
-		k.Contact, k.Problem = NoAnswer, err.Error()
+	case errors.Is(err, client.ErrTLSOnly):
+		tlsErr = err
+	default:
+		k.Contact = NoAnswer
+		k.Problem = err.Error()
 		return nil
 	}
+
 	if _, loginErr := c.APIVersions(ctx, k.Address); loginErr != nil {
-		k.Contact, k.Problem = contactAfter(loginErr, err)
+		k.Contact, k.Problem = contactAfter(loginErr, tlsErr)
 		return nil
 	}
 	k.Contact = Answered
+
 	leader, err := describeQuorumAt(ctx, c, k.Address)
-	if err == nil && leader == nil {
+	if leader != nil {
+		k.ID = leader.ID
+		leader.readLog(ctx, c, k.Address, written)
+		return leader
+	}
+	if err == nil {
 		k.seesNoLeader, err = k.knowsNoLeader(ctx, c)
 	}
 	if err != nil {
 		k.Problem = err.Error()
 	}
-	// Until it has followed a leader, its authorizer fails for all but super users. Kafka: AuthorizerNotReadyException.
-	if refusal, ok := errors.AsType[*client.NodeError](err); ok && refusal.Code == model.ErrUnknownServerError {
+
+	// Until a controller has followed a leader, its authorizer fails for all but super users.
+	// Kafka: AuthorizerNotReadyException.
+	if nodeErr, ok := errors.AsType[*client.NodeError](err); ok && nodeErr.Code == model.ErrUnknownServerError {
 		k.unready = true
 	}
-	if leader != nil {
-		k.ID = leader.ID
-		leader.readLog(ctx, c, k.Address, written)
-	}
-	return leader
+	return nil
 }
 
-// contactAfter says why a node that answers before the login does not answer after it. tlsErr is nil unless it
-// answered only with a TLS alert.
+// contactAfter classifies a controller that responded before the login but not after it, and
+// describes the problem. tlsErr is nil unless the earlier response was only a TLS alert.
 func contactAfter(loginErr, tlsErr error) (Contact, string) {
 	login, isLogin := errors.AsType[*security.LoginError](loginErr)
 	switch {
@@ -148,77 +172,97 @@ func contactAfter(loginErr, tlsErr error) (Contact, string) {
 	return Refused, "it requires another login or protocol: " + loginErr.Error()
 }
 
-// describeQuorumAt asks a controller, or a broker in KRaft mode, which passes the question on to the leader. A
-// controller that is not the leader says only that: then the result is nil.
+// describeQuorumAt requests the quorum's state from a controller, or from a broker in KRaft mode,
+// which forwards the request to the leader. It returns nil, and no error, if a controller responds
+// that it isn't the leader.
 func describeQuorumAt(ctx context.Context, c *client.Client, address string) (*Leader, error) {
-	req := kmsg.NewPtrDescribeQuorumRequest()
-	req.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: metadataTopicName, Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{}}}}
-	r, err := c.AskAt(ctx, address, req)
+	request := kmsg.NewPtrDescribeQuorumRequest()
+	request.Topics = []kmsg.DescribeQuorumRequestTopic{{
+		Topic:      metadataTopicName,
+		Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{Partition: 0}},
+	}}
+	r, err := c.AskAt(ctx, address, request)
 	if err != nil {
 		return nil, fmt.Errorf("DescribeQuorum: %w", err)
 	}
-	answer := r.(*kmsg.DescribeQuorumResponse)
-	if answer.ErrorCode != 0 {
-		return nil, &client.NodeError{Request: kmsg.DescribeQuorum, Code: model.KafkaError(answer.ErrorCode)}
+
+	response := r.(*kmsg.DescribeQuorumResponse)
+	if response.ErrorCode != 0 {
+		return nil, &client.NodeError{Request: kmsg.DescribeQuorum, Code: model.KafkaError(response.ErrorCode)}
 	}
-	if len(answer.Topics) == 0 || len(answer.Topics[0].Partitions) == 0 {
+	if len(response.Topics) == 0 || len(response.Topics[0].Partitions) == 0 {
 		return nil, errors.New("DescribeQuorum: the answer is empty")
 	}
-	p := &answer.Topics[0].Partitions[0]
-	switch code := model.KafkaError(p.ErrorCode); {
-	case code == model.ErrNotLeaderOrFollower:
+	p := &response.Topics[0].Partitions[0]
+	code := model.KafkaError(p.ErrorCode)
+	if code == model.ErrNotLeaderOrFollower {
 		return nil, nil
-	case code != 0:
+	}
+	if code != model.ErrNone {
 		return nil, &client.NodeError{Request: kmsg.DescribeQuorum, Code: code}
 	}
-	l := &Leader{ID: p.LeaderID, Epoch: p.LeaderEpoch, Offset: p.HighWatermark}
-	for _, o := range p.Observers {
-		l.Brokers = append(l.Brokers, o.ReplicaID)
+
+	leader := &Leader{ID: p.LeaderID, Epoch: p.LeaderEpoch, Offset: p.HighWatermark}
+	for _, observer := range p.Observers {
+		leader.Brokers = append(leader.Brokers, observer.ReplicaID)
 	}
-	slices.Sort(l.Brokers)
-	return l, nil
+	slices.Sort(leader.Brokers)
+	return leader, nil
 }
 
-// knowsNoLeader asks a controller that is not the leader whom it follows. One that has resigned names itself.
+// knowsNoLeader reports whether k, which isn't the leader, follows no leader either. A controller
+// that has resigned names itself as the leader.
 func (k *Controller) knowsNoLeader(ctx context.Context, c *client.Client) (bool, error) {
 	leader, err := leaderKnownTo(ctx, c, k.Address)
 	return err == nil && (leader < 0 || leader == k.ID), err
 }
 
-// leaderKnownTo tries two requests, because they need different rights: DescribeCluster needs Alter, which
-// operators have, and Fetch needs ClusterAction, which brokers have. Kafka: ControllerApis.
+// outdatedEpoch is a leader epoch that is lower than that of any elected leader.
+const outdatedEpoch = 0
+
+// leaderKnownTo returns the ID of the leader that a controller follows, which is negative if there
+// is none. It tries two requests, because they need different permissions: DescribeCluster needs
+// Alter, which operators have, and Fetch needs ClusterAction, which brokers have. Kafka: ControllerApis.
 func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32, error) {
 	if described := describeClusterAt(ctx, c, address); described != nil {
 		return described.ControllerID, nil
 	}
-	r, err := c.AskAt(ctx, address, newFetchRequest(0, logPosition{})) // the refusal of the old epoch names the leader
+
+	// The controller rejects a fetch with an outdated epoch, and names the leader in its response.
+	r, err := c.AskAt(ctx, address, newFetchRequest(outdatedEpoch, logPosition{}))
 	if err != nil {
 		return unknownID, fmt.Errorf("request Fetch: %w", err)
 	}
-	answer := r.(*kmsg.FetchResponse)
-	if answer.ErrorCode != 0 || len(answer.Topics) == 0 || len(answer.Topics[0].Partitions) == 0 {
-		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(answer.ErrorCode)}
+	response := r.(*kmsg.FetchResponse)
+	if response.ErrorCode != 0 || len(response.Topics) == 0 || len(response.Topics[0].Partitions) == 0 {
+		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(response.ErrorCode)}
 	}
-	p := &answer.Topics[0].Partitions[0]
+	p := &response.Topics[0].Partitions[0]
 	if p.CurrentLeader.LeaderEpoch < 0 {
 		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(p.ErrorCode)}
 	}
 	return p.CurrentLeader.LeaderID, nil
 }
 
-// describeClusterAt returns nil if a controller does not answer that.
+// describeClusterAt returns a controller's response to DescribeCluster, or nil if the request fails.
 func describeClusterAt(ctx context.Context, c *client.Client, address string) *kmsg.DescribeClusterResponse {
-	const ofControllers = 2 // Kafka: EndpointType.CONTROLLER
-	describe := kmsg.NewPtrDescribeClusterRequest()
-	describe.EndpointType = ofControllers
-	r, err := c.AskAt(ctx, address, describe)
-	if err != nil || r.(*kmsg.DescribeClusterResponse).ErrorCode != 0 {
+	const controllerEndpoints = 2 // Kafka: EndpointType.CONTROLLER
+	request := kmsg.NewPtrDescribeClusterRequest()
+	request.EndpointType = controllerEndpoints
+	r, err := c.AskAt(ctx, address, request)
+	if err != nil {
 		return nil
 	}
-	return r.(*kmsg.DescribeClusterResponse)
+
+	response := r.(*kmsg.DescribeClusterResponse)
+	if response.ErrorCode != 0 {
+		return nil
+	}
+	return response
 }
 
-// markForeignControllers tries the same two requests as leaderKnownTo. Kafka: KafkaRaftClient.hasValidClusterId.
+// markForeignControllers marks the controllers whose cluster ID isn't id. It tries the same two
+// requests as leaderKnownTo. Kafka: KafkaRaftClient.hasValidClusterId.
 func (q *Quorum) markForeignControllers(ctx context.Context, c *client.Client, id string) {
 	for i := range q.Controllers {
 		k := &q.Controllers[i]
@@ -231,7 +275,8 @@ func (q *Quorum) markForeignControllers(ctx context.Context, c *client.Client, i
 			}
 			continue
 		}
-		fetch := newFetchRequest(0, logPosition{})
+
+		fetch := newFetchRequest(outdatedEpoch, logPosition{})
 		fetch.ClusterID = &id
 		r, err := c.AskAt(ctx, k.Address, fetch)
 		if err == nil && model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID {
@@ -259,16 +304,20 @@ func (q *Quorum) askThroughBroker(ctx context.Context, c *client.Client, nodes m
 	}
 }
 
-// readLog finds out whether the metadata was copied and, if this leader has not written to ZooKeeper, whether
-// the migration was finalized since the last one did.
+// readLog sets l.Copied and l.Finalized from the metadata log. The written argument is the content
+// of /migration, or nil.
 func (l *Leader) readLog(ctx context.Context, c *client.Client, address string, written *model.MigrationState) {
 	node, err := c.At(address)
 	if err != nil {
 		return
 	}
 	defer node.Close()
+
 	l.Copied = l.logHas(ctx, node, logPosition{}, stateCopied, stateFinalized)
+
+	// If only an earlier leader has written to ZooKeeper, the migration may have been finalized since.
 	if written != nil && written.KRaftMetadataOffset > 0 && l.Epoch > written.KRaftControllerEpoch {
-		l.Finalized = l.logHas(ctx, node, logPosition{written.KRaftMetadataOffset, written.KRaftMetadataEpoch}, stateFinalized)
+		lastWritten := logPosition{offset: written.KRaftMetadataOffset, epoch: written.KRaftMetadataEpoch}
+		l.Finalized = l.logHas(ctx, node, lastWritten, stateFinalized)
 	}
 }
