@@ -13,6 +13,7 @@ import (
 	"kstate/model"
 )
 
+// The values of "kind" and "format" in the files that this version reads and writes.
 const (
 	kind   = "replica-order"
 	format = 1
@@ -29,6 +30,7 @@ type File struct {
 	exists bool // the file is on disk, and kstate may overwrite it
 }
 
+// headJSON holds the fields of a file that come before the list of partitions.
 type headJSON struct {
 	Kind      string `json:"kind"`
 	Format    int    `json:"format"`
@@ -46,22 +48,44 @@ type partitionJSON struct {
 	Reordered [][]int32  `json:"reordered"`
 }
 
-// encode writes a partition on each line, so that people can search and edit the file.
+// encode returns the file's JSON. It puts each partition on a line of its own, so that people can
+// search and edit the file:
+//
+//	{"kind":"replica-order",...,"partitions":[
+//	{"topic":"orders","partition":0,...},
+//	{"topic":"orders","partition":1,...}
+//	]}
 func (f *File) encode() ([]byte, error) {
-	head, err := json.Marshal(headJSON{kind, format, f.ClusterID, f.Order.What, f.SavedAt, f.Finished})
+	head, err := json.Marshal(headJSON{
+		Kind:      kind,
+		Format:    format,
+		ClusterID: f.ClusterID,
+		What:      f.Order.What,
+		SavedAt:   f.SavedAt,
+		Finished:  f.Finished,
+	})
 	if err != nil {
 		return nil, err
 	}
-	out := append(bytes.TrimSuffix(head, []byte("}")), `,"partitions":[`...)
+
+	out := bytes.TrimSuffix(head, []byte("}"))
+	out = append(out, `,"partitions":[`...)
 	for i, p := range f.Order.Partitions {
-		line, err := json.Marshal(partitionJSON{p.Topic, &p.Partition, p.TopicID, p.Replicas, p.Reordered})
+		line, err := json.Marshal(partitionJSON{
+			Topic:     p.Topic,
+			Partition: &p.Partition,
+			TopicID:   p.TopicID,
+			Replicas:  p.Replicas,
+			Reordered: p.Reordered,
+		})
 		if err != nil {
 			return nil, err
 		}
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = append(append(out, '\n'), line...)
+		out = append(out, '\n')
+		out = append(out, line...)
 	}
 	return append(out, "\n]}\n"...), nil
 }
@@ -76,51 +100,32 @@ func Read(from userfile.Source) (*File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", from.Name, err)
 	}
-	f.Path, f.Order.File, f.exists = from.Name, from.Name, true
+
+	f.Path = from.Name
+	f.Order.File = from.Name
+	f.exists = true
 	return f, nil
 }
 
 // Open reads the saved order file at path.
 func Open(path string) (*File, error) { return Read(userfile.Path(path)) }
 
-// withoutLastComma drops the comma that is left when somebody removes the line of the last partition.
-func withoutLastComma(data []byte) []byte {
-	i := bytes.LastIndexByte(data, ',')
-	if i >= 0 && string(bytes.Join(bytes.Fields(data[i+1:]), nil)) == "]}" {
-		return slices.Concat(data[:i], data[i+1:])
-	}
-	return data
-}
-
 func decode(data []byte) (*File, error) {
-	const other = "it is not a file that kstate elect balance or drain has saved"
 	if len(bytes.TrimSpace(data)) == 0 {
 		return nil, errors.New("it is empty")
 	}
 	data = withoutLastComma(data)
-	var version struct { // a later format may have other types for the rest
-		Kind   string
-		Format int
+	if err := checkFormat(data); err != nil {
+		return nil, err
 	}
-	err := json.Unmarshal(data, &version)
-	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return nil, userfile.LocateJSONError(data, err)
-	}
-	switch {
-	case version.Kind != kind:
-		return nil, fmt.Errorf(`%s: "kind" is not %q`, other, kind)
-	case version.Format > format:
-		return nil, fmt.Errorf("it has format %d, which a newer kstate has written; this one reads format %d", version.Format, format)
-	case version.Format != format:
-		return nil, fmt.Errorf(`"format" must be the number %d`, format)
-	}
+
 	var whole struct {
 		headJSON
 		Partitions []partitionJSON `json:"partitions"`
 	}
-	err = json.Unmarshal(data, &whole)
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return nil, fmt.Errorf("line %d: %s cannot be a JSON %s", lineAt(data, wrong.Offset), wrong.Field, wrong.Value)
+	err := json.Unmarshal(data, &whole)
+	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return nil, fmt.Errorf("line %d: %s cannot be a JSON %s", lineAt(data, typeErr.Offset), typeErr.Field, typeErr.Value)
 	}
 	if err != nil {
 		return nil, err
@@ -128,32 +133,85 @@ func decode(data []byte) (*File, error) {
 	if whole.Partitions == nil {
 		return nil, errors.New(`"partitions" is missing`)
 	}
-	list, err := savedPartitions(whole.Partitions)
-	return &File{ClusterID: whole.ClusterID, SavedAt: whole.SavedAt, Finished: whole.Finished, Order: &model.SavedOrder{What: whole.What, Partitions: list}}, err
+
+	partitions, err := savedPartitions(whole.Partitions)
+	if err != nil {
+		return nil, err
+	}
+	return &File{
+		ClusterID: whole.ClusterID,
+		SavedAt:   whole.SavedAt,
+		Finished:  whole.Finished,
+		Order:     &model.SavedOrder{What: whole.What, Partitions: partitions},
+	}, nil
 }
 
+// withoutLastComma drops the comma that is left when somebody removes the line of the last partition.
+func withoutLastComma(data []byte) []byte {
+	i := bytes.LastIndexByte(data, ',')
+	if i < 0 {
+		return data
+	}
+	restWithoutSpaces := bytes.Join(bytes.Fields(data[i+1:]), nil)
+	if string(restWithoutSpaces) != "]}" {
+		return data
+	}
+	return slices.Concat(data[:i], data[i+1:])
+}
+
+// checkFormat checks that data is JSON of the right kind and format. It decodes only those two
+// fields, because a later format may have other types for the rest.
+func checkFormat(data []byte) error {
+	var version struct {
+		Kind   string
+		Format int
+	}
+	err := json.Unmarshal(data, &version)
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return userfile.LocateJSONError(data, err)
+	}
+
+	// A field of the wrong type stays zero, and is reported here.
+	switch {
+	case version.Kind != kind:
+		return fmt.Errorf(`it is not a file that kstate elect balance or drain has saved: "kind" is not %q`, kind)
+	case version.Format > format:
+		return fmt.Errorf("it has format %d, which a newer kstate has written; this one reads format %d", version.Format, format)
+	case version.Format != format:
+		return fmt.Errorf(`"format" must be the number %d`, format)
+	}
+	return nil
+}
+
+// lineAt returns the number of the line on which a decoder stopped after reading offset bytes.
 func lineAt(data []byte, offset int64) int {
-	return 1 + bytes.Count(data[:max(0, min(int(offset), len(data))-1)], []byte("\n"))
+	lastRead := max(0, min(int(offset), len(data))-1)
+	return 1 + bytes.Count(data[:lastRead], []byte("\n"))
 }
 
+// savedPartitions validates and converts a file's entries, and sorts them by partition.
 func savedPartitions(entries []partitionJSON) (list []model.SavedPartition, err error) {
 	seen := map[model.TopicPartition]bool{}
 	for i, e := range entries {
 		if e.Topic == "" || e.Partition == nil {
 			return nil, fmt.Errorf("entry %d has no topic or no partition", i+1)
 		}
+
 		tp := model.TP(e.Topic, *e.Partition)
+		hasOtherBrokers := func(order []int32) bool { return !leaders.SameReplicas(order, e.Replicas) }
 		switch {
 		case seen[tp]:
 			return nil, fmt.Errorf("%s is in it twice", tp)
 		case len(e.Replicas) == 0 || model.Repeats(e.Replicas):
 			return nil, fmt.Errorf(`%s: "replicas" is empty, or has the same broker twice`, tp)
-		case len(e.Reordered) == 0 || slices.ContainsFunc(e.Reordered, func(l []int32) bool { return !leaders.SameReplicas(l, e.Replicas) }):
+		case len(e.Reordered) == 0 || slices.ContainsFunc(e.Reordered, hasOtherBrokers):
 			return nil, fmt.Errorf(`%s: "reordered" must list other orders of the brokers in "replicas"`, tp)
 		}
+
 		seen[tp] = true
 		list = append(list, model.SavedPartition{TopicPartition: tp, TopicID: e.TopicID, Replicas: e.Replicas, Reordered: e.Reordered})
 	}
+
 	slices.SortFunc(list, func(a, b model.SavedPartition) int { return a.Compare(b.TopicPartition) })
 	return list, nil
 }

@@ -30,10 +30,12 @@ func For(path, clusterID, what string, v *model.View) (*File, error) {
 		return last, nil
 	case path == "":
 		return newInStateDir(clusterID, what)
-	case unfinished: // it has been restored, or has changed nothing
+	case unfinished: // that run was undone or changed nothing, so its file may be overwritten
 		return &File{Path: path, ClusterID: clusterID, exists: true}, nil
 	}
-	if _, err := os.Lstat(path); err != nil { // Save reports any other cause than that it is missing
+
+	// The error normally means that the file is missing. Save reports any other cause.
+	if _, err := os.Lstat(path); err != nil {
 		return &File{Path: path, ClusterID: clusterID}, nil
 	}
 	return nil, fmt.Errorf("%s exists, and kstate does not overwrite it: give another file to --save", path)
@@ -45,6 +47,7 @@ func Last(path, clusterID, what string) *File {
 	if userfile.IsSpecial(path) { // reading a pipe would wait forever
 		return nil
 	}
+
 	paths := []string{path}
 	if path == "" {
 		paths = inStateDir(clusterID, fileName(what)+"-")
@@ -62,15 +65,20 @@ const maxLinked = 10
 
 // Newest returns the cluster's most recently saved replica order in config.StateDir, or nil if
 // there is none or it can't be read. The result's Earlier field links to older orders.
-func Newest(clusterID string) (newest *model.SavedOrder) {
-	paths, link := inStateDir(clusterID, ""), &newest
+func Newest(clusterID string) *model.SavedOrder {
+	paths := inStateDir(clusterID, "")
+	var newest, oldest *model.SavedOrder
 	for _, path := range paths[:min(len(paths), maxLinked)] {
 		f, err := Open(path)
 		if err != nil || f.ClusterID != clusterID {
 			break
 		}
-		*link = f.Order
-		link = &f.Order.Earlier
+		if newest == nil {
+			newest = f.Order
+		} else {
+			oldest.Earlier = f.Order
+		}
+		oldest = f.Order
 	}
 	return newest
 }
@@ -83,51 +91,62 @@ func NewestPath(clusterID string) string {
 	return ""
 }
 
-// nameEnding is the layout of the time with which the name of a file in config.StateDir ends.
-const nameEnding = "20060102-150405.json"
+// suffixLayout is the time layout for the end of a file's name in config.StateDir. The whole path
+// there is orders/CLUSTER/WHAT-20060102-150405.json, so the suffixes sort by time.
+const suffixLayout = "20060102-150405.json"
 
+// dirOf returns the directory for a cluster's files in config.StateDir.
 func dirOf(clusterID string) (string, error) {
 	dir, err := config.StateDir()
 	return filepath.Join(dir, "orders", cmp.Or(fileName(clusterID), "cluster")), err
 }
 
-// inStateDir lists a cluster's files whose names have a prefix, the newest first.
+// inStateDir returns the paths of a cluster's files whose names start with prefix, newest first.
 func inStateDir(clusterID, prefix string) (paths []string) {
 	dir, err := dirOf(clusterID)
 	if err != nil {
 		return nil
 	}
-	entries, _ := os.ReadDir(dir) // Save reports what is wrong with it
+
+	entries, _ := os.ReadDir(dir) // Save reports any problem with the directory
 	for _, e := range entries {
-		if _, err := time.Parse(nameEnding, ending(e.Name())); err == nil && strings.HasPrefix(e.Name(), prefix) {
+		if _, err := time.Parse(suffixLayout, timeSuffix(e.Name())); err == nil && strings.HasPrefix(e.Name(), prefix) {
 			paths = append(paths, filepath.Join(dir, e.Name()))
 		}
 	}
-	slices.SortFunc(paths, func(a, b string) int { return strings.Compare(ending(b), ending(a)) })
+	slices.SortFunc(paths, func(a, b string) int { return strings.Compare(timeSuffix(b), timeSuffix(a)) })
 	return paths
 }
 
-func ending(name string) string { return name[max(0, len(name)-len(nameEnding)):] }
+// timeSuffix returns the part of a name or path that should match suffixLayout.
+func timeSuffix(name string) string { return name[max(0, len(name)-len(suffixLayout)):] }
 
-const elsewhere = config.StateDirHint + ", or pass --save FILE"
+// saveElsewhereHint is added to errors about config.StateDir.
+const saveElsewhereHint = config.StateDirHint + ", or pass --save FILE"
 
-// newInStateDir takes a time that no other file of the cluster has, so that the newest is known.
+// newInStateDir returns a File with a new path in config.StateDir.
 func newInStateDir(clusterID, what string) (*File, error) {
 	dir, err := dirOf(clusterID)
 	if err != nil {
-		return nil, fmt.Errorf("there is no home directory for the earlier order: %w; %s", err, elsewhere)
+		return nil, fmt.Errorf("there is no home directory for the earlier order: %w; %s", err, saveElsewhereHint)
 	}
+
+	// The names show which file is the newest, so the time must be later than in all existing ones.
 	at := time.Now().UTC()
 	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
-		if newest, _ := time.Parse(nameEnding, ending(paths[0])); at.Before(newest.Add(time.Second)) {
-			at = newest.Add(time.Second)
+		newest, _ := time.Parse(suffixLayout, timeSuffix(paths[0]))
+		if earliest := newest.Add(time.Second); at.Before(earliest) {
+			at = earliest
 		}
 	}
-	return &File{Path: filepath.Join(dir, fileName(what)+"-"+at.Format(nameEnding)), ClusterID: clusterID}, nil
+
+	name := fileName(what) + "-" + at.Format(suffixLayout)
+	return &File{Path: filepath.Join(dir, name), ClusterID: clusterID}, nil
 }
 
 var unsafeInNames = regexp.MustCompile(`[^A-Za-z0-9_]+`)
 
+// fileName makes text safe for use in a file's name. For example, "drain 1,2" becomes "drain-1-2".
 func fileName(text string) string {
 	const longest = 100
 	name := strings.Trim(unsafeInNames.ReplaceAllString(text, "-"), "-")
@@ -140,27 +159,36 @@ func (f *File) Save(order model.SavedOrder) error {
 		f.SavedAt = time.Now().UTC().Format(time.RFC3339)
 	}
 	order.File = f.Path
-	if f.Order = &order; f.exists {
+	f.Order = &order
+	if f.exists {
 		return f.replace()
 	}
+
 	err := f.create()
-	if dir, _ := dirOf(f.ClusterID); err != nil && dir == filepath.Dir(f.Path) {
-		return fmt.Errorf("%w; %s", err, elsewhere)
+	stateDir, _ := dirOf(f.ClusterID)
+	if err != nil && filepath.Dir(f.Path) == stateDir {
+		return fmt.Errorf("%w; %s", err, saveElsewhereHint)
 	}
 	return err
 }
 
+// create writes the file for the first time. It fails if the file exists.
 func (f *File) create() error {
 	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return err
 	}
-	out, err := os.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // reserves the name
+
+	// Reserve the name with an empty file, and then replace that atomically.
+	empty, err := os.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(out.Close(), f.replace()); err != nil {
+	closeErr := empty.Close()
+	writeErr := f.replace()
+	if err := cmp.Or(closeErr, writeErr); err != nil {
 		return errors.Join(err, os.Remove(f.Path))
 	}
+
 	f.exists = true
 	return nil
 }
@@ -174,7 +202,7 @@ func (f *File) Finish() error {
 	return nil
 }
 
-// replace leaves the old content or the new one, whenever the process ends.
+// replace overwrites the file atomically, so that a crash leaves either the old or the new content.
 func (f *File) replace() error {
 	data, err := f.encode()
 	if err != nil {
