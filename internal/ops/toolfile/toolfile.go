@@ -36,30 +36,27 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 	if err != nil {
 		return out, err
 	}
-	switch n := bytes.Count(text, []byte(proposedTitle)); {
-	case n > 1:
-		return out, fmt.Errorf("it has %d proposed plans: leave only one", n)
-	case n == 1:
+
+	proposals := bytes.Count(text, []byte(proposedTitle))
+	switch {
+	case proposals > 1:
+		return out, fmt.Errorf("it has %d proposed plans: leave only one", proposals)
+	case proposals == 1:
 		out.Proposed = true
-		before, plan, _ := bytes.Cut(text, []byte(proposedTitle))
-		plan = plan[:bytes.LastIndex(plan, []byte("}"))+1] // a prompt may follow
-		// Blank lines replace the first plan, so that an error has the right line number.
-		text = append(bytes.Repeat([]byte("\n"), bytes.Count(before, []byte("\n"))), plan...)
+		text = proposedPlan(text)
 	case bytes.Contains(text, []byte(currentTitle)):
 		return out, fmt.Errorf("it has the current assignment, but no %q. To go back to that assignment, give its JSON alone", proposedTitle)
 	}
+
 	var file struct {
 		Version    *int
-		Partitions []struct {
-			listedPartition
-			Replicas []*int32
-			LogDirs  []string `json:"log_dirs"`
-		}
-		Topics json.RawMessage
+		Partitions []listedReassignment
+		Topics     json.RawMessage // present in the input for --generate, which is easily given by mistake
 	}
-	switch err := decodeToolFile(text, &file); {
-	case err != nil:
+	if err := decodeToolFile(text, &file); err != nil {
 		return out, fmt.Errorf("%w; an example: %s", err, example)
+	}
+	switch {
 	case file.Partitions == nil && file.Topics != nil:
 		return out, errors.New("it lists topics, and no replicas. kafka-reassign-partitions --generate makes a plan of it, and kstate reads what that prints")
 	case file.Version != nil && *file.Version != 1:
@@ -67,27 +64,55 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 	case file.Partitions == nil:
 		return out, errors.New(`it has no "partitions"; an example: ` + example)
 	}
-	for i, e := range file.Partitions {
-		tp, err := e.name(i)
+
+	for i, entry := range file.Partitions {
+		reassignment, err := entry.reassignment(i)
 		if err != nil {
 			return out, err
 		}
-		if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
-			return out, fmt.Errorf("%s: %w", tp, err)
-		}
-		if slices.ContainsFunc(e.LogDirs, func(d string) bool { return d != "any" }) {
-			return out, fmt.Errorf("%s: kstate cannot move replicas between log directories (log_dirs): use kafka-reassign-partitions", tp)
-		}
-		move := model.PartitionReassignment{TopicPartition: tp}
-		for _, id := range e.Replicas {
-			if id == nil {
-				return out, fmt.Errorf("%s: replicas cannot have a JSON null", tp)
-			}
-			move.Replicas = append(move.Replicas, *id)
-		}
-		out.List = append(out.List, move)
+		out.List = append(out.List, reassignment)
 	}
 	return out, nil
+}
+
+// proposedPlan extracts the proposed plan from the output of --generate. It replaces the text before
+// the plan with blank lines, so that an error has the right line number.
+func proposedPlan(output []byte) []byte {
+	before, plan, _ := bytes.Cut(output, []byte(proposedTitle))
+	plan = plan[:bytes.LastIndex(plan, []byte("}"))+1] // a shell prompt may follow
+	blankLines := bytes.Repeat([]byte("\n"), bytes.Count(before, []byte("\n")))
+	return append(blankLines, plan...)
+}
+
+// A listedReassignment is an entry of a reassignment file.
+type listedReassignment struct {
+	listedPartition
+	Replicas []*int32 // pointers, so that a null isn't read as broker 0
+	LogDirs  []string `json:"log_dirs"`
+}
+
+// reassignment validates and converts the entry. Its index in the file is used in errors.
+func (e listedReassignment) reassignment(index int) (model.PartitionReassignment, error) {
+	var none model.PartitionReassignment
+	tp, err := e.topicPartition(index)
+	if err != nil {
+		return none, err
+	}
+	if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
+		return none, fmt.Errorf("%s: %w", tp, err)
+	}
+	if slices.ContainsFunc(e.LogDirs, func(dir string) bool { return dir != "any" }) {
+		return none, fmt.Errorf("%s: kstate cannot move replicas between log directories (log_dirs): use kafka-reassign-partitions", tp)
+	}
+
+	reassignment := model.PartitionReassignment{TopicPartition: tp}
+	for _, id := range e.Replicas {
+		if id == nil {
+			return none, fmt.Errorf("%s: replicas cannot have a JSON null", tp)
+		}
+		reassignment.Replicas = append(reassignment.Replicas, *id)
+	}
+	return reassignment, nil
 }
 
 // ReadElection parses a file for kafka-leader-election --path-to-json-file. The returned list is
@@ -102,8 +127,9 @@ func ReadElection(r io.Reader) (list []model.TopicPartition, err error) {
 	if err := decodeToolFile(text, &file); err != nil {
 		return nil, fmt.Errorf("%w; an example: %s", err, example)
 	}
-	for i, e := range file.Partitions {
-		tp, err := e.name(i)
+
+	for i, entry := range file.Partitions {
+		tp, err := entry.topicPartition(i)
 		if err != nil {
 			return nil, err
 		}
@@ -112,6 +138,7 @@ func ReadElection(r io.Reader) (list []model.TopicPartition, err error) {
 	if len(list) == 0 {
 		return nil, errors.New("it lists no partition; an example: " + example)
 	}
+
 	slices.SortFunc(list, model.TopicPartition.Compare)
 	return slices.Compact(list), nil
 }
@@ -122,35 +149,45 @@ type listedPartition struct {
 	Partition *int32
 }
 
-func (e listedPartition) name(i int) (model.TopicPartition, error) {
+// topicPartition validates and converts the entry. Its index in the file is used in errors.
+func (e listedPartition) topicPartition(index int) (model.TopicPartition, error) {
 	if e.Topic == "" || e.Partition == nil || *e.Partition < 0 {
-		return model.TopicPartition{}, fmt.Errorf("entry %d has no topic or no partition", i+1)
+		return model.TopicPartition{}, fmt.Errorf("entry %d has no topic or no partition", index+1)
 	}
 	return model.TP(e.Topic, *e.Partition), nil
 }
 
-// decodeToolFile has errors that name no type of Go's.
+// decodeToolFile decodes text, which must hold exactly one JSON object, into file.
 func decodeToolFile(text []byte, file any) error {
 	d := userfile.NewJSONDecoder(bytes.NewReader(text))
-	err := d.Decode(file)
-	wrong, mistyped := errors.AsType[*json.UnmarshalTypeError](err)
-	switch _, broken := errors.AsType[*json.SyntaxError](err); {
-	case limit.Passed(err):
-		return err
-	case broken:
-		return userfile.LocateJSONError(text, err)
-	case mistyped && wrong.Field == "":
-		return errors.New("it contains a JSON " + wrong.Value + ", not an object")
-	case mistyped:
-		return fmt.Errorf("%s cannot be a JSON %.40s", strings.ToLower(wrong.Field[strings.LastIndexByte(wrong.Field, '.')+1:]), wrong.Value)
-	case errors.Is(err, io.EOF):
-		return errors.New("it is empty")
-	case err != nil:
-		return errors.New("it ends in the middle of the JSON")
+	if err := d.Decode(file); err != nil {
+		return explainDecodeError(text, err)
 	}
+
 	end := d.InputOffset()
 	if _, err := d.Token(); err != io.EOF {
 		return fmt.Errorf("there is more text after the JSON object, which ends at byte %d", end)
 	}
 	return nil
+}
+
+// explainDecodeError rewords a JSON decoder's error for the user, without the names of Go types.
+func explainDecodeError(text []byte, err error) error {
+	if limit.Passed(err) {
+		return err
+	}
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return userfile.LocateJSONError(text, err)
+	}
+	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		if typeErr.Field == "" {
+			return errors.New("it contains a JSON " + typeErr.Value + ", not an object")
+		}
+		field := typeErr.Field[strings.LastIndexByte(typeErr.Field, '.')+1:] // the end of a path such as Partitions.Replicas
+		return fmt.Errorf("%s cannot be a JSON %.40s", strings.ToLower(field), typeErr.Value)
+	}
+	if errors.Is(err, io.EOF) {
+		return errors.New("it is empty")
+	}
+	return errors.New("it ends in the middle of the JSON")
 }
