@@ -211,7 +211,8 @@ var commaBetweenUsers = regexp.MustCompile(`,\s*User:`)
 // Kafka: StandardAuthorizer.getConfiguredSuperUsers.
 func principals(text string) (out []string) {
 	for name := range strings.SplitSeq(text, ";") {
-		if name = strings.TrimSpace(name); name != "" && !commaBetweenUsers.MatchString(name) {
+		name = strings.TrimSpace(name)
+		if name != "" && !commaBetweenUsers.MatchString(name) {
 			out = append(out, name)
 		}
 	}

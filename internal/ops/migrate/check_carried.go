@@ -107,8 +107,8 @@ func (c *checker) checkValueTypes(p *Process) {
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
 
-		// Only the authorizer parses these two. It accepts any value for the first, and a node
-		// without an authorizer never looks at the second.
+		// KafkaConfig doesn't validate these two, because only the authorizer parses them. The super
+		// users are still checked on a node that has an authorizer.
 		if s.name == allowEveryoneSetting || (s.name == superUsersSetting && !s.appliesTo(p)) {
 			continue
 		}

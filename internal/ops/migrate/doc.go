@@ -10,6 +10,9 @@
 // Problems that would exist even without a migration are detected by internal/diagnose/rules. Check
 // adds only their consequences for a migration (see kinds.go).
 //
+// The "migration flag" is zookeeper.metadata.migration.enable. A "hybrid" broker has that flag, but
+// still runs in ZooKeeper mode.
+//
 // For information that isn't in ZooKeeper, the package queries the brokers through
 // internal/kafka/client.
 //

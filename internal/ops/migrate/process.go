@@ -173,7 +173,8 @@ func (p *Process) voters() (ids []int32) {
 // splitList splits a comma-separated list and drops its empty entries. Kafka: CoreUtils.parseCsvList
 func splitList(value string) (entries []string) {
 	for entry := range strings.SplitSeq(value, ",") {
-		if entry = strings.TrimSpace(entry); entry != "" {
+		entry = strings.TrimSpace(entry)
+		if entry != "" {
 			entries = append(entries, entry)
 		}
 	}

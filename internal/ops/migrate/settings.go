@@ -12,6 +12,9 @@ import (
 	"kstate/model"
 )
 
+// This file holds Check's inputs besides the znodes, and checkProcesses, which runs all checks of the
+// nodes' settings. The larger of those checks have check_*.go files of their own.
+
 // Inputs holds the information for Check that isn't in the znodes.
 type Inputs struct {
 	Processes  []Process

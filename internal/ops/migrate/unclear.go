@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// This file fills in Status.NotKnown, which tells the operator what kstate couldn't determine, and why.
+// Status.NotKnown says what kstate couldn't determine, and why. This file adds its entries about the
+// KRaft controllers.
 
 func (b *statusBuilder) addNotKnown(format string, args ...any) {
 	b.status.NotKnown = append(b.status.NotKnown, fmt.Sprintf(format, args...))
