@@ -38,7 +38,7 @@ const (
 type carriedSetting struct {
 	name         string
 	typ          valueType
-	kafkaDefault string // Kafka's default
+	kafkaDefault string
 	readers      readers
 	effect       string // completes the sentence "It controls ..."
 

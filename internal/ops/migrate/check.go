@@ -44,8 +44,8 @@ type Report struct {
 
 // A checker collects the findings for Check. Its methods are spread over the check_*.go files.
 //
-// The checks of znodes run first. Those of the nodes' settings depend on the IDs that they collect,
-// and drop some of their findings.
+// The checks of znodes run first, and collect the IDs that are in use. The checks of the nodes'
+// settings need those IDs, and drop any earlier findings that the settings disprove.
 type checker struct {
 	// The cluster.
 	snapshot *state.Snapshot

@@ -221,7 +221,7 @@ func distinctValues(s *carriedSetting, brokers []*Process) (values []string, unk
 // hasClusterDefault reports whether ZooKeeper holds a value of the setting for all brokers. The
 // migration copies that value, and it takes precedence over every file.
 func (c *checker) hasClusterDefault(name string) bool {
-	// The other carried settings can't be set dynamically.
+	// The other carried settings can't be given a cluster-wide default in ZooKeeper.
 	if name != config.MinISR && name != "unclean.leader.election.enable" {
 		return false
 	}

@@ -115,9 +115,10 @@ func (c *checker) checkDuplicateTopicIDs() {
 // conflictingTopics takes the names of topics that share an ID. It returns those that matter to a
 // migration, and the stage at which their conflict takes effect.
 //
-// KRaft keeps one of the topics, so the others are lost. If another one has partitions that the
-// survivor lacks, the migration gets stuck before that, because Kafka fails to remove them. This
-// happens even if the other topic is being deleted.
+// KRaft keeps one of the topics, so the others are lost. If one of those has partitions that the
+// survivor lacks, Kafka fails to remove them, and the migration gets stuck while it writes back.
+// This happens even if that topic is being deleted. kstate doesn't predict the survivor, so any
+// difference between the partitions of the topics that aren't being deleted counts.
 func (c *checker) conflictingTopics(names []string) ([]*model.Topic, stage) {
 	var conflicting, beingDeleted []*model.Topic
 	for _, name := range names {
