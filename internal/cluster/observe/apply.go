@@ -1,9 +1,5 @@
 package observe
 
-// This file handles the znode changes that ZooKeeper reports. Each goes into the raw tree (o.tree)
-// and the decoded cluster (o.cluster), and on to the shadow, a read-only controller that infers the
-// real controller's steps from them.
-
 import (
 	"time"
 
@@ -12,47 +8,38 @@ import (
 	"kstate/zkwatch"
 )
 
-// apply processes a batch of znode changes, oldest first. The batch may also contain markers. A
-// zkwatch.Lost marker means that the connection broke, and zkwatch.Synced means that all znodes
-// have been read.
+// This file handles the znode changes that ZooKeeper reports. The Observer stores them in two forms:
+// as raw znodes (o.tree) and decoded (o.cluster). It also passes them to the shadow, a read-only
+// controller that infers the real controller's steps from them.
+//
+// What happens to a change depends on the state of the connection:
+//
+//   - During the initial read, it is stored without being reported (loadZnode).
+//   - While the znodes are up to date, it is stored, added to the history and reported (applyZnode).
+//   - After a zkwatch.Lost marker, it is set aside. Such an outage is also called a gap.
+//
+// A zkwatch.Synced marker means that all znodes have been read. It ends the initial read or the
+// gap, and the changes that were set aside are then applied together (handleSynced).
+
+// apply processes a batch of znode changes and markers, oldest first.
 func (o *Observer) apply(changes []zkwatch.Change) {
 	now := time.Now().UnixMilli()
 	o.out.markDirty()
-	o.brokers = nil // the next frame lists them anew
+	o.brokers = nil // drop the cached list, so that the next frame rebuilds it
 
 	var forShadow []shadow.Update
 	for i := range changes {
-		c := &changes[i]
-		switch c.Mark {
+		switch c := &changes[i]; c.Mark {
 		case zkwatch.Synced:
 			o.handleSynced(now)
 			forShadow = append(forShadow, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
-			continue
 		case zkwatch.Lost:
-			forShadow = append(forShadow, shadow.Update{Mark: shadow.Lost})
 			o.beginGap(now, c.Err)
-			continue
-		}
-		o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
-
-		// A deletion of /controller may have to wait for the next change to that znode.
-		if o.mustDelay(c) {
-			o.delayedControllerDeletion = &delayedChange{change: *c, since: time.Now()}
-			continue
-		}
-		if c.Path == model.ControllerPath {
-			o.delayedControllerDeletion = nil
-		}
-
-		// In the first two cases, the shadow gets the whole tree with the next Synced marker.
-		switch {
-		case !o.conn.isLoaded():
-			o.loadZnode(c, now)
-		case o.conn.isLost():
-			o.conn.outage.missed = append(o.conn.outage.missed, *c)
+			forShadow = append(forShadow, shadow.Update{Mark: shadow.Lost})
 		default:
-			o.applyZnode(c, now)
-			forShadow = append(forShadow, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
+			if sendToShadow := o.handleChange(c, now); sendToShadow {
+				forShadow = append(forShadow, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
+			}
 		}
 	}
 
@@ -61,6 +48,34 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		forShadow[len(forShadow)-1].View = o.cluster.Freeze()
 	}
 	o.shadowLink.shadow.Feed(forShadow)
+}
+
+// handleChange processes one znode change and reports whether the shadow needs it. The shadow doesn't
+// need those from the initial read or a gap, because it gets the whole tree with the Synced marker.
+func (o *Observer) handleChange(c *zkwatch.Change, now int64) (sendToShadow bool) {
+	o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
+
+	// A new KRaft controller may be about to replace a deleted /controller, so that deletion is held
+	// back for a while. The next change to the znode supersedes it.
+	if o.mustDelay(c) {
+		o.delayedControllerDeletion = &delayedChange{change: *c, since: time.Now()}
+		return false
+	}
+	if c.Path == model.ControllerPath {
+		o.delayedControllerDeletion = nil
+	}
+
+	switch {
+	case !o.conn.isLoaded():
+		o.loadZnode(c, now)
+		return false
+	case o.conn.isLost():
+		o.conn.outage.missed = append(o.conn.outage.missed, *c)
+		return false
+	default:
+		o.applyZnode(c, now)
+		return true
+	}
 }
 
 // handleSynced is called once all znodes have been read, either at startup or after a reconnect.
@@ -76,8 +91,9 @@ func (o *Observer) handleSynced(now int64) {
 	}
 	o.conn.noteSynced(&o.out, now)
 
-	// If the znodes still don't show the cluster, the operator is told again at once.
+	// Reset the warning about missing or unreadable znodes, so that it reappears at once if it still applies.
 	o.alarm = alarm{}
+
 	if atStartup {
 		o.deletions.followExisting(now)
 	}
@@ -86,7 +102,7 @@ func (o *Observer) handleSynced(now int64) {
 	o.cluster.Interrupt()
 	o.controller.reportChange(&o.out, o.cluster, now)
 
-	// From here on, events no longer come from a gap in the connection.
+	// Stop marking events as having happened at some point during the gap (see endGap).
 	o.out.gapSince = 0
 }
 
@@ -120,17 +136,15 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		}
 	}
 
-	// These steps need the cluster as it was before the change.
+	// Compare the new znode with the cluster before storing it, while the old state is still there.
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
 	o.recordChange(c, now)
 	o.emitUncleanElection(&z, now)
-	o.flaps.NoteZnode(o.cluster, &z, now) // counts broker registrations and exits from the ISR
-	if o.conn.isCurrent() {
-		o.changeRecorder.NoteZnode(o.cluster, &z, now)
-		o.cluster.SetObservedChanges(o.changeRecorder.ObservedChanges)
-	}
+	o.updateChangeTrackers(&z, now)
+
+	// A different czxid, the transaction that created the znode, means a new topic.
 	topicCreated := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
 	oldError, hadError := o.cluster.ZnodeError(c.Path)
 	wasInvalid := hadError && !oldError.Refused
@@ -139,7 +153,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.tree.ApplyWatched(&z, o.conn.isCurrent())
 	o.recorder.noteClusterChanged()
 
-	// These steps need the cluster as it is now.
+	// Report the change and its consequences.
 	o.emitZnode(&z, ref, now)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
 		o.controller.checkCrashLoop(&o.out, o.cluster, now)
@@ -152,6 +166,16 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.reportReadability(&z, wasInvalid, now)
 }
 
+// updateChangeTrackers passes a changed znode to the trackers whose results the diagnosis uses. It
+// must be called before z is stored in the cluster.
+func (o *Observer) updateChangeTrackers(z *model.Znode, now int64) {
+	o.flaps.NoteZnode(o.cluster, z, now) // counts broker registrations and exits from the ISR
+	if o.conn.isCurrent() {
+		o.changeRecorder.NoteZnode(o.cluster, z, now)
+		o.cluster.SetObservedChanges(o.changeRecorder.ObservedChanges)
+	}
+}
+
 // recordChange adds a znode change to the history, including the old and new data so that the
 // operator can compare them.
 func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
@@ -161,8 +185,10 @@ func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	// Moving the leaders off a broker reorders many replica lists. A note before the first such change
 	// lets the log show them as one event. If this kstate is moving the leaders itself, it has written
 	// that note already.
-	if o.admin.leaderMove == nil && !o.conn.isLost() {
-		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
+	isMovingLeaders := o.admin.leaderMove != nil
+	if !isMovingLeaders && !o.conn.isLost() {
+		note := o.reorders.Note(c.Path, old.Data, z.Data, now)
+		o.remark(note)
 	}
 
 	r := model.Record{At: now, Input: &model.ZnodeSeen{
