@@ -2,6 +2,10 @@ package analysis
 
 import "kstate/model"
 
+// The dashboard shows a series of frames, each a picture of the cluster in the present or at a point
+// in its history. A Worker analyses them in the background. This file defines what the Worker is
+// asked for (Subjects), what it returns (Answers) and its record of both (job).
+
 // Subjects holds the items that the operator has selected for inspection and explanation. The zero
 // value requests only findings.
 type Subjects struct {
@@ -13,17 +17,20 @@ type Subjects struct {
 // field is nil until its result is ready. Successive live frames count as the same point in time,
 // so a result may come from an earlier frame (see Attach).
 type Answers struct {
-	Attention   *model.Attention
-	Explanation *model.Explanation
-	Inspection  *model.Inspection
-	Preview     *model.ElectionPreview
-	Leaders     *model.LeaderPlan
-	Drop        *model.DropPlan
-	Forecast    *model.Forecast
+	// These are computed for each submitted frame.
+	Attention   *model.Attention   // the findings that need the operator's attention
+	Explanation *model.Explanation // for Subjects.Explain
+	Inspection  *model.Inspection  // for Subjects.Inspect
+
+	// These predict the effects of a command.
+	Preview  *model.ElectionPreview // of an election or a broker's stop; see Worker.Preview
+	Leaders  *model.LeaderPlan      // of moving leaders; see Worker.PreviewLeaders
+	Drop     *model.DropPlan        // of discarding a paused controller's next step; see Worker.PreviewDrop
+	Forecast *model.Forecast        // of taking that step
 }
 
-// Attach copies the results into f. It omits the drop plan and the forecast if they were computed
-// for a different step.
+// Attach copies the results into f. The drop plan and the forecast are valid for only one step of the
+// controller, so it omits them if f's next step is a different one.
 func (a Answers) Attach(f *model.Frame) {
 	f.Attention = a.Attention
 	f.Explanation = a.Explanation
@@ -45,35 +52,40 @@ func (a Answers) Attach(f *model.Frame) {
 // A job holds the current requests to a Worker and the results computed so far. Each of the Worker's
 // goroutines works on a copy of the job, and stores its results with Worker.publish.
 type job struct {
-	frame *model.Frame
+	frame *model.Frame // the most recently submitted frame; nil before the first
 
-	// generation increases with each frame that doesn't continue the previous one. Results for an
-	// older generation are discarded.
+	// generation increases whenever the results in progress become useless: when a frame shows another
+	// moment (sameMoment), and after a reconnection (hasReconnected). Worker.publish discards results
+	// that were computed from a copy with an older generation.
 	generation int
 
-	// What the operator has asked for.
+	// What the operator has asked for. Each field has its zero value until there is a request.
 	Subjects
-	election *model.PreviewElection
-	leaders  *model.PreviewLeaders
-	drop     model.PreviewDrop
-	grain    model.Grain // the step size to forecast; 0 for the default
+	election *model.PreviewElection // for answers.Preview
+	leaders  *model.PreviewLeaders  // for answers.Leaders
+	drop     model.PreviewDrop      // for answers.Drop
+	grain    model.Grain            // for answers.Forecast: the size of the step, if not the default
 
 	answers Answers
 
-	// The inputs of some answers, kept to avoid computing them again.
+	// Some answers are slow to compute. These fields hold the inputs from which they were last
+	// computed, so that the work is repeated only when an input changes.
 	forecastBasis    forecastBasis // for answers.Forecast
 	dropBasis        dropBasis     // for answers.Drop
-	previewBrokersAt int64         // for answers.Preview: the timestamp of the brokers' responses
+	previewBrokersAt int64         // for answers.Preview: when the brokers were queried, in Unix milliseconds
 }
 
 // sameMoment reports whether frame f shows the same point in time as the previous one, which may be
-// nil. Successive frames of the present count as the same.
+// nil. Successive frames of the present count as the same, unless the history was reset in between.
 func sameMoment(previous, f *model.Frame) bool {
-	switch {
-	case previous == nil || previous.Resets != f.Resets:
+	if previous == nil || previous.Resets != f.Resets {
 		return false
-	case previous.Past == nil || f.Past == nil:
-		return previous.Past == nil && f.Past == nil
+	}
+
+	wasPresent := previous.Past == nil
+	isPresent := f.Past == nil
+	if wasPresent || isPresent {
+		return wasPresent && isPresent
 	}
 	return previous.Past.Record == f.Past.Record && previous.Now == f.Now
 }
@@ -82,6 +94,8 @@ func sameMoment(previous, f *model.Frame) bool {
 // was observing a cluster. It compares connection times because the frames from the outage itself
 // may have been dropped.
 func hasReconnected(previous, f *model.Frame) bool {
-	isObservingLive := f.Mode.Beside() && f.Past == nil
-	return isObservingLive && f.Connection.Connected && f.Connection.Since != previous.Connection.Since
+	onlyObserves := f.Mode.Beside()
+	isPresent := f.Past == nil
+	hasNewConnection := f.Connection.Connected && f.Connection.Since != previous.Connection.Since
+	return onlyObserves && isPresent && hasNewConnection
 }
