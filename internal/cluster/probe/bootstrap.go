@@ -42,7 +42,7 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	}
 
 	// A proxy may have rewritten the addresses, so fall back on guessing.
-	return r.listenerOfProtocol("")
+	return r.listenerOfProtocol(noListener)
 }
 
 // askAnyBootstrap requests metadata from all bootstrap servers concurrently. It returns the first

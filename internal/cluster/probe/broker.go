@@ -166,6 +166,9 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	}
 }
 
+// anyVersion makes supports check only that the broker knows a request.
+const anyVersion = 0
+
 // supports reports whether b accepts the given version of a request, or a later one.
 func (b *broker) supports(request kmsg.Key, version int16) bool {
 	return slices.ContainsFunc(b.versions, func(api kmsg.ApiVersionsResponseApiKey) bool {

@@ -45,7 +45,7 @@ func (r *round) coordinators(topic string) (ids []int32, complete bool) {
 // committed offset.
 func (r *round) askCommits(ctx context.Context, b *broker) {
 	coordinators, _ := r.coordinators(model.GroupMetadataTopic)
-	if !slices.Contains(coordinators, b.id) || !b.supports(kmsg.ListGroups, 0) {
+	if !slices.Contains(coordinators, b.id) || !b.supports(kmsg.ListGroups, anyVersion) {
 		return
 	}
 
@@ -83,6 +83,7 @@ func (r *round) fetchCommits(
 	}
 
 	for batch := range slices.Chunk(groups, batchSize) {
+		// This is groupCount >= maxGroups/coordinatorCount, without rounding, and likewise for commits.
 		shareUsed := groupCount*coordinatorCount >= maxGroups || commitCount*coordinatorCount >= maxCommits
 		if shareUsed && !r.Everything {
 			b.addLimitGap(state.AboutCommits, groupCount, len(groups), "groups")

@@ -98,8 +98,23 @@ func (r *round) classifyLogs(
 		}
 	}
 
-	// The remaining logs are classified by the timestamp of their first record.
 	undecided = undecided[:r.limitCount(b, state.AboutHistory, len(undecided), "partitions")]
+	emptyByTime, survivedByTime := r.classifyByTime(ctx, b, undecided, starts)
+	empty = append(empty, emptyByTime...)
+	survived = append(survived, survivedByTime...)
+
+	slices.SortFunc(empty, model.TopicPartition.Compare)
+	return empty, survived
+}
+
+// classifyByTime is like classifyLogs, but goes by whether each log's first record was written after
+// b registered. starts holds the logs' earliest offsets.
+//
+// A timestamp search makes the broker read a whole batch from disk. So the results are stored in
+// b.StartedEmpty, and later rounds reuse them until the broker restarts.
+func (r *round) classifyByTime(
+	ctx context.Context, b *broker, partitions []model.TopicPartition, starts foundOffsets,
+) (empty, survived []model.TopicPartition) {
 	keyOf := func(tp model.TopicPartition) state.LogStart {
 		return state.LogStart{
 			TopicPartition: tp,
@@ -107,25 +122,6 @@ func (r *round) classifyLogs(
 			LeaderEpoch:    starts[tp].LeaderEpoch,
 		}
 	}
-	r.dateLogs(ctx, b, undecided, keyOf)
-	for _, tp := range undecided {
-		if b.StartedEmpty[keyOf(tp)] {
-			empty = append(empty, tp)
-		} else {
-			survived = append(survived, tp)
-		}
-	}
-
-	slices.SortFunc(empty, model.TopicPartition.Compare)
-	return empty, survived
-}
-
-// dateLogs uses record timestamps to determine which logs were empty when b registered, and stores
-// the results in b.StartedEmpty. A timestamp search makes the broker read a whole batch from disk,
-// so results from the previous round are reused until the broker restarts.
-func (r *round) dateLogs(
-	ctx context.Context, b *broker, logs []model.TopicPartition, keyOf func(model.TopicPartition) state.LogStart,
-) {
 	var cached map[state.LogStart]bool
 	if previous := r.snap.Brokers.Brokers[b.id]; previous != nil && previous.Epoch == b.Epoch {
 		cached = previous.StartedEmpty
@@ -133,7 +129,7 @@ func (r *round) dateLogs(
 
 	b.StartedEmpty = map[state.LogStart]bool{}
 	var toSearch []model.TopicPartition
-	for _, tp := range logs {
+	for _, tp := range partitions {
 		if wasEmpty, known := cached[keyOf(tp)]; known {
 			b.StartedEmpty[keyOf(tp)] = wasEmpty
 		} else {
@@ -146,6 +142,15 @@ func (r *round) dateLogs(
 	for tp, first := range b.findOffsets(ctx, offsetQueriesAt(toSearch, 0)) {
 		b.StartedEmpty[keyOf(tp)] = first.Offset == 0 && first.Timestamp > registeredAt
 	}
+
+	for _, tp := range partitions {
+		if b.StartedEmpty[keyOf(tp)] {
+			empty = append(empty, tp)
+		} else {
+			survived = append(survived, tp)
+		}
+	}
+	return empty, survived
 }
 
 // withoutIntactDirs returns the empty logs whose directory isn't known to have survived b's restart.

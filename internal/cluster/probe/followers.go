@@ -114,11 +114,11 @@ func (r *round) stallsOf(ctx context.Context, follower *broker) (stalls []state.
 		}
 	}
 
-	// Speed is judged over all leaders together, because they share the follower's network and disks.
+	// Speed is measured over all leaders together, because they share the follower's network and disks.
 	outOfSync := sortedPartitions(follower.current.lags)
 	tooSlow := r.isTooSlow(follower, outOfSync)
 
-	// The rest is judged for each leader, because a follower fetches from each one separately.
+	// The rest is checked for each leader, because a follower fetches from each one separately.
 	byLeader := map[int32][]model.TopicPartition{}
 	for _, tp := range outOfSync {
 		leader := r.view.Partition(tp).Leader()
@@ -131,8 +131,7 @@ func (r *round) stallsOf(ctx context.Context, follower *broker) (stalls []state.
 			add(state.FetchesNothing, fetcher.lagging)
 		case fetcher.hasBacklog:
 			// A fetcher with a backlog takes its partitions in turn, so some may stand still for a while.
-		case fetcher.lagging == nil,
-			fetcher.advanced,
+		case fetcher.lagging == nil || fetcher.advanced ||
 			r.hasFetchedSince(ctx, follower, leader.id, fetcher.restartedAt):
 			// The fetcher appears to work, so the trouble lies with the individual partitions.
 			add(state.FetchesOthers, fetcher.lagging)

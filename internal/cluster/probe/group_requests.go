@@ -59,6 +59,7 @@ func fetchOffsets(
 		return model.ErrNone, err
 	}
 
+	// A partition without a committed offset has a negative one. cmp.Or keeps the first nonzero code.
 	firstCode := resp.ErrorCode
 	handlePartition := func(code int16, tp model.TopicPartition, c commit) {
 		firstCode = cmp.Or(firstCode, code)

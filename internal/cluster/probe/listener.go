@@ -19,7 +19,7 @@ func (r *round) chooseListener(ctx context.Context) (name string, bootstrapped b
 		return name, false, err
 	}
 	if r.guessesListener() {
-		name, err = r.listenerOfProtocol("")
+		name, err = r.listenerOfProtocol(noListener)
 		return name, false, err
 	}
 
@@ -90,6 +90,9 @@ func (r *round) namedListener() (string, error) {
 	}
 	return "", fmt.Errorf("the brokers have no listener %s; %s", r.Listener, r.describeListeners())
 }
+
+// noListener is the argument with which listenerOfProtocol excludes no listener.
+const noListener = ""
 
 // listenerOfProtocol returns a listener other than except that uses the same security protocol as
 // r.Channel. It prefers a client listener to the inter-broker listener.

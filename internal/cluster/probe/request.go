@@ -47,14 +47,14 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 		return false
 	}
 
-	if isTimeout(err) || isDisconnect(err) {
-		if b.hasFailedRequest {
-			b.markUnresponsive(err)
-		} else {
-			b.hasFailedRequest = true
-			if essential {
-				return b.ask(ctx, about, send)
-			}
+	noResponse := isTimeout(err) || isDisconnect(err)
+	switch {
+	case noResponse && b.hasFailedRequest:
+		b.markUnresponsive(err)
+	case noResponse:
+		b.hasFailedRequest = true
+		if essential {
+			return b.ask(ctx, about, send) // the flag limits this to one retry
 		}
 	}
 	b.current.unanswered = true

@@ -31,7 +31,7 @@ func (r *round) askProducers(ctx context.Context, b *broker) {
 		return
 	}
 
-	if !b.supports(kmsg.ListTransactions, 0) {
+	if !b.supports(kmsg.ListTransactions, anyVersion) {
 		if b.hasOldOpenTransaction(ctx, largest(blockedRecords, maxInspected)) {
 			const why = "an open one has records older than transaction.max.timeout.ms, and only Kafka 3.0 and later tell more"
 			b.addGap(state.AboutTransactions, why)
@@ -99,7 +99,8 @@ func (r *round) recordOldTransactions(
 	}
 	for _, producer := range result.ActiveProducers {
 		start := producer.CurrentTxnStartOffset
-		blocksConsumers := start >= 0 && start <= stableOffset
+		hasOpenTransaction := start >= 0
+		blocksConsumers := hasOpenTransaction && start <= stableOffset
 		if blocksConsumers && time.Since(time.UnixMilli(producer.LastTimestamp)) > b.transactionTimeout {
 			b.current.oldTransactions[tp] = state.Transaction{
 				Observed:  observed(tp, r.view.Partition(tp)),
@@ -164,16 +165,16 @@ func (b *broker) keepHanging(responses []trackedTransactions, allResponded bool)
 		switch {
 		case slices.Contains(partitions, tp):
 			// Its coordinator will complete it.
+			delete(b.first.oldTransactions, tp)
 		case !allResponded:
 			why := fmt.Sprintf("one in %s looks old, and not all transaction coordinators answer", tp)
 			b.addGap(state.AboutTransactions, why)
+			delete(b.first.oldTransactions, tp)
 		case someHidden && !listed:
 			why := fmt.Sprintf("one in %s looks old, and kstate lacks Describe on some transactional ids", tp)
 			b.addGap(state.AboutTransactions, why)
-		default:
-			continue // it is hanging, so keep it
+			delete(b.first.oldTransactions, tp)
 		}
-		delete(b.first.oldTransactions, tp)
 	}
 }
 
