@@ -18,7 +18,8 @@ func (c *Checker) checkBetweenEvents(view *model.View) {
 	if c.hadFault() {
 		return
 	}
-	if unsent := c.engine.OpenRequests(1); unsent != nil {
+	const entriesToList = 1
+	if unsent := c.engine.OpenRequests(entriesToList); unsent != nil {
 		c.report(invBatchesAreEmpty, "the batch of %s is not empty", unsent.Machine)
 	}
 	if !c.epochChanged(view) {
@@ -105,7 +106,7 @@ func (c *Checker) checkPartitionAfterFailover(view *model.View, tp model.TopicPa
 		return
 	}
 
-	leaderIsOnline := p.Leadership != nil && view.IsReplicaOnline(p.Leadership.Leader, tp, false)
+	leaderIsOnline := p.Leadership != nil && view.IsReplicaOnline(p.Leadership.Leader, tp, excludeShuttingDown)
 	partitionIsOnline := p.State == model.OnlinePartition
 	if leaderIsOnline != partitionIsOnline {
 		c.report(invOnlineAfterFailover, "%s is in %s after the controller started, its leader is %d",
@@ -116,7 +117,7 @@ func (c *Checker) checkPartitionAfterFailover(view *model.View, tp model.TopicPa
 // checkMetrics recounts the offline and imbalanced partitions, and compares the results with the
 // controller's counters.
 func (c *Checker) checkMetrics(view *model.View) {
-	offline, imbalanced := 0, 0
+	var offline, imbalanced int
 	for topic := range view.Entries() {
 		for _, p := range topic.Entries() {
 			if p.State == model.OfflinePartition && !view.TopicsWithDeletionStarted.Has(topic.Name) {

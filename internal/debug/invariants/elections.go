@@ -6,6 +6,12 @@ import (
 	"kstate/model"
 )
 
+// These tell View.IsReplicaOnline whether a broker that is shutting down counts as online.
+const (
+	includeShuttingDown = true
+	excludeShuttingDown = false
+)
+
 // checkElection checks an election's result against the in-memory state and the partition state
 // znode that was read for the election.
 func (c *Checker) checkElection(election *model.Elect) {
@@ -74,9 +80,9 @@ func candidatesOf(view *model.View, election *model.Elect) []int32 {
 func canLead(view *model.View, election *model.Elect, broker int32) bool {
 	tp := election.TopicPartition
 	if election.Verdict.Strategy == model.ControlledShutdownStrategy {
-		return view.IsReplicaOnline(broker, tp, true) && !slices.Contains(view.ShuttingDown(), broker)
+		return view.IsReplicaOnline(broker, tp, includeShuttingDown) && !slices.Contains(view.ShuttingDown(), broker)
 	}
-	return view.IsReplicaOnline(broker, tp, false)
+	return view.IsReplicaOnline(broker, tp, excludeShuttingDown)
 }
 
 // firstBroker returns the first of the brokers that qualifies, or model.NoLeader if none does.
@@ -91,7 +97,7 @@ func firstBroker(brokers []int32, qualifies func(int32) bool) int32 {
 func (c *Checker) checkUncleanElection(view *model.View, election *model.Elect, old model.LeaderAndIsr) {
 	tp := election.TopicPartition
 	verdict := &election.Verdict
-	isOnline := func(broker int32) bool { return view.IsReplicaOnline(broker, tp, false) }
+	isOnline := func(broker int32) bool { return view.IsReplicaOnline(broker, tp, excludeShuttingDown) }
 	requestedByAdmin := verdict.Strategy == model.OfflineUncleanStrategy
 	allowedByConfig := verdict.Strategy == model.OfflineStrategy && c.uncleanAllowed[tp.Topic]
 
