@@ -136,7 +136,10 @@ func (g Goal) awaitsReassignment(a model.ReplicaAssignment) bool {
 func (g Goal) obstacle(v *model.View, tp model.TopicPartition, slots, usable []int32) Obstacle {
 	kept := occupied(slots)
 	maxReplicas := len(kept) + len(model.Without(usable, kept))
-	isOffline := func(id int32) bool { return !v.IsReplicaOnline(id, tp, false) }
+	hasRoom := maxReplicas >= len(slots) || g.AllowFewer
+
+	const includeShuttingDown = false
+	isOffline := func(id int32) bool { return !v.IsReplicaOnline(id, tp, includeShuttingDown) }
 
 	switch {
 	case v.IsQueued(tp.Topic):
@@ -145,7 +148,7 @@ func (g Goal) obstacle(v *model.View, tp model.TopicPartition, slots, usable []i
 		return NoLeader
 	case slices.ContainsFunc(kept, isOffline):
 		return ReplicaDown
-	case maxReplicas == 0, maxReplicas < len(slots) && !g.AllowFewer:
+	case maxReplicas == 0 || !hasRoom:
 		return TooFewBrokers
 	}
 	return noObstacle
