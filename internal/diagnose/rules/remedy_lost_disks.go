@@ -1,19 +1,29 @@
 package rules
 
-import "kstate/model"
+import (
+	"slices"
+
+	"kstate/model"
+)
 
 // This file plans how to start dead brokers when some of them have lost their disks. If an in-sync
-// replica returns empty and becomes the leader, the others truncate their logs. So the brokers that
-// have their data start first, then leaders are elected, and the empty brokers start last.
+// replica returns empty and becomes the leader, the other replicas truncate their logs to match. So
+// the plan gives each partition another leader first, where it can:
+//
+//  1. Disable unclean election where a starting broker could trigger one by accident.
+//  2. Get the intact in-sync replicas elected, by starting the brokers that have kept their data. If
+//     there are no such brokers but an in-sync replica is already up, move the controller instead.
+//  3. Request unclean elections for the partitions whose in-sync replicas were lost.
+//  4. Start the empty brokers.
 
-// startWithLostDisks returns a plan that starts a group of brokers, some of which (lost) have empty
-// disks. The brokers with empty disks start last, after other replicas have become leaders.
+// startWithLostDisks returns a plan that starts a group of dead brokers. lost lists the brokers in
+// the group whose disks are empty.
 func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
-	kept := model.Without(group, lost)
-	impact := adv.assessDiskLoss(group, kept, lost)
-	if impact.electionMayFail {
+	if adv.cleanElectionMayFail(lost) {
 		return Postponed(startEmpty(lost...))
 	}
+	kept := model.Without(group, lost)
+	impact := adv.assessDiskLoss(kept, lost)
 
 	// Leave the unclean elections to the next audit if they can't be planned yet. While all brokers
 	// are down, there is no address to which to send the request.
@@ -23,79 +33,96 @@ func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
 		return then(startKept, auditAgain().withTextAppended(" before you start %s", nameBrokers(lost)))
 	}
 
-	// Get the clean elections done, either by starting brokers or by moving the controller.
 	plan := then(Plan{loses: impact.emptied}, adv.disableUnclean(topicsOf(impact.riskUnclean)))
-	switch {
-	case len(kept) > 0:
-		// startInOrder waits for every stage but the last.
+
+	if len(kept) > 0 {
+		// startInOrder starts the brokers in stages, and waits for every stage but the last.
 		stages, _ := startOrder(kept, impact.intact)
 		lastStage := stages[len(stages)-1]
 		plan = then(plan, adv.startInOrder(kept, impact.intact)).
 			withTextAppended(" and wait until %s up", singularOrPlural(lastStage, "it is", "they are"))
-	case impact.needsFailover:
+	} else if impact.needsFailover {
 		plan = then(plan, moveController())
 	}
 
 	noOthersOffline := !impact.othersStayOffline
-	return then(plan, adv.electBest(impact.needUnclean, noOthersOffline), startEmpty(lost...))
+	uncleanElections := adv.electBest(impact.needUnclean, noOthersOffline)
+	return then(plan, uncleanElections, startEmpty(lost...))
 }
 
-// A diskLossImpact describes what the offline partitions need if some brokers of a group have lost
-// their disks.
+// cleanElectionMayFail reports whether a live in-sync replica has to be elected before one of the lost
+// brokers starts, and the controller may lack the permission to write that partition's state znode.
+// A simulation wouldn't reveal this, because its controller can write the znode.
+func (adv *adviser) cleanElectionMayFail(lost []int32) bool {
+	return slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
+		return p.awaitsElection && overlap(p.deadInSync, lost) && adv.doubtfulWriters(p.TopicPartition) != nil
+	})
+}
+
+// A diskLossImpact sorts the offline partitions by what they need when dead brokers start, some of
+// them with empty disks. A partition is in at most one of the lists.
 type diskLossImpact struct {
-	intact      []leaderless           // have an in-sync replica in the group that has its data
-	needUnclean []model.TopicPartition // have lost an in-sync replica, and need another replica to be elected
-	emptied     []model.TopicPartition // have lost an in-sync replica, and have no other replica to elect
-	riskUnclean []model.TopicPartition // have no in-sync replica in the group, whose start may elect another
+	// needsFailover is set if a partition has a live in-sync replica that the controller hasn't
+	// elected, as well as an in-sync replica on a lost disk.
+	needsFailover bool
 
-	othersStayOffline bool // some partition has no in-sync replica in the group
-	needsFailover     bool // the controller must elect a live in-sync replica before an empty one starts
-	electionMayFail   bool // the controller may lack the permission to do so
-	mustCompareLogs   bool // the replica to elect can't be chosen until the brokers with data are up
+	// intact holds the partitions with an in-sync replica that starts with its data.
+	intact []leaderless
+
+	// needUnclean holds the partitions whose starting in-sync replicas are all empty, but that have
+	// another replica to elect. mustCompareLogs is set if one of them has several such replicas, and
+	// the best can't be chosen until the brokers with data are up.
+	needUnclean     []model.TopicPartition
+	mustCompareLogs bool
+
+	// emptied holds the partitions whose starting in-sync replicas are all empty, and that have no
+	// other replica to elect.
+	emptied []model.TopicPartition
+
+	// othersStayOffline is set if a partition has no in-sync replica that is up or starting.
+	// riskUnclean holds those for which a starting broker could trigger an unclean election.
+	othersStayOffline bool
+	riskUnclean       []model.TopicPartition
 }
 
-// assessDiskLoss works out the impact of starting group, which is divided into the brokers that
-// have kept their data and those that have lost it. If it sets electionMayFail, it stops early.
-func (adv *adviser) assessDiskLoss(group, kept, lost []int32) (impact diskLossImpact) {
+// assessDiskLoss works out the impact of starting the brokers that have kept their data and those
+// that have lost it.
+func (adv *adviser) assessDiskLoss(kept, lost []int32) (impact diskLossImpact) {
 	for _, p := range adv.leaderlessPartitions() {
-		lostInSync := overlap(p.deadInSync, lost)
+		hasKeptInSync := overlap(p.deadInSync, kept)
+		hasLostInSync := overlap(p.deadInSync, lost)
+		hasKeptReplica := overlap(p.replicas, kept)
+
 		switch {
 		case p.awaitsElection:
-			// An in-sync replica is up, and has to be elected before an empty one starts.
-			if !lostInSync {
-				continue
-			}
-			impact.needsFailover = true
-
-			// A simulation wouldn't reveal this, because its controller can write the state znode.
-			if adv.doubtfulWriters(p.TopicPartition) != nil {
-				impact.electionMayFail = true
-				return impact
+			if hasLostInSync {
+				impact.needsFailover = true
 			}
 
-		case overlap(p.deadInSync, kept):
+		case hasKeptInSync:
 			// A starting controller shrinks an ISR that is all down to one replica, which may be the
 			// lost one. So if no broker is up, an intact in-sync replica has to start first.
 			// Kafka: ReplicaStateMachine.startup.
-			if len(adv.view.Live()) == 0 && lostInSync {
+			if hasLostInSync && len(adv.view.Live()) == 0 {
 				p.riskyToStart = model.Without(kept, p.deadInSync)
 			}
 			impact.intact = append(impact.intact, p)
 
-		case !lostInSync:
-			impact.othersStayOffline = true
-			if overlap(p.riskyToStart, group) {
-				impact.riskUnclean = append(impact.riskUnclean, p.TopicPartition)
-			}
-
-		case overlap(p.replicas, kept) || p.anyReplicaUp:
+		case hasLostInSync && (hasKeptReplica || p.anyReplicaUp):
 			impact.needUnclean = append(impact.needUnclean, p.TopicPartition)
-			if overlap(p.replicas, kept) && len(model.Without(p.replicas, lost)) > 1 {
+			candidates := model.Without(p.replicas, lost)
+			if hasKeptReplica && len(candidates) > 1 {
 				impact.mustCompareLogs = true
 			}
 
-		default:
+		case hasLostInSync:
 			impact.emptied = append(impact.emptied, p.TopicPartition)
+
+		default:
+			impact.othersStayOffline = true
+			if overlap(p.riskyToStart, kept) || overlap(p.riskyToStart, lost) {
+				impact.riskUnclean = append(impact.riskUnclean, p.TopicPartition)
+			}
 		}
 	}
 	return impact

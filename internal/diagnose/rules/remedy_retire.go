@@ -18,9 +18,43 @@ import (
 //
 // Most dead brokers do come back, so a retirement is listed after all other remedies.
 
-// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
-// kstate's own controller takes this one if it is free.
-const lastStaticID = 1000
+// retireBrokers is a Proposer that moves all replicas off dead brokers that won't come back. Its
+// plan isn't simulated, because a simulation covers only some topics. The "kstate reassign" command
+// runs its own test of the reassignments.
+func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
+	gone := adv.brokersToRetire()
+	if gone == nil {
+		return nil
+	}
+	r := adv.retirementOf(gone)
+	if r.toEdit == nil && r.toReassign == nil {
+		return nil
+	}
+
+	// The first part of the plan edits the assignments that can't be reassigned.
+	editedTopics := topicsOf(r.toEdit)
+	edits := then(checkNotStarting(gone), r.dataLossWarning(), adv.removeFromAssignments(gone, editedTopics...))
+
+	// The second part elects leaders and reassigns the other partitions.
+	noOthersOffline := len(r.unclean) == adv.view.OfflinePartitionCount
+	afterEdits := then(adv.electBest(r.unclean, noOthersOffline), adv.reassignRetiredReplicas(r))
+
+	// Both parts start from the znodes as they are now, so a second write to the same znode would undo
+	// the first. In that case, leave the second part to the next audit.
+	editedTwice := func(topic string) bool { return afterEdits.edits(model.TopicPath(topic)) }
+	if slices.ContainsFunc(editedTopics, editedTwice) {
+		afterEdits = auditAgain()
+	}
+
+	plan := then(edits, afterEdits, adv.warnOfFewerReplicas(r.fewerReplicas))
+	if len(gone) > 1 {
+		plan = plan.withCaveat("if any of them is coming back, start it first and check again")
+	}
+
+	// asRetreat ranks the plan after the other remedies, and withoutTrial skips its simulation.
+	plan = plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial()
+	return []Proposal{{Plan: plan, Named: RetireBroker}}
+}
 
 // brokersToRetire returns the dead brokers, or nil if kstate can't plan their permanent removal. One
 // plan must remove them all, because a reassignment can't finish while any of its target replicas is down.
@@ -31,10 +65,14 @@ func (adv *adviser) brokersToRetire() []int32 {
 	if adv.pasted() || adv.view.KRaft {
 		return nil
 	}
-	if adv.known.Unread().CheckFacts(state.LiveBrokers|state.States|state.Deletions) != nil {
+
+	// The plan also needs facts that an unreadable znode may hide.
+	const neededFacts = state.LiveBrokers | state.States | state.Deletions
+	if missing := adv.known.Unread().CheckFacts(neededFacts); missing != nil {
 		return nil
 	}
 
+	// The replicas need a broker to move to, and a broker that only looks dead must keep its own.
 	isRunning := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.controllerStatus().ID }
 	if adv.countFitBrokers() == 0 || slices.ContainsFunc(down, isRunning) {
 		return nil
@@ -53,56 +91,43 @@ func (adv *adviser) countFitBrokers() int {
 	return len(slices.DeleteFunc(slices.Clone(adv.view.Live()), adv.unfitToLead))
 }
 
-// awaitOwnController returns a plan to wait if f's dead broker is really kstate's own controller.
-func (adv *adviser) awaitOwnController(f *model.Finding) []Plan {
-	if !adv.isOwnController(*f.Broker) {
-		return nil
-	}
-	words := fmt.Sprintf("%d is kstate's own controller; let it continue and it will move these replicas", *f.Broker)
-	return []Plan{wait(words).withCaveat("if it has crashed, try again once a broker has become the controller")}
-}
-
-// ifGoneForGood returns the condition under which the given brokers should be retired.
-func ifGoneForGood(ids []int32) string {
-	condition := fmt.Sprintf("if %s %s gone for good", nameBrokers(ids), isOrAre(len(ids)))
-	if slices.Equal(ids, []int32{lastStaticID}) {
-		condition += ", or was kstate's own controller"
-	}
-	return condition
-}
-
 // A retirement groups the partitions of permanently lost brokers by the repair they need.
 type retirement struct {
 	gone []int32 // the lost brokers
 
-	// No partition is in both of these lists.
-	toEdit     []model.TopicPartition // are being deleted, or have no replica left
-	toReassign []model.TopicPartition
+	// The two kinds of repair. No partition is in both lists.
+	toEdit             []model.TopicPartition // are being deleted, or have no replica left
+	toReassign         []model.TopicPartition // have a replica on another broker
+	alreadyReassigning bool                   // a partition in toReassign has a reassignment in progress
 
-	// These lists mark some of the same partitions again.
+	// The side effects of the repairs. A partition from the lists above may be in several of these.
 	emptied       []model.TopicPartition // will lose all their records
 	unclean       []model.TopicPartition // need an unclean election
 	fewerReplicas []model.TopicPartition // have more replicas than there are brokers left
-
-	alreadyReassigning bool // a partition in toReassign has a reassignment in progress
 }
 
 // retirementOf groups the partitions that have a replica on any of the given brokers.
 func (adv *adviser) retirementOf(gone []int32) *retirement {
 	r := &retirement{gone: gone}
 	brokersLeft := adv.countFitBrokers()
+
 	for t := range adv.view.Topics() {
+		// An edit lets a queued deletion finish, which nobody wants for an internal topic.
+		isBeingDeleted := adv.view.IsQueued(t.Name)
+		if isBeingDeleted && model.IsInternalTopic(t.Name) {
+			continue
+		}
+
 		for n, p := range t.Partitions() {
 			if !overlap(p.Assignment.Replicas, gone) {
 				continue
 			}
 
 			tp := model.TP(t.Name, n)
-			if !adv.view.IsQueued(t.Name) {
-				r.add(tp, p, adv.needsUnclean(tp), brokersLeft)
-			} else if !model.IsInternalTopic(t.Name) {
-				// The edit lets the topic's deletion finish, which nobody wants for an internal topic.
+			if isBeingDeleted {
 				r.toEdit = append(r.toEdit, tp)
+			} else {
+				r.add(tp, p, adv.needsUnclean(tp), brokersLeft)
 			}
 		}
 	}
@@ -141,36 +166,25 @@ func isOnlyOn(p *model.Partition, ids []int32) bool {
 	return !slices.ContainsFunc(p.Assignment.Replicas, isElsewhere)
 }
 
-// retireBrokers is a Proposer that moves all replicas off dead brokers that won't come back. Its
-// plan isn't simulated, because a simulation covers only some topics. The "kstate reassign" command
-// runs its own test of the reassignments.
-func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
-	gone := adv.brokersToRetire()
-	if gone == nil {
+// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
+// kstate's own controller takes this one if it is free.
+const lastStaticID = 1000
+
+// ifGoneForGood returns the condition under which the given brokers should be retired.
+func ifGoneForGood(ids []int32) string {
+	condition := fmt.Sprintf("if %s %s gone for good", nameBrokers(ids), isOrAre(len(ids)))
+	if slices.Equal(ids, []int32{lastStaticID}) {
+		condition += ", or was kstate's own controller"
+	}
+	return condition
+}
+
+// awaitOwnController returns a plan to wait if f's dead broker is really kstate's own controller,
+// which takes a broker ID while it runs.
+func (adv *adviser) awaitOwnController(f *model.Finding) []Plan {
+	if !adv.isOwnController(*f.Broker) {
 		return nil
 	}
-	r := adv.retirementOf(gone)
-	if r.toEdit == nil && r.toReassign == nil {
-		return nil
-	}
-
-	editedTopics := topicsOf(r.toEdit)
-	edits := then(checkNotStarting(gone), r.dataLossWarning(), adv.removeFromAssignments(gone, editedTopics...))
-
-	coversAllOffline := len(r.unclean) == adv.view.OfflinePartitionCount
-	afterEdits := then(adv.electBest(r.unclean, coversAllOffline), adv.reassignRetiredReplicas(r))
-
-	// Both parts start from the znodes as they are now, so a second write to the same znode would undo
-	// the first. In that case, leave the second part to the next audit.
-	editedTwice := func(topic string) bool { return afterEdits.edits(model.TopicPath(topic)) }
-	if slices.ContainsFunc(editedTopics, editedTwice) {
-		afterEdits = auditAgain()
-	}
-
-	plan := then(edits, afterEdits, adv.warnOfFewerReplicas(r.fewerReplicas))
-	if len(gone) > 1 {
-		plan = plan.withCaveat("if any of them is coming back, start it first and check again")
-	}
-	plan = plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial()
-	return []Proposal{{Plan: plan, Named: RetireBroker}}
+	words := fmt.Sprintf("%d is kstate's own controller; let it continue and it will move these replicas", *f.Broker)
+	return []Plan{wait(words).withCaveat("if it has crashed, try again once a broker has become the controller")}
 }
