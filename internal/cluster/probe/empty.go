@@ -70,8 +70,7 @@ func (r *round) emptyStartCandidates(s *suspects, brokerList func() model.Stat) 
 }
 
 // classifyLogs splits partitions that b leads into those whose logs were empty when b registered and
-// those with records that survived the restart. Partitions that can't be classified are omitted,
-// except that a log counts as having survived if the search for its first timestamp fails.
+// those with records that survived the restart. Partitions that can't be classified are omitted.
 func (r *round) classifyLogs(
 	ctx context.Context, b *broker, partitions []model.TopicPartition,
 ) (empty, survived []model.TopicPartition) {
@@ -144,9 +143,13 @@ func (r *round) classifyByTime(
 	}
 
 	for _, tp := range partitions {
-		if b.StartedEmpty[keyOf(tp)] {
+		wasEmpty, known := b.StartedEmpty[keyOf(tp)]
+		switch {
+		case !known:
+			// The search failed or found nothing, which is no evidence either way.
+		case wasEmpty:
 			empty = append(empty, tp)
-		} else {
+		default:
 			survived = append(survived, tp)
 		}
 	}

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -78,5 +79,38 @@ func TestCopiedRecordsDoNotProveADirectoryIntact(t *testing.T) {
 		if have := forEarlierEvent(empty, c.withRecords, c.brokersChanged); have != c.later {
 			t.Errorf("%s: %t", name, have)
 		}
+	}
+}
+
+// A surviving log proves its directory intact, which hides the empty logs there. So a log must not
+// count as one just because the search for its first timestamp failed.
+func TestClassifyByTimeOmitsFailedSearches(t *testing.T) {
+	wasEmpty, hadRecords, unknown := model.TP("t0", 0), model.TP("t0", 1), model.TP("t0", 2)
+	r, snap := roundOf(&Prober{}, 1, 1)
+	r.snap = snap
+
+	// The previous round has classified two of the logs.
+	czxid := r.cluster.TopicCzxid("t0")
+	snap.Brokers.Brokers = map[int32]*state.BrokerAnswer{0: {StartedEmpty: map[state.LogStart]bool{
+		{TopicPartition: wasEmpty, TopicCzxid: czxid}:   true,
+		{TopicPartition: hadRecords, TopicCzxid: czxid}: false,
+	}}}
+
+	// After an unanswered request, the search for the third fails without being sent.
+	b := &broker{hasFailedRequest: true, current: newObservation()}
+	b.Contact = state.Answered
+	b.Oldest = model.LatestIBP
+	b.Newest = model.LatestIBP
+
+	empty, survived := r.classifyByTime(t.Context(), b, []model.TopicPartition{wasEmpty, hadRecords, unknown}, nil)
+
+	if want := []model.TopicPartition{wasEmpty}; !slices.Equal(empty, want) {
+		t.Errorf("got empty logs %v, want %v", empty, want)
+	}
+	if want := []model.TopicPartition{hadRecords}; !slices.Equal(survived, want) {
+		t.Errorf("got surviving logs %v, want %v", survived, want)
+	}
+	if !b.hasGap(state.AboutHistory) {
+		t.Errorf("got gaps %v, want one about the logs' history", b.Gaps)
 	}
 }
