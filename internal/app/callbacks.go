@@ -15,8 +15,8 @@ import (
 // connections are opened first, and any message that arrives before the session exists is dropped.
 type callbacks struct {
 	session atomic.Pointer[debugger.Session]
-	// knowsExpiry drops one SessionExpired: a fork has heard that from its original's ZooKeeper.
-	knowsExpiry atomic.Bool
+	// skipNextExpiry drops one SessionExpired: a fork has heard that from its original's ZooKeeper.
+	skipNextExpiry atomic.Bool
 }
 
 // Session returns the controller's debugger session, or nil if it hasn't been created yet. The
@@ -24,7 +24,7 @@ type callbacks struct {
 func (c *callbacks) Session() *debugger.Session { return c.session.Load() }
 
 func (c *callbacks) input(in model.Input) {
-	if _, expired := in.(*model.SessionExpired); expired && c.knowsExpiry.Swap(false) {
+	if _, expired := in.(*model.SessionExpired); expired && c.skipNextExpiry.Swap(false) {
 		return
 	}
 	if s := c.Session(); s != nil {

@@ -67,13 +67,13 @@ type Control struct {
 	clusterID    string
 	brokerConfig map[string]string // with what ZooKeeper has for this id
 	journal      *journal.Writer
-	outside      *env.Live
+	conns        *env.Live
 	admin        *admin.Administrator
 	settings     clusterSettings
 	term         atomic.Pointer[term]   // nil on standby
-	served       atomic.Bool            // it has had a term
-	leaving      atomic.Bool            // Run is about to return
-	lastDrop     atomic.Pointer[string] // the outcome of a drop that the operator may not have seen
+	hadTerm      atomic.Bool            // it has had a term
+	stopping     atomic.Bool            // Run is about to return
+	unseenDrop   atomic.Pointer[string] // the outcome of a drop that the operator may not have seen
 	abandonment  *admin.Abandonment     // the last one, or nil; it belongs to the session's loop
 	dropFailed   atomic.Bool            // a drop has failed since Run began to return
 	traffic      brokerTraffic
@@ -98,7 +98,7 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 		return nil, err
 	}
 	if c.clusterID = clusterID; opt.Journal.Path == "" {
-		if opt.Journal.Path, err = controlJournal(opt.ZooKeeper.Servers, c.id); err != nil {
+		if opt.Journal.Path, err = defaultJournalPath(opt.ZooKeeper.Servers, c.id); err != nil {
 			return nil, err
 		}
 	}
@@ -133,7 +133,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	if err := c.connect(ctx); err != nil {
 		return err
 	}
-	self := c.outside.Self()
+	self := c.conns.Self()
 	status, _ := c.journal.Status()
 	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, endpoints(self)))
 	c.opt.Say("recording to " + status.Path)
@@ -142,10 +142,10 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		znodes = startMirror(ctx, c.opt.ZooKeeper, nil, ownEngine{c}.Settings)
 		c.znodes = znodes.znodes
 	}
-	session := c.start(self)
+	session := c.newSession(self)
 	if err := c.announce(); err != nil || ctx.Err() != nil {
-		c.leaving.Store(true)
-		c.outside.Close()
+		c.stopping.Store(true)
+		c.conns.Close()
 		return err
 	}
 	go c.followSettings(ctx)
@@ -200,15 +200,15 @@ func (c *Control) connect(ctx context.Context) error {
 		opt.Intercept = answerFaults{&c.callbacks}
 	}
 	var err error
-	if c.outside, err = env.Dial(ctx, opt); err != nil {
+	if c.conns, err = env.Dial(ctx, opt); err != nil {
 		return source.Unknown(err)
 	}
-	err = makePersistentPaths(c.outside.Conn)
+	err = makePersistentPaths(c.conns.Conn)
 	if err == nil { // the operator's changes have a connection of their own, with the gate of admin mode
 		err = c.admin.Connect(c.opt.ZooKeeper, admin.Settings{Broker: s.Given, Context: c.opt.Context}, false)
 	}
 	if err != nil {
-		c.outside.Close()
+		c.conns.Close()
 		return err
 	}
 	if !c.headless {
@@ -217,12 +217,12 @@ func (c *Control) connect(ctx context.Context) error {
 	return nil
 }
 
-func (c *Control) start(self model.Broker) *debugger.Session {
+func (c *Control) newSession(self model.Broker) *debugger.Session {
 	cfg := c.settings.current.Load().Engine
 	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers = c.id, c.brokerConfig, &self, true
 	eng := engine.New(cfg)
-	newcomers := c.outside.NewNewcomers()
-	environment := &controlEnvironment{c.outside, c, eng, newcomers}
+	newcomers := c.conns.NewNewcomers()
+	environment := &controlEnvironment{c.conns, c, eng, newcomers}
 	options := debugger.Options{Engine: eng, Env: environment, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
 	options.ResumeOnBrokerDeath = c.opt.ResumeOnBrokerDeath
@@ -273,7 +273,7 @@ func joinsElection(s model.Step) bool {
 func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bool) {
 	e.Live.EventEnded(ev, v, active)
 	e.newcomers.EventEnded(v, active)
-	e.control.noteRole(active, e.engine.Epoch())
+	e.control.updateTerm(active, e.engine.Epoch())
 	if _, brokers := ev.(*model.BrokerChange); brokers {
 		replace(e.control.settings.wake, struct{}{})
 	}
@@ -302,14 +302,14 @@ var digits = regexp.MustCompile(`[0-9]+`)
 
 // connectionFailed leaves out the failures that closing the connections causes.
 func (c *Control) connectionFailed(err error) {
-	if !c.leaving.Load() {
-		c.failed(err)
+	if !c.stopping.Load() {
+		c.reportFailure(err)
 	}
 }
 
-// failed reports a problem with a connection to a broker or client. It reports each kind
+// reportFailure reports a problem with a connection to a broker or client. It reports each kind
 // only once, because failing attempts can repeat many times a second.
-func (c *Control) failed(err error) {
+func (c *Control) reportFailure(err error) {
 	text := err.Error()
 	kind := digits.ReplaceAllString(text, "#")
 	c.mu.Lock()
@@ -338,9 +338,9 @@ func endpoints(b model.Broker) string {
 	return strings.Join(out, ",")
 }
 
-// controlJournal is the default path of a controller's recording. It depends on the cluster
+// defaultJournalPath is the default path of a controller's recording. It depends on the cluster
 // and the id.
-func controlJournal(cluster string, id int32) (string, error) {
+func defaultJournalPath(cluster string, id int32) (string, error) {
 	dir, err := config.StateDir()
 	if err != nil {
 		return "", errors.New("control mode requires a journal, but XDG_STATE_HOME and HOME are not set; pass --journal FILE")

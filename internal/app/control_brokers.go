@@ -35,20 +35,20 @@ var (
 // listener and credentials.
 type brokerContact struct {
 	model.Broker
-	refusal     error // why it would not take the controller's requests
+	err         error // why it would not take the controller's requests
 	settings    map[string]string
 	settingsErr error
 }
 
 // A brokerSurvey holds the results of contacting every registered broker, in the order returned by
-// brokersToAsk.
+// registeredBrokers.
 type brokerSurvey struct {
 	contacts []brokerContact
 	at       time.Time
 }
 
 func surveyBrokers(ctx context.Context, zr *znodeReader, given *config.Controller) (*brokerSurvey, error) {
-	brokers, err := zr.brokersToAsk()
+	brokers, err := zr.registeredBrokers()
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func surveyBrokers(ctx context.Context, zr *znodeReader, given *config.Controlle
 	for i, b := range brokers {
 		asking.Go(func() {
 			contacts[i] = contactBroker(ctx, b, given)
-			if contacts[i].refusal == nil {
+			if contacts[i].err == nil {
 				hurry()
 			}
 		})
@@ -76,24 +76,24 @@ func contactBroker(ctx context.Context, b model.Broker, given *config.Controller
 		}
 		return err
 	}
-	node, err := nodeOf(b, given)
+	node, err := newBrokerClient(b, given)
 	if err == nil {
 		defer node.Close()
 		_, err = node.APIVersions(ctx)
 	}
 	if err != nil {
-		return brokerContact{Broker: b, refusal: explain(err), settingsErr: explain(err)}
+		return brokerContact{Broker: b, err: explain(err), settingsErr: explain(err)}
 	}
 	settings, err := node.Settings(ctx, b.ID)
 	c := brokerContact{Broker: b, settings: settings, settingsErr: explain(err)}
 	if c.mayAuthorize() && node.DeniesClusterAction(ctx) {
-		c.refusal = errNoClusterAction
+		c.err = errNoClusterAction
 	}
 	return c
 }
 
-// nodeOf connects as the controller will.
-func nodeOf(b model.Broker, given *config.Controller) (*client.Node, error) {
+// newBrokerClient connects as the controller will.
+func newBrokerClient(b model.Broker, given *config.Controller) (*client.Node, error) {
 	e, ok := b.Endpoint(given.Engine.InterBrokerListener)
 	if !ok {
 		return nil, fmt.Errorf("it has no listener %s", given.Engine.InterBrokerListener)
@@ -109,8 +109,8 @@ func (c brokerContact) mayAuthorize() bool {
 	return c.settingsErr != nil || config.Reported{Values: c.settings}.Authorizer() != ""
 }
 
-// reported are the settings of the first broker that has told them.
-func (s *brokerSurvey) reported() (config.Reported, error) {
+// reportedSettings are the settings of the first broker that has told them.
+func (s *brokerSurvey) reportedSettings() (config.Reported, error) {
 	if len(s.contacts) == 0 {
 		return config.Reported{}, errNoBroker
 	}
@@ -130,7 +130,7 @@ func (s *brokerSurvey) noAuthorizer() bool {
 		switch {
 		case !c.mayAuthorize():
 			none = true
-		case c.refusal == nil || c.refusal == errNoClusterAction:
+		case c.err == nil || c.err == errNoClusterAction:
 			return false
 		}
 	}
@@ -144,8 +144,8 @@ func (s *brokerSurvey) brokers() (list []model.Broker) {
 	return list
 }
 
-// brokersToAsk are the registered brokers: the controller, and then the others in the order of their registration.
-func (zr *znodeReader) brokersToAsk() (brokers []model.Broker, err error) {
+// registeredBrokers are the registered brokers: the controller, and then the others in the order of their registration.
+func (zr *znodeReader) registeredBrokers() (brokers []model.Broker, err error) {
 	names, err := zr.children(model.BrokerIDsPath)
 	if err != nil {
 		return nil, err

@@ -19,23 +19,23 @@ func (c *Control) dropping(d *hold.Drop) {
 	}
 	p := c.rolePlan(dropName(d))
 	p.Request = withdrawalLines(withdrawal)
-	_ = c.admin.Audit.InBackground(c.failed).Intent(p, c.outside.Conn.State().SessionID)
+	_ = c.admin.Audit.InBackground(c.reportFailure).Intent(p, c.conns.Conn.State().SessionID)
 }
 
 // dropped records how the term of a dropped step has ended.
 func (c *Control) dropped(o *hold.Outcome) {
 	d := o.Drop
-	if c.leaving.Load() && o.Err != nil && c.dropFailed.Swap(true) { // closing the connection has failed it once more
+	if c.stopping.Load() && o.Err != nil && c.dropFailed.Swap(true) { // closing the connection has failed it once more
 		return
 	}
 	if c.abandonment != nil {
 		c.abandonment.Settle(o.Abandoned)
 	}
 	switch {
-	case c.leaving.Load() && (d.Request != nil || d.Input.Withdraw.Gone != nil): // the screen is gone
-		c.lastDrop.Store(&o.Text)
+	case c.stopping.Load() && (d.Request != nil || d.Input.Withdraw.Gone != nil): // the screen is gone
+		c.unseenDrop.Store(&o.Text)
 	case d.IsAbandonment() && !d.IsByKeypress(): // it may be gone before the operator returns
-		c.lastDrop.Store(new("at " + time.Now().Format(time.TimeOnly) + ": " + o.Text))
+		c.unseenDrop.Store(new("at " + time.Now().Format(time.TimeOnly) + ": " + o.Text))
 	}
 	text := o.Text
 	switch {

@@ -28,16 +28,16 @@ const (
 	maxReasons = 3
 )
 
-// refusals says which brokers do not accept kstate, and why; empty if all do.
-func (s *brokerSurvey) refusals() string {
+// describeFailures says which brokers do not accept kstate, and why; empty if all do.
+func (s *brokerSurvey) describeFailures() string {
 	var reasons []string
 	by := map[string][]int32{}
 	for _, c := range s.contacts {
-		if c.refusal == nil {
+		if c.err == nil {
 			continue
 		}
-		reason := c.refusal.Error()
-		if login, ok := errors.AsType[*security.LoginError](c.refusal); ok {
+		reason := c.err.Error()
+		if login, ok := errors.AsType[*security.LoginError](c.err); ok {
 			reason = login.Error()
 		}
 		if by[reason] == nil && len(reasons) >= maxReasons {
@@ -55,21 +55,21 @@ func (s *brokerSurvey) refusals() string {
 	return strings.Join(reasons, "; ")
 }
 
-// unfit says why kstate could not do a controller's work: brokers are registered, and none accepts it.
-func (s *brokerSurvey) unfit() error {
-	accepts := func(c brokerContact) bool { return c.refusal == nil }
+// checkFitness says why kstate could not do a controller's work: brokers are registered, and none accepts it.
+func (s *brokerSurvey) checkFitness() error {
+	accepts := func(c brokerContact) bool { return c.err == nil }
 	if len(s.contacts) == 0 || slices.ContainsFunc(s.contacts, accepts) {
 		return nil
 	}
 	return fmt.Errorf("no broker accepts kstate (%s). It needs to reach their inter-broker listener using the login from a broker's --properties",
-		s.refusals())
+		s.describeFailures())
 }
 
 // gracePeriod is how long a controller that is unfit keeps the role.
 func (s *brokerSurvey) gracePeriod() time.Duration {
 	for _, c := range s.contacts {
-		_, login := errors.AsType[*security.LoginError](c.refusal)
-		if login || c.refusal == errNoClusterAction {
+		_, login := errors.AsType[*security.LoginError](c.err)
+		if login || c.err == errNoClusterAction {
 			return rejectedLimit
 		}
 	}
@@ -78,7 +78,7 @@ func (s *brokerSurvey) gracePeriod() time.Duration {
 
 // warnings name what would not work with self as the controller.
 func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
-	if refusals := s.refusals(); refusals != "" && s.unfit() == nil {
+	if refusals := s.describeFailures(); refusals != "" && s.checkFitness() == nil {
 		warnings = append(warnings, fmt.Sprintf("some brokers do not accept kstate and won't receive its leader updates (%s)", refusals))
 	}
 	brokers := s.brokers()
@@ -103,9 +103,9 @@ func missingListeners(names []string) string {
 	return fmt.Sprintf("clients on these listeners cannot find the controller: %s; pass a --listener for each", strings.Join(names, ", "))
 }
 
-// authorizerDoubt warns of an authorizer that the reported settings neither show nor rule out; empty if they do.
-func (c *Control) authorizerDoubt(s *brokerSurvey) string {
-	reported, err := s.reported()
+// authorizerWarning warns of an authorizer that the reported settings neither show nor rule out; empty if they do.
+func (c *Control) authorizerWarning(s *brokerSurvey) string {
+	reported, err := s.reportedSettings()
 	hasOwn := c.opt.Rules != nil || c.opt.Settings.Authorizer != ""
 	if hasOwn || s.noAuthorizer() || reported.Authorizer() != "" || errors.Is(err, errNoBroker) {
 		return ""
@@ -127,14 +127,14 @@ func (c *Control) freshSurvey(ctx context.Context) *brokerSurvey {
 // awaitFitness keeps kstate out of the election for a vacant /controller while no broker accepts it. It returns
 // when one does, or when another controller has won, so that kstate's attempt will fail. It is false if kstate quits.
 func (c *Control) awaitFitness() bool {
-	why := c.settings.survey.Load().unfit()
+	why := c.settings.survey.Load().checkFitness()
 	if why == nil {
 		return true
 	}
 	c.Session().Notify(model.Warn, model.Printable("staying out of the election: "+why.Error()))
-	for ; !c.leaving.Load(); time.Sleep(followPeriod) {
-		holder, _ := (&znodeReader{c.admin.Conn}).holder() // NoController if it cannot be read
-		if holder != engine.NoController || c.freshSurvey(c.admin.Ctx).unfit() == nil {
+	for ; !c.stopping.Load(); time.Sleep(followPeriod) {
+		holder, _ := (&znodeReader{c.admin.Conn}).controllerID() // NoController if it cannot be read
+		if holder != engine.NoController || c.freshSurvey(c.admin.Ctx).checkFitness() == nil {
 			return true
 		}
 	}
@@ -153,10 +153,10 @@ func (c *Control) watchFitness(term context.Context, channels func() []model.Cha
 		survey.contacts = slices.Clone(survey.contacts)
 		for i, contact := range survey.contacts {
 			if slices.Contains(denied, contact.ID) {
-				survey.contacts[i].refusal = errNoClusterAction
+				survey.contacts[i].err = errNoClusterAction
 			}
 		}
-		if why := survey.unfit(); why != nil && failing >= survey.gracePeriod() && term.Err() == nil {
+		if why := survey.checkFitness(); why != nil && failing >= survey.gracePeriod() && term.Err() == nil {
 			return why
 		}
 	}

@@ -16,8 +16,8 @@ func TestWhatASurveyOfBrokersAllows(t *testing.T) {
 	open := brokerContact{}
 	authorizing := brokerContact{settings: map[string]string{"authorizer.class.name": "AclAuthorizer"}}
 	secretive := brokerContact{settingsErr: errNoAnswer}
-	silent := brokerContact{refusal: errNoAnswer, settingsErr: errNoAnswer}
-	denying := brokerContact{refusal: errNoClusterAction, settingsErr: errNoClusterAction}
+	silent := brokerContact{err: errNoAnswer, settingsErr: errNoAnswer}
+	denying := brokerContact{err: errNoClusterAction, settingsErr: errNoClusterAction}
 	for name, row := range map[string]struct {
 		contacts      []brokerContact
 		fit, forwards bool
@@ -31,8 +31,8 @@ func TestWhatASurveyOfBrokersAllows(t *testing.T) {
 		"none accepts kstate":    {[]brokerContact{silent, denying}, false, false},
 	} {
 		s := &brokerSurvey{contacts: row.contacts}
-		if (s.unfit() == nil) != row.fit || s.noAuthorizer() != row.forwards {
-			t.Errorf("%s: unfit: %v; no authorizer: %v", name, s.unfit(), s.noAuthorizer())
+		if (s.checkFitness() == nil) != row.fit || s.noAuthorizer() != row.forwards {
+			t.Errorf("%s: unfit: %v; no authorizer: %v", name, s.checkFitness(), s.noAuthorizer())
 		}
 	}
 }
@@ -59,13 +59,13 @@ func TestListenersThatCannotBeReachedAreWarnings(t *testing.T) {
 
 func TestATermFailsOnlyWhileEveryChannelDoes(t *testing.T) {
 	traffic := &brokerTraffic{deniedSince: map[int32]time.Time{}}
-	traffic.note(&model.Responded{Broker: 1, Response: model.ControlResponse{Error: model.ErrClusterAuthorizationFailed}})
+	traffic.record(&model.Responded{Broker: 1, Response: model.ControlResponse{Error: model.ErrClusterAuthorizationFailed}})
 	now := time.Now().Add(time.Hour)
 	channels := []model.Channel{{Broker: 1}, {Broker: 2, Depth: 1, HeadSince: now.Add(-time.Minute).UnixMilli()}}
 	if failing, denied := traffic.failingFor(channels, now); failing != time.Minute || len(denied) != 1 {
 		t.Errorf("failing for %v, denied by %v", failing, denied)
 	}
-	traffic.note(&model.Responded{Broker: 1})
+	traffic.record(&model.Responded{Broker: 1})
 	if failing, _ := traffic.failingFor(channels, now); failing != 0 {
 		t.Errorf("failing for %v after an answer", failing)
 	}
@@ -77,7 +77,7 @@ func TestARejectionEndsATermSoonerThanSilence(t *testing.T) {
 		errNoClusterAction:       rejectedLimit,
 		new(security.LoginError): rejectedLimit,
 	} {
-		s := &brokerSurvey{contacts: []brokerContact{{refusal: refusal}}}
+		s := &brokerSurvey{contacts: []brokerContact{{err: refusal}}}
 		if got := s.gracePeriod(); got != want {
 			t.Errorf("%#v: %v, want %v", refusal, got, want)
 		}
@@ -106,7 +106,7 @@ func TestWhenASilentBrokerEndsATerm(t *testing.T) {
 			survey := func(context.Context) *brokerSurvey {
 				asked = true
 				time.Sleep(2 * second)
-				return &brokerSurvey{contacts: []brokerContact{{refusal: row.refusal}}}
+				return &brokerSurvey{contacts: []brokerContact{{err: row.refusal}}}
 			}
 			why := new(Control).watchFitness(term, func() []model.Channel { return silent }, survey)
 			if asked != row.asked || (why != nil) != row.resigns {

@@ -23,7 +23,7 @@ const maxLeftovers = 100
 func (c *Control) notifyOfLeftovers() {
 	c.awaitSuccessor()
 	report := c.findLeftovers()
-	holder, _ := (&znodeReader{c.admin.Conn}).holder()
+	holder, _ := (&znodeReader{c.admin.Conn}).controllerID()
 	if holder == c.id { // kstate is the controller again and may be repairing them; it will recheck when this term ends
 		return
 	}
@@ -75,8 +75,8 @@ func (c *Control) unknownLeftovers(why error) []string {
 func (c *Control) awaitDelisting(zr *znodeReader) (stillListed bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout(successorTimeout))
 	defer cancel()
-	brokers, _ := zr.brokersToAsk() // the caller's next read reports a failure
-	if holder, _ := zr.holder(); holder == engine.NoController {
+	brokers, _ := zr.registeredBrokers() // the caller's next read reports a failure
+	if holder, _ := zr.controllerID(); holder == engine.NoController {
 		return len(brokers) > 0
 	}
 	var listed atomic.Bool
@@ -94,7 +94,7 @@ func (c *Control) awaitDelisting(zr *znodeReader) (stillListed bool) {
 
 // staysListedBy asks a broker until it no longer lists kstate, or ctx ends. It is false if the broker never answers.
 func (c *Control) staysListedBy(ctx context.Context, b model.Broker) (listed bool) {
-	node, err := nodeOf(b, c.opt.Settings)
+	node, err := newBrokerClient(b, c.opt.Settings)
 	if err != nil {
 		return false
 	}

@@ -21,7 +21,7 @@ const followPeriod = 250 * time.Millisecond
 func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 	session, out := c.Session(), make(chan model.Frame, 1)
 	commands, do := sender(ctx)
-	changes := observe.NewAdministration(c.admin, observe.AdminHost{CurrentCluster: m.survey, Notice: session.Notify, Changed: session.Redraw,
+	changes := observe.NewAdministration(c.admin, observe.AdminHost{CurrentCluster: m.currentCluster, Notice: session.Notify, Changed: session.Redraw,
 		Remark: func(r *model.Remarked) { session.Input(r) }})
 	go func() {
 		tick := time.NewTicker(followPeriod)
@@ -41,7 +41,7 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 				m.mu.Lock()
 				planned := changes.Command(command)
 				m.mu.Unlock()
-				c.notePlansUnderWay(changes.UnderWay())
+				c.setPlansUnderWay(changes.UnderWay())
 
 				// The session gets each consent too, because a pause ends with the plans that were confirmed during it.
 				_, confirms := command.(model.Consent)
@@ -52,21 +52,21 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 				}
 			case result := <-changes.Results():
 				changes.HandleResult(result)
-				c.notePlansUnderWay(changes.UnderWay())
+				c.setPlansUnderWay(changes.UnderWay())
 			case <-tick.C:
 				m.mu.Lock()
 				changes.Follow()
 				m.mu.Unlock()
-				c.notePlansUnderWay(changes.UnderWay())
+				c.setPlansUnderWay(changes.UnderWay())
 			}
 		}
 	}()
 	return Screen{out, do}
 }
 
-// notePlansUnderWay makes the numbers of the unfinished plans available to the session, and wakes it if they
+// setPlansUnderWay makes the numbers of the unfinished plans available to the session, and wakes it if they
 // have changed.
-func (c *Control) notePlansUnderWay(numbers []uint64) {
+func (c *Control) setPlansUnderWay(numbers []uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -97,16 +97,16 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 	if value, path := model.FindSetting(model.UncleanSetting, "", e.id, func(path string) []byte { return z[path].Data }); path != "" {
 		notes = append(notes, "the dynamic setting in "+path+" takes precedence: "+model.UncleanSetting+"="+value)
 	}
-	if open := e.outside.Unprotected(); len(open) > 0 {
+	if open := e.conns.Unprotected(); len(open) > 0 {
 		notes = append(notes, "anyone who can connect to listener "+strings.Join(open, ", ")+" can create, change and delete "+
 			"topics, because there is no authentication or authorization (docs/control-security.md)")
 	}
 	survey := e.freshSurvey(e.admin.Ctx)
-	warnings = slices.Concat(survey.warnings(e.outside.Self()), e.outside.ListenerWarnings(), known.warnings)
-	if doubt := e.authorizerDoubt(survey); doubt != "" {
+	warnings = slices.Concat(survey.warnings(e.conns.Self()), e.conns.ListenerWarnings(), known.warnings)
+	if doubt := e.authorizerWarning(survey); doubt != "" {
 		warnings = append(warnings, doubt)
 	}
-	return notes, warnings, survey.unfit()
+	return notes, warnings, survey.checkFitness()
 }
 
 func (e ownEngine) Urgent(ctx context.Context) (string, error) {
@@ -145,10 +145,10 @@ func (e ownEngine) Ask(ctx context.Context, r model.Request) (model.Response, er
 }
 
 func (e ownEngine) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
-	if e.leaving.Load() {
+	if e.stopping.Load() {
 		return errors.New("kstate is shutting down")
 	}
-	e.lastDrop.Store(nil) // the operator is back, and may be about to delete the same topic
+	e.unseenDrop.Store(nil) // the operator is back, and may be about to delete the same topic
 	return e.Session().AnnounceWrite(ctx, created, planned)
 }
 

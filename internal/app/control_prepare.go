@@ -62,7 +62,7 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	if c.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener); err != nil {
 		return "", err
 	}
-	known := c.settings.ask(context.WithoutCancel(ctx), zr) // it has a timeout of its own
+	known := c.settings.query(context.WithoutCancel(ctx), zr) // it has a timeout of its own
 	c.settings.current.Store(known)
 	if c.brokerConfig, err = zr.dynamicSettings(known.Engine.BrokerConfig, c.id); err != nil {
 		return "", err
@@ -110,7 +110,7 @@ func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32
 		}
 		return wanted, nil
 	}
-	holder, err := zr.holder()
+	holder, err := zr.controllerID()
 	if err != nil {
 		return 0, err
 	}
@@ -210,9 +210,9 @@ func (zr *znodeReader) refuseKRaft() error {
 	return nil
 }
 
-// holder is the id of the current controller. If that is another kstate, its id is in no
+// controllerID is the id of the current controller. If that is another kstate, its id is in no
 // other znode.
-func (zr *znodeReader) holder() (int32, error) {
+func (zr *znodeReader) controllerID() (int32, error) {
 	z, err := zr.get(model.ControllerPath)
 	if err != nil {
 		return engine.NoController, err

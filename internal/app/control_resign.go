@@ -26,8 +26,8 @@ const successorPollPeriod = 50 * time.Millisecond
 // timeout is one of the timeouts at the end of a term, as it applies.
 func (c *Control) timeout(usual time.Duration) time.Duration { return max(usual, c.opt.MinTimeout) }
 
-// within gives up on work that takes too long: a call to ZooKeeper waits for a lost connection until that is closed.
-func within[T any](limit time.Duration, late T, work func() T) T {
+// withTimeout gives up on work that takes too long: a call to ZooKeeper waits for a lost connection until that is closed.
+func withTimeout[T any](limit time.Duration, late T, work func() T) T {
 	done := make(chan T, 1)
 	go func() { done <- work() }()
 	select {
@@ -41,29 +41,29 @@ func within[T any](limit time.Duration, late T, work func() T) T {
 // stepDown ends control mode, and returns what to tell the operator. It prints nothing, because the terminal may
 // have stopped reading.
 func (c *Control) stepDown() (report []string) {
-	c.leaving.Store(true)
+	c.stopping.Store(true)
 	c.admin.StopBatches()
 	// A resignation does not raise the epoch, so it could not keep a marker from arriving after its withdrawal.
-	isWriting := within(c.timeout(lastWriteTimeout), true, func() bool {
+	isWriting := withTimeout(c.timeout(lastWriteTimeout), true, func() bool {
 		c.admin.AwaitWrites()
 		return false
 	})
 	if isWriting {
 		report = append(report, "your last change was still being written. If it arrives, the next controller will carry it out")
 	}
-	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.leave); err != nil {
+	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.deleteControllerZnode); err != nil {
 		report = append(report, err.Error())
 	}
-	if dropped := c.lastDrop.Load(); dropped != nil {
+	if dropped := c.unseenDrop.Load(); dropped != nil {
 		report = append(report, *dropped)
 	}
-	c.outside.Close()
+	c.conns.Close()
 	outcome := "kstate is not the controller"
 	if t := c.term.Load(); t != nil {
 		t.end()
 		// The last read may begin when the wait is nearly over, so it gets as much time again.
-		outcome = within(2*c.timeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
-		if err := c.admin.Audit.End(c.rolePlan("resign as the controller"), c.outside.Conn.State().SessionID, outcome); err != nil {
+		outcome = withTimeout(2*c.timeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
+		if err := c.admin.Audit.End(c.rolePlan("resign as the controller"), c.conns.Conn.State().SessionID, outcome); err != nil {
 			report = append(report, err.Error())
 		}
 	}
@@ -71,8 +71,8 @@ func (c *Control) stepDown() (report []string) {
 	switch {
 	case outcome == unknownSuccessor:
 		report = append(report, c.unknownLeftovers(errNoAnswer)...)
-	case c.served.Load():
-		report = append(report, within(c.timeout(leftoversTimeout), c.unknownLeftovers(errNoAnswer), c.findLeftovers)...)
+	case c.hadTerm.Load():
+		report = append(report, withTimeout(c.timeout(leftoversTimeout), c.unknownLeftovers(errNoAnswer), c.findLeftovers)...)
 	}
 	return report
 }
@@ -86,17 +86,17 @@ func resign(timeout time.Duration, stopController func(context.Context) error, l
 		return fmt.Errorf("the controller did not stop within %s; its session is closed anyway", timeout)
 	}
 	late := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, timeout)
-	if err := within(timeout, late, leave); err != nil {
+	if err := withTimeout(timeout, late, leave); err != nil {
 		return fmt.Errorf("%w; it will disappear with the session", err)
 	}
 	return nil
 }
 
-// leave deletes /controller if it belongs to this session, so that the brokers elect a new
+// deleteControllerZnode deletes /controller if it belongs to this session, so that the brokers elect a new
 // controller at once. ZooKeeper might notice the end of the session only later. The check
 // of the epoch makes sure that we don't delete the znode of a successor.
-func (c *Control) leave() error {
-	conn := c.outside.Conn
+func (c *Control) deleteControllerZnode() error {
+	conn := c.conns.Conn
 	if st := conn.State(); st.Phase != zkwatch.Connected {
 		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, st.Phase)
 	}
@@ -123,7 +123,7 @@ func (c *Control) awaitSuccessor() string {
 	zr := &znodeReader{c.admin.Conn}
 	timeout := c.timeout(successorTimeout)
 	for start := time.Now(); time.Since(start) < timeout; time.Sleep(successorPollPeriod) {
-		holder, err := zr.holder()
+		holder, err := zr.controllerID()
 		if err != nil {
 			return unknownSuccessor
 		}

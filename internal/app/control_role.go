@@ -29,14 +29,14 @@ func (c *Control) announce() error {
 	for _, line := range notes { // for the journal and the log
 		c.Session().Remark(model.Printable(line))
 	}
-	holder, err := (&znodeReader{c.admin.Conn}).holder()
+	holder, err := (&znodeReader{c.admin.Conn}).controllerID()
 	if err != nil {
 		return err
 	}
 	vacant := holder == engine.NoController
 	switch {
 	case refusal != nil && c.opt.TakeOver:
-		for _, warning := range c.settings.survey.Load().warnings(c.outside.Self()) {
+		for _, warning := range c.settings.survey.Load().warnings(c.conns.Self()) {
 			c.opt.Say("WARNING: " + warning)
 		}
 		return fmt.Errorf("cannot take over: %w", refusal)
@@ -89,15 +89,15 @@ func (c *Control) showTakeover(p *model.Plan) error {
 	return nil
 }
 
-// noteRole records each term in the audit log, also one that begins because /controller became vacant.
-func (c *Control) noteRole(active bool, epoch int32) {
+// updateTerm records each term in the audit log, also one that begins because /controller became vacant.
+func (c *Control) updateTerm(active bool, epoch int32) {
 	switch t := c.term.Load(); {
 	case active && t == nil:
 		ctx, end := context.WithCancel(context.Background())
 		c.term.Store(&term{ctx, end})
-		c.served.Store(true)
+		c.hadTerm.Store(true)
 		go func() {
-			if why := c.watchFitness(ctx, c.outside.Channels, c.freshSurvey); why != nil {
+			if why := c.watchFitness(ctx, c.conns.Channels, c.freshSurvey); why != nil {
 				c.end(fmt.Errorf("resigned as the controller: %w", why))
 			}
 		}()
@@ -117,5 +117,5 @@ func (c *Control) rolePlan(what string) *model.Plan {
 
 // auditRole does not wait for the file, because the controller calls it.
 func (c *Control) auditRole(what, outcome string) {
-	_ = c.admin.Audit.InBackground(c.failed).End(c.rolePlan(what), c.outside.Conn.State().SessionID, outcome)
+	_ = c.admin.Audit.InBackground(c.reportFailure).End(c.rolePlan(what), c.conns.Conn.State().SessionID, outcome)
 }

@@ -19,8 +19,8 @@ import (
 
 const (
 	// The brokers are asked again, at growing intervals, while their settings are unknown or kstate is on standby.
-	minDescribePause = time.Second
-	maxDescribePause = 30 * time.Second
+	minQueryInterval = time.Second
+	maxQueryInterval = 30 * time.Second
 )
 
 // clusterSettings queries the brokers for their configs, so that kstate's controller can use the
@@ -30,7 +30,7 @@ type clusterSettings struct {
 	listeners []env.Listener
 	ownRules  bool          // the operator has given --authorization
 	wake      chan struct{} // a broker has registered
-	asking    sync.Mutex    // from a question until its answer is applied
+	queryMu   sync.Mutex    // from a question until its answer is applied
 	current   atomic.Pointer[knownSettings]
 	survey    atomic.Pointer[brokerSurvey] // the newest; never nil
 }
@@ -51,10 +51,10 @@ func (s *clusterSettings) describe(ctx context.Context, zr *znodeReader) (config
 		return config.Reported{}, err
 	}
 	s.survey.Store(survey)
-	return survey.reported()
+	return survey.reportedSettings()
 }
 
-func (s *clusterSettings) ask(ctx context.Context, zr *znodeReader) *knownSettings {
+func (s *clusterSettings) query(ctx context.Context, zr *znodeReader) *knownSettings {
 	reported, err := s.describe(ctx, zr)
 	if err == nil {
 		err = zr.dropDynamicUnclean(reported.Values)
@@ -88,12 +88,12 @@ func (zr *znodeReader) dropDynamicUnclean(values map[string]string) error {
 
 // followSettings keeps asking while that can tell something new.
 func (c *Control) followSettings(ctx context.Context) {
-	for pause := minDescribePause; ; pause = min(2*pause, maxDescribePause) {
+	for pause := minQueryInterval; ; pause = min(2*pause, maxQueryInterval) {
 		select {
 		case <-ctx.Done():
 			return
 		case <-c.settings.wake:
-			pause = minDescribePause / 2
+			pause = minQueryInterval / 2
 		case <-time.After(pause):
 		}
 		c.learnSettings(ctx)
@@ -104,14 +104,14 @@ func (c *Control) followSettings(ctx context.Context) {
 // its settings keeps them during its term.
 func (c *Control) learnSettings(ctx context.Context) {
 	s := &c.settings
-	s.asking.Lock()
-	defer s.asking.Unlock()
+	s.queryMu.Lock()
+	defer s.queryMu.Unlock()
 	was := s.current.Load()
 	keep := was.err == nil && c.term.Load() != nil
-	if _, unanswered := s.survey.Load().reported(); keep && unanswered == nil {
+	if _, unanswered := s.survey.Load().reportedSettings(); keep && unanswered == nil {
 		return
 	}
-	now := s.ask(ctx, &znodeReader{c.admin.Conn})
+	now := s.query(ctx, &znodeReader{c.admin.Conn})
 	if keep || now.err != nil && was.err == nil || ctx.Err() != nil {
 		return
 	}
@@ -119,7 +119,7 @@ func (c *Control) learnSettings(ctx context.Context) {
 	if !reflect.DeepEqual(was.Engine.Settings(), now.Engine.Settings()) {
 		c.input(&model.SettingsLearned{Broker: now.broker, Settings: now.Engine.Settings()})
 	}
-	c.outside.SetStaticUnclean(model.IsOn(now.Engine.BrokerConfig[model.UncleanSetting]))
+	c.conns.SetStaticUnclean(model.IsOn(now.Engine.BrokerConfig[model.UncleanSetting]))
 	if now.err != nil && (errors.Is(now.err, errNoBroker) || !errors.Is(was.err, errNoBroker)) { // one reason is enough
 		return
 	}
@@ -138,7 +138,7 @@ func (c *Control) learnSettings(ctx context.Context) {
 // onInput passes an input to the controller. That begins to work with the first brokers when it has their protocol,
 // so it must have their settings by then.
 func (c *Control) onInput(ctx context.Context, in model.Input) {
-	c.traffic.note(in)
+	c.traffic.record(in)
 	if learned, ok := in.(*model.ProtocolLearned); ok {
 		c.learnSettings(ctx)
 		if configured := c.settings.current.Load().Engine.IBP; configured != model.NoIBP {

@@ -186,7 +186,7 @@ func TestLeaveDeletesOnlyItsOwnControllerZnode(t *testing.T) {
 		t.Cleanup(conn.Close)
 		b.store.Apply(conn.State().SessionID, server.Create(model.ControllerPath, nil, server.Ephemeral))
 		row.change(b, conn)
-		err = (&Control{outside: &env.Live{Conn: conn}}).leave()
+		err = (&Control{conns: &env.Live{Conn: conn}}).deleteControllerZnode()
 		if kept := b.controllerOwner() != 0; kept != row.kept || (err != nil) != row.fails {
 			t.Errorf("%s: /controller is kept: %t; %v", name, kept, err)
 		}
@@ -287,7 +287,7 @@ func TestATermEndsWhileTheScreenHangs(t *testing.T) {
 		term := b.awaitTerm(c)
 		c.end(nil) // as a signal does
 		wait.For(b.t, "the end of the term", func() bool { return term.Err() != nil })
-		if b.controllerOwner() != 0 || c.outside.Conn.State().Phase == zkwatch.Connected {
+		if b.controllerOwner() != 0 || c.conns.Conn.State().Phase == zkwatch.Connected {
 			t.Error("kstate still has /controller, or its session")
 		}
 	})

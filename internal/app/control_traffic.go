@@ -16,7 +16,7 @@ type brokerTraffic struct {
 	deniedSince map[int32]time.Time // brokers whose authorizer has refused the last request
 }
 
-func (t *brokerTraffic) note(in model.Input) {
+func (t *brokerTraffic) record(in model.Input) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch in := in.(type) {

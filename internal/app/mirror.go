@@ -21,13 +21,13 @@ type snapshot func(context.Context) (*state.Snapshot, error)
 // A mirror is a continuously updated in-memory copy of the znodes of a cluster that kstate controls.
 type mirror struct {
 	settings func() *config.Broker
-	last     atomic.Pointer[picture]
+	last     atomic.Pointer[mirrorState]
 
 	mu      sync.Mutex
 	decoded *state.Cluster
 }
 
-type picture struct {
+type mirrorState struct {
 	tree znodes.Tree
 	err  error // why it is not current
 }
@@ -51,7 +51,7 @@ func startMirror(ctx context.Context, opt zkwatch.Options, paths []string, setti
 				m.decoded.Apply(c.Znode())
 			}
 		}
-		m.last.Store(&picture{t.Fork(), stale})
+		m.last.Store(&mirrorState{t.Fork(), stale})
 	}
 	apply()
 	go func() { apply(zkwatch.Change{Mark: zkwatch.Lost, Err: watchChanges(ctx, opt, paths, apply)}) }()
@@ -71,8 +71,8 @@ func (m *mirror) znodes() model.Znodes {
 	return nil
 }
 
-// survey is nil unless it is current. The caller holds mu.
-func (m *mirror) survey() *state.Cluster {
+// currentCluster is nil unless it is current. The caller holds mu.
+func (m *mirror) currentCluster() *state.Cluster {
 	if m.last.Load().err != nil {
 		return nil
 	}
