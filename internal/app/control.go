@@ -102,7 +102,7 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 			return nil, err
 		}
 	}
-	c.journal, err = record(opt.Journal, journal.Header{Mode: model.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: clusterID})
+	c.journal, err = createJournal(opt.Journal, journal.Header{Mode: model.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: clusterID})
 	if err != nil {
 		return nil, fmt.Errorf("control mode requires a journal: %w", err)
 	}
@@ -163,7 +163,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		newStatusPrinter(c.opt.Say, self, c.settings.survey.Load().brokers()).print(ctx, session.Frames())
 	} else {
 		opt := c.opt.Time
-		opt.controller, opt.brokers = session.Config, c.opt.Poller
+		opt.controllerConfig, opt.poller = session.Config, c.opt.Poller
 		err = show(ctx, withForks(ctx, c.withPlans(ctx, znodes), znodes.snapshot, opt))
 	}
 	for _, line := range stepDown() {
@@ -275,7 +275,7 @@ func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bo
 	e.newcomers.EventEnded(v, active)
 	e.control.updateTerm(active, e.engine.Epoch())
 	if _, brokers := ev.(*model.BrokerChange); brokers {
-		replace(e.control.settings.wake, struct{}{})
+		sendLatest(e.control.settings.wake, struct{}{})
 	}
 	if why := fatalError(e.engine); why != nil {
 		e.control.end(why)

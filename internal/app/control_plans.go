@@ -20,7 +20,7 @@ const followPeriod = 250 * time.Millisecond
 // withPlans is the controller's screen. The operator's changes take the same way as in admin mode.
 func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 	session, out := c.Session(), make(chan model.Frame, 1)
-	commands, do := sender(ctx)
+	commands, do := newCommandQueue(ctx)
 	changes := observe.NewAdministration(c.admin, observe.AdminHost{CurrentCluster: m.currentCluster, Notice: session.Notify, Changed: session.Redraw,
 		Remark: func(r *model.Remarked) { session.Input(r) }})
 	go func() {
@@ -36,7 +36,7 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 				}
 				changes.Attach(&f)
 				f.ReachedBy = c.traffic.reachedBy()
-				replace(out, f)
+				sendLatest(out, f)
 			case command := <-commands:
 				m.mu.Lock()
 				planned := changes.Command(command)

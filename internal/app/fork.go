@@ -17,15 +17,15 @@ import (
 	"kstate/model"
 )
 
-// startFork starts a lab on a copy of what a frame shows, without secrets. The lab ends with ctx.
-func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOptions) fork {
+// startCopyAt starts a lab on a copy of what a frame shows, without secrets. The lab ends with ctx.
+func startCopyAt(ctx context.Context, now snapshotFunc, shown *model.Frame, opt TimeOptions) labCopy {
 	snap, err := now(ctx)
 	if err != nil {
-		return fork{err: err}
+		return labCopy{err: err}
 	}
 	o, err := forkPointOf(shown, snap.Fork().Znodes)
 	if err != nil {
-		return fork{err: err}
+		return labCopy{err: err}
 	}
 	o.given = snap.Config.Settings
 	r := o.startFork(ctx, opt)
@@ -33,10 +33,10 @@ func startFork(ctx context.Context, now snapshot, shown *model.Frame, opt TimeOp
 		r.level = model.Warn
 		r.greeting = warning
 	}
-	r.again = func(ctx context.Context, breakpoints []model.Breakpoint) fork {
+	r.again = func(ctx context.Context, breakpoints []model.Breakpoint) labCopy {
 		same := *shown
 		same.Breakpoints = breakpoints
-		return startFork(ctx, func(context.Context) (*state.Snapshot, error) { return snap, nil }, &same, opt)
+		return startCopyAt(ctx, func(context.Context) (*state.Snapshot, error) { return snap, nil }, &same, opt)
 	}
 	switch {
 	case !shown.Mode.Replays():
@@ -57,12 +57,12 @@ func halfDeletedWarning(snap *state.Snapshot) string {
 	return "this is a copy, which can't show data loss from an unfinished deletion of " + model.FirstOf(suspects, 3, ", ")
 }
 
-func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {
-	r := fork{from: o.record, view: o.shown.View, breakpoints: o.shown.Breakpoints}
+func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) labCopy {
+	r := labCopy{from: o.record, view: o.shown.View, breakpoints: o.shown.Breakpoints}
 	r.level, r.greeting = o.greeting()
 	l, err := o.start(ctx, opt)
 	if err != nil {
-		return fork{err: err}
+		return labCopy{err: err}
 	}
 	context.AfterFunc(ctx, func() { _ = l.Close() }) // it has no recording that could fail
 	if o.fork == nil {
@@ -73,7 +73,7 @@ func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) fork {
 		o.copyBreakpoints(l.opt.Time.Breakpoints)
 	}
 	last, _ := l.Session().Frame(ctx)
-	r.Screen, r.seen = withHistory(ctx, l.present(), l.snapshot, l.timeOptions()), last.Notices.Seq()
+	r.Screen, r.seen = withHistory(ctx, l.sessionScreen(), l.snapshot, l.timeOptions()), last.Notices.Seq()
 	return r
 }
 
@@ -103,8 +103,8 @@ func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error
 	}
 	opt := LabOptions{ForkOf: origin, Settings: o.shown.Settings, Given: o.given, KeepLeaders: true, Paused: o.paused(),
 		Time: TimeOptions{HistoryBytes: t.HistoryBytes, Breakpoints: &debugger.Breakpoints{}}}
-	if t.like != nil {
-		opt.Cluster = t.like()
+	if t.labOptions != nil {
+		opt.Cluster = t.labOptions()
 	}
 	if o.fork != nil {
 		opt.forkPoint = o
@@ -182,7 +182,7 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 		}
 		task.Set(int(f.Position)-1, 0)
 		if f.Position > 1 && f.At == nil {
-			told := answered(&f)
+			told := countCaughtUp(&f)
 			if told == len(f.Channels) {
 				return true
 			}
@@ -198,8 +198,8 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 	}
 }
 
-// answered counts the brokers that have answered all requests, or never will.
-func answered(f *model.Frame) (n int) {
+// countCaughtUp counts the brokers that have answered all requests, or never will.
+func countCaughtUp(f *model.Frame) (n int) {
 	for _, c := range f.Channels {
 		if c.Depth == 0 || c.Silent(f.Now) > 0 {
 			n++

@@ -64,8 +64,8 @@ func TestACopyShowsItsProgressAndCanBeCancelled(t *testing.T) {
 		}
 		return now(ctx)
 	}
-	r := &forkSwitch{live: Screen{frames, func(model.Command) {}}, now: slowAtFirst, out: make(chan model.Frame, 1)}
-	commands, do := sender(t.Context())
+	r := &forkSwitch{live: Screen{frames, func(model.Command) {}}, snapshot: slowAtFirst, out: make(chan model.Frame, 1)}
+	commands, do := newCommandQueue(t.Context())
 	go r.run(t.Context(), commands)
 	await := func(copying, notice string) model.Frame {
 		t.Helper()
@@ -103,7 +103,7 @@ func TestACopyOfAHalfDeletedTopicWarns(t *testing.T) {
 		snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("load-00000", 0)), Data: model.EncodePartitionState(l)})
 		return snap, err
 	}
-	copied := startFork(t.Context(), halfDeleted, shown, TimeOptions{})
+	copied := startCopyAt(t.Context(), halfDeleted, shown, TimeOptions{})
 	if copied.err != nil || copied.level != model.Warn || !strings.Contains(copied.greeting, "unfinished deletion of load-00000") {
 		t.Errorf("%q, %v", copied.greeting, copied.err)
 	}

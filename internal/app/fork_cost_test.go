@@ -16,7 +16,7 @@ import (
 
 // observed is a cluster as an observer has it. The last brokers are dead. Each partition has three replicas,
 // on the first hosts brokers.
-func observed(brokers, dead, hosts, topics, partitions int32) (*model.Frame, snapshot) {
+func observed(brokers, dead, hosts, topics, partitions int32) (*model.Frame, snapshotFunc) {
 	tree, live := znodes.New(), func(id int32) bool { return id <= brokers-dead }
 	tree.Make(model.ControllerEpochPath).Data = model.EncodeControllerEpoch(1)
 	for id := int32(1); live(id); id++ {
@@ -52,7 +52,7 @@ func observed(brokers, dead, hosts, topics, partitions int32) (*model.Frame, sna
 }
 
 // startCopy returns a lab on a copy of a cluster. Its controller has not done anything yet.
-func startCopy(t *testing.T, now snapshot, change func(*LabOptions)) *Lab {
+func startCopy(t *testing.T, now snapshotFunc, change func(*LabOptions)) *Lab {
 	snap, _ := now(t.Context())
 	opt := LabOptions{KeepLeaders: true, Paused: true, Cluster: lab.Options{Brokers: 1, Znodes: LabZnodes(snap), BuryAfter: time.Millisecond}}
 	change(&opt)
@@ -75,7 +75,7 @@ func after(t *testing.T, l *Lab, c model.Command, holds func(*model.View) bool) 
 	for {
 		select {
 		case f := <-l.Session().Frames():
-			if holds(f.View) && f.At == nil && f.QueueLen == 0 && answered(&f) == len(f.Channels) {
+			if holds(f.View) && f.At == nil && f.QueueLen == 0 && countCaughtUp(&f) == len(f.Channels) {
 				return
 			}
 		case <-ctx.Done():
@@ -136,7 +136,7 @@ func BenchmarkCopyIntoTheLab(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				ctx, discard := context.WithCancel(b.Context())
-				if f := startFork(ctx, now, shown, TimeOptions{HistoryBytes: 128 << 20}); f.err != nil || f.level != model.Info {
+				if f := startCopyAt(ctx, now, shown, TimeOptions{HistoryBytes: 128 << 20}); f.err != nil || f.level != model.Info {
 					b.Fatal(f.greeting, f.err)
 				}
 				discard()

@@ -123,7 +123,7 @@ func TestACopyThatIsLeftAloneEndsAsItsOriginalDid(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join(t.TempDir(), "journal")
 			l, end, from := s.play(t, file)
-			opt := TimeOptions{HistoryBytes: 1 << 20, like: l.Cluster().Like}
+			opt := TimeOptions{HistoryBytes: 1 << 20, labOptions: l.Cluster().Like}
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
@@ -232,7 +232,7 @@ func TestACopyHandsOutNoAddressOfItsOriginal(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	want := map[int32]int32{labControllerID: l.outside.Self().Endpoints[0].Port}
+	want := map[int32]int32{labControllerID: l.conns.Self().Endpoints[0].Port}
 	for _, id := range l.Cluster().Cluster().IDs() {
 		at, _ := l.Cluster().Cluster().Broker(id).Address()
 		want[id] = at.Port

@@ -32,8 +32,8 @@ import (
 // is used.
 const labControllerID = 1000
 
-// labAskPeriod is how often the screen of a lab asks its brokers. They are quicker than real ones.
-const labAskPeriod = time.Second
+// labPollPeriod is how often the screen of a lab asks its brokers. They are quicker than real ones.
+const labPollPeriod = time.Second
 
 // demoRecords is how many records each partition of a demo's lab starts with, so that sizes mean something.
 const demoRecords = 50_000
@@ -69,14 +69,14 @@ type Lab struct {
 	journal *journal.Writer
 	stop    func() // stops the controller
 
-	scenario atomic.Pointer[scenarioRunner] // nil without a scenario
-	requests atomic.Uint64                  // the number of the last one to a controller
+	scenario      atomic.Pointer[scenarioRunner] // nil without a scenario
+	lastRequestID atomic.Uint64                  // the number of the last one to a controller
 
 	mu      sync.Mutex
 	cluster *lab.Lab
-	outside *env.Live
+	conns   *env.Live
 	running engine.Config // of the present controller, without the settings in ZooKeeper
-	ended   bool
+	closed  bool
 }
 
 // plainLab holds the cluster options and controller config that a lab uses when no scenario is running.
@@ -119,20 +119,20 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	l.plain = plainLab{l.opt.Cluster, l.config}
 	l.plain.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
 	if opt.Scenario != nil {
-		if err := l.prepare(opt.Scenario, report); err != nil {
+		if err := l.prepareScenario(opt.Scenario, report); err != nil {
 			return nil, err
 		}
 	}
 	eng, env, err := l.start(ctx)
 	if err == nil {
-		l.journal, err = record(opt.Journal, journal.Header{Mode: model.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()})
+		l.journal, err = createJournal(opt.Journal, journal.Header{Mode: model.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()})
 	}
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
 	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(), ForkOf: opt.ForkOf, Address: l.cluster.Addr(),
-		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offered(),
-		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock, Refuses: l.refusal,
+		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offeredScenarios(),
+		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock, Refuses: l.checkCommand,
 		NotesAllCommands: report != nil})
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
@@ -145,7 +145,7 @@ func (l *Lab) adopt(o *forkPoint) {
 	static := l.config.BrokerConfig
 	l.config = o.fork.Engine.Config()
 	l.config.BrokerConfig, l.config.Registration, l.config.TakeOver = static, nil, false
-	l.requests.Store(1 << 48) // above those that the fork has yet to answer
+	l.lastRequestID.Store(1 << 48) // above those that the fork has yet to answer
 }
 
 // run starts the session: with the fork of an origin, if there is one.
@@ -167,28 +167,28 @@ func (l *Lab) run(ctx context.Context, o *forkPoint, opt debugger.Options) error
 // Screen returns a Screen that shows the lab until ctx is done. The Screen consumes the frames from
 // the lab's Session.
 func (l *Lab) Screen(ctx context.Context) Screen {
-	return withForks(ctx, l.present(), l.snapshot, l.timeOptions())
+	return withForks(ctx, l.sessionScreen(), l.snapshot, l.timeOptions())
 }
 
 func (l *Lab) timeOptions() TimeOptions {
 	opt := l.opt.Time
-	opt.like, opt.controller, opt.disk, opt.beforeAsking = l.like, l.Session().Config, l.disk, l.awaitBrokersTold
-	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labAskPeriod, ContactTimeout: 2 * labAskPeriod, Clock: l.clock}
+	opt.labOptions, opt.controllerConfig, opt.disk, opt.beforePolling = l.optionsForCopy, l.Session().Config, l.disk, l.awaitBrokersCaughtUp
+	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labPollPeriod, ContactTimeout: 2 * labPollPeriod, Clock: l.clock}
 	prober.StandIns = len(l.opt.Cluster.Znodes) > 0
-	opt.brokers = analysis.NewPoller(prober, labAskPeriod, l.opt.ForkOf == nil) // a copy's logs are empty, which says nothing of the original's
+	opt.poller = analysis.NewPoller(prober, labPollPeriod, l.opt.ForkOf == nil) // a copy's logs are empty, which says nothing of the original's
 	return opt
 }
 
-// awaitBrokersTold waits, for a while, until a controller that runs has told the brokers of the cluster.
+// awaitBrokersCaughtUp waits, for a while, until a controller that runs has told the brokers of the cluster.
 // Before that they would differ from the znodes in every partition, and each would be looked into.
-func (l *Lab) awaitBrokersTold(ctx context.Context) {
-	l.awaitRest(ctx, labAskPeriod/20, func(f *model.Frame) bool { return answered(f) == len(f.Channels) })
+func (l *Lab) awaitBrokersCaughtUp(ctx context.Context) {
+	l.awaitIdle(ctx, labPollPeriod/20, func(f *model.Frame) bool { return countCaughtUp(f) == len(f.Channels) })
 }
 
 // AwaitController waits until the lab's controller has taken over. It returns early if the
 // controller is paused, ctx is done or a short timeout expires.
 func (l *Lab) AwaitController(ctx context.Context) {
-	l.awaitRest(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
+	l.awaitIdle(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
 }
 
 // Flush returns an up-to-date frame. It first waits until all earlier commands have been handled
@@ -200,7 +200,7 @@ func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
 		return model.Frame{}, err
 	}
 	l.mu.Lock()
-	outside := l.outside
+	outside := l.conns
 	l.mu.Unlock()
 	if outside == nil {
 		return model.Frame{}, errors.New("the controller is being replaced")
@@ -212,10 +212,10 @@ func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
 	return l.Session().Frame(ctx)
 }
 
-// awaitRest polls once per period until the controller is paused, or is between events and done
-// returns true. It gives up after labAskPeriod.
-func (l *Lab) awaitRest(ctx context.Context, period time.Duration, done func(*model.Frame) bool) {
-	ctx, cancel := l.clock.WithTimeout(ctx, labAskPeriod)
+// awaitIdle polls once per period until the controller is paused, or is between events and done
+// returns true. It gives up after labPollPeriod.
+func (l *Lab) awaitIdle(ctx context.Context, period time.Duration, done func(*model.Frame) bool) {
+	ctx, cancel := l.clock.WithTimeout(ctx, labPollPeriod)
 	defer cancel()
 	for l.clock.Sleep(ctx, period) {
 		f, err := l.Session().Frame(ctx)
@@ -232,8 +232,8 @@ func (l *Lab) disk(broker int32) []model.LogDir {
 	return nil
 }
 
-// like is what a copy keeps of the lab's settings.
-func (l *Lab) like() lab.Options {
+// optionsForCopy is what a copy keeps of the lab's settings.
+func (l *Lab) optionsForCopy() lab.Options {
 	if c := l.Cluster(); c != nil {
 		return c.Like()
 	}
@@ -249,7 +249,7 @@ func (l *Lab) znodes() model.Znodes {
 	return nil
 }
 
-func (l *Lab) present() Screen {
+func (l *Lab) sessionScreen() Screen {
 	return Screen{l.Session().Frames(), l.Session().Do}
 }
 
@@ -275,8 +275,8 @@ func runSession(ctx context.Context, s *debugger.Session) (stop func()) {
 	}
 }
 
-// record creates a recording, or returns nil if no file is given.
-func record(opt journal.Options, h journal.Header) (*journal.Writer, error) {
+// createJournal creates a recording, or returns nil if no file is given.
+func createJournal(opt journal.Options, h journal.Header) (*journal.Writer, error) {
 	if opt.Path == "" {
 		return nil, nil
 	}
@@ -300,7 +300,7 @@ func (l *Lab) Close() error {
 		s.stop()
 	}
 	l.mu.Lock()
-	l.ended = true
+	l.closed = true
 	l.mu.Unlock()
 	_ = l.takeDown()
 	err := l.journal.Close()
@@ -335,7 +335,7 @@ func (l *Lab) recorded(r model.Record) {
 type labEnvironment struct {
 	*env.Live
 	*lab.Lab
-	runner *Lab
+	owner *Lab
 }
 
 // Brokers implements debugger.Environment.
@@ -351,7 +351,7 @@ func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
 
 // Scenario implements debugger.Lab.
 func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
-	if s := e.runner.scenario.Load(); s != nil {
+	if s := e.owner.scenario.Load(); s != nil {
 		return s.status(f)
 	}
 	return nil
@@ -359,7 +359,7 @@ func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
 
 // Restart implements debugger.Lab.
 func (e *labEnvironment) Restart(ctx context.Context, c model.Command) (*engine.Engine, debugger.Environment, error) {
-	l := e.runner
+	l := e.owner
 	switch c := c.(type) {
 	case model.ResetLab:
 		return l.reset(ctx, c)
@@ -384,7 +384,7 @@ func (l *Lab) start(ctx context.Context) (*engine.Engine, debugger.Environment, 
 		l.opt.Cluster.Port, _ = strconv.Atoi(port) // can't fail: a listener's address always has a port
 	}
 	l.mu.Lock()
-	ended := l.ended
+	ended := l.closed
 	if !ended {
 		l.cluster = cluster
 	}
@@ -408,14 +408,14 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 	if l.host != nil {
 		zk.Dialer = l.host.Options().Dialer
 	}
-	out, err := env.Dial(ctx, env.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input, NextID: func() uint64 { return l.requests.Add(1) },
+	out, err := env.Dial(ctx, env.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input, NextID: func() uint64 { return l.lastRequestID.Add(1) },
 		Configs: true, Unclean: model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(l.config.BrokerConfig[model.UncleanSetting]), Intercept: answerFaults{&l.callbacks}, Random: cluster.Random(), Clock: l.clock,
 		ZooKeeper: zk})
 	if err != nil {
 		return nil, nil, err
 	}
 	l.mu.Lock()
-	l.outside, l.running = out, l.config
+	l.conns, l.running = out, l.config
 	l.running.InterBrokerListener = cluster.Listener()
 	cluster.Cluster().SetProperties(config.OfEngine(l.running).Over(l.opt.Given).Texts())
 	l.mu.Unlock()
@@ -439,7 +439,7 @@ func (l *Lab) reset(ctx context.Context, c model.ResetLab) (*engine.Engine, debu
 	if c.Scenario != "" {
 		s, err := script.Shipped(c.Scenario)
 		if err == nil {
-			err = l.prepare(s, nil)
+			err = l.prepareScenario(s, nil)
 		}
 		if err != nil {
 			return nil, nil, err
@@ -480,8 +480,8 @@ func (l *Lab) takeDown() error {
 // disconnect closes the controller's connections.
 func (l *Lab) disconnect() {
 	l.mu.Lock()
-	out := l.outside
-	l.outside = nil
+	out := l.conns
+	l.conns = nil
 	l.mu.Unlock()
 	if out != nil {
 		out.Close()

@@ -47,15 +47,15 @@ func CheckHosted(s *script.Scenario) error {
 		return fmt.Errorf("scenario %s has %d partitions: %w", s.Name, partitions, lab.ErrTooManyPartitions)
 	}
 	for _, line := range slices.Concat(s.Start, s.Solution) {
-		if act, ok := line.Do.(*script.Act); ok && needsEmbedded(act.Command) != nil {
-			return fmt.Errorf("scenario %s, line %d: %w", s.Name, line.Number, needsEmbedded(act.Command))
+		if act, ok := line.Do.(*script.Act); ok && checkHostedCommand(act.Command) != nil {
+			return fmt.Errorf("scenario %s, line %d: %w", s.Name, line.Number, checkHostedCommand(act.Command))
 		}
 	}
 	return nil
 }
 
-// needsEmbedded returns why a command cannot be carried out on a lab.Host, or nil.
-func needsEmbedded(c model.Command) error {
+// checkHostedCommand returns why a command cannot be carried out on a lab.Host, or nil.
+func checkHostedCommand(c model.Command) error {
 	switch c := c.(type) {
 	case model.InjectFault:
 		if kind := c.Fault.Effect.Kind; kind == model.LostBefore || kind == model.LostAfter {
@@ -69,8 +69,8 @@ func needsEmbedded(c model.Command) error {
 	return nil
 }
 
-// refusal is debugger.Options.Refuses.
-func (l *Lab) refusal(c model.Command) error {
+// checkCommand is debugger.Options.Refuses.
+func (l *Lab) checkCommand(c model.Command) error {
 	if l.host == nil {
 		return nil
 	}
@@ -80,15 +80,15 @@ func (l *Lab) refusal(c model.Command) error {
 			return err
 		}
 	}
-	return needsEmbedded(c)
+	return checkHostedCommand(c)
 }
 
 // Perform implements debugger.Environment. If the lab uses an external ZooKeeper, Perform rejects
 // controller writes that would exceed hosted.MaxPartitions. The check is needed because clients can
 // create topics through the controller.
 func (e *labEnvironment) Perform(s model.Step) model.Result {
-	if call, ok := s.(*model.Call); ok && e.runner.host != nil {
-		return e.runner.host.WithinLimit(call, func() model.Result { return e.Live.Perform(s) })
+	if call, ok := s.(*model.Call); ok && e.owner.host != nil {
+		return e.owner.host.WithinLimit(call, func() model.Result { return e.Live.Perform(s) })
 	}
 	return e.Live.Perform(s)
 }

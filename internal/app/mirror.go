@@ -14,9 +14,9 @@ import (
 	"kstate/zkwatch"
 )
 
-// A snapshot function returns the cluster's current state without reading from ZooKeeper. If it
+// A snapshotFunc function returns the cluster's current state without reading from ZooKeeper. If it
 // returns an error, the state is nil or incomplete.
-type snapshot func(context.Context) (*state.Snapshot, error)
+type snapshotFunc func(context.Context) (*state.Snapshot, error)
 
 // A mirror is a continuously updated in-memory copy of the znodes of a cluster that kstate controls.
 type mirror struct {

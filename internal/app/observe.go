@@ -46,7 +46,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 	if opt.Admin != nil {
 		mode = model.AdminMode
 	}
-	w, err := record(opt.Journal, journal.Header{Mode: mode, Source: opt.Source})
+	w, err := createJournal(opt.Journal, journal.Header{Mode: mode, Source: opt.Source})
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes, OnFirstInference: debug.FreeOSMemory}
 	if show != nil {
 		judged := make(chan struct{})
-		options.FirstDiagnosis, opt.Time.judged = judged, sync.OnceFunc(func() { close(judged) })
+		options.FirstDiagnosis, opt.Time.onDiagnosed = judged, sync.OnceFunc(func() { close(judged) })
 	}
 	if w != nil {
 		options.Journal = w.DashboardStatus
@@ -75,11 +75,11 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 			}
 		})
 	}
-	o, opt.Time.brokers = observe.New(options), opt.Poller
+	o, opt.Time.poller = observe.New(options), opt.Poller
 	ended := make(chan error, 1)
 	go func() { ended <- o.Run(ctx) }()
 	if show == nil {
-		n := notices{say: opt.Say}
+		n := noticePrinter{say: opt.Say}
 		takeFrames(ctx, o, n.see)
 	} else if err := show(observedScreen(ctx, o, opt.Given, opt.Time)); err != nil {
 		cancel(nil)

@@ -95,8 +95,8 @@ func applySettings(s *script.Scenario, cfg *engine.Config) error {
 	return err
 }
 
-// prepare configures the cluster and the controller for the scenario.
-func (l *Lab) prepare(s *script.Scenario, report ScenarioReport) error {
+// prepareScenario configures the cluster and the controller for the scenario.
+func (l *Lab) prepareScenario(s *script.Scenario, report ScenarioReport) error {
 	l.config = engine.DefaultConfig(labControllerID)
 	l.config.Fix = l.opt.Fix
 	l.config.AutoRebalance = false // it would interfere; a scenario that needs it turns it on
@@ -112,8 +112,8 @@ func (l *Lab) prepare(s *script.Scenario, report ScenarioReport) error {
 	return nil
 }
 
-// offered are the scenarios that the operator can start. A lab with data of its own has none.
-func (l *Lab) offered() (list []model.Scenario) {
+// offeredScenarios are the scenarios that the operator can start. A lab with data of its own has none.
+func (l *Lab) offeredScenarios() (list []model.Scenario) {
 	if l.opt.Cluster.Znodes != nil || l.opt.Cluster.DataDir != "" {
 		return nil
 	}

@@ -25,40 +25,40 @@ type Screen struct {
 // A forkSwitch switches the dashboard between a cluster and a simulated copy of it. The original
 // cluster keeps running while the copy is shown.
 type forkSwitch struct {
-	live Screen
-	now  snapshot
-	time TimeOptions
-	out  chan model.Frame
+	live     Screen
+	snapshot snapshotFunc
+	opt      TimeOptions
+	out      chan model.Frame
 
 	last   model.Frame  // of the cluster
-	fork   fork         // zero if the cluster is shown
+	fork   labCopy      // zero if the cluster is shown
 	resets int          // how often a copy was made again
-	making *pendingFork // nil unless a copy is being made
+	making *pendingCopy // nil unless a copy is being made
 
 	notices  model.Notices // of both, numbered anew
 	seenLive uint64
 }
 
-// pendingFork tracks a simulated copy that is still being created in the background.
-type pendingFork struct {
+// pendingCopy tracks a simulated copy that is still being created in the background.
+type pendingCopy struct {
 	cancel   func()
 	status   string
 	progress chan progress.Status // only the newest is kept
-	done     chan fork
+	done     chan labCopy
 }
 
-// A fork holds a running simulated copy of a cluster, or the error that prevented it from starting.
-type fork struct {
+// A labCopy holds a running simulated copy of a cluster, or the error that prevented it from starting.
+type labCopy struct {
 	Screen
 	stop        func()
 	seen        uint64 // the newest of its notices
 	greeting    string
-	level       model.Level                                    // of the greeting
-	from        int                                            // see Frame.ForkedAt
-	view        *model.View                                    // see Frame.ForkedView
-	ending      *model.Attention                               // of a replay's last moment, whose frame has none
-	breakpoints []model.Breakpoint                             // they survive a reset, as in any lab
-	again       func(context.Context, []model.Breakpoint) fork // makes it once more, with those
+	level       model.Level                                       // of the greeting
+	from        int                                               // see Frame.ForkedAt
+	view        *model.View                                       // see Frame.ForkedView
+	ending      *model.Attention                                  // of a replay's last moment, whose frame has none
+	breakpoints []model.Breakpoint                                // they survive a reset, as in any lab
+	again       func(context.Context, []model.Breakpoint) labCopy // makes it once more, with those
 	err         error
 }
 
@@ -66,20 +66,20 @@ const commandsWaiting = 1024
 
 // TimeOptions configures history browsing and breakpoints. With the zero value, no history is kept.
 type TimeOptions struct {
-	HistoryBytes int64
-	Breakpoints  *debugger.Breakpoints
-	start        model.LookAt                      // see timeline.Options
-	like         func() lab.Options                // of a lab: what its copies keep of it
-	controller   func() engine.Config              // nil unless the controller is kstate's own, and runs
-	disk         func(broker int32) []model.LogDir // of a lab
-	brokers      *analysis.Poller                  // nil if they can't be asked
-	beforeAsking func(context.Context)             // of a lab: waits until it is worth it
-	decode       analysis.Decoder                  // of an observer
-	judged       func()                            // is called with each frame whose findings are complete; may be nil
+	HistoryBytes     int64
+	Breakpoints      *debugger.Breakpoints
+	start            model.LookAt                      // see timeline.Options
+	labOptions       func() lab.Options                // of a lab: what its copies keep of it
+	controllerConfig func() engine.Config              // nil unless the controller is kstate's own, and runs
+	disk             func(broker int32) []model.LogDir // of a lab
+	poller           *analysis.Poller                  // nil if they can't be asked
+	beforePolling    func(context.Context)             // of a lab: waits until it is worth it
+	decode           analysis.Decoder                  // of an observer
+	onDiagnosed      func()                            // is called with each frame whose findings are complete; may be nil
 }
 
-// sender gives commands to a goroutine that runs until ctx ends.
-func sender(ctx context.Context) (<-chan model.Command, func(model.Command)) {
+// newCommandQueue gives commands to a goroutine that runs until ctx ends.
+func newCommandQueue(ctx context.Context) (<-chan model.Command, func(model.Command)) {
 	commands := make(chan model.Command, commandsWaiting)
 	return commands, func(c model.Command) {
 		select {
@@ -89,9 +89,9 @@ func sender(ctx context.Context) (<-chan model.Command, func(model.Command)) {
 	}
 }
 
-// replace sends a value in place of one that nobody took. The channel has room for one, and no other
+// sendLatest sends a value in place of one that nobody took. The channel has room for one, and no other
 // sender.
-func replace[T any](c chan T, v T) {
+func sendLatest[T any](c chan T, v T) {
 	select {
 	case <-c:
 	default:
@@ -100,47 +100,47 @@ func replace[T any](c chan T, v T) {
 }
 
 // withHistory lets a screen look back, and adds findings and the other answers to its frames.
-func withHistory(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
+func withHistory(ctx context.Context, s Screen, now snapshotFunc, opt TimeOptions) Screen {
 	out := make(chan model.Frame, 1)
-	commands, do := sender(ctx)
-	if opt.brokers != nil {
-		opt.brokers.Decode = opt.decode
+	commands, do := newCommandQueue(ctx)
+	if opt.poller != nil {
+		opt.poller.Decode = opt.decode
 		go func() {
-			if opt.beforeAsking != nil {
-				opt.beforeAsking(ctx)
+			if opt.beforePolling != nil {
+				opt.beforePolling(ctx)
 			}
-			opt.brokers.Run(ctx, func() (*state.Snapshot, error) { return now(ctx) })
+			opt.poller.Run(ctx, func() (*state.Snapshot, error) { return now(ctx) })
 		}()
 	}
 	present := func() analysis.Snapshot {
 		snap, err := now(ctx)
-		if err == nil && opt.brokers != nil {
-			snap = snap.WithAnswers(opt.brokers.Answers())
+		if err == nil && opt.poller != nil {
+			snap = snap.WithAnswers(opt.poller.Answers())
 		}
 		s := analysis.Snapshot{Snapshot: *cmp.Or(snap, state.NewSnapshot("")), Err: err, Disk: opt.disk, Decode: opt.decode}
-		if opt.controller != nil {
-			s.Controller = opt.controller()
+		if opt.controllerConfig != nil {
+			s.Controller = opt.controllerConfig()
 		}
 		return s
 	}
 	show := func(f model.Frame) {
-		replace(out, f)
-		if a := f.Present().Attention; a != nil && !a.Trying && opt.judged != nil {
-			opt.judged()
+		sendLatest(out, f)
+		if a := f.Present().Attention; a != nil && !a.Trying && opt.onDiagnosed != nil {
+			opt.onDiagnosed()
 		}
 	}
 	go func() {
 		defer close(out)
 		timeline.Run(ctx, timeline.Options{Frames: s.Frames, Do: s.Do, Commands: commands, Show: show,
-			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Snapshot: present, Brokers: opt.brokers})
+			Breakpoints: cmp.Or(opt.Breakpoints, &debugger.Breakpoints{}), Start: opt.start, Snapshot: present, Brokers: opt.poller})
 	}()
 	return Screen{out, do}
 }
 
 // withForks lets a screen look back, and go on from any moment on a copy.
-func withForks(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Screen {
-	r := &forkSwitch{live: withHistory(ctx, s, now, opt), now: now, time: opt, out: make(chan model.Frame, 1)}
-	commands, do := sender(ctx)
+func withForks(ctx context.Context, s Screen, now snapshotFunc, opt TimeOptions) Screen {
+	r := &forkSwitch{live: withHistory(ctx, s, now, opt), snapshot: now, opt: opt, out: make(chan model.Frame, 1)}
+	commands, do := newCommandQueue(ctx)
 	go r.run(ctx, commands)
 	return Screen{r.out, do}
 }
@@ -148,7 +148,7 @@ func withForks(ctx context.Context, s Screen, now snapshot, opt TimeOptions) Scr
 func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
 	defer close(r.out)
 	for {
-		making := cmp.Or(r.making, &pendingFork{})
+		making := cmp.Or(r.making, &pendingCopy{})
 		select {
 		case <-ctx.Done():
 			return
@@ -206,7 +206,7 @@ func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 		old := r.fork
 		old.stop()
 		r.resets++
-		r.switchTo(ctx, func(ctx context.Context) fork { return old.again(ctx, old.breakpoints) })
+		r.switchTo(ctx, func(ctx context.Context) labCopy { return old.again(ctx, old.breakpoints) })
 	case !switches && inLab:
 		r.fork.Do(c)
 	case !switches:
@@ -214,23 +214,23 @@ func (r *forkSwitch) command(ctx context.Context, c model.Command) {
 	case want.On == inLab:
 	case inLab:
 		r.fork.stop()
-		r.fork = fork{}
+		r.fork = labCopy{}
 		r.say(model.Info, "the copy was discarded")
 	default:
 		shown := r.last
-		r.switchTo(ctx, func(ctx context.Context) fork { return startFork(ctx, r.now, &shown, r.time) })
+		r.switchTo(ctx, func(ctx context.Context) labCopy { return startCopyAt(ctx, r.snapshot, &shown, r.opt) })
 	}
 }
 
 // switchTo makes a copy in the background. The copy ends with the context that copier gets.
-func (r *forkSwitch) switchTo(ctx context.Context, copier func(context.Context) fork) {
-	m := &pendingFork{status: "preparing", progress: make(chan progress.Status, 1), done: make(chan fork, 1)}
+func (r *forkSwitch) switchTo(ctx context.Context, copier func(context.Context) labCopy) {
+	m := &pendingCopy{status: "preparing", progress: make(chan progress.Status, 1), done: make(chan labCopy, 1)}
 	ctx, m.cancel = context.WithCancel(progress.With(ctx, &progress.Board{Show: func(s progress.Status, busy bool) {
 		if busy {
-			replace(m.progress, s)
+			sendLatest(m.progress, s)
 		}
 	}}))
-	r.fork, r.making = fork{}, m
+	r.fork, r.making = labCopy{}, m
 	r.show(r.last, &r.seenLive)
 	go func() {
 		m.done <- copier(ctx)
@@ -248,7 +248,7 @@ func (r *forkSwitch) show(f model.Frame, seen *uint64) {
 	if r.making != nil {
 		f.Copying = r.making.status
 	}
-	replace(r.out, f)
+	sendLatest(r.out, f)
 }
 
 func (r *forkSwitch) note(l model.Level, text string) { r.notices.Add(time.Now().UnixMilli(), l, text) }

@@ -10,14 +10,14 @@ import (
 	"kstate/model"
 )
 
-// A notices value prints a session's notices. It prints each one only once, even though a notice
+// A noticePrinter value prints a session's notices. It prints each one only once, even though a notice
 // appears in many frames.
-type notices struct {
+type noticePrinter struct {
 	say  func(string)
 	last uint64
 }
 
-func (n *notices) see(f *model.Frame) {
+func (n *noticePrinter) see(f *model.Frame) {
 	for _, x := range f.Notices {
 		if x.Seq > n.last {
 			n.last = x.Seq
@@ -28,7 +28,7 @@ func (n *notices) see(f *model.Frame) {
 
 // A statusPrinter prints changes in the controller's status when control mode runs without a dashboard.
 type statusPrinter struct {
-	notices
+	noticePrinter
 	self    model.Broker
 	status  model.ControllerStatus
 	linked  bool
@@ -36,7 +36,7 @@ type statusPrinter struct {
 }
 
 func newStatusPrinter(say func(string), self model.Broker, announced []model.Broker) *statusPrinter {
-	return &statusPrinter{notices: notices{say: say}, self: self, linked: true, missing: wire.Missing(announced, self),
+	return &statusPrinter{noticePrinter: noticePrinter{say: say}, self: self, linked: true, missing: wire.Missing(announced, self),
 		status: model.ControllerStatus{ID: engine.NoController}}
 }
 
@@ -68,7 +68,7 @@ func (p *statusPrinter) see(f *model.Frame) {
 		p.linked = f.Connection.Connected
 		p.say("ZooKeeper: " + f.Connection.Text)
 	}
-	p.notices.see(f)
+	p.noticePrinter.see(f)
 	missing := wire.Missing(f.View.Brokers(), p.self)
 	if !slices.Equal(missing, p.missing) && len(missing) > 0 {
 		p.say(missingListeners(missing))
