@@ -15,7 +15,9 @@ import (
 // connections are opened first, and any message that arrives before the session exists is dropped.
 type callbacks struct {
 	session atomic.Pointer[debugger.Session]
-	// skipNextExpiry drops one SessionExpired: a fork has heard that from its original's ZooKeeper.
+
+	// skipNextExpiry drops the next SessionExpired. It is set for a forked controller that has
+	// already received that input from the original cluster's ZooKeeper.
 	skipNextExpiry atomic.Bool
 }
 
@@ -23,22 +25,27 @@ type callbacks struct {
 // session stays the same when the controller restarts.
 func (c *callbacks) Session() *debugger.Session { return c.session.Load() }
 
+// input passes an input to the controller.
 func (c *callbacks) input(in model.Input) {
-	if _, expired := in.(*model.SessionExpired); expired && c.skipNextExpiry.Swap(false) {
-		return
+	if _, isExpiry := in.(*model.SessionExpired); isExpiry {
+		skip := c.skipNextExpiry.Swap(false)
+		if skip {
+			return
+		}
 	}
 	if s := c.Session(); s != nil {
 		s.Input(in)
 	}
 }
 
-// resent shows that a request was sent again.
+// resent adds a note to the history that a ZooKeeper request was sent again.
 func (c *callbacks) resent(r zkwatch.Resend) {
-	text := r.Purpose
+	request := r.Purpose
 	if len(r.Ops) > 0 {
-		text = r.Ops[len(r.Ops)-1].String()
+		request = r.Ops[len(r.Ops)-1].String()
 	}
-	c.input(&model.Remarked{Text: fmt.Sprintf("the connection broke before the answer came; sent again (attempt %d): %s", r.Attempt, text)})
+	text := fmt.Sprintf("the connection broke before the answer came; sent again (attempt %d): %s", r.Attempt, request)
+	c.input(&model.Remarked{Text: text})
 }
 
 // answerFaults is a wire.Interceptor that applies the operator's injected faults to broker responses.
@@ -48,11 +55,17 @@ type answerFaults struct{ *callbacks }
 func (answerFaults) Request(int32, model.ControlRequest) wire.Fault { return wire.Fault{} }
 
 // Response implements wire.Interceptor.
-func (f answerFaults) Response(broker int32, r model.ControlRequest, a *model.ControlResponse) wire.Fault {
+func (f answerFaults) Response(broker int32, request model.ControlRequest, response *model.ControlResponse) wire.Fault {
 	s := f.Session()
 	if s == nil {
 		return wire.Fault{}
 	}
-	i := s.InterceptResponse(broker, r, a)
-	return wire.Fault{Delay: time.Duration(i.Millis) * time.Millisecond, Hold: i.Hold, Drop: i.Drop, Answer: i.Answer}
+
+	fault := s.InterceptResponse(broker, request, response)
+	return wire.Fault{
+		Delay:  time.Duration(fault.Millis) * time.Millisecond,
+		Hold:   fault.Hold,
+		Drop:   fault.Drop,
+		Answer: fault.Answer,
+	}
 }

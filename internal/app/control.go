@@ -139,7 +139,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	c.opt.Say("recording to " + status.Path)
 	var znodes *mirror // only a screen needs it
 	if !c.headless {
-		znodes = startMirror(ctx, c.opt.ZooKeeper, nil, ownEngine{c}.Settings)
+		znodes = startMirror(ctx, c.opt.ZooKeeper, controllerPaths, ownEngine{c}.Settings)
 		c.znodes = znodes.znodes
 	}
 	session := c.newSession(self)
@@ -160,7 +160,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	context.AfterFunc(ctx, func() { stepDown() }) // a terminal that does not read can hold this goroutine for ever
 	var err error
 	if c.headless {
-		newStatusPrinter(c.opt.Say, self, c.settings.survey.Load().brokers()).print(ctx, session.Frames())
+		newStatusPrinter(c.opt.Say, self, c.settings.survey.Load().brokers()).run(ctx, session.Frames())
 	} else {
 		opt := c.opt.Time
 		opt.controllerConfig, opt.poller = session.Config, c.opt.Poller

@@ -20,7 +20,7 @@ import (
 func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
 	m := startMirror(ctx, chroot.Options(), []string{"/"}, nil)
 	return &lab.Host{Chroot: chroot, Mirror: func() (znodes.Tree, error) {
-		p := *m.last.Load()
+		p := *m.published.Load()
 		return p.tree.Fork(), p.err
 	}}
 }

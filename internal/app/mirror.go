@@ -14,86 +14,106 @@ import (
 	"kstate/zkwatch"
 )
 
-// A snapshotFunc function returns the cluster's current state without reading from ZooKeeper. If it
-// returns an error, the state is nil or incomplete.
+// A snapshotFunc returns the cluster's current state without reading from ZooKeeper. If it returns
+// an error, the state is nil or incomplete.
 type snapshotFunc func(context.Context) (*state.Snapshot, error)
 
+// controllerPaths makes startMirror follow the znodes that a controller reads, which is the default
+// of zkwatch.MirrorOptions.
+var controllerPaths []string
+
 // A mirror is a continuously updated in-memory copy of the znodes of a cluster that kstate controls.
+// After each batch of changes, it publishes an immutable state that can be read without the lock.
 type mirror struct {
-	settings func() *config.Broker
-	last     atomic.Pointer[mirrorState]
+	settings  func() *config.Broker
+	published atomic.Pointer[mirrorState]
 
 	mu      sync.Mutex
-	decoded *state.Cluster
+	working mirrorState    // the state that changes are applied to
+	decoded *state.Cluster // the same znodes in decoded form
 }
 
 type mirrorState struct {
 	tree znodes.Tree
-	err  error // why it is not current
+	err  error // why tree is out of date; nil if it is current
 }
 
-// startMirror follows a cluster until ctx ends. It has a read-only connection of its own, so that it never delays
-// a controller. Without paths, it follows those that a controller reads.
+// startMirror follows the znodes under paths until ctx ends. It has a read-only connection of its
+// own, so that it never delays a controller.
 func startMirror(ctx context.Context, opt zkwatch.Options, paths []string, settings func() *config.Broker) *mirror {
-	m := &mirror{settings: settings, decoded: state.NewCluster(state.DefaultConfig())}
-	t, stale := znodes.New(), analysis.ErrLoading
-	apply := func(changes ...zkwatch.Change) {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		for i := range changes {
-			switch c := &changes[i]; c.Mark {
-			case zkwatch.Synced:
-				stale = nil
-			case zkwatch.Lost:
-				stale = fmt.Errorf("kstate is missing changes: %v", c.Err)
-			default:
-				t.ApplyWatched(new(c.Znode()), stale == nil)
-				m.decoded.Apply(c.Znode())
-			}
-		}
-		m.last.Store(&mirrorState{t.Fork(), stale})
+	m := &mirror{
+		settings: settings,
+		working:  mirrorState{tree: znodes.New(), err: analysis.ErrLoading},
+		decoded:  state.NewCluster(state.DefaultConfig()),
 	}
-	apply()
-	go func() { apply(zkwatch.Change{Mark: zkwatch.Lost, Err: watchChanges(ctx, opt, paths, apply)}) }()
+	m.apply() // publishes the empty tree
+
+	go func() {
+		err := m.watch(ctx, opt, paths)
+		m.apply(zkwatch.Change{Mark: zkwatch.Lost, Err: err})
+	}()
 	return m
 }
 
-func (m *mirror) snapshot(context.Context) (*state.Snapshot, error) {
-	p := *m.last.Load()
-	return state.SnapshotOf(p.tree, m.settings()), p.err
-}
-
-// znodes is nil unless they are current.
-func (m *mirror) znodes() model.Znodes {
-	if p := m.last.Load(); p.err == nil {
-		return &p.tree
-	}
-	return nil
-}
-
-// currentCluster is nil unless it is current. The caller holds mu.
-func (m *mirror) currentCluster() *state.Cluster {
-	if m.last.Load().err != nil {
-		return nil
-	}
-	return m.decoded
-}
-
-// watchChanges passes on the changes of a cluster, and returns why that has ended.
-func watchChanges(ctx context.Context, opt zkwatch.Options, paths []string, take func(...zkwatch.Change)) error {
+// watch applies the cluster's changes for as long as they arrive, and returns why they have stopped.
+func (m *mirror) watch(ctx context.Context, opt zkwatch.Options, paths []string) error {
 	opt.Gate = zkwatch.ReadOnly()
 	conn, err := zkwatch.Dial(ctx, opt)
 	if err != nil {
 		return err
 	}
 	context.AfterFunc(ctx, func() { conn.Close() })
-	m, err := conn.Mirror(zkwatch.MirrorOptions{Paths: paths})
+
+	watcher, err := conn.Mirror(zkwatch.MirrorOptions{Paths: paths})
 	if err != nil {
 		return err
 	}
-	defer m.Close()
-	for changes := range m.Changes() {
-		take(changes...)
+	defer watcher.Close()
+	for changes := range watcher.Changes() {
+		m.apply(changes...)
 	}
-	return m.Err()
+	return watcher.Err()
+}
+
+// apply applies a batch of changes and publishes the result.
+func (m *mirror) apply(changes ...zkwatch.Change) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	for i := range changes {
+		change := &changes[i]
+		switch change.Mark {
+		case zkwatch.Synced:
+			m.working.err = nil
+		case zkwatch.Lost:
+			m.working.err = fmt.Errorf("kstate is missing changes: %v", change.Err)
+		default:
+			inOrder := m.working.err == nil
+			m.working.tree.ApplyWatched(new(change.Znode()), inOrder)
+			m.decoded.Apply(change.Znode())
+		}
+	}
+	m.published.Store(&mirrorState{tree: m.working.tree.Fork(), err: m.working.err})
+}
+
+// snapshot is the mirror's snapshotFunc.
+func (m *mirror) snapshot(context.Context) (*state.Snapshot, error) {
+	latest := *m.published.Load()
+	return state.SnapshotOf(latest.tree, m.settings()), latest.err
+}
+
+// znodes returns the znodes, or nil if they are out of date.
+func (m *mirror) znodes() model.Znodes {
+	if latest := m.published.Load(); latest.err == nil {
+		return &latest.tree
+	}
+	return nil
+}
+
+// currentCluster returns the decoded cluster, or nil if it is out of date. The caller must hold m.mu.
+func (m *mirror) currentCluster() *state.Cluster {
+	if m.published.Load().err != nil {
+		return nil
+	}
+	return m.decoded
 }

@@ -24,17 +24,19 @@ import (
 
 // ObserveOptions configures Observe.
 type ObserveOptions struct {
-	Conn           *zkwatch.Conn
-	Source         string                // the name of the cluster on the screen
-	Context        string                // see model.Frame
-	Admin          observe.Administrator // makes changes in admin mode; nil if there may be none
-	Brokers        *client.Client        // asked during a migration; may be nil
-	Poller         *analysis.Poller      // asks the brokers for the screen; may be nil
-	Given          *config.Broker        // the settings that ZooKeeper does not show; may be nil
-	Time           TimeOptions
+	Conn    *zkwatch.Conn
+	Source  string // the name of the cluster on the screen
+	Context string // see model.Frame
+
+	Admin   observe.Administrator // makes changes in admin mode; nil if changes aren't allowed
+	Brokers *client.Client        // queries the brokers during a migration; may be nil
+	Poller  *analysis.Poller      // queries the brokers for the dashboard; may be nil
+	Given   *config.Broker        // the settings that ZooKeeper does not show; may be nil
+	Time    TimeOptions
+
 	StateChangeLog io.Writer
-	Journal        journal.Options // without a Path, there is no recording; the Header is set here
-	Say            func(string)    // gets the messages for an operator who doesn't see the screen
+	Journal        journal.Options // without a Path, there is no recording; Observe sets Header
+	Say            func(string)    // receives the messages for an operator who doesn't see the dashboard
 }
 
 // Observe monitors a live cluster until ctx is done or the dashboard callback (show) returns. If
@@ -42,112 +44,152 @@ type ObserveOptions struct {
 func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	mode := model.ObserveMode
 	if opt.Admin != nil {
 		mode = model.AdminMode
 	}
-	w, err := createJournal(opt.Journal, journal.Header{Mode: mode, Source: opt.Source})
+	recording, err := createJournal(opt.Journal, journal.Header{Mode: mode, Source: opt.Source})
 	if err != nil {
 		return err
 	}
 	defer func() {
-		if err := w.Close(); err != nil {
+		if err := recording.Close(); err != nil {
 			opt.Say(err.Error())
 		}
 	}()
-	var o *observe.Observer
-	options := observe.Options{Conn: opt.Conn, Source: opt.Source, Context: opt.Context, Config: state.DefaultConfig().With(opt.Given), Admin: opt.Admin, Migration: migrate.Follow(ctx, opt.Brokers), HistoryBytes: opt.Time.HistoryBytes, OnFirstInference: debug.FreeOSMemory}
+
+	options := observe.Options{
+		Conn:             opt.Conn,
+		Source:           opt.Source,
+		Context:          opt.Context,
+		Config:           state.DefaultConfig().With(opt.Given),
+		Admin:            opt.Admin,
+		Migration:        migrate.Follow(ctx, opt.Brokers),
+		HistoryBytes:     opt.Time.HistoryBytes,
+		OnFirstInference: debug.FreeOSMemory,
+	}
 	if show != nil {
-		judged := make(chan struct{})
-		options.FirstDiagnosis, opt.Time.onDiagnosed = judged, sync.OnceFunc(func() { close(judged) })
+		diagnosed := make(chan struct{})
+		options.FirstDiagnosis = diagnosed
+		opt.Time.onDiagnosed = sync.OnceFunc(func() { close(diagnosed) })
 	}
-	if w != nil {
-		options.Journal = w.DashboardStatus
-		options.Recorded = append(options.Recorded, w.Seen)
+	if recording != nil {
+		options.Journal = recording.DashboardStatus
+		options.Recorded = append(options.Recorded, recording.Seen)
 	}
+	var observer *observe.Observer // declared early, because the log's callback needs it
 	if opt.StateChangeLog != nil {
 		log := &debugger.StateChangeLog{W: opt.StateChangeLog}
 		options.Recorded = append(options.Recorded, func(r model.Record) {
-			c := o.ControllerStatus()
-			log.Record(c.ID, c.Epoch, r)
+			controller := observer.ControllerStatus()
+			log.Record(controller.ID, controller.Epoch, r)
 			if err := log.Err(); err != nil {
 				cancel(err)
 			}
 		})
 	}
-	o, opt.Time.poller = observe.New(options), opt.Poller
+
+	observer = observe.New(options)
 	ended := make(chan error, 1)
-	go func() { ended <- o.Run(ctx) }()
+	go func() { ended <- observer.Run(ctx) }()
+
+	var showErr error
 	if show == nil {
-		n := noticePrinter{say: opt.Say}
-		takeFrames(ctx, o, n.see)
-	} else if err := show(observedScreen(ctx, o, opt.Given, opt.Time)); err != nil {
-		cancel(nil)
-		<-ended // before its recording is closed
-		return err
+		printer := noticePrinter{say: opt.Say}
+		consumeFrames(ctx, observer, printer.printNotices)
+	} else {
+		showErr = show(observerScreen(ctx, observer, opt))
 	}
+
+	// The observer must have stopped before its recording is closed.
 	cancel(nil)
-	return reason(ctx, lost(<-ended))
+	runErr := <-ended
+	if showErr != nil {
+		return showErr
+	}
+	return exitError(ctx, runErr)
 }
 
-func observedScreen(ctx context.Context, o *observe.Observer, given *config.Broker, opt TimeOptions) Screen {
-	now := func(ctx context.Context) (*state.Snapshot, error) {
-		t, dualWrite, ok := o.Tree()
+// observerScreen returns the Screen for an observer's dashboard, with history and simulated copies.
+func observerScreen(ctx context.Context, o *observe.Observer, opt ObserveOptions) Screen {
+	snapshot := func(context.Context) (*state.Snapshot, error) {
+		tree, dualWrite, ok := o.Tree()
 		if !ok {
 			return nil, analysis.ErrLoading
 		}
-		snap := state.SnapshotOf(t, given)
+		snap := state.SnapshotOf(tree, opt.Given)
 		snap.Config.DualWrite = dualWrite
 		snap.ObservedChanges = o.ObservedChanges()
 		return snap, nil
 	}
-	opt.decode = o.Decode
-	return withForks(ctx, Screen{o.Frames(), o.Do}, now, opt)
+
+	timeOpt := opt.Time
+	timeOpt.poller = opt.Poller
+	timeOpt.decode = o.Decode
+	return withForks(ctx, Screen{Frames: o.Frames(), Do: o.Do}, snapshot, timeOpt)
 }
 
 // Watch monitors a live cluster and passes each event to the callback. It runs until ctx is done or the
 // callback returns an error. The broker config and the broker client are optional and may be nil.
-func Watch(ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client, tell func(observe.Event) error) error {
+func Watch(
+	ctx context.Context, conn *zkwatch.Conn, source string, given *config.Broker, brokers *client.Client,
+	onEvent func(observe.Event) error,
+) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	o := observe.New(observe.Options{Conn: conn, Source: source, Config: state.DefaultConfig().With(given), Migration: migrate.Follow(ctx, brokers), OnFirstInference: debug.FreeOSMemory, Reported: func(e observe.Event) {
+
+	report := func(e observe.Event) {
 		if ctx.Err() != nil {
 			return
 		}
-		if err := tell(e); err != nil {
+		if err := onEvent(e); err != nil {
 			cancel(err)
 		}
-	}})
-	go takeFrames(ctx, o, func(*model.Frame) {})
-	return reason(ctx, lost(o.Run(ctx)))
+	}
+	observer := observe.New(observe.Options{
+		Conn:             conn,
+		Source:           source,
+		Config:           state.DefaultConfig().With(given),
+		Migration:        migrate.Follow(ctx, brokers),
+		OnFirstInference: debug.FreeOSMemory,
+		Reported:         report,
+	})
+
+	go consumeFrames(ctx, observer, func(*model.Frame) {})
+	return exitError(ctx, observer.Run(ctx))
 }
 
-// takeFrames passes on the frames of an observer without a screen, and shows how far its first read is.
-func takeFrames(ctx context.Context, o *observe.Observer, see func(*model.Frame)) {
+// consumeFrames passes each frame of an observer that has no dashboard to handle. It also shows the
+// progress of the observer's first read of the cluster.
+func consumeFrames(ctx context.Context, o *observe.Observer, handle func(*model.Frame)) {
 	reading := progress.Begin(ctx, "reading the cluster", progress.Znodes)
 	defer reading.End()
+
 	for f := range o.Frames() {
 		if f.Progress != nil {
-			reading.Set(f.Progress.Done, 0) // its total grows for most of the time
+			// The total is left out, because it keeps growing for most of the read.
+			reading.Set(f.Progress.Done, unknownTotal)
 		} else {
 			reading.End()
 		}
-		see(&f)
+		handle(&f)
 	}
 }
 
-// lost is the error of an observer that has lost its cluster.
-func lost(err error) error {
-	if err == nil {
+// unknownTotal is the total for a progress.Task whose amount of work is unknown.
+const unknownTotal = 0
+
+// exitError returns the error with which an observation ends, given the result of Observer.Run. It
+// returns nil if the observation was merely stopped, timed out or lost the reader of its output.
+func exitError(ctx context.Context, runErr error) error {
+	if runErr != nil {
+		return source.Unknown(runErr) // the observer has lost its cluster
+	}
+
+	cause := context.Cause(ctx)
+	if cause == nil || errors.Is(cause, context.Canceled) || errors.Is(cause, context.DeadlineExceeded) || oserr.IsBrokenPipe(cause) {
 		return nil
 	}
-	return source.Unknown(err)
-}
-
-// reason returns the error that ended something. It is nil if somebody just stopped it.
-func reason(ctx context.Context, err error) error {
-	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) && !errors.Is(why, context.DeadlineExceeded) && !oserr.IsBrokenPipe(why) {
-		return why
-	}
-	return err
+	return cause
 }

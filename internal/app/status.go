@@ -10,18 +10,18 @@ import (
 	"kstate/model"
 )
 
-// A noticePrinter value prints a session's notices. It prints each one only once, even though a notice
+// A noticePrinter prints a session's notices. It prints each one only once, even though a notice
 // appears in many frames.
 type noticePrinter struct {
-	say  func(string)
-	last uint64
+	say     func(string)
+	lastSeq uint64 // of the last notice printed
 }
 
-func (n *noticePrinter) see(f *model.Frame) {
-	for _, x := range f.Notices {
-		if x.Seq > n.last {
-			n.last = x.Seq
-			n.say(x.Text)
+func (p *noticePrinter) printNotices(f *model.Frame) {
+	for _, notice := range f.Notices {
+		if notice.Seq > p.lastSeq {
+			p.lastSeq = notice.Seq
+			p.say(notice.Text)
 		}
 	}
 }
@@ -29,54 +29,73 @@ func (n *noticePrinter) see(f *model.Frame) {
 // A statusPrinter prints changes in the controller's status when control mode runs without a dashboard.
 type statusPrinter struct {
 	noticePrinter
-	self    model.Broker
-	status  model.ControllerStatus
-	linked  bool
-	missing []string // listeners that have been named
+	self model.Broker
+
+	// What the operator was last told.
+	controller       model.ControllerStatus
+	connected        bool     // to ZooKeeper
+	missingListeners []string // the listeners that brokers have and kstate lacks
 }
 
+// newStatusPrinter returns a printer for the controller self. The operator has already been warned
+// about the listeners of the announced brokers.
 func newStatusPrinter(say func(string), self model.Broker, announced []model.Broker) *statusPrinter {
-	return &statusPrinter{noticePrinter: noticePrinter{say: say}, self: self, linked: true, missing: wire.Missing(announced, self),
-		status: model.ControllerStatus{ID: engine.NoController}}
+	return &statusPrinter{
+		noticePrinter:    noticePrinter{say: say},
+		self:             self,
+		controller:       model.ControllerStatus{ID: engine.NoController},
+		connected:        true,
+		missingListeners: wire.Missing(announced, self),
+	}
 }
 
-// print prints the changes in the frames until ctx ends.
-func (p *statusPrinter) print(ctx context.Context, frames <-chan model.Frame) {
+// run prints the changes in the frames until ctx ends.
+func (p *statusPrinter) run(ctx context.Context, frames <-chan model.Frame) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case f := <-frames:
-			p.see(&f)
+			p.printChanges(&f)
 		}
 	}
 }
 
-func (p *statusPrinter) see(f *model.Frame) {
-	if c := f.Controller; c.ID != p.status.ID || c.Self != p.status.Self || c.Self && c.Epoch != p.status.Epoch {
-		switch {
-		case c.Self:
-			p.say(fmt.Sprintf("is the controller, epoch %d", c.Epoch))
-		case p.status.Self:
-			p.say("no longer the controller: " + p.holder(c))
-		default:
-			p.say("waiting: " + p.holder(c))
-		}
-		p.status = c
-	}
-	if f.Connection.Connected != p.linked {
-		p.linked = f.Connection.Connected
+func (p *statusPrinter) printChanges(f *model.Frame) {
+	p.printController(f.Controller)
+	if f.Connection.Connected != p.connected {
+		p.connected = f.Connection.Connected
 		p.say("ZooKeeper: " + f.Connection.Text)
 	}
-	p.noticePrinter.see(f)
+	p.printNotices(f)
+
 	missing := wire.Missing(f.View.Brokers(), p.self)
-	if !slices.Equal(missing, p.missing) && len(missing) > 0 {
+	if len(missing) > 0 && !slices.Equal(missing, p.missingListeners) {
 		p.say(missingListeners(missing))
-		p.missing = missing
+		p.missingListeners = missing
 	}
 }
 
-func (p *statusPrinter) holder(c model.ControllerStatus) string {
+// printController prints who the controller is, if that has changed or kstate has a new epoch.
+func (p *statusPrinter) printController(c model.ControllerStatus) {
+	sameController := c.ID == p.controller.ID && c.Self == p.controller.Self
+	newOwnEpoch := c.Self && c.Epoch != p.controller.Epoch
+	if sameController && !newOwnEpoch {
+		return
+	}
+
+	switch {
+	case c.Self:
+		p.say(fmt.Sprintf("is the controller, epoch %d", c.Epoch))
+	case p.controller.Self:
+		p.say("no longer the controller: " + p.describeOtherController(c))
+	default:
+		p.say("waiting: " + p.describeOtherController(c))
+	}
+	p.controller = c
+}
+
+func (p *statusPrinter) describeOtherController(c model.ControllerStatus) string {
 	switch c.ID {
 	case engine.NoController:
 		return "there is no controller"
