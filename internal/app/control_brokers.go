@@ -1,13 +1,11 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"net"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -19,9 +17,9 @@ import (
 )
 
 const (
-	// firstAnswerTimeout is how long the first broker may take to answer, with its login.
+	// firstAnswerTimeout is how long a survey waits for any broker to respond, including the login.
 	firstAnswerTimeout = 10 * time.Second
-	// stragglerTimeout is how much longer the others may take.
+	// stragglerTimeout is how long it waits for the other brokers once one has accepted kstate.
 	stragglerTimeout = 2 * time.Second
 )
 
@@ -31,85 +29,97 @@ var (
 	errNoClusterAction = errors.New("kstate's principal lacks the ClusterAction permission on the cluster")
 )
 
+// A brokerSurvey holds the results of making a test connection to every registered broker. It shows
+// whether the brokers would accept kstate as their controller, and what their configs are.
+type brokerSurvey struct {
+	contacts []brokerContact // in the order of znodeReader.registeredBrokers
+	at       time.Time
+}
+
 // A brokerContact is the result of a test connection to one broker, made with the controller's
 // listener and credentials.
 type brokerContact struct {
 	model.Broker
-	err         error // why it would not take the controller's requests
-	settings    map[string]string
-	settingsErr error
+	err error // why the broker would not take the controller's requests; nil if it would
+
+	settings    map[string]string // the broker's configs
+	settingsErr error             // why they are unknown
 }
 
-// A brokerSurvey holds the results of contacting every registered broker, in the order returned by
-// registeredBrokers.
-type brokerSurvey struct {
-	contacts []brokerContact
-	at       time.Time
-}
-
+// surveyBrokers contacts all registered brokers concurrently.
 func surveyBrokers(ctx context.Context, zr *znodeReader, given *config.Controller) (*brokerSurvey, error) {
 	brokers, err := zr.registeredBrokers()
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, firstAnswerTimeout)
 	defer cancel()
-	hurry := sync.OnceFunc(func() { time.AfterFunc(stragglerTimeout, cancel) })
+	startStragglerTimer := sync.OnceFunc(func() { time.AfterFunc(stragglerTimeout, cancel) })
+
 	contacts := make([]brokerContact, len(brokers))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, b := range brokers {
-		asking.Go(func() {
+		wg.Go(func() {
 			contacts[i] = contactBroker(ctx, b, given)
 			if contacts[i].err == nil {
-				hurry()
+				startStragglerTimer()
 			}
 		})
 	}
-	asking.Wait()
-	return &brokerSurvey{contacts, time.Now()}, nil
+	wg.Wait()
+	return &brokerSurvey{contacts: contacts, at: time.Now()}, nil
 }
 
+// contactBroker logs in to b, reads its configs and checks that it authorizes the controller.
 func contactBroker(ctx context.Context, b model.Broker, given *config.Controller) brokerContact {
-	explain := func(err error) error {
-		if err != nil && ctx.Err() != nil {
-			return errNoAnswer
-		}
-		return err
-	}
 	node, err := newBrokerClient(b, given)
 	if err == nil {
 		defer node.Close()
 		_, err = node.APIVersions(ctx)
 	}
 	if err != nil {
-		return brokerContact{Broker: b, err: explain(err), settingsErr: explain(err)}
+		err = orNoAnswer(ctx, err)
+		return brokerContact{Broker: b, err: err, settingsErr: err}
 	}
+
 	settings, err := node.Settings(ctx, b.ID)
-	c := brokerContact{Broker: b, settings: settings, settingsErr: explain(err)}
-	if c.mayAuthorize() && node.DeniesClusterAction(ctx) {
-		c.err = errNoClusterAction
+	contact := brokerContact{Broker: b, settings: settings, settingsErr: orNoAnswer(ctx, err)}
+	if contact.mayAuthorize() && node.DeniesClusterAction(ctx) {
+		contact.err = errNoClusterAction
 	}
-	return c
+	return contact
 }
 
-// newBrokerClient connects as the controller will.
+// orNoAnswer returns err, or errNoAnswer if there was an error and ctx has ended.
+func orNoAnswer(ctx context.Context, err error) error {
+	if err != nil && ctx.Err() != nil {
+		return errNoAnswer
+	}
+	return err
+}
+
+// newBrokerClient returns a client that connects to b in the same way as the controller does.
 func newBrokerClient(b model.Broker, given *config.Controller) (*client.Node, error) {
-	e, ok := b.Endpoint(given.Engine.InterBrokerListener)
+	endpoint, ok := b.Endpoint(given.Engine.InterBrokerListener)
 	if !ok {
 		return nil, fmt.Errorf("it has no listener %s", given.Engine.InterBrokerListener)
 	}
-	channel, err := security.BrokerChannel(given.Security, e.Listener, security.Protocol(e.Protocol))
+	channel, err := security.BrokerChannel(given.Security, endpoint.Listener, security.Protocol(endpoint.Protocol))
 	if err != nil {
 		return nil, err
 	}
-	return client.NewNode(net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))), channel, firstAnswerTimeout)
+
+	address := net.JoinHostPort(endpoint.Host, strconv.Itoa(int(endpoint.Port)))
+	return client.NewNode(address, channel, firstAnswerTimeout)
 }
 
+// mayAuthorize reports whether the broker has an authorizer, or might because its configs are unknown.
 func (c brokerContact) mayAuthorize() bool {
 	return c.settingsErr != nil || config.Reported{Values: c.settings}.Authorizer() != ""
 }
 
-// reportedSettings are the settings of the first broker that has told them.
+// reportedSettings returns a copy of the configs of the first broker that has reported them.
 func (s *brokerSurvey) reportedSettings() (config.Reported, error) {
 	if len(s.contacts) == 0 {
 		return config.Reported{}, errNoBroker
@@ -123,18 +133,19 @@ func (s *brokerSurvey) reportedSettings() (config.Reported, error) {
 	return config.Reported{}, fmt.Errorf("broker %d: %w", first.ID, first.settingsErr)
 }
 
-// noAuthorizer tells that some broker has reported none, and that every other one that answers has done so too.
+// noAuthorizer reports whether the cluster is known to have no authorizer. At least one broker must
+// have reported that it has none, and so must every other broker that kstate could log in to.
 func (s *brokerSurvey) noAuthorizer() bool {
-	none := false
+	reportedNone := false
 	for _, c := range s.contacts {
 		switch {
 		case !c.mayAuthorize():
-			none = true
-		case c.err == nil || c.err == errNoClusterAction:
+			reportedNone = true
+		case c.err == nil || c.err == errNoClusterAction: // the login succeeded
 			return false
 		}
 	}
-	return none
+	return reportedNone
 }
 
 func (s *brokerSurvey) brokers() (list []model.Broker) {
@@ -142,35 +153,4 @@ func (s *brokerSurvey) brokers() (list []model.Broker) {
 		list = append(list, c.Broker)
 	}
 	return list
-}
-
-// registeredBrokers are the registered brokers: the controller, and then the others in the order of their registration.
-func (zr *znodeReader) registeredBrokers() (brokers []model.Broker, err error) {
-	names, err := zr.children(model.BrokerIDsPath)
-	if err != nil {
-		return nil, err
-	}
-	paths := []string{model.ControllerPath}
-	for _, name := range names {
-		paths = append(paths, model.BrokerIDsPath+"/"+name)
-	}
-	znodes, err := zr.get(paths...)
-	if err != nil {
-		return nil, err
-	}
-	controller, noController := model.DecodeControllerRegistration(model.ControllerPath, znodes[model.ControllerPath].Data)
-	delete(znodes, model.ControllerPath)
-	for _, z := range slices.SortedFunc(maps.Values(znodes), func(a, b model.Znode) int { return cmp.Compare(a.Stat.Czxid, b.Stat.Czxid) }) {
-		registration, err := model.DecodeBroker(z.Path, z.Data)
-		b := registration.Broker
-		b.ID = model.ParsePath(z.Path).Broker
-		switch {
-		case err != nil:
-		case noController != nil || b.ID != controller.Broker:
-			brokers = append(brokers, b)
-		case !controller.Outsider:
-			brokers = slices.Insert(brokers, 0, b)
-		}
-	}
-	return brokers, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -121,59 +120,6 @@ func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32
 	return id, nil
 }
 
-// A znodeReader reads the znodes that control mode needs outside the engine, such as broker
-// registrations and configs.
-type znodeReader struct{ conn *zkwatch.Conn }
-
-// get reads znodes. Missing ones are not in the result.
-func (zr *znodeReader) get(paths ...string) (map[string]model.Znode, error) {
-	znodes, err := model.ReadZnodes(zr.conn.Do, "look", paths...)
-	if err != nil {
-		return nil, source.Unknown(fmt.Errorf("%s: %w", zr.conn.Address(), err))
-	}
-	out := map[string]model.Znode{}
-	for _, z := range znodes {
-		if !z.Missing {
-			out[z.Path] = z
-		}
-	}
-	return out, nil
-}
-
-// clusterID is empty if the cluster has no id yet.
-func (zr *znodeReader) clusterID() (string, error) {
-	z, err := zr.get(model.ClusterIDPath)
-	if err != nil || z[model.ClusterIDPath].Data == nil {
-		return "", err
-	}
-	return model.DecodeClusterID(model.ClusterIDPath, z[model.ClusterIDPath].Data)
-}
-
-func (zr *znodeReader) children(path string) ([]string, error) {
-	r := zr.conn.Do(&model.Call{Purpose: "look", Ops: []model.Op{{Kind: model.OpChildren, Path: path}}})
-	switch {
-	case len(r.Ops) == 1 && (r.Ops[0].Code == model.CodeOK || r.Ops[0].Code == model.CodeNoNode):
-		return r.Ops[0].Children, nil
-	case len(r.Ops) == 1:
-		return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper returned %s", zr.conn.Address(), path, r.Ops[0].Code))
-	}
-	return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper returned %s", zr.conn.Address(), path, r.Code))
-}
-
-// topics reads the znodes of all topics, in the order of their names.
-func (zr *znodeReader) topics() ([]model.Znode, error) {
-	names, err := zr.children(model.TopicsPath)
-	if err != nil {
-		return nil, err
-	}
-	paths := make([]string, len(names))
-	for i, name := range names {
-		paths[i] = model.TopicPath(name)
-	}
-	znodes, err := zr.get(paths...)
-	return slices.SortedFunc(maps.Values(znodes), func(a, b model.Znode) int { return strings.Compare(a.Path, b.Path) }), err
-}
-
 // refuseKRaft returns an error if a KRaft controller has the cluster or is taking it over,
 // because it must not have a ZooKeeper controller then. It also checks that a controller
 // can read the znodes.
@@ -208,24 +154,6 @@ func (zr *znodeReader) refuseKRaft() error {
 		}
 	}
 	return nil
-}
-
-// controllerID is the id of the current controller. If that is another kstate, its id is in no
-// other znode.
-func (zr *znodeReader) controllerID() (int32, error) {
-	z, err := zr.get(model.ControllerPath)
-	if err != nil {
-		return engine.NoController, err
-	}
-	r, ok := z[model.ControllerPath]
-	if !ok {
-		return engine.NoController, nil
-	}
-	reg, err := model.DecodeControllerRegistration(model.ControllerPath, r.Data)
-	if err != nil {
-		return engine.NoController, nil // the content is invalid, so it takes no id
-	}
-	return reg.Broker, nil
 }
 
 // dynamicSettings adds what ZooKeeper has for this broker or for all. A broker can't start
