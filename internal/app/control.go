@@ -135,7 +135,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	}
 	self := c.conns.Self()
 	status, _ := c.journal.Status()
-	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, endpoints(self)))
+	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, joinEndpoints(self)))
 	c.opt.Say("recording to " + status.Path)
 	var znodes *mirror // only a screen needs it
 	if !c.headless {
@@ -330,7 +330,7 @@ func (c *Control) reportFailure(err error) {
 	}
 }
 
-func endpoints(b model.Broker) string {
+func joinEndpoints(b model.Broker) string {
 	var out []string
 	for _, e := range b.Endpoints {
 		out = append(out, e.String())

@@ -14,8 +14,12 @@ import (
 	"kstate/zkwatch"
 )
 
-// firstOwnID is the first id to try. Kafka's automatic broker ids begin right after it, so
-// the next ones may be taken.
+// This file has the steps that come before kstate joins the controller election. They check that the
+// cluster can have a ZooKeeper-mode controller, choose an ID that no broker uses, and create the
+// znodes that a broker would create when it starts.
+
+// firstOwnID is the first ID that kstate tries for its controller. Kafka's generated broker IDs
+// begin right after it, so the next ones may be taken.
 const firstOwnID = 1000
 
 // A TakenError reports that the ID requested for kstate's controller already belongs to a broker.
@@ -26,8 +30,8 @@ type TakenError struct {
 
 func (e *TakenError) Error() string { return fmt.Sprintf("%d: %s", e.ID, e.Why) }
 
-// prepare checks whether the cluster may have a ZooKeeper controller, chooses an id, and
-// creates the chroot if it is missing. Its connection can only read.
+// prepare checks the cluster, creates the chroot if it is missing, and sets the controller's ID and
+// configs. Its own connection is read-only.
 func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	opt := c.opt.ZooKeeper
 	opt.Gate = zkwatch.ReadOnly()
@@ -39,15 +43,18 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 	}
 	defer conn.Close()
 	defer func() {
-		if why := conn.GaveUp(); err != nil && why != nil {
-			err = source.Unknown(why)
+		// If the connection has given up, its reason explains more than the read that failed.
+		if cause := conn.GaveUp(); err != nil && cause != nil {
+			err = source.Unknown(cause)
 		}
 	}()
+
 	zr := &znodeReader{conn}
 	if err := zr.refuseKRaft(); err != nil {
 		return "", err
 	}
-	if err := source.CheckChroot(ctx, conn); err != nil { // before anything is created under a wrong chroot
+	// Check the chroot first, so that nothing is created under a wrong one.
+	if err := source.CheckChroot(ctx, conn); err != nil {
 		return "", err
 	}
 	if err := c.makeChroot(ctx, conn); err != nil {
@@ -58,19 +65,69 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 			return "", err
 		}
 	}
-	if c.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener); err != nil {
+
+	c.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener)
+	if err != nil {
 		return "", err
 	}
+
 	known := c.settings.query(context.WithoutCancel(ctx), zr) // it has a timeout of its own
 	c.settings.current.Store(known)
-	if c.brokerConfig, err = zr.dynamicSettings(known.Engine.BrokerConfig, c.id); err != nil {
+	c.brokerConfig, err = zr.dynamicSettings(known.Engine.BrokerConfig, c.id)
+	if err != nil {
 		return "", err
 	}
 	return zr.clusterID()
 }
 
-// refuseOtherIdentity keeps a controller from creating znodes that the brokers could not change after it.
-// A super user may do that. A broker's registration shows who the brokers are.
+// refuseKRaft returns an error if a KRaft controller leads the cluster or is migrating it, because
+// the cluster must not have a ZooKeeper-mode controller then. It also checks that the controller
+// epoch and the features can be decoded.
+func (zr *znodeReader) refuseKRaft() error {
+	znodes, err := zr.get(model.ControllerPath, model.MigrationPath, model.ControllerEpochPath, model.FeaturePath)
+	if err != nil {
+		return err
+	}
+
+	if z, ok := znodes[model.ControllerPath]; ok {
+		controller, err := model.DecodeControllerRegistration(model.ControllerPath, z.Data)
+		if err == nil && controller.IsKRaft() {
+			return fmt.Errorf("KRaft controller %d leads this cluster (%s, epoch %d), so it has no ZooKeeper controller any more",
+				controller.Broker, model.ControllerPath, controller.KRaftEpoch)
+		}
+	}
+	if z, ok := znodes[model.MigrationPath]; ok && z.Data != nil {
+		migration, err := model.DecodeMigration(model.MigrationPath, z.Data)
+		if err != nil {
+			return unstartable(err)
+		}
+		if migration.KRaftControllerID >= 0 {
+			return fmt.Errorf("KRaft controller %d is migrating this cluster (%s): kstate cannot take part in that",
+				migration.KRaftControllerID, model.MigrationPath)
+		}
+	}
+
+	if z, ok := znodes[model.ControllerEpochPath]; ok {
+		if _, err := model.DecodeControllerEpoch(model.ControllerEpochPath, z.Data); err != nil {
+			return unstartable(err)
+		}
+	}
+	if z, ok := znodes[model.FeaturePath]; ok {
+		if _, err := model.DecodeFeatures(model.FeaturePath, z.Data); err != nil {
+			return unstartable(err)
+		}
+	}
+	return nil
+}
+
+// unstartable wraps the error for a znode so broken that Kafka's own controller could not start either.
+func unstartable(err error) error {
+	return fmt.Errorf("no controller can start on this tree: %w", err)
+}
+
+// refuseOtherIdentity returns an error if ZooKeeper knows kstate and the brokers under different
+// identities. A super user could still act as the controller, but would create znodes that the
+// brokers can't change. The ACL of a broker's registration shows the brokers' identities.
 func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
 	ids, err := zr.children(model.BrokerIDsPath)
 	if err != nil {
@@ -87,6 +144,7 @@ func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
 	if len(brokers) == 0 {
 		return nil
 	}
+
 	own := zr.conn.WhoAmI(ctx)
 	if own == nil || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(brokers, id) }) {
 		return nil
@@ -96,243 +154,223 @@ func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
 		strings.Join(brokers, ", "), strings.Join(own, ", "))
 }
 
-// chooseID returns the wanted id if it is free. If that is negative, it returns the first
-// free one.
+// chooseID returns the wanted ID, or a TakenError if that isn't free. If wanted is negative, it
+// returns the first free ID from firstOwnID on.
 func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32, error) {
-	taken, err := zr.takenIDs(interBrokerListener)
-	if err != nil {
+	taken := takenIDs{}
+	if err := taken.addReplicaHosts(zr); err != nil {
 		return 0, err
 	}
+	if err := taken.addRegistered(zr, interBrokerListener); err != nil {
+		return 0, err
+	}
+
 	if wanted >= 0 {
-		if why := taken[wanted]; why != "" {
-			return 0, &TakenError{wanted, why}
+		if why, isTaken := taken[wanted]; isTaken {
+			return 0, &TakenError{ID: wanted, Why: why}
 		}
 		return wanted, nil
 	}
-	holder, err := zr.controllerID()
+
+	// If the controller is another kstate, its ID may be in no znode but /controller.
+	controller, err := zr.controllerID()
 	if err != nil {
 		return 0, err
 	}
-	id := int32(firstOwnID)
-	for taken[id] != "" || id == holder {
-		id++
+	for id := int32(firstOwnID); ; id++ {
+		if _, isTaken := taken[id]; !isTaken && id != controller {
+			return id, nil
+		}
 	}
-	return id, nil
 }
 
-// refuseKRaft returns an error if a KRaft controller has the cluster or is taking it over,
-// because it must not have a ZooKeeper controller then. It also checks that a controller
-// can read the znodes.
-func (zr *znodeReader) refuseKRaft() error {
-	z, err := zr.get(model.ControllerPath, model.MigrationPath, model.ControllerEpochPath, model.FeaturePath)
+// takenIDs maps each broker ID that is in use to a sentence that says how it is used.
+type takenIDs map[int32]string
+
+// addReplicaHosts adds the IDs that replicas are assigned to. It fails if a topic's znode is invalid.
+func (taken takenIDs) addReplicaHosts(zr *znodeReader) error {
+	topics, err := zr.topics()
 	if err != nil {
 		return err
 	}
-	if r, ok := z[model.ControllerPath]; ok {
-		reg, err := model.DecodeControllerRegistration(model.ControllerPath, r.Data)
-		if err == nil && reg.IsKRaft() {
-			return fmt.Errorf("KRaft controller %d leads this cluster (%s, epoch %d), so it has no ZooKeeper controller any more", reg.Broker, model.ControllerPath, reg.KRaftEpoch)
-		}
-	}
-	if r, ok := z[model.MigrationPath]; ok && r.Data != nil {
-		m, err := model.DecodeMigration(model.MigrationPath, r.Data)
+
+	for _, z := range topics {
+		assignment, _, err := model.DecodeTopic(z.Path, z.Data)
 		if err != nil {
 			return unstartable(err)
 		}
-		if m.KRaftControllerID >= 0 {
-			return fmt.Errorf("KRaft controller %d is migrating this cluster (%s): kstate cannot take part in that", m.KRaftControllerID, model.MigrationPath)
-		}
-	}
-	if r, ok := z[model.ControllerEpochPath]; ok {
-		if _, err := model.DecodeControllerEpoch(model.ControllerEpochPath, r.Data); err != nil {
-			return unstartable(err)
-		}
-	}
-	if r, ok := z[model.FeaturePath]; ok {
-		if _, err := model.DecodeFeatures(model.FeaturePath, r.Data); err != nil {
-			return unstartable(err)
+		for _, p := range assignment.Partitions {
+			for _, id := range p.Replicas {
+				taken[id] = fmt.Sprintf("a broker with this id has replicas, for example of %s-%d", model.ChildName(z.Path), p.Partition)
+			}
 		}
 	}
 	return nil
 }
 
-// dynamicSettings adds what ZooKeeper has for this broker or for all. A broker can't start
-// if one of these znodes can't be decoded.
-// Kafka: DynamicBrokerConfig.initialize.
-func (zr *znodeReader) dynamicSettings(static map[string]string, id int32) (map[string]string, error) {
-	z, err := zr.get(model.BrokerConfigPath(id), model.BrokerDefaultConfigPath())
-	if err != nil {
-		return nil, err
-	}
-	for path, r := range z {
-		if _, err := model.DecodeConfig(path, r.Data); err != nil {
-			return nil, unstartable(err)
-		}
-	}
-	return engine.WithDynamicSettings(static, id, func(path string) []byte { return z[path].Data }), nil
-}
-
-func unstartable(err error) error {
-	return fmt.Errorf("no controller can start on this tree: %w", err)
-}
-
-// takenIDs returns the ids that are not free, because a live broker has them or replicas
-// are assigned to them, each with the reason. If a znode is so broken that no controller
-// could start, it returns an error.
-func (zr *znodeReader) takenIDs(interBrokerListener string) (map[int32]string, error) {
-	out := map[int32]string{}
-	topics, err := zr.topics()
-	if err != nil {
-		return nil, err
-	}
-	for _, z := range topics {
-		a, _, err := model.DecodeTopic(z.Path, z.Data)
-		if err != nil {
-			return nil, unstartable(err)
-		}
-		for _, p := range a.Partitions {
-			for _, b := range p.Replicas {
-				out[b] = fmt.Sprintf("a broker with this id has replicas, for example of %s-%d", model.ChildName(z.Path), p.Partition)
-			}
-		}
-	}
-	return out, zr.registeredIDs(out, interBrokerListener)
-}
-
-func (zr *znodeReader) registeredIDs(out map[int32]string, interBrokerListener string) error {
+// addRegistered adds the IDs of the live brokers. It fails if a registration is invalid or lacks the
+// inter-broker listener.
+func (taken takenIDs) addRegistered(zr *znodeReader, interBrokerListener string) error {
 	names, err := zr.children(model.BrokerIDsPath)
 	if err != nil {
 		return err
 	}
 	paths := make([]string, len(names))
-	for i, n := range names {
-		paths[i] = model.BrokerIDsPath + "/" + n
+	for i, name := range names {
+		paths[i] = model.BrokerIDsPath + "/" + name
 	}
-	z, err := zr.get(paths...)
+	znodes, err := zr.get(paths...)
 	if err != nil {
 		return err
 	}
+
 	for i, path := range paths {
-		r, ok := z[path]
+		z, ok := znodes[path]
 		if !ok {
-			continue
+			continue // the broker has left since it was listed
 		}
 		id, ok := model.ParseID(names[i])
 		if !ok {
 			return unstartable(fmt.Errorf("%s: %q is not a broker id", path, names[i]))
 		}
-		reg, err := model.DecodeBroker(path, r.Data)
+		registration, err := model.DecodeBroker(path, z.Data)
 		if err != nil {
 			return unstartable(err)
 		}
-		if _, ok := reg.Endpoint(interBrokerListener); !ok {
-			return wrongListeners(id, reg.Broker, interBrokerListener)
+		if _, ok := registration.Endpoint(interBrokerListener); !ok {
+			return wrongListeners(id, registration.Broker, interBrokerListener)
 		}
-		out[id] = "a broker with this id is registered"
+		taken[id] = "a broker with this id is registered"
 	}
 	return nil
 }
 
-// wrongListeners names all that it takes to be the controller of a broker with other listeners.
+// wrongListeners returns the error for a broker that lacks the inter-broker listener. The error
+// lists the flags that kstate needs to control a broker with b's listeners.
 func wrongListeners(id int32, b model.Broker, interBrokerListener string) error {
 	var flags, protocols []string
-	secured := false
+	allPlaintext := true
 	for _, e := range b.Endpoints {
 		flags = append(flags, "--listener "+e.Listener+"://HOST:PORT")
 		protocols = append(protocols, e.Listener+":"+e.Protocol)
-		secured = secured || security.Protocol(e.Protocol) != security.Plaintext
+		if security.Protocol(e.Protocol) != security.Plaintext {
+			allPlaintext = false
+		}
 	}
+
 	settings := "a broker's server.properties with --properties"
-	if !secured {
+	if allPlaintext {
 		settings += fmt.Sprintf(", or else --override listener.security.protocol.map=%s --override inter.broker.listener.name=NAME",
 			strings.Join(protocols, ","))
 	}
 	return fmt.Errorf("broker %d has no listener %s (inter.broker.listener.name), only %s. Pass %s, and %s",
-		id, interBrokerListener, endpoints(b), strings.Join(flags, " "), settings)
+		id, interBrokerListener, joinEndpoints(b), strings.Join(flags, " "), settings)
 }
 
-// makeChroot creates the chroot, as the first broker of a cluster does. It uses a
-// connection that may write nothing else.
+// dynamicSettings returns the static configs, overridden by the dynamic configs for this ID and for
+// all brokers. Like a broker that starts, it fails if one of those znodes can't be decoded.
+// Kafka: DynamicBrokerConfig.initialize.
+func (zr *znodeReader) dynamicSettings(static map[string]string, id int32) (map[string]string, error) {
+	znodes, err := zr.get(model.BrokerConfigPath(id), model.BrokerDefaultConfigPath())
+	if err != nil {
+		return nil, err
+	}
+	for path, z := range znodes {
+		if _, err := model.DecodeConfig(path, z.Data); err != nil {
+			return nil, unstartable(err)
+		}
+	}
+	return engine.WithDynamicSettings(static, id, func(path string) []byte { return znodes[path].Data }), nil
+}
+
+// makeChroot creates the chroot if it is missing, as the first broker of a cluster does. For that,
+// it opens a second connection, which has no chroot and may write nothing else.
 func (c *Control) makeChroot(ctx context.Context, conn *zkwatch.Conn) error {
 	address := conn.Address()
-	if address.Chroot == "" {
+	chroot := address.Chroot
+	if chroot == "" {
 		return nil
 	}
-	r := conn.Do(&model.Call{Purpose: "look", Ops: []model.Op{{Kind: model.OpExists, Path: "/"}}})
-	if len(r.Ops) == 1 && r.Ops[0].Code == model.CodeOK {
+
+	// On conn, the path "/" is the chroot itself.
+	result := conn.Do(&model.Call{Purpose: "look", Ops: []model.Op{{Kind: model.OpExists, Path: "/"}}})
+	if len(result.Ops) == 1 && result.Ops[0].Code == model.CodeOK {
 		return nil
 	}
-	if len(r.Ops) != 1 || r.Ops[0].Code != model.CodeNoNode {
-		return source.Unknown(fmt.Errorf("exists %s: ZooKeeper returned %s", address.Chroot, r.Ops[0].Code))
+	if len(result.Ops) != 1 || result.Ops[0].Code != model.CodeNoNode {
+		return source.Unknown(fmt.Errorf("exists %s: ZooKeeper returned %s", chroot, result.Ops[0].Code))
 	}
+
 	opt := c.opt.ZooKeeper
-	opt.Servers, opt.Gate = strings.Join(address.Servers, ","), zkwatch.Admin()
-	above, err := zkwatch.Dial(ctx, opt)
+	opt.Servers = strings.Join(address.Servers, ",")
+	opt.Gate = zkwatch.Admin()
+	rootConn, err := zkwatch.Dial(ctx, opt)
 	if err != nil {
 		return source.Unknown(err)
 	}
-	defer above.Close()
-	for i := 1; i <= len(address.Chroot); i++ {
-		if i < len(address.Chroot) && address.Chroot[i] != '/' {
-			continue
-		}
-		if err := createOnce(ctx, above, address.Chroot[:i]); err != nil {
+	defer rootConn.Close()
+
+	// For the chroot /a/b, create /a and then /a/b.
+	path := ""
+	for name := range strings.SplitSeq(strings.TrimPrefix(chroot, "/"), "/") {
+		path += "/" + name
+		if err := createIfMissing(ctx, rootConn, path); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// createOnce creates a znode without data, unless it exists.
-func createOnce(ctx context.Context, conn *zkwatch.Conn, path string) error {
+// createIfMissing creates a znode without data, unless it exists.
+func createIfMissing(ctx context.Context, conn *zkwatch.Conn, path string) error {
 	op := model.Op{Kind: model.OpCreate, Path: path}
 	for {
 		if err := conn.Gate().Permit(op); err != nil {
 			return err
 		}
-		r := conn.Do(&model.Call{Purpose: "create_chroot", Ops: []model.Op{op}})
-		if len(r.Ops) != 1 {
-			return source.Unknown(fmt.Errorf("create %s: ZooKeeper returned %s", path, r.Code))
+		result := conn.Do(&model.Call{Purpose: "create_chroot", Ops: []model.Op{op}})
+		if len(result.Ops) != 1 {
+			return source.Unknown(fmt.Errorf("create %s: ZooKeeper returned %s", path, result.Code))
 		}
-		switch code := r.Ops[0].Code; code {
-		case model.CodeOK, model.CodeNodeExists:
+
+		code := result.Ops[0].Code
+		if code == model.CodeOK || code == model.CodeNodeExists {
 			return nil
-		case model.CodeConnectionLoss: // try again: if it was created after all, that is fine
-			if ctx.Err() == nil {
-				continue
-			}
-			fallthrough
-		default:
+		}
+		// Retrying is safe even if the lost request has created the znode.
+		retry := code == model.CodeConnectionLoss && ctx.Err() == nil
+		if !retry {
 			return source.Unknown(fmt.Errorf("create %s: ZooKeeper returned %s", path, code))
 		}
 	}
 }
 
-// makePersistentPaths creates the paths that every broker creates at its start. Parents
-// come first, and are finished before their children begin: after a broken connection,
-// requests may be repeated out of order.
+// makePersistentPaths creates the paths that every broker creates when it starts. They are at most
+// two levels deep. Each level gets a call of its own, because the requests of one call may be
+// repeated out of order after a broken connection.
 func makePersistentPaths(conn *zkwatch.Conn) error {
-	var levels [2][]model.Op
+	var topLevel, secondLevel []model.Op
 	for _, path := range model.PersistentPaths() {
 		parent := model.ParentPath(path)
 		if parent == "/" {
-			levels[0] = append(levels[0], model.Op{Kind: model.OpCreate, Path: path})
+			topLevel = append(topLevel, model.Op{Kind: model.OpCreate, Path: path})
 			continue
 		}
-		levels[0] = append(levels[0], model.Op{Kind: model.OpCreate, Path: parent})
-		levels[1] = append(levels[1], model.Op{Kind: model.OpCreate, Path: path})
+		topLevel = append(topLevel, model.Op{Kind: model.OpCreate, Path: parent})
+		secondLevel = append(secondLevel, model.Op{Kind: model.OpCreate, Path: path})
 	}
-	var failed []error
-	for _, ops := range levels {
-		r := conn.Do(&model.Call{Purpose: "create_persistent_paths", Ops: ops})
-		if len(r.Ops) != len(ops) {
-			return source.Unknown(fmt.Errorf("creating the paths of a cluster: ZooKeeper returned %s", r.Code))
+
+	var errs []error
+	for _, ops := range [][]model.Op{topLevel, secondLevel} {
+		result := conn.Do(&model.Call{Purpose: "create_persistent_paths", Ops: ops})
+		if len(result.Ops) != len(ops) {
+			return source.Unknown(fmt.Errorf("creating the paths of a cluster: ZooKeeper returned %s", result.Code))
 		}
-		for i := range r.Ops {
-			if code := r.Ops[i].Code; code != model.CodeOK && code != model.CodeNodeExists {
-				failed = append(failed, fmt.Errorf("create %s: ZooKeeper returned %s", ops[i].Path, code))
+		for i, op := range ops {
+			if code := result.Ops[i].Code; code != model.CodeOK && code != model.CodeNodeExists {
+				errs = append(errs, fmt.Errorf("create %s: ZooKeeper returned %s", op.Path, code))
 			}
 		}
 	}
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }
