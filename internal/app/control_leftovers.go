@@ -13,42 +13,44 @@ import (
 	"kstate/model"
 )
 
-// leftoversTimeout is how long the search for replicas on kstate's id may delay its exit.
-const leftoversTimeout = 15 * time.Second
+// While kstate is the controller, the brokers' metadata lists it as a broker, so they may assign
+// replicas of new topics to its ID. kstate repairs such assignments during its term. Leftovers are
+// the replicas that are still on its ID afterwards. This file finds them and warns the operator.
 
-// maxLeftovers is how many of their partitions are named.
-const maxLeftovers = 100
+const (
+	// leftoversTimeout is how long the search for leftovers may delay kstate's exit.
+	leftoversTimeout = 15 * time.Second
+	// maxLeftovers is how many partitions a warning names.
+	maxLeftovers = 100
+)
 
-// notifyOfLeftovers follows a term that has ended without a repair, while kstate keeps running.
+// notifyOfLeftovers shows any leftovers as notices. It is for a term that has ended without a
+// repair, while kstate keeps running.
 func (c *Control) notifyOfLeftovers() {
 	c.awaitSuccessor()
 	report := c.findLeftovers()
-	holder, _ := (&znodeReader{c.admin.Conn}).controllerID()
-	if holder == c.id { // kstate is the controller again and may be repairing them; it will recheck when this term ends
+
+	// If kstate is the controller again, it may be repairing them. It checks again after that term.
+	if controller, _ := c.reader().controllerID(); controller == c.id {
 		return
 	}
-	for _, line := range report {
-		c.Session().Notify(model.Warn, model.Printable(strings.ReplaceAll(line, "\n  ", " ")))
+	for _, message := range report {
+		oneLine := strings.ReplaceAll(message, "\n  ", " ")
+		c.Session().Notify(model.Warn, model.Printable(oneLine))
 	}
 }
 
-// findLeftovers names the partitions that brokers have assigned to kstate's id, with the command that repairs them.
+// findLeftovers returns messages that name the partitions with replicas on kstate's ID, and the
+// command that repairs them.
 func (c *Control) findLeftovers() (report []string) {
-	zr := &znodeReader{c.admin.Conn}
+	zr := c.reader()
 	stillListed := c.awaitDelisting(zr)
 	topics, err := zr.topics()
 	if err != nil {
 		return c.unknownLeftovers(err)
 	}
-	var names []string
-	for _, z := range topics {
-		a, _, _ := model.DecodeTopic(z.Path, z.Data) // no broker has written one that is invalid
-		for _, p := range a.Partitions {
-			if slices.Contains(p.Replicas, c.id) {
-				names = append(names, model.TP(model.ChildName(z.Path), p.Partition).String())
-			}
-		}
-	}
+
+	names := partitionsOn(c.id, topics)
 	if count := len(names); count > 0 {
 		if count > maxLeftovers {
 			names = append(names[:maxLeftovers], fmt.Sprintf("and %d more", count-maxLeftovers))
@@ -56,7 +58,8 @@ func (c *Control) findLeftovers() (report []string) {
 		report = append(report,
 			fmt.Sprintf("WARNING: brokers have placed replicas of %s on kstate's id %d: %s",
 				model.Plural(count, "partition"), c.id, strings.Join(names, ", ")),
-			fmt.Sprintf("to move the replicas off id %d:\n  kstate reassign --replace-broker %[1]d --allow-fewer-replicas%s", c.id, c.opt.ClusterFlags))
+			fmt.Sprintf("to move the replicas off id %d:\n  kstate reassign --replace-broker %[1]d --allow-fewer-replicas%s",
+				c.id, c.opt.ClusterFlags))
 	}
 	if stillListed {
 		report = append(report, fmt.Sprintf("some brokers still list id %d and may place new replicas on it. Check later:\n  kstate audit%s",
@@ -65,40 +68,59 @@ func (c *Control) findLeftovers() (report []string) {
 	return report
 }
 
-func (c *Control) unknownLeftovers(why error) []string {
-	return []string{fmt.Sprintf("kstate can't tell whether replicas are left on kstate's id %d (%v). See:\n  kstate audit%s",
-		c.id, why, c.opt.ClusterFlags)}
+// partitionsOn returns the names of the partitions that the topic znodes assign to a broker.
+func partitionsOn(broker int32, topics []model.Znode) (names []string) {
+	for _, z := range topics {
+		assignment, _, _ := model.DecodeTopic(z.Path, z.Data) // brokers don't write invalid znodes
+		for _, p := range assignment.Partitions {
+			if slices.Contains(p.Replicas, broker) {
+				names = append(names, model.TP(model.ChildName(z.Path), p.Partition).String())
+			}
+		}
+	}
+	return names
 }
 
-// awaitDelisting waits until the successor's metadata has reached the brokers. Until then they count kstate as a
-// broker when they create a topic.
+// unknownLeftovers returns the report for a search that failed with err.
+func (c *Control) unknownLeftovers(err error) []string {
+	return []string{fmt.Sprintf("kstate can't tell whether replicas are left on kstate's id %d (%v). See:\n  kstate audit%s",
+		c.id, err, c.opt.ClusterFlags)}
+}
+
+// awaitDelisting waits until the next controller's metadata has reached the brokers. Until then,
+// they count kstate as a broker when they create a topic. It reports whether some broker may still
+// list kstate.
 func (c *Control) awaitDelisting(zr *znodeReader) (stillListed bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout(successorTimeout))
 	defer cancel()
+
 	brokers, _ := zr.registeredBrokers() // the caller's next read reports a failure
-	if holder, _ := zr.controllerID(); holder == engine.NoController {
-		return len(brokers) > 0
+	if controller, _ := zr.controllerID(); controller == engine.NoController {
+		return len(brokers) > 0 // nobody is there to send them new metadata
 	}
+
 	var listed atomic.Bool
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for _, b := range brokers {
-		asking.Go(func() {
+		wg.Go(func() {
 			if c.staysListedBy(ctx, b) {
 				listed.Store(true)
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	return listed.Load()
 }
 
-// staysListedBy asks a broker until it no longer lists kstate, or ctx ends. It is false if the broker never answers.
+// staysListedBy polls b's metadata until that no longer lists kstate, a query fails or ctx ends. It
+// reports whether the last response listed kstate, and returns false if there was no response.
 func (c *Control) staysListedBy(ctx context.Context, b model.Broker) (listed bool) {
 	node, err := newBrokerClient(b, c.opt.Settings)
 	if err != nil {
 		return false
 	}
 	defer node.Close()
+
 	for {
 		brokers, err := node.Brokers(ctx)
 		if err != nil {
