@@ -70,20 +70,18 @@ type Control struct {
 	conns        *env.Live
 	admin        *admin.Administrator
 	settings     clusterSettings
-	term         atomic.Pointer[term]   // nil on standby
-	hadTerm      atomic.Bool            // it has had a term
-	stopping     atomic.Bool            // Run is about to return
-	unseenDrop   atomic.Pointer[string] // the outcome of a drop that the operator may not have seen
-	abandonment  *admin.Abandonment     // the last one, or nil; it belongs to the session's loop
-	dropFailed   atomic.Bool            // a drop has failed since Run began to return
+	term         atomic.Pointer[term] // nil on standby
+	hadTerm      atomic.Bool          // it has had a term
+	stopping     atomic.Bool          // Run is about to return
+	drops        dropState
 	traffic      brokerTraffic
 	end          context.CancelCauseFunc // makes Run return
 	headless     bool
 	znodes       func() model.Znodes // nil if headless
 
-	mu       sync.Mutex
-	failures map[string]bool // the kinds of failures that were reported
-	underWay []uint64        // the confirmed plans that have not ended
+	mu            sync.Mutex
+	failures      map[string]bool // the kinds of failures that were reported
+	plansUnderWay []uint64        // the confirmed plans that have not ended
 }
 
 // NewControl prepares kstate to control a real cluster. It checks that the cluster can use a

@@ -2,52 +2,80 @@ package app
 
 import (
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/hold"
+	"kstate/internal/ops/admin"
 	"kstate/model"
 )
 
-// dropping records a step that the controller is about to drop, and tells the changes that it abandons.
-// The drop does not wait for the audit log, and goes ahead if that fails: otherwise the timer would carry out what the
-// operator has refused.
+// A paused controller can drop its pending step, by ending its epoch without taking the step. A drop
+// that also withdraws the request behind the step, such as a topic deletion, is an abandonment. This
+// file records drops in the audit log, and notifies the operations whose requests are withdrawn.
+
+// dropState holds what a Control remembers about drops.
+type dropState struct {
+	abandonment         *admin.Abandonment     // the latest one, or nil; only the session's loop uses it
+	unseenOutcome       atomic.Pointer[string] // an outcome that the operator may have missed, to print at exit
+	failedWhileStopping atomic.Bool
+}
+
+// dropping is called before the controller drops a step. It notifies the operations that the drop
+// abandons, and records the drop in the audit log.
+//
+// The drop doesn't wait for the audit log, and goes ahead if that fails. Otherwise the timer that
+// ends a pause would carry out the step that the operator has rejected.
 func (c *Control) dropping(d *hold.Drop) {
 	withdrawal := d.Input.Withdraw
 	if d.IsAbandonment() {
-		c.abandonment = c.admin.Abandon(withdrawal, !d.AbandonsOnlyDeletions())
+		stopsBatches := !d.AbandonsOnlyDeletions()
+		c.drops.abandonment = c.admin.Abandon(withdrawal, stopsBatches)
 	}
-	p := c.rolePlan(dropName(d))
-	p.Request = withdrawalLines(withdrawal)
-	_ = c.admin.Audit.InBackground(c.reportFailure).Intent(p, c.conns.Conn.State().SessionID)
+
+	plan := c.rolePlan(dropName(d))
+	plan.Request = withdrawalLines(withdrawal)
+	_ = c.admin.Audit.InBackground(c.reportFailure).Intent(plan, c.conns.Conn.State().SessionID)
 }
 
-// dropped records how the term of a dropped step has ended.
+// dropped is called with the outcome of a drop, and records it.
 func (c *Control) dropped(o *hold.Outcome) {
+	// Closing the connection makes a failed drop fail once more. Record only the first failure.
+	if c.stopping.Load() && o.Err != nil {
+		failedBefore := c.drops.failedWhileStopping.Swap(true)
+		if failedBefore {
+			return
+		}
+	}
+	if c.drops.abandonment != nil {
+		c.drops.abandonment.Settle(o.Abandoned)
+	}
+
 	d := o.Drop
-	if c.stopping.Load() && o.Err != nil && c.dropFailed.Swap(true) { // closing the connection has failed it once more
-		return
-	}
-	if c.abandonment != nil {
-		c.abandonment.Settle(o.Abandoned)
-	}
 	switch {
-	case c.stopping.Load() && (d.Request != nil || d.Input.Withdraw.Gone != nil): // the screen is gone
-		c.unseenDrop.Store(&o.Text)
-	case d.IsAbandonment() && !d.IsByKeypress(): // it may be gone before the operator returns
-		c.unseenDrop.Store(new("at " + time.Now().Format(time.TimeOnly) + ": " + o.Text))
+	case c.stopping.Load() && (d.Request != nil || d.Input.Withdraw.Gone != nil):
+		// The dashboard has closed, so it can't show the outcome.
+		c.drops.unseenOutcome.Store(&o.Text)
+	case d.IsAbandonment() && !d.IsByKeypress():
+		// The dashboard may close before the operator returns.
+		text := "at " + time.Now().Format(time.TimeOnly) + ": " + o.Text
+		c.drops.unseenOutcome.Store(&text)
 	}
-	text := o.Text
+	c.auditRole(dropName(d), auditedOutcome(o))
+}
+
+// auditedOutcome describes the outcome of a drop for the audit log.
+func auditedOutcome(o *hold.Outcome) string {
 	switch {
-	case !d.IsAbandonment():
+	case !o.Drop.IsAbandonment():
+		return o.Text
 	case !o.Abandoned:
-		text = "failed: " + text
+		return "failed: " + o.Text
 	case o.Err != nil:
-		text = "partly: " + text
-	default:
-		text = "done: " + text
+		return "partly: " + o.Text
 	}
-	c.auditRole(dropName(d), text)
+	return "done: " + o.Text
 }
 
 func dropName(d *hold.Drop) string {
@@ -57,7 +85,7 @@ func dropName(d *hold.Drop) string {
 	return "drop the pending step"
 }
 
-// withdrawalLines lists all that a drop does, for the audit log.
+// withdrawalLines lists the effects of a drop for the audit log.
 func withdrawalLines(w model.Withdrawal) []string {
 	lines := []string{"end the controller epoch without the pending step"}
 	for _, topic := range w.Deletions {

@@ -10,129 +10,158 @@ import (
 	"kstate/zkwatch"
 )
 
-// resignTimeout is how long the controller may take to repair assignments and resign. After that, closing
-// the session ends its term.
-const resignTimeout = 5 * time.Second
+// This file ends control mode. kstate lets the operator's last write finish, stops its controller,
+// deletes /controller, and waits for a broker to take over. Each of those steps has a timeout,
+// because kstate must exit even if ZooKeeper is unreachable.
 
-// lastWriteTimeout is how long a resignation waits for a change of the operator's that is being written.
-const lastWriteTimeout = time.Second
+const (
+	// lastWriteTimeout is how long kstate waits for an operator's change that is being written.
+	lastWriteTimeout = time.Second
+	// resignTimeout is how long the controller may take to repair assignments and resign. After that,
+	// closing the ZooKeeper session ends its term.
+	resignTimeout = 5 * time.Second
+	// successorTimeout is how long kstate waits after its term for a broker to take over, and then
+	// for the other brokers to learn of that.
+	successorTimeout    = 3 * time.Second
+	successorPollPeriod = 50 * time.Millisecond
+)
 
-// successorTimeout is how long kstate waits after its term for a broker to take over, and then for the others to
-// learn of that.
-const successorTimeout = 3 * time.Second
+// unknownSuccessor is the result of awaitSuccessor if ZooKeeper can't be read.
+const unknownSuccessor = "ZooKeeper is not responding, so kstate can't tell which broker will take over"
 
-const successorPollPeriod = 50 * time.Millisecond
-
-// timeout is one of the timeouts at the end of a term, as it applies.
-func (c *Control) timeout(usual time.Duration) time.Duration { return max(usual, c.opt.MinTimeout) }
-
-// withTimeout gives up on work that takes too long: a call to ZooKeeper waits for a lost connection until that is closed.
-func withTimeout[T any](limit time.Duration, late T, work func() T) T {
-	done := make(chan T, 1)
-	go func() { done <- work() }()
-	select {
-	case result := <-done:
-		return result
-	case <-time.After(limit):
-		return late
-	}
-}
-
-// stepDown ends control mode, and returns what to tell the operator. It prints nothing, because the terminal may
-// have stopped reading.
+// stepDown ends control mode and returns the messages for the operator. It prints nothing, because
+// the terminal may have stopped reading.
 func (c *Control) stepDown() (report []string) {
 	c.stopping.Store(true)
 	c.admin.StopBatches()
-	// A resignation does not raise the epoch, so it could not keep a marker from arriving after its withdrawal.
-	isWriting := withTimeout(c.timeout(lastWriteTimeout), true, func() bool {
-		c.admin.AwaitWrites()
-		return false
-	})
-	if isWriting {
+	if finished := c.awaitLastWrite(); !finished {
 		report = append(report, "your last change was still being written. If it arrives, the next controller will carry it out")
 	}
+
 	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.deleteControllerZnode); err != nil {
 		report = append(report, err.Error())
 	}
-	if dropped := c.unseenDrop.Load(); dropped != nil {
-		report = append(report, *dropped)
+	if dropOutcome := c.drops.unseenOutcome.Load(); dropOutcome != nil {
+		report = append(report, *dropOutcome)
 	}
 	c.conns.Close()
+
 	outcome := "kstate is not the controller"
 	if t := c.term.Load(); t != nil {
 		t.end()
 		// The last read may begin when the wait is nearly over, so it gets as much time again.
 		outcome = withTimeout(2*c.timeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
-		if err := c.admin.Audit.End(c.rolePlan("resign as the controller"), c.conns.Conn.State().SessionID, outcome); err != nil {
+		plan := c.rolePlan("resign as the controller")
+		if err := c.admin.Audit.End(plan, c.conns.Conn.State().SessionID, outcome); err != nil {
 			report = append(report, err.Error())
 		}
 	}
 	report = append(report, "stopped; "+outcome)
+
+	// Warn of replicas that the brokers have assigned to kstate's ID.
+	noAnswer := c.unknownLeftovers(errNoAnswer)
 	switch {
 	case outcome == unknownSuccessor:
-		report = append(report, c.unknownLeftovers(errNoAnswer)...)
+		report = append(report, noAnswer...)
 	case c.hadTerm.Load():
-		report = append(report, withTimeout(c.timeout(leftoversTimeout), c.unknownLeftovers(errNoAnswer), c.findLeftovers)...)
+		leftovers := withTimeout(c.timeout(leftoversTimeout), noAnswer, c.findLeftovers)
+		report = append(report, leftovers...)
 	}
 	return report
 }
 
-// resign gives up the controller's role in two steps, each of which may take the timeout. After an error, closing the
-// session has the same effect.
-func resign(timeout time.Duration, stopController func(context.Context) error, leave func() error) error {
+// awaitLastWrite waits for the operator's writes, and reports whether they finished in time. A
+// resignation does not raise the controller epoch, so nothing else keeps a deletion marker from
+// arriving after it has been withdrawn.
+func (c *Control) awaitLastWrite() (finished bool) {
+	const onTimeout = false
+	return withTimeout(c.timeout(lastWriteTimeout), onTimeout, func() bool {
+		c.admin.AwaitWrites()
+		return true
+	})
+}
+
+// resign gives up the controller's role in two steps, each of which may take up to the timeout. If it
+// fails, closing the ZooKeeper session has the same effect.
+func resign(timeout time.Duration, stopController func(context.Context) error, deleteZnode func() error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	if err := stopController(ctx); err != nil {
 		return fmt.Errorf("the controller did not stop within %s; its session is closed anyway", timeout)
 	}
-	late := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, timeout)
-	if err := withTimeout(timeout, late, leave); err != nil {
+
+	errTimeout := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, timeout)
+	if err := withTimeout(timeout, errTimeout, deleteZnode); err != nil {
 		return fmt.Errorf("%w; it will disappear with the session", err)
 	}
 	return nil
 }
 
-// deleteControllerZnode deletes /controller if it belongs to this session, so that the brokers elect a new
-// controller at once. ZooKeeper might notice the end of the session only later. The check
-// of the epoch makes sure that we don't delete the znode of a successor.
+// deleteControllerZnode deletes /controller if it belongs to kstate's session, so that the brokers
+// elect a new controller at once. ZooKeeper might notice the end of the session only later.
 func (c *Control) deleteControllerZnode() error {
 	conn := c.conns.Conn
-	if st := conn.State(); st.Phase != zkwatch.Connected {
-		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, st.Phase)
+	if phase := conn.State().Phase; phase != zkwatch.Connected {
+		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, phase)
 	}
-	r := conn.Do(&model.Call{Purpose: "leave", Ops: []model.Op{{Kind: model.OpGet, Path: model.ControllerEpochPath}, {Kind: model.OpExists, Path: model.ControllerPath}}})
-	if len(r.Ops) != 2 || r.Ops[1].Code != model.CodeOK || r.Ops[1].Stat.EphemeralOwner != conn.State().SessionID {
-		return nil // there is none, or it belongs to somebody else
+
+	read := conn.Do(&model.Call{Purpose: "leave", Ops: []model.Op{
+		{Kind: model.OpGet, Path: model.ControllerEpochPath},
+		{Kind: model.OpExists, Path: model.ControllerPath},
+	}})
+	if len(read.Ops) != 2 {
+		return nil
 	}
-	r = conn.Do(&model.Call{Purpose: "leave", Atomic: true, Ops: []model.Op{
-		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: r.Ops[0].Stat.Version},
-		{Kind: model.OpDelete, Path: model.ControllerPath, Version: r.Ops[1].Stat.Version}}})
-	if len(r.Ops) != 2 {
-		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, r.Code)
+	epoch, controller := read.Ops[0], read.Ops[1]
+	if controller.Code != model.CodeOK || controller.Stat.EphemeralOwner != conn.State().SessionID {
+		return nil // there is no controller, or it is somebody else
 	}
-	if code := r.Ops[1].Code; code != model.CodeOK {
-		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, code)
+
+	// The check of the epoch protects the znode of a successor that was elected since the read.
+	write := conn.Do(&model.Call{Purpose: "leave", Atomic: true, Ops: []model.Op{
+		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: epoch.Stat.Version},
+		{Kind: model.OpDelete, Path: model.ControllerPath, Version: controller.Stat.Version},
+	}})
+	if len(write.Ops) != 2 {
+		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, write.Code)
+	}
+	if deletion := write.Ops[1]; deletion.Code != model.CodeOK {
+		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, deletion.Code)
 	}
 	return nil
 }
 
-const unknownSuccessor = "ZooKeeper is not responding, so kstate can't tell which broker will take over"
-
-// awaitSuccessor says which broker has taken over from kstate.
+// awaitSuccessor waits for a broker to take over from kstate, and describes the outcome.
 func (c *Control) awaitSuccessor() string {
-	zr := &znodeReader{c.admin.Conn}
+	zr := c.reader()
 	timeout := c.timeout(successorTimeout)
 	for start := time.Now(); time.Since(start) < timeout; time.Sleep(successorPollPeriod) {
-		holder, err := zr.controllerID()
+		controller, err := zr.controllerID()
 		if err != nil {
 			return unknownSuccessor
 		}
-		if holder != engine.NoController && holder != c.id {
-			return fmt.Sprintf("broker %d is the controller now", holder)
+		if controller != engine.NoController && controller != c.id {
+			return fmt.Sprintf("broker %d is the controller now", controller)
 		}
 		if brokers, err := zr.children(model.BrokerIDsPath); err == nil && len(brokers) == 0 {
 			return "kstate is not the controller, and no broker is registered that could take over"
 		}
 	}
 	return fmt.Sprintf("kstate is not the controller, and no broker has taken over within %v. See: kstate why controller", timeout)
+}
+
+// timeout returns the usual timeout, raised to ControlOptions.MinTimeout.
+func (c *Control) timeout(usual time.Duration) time.Duration { return max(usual, c.opt.MinTimeout) }
+
+// withTimeout returns the result of work, or onTimeout if work takes longer than limit. In that case
+// work keeps running. It is for calls to ZooKeeper, which wait for a lost connection until that is closed.
+func withTimeout[T any](limit time.Duration, onTimeout T, work func() T) T {
+	done := make(chan T, 1)
+	go func() { done <- work() }()
+	select {
+	case result := <-done:
+		return result
+	case <-time.After(limit):
+		return onTimeout
+	}
 }
