@@ -32,25 +32,29 @@ const noFaults = "to inject faults into a live cluster, start kstate control wit
 
 // ControlOptions specifies the cluster that kstate controls and configures its controller.
 type ControlOptions struct {
-	ZooKeeper      zkwatch.Options // how to connect; Gate is set here
-	Context        string          // see model.Frame
-	ClusterFlags   string          // name the cluster in suggested commands; each begins with a space
-	Settings       *config.Controller
-	Listeners      []env.Listener  // where brokers and clients reach the controller
-	Rules          *security.Rules // who may do what; nil to use the authorizer from Settings
-	ID             int32           // if negative, the first free id from 1000 on
-	TakeOver       bool            // become controller even if there is one
-	Paused         bool            // pause after the takeover
-	AllowFaults    bool
-	Time           TimeOptions      // only with a screen
-	Poller         *analysis.Poller // asks the brokers for the screen; may be nil
-	Probe          *probe.Prober    // asks them for plans; may be nil
-	AuditLog       string           // see admin.OpenAudit
-	DeadMan        time.Duration    // how long the controller may be paused without a command
-	ReadingTime    time.Duration    // see debugger.Options
+	ZooKeeper    zkwatch.Options // how to connect; the Control sets Gate
+	Context      string          // see model.Frame
+	ClusterFlags string          // the flags that name the cluster in suggested commands; each begins with a space
+
+	Settings    *config.Controller
+	Listeners   []env.Listener  // where brokers and clients reach the controller
+	Rules       *security.Rules // who may do what; nil to use the authorizer from Settings
+	ID          int32           // the controller's ID; if negative, the first free one from 1000 on
+	TakeOver    bool            // become the controller even if there is one
+	Paused      bool            // pause after the takeover
+	AllowFaults bool
+
+	Time   TimeOptions      // used only with a dashboard
+	Poller *analysis.Poller // queries the brokers for the dashboard; may be nil
+	Probe  *probe.Prober    // queries the brokers for plans; may be nil
+
+	AuditLog       string        // see admin.OpenAudit
+	DeadMan        time.Duration // how long the controller may be paused without a command
+	ReadingTime    time.Duration // see debugger.Options
 	StateChangeLog io.Writer
-	Journal        journal.Options // the default Path is a file in StateDir; the Header is set here
-	// Say gets the messages for an operator who doesn't see the screen, for example before
+	Journal        journal.Options // the default Path is a file in StateDir; the Control sets Header
+
+	// Say receives the messages for an operator who doesn't see the dashboard, for example before
 	// it opens.
 	Say func(string)
 	// ResumeOnBrokerDeath ends a pause at once when a broker that has replicas dies.
@@ -60,47 +64,71 @@ type ControlOptions struct {
 }
 
 // A Control runs kstate as the controller of a real Kafka cluster.
+//
+// While it runs, it is either on standby, waiting to win the controller election, or in a term,
+// which is a period during which it is the controller. It can switch between the two any number of
+// times. The files named control_*.go each implement one aspect of it.
 type Control struct {
 	callbacks
-	opt          ControlOptions
+	opt ControlOptions
+
+	// These fields are set by NewControl.
 	id           int32
 	clusterID    string
-	brokerConfig map[string]string // with what ZooKeeper has for this id
+	brokerConfig map[string]string // the static config, plus the dynamic config for this ID
 	journal      *journal.Writer
-	conns        *env.Live
-	admin        *admin.Administrator
-	settings     clusterSettings
-	term         atomic.Pointer[term] // nil on standby
-	hadTerm      atomic.Bool          // it has had a term
-	stopping     atomic.Bool          // Run is about to return
-	drops        dropState
-	traffic      brokerTraffic
-	end          context.CancelCauseFunc // makes Run return
-	headless     bool
-	znodes       func() model.Znodes // nil if headless
 
-	mu            sync.Mutex
-	failures      map[string]bool // the kinds of failures that were reported
-	plansUnderWay []uint64        // the confirmed plans that have not ended
+	// These fields are set when Run starts.
+	conns    *env.Live               // the controller's connections to ZooKeeper, brokers and clients
+	admin    *admin.Administrator    // makes the operator's changes, over a connection of its own
+	end      context.CancelCauseFunc // makes Run return
+	headless bool                    // there is no dashboard
+	znodes   func() model.Znodes     // nil if headless
+
+	// The controller's life cycle.
+	term     atomic.Pointer[term] // nil on standby
+	hadTerm  atomic.Bool          // kstate has been the controller, so its ID may have replicas
+	stopping atomic.Bool          // Run is about to return
+
+	settings clusterSettings
+	traffic  brokerTraffic
+	drops    dropState
+
+	mu               sync.Mutex
+	reportedFailures map[string]bool // the kinds of failures that reportFailure has reported
+	plansUnderWay    []uint64        // the numbers of the confirmed plans that have not ended
 }
 
 // NewControl prepares kstate to control a real cluster. It checks that the cluster can use a
 // ZooKeeper-mode controller and chooses a controller ID. It also creates the journal, and creates
 // the chroot if necessary. The caller must call Run next.
 func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
-	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, listeners: opt.Listeners, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
+	c := &Control{
+		opt: opt,
+		settings: clusterSettings{
+			given:     opt.Settings,
+			listeners: opt.Listeners,
+			ownRules:  opt.Rules != nil,
+			wake:      make(chan struct{}, 1),
+		},
+		traffic: brokerTraffic{deniedSince: map[int32]time.Time{}},
+	}
 	c.settings.survey.Store(&brokerSurvey{})
-	c.traffic.deniedSince = map[int32]time.Time{}
+
 	clusterID, err := c.prepare(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if c.clusterID = clusterID; opt.Journal.Path == "" {
-		if opt.Journal.Path, err = defaultJournalPath(opt.ZooKeeper.Servers, c.id); err != nil {
+	c.clusterID = clusterID
+
+	if opt.Journal.Path == "" {
+		opt.Journal.Path, err = defaultJournalPath(opt.ZooKeeper.Servers, c.id)
+		if err != nil {
 			return nil, err
 		}
 	}
-	c.journal, err = createJournal(opt.Journal, journal.Header{Mode: model.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: clusterID})
+	header := journal.Header{Mode: model.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: clusterID}
+	c.journal, err = createJournal(opt.Journal, header)
 	if err != nil {
 		return nil, fmt.Errorf("control mode requires a journal: %w", err)
 	}
@@ -123,6 +151,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	defer cancel(nil)
 	c.end = cancel
 	c.headless = show == nil
+
 	c.admin = &admin.Administrator{Ctx: ctx, Engine: ownEngine{c}, Probe: c.opt.Probe}
 	defer c.admin.Close()
 	if err := c.openAuditLog(); err != nil {
@@ -135,7 +164,8 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	status, _ := c.journal.Status()
 	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, joinEndpoints(self)))
 	c.opt.Say("recording to " + status.Path)
-	var znodes *mirror // only a screen needs it
+
+	var znodes *mirror // only a dashboard needs it
 	if !c.headless {
 		znodes = startMirror(ctx, c.opt.ZooKeeper, controllerPaths, ownEngine{c}.Settings)
 		c.znodes = znodes.znodes
@@ -147,35 +177,55 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		return err
 	}
 	go c.followSettings(ctx)
-	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
+
+	// The session must outlive ctx, because it has to resign.
+	stopSession := runSession(context.WithoutCancel(ctx), session)
 	defer func() {
-		stop()
+		stopSession()
 		if err := session.FlushLog(); err != nil {
 			c.opt.Say(err.Error())
 		}
 	}()
+
+	// A terminal that has stopped reading can block this goroutine forever, so another one steps
+	// down as soon as ctx ends.
 	stepDown := sync.OnceValue(c.stepDown)
-	context.AfterFunc(ctx, func() { stepDown() }) // a terminal that does not read can hold this goroutine for ever
+	context.AfterFunc(ctx, func() { stepDown() })
+
 	var err error
 	if c.headless {
-		newStatusPrinter(c.opt.Say, self, c.settings.survey.Load().brokers()).run(ctx, session.Frames())
+		printer := newStatusPrinter(c.opt.Say, self, c.settings.survey.Load().brokers())
+		printer.run(ctx, session.Frames())
 	} else {
-		opt := c.opt.Time
-		opt.controllerConfig, opt.poller = session.Config, c.opt.Poller
-		err = show(ctx, withForks(ctx, c.withPlans(ctx, znodes), znodes.snapshot, opt))
+		err = show(ctx, c.screen(ctx, znodes))
 	}
 	for _, line := range stepDown() {
 		c.opt.Say(line)
 	}
-	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
-		err = why
+
+	if err != nil {
+		return err
 	}
-	return err
+	if cause := context.Cause(ctx); !errors.Is(cause, context.Canceled) {
+		return cause
+	}
+	return nil
 }
 
+// screen returns the Screen for the dashboard, with plans, history and simulated copies.
+func (c *Control) screen(ctx context.Context, znodes *mirror) Screen {
+	opt := c.opt.Time
+	opt.controllerConfig = c.Session().Config
+	opt.poller = c.opt.Poller
+	return withForks(ctx, c.withPlans(ctx, znodes), znodes.snapshot, opt)
+}
+
+// openAuditLog opens the audit log. If it has no path and there is no state directory, the log goes
+// next to the journal, so that --journal alone is enough.
 func (c *Control) openAuditLog() (err error) {
 	path := c.opt.AuditLog
-	if _, noHome := config.StateDir(); path == "" && noHome != nil { // --journal alone has always been enough
+	_, stateDirErr := config.StateDir()
+	if path == "" && stateDirErr != nil {
 		path = filepath.Join(filepath.Dir(c.opt.Journal.Path), "audit.log")
 	}
 	c.admin.Audit, err = admin.OpenAudit(path)
@@ -183,29 +233,20 @@ func (c *Control) openAuditLog() (err error) {
 }
 
 // connect connects to ZooKeeper and opens the listeners.
-func (c *Control) connect(ctx context.Context) error {
-	s, static := c.opt.Settings, c.settings.current.Load().Engine.BrokerConfig
-	zk := c.opt.ZooKeeper
-	zk.Gate, zk.OnResend = zkwatch.Outsider(c.id), c.resent
-	opt := env.Options{ZooKeeper: zk, ControllerID: c.id, Listener: s.Engine.InterBrokerListener, Listeners: c.opt.Listeners, BrokerConfig: s.Security, Rules: c.opt.Rules,
-		Rack: s.Rack, QueuedBytes: s.QueuedBytes, Relay: true, Configs: true, Unclean: model.IsOn(c.brokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(static[model.UncleanSetting]),
-		RequestTimeout: s.RequestTimeout, OnInput: func(in model.Input) { c.onInput(ctx, in) }, OnFailure: c.connectionFailed}
-	opt.NoAuthorizer = func() bool { return c.settings.survey.Load().noAuthorizer() }
-	if c.opt.Rules == nil && s.Authorizer != "" {
-		opt.Authorizer = &env.Authorizer{SuperUsers: s.SuperUsers, EveryoneIfNone: s.EveryoneIfNone}
-	}
-	if c.opt.AllowFaults {
-		opt.Intercept = answerFaults{&c.callbacks}
-	}
-	var err error
-	if c.conns, err = env.Dial(ctx, opt); err != nil {
+func (c *Control) connect(ctx context.Context) (err error) {
+	c.conns, err = env.Dial(ctx, c.connectionOptions(ctx))
+	if err != nil {
 		return source.Unknown(err)
 	}
-	err = makePersistentPaths(c.conns.Conn)
-	if err == nil { // the operator's changes have a connection of their own, with the gate of admin mode
-		err = c.admin.Connect(c.opt.ZooKeeper, admin.Settings{Broker: s.Given, Context: c.opt.Context}, false)
+	if err := makePersistentPaths(c.conns.Conn); err != nil {
+		c.conns.Close()
+		return err
 	}
-	if err != nil {
+
+	// The operator's changes have a connection of their own, with the gate of admin mode.
+	const dryRun = false
+	settings := admin.Settings{Broker: c.opt.Settings.Given, Context: c.opt.Context}
+	if err := c.admin.Connect(c.opt.ZooKeeper, settings, dryRun); err != nil {
 		c.conns.Close()
 		return err
 	}
@@ -215,129 +256,100 @@ func (c *Control) connect(ctx context.Context) error {
 	return nil
 }
 
+func (c *Control) connectionOptions(ctx context.Context) env.Options {
+	settings := c.opt.Settings
+	staticConfig := c.settings.current.Load().Engine.BrokerConfig
+	zk := c.opt.ZooKeeper
+	zk.Gate = zkwatch.Outsider(c.id)
+	zk.OnResend = c.resent
+
+	opt := env.Options{
+		ZooKeeper:      zk,
+		ControllerID:   c.id,
+		Listener:       settings.Engine.InterBrokerListener,
+		Listeners:      c.opt.Listeners,
+		BrokerConfig:   settings.Security,
+		Rules:          c.opt.Rules,
+		Rack:           settings.Rack,
+		QueuedBytes:    settings.QueuedBytes,
+		Relay:          true,
+		Configs:        true,
+		Unclean:        model.IsOn(c.brokerConfig[model.UncleanSetting]),
+		UncleanStatic:  model.IsOn(staticConfig[model.UncleanSetting]),
+		RequestTimeout: settings.RequestTimeout,
+		OnInput:        func(in model.Input) { c.onInput(ctx, in) },
+		OnFailure:      c.connectionFailed,
+		NoAuthorizer:   func() bool { return c.settings.survey.Load().noAuthorizer() },
+	}
+	if c.opt.Rules == nil && settings.Authorizer != "" {
+		opt.Authorizer = &env.Authorizer{SuperUsers: settings.SuperUsers, EveryoneIfNone: settings.EveryoneIfNone}
+	}
+	if c.opt.AllowFaults {
+		opt.Intercept = answerFaults{&c.callbacks}
+	}
+	return opt
+}
+
+// newSession creates the engine and its debugger session, but doesn't run them.
 func (c *Control) newSession(self model.Broker) *debugger.Session {
 	cfg := c.settings.current.Load().Engine
-	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers = c.id, c.brokerConfig, &self, true
+	cfg.ID = c.id
+	cfg.BrokerConfig = c.brokerConfig
+	cfg.Self = &self
+	cfg.RegisterForOldBrokers = true
 	eng := engine.New(cfg)
 	newcomers := c.conns.NewNewcomers()
-	environment := &controlEnvironment{c.conns, c, eng, newcomers}
-	options := debugger.Options{Engine: eng, Env: environment, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
-		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
-	options.ResumeOnBrokerDeath = c.opt.ResumeOnBrokerDeath
-	options.ReadingTime = c.opt.ReadingTime
-	options.ServeNewcomers = newcomers.Serve
-	options.Dropping = c.dropping
-	options.Dropped = c.dropped
-	options.IsUnderWay = c.isUnderWay
-	options.ElectsUncleanly = c.admin.ElectsUncleanly
-	if c.opt.AllowFaults {
-		options.NoFaults = ""
+
+	options := debugger.Options{
+		Engine:              eng,
+		Env:                 &controlEnvironment{Live: c.conns, control: c, engine: eng, newcomers: newcomers},
+		Mode:                model.ControlMode,
+		Source:              c.opt.ZooKeeper.Servers,
+		Context:             c.opt.Context,
+		StateChangeLog:      c.opt.StateChangeLog,
+		Journal:             c.journal,
+		DeadMan:             c.opt.DeadMan,
+		Paused:              c.opt.Paused,
+		ResumeOnBrokerDeath: c.opt.ResumeOnBrokerDeath,
+		ReadingTime:         c.opt.ReadingTime,
+		ServeNewcomers:      newcomers.Serve,
+		Dropping:            c.dropping,
+		Dropped:             c.dropped,
+		IsUnderWay:          c.isUnderWay,
+		ElectsUncleanly:     c.admin.ElectsUncleanly,
+	}
+	if !c.opt.AllowFaults {
+		options.NoFaults = noFaults
 	}
 	if !c.headless {
-		options.Znodes, options.HistoryBytes, options.Breakpoints = c.znodes, c.opt.Time.HistoryBytes, c.opt.Time.Breakpoints
+		options.Znodes = c.znodes
+		options.HistoryBytes = c.opt.Time.HistoryBytes
+		options.Breakpoints = c.opt.Time.Breakpoints
 	}
-	s := debugger.NewSession(options)
-	c.session.Store(s)
-	return s
+
+	session := debugger.NewSession(options)
+	c.session.Store(session)
+	return session
 }
 
-// controlEnvironment is the debugger.Environment for control mode. It notifies the Control of the
-// controller's activity and ends control mode if the controller can't continue.
-type controlEnvironment struct {
-	*env.Live
-	control   *Control
-	engine    *engine.Engine
-	newcomers *env.Newcomers
-}
-
-// Perform implements debugger.Environment.
-func (e *controlEnvironment) Perform(s model.Step) model.Result {
-	if joinsElection(s) && !e.control.awaitFitness() {
-		return model.Result{At: time.Now().UnixMilli(), Code: model.CodeSessionExpired} // kstate is about to close it
-	}
-	if send, ok := s.(*model.Send); ok {
-		e.newcomers.Sent(send)
-	}
-	return e.Live.Perform(s)
-}
-
-// joinsElection tells whether a step claims a vacant /controller.
-func joinsElection(s model.Step) bool {
-	call, ok := s.(*model.Call)
-	return ok && len(call.Ops) > 0 && call.Ops[0].Kind == model.OpCreate && call.Ops[0].Path == model.ControllerPath
-}
-
-// EventEnded implements debugger.Environment.
-func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bool) {
-	e.Live.EventEnded(ev, v, active)
-	e.newcomers.EventEnded(v, active)
-	e.control.updateTerm(active, e.engine.Epoch())
-	if _, brokers := ev.(*model.BrokerChange); brokers {
-		sendLatest(e.control.settings.wake, struct{}{})
-	}
-	if why := fatalError(e.engine); why != nil {
-		e.control.end(why)
-	}
-}
-
-// fatalError returns why the controller can't go on, or nil.
-func fatalError(e *engine.Engine) error {
-	if err := e.Disqualified(); err != nil {
-		return fmt.Errorf("resigned as the controller: %w", err)
-	}
-	err := e.TakeoverError()
-	switch engine.ExceptionClass(err) {
-	case "", "ControllerMovedException", "SessionExpiredException", "ConnectionLossException":
-		return nil
-	}
-	return fmt.Errorf("no controller can start on this tree, so kstate resigned: %w", err)
-}
-
-// maxFailures is how many kinds of failures are reported.
-const maxFailures = 50
-
-var digits = regexp.MustCompile(`[0-9]+`)
-
-// connectionFailed leaves out the failures that closing the connections causes.
-func (c *Control) connectionFailed(err error) {
-	if !c.stopping.Load() {
-		c.reportFailure(err)
-	}
-}
-
-// reportFailure reports a problem with a connection to a broker or client. It reports each kind
-// only once, because failing attempts can repeat many times a second.
-func (c *Control) reportFailure(err error) {
-	text := err.Error()
-	kind := digits.ReplaceAllString(text, "#")
-	c.mu.Lock()
-	said := c.failures[kind] || len(c.failures) >= maxFailures
-	if !said {
-		if c.failures == nil {
-			c.failures = map[string]bool{}
-		}
-		c.failures[kind] = true
-	}
-	c.mu.Unlock()
-	if said {
-		return
-	}
-	c.input(&model.Remarked{Text: text})
-	if c.headless {
-		go c.opt.Say(text) // the caller may be a channel to a broker, which a stopped terminal must not hold
-	}
-}
-
+// joinEndpoints returns b's endpoints, separated by commas.
 func joinEndpoints(b model.Broker) string {
-	var out []string
+	var endpoints []string
 	for _, e := range b.Endpoints {
-		out = append(out, e.String())
+		endpoints = append(endpoints, e.String())
 	}
-	return strings.Join(out, ",")
+	return strings.Join(endpoints, ",")
 }
 
-// defaultJournalPath is the default path of a controller's recording. It depends on the cluster
-// and the id.
+// maxClusterNameLength limits the part of a journal's file name that names the cluster.
+const maxClusterNameLength = 150
+
+// unsafeInFileName matches the characters that are replaced in a journal's file name, such as the
+// colon and the slash of "zk1:2181/kafka".
+var unsafeInFileName = regexp.MustCompile(`[^a-zA-Z0-9.-]`)
+
+// defaultJournalPath returns the path of the journal for the given cluster and controller ID. It
+// creates the journal's directory if necessary.
 func defaultJournalPath(cluster string, id int32) (string, error) {
 	dir, err := config.StateDir()
 	if err != nil {
@@ -346,11 +358,8 @@ func defaultJournalPath(cluster string, id int32) (string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", fmt.Errorf("control mode requires a journal: %w; %s, or pass --journal FILE", err, config.StateDirHint)
 	}
-	name := strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' {
-			return r
-		}
-		return '_'
-	}, cluster)
-	return filepath.Join(dir, fmt.Sprintf("control-%s-%d.journal", name[:min(len(name), 150)], id)), nil
+
+	name := unsafeInFileName.ReplaceAllString(cluster, "_")
+	name = name[:min(len(name), maxClusterNameLength)]
+	return filepath.Join(dir, fmt.Sprintf("control-%s-%d.journal", name, id)), nil
 }
